@@ -10,7 +10,7 @@ import { SeededRandom } from '../lib/random.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import type { Task } from '../proto/types.js';
 import { Agent } from './agent.js';
-import type { Tunnels } from './tunnels.js';
+import type { AgentTunnels } from './tunnels.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { changesOf, FakeHost, networkRecord } from './testing/network.js';
 import { assignedTask, FakeTransport, makeAssignments } from './testing/agent.js';
@@ -25,10 +25,12 @@ async function setUp(t: TestContext) {
   const host = new FakeHost(engine);
   const probes = new FakeProbes();
   const at = { address: '192.0.2.1', isStandIn: false, isOfInterface: false };
-  const begin = async (options: { nodeId?: string; managers?: string[] } & Partial<Tunnels['volumeWork']> = {}) => {
+  const begin = async (
+    options: { nodeId?: string; managers?: string[] } & Partial<AgentTunnels['volumeWork']> = {},
+  ) => {
     const { nodeId = 'n1', managers = ['m1'], ...work } = options;
     const done = () => Promise.resolve(undefined);
-    const volumeWork = { check: done, mark: done, removeLeft: done, ...work };
+    const volumeWork = { check: done, mark: done, removeLeftovers: done, ...work };
     const transport = new FakeTransport();
     const agent = new Agent({
       probes: probes.probes,
@@ -109,7 +111,7 @@ test('agent: sends samples of its running tasks, and all of them again in the ne
   await clock.advance(9_500);
   assert.deepEqual(samples(), [[20_000], [10_000, 't1', 't2'], [0, 't1']]);
   assert.deepEqual(
-    agent.measured?.tasks.map(({ task, use }) => [task.id, use.cpu]),
+    agent.latestUsage?.tasks.map(({ task, use }) => [task.id, use.cpu]),
     [['t1', 0.5]],
   );
   await agent.stop();
@@ -153,7 +155,7 @@ test('agent: there is no session until the engine answers, however late', async 
 test('agent: waits if the engine goes away while it is made ready for tasks, but not for other failures', async (t) => {
   const { clock, begin } = await setUp(t);
   let failure = swarmError('ENGINE_UNREACHABLE', { addr: 'unix:///engine', detail: 'no answer in time' });
-  const { agent, transport } = await begin({ removeLeft: () => Promise.reject(failure) });
+  const { agent, transport } = await begin({ removeLeftovers: () => Promise.reject(failure) });
   await clock.advance(60_000);
   assert.deepEqual(transport.opened, []);
   failure = swarmError('ENGINE_REFUSED', { action: 'DELETE /volumes/db', detail: 'volume is in use' });

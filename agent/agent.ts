@@ -8,8 +8,8 @@
 import { Backoff } from '../lib/backoff.js';
 import { must } from '../lib/assert.js';
 import type { Millis } from '../lib/clock.js';
-import { isDockersSocket } from '../engine/docker-socket.js';
-import { hasCode, messageOf } from '../lib/errors.js';
+import { isDefaultDockerSocket } from '../engine/docker-socket.js';
+import { hasCode, getErrorMessage } from '../lib/errors.js';
 import { isTerminal } from '../model/task/state.js';
 import { keepText, type TextRedactor } from '../model/variables/redact.js';
 import type { Task } from '../proto/types.js';
@@ -21,32 +21,32 @@ import { WriteJournal } from './directories/write-journal.js';
 import type { EngineInfo } from './engine/engine.js';
 import { RuntimeMonitor } from './engine/runtime-monitor.js';
 import { watchEngine } from './engine/watch.js';
-import { TaskFolder, type TaskFiles } from './dependencies/folder.js';
+import { TaskFolder, type TaskFileStore } from './dependencies/folder.js';
 import { DependencyStore } from './dependencies/store.js';
-import { proxyCalls } from './ingress/calls.js';
+import { createProxyCallHandlers } from './ingress/calls.js';
 import type { Proxy } from './ingress/proxy.js';
-import { KeptLogs } from './kept-logs/kept-logs.js';
-import { Logs } from './logs.js';
+import { LogKeeper } from './kept-logs/kept-logs.js';
+import { LogPublisher } from './logs.js';
 import { NameServer } from './network/dns/server.js';
-import { EngineNames } from './network/engine-names.js';
-import { Networks } from './network/networks.js';
+import { EngineNameResolver } from './network/engine-names.js';
+import { NodeNetworkController } from './network/network-controller.js';
 import { flushNeighbour } from './neighbour.js';
-import { NetworkTalk } from './network-talk.js';
+import { NetworkSessionHandler } from './network-session.js';
 import type { AgentOptions } from './options.js';
 import { removeAllContainers } from './remove-all.js';
-import { Reporter } from './reporter.js';
-import type { Tunnels } from './tunnels.js';
+import { StatusReporter } from './reporter.js';
+import type { AgentTunnels } from './tunnels.js';
 import type { SessionSender } from './session-receiver.js';
-import { Sessions } from './session.js';
+import { SessionClient } from './session.js';
 import { AgentState } from './state.js';
-import { Preparer } from './task/prepare.js';
-import { RoomForImages } from './disk/room-for-images.js';
-import { Shortcomings } from './shortcomings.js';
-import type { Measured } from './usage/measured.js';
+import { TaskPreparer } from './task/prepare.js';
+import { ImageGarbageCollector } from './disk/image-gc.js';
+import { ShortcomingMonitor } from './shortcomings.js';
+import type { NodeUsageSample } from './usage/measured.js';
 import { SampleOutbox } from './usage/outbox.js';
-import { Sampler } from './usage/sampler.js';
-import { Withdrawal } from './withdrawal.js';
-import { Worker } from './worker.js';
+import { UsageSampler } from './usage/sampler.js';
+import { TaskWithdrawer } from './withdrawal.js';
+import { TaskWorker } from './worker.js';
 
 /**
  * Why an agent stops. `restart`: the next agent starts soon, and the containers keep serving. `shutdown`: the host
@@ -58,43 +58,51 @@ export type StopReason = 'restart' | 'shutdown';
  * Backoff between attempts to reach the engine, and between rounds of attempts to reach the managers. The backoff for
  * managers starts lower, because a leader election takes only half a second.
  */
-const RECONNECT = { first: 200, most: 5_000 };
-const ROUNDS = { first: 100, most: 5_000 };
+const ENGINE_BACKOFF = { first: 200, most: 5_000 };
+const MANAGER_BACKOFF = { first: 100, most: 5_000 };
 
 export class Agent {
   readonly #options: AgentOptions;
-  readonly #folder: TaskFiles;
-  readonly #tunnels: Tunnels | undefined;
-  readonly #kept: KeptLogs | undefined;
-  readonly #stop = new AbortController();
+  readonly #taskFiles: TaskFileStore;
+  readonly #tunnels: AgentTunnels | undefined;
+  readonly #keptLogs: LogKeeper | undefined;
+  readonly #stopController = new AbortController();
   #state: AgentState | undefined;
-  #worker: Worker | undefined;
-  #networks: Networks | undefined;
-  readonly #room: RoomForImages;
+  #worker: TaskWorker | undefined;
+  #networks: NodeNetworkController | undefined;
+  readonly #imageSpace: ImageGarbageCollector;
   readonly #journal: WriteJournal;
   #proxy: Proxy | undefined;
-  #sessions: Sessions | undefined;
-  #withdrawal: Withdrawal | undefined;
-  #measured: Measured | undefined;
+  #sessions: SessionClient | undefined;
+  #withdrawal: TaskWithdrawer | undefined;
+  #latestUsage: NodeUsageSample | undefined;
   #hostname: string;
-  #talking = Promise.resolve();
-  #describe: () => void = () => undefined;
+  #sessionLoop = Promise.resolve();
+  #sendDescription: () => void = () => undefined;
 
   constructor(options: AgentOptions) {
     this.#options = options;
-    this.#folder = options.taskFiles ?? new TaskFolder({ path: options.tasksDir });
+    this.#taskFiles = options.taskFiles ?? new TaskFolder({ path: options.tasksDir });
     const { nodeId, engine, allowed, logHost, clock, log } = options;
     this.#hostname = nodeId;
-    this.#kept = logHost && new KeptLogs({ ...logHost, nodeId, hostname: () => this.#hostname, engine, clock, log });
-    this.#room = new RoomForImages({ ...options, isNeeded: (digest) => this.#worker?.needsImage(digest) ?? true });
+    this.#keptLogs =
+      logHost && new LogKeeper({ ...logHost, nodeId, hostname: () => this.#hostname, engine, clock, log });
+    this.#imageSpace = new ImageGarbageCollector({
+      ...options,
+      isNeeded: (digest) => this.#worker?.needsImage(digest) ?? true,
+    });
     const findRedactor = (id: string): TextRedactor => this.#worker?.findRedactor(id) ?? keepText;
-    const host = { nodeId, engine, puller: this.#room, allowed, taskFiles: this.#folder, findRedactor };
-    const calls = { ...this.#kept?.calls, ...this.#room.calls, ...proxyCalls(() => this.#proxy) };
+    const host = { nodeId, engine, puller: this.#imageSpace, allowed, taskFiles: this.#taskFiles, findRedactor };
+    const calls = {
+      ...this.#keptLogs?.calls,
+      ...this.#imageSpace.calls,
+      ...createProxyCallHandlers(() => this.#proxy),
+    };
     const onVolumeRemoved = (): Promise<void> => this.#journal.prune();
-    this.#tunnels = options.tunnels?.((id) => this.#isTask(id), host, calls, onVolumeRemoved);
+    this.#tunnels = options.tunnels?.((id) => this.#isTaskContainer(id), host, calls, onVolumeRemoved);
     this.#journal = new WriteJournal({
       hasVolume: (name) => this.#hasVolume(name),
-      onChange: () => this.#describe(),
+      onChange: () => this.#sendDescription(),
       clock,
       log,
     });
@@ -108,24 +116,24 @@ export class Agent {
     const { nodeId, engine, clock, random, log, stateDir, transport, managers, bootId } = this.#options;
     const { allowed, apiAt = '', pageAt = '', listeners = [], commands, databases, meter, owner } = this.#options;
     const { state, tasks } = await AgentState.open({ stateDir, nodeId, clock, log, databases });
-    const live = new Set(tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
-    await this.#tidy('cannot remove the files of tasks that have ended', async () => {
-      await this.#folder.sweep(live);
-      await this.#tunnels?.projectMounts?.sweep(live);
+    const liveTaskIds = new Set(tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
+    await this.#runBestEffort('cannot remove the files of tasks that have ended', async () => {
+      await this.#taskFiles.sweep(liveTaskIds);
+      await this.#tunnels?.projectMounts?.sweep(liveTaskIds);
     });
-    let facts: EngineInfo | undefined;
-    const info = () => must(facts, 'facts of the engine, which has to be up before a task is prepared');
+    let engineInfo: EngineInfo | undefined;
+    const getEngineInfo = () => must(engineInfo, 'facts of the engine, which has to be up before a task is prepared');
     const store = new DependencyStore();
-    const dataPath = new DataPathFinder({ look: this.#options.dataPath, clock, log });
-    const hasAddress = await dataPath.look();
-    const engineNames = new EngineNames({ engine, clock, log });
-    const networks = new Networks({
+    const dataPath = new DataPathFinder({ resolve: this.#options.dataPath, clock, log });
+    const hasAddress = await dataPath.refresh();
+    const engineNames = new EngineNameResolver({ engine, clock, log });
+    const networks = new NodeNetworkController({
       nodeId,
       engine,
       commands,
       stateDir,
       databases,
-      selfAddr: () => dataPath.known.local,
+      selfAddr: () => dataPath.current.local,
       ownPort: this.#options.ownPort,
       listeners,
       nameServer:
@@ -135,48 +143,48 @@ export class Agent {
           random,
           log,
           servers: {
-            specified: (taskId) => worker.nameservers(taskId),
+            specified: (taskId) => worker.getNameservers(taskId),
             ofContainer: async (taskId) => {
-              const id = await worker.containerId(taskId, this.#stop.signal);
+              const id = await worker.waitForContainerId(taskId, this.#stopController.signal);
               return id === undefined ? [] : ((await engine.inspectContainer(id)).nameservers ?? []);
             },
           },
-          besides: (source, name) => engineNames.addressesOf(source, name),
+          besides: (source, name) => engineNames.findAddresses(source, name),
         }),
-      onEncryption: () => this.#describe(),
-      onAttached: (containers) => talk.attached(containers),
-      onLeft: (containerId) => worker.containerLeft(containerId),
-      onFaults: () => this.#describe(),
-      onHostSubnets: () => this.#describe(),
+      onEncryption: () => this.#sendDescription(),
+      onAttached: (containers) => networkChannel.reportAttached(containers),
+      onLeft: (containerId) => worker.handleNetworkDisconnect(containerId),
+      onFaults: () => this.#sendDescription(),
+      onHostSubnets: () => this.#sendDescription(),
       onAbility: () => {
-        this.#describe();
-        shortcomings?.lookAgain();
+        this.#sendDescription();
+        shortcomings?.recheck();
       },
       sendProbe: this.#options.sendProbe,
       sendSyn: this.#options.sendSyn,
-      onPaths: () => this.#describe(),
-      onAvoided: () => talk.avoid(),
-      onRepaired: () => shortcomings?.lookAgain(),
+      onPaths: () => this.#sendDescription(),
+      onAvoided: () => networkChannel.updateAvoidedTasks(),
+      onRepaired: () => shortcomings?.recheck(),
       clock,
       random,
       log,
     });
     // If the administrator has moved the engine's socket, something else may be at the usual path.
-    const dockerApi = isDockersSocket(engine.addr.replace('unix://', '')) ? this.#options.dockerApi : undefined;
+    const dockerApi = isDefaultDockerSocket(engine.addr.replace('unix://', '')) ? this.#options.dockerApi : undefined;
     const volumes = { volumes: this.#tunnels?.volumeWork, driverOptions: () => this.#tunnels?.driverOptions };
     const files = {
-      folder: this.#folder,
+      folder: this.#taskFiles,
       projectMounts: this.#tunnels?.projectMounts,
       chownClone: this.#tunnels?.chownClone,
     };
     const checkDirectories = async (task: Task): Promise<void> => {
       checkNoNewerWrites(task, this.#journal.records);
-      await checkNoForeignServer(task, engine, (id) => this.#isTask(id));
+      await checkNoForeignServer(task, engine, (id) => this.#isTaskContainer(id));
     };
-    const preparer = new Preparer({
+    const preparer = new TaskPreparer({
       nodeId,
       allowed,
-      info,
+      info: getEngineInfo,
       store,
       networks,
       dockerApi,
@@ -184,13 +192,13 @@ export class Agent {
       ...volumes,
       ...files,
     });
-    const reporter = new Reporter({ clock });
-    const runtime = new RuntimeMonitor({ engine, clock, log, onChange: () => this.#describe() });
-    const worker: Worker = new Worker(
+    const reporter = new StatusReporter({ clock });
+    const runtime = new RuntimeMonitor({ engine, clock, log, onChange: () => this.#sendDescription() });
+    const worker: TaskWorker = new TaskWorker(
       {
         engine,
         runtime,
-        puller: this.#room,
+        puller: this.#imageSpace,
         store,
         preparer,
         probes: this.#options.probes,
@@ -198,48 +206,53 @@ export class Agent {
         random,
         log,
         state,
-        logs: this.#kept,
+        logs: this.#keptLogs,
         journal: this.#journal,
         keptVolumes: this.#tunnels?.keptVolumes,
-        countCores: () => info().cpus,
+        countCores: () => getEngineInfo().cpus,
         onStatus: (taskId, status, delay) => reporter.report(taskId, status, delay),
         onWaiting: (taskId) => reporter.expedite(taskId),
         onForgotten: (taskId) => reporter.forget(taskId),
       },
       tasks,
     );
-    const logs = new Logs({ engine, nodeId, log, containerId: (taskId, signal) => worker.containerId(taskId, signal) });
-    const sessions = new Sessions({
+    const logs = new LogPublisher({
+      engine,
+      nodeId,
+      log,
+      containerId: (taskId, signal) => worker.waitForContainerId(taskId, signal),
+    });
+    const sessions = new SessionClient({
       transport: {
         open: (addr) => transport.open(addr),
-        knock: async (addr, over) => {
-          const answers = await transport.knock(addr, over);
-          if (!answers) await flushNeighbour(commands, addr);
-          return answers;
+        canConnect: async (addr, over) => {
+          const isReachable = await transport.canConnect(addr, over);
+          if (!isReachable) await flushNeighbour(commands, addr);
+          return isReachable;
         },
       },
       managers,
       clock,
-      backoff: new Backoff({ ...ROUNDS, random }),
+      backoff: new Backoff({ ...MANAGER_BACKOFF, random }),
       random,
       log,
       reporter,
       handlers: {
         onAssignments: (assignments, reply) => {
-          talk.assigned(assignments, reply);
-          void this.#tunnels?.projectMounts?.wanted.assign(assignments);
+          networkChannel.handleAssignments(assignments, reply);
+          void this.#tunnels?.projectMounts?.desiredFiles.assign(assignments);
           worker.assign(assignments);
         },
-        onNetworkCheck: (check, sequence, reply) => talk.check(check, sequence, reply),
-        onBegun: (welcome) => {
-          talk.begun();
-          withdrawal.begun(welcome);
-          samples.begun(welcome);
-          shortcomings?.connected();
+        onNetworkCheck: (check, sequence, reply) => networkChannel.handleCheck(check, sequence, reply),
+        onSessionStarted: (welcome) => {
+          networkChannel.handleSessionStart();
+          withdrawal.handleSessionStarted(welcome);
+          samples.handleSessionStarted(welcome);
+          shortcomings?.handleSessionStarted();
         },
-        onWithdrawn: () => withdrawal.confirmed(),
+        onWithdrawalAck: () => withdrawal.handleAck(),
         onCopied: (reason) => {
-          worker.standDown();
+          worker.shutDownAll();
           owner?.onCopied(reason);
         },
         onManagers: ({ addrs, role, notice, roots, roots_within, may_read }, addr) =>
@@ -252,45 +265,47 @@ export class Agent {
             roots: roots.toString('utf8'),
             rootsWithin: roots_within,
           }),
-        onLogRules: (rules) => this.#kept?.obey(rules),
+        onLogRules: (rules) => this.#keptLogs?.applyRules(rules),
         onLogRequest: (request, link) => void logs.publish(request, link.publishLogs()),
         onTunnelRequest: (request) => this.#tunnels?.open(request),
         onLogCancel: (subscriptionId) => logs.cancel(subscriptionId),
-        onEnded: () => {
+        onSessionEnded: () => {
           logs.cancelAll();
-          withdrawal.ended();
-          samples.ended();
+          withdrawal.handleSessionEnded();
+          samples.handleSessionEnded();
           owner?.onSessionEnded();
         },
       },
     });
     const send: SessionSender = (message) => void sessions.send(message);
     const proxy = this.#options.proxy?.({
-      onStatus: () => this.#describe(),
-      onOpenRequests: (taskIds) => talk.openRequests(taskIds),
-      onRequests: (service, lines) => this.#kept?.addRequests(service, lines),
+      onStatus: () => this.#sendDescription(),
+      onOpenRequests: (taskIds) => networkChannel.reportOpenRequests(taskIds),
+      onRequests: (service, lines) => this.#keptLogs?.addRequests(service, lines),
     });
-    const talk: NetworkTalk = new NetworkTalk({ networks, proxy, clock, send });
-    const withdrawal = new Withdrawal({ worker, reporter, send, clock, log });
+    const networkChannel: NetworkSessionHandler = new NetworkSessionHandler({ networks, proxy, clock, send });
+    const withdrawal = new TaskWithdrawer({ worker, reporter, send, clock, log });
     const samples = new SampleOutbox(sessions, clock);
-    const { signal } = this.#stop;
-    let isUp = false;
-    const look = this.#options.shortcomings;
-    const shortcomings = look && new Shortcomings({ look, onChange: () => this.#describe(), clock, log });
-    await this.#tidy('this host cannot have overlay networks', () => networks.open());
-    this.#describe = () => {
-      if (!isUp) return;
+    const { signal } = this.#stopController;
+    let isEngineUp = false;
+    const findShortcomings = this.#options.shortcomings;
+    const shortcomings =
+      findShortcomings &&
+      new ShortcomingMonitor({ findShortcomings, onChange: () => this.#sendDescription(), clock, log });
+    await this.#runBestEffort('this host cannot have overlay networks', () => networks.open());
+    this.#sendDescription = () => {
+      if (!isEngineUp) return;
       const { tlsInfo, notice = '', faults = [] } = owner?.describe() ?? {};
-      const dataPathAddr = dataPath.known.announced;
+      const dataPathAddr = dataPath.current.announced;
       const { wireguardKey, problems, encryption } = networks;
-      const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, listeners, notice };
-      sessions.describe(
-        describeNode(info(), {
-          ...own,
+      const nodeDetails = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, listeners, notice };
+      sessions.setDescription(
+        describeNode(getEngineInfo(), {
+          ...nodeDetails,
           encryption,
           bootId,
-          hostSubnets: networks.hostSubnets.known,
-          shortcomings: shortcomings?.known ?? [],
+          hostSubnets: networks.hostSubnets.subnets,
+          shortcomings: shortcomings?.lines ?? [],
           faults: [...runtime.faults, ...networks.faults, ...(shortcomings?.faults ?? []), ...faults],
           proxy: proxy?.status,
           paths: networks.paths.status,
@@ -299,61 +314,63 @@ export class Agent {
         }),
       );
     };
-    const onInfo = (told: EngineInfo): void => {
-      facts = told;
-      this.#hostname = told.hostname;
-      void this.#room.watch(told.imagesDir, signal);
-      isUp = true;
-      this.#describe();
+    const onInfo = (newInfo: EngineInfo): void => {
+      engineInfo = newInfo;
+      this.#hostname = newInfo.hostname;
+      void this.#imageSpace.watch(newInfo.imagesDir, signal);
+      isEngineUp = true;
+      this.#sendDescription();
     };
     void watchEngine(
       {
         engine,
         nodeId,
         clock,
-        backoff: new Backoff({ ...RECONNECT, random }),
+        backoff: new Backoff({ ...ENGINE_BACKOFF, random }),
         log,
         runtime,
-        beforeUp: (told) => this.#prepare(told),
-        onUp: (told, containers) => {
+        beforeUp: (newInfo) => this.#prepareEngine(newInfo),
+        onUp: (newInfo, containers) => {
           // The engine may have fixed a problem of this host, or the problem may have been that the engine was down.
-          if (facts || shortcomings?.known.length) shortcomings?.lookAgain();
-          isUp = true;
-          onInfo(told);
-          worker.engineUp(containers);
-          this.#kept?.engineUp();
+          if (engineInfo || shortcomings?.lines.length) shortcomings?.recheck();
+          isEngineUp = true;
+          onInfo(newInfo);
+          worker.handleEngineUp(containers);
+          this.#keptLogs?.handleEngineUp();
         },
         onInfo,
-        onEvent: (event) => worker.engineEvent(event),
+        onEvent: (event) => worker.handleEngineEvent(event),
         onStopping: ({ withHost }) => (withHost ? this.#beforeShutdown() : this.#beforeEngineStop()),
         onDown: () => {
-          isUp = false;
-          if (!signal.aborted) sessions.describe(undefined); // if aborted, the agent is just stopping
+          isEngineUp = false;
+          if (!signal.aborted) sessions.setDescription(undefined); // if aborted, the agent is just stopping
         },
       },
       signal,
     );
     void shortcomings?.watch(signal);
-    const onAddress = (): void => {
-      this.#describe();
+    const onAddressChange = (): void => {
+      this.#sendDescription();
       void networks.check();
     };
     const followAddress = async (): Promise<void> => {
-      if (!hasAddress && (await dataPath.untilFound(signal))) onAddress();
-      await dataPath.follow(signal, onAddress);
+      if (!hasAddress && (await dataPath.waitUntilFound(signal))) onAddressChange();
+      await dataPath.watchInterface(signal, onAddressChange);
     };
     void followAddress();
     if (meter) {
-      const onMeasured = (measured: Measured, at: Millis): void => {
-        this.#measured = measured;
-        samples.add(measured, at);
+      const onMeasured = (usage: NodeUsageSample, at: Millis): void => {
+        this.#latestUsage = usage;
+        samples.add(usage, at);
       };
-      const folders = () => ({ engine: facts?.rootDir, state: stateDir });
-      const running = () => worker.running();
+      const getFolders = () => ({ engine: engineInfo?.rootDir, state: stateDir });
+      const listRunningTasks = () => worker.listRunningTasks();
       const sources = { meter, engine, proxy, anonymousVolumes: this.#tunnels?.anonymousVolumes };
-      void new Sampler({ ...sources, tasks: running, folders, onMeasured, clock, log }).run(signal);
+      void new UsageSampler({ ...sources, tasks: listRunningTasks, folders: getFolders, onMeasured, clock, log }).run(
+        signal,
+      );
     }
-    this.#talking = sessions.run(signal);
+    this.#sessionLoop = sessions.run(signal);
     this.#state = state;
     this.#worker = worker;
     this.#networks = networks;
@@ -363,8 +380,8 @@ export class Agent {
   }
 
   /** Why this node has no session with a manager. "" if it has a session, or has not tried all managers yet. */
-  get absence(): string {
-    return this.#sessions?.absence(this.#options.ownPort() !== undefined) ?? '';
+  get disconnectReason(): string {
+    return this.#sessions?.getDisconnectReason(this.#options.ownPort() !== undefined) ?? '';
   }
   /** Whether this node has no session because it cannot reach the managers. */
   get isCutOff(): boolean {
@@ -372,19 +389,19 @@ export class Agent {
   }
 
   /** The resource usage of this node and its tasks. Undefined before the first measurement. */
-  get measured(): Measured | undefined {
-    return this.#measured;
+  get latestUsage(): NodeUsageSample | undefined {
+    return this.#latestUsage;
   }
 
   /**
    * Sends a new description of this node, after a change of its certificate, its trusted roots or its notice to users.
    */
-  describe(): void {
-    this.#describe();
+  sendDescription(): void {
+    this.#sendDescription();
   }
 
   /** Whether a service receives the connections to this port of the host. */
-  isPublished(at: Parameters<Networks['isPublished']>[0]): boolean {
+  isPublished(at: Parameters<NodeNetworkController['isPublished']>[0]): boolean {
     return this.#networks?.isPublished(at) ?? false;
   }
 
@@ -393,19 +410,19 @@ export class Agent {
    * state directory adopts them.
    */
   async stop(reason?: StopReason): Promise<void> {
-    await this.#stopWork(reason);
+    await this.#stopComponents(reason);
     this.#tunnels?.close();
   }
 
-  async #stopWork(reason?: StopReason): Promise<void> {
+  async #stopComponents(reason?: StopReason): Promise<void> {
     if (reason === 'shutdown') await this.#beforeShutdown();
-    else await this.#withdrawal?.settled(); // the engine may be stopping at the same time
+    else await this.#withdrawal?.waitUntilIdle(); // the engine may be stopping at the same time
     if (reason === 'restart') await this.#sessions?.announceRestart();
-    this.#stop.abort();
+    this.#stopController.abort();
     void this.#worker?.halt(); // do not wait for slow calls to the engine: the next agent finds their results
-    await this.#talking;
+    await this.#sessionLoop;
     await this.#proxy?.stop();
-    await this.#kept?.close();
+    await this.#keptLogs?.close();
     await this.#journal.close();
     await this.#networks?.close();
     await this.#state?.close();
@@ -422,14 +439,14 @@ export class Agent {
     const { engine, nodeId, log } = this.#options;
     await engine.listContainers({ [NODE_LABEL]: nodeId });
     await this.#sessions?.announceLeave();
-    await this.#stopWork();
+    await this.#stopComponents();
     await this.#worker?.halt(); // otherwise a container that is being created would be missed
-    await this.#tidy('cannot remove the proxy', async () => this.#proxy?.remove());
+    await this.#runBestEffort('cannot remove the proxy', async () => this.#proxy?.remove());
     await removeAllContainers(engine, nodeId, log);
-    const { err, left } = (await this.#networks?.removeAll()) ?? { err: '', left: '' };
+    const { err, left: leftovers } = (await this.#networks?.removeAll()) ?? { err: '', left: '' };
     if (err !== '') log.error({ err }, 'cannot remove all networks');
-    await this.#tidy('cannot remove the folder of files of tasks', () => this.#folder.remove());
-    return left;
+    await this.#runBestEffort('cannot remove the folder of files of tasks', () => this.#taskFiles.remove());
+    return leftovers;
   }
 
   async #beforeShutdown(): Promise<void> {
@@ -447,17 +464,17 @@ export class Agent {
   }
 
   /** Runs each time the engine becomes reachable. Tasks wait until this method has succeeded. */
-  async #prepare({ rootDir }: EngineInfo): Promise<void> {
+  async #prepareEngine({ rootDir }: EngineInfo): Promise<void> {
     try {
-      await this.#tunnels?.volumeWork.removeLeft();
+      await this.#tunnels?.volumeWork.removeLeftovers();
     } catch (error) {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
-      this.#options.log.error({ err: messageOf(error) }, 'cannot make the engine ready for tasks');
+      this.#options.log.error({ err: getErrorMessage(error) }, 'cannot make the engine ready for tasks');
     }
     await this.#journal.open(this.#options.journalStorage?.(rootDir));
   }
 
-  #isTask(containerId: string): boolean {
+  #isTaskContainer(containerId: string): boolean {
     return this.#worker?.hasContainer(containerId) ?? false;
   }
   async #hasVolume(name: string): Promise<boolean> {
@@ -471,11 +488,11 @@ export class Agent {
   }
 
   /** Runs `action`, and only logs a failure, since the agent can continue without it. */
-  async #tidy(failure: string, remove: () => Promise<void>): Promise<void> {
+  async #runBestEffort(failureMessage: string, action: () => Promise<void>): Promise<void> {
     try {
-      await remove();
+      await action();
     } catch (error) {
-      this.#options.log.error({ err: messageOf(error) }, failure);
+      this.#options.log.error({ err: getErrorMessage(error) }, failureMessage);
     }
   }
 }

@@ -3,33 +3,33 @@
  * accepts more writes, but loses them when the database is opened again. So this class reopens the database before the
  * next batch.
  */
-import type { Database, Operation } from './database.js';
+import type { AgentDatabase, DatabaseOperation } from './database.js';
 
 /** Whether opening a database failed because another process uses it. */
-export const isLocked = (error: unknown): boolean =>
+export const isDatabaseLocked = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && error.code === 'LEVEL_LOCKED';
 
 export class BatchWriter {
-  readonly #db: Database;
-  #hasFailed = false;
+  readonly #db: AgentDatabase;
+  #needsReopen = false;
   #isClosed = false;
 
   /** If `isOpen` is false, the first batch opens the database. */
-  constructor(db: Database, { isOpen = true }: { isOpen?: boolean } = {}) {
+  constructor(db: AgentDatabase, { isOpen = true }: { isOpen?: boolean } = {}) {
     this.#db = db;
-    this.#hasFailed = !isOpen;
+    this.#needsReopen = !isOpen;
   }
 
-  async write(operations: Operation[]): Promise<void> {
-    if (this.#hasFailed && !this.#isClosed) {
+  async write(operations: DatabaseOperation[]): Promise<void> {
+    if (this.#needsReopen && !this.#isClosed) {
       await this.#db.close();
       await this.#db.open();
-      this.#hasFailed = false;
+      this.#needsReopen = false;
     }
     try {
       await this.#db.batch(operations);
     } catch (error) {
-      this.#hasFailed = true;
+      this.#needsReopen = true;
       throw error;
     }
   }

@@ -8,7 +8,7 @@ import type { Task, TaskStatus } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { assignedTask, makeAssignments, testPreparer } from './testing/agent.js';
-import { Worker } from './worker.js';
+import { TaskWorker } from './worker.js';
 import { FakeProbes } from './testing/probes.js';
 
 /**
@@ -24,7 +24,7 @@ async function slotUnderHands(seed: number) {
   /** Containers that were started after the manager had learned of their end. Nothing can prevent that. */
   const surplus = new Set<string>();
   let current = 't0';
-  let worker: Worker;
+  let worker: TaskWorker;
   let sequence = 1;
 
   const onStatus = (taskId: string, { state }: TaskStatus): void => {
@@ -40,16 +40,16 @@ async function slotUnderHands(seed: number) {
       remove: (id: string) => void recorded.delete(id),
     };
     const parts = { engine, ...testPreparer(engine), clock, random: new SeededRandom(seed), log: silentLog, state };
-    const next = new Worker({ probes: new FakeProbes().probes, ...parts, onStatus, onForgotten: () => undefined }, [
+    const next = new TaskWorker({ probes: new FakeProbes().probes, ...parts, onStatus, onForgotten: () => undefined }, [
       ...recorded.values(),
     ]);
     worker = next;
     await engine.watchEvents(
       {},
-      (event) => next === worker && next.engineEvent(event),
+      (event) => next === worker && next.handleEngineEvent(event),
       () => undefined,
     );
-    next.engineUp(await engine.listContainers({ 'com.docker.swarm.node.id': 'n1' }));
+    next.handleEngineUp(await engine.listContainers({ 'com.docker.swarm.node.id': 'n1' }));
   };
   const running = (): string[] => engine.containers.filter(({ state }) => state === 'running').map(({ id }) => id);
   const check = (): void => {

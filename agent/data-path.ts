@@ -5,14 +5,14 @@
  */
 import { isIP } from 'node:net';
 import { pause, type Clock, type Millis } from '../lib/clock.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 
 /**
  * `announced` is the IP address at which other nodes reach this node, and `local` is the address from which it sends.
  * "" means unknown.
  */
-export interface DataPath {
+export interface DataPathAddresses {
   announced: string;
   local: string;
   /** Whether `local` is a temporary substitute for the intended address, which this host does not have yet. */
@@ -21,50 +21,50 @@ export interface DataPath {
   isOfInterface?: boolean;
 }
 
-export interface DataPathOptions {
-  look: () => Promise<DataPath>;
+export interface DataPathFinderOptions {
+  resolve: () => Promise<DataPathAddresses>;
   clock: Clock;
   log: Log;
 }
 
-const PERIOD: Millis = 500;
-const FOLLOW_PERIOD: Millis = 5_000;
+const RETRY_INTERVAL: Millis = 500;
+const WATCH_INTERVAL: Millis = 5_000;
 
 export class DataPathFinder {
-  readonly #options: DataPathOptions;
-  #known: DataPath = { announced: '', local: '' };
+  readonly #options: DataPathFinderOptions;
+  #current: DataPathAddresses = { announced: '', local: '' };
   /** Whether the problem has been logged. It is logged once. */
-  #told = false;
+  #hasLogged = false;
 
-  constructor(options: DataPathOptions) {
+  constructor(options: DataPathFinderOptions) {
     this.#options = options;
   }
 
-  get known(): DataPath {
-    return this.#known;
+  get current(): DataPathAddresses {
+    return this.#current;
   }
   /** Resolves the addresses again. Returns whether this node has its intended address. */
-  async look(): Promise<boolean> {
-    const { look, log } = this.#options;
+  async refresh(): Promise<boolean> {
+    const { resolve, log } = this.#options;
     let err = 'no route to any manager';
     try {
-      const found = await look();
-      if (found.local !== '' || this.#known.local === '') this.#known = found;
+      const found = await resolve();
+      if (found.local !== '' || this.#current.local === '') this.#current = found;
     } catch (error) {
-      err = messageOf(error);
+      err = getErrorMessage(error);
     }
-    const { announced, local, isStandIn = false } = this.#known;
-    if (!this.#told && local === '') log.error({ err }, 'the address of the data path is unknown');
-    if (!this.#told && local !== '' && isStandIn)
+    const { announced, local, isStandIn = false } = this.#current;
+    if (!this.#hasLogged && local === '') log.error({ err }, 'the address of the data path is unknown');
+    if (!this.#hasLogged && local !== '' && isStandIn)
       log.warn({ address: announced, meanwhile: local }, 'this host does not have the address of its data path yet');
-    this.#told = true;
+    this.#hasLogged = true;
     return local !== '' && !isStandIn;
   }
   /** Resolves to true once the node has its intended address, or to false when aborted. */
-  async untilFound(signal: AbortSignal): Promise<boolean> {
+  async waitUntilFound(signal: AbortSignal): Promise<boolean> {
     while (!signal.aborted) {
-      await pause(this.#options.clock, PERIOD, signal);
-      if (!signal.aborted && (await this.look())) return !signal.aborted;
+      await pause(this.#options.clock, RETRY_INTERVAL, signal);
+      if (!signal.aborted && (await this.refresh())) return !signal.aborted;
     }
     return false;
   }
@@ -72,15 +72,15 @@ export class DataPathFinder {
    * Calls `onChange` each time the interface that the user named gets a different address of the same IP version, until
    * aborted.
    */
-  async follow(signal: AbortSignal, onChange: () => void): Promise<void> {
-    const { look, clock, log } = this.#options;
-    while (this.#known.isOfInterface && !signal.aborted) {
-      await pause(clock, FOLLOW_PERIOD, signal);
-      const before = this.#known.local;
-      const found = await look().catch(() => this.#known); // the interface may be down for a while
+  async watchInterface(signal: AbortSignal, onChange: () => void): Promise<void> {
+    const { resolve, clock, log } = this.#options;
+    while (this.#current.isOfInterface && !signal.aborted) {
+      await pause(clock, WATCH_INTERVAL, signal);
+      const before = this.#current.local;
+      const found = await resolve().catch(() => this.#current); // the interface may be down for a while
       if (signal.aborted || found.local === before || isIP(found.local) !== isIP(before)) continue;
       log.warn({ before, now: found.local }, 'this host has a new address of its data path');
-      this.#known = found;
+      this.#current = found;
       onChange();
     }
   }

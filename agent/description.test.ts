@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { describeNode } from './description.js';
-import { readInfo } from './engine/docker-inspect.js';
+import { toEngineInfo } from './engine/docker-inspect.js';
 
 const answer = {
   Name: 'h1',
@@ -31,7 +31,7 @@ const HEALTHY = {
 };
 
 test('description: contains the engine’s facts and what the node’s administrator allows', () => {
-  const info = readInfo(answer, '1.50');
+  const info = toEngineInfo(answer, '1.50');
   assert.deepEqual([info.apiVersion, info.selinux], ['1.50', true]);
   const { resources, platform, engine, allowed, hostname } = describeNode(info, {
     ...HEALTHY,
@@ -57,14 +57,14 @@ test('description: an engine without generic resources has none', () => {
   for (const GenericResources of [null, undefined]) {
     const { GenericResources: _, ...rest } = answer;
     assert.deepEqual(
-      readInfo(GenericResources === null ? { ...rest, GenericResources } : rest, '1.41').genericResources,
+      toEngineInfo(GenericResources === null ? { ...rest, GenericResources } : rest, '1.41').genericResources,
       [],
     );
   }
 });
 
 test('description: a node that has lost encryption has a shortcoming; one that never had it has none', () => {
-  const info = readInfo(answer, '1.50');
+  const info = toEngineInfo(answer, '1.50');
   const problems = { networks: '', encryption: 'wg is missing' };
   const lacked = (wireguardKey: string) => describeNode(info, { ...HEALTHY, wireguardKey, problems });
   assert.deepEqual(lacked('key').shortcomings, ['wireguard: wg is missing']);
@@ -73,6 +73,6 @@ test('description: a node that has lost encryption has a shortcoming; one that n
 
 test('description: a host that emulates nothing differs from one that cannot tell', () => {
   const of = (emulated: string[] | undefined) =>
-    describeNode({ ...readInfo(answer, '1.50'), emulated }, { ...HEALTHY, wireguardKey: '' }).emulation;
+    describeNode({ ...toEngineInfo(answer, '1.50'), emulated }, { ...HEALTHY, wireguardKey: '' }).emulation;
   assert.deepEqual([of(['arm64']), of([]), of(undefined)], [{ architectures: ['arm64'] }, { architectures: [] }, null]);
 });

@@ -9,7 +9,7 @@ import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
 import type { PathStatus } from '../proto/gen/swarm/v1/PathStatus.js';
 import type { ProxyStatus } from '../proto/gen/swarm/v1/ProxyStatus.js';
 import type { TlsInfoInput } from '../proto/gen/swarm/v1/TlsInfo.js';
-import { cut } from '../lib/cut.js';
+import { truncateToBytes } from '../lib/truncate.js';
 import { limits } from '../lib/limits.js';
 import { BUILD, FEATURE_LEVEL } from '../lib/version.js';
 import { makeNodeDescription } from '../proto/objects.js';
@@ -18,10 +18,10 @@ import type { EngineInfo } from './engine/engine.js';
 import type { EncryptionStatus } from '../proto/gen/swarm/v1/EncryptionStatus.js';
 
 /** Maximum length of a shortcoming, and of each text of a fault. Managers refuse longer ones. */
-const SHORTCOMING_BYTES = 1024;
+const TEXT_BYTES_MAX = 1024;
 
 /** What a node reports about itself, in addition to its engine's info. */
-export interface OwnFacts {
+export interface LocalNodeInfo {
   /** What the node's administrator allows tasks to do (model/service/opt-ins.ts). */
   allowed: readonly string[];
   dataPathAddr: string;
@@ -50,10 +50,10 @@ export interface OwnFacts {
   writeRecords?: readonly WriteRecord[];
 }
 
-export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
-  const { networks, encryption } = own.problems;
+export function describeNode(info: EngineInfo, local: LocalNodeInfo): NodeDescription {
+  const { networks, encryption } = local.problems;
   // Encryption is optional, so its problem counts as a shortcoming only on a host that has had a WireGuard key.
-  const lost = own.wireguardKey !== '' && encryption !== '' ? [`wireguard: ${encryption}`] : [];
+  const encryptionShortcomings = local.wireguardKey !== '' && encryption !== '' ? [`wireguard: ${encryption}`] : [];
   return makeNodeDescription({
     hostname: info.hostname,
     platform: { architecture: info.architecture, os: info.os },
@@ -68,34 +68,36 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
       ),
     },
     engine: { engine_version: info.version, labels: info.labels, plugins: info.plugins },
-    allowed: [...own.allowed],
-    data_path_addr: own.dataPathAddr,
-    host_subnets: [...(own.hostSubnets ?? [])],
-    shortcomings: [...own.shortcomings, ...lost].map((each) => cut(each, SHORTCOMING_BYTES)),
-    faults: (own.faults ?? []).slice(0, limits.node_faults_max).map(shortened),
-    tls_info: own.tlsInfo ?? null,
-    notice: cut(own.notice, limits.status_text_bytes_max),
+    allowed: [...local.allowed],
+    data_path_addr: local.dataPathAddr,
+    host_subnets: [...(local.hostSubnets ?? [])],
+    shortcomings: [...local.shortcomings, ...encryptionShortcomings].map((text) =>
+      truncateToBytes(text, TEXT_BYTES_MAX),
+    ),
+    faults: (local.faults ?? []).slice(0, limits.node_faults_max).map(truncateFault),
+    tls_info: local.tlsInfo ?? null,
+    notice: truncateToBytes(local.notice, limits.status_text_bytes_max),
     tunnels: true,
-    wireguard_key: own.wireguardKey,
+    wireguard_key: local.wireguardKey,
     swarm_version: BUILD,
     feature_level: FEATURE_LEVEL,
-    network_problem: cut(networks, limits.status_text_bytes_max),
-    encryption_problem: cut(encryption, limits.status_text_bytes_max),
-    encryption: own.encryption
-      ? { ...own.encryption, problem: cut(own.encryption.problem, limits.status_text_bytes_max) }
+    network_problem: truncateToBytes(networks, limits.status_text_bytes_max),
+    encryption_problem: truncateToBytes(encryption, limits.status_text_bytes_max),
+    encryption: local.encryption
+      ? { ...local.encryption, problem: truncateToBytes(local.encryption.problem, limits.status_text_bytes_max) }
       : null,
-    docker_api: own.apiAt,
-    page: own.pageAt,
-    boot_id: own.bootId ?? '',
-    listeners: [...(own.listeners ?? [])],
-    proxy: own.proxy ?? null,
-    data_path_mtu: own.dataPathMtu ?? 0,
-    paths: own.paths ?? null,
-    write_records: [...(own.writeRecords ?? [])],
+    docker_api: local.apiAt,
+    page: local.pageAt,
+    boot_id: local.bootId ?? '',
+    listeners: [...(local.listeners ?? [])],
+    proxy: local.proxy ?? null,
+    data_path_mtu: local.dataPathMtu ?? 0,
+    paths: local.paths ?? null,
+    write_records: [...(local.writeRecords ?? [])],
   });
 }
 
-function shortened({ code, text, detail, advice }: NodeFault): NodeFault {
-  const short = (words: string): string => cut(words, SHORTCOMING_BYTES);
-  return { code, text: short(text), detail: short(detail), advice: short(advice) };
+function truncateFault({ code, text, detail, advice }: NodeFault): NodeFault {
+  const truncate = (value: string): string => truncateToBytes(value, TEXT_BYTES_MAX);
+  return { code, text: truncate(text), detail: truncate(detail), advice: truncate(advice) };
 }

@@ -9,10 +9,10 @@ import { SeededRandom } from '../lib/random.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { makeNodeDescription } from '../proto/objects.js';
-import { Reporter } from './reporter.js';
-import { Sessions } from './session.js';
+import { StatusReporter } from './reporter.js';
+import { SessionClient } from './session.js';
 import { assignedTask, makeAssignments } from './testing/agent.js';
-import type { Link, SessionEvents, Transport } from './transport.js';
+import type { ManagerLink, SessionEvents, AgentTransport } from './transport.js';
 
 type Manager = 'leads' | 'dead' | 'black hole' | 'busy' | 'silent' | { leader?: string };
 
@@ -27,7 +27,7 @@ const WELCOME = {
 };
 
 /** Several managers. Each answers a hello as the test has set it. */
-class Managers implements Transport {
+class Managers implements AgentTransport {
   readonly tried: { addr: string; at: number }[] = [];
   readonly now = new Map<string, Manager>();
   readonly #clock: SimClock;
@@ -44,11 +44,11 @@ class Managers implements Transport {
   get sessions(): string[] {
     return [...this.#open.keys()];
   }
-  open(addr: string): Link {
+  open(addr: string): ManagerLink {
     this.tried.push({ addr, at: this.#clock.monotonic() });
     let own: SessionEvents | undefined;
     return {
-      session: (events) => {
+      openSession: (events) => {
         own = events;
         this.#open.set(addr, events);
         this.#answer(addr, events);
@@ -59,7 +59,7 @@ class Managers implements Transport {
       close: () => void (this.#open.get(addr) === own && this.#open.delete(addr)),
     };
   }
-  knock(addr: string, signal: AbortSignal): Promise<boolean> {
+  canConnect(addr: string, signal: AbortSignal): Promise<boolean> {
     const manager = this.now.get(addr) ?? 'dead';
     if (manager !== 'black hole') return Promise.resolve(manager !== 'dead');
     return new Promise((resolve) => signal.addEventListener('abort', () => resolve(false)));
@@ -99,9 +99,9 @@ class Managers implements Transport {
 function setUp(managers: Record<string, Manager>, known = Object.keys(managers)) {
   const clock = new SimClock();
   const transport = new Managers(clock, managers);
-  const reporter = new Reporter({ clock });
+  const reporter = new StatusReporter({ clock });
   const sets: string[] = [];
-  const sessions = new Sessions({
+  const sessions = new SessionClient({
     transport,
     managers: () => known,
     clock,
@@ -118,12 +118,12 @@ function setUp(managers: Record<string, Manager>, known = Object.keys(managers))
       onTunnelRequest: () => undefined,
       onLogCancel: () => undefined,
       onNetworkCheck: () => undefined,
-      onWithdrawn: () => undefined,
-      onBegun: () => undefined,
-      onEnded: () => undefined,
+      onWithdrawalAck: () => undefined,
+      onSessionStarted: () => undefined,
+      onSessionEnded: () => undefined,
     },
   });
-  sessions.describe(makeNodeDescription({ hostname: 'host' }));
+  sessions.setDescription(makeNodeDescription({ hostname: 'host' }));
   const stop = new AbortController();
   const running = sessions.run(stop.signal);
   const end = async (): Promise<void> => {

@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../lib/clock.js';
-import { Faults } from './faults.js';
+import { FaultTracker } from './faults.js';
 
 test('faults: neither a short fault nor an error that differs with each attempt causes many reports', async () => {
   const clock = new SimClock();
   const reports: string[] = [];
-  const faults: Faults = new Faults({ clock, onChange: () => reports.push(faults.lasting[0]?.detail ?? 'none') });
+  const faults: FaultTracker = new FaultTracker({
+    clock,
+    onChange: () => reports.push(faults.confirmed[0]?.detail ?? 'none'),
+  });
   for (const detail of ['a', 'b', '', 'c', 'd', 'e', 'f', 'g', '']) {
-    faults.noteError({ code: 'network_failed', text: 'fails', advice: '' }, detail);
+    faults.reportError({ code: 'network_failed', text: 'fails', advice: '' }, detail);
     await clock.advance(6_000);
   }
   assert.deepEqual(reports, ['e', 'none']);

@@ -8,15 +8,15 @@ import type { DistributionPackaging } from '../host/distributions.js';
 import { adviseOptionalPart, OPTIONAL_PARTS, type OptionalPartName } from '../host/network/optional-parts.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
-import type { Fault, FaultCode } from '../model/node/faults.js';
+import type { KnownNodeFault, FaultCode } from '../model/node/faults.js';
 
 /**
  * How often a confirmed fault's details may change. An error message may differ with each attempt, for example by an
  * id.
  */
-const REWORD_AFTER: Millis = 300_000;
+const DETAIL_UPDATE_INTERVAL: Millis = 300_000;
 
-export interface FaultsOptions {
+export interface FaultTrackerOptions {
   clock: Clock;
   /** Called when `confirmed` has changed. */
   onChange: () => void;
@@ -24,67 +24,67 @@ export interface FaultsOptions {
   recheck?: () => void;
 }
 
-interface Sighting {
-  fault: Fault;
+interface TrackedFault {
+  fault: KnownNodeFault;
   /** When the fault was first found, confirmed, or last updated. */
   at: Millis;
-  isLasting: boolean;
+  isConfirmed: boolean;
 }
 
-export class Faults {
-  readonly #options: FaultsOptions;
-  readonly #byCheck = new Map<string, Sighting[]>();
+export class FaultTracker {
+  readonly #options: FaultTrackerOptions;
+  readonly #byCheck = new Map<string, TrackedFault[]>();
   #cancelRecheck: Cancel | undefined;
   #isStopped = false;
 
-  constructor(options: FaultsOptions) {
+  constructor(options: FaultTrackerOptions) {
     this.#options = options;
   }
 
-  get lasting(): Fault[] {
-    return [...this.#byCheck.values()].flat().flatMap(({ fault, isLasting }) => (isLasting ? fault : []));
+  get confirmed(): KnownNodeFault[] {
+    return [...this.#byCheck.values()].flat().flatMap(({ fault, isConfirmed }) => (isConfirmed ? fault : []));
   }
 
   /** Replaces the faults that a check has found. A fault is identified by its `text`. */
-  note(check: string, found: readonly Fault[]): void {
+  report(check: string, found: readonly KnownNodeFault[]): void {
     if (this.#isStopped) return;
-    const before = this.lasting;
-    const earlier = this.#byCheck.get(check) ?? [];
-    const sightings = found.map((fault) => this.#sightingOf(fault, earlier));
-    this.#byCheck.set(check, sightings);
-    if (sightings.some(({ isLasting }) => !isLasting)) this.#recheckLater();
-    if (!isDeepStrictEqual(before, this.lasting)) this.#options.onChange();
+    const before = this.confirmed;
+    const previous = this.#byCheck.get(check) ?? [];
+    const tracked = found.map((fault) => this.#track(fault, previous));
+    this.#byCheck.set(check, tracked);
+    if (tracked.some(({ isConfirmed }) => !isConfirmed)) this.#scheduleRecheck();
+    if (!isDeepStrictEqual(before, this.confirmed)) this.#options.onChange();
   }
   /** Like `report`, for a check with only one kind of fault. `detail` is the check's error, or "" if it has passed. */
-  noteError(kind: FaultKind, detail: string): void {
-    this.note(kind.text, detail === '' ? [] : [{ ...kind, detail }]);
+  reportError(kind: FaultKind, detail: string): void {
+    this.report(kind.text, detail === '' ? [] : [{ ...kind, detail }]);
   }
   stop(): void {
     this.#isStopped = true;
     this.#cancelRecheck?.();
   }
 
-  #sightingOf(fault: Fault, earlier: readonly Sighting[]): Sighting {
+  #track(fault: KnownNodeFault, previous: readonly TrackedFault[]): TrackedFault {
     const now = this.#options.clock.monotonic();
-    const last = earlier.find((each) => each.fault.text === fault.text);
-    if (!last) return { fault, at: now, isLasting: false };
-    const wait = last.isLasting ? REWORD_AFTER : limits.node_fault_confirm_ms;
-    return now - last.at < wait ? last : { fault, at: now, isLasting: true };
+    const last = previous.find((candidate) => candidate.fault.text === fault.text);
+    if (!last) return { fault, at: now, isConfirmed: false };
+    const wait = last.isConfirmed ? DETAIL_UPDATE_INTERVAL : limits.node_fault_confirm_ms;
+    return now - last.at < wait ? last : { fault, at: now, isConfirmed: true };
   }
-  #recheckLater(): void {
+  #scheduleRecheck(): void {
     const { clock, recheck } = this.#options;
     if (!recheck) return;
     this.#cancelRecheck ??= clock.after(limits.node_fault_confirm_ms, () => {
       this.#cancelRecheck = undefined;
-      if ([...this.#byCheck.values()].flat().some(({ isLasting }) => !isLasting)) recheck();
+      if ([...this.#byCheck.values()].flat().some(({ isConfirmed }) => !isConfirmed)) recheck();
     });
   }
 }
 
-export type FaultKind = Omit<Fault, 'detail'>;
+export type FaultKind = Omit<KnownNodeFault, 'detail'>;
 
 /** Returns the kind of fault for failing work that the node retries until it succeeds. */
-export const retried = (code: FaultCode, text: string): FaultKind => ({
+export const createRetryingFault = (code: FaultCode, text: string): FaultKind => ({
   code,
   text,
   advice: 'Remove the cause on that host. The node keeps trying',
@@ -93,7 +93,10 @@ export const retried = (code: FaultCode, text: string): FaultKind => ({
 /**
  * Returns the kind of fault for a missing optional component, without which networks still work. It causes no alert.
  */
-export const degraded = (part: OptionalPartName, packaging: DistributionPackaging | undefined): FaultKind => ({
+export const createDegradedFault = (
+  part: OptionalPartName,
+  packaging: DistributionPackaging | undefined,
+): FaultKind => ({
   code: 'degraded',
   text: OPTIONAL_PARTS[part].loss,
   advice: adviseOptionalPart(part, packaging),

@@ -5,7 +5,7 @@ import type { Millis } from '../lib/clock.js';
  * The number of intervals without a response after which a manager counts as silent. Twice the delay that the manager
  * has reported is added.
  */
-const SILENT_AFTER = 4;
+const SILENT_INTERVALS = 4;
 
 /**
  * Time is counted in calls of `tick`. There are no calls while this process is stalled, so the manager is not blamed
@@ -17,20 +17,20 @@ export class HeartbeatPacer {
   /** Half of the heartbeat period, so that one late heartbeat does no harm. */
   interval: Millis = 0;
   /** The number of intervals since the oldest unanswered heartbeat, including the interval in which it was sent. */
-  #waited = 0;
+  #unansweredIntervals = 0;
   #skipped = 0;
 
   /** Whether a response has been missing for more than one interval. */
   get isOverdue(): boolean {
-    return this.#waited > 1;
+    return this.#unansweredIntervals > 1;
   }
   get isSilent(): boolean {
-    return this.#waited > SILENT_AFTER + (2 * this.delay) / this.interval;
+    return this.#unansweredIntervals > SILENT_INTERVALS + (2 * this.delay) / this.interval;
   }
 
   /** Any message from the manager counts. */
   recordResponse(): void {
-    this.#waited = 0;
+    this.#unansweredIntervals = 0;
   }
   /**
    * Call this after each interval. Returns whether to send a heartbeat. Managers that are behind get fewer heartbeats,
@@ -38,10 +38,10 @@ export class HeartbeatPacer {
    * host still acknowledges packets.
    */
   tick(): boolean {
-    if (this.#waited > 0) return this.#waited++ % SILENT_AFTER === 0;
+    if (this.#unansweredIntervals > 0) return this.#unansweredIntervals++ % SILENT_INTERVALS === 0;
     if (this.#skipped++ < Math.min(2, Math.floor(this.delay / this.interval))) return false;
     this.#skipped = 0;
-    this.#waited = 1;
+    this.#unansweredIntervals = 1;
     return true;
   }
 }

@@ -4,7 +4,7 @@ import { SimClock } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import { silentLog } from '../lib/log.js';
 import { FakeEngine } from './testing/fake-engine.js';
-import { Logs } from './logs.js';
+import { LogPublisher } from './logs.js';
 import { FakeTransport } from './testing/agent.js';
 
 async function setUp(logDriver = 'json-file') {
@@ -14,7 +14,7 @@ async function setUp(logDriver = 'json-file') {
   const { id } = await engine.createContainer({ name: 'a', Image: 'app', Labels: {}, HostConfig });
   await engine.startContainer(id);
   const containerId = (taskId: string) => Promise.resolve(taskId === 't1' ? id : undefined);
-  const logs = new Logs({ engine, nodeId: 'n1', log: silentLog, containerId });
+  const logs = new LogPublisher({ engine, nodeId: 'n1', log: silentLog, containerId });
   const transport = new FakeTransport();
   const request = (follow: boolean, tasks = ['t1']) => ({
     subscription_id: 'l1',

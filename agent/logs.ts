@@ -7,16 +7,16 @@
  * Writes: each task's lines in order, reading from the engine no faster than the manager accepts them.
  * Never: stores lines.
  */
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { LogPublicationInput } from '../proto/gen/swarm/v1/LogPublication.js';
 import type { LogRequest } from '../proto/gen/swarm/v1/LogRequest.js';
-import type { EngineLogLine, LogQuery } from '../engine/streams/logs.js';
+import type { EngineLogLine, EngineLogQuery } from '../engine/streams/logs.js';
 import type { Engine } from './engine/engine.js';
 import type { LogSink } from './transport.js';
 
-export interface LogsOptions {
+export interface LogPublisherOptions {
   engine: Engine;
   nodeId: string;
   log: Log;
@@ -24,13 +24,13 @@ export interface LogsOptions {
   containerId: (taskId: string, signal: AbortSignal) => Promise<string | undefined>;
 }
 
-const EVERYTHING: LogQuery = { follow: false, tail: -1, since: '', stdout: true, stderr: true };
+const DEFAULT_QUERY: EngineLogQuery = { follow: false, tail: -1, since: '', stdout: true, stderr: true };
 
-export class Logs {
-  readonly #options: LogsOptions;
+export class LogPublisher {
+  readonly #options: LogPublisherOptions;
   readonly #subscriptions = new Map<string, AbortController>();
 
-  constructor(options: LogsOptions) {
+  constructor(options: LogPublisherOptions) {
     this.#options = options;
   }
 
@@ -44,7 +44,7 @@ export class Logs {
       await Promise.all(request.task_ids.map((taskId) => this.#publishTask(taskId, request, sink, stop.signal)));
     } catch (error) {
       stop.abort(error); // the manager accepts no more, so stop the other tasks as well
-      this.#options.log.info({ subscription: id, err: messageOf(error) }, 'nobody reads these logs any more');
+      this.#options.log.info({ subscription: id, err: getErrorMessage(error) }, 'nobody reads these logs any more');
     } finally {
       if (this.#subscriptions.get(id) === stop) this.#subscriptions.delete(id);
       sink.end();
@@ -60,16 +60,16 @@ export class Logs {
 
   async #publishTask(taskId: string, request: LogRequest, sink: LogSink, signal: AbortSignal): Promise<void> {
     const { engine, containerId, nodeId } = this.#options;
-    const send = (more: LogPublicationInput) => sink.send({ subscription_id: request.subscription_id, ...more });
-    const { follow, tail, since, stdout, stderr } = request.options ?? EVERYTHING;
+    const send = (fields: LogPublicationInput) => sink.send({ subscription_id: request.subscription_id, ...fields });
+    const { follow, tail, since, stdout, stderr } = request.options ?? DEFAULT_QUERY;
     const query = { follow, tail, since, stdout, stderr };
     const container = await containerId(taskId, follow ? signal : AbortSignal.abort());
-    const source = linesOf(engine, container, query, signal);
+    const source = readLogBatches(engine, container, query, signal);
     for await (const batch of source) {
       if (signal.aborted) return;
       if ('err' in batch) await send({ err: `task ${taskId}: ${batch.err}` });
       else {
-        for (const lines of portions(batch.lines)) {
+        for (const lines of splitIntoBatches(batch.lines)) {
           await send({ lines: lines.map((line) => ({ ...line, task_id: taskId, node_id: nodeId })) });
         }
       }
@@ -79,30 +79,30 @@ export class Logs {
 }
 
 /** Splits lines into batches that fit into one message, by their number and their bytes. */
-function* portions(lines: readonly EngineLogLine[]): Generator<EngineLogLine[]> {
-  let portion: EngineLogLine[] = [];
+function* splitIntoBatches(lines: readonly EngineLogLine[]): Generator<EngineLogLine[]> {
+  let batch: EngineLogLine[] = [];
   let bytes = 0;
-  for (const whole of lines) {
-    const line = { ...whole, data: whole.data.subarray(0, limits.log_published_line_bytes_max) };
+  for (const original of lines) {
+    const line = { ...original, data: original.data.subarray(0, limits.log_published_line_bytes_max) };
     bytes += line.data.length;
-    if (portion.length === limits.log_batch_lines_max || (portion.length > 0 && bytes > limits.log_batch_bytes_max)) {
-      yield portion;
-      portion = [];
+    if (batch.length === limits.log_batch_lines_max || (batch.length > 0 && bytes > limits.log_batch_bytes_max)) {
+      yield batch;
+      batch = [];
       bytes = line.data.length;
     }
-    portion.push(line);
+    batch.push(line);
   }
-  if (portion.length > 0) yield portion;
+  if (batch.length > 0) yield batch;
 }
 
 /**
  * Yields the engine's lines. An error of the engine is yielded as the last item, so that callers can tell it from a
  * failure to send.
  */
-async function* linesOf(
+async function* readLogBatches(
   engine: Engine,
   containerId: string | undefined,
-  query: LogQuery,
+  query: EngineLogQuery,
   signal: AbortSignal,
 ): AsyncGenerator<{ lines: EngineLogLine[] } | { err: string }> {
   if (containerId === undefined) return;
@@ -113,7 +113,7 @@ async function* linesOf(
       try {
         next = await source.next();
       } catch (error) {
-        yield { err: messageOf(error) };
+        yield { err: getErrorMessage(error) };
         return;
       }
       if (next.done) return;

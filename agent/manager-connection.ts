@@ -3,17 +3,17 @@
  * connection is reported as slow, and the agent may try another manager meanwhile. A slow connection is closed only if
  * the manager's host does not answer, or after SILENCE_MAX.
  */
-import { onBeat } from '../lib/beats.js';
+import { alignToTick } from '../lib/timer-alignment.js';
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
-import { SILENCE_MAX } from '../proto/rpc/tcp-connection.js';
+import { PEER_SILENCE_MAX } from '../proto/rpc/tcp-connection.js';
 import { HeartbeatPacer } from './heartbeats.js';
-import { afterListening } from './pause.js';
-import type { ConnectionAttempt, Ended } from './route.js';
-import type { Link, SessionStream } from './transport.js';
+import { setResponseTimeout } from './pause.js';
+import type { ConnectionAttempt, ConnectionOutcome } from './manager-picker.js';
+import type { ManagerLink, SessionStream } from './transport.js';
 
 /**
  * `dialing`: until the manager's kernel accepts the connection. `handshaking`: during the TLS handshake. `connected`:
@@ -21,27 +21,27 @@ import type { Link, SessionStream } from './transport.js';
  */
 export type ConnectionPhase = 'dialing' | 'handshaking' | 'connected' | 'welcomed' | 'ended';
 
-export interface ConnectionEvents {
+export interface ManagerConnectionEvents {
   onConnected(): void;
   /** The phase is `welcomed` before the first call. */
   onMessage(message: ManagerMessage): void;
-  onSlow(outcome: Ended): void;
+  onSlow(outcome: ConnectionOutcome): void;
   /** Called when a manager that was slow sends a message again. */
   onRecovered(): void;
   /** Called once, also after `end`. No other call follows. */
-  onEnd(outcome: Ended): void;
+  onEnd(outcome: ConnectionOutcome): void;
 }
 
 /** Time between two checks of a slow manager's host. */
-const HOST_CHECK: Millis = 2_000;
+const HOST_CHECK_INTERVAL: Millis = 2_000;
 
 export class ManagerConnection {
   readonly addr: string;
-  readonly link: Link;
+  readonly link: ManagerLink;
   readonly heartbeats = new HeartbeatPacer();
   readonly #attempt: ConnectionAttempt;
   readonly #clock: Clock;
-  readonly #events: ConnectionEvents;
+  readonly #events: ManagerConnectionEvents;
   readonly #stream: SessionStream;
   readonly #openedAt: Millis;
   #phase: ConnectionPhase = 'dialing';
@@ -56,7 +56,7 @@ export class ManagerConnection {
   #cancelTimer: Cancel;
   #cancelHostCheck: Cancel | undefined;
 
-  constructor(link: Link, attempt: ConnectionAttempt, clock: Clock, events: ConnectionEvents) {
+  constructor(link: ManagerLink, attempt: ConnectionAttempt, clock: Clock, events: ManagerConnectionEvents) {
     this.addr = attempt.addr;
     this.link = link;
     this.#attempt = attempt;
@@ -64,10 +64,10 @@ export class ManagerConnection {
     this.#events = events;
     this.#openedAt = clock.monotonic();
     const { connectTimeout } = attempt;
-    this.#cancelTimer = afterListening(clock, connectTimeout, () =>
+    this.#cancelTimer = setResponseTimeout(clock, connectTimeout, () =>
       this.end(this.#toError(describeTimeout('connection', connectTimeout))),
     );
-    this.#stream = link.session({
+    this.#stream = link.openSession({
       onAccepted: () => void (this.#phase === 'dialing' && this.#enter('handshaking', attempt.handshakeTimeout)),
       onConnected: () => this.#handleConnected(),
       onMessage: (message) => this.#receive(message),
@@ -103,7 +103,7 @@ export class ManagerConnection {
     this.#clearOverdue();
     this.#cancelTimer();
     const detail = describeTimeout(phase === 'connected' ? 'welcome' : 'connection', timeout);
-    this.#cancelTimer = afterListening(this.#clock, timeout, () => this.#markOverdue(detail));
+    this.#cancelTimer = setResponseTimeout(this.#clock, timeout, () => this.#markOverdue(detail));
   }
   #handleConnected(): void {
     this.#connectedAfter = this.#clock.monotonic() - this.#openedAt;
@@ -123,8 +123,8 @@ export class ManagerConnection {
   }
   #startHeartbeats({ heartbeat_period, answers_heartbeats }: Welcome): void {
     const { heartbeats } = this;
-    const beat = (): void => {
-      this.#cancelTimer = this.#clock.after(onBeat(this.#clock, heartbeats.interval), beat);
+    const onHeartbeatTimer = (): void => {
+      this.#cancelTimer = this.#clock.after(alignToTick(this.#clock, heartbeats.interval), onHeartbeatTimer);
       if (!answers_heartbeats || heartbeats.tick()) this.send({ heartbeat: {} });
       if (heartbeats.isSilent && !this.#overdue) this.#markOverdue('it does not answer heartbeats');
     };
@@ -132,7 +132,7 @@ export class ManagerConnection {
     this.#welcomedAt ??= this.#clock.monotonic();
     heartbeats.interval = nanosToMillis(heartbeat_period) / 2;
     this.#cancelTimer();
-    this.#cancelTimer = this.#clock.after(heartbeats.interval, beat);
+    this.#cancelTimer = this.#clock.after(heartbeats.interval, onHeartbeatTimer);
   }
 
   #markOverdue(detail: string): void {
@@ -148,8 +148,8 @@ export class ManagerConnection {
     const isResponsive = await this.link.isHostResponsive();
     if (!overdue || overdue !== this.#overdue || this.#phase === 'ended') return;
     const reason = this.#toError(overdue.detail);
-    if (!isResponsive || this.#clock.monotonic() - overdue.since > SILENCE_MAX) return this.end(reason);
-    this.#cancelHostCheck = this.#clock.after(HOST_CHECK, () => void this.#checkHost());
+    if (!isResponsive || this.#clock.monotonic() - overdue.since > PEER_SILENCE_MAX) return this.end(reason);
+    this.#cancelHostCheck = this.#clock.after(HOST_CHECK_INTERVAL, () => void this.#checkHost());
     if (overdue.isReported) return;
     overdue.isReported = true;
     this.#events.onSlow(this.#toOutcome(reason));
@@ -158,11 +158,11 @@ export class ManagerConnection {
   #toError(detail: string): Error {
     return swarmError('UNREACHABLE', { addr: this.addr, detail });
   }
-  #toOutcome(reason: Error): Ended {
+  #toOutcome(reason: Error): ConnectionOutcome {
     const lasted = this.#welcomedAt === undefined ? 0 : this.#clock.monotonic() - this.#welcomedAt;
     return { addr: this.addr, reason, connectedAfter: this.#connectedAfter, lasted };
   }
 }
 
-const describeTimeout = (what: string, timeout: Millis): string =>
-  `no ${what} within ${Math.round(timeout / 100) / 10} s`;
+const describeTimeout = (awaited: string, timeout: Millis): string =>
+  `no ${awaited} within ${Math.round(timeout / 100) / 10} s`;

@@ -6,13 +6,13 @@
 import { isIP } from 'node:net';
 import { SwarmError } from '../lib/errors.js';
 import { parseAddr } from '../proto/rpc/address.js';
-import type { Commands } from './network/commands.js';
+import type { CommandRunner } from './network/commands.js';
 
 /**
  * Deletes the kernel's entry for this address if it is incomplete. The next packet then sends a new request. `addr`:
  * host:port. Ignores errors of the command.
  */
-export async function flushNeighbour(commands: Commands, addr: string): Promise<void> {
+export async function flushNeighbour(commands: CommandRunner, addr: string): Promise<void> {
   const { host } = parseAddr(addr);
   if (isIP(host) === 0) return;
   try {

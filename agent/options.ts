@@ -4,35 +4,35 @@ import type { DiskSpace } from '../lib/disk.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
-import type { DataPath } from './data-path.js';
-import type { Databases } from './database.js';
-import type { TaskFiles } from './dependencies/folder.js';
+import type { DataPathAddresses } from './data-path.js';
+import type { DatabaseFactory } from './database.js';
+import type { TaskFileStore } from './dependencies/folder.js';
 import type { JournalStorage } from './directories/write-journal.js';
 import type { Engine } from './engine/engine.js';
 import type { CreateProxy } from './ingress/proxy.js';
 import type { LogHost } from './kept-logs/kept-logs.js';
-import type { Commands } from './network/commands.js';
-import type { NetworksOptions } from './network/networks.js';
+import type { CommandRunner } from './network/commands.js';
+import type { NetworksOptions } from './network/network-controller.js';
 import type { AgentOwner } from './owner.js';
-import type { Probes } from './ready/checker.js';
+import type { ContainerProbes } from './ready/checker.js';
 import type { FindShortcomings } from './shortcomings.js';
-import type { Transport } from './transport.js';
+import type { AgentTransport } from './transport.js';
 import type { CreateTunnels } from './tunnels.js';
-import type { Meter } from './usage/meter.js';
+import type { UsageMeter } from './usage/meter.js';
 
 export interface AgentOptions {
   nodeId: string;
   /** Connects to managers: `createGrpcTransport(identity)`. */
-  transport: Transport;
+  transport: AgentTransport;
   /** Addresses (host:port) of the known managers. Called before each attempt. */
   managers: () => readonly string[];
   engine: Engine;
   /** Runs the readiness checks of tasks: `createHostProbes(…)`. */
-  probes: Probes;
+  probes: ContainerProbes;
   /** The agent keeps its state in `<stateDir>/agent`. */
   stateDir: string;
   /** Opens the agent's databases. Default: LevelDB on the host's disk. */
-  databases?: Databases;
+  databases?: DatabaseFactory;
   /**
    * Returns the storage for the records of which services have written to which directories: `createJournalFile(…)`.
    * Undefined: the records are kept only in memory.
@@ -41,7 +41,7 @@ export interface AgentOptions {
   /** Folder for the files of tasks' secrets and configs. A tmpfs is mounted there unless it is already on a tmpfs. */
   tasksDir: string;
   /** Default: the files in `tasksDir`. */
-  taskFiles?: TaskFiles;
+  taskFiles?: TaskFileStore;
   /** Path of the socket on which swarmd serves the Docker API on this host. Undefined: there is none. */
   dockerApi?: string | undefined;
   /** Where this host serves the Docker API over the network as a manager, as "address:port". Undefined: nowhere. */
@@ -59,7 +59,7 @@ export interface AgentOptions {
   /** Returns the space on the disk that contains a folder. Undefined: no images are removed to free space. */
   disk?: (folder: string) => DiskSpace;
   /** Reads the resource usage of the host and its containers. Undefined: the node takes no usage samples. */
-  meter?: Meter | undefined;
+  meter?: UsageMeter | undefined;
   /** Where the node stores the logs of its tasks. Undefined: it stores none. */
   logHost?: LogHost | undefined;
   /** Default: a name server that answers containers at the gateways of their networks. */
@@ -68,14 +68,14 @@ export interface AgentOptions {
   sendProbe?: NetworksOptions['sendProbe'];
   sendSyn?: NetworksOptions['sendSyn'];
   /** Runs the system's programs that configure networks. */
-  commands: Commands;
+  commands: CommandRunner;
   /**
    * The TCP port on which this node listens as a manager. No service can use it on this node. Undefined: the node is no
    * manager. Called repeatedly.
    */
   ownPort: () => number | undefined;
   /** Finds the address of this node's end of overlay networks. Called until it finds an address. */
-  dataPath: () => Promise<DataPath>;
+  dataPath: () => Promise<DataPathAddresses>;
   clock: Clock;
   random: Random;
   log: Log;

@@ -7,7 +7,7 @@ import type { NodeFault } from '../proto/gen/swarm/v1/NodeFault.js';
 import type { TlsInfoInput } from '../proto/gen/swarm/v1/TlsInfo.js';
 import type { NodeRole } from '../proto/types.js';
 
-export interface SessionFacts {
+export interface AgentSessionInfo {
   /** Address of the manager that this agent is connected to. */
   addr: string;
   /** Whether this node may read the cluster's state, even as a worker. */
@@ -15,7 +15,7 @@ export interface SessionFacts {
 }
 
 /** A manager's update about this node. Any field may be unchanged. */
-export interface NodeUpdate extends SessionFacts {
+export interface NodeUpdate extends AgentSessionInfo {
   /** Addresses of all managers. A manager always knows at least itself, so an empty list carries no information. */
   managers: readonly string[];
   /** The role that this node should have. */

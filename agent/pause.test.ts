@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock, type Clock } from '../lib/clock.js';
-import { afterListening } from './pause.js';
+import { setResponseTimeout } from './pause.js';
 
 test('afterListening: a timeout does not end because this process stood still', async () => {
   const clock = new SimClock();
@@ -13,7 +13,7 @@ test('afterListening: a timeout does not end because this process stood still', 
   };
   const start = clock.monotonic();
   const ended: number[] = [];
-  afterListening(stalling, 800, () => ended.push(clock.monotonic() - start));
+  setResponseTimeout(stalling, 800, () => ended.push(clock.monotonic() - start));
   await clock.advance(10_000);
   assert.deepEqual(ended, [5_700]);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimClock } from '../lib/clock.js';
-import { untilBack } from './reconnect-probe.js';
+import { waitForManagerToReturn } from './reconnect-probe.js';
 
 function probe(addrs: string[], answers: string[] = []) {
   const clock = new SimClock();
@@ -14,7 +14,9 @@ function probe(addrs: string[], answers: string[] = []) {
   };
   const stop = new AbortController();
   let isBack = false;
-  const done = untilBack(addrs, { clock, knock, signal: stop.signal }).then(() => (isBack = true));
+  const done = waitForManagerToReturn(addrs, { clock, canConnect: knock, signal: stop.signal }).then(
+    () => (isBack = true),
+  );
   return { clock, answering, knocks, stop, done, isBack: () => isBack };
 }
 

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../lib/clock.js';
 import { silentLog } from '../lib/log.js';
-import { containerConfig } from './engine/container-config.js';
+import { buildContainerConfig } from './engine/container-config.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { removeAllContainers } from './remove-all.js';
 import { assignedTask } from './testing/agent.js';
 
 test('remove-all: containers that a user runs from an image of a task’s container stay', async () => {
   const engine = new FakeEngine({ clock: new SimClock(), images: { app: {} } });
-  const made = containerConfig(assignedTask('t1'), {
+  const made = buildContainerConfig(assignedTask('t1'), {
     nodeId: 'n1',
     files: [],
     selinux: false,

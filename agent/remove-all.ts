@@ -1,23 +1,23 @@
 /** Removes the containers and networks of a node that leaves its cluster. */
-import { isOfTask } from '../engine/own-containers.js';
-import { hasCode, messageOf } from '../lib/errors.js';
+import { isTaskContainer } from '../engine/own-containers.js';
+import { hasCode, getErrorMessage } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import { NODE_LABEL } from '../engine/labels.js';
 import type { Engine } from './engine/engine.js';
-import { Networks, type NetworksOptions } from './network/networks.js';
-import { removeContainer } from './worker.js';
+import { NodeNetworkController, type NetworksOptions } from './network/network-controller.js';
+import { stopAndRemoveContainer } from './worker.js';
 
 /**
  * Stops and removes all containers that this node's agent has created. Throws ENGINE_UNREACHABLE. A container that the
  * engine refuses to remove stays: as with Docker, this does not keep the node from leaving its cluster.
  */
 export async function removeAllContainers(engine: Engine, nodeId: string, log: Log): Promise<void> {
-  const containers = (await engine.listContainers({ [NODE_LABEL]: nodeId })).filter(isOfTask);
-  const removals = await Promise.allSettled(containers.map(({ id }) => removeContainer(engine, id)));
+  const containers = (await engine.listContainers({ [NODE_LABEL]: nodeId })).filter(isTaskContainer);
+  const removals = await Promise.allSettled(containers.map(({ id }) => stopAndRemoveContainer(engine, id)));
   for (const [i, removal] of removals.entries()) {
     if (removal.status === 'fulfilled') continue;
     if (!hasCode(removal.reason, 'ENGINE_REFUSED')) throw removal.reason;
-    log.error({ container: containers[i]?.id, err: messageOf(removal.reason) }, 'cannot remove a container');
+    log.error({ container: containers[i]?.id, err: getErrorMessage(removal.reason) }, 'cannot remove a container');
   }
 }
 
@@ -28,11 +28,16 @@ export async function removeAllContainers(engine: Engine, nodeId: string, log: L
 export async function removeAllNetworks(
   options: Pick<NetworksOptions, 'nodeId' | 'engine' | 'commands' | 'stateDir' | 'clock' | 'random' | 'log'>,
 ): Promise<string> {
-  const nobody = { update: () => undefined, listen: () => Promise.resolve(''), close: () => Promise.resolve() };
-  const deaf = { onAttached: () => undefined, onLeft: () => undefined };
-  const networks = new Networks({ ...options, ...deaf, selfAddr: () => '', nameServer: nobody });
+  const noopNameServer = { update: () => undefined, listen: () => Promise.resolve(''), close: () => Promise.resolve() };
+  const noopHandlers = { onAttached: () => undefined, onLeft: () => undefined };
+  const networks = new NodeNetworkController({
+    ...options,
+    ...noopHandlers,
+    selfAddr: () => '',
+    nameServer: noopNameServer,
+  });
   await networks.close();
-  const { err, left } = await networks.removeAll();
+  const { err, left: leftovers } = await networks.removeAll();
   if (err !== '') options.log.error({ err }, 'cannot remove all networks');
-  return left;
+  return leftovers;
 }

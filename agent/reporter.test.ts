@@ -3,20 +3,20 @@ import test from 'node:test';
 import { SimClock } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import type { StatusReportInput } from '../proto/gen/swarm/v1/StatusReport.js';
-import { codec } from '../proto/messages.js';
+import { getCodec } from '../proto/messages.js';
 import { makeTask } from '../proto/objects.js';
 import type { TaskState } from '../proto/types.js';
-import { Reporter } from './reporter.js';
+import { StatusReporter } from './reporter.js';
 
 const status = (state: TaskState) => makeTask({ status: { state } }).status;
 
 function setUp() {
   const clock = new SimClock();
-  const reporter = new Reporter({ clock });
+  const reporter = new StatusReporter({ clock });
   const reports: StatusReportInput[] = [];
   const told = () =>
     reports.splice(0).map((r) => r.updates?.map((u) => `${u.task_id}:${String(u.status?.state)}`).join(' '));
-  const connect = () => reporter.connected((report) => reports.push(report));
+  const connect = () => reporter.connect((report) => reports.push(report));
   return { clock, reporter, reports, told, connect };
 }
 
@@ -33,7 +33,7 @@ test('reporter: sends one report at a time; the next contains the latest status 
   reporter.report('a', status('running'));
   await clock.advance(1000);
   assert.deepEqual(told(), []);
-  reporter.acknowledged(Number(sequence));
+  reporter.handleAck(Number(sequence));
   await clock.advance(10);
   assert.deepEqual(told(), ['a:running b:accepted']);
 });
@@ -45,7 +45,7 @@ test('reporter: after a reconnect, sends statuses without acknowledgement again,
   reporter.report('b', status('starting'));
   await clock.advance(10);
   assert.deepEqual(told(), ['a:starting b:starting']);
-  reporter.disconnected();
+  reporter.disconnect();
   reporter.report('a', status('running'));
   await clock.advance(1000);
   assert.deepEqual(told(), []);
@@ -69,7 +69,7 @@ test('reporter: ignores a late acknowledgement from an earlier session', async (
   connect();
   await clock.advance(10);
   assert.deepEqual(told(), ['a:running']);
-  reporter.acknowledged(old);
+  reporter.handleAck(old);
   reporter.report('a', status('failed'));
   await clock.advance(10);
   assert.deepEqual(told(), []);
@@ -92,7 +92,7 @@ test('reporter: a report is bounded', async () => {
   connect();
   await clock.advance(10);
   assert.equal(reports[0]?.updates?.length, limits.status_batch_max);
-  reporter.acknowledged(Number(reports[0].sequence));
+  reporter.handleAck(Number(reports[0].sequence));
   await clock.advance(10);
   assert.equal(reports[1]?.updates?.length, 1);
 });
@@ -103,6 +103,6 @@ test('reporter: long errors of many tasks still fit into a message', async () =>
   const err = 'e'.repeat(100_000);
   for (let i = 0; i < limits.status_batch_max; i++) reporter.report(`t${i}`, { ...status('rejected'), err });
   await clock.advance(10);
-  const bytes = codec<StatusReportInput, object>('StatusReport').encode(reports[0]!).length;
+  const bytes = getCodec<StatusReportInput, object>('StatusReport').encode(reports[0]!).length;
   assert.ok(bytes < limits.message_bytes_max, `${bytes} bytes`);
 });

@@ -8,7 +8,7 @@
  * status or a later one.
  */
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
-import { cut } from '../lib/cut.js';
+import { truncateToBytes } from '../lib/truncate.js';
 import { limits } from '../lib/limits.js';
 import { isAtLeast } from '../model/task/state.js';
 import type { StatusReportInput } from '../proto/gen/swarm/v1/StatusReport.js';
@@ -20,7 +20,7 @@ import type { TaskStatus } from '../proto/types.js';
  */
 const BATCH_DELAY: Millis = 5;
 
-export class Reporter {
+export class StatusReporter {
   readonly #clock: Clock;
   readonly #pending = new Map<string, TaskStatus>();
   /** Tasks of `#pending` whose status causes no report yet, each with the timers of its delays. */
@@ -28,8 +28,8 @@ export class Reporter {
   #inFlight: { sequence: number; statuses: Map<string, TaskStatus> } | undefined;
   #send: ((report: StatusReportInput) => void) | undefined;
   #sequence = 0;
-  #batching: Cancel | undefined;
-  readonly #onStored: (() => void)[] = [];
+  #cancelBatchTimer: Cancel | undefined;
+  readonly #storedWaiters: (() => void)[] = [];
 
   constructor(options: { clock: Clock }) {
     this.#clock = options.clock;
@@ -40,8 +40,8 @@ export class Reporter {
    * no report before `delay` has passed, but goes along with any other.
    */
   report(taskId: string, status: TaskStatus, delay: Millis = 0): void {
-    const waiting = this.#pending.get(taskId) ?? this.#inFlight?.statuses.get(taskId);
-    if (waiting && !isAtLeast(status.state, waiting.state)) return;
+    const queued = this.#pending.get(taskId) ?? this.#inFlight?.statuses.get(taskId);
+    if (queued && !isAtLeast(status.state, queued.state)) return;
     if (delay === 0) this.#endDeferral(taskId);
     else if (this.#deferred.has(taskId) || !this.#pending.has(taskId)) this.#defer(taskId, delay);
     this.#pending.set(taskId, status);
@@ -56,23 +56,23 @@ export class Reporter {
   forget(taskId: string): void {
     this.#dequeue(taskId);
     this.#inFlight?.statuses.delete(taskId);
-    this.#noteStored();
+    this.#notifyIfStored();
   }
   /** Resolves as soon as the manager has stored every status. */
-  stored(): Promise<void> {
+  waitUntilStored(): Promise<void> {
     for (const taskId of [...this.#deferred.keys()]) this.expedite(taskId);
     return new Promise((resolve) => {
-      this.#onStored.push(resolve);
-      this.#noteStored();
+      this.#storedWaiters.push(resolve);
+      this.#notifyIfStored();
     });
   }
   /** Called when a session begins. Sends all statuses that were never acknowledged, some of them again. */
-  connected(send: (report: StatusReportInput) => void): void {
-    this.disconnected();
+  connect(send: (report: StatusReportInput) => void): void {
+    this.disconnect();
     this.#send = send;
     this.#sendSoon();
   }
-  disconnected(): void {
+  disconnect(): void {
     this.#send = undefined;
     for (const [taskId, status] of this.#inFlight?.statuses ?? []) {
       if (!this.#pending.has(taskId)) this.#pending.set(taskId, status);
@@ -80,10 +80,10 @@ export class Reporter {
     this.#inFlight = undefined;
   }
   /** Called when the manager has stored the report with this number. */
-  acknowledged(sequence: number): void {
+  handleAck(sequence: number): void {
     if (this.#inFlight?.sequence !== sequence) return;
     this.#inFlight = undefined;
-    this.#noteStored();
+    this.#notifyIfStored();
     this.#sendSoon();
   }
 
@@ -103,13 +103,13 @@ export class Reporter {
     this.#pending.delete(taskId);
     this.#endDeferral(taskId);
   }
-  #noteStored(): void {
-    if (this.#pending.size === 0 && !this.#inFlight) for (const resolve of this.#onStored.splice(0)) resolve();
+  #notifyIfStored(): void {
+    if (this.#pending.size === 0 && !this.#inFlight) for (const resolve of this.#storedWaiters.splice(0)) resolve();
   }
   #sendSoon(): void {
-    if (!this.#isDue || this.#inFlight || !this.#send || this.#batching) return;
-    this.#batching = this.#clock.after(BATCH_DELAY, () => {
-      this.#batching = undefined;
+    if (!this.#isDue || this.#inFlight || !this.#send || this.#cancelBatchTimer) return;
+    this.#cancelBatchTimer = this.#clock.after(BATCH_DELAY, () => {
+      this.#cancelBatchTimer = undefined;
       this.#sendNow();
     });
   }
@@ -118,13 +118,13 @@ export class Reporter {
     const statuses = new Map([...this.#pending].slice(0, limits.status_batch_max));
     for (const taskId of statuses.keys()) this.#dequeue(taskId);
     this.#inFlight = { sequence: ++this.#sequence, statuses };
-    const updates = [...statuses].map(([task_id, status]) => ({ task_id, status: bounded(status) }));
+    const updates = [...statuses].map(([task_id, status]) => ({ task_id, status: truncateStatus(status) }));
     this.#send({ sequence: this.#sequence, updates });
   }
 }
 
 /** Truncates the texts, as the manager would. Otherwise, long engine errors could make a report too large to send. */
-function bounded(status: TaskStatus): TaskStatus {
-  const text = (long: string): string => cut(long, limits.status_text_bytes_max);
-  return { ...status, message: text(status.message), err: text(status.err), warning: text(status.warning) };
+function truncateStatus(status: TaskStatus): TaskStatus {
+  const truncate = (value: string): string => truncateToBytes(value, limits.status_text_bytes_max);
+  return { ...status, message: truncate(status.message), err: truncate(status.err), warning: truncate(status.warning) };
 }

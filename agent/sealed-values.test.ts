@@ -7,7 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { ContainerInspectInfo } from 'dockerode';
 import { EngineClient } from '../engine/client.js';
 import { SimClock } from '../lib/clock.js';
-import { messageOf, swarmError } from '../lib/errors.js';
+import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
 import type { ContainerSpecInput } from '../proto/gen/swarm/v1/ContainerSpec.js';
@@ -16,13 +16,13 @@ import { makeSecret } from '../proto/objects.js';
 import type { Task } from '../proto/types.js';
 import type { BackupDeps } from './backups/deps.js';
 import { runScript } from './backups/postgres/run-script.js';
-import type { Restoring } from './backups/restorer.js';
-import { answerOf, runHook } from './backups/task-commands.js';
-import { readContainer } from './engine/docker-inspect.js';
-import { hostProbes } from './ready/probes.js';
+import type { RestoreJob } from './backups/restorer.js';
+import { runArchiveCommand, runHook } from './backups/task-commands.js';
+import { toContainerDetails } from './engine/docker-inspect.js';
+import { createHostProbes } from './ready/probes.js';
 import { assignedTask, makeAssignments, StatusLog, testPreparer } from './testing/agent.js';
 import { FakeEngine, type ImageBehaviour } from './testing/fake-engine.js';
-import { Worker } from './worker.js';
+import { TaskWorker } from './worker.js';
 
 /* Follows a sealed value from the assignment into each text that comes back from the engine or the container. */
 
@@ -65,12 +65,12 @@ async function setUp(t: TestContext, app: ImageBehaviour = {}) {
   const logged: unknown[] = [];
   const write = (...entry: unknown[]): void => void logged.push(entry);
   const statuses = new StatusLog();
-  const startWorker = async (): Promise<Worker> => {
-    const worker = new Worker(
+  const startWorker = async (): Promise<TaskWorker> => {
+    const worker = new TaskWorker(
       {
         ...testPreparer(engine),
         engine,
-        probes: hostProbes({ addr }, clock),
+        probes: createHostProbes({ addr }, clock),
         state: { put: (task) => void recorded.set(task.id, task), remove: (id) => void recorded.delete(id) },
         clock,
         random: new SeededRandom(1),
@@ -81,7 +81,7 @@ async function setUp(t: TestContext, app: ImageBehaviour = {}) {
       [...recorded.values()],
     );
     t.after(() => worker.halt());
-    worker.engineUp(await engine.listContainers({}));
+    worker.handleEngineUp(await engine.listContainers({}));
     return worker;
   };
   const worker = await startWorker();
@@ -101,7 +101,7 @@ async function setUp(t: TestContext, app: ImageBehaviour = {}) {
     assert.doesNotMatch(JSON.stringify([logged, [...recorded.values()]]), /pl4nted/);
     return statuses.last('t1')?.err ?? '';
   };
-  const failHealthCheck = async (Output: string, reader: Worker): Promise<string> => {
+  const failHealthCheck = async (Output: string, reader: TaskWorker): Promise<string> => {
     const State = {
       Running: true,
       Error: '',
@@ -116,8 +116,8 @@ async function setUp(t: TestContext, app: ImageBehaviour = {}) {
     const answer = { State, Config: {}, HostConfig: {}, NetworkSettings: {} } as ContainerInspectInfo;
     const container = engine.ofTask('t1');
     const { id, labels, pid, addresses } = container;
-    Object.assign(container, readContainer(answer, 0, 41), { id, labels, pid, addresses });
-    reader.engineUp(await engine.listContainers({}));
+    Object.assign(container, toContainerDetails(answer, 0, 41), { id, labels, pid, addresses });
+    reader.handleEngineUp(await engine.listContainers({}));
     return awaitError();
   };
   const untilStarted = async (): Promise<string> => {
@@ -129,7 +129,7 @@ async function setUp(t: TestContext, app: ImageBehaviour = {}) {
   const backupDeps = {
     client,
     clock,
-    isTasks: (id) => worker.hasContainer(id),
+    isTaskContainer: (id) => worker.hasContainer(id),
     findRedactor: (id) => worker.findRedactor(id),
   } satisfies Partial<BackupDeps> as unknown as BackupDeps;
   return { clock, engine, worker, command, backupDeps, startWorker, assign, untilStarted, awaitError, failHealthCheck };
@@ -145,7 +145,7 @@ test('sealed values: the error of a container that has ended has the placeholder
   const { engine, worker, assign, untilStarted, awaitError } = await setUp(t);
   assign({ env: ['PW=${stored:PW}'] });
   engine.exit(await untilStarted(), 128, { error: cannotRun(PASSWORD) });
-  worker.engineUp(await engine.listContainers({}));
+  worker.handleEngineUp(await engine.listContainers({}));
   assert.equal(await awaitError(), `task: non-zero exit (128): ${cannotRun('${stored:PW}')}`);
 });
 
@@ -191,17 +191,17 @@ test('sealed values: the commands of backups, archives and recoveries', async (t
   assign({ env: ['PW=${stored:PW}'] });
   const hook = { containerId: await untilStarted(), command: ['dump'] };
   const { signal } = new AbortController();
-  const failHook = () => runHook(deps, 'before', hook).then(() => '', messageOf);
+  const failHook = () => runHook(deps, 'before', hook).then(() => '', getErrorMessage);
 
   command.output = `FATAL: denied: ${PASSWORD}\n`;
   assert.match(await failHook(), /exit code 1: FATAL: denied: \$\{stored:PW\}$/);
-  const recovery = runScript({ deps, context: { signal } } as Restoring, { ...hook, folder: '/' }, { script: '' });
-  assert.match(await recovery.then(() => '', messageOf), /exit code 1: FATAL: denied: \$\{stored:PW\}$/);
+  const recovery = runScript({ deps, context: { signal } } as RestoreJob, { ...hook, folder: '/' }, { script: '' });
+  assert.match(await recovery.then(() => '', getErrorMessage), /exit code 1: FATAL: denied: \$\{stored:PW\}$/);
   command.output = `${PASSWORD} ${'x'.repeat(592)}`;
   assert.doesNotMatch(await failHook(), /nted/, 'the end of the output begins inside the value');
 
   Object.assign(command, { output: 'second-pl4nted', stream: 1 });
-  const archive = () => answerOf(deps, { ...hook, input: '' }, signal);
+  const archive = () => runArchiveCommand(deps, { ...hook, input: '' }, signal);
   assert.deepEqual(await archive(), { code: 1, output: '${stored:PW}' });
   command.code = 0;
   assert.deepEqual(await archive(), { code: 0, output: 'second-pl4nted' }, 'the leader parses the answer');

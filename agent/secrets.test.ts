@@ -12,7 +12,7 @@ import type { Task } from '../proto/types.js';
 import { TaskFolder } from './dependencies/folder.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { assignedTask, makeAssignments, secretMessage, StatusLog, testPreparer } from './testing/agent.js';
-import { Worker } from './worker.js';
+import { TaskWorker } from './worker.js';
 import { FakeProbes } from './testing/probes.js';
 
 /*
@@ -47,11 +47,11 @@ async function setUp(t: TestContext) {
       onStatus: statuses.add,
       onForgotten: () => undefined,
     };
-    const worker = new Worker(
+    const worker = new TaskWorker(
       { probes: new FakeProbes().probes, engine, ...testPreparer(engine, { path }), state, ...rest },
       [...recorded.values()],
     );
-    worker.engineUp(await engine.listContainers({}));
+    worker.handleEngineUp(await engine.listContainers({}));
     return { worker, statuses };
   };
   return { path, engine, recorded, begin };

@@ -1,6 +1,6 @@
 /** Checks the sequence numbers of a session's messages, and dispatches the messages to the agent's components. */
 import { must } from '../lib/assert.js';
-import { messageOf, swarmError } from '../lib/errors.js';
+import { getErrorMessage, swarmError } from '../lib/errors.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { LogRequest } from '../proto/gen/swarm/v1/LogRequest.js';
@@ -11,11 +11,11 @@ import type { NetworkCheck } from '../proto/gen/swarm/v1/NetworkCheck.js';
 import type { NetworkPosition } from '../proto/gen/swarm/v1/NetworkPosition.js';
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
-import { joinedNetworkChanges } from '../proto/network-changes.js';
-import { Unpacker } from '../proto/packed-records.js';
+import { mergeNetworkChanges } from '../proto/network-changes.js';
+import { RecordUnpacker } from '../proto/packed-records.js';
 import type { ManagerConnection } from './manager-connection.js';
-import type { Reporter } from './reporter.js';
-import type { Link } from './transport.js';
+import type { StatusReporter } from './reporter.js';
+import type { ManagerLink } from './transport.js';
 
 export type SessionSender = (message: AgentMessageInput) => void;
 
@@ -30,7 +30,7 @@ export interface SessionHandlers {
    */
   onNetworkCheck(check: NetworkCheck, sequence: number, reply: SessionSender): void;
   onLogRules(rules: LogRules): void;
-  onLogRequest(request: LogRequest, link: Link): void;
+  onLogRequest(request: LogRequest, link: ManagerLink): void;
   onLogCancel(subscriptionId: string): void;
   /** Called when a manager needs a connection to this node. */
   onTunnelRequest(request: TunnelRequest): void;
@@ -40,24 +40,24 @@ export interface SessionHandlers {
    */
   onCopied(reason: Error): void;
   /** Called when a session has begun, and again when it continues under a leader that knows nothing of it yet. */
-  onBegun(welcome: Welcome): void;
+  onSessionStarted(welcome: Welcome): void;
   /**
    * Called when the managers confirm that all nodes have stopped routing to this node's tasks (the response to
    * `withdrawal_request`).
    */
-  onWithdrawn(): void;
+  onWithdrawalAck(): void;
   /** Called when a session has ended, and with it the manager's requests for logs. */
-  onEnded(): void;
+  onSessionEnded(): void;
 }
 
 /** One instance serves all sessions of the agent. */
 export class SessionReceiver {
   /** The position of the network records that this node has, from which a new session can resume. Null if unknown. */
-  position: NetworkPosition | null = null;
+  networkPosition: NetworkPosition | null = null;
   readonly #handlers: SessionHandlers;
-  readonly #reporter: Reporter;
+  readonly #reporter: StatusReporter;
 
-  constructor(handlers: SessionHandlers, reporter: Reporter) {
+  constructor(handlers: SessionHandlers, reporter: StatusReporter) {
     this.#handlers = handlers;
     this.#reporter = reporter;
   }
@@ -67,34 +67,35 @@ export class SessionReceiver {
     const handlers = this.#handlers;
     const { addr, link } = connection;
     const reply: SessionSender = (message) => connection.send(message);
-    const unpacker = new Unpacker();
+    const unpacker = new RecordUnpacker();
     let sequence = 0;
     let parts: Assignments[] = []; // of an incomplete full set
     const onAssignments = (assignments: Assignments): void => {
       const isExpected = assignments.kind !== 'increment' || (sequence > 0 && parts.length === 0);
-      const fits = assignments.sequence === sequence + 1 && isExpected;
-      if (!fits) return connection.end(swarmError('OUT_OF_SEQUENCE', { got: assignments.sequence, last: sequence }));
+      const isInSequence = assignments.sequence === sequence + 1 && isExpected;
+      if (!isInSequence)
+        return connection.end(swarmError('OUT_OF_SEQUENCE', { got: assignments.sequence, last: sequence }));
       sequence = assignments.sequence;
       try {
         if (assignments.networks) unpacker.unpack(assignments.packed_records, assignments.networks);
       } catch (error) {
-        const detail = `its network records cannot be read: ${messageOf(error)}`;
+        const detail = `its network records cannot be read: ${getErrorMessage(error)}`;
         return connection.end(swarmError('UNREACHABLE', { addr, detail }));
       }
       parts.push(assignments);
       if (assignments.kind === 'part') return;
-      const whole = joinParts(parts);
-      this.position = positionAfter(whole, this.position);
-      handlers.onAssignments(whole, reply);
+      const complete = joinParts(parts);
+      this.networkPosition = computeNetworkPosition(complete, this.networkPosition);
+      handlers.onAssignments(complete, reply);
       parts = [];
     };
     return (message) => {
       if (message.welcome) {
-        this.#reporter.connected((status_report) => reply({ status_report }));
-        handlers.onBegun(message.welcome);
+        this.#reporter.connect((status_report) => reply({ status_report }));
+        handlers.onSessionStarted(message.welcome);
       } else if (message.assignments) onAssignments(message.assignments);
-      else if (message.status_ack) this.#reporter.acknowledged(message.status_ack.sequence);
-      else if (message.withdrawal_ack) handlers.onWithdrawn();
+      else if (message.status_ack) this.#reporter.handleAck(message.status_ack.sequence);
+      else if (message.withdrawal_ack) handlers.onWithdrawalAck();
       else if (message.log_rules) handlers.onLogRules(message.log_rules);
       else if (message.log_request) handlers.onLogRequest(message.log_request, link);
       else if (message.log_cancel) handlers.onLogCancel(message.log_cancel.subscription_id);
@@ -116,7 +117,7 @@ function joinParts(parts: readonly Assignments[]): Assignments {
     update_secrets: parts.flatMap((part) => part.update_secrets),
     update_configs: parts.flatMap((part) => part.update_configs),
     project_versions: parts.find((part) => part.project_versions)?.project_versions ?? null,
-    networks: networks.length > 0 ? joinedNetworkChanges(networks) : null,
+    networks: networks.length > 0 ? mergeNetworkChanges(networks) : null,
     network_position: parts.findLast((part) => part.networks)?.network_position ?? null,
   };
 }
@@ -125,10 +126,10 @@ function joinParts(parts: readonly Assignments[]): Assignments {
  * Returns the position of this node's network records after a message. A position without a source updates only the
  * index.
  */
-function positionAfter(
-  { networks, network_position: told }: Assignments,
+function computeNetworkPosition(
+  { networks, network_position: received }: Assignments,
   before: NetworkPosition | null,
 ): NetworkPosition | null {
   if (!networks) return before;
-  return told?.source === '' ? before && { ...before, index: told.index } : told;
+  return received?.source === '' ? before && { ...before, index: received.index } : received;
 }

@@ -6,11 +6,11 @@ import { swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
-import { noNetworkChanges } from '../proto/network-changes.js';
+import { createEmptyNetworkChanges } from '../proto/network-changes.js';
 import { makeNodeDescription } from '../proto/objects.js';
 import { assignedTask, FakeTransport, makeAssignments } from './testing/agent.js';
-import { Reporter } from './reporter.js';
-import { Sessions } from './session.js';
+import { StatusReporter } from './reporter.js';
+import { SessionClient } from './session.js';
 
 const PERIOD = 5000;
 const description = makeNodeDescription({ hostname: 'host' });
@@ -19,8 +19,8 @@ function setUp(addrs: readonly string[], facts = description) {
   const clock = new SimClock();
   const transport = new FakeTransport();
   const events: string[] = [];
-  const reporter = new Reporter({ clock });
-  const sessions = new Sessions({
+  const reporter = new StatusReporter({ clock });
+  const sessions = new SessionClient({
     transport,
     managers: () => addrs,
     clock,
@@ -36,13 +36,13 @@ function setUp(addrs: readonly string[], facts = description) {
       onTunnelRequest: () => undefined,
       onLogCancel: (id) => events.push(`cancel ${id}`),
       onNetworkCheck: ({ check_id: id }, sequence) => events.push(`check ${id} at ${sequence}`),
-      onWithdrawn: () => undefined,
-      onBegun: () => undefined,
+      onWithdrawalAck: () => undefined,
+      onSessionStarted: () => undefined,
       onCopied: ({ message }) => events.push(`copied ${message}`),
-      onEnded: () => events.push('ended'),
+      onSessionEnded: () => events.push('ended'),
     },
   });
-  sessions.describe(facts);
+  sessions.setDescription(facts);
   const stop = new AbortController();
   const running = sessions.run(stop.signal);
   const end = async () => {
@@ -73,7 +73,7 @@ test('session: sends hello with the node’s facts first, heartbeats twice in ea
   transport.receive(welcome);
   await clock.advance(PERIOD);
   assert.deepEqual(transport.sent(), [{ heartbeat: {} }, { heartbeat: {} }]);
-  sessions.describe(description);
+  sessions.setDescription(description);
   assert.deepEqual(transport.sent(), [{ description }]);
   await end();
   assert.equal(transport.links, 0);
@@ -86,7 +86,7 @@ test('session: is renewed with the same manager when the node has a certificate 
   await clock.advance(0);
   transport.receive(welcome);
   await clock.advance(2_000);
-  sessions.describe(certified('new'));
+  sessions.setDescription(certified('new'));
   await clock.advance(0);
   assert.deepEqual(transport.opened, ['a', 'a']);
   assert.deepEqual(transport.sent().at(-1), {
@@ -170,16 +170,16 @@ test('session: leaves a manager that does not answer for the next one, and tries
 test('session: gives the reason for its absence once all managers were tried, or if there is no engine', async () => {
   const { clock, transport, sessions, end } = setUp(['a', 'b']);
   await clock.advance(30_000); // a has not answered; b still may
-  assert.equal(sessions.absence(false), '');
+  assert.equal(sessions.getDisconnectReason(false), '');
   await clock.advance(10_000);
-  assert.equal(sessions.absence(false), 'cannot reach b: no welcome within 20 s');
-  assert.equal(sessions.absence(true), '');
+  assert.equal(sessions.getDisconnectReason(false), 'cannot reach b: no welcome within 20 s');
+  assert.equal(sessions.getDisconnectReason(true), '');
   assert.ok(sessions.isCutOff);
   await clock.advance(1_000);
   transport.receive(welcome);
-  assert.equal(sessions.absence(false), '');
-  sessions.describe(undefined);
-  assert.equal(sessions.absence(true), 'its container engine does not answer');
+  assert.equal(sessions.getDisconnectReason(false), '');
+  sessions.setDescription(undefined);
+  assert.equal(sessions.getDisconnectReason(true), 'its container engine does not answer');
   assert.ok(!sessions.isCutOff);
   await end();
 });
@@ -192,7 +192,7 @@ test('session: a manager without a leader is the reason for its absence, rather 
       await clock.advance(0);
     }
     await clock.advance(1_000);
-    return sessions.absence(false);
+    return sessions.getDisconnectReason(false);
   };
   const off = swarmError('UNREACHABLE', { addr: 'b', detail: 'refused' });
   await clock.advance(0);
@@ -248,7 +248,7 @@ test('session: offers the position of its networks to the next manager, unless a
     await clock.advance(0);
     transport.receive(welcome);
     for (const [at, more] of told.entries()) {
-      const changes = { networks: noNetworkChanges(), ...more };
+      const changes = { networks: createEmptyNetworkChanges(), ...more };
       transport.receive({ assignments: makeAssignments(at === 0 ? 'full' : 'increment', at + 1, changes) });
     }
     await clock.advance(1_000);

@@ -6,13 +6,13 @@
  * Writes: hello, heartbeats, status reports, and changes of the node's description.
  * Never: continues after a gap in the sequence numbers, or gives up a slow manager before another has taken over.
  *
- * While no manager answers, the agent keeps trying (route.ts), and the tasks keep running. While the engine is
+ * While no manager answers, the agent keeps trying (manager-picker.ts), and the tasks keep running. While the engine is
  * unreachable there is no session: this node cannot run anything then, and the managers must see it as down.
  */
 import { BackgroundWorker, type NextRun } from '../lib/background-worker.js';
 import type { Backoff } from '../lib/backoff.js';
 import { sleep, type Clock, type Millis } from '../lib/clock.js';
-import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
+import { hasCode, getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
@@ -20,33 +20,33 @@ import type { FarewellInput } from '../proto/gen/swarm/v1/Farewell.js';
 import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
 import type { NodeDescription } from '../proto/types.js';
 import { ManagerConnection, type ConnectionPhase } from './manager-connection.js';
-import { untilBack } from './reconnect-probe.js';
-import type { Reporter } from './reporter.js';
-import { Route, type ConnectionAttempt, type Ended } from './route.js';
+import { waitForManagerToReturn } from './reconnect-probe.js';
+import type { StatusReporter } from './reporter.js';
+import { ManagerPicker, type ConnectionAttempt, type ConnectionOutcome } from './manager-picker.js';
 import { SessionReceiver, type SessionHandlers } from './session-receiver.js';
-import type { Transport } from './transport.js';
+import type { AgentTransport } from './transport.js';
 
-export interface SessionsOptions {
-  transport: Transport;
+export interface SessionClientOptions {
+  transport: AgentTransport;
   managers: () => readonly string[];
   clock: Clock;
   backoff: Backoff;
   random: Random;
   log: Log;
-  reporter: Reporter;
+  reporter: StatusReporter;
   handlers: SessionHandlers;
 }
 
-const ENGINE_AWAY = 'its container engine does not answer';
-const NO_LEADER = 'the managers have no leader: a majority of them must run, and reach each other';
-const knowsNoLeader = (reason: Error): boolean =>
+const ENGINE_DOWN_REASON = 'its container engine does not answer';
+const NO_LEADER_REASON = 'the managers have no leader: a majority of them must run, and reach each other';
+const isNoLeaderError = (reason: Error): boolean =>
   reason instanceof SwarmError && reason.code === 'RAFT_NOT_LEADER' && reason.leader === undefined;
 /** Time for the last message of a session to leave this host. */
-const FAREWELL: Millis = 100;
+const SHUTDOWN_NOTICE_DELAY: Millis = 100;
 
-export class Sessions {
-  readonly #options: SessionsOptions;
-  readonly #route: Route;
+export class SessionClient {
+  readonly #options: SessionClientOptions;
+  readonly #picker: ManagerPicker;
   readonly #receiver: SessionReceiver;
   readonly #worker: BackgroundWorker;
   #description: NodeDescription | undefined;
@@ -62,15 +62,15 @@ export class Sessions {
    * Why the last attempt failed. `isLeaderless` means that a manager in this round knew no leader, which is the more
    * useful reason.
    */
-  #failure = { message: '', isUnreachable: false, isLeaderless: false };
+  #lastFailure = { message: '', isUnreachable: false, isLeaderless: false };
   /** A series of failures is logged once. */
   #isFailureLogged = false;
-  #absence = '';
+  #disconnectReason = '';
   #isCutOff = false;
 
-  constructor(options: SessionsOptions) {
+  constructor(options: SessionClientOptions) {
     this.#options = options;
-    this.#route = new Route(options.backoff, options.random);
+    this.#picker = new ManagerPicker(options.backoff, options.random);
     this.#receiver = new SessionReceiver(options.handlers, options.reporter);
     this.#worker = new BackgroundWorker({ clock: options.clock, run: () => this.#connectIfDue() });
   }
@@ -81,12 +81,12 @@ export class Sessions {
    * managers would end all connections of the old root when that root is removed, and a thousand nodes would reconnect
    * at once.
    */
-  describe(description: NodeDescription | undefined): void {
+  setDescription(description: NodeDescription | undefined): void {
     const issuer = this.#description?.tls_info?.issuer;
     const why = 'this node has a certificate of another root';
     this.#description = description;
     for (const connection of this.#connections) {
-      if (!description) this.#endForEngine(connection);
+      if (!description) this.#endOnEngineDown(connection);
       else if (description.tls_info?.issuer === issuer) connection.send({ description });
       else connection.end(swarmError('SESSION_RENEWED', { why }, { leader: connection.addr }));
     }
@@ -101,7 +101,7 @@ export class Sessions {
   }
   /** Reports that the engine is about to stop, and that its containers keep running. */
   announceEngineRestart(): Promise<void> {
-    return this.#announce({ why: ENGINE_AWAY, returns: true });
+    return this.#announce({ why: ENGINE_DOWN_REASON, returns: true });
   }
   /** Reports why this node is about to go down. Call it before `run` is aborted. */
   announceShutdown(): Promise<void> {
@@ -114,18 +114,21 @@ export class Sessions {
   announceLeave(): Promise<void> {
     return this.#announce({ why: 'it has left the swarm', leaves: true });
   }
-  async #announce(farewell: FarewellInput): Promise<void> {
+  async #announce(notice: FarewellInput): Promise<void> {
     const connections = this.#connections;
     for (const connection of connections) {
       this.#announced.add(connection);
-      connection.send({ farewell });
+      connection.send({ farewell: notice });
     }
-    if (connections.length > 0) await sleep(this.#options.clock, FAREWELL);
+    if (connections.length > 0) await sleep(this.#options.clock, SHUTDOWN_NOTICE_DELAY);
   }
   /** Reports why this node goes down, and ends the session after a short delay, so that the message is not lost. */
-  #endForEngine(connection: ManagerConnection): void {
-    if (!this.#announced.has(connection)) connection.send({ farewell: { why: ENGINE_AWAY, keeps_containers: true } });
-    this.#options.clock.after(FAREWELL, () => connection.end(swarmError('CANCELLED', { why: ENGINE_AWAY })));
+  #endOnEngineDown(connection: ManagerConnection): void {
+    if (!this.#announced.has(connection))
+      connection.send({ farewell: { why: ENGINE_DOWN_REASON, keeps_containers: true } });
+    this.#options.clock.after(SHUTDOWN_NOTICE_DELAY, () =>
+      connection.end(swarmError('CANCELLED', { why: ENGINE_DOWN_REASON })),
+    );
   }
 
   /**
@@ -133,9 +136,9 @@ export class Sessions {
    * host, only an unreachable engine is reported: that manager itself reports a missing leader, and it starts to answer
    * only a moment after the agent's first attempt.
    */
-  absence(hasOwn: boolean): string {
-    if (!this.#description) return ENGINE_AWAY;
-    return hasOwn ? '' : this.#absence;
+  getDisconnectReason(hasLocalManager: boolean): string {
+    if (!this.#description) return ENGINE_DOWN_REASON;
+    return hasLocalManager ? '' : this.#disconnectReason;
   }
 
   /** Whether this node has no session because it cannot reach the managers. */
@@ -175,17 +178,17 @@ export class Sessions {
       const wait = this.#nextAttemptAt - clock.monotonic();
       if (wait > 0) return wait;
       const pending = [...this.#attempts].map(({ addr }) => addr);
-      const step = this.#route.next(managers(), pending);
+      const step = this.#picker.next(managers(), pending);
       if ('pause' in step) this.#endRound(step);
       else this.#connect(step, this.#description);
     }
     return 'idle';
   }
   #endRound({ pause, isDead }: { pause: Millis; isDead: boolean }): void {
-    const { message, isUnreachable, isLeaderless } = this.#failure;
-    this.#absence = isLeaderless ? NO_LEADER : message;
+    const { message, isUnreachable, isLeaderless } = this.#lastFailure;
+    this.#disconnectReason = isLeaderless ? NO_LEADER_REASON : message;
     this.#isCutOff = !isLeaderless && isUnreachable;
-    this.#failure.isLeaderless = false;
+    this.#lastFailure.isLeaderless = false;
     this.#nextAttemptAt = this.#options.clock.monotonic() + pause;
     if (isDead) this.#startProbing();
   }
@@ -212,11 +215,13 @@ export class Sessions {
     });
     const receive = this.#receiver.listen(connection);
     this.#attempts.add(connection);
-    connection.send({ hello: { description, network_position: this.#receiver.position, unpacks_records: true } });
+    connection.send({
+      hello: { description, network_position: this.#receiver.networkPosition, unpacks_records: true },
+    });
   }
   #handleWelcome(connection: ManagerConnection, { connect_patience, return_within }: Welcome): void {
-    this.#route.patience = connect_patience;
-    this.#route.returnWithin = return_within;
+    this.#picker.requestedConnectTimeout = connect_patience;
+    this.#picker.returnWithin = return_within;
     this.#resetFailures();
     if (!this.#attempts.delete(connection)) return;
     this.#closeAttempts();
@@ -224,21 +229,21 @@ export class Sessions {
     this.#session = connection;
     this.#options.log.info({ manager: connection.addr }, 'session begun');
   }
-  #handleFailure(outcome: Ended, what: string): void {
+  #handleFailure(outcome: ConnectionOutcome, logMessage: string): void {
     const { clock, log, handlers } = this.#options;
     const { addr, reason, lasted } = outcome;
     const isUnreachable = hasCode(reason, 'UNREACHABLE');
-    const isLeaderless = knowsNoLeader(reason) || (this.#failure.isLeaderless && lasted === 0 && isUnreachable);
-    this.#failure = { message: messageOf(reason), isUnreachable, isLeaderless };
-    log[this.#isFailureLogged ? 'debug' : 'warn']({ manager: addr, err: this.#failure.message }, what);
+    const isLeaderless = isNoLeaderError(reason) || (this.#lastFailure.isLeaderless && lasted === 0 && isUnreachable);
+    this.#lastFailure = { message: getErrorMessage(reason), isUnreachable, isLeaderless };
+    log[this.#isFailureLogged ? 'debug' : 'warn']({ manager: addr, err: this.#lastFailure.message }, logMessage);
     this.#isFailureLogged = true;
     if (hasCode(reason, 'NODE_COPIED')) handlers.onCopied(reason);
-    this.#nextAttemptAt = Math.max(this.#nextAttemptAt, clock.monotonic() + this.#route.ended(outcome));
+    this.#nextAttemptAt = Math.max(this.#nextAttemptAt, clock.monotonic() + this.#picker.recordOutcome(outcome));
     this.#worker.wake();
   }
   #resetFailures(): void {
     this.#isFailureLogged = false;
-    this.#absence = '';
+    this.#disconnectReason = '';
     this.#isCutOff = false;
     this.#nextAttemptAt = -Infinity;
     this.#stopProbing();
@@ -248,8 +253,8 @@ export class Sessions {
   #forget(connection: ManagerConnection): boolean {
     if (connection !== this.#session) return this.#attempts.delete(connection);
     this.#session = undefined;
-    this.#options.reporter.disconnected();
-    this.#options.handlers.onEnded();
+    this.#options.reporter.disconnect();
+    this.#options.handlers.onSessionEnded();
     return true;
   }
   /** Ends a connection that is no longer needed, without counting that as a failure. */
@@ -267,12 +272,12 @@ export class Sessions {
     const { clock, managers, transport } = this.#options;
     const probe = new AbortController();
     this.#probe = probe;
-    const knock: Transport['knock'] = (addr, signal) => transport.knock(addr, signal);
-    void untilBack(managers(), { clock, knock, signal: probe.signal }).then(() => {
+    const canConnect: AgentTransport['canConnect'] = (addr, signal) => transport.canConnect(addr, signal);
+    void waitForManagerToReturn(managers(), { clock, canConnect, signal: probe.signal }).then(() => {
       if (probe.signal.aborted) return;
       this.#probe = undefined;
       this.#closeAttempts(['dialing']);
-      this.#route.restart();
+      this.#picker.reset();
       this.#nextAttemptAt = -Infinity;
       this.#worker.wake();
     });

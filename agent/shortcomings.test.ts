@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../lib/clock.js';
 import { silentLog } from '../lib/log.js';
-import { Shortcomings } from './shortcomings.js';
+import { ShortcomingMonitor } from './shortcomings.js';
 
 const HOUR = 3_600_000;
 
@@ -15,10 +15,15 @@ function watched(looks: (string[] | Error)[], { isConnected = true } = {}) {
     const found = looks.shift() ?? [];
     return found instanceof Error ? Promise.reject(found) : Promise.resolve(found.map((line) => ({ line })));
   };
-  const onChange = () => told.push(shortcomings.known);
-  const shortcomings: Shortcomings = new Shortcomings({ look, onChange, clock, log: silentLog });
+  const onChange = () => told.push(shortcomings.lines);
+  const shortcomings: ShortcomingMonitor = new ShortcomingMonitor({
+    findShortcomings: look,
+    onChange,
+    clock,
+    log: silentLog,
+  });
   const running = shortcomings.watch(stop.signal);
-  if (isConnected) shortcomings.connected();
+  if (isConnected) shortcomings.handleSessionStarted();
   const end = async () => {
     stop.abort();
     await running;
@@ -41,7 +46,7 @@ test('shortcomings: checked at once on request, and again after an hour', async 
   const looks = [[], ['conntrack: does not run'], []];
   const { clock, told, shortcomings, end } = watched(looks);
   await clock.advance(1_000);
-  shortcomings.lookAgain();
+  shortcomings.recheck();
   await clock.advance(0);
   assert.deepEqual(told, [['conntrack: does not run']]);
   await clock.advance(HOUR);
@@ -55,10 +60,10 @@ test('shortcomings: the first check waits for a session, but only for two second
     const { clock, shortcomings, end } = watched(looks, { isConnected: false });
     await clock.advance(1_999);
     assert.equal(looks.length, 2);
-    if (getsSession) shortcomings.connected();
+    if (getsSession) shortcomings.handleSessionStarted();
     await clock.advance(getsSession ? 0 : 1);
     assert.equal(looks.length, 1);
-    shortcomings.connected();
+    shortcomings.handleSessionStarted();
     await clock.advance(5_000);
     assert.equal(looks.length, 1);
     await end();
@@ -70,10 +75,15 @@ test('shortcomings: a fault counts after a second check, and ends within a minut
   const fault = { code: 'engine_rules_missing', text: 'flushed', detail: '', advice: '' } as const;
   let found = [{ line: 'flushed', fault }];
   const look = () => Promise.resolve(found);
-  const shortcomings = new Shortcomings({ look, onChange: () => undefined, clock, log: silentLog });
+  const shortcomings = new ShortcomingMonitor({
+    findShortcomings: look,
+    onChange: () => undefined,
+    clock,
+    log: silentLog,
+  });
   const running = shortcomings.watch(stop.signal);
   await clock.advance(5_000);
-  assert.deepEqual([shortcomings.known, shortcomings.faults], [['flushed'], []]);
+  assert.deepEqual([shortcomings.lines, shortcomings.faults], [['flushed'], []]);
   await clock.advance(10_000);
   assert.deepEqual(shortcomings.faults, [fault]);
   found = [];

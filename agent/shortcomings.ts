@@ -5,91 +5,91 @@
  */
 import { BackgroundWorker, type NextRun } from '../lib/background-worker.js';
 import { HOUR, pause, type Clock, type Millis } from '../lib/clock.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
-import type { Fault } from '../model/node/faults.js';
-import { Faults } from './faults.js';
+import type { KnownNodeFault } from '../model/node/faults.js';
+import { FaultTracker } from './faults.js';
 
-const PERIOD: Millis = HOUR;
+const CHECK_INTERVAL: Millis = HOUR;
 /** Shorter, because an administrator who has fixed a fault is waiting for its alert to end. */
-const PERIOD_WITH_FAULTS: Millis = 60_000;
+const CHECK_INTERVAL_WITH_FAULTS: Millis = 60_000;
 /**
  * The longest time that the first check waits for a session. After a crash of the daemon, the node is marked down
  * unless it has a session within seconds, and the check's programs would delay the session.
  */
-const SESSION_FIRST: Millis = 2_000;
+const FIRST_CHECK_DELAY_MAX: Millis = 2_000;
 
-export interface Shortcoming {
+export interface HostShortcoming {
   /** What is missing, and how to fix it. */
   line: string;
   /** The fault to raise an alert for. Undefined if no alert is needed. */
-  fault?: Fault | undefined;
+  fault?: KnownNodeFault | undefined;
 }
-export type FindShortcomings = () => Promise<readonly Shortcoming[]>;
+export type FindShortcomings = () => Promise<readonly HostShortcoming[]>;
 
-export interface ShortcomingsOptions {
-  look: FindShortcomings;
+export interface ShortcomingMonitorOptions {
+  findShortcomings: FindShortcomings;
   /** Called when `lines` or `faults` have changed. Both are empty at first. */
   onChange: () => void;
   clock: Clock;
   log: Log;
 }
 
-export class Shortcomings {
-  readonly #options: ShortcomingsOptions;
-  readonly #faults: Faults;
-  #known: readonly string[] = [];
+export class ShortcomingMonitor {
+  readonly #options: ShortcomingMonitorOptions;
+  readonly #faults: FaultTracker;
+  #lines: readonly string[] = [];
   readonly #worker: BackgroundWorker;
-  readonly #connected = new AbortController();
+  readonly #sessionStarted = new AbortController();
 
-  constructor(options: ShortcomingsOptions) {
+  constructor(options: ShortcomingMonitorOptions) {
     this.#options = options;
-    this.#faults = new Faults({ ...options, recheck: () => this.lookAgain() });
+    this.#faults = new FaultTracker({ ...options, recheck: () => this.recheck() });
     this.#worker = new BackgroundWorker({ clock: options.clock, run: (signal) => this.#run(signal) });
   }
 
-  get known(): readonly string[] {
-    return this.#known;
+  get lines(): readonly string[] {
+    return this.#lines;
   }
-  get faults(): readonly Fault[] {
-    return this.#faults.lasting;
+  get faults(): readonly KnownNodeFault[] {
+    return this.#faults.confirmed;
   }
 
   /** Checks again at once, because the host may have changed. */
-  lookAgain(): void {
+  recheck(): void {
     this.#worker.wake();
   }
 
   /** Call this when a session has begun. */
-  connected(): void {
-    this.#connected.abort();
+  handleSessionStarted(): void {
+    this.#sessionStarted.abort();
   }
 
   /** Runs until `signal` is aborted. */
   async watch(signal: AbortSignal): Promise<void> {
-    await pause(this.#options.clock, SESSION_FIRST, AbortSignal.any([signal, this.#connected.signal]));
+    await pause(this.#options.clock, FIRST_CHECK_DELAY_MAX, AbortSignal.any([signal, this.#sessionStarted.signal]));
     await this.#worker.runUntil(signal);
     this.#faults.stop();
   }
 
   async #run(signal: AbortSignal): Promise<NextRun> {
-    await this.#look(signal);
-    return this.faults.length > 0 ? PERIOD_WITH_FAULTS : PERIOD;
+    await this.#check(signal);
+    return this.faults.length > 0 ? CHECK_INTERVAL_WITH_FAULTS : CHECK_INTERVAL;
   }
-  async #look(signal: AbortSignal): Promise<void> {
-    const { look, onChange, log } = this.#options;
+  async #check(signal: AbortSignal): Promise<void> {
+    const { findShortcomings, onChange, log } = this.#options;
     try {
-      const all = await look();
+      const shortcomings = await findShortcomings();
       if (signal.aborted) return;
-      const faults = all.flatMap(({ fault }) => fault ?? []);
-      this.#faults.note('host', faults);
-      const found = all.map(({ line }) => line);
-      if (found.join('\n') === this.#known.join('\n')) return;
-      this.#known = found;
+      const faults = shortcomings.flatMap(({ fault }) => fault ?? []);
+      this.#faults.report('host', faults);
+      const found = shortcomings.map(({ line }) => line);
+      if (found.join('\n') === this.#lines.join('\n')) return;
+      this.#lines = found;
       if (found.length > 0) log.warn({ found }, 'the check of this host has found problems');
       onChange();
     } catch (error) {
-      log.warn({ err: messageOf(error) }, 'cannot check what this host lacks');
+      log.warn({ err: getErrorMessage(error) }, 'cannot check what this host lacks');
     }
   }
 }

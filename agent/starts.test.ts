@@ -6,26 +6,26 @@ import { limits } from '../lib/limits.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
 import type { TaskInput } from '../proto/gen/swarm/v1/Task.js';
-import { Reporter } from './reporter.js';
+import { StatusReporter } from './reporter.js';
 import { assignedTask, makeAssignments, testPreparer } from './testing/agent.js';
 import { FakeEngine } from './testing/fake-engine.js';
 import { FakeProbes } from './testing/probes.js';
-import { Worker } from './worker.js';
+import { TaskWorker } from './worker.js';
 
 async function createNode(cores = 2) {
   const clock = new SimClock();
   const engine = new FakeEngine({ clock, images: { app: {}, stuck: {} } });
   Object.assign(engine.latency, { create: 30, start: 400 });
-  const reporter = new Reporter({ clock });
+  const reporter = new StatusReporter({ clock });
   /** What the manager has received, as "TASK STATE". */
   const received: string[] = [];
   const reports = { count: 0 };
-  reporter.connected(({ sequence, updates = [] }) => {
+  reporter.connect(({ sequence, updates = [] }) => {
     reports.count++;
     received.push(...updates.map(({ task_id, status }) => `${task_id} ${String(status?.state)}`));
-    clock.after(1, () => reporter.acknowledged(Number(sequence)));
+    clock.after(1, () => reporter.handleAck(Number(sequence)));
   });
-  const worker = new Worker(
+  const worker = new TaskWorker(
     {
       ...{ engine, clock, ...testPreparer(engine), probes: new FakeProbes().probes },
       ...{ random: new SeededRandom(1), log: silentLog, state: { put: () => undefined, remove: () => undefined } },
@@ -38,10 +38,10 @@ async function createNode(cores = 2) {
   );
   await engine.watchEvents(
     {},
-    (event) => worker.engineEvent(event),
+    (event) => worker.handleEngineEvent(event),
     () => undefined,
   );
-  worker.engineUp([]);
+  worker.handleEngineUp([]);
   const assign = (...tasks: TaskInput[]): void => {
     const update_tasks = tasks.map((task, slot) => assignedTask(`t${slot}`, { slot, ...task }));
     worker.assign(makeAssignments('full', 1, { update_tasks }));
@@ -137,7 +137,7 @@ test('starts: a wait for all statuses to be stored ends their delays', async () 
   const { clock, reporter, received, assign } = await createNode();
   assign({});
   await clock.advance(100);
-  const stored = reporter.stored();
+  const stored = reporter.waitUntilStored();
   await clock.advance(10);
   assert.deepEqual(received, ['t0 starting']);
   await stored;

@@ -6,19 +6,19 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
-import { messageOf, swarmError } from '../lib/errors.js';
+import { getErrorMessage, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
-import { codec } from '../proto/messages.js';
+import { getCodec } from '../proto/messages.js';
 import { makeTask } from '../proto/objects.js';
 import type { TaskInput } from '../proto/gen/swarm/v1/Task.js';
 import type { Task } from '../proto/types.js';
-import { BatchWriter, isLocked } from './batch-writer.js';
-import { onDisk, type Database, type Databases, type Operation } from './database.js';
+import { BatchWriter, isDatabaseLocked } from './batch-writer.js';
+import { createDiskDatabase, type AgentDatabase, type DatabaseFactory, type DatabaseOperation } from './database.js';
 
 const NODE_KEY = 'node';
 const TASK_PREFIX = 'task/';
 const RETRY_AFTER: Millis = 1000;
-const taskCodec = codec<TaskInput, TaskInput>('Task');
+const taskCodec = getCodec<TaskInput, TaskInput>('Task');
 
 export class AgentState {
   readonly #writer: BatchWriter;
@@ -30,7 +30,7 @@ export class AgentState {
   #writing: Promise<void> | undefined;
   #cancelRetry: Cancel = () => undefined;
   /** Whether the failure of the last write has been logged. */
-  #hasTold = false;
+  #isFailureLogged = false;
 
   private constructor(writer: BatchWriter, { nodeId, clock, log }: { nodeId: string; clock: Clock; log: Log }) {
     this.#writer = writer;
@@ -49,17 +49,17 @@ export class AgentState {
     nodeId: string;
     clock: Clock;
     log: Log;
-    databases?: Databases | undefined;
+    databases?: DatabaseFactory | undefined;
   }): Promise<{ state: AgentState; tasks: Task[] }> {
-    const { stateDir, nodeId, log, databases = onDisk } = options;
+    const { stateDir, nodeId, log, databases = createDiskDatabase } = options;
     const path = join(stateDir, 'agent');
     const db = databases(path);
     try {
-      const tasks = await explained(path, () => tasksIn(db, nodeId));
+      const tasks = await withStateError(path, () => loadTasks(db, nodeId));
       return { tasks, state: new AgentState(new BatchWriter(db), options) };
     } catch (error) {
-      if (error instanceof Error && isLocked(error.cause)) throw error;
-      log.error({ err: messageOf(error) }, 'cannot read the record of tasks: beginning a new one');
+      if (error instanceof Error && isDatabaseLocked(error.cause)) throw error;
+      log.error({ err: getErrorMessage(error) }, 'cannot read the record of tasks: beginning a new one');
     }
     await db.close();
     await rm(path, { recursive: true, force: true });
@@ -67,10 +67,10 @@ export class AgentState {
   }
 
   put(task: Task): void {
-    this.#change(task.id, task);
+    this.#enqueue(task.id, task);
   }
   remove(taskId: string): void {
-    this.#change(taskId, undefined);
+    this.#enqueue(taskId, undefined);
   }
   /** Writes the remaining changes, if there is space on the disk, and closes the files. */
   async close(): Promise<void> {
@@ -80,7 +80,7 @@ export class AgentState {
     await this.#writer.close();
   }
 
-  #change(taskId: string, task: Task | undefined): void {
+  #enqueue(taskId: string, task: Task | undefined): void {
     this.#dirty.set(taskId, task);
     this.#writing ??= this.#writeAll();
   }
@@ -94,16 +94,19 @@ export class AgentState {
   async #tryToWrite(): Promise<boolean> {
     try {
       await this.#write();
-      this.#hasTold = false;
+      this.#isFailureLogged = false;
       return true;
     } catch (error) {
       // A full disk must not stop containers. The engine and the manager still have the data, so continue and retry.
-      this.#log[this.#hasTold ? 'debug' : 'error']({ err: messageOf(error) }, 'cannot write the record of tasks');
-      this.#hasTold = true;
+      this.#log[this.#isFailureLogged ? 'debug' : 'error'](
+        { err: getErrorMessage(error) },
+        'cannot write the record of tasks',
+      );
+      this.#isFailureLogged = true;
       this.#cancelRetry(); // only one retry is scheduled, however many writes fail
       this.#cancelRetry = this.#clock.after(RETRY_AFTER, () => {
         const [entry] = this.#dirty;
-        if (entry) this.#change(...entry);
+        if (entry) this.#enqueue(...entry);
       });
       return false;
     }
@@ -112,7 +115,7 @@ export class AgentState {
     const batch = this.#dirty;
     this.#dirty = new Map();
     try {
-      const tasks = [...batch].map(([id, task]): Operation => {
+      const tasks = [...batch].map(([id, task]): DatabaseOperation => {
         const key = TASK_PREFIX + id;
         return task ? { type: 'put', key, value: taskCodec.encode(withoutCredentials(task)) } : { type: 'del', key };
       });
@@ -125,10 +128,10 @@ export class AgentState {
   }
 }
 
-async function tasksIn(db: Database, nodeId: string): Promise<Task[]> {
+async function loadTasks(db: AgentDatabase, nodeId: string): Promise<Task[]> {
   await db.open();
-  const owner = await db.get(NODE_KEY);
-  if (owner === undefined || Buffer.from(owner).toString() !== nodeId) {
+  const storedNodeId = await db.get(NODE_KEY);
+  if (storedNodeId === undefined || Buffer.from(storedNodeId).toString() !== nodeId) {
     await db.clear();
     await db.put(NODE_KEY, Buffer.from(nodeId), { sync: true });
   }
@@ -140,13 +143,13 @@ async function tasksIn(db: Database, nodeId: string): Promise<Task[]> {
 }
 
 /** Throws STATE_DAMAGED, with the database's own error as its cause. */
-async function explained<T>(path: string, work: () => Promise<T>): Promise<T> {
+async function withStateError<T>(path: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
     // the outer error says only that the database did not open
     const cause = error instanceof Error && error.cause ? error.cause : error;
-    const detail = isLocked(cause) ? 'another swarmd is using it' : messageOf(cause);
+    const detail = isDatabaseLocked(cause) ? 'another swarmd is using it' : getErrorMessage(cause);
     throw swarmError('STATE_DAMAGED', { path, detail }, { cause });
   }
 }

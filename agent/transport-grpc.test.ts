@@ -60,7 +60,7 @@ test('transport: messages go both ways; the end of the session by the manager is
       ends.push(reason);
       resolve();
     };
-    const stream = link.session({ onAccepted: () => undefined, onConnected, onMessage, onEnd });
+    const stream = link.openSession({ onAccepted: () => undefined, onConnected, onMessage, onEnd });
     stream.send({ hello: { description: { hostname: 'h1' } } });
   });
   await ended;
@@ -76,7 +76,7 @@ test('transport: a killed manager ends the session', async (t) => {
   const { server, link } = await setUp(t, { Session: (call) => void call.write({ managers: { addrs: ['a'] } }) });
   const onMessage = (): void => server.forceShutdown();
   const reason = await new Promise<Error>((onEnd) =>
-    link.session({ onAccepted: () => undefined, onConnected: () => undefined, onMessage, onEnd }),
+    link.openSession({ onAccepted: () => undefined, onConnected: () => undefined, onMessage, onEnd }),
   );
   assert.ok(hasCode(reason, 'UNREACHABLE') || hasCode(reason, 'CANCELLED'), reason.message);
 });
@@ -89,7 +89,7 @@ test('transport: a manager that does not lead ends the session and names the lea
     },
   });
   const reason = await new Promise<Error>((onEnd) => {
-    link.session({ onAccepted: () => undefined, onConnected: () => undefined, onMessage: () => undefined, onEnd });
+    link.openSession({ onAccepted: () => undefined, onConnected: () => undefined, onMessage: () => undefined, onEnd });
   });
   assert.ok(reason instanceof SwarmError && reason.code === 'RAFT_NOT_LEADER');
   assert.equal(reason.leader, '10.0.0.2:2377');
@@ -100,7 +100,7 @@ test('transport: the session ends if nothing listens at the address', async (t) 
   server.forceShutdown();
   const onConnected = (): never => assert.fail('nobody is there');
   const reason = await new Promise<Error>((onEnd) =>
-    link.session({ onAccepted: () => undefined, onConnected, onMessage: () => undefined, onEnd }),
+    link.openSession({ onAccepted: () => undefined, onConnected, onMessage: () => undefined, onEnd }),
   );
   assert.ok(hasCode(reason, 'UNREACHABLE'), reason.message);
 });
@@ -118,7 +118,7 @@ test('transport: a host that accepts the connection but sends nothing is not con
   const onConnected = (): never => assert.fail('it has proven nothing');
   const onEnd = (): never => assert.fail('we close the link ourselves');
   const onAccepted = t.mock.fn();
-  link.session({ onAccepted, onConnected, onMessage: () => undefined, onEnd });
+  link.openSession({ onAccepted, onConnected, onMessage: () => undefined, onEnd });
   const [socket] = (await once(mute, 'connection')) as [Socket];
   await once(socket, 'data'); // the client's first message of the TLS handshake
   assert.deepEqual([onAccepted.mock.callCount(), await link.isHostResponsive()], [1, true]);
@@ -160,7 +160,7 @@ test('transport: a link that found no manager does not reconnect after it is clo
   const client = connect(Dispatcher, { addr: `127.0.0.1:${port}`, trust: 'nobody' });
   const link = new GrpcLink('manager', () => client);
   await new Promise((resolve) => {
-    const stream = link.session({
+    const stream = link.openSession({
       onAccepted: () => undefined,
       onConnected: () => assert.fail(),
       onMessage: () => assert.fail(),

@@ -7,24 +7,24 @@ import { Dispatcher } from '../proto/load.js';
 import type { LogPublicationInput } from '../proto/gen/swarm/v1/LogPublication.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { parseAddr } from '../proto/rpc/address.js';
-import { asThrown, connect, type ConnectOptions } from '../proto/rpc/client.js';
-import { startToMetadata, type DaemonStart } from '../proto/rpc/daemon-start.js';
+import { toCallError, connect, type ConnectOptions } from '../proto/rpc/client.js';
+import { incarnationToMetadata, type DaemonIncarnation } from '../proto/rpc/incarnation.js';
 import type { LiveIdentity } from '../proto/rpc/identity.js';
 import type { TcpConnection } from '../proto/rpc/tcp-connection.js';
-import type { Link, LogSink, SessionEvents, SessionStream, Transport } from './transport.js';
+import type { ManagerLink, LogSink, SessionEvents, SessionStream, AgentTransport } from './transport.js';
 
 /** `getDaemonStart` identifies the current run of this daemon. It is called for each session. */
-export function grpcTransport(identity: LiveIdentity, start?: () => DaemonStart): Transport {
-  const open = (addr: string): Link =>
-    new GrpcLink(addr, (options) => connect(Dispatcher, { addr, identity }, options), start?.());
-  return { open, knock };
+export function createGrpcTransport(identity: LiveIdentity, getDaemonStart?: () => DaemonIncarnation): AgentTransport {
+  const open = (addr: string): ManagerLink =>
+    new GrpcLink(addr, (options) => connect(Dispatcher, { addr, identity }, options), getDaemonStart?.());
+  return { open, canConnect };
 }
 
-function knock(addr: string, signal: AbortSignal): Promise<boolean> {
+function canConnect(addr: string, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createConnection(parseAddr(addr));
-    const settle = (answer: boolean): void => {
-      resolve(answer);
+    const settle = (isConnected: boolean): void => {
+      resolve(isConnected);
       socket.destroy();
     };
     socket.once('connect', () => settle(true));
@@ -42,15 +42,15 @@ type Client = InstanceType<typeof Dispatcher>;
  */
 function whenConnected(client: Client, callback: () => void): void {
   const channel = client.getChannel();
-  const look = (): void => {
+  const checkState = (): void => {
     const state = channel.getConnectivityState(false);
     if (state === connectivityState.READY) callback();
-    else if (state !== connectivityState.SHUTDOWN) channel.watchConnectivityState(state, Infinity, look);
+    else if (state !== connectivityState.SHUTDOWN) channel.watchConnectivityState(state, Infinity, checkState);
   };
-  look();
+  checkState();
 }
 
-export class GrpcLink implements Link {
+export class GrpcLink implements ManagerLink {
   readonly #addr: string;
   readonly #client: Client;
   readonly #metadata: Metadata;
@@ -59,8 +59,8 @@ export class GrpcLink implements Link {
   #onAccepted: (() => void) | undefined;
 
   /** `addr` is only used in messages. Closing the link also closes the client. */
-  constructor(addr: string, createClient: (options: ConnectOptions) => Client, start?: DaemonStart) {
-    this.#metadata = start ? startToMetadata(start) : new Metadata();
+  constructor(addr: string, createClient: (options: ConnectOptions) => Client, start?: DaemonIncarnation) {
+    this.#metadata = start ? incarnationToMetadata(start) : new Metadata();
     this.#addr = addr;
     const onConnection = (connection: TcpConnection): void => {
       this.#connection = connection;
@@ -73,37 +73,39 @@ export class GrpcLink implements Link {
     return (await this.#connection?.isHostResponsive()) ?? false;
   }
 
-  session(events: SessionEvents): SessionStream {
+  openSession(events: SessionEvents): SessionStream {
     const call = this.#client.Session(this.#metadata);
-    let over = false;
+    let isEnded = false;
     const cancel = (): void => {
-      over = true;
+      isEnded = true;
       call.cancel();
     };
     const end = (reason: Error): void => {
       this.#cancels.delete(cancel);
-      if (over) return;
-      over = true;
+      if (isEnded) return;
+      isEnded = true;
       events.onEnd(reason);
     };
     this.#cancels.add(cancel);
-    this.#onAccepted = () => void (over || events.onAccepted());
+    this.#onAccepted = () => void (isEnded || events.onAccepted());
     whenConnected(this.#client, () => {
-      if (!over) events.onConnected();
+      if (!isEnded) events.onConnected();
     });
     call.on('data', (message: ManagerMessage) => {
-      if (!over) events.onMessage(message);
+      if (!isEnded) events.onMessage(message);
     });
-    call.on('error', (error: ServiceError) => end(asThrown(this.#client, 'Session', error)));
+    call.on('error', (error: ServiceError) => end(toCallError(this.#client, 'Session', error)));
     call.on('end', () => end(swarmError('UNREACHABLE', { addr: this.#addr, detail: 'the manager ended the session' })));
-    return { send: (message) => void (over || call.write(message)), isBehind: () => call.writableNeedDrain };
+    return { send: (message) => void (isEnded || call.write(message)), isBehind: () => call.writableNeedDrain };
   }
 
   publishLogs(): LogSink {
     let failure: Error | undefined;
     const call = this.#client.PublishLogs((error) => {
       this.#cancels.delete(cancel);
-      failure = error ? asThrown(this.#client, 'PublishLogs', error) : swarmError('CANCELLED', { why: 'logs ended' });
+      failure = error
+        ? toCallError(this.#client, 'PublishLogs', error)
+        : swarmError('CANCELLED', { why: 'logs ended' });
       call.destroy(failure); // ends a wait for 'drain'
     });
     const cancel = (): void => call.cancel();

@@ -4,11 +4,11 @@ import type { LogPublicationInput } from '../proto/gen/swarm/v1/LogPublication.j
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 
 /** Connects to a manager's dispatcher. */
-export interface Transport {
+export interface AgentTransport {
   /** Returns without waiting for the connection. If the connection fails, the session ends with the reason. */
-  open(addr: string): Link;
+  open(addr: string): ManagerLink;
   /** Returns whether the address accepts TCP connections. False when aborted. */
-  knock(addr: string, signal: AbortSignal): Promise<boolean>;
+  canConnect(addr: string, signal: AbortSignal): Promise<boolean>;
 }
 
 export interface SessionEvents {
@@ -22,8 +22,8 @@ export interface SessionEvents {
 }
 
 /** One connection to a manager. It carries a session, and any streams of logs. */
-export interface Link {
-  session(events: SessionEvents): SessionStream;
+export interface ManagerLink {
+  openSession(events: SessionEvents): SessionStream;
   publishLogs(): LogSink;
   /** Whether the manager's kernel still acknowledges packets. False before `onAccepted`. */
   isHostResponsive(): Promise<boolean>;

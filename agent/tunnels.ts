@@ -4,30 +4,30 @@
  * components, so tasks get them from here.
  */
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
-import type { TaskHost } from './backups/deps.js';
+import type { TaskRuntime } from './backups/deps.js';
 import type { TaskProjectMounts } from './project/project-mounts.js';
 import type { ChownClone } from './volumes/clone-owner.js';
-import type { CallHandlers } from './server/calls.js';
+import type { NodeCallHandlers } from './server/calls.js';
 import { NodeTunnels, type NodeTunnelsOptions } from './server/tunnels.js';
-import type { AnonymousSurvey } from './volumes/anonymous-survey.js';
-import type { TaskMounts } from './volumes/driver-options.js';
-import type { KeptVolumes } from './volumes/kept-volumes.js';
-import type { VolumeWork } from './volumes/work.js';
+import type { AnonymousVolumeScanner } from './volumes/anonymous-survey.js';
+import type { TaskMountResolver } from './volumes/driver-options.js';
+import type { VolumeRetainer } from './volumes/retained-volumes.js';
+import type { VolumeGuard } from './volumes/volume-guard.js';
 
-export interface Tunnels {
+export interface AgentTunnels {
   /** Connects to the manager that has requested a tunnel, and serves its requests. */
   open(request: TunnelRequest): void;
   /**
    * Checks and writes the marks that identify the authoritative copy of a volume. Also knows which volumes are
    * incomplete, because a copy is running or was interrupted.
    */
-  readonly volumeWork: Pick<VolumeWork, 'check' | 'mark' | 'removeLeft'>;
+  readonly volumeWork: Pick<VolumeGuard, 'check' | 'mark' | 'removeLeftovers'>;
   /** This field and the following are missing if the engine has no volumes, as in some tests. */
-  readonly driverOptions?: TaskMounts;
+  readonly driverOptions?: TaskMountResolver;
   readonly projectMounts?: TaskProjectMounts;
   readonly chownClone?: ChownClone;
-  readonly keptVolumes?: Pick<KeptVolumes, 'around'>;
-  readonly anonymousVolumes?: Pick<AnonymousSurvey, 'written'>;
+  readonly keptVolumes?: Pick<VolumeRetainer, 'withRetention'>;
+  readonly anonymousVolumes?: Pick<AnonymousVolumeScanner, 'listWritten'>;
   close(): void;
 }
 
@@ -36,16 +36,16 @@ export interface Tunnels {
  * agent itself provides.
  */
 export type CreateTunnels = (
-  isTasks: (containerId: string) => boolean,
-  host: TaskHost,
-  calls?: Partial<CallHandlers>,
+  isTaskContainer: (containerId: string) => boolean,
+  host: TaskRuntime,
+  calls?: Partial<NodeCallHandlers>,
   onVolumeRemoved?: () => Promise<void>,
-) => Tunnels;
+) => AgentTunnels;
 
 /** The real tunnels, over TLS and to a real engine. */
-export function nodeTunnels(
-  options: Omit<NodeTunnelsOptions, 'isTasks' | 'host' | 'calls' | 'onVolumeRemoved'>,
+export function createNodeTunnelsFactory(
+  options: Omit<NodeTunnelsOptions, 'isTaskContainer' | 'host' | 'calls' | 'onVolumeRemoved'>,
 ): CreateTunnels {
-  return (isTasks, host, calls = {}, onVolumeRemoved) =>
-    new NodeTunnels({ ...options, isTasks, host, calls, onVolumeRemoved });
+  return (isTaskContainer, host, calls = {}, onVolumeRemoved) =>
+    new NodeTunnels({ ...options, isTaskContainer, host, calls, onVolumeRemoved });
 }

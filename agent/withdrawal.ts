@@ -11,38 +11,38 @@ import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
-import type { Reporter } from './reporter.js';
-import type { Worker } from './worker.js';
+import type { StatusReporter } from './reporter.js';
+import type { TaskWorker } from './worker.js';
 
 /** How long to wait for the other nodes if the leader's version cannot confirm withdrawals. They usually need 0.1 s. */
-const UNCONFIRMED: Millis = 1_000;
+const UNCONFIRMED_WAIT: Millis = 1_000;
 
-export interface WithdrawalOptions {
-  worker: Pick<Worker, 'withdraw'>;
-  reporter: Pick<Reporter, 'stored'>;
+export interface TaskWithdrawerOptions {
+  worker: Pick<TaskWorker, 'withdraw'>;
+  reporter: Pick<StatusReporter, 'waitUntilStored'>;
   /** Sends to the manager of the current session. */
   send: (message: AgentMessageInput) => void;
   clock: Clock;
   log: Log;
 }
 
-export class Withdrawal {
-  readonly #options: WithdrawalOptions;
+export class TaskWithdrawer {
+  readonly #options: TaskWithdrawerOptions;
   #session: { confirms: boolean; ended: AbortController } | undefined;
   #running: Promise<void> | undefined;
   #onConfirmed: () => void = () => undefined;
 
-  constructor(options: WithdrawalOptions) {
+  constructor(options: TaskWithdrawerOptions) {
     this.#options = options;
   }
 
-  begun({ confirms_withdrawals }: Pick<Welcome, 'confirms_withdrawals'>): void {
+  handleSessionStarted({ confirms_withdrawals }: Pick<Welcome, 'confirms_withdrawals'>): void {
     this.#session = { confirms: confirms_withdrawals, ended: new AbortController() };
   }
-  confirmed(): void {
+  handleAck(): void {
     this.#onConfirmed();
   }
-  ended(): void {
+  handleSessionEnded(): void {
     this.#session?.ended.abort();
     this.#session = undefined;
   }
@@ -56,7 +56,7 @@ export class Withdrawal {
     return this.#running;
   }
   /** Resolves when no withdrawal is running. */
-  async settled(): Promise<void> {
+  async waitUntilIdle(): Promise<void> {
     await this.#running;
   }
 
@@ -64,23 +64,24 @@ export class Withdrawal {
     const { worker, log } = this.#options;
     const tasks = worker.withdraw();
     if (tasks === 0) return;
-    if (await this.#untilInForce()) log.info({ tasks }, 'the tasks of this node are withdrawn');
+    if (await this.#waitUntilApplied()) log.info({ tasks }, 'the tasks of this node are withdrawn');
     else log.warn({ tasks }, 'no manager has confirmed that the tasks of this node are withdrawn: requests may fail');
   }
-  async #untilInForce(): Promise<boolean> {
+  async #waitUntilApplied(): Promise<boolean> {
     const { reporter, send, clock } = this.#options;
     if (!this.#session) return false;
     const { confirms, ended } = this.#session;
     const done = new AbortController();
     const signal = AbortSignal.any([ended.signal, done.signal]);
     const givenUp = pause(clock, limits.node_withdrawal_ms, signal).then(() => false);
-    const inTime = (step: Promise<void>): Promise<boolean> => Promise.race([givenUp, step.then(() => !signal.aborted)]);
+    const finishesInTime = (step: Promise<void>): Promise<boolean> =>
+      Promise.race([givenUp, step.then(() => !signal.aborted)]);
     try {
-      if (!(await inTime(reporter.stored()))) return false;
-      if (!confirms) return await inTime(pause(clock, UNCONFIRMED, signal));
+      if (!(await finishesInTime(reporter.waitUntilStored()))) return false;
+      if (!confirms) return await finishesInTime(pause(clock, UNCONFIRMED_WAIT, signal));
       const confirmed = new Promise<void>((resolve) => (this.#onConfirmed = resolve));
       send({ withdrawal_request: {} });
-      return await inTime(confirmed);
+      return await finishesInTime(confirmed);
     } finally {
       done.abort();
     }

@@ -13,7 +13,7 @@ import type { Task } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
 import { FakeEngine, type ImageBehaviour } from './testing/fake-engine.js';
 import { assignedTask, makeAssignments, StatusLog, testPreparer } from './testing/agent.js';
-import { Worker } from './worker.js';
+import { TaskWorker } from './worker.js';
 import { FakeProbes } from './testing/probes.js';
 
 const UNHEALTHY = 'dockerexec: unhealthy container';
@@ -29,7 +29,7 @@ function node(images: Record<string, ImageBehaviour> = { app: {} }) {
   const recorded = new Map<string, Task>();
   const begin = async (options: { engineUp: boolean } = { engineUp: true }) => {
     const statuses = new StatusLog();
-    const worker = new Worker(
+    const worker = new TaskWorker(
       {
         probes: new FakeProbes().probes,
         engine,
@@ -46,10 +46,10 @@ function node(images: Record<string, ImageBehaviour> = { app: {} }) {
     const engineUp = async () => {
       await engine.watchEvents(
         {},
-        (event) => worker.engineEvent(event),
+        (event) => worker.handleEngineEvent(event),
         () => undefined,
       );
-      worker.engineUp(await engine.listContainers({ 'com.docker.swarm.node.id': 'n1' }));
+      worker.handleEngineUp(await engine.listContainers({ 'com.docker.swarm.node.id': 'n1' }));
     };
     if (options.engineUp) await engineUp();
     return { worker, statuses, engineUp };
@@ -424,7 +424,7 @@ test('worker: removes a restart policy that somebody gives to a container', asyn
   await clock.advance(0);
   engine.setRestarts(engine.ofTask('t1').id);
   await clock.advance(0);
-  assert.deepEqual([engine.ofTask('t1').restarts, statuses.last('t1')?.state], [false, 'running']);
+  assert.deepEqual([engine.ofTask('t1').hasRestartPolicy, statuses.last('t1')?.state], [false, 'running']);
 });
 
 test('worker: a container that was restarted while no worker ran does not count as the task’s run', async () => {

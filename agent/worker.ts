@@ -8,17 +8,17 @@
  * Never: removes anything before a manager has sent a full set since this process started, or touches containers
  * without the label.
  */
-import { isOfTask } from '../engine/own-containers.js';
+import { isTaskContainer } from '../engine/own-containers.js';
 import { Backoff } from '../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
-import { hasCode, messageOf } from '../lib/errors.js';
+import { hasCode, getErrorMessage } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
-import { digestOf } from '../model/image/reference.js';
-import { runsForPeers } from '../model/task/readiness.js';
-import { makeTask, sameMessage } from '../proto/objects.js';
-import { containerName } from '../model/task/name.js';
+import { getImageDigest } from '../model/image/reference.js';
+import { isRunningForPeers } from '../model/task/readiness.js';
+import { makeTask, isSameMessage } from '../proto/objects.js';
+import { formatContainerName } from '../model/task/name.js';
 import { isAfter, isAtLeast, isTerminal } from '../model/task/state.js';
 import { keepText, type TextRedactor } from '../model/variables/redact.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
@@ -30,35 +30,35 @@ import type { RuntimeMonitor } from './engine/runtime-monitor.js';
 import { NO_ERROR } from '../model/reasons.js';
 import type { DependencyStore } from './dependencies/store.js';
 import type { TaskLogs } from './kept-logs/kept-logs.js';
-import type { Probes } from './ready/checker.js';
+import type { ContainerProbes } from './ready/checker.js';
 import type { AgentState } from './state.js';
-import { Gate } from './task/gate.js';
-import { Images, type ImagePuller } from './task/images.js';
-import { Pods } from './task/pod.js';
-import type { Preparer } from './task/prepare.js';
-import { removeEnded, type RemovalHooks } from './task/removal.js';
+import { ConcurrencyLimiter } from './task/concurrency-limiter.js';
+import { ImageCoordinator, type ImagePuller } from './task/images.js';
+import { PodCoordinator } from './task/pod.js';
+import type { TaskPreparer } from './task/prepare.js';
+import { removeTaskContainer, type RemovalHooks } from './task/removal.js';
 import { chooseReportDelay } from './task/report-delay.js';
 import { hasToWaitFor } from './task/succession.js';
 import { TaskRunner } from './task/task.js';
 import type { RunningTask } from './usage/sampler.js';
 
-export interface WorkerOptions extends RemovalHooks {
+export interface TaskWorkerOptions extends RemovalHooks {
   engine: Engine;
   runtime?: RuntimeMonitor;
-  /** Of the engine's host. It is called only after `engineUp`. */
+  /** Of the engine's host. It is called only after `handleEngineUp`. */
   countCores?: () => number;
   /** Pulls images. Default: `engine`. */
   puller?: ImagePuller;
   /** Secrets and configs that managers have sent. The preparer reads them. */
   store: DependencyStore;
-  preparer: Preparer;
-  probes: Probes;
+  preparer: TaskPreparer;
+  probes: ContainerProbes;
   clock: Clock;
   random: Random;
   log: Log;
   state: Pick<AgentState, 'put' | 'remove'>;
   logs?: TaskLogs | undefined;
-  journal?: Pick<WriteJournal, 'noteTask'>;
+  journal?: Pick<WriteJournal, 'recordTask'>;
   /** Called with each status for the manager. Only the latest of each task matters. It may wait for `delay`. */
   onStatus: (taskId: string, status: TaskStatus, delay: Millis) => void;
   /** Called when the start of a task waits for something, so that no status will soon replace its last one. */
@@ -67,7 +67,7 @@ export interface WorkerOptions extends RemovalHooks {
   onForgotten: (taskId: string) => void;
 }
 
-interface Entry {
+interface TaskEntry {
   task: Task;
   status: TaskStatus;
   /** Whether a manager has sent the task since this process started. Otherwise it was loaded from disk. */
@@ -76,37 +76,38 @@ interface Entry {
   runner: TaskRunner | undefined;
 }
 
-const isReachable = ({ task, status }: Entry): boolean => runsForPeers({ status }) && task.networks.length > 0;
+const hasEndpoints = ({ task, status }: TaskEntry): boolean =>
+  isRunningForPeers({ status }) && task.networks.length > 0;
 
-const RETRY: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
+const RETRY_BACKOFF: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 
-export class Worker {
-  readonly #options: WorkerOptions;
-  readonly #images: Images;
-  readonly #gate: Gate;
-  readonly #checkGate: Gate;
-  readonly #pods = new Pods(() => this.#runners());
-  readonly #entries = new Map<string, Entry>();
+export class TaskWorker {
+  readonly #options: TaskWorkerOptions;
+  readonly #images: ImageCoordinator;
+  readonly #startLimiter: ConcurrencyLimiter;
+  readonly #checkLimiter: ConcurrencyLimiter;
+  readonly #pods = new PodCoordinator(() => this.#listRunners());
+  readonly #entries = new Map<string, TaskEntry>();
   /** Runners of tasks that are no longer assigned, until their containers are removed. */
-  readonly #leaving = new Map<string, TaskRunner>();
+  readonly #removing = new Map<string, TaskRunner>();
   /** The container ids from the engine's last listing, by task id. Undefined before the first listing. */
-  #listed: Map<string, string> | undefined;
-  readonly #strays = new Set<string>();
-  #cancelStrays: Cancel = () => undefined;
+  #listedContainers: Map<string, string> | undefined;
+  readonly #straysInRemoval = new Set<string>();
+  #cancelStrayRetry: Cancel = () => undefined;
   #hasFullSet = false;
-  #halted = false;
+  #isHalted = false;
   /** Whether the tasks are reported as withdrawn, because the engine is about to stop or has not come back since. */
   #isWithdrawn = false;
 
   /** `tasks` are the tasks that were saved before a restart. They continue from there, with or without a manager. */
-  constructor(options: WorkerOptions, tasks: readonly Task[]) {
+  constructor(options: TaskWorkerOptions, tasks: readonly Task[]) {
     this.#options = options;
-    this.#images = new Images(options.puller ?? options.engine, options.clock);
-    this.#checkGate = new Gate(limits.quick_checks_concurrent_max, options.clock);
-    this.#gate = new Gate(limits.task_starts_concurrent_max, options.clock, options.countCores);
+    this.#images = new ImageCoordinator(options.puller ?? options.engine, options.clock);
+    this.#checkLimiter = new ConcurrencyLimiter(limits.quick_checks_concurrent_max, options.clock);
+    this.#startLimiter = new ConcurrencyLimiter(limits.task_starts_concurrent_max, options.clock, options.countCores);
     for (const task of tasks) {
       this.#entries.set(task.id, { task, status: task.status, isConfirmed: false, runner: undefined });
-      options.logs?.note(task);
+      options.logs?.updateTask(task);
     }
   }
 
@@ -116,21 +117,21 @@ export class Worker {
     for (const message of assignments.update_tasks) {
       const task = makeTask(message);
       updated.add(task.id);
-      this.#want(task);
+      this.#upsertTask(task);
     }
     if (assignments.kind === 'full') {
-      for (const taskId of [...this.#entries.keys()]) if (!updated.has(taskId)) this.#forget(taskId);
+      for (const taskId of [...this.#entries.keys()]) if (!updated.has(taskId)) this.#removeTask(taskId);
       this.#hasFullSet = true;
       this.#removeStrays();
     }
-    for (const taskId of assignments.remove_task_ids) this.#forget(taskId);
+    for (const taskId of assignments.remove_task_ids) this.#removeTask(taskId);
   }
 
   /**
    * Stops all tasks gracefully and starts none, because this machine is a clone and the tasks run on the original.
    * Their containers are not removed.
    */
-  standDown(): void {
+  shutDownAll(): void {
     for (const entry of this.#entries.values()) {
       if (isAtLeast(entry.task.desired_state, 'shutdown')) continue;
       entry.task = { ...entry.task, desired_state: 'shutdown' };
@@ -147,54 +148,56 @@ export class Worker {
   withdraw(): number {
     if (this.#isWithdrawn) return 0;
     this.#isWithdrawn = true;
-    const reachable = [...this.#entries.values()].filter(isReachable);
-    for (const entry of reachable) this.#report(entry);
-    return reachable.length;
+    const withEndpoints = [...this.#entries.values()].filter(hasEndpoints);
+    for (const entry of withEndpoints) this.#report(entry);
+    return withEndpoints.length;
   }
 
   /** Called when the engine becomes reachable, with all containers of this node. */
-  engineUp(containers: readonly ContainerSummary[]): void {
-    const own = containers.filter((one) => isOfTask(one) || this.hasContainer(one.id));
-    this.#listed = new Map(own.map(({ id, labels }) => [labels[TASK_LABEL] ?? id, id]));
+  handleEngineUp(containers: readonly ContainerSummary[]): void {
+    const taskContainers = containers.filter(
+      (container) => isTaskContainer(container) || this.hasContainer(container.id),
+    );
+    this.#listedContainers = new Map(taskContainers.map(({ id, labels }) => [labels[TASK_LABEL] ?? id, id]));
     for (const entry of this.#entries.values()) {
       if (entry.runner) entry.runner.resync();
-      else this.#start(entry);
-      if (this.#isWithdrawn && isReachable(entry)) entry.runner?.retell();
+      else this.#startRunner(entry);
+      if (this.#isWithdrawn && hasEndpoints(entry)) entry.runner?.resendStatus();
     }
     this.#isWithdrawn = false;
-    for (const runner of this.#leaving.values()) runner.look();
+    for (const runner of this.#removing.values()) runner.refresh();
     this.#removeStrays();
   }
-  engineEvent(event: EngineEvent): void {
-    if (!isOfTask(event) && !this.hasContainer(event.containerId)) return;
+  handleEngineEvent(event: EngineEvent): void {
+    if (!isTaskContainer(event) && !this.hasContainer(event.containerId)) return;
     const taskId = event.labels[TASK_LABEL] ?? '';
-    const runner = this.#entries.get(taskId)?.runner ?? this.#leaving.get(taskId);
-    if (runner) return runner.heard(event);
+    const runner = this.#entries.get(taskId)?.runner ?? this.#removing.get(taskId);
+    if (runner) return runner.handleEvent(event);
     // The engine finishes requests from before a restart of `swarmd`, so a container may appear after the listing.
-    if (event.kind !== 'create' || !this.#listed || this.#entries.has(taskId)) return;
-    this.#listed.set(taskId, event.containerId);
+    if (event.kind !== 'create' || !this.#listedContainers || this.#entries.has(taskId)) return;
+    this.#listedContainers.set(taskId, event.containerId);
     this.#removeStrays();
   }
   /**
    * Called when a container has left a network of the engine, which a running task must not do. An undefined id stands
    * for any container.
    */
-  containerLeft(containerId: string | undefined): void {
-    for (const { runner } of this.#entries.values()) runner?.left(containerId);
+  handleNetworkDisconnect(containerId: string | undefined): void {
+    for (const { runner } of this.#entries.values()) runner?.handleNetworkDisconnect(containerId);
   }
   /** Stops all runners. Containers keep running. Resolves when no call to the engine is under way. */
   async halt(): Promise<void> {
-    this.#halted = true;
-    this.#cancelStrays();
-    await Promise.all([...this.#runners()].map((runner) => runner.halt()));
+    this.#isHalted = true;
+    this.#cancelStrayRetry();
+    await Promise.all([...this.#listRunners()].map((runner) => runner.halt()));
   }
   /** Returns the name servers in a task's specification. */
-  nameservers(taskId: string): readonly string[] {
+  getNameservers(taskId: string): readonly string[] {
     return this.#entries.get(taskId)?.task.spec.container_spec.dns_config?.nameservers ?? [];
   }
   /** Whether a task of this node uses the image with this digest. */
   needsImage(digest: string): boolean {
-    return [...this.#entries.values()].some(({ task }) => digestOf(task.spec.container_spec.image) === digest);
+    return [...this.#entries.values()].some(({ task }) => getImageDigest(task.spec.container_spec.image) === digest);
   }
   /** Whether a task that this node has or had uses this container. */
   hasContainer(id: string): boolean {
@@ -205,32 +208,32 @@ export class Worker {
    * belongs to no task has no such values.
    */
   findRedactor(containerId: string): TextRedactor {
-    const known = [...this.#entries.values(), ...this.#leaving.values()];
-    const found = known.find(({ status }) => status.container_status?.container_id === containerId);
+    const tasks = [...this.#entries.values(), ...this.#removing.values()];
+    const found = tasks.find(({ status }) => status.container_status?.container_id === containerId);
     return found ? this.#options.preparer.createRedactor(found.task) : keepText;
   }
   /** Returns the tasks whose containers are running, including those that are not healthy yet. */
-  running(): RunningTask[] {
+  listRunningTasks(): RunningTask[] {
     return [...this.#entries.values()].flatMap(({ task, status }) => {
       const { container_id: id = '', pid = 0 } = status.container_status ?? {};
       return pid > 0 && !isTerminal(status.state) ? [{ task, container: { id, pid } }] : [];
     });
   }
   /** Resolves to the container of a task once there is one, or to undefined if there will be none. */
-  async containerId(taskId: string, signal: AbortSignal): Promise<string | undefined> {
-    return this.#entries.get(taskId)?.runner?.containerId(signal);
+  async waitForContainerId(taskId: string, signal: AbortSignal): Promise<string | undefined> {
+    return this.#entries.get(taskId)?.runner?.waitForContainerId(signal);
   }
 
-  #want(task: Task): void {
+  #upsertTask(task: Task): void {
     const { state } = this.#options;
     const entry = this.#entries.get(task.id);
     if (!entry) {
       // `unheard` only says that the managers lost contact with the node. It is no part of the task's own status.
       const status = task.status.unheard ? { ...task.status, unheard: false, ...NO_ERROR } : task.status;
-      const fresh: Entry = { task, status, isConfirmed: true, runner: undefined };
+      const fresh: TaskEntry = { task, status, isConfirmed: true, runner: undefined };
       this.#entries.set(task.id, fresh);
       state.put({ ...task, status });
-      if (this.#listed) this.#start(fresh);
+      if (this.#listedContainers) this.#startRunner(fresh);
       return;
     }
     // The desired state only moves forward: a manager that lags behind may not know yet that this node was told to stop
@@ -245,12 +248,12 @@ export class Worker {
     entry.runner?.update(entry.task);
     // Report the status again: the manager may have missed it, and the state on disk does not say whether it was
     // acknowledged.
-    if (!isAfter(task.status.state, entry.status.state) && !sameMessage(task.status, entry.status)) {
-      if (entry.runner) entry.runner.retell();
+    if (!isAfter(task.status.state, entry.status.state) && !isSameMessage(task.status, entry.status)) {
+      if (entry.runner) entry.runner.resendStatus();
       else this.#report(entry);
     }
   }
-  #forget(taskId: string): void {
+  #removeTask(taskId: string): void {
     const { state, onForgotten } = this.#options;
     const entry = this.#entries.get(taskId);
     if (!entry) return;
@@ -258,86 +261,87 @@ export class Worker {
     state.remove(taskId);
     onForgotten(taskId);
     if (!entry.runner) return; // its container is later removed as a stray
-    this.#leaving.set(taskId, entry.runner);
+    this.#removing.set(taskId, entry.runner);
     void entry.runner.remove().then(() => {
-      this.#leaving.delete(taskId);
-      this.#listed?.delete(taskId);
-      if (!this.#halted) this.#options.logs?.forget(taskId);
+      this.#removing.delete(taskId);
+      this.#listedContainers?.delete(taskId);
+      if (!this.#isHalted) this.#options.logs?.forgetTask(taskId);
     });
   }
-  #start(entry: Entry): void {
+  #startRunner(entry: TaskEntry): void {
     const { engine, runtime, preparer, probes, clock, random, log, state, logs, keptVolumes, journal } = this.#options;
     const report = (taskId: string, status: TaskStatus): void => {
-      if (this.#halted) return;
+      if (this.#isHalted) return;
       const endsStart = !isAtLeast(entry.status.state, 'running');
       entry.status = status;
-      logs?.note({ ...entry.task, status }, entry.runner?.container);
+      logs?.updateTask({ ...entry.task, status }, entry.runner?.container);
       if (!this.#entries.has(taskId)) return;
       state.put({ ...entry.task, status });
-      this.#report(entry, chooseReportDelay(entry.task, status, endsStart && this.#gate.isBusy));
+      this.#report(entry, chooseReportDelay(entry.task, status, endsStart && this.#startLimiter.isBusy));
     };
     const onWaiting = (): void => {
       if (!isAtLeast(entry.status.state, 'running')) this.#options.onWaiting?.(entry.task.id);
     };
-    const backoff = new Backoff({ ...RETRY, random });
-    const obstacle = (of: Task): string => this.#obstacle(of);
-    const onFreed = (): void => [...this.#runners()].forEach((runner) => runner.freed());
-    const gates = { gate: this.#gate, checkGate: this.#checkGate };
+    const backoff = new Backoff({ ...RETRY_BACKOFF, random });
+    const obstacle = (candidate: Task): string => this.#findBlockingContainer(candidate);
+    const onFreed = (): void => [...this.#listRunners()].forEach((runner) => runner.handleContainerFreed());
+    const gates = { gate: this.#startLimiter, checkGate: this.#checkLimiter };
     const shared = { engine, preparer, probes, images: this.#images, ...gates, clock, log, obstacle, onFreed, journal };
     const { task, status, isConfirmed } = entry;
     const isAwaited = task.status.unheard;
-    const start = { task, status, isConfirmed, isAwaited, containerId: this.#listed?.get(task.id) };
-    logs?.note({ ...task, status });
+    const start = { task, status, isConfirmed, isAwaited, containerId: this.#listedContainers?.get(task.id) };
+    logs?.updateTask({ ...task, status });
     const deps = { ...shared, runtime, pods: this.#pods, logs, keptVolumes, backoff, onStatus: report, onWaiting };
     entry.runner = new TaskRunner(deps, start);
   }
-  #report(entry: Entry, delay: Millis = 0): void {
+  #report(entry: TaskEntry, delay: Millis = 0): void {
     const { task, status } = entry;
-    const reported = this.#isWithdrawn && isReachable(entry) ? { ...status, withdrawn: true } : status;
+    const reported = this.#isWithdrawn && hasEndpoints(entry) ? { ...status, withdrawn: true } : status;
     this.#options.onStatus(task.id, reported, delay);
   }
 
-  *#runners(): Iterable<TaskRunner> {
+  *#listRunners(): Iterable<TaskRunner> {
     for (const { runner } of this.#entries.values()) if (runner) yield runner;
-    yield* this.#leaving.values();
+    yield* this.#removing.values();
   }
-  #obstacle(task: Task): string {
-    for (const other of this.#runners()) {
-      if (other.lingers && hasToWaitFor(task, other.task, other.status.state)) return containerName(other.task);
+  #findBlockingContainer(task: Task): string {
+    for (const other of this.#listRunners()) {
+      if (other.isLingering && hasToWaitFor(task, other.task, other.status.state))
+        return formatContainerName(other.task);
     }
     return '';
   }
 
   #removeStrays(): void {
     if (!this.#hasFullSet) return;
-    for (const [taskId, containerId] of this.#listed ?? []) {
-      if (this.#entries.has(taskId) || this.#leaving.has(taskId) || this.#strays.has(containerId)) continue;
-      this.#strays.add(containerId);
-      void this.#removeStray(taskId, containerId).then(() => this.#strays.delete(containerId));
+    for (const [taskId, containerId] of this.#listedContainers ?? []) {
+      if (this.#entries.has(taskId) || this.#removing.has(taskId) || this.#straysInRemoval.has(containerId)) continue;
+      this.#straysInRemoval.add(containerId);
+      void this.#removeStray(taskId, containerId).then(() => this.#straysInRemoval.delete(containerId));
     }
   }
   async #removeStray(taskId: string, id: string): Promise<void> {
     const { engine, logs, log } = this.#options;
     try {
-      await removeContainer(engine, id, this.#options);
-      logs?.forget(taskId);
-      this.#listed?.delete(taskId);
+      await stopAndRemoveContainer(engine, id, this.#options);
+      logs?.forgetTask(taskId);
+      this.#listedContainers?.delete(taskId);
       log.info({ container: id }, 'removed a container without a task');
     } catch (error) {
-      log.warn({ container: id, err: messageOf(error) }, 'cannot remove a container without a task');
-      if (this.#halted) return;
-      this.#cancelStrays(); // one retry timer for all strays
-      this.#cancelStrays = this.#options.clock.after(RETRY.most, () => this.#removeStrays());
+      log.warn({ container: id, err: getErrorMessage(error) }, 'cannot remove a container without a task');
+      if (this.#isHalted) return;
+      this.#cancelStrayRetry(); // one retry timer for all strays
+      this.#cancelStrayRetry = this.#options.clock.after(RETRY_BACKOFF.most, () => this.#removeStrays());
     }
   }
 }
 
 /** Stops a container with its grace period, then removes it. It is no error if the container does not exist. */
-export async function removeContainer(engine: Engine, id: string, hooks: RemovalHooks = {}): Promise<void> {
+export async function stopAndRemoveContainer(engine: Engine, id: string, hooks: RemovalHooks = {}): Promise<void> {
   try {
     await engine.stopContainer(id);
   } catch (error) {
     if (!hasCode(error, 'CONTAINER_NOT_FOUND')) throw error;
   }
-  await removeEnded({ ...hooks, engine }, id);
+  await removeTaskContainer({ ...hooks, engine }, id);
 }

@@ -7,65 +7,73 @@ import { hasCode, swarmError, SwarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { makeNetwork } from '../proto/objects.js';
 import type { Network } from '../proto/types.js';
-import type { Exchange } from './exchange.js';
-import { findNetwork, type NetworksHere, type Overlay } from '../engine/overlays.js';
+import type { ApiExchange } from './exchange.js';
+import { findNetwork, type EngineNetworkList, type Overlay } from '../engine/overlays.js';
 
-const OF_THE_ENGINE = /^(|default|bridge|host|none|container:.*)$/;
-const LOOK_EVERY: Millis = 200;
+const BUILT_IN_NETWORK = /^(|default|bridge|host|none|container:.*)$/;
+const POLL_INTERVAL: Millis = 200;
 
 /**
  * Returns the engine's name for the network that a client names. A node creates the cluster's networks in its engine
  * after a short delay, so this polls until the network exists. Throws NETWORK_NOT_FOUND, NOT_ATTACHABLE,
  * NETWORK_UNUSABLE.
  */
-export async function attachable(exchange: Exchange, ref: string): Promise<string> {
-  if (OF_THE_ENGINE.test(ref)) return ref;
+export async function resolveAttachableNetwork(exchange: ApiExchange, ref: string): Promise<string> {
+  if (BUILT_IN_NETWORK.test(ref)) return ref;
   const { overlays, clock, call } = exchange;
-  for (const begin = clock.monotonic(); ; await sleep(clock, LOOK_EVERY, call.signal)) {
-    const here = await overlays.here(call.signal);
-    if (here.own.some(({ Id, Name }) => Id === ref || Name === ref)) return ref;
-    const found = await look(exchange, ref, here);
-    if (found.name !== undefined) return found.name;
-    if (clock.monotonic() - begin > found.patience) return giveUp(found.isCertain, ref);
+  for (const startedAt = clock.monotonic(); ; await sleep(clock, POLL_INTERVAL, call.signal)) {
+    const localNetworks = await overlays.listNetworks(call.signal);
+    if (localNetworks.own.some(({ Id, Name }) => Id === ref || Name === ref)) return ref;
+    const lookup = await lookUpNetwork(exchange, ref, localNetworks);
+    if (lookup.name !== undefined) return lookup.name;
+    if (clock.monotonic() - startedAt > lookup.timeout) return handleTimeout(lookup.isClusterNetwork, ref);
   }
 }
 
-interface Found {
+interface NetworkLookup {
   /** The network's name in the engine. Undefined if the engine does not have the network yet. */
   name?: string;
   /** How long to wait for the network to appear in the engine. */
-  patience: Millis;
+  timeout: Millis;
   /** Whether the cluster is known to have this network. */
-  isCertain: boolean;
+  isClusterNetwork: boolean;
 }
 
-async function look(exchange: Exchange, ref: string, { overlays, own }: NetworksHere): Promise<Found> {
+async function lookUpNetwork(
+  exchange: ApiExchange,
+  ref: string,
+  { overlays, own: engineNetworks }: EngineNetworkList,
+): Promise<NetworkLookup> {
   const { host } = exchange;
-  const stored = await findStored(exchange, ref);
-  if (stored === 'nobody can say') {
-    const overlay = findNetwork(overlays, ref, (one) => one);
-    const isOwn = findNetwork(own, ref, ({ Id: id, Name: name }) => ({ id, name })) !== undefined;
-    const patience = isOwn || host.status().state !== 'active' ? 0 : limits.attach_guess_ms;
-    return { ...(overlay && { name: nameOf(overlay) }), patience, isCertain: false };
+  const clusterNetwork = await findClusterNetwork(exchange, ref);
+  if (clusterNetwork === 'nobody can say') {
+    const overlay = findNetwork(overlays, ref, (candidate) => candidate);
+    const isEngineNetwork = findNetwork(engineNetworks, ref, ({ Id: id, Name: name }) => ({ id, name })) !== undefined;
+    const timeout = isEngineNetwork || host.status().state !== 'active' ? 0 : limits.attach_guess_ms;
+    return { ...(overlay && { name: getAttachableName(overlay) }), timeout, isClusterNetwork: false };
   }
-  if (!stored) {
+  if (!clusterNetwork) {
     // The bridge of a removed network may still exist under this name. If there is no such bridge, the engine rejects
     // the unknown name with its own error.
-    if (findNetwork(overlays, ref, (one) => one)) throw swarmError('NETWORK_NOT_FOUND', { name: ref });
-    return { name: ref, patience: 0, isCertain: false };
+    if (findNetwork(overlays, ref, (candidate) => candidate)) throw swarmError('NETWORK_NOT_FOUND', { name: ref });
+    return { name: ref, timeout: 0, isClusterNetwork: false };
   }
-  if (!stored.spec.attachable) throw swarmError('NOT_ATTACHABLE', { name: stored.spec.name });
-  const overlay = overlays.find(({ id, isAttachable }) => id === stored.id && isAttachable);
-  return { ...(overlay && { name: nameOf(overlay) }), patience: limits.attach_wait_ms, isCertain: true };
+  if (!clusterNetwork.spec.attachable) throw swarmError('NOT_ATTACHABLE', { name: clusterNetwork.spec.name });
+  const overlay = overlays.find(({ id, isAttachable }) => id === clusterNetwork.id && isAttachable);
+  return {
+    ...(overlay && { name: getAttachableName(overlay) }),
+    timeout: limits.attach_wait_ms,
+    isClusterNetwork: true,
+  };
 }
 
-function nameOf({ name, engineName, isAttachable }: Overlay): string {
+function getAttachableName({ name, engineName, isAttachable }: Overlay): string {
   if (!isAttachable) throw swarmError('NOT_ATTACHABLE', { name });
   return engineName;
 }
 
-function giveUp(isCertain: boolean, name: string): string {
-  if (!isCertain) return name; // the engine reports that the network is unknown
+function handleTimeout(isClusterNetwork: boolean, name: string): string {
+  if (!isClusterNetwork) return name; // the engine reports that the network is unknown
   const detail = `this node did not create it within ${limits.attach_wait_ms / 1000} s: "swarm network verify" shows why`;
   throw swarmError('NETWORK_UNUSABLE', { name, detail });
 }
@@ -74,15 +82,15 @@ function giveUp(isCertain: boolean, name: string): string {
  * Returns the cluster's network, or undefined if there is none. Returns 'nobody can say' if this host cannot read the
  * cluster's state, as on most workers and on managers without a quorum.
  */
-export async function findStored(
-  { reads, call }: Exchange,
+export async function findClusterNetwork(
+  { reads, call }: ApiExchange,
   ref: string,
 ): Promise<Network | undefined | 'nobody can say'> {
   try {
     return makeNetwork((await reads().getNetwork({ ref }, call)).network ?? {});
   } catch (error) {
     if (hasCode(error, 'NOT_FOUND')) return undefined;
-    if (cannotSay(error)) return 'nobody can say';
+    if (isManagerUnavailable(error)) return 'nobody can say';
     throw error;
   }
 }
@@ -91,4 +99,5 @@ export async function findStored(
  * Whether the error means that this host has no manager that can answer. Only the networks in the host's engine are
  * known then.
  */
-export const cannotSay = (error: unknown): boolean => error instanceof SwarmError && error.httpStatus === 503;
+export const isManagerUnavailable = (error: unknown): boolean =>
+  error instanceof SwarmError && error.httpStatus === 503;

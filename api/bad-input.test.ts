@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { limits } from '../lib/limits.js';
-import { rfc3339 } from '../lib/clock.js';
+import { formatRfc3339 } from '../lib/clock.js';
 import { makeCluster } from '../proto/objects.js';
-import { parseJson } from '../engine/http/body.js';
-import { moment } from './routes/events.js';
-import { mountApi } from './socket-mounts.js';
+import { parseJsonBody } from '../engine/http/body.js';
+import { parseTimeParameter } from './routes/events.js';
+import { rewriteSocketMounts } from './socket-mounts.js';
 import { ask, stage } from './testing/api.js';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 
 test('bad input: JSON has limits for nesting and values, and strings do not count', () => {
-  const parse = (text: string): unknown => parseJson(Buffer.from(text));
+  const parse = (text: string): unknown => parseJsonBody(Buffer.from(text));
   const zeros = (count: number): string => JSON.stringify(new Array(count).fill(0));
   for (const text of [nested(limits.json_depth_max), zeros(limits.json_values_max), `"\\"${nested(100)}"`]) parse(text);
   assert.throws(() => parse(nested(limits.json_depth_max + 1)), {
@@ -70,13 +70,16 @@ test('bad input: the value of a filter cannot be an object', async (t) => {
 });
 
 test('bad input: a time beyond the years of RFC 3339 means the first or last time that it has', () => {
-  assert.equal(rfc3339(moment('999999999999999') ?? 0), '9999-12-31T23:59:59.000Z');
-  assert.equal(rfc3339(moment('-200000-01-01T00:00:00Z') ?? 0), '0000-01-01T00:00:00.000Z');
+  assert.equal(formatRfc3339(parseTimeParameter('999999999999999') ?? 0), '9999-12-31T23:59:59.000Z');
+  assert.equal(formatRfc3339(parseTimeParameter('-200000-01-01T00:00:00Z') ?? 0), '0000-01-01T00:00:00.000Z');
 });
 
 test('bad input: the mounts of the API’s socket have a limit, since each is compared with all others', () => {
   const mount = (count: number) =>
-    mountApi({ Binds: Array.from({ length: count }, (_, i) => `/run/docker.sock:/s${i}`) }, '/run/swarm/docker.sock');
+    rewriteSocketMounts(
+      { Binds: Array.from({ length: count }, (_, i) => `/run/docker.sock:/s${i}`) },
+      '/run/swarm/docker.sock',
+    );
   assert.equal(mount(16)?.length, 16);
   assert.throws(() => mount(17), { code: 'INVALID_FIELD' });
 });

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
 import { nextTurn } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
-import { connectionsMax } from '../lib/open-files.js';
+import { getConnectionLimit } from '../lib/open-files.js';
 import { ask, stage } from './testing/api.js';
 
 const STREAM = 'GET /containers/c/stats HTTP/1.1\r\nHost: x\r\n\r\n';
@@ -42,7 +42,7 @@ test('read-only socket: idle connections displace each other, but neither a stre
   answered.write(`${LIST}\r\n`);
   await once(answered, 'data');
   const closed = [answered, await open()].map((socket) => once(socket.resume(), 'close'));
-  for (let i = 0; i < connectionsMax('readOnlyIdle'); i++) await open();
+  for (let i = 0; i < getConnectionLimit('readOnlyIdle'); i++) await open();
   await Promise.all(closed);
   assert.equal((await ask(readOnlySocket, 'GET /images/json')).status, 200);
   streams[0]?.write('news');
@@ -52,7 +52,7 @@ test('read-only socket: idle connections displace each other, but neither a stre
 test('read-only socket: a request above the limit gets the reason, and administrators are served', async (t) => {
   const { socket, readOnlySocket, streams, follow } = await setUp(t);
   const first = await follow();
-  for (let i = 1; i < connectionsMax('readOnlyRequests'); i++) await follow();
+  for (let i = 1; i < getConnectionLimit('readOnlyRequests'); i++) await follow();
   assert.match((await ask(readOnlySocket, 'GET /images/json')).text, /requests on the read-only socket is limited/);
   assert.equal((await ask(socket, 'GET /images/json')).status, 200);
   first.destroy();

@@ -4,25 +4,25 @@
  */
 import type { IncomingMessage } from 'node:http';
 import type { Cancel } from '../lib/clock.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
-import { replyOf, type EngineClient, type EngineReply } from '../engine/client.js';
-import { lineOf, type Line } from './events.js';
-import { linesOf } from '../engine/streams/lines.js';
-import type { Overlay, Overlays } from '../engine/overlays.js';
-import { redactedEvent } from './sealed-values.js';
+import { readReply, type EngineClient, type EngineReply } from '../engine/client.js';
+import { toEventLine, type EventLine } from './events.js';
+import { readLines } from '../engine/streams/lines.js';
+import type { Overlay, OverlayTranslator } from '../engine/overlays.js';
+import { redactEvent } from './sealed-values.js';
 
-export interface Listener {
-  event(line: Line): void;
+export interface EngineEventListener {
+  onEvent(line: EventLine): void;
   /** Called when the engine has ended the stream. */
-  end(): void;
+  onEnd(): void;
 }
 
-interface Stream {
-  listeners: Set<Listener>;
+interface SharedStream {
+  listeners: Set<EngineEventListener>;
   /** Resolves with undefined when the stream begins, or with the engine's error reply. */
   opened: Promise<EngineReply | undefined>;
-  stop: AbortController;
+  controller: AbortController;
 }
 
 interface EngineEvent {
@@ -31,13 +31,13 @@ interface EngineEvent {
   Actor?: { ID?: string; Attributes?: Record<string, string> };
 }
 
-export class EngineEvents {
+export class EngineEventStreams {
   readonly #log: Log;
   readonly #engine: EngineClient;
-  readonly #overlays: Overlays;
-  readonly #streams = new Map<string, Stream>();
+  readonly #overlays: OverlayTranslator;
+  readonly #streams = new Map<string, SharedStream>();
 
-  constructor(engine: EngineClient, overlays: Overlays, log: Log) {
+  constructor(engine: EngineClient, overlays: OverlayTranslator, log: Log) {
     this.#log = log;
     this.#engine = engine;
     this.#overlays = overlays;
@@ -48,69 +48,69 @@ export class EngineEvents {
    * when the stream has begun, with a function that unsubscribes, or else with the engine's error reply. Throws
    * ENGINE_UNREACHABLE.
    */
-  async subscribe(url: string, asked: number, listener: Listener): Promise<EngineReply | Cancel> {
-    const key = `${asked} ${url}`;
-    const stream = this.#streams.get(key) ?? this.#open(key, url, asked);
+  async subscribe(url: string, apiVersion: number, listener: EngineEventListener): Promise<EngineReply | Cancel> {
+    const key = `${apiVersion} ${url}`;
+    const stream = this.#streams.get(key) ?? this.#open(key, url, apiVersion);
     stream.listeners.add(listener);
-    const leave = (): void => {
+    const unsubscribe = (): void => {
       stream.listeners.delete(listener);
       if (stream.listeners.size > 0) return;
-      stream.stop.abort(new Error('nobody listens'));
+      stream.controller.abort(new Error('nobody listens'));
       if (this.#streams.get(key) === stream) this.#streams.delete(key);
     };
     try {
-      const refusal = await stream.opened;
-      if (refusal) leave();
-      return refusal ?? leave;
+      const errorReply = await stream.opened;
+      if (errorReply) unsubscribe();
+      return errorReply ?? unsubscribe;
     } catch (error) {
-      leave();
+      unsubscribe();
       throw error;
     }
   }
 
   /** Returns all events of a past period, or the engine's error reply. Throws ENGINE_UNREACHABLE. */
-  async between(url: string, asked: number, signal: AbortSignal): Promise<EngineReply | Line[]> {
-    const answer = await this.#engine.open('GET', url, { asked, signal });
-    if (answer.statusCode !== 200) return replyOf(answer);
-    const lines: Line[] = [];
-    await this.#read(answer, (line) => lines.push(line));
+  async listPastEvents(url: string, apiVersion: number, signal: AbortSignal): Promise<EngineReply | EventLine[]> {
+    const response = await this.#engine.open('GET', url, { apiVersion, signal });
+    if (response.statusCode !== 200) return readReply(response);
+    const lines: EventLine[] = [];
+    await this.#readEvents(response, (line) => lines.push(line));
     return lines;
   }
 
-  #open(key: string, url: string, asked: number): Stream {
-    const listeners = new Set<Listener>();
-    const stop = new AbortController();
-    const opened = this.#engine.open('GET', url, { asked, signal: stop.signal }).then((answer) => {
-      if (answer.statusCode !== 200) return replyOf(answer);
-      void this.#relay(answer, listeners).finally(() => {
-        this.#forget(key, listeners);
-        for (const listener of listeners) listener.end();
+  #open(key: string, url: string, apiVersion: number): SharedStream {
+    const listeners = new Set<EngineEventListener>();
+    const controller = new AbortController();
+    const opened = this.#engine.open('GET', url, { apiVersion, signal: controller.signal }).then((response) => {
+      if (response.statusCode !== 200) return readReply(response);
+      void this.#relay(response, listeners).finally(() => {
+        this.#removeStream(key, listeners);
+        for (const listener of listeners) listener.onEnd();
       });
       return undefined;
     });
-    const stream = { listeners, opened, stop };
+    const stream = { listeners, opened, controller };
     this.#streams.set(key, stream);
-    opened.catch(() => this.#forget(key, listeners)); // subscribers receive the error
+    opened.catch(() => this.#removeStream(key, listeners)); // subscribers receive the error
     return stream;
   }
-  #forget(key: string, listeners: Set<Listener>): void {
+  #removeStream(key: string, listeners: Set<EngineEventListener>): void {
     if (this.#streams.get(key)?.listeners === listeners) this.#streams.delete(key);
   }
-  async #relay(answer: IncomingMessage, listeners: ReadonlySet<Listener>): Promise<void> {
+  async #relay(response: IncomingMessage, listeners: ReadonlySet<EngineEventListener>): Promise<void> {
     try {
-      await this.#read(answer, (line) => {
-        for (const listener of listeners) listener.event(line);
+      await this.#readEvents(response, (line) => {
+        for (const listener of listeners) listener.onEvent(line);
       });
     } catch (error) {
-      this.#log.debug({ reason: messageOf(error) }, "the engine's events were cut short");
+      this.#log.debug({ reason: getErrorMessage(error) }, "the engine's events were cut short");
     }
   }
 
-  async #read(answer: IncomingMessage, tell: (line: Line) => void): Promise<void> {
-    for await (const line of linesOf(answer)) {
+  async #readEvents(response: IncomingMessage, onLine: (line: EventLine) => void): Promise<void> {
+    for await (const line of readLines(response)) {
       if (line.trim() === '') continue;
-      const shown = line.includes('"network"') ? await this.#translated(line) : line;
-      if (shown !== undefined) tell(lineOf(redactedEvent(shown)));
+      const visibleLine = line.includes('"network"') ? await this.#translateNetworkEvent(line) : line;
+      if (visibleLine !== undefined) onLine(toEventLine(redactEvent(visibleLine)));
     }
   }
 
@@ -118,10 +118,10 @@ export class EngineEvents {
    * Rewrites an event about an overlay's bridge to name the overlay. Returns undefined if clients must not see the
    * event.
    */
-  async #translated(line: string): Promise<string | undefined> {
+  async #translateNetworkEvent(line: string): Promise<string | undefined> {
     const event = JSON.parse(line) as EngineEvent;
     if (event.Type !== 'network' || !event.Actor?.ID) return line;
-    const overlay: Overlay | undefined = await this.#overlays.ofEngine(event.Actor.ID);
+    const overlay: Overlay | undefined = await this.#overlays.findByEngineId(event.Actor.ID);
     if (!overlay) return line;
     // All other changes to overlay networks are reported by the cluster's own events.
     if (event.Action !== 'connect' && event.Action !== 'disconnect') return undefined;

@@ -4,43 +4,55 @@
  */
 import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
 import { TASK_TYPE, type ApiEvent } from './events.js';
-import { SWARM_TYPES } from './watched-events.js';
+import { SWARM_TYPES } from './watch-event-source.js';
 
 export type EventFilters = ListRequest['filters'];
 
 /** Filter keys whose values match a prefix of an object's id or name, whatever the object's type is. */
-const OBJECTS = ['daemon', 'container', 'plugin', 'volume', 'network', 'service', 'node', 'secret', 'config'];
+const OBJECT_FILTER_KEYS = [
+  'daemon',
+  'container',
+  'plugin',
+  'volume',
+  'network',
+  'service',
+  'node',
+  'secret',
+  'config',
+];
 
 /**
  * A cluster event must match all filter keys. One matching value per key is enough, but all labels must match. Unknown
  * keys have no effect.
  */
-export function fits(wanted: EventFilters, { Type, Action, Actor, scope }: ApiEvent): boolean {
+export function matchesEventFilters(filters: EventFilters, { Type, Action, Actor, scope }: ApiEvent): boolean {
   const { ID: id, Attributes: attributes } = Actor;
   const names = [id, attributes.name ?? ''];
-  const isOneOf = (key: string, value: string): boolean => wanted[key]?.values.includes(value) ?? true;
-  if (Type === TASK_TYPE && !wanted.type) return false;
+  const allowsValue = (key: string, value: string): boolean => filters[key]?.values.includes(value) ?? true;
+  if (Type === TASK_TYPE && !filters.type) return false;
   return (
-    isOneOf('type', Type) &&
-    isOneOf('scope', scope) &&
-    isOneOf('event', Action) &&
-    OBJECTS.every((key) => wanted[key]?.values.some((value) => names.some((name) => name.startsWith(value))) ?? true) &&
-    (wanted.image?.values.some((value) => value === id || value === '') ?? true) &&
-    (wanted.label?.values.every((value) => hasLabel(attributes, value)) ?? true)
+    allowsValue('type', Type) &&
+    allowsValue('scope', scope) &&
+    allowsValue('event', Action) &&
+    OBJECT_FILTER_KEYS.every(
+      (key) => filters[key]?.values.some((value) => names.some((name) => name.startsWith(value))) ?? true,
+    ) &&
+    (filters.image?.values.some((value) => value === id || value === '') ?? true) &&
+    (filters.label?.values.every((value) => hasLabel(attributes, value)) ?? true)
   );
 }
 
-function hasLabel(attributes: Readonly<Record<string, string>>, wanted: string): boolean {
-  const at = wanted.indexOf('=');
-  if (at < 0) return Object.hasOwn(attributes, wanted);
-  return attributes[wanted.slice(0, at)] === wanted.slice(at + 1);
+function hasLabel(attributes: Readonly<Record<string, string>>, labelFilter: string): boolean {
+  const equalsIndex = labelFilter.indexOf('=');
+  if (equalsIndex < 0) return Object.hasOwn(attributes, labelFilter);
+  return attributes[labelFilter.slice(0, equalsIndex)] === labelFilter.slice(equalsIndex + 1);
 }
 
-const couldBe = ({ scope, type }: EventFilters, name: string, isType: (type: string) => boolean): boolean =>
-  (scope?.values.includes(name) ?? true) && (type?.values.some(isType) ?? true);
+const canMatchScope = ({ scope, type }: EventFilters, scopeName: string, isType: (type: string) => boolean): boolean =>
+  (scope?.values.includes(scopeName) ?? true) && (type?.values.some(isType) ?? true);
 
 /** Whether any event of the cluster can match the filters. */
-export const mayBeOfSwarm = (wanted: EventFilters): boolean =>
-  couldBe(wanted, 'swarm', (type) => SWARM_TYPES.has(type) || type === TASK_TYPE);
-export const mayBeOfEngine = (wanted: EventFilters): boolean =>
-  couldBe(wanted, 'local', (type) => type === 'network' || !(SWARM_TYPES.has(type) || type === TASK_TYPE));
+export const canMatchSwarmEvents = (filters: EventFilters): boolean =>
+  canMatchScope(filters, 'swarm', (type) => SWARM_TYPES.has(type) || type === TASK_TYPE);
+export const canMatchEngineEvents = (filters: EventFilters): boolean =>
+  canMatchScope(filters, 'local', (type) => type === 'network' || !(SWARM_TYPES.has(type) || type === TASK_TYPE));

@@ -68,12 +68,12 @@ test('events: a new stream continues where the last one ended', async (t) => {
   await createSecrets(world, 'before');
   await world.clock.advance(0);
   timeline = () => Promise.resolve();
-  feed.watchAgain();
+  feed.restart();
   await world.clock.advance(0);
   await createSecrets(world, 'between');
   timeline = copy.stream;
   const resumed = new Promise((resolve) => feed.subscribe(resolve));
-  feed.watchAgain();
+  feed.restart();
   await resumed;
   assert.deepEqual(lines.map(nameIn), ['before', 'between']);
 });

@@ -11,26 +11,26 @@ import { assertEvery } from '../lib/testing/every.js';
 import type { Visit, VisitInput } from '../proto/gen/swarm/v1/Visit.js';
 import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNode, makeSecret, makeService } from '../proto/objects.js';
-import type { ClusterReads, Sink, TaskContainers } from '../model/cluster-api.js';
-import { fits, type EventFilters } from './event-filters.js';
+import type { ClusterReads, StreamSink, TaskContainerAccess } from '../model/cluster-api.js';
+import { matchesEventFilters, type EventFilters } from './event-filters.js';
 import { EventFeed, type ApiEvent } from './events.js';
-import { linesOf } from '../engine/streams/lines.js';
+import { readLines } from '../engine/streams/lines.js';
 import { ask, noTimeline, stage } from './testing/api.js';
 
 /** A manager without a timeline. It sends events to all watchers. */
 class Watched {
   readonly timeline = noTimeline;
-  readonly sinks = new Set<Sink<WatchEventInput>>();
+  readonly sinks = new Set<StreamSink<WatchEventInput>>();
   readonly announced: VisitInput[] = [];
   visit: (visit: Visit) => void = () => undefined;
-  readonly containers: TaskContainers = {
+  readonly containers: TaskContainerAccess = {
     find: () => undefined,
-    node: () => undefined,
+    findNode: () => undefined,
     list: () => Promise.resolve([]),
     dial: () => Promise.reject(new Error('there are none')),
-    volumeClosed: () => undefined,
-    announce: (visit) => void this.announced.push(visit),
-    noteLoad: () => undefined,
+    findVolumeRefusal: () => undefined,
+    publishAuditEvent: (visit) => void this.announced.push(visit),
+    recordImageLoad: () => undefined,
     onAuditEvent: (listener) => {
       this.visit = listener;
       return () => (this.visit = () => undefined);
@@ -38,7 +38,11 @@ class Watched {
   };
   present: WatchEventInput[] = [];
   ended: () => void = () => undefined;
-  readonly watch = (_: object, { signal }: { signal: AbortSignal }, sink: Sink<WatchEventInput>): Promise<void> => {
+  readonly watch = (
+    _: object,
+    { signal }: { signal: AbortSignal },
+    sink: StreamSink<WatchEventInput>,
+  ): Promise<void> => {
     for (const event of [...this.present, { synced: { index: 1 } }]) sink.write(event);
     this.sinks.add(sink);
     return new Promise((resolve) => {
@@ -95,7 +99,7 @@ async function listen(socketPath: string, path: string, headers = {}): Promise<H
   const events: ApiEvent[] = [];
   const heard = new EventTarget();
   void (async () => {
-    for await (const line of linesOf(response)) {
+    for await (const line of readLines(response)) {
       events.push(JSON.parse(line.replace('\u001e', '')) as ApiEvent);
       heard.dispatchEvent(new Event('line'));
     }
@@ -261,7 +265,7 @@ test('filters are Docker’s', () => {
   ];
   for (const [wanted, isShown] of cases) {
     const filters: EventFilters = Object.fromEntries(Object.entries(wanted).map(([key, values]) => [key, { values }]));
-    assert.equal(fits(filters, event), isShown, JSON.stringify(wanted));
+    assert.equal(matchesEventFilters(filters, event), isShown, JSON.stringify(wanted));
   }
 });
 
@@ -280,7 +284,7 @@ test('events: a new source is watched without a pause, and changes in between ar
   const use = async (source: Watched): Promise<void> => {
     await clock.advance(0);
     sources.push(source);
-    feed.watchAgain();
+    feed.restart();
     await clock.advance(0);
   };
 

@@ -2,15 +2,15 @@
  * The cluster's events in the format of Docker's `/events`. They are derived from the timeline (the cluster's event
  * history and audit log), which is followed once, however many clients listen.
  */
-import { millisToNanos, parseTime, rfc3339, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
-import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
+import { millisToNanos, parseTime, formatRfc3339, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
+import { hasCode, getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
-import type { Call, ClusterReads, Sink } from '../model/cluster-api.js';
+import type { ClusterCall, ClusterReads, StreamSink } from '../model/cluster-api.js';
 import type { DockerEvent } from '../model/timeline/docker-events.js';
 import type { TimelineRequest } from '../proto/gen/swarm/v1/TimelineRequest.js';
 import type { TimelineResponse } from '../proto/gen/swarm/v1/TimelineResponse.js';
 import type { Visit as AuditEvent } from '../proto/gen/swarm/v1/Visit.js';
-import { WatchedEvents } from './watched-events.js';
+import { WatchEventSource } from './watch-event-source.js';
 
 export interface ApiEvent {
   Type: string;
@@ -22,16 +22,16 @@ export interface ApiEvent {
 }
 
 /** An event as clients receive it. All clients share one buffer, so slow clients cause no copies. */
-export interface Line {
+export interface EventLine {
   text: string;
   bytes: Buffer;
 }
 
-export const lineOf = (text: string): Line => ({ text, bytes: Buffer.from(`${text}\n`) });
+export const toEventLine = (text: string): EventLine => ({ text, bytes: Buffer.from(`${text}\n`) });
 
-export interface ToldEvent {
+export interface EncodedEvent {
   event: ApiEvent;
-  line: Line;
+  line: EventLine;
 }
 
 /** The type of audit events, which record what users do in the containers of tasks. */
@@ -42,35 +42,40 @@ export const TASK_TYPE = 'task';
  * number.
  */
 const RECENT_MAX = 256;
-const RETRY: Millis = 1_000;
+const RETRY_DELAY: Millis = 1_000;
 
 export class EventFeed {
   readonly #reads: () => ClusterReads;
   readonly #clock: Clock;
   readonly #log: Log;
-  readonly #listeners = new Set<(told: ToldEvent) => void>();
+  readonly #listeners = new Set<(encoded: EncodedEvent) => void>();
   /** Derives events from a watch of the store, if the manager is too old to serve the timeline. */
-  readonly #watched: WatchedEvents;
-  readonly #recent: ToldEvent[] = [];
+  readonly #fallbackWatcher: WatchEventSource;
+  readonly #recent: EncodedEvent[] = [];
   /** Where the next timeline stream begins. */
-  #next: Partial<TimelineRequest> = { only_new: true };
+  #resumePosition: Partial<TimelineRequest> = { only_new: true };
   #isClosed = false;
   /** Aborts the current stream, and the retry delay after it. */
-  #attempt = new AbortController();
+  #attemptController = new AbortController();
 
   /** Starts to follow the cluster's events, until `close` is called. */
   constructor({ reads, clock, log }: { reads: () => ClusterReads; clock: Clock; log: Log }) {
     this.#reads = reads;
     this.#clock = clock;
     this.#log = log;
-    this.#watched = new WatchedEvents(clock, (event, at) => this.#publish(toldOf(event, at)));
+    this.#fallbackWatcher = new WatchEventSource(clock, (event, at) => this.#publish(encodeEvent(event, at)));
     void this.#run();
   }
 
   /**
    * Sends the events between two times, in order. Falls back to the events in memory if the timeline cannot be read.
    */
-  async between(since: Millis, until: Millis, signal: AbortSignal, sink: Sink<ToldEvent[]>): Promise<void> {
+  async sendPastEvents(
+    since: Millis,
+    until: Millis,
+    signal: AbortSignal,
+    sink: StreamSink<EncodedEvent[]>,
+  ): Promise<void> {
     const [first, last] = [since, until].map(millisToNanos) as [number, number];
     const recent = this.#recent.filter(({ event: { timeNano } }) => timeNano >= first && timeNano <= last);
     // The timeline lacks the audit events that the managers could not store.
@@ -80,13 +85,16 @@ export class EventFeed {
     const write = ({ entries }: TimelineResponse): boolean => {
       hasSent ||= entries.length > 0;
       const stored = entries
-        .flatMap(({ event, time }) => (event ? [toldOf(event, parseTime(time))] : []))
+        .flatMap(({ event, time }) => (event ? [encodeEvent(event, parseTime(time))] : []))
         .filter(({ line }) => !inMemory.has(line.text));
-      return sink.write(weave(stored, audited, ({ event }) => event.timeNano));
+      return sink.write(mergeByTime(stored, audited, ({ event }) => event.timeNano));
     };
-    const request = { events: true, since: rfc3339(since), until: rfc3339(until) };
+    const request = { events: true, since: formatRfc3339(since), until: formatRfc3339(until) };
     try {
-      await this.#reads().timeline(request, callOf(signal), { write, onDrain: (listener) => sink.onDrain(listener) });
+      await this.#reads().timeline(request, createLocalCall(signal), {
+        write,
+        onDrain: (listener) => sink.onDrain(listener),
+      });
       sink.write(audited);
     } catch (error) {
       if (hasSent || !(error instanceof SwarmError)) throw error;
@@ -98,13 +106,13 @@ export class EventFeed {
    * Returns the ids of the containers in which users recently started this action through any manager, the latest
    * first.
    */
-  auditedContainers(action: string): string[] {
+  listAuditedContainers(action: string): string[] {
     const audited = this.#recent.filter(({ event }) => event.Type === TASK_TYPE && event.Action === action);
     return [...new Set(audited.map(({ event }) => event.Actor.ID).reverse())];
   }
 
   /** Calls the listener for each new event. */
-  subscribe(listener: (told: ToldEvent) => void): Cancel {
+  subscribe(listener: (encoded: EncodedEvent) => void): Cancel {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
@@ -113,23 +121,23 @@ export class EventFeed {
    * Publishes a user's action in a task's container. Only clients that ask for task events receive it, since other
    * clients do not expect that type.
    */
-  audit(event: Omit<AuditEvent, 'time'>): void {
-    const timed = { ...event, time: rfc3339(this.#clock.now()) };
-    this.#publishAudit(timed);
-    this.#reads().containers?.announce(timed);
+  publishAuditEvent(event: Omit<AuditEvent, 'time'>): void {
+    const timestamped = { ...event, time: formatRfc3339(this.#clock.now()) };
+    this.#publishAuditLocally(timestamped);
+    this.#reads().containers?.publishAuditEvent(timestamped);
   }
 
   /**
    * Starts a new stream at once. The new stream also publishes the events that were missed since the previous stream.
    */
-  watchAgain(): void {
-    this.#attempt.abort(swarmError('CANCELLED', { why: 'the watch has ended' }));
+  restart(): void {
+    this.#attemptController.abort(swarmError('CANCELLED', { why: 'the watch has ended' }));
   }
 
   close(): void {
     this.#isClosed = true;
     this.#listeners.clear();
-    this.watchAgain();
+    this.restart();
   }
 
   /**
@@ -138,68 +146,71 @@ export class EventFeed {
    */
   async #run(): Promise<void> {
     while (!this.#isClosed) {
-      this.#attempt = new AbortController();
-      const { signal } = this.#attempt;
+      this.#attemptController = new AbortController();
+      const { signal } = this.#attemptController;
       try {
-        await this.#listen(this.#source(), signal);
+        await this.#listen(this.#getCluster(), signal);
       } catch (error) {
-        this.#log.debug({ reason: messageOf(error) }, 'cannot get events of the cluster now');
+        this.#log.debug({ reason: getErrorMessage(error) }, 'cannot get events of the cluster now');
       }
-      await Promise.allSettled([sleep(this.#clock, RETRY, signal)]);
+      await Promise.allSettled([sleep(this.#clock, RETRY_DELAY, signal)]);
     }
   }
 
-  #source(): ClusterReads {
+  #getCluster(): ClusterReads {
     try {
       return this.#reads();
     } catch (error) {
       // The next manager may belong to another cluster.
-      this.#next = { only_new: true };
-      this.#watched.forget();
+      this.#resumePosition = { only_new: true };
+      this.#fallbackWatcher.reset();
       throw error;
     }
   }
 
   async #listen(cluster: ClusterReads, signal: AbortSignal): Promise<void> {
-    const forget = cluster.containers?.onAuditEvent((event) => this.#publishAudit(event));
+    const unsubscribe = cluster.containers?.onAuditEvent((event) => this.#publishAuditLocally(event));
     try {
-      await this.#follow(cluster, signal);
+      await this.#followTimeline(cluster, signal);
     } catch (error) {
       if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-      await this.#watched.watch(cluster, callOf(signal)).finally(() => {
-        this.#next = { since: rfc3339(this.#clock.now()) };
+      await this.#fallbackWatcher.watch(cluster, createLocalCall(signal)).finally(() => {
+        this.#resumePosition = { since: formatRfc3339(this.#clock.now()) };
       });
     } finally {
-      forget?.();
+      unsubscribe?.();
     }
   }
 
-  async #follow(cluster: ClusterReads, signal: AbortSignal): Promise<void> {
-    const over = new AbortController();
+  async #followTimeline(cluster: ClusterReads, signal: AbortSignal): Promise<void> {
+    const controller = new AbortController();
     const write = ({ entries, position, no_majority }: TimelineResponse): boolean => {
       // A manager that has just started may still have old changes to apply, which must not be published as new events.
-      if (no_majority) over.abort();
-      if (over.signal.aborted) return true;
-      this.#watched.forget();
+      if (no_majority) controller.abort();
+      if (controller.signal.aborted) return true;
+      this.#fallbackWatcher.reset();
       const after = position || entries.at(-1)?.key;
-      if (after) this.#next = { after };
+      if (after) this.#resumePosition = { after };
       // Audit events are skipped here. They arrive through `onAuditEvent`, which is faster and needs no quorum.
       for (const { event, time } of entries)
-        if (event && event.type !== TASK_TYPE) this.#publish(toldOf(event, parseTime(time)));
+        if (event && event.type !== TASK_TYPE) this.#publish(encodeEvent(event, parseTime(time)));
       return true;
     };
-    const call = callOf(AbortSignal.any([signal, over.signal]));
-    await cluster.timeline({ ...this.#next, events: true, follow: true }, call, { write, onDrain: () => undefined });
+    const call = createLocalCall(AbortSignal.any([signal, controller.signal]));
+    await cluster.timeline({ ...this.#resumePosition, events: true, follow: true }, call, {
+      write,
+      onDrain: () => undefined,
+    });
   }
 
-  #publishAudit({ action, container_id: id, attributes, time }: AuditEvent): void {
-    this.#publish(toldOf({ type: TASK_TYPE, action, id, attributes }, time ? parseTime(time) : this.#clock.now()));
+  #publishAuditLocally({ action, container_id: id, attributes, time }: AuditEvent): void {
+    this.#publish(encodeEvent({ type: TASK_TYPE, action, id, attributes }, time ? parseTime(time) : this.#clock.now()));
   }
 
-  #publish(told: ToldEvent): void {
-    this.#recent.push(told);
+  #publish(encoded: EncodedEvent): void {
+    this.#recent.push(encoded);
     if (this.#recent.length > RECENT_MAX) this.#recent.shift();
-    for (const listener of this.#listeners) listener(told);
+    for (const listener of this.#listeners) listener(encoded);
   }
 }
 
@@ -207,14 +218,14 @@ export class EventFeed {
  * Merges two lists that are sorted by time. Returns `items`, each preceded by the older elements of `pending`, and
  * removes those elements from `pending`.
  */
-export function weave<Item>(items: readonly Item[], waiting: Item[], timeOf: (item: Item) => number): Item[] {
+export function mergeByTime<Item>(items: readonly Item[], pending: Item[], getTime: (item: Item) => number): Item[] {
   return items.flatMap((item) => {
-    const older = waiting.findIndex((other) => timeOf(other) >= timeOf(item));
-    return [...waiting.splice(0, older < 0 ? waiting.length : older), item];
+    const olderCount = pending.findIndex((other) => getTime(other) >= getTime(item));
+    return [...pending.splice(0, olderCount < 0 ? pending.length : olderCount), item];
   });
 }
 
-const callOf = (signal: AbortSignal): Call => ({ caller: { kind: 'local' }, signal });
+const createLocalCall = (signal: AbortSignal): ClusterCall => ({ caller: { kind: 'local' }, signal });
 
 /** Attributes are stored as an unordered map, but an event must serialize to the same text whatever its source is. */
 const ATTRIBUTE_ORDER = [
@@ -225,7 +236,7 @@ const ATTRIBUTE_ORDER = [
   ]),
 ];
 
-function toldOf({ type, action, id, attributes }: DockerEvent, at: Millis): ToldEvent {
+function encodeEvent({ type, action, id, attributes }: DockerEvent, at: Millis): EncodedEvent {
   const ordered = Object.entries(attributes).sort(
     ([a], [b]) => ATTRIBUTE_ORDER.indexOf(a) - ATTRIBUTE_ORDER.indexOf(b),
   );
@@ -237,5 +248,5 @@ function toldOf({ type, action, id, attributes }: DockerEvent, at: Millis): Told
     time: Math.floor(at / 1000),
     timeNano: millisToNanos(at),
   };
-  return { event, line: lineOf(JSON.stringify(event)) };
+  return { event, line: toEventLine(JSON.stringify(event)) };
 }

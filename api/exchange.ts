@@ -3,22 +3,22 @@
  * dependencies.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Redaction } from '../engine/proxy/translated.js';
+import type { Redaction } from '../engine/proxy/translate.js';
 import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import { swarmError, type SwarmError } from '../lib/errors.js';
-import type { Answer } from '../engine/http/answer.js';
-import { parseJson, readBytes } from '../engine/http/body.js';
+import type { ApiResponse } from '../engine/http/response.js';
+import { parseJsonBody, readRequestBody } from '../engine/http/body.js';
 import type { LocalStatusInput } from '../proto/gen/swarm/v1/LocalStatus.js';
-import type { Call, ClusterApi, ClusterReads } from '../model/cluster-api.js';
+import type { ClusterCall, ClusterApi, ClusterReads } from '../model/cluster-api.js';
 import type { EngineProxy } from '../engine/proxy/proxy.js';
-import type { EngineEvents } from './engine-events.js';
+import type { EngineEventStreams } from './engine-events.js';
 import type { EventFeed } from './events.js';
 import type { HostApi } from './host.js';
-import type { Overlays } from '../engine/overlays.js';
+import type { OverlayTranslator } from '../engine/overlays.js';
 
 /** Everything that routes need besides the request. */
-export interface Backend {
+export interface ApiBackend {
   /** Returns the cluster's API. Throws an error with the reason if this host cannot serve it. */
   cluster: () => ClusterApi;
   /** Like `cluster`, but only for reads, which some workers serve too. */
@@ -30,9 +30,9 @@ export interface Backend {
    */
   nodeStatus: () => LocalStatusInput;
   engine: EngineProxy;
-  overlays: Overlays;
+  overlays: OverlayTranslator;
   events: EventFeed;
-  engineEvents: EngineEvents;
+  engineEvents: EngineEventStreams;
   /** Path of this API's own socket on this host. */
   socket: string;
   /** Version of swarmd. */
@@ -41,7 +41,7 @@ export interface Backend {
   log: Log;
 }
 
-export interface Exchange extends Backend {
+export interface ApiExchange extends ApiBackend {
   request: IncomingMessage;
   response: ServerResponse;
   /** Path and query without the API version, as the engine receives them. */
@@ -52,26 +52,26 @@ export interface Exchange extends Backend {
   /** The client's API version, or the newest version if the request names none. */
   api: number;
   /** The API version in the request's path. Undefined if the path has none. */
-  asked: number | undefined;
-  call: Call;
+  apiVersion: number | undefined;
+  call: ClusterCall;
   /** Hides sealed values in the engine's response. Set for callers with limited access. */
   redact?: Redaction | undefined;
 }
 
 /** Resolves with the response to send, or with undefined if the handler has already responded. */
-export type Route = (exchange: Exchange) => Promise<Answer | undefined>;
+export type RouteHandler = (exchange: ApiExchange) => Promise<ApiResponse | undefined>;
 
 /** Returns the parsed JSON body. Throws BODY_UNREADABLE, BODY_TOO_LARGE. */
-export async function readBody({ request }: Exchange): Promise<unknown> {
+export async function readBody({ request }: ApiExchange): Promise<unknown> {
   const { 'content-type': type = '', origin } = request.headers;
-  const bytes = await readBytes(request);
-  if (bytes.length === 0) throw unreadable('got EOF while reading request body');
+  const bytes = await readRequestBody(request);
+  if (bytes.length === 0) throw unreadableBodyError('got EOF while reading request body');
   // Guards against CSRF: a web page can send other content types, or none, without a preflight request. Browsers add
   // the Origin header.
   const isUntyped = type === '' && origin === undefined;
   if (!isUntyped && !/^application\/json(;|$)/i.test(type))
-    throw unreadable(`unsupported Content-Type header (${type}): must be 'application/json'`);
-  return parseJson(bytes);
+    throw unreadableBodyError(`unsupported Content-Type header (${type}): must be 'application/json'`);
+  return parseJsonBody(bytes);
 }
 
-const unreadable = (problem: string): SwarmError => swarmError('BODY_UNREADABLE', { problem });
+const unreadableBodyError = (problem: string): SwarmError => swarmError('BODY_UNREADABLE', { problem });

@@ -7,8 +7,8 @@ import { ask, stage, tunnelEnd } from './testing/api.js';
 
 const [CLOSED, OPEN, BY_HAND] = ['db', 'ee', 'ff'].map((digits) => digits.repeat(32)) as [string, string, string];
 const TASKS: TaskContainer[] = [
-  { id: CLOSED, task: 'vault.1', taskId: 't1', nodeId: 'n1', node: 'h1', closed: 'it is so' },
-  { id: OPEN, task: 'db.1', taskId: 't2', nodeId: 'n1', node: 'h1', closed: undefined },
+  { id: CLOSED, task: 'vault.1', taskId: 't1', nodeId: 'n1', node: 'h1', refusalReason: 'it is so' },
+  { id: OPEN, task: 'db.1', taskId: 't2', nodeId: 'n1', node: 'h1', refusalReason: undefined },
 ];
 /** What the engine takes each spelling for. "db" is also the name of the open task's service. */
 const KNOWN = { d: CLOSED, db: CLOSED, dbdbdbdbdbd: CLOSED, renamed: CLOSED, 'web/link': CLOSED, e: OPEN, f: BY_HAND };
@@ -19,11 +19,16 @@ async function manager(t: TestContext, users: Record<string, string[]> = {}) {
   const find = (ref: string) =>
     TASKS.find(({ id, task }) => [id, id.slice(0, 12), task, task.slice(0, -2)].includes(ref));
   const containers = {
-    ...{ find, list: () => Promise.resolve([]), node: () => undefined, dial: () => Promise.resolve(connect(tunnel)) },
     ...{
-      volumeClosed: () => undefined,
-      announce: () => undefined,
-      noteLoad: () => undefined,
+      find,
+      list: () => Promise.resolve([]),
+      findNode: () => undefined,
+      dial: () => Promise.resolve(connect(tunnel)),
+    },
+    ...{
+      findVolumeRefusal: () => undefined,
+      publishAuditEvent: () => undefined,
+      recordImageLoad: () => undefined,
       onAuditEvent: () => () => undefined,
     },
   };

@@ -106,11 +106,11 @@ async function send(path: string, text: string): Promise<void> {
 async function cluster(t: TestContext) {
   let tunnel = '';
   const containers = {
-    ...{ find: () => undefined, list: () => Promise.resolve([]), node: () => undefined },
+    ...{ find: () => undefined, list: () => Promise.resolve([]), findNode: () => undefined },
     ...{
-      volumeClosed: () => undefined,
-      announce: () => undefined,
-      noteLoad: () => undefined,
+      findVolumeRefusal: () => undefined,
+      publishAuditEvent: () => undefined,
+      recordImageLoad: () => undefined,
       onAuditEvent: () => () => undefined,
     },
     dial: () => Promise.resolve(connect(tunnel)),

@@ -9,13 +9,13 @@ export type PortBindings = Record<string, { HostIp?: string; HostPort?: string }
  * Throws PORT_OF_SERVICE. The engine does not know which ports services publish. It would start the container, which
  * would then get no connections. Services publish at IPv4 addresses only.
  */
-export function refuseServicePorts(host: Pick<HostApi, 'isPublished'>, bindings: PortBindings): void {
-  for (const [target, wanted] of Object.entries(bindings)) {
-    const protocol = target.split('/')[1] ?? 'tcp';
-    for (const { HostIp: address = '', HostPort: port = '' } of wanted) {
+export function rejectServicePorts(host: Pick<HostApi, 'isPublished'>, bindings: PortBindings): void {
+  for (const [containerPort, hostBindings] of Object.entries(bindings)) {
+    const protocol = containerPort.split('/')[1] ?? 'tcp';
+    for (const { HostIp: address = '', HostPort: port = '' } of hostBindings) {
       if (!/^\d+$/.test(port) || address.includes(':')) continue;
-      const at = address === '0.0.0.0' ? '' : address;
-      if (host.isPublished({ protocol, port: Number(port), address: at }))
+      const hostAddress = address === '0.0.0.0' ? '' : address;
+      if (host.isPublished({ protocol, port: Number(port), address: hostAddress }))
         throw swarmError('PORT_OF_SERVICE', { address: address || '0.0.0.0', port });
     }
   }

@@ -7,7 +7,7 @@ import type { LeaveResponseInput } from '../proto/gen/swarm/v1/LeaveResponse.js'
 import type { LocalStatusInput } from '../proto/gen/swarm/v1/LocalStatus.js';
 import type { UnlockRequest } from '../proto/gen/swarm/v1/UnlockRequest.js';
 
-export interface PublishedAt {
+export interface HostPortBinding {
   protocol: string;
   port: number;
   /** Address of the host, or "" for all of them. */
@@ -24,5 +24,5 @@ export interface HostApi {
   leave(request: LeaveRequest): Promise<LeaveResponseInput>;
   unlock(request: UnlockRequest): Promise<void>;
   /** Whether connections to this port of the host go to a service. */
-  isPublished(at: PublishedAt): boolean;
+  isPublished(binding: HostPortBinding): boolean;
 }

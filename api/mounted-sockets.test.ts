@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import test from 'node:test';
 import { SimClock } from '../lib/clock.js';
 import { silentLog } from '../lib/log.js';
-import { deadMounts, MountedSockets } from './mounted-sockets.js';
+import { findDeletedMounts, SocketRemounter } from './mounted-sockets.js';
 
 const OURS = '/var/lib/swarm-docker-api';
 const folder = { Source: '/run/swarm', Destination: OURS };
@@ -59,7 +59,7 @@ function simulate(t: { after: (fn: () => void) => void }, containers: Record<str
     const refusal = refusals[over];
     return refusal === undefined ? Promise.resolve() : Promise.reject(new Error(refusal));
   };
-  const sockets = new MountedSockets({
+  const sockets = new SocketRemounter({
     engine: engine as never,
     socket: '/run/swarm/docker.sock',
     mountOver,
@@ -140,5 +140,5 @@ test('mounted sockets: deleted sockets are found in the list of a container’s 
 310 309 0:101 /swarm/docker.sock//deleted /run/docker.sock ro,relatime shared:7 - tmpfs tmpfs rw,mode=755
 311 374 0:101 /data//deleted /data rw,relatime - tmpfs tmpfs rw,mode=755
 `;
-  assert.deepEqual(deadMounts(list, 'docker.sock'), ['/run/docker.sock', '/run/docker.sock']);
+  assert.deepEqual(findDeletedMounts(list, 'docker.sock'), ['/run/docker.sock', '/run/docker.sock']);
 });

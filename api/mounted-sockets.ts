@@ -11,39 +11,39 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { sleep, type Clock } from '../lib/clock.js';
-import { currentSocket } from '../engine/docker-socket.js';
-import { messageOf } from '../lib/errors.js';
+import { findCurrentSocketPath } from '../engine/docker-socket.js';
+import { getErrorMessage } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { EngineClient } from '../engine/client.js';
-import { linesOf } from '../engine/streams/lines.js';
-import { filtersText } from '../engine/http/query.js';
+import { readLines } from '../engine/streams/lines.js';
+import { formatFilters } from '../engine/http/query.js';
 
 const RETRY_MS = 2_000;
 
 /**
  * Bind-mounts `file` over `target`, in the mount namespace of the process `pid`. Rejects with the reason if that fails.
  */
-export type MountOver = (pid: number, file: string, over: string) => Promise<void>;
+export type MountOver = (pid: number, file: string, target: string) => Promise<void>;
 
 /** The error of mount(8) if the engine has mounted a new folder in place of the socket, which did not exist yet. */
-const NO_SOCKET = 'mount point is not a directory';
+const NO_SOCKET_ERROR = 'mount point is not a directory';
 
-const run = promisify(execFile);
-export const mountOver: MountOver = async (pid, file, over) => {
+const execFileAsync = promisify(execFile);
+export const mountOver: MountOver = async (pid, file, target) => {
   // Nothing can be mounted over a deleted socket, such as the socket of the previous swarmd process.
-  for (const path of deadMounts(await readFile(`/proc/${pid}/mountinfo`, 'utf8'), basename(over))) {
+  for (const path of findDeletedMounts(await readFile(`/proc/${pid}/mountinfo`, 'utf8'), basename(target))) {
     // This runs the host's `umount`, and the container cannot see that process.
-    const enter = ['--target', String(pid), '--mount', '--root=/', '--wd=/'];
-    await run('nsenter', [...enter, 'umount', '--no-canonicalize', `/proc/${pid}/root${path}`]);
+    const nsenterArgs = ['--target', String(pid), '--mount', '--root=/', '--wd=/'];
+    await execFileAsync('nsenter', [...nsenterArgs, 'umount', '--no-canonicalize', `/proc/${pid}/root${path}`]);
   }
-  await run('env', ['LC_ALL=C', 'mount', '--namespace', String(pid), '--bind', file, over]);
+  await execFileAsync('env', ['LC_ALL=C', 'mount', '--namespace', String(pid), '--bind', file, target]);
 };
 
 /**
  * Returns the mount points with this name whose file was deleted, the uppermost first (proc(5), mountinfo). The paths
  * contain no symlinks.
  */
-export function deadMounts(mountinfo: string, name: string): string[] {
+export function findDeletedMounts(mountinfo: string, name: string): string[] {
   return mountinfo
     .split('\n')
     .map((line) => line.split(' '))
@@ -51,7 +51,7 @@ export function deadMounts(mountinfo: string, name: string): string[] {
     .reverse();
 }
 
-export interface MountedSocketsOptions {
+export interface SocketRemounterOptions {
   engine: EngineClient;
   /** Path of swarmd's socket on this host. */
   socket: string;
@@ -70,11 +70,11 @@ interface ContainerState {
 }
 
 /** Whether the engine restarts the container by itself. It never restarts the containers of tasks. */
-const restarts = ({ HostConfig }: ContainerState): boolean =>
+const hasRestartPolicy = ({ HostConfig }: ContainerState): boolean =>
   !['', 'no'].includes(HostConfig.RestartPolicy?.Name ?? '');
 
-export class MountedSockets {
-  readonly #options: MountedSocketsOptions;
+export class SocketRemounter {
+  readonly #options: SocketRemounterOptions;
   readonly #stop = new AbortController();
   /**
    * Containers that were restarted to get their socket. Each is restarted only once, since a second restart would not
@@ -82,31 +82,31 @@ export class MountedSockets {
    */
   readonly #restarted = new Set<string>();
 
-  constructor(options: MountedSocketsOptions) {
+  constructor(options: SocketRemounterOptions) {
     this.#options = options;
   }
 
   /** Call this when the sockets exist. */
   start(): void {
-    void this.#follow();
+    void this.#run();
   }
   close(): void {
     this.#stop.abort(new Error('swarmd ends'));
   }
 
-  async #follow(): Promise<void> {
+  async #run(): Promise<void> {
     const { clock, log } = this.#options;
     const { signal } = this.#stop;
-    let hasStarted = false;
-    for (let tries = 0; ; tries++) {
+    let hasStartedBlocked = false;
+    for (let attempt = 0; ; attempt++) {
       try {
-        if (tries > 0) await sleep(clock, RETRY_MS, signal);
-        if (!hasStarted) await this.#startWaiting();
-        hasStarted = true;
+        if (attempt > 0) await sleep(clock, RETRY_MS, signal);
+        if (!hasStartedBlocked) await this.#startBlockedContainers();
+        hasStartedBlocked = true;
         await this.#watch();
       } catch (error) {
         if (signal.aborted) return;
-        log.debug({ reason: messageOf(error) }, 'cannot watch for containers that start');
+        log.debug({ reason: getErrorMessage(error) }, 'cannot watch for containers that start');
       }
     }
   }
@@ -116,16 +116,16 @@ export class MountedSockets {
     const { engine, clock } = this.#options;
     // The engine answers before it subscribes to its own events. `since` makes it replay the events in between.
     const since = Math.floor(clock.now() / 1000);
-    const filters = filtersText({ type: { values: ['container'] }, event: { values: ['start'] } });
+    const filters = formatFilters({ type: { values: ['container'] }, event: { values: ['start'] } });
     const { signal } = this.#stop;
     const events = await engine.open('GET', `/events?since=${since}&filters=${encodeURIComponent(filters)}`, {
       signal,
     });
     try {
-      await this.#renew({ status: { values: ['running', 'paused'] } });
-      for await (const line of linesOf(events)) {
+      await this.#remountAll({ status: { values: ['running', 'paused'] } });
+      for await (const line of readLines(events)) {
         const { Actor } = JSON.parse(line || '{}') as { Actor?: { ID: string } };
-        if (Actor) await this.#renew({ id: { values: [Actor.ID] } });
+        if (Actor) await this.#remountAll({ id: { values: [Actor.ID] } });
       }
     } finally {
       events.destroy();
@@ -133,55 +133,61 @@ export class MountedSockets {
   }
 
   /** Mounts the current sockets over the stale mounts, in the containers that match the filters. */
-  async #renew(filters: Parameters<typeof filtersText>[0]): Promise<void> {
-    for (const container of await this.#list(filters)) {
+  async #remountAll(filters: Parameters<typeof formatFilters>[0]): Promise<void> {
+    for (const container of await this.#listContainers(filters)) {
       const folders = new Set(container.Mounts.map(({ Destination }) => Destination));
       for (const { Source = '', Destination: path } of container.Mounts) {
-        const to = currentSocket(Source, this.#options.socket);
-        if (to !== undefined && folders.has(dirname(to))) await this.#mount(container.Id, to, path);
+        const socketPath = findCurrentSocketPath(Source, this.#options.socket);
+        if (socketPath !== undefined && folders.has(dirname(socketPath)))
+          await this.#remount(container.Id, socketPath, path);
       }
     }
   }
-  async #mount(container: string, file: string, path: string): Promise<void> {
+  async #remount(container: string, file: string, path: string): Promise<void> {
     const { engine, log } = this.#options;
     try {
-      const found = await engine.find<ContainerState>(`/containers/${container}/json`);
-      if (!found?.State.Pid) return;
+      const inspected = await engine.find<ContainerState>(`/containers/${container}/json`);
+      if (!inspected?.State.Pid) return;
       try {
-        await this.#options.mountOver(found.State.Pid, file, path);
+        await this.#options.mountOver(inspected.State.Pid, file, path);
       } catch (error) {
-        if (!messageOf(error).includes(NO_SOCKET) || !restarts(found) || this.#restarted.has(container)) throw error;
+        if (
+          !getErrorMessage(error).includes(NO_SOCKET_ERROR) ||
+          !hasRestartPolicy(inspected) ||
+          this.#restarted.has(container)
+        )
+          throw error;
         this.#restarted.add(container);
         log.info({ container, path }, 'restarting a container that started before there was a socket to mount');
-        await this.#act(container, 'restart?t=1');
+        await this.#postAction(container, 'restart?t=1');
       }
     } catch (error) {
-      log.warn({ container, path, reason: messageOf(error) }, 'a container cannot reach the swarm at its socket');
+      log.warn({ container, path, reason: getErrorMessage(error) }, 'a container cannot reach the swarm at its socket');
     }
   }
 
   /** Starts the containers that failed to start at boot because the sockets' folder did not exist yet. */
-  async #startWaiting(): Promise<void> {
+  async #startBlockedContainers(): Promise<void> {
     const { engine, socket, log } = this.#options;
     const folder = dirname(socket);
-    for (const { Id: id, Mounts } of await this.#list({ status: { values: ['exited', 'created'] } })) {
+    for (const { Id: id, Mounts } of await this.#listContainers({ status: { values: ['exited', 'created'] } })) {
       if (!Mounts.some(({ Source }) => Source?.startsWith(folder))) continue;
-      const found = await engine.find<ContainerState>(`/containers/${id}/json`);
-      if (!found || !restarts(found) || !found.State.Error.includes(folder)) continue;
+      const inspected = await engine.find<ContainerState>(`/containers/${id}/json`);
+      if (!inspected || !hasRestartPolicy(inspected) || !inspected.State.Error.includes(folder)) continue;
       log.info({ container: id }, 'starting a container that the engine could not start before swarmd');
-      await this.#act(id, 'start');
+      await this.#postAction(id, 'start');
     }
   }
 
   /** Starts or restarts a container. An error reply of the engine is only logged. */
-  async #act(container: string, action: string): Promise<void> {
+  async #postAction(container: string, action: string): Promise<void> {
     const { engine, log } = this.#options;
-    const { status, bytes } = await engine.ask('POST', `/containers/${container}/${action}`);
+    const { status, bytes } = await engine.fetch('POST', `/containers/${container}/${action}`);
     if (status >= 400) log.warn({ container, reason: bytes.toString() }, 'the engine cannot start a container');
   }
 
-  async #list(filters: Parameters<typeof filtersText>[0]): Promise<ListedContainer[]> {
-    const url = `/containers/json?all=1&filters=${encodeURIComponent(filtersText(filters))}`;
+  async #listContainers(filters: Parameters<typeof formatFilters>[0]): Promise<ListedContainer[]> {
+    const url = `/containers/json?all=1&filters=${encodeURIComponent(formatFilters(filters))}`;
     return (await this.#options.engine.find<ListedContainer[]>(url)) ?? [];
   }
 }

@@ -7,31 +7,31 @@
  */
 import type { ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { parseForEngine, readBytes } from '../engine/http/body.js';
-import type { Target } from '../engine/http/target.js';
-import { pass, translated, type Redaction } from '../engine/proxy/translated.js';
-import { versionText } from '../engine/versions.js';
+import { parseForEngine, readRequestBody } from '../engine/http/body.js';
+import type { RequestTarget } from '../engine/http/target.js';
+import { sendEngineReply, forwardTranslated, type Redaction } from '../engine/proxy/translate.js';
+import { formatApiVersion } from '../engine/versions.js';
 import type { Log } from '../lib/log.js';
-import { limitedHolder } from '../model/access/roles.js';
+import { findRestrictedHolder } from '../model/access/roles.js';
 import type { TaskContainer } from '../model/cluster-api.js';
 import type { LocalStatusInput } from '../proto/gen/swarm/v1/LocalStatus.js';
 import { formatAddr } from '../proto/rpc/address.js';
 import type { Node } from '../proto/types.js';
 import type { EventFeed } from './events.js';
-import type { Backend } from './exchange.js';
-import { checkedRow, onlyForAdmin } from './roles.js';
-import { Auditor, commandIn } from './routing/audit.js';
-import { authorize } from './routing/authorize.js';
-import { confine, confinedExec } from './routing/confine.js';
-import { namedNode, nodeOf, type Asked, type Destination } from './routing/destination.js';
-import { Engines, type EnginesOptions } from './routing/engines.js';
-import { ExecNodes } from './routing/exec-nodes.js';
+import type { ApiBackend } from './exchange.js';
+import { authorizeEndpoint, adminOnlyError } from './roles.js';
+import { Auditor, parseExecCommand } from './routing/audit.js';
+import { enforceExecPolicy } from './routing/authorize.js';
+import { enforceConfinement, sanitizeExecBody } from './routing/confine.js';
+import { toNamedNode, getContainerNode, type ApiRequest, type RequestDestination } from './routing/destination.js';
+import { EnginePool, type EnginePoolOptions } from './routing/engines.js';
+import { ExecNodeTracker } from './routing/exec-nodes.js';
 import { DestinationFinder } from './routing/find.js';
-import { confinedLoad, isImageLoad, passLoad } from './routing/image-loads.js';
-import { LIMITED_ANSWERS } from './routing/limited-answers.js';
-import { redactionOf, relayRedactedEvents } from './sealed-values.js';
+import { forwardConfinedLoad, isImageLoad, forwardAdminLoad } from './routing/image-loads.js';
+import { RESTRICTED_HANDLERS } from './routing/restricted-handlers.js';
+import { findRedaction, relayRedactedEvents } from './sealed-values.js';
 
-interface Options extends EnginesOptions {
+interface Options extends EnginePoolOptions {
   events: EventFeed;
   log: Log;
 }
@@ -40,9 +40,9 @@ interface Options extends EnginesOptions {
  * Handles a request with this host's routes and engine. If `node` is given, the routes use its status and engine, to
  * describe another node.
  */
-export type LocalAnswer = (
-  target: Target,
-  node?: Pick<Backend, 'engine' | 'nodeStatus'>,
+export type LocalHandler = (
+  target: RequestTarget,
+  node?: Pick<ApiBackend, 'engine' | 'nodeStatus'>,
   redact?: Redaction,
 ) => Promise<void>;
 
@@ -50,7 +50,7 @@ export type LocalAnswer = (
  * The only requests that a role below `admin` may upgrade from HTTP to another protocol. Nothing is checked after an
  * upgrade.
  */
-const LIMITED_UPGRADES = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/(attach|port\/\d+))$/;
+const NON_ADMIN_UPGRADE_PATHS = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/(attach|port\/\d+))$/;
 
 /**
  * `handleRequest` and `handleUpgrade` throw the errors of role checks, CONTAINER_CLOSED, VOLUME_CLOSED,
@@ -58,74 +58,77 @@ const LIMITED_UPGRADES = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/(attach|port
  */
 export class NodeRouter {
   readonly #cluster: Options['cluster'];
-  readonly #engines: Engines;
-  readonly #execs: ExecNodes;
+  readonly #engines: EnginePool;
+  readonly #execNodes: ExecNodeTracker;
   readonly #finder: DestinationFinder;
   readonly #auditor: Auditor;
 
   constructor(options: Options) {
     this.#cluster = options.cluster;
-    this.#engines = new Engines(options);
-    this.#execs = new ExecNodes(this.#engines, options.events);
-    this.#finder = new DestinationFinder(options.cluster, this.#engines, this.#execs);
+    this.#engines = new EnginePool(options);
+    this.#execNodes = new ExecNodeTracker(this.#engines, options.events);
+    this.#finder = new DestinationFinder(options.cluster, this.#engines, this.#execNodes);
     this.#auditor = new Auditor(options.events, options.log);
   }
 
-  async answer(asked: Asked, response: ServerResponse, locally: LocalAnswer): Promise<void> {
-    const destination = await this.#authorized(asked);
-    const { target, tunnel, subject, onBehalfOf: other } = destination;
+  async handleRequest(incoming: ApiRequest, response: ServerResponse, handleLocally: LocalHandler): Promise<void> {
+    const destination = await this.#findAndAuthorize(incoming);
+    const { target, tunnel, subject, onBehalfOf: otherNode } = destination;
     if (subject?.kind === 'container' && subject.call.action === 'exec')
-      return this.#createExec(asked, response, destination, subject.container);
-    if (isImageLoad(asked)) return this.#loadImages(asked, response, destination);
-    const holder = limitedHolder(asked.call.caller);
-    const limited = LIMITED_ANSWERS.get(target.path);
-    if (holder && limited) {
-      const engine = this.#engines.of(tunnel).client;
-      return pass({ response }, await limited(asked, { engine }));
+      return this.#createExec(incoming, response, destination, subject.container);
+    if (isImageLoad(incoming)) return this.#loadImages(incoming, response, destination);
+    const holder = findRestrictedHolder(incoming.call.caller);
+    const restrictedHandler = RESTRICTED_HANDLERS.get(target.path);
+    if (holder && restrictedHandler) {
+      const engine = this.#engines.getProxy(tunnel).client;
+      return sendEngineReply({ response }, await restrictedHandler(incoming, { engine }));
     }
-    this.#auditor.record(asked, subject);
-    const { request, call } = asked;
-    const engine = this.#engines.of(tunnel ?? (other && namedNode(other)));
+    this.#auditor.record(incoming, subject);
+    const { request, call } = incoming;
+    const engine = this.#engines.getProxy(tunnel ?? (otherNode && toNamedNode(otherNode)));
     const isLimited = holder !== undefined || (call.caller.kind === 'local' && call.caller.isReader);
     const isLimitedRead = isLimited && request.method === 'GET';
-    const redact = isLimitedRead ? redactionOf(target.path, engine.client, call) : undefined;
-    if (!tunnel) return locally(target, other && { engine, nodeStatus: () => statusOf(other) }, redact);
-    const url = await this.#urlFor(destination);
+    const redact = isLimitedRead ? findRedaction(target.path, engine.client, call) : undefined;
+    if (!tunnel)
+      return handleLocally(target, otherNode && { engine, nodeStatus: () => toManagerStatus(otherNode) }, redact);
+    const url = await this.#buildUrl(destination);
     if (isLimitedRead && target.path === '/events') return relayRedactedEvents(engine.client, { url, response, call });
     return redact
-      ? translated({ engine, response, url, asked: undefined, call, redact })
+      ? forwardTranslated({ engine, response, url, apiVersion: undefined, call, redact })
       : engine.forward(request, response, url);
   }
 
   /** Forwards a connection that its client wants to upgrade from HTTP to another protocol. */
-  async upgrade(asked: Asked, client: Duplex, head: Buffer): Promise<void> {
-    const holder = limitedHolder(asked.call.caller);
-    if (holder && !LIMITED_UPGRADES.test(asked.target.path))
-      throw onlyForAdmin(holder, `${asked.request.method} ${asked.target.path} with an upgrade`);
-    const destination = await this.#authorized(asked);
-    this.#auditor.record(asked, destination.subject);
-    await this.#engines.of(destination.tunnel).upgrade(asked.request, client, head, await this.#urlFor(destination));
+  async handleUpgrade(incoming: ApiRequest, client: Duplex, head: Buffer): Promise<void> {
+    const holder = findRestrictedHolder(incoming.call.caller);
+    if (holder && !NON_ADMIN_UPGRADE_PATHS.test(incoming.target.path))
+      throw adminOnlyError(holder, `${incoming.request.method} ${incoming.target.path} with an upgrade`);
+    const destination = await this.#findAndAuthorize(incoming);
+    this.#auditor.record(incoming, destination.subject);
+    await this.#engines
+      .getProxy(destination.tunnel)
+      .upgrade(incoming.request, client, head, await this.#buildUrl(destination));
   }
 
   close(): void {
     this.#engines.close();
   }
 
-  async #authorized({ request, target, call }: Asked): Promise<Destination> {
+  async #findAndAuthorize({ request, target, call }: ApiRequest): Promise<RequestDestination> {
     const { method = '' } = request;
-    const holder = limitedHolder(call.caller);
-    const row = holder && checkedRow(holder, method, target);
+    const holder = findRestrictedHolder(call.caller);
+    const endpoint = holder && authorizeEndpoint(holder, method, target);
     const destination = await this.#finder.find(method, target, call);
     const { subject, tunnel } = destination;
-    if (holder && row) {
-      const engine = this.#engines.of(tunnel).client;
-      await confine(destination, { holder, row, cluster: this.#cluster, engine, call });
+    if (holder && endpoint) {
+      const engine = this.#engines.getProxy(tunnel).client;
+      await enforceConfinement(destination, { holder, endpoint, cluster: this.#cluster, engine, call });
     }
     if (!subject) return destination;
     // A worker does not know which containers have `exec=off`. It only finds exec instances of its own engine.
     if (subject.kind === 'exec' && !this.#engines.containers) return destination;
     const { containers } = this.#cluster();
-    await authorize(subject, { containers, engine: this.#engines.of(tunnel).client, call });
+    await enforceExecPolicy(subject, { containers, engine: this.#engines.getProxy(tunnel).client, call });
     return destination;
   }
 
@@ -134,37 +137,39 @@ export class NodeRouter {
    * instance's id.
    */
   async #createExec(
-    asked: Asked,
+    incoming: ApiRequest,
     response: ServerResponse,
-    destination: Destination,
+    destination: RequestDestination,
     container: TaskContainer,
   ): Promise<void> {
-    const { request, call } = asked;
-    const url = await this.#urlFor(destination);
-    const holder = limitedHolder(call.caller);
-    const body = holder ? confinedExec(holder, await readBytes(request)) : await readBytes(request);
-    this.#auditor.record(asked, destination.subject, commandIn(body));
-    const answer = await this.#engines.of(destination.tunnel).client.ask('POST', url, { body, signal: call.signal });
-    const { Id: id } = (parseForEngine(answer.bytes) ?? {}) as { Id?: unknown };
-    if (typeof id === 'string') this.#execs.remember(id, nodeOf(container));
-    pass({ response }, answer);
+    const { request, call } = incoming;
+    const url = await this.#buildUrl(destination);
+    const holder = findRestrictedHolder(call.caller);
+    const body = holder ? sanitizeExecBody(holder, await readRequestBody(request)) : await readRequestBody(request);
+    this.#auditor.record(incoming, destination.subject, parseExecCommand(body));
+    const reply = await this.#engines
+      .getProxy(destination.tunnel)
+      .client.fetch('POST', url, { body, signal: call.signal });
+    const { Id: id } = (parseForEngine(reply.bytes) ?? {}) as { Id?: unknown };
+    if (typeof id === 'string') this.#execNodes.remember(id, getContainerNode(container));
+    sendEngineReply({ response }, reply);
   }
 
-  async #loadImages(asked: Asked, response: ServerResponse, destination: Destination): Promise<void> {
+  async #loadImages(incoming: ApiRequest, response: ServerResponse, destination: RequestDestination): Promise<void> {
     const { tunnel } = destination;
     const nodeId = tunnel?.id ?? this.#engines.ownNodeId ?? '';
     const record = (images: string[]): void =>
-      this.#auditor.recordLoad(asked, { images, nodeId }, this.#engines.containers);
-    const load = { asked, response, engine: this.#engines.of(tunnel), record };
-    const holder = limitedHolder(asked.call.caller);
-    if (holder) return confinedLoad(load, holder, () => this.#cluster().holders);
-    return passLoad(load, { path: await this.#urlFor(destination), isForAgent: tunnel !== undefined });
+      this.#auditor.recordLoad(incoming, { images, nodeId }, this.#engines.containers);
+    const load = { incoming, response, engine: this.#engines.getProxy(tunnel), record };
+    const holder = findRestrictedHolder(incoming.call.caller);
+    if (holder) return forwardConfinedLoad(load, holder, () => this.#cluster().holders);
+    return forwardAdminLoad(load, { path: await this.#buildUrl(destination), isForAgent: tunnel !== undefined });
   }
 
   /** A remote node gets the API version that the client requested, and negotiates a version with its own engine. */
-  async #urlFor({ target: { url, asked }, tunnel }: Destination): Promise<string> {
-    if (!tunnel) return this.#engines.own.pathOf(url, asked);
-    return asked === undefined ? url : `/v${versionText(asked)}${url}`;
+  async #buildUrl({ target: { url, apiVersion }, tunnel }: RequestDestination): Promise<string> {
+    if (!tunnel) return this.#engines.local.buildVersionedPath(url, apiVersion);
+    return apiVersion === undefined ? url : `/v${formatApiVersion(apiVersion)}${url}`;
   }
 }
 
@@ -172,7 +177,7 @@ export class NodeRouter {
  * Reports the node as an active manager, whatever its role is, since the client can use the swarm's API through this
  * connection.
  */
-function statusOf({ id, status }: Node): LocalStatusInput {
+function toManagerStatus({ id, status }: Node): LocalStatusInput {
   const advertise_addr = status?.addr ? formatAddr({ host: status.addr, port: 0 }) : '';
   return { state: 'active', node_id: id, advertise_addr, manager: {} };
 }

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { withVariableValues } from '../agent/dependencies/variables.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import { makeNode, makeServiceSpec } from '../proto/objects.js';
-import { redactedEvent } from './sealed-values.js';
+import { redactEvent } from './sealed-values.js';
 import { ask, stage, tunnelEnd } from './testing/api.js';
 
 const CONTENT = { 'GET /containers/c/json': { Id: 'c' }, 'GET /images/json': [] };
@@ -102,7 +102,7 @@ test('the read-only socket hides the stored variables of containers', async (t) 
   }
   assert.match((await ask(readOnlySocket, 'GET /containers/c/json')).text, /"B=open"/);
   assert.doesNotMatch(
-    redactedEvent(JSON.stringify({ Action: 'exec_start: "a" psst', Actor: { Attributes: Labels } })),
+    redactEvent(JSON.stringify({ Action: 'exec_start: "a" psst', Actor: { Attributes: Labels } })),
     /psst/,
   );
 });

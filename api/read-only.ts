@@ -4,17 +4,17 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { swarmError } from '../lib/errors.js';
-import { offersProtocol } from '../engine/http/headers.js';
-import { showsEnvironment } from './ps-args.js';
-import type { Target } from '../engine/http/target.js';
+import { requestsUpgrade } from '../engine/http/headers.js';
+import { canShowEnvironment } from './ps-args.js';
+import type { RequestTarget } from '../engine/http/target.js';
 
-const LOGS = ['stdout', 'stderr', 'follow', 'since', 'until', 'tail', 'timestamps', 'details'];
+const LOG_PARAMETERS = ['stdout', 'stderr', 'follow', 'since', 'until', 'tail', 'timestamps', 'details'];
 
 /**
  * Requests that show objects and their state, with their parameters. Left out: join tokens and keys, files of
  * containers and images, and requests that make the engine contact other hosts.
  */
-const READS: readonly (readonly [path: RegExp, parameters: readonly string[]])[] = [
+const ALLOWED_READS: readonly (readonly [path: RegExp, parameters: readonly string[]])[] = [
   [/^\/(_ping|version|info)$/, []],
   [/^\/events$/, ['since', 'until', 'filters']],
   [/^\/system\/df$/, ['type', 'verbose']],
@@ -23,7 +23,7 @@ const READS: readonly (readonly [path: RegExp, parameters: readonly string[]])[]
   [/^\/containers\/[^/]+\/top$/, ['ps_args']],
   [/^\/containers\/[^/]+\/stats$/, ['stream', 'one-shot']],
   [/^\/containers\/[^/]+\/changes$/, []],
-  [/^\/(containers|services|tasks)\/[^/]+\/logs$/, LOGS],
+  [/^\/(containers|services|tasks)\/[^/]+\/logs$/, LOG_PARAMETERS],
   [/^\/exec\/[^/]+\/json$/, []],
   [/^\/images\/json$/, ['all', 'filter', 'filters', 'digests', 'shared-size', 'manifests', 'identity']],
   [/^\/images\/.+\/json$/, ['manifests', 'platform']],
@@ -41,15 +41,15 @@ const READS: readonly (readonly [path: RegExp, parameters: readonly string[]])[]
  * Returns the target of an allowed read, with a query that is rebuilt from the allowed parameters. Other parameters are
  * dropped rather than rejected: engines ignore unknown parameters, so some clients send them. Throws READ_ONLY.
  */
-export async function checkedRead(request: IncomingMessage, target: Target): Promise<Target> {
+export async function validateReadRequest(request: IncomingMessage, target: RequestTarget): Promise<RequestTarget> {
   const { method = '' } = request;
-  const refused = (detail = ''): Error => swarmError('READ_ONLY', { method, path: target.path + detail });
-  const parameters = READS.find(([path]) => path.test(target.path))?.[1];
-  if (!parameters || (method !== 'GET' && method !== 'HEAD')) throw refused();
-  if (offersProtocol(request)) throw refused(' with an upgrade');
-  if (await hasBody(request)) throw refused(' with a body');
+  const readOnlyError = (detail = ''): Error => swarmError('READ_ONLY', { method, path: target.path + detail });
+  const parameters = ALLOWED_READS.find(([path]) => path.test(target.path))?.[1];
+  if (!parameters || (method !== 'GET' && method !== 'HEAD')) throw readOnlyError();
+  if (requestsUpgrade(request)) throw readOnlyError(' with an upgrade');
+  if (await hasBody(request)) throw readOnlyError(' with a body');
   const query = new URLSearchParams([...target.query].filter(([name]) => parameters.includes(name)));
-  if (showsEnvironment(query)) throw refused(' with options of ps other than "-ef" or "aux"');
+  if (canShowEnvironment(query)) throw readOnlyError(' with options of ps other than "-ef" or "aux"');
   const [path = ''] = target.url.split('?');
   return { ...target, query, url: query.size > 0 ? `${path}?${query.toString()}` : path };
 }

@@ -5,21 +5,21 @@
  */
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { replyOf, type EngineClient } from '../engine/client.js';
+import { readReply, type EngineClient } from '../engine/client.js';
 import { setHeaders } from '../engine/http/headers.js';
-import { pass, type Redaction } from '../engine/proxy/translated.js';
-import { linesOf } from '../engine/streams/lines.js';
-import { HIDDEN } from '../model/access/open-keys.js';
-import type { Call } from '../model/cluster-api.js';
+import { sendEngineReply, type Redaction } from '../engine/proxy/translate.js';
+import { readLines } from '../engine/streams/lines.js';
+import { HIDDEN } from '../model/access/visible-keys.js';
+import type { ClusterCall } from '../model/cluster-api.js';
 import { SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../model/labels.js';
 
 type Labels = Record<string, string> | null | undefined;
 
-interface Listed {
+interface ListedContainer {
   Labels?: Labels;
   Command?: string;
 }
-interface Inspected {
+interface InspectedContainer {
   Path?: string;
   Args?: string[];
   State?: { Error?: string; Health?: { Log?: { Output?: string }[] | null } | null };
@@ -35,7 +35,7 @@ interface Inspected {
 const hasSealedCommand = (labels: Labels): boolean => labels?.[SEALED_COMMAND_LABEL] !== undefined;
 
 function redactList(containers: unknown): boolean {
-  const sealed = (Array.isArray(containers) ? (containers as Listed[]) : []).filter(({ Labels }) =>
+  const sealed = (Array.isArray(containers) ? (containers as ListedContainer[]) : []).filter(({ Labels }) =>
     hasSealedCommand(Labels),
   );
   for (const container of sealed) container.Command = HIDDEN;
@@ -48,13 +48,13 @@ function redactDiskUsage(body: unknown): boolean {
 }
 
 function redactContainer(body: unknown): boolean {
-  const container = body as Inspected;
+  const container = body as InspectedContainer;
   const { Config: config, State: state } = container;
-  const keys = config?.Labels?.[SEALED_ENV_LABEL];
-  if (!config || keys === undefined) return false;
+  const sealedKeys = config?.Labels?.[SEALED_ENV_LABEL];
+  if (!config || sealedKeys === undefined) return false;
   config.Env = (config.Env ?? []).map((entry) => {
     const [key] = entry.split('=', 1);
-    return keys.includes(JSON.stringify(key)) ? `${key}=${HIDDEN}` : entry;
+    return sealedKeys.includes(JSON.stringify(key)) ? `${key}=${HIDDEN}` : entry;
   });
   if (state?.Error) state.Error = HIDDEN;
   for (const check of state?.Health?.Log ?? []) check.Output &&= HIDDEN;
@@ -69,15 +69,17 @@ function redactContainer(body: unknown): boolean {
  * Returns the function that redacts the response to a read of `path`. Returns undefined if that response cannot contain
  * a sealed value.
  */
-export function redactionOf(path: string, engine: EngineClient, call: Call): Redaction | undefined {
+export function findRedaction(path: string, engine: EngineClient, call: ClusterCall): Redaction | undefined {
   /**
    * Returns how much of a container's command lines to hide. A program may pass a value from its environment or its
    * files to another program as an argument.
    */
   const findSealedPart = async (id: string): Promise<'nothing' | 'arguments' | 'all'> => {
-    const found = await engine.find<Inspected>(`/containers/${encodeURIComponent(id)}/json`, { signal: call.signal });
-    const labels = found?.Config?.Labels;
-    if (!found || hasSealedCommand(labels)) return 'all';
+    const container = await engine.find<InspectedContainer>(`/containers/${encodeURIComponent(id)}/json`, {
+      signal: call.signal,
+    });
+    const labels = container?.Config?.Labels;
+    if (!container || hasSealedCommand(labels)) return 'all';
     return labels?.[SEALED_ENV_LABEL] === undefined ? 'nothing' : 'arguments';
   };
   if (path === '/containers/json') return redactList;
@@ -101,22 +103,22 @@ export function redactionOf(path: string, engine: EngineClient, call: Call): Red
 }
 
 /** Hides the command in exec events, since the events of a health check quote its command. */
-export const redactedEvent = (line: string): string =>
+export const redactEvent = (line: string): string =>
   line.includes(SEALED_COMMAND_LABEL) ? line.replace(/"(exec_\w+): (?:[^"\\]|\\.)*"/g, `"$1: ${HIDDEN}"`) : line;
 
 /** Forwards the events of another node, redacted. This host's events go through engine-events.ts. */
 export async function relayRedactedEvents(
   engine: EngineClient,
-  { url, response, call }: { url: string; response: ServerResponse; call: Call },
+  { url, response, call }: { url: string; response: ServerResponse; call: ClusterCall },
 ): Promise<void> {
-  const answer = await engine.open('GET', url, { signal: call.signal });
-  if (answer.statusCode !== 200) return pass({ response }, await replyOf(answer));
-  setHeaders(response, answer.rawHeaders, ['content-length']);
+  const engineResponse = await engine.open('GET', url, { signal: call.signal });
+  if (engineResponse.statusCode !== 200) return sendEngineReply({ response }, await readReply(engineResponse));
+  setHeaders(response, engineResponse.rawHeaders, ['content-length']);
   response.writeHead(200).flushHeaders();
   const redactLines = async function* (bytes: AsyncIterable<Buffer>): AsyncGenerator<string> {
-    for await (const line of linesOf(bytes)) yield `${redactedEvent(line)}\n`;
+    for await (const line of readLines(bytes)) yield `${redactEvent(line)}\n`;
   };
   // The headers are already sent, so closing the connection is the only way to report that the node's stream has
   // failed.
-  await pipeline(answer, redactLines, response).catch(() => response.destroy());
+  await pipeline(engineResponse, redactLines, response).catch(() => response.destroy());
 }

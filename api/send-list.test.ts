@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { swarmError } from '../lib/errors.js';
 import { makeCluster, makeConfig, makeNetwork, makeNode, makeSecret, makeService, makeTask } from '../proto/objects.js';
 import type { ClusterApi } from '../model/cluster-api.js';
-import { dockerJson } from '../model/json/docker-json.js';
+import { toDockerJson } from '../model/json/docker-json.js';
 import { ask, stage } from './testing/api.js';
 
 const COUNT = 40;
@@ -64,7 +64,7 @@ test('lists: short and long ones have the same JSON, and short ones have a lengt
   const { socket } = await stage(t, { cluster: { listConfigs: () => Promise.resolve({ configs }) } });
   for (configs of [[], [small], [small, small], [config], [small, config, config, small]]) {
     const { text: got, headers } = await ask(socket, 'GET /configs');
-    assert.equal(got, `${JSON.stringify(configs.map(dockerJson))}\n`);
+    assert.equal(got, `${JSON.stringify(configs.map(toDockerJson))}\n`);
     assert.equal(headers['content-type'], 'application/json');
     assert.equal(headers['content-length'], configs.includes(config) ? undefined : String(Buffer.byteLength(got)));
   }

@@ -10,37 +10,37 @@ import type { Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { translated } from '../engine/proxy/translated.js';
+import { forwardTranslated } from '../engine/proxy/translate.js';
 import { AssertionFailure } from '../lib/assert.js';
 import type { Clock } from '../lib/clock.js';
 import type { EngineGuard } from '../engine/client.js';
-import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
+import { hasCode, getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
-import { connectionsMax } from '../lib/open-files.js';
+import { getConnectionLimit } from '../lib/open-files.js';
 import type { HostPort } from '../proto/rpc/address.js';
 import type { Caller } from '../proto/rpc/caller.js';
-import { Connections } from '../proto/rpc/connections.js';
-import type { Call, ClusterApi, ClusterReads } from '../model/cluster-api.js';
-import { EngineEvents } from './engine-events.js';
-import { NodeRouter, type LocalAnswer } from './node-router.js';
-import { directWay, EngineProxy } from '../engine/proxy/proxy.js';
+import { ConnectionLimiter } from '../proto/rpc/connections.js';
+import type { ClusterCall, ClusterApi, ClusterReads } from '../model/cluster-api.js';
+import { EngineEventStreams } from './engine-events.js';
+import { NodeRouter, type LocalHandler } from './node-router.js';
+import { createDirectConnector, EngineProxy } from '../engine/proxy/proxy.js';
 import { EventFeed } from './events.js';
-import type { Backend } from './exchange.js';
-import { errorAnswer, responseOn, send } from '../engine/http/answer.js';
-import { offersProtocol } from '../engine/http/headers.js';
+import type { ApiBackend } from './exchange.js';
+import { toErrorResponse, createResponseOnStream, sendResponse } from '../engine/http/response.js';
+import { requestsUpgrade } from '../engine/http/headers.js';
 import type { HostApi } from './host.js';
-import { MountedSockets, mountOver } from './mounted-sockets.js';
+import { SocketRemounter, mountOver } from './mounted-sockets.js';
 import { TlsListener } from './tls-listener.js';
-import { Overlays } from '../engine/overlays.js';
-import { inOrder, limitPipelining } from '../engine/http/pipelining.js';
-import { checkedRead } from './read-only.js';
+import { OverlayTranslator } from '../engine/overlays.js';
+import { serializeRequests, limitPipelining } from '../engine/http/pipelining.js';
+import { validateReadRequest } from './read-only.js';
 import { findRoute } from './routes/table.js';
-import { isAtDockers } from './socket-mounts.js';
-import { targetOf } from '../engine/http/target.js';
+import { usesDockerSocket } from './socket-mounts.js';
+import { parseRequestTarget } from '../engine/http/target.js';
 import { listenUnix } from './unix-socket.js';
 import { onUpgrade } from '../engine/http/upgrades.js';
-import { NEWEST, versionText, wantsPlainErrors } from '../engine/versions.js';
+import { NEWEST_API_VERSION, formatApiVersion, wantsPlainErrors } from '../engine/versions.js';
 
 export interface DockerApiOptions {
   /** Returns the cluster's API. Throws an error with the reason if this host cannot serve it. */
@@ -61,48 +61,48 @@ export interface DockerApiOptions {
   log: Log;
 }
 
-interface Access {
+interface ListenerPolicy {
   /** Whether only reads are allowed, for proxies and monitors. */
   readOnly: boolean;
-  headerBytes: number;
-  pipelined: number;
+  maxHeaderBytes: number;
+  maxPipelinedRequests: number;
   /** Throws if the client has no access. */
-  callerOf: (socket: Duplex) => Caller | Promise<Caller>;
+  identifyCaller: (socket: Duplex) => Caller | Promise<Caller>;
 }
-const FULL: Access = {
+const FULL_ACCESS: ListenerPolicy = {
   readOnly: false,
-  headerBytes: limits.api_header_bytes_max,
-  pipelined: limits.admin_pipelined_requests_max,
-  callerOf: () => ({ kind: 'local' }),
+  maxHeaderBytes: limits.api_header_bytes_max,
+  maxPipelinedRequests: limits.admin_pipelined_requests_max,
+  identifyCaller: () => ({ kind: 'local' }),
 };
-const READ_ONLY: Access = {
+const READ_ONLY_ACCESS: ListenerPolicy = {
   readOnly: true,
-  headerBytes: limits.read_only_header_bytes_max,
-  pipelined: limits.pipelined_requests_max,
-  callerOf: () => ({ kind: 'local', isReader: true }),
+  maxHeaderBytes: limits.read_only_header_bytes_max,
+  maxPipelinedRequests: limits.pipelined_requests_max,
+  identifyCaller: () => ({ kind: 'local', isReader: true }),
 };
 
 /** A request for this path upgrades its connection to the control API (gRPC). */
-const CONTROL = '/swarm/control';
-const SWITCHED = 'HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n';
+const CONTROL_PATH = '/swarm/control';
+const UPGRADE_RESPONSE = 'HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n';
 
 export class DockerApi {
-  readonly #backend: Backend;
+  readonly #backend: ApiBackend;
   readonly #router: NodeRouter;
-  readonly #local: { server: Server; connections: Connections }[] = [];
-  readonly #mounted: MountedSockets;
+  readonly #localServers: { server: Server; connections: ConnectionLimiter }[] = [];
+  readonly #remounter: SocketRemounter;
   readonly #serveControl: DockerApiOptions['serveControl'];
   #tlsListener: TlsListener | undefined;
 
   constructor(options: DockerApiOptions) {
     const { cluster, reads, host, engine: addr, guard, socket, version, clock, log } = options;
     this.#serveControl = options.serveControl;
-    const engine = new EngineProxy(addr, clock, directWay(addr, guard));
-    const overlays = new Overlays(engine.client);
+    const engine = new EngineProxy(addr, clock, createDirectConnector(addr, guard));
+    const overlays = new OverlayTranslator(engine.client);
     const events = new EventFeed({ reads, clock, log });
-    const engineEvents = new EngineEvents(engine.client, overlays, log);
+    const engineEvents = new EngineEventStreams(engine.client, overlays, log);
     this.#router = new NodeRouter({ cluster, host, engine, events, clock, log });
-    this.#mounted = new MountedSockets({ engine: engine.client, socket, mountOver, clock, log });
+    this.#remounter = new SocketRemounter({ engine: engine.client, socket, mountOver, clock, log });
     const nodeStatus = () => host.status();
     this.#backend = {
       cluster,
@@ -123,15 +123,18 @@ export class DockerApi {
   /** Serves this host, and its containers that mount the sockets. Throws ADDRESS_IN_USE. */
   async listenLocally(readOnlySocket: string): Promise<void> {
     const { engine, socket } = this.#backend;
-    await listenUnix(this.#fullServer(), socket);
-    await listenUnix(this.#readOnlyServer(), readOnlySocket);
-    if (isAtDockers(engine)) this.#mounted.start();
+    await listenUnix(this.#createFullServer(), socket);
+    await listenUnix(this.#createReadOnlyServer(), readOnlySocket);
+    if (usesDockerSocket(engine)) this.#remounter.start();
   }
 
-  #fullServer(): Server {
-    const server = createServer(optionsFor(FULL));
-    this.#local.push({ server, connections: new Connections(server, { admitted: connectionsMax('administrators') }) });
-    this.#equip(server, FULL);
+  #createFullServer(): Server {
+    const server = createServer(buildServerOptions(FULL_ACCESS));
+    this.#localServers.push({
+      server,
+      connections: new ConnectionLimiter(server, { admitted: getConnectionLimit('administrators') }),
+    });
+    this.#addHandlers(server, FULL_ACCESS);
     return server;
   }
 
@@ -139,12 +142,12 @@ export class DockerApi {
    * Clients of this server are not trusted. A connection counts as admitted only while one of its requests is being
    * handled.
    */
-  #readOnlyServer(): Server {
-    const server = createServer(optionsFor(READ_ONLY));
-    const limit = connectionsMax('readOnlyRequests');
-    const connections = new Connections(server, { pending: connectionsMax('readOnlyIdle'), admitted: limit });
-    this.#local.push({ server, connections });
-    this.#equip(server, READ_ONLY, ({ socket }, response) => {
+  #createReadOnlyServer(): Server {
+    const server = createServer(buildServerOptions(READ_ONLY_ACCESS));
+    const limit = getConnectionLimit('readOnlyRequests');
+    const connections = new ConnectionLimiter(server, { pending: getConnectionLimit('readOnlyIdle'), admitted: limit });
+    this.#localServers.push({ server, connections });
+    this.#addHandlers(server, READ_ONLY_ACCESS, ({ socket }, response) => {
       if (!connections.admit(socket))
         throw swarmError('LIMIT_REACHED', { what: 'the number of open requests on the read-only socket', limit });
       response.once('finish', () => connections.release(socket));
@@ -155,64 +158,72 @@ export class DockerApi {
   /** Serves clients on the network that have a certificate for this API. */
   listenNetwork(at: HostPort, names: () => readonly string[], onOutcome?: (err: string) => void): void {
     const { cluster, clock, log } = this.#backend;
-    const callerOf = async (socket: Duplex): Promise<Caller> => ({
+    const identifyCaller = async (socket: Duplex): Promise<Caller> => ({
       kind: 'user',
-      holder: await listener.holderOf(socket as TLSSocket),
+      holder: await listener.authenticate(socket as TLSSocket),
     });
-    const equip = (server: TlsServer): void => this.#equip(server, { ...FULL, callerOf });
-    const listener = new TlsListener({ at, cluster, names, onOutcome, clock, log, server: optionsFor(FULL) }, equip);
+    const addHandlers = (server: TlsServer): void => this.#addHandlers(server, { ...FULL_ACCESS, identifyCaller });
+    const listener = new TlsListener(
+      { at, cluster, names, onListenResult: onOutcome, clock, log, server: buildServerOptions(FULL_ACCESS) },
+      addHandlers,
+    );
     this.#tlsListener = listener;
     listener.start();
   }
 
   /** Must be called when this host's manager has started or stopped. */
-  managerChanged(): void {
-    this.#tlsListener?.changed();
+  onManagerChanged(): void {
+    this.#tlsListener?.onManagerChanged();
   }
   /** Must be called when `reads` returns a different source, so that no events are missed. */
-  readsChanged(): void {
-    this.#backend.events.watchAgain();
+  onReadsChanged(): void {
+    this.#backend.events.restart();
   }
 
   async close(): Promise<void> {
     this.#backend.events.close();
-    this.#mounted.close();
+    this.#remounter.close();
     await this.#tlsListener?.close();
-    const closed = this.#local.map(({ server }) => new Promise((resolve) => server.close(resolve)));
-    for (const { connections } of this.#local) connections.destroyAll();
+    const closed = this.#localServers.map(({ server }) => new Promise((resolve) => server.close(resolve)));
+    for (const { connections } of this.#localServers) connections.destroyAll();
     await Promise.all(closed);
     this.#backend.engine.close();
     this.#router.close();
   }
 
   /** Adds the handlers that all servers share. `admit` throws if too many requests are open. */
-  #equip(server: Server | TlsServer, access: Access, admit?: RequestListener): void {
-    const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+  #addHandlers(server: Server | TlsServer, policy: ListenerPolicy, admit?: RequestListener): void {
+    const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       response.on('error', () => undefined); // the client has disconnected
       let caller: Caller | undefined;
       try {
         admit?.(request, response);
-        caller = await access.callerOf(request.socket);
-        await this.#answer(request, response, access, caller);
+        caller = await policy.identifyCaller(request.socket);
+        await this.#handleRequest(request, response, policy, caller);
       } catch (error) {
-        if (!caller && !access.readOnly) response.setHeader('Connection', 'close');
-        this.#refuse(request, response, error);
+        if (!caller && !policy.readOnly) response.setHeader('Connection', 'close');
+        this.#sendError(request, response, error);
       }
     };
     server.on(
       'request',
-      inOrder((request, response) => void answer(request, response)),
+      serializeRequests((request, response) => void handle(request, response)),
     );
     // The read-only socket accepts an upgrade request only to reject it.
-    if (access.readOnly)
-      onUpgrade(server, offersProtocol, (request, socket) => void answer(request, responseOn(socket, request)));
-    else onUpgrade(server, isHijack, (request, socket, head) => void this.#upgrade(request, socket, head, access));
+    if (policy.readOnly)
+      onUpgrade(
+        server,
+        requestsUpgrade,
+        (request, socket) => void handle(request, createResponseOnStream(socket, request)),
+      );
+    else
+      onUpgrade(server, isHijack, (request, socket, head) => void this.#handleUpgrade(request, socket, head, policy));
   }
 
-  async #answer(
+  async #handleRequest(
     request: IncomingMessage,
     response: ServerResponse,
-    { readOnly }: Access,
+    { readOnly }: ListenerPolicy,
     caller: Caller,
   ): Promise<void> {
     const { engine, version } = this.#backend;
@@ -220,52 +231,54 @@ export class DockerApi {
     response.setHeader('Ostype', 'linux');
     response.setHeader('Docker-Experimental', 'false');
     const { lastNewest } = engine.versions;
-    if (lastNewest !== undefined) response.setHeader('Api-Version', versionText(lastNewest));
-    refuseOtherSites(request);
-    const { method = '', url: whole = '/' } = request;
-    const target = readOnly ? await checkedRead(request, targetOf(whole)) : targetOf(whole);
-    const call = callOf(response, caller);
-    const locally: LocalAnswer = async ({ asked, url, path, query }, node, redact) => {
+    if (lastNewest !== undefined) response.setHeader('Api-Version', formatApiVersion(lastNewest));
+    rejectCrossSiteRequest(request);
+    const { method = '', url: rawUrl = '/' } = request;
+    const target = readOnly
+      ? await validateReadRequest(request, parseRequestTarget(rawUrl))
+      : parseRequestTarget(rawUrl);
+    const call = createCall(response, caller);
+    const handleLocally: LocalHandler = async ({ apiVersion, url, path, query }, node, redact) => {
       const match = findRoute(method, path);
-      if (!match && redact) return translated({ engine, response, url, asked, call, redact });
-      if (!match) return engine.forward(request, response, await engine.pathOf(url, asked));
+      if (!match && redact) return forwardTranslated({ engine, response, url, apiVersion, call, redact });
+      if (!match) return engine.forward(request, response, await engine.buildVersionedPath(url, apiVersion));
       const { route, params } = match;
-      const api = asked ?? NEWEST;
-      const answer = await route({
+      const api = apiVersion ?? NEWEST_API_VERSION;
+      const result = await route({
         ...this.#backend,
         ...node,
         request,
         response,
         url,
         query,
-        asked,
+        apiVersion,
         api,
         params,
         call,
         redact,
       });
-      if (answer) send(response, answer);
+      if (result) sendResponse(response, result);
     };
-    await this.#router.answer({ request, target, call }, response, locally);
+    await this.#router.handleRequest({ request, target, call }, response, handleLocally);
   }
 
-  async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, access: Access): Promise<void> {
+  async #handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer, policy: ListenerPolicy): Promise<void> {
     try {
-      const caller = await access.callerOf(socket);
-      refuseOtherSites(request);
-      const target = targetOf(request.url ?? '/');
-      if (caller.kind !== 'user' || request.method !== 'POST' || target.path !== CONTROL)
-        return await this.#router.upgrade({ request, target, call: callOf(socket, caller) }, socket, head);
-      await new Promise((resolve) => socket.write(SWITCHED, resolve));
+      const caller = await policy.identifyCaller(socket);
+      rejectCrossSiteRequest(request);
+      const target = parseRequestTarget(request.url ?? '/');
+      if (caller.kind !== 'user' || request.method !== 'POST' || target.path !== CONTROL_PATH)
+        return await this.#router.handleUpgrade({ request, target, call: createCall(socket, caller) }, socket, head);
+      await new Promise((resolve) => socket.write(UPGRADE_RESPONSE, resolve));
       if (socket.destroyed) return;
       socket.unshift(head);
       this.#serveControl(request.socket, caller);
     } catch (error) {
-      this.#refuse(request, responseOn(socket, request), error);
+      this.#sendError(request, createResponseOnStream(socket, request), error);
     }
   }
 
-  #refuse(request: IncomingMessage, response: ServerResponse, error: unknown): void {
+  #sendError(request: IncomingMessage, response: ServerResponse, error: unknown): void {
     const { method = '', url = '' } = request;
     if (error instanceof AssertionFailure)
       queueMicrotask(() => {
@@ -274,13 +287,15 @@ export class DockerApi {
     if (hasCode(error, 'CANCELLED') && response.destroyed) return;
     if (!(error instanceof SwarmError)) this.#backend.log.error({ err: error, method, url }, 'a request failed');
     if (response.headersSent) return void response.destroy();
-    const known = error instanceof SwarmError ? error : swarmError('INTERNAL', { detail: messageOf(error) });
+    const apiError = error instanceof SwarmError ? error : swarmError('INTERNAL', { detail: getErrorMessage(error) });
     if (wantsPlainErrors(url)) {
-      response.writeHead(known.httpStatus, { 'Content-Type': 'text/plain; charset=utf-8' }).end(`${known.message}\n`);
+      response
+        .writeHead(apiError.httpStatus, { 'Content-Type': 'text/plain; charset=utf-8' })
+        .end(`${apiError.message}\n`);
       return;
     }
-    const isManagers = method !== 'GET' && !/\/swarm\/(init|join|leave|unlock)$/.test(url.split('?')[0] ?? '');
-    send(response, errorAnswer(known, isManagers));
+    const needsManager = method !== 'GET' && !/\/swarm\/(init|join|leave|unlock)$/.test(url.split('?')[0] ?? '');
+    sendResponse(response, toErrorResponse(apiError, needsManager));
   }
 }
 
@@ -288,16 +303,16 @@ export class DockerApi {
  * The return type is explicit, since we compile against the types of the oldest supported Node.js, which lack
  * `shouldUpgradeCallback`.
  */
-const optionsFor = (
-  access: Access,
+const buildServerOptions = (
+  policy: ListenerPolicy,
 ): ServerOptions & { shouldUpgradeCallback: (request: IncomingMessage) => boolean } => ({
   // Streams may be idle for days.
   requestTimeout: 0,
   keepAliveTimeout: 0,
-  maxHeaderSize: access.headerBytes,
-  ...limitPipelining(access.pipelined),
+  maxHeaderSize: policy.maxHeaderBytes,
+  ...limitPipelining(policy.maxPipelinedRequests),
   // Some clients offer another protocol with every request, but our own responses use HTTP/1.1.
-  shouldUpgradeCallback: (request) => !access.readOnly && isHijack(request),
+  shouldUpgradeCallback: (request) => !policy.readOnly && isHijack(request),
 });
 
 /**
@@ -315,7 +330,7 @@ function isHijack({ method = '', url = '/', headers }: IncomingMessage): boolean
  * certificate. Same-origin requests are allowed, since admin panels forward the requests of their own pages unchanged.
  * Over plain HTTP, browsers only send an Origin header, which proves nothing here. Throws WEB_PAGE_REFUSED.
  */
-function refuseOtherSites({ headers }: IncomingMessage): void {
+function rejectCrossSiteRequest({ headers }: IncomingMessage): void {
   const { origin, 'sec-fetch-site': site = 'none', upgrade = '' } = headers;
   // For WebSockets, browsers only send the Origin header, and no admin panel forwards that.
   const isWebSocket = origin !== undefined && /^websocket$/i.test(upgrade);
@@ -327,21 +342,21 @@ function refuseOtherSites({ headers }: IncomingMessage): void {
  * Creates the call context for a client's request. The abort signal is created lazily: most calls never need it, and
  * creating it would take a fifth of the time of a short request.
  */
-function callOf(client: ServerResponse | Duplex, caller: Caller): Call {
+function createCall(client: ServerResponse | Duplex, caller: Caller): ClusterCall {
   let signal: AbortSignal | undefined;
   return {
     caller,
     get signal() {
-      return (signal ??= untilGone(client));
+      return (signal ??= createDisconnectSignal(client));
     },
     author: caller.kind === 'user' ? `${caller.holder.name} (Docker API)` : 'Docker API',
   };
 }
 
-function untilGone(client: ServerResponse | Duplex): AbortSignal {
-  const gone = new AbortController();
-  const abort = (): void => gone.abort(swarmError('CANCELLED', { why: 'the client has gone' }));
+function createDisconnectSignal(client: ServerResponse | Duplex): AbortSignal {
+  const controller = new AbortController();
+  const abort = (): void => controller.abort(swarmError('CANCELLED', { why: 'the client has gone' }));
   if (client.destroyed) abort();
   else client.on('close', abort);
-  return gone.signal;
+  return controller.signal;
 }

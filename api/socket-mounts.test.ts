@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { isAtDockers, linkSocket, mountApi } from './socket-mounts.js';
+import { usesDockerSocket, writeSocketLinks, rewriteSocketMounts } from './socket-mounts.js';
 
 const FOLDER = '/run/swarm:/run/swarm-docker-api:ro';
 const to = '/run/swarm-docker-api/docker.sock';
@@ -8,17 +8,17 @@ const to = '/run/swarm-docker-api/docker.sock';
 test('socket mounts: the folder of our socket replaces Docker’s socket, in both forms of a mount', () => {
   const socket = '/run/swarm/docker.sock';
   const short = { Binds: ['/var/run/docker.sock:/var/run/docker.sock:ro', '/a:/b'] };
-  assert.deepEqual(mountApi(short, socket), [{ path: '/var/run/docker.sock', to }]);
+  assert.deepEqual(rewriteSocketMounts(short, socket), [{ path: '/var/run/docker.sock', to }]);
   assert.deepEqual(short, { Binds: ['/a:/b', FOLDER] });
 
   const data = { Type: 'volume', Source: 'data', Target: '/data' };
   const long = { Mounts: [data, { Type: 'bind', Source: '/run/docker.sock', Target: '/x.sock' }] };
-  assert.deepEqual(mountApi(long, socket), [{ path: '/x.sock', to }]);
+  assert.deepEqual(rewriteSocketMounts(long, socket), [{ path: '/x.sock', to }]);
   assert.deepEqual(long, { Binds: [FOLDER], Mounts: [data] });
 
   for (const body of [{ Binds: ['/a:/b'] }, {}, { Binds: null }]) {
     const before = structuredClone(body);
-    assert.deepEqual([mountApi(body, socket), body], [undefined, before]);
+    assert.deepEqual([rewriteSocketMounts(body, socket), body], [undefined, before]);
   }
 });
 
@@ -31,7 +31,7 @@ test('socket mounts: a container that hides links keeps its mount, and gets the 
   ];
   for (const more of hiding) {
     const body = { Binds, ...more };
-    assert.deepEqual(mountApi(body, '/run/swarm/docker.sock'), []);
+    assert.deepEqual(rewriteSocketMounts(body, '/run/swarm/docker.sock'), []);
     assert.deepEqual(body, { ...more, Binds: [...Binds, '/run/swarm:/var/lib/swarm-docker-api:ro'] });
   }
 });
@@ -39,7 +39,7 @@ test('socket mounts: a container that hides links keeps its mount, and gets the 
 test('socket mounts: Docker’s path may belong to another program if the engine is elsewhere', () => {
   assert.deepEqual(
     ['unix:///var/run/docker.sock', 'unix:///run/engine.sock', 'tcp://127.0.0.1:2375'].map((addr) =>
-      isAtDockers({ addr }),
+      usesDockerSocket({ addr }),
     ),
     [true, false, false],
   );
@@ -54,7 +54,7 @@ test('socket mounts: a container that cannot get its links is removed, and the c
       asked.push(`${method} ${url}`);
       return Promise.resolve(written);
     };
-    const answer = await linkSocket({ ask }, created, [{ path: '/var/run/docker.sock', to }]);
+    const answer = await writeSocketLinks({ fetch: ask }, created, [{ path: '/var/run/docker.sock', to }]);
     const isWritten = written.status === 200;
     assert.equal(answer, isWritten ? created : written);
     const removal = isWritten ? [] : ['DELETE /containers/c1?v=1'];

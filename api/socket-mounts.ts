@@ -2,7 +2,13 @@
  * Rewrites the mounts of a new container that mounts Docker's socket, so that it gets the swarm's API at that path. The
  * container mounts swarmd's socket folder instead, with a symlink at the expected path (see engine/docker-socket.ts).
  */
-import { isDockersSocket, linkArchive, planSockets, type Mounted, type SocketLink } from '../engine/docker-socket.js';
+import {
+  isDefaultDockerSocket,
+  createLinkArchive,
+  planSocketAccess,
+  type ContainerMount,
+  type SocketLink,
+} from '../engine/docker-socket.js';
 import type { EngineClient, EngineReply } from '../engine/client.js';
 
 interface MountBody {
@@ -13,14 +19,14 @@ interface MountBody {
 }
 
 /** The part of `POST /containers/create` that defines mounts. */
-export interface Mounting {
+export interface HostConfigMounts {
   Binds?: string[] | null;
   Mounts?: MountBody[] | null;
   Tmpfs?: Record<string, string> | null;
   ReadonlyRootfs?: boolean;
 }
 
-const bindOf = (text: string): Mounted => {
+const parseBind = (text: string): ContainerMount => {
   const [source = '', target = ''] = text.split(':');
   return { source, target };
 };
@@ -29,10 +35,10 @@ const bindOf = (text: string): Mounted => {
  * Changes `hostConfig` so that the container reaches the API at the sockets that it mounts. Returns the symlinks that
  * the container needs for that, or undefined if nothing had to change.
  */
-export function mountApi(host: Mounting, socket: string): SocketLink[] | undefined {
-  const { Binds, Mounts, Tmpfs, ReadonlyRootfs: isReadOnly = false } = host;
+export function rewriteSocketMounts(hostConfig: HostConfigMounts, socket: string): SocketLink[] | undefined {
+  const { Binds, Mounts, Tmpfs, ReadonlyRootfs: isReadOnly = false } = hostConfig;
   const mounts = [
-    ...(Binds ?? []).map(bindOf),
+    ...(Binds ?? []).map(parseBind),
     ...(Mounts ?? []).map(({ Type, Source: source = '', Target: target = '', ReadOnly = false }) => ({
       source,
       target,
@@ -40,34 +46,34 @@ export function mountApi(host: Mounting, socket: string): SocketLink[] | undefin
     })),
     ...Object.keys(Tmpfs ?? {}).map((target) => ({ source: '', target, isMemory: true })),
   ];
-  const { links, folders } = planSockets({ isReadOnly, mounts }, socket);
+  const { links, folders } = planSocketAccess({ isReadOnly, mounts }, socket);
   if (folders.length === 0) return undefined;
   const isKept = (target: string): boolean => !links.some(({ path }) => path === target);
   // After a reboot, the engine may start the container before swarmd has created its folder. With `Binds`, unlike
   // `Mounts`, the engine creates the missing folder.
   const binds = folders.map(({ source, target }) => `${source}:${target}:ro`);
-  host.Binds = [...(Binds ?? []).filter((text) => isKept(bindOf(text).target)), ...binds];
-  if (Mounts) host.Mounts = Mounts.filter(({ Target = '' }) => isKept(Target));
+  hostConfig.Binds = [...(Binds ?? []).filter((text) => isKept(parseBind(text).target)), ...binds];
+  if (Mounts) hostConfig.Mounts = Mounts.filter(({ Target = '' }) => isKept(Target));
   return links;
 }
 
 /** Whether the engine listens at Docker's default socket path. If not, that path may belong to another program. */
-export const isAtDockers = ({ addr }: Pick<EngineClient, 'addr'>): boolean =>
-  isDockersSocket(addr.replace('unix://', ''));
+export const usesDockerSocket = ({ addr }: Pick<EngineClient, 'addr'>): boolean =>
+  isDefaultDockerSocket(addr.replace('unix://', ''));
 
 /**
  * Writes the symlinks into a new container, and returns the response for the client. If the engine rejects them,
  * removes the container and returns the engine's error.
  */
-export async function linkSocket(
-  engine: Pick<EngineClient, 'ask'>,
+export async function writeSocketLinks(
+  engine: Pick<EngineClient, 'fetch'>,
   created: EngineReply,
   links: readonly SocketLink[],
 ): Promise<EngineReply> {
   const { Id: id } = JSON.parse(created.bytes.toString()) as { Id: string };
-  const body = await linkArchive(links);
-  const written = await engine.ask('PUT', `/containers/${id}/archive?path=%2F`, { body });
-  if (written.status === 200) return created;
-  await engine.ask('DELETE', `/containers/${id}?v=1`);
-  return written;
+  const body = await createLinkArchive(links);
+  const archiveReply = await engine.fetch('PUT', `/containers/${id}/archive?path=%2F`, { body });
+  if (archiveReply.status === 200) return created;
+  await engine.fetch('DELETE', `/containers/${id}?v=1`);
+  return archiveReply;
 }

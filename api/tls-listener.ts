@@ -8,32 +8,32 @@ import type { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import type { TLSSocket } from 'node:tls';
 import { DAY, isWithinLast, type Cancel, type Clock, type Millis } from '../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../lib/errors.js';
+import { hasCode, getErrorMessage, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
-import { connectionsMax } from '../lib/open-files.js';
+import { getConnectionLimit } from '../lib/open-files.js';
 import { formatAddr, type HostPort } from '../proto/rpc/address.js';
-import type { Holder } from '../proto/rpc/caller.js';
-import { Connections } from '../proto/rpc/connections.js';
-import { peerChain } from '../proto/rpc/peer-chain.js';
-import { createRequest, generateKeys, privateKeyToPem } from '../proto/x509.js';
+import type { GrantHolder } from '../proto/rpc/caller.js';
+import { ConnectionLimiter } from '../proto/rpc/connections.js';
+import { getPeerChain } from '../proto/rpc/peer-chain.js';
+import { createNodeCsr, generateKeys, privateKeyToPem } from '../proto/x509.js';
 import type { ClusterApi } from '../model/cluster-api.js';
-import { NetworkClients } from './network-clients.js';
+import { TlsAuthenticator } from './tls-authenticator.js';
 
-const DAYS = 30;
+const CERTIFICATE_DAYS = 30;
 /** This is also how long a revoked certificate may still work. */
-const LOOK_EVERY: Millis = 15_000;
-const RETRY: Millis = 1_000;
+const RECONCILE_INTERVAL: Millis = 15_000;
+const RETRY_DELAY: Millis = 1_000;
 /**
  * Idle time before TCP keepalive probes begin. A laptop that was closed does not end its connection, and would leave a
  * shell in a container.
  */
-const SILENCE: Millis = 120_000;
+const KEEPALIVE_DELAY: Millis = 120_000;
 /** The errors of a host that has no manager, and will not get one without a user's action. */
-const NO_MANAGER = ['NOT_A_MANAGER', 'NO_MANAGER', 'NODE_REMOVED'] as const;
-const RENEW_EVERY: Millis = DAY;
+const NO_MANAGER_CODES = ['NOT_A_MANAGER', 'NO_MANAGER', 'NODE_REMOVED'] as const;
+const RENEW_INTERVAL: Millis = DAY;
 /** The same response as Go's servers give. The docker command shows it instead of "EOF". */
-const NOT_TLS =
+const PLAIN_HTTP_RESPONSE =
   'HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n' +
   'Client sent an HTTP request to an HTTPS server. It needs the files that "swarm access add" makes.\n';
 
@@ -44,36 +44,36 @@ export interface TlsListenerOptions {
   /** Names and addresses at which clients may reach this host now, the most reliable first. */
   names: () => readonly string[];
   /** Called after each attempt to listen, with its error or "". */
-  onOutcome?: ((err: string) => void) | undefined;
+  onListenResult?: ((err: string) => void) | undefined;
   clock: Clock;
   log: Log;
   /** Options of the server, besides those for TLS. */
   server?: ServerOptions;
 }
 
-interface Presented {
+interface ServerCertificate {
   root: string;
   names: readonly string[];
-  at: Millis;
+  issuedAt: Millis;
 }
 
 export class TlsListener {
   readonly #options: TlsListenerOptions;
   readonly #server: Server;
-  readonly #connections: Connections;
-  readonly #clients: NetworkClients;
-  #presented: Presented | undefined;
-  #cancel: Cancel = () => undefined;
+  readonly #connections: ConnectionLimiter;
+  readonly #authenticator: TlsAuthenticator;
+  #certificate: ServerCertificate | undefined;
+  #cancelTimer: Cancel = () => undefined;
   /** When this host was first found without a manager. Undefined if the host has a manager, or will have one again. */
-  #aloneSince: Millis | undefined;
-  #complaint = '';
-  #isLooking = false;
+  #noManagerSince: Millis | undefined;
+  #lastLoggedError = '';
+  #isReconciling = false;
   #isClosed = false;
 
   /** `addHandlers` adds the server's request handlers. Each handler must first call `authenticate`. */
-  constructor(options: TlsListenerOptions, equip: (server: Server) => void) {
+  constructor(options: TlsListenerOptions, addHandlers: (server: Server) => void) {
     this.#options = options;
-    this.#clients = new NetworkClients(options);
+    this.#authenticator = new TlsAuthenticator(options);
     const server = createServer({
       requestCert: true,
       rejectUnauthorized: false, // TlsAuthenticator checks the certificate
@@ -81,34 +81,34 @@ export class TlsListener {
       minVersion: 'TLSv1.2',
       ...options.server,
     });
-    this.#connections = new Connections(server, {
-      pending: connectionsMax('apiHandshakes'),
-      admitted: connectionsMax('administrators'),
+    this.#connections = new ConnectionLimiter(server, {
+      pending: getConnectionLimit('apiHandshakes'),
+      admitted: getConnectionLimit('administrators'),
     });
-    server.on('connection', (socket: Socket) => socket.setKeepAlive(true, SILENCE));
+    server.on('connection', (socket: Socket) => socket.setKeepAlive(true, KEEPALIVE_DELAY));
     server.on('secureConnection', (socket) => this.#accept(socket));
     server.on('error', ({ message }) => options.log.debug({ reason: message }, 'a connection was not accepted'));
     server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
       options.log.debug({ reason: error.message }, 'a client was refused');
-      if (error.code === 'ERR_SSL_HTTP_REQUEST') this.#connections.accepted(socket)?.end(NOT_TLS);
+      if (error.code === 'ERR_SSL_HTTP_REQUEST') this.#connections.findRawSocket(socket)?.end(PLAIN_HTTP_RESPONSE);
     });
-    equip(server);
+    addHandlers(server);
     this.#server = server;
   }
 
   /** Rejects with the reason if the client has no access. */
-  holderOf(socket: TLSSocket): Promise<Holder> {
-    return this.#clients.holderOf(socket);
+  authenticate(socket: TLSSocket): Promise<GrantHolder> {
+    return this.#authenticator.authenticate(socket);
   }
 
   /** A client whose certificate is invalid stays pending, so that its first request can be answered with the reason. */
   #accept(socket: TLSSocket): void {
-    if (peerChain(socket).length === 0) return void socket.destroy();
+    if (getPeerChain(socket).length === 0) return void socket.destroy();
     // As with local sockets, a client that has closed a program's stdin still waits for the program's output.
     socket.allowHalfOpen = true;
-    this.holderOf(socket).then(
+    this.authenticate(socket).then(
       () => this.#connections.admit(socket) || socket.destroy(),
-      (error: unknown) => this.#options.log.debug({ reason: messageOf(error) }, 'a client was refused'),
+      (error: unknown) => this.#options.log.debug({ reason: getErrorMessage(error) }, 'a client was refused'),
     );
   }
 
@@ -121,40 +121,41 @@ export class TlsListener {
   }
 
   /** Must be called when this host's manager has started or stopped. */
-  changed(): void {
-    this.#clients.forget();
-    if (!this.#isLooking) this.#schedule(0);
+  onManagerChanged(): void {
+    this.#authenticator.disconnectAll();
+    if (!this.#isReconciling) this.#schedule(0);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#cancel();
+    this.#cancelTimer();
     this.#connections.destroyAll();
     if (this.#server.listening) await new Promise((resolve) => this.#server.close(resolve));
   }
 
   /** The delay is short until the server listens, since a new manager may not have a leader yet. */
-  get #pause(): Millis {
-    return this.#server.listening ? LOOK_EVERY : RETRY;
+  get #nextDelay(): Millis {
+    return this.#server.listening ? RECONCILE_INTERVAL : RETRY_DELAY;
   }
 
   #schedule(delay: Millis): void {
     const { clock, log } = this.#options;
-    this.#cancel();
-    this.#cancel = clock.after(delay, () => {
-      this.#isLooking = true;
+    this.#cancelTimer();
+    this.#cancelTimer = clock.after(delay, () => {
+      this.#isReconciling = true;
       const done = (err: string): void => {
-        this.#options.onOutcome?.(err);
-        this.#isLooking = false;
-        if (!this.#isClosed) this.#schedule(this.#pause);
+        this.#options.onListenResult?.(err);
+        this.#isReconciling = false;
+        if (!this.#isClosed) this.#schedule(this.#nextDelay);
       };
-      this.#look().then(
+      this.#reconcile().then(
         () => done(''),
         (error: unknown) => {
-          const why = messageOf(error);
-          if (why !== this.#complaint) log.warn({ reason: why }, 'the Docker API is not served over the network');
-          this.#complaint = why;
-          done(why);
+          const reason = getErrorMessage(error);
+          if (reason !== this.#lastLoggedError)
+            log.warn({ reason: reason }, 'the Docker API is not served over the network');
+          this.#lastLoggedError = reason;
+          done(reason);
         },
       );
     });
@@ -164,7 +165,7 @@ export class TlsListener {
    * Renews the server's certificate when needed, and starts to listen. If the API's root CA has changed, closes all
    * connections, since their clients have certificates of the old root.
    */
-  async #look(): Promise<void> {
+  async #reconcile(): Promise<void> {
     const { cluster, clock, log, at } = this.#options;
     let root: string;
     try {
@@ -172,21 +173,25 @@ export class TlsListener {
       const { api_ca: ca } = await cluster().getCluster({}, call);
       root = ca?.certificate.toString() ?? '';
     } catch (error) {
-      const why = messageOf(error);
-      if (why !== this.#complaint)
-        log.info({ reason: why }, 'the managers have not said yet who may use the Docker API');
-      this.#complaint = why;
+      const reason = getErrorMessage(error);
+      if (reason !== this.#lastLoggedError)
+        log.info({ reason: reason }, 'the managers have not said yet who may use the Docker API');
+      this.#lastLoggedError = reason;
       this.#stopWithoutManager(error);
       return;
     }
-    this.#aloneSince = undefined;
-    const before = this.#presented;
-    const names = this.#names();
-    const isKnownBy = (name: string): boolean => before?.names.includes(name) ?? false;
+    this.#noManagerSince = undefined;
+    const previous = this.#certificate;
+    const names = this.#listNames();
+    const isInCertificate = (name: string): boolean => previous?.names.includes(name) ?? false;
     const now = clock.now();
-    if (before?.root !== root || !isWithinLast(RENEW_EVERY, before.at, now) || !names.every(isKnownBy)) {
-      this.#presented = { root: await this.#present(names), names, at: now };
-      if (before && before.root !== root) this.#connections.destroyAll();
+    if (
+      previous?.root !== root ||
+      !isWithinLast(RENEW_INTERVAL, previous.issuedAt, now) ||
+      !names.every(isInCertificate)
+    ) {
+      this.#certificate = { root: await this.#renewCertificate(names), names, issuedAt: now };
+      if (previous && previous.root !== root) this.#connections.destroyAll();
     }
     if (this.#server.listening || this.#isClosed) return;
     await this.#listen(at);
@@ -199,30 +204,30 @@ export class TlsListener {
    */
   #stopWithoutManager(error: unknown): void {
     const { clock, log } = this.#options;
-    this.#aloneSince = NO_MANAGER.some((code) => hasCode(error, code))
-      ? (this.#aloneSince ?? clock.monotonic())
+    this.#noManagerSince = NO_MANAGER_CODES.some((code) => hasCode(error, code))
+      ? (this.#noManagerSince ?? clock.monotonic())
       : undefined;
-    if (this.#aloneSince === undefined || clock.monotonic() - this.#aloneSince < LOOK_EVERY) return;
+    if (this.#noManagerSince === undefined || clock.monotonic() - this.#noManagerSince < RECONCILE_INTERVAL) return;
     if (!this.#server.listening) return;
-    log.info({ reason: messageOf(error) }, 'the Docker API is no longer served over the network');
+    log.info({ reason: getErrorMessage(error) }, 'the Docker API is no longer served over the network');
     this.#server.close();
     this.#connections.destroyAll();
   }
 
   /** Returns the names for the certificate, truncated to the limit, which a host with many networks exceeds. */
-  #names(): string[] {
+  #listNames(): string[] {
     const all = new Set([hostname(), 'localhost', '127.0.0.1', ...this.#options.names()]);
     return [...all].slice(0, limits.api_hosts_max);
   }
 
   /** Gets and installs a new server certificate for these names. Returns the root certificate that verifies clients. */
-  async #present(hosts: string[]): Promise<string> {
+  async #renewCertificate(hosts: string[]): Promise<string> {
     const { cluster } = this.#options;
     const keys = await generateKeys();
     const request = {
       name: 'manager',
-      csr: Buffer.from(await createRequest(keys)),
-      days: DAYS,
+      csr: Buffer.from(await createNodeCsr(keys)),
+      days: CERTIFICATE_DAYS,
       hosts,
       revoke: false,
     };
@@ -238,7 +243,7 @@ export class TlsListener {
     try {
       await listening;
     } catch (error) {
-      throw swarmError('ADDRESS_IN_USE', { addr: formatAddr({ host, port }), detail: messageOf(error) });
+      throw swarmError('ADDRESS_IN_USE', { addr: formatAddr({ host, port }), detail: getErrorMessage(error) });
     }
   }
 }

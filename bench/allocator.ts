@@ -7,7 +7,7 @@ import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
 import { FEATURE_LEVEL } from '../lib/version.js';
 import { Allocator } from '../manager/routes/allocator/allocator.js';
-import { isWaiting } from '../manager/routes/allocator/tasks.js';
+import { needsAddresses } from '../manager/routes/allocator/tasks.js';
 import { NetworkApi } from '../manager/routes/networks/requests.js';
 import { MemoryStore } from '../manager/store/memory-store.js';
 import type { StoreChange } from '../manager/store/types.js';
@@ -87,7 +87,7 @@ async function measure(what: string, change: () => unknown): Promise<void> {
     quiet = turn < IDLE_MS && seen === index ? quiet + 1 : 0;
   }
   await changed;
-  const waiting = [...store.view.tasks.values()].filter(isWaiting).length;
+  const waiting = [...store.view.tasks.values()].filter(needsAddresses).length;
   console.log(`| ${what} | ${all.toFixed(0)} | ${longest.toFixed(0)} | ${waiting} |`);
 }
 

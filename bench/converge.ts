@@ -7,7 +7,7 @@ import type { Lab } from '../e2e/lab/lab.js';
 import { withLab } from '../e2e/lab/with-lab.js';
 import { EngineClient } from '../engine/client.js';
 import { must } from '../lib/assert.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { timeStarts } from './converge/starts.js';
 import { DOCKER_SWARM, ENGINES_ALONE, NOMAD, SWARM_TS } from './converge/systems.js';
 import type { ComparedSystem, ScalableService } from './converge/systems.js';
@@ -67,7 +67,7 @@ interface Contender {
 /** Each host has imported the image by itself, so the ids differ. Returns the id of the first host's. */
 async function shareImage(lab: Lab, [first, ...others]: Hosts): Promise<string> {
   const engine = new EngineClient(`unix://${lab.engineSocket(first)}`, { keepAlive: false });
-  const { bytes: input } = await engine.ask('GET', `/images/${LOCAL_IMAGE}/get`);
+  const { bytes: input } = await engine.fetch('GET', `/images/${LOCAL_IMAGE}/get`);
   await Promise.all(others.map((host) => lab.must(host, ['docker', 'load'], { input })));
   return (await engine.get<{ Id: string }>(`/images/${LOCAL_IMAGE}/json`)).Id;
 }
@@ -165,6 +165,6 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

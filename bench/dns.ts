@@ -5,7 +5,7 @@ import { createSite, DnsSite, ZONE } from '../e2e/routes/dns-site.js';
 import { NODES, OUTSIDE, SHOP } from '../e2e/routes/site.js';
 import { Visitor } from '../e2e/routes/visitor.js';
 import { must } from '../lib/assert.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 
 /*
  * Measures how soon a dead node's address is gone from a real name server, and for how long a visitor who honours the
@@ -52,7 +52,7 @@ try {
   if (typeof outcome === 'string') throw new Error(`ended by ${outcome}`);
   if (!outcome) process.exitCode = 1;
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 } finally {
   for (const end of ends) await end();

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { must } from '../lib/assert.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { LOCAL_IMAGE } from '../e2e/lab/image.js';
 import { EngineApi } from '../e2e/lab/engine-api.js';
 import type { Lab } from '../e2e/lab/lab.js';
@@ -178,13 +178,13 @@ class Bench {
         for (const client of this.#clients.values()) await unary(client, 'GetCluster', {}, { timeoutMs: 2_000 });
         return managers.length === HOSTS.length && managers.every(({ reachable }) => reachable);
       } catch (error) {
-        lastProblem = messageOf(error); // shown when the deadline passes
+        lastProblem = getErrorMessage(error); // shown when the deadline passes
         return false;
       }
     };
     let lastProblem = 'none';
     await until('all managers are reachable', all, { everyMs: 100 }).catch((error: unknown) => {
-      throw new Error(`${messageOf(error)}; last refusal: ${lastProblem}`, { cause: error });
+      throw new Error(`${getErrorMessage(error)}; last refusal: ${lastProblem}`, { cause: error });
     });
   }
 
@@ -330,6 +330,6 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

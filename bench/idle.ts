@@ -4,7 +4,7 @@ import { LOCAL_IMAGE } from '../e2e/lab/image.js';
 import { Lab } from '../e2e/lab/lab.js';
 import { releaseOf } from '../e2e/lab/release.js';
 import { stopSignal } from '../e2e/lab/signals.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { hasNomad, Nomad } from './peers/nomad.js';
 import { ownVersion } from './peers/own-version.js';
 import { TICKS_PER_SECOND, useOf, type Program, type Use } from './use.js';
@@ -188,6 +188,6 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

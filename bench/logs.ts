@@ -5,9 +5,9 @@ import { asSoonAs, run } from '../e2e/lab/run.js';
 import { stopSignal } from '../e2e/lab/signals.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
 import { foundLines } from '../e2e/scenarios/monitoring/found-lines.js';
-import { HOUR, rfc3339, SECOND } from '../lib/clock.js';
-import { messageOf } from '../lib/errors.js';
-import { sizeOf } from '../lib/history/sealed-db.js';
+import { HOUR, formatRfc3339, SECOND } from '../lib/clock.js';
+import { getErrorMessage } from '../lib/errors.js';
+import { measureFolderSize } from '../lib/history/sealed-db.js';
 import { LocalNode } from '../proto/load.js';
 import { connect, unary } from '../proto/rpc/client.js';
 import { fill, SERVICE } from './logs/fill.js';
@@ -114,13 +114,13 @@ async function search({ lab }: Cluster): Promise<void> {
   const disk = lab.controlSocket('h2').replace('/run/swarm/swarm.sock', '/var/lib');
   await lab.kill('h2', 'swarmd', 'SIGTERM');
   await fill(`${disk}/swarm`, `${disk}/lines.gz`, Number(values.mib) * MIB);
-  report(`${values.mib} MiB of lines on the disk`, (await sizeOf(`${disk}/swarm/logs`)) / MIB, 'MiB');
+  report(`${values.mib} MiB of lines on the disk`, (await measureFolderSize(`${disk}/swarm/logs`)) / MIB, 'MiB');
   const [opening] = await timed(async () => {
     await lab.startSwarmd('h2');
     await asSoonAs('h2 answers', async () => (await foundLines(lab, SERVICE, {}, { limit: 1 })).texts.length > 0);
   });
   report('from the start of swarmd to its first answer', opening / SECOND, 's');
-  const since = rfc3339(Date.now() - HOUR);
+  const since = formatRfc3339(Date.now() - HOUR);
   for (const pattern of ['error', 'status":5\\d\\d']) {
     const first = { newest_first: true, limit: 10 };
     const [ms, { texts }] = await timed(() => foundLines(lab, SERVICE, { pattern, since }, first));
@@ -157,7 +157,7 @@ try {
   const signal = await Promise.race([measure((cleanUp) => void (cleanUp && cleanUps.push(cleanUp))), stopSignal()]);
   if (signal !== undefined) throw new Error(`ended by ${signal}`);
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 } finally {
   for (const cleanUp of cleanUps) await cleanUp();

@@ -4,7 +4,7 @@ import { Cluster } from '../e2e/scenarios/cluster.js';
 import { addressIn, hostOf, HTTP } from '../e2e/scenarios/probe.js';
 import { WatchedService, type Watcher } from '../e2e/scenarios/watchers.js';
 import { must } from '../lib/assert.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import type { Task } from '../proto/types.js';
 
 /*
@@ -127,7 +127,7 @@ try {
     if (longest > LIMITS[what]) process.exitCode = 1;
   }
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 } finally {
   for (const end of ends.reverse()) await end();

@@ -1,21 +1,22 @@
 import { createInterface } from 'node:readline';
 import { DockerEngine } from '../agent/engine/docker.js';
-import { SystemCommands } from '../agent/network/commands.js';
+import { SystemCommandRunner } from '../agent/network/commands.js';
 import { NameServer } from '../agent/network/dns/server.js';
-import { Networks } from '../agent/network/networks.js';
-import { nothingDirty, Records } from '../agent/network/records.js';
+import { NodeNetworkController } from '../agent/network/network-controller.js';
+import { createDirtyRecords, NetworkRecordIndex } from '../agent/network/records.js';
 import { must } from '../lib/assert.js';
 import { sleep, SystemClock } from '../lib/clock.js';
 import { createLog } from '../lib/log.js';
 import { SystemRandom } from '../lib/random.js';
-import { factsOf, getNetworkFactKey } from '../model/network/facts.js';
+import { computeNetworkFacts, getNetworkFactKey } from '../model/network/facts.js';
 import type { NetworkChanges } from '../proto/gen/swarm/v1/NetworkChanges.js';
 import { changeOf, newNetworks, recordsOf, SELF, type ChangeKind, type Size } from './network-records.js';
 
 /*
  * Runs the networks of one lab host with simulated messages of a manager: node network-node.js ADDRESS SIZE, with the
  * size in JSON. Each line of the standard input is a request in JSON, and each line of the output its answer:
- * milliseconds from `update` to `applied` (for a full set, to `settled`), or the number of facts that differ.
+ * milliseconds from `update` to `waitUntilApplied` (for a full set, to `waitUntilSettled`), or the number of facts that
+ * differ.
  */
 
 export type Request =
@@ -33,11 +34,11 @@ const HEAD_START_MS = 10;
 const clock = new SystemClock();
 const random = new SystemRandom();
 const log = createLog('warn');
-const told = new Records();
-const networks = new Networks({
+const told = new NetworkRecordIndex();
+const networks = new NodeNetworkController({
   nodeId: SELF,
   engine: new DockerEngine({ addr: 'unix:///run/docker.sock', clock }),
-  commands: new SystemCommands({ clock }),
+  commands: new SystemCommandRunner({ clock }),
   stateDir: '/var/lib/bench-network',
   selfAddr: () => selfAddress,
   onLeft: () => undefined,
@@ -56,7 +57,7 @@ async function timed(effect: () => Promise<{ err: string }>): Promise<number> {
 }
 
 function tell(changes: NetworkChanges, kind: 'full' | 'increment'): void {
-  told.apply(changes, kind, nothingDirty());
+  told.apply(changes, kind, createDirtyRecords());
   networks.update(changes, kind);
 }
 
@@ -69,9 +70,9 @@ function begin(beside: 'check' | 'new networks'): () => Promise<unknown> {
   const { made, gone } = newNetworks();
   tell(made, 'increment');
   return async () => {
-    await networks.settled();
+    await networks.waitUntilSettled();
     tell(gone, 'increment');
-    await networks.settled();
+    await networks.waitUntilSettled();
   };
 }
 
@@ -80,14 +81,14 @@ async function answer(request: Request): Promise<number> {
     case 'fill':
       return timed(() => {
         tell(recordsOf(size, selfAddress, request.everything), 'full');
-        return networks.settled();
+        return networks.waitUntilSettled();
       });
     case 'change': {
       const end = request.beside && begin(request.beside);
       if (end) await sleep(clock, HEAD_START_MS);
       const ms = await timed(() => {
         tell(changeOf(request.kind, request.service, size), 'increment');
-        return networks.applied();
+        return networks.waitUntilApplied();
       });
       await end?.();
       return ms;
@@ -96,8 +97,8 @@ async function answer(request: Request): Promise<number> {
       return timed(() => networks.check());
     case 'differences': {
       const [have, want] = [
-        new Set((await networks.facts()).map(getNetworkFactKey)),
-        new Set(factsOf(told, SELF).map(getNetworkFactKey)),
+        new Set((await networks.readAppliedFacts()).map(getNetworkFactKey)),
+        new Set(computeNetworkFacts(told, SELF).map(getNetworkFactKey)),
       ];
       return [...have].filter((line) => !want.has(line)).length + [...want].filter((line) => !have.has(line)).length;
     }

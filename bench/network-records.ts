@@ -1,5 +1,5 @@
-import { bridgeMacOf, macOf } from '../model/network/facts.js';
-import { codec } from '../proto/messages.js';
+import { computeBridgeMac, computeContainerMac } from '../model/network/facts.js';
+import { getCodec } from '../proto/messages.js';
 import type { NetworkChanges, NetworkChangesInput } from '../proto/gen/swarm/v1/NetworkChanges.js';
 
 /*
@@ -24,7 +24,7 @@ export type ChangeKind = 'stops serving' | 'serves' | 'appears' | 'goes';
 export const SELF = nodeId(0);
 const INGRESS = 'ingress';
 
-const changesCodec = codec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
+const changesCodec = getCodec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
 
 function nodeId(node: number): string {
   return `node${node}`;
@@ -58,7 +58,7 @@ export function endpointsOf(service: number, replica: number, size: Size, servin
     node_id: nodeId((service * 7 + replica) % size.nodes),
     name: `${serviceId(service)}.${replica + 1}.${taskId}`,
     addresses: [at],
-    mac: macOf(at),
+    mac: computeContainerMac(at),
     serving,
   }));
 }
@@ -101,7 +101,7 @@ export function recordsOf(size: Size, selfAddress: string, everything: boolean):
       .map((i) => {
         const own = address(INGRESS_NETWORK, i + 2);
         const addr = `${prefix}.${1 + (i >> 8)}.${i & 255}`;
-        return { node_id: nodeId(i), addr, ingress_address: own, ingress_mac: bridgeMacOf(own) };
+        return { node_id: nodeId(i), addr, ingress_address: own, ingress_mac: computeBridgeMac(own) };
       }),
     update_services: services.map((service) => {
       const placed = networkOf(service, size);

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { Lab } from '../e2e/lab/lab.js';
 import { stopSignal } from '../e2e/lab/signals.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { benchFlatness, benchProgramming, FLAT_HOSTS } from './network-programming.js';
 import { benchTraffic } from './network-traffic.js';
 import { benchWireguard } from './network-wireguard.js';
@@ -64,6 +64,6 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

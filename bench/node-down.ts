@@ -2,12 +2,12 @@ import type { ClientReadableStream } from '@grpc/grpc-js';
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { emptyObserved, observe, type Observed } from '../model/convergence/observed.js';
+import { createObservedState, applyWatchEvent, type ObservedState } from '../model/convergence/observed.js';
 import { LOCAL_IMAGE } from '../e2e/lab/image.js';
 import type { Lab } from '../e2e/lab/lab.js';
 import { withLab } from '../e2e/lab/with-lab.js';
 import { must } from '../lib/assert.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import type { WatchEvent } from '../proto/gen/swarm/v1/WatchEvent.js';
 import { Control } from '../proto/load.js';
@@ -50,7 +50,7 @@ type Times = Record<Stage, number>;
 
 /** The event stream of one manager, and the state that it has shown so far. */
 class Vantage {
-  readonly seen: Observed = emptyObserved();
+  readonly seen: ObservedState = createObservedState();
   readonly #client: ControlClient;
   readonly #call: ClientReadableStream<WatchEvent>;
   #look: () => void = () => undefined;
@@ -63,7 +63,7 @@ class Vantage {
     this.#client = connect(Control, { unix: `/proc/${must(init, host).pid}/root/run/swarm/swarm.sock` });
     this.#call = this.#client.Watch({ service_ids: [], nodes: true });
     this.#call.on('data', (event: WatchEvent) => {
-      observe(this.seen, event);
+      applyWatchEvent(this.seen, event);
       this.#look();
     });
     this.#call.on('error', () => undefined); // the deadline reports what was missing
@@ -227,6 +227,6 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

@@ -5,7 +5,7 @@ import { Lab } from '../e2e/lab/lab.js';
 import { withLab } from '../e2e/lab/with-lab.js';
 import { launchBrowser } from '../e2e/page/browser.js';
 import { Site } from '../e2e/page/site.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { median } from './network-tables.js';
 import { changeDelays } from './page/change.js';
 import { withChurn } from './page/churn.js';
@@ -107,6 +107,6 @@ try {
       await measure(lab, minutes);
     });
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { PathMonitor } from '../agent/network/paths/monitor.js';
-import type { Path } from '../agent/network/paths/plan.js';
+import type { PeerPath } from '../agent/network/paths/plan.js';
 import { sendProbe } from '../agent/network/paths/probe.js';
 import { SystemClock } from '../lib/clock.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
 import type { NetworkPeer, NetworkPeerInput } from '../proto/gen/swarm/v1/NetworkPeer.js';
-import { codec } from '../proto/messages.js';
+import { getCodec } from '../proto/messages.js';
 
 /*
  * For paths.ts: `PEERS SECONDS MTU TO FROM` probes so many paths, all between these ingress addresses. Prints the
@@ -14,8 +14,10 @@ import { codec } from '../proto/messages.js';
  */
 
 const [peers = 0, seconds = 0, mtu = 0] = process.argv.slice(2).map(Number);
-const peer = codec<NetworkPeerInput, NetworkPeer>('NetworkPeer').canonical({ ingress_address: process.argv[5] ?? '' });
-const paths = Array.from({ length: peers }, (_, i): Path => ({
+const peer = getCodec<NetworkPeerInput, NetworkPeer>('NetworkPeer').canonical({
+  ingress_address: process.argv[5] ?? '',
+});
+const paths = Array.from({ length: peers }, (_, i): PeerPath => ({
   key: String(i),
   peer,
   encrypted: true,
@@ -28,7 +30,7 @@ const paths = Array.from({ length: peers }, (_, i): Path => ({
 }));
 const monitor = new PathMonitor({
   plan: () => paths,
-  peers: () => peers,
+  countPeers: () => peers,
   send: sendProbe,
   onAvoid: () => undefined,
   onStatus: () => {
@@ -39,7 +41,7 @@ const monitor = new PathMonitor({
   log: silentLog,
 });
 await sleep(15_000); // V8 collects the garbage of its start
-monitor.changed();
+monitor.invalidate();
 const before = process.cpuUsage();
 await sleep(1_000 * seconds);
 const { user, system } = process.cpuUsage(before);

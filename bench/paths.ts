@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { unfragmentedInTunnel, VXLAN_BYTES } from '../agent/network/mtu.js';
+import { computeTunnelPacketMax, VXLAN_BYTES } from '../agent/network/mtu.js';
 import { dropUdp } from '../e2e/lab/links.js';
 import { CHECKOUT } from '../e2e/lab/programs.js';
 import { createWeb, untilStatus } from '../e2e/networks/paths.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
-import { messageOf } from '../lib/errors.js';
-import { addressPart } from '../lib/ip.js';
+import { getErrorMessage } from '../lib/errors.js';
+import { stripPrefixLength } from '../lib/ip.js';
 
 /*
  * Measures how soon a blocked path is in `swarm status`, and what probes cost: `npm run bench:paths`.
@@ -17,7 +17,7 @@ import { addressPart } from '../lib/ip.js';
  */
 
 const SECONDS = 60;
-const MTU = unfragmentedInTunnel(1500) - VXLAN_BYTES.ipv6;
+const MTU = computeTunnelPacketMax(1500) - VXLAN_BYTES.ipv6;
 
 function print(what: string, figure: number, unit: string, aim: number): void {
   console.log(`${what}: ${figure.toPrecision(2)}${unit} (aim ${aim}${unit})`);
@@ -38,7 +38,7 @@ async function block(cluster: Cluster): Promise<void> {
 
 async function cost(cluster: Cluster, host: string, peers: number): Promise<void> {
   const { lab } = cluster;
-  const addressOf = (name: string): string => addressPart(cluster.node(name).attachments[0]?.addresses[0] ?? '');
+  const addressOf = (name: string): string => stripPrefixLength(cluster.node(name).attachments[0]?.addresses[0] ?? '');
   const bytes = async (): Promise<number> => {
     const counters = /eth0: *(.*)/.exec(await lab.must(host, ['cat', '/proc/net/dev']))?.[1]?.split(/ +/) ?? [];
     return Number(counters[0]) + Number(counters[8]);
@@ -59,7 +59,7 @@ try {
   await cluster.lab.must('h1', ['sysctl', '-w', 'net.ipv4.icmp_ratelimit=0']);
   await Promise.all([cost(cluster, 'h2', 2), cost(cluster, 'h3', 1_000)]);
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 } finally {
   for (const end of ends.reverse()) await end();

@@ -13,7 +13,7 @@ import { loadImage } from '../e2e/images/load.js';
 import { Load, PATIENT } from '../e2e/load/load.js';
 import type { Cluster } from '../e2e/scenarios/cluster.js';
 import { EngineClient } from '../engine/client.js';
-import { TRIAL_MS } from '../model/service/monitor.js';
+import { TRIAL_PERIOD_MS } from '../model/service/monitor.js';
 import { DockerSwarm } from './peers/docker-swarm.js';
 import { lastStart } from './peers/engines.js';
 import { jobOf, type Group } from './peers/nomad-job.js';
@@ -43,7 +43,7 @@ interface Variant {
 }
 const DOCKER_VARIANTS: Record<string, Variant> = {
   'Docker Swarm': { isOurs: false },
-  [`Docker Swarm, a delay of ${TRIAL_MS / 1000} s`]: { isOurs: false, delay: `${TRIAL_MS}ms` },
+  [`Docker Swarm, a delay of ${TRIAL_PERIOD_MS / 1000} s`]: { isOurs: false, delay: `${TRIAL_PERIOD_MS}ms` },
 };
 
 interface Stack {

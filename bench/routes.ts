@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { haproxyImage } from '../e2e/images/haproxy.js';
 import { loadImage } from '../e2e/images/load.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { addManyRoutes, measureChanges } from './routes/changes.js';
 import { measureBacklog, measureHolds } from './routes/holds.js';
 import { measureLosses } from './routes/losses.js';
@@ -55,7 +55,7 @@ try {
     await measureChanges(cluster, 'many', rounds);
   }
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 } finally {
   for (const end of ends.reverse()) await end();

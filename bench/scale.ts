@@ -9,7 +9,7 @@ import { CHECKOUT } from '../e2e/lab/programs.js';
 import { buildCheckout } from '../e2e/lab/release.js';
 import { withLab } from '../e2e/lab/with-lab.js';
 import type { Millis } from '../lib/clock.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { caseOf, USUAL_CASES, type Case } from './scale/cases.js';
 import { Cluster } from './scale/cluster.js';
 import { formatComparison } from './scale/comparison.js';
@@ -50,7 +50,7 @@ async function runCase(lab: Lab, size: Case, settings: Settings, checkout?: stri
       if (outcome.failure !== undefined) break;
     }
   } catch (error) {
-    console.log(`${size.name} FAILED: ${messageOf(error)}`);
+    console.log(`${size.name} FAILED: ${getErrorMessage(error)}`);
   }
   cluster.managers.close();
   const holds = outcomes.length === steps.length && !outcomes.some(isFaulty);
@@ -112,7 +112,7 @@ async function main(): Promise<boolean> {
 try {
   process.exitCode = (await main()) ? 0 : 1;
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }
 process.exit(); // a step that has failed may still wait for something

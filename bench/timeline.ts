@@ -1,15 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { rfc3339 } from '../lib/clock.js';
-import { sizeOf } from '../lib/history/sealed-db.js';
-import { newId } from '../lib/id.js';
+import { formatRfc3339 } from '../lib/clock.js';
+import { measureFolderSize } from '../lib/history/sealed-db.js';
+import { generateId } from '../lib/id.js';
 import { limits } from '../lib/limits.js';
 import { SeededRandom } from '../lib/random.js';
 import { writeNotes } from '../manager/store/origin.js';
 import { TimelineWorld } from '../manager/testing/timeline.js';
-import { entriesOf } from '../manager/monitoring/timeline/derive/commit.js';
-import { BEGINNING } from '../manager/monitoring/timeline/keys.js';
-import type { Note } from '../model/timeline/types.js';
+import { deriveCommitEntries } from '../manager/monitoring/timeline/derive/commit.js';
+import { TIMELINE_START } from '../manager/monitoring/timeline/keys.js';
+import type { TimelineNote } from '../model/timeline/types.js';
 import { makeTask } from '../proto/objects.js';
 
 /*
@@ -27,7 +27,7 @@ const random = new SeededRandom(1);
 const world = await TimelineWorld.create();
 const { clock, store } = world;
 const copy = await world.start('manager');
-const bytesOnDisk = (): Promise<number> => sizeOf(join(world.dir, 'manager'));
+const bytesOnDisk = (): Promise<number> => measureFolderSize(join(world.dir, 'manager'));
 
 async function processorMs(work: () => Promise<unknown> | void): Promise<number> {
   const before = process.cpuUsage();
@@ -36,36 +36,36 @@ async function processorMs(work: () => Promise<unknown> | void): Promise<number>
   return (user + system) / 1000;
 }
 
-function about(): Pick<Note, 'subject' | 'stack' | 'service' | 'node'> {
+function about(): Pick<TimelineNote, 'subject' | 'stack' | 'service' | 'node'> {
   const service = `shop_service-${1000 + random.int(SERVICES)}`;
-  const subject = { kind: 'task', id: newId(random), name: `${service}.${1 + random.int(10)}` };
+  const subject = { kind: 'task', id: generateId(random), name: `${service}.${1 + random.int(10)}` };
   return { subject, stack: 'shop', service, node: `host-${random.int(100)}` };
 }
-const failure = (): Note => ({
+const failure = (): TimelineNote => ({
   ...about(),
   type: 'task.failed',
   facts: { state: 'failed', exit_code: '1', error: 'task: non-zero exit (1)' },
 });
 /** 4 KiB that hardly compress, which is the worst case. */
-const lastLines = (): Note => ({
+const lastLines = (): TimelineNote => ({
   ...about(),
   type: 'task.last_lines',
   log_lines: [randomBytes(3072).toString('base64')],
 });
-const change = (): Note => ({
+const change = (): TimelineNote => ({
   ...about(),
   type: 'service.updated',
   author: 'ana@laptop',
-  differences: [{ key: 'image', old: newId(random), new: newId(random) }],
+  differences: [{ key: 'image', old: generateId(random), new: generateId(random) }],
 });
-const some = (count: number, make: () => Note): Note[] => Array.from({ length: count }, make);
+const some = (count: number, make: () => TimelineNote): TimelineNote[] => Array.from({ length: count }, make);
 
 async function progress(): Promise<void> {
   const task = makeTask({ id: 't', status: { state: 'running' } });
   const commit = { index: 1, events: [{ action: 'update', kind: 'task', object: task, old: task } as const] };
   const count = 200_000;
   const ms = await processorMs(() => {
-    for (let i = 0; i < count; i++) entriesOf(commit, { view: store.view, position: BEGINNING, now: 0 });
+    for (let i = 0; i < count; i++) deriveCommitEntries(commit, { view: store.view, position: TIMELINE_START, now: 0 });
   });
   console.log(`a commit in which a task advances: ${((1000 * ms) / count).toFixed(2)} µs to find no entry`);
 }
@@ -104,7 +104,7 @@ async function month(): Promise<boolean> {
 }
 
 async function reading(): Promise<void> {
-  const request = { subjects: ['shop_service-1007'], since: rfc3339(clock.now() - DAY) };
+  const request = { subjects: ['shop_service-1007'], since: formatRfc3339(clock.now() - DAY) };
   const ms = await processorMs(() => copy.read(request));
   console.log(`the last of these days for one service: read in ${ms.toFixed(0)} ms`);
 }

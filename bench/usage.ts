@@ -2,12 +2,12 @@ import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
 import { DAY, MINUTE, type Millis } from '../lib/clock.js';
-import { sizeOf } from '../lib/history/sealed-db.js';
+import { measureFolderSize } from '../lib/history/sealed-db.js';
 import { limits } from '../lib/limits.js';
 import { SeededRandom } from '../lib/random.js';
 import { UsageWorld } from '../manager/testing/usage.js';
-import { Block, keyOf } from '../manager/monitoring/usage/history/block.js';
-import { pointOfMinute } from '../manager/monitoring/usage/history/point.js';
+import { UsagePointBlock, buildSeriesKey } from '../manager/monitoring/usage/history/block.js';
+import { buildMinutePoint } from '../manager/monitoring/usage/history/point.js';
 import type { UsageBlock } from '../proto/gen/swarm/v1/UsageBlock.js';
 
 /*
@@ -32,15 +32,15 @@ if (![nodes, services, days].every((count) => Number.isInteger(count) && count >
 /** Nothing is compressed, so the values make no difference, and all minutes have the same. */
 function anyMinute(): UsageBlock {
   const random = new SeededRandom(1);
-  const block = new Block({ start: 0, step: MINUTE, covered: Buffer.of(1) });
+  const block = new UsagePointBlock({ start: 0, step: MINUTE, covered: Buffer.of(1) });
   const add = (key: string, stack: string): void => {
     const some = (): number => random.int(1e9);
     const use = { cpu: some() / 1e9, memory: some(), received: some(), sent: some(), read: some(), written: some() };
-    block.chunks.set(key, { stack, points: pointOfMinute(use, use, { cpu: 2, memory: 2 ** 30 }) });
+    block.chunks.set(key, { stack, points: buildMinutePoint(use, use, { cpu: 2, memory: 2 ** 30 }) });
   };
-  for (let i = 0; i < nodes; i++) add(keyOf('node', `worker-${i}`), '');
+  for (let i = 0; i < nodes; i++) add(buildSeriesKey('node', `worker-${i}`), '');
   for (let i = 0; i < services; i++)
-    add(keyOf('service', `stack${Math.floor(i / 10)}_web${i % 10}`), `stack${Math.floor(i / 10)}`);
+    add(buildSeriesKey('service', `stack${Math.floor(i / 10)}_web${i % 10}`), `stack${Math.floor(i / 10)}`);
   return block.toMessage();
 }
 
@@ -62,7 +62,7 @@ try {
   delays.enable();
   for (let i = 0; i < minutes; i++) {
     await history.addMinute({ ...minute, place: { start: first + i * MINUTE, step: MINUTE, covered: Buffer.of(1) } });
-    if (i % 60 === 0 || i % 60 === 59) largest = Math.max(largest, await sizeOf(join(world.dir, 'manager')));
+    if (i % 60 === 0 || i % 60 === 59) largest = Math.max(largest, await measureFolderSize(join(world.dir, 'manager')));
   }
   const { user, system } = process.cpuUsage(before);
   report('processor time to store a minute', (user + system) / 1000 / minutes, 'ms');

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { processesOf } from '../e2e/lab/cgroups.js';
 import type { Lab } from '../e2e/lab/lab.js';
 import { processTimes } from '../e2e/lab/processes.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 
 export const TICKS_PER_SECOND = 100; // sysconf(3), _SC_CLK_TCK: the same on every Linux that Node.js supports
 
@@ -50,7 +50,7 @@ function read(pid: number): (Use & { pid: number; parent: number; command: strin
     };
     return times && { pid, parent: times.parent, command, ticks: times.own + times.children, ...use };
   } catch (error) {
-    if (/ENOENT|ESRCH/.test(messageOf(error))) return undefined;
+    if (/ENOENT|ESRCH/.test(getErrorMessage(error))) return undefined;
     throw error;
   }
 }

@@ -5,7 +5,7 @@ import test from 'node:test';
 import type { Command } from 'commander';
 import { isForTests, isTypeScript, projectFiles } from '../scripts/tidy/project.js';
 import { App } from './app.js';
-import { wholeProgram } from './program.js';
+import { buildFullProgram } from './program.js';
 import { FakeSwarm } from './testing/fake-swarm.js';
 import { liveSwarm, type LiveSwarm } from './testing/live-swarm.js';
 
@@ -98,7 +98,7 @@ function mistakeIn(words: readonly string[], parent: Command): string | undefine
 test('each command that a message quotes exists, with its flags', async (t) => {
   const fake = await FakeSwarm.start();
   t.after(() => fake.stop());
-  const program = await wholeProgram(new App(fake.io()));
+  const program = await buildFullProgram(new App(fake.io()));
   const sources = projectFiles().filter(
     ({ path }) => isTypeScript(path) && !isForTests(path) && !/^(e2e|bench|scripts)\//.test(path),
   );

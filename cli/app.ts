@@ -10,14 +10,19 @@ import type { Random } from '../lib/random.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import type * as Clients from './cluster-client.js';
 import type { Finding } from '../host/check.js';
-import type { Patience } from './connect.js';
+import type { CallTimeouts } from './connect.js';
 import { Endpoint } from './endpoint/endpoint.js';
-import { targetOf, unusedCredentials, type Target, type TargetFlags } from './endpoint/target.js';
+import {
+  resolveTarget,
+  findUnusedCredentialsWarning,
+  type ConnectionTarget,
+  type TargetFlags,
+} from './endpoint/target.js';
 import type { HelperResult } from '../host/run-program.js';
 import { exitCodes, type ExitCode } from './exit-codes.js';
-import { asLines } from './render/visible.js';
+import { joinLines } from './render/escape.js';
 import { CommandResult } from './result.js';
-import type { Size, Terminal } from './terminal.js';
+import type { TerminalSize, Terminal } from './terminal.js';
 
 export interface Io {
   out(data: string | Uint8Array): void;
@@ -28,7 +33,7 @@ export interface Io {
   drained(): Promise<void>;
   err(data: string | Uint8Array): void;
   /** Size of the terminal in characters. Only set if stderr is a terminal. */
-  terminalSize?: () => Size;
+  terminalSize?: () => TerminalSize;
   /**
    * Whether both stdout and stderr are a terminal. Otherwise a script may read the output, whose text must not change.
    */
@@ -40,11 +45,11 @@ export interface Io {
   clock: Clock;
   random: Random;
   /** Overrides the default timeouts of calls to the daemon (see connect.ts). */
-  patience?: Partial<Patience>;
+  timeouts?: Partial<CallTimeouts>;
   /** Returns a file's text, decoded by text.ts. Throws FILE_UNREADABLE, also if the file is not text or is too long. */
   readFile(path: string): string;
   /** Returns at most `maxBytes` bytes from the beginning of a file. Throws FILE_UNREADABLE. */
-  readBytes(path: string, most: number): Uint8Array;
+  readBytes(path: string, maxBytes: number): Uint8Array;
   /**
    * Does not read from the path, because a pipe can be read only once. Throws FILE_UNREADABLE if the path does not
    * exist.
@@ -52,7 +57,7 @@ export interface Io {
   isFolder(path: string): boolean;
   readStdin(): Promise<string>;
   /** Returns at most `maxBytes` bytes from the beginning of stdin. */
-  readStdinBytes(most: number): Promise<Uint8Array>;
+  readStdinBytes(maxBytes: number): Promise<Uint8Array>;
   /**
    * Runs another program, such as a credential helper, with `input` on its stdin. The default timeout is 30 seconds.
    */
@@ -66,7 +71,7 @@ export interface Io {
    * Shows `prompt` and returns the line that the user types. If stdin is not a terminal, returns its first line. On a
    * terminal, returns "" as soon as `signal` is aborted.
    */
-  readLine(prompt: string, giveUp?: AbortSignal): Promise<string>;
+  readLine(prompt: string, signal?: AbortSignal): Promise<string>;
   /** Calls `listener` on Ctrl-C, instead of exiting the process, until the returned function is called. */
   onInterrupt(listener: () => void): Cancel;
   /** Like `onInterrupt`, but also for SIGTERM and SIGHUP. For commands that clean up before they exit. */
@@ -90,7 +95,11 @@ export interface Io {
 /**
  * The implementation of a command. Receives the operands, and the options under the names that commander gives them.
  */
-export type Handler<Options> = (operands: string[], options: Options, command: Command) => Promise<ExitCode | void>;
+export type CommandHandler<Options> = (
+  operands: string[],
+  options: Options,
+  command: Command,
+) => Promise<ExitCode | void>;
 
 export class App {
   readonly result = new CommandResult();
@@ -98,7 +107,7 @@ export class App {
   #io: Io;
   #flags: TargetFlags = {};
   #isUnattended = false;
-  #target: Target | undefined;
+  #target: ConnectionTarget | undefined;
   #endpoint: Endpoint | undefined;
   #clients: typeof Clients | undefined;
   #cluster: Clients.ClusterClient | undefined;
@@ -114,12 +123,12 @@ export class App {
    * The daemon to connect to. Resolved lazily, so that commands that need no daemon work even if this throws because
    * the flags, the environment or the context are invalid.
    */
-  get target(): Target {
-    return (this.#target ??= targetOf(this.#flags, this.io));
+  get target(): ConnectionTarget {
+    return (this.#target ??= resolveTarget(this.#flags, this.io));
   }
   get endpoint(): Endpoint {
     if (this.#endpoint) return this.#endpoint;
-    const warning = this.#isUnattended ? undefined : unusedCredentials(this.target, this.io.env);
+    const warning = this.#isUnattended ? undefined : findUnusedCredentialsWarning(this.target, this.io.env);
     if (warning !== undefined) this.io.err(`Warning: ${warning}\n`);
     return (this.#endpoint = new Endpoint(this.target, { ...this.io, isUnattended: this.#isUnattended }));
   }
@@ -128,14 +137,14 @@ export class App {
     return this.endpoint.addr;
   }
   get cluster(): Clients.ClusterClient {
-    const { clusterClient, connectControl } = this.#connections;
+    const { createClusterClient: clusterClient, connectControl } = this.#clientModule;
     return (this.#cluster ??= clusterClient(connectControl(this.endpoint, this.io)));
   }
   /**
    * Client of the daemon's node API. "Local" is from the daemon's point of view: the daemon may run on another host.
    */
   get local(): LocalNodeClient {
-    return (this.#local ??= this.#connections.connectNode(this.endpoint, this.io));
+    return (this.#local ??= this.#clientModule.connectNode(this.endpoint, this.io));
   }
 
   /** Reserves stdout for the machine-readable result: from now on, `io.out` writes to stderr. */
@@ -146,7 +155,7 @@ export class App {
   /** Prints warnings, and adds them to the result. */
   warn(warnings: readonly string[]): void {
     this.result.addWarnings(warnings);
-    for (const warning of warnings) this.io.err(asLines([`Warning: ${warning}`]));
+    for (const warning of warnings) this.io.err(joinLines([`Warning: ${warning}`]));
   }
   /**
    * Prints an error after which the command continues, and adds it to the result. Returns the exit code for a failure.
@@ -161,17 +170,17 @@ export class App {
    * For shell completion: selects the daemon by the flags of the command line that the user is still typing, and turns
    * prompts and warnings off. Must be called before the first use of `target`.
    */
-  completeFor(flags: TargetFlags): void {
+  useCompletionFlags(flags: TargetFlags): void {
     this.#flags = flags;
     this.#isUnattended = true;
   }
 
-  get #connections(): typeof Clients {
+  get #clientModule(): typeof Clients {
     return must(this.#clients, 'the clients of a command that runs');
   }
 
   /** Wraps a handler as a commander action, which loads the daemon's clients first. */
-  action<Options>(handler: Handler<Options>): (...args: unknown[]) => Promise<void> {
+  action<Options>(handler: CommandHandler<Options>): (...args: unknown[]) => Promise<void> {
     return this.direct<Options>(async (...call) => {
       this.#clients = await import('./cluster-client.js');
       return handler(...call);
@@ -180,10 +189,10 @@ export class App {
   /**
    * Like `action`, for handlers that use neither `cluster` nor `local`. They start sooner, because no client is loaded.
    */
-  direct<Options>(handler: Handler<Options>): (...args: unknown[]) => Promise<void> {
+  direct<Options>(handler: CommandHandler<Options>): (...args: unknown[]) => Promise<void> {
     return async (...args) => {
       const command = args.at(-1) as Command;
-      this.#flags = { host: flagOf(command, 'host'), context: flagOf(command, 'context') };
+      this.#flags = { host: findTargetFlag(command, 'host'), context: findTargetFlag(command, 'context') };
       this.exitCode = (await handler(command.args, command.opts() as Options, command)) ?? exitCodes.done;
     };
   }
@@ -199,9 +208,9 @@ export class App {
  * Looks up a flag on the command and then on its parents. Skips lists, because `service create --host` is a list with
  * another meaning.
  */
-function flagOf(command: Command, name: keyof TargetFlags): string | undefined {
-  for (let at: Command | null = command; at; at = at.parent) {
-    const value: unknown = at.getOptionValue(name);
+function findTargetFlag(command: Command, name: keyof TargetFlags): string | undefined {
+  for (let current: Command | null = command; current; current = current.parent) {
+    const value: unknown = current.getOptionValue(name);
     if (typeof value === 'string') return value;
   }
   return undefined;

@@ -1,15 +1,16 @@
 /** Identifies who runs this command, for revision histories and the audit log. */
 import { hostname, userInfo } from 'node:os';
 
-export type Env = Readonly<Record<string, string | undefined>>;
+export type EnvVariables = Readonly<Record<string, string | undefined>>;
 
 /** Returns $SWARM_AUTHOR, which lets a CI pipeline name itself, or else "user@host". */
-export const authorOf = (env: Env): string => env['SWARM_AUTHOR']?.trim() || `${userOf(env)}@${hostname()}`;
+export const getAuthor = (env: EnvVariables): string =>
+  env['SWARM_AUTHOR']?.trim() || `${getUserName(env)}@${hostname()}`;
 
 /** Under sudo, returns the user who ran sudo, not root. */
-export const userOf = (env: Env): string => env['SUDO_USER'] || ownUser();
+export const getUserName = (env: EnvVariables): string => env['SUDO_USER'] || getProcessUser();
 
-function ownUser(): string {
+function getProcessUser(): string {
   try {
     return userInfo().username;
   } catch {

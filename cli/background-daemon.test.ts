@@ -7,7 +7,7 @@ import test, { afterEach, beforeEach, type TestContext } from 'node:test';
 import { must } from '../lib/assert.js';
 import { SystemClock } from '../lib/clock.js';
 import type { Io } from './app.js';
-import { backgroundDaemonAt, logOf, stopForRestart } from './background-daemon.js';
+import { findBackgroundDaemon, getDaemonLogPath, stopForRestart } from './background-daemon.js';
 import { canRestartDaemon, ensureDaemon, restartDaemon } from './daemon.js';
 import { FakeSwarm } from './testing/fake-swarm.js';
 import { HurriedClock } from './testing/hurried-clock.js';
@@ -21,7 +21,7 @@ beforeEach(async () => {
   stateDir = join(fake.dir, 'my state');
 });
 afterEach(async () => {
-  const left = backgroundDaemonAt(host);
+  const left = findBackgroundDaemon(host);
   if (left) process.kill(left.pid, 'SIGKILL');
   await fake.stop();
 });
@@ -51,7 +51,7 @@ test('restart: without systemd, the installed version starts with the flags and 
   await start(installed('old', serving('old'), { env: { DOCKER_HOST: 'unix:///a=b.sock' } }));
   assert.deepEqual([canRestartDaemon(fake.io(), host), canRestartDaemon(fake.io(), `${host}2`)], [true, false]);
   await restartDaemon(installed('new'), host);
-  assert.deepEqual(readFileSync(logOf(stateDir), 'utf8').split('\n'), [
+  assert.deepEqual(readFileSync(getDaemonLogPath(stateDir), 'utf8').split('\n'), [
     'old unix:///a=b.sock --allow gpus',
     'returns: true',
     'new unix:///a=b.sock --allow gpus',
@@ -72,13 +72,16 @@ test('restart: if the new version does not start, the flags of the old one are s
 test('restart: a daemon that does not stop is killed', async () => {
   await start(installed('old', serving('old').replace('server.close();', '')));
   const clock = new HurriedClock();
-  await stopForRestart(fake.io({ clock }), must(backgroundDaemonAt(host), 'the daemon'));
-  assert.equal(backgroundDaemonAt(host), undefined);
+  await stopForRestart(fake.io({ clock }), must(findBackgroundDaemon(host), 'the daemon'));
+  assert.equal(findBackgroundDaemon(host), undefined);
   assert.ok(clock.monotonic() >= 90_000);
 });
 
 /** Returns whether a process with the arguments of a daemon counts as one, if it is started like this. */
-async function isFound(t: TestContext, { log = logOf(stateDir), wrapper = [], ...options }: Start): Promise<boolean> {
+async function isFound(
+  t: TestContext,
+  { log = getDaemonLogPath(stateDir), wrapper = [], ...options }: Start,
+): Promise<boolean> {
   mkdirSync(stateDir, { recursive: true });
   const waiting = ['sh', '-c', 'echo; read line', '/node/main.js', '--state-dir', stateDir, '--host', host];
   const [program = '', ...args] = [...wrapper, ...waiting];
@@ -87,7 +90,7 @@ async function isFound(t: TestContext, { log = logOf(stateDir), wrapper = [], ..
   closeSync(fd);
   t.after(() => child.kill());
   await once(must(child.stdout, 'its output'), 'data');
-  const found = backgroundDaemonAt(host);
+  const found = findBackgroundDaemon(host);
   child.kill();
   await once(child, 'exit');
   return found !== undefined;

@@ -5,14 +5,14 @@ import { sleep, type Millis } from '../lib/clock.js';
 import { markRestart } from '../host/restart-mark.js';
 import { trySystemCall } from '../lib/system-errors.js';
 import type { Io } from './app.js';
-import { socketPath } from './connect.js';
-import { NOTICE_MS, type DaemonIo } from './system-service.js';
+import { parseSocketPath } from './connect.js';
+import { SLOW_NOTICE_MS, type DaemonIo } from './system-service.js';
 
 /** The same as systemd's default timeout for stopping a service. */
-const STOP_MS: Millis = 90_000;
-const PROBE_MS: Millis = 50;
+const STOP_TIMEOUT_MS: Millis = 90_000;
+const POLL_INTERVAL_MS: Millis = 50;
 
-export interface Launch {
+export interface DaemonLaunchOptions {
   host: string;
   stateDir: string;
   /** All flags of the daemon, including `--host` and `--state-dir`. */
@@ -20,23 +20,23 @@ export interface Launch {
   env: Io['env'];
 }
 
-export interface BackgroundDaemon extends Launch {
+export interface BackgroundDaemon extends DaemonLaunchOptions {
   pid: number;
   /** Path of the daemon's main script. */
   program: string;
 }
 
-export const logOf = (stateDir: string): string => join(stateDir, 'swarmd.log');
+export const getDaemonLogPath = (stateDir: string): string => join(stateDir, 'swarmd.log');
 
 /**
  * Finds the daemon that listens at `host`. Searches /proc, so it does not matter which version started the daemon.
  * Ignores a daemon that does not write to the log in its state directory: something else has started that daemon.
  */
-export function backgroundDaemonAt(host: string): BackgroundDaemon | undefined {
+export function findBackgroundDaemon(host: string): BackgroundDaemon | undefined {
   for (const pid of readdirSync('/proc').map(Number).filter(Number.isInteger)) {
     // A process may exit at any time, and other users' processes cannot be read.
     const daemon = trySystemCall(
-      () => asDaemon(pid, host),
+      () => inspectProcess(pid, host),
       () => undefined,
     );
     if (daemon) return daemon;
@@ -44,39 +44,39 @@ export function backgroundDaemonAt(host: string): BackgroundDaemon | undefined {
   return undefined;
 }
 
-function asDaemon(pid: number, host: string): BackgroundDaemon | undefined {
-  const words = wordsOf(pid, 'cmdline');
-  const at = words.findIndex((word) => word.endsWith('/node/main.js'));
-  const flags = words.slice(at + 1);
-  const [first, stateDir = '', second, itsHost] = flags;
-  if (first !== '--state-dir' || second !== '--host' || itsHost !== host || !isOwn(pid)) return undefined;
+function inspectProcess(pid: number, host: string): BackgroundDaemon | undefined {
+  const argv = readProcStrings(pid, 'cmdline');
+  const mainIndex = argv.findIndex((entry) => entry.endsWith('/node/main.js'));
+  const flags = argv.slice(mainIndex + 1);
+  const [first, stateDir = '', second, daemonHost] = flags;
+  if (first !== '--state-dir' || second !== '--host' || daemonHost !== host || !isOwnProcess(pid)) return undefined;
   // The path has a suffix if the log was renamed or deleted.
-  if (!readlinkSync(`/proc/${pid}/fd/2`).startsWith(logOf(realpathSync(stateDir)))) return undefined;
-  const variables = wordsOf(pid, 'environ').map((word) => word.split(/=(.*)/s, 2) as [string, string]);
-  return { pid, program: words[at] ?? '', host, stateDir, flags, env: Object.fromEntries(variables) };
+  if (!readlinkSync(`/proc/${pid}/fd/2`).startsWith(getDaemonLogPath(realpathSync(stateDir)))) return undefined;
+  const variables = readProcStrings(pid, 'environ').map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
+  return { pid, program: argv[mainIndex] ?? '', host, stateDir, flags, env: Object.fromEntries(variables) };
 }
 
 /**
  * Whether this user has started the process on this host, as a session leader. Other users and containers can give a
  * process any arguments and environment, which must never be reused to start a daemon.
  */
-function isOwn(pid: number): boolean {
-  const field = (of: number | 'self', name: string): string | undefined =>
-    new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(readFileSync(`/proc/${of}/status`, 'utf8'))?.[1];
+function isOwnProcess(pid: number): boolean {
+  const readStatusField = (processId: number | 'self', name: string): string | undefined =>
+    new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(readFileSync(`/proc/${processId}/status`, 'utf8'))?.[1];
   return (
-    field(pid, 'Uid') === field('self', 'Uid') &&
-    field(pid, 'NSsid') === String(pid) &&
+    readStatusField(pid, 'Uid') === readStatusField('self', 'Uid') &&
+    readStatusField(pid, 'NSsid') === String(pid) &&
     readlinkSync(`/proc/${pid}/ns/mnt`) === readlinkSync('/proc/self/ns/mnt')
   );
 }
 
-const wordsOf = (pid: number, file: 'cmdline' | 'environ'): string[] =>
+const readProcStrings = (pid: number, file: 'cmdline' | 'environ'): string[] =>
   readFileSync(`/proc/${pid}/${file}`, 'utf8').split('\0').slice(0, -1);
 
 /** A process that has exited has an empty command line, even while it is a zombie. */
 const isRunning = (pid: number): boolean =>
   trySystemCall(
-    () => wordsOf(pid, 'cmdline').length > 0,
+    () => readProcStrings(pid, 'cmdline').length > 0,
     () => false,
   );
 
@@ -85,23 +85,23 @@ const isRunning = (pid: number): boolean =>
  * its tasks stay on this node.
  */
 export async function stopForRestart(io: DaemonIo, { pid, host }: BackgroundDaemon): Promise<void> {
-  const signal = (name: NodeJS.Signals): void => {
+  const sendSignal = (name: NodeJS.Signals): void => {
     if (isRunning(pid)) process.kill(pid, name);
   };
-  const endsWithin = async (ms: Millis): Promise<boolean> => {
+  const waitForExit = async (ms: Millis): Promise<boolean> => {
     const deadline = io.clock.monotonic() + ms;
-    while (isRunning(pid) && io.clock.monotonic() < deadline) await sleep(io.clock, PROBE_MS);
+    while (isRunning(pid) && io.clock.monotonic() < deadline) await sleep(io.clock, POLL_INTERVAL_MS);
     return !isRunning(pid);
   };
-  const unmark = markRestart(socketPath(host), pid);
+  const clearRestartMark = markRestart(parseSocketPath(host), pid);
   try {
-    signal('SIGTERM');
-    if (await endsWithin(NOTICE_MS)) return;
-    io.err(`swarmd has not stopped yet: waiting for it. It is killed after ${STOP_MS / 1000} s.\n`);
-    if (await endsWithin(STOP_MS - NOTICE_MS)) return;
-    signal('SIGKILL');
-    await endsWithin(STOP_MS); // otherwise the next daemon reports that the state is in use
+    sendSignal('SIGTERM');
+    if (await waitForExit(SLOW_NOTICE_MS)) return;
+    io.err(`swarmd has not stopped yet: waiting for it. It is killed after ${STOP_TIMEOUT_MS / 1000} s.\n`);
+    if (await waitForExit(STOP_TIMEOUT_MS - SLOW_NOTICE_MS)) return;
+    sendSignal('SIGKILL');
+    await waitForExit(STOP_TIMEOUT_MS); // otherwise the next daemon reports that the state is in use
   } finally {
-    unmark();
+    clearRestartMark();
   }
 }

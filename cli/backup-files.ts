@@ -4,7 +4,7 @@ import { readFile, stat } from 'node:fs/promises';
 import type { ClientWritableStream } from '@grpc/grpc-js';
 import { must } from '../lib/assert.js';
 import { SystemClock } from '../lib/clock.js';
-import { fileError } from '../lib/files.js';
+import { toFileError } from '../lib/files.js';
 import { limits } from '../lib/limits.js';
 import { checkBackupSize } from '../proto/backup-file.js';
 import type { BackupResponse } from '../proto/gen/swarm/v1/BackupResponse.js';
@@ -12,9 +12,9 @@ import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import type { RestoreOptionsInput } from '../proto/gen/swarm/v1/RestoreOptions.js';
 import type { RestoreRequestInput } from '../proto/gen/swarm/v1/RestoreRequest.js';
 import type { RestoreResponse } from '../proto/gen/swarm/v1/RestoreResponse.js';
-import { asThrown } from '../proto/rpc/local-client.js';
-import { changeError } from './call.js';
-import { streamError } from './clients.js';
+import { toCallError } from '../proto/rpc/local-client.js';
+import { toChangeError } from './call.js';
+import { toStreamError } from './clients.js';
 
 /** Long, because the daemon must read and verify a large backup, and then write it to disk with fsync. */
 const RESTORE_TIMEOUT_MS = 300_000;
@@ -26,23 +26,23 @@ export async function readBackup(path: string): Promise<Buffer> {
     checkBackupSize((await stat(path)).size);
     return await readFile(path);
   } catch (error) {
-    throw fileError('FILE_UNREADABLE', path, error);
+    throw toFileError('FILE_UNREADABLE', path, error);
   }
 }
 
 /** Requests a backup from the daemon. Throws the daemon's error, or LIMIT_REACHED. */
 export async function fetchBackup(client: LocalNodeClient): Promise<Buffer> {
-  const parts: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let bytes = 0;
   try {
     for await (const { data } of client.Backup({}) as AsyncIterable<BackupResponse>) {
-      parts.push(data);
+      chunks.push(data);
       checkBackupSize((bytes += data.length));
     }
   } catch (error) {
-    throw error instanceof Error && 'details' in error ? streamError(client, 'Backup', error) : error;
+    throw error instanceof Error && 'details' in error ? toStreamError(client, 'Backup', error) : error;
   }
-  return Buffer.concat(parts);
+  return Buffer.concat(chunks);
 }
 
 /** Sends a backup to the daemon. Throws the daemon's error. */
@@ -51,26 +51,27 @@ export async function sendBackup(
   options: RestoreOptionsInput,
   file: Buffer,
 ): Promise<RestoreResponse> {
-  const size = limits.backup_chunk_bytes;
-  const { call, answer } = openRestore(client);
+  const chunkSize = limits.backup_chunk_bytes;
+  const { call, result } = openRestore(client);
   call.write({ options });
-  for (let at = 0; at < file.length; at += size) {
-    if (!call.write({ data: file.subarray(at, at + size) })) await Promise.race([once(call, 'drain'), answer]);
+  for (let offset = 0; offset < file.length; offset += chunkSize) {
+    if (!call.write({ data: file.subarray(offset, offset + chunkSize) }))
+      await Promise.race([once(call, 'drain'), result]);
   }
   call.end();
-  return answer;
+  return result;
 }
 
 function openRestore(client: LocalNodeClient): {
   call: ClientWritableStream<RestoreRequestInput>;
-  answer: Promise<RestoreResponse>;
+  result: Promise<RestoreResponse>;
 } {
   let call: ClientWritableStream<RestoreRequestInput> | undefined;
-  const answer = new Promise<RestoreResponse>((resolve, reject) => {
+  const result = new Promise<RestoreResponse>((resolve, reject) => {
     call = client.Restore({ deadline: systemClock.now() + RESTORE_TIMEOUT_MS }, (error, response) => {
-      if (error) reject(changeError(client, asThrown(client, 'Restore', error), 'swarm info'));
+      if (error) reject(toChangeError(client, toCallError(client, 'Restore', error), 'swarm info'));
       else resolve(must(response, 'the answer of a call that went well'));
     });
   });
-  return { call: must(call, 'the call'), answer };
+  return { call: must(call, 'the call'), result };
 }

@@ -3,7 +3,7 @@ import test, { afterEach, beforeEach } from 'node:test';
 import { SystemClock, type Cancel, type Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { makeServiceSpec } from '../proto/objects.js';
-import { unary } from './call.js';
+import { callUnary } from './call.js';
 import { connectControl } from './clients.js';
 import { endpointAt } from './testing/endpoint.js';
 import { FakeSwarm } from './testing/fake-swarm.js';
@@ -91,8 +91,8 @@ test('a command that has ended repeats no request', async () => {
     control.close();
     return new Promise(() => undefined);
   };
-  await assert.rejects(unary(control, 'ListNodes', {}), { code: 'NO_ANSWER' });
-  await assert.rejects(unary(control, 'RemoveNode', { ref: 'n1' }));
+  await assert.rejects(callUnary(control, 'ListNodes', {}), { code: 'NO_ANSWER' });
+  await assert.rejects(callUnary(control, 'RemoveNode', { ref: 'n1' }));
   assert.deepEqual([fake.sent('ListNodes').length, fake.sent('RemoveNode').length], [1, 0]);
 });
 
@@ -160,15 +160,15 @@ test('a change that cannot be looked up is reported as unknown, with the command
 
 test('a daemon that runs but does not answer is not reported as stopped', async () => {
   fake.onRequest = () => new Promise(() => undefined);
-  const patience = { noticeMs: 1, answerMs: 100 };
-  const list = await fake.swarm(['service', 'ls'], { patience });
+  const timeouts = { noticeMs: 1, responseMs: 100 };
+  const list = await fake.swarm(['service', 'ls'], { timeouts });
   assert.equal(list.code, 1);
   assert.equal(
     list.err,
     'swarmd has not answered yet: waiting for it.\n' +
       `Error: no answer from swarmd at ${fake.host}: it runs, but its host may be very busy. Nothing was changed; try again later\n`,
   );
-  const { err } = await fake.swarm(['service', 'rebalance', 'web'], { patience });
+  const { err } = await fake.swarm(['service', 'rebalance', 'web'], { timeouts });
   assert.match(
     err,
     /may or may not have been made: swarmd has not answered in time\. Run "swarm service ps web" to find out/,
@@ -186,7 +186,7 @@ test('a leave that takes long says what it waits for', async () => {
     // On this clock, the look for stopping tasks begins at once too. Its own notice may come first.
     if (said.includes(notice)) answer();
   };
-  await fake.swarm(['leave'], { patience: { noticeMs: 1, answerMs: 60_000 }, err });
+  await fake.swarm(['leave'], { timeouts: { noticeMs: 1, responseMs: 60_000 }, err });
   assert.ok(said.includes(notice), said);
 });
 

@@ -7,90 +7,101 @@ import type { Client } from '@grpc/grpc-js';
 import { Backoff } from '../lib/backoff.js';
 import { sleep, SystemClock, type Millis } from '../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../lib/errors.js';
-import type { RequestOf, ResponseOf, UnaryMethod } from '../proto/rpc/client.js';
-import { isClosed, silenceOf, unary as send } from '../proto/rpc/local-client.js';
-import { policy, type Effect } from '../proto/rpc/policy.js';
-import { lineOf, readError } from './clients.js';
-import { commandFor, kindOf, outcomeOf, sameSpec, type Change, type Stored } from './outcome.js';
+import type { RpcRequest, RpcResponse, UnaryMethod } from '../proto/rpc/client.js';
+import { isClientClosed, classifyUnansweredCall, unary as send } from '../proto/rpc/local-client.js';
+import { policy, type CallEffect } from '../proto/rpc/policy.js';
+import { getClientContext, toReadError } from './clients.js';
+import {
+  getCheckCommand,
+  getObjectKind,
+  inferChangeOutcome,
+  isSameSpec,
+  type ChangeRequest,
+  type StoredObjectState,
+} from './outcome.js';
 
-export interface CallOptions<Response> {
+export interface UnaryCallOptions<Response> {
   /** For calls that are slow even on an idle machine. */
   timeoutMs?: Millis;
   /** Message for the user when the response is slow. "" prints nothing. */
   notice?: string;
   /** The request changes nothing, or may be repeated without harm, so it is retried like a read. */
-  readsOnly?: boolean;
+  isIdempotent?: boolean;
   /**
    * Returns whether the current object reflects this request. Default: whether the object has the request's
    * specification.
    */
-  isMade?: (now: Response) => boolean;
+  isApplied?: (current: Response) => boolean;
   /** Command with which the user can check whether the change was applied. */
-  shownBy?: string;
+  checkCommand?: string;
 }
 
 const systemClock = new SystemClock();
 /** Reads are retried because a daemon that restarts drops the calls that it is serving. */
-const READS_MAX = 3;
-const PAUSE = { first: 200, most: 2_000 };
+const READ_ATTEMPTS_MAX = 3;
+const RETRY_BACKOFF = { first: 200, most: 2_000 };
 /** Limits for finding out whether a change was applied. Managers need less time to restart and elect a leader. */
-const LOOKS_MAX = 12;
-const LOOK_MS = 15_000;
+const LOOKUPS_MAX = 12;
+const LOOKUP_TIMEOUT_MS = 15_000;
 
 /** Calls a method. Throws the daemon's error, UNREACHABLE if no daemon runs, NO_ANSWER, or OUTCOME_UNKNOWN. */
-export async function unary<C extends Client, M extends UnaryMethod<C>>(
+export async function callUnary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
-  request: RequestOf<C, M>,
-  options: CallOptions<ResponseOf<C, M>> = {},
-): Promise<ResponseOf<C, M>> {
-  const effect = options.readsOnly ? 'reads' : effectOf(client, method);
-  for (let tries = 1; ; tries++) {
+  request: RpcRequest<C, M>,
+  options: UnaryCallOptions<RpcResponse<C, M>> = {},
+): Promise<RpcResponse<C, M>> {
+  const effect = options.isIdempotent ? 'reads' : getMethodEffect(client, method);
+  for (let attempt = 1; ; attempt++) {
     try {
-      return await ask(client, method, request, options);
+      return await sendOnce(client, method, request, options);
     } catch (error) {
       // The command has finished, and a retry would keep the process alive.
-      if (isClosed(client)) throw readError(client, error);
-      const why = whyUnknown(error);
-      if (effect !== 'reads' && why !== undefined) return findOut(client, method, request, effect, why, options);
-      const isCut = silenceOf(error)?.sent === true && silenceOf(error)?.late === false;
-      if (!isCut || tries >= READS_MAX) throw readError(client, error);
-      await sleep(lineOf(client).clock, PAUSE.first);
+      if (isClientClosed(client)) throw toReadError(client, error);
+      const reason = explainUnknownOutcome(error);
+      if (effect !== 'reads' && reason !== undefined)
+        return resolveUnknownOutcome(client, method, request, effect, reason, options);
+      const isConnectionLost =
+        classifyUnansweredCall(error)?.sent === true && classifyUnansweredCall(error)?.timedOut === false;
+      if (!isConnectionLost || attempt >= READ_ATTEMPTS_MAX) throw toReadError(client, error);
+      await sleep(getClientContext(client).clock, RETRY_BACKOFF.first);
     }
   }
 }
 
-function effectOf<C extends Client>(client: C, method: keyof C): Effect {
+function getMethodEffect<C extends Client>(client: C, method: keyof C): CallEffect {
   const { path } = client[method] as { path: string }; // grpc-js puts the path on each client method
   return policy.get(path)?.effect ?? 'acts';
 }
 
 /** Sends the request once, and prints a notice if the response is slow. */
-async function ask<C extends Client, M extends UnaryMethod<C>>(
+async function sendOnce<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
-  request: RequestOf<C, M>,
-  { timeoutMs, notice = 'swarmd has not answered yet: waiting for it.' }: CallOptions<ResponseOf<C, M>> = {},
-): Promise<ResponseOf<C, M>> {
-  const { endpoint, err, patience } = lineOf(client);
-  const tell = (): void => {
+  request: RpcRequest<C, M>,
+  { timeoutMs, notice = 'swarmd has not answered yet: waiting for it.' }: UnaryCallOptions<RpcResponse<C, M>> = {},
+): Promise<RpcResponse<C, M>> {
+  const { endpoint, err, timeouts } = getClientContext(client);
+  const printNotice = (): void => {
     // While the connection is being opened, ssh may be prompting the user, so the notice is postponed.
-    if (endpoint.isOpening) cancel = systemClock.after(patience.noticeMs, tell);
+    if (endpoint.isOpening) cancel = systemClock.after(timeouts.noticeMs, printNotice);
     else if (notice !== '') err(`${notice}\n`);
   };
-  let cancel = systemClock.after(patience.noticeMs, tell);
+  let cancel = systemClock.after(timeouts.noticeMs, printNotice);
   try {
-    return await send(client, method, request, { timeoutMs: timeoutMs ?? patience.answerMs });
+    return await send(client, method, request, { timeoutMs: timeoutMs ?? timeouts.responseMs });
   } finally {
     cancel();
   }
 }
 
 /** Returns why it is unknown whether a change was applied, or undefined if the outcome is known. */
-function whyUnknown(error: unknown): string | undefined {
-  const silence = silenceOf(error);
-  if (silence?.sent)
-    return silence.late ? 'swarmd has not answered in time' : 'the connection to swarmd broke before its answer came';
+function explainUnknownOutcome(error: unknown): string | undefined {
+  const noResponse = classifyUnansweredCall(error);
+  if (noResponse?.sent)
+    return noResponse.timedOut
+      ? 'swarmd has not answered in time'
+      : 'the connection to swarmd broke before its answer came';
   // A manager that stops does not wait until the other managers confirm its changes.
   if (hasCode(error, 'RAFT_STOPPED')) return 'the manager stopped before it was confirmed';
   if (hasCode(error, 'RAFT_OUTCOME_UNKNOWN')) return 'the managers did not confirm it in time';
@@ -101,83 +112,83 @@ function whyUnknown(error: unknown): string | undefined {
  * Converts the error of a change that cannot be verified by a lookup. Returns OUTCOME_UNKNOWN if the change may have
  * been applied.
  */
-export function changeError<E>(client: Client, error: E, command: string): E | SwarmError {
-  const why = whyUnknown(error);
-  return why === undefined
-    ? readError(client, error)
-    : swarmError('OUTCOME_UNKNOWN', { why, command }, { cause: error });
+export function toChangeError<E>(client: Client, error: E, command: string): E | SwarmError {
+  const reason = explainUnknownOutcome(error);
+  return reason === undefined
+    ? toReadError(client, error)
+    : swarmError('OUTCOME_UNKNOWN', { why: reason, command }, { cause: error });
 }
 
 /**
  * Handles a write that got no response: fetches its object to see whether the write was applied, and sends the write
  * again if not.
  */
-async function findOut<C extends Client, M extends UnaryMethod<C>>(
+async function resolveUnknownOutcome<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
-  request: RequestOf<C, M>,
-  effect: Exclude<Effect, 'reads'>,
-  why: string,
-  options: CallOptions<ResponseOf<C, M>>,
-): Promise<ResponseOf<C, M>> {
+  request: RpcRequest<C, M>,
+  effect: Exclude<CallEffect, 'reads'>,
+  reason: string,
+  options: UnaryCallOptions<RpcResponse<C, M>>,
+): Promise<RpcResponse<C, M>> {
   const name = String(method);
-  const change = request as Change;
-  const command = options.shownBy ?? commandFor(effect, name, change);
-  const unknown = (cause?: unknown): SwarmError => {
-    const silence = silenceOf(cause);
-    const since = silence && !silence.sent && !silence.late ? ', and it is not running now' : '';
-    return swarmError('OUTCOME_UNKNOWN', { why: why + since, command }, { cause });
+  const change = request as ChangeRequest;
+  const command = options.checkCommand ?? getCheckCommand(effect, name, change);
+  const createUnknownOutcomeError = (cause?: unknown): SwarmError => {
+    const noResponse = classifyUnansweredCall(cause);
+    const suffix = noResponse && !noResponse.sent && !noResponse.timedOut ? ', and it is not running now' : '';
+    return swarmError('OUTCOME_UNKNOWN', { why: reason + suffix, command }, { cause });
   };
-  if (effect === 'acts') throw unknown();
-  const { clock, random, err } = lineOf(client);
+  if (effect === 'acts') throw createUnknownOutcomeError();
+  const { clock, random, err } = getClientContext(client);
   err('No answer came: checking whether the change was made.\n');
-  const isMade = (now: Stored): boolean =>
-    options.isMade ? options.isMade(now as ResponseOf<C, M>) : sameSpec(name, now.spec, change.spec);
-  const backoff = new Backoff({ ...PAUSE, random });
-  const deadline = clock.monotonic() + 2 * LOOK_MS;
-  let last: unknown;
-  for (let looks = 0; looks < LOOKS_MAX && clock.monotonic() < deadline; looks++) {
+  const isApplied = (current: StoredObjectState): boolean =>
+    options.isApplied ? options.isApplied(current as RpcResponse<C, M>) : isSameSpec(name, current.spec, change.spec);
+  const backoff = new Backoff({ ...RETRY_BACKOFF, random });
+  const deadline = clock.monotonic() + 2 * LOOKUP_TIMEOUT_MS;
+  let lastError: unknown;
+  for (let lookups = 0; lookups < LOOKUPS_MAX && clock.monotonic() < deadline; lookups++) {
     await sleep(clock, backoff.next());
     try {
-      const now = await lookUp(client, method, change);
-      const outcome = outcomeOf(effect, change, now, isMade);
-      if (outcome === 'made') return (now ?? {}) as ResponseOf<C, M>;
-      if (outcome === 'missing') return await ask(client, method, request, { timeoutMs: LOOK_MS });
+      const current = await fetchCurrentObject(client, method, change);
+      const outcome = inferChangeOutcome(effect, change, current, isApplied);
+      if (outcome === 'made') return (current ?? {}) as RpcResponse<C, M>;
+      if (outcome === 'missing') return await sendOnce(client, method, request, { timeoutMs: LOOKUP_TIMEOUT_MS });
       if (outcome === 'unclear') {
-        const stored = now?.version?.index ?? 'none';
-        const facts = {
-          kind: kindOf(name).toLowerCase(),
-          id: now?.id ?? '',
+        const stored = current?.version?.index ?? 'none';
+        const details = {
+          kind: getObjectKind(name).toLowerCase(),
+          id: current?.id ?? '',
           stored,
           expected: change.version ?? 'none',
         };
-        last = swarmError('OUT_OF_DATE', facts);
+        lastError = swarmError('OUT_OF_DATE', details);
         break;
       }
     } catch (error) {
       // Either the original request or its retry succeeded, or the managers are not ready yet. The next lookup shows
       // which.
-      const isOpen = hasCode(error, 'NAME_CONFLICT') || whyUnknown(error) !== undefined;
-      if (!isOpen && !(error instanceof SwarmError && error.retryable)) throw error;
-      last = error;
+      const isUndecided = hasCode(error, 'NAME_CONFLICT') || explainUnknownOutcome(error) !== undefined;
+      if (!isUndecided && !(error instanceof SwarmError && error.retryable)) throw error;
+      lastError = error;
     }
   }
-  throw unknown(last);
+  throw createUnknownOutcomeError(lastError);
 }
 
 /** Returns the current state of the object that a request is about, or undefined if it does not exist. */
-async function lookUp<C extends Client, M extends UnaryMethod<C>>(
+async function fetchCurrentObject<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
-  { ref, spec }: Change,
-): Promise<Stored | undefined> {
+  { ref, spec }: ChangeRequest,
+): Promise<StoredObjectState | undefined> {
   try {
-    const get = `Get${kindOf(String(method))}` as M;
-    const found: unknown = await ask(client, get, { ref: ref ?? spec?.name } as RequestOf<C, M>, {
-      timeoutMs: LOOK_MS,
+    const getMethod = `Get${getObjectKind(String(method))}` as M;
+    const found: unknown = await sendOnce(client, getMethod, { ref: ref ?? spec?.name } as RpcRequest<C, M>, {
+      timeoutMs: LOOKUP_TIMEOUT_MS,
     });
-    const { network } = found as { network?: Stored }; // GetNetwork returns more than the network
-    return network ?? (found as Stored);
+    const { network } = found as { network?: StoredObjectState }; // GetNetwork returns more than the network
+    return network ?? (found as StoredObjectState);
   } catch (error) {
     if (hasCode(error, 'NOT_FOUND')) return undefined;
     throw error;

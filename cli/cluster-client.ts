@@ -2,23 +2,23 @@
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import { must } from '../lib/assert.js';
 import { limits } from '../lib/limits.js';
-import type { Listing } from '../lib/listing.js';
+import type { LazyList } from '../lib/listing.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import type { ClusterAccess } from '../model/cluster-access.js';
 import {
-  methodsFrom,
-  type AnswerOf,
-  type Call,
+  buildClusterMethods,
+  type MethodResponse,
+  type ClusterCall,
   type ClusterMethod,
   type ClusterMethods,
-  type RequestTo,
-  type Sink,
+  type MethodRequest,
+  type StreamSink,
 } from '../model/cluster-api.js';
 import { makeGrant } from '../proto/access-objects.js';
 import { makeAlertChannel, makeSilence } from '../proto/alert-objects.js';
 import type { ControlCalls } from '../proto/gen/calls.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
-import { fieldsOf } from '../proto/messages.js';
+import { getMessageFields } from '../proto/messages.js';
 import { makeDnsZone } from '../proto/dns-objects.js';
 import {
   makeBackupTarget,
@@ -30,36 +30,38 @@ import {
   makeStackRevision,
   makeVolume,
 } from '../proto/objects.js';
-import type { CallName } from '../proto/rpc/calls.js';
-import type { RequestOf, UnaryMethod } from '../proto/rpc/client.js';
+import type { ControlCallName } from '../proto/rpc/calls.js';
+import type { RpcRequest, UnaryMethod } from '../proto/rpc/client.js';
 import type { ListMethod } from '../proto/rpc/lists.js';
-import type { Context } from '../stackfiles/deploy/context.js';
-import { unary, type CallOptions } from './call.js';
-import { streamError } from './clients.js';
+import type { DeployContext } from '../client/context.js';
+import { callUnary, type UnaryCallOptions } from './call.js';
+import { toStreamError } from './clients.js';
 
 // Re-exported so that `App` loads all clients with one dynamic import: each import is another bundle file to read at
 // startup.
 export { connectControl, connectNode } from './clients.js';
 
-type StreamName = { [Name in CallName]: ControlCalls[Name]['isStream'] extends true ? Name : never }[CallName];
-type Collected<Lists> = { [Field in keyof Lists]: Lists[Field] extends Listing<infer Item> ? Item[] : never };
+type StreamName = {
+  [Name in ControlCallName]: ControlCalls[Name]['isStream'] extends true ? Name : never;
+}[ControlCallName];
+type WithArrays<Lists> = { [Field in keyof Lists]: Lists[Field] extends LazyList<infer Item> ? Item[] : never };
 
 /** A manager may produce a list lazily, and leave out default values. A client receives arrays, and every field. */
-type Received<Name extends CallName> = Name extends ListMethod
-  ? Collected<AnswerOf<Uncapitalize<Name>>>
+type ClientResponse<Name extends ControlCallName> = Name extends ListMethod
+  ? WithArrays<MethodResponse<Uncapitalize<Name>>>
   : Name extends StreamName | 'VerifyNetworks'
     ? ControlCalls[Name]['answer']
-    : AnswerOf<Uncapitalize<Name>>;
+    : MethodResponse<Uncapitalize<Name>>;
 
 /**
  * A command may pass options, which override `DEFAULT_CALL_OPTIONS`. Code that also runs inside a manager passes its
- * `Call` instead.
+ * `ClusterCall` instead.
  */
 type UnaryMethods = {
-  [Name in Exclude<CallName, StreamName> as Uncapitalize<Name>]: (
-    request: RequestOf<ControlClient, Name>,
-    options?: CallOptions<Received<Name>> | Call,
-  ) => Promise<Received<Name>>;
+  [Name in Exclude<ControlCallName, StreamName> as Uncapitalize<Name>]: (
+    request: RpcRequest<ControlClient, Name>,
+    options?: UnaryCallOptions<ClientResponse<Name>> | ClusterCall,
+  ) => Promise<ClientResponse<Name>>;
 };
 
 export interface ClusterClient extends UnaryMethods, Pick<ClusterMethods, Uncapitalize<StreamName>> {
@@ -68,50 +70,54 @@ export interface ClusterClient extends UnaryMethods, Pick<ClusterMethods, Uncapi
     name: Name,
     request: Parameters<ControlClient[Name]>[0],
     signal?: AbortSignal,
-  ): AsyncIterable<Received<Name>>;
+  ): AsyncIterable<ClientResponse<Name>>;
   close(): void;
 }
 
 /** A registry or a backup target may be slow to reach, and the engine may first try several of its addresses. */
-const FAR = { timeoutMs: 60_000 };
-const AT_PROVIDER = { ...FAR, notice: 'Waiting for the provider of the zone.', shownBy: 'swarm dns ls' };
-const TO_ALL_MANAGERS = {
+const EXTERNAL_CALL = { timeoutMs: 60_000 };
+const DNS_PROVIDER_CALL = {
+  ...EXTERNAL_CALL,
+  notice: 'Waiting for the provider of the zone.',
+  checkCommand: 'swarm dns ls',
+};
+const FILESET_REPLICATION_CALL = {
   timeoutMs: limits.fileset_replicate_ms,
-  readsOnly: true,
+  isIdempotent: true,
   notice: 'Waiting until the managers have the project files.',
 };
-const WITH_TEST = {
+const TEST_MESSAGE_CALL = {
   timeoutMs: 3 * limits.channel_attempt_ms,
   notice: 'Waiting for the receiver to take the test message.',
-  shownBy: 'swarm alert ls',
+  checkCommand: 'swarm alert ls',
 };
 
-type OptionsFor<Method extends ClusterMethod> = (request: RequestTo<Method>) => CallOptions<unknown>;
+type OptionsFactory<Method extends ClusterMethod> = (request: MethodRequest<Method>) => UnaryCallOptions<unknown>;
 
 /** Defaults for slow calls, and for changes whose outcome `callUnary` cannot verify by a lookup. */
-const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
-  deployStack: ({ stack }) => ({ shownBy: `swarm stack history ${shellQuote(stack)}` }),
-  resolveImage: () => FAR,
-  commitFilesets: () => TO_ALL_MANAGERS,
-  uploadFileset: () => TO_ALL_MANAGERS,
-  previewFileset: () => FAR,
+const DEFAULT_CALL_OPTIONS: { [Method in ClusterMethod]?: OptionsFactory<Method> } = {
+  deployStack: ({ stack }) => ({ checkCommand: `swarm stack history ${shellQuote(stack)}` }),
+  resolveImage: () => EXTERNAL_CALL,
+  commitFilesets: () => FILESET_REPLICATION_CALL,
+  uploadFileset: () => FILESET_REPLICATION_CALL,
+  previewFileset: () => EXTERNAL_CALL,
   measureHostFolder: ({ path }) => ({ timeoutMs: limits.conversion_measure_ms, notice: `Measuring ${path}.` }),
-  promote: () => ({ shownBy: 'swarm service ls' }),
-  moveVolume: () => ({ shownBy: 'swarm volume ls' }),
+  promote: () => ({ checkCommand: 'swarm service ls' }),
+  moveVolume: () => ({ checkCommand: 'swarm volume ls' }),
   verifyNetworks: () => ({ timeoutMs: 90_000 }), // every node reads back the state of its kernel
-  listBackups: () => FAR,
-  listBackupSets: () => ({ ...FAR, notice: 'Waiting for the backup target.' }),
-  restoreStack: () => ({ ...FAR, shownBy: 'swarm stack backups' }),
-  addAlertChannel: () => WITH_TEST,
-  testAlertChannel: () => WITH_TEST,
-  removeAlertChannel: () => ({ shownBy: 'swarm alert ls' }),
-  addDnsZone: () => AT_PROVIDER,
-  updateDnsZone: () => AT_PROVIDER,
-  takeDnsName: () => AT_PROVIDER,
-  removeDnsZone: () => ({ shownBy: 'swarm dns ls' }),
-  setSilence: () => ({ shownBy: 'swarm alert silences' }),
-  endSilence: () => ({ shownBy: 'swarm alert silences' }),
-  revokeGrants: () => ({ shownBy: 'swarm ui ls' }),
+  listBackups: () => EXTERNAL_CALL,
+  listBackupSets: () => ({ ...EXTERNAL_CALL, notice: 'Waiting for the backup target.' }),
+  restoreStack: () => ({ ...EXTERNAL_CALL, checkCommand: 'swarm stack backups' }),
+  addAlertChannel: () => TEST_MESSAGE_CALL,
+  testAlertChannel: () => TEST_MESSAGE_CALL,
+  removeAlertChannel: () => ({ checkCommand: 'swarm alert ls' }),
+  addDnsZone: () => DNS_PROVIDER_CALL,
+  updateDnsZone: () => DNS_PROVIDER_CALL,
+  takeDnsName: () => DNS_PROVIDER_CALL,
+  removeDnsZone: () => ({ checkCommand: 'swarm dns ls' }),
+  setSilence: () => ({ checkCommand: 'swarm alert silences' }),
+  endSilence: () => ({ checkCommand: 'swarm alert silences' }),
+  revokeGrants: () => ({ checkCommand: 'swarm ui ls' }),
 };
 
 /**
@@ -119,7 +125,7 @@ const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
  * Nodes, services and tasks are left out: managers have always sent all their fields, and filling them in would take
  * half the time of a short command.
  */
-const COMPLETE: Partial<Record<string, (message: object) => object>> = {
+const DEFAULT_FILLERS: Partial<Record<string, (message: object) => object>> = {
   AlertChannel: makeAlertChannel,
   BackupTarget: makeBackupTarget,
   Cluster: makeCluster,
@@ -135,16 +141,19 @@ const COMPLETE: Partial<Record<string, (message: object) => object>> = {
 };
 
 /** The part of `App` that `createClusterContext` needs. */
-interface AppParts {
+interface ContextDependencies {
   cluster: ClusterClient;
-  io: Required<Pick<Context, 'clock' | 'random' | 'onInterrupt'>>;
+  io: Required<Pick<DeployContext, 'clock' | 'random' | 'onInterrupt'>>;
 }
 
 /**
- * Returns the context that the shared code in model/ and stackfiles/deploy/ takes. Ctrl-C interrupts the waits of that
+ * Returns the context that the shared code in model/ and client/ takes. Ctrl-C interrupts the waits of that
  * code.
  */
-export function contextOf({ cluster, io }: AppParts): Context & ClusterAccess<ClusterMethod> {
+export function createClusterContext({
+  cluster,
+  io,
+}: ContextDependencies): DeployContext & ClusterAccess<ClusterMethod> {
   return {
     cluster,
     call: { caller: { kind: 'local' }, signal: new AbortController().signal },
@@ -158,58 +167,61 @@ export function contextOf({ cluster, io }: AppParts): Context & ClusterAccess<Cl
  * Every unary method goes through `callUnary`, which retries, and checks whether a change without a response was
  * applied.
  */
-export function clusterClient(control: ControlClient): ClusterClient {
-  const methods = methodsFrom(({ name, method, responseType, isStream }) => async (request, call, sink) => {
-    if (isStream) return pipe(control, name, request, call, must(sink, 'a sink'));
-    const options = { ...(OPTIONS[method] as OptionsFor<ClusterMethod> | undefined)?.(request), ...call };
-    return completed(responseType, await unary(control, name as UnaryMethod<ControlClient>, request, options));
+export function createClusterClient(control: ControlClient): ClusterClient {
+  const methods = buildClusterMethods(({ name, method, responseType, isStream }) => async (request, call, sink) => {
+    if (isStream) return pipeToSink(control, name, request, call, must(sink, 'a sink'));
+    const options = {
+      ...(DEFAULT_CALL_OPTIONS[method] as OptionsFactory<ClusterMethod> | undefined)?.(request),
+      ...call,
+    };
+    return fillDefaults(responseType, await callUnary(control, name as UnaryMethod<ControlClient>, request, options));
   });
-  return { ...methods, stream: iterate.bind(undefined, control), close: () => control.close() } as ClusterClient;
+  return { ...methods, stream: iterateStream.bind(undefined, control), close: () => control.close() } as ClusterClient;
 }
 
 /** Fills in the default values of the stored objects in a response: either the response itself, or its fields. */
-function completed(type: string, answer: object): object {
-  const complete = COMPLETE[type];
-  if (complete) return complete(answer);
-  const fields = Object.entries(answer).map(([name, value]: [string, object | null]) => {
-    const make = COMPLETE[fieldsOf(type)[name]?.type ?? ''];
-    if (!make || !value) return [name, value] as const;
-    return [name, Array.isArray(value) ? value.map(make) : make(value)] as const;
+function fillDefaults(type: string, response: object): object {
+  const fill = DEFAULT_FILLERS[type];
+  if (fill) return fill(response);
+  const fields = Object.entries(response).map(([name, value]: [string, object | null]) => {
+    const fillField = DEFAULT_FILLERS[getMessageFields(type)[name]?.type ?? ''];
+    if (!fillField || !value) return [name, value] as const;
+    return [name, Array.isArray(value) ? value.map(fillField) : fillField(value)] as const;
   });
   return Object.fromEntries(fields);
 }
 
-const open = (control: ControlClient, name: CallName, request: object): ClientReadableStream<unknown> =>
+const openStream = (control: ControlClient, name: ControlCallName, request: object): ClientReadableStream<unknown> =>
   (control[name] as (request: object) => ClientReadableStream<unknown>).call(control, request);
 
-async function* iterate(
+async function* iterateStream(
   control: ControlClient,
   name: StreamName,
   request: object,
   signal?: AbortSignal,
 ): AsyncIterable<unknown> {
   if (signal?.aborted) return;
-  const stream = open(control, name, request);
+  const stream = openStream(control, name, request);
   const cancel = (): void => stream.cancel();
   signal?.addEventListener('abort', cancel);
   try {
     yield* stream;
   } catch (error) {
-    if (!signal?.aborted) throw streamError(control, `Control.${name}`, error as Error);
+    if (!signal?.aborted) throw toStreamError(control, `Control.${name}`, error as Error);
   } finally {
     signal?.removeEventListener('abort', cancel);
   }
 }
 
 /** Resolves when the stream ends, or the call is cancelled. A watch never ends normally, so its end is an error. */
-function pipe(
+function pipeToSink(
   control: ControlClient,
-  name: CallName,
+  name: ControlCallName,
   request: object,
-  { signal }: Call,
-  sink: Sink<unknown>,
+  { signal }: ClusterCall,
+  sink: StreamSink<unknown>,
 ): Promise<void> {
-  const stream = open(control, name, request);
+  const stream = openStream(control, name, request);
   return new Promise((resolve, reject) => {
     const finish = (settle: () => void): void => {
       signal.removeEventListener('abort', end);
@@ -218,7 +230,7 @@ function pipe(
       settle();
     };
     const end = (): void => finish(resolve);
-    const fail = (error?: Error): void => finish(() => reject(streamError(control, `Control.${name}`, error)));
+    const fail = (error?: Error): void => finish(() => reject(toStreamError(control, `Control.${name}`, error)));
     signal.addEventListener('abort', end);
     stream.on('data', (message: unknown) => {
       if (sink.write(message)) return;

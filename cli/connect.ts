@@ -4,27 +4,27 @@
  */
 import { connect } from 'node:net';
 import type { Millis } from '../lib/clock.js';
-import { asDockerSocket } from '../engine/address.js';
-import { messageOf, SwarmError, swarmError } from '../lib/errors.js';
+import { identifyDockerSocket } from '../engine/address.js';
+import { getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
 import { shellQuote } from '../lib/shell-quote.js';
 
 export const DEFAULT_HOST = 'unix:///run/swarm/swarm.sock';
 
-export interface Patience {
+export interface CallTimeouts {
   /** After this time, the user is told that a call is still waiting. */
   noticeMs: Millis;
   /**
    * After this time, a call fails. A manager that cannot reach the other managers reports that within seconds, so only
    * a very busy host or a hung daemon takes longer.
    */
-  answerMs: Millis;
+  responseMs: Millis;
   /** After this time, a remote host that does not even respond to a handshake or a ping counts as lost. */
-  silenceMs: Millis;
+  unreachableMs: Millis;
 }
-export const PATIENCE: Patience = { noticeMs: 5_000, answerMs: 60_000, silenceMs: 5_000 };
+export const DEFAULT_TIMEOUTS: CallTimeouts = { noticeMs: 5_000, responseMs: 60_000, unreachableMs: 5_000 };
 
 /** Returns the path in the address of a local control socket, such as "unix:///run/swarm/swarm.sock". */
-export function socketPath(host: string): string {
+export function parseSocketPath(host: string): string {
   const path = /^unix:\/\/(\/.+)$/.exec(host)?.[1];
   if (path === undefined) {
     throw swarmError('INVALID_FIELD', {
@@ -36,33 +36,37 @@ export function socketPath(host: string): string {
   return path;
 }
 
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException | undefined)?.code ?? '';
+const getErrnoCode = (error: unknown): string => (error as NodeJS.ErrnoException | undefined)?.code ?? '';
 /** Whether a connection has failed because the user may not use the socket. */
-export const isDenied = (error: unknown): boolean => ['EACCES', 'EPERM'].includes(codeOf(error));
+export const isAccessDenied = (error: unknown): boolean => ['EACCES', 'EPERM'].includes(getErrnoCode(error));
 /**
  * Whether a connection has failed because the socket does not exist, or was left behind by a daemon that has exited.
  */
-export const isUnserved = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error));
+export const isNobodyListening = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(getErrnoCode(error));
 
 /** Returns the error for a connection that could not be made. */
-export function notRunning(host: string, cause: unknown): SwarmError {
-  if (isDenied(cause)) {
-    const closed = `This user may not use the socket ${host}. Run the command as root, or as a member of the group that owns the socket.`;
-    return new SwarmError('UNREACHABLE', closed, { cause });
+export function createUnreachableError(host: string, cause: unknown): SwarmError {
+  if (isAccessDenied(cause)) {
+    const message = `This user may not use the socket ${host}. Run the command as root, or as a member of the group that owns the socket.`;
+    return new SwarmError('UNREACHABLE', message, { cause });
   }
   const hint = `Cannot connect to swarmd at ${host}. Is it running? "swarm init" and "swarm join" start it. On a host that is already in a swarm, run "swarm restart-daemon", or "swarmd" where there is no systemd.`;
-  const ofRemote =
+  const remoteHint =
     host === DEFAULT_HOST
       ? '\nFor a swarm on other hosts, set SWARM_HOST or --host to ssh://USER@HOST, or use "swarm context".'
       : '';
-  if (isUnserved(cause)) return new SwarmError('UNREACHABLE', hint + ofRemote, { cause });
+  if (isNobodyListening(cause)) return new SwarmError('UNREACHABLE', hint + remoteHint, { cause });
   const wasAccepted = (cause as NodeJS.ErrnoException | undefined)?.syscall !== 'connect';
-  return new SwarmError('UNREACHABLE', (wasAccepted && wrongSocket(host)) || `${hint}\n${messageOf(cause)}`, { cause });
+  return new SwarmError(
+    'UNREACHABLE',
+    (wasAccepted && explainWrongSocket(host)) || `${hint}\n${getErrorMessage(cause)}`,
+    { cause },
+  );
 }
 
 /** Returns an explanation if `host` is a socket of the Docker API rather than the control socket. */
-function wrongSocket(host: string): string | undefined {
-  const found = asDockerSocket(socketPath(host));
+function explainWrongSocket(host: string): string | undefined {
+  const found = identifyDockerSocket(parseSocketPath(host));
   if (!found) return undefined;
   const control = shellQuote(found.control === undefined ? DEFAULT_HOST : `unix://${found.control}`);
   const what = found.isReadOnly ? 'the read-only socket' : 'a socket';
@@ -73,7 +77,7 @@ function wrongSocket(host: string): string | undefined {
  * Returns whether a process accepts connections at a local socket. Rejects with UNREACHABLE if this user may not
  * connect.
  */
-export function answers(path: string): Promise<boolean> {
+export function isSocketListening(path: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path });
     socket.once('connect', () => {
@@ -82,8 +86,8 @@ export function answers(path: string): Promise<boolean> {
     });
     socket.once('error', (error) => {
       // Starting a daemon would not fix other errors, such as a missing permission.
-      if (isUnserved(error)) resolve(false);
-      else reject(notRunning(`unix://${path}`, error));
+      if (isNobodyListening(error)) resolve(false);
+      else reject(createUnreachableError(`unix://${path}`, error));
     });
   });
 }

@@ -3,38 +3,44 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { sleep } from '../lib/clock.js';
-import { DEFAULT_ENGINE, engineOf } from '../engine/address.js';
-import { messageOf, swarmError } from '../lib/errors.js';
+import { DEFAULT_ENGINE, findEngineInEnv } from '../engine/address.js';
+import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { ensureFolder } from '../lib/files.js';
 import { shellQuote } from '../lib/shell-quote.js';
-import { givenPageFlags, type PageFlags } from '../model/access/page-flags.js';
+import { listSetWebUiFlags, type WebUiFlags } from '../model/access/web-ui-flags.js';
 import type { Io } from './app.js';
-import { backgroundDaemonAt, logOf, stopForRestart, type BackgroundDaemon, type Launch } from './background-daemon.js';
-import { inWords } from '../host/check.js';
-import { answers, socketPath } from './connect.js';
 import {
-  lastWords,
-  logCommand,
-  NOTICE_MS,
-  restartService,
-  restartsOf,
-  serviceAt,
-  START_MS,
-  startService,
-  unitOf,
-  withdrawService,
+  findBackgroundDaemon,
+  getDaemonLogPath,
+  stopForRestart,
+  type BackgroundDaemon,
+  type DaemonLaunchOptions,
+} from './background-daemon.js';
+import { formatFinding } from '../host/check.js';
+import { isSocketListening, parseSocketPath } from './connect.js';
+import {
+  readJournalTail,
+  getLogCommand,
+  SLOW_NOTICE_MS,
+  restartSystemdService,
+  readRestartCount,
+  findUnitBySocket,
+  START_TIMEOUT_MS,
+  startSystemdService,
+  getUnitForStateDir,
+  uninstallService,
   type DaemonIo,
-  type NewFlags,
-  type Unit,
+  type FlagOverrides,
+  type SwarmdUnit,
 } from './system-service.js';
 
 export const DEFAULT_STATE_DIR = '/var/lib/swarm';
-const PROBE_MS = 50;
+const PROBE_INTERVAL_MS = 50;
 /** Probing the socket costs almost nothing. Querying systemd starts a process, which slows the daemon's start. */
-const PROBES_PER_QUESTION = 20;
+const PROBES_PER_SYSTEMD_CHECK = 20;
 const LOG_LINES_SHOWN = 15;
 
-export interface DaemonOptions extends PageFlags {
+export interface DaemonStartOptions extends WebUiFlags {
   host: string;
   stateDir: string;
   /** Address of the container engine. By default, swarmd chooses the engine. */
@@ -58,20 +64,20 @@ export interface DaemonOptions extends PageFlags {
  * Returns once a daemon responds at `options.host`, and starts one if needed, which outlives this process. Returns true
  * if it has started a daemon. Throws DAEMON_FAILED, ROOT_NEEDED.
  */
-export async function ensureDaemon(io: Io, options: DaemonOptions): Promise<boolean> {
-  const path = socketPath(options.host);
-  if (await answers(path)) {
-    warnOfIgnored(io, options);
+export async function ensureDaemon(io: Io, options: DaemonStartOptions): Promise<boolean> {
+  const path = parseSocketPath(options.host);
+  if (await isSocketListening(path)) {
+    warnAboutIgnoredOptions(io, options);
     return false;
   }
-  await refuseUnfit(io, options);
+  await ensureHostIsFit(io, options);
   try {
     if (options.service && io.unitFolder !== undefined) await startAsService(io, io.unitFolder, options);
-    else await startInBackground(io, { ...options, flags: daemonFlags(options), env: io.env });
+    else await startInBackground(io, { ...options, flags: buildDaemonFlags(options), env: io.env });
     return true;
   } catch (error) {
     if (process.getuid?.() === 0) throw error;
-    throw swarmError('ROOT_NEEDED', { why: messageOf(error) }, { cause: error });
+    throw swarmError('ROOT_NEEDED', { why: getErrorMessage(error) }, { cause: error });
   }
 }
 
@@ -79,7 +85,7 @@ export async function ensureDaemon(io: Io, options: DaemonOptions): Promise<bool
  * Warns about options that have no effect because the daemon is already running. For example, the daemon keeps running
  * with its old options after `swarm leave`.
  */
-export function warnOfIgnored(io: Io, options: DaemonOptions): void {
+export function warnAboutIgnoredOptions(io: Io, options: DaemonStartOptions): void {
   const { stateDir, engine, api, apiName, metrics, allow } = options;
   const given = {
     '--state-dir': stateDir !== DEFAULT_STATE_DIR,
@@ -90,7 +96,7 @@ export function warnOfIgnored(io: Io, options: DaemonOptions): void {
     '--allow': allow.length > 0,
   };
   const ignored = Object.entries(given).flatMap(([flag, isGiven]) => (isGiven ? [flag] : []));
-  ignored.push(...givenPageFlags(options).map(([flag]) => flag));
+  ignored.push(...listSetWebUiFlags(options).map(([flag]) => flag));
   if (ignored.length === 0) return;
   const flags = ignored.join(', ');
   io.err(
@@ -99,37 +105,41 @@ export function warnOfIgnored(io: Io, options: DaemonOptions): void {
 }
 
 /** Warns about things that the host lacks. Throws HOST_UNFIT if a node cannot work there at all. */
-async function refuseUnfit(io: Io, { engine, stateDir, host }: DaemonOptions): Promise<void> {
-  const findings = await io.checkHost(engine ?? engineOf(io.env, socketPath(host)) ?? DEFAULT_ENGINE, stateDir);
-  for (const finding of findings.filter(({ level }) => level === 'poor')) io.err(`Warning: ${inWords(finding)}\n`);
+async function ensureHostIsFit(io: Io, { engine, stateDir, host }: DaemonStartOptions): Promise<void> {
+  const findings = await io.checkHost(
+    engine ?? findEngineInEnv(io.env, parseSocketPath(host)) ?? DEFAULT_ENGINE,
+    stateDir,
+  );
+  for (const finding of findings.filter(({ level }) => level === 'poor'))
+    io.err(`Warning: ${formatFinding(finding)}\n`);
   const bad = findings.filter(({ level }) => level === 'bad').map(({ subject, found }) => `${subject}: ${found}`);
   if (bad.length > 0) throw swarmError('HOST_UNFIT', { why: bad.join('; ') });
 }
 
-async function startAsService(io: Io, folder: string, options: DaemonOptions): Promise<void> {
-  const unit = unitOf(folder, options.stateDir, DEFAULT_STATE_DIR);
+async function startAsService(io: Io, folder: string, options: DaemonStartOptions): Promise<void> {
+  const unit = getUnitForStateDir(folder, options.stateDir, DEFAULT_STATE_DIR);
   // A systemd service does not inherit this command's environment, so pass the engine as a flag.
-  const engine = options.engine ?? engineOf(io.env, socketPath(options.host));
-  const flags = daemonFlags({ ...options, ...(engine === undefined ? {} : { engine }) });
+  const engine = options.engine ?? findEngineInEnv(io.env, parseSocketPath(options.host));
+  const flags = buildDaemonFlags({ ...options, ...(engine === undefined ? {} : { engine }) });
   try {
-    await startService(io, unit, [...io.swarmd, ...flags]);
-    await untilServes(io, unit, options.host);
+    await startSystemdService(io, unit, [...io.swarmd, ...flags]);
+    await waitForSystemdDaemon(io, unit, options.host);
   } catch (error) {
-    await withdrawService(io, unit);
+    await uninstallService(io, unit);
     throw error;
   }
   io.err(`swarmd now runs as a service and starts with this host: see "systemctl status ${shellQuote(unit.name)}".\n`);
 }
 
 /** Returns the systemd unit that `swarm` has written for the daemon at `host`. */
-export const unitAt = ({ unitFolder }: Pick<Io, 'unitFolder'>, host: string): Unit | undefined =>
-  unitFolder === undefined ? undefined : serviceAt(unitFolder, host);
+export const findDaemonUnit = ({ unitFolder }: Pick<Io, 'unitFolder'>, host: string): SwarmdUnit | undefined =>
+  unitFolder === undefined ? undefined : findUnitBySocket(unitFolder, host);
 
 /** Returns the sentence that tells the user how to give the daemon at `host` another flag. */
-export function howToAddFlag(io: Io, host: string, flag: string): string {
+export function explainHowToAddFlag(io: Io, host: string, flag: string): string {
   if (!host.startsWith('unix://'))
     return `On a manager, add "${flag}" to the flags of swarmd, such as ExecStart in its unit, and run "swarm restart-daemon".`;
-  const unit = unitAt(io, host);
+  const unit = findDaemonUnit(io, host);
   return unit
     ? `Add "${flag}" to ExecStart in ${unit.path}, and run "swarm restart-daemon".`
     : `Stop swarmd on this host, and start it with "${flag}" in addition to its other flags.`;
@@ -137,7 +147,7 @@ export function howToAddFlag(io: Io, host: string, flag: string): string {
 
 /** Whether `restartDaemon` knows how the daemon at `host` is started. */
 export const canRestartDaemon = (io: Io, host: string): boolean =>
-  (unitAt(io, host) ?? backgroundDaemonAt(host)) !== undefined;
+  (findDaemonUnit(io, host) ?? findBackgroundDaemon(host)) !== undefined;
 
 /**
  * Replaces the daemon at `host` with the installed version, and returns once the new daemon responds. The flags stay
@@ -147,22 +157,22 @@ export const canRestartDaemon = (io: Io, host: string): boolean =>
 export async function restartDaemon(
   io: DaemonIo,
   host: string,
-  { last, changed = [] }: { last?: Launch | undefined; changed?: NewFlags } = {},
+  { lastLaunch, changed = [] }: { lastLaunch?: DaemonLaunchOptions | undefined; changed?: FlagOverrides } = {},
 ): Promise<void> {
   // Look for a background daemon first, because the host may still have a unit from an earlier membership.
-  const daemon = backgroundDaemonAt(host);
-  if (daemon) return restartInBackground(io, { ...daemon, flags: withFlags(daemon.flags, changed) });
-  if (last) return startInBackground(io, last);
-  const unit = unitAt(io, host);
+  const daemon = findBackgroundDaemon(host);
+  if (daemon) return restartInBackground(io, { ...daemon, flags: replaceFlags(daemon.flags, changed) });
+  if (lastLaunch) return startInBackground(io, lastLaunch);
+  const unit = findDaemonUnit(io, host);
   if (!unit) throw swarmError('NO_SERVICE', { host });
-  await restartService(io, unit, io.swarmd, changed);
-  await untilServes(io, unit, host);
+  await restartSystemdService(io, unit, io.swarmd, changed);
+  await waitForSystemdDaemon(io, unit, host);
 }
 
-function withFlags(flags: readonly string[], changed: NewFlags): string[] {
-  const isChanged = (word = ''): boolean => changed.some(([flag]) => flag === word);
+function replaceFlags(flags: readonly string[], changed: FlagOverrides): string[] {
+  const isChanged = (arg = ''): boolean => changed.some(([flag]) => flag === arg);
   return [
-    ...flags.filter((word, at) => !isChanged(word.split('=')[0]) && !isChanged(flags[at - 1])),
+    ...flags.filter((arg, index) => !isChanged(arg.split('=')[0]) && !isChanged(flags[index - 1])),
     ...changed.flat(),
   ];
 }
@@ -184,56 +194,58 @@ async function restartInBackground(io: DaemonIo, daemon: BackgroundDaemon): Prom
  * Resolves when the unit's daemon responds. Throws DAEMON_FAILED after a timeout, or if systemd has to restart the
  * daemon.
  */
-async function untilServes(io: DaemonIo, unit: Unit, host: string): Promise<void> {
-  const path = socketPath(host);
-  const deadline = io.clock.monotonic() + START_MS;
-  let atFirst: number | undefined;
-  for (let probes = 1; !(await answers(path)); probes++) {
-    await sleep(io.clock, PROBE_MS);
-    if (probes % PROBES_PER_QUESTION !== 0) continue;
-    const late = io.clock.monotonic() > deadline ? silent(host) : undefined;
-    const restarts = await restartsOf(io, unit);
-    atFirst ??= restarts;
-    const why = restarts === atFirst ? late : 'it ends as soon as it is started';
-    if (why !== undefined) {
-      const lines = `\n${await lastWords(io, unit)}`;
-      throw swarmError('DAEMON_FAILED', { why, log: logCommand(unit), lines });
+async function waitForSystemdDaemon(io: DaemonIo, unit: SwarmdUnit, host: string): Promise<void> {
+  const path = parseSocketPath(host);
+  const deadline = io.clock.monotonic() + START_TIMEOUT_MS;
+  let initialRestarts: number | undefined;
+  for (let probes = 1; !(await isSocketListening(path)); probes++) {
+    await sleep(io.clock, PROBE_INTERVAL_MS);
+    if (probes % PROBES_PER_SYSTEMD_CHECK !== 0) continue;
+    const timeoutReason = io.clock.monotonic() > deadline ? describeStartTimeout(host) : undefined;
+    const restarts = await readRestartCount(io, unit);
+    initialRestarts ??= restarts;
+    const failureReason = restarts === initialRestarts ? timeoutReason : 'it ends as soon as it is started';
+    if (failureReason !== undefined) {
+      const lines = `\n${await readJournalTail(io, unit)}`;
+      throw swarmError('DAEMON_FAILED', { why: failureReason, log: getLogCommand(unit), lines });
     }
   }
 }
 
-const silent = (host: string): string => `it does not answer at ${host} after ${START_MS / 1000} s`;
+const describeStartTimeout = (host: string): string =>
+  `it does not answer at ${host} after ${START_TIMEOUT_MS / 1000} s`;
 
 /** Starts swarmd as a background process. Its output goes to swarmd.log in its state directory. */
-async function startInBackground(io: DaemonIo, options: Launch): Promise<void> {
-  const path = socketPath(options.host);
-  const log = logOf(options.stateDir);
-  const { child, logStart } = launch(io, options, log);
-  const ended = endOf(child);
+async function startInBackground(io: DaemonIo, options: DaemonLaunchOptions): Promise<void> {
+  const path = parseSocketPath(options.host);
+  const log = getDaemonLogPath(options.stateDir);
+  const { child, logStart } = spawnDaemon(io, options, log);
+  const exited = waitForExit(child);
   const startedAt = io.clock.monotonic();
-  let isNoticed = false;
-  let why: string | undefined;
-  void ended.then((how) => (why = how));
+  let hasPrintedNotice = false;
+  let failureReason: string | undefined;
+  void exited.then((description) => (failureReason = description));
   child.unref(); // the daemon outlives this process
-  while (!(await answers(path))) {
+  while (!(await isSocketListening(path))) {
     const waited = io.clock.monotonic() - startedAt;
-    if (why === undefined && waited > START_MS) why = silent(options.host);
-    if (why !== undefined) throw swarmError('DAEMON_FAILED', { why, log, lines: lastLines(log, logStart) });
-    if (!isNoticed && waited > NOTICE_MS) {
-      isNoticed = true;
+    if (failureReason === undefined && waited > START_TIMEOUT_MS) failureReason = describeStartTimeout(options.host);
+    if (failureReason !== undefined)
+      throw swarmError('DAEMON_FAILED', { why: failureReason, log, lines: readLogTail(log, logStart) });
+    if (!hasPrintedNotice && waited > SLOW_NOTICE_MS) {
+      hasPrintedNotice = true;
       io.err(`swarmd has been started and does not answer yet: waiting for it. Its log is ${log}.\n`);
     }
-    await Promise.race([ended, sleep(io.clock, PROBE_MS)]);
+    await Promise.race([exited, sleep(io.clock, PROBE_INTERVAL_MS)]);
   }
 }
 
 /** The order matters: `findBackgroundDaemon` recognizes a daemon by the first two flags. */
-function daemonFlags(options: DaemonOptions): string[] {
-  return ['--state-dir', resolve(options.stateDir), '--host', options.host, ...settingFlags(options)];
+function buildDaemonFlags(options: DaemonStartOptions): string[] {
+  return ['--state-dir', resolve(options.stateDir), '--host', options.host, ...buildSettingFlags(options)];
 }
 
 /** Returns the flags that swarmd and `swarm start-daemon` have in common, except for --state-dir and --host. */
-export function settingFlags(options: DaemonOptions): string[] {
+export function buildSettingFlags(options: DaemonStartOptions): string[] {
   const { engine, allow, api, apiName, metrics } = options;
   return [
     ...(engine === undefined ? [] : ['--engine', engine]),
@@ -241,13 +253,13 @@ export function settingFlags(options: DaemonOptions): string[] {
     ...(api === undefined ? [] : ['--api', api]),
     ...(apiName === undefined ? [] : ['--api-name', apiName]),
     ...(metrics === undefined ? [] : ['--metrics', metrics]),
-    ...givenPageFlags(options).flat(),
+    ...listSetWebUiFlags(options).flat(),
   ];
 }
 
-function launch(
+function spawnDaemon(
   io: DaemonIo,
-  { stateDir, flags, env }: Launch,
+  { stateDir, flags, env }: DaemonLaunchOptions,
   log: string,
 ): { child: ChildProcess; logStart: number } {
   ensureFolder(stateDir);
@@ -264,12 +276,12 @@ function launch(
     closeSync(fd);
     return { child, logStart };
   } catch (error) {
-    throw swarmError('DAEMON_FAILED', { why: messageOf(error), log, lines: '' }, { cause: error });
+    throw swarmError('DAEMON_FAILED', { why: getErrorMessage(error), log, lines: '' }, { cause: error });
   }
 }
 
 /** Resolves to a description of how the process exited, or why it could not start. */
-function endOf(child: ChildProcess): Promise<string> {
+function waitForExit(child: ChildProcess): Promise<string> {
   return new Promise((resolve) => {
     child.once('error', (error) => resolve(error.message));
     child.once('exit', (code, signal) =>
@@ -278,7 +290,7 @@ function endOf(child: ChildProcess): Promise<string> {
   });
 }
 
-function lastLines(log: string, from: number): string {
+function readLogTail(log: string, from: number): string {
   const lines = readFileSync(log).subarray(from).toString().trimEnd().split('\n');
   return lines
     .slice(-LOG_LINES_SHOWN)

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test, { after, before } from 'node:test';
-import { inDocker } from '../engine/http/docker-words.js';
+import { rewriteCommandsForDocker } from '../engine/http/docker-commands.js';
 import { nouns, swarmVerbs } from './registry.js';
 import { FakeSwarm } from './testing/fake-swarm.js';
 import { helpFlags, type HelpFlag } from './testing/help-flags.js';
@@ -157,11 +157,11 @@ test('messages name our commands as Docker commands if Docker has the command an
   for (const command of commands) {
     const typed = `swarm ${command.replace(/^swarm /, '')}`;
     const expected = known.has(command) ? `docker ${command}` : typed;
-    assert.equal(inDocker(`use "${typed}"`), `use "${expected}"`);
+    assert.equal(rewriteCommandsForDocker(`use "${typed}"`), `use "${expected}"`);
     for (const { name } of known.has(command) ? await flagsOf(command) : []) {
       if (name === '--help') continue;
       const first = flags.has(`${command} ${name}`) ? expected : typed;
-      assert.equal(inDocker(`use "${typed} ${name} x"`), `use "${first} ${name} x"`);
+      assert.equal(rewriteCommandsForDocker(`use "${typed} ${name} x"`), `use "${first} ${name} x"`);
     }
   }
 });

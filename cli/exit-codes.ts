@@ -1,10 +1,10 @@
 import { hasCode } from '../lib/errors.js';
 
 /** The exit codes of `swarm`, on which scripts rely. */
-export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes] | ProgramCode;
+export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes] | ProgramExitCode;
 /** The exit code of a program in a container, which `exec` and `attach` return. */
-export type ProgramCode = number & { readonly isOfProgram: true };
-export const programCode = (code: number): ProgramCode => code as ProgramCode;
+export type ProgramExitCode = number & { readonly isOfProgram: true };
+export const toProgramExitCode = (code: number): ProgramExitCode => code as ProgramExitCode;
 
 export const exitCodes = {
   /** Success. If the command waited for a change, the change has converged. */
@@ -22,7 +22,7 @@ export const exitCodes = {
   interrupted: 130,
 } as const;
 
-export function exitCodeOf(error: unknown): ExitCode {
+export function getErrorExitCode(error: unknown): ExitCode {
   if (hasCode(error, 'CONNECTION_LOST') || hasCode(error, 'RUN_FAILED')) return exitCodes.broken;
   return hasCode(error, 'CANCELLED') ? exitCodes.interrupted : exitCodes.failed;
 }

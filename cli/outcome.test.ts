@@ -1,10 +1,23 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../proto/objects.js';
-import { commandFor, outcomeOf, sameSpec, type Change, type Outcome, type Stored } from './outcome.js';
+import {
+  getCheckCommand,
+  inferChangeOutcome,
+  isSameSpec,
+  type ChangeRequest,
+  type ChangeOutcome,
+  type StoredObjectState,
+} from './outcome.js';
 
-const stored = (index: number, name = 'web'): Stored => ({ id: 'id1', version: { index }, spec: { name } });
-const table: [Parameters<typeof outcomeOf>[0], Change, Stored | undefined, boolean, Outcome][] = [
+const stored = (index: number, name = 'web'): StoredObjectState => ({ id: 'id1', version: { index }, spec: { name } });
+const table: [
+  Parameters<typeof inferChangeOutcome>[0],
+  ChangeRequest,
+  StoredObjectState | undefined,
+  boolean,
+  ChangeOutcome,
+][] = [
   ['creates', { spec: { name: 'web' } }, undefined, false, 'missing'],
   ['creates', { spec: { name: 'web' } }, stored(5), true, 'made'],
   ['creates', { spec: { name: 'web' } }, stored(5), false, 'unclear'],
@@ -22,7 +35,7 @@ for (const [effect, request, now, isMade, expected] of table) {
   const seen = `${now ? `version ${now.version?.index}` : 'nothing'}, ${isMade ? 'as asked' : 'not as asked'}`;
   test(`outcome: ${effect} ${JSON.stringify(request)}, found ${seen} -> ${expected}`, () => {
     assert.equal(
-      outcomeOf(effect, request, now, () => isMade),
+      inferChangeOutcome(effect, request, now, () => isMade),
       expected,
     );
   });
@@ -34,18 +47,18 @@ test('specifications are compared by meaning, without credentials, which no answ
     name: 'web',
     task_template: { container_spec: { pull_options: { registry_auth: 'x' } } },
   });
-  assert.ok(sameSpec('UpdateService', spec, asked));
-  assert.ok(sameSpec('UpdateNode', { name: 'n' }, { name: 'n', labels: {} }));
-  assert.ok(!sameSpec('UpdateNode', { name: 'n' }, { name: 'n', labels: { a: '1' } }));
-  assert.ok(!sameSpec('UpdateNode', { name: 'n' }, undefined));
+  assert.ok(isSameSpec('UpdateService', spec, asked));
+  assert.ok(isSameSpec('UpdateNode', { name: 'n' }, { name: 'n', labels: {} }));
+  assert.ok(!isSameSpec('UpdateNode', { name: 'n' }, { name: 'n', labels: { a: '1' } }));
+  assert.ok(!isSameSpec('UpdateNode', { name: 'n' }, undefined));
 });
 
 test('each kind of change has a command that shows it', () => {
   assert.equal(
-    commandFor('updates', 'UpdateService', { ref: 'id1', spec: { name: 'web' } }),
+    getCheckCommand('updates', 'UpdateService', { ref: 'id1', spec: { name: 'web' } }),
     'swarm service inspect web',
   );
-  assert.equal(commandFor('removes', 'RemoveNode', { ref: 'n1' }), 'swarm node inspect n1');
-  assert.equal(commandFor('updates', 'UpdateCluster', {}), 'swarm info');
-  assert.equal(commandFor('acts', 'Leave', {}), 'swarm info');
+  assert.equal(getCheckCommand('removes', 'RemoveNode', { ref: 'n1' }), 'swarm node inspect n1');
+  assert.equal(getCheckCommand('updates', 'UpdateCluster', {}), 'swarm info');
+  assert.equal(getCheckCommand('acts', 'Leave', {}), 'swarm info');
 });

@@ -4,26 +4,26 @@
  */
 import { Command, CommanderError } from 'commander';
 import { AssertionFailure } from '../lib/assert.js';
-import { messageOf, swarmError } from '../lib/errors.js';
+import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { StackFileError } from '../stackfiles/problems.js';
 import { App, type Io } from './app.js';
 import { DEFAULT_HOST } from './connect.js';
-import { addWords, withWords } from './flags/define.js';
-import { exitCodeOf, exitCodes, type ExitCode } from './exit-codes.js';
+import { addBooleanAliases, withBooleanValueError } from './flags/define.js';
+import { getErrorExitCode, exitCodes, type ExitCode } from './exit-codes.js';
 import { nouns, swarmVerbs } from './registry.js';
-import { exact, legible } from './render/visible.js';
-import { groupOf, inHelpOrder, INTRODUCTION } from './root-help.js';
-import { withAdvice } from './unknown-command.js';
-import { withFileOption, withOption } from './unknown-option.js';
-import type { Noun, Verb } from './verb.js';
+import { toRawOutput, withEscapedOutput } from './render/escape.js';
+import { getHelpGroup, sortForHelp, INTRODUCTION } from './root-help.js';
+import { withCommandSuggestion } from './unknown-command.js';
+import { withStackFileSuggestion, withOptionSuggestion } from './unknown-option.js';
+import type { CommandNoun, CommandVerb } from './verb.js';
 
-type OnCall = (command: Command) => void;
+type CommandListener = (command: Command) => void;
 
 /** Runs a command line. `argv` is the arguments after the program's name. */
 export async function run(argv: readonly string[], io: Io): Promise<ExitCode> {
-  const app = new App(legible(io));
+  const app = new App(withEscapedOutput(io));
   const code = await runCommand(app, argv);
-  if (app.result.isAsked) io.out(exact(app.result.render(code)));
+  if (app.result.isJsonRequested) io.out(toRawOutput(app.result.render(code)));
   return code;
 }
 
@@ -32,20 +32,20 @@ async function runCommand(app: App, argv: readonly string[]): Promise<ExitCode> 
     await buildProgram(app).parseAsync(argv, { from: 'user' });
     return app.exitCode;
   } catch (error) {
-    if (error instanceof CommanderError) return endOfParsing(app, error);
+    if (error instanceof CommanderError) return handleCommanderExit(app, error);
     if (error instanceof AssertionFailure) throw error;
     app.result.addError(error);
-    app.io.err(`Error: ${describe(error)}\n`);
-    return exitCodeOf(error);
+    app.io.err(`Error: ${formatError(error)}\n`);
+    return getErrorExitCode(error);
   } finally {
     app.close();
   }
 }
 
 /** Commander has already printed its help or its error, so this only records the result. */
-function endOfParsing({ result }: App, { exitCode, message }: CommanderError): ExitCode {
+function handleCommanderExit({ result }: App, { exitCode, message }: CommanderError): ExitCode {
   if (exitCode === 0) {
-    result.isAsked = false;
+    result.isJsonRequested = false;
     return exitCodes.done;
   }
   result.addError(swarmError('USAGE', { why: message.replace(/^error: /, '') }));
@@ -53,21 +53,24 @@ function endOfParsing({ result }: App, { exitCode, message }: CommanderError): E
 }
 
 /** Returns the program with the operands and flags of all commands, for the reference in the docs. */
-export async function wholeProgram(app: App): Promise<Command> {
+export async function buildFullProgram(app: App): Promise<Command> {
   const program = buildProgram(app);
-  const completeAll = async (parent: Command, { verbs, nouns = [] }: Pick<Noun, 'verbs' | 'nouns'>): Promise<void> => {
+  const loadAll = async (
+    parent: Command,
+    { verbs, nouns = [] }: Pick<CommandNoun, 'verbs' | 'nouns'>,
+  ): Promise<void> => {
     for (const command of parent.commands) {
-      await completeCommand(command, [...verbs, ...nouns], app);
+      await loadCommand(command, [...verbs, ...nouns], app);
       const group = nouns.find(({ name }) => name === command.name());
-      if (group) await completeAll(command, group);
+      if (group) await loadAll(command, group);
     }
   };
-  await completeAll(program, { verbs: swarmVerbs, nouns });
+  await loadAll(program, { verbs: swarmVerbs, nouns });
   return program;
 }
 
 function buildProgram(app: App): Command {
-  let called: Command | undefined;
+  let calledCommand: Command | undefined;
   const program = new Command('swarm')
     .description(INTRODUCTION)
     .option(
@@ -84,12 +87,15 @@ function buildProgram(app: App): Command {
       writeOut: (text) => app.io.out(text),
       writeErr: (text) => app.io.err(text),
       outputError: (text, write) => {
-        const refusal = withFileOption(withOption(withWords(text, called), called), called);
-        write(withAdvice(refusal, called?.name()));
+        const message = withStackFileSuggestion(
+          withOptionSuggestion(withBooleanValueError(text, calledCommand), calledCommand),
+          calledCommand,
+        );
+        write(withCommandSuggestion(message, calledCommand?.name()));
       },
     });
-  addCommands(program, inHelpOrder([...swarmVerbs, ...nouns]), app, (command) => (called = command));
-  for (const command of program.commands) command.helpGroup(groupOf(command.name()));
+  addCommands(program, sortForHelp([...swarmVerbs, ...nouns]), app, (command) => (calledCommand = command));
+  for (const command of program.commands) command.helpGroup(getHelpGroup(command.name()));
   return program;
 }
 
@@ -97,36 +103,41 @@ function buildProgram(app: App): Command {
  * Registers the name and description of each command. The rest of a command is loaded when it is called, or when its
  * help is requested.
  */
-function addCommands(parent: Command, rows: readonly (Verb | Noun)[], app: App, onCall?: OnCall): void {
-  const complete = async (command: Command): Promise<void> => {
-    await completeCommand(command, rows, app, onCall);
-    onCall?.(command);
+function addCommands(
+  parent: Command,
+  entries: readonly (CommandVerb | CommandNoun)[],
+  app: App,
+  onCommand?: CommandListener,
+): void {
+  const load = async (command: Command): Promise<void> => {
+    await loadCommand(command, entries, app, onCommand);
+    onCommand?.(command);
   };
-  for (const row of rows) {
-    const command = parent.command(row.name).description(row.says);
-    if (!('verbs' in row)) command.aliases(row.aliases ?? []);
+  for (const entry of entries) {
+    const command = parent.command(entry.name).description(entry.description);
+    if (!('verbs' in entry)) command.aliases(entry.aliases ?? []);
   }
-  parent.hook('preSubcommand', (_, command) => complete(command));
-  parent.addCommand(helpCommand(parent, complete));
+  parent.hook('preSubcommand', (_, command) => load(command));
+  parent.addCommand(createHelpCommand(parent, load));
 }
 
 /** Adds the subcommands, operands, flags and action that the command's registry entry defines. */
-async function completeCommand(
+async function loadCommand(
   command: Command,
-  rows: readonly (Verb | Noun)[],
+  entries: readonly (CommandVerb | CommandNoun)[],
   app: App,
-  onCall?: OnCall,
+  onCommand?: CommandListener,
 ): Promise<void> {
-  const row = rows.find(({ name }) => name === command.name());
-  if (row && 'verbs' in row)
-    addCommands(command.enablePositionalOptions(), [...row.verbs, ...(row.nouns ?? [])], app, onCall);
-  if (!row?.load) return;
-  (await row.load())(command, app);
-  addWords(command);
+  const entry = entries.find(({ name }) => name === command.name());
+  if (entry && 'verbs' in entry)
+    addCommands(command.enablePositionalOptions(), [...entry.verbs, ...(entry.nouns ?? [])], app, onCommand);
+  if (!entry?.load) return;
+  (await entry.load())(command, app);
+  addBooleanAliases(command);
 }
 
 /** Replaces commander's own help command, which would not load a command before showing its help. */
-function helpCommand(parent: Command, complete: (command: Command) => Promise<void>): Command {
+function createHelpCommand(parent: Command, load: (command: Command) => Promise<void>): Command {
   return new Command('help')
     .copyInheritedSettings(parent)
     .description('display help for command')
@@ -134,14 +145,16 @@ function helpCommand(parent: Command, complete: (command: Command) => Promise<vo
     .allowExcessArguments()
     .action(async (name: string | undefined) => {
       if (name === undefined) parent.help();
-      const command = parent.commands.find((each) => each.name() === name || each.aliases().includes(name));
+      const command = parent.commands.find(
+        (candidate) => candidate.name() === name || candidate.aliases().includes(name),
+      );
       if (!command) parent.help({ error: true });
-      await complete(command);
+      await load(command);
       command.help();
     });
 }
 
-function describe(error: unknown): string {
+function formatError(error: unknown): string {
   if (error instanceof StackFileError) return error.format();
-  return messageOf(error);
+  return getErrorMessage(error);
 }

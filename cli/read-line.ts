@@ -21,9 +21,9 @@ export async function readSecret(
 ): Promise<string> {
   if (!input.isTTY) return isExact ? readExactText(input) : text(input);
   output.write(prompt);
-  const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const discardedOutput = new Writable({ write: (_chunk, _encoding, done) => done() });
   try {
-    const line = await ask('', input, nowhere); // readline echoes what the user types, so its output is discarded
+    const line = await promptOnTerminal('', input, discardedOutput); // readline echoes what the user types, so its output is discarded
     if (isExact) checkTypedLine(line);
     return line;
   } finally {
@@ -57,31 +57,31 @@ function checkTypedLine(line: string): void {
  * Shows `prompt`, and returns a line that the user types. Returns the first line of `input` if that is not a terminal.
  * Rejects with an AbortError on Ctrl-C. On a terminal, returns "" as soon as `signal` is aborted.
  */
-export async function readLine(prompt: string, input: Input, output: Writable, giveUp?: AbortSignal): Promise<string> {
-  if (input.isTTY) return ask(prompt, input, output, giveUp);
+export async function readLine(prompt: string, input: Input, output: Writable, signal?: AbortSignal): Promise<string> {
+  if (input.isTTY) return promptOnTerminal(prompt, input, output, signal);
   output.write(prompt);
-  let read = '';
+  let buffered = '';
   for await (const chunk of input.setEncoding('utf8') as AsyncIterable<string>) {
-    read += chunk;
+    buffered += chunk;
     if (chunk.includes('\n')) break; // the output of yes(1) has no end
   }
-  const [line = ''] = read.split('\n');
+  const [line = ''] = buffered.split('\n');
   output.write('\n');
   return line;
 }
 
-async function ask(prompt: string, input: Input, output: Writable, giveUp?: AbortSignal): Promise<string> {
-  const lines = createInterface({ input, output, terminal: true });
+async function promptOnTerminal(prompt: string, input: Input, output: Writable, signal?: AbortSignal): Promise<string> {
+  const readline = createInterface({ input, output, terminal: true });
   const stop = new AbortController();
-  lines.once('SIGINT', () => stop.abort());
-  lines.once('close', () => stop.abort()); // Ctrl-D
-  giveUp?.addEventListener('abort', () => stop.abort());
+  readline.once('SIGINT', () => stop.abort());
+  readline.once('close', () => stop.abort()); // Ctrl-D
+  signal?.addEventListener('abort', () => stop.abort());
   try {
-    return await lines.question(prompt, { signal: stop.signal });
+    return await readline.question(prompt, { signal: stop.signal });
   } catch (error) {
-    if (giveUp?.aborted) return '';
+    if (signal?.aborted) return '';
     throw error;
   } finally {
-    lines.close();
+    readline.close();
   }
 }

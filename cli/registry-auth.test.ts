@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { swarmError } from '../lib/errors.js';
 import { runHelper, type HelperResult } from '../host/run-program.js';
-import { registryOf } from '../model/image/reference.js';
-import { registryAuth, type CredentialSources } from './registry-auth.js';
+import { parseImageRegistry } from '../model/image/reference.js';
+import { findRegistryAuth, type CredentialSources } from './registry-auth.js';
 
 const PATH = '/home/me/.docker/config.json';
 
@@ -37,7 +37,7 @@ test('the registry of an image', () => {
     'reg:5000/a/b:1@sha256:00': 'reg:5000',
     'ghcr.io/x/y': 'ghcr.io',
   };
-  for (const [image, server] of Object.entries(table)) assert.equal(registryOf(image), server, image);
+  for (const [image, server] of Object.entries(table)) assert.equal(parseImageRegistry(image), server, image);
 });
 
 test('credentials from auths, also under the URLs that older programs wrote', async () => {
@@ -48,7 +48,7 @@ test('credentials from auths, also under the URLs that older programs wrote', as
     'token.example': { identitytoken: 'T' },
     'none.example': {},
   };
-  const auth = (image: string) => registryAuth(sources({ auths }).io, image);
+  const auth = (image: string) => findRegistryAuth(sources({ auths }).io, image);
   assert.deepEqual(decode(await auth('reg:5000/app')), {
     username: 'me',
     password: 'pa:ss',
@@ -58,7 +58,7 @@ test('credentials from auths, also under the URLs that older programs wrote', as
   assert.deepEqual((decode(await auth('old.example/app')) as { username: string }).username, 'u');
   assert.deepEqual((decode(await auth('token.example/app')) as { identitytoken: string }).identitytoken, 'T');
   for (const image of ['none.example/app', 'other.example/app']) assert.equal(await auth(image), '');
-  assert.equal(await registryAuth(sources(undefined).io, 'nginx'), '');
+  assert.equal(await findRegistryAuth(sources(undefined).io, 'nginx'), '');
 });
 
 test("credentials from a helper: the registry's own helper has priority over the general one", async () => {
@@ -71,18 +71,18 @@ test("credentials from a helper: the registry's own helper has priority over the
     const Username = server === 'reg:5000' ? 'me' : '<token>';
     return { code: 0, output: JSON.stringify({ ServerURL: server, Username, Secret: 'S' }) };
   });
-  assert.deepEqual(decode(await registryAuth(io, 'reg:5000/x')), {
+  assert.deepEqual(decode(await findRegistryAuth(io, 'reg:5000/x')), {
     username: 'me',
     password: 'S',
     serveraddress: 'reg:5000',
   });
   const hub = { identitytoken: 'S', serveraddress: 'https://index.docker.io/v1/' };
-  assert.deepEqual(decode(await registryAuth(io, 'nginx')), hub);
+  assert.deepEqual(decode(await findRegistryAuth(io, 'nginx')), hub);
   assert.deepEqual(asked, ['docker-credential-one get', 'docker-credential-all get']);
 });
 
 test('a helper without credentials is no error, one that fails is, and secrets in its output are not shown', async () => {
-  const ask = (result: HelperResult) => registryAuth(sources({ credsStore: 'x' }, () => result).io, 'nginx');
+  const ask = (result: HelperResult) => findRegistryAuth(sources({ credsStore: 'x' }, () => result).io, 'nginx');
   assert.equal(await ask({ code: 1, output: 'credentials not found in native keychain\n' }), '');
   await assert.rejects(
     ask({ code: 2, output: 'keychain is locked' }),
@@ -95,19 +95,19 @@ test('a helper without credentials is no error, one that fails is, and secrets i
   );
   await assert.rejects(ask({ code: 0, output: '{"Username":"a"}' }), /did not return a Username and a Secret/);
   await assert.rejects(
-    registryAuth(sources({ credsStore: '../x' }).io, 'nginx'),
+    findRegistryAuth(sources({ credsStore: '../x' }).io, 'nginx'),
     /not a valid name of a credential helper/,
   );
 });
 
 test('the error for a damaged configuration names the file', async () => {
-  await assert.rejects(registryAuth(sources('{').io, 'nginx'), new RegExp(`from ${PATH}: `));
+  await assert.rejects(findRegistryAuth(sources('{').io, 'nginx'), new RegExp(`from ${PATH}: `));
   const damaged = sources({ auths: { 'reg:5000': { auth: base64('nocolon') } } });
-  await assert.rejects(registryAuth(damaged.io, 'reg:5000/x'), /not base64 of user:password/);
+  await assert.rejects(findRegistryAuth(damaged.io, 'reg:5000/x'), /not base64 of user:password/);
 });
 
 test('an empty configuration has no credentials, as with Docker', async () => {
-  assert.equal(await registryAuth(sources('\n').io, 'reg:5000/a'), '');
+  assert.equal(await findRegistryAuth(sources('\n').io, 'reg:5000/a'), '');
 });
 
 test('helpers are real programs: input, output, exit code, and a missing program', async () => {
@@ -128,10 +128,10 @@ test('credentials in $DOCKER_AUTH_CONFIG come first, and the file has the others
   });
   const DOCKER_AUTH_CONFIG = JSON.stringify({ auths: { 'reg:5000': { auth: base64('pipeline:1') } } });
   const given = { ...io, env: { ...io.env, DOCKER_AUTH_CONFIG } };
-  const user = async (image: string) => (decode(await registryAuth(given, image)) as { username: string }).username;
+  const user = async (image: string) => (decode(await findRegistryAuth(given, image)) as { username: string }).username;
   assert.deepEqual([await user('reg:5000/app'), await user('other:5000/app')], ['pipeline', 'file']);
   await assert.rejects(
-    registryAuth({ ...io, env: { DOCKER_AUTH_CONFIG: 'hunter2' } }, 'reg:5000/app'),
+    findRegistryAuth({ ...io, env: { DOCKER_AUTH_CONFIG: 'hunter2' } }, 'reg:5000/app'),
     (error: Error) => /from DOCKER_AUTH_CONFIG/.test(error.message) && !/hunter2/.test(error.message),
   );
 });

@@ -5,12 +5,12 @@
  * AuthConfig.
  */
 import { join } from 'node:path';
-import { messageOf, swarmError } from '../lib/errors.js';
+import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { isMissingFile } from '../lib/files.js';
-import { registryOf } from '../model/image/reference.js';
+import { parseImageRegistry } from '../model/image/reference.js';
 import type { Io } from './app.js';
 
-const IN_ENVIRONMENT = 'DOCKER_AUTH_CONFIG';
+const AUTH_ENV_VARIABLE = 'DOCKER_AUTH_CONFIG';
 /**
  * A credential helper returns this as the user name if the secret is an identity token
  * (docker/docker-credential-helpers).
@@ -30,25 +30,26 @@ interface AuthConfig {
 }
 
 /** Returns the encoded credentials for the image's registry, or "" if there are none. Throws REGISTRY_CREDENTIALS. */
-export async function registryAuth(io: CredentialSources, image: string): Promise<string> {
-  const found = given(io, registryOf(image)) ?? (await kept(io, registryOf(image)));
+export async function findRegistryAuth(io: CredentialSources, image: string): Promise<string> {
+  const found =
+    readFromEnvironment(io, parseImageRegistry(image)) ?? (await readFromDockerConfig(io, parseImageRegistry(image)));
   return found ? Buffer.from(JSON.stringify(found)).toString('base64url') : '';
 }
 
 /** Reads $DOCKER_AUTH_CONFIG, with which a CI pipeline passes credentials without a file. */
-function given({ env }: CredentialSources, server: string): AuthConfig | undefined {
-  const text = env[IN_ENVIRONMENT];
+function readFromEnvironment({ env }: CredentialSources, server: string): AuthConfig | undefined {
+  const text = env[AUTH_ENV_VARIABLE];
   return text
-    ? readAuths(asRecord(parseConfig(text, server, IN_ENVIRONMENT)['auths']), server, IN_ENVIRONMENT)
+    ? readAuths(asRecord(parseConfig(text, server, AUTH_ENV_VARIABLE)['auths']), server, AUTH_ENV_VARIABLE)
     : undefined;
 }
 
-async function kept(io: CredentialSources, server: string): Promise<AuthConfig | undefined> {
+async function readFromDockerConfig(io: CredentialSources, server: string): Promise<AuthConfig | undefined> {
   const path = join(io.env['DOCKER_CONFIG'] || join(io.env['HOME'] ?? '/root', '.docker'), 'config.json');
   const config = readConfig(io, server, path);
   const helper = asRecord(config['credHelpers'])[server] ?? config['credsStore'];
   return typeof helper === 'string' && helper !== ''
-    ? askHelper(io, helper, server, path)
+    ? runCredentialHelper(io, helper, server, path)
     : readAuths(asRecord(config['auths']), server, path);
 }
 
@@ -58,7 +59,7 @@ function readConfig(io: CredentialSources, server: string, path: string): Json {
     text = io.readFile(path);
   } catch (error) {
     if (isMissingFile(error)) return {};
-    throw swarmError('REGISTRY_CREDENTIALS', { server, path, detail: messageOf(error) }, { cause: error });
+    throw swarmError('REGISTRY_CREDENTIALS', { server, path, detail: getErrorMessage(error) }, { cause: error });
   }
   return text.trim() === '' ? {} : parseConfig(text, server, path); // touch(1) leaves an empty file
 }
@@ -74,20 +75,20 @@ function parseConfig(text: string, server: string, path: string): Json {
 
 /** A key of `auths` may also be a URL of the registry, as older programs wrote it. */
 function readAuths(auths: Json, server: string, path: string): AuthConfig | undefined {
-  const key = server in auths ? server : Object.keys(auths).find((name) => hostOf(name) === hostOf(server));
+  const key = server in auths ? server : Object.keys(auths).find((name) => extractHost(name) === extractHost(server));
   if (key === undefined) return undefined;
   const entry = asRecord(auths[key]);
-  const text = (name: string): string => (typeof entry[name] === 'string' ? entry[name] : '');
-  const found: AuthConfig = { username: text('username'), password: text('password'), serveraddress: key };
-  if (text('auth') !== '') {
-    const [, user, password] = /^([^:]+):(.*)$/s.exec(Buffer.from(text('auth'), 'base64').toString()) ?? [];
+  const getString = (name: string): string => (typeof entry[name] === 'string' ? entry[name] : '');
+  const found: AuthConfig = { username: getString('username'), password: getString('password'), serveraddress: key };
+  if (getString('auth') !== '') {
+    const [, user, password] = /^([^:]+):(.*)$/s.exec(Buffer.from(getString('auth'), 'base64').toString()) ?? [];
     if (user === undefined || password === undefined) {
       throw swarmError('REGISTRY_CREDENTIALS', { server, path, detail: '"auth" is not base64 of user:password' });
     }
     Object.assign(found, { username: user, password: password.replace(/\0+$/, '') });
   }
-  if (text('identitytoken') !== '') found.identitytoken = text('identitytoken');
-  if (text('registrytoken') !== '') found.registrytoken = text('registrytoken');
+  if (getString('identitytoken') !== '') found.identitytoken = getString('identitytoken');
+  if (getString('registrytoken') !== '') found.registrytoken = getString('registrytoken');
   return found.username || found.identitytoken || found.registrytoken ? found : undefined;
 }
 
@@ -95,35 +96,37 @@ function readAuths(auths: Json, server: string, path: string): AuthConfig | unde
  * Runs docker-credential-<helper>. Its protocol: the server on stdin, and JSON with ServerURL, Username and Secret on
  * stdout.
  */
-async function askHelper(
+async function runCredentialHelper(
   io: CredentialSources,
   helper: string,
   server: string,
   path: string,
 ): Promise<AuthConfig | undefined> {
-  const refuse = (detail: string) => swarmError('REGISTRY_CREDENTIALS', { server, path, detail });
-  if (!/^[\w.-]+$/.test(helper)) throw refuse(`"${helper}" is not a valid name of a credential helper`);
+  const createError = (detail: string) => swarmError('REGISTRY_CREDENTIALS', { server, path, detail });
+  if (!/^[\w.-]+$/.test(helper)) throw createError(`"${helper}" is not a valid name of a credential helper`);
   const program = `docker-credential-${helper}`;
   const { code, output } = await io.runHelper(program, ['get'], server);
   if (code !== 0) {
     if (/credentials not found/.test(output)) return undefined;
-    throw refuse(`${program} ended with ${code === undefined ? 'no answer' : `exit code ${code}`}: ${output.trim()}`);
+    throw createError(
+      `${program} ended with ${code === undefined ? 'no answer' : `exit code ${code}`}: ${output.trim()}`,
+    );
   }
-  let answer: Json;
+  let response: Json;
   try {
-    answer = asRecord(JSON.parse(output));
+    response = asRecord(JSON.parse(output));
   } catch {
-    throw refuse(`${program} did not answer with JSON`); // the output may contain a secret
+    throw createError(`${program} did not answer with JSON`); // the output may contain a secret
   }
-  const { Username: username, Secret: secret } = answer;
+  const { Username: username, Secret: secret } = response;
   if (typeof username !== 'string' || typeof secret !== 'string')
-    throw refuse(`${program} did not return a Username and a Secret`);
+    throw createError(`${program} did not return a Username and a Secret`);
   if (username === '' && secret === '') return undefined;
   if (username === TOKEN_USER) return { identitytoken: secret, serveraddress: server };
   return { username, password: secret, serveraddress: server };
 }
 
-const hostOf = (name: string): string => name.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '');
+const extractHost = (name: string): string => name.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '');
 
 function asRecord(value: unknown): Json {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Json) : {};

@@ -2,16 +2,21 @@
  * All commands, with the description that help lists for each. A verb is a command, such as `ls`, and a noun is a group
  * of commands, such as `service`. The rest of a command is loaded only when it is called.
  */
-import type { PayloadKind } from './commands/payload/kind.js';
+import type { PayloadClient } from './commands/payload/kind.js';
 import type { AddCommand } from './commands/shared.js';
-import type { Noun, Verb } from './verb.js';
+import type { CommandNoun, CommandVerb } from './verb.js';
 
 /** Defines a command whose file exports `addCommand`. */
-function verb(name: string, says: string, file: () => Promise<{ addCommand: AddCommand }>, ...aliases: string[]): Verb {
-  return { name, aliases, says, load: async () => (await file()).addCommand };
+function verb(
+  name: string,
+  description: string,
+  file: () => Promise<{ addCommand: AddCommand }>,
+  ...aliases: string[]
+): CommandVerb {
+  return { name, aliases, description, load: async () => (await file()).addCommand };
 }
 
-export const swarmVerbs: readonly Verb[] = [
+export const swarmVerbs: readonly CommandVerb[] = [
   verb('ca', 'Display and rotate the root CA', () => import('./commands/swarm/ca.js')),
   verb(
     'check',
@@ -75,7 +80,7 @@ export const swarmVerbs: readonly Verb[] = [
   verb('top', 'Display the running processes of a task on any node', () => import('./commands/container/top.js')),
   {
     name: 'completion',
-    says: 'Print a script that completes commands and names in your shell',
+    description: 'Print a script that completes commands and names in your shell',
     load: async () => (await import('./commands/completion.js')).addCompletion({ swarmVerbs, nouns }),
   },
   verb('info', 'Display the state of this node', () => import('./commands/swarm/info.js')),
@@ -83,7 +88,7 @@ export const swarmVerbs: readonly Verb[] = [
   verb('version', 'Show the versions of this command and of swarmd', () => import('./commands/swarm/version.js')),
 ];
 
-const nodeVerbs: readonly Verb[] = [
+const nodeVerbs: readonly CommandVerb[] = [
   verb('add', 'Install swarm-ts on hosts by ssh, and make them nodes', () => import('./commands/node/add.js')),
   verb(
     'clear-logs',
@@ -102,17 +107,17 @@ const nodeVerbs: readonly Verb[] = [
   verb('update', 'Update a node', () => import('./commands/node/update.js')),
   {
     name: 'promote',
-    says: 'Promote one or more nodes to manager in the swarm',
+    description: 'Promote one or more nodes to manager in the swarm',
     load: async () => (await import('./commands/node/role.js')).addNodePromote,
   },
   {
     name: 'demote',
-    says: 'Demote one or more nodes from manager in the swarm',
+    description: 'Demote one or more nodes from manager in the swarm',
     load: async () => (await import('./commands/node/role.js')).addNodeDemote,
   },
 ];
 
-const serviceVerbs: readonly Verb[] = [
+const serviceVerbs: readonly CommandVerb[] = [
   verb('create', 'Create a new service', () => import('./commands/service/create.js')),
   verb('history', 'List the revisions of a service', () => import('./commands/service/history.js')),
   verb(
@@ -138,18 +143,18 @@ const serviceVerbs: readonly Verb[] = [
   verb('scale', 'Scale one or multiple replicated services', () => import('./commands/service/scale.js')),
   {
     name: 'start',
-    says: 'Start one or more stopped services',
+    description: 'Start one or more stopped services',
     load: async () => (await import('./commands/service/stop-start.js')).addServiceStart,
   },
   {
     name: 'stop',
-    says: 'Stop one or more services, and keep their specifications',
+    description: 'Stop one or more services, and keep their specifications',
     load: async () => (await import('./commands/service/stop-start.js')).addServiceStop,
   },
   verb('update', 'Update a service', () => import('./commands/service/update.js')),
 ];
 
-const stackVerbs: readonly Verb[] = [
+const stackVerbs: readonly CommandVerb[] = [
   verb('backup', 'Back up a whole stack now', () => import('./commands/stack/backup.js')),
   verb('backups', 'List or delete the backup sets of stacks', () => import('./commands/stack/backups.js')),
   verb('cancel', 'Cancel the backup or restore of a stack', () => import('./commands/stack/cancel.js')),
@@ -176,17 +181,17 @@ const stackVerbs: readonly Verb[] = [
   verb('services', 'List the services in the stack', () => import('./commands/stack/services.js')),
   {
     name: 'start',
-    says: 'Start the stopped services of a stack',
+    description: 'Start the stopped services of a stack',
     load: async () => (await import('./commands/stack/stop-start.js')).addStackStart,
   },
   {
     name: 'stop',
-    says: 'Stop all services of a stack, and keep everything else',
+    description: 'Stop all services of a stack, and keep everything else',
     load: async () => (await import('./commands/stack/stop-start.js')).addStackStop,
   },
 ];
 
-const networkVerbs: readonly Verb[] = [
+const networkVerbs: readonly CommandVerb[] = [
   verb('create', 'Create a network', () => import('./commands/network/create.js')),
   verb('grow', 'Add addresses to the ingress network', () => import('./commands/network/grow.js')),
   verb(
@@ -204,33 +209,33 @@ const networkVerbs: readonly Verb[] = [
   ),
 ];
 
-const volumeVerbs: readonly Verb[] = [
+const volumeVerbs: readonly CommandVerb[] = [
   verb('backup', 'Back up a volume now', () => import('./commands/volume/backup.js')),
   verb('backups', 'List backups, and show whether they work', () => import('./commands/volume/backups.js')),
   {
     name: 'cancel',
-    says: 'Stop the move, backup or restore of a volume',
+    description: 'Stop the move, backup or restore of a volume',
     load: async () => (await import('./commands/volume/cancel.js')).addVolumeCancel,
   },
   {
     name: 'cp',
-    says: 'Copy a volume to another node, to a file, or from a file',
+    description: 'Copy a volume to another node, to a file, or from a file',
     load: async () => (await import('./commands/volume/cp.js')).addVolumeCp,
   },
   {
     name: 'inspect',
-    says: 'Show where the copies of a volume are, and its backups and operations',
+    description: 'Show where the copies of a volume are, and its backups and operations',
     load: async () => (await import('./commands/volume/inspect.js')).addVolumeInspect,
   },
   {
     name: 'ls',
     aliases: ['list'],
-    says: 'List the volumes of all nodes',
+    description: 'List the volumes of all nodes',
     load: async () => (await import('./commands/volume/ls.js')).addVolumeLs,
   },
   {
     name: 'move',
-    says: 'Move a volume and its tasks to another node, with a short pause',
+    description: 'Move a volume and its tasks to another node, with a short pause',
     load: async () => (await import('./commands/volume/move.js')).addVolumeMove,
   },
   verb(
@@ -241,19 +246,19 @@ const volumeVerbs: readonly Verb[] = [
   {
     name: 'rm',
     aliases: ['remove'],
-    says: 'Remove copies of volumes from nodes',
+    description: 'Remove copies of volumes from nodes',
     load: async () => (await import('./commands/volume/rm.js')).addVolumeRm,
   },
   {
     name: 'use',
-    says: 'Choose which copy of a volume its tasks use',
+    description: 'Choose which copy of a volume its tasks use',
     load: async () => (await import('./commands/volume/use.js')).addVolumeUse,
   },
 ];
 
-const stackEnv: Noun = {
+const stackEnv: CommandNoun = {
   name: 'env',
-  says: "Keep a stack's variables in the cluster, instead of a .env file",
+  description: "Keep a stack's variables in the cluster, instead of a .env file",
   verbs: [
     verb('import', 'Store the variables of an env file', () => import('./commands/stack/env/import.js')),
     verb('ls', 'List the stored variables, and who uses them', () => import('./commands/stack/env/ls.js'), 'list'),
@@ -266,9 +271,9 @@ const stackEnv: Noun = {
   ],
 };
 
-const volumeTarget: Noun = {
+const volumeTarget: CommandNoun = {
   name: 'target',
-  says: 'Manage backup targets (S3, SFTP or a folder)',
+  description: 'Manage backup targets (S3, SFTP or a folder)',
   verbs: [
     verb('check', 'Test whether a node can use a target', () => import('./commands/backup-target/check.js')),
     verb('create', 'Add a target for backups, and test it', () => import('./commands/backup-target/create.js')),
@@ -279,7 +284,7 @@ const volumeTarget: Noun = {
   ],
 };
 
-const alertVerbs: readonly Verb[] = [
+const alertVerbs: readonly CommandVerb[] = [
   verb('add', 'Add a channel for alerts, and test it', () => import('./commands/alert/add.js')),
   verb('ls', 'List channels with their last delivery or failure', () => import('./commands/alert/ls.js'), 'list'),
   verb('rm', 'Remove one or more channels', () => import('./commands/alert/rm.js'), 'remove'),
@@ -293,7 +298,7 @@ const alertVerbs: readonly Verb[] = [
   verb('test', 'Send a test message to channels', () => import('./commands/alert/send-test.js')),
 ];
 
-const routeVerbs: readonly Verb[] = [
+const routeVerbs: readonly CommandVerb[] = [
   verb('ca', 'Print the root CA certificate for private host names', () => import('./commands/route/ca.js')),
   verb('ls', 'List routes with their tasks and certificates', () => import('./commands/route/ls.js'), 'list'),
   verb(
@@ -303,7 +308,7 @@ const routeVerbs: readonly Verb[] = [
   ),
 ];
 
-const dnsVerbs: readonly Verb[] = [
+const dnsVerbs: readonly CommandVerb[] = [
   verb('add', 'Add a DNS zone with its credential, and test it', () => import('./commands/dns/add.js')),
   verb('ls', 'List the managed DNS names and their addresses', () => import('./commands/dns/ls.js'), 'list'),
   verb('rm', 'Stop managing a zone. Its records stay', () => import('./commands/dns/rm.js'), 'remove'),
@@ -311,13 +316,13 @@ const dnsVerbs: readonly Verb[] = [
   verb('update', 'Change the credential or the settings of a zone', () => import('./commands/dns/update.js')),
 ];
 
-const accessVerbs: readonly Verb[] = [
+const accessVerbs: readonly CommandVerb[] = [
   verb('add', 'Create credentials with a name and a role', () => import('./commands/access/add.js')),
   verb('ls', 'List who has access, by certificate or to the web UI', () => import('./commands/access/ls.js'), 'list'),
   verb('revoke', 'Revoke the certificates and sign-ins of a name', () => import('./commands/access/revoke.js'), 'rm'),
 ];
 
-const apiVerbs: readonly Verb[] = [
+const apiVerbs: readonly CommandVerb[] = [
   verb(
     'cert',
     'Create a client certificate for using the Docker API over the network',
@@ -326,7 +331,7 @@ const apiVerbs: readonly Verb[] = [
   verb('revoke', 'Revoke all certificates for the Docker API', () => import('./commands/api/revoke.js')),
 ];
 
-const ui: Noun = {
+const ui: CommandNoun = {
   ...verb('ui', 'Serve the web UI (dashboard)', () => import('./commands/ui/serve.js')),
   verbs: [
     verb('token', 'Create a link that signs somebody in to the shared web UI', () => import('./commands/ui/token.js')),
@@ -335,12 +340,12 @@ const ui: Noun = {
   ],
 };
 
-const imageVerbs: readonly Verb[] = [
+const imageVerbs: readonly CommandVerb[] = [
   verb('prune', 'Remove unused images from all nodes', () => import('./commands/image/prune.js')),
   verb('push', 'Copy images from this host to all nodes, without a registry', () => import('./commands/image/push.js')),
 ];
 
-const migrateVerbs: readonly Verb[] = [
+const migrateVerbs: readonly CommandVerb[] = [
   verb('load', 'Create the saved objects of a Docker Swarm in this swarm', () => import('./commands/migrate/load.js')),
   verb(
     'save',
@@ -349,7 +354,7 @@ const migrateVerbs: readonly Verb[] = [
   ),
 ];
 
-const taskVerbs: readonly Verb[] = [
+const taskVerbs: readonly CommandVerb[] = [
   verb('inspect', 'Display detailed information on one or more tasks', () => import('./commands/task/inspect.js')),
   verb(
     'why',
@@ -358,38 +363,38 @@ const taskVerbs: readonly Verb[] = [
   ),
 ];
 
-function payloadVerbs(word: PayloadKind['word']): Verb[] {
-  const kind = async () => (await import('./commands/payload/kind.js')).payloadKinds[word];
+function createPayloadVerbs(kindName: PayloadClient['noun']): CommandVerb[] {
+  const loadClient = async () => (await import('./commands/payload/kind.js')).payloadClients[kindName];
   return [
     {
       name: 'create',
-      says:
-        word === 'secret'
+      description:
+        kindName === 'secret'
           ? 'Create a secret from a file or standard input'
           : 'Create a config from a file or standard input',
-      load: async () => (await import('./commands/payload/create.js')).addPayloadCreate(await kind()),
+      load: async () => (await import('./commands/payload/create.js')).addPayloadCreate(await loadClient()),
     },
     {
       name: 'inspect',
-      says: `Display detailed information on one or more ${word}s`,
-      load: async () => (await import('./commands/payload/inspect.js')).addPayloadInspect(await kind()),
+      description: `Display detailed information on one or more ${kindName}s`,
+      load: async () => (await import('./commands/payload/inspect.js')).addPayloadInspect(await loadClient()),
     },
     {
       name: 'ls',
       aliases: ['list'],
-      says: `List ${word}s`,
-      load: async () => (await import('./commands/payload/ls.js')).addPayloadLs(await kind()),
+      description: `List ${kindName}s`,
+      load: async () => (await import('./commands/payload/ls.js')).addPayloadLs(await loadClient()),
     },
     {
       name: 'rm',
       aliases: ['remove'],
-      says: `Remove one or more ${word}s`,
-      load: async () => (await import('./commands/payload/rm.js')).addPayloadRm(await kind()),
+      description: `Remove one or more ${kindName}s`,
+      load: async () => (await import('./commands/payload/rm.js')).addPayloadRm(await loadClient()),
     },
   ];
 }
 
-const contextVerbs: readonly Verb[] = [
+const contextVerbs: readonly CommandVerb[] = [
   verb(
     'create',
     'Keep the managers and credentials of a swarm under a name',
@@ -406,27 +411,27 @@ const contextVerbs: readonly Verb[] = [
   verb('use', 'Choose the swarm for later commands', () => import('./commands/context/use.js')),
 ];
 
-export const nouns: readonly Noun[] = [
+export const nouns: readonly CommandNoun[] = [
   ui,
-  { name: 'node', says: 'Add, list, drain and remove nodes', verbs: nodeVerbs },
-  { name: 'service', says: 'Inspect, scale and change single services', verbs: serviceVerbs },
+  { name: 'node', description: 'Add, list, drain and remove nodes', verbs: nodeVerbs },
+  { name: 'service', description: 'Inspect, scale and change single services', verbs: serviceVerbs },
   {
     name: 'stack',
-    says: 'Deploy Docker Compose files, list their releases, and roll back',
+    description: 'Deploy Docker Compose files, list their releases, and roll back',
     verbs: stackVerbs,
     nouns: [stackEnv],
   },
-  { name: 'route', says: 'Manage the routes of the built-in reverse proxy', verbs: routeVerbs },
-  { name: 'dns', says: 'Manage the DNS records of routes, with failover', verbs: dnsVerbs },
-  { name: 'network', says: 'Manage networks', verbs: networkVerbs },
-  { name: 'secret', says: 'Manage secrets', verbs: payloadVerbs('secret') },
-  { name: 'config', says: 'Manage configs', verbs: payloadVerbs('config') },
-  { name: 'task', says: 'Inspect tasks, and explain why they wait', verbs: taskVerbs },
-  { name: 'image', says: 'Manage images on all nodes', verbs: imageVerbs },
-  { name: 'volume', says: 'List, back up, restore and move volumes', verbs: volumeVerbs, nouns: [volumeTarget] },
-  { name: 'alert', says: 'Manage alert channels and silences', verbs: alertVerbs },
-  { name: 'access', says: 'Manage role-based access control (RBAC)', verbs: accessVerbs },
-  { name: 'api', says: 'Make and revoke unnamed certificates (prefer "access")', verbs: apiVerbs },
-  { name: 'context', says: 'Manage named connections to swarms', verbs: contextVerbs },
-  { name: 'migrate', says: 'Move from a Docker Swarm', verbs: migrateVerbs },
+  { name: 'route', description: 'Manage the routes of the built-in reverse proxy', verbs: routeVerbs },
+  { name: 'dns', description: 'Manage the DNS records of routes, with failover', verbs: dnsVerbs },
+  { name: 'network', description: 'Manage networks', verbs: networkVerbs },
+  { name: 'secret', description: 'Manage secrets', verbs: createPayloadVerbs('secret') },
+  { name: 'config', description: 'Manage configs', verbs: createPayloadVerbs('config') },
+  { name: 'task', description: 'Inspect tasks, and explain why they wait', verbs: taskVerbs },
+  { name: 'image', description: 'Manage images on all nodes', verbs: imageVerbs },
+  { name: 'volume', description: 'List, back up, restore and move volumes', verbs: volumeVerbs, nouns: [volumeTarget] },
+  { name: 'alert', description: 'Manage alert channels and silences', verbs: alertVerbs },
+  { name: 'access', description: 'Manage role-based access control (RBAC)', verbs: accessVerbs },
+  { name: 'api', description: 'Make and revoke unnamed certificates (prefer "access")', verbs: apiVerbs },
+  { name: 'context', description: 'Manage named connections to swarms', verbs: contextVerbs },
+  { name: 'migrate', description: 'Move from a Docker Swarm', verbs: migrateVerbs },
 ];

@@ -20,7 +20,7 @@ Example (the manual's tutorial leads on to production):
   swarm status                      # check its health`;
 
 /** Returns the heading under which help lists a top-level command. */
-export const groupOf = (name: string): string =>
+export const getHelpGroup = (name: string): string =>
   must(
     Object.keys(GROUPS).find((group) => GROUPS[group]?.includes(name)),
     `the group of the command "${name}"`,
@@ -28,5 +28,5 @@ export const groupOf = (name: string): string =>
 
 const ORDER = Object.values(GROUPS).flat();
 
-export const inHelpOrder = <Row extends { name: string }>(rows: readonly Row[]): Row[] =>
+export const sortForHelp = <Row extends { name: string }>(rows: readonly Row[]): Row[] =>
   rows.toSorted((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));

@@ -6,19 +6,19 @@ import { join } from 'node:path';
 import { SystemClock } from '../lib/clock.js';
 import { DAEMON_FLAGS } from '../host/daemon-flags.js';
 import { swarmError } from '../lib/errors.js';
-import { waitForFarHosts } from '../lib/far-hosts.js';
+import { raiseConnectAttemptTimeout } from '../lib/connect-timeout.js';
 import { limits } from '../lib/limits.js';
 import { SystemRandom } from '../lib/random.js';
 import { BUILD } from '../lib/version.js';
 import type { Io } from './app.js';
 import { exitCodes } from './exit-codes.js';
-import { nodejsOrigin } from './hosts/runtime/origin.js';
+import { getNodejsOrigin } from './hosts/runtime/origin.js';
 import { run } from './program.js';
-import type { Size } from './terminal.js';
+import type { TerminalSize } from './terminal.js';
 import { decodeText } from '../lib/decode-text.js';
 
 /** Runs `read`, and converts its error to FILE_UNREADABLE. */
-function reading<T>(path: string, read: () => T): T {
+function withFileError<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -30,16 +30,16 @@ function reading<T>(path: string, read: () => T): T {
 const CHUNK_BYTES = 1024 * 1024;
 
 /** Returns at most `maxBytes` from the beginning of a file, which may be an endless device. */
-function readBytes(path: string, most: number): Uint8Array {
-  return reading(path, () => {
+function readBytes(path: string, maxBytes: number): Uint8Array {
+  return withFileError(path, () => {
     const fd = openSync(path, 'r');
     try {
       const chunks: Buffer[] = [];
       let length = 0;
-      for (let got = -1; got !== 0 && length < most; length += got) {
-        const chunk = Buffer.alloc(Math.min(most - length, CHUNK_BYTES));
-        got = readSync(fd, chunk, 0, chunk.length, null);
-        chunks.push(chunk.subarray(0, got));
+      for (let bytesRead = -1; bytesRead !== 0 && length < maxBytes; length += bytesRead) {
+        const chunk = Buffer.alloc(Math.min(maxBytes - length, CHUNK_BYTES));
+        bytesRead = readSync(fd, chunk, 0, chunk.length, null);
+        chunks.push(chunk.subarray(0, bytesRead));
       }
       return Buffer.concat(chunks);
     } finally {
@@ -48,32 +48,36 @@ function readBytes(path: string, most: number): Uint8Array {
   });
 }
 
-async function readStdinBytes(most: number): Promise<Uint8Array> {
+async function readStdinBytes(maxBytes: number): Promise<Uint8Array> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
     chunks.push(chunk);
     length += chunk.length;
-    if (length >= most) break;
+    if (length >= maxBytes) break;
   }
-  return Buffer.concat(chunks).subarray(0, most);
+  return Buffer.concat(chunks).subarray(0, maxBytes);
 }
 
-const TEXT_MAX = limits.text_file_bytes_max;
+const TEXT_BYTES_MAX = limits.text_file_bytes_max;
 
 /** Throws FILE_UNREADABLE if a file is larger than any real text, or is not text. */
-function asText(path: string, bytes: Uint8Array): string {
-  const decoded = bytes.length > TEXT_MAX ? { error: `it is larger than ${TEXT_MAX} bytes` } : decodeText(bytes);
+function decodeTextFile(path: string, bytes: Uint8Array): string {
+  const decoded =
+    bytes.length > TEXT_BYTES_MAX ? { error: `it is larger than ${TEXT_BYTES_MAX} bytes` } : decodeText(bytes);
   if ('text' in decoded) return decoded.text;
   throw swarmError('FILE_UNREADABLE', { path, detail: decoded.error });
 }
 
 /** Some terminals report a size of 0. */
-const terminalSize = (): Size => ({ rows: process.stderr.rows || 24, columns: process.stderr.columns || 80 });
+const getTerminalSize = (): TerminalSize => ({
+  rows: process.stderr.rows || 24,
+  columns: process.stderr.columns || 80,
+});
 
 const runHelper: Io['runHelper'] = async (...call) => (await import('../host/run-program.js')).runHelper(...call);
 
-const STOPS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 let stoppedBy: NodeJS.Signals | undefined;
 
 const io: Io = {
@@ -82,23 +86,23 @@ const io: Io = {
     for (const stream of [process.stdout, process.stderr]) if (stream.writableNeedDrain) await once(stream, 'drain');
   },
   err: (data) => void process.stderr.write(data),
-  ...(process.stderr.isTTY ? { terminalSize } : {}),
+  ...(process.stderr.isTTY ? { terminalSize: getTerminalSize } : {}),
   isOnTerminal: process.stdout.isTTY && process.stderr.isTTY,
   hasColours: process.stdout.isTTY && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb',
   env: process.env,
-  nodejsOrigin: nodejsOrigin(process.env),
+  nodejsOrigin: getNodejsOrigin(process.env),
   cwd: process.cwd(),
   clock: new SystemClock(),
   random: new SystemRandom(),
-  readFile: (path) => asText(path, readBytes(path, TEXT_MAX + 1)),
+  readFile: (path) => decodeTextFile(path, readBytes(path, TEXT_BYTES_MAX + 1)),
   readBytes,
-  isFolder: (path) => reading(path, () => statSync(path).isDirectory()),
-  readStdin: async () => asText('-', await readStdinBytes(TEXT_MAX + 1)),
+  isFolder: (path) => withFileError(path, () => statSync(path).isDirectory()),
+  readStdin: async () => decodeTextFile('-', await readStdinBytes(TEXT_BYTES_MAX + 1)),
   readStdinBytes,
   // Few commands run programs or prompt the user, so that code is imported lazily.
   runHelper,
-  readLine: async (prompt, giveUp) =>
-    (await import('./read-line.js')).readLine(prompt, process.stdin, process.stderr, giveUp),
+  readLine: async (prompt, signal) =>
+    (await import('./read-line.js')).readLine(prompt, process.stdin, process.stderr, signal),
   readSecret: async (prompt, options) =>
     (await import('./read-line.js')).readSecret(prompt, process.stdin, process.stderr, options),
   onInterrupt: (listener) => {
@@ -106,20 +110,20 @@ const io: Io = {
     return () => void process.off('SIGINT', listener);
   },
   onStop: (listener) => {
-    const forget = (): void => STOPS.forEach((signal) => process.off(signal, stop));
+    const removeListeners = (): void => STOP_SIGNALS.forEach((signal) => process.off(signal, stop));
     const stop = (signal: NodeJS.Signals): void => {
-      forget(); // a second signal kills the process
+      removeListeners(); // a second signal kills the process
       stoppedBy = signal;
       listener();
     };
-    for (const signal of STOPS) process.on(signal, stop);
-    return forget;
+    for (const signal of STOP_SIGNALS) process.on(signal, stop);
+    return removeListeners;
   },
-  terminal: async () => (await import('./terminal.js')).ownTerminal(),
+  terminal: async () => (await import('./terminal.js')).getProcessTerminal(),
   version: BUILD,
   ...(existsSync('/run/systemd/system') ? { unitFolder: '/etc/systemd/system' } : {}), // sd_booted(3)
   checkHost: async (engine, stateDir) => {
-    const [{ checkHost }, { checkNetworks }, { hostView }] = await Promise.all([
+    const [{ checkHost }, { checkNetworks }, { createHostView: hostView }] = await Promise.all([
       import('../host/check.js'),
       import('../host/check-networks.js'),
       import('../host/view.js'),
@@ -132,20 +136,20 @@ const io: Io = {
 };
 
 /** EPIPE is not an error: a reader that has seen enough, such as `head`, closes the pipe. */
-function outputFailed({ code, message }: NodeJS.ErrnoException): never {
+function exitOnOutputError({ code, message }: NodeJS.ErrnoException): never {
   if (code === 'EPIPE') process.exit(0);
   process.stderr.write(`Error: cannot write standard output: ${message}\n`);
   process.exit(1);
 }
-process.stdout.on('error', outputFailed);
+process.stdout.on('error', exitOnOutputError);
 // Retry short writes: Node.js calls write(2) only once for a file, and does not check how much of the data a full disk
 // has accepted.
 if (fstatSync(process.stdout.fd).isFile()) {
   process.stdout._write = (chunk: Buffer, _encoding, done) => {
     try {
-      for (let at = 0; at < chunk.length;) at += writeSync(process.stdout.fd, chunk, at);
+      for (let offset = 0; offset < chunk.length;) offset += writeSync(process.stdout.fd, chunk, offset);
     } catch (error) {
-      outputFailed(error as NodeJS.ErrnoException);
+      exitOnOutputError(error as NodeJS.ErrnoException);
     }
     done();
   };
@@ -154,7 +158,7 @@ if (fstatSync(process.stdout.fd).isFile()) {
 // Exiting explicitly when the event loop is empty saves the time that Node.js would spend freeing its heap. If no exit
 // code is set by then, the loop has run dry while the command was still waiting, which is a failure.
 process.once('beforeExit', () => process.exit(process.exitCode ?? exitCodes.failed));
-waitForFarHosts();
+raiseConnectAttemptTimeout();
 void run(process.argv.slice(2), io).then((code) => {
   // After a signal, use the exit code that shells report for a program killed by that signal.
   process.exitCode = stoppedBy && code === exitCodes.interrupted ? 128 + constants.signals[stoppedBy] : code;

@@ -28,8 +28,8 @@ async function leave(t: TestContext, leavesAt: number) {
     const listed = decodeURIComponent(url).includes('node.id=n1') ? running.map(({ name }) => ({ Id: name })) : [];
     response.end(JSON.stringify(one ? { Name: `/${one.name}`, Config } : listed));
   });
-  const patience = { noticeMs: 60 * MINUTE, answerMs: 60 * MINUTE };
-  return { ...(await fake.swarm(['leave', '--force'], { clock, patience })), took: clock.monotonic() };
+  const timeouts = { noticeMs: 60 * MINUTE, responseMs: 60 * MINUTE };
+  return { ...(await fake.swarm(['leave', '--force'], { clock, timeouts })), took: clock.monotonic() };
 }
 
 test('leave: it names the tasks that it waits for, and waits as long as their grace periods', async (t) => {

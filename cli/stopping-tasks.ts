@@ -1,16 +1,16 @@
 /** Shows which tasks `swarm leave` is waiting for. */
 import { json } from 'node:stream/consumers';
-import { isOfTask } from '../engine/own-containers.js';
+import { isTaskContainer } from '../engine/own-containers.js';
 import { millisToNanos, sleep, type Millis } from '../lib/clock.js';
-import type { Query } from '../engine/client.js';
+import type { UrlQuery } from '../engine/client.js';
 import { swarmError } from '../lib/errors.js';
 import { formatDuration } from '../lib/units.js';
 import type { App } from './app.js';
-import { unary } from './call.js';
-import { dockerClient } from './containers/engine.js';
-import { someOf } from '../lib/some-of.js';
+import { callUnary } from './call.js';
+import { createDockerClient } from './containers/engine.js';
+import { formatShortList } from '../lib/short-list.js';
 
-const LOOK_MS: Millis = 5_000;
+const POLL_INTERVAL_MS: Millis = 5_000;
 const NODE_LABEL = 'com.docker.swarm.node.id';
 
 interface StoppingTask {
@@ -26,44 +26,44 @@ interface StoppingTask {
 export async function followStoppingTasks(app: App, timeout: Millis, signal: AbortSignal): Promise<never> {
   const { io } = app;
   const startedAt = io.clock.monotonic();
-  let longest: Millis = 0;
-  let shown = '';
-  while (io.clock.monotonic() - startedAt < timeout + longest) {
-    await sleep(io.clock, LOOK_MS, signal);
+  let longestGrace: Millis = 0;
+  let lastLine = '';
+  while (io.clock.monotonic() - startedAt < timeout + longestGrace) {
+    await sleep(io.clock, POLL_INTERVAL_MS, signal);
     // Ignore errors, such as for a container that has just been removed: the node leaves anyway.
-    const tasks = await runningTasks(app, signal).catch(() => []);
-    const line = lineAbout(tasks);
-    if (tasks.length === 0 || line === shown) continue;
-    longest = Math.max(longest, ...tasks.map(({ grace }) => grace));
-    io.err((shown = line));
+    const tasks = await listRunningTasks(app, signal).catch(() => []);
+    const line = formatWaitingLine(tasks);
+    if (tasks.length === 0 || line === lastLine) continue;
+    longestGrace = Math.max(longestGrace, ...tasks.map(({ grace }) => grace));
+    io.err((lastLine = line));
   }
   throw swarmError('OUTCOME_UNKNOWN', { why: 'swarmd has not answered in time', command: 'swarm info' });
 }
 
-function lineAbout(tasks: readonly StoppingTask[]): string {
-  const named = tasks
+function formatWaitingLine(tasks: readonly StoppingTask[]): string {
+  const descriptions = tasks
     .toSorted((a, b) => b.grace - a.grace || a.name.localeCompare(b.name))
     .map(({ name, grace }) => `${name} (grace period ${formatDuration(millisToNanos(grace))})`);
-  return `Waiting for ${someOf(named)} to stop. "docker kill NAME" ends a task at once.\n`;
+  return `Waiting for ${formatShortList(descriptions)} to stop. "docker kill NAME" ends a task at once.\n`;
 }
 
-async function runningTasks({ endpoint, local }: App, signal: AbortSignal): Promise<StoppingTask[]> {
-  const engine = dockerClient(endpoint, { timeout: LOOK_MS, keepAlive: false });
-  const get = async <Answer>(path: string, query: Query = {}): Promise<Answer> =>
-    (await json(await engine.stream('GET', path, { query, signal }))) as Answer;
-  const { node_id: id } = await unary(local, 'GetStatus', {});
+async function listRunningTasks({ endpoint, local }: App, signal: AbortSignal): Promise<StoppingTask[]> {
+  const engine = createDockerClient(endpoint, { timeout: POLL_INTERVAL_MS, keepAlive: false });
+  const get = async <Body>(path: string, query: UrlQuery = {}): Promise<Body> =>
+    (await json(await engine.stream('GET', path, { query, signal }))) as Body;
+  const { node_id: id } = await callUnary(local, 'GetStatus', {});
   const label = id === '' ? NODE_LABEL : `${NODE_LABEL}=${id}`; // a locked manager reports no node id
   const containers = await get<{ Id: string }[]>('/containers/json', { filters: { label: [label] } });
   const tasks: StoppingTask[] = [];
   for (const { Id } of containers) {
-    const { Name, Config } = await get<Inspected>(`/containers/${Id}/json`);
+    const { Name, Config } = await get<ContainerInspectResponse>(`/containers/${Id}/json`);
     const name = Name.slice(1);
-    if (isOfTask({ name, labels: Config.Labels })) tasks.push({ name, grace: (Config.StopTimeout ?? 0) * 1000 });
+    if (isTaskContainer({ name, labels: Config.Labels })) tasks.push({ name, grace: (Config.StopTimeout ?? 0) * 1000 });
   }
   return tasks;
 }
 
-interface Inspected {
+interface ContainerInspectResponse {
   /** Begins with a slash. */
   Name: string;
   /** `StopTimeout` is in seconds. */

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import test, { afterEach, beforeEach, type TestContext } from 'node:test';
 import type { Millis } from '../lib/clock.js';
 import type { Io } from './app.js';
-import { ensureDaemon, type DaemonOptions } from './daemon.js';
-import { serviceAt, unitText } from './system-service.js';
+import { ensureDaemon, type DaemonStartOptions } from './daemon.js';
+import { findUnitBySocket, renderUnitFile } from './system-service.js';
 import { FakeSwarm } from './testing/fake-swarm.js';
 import { HurriedClock } from './testing/hurried-clock.js';
 
@@ -21,7 +21,7 @@ afterEach(() => fake.stop());
 
 /** Runs `ensureDaemon` on a host whose systemd starts `daemon` in `startTime`. Returns the commands that were run. */
 async function ensureOn(
-  options: Partial<DaemonOptions>,
+  options: Partial<DaemonStartOptions>,
   daemon: () => void,
   /** How often the daemon ends between two questions. */
   restarts = 0,
@@ -112,7 +112,7 @@ test('service: a unit that the user wrote is started as it is', async (t) => {
 
 test('service: leave says what stays, and how to remove it', async () => {
   const path = join(units, 'swarmd.service');
-  await writeFile(path, unitText(['node', 'main.js', '--host', fake.host, '--state-dir', '/x']));
+  await writeFile(path, renderUnitFile(['node', 'main.js', '--host', fake.host, '--state-dir', '/x']));
   const { err } = await fake.swarm(['leave', '--force'], { unitFolder: units });
   assert.ok(err.includes(`systemctl disable --now swarmd && rm ${path}`), err);
   assert.doesNotMatch((await fake.swarm(['leave', '--force'])).err, /systemctl/);
@@ -123,7 +123,10 @@ test('service: restart starts the installed version, with the flags of the old o
   const flags = `--state-dir "/x y" --host ${fake.host} --allow gpus`;
   await writeFile(
     path,
-    unitText([]).replace(/ExecStart=.*\nSyslogIdentifier=.*/, `ExecStart=/old/node --flag /old/node/main.js ${flags}`),
+    renderUnitFile([]).replace(
+      /ExecStart=.*\nSyslogIdentifier=.*/,
+      `ExecStart=/old/node --flag /old/node/main.js ${flags}`,
+    ),
   );
   const ran: string[] = [];
   const runHelper = (_: string, args: readonly string[]) => {
@@ -159,8 +162,10 @@ test('service: restart starts the installed version, with the flags of the old o
 
 test('service: no character in a flag begins another line of the unit, or has a meaning for systemd', () => {
   const dir = '/srv/50% "$a" \\b/c\nExecStartPre=/bin/false\r';
-  const lines = unitText(['/opt/$x=1/node', '--state-dir', dir, '--engine', ';', '--api', "\x7f\x9b'"]).split(/[\r\n]/);
-  assert.equal(lines.length, unitText(['node', '--state-dir', '/x']).split('\n').length);
+  const lines = renderUnitFile(['/opt/$x=1/node', '--state-dir', dir, '--engine', ';', '--api', "\x7f\x9b'"]).split(
+    /[\r\n]/,
+  );
+  assert.equal(lines.length, renderUnitFile(['node', '--state-dir', '/x']).split('\n').length);
   assert.deepEqual(
     lines.filter((line) => /^(Exec|Requires)/.test(line)),
     [
@@ -172,14 +177,16 @@ test('service: no character in a flag begins another line of the unit, or has a 
 
 test('service: a unit is found only by the whole value of its --host', async () => {
   const command = ['node', '--state-dir', '/x --host unix:///b.sock y', '--host', 'unix:///a $.sock2'];
-  await writeFile(join(units, 'swarmd.service'), unitText(command));
-  const found = ['unix:///a $.sock2', 'unix:///a $.sock', 'unix:///b.sock'].map((host) => serviceAt(units, host)?.name);
+  await writeFile(join(units, 'swarmd.service'), renderUnitFile(command));
+  const found = ['unix:///a $.sock2', 'unix:///a $.sock', 'unix:///b.sock'].map(
+    (host) => findUnitBySocket(units, host)?.name,
+  );
   assert.deepEqual(found, ['swarmd', undefined, undefined]);
 });
 
 test('service: a shell keeps the backslashes in the name of a unit', async () => {
   const path = join(units, 'swarmd-my\\x2dswarm.service');
-  await writeFile(path, unitText(['node', '--host', fake.host]));
+  await writeFile(path, renderUnitFile(['node', '--host', fake.host]));
   const { err } = await fake.swarm(['leave', '--force'], { unitFolder: units });
   assert.ok(err.includes(`systemctl disable --now 'swarmd-my\\x2dswarm' && rm '${path}'`), err);
 });

@@ -3,33 +3,33 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { HelperResult } from '../host/run-program.js';
 import { SERVICE_LAUNCHER } from '../host/selinux.js';
-import { listMissingSettings, UNIT_MARK } from '../host/unit-resources.js';
+import { listMissingSettings, UNIT_HEADER } from '../host/unit-resources.js';
 import type { Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
-import { byteEscapes, shellQuote } from '../lib/shell-quote.js';
+import { escapeBytes, shellQuote } from '../lib/shell-quote.js';
 import type { Io } from './app.js';
 
 /** The part of `Io` that is needed to start and stop a daemon. */
 export type DaemonIo = Pick<Io, 'clock' | 'err' | 'onStop' | 'runHelper' | 'swarmd' | 'unitFolder'>;
 
 /** Without this setting, the journal would label the log lines with the launcher's name. */
-const IDENTIFIER = 'SyslogIdentifier=node';
+const SYSLOG_IDENTIFIER = 'SyslogIdentifier=node';
 const LOG_LINES_SHOWN = 15;
 /**
  * A busy host may need minutes for a start that takes a second elsewhere. systemd also waits until the network is up
  * and the old daemon has stopped.
  */
-export const START_MS: Millis = 300_000;
+export const START_TIMEOUT_MS: Millis = 300_000;
 /**
  * After this time, the command says that it is still waiting. On a slow disk, swarmd takes long to open a large raft
  * log.
  */
-export const NOTICE_MS: Millis = 15_000;
+export const SLOW_NOTICE_MS: Millis = 15_000;
 
 /** Flags that replace swarmd's current flags of the same names. */
-export type NewFlags = readonly (readonly [flag: string, value: string])[];
+export type FlagOverrides = readonly (readonly [flag: string, value: string])[];
 
-export interface Unit {
+export interface SwarmdUnit {
   name: string;
   path: string;
 }
@@ -38,12 +38,12 @@ export interface Unit {
  * Returns the unit for a state directory. Each directory has its own daemon, and so its own unit. The unit's name
  * contains the path in systemd's escaped form.
  */
-export function unitOf(folder: string, stateDir: string, usual: string): Unit {
+export function getUnitForStateDir(folder: string, stateDir: string, defaultStateDir: string): SwarmdUnit {
   const escaped = resolve(stateDir)
     .slice(1)
     .replace(/[^\w.:/]/g, (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`)
     .replaceAll('/', '-');
-  const name = resolve(stateDir) === usual ? 'swarmd' : `swarmd-${escaped}`;
+  const name = resolve(stateDir) === defaultStateDir ? 'swarmd' : `swarmd-${escaped}`;
   return { name, path: join(folder, `${name}.service`) };
 }
 
@@ -54,11 +54,12 @@ export function unitOf(folder: string, stateDir: string, usual: string): Unit {
  * - RequiresMountsFor: if the state has its own disk, the daemon must not find the empty folder below the mount point,
  *   and treat this host as new.
  */
-export function unitText(command: readonly string[]): string {
-  const at = command.indexOf('--state-dir');
-  const stateDir = at < 0 ? undefined : command[at + 1];
-  const mounts = stateDir === undefined ? '' : `RequiresMountsFor=${quoted(aboveLineBreak(stateDir))}\n`;
-  return `${UNIT_MARK}
+export function renderUnitFile(command: readonly string[]): string {
+  const index = command.indexOf('--state-dir');
+  const stateDir = index < 0 ? undefined : command[index + 1];
+  const mounts =
+    stateDir === undefined ? '' : `RequiresMountsFor=${quoteWord(findAncestorWithoutLineBreak(stateDir))}\n`;
+  return `${UNIT_HEADER}
 # After a change: systemctl daemon-reload, then systemctl restart.
 [Unit]
 Description=swarm-ts node
@@ -67,8 +68,8 @@ After=network-online.target docker.service
 ${mounts}StartLimitIntervalSec=0
 
 [Service]
-ExecStart=${inUnit(command)}
-${IDENTIFIER}
+ExecStart=${formatExecStart(command)}
+${SYSLOG_IDENTIFIER}
 Restart=always
 RestartSec=200ms
 # Containers are the engine's: stopping this service stops none.
@@ -82,17 +83,18 @@ WantedBy=multi-user.target
 }
 
 /** systemd replaces variables in the arguments of a command, but not in the path of its program. */
-function inUnit(command: readonly string[]): string {
+function formatExecStart(command: readonly string[]): string {
   // The launcher, env(1), would take a path with "=" for a variable assignment.
   const words = command[0]?.includes('=') ? command : [SERVICE_LAUNCHER, ...command];
-  return words.map((word, at) => (at === 0 ? quoted(word) : argument(word))).join(' ');
+  return words.map((word, index) => (index === 0 ? quoteWord(word) : quoteArgument(word))).join(' ');
 }
 
 /** Quotes an argument of ExecStart, where systemd also expands $, and reads escapes such as `\x0a`. */
-const argument = (word: string): string => quoted(word.replaceAll('$', '$$$$')).replace(/[^\P{Cc}\t]/gu, byteEscapes);
+const quoteArgument = (word: string): string =>
+  quoteWord(word.replaceAll('$', '$$$$')).replace(/[^\P{Cc}\t]/gu, escapeBytes);
 
 /** Quotes a word without line breaks for any setting: systemd expands %, and splits words at spaces. */
-function quoted(word: string): string {
+function quoteWord(word: string): string {
   const literal = word.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('%', '%%');
   return /^[\w./:,=@%$+-]+$/.test(literal) ? literal : `"${literal}"`;
 }
@@ -101,14 +103,15 @@ function quoted(word: string): string {
  * RequiresMountsFor cannot escape a line break. So it gets the deepest ancestor of `path` that contains no line break,
  * and waits for the mounts down to that folder.
  */
-const aboveLineBreak = (path: string): string => (/[\n\r]/.test(path) ? aboveLineBreak(dirname(path)) : path);
+const findAncestorWithoutLineBreak = (path: string): string =>
+  /[\n\r]/.test(path) ? findAncestorWithoutLineBreak(dirname(path)) : path;
 
 /**
  * Writes the unit file, unless the user has written their own, and starts the unit now and at each boot. Throws
  * DAEMON_FAILED.
  */
-export async function startService(io: DaemonIo, unit: Unit, command: readonly string[]): Promise<void> {
-  if (isOurs(unit.path) !== false) writeFileSync(unit.path, unitText(command), { mode: 0o644 });
+export async function startSystemdService(io: DaemonIo, unit: SwarmdUnit, command: readonly string[]): Promise<void> {
+  if (isGeneratedUnit(unit.path) !== false) writeFileSync(unit.path, renderUnitFile(command), { mode: 0o644 });
   await systemctl(io, unit, ['daemon-reload']);
   await systemctl(io, unit, ['enable', '--quiet', unit.name]);
   await systemctl(io, unit, ['restart', unit.name]);
@@ -119,21 +122,24 @@ export async function startService(io: DaemonIo, unit: Unit, command: readonly s
  * paths may be outdated: version managers install each version of Node.js into its own folder, so the unit may name an
  * old or removed version.
  */
-export async function restartService(
+export async function restartSystemdService(
   io: DaemonIo,
-  unit: Unit,
+  unit: SwarmdUnit,
   command: readonly string[],
-  changed: NewFlags = [],
+  changed: FlagOverrides = [],
 ): Promise<void> {
   const text = readFileSync(unit.path, 'utf8');
-  const identifier = /^SyslogIdentifier=/m.test(text) ? '' : `${IDENTIFIER}\n`;
-  const renewed = changed
-    .reduce((rest, [flag]) => rest.replace(new RegExp(String.raw`[ \t]${flag}(=|[ \t]+)("[^"]*"|\S+)`, 'g'), ''), text)
+  const identifier = /^SyslogIdentifier=/m.test(text) ? '' : `${SYSLOG_IDENTIFIER}\n`;
+  const updatedText = changed
+    .reduce(
+      (unitText, [flag]) => unitText.replace(new RegExp(String.raw`[ \t]${flag}(=|[ \t]+)("[^"]*"|\S+)`, 'g'), ''),
+      text,
+    )
     .replace(
       /^ExecStart=.*?\/node\/main\.js"?(?= |$)/m,
-      () => `${identifier}ExecStart=${inUnit([...command, ...changed.flat()])}`,
+      () => `${identifier}ExecStart=${formatExecStart([...command, ...changed.flat()])}`,
     );
-  if (renewed !== text) writeFileSync(unit.path, renewed);
+  if (updatedText !== text) writeFileSync(unit.path, updatedText);
   await systemctl(io, unit, ['daemon-reload']);
   await systemctl(io, unit, ['restart', unit.name]);
 }
@@ -142,19 +148,19 @@ export async function restartService(
  * Returns how often systemd has restarted the daemon. Only an increase means that the daemon is crashing: after a
  * version that kept crashing, `systemctl restart` may not reset the count.
  */
-export async function restartsOf(io: DaemonIo, { name }: Unit): Promise<number> {
+export async function readRestartCount(io: DaemonIo, { name }: SwarmdUnit): Promise<number> {
   const { output } = await io.runHelper('systemctl', ['show', '--property=NRestarts', '--value', name], '');
   return Number(output);
 }
 
 /** Returns the command with which users read the daemon's log. */
-export const logCommand = ({ name }: Unit): string => `journalctl --unit ${shellQuote(name)}`;
+export const getLogCommand = ({ name }: SwarmdUnit): string => `journalctl --unit ${shellQuote(name)}`;
 
-export const journalOf = (io: DaemonIo, { name }: Unit, lines: number): Promise<HelperResult> =>
+export const readServiceJournal = (io: DaemonIo, { name }: SwarmdUnit, lines: number): Promise<HelperResult> =>
   io.runHelper('journalctl', ['--unit', name, '--output', 'cat', '--no-pager', '--lines', String(lines)], '');
 
-export async function lastWords(io: DaemonIo, unit: Unit): Promise<string> {
-  const { output } = await journalOf(io, unit, LOG_LINES_SHOWN);
+export async function readJournalTail(io: DaemonIo, unit: SwarmdUnit): Promise<string> {
+  const { output } = await readServiceJournal(io, unit, LOG_LINES_SHOWN);
   return output.trimEnd();
 }
 
@@ -162,52 +168,55 @@ export async function lastWords(io: DaemonIo, unit: Unit): Promise<string> {
  * Disables the unit of a daemon that does not start, so that systemd does not keep trying. Removes the unit if we wrote
  * it.
  */
-export async function withdrawService(io: DaemonIo, { name, path }: Unit): Promise<void> {
+export async function uninstallService(io: DaemonIo, { name, path }: SwarmdUnit): Promise<void> {
   await io.runHelper('systemctl', ['disable', '--quiet', '--now', name], '');
-  if (isOurs(path)) rmSync(path);
+  if (isGeneratedUnit(path)) rmSync(path);
   await io.runHelper('systemctl', ['daemon-reload'], '');
 }
 
 /** Returns the unit that starts the daemon at the socket `host`, if `swarm` has written that unit. */
-export function serviceAt(folder: string, host: string): Unit | undefined {
+export function findUnitBySocket(folder: string, host: string): SwarmdUnit | undefined {
   for (const file of readdirSync(folder)) {
     const path = join(folder, file);
-    if (!/^swarmd.*\.service$/.test(file) || !isOurs(path)) continue;
-    const words = wordsOf(path);
-    const isIt = words.some((word, at) => word === argument(host) && words[at - 1] === '--host');
-    if (isIt) return { name: file.slice(0, -8), path };
+    if (!/^swarmd.*\.service$/.test(file) || !isGeneratedUnit(path)) continue;
+    const words = readUnitWords(path);
+    const matchesHost = words.some((word, index) => word === quoteArgument(host) && words[index - 1] === '--host');
+    if (matchesHost) return { name: file.slice(0, -8), path };
   }
   return undefined;
 }
 
 /** Returns the main script and the state directory of the swarmd that a unit starts. */
-export function pathsOf({ path }: Unit): { program: string | undefined; stateDir: string | undefined } {
-  const words = wordsOf(path).map((word) => word.replace(/^"(.*)"$/, '$1').replace(/\\(["\\])|([%$])\2/g, '$1$2'));
+export function readUnitPaths({ path }: SwarmdUnit): { program: string | undefined; stateDir: string | undefined } {
+  const words = readUnitWords(path).map((word) =>
+    word.replace(/^"(.*)"$/, '$1').replace(/\\(["\\])|([%$])\2/g, '$1$2'),
+  );
   return {
     program: words.find((word) => word.endsWith('/node/main.js')),
-    stateDir: words.find((_, at) => words[at - 1] === '--state-dir'),
+    stateDir: words.find((_, index) => words[index - 1] === '--state-dir'),
   };
 }
 
 /** Splits a unit file into words, keeping their quotes. */
-const wordsOf = (path: string): string[] => readFileSync(path, 'utf8').match(/(?:"(?:\\.|[^"\\\n])*"|\S)+/g) ?? [];
+const readUnitWords = (path: string): string[] =>
+  readFileSync(path, 'utf8').match(/(?:"(?:\\.|[^"\\\n])*"|\S)+/g) ?? [];
 
 /** Whether `swarm` has written the unit file. Returns undefined if the file does not exist. */
-function isOurs(path: string): boolean | undefined {
+function isGeneratedUnit(path: string): boolean | undefined {
   try {
-    return readFileSync(path, 'utf8').startsWith(UNIT_MARK);
+    return readFileSync(path, 'utf8').startsWith(UNIT_HEADER);
   } catch {
     return undefined;
   }
 }
 
-async function systemctl(io: DaemonIo, unit: Unit, args: readonly string[]): Promise<void> {
+async function systemctl(io: DaemonIo, unit: SwarmdUnit, args: readonly string[]): Promise<void> {
   const command = `"systemctl ${args.map(shellQuote).join(' ')}"`;
-  const cancel = io.clock.after(NOTICE_MS, () => io.err(`${command} has not ended yet: waiting for it.\n`));
-  const { code, output } = await io.runHelper('systemctl', args, '', START_MS);
+  const cancel = io.clock.after(SLOW_NOTICE_MS, () => io.err(`${command} has not ended yet: waiting for it.\n`));
+  const { code, output } = await io.runHelper('systemctl', args, '', START_TIMEOUT_MS);
   cancel();
   if (code === 0) return;
-  const lines = `\n${await lastWords(io, unit)}`;
+  const lines = `\n${await readJournalTail(io, unit)}`;
   const why = `${command} failed: ${output.trim()}`;
-  throw swarmError('DAEMON_FAILED', { why, log: logCommand(unit), lines });
+  throw swarmError('DAEMON_FAILED', { why, log: getLogCommand(unit), lines });
 }

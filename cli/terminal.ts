@@ -3,7 +3,7 @@ import type { Readable, Writable } from 'node:stream';
 import type { Cancel } from '../lib/clock.js';
 
 /** In characters. */
-export interface Size {
+export interface TerminalSize {
   rows: number;
   columns: number;
 }
@@ -13,27 +13,27 @@ export interface Terminal {
   output: Writable;
   errors: Writable;
   /** Whether stdin is a terminal. */
-  isTyped: boolean;
+  isInputTty: boolean;
   /** Returns undefined if the output is not a terminal. */
-  size(): Size | undefined;
+  size(): TerminalSize | undefined;
   onResize(listener: () => void): Cancel;
   /** Delivers each key as it is pressed, even Ctrl-C, until the returned function is called. */
-  raw(): Cancel;
+  enterRawMode(): Cancel;
 }
 
-export function ownTerminal(): Terminal {
+export function getProcessTerminal(): Terminal {
   const { stdin, stdout, stderr } = process;
   return {
     input: stdin,
     output: stdout,
     errors: stderr,
-    isTyped: stdin.isTTY,
+    isInputTty: stdin.isTTY,
     size: () => (stdout.isTTY ? { rows: stdout.rows, columns: stdout.columns } : undefined),
     onResize: (listener) => {
       stdout.on('resize', listener);
       return () => void stdout.off('resize', listener);
     },
-    raw: () => {
+    enterRawMode: () => {
       if (!stdin.isTTY) return () => undefined;
       stdin.setRawMode(true);
       return () => void stdin.setRawMode(false);

@@ -10,7 +10,7 @@ export interface TypedWord {
 }
 
 /** Shells pass the words to a completion as they were typed, with quotes and backslashes. */
-export function readTyped(typed: string): TypedWord {
+export function parseTypedWord(typed: string): TypedWord {
   const word: TypedWord = { text: '' };
   for (let at = 0; at < typed.length; at++) {
     const char = typed.charAt(at);
@@ -29,7 +29,7 @@ export function readTyped(typed: string): TypedWord {
  * without escaping it. After an open quote, bash replaces only what follows the quote, and adds or drops quotes at the
  * ends by its own rules. So this returns undefined for a word that would need an escape there.
  */
-export function forBash(word: string, { open }: TypedWord): string | undefined {
+export function quoteForBash(word: string, { open }: TypedWord): string | undefined {
   if (!open) return word.replace(/[^\w./+\P{ASCII}-]/gu, '\\$&');
   const rest = word.slice(open.at);
   return (open.quote === "'" ? /'/ : /["$`\\!]/).test(rest) ? undefined : rest;

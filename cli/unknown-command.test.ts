@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FakeSwarm } from './testing/fake-swarm.js';
-import { SAID_HERE } from './unknown-command.js';
+import { COMMAND_EQUIVALENTS } from './unknown-command.js';
 
 test('for a command that has another name here, the error suggests ours, which exists', async (t) => {
   const fake = await FakeSwarm.start();
@@ -14,7 +14,7 @@ test('for a command that has another name here, the error suggests ours, which e
       'error: unknown command \'drain\'\nDid you mean "swarm node update --availability drain NODE"?\nRun it with --help for more information.\n',
     ],
   );
-  for (const [word, meant] of SAID_HERE) {
+  for (const [word, meant] of COMMAND_EQUIVALENTS) {
     assert.ok((await fake.swarm([...word.split(' '), 'x'])).err.includes(`"${meant}"`), word);
     const argv = meant.replace('NODE', 'n1').replace('SERVICE', 'web').replace('IMAGE', 'busybox').split(' ').slice(1);
     const { err } = await fake.swarm([...argv, '--help']);

@@ -2,18 +2,18 @@
  * Adds "Did you mean …?" to the error for an unknown command. A verb is a command, such as `ls`, and a noun is a group
  * of commands, such as `service`.
  */
-import { nearest } from '../lib/suggestion.js';
+import { findNearestWords } from '../lib/suggestion.js';
 import { nouns } from './registry.js';
-import type { Noun, Verb } from './verb.js';
+import type { CommandNoun, CommandVerb } from './verb.js';
 
 /** All groups of commands, including nested groups. `name` is the full prefix, such as "volume target". */
-const GROUPS: readonly Noun[] = nouns.flatMap((noun) => [
+const GROUPS: readonly CommandNoun[] = nouns.flatMap((noun) => [
   noun,
   ...(noun.nouns ?? []).map((inner) => ({ ...inner, name: `${noun.name} ${inner.name}` })),
 ]);
 
 /** Commands that people know from other tools, or expect, and our commands that do the same. */
-export const SAID_HERE: ReadonlyMap<string, string> = new Map([
+export const COMMAND_EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['drain', 'swarm node update --availability drain NODE'],
   ['pause', 'swarm node update --availability pause NODE'],
   ['cordon', 'swarm node update --availability pause NODE'],
@@ -28,7 +28,7 @@ export const SAID_HERE: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Docker commands for objects in a node's engine, which `swarm` has no equivalent for. */
-const DOCKERS: Readonly<Record<string, readonly string[]>> = {
+const DOCKER_ONLY_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   image: ['build', 'history', 'inspect', 'load', 'ls', 'pull', 'rm', 'save', 'tag'],
   volume: ['create', 'prune'],
 };
@@ -37,45 +37,52 @@ const DOCKERS: Readonly<Record<string, readonly string[]>> = {
  * If commander's error `message` is about an unknown command, adds the command that the user probably means. `group` is
  * the noun before that command, if any.
  */
-export function withAdvice(refusal: string, group: string | undefined): string {
-  const [, word] = /unknown command '([a-z-]+)'/.exec(refusal) ?? [];
-  if (word === undefined) return refusal;
+export function withCommandSuggestion(message: string, group: string | undefined): string {
+  const [, word] = /unknown command '([a-z-]+)'/.exec(message) ?? [];
+  if (word === undefined) return message;
   const noun = GROUPS.find(({ name }) => name.split(' ').at(-1) === group);
-  const said = SAID_HERE.get(`${group} ${word}`) ?? SAID_HERE.get(word);
-  const advice = said !== undefined ? question([said]) : noun ? adviceIn(noun, word) : question(placesOf(word));
+  const equivalent = COMMAND_EQUIVALENTS.get(`${group} ${word}`) ?? COMMAND_EQUIVALENTS.get(word);
+  const advice =
+    equivalent !== undefined
+      ? formatDidYouMean([equivalent])
+      : noun
+        ? suggestInGroup(noun, word)
+        : formatDidYouMean(findCommandsByVerb(word));
   // Drop commander's own suggestion, which is only a word that looks similar.
-  return advice === '' ? refusal : `${refusal.split('\n')[0]}\n${advice}\n`;
+  return advice === '' ? message : `${message.split('\n')[0]}\n${advice}\n`;
 }
 
 /**
  * Suggests a command in the group that the user typed, or else the only command of that name in another group. If
  * several groups have the name, such as "rm", suggests none of them, since each would change something different.
  */
-function adviceIn({ name: noun, verbs: ownVerbs, nouns: groups = [] }: Noun, word: string): string {
+function suggestInGroup({ name: noun, verbs: ownVerbs, nouns: groups = [] }: CommandNoun, word: string): string {
   const verbs = [...ownVerbs, ...groups];
-  const own = verbs.filter((verb) => nearest(word, wordsFor(verb)).length > 0);
-  if (own.length > 0) return question(own.map(({ name }) => `swarm ${noun} ${name}`));
-  const [dockers] = (DOCKERS[noun] ?? []).filter((name) => nearest(word, wordsFor({ name })).length > 0);
-  if (dockers !== undefined) return `Did you mean "docker ${noun} ${dockers}", on the ${noun}'s node?`;
-  const places = placesOf(word);
-  return places.length === 1
-    ? question(places)
+  const similar = verbs.filter((verb) => findNearestWords(word, listSpellings(verb)).length > 0);
+  if (similar.length > 0) return formatDidYouMean(similar.map(({ name }) => `swarm ${noun} ${name}`));
+  const [dockerCommand] = (DOCKER_ONLY_COMMANDS[noun] ?? []).filter(
+    (name) => findNearestWords(word, listSpellings({ name })).length > 0,
+  );
+  if (dockerCommand !== undefined) return `Did you mean "docker ${noun} ${dockerCommand}", on the ${noun}'s node?`;
+  const commands = findCommandsByVerb(word);
+  return commands.length === 1
+    ? formatDidYouMean(commands)
     : `"swarm ${noun}" has these commands: ${verbs.map(({ name }) => name).join(', ')}`;
 }
 
 /** Returns the full commands for a verb that was typed without its noun, such as `swarm ps`. */
-function placesOf(word: string): string[] {
+function findCommandsByVerb(word: string): string[] {
   return nouns.flatMap(({ name: noun, verbs }) =>
-    verbs.filter((verb) => wordsFor(verb).includes(word)).map(({ name }) => `swarm ${noun} ${name}`),
+    verbs.filter((verb) => listSpellings(verb).includes(word)).map(({ name }) => `swarm ${noun} ${name}`),
   );
 }
 
 /** Returns all words by which people know a command. */
-const wordsFor = ({ name, aliases = [] }: Pick<Verb, 'name' | 'aliases'>): string[] => [
+const listSpellings = ({ name, aliases = [] }: Pick<CommandVerb, 'name' | 'aliases'>): string[] => [
   name,
   ...aliases,
   ...(name === 'rm' ? ['remove', 'delete'] : []),
 ];
 
-const question = (commands: readonly string[]): string =>
+const formatDidYouMean = (commands: readonly string[]): string =>
   commands.length === 0 ? '' : `Did you mean ${commands.map((command) => `"${command}"`).join(' or ')}?`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FakeSwarm } from './testing/fake-swarm.js';
-import { KNOWN_AS } from './unknown-option.js';
+import { OPTION_EQUIVALENTS } from './unknown-option.js';
 
 test('an option of docker run, or of another command, suggests the one that does the same here', async (t) => {
   const fake = await FakeSwarm.start();
@@ -27,5 +27,5 @@ test('an option of docker run, or of another command, suggests the one that does
 
   const help =
     (await fake.swarm(['service', 'create', '--help'])).out + (await fake.swarm(['stack', 'deploy', '--help'])).out;
-  for (const ours of Object.values(KNOWN_AS)) assert.match(help, new RegExp(`${ours.split(' ')[0]} <`), ours);
+  for (const ours of Object.values(OPTION_EQUIVALENTS)) assert.match(help, new RegExp(`${ours.split(' ')[0]} <`), ours);
 });

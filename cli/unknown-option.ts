@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 
 const MOUNT = '--mount type=volume,source=NAME,target=PATH, or type=bind for a folder of the node';
 /** Options that people know from `docker run` and `docker compose`, and their equivalents in `swarm`. */
-export const KNOWN_AS: Readonly<Record<string, string>> = {
+export const OPTION_EQUIVALENTS: Readonly<Record<string, string>> = {
   '--add-host': '--host',
   '--cpus': '--limit-cpu',
   '--file': '--compose-file',
@@ -27,30 +27,30 @@ export const KNOWN_AS: Readonly<Record<string, string>> = {
  * If commander's error `message` is about too many arguments, and some arguments are stack files, suggests passing
  * these with `-c`.
  */
-export function withFileOption(refusal: string, command: Command | undefined): string {
-  const [file] = command?.options.filter(({ long }) => long === '--compose-file') ?? [];
+export function withStackFileSuggestion(message: string, command: Command | undefined): string {
+  const [fileOption] = command?.options.filter(({ long }) => long === '--compose-file') ?? [];
   const typed = command?.args ?? [];
   const isFile = (word: string): boolean => /\.ya?ml$/i.test(word);
-  if (!command || !file || !typed.some(isFile) || !/too many arguments/.test(refusal)) return refusal;
-  const named = [
-    (command.getOptionValue(file.attributeName()) as string[] | undefined) ?? [],
+  if (!command || !fileOption || !typed.some(isFile) || !/too many arguments/.test(message)) return message;
+  const stackFiles = [
+    (command.getOptionValue(fileOption.attributeName()) as string[] | undefined) ?? [],
     typed.filter(isFile),
   ].flat();
-  const meant = [...named.map((path) => `-c ${path}`), ...typed.filter((word) => !isFile(word))];
-  return `${refusal.split('\n')[0]}\n(Did you mean ${meant.join(' ')}?)\n`;
+  const suggested = [...stackFiles.map((path) => `-c ${path}`), ...typed.filter((word) => !isFile(word))];
+  return `${message.split('\n')[0]}\n(Did you mean ${suggested.join(' ')}?)\n`;
 }
 
 /**
  * If commander's error `message` is about an unknown option, adds the option that the user probably means. For example,
  * `service update` has `--env-add` instead of `--env`, where commander would suggest `--env-rm`.
  */
-export function withOption(refusal: string, command: Command | undefined): string {
-  const [, typed] = /unknown option '(--?[a-z][a-z-]*)/.exec(refusal) ?? [];
-  if (typed === undefined || !command) return refusal;
-  const [meant = '', ...example] = (KNOWN_AS[typed] ?? typed).split(' ');
-  const ours = [meant, `${meant}-add`, meant.replace(/-add$/, '')].find((name) =>
+export function withOptionSuggestion(message: string, command: Command | undefined): string {
+  const [, typed] = /unknown option '(--?[a-z][a-z-]*)/.exec(message) ?? [];
+  if (typed === undefined || !command) return message;
+  const [suggested = '', ...example] = (OPTION_EQUIVALENTS[typed] ?? typed).split(' ');
+  const existingOption = [suggested, `${suggested}-add`, suggested.replace(/-add$/, '')].find((name) =>
     command.options.some(({ long }) => long === name),
   );
-  if (ours === undefined) return refusal;
-  return `${refusal.split('\n')[0]}\n(Did you mean ${[ours, ...example].join(' ')}?)\n`;
+  if (existingOption === undefined) return message;
+  return `${message.split('\n')[0]}\n(Did you mean ${[existingOption, ...example].join(' ')}?)\n`;
 }

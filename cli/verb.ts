@@ -4,20 +4,20 @@
  */
 import type { AddCommand } from './commands/shared.js';
 
-export interface Verb {
+export interface CommandVerb {
   name: string;
   aliases?: readonly string[];
-  says: string;
+  description: string;
   /** Loads the function that adds the operands, options and action of the command. */
   load: () => Promise<AddCommand>;
 }
 
-export interface Noun {
+export interface CommandNoun {
   name: string;
-  says: string;
-  verbs: readonly Verb[];
+  description: string;
+  verbs: readonly CommandVerb[];
   /** Loads the action for the noun without a verb. By default, the noun shows its help. */
-  load?: Verb['load'];
+  load?: CommandVerb['load'];
   /** Groups within the group, such as `volume target`. */
-  nouns?: readonly Noun[];
+  nouns?: readonly CommandNoun[];
 }

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { forward } from './demo/forward.js';
 import { DemoPage } from './demo/page.js';
 import { HOSTS, RESULT, say, STACK, STACK_FILE, Story, VOTE } from './demo/story.js';
@@ -81,7 +81,7 @@ async function demo(stopped: Promise<unknown>): Promise<void> {
   try {
     const story = new Story(lab);
     const outcome = await Promise.race([tell(story, page), stopped]).catch(async (error: unknown) => {
-      console.error(`\n${messageOf(error)}`);
+      console.error(`\n${getErrorMessage(error)}`);
       await explain(lab);
       throw error;
     });
@@ -102,6 +102,6 @@ async function demo(stopped: Promise<unknown>): Promise<void> {
 try {
   await demo(stopSignal());
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

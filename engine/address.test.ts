@@ -3,14 +3,14 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { avoidEngineSocket, dockerSocketOf, engineOf, readOnlySocketOf } from './address.js';
+import { avoidEngineSocket, getDockerSocketPath, findEngineInEnv, getReadOnlySocketPath } from './address.js';
 
 test('engine address: swarmd does not take its own API for its engine, whatever the path to it', (t) => {
   const host = mkdtempSync(join(tmpdir(), 'engine-address-'));
   t.after(() => rmSync(host, { recursive: true }));
   mkdirSync(join(host, 'run'));
   symlinkSync('run', join(host, 'link'));
-  const engine = (DOCKER_HOST: string) => engineOf({ DOCKER_HOST }, join(host, 'run/swarm/swarm.sock'));
+  const engine = (DOCKER_HOST: string) => findEngineInEnv({ DOCKER_HOST }, join(host, 'run/swarm/swarm.sock'));
   const look = (): void => {
     for (const folder of ['run', 'link', 'run/../link', '/run']) {
       assert.equal(engine(`unix://${host}/${folder}/swarm/docker.sock`), undefined, folder);
@@ -29,11 +29,11 @@ test("engine address: swarmd's sockets get their own folder if one would be the 
   t.after(() => rmSync(run, { recursive: true }));
   symlinkSync('.', join(run, 'link'));
   const control = join(run, 'swarm.sock');
-  const sockets = () => [dockerSocketOf(control), readOnlySocketOf(control)];
+  const sockets = () => [getDockerSocketPath(control), getReadOnlySocketPath(control)];
   for (const other of [`unix://${run}/engine.sock`, 'tcp://10.0.0.1:2375']) avoidEngineSocket(other, control);
   assert.deepEqual(sockets(), [`${run}/docker.sock`, `${run}/read-only/docker.sock`]);
   const engine = `unix://${run}/link/docker.sock`;
   avoidEngineSocket(engine, control);
   assert.deepEqual(sockets(), [`${control}.d/docker.sock`, `${control}.d/read-only/docker.sock`]);
-  assert.equal(engineOf({ DOCKER_HOST: engine }, control), engine);
+  assert.equal(findEngineInEnv({ DOCKER_HOST: engine }, control), engine);
 });

@@ -2,7 +2,7 @@
  * The last path segment of a port-forward request. Engines do not offer port forwarding, so the node connects to the
  * container's port itself (agent/server/port.ts).
  */
-export const PORT = 'port';
+export const PORT_FORWARD_ACTION = 'port';
 
 /** The container requests that are audited, by method and path suffix, with their names in events and logs. */
 export const AUDITED_CALLS: Readonly<Record<string, string>> = {
@@ -13,5 +13,5 @@ export const AUDITED_CALLS: Readonly<Record<string, string>> = {
   'GET export': 'copy-from',
   'PUT archive': 'copy-to',
   'POST kill': 'kill',
-  [`POST ${PORT}`]: 'port-forward',
+  [`POST ${PORT_FORWARD_ACTION}`]: 'port-forward',
 };

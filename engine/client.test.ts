@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { swarmError } from '../lib/errors.js';
 import { EngineClient, EngineFailure } from './client.js';
-import { VersionChoice } from './version-choice.js';
+import { VersionNegotiator } from './version-choice.js';
 
 test('engine client: requests share a connection of the client, without the timeout of the global agent', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'engine-client-'));
@@ -37,7 +37,7 @@ async function engineWith(t: TestContext, answer: RequestListener): Promise<stri
 test('engine client: a refusal is an error for get, and an answer for ask and find', async (t) => {
   const client = new EngineClient(await engineWith(t, (_, answer) => answer.writeHead(404).end('{"message":"no"}')));
   await assert.rejects(client.get('/volumes/a'), { statusCode: 404, message: 'no' });
-  assert.equal((await client.ask('GET', '/volumes/a')).status, 404);
+  assert.equal((await client.fetch('GET', '/volumes/a')).status, 404);
   assert.equal(await client.find('/volumes/a'), undefined);
 });
 
@@ -64,7 +64,7 @@ test('engine client: a body of bytes is sent again whole after the engine has re
     else if (request.url === '/v1.44/load') request.pipe(response);
     else response.writeHead(400).end(JSON.stringify({ message }));
   });
-  const client = new EngineClient(addr, { version: VersionChoice.forTasks(new EngineClient(addr)) });
+  const client = new EngineClient(addr, { version: VersionNegotiator.forTasks(new EngineClient(addr)) });
   assert.equal(await client.post('/load', { body: Buffer.from('an archive') }), 'an archive');
 });
 

@@ -6,9 +6,9 @@ import { Agent, request, type ClientRequest, type IncomingMessage, type RequestO
 import { finished, type Duplex, type Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { Millis } from '../lib/clock.js';
-import { CODE_HEADER, messageOf, swarmError, SwarmError } from '../lib/errors.js';
+import { ERROR_CODE_HEADER, getErrorMessage, swarmError, SwarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { replyTo } from './http/reply.js';
+import { sendWithRetry } from './http/reply.js';
 
 /**
  * Passwords to redact: an engine quotes the options of a failed mount, and task errors end up in alerts. CIFS escapes a
@@ -29,15 +29,15 @@ export class EngineFailure extends Error {
 }
 
 /** The engine accepted the request, but sent nothing within the idle timeout. */
-export class EngineSilence extends Error {}
+export class EngineTimeoutError extends Error {}
 
 /**
  * Parameters of a URL. Lists and maps are sent as JSON, as the API expects for `filters`. Undefined values are omitted.
  */
-export type Query = Readonly<Record<string, string | number | boolean | object | undefined>>;
+export type UrlQuery = Readonly<Record<string, string | number | boolean | object | undefined>>;
 
-export interface CallOptions {
-  query?: Query;
+export interface EngineCallOptions {
+  query?: UrlQuery;
   /** A Buffer is sent as it is, anything else as JSON. */
   body?: object | undefined;
   /** A streamed request body, instead of `body`. */
@@ -46,7 +46,7 @@ export interface CallOptions {
   /** Aborts the request, or the rest of its response. */
   signal?: AbortSignal | undefined;
   /** The minor API version to use, such as the one that a client of the Docker API has requested. */
-  asked?: number | undefined;
+  apiVersion?: number | undefined;
 }
 
 /** A complete response, as the engine sent it. */
@@ -57,11 +57,11 @@ export interface EngineReply {
 }
 
 /** Selects the API version for requests to an engine. Implemented in version-choice.ts. */
-export interface ApiVersion {
+export interface ApiVersionSelector {
   /** Returns the prefix of request paths, or "" without a version. */
-  prefix(asked?: number): Promise<string>;
+  getPathPrefix(apiVersion?: number): Promise<string>;
   /** Returns true if the failed request may succeed with another version. That version is then used from now on. */
-  correct(refusal: unknown): boolean;
+  adjustAfterError(failure: unknown): boolean;
 }
 
 /**
@@ -71,7 +71,7 @@ export interface ApiVersion {
 export type EngineGuard = () => Promise<void>;
 
 /** How to reach an engine. */
-export interface Transport {
+export interface EngineTransport {
   /** Names the engine in errors. */
   addr: string;
   /** Options of every request. */
@@ -80,11 +80,11 @@ export interface Transport {
   agent: Agent;
 }
 
-export interface ClientOptions {
+export interface EngineClientOptions {
   /** Idle timeout: how long the engine may send nothing. */
   timeout?: Millis;
   /** Default: request paths have no version prefix. */
-  version?: ApiVersion;
+  version?: ApiVersionSelector;
   /** Whether connections are reused. Ignored if a transport is given. Default: true. */
   keepAlive?: boolean;
   guard?: EngineGuard | undefined;
@@ -100,38 +100,45 @@ export interface ClientOptions {
 export class EngineClient {
   readonly addr: string;
   readonly guard: EngineGuard | undefined;
-  readonly #transport: Transport;
+  readonly #transport: EngineTransport;
   readonly #timeout: Millis | undefined;
-  readonly #version: ApiVersion | undefined;
+  readonly #version: ApiVersionSelector | undefined;
 
   /** `endpoint`: unix:///path, tcp://host:port, or a transport. Throws INVALID_FIELD for other addresses. */
-  constructor(to: string | Transport, { timeout, version, keepAlive = true, guard }: ClientOptions = {}) {
+  constructor(
+    endpoint: string | EngineTransport,
+    { timeout, version, keepAlive = true, guard }: EngineClientOptions = {},
+  ) {
     // A dedicated agent keeps connections without a timeout. Node's global agent closes idle connections after five
     // seconds, and Node.js 24 then reports that timeout to a request that has just taken the connection.
-    this.#transport = typeof to === 'string' ? { addr: to, target: targetOf(to), agent: new Agent({ keepAlive }) } : to;
+    this.#transport =
+      typeof endpoint === 'string'
+        ? { addr: endpoint, target: parseEngineAddress(endpoint), agent: new Agent({ keepAlive }) }
+        : endpoint;
     this.addr = this.#transport.addr;
     this.guard = guard;
     this.#timeout = timeout;
     this.#version = version;
   }
 
-  get<Answer>(path: string, query: Query = {}, headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
-    return this.#json('GET', path, { query, headers });
+  get<Body>(path: string, query: UrlQuery = {}, headers: Readonly<Record<string, string>> = {}): Promise<Body> {
+    return this.#requestJson('GET', path, { query, headers });
   }
-  post<Answer = unknown>(path: string, options: CallOptions = {}): Promise<Answer> {
-    return this.#json('POST', path, options);
+  post<Body = unknown>(path: string, options: EngineCallOptions = {}): Promise<Body> {
+    return this.#requestJson('POST', path, options);
   }
-  delete(path: string, query: Query = {}): Promise<unknown> {
-    return this.#json('DELETE', path, { query });
+  delete(path: string, query: UrlQuery = {}): Promise<unknown> {
+    return this.#requestJson('DELETE', path, { query });
   }
 
   /** Returns a successful response as a stream. */
-  async stream(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
+  async stream(method: string, path: string, options: EngineCallOptions = {}): Promise<IncomingMessage> {
     try {
-      return await this.#success(method, path, options);
+      return await this.#sendExpectingSuccess(method, path, options);
     } catch (error) {
       // An upload can be read only once, so it cannot be retried.
-      if (this.#version?.correct(error) && !options.upload) return this.#success(method, path, options);
+      if (this.#version?.adjustAfterError(error) && !options.upload)
+        return this.#sendExpectingSuccess(method, path, options);
       throw error;
     }
   }
@@ -140,90 +147,90 @@ export class EngineClient {
    * Upgrades a connection to a raw stream, for attach and exec. The stream includes the bytes that have already
    * arrived.
    */
-  async upgrade(path: string, options: CallOptions = {}): Promise<Duplex> {
+  async upgrade(path: string, options: EngineCallOptions = {}): Promise<Duplex> {
     if (this.guard) await this.guard();
     const headers = { ...options.headers, Connection: 'Upgrade', Upgrade: 'tcp' };
-    const call = this.#request('POST', path, { ...options, headers });
+    const call = this.#startRequest('POST', path, { ...options, headers });
     return new Promise((resolve, reject) => {
       call.on('upgrade', (_, socket: Duplex, head: Buffer) => {
         if (head.length > 0) socket.unshift(head);
         resolve(socket);
       });
       call.on('response', (response) => {
-        failureOf(response).then(reject, reject);
+        readFailure(response).then(reject, reject);
       });
       call.on('error', reject);
     });
   }
 
   /** Returns the response as a stream, whatever its status. Without a signal, times out after limits.engine_look_ms. */
-  async open(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
+  async open(method: string, path: string, options: EngineCallOptions = {}): Promise<IncomingMessage> {
     const timeout = this.#timeout ?? (options.signal ? undefined : limits.engine_look_ms);
-    const isRepeatable = !options.upload && bytesOf(options.body) === undefined;
+    const isRepeatable = !options.upload && encodeBody(options.body) === undefined;
     try {
       return await this.#send(method, path, options, { timeout, isRepeatable });
     } catch (error) {
-      throw this.#withoutAnswer(error, options);
+      throw this.#toConnectionError(error, options);
     }
   }
 
   /** Returns the complete response, whatever its status. */
-  async ask(method: string, path: string, options: CallOptions = {}): Promise<EngineReply> {
-    const answer = await this.open(method, path, options);
+  async fetch(method: string, path: string, options: EngineCallOptions = {}): Promise<EngineReply> {
+    const response = await this.open(method, path, options);
     try {
-      return await replyOf(answer);
+      return await readReply(response);
     } catch (error) {
-      throw this.#withoutAnswer(error, options);
+      throw this.#toConnectionError(error, options);
     }
   }
 
   /**
    * Returns the JSON at `path`, or undefined unless the status is 200. Usually that means that there is no such object.
    */
-  async find<Answer>(path: string, options: CallOptions = {}): Promise<Answer | undefined> {
-    const { status, bytes } = await this.ask('GET', path, options);
-    return status === 200 ? (JSON.parse(bytes.toString()) as Answer) : undefined;
+  async find<Body>(path: string, options: EngineCallOptions = {}): Promise<Body | undefined> {
+    const { status, bytes } = await this.fetch('GET', path, options);
+    return status === 200 ? (JSON.parse(bytes.toString()) as Body) : undefined;
   }
 
-  #withoutAnswer(error: unknown, { signal }: CallOptions): Error {
-    return signal?.aborted ? (signal.reason as Error) : unreachable(this.addr, error);
+  #toConnectionError(error: unknown, { signal }: EngineCallOptions): Error {
+    return signal?.aborted ? (signal.reason as Error) : toUnreachableError(this.addr, error);
   }
 
-  async #success(method: string, path: string, options: CallOptions): Promise<IncomingMessage> {
+  async #sendExpectingSuccess(method: string, path: string, options: EngineCallOptions): Promise<IncomingMessage> {
     const response = await this.#send(method, path, options, { timeout: this.#timeout, isRepeatable: false });
     const { statusCode = 0 } = response;
     if (statusCode >= 200 && statusCode < 300) return response;
-    throw await failureOf(response);
+    throw await readFailure(response);
   }
 
-  async #json<Answer>(method: string, path: string, options: CallOptions): Promise<Answer> {
+  async #requestJson<Body>(method: string, path: string, options: EngineCallOptions): Promise<Body> {
     const text = (await buffer(await this.stream(method, path, options))).toString();
     // Some responses are empty, or plain text like that of a ping.
-    return (/^\s*[[{]/.test(text) ? JSON.parse(text) : text) as Answer;
+    return (/^\s*[[{]/.test(text) ? JSON.parse(text) : text) as Body;
   }
 
   /** Selects the API version, checks the guard, sends the request, and waits for the response headers. */
   async #send(
     method: string,
     path: string,
-    options: CallOptions,
+    options: EngineCallOptions,
     { timeout, isRepeatable }: { timeout: Millis | undefined; isRepeatable: boolean },
   ): Promise<IncomingMessage> {
-    const prefix = (await this.#version?.prefix(options.asked)) ?? '';
+    const prefix = (await this.#version?.getPathPrefix(options.apiVersion)) ?? '';
     if (this.guard) await this.guard();
-    const send = () => limitSilence(this.#request(method, prefix + path, options), timeout);
-    return (await replyTo(send, isRepeatable, this.guard)).answer;
+    const send = () => applyIdleTimeout(this.#startRequest(method, prefix + path, options), timeout);
+    return (await sendWithRetry(send, isRepeatable, this.guard)).response;
   }
 
   /** Starts a request, and writes its `body` or pipes its `upload`. */
-  #request(method: string, path: string, options: CallOptions): ClientRequest {
+  #startRequest(method: string, path: string, options: EngineCallOptions): ClientRequest {
     const { query = {}, body, upload, headers = {}, signal } = options;
-    const data = bytesOf(body);
+    const data = encodeBody(body);
     const call = request({
       ...this.#transport.target,
       agent: this.#transport.agent,
       method,
-      path: path + queryText(query),
+      path: path + formatQuery(query),
       headers: { ...(data && { 'Content-Type': 'application/json', 'Content-Length': data.length }), ...headers },
       ...(signal && { signal }),
     });
@@ -237,28 +244,28 @@ export class EngineClient {
   }
 }
 
-export async function replyOf(answer: IncomingMessage): Promise<EngineReply> {
-  return { status: answer.statusCode ?? 0, rawHeaders: answer.rawHeaders, bytes: await buffer(answer) };
+export async function readReply(response: IncomingMessage): Promise<EngineReply> {
+  return { status: response.statusCode ?? 0, rawHeaders: response.rawHeaders, bytes: await buffer(response) };
 }
 
 /** Wraps a connection error as ENGINE_UNREACHABLE. A SwarmError, as from a guard or a tunnel, is returned unchanged. */
-export function unreachable(addr: string, error: unknown): SwarmError {
+export function toUnreachableError(addr: string, error: unknown): SwarmError {
   if (error instanceof SwarmError) return error;
-  return swarmError('ENGINE_UNREACHABLE', { addr, detail: messageOf(error) }, { cause: error });
+  return swarmError('ENGINE_UNREACHABLE', { addr, detail: getErrorMessage(error) }, { cause: error });
 }
 
 /** Destroys the request, or its response, with EngineTimeoutError if the connection is idle for `timeout`. */
-function limitSilence(call: ClientRequest, timeout: Millis | undefined): ClientRequest {
+function applyIdleTimeout(call: ClientRequest, timeout: Millis | undefined): ClientRequest {
   if (timeout === undefined) return call;
-  let answer: IncomingMessage | undefined;
-  call.on('response', (response) => (answer = response));
+  let response: IncomingMessage | undefined;
+  call.on('response', (incoming) => (response = incoming));
   return call.setTimeout(timeout, () =>
-    (answer ?? call).destroy(new EngineSilence(`no answer for ${timeout / 1000} s`)),
+    (response ?? call).destroy(new EngineTimeoutError(`no answer for ${timeout / 1000} s`)),
   );
 }
 
 /** Returns undefined if there is nothing to send. */
-function bytesOf(body: object | undefined): Buffer | undefined {
+function encodeBody(body: object | undefined): Buffer | undefined {
   if (Buffer.isBuffer(body)) return body.length > 0 ? body : undefined;
   return body && Buffer.from(JSON.stringify(body));
 }
@@ -269,7 +276,7 @@ function bytesOf(body: object | undefined): Buffer | undefined {
 export const NO_SERVER_NAME = { servername: '' };
 
 /** Returns the connection options for an address. Throws INVALID_FIELD unless it is unix:///path or tcp://host:port. */
-export function targetOf(addr: string): RequestOptions {
+export function parseEngineAddress(addr: string): RequestOptions {
   if (addr.startsWith('unix://')) return { socketPath: addr.slice('unix://'.length), ...NO_SERVER_NAME };
   const url = URL.canParse(addr) ? new URL(addr) : undefined;
   if (url?.protocol !== 'tcp:') {
@@ -278,7 +285,7 @@ export function targetOf(addr: string): RequestOptions {
   return { host: url.hostname.replace(/^\[(.*)\]$/, '$1'), port: url.port === '' ? 2375 : url.port, ...NO_SERVER_NAME };
 }
 
-function queryText(query: Query): string {
+function formatQuery(query: UrlQuery): string {
   const pairs = new URLSearchParams();
   for (const [key, value] of Object.entries(query)) {
     if (value !== undefined) pairs.set(key, typeof value === 'object' ? JSON.stringify(value) : String(value));
@@ -286,14 +293,14 @@ function queryText(query: Query): string {
   return pairs.size === 0 ? '' : `?${pairs.toString()}`;
 }
 
-async function failureOf(response: IncomingMessage): Promise<EngineFailure> {
+async function readFailure(response: IncomingMessage): Promise<EngineFailure> {
   const { statusCode = 0, headers } = response;
-  const code = headers[CODE_HEADER];
-  return new EngineFailure(statusCode, messageIn((await buffer(response)).toString()), code?.toString());
+  const code = headers[ERROR_CODE_HEADER];
+  return new EngineFailure(statusCode, parseErrorMessage((await buffer(response)).toString()), code?.toString());
 }
 
 /** Engines send errors as `{"message": "…"}`, but a proxy may send anything. */
-function messageIn(text: string): string {
+function parseErrorMessage(text: string): string {
   try {
     const { message } = JSON.parse(text) as { message?: unknown };
     return (typeof message === 'string' ? message : text).trim();

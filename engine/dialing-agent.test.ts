@@ -4,14 +4,14 @@ import { createServer } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { EngineClient } from './client.js';
-import { throughTunnel } from './dialing-agent.js';
+import { createTunnelTransport } from './dialing-agent.js';
 
 /** A client whose connections stay open when the other side ends, as tunnels do. */
 async function tunnelled(t: TestContext) {
   const server = createServer((_, response) => response.end('OK')).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const tunnels: Socket[] = [];
-  const way = throughTunnel(async () => {
+  const way = createTunnelTransport(async () => {
     const tunnel = connect({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, allowHalfOpen: true });
     tunnels.push(tunnel);
     await once(tunnel, 'connect');

@@ -2,12 +2,15 @@
 import { Agent, type ClientRequest, type ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Millis } from '../lib/clock.js';
-import { NO_SERVER_NAME, type Transport } from './client.js';
+import { NO_SERVER_NAME, type EngineTransport } from './client.js';
 
-const KEPT: Millis = 10_000;
+const IDLE_TIMEOUT: Millis = 10_000;
 
 /** Returns the transport to an engine behind a tunnel, without `addr`. `dial` opens the tunnel. */
-export const throughTunnel = (dial: () => Promise<Duplex>, keepAlive = true): Omit<Transport, 'addr'> => ({
+export const createTunnelTransport = (
+  dial: () => Promise<Duplex>,
+  keepAlive = true,
+): Omit<EngineTransport, 'addr'> => ({
   target: { host: 'docker', ...NO_SERVER_NAME },
   agent: new DialingAgent(dial, keepAlive),
 });
@@ -15,7 +18,7 @@ export const throughTunnel = (dial: () => Promise<Duplex>, keepAlive = true): Om
 class DialingAgent extends Agent {
   readonly #dial: () => Promise<Duplex>;
   constructor(dial: () => Promise<Duplex>, keepAlive: boolean) {
-    super({ keepAlive, timeout: KEPT });
+    super({ keepAlive, timeout: IDLE_TIMEOUT });
     this.#dial = dial;
   }
   override createConnection(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test from 'node:test';
-import { linkArchive, planSockets } from './docker-socket.js';
+import { createLinkArchive, planSocketAccess } from './docker-socket.js';
 
 const SOCKET = '/run/swarm/docker.sock';
 const OURS = '/run/swarm-docker-api';
@@ -9,14 +9,17 @@ const docker = { source: '/var/run/docker.sock', target: '/var/run/docker.sock' 
 const memory = (target: string) => ({ source: '', target, isMemory: true });
 
 /** Returns the paths with links, and the added folders. */
-function planned(mounts: Parameters<typeof planSockets>[0]['mounts'], isReadOnly = false): string[][] {
-  const { links, folders } = planSockets({ isReadOnly, mounts }, SOCKET);
+function planned(mounts: Parameters<typeof planSocketAccess>[0]['mounts'], isReadOnly = false): string[][] {
+  const { links, folders } = planSocketAccess({ isReadOnly, mounts }, SOCKET);
   return [links.map(({ path }) => path), folders.map(({ source }) => source)];
 }
 
 test('docker socket: a container that mounts it gets a link there, and the folder that the link leads to', () => {
   const other = { source: '/run/docker.sock', target: '/tmp/api.sock' };
-  const plan = planSockets({ isReadOnly: false, mounts: [docker, other, { source: 'data', target: '/data' }] }, SOCKET);
+  const plan = planSocketAccess(
+    { isReadOnly: false, mounts: [docker, other, { source: 'data', target: '/data' }] },
+    SOCKET,
+  );
   assert.deepEqual(plan, {
     links: [docker, other].map(({ target: path }) => ({ path, to: `${OURS}/docker.sock` })),
     folders: [{ source: '/run/swarm', target: OURS }],
@@ -28,7 +31,7 @@ test('docker socket: swarmd’s own sockets are as good, and the read-only one g
   for (const source of [SOCKET, '/var/run/swarm/docker.sock'])
     assert.deepEqual(planned([{ source, target: '/x.sock' }]), [['/x.sock'], ['/run/swarm']]);
   const mounts = [{ source: '/run/swarm/read-only/docker.sock', target: '/var/run/docker.sock' }];
-  assert.deepEqual(planSockets({ isReadOnly: false, mounts }, SOCKET), {
+  assert.deepEqual(planSocketAccess({ isReadOnly: false, mounts }, SOCKET), {
     links: [{ path: '/var/run/docker.sock', to: `${OURS}-read-only/docker.sock` }],
     folders: [{ source: '/run/swarm/read-only', target: `${OURS}-read-only` }],
   });
@@ -52,7 +55,7 @@ test('docker socket: nothing is added where files of the host or of a volume are
 
 test('docker socket: tar can read the archive with the links', async () => {
   const to = `${OURS}/docker.sock`;
-  const input = await linkArchive(['/var/run/docker.sock', '/tmp/api.sock'].map((path) => ({ path, to })));
+  const input = await createLinkArchive(['/var/run/docker.sock', '/tmp/api.sock'].map((path) => ({ path, to })));
   const { stdout } = spawnSync('tar', ['-tvf', '-'], { input, encoding: 'utf8' });
   const named = stdout
     .trim()

@@ -10,7 +10,7 @@
 import { basename, dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
-import { readOnlyBeside } from './address.js';
+import { toReadOnlySocketPath } from './address.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 
@@ -23,22 +23,22 @@ const LINKED_FOLDER = '/run/swarm-docker-api';
 const MOUNTED_FOLDER = '/var/lib/swarm-docker-api';
 
 /** On current hosts and in most images, /var/run is a symlink to /run. */
-const FOLDERS = ['/run', '/var/run'];
-const withoutLink = (path: string): string => path.replace(/^\/var\/run\//, '/run/');
+const RUN_FOLDERS = ['/run', '/var/run'];
+const normalizeRunPath = (path: string): string => path.replace(/^\/var\/run\//, '/run/');
 
-export const isDockersSocket = (path: string): boolean => withoutLink(path) === '/run/docker.sock';
+export const isDefaultDockerSocket = (path: string): boolean => normalizeRunPath(path) === '/run/docker.sock';
 
-export interface Mounted {
+export interface ContainerMount {
   source: string;
   target: string;
   /** Whether it is a writable tmpfs. */
   isMemory?: boolean;
 }
 
-interface Files {
+interface ContainerFileSystem {
   /** Whether the root file system is read-only. */
   isReadOnly: boolean;
-  mounts: readonly Mounted[];
+  mounts: readonly ContainerMount[];
 }
 
 export interface SocketLink {
@@ -52,64 +52,66 @@ export interface SocketPlan {
   /** Symlinks that replace the mounts at their paths. */
   links: SocketLink[];
   /** Mounts to add: the folders with the sockets. */
-  folders: Mounted[];
+  folders: ContainerMount[];
 }
 
 /** Returns which of swarmd's sockets a mount with this source stands for. `mainSocket` is the one with full access. */
-function socketBehind(source: string, socket: string): string | undefined {
-  const path = withoutLink(source);
-  if (isDockersSocket(path) || path === withoutLink(socket)) return socket;
-  const readOnly = readOnlyBeside(socket);
-  return path === withoutLink(readOnly) ? readOnly : undefined;
+function findSwarmdSocket(source: string, mainSocket: string): string | undefined {
+  const path = normalizeRunPath(source);
+  if (isDefaultDockerSocket(path) || path === normalizeRunPath(mainSocket)) return mainSocket;
+  const readOnly = toReadOnlySocketPath(mainSocket);
+  return path === normalizeRunPath(readOnly) ? readOnly : undefined;
 }
 
 /** Returns the path of one of swarmd's sockets inside a container, given the mount point of its folder. */
-const seenAt = (folder: string, own: string, socket: string): string =>
-  `${folder}${own === socket ? '' : '-read-only'}/${basename(own)}`;
+const toContainerPath = (folder: string, swarmdSocket: string, mainSocket: string): string =>
+  `${folder}${swarmdSocket === mainSocket ? '' : '-read-only'}/${basename(swarmdSocket)}`;
 
 /** Returns the path of swarmd's current socket inside a container that keeps its mount with this source. */
-export function currentSocket(source: string, socket: string): string | undefined {
-  const own = socketBehind(source, socket);
-  return own && seenAt(MOUNTED_FOLDER, own, socket);
+export function findCurrentSocketPath(source: string, mainSocket: string): string | undefined {
+  const swarmdSocket = findSwarmdSocket(source, mainSocket);
+  return swarmdSocket && toContainerPath(MOUNTED_FOLDER, swarmdSocket, mainSocket);
 }
 
 /**
  * Plans the symlinks and folder mounts. If another mount would hide them, the container just keeps the mount that it
  * asked for: the engine's own socket, or a socket that stops working when swarmd restarts. Throws INVALID_FIELD.
  */
-export function planSockets({ isReadOnly, mounts }: Files, socket: string): SocketPlan {
+export function planSocketAccess({ isReadOnly, mounts }: ContainerFileSystem, mainSocket: string): SocketPlan {
   const plan: SocketPlan = { links: [], folders: [] };
   let count = 0;
   for (const mount of mounts) {
-    const own = socketBehind(mount.source, socket);
-    if (own === undefined) continue;
+    const swarmdSocket = findSwarmdSocket(mount.source, mainSocket);
+    if (swarmdSocket === undefined) continue;
     if (++count > limits.socket_mounts_max)
       throw swarmError('INVALID_FIELD', {
         field: 'mount target',
         value: mount.target,
         expected: `a container can mount the API's socket at most ${limits.socket_mounts_max} times`,
       });
-    const others = mounts.filter(({ target }) => target !== mount.target);
-    const above = others.filter(({ target }) => hides(target, mount.target));
-    const isLinked = !isReadOnly && above.length === 0;
-    const to = seenAt(isLinked ? LINKED_FOLDER : MOUNTED_FOLDER, own, socket);
-    const isHidden = [...above, ...others.filter(({ target }) => hides(target, to))].some(({ isMemory }) => !isMemory);
+    const otherMounts = mounts.filter(({ target }) => target !== mount.target);
+    const parentMounts = otherMounts.filter(({ target }) => hidesPath(target, mount.target));
+    const isLinked = !isReadOnly && parentMounts.length === 0;
+    const containerPath = toContainerPath(isLinked ? LINKED_FOLDER : MOUNTED_FOLDER, swarmdSocket, mainSocket);
+    const isHidden = [...parentMounts, ...otherMounts.filter(({ target }) => hidesPath(target, containerPath))].some(
+      ({ isMemory }) => !isMemory,
+    );
     if (isHidden) continue;
-    if (isLinked) plan.links.push({ path: mount.target, to });
-    const folder = { source: dirname(own), target: dirname(to) };
+    if (isLinked) plan.links.push({ path: mount.target, to: containerPath });
+    const folder = { source: dirname(swarmdSocket), target: dirname(containerPath) };
     if (!plan.folders.some(({ target }) => target === folder.target)) plan.folders.push(folder);
   }
   return plan;
 }
 
 /** Whether a mount at `folder` hides the path. */
-function hides(folder: string, path: string): boolean {
-  const names = FOLDERS.includes(folder) ? FOLDERS : [folder];
+function hidesPath(folder: string, path: string): boolean {
+  const names = RUN_FOLDERS.includes(folder) ? RUN_FOLDERS : [folder];
   return names.some((name) => path === name || path.startsWith(`${name}/`));
 }
 
 /** Creates a tar archive with the symlinks, to unpack at the root of a container's file system. */
-export async function linkArchive(links: readonly SocketLink[]): Promise<Buffer> {
+export async function createLinkArchive(links: readonly SocketLink[]): Promise<Buffer> {
   const archive = pack();
   for (const { path, to } of links) archive.entry({ name: path.slice(1), type: 'symlink', linkname: to });
   archive.finalize();

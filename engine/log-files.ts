@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { limits } from '../lib/limits.js';
 import type { EngineClient } from './client.js';
 import { SERVICE_NAME_LABEL } from './labels.js';
-import { isOfTask, ownName, type ListedContainer } from './own-containers.js';
+import { isTaskContainer, getPrimaryName, type ListedContainer } from './own-containers.js';
 
 /**
  * The only log driver whose files can grow without limit. `local` and the caches of other drivers have their own
@@ -18,7 +18,7 @@ export interface LogConfig {
   Config?: Record<string, string> | null;
 }
 
-export const isUnlimited = ({ Type, Config }: LogConfig): boolean => Type === JSON_FILE && !Config?.['max-size'];
+export const isLogUnlimited = ({ Type, Config }: LogConfig): boolean => Type === JSON_FILE && !Config?.['max-size'];
 
 export interface ContainerLog {
   id: string;
@@ -34,48 +34,54 @@ export interface ContainerLog {
  * number.
  */
 const LOG_FILE = /^(\w+-json|container|container-cached)\.log(\.\d+(\.gz)?)?$/;
-const isPresentPart = (path: string): boolean => path.endsWith('.log');
+const isCurrentFile = (path: string): boolean => path.endsWith('.log');
 
 /** Files come and go with their containers, and an engine on another host has none here. */
-function unlessMissing(error: NodeJS.ErrnoException): undefined {
+function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== 'ENOENT') throw error;
 }
 
-export function taskOf(container: Pick<ListedContainer, 'Names' | 'Labels'>): ContainerLog['task'] {
-  if (!isOfTask(container)) return undefined;
+export function findContainerTask(container: Pick<ListedContainer, 'Names' | 'Labels'>): ContainerLog['task'] {
+  if (!isTaskContainer(container)) return undefined;
   const service = container.Labels[SERVICE_NAME_LABEL] ?? '';
-  return { service, slot: /^(.+\.\d{1,9})\.[^.]+$/.exec(ownName(container.Names))?.[1] ?? service };
+  return { service, slot: /^(.+\.\d{1,9})\.[^.]+$/.exec(getPrimaryName(container.Names))?.[1] ?? service };
 }
 
 /** `root`: the engine's data folder. */
-export async function containerLogs(engine: Pick<EngineClient, 'get'>, root: string): Promise<ContainerLog[]> {
+export async function listContainerLogs(engine: Pick<EngineClient, 'get'>, root: string): Promise<ContainerLog[]> {
   const logs: ContainerLog[] = [];
   for (const container of await engine.get<ListedContainer[]>('/containers/json', { all: true })) {
     const { Id: id, State } = container;
-    const own = join(root, 'containers', id);
+    const containerFolder = join(root, 'containers', id);
     const files: string[] = [];
-    for (const folder of [own, join(own, 'local-logs')])
-      for (const name of (await readdir(folder).catch(unlessMissing)) ?? [])
+    for (const folder of [containerFolder, join(containerFolder, 'local-logs')])
+      for (const name of (await readdir(folder).catch(ignoreMissing)) ?? [])
         if (LOG_FILE.test(name)) files.push(join(folder, name));
-    logs.push({ id, task: taskOf(container), isRunning: State === 'running', files, bytes: await bytesOf(files) });
+    logs.push({
+      id,
+      task: findContainerTask(container),
+      isRunning: State === 'running',
+      files,
+      bytes: await measureDiskUsage(files),
+    });
   }
   return logs;
 }
 
 /** Returns the bytes that the files occupy on the disk. */
-export async function bytesOf(files: readonly string[]): Promise<number> {
+export async function measureDiskUsage(files: readonly string[]): Promise<number> {
   let bytes = 0;
-  for (const file of files) bytes += 512 * ((await stat(file).catch(unlessMissing))?.blocks ?? 0);
+  for (const file of files) bytes += 512 * ((await stat(file).catch(ignoreMissing))?.blocks ?? 0);
   return bytes;
 }
 
 export async function hasUnlimitedLog(engine: Pick<EngineClient, 'find'>, id: string): Promise<boolean> {
-  const found = await engine.find<{ HostConfig: { LogConfig?: LogConfig } }>(`/containers/${id}/json`);
-  return isUnlimited(found?.HostConfig.LogConfig ?? { Type: '' });
+  const container = await engine.find<{ HostConfig: { LogConfig?: LogConfig } }>(`/containers/${id}/json`);
+  return isLogUnlimited(container?.HostConfig.LogConfig ?? { Type: '' });
 }
 
 /** An endpoint that swarmd adds to the Docker API. Its parameter `service` may be repeated. */
-export const CLEAR_LOGS = '/logs/clear';
+export const CLEAR_LOGS_PATH = '/logs/clear';
 
 export interface ClearedLogs {
   SpaceReclaimed: number;
@@ -91,26 +97,26 @@ export async function clearLogs(
   services: readonly string[],
 ): Promise<ClearedLogs> {
   const { DockerRootDir } = await engine.get<{ DockerRootDir: string }>('/info');
-  const [found, unlimited] = [new Set<string>(), new Set<string>()];
+  const [foundServices, unlimitedServices] = [new Set<string>(), new Set<string>()];
   let reclaimed = 0;
-  for (const { id, task, isRunning, files } of await containerLogs(engine, DockerRootDir)) {
+  for (const { id, task, isRunning, files } of await listContainerLogs(engine, DockerRootDir)) {
     if (!task || (services.length > 0 && !services.includes(task.service))) continue;
-    found.add(task.service);
-    const isEndless = isRunning && (await hasUnlimitedLog(engine, id));
-    if (isEndless) unlimited.add(task.service);
-    for (const file of files) reclaimed += await clearPart(file, { mayRotate: isRunning && !isEndless });
+    foundServices.add(task.service);
+    const hasNoLimit = isRunning && (await hasUnlimitedLog(engine, id));
+    if (hasNoLimit) unlimitedServices.add(task.service);
+    for (const file of files) reclaimed += await clearLogFile(file, { mayRotate: isRunning && !hasNoLimit });
   }
-  return { SpaceReclaimed: reclaimed, Services: [...found].sort(), Unlimited: [...unlimited].sort() };
+  return { SpaceReclaimed: reclaimed, Services: [...foundServices].sort(), Unlimited: [...unlimitedServices].sort() };
 }
 
 /** Returns the bytes that have become free. */
-async function clearPart(file: string, { mayRotate }: { mayRotate: boolean }): Promise<number> {
-  const bytes = await bytesOf([file]);
+async function clearLogFile(file: string, { mayRotate }: { mayRotate: boolean }): Promise<number> {
+  const bytes = await measureDiskUsage([file]);
   // Once a log has rotated, the engine keeps writing at its old offset after a truncation, and cannot read past the
   // hole. So a small current file is left alone.
-  if (isPresentPart(file) && mayRotate && bytes <= limits.log_part_kept_bytes) return 0;
+  if (isCurrentFile(file) && mayRotate && bytes <= limits.log_part_kept_bytes) return 0;
   // Truncate first: unlinking frees nothing while the engine writes the file, or holds it open for a reader.
-  await truncate(file).catch(unlessMissing);
-  if (!isPresentPart(file)) await rm(file, { force: true });
+  await truncate(file).catch(ignoreMissing);
+  if (!isCurrentFile(file)) await rm(file, { force: true });
   return bytes;
 }

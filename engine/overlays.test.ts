@@ -3,7 +3,7 @@ import test from 'node:test';
 import { swarmError } from '../lib/errors.js';
 import { makeNetwork } from '../proto/objects.js';
 import { ask, stage } from '../api/testing/api.js';
-import { asOverlay } from './overlays.js';
+import { toOverlayView } from './overlays.js';
 
 const OWN = { Id: 'b'.repeat(64), Name: 'bridge', Scope: 'local', Driver: 'bridge', Labels: {} };
 const overlay = (Id: string, Name: string, of: string, IPRange = '10.0.1.240/28') => ({
@@ -172,6 +172,6 @@ test('a new container cannot take a port that a service publishes, since it woul
 });
 
 test('overlays: an extension of the ingress network has its own name', () => {
-  const { Name, Ingress } = asOverlay(overlay('e3', '0-swarm-ingress.ingress-2', 'swarmmore'));
+  const { Name, Ingress } = toOverlayView(overlay('e3', '0-swarm-ingress.ingress-2', 'swarmmore'));
   assert.deepEqual([Name, Ingress], ['ingress-2', true]);
 });

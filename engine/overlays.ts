@@ -12,10 +12,10 @@ import { NETWORK_LABEL, NODE_LABEL, TASK_LABEL } from './labels.js';
  * The engine sends a container's default route through the network whose name sorts first, and replies to external
  * clients must use the ingress network. So this name sorts before all other networks, which keep their users' names.
  */
-export const INGRESS_AT_ENGINE = '0-swarm-ingress';
+export const INGRESS_ENGINE_NAME = '0-swarm-ingress';
 const INGRESS = 'ingress';
 
-export interface EngineNetwork {
+export interface InspectedNetwork {
   Id: string;
   Name: string;
   Labels?: Record<string, string> | null;
@@ -36,10 +36,10 @@ export interface Overlay {
 }
 
 /** The networks in this host's engine. */
-export interface NetworksHere {
+export interface EngineNetworkList {
   overlays: Overlay[];
   /** Networks that exist only in the engine. */
-  own: EngineNetwork[];
+  own: InspectedNetwork[];
 }
 
 /** A container as lists and `inspect` show it. */
@@ -50,23 +50,26 @@ export interface EngineContainer {
   NetworkSettings?: { Networks?: Record<string, { NetworkID?: string }> | null };
 }
 
-export class Overlays {
+export class OverlayTranslator {
   readonly #engine: EngineClient;
   /** A cache. Engines never reuse an id, so entries stay valid. The value is undefined for other networks. */
-  #known = new Map<string, Overlay | undefined>();
+  #overlaysByEngineId = new Map<string, Overlay | undefined>();
 
   constructor(engine: EngineClient) {
     this.#engine = engine;
   }
 
-  async here(signal?: AbortSignal): Promise<NetworksHere> {
-    const all = (await this.#engine.find<EngineNetwork[]>('/networks', { signal })) ?? [];
-    return { overlays: all.flatMap((one) => overlayOf(one) ?? []), own: all.filter((one) => !overlayOf(one)) };
+  async listNetworks(signal?: AbortSignal): Promise<EngineNetworkList> {
+    const all = (await this.#engine.find<InspectedNetwork[]>('/networks', { signal })) ?? [];
+    return {
+      overlays: all.flatMap((network) => parseOverlay(network) ?? []),
+      own: all.filter((network) => !parseOverlay(network)),
+    };
   }
 
-  async ofEngine(engineId: string): Promise<Overlay | undefined> {
-    await this.#learn([engineId]);
-    return this.#known.get(engineId);
+  async findByEngineId(engineId: string): Promise<Overlay | undefined> {
+    await this.#refreshCache([engineId]);
+    return this.#overlaysByEngineId.get(engineId);
   }
 
   /** Replaces bridges by overlays in the engine's descriptions of containers. Returns whether anything has changed. */
@@ -74,7 +77,7 @@ export class Overlays {
     const ids = containers.flatMap(({ NetworkSettings: settings }) =>
       Object.values(settings?.Networks ?? {}).map(({ NetworkID: id = '' }) => id),
     );
-    await this.#learn(ids);
+    await this.#refreshCache(ids);
     const changes = containers.map((container) => this.#translateOne(container));
     return changes.includes(true);
   }
@@ -82,7 +85,7 @@ export class Overlays {
   #translateOne({ Labels, Config, HostConfig: host, NetworkSettings: settings }: EngineContainer): boolean {
     let isChanged = false;
     const entries = Object.entries(settings?.Networks ?? {}).map(([name, endpoint]) => {
-      const overlay = this.#of(name, endpoint.NetworkID ?? '');
+      const overlay = this.#findCached(name, endpoint.NetworkID ?? '');
       if (!overlay) return [name, endpoint] as const;
       isChanged = true;
       if (host?.NetworkMode === name) {
@@ -96,44 +99,47 @@ export class Overlays {
   }
 
   /** Falls back to the name, since a stopped container may still refer to a bridge that was replaced by a new one. */
-  #of(name: string, engineId: string): Overlay | undefined {
-    const overlay = this.#known.get(engineId);
+  #findCached(name: string, engineId: string): Overlay | undefined {
+    const overlay = this.#overlaysByEngineId.get(engineId);
     if (overlay || engineId === '') return overlay;
-    return [...this.#known.values()].find((one) => one?.engineName === name);
+    return [...this.#overlaysByEngineId.values()].find((candidate) => candidate?.engineName === name);
   }
 
-  async #learn(engineIds: readonly string[]): Promise<void> {
-    if (engineIds.every((id) => id === '' || this.#known.has(id))) return;
-    const { overlays } = await this.here();
+  async #refreshCache(engineIds: readonly string[]): Promise<void> {
+    if (engineIds.every((id) => id === '' || this.#overlaysByEngineId.has(id))) return;
+    const { overlays } = await this.listNetworks();
     const byId = new Map(overlays.map((overlay) => [overlay.engineId, overlay]));
-    this.#known = new Map([...byId.keys(), ...engineIds].map((id) => [id, byId.get(id)]));
+    this.#overlaysByEngineId = new Map([...byId.keys(), ...engineIds].map((id) => [id, byId.get(id)]));
   }
 }
 
-export function overlayOf({ Id: engineId, Name, Labels, IPAM }: EngineNetwork): Overlay | undefined {
+export function parseOverlay({ Id: engineId, Name, Labels, IPAM }: InspectedNetwork): Overlay | undefined {
   const id = Labels?.[NETWORK_LABEL];
   if (id === undefined) return undefined;
   // In a network that is not attachable, the engine's IP range contains only the gateway.
   const isAttachable = (IPAM?.Config ?? []).some(
     ({ Gateway = '', IPRange = '' }) => IPRange !== '' && !IPRange.includes(':') && IPRange !== `${Gateway}/32`,
   );
-  return { engineId, engineName: Name, id, name: clusterNameOf(Name), isAttachable };
+  return { engineId, engineName: Name, id, name: toClusterName(Name), isAttachable };
 }
 
-function clusterNameOf(engineName: string): string {
-  if (!engineName.startsWith(INGRESS_AT_ENGINE)) return engineName;
-  return engineName.slice(`${INGRESS_AT_ENGINE}.`.length) || INGRESS;
+function toClusterName(engineName: string): string {
+  if (!engineName.startsWith(INGRESS_ENGINE_NAME)) return engineName;
+  return engineName.slice(`${INGRESS_ENGINE_NAME}.`.length) || INGRESS;
 }
 
 /** Returns the network that a client means by a full id, a name, or an id prefix. */
 export function findNetwork<Network>(
   networks: readonly Network[],
   ref: string,
-  of: (network: Network) => { id: string; name: string },
+  identify: (network: Network) => { id: string; name: string },
 ): Network | undefined {
-  const by = (fits: (one: { id: string; name: string }) => boolean) => networks.find((one) => fits(of(one)));
+  const findBy = (matches: (one: { id: string; name: string }) => boolean) =>
+    networks.find((one) => matches(identify(one)));
   return (
-    by(({ id }) => id === ref) ?? by(({ name }) => name === ref) ?? by(({ id }) => ref !== '' && id.startsWith(ref))
+    findBy(({ id }) => id === ref) ??
+    findBy(({ name }) => name === ref) ??
+    findBy(({ id }) => ref !== '' && id.startsWith(ref))
   );
 }
 
@@ -141,18 +147,18 @@ export function findNetwork<Network>(
  * Shows a bridge as an overlay, using only the engine's data. This is for workers, which do not know the cluster's
  * state.
  */
-export function asOverlay(network: EngineNetwork): EngineNetwork {
-  const overlay = overlayOf(network);
+export function toOverlayView(network: InspectedNetwork): InspectedNetwork {
+  const overlay = parseOverlay(network);
   if (!overlay) return network;
-  const labels = Object.entries(network.Labels ?? {}).filter(([name]) => !OF_AGENT.has(name));
+  const labels = Object.entries(network.Labels ?? {}).filter(([name]) => !AGENT_LABELS.has(name));
   const options = Object.entries(network.Options ?? {}).filter(
     ([name]) => !name.startsWith('com.docker.network.bridge.'),
   );
-  const own = { Id: overlay.id, Name: overlay.name, Scope: 'swarm', Driver: 'overlay' };
+  const overrides = { Id: overlay.id, Name: overlay.name, Scope: 'swarm', Driver: 'overlay' };
   return {
     ...network,
-    ...own,
-    Ingress: overlay.engineName.startsWith(INGRESS_AT_ENGINE),
+    ...overrides,
+    Ingress: overlay.engineName.startsWith(INGRESS_ENGINE_NAME),
     Attachable: overlay.isAttachable,
     Labels: Object.fromEntries(labels),
     Options: Object.fromEntries(options),
@@ -160,4 +166,4 @@ export function asOverlay(network: EngineNetwork): EngineNetwork {
 }
 
 /** Labels that agents add to the engine's networks, beside those of users. */
-const OF_AGENT: ReadonlySet<string> = new Set([NETWORK_LABEL, NODE_LABEL]);
+const AGENT_LABELS: ReadonlySet<string> = new Set([NETWORK_LABEL, NODE_LABEL]);

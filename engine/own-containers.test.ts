@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { TASK_LABEL } from './labels.js';
-import { ownKindOf } from './own-containers.js';
+import { classifyOwnContainer } from './own-containers.js';
 
 const ID = '0123456789abcdefghijklmno';
 
@@ -19,7 +19,7 @@ test('own containers: the name decides, whatever labels the image has', () => {
     ['', undefined],
   ] as const) {
     const labels = { [TASK_LABEL]: ID, 'com.docker.swarm.task.name': name, 'com.docker.swarm.backup': 'n1' };
-    assert.equal(ownKindOf({ name, labels }), kind, name);
-    assert.equal(ownKindOf({ Names: ['/linked/alias', `/${name}`], Labels: labels }), kind, name);
+    assert.equal(classifyOwnContainer({ name, labels }), kind, name);
+    assert.equal(classifyOwnContainer({ Names: ['/linked/alias', `/${name}`], Labels: labels }), kind, name);
   }
 });

@@ -3,7 +3,7 @@
  * since a container inherits the labels of its image. So this goes by the name, which no image can set. Users choose a
  * part of a task's name, but its pattern differs from those of the helpers.
  */
-import { newId } from '../lib/id.js';
+import { generateId } from '../lib/id.js';
 import type { Random } from '../lib/random.js';
 import type { EngineClient } from './client.js';
 import { TASK_LABEL } from './labels.js';
@@ -14,10 +14,10 @@ export type AnyContainer =
   | { Names: readonly string[] | null; Labels: Readonly<Record<string, string>> | null };
 
 /** A helper container that reveals the engine's default log options and ulimits. */
-export const LOG_PROBE = 'swarm-log-probe';
+export const LOG_PROBE_NAME = 'swarm-log-probe';
 
-const HELPERS = {
-  probe: new RegExp(`^${LOG_PROBE}$`),
+const HELPER_NAME_PATTERNS = {
+  probe: new RegExp(`^${LOG_PROBE_NAME}$`),
   /** Mounts a volume during a copy. When the copy is complete, the container is renamed after the copy's volume. */
   placeholder: /^(swarm-placeholder|copy)-[0-9a-z]{25}(-complete)?$/,
   restic: /^swarm-restic-\w+-\w+$/,
@@ -25,26 +25,29 @@ const HELPERS = {
   proxy: /^swarm-proxy\.\d+\.\w+$/,
 };
 
-export type OwnKind = 'task' | keyof typeof HELPERS;
-type NeverStarted = 'placeholder';
+export type OwnContainerKind = 'task' | keyof typeof HELPER_NAME_PATTERNS;
+type NeverStartedKind = 'placeholder';
 
 /**
  * Returns undefined for a foreign container. Even on our containers, trust only the labels that this kind sets itself.
  */
-export function ownKindOf(container: AnyContainer): OwnKind | undefined {
+export function classifyOwnContainer(container: AnyContainer): OwnContainerKind | undefined {
   const [name, labels] =
-    'name' in container ? [container.name, container.labels] : [ownName(container.Names), container.Labels];
+    'name' in container ? [container.name, container.labels] : [getPrimaryName(container.Names), container.Labels];
   const taskId = /.\.[^.]+\.([^.]+)$/.exec(name)?.[1];
   if (taskId !== undefined && taskId === labels?.[TASK_LABEL]) return 'task';
-  return (Object.keys(HELPERS) as (keyof typeof HELPERS)[]).find((kind) => HELPERS[kind].test(name));
+  return (Object.keys(HELPER_NAME_PATTERNS) as (keyof typeof HELPER_NAME_PATTERNS)[]).find((kind) =>
+    HELPER_NAME_PATTERNS[kind].test(name),
+  );
 }
 
-export const isOfTask = (container: AnyContainer): boolean => ownKindOf(container) === 'task';
+export const isTaskContainer = (container: AnyContainer): boolean => classifyOwnContainer(container) === 'task';
 
-export const newName = (kind: NeverStarted, random: Random): string => `swarm-${kind}-${newId(random)}`;
+export const generateHelperName = (kind: NeverStartedKind, random: Random): string =>
+  `swarm-${kind}-${generateId(random)}`;
 
 /** The engine also lists the aliases under which linked containers know a container, such as "/web/db". */
-export const ownName = (names: readonly string[] | null): string =>
+export const getPrimaryName = (names: readonly string[] | null): string =>
   names?.find((name) => name.lastIndexOf('/') === 0)?.slice(1) ?? '';
 
 export interface ListedContainer {
@@ -60,14 +63,14 @@ export interface ListedContainer {
  * Whether this is our container of this kind, with this label. Versions before 0.10.0 did not name these containers. An
  * unnamed container counts as ours if it has never run, and its image still exists and does not set the label itself.
  */
-export async function isOwn(
+export async function isOwnContainer(
   engine: Pick<EngineClient, 'find'>,
   container: ListedContainer,
-  { kind, label }: { kind?: NeverStarted; label: string },
+  { kind, label }: { kind?: NeverStartedKind; label: string },
 ): Promise<boolean> {
   if (!(label in container.Labels)) return false;
-  const named = ownKindOf(container);
-  if (named !== undefined || container.State !== 'created') return kind !== undefined && named === kind;
+  const kindByName = classifyOwnContainer(container);
+  if (kindByName !== undefined || container.State !== 'created') return kind !== undefined && kindByName === kind;
   const image = await engine.find<{ Config?: { Labels?: object | null } | null }>(`/images/${container.ImageID}/json`);
   return image !== undefined && !(label in (image.Config?.Labels ?? {}));
 }

@@ -2,9 +2,9 @@
  * Placeholders are containers that never start. They give access to features that engines offer only for containers.
  */
 import { swarmError } from '../lib/errors.js';
-import type { CallOptions, EngineClient } from './client.js';
+import type { EngineCallOptions, EngineClient } from './client.js';
 
-export interface Placeholder {
+export interface PlaceholderConfig {
   /** The name by which own-containers.ts recognizes the container as ours. */
   name: string;
   Image: string;
@@ -17,17 +17,17 @@ export interface Placeholder {
  * Docker API. Throws ENGINE_REFUSED.
  */
 export async function createPlaceholder(
-  engine: Pick<EngineClient, 'ask'>,
-  { name, ...config }: Placeholder,
-  options: Pick<CallOptions, 'signal'> = {},
+  engine: Pick<EngineClient, 'fetch'>,
+  { name, ...config }: PlaceholderConfig,
+  options: Pick<EngineCallOptions, 'signal'> = {},
 ): Promise<string | undefined> {
   const body = { ...config, Cmd: ['none'] };
-  const { status, bytes } = await engine.ask('POST', `/containers/create?name=${name}`, { ...options, body });
+  const { status, bytes } = await engine.fetch('POST', `/containers/create?name=${name}`, { ...options, body });
   if (status < 300) return (JSON.parse(bytes.toString()) as { Id: string }).Id;
   if (status === 404) return undefined;
   throw swarmError('ENGINE_REFUSED', { action: `making a container of ${config.Image}`, detail: bytes.toString() });
 }
 
-export async function removePlaceholder(engine: Pick<EngineClient, 'ask'>, placeholder: string): Promise<void> {
-  await engine.ask('DELETE', `/containers/${placeholder}?v=1`);
+export async function removePlaceholder(engine: Pick<EngineClient, 'fetch'>, containerId: string): Promise<void> {
+  await engine.fetch('DELETE', `/containers/${containerId}?v=1`);
 }

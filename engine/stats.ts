@@ -1,14 +1,14 @@
 /** Parses the engine's response to GET /containers/{id}/stats. */
 
-interface Cpu {
+interface CpuStats {
   cpu_usage: { total_usage: number; percpu_usage?: number[] | null };
   system_cpu_usage?: number;
   online_cpus?: number;
 }
 /** For a container that has exited, the numbers are 0 or missing. */
-export interface StatsAnswer {
-  cpu_stats: Cpu;
-  precpu_stats: Cpu;
+export interface StatsResponse {
+  cpu_stats: CpuStats;
+  precpu_stats: CpuStats;
   memory_stats: { usage?: number; limit?: number; stats?: Record<string, number> };
   networks?: Record<string, { rx_bytes: number; tx_bytes: number }>;
   blkio_stats: { io_service_bytes_recursive?: { op: string; value: number }[] | null };
@@ -16,30 +16,35 @@ export interface StatsAnswer {
 }
 
 /** Requests a single immediate sample, without `precpu_stats`. Engines before 23.0.8 still take a second. */
-export const ONE_SHOT = { stream: false, 'one-shot': true };
+export const ONE_SHOT_QUERY = { stream: false, 'one-shot': true };
 
 /** CPU seconds and network and disk bytes since the container's start, and its current memory usage. */
 export type ContainerTotals = Partial<Record<'cpu' | 'memory' | 'received' | 'sent' | 'read' | 'written', number>>;
 
 /** Leaves out what the engine does not know, such as the traffic of a container in the host's network. */
-export function totalsOf({ cpu_stats, memory_stats, networks, blkio_stats }: StatsAnswer): ContainerTotals {
+export function computeContainerTotals({
+  cpu_stats,
+  memory_stats,
+  networks,
+  blkio_stats,
+}: StatsResponse): ContainerTotals {
   const { total_usage: nanos } = cpu_stats.cpu_usage;
   const { usage, stats = {} } = memory_stats;
   // File cache that the kernel can drop at any time does not count as used memory. cgroup v1 and v2 name it
   // differently.
   const cache = stats['total_inactive_file'] ?? stats['inactive_file'] ?? 0;
-  const ends = Object.values(networks ?? {});
+  const interfaces = Object.values(networks ?? {});
   const disk = blkio_stats.io_service_bytes_recursive;
-  const moved = (kind: string): number =>
-    sum((disk ?? []).filter(({ op }) => op.toLowerCase() === kind).map((one) => one.value));
+  const sumDiskBytes = (operation: string): number =>
+    sum((disk ?? []).filter(({ op }) => op.toLowerCase() === operation).map((entry) => entry.value));
   return {
     ...(nanos > 0 && { cpu: nanos / 1e9 }),
     ...(usage !== undefined && { memory: Math.max(0, usage - cache) }),
-    ...(ends.length > 0 && {
-      received: sum(ends.map((end) => end.rx_bytes)),
-      sent: sum(ends.map((end) => end.tx_bytes)),
+    ...(interfaces.length > 0 && {
+      received: sum(interfaces.map((nic) => nic.rx_bytes)),
+      sent: sum(interfaces.map((nic) => nic.tx_bytes)),
     }),
-    ...(disk && { read: moved('read'), written: moved('write') }),
+    ...(disk && { read: sumDiskBytes('read'), written: sumDiskBytes('write') }),
   };
 }
 

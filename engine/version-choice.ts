@@ -2,91 +2,103 @@
  * Chooses the API version of each request to an engine: the requested version, or the nearest that the engine supports.
  */
 import type { Clock, Millis } from '../lib/clock.js';
-import { messageOf } from '../lib/errors.js';
-import { unreachable, type ApiVersion, type EngineClient } from './client.js';
-import { minorOf, NEWEST, NEWEST_FOR_TASKS, OLDEST, versionText } from './versions.js';
+import { getErrorMessage } from '../lib/errors.js';
+import { toUnreachableError, type ApiVersionSelector, type EngineClient } from './client.js';
+import {
+  parseMinorVersion,
+  NEWEST_API_VERSION,
+  NEWEST_FOR_TASKS,
+  OLDEST_API_VERSION,
+  formatApiVersion,
+} from './versions.js';
 
 interface VersionRange {
   oldest: number;
   newest: number;
 }
 
-interface Options {
+interface NegotiatorOptions {
   /** Fetches the versions that the engine supports. Undefined if it does not report them: paths then get no prefix. */
-  ask: () => Promise<VersionRange | undefined>;
+  fetchRange: () => Promise<VersionRange | undefined>;
   /** The version for requests that specify none. Default: no prefix, so the engine uses its newest version. */
-  wanted?: number;
+  defaultVersion?: number;
   /** With a clock, the cached range expires after CACHE_TTL. Otherwise it is refetched only after `invalidate`. */
   clock?: Clock;
 }
 
 /** How long the supported range is cached. The engine may restart as another version. */
-const FRESH: Millis = 10_000;
+const CACHE_TTL: Millis = 10_000;
 
 /** An engine's error for an unsupported version. It names the nearest supported version. */
-const VERSION_REFUSAL = /client version \S+ is too (?:old|new)\. (?:Min|Max)imum supported API version is (\d+\.\d+)/;
+const VERSION_ERROR = /client version \S+ is too (?:old|new)\. (?:Min|Max)imum supported API version is (\d+\.\d+)/;
 
-export class VersionChoice implements ApiVersion {
-  readonly #options: Options;
+export class VersionNegotiator implements ApiVersionSelector {
+  readonly #options: NegotiatorOptions;
   #range: Promise<VersionRange | undefined> | undefined;
-  #askedAt: Millis = -Infinity;
+  #fetchedAt: Millis = -Infinity;
   #lastNewest: number | undefined;
 
-  private constructor(options: Options) {
+  private constructor(options: NegotiatorOptions) {
     this.#options = options;
   }
 
   /** For the agent, which runs tasks. */
-  static forTasks(plain: EngineClient): VersionChoice {
-    return new VersionChoice({ ask: () => rangeByPing(plain), wanted: NEWEST_FOR_TASKS });
+  static forTasks(unversionedClient: EngineClient): VersionNegotiator {
+    return new VersionNegotiator({
+      fetchRange: () => fetchRangeByPing(unversionedClient),
+      defaultVersion: NEWEST_FOR_TASKS,
+    });
   }
   /** For clients of the Docker API, each of which requests its own version. */
-  static forClients(plain: EngineClient, clock: Clock): VersionChoice {
-    return new VersionChoice({ ask: () => rangeByVersion(plain), clock });
+  static forClients(unversionedClient: EngineClient, clock: Clock): VersionNegotiator {
+    return new VersionNegotiator({ fetchRange: () => fetchRangeByVersion(unversionedClient), clock });
   }
   /** For a manager's requests through a tunnel. The node accepts all versions, and chooses again for its engine. */
-  static forTunnel(): VersionChoice {
-    return new VersionChoice({ ask: () => Promise.resolve({ oldest: OLDEST, newest: NEWEST }), wanted: NEWEST });
+  static forTunnel(): VersionNegotiator {
+    return new VersionNegotiator({
+      fetchRange: () => Promise.resolve({ oldest: OLDEST_API_VERSION, newest: NEWEST_API_VERSION }),
+      defaultVersion: NEWEST_API_VERSION,
+    });
   }
 
-  async prefix(asked = this.#options.wanted): Promise<string> {
-    if (asked === undefined) return '';
-    const range = await this.#supported();
-    return range ? `/v${versionText(Math.min(Math.max(asked, range.oldest), range.newest))}` : '';
+  async getPathPrefix(apiVersion = this.#options.defaultVersion): Promise<string> {
+    if (apiVersion === undefined) return '';
+    const range = await this.#getSupportedRange();
+    return range ? `/v${formatApiVersion(Math.min(Math.max(apiVersion, range.oldest), range.newest))}` : '';
   }
 
-  correct(refusal: unknown): boolean {
-    const version = minorOf(VERSION_REFUSAL.exec(messageOf(refusal))?.[1]);
+  adjustAfterError(failure: unknown): boolean {
+    const version = parseMinorVersion(VERSION_ERROR.exec(getErrorMessage(failure))?.[1]);
     if (version !== undefined) this.#range = Promise.resolve({ oldest: version, newest: version });
     return version !== undefined;
   }
 
   /** Call this after the engine was unreachable, since another version of it may come back. */
-  forget(): void {
+  invalidate(): void {
     this.#range = undefined;
   }
 
   /** Returns the newest version that the engine supports. Rejects if the engine does not answer. */
-  async newest(): Promise<number> {
-    return (await this.#supported())?.newest ?? NEWEST;
+  async fetchNewest(): Promise<number> {
+    return (await this.#getSupportedRange())?.newest ?? NEWEST_API_VERSION;
   }
   /** The newest supported version as last fetched, for callers that cannot wait. */
   get lastNewest(): number | undefined {
     return this.#lastNewest;
   }
 
-  async #supported(): Promise<VersionRange | undefined> {
+  async #getSupportedRange(): Promise<VersionRange | undefined> {
     const now = this.#options.clock?.monotonic() ?? 0;
-    if (!this.#range || now - this.#askedAt > FRESH) {
-      this.#askedAt = now;
-      this.#range = this.#options.ask();
+    if (!this.#range || now - this.#fetchedAt > CACHE_TTL) {
+      this.#fetchedAt = now;
+      this.#range = this.#options.fetchRange();
     }
     try {
       const range = await this.#range;
       this.#lastNewest = range?.newest;
       return range;
     } catch (error) {
-      this.forget();
+      this.invalidate();
       throw error;
     }
   }
@@ -95,16 +107,19 @@ export class VersionChoice implements ApiVersion {
 /**
  * A ping is the cheapest request, but does not report the oldest version. `adjustAfterError` learns that from an error.
  */
-async function rangeByPing(engine: EngineClient): Promise<VersionRange | undefined> {
-  const answer = await engine.stream('GET', '/_ping');
-  answer.on('error', () => undefined).resume(); // only the headers matter
-  const newest = minorOf(answer.headers['api-version']?.toString());
-  return newest === undefined ? undefined : { oldest: OLDEST, newest };
+async function fetchRangeByPing(engine: EngineClient): Promise<VersionRange | undefined> {
+  const response = await engine.stream('GET', '/_ping');
+  response.on('error', () => undefined).resume(); // only the headers matter
+  const newest = parseMinorVersion(response.headers['api-version']?.toString());
+  return newest === undefined ? undefined : { oldest: OLDEST_API_VERSION, newest };
 }
 
 /** A forwarded request cannot be retried after a version error, so both ends of the range must be known in advance. */
-async function rangeByVersion(engine: EngineClient): Promise<VersionRange> {
-  const fail = (error: unknown) => Promise.reject(unreachable(engine.addr, error)); // also if the body is not JSON
+async function fetchRangeByVersion(engine: EngineClient): Promise<VersionRange> {
+  const fail = (error: unknown) => Promise.reject(toUnreachableError(engine.addr, error)); // also if the body is not JSON
   const { ApiVersion, MinAPIVersion } = (await engine.find<Record<string, string>>('/version').catch(fail)) ?? {};
-  return { oldest: minorOf(MinAPIVersion) ?? OLDEST, newest: Math.min(minorOf(ApiVersion) ?? NEWEST, NEWEST) };
+  return {
+    oldest: parseMinorVersion(MinAPIVersion) ?? OLDEST_API_VERSION,
+    newest: Math.min(parseMinorVersion(ApiVersion) ?? NEWEST_API_VERSION, NEWEST_API_VERSION),
+  };
 }

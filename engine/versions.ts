@@ -2,30 +2,30 @@
 import { swarmError } from '../lib/errors.js';
 
 /** Clients older than this fail with today's engines in other ways as well. */
-export const OLDEST = 24;
+export const OLDEST_API_VERSION = 24;
 /** The newest version whose responses swarmd knows. */
-export const NEWEST = 57;
+export const NEWEST_API_VERSION = 57;
 /** The newest version whose responses the agent knows. Later versions may respond differently to the same request. */
 export const NEWEST_FOR_TASKS = 51;
 
-export const versionText = (minor: number): string => `1.${minor}`;
+export const formatApiVersion = (minor: number): string => `1.${minor}`;
 
 /** Returns the second number of "1.41", or undefined for any other text. */
-export function minorOf(text: string | undefined): number | undefined {
+export function parseMinorVersion(text: string | undefined): number | undefined {
   const digits = /^1\.(\d{1,3})$/.exec(text ?? '')?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
 
 /** Compares versions in the form that engines report, such as "1.41". */
-export function isAtLeast(version: string, since: string): boolean {
-  const [[major = 0, minor = 0], [sinceMajor = 0, sinceMinor = 0]] = [numbers(version), numbers(since)];
+export function isVersionAtLeast(version: string, since: string): boolean {
+  const [[major = 0, minor = 0], [sinceMajor = 0, sinceMinor = 0]] = [splitNumbers(version), splitNumbers(since)];
   return major > sinceMajor || (major === sinceMajor && minor >= sinceMinor);
 }
-const numbers = (version: string): number[] => version.split('.').map(Number);
+const splitNumbers = (version: string): number[] => version.split('.').map(Number);
 
 export interface VersionedPath {
   /** Undefined if the path has no version. The client then gets the newest. */
-  asked: number | undefined;
+  apiVersion: number | undefined;
   /** Path without the version, such as "/services". */
   path: string;
 }
@@ -33,13 +33,13 @@ export interface VersionedPath {
 /** Throws VERSION_REFUSED for an unsupported version. */
 export function splitVersion(pathname: string): VersionedPath {
   const [, text, path = pathname] = /^\/v(\d[\d.]*)(\/.*)$/.exec(pathname) ?? [];
-  if (text === undefined) return { asked: undefined, path: pathname };
+  if (text === undefined) return { apiVersion: undefined, path: pathname };
   const [major = 0, minor = 0] = text.split('.').map(Number);
-  if (major === 1 && minor >= OLDEST && minor <= NEWEST) return { asked: minor, path };
-  const isOld = major < 1 || (major === 1 && minor < OLDEST);
-  const how = isOld
-    ? `old. Minimum supported API version is ${versionText(OLDEST)}, please upgrade your client to a newer version`
-    : `new. Maximum supported API version is ${versionText(NEWEST)}`;
+  if (major === 1 && minor >= OLDEST_API_VERSION && minor <= NEWEST_API_VERSION) return { apiVersion: minor, path };
+  const isTooOld = major < 1 || (major === 1 && minor < OLDEST_API_VERSION);
+  const how = isTooOld
+    ? `old. Minimum supported API version is ${formatApiVersion(OLDEST_API_VERSION)}, please upgrade your client to a newer version`
+    : `new. Maximum supported API version is ${formatApiVersion(NEWEST_API_VERSION)}`;
   throw swarmError('VERSION_REFUSED', { asked: text, how });
 }
 

@@ -4,12 +4,12 @@ import { readFileSync } from 'node:fs';
  * Returns an id that differs after each boot of this Linux host. The kernel's boot id is not enough: a system container
  * reboots without its kernel. So the start time of the init process is added.
  */
-export function bootId(): string {
-  const kernel = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
-  return `${kernel}/${startOfInit()}`;
+export function readBootId(): string {
+  const kernelBootId = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+  return `${kernelBootId}/${readInitStartTime()}`;
 }
 
-function startOfInit(): string {
+function readInitStartTime(): string {
   try {
     const stat = readFileSync('/proc/1/stat', 'utf8');
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';

@@ -8,7 +8,7 @@ import { checkNetworks } from './check-networks.js';
 import { findPackaging } from './distributions.js';
 import { runHelper } from './run-program.js';
 import { MODPROBE_WITHOUT_MODULES, replayIpWithoutVxlan, replayNftWithout } from './testing/replays.js';
-import { hostView } from './view.js';
+import { createHostView } from './view.js';
 
 const HANGS_MS = 300_000;
 const SYSTEM = '/usr/sbin:/usr/bin:/sbin:/bin';
@@ -24,7 +24,7 @@ async function check(t: TestContext, programs: Record<string, string>, { hasBrid
   t.after(() => rmSync(folder, { recursive: true }));
   for (const [name, script] of Object.entries(programs)) writeFileSync(join(folder, name), script, { mode: 0o755 });
   const findings = await checkNetworks({
-    ...hostView(runHelper, ''),
+    ...createHostView(runHelper, ''),
     packaging: findPackaging(ROCKY, new Set(['dnf'])),
     read: () => (hasBridgeFilter ? '1' : undefined),
     run: (program, args, input = '') =>

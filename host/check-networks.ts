@@ -2,61 +2,71 @@
  * Checks whether this host can run overlay networks, by trying their rules and devices in a scratch network namespace.
  * swarmd does not need this, since its agent reports the same.
  */
-import type { Finding, HostView } from './check-types.js';
+import type { HostCheckFinding, HostView } from './check-types.js';
 import { adviseModules, adviseTool } from './distributions.js';
 import { adviseKernel, OPTIONAL_PARTS, type OptionalPartName } from './network/optional-parts.js';
 import {
   adviseOnRefusal,
   buildTrialScript,
   ESSENTIAL_PARTS,
-  isForbidden,
-  readTrial,
-  REFUSALS,
+  isPermissionError,
+  parseTrialResult,
+  REJECTION_MESSAGES,
   TRIAL_COMMAND,
   type EssentialPartName,
   type TrialResult,
 } from './network/trial.js';
 
-const ESSENTIALS: Record<EssentialPartName, { subject: string; what: string }> = {
+const ESSENTIAL_CHECKS: Record<EssentialPartName, { subject: string; what: string }> = {
   rules: { subject: 'nftables', what: 'the rules of overlay networks' },
   devices: { subject: 'vxlan', what: 'the devices of overlay networks' },
 };
 /** An optional part is reported only if the essential part `after` works. Otherwise its failure says nothing new. */
-const OPTIONALS: readonly { part: OptionalPartName; subject: string; after: EssentialPartName }[] = [
+const OPTIONAL_CHECKS: readonly { part: OptionalPartName; subject: string; after: EssentialPartName }[] = [
   { part: 'timeouts', subject: 'nftables: timeouts', after: 'rules' },
   { part: 'names', subject: 'nftables: names', after: 'rules' },
   { part: 'resets', subject: 'nftables: resets', after: 'rules' },
   { part: 'tc', subject: 'tc', after: 'devices' },
 ];
 
-export async function checkNetworks(view: HostView): Promise<Finding[]> {
+export async function checkNetworks(view: HostView): Promise<HostCheckFinding[]> {
   const [program, ...args] = TRIAL_COMMAND;
-  const script = buildTrialScript([...ESSENTIAL_PARTS, ...OPTIONALS.map(({ part }) => part)]);
+  const script = buildTrialScript([...ESSENTIAL_PARTS, ...OPTIONAL_CHECKS.map(({ part }) => part)]);
   const { output } = await view.run(program, args, script);
-  const tried = OPTIONALS.filter(({ after }) => readTrial(output, after).verdict === 'works');
+  const tried = OPTIONAL_CHECKS.filter(({ after }) => parseTrialResult(output, after).verdict === 'works');
   return [
-    ...ESSENTIAL_PARTS.map((part) => judgeEssential(view, part, readTrial(output, part))),
-    ...tried.flatMap(({ part, subject }) => judgeOptional(view, part, subject, readTrial(output, part))),
+    ...ESSENTIAL_PARTS.map((part) => toEssentialFinding(view, part, parseTrialResult(output, part))),
+    ...tried.flatMap(({ part, subject }) => toOptionalFindings(view, part, subject, parseTrialResult(output, part))),
     await checkBridgeFilter(view),
   ];
 }
 
-function judgeEssential({ packaging }: HostView, part: EssentialPartName, { verdict, detail }: TrialResult): Finding {
-  const { subject, what } = ESSENTIALS[part];
+function toEssentialFinding(
+  { packaging }: HostView,
+  part: EssentialPartName,
+  { verdict, detail }: TrialResult,
+): HostCheckFinding {
+  const { subject, what } = ESSENTIAL_CHECKS[part];
   if (verdict === 'works') return { subject, level: 'good', found: `the kernel accepts ${what}` };
   if (verdict === 'refused')
-    return { subject, level: 'poor', found: `${REFUSALS[part]}: ${detail}`, fix: adviseOnRefusal(detail, packaging) };
-  const why = isForbidden(detail) && verdict === 'untried' ? 'run "swarm check" as root, on the host itself' : detail;
-  return { subject, level: 'unknown', found: `cannot try ${what}: ${why}` };
+    return {
+      subject,
+      level: 'poor',
+      found: `${REJECTION_MESSAGES[part]}: ${detail}`,
+      fix: adviseOnRefusal(detail, packaging),
+    };
+  const reason =
+    isPermissionError(detail) && verdict === 'untried' ? 'run "swarm check" as root, on the host itself' : detail;
+  return { subject, level: 'unknown', found: `cannot try ${what}: ${reason}` };
 }
 
 /** A host without an optional part passes. */
-function judgeOptional(
+function toOptionalFindings(
   { packaging }: HostView,
   part: OptionalPartName,
   subject: string,
   { verdict, detail }: TrialResult,
-): Finding[] {
+): HostCheckFinding[] {
   if (verdict === 'works') return [];
   if (verdict === 'untried') return [{ subject, level: 'unknown', found: `cannot try it: ${detail}` }];
   const { loss, tool } = OPTIONAL_PARTS[part];
@@ -65,7 +75,7 @@ function judgeOptional(
 }
 
 /** The kernel does not load this module on demand, and accepts a bridge's settings without it. */
-async function checkBridgeFilter(view: HostView): Promise<Finding> {
+async function checkBridgeFilter(view: HostView): Promise<HostCheckFinding> {
   const subject = 'br_netfilter';
   if (view.read('/proc/sys/net/bridge/bridge-nf-call-iptables') !== undefined) {
     return { subject, level: 'good', found: 'loaded' };

@@ -1,7 +1,7 @@
 /** The types of the host checks (`swarm check`): what they can read, and what they report. */
 import type { DistributionPackaging } from './distributions.js';
 
-export interface Finding {
+export interface HostCheckFinding {
   /** What was checked, such as "engine". */
   subject: string;
   /** `bad`: a node cannot work here. `poor`: a part of the node does not work. `unknown`: it was not checked. */
@@ -15,7 +15,7 @@ export interface Finding {
 }
 
 /** The Node.js that runs this program, and swarmd. */
-export interface NodeFacts {
+export interface NodejsInfo {
   version: string;
   path: string;
   /**
@@ -26,13 +26,13 @@ export interface NodeFacts {
 
 /** What the checks can see of the host. */
 export interface HostView {
-  node: NodeFacts;
+  node: NodejsInfo;
   /** Undefined for a distribution that we do not know. */
   packaging: DistributionPackaging | undefined;
   /** Runs a system program to completion. `code` is undefined if no program has that name. */
   run(program: string, args: readonly string[], input?: string): Promise<{ code: number | undefined; output: string }>;
   /** Sends a GET request to the engine's API. */
-  askEngine(path: string): Promise<unknown>;
+  fetchFromEngine(path: string): Promise<unknown>;
   /** Returns the text of a file, or undefined if it does not exist. */
   read(path: string): string | undefined;
   /** Free space on the file system that contains the folder, or will contain it. */

@@ -2,48 +2,48 @@
  * Checks whether this host has what a node needs. The trial of overlay networks is separate, in check-networks.ts.
  * Changes nothing.
  */
-import { messageOf } from '../lib/errors.js';
-import { imagesFolder, type EngineStorage } from '../engine/images/folder.js';
+import { getErrorMessage } from '../lib/errors.js';
+import { getImagesFolder, type EngineStorage } from '../engine/images/folder.js';
 import { limits } from '../lib/limits.js';
 import { shellQuote } from '../lib/shell-quote.js';
-import { setKeyCommand } from '../lib/wireguard.js';
-import type { Finding, HostView, NodeFacts } from './check-types.js';
+import { buildSetKeyCommand } from '../lib/wireguard.js';
+import type { HostCheckFinding, HostView, NodejsInfo } from './check-types.js';
 import { adviseTool, type Tool } from './distributions.js';
-import { isForbidden } from './network/trial.js';
-import { ADVISED_NODES, isSupportedNodejs, OLDEST_NODE } from './nodejs-version.js';
+import { isPermissionError } from './network/trial.js';
+import { RECOMMENDED_NODEJS, isSupportedNodejs, OLDEST_NODEJS } from './nodejs-version.js';
 import { isOurRuntime } from './runtime-file.js';
 import { checkSelinux } from './selinux.js';
 
-export type { Finding, HostView, NodeFacts };
+export type { HostCheckFinding as Finding, HostView, NodejsInfo as NodeFacts };
 
-export const isProblem = ({ level }: Finding): boolean => level === 'poor' || level === 'bad';
+export const isProblem = ({ level }: HostCheckFinding): boolean => level === 'poor' || level === 'bad';
 
 /** Returns a finding as one line, with the command that fixes it. */
-export const inWords = ({ subject, found, fix }: Finding): string =>
+export const formatFinding = ({ subject, found, fix }: HostCheckFinding): string =>
   `${subject}: ${found}${fix === undefined ? '' : ` (to fix it: ${fix})`}`;
 
 const API_MIN = 41; // Docker Engine 20.10 has API 1.41
 const { disk_free_least_bytes: DISK_BAD, disk_free_advised_bytes: DISK_POOR } = limits;
 const MTU_MIN = 1280; // the minimum of IPv6, and the MTU of some VPNs
 
-interface EngineFacts extends EngineStorage {
+interface EngineInfoJson extends EngineStorage {
   ServerVersion: string;
   Swarm?: { LocalNodeState?: string };
   FirewallBackend?: { Driver?: string };
 }
 
-interface EngineNetwork {
+interface EngineNetworkJson {
   Name: string;
   Options?: Record<string, string> | null;
 }
 
 /** The subject of the check for a flushed firewall. */
-export const ENGINE_RULES = 'engine: rules';
+export const ENGINE_RULES_SUBJECT = 'engine: rules';
 const ENGINE_SETTINGS = '/etc/docker/daemon.json';
 
-export async function checkHost(view: HostView, stateDir: string): Promise<Finding[]> {
+export async function checkHost(view: HostView, stateDir: string): Promise<HostCheckFinding[]> {
   const engine = await checkEngine(view);
-  const rest = await Promise.all([
+  const otherFindings = await Promise.all([
     checkProgram(view, 'nft', ['--version'], 'networks, virtual addresses and published ports'),
     checkProgram(view, 'ip', ['-Version'], 'networks'),
     checkProgram(view, 'sysctl', ['--version'], 'networks'),
@@ -52,26 +52,26 @@ export async function checkHost(view: HostView, stateDir: string): Promise<Findi
     checkWireguard(view),
     checkClock(view),
   ]);
-  const node = [checkNode(view.node), ...(await checkSelinux(view))];
-  return [...node, ...engine, ...rest, checkMtu(view), checkDisk(view, 'state', stateDir)];
+  const node = [checkNodejs(view.node), ...(await checkSelinux(view))];
+  return [...node, ...engine, ...otherFindings, checkMtu(view), checkDisk(view, 'state', stateDir)];
 }
 
 /**
  * Releases of Node.js without security fixes. Even-numbered releases get fixes for years, odd-numbered ones for months.
  * From 27 on, there is no such difference.
  */
-const WITHOUT_FIXES = [20, 21, 23, 25];
+const END_OF_LIFE_RELEASES = [20, 21, 23, 25];
 
-export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Finding {
+export function checkNodejs({ version, path, hasSharedOpenssl }: NodejsInfo): HostCheckFinding {
   const subject = 'node.js';
   const found = `Node.js ${version}`;
   const fix = isOurRuntime(path)
-    ? `name an archive of Node.js ${ADVISED_NODES} in $SWARM_NODEJS when you upgrade swarm-ts`
-    : `install Node.js ${ADVISED_NODES} for the whole system, then install swarm-ts again`;
+    ? `name an archive of Node.js ${RECOMMENDED_NODEJS} in $SWARM_NODEJS when you upgrade swarm-ts`
+    : `install Node.js ${RECOMMENDED_NODEJS} for the whole system, then install swarm-ts again`;
   if (!isSupportedNodejs(version))
-    return { subject, level: 'poor', found: `${found}, but ${OLDEST_NODE.join('.')} is needed`, fix };
+    return { subject, level: 'poor', found: `${found}, but ${OLDEST_NODEJS.join('.')} is needed`, fix };
   const major = parseInt(version);
-  if (!WITHOUT_FIXES.includes(major)) return { subject, level: 'good', found };
+  if (!END_OF_LIFE_RELEASES.includes(major)) return { subject, level: 'good', found };
   // Distributions maintain their release after the project has stopped, as Debian 13 does with 20.
   if (hasSharedOpenssl && path.startsWith('/usr/bin/'))
     return { subject, level: 'good', found: `${found} of this distribution, which is in charge of its security fixes` };
@@ -79,65 +79,67 @@ export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Findi
 }
 
 /** For checks that need root, and that some containers do not permit at all. */
-function unchecked(subject: string): Finding {
+function createNotPermittedFinding(subject: string): HostCheckFinding {
   return { subject, level: 'unknown', found: 'not permitted here: run "swarm check" as root, on the host itself' };
 }
 
-async function checkEngine(view: HostView): Promise<Finding[]> {
+async function checkEngine(view: HostView): Promise<HostCheckFinding[]> {
   const subject = 'engine';
-  let facts: EngineFacts;
+  let info: EngineInfoJson;
   let api: string;
   try {
-    facts = (await view.askEngine('/info')) as EngineFacts;
-    api = ((await view.askEngine('/version')) as { ApiVersion: string }).ApiVersion;
+    info = (await view.fetchFromEngine('/info')) as EngineInfoJson;
+    api = ((await view.fetchFromEngine('/version')) as { ApiVersion: string }).ApiVersion;
   } catch (error) {
-    if (isForbidden(messageOf(error))) return [unchecked(subject)];
-    return [{ subject, level: 'poor', found: `does not answer: ${messageOf(error)}`, fix: startOf(view) }];
+    if (isPermissionError(getErrorMessage(error))) return [createNotPermittedFinding(subject)];
+    return [
+      { subject, level: 'poor', found: `does not answer: ${getErrorMessage(error)}`, fix: getEngineStartCommand(view) },
+    ];
   }
-  const firewall = facts.FirewallBackend?.Driver ?? 'iptables';
-  const found = `${facts.ServerVersion}, API ${api}, firewall ${firewall}`;
-  const findings: Finding[] = [
+  const firewall = info.FirewallBackend?.Driver ?? 'iptables';
+  const found = `${info.ServerVersion}, API ${api}, firewall ${firewall}`;
+  const findings: HostCheckFinding[] = [
     Number(api.split('.')[1]) >= API_MIN
       ? { subject, level: 'good', found }
       : { subject, level: 'bad', found: `${found}: Docker Engine 20.10 or later is needed` },
-    checkDisk(view, 'images', imagesFolder(facts)),
+    checkDisk(view, 'images', getImagesFolder(info)),
     ...(await checkEngineRules(view, firewall)),
     ...checkForwarding(view, firewall),
   ];
-  const state = facts.Swarm?.LocalNodeState ?? 'inactive';
+  const state = info.Swarm?.LocalNodeState ?? 'inactive';
   if (state !== 'inactive') {
-    const why = `the engine is in a Docker Swarm (${state}), which uses the same ports. First save its services with "swarm migrate save"`;
-    findings.push({ subject: 'swarm mode', level: 'poor', found: why, fix: 'docker swarm leave' });
-  } else findings.push(...(await checkLeftNetworks(view)));
+    const reason = `the engine is in a Docker Swarm (${state}), which uses the same ports. First save its services with "swarm migrate save"`;
+    findings.push({ subject: 'swarm mode', level: 'poor', found: reason, fix: 'docker swarm leave' });
+  } else findings.push(...(await checkLeftoverNetworks(view)));
   return findings;
 }
 
 /**
  * Returns the command that starts the engine. An engine that uses nftables does not start while IP forwarding is off.
  */
-function startOf(view: HostView): string {
+function getEngineStartCommand(view: HostView): string {
   const inNftables = /"firewall-backend"\s*:\s*"nftables"/.test(view.read(ENGINE_SETTINGS) ?? '');
-  const isOff = inNftables && view.read('/proc/sys/net/ipv4/ip_forward') === '0';
-  return `${isOff ? 'sysctl -w net.ipv4.ip_forward=1; ' : ''}systemctl start docker`;
+  const isForwardingOff = inNftables && view.read('/proc/sys/net/ipv4/ip_forward') === '0';
+  return `${isForwardingOff ? 'sysctl -w net.ipv4.ip_forward=1; ' : ''}systemctl start docker`;
 }
 
 /**
  * Checks the engine's firewall rules. The engine writes them only when it starts, so they stay missing after a flush.
  * For example, a restart of the service "nftables" flushes them.
  */
-async function checkEngineRules(view: HostView, firewall: string): Promise<Finding[]> {
-  if (writesNoRules(view)) return [];
+async function checkEngineRules(view: HostView, firewall: string): Promise<HostCheckFinding[]> {
+  if (isEngineFirewallOff(view)) return [];
   const inNftables = firewall.startsWith('nftables');
-  const subject = ENGINE_RULES;
+  const subject = ENGINE_RULES_SUBJECT;
   const isComplete = await (inNftables ? hasNftablesRules(view) : hasIptablesRules(view));
-  if (isComplete === undefined) return [unchecked(subject)];
+  if (isComplete === undefined) return [createNotPermittedFinding(subject)];
   if (isComplete) return [];
-  const more = inNftables ? '' : ', and networks cannot be created';
-  const found = `its firewall rules are missing: containers cannot reach hosts outside the swarm${more}`;
+  const suffix = inNftables ? '' : ', and networks cannot be created';
+  const found = `its firewall rules are missing: containers cannot reach hosts outside the swarm${suffix}`;
   return [{ subject, level: 'poor', found, fix: 'systemctl restart docker' }];
 }
 
-function writesNoRules(view: HostView): boolean {
+function isEngineFirewallOff(view: HostView): boolean {
   const flags = view.read(`/proc/${Number(view.read('/run/docker.pid'))}/cmdline`) ?? '';
   return /--iptables=(false|0)/.test(flags) || /"iptables"\s*:\s*false/.test(view.read(ENGINE_SETTINGS) ?? '');
 }
@@ -145,7 +147,7 @@ function writesNoRules(view: HostView): boolean {
 /** Returns undefined if this user may not list the rules. */
 async function hasIptablesRules(view: HostView): Promise<boolean | undefined> {
   const { code, output } = await view.run('iptables', ['--wait', '--table', 'nat', '--list-rules']);
-  if (code !== 0) return isForbidden(output) ? undefined : true; // another check reports a program that does not run
+  if (code !== 0) return isPermissionError(output) ? undefined : true; // another check reports a program that does not run
   return /^-N DOCKER$/m.test(output);
 }
 
@@ -154,10 +156,12 @@ async function hasIptablesRules(view: HostView): Promise<boolean | undefined> {
  * engine's own network, which exists since the engine started. Returns undefined if this user may not list the rules.
  */
 async function hasNftablesRules(view: HostView): Promise<boolean | undefined> {
-  const bridge = (await networksOf(view, 'bridge')).find(({ Name }) => Name === 'bridge')?.Options?.[BRIDGE_NAME];
+  const bridge = (await listEngineNetworks(view, 'bridge')).find(({ Name }) => Name === 'bridge')?.Options?.[
+    BRIDGE_NAME
+  ];
   if (bridge === undefined) return true; // the engine has no default bridge
   const { code, output } = await view.run('nft', ['list', 'table', 'ip', 'docker-bridges']);
-  if (code !== 0 && isForbidden(output)) return undefined;
+  if (code !== 0 && isPermissionError(output)) return undefined;
   return code === 0 ? output.includes(`"${bridge}"`) : !/No such file/.test(output);
 }
 const BRIDGE_NAME = 'com.docker.network.bridge.name';
@@ -166,7 +170,7 @@ const BRIDGE_NAME = 'com.docker.network.bridge.name';
  * An engine that uses nftables does not turn on IP forwarding, and creates no network while it is off. The
  * administrator must turn it on.
  */
-function checkForwarding(view: HostView, firewall: string): Finding[] {
+function checkForwarding(view: HostView, firewall: string): HostCheckFinding[] {
   if (!firewall.startsWith('nftables') || view.read('/proc/sys/net/ipv6/conf/all/forwarding') !== '0') return [];
   const found = 'off: tasks in networks with IPv6 cannot run here';
   return [{ subject: 'forwarding: IPv6', level: 'good', found, fix: 'sysctl -w net.ipv6.conf.all.forwarding=1' }];
@@ -176,21 +180,26 @@ function checkForwarding(view: HostView, firewall: string): Finding[] {
  * An engine that leaves a swarm while tasks run may leave a network behind. It removes the network when it restarts.
  * But unless the network's endpoint was removed first, the VXLAN device stays, and blocks one of ours.
  */
-async function checkLeftNetworks(view: HostView): Promise<Finding[]> {
-  const left = await networksOf(view, 'overlay');
-  if (left.length === 0) return [];
-  const names = left.map(({ Name }) => Name).sort();
+async function checkLeftoverNetworks(view: HostView): Promise<HostCheckFinding[]> {
+  const leftovers = await listEngineNetworks(view, 'overlay');
+  if (leftovers.length === 0) return [];
+  const names = leftovers.map(({ Name }) => Name).sort();
   const found = `left behind by a Docker Swarm: ${names.join(', ')}. Tasks in networks of the same name cannot start here`;
   const commands = names.map((name) => `docker network disconnect -f ${name} ${name}-endpoint`);
   return [{ subject: 'networks', level: 'poor', found, fix: [...commands, 'systemctl restart docker'].join('; ') }];
 }
 
-async function networksOf(view: HostView, driver: string): Promise<EngineNetwork[]> {
+async function listEngineNetworks(view: HostView, driver: string): Promise<EngineNetworkJson[]> {
   const filters = encodeURIComponent(JSON.stringify({ driver: [driver] }));
-  return ((await view.askEngine(`/networks?filters=${filters}`)) ?? []) as EngineNetwork[];
+  return ((await view.fetchFromEngine(`/networks?filters=${filters}`)) ?? []) as EngineNetworkJson[];
 }
 
-async function checkProgram(view: HostView, program: Tool, args: readonly string[], purpose: string): Promise<Finding> {
+async function checkProgram(
+  view: HostView,
+  program: Tool,
+  args: readonly string[],
+  purpose: string,
+): Promise<HostCheckFinding> {
   const { code, output } = await view.run(program, args);
   const [line = ''] = output.trim().split('\n');
   if (code === 0) return { subject: program, level: 'good', found: line };
@@ -202,26 +211,33 @@ async function checkProgram(view: HostView, program: Tool, args: readonly string
  * A swarm can run without WireGuard, so a host without it passes. A host whose WireGuard cannot be given a key does not
  * pass.
  */
-async function checkWireguard(view: HostView): Promise<Finding> {
+async function checkWireguard(view: HostView): Promise<HostCheckFinding> {
   const subject = 'wireguard';
-  const unable = (why: string, fix: string, level: Finding['level'] = 'good'): Finding => {
+  const createUnableFinding = (
+    reason: string,
+    fix: string,
+    level: HostCheckFinding['level'] = 'good',
+  ): HostCheckFinding => {
     return {
       subject,
       level,
-      found: `tasks in encrypted networks cannot run here, and other traffic cannot be encrypted: ${why}`,
+      found: `tasks in encrypted networks cannot run here, and other traffic cannot be encrypted: ${reason}`,
       fix,
     };
   };
   if ((await view.run('wg', ['--version'])).code !== 0)
-    return unable('the program wg is missing', adviseTool(view.packaging, 'wg'));
-  const inKernel = await tryKey(view, KERNEL_DEVICE);
-  if (!inKernel.hasDevice && isForbidden(inKernel.output)) return unchecked(subject);
-  const { hasDevice, hasKey, output } = inKernel.hasDevice ? inKernel : await tryKey(view, GO_DEVICE);
+    return createUnableFinding('the program wg is missing', adviseTool(view.packaging, 'wg'));
+  const inKernel = await testWireguardKey(view, KERNEL_DEVICE);
+  if (!inKernel.hasDevice && isPermissionError(inKernel.output)) return createNotPermittedFinding(subject);
+  const { hasDevice, hasKey, output } = inKernel.hasDevice ? inKernel : await testWireguardKey(view, GO_DEVICE);
   if (!hasDevice)
-    return unable(`the kernel does not support it: ${inKernel.output}`, adviseTool(view.packaging, 'wireguard-go'));
+    return createUnableFinding(
+      `the kernel does not support it: ${inKernel.output}`,
+      adviseTool(view.packaging, 'wireguard-go'),
+    );
   if (!hasKey) {
     const fix = 'let wg read its standard input. "journalctl --grep wg" shows whether AppArmor or SELinux refuses that';
-    return unable(`wg cannot set a key and read it back: ${output || 'it prints nothing'}`, fix, 'poor');
+    return createUnableFinding(`wg cannot set a key and read it back: ${output || 'it prints nothing'}`, fix, 'poor');
   }
   const found = inKernel.hasDevice
     ? 'the kernel supports it'
@@ -249,15 +265,15 @@ const TRIAL_KEY = Buffer.alloc(32, 0x40).toString('base64');
 const KEY_FAILED = 70;
 
 /** Gives a new device a key and reads it back, with the commands that swarmd uses. */
-async function tryKey(view: HostView, { namespaces, create }: TrialDevice) {
+async function testWireguardKey(view: HostView, { namespaces, create }: TrialDevice) {
   const script = `${create} && { "$@" && wg show swarm-check dump || exit ${KEY_FAILED}; }`;
-  const args = [...namespaces, 'sh', '-c', script, 'sh', ...setKeyCommand('swarm-check')];
+  const args = [...namespaces, 'sh', '-c', script, 'sh', ...buildSetKeyCommand('swarm-check')];
   const { code, output } = await view.run('unshare', args, `${TRIAL_KEY}\n`);
   const hasKey = code === 0 && output.startsWith(TRIAL_KEY);
   return { hasDevice: code === 0 || code === KEY_FAILED, hasKey, output: output.trim().replace(/\s+/g, ' ') };
 }
 
-async function checkClock(view: HostView): Promise<Finding> {
+async function checkClock(view: HostView): Promise<HostCheckFinding> {
   const subject = 'clock';
   const { code, output } = await view.run('timedatectl', ['show', '--property=NTPSynchronized', '--value']);
   if (code !== 0) {
@@ -270,7 +286,7 @@ async function checkClock(view: HostView): Promise<Finding> {
 }
 
 /** Checks the interface with the default route, which overlays normally use. */
-function checkMtu(view: HostView): Finding {
+function checkMtu(view: HostView): HostCheckFinding {
   const subject = 'mtu';
   const routes = (view.read('/proc/net/route') ?? '').split('\n').map((line) => line.split('\t'));
   const name = routes.find(([, destination, , flags]) => destination === '00000000' && flags !== undefined)?.[0];
@@ -284,7 +300,7 @@ function checkMtu(view: HostView): Finding {
   return { subject, level: 'poor', found: `${found}: overlay networks need at least ${MTU_MIN}`, fix };
 }
 
-function checkDisk(view: HostView, what: string, folder: string): Finding {
+function checkDisk(view: HostView, what: string, folder: string): HostCheckFinding {
   const subject = `disk: ${what}`;
   if (view.isReadOnly(folder)) {
     const found = `the file system of ${folder} is read-only. The kernel does that when it finds errors on the disk: see "dmesg"`;

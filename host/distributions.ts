@@ -39,7 +39,7 @@ export interface EnginePackages {
   extras: readonly string[];
 }
 
-export interface Family {
+export interface DistributionFamily {
   /** If unset, the user must install what is missing. */
   manager?: PackageManager;
   /** For a family whose package manager we do not drive. */
@@ -104,9 +104,9 @@ const PACMAN: DistributionPackaging = { command: 'pacman -S', tools: UPSTREAM_NA
 const APK: DistributionPackaging = { command: 'apk add', tools: UPSTREAM_NAMES };
 
 export const START_ENGINE = 'systemctl enable --now docker';
-export const fromDocker = (page = ''): string => `see https://docs.docker.com/engine/install/${page}`;
+export const adviseDockerDocs = (page = ''): string => `see https://docs.docker.com/engine/install/${page}`;
 
-const DEBIAN: Family = {
+const DEBIAN: DistributionFamily = {
   manager: APT,
   // Without the package apparmor, the engine starts no container on a kernel with AppArmor. Debian 13 has the docker
   // command in a separate package.
@@ -114,10 +114,10 @@ const DEBIAN: Family = {
   advice: 'run "apt-get update && apt-get install docker.io"',
 };
 
-const RHEL: Family = { manager: DNF, advice: fromDocker('rhel/') };
+const RHEL: DistributionFamily = { manager: DNF, advice: adviseDockerDocs('rhel/') };
 
 /** By the words of ID and ID_LIKE in os-release(5). */
-const FAMILIES = new Map<string, Family>([
+const FAMILIES = new Map<string, DistributionFamily>([
   ['debian', DEBIAN],
   ['ubuntu', DEBIAN],
   [
@@ -136,9 +136,9 @@ const FAMILIES = new Map<string, Family>([
  * Returns the family of a distribution, or of its nearest relative. `programs` are the package managers that the host
  * has: some relatives lack their family's, such as Amazon Linux 2 and Fedora CoreOS.
  */
-export function familyOf(ids: readonly string[], programs: ReadonlySet<string>): Family {
+export function findDistributionFamily(ids: readonly string[], programs: ReadonlySet<string>): DistributionFamily {
   const [family] = ids.flatMap((id) => FAMILIES.get(id) ?? []);
-  return family && (!family.manager || programs.has(family.manager.name)) ? family : { advice: fromDocker() };
+  return family && (!family.manager || programs.has(family.manager.name)) ? family : { advice: adviseDockerDocs() };
 }
 
 /** The programs that `findDistributionFamily` looks for. */
@@ -151,7 +151,7 @@ export function findPackaging(osRelease: string, programs: ReadonlySet<string>):
       .exec(osRelease.toUpperCase())?.[1]
       ?.toLowerCase()
       .match(/[\w.-]+/g) ?? [];
-  const family = familyOf([...readWords('ID'), ...readWords('ID_LIKE')], programs);
+  const family = findDistributionFamily([...readWords('ID'), ...readWords('ID_LIKE')], programs);
   return family.manager ?? family.packaging;
 }
 

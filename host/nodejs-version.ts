@@ -4,12 +4,12 @@
  */
 
 /** The releases that docs/guides/install.md recommends. */
-export const ADVISED_NODES = '24 or 26';
+export const RECOMMENDED_NODEJS = '24 or 26';
 /** The oldest version that package.json allows. */
-export const OLDEST_NODE = [20, 19] as const;
+export const OLDEST_NODEJS = [20, 19] as const;
 /** Release 21, and 22 before this version, lack `zlib.crc32`. */
 const OLDEST_AFTER_GAP = [22, 2] as const;
-export const SUPPORTED_NODES = `${OLDEST_NODE.join('.')} or a later ${OLDEST_NODE[0]}, or ${OLDEST_AFTER_GAP.join('.')} or later`;
+export const SUPPORTED_NODEJS = `${OLDEST_NODEJS.join('.')} or a later ${OLDEST_NODEJS[0]}, or ${OLDEST_AFTER_GAP.join('.')} or later`;
 
 /** Versions between this and `OLDEST_NODEJS` are not tested, but they start. `swarm check` warns of them. */
 const OLDEST_STARTING = [20, 15] as const;
@@ -17,10 +17,10 @@ const OLDEST_STARTING = [20, 15] as const;
 function isAtLeast(version: string, oldest: readonly [number, number]): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major > OLDEST_AFTER_GAP[0]) return true;
-  return [oldest, OLDEST_AFTER_GAP].some(([release, least]) => major === release && minor >= least);
+  return [oldest, OLDEST_AFTER_GAP].some(([release, minMinor]) => major === release && minor >= minMinor);
 }
 
-export const isSupportedNodejs = (version: string): boolean => isAtLeast(version, OLDEST_NODE);
+export const isSupportedNodejs = (version: string): boolean => isAtLeast(version, OLDEST_NODEJS);
 export const canStartOnNodejs = (version: string): boolean => isAtLeast(version, OLDEST_STARTING);
 
 /** Whether the program may start. If not, this prints why, and makes the process fail. */
@@ -29,7 +29,7 @@ export function acceptNodejs(program: string): boolean {
   if (canStartOnNodejs(version)) return true;
   process.stderr.write(
     `${program}: Node.js ${version} (${process.execPath}) is not supported. ` +
-      `Install Node.js ${ADVISED_NODES}. It needs ${SUPPORTED_NODES}.\n`,
+      `Install Node.js ${RECOMMENDED_NODEJS}. It needs ${SUPPORTED_NODEJS}.\n`,
   );
   process.exitCode = 1;
   return false;

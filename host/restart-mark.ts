@@ -6,17 +6,17 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { trySystemCall } from '../lib/system-errors.js';
 
-const markOf = (socketPath: string): string => `${socketPath}.restart`;
+const getMarkPath = (socketPath: string): string => `${socketPath}.restart`;
 
 /** Returns the function that removes the mark. */
 export function markRestart(socketPath: string, pid: number): () => void {
-  writeFileSync(markOf(socketPath), String(pid), { mode: 0o600 });
-  return () => rmSync(markOf(socketPath), { force: true });
+  writeFileSync(getMarkPath(socketPath), String(pid), { mode: 0o600 });
+  return () => rmSync(getMarkPath(socketPath), { force: true });
 }
 
 export function isRestartMarked(socketPath: string, pid: number): boolean {
   return trySystemCall(
-    () => readFileSync(markOf(socketPath), 'utf8') === String(pid),
+    () => readFileSync(getMarkPath(socketPath), 'utf8') === String(pid),
     () => false,
   );
 }

@@ -28,8 +28,8 @@ export function runHelper(
     const options = { timeout, maxBuffer: HELPER_OUTPUT_MAX };
     const child = execFile(program, [...args], options, (error, stdout, stderr) => {
       if (!error) return resolve({ code: 0, output: stdout });
-      const said = stdout || stderr || (error.killed ? `it took longer than ${timeout / 1000} s` : error.message);
-      resolve({ code: typeof error.code === 'number' ? error.code : undefined, output: said });
+      const message = stdout || stderr || (error.killed ? `it took longer than ${timeout / 1000} s` : error.message);
+      resolve({ code: typeof error.code === 'number' ? error.code : undefined, output: message });
     });
     child.stdin?.on('error', () => undefined); // it may exit without reading; its exit code counts
     child.stdin?.end(input);

@@ -1,5 +1,5 @@
 /** What swarmd needs to run as a systemd service under SELinux. */
-import type { Finding, HostView } from './check-types.js';
+import type { HostCheckFinding, HostView } from './check-types.js';
 
 /**
  * Our units start Node.js through this program. A service gets its domain from the type of the file that systemd
@@ -12,14 +12,14 @@ export const SERVICE_LAUNCHER = '/usr/bin/env';
 const WORKING_TYPES = ['bin_t', 'usr_t'];
 const subject = 'selinux';
 
-export async function checkSelinux(view: HostView): Promise<Finding[]> {
+export async function checkSelinux(view: HostView): Promise<HostCheckFinding[]> {
   if (view.read('/sys/fs/selinux/enforce') !== '1' || view.read('/proc/1/comm') !== 'systemd') return [];
-  const labels = await Promise.all((await servicePrograms(view)).map((path) => checkLabel(view, path)));
+  const labels = await Promise.all((await listServicePrograms(view)).map((path) => checkLabel(view, path)));
   return [...labels, ...checkExecmem(view)];
 }
 
 /** The user's own units, and those of versions before 0.14.0, start other programs than a new unit would. */
-async function servicePrograms(view: HostView): Promise<string[]> {
+async function listServicePrograms(view: HostView): Promise<string[]> {
   const { output } = await view.run('systemctl', [
     'show',
     '--property=ExecStart',
@@ -32,7 +32,7 @@ async function servicePrograms(view: HostView): Promise<string[]> {
   return paths.length > 0 ? [...new Set(paths)] : [SERVICE_LAUNCHER];
 }
 
-async function checkLabel(view: HostView, path: string): Promise<Finding> {
+async function checkLabel(view: HostView, path: string): Promise<HostCheckFinding> {
   const { code, output } = await view.run('stat', ['--dereference', '--format=%C', path]);
   const [, , type] = output.trim().split(':'); // user:role:type:level
   if (code !== 0 || type === undefined)
@@ -52,10 +52,14 @@ async function checkLabel(view: HostView, path: string): Promise<Finding> {
 }
 
 /** Fedora's policy has a boolean that denies executable memory. Debian's has two, of which one must allow it. */
-function checkExecmem(view: HostView): Finding[] {
-  const valueOf = (name: string): string | undefined => view.read(`/sys/fs/selinux/booleans/${name}`)?.[0];
+function checkExecmem(view: HostView): HostCheckFinding[] {
+  const readBoolean = (name: string): string | undefined => view.read(`/sys/fs/selinux/booleans/${name}`)?.[0];
   const found = 'the policy denies services executable memory, which Node.js needs';
-  const denied = (setting: string): Finding[] => [{ subject, level: 'poor', found, fix: `setsebool -P ${setting}` }];
-  if (valueOf('deny_execmem') === '1') return denied('deny_execmem off');
-  return valueOf('allow_execmem') === '0' && valueOf('allow_execstack') !== '1' ? denied('allow_execmem on') : [];
+  const createDeniedFinding = (setting: string): HostCheckFinding[] => [
+    { subject, level: 'poor', found, fix: `setsebool -P ${setting}` },
+  ];
+  if (readBoolean('deny_execmem') === '1') return createDeniedFinding('deny_execmem off');
+  return readBoolean('allow_execmem') === '0' && readBoolean('allow_execstack') !== '1'
+    ? createDeniedFinding('allow_execmem on')
+    : [];
 }

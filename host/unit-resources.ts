@@ -1,7 +1,7 @@
 /** The settings of swarmd's systemd unit that secure its share of CPU and memory on a busy host. */
 
 /** The first line of the units that we have written. Only those may be changed. */
-export const UNIT_MARK = '# Written by "swarm init", "swarm join" or "swarm restore".';
+export const UNIT_HEADER = '# Written by "swarm init", "swarm join" or "swarm restore".';
 /**
  * The same as dockerd's. The OOM killer chooses tasks first, unless swarmd exceeds their use by half of the host's
  * memory.

@@ -1,17 +1,17 @@
 /** Implements the interface through which the host checks (`swarm check`) read this host. */
 import { existsSync, readFileSync } from 'node:fs';
-import { freeBytes, isReadOnly } from '../lib/disk.js';
+import { readFreeBytes, isReadOnly } from '../lib/disk.js';
 import { EngineClient } from '../engine/client.js';
 import type { runHelper as run } from './run-program.js';
 import type { HostView } from './check.js';
 import { readPackaging } from './distributions.js';
 
-const ENGINE_MS = 5_000;
+const ENGINE_TIMEOUT_MS = 5_000;
 /** Folders of administration programs. Not every user has them in PATH. */
 const PATH = 'PATH=/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin';
 const NOT_FOUND = 127; // exit code of env(1)
 
-export function hostView(runHelper: typeof run, engine: string): HostView {
+export function createHostView(runHelper: typeof run, engine: string): HostView {
   return {
     node: {
       version: process.versions.node,
@@ -23,9 +23,9 @@ export function hostView(runHelper: typeof run, engine: string): HostView {
       const { code, output } = await runHelper('/usr/bin/env', [PATH, program, ...args], input);
       return { code: code === NOT_FOUND ? undefined : code, output };
     },
-    askEngine: async (path) => new EngineClient(engine, { timeout: ENGINE_MS }).get(path),
+    fetchFromEngine: async (path) => new EngineClient(engine, { timeout: ENGINE_TIMEOUT_MS }).get(path),
     read: (path) => (existsSync(path) ? readFileSync(path, 'utf8').trim() : undefined),
-    freeBytes,
+    freeBytes: readFreeBytes,
     isReadOnly,
   };
 }

@@ -11,24 +11,24 @@ export interface AdviceSentence {
 }
 
 /** With this many alternatives, or sentences with commands, a single line is hard to read. */
-const LIST_MIN = 3;
-const CONDITION = /^(If|To) /;
+const MIN_LIST_ITEMS = 3;
+const CONDITION_PATTERN = /^(If|To) /;
 
 /** Returns the sentences of the advice, or undefined if it is simple enough for one line. */
 export function splitAdvice(advice: string): AdviceSentence[] | undefined {
   const sentences = splitOutsideQuotes(advice, ['. ']);
   const list = sentences.map(splitSentence);
-  const isLong = list.some(({ steps }) => steps.length > 0) || sentences.filter(hasCommand).length >= LIST_MIN;
+  const isLong = list.some(({ steps }) => steps.length > 0) || sentences.filter(hasCommand).length >= MIN_LIST_ITEMS;
   return isLong ? list : undefined;
 }
 
 function splitSentence(sentence: string): AdviceSentence {
   const [first = '', ...rest] = splitOutsideQuotes(sentence, [', ']);
-  const condition = CONDITION.test(first) && rest.length > 0 ? first : '';
+  const condition = CONDITION_PATTERN.test(first) && rest.length > 0 ? first : '';
   const steps = splitOutsideQuotes(condition ? rest.join(', ') : sentence, [', then ', ', and then ']).map((step) =>
     splitOutsideQuotes(step, [', or ']),
   );
-  const isList = hasCommand(sentence) && (steps.length > 1 || steps.flat().length >= LIST_MIN);
+  const isList = hasCommand(sentence) && (steps.length > 1 || steps.flat().length >= MIN_LIST_ITEMS);
   return isList ? { text: condition && `${condition}:`, steps } : { text: `${sentence}.`, steps: [] };
 }
 
@@ -38,17 +38,17 @@ const hasCommand = (text: string): boolean => text.includes('"swarm ');
 function splitOutsideQuotes(text: string, separators: readonly string[]): string[] {
   const parts: string[] = [];
   let [start, depth, isQuoted] = [0, 0, false];
-  for (let at = 0; at < text.length; at++) {
-    const char = text[at];
+  for (let index = 0; index < text.length; index++) {
+    const char = text[index];
     if (char === '"') isQuoted = !isQuoted;
     if (isQuoted) continue;
     if (char === '(') depth++;
     if (char === ')' && depth > 0) depth--;
-    const separator = depth === 0 ? separators.find((each) => text.startsWith(each, at)) : undefined;
+    const separator = depth === 0 ? separators.find((candidate) => text.startsWith(candidate, index)) : undefined;
     if (separator === undefined) continue;
-    parts.push(text.slice(start, at));
-    start = at + separator.length;
-    at = start - 1;
+    parts.push(text.slice(start, index));
+    start = index + separator.length;
+    index = start - 1;
   }
   return [...parts, text.slice(start)];
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { PassThrough, Readable, Writable } from 'node:stream';
 import test from 'node:test';
 import { SystemClock } from './clock.js';
-import { bufferedPipe } from './buffered-pipe.js';
+import { pipeBuffered } from './buffered-pipe.js';
 
 const KIB = 1024;
 const clock = new SystemClock();
@@ -16,7 +16,7 @@ test('pour: small pieces are written together, and all of them arrive', async ()
     setImmediate(done);
   };
   const to = new Writable({ write: (chunk: Buffer, _, done) => take([{ chunk }], done), writev: take });
-  assert.equal(await bufferedPipe(Readable.from(pieces), to, clock), 400 * KIB);
+  assert.equal(await pipeBuffered(Readable.from(pieces), to, clock), 400 * KIB);
   assert.deepEqual(Buffer.concat(writes), Buffer.concat(pieces));
   assert.ok(writes.length < 20, `${writes.length} writes`);
 });
@@ -26,7 +26,7 @@ test('pour: only a few MiB are buffered if the receiver does not read', async ()
   const from = new Readable({ read: () => void (from.push(Buffer.alloc(64 * KIB)), made++) });
   const waiting = [];
   const to = new Writable({ write: (_chunk, _encoding, done) => void waiting.push(done) });
-  const end = assert.rejects(bufferedPipe(from, to, clock));
+  const end = assert.rejects(pipeBuffered(from, to, clock));
   await once(from, 'pause');
   const before = made;
   await new Promise((resolve) => setImmediate(resolve));
@@ -37,14 +37,14 @@ test('pour: only a few MiB are buffered if the receiver does not read', async ()
 
 test('pour: if one side is closed early, the other one is closed too', async () => {
   const [from, to] = [new PassThrough(), new PassThrough()];
-  const end = assert.rejects(bufferedPipe(from, to, clock), /broke/);
+  const end = assert.rejects(pipeBuffered(from, to, clock), /broke/);
   from.write('a');
   from.destroy(new Error('it broke'));
   await end;
   assert.ok(to.destroyed);
 
   const [source, reader] = [new PassThrough(), new PassThrough()];
-  const gone = assert.rejects(bufferedPipe(source, reader, clock), { code: 'ERR_STREAM_PREMATURE_CLOSE' });
+  const gone = assert.rejects(pipeBuffered(source, reader, clock), { code: 'ERR_STREAM_PREMATURE_CLOSE' });
   reader.destroy();
   await gone;
   assert.ok(source.destroyed);

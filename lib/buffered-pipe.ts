@@ -7,35 +7,35 @@ import type { Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type { Cancel, Clock, Millis } from './clock.js';
 
-const PIECE_BYTES = 64 * 1024;
-const WAIT: Millis = 1;
+const FLUSH_BYTES = 64 * 1024;
+const FLUSH_DELAY: Millis = 1;
 /**
  * How many bytes may be buffered for the reader of `to`. With less, the programs on both sides keep waiting for each
  * other.
  */
-const WAITING_BYTES_MAX = 4 * 1024 * 1024;
+const BUFFERED_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
  * Resolves with the number of bytes when `to` has received all of them and has ended. If one side is closed early, the
  * other one is closed too.
  */
-export async function bufferedPipe(from: Readable, to: Writable, clock: Clock): Promise<number> {
+export async function pipeBuffered(from: Readable, to: Writable, clock: Clock): Promise<number> {
   let bytes = 0;
-  let timer: Cancel | undefined;
-  const release = (): void => {
-    timer?.();
-    timer = undefined;
+  let cancelTimer: Cancel | undefined;
+  const flush = (): void => {
+    cancelTimer?.();
+    cancelTimer = undefined;
     to.uncork();
   };
-  from.on('data', (piece: Buffer) => {
-    bytes += piece.length;
-    if (!timer) {
+  from.on('data', (chunk: Buffer) => {
+    bytes += chunk.length;
+    if (!cancelTimer) {
       to.cork();
-      timer = clock.after(WAIT, release);
+      cancelTimer = clock.after(FLUSH_DELAY, flush);
     }
-    to.write(piece);
-    if (to.writableLength >= PIECE_BYTES) release();
-    if (to.writableLength < WAITING_BYTES_MAX) return;
+    to.write(chunk);
+    if (to.writableLength >= FLUSH_BYTES) flush();
+    if (to.writableLength < BUFFERED_BYTES_MAX) return;
     from.pause();
     to.once('drain', () => from.resume());
   });

@@ -9,36 +9,36 @@ export interface Cipher {
   /** The key that `seal` currently uses. */
   readonly keyId: string;
   /** Older keys, kept because stored records may still need them. */
-  readonly others: readonly string[];
+  readonly previousKeyIds: readonly string[];
   /** Encrypts `plain`, and binds it to `recordId`: it can only be opened with the same id. */
-  seal(place: string, plain: Uint8Array): Uint8Array;
+  seal(recordId: string, plain: Uint8Array): Uint8Array;
   /**
    * Throws MissingSealKeyError if the key is missing, and BrokenSealError if the data was sealed for another record or
    * was modified.
    */
-  open(place: string, sealed: Uint8Array): Uint8Array;
+  open(recordId: string, sealed: Uint8Array): Uint8Array;
   /** Like `seal` and `open`, with the same format, for a record that is too large for one turn of the event loop. */
-  sealPieces(place: string, plain: Pieces): Promise<Pieces>;
-  openPieces(place: string, sealed: Uint8Array): Promise<Pieces>;
+  sealPieces(recordId: string, plain: Pieces): Promise<Pieces>;
+  openPieces(recordId: string, sealed: Uint8Array): Promise<Pieces>;
   /** Returns the id of the key that sealed the data, or undefined if the data is too short to contain one. */
-  keyIdOf(sealed: Uint8Array): string | undefined;
+  readKeyId(sealed: Uint8Array): string | undefined;
   /** Creates a new key for `seal`. It is stored durably when this resolves. */
-  renew(): Promise<void>;
+  rotateKey(): Promise<void>;
   /** Removes keys. The caller guarantees that its storage contains no more records sealed with them. */
-  forget(keyIds: readonly string[]): Promise<void>;
+  removeKeys(keyIds: readonly string[]): Promise<void>;
   /**
    * Registers another store of data that this cipher has sealed. `reseal` is called before a key is removed, and must
    * re-encrypt that data with the current key.
    */
-  alsoSeals(reseal: () => Promise<void>): Cancel;
+  registerResealer(reseal: () => Promise<void>): Cancel;
 }
 
 /** The data is sealed with a missing key, so the log and the keys do not belong together. */
-export class SealedElse extends Error {
+export class MissingSealKeyError extends Error {
   override readonly name = 'SealedElse';
 }
 
 /** The data was modified, or was sealed for another record. */
-export class SealBroken extends Error {
+export class BrokenSealError extends Error {
   override readonly name = 'SealBroken';
 }

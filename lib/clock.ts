@@ -24,7 +24,7 @@ export interface Clock {
   after(ms: Millis, fn: () => void): Cancel;
 }
 
-export function rfc3339(at: Millis): string {
+export function formatRfc3339(at: Millis): string {
   return new Date(at).toISOString();
 }
 
@@ -39,9 +39,9 @@ export const millisToNanos = (ms: Millis): Nanos => ms * 1e6;
 /**
  * Calls `fn` after all current events have been handled. This does not depend on the time, so it is not part of Clock.
  */
-export const atEndOfTurn = (fn: () => void): void => void setImmediate(fn);
+export const runAtEndOfTurn = (fn: () => void): void => void setImmediate(fn);
 /** Yields to the event loop, so that other work can run between the slices of a long task. */
-export const nextTurn = (): Promise<void> => new Promise((resolve) => atEndOfTurn(resolve));
+export const nextTurn = (): Promise<void> => new Promise((resolve) => runAtEndOfTurn(resolve));
 
 /** Whether `time` is within the last `span` before `now`. False if the clock was set back to before `time`. */
 export const isWithinLast = (span: Millis, time: Millis, now: Millis): boolean => time <= now && now - time < span;
@@ -108,31 +108,31 @@ interface Timer {
  */
 export class SimClock implements Clock {
   #now: Millis;
-  #adjusted: Millis = 0;
-  #order = 0;
+  #wallClockOffset: Millis = 0;
+  #nextOrder = 0;
   readonly #timers = new Set<Timer>();
 
   constructor(start: Millis = Date.UTC(2026, 0, 1)) {
     this.#now = start;
   }
   now(): Millis {
-    return this.#now + this.#adjusted;
+    return this.#now + this.#wallClockOffset;
   }
   monotonic(): Millis {
     return this.#now;
   }
   /** Sets the wall clock forward or back. Timers are not affected. */
   adjust(ms: Millis): void {
-    this.#adjusted += ms;
+    this.#wallClockOffset += ms;
   }
   after(ms: Millis, fn: () => void): Cancel {
-    const timer = { at: this.#now + Math.max(0, ms), order: this.#order++, fn };
+    const timer = { at: this.#now + Math.max(0, ms), order: this.#nextOrder++, fn };
     this.#timers.add(timer);
     return () => this.#timers.delete(timer);
   }
   /** Returns the time of the next timer, or undefined if there is none. */
   next(): Millis | undefined {
-    return this.#earliest()?.at;
+    return this.#findEarliestTimer()?.at;
   }
   /**
    * Advances the time by `ms`, and fires the timers that are due. Pending promise callbacks run between timers, so that
@@ -140,25 +140,26 @@ export class SimClock implements Clock {
    */
   async advance(ms: Millis): Promise<void> {
     const until = this.#now + ms;
-    await settle();
-    for (let timer = this.#earliest(); timer && timer.at <= until; timer = this.#earliest()) {
+    await flushPendingCallbacks();
+    for (let timer = this.#findEarliestTimer(); timer && timer.at <= until; timer = this.#findEarliestTimer()) {
       this.#timers.delete(timer);
       this.#now = timer.at;
       timer.fn();
-      await settle();
+      await flushPendingCallbacks();
     }
     this.#now = until;
   }
-  #earliest(): Timer | undefined {
-    let best: Timer | undefined;
+  #findEarliestTimer(): Timer | undefined {
+    let earliest: Timer | undefined;
     for (const timer of this.#timers) {
-      if (!best || timer.at < best.at || (timer.at === best.at && timer.order < best.order)) best = timer;
+      if (!earliest || timer.at < earliest.at || (timer.at === earliest.at && timer.order < earliest.order))
+        earliest = timer;
     }
-    return best;
+    return earliest;
   }
 }
 
 /** Runs promise callbacks and immediates that are already due. */
-async function settle(): Promise<void> {
+async function flushPendingCallbacks(): Promise<void> {
   for (let i = 0; i < 3; i++) await new Promise<void>((resolve) => setImmediate(resolve));
 }

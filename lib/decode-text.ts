@@ -10,26 +10,26 @@ const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
  * that names the line.
  */
 export function decodeText(bytes: Uint8Array): { text: string } | { error: string } {
-  const wide = utf16Of(bytes);
-  if (wide === undefined && !bytes.includes(0) && !isUtf8(bytes)) {
-    return { error: `line ${badLine(bytes)} is not valid UTF-8: save the file as UTF-8` };
+  const utf16Encoding = detectUtf16(bytes);
+  if (utf16Encoding === undefined && !bytes.includes(0) && !isUtf8(bytes)) {
+    return { error: `line ${findInvalidUtf8Line(bytes)} is not valid UTF-8: save the file as UTF-8` };
   }
   let text: string;
   try {
-    text = new TextDecoder(wide ?? 'utf-8', { fatal: true }).decode(bytes);
+    text = new TextDecoder(utf16Encoding ?? 'utf-8', { fatal: true }).decode(bytes);
   } catch {
-    return { error: wide ? 'it begins like a file in UTF-16, but is damaged' : notText };
+    return { error: utf16Encoding ? 'it begins like a file in UTF-16, but is damaged' : NOT_TEXT_ERROR };
   }
-  if (text.includes('\0')) return { error: notText };
+  if (text.includes('\0')) return { error: NOT_TEXT_ERROR };
   return { text: text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text };
 }
 
-const notText = 'this is not a text file';
+const NOT_TEXT_ERROR = 'this is not a text file';
 
 /**
  * Recognizes UTF-16 by its byte-order mark or, if the first character is ASCII, by the zero next to it (YAML 1.2, 5.2).
  */
-function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
+function detectUtf16(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second] = bytes;
   if (first === undefined || second === undefined) return undefined;
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
@@ -50,14 +50,14 @@ function isUtf8(bytes: Uint8Array): boolean {
  * Returns the number of the first line that is not valid UTF-8. In UTF-8, CR and LF never occur inside a multi-byte
  * character.
  */
-function badLine(bytes: Uint8Array): number {
+function findInvalidUtf8Line(bytes: Uint8Array): number {
   let line = 1;
   let start = 0;
-  for (let at = 0; at < bytes.length; at++) {
-    if (bytes[at] !== LF && bytes[at] !== CR) continue;
-    if (!isUtf8(bytes.subarray(start, at))) return line;
-    if (bytes[at] === CR && bytes[at + 1] === LF) at++;
-    start = at + 1;
+  for (let index = 0; index < bytes.length; index++) {
+    if (bytes[index] !== LF && bytes[index] !== CR) continue;
+    if (!isUtf8(bytes.subarray(start, index))) return line;
+    if (bytes[index] === CR && bytes[index + 1] === LF) index++;
+    start = index + 1;
     line++;
   }
   return line;

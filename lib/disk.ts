@@ -9,34 +9,34 @@ export interface DiskSpace {
 }
 
 /** Returns the total and free bytes of the disk that contains `folder`, or would contain it. */
-export function diskSpace(folder: string): DiskSpace {
-  const { blocks, bavail, bsize } = statfsSync(nearest(folder));
+export function readDiskSpace(folder: string): DiskSpace {
+  const { blocks, bavail, bsize } = statfsSync(findExistingAncestor(folder));
   return { size: blocks * bsize, free: bavail * bsize };
 }
 
 /** Whether the file system of `folder` is read-only. The kernel remounts it read-only after errors on the disk. */
 export function isReadOnly(folder: string): boolean {
   try {
-    accessSync(nearest(folder), constants.W_OK);
+    accessSync(findExistingAncestor(folder), constants.W_OK);
     return false;
   } catch (error) {
     return error instanceof Error && 'code' in error && error.code === 'EROFS';
   }
 }
 
-function nearest(folder: string): string {
-  let there = folder;
-  while (!existsSync(there)) there = dirname(there);
-  return there;
+function findExistingAncestor(folder: string): string {
+  let path = folder;
+  while (!existsSync(path)) path = dirname(path);
+  return path;
 }
 
-export const freeBytes = (folder: string): number => diskSpace(folder).free;
+export const readFreeBytes = (folder: string): number => readDiskSpace(folder).free;
 
 /** Whether a write failed because the disk was full. LevelDB's errors contain only the system's text, and no code. */
 export function isDiskFull(error: unknown): boolean {
-  for (let at = error; at instanceof Error; at = at.cause) {
-    if ('code' in at && (at.code === 'ENOSPC' || at.code === 'EDQUOT')) return true;
-    if (/No space left on device|Disk quota exceeded/i.test(at.message)) return true;
+  for (let current = error; current instanceof Error; current = current.cause) {
+    if ('code' in current && (current.code === 'ENOSPC' || current.code === 'EDQUOT')) return true;
+    if (/No space left on device|Disk quota exceeded/i.test(current.message)) return true;
   }
   return false;
 }

@@ -5,7 +5,7 @@ export type { GrpcStatusName } from './errors/row.js';
 
 export type ErrorCode = keyof typeof errorTable;
 /** The HTTP response header that carries the code of an error. */
-export const CODE_HEADER = 'swarm-error';
+export const ERROR_CODE_HEADER = 'swarm-error';
 
 type Placeholders<M extends string> = M extends `${string}{${infer Name}}${infer Rest}`
   ? Name | Placeholders<Rest>
@@ -62,6 +62,6 @@ export function hasCode(error: unknown, code: ErrorCode): boolean {
 }
 
 /** Returns the message of any thrown value. */
-export function messageOf(error: unknown): string {
+export function getErrorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { messageOf } from './errors.js';
-import { ensureFolder, fileError } from './files.js';
+import { getErrorMessage } from './errors.js';
+import { ensureFolder, toFileError } from './files.js';
 
 test('files: a folder is created with its parents, and an existing one is kept', (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'files-'));
@@ -28,7 +28,7 @@ test('files: only root reads that something is not allowed to root either', (t) 
   const refused = Object.assign(new Error('EPERM'), { code: 'EPERM', syscall: 'rename' });
   const said = (uid: number): string => {
     t.mock.method(process as { getuid: () => number }, 'getuid', () => uid);
-    return messageOf(fileError('FILE_UNWRITABLE', '/a/b', refused));
+    return getErrorMessage(toFileError('FILE_UNWRITABLE', '/a/b', refused));
   };
   assert.equal(said(0), 'cannot write /a/b: the system does not allow it, also to root');
   assert.equal(said(1000), 'cannot write /a/b: this user may not do that');

@@ -1,7 +1,7 @@
 /** Creates folders at paths that users provide, and converts file system errors into messages for users. */
 import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { messageOf, SwarmError, swarmError } from './errors.js';
+import { getErrorMessage, SwarmError, swarmError } from './errors.js';
 
 /** Creates the folder if it is missing, with `mode`, and checks that it is writable. Throws FILE_UNWRITABLE. */
 export function ensureFolder(path: string, mode = 0o700): void {
@@ -9,7 +9,7 @@ export function ensureFolder(path: string, mode = 0o700): void {
     makeFolder(path, mode);
     accessSync(path, constants.W_OK | constants.X_OK);
   } catch (error) {
-    throw fileError('FILE_UNWRITABLE', path, error);
+    throw toFileError('FILE_UNWRITABLE', path, error);
   }
 }
 
@@ -30,13 +30,13 @@ function makeFolder(path: string, mode: number): void {
 }
 
 /** Converts a file system error to a SwarmError with an explanation. Other errors remain as they are. */
-export function fileError(code: 'FILE_UNREADABLE' | 'FILE_UNWRITABLE', path: string, error: unknown): unknown {
+export function toFileError(code: 'FILE_UNREADABLE' | 'FILE_UNWRITABLE', path: string, error: unknown): unknown {
   if (!(error instanceof Error && 'syscall' in error && 'code' in error)) return error;
   const folder = dirname(path);
-  const isPlace = code === 'FILE_UNWRITABLE' && existsSync(folder);
-  const missing = isPlace ? `nothing can be created in ${folder}` : `there is no folder ${folder}`;
-  const why: Record<string, string> = {
-    ENOENT: code === 'FILE_UNWRITABLE' ? missing : 'no such file or folder',
+  const folderExists = code === 'FILE_UNWRITABLE' && existsSync(folder);
+  const missingReason = folderExists ? `nothing can be created in ${folder}` : `there is no folder ${folder}`;
+  const explanations: Record<string, string> = {
+    ENOENT: code === 'FILE_UNWRITABLE' ? missingReason : 'no such file or folder',
     ENOTDIR: `${folder} is not a folder`,
     EISDIR: 'it is a folder',
     EEXIST: 'it is a file, not a folder',
@@ -44,7 +44,11 @@ export function fileError(code: 'FILE_UNREADABLE' | 'FILE_UNWRITABLE', path: str
     EPERM: process.getuid?.() === 0 ? 'the system does not allow it, also to root' : 'this user may not do that',
     EROFS: 'its file system is read-only',
   };
-  return swarmError(code, { path, detail: why[String(error.code)] ?? messageOf(error) }, { cause: error });
+  return swarmError(
+    code,
+    { path, detail: explanations[String(error.code)] ?? getErrorMessage(error) },
+    { cause: error },
+  );
 }
 
 /** Whether the error is FILE_UNREADABLE because the file does not exist. */

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DAY, HOUR, MINUTE } from './clock.js';
-import { counted, formatBytes, formatSpan, formatWait, plural } from './format.js';
+import { formatCount, formatBytes, formatSpan, formatWait, pluralize } from './format.js';
 
 test('only a count of 1 takes the singular', () => {
   assert.deepEqual(
-    [0, 1, 2].map((count) => counted(count, 'node')),
+    [0, 1, 2].map((count) => formatCount(count, 'node')),
     ['0 nodes', '1 node', '2 nodes'],
   );
-  assert.equal(plural(2, 'canary', 'canaries'), 'canaries');
+  assert.equal(pluralize(2, 'canary', 'canaries'), 'canaries');
 });
 
 test('a size takes the largest unit that it fills', () => {

@@ -5,12 +5,13 @@
 import { DAY, HOUR, MINUTE, SECOND, type Millis } from './clock.js';
 
 /** Returns "node" for 1, and "nodes" for any other count. */
-export const plural = (count: number, noun: string, many = `${noun}s`): string => (count === 1 ? noun : many);
+export const pluralize = (count: number, noun: string, pluralForm = `${noun}s`): string =>
+  count === 1 ? noun : pluralForm;
 
 /** Returns "1 node" or "3 nodes". */
-export const counted = (count: number, noun: string): string => `${count} ${plural(count, noun)}`;
+export const formatCount = (count: number, noun: string): string => `${count} ${pluralize(count, noun)}`;
 
-export const twoDecimals = (value: number): string => String(Number(value.toFixed(2)));
+export const formatTwoDecimals = (value: number): string => String(Number(value.toFixed(2)));
 
 interface BytesStyle {
   round?: (value: number, unit: string) => string;
@@ -23,11 +24,11 @@ const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 
 /** Returns "512 MiB" or "1.75 GiB". */
 export function formatBytes(bytes: number, style: BytesStyle = {}): string {
-  const { round = twoDecimals, space = ' ', nextFrom = 1024 } = style;
-  const unitOf = (power: number): string => BYTE_UNITS[power] ?? 'PiB';
+  const { round = formatTwoDecimals, space = ' ', nextFrom = 1024 } = style;
+  const getUnit = (power: number): string => BYTE_UNITS[power] ?? 'PiB';
   let [value, power] = [bytes, 0];
   for (; Math.abs(value) >= nextFrom && power < BYTE_UNITS.length; power++) value /= 1024;
-  return `${round(value, unitOf(power))}${space}${unitOf(power)}`;
+  return `${round(value, getUnit(power))}${space}${getUnit(power)}`;
 }
 
 type SpanUnit = readonly [name: string, length: Millis, from: number];
@@ -38,16 +39,16 @@ interface SpanStyle {
   join: (count: number, unit: string) => string;
 }
 
-const WORDS: SpanStyle = {
+const LONG_STYLE: SpanStyle = {
   units: [
     ['day', DAY, 2],
     ['hour', HOUR, 2],
     ['minute', MINUTE, 2],
     ['second', SECOND, 0],
   ],
-  join: (count, unit) => counted(Math.max(1, count), unit),
+  join: (count, unit) => formatCount(Math.max(1, count), unit),
 };
-const SYMBOLS: SpanStyle = {
+const SHORT_STYLE: SpanStyle = {
   units: [
     ['h', HOUR, 2],
     ['min', MINUTE, 2],
@@ -57,10 +58,12 @@ const SYMBOLS: SpanStyle = {
 };
 
 /** Returns a span in one unit: "40 seconds", "2 minutes" or "3 days". */
-export function formatSpan(span: Millis, { units, join }: SpanStyle = WORDS): string {
-  const [unit, length] = units.reduceRight((smaller, each) => (span >= each[1] * each[2] ? each : smaller));
+export function formatSpan(span: Millis, { units, join }: SpanStyle = LONG_STYLE): string {
+  const [unit, length] = units.reduceRight((smaller, candidate) =>
+    span >= candidate[1] * candidate[2] ? candidate : smaller,
+  );
   return join(Math.round(span / length), unit);
 }
 
 /** Returns "40 s", "5 min" or "2 h" for a time to wait. Seconds are rounded up. */
-export const formatWait = (span: Millis): string => formatSpan(Math.ceil(span / SECOND) * SECOND, SYMBOLS);
+export const formatWait = (span: Millis): string => formatSpan(Math.ceil(span / SECOND) * SECOND, SHORT_STYLE);

@@ -3,7 +3,7 @@ import type { Millis } from './clock.js';
 import { formatBytes } from './format.js';
 
 /** Returns a duration as Docker's lists show it: "About a minute", "3 hours". */
-export function humanDuration(ms: Millis): string {
+export function formatHumanDuration(ms: Millis): string {
   const seconds = Math.floor(ms / 1000);
   const minutes = Math.floor(seconds / 60);
   const hours = Math.floor(minutes / 60 + 0.5);
@@ -21,21 +21,21 @@ export function humanDuration(ms: Millis): string {
 }
 
 /** Returns a size in units of 1024 with four significant digits, such as "1.938GiB". */
-export const bytesSize = (bytes: number): string =>
+export const formatDockerBytes = (bytes: number): string =>
   formatBytes(bytes, { round: (value) => String(Number(value.toPrecision(4))), space: '' });
 
 /** Returns a word of the API as Docker's lists show it: "Running" for "running". */
-export function capital(word: string): string {
+export function capitalize(word: string): string {
   return word.charAt(0).toUpperCase() + word.slice(1);
 }
 
 /** Returns the Docker API's spelling of an enum value in our .proto files: "on-failure" for "on_failure". */
-export const dashed = (word: string): string => word.replaceAll('_', '-');
+export const toKebabCase = (word: string): string => word.replaceAll('_', '-');
 
-export const shortId = (id: string): string => id.slice(0, 12);
+export const shortenId = (id: string): string => id.slice(0, 12);
 
 /** Truncates a text to at most `width` characters, ending with "…" if it was truncated. */
-export function ellipsis(text: string, width: number): string {
+export function truncateToWidth(text: string, width: number): string {
   const characters = [...text];
   return characters.length <= width ? text : `${characters.slice(0, width - 1).join('')}…`;
 }
@@ -43,7 +43,7 @@ export function ellipsis(text: string, width: number): string {
 /**
  * Returns an image reference as lists show it: without Docker Hub's name, and without its digest if it has a tag too.
  */
-export function familiarImage(image: string): string {
+export function formatFamiliarImage(image: string): string {
   const [reference = '', digest] = image.split('@', 2);
   const tagged = /:[^/]*$/.test(reference);
   const shown = digest !== undefined && !tagged ? image : reference;
@@ -55,29 +55,29 @@ export function familiarImage(image: string): string {
  * before web.10, and the rest character by character. `Intl.Collator` takes longer to create than a short command may
  * run.
  */
-export function naturalOrder(a: string, b: string): number {
+export function compareNaturally(a: string, b: string): number {
   let [i, j] = [0, 0];
   while (i < a.length && j < b.length) {
-    const [left, right] = [digitsAt(a, i), digitsAt(b, j)];
-    const both = left !== '' && right !== '';
-    const order = both ? byValue(left, right) : byCharacters(a.charAt(i), b.charAt(j));
+    const [left, right] = [readDigits(a, i), readDigits(b, j)];
+    const areBothNumbers = left !== '' && right !== '';
+    const order = areBothNumbers ? compareDigits(left, right) : compareStrings(a.charAt(i), b.charAt(j));
     if (order !== 0) return order;
-    i += both ? left.length : 1;
-    j += both ? right.length : 1;
+    i += areBothNumbers ? left.length : 1;
+    j += areBothNumbers ? right.length : 1;
   }
-  return a.length - i - (b.length - j) || byCharacters(a, b);
+  return a.length - i - (b.length - j) || compareStrings(a, b);
 }
 
-function digitsAt(text: string, index: number): string {
+function readDigits(text: string, index: number): string {
   let end = index;
   while (/\d/.test(text.charAt(end))) end++;
   return text.slice(index, end);
 }
 
 /** Compares two strings of digits numerically. They may be too long for a JavaScript number. */
-function byValue(a: string, b: string): number {
+function compareDigits(a: string, b: string): number {
   const [left, right] = [a.replace(/^0+/, ''), b.replace(/^0+/, '')];
-  return left.length - right.length || byCharacters(left, right);
+  return left.length - right.length || compareStrings(left, right);
 }
 
-const byCharacters = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
+const compareStrings = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);

@@ -3,18 +3,18 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { must } from './assert.js';
 import {
-  blockOf,
-  canonicalAddress,
-  canonicalSubnet,
+  toIpBlock,
+  canonicalizeAddress,
+  canonicalizeSubnet,
   containsAddress,
-  formatAddress,
+  formatIpAddress,
   formatBlock,
-  isWithin,
-  overlaps,
-  parseAddress,
+  isBlockWithin,
+  blocksOverlap,
+  parseIpAddress,
   parseBlock,
   parseCidr,
-  subnetOf,
+  parseSubnet,
 } from './ip.js';
 
 test('addresses are parsed and formatted, IPv6 in its short form', () => {
@@ -36,8 +36,8 @@ test('addresses are parsed and formatted, IPv6 in its short form', () => {
     ['', undefined],
   ];
   for (const [text, expected] of rows) {
-    const address = parseAddress(text);
-    assert.equal(address && formatAddress(address), expected, text);
+    const address = parseIpAddress(text);
+    assert.equal(address && formatIpAddress(address), expected, text);
   }
 });
 
@@ -45,7 +45,7 @@ test('a formatted address is parsed as the same address', () => {
   fc.assert(
     fc.property(fc.bigInt(0n, (1n << 128n) - 1n), fc.bigInt(0n, 128n), (value, zeros) => {
       const address = { family: 6, value: (value >> zeros) << zeros } as const;
-      assert.deepEqual(parseAddress(formatAddress(address)), address);
+      assert.deepEqual(parseIpAddress(formatIpAddress(address)), address);
     }),
     { seed: 1 },
   );
@@ -55,16 +55,16 @@ test('subnets: host bits, overlaps, parts', () => {
   assert.equal(parseBlock('10.0.1.5/24'), undefined);
   assert.equal(parseBlock('10.0.1.0/33'), undefined);
   assert.equal(parseBlock('10.0.1.0'), undefined);
-  assert.equal(formatBlock(blockOf(parseCidr('10.0.1.5/24')!)), '10.0.1.0/24');
+  assert.equal(formatBlock(toIpBlock(parseCidr('10.0.1.5/24')!)), '10.0.1.0/24');
   assert.equal(formatBlock(parseBlock('fd00:1::/64')!), 'fd00:1::/64');
   const [large, small, other] = ['10.0.0.0/16', '10.0.255.0/24', '10.1.0.0/24'].map((text) => parseBlock(text)!);
-  assert.ok(overlaps(large!, small!) && overlaps(small!, large!) && isWithin(small!, large!));
-  assert.ok(!isWithin(large!, small!) && !overlaps(large!, other!));
-  assert.ok(!overlaps(parseBlock('0.0.0.0/0')!, parseBlock('::/0')!));
+  assert.ok(blocksOverlap(large!, small!) && blocksOverlap(small!, large!) && isBlockWithin(small!, large!));
+  assert.ok(!isBlockWithin(large!, small!) && !blocksOverlap(large!, other!));
+  assert.ok(!blocksOverlap(parseBlock('0.0.0.0/0')!, parseBlock('::/0')!));
 });
 
 test('addresses: subnets overlap if one contains the other; those of different families never do', () => {
-  const overlap = (a: string, b: string): boolean => overlaps(must(subnetOf(a), a), must(subnetOf(b), b));
+  const overlap = (a: string, b: string): boolean => blocksOverlap(must(parseSubnet(a), a), must(parseSubnet(b), b));
   assert.ok(
     overlap('10.0.0.0/8', '10.0.1.0/24') && overlap('10.0.1.0/24', '10.0.0.0/8') && overlap('10.0.1.7', '10.0.1.0/24'),
   );
@@ -73,14 +73,14 @@ test('addresses: subnets overlap if one contains the other; those of different f
 });
 
 test('addresses: each has one canonical form', () => {
-  assert.equal(canonicalAddress('FD00:1:0:0:0:0:0:1'), 'fd00:1::1');
-  assert.equal(canonicalSubnet('10.0.1.7/24'), '10.0.1.0/24');
-  assert.equal(canonicalSubnet('fd00:1:0::7/64'), 'fd00:1::/64');
+  assert.equal(canonicalizeAddress('FD00:1:0:0:0:0:0:1'), 'fd00:1::1');
+  assert.equal(canonicalizeSubnet('10.0.1.7/24'), '10.0.1.0/24');
+  assert.equal(canonicalizeSubnet('fd00:1:0::7/64'), 'fd00:1::/64');
 });
 
 test('addresses: an invalid address is no subnet, and no subnet contains it', () => {
   for (const text of ['', 'web', '10.0.0.1/33', '10.0.0.1/x', '::1/129', '10.0.0'])
-    assert.equal(subnetOf(text), undefined, text);
+    assert.equal(parseSubnet(text), undefined, text);
   assert.ok(
     containsAddress('10.0.1.0/24', '10.0.1.255') &&
       !containsAddress('10.0.1.0/24', '10.0.2.0') &&

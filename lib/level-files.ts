@@ -3,20 +3,20 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level'; // `level` on Node.js; its own types also cover browsers
 import type { Level } from 'level';
-import { messageOf } from './errors.js';
-import { damagedTable } from './level-tables.js';
-import { findDamage } from './level-wal.js';
+import { getErrorMessage } from './errors.js';
+import { findDamagedTable } from './level-tables.js';
+import { findLogDamage } from './level-wal.js';
 
 /**
  * Describes any damage that LevelDB would mistake for the end of a log or for a new database, and so silently lose
  * confirmed writes.
  */
-export async function findFlaw(dir: string): Promise<string | undefined> {
+export async function findLevelDbDamage(dir: string): Promise<string | undefined> {
   let files: string[];
   try {
     files = await readdir(dir);
   } catch (error) {
-    if (codeOf(error) === 'ENOENT') return undefined;
+    if (getErrorCode(error) === 'ENOENT') return undefined;
     throw error;
   }
   // A crash during the creation of the database can leave a manifest without CURRENT, which is written last. That is
@@ -26,16 +26,16 @@ export async function findFlaw(dir: string): Promise<string | undefined> {
   }
   if (files.includes('CURRENT')) {
     // CURRENT contains the name of the manifest. If that name is wrong, LevelDB reports a missing file, not damage.
-    const named = await readFile(join(dir, 'CURRENT'), 'utf8');
-    if (!/^MANIFEST-\d+\n$/.test(named) || !files.includes(named.trimEnd())) {
+    const manifestName = await readFile(join(dir, 'CURRENT'), 'utf8');
+    if (!/^MANIFEST-\d+\n$/.test(manifestName) || !files.includes(manifestName.trimEnd())) {
       return 'the file CURRENT names no manifest that is there';
     }
   }
   for (const name of files.filter((name) => name.endsWith('.log'))) {
-    const damage = await findDamage(await readFile(join(dir, name)));
+    const damage = await findLogDamage(await readFile(join(dir, name)));
     if (damage !== undefined) return `the file ${name} is damaged at byte ${damage}`;
   }
-  return damagedTable(dir);
+  return findDamagedTable(dir);
 }
 
 /** Rewrites all files without deleted and overwritten values, and removes the old files. */
@@ -44,10 +44,10 @@ export async function compactFiles(db: Level<string, Uint8Array>): Promise<void>
   await classic.compactRange('', '~'); // all our keys are in this range
 }
 
-export function codeOf(error: unknown): unknown {
+export function getErrorCode(error: unknown): unknown {
   return error instanceof Error && 'code' in error ? error.code : undefined;
 }
 
 export function isCorruption(error: unknown): boolean {
-  return codeOf(error) === 'LEVEL_CORRUPTION' || /^Corruption/.test(messageOf(error));
+  return getErrorCode(error) === 'LEVEL_CORRUPTION' || /^Corruption/.test(getErrorMessage(error));
 }

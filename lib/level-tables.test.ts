@@ -6,7 +6,7 @@ import test, { after, before } from 'node:test';
 import { ClassicLevel } from 'classic-level';
 import { must } from './assert.js';
 import { SeededRandom } from './random.js';
-import { damagedTable, isWhole } from './level-tables.js';
+import { findDamagedTable, isTableIntact } from './level-tables.js';
 
 let dir: string;
 let path: string;
@@ -30,15 +30,15 @@ before(async () => {
 after(() => rm(dir, { recursive: true }));
 
 test('level tables: a table written by LevelDB is intact, even if it is compressed', async () => {
-  assert.ok(isWhole(table));
-  assert.equal(await damagedTable(dir), undefined);
-  assert.equal(await damagedTable(join(dir, 'nowhere')), undefined);
+  assert.ok(isTableIntact(table));
+  assert.equal(await findDamagedTable(dir), undefined);
+  assert.equal(await findDamagedTable(join(dir, 'nowhere')), undefined);
 });
 
 test('level tables: the unfinished table of an interrupted compaction is no damage', async () => {
   const unfinished = join(dir, '000099.ldb');
   await writeFile(unfinished, table.subarray(0, 4096));
-  assert.equal(await damagedTable(dir), undefined);
+  assert.equal(await findDamagedTable(dir), undefined);
   await rm(unfinished);
 });
 
@@ -46,13 +46,14 @@ test('level tables: a changed bit is found at any position', () => {
   for (let at = 0; at < table.length; at += 997) {
     const copy = Buffer.from(table);
     copy.writeUInt8(copy.readUInt8(at) ^ 0x10, at);
-    assert.ok(!isWhole(copy), `at byte ${at} of ${table.length}`);
+    assert.ok(!isTableIntact(copy), `at byte ${at} of ${table.length}`);
   }
 });
 
 test('level tables: a table that was cut, emptied or overwritten with zeros is reported as damaged', async () => {
-  for (const length of [0, 8, 47, 4096, table.length - 1]) assert.ok(!isWhole(table.subarray(0, length)), `${length}`);
-  assert.ok(!isWhole(Buffer.concat([Buffer.alloc(4096), table.subarray(4096)])));
+  for (const length of [0, 8, 47, 4096, table.length - 1])
+    assert.ok(!isTableIntact(table.subarray(0, length)), `${length}`);
+  assert.ok(!isTableIntact(Buffer.concat([Buffer.alloc(4096), table.subarray(4096)])));
   await writeFile(path, table.subarray(0, 4096));
-  assert.match((await damagedTable(dir)) ?? '', /^the file \d+\.ldb is damaged$/);
+  assert.match((await findDamagedTable(dir)) ?? '', /^the file \d+\.ldb is damaged$/);
 });

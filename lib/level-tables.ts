@@ -15,13 +15,13 @@ const TRAILER_BYTES = 5;
 const SNAPPY = 1;
 
 /** Returns a description of the damage, or undefined. A missing folder has no damage. */
-export async function damagedTable(dir: string): Promise<string | undefined> {
+export async function findDamagedTable(dir: string): Promise<string | undefined> {
   const names = await readdir(dir).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw error;
   });
-  for (const name of names.filter((each) => /\.(ldb|sst)$/.test(each)))
-    if (!isWhole(await readFile(join(dir, name))) && !(await isAbandoned(dir, name)))
+  for (const name of names.filter((name) => /\.(ldb|sst)$/.test(name)))
+    if (!isTableIntact(await readFile(join(dir, name))) && !(await isAbandoned(dir, name)))
       return `the file ${name} is damaged`;
   return undefined;
 }
@@ -31,12 +31,12 @@ export async function damagedTable(dir: string): Promise<string | undefined> {
  * it. Without a readable manifest, no table counts as abandoned.
  */
 async function isAbandoned(dir: string, table: string): Promise<boolean> {
-  const [named] = await Promise.allSettled([
+  const [listed] = await Promise.allSettled([
     readFile(join(dir, 'CURRENT'), 'utf8')
       .then((name) => readFile(join(dir, name.trimEnd())))
-      .then(tablesIn),
+      .then(listManifestTables),
   ]);
-  return named.status === 'fulfilled' && !named.value.includes(parseInt(table, 10));
+  return listed.status === 'fulfilled' && !listed.value.includes(parseInt(table, 10));
 }
 
 const LOG_BLOCK_BYTES = 32 * 1024;
@@ -58,36 +58,42 @@ const EDIT_FIELDS: Partial<Record<number, [numbers: number, strings: number]>> =
  * Returns the numbers of all tables that a manifest has added. A manifest has the format of a LevelDB log. Throws if it
  * is damaged.
  */
-function tablesIn(manifest: Buffer): number[] {
+function listManifestTables(manifest: Buffer): number[] {
   const records: Buffer[] = [];
   for (let at = 0; at < manifest.length;) {
     const end = at + LOG_HEADER_BYTES + manifest.readUInt16LE(at + 4);
-    assert(maskedCrc32c(manifest.subarray(at + 6, end)) === manifest.readUInt32LE(at), 'the checksum of a record');
+    assert(
+      computeMaskedCrc32c(manifest.subarray(at + 6, end)) === manifest.readUInt32LE(at),
+      'the checksum of a record',
+    );
     records.push(manifest.subarray(at + LOG_HEADER_BYTES, end));
     const left = LOG_BLOCK_BYTES - (end % LOG_BLOCK_BYTES);
     at = left < LOG_HEADER_BYTES ? end + left : end;
   }
   const edits = Buffer.concat(records);
   const tables: number[] = [];
-  for (const reader = new Reader(edits); reader.at < edits.length;) {
-    const tag = reader.number();
+  for (const reader = new VarintReader(edits); reader.offset < edits.length;) {
+    const tag = reader.readVarint();
     const [numbers, strings] = must(EDIT_FIELDS[tag], 'a known tag');
-    const [, table = 0] = Array.from({ length: numbers }, () => reader.number());
+    const [, table = 0] = Array.from({ length: numbers }, () => reader.readVarint());
     if (tag === NEW_TABLE) tables.push(table);
     for (let left = strings; left > 0; left--) {
-      const length = reader.number();
-      reader.at += length;
+      const length = reader.readVarint();
+      reader.offset += length;
     }
   }
   return tables;
 }
 
-export function isWhole(table: Buffer): boolean {
+export function isTableIntact(table: Buffer): boolean {
   const footer = table.length - FOOTER_BYTES;
   if (footer < 0 || table.readBigUInt64LE(table.length - 8) !== MAGIC) return false;
   try {
-    const handles = new Reader(table, footer);
-    return leadsToWholeBlocks(block(table, handles), table) && leadsToWholeBlocks(block(table, handles), table);
+    const handles = new VarintReader(table, footer);
+    return (
+      areIndexedBlocksIntact(readBlock(table, handles), table) &&
+      areIndexedBlocksIntact(readBlock(table, handles), table)
+    );
   } catch (error) {
     if (error instanceof RangeError) return false; // a number that points outside of the file
     throw error;
@@ -98,45 +104,45 @@ export function isWhole(table: Buffer): boolean {
  * Checks the blocks that an index points to. Each entry has the length of the key's part shared with the previous key,
  * the length of the new part, the length of the value, the new part, and the value.
  */
-function leadsToWholeBlocks(index: Buffer | undefined, table: Buffer): boolean {
+function areIndexedBlocksIntact(index: Buffer | undefined, table: Buffer): boolean {
   if (!index) return false;
   const restarts = index.readUInt32LE(index.length - 4);
-  const entries = new Reader(index);
-  while (entries.at < index.length - 4 * (restarts + 1)) {
-    entries.number();
-    const key = entries.number();
-    const value = entries.number();
-    entries.at += key;
-    const end = entries.at + value;
-    if (!block(table, entries)) return false;
-    entries.at = end;
+  const entries = new VarintReader(index);
+  while (entries.offset < index.length - 4 * (restarts + 1)) {
+    entries.readVarint();
+    const keyLength = entries.readVarint();
+    const valueLength = entries.readVarint();
+    entries.offset += keyLength;
+    const end = entries.offset + valueLength;
+    if (!readBlock(table, entries)) return false;
+    entries.offset = end;
   }
   return true;
 }
 
 /** Returns the content of the block that a handle points to, or undefined if it is damaged. */
-function block(table: Buffer, handle: Reader): Buffer | undefined {
-  const [offset, length] = [handle.number(), handle.number()];
+function readBlock(table: Buffer, handle: VarintReader): Buffer | undefined {
+  const [offset, length] = [handle.readVarint(), handle.readVarint()];
   const end = offset + length;
   if (end + TRAILER_BYTES > table.length) return undefined;
-  if (maskedCrc32c(table.subarray(offset, end + 1)) !== table.readUInt32LE(end + 1)) return undefined;
+  if (computeMaskedCrc32c(table.subarray(offset, end + 1)) !== table.readUInt32LE(end + 1)) return undefined;
   const content = table.subarray(offset, end);
-  return table.readUInt8(end) === SNAPPY ? uncompressed(content) : content;
+  return table.readUInt8(end) === SNAPPY ? decompressSnappy(content) : content;
 }
 
 /** Reads varints: numbers with seven bits in each byte, the least significant first. */
-class Reader {
+class VarintReader {
   readonly #bytes: Buffer;
-  at: number;
+  offset: number;
 
   constructor(bytes: Buffer, at = 0) {
     this.#bytes = bytes;
-    this.at = at;
+    this.offset = at;
   }
-  number(): number {
+  readVarint(): number {
     let value = 0;
     for (let scale = 1; ; scale *= 128) {
-      const byte = this.#bytes.readUInt8(this.at++);
+      const byte = this.#bytes.readUInt8(this.offset++);
       value += (byte & 127) * scale;
       if (byte < 128) return value;
     }
@@ -144,20 +150,20 @@ class Reader {
 }
 
 /** Decompresses Snappy data: literal parts, and copies of earlier output (google/snappy, format_description.txt). */
-function uncompressed(input: Buffer): Buffer {
-  const reader = new Reader(input);
-  const output = Buffer.alloc(reader.number());
-  let { at } = reader;
+function decompressSnappy(input: Buffer): Buffer {
+  const reader = new VarintReader(input);
+  const output = Buffer.alloc(reader.readVarint());
+  let { offset: at } = reader;
   let end = 0;
   while (at < input.length) {
     const tag = input.readUInt8(at++);
     const kind = tag & 3;
     let length = (tag >> 2) + 1;
     if (kind === 0) {
-      const more = length - 60; // number of bytes that contain the length
-      if (more > 0) {
-        length = input.readUIntLE(at, more) + 1;
-        at += more;
+      const lengthBytes = length - 60; // number of bytes that contain the length
+      if (lengthBytes > 0) {
+        length = input.readUIntLE(at, lengthBytes) + 1;
+        at += lengthBytes;
       }
       input.copy(output, end, at, at + length);
       at += length;
@@ -176,7 +182,7 @@ function uncompressed(input: Buffer): Buffer {
   return output;
 }
 
-const remainders = Uint32Array.from({ length: 256 }, (_, byte) => {
+const CRC_TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   let crc = byte;
   // Reflected polynomial of Castagnoli.
   for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f63b78 : 0);
@@ -184,9 +190,9 @@ const remainders = Uint32Array.from({ length: 256 }, (_, byte) => {
 });
 
 /** Returns the checksum that LevelDB stores with its data. */
-export function maskedCrc32c(bytes: Uint8Array): number {
+export function computeMaskedCrc32c(bytes: Uint8Array): number {
   let crc = 0xffffffff;
-  for (let at = 0; at < bytes.length; at++) crc = (crc >>> 8) ^ (remainders[(crc ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
+  for (let at = 0; at < bytes.length; at++) crc = (crc >>> 8) ^ (CRC_TABLE[(crc ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
   crc = ~crc >>> 0;
   return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0;
 }

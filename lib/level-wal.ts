@@ -7,7 +7,7 @@
  * Format: blocks of 32 KiB with records of checksum (masked CRC-32C), length, type, data (LevelDB, doc/log_format.md).
  */
 import { nextTurn } from './clock.js';
-import { maskedCrc32c } from './level-tables.js';
+import { computeMaskedCrc32c } from './level-tables.js';
 
 const BLOCK_BYTES = 32 * 1024;
 /**
@@ -25,16 +25,16 @@ const LAST = 4; // the last of them; 3 is a middle one
  * searched byte by byte, since the damaged length field may be wrong. The checksum mistakes other data for a record
  * only once in 2^32 positions.
  */
-export async function findDamage(log: Buffer): Promise<number | undefined> {
-  let damaged: number | undefined;
+export async function findLogDamage(log: Buffer): Promise<number | undefined> {
+  let damageOffset: number | undefined;
   for (let block = 0; block < log.length; block += BLOCK_BYTES) {
     if (block > 0 && block % TURN_BYTES === 0) await nextTurn();
     const end = Math.min(block + BLOCK_BYTES, log.length);
-    for (let at = block; at + HEADER_BYTES <= end;) {
-      const length = wholeRecord(log, at, end);
-      if (length === undefined) damaged ??= at;
-      else if (damaged !== undefined && beginsWrite(log.readUInt8(at + 6))) return damaged;
-      at += length ?? 1;
+    for (let offset = block; offset + HEADER_BYTES <= end;) {
+      const length = measureIntactRecord(log, offset, end);
+      if (length === undefined) damageOffset ??= offset;
+      else if (damageOffset !== undefined && beginsWrite(log.readUInt8(offset + 6))) return damageOffset;
+      offset += length ?? 1;
     }
   }
   return undefined;
@@ -43,11 +43,13 @@ export async function findDamage(log: Buffer): Promise<number | undefined> {
 /**
  * Returns the length of the record at `offset`, with its header. Returns undefined if it is damaged or there is none.
  */
-function wholeRecord(log: Buffer, at: number, end: number): number | undefined {
-  const length = HEADER_BYTES + log.readUInt16LE(at + 4);
-  const type = log.readUInt8(at + 6);
-  if (type < FULL || type > LAST || at + length > end) return undefined;
-  return maskedCrc32c(log.subarray(at + 6, at + length)) === log.readUInt32LE(at) ? length : undefined;
+function measureIntactRecord(log: Buffer, offset: number, end: number): number | undefined {
+  const length = HEADER_BYTES + log.readUInt16LE(offset + 4);
+  const type = log.readUInt8(offset + 6);
+  if (type < FULL || type > LAST || offset + length > end) return undefined;
+  return computeMaskedCrc32c(log.subarray(offset + 6, offset + length)) === log.readUInt32LE(offset)
+    ? length
+    : undefined;
 }
 
 const beginsWrite = (type: number): boolean => type === FULL || type === FIRST;

@@ -1,69 +1,69 @@
 import { assert } from './assert.js';
-import { access } from './limits/access.js';
-import { api } from './limits/api.js';
-import { backupRuns } from './limits/backup-runs.js';
-import { backupSets } from './limits/backup-sets.js';
-import { ca } from './limits/ca.js';
-import { channels } from './limits/channels.js';
-import { dns } from './limits/dns.js';
-import { files } from './limits/files.js';
-import { host } from './limits/host.js';
-import { hostPaths } from './limits/host-paths.js';
-import { images } from './limits/images.js';
-import { incidents } from './limits/incidents.js';
-import { logs } from './limits/logs.js';
-import { moves } from './limits/moves.js';
-import { names } from './limits/names.js';
-import { network } from './limits/network.js';
-import { orchestration } from './limits/orchestration.js';
-import { raft } from './limits/raft.js';
-import { page } from './limits/page.js';
-import { projectFiles } from './limits/project-files.js';
-import { releases } from './limits/releases.js';
-import { restic } from './limits/restic.js';
-import { routes } from './limits/routes.js';
-import { rpc } from './limits/rpc.js';
-import { sessions } from './limits/sessions.js';
-import { specs } from './limits/specs.js';
-import { timeline } from './limits/timeline.js';
-import { usage } from './limits/usage.js';
-import { volumes } from './limits/volumes.js';
-import { merged } from './merged.js';
+import { accessLimits } from './limits/access.js';
+import { apiLimits } from './limits/api.js';
+import { backupRunLimits } from './limits/backup-runs.js';
+import { backupSetLimits } from './limits/backup-sets.js';
+import { caLimits } from './limits/ca.js';
+import { channelLimits } from './limits/channels.js';
+import { dnsLimits } from './limits/dns.js';
+import { fileLimits } from './limits/files.js';
+import { hostLimits } from './limits/host.js';
+import { hostPathLimits } from './limits/host-paths.js';
+import { imageLimits } from './limits/images.js';
+import { incidentLimits } from './limits/incidents.js';
+import { logLimits } from './limits/logs.js';
+import { moveLimits } from './limits/moves.js';
+import { nameServerLimits } from './limits/names.js';
+import { networkLimits } from './limits/network.js';
+import { orchestrationLimits } from './limits/orchestration.js';
+import { raftLimits } from './limits/raft.js';
+import { webUiLimits } from './limits/web-ui.js';
+import { projectFileLimits } from './limits/project-files.js';
+import { releaseLimits } from './limits/releases.js';
+import { resticLimits } from './limits/restic.js';
+import { routeLimits } from './limits/routes.js';
+import { rpcLimits } from './limits/rpc.js';
+import { sessionLimits } from './limits/sessions.js';
+import { specLimits } from './limits/specs.js';
+import { timelineLimits } from './limits/timeline.js';
+import { usageLimits } from './limits/usage.js';
+import { volumeLimits } from './limits/volumes.js';
+import { mergeTables } from './merge-tables.js';
 
 /**
  * The limits and timeouts of the system. The files in limits/ give the reason for each. Reaching a limit is an error
  * (LIMIT_REACHED), never silent growth.
  */
-export const limits = merged(
-  access,
-  api,
-  backupRuns,
-  backupSets,
-  ca,
-  channels,
-  dns,
-  files,
-  host,
-  hostPaths,
-  images,
-  incidents,
-  logs,
-  moves,
-  names,
-  network,
-  orchestration,
-  raft,
-  releases,
-  page,
-  projectFiles,
-  restic,
-  routes,
-  rpc,
-  sessions,
-  specs,
-  timeline,
-  usage,
-  volumes,
+export const limits = mergeTables(
+  accessLimits,
+  apiLimits,
+  backupRunLimits,
+  backupSetLimits,
+  caLimits,
+  channelLimits,
+  dnsLimits,
+  fileLimits,
+  hostLimits,
+  hostPathLimits,
+  imageLimits,
+  incidentLimits,
+  logLimits,
+  moveLimits,
+  nameServerLimits,
+  networkLimits,
+  orchestrationLimits,
+  raftLimits,
+  releaseLimits,
+  webUiLimits,
+  projectFileLimits,
+  resticLimits,
+  routeLimits,
+  rpcLimits,
+  sessionLimits,
+  specLimits,
+  timelineLimits,
+  usageLimits,
+  volumeLimits,
 );
 
 assert(limits.raft_entry_bytes_max < limits.message_bytes_max, 'a raft entry fits into one message');

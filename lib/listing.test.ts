@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { atEndOfTurn } from './clock.js';
+import { runAtEndOfTurn } from './clock.js';
 import { SLICE_BYTES, writeSlices } from './listing.js';
 
 test('slices: other events run between two of them, even if the reader never lags', async () => {
@@ -10,7 +10,7 @@ test('slices: other events run between two of them, even if the reader never lag
     (letter) => letter.repeat(SLICE_BYTES / 2),
     (slice) => {
       seen.push(slice.map((part) => part[0]).join(''));
-      atEndOfTurn(() => seen.push('other'));
+      runAtEndOfTurn(() => seen.push('other'));
       return Promise.resolve();
     },
   );

@@ -5,7 +5,7 @@
 import { nextTurn } from './clock.js';
 
 /** The items of a list, which may be iterable only once. Items from another node are streamed while they are read. */
-export type Listing<Item> = Iterable<Item> | AsyncIterable<Item>;
+export type LazyList<Item> = Iterable<Item> | AsyncIterable<Item>;
 
 /**
  * A slice (a batch of encoded items) is full at this size. It takes a few milliseconds to encode, and most lists fit
@@ -19,16 +19,19 @@ export function* mapLazily<From, To>(items: readonly From[], convert: (item: Fro
 }
 
 /** Like `mapLazily`, for any lazy list. */
-export function mapListing<From, To>(items: Listing<From>, convert: (item: From) => To): Listing<To> {
+export function mapLazyList<From, To>(items: LazyList<From>, convert: (item: From) => To): LazyList<To> {
   return (async function* () {
     for await (const item of items) yield convert(item);
   })();
 }
 
-export async function* filterListing<Item>(items: Listing<Item>, fits: (item: Item) => boolean): AsyncIterable<Item> {
+export async function* filterLazyList<Item>(
+  items: LazyList<Item>,
+  predicate: (item: Item) => boolean,
+): AsyncIterable<Item> {
   let count = 0;
   for await (const item of items) {
-    if (fits(item)) yield item;
+    if (predicate(item)) yield item;
     if (++count % SLICE_ITEMS === 0) await nextTurn(); // the consumer yields only for matching items
   }
 }
@@ -36,7 +39,7 @@ export async function* filterListing<Item>(items: Listing<Item>, fits: (item: It
 /** If the consumer never blocks, iteration still yields to the event loop after this many items. */
 export const SLICE_ITEMS = 250;
 
-export async function collect<Item>(items: Listing<Item>): Promise<Item[]> {
+export async function collectItems<Item>(items: LazyList<Item>): Promise<Item[]> {
   const all: Item[] = [];
   for await (const item of items) if (all.push(item) % SLICE_ITEMS === 0) await nextTurn();
   return all;
@@ -47,7 +50,7 @@ export async function collect<Item>(items: Listing<Item>): Promise<Item[]> {
  * events have had their turn. Returns the last, incomplete slice, which for a short list is the whole list.
  */
 export async function writeSlices<Item, Part extends string | Buffer>(
-  items: Listing<Item>,
+  items: LazyList<Item>,
   encode: (item: Item) => Part,
   write: (slice: Part[]) => Promise<void>,
 ): Promise<Part[]> {

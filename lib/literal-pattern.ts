@@ -1,5 +1,5 @@
 /** Returns the literal text that a regular expression matches, or undefined if the expression has operators. */
-export function literalOf(pattern: string): string | undefined {
-  const isPlain = /^(?:[^\\.+*?()|[\]{}^$\n]|\\[!-/:-@[-^`{-~ ])*$/.test(pattern);
-  return isPlain ? pattern.replace(/\\(.)/g, '$1') : undefined;
+export function parseLiteralPattern(pattern: string): string | undefined {
+  const isLiteral = /^(?:[^\\.+*?()|[\]{}^$\n]|\\[!-/:-@[-^`{-~ ])*$/.test(pattern);
+  return isLiteral ? pattern.replace(/\\(.)/g, '$1') : undefined;
 }

@@ -9,7 +9,7 @@ export type LogLevel = (typeof LOG_LEVELS)[number];
 
 export function createLog(level: LogLevel, destination?: pino.DestinationStream): Log {
   const options = { level, base: null, timestamp: pino.stdTimeFunctions.isoTime };
-  return pino(options, destination ?? fileDestination(2));
+  return pino(options, destination ?? createFileDestination(2));
 }
 
 /**
@@ -17,7 +17,7 @@ export function createLog(level: LogLevel, destination?: pino.DestinationStream)
  * that is full, or its reader may have exited. The lines are buffered, up to a limit, and are written with the next
  * successful write.
  */
-export function fileDestination(fd: number): pino.DestinationStream {
+export function createFileDestination(fd: number): pino.DestinationStream {
   const file = pino.destination({ fd, sync: true, maxLength: limits.log_pending_bytes_max });
   file.on('error', () => {
     // There is no place to report the error, and the lines stay buffered.

@@ -2,16 +2,24 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { register } from 'prom-client';
 import { SLICE_ITEMS } from './listing.js';
-import { counter, Durations, gauge, histogram, metricsText, only, printers } from './metrics.js';
+import {
+  defineCounter,
+  DurationHistogram,
+  defineGauge,
+  defineHistogram,
+  renderMetrics,
+  withoutLabels,
+  createMetricPrinters,
+} from './metrics.js';
 
 test('metrics: the text has the format of Prometheus, and no series for what is not known', async () => {
   const table = [
-    gauge('leader', [], 'Whether it leads', () => only(true)),
-    counter('tasks_total', ['service'], 'Tasks', (service: string) => [[{ service }, 3]]),
-    gauge('unknown', [], 'Nothing', () => only(undefined)),
+    defineGauge('leader', [], 'Whether it leads', () => withoutLabels(true)),
+    defineCounter('tasks_total', ['service'], 'Tasks', (service: string) => [[{ service }, 3]]),
+    defineGauge('unknown', [], 'Nothing', () => withoutLabels(undefined)),
   ];
   assert.equal(
-    await metricsText(printers(table, 'a"\\\nb')),
+    await renderMetrics(createMetricPrinters(table, 'a"\\\nb')),
     `# HELP leader Whether it leads
 # TYPE leader gauge
 leader 1
@@ -24,7 +32,7 @@ tasks_total{service="a\\"\\\\\\nb"} 3
 });
 
 test('metrics: a negative duration counts as 0, and an unknown one not at all', async () => {
-  const durations = new Durations(histogram('wait_seconds', 'Waits', [1]));
+  const durations = new DurationHistogram(defineHistogram('wait_seconds', 'Waits', [1]));
   for (const duration of [1500, -20, NaN]) durations.observe(duration);
   assert.deepEqual((await durations.print()).trim().split('\n').slice(2), [
     'wait_seconds_bucket{le="1"} 1',
@@ -41,13 +49,13 @@ test('metrics: other work gets a turn between two metrics', async () => {
     setImmediate(() => order.push('other'));
     return Promise.resolve('');
   };
-  await metricsText([printer, printer]);
+  await renderMetrics([printer, printer]);
   assert.deepEqual(order, ['metric', 'other', 'metric']);
 });
 
 test('a metric with many series is printed in slices, and equal labels are added up', async () => {
   const series = Array.from({ length: SLICE_ITEMS }, () => [{ name: 'a' }, 1] as const);
-  const [print] = printers([gauge('many', ['name'], 'Help', () => series)], undefined);
+  const [print] = createMetricPrinters([defineGauge('many', ['name'], 'Help', () => series)], undefined);
   let hasPaused = false;
   setImmediate(() => (hasPaused = true));
   assert.equal(await print?.(), `# HELP many Help\n# TYPE many gauge\nmany{name="a"} ${SLICE_ITEMS}\n`);

@@ -6,7 +6,7 @@ import { Histogram, Registry } from 'prom-client';
 import { nextTurn, type Millis } from './clock.js';
 import { SLICE_ITEMS } from './listing.js';
 
-export const METRICS_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;
+export const METRICS_CONTENT_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;
 
 export interface Metric {
   name: string;
@@ -16,35 +16,35 @@ export interface Metric {
 }
 
 /** Undefined means unknown: the series is then omitted, and not reported as 0. */
-type Value = number | boolean | undefined;
-export type Series<Label extends string> = readonly [labels: Readonly<Record<Label, string>>, value: Value];
+type SampleValue = number | boolean | undefined;
+export type MetricSeries<Label extends string> = readonly [labels: Readonly<Record<Label, string>>, value: SampleValue];
 
 /** A metric whose series are read from a source at each scrape. So a series disappears together with its object. */
-export interface Reading<Source> extends Metric {
+export interface ScrapedMetric<Source> extends Metric {
   type: 'gauge' | 'counter';
   /** Other events may run while the result is iterated, so the source may change. */
-  read: (source: Source) => Iterable<Series<string>>;
+  read: (source: Source) => Iterable<MetricSeries<string>>;
 }
 
-const reading =
-  (type: Reading<never>['type']) =>
+const createMetricFactory =
+  (type: ScrapedMetric<never>['type']) =>
   <Source, const Label extends string>(
     name: string,
     labels: readonly Label[],
     help: string,
-    read: (source: Source) => Iterable<Series<NoInfer<Label>>>,
-  ): Reading<Source> => ({ name, type, labels, help, read });
+    read: (source: Source) => Iterable<MetricSeries<NoInfer<Label>>>,
+  ): ScrapedMetric<Source> => ({ name, type, labels, help, read });
 
-export const gauge = reading('gauge');
-export const counter = reading('counter');
+export const defineGauge = createMetricFactory('gauge');
+export const defineCounter = createMetricFactory('counter');
 /** The series of a metric without labels. */
-export const only = (value: Value): Series<never>[] => [[{}, value]];
+export const withoutLabels = (value: SampleValue): MetricSeries<never>[] => [[{}, value]];
 
 export interface DurationMetric extends Metric {
   /** Upper bounds, in seconds. */
   buckets: readonly number[];
 }
-export const histogram = (name: string, help: string, buckets: readonly number[]): DurationMetric => ({
+export const defineHistogram = (name: string, help: string, buckets: readonly number[]): DurationMetric => ({
   name,
   type: 'histogram',
   labels: [],
@@ -53,9 +53,9 @@ export const histogram = (name: string, help: string, buckets: readonly number[]
 });
 
 /** Returns one metric in Prometheus's text format. */
-export type Printer = () => Promise<string>;
+export type MetricPrinter = () => Promise<string>;
 
-export class Durations {
+export class DurationHistogram {
   readonly #registry = new Registry();
   readonly #histogram: Histogram;
 
@@ -66,42 +66,46 @@ export class Durations {
   observe(duration: Millis): void {
     if (Number.isFinite(duration)) this.#histogram.observe(Math.max(0, duration) / 1000);
   }
-  readonly print: Printer = () => this.#registry.metrics();
+  readonly print: MetricPrinter = () => this.#registry.metrics();
 }
 
-export const printers = <Source>(readings: readonly Reading<Source>[], source: Source): Printer[] =>
-  readings.map((each) => () => print(each, source));
+export const createMetricPrinters = <Source>(
+  metrics: readonly ScrapedMetric<Source>[],
+  source: Source,
+): MetricPrinter[] => metrics.map((metric) => () => printMetric(metric, source));
 
 /**
  * Series with the same labels are summed. This does not use prom-client, which would format all series of a metric in
  * one turn of the event loop.
  */
-async function print<Source>({ name, type, help, read }: Reading<Source>, source: Source): Promise<string> {
+async function printMetric<Source>({ name, type, help, read }: ScrapedMetric<Source>, source: Source): Promise<string> {
   const sums = new Map<string, number>();
   let count = 0;
   for (const [labels, value] of read(source)) {
     if (++count % SLICE_ITEMS === 0) await nextTurn();
     if (value === undefined) continue;
-    const series = name + labelsText(labels);
+    const series = name + formatLabels(labels);
     sums.set(series, (sums.get(series) ?? 0) + Number(value));
   }
   if (sums.size === 0) return '';
-  let text = `# HELP ${name} ${escaped(help)}\n# TYPE ${name} ${type}\n`;
+  let text = `# HELP ${name} ${escapeText(help)}\n# TYPE ${name} ${type}\n`;
   for (const [series, sum] of sums) text += `${series} ${sum}\n`;
   return text;
 }
 
-const escaped = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
+const escapeText = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
 
-function labelsText(labels: Readonly<Record<string, string>>): string {
-  const pairs = Object.entries(labels).map(([label, value]) => `${label}="${escaped(value).replaceAll('"', '\\"')}"`);
+function formatLabels(labels: Readonly<Record<string, string>>): string {
+  const pairs = Object.entries(labels).map(
+    ([label, value]) => `${label}="${escapeText(value).replaceAll('"', '\\"')}"`,
+  );
   return pairs.length > 0 ? `{${pairs.join(',')}}` : '';
 }
 
 /** Yields to the event loop before each metric, since raft's heartbeats share the thread. */
-export async function metricsText(all: readonly Printer[]): Promise<string> {
+export async function renderMetrics(printers: readonly MetricPrinter[]): Promise<string> {
   let text = '';
-  for (const printer of all) {
+  for (const printer of printers) {
     await nextTurn();
     text += await printer();
   }

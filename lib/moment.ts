@@ -1,16 +1,16 @@
 /** Parses points in time as users write them, in flags and in the web UI's URLs. */
 import { DAY, parseTime, type Millis } from './clock.js';
-import { momentsOf, ownZone, reachedAt, type Zone } from './time-zone.js';
+import { listInstantsAtLocalTime, localTimeZone, findInstantReachingLocalTime, type TimeZone } from './time-zone.js';
 import { parseDuration } from './units.js';
 
 export const MOMENT_FORMS =
   'a time such as 22:00, "yesterday 22:00" or 2026-01-02T15:04:05Z, or a duration such as 10m, 2h or 3d before now';
 
 /** As Unix seconds, these would be in 1970. A user who types 23.00, 2027 or 20261230 means something else. */
-const MISTYPED = /^(\d\d?\.\d\d|\d{4}|\d{8})$/;
+const MISTYPED_PATTERN = /^(\d\d?\.\d\d|\d{4}|\d{8})$/;
 /** A UTC offset without minutes, as databases print it: "14:05:00.25+01". */
-const ZONE_IN_HOURS = /:[\d.]+[+-]\d\d$/;
-const UNIT_IN_WORDS = /\s*(second|minute|hour|day)s?$/;
+const HOUR_OFFSET_PATTERN = /:[\d.]+[+-]\d\d$/;
+const SPELLED_UNIT_PATTERN = /\s*(second|minute|hour|day)s?$/;
 const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
 
 /**
@@ -18,29 +18,34 @@ const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
  * and "yesterday" begin at midnight in `zone`, and a time of day without a date means its most recent occurrence in
  * that zone.
  */
-export function momentOf(text: string, now: Millis, zone: Zone = ownZone): Millis | undefined {
-  const at = new Date(unchecked(text.trim(), now, zone)).getTime(); // also NaN if out of range
+export function parsePointInTime(text: string, now: Millis, zone: TimeZone = localTimeZone): Millis | undefined {
+  const at = new Date(parseMomentOrNaN(text.trim(), now, zone)).getTime(); // also NaN if out of range
   return Number.isNaN(at) ? undefined : at;
 }
 
 export const isTimeOfDay = (text: string): boolean => TIME_OF_DAY.test(text.trim());
 
-function unchecked(text: string, now: Millis, zone: Zone): Millis {
-  if (/^\d{4}-/.test(text)) return parseWrittenTime(text.replace(ZONE_IN_HOURS, '$&:00'));
-  if (/^\d+(\.\d+)?$/.test(text)) return MISTYPED.test(text) ? NaN : Number(text) * 1000;
-  const words = text.toLowerCase();
-  if (words === 'now') return now;
+function parseMomentOrNaN(text: string, now: Millis, zone: TimeZone): Millis {
+  if (/^\d{4}-/.test(text)) return parseWrittenTime(text.replace(HOUR_OFFSET_PATTERN, '$&:00'));
+  if (/^\d+(\.\d+)?$/.test(text)) return MISTYPED_PATTERN.test(text) ? NaN : Number(text) * 1000;
+  const lowerCased = text.toLowerCase();
+  if (lowerCased === 'now') return now;
   const midnight = Math.floor((now + zone(now)) / DAY) * DAY;
-  if (isTimeOfDay(words)) return lastPassed(midnight + sinceMidnight(words), now, zone);
-  const [, day, time = '0:00'] = /^(today|yesterday)(?:\s+(\S+))?$/.exec(words) ?? [];
+  if (isTimeOfDay(lowerCased)) return findLastOccurrence(midnight + parseTimeOfDay(lowerCased), now, zone);
+  const [, day, time = '0:00'] = /^(today|yesterday)(?:\s+(\S+))?$/.exec(lowerCased) ?? [];
   if (day === undefined)
     return (
-      now - (spanOf(words.replace(/\s+ago$/, '').replace(UNIT_IN_WORDS, (_, unit: string) => unit.charAt(0))) ?? NaN)
+      now -
+      (parseTimeSpan(
+        lowerCased.replace(/\s+ago$/, '').replace(SPELLED_UNIT_PATTERN, (_, unit: string) => unit.charAt(0)),
+      ) ?? NaN)
     );
-  return isTimeOfDay(time) ? reachedAt(zone, midnight - (day === 'today' ? 0 : DAY) + sinceMidnight(time)) : NaN;
+  return isTimeOfDay(time)
+    ? findInstantReachingLocalTime(zone, midnight - (day === 'today' ? 0 : DAY) + parseTimeOfDay(time))
+    : NaN;
 }
 
-function sinceMidnight(time: string): Millis {
+function parseTimeOfDay(time: string): Millis {
   const [hours = 0, minutes = 0, seconds = 0] = time.split(':').map(Number);
   return ((hours * 60 + minutes) * 60 + seconds) * 1000;
 }
@@ -49,13 +54,16 @@ function sinceMidnight(time: string): Millis {
  * `today` is the local time on today's date, encoded as if it were UTC. With daylight saving, a local time may occur
  * twice, or be skipped.
  */
-function lastPassed(today: Millis, now: Millis, zone: Zone): Millis {
-  const moments = [today - DAY, today].flatMap((local) => [reachedAt(zone, local), ...momentsOf(zone, local)]);
+function findLastOccurrence(today: Millis, now: Millis, zone: TimeZone): Millis {
+  const moments = [today - DAY, today].flatMap((local) => [
+    findInstantReachingLocalTime(zone, local),
+    ...listInstantsAtLocalTime(zone, local),
+  ]);
   return Math.max(...moments.filter((at) => at <= now));
 }
 
 /** Parses a duration that may begin with days, and is not negative. Returns undefined for invalid text. */
-export function spanOf(text: string): Millis | undefined {
+export function parseTimeSpan(text: string): Millis | undefined {
   const [, days, rest = text] = /^(\d+)d(.*)$/.exec(text) ?? []; // Go's durations have no days
   const nanos = days !== undefined && rest === '' ? 0 : parseDuration(rest);
   return nanos !== undefined && nanos >= 0 ? Number(days ?? 0) * DAY + nanos / 1e6 : undefined;
@@ -64,6 +72,6 @@ export function spanOf(text: string): Millis | undefined {
 /** Like `parseTime`, but NaN for a day that its month does not have. `Date` treats February 31 as a day in March. */
 export function parseWrittenTime(text: string): Millis {
   const [, year, month, day] = (/^(\d{4})-(\d\d?)-(\d\d?)/.exec(text) ?? []).map(Number);
-  const isReal = !year || !month || new Date(Date.UTC(year, month - 1, day)).getUTCDate() === day;
-  return isReal ? parseTime(text) : NaN;
+  const isValidDay = !year || !month || new Date(Date.UTC(year, month - 1, day)).getUTCDate() === day;
+  return isValidDay ? parseTime(text) : NaN;
 }

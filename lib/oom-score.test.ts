@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { resetOomScore, setOwnOomScore } from './oom-score.js';
+import { withDefaultOomScore, setOwnOomScore } from './oom-score.js';
 
 const FILE = '/proc/self/oom_score_adj';
 // Any process may raise its score, and return to 0 if it began there.
@@ -13,5 +13,5 @@ test('oom score: a child inherits the score, unless its command resets it', { sk
   setOwnOomScore(100);
   const run = ([program, ...args]: readonly [string, ...string[]]) => execFileSync(program, args, { encoding: 'utf8' });
   assert.equal(run(['cat', FILE]), '100\n');
-  assert.equal(run(resetOomScore(['cat', FILE])), '0\n');
+  assert.equal(run(withDefaultOomScore(['cat', FILE])), '0\n');
 });

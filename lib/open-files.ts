@@ -6,14 +6,14 @@ import { readFileSync } from 'node:fs';
 import { limits } from './limits.js';
 
 /** The usual limit of a shell. It is assumed if the kernel does not report one. */
-const USUAL = 1024;
+const DEFAULT_FILE_LIMIT = 1024;
 
 /**
  * For each kind of connection: its limit, and the share of all file descriptors that it may use if that is less. The
  * first group is open to clients without credentials, and uses at most half of the descriptors. The second group is
  * open to containers. "Strangers" are connections without a valid certificate or sign-in, and "page" is the web UI.
  */
-const SHARES = {
+const CONNECTION_BUDGETS = {
   handshakes: [limits.handshakes_max, 1 / 16],
   strangers: [limits.strangers_max, 1 / 32],
   apiHandshakes: [limits.api_handshakes_max, 1 / 32],
@@ -36,24 +36,27 @@ const SHARES = {
   pageTabs: [limits.page_tabs_max, 1 / 16],
 } as const;
 
-let ofProcess: number | undefined;
+let cachedFileLimit: number | undefined;
 
 /** Returns how many connections of this kind may be open at once. `files` is the process's limit of open files. */
-export function connectionsMax(kind: keyof typeof SHARES, files = (ofProcess ??= readLimit())): number {
-  const [most, share] = SHARES[kind];
-  return Math.max(1, Math.min(most, Math.floor(files * share)));
+export function getConnectionLimit(
+  kind: keyof typeof CONNECTION_BUDGETS,
+  files = (cachedFileLimit ??= readOpenFileLimit()),
+): number {
+  const [limit, share] = CONNECTION_BUDGETS[kind];
+  return Math.max(1, Math.min(limit, Math.floor(files * share)));
 }
 
 /** Returns the soft limit in the text of /proc/self/limits. Node.js raises it to the hard limit when it starts. */
-export function openFilesIn(table: string): number {
+export function parseOpenFileLimit(table: string): number {
   const soft = /^Max open files +(\d+|unlimited) /m.exec(table)?.[1];
-  return soft === 'unlimited' ? Infinity : Number(soft ?? USUAL);
+  return soft === 'unlimited' ? Infinity : Number(soft ?? DEFAULT_FILE_LIMIT);
 }
 
-function readLimit(): number {
+function readOpenFileLimit(): number {
   try {
-    return openFilesIn(readFileSync('/proc/self/limits', 'utf8'));
+    return parseOpenFileLimit(readFileSync('/proc/self/limits', 'utf8'));
   } catch {
-    return USUAL; // not Linux
+    return DEFAULT_FILE_LIMIT; // not Linux
   }
 }

@@ -13,7 +13,7 @@ export function stopPoolingBuffers(): void {
 }
 
 /** Returns a copy if the bytes are a part of something larger, such as the message that they were decoded from. */
-export function owned(bytes: Buffer): Buffer {
+export function copyIfView(bytes: Buffer): Buffer {
   if (bytes.length === bytes.buffer.byteLength) return bytes;
   const copy = Buffer.allocUnsafeSlow(bytes.length);
   copy.set(bytes);

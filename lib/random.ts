@@ -5,18 +5,18 @@ export interface Random {
   int(limit: number): number;
 }
 
-const load = () => process.getBuiltinModule('node:crypto');
-let loaded: ReturnType<typeof load> | undefined;
+const loadCrypto = () => process.getBuiltinModule('node:crypto');
+let cryptoModule: ReturnType<typeof loadCrypto> | undefined;
 /** node:crypto is loaded on demand. Few commands need it, and loading takes 4 ms. */
-const crypto = () => (loaded ??= load());
+const getCrypto = () => (cryptoModule ??= loadCrypto());
 
 /** Uses the operating system. Only this class is suitable for keys, tokens and ids of a real cluster. */
 export class SystemRandom implements Random {
   bytes(count: number): Uint8Array {
-    return crypto().randomBytes(count);
+    return getCrypto().randomBytes(count);
   }
   int(limit: number): number {
-    return crypto().randomInt(limit);
+    return getCrypto().randomInt(limit);
   }
 }
 
@@ -37,29 +37,29 @@ export class SeededRandom implements Random {
   }
   bytes(count: number): Uint8Array {
     const out = new Uint8Array(count);
-    for (let i = 0; i < count; i++) out[i] = this.#uint32() & 0xff;
+    for (let i = 0; i < count; i++) out[i] = this.#nextUint32() & 0xff;
     return out;
   }
   int(limit: number): number {
     // Rejection sampling avoids the modulo bias, which would make small numbers more frequent.
     const bound = Math.floor(2 ** 32 / limit) * limit;
     for (;;) {
-      const value = this.#uint32();
+      const value = this.#nextUint32();
       if (value < bound) return value % limit;
     }
   }
-  #uint32(): number {
+  #nextUint32(): number {
     const s = this.#state;
-    const result = Math.imul(rotl(Math.imul(s[1], 5), 7), 9) >>> 0;
+    const result = Math.imul(rotateLeft(Math.imul(s[1], 5), 7), 9) >>> 0;
     const t = s[1] << 9;
     s[2] ^= s[0];
     s[3] ^= s[1];
     s[1] ^= s[2];
     s[0] ^= s[3];
     s[2] ^= t;
-    s[3] = rotl(s[3], 11);
+    s[3] = rotateLeft(s[3], 11);
     return result;
   }
 }
 
-const rotl = (x: number, k: number): number => (x << k) | (x >>> (32 - k));
+const rotateLeft = (x: number, k: number): number => (x << k) | (x >>> (32 - k));

@@ -7,10 +7,10 @@ test('the largest recent value counts for at least one span and at most two', as
   const clock = new SimClock();
   const delays = new RecentMax(clock, 1_000);
   assert.equal(delays.value, 0);
-  delays.note(7);
-  delays.note(3);
+  delays.record(7);
+  delays.record(3);
   await clock.advance(1_500);
-  delays.note(2);
+  delays.record(2);
   assert.equal(delays.value, 7);
   await clock.advance(1_000);
   assert.equal(delays.value, 2);

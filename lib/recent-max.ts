@@ -4,30 +4,30 @@ import type { Clock, Millis } from './clock.js';
 export class RecentMax {
   readonly #clock: Clock;
   readonly #span: Millis;
-  #since: Millis;
-  #before = 0;
-  #now = 0;
+  #windowStart: Millis;
+  #previousMax = 0;
+  #currentMax = 0;
 
   constructor(clock: Clock, span: Millis) {
     this.#clock = clock;
     this.#span = span;
-    this.#since = clock.monotonic();
+    this.#windowStart = clock.monotonic();
   }
-  note(value: number): void {
-    this.#turn();
-    this.#now = Math.max(this.#now, value);
+  record(value: number): void {
+    this.#rotateWindow();
+    this.#currentMax = Math.max(this.#currentMax, value);
   }
   /** Returns 0 if nothing was recorded. */
   get value(): number {
-    this.#turn();
-    return Math.max(this.#before, this.#now);
+    this.#rotateWindow();
+    return Math.max(this.#previousMax, this.#currentMax);
   }
   /** Starts a new window when the current window has ended. The previous window's maximum still counts. */
-  #turn(): void {
-    const age = this.#clock.monotonic() - this.#since;
+  #rotateWindow(): void {
+    const age = this.#clock.monotonic() - this.#windowStart;
     if (age < this.#span) return;
-    this.#before = age < 2 * this.#span ? this.#now : 0;
-    this.#now = 0;
-    this.#since = this.#clock.monotonic();
+    this.#previousMax = age < 2 * this.#span ? this.#currentMax : 0;
+    this.#currentMax = 0;
+    this.#windowStart = this.#clock.monotonic();
   }
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { isRateLimited, wantsLogin } from './registry-refusal.js';
+import { isRateLimited, isLoginRequired } from './registry-refusal.js';
 
 const HEAD = 'failed to resolve reference "r:5999/a:1": unexpected status from HEAD request to http://r:5999/v2/a';
 
 test('registry refusals: the errors of Engine 20.10 and 28, with and without containerd', () => {
-  const classify = (error: string) => [isRateLimited(error), wantsLogin(error)];
+  const classify = (error: string) => [isRateLimited(error), isLoginRequired(error)];
   for (const error of [
     'toomanyrequests: slow down',
     "error parsing HTTP 429 response body: invalid character 's' looking for beginning of value",
@@ -24,7 +24,8 @@ test('registry refusals: the errors of Engine 20.10 and 28, with and without con
 });
 
 test('registry refusals: the containerd store passes on the message of a token service without its code', () => {
-  const classify = (message: string) => [isRateLimited, wantsLogin].map((is) => is(`error from registry: ${message}`));
+  const classify = (message: string) =>
+    [isRateLimited, isLoginRequired].map((is) => is(`error from registry: ${message}`));
   for (const message of [
     'denied',
     'denied\ndenied',
@@ -35,5 +36,5 @@ test('registry refusals: the containerd store passes on the message of a token s
     assert.deepEqual(classify(message), [false, true], message);
   assert.deepEqual(classify('Rate exceeded'), [true, false]);
   assert.deepEqual(classify('You have reached your unauthenticated pull rate limit.'), [true, false]);
-  assert.equal(wantsLogin('No such image: denied:1: manifest unknown'), false);
+  assert.equal(isLoginRequired('No such image: denied:1: manifest unknown'), false);
 });

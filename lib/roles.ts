@@ -6,4 +6,4 @@ export const ROLES = ['view', 'deploy', 'admin'] as const;
 
 export type Role = (typeof ROLES)[number];
 
-export const allows = (role: Role, needed: Role): boolean => ROLES.indexOf(role) >= ROLES.indexOf(needed);
+export const roleIncludes = (role: Role, needed: Role): boolean => ROLES.indexOf(role) >= ROLES.indexOf(needed);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { openPieces, openSealed, seal, SEAL_KEY_BYTES, SEALED_BYTES_MORE, sealPieces } from './seal.js';
+import { openPieces, openSealed, seal, SEAL_KEY_BYTES, SEAL_OVERHEAD_BYTES, sealPieces } from './seal.js';
 
 const key = Buffer.alloc(SEAL_KEY_BYTES, 1);
 const plain = Buffer.from('what nobody else may read');
@@ -8,7 +8,7 @@ const plain = Buffer.from('what nobody else may read');
 test('seal: sealed data can be opened, and does not contain the plain text', () => {
   for (const bytes of [plain, Buffer.alloc(0)]) {
     const sealed = seal(key, 'here', bytes);
-    assert.equal(sealed.length, bytes.length + SEALED_BYTES_MORE);
+    assert.equal(sealed.length, bytes.length + SEAL_OVERHEAD_BYTES);
     assert.deepEqual(Buffer.from(openSealed(key, 'here', sealed) ?? 'x'), bytes);
   }
   assert.equal(Buffer.from(seal(key, 'here', plain)).indexOf('nobody'), -1);

@@ -3,14 +3,14 @@
  * bytes), the ciphertext, and the tag (16 bytes).
  */
 import { createCipheriv, createDecipheriv, randomBytes, type CipherGCM, type DecipherGCM } from 'node:crypto';
-import { inTurns, type Pieces } from './pieces.js';
+import { processInTurns, type Pieces } from './pieces.js';
 
 export const SEAL_KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-const NONCES_AT_ONCE = 256;
+const NONCE_BATCH_SIZE = 256;
 /** Bytes that sealing adds. */
-export const SEALED_BYTES_MORE = NONCE_BYTES + TAG_BYTES;
+export const SEAL_OVERHEAD_BYTES = NONCE_BYTES + TAG_BYTES;
 const ALGORITHM = 'aes-256-gcm';
 
 let nonces = Buffer.alloc(0);
@@ -19,8 +19,8 @@ let nonces = Buffer.alloc(0);
  * Returns a random nonce. Nonces are generated in batches, since each call of the random source costs about as much as
  * sealing a short text.
  */
-function newNonce(): Buffer {
-  if (nonces.length === 0) nonces = randomBytes(NONCES_AT_ONCE * NONCE_BYTES);
+function generateNonce(): Buffer {
+  if (nonces.length === 0) nonces = randomBytes(NONCE_BATCH_SIZE * NONCE_BYTES);
   const nonce = nonces.subarray(0, NONCE_BYTES);
   nonces = nonces.subarray(NONCE_BYTES);
   return nonce;
@@ -31,44 +31,44 @@ function newNonce(): Buffer {
  * needs the same context.
  */
 export function seal(key: Uint8Array, context: string, plain: Uint8Array): Uint8Array {
-  const nonce = newNonce();
-  const cipher = cipherOf(key, context, nonce);
+  const nonce = generateNonce();
+  const cipher = createGcmCipher(key, context, nonce);
   return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
 }
 
 /** Returns undefined if the key or the context is wrong, or if the data has changed. */
 export function openSealed(key: Uint8Array, context: string, sealed: Uint8Array): Uint8Array | undefined {
-  if (sealed.length < SEALED_BYTES_MORE) return undefined;
-  const decipher = decipherOf(key, context, sealed);
-  const plain = decipher.update(ciphertextIn(sealed));
+  if (sealed.length < SEAL_OVERHEAD_BYTES) return undefined;
+  const decipher = createGcmDecipher(key, context, sealed);
+  const plain = decipher.update(extractCiphertext(sealed));
   return isAuthentic(decipher) ? plain : undefined;
 }
 
 /** Like `seal`, with the same format, for data that is too large for one turn of the event loop. */
 export async function sealPieces(key: Uint8Array, context: string, plain: Pieces): Promise<Pieces> {
-  const nonce = newNonce();
-  const cipher = cipherOf(key, context, nonce);
+  const nonce = generateNonce();
+  const cipher = createGcmCipher(key, context, nonce);
   const sealed = [nonce];
-  await inTurns(plain, (part) => sealed.push(cipher.update(part)));
+  await processInTurns(plain, (part) => sealed.push(cipher.update(part)));
   return [...sealed, cipher.final(), cipher.getAuthTag()];
 }
 
 /** Like `openSealed`, for data that is too large for one turn of the event loop. */
 export async function openPieces(key: Uint8Array, context: string, sealed: Uint8Array): Promise<Pieces | undefined> {
-  if (sealed.length < SEALED_BYTES_MORE) return undefined;
-  const decipher = decipherOf(key, context, sealed);
+  if (sealed.length < SEAL_OVERHEAD_BYTES) return undefined;
+  const decipher = createGcmDecipher(key, context, sealed);
   const plain: Uint8Array[] = [];
-  await inTurns([ciphertextIn(sealed)], (part) => plain.push(decipher.update(part)));
+  await processInTurns([extractCiphertext(sealed)], (part) => plain.push(decipher.update(part)));
   return isAuthentic(decipher) ? plain : undefined;
 }
 
-const ciphertextIn = (sealed: Uint8Array): Uint8Array => sealed.subarray(NONCE_BYTES, -TAG_BYTES);
+const extractCiphertext = (sealed: Uint8Array): Uint8Array => sealed.subarray(NONCE_BYTES, -TAG_BYTES);
 
-function cipherOf(key: Uint8Array, context: string, nonce: Uint8Array): CipherGCM {
+function createGcmCipher(key: Uint8Array, context: string, nonce: Uint8Array): CipherGCM {
   return createCipheriv(ALGORITHM, key, nonce, { authTagLength: TAG_BYTES }).setAAD(Buffer.from(context));
 }
 
-function decipherOf(key: Uint8Array, context: string, sealed: Uint8Array): DecipherGCM {
+function createGcmDecipher(key: Uint8Array, context: string, sealed: Uint8Array): DecipherGCM {
   return createDecipheriv(ALGORITHM, key, sealed.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES })
     .setAAD(Buffer.from(context))
     .setAuthTag(sealed.subarray(-TAG_BYTES));

@@ -18,10 +18,10 @@ const aMoment = (): Promise<void> => new Promise((resolve) => setImmediate(resol
 
 test('single flight: simultaneous callers share a run, callers during a run get the next one, and runs never overlap', async () => {
   const { it, begun, end } = singleFlight();
-  const first = [it.ask(), it.ask()];
+  const first = [it.request(), it.request()];
   assert.equal(begun(), 0);
   await aMoment();
-  const second = [it.ask(), it.ask()];
+  const second = [it.request(), it.request()];
   await aMoment();
   assert.equal(begun(), 1);
   end();
@@ -34,9 +34,9 @@ test('single flight: simultaneous callers share a run, callers during a run get 
 
 test('single flight: the callers of a failed run get its error, and the next run begins', async () => {
   const { it, end } = singleFlight();
-  const first = it.ask();
+  const first = it.request();
   await aMoment();
-  const second = it.ask();
+  const second = it.request();
   end(new Error('the engine is away'));
   await assert.rejects(first, /the engine is away/);
   await aMoment();
@@ -48,9 +48,9 @@ test('single flight: settled waits for all requested runs, whether they have sta
   const { it, end } = singleFlight();
   await it.settled();
   const seen: string[] = [];
-  it.ask().catch(() => seen.push('first'));
+  it.request().catch(() => seen.push('first'));
   await aMoment();
-  void it.ask().then(() => seen.push('second'));
+  void it.request().then(() => seen.push('second'));
   const settled = it.settled().then(() => seen.push('settled'));
   end(new Error('no'));
   await aMoment();

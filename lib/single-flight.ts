@@ -4,29 +4,29 @@
  */
 export class SingleFlight<T> {
   readonly #work: () => Promise<T>;
-  #last: Promise<unknown> = Promise.resolve();
-  #next: Promise<T> | undefined;
+  #currentRun: Promise<unknown> = Promise.resolve();
+  #nextRun: Promise<T> | undefined;
 
   constructor(work: () => Promise<T>) {
     this.#work = work;
   }
 
   /** Requests a run, and returns its result. That run starts after this call. */
-  ask(): Promise<T> {
-    this.#next ??= this.#begin();
-    return this.#next;
+  request(): Promise<T> {
+    this.#nextRun ??= this.#startNextRun();
+    return this.#nextRun;
   }
   /** Resolves when all runs requested so far have succeeded or failed. */
   async settled(): Promise<void> {
-    await Promise.allSettled([this.#next]);
-    await this.#last;
+    await Promise.allSettled([this.#nextRun]);
+    await this.#currentRun;
   }
 
-  async #begin(): Promise<T> {
-    await this.#last; // this also lets all calls of the same moment share one run
-    this.#next = undefined;
+  async #startNextRun(): Promise<T> {
+    await this.#currentRun; // this also lets all calls of the same moment share one run
+    this.#nextRun = undefined;
     const run = this.#work();
-    this.#last = Promise.allSettled([run]);
+    this.#currentRun = Promise.allSettled([run]);
     return run;
   }
 }

@@ -5,20 +5,20 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-const BYTES_MAX = 8 * 2 ** 20;
+const GC_THRESHOLD_BYTES = 8 * 2 ** 20;
 
-type Collect = (options: { type: 'minor' }) => void;
-let collect: Collect | undefined;
-let bytes = 0;
+type CollectGarbage = (options: { type: 'minor' }) => void;
+let collectGarbage: CollectGarbage | undefined;
+let spentBytes = 0;
 
 /** Counts a buffer that will be garbage soon. */
-export function noteSpent({ length }: Buffer): void {
-  bytes += length;
-  if (bytes < BYTES_MAX) return;
-  bytes = 0;
-  if (!collect) {
+export function trackSpentBuffer({ length }: Buffer): void {
+  spentBytes += length;
+  if (spentBytes < GC_THRESHOLD_BYTES) return;
+  spentBytes = 0;
+  if (!collectGarbage) {
     setFlagsFromString('--expose-gc'); // only new contexts get the function
-    collect = runInNewContext('gc') as Collect;
+    collectGarbage = runInNewContext('gc') as CollectGarbage;
   }
-  collect({ type: 'minor' });
+  collectGarbage({ type: 'minor' });
 }

@@ -9,9 +9,11 @@
 export const isStackPattern = (text: string): boolean => /^[a-zA-Z0-9][a-zA-Z0-9-]{0,61}-\*$/.test(text);
 
 /** The holder of a grant chooses the stack names that match its pattern, so those names must be validated. */
-const NAME = /^[\w-]{1,128}$/;
+const STACK_NAME_PATTERN = /^[\w-]{1,128}$/;
 
 export const coversStack = (granted: readonly string[], stack: string): boolean =>
-  granted.some((each) =>
-    each.endsWith('*') ? NAME.test(stack) && stack.startsWith(each.slice(0, -1)) : each === stack,
+  granted.some((pattern) =>
+    pattern.endsWith('*')
+      ? STACK_NAME_PATTERN.test(stack) && stack.startsWith(pattern.slice(0, -1))
+      : pattern === stack,
   );

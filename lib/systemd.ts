@@ -14,25 +14,30 @@ export type RunProgram = (
 ) => Promise<{ code: number | undefined; output: string }>;
 
 /** A host that shuts down is busy, and may need seconds to start a program. */
-export const SYSTEMD_ANSWER: Millis = 5_000;
+export const SYSTEMD_TIMEOUT: Millis = 5_000;
 
 /** Whether systemd runs this host (sd_booted(3)). */
 export const hasSystemd = (): boolean => existsSync('/run/systemd/system');
 
 /** Returns the output of `systemctl is-system-running`. On a host without systemd, that may be any text. */
-export async function systemState(run: RunProgram): Promise<string> {
-  return (await run('systemctl', ['is-system-running'], '', SYSTEMD_ANSWER)).output.trim();
+export async function querySystemState(run: RunProgram): Promise<string> {
+  return (await run('systemctl', ['is-system-running'], '', SYSTEMD_TIMEOUT)).output.trim();
 }
 export const isShuttingDown = (state: string): boolean => state === 'stopping';
-export const staysUp = (state: string): boolean => ['running', 'degraded', 'starting'].includes(state);
+export const isSystemUp = (state: string): boolean => ['running', 'degraded', 'starting'].includes(state);
 
 /** Returns properties of each unit, in the order of `units`. Returns no units if systemctl fails. */
-export async function unitProperties(
+export async function queryUnitProperties(
   run: RunProgram,
   units: readonly string[],
   names: readonly string[],
 ): Promise<Record<string, string>[]> {
-  const { code, output } = await run('systemctl', ['show', `--property=${names.join()}`, ...units], '', SYSTEMD_ANSWER);
+  const { code, output } = await run(
+    'systemctl',
+    ['show', `--property=${names.join()}`, ...units],
+    '',
+    SYSTEMD_TIMEOUT,
+  );
   if (code !== 0) return [];
   return output.split('\n\n').map((block) => {
     const pairs = [...block.matchAll(/^(\w+)=(.*)$/gm)].map(([, name = '', value = '']) => [name, value] as const);

@@ -1,6 +1,6 @@
 /** Durations, sizes and numbers of CPUs in Docker's notation. The parsers return undefined for invalid text. */
 
-const nanoseconds = new Map<string, bigint>([
+const NANOS_BY_UNIT = new Map<string, bigint>([
   ['ns', 1n],
   ['us', 1_000n],
   ['µs', 1_000n],
@@ -12,7 +12,7 @@ const nanoseconds = new Map<string, bigint>([
 ]);
 // The micro signs are escaped, since one character beyond Latin-1 doubles the memory for the source of the whole bundle
 // chunk.
-const durationPart = /(\d+(?:\.\d*)?|\.\d+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/y;
+const DURATION_PART_PATTERN = /(\d+(?:\.\d*)?|\.\d+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/y;
 
 /** Parses "1m30s", "1.5h" or "300ms" (Go's time.ParseDuration). Returns nanoseconds. */
 export function parseDuration(text: string): number | undefined {
@@ -20,15 +20,15 @@ export function parseDuration(text: string): number | undefined {
   const unsigned = text.replace(/^[-+]/, '');
   if (unsigned === '0') return 0;
   let total = 0n;
-  let at = 0;
-  while (at < unsigned.length) {
-    durationPart.lastIndex = at;
-    const [part, amount, unit] = durationPart.exec(unsigned) ?? [];
+  let offset = 0;
+  while (offset < unsigned.length) {
+    DURATION_PART_PATTERN.lastIndex = offset;
+    const [part, amount, unit] = DURATION_PART_PATTERN.exec(unsigned) ?? [];
     if (part === undefined || amount === undefined) return undefined;
-    total += scaled(amount, nanoseconds.get(unit ?? '') ?? 0n);
-    at += part.length;
+    total += scaleDecimal(amount, NANOS_BY_UNIT.get(unit ?? '') ?? 0n);
+    offset += part.length;
   }
-  if (at === 0 || total > BigInt(Number.MAX_SAFE_INTEGER)) return undefined;
+  if (offset === 0 || total > BigInt(Number.MAX_SAFE_INTEGER)) return undefined;
   return Number(negative ? -total : total);
 }
 
@@ -50,7 +50,7 @@ export function formatDuration(duration: number): string {
 
 export const formatMillis = (ms: number): string => formatDuration(ms * 1e6);
 
-const sizeUnits = ['b', 'k', 'm', 'g', 't', 'p'];
+const SIZE_UNITS = ['b', 'k', 'm', 'g', 't', 'p'];
 
 /**
  * Parses "64M", "1.5GiB", "512kb" or "1024". Returns bytes. Units are powers of 1024, and case-insensitive
@@ -59,14 +59,14 @@ const sizeUnits = ['b', 'k', 'm', 'g', 't', 'p'];
 export function parseBytes(text: string): number | undefined {
   const [, amount, unit = 'b'] = /^(\d+(?:\.\d*)?|\.\d+) ?(b|[kmgtp](?:b|ib)?)?$/i.exec(text) ?? [];
   if (amount === undefined) return undefined;
-  const bytes = Number(amount) * 1024 ** sizeUnits.indexOf(unit.charAt(0).toLowerCase());
+  const bytes = Number(amount) * 1024 ** SIZE_UNITS.indexOf(unit.charAt(0).toLowerCase());
   return bytes <= Number.MAX_SAFE_INTEGER ? Math.trunc(bytes) : undefined;
 }
 
 /** Formats bytes without rounding, in the largest unit that allows it: "512M", "1536M", "1000". */
 export function formatSize(bytes: number): string {
-  const power = sizeUnits.findLastIndex((_, index) => bytes !== 0 && bytes % 1024 ** index === 0);
-  return power > 0 ? `${bytes / 1024 ** power}${sizeUnits[power]?.toUpperCase()}` : String(bytes);
+  const power = SIZE_UNITS.findLastIndex((_, index) => bytes !== 0 && bytes % 1024 ** index === 0);
+  return power > 0 ? `${bytes / 1024 ** power}${SIZE_UNITS[power]?.toUpperCase()}` : String(bytes);
 }
 
 /** Whether a memory size is so small that the user has probably forgotten the unit, as in "512" for "512m". */
@@ -78,12 +78,12 @@ export const lacksUnit = (memory: number): boolean => memory > 0 && memory < 100
  */
 export function parseCpus(text: string): number | undefined {
   if (!/^(\d+(\.\d{0,9}0*)?|\.\d{1,9}0*)$/.test(text)) return undefined;
-  const nano = scaled(text, 1_000_000_000n);
+  const nano = scaleDecimal(text, 1_000_000_000n);
   return nano <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(nano) : undefined;
 }
 
 /** Multiplies a decimal by a unit without intermediate rounding, and truncates the result. */
-function scaled(decimal: string, unit: bigint): bigint {
+function scaleDecimal(decimal: string, unit: bigint): bigint {
   const [whole = '', fraction = ''] = decimal.split('.');
   return (BigInt(whole + fraction) * unit) / 10n ** BigInt(fraction.length);
 }

@@ -4,13 +4,13 @@ export const VERSION = '0.22.0';
 /** In the bundle, this is the commit that it was built from: see scripts/bundle.ts. */
 declare const COMMIT: string | undefined;
 
-export const buildOf = (commit: string): string => (commit === '' ? VERSION : `${VERSION}+${commit}`);
+export const formatBuildVersion = (commit: string): string => (commit === '' ? VERSION : `${VERSION}+${commit}`);
 
 /**
  * Version reported by `swarm` and `swarmd`: "0.7.0+1a2b3c4d". It differs between nodes that were installed from
  * different commits.
  */
-export const BUILD = buildOf(typeof COMMIT === 'string' ? COMMIT : '');
+export const BUILD = formatBuildVersion(typeof COMMIT === 'string' ? COMMIT : '');
 
 /**
  * The highest level in model/features/table.ts that this version can use. Nodes and callers report it. Versions that

@@ -8,7 +8,7 @@
  * /etc/wireguard. AppArmor does not restrict pipes, which wg-quick relies on too, and a pipe keeps the key off the
  * disk. The shell creates the pipe, because the "pipes" of Node.js are sockets, which cannot be opened by name.
  */
-export const setKeyCommand = (device: string, settings: readonly string[] = []): string[] => [
+export const buildSetKeyCommand = (device: string, settings: readonly string[] = []): string[] => [
   ...['sh', '-c', 'cat | "$@"', 'sh'],
   ...['wg', 'set', device, ...settings, 'private-key', '/proc/self/fd/0'],
 ];

@@ -2,17 +2,18 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { must } from './assert.js';
-import { DAY, rfc3339 } from './clock.js';
-import { zoneNamed, type Zone } from './time-zone.js';
+import { DAY, formatRfc3339 } from './clock.js';
+import { findTimeZone, type TimeZone } from './time-zone.js';
 import { parseZoneFile } from './zone-file.js';
 import { zoneFileWith } from './testing/zone-file.js';
 
 /** The year is past, so all versions of Node.js and of tzdata agree about it. */
-function assertSameIn2023(read: Zone | undefined, name: string): void {
-  const [zone, wanted] = [must(read, name), must(zoneNamed(name), name)];
+function assertSameIn2023(read: TimeZone | undefined, name: string): void {
+  const [zone, wanted] = [must(read, name), must(findTimeZone(name), name)];
   for (let day = Date.UTC(2023, 0); day < Date.UTC(2024, 0); day += DAY) {
     const step = wanted(day) === wanted(day + DAY) ? DAY : 900_000;
-    for (let at = day; at < day + DAY; at += step) assert.equal(zone(at) - wanted(at), 0, `${name} at ${rfc3339(at)}`);
+    for (let at = day; at < day + DAY; at += step)
+      assert.equal(zone(at) - wanted(at), 0, `${name} at ${formatRfc3339(at)}`);
   }
 }
 

@@ -5,18 +5,18 @@
  */
 import type { ManagerMessageInput } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { Dispatcher, type DispatcherOptions } from './cluster/dispatcher/dispatcher.js';
-import { dialHere, type Dial } from './cluster/sessions/link.js';
-import { Sessions, type SessionsOptions } from './cluster/sessions/sessions.js';
+import { createInProcessDialer, type RelayLinkDialer } from './cluster/sessions/link.js';
+import { SessionServer, type SessionServerOptions } from './cluster/sessions/sessions.js';
 import type { LeaderRoute } from './cluster/sessions/uplink.js';
 
 export type AgentLinksOptions = Omit<DispatcherOptions, 'projection' | 'period' | 'onStart'> &
-  Pick<SessionsOptions, 'managers' | 'source'> & {
+  Pick<SessionServerOptions, 'getManagerAddrs' | 'source'> & {
     /** Opens links to the leader at host:port. */
-    dialLeader: (addr: string) => Dial;
+    dialLeader: (addr: string) => RelayLinkDialer;
   };
 
 export interface AgentLinks {
-  sessions: Sessions;
+  sessions: SessionServer;
   dispatcher: Dispatcher;
   /**
    * Sends a message to a node: over its session if this manager has it, or else through the dispatcher. Returns false
@@ -25,24 +25,24 @@ export interface AgentLinks {
   sendTo: (nodeId: string, message: ManagerMessageInput) => boolean;
 }
 
-export function agentLinks(options: AgentLinksOptions): AgentLinks {
+export function createAgentLinks(options: AgentLinksOptions): AgentLinks {
   const { self, leaderAddr, dialLeader } = options;
-  const here: LeaderRoute = {
+  const localRoute: LeaderRoute = {
     name: self.addr,
-    isHere: true,
-    dial: dialHere((link) => dispatcher.accept({ managerId: self.nodeId }, link)),
+    isSelf: true,
+    dial: createInProcessDialer((link) => dispatcher.accept({ managerId: self.nodeId }, link)),
   };
-  const leader = (): LeaderRoute | undefined => {
+  const findLeaderRoute = (): LeaderRoute | undefined => {
     const addr = leaderAddr();
-    if (addr !== undefined) return { name: addr, isHere: false, dial: dialLeader(addr) };
-    return dispatcher.isRunning ? here : undefined;
+    if (addr !== undefined) return { name: addr, isSelf: false, dial: dialLeader(addr) };
+    return dispatcher.isRunning ? localRoute : undefined;
   };
-  const sessions = new Sessions({ ...options, leader });
+  const sessions = new SessionServer({ ...options, leader: findLeaderRoute });
   const dispatcher: Dispatcher = new Dispatcher({
     ...options,
     projection: () => sessions.projection,
     period: () => sessions.longestPeriod,
-    onStart: () => sessions.leaderChanged(),
+    onStart: () => sessions.handleLeaderChange(),
   });
   return {
     sessions,

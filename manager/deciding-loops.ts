@@ -1,10 +1,10 @@
-import { LevelLoop } from './cluster/features/level-loop.js';
+import { FeatureLevelLoop } from './cluster/features/level-loop.js';
 import { VolumeTracker } from './data/volumes/tracker.js';
 import { Allocator } from './routes/allocator/allocator.js';
 import { GrantRemover } from './services/cleanup/grant-remover.js';
 import { NetworkRemover } from './services/cleanup/network-remover.js';
 import { PayloadRemover } from './services/cleanup/payload-remover.js';
-import { ValueRemover } from './services/cleanup/value-remover.js';
+import { VariableValueRemover } from './services/cleanup/value-remover.js';
 import { Deployer, type DeployerOptions } from './services/deploys/deployer.js';
 import { Evictor } from './services/orchestrator/evictor.js';
 import { Orchestrator, type OrchestratorOptions } from './services/orchestrator/orchestrator.js';
@@ -18,12 +18,12 @@ import { Scheduler } from './services/scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
 
 /** Creates the leader's loops that need only the store, in the order in which they start. */
-export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [
+export const createDecidingLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [
   new Orchestrator(options),
   new Allocator(options),
   new NetworkRemover(options),
   new PayloadRemover(options),
-  new ValueRemover(options),
+  new VariableValueRemover(options),
   new GrantRemover(options),
   new Evictor(options),
   new RunReconciler(options),
@@ -35,5 +35,5 @@ export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): L
   new RevisionRecorder(options),
   new Deployer(options),
   new RemovalExpirer(options),
-  new LevelLoop(options),
+  new FeatureLevelLoop(options),
 ];

@@ -1,30 +1,30 @@
 /** What a manager needs before it can decide or serve anything: its store, its raft member and its server. */
 import { swarmError } from '../lib/errors.js';
 import { knownFeatures } from '../model/features/features.js';
-import { isReader } from '../model/node/readers.js';
-import type { Standings } from '../proto/rpc/server.js';
+import { isReaderNode } from '../model/node/readers.js';
+import type { NodeAuthState } from '../proto/rpc/server.js';
 import type { ClusterServer } from '../proto/rpc/transport.js';
-import type { Membership } from '../raft/membership.js';
+import type { RaftMembership } from '../raft/membership.js';
 import { wasDemoted } from './access/ca/demoted.js';
-import { writeCheck } from './cluster/features/guards.js';
-import { managerAddrs } from './cluster/members/addresses.js';
-import { Admission } from './cluster/members/admission.js';
-import { Departed } from './cluster/members/departed.js';
+import { createWriteCheck } from './cluster/features/guards.js';
+import { listManagerAddrs } from './cluster/members/addresses.js';
+import { RaftJoinClient } from './cluster/members/join-client.js';
+import { RemovedNodeTracker } from './cluster/members/removed-nodes.js';
 import { openGroup, type OpenedGroup } from './cluster/members/open-group.js';
-import { barrier } from './cluster/members/outage.js';
-import { isStillNeeded } from './cluster/members/quorum.js';
-import { peersOf } from './monitoring/timeline/peers.js';
+import { readBarrierWithDiagnosis } from './cluster/members/outage.js';
+import { isRemovedVoterNeeded } from './cluster/members/quorum.js';
+import { connectTimelinePeers } from './monitoring/timeline/peers.js';
 import { Timeline } from './monitoring/timeline/timeline.js';
 import { UsageHistory } from './monitoring/usage/history/history.js';
-import { usagePeers } from './monitoring/usage/history/peers.js';
+import { connectUsagePeers } from './monitoring/usage/history/peers.js';
 import type { ManagerOptions } from './options.js';
 import { MemoryStore } from './store/memory-store.js';
 import type { Store } from './store/types.js';
 
-export interface Foundation extends OpenedGroup {
+export interface ManagerFoundation extends OpenedGroup {
   store: MemoryStore;
   server: ClusterServer;
-  admission: Admission;
+  admission: RaftJoinClient;
   timeline: Timeline;
   usage: UsageHistory;
   /** Aborted when the manager stops. */
@@ -40,50 +40,60 @@ export interface Foundation extends OpenedGroup {
 }
 
 /** Throws the errors of `openGroup`, after closing everything that was opened. */
-export async function openFoundation(options: ManagerOptions): Promise<Foundation> {
+export async function openFoundation(options: ManagerOptions): Promise<ManagerFoundation> {
   const { disk, transport: dialer, start, advertiseAddr, clock, random, log, onFatal, signal } = options;
-  const store = new MemoryStore({ clock, check: writeCheck(knownFeatures) });
+  const store = new MemoryStore({ clock, check: createWriteCheck(knownFeatures) });
   const { view } = store;
   const stopping = new AbortController();
   const abort = (): void => stopping.abort(swarmError('CANCELLED', { why: 'the manager is stopped' }));
   if (signal?.aborted) abort();
   signal?.addEventListener('abort', abort, { once: true });
   const shared = { dialer, store, view, clock, random, log };
-  const admission = new Admission({
+  const admission = new RaftJoinClient({
     ...shared,
     addr: advertiseAddr,
-    via: () => [...(start.kind === 'found' ? [] : start.via()), ...managerAddrs(view, undefined)],
+    getManagerAddrs: () => [...(start.kind === 'found' ? [] : start.via()), ...listManagerAddrs(view, undefined)],
     signal: stopping.signal,
   });
-  let leads = false;
-  let membership = (): Membership => ({ members: [] });
-  const server = dialer.server(standingsIn(store, { leads: () => leads, membership: () => membership() }));
+  let isLeader = false;
+  let membership = (): RaftMembership => ({ members: [] });
+  const server = dialer.createServer(
+    createPeerChecks(store, { leads: () => isLeader, membership: () => membership() }),
+  );
   const timeline = new Timeline({
     ...shared,
     openDb: (onLost) => disk.history('timeline', onLost),
-    peers: () => peersOf(view, dialer),
+    peers: () => connectTimelinePeers(view, dialer),
   });
   const usage = new UsageHistory({
     ...shared,
     openDb: (onLost) => disk.history('usage', onLost),
-    peers: () => usagePeers(view, dialer),
+    peers: () => connectUsagePeers(view, dialer),
   });
   let listening: Promise<unknown> | undefined;
   const listen = async (): Promise<void> => void (await (listening ??= server.listen()));
   try {
-    const found = start.kind === 'found';
-    const group = await openGroup({ ...shared, disk, advertiseAddr, found, admission, listen, onFatal });
+    const isFounder = start.kind === 'found';
+    const group = await openGroup({
+      ...shared,
+      disk,
+      advertiseAddr,
+      bootstrap: isFounder,
+      joinClient: admission,
+      listen,
+      onFatal,
+    });
     const { raft, raftTransport } = group;
-    raft.onLeadership((leading) => (leads = leading));
+    raft.onLeadership((leading) => (isLeader = leading));
     membership = () => raft.status().membership;
     const self = dialer.identity.current.nodeId;
     return {
       ...{ ...group, store, server, admission, timeline, usage, stopping, listen },
-      barrier: () => barrier({ ...shared, group: raft, admission }),
-      addressOf: (id) => (id === self ? advertiseAddr : raftTransport.addressOf(id)),
+      barrier: () => readBarrierWithDiagnosis({ ...shared, group: raft, joinClient: admission }),
+      addressOf: (id) => (id === self ? advertiseAddr : raftTransport.findAddress(id)),
       leaderAddr: () => {
         const { leader } = raft.status();
-        return leader === undefined || leader === self ? undefined : raftTransport.addressOf(leader);
+        return leader === undefined || leader === self ? undefined : raftTransport.findAddress(leader);
       },
     };
   } catch (error) {
@@ -99,13 +109,16 @@ export async function openFoundation(options: ManagerOptions): Promise<Foundatio
  * Returns the checks by which the server authorizes a calling node: whether it was removed or demoted, and whether it
  * may read.
  */
-function standingsIn(store: Store, group: { leads: () => boolean; membership: () => Membership }): Standings {
-  const departed = new Departed(store);
+function createPeerChecks(
+  store: Store,
+  group: { leads: () => boolean; membership: () => RaftMembership },
+): NodeAuthState {
+  const departed = new RemovedNodeTracker(store);
   // Only the leader knows all removed nodes. Another manager may not have received a new node yet.
   const isGone = (nodeId: string): boolean => departed.has(nodeId) || (group.leads() && !store.view.nodes.get(nodeId));
   return {
-    isRemoved: (nodeId) => isGone(nodeId) && !isStillNeeded(nodeId, group.membership(), isGone),
+    isRemoved: (nodeId) => isGone(nodeId) && !isRemovedVoterNeeded(nodeId, group.membership(), isGone),
     wasDemoted: (facts) => wasDemoted(store.view.nodes.get(facts.nodeId), facts),
-    isReader: (nodeId) => isReader(store.view.nodes.get(nodeId)),
+    isReader: (nodeId) => isReaderNode(store.view.nodes.get(nodeId)),
   };
 }

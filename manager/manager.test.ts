@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import test from 'node:test';
 import { must } from '../lib/assert.js';
-import { parseTime, rfc3339, SystemClock } from '../lib/clock.js';
+import { parseTime, formatRfc3339, SystemClock } from '../lib/clock.js';
 import { hasCode } from '../lib/errors.js';
 import { createLog, type Log } from '../lib/log.js';
 import { unary } from '../proto/rpc/client.js';
@@ -15,9 +15,9 @@ async function threeManagers(t: test.TestContext, log?: Log): Promise<[TestHost,
   const [a, b, c] = await startCluster(t, ['a', 'b', 'c'], log);
   assert.ok(a && b && c);
   await b.start();
-  await b.manager.voting();
+  await b.manager.waitUntilVoter();
   await c.start({ kind: 'join', via: () => [b.addr] }); // b does not lead, and names the leader
-  await c.manager.voting();
+  await c.manager.waitUntilVoter();
   return [a, b, c];
 }
 
@@ -93,7 +93,7 @@ test('the leader can be demoted: it learns that, and joins again with an empty l
   await a.stop();
   await a.wipe();
   await a.start();
-  await a.manager.voting();
+  await a.manager.waitUntilVoter();
   await create(a, 'again');
   assert.deepEqual(await services(c), ['again']);
 });
@@ -129,7 +129,7 @@ test('a voter that lost its log comes back as a new member', { timeout: 60_000 }
   await c.wipe();
   await c.start();
   assert.equal(c.manager.standing.voter, false, 'it may not vote before it has what it had');
-  await c.manager.voting();
+  await c.manager.waitUntilVoter();
   await b.stop();
   assert.deepEqual(await services(c), ['kept']);
 });
@@ -167,9 +167,9 @@ test(
       override now = (): number => Date.now() + HOUR;
     })();
     await b.start();
-    await b.manager.voting();
+    await b.manager.waitUntilVoter();
     const { version, spec } = await b.node('b');
-    const deadline = rfc3339(b.clock.now() + HOUR); // as computed by `swarm` on b's host
+    const deadline = formatRfc3339(b.clock.now() + HOUR); // as computed by `swarm` on b's host
     const request = {
       ...{ ref: 'b', version: version.index, force: false, drain_time: HOUR * 1e6 },
       spec: { ...spec, availability: 'drain', drain_deadline: deadline } as const,

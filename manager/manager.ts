@@ -7,9 +7,9 @@
  * - Never: runs a loop while it is not the leader; needs other managers to start, except when it joins the raft group.
  */
 import type { Cancel, Millis } from '../lib/clock.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import type { Pieces } from '../lib/pieces.js';
-import type { SignIns } from '../model/access/sign-ins.js';
+import type { SignInService } from '../model/access/sign-ins.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import type { ControlHandlers } from '../proto/gen/swarm/v1/Control.js';
 import {
@@ -22,48 +22,48 @@ import {
   TimelineCopies,
   UsageCopies,
 } from '../proto/load.js';
-import { rootsOf } from './access/ca/cluster.js';
-import { nodeCaHandlers, renewOwnCertificate } from './access/ca/node-ca.js';
-import { PageCertificates } from './access/roles/page-certificates.js';
-import { StoredSignIns } from './access/roles/stored-sign-ins.js';
-import { nodeCalls } from './access/tunnels/node-calls.js';
-import { Pacer } from './access/tunnels/pacer.js';
-import { serveAgents, type AgentSide } from './agent-side.js';
-import { Autolock } from './cluster/members/autolock.js';
-import { membershipHandlers } from './cluster/members/join-service.js';
-import { tellOutages } from './cluster/members/leaderless.js';
-import { membersFacts } from './cluster/members/members-loop.js';
-import { successor } from './cluster/members/plan.js';
-import { untilExpelled } from './cluster/members/standing.js';
-import { backupOf } from './cluster/recovery/backup.js';
-import { returnWithin } from './cluster/sessions/timing.js';
-import { clusterApi } from './control/api.js';
-import { controlHandlers } from './control/grpc.js';
+import { getTrustedRootsPem } from './access/ca/cluster.js';
+import { createNodeCaHandlers, renewOwnCertificate } from './access/ca/node-ca.js';
+import { WebUiCertificateIssuer } from './access/roles/web-ui-certificates.js';
+import { ClusterSignInStore } from './access/roles/stored-sign-ins.js';
+import { createNodeCaller } from './access/tunnels/node-calls.js';
+import { TransferPacer } from './access/tunnels/pacer.js';
+import { serveAgents, type AgentServices } from './agent-services.js';
+import { AutolockReconciler } from './cluster/members/autolock.js';
+import { createMembershipHandlers } from './cluster/members/join-service.js';
+import { logLeaderOutages } from './cluster/members/leaderless.js';
+import { readRaftGroupState } from './cluster/members/members-loop.js';
+import { pickSuccessor } from './cluster/members/plan.js';
+import { waitUntilExpelled } from './cluster/members/expulsion.js';
+import { createManagerBackup } from './cluster/recovery/backup.js';
+import { computeReconnectWindow } from './cluster/sessions/timing.js';
+import { createClusterApi } from './control/api.js';
+import { createControlHandlers } from './control/grpc.js';
 import { LeaderLink } from './control/leader-link.js';
-import { guardingPasswords } from './data/backups/password-guard.js';
-import { Filesets } from './data/filesets/filesets.js';
-import { openFoundation, type Foundation } from './foundation.js';
-import { leaderLoops } from './leader-loops.js';
-import { Leadership, LeaderTerm, WRITES_FIRST } from './loops/leadership.js';
-import { timedProposer, type Probe } from './metrics/probe.js';
-import { Contact } from './monitoring/alerts/contact.js';
-import { Sightings } from './monitoring/alerts/sightings.js';
-import { NoLeaderAlert } from './monitoring/channels/no-leader.js';
-import { askOutage, outageHandlers } from './monitoring/channels/outage-service.js';
-import { sender } from './monitoring/channels/send.js';
-import { MergedLogs } from './monitoring/logs/merged-logs.js';
-import { copyHandlers } from './monitoring/timeline/peers.js';
+import { withPasswordGuard } from './data/backups/password-guard.js';
+import { FilesetReplicator } from './data/filesets/fileset-replicator.js';
+import { openFoundation, type ManagerFoundation } from './foundation.js';
+import { createLeaderLoops } from './leader-loops.js';
+import { LeaderLoopRunner, LeaderTerm, POST_ELECTION_DELAY } from './loops/leadership.js';
+import { withProposalTiming, type ManagerMetricsSource } from './metrics/metrics-source.js';
+import { LeaderContactTracker } from './monitoring/alerts/leader-contact.js';
+import { ProblemTracker } from './monitoring/alerts/problem-tracker.js';
+import { NoLeaderAlerter } from './monitoring/channels/no-leader.js';
+import { createOutageQuery, createOutageHandlers } from './monitoring/channels/outage-service.js';
+import { createChannelSender } from './monitoring/channels/send.js';
+import { LogBroker } from './monitoring/logs/merged-logs.js';
+import { createTimelineCopyHandlers } from './monitoring/timeline/peers.js';
 import type { UsageHistory } from './monitoring/usage/history/history.js';
-import { usageHandlers } from './monitoring/usage/history/peers.js';
-import type { RecentUse } from './monitoring/usage/recent-use.js';
-import type { ManagerOptions, Standing } from './options.js';
-import { checkReadable } from './rules/objects/levels.js';
-import { Images } from './services/images/images.js';
+import { createUsageCopyHandlers } from './monitoring/usage/history/peers.js';
+import type { RecentUsage } from './monitoring/usage/recent-usage.js';
+import type { ManagerOptions, ManagerRaftStatus } from './options.js';
+import { checkStateReadable } from './rules/objects/levels.js';
+import { ImageComponents } from './services/images/image-components.js';
 import { LayerUploads } from './services/images/uploads.js';
-import { pullEngines } from './services/pulls/engines.js';
-import { supplyResticImage } from './services/pulls/restic-image.js';
+import { createPullEngines } from './services/pulls/engines.js';
+import { withResticImage } from './services/pulls/restic-image.js';
 import { ImageSources } from './services/pulls/sources.js';
-import { patientProposer } from './store/proposer.js';
+import { createRetryingProposer } from './store/proposer.js';
 
 /** The grace period for calls in progress when the manager stops. */
 const CLOSE_GRACE_MS = 1_000;
@@ -78,27 +78,27 @@ export class Manager {
    */
   readonly renewCertificate: (csr: Buffer) => ReturnType<typeof renewOwnCertificate>;
   /** The resource usage of nodes and tasks in the last minutes. Empty while this manager is not the leader. */
-  readonly recentUse: RecentUse;
+  readonly recentUse: RecentUsage;
   /** The history of resource usage in the last weeks. */
   readonly usage: UsageHistory;
   /** The sources of this manager's Prometheus metrics. */
-  readonly probe: Probe;
+  readonly probe: ManagerMetricsSource;
   /** What the web UI needs besides the control API: sign-ins and its certificates. Both work without a quorum. */
-  readonly signIns: SignIns;
-  readonly pageCertificates: PageCertificates;
+  readonly signIns: SignInService;
+  readonly pageCertificates: WebUiCertificateIssuer;
   readonly #options: ManagerOptions;
-  readonly #foundation: Foundation;
-  readonly #agents: AgentSide;
-  readonly #leadership: Leadership;
-  readonly #autolock: Autolock;
-  readonly #noLeader: NoLeaderAlert;
-  readonly #contact: Contact;
-  readonly #images: Images;
-  readonly #filesets: Filesets;
-  readonly #logs: MergedLogs;
+  readonly #foundation: ManagerFoundation;
+  readonly #agents: AgentServices;
+  readonly #leadership: LeaderLoopRunner;
+  readonly #autolock: AutolockReconciler;
+  readonly #noLeaderAlert: NoLeaderAlerter;
+  readonly #contact: LeaderContactTracker;
+  readonly #images: ImageComponents;
+  readonly #filesets: FilesetReplicator;
+  readonly #logs: LogBroker;
   readonly #leaderLink: LeaderLink;
   #unwatch: Cancel = () => undefined;
-  #untold: Cancel = () => undefined;
+  #stopOutageLog: Cancel = () => undefined;
 
   /**
    * Starts a manager, and resolves when it serves. If it has a raft log, or creates a new cluster, it does not wait for
@@ -112,11 +112,11 @@ export class Manager {
     const { store, raft } = foundation;
     const manager = new Manager(options, foundation);
     try {
-      store.attach(timedProposer(patientProposer(raft, clock), manager.probe, clock));
+      store.attach(withProposalTiming(createRetryingProposer(raft, clock), manager.probe, clock));
       if (start.kind === 'found') await store.update(() => start.seed);
       await foundation.listen();
-      checkReadable(store.view.cluster());
-      manager.#run();
+      checkStateReadable(store.view.cluster());
+      manager.#startComponents();
       return manager;
     } catch (error) {
       await manager.close();
@@ -124,7 +124,7 @@ export class Manager {
     }
   }
 
-  private constructor(options: ManagerOptions, foundation: Foundation) {
+  private constructor(options: ManagerOptions, foundation: ManagerFoundation) {
     const { transport: dialer, disk, keys, registry, clock, random, log, onFatal } = options;
     const { raft, raftTransport, storage, store, server, timeline, usage, barrier, leaderAddr } = foundation;
     const { identity } = dialer;
@@ -134,74 +134,100 @@ export class Manager {
     // loops' first pass would slow down their handshakes. A single manager is the leader from its start, so nothing has
     // waited.
     const startDelay = (): Millis =>
-      raft.status().membership.members.length > 1 ? WRITES_FIRST + returnWithin(view) : 0;
+      raft.status().membership.members.length > 1 ? POST_ELECTION_DELAY + computeReconnectWindow(view) : 0;
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
     const agents = serveAgents(options, foundation, asLeader);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
-    const pacer = new Pacer(clock);
-    const calls = options.callNode ?? nodeCalls({ dial, view, clock, pacer });
-    const contact = new Contact({ openDb: (onLost) => disk.history('contact', onLost), group: raft, clock, onFatal });
-    const seen = new Sightings();
+    const pacer = new TransferPacer(clock);
+    const baseCallNode = options.callNode ?? createNodeCaller({ dial, view, clock, pacer });
+    const contact = new LeaderContactTracker({
+      openDb: (onLost) => disk.history('contact', onLost),
+      group: raft,
+      clock,
+      onFatal,
+    });
+    const seen = new ProblemTracker();
     const backup = (): Promise<Pieces> => this.backup();
     const { nodeId } = identity.current;
-    const reach = { dial, callNode: calls, pacer };
-    const images = new Images({ ...reach, disk, registry, store, nodeId, clock, random, log, onFatal });
-    const engines = pullEngines(images.cache.supply, (load) => visits.noteLoad(load));
-    const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: calls }) };
+    const nodeAccess = { dial, callNode: baseCallNode, pacer };
+    const images = new ImageComponents({ ...nodeAccess, disk, registry, store, nodeId, clock, random, log, onFatal });
+    const engines = createPullEngines(images.cache.supply, (load) => visits.recordImageLoad(load));
+    const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: baseCallNode }) };
     // A simulation replaces `callNode`, and has no tunnels through which images could be inspected.
-    const callNode = guardingPasswords(store, options.callNode ?? supplyResticImage(pulls.sources, calls));
-    const filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
-    const parts = { foundation, agents, asLeader, term, callNode, images, pulls, filesets, contact, seen, backup };
-    const loops = leaderLoops(options, parts);
+    const callNode = withPasswordGuard(store, options.callNode ?? withResticImage(pulls.sources, baseCallNode));
+    const filesets = new FilesetReplicator({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
+    const loopDependencies = {
+      foundation,
+      agents,
+      asLeader,
+      term,
+      callNode,
+      images,
+      pulls,
+      filesets,
+      contact,
+      seen,
+      backup,
+    };
+    const loops = createLeaderLoops(options, loopDependencies);
     this.#images = images;
     this.#filesets = filesets;
     this.#contact = contact;
     this.#options = options;
     this.#foundation = foundation;
     this.#agents = agents;
-    this.#leadership = new Leadership(loops, term, onFatal);
-    this.#autolock = new Autolock({ store, keys, reseal: () => storage.reseal(), log, onFatal });
-    const ask = askOutage(view, dialer);
-    this.#noLeader = new NoLeaderAlert({ ...asLeader, store, send: sender(clock), group: raft, ask });
-    this.#logs = new MergedLogs({ store, clock, lines, callNode });
+    this.#leadership = new LeaderLoopRunner(loops, term, onFatal);
+    this.#autolock = new AutolockReconciler({ store, keys, reseal: () => storage.reseal(), log, onFatal });
+    const ask = createOutageQuery(view, dialer);
+    this.#noLeaderAlert = new NoLeaderAlerter({
+      ...asLeader,
+      store,
+      send: createChannelSender(clock),
+      group: raft,
+      queryManager: ask,
+    });
+    this.#logs = new LogBroker({ store, clock, lines, callNode });
     this.#leaderLink = new LeaderLink(dialer);
-    raft.onLeader(() => this.#leaderLink.hangUp());
+    raft.onLeader(() => this.#leaderLink.disconnect());
 
     const ca = { identity, store, clock, random, log, barrier };
-    this.api = clusterApi({
+    this.api = createClusterApi({
       ...{ ...ca, registry: images.registry, dialer, dial, callNode, visits, leaderAddr, questions },
       logs: this.#logs,
       uploads: new LayerUploads({ supply: images.cache.supply, holders: () => this.api.holders, clock, random }),
       filesets: () => this.#filesets,
       leaderLink: this.#leaderLink,
-      timeline: timeline.stream(barrier),
+      timeline: timeline.createStreamHandler(barrier),
       getUsage: usage.getUsage,
       group: raft,
       measured: recentUse,
-      sinceOf: seen.sinceOf,
+      findSince: seen.findSince,
       wasExplained: seen.wasExplained,
     });
-    this.control = controlHandlers(this.api);
-    this.signIns = new StoredSignIns(ca);
-    this.pageCertificates = new PageCertificates(ca);
+    this.control = createControlHandlers(this.api);
+    this.signIns = new ClusterSignInStore(ca);
+    this.pageCertificates = new WebUiCertificateIssuer(ca);
     this.renewCertificate = (csr) => renewOwnCertificate(ca, identity.current.nodeId, csr);
     this.recentUse = recentUse;
     this.usage = usage;
     this.probe = { store, raft, dispatcher, recentUse, requests: recentUse.requests };
 
-    const hangUp = (nodeId: string): void => raftTransport.hangUp(nodeId);
+    const hangUp = (nodeId: string): void => raftTransport.disconnect(nodeId);
     server.addService(Control.service, this.control);
-    server.addService(NodeCa.service, nodeCaHandlers(ca, recentUse.clocks));
-    server.addService(Membership.service, membershipHandlers({ ...asLeader, group: raft, dialer, hangUp }));
-    server.addService(TimelineCopies.service, copyHandlers(timeline));
-    server.addService(UsageCopies.service, usageHandlers(usage));
+    server.addService(NodeCa.service, createNodeCaHandlers(ca, recentUse.clocks));
+    server.addService(
+      Membership.service,
+      createMembershipHandlers({ ...asLeader, group: raft, dialer, closeConnections: hangUp }),
+    );
+    server.addService(TimelineCopies.service, createTimelineCopyHandlers(timeline));
+    server.addService(UsageCopies.service, createUsageCopyHandlers(usage));
     server.addService(FilesetService.service, this.#filesets.handlers);
-    server.addService(Outages.service, outageHandlers(this.#noLeader));
+    server.addService(Outages.service, createOutageHandlers(this.#noLeaderAlert));
     server.addService(Raft.service, raftTransport.handlers);
   }
 
   /** This manager's role in the raft group, as far as it knows. */
-  get standing(): Standing {
+  get standing(): ManagerRaftStatus {
     const { id, role, leader, membership } = this.#foundation.raft.status();
     return {
       leader: role === 'leader',
@@ -211,7 +237,7 @@ export class Manager {
     };
   }
   /** Resolves once this manager is a voting member of the raft group. */
-  voting(): Promise<void> {
+  waitUntilVoter(): Promise<void> {
     return new Promise((resolve) => {
       const cancel = this.#foundation.raft.onMembership(() => {
         if (!this.standing.voter) return;
@@ -228,7 +254,7 @@ export class Manager {
   async backup(): Promise<Pieces> {
     const { transport, clock } = this.#options;
     await this.#foundation.barrier();
-    return backupOf(this.#foundation.store, transport.identity.current.nodeId, clock);
+    return createManagerBackup(this.#foundation.store, transport.identity.current.nodeId, clock);
   }
 
   /**
@@ -237,10 +263,10 @@ export class Manager {
    */
   async close(): Promise<void> {
     const { raft, raftTransport, server, stopping, timeline, usage } = this.#foundation;
-    this.#untold();
-    this.#noLeader.stop();
+    this.#stopOutageLog();
+    this.#noLeaderAlert.stop();
     stopping.abort();
-    await this.#handOver();
+    await this.#transferLeadership();
     await this.#leadership.stop();
     this.#logs.close();
     await this.#images.stop();
@@ -251,28 +277,31 @@ export class Manager {
     await this.#autolock.stop();
     this.#unwatch();
     await raft.close();
-    this.#leaderLink.hangUp();
+    this.#leaderLink.disconnect();
     await timeline.close();
     await usage.close();
     await this.#contact.stop();
   }
 
-  #run(): void {
+  #startComponents(): void {
     const { clock, random, log, onFatal, onRemoved } = this.#options;
     const { raft: group, admission, barrier, stopping } = this.#foundation;
     this.#agents.start();
     this.#autolock.start();
-    this.#noLeader.start();
+    this.#noLeaderAlert.start();
     this.#contact.start();
     this.#images.start();
     this.#filesets.start();
     void this.usage.catchUp();
-    this.#followCluster();
+    this.#watchCluster();
     group.onLeadership((leading) => this.#leadership.set(leading));
-    this.#untold = tellOutages({ group, barrier, log });
-    untilExpelled({ group, admission, clock, random, log, signal: stopping.signal }).then((expelled) => {
-      if (expelled) onRemoved();
-    }, onFatal);
+    this.#stopOutageLog = logLeaderOutages({ group, barrier, log });
+    waitUntilExpelled({ group, joinClient: admission, clock, random, log, signal: stopping.signal }).then(
+      (expelled) => {
+        if (expelled) onRemoved();
+      },
+      onFatal,
+    );
   }
 
   /**
@@ -280,34 +309,34 @@ export class Manager {
    * has no session that would deliver them. Also stops a manager that was downgraded and finds a feature level above
    * its own in the log.
    */
-  #followCluster(): void {
+  #watchCluster(): void {
     const { store } = this.#foundation;
-    const tell = (): void => {
+    const reportCluster = (): void => {
       const cluster = store.view.cluster();
       if (!cluster) return;
-      this.#options.onRoots(rootsOf(cluster));
+      this.#options.onRoots(getTrustedRootsPem(cluster));
       try {
-        checkReadable(cluster);
+        checkStateReadable(cluster);
       } catch (error) {
         this.#options.onFatal(error);
       }
     };
     this.#unwatch = store.watch(({ events, reset }) => {
-      if (reset || events.some(({ kind }) => kind === 'cluster')) tell();
+      if (reset || events.some(({ kind }) => kind === 'cluster')) reportCluster();
     });
-    tell();
+    reportCluster();
   }
 
   /** Raft abandons a transfer after an election timeout, so this takes less than a second. */
-  async #handOver(): Promise<void> {
+  async #transferLeadership(): Promise<void> {
     const { raft, store, addressOf } = this.#foundation;
     if (raft.status().role !== 'leader') return;
-    const to = successor(membersFacts({ group: raft, store, addressOf }));
+    const to = pickSuccessor(readRaftGroupState({ group: raft, store, findAddress: addressOf }));
     if (to === undefined) return;
     try {
       await raft.transferLeadership(to);
     } catch (error) {
-      this.#options.log.warn({ to, reason: messageOf(error) }, 'the leadership was not handed over');
+      this.#options.log.warn({ to, reason: getErrorMessage(error) }, 'the leadership was not handed over');
     }
   }
 }

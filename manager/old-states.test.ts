@@ -5,7 +5,7 @@ import { test, type TestContext } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { must } from '../lib/assert.js';
 import { parseTime, SystemClock } from '../lib/clock.js';
-import { collect, mapListing, type Listing } from '../lib/listing.js';
+import { collectItems, mapLazyList, type LazyList } from '../lib/listing.js';
 import type { GetUsageRequest } from '../proto/gen/swarm/v1/GetUsageRequest.js';
 import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
 import { startCluster, until, type TestHost } from './testing/managers.js';
@@ -44,13 +44,13 @@ async function open(t: TestContext, commit: string): Promise<{ host: TestHost; s
 
 /** Asks without TLS: the host's certificate is from today, and so not valid yet by the manager's clock. */
 async function objectsOf({ manager: { api } }: TestHost): Promise<OldState['objects']> {
-  const named = async (objects: Listing<{ id: string; spec: { name: string } }>): Promise<string[]> =>
-    (await collect(objects)).map(({ id, spec }) => `${id} ${spec.name}`).sort();
+  const named = async (objects: LazyList<{ id: string; spec: { name: string } }>): Promise<string[]> =>
+    (await collectItems(objects)).map(({ id, spec }) => `${id} ${spec.name}`).sort();
   const all = [whole<ListRequest>('listServices', {}), localCall()] as const;
   const { tasks } = await api.listTasks(whole('listTasks', {}), localCall());
   return {
-    services: await named(mapListing((await api.listServices(...all)).services, ({ service }) => service)),
-    tasks: (await collect(tasks)).map(({ id, spec }) => `${id} ${spec.container_spec.image}`).sort(),
+    services: await named(mapLazyList((await api.listServices(...all)).services, ({ service }) => service)),
+    tasks: (await collectItems(tasks)).map(({ id, spec }) => `${id} ${spec.container_spec.image}`).sort(),
     networks: await named((await api.listNetworks(...all)).networks),
     secrets: await named((await api.listSecrets(...all)).secrets),
     configs: await named((await api.listConfigs(...all)).configs),

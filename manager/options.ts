@@ -5,7 +5,7 @@ import type { ClusterTransport } from '../proto/rpc/transport.js';
 import type { CallNode } from './access/tunnels/node-calls.js';
 import type { ManagerDisk } from './cluster/members/disk.js';
 import type { ManagerKeys } from './cluster/members/keys.js';
-import type { Registry } from './services/images/digests.js';
+import type { ImageRegistry } from './services/images/digests.js';
 import type { StoreChange } from './store/types.js';
 
 export interface ManagerOptions {
@@ -32,7 +32,7 @@ export interface ManagerOptions {
    */
   onRoots: (roots: string) => void;
   start: ManagerStart;
-  registry: Registry;
+  registry: ImageRegistry;
   /** Calls a node, for example for work on its volumes. Default: through tunnels. */
   callNode?: CallNode;
   /** Cancels a `Manager.open` that is waiting to be admitted to the raft group. */
@@ -52,7 +52,7 @@ export type ManagerStart =
   | { kind: 'resume'; via: () => readonly string[] };
 
 /** This manager's status in the raft group, as far as it knows. */
-export interface Standing {
+export interface ManagerRaftStatus {
   /** Whether this manager is the leader. */
   leader: boolean;
   /** Whether this manager knows a leader that a majority follows. */

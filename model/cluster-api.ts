@@ -5,7 +5,7 @@
  */
 import type { Duplex } from 'node:stream';
 import type { Cancel } from '../lib/clock.js';
-import type { Listing } from '../lib/listing.js';
+import type { LazyList } from '../lib/listing.js';
 import type { ControlCalls } from '../proto/gen/calls.js';
 import type { CreateServiceRequestInput } from '../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { DnsNodeReport } from '../proto/gen/swarm/v1/DnsNodeReport.js';
@@ -18,8 +18,8 @@ import type { TimelineRequest } from '../proto/gen/swarm/v1/TimelineRequest.js';
 import type { VerifyNetworksResponseInput } from '../proto/gen/swarm/v1/VerifyNetworksResponse.js';
 import type { Visit } from '../proto/gen/swarm/v1/Visit.js';
 import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
-import type { Caller, Holder } from '../proto/rpc/caller.js';
-import { CALLS, type CallName, type CallRow } from '../proto/rpc/calls.js';
+import type { Caller, GrantHolder } from '../proto/rpc/caller.js';
+import { CONTROL_CALLS, type ControlCallName, type ControlCallInfo } from '../proto/rpc/calls.js';
 import type {
   AlertChannel,
   BackupTarget,
@@ -39,10 +39,10 @@ import type {
   Task,
   Volume,
 } from '../proto/types.js';
-import type { LayersLoad, LayersPreload, LayersQuestion, NodeLoaded } from './image/layers.js';
+import type { LoadLayersRequest, PreloadLayersRequest, MissingLayersRequest, NodeLoadResult } from './image/layers.js';
 
 /** Who makes an API call, and how the call can be cancelled. */
-export interface Call {
+export interface ClusterCall {
   caller: Caller;
   /** Aborted when the caller has disconnected. */
   signal: AbortSignal;
@@ -57,7 +57,7 @@ export interface Call {
 }
 
 /** Receives a stream of messages. This is not an iterable, because the writer must notice backpressure. */
-export interface Sink<Message> {
+export interface StreamSink<Message> {
   /** Returns false if the reader is behind. The listener of `onDrain` is called once, when the reader has caught up. */
   write(message: Message): boolean;
   onDrain(listener: () => void): void;
@@ -82,11 +82,11 @@ export interface TaskContainer {
   /** Name of the node. */
   node: string;
   /** Why managers refuse access to the container. Undefined if they allow access. */
-  closed: string | undefined;
+  refusalReason: string | undefined;
 }
 
 /** Access to containers on other nodes. Only the Docker API offers it. */
-export interface TaskContainers {
+export interface TaskContainerAccess {
   /**
    * Finds a container by its name or at least 12 digits of its id, by the id or name of its task, or by a service with
    * only one running task. Returns undefined if no task has such a container.
@@ -96,21 +96,21 @@ export interface TaskContainers {
    * Returns the containers of these services, tasks and containers. Without `refs`: those of all
    * running tasks. Throws NOT_FOUND.
    */
-  list(refs: readonly string[], call: Call): Promise<TaskContainer[]>;
+  list(refs: readonly string[], call: ClusterCall): Promise<TaskContainer[]>;
   /** Returns why managers refuse to copy a volume of this name, or undefined if they allow it. */
-  volumeClosed(name: string): string | undefined;
+  findVolumeRefusal(name: string): string | undefined;
   /** Returns the node from this manager's local copy of the state. */
-  node(ref: string): Node | undefined;
+  findNode(ref: string): Node | undefined;
   /**
    * Opens a tunnel to a node's HTTP server (agent/server/node-server.ts). Throws NODE_AWAY, QUORUM_LOST or CANCELLED.
    */
   dial(nodeId: string, signal: AbortSignal): Promise<Duplex>;
   /** Reports a user's action in a container to the timeline, and to all other managers that are reachable. */
-  announce(visit: Visit): void;
+  publishAuditEvent(visit: Visit): void;
   /** Subscribes to the audit events that other managers publish. */
   onAuditEvent(listener: (visit: Visit) => void): Cancel;
   /** Adds an image load to the timeline, in the background. */
-  noteLoad(load: ImageLoad): void;
+  recordImageLoad(load: ImageLoad): void;
 }
 
 /**
@@ -118,28 +118,28 @@ export interface TaskContainers {
  * STACK_REFUSED or UNCONFINED if the caller may not use the image name.
  */
 export interface ImageUploads {
-  missing(question: LayersQuestion, call: Call): Promise<string[]>;
+  listMissing(query: MissingLayersRequest, call: ClusterCall): Promise<string[]>;
   /** Throws LAYER_NOT_AS_NAMED, ARCHIVE_UNREADABLE, LAYERS_NO_ROOM. */
-  receive(layer: { image: string; id: string }, gzipped: AsyncIterable<Buffer>, call: Call): Promise<void>;
+  receive(layer: { image: string; id: string }, gzipped: AsyncIterable<Buffer>, call: ClusterCall): Promise<void>;
   /** Throws LAYER_MISSING or ARCHIVE_UNREADABLE before any node gets a layer. */
-  preload(preload: LayersPreload, call: Call, onNode: (end: NodeLoaded) => void): Promise<void>;
+  preload(preload: PreloadLayersRequest, call: ClusterCall, onNode: (result: NodeLoadResult) => void): Promise<void>;
   /** Throws LAYER_MISSING, IMAGE_NOT_AS_NAMED or ARCHIVE_UNREADABLE before any node gets the image. */
-  load(load: LayersLoad, call: Call, onNode: (end: NodeLoaded) => void): Promise<void>;
+  load(load: LoadLayersRequest, call: ClusterCall, onNode: (result: NodeLoadResult) => void): Promise<void>;
 }
 
 /**
  * Authentication and authorization, for servers that identify their own clients. A holder is a user or machine that has
  * been granted access.
  */
-export interface Holders {
+export interface AccessChecker {
   /** Returns the holder of a certificate (in DER), or undefined if no grant has the certificate. */
-  ofCertificate(certificate: Uint8Array): Promise<Holder | undefined>;
+  findByCertificate(certificate: Uint8Array): Promise<GrantHolder | undefined>;
   /** Calls `listener` once when the grant ends for any reason, or immediately if it has already ended. */
   onEnd(id: string, listener: () => void): Cancel;
   /** Throws STACK_REFUSED or UNCONFINED unless the holder may work in the container of this task. */
-  checkTask(holder: Holder, taskId: string): void;
+  checkTask(holder: GrantHolder, taskId: string): void;
   /** Throws STACK_REFUSED or UNCONFINED unless the holder may give this name to an image on the nodes. */
-  checkImageName(holder: Holder, image: string): void;
+  checkImageName(holder: GrantHolder, image: string): void;
 }
 
 /** A `RouteReport` whose route is always set. */
@@ -151,7 +151,7 @@ export interface RouteList extends ListRoutesResponse {
 }
 
 /** Responses whose type differs from the generated type, by message name. Stored objects have all their fields set. */
-interface Answers {
+interface ResponseOverrides {
   AlertChannel: AlertChannel;
   BackupTarget: BackupTarget;
   Cluster: Cluster;
@@ -166,13 +166,13 @@ interface Answers {
   Task: Task;
   Volume: Volume;
 
-  ListConfigsResponse: { configs: Listing<Config> };
+  ListConfigsResponse: { configs: LazyList<Config> };
   ListDnsZonesResponse: { zones: DnsZone[]; nodes: DnsNodeReport[] };
-  ListNetworksResponse: { networks: Listing<Network> };
-  ListNodesResponse: { nodes: Listing<Node> };
-  ListSecretsResponse: { secrets: Listing<Secret> };
-  ListServicesResponse: { services: Listing<ListedService> };
-  ListTasksResponse: { tasks: Listing<Task> };
+  ListNetworksResponse: { networks: LazyList<Network> };
+  ListNodesResponse: { nodes: LazyList<Node> };
+  ListSecretsResponse: { secrets: LazyList<Secret> };
+  ListServicesResponse: { services: LazyList<ListedService> };
+  ListTasksResponse: { tasks: LazyList<Task> };
 
   AddCertificateResponse: { grant: Grant; certificate: Buffer; root: Buffer };
   AddGrantResponse: { grant: Grant; token: string };
@@ -194,46 +194,54 @@ interface Answers {
 }
 
 /** Requests that may omit fields, by RPC name. */
-interface Requests {
+interface RequestOverrides {
   CreateService: CreateServiceRequestInput;
   GetUsage: Partial<GetUsageRequest>;
   Timeline: Partial<TimelineRequest>;
 }
 
 /** `Table[Key]`, or `Default` if the table has no such key. */
-type RowOr<Table, Key, Default> = Key extends keyof Table ? Table[Key] : Default;
+type LookupOr<Table, Key, Default> = Key extends keyof Table ? Table[Key] : Default;
 
-export type ClusterMethod = Uncapitalize<CallName>;
-type Wire<Method extends ClusterMethod> = ControlCalls[Capitalize<Method>];
-export type RequestTo<Method extends ClusterMethod> = RowOr<Requests, Capitalize<Method>, Wire<Method>['request']>;
+export type ClusterMethod = Uncapitalize<ControlCallName>;
+type GeneratedCall<Method extends ClusterMethod> = ControlCalls[Capitalize<Method>];
+export type MethodRequest<Method extends ClusterMethod> = LookupOr<
+  RequestOverrides,
+  Capitalize<Method>,
+  GeneratedCall<Method>['request']
+>;
 /** The response of a method, or one message of its stream. */
-export type AnswerOf<Method extends ClusterMethod> = RowOr<Answers, Wire<Method>['answerName'], Wire<Method>['answer']>;
+export type MethodResponse<Method extends ClusterMethod> = LookupOr<
+  ResponseOverrides,
+  GeneratedCall<Method>['answerName'],
+  GeneratedCall<Method>['answer']
+>;
 
 /**
  * Every method rejects with a SwarmError. A streaming method resolves when the stream is complete, or its reader has
  * disconnected. One method serves both RPCs of a list, `List…` and `Stream…`.
  */
 export type ClusterMethods = {
-  [Method in ClusterMethod]: Wire<Method>['isStream'] extends true
-    ? (request: RequestTo<Method>, call: Call, sink: Sink<AnswerOf<Method>>) => Promise<void>
-    : (request: RequestTo<Method>, call: Call) => Promise<AnswerOf<Method>>;
+  [Method in ClusterMethod]: GeneratedCall<Method>['isStream'] extends true
+    ? (request: MethodRequest<Method>, call: ClusterCall, sink: StreamSink<MethodResponse<Method>>) => Promise<void>
+    : (request: MethodRequest<Method>, call: ClusterCall) => Promise<MethodResponse<Method>>;
 };
 
 export interface ClusterApi extends ClusterMethods {
-  containers: TaskContainers;
-  holders: Holders;
+  containers: TaskContainerAccess;
+  holders: AccessChecker;
   uploads: ImageUploads;
 }
 
 /** Any method, for code that treats all calls alike. Only streaming methods get a sink. */
-export type AnyMethod = (request: object, call: Call, sink?: Sink<unknown>) => Promise<unknown>;
+export type AnyMethod = (request: object, call: ClusterCall, sink?: StreamSink<unknown>) => Promise<unknown>;
 
 /**
  * Builds all methods from the generated table of RPCs. The cast is safe, because the table and the type are generated
  * from the same service.
  */
-export const methodsFrom = (make: (row: CallRow) => AnyMethod): ClusterMethods =>
-  Object.fromEntries(CALLS.map((row) => [row.method, make(row)])) as unknown as ClusterMethods;
+export const buildClusterMethods = (createMethod: (row: ControlCallInfo) => AnyMethod): ClusterMethods =>
+  Object.fromEntries(CONTROL_CALLS.map((row) => [row.method, createMethod(row)])) as unknown as ClusterMethods;
 
 /**
  * The methods that a worker also serves, if it has read access. On a worker, `getCluster` returns only the root

@@ -7,11 +7,11 @@ import type { Cluster } from '../proto/types.js';
 
 /** The values of the setting, oldest first. Each version includes the defaults of the earlier versions. */
 export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18', '0.19', '0.21', '0.22'] as const;
-type Version = (typeof DEFAULTS_VERSIONS)[number];
-export const LATEST_DEFAULTS: Version = '0.22';
+type DefaultsVersion = (typeof DEFAULTS_VERSIONS)[number];
+export const LATEST_DEFAULTS: DefaultsVersion = '0.22';
 
 /** The version that introduces each default. */
-const SINCE = {
+const INTRODUCED_IN = {
   routed_start_first: '0.17',
   one_server_per_volume: '0.18',
   unset_variables_refused: '0.18',
@@ -23,25 +23,25 @@ const SINCE = {
   slots_are_members: '0.21',
   shell_conflicts_refused: '0.22',
   networks_need_bridge_filter: '0.22',
-} satisfies Record<string, Version>;
+} satisfies Record<string, DefaultsVersion>;
 
-export const defaultsOf = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];
+export const getDefaultsVersion = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];
 
 /**
  * Whether the default is enabled. The swarm may be newer than this program, so an unknown version counts as enabled.
  */
-export function hasDefault(cluster: Pick<Cluster, 'spec'>, name: keyof typeof SINCE): boolean {
-  const earlier: readonly string[] = DEFAULTS_VERSIONS.slice(0, DEFAULTS_VERSIONS.indexOf(SINCE[name]));
-  return !earlier.includes(defaultsOf(cluster));
+export function hasDefault(cluster: Pick<Cluster, 'spec'>, name: keyof typeof INTRODUCED_IN): boolean {
+  const earlier: readonly string[] = DEFAULTS_VERSIONS.slice(0, DEFAULTS_VERSIONS.indexOf(INTRODUCED_IN[name]));
+  return !earlier.includes(getDefaultsVersion(cluster));
 }
 
 /** Reads a value as users write it. Throws INVALID_FIELD. */
-export function parseDefaults(field: string, value: string): Version {
-  const word = value
+export function parseDefaults(field: string, value: string): DefaultsVersion {
+  const normalized = value
     .trim()
     .toLowerCase()
     .replace(/^v?(\d+\.\d+)(\.\d+)?$/, '$1');
-  const version = word === 'latest' ? LATEST_DEFAULTS : DEFAULTS_VERSIONS.find((each) => each === word);
+  const version = normalized === 'latest' ? LATEST_DEFAULTS : DEFAULTS_VERSIONS.find((known) => known === normalized);
   if (!version)
     throw swarmError('INVALID_FIELD', { field, value, expected: `one of latest, ${DEFAULTS_VERSIONS.join(', ')}` });
   return version;

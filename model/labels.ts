@@ -58,12 +58,12 @@ export const SHARED_PATHS_LABEL = 'swarm.shared-paths';
 export const MULTI_WRITER_LABEL = 'swarm.multi-writer';
 
 /** For filters: `key` matches a label with that name, and `key=value` a label with that name and value. */
-export function hasLabel(labels: Record<string, string>, wanted: string): boolean {
-  const at = wanted.indexOf('=');
-  if (at < 0) return Object.hasOwn(labels, wanted);
-  return labels[wanted.slice(0, at)] === wanted.slice(at + 1);
+export function hasLabel(labels: Record<string, string>, filter: string): boolean {
+  const separator = filter.indexOf('=');
+  if (separator < 0) return Object.hasOwn(labels, filter);
+  return labels[filter.slice(0, separator)] === filter.slice(separator + 1);
 }
 
 /** Returns the name that a service has in its stack file. */
-export const shortName = (stack: string, name: string): string =>
+export const stripStackPrefix = (stack: string, name: string): string =>
   name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;

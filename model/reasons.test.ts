@@ -3,24 +3,24 @@ import test from 'node:test';
 import { toApiJson } from '../proto/api-json.js';
 import type { TaskStatusInput } from '../proto/gen/swarm/v1/TaskStatus.js';
 import { makeNode, makeService, makeTask } from '../proto/objects.js';
-import { awaitedServices, nodeReason, refusalReason, taskReason, updateReason } from './reasons.js';
+import { listAwaitedServices, getNodeReason, getRefusalCode, getTaskReason, getUpdateReason } from './reasons.js';
 
 const statusOf = (status: TaskStatusInput) => makeTask({ status }).status;
 
 test('reasons: the code decides, whatever the message says', () => {
   const err = 'stopped first: its successor needs its place';
-  assert.equal(taskReason(statusOf({ err: 'reworded', reason_code: 'stopped_first' })), 'stopped_first');
-  assert.equal(taskReason(statusOf({ err, reason_code: 'evicted' })), 'evicted');
-  assert.equal(nodeReason({ message: 'refused: by its owner', reason_code: 'farewell' }), 'farewell');
-  assert.equal(updateReason({ message: 'update waits for ever', reason_code: 'in_progress' }), 'in_progress');
-  assert.equal(refusalReason({ swarmCode: 'NODE_AWAY', message: 'managers may not call GET /' }), 'NODE_AWAY');
+  assert.equal(getTaskReason(statusOf({ err: 'reworded', reason_code: 'stopped_first' })), 'stopped_first');
+  assert.equal(getTaskReason(statusOf({ err, reason_code: 'evicted' })), 'evicted');
+  assert.equal(getNodeReason({ message: 'refused: by its owner', reason_code: 'farewell' }), 'farewell');
+  assert.equal(getUpdateReason({ message: 'update waits for ever', reason_code: 'in_progress' }), 'in_progress');
+  assert.equal(getRefusalCode({ swarmCode: 'NODE_AWAY', message: 'managers may not call GET /' }), 'NODE_AWAY');
   const waiting = { message: 'service a to be healthy', reason_code: 'awaits_dependencies', awaited_services: ['b'] };
-  assert.deepEqual(awaitedServices(statusOf(waiting)), ['b']);
+  assert.deepEqual(listAwaitedServices(statusOf(waiting)), ['b']);
 });
 
 test('reasons: a code of a newer version is not guessed from its message', () => {
-  assert.equal(taskReason(statusOf({ state: 'new', message: 'created', reason_code: 'future' })), undefined);
-  assert.equal(nodeReason({ message: 'not alone: …', reason_code: 'future' }), undefined);
+  assert.equal(getTaskReason(statusOf({ state: 'new', message: 'created', reason_code: 'future' })), undefined);
+  assert.equal(getNodeReason({ message: 'not alone: …', reason_code: 'future' }), undefined);
 });
 
 test('reasons: the messages of versions without codes are recognized', () => {
@@ -38,21 +38,21 @@ test('reasons: the messages of versions without codes are recognized', () => {
     [{ state: 'failed', message: 'started' }, undefined],
     [{ state: 'starting', message: 'starting' }, undefined],
   ];
-  for (const [status, reason] of tasks) assert.equal(taskReason(statusOf(status)), reason, JSON.stringify(status));
-  assert.deepEqual(awaitedServices(statusOf({ message: waiting })), ['db', 'a.b']);
+  for (const [status, reason] of tasks) assert.equal(getTaskReason(statusOf(status)), reason, JSON.stringify(status));
+  assert.deepEqual(listAwaitedServices(statusOf({ message: waiting })), ['db', 'a.b']);
 
   const nodes = ['its daemon restarts', 'not alone: another', 'refused: field', 'in another swarm: its host', ''];
   assert.deepEqual(
-    nodes.map((message) => nodeReason({ message, reason_code: '' })),
+    nodes.map((message) => getNodeReason({ message, reason_code: '' })),
     ['restarting', 'copied', 'refused', 'in_another_swarm', undefined],
   );
   const updates = ['update waits for service db to be healthy', 'update paused; the version before has failed too', ''];
   assert.deepEqual(
-    updates.map((message) => updateReason({ message, reason_code: '' })),
+    updates.map((message) => getUpdateReason({ message, reason_code: '' })),
     ['awaits_dependencies', 'previous_failed_too', undefined],
   );
-  assert.equal(refusalReason({ swarmCode: undefined, message: 'managers may not call GET /' }), 'NOT_FOR_MANAGERS');
-  assert.equal(refusalReason({ swarmCode: undefined, message: 'No such container' }), undefined);
+  assert.equal(getRefusalCode({ swarmCode: undefined, message: 'managers may not call GET /' }), 'NOT_FOR_MANAGERS');
+  assert.equal(getRefusalCode({ swarmCode: undefined, message: 'No such container' }), undefined);
 });
 
 test('reasons: codes do not change the JSON of an object', () => {

@@ -87,85 +87,85 @@ export interface UpdateMessage {
 export const NO_ERROR: TaskError = { err: '', reason_code: '' };
 export const NO_MESSAGE: NodeMessage = { message: '', reason_code: '' };
 
-type OfTask = Pick<TaskStatus, 'state' | 'message' | 'err' | 'reason_code'>;
-type OfOther = Pick<NodeStatus | UpdateStatus, 'message' | 'reason_code'>;
+type TaskStatusFields = Pick<TaskStatus, 'state' | 'message' | 'err' | 'reason_code'>;
+type StatusFields = Pick<NodeStatus | UpdateStatus, 'message' | 'reason_code'>;
 
 /**
  * Returns undefined if the task has no reason code, or a code that only a newer version knows. The functions for nodes
  * and updates do the same.
  */
-export function taskReason(status: OfTask): TaskReason | undefined {
-  return status.reason_code === '' ? olderTaskReason(status) : known(TASK_REASONS, status.reason_code);
+export function getTaskReason(status: TaskStatusFields): TaskReason | undefined {
+  return status.reason_code === '' ? inferLegacyTaskReason(status) : findKnownCode(TASK_REASONS, status.reason_code);
 }
-export function nodeReason({ message, reason_code: code }: OfOther): NodeReason | undefined {
-  return code === '' ? lookUp(OLDER_NODE_MESSAGES, message) : known(NODE_REASONS, code);
+export function getNodeReason({ message, reason_code: code }: StatusFields): NodeReason | undefined {
+  return code === '' ? findCodeByMessage(LEGACY_NODE_MESSAGES, message) : findKnownCode(NODE_REASONS, code);
 }
-export function updateReason(status: OfOther | null): UpdateReason | undefined {
+export function getUpdateReason(status: StatusFields | null): UpdateReason | undefined {
   if (!status) return undefined;
   const { message, reason_code: code } = status;
-  return code === '' ? lookUp(OLDER_UPDATE_MESSAGES, message) : known(UPDATE_REASONS, code);
+  return code === '' ? findCodeByMessage(LEGACY_UPDATE_MESSAGES, message) : findKnownCode(UPDATE_REASONS, code);
 }
 
 /** Whether the task waits because its start would put data at risk. Only a user can end the wait. */
-export const isHeldForData = ({ reason_code }: Pick<OfTask, 'reason_code'>): boolean =>
+export const isHeldForData = ({ reason_code }: Pick<TaskStatusFields, 'reason_code'>): boolean =>
   reason_code === 'directory_in_use' || reason_code === 'older_data';
 
 /** Returns the names of the services that a task or an update with the reason `awaits_dependencies` waits for. */
-export function awaitedServices(status: TaskStatus | UpdateStatus): readonly string[] {
+export function listAwaitedServices(status: TaskStatus | UpdateStatus): readonly string[] {
   if (status.reason_code !== '') return status.awaited_services;
-  return [...status.message.matchAll(OLDER_DEPENDENCY)].map(([, name = '']) => name);
+  return [...status.message.matchAll(LEGACY_DEPENDENCY)].map(([, name = '']) => name);
 }
 
 /**
  * Returns the error code with which a swarmd has refused an HTTP request. Returns undefined if an engine refused the
  * request.
  */
-export function refusalReason(refusal: { swarmCode: string | undefined; message: string }): ErrorCode | undefined {
+export function getRefusalCode(refusal: { swarmCode: string | undefined; message: string }): ErrorCode | undefined {
   const { swarmCode: code, message } = refusal;
-  if (code === undefined) return lookUp(OLDER_REFUSALS, message);
+  if (code === undefined) return findCodeByMessage(LEGACY_REFUSALS, message);
   return isErrorCode(code) ? code : undefined;
 }
 
-const known = <Code extends string>(codes: readonly Code[], code: string): Code | undefined =>
-  codes.find((one) => one === code);
+const findKnownCode = <Code extends string>(codes: readonly Code[], code: string): Code | undefined =>
+  codes.find((known) => known === code);
 
 /*
  * The messages that versions without reason codes write, and that programs must recognize. They describe released
  * versions: keep them when a message is reworded. New codes need no row.
  */
 
-type Messages<Code> = readonly (readonly [RegExp, Code])[];
+type MessagePatterns<Code> = readonly (readonly [RegExp, Code])[];
 
-const OLDER_TASK_ERRORS: ReadonlyMap<string, TaskReason> = new Map([
+const LEGACY_TASK_ERRORS: ReadonlyMap<string, TaskReason> = new Map([
   ['its node is down, and no other may run it', 'node_down'],
   ['its node is down: waiting up to a minute for it, since its volume would be empty elsewhere', 'awaits_node'],
   ['its node is down: waiting up to a minute for it, since the task may still run there', 'awaits_node'],
   ['stopped first: its successor needs its place', 'stopped_first'],
   ['its container has ended', 'container_ended'],
 ]);
-const OLDER_OUT_OF_MEMORY = /^task: non-zero exit \(\d+\): out of memory$/;
-const OLDER_NODE_MESSAGES: Messages<NodeReason> = [
+const LEGACY_OUT_OF_MEMORY = /^task: non-zero exit \(\d+\): out of memory$/;
+const LEGACY_NODE_MESSAGES: MessagePatterns<NodeReason> = [
   [/^its daemon restarts$/, 'restarting'],
   [/^not alone: /, 'copied'],
   [/^refused: /, 'refused'],
   [/^in another swarm: /, 'in_another_swarm'],
 ];
-const OLDER_UPDATE_MESSAGES: Messages<UpdateReason> = [
+const LEGACY_UPDATE_MESSAGES: MessagePatterns<UpdateReason> = [
   [/^update waits for /, 'awaits_dependencies'],
   [/the version before has failed too$/, 'previous_failed_too'],
 ];
-const OLDER_DEPENDENCY = /\bservice (\S+) to be /g;
-const OLDER_REFUSALS: Messages<ErrorCode> = [[/^managers may not call /, 'NOT_FOR_MANAGERS']];
+const LEGACY_DEPENDENCY = /\bservice (\S+) to be /g;
+const LEGACY_REFUSALS: MessagePatterns<ErrorCode> = [[/^managers may not call /, 'NOT_FOR_MANAGERS']];
 
-function olderTaskReason({ state, message, err }: OfTask): TaskReason | undefined {
-  const reason = OLDER_TASK_ERRORS.get(err);
+function inferLegacyTaskReason({ state, message, err }: TaskStatusFields): TaskReason | undefined {
+  const reason = LEGACY_TASK_ERRORS.get(err);
   if (reason) return reason;
   if (state === 'failed' && message === 'starting') return 'start_failed';
-  if (state === 'failed' && OLDER_OUT_OF_MEMORY.test(err)) return 'out_of_memory';
+  if (state === 'failed' && LEGACY_OUT_OF_MEMORY.test(err)) return 'out_of_memory';
   if (state !== 'new') return undefined;
   if (message === 'created') return 'awaits_addresses';
   return message.startsWith('waiting') ? 'awaits_dependencies' : undefined;
 }
 
-const lookUp = <Code>(messages: Messages<Code>, message: string): Code | undefined =>
+const findCodeByMessage = <Code>(messages: MessagePatterns<Code>, message: string): Code | undefined =>
   messages.find(([pattern]) => pattern.test(message))?.[1];

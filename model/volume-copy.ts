@@ -1,5 +1,5 @@
 /** What the user should know after an archive was copied into a volume. */
-export interface Received {
+export interface VolumeCopyResult {
   /** The archive's top-level folder, if that is not the volume's own folder. Otherwise "". */
   folder: string;
   /**

@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import test from 'node:test';
 import { routes } from '../api/routes/table.js';
 import { hasCode } from '../lib/errors.js';
-import { DOCKER_REQUESTS } from '../model/access/table.js';
+import { DOCKER_REQUEST_ROLES } from '../model/access/table.js';
 import { Control, LocalNode } from '../proto/load.js';
-import { methodsOf } from '../proto/messages.js';
+import { getServiceMethods } from '../proto/messages.js';
 import { connect } from '../proto/rpc/client.js';
 import { managerForHolders, UPGRADE } from './testing/holders.js';
 import { backup, restore, unary, until } from './testing/hosts.js';
@@ -23,7 +23,7 @@ test('access: every request of the Docker API, and every call about the host, wi
   ];
   const lines = [
     ...routes.map(({ method, path }) => `${method} ${path}`),
-    ...Object.keys(DOCKER_REQUESTS),
+    ...Object.keys(DOCKER_REQUEST_ROLES),
     ...ofEngine,
   ];
   // These repeat the table on purpose.
@@ -57,7 +57,7 @@ test('access: every request of the Docker API, and every call about the host, wi
   for (const role of ['view', 'deploy', 'admin'] as const) {
     const local = connect(LocalNode, await relay(tls[role], role));
     t.after(() => local.close());
-    for (const name of Object.keys(methodsOf('LocalNode'))) {
+    for (const name of Object.keys(getServiceMethods('LocalNode'))) {
       // A member refuses all of these, and a leave without force.
       const asked =
         name === 'Backup'

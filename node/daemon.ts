@@ -6,64 +6,64 @@
  * Never: stops containers when the daemon stops.
  */
 import type { StopReason } from '../agent/agent.js';
-import { publicAddress } from '../model/access/page-flags.js';
-import { listenersAt } from '../model/node/listeners.js';
-import { Faults } from '../agent/faults.js';
+import { getWebUiPublicAddress } from '../model/access/web-ui-flags.js';
+import { toOwnListeners } from '../model/node/listeners.js';
+import { FaultTracker } from '../agent/faults.js';
 import { AddressRestarter } from './daemon/address-restarter.js';
 import { ControlSocket } from './daemon/control-socket.js';
-import { dockerApiServer, dockerSocketFolders } from './daemon/docker-api.js';
+import { createDockerApiPart, createSocketFoldersPart } from './daemon/docker-api.js';
 import type { LocalNodeApi } from './daemon/local-service.js';
-import { metricsServer } from './daemon/metrics.js';
-import type { DaemonOptions } from './daemon/options.js';
-import { pageServer } from './daemon/page.js';
-import { statusOf } from './daemon/status.js';
-import { membershipCommands } from './membership/commands.js';
-import { Membership } from './membership/membership.js';
-import { inOrder, type Part } from './parts.js';
+import { createMetricsPart } from './daemon/metrics.js';
+import type { SwarmdOptions } from './daemon/options.js';
+import { createWebUiPart } from './daemon/web-ui.js';
+import { buildLocalStatus } from './daemon/status.js';
+import { createMembershipCommands } from './membership/commands.js';
+import { HostMembership } from './membership/membership.js';
+import { composeInOrder, type LifecyclePart } from './parts.js';
 
 export class Daemon {
-  readonly #parts: Required<Part>;
+  readonly #parts: Required<LifecyclePart>;
 
   /**
    * Resumes the membership in the state directory if possible, then serves the control socket. Throws ADDRESS_IN_USE,
    * and STATE_DAMAGED for the agent's state.
    */
-  static async start(options: DaemonOptions): Promise<Daemon> {
+  static async start(options: SwarmdOptions): Promise<Daemon> {
     const daemon = new Daemon(options);
     await daemon.#parts.start();
     return daemon;
   }
 
-  private constructor(options: DaemonOptions) {
+  private constructor(options: SwarmdOptions) {
     const { dockerApi, page, version, clock } = options;
-    const faults = new Faults({ clock, onChange: () => membership.member?.describe() });
-    const membership: Membership = new Membership({
+    const faults = new FaultTracker({ clock, onChange: () => membership.member?.reportDescription() });
+    const membership: HostMembership = new HostMembership({
       ...options,
       faults,
       engineAddr: dockerApi?.engine,
       dockerSocket: dockerApi?.socket,
       apiAt: dockerApi?.at,
-      pageAt: page && publicAddress(page),
-      listeners: listenersAt({ '--api': dockerApi?.at, '--ui': page?.at, '--metrics': options.metricsAt }),
+      pageAt: page && getWebUiPublicAddress(page),
+      listeners: toOwnListeners({ '--api': dockerApi?.at, '--ui': page?.at, '--metrics': options.metricsAt }),
     });
-    const address = new AddressRestarter(membership);
-    const host: LocalNodeApi = {
-      ...membershipCommands(membership),
-      status: () => ({ version, ...statusOf(membership, address.notice) }),
+    const addressRestarter = new AddressRestarter(membership);
+    const localApi: LocalNodeApi = {
+      ...createMembershipCommands(membership),
+      status: () => ({ version, ...buildLocalStatus(membership, addressRestarter.notice) }),
       isPublished: (at) => membership.member?.isPublished(at) ?? false,
     };
-    const control = new ControlSocket(options, membership, host);
+    const controlSocket = new ControlSocket(options, membership, localApi);
 
     // Started top to bottom, stopped in reverse. To add a part, create a file in daemon/, and list it here.
-    this.#parts = inOrder([
-      dockerSocketFolders(options),
-      { stop: () => control.close() }, // stops after the membership, so open streams get a reason
+    this.#parts = composeInOrder([
+      createSocketFoldersPart(options),
+      { stop: () => controlSocket.close() }, // stops after the membership, so open streams get a reason
       membership,
-      { start: () => control.listen() }, // starts after it, so no command finds the host inactive
-      dockerApiServer(options, membership, host, control, faults),
-      metricsServer(options, membership, faults),
-      pageServer(options, membership, faults),
-      address,
+      { start: () => controlSocket.listen() }, // starts after it, so no command finds the host inactive
+      createDockerApiPart(options, membership, localApi, controlSocket, faults),
+      createMetricsPart(options, membership, faults),
+      createWebUiPart(options, membership, faults),
+      addressRestarter,
     ]);
   }
 

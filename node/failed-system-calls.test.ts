@@ -7,10 +7,10 @@ import test from 'node:test';
 import { AssertionFailure } from '../lib/assert.js';
 import { SimClock, type Clock } from '../lib/clock.js';
 import { createLog, silentLog as log } from '../lib/log.js';
-import { DiskRoom } from './disk-room.js';
-import { ownLog } from './own-log.js';
+import { DiskSpaceMonitor } from './disk-space.js';
+import { createRotatingLog } from './own-log.js';
 import type { NodeState } from './state/directory.js';
-import { AddressWatch } from './address/watch.js';
+import { AddressWatcher } from './address/watch.js';
 
 const state = { advertiseAddr: '10.0.0.5:2377', advertiseInterface: 'eth0' } as NodeState;
 const nothing = (): void => undefined;
@@ -22,14 +22,14 @@ const TIMERS: Record<string, (clock: Clock, call: () => void) => { start(): void
       call();
       return [];
     };
-    return new AddressWatch({ interfaces, clock, log, state: () => state, onMoved: nothing });
+    return new AddressWatcher({ interfaces, clock, log, state: () => state, onMoved: nothing });
   },
   'free space': (clock, call) => {
     const freeBytes = (): number => {
       call();
       return 0;
     };
-    return new DiskRoom({ folder: '/state', freeBytes, clock, log, onChange: nothing });
+    return new DiskSpaceMonitor({ folder: '/state', freeBytes, clock, log, onChange: nothing });
   },
 };
 
@@ -56,7 +56,7 @@ test('failed system calls: a log file that cannot be rotated is still written', 
   t.after(() => rmSync(dir, { recursive: true }));
   const path = join(dir, 'swarmd.log');
   mkdirSync(`${path}.1`);
-  const own = createLog('info', ownLog(path, openSync(path, 'a'), 200));
+  const own = createLog('info', createRotatingLog(path, openSync(path, 'a'), 200));
   for (let i = 0; i < 10; i++) own.info({ i }, 'a line');
   assert.match(readFileSync(path, 'utf8'), /"i":9/);
 });

@@ -10,9 +10,9 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { serveWebhook } from '../manager/routes/dns/testing/webhook.js';
-import { ResticContainer } from '../agent/backups/container.js';
-import { admit } from '../agent/engine/admission.js';
-import { newId } from '../lib/id.js';
+import { ResticContainer } from '../agent/backups/restic-container.js';
+import { admitTask } from '../agent/engine/admission.js';
+import { generateId } from '../lib/id.js';
 import { SeededRandom } from '../lib/random.js';
 import { STACK_LABEL } from '../model/labels.js';
 import type { ServiceSpecInput } from '../proto/gen/swarm/v1/ServiceSpec.js';
@@ -29,8 +29,8 @@ import { asText, controlAnswers, dockerAnswers, pageAnswers, type Answers } from
 const SEED = Number(process.env['SWARM_SEED'] ?? 1);
 const random = new SeededRandom(SEED);
 /** It is hexadecimal, so that a digest can begin with it. */
-const MARKER = Buffer.from(newId(random)).toString('hex').slice(0, 24);
-const WRONG_GUESS = newId(random);
+const MARKER = Buffer.from(generateId(random)).toString('hex').slice(0, 24);
+const WRONG_GUESS = generateId(random);
 const STACK = 'bank';
 const LABELS = { [STACK_LABEL]: STACK, pin: MARKER };
 
@@ -128,7 +128,7 @@ function specFor(name: string, { says: _, volumes = [], ...template }: Way, mark
   };
   // A marker must not make the task fail in another way.
   const fits = ({ task_template: { container_spec, ready } }: ServiceSpec): boolean => {
-    admit(container_spec, { allowed: [], apiVersion: name === 'refused' ? '1.99' : '1.41', engineVersion: '' });
+    admitTask(container_spec, { allowed: [], apiVersion: name === 'refused' ? '1.99' : '1.41', engineVersion: '' });
     return !ready || 'ready' in template;
   };
   const base = { name: `${STACK}_${name}`, labels: { [STACK_LABEL]: STACK }, task_template, volumes };

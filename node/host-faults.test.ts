@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ENGINE_RULES, type Finding } from '../host/check.js';
-import { shortcomingsOf } from './host-faults.js';
+import { ENGINE_RULES_SUBJECT, type Finding } from '../host/check.js';
+import { toShortcomings } from './host-faults.js';
 
 test('host faults: only findings that break something, and that no other rule judges, are faults', () => {
   const poor = (subject: string): Finding => ({ subject, level: 'poor', found: 'wrong', fix: 'mend' });
-  const findings = [ENGINE_RULES, 'conntrack', 'node.js', 'clock', 'disk: state'].map(poor);
+  const findings = [ENGINE_RULES_SUBJECT, 'conntrack', 'node.js', 'clock', 'disk: state'].map(poor);
   findings.push({ ...poor('disk: images'), isDamaged: true }, { ...poor('nft'), level: 'good' });
   assert.deepEqual(
-    shortcomingsOf(findings).map(({ fault }) => fault?.code),
+    toShortcomings(findings).map(({ fault }) => fault?.code),
     ['engine_rules_missing', 'host_check_failed', undefined, undefined, undefined, 'host_check_failed'],
   );
 });

@@ -6,7 +6,7 @@ import test from 'node:test';
 import { ask } from '../api/testing/api.js';
 import { must } from '../lib/assert.js';
 import { limits } from '../lib/limits.js';
-import { connectionsMax } from '../lib/open-files.js';
+import { getConnectionLimit } from '../lib/open-files.js';
 import { Host, unary, until, web } from './testing/hosts.js';
 
 const LOGS = '/services/web/logs?stdout=1';
@@ -25,7 +25,7 @@ test('log shares: the read-only socket and workers together leave administrators
   });
   await until('the worker reads', async () => (await ask(worker.dockerSocket, 'GET /services')).status === 200);
 
-  const here = Math.min(limits.log_readers_max, connectionsMax('readOnlyRequests'));
+  const here = Math.min(limits.log_readers_max, getConnectionLimit('readOnlyRequests'));
   for (let i = 0; i < limits.reader_log_requests_max; i++) {
     const socketPath = i < here ? join(manager.dir, 'read-only.sock') : worker.dockerSocket;
     const call = get({ socketPath, path: `${LOGS}&follow=1`, agent: false }).on('error', () => undefined);

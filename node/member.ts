@@ -7,31 +7,31 @@
  * Never: decides whether this host is a member; membership/ does.
  */
 import type { StopReason } from '../agent/agent.js';
-import type { Measured } from '../agent/usage/measured.js';
-import type { PublishedAt } from '../api/host.js';
+import type { NodeUsageSample } from '../agent/usage/measured.js';
+import type { HostPortBinding } from '../api/host.js';
 import type { Clock, Millis } from '../lib/clock.js';
-import { freeBytes } from '../lib/disk.js';
-import { messageOf } from '../lib/errors.js';
-import { resolvesWithin } from '../lib/within.js';
+import { readFreeBytes } from '../lib/disk.js';
+import { getErrorMessage } from '../lib/errors.js';
+import { resolvesWithin } from '../lib/timeout.js';
 import type { Manager } from '../manager/manager.js';
 import { LiveIdentity, type Identity } from '../proto/rpc/identity.js';
-import { otherManagers } from './address/known-managers.js';
-import { DiskRoom } from './disk-room.js';
-import { earlinessOf, expiryOf } from './identity/files.js';
-import { Renewal, throughManagers } from './identity/renewal.js';
+import { listOtherManagers } from './address/known-managers.js';
+import { DiskSpaceMonitor } from './disk-space.js';
+import { findNotYetValidError, findExpiredError } from './identity/files.js';
+import { CertificateRenewer, createManagerCsrSender } from './identity/renewal.js';
 import { RootReconciler } from './identity/root-reconciler.js';
 import { IdentityStore } from './identity/store.js';
 import type { KeyFile } from './keys/key-file.js';
 import { AgentHost } from './member/agent-host.js';
-import { ClockCheck } from './member/clock-check.js';
-import { CopyGuard } from './member/copy-guard.js';
+import { ClockSkewChecker } from './member/clock-check.js';
+import { CloneGuard } from './member/clone-guard.js';
 import type { MemberDependencies } from './member/dependencies.js';
-import { ManagerHost, type ManagerOrigin } from './member/manager-host.js';
-import { roleActs } from './member/role-acts.js';
+import { ManagerHost, type ManagerBootstrap } from './member/manager-host.js';
+import { createRoleActions } from './member/role-actions.js';
 import { requestDemotion } from './membership/demotion.js';
 import { RoleReconciler } from './membership/role-reconciler.js';
-import { inOrder, stoppedTogether, type Part } from './parts.js';
-import { RemoteReads } from './remote-reads.js';
+import { composeInOrder, composeStoppingTogether, type LifecyclePart } from './parts.js';
+import { RemoteReader } from './remote-reads.js';
 import type { NodeState } from './state/directory.js';
 import { NodeFile } from './state/node-file.js';
 
@@ -39,29 +39,29 @@ import { NodeFile } from './state/node-file.js';
  * How long a resumed manager delays its start so that its agent can first connect to another manager. After a daemon
  * crash, the node is marked down unless it has a session within seconds, and reading the raft log would delay that.
  */
-const AGENT_FIRST: Millis = 1_000;
+const AGENT_CONNECT_WAIT: Millis = 1_000;
 
-export class Member {
+export class SwarmMember {
   readonly identity: LiveIdentity;
   /** Reads the swarm's state through another node's manager. */
-  readonly remote: RemoteReads;
+  readonly remote: RemoteReader;
   readonly #clock: Clock;
   readonly #file: NodeFile;
   readonly #managerHost: ManagerHost;
   readonly #agentHost: AgentHost;
-  readonly #clockCheck: ClockCheck;
-  readonly #copy: CopyGuard;
+  readonly #clockCheck: ClockSkewChecker;
+  readonly #cloneGuard: CloneGuard;
   readonly #roles: RoleReconciler;
-  readonly #parts: Required<Part>;
+  readonly #parts: Required<LifecyclePart>;
 
   /** Starts all parts except a resumed manager, which opens after `commitMembership` or `finishResume`. */
   static async start(
     dependencies: MemberDependencies,
     state: NodeState,
     identity: Identity,
-    origin: ManagerOrigin = {},
-  ): Promise<Member> {
-    const member = new Member(dependencies, state, new LiveIdentity(identity), origin);
+    origin: ManagerBootstrap = {},
+  ): Promise<SwarmMember> {
+    const member = new SwarmMember(dependencies, state, new LiveIdentity(identity), origin);
     await member.#parts.start();
     return member;
   }
@@ -70,20 +70,20 @@ export class Member {
     dependencies: MemberDependencies,
     state: NodeState,
     identity: LiveIdentity,
-    origin: ManagerOrigin,
+    origin: ManagerBootstrap,
   ) {
     const { stateDir, clock, random, log } = dependencies;
     const file = new NodeFile(dependencies, state);
     const identities = new IdentityStore(stateDir, identity, origin.keys?.cipher);
-    const room: DiskRoom = new DiskRoom({
+    const diskMonitor: DiskSpaceMonitor = new DiskSpaceMonitor({
       folder: stateDir,
-      freeBytes: dependencies.freeBytes ?? freeBytes,
-      fillers: () => agentHost.agent.measured?.host.state_disk?.fillers ?? [],
+      freeBytes: dependencies.freeBytes ?? readFreeBytes,
+      fillers: () => agentHost.agent.latestUsage?.host.state_disk?.fillers ?? [],
       clock,
       log,
       onChange: () => {
-        roles.changed();
-        agentHost.agent.describe();
+        roles.handleChange();
+        agentHost.agent.sendDescription();
       },
     });
     const manager: ManagerHost = new ManagerHost({
@@ -92,64 +92,82 @@ export class Member {
       identity,
       identities,
       file,
-      room,
-      onHalted: () => roles.halted(),
-      onRemoved: () => roles.expelled(),
-      onRoots: (stored) => roots.stored(stored),
+      diskMonitor,
+      onHalted: () => roles.handleHalted(),
+      onRemoved: () => roles.handleExpelled(),
+      onRoots: (stored) => roots.handleStoredRoots(stored),
     });
-    const copy: CopyGuard = new CopyGuard({ identity, file, manager, onClosed: () => roles.changed(), log });
-    const others = throughManagers(identity, () => otherManagers(file.state));
-    const renewal: Renewal = new Renewal({
+    const cloneGuard: CloneGuard = new CloneGuard({
+      identity,
+      file,
+      manager,
+      onClosed: () => roles.handleChange(),
+      log,
+    });
+    const sendToOtherManagers = createManagerCsrSender(identity, () => listOtherManagers(file.state));
+    const renewer: CertificateRenewer = new CertificateRenewer({
       identity,
       save: (next) => identities.save(next),
       // A manager signs its own certificate, since the old one may have expired. During a demotion, it asks the others.
       send: (csr, signal) =>
-        manager.current && roles.step === 'rest' ? manager.current.renewCertificate(csr) : others(csr, signal),
+        manager.current && roles.step === 'rest'
+          ? manager.current.renewCertificate(csr)
+          : sendToOtherManagers(csr, signal),
       clock,
       random,
       log,
     });
-    const acts = roleActs({ identity, identities, renewal, file, manager, copy });
-    const roles = new RoleReconciler({ acts, faults: dependencies.faults, clock, random, log });
+    const actions = createRoleActions({ identity, identities, renewer, file, manager, cloneGuard });
+    const roles = new RoleReconciler({ actions, faults: dependencies.faults, clock, random, log });
     const roots = new RootReconciler({
       identity,
-      renew: () => renewal.now(),
+      renew: () => renewer.renewNow(),
       trust: (trusted) => identities.trust(trusted),
       clock,
       random,
       log,
     });
-    const remote: RemoteReads = new RemoteReads({
+    const remote: RemoteReader = new RemoteReader({
       identity,
       mayRead: state.mayRead ?? false,
-      absence: () => agentHost.agent.absence,
+      getDisconnectReason: () => agentHost.agent.disconnectReason,
       onConnected: dependencies.onRemoteReads,
       clock,
       log,
     });
-    const agentHost = new AgentHost({ ...dependencies, identity, file, manager, copy, room, roles, roots, remote });
-    const clockCheck = new ClockCheck({
+    const agentHost = new AgentHost({
+      ...dependencies,
       identity,
-      managers: () => otherManagers(file.state),
+      file,
+      manager,
+      cloneGuard,
+      diskMonitor,
+      roles,
+      roots,
+      remote,
+    });
+    const clockCheck = new ClockSkewChecker({
+      identity,
+      managers: () => listOtherManagers(file.state),
       hasSession: () => agentHost.hasSession,
       clock,
     });
     identity.watch(() => {
-      roles.certified();
-      agentHost.agent.describe();
+      roles.handleNewCertificate();
+      agentHost.agent.sendDescription();
     });
 
     // Started top to bottom, stopped in reverse. To add a part, create a file in member/, and list it here.
-    this.#parts = inOrder([
+    this.#parts = composeInOrder([
       file,
       manager,
       agentHost,
-      stoppedTogether([
-        renewal,
+      composeStoppingTogether([
+        renewer,
         clockCheck,
-        room,
+        diskMonitor,
         roots,
-        { stop: () => manager.cancelAdmission() },
+        { stop: () => manager.cancelJoin() },
         // Is started once node.json exists. Stops first, so that the steps interrupted next do not count as failures.
         { stop: () => roles.stop() },
       ]),
@@ -162,7 +180,7 @@ export class Member {
     this.#managerHost = manager;
     this.#agentHost = agentHost;
     this.#clockCheck = clockCheck;
-    this.#copy = copy;
+    this.#cloneGuard = cloneGuard;
     this.#roles = roles;
   }
 
@@ -178,36 +196,36 @@ export class Member {
   }
   /** Why this node does not have its desired role yet, or undefined. */
   get error(): Error | undefined {
-    if (this.isCopy) return this.#copy.reason;
-    const wrongClock = this.#clockCheck.error ?? earlinessOf(this.identity.current, this.#clock.now());
+    if (this.isCopy) return this.#cloneGuard.reason;
+    const wrongClock = this.#clockCheck.error ?? findNotYetValidError(this.identity.current, this.#clock.now());
     if (wrongClock) return wrongClock;
     if (this.#roles.error || this.state.role === 'manager') return this.#roles.error; // managers renew locally
-    return expiryOf(this.identity.current, this.#clock.now());
+    return findExpiredError(this.identity.current, this.#clock.now());
   }
   /** A notice for the node's administrator, or "". */
   get notice(): string {
     return this.#agentHost.notice;
   }
   /** The resource usage of this node and its tasks at the last measurement. */
-  get measured(): Measured | undefined {
-    return this.#agentHost.agent.measured;
+  get measured(): NodeUsageSample | undefined {
+    return this.#agentHost.agent.latestUsage;
   }
   /** Sends the node's description to the managers again, e.g. because its faults have changed. */
-  describe(): void {
-    this.#agentHost.agent.describe();
+  reportDescription(): void {
+    this.#agentHost.agent.sendDescription();
   }
-  isPublished(at: PublishedAt): boolean {
+  isPublished(at: HostPortBinding): boolean {
     return this.#agentHost.agent.isPublished(at);
   }
   /** Whether this machine is a clone: its state directory was copied, and another machine runs as this node. */
   get isCopy(): boolean {
-    return this.#copy.isCopy;
+    return this.#cloneGuard.isCopy;
   }
 
   /**
    * Writes node.json, which commits the membership, and keeps it up to date from then on. Stops all parts on failure.
    */
-  async record(): Promise<void> {
+  async commitMembership(): Promise<void> {
     try {
       await this.#file.create();
     } catch (error) {
@@ -217,30 +235,31 @@ export class Member {
     this.#roles.start();
   }
   /** For a host that was a member before. Resolves when its manager runs, or when it is known why it does not. */
-  async resumed(): Promise<void> {
-    this.#file.adopt();
-    if (this.state.role === 'manager' && otherManagers(this.state).length > 0) await this.isConnected(AGENT_FIRST);
+  async finishResume(): Promise<void> {
+    this.#file.markExisting();
+    if (this.state.role === 'manager' && listOtherManagers(this.state).length > 0)
+      await this.waitUntilConnected(AGENT_CONNECT_WAIT);
     this.#roles.start();
-    await this.#roles.until(() => this.#roles.step === 'rest' || this.#roles.error !== undefined);
+    await this.#roles.waitUntil(() => this.#roles.step === 'rest' || this.#roles.error !== undefined);
   }
 
   /** Resolves to whether a manager has accepted this node's agent within `timeout`. */
-  isConnected(timeout: Millis): Promise<boolean> {
+  waitUntilConnected(timeout: Millis): Promise<boolean> {
     return resolvesWithin(this.#clock, timeout, this.#agentHost.accepted);
   }
   /** Resolves to whether this node has become a voter of the raft group within `timeout`. */
-  isVoter(timeout: Millis): Promise<boolean> {
-    const voting = async (): Promise<void> => {
-      await this.#roles.until(() => this.manager !== undefined);
-      await this.manager?.voting();
+  waitUntilVoter(timeout: Millis): Promise<boolean> {
+    const waitForVote = async (): Promise<void> => {
+      await this.#roles.waitUntil(() => this.manager !== undefined);
+      await this.manager?.waitUntilVoter();
     };
-    return resolvesWithin(this.#clock, timeout, voting());
+    return resolvesWithin(this.#clock, timeout, waitForVote());
   }
 
   /** Adds the address of a manager that has proved to belong to this cluster. It is tried first. */
-  async learnManager(addr: string): Promise<void> {
+  async addManagerAddress(addr: string): Promise<void> {
     const saved = this.#file.update({ managers: [addr, ...this.state.managers.filter((known) => known !== addr)] });
-    this.#roles.changed();
+    this.#roles.handleChange();
     await saved;
   }
 
@@ -251,11 +270,11 @@ export class Member {
     try {
       await requestDemotion({ identity: this.identity, addrs: this.#managerHost.addresses, timeout });
     } catch (error) {
-      return messageOf(error);
+      return getErrorMessage(error);
     }
-    const done = this.#roles.until(() => this.manager === undefined);
+    const done = this.#roles.waitUntil(() => this.manager === undefined);
     if (await resolvesWithin(this.#clock, timeout, done)) return undefined;
-    return messageOf(this.error ?? `the others did not remove it within ${timeout / 1000} s`);
+    return getErrorMessage(this.error ?? `the others did not remove it within ${timeout / 1000} s`);
   }
 
   /** Stops all parts. Containers keep running. */
@@ -265,8 +284,8 @@ export class Member {
 
   /** Stops and removes this node's containers, then stops all parts. Returns the names of the networks that remain. */
   async leave(): Promise<string> {
-    const left = await this.#agentHost.agent.leave();
+    const leftovers = await this.#agentHost.agent.leave();
     await this.stop();
-    return left;
+    return leftovers;
   }
 }

@@ -5,36 +5,36 @@ import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
-import { CallServer, type CallHandlers } from '../agent/server/calls.js';
+import { NodeCallServer, type NodeCallHandlers } from '../agent/server/calls.js';
 import { NodeServer } from '../agent/server/node-server.js';
 import { FakeEngine } from '../agent/testing/volume-engine.js';
-import { surveyCalls } from '../agent/volumes/survey.js';
+import { createSurveyHandlers } from '../agent/volumes/survey.js';
 import { EngineProxy } from '../engine/proxy/proxy.js';
 import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { silentLog as log } from '../lib/log.js';
 import { localStore } from '../manager/testing/store.js';
-import { nodeCalls } from '../manager/access/tunnels/node-calls.js';
+import { createNodeCaller } from '../manager/access/tunnels/node-calls.js';
 
-async function connected(t: TestContext, handlersOf: (engine: FakeEngine) => Partial<CallHandlers>) {
+async function connected(t: TestContext, handlersOf: (engine: FakeEngine) => Partial<NodeCallHandlers>) {
   const [clock, nodeClock, fake] = [new SimClock(), new SimClock(), new FakeEngine(t)];
   const engine = new EngineProxy(fake.addr, nodeClock);
-  const calls = new CallServer(handlersOf(fake), { clock: nodeClock, log });
+  const calls = new NodeCallServer(handlersOf(fake), { clock: nodeClock, log });
   const server = new NodeServer({
-    builtImages: { asked: () => Promise.resolve() },
+    builtImages: { markRequested: () => Promise.resolve() },
     clock: nodeClock,
     engine,
     volumes: fake.copies,
     calls,
-    isTasks: () => false,
+    isTaskContainer: () => false,
     log,
   });
   const listener = createServer((socket) => server.serve(socket)).listen(0, '127.0.0.1');
   await once(listener, 'listening');
   t.after(() => [listener, server, engine].forEach((each) => each.close()));
   const dial = () => Promise.resolve(connect((listener.address() as AddressInfo).port, '127.0.0.1'));
-  return { call: nodeCalls({ dial, view: localStore(clock).view, clock }), clock, fake, server };
+  return { call: createNodeCaller({ dial, view: localStore(clock).view, clock }), clock, fake, server };
 }
 const forever = { signal: new AbortController().signal };
 
@@ -78,7 +78,7 @@ test('node calls: the work stops when the manager gives up, the node falls silen
 });
 
 test('node calls: a survey tells which volumes exist, and when their files have changed', async (t) => {
-  const { call, fake } = await connected(t, ({ copies }) => surveyCalls(copies.work, new SimClock()));
+  const { call, fake } = await connected(t, ({ copies }) => createSurveyHandlers(copies.work, new SimClock()));
   for (const Name of ['db', 'new']) await fake.copies.work.engine.create({ Name });
   const [folder, file] = [
     `${fake.folder('db')}/base`,

@@ -11,13 +11,13 @@ import { swarmError } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import { SystemRandom } from '../lib/random.js';
 import type { Visit, VisitInput } from '../proto/gen/swarm/v1/Visit.js';
-import type { TaskContainer, TaskContainers } from '../model/cluster-api.js';
+import type { TaskContainer, TaskContainerAccess } from '../model/cluster-api.js';
 import { makeCluster, makeNode } from '../proto/objects.js';
 import type { Node } from '../proto/types.js';
 import { EngineProxy } from '../engine/proxy/proxy.js';
 import { connectToPort } from '../agent/server/port.js';
 import { NodeServer } from '../agent/server/node-server.js';
-import { Volumes } from '../agent/volumes/volumes.js';
+import { VolumeArchiveService } from '../agent/volumes/volumes.js';
 import { ask, stage } from '../api/testing/api.js';
 
 const OWN = 'a'.repeat(64);
@@ -48,14 +48,14 @@ async function node(t: TestContext, containers: Record<string, object> = {}) {
   await new Promise<void>((resolve) => engine.listen(0, '127.0.0.1', resolve));
   const clock = new SystemClock();
   const engineProxy = new EngineProxy(`tcp://127.0.0.1:${(engine.address() as AddressInfo).port}`, clock);
-  const volumes = new Volumes(engineProxy.client, { clock, random: new SystemRandom(), log: silentLog });
+  const volumes = new VolumeArchiveService(engineProxy.client, { clock, random: new SystemRandom(), log: silentLog });
   const asked: string[] = [];
   const nodeServer = new NodeServer({
-    builtImages: { asked: (name) => Promise.resolve(void asked.push(name)) },
+    builtImages: { markRequested: (name) => Promise.resolve(void asked.push(name)) },
     clock,
     engine: engineProxy,
     volumes,
-    isTasks: (id) => id === OWN,
+    isTaskContainer: (id) => id === OWN,
     log: silentLog,
   });
   t.after(() => {
@@ -200,18 +200,18 @@ test('node router: programs can run in containers of other nodes as in local one
     taskId: 't2',
     nodeId: 'n2',
     node: 'h2',
-    closed: undefined,
+    refusalReason: undefined,
   };
   const find = (ref: string) => (OWN.startsWith(ref) || ref === 'web.2' ? container : undefined);
   const announced: (string | undefined)[] = [];
   const containers = {
     find,
     list: () => Promise.resolve([]),
-    node: () => undefined,
+    findNode: () => undefined,
     dial: () => Promise.resolve(far.dial()),
-    volumeClosed: () => undefined,
-    announce: ({ action, attributes }: VisitInput) => void announced.push(`${action} ${attributes?.['task']}`),
-    noteLoad: () => undefined,
+    findVolumeRefusal: () => undefined,
+    publishAuditEvent: ({ action, attributes }: VisitInput) => void announced.push(`${action} ${attributes?.['task']}`),
+    recordImageLoad: () => undefined,
     onAuditEvent: () => () => undefined,
   };
   const cluster = { containers };
@@ -240,7 +240,7 @@ test('node router: programs can run in containers of other nodes as in local one
     ['/containers/web.2/json', local.split(' ')[1], '/containers/unknown/top'],
   );
 
-  container.closed = 'it is so';
+  container.refusalReason = 'it is so';
   const refused = await ask(socket, 'POST /containers/web.2/exec', { body: '{"Cmd":["sh"]}' });
   assert.deepEqual([refused.status, /container of .*web\.2 is not allowed: it is so/.test(refused.text)], [403, true]);
   assert.equal((await ask(socket, `GET /containers/${OWN.slice(0, 12)}/top`)).status, 200, 'who looks changes nothing');
@@ -253,14 +253,14 @@ test('node router: a program that another manager started is found, since client
     [OTHER, 'n3'],
   ]);
   let tell = (_: Visit): void => assert.fail('nobody listens');
-  const containers: TaskContainers = {
+  const containers: TaskContainerAccess = {
     find: (id) => ({ ...OWN_TASK, id, nodeId: nodes.get(id) ?? 'n1' }),
     list: () => Promise.resolve([]),
-    node: () => undefined,
+    findNode: () => undefined,
     dial: (id) => (id === 'n2' ? Promise.resolve(far.dial()) : Promise.reject(new Error('it does not answer'))),
-    volumeClosed: () => undefined,
-    announce: () => undefined,
-    noteLoad: () => undefined,
+    findVolumeRefusal: () => undefined,
+    publishAuditEvent: () => undefined,
+    recordImageLoad: () => undefined,
     onAuditEvent: (listener) => {
       tell = listener;
       return () => undefined;
@@ -275,7 +275,14 @@ test('node router: a program that another manager started is found, since client
   assert.deepEqual(far.seen, [`POST /exec/${PROGRAM}/resize?h=1&w=2`]);
 });
 
-const OWN_TASK: TaskContainer = { id: OWN, task: 'web.1', taskId: 't1', nodeId: 'n1', node: 'h1', closed: undefined };
+const OWN_TASK: TaskContainer = {
+  id: OWN,
+  task: 'web.1',
+  taskId: 't1',
+  nodeId: 'n1',
+  node: 'h1',
+  refusalReason: undefined,
+};
 
 test('node router: requests about this host’s own containers go straight to its engine, even if they name the host', async (t) => {
   const dial = () => Promise.reject(new Error('nobody is called'));
@@ -285,11 +292,11 @@ test('node router: requests about this host’s own containers go straight to it
       containers: {
         find: () => OWN_TASK,
         list: () => Promise.resolve([]),
-        node: () => undefined,
+        findNode: () => undefined,
         dial,
-        volumeClosed: () => undefined,
-        announce: () => undefined,
-        noteLoad: () => undefined,
+        findVolumeRefusal: () => undefined,
+        publishAuditEvent: () => undefined,
+        recordImageLoad: () => undefined,
         onAuditEvent: () => () => undefined,
       },
     },
@@ -317,12 +324,12 @@ test('node router: `docker info` for another node shows its engine, and that it 
         ...{
           find: () => undefined,
           list: () => Promise.resolve([]),
-          node: () => found,
+          findNode: () => found,
           dial: () => Promise.resolve(far.dial()),
         },
-        volumeClosed: () => undefined,
-        announce: () => undefined,
-        noteLoad: () => undefined,
+        findVolumeRefusal: () => undefined,
+        publishAuditEvent: () => undefined,
+        recordImageLoad: () => undefined,
         onAuditEvent: () => () => undefined,
       },
     },
@@ -358,11 +365,11 @@ test('node router: a local container with the name of its task is requested from
       containers: {
         find,
         list: () => Promise.resolve([]),
-        node: () => undefined,
+        findNode: () => undefined,
         dial,
-        volumeClosed: () => undefined,
-        announce: () => undefined,
-        noteLoad: () => undefined,
+        findVolumeRefusal: () => undefined,
+        publishAuditEvent: () => undefined,
+        recordImageLoad: () => undefined,
         onAuditEvent: () => () => undefined,
       },
     },
@@ -405,15 +412,15 @@ test('node router: a local container that was run by hand takes precedence over 
     cluster: {
       containers: {
         ...{
-          find: () => ({ ...OWN_TASK, nodeId: 'n2', closed: 'it is so' }),
+          find: () => ({ ...OWN_TASK, nodeId: 'n2', refusalReason: 'it is so' }),
           list: () => Promise.resolve([]),
-          node: () => undefined,
+          findNode: () => undefined,
           dial,
         },
         ...{
-          volumeClosed: () => undefined,
-          announce: (visit: VisitInput) => void visits.push(visit),
-          noteLoad: () => undefined,
+          findVolumeRefusal: () => undefined,
+          publishAuditEvent: (visit: VisitInput) => void visits.push(visit),
+          recordImageLoad: () => undefined,
           onAuditEvent: () => () => undefined,
         },
       },
@@ -438,11 +445,11 @@ test('node router: a volume can be copied, unless access to its data is forbidde
   const containers = {
     find: () => undefined,
     list: () => Promise.resolve([]),
-    node: () => undefined,
+    findNode: () => undefined,
     dial: () => Promise.resolve(far.dial()),
-    volumeClosed: (name: string) => closed[name],
-    announce: () => undefined,
-    noteLoad: () => undefined,
+    findVolumeRefusal: (name: string) => closed[name],
+    publishAuditEvent: () => undefined,
+    recordImageLoad: () => undefined,
     onAuditEvent: () => () => undefined,
   };
   const getNode = () => Promise.resolve(makeNode({ id: 'n2', description: { hostname: 'h2' } }));

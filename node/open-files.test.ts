@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ask } from '../api/testing/api.js';
-import { dockerSocketOf, readOnlySocketOf } from '../engine/address.js';
+import { getDockerSocketPath, getReadOnlySocketPath } from '../engine/address.js';
 import { freePort } from '../lib/testing/free-port.js';
 import { Control, LocalNode } from '../proto/load.js';
 import { connect as connectRpc } from '../proto/rpc/client.js';
@@ -51,7 +51,7 @@ test('open files: silent connections to all ports and the read-only socket leave
     unary(local, 'Init', { listen_addr: `${host}:${cluster}`, advertise_addr: `${host}:${cluster}` }),
   ]);
 
-  const readOnly = readOnlySocketOf(unix);
+  const readOnly = getReadOnlySocketPath(unix);
   const ways: NetConnectOpts[] = [...[cluster, api, metrics].map((port) => ({ host, port })), { path: readOnly }];
   const open = async (way: NetConnectOpts): Promise<void> => {
     const socket = connect(way).resume();
@@ -64,7 +64,7 @@ test('open files: silent connections to all ports and the read-only socket leave
     assert.equal((await ask(readOnly, 'GET /nodes')).status, 200);
   }
 
-  assert.equal((await ask(dockerSocketOf(unix), 'GET /nodes')).status, 200);
+  assert.equal((await ask(getDockerSocketPath(unix), 'GET /nodes')).status, 200);
   assert.equal((await fetch(`http://${host}:${metrics}/metrics`)).status, 200);
   const control = connectRpc(Control, { unix });
   t.after(() => control.close());

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { createLog } from '../lib/log.js';
-import { ownLog } from './own-log.js';
+import { createRotatingLog } from './own-log.js';
 
 const MOST = 2_000;
 
@@ -12,7 +12,7 @@ test('log: its file never exceeds the limit, and the previous lines are kept in 
   const dir = mkdtempSync(join(tmpdir(), 'log-'));
   t.after(() => rmSync(dir, { recursive: true }));
   const path = join(dir, 'swarmd.log');
-  const log = createLog('info', ownLog(path, openSync(path, 'a'), MOST));
+  const log = createLog('info', createRotatingLog(path, openSync(path, 'a'), MOST));
   let largest = 0;
   for (let i = 0; i < 200; i++) {
     log.info({ i }, 'a stranger knocked');
@@ -32,7 +32,7 @@ test('log: a file that does not belong to the daemon is only appended to', (t) =
   const dir = mkdtempSync(join(tmpdir(), 'log-'));
   t.after(() => rmSync(dir, { recursive: true }));
   const path = join(dir, 'journal');
-  const log = createLog('info', ownLog(join(dir, 'swarmd.log'), openSync(path, 'a'), MOST));
+  const log = createLog('info', createRotatingLog(join(dir, 'swarmd.log'), openSync(path, 'a'), MOST));
   for (let i = 0; i < 200; i++) log.info({ i }, 'a stranger knocked');
   assert.ok(statSync(path).size > 5 * MOST);
   assert.deepEqual(readdirSync(dir), ['journal']);

@@ -6,23 +6,27 @@
 import { copyFileSync, fstatSync, ftruncateSync, rmSync, statSync } from 'node:fs';
 import type { pino } from 'pino';
 import { limits } from '../lib/limits.js';
-import { fileDestination } from '../lib/log.js';
+import { createFileDestination } from '../lib/log.js';
 import { trySystemCall } from '../lib/system-errors.js';
 
-export const LOG_NAME = 'swarmd.log';
+export const LOG_FILE_NAME = 'swarmd.log';
 
 /** Writes to `fd`, and rotates the file if `fd` is the file at `path`. */
-export function ownLog(path: string, fd: number, most = limits.log_file_bytes_max): pino.DestinationStream {
-  const destination = fileDestination(fd);
+export function createRotatingLog(
+  path: string,
+  fd: number,
+  maxBytes = limits.log_file_bytes_max,
+): pino.DestinationStream {
+  const destination = createFileDestination(fd);
   if (!isSameFile(path, fd)) return destination;
   let size = fstatSync(fd).size;
   return {
     write: (line) => {
       const bytes = Buffer.byteLength(line);
       // A failure cannot be logged from here. The file grows beyond its limit then, until the next attempt.
-      if (size > 0 && size + bytes > most)
+      if (size > 0 && size + bytes > maxBytes)
         size = trySystemCall(
-          () => turnOver(path, fd),
+          () => rotateLog(path, fd),
           () => 0,
         );
       size += bytes;
@@ -35,7 +39,7 @@ export function ownLog(path: string, fd: number, most = limits.log_file_bytes_ma
  * Copies and truncates the file instead of renaming it, since other programs may be reading it. On a full disk, the
  * older lines are lost. Returns the new size.
  */
-function turnOver(path: string, fd: number): number {
+function rotateLog(path: string, fd: number): number {
   const older = `${path}.1`;
   try {
     copyFileSync(path, older);
@@ -47,6 +51,6 @@ function turnOver(path: string, fd: number): number {
 }
 
 function isSameFile(path: string, fd: number): boolean {
-  const [there, open] = [statSync(path, { throwIfNoEntry: false }), fstatSync(fd)];
-  return there !== undefined && open.isFile() && there.dev === open.dev && there.ino === open.ino;
+  const [atPath, atFd] = [statSync(path, { throwIfNoEntry: false }), fstatSync(fd)];
+  return atPath !== undefined && atFd.isFile() && atPath.dev === atFd.dev && atPath.ino === atFd.ino;
 }

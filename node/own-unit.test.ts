@@ -3,14 +3,14 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { UNIT_MARK } from '../host/unit-resources.js';
+import { UNIT_HEADER } from '../host/unit-resources.js';
 import { silentLog } from '../lib/log.js';
 import type { RunProgram } from '../lib/systemd.js';
 import { updateOwnUnit } from './own-unit.js';
 
 /* e2e/scenarios/upgrades/upgrade.e2e.ts has a real systemd. */
 
-const OLD_UNIT = `${UNIT_MARK}\n[Service]\nExecStart=/bin/swarmd\nOOMScoreAdjust=-100\n`;
+const OLD_UNIT = `${UNIT_HEADER}\n[Service]\nExecStart=/bin/swarmd\nOOMScoreAdjust=-100\n`;
 
 /** Returns the unit's text afterwards, and the calls that have changed something. */
 async function update(t: TestContext, { text = OLD_UNIT, dropIn = '', sliceLow = '0', mainPid = 7 }) {

@@ -3,10 +3,10 @@
  * each start, because an upgrade may be carried out by an older `swarm`, or by a package manager and a reboot.
  */
 import { chmod, readFile, rename, stat, writeFile } from 'node:fs/promises';
-import { listMissingSettings, OOM_SCORE, OOM_SCORE_LINE, UNIT_MARK } from '../host/unit-resources.js';
+import { listMissingSettings, OOM_SCORE, OOM_SCORE_LINE, UNIT_HEADER } from '../host/unit-resources.js';
 import type { Log } from '../lib/log.js';
 import { setOwnOomScore } from '../lib/oom-score.js';
-import { unitProperties, type RunProgram } from '../lib/systemd.js';
+import { queryUnitProperties, type RunProgram } from '../lib/systemd.js';
 
 const SLICE = 'system.slice';
 
@@ -22,12 +22,12 @@ export interface OwnUnitOptions {
 export async function updateOwnUnit({ cgroups, pid, run, log }: OwnUnitOptions): Promise<void> {
   const name = /\/(swarmd[^/\n]*\.service)$/m.exec(cgroups)?.[1];
   if (name === undefined) return;
-  const [unit] = await unitProperties(run, [name], ['MainPID', 'FragmentPath']);
+  const [unit] = await queryUnitProperties(run, [name], ['MainPID', 'FragmentPath']);
   const path = unit?.['FragmentPath'];
   if (!path || unit['MainPID'] !== String(pid)) return;
   const lines = listMissingSettings(await runSystemctl(run, ['cat', name]));
   const text = await readFile(path, 'utf8');
-  if (!text.startsWith(UNIT_MARK)) return;
+  if (!text.startsWith(UNIT_HEADER)) return;
   if (lines.length > 0) {
     await replaceFile(path, text.replace(/^\[Service\]$/m, ['[Service]', ...lines].join('\n')));
     // A reload applies the settings of the cgroup to a running service, but not those of its process.
@@ -40,7 +40,7 @@ export async function updateOwnUnit({ cgroups, pid, run, log }: OwnUnitOptions):
 
 /** Sets MemoryLow on the parent slice too, since it caps the protection of our cgroup. Lasts until the next boot. */
 async function protectSlice(run: RunProgram, name: string): Promise<void> {
-  const [unit, slice] = await unitProperties(run, [name, SLICE], ['Slice', 'MemoryLow', 'MemoryLimit']);
+  const [unit, slice] = await queryUnitProperties(run, [name, SLICE], ['Slice', 'MemoryLow', 'MemoryLimit']);
   const bytes = unit?.['MemoryLow'] ?? '0';
   if (unit?.['Slice'] !== SLICE || bytes === '0' || slice?.['MemoryLow'] !== '0') return;
   if ((slice['MemoryLimit'] ?? 'infinity') !== 'infinity') return; // systemd would then ignore that limit

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inOrder, stoppedTogether, type Part } from './parts.js';
+import { composeInOrder, composeStoppingTogether, type LifecyclePart } from './parts.js';
 
 /** A part that takes a turn of the event loop for each call, and records the beginning and the end. */
-function recorded(name: string, events: string[]): Part {
+function recorded(name: string, events: string[]): LifecyclePart {
   const call = async (what: string): Promise<void> => {
     events.push(`${name} ${what}`);
     await new Promise(setImmediate);
@@ -14,7 +14,7 @@ function recorded(name: string, events: string[]): Part {
 
 test('parts: start one after the other, and stop in reverse with the reason', async () => {
   const events: string[] = [];
-  const parts = inOrder([recorded('a', events), {}, recorded('b', events)]);
+  const parts = composeInOrder([recorded('a', events), {}, recorded('b', events)]);
   await parts.start();
   assert.deepEqual(events.splice(0), ['a starts', 'a done', 'b starts', 'b done']);
   await parts.stop('restart');
@@ -25,14 +25,17 @@ test('parts: if one cannot start, only those before it are stopped', async () =>
   const events: string[] = [];
   const failure = new Error('the address is in use');
   const broken = { ...recorded('b', events), start: () => Promise.reject(failure) };
-  const parts = inOrder([recorded('a', events), broken, recorded('c', events)]);
+  const parts = composeInOrder([recorded('a', events), broken, recorded('c', events)]);
   await assert.rejects(async () => parts.start(), failure);
   assert.deepEqual(events, ['a starts', 'a done', 'a stops', 'a done']);
 });
 
 test('parts: a group is told to stop at once, and has ended before the part in front of it stops', async () => {
   const events: string[] = [];
-  const parts = inOrder([recorded('a', events), stoppedTogether([recorded('b', events), recorded('c', events)])]);
+  const parts = composeInOrder([
+    recorded('a', events),
+    composeStoppingTogether([recorded('b', events), recorded('c', events)]),
+  ]);
   await parts.start();
   assert.deepEqual(events.splice(0), ['a starts', 'a done', 'b starts', 'b done', 'c starts', 'c done']);
   await parts.stop();

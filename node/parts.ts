@@ -1,7 +1,7 @@
 /** A component that can be started and stopped. The daemon and a SwarmMember are each a list of such parts. */
 import type { StopReason } from '../agent/agent.js';
 
-export interface Part {
+export interface LifecyclePart {
   /** If this throws, the part must leave nothing running: its `stop` is not called. */
   start?(): Promise<void> | void;
   /** May be called more than once. */
@@ -12,8 +12,8 @@ export interface Part {
  * Combines parts into one that starts them one by one, and stops them in reverse. So a part may use all parts before
  * it. If a part cannot start, those before it are stopped.
  */
-export function inOrder(parts: readonly Part[]): Required<Part> {
-  const started: Part[] = [];
+export function composeInOrder(parts: readonly LifecyclePart[]): Required<LifecyclePart> {
+  const started: LifecyclePart[] = [];
   const stop = async (reason?: StopReason): Promise<void> => {
     for (const part of started.toReversed()) await part.stop?.(reason);
   };
@@ -35,9 +35,9 @@ export function inOrder(parts: readonly Part[]): Required<Part> {
  * Like `composeInOrder`, for loops that wait for each other, so that one can only end after another was told to stop.
  * All parts are told to stop, in reverse, before any is awaited.
  */
-export function stoppedTogether(parts: readonly Part[]): Required<Part> {
+export function composeStoppingTogether(parts: readonly LifecyclePart[]): Required<LifecyclePart> {
   return {
-    start: inOrder(parts).start,
+    start: composeInOrder(parts).start,
     stop: async (reason) => {
       await Promise.all(parts.toReversed().map(async (part) => part.stop?.(reason)));
     },

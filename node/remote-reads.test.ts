@@ -6,14 +6,14 @@ import test, { type TestContext } from 'node:test';
 import { ask } from '../api/testing/api.js';
 import { must } from '../lib/assert.js';
 import { SimClock } from '../lib/clock.js';
-import { collect } from '../lib/listing.js';
+import { collectItems } from '../lib/listing.js';
 import { silentLog } from '../lib/log.js';
 import { Control } from '../proto/load.js';
-import { asThrown, connect } from '../proto/rpc/client.js';
+import { toCallError, connect } from '../proto/rpc/client.js';
 import { LiveIdentity } from '../proto/rpc/identity.js';
 import * as local from '../proto/rpc/local-client.js';
 import { loadIdentity } from './identity/files.js';
-import { RemoteReads } from './remote-reads.js';
+import { RemoteReader } from './remote-reads.js';
 import { Host, unary, until, web } from './testing/hosts.js';
 
 const WORKERS_WORDS = /^This node is not a swarm manager\. Worker nodes can't be used/;
@@ -119,7 +119,7 @@ test('reads: managers enforce the label, whatever the worker’s daemon does', a
   const logs = control.ServiceLogs({ ref: 'web', options: { follow: true, stdout: true } });
   const ends = [watch, logs.resume()].map(
     (stream) =>
-      new Promise((resolve) => stream.on('error', (error) => resolve(asThrown(control, '', error as never).code))),
+      new Promise((resolve) => stream.on('error', (error) => resolve(toCallError(control, '', error as never).code))),
   );
   await new Promise((resolve) => watch.once('data', resolve));
   await label(undefined);
@@ -197,7 +197,7 @@ test('reads: a list may be larger than one message, on a worker and for commands
     await unary(manager.control, 'CreateService', { spec: { ...web(0).spec, name: `web-${i}`, task_template } });
   const { status, json } = await docker('GET /services');
   assert.deepEqual([status, json['length']], [200, 36]);
-  const command = local.localClient<typeof manager.control>('Control', manager.socket);
+  const command = local.createLocalClient<typeof manager.control>('Control', manager.socket);
   t.after(() => command.close());
   assert.equal((await local.unary(command, 'ListServices', {}, { timeoutMs: 300_000 })).services.length, 36);
 });
@@ -206,25 +206,25 @@ test('reads: one waits for the next session for a while, and in a long outage fa
   const { manager, label, identity } = await swarm(t);
   await label('read');
   const clock = new SimClock();
-  const remote = new RemoteReads({
+  const remote = new RemoteReader({
     identity: await identity(),
     mayRead: false,
     onConnected: () => undefined,
-    absence: () => 'all are off',
+    getDisconnectReason: () => 'all are off',
     clock,
     log: silentLog,
   });
-  t.after(() => remote.follow(undefined));
+  t.after(() => remote.setSession(undefined));
   const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
-  const list = async () => collect((await must(remote.api, 'reads').listNodes({ filters: {} }, call)).nodes);
+  const list = async () => collectItems((await must(remote.api, 'reads').listNodes({ filters: {} }, call)).nodes);
   const session = { addr: manager.addr, mayRead: true };
   assert.equal(remote.api, undefined);
 
-  remote.follow(session);
+  remote.setSession(session);
   const interrupted = list();
-  remote.follow(undefined);
+  remote.setSession(undefined);
   await clock.advance(2_000);
-  remote.follow(session);
+  remote.setSession(session);
   let nodes = 0;
   void interrupted.then((answer) => (nodes = answer.length));
   await until('the read is repeated', async () => {
@@ -232,7 +232,7 @@ test('reads: one waits for the next session for a while, and in a long outage fa
     return nodes === 2;
   });
 
-  remote.follow(undefined);
+  remote.setSession(undefined);
   const outage = { code: 'UNREACHABLE', message: 'cannot reach a manager: all are off' };
   const waiting = assert.rejects(list(), outage);
   await clock.advance(5_000);

@@ -12,13 +12,13 @@ import { startCfssl } from '../manager/testing/ca.js';
 import { updateCluster } from '../manager/testing/update-cluster.js';
 import type { ClusterSpecInput } from '../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NewRoot } from '../proto/gen/swarm/v1/NewRoot.js';
-import { rootDigest } from '../proto/join-token.js';
+import { computeRootDigest } from '../proto/join-token.js';
 import { Control } from '../proto/load.js';
-import { makeCluster, storedNode } from '../proto/objects.js';
-import { rotationProgress } from '../model/node/root-rotation.js';
+import { makeCluster, asStoredNode } from '../proto/objects.js';
+import { computeRotationProgress } from '../model/node/root-rotation.js';
 import { connect } from '../proto/rpc/client.js';
 import { LiveIdentity } from '../proto/rpc/identity.js';
-import { certificatesIn } from '../proto/rpc/roots.js';
+import { splitCertificates } from '../proto/rpc/roots.js';
 import type { Cluster } from '../proto/types.js';
 import { loadIdentity } from './identity/files.js';
 import { KeyFile } from './keys/key-file.js';
@@ -32,12 +32,12 @@ function rotate(host: Host, to: Partial<NewRoot> = {}, spec: ClusterSpecInput | 
 
 async function progress(host: Host) {
   const { nodes } = await unary(host.control, 'ListNodes', {});
-  return rotationProgress(await clusterOf(host), nodes.map(storedNode));
+  return computeRotationProgress(await clusterOf(host), nodes.map(asStoredNode));
 }
 
 const isOver = (host: Host, before: string): Promise<void> =>
   until('the old root has gone from every node', async () => {
-    const { digest, uncertified, trustful } = await progress(host);
+    const { digest, uncertified, trustingOtherRoots: trustful } = await progress(host);
     const { rotation } = (await clusterOf(host)).root_ca;
     return digest !== before && !rotation && uncertified.length + trustful.length === 0;
   });
@@ -126,7 +126,7 @@ test('root: a rotation waits for nodes that are down, survives a change of the l
   await unary(second.control, 'RemoveNode', { ref: lostId, force: true });
   await isOver(second, before);
   const { rootPem } = must(await loadIdentity(worker.stateDir), 'an identity');
-  assert.equal(certificatesIn(rootPem).length, 1);
+  assert.equal(splitCertificates(rootPem).length, 1);
 });
 
 test('root: a swarm that is restored from a backup taken during a rotation continues the rotation', async (t) => {
@@ -184,7 +184,7 @@ test('root: an external CA signs instead of the managers, until they get a root 
   assert.ok(cfssl.asked.length >= 3);
   assertEvery(cfssl.asked, (line) => ids.some((id) => line === `node by ${id}`));
   const { digest } = (await clusterOf(first)).root_ca;
-  assert.equal(digest, rootDigest(external.certificatePem));
+  assert.equal(digest, computeRootDigest(external.certificatePem));
   const late = await (await Host.make(t)).start();
   await late.joinAs('worker', second);
   const { version } = await clusterOf(first);

@@ -4,39 +4,45 @@ import { dirname, join, resolve } from 'node:path';
 import { setDefaultHighWaterMark } from 'node:stream';
 import { Command, Option } from 'commander';
 import type { StopReason } from '../agent/agent.js';
-import { SystemCommands } from '../agent/network/commands.js';
+import { SystemCommandRunner } from '../agent/network/commands.js';
 import { KernelMeter } from '../agent/usage/kernel-meter.js';
 import { DockerEngine } from '../agent/engine/docker.js';
 import { EngineInfoCache } from '../agent/engine/info-cache.js';
-import { SystemdUnit } from '../agent/engine/systemd-unit.js';
+import { SystemdEngineUnit } from '../agent/engine/systemd-unit.js';
 import { checkHost } from '../host/check.js';
-import { hostView } from '../host/view.js';
+import { createHostView } from '../host/view.js';
 import { runHelper } from '../host/run-program.js';
 import { SystemClock, type Clock } from '../lib/clock.js';
-import { isDockersSocket } from '../engine/docker-socket.js';
-import { avoidEngineSocket, DEFAULT_ENGINE, dockerSocketOf, engineOf, readOnlySocketOf } from '../engine/address.js';
-import { messageOf, SwarmError, swarmError } from '../lib/errors.js';
-import { waitForFarHosts } from '../lib/far-hosts.js';
+import { isDefaultDockerSocket } from '../engine/docker-socket.js';
+import {
+  avoidEngineSocket,
+  DEFAULT_ENGINE,
+  getDockerSocketPath,
+  findEngineInEnv,
+  getReadOnlySocketPath,
+} from '../engine/address.js';
+import { getErrorMessage, SwarmError, swarmError } from '../lib/errors.js';
+import { raiseConnectAttemptTimeout } from '../lib/connect-timeout.js';
 import { ensureFolder } from '../lib/files.js';
 import { limits } from '../lib/limits.js';
 import { createLog, LOG_LEVELS, type Log, type LogLevel } from '../lib/log.js';
 import { stopPoolingBuffers } from '../lib/own-buffers.js';
 import { SystemRandom } from '../lib/random.js';
 import { isRestartMarked } from '../host/restart-mark.js';
-import { hasSystemd, isShuttingDown, staysUp, SYSTEMD_ANSWER, systemState } from '../lib/systemd.js';
+import { hasSystemd, isShuttingDown, isSystemUp, SYSTEMD_TIMEOUT, querySystemState } from '../lib/systemd.js';
 import { BUILD } from '../lib/version.js';
-import { PAGE_FLAGS, pageSettingsOf, type PageFlags } from '../model/access/page-flags.js';
-import { ALLOW_HELP, parseAllow, type OptIn } from '../model/service/opt-ins.js';
-import { checkApiName, parseListenAddr, parseNames, type HostPort } from '../proto/rpc/address.js';
-import { interfaceAddresses } from './address/interfaces.js';
+import { WEB_UI_FLAGS, parseWebUiFlags, type WebUiFlags } from '../model/access/web-ui-flags.js';
+import { ALLOW_HELP, parseAllowFlag, type OptIn } from '../model/service/opt-ins.js';
+import { checkApiName, parseListenAddr, parseServerNames, type HostPort } from '../proto/rpc/address.js';
+import { listInterfaceAddresses } from './address/interfaces.js';
 import { Daemon } from './daemon.js';
-import { shortcomingsOf } from './host-faults.js';
-import { LOG_NAME, ownLog } from './own-log.js';
+import { toShortcomings } from './host-faults.js';
+import { LOG_FILE_NAME, createRotatingLog } from './own-log.js';
 import { updateOwnUnit } from './own-unit.js';
-import { resolvesWithin } from '../lib/within.js';
-import { PRIORITY, setOwnPriority } from './priority.js';
+import { resolvesWithin } from '../lib/timeout.js';
+import { DAEMON_PRIORITY, setOwnPriority } from './priority.js';
 
-interface Flags extends PageFlags {
+interface Flags extends WebUiFlags {
   stateDir: string;
   host: string;
   engine?: string;
@@ -65,40 +71,40 @@ const command = new Command('swarmd')
   .option('--state-dir <dir>', "folder for this host's identity and state", DEFAULT_STATE_DIR)
   .option('--host <addr>', 'local control socket', 'unix:///run/swarm/swarm.sock')
   .option('--engine <addr>', `container engine (default: $DOCKER_HOST, else ${DEFAULT_ENGINE})`)
-  .addOption(new Option('--allow <list>', ALLOW_HELP).argParser(parseAllow).default([], 'nothing'))
+  .addOption(new Option('--allow <list>', ALLOW_HELP).argParser(parseAllowFlag).default([], 'nothing'))
   .addOption(
     new Option('--api <addr>', API_HELP).argParser((text) =>
       parseListenAddr(text.replace(/^tcp:\/\//, ''), '--api', 2376),
     ),
   )
-  .addOption(new Option('--api-name <list>', API_NAME_HELP).argParser((text) => parseNames(text, '--api-name')))
+  .addOption(new Option('--api-name <list>', API_NAME_HELP).argParser((text) => parseServerNames(text, '--api-name')))
   .addOption(new Option('--metrics <addr>', METRICS_HELP).argParser((text) => parseListenAddr(text, '--metrics', 9323)))
   .addOption(new Option('--log-level <level>', 'lowest level to log').choices(LOG_LEVELS).default('info'))
   .allowExcessArguments(false)
   .action(run);
-for (const { flag, value, says } of Object.values(PAGE_FLAGS)) command.option(`${flag} <${value}>`, says);
+for (const { flag, value, says } of Object.values(WEB_UI_FLAGS)) command.option(`${flag} <${value}>`, says);
 
 /** Exits with 0 after SIGTERM or SIGINT, and with 1 if it cannot start or continue. */
 async function run(flags: Flags): Promise<void> {
   checkApiName(flags.apiName?.join(), flags.api !== undefined);
-  const page = pageSettingsOf(flags);
+  const page = parseWebUiFlags(flags);
   ensureFolder(flags.stateDir);
-  const log = createLog(flags.logLevel, ownLog(join(flags.stateDir, LOG_NAME), 2));
-  const die = (error: unknown): never => {
+  const log = createLog(flags.logLevel, createRotatingLog(join(flags.stateDir, LOG_FILE_NAME), 2));
+  const exitOnFatalError = (error: unknown): never => {
     log.fatal({ err: error, ...(error instanceof SwarmError ? { code: error.code } : {}) }, 'swarmd ends');
     process.exit(1);
   };
-  process.on('uncaughtException', die);
-  process.on('unhandledRejection', die);
+  process.on('uncaughtException', exitOnFatalError);
+  process.on('unhandledRejection', exitOnFatalError);
 
   setDefaultHighWaterMark(false, limits.stream_buffer_bytes);
   try {
-    setOwnPriority(PRIORITY);
+    setOwnPriority(DAEMON_PRIORITY);
   } catch (error) {
-    log.info({ err: messageOf(error) }, 'swarmd keeps its usual priority'); // lacks the permission
+    log.info({ err: getErrorMessage(error) }, 'swarmd keeps its usual priority'); // lacks the permission
   }
-  const socketPath = unixPath(flags.host);
-  const engine = flags.engine ?? engineOf(process.env, socketPath) ?? DEFAULT_ENGINE;
+  const socketPath = parseUnixPath(flags.host);
+  const engine = flags.engine ?? findEngineInEnv(process.env, socketPath) ?? DEFAULT_ENGINE;
   ensureFolder(dirname(socketPath), 0o755);
   avoidEngineSocket(engine, socketPath);
   process.umask(0o077); // files are private to root from here on, even in another user's folder
@@ -109,8 +115,8 @@ async function run(flags: Flags): Promise<void> {
     socketPath,
     dockerApi: {
       engine,
-      socket: dockerSocketOf(socketPath),
-      readOnlySocket: readOnlySocketOf(socketPath),
+      socket: getDockerSocketPath(socketPath),
+      readOnlySocket: getReadOnlySocketPath(socketPath),
       ...(flags.api && { at: flags.api }),
       ...(flags.apiName && { names: flags.apiName }),
     },
@@ -122,25 +128,25 @@ async function run(flags: Flags): Promise<void> {
       unit,
       infoCache: new EngineInfoCache(`${socketPath}.engine`, clock),
     }),
-    ...memoryFolders(flags.stateDir),
+    ...getRuntimeFolders(flags.stateDir),
     allowed: flags.allow,
-    commands: new SystemCommands({ clock }),
+    commands: new SystemCommandRunner({ clock }),
     meter: new KernelMeter(clock),
     shortcomings: async () => {
-      const view = hostView(runHelper, engine);
+      const view = createHostView(runHelper, engine);
       const askEngine = async (path: string): Promise<unknown> => {
         await unit?.guard();
-        return view.askEngine(path);
+        return view.fetchFromEngine(path);
       };
-      const findings = await checkHost({ ...view, askEngine }, flags.stateDir);
-      return shortcomingsOf(findings);
+      const findings = await checkHost({ ...view, fetchFromEngine: askEngine }, flags.stateDir);
+      return toShortcomings(findings);
     },
-    interfaces: interfaceAddresses,
+    interfaces: listInterfaceAddresses,
     version: BUILD,
     clock,
     random: new SystemRandom(),
     log,
-    onFatal: die,
+    onFatal: exitOnFatalError,
   });
   log.info(
     {
@@ -159,9 +165,9 @@ async function run(flags: Flags): Promise<void> {
     if (stopping) return;
     stopping = true;
     log.info({ signal }, 'swarmd stops; containers keep running');
-    void whyStopped(clock, socketPath)
+    void detectStopReason(clock, socketPath)
       .then((reason) => daemon.stop(reason))
-      .then(() => process.exit(0), die);
+      .then(() => process.exit(0), exitOnFatalError);
   };
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
@@ -170,42 +176,42 @@ async function run(flags: Flags): Promise<void> {
   try {
     await updateOwnUnit({ cgroups: readFileSync('/proc/self/cgroup', 'utf8'), pid: process.pid, run: runHelper, log });
   } catch (error) {
-    log.warn({ err: messageOf(error) }, 'cannot add resource settings to the unit');
+    log.warn({ err: getErrorMessage(error) }, 'cannot add resource settings to the unit');
   }
 }
 
 /** Finds out whether only the daemon restarts, or the host shuts down. Undefined if systemd does not tell in time. */
-async function whyStopped(clock: Clock, socketPath: string): Promise<StopReason | undefined> {
+async function detectStopReason(clock: Clock, socketPath: string): Promise<StopReason | undefined> {
   if (isRestartMarked(socketPath, process.pid)) return 'restart';
   let state = '';
-  const asked = systemState(runHelper).then((answer) => void (state = answer));
-  await resolvesWithin(clock, SYSTEMD_ANSWER, Promise.allSettled([asked])); // systemctl may fail to start
+  const query = querySystemState(runHelper).then((result) => void (state = result));
+  await resolvesWithin(clock, SYSTEMD_TIMEOUT, Promise.allSettled([query])); // systemctl may fail to start
   if (isShuttingDown(state)) return 'shutdown';
-  return staysUp(state) ? 'restart' : undefined;
+  return isSystemUp(state) ? 'restart' : undefined;
 }
 
 /** Returns undefined unless systemd runs this host, and the engine is at Docker's own socket. */
-function findEngineUnit(addr: string, clock: Clock, log: Log): SystemdUnit | undefined {
-  if (!hasSystemd() || !isDockersSocket(addr.replace('unix://', ''))) return undefined;
-  return new SystemdUnit({ addr, folder: '/run', run: runHelper, clock, log });
+function findEngineUnit(addr: string, clock: Clock, log: Log): SystemdEngineUnit | undefined {
+  if (!hasSystemd() || !isDefaultDockerSocket(addr.replace('unix://', ''))) return undefined;
+  return new SystemdEngineUnit({ addr, folder: '/run', run: runHelper, clock, log });
 }
 
 /**
  * Returns folders that are exclusive to this daemon, as its state directory is. With the default state directory they
  * are below /run, which is in memory, so no tmpfs needs to be mounted.
  */
-function memoryFolders(stateDir: string): { tasksDir: string; proxyDir: string } {
+function getRuntimeFolders(stateDir: string): { tasksDir: string; proxyDir: string } {
   if (stateDir === DEFAULT_STATE_DIR) return { tasksDir: '/run/swarm/tasks', proxyDir: '/run/swarm/proxy' };
   return { tasksDir: join(resolve(stateDir), 'run'), proxyDir: join(resolve(stateDir), 'run-proxy') };
 }
 
-function unixPath(host: string): string {
+function parseUnixPath(host: string): string {
   const path = /^unix:\/\/(\/.+)$/.exec(host)?.[1];
   if (!path) throw swarmError('INVALID_FIELD', { field: '--host', value: host, expected: 'unix:///absolute/path' });
   return path;
 }
 
-waitForFarHosts();
+raiseConnectAttemptTimeout();
 stopPoolingBuffers();
 command.parseAsync().catch((error: unknown) => {
   process.stderr.write(`swarmd: ${error instanceof Error ? error.message : String(error)}\n`);

@@ -15,8 +15,13 @@ import { limits } from '../lib/limits.js';
 import { createLog, silentLog } from '../lib/log.js';
 import { SystemRandom } from '../lib/random.js';
 import { makeCluster } from '../proto/objects.js';
-import { createRequest, generateKeys, privateKeyToPem } from '../proto/x509.js';
-import { createRoot, issue, issueForApi, type Root } from '../manager/access/ca/issue.js';
+import { createNodeCsr, generateKeys, privateKeyToPem } from '../proto/x509.js';
+import {
+  createRoot,
+  issueNodeCertificate,
+  issueApiTlsCertificate,
+  type RootCaKeyPair,
+} from '../manager/access/ca/issue.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import { TlsListener } from '../api/tls-listener.js';
 
@@ -26,7 +31,7 @@ const now = Date.now();
 /** The managers, as far as this listener uses them. */
 class Managers {
   isThere = true;
-  root: Root | undefined;
+  root: RootCaKeyPair | undefined;
 
   api = (): ClusterApi => {
     if (!this.isThere) throw swarmError('NOT_A_MANAGER', {});
@@ -46,11 +51,17 @@ class Managers {
   }
   async sign(csr: Buffer, name: string, hosts: string[] = []): Promise<string> {
     if (!this.root) await this.revoke();
-    return issueForApi(this.root as Root, csr, { name, hosts }, { now, lifetime: 86_400_000 }, random);
+    return issueApiTlsCertificate(
+      this.root as RootCaKeyPair,
+      csr,
+      { name, hosts },
+      { now, lifetime: 86_400_000 },
+      random,
+    );
   }
   async client(): Promise<{ cert: string; key: string; ca: string }> {
     const keys = await generateKeys();
-    const cert = await this.sign(Buffer.from(await createRequest(keys)), 'laptop');
+    const cert = await this.sign(Buffer.from(await createNodeCsr(keys)), 'laptop');
     return { cert, key: await privateKeyToPem(keys.privateKey), ca: this.root?.certificatePem ?? '' };
   }
 }
@@ -61,7 +72,7 @@ async function started(t: test.TestContext, managers: Managers, names = () => ['
   const options = { at: { host: '127.0.0.1', port: 0 }, cluster: managers.api, names };
   const listener = new TlsListener({ ...options, clock, log }, (made) => {
     server = made.on('request', ({ url, socket }, response) => {
-      listener.holderOf(socket as TLSSocket).then(
+      listener.authenticate(socket as TLSSocket).then(
         ({ name, role }) => response.end(url === '/holder' ? `${name} ${role}` : 'hello'),
         (error: Error) => response.writeHead(401).end(error.message),
       );
@@ -101,17 +112,17 @@ test('TLS listener: every wrong identity is refused, also in a resumed session',
   const validity = { now, lifetime: 86_400_000 };
   const certified = async (sign: (csr: Buffer) => Promise<string>) => {
     const keys = await generateKeys();
-    const cert = await sign(Buffer.from(await createRequest(keys)));
+    const cert = await sign(Buffer.from(await createNodeCsr(keys)));
     return { cert, key: await privateKeyToPem(keys.privateKey), ca };
   };
-  const [nodes, root] = [await createRoot('c', now, random), managers.root as Root];
+  const [nodes, root] = [await createRoot('c', now, random), managers.root as RootCaKeyPair];
   const ofNode = (role: 'manager' | 'worker') =>
-    certified((csr) => issue(nodes, csr, { nodeId: 'n1', clusterId: 'c', role }, validity, random));
+    certified((csr) => issueNodeCertificate(nodes, csr, { nodeId: 'n1', clusterId: 'c', role }, validity, random));
   const past = { ...validity, now: now - 3 * 86_400_000 };
   const wrong = {
     none: { ca },
     'of another swarm': { ...(await new Managers().client()), ca },
-    expired: await certified((csr) => issueForApi(root, csr, { name: 'old', hosts: [] }, past, random)),
+    expired: await certified((csr) => issueApiTlsCertificate(root, csr, { name: 'old', hosts: [] }, past, random)),
     'of a manager, as a node': await ofNode('manager'),
     'of a worker': await ofNode('worker'),
     'of a server': await certified((csr) => managers.sign(csr, 'manager', ['127.0.0.1'])),
@@ -174,8 +185,14 @@ test('TLS listener: the log reports an expired certificate', async (t) => {
   const { ask } = await started(t, managers, undefined, log);
   const keys = await generateKeys();
   const validity = { now: now - 3 * 86_400_000, lifetime: 86_400_000 };
-  const csr = Buffer.from(await createRequest(keys));
-  const cert = await issueForApi(managers.root as Root, csr, { name: 'old', hosts: [] }, validity, random);
+  const csr = Buffer.from(await createNodeCsr(keys));
+  const cert = await issueApiTlsCertificate(
+    managers.root as RootCaKeyPair,
+    csr,
+    { name: 'old', hosts: [] },
+    validity,
+    random,
+  );
   const client = { cert, key: await privateKeyToPem(keys.privateKey), ca: managers.root?.certificatePem };
   await assert.rejects(ask({ ca: client.ca }));
   assert.deepEqual(warnings, [], 'who never had one is nothing to worry about');
@@ -201,7 +218,7 @@ test('TLS listener: it opens when this host becomes a manager', async (t) => {
   const { ask, clock, listener, server } = await started(t, managers);
   assert.equal(server.listening, false);
   managers.isThere = true;
-  listener.changed();
+  listener.onManagerChanged();
   const listening = once(server, 'listening');
   await clock.advance(0);
   await listening;
@@ -281,13 +298,13 @@ test('TLS listener: it closes when this host stops being a manager, because it w
   const { ask, clock, listener, server } = await started(t, managers);
   const client = await managers.client();
   managers.isThere = false;
-  listener.changed();
+  listener.onManagerChanged();
   await clock.advance(5_000);
   assert.equal(await ask(client), 'hello', 'a manager may be away for a moment');
   await clock.advance(25_000);
   assert.equal(server.listening, false);
   managers.isThere = true;
-  listener.changed();
+  listener.onManagerChanged();
   const listening = once(server, 'listening');
   await clock.advance(0);
   await listening;

@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { SystemClock } from '../lib/clock.js';
-import { messageOf } from '../lib/errors.js';
-import { newId } from '../lib/id.js';
+import { getErrorMessage } from '../lib/errors.js';
+import { generateId } from '../lib/id.js';
 import { silentLog as log } from '../lib/log.js';
 import { SystemRandom } from '../lib/random.js';
 import { startTrialManager } from '../manager/trial.js';
@@ -24,9 +24,9 @@ import { CLUSTER_PORT } from './address/interfaces.js';
 const clock = new SystemClock();
 const random = new SystemRandom();
 
-function nodeOf({ hostname, addr, isManager, availability }: TrialHost): Node {
+function toNode({ hostname, addr, isManager, availability }: TrialHost): Node {
   return makeNode({
-    id: newId(random),
+    id: generateId(random),
     spec: { role: isManager ? 'manager' : 'worker', availability },
     description: { hostname },
     status: { state: 'ready', addr },
@@ -35,7 +35,7 @@ function nodeOf({ hostname, addr, isManager, availability }: TrialHost): Node {
 }
 
 function fail(error: unknown): void {
-  process.stderr.write(`${messageOf(error)}\n`);
+  process.stderr.write(`${getErrorMessage(error)}\n`);
   process.exitCode = 1;
   process.stdin.destroy();
 }
@@ -45,7 +45,7 @@ async function serve(): Promise<void> {
   const ended = once(process.stdin, 'close');
   const [line] = (await once(input, 'line')) as [string];
   const { addressing, hosts } = JSON.parse(line) as TrialSetup;
-  const manager = await startTrialManager({ addressing, nodes: hosts.map(nodeOf), clock, random, log, onFatal: fail });
+  const manager = await startTrialManager({ addressing, nodes: hosts.map(toNode), clock, random, log, onFatal: fail });
   const folder = mkdtempSync(join(tmpdir(), 'swarm-trial-')); // mode 0700: private to this user
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
   const socket = join(folder, 'swarm.sock');

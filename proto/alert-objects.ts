@@ -6,17 +6,17 @@ import type { IncidentInput } from './gen/swarm/v1/Incident.js';
 import type { NoticeInput } from './gen/swarm/v1/Notice.js';
 import type { SilenceInput } from './gen/swarm/v1/Silence.js';
 import type { AlertChannelInput } from './gen/swarm/v1/AlertChannel.js';
-import { codec } from './messages.js';
+import { getCodec } from './messages.js';
 import type { AlertChannel, Incident, Notice, Silence } from './types.js';
 
 export const makeIncident = (input: IncidentInput): Incident =>
-  codec<IncidentInput, Incident>('Incident').canonical({ ...input, version: input.version ?? {} });
+  getCodec<IncidentInput, Incident>('Incident').canonical({ ...input, version: input.version ?? {} });
 export const makeNotice = (input: NoticeInput): Notice =>
-  codec<NoticeInput, Notice>('Notice').canonical({ ...input, version: input.version ?? {} });
+  getCodec<NoticeInput, Notice>('Notice').canonical({ ...input, version: input.version ?? {} });
 export const makeSilence = (input: SilenceInput): Silence =>
-  codec<SilenceInput, Silence>('Silence').canonical({ ...input, version: input.version ?? {} });
+  getCodec<SilenceInput, Silence>('Silence').canonical({ ...input, version: input.version ?? {} });
 export const makeAlertChannel = (input: AlertChannelInput): AlertChannel =>
-  codec<AlertChannelInput, AlertChannel>('AlertChannel').canonical({
+  getCodec<AlertChannelInput, AlertChannel>('AlertChannel').canonical({
     ...input,
     status: input.status ?? {},
     version: input.version ?? {},

@@ -3,14 +3,14 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { fromApiJson } from './api-json-read.js';
 import { toApiJson } from './api-json.js';
-import { codec } from './messages.js';
+import { getCodec } from './messages.js';
 import { anyMessage } from './testing/arbitrary.js';
 
 const SEED = 20;
 
 for (const message of ['ServiceSpec', 'NodeSpec', 'SecretSpec', 'ConfigSpec', 'NetworkSpec']) {
   test(`api json: a ${message} is read back as it was written`, () => {
-    const messages = codec<object, object>(message);
+    const messages = getCodec<object, object>(message);
     const check = (input: object): void => {
       const before = messages.canonical(input);
       const sent = JSON.parse(JSON.stringify(toApiJson(before))) as unknown;
@@ -52,6 +52,6 @@ test('api json: a number beyond 64 bits is refused, since it would be stored as 
 });
 
 test('api json: has_driver of a volume has the name Shared, which scripts read', () => {
-  const volume = codec<object, object>('Volume').canonical({ has_driver: true });
+  const volume = getCodec<object, object>('Volume').canonical({ has_driver: true });
   assert.match(JSON.stringify(toApiJson(volume)), /"Shared":true/);
 });

@@ -4,7 +4,7 @@
  * `npm run compare:stacks` compares the result with a real engine.
  */
 
-const NAMES: Readonly<Record<string, string>> = {
+const IRREGULAR_NAMES: Readonly<Record<string, string>> = {
   id: 'ID',
   uid: 'UID',
   gid: 'GID',
@@ -33,7 +33,7 @@ const NAMES: Readonly<Record<string, string>> = {
   has_driver: 'Shared', // scripts read this name from `volume inspect`
 };
 /** Maps whose keys are user data rather than field names, and so are not converted. */
-const MAPS = new Set([
+const MAP_FIELDS = new Set([
   'labels',
   'templates',
   'local_keys',
@@ -47,10 +47,10 @@ const MAPS = new Set([
   'driver_opts',
 ]);
 /** Enumerations whose values contain dashes in the API. */
-const DASHED = new Set(['condition', 'order']);
-const ENUMS = new Set(['mode', 'rebalance', ...DASHED]);
+const DASHED_ENUMS = new Set(['condition', 'order']);
+const ENUM_FIELDS = new Set(['mode', 'rebalance', ...DASHED_ENUMS]);
 /** Prefixes of our enumeration values. protobuf needs them to tell apart the values of one scope. */
-export const PREFIX = /^(seccomp|apparmor|rebalance)_/;
+export const ENUM_PREFIX = /^(seccomp|apparmor|rebalance)_/;
 /**
  * Fields that are omitted even if they are zero, false or an empty map. Docker's API either omits them too, or lacks
  * them.
@@ -104,7 +104,7 @@ const OMITTED_AT_ZERO = new Set([
   'retry',
   'oom_kills',
 ]);
-const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
+const ZERO_VALUES: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 
 /** Internal fields, which only our own code reads. Users see the status messages that are derived from them. */
 const NEVER_SHOWN = new Set([
@@ -151,11 +151,11 @@ const NEVER_SHOWN = new Set([
  * Whether a field is left out, as with the API's "omitempty". Zero and false stay, since they
  * mean something for many fields.
  */
-function isEmpty(name: string, value: unknown): boolean {
+function shouldOmit(name: string, value: unknown): boolean {
   if (value === null || value === undefined || value === '') return true;
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length === 0;
   if (!OMITTED_AT_ZERO.has(name)) return false;
-  return ZEROS.includes(value) || (typeof value === 'object' && Object.keys(value).length === 0);
+  return ZERO_VALUES.includes(value) || (typeof value === 'object' && Object.keys(value).length === 0);
 }
 
 export function toApiJson(value: unknown): unknown {
@@ -165,25 +165,28 @@ export function toApiJson(value: unknown): unknown {
   if (isStringList(value)) return value.values;
   const fields: Record<string, unknown> = {};
   for (const [name, field] of Object.entries(value)) {
-    if (isEmpty(name, field) || NEVER_SHOWN.has(name)) continue;
-    fields[apiName(name)] = toField(name, field);
+    if (shouldOmit(name, field) || NEVER_SHOWN.has(name)) continue;
+    fields[toApiName(name)] = toApiValue(name, field);
   }
   return fields;
 }
 
 /** Like toApiJson, but keeps all top-level fields, since a template must not fail only because a field is empty. */
 export function toTemplateValue(object: object): object {
-  const blanks = Object.entries(object).filter(([name, field]) => isEmpty(name, field));
-  return Object.assign(Object.fromEntries(blanks.map(([name, field]) => [apiName(name), field])), toApiJson(object));
+  const emptyFields = Object.entries(object).filter(([name, field]) => shouldOmit(name, field));
+  return Object.assign(
+    Object.fromEntries(emptyFields.map(([name, field]) => [toApiName(name), field])),
+    toApiJson(object),
+  );
 }
 
-export const apiName = (name: string): string => NAMES[name] ?? pascal(name);
+export const toApiName = (name: string): string => IRREGULAR_NAMES[name] ?? toPascalCase(name);
 
-function toField(name: string, value: unknown): unknown {
-  if (MAPS.has(name) && !Array.isArray(value)) return value;
+function toApiValue(name: string, value: unknown): unknown {
+  if (MAP_FIELDS.has(name) && !Array.isArray(value)) return value;
   if (typeof value !== 'string') return toApiJson(value);
-  const word = ENUMS.has(name) ? value.replace(PREFIX, '') : value;
-  return DASHED.has(name) ? word.replaceAll('_', '-') : word;
+  const enumValue = ENUM_FIELDS.has(name) ? value.replace(ENUM_PREFIX, '') : value;
+  return DASHED_ENUMS.has(name) ? enumValue.replaceAll('_', '-') : enumValue;
 }
 
 /**
@@ -197,15 +200,15 @@ function isStringList(value: object): value is { values: string[] } {
 /**
  * A long list repeats the same few names thousands of times. The cache is bounded, since it never holds a user's keys.
  */
-const converted = new Map<string, string>();
+const pascalCaseCache = new Map<string, string>();
 
-function pascal(name: string): string {
-  const known = converted.get(name);
-  if (known !== undefined) return known;
-  const made = name
+function toPascalCase(name: string): string {
+  const cached = pascalCaseCache.get(name);
+  if (cached !== undefined) return cached;
+  const result = name
     .split('_')
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1))
     .join('');
-  converted.set(name, made);
-  return made;
+  pascalCaseCache.set(name, result);
+  return result;
 }

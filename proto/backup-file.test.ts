@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import test from 'node:test';
 import { hasCode } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { checkBackupSize, decodeBackup, objectsIn } from './backup-file.js';
+import { checkBackupSize, decodeBackup, readBackupObjects } from './backup-file.js';
 import { backupFile } from './testing/backup-file.js';
 
 const facts = {
@@ -18,7 +18,7 @@ test('backup file: it is read back as it was written, and its beginning is reada
   const file = await backupFile(facts, objects);
   const backup = decodeBackup(file, PATH);
   assert.deepEqual(backup.facts, { ...facts, sealed: false });
-  assert.deepEqual(Buffer.from(objectsIn(backup, PATH)), Buffer.from(objects));
+  assert.deepEqual(Buffer.from(readBackupObjects(backup, PATH)), Buffer.from(objects));
   const [first = '', ...rest] = file.toString().split('\n');
   assert.equal(first, `swarm-ts backup 1 sha256:${backup.digest}`);
   assert.equal(createHash('sha256').update(rest.join('\n')).digest('hex'), backup.digest);
@@ -29,11 +29,11 @@ test('backup file: only the unlock key opens the objects of a sealed one, but it
   assert.ok(!file.includes('all of the objects'));
   const backup = decodeBackup(file, PATH);
   assert.equal(backup.facts.sealed, true);
-  assert.deepEqual(Buffer.from(objectsIn(backup, PATH, key)), Buffer.from(objects));
-  assert.throws(() => objectsIn(backup, PATH), { code: 'BACKUP_SEALED', message: /\/backups\/monday/ });
+  assert.deepEqual(Buffer.from(readBackupObjects(backup, PATH, key)), Buffer.from(objects));
+  assert.throws(() => readBackupObjects(backup, PATH), { code: 'BACKUP_SEALED', message: /\/backups\/monday/ });
   assert.throws(
     () =>
-      objectsIn(
+      readBackupObjects(
         backup,
         PATH,
         key.map((byte) => byte + 1),

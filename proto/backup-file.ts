@@ -8,9 +8,9 @@
  * So `tail -n +2 FILE | sha256sum` verifies the digest, and `head -n 2 FILE` shows what the file is.
  */
 import { createHash } from 'node:crypto';
-import { messageOf, swarmError } from '../lib/errors.js';
+import { getErrorMessage, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { inTurns, sizeOf, type Pieces } from '../lib/pieces.js';
+import { processInTurns, countPiecesBytes, type Pieces } from '../lib/pieces.js';
 import { openSealed, sealPieces } from '../lib/seal.js';
 
 const FORMAT = 1;
@@ -20,7 +20,7 @@ const NEWLINE = 10;
 const LINE_BYTES_MAX = 4096;
 
 /** The JSON description of a backup, which can be read without decrypting its objects. */
-export interface BackupFacts {
+export interface BackupHeader {
   /** Id of the cluster. */
   readonly cluster: string;
   /** Version of swarm-ts. */
@@ -43,8 +43,8 @@ export interface BackupFacts {
   };
 }
 
-export interface Backup {
-  readonly facts: BackupFacts;
+export interface ClusterBackupFile {
+  readonly facts: BackupHeader;
   /** SHA-256, hexadecimal. */
   readonly digest: string;
   /** The encoded objects. Encrypted if `facts.sealed` is set. */
@@ -53,16 +53,16 @@ export interface Backup {
 
 /** Returns the bytes of a backup. `unlockKey` (32 bytes) seals the objects. Throws LIMIT_REACHED. */
 export async function encodeBackup(
-  facts: Omit<BackupFacts, 'sealed'>,
+  facts: Omit<BackupHeader, 'sealed'>,
   objects: Pieces,
   unlockKey?: Uint8Array,
 ): Promise<Pieces> {
-  const payload = unlockKey ? await sealPieces(unlockKey, contextOf(facts), objects) : objects;
+  const payload = unlockKey ? await sealPieces(unlockKey, getSealContext(facts), objects) : objects;
   const body = [Buffer.from(`${JSON.stringify({ ...facts, sealed: unlockKey !== undefined })}\n`), ...payload];
   const hash = createHash('sha256');
-  await inTurns(body, (part) => hash.update(part));
+  await processInTurns(body, (part) => hash.update(part));
   const file = [Buffer.from(`${MAGIC} ${FORMAT} sha256:${hash.digest('hex')}\n`), ...body];
-  checkBackupSize(sizeOf(file));
+  checkBackupSize(countPiecesBytes(file));
   return file;
 }
 
@@ -70,27 +70,32 @@ export async function encodeBackup(
  * Checks the whole file. `path` names it in errors. Throws BACKUP_FOREIGN, BACKUP_FORMAT,
  * BACKUP_DAMAGED, LIMIT_REACHED.
  */
-export function decodeBackup(file: Uint8Array, path: string): Backup {
+export function decodeBackup(file: Uint8Array, path: string): ClusterBackupFile {
   checkBackupSize(file.length);
   const bytes = Buffer.from(file.buffer, file.byteOffset, file.byteLength);
-  const [first, body] = splitLine(bytes);
-  const words = first === undefined ? null : new RegExp(`^${MAGIC} (\\d{1,9})(?: sha256:([0-9a-f]{64}))?`).exec(first);
-  const [line, format, expected] = words ?? [];
+  const [firstLine, body] = splitLine(bytes);
+  const match =
+    firstLine === undefined ? null : new RegExp(`^${MAGIC} (\\d{1,9})(?: sha256:([0-9a-f]{64}))?`).exec(firstLine);
+  const [matchedText, format, expected] = match ?? [];
   if (format === undefined) throw swarmError('BACKUP_FOREIGN', { path, detail: `it does not begin with "${MAGIC}"` });
   if (format !== String(FORMAT)) throw swarmError('BACKUP_FORMAT', { path, found: format, known: FORMAT });
-  if (expected === undefined || line !== first)
+  if (expected === undefined || matchedText !== firstLine)
     throw swarmError('BACKUP_FOREIGN', { path, detail: 'its first line is damaged' });
-  const found = createHash('sha256').update(body).digest('hex');
-  if (found !== expected) throw swarmError('BACKUP_DAMAGED', { path, found, expected });
+  const actual = createHash('sha256').update(body).digest('hex');
+  if (actual !== expected) throw swarmError('BACKUP_DAMAGED', { path, found: actual, expected });
   const [header, payload] = splitLine(body);
-  return { facts: parseFacts(header, path), digest: found, payload };
+  return { facts: parseBackupHeader(header, path), digest: actual, payload };
 }
 
 /** Returns the StoreSnapshot in a backup. Throws BACKUP_SEALED if it needs an unlock key, and BACKUP_KEY_WRONG. */
-export function objectsIn({ facts, payload }: Backup, path: string, unlockKey?: Uint8Array): Uint8Array {
+export function readBackupObjects(
+  { facts, payload }: ClusterBackupFile,
+  path: string,
+  unlockKey?: Uint8Array,
+): Uint8Array {
   if (!facts.sealed) return payload;
   if (!unlockKey) throw swarmError('BACKUP_SEALED', { path });
-  const objects = openSealed(unlockKey, contextOf(facts), payload);
+  const objects = openSealed(unlockKey, getSealContext(facts), payload);
   if (!objects) throw swarmError('BACKUP_KEY_WRONG', { path });
   return objects;
 }
@@ -102,7 +107,7 @@ export function checkBackupSize(bytes: number): void {
 }
 
 /** The additional authenticated data that binds the sealed objects to their cluster. */
-const contextOf = ({ cluster }: Pick<BackupFacts, 'cluster'>): string => `swarm-ts backup of ${cluster}`;
+const getSealContext = ({ cluster }: Pick<BackupHeader, 'cluster'>): string => `swarm-ts backup of ${cluster}`;
 
 /** Returns the first line without its newline (undefined if there is none), and the remaining bytes. */
 function splitLine(bytes: Buffer): [string | undefined, Buffer] {
@@ -111,13 +116,13 @@ function splitLine(bytes: Buffer): [string | undefined, Buffer] {
 }
 
 /** The digest was already verified, so a bad header means that the file was written that way, not damaged later. */
-function parseFacts(header: string | undefined, path: string): BackupFacts {
+function parseBackupHeader(header: string | undefined, path: string): BackupHeader {
   try {
-    const facts = JSON.parse(header ?? '') as Partial<BackupFacts> | null;
+    const facts = JSON.parse(header ?? '') as Partial<BackupHeader> | null;
     if (typeof facts?.cluster === 'string' && typeof facts.index === 'number' && facts.contents)
-      return facts as BackupFacts;
+      return facts as BackupHeader;
   } catch (error) {
-    throw swarmError('BACKUP_FOREIGN', { path, detail: `its second line cannot be read: ${messageOf(error)}` });
+    throw swarmError('BACKUP_FOREIGN', { path, detail: `its second line cannot be read: ${getErrorMessage(error)}` });
   }
   throw swarmError('BACKUP_FOREIGN', { path, detail: 'its second line does not list its contents' });
 }

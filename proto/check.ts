@@ -4,7 +4,7 @@
  */
 import { isIP } from 'node:net';
 
-export interface Fault {
+export interface FieldViolation {
   /** Path of the field, such as "containers.mac". */
   field: string;
   /** The start of the value, on one line. */
@@ -13,31 +13,31 @@ export interface Fault {
 }
 
 /** Returns what is wrong with a value, or undefined if it is valid. */
-export type Check<T> = (value: T, field: string) => Fault | undefined;
+export type FieldCheck<T> = (value: T, field: string) => FieldViolation | undefined;
 
-const SHOWN_MAX = 64;
+const DISPLAY_CHARS_MAX = 64;
 
 /** Formats a value for logs and errors: truncated, without control characters or broken surrogate pairs. */
-export function shown(value: unknown): string {
+export function formatForDisplay(value: unknown): string {
   const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? String(value));
-  const plain = text.slice(0, SHOWN_MAX).replace(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu, '?');
-  return text.length > SHOWN_MAX ? `${plain}…` : plain;
+  const printable = text.slice(0, DISPLAY_CHARS_MAX).replace(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu, '?');
+  return text.length > DISPLAY_CHARS_MAX ? `${printable}…` : printable;
 }
 
 export const rule =
-  <T>(expected: string, holds: (value: T) => boolean): Check<T> =>
+  <T>(expected: string, isValid: (value: T) => boolean): FieldCheck<T> =>
   (value, field) =>
-    holds(value) ? undefined : { field, value: shown(value), expected };
+    isValid(value) ? undefined : { field, value: formatForDisplay(value), expected };
 
 /** For values that are always valid, such as booleans. */
-export const anything: Check<unknown> = () => undefined;
+export const anything: FieldCheck<unknown> = () => undefined;
 
-export function fields<M extends object>(checks: { readonly [F in keyof M]-?: Check<M[F]> }): Check<M> {
+export function fields<M extends object>(checks: { readonly [F in keyof M]-?: FieldCheck<M[F]> }): FieldCheck<M> {
   const names = Object.keys(checks) as (keyof M & string)[];
   return (value, field) => {
     for (const name of names) {
-      const fault = checks[name](value[name], field === '' ? name : `${field}.${name}`);
-      if (fault) return fault;
+      const violation = checks[name](value[name], field === '' ? name : `${field}.${name}`);
+      if (violation) return violation;
     }
     return undefined;
   };
@@ -45,40 +45,40 @@ export function fields<M extends object>(checks: { readonly [F in keyof M]-?: Ch
 
 /** Checks a message that may be missing. */
 export const optional =
-  <M>(check: Check<M>): Check<M | null | undefined> =>
+  <M>(check: FieldCheck<M>): FieldCheck<M | null | undefined> =>
   (value, field) =>
     value === null || value === undefined ? undefined : check(value, field);
 
 export const list =
-  <T>(check: Check<T>, most: number): Check<readonly T[]> =>
+  <T>(check: FieldCheck<T>, max: number): FieldCheck<readonly T[]> =>
   (values, field) => {
-    if (values.length > most) return { field, value: `${values.length} of them`, expected: `${most} at most` };
+    if (values.length > max) return { field, value: `${values.length} of them`, expected: `${max} at most` };
     for (const value of values) {
-      const fault = check(value, field);
-      if (fault) return fault;
+      const violation = check(value, field);
+      if (violation) return violation;
     }
     return undefined;
   };
 
-export const oneOf = (words: readonly string[]): Check<string> =>
-  rule(`one of ${words.join(', ')}`, (word) => words.includes(word));
+export const oneOf = (allowed: readonly string[]): FieldCheck<string> =>
+  rule(`one of ${allowed.join(', ')}`, (value) => allowed.includes(value));
 
-export const whole = (least: number, most: number): Check<number> =>
-  rule(`a whole number from ${least} to ${most}`, (n) => Number.isSafeInteger(n) && n >= least && n <= most);
+export const integerBetween = (min: number, max: number): FieldCheck<number> =>
+  rule(`a whole number from ${min} to ${max}`, (n) => Number.isSafeInteger(n) && n >= min && n <= max);
 
 /** Any text of at most `max` bytes. */
-export const bytes = (most: number): Check<string> =>
-  rule(`${most} bytes at most`, (text) => Buffer.byteLength(text) <= most);
+export const textUpTo = (max: number): FieldCheck<string> =>
+  rule(`${max} bytes at most`, (text) => Buffer.byteLength(text) <= max);
 
 /** Text on one line, of at most `max` bytes. */
-export const plainText = (most: number): Check<string> =>
+export const plainText = (max: number): FieldCheck<string> =>
   rule(
-    `text of ${most} bytes at most, without control characters`,
-    (text) => !/\p{Cc}/u.test(text) && Buffer.byteLength(text) <= most,
+    `text of ${max} bytes at most, without control characters`,
+    (text) => !/\p{Cc}/u.test(text) && Buffer.byteLength(text) <= max,
   );
 
 export const orEmpty =
-  (check: Check<string>): Check<string> =>
+  (check: FieldCheck<string>): FieldCheck<string> =>
   (text, field) =>
     text === '' ? undefined : check(text, field);
 
@@ -88,8 +88,8 @@ export const address = rule('an IP address without a zone', isAddress);
 export const ipv4 = rule('an IPv4 address', (text: string) => isIP(text) === 4);
 
 export const subnet = rule('a subnet, as in 10.0.1.0/24', (text: string) => {
-  const [, at = '', prefix] = /^([^/]+)\/(\d{1,3})$/.exec(text) ?? [];
-  return isAddress(at) && Number(prefix) <= (isIP(at) === 4 ? 32 : 128);
+  const [, host = '', prefix] = /^([^/]+)\/(\d{1,3})$/.exec(text) ?? [];
+  return isAddress(host) && Number(prefix) <= (isIP(host) === 4 ? 32 : 128);
 });
 
 /** A unicast MAC address. The lowest bit of the first byte would mark it as multicast (IEEE 802). */

@@ -8,42 +8,42 @@
 import protobuf from 'protobufjs/minimal.js';
 import { must } from '../lib/assert.js';
 import { blanks } from './gen/blanks.js';
-import { wellFormed, type Kind, type Reader, type Writer } from './wire.js';
+import { toWellFormed, type ValueCodec, type ProtoReader, type ProtoWriter } from './wire.js';
 
 /** A field of a message. */
-export interface Row {
+export interface FieldCodec {
   name: string;
   id: number;
-  kind: Kind;
+  kind: ValueCodec;
   /** Maps have strings as keys. */
   rule: 'one' | 'list' | 'map';
   /** Whether readers can distinguish an empty value from a missing one. */
   isOptional: boolean;
 }
 
-type Plain = Record<string, unknown>;
+type PlainObject = Record<string, unknown>;
 
 /** The protobuf wire type of values that are prefixed with their length. */
-export const SIZED = 2;
-const tagOf = (id: number, wire: number): number => (id << 3) | wire;
+export const LENGTH_DELIMITED = 2;
+const makeTag = (id: number, wire: number): number => (id << 3) | wire;
 /** Numbers of the two fields in a map's entry. */
-const KEY = 1;
-const VALUE = 2;
+const MAP_KEY_ID = 1;
+const MAP_VALUE_ID = 2;
 
-export class MessageKind implements Kind {
-  readonly wire = SIZED;
-  readonly blank = null;
+export class MessageCodec implements ValueCodec {
+  readonly wire = LENGTH_DELIMITED;
+  readonly defaultValue = null;
   readonly #name: string;
   readonly #makeBlank: () => object;
-  readonly #makeRows: () => readonly Row[];
-  #rows: readonly Row[] | undefined;
-  readonly #byId: (Row | undefined)[] = [];
+  readonly #makeFields: () => readonly FieldCodec[];
+  #cachedFields: readonly FieldCodec[] | undefined;
+  readonly #byId: (FieldCodec | undefined)[] = [];
 
   /** `makeFields` is called lazily: a CLI command needs only a few message types, and its startup time matters. */
-  constructor(name: string, makeRows: () => readonly Row[]) {
+  constructor(name: string, makeFields: () => readonly FieldCodec[]) {
     this.#name = name;
     this.#makeBlank = must(blanks[name], `message ${name}`);
-    this.#makeRows = makeRows;
+    this.#makeFields = makeFields;
   }
 
   encode(input: object): Buffer {
@@ -56,125 +56,126 @@ export class MessageKind implements Kind {
     return this.#readFields(reader, reader.len);
   }
 
-  said(input: unknown): unknown {
+  toWireValue(input: unknown): unknown {
     return input;
   }
-  write(writer: Writer, input: unknown): void {
+  write(writer: ProtoWriter, input: unknown): void {
     writer.fork();
     this.#writeFields(writer, input);
     writer.ldelim();
   }
-  read(reader: Reader): object {
-    return this.#readFields(reader, endOf(reader));
+  read(reader: ProtoReader): object {
+    return this.#readFields(reader, readValueEnd(reader));
   }
-  seen(input: unknown): object {
-    const message = this.#makeBlank() as Plain;
-    const given = plain(input, this.#name);
-    for (const { name, kind, rule } of this.#table) {
-      const value = given[name];
+  normalize(input: unknown): object {
+    const message = this.#makeBlank() as PlainObject;
+    const source = expectObject(input, this.#name);
+    for (const { name, kind, rule } of this.#fields) {
+      const value = source[name];
       if (value === undefined || value === null) continue;
       if (rule === 'one') {
-        const seen = kind.seen(value);
-        if (seen !== undefined) message[name] = seen;
+        const normalized = kind.normalize(value);
+        if (normalized !== undefined) message[name] = normalized;
       } else if (rule === 'list') {
-        message[name] = list(value, name).map((each) => kind.seen(each) ?? kind.blank);
+        message[name] = expectArray(value, name).map((item) => kind.normalize(item) ?? kind.defaultValue);
       } else {
-        const entries = message[name] as Plain;
-        for (const [key, each] of Object.entries(plain(value, name)))
-          put(entries, wellFormed(key), kind.seen(each) ?? kind.blank);
+        const entries = message[name] as PlainObject;
+        for (const [key, item] of Object.entries(expectObject(value, name)))
+          setEntry(entries, toWellFormed(key), kind.normalize(item) ?? kind.defaultValue);
       }
     }
     return message;
   }
 
-  #writeFields(writer: Writer, input: unknown): void {
-    const given = plain(input, this.#name);
-    for (const row of this.#table) {
-      const value = given[row.name];
+  #writeFields(writer: ProtoWriter, input: unknown): void {
+    const source = expectObject(input, this.#name);
+    for (const field of this.#fields) {
+      const value = source[field.name];
       if (value === undefined || value === null) continue;
-      if (row.rule === 'one') writeOne(writer, row, value);
-      else if (row.rule === 'list') writeList(writer, row, list(value, row.name));
-      else writeMap(writer, row, plain(value, row.name));
+      if (field.rule === 'one') writeOne(writer, field, value);
+      else if (field.rule === 'list') writeList(writer, field, expectArray(value, field.name));
+      else writeMap(writer, field, expectObject(value, field.name));
     }
   }
-  #readFields(reader: Reader, end: number): object {
-    const message = this.#makeBlank() as Plain;
-    const rows = this.#table && this.#byId;
+  #readFields(reader: ProtoReader, end: number): object {
+    const message = this.#makeBlank() as PlainObject;
+    const fieldsById = this.#fields && this.#byId;
     while (reader.pos < end) {
       const tag = reader.uint32();
-      const [row, wire] = [rows[tag >>> 3], tag & 7];
-      if (!row) reader.skipType(wire);
-      else if (row.rule === 'one') message[row.name] = row.kind.read(reader);
-      else if (row.rule === 'list') readList(reader, wire, row.kind, message[row.name] as unknown[]);
-      else readEntry(reader, row.kind, message[row.name] as Plain);
+      const [field, wire] = [fieldsById[tag >>> 3], tag & 7];
+      if (!field) reader.skipType(wire);
+      else if (field.rule === 'one') message[field.name] = field.kind.read(reader);
+      else if (field.rule === 'list') readList(reader, wire, field.kind, message[field.name] as unknown[]);
+      else readEntry(reader, field.kind, message[field.name] as PlainObject);
     }
     return message;
   }
 
-  get #table(): readonly Row[] {
-    if (this.#rows) return this.#rows;
-    this.#rows = this.#makeRows();
-    for (const row of this.#rows) this.#byId[row.id] = row;
-    return this.#rows;
+  get #fields(): readonly FieldCodec[] {
+    if (this.#cachedFields) return this.#cachedFields;
+    this.#cachedFields = this.#makeFields();
+    for (const field of this.#cachedFields) this.#byId[field.id] = field;
+    return this.#cachedFields;
   }
 }
 
-function writeOne(writer: Writer, { id, kind, isOptional }: Row, value: unknown): void {
-  const said = kind.said(value);
+function writeOne(writer: ProtoWriter, { id, kind, isOptional }: FieldCodec, value: unknown): void {
+  const wireValue = kind.toWireValue(value);
   // Readers assume '', 0 or false for a missing field, so these values are not written.
-  if (said === undefined || (!said && !isOptional)) return;
-  kind.write(writer.uint32(tagOf(id, kind.wire)), said);
+  if (wireValue === undefined || (!wireValue && !isOptional)) return;
+  kind.write(writer.uint32(makeTag(id, kind.wire)), wireValue);
 }
 
-function writeList(writer: Writer, { id, kind }: Row, values: readonly unknown[]): void {
+function writeList(writer: ProtoWriter, { id, kind }: FieldCodec, values: readonly unknown[]): void {
   if (values.length === 0) return;
-  const isPacked = kind.wire !== SIZED;
-  if (isPacked) writer.uint32(tagOf(id, SIZED)).fork();
-  for (const value of values) kind.write(isPacked ? writer : writer.uint32(tagOf(id, SIZED)), kind.said(value) ?? 0);
+  const isPacked = kind.wire !== LENGTH_DELIMITED;
+  if (isPacked) writer.uint32(makeTag(id, LENGTH_DELIMITED)).fork();
+  for (const value of values)
+    kind.write(isPacked ? writer : writer.uint32(makeTag(id, LENGTH_DELIMITED)), kind.toWireValue(value) ?? 0);
   if (isPacked) writer.ldelim();
 }
-function readList(reader: Reader, wire: number, kind: Kind, values: unknown[]): void {
-  if (wire !== SIZED || kind.wire === SIZED) return void values.push(kind.read(reader));
-  for (const end = endOf(reader); reader.pos < end;) values.push(kind.read(reader));
+function readList(reader: ProtoReader, wire: number, kind: ValueCodec, values: unknown[]): void {
+  if (wire !== LENGTH_DELIMITED || kind.wire === LENGTH_DELIMITED) return void values.push(kind.read(reader));
+  for (const end = readValueEnd(reader); reader.pos < end;) values.push(kind.read(reader));
 }
 
-function writeMap(writer: Writer, { id, kind }: Row, entries: Plain): void {
+function writeMap(writer: ProtoWriter, { id, kind }: FieldCodec, entries: PlainObject): void {
   for (const key of Object.keys(entries)) {
-    writer.uint32(tagOf(id, SIZED)).fork();
-    writer.uint32(tagOf(KEY, SIZED)).string(wellFormed(key));
-    kind.write(writer.uint32(tagOf(VALUE, kind.wire)), kind.said(entries[key]));
+    writer.uint32(makeTag(id, LENGTH_DELIMITED)).fork();
+    writer.uint32(makeTag(MAP_KEY_ID, LENGTH_DELIMITED)).string(toWellFormed(key));
+    kind.write(writer.uint32(makeTag(MAP_VALUE_ID, kind.wire)), kind.toWireValue(entries[key]));
     writer.ldelim();
   }
 }
-function readEntry(reader: Reader, kind: Kind, entries: Plain): void {
+function readEntry(reader: ProtoReader, kind: ValueCodec, entries: PlainObject): void {
   let key = '';
-  let value = kind.blank;
-  for (const end = endOf(reader); reader.pos < end;) {
+  let value = kind.defaultValue;
+  for (const end = readValueEnd(reader); reader.pos < end;) {
     const tag = reader.uint32();
-    if (tag >>> 3 === KEY) key = reader.string();
-    else if (tag >>> 3 === VALUE) value = kind.read(reader);
+    if (tag >>> 3 === MAP_KEY_ID) key = reader.string();
+    else if (tag >>> 3 === MAP_VALUE_ID) value = kind.read(reader);
     else reader.skipType(tag & 7);
   }
-  put(entries, key, value);
+  setEntry(entries, key, value);
 }
 
 /** Sets a field. Users may choose the key "__proto__", which an assignment would not store. */
-function put(entries: Plain, key: string, value: unknown): void {
+function setEntry(entries: PlainObject, key: string, value: unknown): void {
   if (key !== '__proto__') entries[key] = value;
   else Object.defineProperty(entries, key, { value, enumerable: true, configurable: true, writable: true });
 }
 
 /** Reads a length prefix, and returns the position at which the value ends. */
-export function endOf(reader: Reader): number {
+export function readValueEnd(reader: ProtoReader): number {
   const length = reader.uint32();
   return reader.pos + length;
 }
 
-function plain(value: unknown, what: string): Plain {
-  if (typeof value === 'object' && value !== null) return value as Plain;
-  throw new TypeError(`${what}: object expected`);
+function expectObject(value: unknown, name: string): PlainObject {
+  if (typeof value === 'object' && value !== null) return value as PlainObject;
+  throw new TypeError(`${name}: object expected`);
 }
-function list(value: unknown, what: string): unknown[] {
+function expectArray(value: unknown, name: string): unknown[] {
   if (Array.isArray(value)) return value as unknown[];
-  throw new TypeError(`${what}: array expected`);
+  throw new TypeError(`${name}: array expected`);
 }

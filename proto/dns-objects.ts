@@ -1,10 +1,10 @@
 /** Builds the objects of dns.proto from partial input, with defaults for all missing fields (as in objects.ts). */
-import { codec } from './messages.js';
+import { getCodec } from './messages.js';
 import type { DnsZoneInput } from './gen/swarm/v1/DnsZone.js';
 import type { DnsZone } from './types.js';
 
 export const makeDnsZone = (input: DnsZoneInput): DnsZone =>
-  codec<DnsZoneInput, DnsZone>('DnsZone').canonical({
+  getCodec<DnsZoneInput, DnsZone>('DnsZone').canonical({
     version: {},
     status: {},
     ...input,

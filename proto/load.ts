@@ -11,7 +11,7 @@ import type { ProtoGrpcType as RelayTypes } from './gen/relay.js';
 import type { ProtoGrpcType as TimelineTypes } from './gen/timeline.js';
 import type { ProtoGrpcType as TunnelTypes } from './gen/tunnel.js';
 import type { ProtoGrpcType as UsageTypes } from './gen/usage.js';
-import { codec, methodPath, methodsOf } from './messages.js';
+import { getCodec, formatMethodPath, getServiceMethods } from './messages.js';
 
 type Services = CaTypes['swarm']['v1'] &
   ChannelTypes['swarm']['v1'] &
@@ -25,25 +25,25 @@ type Services = CaTypes['swarm']['v1'] &
   TunnelTypes['swarm']['v1'] &
   UsageTypes['swarm']['v1'];
 
-export const Control = load('Control');
-export const Dispatcher = load('Dispatcher');
-export const Filesets = load('Filesets');
-export const NodeCa = load('NodeCa');
-export const LocalNode = load('LocalNode');
-export const Membership = load('Membership');
-export const Outages = load('Outages');
-export const Raft = load('Raft');
-export const Relay = load('Relay');
-export const TimelineCopies = load('TimelineCopies');
-export const Tunnels = load('Tunnels');
-export const UsageCopies = load('UsageCopies');
+export const Control = loadService('Control');
+export const Dispatcher = loadService('Dispatcher');
+export const Filesets = loadService('Filesets');
+export const NodeCa = loadService('NodeCa');
+export const LocalNode = loadService('LocalNode');
+export const Membership = loadService('Membership');
+export const Outages = loadService('Outages');
+export const Raft = loadService('Raft');
+export const Relay = loadService('Relay');
+export const TimelineCopies = loadService('TimelineCopies');
+export const Tunnels = loadService('Tunnels');
+export const UsageCopies = loadService('UsageCopies');
 
-function load<Name extends keyof Services>(name: Name): Services[Name] {
-  const methods = Object.entries(methodsOf(name)).map(([method, definition]) => {
-    const request = codec(definition.requestType);
-    const response = codec(definition.responseType);
-    const made: MethodDefinition<object, object> = {
-      path: methodPath(name, method),
+function loadService<Name extends keyof Services>(name: Name): Services[Name] {
+  const methods = Object.entries(getServiceMethods(name)).map(([method, definition]) => {
+    const request = getCodec(definition.requestType);
+    const response = getCodec(definition.responseType);
+    const methodDefinition: MethodDefinition<object, object> = {
+      path: formatMethodPath(name, method),
       requestStream: definition.requestStream ?? false,
       responseStream: definition.responseStream ?? false,
       requestSerialize: (message) => request.encode(message),
@@ -52,7 +52,7 @@ function load<Name extends keyof Services>(name: Name): Services[Name] {
       responseSerialize: (message) => (Buffer.isBuffer(message) ? message : response.encode(message)),
       responseDeserialize: (bytes) => response.decode(bytes),
     };
-    return [method, made] as const;
+    return [method, methodDefinition] as const;
   });
   return makeClientConstructor(Object.fromEntries(methods), name) as unknown as Services[Name];
 }

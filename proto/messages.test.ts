@@ -6,7 +6,7 @@ import { blanks } from './gen/blanks.js';
 import { schema } from './gen/schema.js';
 import type { Cluster, ClusterInput } from './gen/swarm/v1/Cluster.js';
 import type { ServiceSpec, ServiceSpecInput } from './gen/swarm/v1/ServiceSpec.js';
-import { codec } from './messages.js';
+import { getCodec } from './messages.js';
 import { anyMessage } from './testing/arbitrary.js';
 
 const SEED = 21;
@@ -30,7 +30,7 @@ test('protobufjs reads what we write, and we read what it writes', () => {
     const check = (input: object): void => {
       const theirs = type.encode(type.fromObject(input)).finish();
       const expected = read(theirs);
-      const ours = codec(name);
+      const ours = getCodec(name);
       assert.deepEqual(read(ours.encode(input)), expected);
       assert.deepEqual(ours.decode(theirs), expected);
       assert.deepEqual(ours.canonical(input), expected);
@@ -42,7 +42,7 @@ test('protobufjs reads what we write, and we read what it writes', () => {
 });
 
 test('unusual keys and invalid characters of users are read as they will be stored', () => {
-  const specs = codec<ServiceSpecInput, ServiceSpec>('ServiceSpec');
+  const specs = getCodec<ServiceSpecInput, ServiceSpec>('ServiceSpec');
   const text = '{"__proto__": "a", "": "b", "half \\ud800": "\\udc00 a character"}';
   const labels = JSON.parse(text) as Record<string, string>;
   const spec = specs.canonical({ labels });
@@ -59,13 +59,13 @@ test('messages of a newer version may have unknown fields and enumeration values
   const spec = newer.lookupType('swarm.v1.NodeSpec').add(new protobuf.Field('mood', 500, 'string'));
   newer.lookupEnum('swarm.v1.NodeSpec.Role').add('observer', 77);
   const bytes = spec.encode(spec.fromObject({ name: 'h1', mood: 'good', role: 'observer' })).finish();
-  const read = codec<object, object>('NodeSpec').decode(bytes);
-  assert.deepEqual(read, codec<object, object>('NodeSpec').canonical({ name: 'h1', role: 77 }));
+  const read = getCodec<object, object>('NodeSpec').decode(bytes);
+  assert.deepEqual(read, getCodec<object, object>('NodeSpec').canonical({ name: 'h1', role: 77 }));
   assert.equal('role' in read && read.role, 77);
 });
 
 test('bytes are Buffers, whatever kind of array a message was read from', () => {
-  const clusters = codec<ClusterInput, Cluster>('Cluster');
+  const clusters = getCodec<ClusterInput, Cluster>('Cluster');
   const encoded = clusters.encode({ root_ca: { certificate: Buffer.from('PEM') } });
   const within = new Uint8Array([0, ...encoded, 0]).subarray(1, 1 + encoded.length); // as a database returns it
   for (const bytes of [encoded, new Uint8Array(encoded), within]) {

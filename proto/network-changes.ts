@@ -1,7 +1,7 @@
 /** NetworkChanges are the updates and removals of network records that a manager sends to a node. */
 import type { NetworkChanges } from './gen/swarm/v1/NetworkChanges.js';
 
-export const noNetworkChanges = (): NetworkChanges => ({
+export const createEmptyNetworkChanges = (): NetworkChanges => ({
   update_networks: [],
   remove_networks: [],
   update_endpoints: [],
@@ -25,7 +25,7 @@ export const noNetworkChanges = (): NetworkChanges => ({
 });
 
 /** Merges the parts in which a full set of records was sent. Each record occurs in only one part. */
-export function joinedNetworkChanges(parts: readonly NetworkChanges[]): NetworkChanges {
+export function mergeNetworkChanges(parts: readonly NetworkChanges[]): NetworkChanges {
   return {
     update_networks: parts.flatMap((part) => part.update_networks),
     remove_networks: parts.flatMap((part) => part.remove_networks),

@@ -17,10 +17,10 @@ import {
   oneOf,
   orEmpty,
   subnet,
-  whole,
+  integerBetween,
   wireguardKey,
-  type Check,
-  type Fault,
+  type FieldCheck,
+  type FieldViolation,
 } from './check.js';
 import type { IpamConfig } from './gen/swarm/v1/IpamConfig.js';
 import type { NetworkEndpoint } from './gen/swarm/v1/NetworkEndpoint.js';
@@ -39,18 +39,18 @@ export interface NetworkRecordKinds {
 export type NetworkRecordKind = keyof NetworkRecordKinds;
 
 const VNI_MAX = 2 ** 24 - 1;
-const port = whole(1, 65_535);
+const port = integerBetween(1, 65_535);
 /** At most one address of each family. */
 const addresses = list(address, 2);
 const names = list(name, limits.network_aliases_max);
 
-const ipam: Check<IpamConfig> = fields<IpamConfig>({ subnet, ip_range: anything, gateway: address });
+const ipam: FieldCheck<IpamConfig> = fields<IpamConfig>({ subnet, ip_range: anything, gateway: address });
 
-const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> } = {
+const checks: { readonly [K in NetworkRecordKind]: FieldCheck<NetworkRecordKinds[K]> } = {
   network: fields<NodeNetwork>({
     id,
     name,
-    vni: whole(1, VNI_MAX),
+    vni: integerBetween(1, VNI_MAX),
     ipam: list(ipam, 2),
     internal: anything,
     attachable: anything,
@@ -115,9 +115,9 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
 };
 
 /** Returns the first invalid field of a record, or undefined if it is valid. */
-export function networkRecordFault<K extends NetworkRecordKind>(
+export function validateNetworkRecord<K extends NetworkRecordKind>(
   kind: K,
   record: NetworkRecordKinds[K],
-): Fault | undefined {
+): FieldViolation | undefined {
   return checks[kind](record, '');
 }

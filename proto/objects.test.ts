@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { sameMessage } from './objects.js';
+import { isSameMessage } from './objects.js';
 
 test('sameMessage agrees with isDeepStrictEqual', () => {
   const values = (): unknown[] => [
@@ -17,5 +17,5 @@ test('sameMessage agrees with isDeepStrictEqual', () => {
     ],
   ];
   for (const a of values())
-    for (const b of values()) assert.equal(sameMessage({ a }, { a: b }), isDeepStrictEqual(a, b));
+    for (const b of values()) assert.equal(isSameMessage({ a }, { a: b }), isDeepStrictEqual(a, b));
 });

@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { must } from '../lib/assert.js';
-import { codec } from './messages.js';
+import { getCodec } from './messages.js';
 import type { NetworkInput, Network as NetworkMessage } from './gen/swarm/v1/Network.js';
 import type { ConfigInput, Config as ConfigMessage } from './gen/swarm/v1/Config.js';
 import type { SecretInput, Secret as SecretMessage } from './gen/swarm/v1/Secret.js';
@@ -46,19 +46,19 @@ import type {
   Volume,
 } from './types.js';
 
-const clusterCodec = codec<ClusterInput, ClusterMessage>('Cluster');
-const nodeCodec = codec<NodeInput, NodeMessage>('Node');
-const descriptionCodec = codec<NodeDescriptionInput, NodeDescriptionMessage>('NodeDescription');
-const serviceCodec = codec<ServiceInput, ServiceMessage>('Service');
-const serviceSpecCodec = codec<ServiceSpecInput, ServiceSpecMessage>('ServiceSpec');
-const taskCodec = codec<TaskInput, TaskMessage>('Task');
-const secretCodec = codec<SecretInput, SecretMessage>('Secret');
-const configCodec = codec<ConfigInput, ConfigMessage>('Config');
-const networkCodec = codec<NetworkInput, NetworkMessage>('Network');
-const volumeCodec = codec<VolumeInput, VolumeMessage>('Volume');
-const targetCodec = codec<BackupTargetInput, BackupTargetMessage>('BackupTarget');
-const serviceRevisionCodec = codec<ServiceRevisionInput, ServiceRevisionMessage>('ServiceRevision');
-const stackRevisionCodec = codec<StackRevisionInput, StackRevisionMessage>('StackRevision');
+const clusterCodec = getCodec<ClusterInput, ClusterMessage>('Cluster');
+const nodeCodec = getCodec<NodeInput, NodeMessage>('Node');
+const descriptionCodec = getCodec<NodeDescriptionInput, NodeDescriptionMessage>('NodeDescription');
+const serviceCodec = getCodec<ServiceInput, ServiceMessage>('Service');
+const serviceSpecCodec = getCodec<ServiceSpecInput, ServiceSpecMessage>('ServiceSpec');
+const taskCodec = getCodec<TaskInput, TaskMessage>('Task');
+const secretCodec = getCodec<SecretInput, SecretMessage>('Secret');
+const configCodec = getCodec<ConfigInput, ConfigMessage>('Config');
+const networkCodec = getCodec<NetworkInput, NetworkMessage>('Network');
+const volumeCodec = getCodec<VolumeInput, VolumeMessage>('Volume');
+const targetCodec = getCodec<BackupTargetInput, BackupTargetMessage>('BackupTarget');
+const serviceRevisionCodec = getCodec<ServiceRevisionInput, ServiceRevisionMessage>('ServiceRevision');
+const stackRevisionCodec = getCodec<StackRevisionInput, StackRevisionMessage>('StackRevision');
 
 export function makeServiceSpec(input: ServiceSpecInput): ServiceSpec {
   return serviceSpecCodec.canonical(completeServiceSpec(input)) as ServiceSpec;
@@ -73,7 +73,7 @@ export function makeService(input: ServiceInput): Service {
   }) as Service;
 }
 export function makeRoute(input: RouteInput): Route {
-  return codec<RouteInput, Route>('Route').canonical(input);
+  return getCodec<RouteInput, Route>('Route').canonical(input);
 }
 export function makeTask(input: TaskInput): Task {
   return taskCodec.canonical({
@@ -136,35 +136,38 @@ export function makeStackRevision(input: StackRevisionInput): StackRevision {
   return stackRevisionCodec.canonical({ ...input, ...parts }) as StackRevision;
 }
 export function makeSiteCertificate(input: SiteCertificateInput): SiteCertificate {
-  return codec<SiteCertificateInput, SiteCertificate>('SiteCertificate').canonical({ version: {}, ...input });
+  return getCodec<SiteCertificateInput, SiteCertificate>('SiteCertificate').canonical({ version: {}, ...input });
 }
 export function makeIssuer(input: IssuerInput): Issuer {
-  return codec<IssuerInput, Issuer>('Issuer').canonical({ version: {}, ...input });
+  return getCodec<IssuerInput, Issuer>('Issuer').canonical({ version: {}, ...input });
 }
 
 /**
  * Casts without completing: messages from a manager's store are complete, and completing them again would take half the
  * time of a short command.
  */
-export const storedService = (message: ServiceMessage | null): Service => must(message, 'a service') as Service;
-export const storedTask = (message: TaskMessage | null): Task => must(message, 'a task') as Task;
-export const storedNode = (message: NodeMessage | null): Node => must(message, 'a node') as Node;
+export const asStoredService = (message: ServiceMessage | null): Service => must(message, 'a service') as Service;
+export const asStoredTask = (message: TaskMessage | null): Task => must(message, 'a task') as Task;
+export const asStoredNode = (message: NodeMessage | null): Node => must(message, 'a node') as Node;
 
 /** Whether two messages mean the same. Both must be complete (created here, or decoded). */
-export function sameMessage(a: object | null | undefined, b: object | null | undefined): boolean {
-  return isSame(a ?? null, b ?? null);
+export function isSameMessage(a: object | null | undefined, b: object | null | undefined): boolean {
+  return isDeepEqual(a ?? null, b ?? null);
 }
 
 /** Same result as `isDeepStrictEqual`, which takes several times as long for plain objects and arrays. */
-function isSame(a: unknown, b: unknown): boolean {
+function isDeepEqual(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (typeof a !== 'object' || typeof b !== 'object') return false;
-  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((each, at) => isSame(each, b[at]));
-  if (!isPlain(a) || !isPlain(b)) return isDeepStrictEqual(a, b);
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, index) => isDeepEqual(item, b[index]));
+  if (!isPlainObject(a) || !isPlainObject(b)) return isDeepStrictEqual(a, b);
   const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && isSame(a[key], b[key]));
+  return (
+    keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && isDeepEqual(a[key], b[key]))
+  );
 }
-const isPlain = (value: object | null): value is Record<string, unknown> =>
+const isPlainObject = (value: object | null): value is Record<string, unknown> =>
   value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
 function completeServiceSpec(input: ServiceSpecInput): ServiceSpecInput {

@@ -16,77 +16,81 @@ import protobuf from 'protobufjs/minimal.js';
 import { must } from '../lib/assert.js';
 import type { NetworkEndpoint } from './gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeer } from './gen/swarm/v1/NetworkPeer.js';
-import { codec } from './messages.js';
-import type { Reader, Writer } from './wire.js';
+import { getCodec } from './messages.js';
+import type { ProtoReader, ProtoWriter } from './wire.js';
 
 const TAG = { node: 1, pattern: 2, endpoint: 3, serving: 4, peer: 5 };
-const endpoints = codec<NetworkEndpoint, NetworkEndpoint>('NetworkEndpoint');
-const peers = codec<NetworkPeer, NetworkPeer>('NetworkPeer');
+const endpointCodec = getCodec<NetworkEndpoint, NetworkEndpoint>('NetworkEndpoint');
+const peerCodec = getCodec<NetworkPeer, NetworkPeer>('NetworkPeer');
 
-export interface Word {
+export interface DictionaryWord {
   number: number;
   /** The encoded item that defines the word. */
   definition: Uint8Array;
 }
 export interface PackedRecord {
   /** The words that must be sent before `item`. */
-  words: readonly Word[];
+  words: readonly DictionaryWord[];
   item: Uint8Array;
 }
 
 /**
  * Packs records, and numbers new words from 0. Returns undefined for an unusual record, which must be sent unpacked.
  */
-export class Packer {
-  readonly #words = new Map<string, Word>();
+export class RecordPacker {
+  readonly #words = new Map<string, DictionaryWord>();
 
   /** The number of words in the dictionary. */
   get size(): number {
     return this.#words.size;
   }
 
-  endpoint(endpoint: NetworkEndpoint): PackedRecord | undefined {
+  packEndpoint(endpoint: NetworkEndpoint): PackedRecord | undefined {
     const { key, network_id, task_id, node_id, name, lasting_names, addresses, mac, serving } = endpoint;
-    const [address = '', ...further] = addresses;
-    const ip = bytesOf(address);
-    if (!ip || !ID.test(task_id) || !ID.test(node_id)) return undefined;
-    if (key !== `${task_id}/${network_id}` || mac !== macOf(ENDPOINT_MAC, ip)) return undefined;
-    if ([name, ...lasting_names].some((each) => MARKS.some((mark) => each.includes(mark)))) return undefined;
+    const [address = '', ...otherAddresses] = addresses;
+    const ip = parseIpv4(address);
+    if (!ip || !ID_PATTERN.test(task_id) || !ID_PATTERN.test(node_id)) return undefined;
+    if (key !== `${task_id}/${network_id}` || mac !== deriveMac(ENDPOINT_MAC, ip)) return undefined;
+    if ([name, ...lasting_names].some((value) => PLACEHOLDERS.some((placeholder) => value.includes(placeholder))))
+      return undefined;
 
-    const place = lasting_names.at(-1)?.split('.')[0] ?? name.split('.').findLast((label) => SLOT.test(label)) ?? '';
-    const marked = (text: string): string => swapped(text, [task_id, node_id, place], MARKS);
-    const names = { name: marked(name), lasting_names: lasting_names.map(marked) };
-    const shared = endpoints.encode({ ...endpoint, ...OWN_FIELDS, ...names });
-    const pattern = this.#word(TAG.pattern, shared.toString('latin1'), (writer) => writer.bytes(shared));
-    const node = this.#node(node_id);
-    const writer = itemOf(serving ? TAG.serving : TAG.endpoint, pattern.number).uint32(node.number);
-    writeId(writer, task_id).fixed32(ip.readUInt32LE()).string(place).uint32(further.length);
-    for (const each of further) writer.string(each);
+    const slotOrHost =
+      lasting_names.at(-1)?.split('.')[0] ?? name.split('.').findLast((label) => SLOT.test(label)) ?? '';
+    const insertPlaceholders = (text: string): string =>
+      replaceLabels(text, [task_id, node_id, slotOrHost], PLACEHOLDERS);
+    const names = { name: insertPlaceholders(name), lasting_names: lasting_names.map(insertPlaceholders) };
+    const shared = endpointCodec.encode({ ...endpoint, ...BLANK_OWN_FIELDS, ...names });
+    const pattern = this.#internWord(TAG.pattern, shared.toString('latin1'), (writer) => writer.bytes(shared));
+    const node = this.#internNode(node_id);
+    const writer = startItem(serving ? TAG.serving : TAG.endpoint, pattern.number).uint32(node.number);
+    writeId(writer, task_id).fixed32(ip.readUInt32LE()).string(slotOrHost).uint32(otherAddresses.length);
+    for (const value of otherAddresses) writer.string(value);
     return { words: [pattern, node], item: writer.finish() };
   }
 
-  peer(peer: NetworkPeer): PackedRecord | undefined {
-    const [ip, ingress] = [bytesOf(peer.addr), bytesOf(peer.ingress_address)];
-    if (!ip || !ingress || !ID.test(peer.node_id) || peer.ingress_mac !== macOf(BRIDGE_MAC, ingress)) return undefined;
-    const node = this.#node(peer.node_id);
-    const others = peers.encode({ ...peer, node_id: '', addr: '', ingress_address: '', ingress_mac: '' });
-    const writer = itemOf(TAG.peer, node.number).fixed32(ip.readUInt32LE()).fixed32(ingress.readUInt32LE());
-    return { words: [node], item: writer.bytes(others).finish() };
+  packPeer(peer: NetworkPeer): PackedRecord | undefined {
+    const [ip, ingress] = [parseIpv4(peer.addr), parseIpv4(peer.ingress_address)];
+    if (!ip || !ingress || !ID_PATTERN.test(peer.node_id) || peer.ingress_mac !== deriveMac(BRIDGE_MAC, ingress))
+      return undefined;
+    const node = this.#internNode(peer.node_id);
+    const otherFields = peerCodec.encode({ ...peer, node_id: '', addr: '', ingress_address: '', ingress_mac: '' });
+    const writer = startItem(TAG.peer, node.number).fixed32(ip.readUInt32LE()).fixed32(ingress.readUInt32LE());
+    return { words: [node], item: writer.bytes(otherFields).finish() };
   }
 
-  #node(id: string): Word {
-    return this.#word(TAG.node, id, (writer) => writeId(writer, id));
+  #internNode(id: string): DictionaryWord {
+    return this.#internWord(TAG.node, id, (writer) => writeId(writer, id));
   }
-  #word(tag: number, text: string, write: (writer: Writer) => Writer): Word {
+  #internWord(tag: number, text: string, write: (writer: ProtoWriter) => ProtoWriter): DictionaryWord {
     const [key, number] = [`${tag} ${text}`, this.#words.size];
-    const word = this.#words.get(key) ?? { number, definition: write(itemOf(tag, number)).finish() };
+    const word = this.#words.get(key) ?? { number, definition: write(startItem(tag, number)).finish() };
     this.#words.set(key, word);
     return word;
   }
 }
 
 /** Reads the packed records of one session. A word replaces an earlier one with its number. */
-export class Unpacker {
+export class RecordUnpacker {
   readonly #nodes = new Map<number, string>();
   readonly #patterns = new Map<number, NetworkEndpoint>();
 
@@ -96,66 +100,72 @@ export class Unpacker {
     while (reader.pos < reader.len) {
       const [tag, number] = [reader.uint32(), reader.uint32()];
       if (tag === TAG.node) this.#nodes.set(number, readId(reader));
-      else if (tag === TAG.pattern) this.#patterns.set(number, endpoints.decode(reader.bytes()));
-      else if (tag === TAG.peer) changes.update_peers.push(this.#peer(reader, number));
+      else if (tag === TAG.pattern) this.#patterns.set(number, endpointCodec.decode(reader.bytes()));
+      else if (tag === TAG.peer) changes.update_peers.push(this.#readPeer(reader, number));
       else if (tag === TAG.endpoint || tag === TAG.serving)
-        changes.update_endpoints.push(this.#endpoint(reader, number, tag === TAG.serving));
+        changes.update_endpoints.push(this.#readEndpoint(reader, number, tag === TAG.serving));
       else throw new Error(`a packed record has the unknown tag ${tag}`);
     }
   }
 
-  #endpoint(reader: Reader, number: number, serving: boolean): NetworkEndpoint {
+  #readEndpoint(reader: ProtoReader, number: number, serving: boolean): NetworkEndpoint {
     const pattern = must(this.#patterns.get(number), 'the pattern of a packed endpoint');
-    const node_id = this.#node(reader.uint32());
-    const [task_id, ip, place] = [readId(reader), readBytes(reader, 4), reader.string()];
+    const node_id = this.#getNodeId(reader.uint32());
+    const [task_id, ip, slotOrHost] = [readId(reader), readBytes(reader, 4), reader.string()];
     const addresses = [ip.join('.')];
-    for (let further = reader.uint32(); further > 0; further--) addresses.push(reader.string());
-    const filled = (text: string): string => swapped(text, MARKS, [task_id, node_id, place]);
-    const names = { name: filled(pattern.name), lasting_names: pattern.lasting_names.map(filled) };
-    const own = { key: `${task_id}/${pattern.network_id}`, task_id, node_id, addresses, serving };
-    return { ...pattern, ...own, ...names, mac: macOf(ENDPOINT_MAC, ip) };
+    for (let remaining = reader.uint32(); remaining > 0; remaining--) addresses.push(reader.string());
+    const fillPlaceholders = (text: string): string =>
+      replaceLabels(text, PLACEHOLDERS, [task_id, node_id, slotOrHost]);
+    const names = { name: fillPlaceholders(pattern.name), lasting_names: pattern.lasting_names.map(fillPlaceholders) };
+    const ownFields = { key: `${task_id}/${pattern.network_id}`, task_id, node_id, addresses, serving };
+    return { ...pattern, ...ownFields, ...names, mac: deriveMac(ENDPOINT_MAC, ip) };
   }
-  #peer(reader: Reader, node: number): NetworkPeer {
+  #readPeer(reader: ProtoReader, node: number): NetworkPeer {
     const [ip, ingress] = [readBytes(reader, 4), readBytes(reader, 4)];
     const addresses = { addr: ip.join('.'), ingress_address: ingress.join('.') };
-    const others = peers.decode(reader.bytes());
-    return { ...others, ...addresses, node_id: this.#node(node), ingress_mac: macOf(BRIDGE_MAC, ingress) };
+    const otherFields = peerCodec.decode(reader.bytes());
+    return {
+      ...otherFields,
+      ...addresses,
+      node_id: this.#getNodeId(node),
+      ingress_mac: deriveMac(BRIDGE_MAC, ingress),
+    };
   }
-  #node(number: number): string {
+  #getNodeId(number: number): string {
     return must(this.#nodes.get(number), 'the node of a packed record');
   }
 }
 
-const OWN_FIELDS = { key: '', task_id: '', node_id: '', addresses: [], mac: '', serving: false };
+const BLANK_OWN_FIELDS = { key: '', task_id: '', node_id: '', addresses: [], mac: '', serving: false };
 /** In the DNS names of a pattern, these labels stand for the task's id, its node's id, and its slot or host. */
-const MARKS = ['\x01', '\x02', '\x03'];
+const PLACEHOLDERS = ['\x01', '\x02', '\x03'];
 const SLOT = /^\d+$/;
-const swapped = (name: string, from: readonly string[], to: readonly string[]): string =>
+const replaceLabels = (name: string, from: readonly string[], to: readonly string[]): string =>
   name
     .split('.')
     .map((label) => to[from.indexOf(label)] ?? label)
     .join('.');
 
-const itemOf = (tag: number, number: number): Writer => protobuf.Writer.create().uint32(tag).uint32(number);
+const startItem = (tag: number, number: number): ProtoWriter => protobuf.Writer.create().uint32(tag).uint32(number);
 
-function readBytes(reader: Reader, count: number): Buffer {
+function readBytes(reader: ProtoReader, count: number): Buffer {
   const { buffer, byteOffset } = reader.buf;
   return Buffer.from(buffer, byteOffset + reader.skip(count).pos - count, count);
 }
 
 /** The 25 digits of base 36 take 17 bytes: four times six digits in four bytes, and the last in one. */
-const ID = /^[0-9a-z]{25}$/;
-function writeId(writer: Writer, id: string): Writer {
-  for (let at = 0; at < 24; at += 6) writer.fixed32(parseInt(id.slice(at, at + 6), 36));
+const ID_PATTERN = /^[0-9a-z]{25}$/;
+function writeId(writer: ProtoWriter, id: string): ProtoWriter {
+  for (let offset = 0; offset < 24; offset += 6) writer.fixed32(parseInt(id.slice(offset, offset + 6), 36));
   return writer.uint32(parseInt(id.slice(24), 36));
 }
-function readId(reader: Reader): string {
+function readId(reader: ProtoReader): string {
   const parts = Array.from({ length: 4 }, () => reader.fixed32().toString(36).padStart(6, '0'));
   return [...parts, reader.uint32().toString(36)].join('');
 }
 
 /** Returns undefined unless the text is an IPv4 address in canonical form. */
-function bytesOf(address: string): Buffer | undefined {
+function parseIpv4(address: string): Buffer | undefined {
   const bytes = Buffer.from(address.split('.').map(Number));
   return bytes.length === 4 && bytes.join('.') === address ? bytes : undefined;
 }
@@ -163,4 +173,4 @@ function bytesOf(address: string): Buffer | undefined {
 /** These MAC prefixes are part of the format. A record whose MAC address is derived in another way is not packed. */
 const ENDPOINT_MAC = '02:42';
 const BRIDGE_MAC = '02:53';
-const macOf = (prefix: string, ip: Buffer): string => prefix + ip.toString('hex').replace(/../g, ':$&');
+const deriveMac = (prefix: string, ip: Buffer): string => prefix + ip.toString('hex').replace(/../g, ':$&');

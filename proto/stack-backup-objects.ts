@@ -4,14 +4,14 @@
 import type { BackupSetInput } from './gen/swarm/v1/BackupSet.js';
 import type { StackBackupInput } from './gen/swarm/v1/StackBackup.js';
 import type { StackOperationInput } from './gen/swarm/v1/StackOperation.js';
-import { codec } from './messages.js';
+import { getCodec } from './messages.js';
 import type { BackupSet, StackBackup, StackOperation } from './types.js';
 
 export const makeStackBackup = (input: StackBackupInput): StackBackup =>
-  codec<StackBackupInput, StackBackup>('StackBackup').canonical({ version: {}, status: {}, ...input });
+  getCodec<StackBackupInput, StackBackup>('StackBackup').canonical({ version: {}, status: {}, ...input });
 
 export const makeStackOperation = (input: StackOperationInput): StackOperation =>
-  codec<StackOperationInput, StackOperation>('StackOperation').canonical({ set: {}, ...input });
+  getCodec<StackOperationInput, StackOperation>('StackOperation').canonical({ set: {}, ...input });
 
 export const makeBackupSet = (input: BackupSetInput): BackupSet =>
-  codec<BackupSetInput, BackupSet>('BackupSet').canonical(input);
+  getCodec<BackupSetInput, BackupSet>('BackupSet').canonical(input);

@@ -37,62 +37,70 @@ import type { Platform } from './gen/swarm/v1/Platform.js';
 import type { EngineDescription } from './gen/swarm/v1/EngineDescription.js';
 
 /** `Message` in which the fields `Keys` are never null. */
-type Always<Message, Keys extends keyof Message> = Omit<Message, Keys> & { [K in Keys]-?: NonNullable<Message[K]> };
+type WithNonNull<Message, Keys extends keyof Message> = Omit<Message, Keys> & {
+  [K in Keys]-?: NonNullable<Message[K]>;
+};
 /** `Message` with some fields of a narrower type. */
-type With<Message, Fields> = Omit<Message, keyof Fields> & Fields;
+type Override<Message, Fields> = Omit<Message, keyof Fields> & Fields;
 
-export type TaskSpec = With<TaskSpecMessage, { container_spec: ContainerSpec }>;
-export type ServiceSpec = With<Always<ServiceSpecMessage, 'mode'>, { task_template: TaskSpec }>;
-export type Service = With<
-  Always<ServiceMessage, 'version' | 'spec_version'>,
+export type TaskSpec = Override<TaskSpecMessage, { container_spec: ContainerSpec }>;
+export type ServiceSpec = Override<WithNonNull<ServiceSpecMessage, 'mode'>, { task_template: TaskSpec }>;
+export type Service = Override<
+  WithNonNull<ServiceMessage, 'version' | 'spec_version'>,
   { spec: ServiceSpec; previous_spec: ServiceSpec | null }
 >;
-export type Task = With<Always<TaskMessage, 'version' | 'spec_version' | 'status'>, { spec: TaskSpec }>;
-export type NodeDescription = With<
+export type Task = Override<WithNonNull<TaskMessage, 'version' | 'spec_version' | 'status'>, { spec: TaskSpec }>;
+export type NodeDescription = Override<
   NodeDescriptionMessage,
   { platform: Platform; resources: Resources; engine: EngineDescription }
 >;
 /** `description` is null until the node's agent has reported for the first time. */
-export type Node = With<
-  Always<NodeMessage, 'version' | 'spec' | 'status' | 'certificate'>,
+export type Node = Override<
+  WithNonNull<NodeMessage, 'version' | 'spec' | 'status' | 'certificate'>,
   { description: NodeDescription | null }
 >;
-export type Cluster = Always<ClusterMessage, 'version' | 'spec' | 'root_ca'>;
-export type Secret = Always<SecretMessage, 'version' | 'spec'>;
-export type Config = Always<ConfigMessage, 'version' | 'spec'>;
+export type Cluster = WithNonNull<ClusterMessage, 'version' | 'spec' | 'root_ca'>;
+export type Secret = WithNonNull<SecretMessage, 'version' | 'spec'>;
+export type Config = WithNonNull<ConfigMessage, 'version' | 'spec'>;
 /** `state` is null until the allocator has set it. */
-export type Network = Always<NetworkMessage, 'version' | 'spec'>;
-export type Volume = Always<VolumeMessage, 'version' | 'policy' | 'backup_status'>;
-export type BackupTarget = Always<BackupTargetMessage, 'version' | 'spec' | 'managers_status'>;
-export type ServiceRevision = With<Always<ServiceRevisionMessage, 'version' | 'spec_version'>, { spec: ServiceSpec }>;
-export type StackRevision = With<Always<StackRevisionMessage, 'version'>, { services: ServiceSpec[] }>;
-export type RemovedObject = With<
-  Always<RemovedObjectMessage, 'version'>,
+export type Network = WithNonNull<NetworkMessage, 'version' | 'spec'>;
+export type Volume = WithNonNull<VolumeMessage, 'version' | 'policy' | 'backup_status'>;
+export type BackupTarget = WithNonNull<BackupTargetMessage, 'version' | 'spec' | 'managers_status'>;
+export type ServiceRevision = Override<
+  WithNonNull<ServiceRevisionMessage, 'version' | 'spec_version'>,
+  { spec: ServiceSpec }
+>;
+export type StackRevision = Override<WithNonNull<StackRevisionMessage, 'version'>, { services: ServiceSpec[] }>;
+export type RemovedObject = Override<
+  WithNonNull<RemovedObjectMessage, 'version'>,
   { service: Service | null; secret: Secret | null; config: Config | null; network: Network | null }
 >;
-export type Incident = Always<IncidentMessage, 'version'>;
-export type Notice = Always<NoticeMessage, 'version'>;
-export type Silence = Always<SilenceMessage, 'version'>;
-export type AlertChannel = Always<AlertChannelMessage, 'version' | 'spec' | 'status'>;
-export type Grant = Always<GrantMessage, 'version'>;
-export type SiteCertificate = Always<SiteCertificateMessage, 'version'>;
-export type Issuer = Always<IssuerMessage, 'version'>;
-export type DnsZoneSpec = Always<DnsZoneSpecMessage, 'access'>;
-export type DnsZone = With<Always<DnsZoneMessage, 'version' | 'status'>, { spec: DnsZoneSpec }>;
-export type SetVolume = Always<SetVolumeMessage, 'policy' | 'backup'>;
-export type StackOperation = With<Always<StackOperationMessage, 'set'>, { services: Service[]; volumes: SetVolume[] }>;
-export type StackBackup = With<
-  Always<StackBackupMessage, 'version' | 'status'>,
+export type Incident = WithNonNull<IncidentMessage, 'version'>;
+export type Notice = WithNonNull<NoticeMessage, 'version'>;
+export type Silence = WithNonNull<SilenceMessage, 'version'>;
+export type AlertChannel = WithNonNull<AlertChannelMessage, 'version' | 'spec' | 'status'>;
+export type Grant = WithNonNull<GrantMessage, 'version'>;
+export type SiteCertificate = WithNonNull<SiteCertificateMessage, 'version'>;
+export type Issuer = WithNonNull<IssuerMessage, 'version'>;
+export type DnsZoneSpec = WithNonNull<DnsZoneSpecMessage, 'access'>;
+export type DnsZone = Override<WithNonNull<DnsZoneMessage, 'version' | 'status'>, { spec: DnsZoneSpec }>;
+export type SetVolume = WithNonNull<SetVolumeMessage, 'policy' | 'backup'>;
+export type StackOperation = Override<
+  WithNonNull<StackOperationMessage, 'set'>,
+  { services: Service[]; volumes: SetVolume[] }
+>;
+export type StackBackup = Override<
+  WithNonNull<StackBackupMessage, 'version' | 'status'>,
   { operation: StackOperation | null; history: StackOperation[] }
 >;
-export type VariableSet = Always<VariableSetMessage, 'version'>;
+export type VariableSet = WithNonNull<VariableSetMessage, 'version'>;
 export type { EnvironmentRecipe } from './gen/swarm/v1/EnvironmentRecipe.js';
 export type { StoredVariable } from './gen/swarm/v1/StoredVariable.js';
 export type { VariableList } from './gen/swarm/v1/VariableList.js';
 export type { VariableReference } from './gen/swarm/v1/VariableReference.js';
 export type { VariableSetting } from './gen/swarm/v1/VariableSetting.js';
-export type SetManifest = With<
-  Always<SetManifestMessage, 'set'>,
+export type SetManifest = Override<
+  WithNonNull<SetManifestMessage, 'set'>,
   { services: Service[]; networks: Network[]; secrets: Secret[]; configs: Config[]; volumes: SetVolume[] }
 >;
 export type { BackupSet } from './gen/swarm/v1/BackupSet.js';

@@ -11,7 +11,7 @@ import {
   SubjectAlternativeNameExtension,
   X509Certificate,
 } from '@peculiar/x509';
-import { messageOf, swarmError } from '../lib/errors.js';
+import { getErrorMessage, swarmError } from '../lib/errors.js';
 
 export {
   AuthorityKeyIdentifierExtension,
@@ -32,9 +32,9 @@ export {
 export const KEY_ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 export const SIGNATURE_ALGORITHM = { name: 'ECDSA', hash: 'SHA-256' } as const;
 
-export type KeyPair = webcrypto.CryptoKeyPair;
+export type WebCryptoKeyPair = webcrypto.CryptoKeyPair;
 
-export function generateKeys(): Promise<KeyPair> {
+export function generateKeys(): Promise<WebCryptoKeyPair> {
   return webcrypto.subtle.generateKey(KEY_ALGORITHM, true, ['sign', 'verify']);
 }
 
@@ -44,7 +44,7 @@ export async function privateKeyToPem(key: webcrypto.CryptoKey): Promise<string>
 }
 
 /** A key that signs certificates. */
-export interface Signer {
+export interface CertificateSigningKey {
   key: webcrypto.CryptoKey;
   algorithm: { name: string; hash: string };
 }
@@ -57,7 +57,7 @@ const CURVES: Readonly<Record<string, { namedCurve: string; hash: string }>> = {
 const RSA_BITS_MIN = 2048;
 
 /** Reads the key of a root, which users may provide: ECDSA on a NIST curve, or RSA. Throws ROOT_INVALID. */
-export async function signerFromPem(pem: string): Promise<Signer> {
+export async function importSigningKey(pem: string): Promise<CertificateSigningKey> {
   const { type, details, der } = readKey(pem);
   const curve = CURVES[details?.namedCurve ?? ''];
   if (type === 'ec' && curve) {
@@ -80,14 +80,14 @@ function readKey(pem: string) {
     const der = key.export({ type: 'pkcs8', format: 'der' });
     return { type: key.asymmetricKeyType, details: key.asymmetricKeyDetails, der };
   } catch (error) {
-    throw swarmError('ROOT_INVALID', { detail: `its key cannot be read: ${messageOf(error)}` }, { cause: error });
+    throw swarmError('ROOT_INVALID', { detail: `its key cannot be read: ${getErrorMessage(error)}` }, { cause: error });
   }
 }
 
 /** Returns a request (PKCS #10) for another certificate with the name and key of `certificatePem`. */
-export async function requestAnother(certificatePem: string, keyPem: string): Promise<string> {
+export async function createReissueCsr(certificatePem: string, keyPem: string): Promise<string> {
   const { subjectName: name, publicKey } = new X509Certificate(certificatePem);
-  const { key, algorithm } = await signerFromPem(keyPem);
+  const { key, algorithm } = await importSigningKey(keyPem);
   const keys = { privateKey: key, publicKey: (await publicKey.export()) as webcrypto.CryptoKey };
   const request = await Pkcs10CertificateRequestGenerator.create({ name, keys, signingAlgorithm: algorithm });
   return `${request.toString('pem')}\n`;
@@ -97,14 +97,14 @@ export async function requestAnother(certificatePem: string, keyPem: string): Pr
  * Returns a request (PKCS #10) for a certificate of this key. It contains no name, since the cluster assigns the node
  * id.
  */
-export async function createRequest(keys: KeyPair): Promise<string> {
+export async function createNodeCsr(keys: WebCryptoKeyPair): Promise<string> {
   const request = await Pkcs10CertificateRequestGenerator.create({ keys, signingAlgorithm: SIGNATURE_ALGORITHM });
   return `${request.toString('pem')}\n`;
 }
 
 /** Returns a request (PKCS #10, in DER) for the certificate of a website. */
-export async function requestForHost(host: string, keyPem: string): Promise<Uint8Array> {
-  const { key: privateKey, algorithm: signingAlgorithm } = await signerFromPem(keyPem);
+export async function createHostCsr(host: string, keyPem: string): Promise<Uint8Array> {
+  const { key: privateKey, algorithm: signingAlgorithm } = await importSigningKey(keyPem);
   const spki = createPublicKey(keyPem).export({ type: 'spki', format: 'der' });
   const publicKey = await webcrypto.subtle.importKey('spki', spki, KEY_ALGORITHM, true, ['verify']);
   const extensions = [new SubjectAlternativeNameExtension([{ type: 'dns', value: host }], true)];

@@ -1,48 +1,48 @@
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
-import type { Stored } from './core.js';
+import type { StoredRaftState } from './core.js';
 import type { RaftNodeOptions } from './node-options.js';
 
 /**
  * Returns the stored log of this member. Without one, it creates and stores the first state of a new group, or an empty
  * log if the member is to join a group.
  */
-export async function loadOrBootstrap<R>(options: RaftNodeOptions<R>): Promise<Stored> {
+export async function loadOrBootstrap<R>(options: RaftNodeOptions<R>): Promise<StoredRaftState> {
   const { id, storage, bootstrap } = options;
   const { dir } = storage;
   const stored = await storage.load();
   if (stored && bootstrap) throw swarmError('RAFT_GROUP_EXISTS', { dir });
   if (stored) {
-    const owner = ownerOf(stored, id);
+    const owner = getLogOwner(stored, id);
     // This member must not use the votes of another.
     if (owner !== id) throw swarmError('RAFT_FOREIGN', { dir, id, owner });
     return stored;
   }
-  const fresh = await beginning(options);
-  await storage.save(fresh);
-  return fresh;
+  const initial = await buildInitialState(options);
+  await storage.save(initial);
+  return initial;
 }
 
 /**
  * Returns the member that the log belongs to. Logs of format 1 do not record an owner. Such a log counts as the
  * member's own if `id` is among its members.
  */
-export function ownerOf({ hardState, snapshot: { members } }: Stored, id: string): string {
+export function getLogOwner({ hardState, snapshot: { members } }: StoredRaftState, id: string): string {
   return hardState.owner ?? (members.includes(id) ? id : members.join(', '));
 }
 
-async function beginning<R>(options: RaftNodeOptions<R>): Promise<Stored> {
+async function buildInitialState<R>(options: RaftNodeOptions<R>): Promise<StoredRaftState> {
   const { id, bootstrap, join, stateMachine } = options;
   const { dir } = options.storage;
   const group = typeof options.group === 'function' ? await options.group() : options.group;
-  const marks = { owner: id, ...(group !== undefined && { group }) };
+  const ownership = { owner: id, ...(group !== undefined && { group }) };
   if (join) {
     const snapshot = { index: 0, term: 0, members: [], data: [] };
-    return { hardState: { term: 0, vote: '', commit: 0, ...marks }, snapshot, entries: [] };
+    return { hardState: { term: 0, vote: '', commit: 0, ...ownership }, snapshot, entries: [] };
   }
   if (!bootstrap) throw swarmError('RAFT_GROUP_MISSING', { dir });
   assert(bootstrap.includes(id), `${id} is one of the group's first members`);
   // The index is 1, not 0, so that a later member with an empty log always gets this snapshot, and with it the members.
   const snapshot = { index: 1, term: 1, members: [...bootstrap].sort(), data: [...stateMachine.snapshot()] };
-  return { hardState: { term: 1, vote: '', commit: 1, ...marks }, snapshot, entries: [] };
+  return { hardState: { term: 1, vote: '', commit: 1, ...ownership }, snapshot, entries: [] };
 }

@@ -5,10 +5,10 @@ import { limits } from '../lib/limits.js';
 import { SeededRandom } from '../lib/random.js';
 import { RaftCore } from './core.js';
 import { encodeMembership } from './membership.js';
-import { flawOf } from './message-check.js';
-import type { Append, Entry } from './messages.js';
+import { findMessageProblem } from './message-check.js';
+import type { AppendRequest, RaftLogEntry } from './messages.js';
 
-const entry = (index: number, term: number): Entry => ({
+const entry = (index: number, term: number): RaftLogEntry => ({
   index,
   term,
   kind: 'command',
@@ -30,7 +30,12 @@ function core(members: readonly string[], { index = 1, term = 1, trailingEntries
   return new RaftCore(config, { hardState: { term, vote: '', commit: index }, snapshot, entries: [] });
 }
 
-const append = (term: number, prevIndex: number, prevTerm: number, entries: readonly Entry[]): Append => ({
+const append = (
+  term: number,
+  prevIndex: number,
+  prevTerm: number,
+  entries: readonly RaftLogEntry[],
+): AppendRequest => ({
   kind: 'append',
   from: 'b',
   to: 'a',
@@ -125,7 +130,7 @@ test('raft core: no single message uses up the terms', () => {
     member.step(append(term, 1, 1, []));
     member.campaign();
     const requests = member.ready().messages.filter(({ kind }) => kind === 'vote');
-    assert.deepEqual(requests.map(flawOf), [undefined, undefined], 'the others accept them');
+    assert.deepEqual(requests.map(findMessageProblem), [undefined, undefined], 'the others accept them');
   }
 });
 

@@ -13,24 +13,24 @@
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { noteOwnDelay } from './delay.js';
+import { setOwnDelay } from './delay.js';
 import { beginTransfer, appointSuccessor } from './transfer.js';
 import { campaign, onLeaderLost, onTimeoutNow, onVote, onVoteReply, repeatPreVote } from './election.js';
 import { onAppend, onHeartbeat, onSnapshot } from './follower.js';
-import { Outbound, type Placement } from './forward-state.js';
+import { ForwardQueue, type ForwardOutcome } from './forward-state.js';
 import {
   areForwardsDue,
-  forward,
+  queueForward,
   onForward,
   onForwardReply,
-  pursueForwards,
+  sendForwards,
   tickForwards,
-  withdraw,
+  withdrawForward,
 } from './forward.js';
 import {
-  commit,
-  heartbeat,
-  isDue,
+  advanceCommit,
+  broadcastHeartbeat,
+  isReplicationDue,
   onAppendReply,
   onHeartbeatReply,
   onSnapshotReply,
@@ -40,23 +40,23 @@ import {
   tickLeader,
 } from './leader.js';
 import { RaftLog } from './log.js';
-import { votersOf, type MemberChange, type Membership } from './membership.js';
-import type { Entry, HardState, Message, MessageOf, Snapshot } from './messages.js';
+import { getVoters, type MemberChange, type RaftMembership } from './membership.js';
+import type { RaftLogEntry, HardState, PeerMessage, MessageByKind, RaftSnapshot } from './messages.js';
 import type { PeerStatus } from './progress.js';
-import { Reads, type ConfirmedReads } from './read-state.js';
-import { areReadsDue, distrustLease, onRead, onReadReply, pursueReads, repeatReads, requestRead } from './reads.js';
-import { idleTicks, noteMessage, tickRest } from './rest.js';
+import { ReadTracker, type ConfirmedReads } from './read-state.js';
+import { areReadsDue, invalidateLease, onRead, onReadReply, sendReads, resendReads, requestRead } from './reads.js';
+import { countIdleTicks, updateRestOnMessage, tickRest } from './rest.js';
 import {
   becomeFollower,
-  leaderOf,
+  getLeader,
   mayLead,
-  patience,
+  getSilenceTimeout,
   resetElectionTimer,
   send,
   type CoreConfig,
   type CoreState,
-  type Leader,
-  type RoleState,
+  type LeaderRole,
+  type RaftRole,
 } from './state.js';
 
 /** The driver's next steps, in this order. */
@@ -64,32 +64,32 @@ export interface Ready {
   /** To store, in one write with `snapshot` and `entries`. */
   readonly hardState: HardState | undefined;
   /** A leader's snapshot. It replaces the stored log and the state machine's state. */
-  readonly snapshot: Snapshot | undefined;
+  readonly snapshot: RaftSnapshot | undefined;
   /** To store. They replace all stored entries from the first one's index on. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly RaftLogEntry[];
   /** To send once all of the above is durable. */
-  readonly messages: readonly Message[];
+  readonly messages: readonly PeerMessage[];
   /**
    * The subset of `messages` that may be sent before the write: a leader's appends, which followers write at the same
    * time (thesis, 10.2.1), and the kinds that `takeUrgent` returns.
    */
-  readonly early: readonly Message[];
+  readonly early: readonly PeerMessage[];
   /** To apply, in this order. If there are too many, the next Ready has the rest. */
-  readonly committed: readonly Entry[];
+  readonly committed: readonly RaftLogEntry[];
   /** Reads that may be answered once the entry with this index is applied. */
   readonly reads: ConfirmedReads | undefined;
   /** Outcomes of the proposals that this member has forwarded to the leader. */
-  readonly placements: readonly Placement[];
+  readonly placements: readonly ForwardOutcome[];
 }
 
 /** The stored state that a member starts with. */
-export interface Stored {
+export interface StoredRaftState {
   readonly hardState: HardState;
-  readonly snapshot: Snapshot;
-  readonly entries: readonly Entry[];
+  readonly snapshot: RaftSnapshot;
+  readonly entries: readonly RaftLogEntry[];
 }
 
-const handlers: { [K in Message['kind']]: (state: CoreState, message: MessageOf<K>) => void } = {
+const handlers: { [K in PeerMessage['kind']]: (state: CoreState, message: MessageByKind<K>) => void } = {
   vote: onVote,
   'vote-reply': onVoteReply,
   append: onAppend,
@@ -105,17 +105,17 @@ const handlers: { [K in Message['kind']]: (state: CoreState, message: MessageOf<
   'forward-reply': onForwardReply,
 };
 
-function handle<K extends Message['kind']>(state: CoreState, kind: K, message: MessageOf<K>): void {
+function handle<K extends PeerMessage['kind']>(state: CoreState, kind: K, message: MessageByKind<K>): void {
   handlers[kind](state, message);
 }
 
 /** Whether only the leader of a term sends this kind of message. */
-function leads({ kind }: Message): boolean {
+function isLeaderMessage({ kind }: PeerMessage): boolean {
   return kind === 'append' || kind === 'heartbeat' || kind === 'snapshot';
 }
 
 /** Whether a message may go out during a write: it promises nothing about the sender's disk except the term. */
-function isUrgent({ kind }: Message): boolean {
+function isUrgent({ kind }: PeerMessage): boolean {
   return kind === 'heartbeat' || kind === 'heartbeat-reply' || kind === 'snapshot-reply';
 }
 
@@ -123,18 +123,18 @@ function isUrgent({ kind }: Message): boolean {
  * How many election timeouts a leader's write may take. A leader with a hung disk is useless, so another must take
  * over.
  */
-const WRITE_PATIENCE = 2;
+const WRITE_TIMEOUT_FACTOR = 2;
 /** The same limit for storing a snapshot of the whole state, which takes longer. */
-const COMPACTION_PATIENCE = 10;
+const COMPACTION_TIMEOUT_FACTOR = 10;
 
 export class RaftCore {
   readonly #state: CoreState;
   #saved: { term: number; vote: string };
   #outstanding: Ready | undefined;
   /** The driver's current write: its age in ticks, and the age after which the disk counts as hung. */
-  #writing: { ticks: number; readonly patience: number } | undefined;
+  #currentWrite: { ticks: number; readonly maxTicks: number } | undefined;
 
-  constructor(config: CoreConfig, stored: Stored) {
+  constructor(config: CoreConfig, stored: StoredRaftState) {
     const { term, vote } = stored.hardState;
     const { leaseTicks = 0, electionTicks } = config;
     assert(
@@ -154,9 +154,9 @@ export class RaftCore {
       rest: 0,
       rested: undefined,
       leaderSilence: 0,
-      delay: { own: 0, told: 0 },
-      reads: new Reads(),
-      outbound: new Outbound(),
+      delay: { own: 0, group: 0 },
+      reads: new ReadTracker(),
+      outbound: new ForwardQueue(),
       incoming: undefined,
       outbox: [],
     };
@@ -165,25 +165,25 @@ export class RaftCore {
   get term(): number {
     return this.#state.term;
   }
-  get role(): RoleState['name'] {
+  get role(): RaftRole['name'] {
     return this.#state.role.name;
   }
   get leader(): string | undefined {
-    return leaderOf(this.#state);
+    return getLeader(this.#state);
   }
   /** The voters of `membership`. */
   get members(): readonly string[] {
     return this.membership.members;
   }
   /** The latest configuration in the log, committed or not. */
-  get membership(): Membership {
+  get membership(): RaftMembership {
     return this.#state.log.membership;
   }
   /**
    * The configuration at `index`, as a snapshot of that index must store it. `index` must not be before the latest
    * snapshot.
    */
-  membershipAt(index: number): Membership {
+  membershipAt(index: number): RaftMembership {
     return this.#state.log.membershipAt(index);
   }
   /** On the leader: the state of each other member. */
@@ -205,29 +205,29 @@ export class RaftCore {
   }
   /** Appends a command to the leader's log. Throws RAFT_NOT_LEADER, RAFT_TRANSFERRING, LIMIT_REACHED. */
   propose(data: Uint8Array): { index: number; term: number } {
-    return propose(this.#state, this.#asLeader(), data);
+    return propose(this.#state, this.#requireLeader(), data);
   }
   /**
    * Queues a proposal for the current or the next leader. Returns its number, which `Ready.placements` refers to.
    * Throws LIMIT_REACHED.
    */
   forward(data: Uint8Array): number {
-    return forward(this.#state, data);
+    return queueForward(this.#state, data);
   }
   /**
    * Cancels a forwarded proposal that has no outcome yet. Returns true if it is certain that no leader has received it.
    */
   withdraw(number: number): boolean {
-    return withdraw(this.#state, number);
+    return withdrawForward(this.#state, number);
   }
   /**
    * Changes the members of the group. The change is complete when a later configuration that is not joint is applied.
    * Throws RAFT_NOT_LEADER, RAFT_MEMBERS_BUSY, RAFT_LAST_MEMBER, RAFT_TRANSFERRING.
    */
   changeMembers(changes: readonly MemberChange[]): { index: number; term: number } {
-    return proposeMembers(this.#state, this.#asLeader(), changes);
+    return proposeMembers(this.#state, this.#requireLeader(), changes);
   }
-  #asLeader(): Leader {
+  #requireLeader(): LeaderRole {
     const { role } = this.#state;
     if (role.name === 'leader') return role;
     const hint = this.leader === undefined ? ': there is none at present' : `: ${this.leader} is`;
@@ -238,7 +238,7 @@ export class RaftCore {
    * RAFT_NOT_LEADER, RAFT_NO_SUCH_MEMBER.
    */
   transferLeadership(to: string): void {
-    beginTransfer(this.#state, this.#asLeader(), to);
+    beginTransfer(this.#state, this.#requireLeader(), to);
   }
   /** The member that is about to receive the leadership. */
   get transferee(): string | undefined {
@@ -259,20 +259,20 @@ export class RaftCore {
   get leadsAlone(): boolean {
     const { role, log, term, config } = this.#state;
     if (role.name !== 'leader' || log.termAt(log.committed) !== term) return false;
-    const voters = votersOf(log.membership);
+    const voters = getVoters(log.membership);
     return voters.size === 1 && voters.has(config.id);
   }
   /**
    * Ends the current read lease. The driver calls this after a pause of more than a tick, in which the lease may have
    * expired.
    */
-  distrustLease(): void {
-    if (this.#state.role.name === 'leader') distrustLease(this.#state.role);
+  invalidateLease(): void {
+    if (this.#state.role.name === 'leader') invalidateLease(this.#state.role);
   }
   /** Reports that the connection to a peer broke. This suggests that its process has exited, but is only a hint. */
-  peerLost(peer: string): void {
+  handlePeerLost(peer: string): void {
     const { role } = this.#state;
-    if (role.name === 'leader') role.progress.get(peer)?.lost();
+    if (role.name === 'leader') role.progress.get(peer)?.handleConnectionLost();
     // With read leases, the leader relies on this member not to elect another for a while. A hint must not break that
     // promise.
     else if (this.leader === peer && !this.#state.config.leaseTicks) onLeaderLost(this.#state);
@@ -283,43 +283,43 @@ export class RaftCore {
    */
   campaign(): void {
     const { role, log, config } = this.#state;
-    const voters = votersOf(log.membership);
+    const voters = getVoters(log.membership);
     const isAlone = voters.size === 1 && voters.has(config.id);
     if (role.name === 'leader' || !mayLead(this.#state) || (this.#hasPromised && !isAlone)) return;
     campaign(this.#state, 'pre-candidate');
   }
   /** Sets how many ticks late this member's ticks are, as measured by its driver. */
-  isDelayed(ticks: number): void {
-    noteOwnDelay(this.#state, ticks);
+  setTickDelay(ticks: number): void {
+    setOwnDelay(this.#state, ticks);
   }
   /** Ticks of silence after which a member counts as failed: the election timeout, plus the current tick delay. */
-  get patience(): number {
-    return patience(this.#state);
+  get silenceTimeout(): number {
+    return getSilenceTimeout(this.#state);
   }
   /**
    * How many of the next ticks have no visible effect, so that the driver may deliver them late, before the next input.
    */
   get idleTicks(): number {
-    return idleTicks(this.#state);
+    return countIdleTicks(this.#state);
   }
   tick(): void {
     const state = this.#state;
     state.leaderSilence++;
-    if (this.#writing) this.#writing.ticks++;
+    if (this.#currentWrite) this.#currentWrite.ticks++;
     tickForwards(state);
     if (state.role.name === 'leader') state.role.rounds.ticks++;
     if (tickRest(state)) return;
     if (state.role.name === 'leader') return tickLeader(state, state.role);
-    if (state.leaderSilence % state.config.heartbeatTicks === 0) repeatReads(state);
+    if (state.leaderSilence % state.config.heartbeatTicks === 0) resendReads(state);
     if (++state.electionElapsed >= state.electionTimeout) return this.campaign();
     repeatPreVote(state);
   }
-  step(message: Message): void {
+  step(message: PeerMessage): void {
     const state = this.#state;
-    noteMessage(state, message);
+    updateRestOnMessage(state, message);
     if (message.kind === 'vote' && !message.transfer && this.#hasPromised) return;
-    if (message.term > state.term && !this.#meetNewTerm(message)) return;
-    if (message.term < state.term) return this.#answerOldTerm(message);
+    if (message.term > state.term && !this.#handleHigherTerm(message)) return;
+    if (message.term < state.term) return this.#rejectStaleTerm(message);
     handle(state, message.kind, message);
   }
   /**
@@ -331,32 +331,32 @@ export class RaftCore {
     return leaseTicks > 0 && this.#state.leaderSilence < electionTicks;
   }
   /** Handles a message of a higher term. Returns false if the message must be ignored. */
-  #meetNewTerm(message: Message): boolean {
+  #handleHigherTerm(message: PeerMessage): boolean {
     const state = this.#state;
     if (message.kind === 'vote') {
       // While this member hears a leader, it does not help to replace it (section 6, last part; thesis, 4.2.3).
       const silence = state.role.name === 'leader' ? state.electionElapsed : state.leaderSilence;
-      const hearsLeader = leaderOf(state) !== undefined && silence < patience(state);
+      const hearsLeader = getLeader(state) !== undefined && silence < getSilenceTimeout(state);
       if (hearsLeader && !message.transfer) return false;
       if (message.pre) return true;
     }
     if (message.kind === 'vote-reply' && message.pre && message.granted) return true;
-    const most = Math.max(limits.raft_term_leap_max, state.term + limits.raft_term_step_max);
-    if (message.term > most) {
-      becomeFollower(state, most, undefined); // if the term is real, the next messages raise this one further
+    const maxTerm = Math.max(limits.raft_term_leap_max, state.term + limits.raft_term_step_max);
+    if (message.term > maxTerm) {
+      becomeFollower(state, maxTerm, undefined); // if the term is real, the next messages raise this one further
       return false;
     }
-    becomeFollower(state, message.term, leads(message) ? message.from : undefined);
+    becomeFollower(state, message.term, isLeaderMessage(message) ? message.from : undefined);
     return true;
   }
   /**
    * Rejects a message of an earlier term (5.1). A former leader or pre-candidate also learns the current term.
    * Otherwise, two members could ignore each other forever.
    */
-  #answerOldTerm(message: Message): void {
+  #rejectStaleTerm(message: PeerMessage): void {
     const { term, log } = this.#state;
     const to = message.from;
-    if (leads(message)) send(this.#state, { kind: 'append-reply', to, term, index: log.committed });
+    if (isLeaderMessage(message)) send(this.#state, { kind: 'append-reply', to, term, index: log.committed });
     else if (message.kind === 'vote' && message.pre) {
       send(this.#state, { kind: 'vote-reply', pre: true, to, term, granted: false });
     }
@@ -365,11 +365,11 @@ export class RaftCore {
     const { log, outbox, role, reads, outbound } = this.#state;
     return (
       this.#mustSaveVote ||
-      (role.name === 'leader' && isDue(this.#state, role)) ||
+      (role.name === 'leader' && isReplicationDue(this.#state, role)) ||
       outbox.length > 0 ||
-      reads.news !== undefined ||
+      reads.newlyConfirmed !== undefined ||
       areReadsDue(this.#state) ||
-      outbound.news.length > 0 ||
+      outbound.outcomes.length > 0 ||
       areForwardsDue(this.#state) ||
       log.pendingSnapshot !== undefined ||
       log.stable < log.lastIndex ||
@@ -380,29 +380,29 @@ export class RaftCore {
   ready(): Ready {
     assert(!this.#outstanding, 'the last Ready was advanced');
     const { role, reads, outbound } = this.#state;
-    pursueForwards(this.#state);
-    const roundDue = pursueReads(this.#state);
-    if (role.name === 'leader' && roundDue) heartbeat(this.#state, role);
-    const others = this.#state.outbox.length;
+    sendForwards(this.#state);
+    const isRoundDue = sendReads(this.#state);
+    if (role.name === 'leader' && isRoundDue) broadcastHeartbeat(this.#state, role);
+    const firstAppend = this.#state.outbox.length;
     if (role.name === 'leader') replicate(this.#state, role);
     const { log, term, vote, outbox } = this.#state;
     const entries = log.unstable;
     const snapshot = log.pendingSnapshot;
-    const write = this.#mustSaveVote || snapshot !== undefined || entries.length > 0;
+    const mustWrite = this.#mustSaveVote || snapshot !== undefined || entries.length > 0;
     this.#outstanding = {
-      hardState: write ? { term, vote, commit: log.committed } : undefined,
+      hardState: mustWrite ? { term, vote, commit: log.committed } : undefined,
       snapshot,
       entries,
       messages: outbox,
       // A leader must not send anything in a term until its disk prevents it from voting or leading in that term again.
-      early: this.#mustSaveVote ? [] : outbox.filter((message, i) => i >= others || isUrgent(message)),
-      committed: log.unapplied(this.#state.config.applyBytesMax ?? Infinity),
-      reads: reads.news,
-      placements: outbound.news,
+      early: this.#mustSaveVote ? [] : outbox.filter((message, i) => i >= firstAppend || isUrgent(message)),
+      committed: log.getUnapplied(this.#state.config.applyBytesMax ?? Infinity),
+      reads: reads.newlyConfirmed,
+      placements: outbound.outcomes,
     };
-    this.#writing = { ticks: 0, patience: WRITE_PATIENCE * this.#state.config.electionTicks };
-    outbound.news = [];
-    reads.news = undefined;
+    this.#currentWrite = { ticks: 0, maxTicks: WRITE_TIMEOUT_FACTOR * this.#state.config.electionTicks };
+    outbound.outcomes = [];
+    reads.newlyConfirmed = undefined;
     this.#state.outbox = [];
     return this.#outstanding;
   }
@@ -411,10 +411,10 @@ export class RaftCore {
    * while the last Ready is being stored. Otherwise, a slow disk would look like a dead leader. Returns nothing while
    * the term or vote is not stored, or if this member leads and its disk is hung.
    */
-  takeUrgent(): readonly Message[] {
+  takeUrgent(): readonly PeerMessage[] {
     const { outbox, role } = this.#state;
-    const hangs = this.#writing !== undefined && this.#writing.ticks > this.#writing.patience;
-    if (this.#mustSaveVote || (hangs && role.name === 'leader')) return [];
+    const isDiskHung = this.#currentWrite !== undefined && this.#currentWrite.ticks > this.#currentWrite.maxTicks;
+    if (this.#mustSaveVote || (isDiskHung && role.name === 'leader')) return [];
     const urgent = outbox.filter(isUrgent);
     if (urgent.length > 0) this.#state.outbox = outbox.filter((message) => !isUrgent(message));
     return urgent;
@@ -424,10 +424,10 @@ export class RaftCore {
    * even while a Ready is being stored. It must then call `appliedTo` after the `advance` of that Ready, and skip these
    * entries in the Ready.
    */
-  committedOnDisk(after: number): readonly Entry[] {
+  getCommittedOnDisk(after: number): readonly RaftLogEntry[] {
     const { log } = this.#state;
     const to = Math.min(log.committed, log.stable);
-    return log.pendingSnapshot === undefined && to > after ? log.between(after, to) : [];
+    return log.pendingSnapshot === undefined && to > after ? log.getRange(after, to) : [];
   }
   appliedTo(index: number): void {
     this.#state.log.appliedTo(index);
@@ -435,7 +435,7 @@ export class RaftCore {
   /** Completes a Ready that was stored, sent and applied. */
   advance(ready: Ready): void {
     assert(ready === this.#outstanding, 'the Ready that is advanced is the last one');
-    this.#outstanding = this.#writing = undefined;
+    this.#outstanding = this.#currentWrite = undefined;
     const { log } = this.#state;
     if (ready.hardState) this.#saved = ready.hardState;
     if (log.pendingSnapshot === ready.snapshot) log.pendingSnapshot = undefined;
@@ -444,17 +444,17 @@ export class RaftCore {
     const applied = ready.committed.at(-1);
     if (applied) log.appliedTo(applied.index);
     if (this.#state.role.name === 'leader') {
-      commit(this.#state, this.#state.role);
-      this.#leaveOffice(this.#state.role);
+      advanceCommit(this.#state, this.#state.role);
+      this.#stepDownIfRemoved(this.#state.role);
     }
   }
   /**
    * A leader that is no longer a voter leads until that change is committed and the others know it (thesis, 4.2.2).
    * Then it steps down.
    */
-  #leaveOffice(leader: Leader): void {
+  #stepDownIfRemoved(leader: LeaderRole): void {
     const { log, config, term } = this.#state;
-    if (votersOf(log.membership).has(config.id) || log.applied < log.membershipIndex) return;
+    if (getVoters(log.membership).has(config.id) || log.applied < log.membershipIndex) return;
     appointSuccessor(this.#state, leader);
     becomeFollower(this.#state, term, undefined);
   }
@@ -463,11 +463,11 @@ export class RaftCore {
    * `compact`.
    */
   beginCompaction(): void {
-    this.#writing = { ticks: 0, patience: COMPACTION_PATIENCE * this.#state.config.electionTicks };
+    this.#currentWrite = { ticks: 0, maxTicks: COMPACTION_TIMEOUT_FACTOR * this.#state.config.electionTicks };
   }
   /** Compacts the log after the driver has stored a snapshot of the state machine. */
-  compact(snapshot: Snapshot): void {
-    this.#writing = undefined;
+  compact(snapshot: RaftSnapshot): void {
+    this.#currentWrite = undefined;
     const { trailingEntries, trailingBytes } = this.#state.config;
     this.#state.log.compact(snapshot, trailingEntries, trailingBytes);
   }

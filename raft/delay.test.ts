@@ -51,29 +51,29 @@ function beat(group: Group): void {
 
 test('raft delay: one delayed member makes all members wait longer, until it is on time again', () => {
   const group = led();
-  group.member('c').core.isDelayed(15);
+  group.member('c').core.setTickDelay(15);
   beat(group);
-  for (const id of IDS) assert.equal(group.member(id).core.patience, ELECTION_TICKS + 15, id);
-  group.member('c').core.isDelayed(0);
+  for (const id of IDS) assert.equal(group.member(id).core.silenceTimeout, ELECTION_TICKS + 15, id);
+  group.member('c').core.setTickDelay(0);
   beat(group);
-  for (const id of IDS) assert.equal(group.member(id).core.patience, ELECTION_TICKS, id);
+  for (const id of IDS) assert.equal(group.member(id).core.silenceTimeout, ELECTION_TICKS, id);
 });
 
 test('raft delay: the report of a dead member has no lasting effect', () => {
   const group = led();
-  group.member('c').core.isDelayed(15);
+  group.member('c').core.setTickDelay(15);
   beat(group);
   for (let ticks = 0; ticks < 2 * (ELECTION_TICKS + 15); ticks++) {
     for (const id of ['a', 'b']) group.member(id).core.tick();
     settle(group, (id) => id !== 'c');
   }
-  for (const id of ['a', 'b']) assert.equal(group.member(id).core.patience, ELECTION_TICKS, id);
+  for (const id of ['a', 'b']) assert.equal(group.member(id).core.silenceTimeout, ELECTION_TICKS, id);
 });
 
 test('raft delay: a silent leader is replaced later by the delay, but not never', () => {
   const usual = ticksUntilReplaced(led());
   const group = led();
-  group.member('a').core.isDelayed(15);
+  group.member('a').core.setTickDelay(15);
   beat(group);
   const late = ticksUntilReplaced(group);
   assert.ok(usual >= ELECTION_TICKS && usual <= 2 * ELECTION_TICKS + 4, `${usual}`);
@@ -82,9 +82,9 @@ test('raft delay: a silent leader is replaced later by the delay, but not never'
 
 test('raft delay: a lost connection to the leader still leads to an election at once', () => {
   const group = led();
-  group.member('a').core.isDelayed(1_000);
+  group.member('a').core.setTickDelay(1_000);
   beat(group);
-  assert.equal(group.member('b').core.patience, ELECTION_TICKS + DELAY_TICKS_MAX);
-  for (const id of ['b', 'c']) group.member(id).core.peerLost('a');
+  assert.equal(group.member('b').core.silenceTimeout, ELECTION_TICKS + DELAY_TICKS_MAX);
+  for (const id of ['b', 'c']) group.member(id).core.handlePeerLost('a');
   assert.ok(ticksUntilReplaced(group) < ELECTION_TICKS);
 });

@@ -7,40 +7,40 @@
  * Longer timeouts are safe, since raft's safety does not depend on clocks. Read leases are short enough for
  * `electionTicks` alone.
  */
-import { patience, type CoreState, type Leader } from './state.js';
+import { getSilenceTimeout, type CoreState, type LeaderRole } from './state.js';
 
 /** Limits how long one member's report can leave the group without a leader. */
 export const DELAY_TICKS_MAX = 60;
 
 /** Sets the delay of this member's ticks, as measured by the driver. */
-export function noteOwnDelay(state: CoreState, ticks: number): void {
-  change(state, { ...state.delay, own: bounded(ticks) });
+export function setOwnDelay(state: CoreState, ticks: number): void {
+  applyDelay(state, { ...state.delay, own: clampDelay(ticks) });
 }
 
 /** Sets the longest delay in the group, as reported by the leader. */
-export function noteToldDelay(state: CoreState, ticks = 0): void {
-  change(state, { ...state.delay, told: bounded(ticks) });
+export function setGroupDelay(state: CoreState, ticks = 0): void {
+  applyDelay(state, { ...state.delay, group: clampDelay(ticks) });
 }
 
 /**
  * Updates the group's longest delay from the followers' reports. Silent followers do not count, or the last report of a
  * dead one would hold forever.
  */
-export function noteFollowersDelay(state: CoreState, { progress }: Leader): void {
-  const present = [...progress.values()].filter(({ silentTicks }) => silentTicks < patience(state));
-  noteToldDelay(state, Math.max(0, ...present.map(({ delay }) => delay)));
+export function updateGroupDelay(state: CoreState, { progress }: LeaderRole): void {
+  const responsive = [...progress.values()].filter(({ silentTicks }) => silentTicks < getSilenceTimeout(state));
+  setGroupDelay(state, Math.max(0, ...responsive.map(({ delay }) => delay)));
 }
 
 /** Returns the `delay` field of a message. It is omitted if there is no delay, which is the usual case. */
-export function delayIn(ticks: number): { delay?: number } {
+export function toDelayField(ticks: number): { delay?: number } {
   return ticks > 0 ? { delay: ticks } : {};
 }
 
-const bounded = (ticks: number): number => Math.min(Math.max(0, Math.ceil(ticks)), DELAY_TICKS_MAX);
+const clampDelay = (ticks: number): number => Math.min(Math.max(0, Math.ceil(ticks)), DELAY_TICKS_MAX);
 
 /** Sets the delay, and adjusts the current election timeout by the difference. */
-function change(state: CoreState, delay: CoreState['delay']): void {
-  const before = patience(state);
+function applyDelay(state: CoreState, delay: CoreState['delay']): void {
+  const before = getSilenceTimeout(state);
   state.delay = delay;
-  state.electionTimeout += patience(state) - before;
+  state.electionTimeout += getSilenceTimeout(state) - before;
 }

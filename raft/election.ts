@@ -3,12 +3,12 @@
  * dissertation.
  */
 import { becomeLeader } from './leader.js';
-import type { Vote, VoteReply } from './messages.js';
-import { votersOf } from './membership.js';
-import { electionResult } from './quorum.js';
-import { becomeFollower, enterTerm, leaderOf, mayLead, resetElectionTimer, send, type CoreState } from './state.js';
+import type { VoteRequest, VoteReply } from './messages.js';
+import { getVoters } from './membership.js';
+import { computeElectionResult } from './quorum.js';
+import { becomeFollower, enterTerm, getLeader, mayLead, resetElectionTimer, send, type CoreState } from './state.js';
 
-const SOON_TICKS = 3;
+const FAST_ELECTION_TICKS = 3;
 /**
  * For how many ticks a pre-candidate repeats its requests. By then, members that got the same last heartbeat are ready
  * to vote.
@@ -29,11 +29,11 @@ export function campaign(state: CoreState, role: 'pre-candidate' | 'candidate', 
   }
   state.role = { name: role, votes: new Map([[config.id, true]]) };
   const term = pre ? state.term + 1 : state.term;
-  for (const to of votersOf(log.membership)) if (to !== config.id) ask(state, to, { pre, term, transfer });
-  conclude(state);
+  for (const to of getVoters(log.membership)) if (to !== config.id) requestVote(state, to, { pre, term, transfer });
+  tallyVotes(state);
 }
 
-function ask(
+function requestVote(
   state: CoreState,
   to: string,
   { pre, term, transfer }: { readonly pre: boolean; readonly term: number; readonly transfer: boolean },
@@ -42,8 +42,8 @@ function ask(
   send(state, { kind: 'vote', pre, to, term, lastIndex, lastTerm, ...(transfer && { transfer }) });
 }
 
-function askForPreVote(state: CoreState, to: string): void {
-  ask(state, to, { pre: true, term: state.term + 1, transfer: false });
+function requestPreVote(state: CoreState, to: string): void {
+  requestVote(state, to, { pre: true, term: state.term + 1, transfer: false });
 }
 
 /**
@@ -54,12 +54,12 @@ function askForPreVote(state: CoreState, to: string): void {
 export function repeatPreVote(state: CoreState): void {
   const { role, electionElapsed, log, config } = state;
   if (role.name !== 'pre-candidate' || electionElapsed > PRE_VOTE_REPEATS) return;
-  for (const to of votersOf(log.membership)) if (to !== config.id && !role.votes.has(to)) askForPreVote(state, to);
+  for (const to of getVoters(log.membership)) if (to !== config.id && !role.votes.has(to)) requestPreVote(state, to);
 }
 
 /** Shortens the election timeout to a few ticks, at random. */
-function standSoon(state: CoreState): void {
-  const soon = state.electionElapsed + 1 + state.config.random.int(SOON_TICKS);
+function shortenElectionTimeout(state: CoreState): void {
+  const soon = state.electionElapsed + 1 + state.config.random.int(FAST_ELECTION_TICKS);
   state.electionTimeout = Math.min(state.electionTimeout, soon);
 }
 
@@ -71,7 +71,7 @@ function standSoon(state: CoreState): void {
 export function onLeaderLost(state: CoreState): void {
   becomeFollower(state, state.term, undefined);
   state.rested = undefined; // the idle period (rest.ts) did not delay this detection
-  standSoon(state);
+  shortenElectionTimeout(state);
 }
 
 /** The leader asks this member to take over (thesis, 3.10). */
@@ -80,17 +80,17 @@ export function onTimeoutNow(state: CoreState): void {
 }
 
 /** Grants one vote per term, and only to a log that is at least as up-to-date as this one (5.2, 5.4.1). */
-export function onVote(state: CoreState, message: Vote): void {
+export function onVote(state: CoreState, message: VoteRequest): void {
   const { pre, from } = message;
   if (pre && state.role.name === 'pre-candidate' && message.term > state.term) {
     // If two members campaign at the same time, one gives way. Otherwise, each would have one vote. The other member
     // may have ignored this member's request while it still heard the leader, so this member repeats it.
-    if (!goesBeforeUs(state, message)) return askForPreVote(state, from);
+    if (!hasPriorityOverUs(state, message)) return requestPreVote(state, from);
     becomeFollower(state, state.term, undefined);
   }
-  const free =
-    state.vote === from || (state.vote === '' && leaderOf(state) === undefined) || (pre && message.term > state.term);
-  const granted = free && state.log.isUpToDate(message.lastIndex, message.lastTerm);
+  const canVote =
+    state.vote === from || (state.vote === '' && getLeader(state) === undefined) || (pre && message.term > state.term);
+  const granted = canVote && state.log.isUpToDate(message.lastIndex, message.lastTerm);
   if (granted && !pre) {
     state.vote = from;
     state.electionElapsed = 0;
@@ -101,7 +101,7 @@ export function onVote(state: CoreState, message: Vote): void {
 }
 
 /** Whether the other pre-candidate has the newer log, or the same log and the greater id. */
-function goesBeforeUs({ log, config }: CoreState, { from, lastIndex, lastTerm }: Vote): boolean {
+function hasPriorityOverUs({ log, config }: CoreState, { from, lastIndex, lastTerm }: VoteRequest): boolean {
   if (!log.isUpToDate(lastIndex, lastTerm)) return false;
   return lastIndex !== log.lastIndex || lastTerm !== log.lastTerm || from > config.id;
 }
@@ -110,16 +110,16 @@ export function onVoteReply(state: CoreState, message: VoteReply): void {
   const { role } = state;
   if (role.name !== (message.pre ? 'pre-candidate' : 'candidate')) return;
   role.votes.set(message.from, message.granted);
-  conclude(state);
+  tallyVotes(state);
   // The member that refused has voted for another candidate. If nobody wins, the votes were split, and a new attempt
   // can start soon.
-  if (!message.pre && !message.granted && state.role.name !== 'leader') standSoon(state);
+  if (!message.pre && !message.granted && state.role.name !== 'leader') shortenElectionTimeout(state);
 }
 
-function conclude(state: CoreState): void {
+function tallyVotes(state: CoreState): void {
   const { role } = state;
   if (role.name !== 'pre-candidate' && role.name !== 'candidate') return;
-  const result = electionResult(state.log.membership, role.votes);
+  const result = computeElectionResult(state.log.membership, role.votes);
   if (result === 'lost') becomeFollower(state, state.term, undefined);
   else if (result === 'won' && role.name === 'candidate') becomeLeader(state);
   else if (result === 'won') campaign(state, 'candidate');

@@ -4,14 +4,14 @@
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
 import type { Pieces } from '../lib/pieces.js';
-import { delayIn, noteToldDelay } from './delay.js';
-import type { Append, Heartbeat, InstallSnapshot } from './messages.js';
-import { restIn } from './rest.js';
-import { SnapshotReceiving } from './snapshot-receiving.js';
+import { toDelayField, setGroupDelay } from './delay.js';
+import type { AppendRequest, Heartbeat, InstallSnapshot } from './messages.js';
+import { toRestField } from './rest.js';
+import { SnapshotReceiver } from './snapshot-receiving.js';
 import { becomeFollower, send, type CoreState } from './state.js';
 
 /** Follows the sender, which must be the leader of the current term. A candidate gives way to it (5.2). */
-function follow(state: CoreState, leader: string): void {
+function followLeader(state: CoreState, leader: string): void {
   assert(state.role.name !== 'leader', `${leader} and ${state.config.id} do not both lead term ${state.term}`);
   state.leaderSilence = state.rest = 0;
   state.rested = undefined;
@@ -19,29 +19,29 @@ function follow(state: CoreState, leader: string): void {
   else becomeFollower(state, state.term, leader);
 }
 
-function accept(state: CoreState, to: string, index: number): void {
+function acknowledgeAppend(state: CoreState, to: string, index: number): void {
   send(state, { kind: 'append-reply', to, term: state.term, index });
 }
 
-export function onAppend(state: CoreState, message: Append): void {
+export function onAppend(state: CoreState, message: AppendRequest): void {
   const { log } = state;
   const { from, prevIndex, prevTerm, entries } = message;
-  follow(state, from);
-  if (prevIndex < log.committed) return accept(state, from, log.committed);
+  followLeader(state, from);
+  if (prevIndex < log.committed) return acknowledgeAppend(state, from, log.committed);
   if (!log.matches(prevIndex, prevTerm)) {
-    const conflict = log.lastNotAfter(prevIndex, prevTerm);
+    const conflict = log.findConflictHint(prevIndex, prevTerm);
     return send(state, { kind: 'append-reply', to: from, term: state.term, index: prevIndex, conflict });
   }
   log.merge(entries);
   const last = prevIndex + entries.length;
   log.commitTo(Math.min(message.commit, last));
-  accept(state, from, last);
+  acknowledgeAppend(state, from, last);
 }
 
 /** Throws RAFT_LOG_OLD if this log lacks entries that it has acknowledged. */
 export function onHeartbeat(state: CoreState, message: Heartbeat): void {
-  follow(state, message.from);
-  noteToldDelay(state, message.delay);
+  followLeader(state, message.from);
+  setGroupDelay(state, message.delay);
   const { restTicks = 0 } = state.config;
   state.rest = Math.min(message.rest ?? 0, restTicks);
   state.rested = { leader: message.from, ticks: 0 };
@@ -53,35 +53,39 @@ export function onHeartbeat(state: CoreState, message: Heartbeat): void {
     state.log.commitTo(message.commit);
   }
   const { from, round } = message;
-  const answer = { ...(round !== undefined && { round }), ...delayIn(state.delay.own), ...restIn(restTicks) };
-  send(state, { kind: 'heartbeat-reply', to: from, term: state.term, ...answer });
+  const replyFields = {
+    ...(round !== undefined && { round }),
+    ...toDelayField(state.delay.own),
+    ...toRestField(restTicks),
+  };
+  send(state, { kind: 'heartbeat-reply', to: from, term: state.term, ...replyFields });
 }
 
 /** Stores a chunk and reports the progress to the leader. Returns the whole snapshot when it is complete. */
-function assemble(state: CoreState, message: InstallSnapshot): Pieces | undefined {
+function receiveSnapshotChunk(state: CoreState, message: InstallSnapshot): Pieces | undefined {
   const { from, snapshot } = message;
-  if (!state.incoming || state.incoming.isBefore(message)) state.incoming = new SnapshotReceiving(message);
+  if (!state.incoming || state.incoming.isOlderThan(message)) state.incoming = new SnapshotReceiver(message);
   const { incoming } = state;
-  if (!incoming.isOf(message)) return undefined; // a late chunk of an older snapshot
-  incoming.take(message);
+  if (!incoming.matches(message)) return undefined; // a late chunk of an older snapshot
+  incoming.addChunk(message);
   const { index } = snapshot;
   send(state, { kind: 'snapshot-reply', to: from, term: state.term, index, offset: incoming.received });
-  return incoming.whole;
+  return incoming.completeData;
 }
 
 export function onSnapshot(state: CoreState, message: InstallSnapshot): void {
   const { log } = state;
   const { snapshot, from } = message;
-  follow(state, from);
+  followLeader(state, from);
   if (snapshot.index > log.committed) {
     if (log.matches(snapshot.index, snapshot.term)) {
       log.commitTo(snapshot.index); // the log has these entries, so the entries after them are kept (section 7)
     } else {
-      const data = assemble(state, message);
+      const data = receiveSnapshotChunk(state, message);
       if (!data) return;
       log.restore({ ...snapshot, data });
     }
   }
   state.incoming = undefined;
-  accept(state, from, log.committed);
+  acknowledgeAppend(state, from, log.committed);
 }

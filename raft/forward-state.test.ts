@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Inbound } from './forward-state.js';
+import { ForwardReplyCache } from './forward-state.js';
 
 test('forwarded proposals: the leader keeps a limited number of replies for each member, over all its restarts', () => {
-  const inbound = new Inbound(3);
+  const inbound = new ForwardReplyCache(3);
   let index = 0;
-  const ask = (from: string, session: number, number: number) => inbound.answer(from, session, number, () => ++index);
+  const ask = (from: string, session: number, number: number) =>
+    inbound.getOrDecide(from, session, number, () => ++index);
   assert.deepEqual([ask('b', 7, 1), ask('b', 7, 2), ask('c', 7, 1)], [1, 2, 3]);
   assert.deepEqual([ask('b', 7, 1), ask('b', 7, 2), ask('c', 7, 1)], [1, 2, 3], 'repeated, and taken once');
   assert.deepEqual([ask('b', 8, 1), ask('b', 8, 2)], [4, 5], 'after a restart of b');

@@ -5,16 +5,16 @@
 import type { ErrorCode } from '../lib/errors.js';
 
 /** Why a leader rejected a proposal, as sent over the wire. */
-export interface Refusal {
+export interface ProposalRejection {
   readonly code: ErrorCode;
   readonly message: string;
 }
 
 /** The outcome of a forwarded proposal, which is normally its position in the leader's log. */
-export type Placement = { readonly number: number } & (
+export type ForwardOutcome = { readonly number: number } & (
   | { readonly index: number; readonly term: number }
   /** The proposal was rejected and will never be applied. */
-  | { readonly refused: Refusal }
+  | { readonly refused: ProposalRejection }
   /** The leader that received the proposal has lost its leadership, and may or may not have accepted it. */
   | { readonly unknown: true }
 );
@@ -26,20 +26,20 @@ export interface ForwardedProposal {
 }
 
 /** This member's proposals for the leader. */
-export class Outbound {
+export class ForwardQueue {
   /** A random number for each start of the member, since every start counts its proposals from 1. */
   session: number | undefined;
-  number = 0;
+  lastNumber = 0;
   bytes = 0;
   /** Bytes of the proposals that were sent, and have no reply yet. */
   unansweredBytes = 0;
   /** The proposals without an outcome, by number, in ascending order. */
   readonly waiting = new Map<number, ForwardedProposal>();
   /** New outcomes, for the next Ready. */
-  news: Placement[] = [];
+  outcomes: ForwardOutcome[] = [];
 
-  settle(placement: Placement): void {
-    if (this.remove(placement.number)) this.news.push(placement);
+  settle(outcome: ForwardOutcome): void {
+    if (this.remove(outcome.number)) this.outcomes.push(outcome);
   }
   remove(number: number): ForwardedProposal | undefined {
     const proposal = this.waiting.get(number);
@@ -52,32 +52,32 @@ export class Outbound {
 }
 
 /** The index of the new log entry, or the rejection. */
-type Answer = number | Refusal;
+type ForwardAnswer = number | ProposalRejection;
 
 /** A leader's replies to forwarded proposals, cached so that a retried proposal is appended only once. */
-export class Inbound {
-  readonly #senders = new Map<string, Sender>();
-  readonly #memory: number;
+export class ForwardReplyCache {
+  readonly #senders = new Map<string, SenderReplies>();
+  readonly #capacity: number;
 
   /** `capacity`: how many replies are kept for each member. */
-  constructor(memory: number) {
-    this.#memory = memory;
+  constructor(capacity: number) {
+    this.#capacity = capacity;
   }
   /**
    * Returns the earlier reply to this proposal, or the result of `decide` for a new one. Returns undefined if the
    * earlier reply was evicted.
    */
-  answer(from: string, session: number, number: number, decide: () => Answer): Answer | undefined {
-    const sender: Sender = this.#senders.get(from) ?? { replies: new Map(), floors: new Map() };
+  getOrDecide(from: string, session: number, number: number, decide: () => ForwardAnswer): ForwardAnswer | undefined {
+    const sender: SenderReplies = this.#senders.get(from) ?? { replies: new Map(), floors: new Map() };
     const { replies, floors } = sender;
     this.#senders.set(from, sender);
     const key = `${session}/${number}`;
-    const before = replies.get(key);
-    if (before || number < (floors.get(session) ?? 0)) return before?.answer;
+    const cached = replies.get(key);
+    if (cached || number < (floors.get(session) ?? 0)) return cached?.answer;
     const answer = decide();
     replies.set(key, { session, number, answer });
     const [oldest] = replies;
-    if (replies.size > this.#memory && oldest) {
+    if (replies.size > this.#capacity && oldest) {
       const [discarded, reply] = oldest;
       replies.delete(discarded);
       floors.set(reply.session, Math.max(floors.get(reply.session) ?? 0, reply.number + 1));
@@ -86,9 +86,9 @@ export class Inbound {
   }
 }
 
-interface Sender {
+interface SenderReplies {
   /** By session and number, the oldest first. */
-  readonly replies: Map<string, { readonly session: number; readonly number: number; readonly answer: Answer }>;
+  readonly replies: Map<string, { readonly session: number; readonly number: number; readonly answer: ForwardAnswer }>;
   /** By session: the number below which replies were evicted. A late message may come from an earlier session. */
   readonly floors: Map<number, number>;
 }

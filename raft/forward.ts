@@ -5,34 +5,34 @@
  */
 import { assert } from '../lib/assert.js';
 import { SwarmError, swarmError } from '../lib/errors.js';
-import type { ForwardedProposal, Refusal } from './forward-state.js';
+import type { ForwardedProposal, ProposalRejection } from './forward-state.js';
 import { propose } from './leader.js';
-import type { ForwardReply, Forward } from './messages.js';
-import { leaderOf, patience, send, type CoreState, type Leader } from './state.js';
+import type { ForwardReply, ForwardRequest } from './messages.js';
+import { getLeader, getSilenceTimeout, send, type CoreState, type LeaderRole } from './state.js';
 
-const QUEUE_MAX = 1000;
-const SESSIONS = 2 ** 31;
+const DEFAULT_QUEUE_MAX = 1000;
+const SESSION_ID_RANGE = 2 ** 31;
 
-export function forwardedMaxOf(state: CoreState): number {
-  return state.config.forwardedMax ?? QUEUE_MAX;
+export function getForwardQueueLimit(state: CoreState): number {
+  return state.config.forwardedMax ?? DEFAULT_QUEUE_MAX;
 }
 
 /** Queues a proposal for the current or next leader, and returns its number. Throws LIMIT_REACHED. */
-export function forward(state: CoreState, data: Uint8Array): number {
+export function queueForward(state: CoreState, data: Uint8Array): number {
   const { outbound, config } = state;
-  const limit = forwardedMaxOf(state);
+  const limit = getForwardQueueLimit(state);
   if (outbound.waiting.size >= limit) throw swarmError('LIMIT_REACHED', { what: 'proposals to the leader', limit });
   if (outbound.bytes + data.length > config.uncommittedBytesMax) {
     throw swarmError('LIMIT_REACHED', { what: 'proposals to the leader (bytes)', limit: config.uncommittedBytesMax });
   }
-  outbound.session ??= config.random.int(SESSIONS);
+  outbound.session ??= config.random.int(SESSION_ID_RANGE);
   outbound.bytes += data.length;
-  outbound.waiting.set(++outbound.number, { data, sent: undefined });
-  return outbound.number;
+  outbound.waiting.set(++outbound.lastNumber, { data, sent: undefined });
+  return outbound.lastNumber;
 }
 
 /** Cancels a proposal. Returns true if it is certain that no leader has received it. */
-export function withdraw({ outbound }: CoreState, number: number): boolean {
+export function withdrawForward({ outbound }: CoreState, number: number): boolean {
   const proposal = outbound.remove(number);
   return proposal !== undefined && proposal.sent === undefined;
 }
@@ -40,10 +40,10 @@ export function withdraw({ outbound }: CoreState, number: number): boolean {
 /** Whether `sendForwards` has anything to do. */
 export function areForwardsDue(state: CoreState): boolean {
   const { outbound, term } = state;
-  const led = leaderOf(state) !== undefined;
+  const hasLeader = getLeader(state) !== undefined;
   for (const proposal of outbound.waiting.values()) {
     if (proposal.sent && proposal.sent.term !== term) return true;
-    if (led && isDue(state, proposal)) return true;
+    if (hasLeader && shouldSendNow(state, proposal)) return true;
     if (!proposal.sent) return false; // later proposals are not due either
   }
   return false;
@@ -53,39 +53,39 @@ export function areForwardsDue(state: CoreState): boolean {
  * Limits the bytes in flight, and retries with exponential backoff. Otherwise, proposals would saturate a slow
  * connection, and the replies to the leader's heartbeats would be late.
  */
-function isDue(state: CoreState, { sent, data }: ForwardedProposal): boolean {
+function shouldSendNow(state: CoreState, { sent, data }: ForwardedProposal): boolean {
   const { outbound, config } = state;
-  if (sent) return sent.ticks >= patience(state) * 2 ** sent.repeats;
-  const most = config.forwardBytesMax ?? config.appendBytesMax;
-  return outbound.unansweredBytes === 0 || outbound.unansweredBytes + data.length <= most;
+  if (sent) return sent.ticks >= getSilenceTimeout(state) * 2 ** sent.repeats;
+  const maxBytes = config.forwardBytesMax ?? config.appendBytesMax;
+  return outbound.unansweredBytes === 0 || outbound.unansweredBytes + data.length <= maxBytes;
 }
 
 /** Sends the due proposals, once for each Ready, so that they share a message. */
-export function pursueForwards(state: CoreState): void {
+export function sendForwards(state: CoreState): void {
   if (!areForwardsDue(state)) return;
   const { outbound, role, term } = state;
-  const leader = leaderOf(state);
-  const fresh: Forward['proposals'][number][] = [];
-  const pass = (proposals: Forward['proposals']): void => {
+  const leader = getLeader(state);
+  const firstAttempts: ForwardRequest['proposals'][number][] = [];
+  const sendToLeader = (proposals: ForwardRequest['proposals']): void => {
     assert(leader !== undefined && outbound.session !== undefined, 'a leader and a session');
     send(state, { kind: 'forward', to: leader, term, session: outbound.session, proposals });
   };
   for (const [number, proposal] of outbound.waiting) {
     const { sent, data } = proposal;
     if (sent && sent.term !== term) outbound.settle({ number, unknown: true });
-    else if (role.name === 'leader') outbound.settle({ number, ...placed(state, take(state, role, data)) });
-    else if (leader === undefined || !isDue(state, proposal)) {
+    else if (role.name === 'leader') outbound.settle({ number, ...toOutcome(state, tryPropose(state, role, data)) });
+    else if (leader === undefined || !shouldSendNow(state, proposal)) {
       if (!sent) break; // proposals are sent in order
     } else if (sent) {
       proposal.sent = { term, repeats: sent.repeats + 1, ticks: 0 };
-      pass([{ number, data }]); // alone: an older leader drops a whole message for one unreadable command
+      sendToLeader([{ number, data }]); // alone: an older leader drops a whole message for one unreadable command
     } else {
       proposal.sent = { term, repeats: 0, ticks: 0 };
       outbound.unansweredBytes += data.length;
-      fresh.push({ number, data });
+      firstAttempts.push({ number, data });
     }
   }
-  if (fresh.length > 0) pass(fresh);
+  if (firstAttempts.length > 0) sendToLeader(firstAttempts);
 }
 
 export function tickForwards({ outbound }: CoreState): void {
@@ -93,31 +93,34 @@ export function tickForwards({ outbound }: CoreState): void {
 }
 
 /** Appends the proposal. Returns the index of the new entry, or the reason for a rejection. */
-function take(state: CoreState, leader: Leader, data: Uint8Array): number | Refusal {
+function tryPropose(state: CoreState, leader: LeaderRole, data: Uint8Array): number | ProposalRejection {
   try {
     return propose(state, leader, data).index;
   } catch (error) {
-    if (error instanceof SwarmError) return refusalOf(error);
+    if (error instanceof SwarmError) return toRejection(error);
     throw error;
   }
 }
 
-const refusalOf = ({ code, message }: SwarmError): Refusal => ({ code, message });
+const toRejection = ({ code, message }: SwarmError): ProposalRejection => ({ code, message });
 
-function placed({ term }: CoreState, answer: number | Refusal): { index: number; term: number } | { refused: Refusal } {
+function toOutcome(
+  { term }: CoreState,
+  answer: number | ProposalRejection,
+): { index: number; term: number } | { refused: ProposalRejection } {
   return typeof answer === 'number' ? { index: answer, term } : { refused: answer };
 }
 
-export function onForward(state: CoreState, { from, session, proposals }: Forward): void {
+export function onForward(state: CoreState, { from, session, proposals }: ForwardRequest): void {
   const { role, term, config } = state;
   if (role.name !== 'leader') return; // the sender learns the outcome from the next leader's term
   const answers: ForwardReply['answers'][number][] = [];
   for (const { number, data } of proposals) {
-    const decide = (): number | Refusal => {
-      if (config.accepts?.(data, from) !== false) return take(state, role, data);
-      return refusalOf(swarmError('RAFT_COMMAND_UNKNOWN', {}));
+    const decide = (): number | ProposalRejection => {
+      if (config.accepts?.(data, from) !== false) return tryPropose(state, role, data);
+      return toRejection(swarmError('RAFT_COMMAND_UNKNOWN', {}));
     };
-    const answer = role.inbound.answer(from, session, number, decide);
+    const answer = role.inbound.getOrDecide(from, session, number, decide);
     if (answer !== undefined) answers.push({ number, answer });
   }
   if (answers.length > 0) send(state, { kind: 'forward-reply', to: from, term, session, answers });
@@ -125,5 +128,5 @@ export function onForward(state: CoreState, { from, session, proposals }: Forwar
 
 export function onForwardReply(state: CoreState, { session, answers }: ForwardReply): void {
   if (session !== state.outbound.session) return; // a reply to an earlier process of this member
-  for (const { number, answer } of answers) state.outbound.settle({ number, ...placed(state, answer) });
+  for (const { number, answer } of answers) state.outbound.settle({ number, ...toOutcome(state, answer) });
 }

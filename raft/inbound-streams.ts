@@ -11,20 +11,20 @@ import type { RaftHandlers } from '../proto/gen/swarm/v1/Raft.js';
 import type { RaftBatch } from '../proto/gen/swarm/v1/RaftBatch.js';
 import type { RaftHello } from '../proto/gen/swarm/v1/RaftHello.js';
 import type { RaftStreamEndInput } from '../proto/gen/swarm/v1/RaftStreamEnd.js';
-import { factsOf } from '../proto/rpc/authorize.js';
-import { callerOf, statusOf } from '../proto/rpc/handlers.js';
+import { getAuthorizedCall } from '../proto/rpc/authorize.js';
+import { callerOf, toCallStatus } from '../proto/rpc/handlers.js';
 import type { Caller } from '../proto/rpc/caller.js';
-import { flawOf } from './message-check.js';
-import type { Message } from './messages.js';
+import { findMessageProblem } from './message-check.js';
+import type { PeerMessage } from './messages.js';
 import { fromWire } from './wire.js';
 
-type Call = ServerReadableStream<RaftBatch, RaftStreamEndInput>;
+type InboundCall = ServerReadableStream<RaftBatch, RaftStreamEndInput>;
 
-export interface InboundOptions {
+export interface InboundStreamsOptions {
   readonly id: string;
   readonly group: () => string;
   readonly onHello: (from: string, addr: string) => void;
-  readonly onMessage: (message: Message) => void;
+  readonly onMessage: (message: PeerMessage) => void;
   /**
    * Called when a member has no open stream to this one any more. The way the last stream ended does not matter: the
    * stream of a killed process can appear to end normally, and a member that renews its stream opens the new one first.
@@ -34,14 +34,14 @@ export interface InboundOptions {
 
 export class InboundStreams {
   readonly handlers: RaftHandlers;
-  readonly #options: InboundOptions;
+  readonly #options: InboundStreamsOptions;
   /** The sender of each accepted stream. `life` is the incarnation id of the process that opened it. */
-  readonly #senders = new Map<Call, { readonly from: string; readonly life: string }>();
+  readonly #senders = new Map<InboundCall, { readonly from: string; readonly life: string }>();
   /** A function for each open stream that ends it. */
-  readonly #closers = new Map<Call, (reason: SwarmError) => void>();
+  readonly #closers = new Map<InboundCall, (reason: SwarmError) => void>();
   #closed = false;
 
-  constructor(options: InboundOptions) {
+  constructor(options: InboundStreamsOptions) {
     this.#options = options;
     this.handlers = { Stream: (call, callback) => this.#serve(call, callback) };
   }
@@ -50,29 +50,29 @@ export class InboundStreams {
     for (const close of [...this.#closers.values()]) close(swarmError('RAFT_STOPPED', {}));
   }
   /** Closes all streams from a member, and drops messages that were not handled yet. The member may connect again. */
-  hangUp(from: string): void {
-    this.#endOf(from, () => true);
+  disconnect(from: string): void {
+    this.#closeStreams(from, () => true);
   }
 
-  #serve(call: Call, callback: Parameters<RaftHandlers['Stream']>[1]): void {
+  #serve(call: InboundCall, callback: Parameters<RaftHandlers['Stream']>[1]): void {
     let open = true;
-    const end = (answer: () => void): void => {
+    const end = (respond: () => void): void => {
       if (!open) return;
       open = false;
       this.#closers.delete(call);
       const sender = this.#senders.get(call);
       this.#senders.delete(call);
-      answer();
+      respond();
       if (sender && ![...this.#senders.values()].some(({ from }) => from === sender.from)) {
         this.#options.onLost(sender.from);
       }
     };
-    const fail = (error: unknown): void => end(() => callback(statusOf(call, error)));
+    const fail = (error: unknown): void => end(() => callback(toCallStatus(call, error)));
     this.#closers.set(call, fail);
     call.on('data', (batch: RaftBatch) => {
       if (!open) return;
       try {
-        this.#take(call, batch);
+        this.#handleBatch(call, batch);
       } catch (error) {
         fail(error);
       }
@@ -83,40 +83,40 @@ export class InboundStreams {
     if (this.#closed) fail(swarmError('RAFT_STOPPED', {}));
   }
   /** Throws the errors of `#verifyHello`, MISSING_FIELD, RAFT_MALFORMED. */
-  #take(call: Call, { hello, messages }: RaftBatch): void {
+  #handleBatch(call: InboundCall, { hello, messages }: RaftBatch): void {
     const { id, onHello, onMessage } = this.#options;
     if (hello) {
-      this.#check(hello, callerOf(call));
+      this.#verifyHello(hello, callerOf(call));
       this.#senders.set(call, { from: hello.from, life: hello.life });
-      this.#endOf(hello.from, (life) => life !== hello.life);
+      this.#closeStreams(hello.from, (incarnation) => incarnation !== hello.life);
       call.sendMetadata(new Metadata());
       onHello(hello.from, hello.addr);
     }
     const from = this.#senders.get(call)?.from;
     if (from === undefined) throw swarmError('MISSING_FIELD', { field: 'hello', expected: 'in the first batch' });
-    for (const wire of messages) {
-      const message = fromWire(from, id, wire);
+    for (const wireMessage of messages) {
+      const message = fromWire(from, id, wireMessage);
       if (!message) continue;
-      const detail = flawOf(message);
+      const detail = findMessageProblem(message);
       if (detail !== undefined) {
         const error = swarmError('RAFT_MALFORMED', { from, detail });
-        factsOf(call).log.warn({ peer: from, code: error.code }, error.message);
+        getAuthorizedCall(call).log.warn({ peer: from, code: error.code }, error.message);
         throw error;
       }
       onMessage(message);
     }
   }
-  #endOf(from: string, isOver: (life: string) => boolean): void {
+  #closeStreams(from: string, shouldClose: (incarnation: string) => boolean): void {
     for (const [call, sender] of [...this.#senders]) {
-      if (sender.from !== from || !isOver(sender.life)) continue;
+      if (sender.from !== from || !shouldClose(sender.life)) continue;
       this.#closers.get(call)?.(swarmError('CANCELLED', { why: 'it belongs to an earlier process of this member' }));
     }
   }
   /** Throws RAFT_FORGED, RAFT_MISDIRECTED, RAFT_OTHER_GROUP. */
-  #check({ from, to, group }: RaftHello, caller: Caller): void {
+  #verifyHello({ from, to, group }: RaftHello, caller: Caller): void {
     const { id } = this.#options;
-    const certified = caller.kind === 'node' ? caller.nodeId : '';
-    if (from !== certified) throw swarmError('RAFT_FORGED', { from, id: certified });
+    const certifiedId = caller.kind === 'node' ? caller.nodeId : '';
+    if (from !== certifiedId) throw swarmError('RAFT_FORGED', { from, id: certifiedId });
     if (to !== id) throw swarmError('RAFT_MISDIRECTED', { id, to });
     if (group !== this.#options.group()) throw swarmError('RAFT_OTHER_GROUP', { from });
   }

@@ -5,10 +5,10 @@
  */
 import { randomBytes } from 'node:crypto';
 import { must } from '../lib/assert.js';
-import { SealBroken, SealedElse, type Cipher } from '../lib/cipher.js';
+import { BrokenSealError, MissingSealKeyError, type Cipher } from '../lib/cipher.js';
 import type { Cancel } from '../lib/clock.js';
 import type { Pieces } from '../lib/pieces.js';
-import { openPieces, openSealed, seal, SEAL_KEY_BYTES, SEALED_BYTES_MORE, sealPieces } from '../lib/seal.js';
+import { openPieces, openSealed, seal, SEAL_KEY_BYTES, SEAL_OVERHEAD_BYTES, sealPieces } from '../lib/seal.js';
 
 const ID_BYTES = 4;
 
@@ -18,66 +18,66 @@ export interface DataKey {
   readonly key: Uint8Array;
 }
 
-export function newDataKey(): DataKey {
+export function generateDataKey(): DataKey {
   return { id: randomBytes(ID_BYTES).toString('hex'), key: randomBytes(SEAL_KEY_BYTES) };
 }
 
-const broken = (place: string, keyId: string): Error =>
-  new SealBroken(`${place} is not what was sealed for it with key ${keyId}`);
+const createSealBrokenError = (recordId: string, keyId: string): Error =>
+  new BrokenSealError(`${recordId} is not what was sealed for it with key ${keyId}`);
 
 export class KeyRing implements Cipher {
-  readonly #keep: (keys: readonly DataKey[]) => Promise<void>;
+  readonly #persist: (keys: readonly DataKey[]) => Promise<void>;
   readonly #resealers = new Set<() => Promise<void>>();
   /** The last key is the current one. */
   #keys: readonly DataKey[];
   #queue: Promise<void> = Promise.resolve();
 
   /** `persist` durably replaces the stored keys. A key is not used before it is stored. */
-  constructor(keys: readonly DataKey[], keep: (keys: readonly DataKey[]) => Promise<void>) {
+  constructor(keys: readonly DataKey[], persist: (keys: readonly DataKey[]) => Promise<void>) {
     this.#keys = keys;
-    this.#keep = keep;
+    this.#persist = persist;
   }
   get keys(): readonly DataKey[] {
     return this.#keys;
   }
   get keyId(): string {
-    return this.#present.id;
+    return this.#currentKey.id;
   }
-  get others(): readonly string[] {
+  get previousKeyIds(): readonly string[] {
     return this.#keys.slice(0, -1).map(({ id }) => id);
   }
-  seal(place: string, plain: Uint8Array): Uint8Array {
-    const { id, key } = this.#present;
-    return Buffer.concat([Buffer.from(id, 'hex'), seal(key, place, plain)]);
+  seal(recordId: string, plaintext: Uint8Array): Uint8Array {
+    const { id, key } = this.#currentKey;
+    return Buffer.concat([Buffer.from(id, 'hex'), seal(key, recordId, plaintext)]);
   }
-  open(place: string, sealed: Uint8Array): Uint8Array {
-    const { id, key } = this.#keyOf(place, sealed);
-    const plain = openSealed(key, place, sealed.subarray(ID_BYTES));
-    if (!plain) throw broken(place, id);
-    return plain;
+  open(recordId: string, sealed: Uint8Array): Uint8Array {
+    const { id, key } = this.#findKey(recordId, sealed);
+    const plaintext = openSealed(key, recordId, sealed.subarray(ID_BYTES));
+    if (!plaintext) throw createSealBrokenError(recordId, id);
+    return plaintext;
   }
-  async sealPieces(place: string, plain: Pieces): Promise<Pieces> {
-    const { id, key } = this.#present;
-    return [Buffer.from(id, 'hex'), ...(await sealPieces(key, place, plain))];
+  async sealPieces(recordId: string, plaintext: Pieces): Promise<Pieces> {
+    const { id, key } = this.#currentKey;
+    return [Buffer.from(id, 'hex'), ...(await sealPieces(key, recordId, plaintext))];
   }
-  async openPieces(place: string, sealed: Uint8Array): Promise<Pieces> {
-    const { id, key } = this.#keyOf(place, sealed);
-    const plain = await openPieces(key, place, sealed.subarray(ID_BYTES));
-    if (!plain) throw broken(place, id);
-    return plain;
+  async openPieces(recordId: string, sealed: Uint8Array): Promise<Pieces> {
+    const { id, key } = this.#findKey(recordId, sealed);
+    const plaintext = await openPieces(key, recordId, sealed.subarray(ID_BYTES));
+    if (!plaintext) throw createSealBrokenError(recordId, id);
+    return plaintext;
   }
-  keyIdOf(sealed: Uint8Array): string | undefined {
-    if (sealed.length < ID_BYTES + SEALED_BYTES_MORE) return undefined;
+  readKeyId(sealed: Uint8Array): string | undefined {
+    if (sealed.length < ID_BYTES + SEAL_OVERHEAD_BYTES) return undefined;
     return Buffer.from(sealed.subarray(0, ID_BYTES)).toString('hex');
   }
-  renew(): Promise<void> {
-    return this.change((keys) => [...keys, newDataKey()]);
+  rotateKey(): Promise<void> {
+    return this.updateKeys((keys) => [...keys, generateDataKey()]);
   }
-  async forget(keyIds: readonly string[]): Promise<void> {
+  async removeKeys(keyIds: readonly string[]): Promise<void> {
     for (const reseal of this.#resealers) await reseal();
-    await this.change((keys) => keys.filter(({ id }, i) => i === keys.length - 1 || !keyIds.includes(id)));
+    await this.updateKeys((keys) => keys.filter(({ id }, i) => i === keys.length - 1 || !keyIds.includes(id)));
   }
-  alsoSeals(reseal: () => Promise<void>): Cancel {
+  registerResealer(reseal: () => Promise<void>): Cancel {
     this.#resealers.add(reseal);
     return () => void this.#resealers.delete(reseal);
   }
@@ -85,10 +85,10 @@ export class KeyRing implements Cipher {
    * Replaces the keys with the result of `update`, and stores them. Updates run one at a time. `persist` overrides the
    * function that was given to the constructor.
    */
-  change(decide: (keys: readonly DataKey[]) => readonly DataKey[], keep = this.#keep): Promise<void> {
+  updateKeys(update: (keys: readonly DataKey[]) => readonly DataKey[], persist = this.#persist): Promise<void> {
     const change = this.#queue.then(async () => {
-      const keys = decide(this.#keys);
-      await keep(keys);
+      const keys = update(this.#keys);
+      await persist(keys);
       this.#keys = keys;
     });
     this.#queue = change.then(
@@ -97,14 +97,16 @@ export class KeyRing implements Cipher {
     );
     return change;
   }
-  #keyOf(place: string, sealed: Uint8Array): DataKey {
-    const id = this.keyIdOf(sealed);
-    if (id === undefined) throw new SealBroken(`${place} has ${sealed.length} bytes, which is too few`);
-    const key = this.#keys.find((each) => each.id === id);
+  #findKey(recordId: string, sealed: Uint8Array): DataKey {
+    const id = this.readKeyId(sealed);
+    if (id === undefined) throw new BrokenSealError(`${recordId} has ${sealed.length} bytes, which is too few`);
+    const key = this.#keys.find((candidate) => candidate.id === id);
     if (key) return key;
-    throw new SealedElse(`${place} is sealed with key ${id}, here is ${this.#keys.map(({ id }) => id).join()}`);
+    throw new MissingSealKeyError(
+      `${recordId} is sealed with key ${id}, here is ${this.#keys.map(({ id }) => id).join()}`,
+    );
   }
-  get #present(): DataKey {
+  get #currentKey(): DataKey {
     return must(this.#keys.at(-1), 'a key');
   }
 }

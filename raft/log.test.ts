@@ -1,14 +1,19 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { RaftLog } from './log.js';
-import type { Entry } from './messages.js';
+import type { RaftLogEntry } from './messages.js';
 
 const MEMBERS = { members: ['a'] };
 const kB = 1000;
 
 /** Returns a log with committed and applied entries of these sizes, starting at index 1. */
 function logOf(...sizes: number[]): RaftLog {
-  const entries = sizes.map((size, i): Entry => ({ index: i + 1, term: 1, kind: 'command', data: Buffer.alloc(size) }));
+  const entries = sizes.map((size, i): RaftLogEntry => ({
+    index: i + 1,
+    term: 1,
+    kind: 'command',
+    data: Buffer.alloc(size),
+  }));
   const log = new RaftLog({ index: 0, term: 0, ...MEMBERS, data: [] }, entries, sizes.length);
   log.appliedTo(sizes.length);
   return log;
@@ -28,17 +33,17 @@ test('raft log: only a few large entries are kept after a snapshot', () => {
   log.compact({ index: 40, term: 1, ...MEMBERS, data: [] }, 500, 2000 * kB);
   assert.equal(log.termAt(38), 1, 'the one before those that are kept');
   assert.equal(log.termAt(37), undefined);
-  assert.equal(log.between(38, 40).length, 2);
+  assert.equal(log.getRange(38, 40).length, 2);
   assert.equal(log.isCommittedWithin(37, Infinity), false, 'who lacks more needs the snapshot');
 
   const small = logOf(...Array<number>(40).fill(100));
   small.compact({ index: 30, term: 1, ...MEMBERS, data: [] }, 10, 2000 * kB);
-  assert.equal(small.between(20, 40).length, 20);
+  assert.equal(small.getRange(20, 40).length, 20);
   assert.equal(small.termAt(19), undefined);
 });
 
 test('raft log: committed entries are handed out a limited size at a time, and at least one', () => {
-  const entries = [kB, kB, 9 * kB, kB, kB].map((size, i): Entry => ({
+  const entries = [kB, kB, 9 * kB, kB, kB].map((size, i): RaftLogEntry => ({
     index: i + 1,
     term: 1,
     kind: 'command',
@@ -46,7 +51,7 @@ test('raft log: committed entries are handed out a limited size at a time, and a
   }));
   const log = new RaftLog({ index: 0, term: 0, ...MEMBERS, data: [] }, entries, 4);
   const next = (): number[] => {
-    const indexes = log.unapplied(3 * kB).map(({ index }) => index);
+    const indexes = log.getUnapplied(3 * kB).map(({ index }) => index);
     log.appliedTo(indexes.at(-1) ?? 0);
     return indexes;
   };

@@ -1,7 +1,7 @@
 import { assert, must } from '../lib/assert.js';
 import { MembershipHistory } from './membership-history.js';
-import type { Membership } from './membership.js';
-import { entryBytes, type Entry, type Snapshot } from './messages.js';
+import type { RaftMembership } from './membership.js';
+import { getEntrySize, type RaftLogEntry, type RaftSnapshot } from './messages.js';
 
 /**
  * The raft log in memory. It starts after `base`, the last entry that was compacted away. Section numbers refer to the
@@ -10,18 +10,18 @@ import { entryBytes, type Entry, type Snapshot } from './messages.js';
  */
 export class RaftLog {
   /** The latest snapshot: of this member's state machine, or a leader's snapshot that was ahead of this log. */
-  snapshot: Snapshot;
+  snapshot: RaftSnapshot;
   /** A leader's snapshot that the driver has not stored yet. */
-  pendingSnapshot: Snapshot | undefined;
+  pendingSnapshot: RaftSnapshot | undefined;
   committed: number;
   applied: number;
   /** Index up to which the log is on disk. */
   stable: number;
   #base: { index: number; term: number };
-  #entries: Entry[];
+  #entries: RaftLogEntry[];
   #history: MembershipHistory;
 
-  constructor(snapshot: Snapshot, entries: readonly Entry[], commit: number) {
+  constructor(snapshot: RaftSnapshot, entries: readonly RaftLogEntry[], commit: number) {
     this.snapshot = snapshot;
     this.#base = { index: snapshot.index, term: snapshot.term };
     this.#entries = [...entries];
@@ -38,7 +38,7 @@ export class RaftLog {
     return must(this.termAt(this.lastIndex), 'the term of the last entry');
   }
   /** The group's latest configuration in this log, committed or not (thesis, 4.1). */
-  get membership(): Membership {
+  get membership(): RaftMembership {
     return this.#history.latest.membership;
   }
   /** Index of the entry or snapshot that contains `membership`. */
@@ -46,7 +46,7 @@ export class RaftLog {
     return this.#history.latest.index;
   }
   /** The configuration at `index`, which must not be before the snapshot. */
-  membershipAt(index: number): Membership {
+  membershipAt(index: number): RaftMembership {
     return this.#history.at(index);
   }
   /** Returns undefined if the entry was compacted or does not exist yet. */
@@ -64,65 +64,65 @@ export class RaftLog {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
   }
   /** Returns the entries after `after`, up to and including `to`. */
-  between(after: number, to: number): Entry[] {
+  getRange(after: number, to: number): RaftLogEntry[] {
     assert(after >= this.#base.index && to <= this.lastIndex, `entries ${after + 1} to ${to} are in the log`);
     return this.#entries.slice(after - this.#base.index, to - this.#base.index);
   }
   /** Returns the entries after `after` and up to `to`, at most `bytes` in total, but at least one if there is any. */
-  after(after: number, bytes: number, to = this.lastIndex): Entry[] {
-    const out: Entry[] = [];
+  getAfter(after: number, bytes: number, to = this.lastIndex): RaftLogEntry[] {
+    const entries: RaftLogEntry[] = [];
     for (let i = after - this.#base.index, size = 0; i < to - this.#base.index; i++) {
       const entry = must(this.#entries[i], `entry ${i} after the base`);
-      size += entryBytes(entry);
-      if (out.length > 0 && size > bytes) break;
-      out.push(entry);
+      size += getEntrySize(entry);
+      if (entries.length > 0 && size > bytes) break;
+      entries.push(entry);
     }
-    return out;
+    return entries;
   }
   /** Whether this log still has all committed entries after `after`, and they have at most `bytes` in total. */
   isCommittedWithin(after: number, bytes: number): boolean {
     if (after < this.#base.index) return false;
-    let left = bytes;
-    for (let i = after - this.#base.index; i < this.committed - this.#base.index && left >= 0; i++) {
-      left -= entryBytes(must(this.#entries[i], `entry ${i} after the base`));
+    let remainingBytes = bytes;
+    for (let i = after - this.#base.index; i < this.committed - this.#base.index && remainingBytes >= 0; i++) {
+      remainingBytes -= getEntrySize(must(this.#entries[i], `entry ${i} after the base`));
     }
-    return left >= 0;
+    return remainingBytes >= 0;
   }
-  get unstable(): Entry[] {
-    return this.between(this.stable, this.lastIndex);
+  get unstable(): RaftLogEntry[] {
+    return this.getRange(this.stable, this.lastIndex);
   }
   /** Returns the next committed entries to apply, at most `bytes` in total, but at least one if there is any. */
-  unapplied(bytes: number): Entry[] {
-    return this.after(this.applied, bytes, this.committed);
+  getUnapplied(bytes: number): RaftLogEntry[] {
+    return this.getAfter(this.applied, bytes, this.committed);
   }
   /** Appends an entry. A leader never overwrites or deletes entries of its own log (Leader Append-Only, 5.3). */
-  push(entry: Entry): void {
+  push(entry: RaftLogEntry): void {
     assert(entry.index === this.lastIndex + 1, `entry ${entry.index} follows ${this.lastIndex}`);
     this.#entries.push(entry);
     this.#history.add([entry]);
   }
   /** Adds a leader's entries. Removes the first conflicting entry of this log and all entries after it (5.3). */
-  merge(entries: readonly Entry[]): void {
-    const from = entries.findIndex((entry) => !this.matches(entry.index, entry.term));
-    if (from < 0) return;
-    const first = must(entries[from], 'the first new entry').index;
+  merge(entries: readonly RaftLogEntry[]): void {
+    const firstNew = entries.findIndex((entry) => !this.matches(entry.index, entry.term));
+    if (firstNew < 0) return;
+    const first = must(entries[firstNew], 'the first new entry').index;
     assert(first > this.committed, `entry ${first} does not replace a committed one (up to ${this.committed})`);
     this.#entries.length = first - this.#base.index - 1;
     this.stable = Math.min(this.stable, first - 1);
     this.#history.truncate(first);
-    const news = entries.slice(from);
-    this.#entries.push(...news);
-    this.#history.add(news);
+    const newEntries = entries.slice(firstNew);
+    this.#entries.push(...newEntries);
+    this.#history.add(newEntries);
   }
   /**
    * Returns the last position up to `index` whose term is at most `term`. If two logs differ at `index`, that is the
    * latest position at which they can agree.
    */
-  lastNotAfter(index: number, term: number): { index: number; term: number } {
+  findConflictHint(index: number, term: number): { index: number; term: number } {
     for (let i = Math.min(index, this.lastIndex); ; i--) {
-      const own = this.termAt(i);
-      if (own === undefined) return { index: Math.max(i, 0), term: 0 };
-      if (own <= term) return { index: i, term: own };
+      const localTerm = this.termAt(i);
+      if (localTerm === undefined) return { index: Math.max(i, 0), term: 0 };
+      if (localTerm <= term) return { index: i, term: localTerm };
     }
   }
   commitTo(index: number): void {
@@ -139,7 +139,7 @@ export class RaftLog {
     this.applied = Math.max(this.applied, index);
   }
   /** Replaces the whole log with a leader's snapshot (section 7). */
-  restore(snapshot: Snapshot): void {
+  restore(snapshot: RaftSnapshot): void {
     this.snapshot = snapshot;
     this.pendingSnapshot = snapshot;
     this.#base = { index: snapshot.index, term: snapshot.term };
@@ -151,7 +151,7 @@ export class RaftLog {
    * Adopts a snapshot of this member's state machine, and removes the entries that it covers. Keeps the last `keep` of
    * them, of at most `bytes` in total.
    */
-  compact(snapshot: Snapshot, keep: number, bytes = Infinity): void {
+  compact(snapshot: RaftSnapshot, keep: number, bytes = Infinity): void {
     if (snapshot.index <= this.snapshot.index) return; // a leader's snapshot arrived meanwhile
     assert(snapshot.index <= this.applied, `snapshot ${snapshot.index} is of applied entries (up to ${this.applied})`);
     this.snapshot = snapshot;
@@ -159,18 +159,18 @@ export class RaftLog {
     // ignored the write.
     this.stable = Math.max(this.stable, snapshot.index);
     this.#history.compact(snapshot);
-    const index = this.#keptFrom(snapshot.index, keep, bytes);
+    const index = this.#findRetentionStart(snapshot.index, keep, bytes);
     if (index <= this.#base.index) return;
     const term = must(this.termAt(index), `the term of entry ${index}`);
     this.#entries.splice(0, index - this.#base.index);
     this.#base = { index, term };
   }
   /** Returns the new base index, so that at most `count` entries up to `last` are kept, of at most `bytes` in total. */
-  #keptFrom(last: number, count: number, bytes: number): number {
+  #findRetentionStart(last: number, count: number, bytes: number): number {
     let index = last;
-    for (let left = bytes; index > this.#base.index && last - index < count; index--) {
-      left -= entryBytes(must(this.#entries[index - this.#base.index - 1], `entry ${index}`));
-      if (left < 0) break;
+    for (let remainingBytes = bytes; index > this.#base.index && last - index < count; index--) {
+      remainingBytes -= getEntrySize(must(this.#entries[index - this.#base.index - 1], `entry ${index}`));
+      if (remainingBytes < 0) break;
     }
     return index;
   }

@@ -1,10 +1,10 @@
 import { must } from '../lib/assert.js';
-import { decodeMembership, membershipIn, type Membership } from './membership.js';
-import type { Entry, Snapshot } from './messages.js';
+import { decodeMembership, extractMembership, type RaftMembership } from './membership.js';
+import type { RaftLogEntry, RaftSnapshot } from './messages.js';
 
 interface Configuration {
   readonly index: number;
-  readonly membership: Membership;
+  readonly membership: RaftMembership;
 }
 
 /**
@@ -13,31 +13,31 @@ interface Configuration {
  */
 export class MembershipHistory {
   /** Never empty. Sorted by index. */
-  #known: Configuration[];
+  #configurations: Configuration[];
 
-  constructor(snapshot: Snapshot, entries: readonly Entry[]) {
-    this.#known = [{ index: snapshot.index, membership: membershipIn(snapshot) }];
+  constructor(snapshot: RaftSnapshot, entries: readonly RaftLogEntry[]) {
+    this.#configurations = [{ index: snapshot.index, membership: extractMembership(snapshot) }];
     this.add(entries);
   }
   get latest(): Configuration {
-    return must(this.#known.at(-1), 'a configuration');
+    return must(this.#configurations.at(-1), 'a configuration');
   }
   /** Returns the configuration at `index`, which must not be before the snapshot. */
-  at(index: number): Membership {
-    const found = this.#known.findLast((configuration) => configuration.index <= index);
+  at(index: number): RaftMembership {
+    const found = this.#configurations.findLast((configuration) => configuration.index <= index);
     return must(found, `the configuration at ${index}`).membership;
   }
-  add(entries: readonly Entry[]): void {
+  add(entries: readonly RaftLogEntry[]): void {
     for (const { kind, index, data } of entries) {
-      if (kind === 'members') this.#known.push({ index, membership: decodeMembership(data) });
+      if (kind === 'members') this.#configurations.push({ index, membership: decodeMembership(data) });
     }
   }
   /** Removes the configurations from `index` on, because their entries are replaced. */
   truncate(index: number): void {
-    this.#known = this.#known.filter((configuration, i) => i === 0 || configuration.index < index);
+    this.#configurations = this.#configurations.filter((configuration, i) => i === 0 || configuration.index < index);
   }
-  compact(snapshot: Snapshot): void {
-    const later = this.#known.filter(({ index }) => index > snapshot.index);
-    this.#known = [{ index: snapshot.index, membership: membershipIn(snapshot) }, ...later];
+  compact(snapshot: RaftSnapshot): void {
+    const later = this.#configurations.filter(({ index }) => index > snapshot.index);
+    this.#configurations = [{ index: snapshot.index, membership: extractMembership(snapshot) }, ...later];
   }
 }

@@ -6,12 +6,12 @@ import {
   changeMembership,
   decodeMembership,
   encodeMembership,
-  everybodyIn,
+  getAllMembers,
   isJoint,
   leaveJoint,
-  votersOf,
+  getVoters,
   type MemberChange,
-  type Membership,
+  type RaftMembership,
 } from './membership.js';
 import { isQuorum } from './quorum.js';
 
@@ -24,21 +24,21 @@ const anyChanges = fc.array(
 );
 const anySimple = fc
   .record({ members: fc.uniqueArray(anyId, { minLength: 1 }), learners: fc.uniqueArray(anyId) })
-  .map(({ members, learners }): Membership => {
+  .map(({ members, learners }): RaftMembership => {
     const learning = learners.filter((id) => !members.includes(id)).sort();
     return { members: members.sort(), ...(learning.length > 0 && { learners: learning }) };
   });
 
 /** Returns every set of members that may elect a leader or commit. */
-function quorums(membership: Membership): Set<string>[] {
+function quorums(membership: RaftMembership): Set<string>[] {
   const subsets = Array.from({ length: 2 ** ids.length }, (_, bits) => new Set(ids.filter((_, i) => bits & (1 << i))));
   return subsets.filter((subset) => isQuorum(membership, (id) => subset.has(id)));
 }
-function alwaysShare(one: Membership, other: Membership): boolean {
+function alwaysShare(one: RaftMembership, other: RaftMembership): boolean {
   const others = quorums(other);
   return quorums(one).every((quorum) => others.every((second) => [...quorum].some((id) => second.has(id))));
 }
-function tryChange(from: Membership, changes: readonly MemberChange[]): Membership | undefined {
+function tryChange(from: RaftMembership, changes: readonly MemberChange[]): RaftMembership | undefined {
   try {
     return changeMembership(from, changes);
   } catch (error) {
@@ -89,10 +89,10 @@ test('raft membership: an outgoing voter that becomes a learner votes until the 
     { kind: 'voter', id: 'c' },
   ]);
   assert.deepEqual(joint, { members: ['a', 'c'], outgoing: ['a', 'b'], learners: ['b'] });
-  assert.deepEqual([...votersOf(joint)].sort(), ['a', 'b', 'c']);
+  assert.deepEqual([...getVoters(joint)].sort(), ['a', 'b', 'c']);
   const simple = leaveJoint(joint);
   assert.deepEqual(
-    [[...votersOf(simple)], [...everybodyIn(simple)]],
+    [[...getVoters(simple)], [...getAllMembers(simple)]],
     [
       ['a', 'c'],
       ['a', 'c', 'b'],

@@ -4,7 +4,7 @@
  */
 import { swarmError } from '../lib/errors.js';
 
-export interface Membership {
+export interface RaftMembership {
   /** The voters. */
   readonly members: readonly string[];
   /**
@@ -26,20 +26,24 @@ export interface MemberChange {
 }
 
 /** Returns all voters, of both halves of a joint configuration. */
-export function votersOf({ members, outgoing = [] }: Membership): Set<string> {
+export function getVoters({ members, outgoing = [] }: RaftMembership): Set<string> {
   return new Set([...members, ...outgoing]);
 }
 
 /** Returns all members that receive the log. */
-export function everybodyIn(membership: Membership): Set<string> {
-  return new Set([...votersOf(membership), ...(membership.learners ?? [])]);
+export function getAllMembers(membership: RaftMembership): Set<string> {
+  return new Set([...getVoters(membership), ...(membership.learners ?? [])]);
 }
 
-export function isJoint({ outgoing = [] }: Membership): boolean {
+export function isJoint({ outgoing = [] }: RaftMembership): boolean {
   return outgoing.length > 0;
 }
 
-function membershipOf(members: Iterable<string>, outgoing: Iterable<string>, learners: Iterable<string>): Membership {
+function createMembership(
+  members: Iterable<string>,
+  outgoing: Iterable<string>,
+  learners: Iterable<string>,
+): RaftMembership {
   const [voting, leaving, learning] = [members, outgoing, learners].map((ids) => [...ids].sort());
   return {
     members: voting ?? [],
@@ -53,35 +57,35 @@ function membershipOf(members: Iterable<string>, outgoing: Iterable<string>, lea
  * one, since any two majorities share a member (4.1). Otherwise, it is a joint one (4.3). Throws RAFT_LAST_MEMBER if no
  * voter would remain.
  */
-export function changeMembership(from: Membership, changes: readonly MemberChange[]): Membership {
-  const voting = new Set(from.members);
-  const learning = new Set(from.learners);
+export function changeMembership(current: RaftMembership, changes: readonly MemberChange[]): RaftMembership {
+  const voting = new Set(current.members);
+  const learning = new Set(current.learners);
   for (const { kind, id } of changes) {
     voting.delete(id);
     learning.delete(id);
     if (kind === 'voter') voting.add(id);
     if (kind === 'learner') learning.add(id);
   }
-  if (voting.size === 0) throw swarmError('RAFT_LAST_MEMBER', { id: from.members.join(', ') });
-  const gone = from.members.filter((id) => !voting.has(id)).length;
-  const come = voting.size - (from.members.length - gone);
-  return membershipOf(voting, gone + come > 1 ? from.members : [], learning);
+  if (voting.size === 0) throw swarmError('RAFT_LAST_MEMBER', { id: current.members.join(', ') });
+  const removedCount = current.members.filter((id) => !voting.has(id)).length;
+  const addedCount = voting.size - (current.members.length - removedCount);
+  return createMembership(voting, removedCount + addedCount > 1 ? current.members : [], learning);
 }
 
 /** Returns the configuration that follows a committed joint one. */
-export function leaveJoint({ members, learners = [] }: Membership): Membership {
-  return membershipOf(members, [], learners);
+export function leaveJoint({ members, learners = [] }: RaftMembership): RaftMembership {
+  return createMembership(members, [], learners);
 }
 
 /** Copies only the fields of the configuration from a larger value, such as a snapshot. */
-export function membershipIn({ members, outgoing = [], learners = [] }: Membership): Membership {
-  return membershipOf(members, outgoing, learners);
+export function extractMembership({ members, outgoing = [], learners = [] }: RaftMembership): RaftMembership {
+  return createMembership(members, outgoing, learners);
 }
 
-export function encodeMembership(membership: Membership): Uint8Array {
-  return new Uint8Array(Buffer.from(JSON.stringify(membershipIn(membership))));
+export function encodeMembership(membership: RaftMembership): Uint8Array {
+  return new Uint8Array(Buffer.from(JSON.stringify(extractMembership(membership))));
 }
 
-export function decodeMembership(data: Uint8Array): Membership {
-  return membershipIn(JSON.parse(Buffer.from(data).toString()) as Membership);
+export function decodeMembership(data: Uint8Array): RaftMembership {
+  return extractMembership(JSON.parse(Buffer.from(data).toString()) as RaftMembership);
 }

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { encodeMembership } from './membership.js';
-import { flawOf } from './message-check.js';
-import type { Entry, Message } from './messages.js';
+import { findMessageProblem } from './message-check.js';
+import type { RaftLogEntry, PeerMessage } from './messages.js';
 
 const data = Buffer.from('x');
 const base = { from: 'a', to: 'b', term: 5 };
-const append = (prevTerm: number, ...entries: Omit<Entry, 'index'>[]): Message => {
+const append = (prevTerm: number, ...entries: Omit<RaftLogEntry, 'index'>[]): PeerMessage => {
   const placed = entries.map((entry, i) => ({ ...entry, index: 8 + i }));
   return { ...base, kind: 'append', prevIndex: 7, prevTerm, commit: 7, entries: placed };
 };
 const snapshot = { index: 9, term: 5, members: ['a'] };
 
 test('message check: valid messages are accepted', () => {
-  const good: Message[] = [
+  const good: PeerMessage[] = [
     { ...base, kind: 'vote', pre: true, lastIndex: 7, lastTerm: 4 },
     { ...base, kind: 'timeout-now' },
     { ...base, kind: 'append-reply', index: 7, conflict: { index: 3, term: 2 } },
@@ -26,11 +26,11 @@ test('message check: valid messages are accepted', () => {
     append(4, { term: 5, kind: 'members', data: Buffer.from(encodeMembership({ members: ['a'], learners: ['b'] })) }),
     { ...base, kind: 'snapshot', snapshot, offset: 4, data, total: 5 },
   ];
-  for (const message of good) assert.equal(flawOf(message), undefined, message.kind);
+  for (const message of good) assert.equal(findMessageProblem(message), undefined, message.kind);
 });
 
 test('message check: invalid messages are refused with the reason', () => {
-  const bad: [RegExp, Message][] = [
+  const bad: [RegExp, PeerMessage][] = [
     [/heartbeat: 18446744073709552000 is not a valid term/, { ...base, term: 2 ** 64, kind: 'heartbeat', commit: 0 }],
     [/is not a valid term/, { ...base, term: 2 ** 48, kind: 'timeout-now' }],
     [/is not a valid term/, { ...base, kind: 'append-reply', index: NaN }],
@@ -54,5 +54,5 @@ test('message check: invalid messages are refused with the reason', () => {
       { ...base, kind: 'snapshot', snapshot: { ...snapshot, members: [] }, offset: 0, data, total: 5 },
     ],
   ];
-  for (const [flaw, message] of bad) assert.match(flawOf(message) ?? '', flaw);
+  for (const [flaw, message] of bad) assert.match(findMessageProblem(message) ?? '', flaw);
 });

@@ -4,26 +4,26 @@
  * ends its stream.
  */
 import { limits } from '../lib/limits.js';
-import { decodeMembership, type Membership } from './membership.js';
-import type { Append, Entry, InstallSnapshot, Message, Read, ReadReply } from './messages.js';
+import { decodeMembership, type RaftMembership } from './membership.js';
+import type { AppendRequest, RaftLogEntry, InstallSnapshot, PeerMessage, ReadRequest, ReadReply } from './messages.js';
 
-const KINDS: readonly string[] = ['command', 'noop', 'members'] satisfies Entry['kind'][];
+const KINDS: readonly string[] = ['command', 'noop', 'members'] satisfies RaftLogEntry['kind'][];
 
 /** Returns a description of what is wrong with the message, or undefined. */
-export function flawOf(message: Message): string | undefined {
-  const wild = numbersOf(message).find((number) => !isCount(number));
-  if (wild !== undefined) return `${message.kind}: ${wild} is not a valid term, index or number`;
-  if (message.kind === 'read' || message.kind === 'read-reply') return flawOfRead(message);
-  if (message.kind === 'append') return flawOfAppend(message);
-  if (message.kind === 'snapshot') return flawOfSnapshot(message);
+export function findMessageProblem(message: PeerMessage): string | undefined {
+  const invalid = listNumbers(message).find((number) => !isValidNumber(number));
+  if (invalid !== undefined) return `${message.kind}: ${invalid} is not a valid term, index or number`;
+  if (message.kind === 'read' || message.kind === 'read-reply') return findReadProblem(message);
+  if (message.kind === 'append') return findAppendProblem(message);
+  if (message.kind === 'snapshot') return findSnapshotProblem(message);
   if (message.kind === 'vote' && message.lastTerm > message.term) return 'vote: the log is of a later term';
   return undefined;
 }
 
-const isCount = (number: number): boolean =>
+const isValidNumber = (number: number): boolean =>
   Number.isInteger(number) && number >= 0 && number <= limits.raft_number_max;
 
-function numbersOf(message: Message): number[] {
+function listNumbers(message: PeerMessage): number[] {
   const { term } = message;
   switch (message.kind) {
     case 'vote':
@@ -50,11 +50,11 @@ function numbersOf(message: Message): number[] {
     case 'forward':
       return [term, message.session, ...message.proposals.map(({ number }) => number)];
     case 'forward-reply':
-      return [term, message.session, ...message.answers.flatMap(numbersOfAnswer)];
+      return [term, message.session, ...message.answers.flatMap(listAnswerNumbers)];
   }
 }
 
-function numbersOfAnswer({ number, answer }: { number: number; answer: unknown }): number[] {
+function listAnswerNumbers({ number, answer }: { number: number; answer: unknown }): number[] {
   return typeof answer === 'number' ? [number, answer] : [number];
 }
 
@@ -62,30 +62,32 @@ function numbersOfAnswer({ number, answer }: { number: number; answer: unknown }
  * Checks the number of a read. The first number is random (`requestRead`), so any safe integer is valid. Only the
  * sender interprets it.
  */
-function flawOfRead({ kind, number }: Read | ReadReply): string | undefined {
+function findReadProblem({ kind, number }: ReadRequest | ReadReply): string | undefined {
   return Number.isSafeInteger(number) && number >= 0 ? undefined : `${kind}: ${number} is not a valid read number`;
 }
 
 /** Terms never decrease along a log, and none is greater than the leader's own (5.3, Log Matching). */
-function flawOfAppend({ term, prevTerm, entries }: Append): string | undefined {
-  let before = prevTerm;
+function findAppendProblem({ term, prevTerm, entries }: AppendRequest): string | undefined {
+  let previousTerm = prevTerm;
   for (const entry of entries) {
     if (!KINDS.includes(entry.kind)) return `append: entry ${entry.index} is of a kind that is not known here`;
-    if (!isCount(entry.term) || entry.term < before) return `append: the term decreases at entry ${entry.index}`;
-    if (entry.kind === 'members' && !isGroup(entry.data)) return `append: entry ${entry.index} has no valid membership`;
-    before = entry.term;
+    if (!isValidNumber(entry.term) || entry.term < previousTerm)
+      return `append: the term decreases at entry ${entry.index}`;
+    if (entry.kind === 'members' && !isValidMembership(entry.data))
+      return `append: entry ${entry.index} has no valid membership`;
+    previousTerm = entry.term;
   }
-  return before > term ? 'append: the log is of a later term' : undefined;
+  return previousTerm > term ? 'append: the log is of a later term' : undefined;
 }
 
-function flawOfSnapshot({ term, snapshot, offset, data, total }: InstallSnapshot): string | undefined {
+function findSnapshotProblem({ term, snapshot, offset, data, total }: InstallSnapshot): string | undefined {
   if (snapshot.index === 0 || snapshot.term > term) return 'snapshot: it has an invalid index or term';
   if (offset + data.length > total) return `snapshot: ${data.length} bytes at ${offset} of ${total}`;
   return snapshot.members.length === 0 ? 'snapshot: it has no valid membership' : undefined;
 }
 
-function isGroup(data: Uint8Array): boolean {
-  let membership: Membership;
+function isValidMembership(data: Uint8Array): boolean {
+  let membership: RaftMembership;
   try {
     membership = decodeMembership(data);
   } catch {

@@ -3,14 +3,14 @@
  * 2014). Section numbers refer to that paper, and "thesis" to Ongaro's dissertation.
  */
 import type { Pieces } from '../lib/pieces.js';
-import type { Refusal } from './forward-state.js';
-import type { Membership } from './membership.js';
+import type { ProposalRejection } from './forward-state.js';
+import type { RaftMembership } from './membership.js';
 
 /**
  * One entry of the log. Raft itself adds two kinds: a new leader appends a `noop`, to have an entry of its own term to
  * commit (5.4.2). A `members` entry contains the group's configuration from here on (thesis, 4.1).
  */
-export interface Entry {
+export interface RaftLogEntry {
   readonly index: number;
   readonly term: number;
   readonly kind: 'command' | 'noop' | 'members';
@@ -41,7 +41,7 @@ export interface HardState {
  * The whole state up to `index`, the term of that entry, and the group's configuration there. A joining member starts
  * with index 0 and no state.
  */
-export interface Snapshot extends Membership {
+export interface RaftSnapshot extends RaftMembership {
   readonly index: number;
   readonly term: number;
   readonly data: Pieces;
@@ -58,7 +58,7 @@ interface Envelope<Kind extends string> {
 /**
  * Requests a vote (5.2). With `pre`, it only asks whether an election could succeed, and disturbs nobody (thesis, 9.6).
  */
-export interface Vote extends Envelope<'vote'> {
+export interface VoteRequest extends Envelope<'vote'> {
   readonly pre: boolean;
   /**
    * The leader itself requested this election, so members grant the vote even if they hear a leader (thesis, 4.2.3).
@@ -72,10 +72,10 @@ export interface VoteReply extends Envelope<'vote-reply'> {
   readonly granted: boolean;
 }
 /** Sends entries and the commit index (5.3). Without entries, it also checks whether the logs agree at `prevIndex`. */
-export interface Append extends Envelope<'append'> {
+export interface AppendRequest extends Envelope<'append'> {
   readonly prevIndex: number;
   readonly prevTerm: number;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly RaftLogEntry[];
   readonly commit: number;
 }
 /** Answers an append or a snapshot. */
@@ -105,7 +105,7 @@ export interface HeartbeatReply extends Envelope<'heartbeat-reply'> {
   readonly rest?: number;
 }
 /** A follower requests the index at which its reads up to `number` may be answered (thesis, 6.4). */
-export interface Read extends Envelope<'read'> {
+export interface ReadRequest extends Envelope<'read'> {
   readonly number: number;
 }
 export interface ReadReply extends Envelope<'read-reply'> {
@@ -114,7 +114,7 @@ export interface ReadReply extends Envelope<'read-reply'> {
 }
 /** A chunk of the leader's snapshot (section 7 and figure 13). The last chunk ends at `total`. */
 export interface InstallSnapshot extends Envelope<'snapshot'> {
-  readonly snapshot: Omit<Snapshot, 'data'>;
+  readonly snapshot: Omit<RaftSnapshot, 'data'>;
   /** Position of `data` in the snapshot. */
   readonly offset: number;
   readonly data: Uint8Array;
@@ -132,35 +132,35 @@ export interface SnapshotReply extends Envelope<'snapshot-reply'> {
 export type TimeoutNow = Envelope<'timeout-now'>;
 
 /** Forwards proposals from another member to the leader. Numbers are unique within the sender's session. */
-export interface Forward extends Envelope<'forward'> {
+export interface ForwardRequest extends Envelope<'forward'> {
   readonly session: number;
   readonly proposals: readonly { readonly number: number; readonly data: Uint8Array }[];
 }
 export interface ForwardReply extends Envelope<'forward-reply'> {
   readonly session: number;
   /** The index of the entry in the leader's term, or the reason for a rejection. */
-  readonly answers: readonly { readonly number: number; readonly answer: number | Refusal }[];
+  readonly answers: readonly { readonly number: number; readonly answer: number | ProposalRejection }[];
 }
 
-export type Message =
-  | Vote
+export type PeerMessage =
+  | VoteRequest
   | VoteReply
-  | Append
+  | AppendRequest
   | AppendReply
   | Heartbeat
   | HeartbeatReply
   | InstallSnapshot
   | SnapshotReply
-  | Read
+  | ReadRequest
   | ReadReply
   | TimeoutNow
-  | Forward
+  | ForwardRequest
   | ForwardReply;
-export type MessageOf<Kind extends Message['kind']> = Extract<Message, { kind: Kind }>;
+export type MessageByKind<Kind extends PeerMessage['kind']> = Extract<PeerMessage, { kind: Kind }>;
 
 // Index, term, kind and framing. Without it, many empty entries would count as nothing.
 const ENTRY_OVERHEAD_BYTES = 32;
 
-export function entryBytes(entry: Entry): number {
+export function getEntrySize(entry: RaftLogEntry): number {
   return entry.data.length + ENTRY_OVERHEAD_BYTES;
 }

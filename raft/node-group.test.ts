@@ -5,7 +5,7 @@ import { SimClock, type Millis } from '../lib/clock.js';
 import { hasCode } from '../lib/errors.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
-import type { Snapshot } from './messages.js';
+import type { RaftSnapshot } from './messages.js';
 import { RaftNode } from './node.js';
 import { MemoryStorage } from './storage-memory.js';
 import type { StorageWrite } from './storage.js';
@@ -26,7 +26,7 @@ interface Member {
 class StallingStorage extends MemoryStorage {
   gate = Promise.resolve();
   compactionGate = Promise.resolve();
-  override async compact(snapshot: Snapshot): Promise<void> {
+  override async compact(snapshot: RaftSnapshot): Promise<void> {
     await this.compactionGate;
     await super.compact(snapshot);
   }
@@ -119,7 +119,7 @@ test('node: every member reports the leader that it knows', async (t) => {
   const leader = await group.leader();
   await group.clock.advance(100);
   for (const id of ids) assert.deepEqual([heard.get(id)?.[0], heard.get(id)?.at(-1)], [undefined, leader], id);
-  group.network.cut(leader);
+  group.network.partition(leader);
   const others = ids.filter((id) => id !== leader);
   const next = await group.leader(others);
   await group.clock.advance(1000);
@@ -131,7 +131,7 @@ test('node: a leader that is cut off steps down and reports it to its callers, a
   const group = await trio(t);
   const old = await group.leader();
   await group.propose(old, 'kept');
-  group.network.cut(old);
+  group.network.partition(old);
   const lost = assert.rejects(group.propose(old, 'lost'), (error) => hasCode(error, 'RAFT_OUTCOME_UNKNOWN'));
   const next = await group.leader(ids.filter((id) => id !== old));
   await group.propose(next, 'more');
@@ -211,7 +211,7 @@ test('node: followers refuse a change of members, and its outcome is unknown if 
   await assert.rejects(group.member(follower).node.changeMembers([remove]), (error) =>
     hasCode(error, 'RAFT_NOT_LEADER'),
   );
-  group.network.cut(leader);
+  group.network.partition(leader);
   const lost = assert.rejects(group.member(leader).node.changeMembers([remove]), (error) =>
     hasCode(error, 'RAFT_OUTCOME_UNKNOWN'),
   );
@@ -232,7 +232,7 @@ test('node: a read barrier on any member waits for everything that was committed
 test('node: a read barrier on a leader that is cut off waits until it follows the next leader', async (t) => {
   const group = await trio(t);
   const old = await group.leader();
-  group.network.cut(old);
+  group.network.partition(old);
   let passed = false;
   const barrier = group
     .member(old)
@@ -250,7 +250,7 @@ test('node: a read barrier on a leader that is cut off waits until it follows th
 test('node: a read barrier without a majority is refused after a timeout', async (t) => {
   const group = await trio(t);
   const leader = await group.leader();
-  for (const id of ids.filter((id) => id !== leader)) group.network.cut(id);
+  for (const id of ids.filter((id) => id !== leader)) group.network.partition(id);
   const refused = assert.rejects(group.member(leader).node.readBarrier(), (error) => hasCode(error, 'RAFT_NO_QUORUM'));
   await group.clock.advance(5000);
   await refused;
@@ -263,7 +263,7 @@ test('node: with trusted clocks, the leader answers reads alone, but not after i
   t.after(() => Promise.all([...group.members.values()].map(({ node }) => node.close())));
   const { node } = group.member(await group.leader());
   await group.clock.advance(100);
-  for (const id of ids) group.network.cut(id);
+  for (const id of ids) group.network.partition(id);
   await node.readBarrier();
   group.clock.stall(1000);
   const stale = node.readBarrier();
@@ -283,7 +283,7 @@ test('node: the leadership is transferred on request, without waiting for an ele
   assert.equal(await group.leader(), to);
   assert.deepEqual(group.member(old).leading, [false, true, false]);
   const { node } = group.member(to);
-  group.network.cut(third);
+  group.network.partition(third);
   const failed = assert.rejects(node.transferLeadership(third), (error) => hasCode(error, 'RAFT_TRANSFER_FAILED'));
   await assert.rejects(node.propose(bytes('x')), (error) => hasCode(error, 'RAFT_TRANSFERRING'));
   await group.clock.advance(500);
@@ -308,7 +308,7 @@ test('node: a proposal without a leader waits for one, and is refused after a ti
   const group = await trio(t);
   const old = await group.leader();
   const [one = '', other = ''] = ids.filter((id) => id !== old);
-  group.network.cut(old);
+  group.network.partition(old);
   await group.clock.advance(350); // no member has noticed the loss yet
   const lost = assert.rejects(group.propose(one, 'lost'), (error) => hasCode(error, 'RAFT_OUTCOME_UNKNOWN'));
   await group.clock.advance(400);
@@ -316,7 +316,7 @@ test('node: a proposal without a leader waits for one, and is refused after a ti
   await group.leader([one, other]);
   await Promise.all([kept, lost, group.clock.advance(200)]);
   assert.deepEqual(group.member(one).journal.lines, ['kept']);
-  for (const id of ids) group.network.cut(id);
+  for (const id of ids) group.network.partition(id);
   await group.clock.advance(2000);
   const refused = assert.rejects(group.propose(one, 'y'), (error) => hasCode(error, 'RAFT_NO_QUORUM'));
   await group.clock.advance(5000);
@@ -377,7 +377,7 @@ test('node: a leader that stops is replaced within a few ticks, since its connec
   const leader = await group.leader();
   const others = ids.filter((id) => id !== leader);
   const { term } = group.member(leader).node.status();
-  group.network.lose(leader, others.slice(1));
+  group.network.reportLost(leader, others.slice(1));
   await group.clock.advance(1000);
   assert.deepEqual(
     [group.member(leader).node.status().role, group.member(leader).node.status().term],

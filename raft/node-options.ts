@@ -1,9 +1,9 @@
 import type { Clock, Millis } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
-import type { Membership } from './membership.js';
+import type { RaftMembership } from './membership.js';
 import type { PeerStatus } from './progress.js';
-import type { RoleState } from './state.js';
+import type { RaftRole } from './state.js';
 import type { StateMachine } from './state-machine.js';
 import type { RaftStorage } from './storage.js';
 import type { RaftTransport } from './transport.js';
@@ -49,7 +49,7 @@ export interface RaftNodeOptions<Result> {
 }
 
 /** Statistics of the snapshots that a member has taken since it was opened. */
-export interface Compaction {
+export interface CompactionStats {
   readonly count: number;
   /** The total duration of all snapshots. */
   readonly took: Millis;
@@ -60,13 +60,13 @@ export interface Compaction {
 export interface RaftStatus {
   readonly id: string;
   readonly term: number;
-  readonly role: RoleState['name'];
+  readonly role: RaftRole['name'];
   readonly leader?: string;
   readonly commit: number;
   readonly applied: number;
   readonly last: number;
   /** The group's latest configuration in this member's log. It may not be committed yet. */
-  readonly membership: Membership;
+  readonly membership: RaftMembership;
   /** On the leader: the state of each other member. */
   readonly peers?: ReadonlyMap<string, PeerStatus>;
 }

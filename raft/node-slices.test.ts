@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { atEndOfTurn, nextTurn, SimClock } from '../lib/clock.js';
+import { runAtEndOfTurn, nextTurn, SimClock } from '../lib/clock.js';
 import { silentLog } from '../lib/log.js';
 import { CODING_BYTES } from '../lib/pieces.js';
 import { SeededRandom } from '../lib/random.js';
-import { SLICE } from './applier.js';
+import { APPLY_SLICE } from './applier.js';
 import type { RaftNodeOptions } from './node-options.js';
 import { RaftNode } from './node.js';
 import type { StorageWrite } from './storage.js';
@@ -21,12 +21,12 @@ const lines = Array.from({ length: 20 }, (_, i) => `line ${i}`);
 
 /** Each command takes 0.4 slices by its clock. Counts the commands of each turn. */
 class SlowJournal extends Journal {
-  readonly clock = Object.assign(new SimClock(), { monotonic: () => 0.4 * SLICE * this.lines.length });
+  readonly clock = Object.assign(new SimClock(), { monotonic: () => 0.4 * APPLY_SLICE * this.lines.length });
   mostInTurn = 0;
   #inTurn = 0;
 
   override apply(index: number, data: Uint8Array): number {
-    if (this.#inTurn === 0) atEndOfTurn(() => (this.#inTurn = 0));
+    if (this.#inTurn === 0) runAtEndOfTurn(() => (this.#inTurn = 0));
     this.mostInTurn = Math.max(this.mostInTurn, ++this.#inTurn);
     return super.apply(index, data);
   }

@@ -15,26 +15,26 @@ import { assert } from '../lib/assert.js';
 import type { Cancel, Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
-import { Announced } from './announced.js';
-import { Applier } from './applier.js';
+import { ObservableValue } from './observable.js';
+import { EntryApplier } from './applier.js';
 import { Compactor } from './compactor.js';
-import { RaftCore, type Ready, type Stored } from './core.js';
+import { RaftCore, type Ready, type StoredRaftState } from './core.js';
 import { loadOrBootstrap } from './bootstrap.js';
-import { decodeMembership, everybodyIn, isJoint, type MemberChange, type Membership } from './membership.js';
-import type { Entry, Message } from './messages.js';
-import type { Compaction, RaftNodeOptions, RaftStatus } from './node-options.js';
+import { decodeMembership, getAllMembers, isJoint, type MemberChange, type RaftMembership } from './membership.js';
+import type { RaftLogEntry, PeerMessage } from './messages.js';
+import type { CompactionStats, RaftNodeOptions, RaftStatus } from './node-options.js';
 import { ProposalWaiters } from './proposal-waiters.js';
 import { Ticker, TICK_MS } from './ticker.js';
-import { ReadWaiters, Waiters, type Waiter } from './waiters.js';
+import { ReadWaiters, IndexWaiters, type Waiter } from './waiters.js';
 
 const ELECTION_TICKS = 8; // a follower waits 400 to 800 ms
 /**
  * Callers wait this many election timeouts for a leader. That is enough for an election, even if a few attempts fail.
  */
-const PATIENCE_TIMEOUTS = 10;
-const PATIENCE_MS_MAX = 15_000;
+const LEADER_WAIT_TIMEOUTS = 10;
+const LEADER_WAIT_MS_MAX = 15_000;
 /** How long a former leader waits for its entries to be committed by the next leader. */
-const GRACE_MS = 2 * ELECTION_TICKS * TICK_MS;
+const COMMIT_GRACE_MS = 2 * ELECTION_TICKS * TICK_MS;
 export const CORE_CONFIG = {
   heartbeatTicks: 1,
   electionTicks: ELECTION_TICKS,
@@ -57,20 +57,20 @@ export class RaftNode<Result> {
   readonly #core: RaftCore;
   readonly #proposals = new ProposalWaiters<Result>();
   /** Callers that wait for a change of members. */
-  readonly #changes = new Waiters<void>();
+  readonly #memberChanges = new IndexWaiters<void>();
   readonly #reads = new ReadWaiters();
   readonly #ticker: Ticker;
   #transfer:
     | { readonly to: string; readonly deadline: Millis; resolve(): void; reject(error: Error): void }
     | undefined;
-  readonly #leading = new Announced(false);
-  readonly #leader = new Announced<string | undefined>(undefined);
-  readonly #membership: Announced<Membership>;
+  readonly #leading = new ObservableValue(false);
+  readonly #leader = new ObservableValue<string | undefined>(undefined);
+  readonly #membership: ObservableValue<RaftMembership>;
   /** The id of the group's incarnation (see RaftNodeOptions.group). Empty if none was ever given. */
   readonly group: string;
-  readonly #applier: Applier;
+  readonly #applier: EntryApplier;
   readonly #compactor: Compactor;
-  #inOffice = false;
+  #wasLeader = false;
   #saving = false;
   #stopped = false;
   #opening: { readonly until: number; resolve(): void; reject(error: Error): void } | undefined;
@@ -99,23 +99,23 @@ export class RaftNode<Result> {
     }
   }
 
-  private constructor(options: RaftNodeOptions<Result>, stored: Stored) {
+  private constructor(options: RaftNodeOptions<Result>, stored: StoredRaftState) {
     const { id, random, trustClocks = false } = options;
     const leaseTicks = trustClocks ? ELECTION_TICKS - 2 : 0;
     this.#options = options;
-    const accepts = (data: Uint8Array, from: string): boolean => this.#applicable(data, from);
+    const accepts = (data: Uint8Array, from: string): boolean => this.#canApply(data, from);
     this.#core = new RaftCore({ id, random, leaseTicks, accepts, ...CORE_CONFIG }, stored);
-    this.#membership = new Announced(this.#core.membership);
+    this.#membership = new ObservableValue(this.#core.membership);
     this.group = stored.hardState.group ?? (typeof options.group === 'string' ? options.group : '');
     options.onGroup?.(this.group);
     this.#ticker = new Ticker({
       clock: options.clock,
       core: this.#core,
-      onTick: () => this.#tell(() => this.#core.tick()),
+      onTick: () => this.#handleEvent(() => this.#core.tick()),
       onTime: (now) => this.#expire(now),
     });
     const { index, term } = stored.snapshot;
-    this.#applier = new Applier(options.clock, { index, term }, (entry) => this.#apply(entry));
+    this.#applier = new EntryApplier(options.clock, { index, term }, (entry) => this.#apply(entry));
     this.#compactor = new Compactor(options, this.#core, stored.snapshot);
   }
 
@@ -127,14 +127,14 @@ export class RaftNode<Result> {
    * RAFT_OUTCOME_UNKNOWN if the leader changes meanwhile.
    */
   propose(data: Uint8Array, { asLeader = false }: { readonly asLeader?: boolean } = {}): Promise<Result> {
-    return this.#ask((waiter) => {
+    return this.#submit((waiter) => {
       const limit = limits.raft_entry_bytes_max;
       if (data.length > limit) throw swarmError('RAFT_ENTRY_TOO_LARGE', { bytes: data.length, limit });
       if (this.#core.role === 'leader' || asLeader) {
         const { index, term } = this.#core.propose(data);
-        this.#proposals.place(index, term, waiter);
+        this.#proposals.addAppended(index, term, waiter);
       } else {
-        this.#proposals.forward(this.#core.forward(data), waiter, this.#patience);
+        this.#proposals.addForwarded(this.#core.forward(data), waiter, this.#deadline);
       }
     });
   }
@@ -145,9 +145,9 @@ export class RaftNode<Result> {
    * and with RAFT_STOPPED.
    */
   readBarrier(): Promise<void> {
-    return this.#ask((waiter) => {
+    return this.#submit((waiter) => {
       if (this.#core.leadsAlone && this.#applied.index >= this.#core.commit) return waiter.resolve();
-      this.#reads.add(this.#core.requestRead(), this.#patience, waiter);
+      this.#reads.add(this.#core.requestRead(), this.#deadline, waiter);
     });
   }
 
@@ -157,14 +157,14 @@ export class RaftNode<Result> {
    * listener must not throw.
    */
   onLeadership(listener: (leader: boolean) => void): Cancel {
-    return this.#leading.follow(listener);
+    return this.#leading.subscribe(listener);
   }
 
   /**
    * Calls `listener` at once and on each change, with the leader that this member knows. The listener must not throw.
    */
   onLeader(listener: (leader: string | undefined) => void): Cancel {
-    return this.#leader.follow(listener);
+    return this.#leader.subscribe(listener);
   }
 
   /**
@@ -174,9 +174,9 @@ export class RaftNode<Result> {
    * RAFT_OUTCOME_UNKNOWN.
    */
   changeMembers(changes: readonly MemberChange[]): Promise<void> {
-    return this.#ask((waiter) => {
-      this.#changes.add(this.#core.changeMembers(changes).index, waiter);
-      this.#noteMembers();
+    return this.#submit((waiter) => {
+      this.#memberChanges.add(this.#core.changeMembers(changes).index, waiter);
+      this.#syncMembers();
     });
   }
 
@@ -186,11 +186,11 @@ export class RaftNode<Result> {
    * in time. Then this member may continue to lead.
    */
   transferLeadership(to: string): Promise<void> {
-    return this.#ask((waiter) => {
+    return this.#submit((waiter) => {
       this.#core.transferLeadership(to);
       this.#transfer?.reject(swarmError('RAFT_TRANSFER_FAILED', { to: this.#transfer.to }));
-      this.#transfer = { to, deadline: this.#patience, ...waiter };
-      this.#noteTransfer();
+      this.#transfer = { to, deadline: this.#deadline, ...waiter };
+      this.#settleTransfer();
     });
   }
 
@@ -198,17 +198,17 @@ export class RaftNode<Result> {
    * Calls `listener` at once and on each change, with the group's configuration, committed or not. The listener must
    * not throw.
    */
-  onMembership(listener: (membership: Membership) => void): Cancel {
-    return this.#membership.follow(listener);
+  onMembership(listener: (membership: RaftMembership) => void): Cancel {
+    return this.#membership.subscribe(listener);
   }
 
   status(): RaftStatus {
     const { term, role, leader, commit, last, membership, peers } = this.#core;
-    const known = { ...(leader !== undefined && { leader }), ...(peers && { peers }) };
-    return { id: this.#options.id, term, role, ...known, commit, applied: this.#applied.index, last, membership };
+    const optional = { ...(leader !== undefined && { leader }), ...(peers && { peers }) };
+    return { id: this.#options.id, term, role, ...optional, commit, applied: this.#applied.index, last, membership };
   }
-  get compaction(): Compaction {
-    return this.#compactor.figures;
+  get compaction(): CompactionStats {
+    return this.#compactor.stats;
   }
 
   /**
@@ -225,77 +225,78 @@ export class RaftNode<Result> {
   #start(): Promise<void> {
     const { transport, id } = this.#options;
     const [first, ...others] = this.#core.members;
-    const alone = first === id && others.length === 0 && !isJoint(this.#core.membership);
-    if (alone) this.#core.campaign(); // no other member can lead, so there is no reason to wait
-    assert(alone || transport, 'a group of several has a transport');
+    const isAlone = first === id && others.length === 0 && !isJoint(this.#core.membership);
+    if (isAlone) this.#core.campaign(); // no other member can lead, so there is no reason to wait
+    assert(isAlone || transport, 'a group of several has a transport');
     if (transport) {
       this.#cancelListen = transport.listen(
-        (message) => this.#tell(() => this.#receive(message)),
-        (peer) => this.#tell(() => this.#core.peerLost(peer)),
+        (message) => this.#handleEvent(() => this.#receive(message)),
+        (peer) => this.#handleEvent(() => this.#core.handlePeerLost(peer)),
       );
-      transport.members?.(everybodyIn(this.#core.membership));
+      transport.setMembers?.(getAllMembers(this.#core.membership));
       this.#ticker.start();
     }
     return new Promise((resolve, reject) => {
-      this.#opening = { until: alone ? this.#core.last : this.#core.commit, resolve, reject };
+      this.#opening = { until: isAlone ? this.#core.last : this.#core.commit, resolve, reject };
       this.#loop = this.#run().catch((error: unknown) => this.#fail(error));
     });
   }
 
   #expire(now: Millis): void {
-    const reason = (): Error => swarmError('RAFT_NO_QUORUM', { seconds: Math.round(this.#patienceMs / 1000) });
+    const reason = (): Error => swarmError('RAFT_NO_QUORUM', { seconds: Math.round(this.#leaderWaitMs / 1000) });
     this.#reads.expire(now, reason);
     this.#proposals.expire(now, (number) => this.#core.withdraw(number), reason);
   }
 
-  get #patienceMs(): Millis {
-    return Math.min(PATIENCE_MS_MAX, PATIENCE_TIMEOUTS * this.#core.patience * TICK_MS);
+  get #leaderWaitMs(): Millis {
+    return Math.min(LEADER_WAIT_MS_MAX, LEADER_WAIT_TIMEOUTS * this.#core.silenceTimeout * TICK_MS);
   }
   /** Deadline of a call that starts now, and may have to wait for a leader. */
-  get #patience(): Millis {
-    return this.#options.clock.monotonic() + this.#patienceMs;
+  get #deadline(): Millis {
+    return this.#options.clock.monotonic() + this.#leaderWaitMs;
   }
   /** How much longer than usual members currently wait for each other, because their ticks are late. */
   get delay(): Millis {
-    return (this.#core.patience - ELECTION_TICKS) * TICK_MS;
+    return (this.#core.silenceTimeout - ELECTION_TICKS) * TICK_MS;
   }
 
   /** Passes a caller's request to the core. `request` settles the promise, now or later, or throws. */
-  #ask<T>(request: (waiter: Waiter<T>) => void): Promise<T> {
+  #submit<T>(request: (waiter: Waiter<T>) => void): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.#stopped) throw swarmError('RAFT_STOPPED', {});
       this.#ticker.catchUp();
       request({ resolve, reject });
-      this.#ticker.plan();
+      this.#ticker.reschedule();
       this.#wake();
     });
   }
 
   /** Passes a tick or a network event to the core, and wakes the loop. */
-  #tell(happening: () => void): void {
+  #handleEvent(event: () => void): void {
     if (this.#stopped) return;
     try {
       this.#ticker.catchUp();
-      happening();
-      this.#ticker.plan();
+      event();
+      this.#ticker.reschedule();
       if (this.#saving) this.#applyStored();
       const urgent = this.#core.takeUrgent();
       if (urgent.length > 0) this.#options.transport?.send(urgent);
-      this.#noteRole();
-      this.#noteMembers();
+      this.#syncRole();
+      this.#syncMembers();
       this.#wake();
     } catch (error) {
       this.#fail(error);
     }
   }
 
-  #receive(message: Message): void {
-    if (message.kind === 'snapshot' && !this.#bearable(message.total, `a snapshot from ${message.from}`)) return;
+  #receive(message: PeerMessage): void {
+    if (message.kind === 'snapshot' && !this.#checkSnapshotSize(message.total, `a snapshot from ${message.from}`))
+      return;
     this.#core.step(message);
   }
 
   /** Whether a forwarded command can be applied. During an upgrade, the other member may know more commands. */
-  #applicable(data: Uint8Array, from: string): boolean {
+  #canApply(data: Uint8Array, from: string): boolean {
     const { stateMachine, log } = this.#options;
     if (stateMachine.accepts?.(data) !== false) return true;
     log.error({ from, bytes: data.length }, 'refused a command that cannot be applied');
@@ -306,7 +307,7 @@ export class RaftNode<Result> {
    * Whether a snapshot is small enough to receive, since it is held in memory until it is complete. If it is too large,
    * this member stays behind until there is a smaller one.
    */
-  #bearable(bytes: number, what: string): boolean {
+  #checkSnapshotSize(bytes: number, what: string): boolean {
     const limit = limits.raft_snapshot_total_bytes_max;
     if (bytes <= limit) return true;
     this.#options.log.error({ err: swarmError('LIMIT_REACHED', { what: `${what} (bytes)`, limit }), bytes }, 'refused');
@@ -315,8 +316,8 @@ export class RaftNode<Result> {
 
   async #run(): Promise<void> {
     while (!this.#stopped) {
-      this.#noteRole();
-      this.#noteMembers();
+      this.#syncRole();
+      this.#syncMembers();
       if (this.#opening && this.#applied.index >= this.#opening.until) {
         this.#opening.resolve();
         this.#opening = undefined;
@@ -339,32 +340,32 @@ export class RaftNode<Result> {
       this.#saving = false;
     }
     if (this.#stopped) return;
-    const rest = ready.messages.filter((message) => !ready.early.includes(message));
-    if (rest.length > 0) transport?.send(rest);
+    const remaining = ready.messages.filter((message) => !ready.early.includes(message));
+    if (remaining.length > 0) transport?.send(remaining);
     if (ready.snapshot) {
       const { index, term, data } = ready.snapshot;
       await stateMachine.restore(index, data);
-      this.#applier.last = { index, term };
-      this.#proposals.skipTo(index);
-      this.#compactor.noteRestored();
+      this.#applier.lastApplied = { index, term };
+      this.#proposals.rejectUpTo(index);
+      this.#compactor.recordRestored();
     }
     if (!(await this.#applyAll(ready.committed))) return;
-    for (const placement of ready.placements) this.#proposals.settle(placement, this.#applied.index);
-    const answered = ready.placements.at(-1);
-    if (answered) this.#proposals.renew(answered.number, this.#patience);
+    for (const outcome of ready.placements) this.#proposals.settle(outcome, this.#applied.index);
+    const lastOutcome = ready.placements.at(-1);
+    if (lastOutcome) this.#proposals.extendDeadlines(lastOutcome.number, this.#deadline);
     if (ready.reads) this.#reads.confirm(ready.reads);
-    this.#reads.applied(this.#applied.index);
+    this.#reads.handleApplied(this.#applied.index);
     this.#core.advance(ready);
     this.#core.appliedTo(this.#applied.index);
     this.#compactIfDue();
   }
 
   /** Returns false if the member has stopped meanwhile. */
-  async #applyAll(entries: readonly Entry[]): Promise<boolean> {
+  async #applyAll(entries: readonly RaftLogEntry[]): Promise<boolean> {
     while (!this.#stopped) {
       const pause = this.#applier.apply(entries);
       if (!pause) return true;
-      this.#reads.applied(this.#applied.index);
+      this.#reads.handleApplied(this.#applied.index);
       await pause;
     }
     return false;
@@ -375,64 +376,64 @@ export class RaftNode<Result> {
    * write.
    */
   #applyStored(): void {
-    const pause = this.#applier.apply(this.#core.committedOnDisk(this.#applied.index));
-    void pause?.then(() => this.#tell(() => undefined)); // calls this again, if the write is still in progress
-    this.#reads.applied(this.#applied.index);
+    const pause = this.#applier.apply(this.#core.getCommittedOnDisk(this.#applied.index));
+    void pause?.then(() => this.#handleEvent(() => undefined)); // calls this again, if the write is still in progress
+    this.#reads.handleApplied(this.#applied.index);
   }
 
-  #apply(entry: Entry): void {
+  #apply(entry: RaftLogEntry): void {
     const { index, term, kind, data } = entry;
-    this.#compactor.noteApplied(entry);
+    this.#compactor.recordApplied(entry);
     const result = kind === 'command' ? { value: this.#options.stateMachine.apply(index, data) } : undefined;
-    this.#proposals.applied(index, { term, result });
-    if (kind === 'members' && !isJoint(decodeMembership(data))) this.#changes.resolveUpTo(index, undefined);
+    this.#proposals.handleApplied(index, { term, result });
+    if (kind === 'members' && !isJoint(decodeMembership(data))) this.#memberChanges.resolveUpTo(index, undefined);
   }
-  get #applied(): Applier['last'] {
-    return this.#applier.last;
+  get #applied(): EntryApplier['lastApplied'] {
+    return this.#applier.lastApplied;
   }
 
   #compactIfDue(): void {
     if (!this.#compactor.isDue(this.#applied.index)) return;
-    this.#encoding = this.#compactor.take(this.#applied).then(
+    this.#encoding = this.#compactor.takeSnapshot(this.#applied).then(
       () => this.#wake(),
       (error: unknown) => this.#fail(error),
     );
   }
 
-  #noteRole(): void {
+  #syncRole(): void {
     const { role, term, leader } = this.#core;
-    if (this.#inOffice && role !== 'leader') {
-      this.#changes.rejectAll(() => swarmError('RAFT_OUTCOME_UNKNOWN', {}));
-      this.#proposals.leadershipLost(this.#options.clock.monotonic() + GRACE_MS);
+    if (this.#wasLeader && role !== 'leader') {
+      this.#memberChanges.rejectAll(() => swarmError('RAFT_OUTCOME_UNKNOWN', {}));
+      this.#proposals.handleLeadershipLost(this.#options.clock.monotonic() + COMMIT_GRACE_MS);
     }
-    this.#inOffice = role === 'leader';
+    this.#wasLeader = role === 'leader';
     this.#leader.set(leader);
     this.#setLeading(role === 'leader' && this.#applied.term === term);
-    this.#noteTransfer();
+    this.#settleTransfer();
   }
 
-  #noteTransfer(): void {
+  #settleTransfer(): void {
     const { leader, transferee, role } = this.#core;
     const transfer = this.#transfer;
     if (!transfer) return;
-    const given = role === 'leader' ? transferee === undefined : leader !== undefined;
-    const late = this.#options.clock.monotonic() >= transfer.deadline;
-    if (leader !== transfer.to && !given && !late) return;
+    const isOver = role === 'leader' ? transferee === undefined : leader !== undefined;
+    const isLate = this.#options.clock.monotonic() >= transfer.deadline;
+    if (leader !== transfer.to && !isOver && !isLate) return;
     this.#transfer = undefined;
     if (leader === transfer.to) transfer.resolve();
     else transfer.reject(swarmError('RAFT_TRANSFER_FAILED', { to: transfer.to }));
   }
 
-  #noteMembers(): void {
+  #syncMembers(): void {
     const { membership } = this.#core;
     if (!this.#membership.set(membership)) return;
-    this.#options.transport?.members?.(everybodyIn(membership));
+    this.#options.transport?.setMembers?.(getAllMembers(membership));
     this.#options.log.info({ ...membership }, 'the members of the raft group');
   }
 
   #rejectAll(reason: () => Error): void {
     this.#proposals.rejectAll(reason);
-    this.#changes.rejectAll(reason);
+    this.#memberChanges.rejectAll(reason);
   }
 
   #setLeading(leading: boolean): void {
@@ -444,9 +445,9 @@ export class RaftNode<Result> {
     if (this.#stopped) return;
     const error = cause instanceof Error ? cause : new Error(String(cause));
     this.#options.log.fatal({ err: error }, 'raft cannot continue');
-    const opened = !this.#opening;
+    const wasOpened = !this.#opening;
     this.#halt(error);
-    if (opened) this.#options.onFatal?.(error); // otherwise `open` rejects with it
+    if (wasOpened) this.#options.onFatal?.(error); // otherwise `open` rejects with it
   }
 
   #halt(reason: Error): void {

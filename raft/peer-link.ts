@@ -7,25 +7,25 @@ import type { RaftBatchInput } from '../proto/gen/swarm/v1/RaftBatch.js';
 import type { RaftHelloInput } from '../proto/gen/swarm/v1/RaftHello.js';
 import type { RaftClient } from '../proto/gen/swarm/v1/Raft.js';
 import { Raft } from '../proto/load.js';
-import { asThrown } from '../proto/rpc/client.js';
+import { toCallError } from '../proto/rpc/client.js';
 import type { Identity } from '../proto/rpc/identity.js';
 import type { TcpConnection } from '../proto/rpc/tcp-connection.js';
-import type { Dialer } from '../proto/rpc/transport.js';
-import type { Message } from './messages.js';
-import { messageBytes, toWire } from './wire.js';
+import type { ManagerDialer } from '../proto/rpc/transport.js';
+import type { PeerMessage } from './messages.js';
+import { estimateMessageSize, toWire } from './wire.js';
 
 /**
  * A network partition drops packets silently. The attempt is then abandoned, so that the next one finds the member soon
  * after the network is restored.
  */
-const ACCEPT_MS: Millis = 2_000;
+const ACCEPT_TIMEOUT_MS: Millis = 2_000;
 /**
  * The timeout is extended while the member's host responds, since the member may be overloaded. But only this often,
  * since another of its addresses may work better.
  */
-const ACCEPT_EXTENSIONS = 15;
+const ACCEPT_EXTENSIONS_MAX = 15;
 /** Errors with which the other side rejects this member. */
-const REFUSALS: readonly ErrorCode[] = [
+const REJECTION_CODES: readonly ErrorCode[] = [
   'NODE_REMOVED',
   'RAFT_OTHER_GROUP',
   'RAFT_FORGED',
@@ -36,7 +36,7 @@ const REFUSALS: readonly ErrorCode[] = [
   'CERTIFICATE_REFUSED',
 ];
 
-export type LinkEnd =
+export type PeerLinkEnd =
   /** This side ended it. */
   | { readonly kind: 'closed' }
   /** No reply in time. */
@@ -46,22 +46,22 @@ export type LinkEnd =
   /** No process listens there, or the connection broke. */
   | { readonly kind: 'broken'; readonly error: SwarmError };
 
-export interface LinkOptions {
+export interface PeerLinkOptions {
   readonly addr: string;
   readonly hello: RaftHelloInput & { readonly to: string };
-  readonly dialer: Dialer;
+  readonly dialer: ManagerDialer;
   readonly clock: Clock;
   /** The other side accepted the stream. */
   readonly onAccepted: () => void;
   /** The link can accept messages again. */
-  readonly onRoom: () => void;
+  readonly onWritable: () => void;
   /** Called once, as the last callback. */
-  readonly onEnd: (end: LinkEnd) => void;
+  readonly onEnd: (end: PeerLinkEnd) => void;
 }
 
 export class PeerLink {
   readonly addr: string;
-  readonly #options: LinkOptions;
+  readonly #options: PeerLinkOptions;
   readonly #identity: Identity;
   readonly #client: RaftClient;
   readonly #call: ClientWritableStream<RaftBatchInput>;
@@ -70,15 +70,15 @@ export class PeerLink {
   #accepted = false;
   #ended = false;
   /** Bytes that the connection has not accepted yet. */
-  #pending = 0;
+  #pendingBytes = 0;
   /**
    * Messages that are batched until the current write completes. gRPC needs a turn of the event loop for each write. So
    * with one write per message, a member whose turns are long would fall further behind in every turn.
    */
-  #waiting: Message[] = [];
+  #waiting: PeerMessage[] = [];
   #isWriting = false;
 
-  constructor(options: LinkOptions) {
+  constructor(options: PeerLinkOptions) {
     const { addr, hello, dialer, clock } = options;
     this.#options = options;
     this.addr = addr;
@@ -89,8 +89,8 @@ export class PeerLink {
       unbuffered: true,
       onConnection: (connection) => (this.#connection = connection),
     });
-    this.#cancelTimeout = clock.after(ACCEPT_MS, () => void this.#timeOut(ACCEPT_EXTENSIONS));
-    this.#call = this.#client.Stream((error) => this.#finish(error ? this.#reasonOf(error) : { kind: 'closed' }));
+    this.#cancelTimeout = clock.after(ACCEPT_TIMEOUT_MS, () => void this.#handleAcceptTimeout(ACCEPT_EXTENSIONS_MAX));
+    this.#call = this.#client.Stream((error) => this.#finish(error ? this.#classifyError(error) : { kind: 'closed' }));
     this.#call.on('metadata', () => {
       if (this.#ended) return;
       this.#accepted = true;
@@ -100,18 +100,18 @@ export class PeerLink {
     this.#call.write({ hello });
   }
   /** Whether messages may be written now. */
-  get hasRoom(): boolean {
-    return this.#accepted && !this.#ended && this.#pending < limits.raft_batch_bytes_max;
+  get isWritable(): boolean {
+    return this.#accepted && !this.#ended && this.#pendingBytes < limits.raft_batch_bytes_max;
   }
-  get accepted(): boolean {
+  get isAccepted(): boolean {
     return this.#accepted;
   }
   /** Whether this member's certificate has been renewed since this link was opened. */
   get isOutdated(): boolean {
     return this.#identity !== this.#options.dialer.identity.current;
   }
-  write(messages: readonly Message[]): void {
-    this.#pending += bytesOf(messages);
+  write(messages: readonly PeerMessage[]): void {
+    this.#pendingBytes += sumMessageBytes(messages);
     this.#waiting = this.#waiting.concat(messages);
     if (!this.#isWriting) this.#writeWaiting();
   }
@@ -124,10 +124,14 @@ export class PeerLink {
   destroy(): void {
     this.#finish({ kind: 'closed' });
   }
-  async #timeOut(extensions: number): Promise<void> {
+  async #handleAcceptTimeout(extensions: number): Promise<void> {
     const mayWait = extensions > 0 && (await this.#connection?.isHostResponsive());
     if (this.#accepted || this.#ended) return;
-    if (mayWait) this.#cancelTimeout = this.#options.clock.after(ACCEPT_MS, () => void this.#timeOut(extensions - 1));
+    if (mayWait)
+      this.#cancelTimeout = this.#options.clock.after(
+        ACCEPT_TIMEOUT_MS,
+        () => void this.#handleAcceptTimeout(extensions - 1),
+      );
     else this.#finish({ kind: 'timeout' });
   }
   #writeWaiting(): void {
@@ -135,17 +139,17 @@ export class PeerLink {
     this.#isWriting = messages.length > 0 && !this.#ended;
     if (!this.#isWriting) return;
     this.#call.write({ messages: messages.map(toWire) }, () => {
-      const wasFull = !this.hasRoom;
-      this.#pending -= bytesOf(messages);
+      const wasFull = !this.isWritable;
+      this.#pendingBytes -= sumMessageBytes(messages);
       this.#writeWaiting();
-      if (wasFull && this.hasRoom) this.#options.onRoom();
+      if (wasFull && this.isWritable) this.#options.onWritable();
     });
   }
-  #reasonOf(thrown: ServiceError): LinkEnd {
-    const error = asThrown(this.#client, 'Raft.Stream', thrown);
-    return { kind: REFUSALS.some((code) => hasCode(error, code)) ? 'refused' : 'broken', error };
+  #classifyError(serviceError: ServiceError): PeerLinkEnd {
+    const error = toCallError(this.#client, 'Raft.Stream', serviceError);
+    return { kind: REJECTION_CODES.some((code) => hasCode(error, code)) ? 'refused' : 'broken', error };
   }
-  #finish(end: LinkEnd): void {
+  #finish(end: PeerLinkEnd): void {
     if (this.#ended) return;
     this.#ended = true;
     this.#cancelTimeout();
@@ -155,4 +159,5 @@ export class PeerLink {
   }
 }
 
-const bytesOf = (messages: readonly Message[]): number => messages.reduce((sum, each) => sum + messageBytes(each), 0);
+const sumMessageBytes = (messages: readonly PeerMessage[]): number =>
+  messages.reduce((sum, message) => sum + estimateMessageSize(message), 0);

@@ -1,5 +1,5 @@
-import { entryBytes, type Entry } from './messages.js';
-import type { SnapshotSending } from './snapshot-sending.js';
+import { getEntrySize, type RaftLogEntry } from './messages.js';
+import type { SnapshotSender } from './snapshot-sending.js';
 
 /** A follower's state for observers. */
 export interface PeerStatus {
@@ -20,7 +20,7 @@ export interface PeerStatus {
  *   `bytesMax`.
  * - snapshot: the follower needs entries that were compacted. The leader sends only the snapshot until it is installed.
  */
-export class Progress {
+export class FollowerProgress {
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
   match = 0;
   next: number;
@@ -44,7 +44,7 @@ export class Progress {
   #inflight: { readonly last: number; readonly bytes: number }[] = [];
   #probeSent = false;
   /** Set in state `snapshot`. */
-  #sending: SnapshotSending | undefined;
+  #snapshotSender: SnapshotSender | undefined;
 
   constructor(next: number, window: number, bytesMax = Infinity) {
     this.next = next;
@@ -61,94 +61,100 @@ export class Progress {
       case 'replicate':
         return this.#inflight.length >= this.#window || this.#inflightBytes >= this.#bytesMax;
       case 'snapshot':
-        return this.#sending?.due !== true;
+        return this.#snapshotSender?.isDue !== true;
     }
   }
   get #inflightBytes(): number {
     return this.#inflight.reduce((sum, { bytes }) => sum + bytes, 0);
   }
   /** Whether there is something to send that may be sent now. */
-  due(lastIndex: number, committed: number): boolean {
+  hasMessageDue(lastIndex: number, committed: number): boolean {
     if (this.state === 'snapshot') return !this.paused;
     // It is unknown where the logs agree until a probe is answered. So a lost probe is repeated, even without entries.
-    const unproven = this.state === 'probe' && this.match < lastIndex;
-    return !this.paused && (unproven || this.next <= lastIndex || Math.min(committed, this.next - 1) > this.commitSent);
+    const needsProbe = this.state === 'probe' && this.match < lastIndex;
+    return (
+      !this.paused && (needsProbe || this.next <= lastIndex || Math.min(committed, this.next - 1) > this.commitSent)
+    );
   }
   /** Records that an append with these entries and this commit index was sent. */
-  sent(entries: readonly Entry[], commit: number): void {
+  recordSent(entries: readonly RaftLogEntry[], commit: number): void {
     if (this.state === 'probe') this.#probeSent = true;
     const last = entries.at(-1);
     if (this.state === 'replicate' && last) {
       this.next = last.index + 1;
-      const bytes = entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
+      const bytes = entries.reduce((sum, entry) => sum + getEntrySize(entry), 0);
       this.#inflight.push({ last: last.index, bytes });
     }
     this.commitSent = Math.min(commit, this.next - 1);
   }
   /** The transfer in state `snapshot`. */
-  get sending(): SnapshotSending | undefined {
-    return this.#sending;
+  get snapshotSender(): SnapshotSender | undefined {
+    return this.#snapshotSender;
   }
-  beginSnapshot(sending: SnapshotSending): void {
-    this.#become('snapshot');
-    this.#sending = sending;
+  beginSnapshot(sender: SnapshotSender): void {
+    this.#enterState('snapshot');
+    this.#snapshotSender = sender;
   }
   /** Records that the follower's log agrees up to `index`. Returns true if that is new. */
-  accepted(index: number): boolean {
-    const news = index > this.match;
+  recordAccepted(index: number): boolean {
+    const isNew = index > this.match;
     this.match = Math.max(this.match, index);
     this.next = Math.max(this.next, index + 1);
     if (this.state === 'replicate') {
       this.#inflight = this.#inflight.filter(({ last }) => last > index);
-    } else if (index === this.match && (this.state === 'probe' || index >= (this.#sending?.snapshot.index ?? 0))) {
-      this.#become('replicate');
+    } else if (
+      index === this.match &&
+      (this.state === 'probe' || index >= (this.#snapshotSender?.snapshot.index ?? 0))
+    ) {
+      this.#enterState('replicate');
       this.next = this.match + 1;
     }
-    return news;
+    return isNew;
   }
   /**
    * Records that the append after `prevIndex` was rejected. The logs may agree at `hint`. Stale replies are ignored.
    */
-  rejected(prevIndex: number, hint: number): void {
-    if (this.state === 'replicate' && prevIndex > this.match) this.suspect();
+  recordRejected(prevIndex: number, hint: number): void {
+    if (this.state === 'replicate' && prevIndex > this.match) this.resetToProbe();
     if (this.state !== 'probe' || prevIndex !== this.next - 1) return;
     this.next = Math.max(Math.min(prevIndex, hint + 1), this.match + 1);
     this.#probeSent = false;
   }
   /** Assumes that everything sent after `match` is lost. */
-  suspect(): void {
-    this.#become('probe');
+  resetToProbe(): void {
+    this.#enterState('probe');
     this.next = this.match + 1;
   }
   /** The connection broke, so messages in flight may be lost. */
-  lost(): void {
+  handleConnectionLost(): void {
     this.restMax = 0;
-    if (this.state === 'replicate') this.suspect();
-    this.#sending?.lost();
+    if (this.state === 'replicate') this.resetToProbe();
+    this.#snapshotSender?.handleConnectionLost();
   }
   /**
    * After a heartbeat reply, a lost probe may be repeated. If a snapshot has made no progress for `timeoutTicks`, the
    * leader asks how much has arrived and continues there. If there is a newer snapshot by then, it starts over with
    * that one.
    */
-  alive(patience: number, latest: number): void {
-    this.heard();
+  handleHeartbeatReply(timeoutTicks: number, latestSnapshotIndex: number): void {
+    this.markActive();
     this.#probeSent = false;
-    if (this.#sending?.ask(patience) && latest > this.#sending.snapshot.index) this.suspect();
+    if (this.#snapshotSender?.retryIfStalled(timeoutTicks) && latestSnapshotIndex > this.#snapshotSender.snapshot.index)
+      this.resetToProbe();
   }
-  heard(): void {
+  markActive(): void {
     this.active = true;
     this.silentTicks = 0;
   }
   tick(): void {
     this.silentTicks++;
-    this.#sending?.tick();
+    this.#snapshotSender?.tick();
   }
-  #become(state: Progress['state']): void {
+  #enterState(state: FollowerProgress['state']): void {
     this.state = state;
     this.#inflight = [];
     this.#probeSent = false;
-    this.#sending = undefined;
+    this.#snapshotSender = undefined;
     // The follower may not have received what was sent after `match`.
     this.commitSent = Math.min(this.commitSent, this.match);
   }

@@ -27,20 +27,20 @@ const entry = (term: number, value: number): { term: number; result: { value: nu
 
 test('raft proposal-waiters: if an entry of another term has the index, the outcome is unknown', () => {
   const { waiters, outcome, who } = setUp();
-  waiters.place(5, 2, who('a'));
-  waiters.place(6, 2, who('b'));
-  waiters.applied(5, entry(2, 50));
-  waiters.applied(6, entry(3, 60));
+  waiters.addAppended(5, 2, who('a'));
+  waiters.addAppended(6, 2, who('b'));
+  waiters.handleApplied(5, entry(2, 50));
+  waiters.handleApplied(6, entry(3, 60));
   assert.equal(outcome.get('a'), 50);
   assert.ok(hasCode(outcome.get('b'), 'RAFT_OUTCOME_UNKNOWN'));
 });
 
 test('raft proposal-waiters: a reply that arrives after its entry was applied still finds the result', () => {
   const { waiters, outcome, who } = setUp();
-  waiters.forward(1, who('a'), 100);
-  waiters.forward(2, who('b'), 100);
-  waiters.applied(5, entry(2, 50));
-  waiters.applied(6, { term: 2, result: undefined });
+  waiters.addForwarded(1, who('a'), 100);
+  waiters.addForwarded(2, who('b'), 100);
+  waiters.handleApplied(5, entry(2, 50));
+  waiters.handleApplied(6, { term: 2, result: undefined });
   waiters.settle({ number: 1, index: 5, term: 2 }, 6);
   waiters.settle({ number: 2, index: 6, term: 2 }, 6);
   assert.equal(outcome.get('a'), 50);
@@ -49,23 +49,23 @@ test('raft proposal-waiters: a reply that arrives after its entry was applied st
 
 test('raft proposal-waiters: the outcome of entries covered by a snapshot is unknown', () => {
   const { waiters, outcome, who } = setUp();
-  waiters.forward(1, who('a'), 100);
-  waiters.place(7, 2, who('b'));
-  waiters.place(8, 2, who('c'));
-  waiters.skipTo(7);
+  waiters.addForwarded(1, who('a'), 100);
+  waiters.addAppended(7, 2, who('b'));
+  waiters.addAppended(8, 2, who('c'));
+  waiters.rejectUpTo(7);
   waiters.settle({ number: 1, index: 6, term: 2 }, 7);
   assert.deepEqual([...outcome.keys()], ['b', 'a']);
-  waiters.applied(8, entry(2, 80));
+  waiters.handleApplied(8, entry(2, 80));
   assert.equal(outcome.get('c'), 80);
 });
 
 test('raft proposal-waiters: all callers get an answer in time; only proposals that were never sent are refused for certain', () => {
   const { waiters, outcome, who } = setUp();
-  waiters.forward(1, who('sent'), 100);
-  waiters.forward(2, who('kept'), 100);
-  waiters.place(5, 2, who('led'));
-  waiters.place(6, 2, who('led too'));
-  waiters.leadershipLost(90);
+  waiters.addForwarded(1, who('sent'), 100);
+  waiters.addForwarded(2, who('kept'), 100);
+  waiters.addAppended(5, 2, who('led'));
+  waiters.addAppended(6, 2, who('led too'));
+  waiters.handleLeadershipLost(90);
   const expire = (now: number): void =>
     waiters.expire(
       now,
@@ -74,7 +74,7 @@ test('raft proposal-waiters: all callers get an answer in time; only proposals t
     );
   expire(89);
   assert.equal(outcome.size, 0);
-  waiters.applied(6, entry(2, 60));
+  waiters.handleApplied(6, entry(2, 60));
   expire(90);
   assert.ok(hasCode(outcome.get('led'), 'RAFT_OUTCOME_UNKNOWN'));
   assert.equal(outcome.get('led too'), 60);
@@ -85,9 +85,9 @@ test('raft proposal-waiters: all callers get an answer in time; only proposals t
 
 test('raft proposal-waiters: an answer gives more time to later proposals only', () => {
   const { waiters, outcome, who } = setUp();
-  for (const [at, name] of ['ignored', 'answered', 'next'].entries()) waiters.forward(at + 1, who(name), 100);
+  for (const [at, name] of ['ignored', 'answered', 'next'].entries()) waiters.addForwarded(at + 1, who(name), 100);
   waiters.settle({ number: 2, index: 5, term: 2 }, 4);
-  waiters.renew(2, 150);
+  waiters.extendDeadlines(2, 150);
   const expire = (now: number): void =>
     waiters.expire(
       now,

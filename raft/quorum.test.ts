@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { agreedIndex, committedIndex, countVotes, electionResult, isQuorum, majority } from './quorum.js';
+import {
+  computeQuorumIndex,
+  computeMajorityIndex,
+  countVotes,
+  computeElectionResult,
+  isQuorum,
+  getMajoritySize,
+} from './quorum.js';
 
 const seed = 20260101;
 const matches = fc.array(fc.nat(20), { minLength: 1, maxLength: 9 });
@@ -14,7 +21,7 @@ test('raft quorum: committedIndex: the highest index that more than half have (c
       for (let index = 0; index <= 20; index++) {
         if (all.filter((match) => match >= index).length * 2 > all.length) best = index;
       }
-      assert.equal(committedIndex(all), best);
+      assert.equal(computeMajorityIndex(all), best);
     }),
     { seed },
   );
@@ -38,12 +45,12 @@ test('raft quorum: countVotes: decided as soon as no later vote can change the r
 });
 
 test('raft quorum: two majorities always share a member', () => {
-  for (let members = 1; members <= 9; members++) assert.ok(2 * majority(members) > members);
+  for (let members = 1; members <= 9; members++) assert.ok(2 * getMajoritySize(members) > members);
 });
 
 test('raft quorum: in a group without members, nobody wins and nothing is committed', () => {
   assert.equal(countVotes([], new Map([['a', true]])), 'lost');
-  assert.equal(committedIndex([]), 0);
+  assert.equal(computeMajorityIndex([]), 0);
 });
 
 // Joint consensus (thesis, 4.3), compared with the plain rule: more than half of each half.
@@ -63,7 +70,7 @@ test('raft quorum: agreedIndex and isQuorum: both halves of a joint configuratio
       const reached = Array.from({ length: 10 }, (_, i) => i).filter((i) =>
         plainly(membership, (id) => matchOf(id) >= i),
       );
-      assert.equal(agreedIndex(membership, matchOf), Math.max(...reached));
+      assert.equal(computeQuorumIndex(membership, matchOf), Math.max(...reached));
       assert.equal(
         isQuorum(membership, (id) => matchOf(id) > 4),
         plainly(membership, (id) => matchOf(id) > 4),
@@ -86,7 +93,7 @@ test('raft quorum: electionResult: decided as soon as no later vote can change t
         ),
       );
       const expected = outcomes.size > 1 ? 'pending' : outcomes.has(true) ? 'won' : 'lost';
-      assert.equal(electionResult(membership, votes), expected);
+      assert.equal(computeElectionResult(membership, votes), expected);
     }),
     { seed },
   );

@@ -10,19 +10,19 @@ export interface ConfirmedReads {
 }
 
 /** The reads that were requested on this member. */
-export class Reads {
+export class ReadTracker {
   issued = 0;
   confirmed = 0;
   /** The latest confirmation, for the next Ready. */
-  news: ConfirmedReads | undefined;
+  newlyConfirmed: ConfirmedReads | undefined;
   /** The latest request to a leader. */
-  asked = { term: 0, number: 0 };
+  lastRequest = { term: 0, number: 0 };
 
   confirm(number: number, index: number): void {
     // Already confirmed, or a reply to an earlier process of this member.
     if (number <= this.confirmed || number > this.issued) return;
     this.confirmed = number;
-    this.news = { number, index };
+    this.newlyConfirmed = { number, index };
   }
 }
 
@@ -37,7 +37,7 @@ export interface ReadRound {
 }
 
 /** A leader's heartbeat rounds and waiting reads. */
-export class Rounds {
+export class HeartbeatRounds {
   ticks = 0;
   /** The latest round. */
   number = 0;
@@ -51,5 +51,5 @@ export class Rounds {
    */
   leaseFrom: number | undefined;
   /** Rounds up to this number cannot start a lease, because the process was paused or a leadership transfer began. */
-  distrusted = 0;
+  noLeaseUpTo = 0;
 }

@@ -6,50 +6,51 @@
  * Each member numbers its reads. A confirmed number confirms all smaller ones, so one request covers many reads.
  */
 import { must } from '../lib/assert.js';
-import type { Read, ReadReply } from './messages.js';
-import { agreedIndex } from './quorum.js';
-import { leaderOf, send, type CoreState, type Leader } from './state.js';
+import type { ReadRequest, ReadReply } from './messages.js';
+import { computeQuorumIndex } from './quorum.js';
+import { getLeader, send, type CoreState, type LeaderRole } from './state.js';
 
-const START_SPAN = 2 ** 31;
-const START_STEP = 2 ** 20;
+const FIRST_NUMBER_RANGE = 2 ** 31;
+const FIRST_NUMBER_STEP = 2 ** 20;
 
 /**
  * Requests one more read and returns its number. The first number is random, so that a late reply to an earlier process
  * of this member matches no read.
  */
 export function requestRead({ reads, config }: CoreState): number {
-  if (reads.issued === 0) reads.issued = reads.confirmed = (1 + config.random.int(START_SPAN)) * START_STEP;
+  if (reads.issued === 0)
+    reads.issued = reads.confirmed = (1 + config.random.int(FIRST_NUMBER_RANGE)) * FIRST_NUMBER_STEP;
   return ++reads.issued;
 }
 
 /** Whether `sendReads` has anything to do. */
 export function areReadsDue(state: CoreState): boolean {
   const { role, term, log } = state;
-  if (role.name !== 'leader') return isOwnDue(state) && leaderOf(state) !== undefined;
-  return (isOwnDue(state) || role.rounds.waiting.size > 0) && log.termAt(log.committed) === term;
+  if (role.name !== 'leader') return hasUnsentReads(state) && getLeader(state) !== undefined;
+  return (hasUnsentReads(state) || role.rounds.waiting.size > 0) && log.termAt(log.committed) === term;
 }
 
-function isOwnDue({ reads: { issued, confirmed, asked }, term }: CoreState): boolean {
-  return issued > confirmed && (asked.term !== term || asked.number !== issued);
+function hasUnsentReads({ reads: { issued, confirmed, lastRequest }, term }: CoreState): boolean {
+  return issued > confirmed && (lastRequest.term !== term || lastRequest.number !== issued);
 }
 
 /**
  * Sends the pending reads to the leader, once for each Ready, so that they share one request. On a leader, it returns
  * true if the caller must start a round of heartbeats.
  */
-export function pursueReads(state: CoreState): boolean {
+export function sendReads(state: CoreState): boolean {
   if (!areReadsDue(state)) return false;
   const { reads, role, term, config, log } = state;
-  const own = isOwnDue(state);
-  reads.asked = { term, number: reads.issued };
+  const hasOwnReads = hasUnsentReads(state);
+  reads.lastRequest = { term, number: reads.issued };
   if (role.name !== 'leader') {
-    send(state, { kind: 'read', to: must(leaderOf(state), 'a leader to ask'), term, number: reads.issued });
+    send(state, { kind: 'read', to: must(getLeader(state), 'a leader to ask'), term, number: reads.issued });
     return false;
   }
   const { rounds } = role;
-  if (own) rounds.waiting.set(config.id, reads.issued);
+  if (hasOwnReads) rounds.waiting.set(config.id, reads.issued);
   if (!holdsLease(state, role)) return true;
-  answer(state, rounds.waiting, log.committed);
+  confirmReads(state, rounds.waiting, log.committed);
   rounds.waiting = new Map();
   return false;
 }
@@ -58,7 +59,7 @@ export function pursueReads(state: CoreState): boolean {
  * A leader holds a lease while the followers that replied recently still refuse to vote for another member (6.4.1).
  * Meanwhile it need not ask them again.
  */
-function holdsLease({ config: { leaseTicks = 0 } }: CoreState, { rounds }: Leader): boolean {
+function holdsLease({ config: { leaseTicks = 0 } }: CoreState, { rounds }: LeaderRole): boolean {
   return rounds.leaseFrom !== undefined && rounds.ticks - rounds.leaseFrom < leaseTicks;
 }
 
@@ -66,39 +67,39 @@ function holdsLease({ config: { leaseTicks = 0 } }: CoreState, { rounds }: Leade
  * Opens a new round of heartbeats for all waiting reads, and returns its number. The caller sends the heartbeats, and
  * then calls `concludeRounds`.
  */
-export function openRound({ log, term }: CoreState, { rounds }: Leader): number {
+export function openRound({ log, term }: CoreState, { rounds }: LeaderRole): number {
   // Until an entry of this term is committed, the commit index may be behind acknowledged entries (6.4).
-  const ownTerm = log.termAt(log.committed) === term;
-  const reads = ownTerm ? rounds.waiting : new Map<string, number>();
-  if (ownTerm) rounds.waiting = new Map();
+  const hasCommittedOwnTerm = log.termAt(log.committed) === term;
+  const reads = hasCommittedOwnTerm ? rounds.waiting : new Map<string, number>();
+  if (hasCommittedOwnTerm) rounds.waiting = new Map();
   const number = ++rounds.number;
   rounds.open.push({ number, sentAt: rounds.ticks, index: log.committed, reads });
   return number;
 }
 
 /** Confirms the reads of all rounds that a majority has replied to. */
-export function concludeRounds(state: CoreState, leader: Leader): void {
+export function concludeRounds(state: CoreState, leader: LeaderRole): void {
   const { rounds, progress } = leader;
   const { id: self } = state.config;
-  const heard = (id: string): number => (id === self ? rounds.number : (progress.get(id)?.round ?? 0));
-  const agreed = agreedIndex(state.log.membership, heard);
-  const done = rounds.open.filter(({ number }) => number <= agreed);
-  if (done.length === 0) return;
+  const getRound = (id: string): number => (id === self ? rounds.number : (progress.get(id)?.round ?? 0));
+  const agreed = computeQuorumIndex(state.log.membership, getRound);
+  const confirmedRounds = rounds.open.filter(({ number }) => number <= agreed);
+  if (confirmedRounds.length === 0) return;
   rounds.open = rounds.open.filter(({ number }) => number > agreed);
-  for (const { number, sentAt, index, reads } of done) {
-    answer(state, reads, index);
-    if (number > rounds.distrusted) rounds.leaseFrom = sentAt;
+  for (const { number, sentAt, index, reads } of confirmedRounds) {
+    confirmReads(state, reads, index);
+    if (number > rounds.noLeaseUpTo) rounds.leaseFrom = sentAt;
   }
 }
 
-function answer(state: CoreState, reads: ReadonlyMap<string, number>, index: number): void {
+function confirmReads(state: CoreState, reads: ReadonlyMap<string, number>, index: number): void {
   for (const [from, number] of reads) {
     if (from === state.config.id) state.reads.confirm(number, index);
     else send(state, { kind: 'read-reply', to: from, term: state.term, number, index });
   }
 }
 
-export function onRead(state: CoreState, { from, number }: Read): void {
+export function onRead(state: CoreState, { from, number }: ReadRequest): void {
   if (state.role.name === 'leader') state.role.rounds.waiting.set(from, number);
 }
 
@@ -107,15 +108,15 @@ export function onReadReply(state: CoreState, { number, index }: ReadReply): voi
 }
 
 /** Marks the pending reads to be sent again, since the request or its reply may be lost. */
-export function repeatReads({ reads }: CoreState): void {
-  reads.asked = { term: 0, number: 0 };
+export function resendReads({ reads }: CoreState): void {
+  reads.lastRequest = { term: 0, number: 0 };
 }
 
 /**
  * Ends the current lease, and ignores rounds that were already sent. Needed after the process was paused, since other
  * members may have elected a new leader meanwhile.
  */
-export function distrustLease({ rounds }: Leader): void {
+export function invalidateLease({ rounds }: LeaderRole): void {
   rounds.leaseFrom = undefined;
-  rounds.distrusted = Math.max(rounds.distrusted, rounds.number); // a transfer sets Infinity, which must remain
+  rounds.noLeaseUpTo = Math.max(rounds.noLeaseUpTo, rounds.number); // a transfer sets Infinity, which must remain
 }

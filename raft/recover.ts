@@ -9,13 +9,13 @@
 import { assert } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
 import type { Pieces } from '../lib/pieces.js';
-import { ownerOf } from './bootstrap.js';
-import type { Stored } from './core.js';
+import { getLogOwner } from './bootstrap.js';
+import type { StoredRaftState } from './core.js';
 import { encodeMembership } from './membership.js';
-import type { Entry } from './messages.js';
+import type { RaftLogEntry } from './messages.js';
 import type { RaftStorage } from './storage.js';
 
-export interface NewGroup {
+export interface SingleMemberGroup {
   /** The only member. */
   readonly id: string;
   /** The id of the group's new incarnation (see RaftNodeOptions.group). */
@@ -25,7 +25,7 @@ export interface NewGroup {
 /**
  * The first state of a group. The log continues after `index`, so that versions derived from indexes never decrease.
  */
-export interface KeptState {
+export interface RestoredState {
   readonly index: number;
   readonly data: Pieces;
   /** The first command to apply. */
@@ -39,10 +39,14 @@ export interface KeptState {
  * everything, and earlier joint configurations and learners have no effect. The new term is higher than all terms in
  * this log, with this member's vote.
  */
-export function aloneFrom(stored: Stored, { id, group }: NewGroup, command?: Uint8Array): Stored {
+export function buildSingleMemberLog(
+  stored: StoredRaftState,
+  { id, group }: SingleMemberGroup,
+  command?: Uint8Array,
+): StoredRaftState {
   const term = stored.hardState.term + 1;
   const last = stored.snapshot.index + stored.entries.length;
-  const added: Omit<Entry, 'index'>[] = [{ term, kind: 'members', data: encodeMembership({ members: [id] }) }];
+  const added: Omit<RaftLogEntry, 'index'>[] = [{ term, kind: 'members', data: encodeMembership({ members: [id] }) }];
   if (command) added.unshift({ term, kind: 'command', data: command });
   return {
     hardState: { ...stored.hardState, term, vote: id, owner: id, group },
@@ -56,18 +60,18 @@ export function aloneFrom(stored: Stored, { id, group }: NewGroup, command?: Uin
  * `buildLastCommand` creates the last command from the content of the log. Throws RAFT_GROUP_MISSING if there is no
  * state to continue from, RAFT_FOREIGN, and the errors of a storage that is damaged or in use.
  */
-export async function restartAlone(
+export async function forceSingleMember(
   storage: RaftStorage,
-  alone: NewGroup,
-  closing?: (stored: Stored) => Promise<Uint8Array | undefined>,
+  newGroup: SingleMemberGroup,
+  buildLastCommand?: (stored: StoredRaftState) => Promise<Uint8Array | undefined>,
 ): Promise<void> {
   const { dir } = storage;
   try {
     const stored = await storage.load();
     if (!stored || stored.snapshot.index === 0) throw swarmError('RAFT_GROUP_MISSING', { dir });
-    const owner = ownerOf(stored, alone.id);
-    if (owner !== alone.id) throw swarmError('RAFT_FOREIGN', { dir, id: alone.id, owner });
-    const { hardState, entries } = aloneFrom(stored, alone, await closing?.(stored));
+    const owner = getLogOwner(stored, newGroup.id);
+    if (owner !== newGroup.id) throw swarmError('RAFT_FOREIGN', { dir, id: newGroup.id, owner });
+    const { hardState, entries } = buildSingleMemberLog(stored, newGroup, await buildLastCommand?.(stored));
     await storage.save({ hardState, entries: entries.slice(stored.entries.length) });
   } finally {
     await storage.close();
@@ -75,7 +79,11 @@ export async function restartAlone(
 }
 
 /** Creates a group with one member and the first state `state` in an empty `storage`. Throws RAFT_GROUP_EXISTS. */
-export async function foundFrom(storage: RaftStorage, { id, group }: NewGroup, state: KeptState): Promise<void> {
+export async function createGroupFromState(
+  storage: RaftStorage,
+  { id, group }: SingleMemberGroup,
+  state: RestoredState,
+): Promise<void> {
   const { index, data, command } = state;
   assert(index > 0, 'a member that joins has an empty log, which must be behind the snapshot');
   try {

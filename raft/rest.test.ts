@@ -5,7 +5,7 @@ import { must } from '../lib/assert.js';
 import { SimClock, type Cancel, type Millis } from '../lib/clock.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
-import type { Message } from './messages.js';
+import type { PeerMessage } from './messages.js';
 import { RaftNode } from './node.js';
 import { MemoryStorage } from './storage-memory.js';
 import { Journal } from './testing/journal.js';
@@ -28,7 +28,7 @@ class CountingClock extends SimClock {
 async function resting(t: TestContext, seed = 1) {
   const clock = new CountingClock();
   const network = new MemoryNetwork();
-  const wire = { sent: 0, carry: (message: Message): Message[] => [message] };
+  const wire = { sent: 0, carry: (message: PeerMessage): PeerMessage[] => [message] };
   const nodes = new Map<string, RaftNode<number>>();
   for (const id of IDS) {
     const transport = network.transport(id);
@@ -77,7 +77,7 @@ test('raft rest: a quiet group has two rounds of heartbeats a second, and no oth
 test('raft rest: a read after the loss of the leader waits for one election timeout, not for the rest', async (t) => {
   for (const seed of SEEDS) {
     const { network, node, leader, follower, timeUntil } = await resting(t, seed);
-    network.cut(leader);
+    network.partition(leader);
     let isAnswered = false;
     const read = node(follower).readBarrier();
     void read.then(() => (isAnswered = true));
@@ -89,7 +89,7 @@ test('raft rest: a read after the loss of the leader waits for one election time
 test('raft rest: a group that nobody uses replaces a lost leader too, and that one steps down', async (t) => {
   for (const seed of SEEDS) {
     const { network, node, leader, timeUntil } = await resting(t, seed);
-    network.cut(leader);
+    network.partition(leader);
     const leaders = (): string[] => IDS.filter((id) => node(id).status().role === 'leader');
     const time = await timeUntil(() => leaders().some((id) => id !== leader));
     assert.ok(time <= 1250, `seed ${seed}: ${time} ms`);
@@ -104,8 +104,8 @@ test('raft rest: the next leader counts the rest as silence of a lost leader, bu
   ] as const) {
     const { network, node, leader, timeUntil } = await resting(t, 7);
     await Promise.all(IDS.map((id) => node(id).readBarrier())); // their answers follow the last heartbeat
-    network.cut(leader);
-    if (loss === 'killed') network.lose(leader);
+    network.partition(leader);
+    if (loss === 'killed') network.reportLost(leader);
     const silence = () =>
       IDS.map((id) => node(id).status().peers?.get(leader)?.silentTicks).find((n) => n !== undefined);
     await timeUntil(() => silence() !== undefined);
@@ -128,8 +128,8 @@ test('raft rest: a follower that loses only the leader does not remove it', asyn
 test('raft rest: a broken connection to a living leader causes no election', async (t) => {
   for (const seed of SEEDS) {
     const { clock, network, leader, follower, isUndisturbed } = await resting(t, seed);
-    network.lose(leader, [follower]);
-    network.lose(follower, [leader]);
+    network.reportLost(leader, [follower]);
+    network.reportLost(follower, [leader]);
     await clock.advance(2000);
     assert.ok(isUndisturbed(), `seed ${seed}`);
   }

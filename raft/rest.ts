@@ -6,20 +6,20 @@
  *
  * Like any timeout, a rest affects when a member stands for election, and never who may win.
  */
-import type { Message } from './messages.js';
-import type { CoreState, Leader } from './state.js';
+import type { PeerMessage } from './messages.js';
+import type { CoreState, LeaderRole } from './state.js';
 
 /** A follower's driver sleeps for this much longer than the rest, so that the next heartbeat comes first. */
 const SLACK_TICKS = 2;
 
 /** Returns the `rest` field of a message. It is omitted if there is no rest. */
-export function restIn(ticks = 0): { rest?: number } {
+export function toRestField(ticks = 0): { rest?: number } {
   return ticks > 0 ? { rest: ticks } : {};
 }
 
 /** Returns the rest that the leader may announce now. Followers of earlier versions allow none. */
-export function restAllowed(state: CoreState, leader: Leader): number {
-  if (!isSettled(state, leader)) return 0;
+export function computeAllowedRest(state: CoreState, leader: LeaderRole): number {
+  if (!isGroupIdle(state, leader)) return 0;
   return Math.min(state.config.restTicks ?? 0, ...[...leader.progress.values()].map(({ restMax }) => restMax));
 }
 
@@ -27,7 +27,7 @@ export function restAllowed(state: CoreState, leader: Leader): number {
  * Whether all members have the whole log, and respond. A follower that misses a heartbeat ends the rest well before it
  * stands for election, so the others still hear the leader and refuse their votes.
  */
-function isSettled({ log, config }: CoreState, { progress, transfer }: Leader): boolean {
+function isGroupIdle({ log, config }: CoreState, { progress, transfer }: LeaderRole): boolean {
   if (transfer || log.committed < log.lastIndex) return false;
   for (const { match, restMax, silentTicks } of progress.values()) {
     if (restMax === 0 || match < log.lastIndex || silentTicks >= config.electionTicks / 2) return false;
@@ -42,14 +42,14 @@ function waitsForLeader({ log, outbound, reads }: CoreState): boolean {
 
 function isResting(state: CoreState): boolean {
   if (state.rest === 0) return false;
-  return state.role.name === 'leader' ? isSettled(state, state.role) : !waitsForLeader(state);
+  return state.role.name === 'leader' ? isGroupIdle(state, state.role) : !waitsForLeader(state);
 }
 
 /**
  * Any message but the expected heartbeat reply ends a leader's rest, since the sender may be counting the leader's
  * silence.
  */
-export function noteMessage(state: CoreState, message: Message): void {
+export function updateRestOnMessage(state: CoreState, message: PeerMessage): void {
   const { role } = state;
   if (message.from === state.rested?.leader) state.rested.ticks = 0;
   if (role.name !== 'leader') return;
@@ -59,10 +59,10 @@ export function noteMessage(state: CoreState, message: Message): void {
 /**
  * A new leader counts the last rest as silence of the old leader, so that the rest does not delay declaring it failed.
  */
-export function countRestAsSilence(state: CoreState, { progress }: Leader): void {
+export function countRestAsSilence(state: CoreState, { progress }: LeaderRole): void {
   const { rested } = state;
-  const old = rested && progress.get(rested.leader);
-  if (old) old.silentTicks = rested.ticks;
+  const oldLeader = rested && progress.get(rested.leader);
+  if (oldLeader) oldLeader.silentTicks = rested.ticks;
   state.rested = undefined;
 }
 
@@ -81,7 +81,7 @@ export function tickRest(state: CoreState): boolean {
 }
 
 /** Returns how many of the next ticks will lead to no message and no change of role, if nothing else happens. */
-export function idleTicks(state: CoreState): number {
+export function countIdleTicks(state: CoreState): number {
   const { role, rest, electionElapsed } = state;
   if (!isResting(state)) return 0;
   if (role.name !== 'leader') return electionElapsed > 0 ? rest : rest + SLACK_TICKS;

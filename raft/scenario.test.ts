@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { assert, must } from '../lib/assert.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { dataDriven, type Command } from '../lib/testing/datadriven.js';
 import type { MemberChange } from './membership.js';
-import type { Entry, Message } from './messages.js';
+import type { RaftLogEntry, PeerMessage } from './messages.js';
 import { Group } from './testing/group.js';
 import { renderMembership, renderMessage, renderReady } from './testing/render.js';
 
@@ -12,7 +12,7 @@ const testdata = fileURLToPath(new URL('../../raft/testdata/', import.meta.url))
 /**
  * Parses `2/1:x 3/2`: index, term and command, as printed. Without a command, it is the first entry of a new leader.
  */
-function parseEntries(words: readonly string[]): Entry[] {
+function parseEntries(words: readonly string[]): RaftLogEntry[] {
   return words.map((word) => {
     const [, index, term, command = ''] = must(/^(\d+)\/(\d+)(?::(\w+))?$/.exec(word), `an entry in ${word}`);
     return { index: Number(index), term: Number(term), kind: command ? 'command' : 'noop', data: Buffer.from(command) };
@@ -24,7 +24,7 @@ function complaint(act: () => void, prefix = ''): string[] {
     act();
     return [];
   } catch (error) {
-    return [`${prefix}${messageOf(error)}`];
+    return [`${prefix}${getErrorMessage(error)}`];
   }
 }
 
@@ -36,17 +36,17 @@ function begin(): (command: Command) => string {
   const selected = ({ words }: Command): string[] => (words.length > 0 ? [...words] : ids);
   const matching =
     ({ options }: Command) =>
-    (message: Message): boolean =>
+    (message: PeerMessage): boolean =>
       ['from', 'to', 'kind'].every(
         (key) => !options.has(key) || options.get(key) === message[key as 'from' | 'to' | 'kind'],
       );
   /** Removes messages from the network and returns them. */
-  const take = (wanted: (message: Message) => boolean): Message[] => {
+  const take = (wanted: (message: PeerMessage) => boolean): PeerMessage[] => {
     const taken = group.network.filter(wanted);
     group.network = group.network.filter((message) => !taken.includes(message));
     return taken;
   };
-  const deliver = (message: Message): void => group.member(message.to).core.step(message);
+  const deliver = (message: PeerMessage): void => group.member(message.to).core.step(message);
   /** Processes and delivers everything until the group is idle. Only the named members take part. */
   const stabilize = (among: readonly string[]): string[] => {
     const out: string[] = [];
@@ -116,7 +116,8 @@ function begin(): (command: Command) => string {
     /** transfer a b: a hands the leadership to b */
     transfer: ({ words: [id = '', to = ''] }) => complaint(() => group.member(id).core.transferLeadership(to)),
     /** lost a b c: the connections of b and c to a broke */
-    lost: ({ words: [peer = '', ...members] }) => members.flatMap((id) => group.member(id).core.peerLost(peer) ?? []),
+    lost: ({ words: [peer = '', ...members] }) =>
+      members.flatMap((id) => group.member(id).core.handlePeerLost(peer) ?? []),
     /** Requests a read. */
     read: (command) => {
       for (const id of selected(command)) group.requestRead(id);

@@ -11,7 +11,7 @@ import { must } from '../lib/assert.js';
 import { hasCode } from '../lib/errors.js';
 import { SeededRandom } from '../lib/random.js';
 import type { Ready } from './core.js';
-import { everybodyIn } from './membership.js';
+import { getAllMembers } from './membership.js';
 import { Group } from './testing/group.js';
 
 /** Expected refusals. */
@@ -209,7 +209,7 @@ test(`raft shuffle: safe during faults, and working after them (${SEEDS} seeds)`
         const term = leader === undefined ? 0 : group.member(leader).core.term;
         // The entry of an earlier leader may be lost.
         if (leader && term !== asked && run.propose(leader, 'last')) asked = term;
-        members = leader ? [...everybodyIn(group.member(leader).core.membership)] : [];
+        members = leader ? [...getAllMembers(group.member(leader).core.membership)] : [];
         return asked > 0 && leader !== undefined && members.every((id) => group.member(id).lines.includes('last'));
       });
       const [first = '', ...others] = members.map((id) => group.member(id).lines.join(' '));

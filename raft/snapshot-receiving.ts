@@ -6,7 +6,7 @@ import type { InstallSnapshot } from './messages.js';
  * Assembles a raft leader's snapshot from its chunks. Chunks belong together if index and term are equal, since a term
  * has one leader. A chunk that leaves a gap is dropped, and the leader learns where to continue.
  */
-export class SnapshotReceiving {
+export class SnapshotReceiver {
   readonly #term: number;
   readonly #index: number;
   readonly #total: number;
@@ -23,17 +23,17 @@ export class SnapshotReceiving {
     return this.#received;
   }
   /** The complete snapshot, or undefined while bytes are missing. */
-  get whole(): Pieces | undefined {
+  get completeData(): Pieces | undefined {
     return this.#received === this.#total ? this.#data : undefined;
   }
-  isOf({ term, snapshot, total }: InstallSnapshot): boolean {
+  matches({ term, snapshot, total }: InstallSnapshot): boolean {
     return term === this.#term && snapshot.index === this.#index && total === this.#total;
   }
   /** Whether this snapshot is older than the message's, or from an earlier leader. Then the transfer starts over. */
-  isBefore({ term, snapshot }: InstallSnapshot): boolean {
+  isOlderThan({ term, snapshot }: InstallSnapshot): boolean {
     return term > this.#term || snapshot.index > this.#index;
   }
-  take({ offset, data }: InstallSnapshot): void {
+  addChunk({ offset, data }: InstallSnapshot): void {
     if (offset > this.#received || offset + data.length <= this.#received) return;
     this.#data.push(data.subarray(this.#received - offset));
     this.#received = offset + data.length;

@@ -1,5 +1,5 @@
-import { bytesBetween, sizeOf, type Pieces } from '../lib/pieces.js';
-import type { Snapshot } from './messages.js';
+import { copyPiecesRange, countPiecesBytes, type Pieces } from '../lib/pieces.js';
+import type { RaftSnapshot } from './messages.js';
 
 /**
  * Sends a raft snapshot to one follower, in chunks (raft paper, section 7 and figure 13). A few chunks are sent at a
@@ -7,8 +7,8 @@ import type { Snapshot } from './messages.js';
  * follower's position as soon as the follower is known to be reachable. Only the reply to that query may move the
  * transfer back. Otherwise, every late reply would cause chunks to be sent twice.
  */
-export class SnapshotSending {
-  readonly snapshot: Omit<Snapshot, 'data'>;
+export class SnapshotSender {
+  readonly snapshot: Omit<RaftSnapshot, 'data'>;
   /** Size of the data in bytes. */
   readonly total: number;
   readonly #data: Pieces;
@@ -18,55 +18,56 @@ export class SnapshotSending {
   #next = 0;
   #idleTicks = 0;
   /**
-   * Whether the follower's position must be queried. `due`: the next chunk is the query. Each transfer begins with one.
+   * Whether the follower's position must be queried. `isDue`: the next chunk is the query. Each transfer begins with
+   * one.
    */
-  #question: 'none' | 'due' | 'sent' = 'due';
+  #positionQuery: 'none' | 'due' | 'sent' = 'due';
 
   /** Sends at most `chunks` chunks of `chunkBytes` at a time. */
-  constructor({ data, ...snapshot }: Snapshot, chunkBytes: number, chunks: number) {
+  constructor({ data, ...snapshot }: RaftSnapshot, chunkBytes: number, chunks: number) {
     this.snapshot = snapshot;
-    this.total = sizeOf(data);
+    this.total = countPiecesBytes(data);
     this.#data = data;
     this.#chunkBytes = chunkBytes;
     this.#window = chunks * chunkBytes;
   }
-  get due(): boolean {
-    if (this.#question !== 'none') return this.#question === 'due';
+  get isDue(): boolean {
+    if (this.#positionQuery !== 'none') return this.#positionQuery === 'due';
     return this.#next < this.total && this.#next - this.#acknowledged < this.#window;
   }
   /** Returns the next chunk. It is empty if everything was sent and only the confirmation is missing. */
-  take(): { readonly offset: number; readonly data: Uint8Array } {
+  nextChunk(): { readonly offset: number; readonly data: Uint8Array } {
     const offset = this.#next;
-    const data = bytesBetween(this.#data, offset, offset + this.#chunkBytes);
+    const data = copyPiecesRange(this.#data, offset, offset + this.#chunkBytes);
     this.#next += data.length;
-    if (this.#question === 'due') this.#question = 'sent';
+    if (this.#positionQuery === 'due') this.#positionQuery = 'sent';
     return { offset, data };
   }
   /** Records that the follower has all bytes before `offset`. */
-  acknowledged(offset: number): void {
-    const asked = this.#question === 'sent';
-    if (!asked && offset <= this.#acknowledged) return;
+  acknowledge(offset: number): void {
+    const isQueryReply = this.#positionQuery === 'sent';
+    if (!isQueryReply && offset <= this.#acknowledged) return;
     this.#acknowledged = offset;
-    this.#next = asked ? offset : Math.max(this.#next, offset);
-    this.#question = 'none';
+    this.#next = isQueryReply ? offset : Math.max(this.#next, offset);
+    this.#positionQuery = 'none';
     this.#idleTicks = 0;
   }
   tick(): void {
     this.#idleTicks++;
   }
   /** The connection broke, so the chunks in flight are lost. */
-  lost(): void {
+  handleConnectionLost(): void {
     this.#idleTicks = Infinity;
   }
   /**
    * Call this when the follower is known to be reachable. Returns true if there was no progress for `timeoutTicks`. The
    * next chunk then queries the follower's position.
    */
-  ask(patience: number): boolean {
-    if (this.#idleTicks < patience) return false;
+  retryIfStalled(timeoutTicks: number): boolean {
+    if (this.#idleTicks < timeoutTicks) return false;
     this.#idleTicks = 0;
     this.#next = this.#acknowledged;
-    this.#question = 'due';
+    this.#positionQuery = 'due';
     return true;
   }
 }

@@ -3,13 +3,13 @@
  * numbers refer to the raft paper, and "thesis" to Ongaro's dissertation.
  */
 import type { Random } from '../lib/random.js';
-import type { Inbound, Outbound } from './forward-state.js';
+import type { ForwardReplyCache, ForwardQueue } from './forward-state.js';
 import type { RaftLog } from './log.js';
-import { votersOf } from './membership.js';
-import type { Message } from './messages.js';
-import type { Progress } from './progress.js';
-import type { Reads, Rounds } from './read-state.js';
-import type { SnapshotReceiving } from './snapshot-receiving.js';
+import { getVoters } from './membership.js';
+import type { PeerMessage } from './messages.js';
+import type { FollowerProgress } from './progress.js';
+import type { ReadTracker, HeartbeatRounds } from './read-state.js';
+import type { SnapshotReceiver } from './snapshot-receiving.js';
 
 export interface CoreConfig {
   readonly id: string;
@@ -57,29 +57,29 @@ export interface CoreConfig {
 }
 
 /** A member's role, with the state that only this role has. */
-export type RoleState =
+export type RaftRole =
   | { readonly name: 'follower'; leader: string | undefined }
   | { readonly name: 'pre-candidate' | 'candidate'; readonly votes: Map<string, boolean> }
   | {
       readonly name: 'leader';
-      readonly progress: Map<string, Progress>;
-      readonly rounds: Rounds;
-      readonly inbound: Inbound;
+      readonly progress: Map<string, FollowerProgress>;
+      readonly rounds: HeartbeatRounds;
+      readonly inbound: ForwardReplyCache;
       uncommittedBytes: number;
       /** The receiver of the leadership, and the ticks since the transfer began. */
       transfer: { readonly to: string; ticks: number } | undefined;
     };
-export type Leader = Extract<RoleState, { name: 'leader' }>;
+export type LeaderRole = Extract<RaftRole, { name: 'leader' }>;
 
 /** The state of one member. Only the functions of the core use it. */
 export interface CoreState {
   readonly config: CoreConfig;
   readonly log: RaftLog;
-  readonly reads: Reads;
-  readonly outbound: Outbound;
+  readonly reads: ReadTracker;
+  readonly outbound: ForwardQueue;
   term: number;
   vote: string;
-  role: RoleState;
+  role: RaftRole;
   /** Ticks since the last message from the leader. On a leader: since its last check of the quorum. */
   electionElapsed: number;
   electionTimeout: number;
@@ -93,22 +93,22 @@ export interface CoreState {
   /**
    * Scheduling delays (delay.ts), in ticks: this member's own, and the longest in the group, as reported by the leader.
    */
-  delay: { readonly own: number; readonly told: number };
+  delay: { readonly own: number; readonly group: number };
   /** Ticks since the last message from any leader, or since the start. */
   leaderSilence: number;
   /** A leader's snapshot that is not complete yet. */
-  incoming: SnapshotReceiving | undefined;
+  incoming: SnapshotReceiver | undefined;
   /** Messages for the next Ready. */
-  outbox: Message[];
+  outbox: PeerMessage[];
 }
 
-type WithoutSender<M> = M extends Message ? Omit<M, 'from'> : never;
+type WithoutSender<M> = M extends PeerMessage ? Omit<M, 'from'> : never;
 
-export function send(state: CoreState, message: WithoutSender<Message>): void {
+export function send(state: CoreState, message: WithoutSender<PeerMessage>): void {
   state.outbox.push({ ...message, from: state.config.id });
 }
 
-export function leaderOf(state: CoreState): string | undefined {
+export function getLeader(state: CoreState): string | undefined {
   if (state.role.name === 'leader') return state.config.id;
   return state.role.name === 'follower' ? state.role.leader : undefined;
 }
@@ -118,17 +118,17 @@ export function leaderOf(state: CoreState): string | undefined {
  * (thesis, 4.2.2).
  */
 export function mayLead({ log, config }: CoreState): boolean {
-  return votersOf(log.membership).has(config.id) || votersOf(log.membershipAt(log.committed)).has(config.id);
+  return getVoters(log.membership).has(config.id) || getVoters(log.membershipAt(log.committed)).has(config.id);
 }
 
 /** Ticks of silence after which a member counts as failed. It is longer while members are overloaded (delay.ts). */
-export function patience({ config, delay }: CoreState): number {
-  return config.electionTicks + Math.max(delay.own, delay.told);
+export function getSilenceTimeout({ config, delay }: CoreState): number {
+  return config.electionTicks + Math.max(delay.own, delay.group);
 }
 
 export function resetElectionTimer(state: CoreState): void {
   state.electionElapsed = state.rest = 0;
-  state.electionTimeout = patience(state) + state.config.random.int(state.config.electionTicks);
+  state.electionTimeout = getSilenceTimeout(state) + state.config.random.int(state.config.electionTicks);
 }
 
 /** Terms only grow, and a vote belongs to one term (5.1, 5.2). */

@@ -11,7 +11,7 @@ import {
   encodeSnapshot,
   FORMATS_PLAIN,
 } from './storage-codec.js';
-import { DamagedValue, entryKey, indexOfKey } from './storage-codec.js';
+import { DamagedValue, toEntryKey, parseEntryKey } from './storage-codec.js';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const entry = { index: 7, term: 300, kind: 'command', data: new Uint8Array(Buffer.from('x')) } as const;
@@ -57,7 +57,7 @@ test('raft storage-codec: format 1 can be read, and its values are still written
   assert.deepEqual(decodeHardState(Buffer.from(format1.hardState, 'hex')), hardState);
   assert.deepEqual(await decodeSnapshot([Buffer.from(format1.snapshot, 'hex')]), snapshot);
   assert.ok(FORMATS_PLAIN.includes('1'));
-  assert.equal(entryKey(7), 'entry/0000000000000007');
+  assert.equal(toEntryKey(7), 'entry/0000000000000007');
 });
 
 test('raft storage-codec: format 2, which adds configurations and the owner, is unchanged', async () => {
@@ -81,7 +81,7 @@ test('raft storage-codec: encoded values are decoded to the same values', async 
   assert.deepEqual(decodeRun(7, encodeRun([entry, noop, members])), [entry, noop, members]);
   assert.deepEqual(decodeHardState(encodeHardState(hardState)), hardState);
   assert.deepEqual(await decodeSnapshot(await encodeSnapshot(snapshot)), snapshot);
-  assert.equal(indexOfKey(entryKey(123_456_789)), 123_456_789);
+  assert.equal(parseEntryKey(toEntryKey(123_456_789)), 123_456_789);
 });
 
 test('raft storage-codec: a snapshot is read from any pieces, and damage in any of them is noticed', async () => {

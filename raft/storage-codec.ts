@@ -3,9 +3,9 @@
  * is noticed. Old data must remain readable, so any change here needs a new FORMAT.
  */
 import { crc32 } from 'node:zlib';
-import { bytesBetween, inTurns, piecesBetween, sizeOf, type Pieces } from '../lib/pieces.js';
-import type { Stored } from './core.js';
-import type { Entry, HardState, Snapshot } from './messages.js';
+import { copyPiecesRange, processInTurns, slicePieces, countPiecesBytes, type Pieces } from '../lib/pieces.js';
+import type { StoredRaftState } from './core.js';
+import type { RaftLogEntry, HardState, RaftSnapshot } from './messages.js';
 
 /** The usual format: values are sealed (encrypted), and one record contains a run of consecutive entries. */
 export const FORMAT = '3';
@@ -30,116 +30,117 @@ const ENTRY_PREFIX = 'entry/';
 const INDEX_DIGITS = 16; // as many as 2^53 has
 
 /** Returns the key of the run that starts with this entry. Keys sort like their indexes. */
-export function entryKey(index: number): string {
+export function toEntryKey(index: number): string {
   return ENTRY_PREFIX + String(index).padStart(INDEX_DIGITS, '0');
 }
 
-export function indexOfKey(key: string): number {
+export function parseEntryKey(key: string): number {
   return Number(key.slice(ENTRY_PREFIX.length));
 }
 
 /** Whether this record is sealed. Entries, hard state, snapshot and parts are; `format` and `seals` are not. */
-export const isSealed = (key: string): boolean =>
-  key === 'hard-state' || key === 'snapshot' || key.startsWith(ENTRY_PREFIX) || isPart(key);
-export const entryRange = { gte: ENTRY_PREFIX, lt: `${ENTRY_PREFIX}:` }; // ':' follows '9'
+export const isSealedKey = (key: string): boolean =>
+  key === 'hard-state' || key === 'snapshot' || key.startsWith(ENTRY_PREFIX) || isPartKey(key);
+export const ENTRY_KEY_RANGE = { gte: ENTRY_PREFIX, lt: `${ENTRY_PREFIX}:` }; // ':' follows '9'
 
 const PART_PREFIX = 'part/';
-export const isPart = (key: string): boolean => key.startsWith(PART_PREFIX);
-export const partRange = { gte: PART_PREFIX, lt: `${PART_PREFIX}:` };
+export const isPartKey = (key: string): boolean => key.startsWith(PART_PREFIX);
+export const PART_KEY_RANGE = { gte: PART_PREFIX, lt: `${PART_PREFIX}:` };
 
 /**
  * The parts of a snapshot. Each snapshot has a new generation, so the previous one stays intact until it is replaced.
  */
-export interface Parts {
+export interface SnapshotParts {
   generation: number;
   count: number;
 }
-export const partKeys = ({ generation, count }: Parts): string[] =>
-  Array.from({ length: count }, (_, place) => `${PART_PREFIX}${generation}/${place}`);
-export const encodeParts = (parts: Parts): Uint8Array => encodeJson(parts);
-export const decodeParts = (value: Uint8Array): Parts => decodeJson('the list of parts', value) as Parts;
+export const listPartKeys = ({ generation, count }: SnapshotParts): string[] =>
+  Array.from({ length: count }, (_, partNumber) => `${PART_PREFIX}${generation}/${partNumber}`);
+export const encodeParts = (parts: SnapshotParts): Uint8Array => encodeJson(parts);
+export const decodeParts = (value: Uint8Array): SnapshotParts =>
+  decodeJson('the list of parts', value) as SnapshotParts;
 
 /** A stored value that is damaged. The message gives the details. */
 export class DamagedValue extends Error {
   override readonly name = 'DamagedValue';
 }
 
-function seal(bytes: Buffer): Uint8Array {
+function writeChecksum(bytes: Buffer): Uint8Array {
   bytes.writeUInt32BE(crc32(bytes.subarray(CRC_BYTES)), 0);
   return bytes;
 }
 
-function unseal(what: string, value: Uint8Array, least: number): Buffer {
+function verifyChecksum(what: string, value: Uint8Array, minBytes: number): Buffer {
   const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-  checkSize(what, bytes.length, least);
-  checkSum(what, bytes, crc32(bytes.subarray(CRC_BYTES)));
+  checkSize(what, bytes.length, minBytes);
+  compareChecksum(what, bytes, crc32(bytes.subarray(CRC_BYTES)));
   return bytes;
 }
 
-function checkSize(what: string, size: number, least: number): void {
-  if (size < least) throw new DamagedValue(`${what} has ${size} bytes, at least ${least} are needed`);
+function checkSize(what: string, size: number, minBytes: number): void {
+  if (size < minBytes) throw new DamagedValue(`${what} has ${size} bytes, at least ${minBytes} are needed`);
 }
 
-function checkSum(what: string, head: Buffer, sum: number): void {
+function compareChecksum(what: string, head: Buffer, sum: number): void {
   if (sum !== head.readUInt32BE(0)) throw new DamagedValue(`${what} does not match its checksum`);
 }
 
 /** Encodes consecutive entries as one record, which is stored under the key of the first. */
-export function encodeRun(entries: readonly Entry[]): Uint8Array {
+export function encodeRun(entries: readonly RaftLogEntry[]): Uint8Array {
   const size = entries.reduce((sum, { data }) => sum + RUN_HEAD_BYTES + data.length, CRC_BYTES);
   const bytes = Buffer.allocUnsafe(size); // every byte is written below
-  let at = CRC_BYTES;
+  let offset = CRC_BYTES;
   for (const { kind, term, data } of entries) {
-    bytes.writeUInt8(KINDS.indexOf(kind), at);
-    bytes.writeUIntBE(term, at + 1, 6);
-    bytes.writeUInt32BE(data.length, at + 7);
-    bytes.set(data, at + RUN_HEAD_BYTES);
-    at += RUN_HEAD_BYTES + data.length;
+    bytes.writeUInt8(KINDS.indexOf(kind), offset);
+    bytes.writeUIntBE(term, offset + 1, 6);
+    bytes.writeUInt32BE(data.length, offset + 7);
+    bytes.set(data, offset + RUN_HEAD_BYTES);
+    offset += RUN_HEAD_BYTES + data.length;
   }
-  return seal(bytes);
+  return writeChecksum(bytes);
 }
 
 /** Decodes a run. `first` is the index of its first entry. */
-export function decodeRun(first: number, value: Uint8Array): Entry[] {
-  const bytes = unseal(`the run from entry ${first}`, value, CRC_BYTES);
-  const entries: Entry[] = [];
-  for (let at = CRC_BYTES; at < bytes.length;) {
+export function decodeRun(first: number, value: Uint8Array): RaftLogEntry[] {
+  const bytes = verifyChecksum(`the run from entry ${first}`, value, CRC_BYTES);
+  const entries: RaftLogEntry[] = [];
+  for (let offset = CRC_BYTES; offset < bytes.length;) {
     const index = first + entries.length;
-    const begin = at + RUN_HEAD_BYTES;
-    const end = begin <= bytes.length ? begin + bytes.readUInt32BE(at + 7) : Infinity;
+    const dataStart = offset + RUN_HEAD_BYTES;
+    const end = dataStart <= bytes.length ? dataStart + bytes.readUInt32BE(offset + 7) : Infinity;
     if (end > bytes.length) throw new DamagedValue(`entry ${index} is cut`);
-    const { kind, term } = headOf(index, bytes, at);
-    entries.push({ index, term, kind, data: new Uint8Array(bytes.subarray(begin, end)) });
-    at = end;
+    const { kind, term } = decodeEntryHead(index, bytes, offset);
+    entries.push({ index, term, kind, data: new Uint8Array(bytes.subarray(dataStart, end)) });
+    offset = end;
   }
   return entries;
 }
 
 /** Decodes an entry of format 1 or 2. */
-export function decodePlainEntry(index: number, value: Uint8Array): Entry {
-  const bytes = unseal(`entry ${index}`, value, PLAIN_HEAD_BYTES);
-  return { index, ...headOf(index, bytes, CRC_BYTES), data: new Uint8Array(bytes.subarray(PLAIN_HEAD_BYTES)) };
+export function decodePlainEntry(index: number, value: Uint8Array): RaftLogEntry {
+  const bytes = verifyChecksum(`entry ${index}`, value, PLAIN_HEAD_BYTES);
+  return { index, ...decodeEntryHead(index, bytes, CRC_BYTES), data: new Uint8Array(bytes.subarray(PLAIN_HEAD_BYTES)) };
 }
 
-function headOf(index: number, bytes: Buffer, at: number): Pick<Entry, 'kind' | 'term'> {
-  const number = bytes.readUInt8(at);
-  const kind = KINDS[number];
-  if (!kind) throw new DamagedValue(`entry ${index} is of unknown kind ${number}`);
-  return { kind, term: bytes.readUIntBE(at + 1, 6) };
+function decodeEntryHead(index: number, bytes: Buffer, offset: number): Pick<RaftLogEntry, 'kind' | 'term'> {
+  const kindCode = bytes.readUInt8(offset);
+  const kind = KINDS[kindCode];
+  if (!kind) throw new DamagedValue(`entry ${index} is of unknown kind ${kindCode}`);
+  return { kind, term: bytes.readUIntBE(offset + 1, 6) };
 }
 
 /** Returns a record with space for the checksum, followed by the length of the JSON, and the JSON. */
-function jsonRecord(value: object): Buffer {
+function buildJsonRecord(value: object): Buffer {
   const json = Buffer.from(JSON.stringify(value));
   const bytes = Buffer.concat([Buffer.alloc(JSON_HEAD_BYTES), json]);
   bytes.writeUInt32BE(json.length, CRC_BYTES);
   return bytes;
 }
 
-const encodeJson = (value: object): Uint8Array => seal(jsonRecord(value));
+const encodeJson = (value: object): Uint8Array => writeChecksum(buildJsonRecord(value));
 
 function decodeJson(what: string, value: Uint8Array): object {
-  return JSON.parse(unseal(what, value, JSON_HEAD_BYTES).toString('utf8', JSON_HEAD_BYTES)) as object;
+  return JSON.parse(verifyChecksum(what, value, JSON_HEAD_BYTES).toString('utf8', JSON_HEAD_BYTES)) as object;
 }
 
 export function encodeHardState({ term, vote, commit, owner, group }: HardState): Uint8Array {
@@ -151,34 +152,41 @@ export function decodeHardState(value: Uint8Array): HardState {
 }
 
 /** The record of a snapshot is JSON, followed by the state machine's data. */
-export async function encodeSnapshot({ index, term, members, outgoing, learners, data }: Snapshot): Promise<Pieces> {
-  const head = jsonRecord({ index, term, members, outgoing, learners });
+export async function encodeSnapshot({
+  index,
+  term,
+  members,
+  outgoing,
+  learners,
+  data,
+}: RaftSnapshot): Promise<Pieces> {
+  const head = buildJsonRecord({ index, term, members, outgoing, learners });
   const record = [head, ...data];
-  head.writeUInt32BE(await checksumOf(record), 0);
+  head.writeUInt32BE(await computeChecksum(record), 0);
   return record;
 }
 
-export async function decodeSnapshot(record: Pieces): Promise<Snapshot> {
-  checkSize('the snapshot', sizeOf(record), JSON_HEAD_BYTES);
-  const head = bytesBetween(record, 0, JSON_HEAD_BYTES);
-  checkSum('the snapshot', head, await checksumOf(record));
+export async function decodeSnapshot(record: Pieces): Promise<RaftSnapshot> {
+  checkSize('the snapshot', countPiecesBytes(record), JSON_HEAD_BYTES);
+  const head = copyPiecesRange(record, 0, JSON_HEAD_BYTES);
+  compareChecksum('the snapshot', head, await computeChecksum(record));
   const end = JSON_HEAD_BYTES + head.readUInt32BE(CRC_BYTES);
-  const json = JSON.parse(bytesBetween(record, JSON_HEAD_BYTES, end).toString()) as Omit<Snapshot, 'data'>;
-  return { ...json, data: piecesBetween(record, end) };
+  const json = JSON.parse(copyPiecesRange(record, JSON_HEAD_BYTES, end).toString()) as Omit<RaftSnapshot, 'data'>;
+  return { ...json, data: slicePieces(record, end) };
 }
 
-async function checksumOf(record: Pieces): Promise<number> {
+async function computeChecksum(record: Pieces): Promise<number> {
   let sum = 0;
-  await inTurns(piecesBetween(record, CRC_BYTES), (part) => (sum = crc32(part, sum)));
+  await processInTurns(slicePieces(record, CRC_BYTES), (part) => (sum = crc32(part, sum)));
   return sum;
 }
 
 /** Encodes how many records the key `keyId` has sealed so far. This is not secret, so it is not sealed. */
-export function encodeSeals(seals: { keyId: string; count: number }): Uint8Array {
+export function encodeSealCount(seals: { keyId: string; count: number }): Uint8Array {
   return encodeJson(seals);
 }
 
-export function decodeSeals(value: Uint8Array): { keyId: string; count: number } {
+export function decodeSealCount(value: Uint8Array): { keyId: string; count: number } {
   return decodeJson('the count of seals', value) as { keyId: string; count: number };
 }
 
@@ -186,7 +194,7 @@ export function decodeSeals(value: Uint8Array): { keyId: string; count: number }
  * Checks that the entries follow the snapshot and each other without a gap, and include everything that was committed.
  * Throws DamagedValue.
  */
-export function checkWhole({ hardState, snapshot, entries }: Stored): void {
+export function checkLogConsistency({ hardState, snapshot, entries }: StoredRaftState): void {
   let { index, term } = snapshot;
   for (const entry of entries) {
     if (entry.index !== index + 1)

@@ -9,7 +9,7 @@ import { must } from '../lib/assert.js';
 import { isDiskFull } from '../lib/disk.js';
 import { hasCode, type ErrorCode } from '../lib/errors.js';
 import { fillDisk } from '../lib/testing/full-disk.js';
-import { encodeHardState, encodeRun, entryKey } from './storage-codec.js';
+import { encodeHardState, encodeRun, toEntryKey } from './storage-codec.js';
 import { LevelStorage } from './storage-level.js';
 import { storageSuite } from './storage.suite.js';
 import { testCipher } from './testing/cipher.js';
@@ -83,33 +83,33 @@ const damages: { what: string; code?: ErrorCode; message: RegExp; damage: (db: D
   {
     what: 'an entry is missing',
     message: /entry 4 is missing: 3 is followed by 5/,
-    damage: (db) => db.del(entryKey(4)),
+    damage: (db) => db.del(toEntryKey(4)),
   },
-  { what: 'the first entry is missing', message: /entry 2 is missing/, damage: (db) => db.del(entryKey(2)) },
+  { what: 'the first entry is missing', message: /entry 2 is missing/, damage: (db) => db.del(toEntryKey(2)) },
   {
     what: 'the end of what was committed is missing',
     message: /ends at 3, but 4 was committed/,
-    damage: (db) => db.batch([4, 5, 6].map((index) => ({ type: 'del', key: entryKey(index) }))),
+    damage: (db) => db.batch([4, 5, 6].map((index) => ({ type: 'del', key: toEntryKey(index) }))),
   },
   {
     what: 'a bit of an entry has flipped',
     message: /entry\/0000000000000005 is not what was sealed for it with key 00000007/,
-    damage: async (db) => db.put(entryKey(5), flipped(await db.get(entryKey(5)), 27)),
+    damage: async (db) => db.put(toEntryKey(5), flipped(await db.get(toEntryKey(5)), 27)),
   },
   {
     what: 'an entry was cut',
     message: /entry\/0000000000000006 has 3 bytes/,
-    damage: (db) => db.put(entryKey(6), Buffer.alloc(3)),
+    damage: (db) => db.put(toEntryKey(6), Buffer.alloc(3)),
   },
   {
     what: 'terms go back',
     message: /entry 6 has term 1 after one of term 2/,
-    damage: (db) => db.put(entryKey(6), sealedAt(entryKey(6), encodeRun([entry(6, 1)]))),
+    damage: (db) => db.put(toEntryKey(6), sealedAt(toEntryKey(6), encodeRun([entry(6, 1)]))),
   },
   {
     what: 'two records hold the same entry',
     message: /entry 6 is missing: 5 is followed by 5/,
-    damage: (db) => db.put(entryKey(4), sealedAt(entryKey(4), encodeRun([entry(4, 2), entry(5, 2)]))),
+    damage: (db) => db.put(toEntryKey(4), sealedAt(toEntryKey(4), encodeRun([entry(4, 2), entry(5, 2)]))),
   },
   {
     what: 'the hard state is older than the log',
@@ -127,10 +127,10 @@ const damages: { what: string; code?: ErrorCode; message: RegExp; damage: (db: D
     what: 'two entries were swapped',
     message: /entry\/0000000000000003 is not what was sealed for it/,
     damage: async (db) => {
-      const [three, five] = await db.getMany([entryKey(3), entryKey(5)]);
+      const [three, five] = await db.getMany([toEntryKey(3), toEntryKey(5)]);
       await db.batch([
-        { type: 'put', key: entryKey(3), value: must(five, 'entry 5') },
-        { type: 'put', key: entryKey(5), value: must(three, 'entry 3') },
+        { type: 'put', key: toEntryKey(3), value: must(five, 'entry 5') },
+        { type: 'put', key: toEntryKey(5), value: must(three, 'entry 3') },
       ]);
     },
   },
@@ -227,7 +227,7 @@ test('raft storage: level: refuses every start if a write between others is dama
   await storage.close();
   const log = await onlyLog(dir);
   const bytes = await readFile(log);
-  await writeFile(log, flipped(bytes, bytes.indexOf(entryKey(8)) + 40));
+  await writeFile(log, flipped(bytes, bytes.indexOf(toEntryKey(8)) + 40));
   for (let start = 0; start < 2; start++) await refuses(dir, 'RAFT_STORAGE_CORRUPT', /\.log is damaged at byte \d+$/);
 });
 

@@ -1,21 +1,21 @@
-import type { Stored } from './core.js';
-import type { Snapshot } from './messages.js';
+import type { StoredRaftState } from './core.js';
+import type { RaftSnapshot } from './messages.js';
 import type { RaftStorage, StorageWrite } from './storage.js';
 
 /** A raft log in memory, for tests and the simulator. Like a disk, it outlives the member that uses it. */
 export class MemoryStorage implements RaftStorage {
   readonly dir = 'memory';
-  #stored: Stored | undefined;
+  #stored: StoredRaftState | undefined;
 
-  async load(): Promise<Stored | undefined> {
+  async load(): Promise<StoredRaftState | undefined> {
     return Promise.resolve(this.#stored);
   }
   async save({ hardState, snapshot, entries }: StorageWrite): Promise<void> {
-    const none = {
+    const empty = {
       hardState: { term: 0, vote: '', commit: 0 },
       snapshot: { index: 0, term: 0, members: [], data: [] },
     };
-    const old = this.#stored ?? { ...none, entries: [] };
+    const old = this.#stored ?? { ...empty, entries: [] };
     const kept = snapshot ? [] : old.entries;
     const first = entries[0];
     this.#stored = {
@@ -25,7 +25,7 @@ export class MemoryStorage implements RaftStorage {
     };
     return Promise.resolve();
   }
-  async compact(snapshot: Snapshot): Promise<void> {
+  async compact(snapshot: RaftSnapshot): Promise<void> {
     if (this.#stored) {
       const entries = this.#stored.entries.filter((entry) => entry.index > snapshot.index);
       this.#stored = { ...this.#stored, snapshot, entries };

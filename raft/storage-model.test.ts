@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import fc from 'fast-check';
-import type { Stored } from './core.js';
-import type { Entry } from './messages.js';
+import type { StoredRaftState } from './core.js';
+import type { RaftLogEntry } from './messages.js';
 import { LevelStorage } from './storage-level.js';
 import { MemoryStorage } from './storage-memory.js';
 import { testCipher } from './testing/cipher.js';
@@ -28,7 +28,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 const data = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
-const entries = (first: number, count: number, term: number): Entry[] =>
+const entries = (first: number, count: number, term: number): RaftLogEntry[] =>
   Array.from({ length: count }, (_, i) => ({
     index: first + i,
     term,
@@ -49,7 +49,7 @@ async function check(dir: string, steps: readonly Step[]): Promise<void> {
   await both((each) => each.save({ hardState: { term: 1, vote: '', commit: 1 }, snapshot, entries: [] }));
   let term = 1;
   for (const each of steps) {
-    const now = (await model.load()) as Stored;
+    const now = (await model.load()) as StoredRaftState;
     const { index } = now.snapshot;
     const size = now.entries.length;
     const hardState = { term: ++term, vote: '', commit: index };
@@ -57,7 +57,7 @@ async function check(dir: string, steps: readonly Step[]): Promise<void> {
       const added = entries(index + 1 + (each.at % (size + 1)), each.count, term);
       await both((one) => one.save({ hardState, entries: added }));
     } else if (each.kind === 'compact' && size > 0) {
-      const last = now.entries[each.at % size] as Entry;
+      const last = now.entries[each.at % size] as RaftLogEntry;
       const compacted = { index: last.index, term: last.term, members: ['a'], data: [Buffer.from(`to ${last.index}`)] };
       await both((one) => one.compact(compacted));
     } else if (each.kind === 'install') {

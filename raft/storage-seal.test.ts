@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import test, { after } from 'node:test';
 import { crc32 } from 'node:zlib';
 import { Level } from 'level';
-import type { Stored } from './core.js';
-import { KeyRing, newDataKey, type DataKey } from './key-ring.js';
-import type { Entry } from './messages.js';
-import { encodeHardState, encodeSnapshot, entryKey } from './storage-codec.js';
+import type { StoredRaftState } from './core.js';
+import { KeyRing, generateDataKey, type DataKey } from './key-ring.js';
+import type { RaftLogEntry } from './messages.js';
+import { encodeHardState, encodeSnapshot, toEntryKey } from './storage-codec.js';
 import { LevelStorage } from './storage-level.js';
 import { storageSuite } from './storage.suite.js';
 
@@ -22,7 +22,7 @@ async function newDir(): Promise<string> {
 after(() => Promise.all(dirs.map((dir) => rm(dir, { recursive: true }))));
 
 /** Stores keys for several rings, as one disk would. */
-function disk(first: readonly DataKey[] = [newDataKey()]) {
+function disk(first: readonly DataKey[] = [generateDataKey()]) {
   let kept = first;
   return {
     keys: () => kept,
@@ -36,7 +36,7 @@ function disk(first: readonly DataKey[] = [newDataKey()]) {
 
 const SECRET = 'PASSWORD=correct-horse';
 const secret = (index: number): Buffer => Buffer.from(`${SECRET} ${index}`);
-const log: Stored = {
+const log: StoredRaftState = {
   hardState: { term: 2, vote: 'voter-of-mine', commit: 4 },
   snapshot: { index: 1, term: 1, members: ['a'], data: [secret(1)] },
   entries: [2, 3, 4, 5].map((index) => ({ index, term: 2, kind: 'command', data: new Uint8Array(secret(index)) })),
@@ -52,7 +52,7 @@ async function written(cipher: KeyRing): Promise<string> {
 }
 
 /** Encodes a checksum, the kind `command`, the term and the data. */
-function plainEntry({ term, data }: Entry): Uint8Array {
+function plainEntry({ term, data }: RaftLogEntry): Uint8Array {
   const bytes = Buffer.alloc(11 + data.length);
   bytes.writeUIntBE(term, 5, 6);
   bytes.set(data, 11);
@@ -61,13 +61,13 @@ function plainEntry({ term, data }: Entry): Uint8Array {
 }
 
 /** Creates a log in a format of earlier versions. */
-async function writtenPlain(stored: Stored, format: '1' | '2'): Promise<string> {
+async function writtenPlain(stored: StoredRaftState, format: '1' | '2'): Promise<string> {
   const dir = await newDir();
   const db = new Level<string, Uint8Array>(dir, { valueEncoding: 'view' });
   await db.put('format', Buffer.from(format));
   await db.put('hard-state', encodeHardState(stored.hardState));
   await db.put('snapshot', Buffer.concat(await encodeSnapshot(stored.snapshot)));
-  for (const entry of stored.entries) await db.put(entryKey(entry.index), plainEntry(entry));
+  for (const entry of stored.entries) await db.put(toEntryKey(entry.index), plainEntry(entry));
   await db.close();
   return dir;
 }
@@ -76,7 +76,7 @@ async function bytesIn(dir: string): Promise<Buffer> {
   return Buffer.concat(await Promise.all((await readdir(dir)).map((name) => readFile(join(dir, name)))));
 }
 
-async function loaded(dir: string, cipher: KeyRing): Promise<Stored | undefined> {
+async function loaded(dir: string, cipher: KeyRing): Promise<StoredRaftState | undefined> {
   const storage = new LevelStorage(dir, { cipher });
   try {
     return await storage.load();
@@ -94,7 +94,7 @@ storageSuite('level, with a new key at each opening', async () => {
     const load = storage.load.bind(storage);
     const isSecond = opened++ > 0;
     storage.load = async () => {
-      await cipher.renew();
+      await cipher.rotateKey();
       const stored = await load();
       if (isSecond) await storage.reseal();
       return isSecond ? load() : stored; // read the newly sealed records as well
@@ -146,7 +146,7 @@ test('raft storage: sealed: the old key works beside the new one until no record
   const cipher = keys.ring();
   const storage = new LevelStorage(dir, { cipher });
   await storage.load();
-  await cipher.renew();
+  await cipher.rotateKey();
   await storage.save({ hardState: { ...log.hardState, commit: 5 }, entries: [] });
   assert.equal(keys.keys().length, 2);
   const now = { ...log, hardState: { ...log.hardState, commit: 5 } };
@@ -172,7 +172,7 @@ test('raft storage: sealed: many records are sealed again in parts, with other w
   const entry = (index: number) => ({ index, term: 2, kind: 'command' as const, data });
   const entries = Array.from({ length: 12 }, (_, i) => entry(i + 2));
   await storage.save({ ...log, entries });
-  await cipher.renew();
+  await cipher.rotateKey();
   const order: string[] = [];
   const resealed = storage.reseal().then(() => order.push('resealed'));
   const changes = [
@@ -193,9 +193,9 @@ test('raft storage: sealed: a key change during another one is not considered co
   const dir = await written(cipher);
   const storage = new LevelStorage(dir, { cipher });
   await storage.load();
-  await cipher.renew();
+  await cipher.rotateKey();
   const resealed = storage.reseal();
-  await cipher.renew();
+  await cipher.rotateKey();
   await storage.save({ hardState: log.hardState, entries: [] });
   await resealed;
   assert.equal(keys.keys().length, 2);
@@ -218,7 +218,7 @@ test('raft storage: sealed: the number of records sealed by a key survives a res
 });
 
 test('raft storage: sealed: nothing more is written if the new key cannot be stored', async () => {
-  const cipher = new KeyRing([newDataKey()], () => Promise.reject(new Error('no space left')));
+  const cipher = new KeyRing([generateDataKey()], () => Promise.reject(new Error('no space left')));
   const storage = new LevelStorage(await newDir(), { cipher, sealsPerKey: 1 });
   await storage.load();
   await storage.save(log);

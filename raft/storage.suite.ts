@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Entry, HardState, Snapshot } from './messages.js';
+import type { RaftLogEntry, HardState, RaftSnapshot } from './messages.js';
 import type { RaftStorage } from './storage.js';
 
-const entry = (index: number, term: number, text = `${index}/${term}`): Entry => ({
+const entry = (index: number, term: number, text = `${index}/${term}`): RaftLogEntry => ({
   index,
   term,
   kind: text === '' ? 'noop' : 'command',
   data: new Uint8Array(Buffer.from(text)),
 });
-const entries = (from: number, to: number, term: number): Entry[] =>
+const entries = (from: number, to: number, term: number): RaftLogEntry[] =>
   Array.from({ length: to - from + 1 }, (_, i) => entry(from + i, term));
 const hard = (term: number, vote: string, commit: number): HardState => ({ term, vote, commit });
-const snapshot = (index: number, term: number): Snapshot => ({
+const snapshot = (index: number, term: number): RaftSnapshot => ({
   index,
   term,
   members: ['a', 'b'],

@@ -1,12 +1,12 @@
-import type { Stored } from './core.js';
-import type { Entry, HardState, Snapshot } from './messages.js';
+import type { StoredRaftState } from './core.js';
+import type { RaftLogEntry, HardState, RaftSnapshot } from './messages.js';
 
 export interface StorageWrite {
   readonly hardState?: HardState | undefined;
   /** Replaces the whole log, including all entries. */
-  readonly snapshot?: Snapshot | undefined;
+  readonly snapshot?: RaftSnapshot | undefined;
   /** Consecutive entries. They replace all stored entries from the first one's index on. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly RaftLogEntry[];
 }
 
 /**
@@ -20,9 +20,9 @@ export interface RaftStorage {
    * Opens the log and reads all of it. Returns undefined if nothing was ever written. Throws RAFT_STORAGE_CORRUPT,
    * RAFT_STORAGE_IN_USE, RAFT_STORAGE_UNUSABLE.
    */
-  load(): Promise<Stored | undefined>;
+  load(): Promise<StoredRaftState | undefined>;
   save(write: StorageWrite): Promise<void>;
   /** Stores a snapshot of the state machine, and removes the entries up to its index. Later entries remain. */
-  compact(snapshot: Snapshot): Promise<void>;
+  compact(snapshot: RaftSnapshot): Promise<void>;
   close(): Promise<void>;
 }

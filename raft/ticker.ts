@@ -1,12 +1,12 @@
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { RaftCore } from './core.js';
-import { TickDelay } from './tick-delay.js';
+import { TickDelayMeter } from './tick-delay.js';
 
 export const TICK_MS: Millis = 50;
 
 export interface TickerOptions {
   readonly clock: Clock;
-  readonly core: Pick<RaftCore, 'tick' | 'idleTicks' | 'isDelayed' | 'distrustLease'>;
+  readonly core: Pick<RaftCore, 'tick' | 'idleTicks' | 'setTickDelay' | 'invalidateLease'>;
   /** Called for a tick that may have a visible effect. The callback must tick the core. */
   readonly onTick: () => void;
   /** Called after one or more ticks of any kind. */
@@ -20,21 +20,21 @@ export interface TickerOptions {
  */
 export class Ticker {
   readonly #options: TickerOptions;
-  readonly #delay: TickDelay;
+  readonly #delay: TickDelayMeter;
   #tickedAt: Millis;
   /** The number of ticks without a timer between the last tick and the one that the timer is set for. */
-  #idle = 0;
+  #idleTicks = 0;
   /** Undefined while no timer runs. */
   #cancel: Cancel | undefined;
 
   constructor(options: TickerOptions) {
     this.#options = options;
-    this.#delay = new TickDelay(options.clock);
+    this.#delay = new TickDelayMeter(options.clock);
     this.#tickedAt = options.clock.monotonic();
   }
   start(): void {
     this.#tickedAt = this.#options.clock.monotonic();
-    this.#arm(0);
+    this.#startTimer(0);
   }
   stop(): void {
     this.#cancel?.();
@@ -45,33 +45,33 @@ export class Ticker {
   catchUp(): void {
     const { clock, core, onTime } = this.#options;
     const now = clock.monotonic();
-    const due = Math.min(this.#idle, Math.floor((now - this.#tickedAt) / TICK_MS));
-    this.#idle -= due;
+    const due = Math.min(this.#idleTicks, Math.floor((now - this.#tickedAt) / TICK_MS));
+    this.#idleTicks -= due;
     this.#tickedAt += due * TICK_MS;
     for (let i = 0; i < due; i++) core.tick();
     // The process or machine was paused, and others may have elected a new leader meanwhile.
-    if (now - this.#tickedAt > 2 * TICK_MS) core.distrustLease();
+    if (now - this.#tickedAt > 2 * TICK_MS) core.invalidateLease();
     if (due === 0) return;
-    core.isDelayed(this.#delay.value / TICK_MS);
+    core.setTickDelay(this.#delay.value / TICK_MS);
     onTime(now);
   }
   /** Adjusts the timer to the core's idle ticks. Call this after each input to the core. */
-  plan(): void {
+  reschedule(): void {
     const idle = this.#options.core.idleTicks;
-    if (this.#cancel && idle !== this.#idle) this.#arm(idle);
+    if (this.#cancel && idle !== this.#idleTicks) this.#startTimer(idle);
   }
 
-  #arm(idle: number): void {
+  #startTimer(idle: number): void {
     const { clock } = this.#options;
     this.#cancel?.();
-    this.#idle = idle;
+    this.#idleTicks = idle;
     this.#cancel = clock.after(this.#tickedAt + (idle + 1) * TICK_MS - clock.monotonic(), () => this.#tick());
   }
   #tick(): void {
     const { clock, core, onTick, onTime } = this.#options;
     this.catchUp();
-    this.#delay.note(clock.monotonic() - this.#tickedAt - TICK_MS);
-    core.isDelayed(this.#delay.value / TICK_MS);
+    this.#delay.record(clock.monotonic() - this.#tickedAt - TICK_MS);
+    core.setTickDelay(this.#delay.value / TICK_MS);
     this.start();
     onTick();
     onTime(this.#tickedAt);

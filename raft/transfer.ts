@@ -5,13 +5,13 @@
  */
 import { must } from '../lib/assert.js';
 import { swarmError } from '../lib/errors.js';
-import { votersOf } from './membership.js';
-import { patience, send, type CoreState, type Leader } from './state.js';
+import { getVoters } from './membership.js';
+import { getSilenceTimeout, send, type CoreState, type LeaderRole } from './state.js';
 
 /** Throws RAFT_NO_SUCH_MEMBER if `to` is not a voter. */
-export function beginTransfer(state: CoreState, leader: Leader, to: string): void {
+export function beginTransfer(state: CoreState, leader: LeaderRole, to: string): void {
   if (to === state.config.id) return;
-  if (!votersOf(state.log.membership).has(to)) throw swarmError('RAFT_NO_SUCH_MEMBER', { id: to });
+  if (!getVoters(state.log.membership).has(to)) throw swarmError('RAFT_NO_SUCH_MEMBER', { id: to });
   leader.transfer = { to, ticks: 0 };
   continueTransfer(state, leader, to);
 }
@@ -20,25 +20,25 @@ export function beginTransfer(state: CoreState, leader: Leader, to: string): voi
  * Continues the transfer. Call it after each reply of `from`: it may have caught up, or `timeout-now` may have been
  * lost.
  */
-export function continueTransfer(state: CoreState, leader: Leader, from: string): void {
+export function continueTransfer(state: CoreState, leader: LeaderRole, from: string): void {
   if (leader.transfer?.to !== from) return;
   const { match } = must(leader.progress.get(from), `what ${from} has`);
   if (match < state.log.lastIndex) return;
   leader.rounds.leaseFrom = undefined;
   // `timeout-now` may arrive at any time, so there is no read lease for the remainder of this term.
-  leader.rounds.distrusted = Infinity;
+  leader.rounds.noLeaseUpTo = Infinity;
   send(state, { kind: 'timeout-now', to: from, term: state.term });
 }
 
 /** A transfer that takes longer than an election timeout has failed. The leader accepts proposals again. */
-export function tickTransfer(state: CoreState, leader: Leader): void {
-  if (leader.transfer && ++leader.transfer.ticks >= patience(state)) leader.transfer = undefined;
+export function tickTransfer(state: CoreState, leader: LeaderRole): void {
+  if (leader.transfer && ++leader.transfer.ticks >= getSilenceTimeout(state)) leader.transfer = undefined;
 }
 
 /** Lets the voter with the longest matching log stand for election at once, when a leader steps down. */
-export function appointSuccessor(state: CoreState, leader: Leader): void {
-  const voters = votersOf(state.log.membership);
-  const able = [...leader.progress].filter(([id]) => voters.has(id));
-  const [best] = able.sort(([, one], [, other]) => other.match - one.match);
+export function appointSuccessor(state: CoreState, leader: LeaderRole): void {
+  const voters = getVoters(state.log.membership);
+  const candidates = [...leader.progress].filter(([id]) => voters.has(id));
+  const [best] = candidates.sort(([, a], [, b]) => b.match - a.match);
   if (best) send(state, { kind: 'timeout-now', to: best[0], term: state.term });
 }

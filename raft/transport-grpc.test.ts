@@ -10,11 +10,11 @@ import { createLog, silentLog } from '../lib/log.js';
 import type { RaftBatchInput } from '../proto/gen/swarm/v1/RaftBatch.js';
 import type { RaftBatch } from '../proto/gen/swarm/v1/RaftBatch.js';
 import { Raft } from '../proto/load.js';
-import { asThrown, connect } from '../proto/rpc/client.js';
+import { toCallError, connect } from '../proto/rpc/client.js';
 import { LiveIdentity, type Identity } from '../proto/rpc/identity.js';
 import { RpcServer } from '../proto/rpc/server.js';
 import { TestRoot } from '../proto/testing/rpc.js';
-import type { Message } from './messages.js';
+import type { PeerMessage } from './messages.js';
 import { clock, GrpcWorld, type GrpcMember } from './testing/grpc-world.js';
 import { Ear, heartbeat, insist, transportSuite } from './transport.suite.js';
 
@@ -44,7 +44,7 @@ function refusalOf(t: TestContext, to: GrpcMember, identity: Identity, first: Ra
   t.after(() => client.close());
   return new Promise((resolve) => {
     const call = client.Stream((error: ServiceError | null) =>
-      resolve(error ? asThrown(client, 'Stream', error).code : 'accepted'),
+      resolve(error ? toCallError(client, 'Stream', error).code : 'accepted'),
     );
     call.write(first);
   });
@@ -132,7 +132,7 @@ test('transport-grpc: nothing is sent if another member, or a foreign one, has t
 test('transport-grpc: a member that connects from an unknown address is reached there', async (t) => {
   const world = await makeWorld(t);
   const b = await world.start('b');
-  const a = await world.start('a', { addrOf: () => b.addr });
+  const a = await world.start('a', { findStoredAddress: () => b.addr });
   const earA = new Ear(a.transport);
   await insist(a.transport, heartbeat('a', 'b'), new Ear(b.transport));
   await b.stop();
@@ -140,7 +140,7 @@ test('transport-grpc: a member that connects from an unknown address is reached 
   assert.notEqual(moved.addr, b.addr);
   await insist(moved.transport, heartbeat('b', 'a'), earA);
   await insist(a.transport, heartbeat('a', 'b'), new Ear(moved.transport));
-  assert.equal(a.transport.addressOf('b'), moved.addr);
+  assert.equal(a.transport.findAddress('b'), moved.addr);
 });
 
 test('transport-grpc: a renewed certificate is adopted without interruption', async (t) => {
@@ -207,7 +207,7 @@ test('transport-grpc: a new process of a member, or hangUp, ends the streams of 
     let say: (term: number) => void = () => undefined;
     const ended = new Promise<string>((resolve) => {
       const call = client.Stream((error: ServiceError | null) =>
-        resolve(error ? asThrown(client, '', error).code : ''),
+        resolve(error ? toCallError(client, '', error).code : ''),
       );
       say = (each) => call.write({ messages: [{ term: each, heartbeat: { commit: 0 } }] });
       call.write({ hello: { from: 'a', to: 'b', group: 'g1', addr: '127.0.0.1:1', life } });
@@ -228,7 +228,7 @@ test('transport-grpc: a new process of a member, or hangUp, ends the streams of 
   early.say(99);
   await ear.until(4);
   assert.equal(lost, 0, 'it lives');
-  b.transport.hangUp('a');
+  b.transport.disconnect('a');
   late.say(99);
   assert.equal(await late.ended, 'CANCELLED');
   assert.equal(lost, 1);
@@ -274,7 +274,7 @@ test('transport-grpc: messages to a member that does not read are queued up to a
   });
   world.addrs.set('b', await server.listenTls('127.0.0.1:0', new LiveIdentity(await world.root.identity('b'))));
   const bytes = 1_000_000;
-  const append = (index: number): Message => {
+  const append = (index: number): PeerMessage => {
     const entry = { index, term: 1, kind: 'command', data: Buffer.alloc(bytes, index) } as const;
     return {
       kind: 'append',
@@ -292,9 +292,9 @@ test('transport-grpc: messages to a member that does not read are queued up to a
   await accepted;
   const sent = 60;
   for (let i = 2; i <= sent; i++) a.transport.send([append(i)]);
-  assert.ok(a.transport.queuedBytes('b') <= limits.raft_queue_bytes_max);
+  assert.ok(a.transport.getQueuedBytes('b') <= limits.raft_queue_bytes_max);
   read?.();
-  while (received === 0 || a.transport.queuedBytes('b') > 0) await once(opened, 'data');
+  while (received === 0 || a.transport.getQueuedBytes('b') > 0) await once(opened, 'data');
   assert.ok(received > 10 * bytes, 'much was held');
   assert.ok(received < limits.raft_queue_bytes_max + 8 * bytes, `${received} bytes were held`);
 });
@@ -312,9 +312,9 @@ test('transport-grpc: members are connected before there are messages; connectio
   });
   const ear = new Ear(b.transport);
   const begun = once(streams, 'begin');
-  a.transport.members(['a', 'b']);
+  a.transport.setMembers(['a', 'b']);
   await begun;
-  a.transport.members(['a']);
+  a.transport.setMembers(['a']);
   await sim.advance(59_000);
   a.transport.send([heartbeat('a', 'b')]);
   await ear.until(1);
@@ -328,7 +328,7 @@ test('transport-grpc: a commit notice waits briefly for another message, and is 
   const sim = new SimClock();
   const a = await world.start('a', { clock: sim });
   const ear = new Ear((await world.start('b')).transport);
-  const append = (index: number, commit: number, words: readonly string[]): Message => {
+  const append = (index: number, commit: number, words: readonly string[]): PeerMessage => {
     const entries = words.map(
       (word, i) => ({ index: index + 1 + i, term: 1, kind: 'command', data: Buffer.from(word) }) as const,
     );
@@ -360,7 +360,7 @@ test('transport-grpc: messages do not queue up if several are sent in each turn,
     a.transport.send([heartbeat('a', 'b', sent)]);
     await (sent % each === 0 ? nextTurn() : new Promise((resolve) => process.nextTick(resolve)));
   }
-  const isLast = (one: Message): boolean => one.kind === 'heartbeat' && one.commit === turns * each;
+  const isLast = (one: PeerMessage): boolean => one.kind === 'heartbeat' && one.commit === turns * each;
   while (!ear.heard.some(isLast)) await once(ear, 'message');
   assert.ok(batches < 2 * turns, `${batches} writes in ${turns} turns`);
 });

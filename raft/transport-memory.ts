@@ -1,9 +1,9 @@
 import type { Cancel } from '../lib/clock.js';
-import type { Message } from './messages.js';
+import type { PeerMessage } from './messages.js';
 import type { RaftTransport } from './transport.js';
 
 interface Listener {
-  receive(message: Message): void;
+  receive(message: PeerMessage): void;
   lost(peer: string): void;
 }
 
@@ -14,37 +14,37 @@ interface Listener {
  */
 export class MemoryNetwork {
   readonly #listeners = new Map<string, Listener>();
-  readonly #cut = new Set<string>();
+  readonly #partitioned = new Set<string>();
 
   /** Returns the transport of the member `id`. */
   transport(id: string): RaftTransport {
     return {
-      send: (messages) => messages.forEach((message) => this.#carry(message)),
+      send: (messages) => messages.forEach((message) => this.#deliver(message)),
       listen: (receive, lost): Cancel => {
         this.#listeners.set(id, { receive, lost });
         return () => {
           this.#listeners.delete(id);
-          if (!this.#cut.has(id)) this.lose(id);
+          if (!this.#partitioned.has(id)) this.reportLost(id);
         };
       },
     };
   }
   /** Drops all messages from and to `id`. */
-  cut(id: string): void {
-    this.#cut.add(id);
+  partition(id: string): void {
+    this.#partitioned.add(id);
   }
   heal(id: string): void {
-    this.#cut.delete(id);
+    this.#partitioned.delete(id);
   }
   /** Reports to all others, or only to `to`, that the connection to `id` broke. */
-  lose(id: string, to: Iterable<string> = this.#listeners.keys()): void {
+  reportLost(id: string, to: Iterable<string> = this.#listeners.keys()): void {
     for (const peer of to) {
-      if (peer === id || this.#cut.has(peer)) continue;
+      if (peer === id || this.#partitioned.has(peer)) continue;
       queueMicrotask(() => this.#listeners.get(peer)?.lost(id));
     }
   }
-  #carry(message: Message): void {
-    if (this.#cut.has(message.from) || this.#cut.has(message.to)) return;
+  #deliver(message: PeerMessage): void {
+    if (this.#partitioned.has(message.from) || this.#partitioned.has(message.to)) return;
     queueMicrotask(() => this.#listeners.get(message.to)?.receive(message));
   }
 }

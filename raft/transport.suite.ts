@@ -3,7 +3,7 @@ import { once, EventEmitter } from 'node:events';
 import test, { type TestContext } from 'node:test';
 import fc from 'fast-check';
 import { SystemClock, sleep } from '../lib/clock.js';
-import type { Heartbeat, Message } from './messages.js';
+import type { Heartbeat, PeerMessage } from './messages.js';
 import { arbitraryMessage, plain } from './testing/arbitrary.js';
 import type { RaftTransport } from './transport.js';
 
@@ -18,8 +18,8 @@ export interface SuiteMember {
 export type SuiteWorld = (id: string) => Promise<SuiteMember>;
 
 /** A member that collects the messages it receives. */
-export class Ear extends EventEmitter<{ message: [Message]; lost: [string] }> {
-  readonly heard: Message[] = [];
+export class Ear extends EventEmitter<{ message: [PeerMessage]; lost: [string] }> {
+  readonly heard: PeerMessage[] = [];
   readonly #cancel: () => void;
 
   constructor(transport: RaftTransport) {
@@ -32,7 +32,7 @@ export class Ear extends EventEmitter<{ message: [Message]; lost: [string] }> {
       (peer) => this.emit('lost', peer),
     );
   }
-  async until(count: number): Promise<readonly Message[]> {
+  async until(count: number): Promise<readonly PeerMessage[]> {
     while (this.heard.length < count) await once(this, 'message');
     return this.heard;
   }
@@ -55,7 +55,7 @@ export const heartbeat = (from: string, to: string, commit = 0): Heartbeat => ({
 const clock = new SystemClock();
 
 /** Sends a message repeatedly, as raft does, until it arrives. */
-export async function insist(transport: RaftTransport, message: Message, ear: Ear): Promise<void> {
+export async function insist(transport: RaftTransport, message: PeerMessage, ear: Ear): Promise<void> {
   const before = ear.heard.length;
   const heard = ear.until(before + 1);
   for (let over = false; !over;) {

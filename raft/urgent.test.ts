@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SeededRandom } from '../lib/random.js';
 import { RaftCore } from './core.js';
-import type { Message } from './messages.js';
+import type { PeerMessage } from './messages.js';
 
 function core(): RaftCore {
   const config = {
@@ -31,7 +31,7 @@ function leader(): RaftCore {
   return member;
 }
 
-const kinds = (messages: readonly Message[]): string[] => messages.map(({ kind }) => kind);
+const kinds = (messages: readonly PeerMessage[]): string[] => messages.map(({ kind }) => kind);
 
 test('raft urgent: a leader sends heartbeats during a write, but stops when its disk hangs', () => {
   const member = leader();

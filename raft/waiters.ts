@@ -10,7 +10,7 @@ export interface Waiter<Result> {
  * Callers that wait until a raft log entry is applied, by the entry's index. All entries are of one term, since a new
  * leader starts with none.
  */
-export class Waiters<Result> {
+export class IndexWaiters<Result> {
   readonly #waiting = new Map<number, Waiter<Result>>();
 
   add(index: number, waiter: Waiter<Result>): void {
@@ -21,7 +21,7 @@ export class Waiters<Result> {
     this.#waiting.delete(index);
   }
   resolveUpTo(index: number, result: Result): void {
-    for (const waited of this.#waiting.keys()) if (waited <= index) this.resolve(waited, result);
+    for (const waitedIndex of this.#waiting.keys()) if (waitedIndex <= index) this.resolve(waitedIndex, result);
   }
   rejectAll(reason: () => Error): void {
     for (const waiter of this.#waiting.values()) waiter.reject(reason());
@@ -47,19 +47,20 @@ export class ReadWaiters {
   confirm({ number, index }: ConfirmedReads): void {
     for (const read of this.#waiting) if (read.number <= number) read.index ??= index;
   }
-  applied(index: number): void {
-    for (const { waiter } of this.#take((read) => read.index !== undefined && read.index <= index)) waiter.resolve();
+  handleApplied(index: number): void {
+    for (const { waiter } of this.#removeWhere((read) => read.index !== undefined && read.index <= index))
+      waiter.resolve();
   }
   expire(now: Millis, reason: () => Error): void {
-    for (const { waiter } of this.#take(({ deadline }) => deadline <= now)) waiter.reject(reason());
+    for (const { waiter } of this.#removeWhere(({ deadline }) => deadline <= now)) waiter.reject(reason());
   }
   rejectAll(reason: () => Error): void {
-    for (const { waiter } of this.#take(() => true)) waiter.reject(reason());
+    for (const { waiter } of this.#removeWhere(() => true)) waiter.reject(reason());
   }
-  #take(wanted: (read: WaitingRead) => boolean): WaitingRead[] {
+  #removeWhere(matches: (read: WaitingRead) => boolean): WaitingRead[] {
     if (this.#waiting.length === 0) return [];
-    const taken = this.#waiting.filter(wanted);
-    if (taken.length > 0) this.#waiting = this.#waiting.filter((read) => !wanted(read));
+    const taken = this.#waiting.filter(matches);
+    if (taken.length > 0) this.#waiting = this.#waiting.filter((read) => !matches(read));
     return taken;
   }
 }

@@ -3,14 +3,14 @@ import test from 'node:test';
 import fc from 'fast-check';
 import type { RaftBatch } from '../proto/gen/swarm/v1/RaftBatch.js';
 import type { RaftBatchInput } from '../proto/gen/swarm/v1/RaftBatch.js';
-import { codec } from '../proto/messages.js';
-import type { Message } from './messages.js';
+import { getCodec } from '../proto/messages.js';
+import type { PeerMessage } from './messages.js';
 import { arbitraryMessage, plain } from './testing/arbitrary.js';
-import { fromWire, messageBytes, toWire } from './wire.js';
+import { fromWire, estimateMessageSize, toWire } from './wire.js';
 
-const batches = codec<RaftBatchInput, RaftBatch>('RaftBatch');
+const batches = getCodec<RaftBatchInput, RaftBatch>('RaftBatch');
 
-function overTheWire(message: Message): Message | undefined {
+function overTheWire(message: PeerMessage): PeerMessage | undefined {
   const [wire] = batches.canonical({ messages: [toWire(message)] }).messages;
   return wire && fromWire(message.from, message.to, wire);
 }
@@ -32,7 +32,7 @@ test('wire: the size of a message is never estimated too low', () => {
   fc.assert(
     fc.property(
       arbitraryMessage('a', 'b').filter(({ kind }) => kind !== 'snapshot' && kind !== 'forward-reply'),
-      (message) => assert.ok(messageBytes(message) >= batches.encode({ messages: [toWire(message)] }).length),
+      (message) => assert.ok(estimateMessageSize(message) >= batches.encode({ messages: [toWire(message)] }).length),
     ),
     { seed: 1 },
   );

@@ -6,8 +6,14 @@ import { isErrorCode } from '../lib/errors.js';
 import type { RaftEntryInput, RaftEntry } from '../proto/gen/swarm/v1/RaftEntry.js';
 import type { RaftForwardReply } from '../proto/gen/swarm/v1/RaftForwardReply.js';
 import type { RaftMessage, RaftMessageInput } from '../proto/gen/swarm/v1/RaftMessage.js';
-import { membershipIn } from './membership.js';
-import { entryBytes, type Entry, type ForwardReply, type HeartbeatReply, type Message } from './messages.js';
+import { extractMembership } from './membership.js';
+import {
+  getEntrySize,
+  type RaftLogEntry,
+  type ForwardReply,
+  type HeartbeatReply,
+  type PeerMessage,
+} from './messages.js';
 
 const OVERHEAD_BYTES = 64; // for each message; more than its numbers need
 
@@ -15,10 +21,10 @@ const OVERHEAD_BYTES = 64; // for each message; more than its numbers need
  * Estimates the size on the wire. It ignores the members in a snapshot and the text of rejections, and otherwise is
  * never too low.
  */
-export function messageBytes(message: Message): number {
+export function estimateMessageSize(message: PeerMessage): number {
   switch (message.kind) {
     case 'append':
-      return message.entries.reduce((sum, entry) => sum + entryBytes(entry), OVERHEAD_BYTES);
+      return message.entries.reduce((sum, entry) => sum + getEntrySize(entry), OVERHEAD_BYTES);
     case 'snapshot':
       return OVERHEAD_BYTES + message.data.length;
     case 'forward':
@@ -31,7 +37,7 @@ export function messageBytes(message: Message): number {
 }
 
 /** Converts a message for the encoder. It does not copy bytes, since the encoder does so. */
-export function toWire(message: Message): RaftMessageInput {
+export function toWire(message: PeerMessage): RaftMessageInput {
   const { term } = message;
   switch (message.kind) {
     case 'vote': {
@@ -52,14 +58,14 @@ export function toWire(message: Message): RaftMessageInput {
       return { term, append_reply: { index, conflict } };
     }
     case 'heartbeat':
-      return { term, heartbeat: { commit: message.commit, ...timingOf(message) } };
+      return { term, heartbeat: { commit: message.commit, ...pickTiming(message) } };
     case 'heartbeat-reply':
-      return { term, heartbeat_reply: timingOf(message) };
+      return { term, heartbeat_reply: pickTiming(message) };
     case 'snapshot': {
       const { snapshot, offset, data, total } = message;
       const { index, term: lastTerm, members, outgoing = [], learners = [] } = snapshot;
-      const group = { members: [...members], outgoing: [...outgoing], learners: [...learners] };
-      return { term, snapshot: { index, term: lastTerm, ...group, offset, data, total } };
+      const membership = { members: [...members], outgoing: [...outgoing], learners: [...learners] };
+      return { term, snapshot: { index, term: lastTerm, ...membership, offset, data, total } };
     }
     case 'snapshot-reply':
       return { term, snapshot_reply: { index: message.index, offset: message.offset } };
@@ -85,12 +91,12 @@ export function toWire(message: Message): RaftMessageInput {
  * Converts a received message. Returns undefined for a kind that only a newer version knows, which then counts as lost.
  * Bytes are views of the received data.
  */
-export function fromWire(from: string, to: string, wire: RaftMessage): Message | undefined {
+export function fromWire(from: string, to: string, wire: RaftMessage): PeerMessage | undefined {
   const base = { from, to, term: wire.term };
   if (wire.append) {
     const { prev_index: prevIndex, prev_term: prevTerm, commit, entries } = wire.append;
-    const inner = entries.map((entry, place) => entryFromWire(prevIndex + 1 + place, entry));
-    return { ...base, kind: 'append', prevIndex, prevTerm, commit, entries: inner };
+    const logEntries = entries.map((entry, position) => entryFromWire(prevIndex + 1 + position, entry));
+    return { ...base, kind: 'append', prevIndex, prevTerm, commit, entries: logEntries };
   }
   if (wire.append_reply) {
     const { index, conflict } = wire.append_reply;
@@ -105,7 +111,7 @@ export function fromWire(from: string, to: string, wire: RaftMessage): Message |
   if (wire.vote_reply) return { ...base, kind: 'vote-reply', ...wire.vote_reply };
   if (wire.snapshot) {
     const { index, term, offset, data, total } = wire.snapshot;
-    const snapshot = { index, term, ...membershipIn(wire.snapshot) };
+    const snapshot = { index, term, ...extractMembership(wire.snapshot) };
     return { ...base, kind: 'snapshot', snapshot, offset, data, total };
   }
   if (wire.snapshot_reply) return { ...base, kind: 'snapshot-reply', ...wire.snapshot_reply };
@@ -117,31 +123,31 @@ export function fromWire(from: string, to: string, wire: RaftMessage): Message |
   return undefined;
 }
 
-function entryToWire({ term, kind, data }: Entry): RaftEntryInput {
+function entryToWire({ term, kind, data }: RaftLogEntry): RaftEntryInput {
   return { term, kind, data };
 }
 
-function entryFromWire(index: number, { term, kind, data }: RaftEntry): Entry {
+function entryFromWire(index: number, { term, kind, data }: RaftEntry): RaftLogEntry {
   return { index, term, kind, data };
 }
 
 function forwardReplyToWire({ session, answers }: ForwardReply): NonNullable<RaftMessageInput['forward_reply']> {
-  const one = ({ number, answer }: ForwardReply['answers'][number]) =>
+  const convertAnswer = ({ number, answer }: ForwardReply['answers'][number]) =>
     typeof answer === 'number' ? { number, index: answer } : { number, code: answer.code, message: answer.message };
-  return { session, answers: answers.map(one) };
+  return { session, answers: answers.map(convertAnswer) };
 }
 
 function forwardReplyFromWire({ session, answers }: RaftForwardReply): Pick<ForwardReply, 'session' | 'answers'> {
-  const one = ({ number, index, code, message }: RaftForwardReply['answers'][number]) => {
+  const convertAnswer = ({ number, index, code, message }: RaftForwardReply['answers'][number]) => {
     if (code === '') return { number, answer: index };
     return { number, answer: { code: isErrorCode(code) ? code : ('INTERNAL' as const), message } };
   };
-  return { session, answers: answers.map(one) };
+  return { session, answers: answers.map(convertAnswer) };
 }
 
 type Timing = Pick<HeartbeatReply, 'round' | 'delay' | 'rest'>;
 
-function timingOf({ round, delay, rest }: Timing): Timing {
+function pickTiming({ round, delay, rest }: Timing): Timing {
   return {
     ...(round !== undefined && { round }),
     ...(delay !== undefined && { delay }),

@@ -1,7 +1,7 @@
 /** `npm run audit`: lists the security advisories for the packages in the bundle, and exits with 1 if there are any. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { advisoriesFor } from './bundle-audit.js';
 import { ROOT } from './tidy/project.js';
 
@@ -12,6 +12,6 @@ try {
   console.log(`${advisories.length} advisories for the ${folders.length} packages in the bundle`);
   if (advisories.length > 0) process.exitCode = 1;
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 2;
 }

@@ -4,9 +4,9 @@ import { basename, dirname, join, relative } from 'node:path';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 import { INSTALLER_FILE, RELEASE_FILE, type Release } from '../cli/hosts/release.js';
 import { CACHE_FOLDER, CHUNK_FOLDER } from '../host/loader/layout.js';
-import type { Program } from '../host/loader/main.js';
+import type { BundledProgram } from '../host/loader/main.js';
 import { must } from '../lib/assert.js';
-import { buildOf, FEATURE_LEVEL } from '../lib/version.js';
+import { formatBuildVersion, FEATURE_LEVEL } from '../lib/version.js';
 import { STATIC_FOLDER } from '../web/server/static-folder.js';
 import { commonModulesTogether } from './bundle-common.js';
 import { linked } from './bundle-link.js';
@@ -21,7 +21,7 @@ import { ROOT } from './tidy/project.js';
 const OUT = 'dist/bundle';
 const COMMIT = commit();
 
-interface Entry extends Pick<Program, 'name' | 'saveAt'> {
+interface Entry extends Pick<BundledProgram, 'name' | 'saveAt'> {
   source: string;
   /** Its main file in the bundle. */
   main: string;
@@ -56,7 +56,7 @@ const { metafile: plain } = await split([COMMAND]);
 await writePrograms([COMMAND], [commonModulesTogether(ROOT, COMMAND.source, plain)]);
 // One file without imports, because it is sent to hosts that do not have the package.
 await build({ ...ONE_FILE, entryPoints: ['dist/cli/hosts/installer/main.js'], outfile: INSTALLER_FILE });
-const release: Release = { build: buildOf(COMMIT), level: FEATURE_LEVEL };
+const release: Release = { build: formatBuildVersion(COMMIT), level: FEATURE_LEVEL };
 writeFileSync(join(ROOT, RELEASE_FILE), `${JSON.stringify(release)}\n`);
 copyNativeCode();
 cpSync(STATIC_FOLDER, join(ROOT, OUT, 'static'), { recursive: true });
@@ -106,7 +106,12 @@ async function writePrograms(entries: readonly Entry[], plugins?: Plugin[]): Pro
 
 async function writeMainFile({ name, source, main, saveAt }: Entry, { outputs }: Metafile): Promise<void> {
   const chunk = Object.keys(outputs).find((path) => outputs[path]?.entryPoint === source);
-  const program: Program = { name, saveAt, bundle: relative(dirname(main), '.'), chunk: basename(must(chunk, source)) };
+  const program: BundledProgram = {
+    name,
+    saveAt,
+    bundle: relative(dirname(main), '.'),
+    chunk: basename(must(chunk, source)),
+  };
   const unbundled = join(ROOT, dirname(source), basename(main));
   const shebang = /^#!.*/.exec(readFileSync(unbundled, 'utf8'))?.[0] ?? '';
   const contents = `${shebang}

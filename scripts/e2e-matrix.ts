@@ -1,7 +1,7 @@
 import { SoftwareUnavailable } from '../e2e/lab/cache.js';
 import { labProblem } from '../e2e/lab/ready.js';
 import { foldersOf, INSTALLED, NEWEST, useSoftware, usualSoftware, type Software } from '../e2e/lab/software.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { e2e } from './e2e.js';
 import type { Tally } from './run-tests.js';
 import type { Selection } from './unit.js';
@@ -63,7 +63,7 @@ async function on(software: Software, scenarios: readonly string[], { journal, s
     // Also in CI: a mirror that does not answer says nothing about the project. Software that was fetched but does not
     // run is a failure.
     if (!(error instanceof SoftwareUnavailable)) throw error;
-    console.log(`SKIPPED: ${scenarios.length} files of end-to-end tests (${names}): ${messageOf(error)}`);
+    console.log(`SKIPPED: ${scenarios.length} files of end-to-end tests (${names}): ${getErrorMessage(error)}`);
     return { passed: 0, failed: 0, skipped: scenarios.length };
   } finally {
     useSoftware(usual);

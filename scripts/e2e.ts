@@ -8,7 +8,7 @@ import { Lab } from '../e2e/lab/lab.js';
 import { takeTurns } from '../e2e/lab/priority.js';
 import { CHECKOUT } from '../e2e/lab/programs.js';
 import { foldersOf, useSoftware, usualSoftware } from '../e2e/lab/software.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import type { Tally } from './run-tests.js';
 import { runTests } from './run-tests.js';
 import { costTable, type Costs } from './test-costs.js';
@@ -72,7 +72,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     const { failed } = await e2e({ words: positionals, times: count('times', times) ?? 1 }).finally(rest);
     if (failed > 0) process.exitCode = 1;
   } catch (error) {
-    console.error(messageOf(error));
+    console.error(getErrorMessage(error));
     process.exitCode = 1;
   }
 }

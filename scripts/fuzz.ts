@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { TARGET_NAMES } from './fuzz/targets.js';
 
 /*
@@ -38,6 +38,6 @@ try {
   const results = await Promise.all(names.map((name) => passes(name, seed, minutes)));
   if (results.includes(false)) process.exitCode = 1;
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

@@ -1,12 +1,12 @@
 import { assert, must } from '../lib/assert.js';
 import type { Pieces } from '../lib/pieces.js';
-import type { Stored } from '../raft/core.js';
-import type { Entry, HardState, Snapshot } from '../raft/messages.js';
+import type { StoredRaftState } from '../raft/core.js';
+import type { RaftLogEntry, HardState, RaftSnapshot } from '../raft/messages.js';
 import type { StorageWrite } from '../raft/storage.js';
 import type { Dice } from './dice.js';
 
 /** One write: the data of a Ready, or a snapshot of the member's own state that replaces the entries it covers. */
-export type Batch = StorageWrite | { readonly compact: Snapshot };
+export type Batch = StorageWrite | { readonly compact: RaftSnapshot };
 
 /**
  * A line of the journal on disk. `left` counts the following lines of the same batch, so that an incomplete batch is
@@ -21,10 +21,10 @@ interface Line {
  * One member's disk, as RaftStorage describes it, but with separate steps for writing and syncing. A crash can lose
  * unsynced data completely or in part. An incomplete batch is then dropped as a whole.
  */
-export class SimDisk implements Stored {
+export class SimDisk implements StoredRaftState {
   hardState: HardState;
-  snapshot: Snapshot;
-  readonly entries: Entry[] = [];
+  snapshot: RaftSnapshot;
+  readonly entries: RaftLogEntry[] = [];
   /** Written but not synced. */
   #cache: Line[] = [];
 
@@ -73,7 +73,7 @@ export class SimDisk implements Stored {
     this.entries.length = kept;
     for (const entry of entries) this.entries.push(entry);
   }
-  #compact(snapshot: Snapshot): void {
+  #compact(snapshot: RaftSnapshot): void {
     const covered = snapshot.index - this.snapshot.index;
     must(this.entries[covered - 1], `the entry that snapshot ${snapshot.index} ends with`);
     this.entries.splice(0, covered);

@@ -9,10 +9,10 @@
  * Never: decides when to crash, pause or slow down. The nemesis does that.
  */
 import type { Millis } from '../lib/clock.js';
-import { messageOf, SwarmError } from '../lib/errors.js';
+import { getErrorMessage, SwarmError } from '../lib/errors.js';
 import { RaftCore, type Ready } from '../raft/core.js';
 import type { MemberChange } from '../raft/membership.js';
-import { entryBytes, type Entry, type Message } from '../raft/messages.js';
+import { getEntrySize, type RaftLogEntry, type PeerMessage } from '../raft/messages.js';
 import type { CoreConfig } from '../raft/state.js';
 import { ReadWaiters } from '../raft/waiters.js';
 import { rule, type Context } from './context.js';
@@ -134,12 +134,12 @@ export class Member {
   resume(): void {
     const postponed = this.#around.context.dice.shuffled(this.#paused ?? []);
     this.#paused = undefined;
-    this.core?.isDelayed(this.#around.context.dice.between(0, DELAY_TICKS)); // the driver measures this after a pause
+    this.core?.setTickDelay(this.#around.context.dice.between(0, DELAY_TICKS)); // the driver measures this after a pause
     this.#deaf = false;
     for (const happening of postponed) this.#tell(happening);
   }
 
-  deliver(message: Message): void {
+  deliver(message: PeerMessage): void {
     if (this.#deaf) return;
     const { trace } = this.#around.context;
     this.#tell((core) => {
@@ -153,7 +153,7 @@ export class Member {
   }
   /** Reports that the connection to a peer broke. */
   peerLost(peer: string): void {
-    this.#tell((core) => core.peerLost(peer));
+    this.#tell((core) => core.handlePeerLost(peer));
   }
   campaign(): void {
     this.#tell((core) => core.campaign());
@@ -168,7 +168,7 @@ export class Member {
         trace?.(`${this.id} changes the members: ${JSON.stringify(core.membership)}`);
       } catch (error) {
         if (!(error instanceof SwarmError)) throw error;
-        trace?.(`${this.id} does not change the members: ${messageOf(error)}`);
+        trace?.(`${this.id} does not change the members: ${getErrorMessage(error)}`);
       }
     });
   }
@@ -179,7 +179,7 @@ export class Member {
         this.#around.context.trace?.(`${this.id} hands its leadership to ${to}`);
       } catch (error) {
         if (!(error instanceof SwarmError)) throw error;
-        this.#around.context.trace?.(`${this.id} does not hand its leadership to ${to}: ${messageOf(error)}`);
+        this.#around.context.trace?.(`${this.id} does not hand its leadership to ${to}: ${getErrorMessage(error)}`);
       }
     });
   }
@@ -247,7 +247,7 @@ export class Member {
   /** Ends the lease after a pause, in which it may have expired unnoticed. */
   #checkClock(core: RaftCore): void {
     const { context, config } = this.#around;
-    if (config.leaseTicks && context.queue.now - this.#tickedAt > 2 * config.tickMs) core.distrustLease();
+    if (config.leaseTicks && context.queue.now - this.#tickedAt > 2 * config.tickMs) core.invalidateLease();
   }
 
   /** Continues the loop until a step takes time or a planned crash occurs. */
@@ -294,7 +294,7 @@ export class Member {
       yield 'apply';
       this.#apply(core, ready);
       if (ready.reads) this.#reads.confirm(ready.reads);
-      this.#reads.applied(this.applied.index);
+      this.#reads.handleApplied(this.applied.index);
       yield 'advance';
       core.advance(ready);
       core.appliedTo(this.applied.index);
@@ -313,7 +313,7 @@ export class Member {
       context.stats.compactions++;
     }
   }
-  #send(messages: readonly Message[]): void {
+  #send(messages: readonly PeerMessage[]): void {
     for (const message of messages) this.#around.referee.says(this.id, message, this.disk);
     this.#around.network.send(messages);
   }
@@ -341,10 +341,10 @@ export class Member {
   }
   /** Applies entries that are committed and stored, without waiting for the current write. */
   #applyStored(core: RaftCore): void {
-    for (const entry of core.committedOnDisk(this.applied.index)) this.#applyOne(core, entry);
-    this.#reads.applied(this.applied.index);
+    for (const entry of core.getCommittedOnDisk(this.applied.index)) this.#applyOne(core, entry);
+    this.#reads.handleApplied(this.applied.index);
   }
-  #applyOne(core: RaftCore, entry: Entry): void {
+  #applyOne(core: RaftCore, entry: RaftLogEntry): void {
     const { referee, context } = this.#around;
     const { index, term, kind, data } = entry;
     rule(
@@ -354,7 +354,7 @@ export class Member {
     );
     referee.applies(this.id, entry, core);
     this.applied = { index, term };
-    context.trace?.(`${this.id} applies ${index}/${term} ${entryBytes(entry)} bytes`);
+    context.trace?.(`${this.id} applies ${index}/${term} ${getEntrySize(entry)} bytes`);
     if (kind !== 'command') return;
     const answer = this.machine.apply(index, data);
     this.#waiting.get(index)?.({ answer });

@@ -1,5 +1,5 @@
 import type { Millis } from '../lib/clock.js';
-import type { Message } from '../raft/messages.js';
+import type { PeerMessage } from '../raft/messages.js';
 import type { Context } from './context.js';
 
 /** The current faults of the network. Probabilities are in thousandths. */
@@ -22,11 +22,11 @@ const KEPT_MAX = 500; // messages; the buffers of a connection are limited too
 export class Network {
   weather: Weather;
   readonly #context: Context;
-  readonly #receive: (message: Message) => void;
+  readonly #receive: (message: PeerMessage) => void;
   readonly #cut = new Map<string, 'lose' | 'keep'>();
-  #kept: Message[] = [];
+  #kept: PeerMessage[] = [];
 
-  constructor(context: Context, weather: Weather, receive: (message: Message) => void) {
+  constructor(context: Context, weather: Weather, receive: (message: PeerMessage) => void) {
     this.#context = context;
     this.weather = weather;
     this.#receive = receive;
@@ -40,7 +40,7 @@ export class Network {
     this.#kept = [];
     for (const message of this.#context.dice.shuffled(kept)) this.#carry(message);
   }
-  send(messages: readonly Message[]): void {
+  send(messages: readonly PeerMessage[]): void {
     const { dice, queue, stats, trace } = this.#context;
     const { loss, duplication } = this.weather;
     stats.messages += messages.length;
@@ -53,7 +53,7 @@ export class Network {
       else this.#carry(message);
     }
   }
-  #carry(message: Message): void {
+  #carry(message: PeerMessage): void {
     const { dice, queue } = this.#context;
     const { delayMin, delayMax, stragglers } = this.weather;
     const delay = dice.span(delayMin, delayMax) * (dice.chance(stragglers) ? 10 : 1);

@@ -7,14 +7,14 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RaftCore } from '../raft/core.js';
-import { decodeMembership, membershipIn, type Membership } from '../raft/membership.js';
-import type { Entry, HardState, Message, Snapshot } from '../raft/messages.js';
+import { decodeMembership, extractMembership, type RaftMembership } from '../raft/membership.js';
+import type { RaftLogEntry, HardState, PeerMessage, RaftSnapshot } from '../raft/messages.js';
 import type { StorageWrite } from '../raft/storage.js';
 import { rule } from './context.js';
 import type { SimDisk } from './disk.js';
 
 interface Chosen {
-  readonly entry: Entry;
+  readonly entry: RaftLogEntry;
   /**
    * The member that applied the entry first, and its term at that time. The entry was committed in this term or before.
    */
@@ -30,18 +30,18 @@ export class Referee {
   readonly #chosen: Chosen[] = [];
   readonly #leaders = new Map<number, string>();
   /** Every entry that was ever stored, with the term of the previous one. The key combines index and term. */
-  readonly #stored = new Map<number, { readonly entry: Entry; readonly prevTerm: number | undefined }>();
+  readonly #stored = new Map<number, { readonly entry: RaftLogEntry; readonly prevTerm: number | undefined }>();
   /** Every configuration that was ever stored or in a leader's log. The index is that of its entry, or higher. */
-  readonly #configurations: { readonly index: number; readonly membership: Membership }[] = [];
+  readonly #configurations: { readonly index: number; readonly membership: RaftMembership }[] = [];
   /** Each leader's latest configuration. */
-  readonly #latest = new Map<string, Membership>();
-  readonly #snapshots = new Map<number, Snapshot>();
+  readonly #latest = new Map<string, RaftMembership>();
+  readonly #snapshots = new Map<number, RaftSnapshot>();
   readonly #hardStates = new Map<string, HardState>();
 
   /** The configuration of the last entry that is known to be committed. */
-  membership: Membership;
+  membership: RaftMembership;
 
-  constructor(disks: ReadonlyMap<string, SimDisk>, membership: Membership) {
+  constructor(disks: ReadonlyMap<string, SimDisk>, membership: RaftMembership) {
     this.membership = membership;
     this.#disks = disks;
   }
@@ -116,7 +116,7 @@ export class Referee {
    * Checks that a message remains true after any crash: the sender's term, its vote, and the entries that it
    * acknowledges (5.1 to 5.3).
    */
-  says(id: string, message: Message, disk: SimDisk): void {
+  says(id: string, message: PeerMessage, disk: SimDisk): void {
     const { hardState, last } = disk;
     const { kind, term } = message;
     const durable = (holds: boolean, what: string): void =>
@@ -135,7 +135,7 @@ export class Referee {
    * Checks State Machine Safety: no member ever applies another entry at this index. The entry must be durable on a
    * majority.
    */
-  applies(id: string, entry: Entry, core: RaftCore): void {
+  applies(id: string, entry: RaftLogEntry, core: RaftCore): void {
     const chosen = this.#chosen[entry.index - FIRST];
     if (chosen) {
       return rule(
@@ -167,7 +167,7 @@ export class Referee {
    * Checks that a majority has stored the entry: a majority of the configuration at that entry, or of a later one that
    * was in force at its commit.
    */
-  #durable(id: string, { index, term }: Entry, membership: Membership): void {
+  #durable(id: string, { index, term }: RaftLogEntry, membership: RaftMembership): void {
     const has = (member: string): boolean => {
       const disk = this.#disks.get(member);
       return disk !== undefined && (disk.snapshot.index >= index || disk.termAt(index) === term);
@@ -182,7 +182,7 @@ export class Referee {
   }
 
   /** Checks that snapshots with the same index are identical on all members. */
-  snapshots(id: string, snapshot: Snapshot): void {
+  snapshots(id: string, snapshot: RaftSnapshot): void {
     const { index, term } = snapshot;
     this.#sameSnapshot(id, snapshot);
     const chosen = this.#chosen[index - FIRST];
@@ -193,20 +193,20 @@ export class Referee {
     );
   }
 
-  #sameSnapshot(id: string, snapshot: Snapshot): void {
+  #sameSnapshot(id: string, snapshot: RaftSnapshot): void {
     const known = this.#snapshots.get(snapshot.index);
     if (!known) this.#snapshots.set(snapshot.index, snapshot);
     else if (known.data !== snapshot.data) {
       const same =
         known.term === snapshot.term &&
         Buffer.concat(known.data).equals(Buffer.concat(snapshot.data)) &&
-        isDeepStrictEqual(membershipIn(known), membershipIn(snapshot));
+        isDeepStrictEqual(extractMembership(known), extractMembership(snapshot));
       rule(same, 'state machine safety', () => `the snapshot at ${snapshot.index} of ${id} differs from others`);
     }
   }
 }
 
-function sameEntry(a: Entry, b: Entry): boolean {
+function sameEntry(a: RaftLogEntry, b: RaftLogEntry): boolean {
   return a === b || (a.term === b.term && a.kind === b.kind && Buffer.compare(a.data, b.data) === 0);
 }
 
@@ -214,7 +214,7 @@ function sameEntry(a: Entry, b: Entry): boolean {
  * Whether more than half of the voters have something; in joint consensus, more than half of both groups (thesis, 4.3).
  * It does not use raft's own count, which may be wrong.
  */
-export function isMajority({ members, outgoing = [] }: Membership, has: (id: string) => boolean): boolean {
+export function isMajority({ members, outgoing = [] }: RaftMembership, has: (id: string) => boolean): boolean {
   const most = (ids: readonly string[]): boolean => 2 * ids.filter(has).length > ids.length;
   return most(members) && (outgoing.length === 0 || most(outgoing));
 }

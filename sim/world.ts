@@ -8,7 +8,7 @@
  * 4. The clients' history must be linearizable.
  */
 import type { Millis } from '../lib/clock.js';
-import { messageOf } from '../lib/errors.js';
+import { getErrorMessage } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { Client } from './client.js';
 import { noStats, rule, Violation, type Context, type Stats } from './context.js';
@@ -218,7 +218,7 @@ export function simulate(seed: number, { seconds, trace }: Options): Result {
   } catch (error) {
     const name = error instanceof Violation ? error.rule : error instanceof Error ? error.name : 'error';
     const stack = error instanceof Violation || !(error instanceof Error) ? undefined : error.stack;
-    failure = { rule: name, message: messageOf(error), stack, at: queue.now };
+    failure = { rule: name, message: getErrorMessage(error), stack, at: queue.now };
     trace?.(`${queue.now.toFixed(3).padStart(10)} ${name}: ${failure.message}`);
   }
   stats.time = queue.now;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { withBuiltImages } from './builds.js';
-import { convert } from './convert/convert.js';
+import { convertProject } from './convert/convert.js';
 import type { LoadInput } from './load.js';
 import { loadFiles, refusal, web, type Files } from './testing/files.js';
 
@@ -83,7 +83,7 @@ secrets: {both: {file: key}, token: {environment: TOKEN}, spare: {file: key}}`;
     { key: 'token', id: 'npm', value: 't' },
   ]);
   const built = builds.map((build) => ({ build, name: 'built:1' }));
-  const { services, secrets } = convert(withBuiltImages(project, built, 'st'), 'st');
+  const { services, secrets } = convertProject(withBuiltImages(project, built, 'st'), 'st');
   const containers = services.map(({ task_template }) => task_template?.container_spec);
   assert.deepEqual(
     containers.map((container) => `${container?.image} ${container?.never_pull}`),

@@ -1,11 +1,11 @@
 /** Reads the `build` settings of a project's services, and gives the services the names of the built images. */
 import { withTag } from '../model/image/reference.js';
-import { secretsOfRoute } from '../model/route/secrets.js';
-import { objectName } from './convert/objects.js';
+import { listRouteSecrets } from '../model/route/secrets.js';
+import { getClusterObjectName } from './convert/objects.js';
 import { convertRoutes } from './convert/routes.js';
 import type { Project } from './project.js';
 import { readBuild, type BuildConfig, type BuildGrant } from './schema/build.js';
-import { entry, type ReadContext } from './schema/read.js';
+import { findChild, type ReadContext } from './schema/read.js';
 import type { ServiceConfig } from './schema/service.js';
 import type { StackNode } from './yaml/parse.js';
 
@@ -28,22 +28,25 @@ export interface NamedBuild {
 /** Reads and validates the key `build` of all services. `tree`: the merged YAML that the project was read from. */
 export function readBuilds(tree: StackNode, project: Project, context: ReadContext): ServiceBuild[] {
   return Object.entries(project.services).flatMap(([service, { build, platform, deploy }]) => {
-    const node = entry(entry(entry(tree, 'services'), service), 'build');
+    const node = findChild(findChild(findChild(tree, 'services'), service), 'build');
     const config = node && build !== undefined ? readBuild(node, context) : undefined;
     if (!node || !config) return [];
-    const problem = (at = node.at, message: string): undefined =>
+    const addProblem = (at = node.at, message: string): undefined =>
       context.problems.add('VALUE', at, `services.${service}.build: ${message}`);
     if (platform !== undefined && config.platforms?.includes(platform) === false)
-      problem(entry(node, 'platforms')?.at, `"platforms" lacks ${platform}, which is the "platform" of the service`);
+      addProblem(
+        findChild(node, 'platforms')?.at,
+        `"platforms" lacks ${platform}, which is the "platform" of the service`,
+      );
     const secrets = (config.secrets ?? []).flatMap((grant) => {
-      const secret = secretOf(grant, project);
-      const sealed = project.source.variables.get(`secrets.${grant.source}.environment`) ?? '';
-      for (const { name } of context.stored.namedBy(sealed))
-        problem(
-          context.itemPlaces.get(grant),
+      const secret = resolveBuildSecret(grant, project);
+      const secretValue = project.source.variables.get(`secrets.${grant.source}.environment`) ?? '';
+      for (const { name } of context.stored.listReferenced(secretValue))
+        addProblem(
+          context.itemPositions.get(grant),
           `the build runs on this machine, which cannot read the sealed variable ${name}. Remove it with "swarm stack env rm", and set it here`,
         );
-      return typeof secret === 'string' ? (problem(context.itemPlaces.get(grant), secret) ?? []) : secret;
+      return typeof secret === 'string' ? (addProblem(context.itemPositions.get(grant), secret) ?? []) : secret;
     });
     const constraints = deploy?.placement?.constraints ?? [];
     return { ...config, ...(platform !== undefined && { platforms: [platform] }), service, secrets, constraints };
@@ -51,7 +54,7 @@ export function readBuilds(tree: StackNode, project: Project, context: ReadConte
 }
 
 /** Returns the secret that a build refers to, or an error message if a build cannot use it. */
-function secretOf({ source: key, target: id = key }: BuildGrant, project: Project): BuildSecret | string {
+function resolveBuildSecret({ source: key, target: id = key }: BuildGrant, project: Project): BuildSecret | string {
   const definition = Object.hasOwn(project.secrets, key) ? project.secrets[key] : undefined;
   if (!definition) return `there is no secret "${key}": define it under the top-level key "secrets"`;
   if (definition.external) return `the secret "${key}" is external, but a build needs its "file" or "environment"`;
@@ -65,21 +68,22 @@ function secretOf({ source: key, target: id = key }: BuildGrant, project: Projec
  */
 export function withBuiltImages(project: Project, built: readonly NamedBuild[], stack: string): Project {
   const services = Object.entries(project.services);
-  const imageOf = (key: string): string | undefined => {
+  const getTaggedImage = (key: string): string | undefined => {
     const { image } = project.services[key] ?? {};
     return image && withTag(image);
   };
-  const deployed = services.map(([key, service]): [string, ServiceConfig] => {
-    const own = built.find(({ build }) => build.service === key);
-    const image = (own ?? built.find(({ build }) => imageOf(build.service) === imageOf(key)))?.name;
+  const updatedServices = services.map(([key, service]): [string, ServiceConfig] => {
+    const ownBuild = built.find(({ build }) => build.service === key);
+    const image = (ownBuild ?? built.find(({ build }) => getTaggedImage(build.service) === getTaggedImage(key)))?.name;
     return [key, image === undefined ? service : { ...service, image, pull_policy: 'never' }];
   });
-  const ofBuilds = new Set(built.flatMap(({ build }) => build.secrets.map(({ key }) => key)));
+  const buildSecretKeys = new Set(built.flatMap(({ build }) => build.secrets.map(({ key }) => key)));
   const mounted = new Set(services.flatMap(([, { secrets = [] }]) => secrets.map(({ source }) => source)));
   const routes = services.flatMap(([, service]) => convertRoutes(service, project, stack));
-  const routeSecrets = new Set(routes.flatMap(secretsOfRoute).map(({ secret_name }) => secret_name));
+  const routeSecrets = new Set(routes.flatMap(listRouteSecrets).map(({ secret_name }) => secret_name));
   const secrets = Object.entries(project.secrets).filter(
-    ([key, secret]) => !ofBuilds.has(key) || mounted.has(key) || routeSecrets.has(objectName(secret, key, stack)),
+    ([key, secret]) =>
+      !buildSecretKeys.has(key) || mounted.has(key) || routeSecrets.has(getClusterObjectName(secret, key, stack)),
   );
-  return { ...project, services: Object.fromEntries(deployed), secrets: Object.fromEntries(secrets) };
+  return { ...project, services: Object.fromEntries(updatedServices), secrets: Object.fromEntries(secrets) };
 }

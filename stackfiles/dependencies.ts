@@ -1,5 +1,5 @@
 /** Helpers for the keys by which a service refers to another service: `volumes_from` and `network_mode`. */
-import { suggestion } from '../lib/suggestion.js';
+import { suggestWord } from '../lib/suggestion.js';
 import type { Project } from './project.js';
 import type { ServiceConfig } from './schema/service.js';
 
@@ -12,8 +12,8 @@ export function withDependency(service: ServiceConfig, other: string): ServiceCo
 }
 
 /** Explains why the project has no service `name`, which the service `referrer` refers to. */
-export function whyMissing({ services, source }: Project, name: string, user: string): string {
-  if (source.places.has(`services.${name}`)) return 'its profiles are not active: name one with --profile';
-  const others = Object.keys(services).filter((other) => other !== user);
-  return `there is no such service${suggestion(name, others)}`;
+export function explainMissingService({ services, source }: Project, name: string, referrer: string): string {
+  if (source.positions.has(`services.${name}`)) return 'its profiles are not active: name one with --profile';
+  const others = Object.keys(services).filter((other) => other !== referrer);
+  return `there is no such service${suggestWord(name, others)}`;
 }

@@ -1,7 +1,7 @@
 /** Stack files as people write them. Each is read as its author means it, or refused with the cause. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { convert } from './convert/convert.js';
+import { convertProject } from './convert/convert.js';
 import { loadFiles, refusal, serviceSpec, web, type Files } from './testing/files.js';
 
 const service = (files: Files, more: Parameters<typeof loadFiles>[1] = {}) =>
@@ -92,7 +92,7 @@ test('habits: a service is also found by its container name and by the aliases o
   db: {image: c, container_name: shop-db, networks: [default, shared]}
   pool: {image: c, container_name: w}
 networks: {shared: {external: true}}`;
-  const { services } = convert(loadFiles({ 'a.yml': text }).project, 'st');
+  const { services } = convertProject(loadFiles({ 'a.yml': text }).project, 'st');
   const aliases = services.map(({ name, task_template: task }) => [name, task?.networks?.map((each) => each.aliases)]);
   assert.deepEqual(Object.fromEntries(aliases), {
     st_cache: [undefined],
@@ -320,7 +320,7 @@ test('habits: an IPv6 subnet counts only with enable_ipv6, and a name server in 
     return loadFiles({ 'a.yml': web(`dns: ${dns}`, top) });
   };
   const [off, on] = [loadWith(false, '10.9.0.254'), loadWith(true, '10.8.0.1')];
-  const counts = [off, on].map(({ project }) => convert(project, 'st').networks[0]?.spec.ipam?.configs?.length);
+  const counts = [off, on].map(({ project }) => convertProject(project, 'st').networks[0]?.spec.ipam?.configs?.length);
   assert.deepEqual([counts, on.warnings], [[1, 2], []]);
   assert.match(off.warnings.join(), /^a\.yml:2:\d+: "dns" of web has an address of the network default/);
 });

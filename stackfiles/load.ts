@@ -5,28 +5,35 @@
  */
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
-import { describeUndecodable } from '../model/variables/values.js';
+import { describeUndecodableValue } from '../model/variables/values.js';
 import type { VariableList } from '../proto/gen/swarm/v1/VariableList.js';
 import { readBuilds, type ServiceBuild } from './builds.js';
 import { checkProject } from './check/check.js';
 import { interpolate } from './variables/interpolate.js';
-import { settle } from './combine/merge.js';
+import { removeResetValues } from './combine/merge.js';
 import { checkContents } from './convert/objects.js';
-import { addEnvFiles, shownPath } from './variables/env-files.js';
+import { addEnvFiles, toDisplayPath } from './variables/env-files.js';
 import { findLocalValues, type LocalValue } from './variables/local-values.js';
-import { ModelReader, type ParsedFile } from './combine/tree.js';
-import { lookupIn, variable, type Environment, type Origin, type Variables } from './origin.js';
+import { StackTreeReader, type ParsedFile } from './combine/tree.js';
+import { createVariableLookup, getVariable, type Environment, type FileOrigin, type VariableScope } from './origin.js';
 import { NO_VARIABLES, StoredVariables } from './variables/stored.js';
-import { variableUsesOf } from './variables/uses.js';
+import { collectVariableUses } from './variables/uses.js';
 import type { MapNode, StackNode } from './yaml/parse.js';
-import { cannotRead, Problems, StackFileError, type Position, type Problem, type StackFile } from './problems.js';
+import {
+  describeReadError,
+  ProblemCollector,
+  StackFileError,
+  type SourcePosition,
+  type StackFileProblem,
+  type StackFile,
+} from './problems.js';
 import { withProfiles } from './combine/profiles.js';
 import { withNetworkOwners } from './combine/network-owners.js';
 import { withVolumesFrom } from './combine/volumes-from.js';
 import type { Project } from './project.js';
-import { withOwnKeysAtHome } from './schema/own-keys.js';
+import { normalizeExtensionKeys } from './schema/extension-keys.js';
 import type { ReadContext } from './schema/read.js';
-import { deprecatedKeys, ignoredKeys, inOrder, type ServiceConfig } from './schema/service.js';
+import { deprecatedKeys, ignoredKeys, sortServiceKeys, type ServiceConfig } from './schema/service.js';
 import { stackFile } from './schema/stack.js';
 
 export interface LoadInput {
@@ -94,44 +101,51 @@ export interface LoadedStack {
 
 /** The result of loading, with its problems. If there are any, the project is incomplete. */
 export interface ExaminedStack extends LoadedStack {
-  problems: Problem[];
+  problems: StackFileProblem[];
   /** The variables that the files could use. */
   env: Environment;
   /** Variables without a value, each with the position of its first use. They are not among the warnings. */
-  unset: ReadonlyMap<string, Position>;
-  warningPlaces: ReadContext['warningPlaces'];
+  unset: ReadonlyMap<string, SourcePosition>;
+  warningPositions: ReadContext['warningPositions'];
 }
 
-const defaultVersion = '3.13';
+const DEFAULT_VERSION = '3.13';
 
 /** Reads the files of a stack. Throws a StackFileError that lists all their problems. */
-export const loadStack = (input: LoadInput): LoadedStack => accepted(examineStack(input));
+export const loadStack = (input: LoadInput): LoadedStack => throwIfInvalid(examineStack(input));
 
 /**
  * Like `loadStack`, but with the stack's stored variables. These are fetched by the stack's name, which may be in the
  * files. So the files are read twice.
  */
-export async function loadWithStored(
+export async function loadStackWithStoredVariables(
   input: LoadInput,
-  storedOf: (stack: string, input: LoadInput) => Promise<VariableList>,
+  fetchStored: (stack: string, input: LoadInput) => Promise<VariableList>,
 ): Promise<LoadedStack> {
-  const alone = examineStack(input);
+  const firstPass = examineStack(input);
   const {
     name,
     problems,
     project: { source },
-  } = alone;
+  } = firstPass;
   const dependsOnVariables =
     source.usedVariables.size > 0 || problems.some(({ code }) => code === 'VARIABLE' || code === 'ENV_FILE');
-  if (name === undefined || (problems.length > 0 && !dependsOnVariables)) return accepted(alone);
-  const stored = await storedOf(name, input);
-  if (stored.variables.length === 0) return accepted(alone);
+  if (name === undefined || (problems.length > 0 && !dependsOnVariables)) return throwIfInvalid(firstPass);
+  const stored = await fetchStored(name, input);
+  if (stored.variables.length === 0) return throwIfInvalid(firstPass);
   const loaded = loadStack({ ...input, name, stored, readData: (path) => source.readData(path) });
   return { ...loaded, localValues: findLocalValues(input, loaded.project) };
 }
 
-function accepted({ project, builds, name, problems, unset, warnings: others }: ExaminedStack): LoadedStack {
-  const warnings = [...[...unset.keys()].sort().map(unsetWarning), ...others];
+function throwIfInvalid({
+  project,
+  builds,
+  name,
+  problems,
+  unset,
+  warnings: otherWarnings,
+}: ExaminedStack): LoadedStack {
+  const warnings = [...[...unset.keys()].sort().map(formatUnsetWarning), ...otherWarnings];
   if (problems.length > 0) throw new StackFileError(problems, project.source.files, warnings);
   return { project, builds, ...(name !== undefined && { name }), warnings };
 }
@@ -139,7 +153,7 @@ function accepted({ project, builds, name, problems, unset, warnings: others }: 
 /** Reads as much of a stack's files as possible, and returns their problems instead of throwing them. */
 export function examineStack(input: LoadInput): ExaminedStack {
   const { files, readFile, fileExists = () => false } = input;
-  const problems = new Problems();
+  const problems = new ProblemCollector();
   const folder = resolve(input.workingDir ?? dirname(files[0]?.name ?? '.'));
   const context: ReadContext = {
     problems,
@@ -150,33 +164,35 @@ export function examineStack(input: LoadInput): ExaminedStack {
     isRemote: input.isRemote === true,
     projectPaths: new Set(),
     homePaths: new Set(),
-    itemPlaces: new WeakMap(),
+    itemPositions: new WeakMap(),
     variables: new Map(),
     stored: new StoredVariables(input.stored ?? NO_VARIABLES, folder),
     envFiles: new WeakMap(),
-    profiles: new Map(),
+    seccompProfiles: new Map(),
     warnings: new Set(),
-    warningPlaces: new Map(),
+    warningPositions: new Map(),
     refused: new Set(),
   };
-  const reader = new ModelReader(context);
+  const reader = new StackTreeReader(context);
   // A file may contain the stack's name, which is also a variable. So the files are parsed before the variables are
   // known.
   const usedVariables = new Set<string>();
-  const origin: Origin = { folder, env: input.env, remarks: new Map(), used: usedVariables };
+  const origin: FileOrigin = { folder, env: input.env, diagnostics: new Map(), used: usedVariables };
   const parsed = reader.parse(files, origin);
-  Object.assign(origin, variablesOf(input, folder, nameOf(parsed), context));
+  Object.assign(origin, collectVariables(input, folder, findStackName(parsed), context));
   const merged = reader.read(parsed);
-  const written = merged && settle(merged);
-  const whole = written && withOwnKeysAtHome(written, problems);
-  const active = whole && withProfiles(whole, activeProfiles(input, origin, context));
-  const tree = active && context.stored.checked(active, { problems, toBuild: input.toBuild === true });
+  const withoutResets = merged && removeResetValues(merged);
+  const normalized = withoutResets && normalizeExtensionKeys(withoutResets, problems);
+  const withActiveProfiles = normalized && withProfiles(normalized, getActiveProfiles(input, origin, context));
+  const tree =
+    withActiveProfiles &&
+    context.stored.checkSealedUses(withActiveProfiles, { problems, toBuild: input.toBuild === true });
   // If parts of the files could not be read, missing definitions are not reported.
-  const isWhole = problems.areOnly('VARIABLE', 'DUPLICATE_KEY', 'ENV_FILE');
+  const isComplete = problems.hasOnlyCodes('VARIABLE', 'DUPLICATE_KEY', 'ENV_FILE');
   const config = tree && stackFile(tree, context);
 
   const {
-    version = defaultVersion,
+    version = DEFAULT_VERSION,
     name,
     services = {},
     networks = {},
@@ -184,69 +200,72 @@ export function examineStack(input: LoadInput): ExaminedStack {
     secrets = {},
     configs = {},
     backup,
-    ...rest
+    ...extensions
   } = config ?? {};
-  let places: ReadonlyMap<string, Position> | undefined;
-  const read: Project = {
+  let positions: ReadonlyMap<string, SourcePosition> | undefined;
+  const baseProject: Project = {
     ...(name !== undefined && { name }),
     version,
-    services: Object.fromEntries(Object.entries(services).map(([key, service]) => [key, inOrder(service)])),
+    services: Object.fromEntries(Object.entries(services).map(([key, service]) => [key, sortServiceKeys(service)])),
     networks,
     volumes,
     secrets,
     configs,
     ...(backup && { backup }),
-    extensions: rest,
+    extensions: extensions,
     source: {
       folder,
       projectPaths: context.projectPaths,
       homePaths: context.homePaths,
       files: reader.files,
       // Computed lazily, because positions are only needed to report problems.
-      get places() {
-        return (places ??= written && whole ? new Map([...placesOf(written), ...placesOf(whole)]) : new Map());
+      get positions() {
+        return (positions ??=
+          withoutResets && normalized
+            ? new Map([...collectPositions(withoutResets), ...collectPositions(normalized)])
+            : new Map());
       },
       variables: context.variables,
       usedVariables,
       stored: context.stored,
-      uses: variableUsesOf(tree, context),
-      profiles: context.profiles,
+      uses: collectVariableUses(tree, context),
+      seccompProfiles: context.seccompProfiles,
       isTemplate: context.skipInterpolation,
-      readData: once(input.readData ?? ((path) => Buffer.from(readFile(path)))),
+      readData: memoizeReads(input.readData ?? ((path) => Buffer.from(readFile(path)))),
     },
   };
   // A project that still contains variables cannot be checked. It is only printed, never deployed.
-  const isCheckable = isWhole && !context.skipInterpolation;
-  const project = isCheckable ? withNetworkOwners(withVolumesFrom(read, context)) : read;
-  const stack = variable(origin.env, 'COMPOSE_PROJECT_NAME') || undefined;
+  const isCheckable = isComplete && !context.skipInterpolation;
+  const project = isCheckable ? withNetworkOwners(withVolumesFrom(baseProject, context)) : baseProject;
+  const stack = getVariable(origin.env, 'COMPOSE_PROJECT_NAME') || undefined;
   if (isCheckable) {
     // Files that are only printed may later be deployed under any name. So the default name, from the folder, is not
     // checked for its length.
-    const checked = input.toDeploy || stack !== input.defaultName ? stack : undefined;
+    const nameToCheck = input.toDeploy || stack !== input.defaultName ? stack : undefined;
     const purpose = { toDeploy: input.toDeploy === true, toBuild: input.toBuild === true };
-    checkProject(project, { ...context, ...purpose, stack: checked });
+    checkProject(project, { ...context, ...purpose, stack: nameToCheck });
   }
-  const builds = input.toBuild && tree && isWhole ? readBuilds(tree, project, context) : [];
+  const builds = input.toBuild && tree && isComplete ? readBuilds(tree, project, context) : [];
   if (input.toDeploy) checkContents(project, problems);
-  const found = problems.inOrder(reader.files);
+  const sortedProblems = problems.listSorted(reader.files);
   return {
     project,
     builds,
     ...(stack !== undefined && { name: stack }),
-    warnings: [...context.warnings, ...(found.length > 0 ? [] : keyWarnings(tree, project, input))],
-    problems: found,
+    warnings: [...context.warnings, ...(sortedProblems.length > 0 ? [] : listIgnoredKeyWarnings(tree, project, input))],
+    problems: sortedProblems,
     env: origin.env,
     unset: reader.unset,
-    warningPlaces: context.warningPlaces,
+    warningPositions: context.warningPositions,
   };
 }
 
 /** Reads each file only once, because both the checks and the conversion need it. A pipe cannot be read twice. */
-function once(read: (path: string) => Uint8Array): (path: string) => Uint8Array {
-  const known = new Map<string, Uint8Array>();
+function memoizeReads(read: (path: string) => Uint8Array): (path: string) => Uint8Array {
+  const cache = new Map<string, Uint8Array>();
   return (path) => {
-    const data = known.get(path) ?? read(path);
-    known.set(path, data);
+    const data = cache.get(path) ?? read(path);
+    cache.set(path, data);
     return data;
   };
 }
@@ -255,35 +274,45 @@ function once(read: (path: string) => Uint8Array): (path: string) => Uint8Array 
  * Returns the variables that the files may use. In order of precedence: stored variables, the environment, env files,
  * and the stack's name.
  */
-function variablesOf(input: LoadInput, folder: string, named: string | undefined, context: ReadContext): Variables {
-  const byDefault = join(folder, '.env');
-  const paths = input.envFiles ?? (input.fileExists?.(byDefault) ? [byDefault] : []);
+function collectVariables(
+  input: LoadInput,
+  folder: string,
+  nameInFiles: string | undefined,
+  context: ReadContext,
+): VariableScope {
+  const defaultEnvFile = join(folder, '.env');
+  const paths = input.envFiles ?? (input.fileExists?.(defaultEnvFile) ? [defaultEnvFile] : []);
   const files = paths
-    .filter((path) => !context.stored.replaces(path) || context.stored.fileAt(path) !== DEFAULT_ENV_FILE)
+    .filter((path) => !context.stored.isImported(path) || context.stored.toProjectFile(path) !== DEFAULT_ENV_FILE)
     .flatMap((path): StackFile[] => {
-      const name = shownPath(path);
+      const name = toDisplayPath(path);
       try {
         return [{ name, text: input.readFile(isAbsolute(path) ? path : join(folder, path)) }];
       } catch (error) {
-        return context.problems.add('ENV_FILE', { file: name, line: 1, column: 1 }, cannotRead(name, error)) ?? [];
+        return (
+          context.problems.add('ENV_FILE', { file: name, line: 1, column: 1 }, describeReadError(name, error)) ?? []
+        );
       }
     });
   // A stored HOME does not override this machine's, which paths with ~ need.
-  const stored = [...context.stored.of(DEFAULT_ENV_FILE)].filter(([name]) => name !== 'HOME' || !input.env[name]);
+  const stored = [...context.stored.getPlaceholders(DEFAULT_ENV_FILE)].filter(
+    ([name]) => name !== 'HOME' || !input.env[name],
+  );
   const env = { ...input.env, ...Object.fromEntries(stored) };
-  const remarks = Object.entries(env).flatMap(([name, value]) => {
-    const message = describeUndecodable(name, value);
+  const diagnostics = Object.entries(env).flatMap(([name, value]) => {
+    const message = describeUndecodableValue(name, value);
     return message === undefined ? [] : [[name, { message, unreadable: true }] as const];
   });
-  const known = addEnvFiles({ env, remarks: new Map(remarks) }, files, context.warnings);
-  const template = named === undefined ? undefined : interpolate(named, lookupIn(known, context.warnings));
+  const scope = addEnvFiles({ env, diagnostics: new Map(diagnostics) }, files, context.warnings);
+  const template =
+    nameInFiles === undefined ? undefined : interpolate(nameInFiles, createVariableLookup(scope, context.warnings));
   const ownName = template && 'text' in template ? template.text : undefined;
-  const name = input.name ?? (variable(known.env, 'COMPOSE_PROJECT_NAME') || ownName || input.defaultName);
-  return name === undefined ? known : { ...known, env: { ...known.env, COMPOSE_PROJECT_NAME: name } };
+  const name = input.name ?? (getVariable(scope.env, 'COMPOSE_PROJECT_NAME') || ownName || input.defaultName);
+  return name === undefined ? scope : { ...scope, env: { ...scope.env, COMPOSE_PROJECT_NAME: name } };
 }
 
 /** Returns the top-level `name`, which is needed before anything else is read. */
-function nameOf(files: readonly ParsedFile[]): string | undefined {
+function findStackName(files: readonly ParsedFile[]): string | undefined {
   const names = files.flatMap(({ tree }) => {
     const name = tree.entries.get('name')?.value;
     return name?.kind === 'scalar' && typeof name.value === 'string' ? [name.value] : [];
@@ -295,47 +324,51 @@ function nameOf(files: readonly ParsedFile[]): string | undefined {
  * As in docker compose, $COMPOSE_PROFILES applies if the command line names no profile. If neither does, the profile ''
  * is active. Files use it for services that run by default, but not once a profile is chosen.
  */
-function activeProfiles(
+function getActiveProfiles(
   { profiles = [] }: LoadInput,
-  { env, used }: Variables,
+  { env, used }: VariableScope,
   { stored }: ReadContext,
 ): ReadonlySet<string> {
   if (profiles.length > 0) return new Set(profiles);
   if (stored.get('COMPOSE_PROFILES')) used?.add('COMPOSE_PROFILES');
   return new Set(
     stored
-      .withPlainValues(variable(env, 'COMPOSE_PROFILES') ?? '')
+      .withPlainValues(getVariable(env, 'COMPOSE_PROFILES') ?? '')
       .split(',')
       .map((name) => name.trim()),
   );
 }
 
-function placesOf(tree: StackNode): Map<string, Position> {
-  const places = new Map<string, Position>();
-  const note = (node: StackNode, path: string): void => {
-    if (node.kind === 'list') for (const [index, item] of node.items.entries()) note(item, `${path}[${index}]`);
+function collectPositions(tree: StackNode): Map<string, SourcePosition> {
+  const positions = new Map<string, SourcePosition>();
+  const visit = (node: StackNode, path: string): void => {
+    if (node.kind === 'list') for (const [index, item] of node.items.entries()) visit(item, `${path}[${index}]`);
     if (node.kind !== 'map') return;
     for (const { key, keyAt, value } of node.entries.values()) {
-      const inner = path === '' ? key : `${path}.${key}`;
-      places.set(inner, keyAt);
-      note(value, inner);
+      const childPath = path === '' ? key : `${path}.${key}`;
+      positions.set(childPath, keyAt);
+      visit(value, childPath);
     }
   };
-  note(tree, '');
-  return places;
+  visit(tree, '');
+  return positions;
 }
 
-export const unsetWarning = (name: string): string =>
+export const formatUnsetWarning = (name: string): string =>
   `The "${name}" variable is not set. Defaulting to a blank string.`;
 
 /** Warns about keys without effect. Each is named once, even if several services have it. */
-function keyWarnings(tree: MapNode | undefined, project: Project, { toDeploy, toBuild }: LoadInput): string[] {
-  const used = new Set(tree ? serviceKeysOf(tree) : []);
+function listIgnoredKeyWarnings(
+  tree: MapNode | undefined,
+  project: Project,
+  { toDeploy, toBuild }: LoadInput,
+): string[] {
+  const used = new Set(tree ? listUsedServiceKeys(tree) : []);
   const ignored = ignoredKeys.filter((key) => used.has(key)) as string[];
   const ignoresBuild = used.has('build') && !toBuild;
   if (ignoresBuild) ignored.push('build');
   if (Object.values(project.services).some(ignoresRestart)) ignored.push('restart');
-  const deprecated = [...deprecatedKeys].filter(([key]) => used.has(key)).map(([key, why]) => `${key}: ${why}`);
+  const deprecated = [...deprecatedKeys].filter(([key]) => used.has(key)).map(([key, reason]) => `${key}: ${reason}`);
   const warnings: string[] = [];
   if (ignored.length > 0) warnings.push(`Ignoring unsupported options: ${ignored.sort().join(', ')}`);
   if (ignoresBuild && toDeploy)
@@ -345,7 +378,7 @@ function keyWarnings(tree: MapNode | undefined, project: Project, { toDeploy, to
   return warnings;
 }
 
-function serviceKeysOf(tree: MapNode): string[] {
+function listUsedServiceKeys(tree: MapNode): string[] {
   const services = tree.entries.get('services')?.value;
   if (services?.kind !== 'map') return [];
   return [...services.entries.values()].flatMap(({ value }) => (value.kind === 'map' ? [...value.entries.keys()] : []));

@@ -1,13 +1,13 @@
 /** Networks in stack files: reading, errors and conversion. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { convert } from './convert/convert.js';
+import { convertProject } from './convert/convert.js';
 import { loadFiles, refusal, serviceSpec, web } from './testing/files.js';
 
 const load = (keys: string, top = '') => loadFiles({ 'a.yml': web(keys, top) });
 const attachments = (keys: string, top = '', key = 'web') =>
   serviceSpec(load(keys, top), key).task_template.networks.map(({ target, aliases }) => [target, ...aliases]);
-const networks = (text: string) => convert(loadFiles({ 'a.yml': text }).project, 'st').networks;
+const networks = (text: string) => convertProject(loadFiles({ 'a.yml': text }).project, 'st').networks;
 
 test('networks: a service without networks joins the default network of its stack, under its short name', () => {
   assert.deepEqual(attachments('user: a'), [['st_default', 'web']]);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { limits } from '../lib/limits.js';
-import { convert } from './convert/convert.js';
+import { convertProject } from './convert/convert.js';
 import { loadFiles, refusal, serviceSpec, web, type Files } from './testing/files.js';
 
 const stack = (top: string, files: Files = {}, env = {}) =>
-  convert(loadFiles({ 'a.yml': `services: {}\n${top}`, ...files }, { env }).project, 'st');
+  convertProject(loadFiles({ 'a.yml': `services: {}\n${top}`, ...files }, { env }).project, 'st');
 
 const label = { 'com.docker.stack.namespace': 'st' };
 
@@ -57,7 +57,7 @@ test('objects: binary data is not changed', () => {
   const bytes = Buffer.from([0xff, 0x00, 0xfe]);
   const text = 'services: {}\nsecrets: {s: {file: x}}';
   const { project } = loadFiles({ 'a.yml': text }, { readData: (path) => (assert.equal(path, '/stack/x'), bytes) });
-  assert.deepEqual(convert(project, 'st').secrets[0]?.data, bytes);
+  assert.deepEqual(convertProject(project, 'st').secrets[0]?.data, bytes);
 });
 
 test('objects: an included file has its own folder and variables', () => {
@@ -67,7 +67,7 @@ test('objects: an included file has its own folder and variables', () => {
     'more/.env': 'E=inner',
     'more/t': 'file',
   };
-  const { secrets } = convert(loadFiles(files).project, 'st');
+  const { secrets } = convertProject(loadFiles(files).project, 'st');
   assert.deepEqual(
     secrets.map(({ data }) => String(data)),
     ['inner', 'file'],

@@ -1,21 +1,21 @@
 /** The scope in which a stack file is read: its variables, and the folder that its relative paths start from. */
-import { placeholdersIn } from '../model/variables/placeholders.js';
+import { listPlaceholderNames } from '../model/variables/placeholders.js';
 
 /** Values of variables, by name. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Variables that a file may refer to. */
-export interface Variables {
+export interface VariableScope {
   env: Environment;
   /**
    * Warnings and errors about variables from env files, by name. They are only reported if a stack file uses the
    * variable.
    */
-  remarks: ReadonlyMap<string, Remark>;
+  diagnostics: ReadonlyMap<string, VariableDiagnostic>;
   /** Collects the names of the variables that the files refer to. */
   used?: Set<string>;
 }
-export interface Remark {
+export interface VariableDiagnostic {
   message: string;
   /** The variable's value cannot be read, so using it is an error. */
   unreadable: boolean;
@@ -25,28 +25,28 @@ export interface Remark {
  * The scope of one file. An included or extended file has its own folder, and an included file also has its own
  * variables.
  */
-export interface Origin extends Variables {
+export interface FileOrigin extends VariableScope {
   /** Absolute folder that relative paths start from. */
   folder: string;
 }
 
 /** Returns the variable's value. Names that every object has, such as "constructor", are not variables. */
-export function variable(env: Environment, name: string): string | undefined {
+export function getVariable(env: Environment, name: string): string | undefined {
   return Object.hasOwn(env, name) ? env[name] : undefined;
 }
 
 /** Returns the value of a variable, or an error if it cannot be read. */
-export type Lookup = (name: string) => string | undefined | { error: string };
+export type VariableLookup = (name: string) => string | undefined | { error: string };
 
 /** Returns a function that looks up variables for interpolation, and adds their diagnostics to `warnings`. */
-export function lookupIn({ env, remarks, used }: Variables, warnings: Set<string>): Lookup {
+export function createVariableLookup({ env, diagnostics, used }: VariableScope, warnings: Set<string>): VariableLookup {
   return (name) => {
-    const value = variable(env, name);
+    const value = getVariable(env, name);
     // An env file may have computed the value from stored variables, whose placeholders then count as used too.
-    for (const one of [name, ...placeholdersIn(value ?? '')]) used?.add(one);
-    const remark = remarks.get(name);
-    if (remark?.unreadable) return { error: remark.message };
-    if (remark) warnings.add(remark.message);
+    for (const usedName of [name, ...listPlaceholderNames(value ?? '')]) used?.add(usedName);
+    const diagnostic = diagnostics.get(name);
+    if (diagnostic?.unreadable) return { error: diagnostic.message };
+    if (diagnostic) warnings.add(diagnostic.message);
     return value;
   };
 }

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeService } from '../proto/objects.js';
 import type { Service } from '../proto/types.js';
-import { convert } from './convert/convert.js';
-import { progressLine } from './plan/format.js';
-import { stepOf } from './plan/operations.js';
-import { plan, type PlanInput } from './plan/plan.js';
+import { convertProject } from './convert/convert.js';
+import { formatStepProgress } from './plan/format.js';
+import { toPlanStep } from './plan/operations.js';
+import { computePlan, type PlanInput } from './plan/plan.js';
 import { loadFiles, refusal, serviceSpec, web } from './testing/files.js';
 
 const load = (text: string, override = 'services: {}') =>
@@ -69,12 +69,12 @@ test('another spelling of the key is ignored like any extension, with a warning'
 
 /** Returns the operations for the keys of `web`, and the services afterwards. */
 function deployed(keys: string, services: readonly Service[] = [], more: Partial<PlanInput> = {}) {
-  const wanted = convert(load(web(`network_mode: host, ${keys}`)).project, 'st');
+  const wanted = convertProject(load(web(`network_mode: host, ${keys}`)).project, 'st');
   const none = { networks: [], secrets: [], configs: [], tasks: [], sameSecrets: new Set<string>(), images: new Map() };
-  const { operations } = plan({ stack: 'st', wanted, services, prune: false, ...none, ...more });
+  const { operations } = computePlan({ stack: 'st', wanted, services, prune: false, ...none, ...more });
   return {
     steps: operations.map(({ action, name }) => `${action} ${name}`),
-    lines: operations.map((one) => progressLine({ ...stepOf(one), id: null })),
+    lines: operations.map((one) => formatStepProgress({ ...toPlanStep(one), id: null })),
     services: operations.flatMap((one) =>
       one.kind === 'service' && one.spec ? makeService({ id: one.name, spec: one.spec }) : [],
     ),

@@ -1,9 +1,9 @@
 /** Collects and formats the mistakes found in stack files, each with its file, line and column. */
-import { hasCode, messageOf, SwarmError } from '../lib/errors.js';
-import { visible } from './visible.js';
+import { hasCode, getErrorMessage, SwarmError } from '../lib/errors.js';
+import { escapeInvisible } from './visible.js';
 
 /** A position in a stack file. Lines and columns count from 1. */
-export interface Position {
+export interface SourcePosition {
   file: string;
   line: number;
   column: number;
@@ -27,7 +27,7 @@ export type ProblemCode =
   | 'LIMIT'; // larger than lib/limits/files.ts allows
 
 /** One mistake in a stack file, with its position. */
-export interface Problem extends Position {
+export interface StackFileProblem extends SourcePosition {
   code: ProblemCode;
   message: string;
 }
@@ -42,22 +42,22 @@ export interface StackFile {
  * Lines up to this length are shown in full. Longer lines, such as JSON, are cut to CONTEXT_CHARS characters before and
  * after the problem.
  */
-const LINE_WHOLE = 240;
-const LINE_AROUND = 60;
+const LINE_LENGTH_MAX = 240;
+const CONTEXT_CHARS = 60;
 
 /** Maximum number of reported problems per file. The others are only counted. */
-const TOLD_MAX = 20;
+const PROBLEMS_PER_FILE_MAX = 20;
 
 /** The stack cannot be deployed. The message lists the problems in the order of the files. */
 export class StackFileError extends SwarmError {
   /** All problems, including those that the message leaves out. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly StackFileProblem[];
   /** Warnings that may explain the problems, one per line, such as variables without a value. */
   readonly warnings: readonly string[];
   readonly #files: readonly StackFile[];
 
-  constructor(problems: readonly Problem[], files: readonly StackFile[], warnings: readonly string[]) {
-    super('STACK_FILE_INVALID', tell(problems, formatProblem).join('\n'));
+  constructor(problems: readonly StackFileProblem[], files: readonly StackFile[], warnings: readonly string[]) {
+    super('STACK_FILE_INVALID', summarizeProblems(problems, formatProblem).join('\n'));
     this.problems = problems;
     this.warnings = warnings;
     this.#files = files;
@@ -65,19 +65,21 @@ export class StackFileError extends SwarmError {
 
   /** Formats the problems, each with its source line and a caret under the position. */
   format(): string {
-    return tell(this.problems, (problem) => formatProblem(problem) + this.#frame(problem)).join('\n\n');
+    return summarizeProblems(this.problems, (problem) => formatProblem(problem) + this.#formatSourceLine(problem)).join(
+      '\n\n',
+    );
   }
 
-  #frame({ file, line, column }: Problem): string {
+  #formatSourceLine({ file, line, column }: StackFileProblem): string {
     const lines = this.#files.find(({ name }) => name === file)?.text.split(/\r?\n/);
-    const whole = lines?.[line - 1];
-    if (whole === undefined) return '';
+    const fullLine = lines?.[line - 1];
+    if (fullLine === undefined) return '';
     const gutter = String(line);
-    const from = whole.length > LINE_WHOLE ? Math.max(0, column - 1 - LINE_AROUND) : 0;
-    const text = whole.length > LINE_WHOLE ? whole.slice(from, column - 1 + LINE_AROUND) : whole;
+    const start = fullLine.length > LINE_LENGTH_MAX ? Math.max(0, column - 1 - CONTEXT_CHARS) : 0;
+    const text = fullLine.length > LINE_LENGTH_MAX ? fullLine.slice(start, column - 1 + CONTEXT_CHARS) : fullLine;
     // Tabs are kept in the caret's line, so that the caret is in the right column on any terminal.
-    const indent = visible(text.slice(0, column - 1 - from)).replace(/[^\t]/g, ' ');
-    return `\n  ${gutter} | ${visible(text)}\n  ${' '.repeat(gutter.length)} | ${indent}^`;
+    const indent = escapeInvisible(text.slice(0, column - 1 - start)).replace(/[^\t]/g, ' ');
+    return `\n  ${gutter} | ${escapeInvisible(text)}\n  ${' '.repeat(gutter.length)} | ${indent}^`;
   }
 }
 
@@ -85,61 +87,64 @@ export class StackFileError extends SwarmError {
  * Formats the first problems of each file. Problems that differ only in the name of the service or the index of the
  * item are combined.
  */
-function tell(problems: readonly Problem[], format: (problem: Problem) => string): string[] {
-  const groups = new Map<string, { first: Problem; count: number }>();
+function summarizeProblems(
+  problems: readonly StackFileProblem[],
+  format: (problem: StackFileProblem) => string,
+): string[] {
+  const groups = new Map<string, { first: StackFileProblem; count: number }>();
   for (const problem of problems) {
     const key = `${problem.file} ${problem.message.replace(/^(\w+)\.[\w.-]*?(?=[.:[ ])/, '$1').replace(/\[\d+\]/g, '[]')}`;
     const group = groups.get(key);
     if (group) group.count++;
     else groups.set(key, { first: problem, count: 1 });
   }
-  const files = new Map<string, { told: string[]; more: number }>();
+  const files = new Map<string, { lines: string[]; omitted: number }>();
   for (const { first, count } of groups.values()) {
-    const file = files.get(first.file) ?? { told: [], more: 0 };
+    const file = files.get(first.file) ?? { lines: [], omitted: 0 };
     files.set(first.file, file);
     const message = count > 1 ? `${first.message} (and ${count - 1} more like this)` : first.message;
-    if (file.told.length < TOLD_MAX) file.told.push(format({ ...first, message }));
-    else file.more += count;
+    if (file.lines.length < PROBLEMS_PER_FILE_MAX) file.lines.push(format({ ...first, message }));
+    else file.omitted += count;
   }
-  return [...files].flatMap(([name, { told, more }]) =>
-    more > 0 ? [...told, `${name}: ${more} more problems`] : told,
+  return [...files].flatMap(([name, { lines, omitted }]) =>
+    omitted > 0 ? [...lines, `${name}: ${omitted} more problems`] : lines,
   );
 }
 
-export function formatProblem({ file, line, column, message }: Problem): string {
+export function formatProblem({ file, line, column, message }: StackFileProblem): string {
   return `${file}:${line}:${column}: ${message}`;
 }
 
 /** Returns the message for a file that cannot be read. A FILE_UNREADABLE error already has a complete message. */
-export function cannotRead(path: string, error: unknown): string {
-  return hasCode(error, 'FILE_UNREADABLE') ? messageOf(error) : `cannot read ${path}: ${messageOf(error)}`;
+export function describeReadError(path: string, error: unknown): string {
+  return hasCode(error, 'FILE_UNREADABLE') ? getErrorMessage(error) : `cannot read ${path}: ${getErrorMessage(error)}`;
 }
 
 /** Collects problems, so that the user sees all of them at once. */
-export class Problems {
-  readonly #found = new Map<string, Problem>();
+export class ProblemCollector {
+  readonly #problems = new Map<string, StackFileProblem>();
 
   /** Adds a problem. Duplicates are ignored, since a value with a YAML anchor is read again at every alias. */
-  add(code: ProblemCode, { file, line, column }: Position, message: string): undefined {
-    const problem: Problem = { code, file, line, column, message: visible(message) };
+  add(code: ProblemCode, { file, line, column }: SourcePosition, message: string): undefined {
+    const problem: StackFileProblem = { code, file, line, column, message: escapeInvisible(message) };
     const key = formatProblem(problem);
-    if (!this.#found.has(key)) this.#found.set(key, problem);
+    if (!this.#problems.has(key)) this.#problems.set(key, problem);
   }
 
   /** Whether all problems have one of these codes. */
-  areOnly(...codes: readonly ProblemCode[]): boolean {
-    return [...this.#found.values()].every(({ code }) => codes.includes(code));
+  hasOnlyCodes(...codes: readonly ProblemCode[]): boolean {
+    return [...this.#problems.values()].every(({ code }) => codes.includes(code));
   }
 
   /** Returns all problems, in the order of these files and of their lines. */
-  inOrder(files: readonly StackFile[]): Problem[] {
+  listSorted(files: readonly StackFile[]): StackFileProblem[] {
     const order = new Map(files.map(({ name }, index) => [name, index]));
-    const rank = ({ file }: Problem): number => order.get(file) ?? files.length;
-    return [...this.#found.values()].sort((a, b) => rank(a) - rank(b) || a.line - b.line || a.column - b.column);
+    const rank = ({ file }: StackFileProblem): number => order.get(file) ?? files.length;
+    return [...this.#problems.values()].sort((a, b) => rank(a) - rank(b) || a.line - b.line || a.column - b.column);
   }
 
   /** Throws an error with all problems, if there are any. */
   throwIfAny(files: readonly StackFile[]): void {
-    if (this.#found.size > 0) throw new StackFileError(this.inOrder(files), files, []);
+    if (this.#problems.size > 0) throw new StackFileError(this.listSorted(files), files, []);
   }
 }

@@ -1,6 +1,6 @@
 import type { NetworkConfig } from './schema/networks.js';
 import type { ObjectConfig } from './schema/objects.js';
-import type { Position, StackFile } from './problems.js';
+import type { SourcePosition, StackFile } from './problems.js';
 import type { Extensions } from './schema/read.js';
 import type { ServiceConfig } from './schema/service.js';
 import type { StackBackupConfig } from './schema/stack-backup.js';
@@ -46,7 +46,7 @@ export interface ProjectSource {
   /** Every file that was read, including those from `include` and `extends`. */
   files: readonly StackFile[];
   /** The last position where each YAML path, such as "secrets.key.file", was written. */
-  places: ReadonlyMap<string, Position>;
+  positions: ReadonlyMap<string, SourcePosition>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
   variables: ReadonlyMap<string, string | undefined>;
   /** The names of all variables that the files refer to. */
@@ -55,7 +55,7 @@ export interface ProjectSource {
   stored: StoredVariables;
   uses: VariableUses;
   /** Seccomp profiles, by absolute path. */
-  profiles: ReadonlyMap<string, string>;
+  seccompProfiles: ReadonlyMap<string, string>;
   /** Whether interpolation was skipped. Then a `$` in a string may start a variable. */
   isTemplate: boolean;
   readData(path: string): Uint8Array;

@@ -1,10 +1,10 @@
 import { Document, isCollection, isMap, isPair, isScalar, Scalar } from 'yaml';
-import { isShort } from './schema/depends-on.js';
-import { plainScalar } from './yaml/plain-scalar.js';
+import { fitsShortForm } from './schema/depends-on.js';
+import { parsePlainScalar } from './yaml/plain-scalar.js';
 import type { Project } from './project.js';
 import type { ServiceConfig } from './schema/service.js';
 import { formatDuration } from '../lib/units.js';
-import { visible } from './visible.js';
+import { escapeInvisible } from './visible.js';
 
 /**
  * Prints the stack as one YAML document in normal form, for `stack config`. The content is that of `docker stack
@@ -23,7 +23,7 @@ export function renderConfig(
     ...(Object.keys(volumes).length > 0 && { volumes: renderVolumes(volumes) }),
     ...(Object.keys(secrets).length > 0 && { secrets }),
     ...(Object.keys(configs).length > 0 && { configs }),
-    ...(backup && { 'x-backup': written(backup, 'x-backup') }),
+    ...(backup && { 'x-backup': formatUnits(backup, 'x-backup') }),
     ...extensions,
   };
   // Quotes "yes" and "0123", so that YAML 1.1 readers get the same values. Aliases would make the output harder to
@@ -33,7 +33,7 @@ export function renderConfig(
   // policy.
   const template = backup ? undefined : document.get('x-backup');
   if (isMap(template) && template.has('to')) template.anchor = 'backup';
-  eachScalar(document.contents, (node, isKey) => {
+  visitScalars(document.contents, (node, isKey) => {
     if (typeof node.value !== 'string') return;
     if (!isKey && !source.isTemplate) node.value = node.value.replaceAll('$', '$$$$');
     if (isScalar<string>(node) && needsQuotes(node.value)) node.type = Scalar.QUOTE_DOUBLE;
@@ -46,19 +46,19 @@ export function renderConfig(
  * Visits all scalars. The library's own `visit` also records the path to each node, which takes longer than everything
  * else here.
  */
-function eachScalar(node: unknown, look: (node: Scalar, isKey: boolean) => void, isKey = false): void {
-  if (isScalar(node)) look(node, isKey);
+function visitScalars(node: unknown, visit: (node: Scalar, isKey: boolean) => void, isKey = false): void {
+  if (isScalar(node)) visit(node, isKey);
   else if (isPair(node)) {
-    eachScalar(node.key, look, true);
-    eachScalar(node.value, look);
-  } else if (isCollection(node)) for (const item of node.items) eachScalar(item, look);
+    visitScalars(node.key, visit, true);
+    visitScalars(node.value, visit);
+  } else if (isCollection(node)) for (const item of node.items) visitScalars(item, visit);
 }
 
 /**
  * Whether the library would print the text without quotes, or as a block, in a way that reads back as another value.
  */
 function needsQuotes(text: string): boolean {
-  return typeof plainScalar(text) !== 'string' || visible(text) !== text || /^\s|[ \t](\n|$)/.test(text);
+  return typeof parsePlainScalar(text) !== 'string' || escapeInvisible(text) !== text || /^\s|[ \t](\n|$)/.test(text);
 }
 
 /**
@@ -67,18 +67,22 @@ function needsQuotes(text: string): boolean {
  */
 function renderService({ profiles = [], ...service }: ServiceConfig): unknown {
   const { depends_on } = service;
-  const short = depends_on && isShort(depends_on);
-  const isOpen = [profiles].flat().some((name) => name.includes('$'));
-  return written(
-    { ...service, ...(isOpen && { profiles }), ...(short && { depends_on: Object.keys(depends_on) }) },
+  const useShortForm = depends_on && fitsShortForm(depends_on);
+  const hasVariableProfile = [profiles].flat().some((name) => name.includes('$'));
+  return formatUnits(
+    {
+      ...service,
+      ...(hasVariableProfile && { profiles }),
+      ...(useShortForm && { depends_on: Object.keys(depends_on) }),
+    },
     '',
   );
 }
 
 const renderVolumes = (volumes: Project['volumes']): unknown =>
-  Object.fromEntries(Object.entries(volumes).map(([key, volume]) => [key, written(volume, 'volume')]));
+  Object.fromEntries(Object.entries(volumes).map(([key, volume]) => [key, formatUnits(volume, 'volume')]));
 
-const durations = new Set(
+const DURATION_PATHS = new Set(
   [
     'stop_grace_period',
     ...['max_pause', 'timeout'].flatMap((key) => [`x-backup.${key}`, `volume.x-backup.${key}`]),
@@ -89,7 +93,7 @@ const durations = new Set(
     ['deploy.restart_policy.delay', 'deploy.restart_policy.window'],
   ),
 );
-const sizes = new Set([
+const SIZE_PATHS = new Set([
   'deploy.resources.limits.memory',
   'deploy.resources.reservations.memory',
   'mem_limit',
@@ -97,13 +101,15 @@ const sizes = new Set([
 ]);
 
 /** Converts durations and sizes to text, as Docker writes them. */
-function written(value: unknown, path: string): unknown {
+function formatUnits(value: unknown, path: string): unknown {
   if (typeof value === 'number') {
-    return durations.has(path) ? formatDuration(value) : sizes.has(path) ? String(value) : value;
+    return DURATION_PATHS.has(path) ? formatDuration(value) : SIZE_PATHS.has(path) ? String(value) : value;
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   const pairs = Object.entries(value);
   // An optimization: most mappings contain only strings, and some have thousands.
-  if (pairs.every(([, inner]) => typeof inner === 'string')) return value;
-  return Object.fromEntries(pairs.map(([key, inner]) => [key, written(inner, path === '' ? key : `${path}.${key}`)]));
+  if (pairs.every(([, child]) => typeof child === 'string')) return value;
+  return Object.fromEntries(
+    pairs.map(([key, child]) => [key, formatUnits(child, path === '' ? key : `${path}.${key}`)]),
+  );
 }

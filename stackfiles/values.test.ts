@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { parseEnvFile } from './variables/env-file.js';
-import { numberText, plainScalar } from './yaml/plain-scalar.js';
+import { formatNumberLikeGo, parsePlainScalar } from './yaml/plain-scalar.js';
 import { parsePort, parseTmpfs, parseVolume } from './schema/short-forms.js';
-import { shellWords } from './schema/shell-words.js';
+import { splitShellWords } from './schema/shell-words.js';
 import { formatDuration, parseBytes, parseCpus, parseDuration } from '../lib/units.js';
 
 function table<I, O>(name: string, run: (input: I) => O, rows: readonly (readonly [I, O])[]): void {
@@ -79,7 +79,7 @@ table('cpus', parseCpus, [
   ['', undefined],
 ]);
 
-table('shell words', shellWords, [
+table('shell words', splitShellWords, [
   ['a b  c', { words: ['a', 'b', 'c'] }],
   ['', { words: [] }],
   ['"a b" \'c d\'', { words: ['a b', 'c d'] }],
@@ -98,12 +98,12 @@ test('shell words: property: quoted words are restored', () => {
   fc.assert(
     fc.property(fc.array(fc.string()), (words) => {
       const line = words.map((word) => `'${word.replaceAll("'", `'"'"'`)}'`).join(' ');
-      assert.deepEqual(shellWords(line), { words });
+      assert.deepEqual(splitShellWords(line), { words });
     }),
   );
 });
 
-table('plain scalar', plainScalar, [
+table('plain scalar', parsePlainScalar, [
   ['', null],
   ['~', null],
   ['null', null],
@@ -127,7 +127,7 @@ table('plain scalar', plainScalar, [
   ['-', '-'],
 ]);
 
-table('number as text', numberText, [
+table('number as text', formatNumberLikeGo, [
   [1.5, '1.5'],
   [1e21, '1e+21'],
   [0.00001, '1e-05'],

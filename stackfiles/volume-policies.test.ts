@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeVolumePolicy } from '../proto/blank.js';
-import { changesBetween } from '../model/words/field-changes.js';
+import { diffFields } from '../model/words/field-changes.js';
 import { renderPlan } from './plan/format.js';
-import { serviceDifferences } from '../model/words/differences.js';
+import { diffServiceSpecs } from '../model/words/differences.js';
 import { renderConfig } from './render.js';
 import { loadFiles, refusal, serviceSpec } from './testing/files.js';
 
@@ -138,8 +138,8 @@ test('a volume of an included file, and a mount of an extended service, have the
 test('a plan shows the changed key, and that no task restarts', () => {
   const specOf = (choice: string) => serviceSpec(load(stack(`x-on-loss: ${choice}`)), 'db');
   const spec = specOf('wait');
-  const changes = changesBetween(specOf('empty'), spec);
-  const differences = serviceDifferences(specOf('empty'), spec);
+  const changes = diffFields(specOf('empty'), spec);
+  const differences = diffServiceSpecs(specOf('empty'), spec);
   const plan = {
     stack: 'st',
     operations: [{ kind: 'service', action: 'update', name: 'st_db', changes, differences, spec }],

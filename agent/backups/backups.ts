@@ -5,64 +5,67 @@
  * Owns: restic's containers, and loader containers (temporary copies of a service's container that load a backup).
  * Never: removes a container that a call or a container pool is using.
  */
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { TextRedactor } from '../../model/variables/redact.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { BackupCalls } from '../../model/volume/calls/backup.js';
-import type { CallHandlers } from '../server/calls.js';
-import { BACKUP_LABEL, isOfBackup, type BackupDeps, type BackupOptions } from './deps.js';
+import type { NodeCallHandlers } from '../server/calls.js';
+import { BACKUP_LABEL, isBackupContainer, type BackupDeps, type BackupServiceOptions } from './deps.js';
 
-type Handlers = CallHandlers<keyof BackupCalls | keyof ArchiveCalls>;
+type Handlers = NodeCallHandlers<keyof BackupCalls | keyof ArchiveCalls>;
 
-export class Backups {
+export class BackupService {
   readonly #deps: BackupDeps;
   #handlers: Handlers | undefined;
 
-  constructor(options: BackupOptions) {
+  constructor(options: BackupServiceOptions) {
     const loaderRedactors = new Map<string, TextRedactor>();
     const findRedactor = (id: string): TextRedactor => loaderRedactors.get(id) ?? options.findRedactor(id);
-    this.#deps = { ...options, used: new Set(), loaderRedactors, findRedactor };
+    this.#deps = { ...options, containersInUse: new Set(), loaderRedactors, findRedactor };
   }
 
   get calls(): Handlers {
-    const loaded = async (): Promise<Handlers> => {
-      const { backupCalls } = await import('./calls.js');
+    const loadHandlers = async (): Promise<Handlers> => {
+      const { createBackupHandlers: backupCalls } = await import('./calls.js');
       return (this.#handlers ??= backupCalls(this.#deps));
     };
     return {
-      'target-check': async (...call) => (await loaded())['target-check'](...call),
-      'target-list': async (...call) => (await loaded())['target-list'](...call),
-      'backup-store': async (...call) => (await loaded())['backup-store'](...call),
-      'backup-confirm': async (...call) => (await loaded())['backup-confirm'](...call),
-      'backup-list': async (...call) => (await loaded())['backup-list'](...call),
-      'backup-summary': async (...call) => (await loaded())['backup-summary'](...call),
-      'backup-delete': async (...call) => (await loaded())['backup-delete'](...call),
-      'backup-read': async (...call) => (await loaded())['backup-read'](...call),
-      'backup-close-pool': async (...call) => (await loaded())['backup-close-pool'](...call),
-      'backup-clock': async (...call) => (await loaded())['backup-clock'](...call),
-      'backup-check': async (...call) => (await loaded())['backup-check'](...call),
-      'backup-restore': async (...call) => (await loaded())['backup-restore'](...call),
-      'archive-command': async (...call) => (await loaded())['archive-command'](...call),
-      'archive-fingerprint': async (...call) => (await loaded())['archive-fingerprint'](...call),
-      'archive-ship': async (...call) => (await loaded())['archive-ship'](...call),
-      'archive-list': async (...call) => (await loaded())['archive-list'](...call),
-      'archive-forget': async (...call) => (await loaded())['archive-forget'](...call),
+      'target-check': async (...call) => (await loadHandlers())['target-check'](...call),
+      'target-list': async (...call) => (await loadHandlers())['target-list'](...call),
+      'backup-store': async (...call) => (await loadHandlers())['backup-store'](...call),
+      'backup-confirm': async (...call) => (await loadHandlers())['backup-confirm'](...call),
+      'backup-list': async (...call) => (await loadHandlers())['backup-list'](...call),
+      'backup-summary': async (...call) => (await loadHandlers())['backup-summary'](...call),
+      'backup-delete': async (...call) => (await loadHandlers())['backup-delete'](...call),
+      'backup-read': async (...call) => (await loadHandlers())['backup-read'](...call),
+      'backup-close-pool': async (...call) => (await loadHandlers())['backup-close-pool'](...call),
+      'backup-clock': async (...call) => (await loadHandlers())['backup-clock'](...call),
+      'backup-check': async (...call) => (await loadHandlers())['backup-check'](...call),
+      'backup-restore': async (...call) => (await loadHandlers())['backup-restore'](...call),
+      'archive-command': async (...call) => (await loadHandlers())['archive-command'](...call),
+      'archive-fingerprint': async (...call) => (await loadHandlers())['archive-fingerprint'](...call),
+      'archive-ship': async (...call) => (await loadHandlers())['archive-ship'](...call),
+      'archive-list': async (...call) => (await loadHandlers())['archive-list'](...call),
+      'archive-forget': async (...call) => (await loadHandlers())['archive-forget'](...call),
     };
   }
 
   /** Begins to stop and remove the containers that have outlived their call, because swarmd or the engine has ended. */
-  async removeLeft(): Promise<void> {
-    const { engine, nodeId, used } = this.#deps;
-    const found = await engine.listContainers({ [BACKUP_LABEL]: nodeId });
-    for (const { id, name } of found.filter(isOfBackup)) if (!used.has(name)) void this.#remove(id);
+  async removeLeftovers(): Promise<void> {
+    const { engine, nodeId, containersInUse: used } = this.#deps;
+    const containers = await engine.listContainers({ [BACKUP_LABEL]: nodeId });
+    for (const { id, name } of containers.filter(isBackupContainer))
+      if (!used.has(name)) void this.#removeContainer(id);
   }
 
-  async #remove(id: string): Promise<void> {
+  async #removeContainer(id: string): Promise<void> {
     const { engine, log } = this.#deps;
     await Promise.allSettled([engine.stopContainer(id, limits.restic_stop_ms)]); // the container may be removing itself
     await engine
       .removeContainer(id)
-      .catch((error: unknown) => log.warn({ id, reason: messageOf(error) }, 'cannot remove a container of a backup'));
+      .catch((error: unknown) =>
+        log.warn({ id, reason: getErrorMessage(error) }, 'cannot remove a container of a backup'),
+      );
   }
 }

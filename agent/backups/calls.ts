@@ -2,72 +2,74 @@
  * Handles the managers' backup and WAL archive calls to this node, which model/volume/calls/backup.ts and archive.ts
  * define. Calls that name the same `pool` share their restic containers.
  */
-import { rfc3339 } from '../../lib/clock.js';
+import { formatRfc3339 } from '../../lib/clock.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
-import type { BackupCalls, Pooled } from '../../model/volume/calls/backup.js';
-import { repositoryFolder } from '../../model/volume/repository.js';
-import type { CallContext, CallHandlers } from '../server/calls.js';
-import { archiveCalls, type InRepository } from './archive.js';
-import { ResticContainer } from './container.js';
+import type { BackupCalls, PooledRequest } from '../../model/volume/calls/backup.js';
+import { formatRepositoryFolder } from '../../model/volume/repository.js';
+import type { NodeCallContext, NodeCallHandlers } from '../server/calls.js';
+import { createArchiveHandlers, type WithRepository } from './archive.js';
+import { ResticContainer } from './restic-container.js';
 import { deleteBackups, summarizeRepository } from './delete.js';
 import type { BackupDeps } from './deps.js';
 import { ContainerPools } from './pool.js';
 import { Restic } from './restic.js';
 import { restoreBackup } from './restore.js';
-import { backupsIn, PATHS } from './snapshots.js';
+import { toStoredBackups, SNAPSHOT_PATHS } from './snapshots.js';
 import { storeBackup } from './store.js';
 import { checkTarget, listRepositories } from './target.js';
-import { checkRepository, confirmBackup } from './upkeep.js';
+import { checkRepository, confirmBackup } from './maintenance.js';
 
-type Handler<Request, Result> = (request: Request, context: CallContext) => Promise<Result>;
+type Handler<Request, Result> = (request: Request, context: NodeCallContext) => Promise<Result>;
 
 /**
  * Wraps a handler so that its result has `pooled: true` if the request names a pool. That tells the caller to close the
  * pool on this node.
  */
-const pooled =
-  <Request extends Pooled, Result extends object>(handle: Handler<Request, Result>): Handler<Request, Result> =>
+const withPooledFlag =
+  <Request extends PooledRequest, Result extends object>(handle: Handler<Request, Result>): Handler<Request, Result> =>
   async (request, context) => ({ ...(await handle(request, context)), ...(request.pool && { pooled: true }) });
 
-export function backupCalls(deps: BackupDeps): CallHandlers<keyof BackupCalls | keyof ArchiveCalls> {
+export function createBackupHandlers(deps: BackupDeps): NodeCallHandlers<keyof BackupCalls | keyof ArchiveCalls> {
   const pools = new ContainerPools(deps.clock, (options) => ResticContainer.open(deps, options));
-  const inRepository: InRepository = ({ repository, pool }, signal, use) =>
+  const withRepository: WithRepository = ({ repository, pool }, signal, use) =>
     pools.use({ pool, target: repository.target, signal }, (container) =>
-      use(new Restic(container, repositoryFolder(repository))),
+      use(new Restic(container, formatRepositoryFolder(repository))),
     );
-  const archive = archiveCalls(deps, inRepository);
+  const archiveHandlers = createArchiveHandlers(deps, withRepository);
   return {
-    ...archive,
-    'archive-list': pooled(archive['archive-list']),
-    'archive-forget': pooled(archive['archive-forget']),
+    ...archiveHandlers,
+    'archive-list': withPooledFlag(archiveHandlers['archive-list']),
+    'archive-forget': withPooledFlag(archiveHandlers['archive-forget']),
     'target-check': (request, { signal }) =>
       ResticContainer.use(deps, { target: request.target, signal }, (container) => checkTarget(container, request)),
-    'target-list': pooled(async ({ target, pool }, { signal }) => ({
+    'target-list': withPooledFlag(async ({ target, pool }, { signal }) => ({
       repositories: await pools.use({ pool, target, signal }, listRepositories),
     })),
-    'backup-store': pooled((request, context) => storeBackup({ ...deps, pools }, request, context)),
-    'backup-confirm': pooled((request, { signal }) =>
-      inRepository(request, signal, (restic) => confirmBackup(restic, request)),
+    'backup-store': withPooledFlag((request, context) => storeBackup({ ...deps, pools }, request, context)),
+    'backup-confirm': withPooledFlag((request, { signal }) =>
+      withRepository(request, signal, (restic) => confirmBackup(restic, request)),
     ),
-    'backup-list': pooled(async (request, { signal }) => ({
-      backups: backupsIn(await inRepository(request, signal, (restic) => restic.snapshots()), request),
+    'backup-list': withPooledFlag(async (request, { signal }) => ({
+      backups: toStoredBackups(await withRepository(request, signal, (restic) => restic.listSnapshots()), request),
     })),
-    'backup-summary': pooled((request, { signal }) => inRepository(request, signal, summarizeRepository)),
-    'backup-delete': pooled((request, { signal }) =>
-      inRepository(request, signal, (restic) => deleteBackups(restic, request)),
+    'backup-summary': withPooledFlag((request, { signal }) => withRepository(request, signal, summarizeRepository)),
+    'backup-delete': withPooledFlag((request, { signal }) =>
+      withRepository(request, signal, (restic) => deleteBackups(restic, request)),
     ),
-    'backup-read': pooled((request, { signal, download }) =>
-      inRepository(request, signal, async (restic) => {
-        for await (const piece of restic.source(['dump', '--no-lock', '--', request.snapshot, PATHS.set])(signal))
-          await download(piece);
+    'backup-read': withPooledFlag((request, { signal, download }) =>
+      withRepository(request, signal, async (restic) => {
+        for await (const chunk of restic.stream(['dump', '--no-lock', '--', request.snapshot, SNAPSHOT_PATHS.set])(
+          signal,
+        ))
+          await download(chunk);
         return {};
       }),
     ),
-    'backup-check': pooled((request, { signal }) =>
-      inRepository(request, signal, (restic) => checkRepository(restic, request.whole ?? false)),
+    'backup-check': withPooledFlag((request, { signal }) =>
+      withRepository(request, signal, (restic) => checkRepository(restic, request.whole ?? false)),
     ),
-    'backup-restore': pooled((request, context) => restoreBackup({ ...deps, pools }, request, context)),
+    'backup-restore': withPooledFlag((request, context) => restoreBackup({ ...deps, pools }, request, context)),
     'backup-close-pool': ({ pool }) => pools.close(pool).then(() => ({})),
-    'backup-clock': () => Promise.resolve({ time: rfc3339(deps.clock.now()) }),
+    'backup-clock': () => Promise.resolve({ time: formatRfc3339(deps.clock.now()) }),
   };
 }

@@ -3,17 +3,17 @@
  * backup into a volume.
  */
 import type { EngineClient } from '../../engine/client.js';
-import { ownKindOf, type AnyContainer } from '../../engine/own-containers.js';
+import { classifyOwnContainer, type AnyContainer } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { TextRedactor } from '../../model/variables/redact.js';
-import type { TaskFiles } from '../dependencies/folder.js';
+import type { TaskFileStore } from '../dependencies/folder.js';
 import type { Engine } from '../engine/engine.js';
 import type { TaskProjectMounts } from '../project/project-mounts.js';
 import type { ImagePuller } from '../task/images.js';
-import type { Staging } from '../volumes/staging.js';
-import type { VolumeWork } from '../volumes/work.js';
+import type { StagingVolumeManager } from '../volumes/staging.js';
+import type { VolumeGuard } from '../volumes/volume-guard.js';
 
 /**
  * Label of the containers that run restic or load a dump. Its value is the node's id. These containers have none of a
@@ -22,37 +22,37 @@ import type { VolumeWork } from '../volumes/work.js';
 export const BACKUP_LABEL = 'com.docker.swarm.backup';
 
 /** The components with which this node runs its tasks. */
-export interface TaskHost {
+export interface TaskRuntime {
   nodeId: string;
   engine: Engine;
   /** Pulls images. Default: `engine`. */
   puller?: ImagePuller;
   /** Value of swarmd --allow. */
   allowed: readonly string[];
-  taskFiles: TaskFiles;
+  taskFiles: TaskFileStore;
   /** Returns a function that removes the container's sealed (secret) variable values from a text. */
   findRedactor: (containerId: string) => TextRedactor;
 }
 
-export interface BackupOptions extends TaskHost {
+export interface BackupServiceOptions extends TaskRuntime {
   /** For the Docker API requests that `engine` has no method for. */
   client: EngineClient;
-  work: VolumeWork;
-  staging: Staging;
+  work: VolumeGuard;
+  staging: StagingVolumeManager;
   projectMounts?: TaskProjectMounts;
   /** Whether the container belongs to one of this node's tasks. */
-  isTasks: (containerId: string) => boolean;
+  isTaskContainer: (containerId: string) => boolean;
   clock: Clock;
   random: Random;
   log: Log;
 }
 
-export interface BackupDeps extends BackupOptions {
+export interface BackupDeps extends BackupServiceOptions {
   /** Names of the containers that calls and container pools are using. */
-  used: Set<string>;
+  containersInUse: Set<string>;
   /** The redactors of the running loaders, by container id. `findRedactor` also looks here. */
   loaderRedactors: Map<string, TextRedactor>;
 }
 
-export const isOfBackup = (container: AnyContainer): boolean =>
-  ['restic', 'loader'].includes(ownKindOf(container) ?? '');
+export const isBackupContainer = (container: AnyContainer): boolean =>
+  ['restic', 'loader'].includes(classifyOwnContainer(container) ?? '');

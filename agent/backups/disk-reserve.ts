@@ -5,7 +5,7 @@ import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 
-export interface Filling {
+export interface DiskReserveOptions {
   clock: Clock;
   /** Returns the size and the free space of the disk that the backup is restored to. */
   space: () => DiskSpace;
@@ -16,24 +16,24 @@ export interface Filling {
 
 /** Runs `work`, and aborts it when the disk becomes nearly full. Throws RESTORE_TEST_NO_SPACE. */
 export async function withDiskReserve<Result>(
-  { clock, space, bytes, signal }: Filling,
+  { clock, space, bytes, signal }: DiskReserveOptions,
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const { size, free } = space();
   const reserve = Math.min(limits.restore_test_free_share * size, limits.disk_free_advised_bytes);
-  const noSpace = (needed: string): SwarmError =>
+  const createNoSpaceError = (needed: string): SwarmError =>
     swarmError('RESTORE_TEST_NO_SPACE', { needed, free: formatBytes(free), reserve: formatBytes(reserve) });
-  if (free - bytes < reserve) throw noSpace(formatBytes(bytes));
-  const full = new AbortController();
-  const look = (): void => {
-    if (space().free < reserve) full.abort(noSpace(`more than ${formatBytes(free - reserve)}`));
-    else cancel = clock.after(limits.restore_test_disk_ms, look);
+  if (free - bytes < reserve) throw createNoSpaceError(formatBytes(bytes));
+  const diskFull = new AbortController();
+  const checkSpace = (): void => {
+    if (space().free < reserve) diskFull.abort(createNoSpaceError(`more than ${formatBytes(free - reserve)}`));
+    else cancel = clock.after(limits.restore_test_disk_ms, checkSpace);
   };
-  let cancel = clock.after(limits.restore_test_disk_ms, look);
+  let cancel = clock.after(limits.restore_test_disk_ms, checkSpace);
   try {
-    return await work(AbortSignal.any([signal, full.signal]));
+    return await work(AbortSignal.any([signal, diskFull.signal]));
   } catch (error) {
-    full.signal.throwIfAborted();
+    diskFull.signal.throwIfAborted();
     throw error;
   } finally {
     cancel();

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeTask } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
-import { containerConfig } from '../engine/container-config.js';
-import { healthCommand, isolatedTask, loaderConfig } from './loader-config.js';
+import { buildContainerConfig } from '../engine/container-config.js';
+import { parseHealthCommand, createIsolatedTask, buildLoaderConfig } from './loader-config.js';
 
 const PROFILE = '{"defaultAction":"SCMP_ACT_ALLOW"}';
 const task = makeTask({
@@ -29,8 +29,8 @@ const task = makeTask({
 function configFor(volume: string) {
   const sent = JSON.parse(JSON.stringify(task)) as Task;
   const host = { nodeId: 'n1', files: [], selinux: false, cpus: 2, apiVersion: '1.47' };
-  const config = containerConfig(isolatedTask(sent, 'own'), host);
-  return loaderConfig(config, { name: 'loader', nodeId: 'n1', volume, staging: 'db.incoming' });
+  const config = buildContainerConfig(createIsolatedTask(sent, 'own'), host);
+  return buildLoaderConfig(config, { name: 'loader', nodeId: 'n1', volume, staging: 'db.incoming' });
 }
 
 test('the container has the staging volume, and nothing by which it could change the service that runs', () => {
@@ -50,7 +50,7 @@ test('a service that does not mount the volume cannot fill it', () => {
 });
 
 test('a health check becomes a command', () => {
-  assert.deepEqual(healthCommand(['CMD', 'pg_isready', '-q']), ['pg_isready', '-q']);
-  assert.deepEqual(healthCommand(['CMD-SHELL', 'a || b']), ['/bin/sh', '-c', 'a || b']);
-  assert.deepEqual([healthCommand(['NONE']), healthCommand(undefined)], [undefined, undefined]);
+  assert.deepEqual(parseHealthCommand(['CMD', 'pg_isready', '-q']), ['pg_isready', '-q']);
+  assert.deepEqual(parseHealthCommand(['CMD-SHELL', 'a || b']), ['/bin/sh', '-c', 'a || b']);
+  assert.deepEqual([parseHealthCommand(['NONE']), parseHealthCommand(undefined)], [undefined, undefined]);
 });

@@ -4,13 +4,13 @@
  */
 import { posix } from 'node:path';
 import type { MountSettings } from 'dockerode';
-import { isDockersSocket } from '../../engine/docker-socket.js';
+import { isDefaultDockerSocket } from '../../engine/docker-socket.js';
 import { swarmError } from '../../lib/errors.js';
-import { withCopiesOnly } from '../../model/project/mounts.js';
+import { withReadOnlyProjectCopies } from '../../model/project/mounts.js';
 import { IDLE_COMMAND } from '../../model/volume/calls/backup.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Mount, Task } from '../../proto/types.js';
-import { sealingLabelsOf } from '../dependencies/variables.js';
+import { pickSealingLabels } from '../dependencies/variables.js';
 import type { ContainerConfig } from '../engine/engine.js';
 import { BACKUP_LABEL } from './deps.js';
 
@@ -18,11 +18,11 @@ import { BACKUP_LABEL } from './deps.js';
  * Returns the task without its networks and ports, and without the mounts through which it could change the host.
  * `volume` is the volume that receives the backup.
  */
-export function isolatedTask(model: Task, id: string, volume = ''): Task {
-  const task = makeTask({ ...model, id, networks: [], ports: [] });
-  const { mounts, privileges, ...rest } = withCopiesOnly(task.spec.container_spec, volume);
+export function createIsolatedTask(template: Task, id: string, volume = ''): Task {
+  const task = makeTask({ ...template, id, networks: [], ports: [] });
+  const { mounts, privileges, ...rest } = withReadOnlyProjectCopies(task.spec.container_spec, volume);
   const isKept = ({ type, read_only: isReadOnly, source }: Mount): boolean =>
-    type !== 'bind' || (isReadOnly && !isDockersSocket(source));
+    type !== 'bind' || (isReadOnly && !isDefaultDockerSocket(source));
   // The task has arrived as JSON, which has no type for bytes.
   const seccomp = privileges?.seccomp
     ? { ...privileges.seccomp, profile: Buffer.from(privileges.seccomp.profile) }
@@ -44,13 +44,16 @@ export interface LoaderNames {
 }
 
 /** `config` must be the configuration of an isolated task. Throws BACKUP_NOT_LOADED if it does not mount the volume. */
-export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, staging }: LoaderNames): ContainerConfig {
+export function buildLoaderConfig(
+  config: ContainerConfig,
+  { name, nodeId, volume, staging }: LoaderNames,
+): ContainerConfig {
   const mounts = config.HostConfig?.Mounts ?? [];
   if (!mounts.some(({ Type, Source }) => Type === 'volume' && Source === volume))
     throw swarmError('BACKUP_NOT_LOADED', {
       why: `its service does not mount the volume ${volume}`,
     });
-  const replaced = (mount: MountSettings): MountSettings => {
+  const replaceMount = (mount: MountSettings): MountSettings => {
     if (mount.Type !== 'volume') return mount;
     // Every other volume is replaced by an empty anonymous volume, which is removed with the container.
     if (mount.Source !== volume) return { Type: 'volume', Source: '', Target: mount.Target };
@@ -67,11 +70,11 @@ export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, st
     name,
     // Without the service's labels, no proxy sends requests to the loader, and the agent does not mistake it for a
     // task.
-    Labels: { ...sealingLabelsOf(config.Labels ?? {}), [BACKUP_LABEL]: nodeId },
+    Labels: { ...pickSealingLabels(config.Labels ?? {}), [BACKUP_LABEL]: nodeId },
     HostConfig: {
       ...config.HostConfig,
       NetworkMode: 'none',
-      Mounts: mounts.map(replaced),
+      Mounts: mounts.map(replaceMount),
       // If the node's memory runs out, the kernel kills this container rather than the service.
       OomScoreAdj: 1000,
       // Error messages quote the end of the container's log.
@@ -81,7 +84,7 @@ export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, st
 }
 
 /** Returns the configuration of a container that only waits for exec commands. */
-export const idleConfig = (config: ContainerConfig): ContainerConfig => ({
+export const toIdleConfig = (config: ContainerConfig): ContainerConfig => ({
   ...config,
   Entrypoint: IDLE_COMMAND,
   Cmd: [],
@@ -93,7 +96,7 @@ export const idleConfig = (config: ContainerConfig): ContainerConfig => ({
  * Translates a path in the loader to a path relative to the root of the staging volume. Returns undefined if the path
  * is not in that volume.
  */
-export function stagedPath(config: ContainerConfig, staging: string, path: string): string | undefined {
+export function findStagedPath(config: ContainerConfig, staging: string, path: string): string | undefined {
   const [innermost] = (config.HostConfig?.Mounts ?? [])
     .map((mount) => ({ mount, rest: posix.relative(mount.Target, path) }))
     .filter(({ rest }) => rest.split('/')[0] !== '..')
@@ -103,7 +106,7 @@ export function stagedPath(config: ContainerConfig, staging: string, path: strin
 }
 
 /** Returns the command of a container's health check (`Config.Healthcheck.Test`), or undefined if it has none. */
-export function healthCommand([form, ...words]: readonly string[] = []): string[] | undefined {
-  if (form === 'CMD') return words;
-  return form === 'CMD-SHELL' ? ['/bin/sh', '-c', ...words] : undefined;
+export function parseHealthCommand([form, ...args]: readonly string[] = []): string[] | undefined {
+  if (form === 'CMD') return args;
+  return form === 'CMD-SHELL' ? ['/bin/sh', '-c', ...args] : undefined;
 }

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { checkLoaded } from './loader-volumes.js';
+import { checkDataLoaded } from './loader-volumes.js';
 
 function afterWriting(t: TestContext, written: string[], startedAt = 0): Promise<void> {
   const top = mkdtempSync(join(tmpdir(), 'loader-'));
@@ -15,7 +15,7 @@ function afterWriting(t: TestContext, written: string[], startedAt = 0): Promise
     { target: '/other', folder: join(top, 'beside'), isShadow: false },
   ];
   const volumes = { service: 'db', name: 'data', stagingFolder: join(top, 'staging'), anonymous };
-  return checkLoaded({ ...volumes, createdAt: 0, startedAt }, t.signal);
+  return checkDataLoaded({ ...volumes, createdAt: 0, startedAt }, t.signal);
 }
 
 test("a load must write data to the volume, and the image's own files do not count", async (t) => {

@@ -6,16 +6,16 @@
 import { existsSync } from 'node:fs';
 import type { ContainerInspectInfo } from 'dockerode';
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { howToMarkCache } from '../../model/volume/anonymous.js';
-import { isWithin, shadows } from '../../model/volume/shadows.js';
+import { formatCacheLabelAdvice } from '../../model/volume/anonymous.js';
+import { isWithinFolder, shadowsVolume } from '../../model/volume/shadows.js';
 import type { Task } from '../../proto/types.js';
-import { entriesOf } from '../volumes/tree.js';
-import { writtenIn, type Life } from '../volumes/written.js';
+import { walkTree } from '../volumes/tree.js';
+import { measureWrites, type ContainerLifetime } from '../volumes/written.js';
 import type { BackupDeps } from './deps.js';
-import { notLoaded } from './restorer.js';
+import { createNotLoadedError } from './restorer.js';
 
 /** The volumes of a loader, as the engine has mounted them. Folders are paths on this host. */
-export interface LoaderVolumes extends Life {
+export interface LoaderVolumes extends ContainerLifetime {
   service: string;
   /** The name of the service's volume that the staging volume will replace. */
   name: string;
@@ -23,7 +23,7 @@ export interface LoaderVolumes extends Life {
   anonymous: { target: string; folder: string; isShadow: boolean }[];
 }
 
-export async function loaderVolumes(
+export async function inspectLoaderVolumes(
   { client }: BackupDeps,
   containerId: string,
   { task, volume: name, staging }: { task: Task; volume: string; staging: string },
@@ -38,51 +38,54 @@ export async function loaderVolumes(
     anonymous: Mounts.filter(({ Name }) => Name && Name !== staging).map(({ Destination: target, Source: folder }) => ({
       target,
       folder,
-      isShadow: shadows(task, target, name),
+      isShadow: shadowsVolume(task, target, name),
     })),
   };
 }
 
 /** Throws BACKUP_NOT_LOADED if an anonymous volume hides the staging volume at this path in the loader. */
 export function checkNotShadowed({ volumes }: { volumes: LoaderVolumes }, path: string): void {
-  const shadow = volumes.anonymous.find(({ target, isShadow }) => isShadow && isWithin(path, target));
-  if (shadow) throw notLoaded(shadowed(volumes, shadow.target));
+  const shadow = volumes.anonymous.find(({ target, isShadow }) => isShadow && isWithinFolder(path, target));
+  if (shadow) throw createNotLoadedError(describeShadowing(volumes, shadow.target));
 }
 
 /**
  * Checks that a loader that has exited wrote its data to the staging volume. Throws BACKUP_NOT_LOADED. Checks nothing
  * if the daemon cannot access the engine's volume folders.
  */
-export async function checkLoaded(volumes: LoaderVolumes, signal: AbortSignal): Promise<void> {
+export async function checkDataLoaded(volumes: LoaderVolumes, signal: AbortSignal): Promise<void> {
   const { service, name, stagingFolder, startedAt } = volumes;
   if (!existsSync(stagingFolder)) return;
   const written: LoaderVolumes['anonymous'] = [];
-  for (const each of volumes.anonymous)
-    if ((await writtenIn(each.folder, volumes, () => signal.aborted)).bytes > 0) written.push(each);
+  for (const volume of volumes.anonymous)
+    if ((await measureWrites(volume.folder, volumes, () => signal.aborted)).bytes > 0) written.push(volume);
   signal.throwIfAborted();
   const shadow = written.find(({ isShadow }) => isShadow);
-  if (shadow) throw notLoaded(`${shadowed(volumes, shadow.target)}. ${howToMarkCache([shadow.target])}`);
+  if (shadow)
+    throw createNotLoadedError(
+      `${describeShadowing(volumes, shadow.target)}. ${formatCacheLabelAdvice([shadow.target])}`,
+    );
   if (await hasNewData(stagingFolder, startedAt, signal)) return;
   const [other] = written;
   const advice = other
-    ? `${service} has written to ${other.target} instead. ${remount(volumes, other.target)}`
+    ? `${service} has written to ${other.target} instead. ${formatRemountAdvice(volumes, other.target)}`
     : `Check that it reads the dump from its standard input, and that ${service} mounts the volume where it keeps its data`;
-  throw notLoaded(`"load" has written no data to the volume ${name}. ${advice}`);
+  throw createNotLoadedError(`"load" has written no data to the volume ${name}. ${advice}`);
 }
 
 /**
  * Whether a non-empty file has changed since `since`, so that files copied from the image do not count. Unlike
- * `writtenIn`, this check must never miss a file, so it uses ctime.
+ * `measureWrites`, this check must never miss a file, so it uses ctime.
  */
 async function hasNewData(folder: string, since: Millis, signal: AbortSignal): Promise<boolean> {
-  for await (const { stats } of entriesOf(folder, signal))
+  for await (const { stats } of walkTree(folder, signal))
     if (stats.isFile() && stats.size > 0 && stats.ctimeMs >= since) return true;
   return false;
 }
 
-const shadowed = (volumes: LoaderVolumes, target: string): string =>
-  `${volumes.service} has its data in ${target}, which is not in the volume ${volumes.name}, since its image has a VOLUME there. ${remount(volumes, target)}`;
+const describeShadowing = (volumes: LoaderVolumes, target: string): string =>
+  `${volumes.service} has its data in ${target}, which is not in the volume ${volumes.name}, since its image has a VOLUME there. ${formatRemountAdvice(volumes, target)}`;
 
-const remount = ({ service, name }: LoaderVolumes, target: string): string =>
+const formatRemountAdvice = ({ service, name }: LoaderVolumes, target: string): string =>
   `Run "swarm service stop ${service}", mount ${name} at ${target}, deploy, restore again, and start the service. ` +
   'Each of its tasks started without data, so use --at with a time before the restart that lost the data';

@@ -2,23 +2,23 @@
  * Runs a loader: a temporary copy of a service's container that loads a backup. It has no network, and mounts a staging
  * volume in place of the service's volume.
  */
-import { messageOf } from '../../lib/errors.js';
-import { newId } from '../../lib/id.js';
-import { unlessAborted } from '../../lib/within.js';
-import type { Loader } from '../../model/volume/calls/backup.js';
+import { getErrorMessage } from '../../lib/errors.js';
+import { generateId } from '../../lib/id.js';
+import { raceWithAbort } from '../../lib/timeout.js';
+import type { RestoreLoader } from '../../model/volume/calls/backup.js';
 import type { Task } from '../../proto/types.js';
 import type { ContainerConfig, Engine } from '../engine/engine.js';
 import { createRedactingEngine } from '../engine/redacting-engine.js';
-import { makeContainer } from '../task/create.js';
-import { Gate } from '../task/gate.js';
-import { Images } from '../task/images.js';
-import { Preparer } from '../task/prepare.js';
+import { createTaskContainer } from '../task/create.js';
+import { ConcurrencyLimiter } from '../task/concurrency-limiter.js';
+import { ImageCoordinator } from '../task/images.js';
+import { TaskPreparer } from '../task/prepare.js';
 import type { BackupDeps } from './deps.js';
-import { idleConfig, isolatedTask, loaderConfig } from './loader-config.js';
-import { loaderVolumes, type LoaderVolumes } from './loader-volumes.js';
-import { notLoaded, type Restoring } from './restorer.js';
+import { toIdleConfig, createIsolatedTask, buildLoaderConfig } from './loader-config.js';
+import { inspectLoaderVolumes, type LoaderVolumes } from './loader-volumes.js';
+import { createNotLoadedError, type RestoreJob } from './restorer.js';
 
-export interface RunningLoader extends Loader {
+export interface RunningLoader extends RestoreLoader {
   containerId: string;
   /**
    * Use this engine for calls about the loader. It redacts the service's sealed (secret) values from what the engine
@@ -34,39 +34,44 @@ export interface RunningLoader extends Loader {
  * does not run the service's program. Throws BACKUP_NOT_LOADED, and the errors that would reject a task.
  */
 export async function withLoader<Result>(
-  { deps, request, context }: Restoring,
+  { deps, request, context }: RestoreJob,
   { isIdle }: { isIdle: boolean },
   use: (loader: RunningLoader) => Promise<Result>,
 ): Promise<Result> {
   const { loader, staging } = request;
-  if (!loader) throw notLoaded('no service can load it');
-  const { nodeId, used, loaderRedactors, log } = deps;
+  if (!loader) throw createNotLoadedError('no service can load it');
+  const { nodeId, containersInUse: used, loaderRedactors, log } = deps;
   const volume = loader.volume ?? request.volume;
-  const task = isolatedTask(loader.task, newId(deps.random), volume);
+  const task = createIsolatedTask(loader.task, generateId(deps.random), volume);
   const name = `swarm-load-${task.id}`;
-  const preparer = await preparerFor(deps, loader);
+  const preparer = await createPreparer(deps, loader);
   const redact = preparer.createRedactor(task);
   const engine = createRedactingEngine(deps.engine, redact);
   let containerId = '';
   used.add(name);
   try {
-    const config = loaderConfig(await preparer.config(task), { name, nodeId, volume, staging });
-    containerId = await create({ ...deps, engine }, task, isIdle ? idleConfig(config) : config, context.signal);
+    const config = buildLoaderConfig(await preparer.buildConfig(task), { name, nodeId, volume, staging });
+    containerId = await createLoaderContainer(
+      { ...deps, engine },
+      task,
+      isIdle ? toIdleConfig(config) : config,
+      context.signal,
+    );
     loaderRedactors.set(containerId, redact);
     await preparer.writeProjectFiles(task, containerId);
     await engine.startContainer(containerId);
-    const volumes = await loaderVolumes(deps, containerId, { task: loader.task, volume, staging });
+    const volumes = await inspectLoaderVolumes(deps, containerId, { task: loader.task, volume, staging });
     return await use({ ...loader, containerId, engine, config, volumes });
   } finally {
     for (const result of await Promise.allSettled([engine.removeContainer(name), preparer.release(task)]))
       if (result.status === 'rejected')
-        log.warn({ name, reason: messageOf(result.reason) }, 'cannot remove what has loaded a backup');
+        log.warn({ name, reason: getErrorMessage(result.reason) }, 'cannot remove what has loaded a backup');
     used.delete(name);
     loaderRedactors.delete(containerId);
   }
 }
 
-async function preparerFor(deps: BackupDeps, { secrets, configs }: Loader): Promise<Preparer> {
+async function createPreparer(deps: BackupDeps, { secrets, configs }: RestoreLoader): Promise<TaskPreparer> {
   const { nodeId, allowed, engine, taskFiles: folder, projectMounts } = deps;
   const withData = <Payload extends { spec: object }>(payload: Payload, data: string): Payload => ({
     ...payload,
@@ -76,21 +81,26 @@ async function preparerFor(deps: BackupDeps, { secrets, configs }: Loader): Prom
   const configsById = new Map(configs.map(({ config, data }) => [config.id, withData(config, data)]));
   const store = { secret: (id: string) => secretsById.get(id), config: (id: string) => configsById.get(id) };
   const info = await engine.info();
-  return new Preparer({ nodeId, allowed, info: () => info, store, folder, projectMounts });
+  return new TaskPreparer({ nodeId, allowed, info: () => info, store, folder, projectMounts });
 }
 
-async function create(
+async function createLoaderContainer(
   { engine, puller = engine, clock }: BackupDeps,
   task: Task,
   config: ContainerConfig,
   signal: AbortSignal,
 ): Promise<string> {
-  const whileWanted = (work: Promise<void>): Promise<boolean> => unlessAborted(work, signal).then(() => true);
-  const helpers = { engine, images: new Images(puller, clock), gate: new Gate(1, clock), whileWanted };
-  const made = await makeContainer(
+  const whileWanted = (work: Promise<void>): Promise<boolean> => raceWithAbort(work, signal).then(() => true);
+  const helpers = {
+    engine,
+    images: new ImageCoordinator(puller, clock),
+    gate: new ConcurrencyLimiter(1, clock),
+    whileWanted,
+  };
+  const created = await createTaskContainer(
     { ...helpers, spec: task.spec.container_spec, expectsImage: task.expects_image },
     config,
   );
-  if (!made) throw signal.reason;
-  return made.container.id;
+  if (!created) throw signal.reason;
+  return created.container.id;
 }

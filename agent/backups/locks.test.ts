@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { rfc3339 } from '../../lib/clock.js';
-import { planLocks, runName, type Lock } from './locks.js';
+import { formatRfc3339 } from '../../lib/clock.js';
+import { planLocks, formatRunName, type ResticLock } from './locks.js';
 
 const NOW = Date.UTC(2026, 0, 1);
-const [DEAD, LIVING, REMOTE] = [runName('n1', 'dead'), runName('n1', 'living'), runName('n2', 'a')];
+const [DEAD, LIVING, REMOTE] = [formatRunName('n1', 'dead'), formatRunName('n1', 'living'), formatRunName('n2', 'a')];
 
-const lock = (hostname: string, minutes: number, exclusive = true): Lock => ({
+const lock = (hostname: string, minutes: number, exclusive = true): ResticLock => ({
   hostname,
   exclusive,
   username: 'root',
-  time: rfc3339(NOW - minutes * 60_000),
+  time: formatRfc3339(NOW - minutes * 60_000),
 });
 
-function plan(locks: Lock[], exclusive = true): string {
+function plan(locks: ResticLock[], exclusive = true): string {
   const planned = planLocks(locks, { nodeId: 'n1', running: new Set([LIVING]), now: NOW, exclusive });
   return `${planned.action} ${planned.action === 'remove' ? planned.runs.join() : planned.lock.hostname}`;
 }
@@ -40,5 +40,5 @@ test('the lock of a user stays at any age, even if restic would remove it togeth
 });
 
 test('the name of a run fits into a host name', () => {
-  assert.ok(runName('n'.repeat(25), 'r'.repeat(10)).length <= 63);
+  assert.ok(formatRunName('n'.repeat(25), 'r'.repeat(10)).length <= 63);
 });

@@ -6,7 +6,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 
 /** A lock, as `restic cat lock` prints it. */
-export interface Lock {
+export interface ResticLock {
   time: string;
   exclusive: boolean;
   hostname: string;
@@ -14,7 +14,7 @@ export interface Lock {
 }
 
 /** Returns the name of a run's container, which is also the container's host name. */
-export const runName = (nodeId: string, runId: string): string => `swarm-restic-${nodeId}-${runId}`;
+export const formatRunName = (nodeId: string, runId: string): string => `swarm-restic-${nodeId}-${runId}`;
 const RUN_NAME = /^swarm-restic-(?<nodeId>\w+)-\w+$/;
 
 /**
@@ -23,7 +23,7 @@ const RUN_NAME = /^swarm-restic-(?<nodeId>\w+)-\w+$/;
  */
 const SOON_STALE_MS = 29 * 60_000;
 
-export interface LockFacts {
+export interface LockContext {
   nodeId: string;
   /** Names of the runs that have a container on this node. */
   running: ReadonlySet<string>;
@@ -38,21 +38,21 @@ export type LockPlan =
   /**
    * The lock belongs to a run that may be alive. Wait until the lock is released, or is old enough to count as dead.
    */
-  | { action: 'wait'; lock: Lock }
+  | { action: 'wait'; lock: ResticLock }
   /** The lock belongs to a user's own restic. */
-  | { action: 'refuse'; lock: Lock };
+  | { action: 'refuse'; lock: ResticLock };
 
-export function planLocks(locks: readonly Lock[], { nodeId, running, now, exclusive }: LockFacts): LockPlan {
-  const ageOf = ({ time }: Lock): Millis => now - parseTime(time);
-  const nodeOf = ({ hostname }: Lock): string | undefined => RUN_NAME.exec(hostname)?.groups?.['nodeId'];
-  const isUsers = (lock: Lock): boolean => nodeOf(lock) === undefined;
-  const isDead = (lock: Lock): boolean =>
-    nodeOf(lock) === nodeId ? !running.has(lock.hostname) : ageOf(lock) > limits.restic_lock_dead_ms;
-  const inTheWay = locks.filter((lock) => exclusive || lock.exclusive);
-  if (inTheWay.length === 0) return { action: 'remove', runs: [] };
-  const users = inTheWay.find(isUsers) ?? locks.find((lock) => isUsers(lock) && ageOf(lock) > SOON_STALE_MS);
-  if (users) return { action: 'refuse', lock: users };
-  const living = inTheWay.find((lock) => !isDead(lock));
-  if (living) return { action: 'wait', lock: living };
-  return { action: 'remove', runs: [...new Set(inTheWay.map(({ hostname }) => hostname))] };
+export function planLocks(locks: readonly ResticLock[], { nodeId, running, now, exclusive }: LockContext): LockPlan {
+  const getAge = ({ time }: ResticLock): Millis => now - parseTime(time);
+  const getNodeId = ({ hostname }: ResticLock): string | undefined => RUN_NAME.exec(hostname)?.groups?.['nodeId'];
+  const isUserLock = (lock: ResticLock): boolean => getNodeId(lock) === undefined;
+  const isDead = (lock: ResticLock): boolean =>
+    getNodeId(lock) === nodeId ? !running.has(lock.hostname) : getAge(lock) > limits.restic_lock_dead_ms;
+  const blocking = locks.filter((lock) => exclusive || lock.exclusive);
+  if (blocking.length === 0) return { action: 'remove', runs: [] };
+  const userLock = blocking.find(isUserLock) ?? locks.find((lock) => isUserLock(lock) && getAge(lock) > SOON_STALE_MS);
+  if (userLock) return { action: 'refuse', lock: userLock };
+  const liveLock = blocking.find((lock) => !isDead(lock));
+  if (liveLock) return { action: 'wait', lock: liveLock };
+  return { action: 'remove', runs: [...new Set(blocking.map(({ hostname }) => hostname))] };
 }

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Complaints, createProgressReader, isRecentEnough, parseLine, withoutTimes } from './output.js';
+import {
+  ResticErrorCollector,
+  createProgressReader,
+  isSupportedResticVersion,
+  parseResticLine,
+  withoutTimes,
+} from './output.js';
 
 const ADDRESS = 's3:https://h1/b/c1/db';
 const PATIENCE = 120_000;
@@ -9,14 +15,14 @@ const fatal = (message: string): string => JSON.stringify({ message_type: 'exit_
 const ofFile = (message: string): string => JSON.stringify({ message_type: 'error', error: { message } });
 const retry = (request: string, reason: string): string => `${request} returned error, retrying after 1.4s: ${reason}`;
 
-function after(lines: readonly string[], command = 'backup'): Complaints {
-  const complaints = new Complaints(command, ADDRESS);
-  for (const line of lines) complaints.hear(line, 0, PATIENCE);
+function after(lines: readonly string[], command = 'backup'): ResticErrorCollector {
+  const complaints = new ResticErrorCollector(command, ADDRESS);
+  for (const line of lines) complaints.handleLine(line, 0, PATIENCE);
   return complaints;
 }
 
 test('progress is read from status lines, in which zeros are missing', () => {
-  const of = (line: string) => createProgressReader('restore')(parseLine(line));
+  const of = (line: string) => createProgressReader('restore')(parseResticLine(line));
   assert.deepEqual(of('{"message_type":"status","total_bytes":9,"bytes_done":4}'), { bytes: 4, totalBytes: 9 });
   assert.deepEqual(of('{"message_type":"status","bytes_restored":3}'), { bytes: 3, totalBytes: 0 });
   for (const line of ['{"message_type":"new"}', '{broken', 'text', '']) assert.equal(of(line), undefined);
@@ -47,12 +53,12 @@ test('restic must be 0.18 or newer', () => {
     'restic 0.18.0 compiled with go1.24',
     'restic 1.0.0',
   ];
-  assert.deepEqual(versions.map(isRecentEnough), [false, false, false, true, true]);
+  assert.deepEqual(versions.map(isSupportedResticVersion), [false, false, false, true, true]);
 });
 
 test('each exit code has its error', () => {
   assert.deepEqual(
-    [1, 2, 3, 10, 11, 12, 137].map((code) => after([]).failure(code).code),
+    [1, 2, 3, 10, 11, 12, 137].map((code) => after([]).createExitError(code).code),
     [
       'RESTIC_FAILED',
       'RESTIC_FAILED',
@@ -75,7 +81,7 @@ test('a failure quotes the line with its cause, and not what follows from it', (
     'Host key verification failed.': 'TARGET_UNTRUSTED',
   };
   for (const [line, code] of Object.entries(causes)) {
-    const failure = after([closed, `${line}\r`]).failure(1);
+    const failure = after([closed, `${line}\r`]).createExitError(1);
     assert.equal(failure.code, code);
     assert.ok(failure.message.includes(line.slice(0, -1)) && failure.message.includes(ADDRESS), failure.message);
   }
@@ -84,40 +90,47 @@ test('a failure quotes the line with its cause, and not what follows from it', (
 test("a server's banner and ssh's advice are no complaints", () => {
   const lines = ['subprocess ssh: Access without a permit is forbidden', '** WARNING: the key exchange is old\r'];
   assert.equal(after(lines, 'forget').detail, '');
-  assert.equal(after([...lines, fatal('Fatal: repository contains errors')], 'check').failure(1).code, 'RESTIC_FAILED');
+  assert.equal(
+    after([...lines, fatal('Fatal: repository contains errors')], 'check').createExitError(1).code,
+    'RESTIC_FAILED',
+  );
 });
 
 test('the address does not pass for a cause', () => {
   const address = 'sftp:me@h1:/forbidden/timeout';
-  const complaints = new Complaints('init', address);
-  complaints.hear(fatal(`Fatal: create repository at ${address} failed: config file already exists`), 0, PATIENCE);
-  assert.equal(complaints.failure(1).code, 'RESTIC_FAILED');
+  const complaints = new ResticErrorCollector('init', address);
+  complaints.handleLine(
+    fatal(`Fatal: create repository at ${address} failed: config file already exists`),
+    0,
+    PATIENCE,
+  );
+  assert.equal(complaints.createExitError(1).code, 'RESTIC_FAILED');
 });
 
 test('an unknown failure comes without its stack trace', () => {
-  const failure = after([fatal('odd\ngithub.com/restic/restic/internal/x.go:12')]).failure(1);
+  const failure = after([fatal('odd\ngithub.com/restic/restic/internal/x.go:12')]).createExitError(1);
   assert.equal(failure.message, `restic backup failed with ${ADDRESS}: odd`);
 });
 
 test('a full disk of the node is not taken for a full target', () => {
   const lines = [ofFile('write /restored/data/a: no space left on device'), fatal('Fatal: There were 1 errors')];
-  const failure = after(lines, 'restore').failure(1);
+  const failure = after(lines, 'restore').createExitError(1);
   assert.equal(failure.code, 'RESTIC_FAILED');
   assert.match(failure.message, /no space left on device/);
   const ownFile = fatal('Fatal: unable to save snapshot: write /tmp/restic-temp-pack-1: no space left on device');
-  assert.equal(after([ownFile]).failure(1).code, 'RESTIC_FAILED');
+  assert.equal(after([ownFile]).createExitError(1).code, 'RESTIC_FAILED');
 });
 
 test('files that have vanished are told from those that cannot be read', () => {
   const vanished = ofFile('open /data/a: no such file or directory');
   const many = Array.from({ length: 100 }, (_, index) => ofFile(`open /data/${index}: no such file or directory`));
-  assert.equal(after([vanished]).isAboutVanished, true);
-  assert.equal(after([...many, ofFile('read /data/b: input/output error')]).isAboutVanished, false);
-  assert.equal(after([]).isAboutVanished, false);
+  assert.equal(after([vanished]).hasOnlyVanishedFiles, true);
+  assert.equal(after([...many, ofFile('read /data/b: input/output error')]).hasOnlyVanishedFiles, false);
+  assert.equal(after([]).hasOnlyVanishedFiles, false);
 });
 
 test('a request that another attempt does not cure ends the command at once', () => {
-  const codeOf = (reason: string) => after([]).hear(retry('Save(<data/1>)', reason), 0, PATIENCE)?.code;
+  const codeOf = (reason: string) => after([]).handleLine(retry('Save(<data/1>)', reason), 0, PATIENCE)?.code;
   assert.equal(
     codeOf('client.PutObject: Storage backend has reached its minimum free drive threshold.'),
     'TARGET_FULL',
@@ -132,15 +145,16 @@ test('a request that another attempt does not cure ends the command at once', ()
 
 test('other requests may fail for a time, which begins again after a success', () => {
   const complaints = after([]);
-  const failsAt = (now: number) => complaints.hear(retry('Save(<data/1>)', 'Internal Error'), now, PATIENCE)?.code;
+  const failsAt = (now: number) =>
+    complaints.handleLine(retry('Save(<data/1>)', 'Internal Error'), now, PATIENCE)?.code;
   assert.deepEqual([failsAt(0), failsAt(PATIENCE - 1)], [undefined, undefined]);
-  complaints.hear('Save(<data/1>) operation successful after 2 retries', PATIENCE, PATIENCE);
-  assert.equal(complaints.stalled(PATIENCE).code, 'TARGET_SILENT');
+  complaints.handleLine('Save(<data/1>) operation successful after 2 retries', PATIENCE, PATIENCE);
+  assert.equal(complaints.createStallError(PATIENCE).code, 'TARGET_SILENT');
   assert.deepEqual([failsAt(PATIENCE), failsAt(2 * PATIENCE)], [undefined, 'TARGET_NOT_STORING']);
-  assert.equal(complaints.stalled(PATIENCE).code, 'TARGET_NOT_STORING');
+  assert.equal(complaints.createStallError(PATIENCE).code, 'TARGET_NOT_STORING');
 });
 
 test('a target that has never answered is given up sooner', () => {
   const line = retry('Stat(<config/>)', 'dial tcp 10.77.0.1:9000: connect: connection refused');
-  assert.equal(after([line]).hear(line, 10_000, PATIENCE)?.code, 'TARGET_UNREACHABLE');
+  assert.equal(after([line]).handleLine(line, 10_000, PATIENCE)?.code, 'TARGET_UNREACHABLE');
 });

@@ -3,12 +3,12 @@
  * Pure.
  */
 import type { Millis } from '../../lib/clock.js';
-import { cut } from '../../lib/cut.js';
+import { truncateToBytes } from '../../lib/truncate.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatMillis } from '../../lib/units.js';
 import type { CallProgress } from '../../model/volume/calls/calls.js';
-import { KILLED } from '../exec/exec.js';
+import { SIGKILL_EXIT_CODE } from '../exec/exec.js';
 
 /** A line of `--json` output. Fields with zero values may be missing, and restic may print other message types. */
 export interface ResticLine {
@@ -29,7 +29,7 @@ export interface ResticLine {
 const EXIT = { incomplete: 3, missing: 10, locked: 11, password: 12 };
 
 /** Returns undefined unless the line is a JSON object. */
-export function parseLine(line: string): ResticLine | undefined {
+export function parseResticLine(line: string): ResticLine | undefined {
   if (!line.startsWith('{')) return undefined;
   try {
     return JSON.parse(line) as ResticLine;
@@ -58,8 +58,8 @@ export function createProgressReader(command: string): (line: ResticLine | undef
 export const withoutTimes = (line: string): string => line.replace(/^\[[\d:]+\]|"seconds_\w+":\d+,?/g, '');
 
 /** `versionOutput` is the output of `restic version`. */
-export function isRecentEnough(printed: string): boolean {
-  const [, major = '0', minor = '0'] = /\brestic (\d+)\.(\d+)/.exec(printed) ?? [];
+export function isSupportedResticVersion(versionOutput: string): boolean {
+  const [, major = '0', minor = '0'] = /\brestic (\d+)\.(\d+)/.exec(versionOutput) ?? [];
   return Number(major) > 0 || Number(minor) >= 18;
 }
 
@@ -67,7 +67,7 @@ export function isRecentEnough(printed: string): boolean {
 const REQUEST_FAILED = /^(?<request>\w+\(.*?\)) (?:returned error, retrying after \S+|failed): (?<reason>.*)/;
 const REQUEST_SUCCEEDED = /^(?<request>\w+\(.*?\)) operation successful/;
 const FIRST_REQUEST = 'Stat(<config/>)';
-const OWN_FILE = / \/(tmp|cache)\//;
+const RESTIC_OWN_FILE = / \/(tmp|cache)\//;
 const VANISHED = /: no such file or directory$/;
 /** Lines that only introduce the line with the cause, or give advice for restic's own users. */
 const NOISE = /^(@|signal \w+ received|Is there a repository|the `unlock` command|\/|s3:|sftp:\S)|^$/;
@@ -75,11 +75,11 @@ const NOISE = /^(@|signal \w+ received|Is there a repository|the `unlock` comman
  * What an SFTP server prints, and ssh's warnings that the server is outdated. ssh's real errors have no prefix, because
  * they go through a log file.
  */
-const ABOUT_SERVER = /^(subprocess ssh:|\*\* )/;
-const LINES_KEPT = 20;
+const SERVER_NOISE = /^(subprocess ssh:|\*\* )/;
+const LINES_MAX = 20;
 
 /** Causes that restic, ssh and the servers report only as text. The first match wins. */
-const CAUSES = [
+const CAUSE_PATTERNS = [
   [
     'full',
     /no space left|quota exceeded|exceeded.*quota|storage.* (full|threshold)|cap exceeded|insufficient storage/i,
@@ -96,27 +96,27 @@ const CAUSES = [
     /connection (refused|reset|lost|closed)|no route to host|unreachable|no such host|could not resolve|dial tcp|ssh command exited|closed connection/i,
   ],
 ] as const;
-type Cause = (typeof CAUSES)[number][0];
+type Cause = (typeof CAUSE_PATTERNS)[number][0];
 
 /** Causes that a retry does not fix. */
-const LASTING = new Set<Cause | undefined>(['full', 'certificate', 'denied']);
+const PERMANENT_CAUSES = new Set<Cause | undefined>(['full', 'certificate', 'denied']);
 
 /** Ignores paths and addresses, since they can contain any word. */
-function causeOf(text: string): Cause | undefined {
-  const told = text.replace(/\S*\/\S*/g, '');
-  return CAUSES.find(([, words]) => words.test(told))?.[0];
+function classifyCause(text: string): Cause | undefined {
+  const withoutPaths = text.replace(/\S*\/\S*/g, '');
+  return CAUSE_PATTERNS.find(([, pattern]) => pattern.test(withoutPaths))?.[0];
 }
 
 /** Collects what one restic command writes to its standard error, and turns that into errors for users. */
-export class Complaints {
+export class ResticErrorCollector {
   readonly #command: string;
   readonly #address: string;
   /** Errors about the target, or about restic itself. */
-  readonly #general: string[] = [];
+  readonly #generalErrors: string[] = [];
   /** Errors about single files of the volume or the repository. */
-  readonly #items: string[] = [];
+  readonly #fileErrors: string[] = [];
   /** The requests that restic is retrying, each with the time of its first failure and its last error. */
-  readonly #failing = new Map<string, { since: Millis; reason: string }>();
+  readonly #failingRequests = new Map<string, { since: Millis; reason: string }>();
   #haveAllVanished = true;
 
   /** `address` is the repository's address as users know it. */
@@ -126,37 +126,39 @@ export class Complaints {
   }
 
   /** Whether all file errors were about files that were removed while restic read the volume. */
-  get isAboutVanished(): boolean {
-    return this.#items.length > 0 && this.#haveAllVanished;
+  get hasOnlyVanishedFiles(): boolean {
+    return this.#fileErrors.length > 0 && this.#haveAllVanished;
   }
   /** All collected errors, in one line. */
   get detail(): string {
-    return cut([...this.#items, ...this.#general].join('; '), limits.backup_detail_bytes_max);
+    return truncateToBytes([...this.#fileErrors, ...this.#generalErrors].join('; '), limits.backup_detail_bytes_max);
   }
 
   /**
    * Records a line. Returns an error if further retries by restic are pointless. `retryTimeout` is how long one request
    * may keep failing.
    */
-  hear(line: string, now: Millis, patience: Millis): SwarmError | undefined {
+  handleLine(line: string, now: Millis, retryTimeout: Millis): SwarmError | undefined {
     const { request, reason } = (REQUEST_FAILED.exec(line) ?? REQUEST_SUCCEEDED.exec(line))?.groups ?? {};
-    if (request === undefined) return void this.#note(line);
-    if (reason === undefined) return void this.#failing.delete(request);
-    const since = this.#failing.get(request)?.since ?? now;
-    this.#failing.set(request, { since, reason });
-    const isOver = now - since >= (request === FIRST_REQUEST ? limits.restic_opening_ms : patience);
-    return isOver || LASTING.has(causeOf(reason)) ? this.#ofRequest(request, reason) : undefined;
+    if (request === undefined) return void this.#record(line);
+    if (reason === undefined) return void this.#failingRequests.delete(request);
+    const since = this.#failingRequests.get(request)?.since ?? now;
+    this.#failingRequests.set(request, { since, reason });
+    const isTimedOut = now - since >= (request === FIRST_REQUEST ? limits.restic_opening_ms : retryTimeout);
+    return isTimedOut || PERMANENT_CAUSES.has(classifyCause(reason))
+      ? this.#createRequestError(request, reason)
+      : undefined;
   }
 
   /** Returns the error for a command that has made no progress for `ms`. */
-  stalled(ms: Millis): SwarmError {
-    const [request, last] = [...this.#failing].at(-1) ?? [];
-    if (request !== undefined && last) return this.#ofRequest(request, last.reason);
-    return this.#ofCause('silent', `restic has made no progress for ${formatMillis(ms)}`);
+  createStallError(ms: Millis): SwarmError {
+    const [request, last] = [...this.#failingRequests].at(-1) ?? [];
+    if (request !== undefined && last) return this.#createRequestError(request, last.reason);
+    return this.#createCauseError('silent', `restic has made no progress for ${formatMillis(ms)}`);
   }
 
   /** Returns the error for an exit code other than 0. */
-  failure(code: number): SwarmError {
+  createExitError(code: number): SwarmError {
     const [address, command] = [this.#address, this.#command];
     if (code === EXIT.missing) return swarmError('REPOSITORY_MISSING', { address });
     if (code === EXIT.password) return swarmError('REPOSITORY_PASSWORD', { address });
@@ -168,40 +170,40 @@ export class Complaints {
       });
     if (code === EXIT.incomplete && command === 'backup')
       return swarmError('BACKUP_UNREADABLE', { detail: this.detail });
-    if (code === KILLED)
+    if (code === SIGKILL_EXIT_CODE)
       return swarmError('RESTIC_KILLED', { command, memory: `${limits.restic_memory_bytes / 1024 ** 3} GiB` });
     // Leave out errors about single files and about restic's own files: a full disk there is the node's disk, not the
     // target's.
     const lines = [
-      ...[...this.#failing.values()].map(({ reason }) => reason),
-      ...this.#general.filter((line) => !OWN_FILE.test(line)),
+      ...[...this.#failingRequests.values()].map(({ reason }) => reason),
+      ...this.#generalErrors.filter((line) => !RESTIC_OWN_FILE.test(line)),
     ];
-    for (const [cause] of CAUSES) {
+    for (const [cause] of CAUSE_PATTERNS) {
       // ssh's line comes last, and is more specific than restic's.
-      const line = lines.findLast((each) => causeOf(each) === cause);
-      if (line !== undefined) return this.#ofCause(cause, line);
+      const line = lines.findLast((candidate) => classifyCause(candidate) === cause);
+      if (line !== undefined) return this.#createCauseError(cause, line);
     }
     return swarmError('RESTIC_FAILED', { command, address, detail: this.detail || `exit code ${code}` });
   }
 
-  #note(line: string): void {
-    if (ABOUT_SERVER.test(line)) return;
-    const json = parseLine(line);
-    const isItem = json?.message_type === 'error';
-    const text = plain(json ? (json.error?.message ?? json.message ?? '') : line);
-    if (isItem) this.#haveAllVanished &&= VANISHED.test(text);
-    const kept = isItem ? this.#items : this.#general;
-    if (!NOISE.test(text) && kept.length < LINES_KEPT && !kept.includes(text)) kept.push(text);
+  #record(line: string): void {
+    if (SERVER_NOISE.test(line)) return;
+    const json = parseResticLine(line);
+    const isFileError = json?.message_type === 'error';
+    const text = cleanMessage(json ? (json.error?.message ?? json.message ?? '') : line);
+    if (isFileError) this.#haveAllVanished &&= VANISHED.test(text);
+    const errors = isFileError ? this.#fileErrors : this.#generalErrors;
+    if (!NOISE.test(text) && errors.length < LINES_MAX && !errors.includes(text)) errors.push(text);
   }
 
-  #ofRequest(request: string, reason: string): SwarmError {
-    const [address, cause, detail] = [this.#address, causeOf(reason), plain(reason)];
-    if (cause) return this.#ofCause(cause, detail);
+  #createRequestError(request: string, reason: string): SwarmError {
+    const [address, cause, detail] = [this.#address, classifyCause(reason), cleanMessage(reason)];
+    if (cause) return this.#createCauseError(cause, detail);
     if (request.startsWith('Save(')) return swarmError('TARGET_NOT_STORING', { address, detail });
     return swarmError('RESTIC_FAILED', { command: this.#command, address, detail: `${request}: ${detail}` });
   }
 
-  #ofCause(cause: Cause, detail: string): SwarmError {
+  #createCauseError(cause: Cause, detail: string): SwarmError {
     const params = { address: this.#address, detail: detail.replace(/\.$/, '') };
     if (cause === 'host key' || cause === 'certificate')
       return swarmError('TARGET_UNTRUSTED', { ...params, proof: cause });
@@ -216,9 +218,9 @@ export class Complaints {
 }
 
 /** Returns a message without its prefix, and without the stack trace that may follow it. */
-function plain(text: string): string {
+function cleanMessage(text: string): string {
   const [first = ''] = text.trim().split('\n');
-  return cut(
+  return truncateToBytes(
     first
       .replace(/^Fatal: /, '')
       .replace(/\p{Cc}/gu, ' ')

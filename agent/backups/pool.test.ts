@@ -12,7 +12,7 @@ const mounting = (Source: string, ReadOnly = true): Partial<PoolRequest> => ({
 
 class Container {
   signal = AbortSignal.abort();
-  listings = new Map();
+  snapshotCache = new Map();
   isRunning = true;
   remove(): Promise<void> {
     this.isRunning = false;
@@ -48,9 +48,9 @@ test('a container serves later calls of its pool, unless they need another targe
 
 test('only the containers of one pool share what they have listed', async () => {
   const { call } = node();
-  const { listings } = await call();
-  assert.equal((await call(mounting('staging', false))).listings, listings);
-  assert.notEqual((await call({ pool: 'b' })).listings, listings);
+  const { snapshotCache } = await call();
+  assert.equal((await call(mounting('staging', false))).snapshotCache, snapshotCache);
+  assert.notEqual((await call({ pool: 'b' })).snapshotCache, snapshotCache);
 });
 
 test('a container that is busy or was killed serves no call', async () => {

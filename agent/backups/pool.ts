@@ -8,81 +8,81 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cancel, Clock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import type { Pooled } from '../../model/volume/calls/backup.js';
-import type { ContainerOptions, ResticContainer } from './container.js';
+import type { PooledRequest } from '../../model/volume/calls/backup.js';
+import type { ResticContainerOptions, ResticContainer } from './restic-container.js';
 import type { BackupDeps } from './deps.js';
 
 export type PoolDeps = BackupDeps & { pools: ContainerPools };
-export type PooledContainer = Pick<ResticContainer, 'signal' | 'listings' | 'isRunning' | 'remove'>;
-export type PoolRequest = ContainerOptions & Pooled;
+export type PooledContainer = Pick<ResticContainer, 'signal' | 'snapshotCache' | 'isRunning' | 'remove'>;
+export type PoolRequest = ResticContainerOptions & PooledRequest;
 
-interface Member<Container> {
+interface PoolMember<Container> {
   container: Container;
   /** The request with which the container was opened. */
   request: PoolRequest;
   /** Cancels the timer that removes the idle container. Undefined while a call uses the container. */
-  wake?: Cancel | undefined;
+  cancelIdleTimer?: Cancel | undefined;
 }
 
 export class ContainerPools<Container extends PooledContainer = ResticContainer> {
   readonly #clock: Clock;
-  readonly #open: (options: ContainerOptions) => Promise<Container>;
-  readonly #members = new Set<Member<Container>>();
+  readonly #open: (options: ResticContainerOptions) => Promise<Container>;
+  readonly #members = new Set<PoolMember<Container>>();
 
-  constructor(clock: Clock, open: (options: ContainerOptions) => Promise<Container>) {
+  constructor(clock: Clock, open: (options: ResticContainerOptions) => Promise<Container>) {
     this.#clock = clock;
     this.#open = open;
   }
 
   /** Runs `use` with an idle container of the pool, or else with a new container. */
   async use<Result>(request: PoolRequest, use: (container: Container) => Promise<Result>): Promise<Result> {
-    const member = this.#take(request) ?? (await this.#add(request));
+    const member = this.#takeIdle(request) ?? (await this.#add(request));
     try {
       const result = await use(member.container);
       if (this.#members.has(member) && !request.signal.aborted)
-        member.wake = this.#clock.after(limits.restic_pool_idle_ms, () => void this.#remove(member));
+        member.cancelIdleTimer = this.#clock.after(limits.restic_pool_idle_ms, () => void this.#remove(member));
       return result;
     } finally {
-      if (!member.wake) await this.#remove(member);
+      if (!member.cancelIdleTimer) await this.#remove(member);
     }
   }
 
   /** Resolves when the pool's idle containers are removed. Busy containers are removed when their calls end. */
   async close(pool: string): Promise<void> {
-    const members = this.#membersOf(pool);
+    const members = this.#listMembers(pool);
     for (const member of members) this.#members.delete(member);
-    await Promise.all(members.filter(({ wake }) => wake).map((member) => this.#remove(member)));
+    await Promise.all(members.filter(({ cancelIdleTimer: wake }) => wake).map((member) => this.#remove(member)));
   }
 
-  #take({ pool, target, mounts = [], signal }: PoolRequest): Member<Container> | undefined {
+  #takeIdle({ pool, target, mounts = [], signal }: PoolRequest): PoolMember<Container> | undefined {
     const fits = (opened: PoolRequest): boolean =>
       isDeepStrictEqual(opened.target, target) && (mounts.length === 0 || isDeepStrictEqual(opened.mounts, mounts));
-    const member = this.#membersOf(pool).findLast(
-      (each) => each.wake && each.container.isRunning && fits(each.request),
+    const member = this.#listMembers(pool).findLast(
+      (candidate) => candidate.cancelIdleTimer && candidate.container.isRunning && fits(candidate.request),
     );
     if (!member) return undefined;
-    member.wake?.();
-    member.wake = undefined;
+    member.cancelIdleTimer?.();
+    member.cancelIdleTimer = undefined;
     member.container.signal = signal;
     return member;
   }
 
-  async #add(request: PoolRequest): Promise<Member<Container>> {
+  async #add(request: PoolRequest): Promise<PoolMember<Container>> {
     const { pool, mounts = [] } = request;
     const container = await this.#open(request);
-    container.listings = this.#membersOf(pool)[0]?.container.listings ?? container.listings;
+    container.snapshotCache = this.#listMembers(pool)[0]?.container.snapshotCache ?? container.snapshotCache;
     const member = { container, request };
     if (pool !== undefined && mounts.every(({ ReadOnly }) => ReadOnly)) this.#members.add(member);
     return member;
   }
 
-  #remove(member: Member<Container>): Promise<void> {
-    member.wake?.();
+  #remove(member: PoolMember<Container>): Promise<void> {
+    member.cancelIdleTimer?.();
     this.#members.delete(member);
     return member.container.remove();
   }
 
-  #membersOf(pool: string | undefined): Member<Container>[] {
+  #listMembers(pool: string | undefined): PoolMember<Container>[] {
     return [...this.#members].filter(({ request }) => request.pool === pool);
   }
 }

@@ -3,28 +3,28 @@
  * so it never waits for a lock, and can read from a full target.
  */
 import { existsSync } from 'node:fs';
-import { flush } from '../../engine/archives/volume-folder.js';
-import { diskSpace } from '../../lib/disk.js';
+import { syncToDisk } from '../../engine/archives/volume-folder.js';
+import { readDiskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
-import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
-import { repositoryFolder } from '../../model/volume/repository.js';
-import type { CallContext } from '../server/calls.js';
+import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
+import { formatRepositoryFolder } from '../../model/volume/repository.js';
+import type { NodeCallContext } from '../server/calls.js';
 import { loadDump } from './load-dump.js';
 import type { PoolDeps } from './pool.js';
 import { recoverDatabase } from './postgres/recover.js';
 import { Restic } from './restic.js';
-import { RESTORED, stagingMount, type Restorer } from './restorer.js';
+import { RESTORE_ROOT, createStagingMount, type Restorer } from './restorer.js';
 import { restoreSeed } from './seed-file.js';
-import { backupsIn, type Snapshot } from './snapshots.js';
+import { toStoredBackups, type ResticSnapshot } from './snapshots.js';
 import { withDiskReserve } from './disk-reserve.js';
 
-const restoreFiles: Restorer = async (restoring) => {
-  const { restic, backup, context } = restoring;
+const restoreFiles: Restorer = async (job) => {
+  const { restic, backup, context } = job;
   // Skip SELinux labels, since they belong to the host on which the backup was made.
-  const options = ['--verify', '--sparse', '--exclude-xattr', 'security.selinux', '--target', RESTORED];
+  const options = ['--verify', '--sparse', '--exclude-xattr', 'security.selinux', '--target', RESTORE_ROOT];
   await restic.run(['restore', '--json', '--no-lock', ...options, backup.snapshot], { onProgress: context.progress });
-  await restoreSeed(restoring);
+  await restoreSeed(job);
   return {};
 };
 
@@ -37,38 +37,43 @@ const RESTORERS: Partial<Record<StoredBackup['kind'], Restorer>> = {
 
 export function restoreBackup(
   deps: PoolDeps,
-  request: RequestOf<'backup-restore'>,
-  context: CallContext,
-): Promise<ResultOf<'backup-restore'>> {
+  request: NodeCallRequest<'backup-restore'>,
+  context: NodeCallContext,
+): Promise<NodeCallResult<'backup-restore'>> {
   const { repository, pool, volume, staging } = request;
   // Only restores of files mount the staging volume in restic's container. The other kinds are the output of a user's
   // image, and that image runs on the staging volume.
-  const mounts = request.backup.kind === 'files' ? [stagingMount(staging)] : [];
-  const fill = (signal: AbortSignal): Promise<ResultOf<'backup-restore'>> =>
+  const mounts = request.backup.kind === 'files' ? [createStagingMount(staging)] : [];
+  const restoreIntoStaging = (signal: AbortSignal): Promise<NodeCallResult<'backup-restore'>> =>
     deps.pools.use({ pool, target: repository.target, signal, mounts }, async (container) => {
-      const restic = new Restic(container, repositoryFolder(repository));
-      const { backup, restore } = await confirmed(restic, request.backup);
+      const restic = new Restic(container, formatRepositoryFolder(repository));
+      const { backup, restore } = await findConfirmedBackup(restic, request.backup);
       const restored = await restore({ deps, restic, backup, request, context: { ...context, signal } });
       return { ...restored, bytes: backup.bytes };
     });
   return deps.staging.fill({ volume, staging }, async ({ Mountpoint: folder }) => {
-    const [{ clock }, { signal }, isHere] = [deps, context, existsSync(folder)];
+    const [{ clock }, { signal }, isAccessible] = [deps, context, existsSync(folder)];
     // The data of a restore test is discarded, so it need not be flushed to disk.
-    if (request.test && isHere)
-      return withDiskReserve({ clock, signal, bytes: request.backup.bytes, space: () => diskSpace(folder) }, fill);
-    const result = await fill(signal);
-    await flush(clock, isHere ? folder : undefined);
+    if (request.test && isAccessible)
+      return withDiskReserve(
+        { clock, signal, bytes: request.backup.bytes, space: () => readDiskSpace(folder) },
+        restoreIntoStaging,
+      );
+    const result = await restoreIntoStaging(signal);
+    await syncToDisk(clock, isAccessible ? folder : undefined);
     return result;
   });
 }
 
-async function confirmed(
+async function findConfirmedBackup(
   restic: Restic,
   { snapshot, kind }: StoredBackup,
 ): Promise<{ backup: StoredBackup; restore: Restorer }> {
-  const findIn = (snapshots: Snapshot[] = []): StoredBackup | undefined =>
-    backupsIn(snapshots, { withSuspect: true }).find((each) => each.snapshot === snapshot && each.kind === kind);
-  const backup = findIn(restic.knownSnapshots) ?? findIn(await restic.snapshots());
+  const findBackup = (snapshots: ResticSnapshot[] = []): StoredBackup | undefined =>
+    toStoredBackups(snapshots, { withSuspect: true }).find(
+      (candidate) => candidate.snapshot === snapshot && candidate.kind === kind,
+    );
+  const backup = findBackup(restic.cachedSnapshots) ?? findBackup(await restic.listSnapshots());
   const restore = backup && RESTORERS[kind];
   if (restore) return { backup, restore };
   const detail = `it has no confirmed backup ${snapshot} of a volume`;

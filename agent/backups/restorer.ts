@@ -5,58 +5,60 @@
 import type { MountSettings } from 'dockerode';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
-import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
-import type { Source } from '../exec/exec.js';
-import type { CallContext } from '../server/calls.js';
+import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
+import type { ByteSource } from '../exec/exec.js';
+import type { NodeCallContext } from '../server/calls.js';
 import type { BackupDeps } from './deps.js';
 import type { Restic } from './restic.js';
 import { Sandbox } from './sandbox.js';
-import { PATHS } from './snapshots.js';
+import { SNAPSHOT_PATHS } from './snapshots.js';
 
-export interface Restoring {
+export interface RestoreJob {
   deps: BackupDeps;
   /** restic's container mounts the staging volume only for a backup of files. */
   restic: Restic;
   /** The backup as listed in the repository. */
   backup: StoredBackup;
-  request: RequestOf<'backup-restore'>;
-  context: CallContext;
+  request: NodeCallRequest<'backup-restore'>;
+  context: NodeCallContext;
 }
 
 /** Turns one kind of backup into the files of the staging volume. */
-export type Restorer = (restoring: Restoring) => Promise<Omit<ResultOf<'backup-restore'>, 'bytes'>>;
+export type Restorer = (restoring: RestoreJob) => Promise<Omit<NodeCallResult<'backup-restore'>, 'bytes'>>;
 
-export const RESTORED = '/restored';
+export const RESTORE_ROOT = '/restored';
 /**
  * Where containers mount the staging volume. The path is below RESTORE_ROOT, so that restic also restores the owner and
  * the mode of the volume's root folder.
  */
-export const STAGED = `${RESTORED}${PATHS.files}`;
+export const STAGING_PATH = `${RESTORE_ROOT}${SNAPSHOT_PATHS.files}`;
 
-export const stagingMount = (staging: string): MountSettings =>
-  ({ Type: 'volume', Source: staging, Target: STAGED, VolumeOptions: { NoCopy: true } }) as MountSettings;
+export const createStagingMount = (staging: string): MountSettings =>
+  ({ Type: 'volume', Source: staging, Target: STAGING_PATH, VolumeOptions: { NoCopy: true } }) as MountSettings;
 
 /** Runs `use` with a sandbox container that mounts the staging volume at STAGING_PATH. */
-export function withStaged<Result>(
-  { deps, request, context: { signal } }: Restoring,
+export function withStagingSandbox<Result>(
+  { deps, request, context: { signal } }: RestoreJob,
   use: (sandbox: Sandbox) => Promise<Result>,
 ): Promise<Result> {
   const { image } = request.repository.target;
-  return Sandbox.use(deps, { image, signal, mounts: [stagingMount(request.staging)] }, use);
+  return Sandbox.use(deps, { image, signal, mounts: [createStagingMount(request.staging)] }, use);
 }
 
-export const notLoaded = (why: string): SwarmError => swarmError('BACKUP_NOT_LOADED', { why });
+export const createNotLoadedError = (why: string): SwarmError => swarmError('BACKUP_NOT_LOADED', { why });
 
 /**
  * Streams the content of a backup that consists of one file. If data is missing, the stream throws instead of ending.
  */
-export const contentOf = ({ restic, backup, context }: Restoring): Source =>
+export const streamBackupContent = ({ restic, backup, context }: RestoreJob): ByteSource =>
   async function* (signal) {
     let bytes = 0;
-    for await (const data of restic.source(['dump', '--no-lock', backup.snapshot, PATHS[backup.kind]])(signal)) {
+    for await (const data of restic.stream(['dump', '--no-lock', backup.snapshot, SNAPSHOT_PATHS[backup.kind]])(
+      signal,
+    )) {
       bytes += data.length;
       context.progress({ bytes, totalBytes: backup.bytes });
       yield data;
     }
-    if (bytes !== backup.bytes) throw notLoaded(`only ${bytes} of its ${backup.bytes} bytes have arrived`);
+    if (bytes !== backup.bytes) throw createNotLoadedError(`only ${bytes} of its ${backup.bytes} bytes have arrived`);
   };

@@ -22,9 +22,11 @@ export class Sandbox extends ToolContainer {
     use: (sandbox: Sandbox) => Promise<Result>,
   ): Promise<Result> {
     const sandbox = new Sandbox(deps, image, signal);
-    const rights = { CapDrop: ['ALL'], CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER'] };
+    const capabilities = { CapDrop: ['ALL'], CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER'] };
     try {
-      await sandbox.create({ HostConfig: { NetworkMode: 'none', ReadonlyRootfs: true, Mounts: mounts, ...rights } });
+      await sandbox.create({
+        HostConfig: { NetworkMode: 'none', ReadonlyRootfs: true, Mounts: mounts, ...capabilities },
+      });
       await sandbox.start();
       return await use(sandbox);
     } finally {

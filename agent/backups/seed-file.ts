@@ -3,14 +3,14 @@
  * snapshot stores the record as a file beside the volume's data.
  */
 import { Readable } from 'node:stream';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { MovedSeed } from '../../model/project/calls.js';
 import type { BackupSource } from '../../model/volume/calls/backup.js';
-import { exportSeed, importSeed, isReachable } from '../project/seed-record.js';
+import { exportSeed, importSeed, isVolumeAccessible } from '../project/seed-record.js';
 import type { BackupDeps } from './deps.js';
 import type { Restic } from './restic.js';
-import { notLoaded, type Restoring } from './restorer.js';
+import { createNotLoadedError, type RestoreJob } from './restorer.js';
 
 export const SEED_PATH = '/project.json';
 
@@ -18,35 +18,38 @@ export const SEED_PATH = '/project.json';
  * Returns "" for a volume that does not hold a project's folder. Without its record, an empty volume would be seeded
  * again after a restore.
  */
-export async function seedTextOf({ work }: BackupDeps, source: BackupSource): Promise<string> {
-  const volume = source.kind === 'files' ? await work.engine.named(source.volume) : undefined;
+export async function readSeedJson({ work }: BackupDeps, source: BackupSource): Promise<string> {
+  const volume = source.kind === 'files' ? await work.engine.findVolume(source.volume) : undefined;
   const seed = volume && exportSeed(volume);
   return seed ? JSON.stringify(seed) : '';
 }
 
-export async function putSeedFile({ container }: Restic, text: string): Promise<void> {
-  if (text !== '') await container.shell(`cat >${SEED_PATH}`, () => Readable.from([Buffer.from(text)]));
+export async function writeSeedFile({ container }: Restic, text: string): Promise<void> {
+  if (text !== '') await container.runShell(`cat >${SEED_PATH}`, () => Readable.from([Buffer.from(text)]));
 }
 
 /**
  * Gives the staging volume the seed record from its backup. The record moves along when the staging volume replaces the
  * real volume.
  */
-export async function restoreSeed({ deps, restic, backup, request, context }: Restoring): Promise<void> {
-  const staging = backup.seedBytes ? await deps.work.engine.named(request.staging) : undefined;
-  if (!staging || !isReachable(staging)) return;
-  const pieces: Uint8Array[] = [];
+export async function restoreSeed({ deps, restic, backup, request, context }: RestoreJob): Promise<void> {
+  const staging = backup.seedBytes ? await deps.work.engine.findVolume(request.staging) : undefined;
+  if (!staging || !isVolumeAccessible(staging)) return;
+  const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const piece of restic.source(['dump', '--no-lock', backup.snapshot, SEED_PATH])(context.signal)) {
-    bytes += piece.length;
-    if (bytes > limits.seed_bytes_max) throw notLoaded('its list of project files is too long');
-    pieces.push(piece);
+  for await (const chunk of restic.stream(['dump', '--no-lock', backup.snapshot, SEED_PATH])(context.signal)) {
+    bytes += chunk.length;
+    if (bytes > limits.seed_bytes_max) throw createNotLoadedError('its list of project files is too long');
+    chunks.push(chunk);
   }
   try {
-    await importSeed(staging, JSON.parse(Buffer.concat(pieces).toString()) as MovedSeed);
+    await importSeed(staging, JSON.parse(Buffer.concat(chunks).toString()) as MovedSeed);
   } catch (error) {
     // Only warn, since the data matters more. Without the record, later merges leave alone all files that differ from
     // the project.
-    deps.log.warn({ volume: request.volume, reason: messageOf(error) }, 'cannot restore the list of project files');
+    deps.log.warn(
+      { volume: request.volume, reason: getErrorMessage(error) },
+      'cannot restore the list of project files',
+    );
   }
 }

@@ -2,13 +2,13 @@
  * How the cluster's backups are stored as restic snapshots: the host name holds a snapshot's status, and tags hold its
  * metadata. docs/internals/volumes.md describes the format for users. Pure.
  */
-import { parseTime, rfc3339 } from '../../lib/clock.js';
-import type { Base, KeptSets, SetTags, StoredBackup } from '../../model/volume/calls/backup.js';
+import { parseTime, formatRfc3339 } from '../../lib/clock.js';
+import type { BaseBackup, RetainedBackupSets, BackupSetTags, StoredBackup } from '../../model/volume/calls/backup.js';
 import type { RepositoryName } from '../../model/volume/repository.js';
 import type { BackupRetention } from '../../proto/types.js';
 
 /** A snapshot, as `restic snapshots --json` prints it. */
-export interface Snapshot {
+export interface ResticSnapshot {
   id: string;
   time: string;
   hostname?: string;
@@ -22,15 +22,15 @@ export interface Snapshot {
  * A snapshot counts as a backup only once the leader has confirmed it. The status is the host name rather than a tag,
  * because restic needs an exclusive lock to change a tag, so any other lock would fail the backup.
  */
-export const CONFIRMED = 'confirmed';
-export const UNCONFIRMED = 'unconfirmed';
+export const CONFIRMED_HOST = 'confirmed';
+export const UNCONFIRMED_HOST = 'unconfirmed';
 /** The backup is complete, but too small to be trusted. */
-export const SUSPECT = 'suspect';
+export const SUSPECT_HOST = 'suspect';
 /** A part of the WAL archive. Parts need no confirmation, since each must continue the previous parts. */
-export const ARCHIVE = 'archive';
+export const ARCHIVE_HOST = 'archive';
 
 /** The path of the data in a snapshot, by the kind of backup. */
-export const PATHS = {
+export const SNAPSHOT_PATHS = {
   files: '/data',
   dump: '/dump',
   base: '/base.tar',
@@ -38,80 +38,91 @@ export const PATHS = {
   set: '/set.tar',
 } as const;
 
-const isKind = (text: string): text is StoredBackup['kind'] => Object.hasOwn(PATHS, text);
+const isBackupKind = (text: string): text is StoredBackup['kind'] => Object.hasOwn(SNAPSHOT_PATHS, text);
 
 /** Returns the options that give a snapshot tags of the form NAME=VALUE. restic would split a value at commas. */
-export const tagOptions = (tags: Record<string, string | number>): string[] =>
+export const toTagOptions = (tags: Record<string, string | number>): string[] =>
   Object.entries(tags).flatMap(([name, value]) => [
     '--tag',
     `${name}=${String(value).replace(/[%,\s]/g, encodeURIComponent)}`,
   ]);
 
-export function tagOf({ tags = [] }: Snapshot, name: string): string {
+export function getSnapshotTag({ tags = [] }: ResticSnapshot, name: string): string {
   const value = tags.find((tag) => tag.startsWith(`${name}=`))?.slice(name.length + 1) ?? '';
   return value.replace(/(%[\dA-F]{2})+/g, (code) => Buffer.from(code.replaceAll('%', ''), 'hex').toString());
 }
 
 /** Returns the confirmed backups, oldest first. `withSuspect` also includes the suspect backups. */
-export function backupsIn(snapshots: readonly Snapshot[], { withSuspect = false } = {}): StoredBackup[] {
+export function toStoredBackups(snapshots: readonly ResticSnapshot[], { withSuspect = false } = {}): StoredBackup[] {
   const backups = snapshots.flatMap((snapshot): StoredBackup[] => {
-    const kind = tagOf(snapshot, 'kind');
-    const suspect = withSuspect && snapshot.hostname === SUSPECT;
-    if ((snapshot.hostname !== CONFIRMED && !suspect) || !isKind(kind)) return [];
-    const time = rfc3339(parseTime(snapshot.time));
-    const seedBytes = Number(tagOf(snapshot, 'project')) || 0;
+    const kind = getSnapshotTag(snapshot, 'kind');
+    const suspect = withSuspect && snapshot.hostname === SUSPECT_HOST;
+    if ((snapshot.hostname !== CONFIRMED_HOST && !suspect) || !isBackupKind(kind)) return [];
+    const time = formatRfc3339(parseTime(snapshot.time));
+    const seedBytes = Number(getSnapshotTag(snapshot, 'project')) || 0;
     const bytes = (snapshot.summary?.total_bytes_processed ?? seedBytes) - seedBytes;
-    const generation = Number(tagOf(snapshot, 'generation'));
+    const generation = Number(getSnapshotTag(snapshot, 'generation'));
     return [
       {
         snapshot: snapshot.id,
         time,
         kind,
         bytes,
-        node: tagOf(snapshot, 'node'),
+        node: getSnapshotTag(snapshot, 'node'),
         generation,
         ...(suspect && { suspect }),
         ...(seedBytes > 0 && { seedBytes }),
-        ...(tagOf(snapshot, 'chain') !== '' && { base: baseOf(snapshot) }),
-        ...(tagOf(snapshot, 'set.id') !== '' && { set: setOf(snapshot) }),
+        ...(getSnapshotTag(snapshot, 'chain') !== '' && { base: parseBaseBackup(snapshot) }),
+        ...(getSnapshotTag(snapshot, 'set.id') !== '' && { set: parseSetTags(snapshot) }),
       },
     ];
   });
   return backups.sort((a, b) => parseTime(a.time) - parseTime(b.time));
 }
 
-export const setTagOptions = (set: SetTags | undefined): string[] =>
-  Object.entries(set ?? {}).flatMap(([name, value]) => tagOptions({ [`set.${name}`]: value }));
+export const toSetTagOptions = (set: BackupSetTags | undefined): string[] =>
+  Object.entries(set ?? {}).flatMap(([name, value]) => toTagOptions({ [`set.${name}`]: value }));
 
-function setOf(snapshot: Snapshot): SetTags {
+function parseSetTags(snapshot: ResticSnapshot): BackupSetTags {
   const names = (snapshot.tags ?? []).flatMap((tag) => /^set\.(\w+)=/.exec(tag)?.[1] ?? []);
-  return { id: '', stack: '', ...Object.fromEntries(names.map((name) => [name, tagOf(snapshot, `set.${name}`)])) };
+  return {
+    id: '',
+    stack: '',
+    ...Object.fromEntries(names.map((name) => [name, getSnapshotTag(snapshot, `set.${name}`)])),
+  };
 }
 
 /** Whether the snapshot is a volume's part of a backup set that may still exist. */
-export function isPinned(snapshot: Snapshot, kept: KeptSets | undefined): boolean {
-  const { id, stack } = setOf(snapshot);
-  return id !== '' && tagOf(snapshot, 'kind') !== 'set' && (kept?.stack !== stack || kept.ids.includes(id));
+export function isPinned(snapshot: ResticSnapshot, retainedSets: RetainedBackupSets | undefined): boolean {
+  const { id, stack } = parseSetTags(snapshot);
+  return (
+    id !== '' &&
+    getSnapshotTag(snapshot, 'kind') !== 'set' &&
+    (retainedSets?.stack !== stack || retainedSets.ids.includes(id))
+  );
 }
 
-function baseOf(snapshot: Snapshot): Base {
-  const tag = (name: keyof Base): string => tagOf(snapshot, name);
-  const ended = rfc3339(parseTime(snapshot.summary?.backup_end ?? snapshot.time));
+function parseBaseBackup(snapshot: ResticSnapshot): BaseBackup {
+  const getTag = (name: keyof BaseBackup): string => getSnapshotTag(snapshot, name);
+  const ended = formatRfc3339(parseTime(snapshot.summary?.backup_end ?? snapshot.time));
   return {
-    chain: tag('chain'),
-    first: tag('first'),
-    version: tag('version'),
-    system: tag('system'),
-    folder: tag('folder'),
-    ...(tag('libc') !== '' && { libc: tag('libc') }),
+    chain: getTag('chain'),
+    first: getTag('first'),
+    version: getTag('version'),
+    system: getTag('system'),
+    folder: getTag('folder'),
+    ...(getTag('libc') !== '' && { libc: getTag('libc') }),
     ended,
   };
 }
 
 /** Returns the distinct repositories that the snapshots of a target's index name. */
-export function repositoriesIn(snapshots: readonly Snapshot[]): RepositoryName[] {
+export function toRepositoryNames(snapshots: readonly ResticSnapshot[]): RepositoryName[] {
   const names = snapshots
-    .map((snapshot) => ({ clusterId: tagOf(snapshot, 'cluster'), volumeId: tagOf(snapshot, 'volume') }))
+    .map((snapshot) => ({
+      clusterId: getSnapshotTag(snapshot, 'cluster'),
+      volumeId: getSnapshotTag(snapshot, 'volume'),
+    }))
     .filter(({ clusterId, volumeId }) => clusterId !== '' && volumeId !== '');
   return [...new Map(names.map((name) => [JSON.stringify(name), name])).values()];
 }
@@ -121,11 +132,13 @@ export function repositoriesIn(snapshots: readonly Snapshot[]): RepositoryName[]
  * an older backup is kept. No other chain's WAL covers that period, so removing the backup would leave a gap in the
  * restorable time range.
  */
-export function chainStarts(backups: readonly StoredBackup[], expired: ReadonlySet<string>): string[] {
+export function findExpiredChainStarts(backups: readonly StoredBackup[], expired: ReadonlySet<string>): string[] {
   const oldestKept = backups.findIndex(({ snapshot }) => !expired.has(snapshot));
-  const since = oldestKept < 0 ? [] : backups.slice(oldestKept);
-  return since
-    .filter(({ base }, at) => base && since.findIndex((other) => other.base?.chain === base.chain) === at)
+  const fromOldestKept = oldestKept < 0 ? [] : backups.slice(oldestKept);
+  return fromOldestKept
+    .filter(
+      ({ base }, index) => base && fromOldestKept.findIndex((other) => other.base?.chain === base.chain) === index,
+    )
     .map(({ snapshot }) => snapshot)
     .filter((snapshot) => expired.has(snapshot));
 }
@@ -136,7 +149,7 @@ const PERIODS = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'] as co
  * Returns the options of `restic forget` that apply `keep` to the snapshots of each host name. An empty list means that
  * all snapshots are kept.
  */
-export function keepOptions(keep: BackupRetention): string[] {
+export function toKeepOptions(keep: BackupRetention): string[] {
   const counts = PERIODS.flatMap((period) => (keep[period] > 0 ? [`--keep-${period}`, String(keep[period])] : []));
   return counts.length === 0 ? [] : ['--group-by', 'host', ...counts];
 }

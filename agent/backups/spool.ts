@@ -8,11 +8,11 @@ import { parseTime } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatMillis } from '../../lib/units.js';
-import { inTime } from '../../lib/within.js';
-import { OPEN_SUFFIX, PART_PATH, SPOOL } from '../../model/volume/archive.js';
+import { runWithTimeout } from '../../lib/timeout.js';
+import { OPEN_SEGMENT_SUFFIX, PART_PATH, SPOOL_PATH } from '../../model/volume/archive.js';
 import type { ArchivePart } from '../../model/volume/calls/archive.js';
-import { fingerprintText, isPosition, rangeOf, type Fingerprint } from '../../model/volume/wal.js';
-import { execute } from '../exec/exec.js';
+import { formatFingerprint, isWalPosition, getFingerprintRange, type WalFingerprint } from '../../model/volume/wal.js';
+import { streamExec } from '../exec/exec.js';
 import type { Sandbox } from './sandbox.js';
 
 const CHAIN = /^[\da-z]{8,}$/;
@@ -28,23 +28,23 @@ const SEGMENT_BYTES_MAX = 2 ** 30;
  * file is prefixed with "-".
  */
 const GATHER = `
-cd "${SPOOL}/$1"
+cd "${SPOOL_PATH}/$1"
 rm -rf ${PART_PATH} && mkdir ${PART_PATH}
 [ -z "$2" ] || { rm -rf .until; echo "$2" >.until; } || :
 echo "$(head -n 1 .until 2>/dev/null)"
 for file in *; do
-  [ -e "$file" ] || file=\${file%${OPEN_SUFFIX}}
+  [ -e "$file" ] || file=\${file%${OPEN_SEGMENT_SUFFIX}}
   [ -f "$file" ] && [ ! -L "$file" ] || continue
   [ -s "$file" ] || { echo "-$file"; continue; }
-  ln "./$file" ${PART_PATH}/ 2>/dev/null || ln "./\${file%${OPEN_SUFFIX}}" ${PART_PATH}/
+  ln "./$file" ${PART_PATH}/ 2>/dev/null || ln "./\${file%${OPEN_SEGMENT_SUFFIX}}" ${PART_PATH}/
   echo "$file"
 done
 # Its time may not show a write that came just after restic last looked.
-touch -c ${PART_PATH}/*${OPEN_SUFFIX}`;
+touch -c ${PART_PATH}/*${OPEN_SEGMENT_SUFFIX}`;
 
 /** Sets $file to the path of the gathered segment $1. */
-const FIND = `file=${PART_PATH}/$1; [ -e "$file" ] || file=$file${OPEN_SUFFIX}`;
-const DIGEST = `${FIND}; dd if="$file" bs=1048576 iflag=skip_bytes,count_bytes skip="$2" count="$3" | sha256sum`;
+const FIND_SEGMENT = `file=${PART_PATH}/$1; [ -e "$file" ] || file=$file${OPEN_SEGMENT_SUFFIX}`;
+const DIGEST = `${FIND_SEGMENT}; dd if="$file" bs=1048576 iflag=skip_bytes,count_bytes skip="$2" count="$3" | sha256sum`;
 
 /** The time and the WAL position that the receiver has reached, as confirmed by the database. */
 export type ReceivedWal = Pick<Required<ArchivePart>, 'until' | 'position'>;
@@ -56,16 +56,18 @@ export interface GatheredSegments extends ReceivedWal {
   awaited: string;
 }
 
-export class Spool {
+export class WalSpool {
   readonly #sandbox: Sandbox;
 
   constructor(sandbox: Sandbox) {
     this.#sandbox = sandbox;
   }
 
-  async chains(): Promise<string[]> {
+  async listChains(): Promise<string[]> {
     return (
-      await this.#lines(`cd ${SPOOL}; for name in *; do [ ! -d "$name" ] || [ -L "$name" ] || echo "$name"; done`)
+      await this.#runForLines(
+        `cd ${SPOOL_PATH}; for name in *; do [ ! -d "$name" ] || [ -L "$name" ] || echo "$name"; done`,
+      )
     ).filter((name) => CHAIN.test(name));
   }
 
@@ -75,14 +77,14 @@ export class Spool {
    */
   async gather(chain: string, received?: ReceivedWal): Promise<GatheredSegments> {
     const note = received?.until ? `${received.until} ${received.position}` : '';
-    const [known = '', ...files] = await this.#lines(GATHER, chain, note);
-    const [until = '', position = ''] = known.split(' ');
-    const names = files.map((file) => file.replace(OPEN_SUFFIX, ''));
+    const [storedNote = '', ...files] = await this.#runForLines(GATHER, chain, note);
+    const [until = '', position = ''] = storedNote.split(' ');
+    const names = files.map((file) => file.replace(OPEN_SEGMENT_SUFFIX, ''));
     return {
       segments: [...new Set(names.filter((name) => SEGMENT.test(name)))].sort(),
       awaited: names.find((name) => name.startsWith('-') && SEGMENT.test(name.slice(1)))?.slice(1) ?? '',
       until: Number.isNaN(parseTime(until)) ? '' : until,
-      position: isPosition(position) ? position : '',
+      position: isWalPosition(position) ? position : '',
     };
   }
 
@@ -90,34 +92,34 @@ export class Spool {
    * Whether the gathered segments match the fingerprint (a checksum of a segment up to a position), and so contain the
    * same history.
    */
-  async contains({ segments }: GatheredSegments, fingerprint: Fingerprint): Promise<boolean> {
-    return segments.includes(fingerprint.segment) && (await this.#digest(fingerprint)) === fingerprint.digest;
+  async contains({ segments }: GatheredSegments, fingerprint: WalFingerprint): Promise<boolean> {
+    return segments.includes(fingerprint.segment) && (await this.#computeDigest(fingerprint)) === fingerprint.digest;
   }
 
   /** Returns the fingerprint of the last gathered byte that is not zero, or "". No receiver may write meanwhile. */
-  async fingerprint({ segments }: GatheredSegments): Promise<string> {
+  async computeFingerprint({ segments }: GatheredSegments): Promise<string> {
     // The last segment may exist without having been written to yet.
     for (const segment of segments.slice(-2).reverse()) {
-      const end = await this.#run([`${FIND}; cat "$file"`, segment], SEGMENT_BYTES_MAX, lengthWithoutPadding);
-      if (end > 0) return fingerprintText({ segment, end, digest: await this.#digest({ segment, end }) });
+      const end = await this.#run([`${FIND_SEGMENT}; cat "$file"`, segment], SEGMENT_BYTES_MAX, measureWithoutPadding);
+      if (end > 0) return formatFingerprint({ segment, end, digest: await this.#computeDigest({ segment, end }) });
     }
     return '';
   }
 
   async removeChain(chain: string): Promise<void> {
-    await this.#lines(`rm -rf "${SPOOL}/$1" ${PART_PATH}`, chain);
+    await this.#runForLines(`rm -rf "${SPOOL_PATH}/$1" ${PART_PATH}`, chain);
   }
   async removeSegments(chain: string, segments: readonly string[]): Promise<void> {
-    await this.#lines(`cd "${SPOOL}/$1"; shift; rm -rf "$@" ${PART_PATH}`, chain, ...segments);
+    await this.#runForLines(`cd "${SPOOL_PATH}/$1"; shift; rm -rf "$@" ${PART_PATH}`, chain, ...segments);
   }
 
-  async #digest(place: Omit<Fingerprint, 'digest'>): Promise<string> {
-    const { start, length } = rangeOf(place);
-    const [line = ''] = await this.#lines(DIGEST, place.segment, String(start), String(length));
+  async #computeDigest(range: Omit<WalFingerprint, 'digest'>): Promise<string> {
+    const { start, length } = getFingerprintRange(range);
+    const [line = ''] = await this.#runForLines(DIGEST, range.segment, String(start), String(length));
     return line.slice(0, 64);
   }
 
-  async #lines(script: string, ...args: string[]): Promise<string[]> {
+  async #runForLines(script: string, ...args: string[]): Promise<string[]> {
     return (await this.#run([script, ...args], OUTPUT_BYTES_MAX, text)).split('\n');
   }
 
@@ -128,27 +130,29 @@ export class Spool {
     read: (output: AsyncIterable<Buffer>) => Promise<Result>,
   ): Promise<Result> {
     const { deps, id: containerId, signal } = this.#sandbox;
-    const failure = (code: number, said: string): Error => failed(said || `exit code ${code}`);
+    const failure = (code: number, stderr: string): Error => createSpoolError(stderr || `exit code ${code}`);
     const exec = { containerId, command: ['sh', '-ec', script, 'sh', ...args], name: 'sh', failure };
-    const ms = limits.archive_spool_ms;
-    const late = (): Error => failed(`a command has not ended within ${formatMillis(ms)}`);
-    return inTime(deps.clock, { ms, late, signal }, (signal) => read(atMost(bytesMax, execute(deps, exec, signal))));
+    const timeout = limits.archive_spool_ms;
+    const createTimeoutError = (): Error => createSpoolError(`a command has not ended within ${formatMillis(timeout)}`);
+    return runWithTimeout(deps.clock, { ms: timeout, createTimeoutError, signal }, (signal) =>
+      read(limitBytes(bytesMax, streamExec(deps, exec, signal))),
+    );
   }
 }
 
-const failed = (why: string): Error =>
+const createSpoolError = (why: string): Error =>
   swarmError('ARCHIVE_FAILED', { why: `cannot work in the WAL receiver's volume: ${why}` });
 
-async function* atMost(bytesMax: number, source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
+async function* limitBytes(bytesMax: number, source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   let bytes = 0;
   for await (const data of source) {
     bytes += data.length;
-    if (bytes > bytesMax) throw failed('it has other files than segments');
+    if (bytes > bytesMax) throw createSpoolError('it has other files than segments');
     yield data;
   }
 }
 
-async function lengthWithoutPadding(source: AsyncIterable<Buffer>): Promise<number> {
+async function measureWithoutPadding(source: AsyncIterable<Buffer>): Promise<number> {
   let [offset, length] = [0, 0];
   for await (const data of source) {
     if (!data.equals(Buffer.alloc(data.length))) length = offset + data.findLastIndex((byte) => byte !== 0) + 1;

@@ -15,6 +15,9 @@ class Tool extends ToolContainer {
 test("restic's image comes by the puller that makes room on a full disk", async (t) => {
   const engine = new FakeEngine({ clock: new SimClock() });
   const puller = { pullImage: (image: string) => Promise.resolve(void engine.images.set(image, {})) };
-  await Tool.createWith({ nodeId: 'n1', engine, puller, random: new SeededRandom(1), used: new Set() }, t.signal);
+  await Tool.createWith(
+    { nodeId: 'n1', engine, puller, random: new SeededRandom(1), containersInUse: new Set() },
+    t.signal,
+  );
   assert.equal(engine.containers.length, 1);
 });

@@ -4,16 +4,16 @@
  * and exits, and the engine removes the container.
  */
 import type { Duplex } from 'node:stream';
-import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
-import { randomBase36 } from '../../lib/id.js';
+import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
+import { generateBase36 } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
-import { resolvesWithin, unlessAborted } from '../../lib/within.js';
+import { resolvesWithin, raceWithAbort } from '../../lib/timeout.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../model/volume/repository.js';
-import { engineError } from '../engine/docker-errors.js';
+import { toEngineError } from '../engine/docker-errors.js';
 import type { ContainerConfig } from '../engine/engine.js';
-import { executeToEnd, type Source } from '../exec/exec.js';
+import { runExec, type ByteSource } from '../exec/exec.js';
 import { BACKUP_LABEL, type BackupDeps } from './deps.js';
-import { runName } from './locks.js';
+import { formatRunName } from './locks.js';
 
 const WAIT_FOR_SWARMD = `
 stop() {
@@ -26,7 +26,7 @@ trap stop TERM
 read -r _
 stop`;
 
-export type ToolSettings = Pick<ContainerConfig, 'Hostname' | 'Env' | 'HostConfig'>;
+export type ToolContainerSettings = Pick<ContainerConfig, 'Hostname' | 'Env' | 'HostConfig'>;
 
 export abstract class ToolContainer {
   readonly deps: BackupDeps;
@@ -35,14 +35,14 @@ export abstract class ToolContainer {
   readonly name: string;
   readonly #image: string;
   #id = '';
-  #input: Duplex | undefined;
-  #removed: Promise<void> | undefined;
+  #stdin: Duplex | undefined;
+  #removal: Promise<void> | undefined;
 
   /** An `image` of "" selects the default restic image. */
   protected constructor(deps: BackupDeps, image: string, signal: AbortSignal) {
     this.deps = deps;
     this.signal = signal;
-    this.name = runName(deps.nodeId, randomBase36(deps.random, 10));
+    this.name = formatRunName(deps.nodeId, generateBase36(deps.random, 10));
     this.#image = image || DEFAULT_RESTIC_IMAGE;
   }
 
@@ -50,13 +50,13 @@ export abstract class ToolContainer {
     return this.#id;
   }
   get isRunning(): boolean {
-    return !this.#removed && this.#input?.readable === true;
+    return !this.#removal && this.#stdin?.readable === true;
   }
 
   /** Runs a short script, and returns the end of its output. Throws RESTIC_UNUSABLE. */
-  shell(script: string, input?: Source): Promise<string> {
-    const failure = (code: number, said: string): Error => this.unusable(said || `exit code ${code}`);
-    return executeToEnd(
+  runShell(script: string, input?: ByteSource): Promise<string> {
+    const failure = (code: number, stderr: string): Error => this.createUnusableError(stderr || `exit code ${code}`);
+    return runExec(
       this.deps,
       { containerId: this.#id, command: ['sh', '-c', script], name: 'sh', input, failure },
       this.signal,
@@ -65,29 +65,29 @@ export abstract class ToolContainer {
 
   /** Interrupts restic if it runs, and waits until the container is gone. Never fails, and can be called again. */
   remove(): Promise<void> {
-    this.#removed ??= this.#remove()
+    this.#removal ??= this.#remove()
       .catch((error: unknown) =>
-        this.deps.log.warn({ name: this.name, reason: messageOf(error) }, 'cannot remove a container of restic'),
+        this.deps.log.warn({ name: this.name, reason: getErrorMessage(error) }, 'cannot remove a container of restic'),
       )
-      .finally(() => this.deps.used.delete(this.name));
-    return this.#removed;
+      .finally(() => this.deps.containersInUse.delete(this.name));
+    return this.#removal;
   }
 
   /** Throws RESTIC_IMAGE. */
-  protected async create(settings: ToolSettings): Promise<void> {
-    const { engine, puller = engine, used } = this.deps;
-    const config = this.#config(settings);
+  protected async create(settings: ToolContainerSettings): Promise<void> {
+    const { engine, puller = engine, containersInUse: used } = this.deps;
+    const config = this.#buildConfig(settings);
     used.add(this.name);
     try {
       const created = await engine.createContainer(config).catch(async (error: unknown) => {
         if (!hasCode(error, 'IMAGE_NOT_FOUND')) throw error;
-        await unlessAborted(puller.pullImage(this.#image, ''), this.signal);
+        await raceWithAbort(puller.pullImage(this.#image, ''), this.signal);
         return engine.createContainer(config);
       });
       this.#id = created.id;
     } catch (cause) {
       if (!hasCode(cause, 'IMAGE_NOT_FOUND')) throw cause;
-      throw swarmError('RESTIC_IMAGE', { detail: messageOf(cause) }, { cause });
+      throw swarmError('RESTIC_IMAGE', { detail: getErrorMessage(cause) }, { cause });
     }
   }
 
@@ -96,21 +96,21 @@ export abstract class ToolContainer {
     this.signal.throwIfAborted();
     const query = { stream: true, stdin: true, stdout: true };
     const input = await client.upgrade(`/containers/${this.#id}/attach`, { query }).catch((error: unknown) => {
-      throw engineError(error, { addr: client.addr, action: 'attaching to the container of restic failed' });
+      throw toEngineError(error, { addr: client.addr, action: 'attaching to the container of restic failed' });
     });
     input.on('error', () => undefined).resume(); // the container's commands then fail too
     await engine.startContainer(this.#id).catch((error: unknown) => {
       input.destroy();
       throw error;
     });
-    this.#input = input;
+    this.#stdin = input;
   }
 
-  protected unusable(detail: string): Error {
+  protected createUnusableError(detail: string): Error {
     return swarmError('RESTIC_UNUSABLE', { image: this.#image, detail });
   }
 
-  #config({ HostConfig, ...settings }: ToolSettings): ContainerConfig {
+  #buildConfig({ HostConfig, ...settings }: ToolContainerSettings): ContainerConfig {
     return {
       name: this.name,
       Image: this.#image,
@@ -141,16 +141,16 @@ export abstract class ToolContainer {
   async #remove(): Promise<void> {
     const { client, engine, clock } = this.deps;
     if (this.#id === '') return;
-    if (!this.#input) return engine.removeContainer(this.#id);
-    const over = new AbortController();
-    const wait = { query: { condition: 'removed' }, signal: over.signal };
-    const gone = client.ask('POST', `/containers/${this.#id}/wait`, wait);
-    this.#input.end();
+    if (!this.#stdin) return engine.removeContainer(this.#id);
+    const waitController = new AbortController();
+    const waitOptions = { query: { condition: 'removed' }, signal: waitController.signal };
+    const removal = client.fetch('POST', `/containers/${this.#id}/wait`, waitOptions);
+    this.#stdin.end();
     try {
-      if (!(await resolvesWithin(clock, 2 * limits.restic_stop_ms, gone))) await engine.removeContainer(this.#id);
+      if (!(await resolvesWithin(clock, 2 * limits.restic_stop_ms, removal))) await engine.removeContainer(this.#id);
     } finally {
-      over.abort();
-      this.#input.destroy();
+      waitController.abort();
+      this.#stdin.destroy();
     }
   }
 }

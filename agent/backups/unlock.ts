@@ -5,29 +5,29 @@
 import { sleep } from '../../lib/clock.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { ResticContainer } from './container.js';
+import { ResticContainer } from './restic-container.js';
 import { BACKUP_LABEL } from './deps.js';
-import { planLocks, type Lock, type LockPlan } from './locks.js';
+import { planLocks, type ResticLock, type LockPlan } from './locks.js';
 import { Restic } from './restic.js';
 
-const ID = /^[\da-f]{64}$/;
+const LOCK_ID = /^[\da-f]{64}$/;
 /** How often locks are cleared before giving up on a repository that is still locked. */
-const REMOVALS_MAX = 3;
+const UNLOCK_ATTEMPTS_MAX = 3;
 
 /**
  * Runs `work`, and retries it after clearing a lock that blocked it. Throws REPOSITORY_LOCKED. Exclusive work does not
  * wait for a live run, since it is only cleanup that the next backup repeats.
  */
-export async function pastLocks<Result>(
+export async function withLockRecovery<Result>(
   restic: Restic,
   { exclusive }: { exclusive: boolean },
   work: () => Promise<Result>,
 ): Promise<Result> {
-  for (let removals = 0; ; removals++) {
+  for (let attempts = 0; ; attempts++) {
     try {
       return await work();
     } catch (error) {
-      if (!hasCode(error, 'REPOSITORY_LOCKED') || removals === REMOVALS_MAX) throw error;
+      if (!hasCode(error, 'REPOSITORY_LOCKED') || attempts === UNLOCK_ATTEMPTS_MAX) throw error;
     }
     await clearLocks(restic, { exclusive });
   }
@@ -35,23 +35,24 @@ export async function pastLocks<Result>(
 
 async function clearLocks(restic: Restic, { exclusive }: { exclusive: boolean }): Promise<void> {
   const { deps, signal } = restic.container;
-  const until = deps.clock.monotonic() + limits.restic_lock_dead_ms + limits.restic_lock_poll_ms;
+  const deadline = deps.clock.monotonic() + limits.restic_lock_dead_ms + limits.restic_lock_poll_ms;
   for (;;) {
-    const plan = await look(restic, exclusive);
+    const plan = await inspectLocks(restic, exclusive);
     if (plan.action === 'remove') {
       for (const run of plan.runs) await unlockAs(restic, run);
       return;
     }
-    if (plan.action === 'refuse' || exclusive || deps.clock.monotonic() > until) throw locked(restic, plan);
+    if (plan.action === 'refuse' || exclusive || deps.clock.monotonic() > deadline)
+      throw createLockedError(restic, plan);
     await sleep(deps.clock, limits.restic_lock_poll_ms, signal);
   }
 }
 
-async function look(restic: Restic, exclusive: boolean): Promise<LockPlan> {
+async function inspectLocks(restic: Restic, exclusive: boolean): Promise<LockPlan> {
   const { engine, nodeId, clock } = restic.container.deps;
-  const locks: Lock[] = [];
-  for (const id of (await restic.run(['list', 'locks', '--no-lock'])).lines.filter((line) => ID.test(line))) {
-    const lock = await restic.json<Lock>(['cat', 'lock', id, '--no-lock']).catch((error: unknown) => {
+  const locks: ResticLock[] = [];
+  for (const id of (await restic.run(['list', 'locks', '--no-lock'])).lines.filter((line) => LOCK_ID.test(line))) {
+    const lock = await restic.runJson<ResticLock>(['cat', 'lock', id, '--no-lock']).catch((error: unknown) => {
       if (!hasCode(error, 'RESTIC_FAILED')) throw error; // otherwise the lock was just released
     });
     if (lock) locks.push(lock);
@@ -75,12 +76,12 @@ async function look(restic: Restic, exclusive: boolean): Promise<LockPlan> {
 function unlockAs({ container: { deps, target, signal }, folder }: Restic, hostname: string): Promise<void> {
   return ResticContainer.use(deps, { target, signal, hostname }, async (container) => {
     const restic = new Restic(container, folder);
-    await restic.run(['unlock'], { accepts: () => true });
+    await restic.run(['unlock'], { isAcceptable: () => true });
     await restic.run(['unlock']);
   });
 }
 
-function locked({ address }: Restic, { action, lock }: Exclude<LockPlan, { action: 'remove' }>): SwarmError {
+function createLockedError({ address }: Restic, { action, lock }: Exclude<LockPlan, { action: 'remove' }>): SwarmError {
   const since = `last renewed at ${lock.time.replace(/\.\d+/, '')}`;
   if (action === 'wait') {
     const advice = 'If that run is dead, a later backup removes its lock';

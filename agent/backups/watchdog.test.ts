@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimClock } from '../../lib/clock.js';
-import { Watchdog } from './watchdog.js';
+import { StallWatchdog } from './watchdog.js';
 
 const [MINUTE, HOUR] = [60_000, 3600_000];
 
@@ -9,7 +9,12 @@ function watched(bytesAt: (ms: number) => number) {
   const clock = new SimClock(0);
   const stalls: number[] = [];
   const bytesRead = (): Promise<number> => Promise.resolve(bytesAt(clock.now()));
-  const watchdog = new Watchdog({ clock, patience: 2 * MINUTE, bytesRead, onStall: () => stalls.push(clock.now()) });
+  const watchdog = new StallWatchdog({
+    clock,
+    stallTimeout: 2 * MINUTE,
+    bytesRead,
+    onStall: () => stalls.push(clock.now()),
+  });
   return { clock, watchdog, stalls };
 }
 
@@ -28,9 +33,9 @@ test('one that reads data may print nothing for hours', async () => {
 test('news and waits for a dump put the end off', async () => {
   const { clock, watchdog, stalls } = watched(() => 0);
   await clock.advance(1.5 * MINUTE);
-  watchdog.hear();
+  watchdog.recordProgress();
   await clock.advance(1.5 * MINUTE);
-  const resume = watchdog.excuse();
+  const resume = watchdog.pause();
   await clock.advance(HOUR);
   resume();
   await clock.advance(HOUR);

@@ -3,11 +3,11 @@ import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 
 /** The number of consecutive checks without progress after which a command counts as stalled. */
-const LOOKS = 4;
+const IDLE_CHECKS_MAX = 4;
 
-export interface WatchdogOptions {
+export interface StallWatchdogOptions {
   clock: Clock;
-  patience: Millis;
+  stallTimeout: Millis;
   /**
    * Returns how many bytes the command has read from files and from the network. That shows progress where restic
    * prints none: while it uploads its last files, verifies or checks.
@@ -16,32 +16,32 @@ export interface WatchdogOptions {
   onStall: () => void;
 }
 
-export class Watchdog {
-  readonly #options: WatchdogOptions;
-  #hasNews = false;
-  #waits = 0;
+export class StallWatchdog {
+  readonly #options: StallWatchdogOptions;
+  #hasProgress = false;
+  #pauseCount = 0;
   #bytesRead: number | undefined;
-  #idleLooks = 0;
+  #idleChecks = 0;
   #cancel: Cancel | undefined;
 
-  constructor(options: WatchdogOptions) {
+  constructor(options: StallWatchdogOptions) {
     this.#options = options;
-    this.#lookLater();
+    this.#scheduleCheck();
   }
 
   /** Call this at each sign of progress. */
-  hear(): void {
-    this.#hasNews = true;
+  recordProgress(): void {
+    this.#hasProgress = true;
   }
   /**
    * Call this when the command starts to wait for something other than the backup target. Call the returned function
    * when the wait is over.
    */
-  excuse(): Cancel {
-    this.#waits++;
+  pause(): Cancel {
+    this.#pauseCount++;
     return () => {
-      this.#waits--;
-      this.hear();
+      this.#pauseCount--;
+      this.recordProgress();
     };
   }
   stop(): void {
@@ -49,26 +49,26 @@ export class Watchdog {
     this.#cancel = undefined;
   }
 
-  #lookLater(): void {
-    const { clock, patience } = this.#options;
-    this.#cancel = clock.after(patience / LOOKS, () => void this.#look());
+  #scheduleCheck(): void {
+    const { clock, stallTimeout } = this.#options;
+    this.#cancel = clock.after(stallTimeout / IDLE_CHECKS_MAX, () => void this.#check());
   }
 
-  async #look(): Promise<void> {
-    const isBusy = this.#hasNews || this.#waits > 0;
-    this.#hasNews = false;
+  async #check(): Promise<void> {
+    const isBusy = this.#hasProgress || this.#pauseCount > 0;
+    this.#hasProgress = false;
     if (isBusy) this.#bytesRead = undefined;
-    this.#idleLooks = isBusy || (await this.#hasRead()) ? 0 : this.#idleLooks + 1;
+    this.#idleChecks = isBusy || (await this.#hasReadData()) ? 0 : this.#idleChecks + 1;
     if (!this.#cancel) return;
-    if (this.#idleLooks < LOOKS) this.#lookLater();
+    if (this.#idleChecks < IDLE_CHECKS_MAX) this.#scheduleCheck();
     else this.#options.onStall();
   }
 
-  async #hasRead(): Promise<boolean> {
-    const before = this.#bytesRead;
-    const now = await this.#options.bytesRead().catch(() => NaN);
-    this.#bytesRead = now;
+  async #hasReadData(): Promise<boolean> {
+    const previous = this.#bytesRead;
+    const current = await this.#options.bytesRead().catch(() => NaN);
+    this.#bytesRead = current;
     // If the system does not report the bytes read, assume progress. Then only the timeout of the whole backup applies.
-    return Number.isNaN(now) || (before !== undefined && now - before >= limits.restic_idle_bytes);
+    return Number.isNaN(current) || (previous !== undefined && current - previous >= limits.restic_idle_bytes);
   }
 }

@@ -6,7 +6,7 @@
  */
 import { chmod, chown, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { Mutex } from '../../lib/mutex.js';
 import type { FileMount } from '../engine/config/mounts.js';
@@ -14,7 +14,7 @@ import type { TaskFile } from './task-files.js';
 import { systemTmpfs, type Tmpfs } from './tmpfs.js';
 
 /** The methods that the agent uses. */
-export type TaskFiles = Pick<TaskFolder, 'sweep' | 'has' | 'write' | 'release' | 'remove'>;
+export type TaskFileStore = Pick<TaskFolder, 'sweep' | 'has' | 'write' | 'release' | 'remove'>;
 
 export class TaskFolder {
   readonly #path: string;
@@ -22,7 +22,7 @@ export class TaskFolder {
   /** The total size of each task's files in bytes, by task id. */
   readonly #sizes = new Map<string, number>();
   /** Serializes the tmpfs checks: two concurrent checks could both mount a tmpfs. */
-  readonly #ensuring = new Mutex();
+  readonly #tmpfsCheck = new Mutex();
 
   constructor(options: { path: string; tmpfs?: Tmpfs }) {
     this.#path = options.path;
@@ -31,9 +31,9 @@ export class TaskFolder {
 
   /** Removes the files of all tasks except `taskIds`, whose containers may still use their files. */
   sweep(taskIds: ReadonlySet<string>): Promise<void> {
-    return explained(async () => {
-      for (const name of await namesIn(this.#path)) {
-        if (taskIds.has(name)) this.#sizes.set(name, await sizeOf(join(this.#path, name)));
+    return withSecretsError(async () => {
+      for (const name of await listNames(this.#path)) {
+        if (taskIds.has(name)) this.#sizes.set(name, await computeFolderSize(join(this.#path, name)));
         else await this.#remove(name);
       }
     });
@@ -41,16 +41,16 @@ export class TaskFolder {
 
   /** Whether the task's files exist. They are written before its container is created, so either all or none exist. */
   has(taskId: string): Promise<boolean> {
-    return explained(async () => (await namesIn(join(this.#path, taskId))).length > 0);
+    return withSecretsError(async () => (await listNames(join(this.#path, taskId))).length > 0);
   }
 
   /** Writes the files, and returns their paths on this host. Idempotent. */
   write(taskId: string, files: readonly TaskFile[]): Promise<FileMount[]> {
-    return explained(async () => {
-      this.#account(taskId, files);
+    return withSecretsError(async () => {
+      this.#reserveSpace(taskId, files);
       try {
         await this.#ensureTmpfs();
-        for (const file of files) await writeOne(join(this.#path, taskId, file.path), file);
+        for (const file of files) await writeTaskFile(join(this.#path, taskId, file.path), file);
       } catch (error) {
         await this.#remove(taskId);
         throw error;
@@ -61,29 +61,29 @@ export class TaskFolder {
 
   /** Removes the files of a terminated task. */
   release(taskId: string): Promise<void> {
-    return explained(() => this.#remove(taskId));
+    return withSecretsError(() => this.#remove(taskId));
   }
 
   /** Removes everything when the host leaves its cluster. */
   remove(): Promise<void> {
-    return explained(async () => {
+    return withSecretsError(async () => {
       if (!(await exists(this.#path))) return;
-      for (const name of await namesIn(this.#path)) await this.#remove(name);
+      for (const name of await listNames(this.#path)) await this.#remove(name);
       await this.#tmpfs.remove(this.#path);
     });
   }
 
-  #account(taskId: string, files: readonly TaskFile[]): void {
+  #reserveSpace(taskId: string, files: readonly TaskFile[]): void {
     const size = files.reduce((sum, { data }) => sum + data.length, 0);
-    const others = [...this.#sizes].reduce((sum, [id, bytes]) => (id === taskId ? sum : sum + bytes), 0);
+    const otherTasksBytes = [...this.#sizes].reduce((sum, [id, bytes]) => (id === taskId ? sum : sum + bytes), 0);
     const limit = limits.task_files_bytes_max;
-    if (size + others > limit) {
+    if (size + otherTasksBytes > limit) {
       throw swarmError('SECRETS_UNAVAILABLE', { detail: `its tasks have more than the limit of ${limit} bytes` });
     }
     this.#sizes.set(taskId, size);
   }
   #ensureTmpfs(): Promise<void> {
-    return this.#ensuring.run(async () => {
+    return this.#tmpfsCheck.run(async () => {
       await mkdir(this.#path, { recursive: true, mode: 0o700 });
       // Twice the limit, because each file occupies whole pages.
       await this.#tmpfs.ensure(this.#path, 2 * limits.task_files_bytes_max);
@@ -95,14 +95,14 @@ export class TaskFolder {
   }
 }
 
-async function writeOne(path: string, { data, uid, gid, mode }: TaskFile): Promise<void> {
+async function writeTaskFile(path: string, { data, uid, gid, mode }: TaskFile): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await writeFile(path, data, { mode: 0o600 });
   await chown(path, uid, gid);
   await chmod(path, mode); // after chown, which removes the set-user-id bit
 }
 
-async function namesIn(folder: string): Promise<string[]> {
+async function listNames(folder: string): Promise<string[]> {
   return (await exists(folder)) ? readdir(folder) : [];
 }
 async function exists(path: string): Promise<boolean> {
@@ -114,20 +114,20 @@ async function exists(path: string): Promise<boolean> {
     throw error;
   }
 }
-async function sizeOf(folder: string): Promise<number> {
+async function computeFolderSize(folder: string): Promise<number> {
   let size = 0;
   for (const entry of await readdir(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
-    size += entry.isDirectory() ? await sizeOf(path) : (await stat(path)).size;
+    size += entry.isDirectory() ? await computeFolderSize(path) : (await stat(path)).size;
   }
   return size;
 }
 
-async function explained<T>(work: () => Promise<T>): Promise<T> {
+async function withSecretsError<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
     if (error instanceof SwarmError) throw error;
-    throw swarmError('SECRETS_UNAVAILABLE', { detail: messageOf(error) }, { cause: error });
+    throw swarmError('SECRETS_UNAVAILABLE', { detail: getErrorMessage(error) }, { cause: error });
   }
 }

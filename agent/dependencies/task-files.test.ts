@@ -4,7 +4,7 @@ import { hasCode } from '../../lib/errors.js';
 import { makeConfig, makeSecret, makeTask } from '../../proto/objects.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { TemplateContext } from '../../model/template/template.js';
-import { taskFiles } from './task-files.js';
+import { buildTaskFiles } from './task-files.js';
 
 const context: TemplateContext = {
   Service: { ID: 's1', Name: 'web', Labels: {} },
@@ -33,7 +33,7 @@ const known = {
   config: (id: string) => configs.find((config) => config.id === id),
 };
 const files = (container_spec: ContainerSpecInput, root?: { uid: number; gid: number }) =>
-  taskFiles(makeTask({ spec: { container_spec } }).spec.container_spec, known, context, root);
+  buildTaskFiles(makeTask({ spec: { container_spec } }).spec.container_spec, known, context, root);
 const secret = (secret_id: string, name: string) => ({
   secret_id,
   secret_name: secret_id,

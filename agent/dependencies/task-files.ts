@@ -5,9 +5,9 @@
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { expandPayload, type PayloadFunctions, type TemplateContext } from '../../model/template/template.js';
-import { fillPlaceholders, placeholdersIn, variablesOfPayload } from '../../model/variables/placeholders.js';
+import { fillPlaceholders, listPlaceholderNames, listPayloadVariables } from '../../model/variables/placeholders.js';
 import type { Config, ContainerSpec, FileTarget, Secret } from '../../proto/types.js';
-import { variableValuesOf, type VariableValues } from './variables.js';
+import { resolveVariableValues, type VariableValues } from './variables.js';
 
 export interface TaskFile {
   /** Path below the task's folder, such as "secrets/0". `target` is not used here, since it is no valid file name. */
@@ -25,13 +25,13 @@ const SECRETS_FOLDER = '/run/secrets';
 const CONFIGS_FOLDER = '/';
 
 /** Owner of a file on this host. */
-interface Owner {
+interface FileOwner {
   uid: number;
   gid: number;
 }
-const HOST_ROOT: Owner = { uid: 0, gid: 0 };
+const HOST_ROOT: FileOwner = { uid: 0, gid: 0 };
 
-interface Known {
+interface DependencyLookup {
   secret: (id: string) => Secret | undefined;
   config: (id: string) => Config | undefined;
 }
@@ -40,42 +40,42 @@ interface Known {
  * `containerRoot` is the user on this host that is root in the engine's containers. The ids of other users are relative
  * to it. Throws DEPENDENCY_MISSING and INVALID_TEMPLATE. Neither error reveals the content of a file.
  */
-export function taskFiles(
+export function buildTaskFiles(
   spec: ContainerSpec,
-  known: Known,
+  dependencies: DependencyLookup,
   context: TemplateContext,
   containerRoot = HOST_ROOT,
 ): TaskFile[] {
   const root = spec.userns_mode === 'host' ? HOST_ROOT : containerRoot;
-  const values = variableValuesOf(spec, known);
-  const functions = payloadFunctions(spec, known, values);
-  const content = (payload: (Secret | Config)['spec'], what: string): Buffer => {
+  const values = resolveVariableValues(spec, dependencies);
+  const functions = createPayloadFunctions(spec, dependencies, values);
+  const renderContent = (payload: (Secret | Config)['spec'], description: string): Buffer => {
     const { data, templating } = payload;
-    if (!templating && variablesOfPayload(payload).length === 0) return data;
-    const text = templating ? expandPayload(data.toString(), context, functions, what) : data.toString();
+    if (!templating && listPayloadVariables(payload).length === 0) return data;
+    const text = templating ? expandPayload(data.toString(), context, functions, description) : data.toString();
     return Buffer.from(fillPlaceholders(text, (name) => values.get(name)));
   };
   const secrets = spec.secrets.flatMap(({ file, secret_id, secret_name }, index) => {
     if (!file) return [];
-    const what = `secret ${secret_name}`;
-    const secret = found(known.secret(secret_id), what);
-    return [placed(file, `secrets/${index}`, SECRETS_FOLDER, content(secret.spec, what))];
+    const description = `secret ${secret_name}`;
+    const secret = requireDependency(dependencies.secret(secret_id), description);
+    return [toTaskFile(file, `secrets/${index}`, SECRETS_FOLDER, renderContent(secret.spec, description))];
   });
   const configs = spec.configs.flatMap(({ file, config_id, config_name }, index) => {
     if (!file) return [];
-    const what = `config ${config_name}`;
-    const config = found(known.config(config_id), what);
-    return [placed(file, `configs/${index}`, CONFIGS_FOLDER, content(config.spec, what))];
+    const description = `config ${config_name}`;
+    const config = requireDependency(dependencies.config(config_id), description);
+    return [toTaskFile(file, `configs/${index}`, CONFIGS_FOLDER, renderContent(config.spec, description))];
   });
-  return [...secrets, ...configs].map((one) => ({ ...one, uid: root.uid + one.uid, gid: root.gid + one.gid }));
+  return [...secrets, ...configs].map((file) => ({ ...file, uid: root.uid + file.uid, gid: root.gid + file.gid }));
 }
 
 /** Whether the task has secrets or configs. */
-export function needsFiles(spec: ContainerSpec): boolean {
+export function needsTaskFiles(spec: ContainerSpec): boolean {
   return spec.secrets.length > 0 || spec.configs.length > 0;
 }
 
-function placed(file: FileTarget, path: string, folder: string, data: Buffer): TaskFile {
+function toTaskFile(file: FileTarget, path: string, folder: string, data: Buffer): TaskFile {
   const target = posix.resolve(folder, file.name);
   return { path, target, uid: Number(file.uid), gid: Number(file.gid), mode: file.mode & 0o7777, data };
 }
@@ -84,12 +84,16 @@ function placed(file: FileTarget, path: string, folder: string, data: Buffer): T
  * Returns the functions that templates in secrets and configs can call. As in Docker, they refer to other secrets and
  * configs of the task by their file names, and return the stored data without expanding its templates.
  */
-function payloadFunctions(spec: ContainerSpec, known: Known, values: VariableValues): PayloadFunctions {
+function createPayloadFunctions(
+  spec: ContainerSpec,
+  dependencies: DependencyLookup,
+  values: VariableValues,
+): PayloadFunctions {
   // Placeholders are filled in again in the template's result. So a value that itself looks like a placeholder is left
   // for that later pass, or it would be substituted twice.
   const fill = (text: string): string =>
     fillPlaceholders(text, (name) =>
-      placeholdersIn(values.get(name) ?? '').length > 0 ? undefined : values.get(name),
+      listPlaceholderNames(values.get(name) ?? '').length > 0 ? undefined : values.get(name),
     );
   const read = (payload: Secret | Config | undefined): string | undefined =>
     payload && fill(payload.spec.data.toString());
@@ -97,16 +101,16 @@ function payloadFunctions(spec: ContainerSpec, known: Known, values: VariableVal
     env: (name) => fill(spec.env.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1) ?? ''),
     secret: (target) => {
       const reference = spec.secrets.find(({ file }) => file?.name === target);
-      return reference && read(known.secret(reference.secret_id));
+      return reference && read(dependencies.secret(reference.secret_id));
     },
     config: (target) => {
       const reference = spec.configs.find(({ file }) => file?.name === target);
-      return reference && read(known.config(reference.config_id));
+      return reference && read(dependencies.config(reference.config_id));
     },
   };
 }
 
-function found<T>(dependency: T | undefined, what: string): T {
-  if (dependency === undefined) throw swarmError('DEPENDENCY_MISSING', { what });
+function requireDependency<T>(dependency: T | undefined, description: string): T {
+  if (dependency === undefined) throw swarmError('DEPENDENCY_MISSING', { what: description });
   return dependency;
 }

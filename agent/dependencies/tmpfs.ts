@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { rmdir, stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 
 const run = promisify(execFile);
 /** statfs(2): TMPFS_MAGIC. */
@@ -25,7 +25,7 @@ export const systemTmpfs: Tmpfs = {
     try {
       await run('mount', ['-t', 'tmpfs', '-o', `size=${bytes},mode=0700,nosuid,nodev`, 'swarm-tasks', folder]);
     } catch (error) {
-      const detail = `cannot mount a tmpfs on ${folder}: ${messageOf(error)}`;
+      const detail = `cannot mount a tmpfs on ${folder}: ${getErrorMessage(error)}`;
       throw swarmError('SECRETS_UNAVAILABLE', { detail }, { cause: error });
     }
   },

@@ -4,7 +4,7 @@
  */
 import { swarmError } from '../../lib/errors.js';
 import { PLAIN_VARIABLE_LABEL, SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';
-import { commandWordsOf, fillPlaceholders } from '../../model/variables/placeholders.js';
+import { listCommandWords, fillPlaceholders } from '../../model/variables/placeholders.js';
 import { redactValues, type TextRedactor } from '../../model/variables/redact.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import type { DependencyStore } from './store.js';
@@ -12,10 +12,13 @@ import type { DependencyStore } from './store.js';
 export type VariableValues = ReadonlyMap<string, string>;
 
 /** Throws DEPENDENCY_MISSING. */
-export function variableValuesOf({ variables }: ContainerSpec, known: Pick<DependencyStore, 'secret'>): VariableValues {
+export function resolveVariableValues(
+  { variables }: ContainerSpec,
+  store: Pick<DependencyStore, 'secret'>,
+): VariableValues {
   return new Map(
     variables.map(({ name, secret_id }) => {
-      const secret = known.secret(secret_id);
+      const secret = store.secret(secret_id);
       if (!secret) throw swarmError('DEPENDENCY_MISSING', { what: `variable ${name}` });
       return [name, secret.spec.data.toString()];
     }),
@@ -30,13 +33,13 @@ export function withVariableValues(spec: ContainerSpec, values: VariableValues):
   if (values.size === 0) return spec;
   const { labels, env, command, args, healthcheck } = spec;
   const fill = (text: string): string => fillPlaceholders(text, (name) => values.get(name));
-  const hasValue = (text: string): boolean => fill(text) !== text;
+  const containsVariable = (text: string): boolean => fill(text) !== text;
   return {
     ...spec,
     labels: {
       ...labels,
-      [SEALED_ENV_LABEL]: JSON.stringify(env.filter(hasValue).map((entry) => entry.split('=', 1)[0])),
-      ...(commandWordsOf(spec).some(hasValue) && { [SEALED_COMMAND_LABEL]: 'true' }),
+      [SEALED_ENV_LABEL]: JSON.stringify(env.filter(containsVariable).map((entry) => entry.split('=', 1)[0])),
+      ...(listCommandWords(spec).some(containsVariable) && { [SEALED_COMMAND_LABEL]: 'true' }),
     },
     env: env.map(fill),
     command: command.map(fill),
@@ -52,22 +55,24 @@ const WITHHELD = '(hidden, since it may quote a stored variable that the node do
  * not keep them. The node lacks the values between a restart and its first session, and after the task has terminated.
  * Then the whole text is withheld.
  */
-export function createRedactor(spec: ContainerSpec, known: Pick<DependencyStore, 'secret'>): TextRedactor {
+export function createRedactor(spec: ContainerSpec, store: Pick<DependencyStore, 'secret'>): TextRedactor {
   const { variables, env, command, args, healthcheck } = spec;
   return (text) => {
     if (variables.length === 0 || text.trim() === '') return text;
-    if (variables.some(({ secret_id }) => !known.secret(secret_id))) return WITHHELD;
-    const plain = variables.filter(({ secret_id }) => known.secret(secret_id)?.spec.labels[PLAIN_VARIABLE_LABEL]);
+    if (variables.some(({ secret_id }) => !store.secret(secret_id))) return WITHHELD;
+    const plainVariables = variables.filter(
+      ({ secret_id }) => store.secret(secret_id)?.spec.labels[PLAIN_VARIABLE_LABEL],
+    );
     return redactValues(text, {
-      values: variableValuesOf(spec, known),
-      plainNames: new Set(plain.map(({ name }) => name)),
+      values: resolveVariableValues(spec, store),
+      plainNames: new Set(plainVariables.map(({ name }) => name)),
       templates: [...env, [...command, ...args].join(' '), healthcheck?.test.slice(1).join(' ') ?? ''],
     });
   };
 }
 
 /** Returns the labels that mark sealed values, for use on another container with the same environment. */
-export const sealingLabelsOf = (labels: Record<string, string>): Record<string, string> =>
+export const pickSealingLabels = (labels: Record<string, string>): Record<string, string> =>
   Object.fromEntries(
     Object.entries(labels).filter(([key]) => key === SEALED_ENV_LABEL || key === SEALED_COMMAND_LABEL),
   );

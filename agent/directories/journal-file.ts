@@ -1,10 +1,10 @@
 /** Stores the write journal, which records which services have written to which directories on this node, as a file. */
 import { access, constants, open, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { fileError, isMissingFile } from '../../lib/files.js';
+import { toFileError, isMissingFile } from '../../lib/files.js';
 import type { JournalStorage } from './write-journal.js';
 
-const FILE = 'swarm-writes.json';
+const JOURNAL_FILE_NAME = 'swarm-writes.json';
 
 /**
  * Keeps the journal in the engine's data folder, so that it lasts as long as the volumes, even if the node's state is
@@ -12,15 +12,15 @@ const FILE = 'swarm-writes.json';
  */
 export function createJournalFile(engineFolder: string, stateDir: string): JournalStorage {
   const findPath = async (): Promise<string> => {
-    const [isWritable] = await Promise.allSettled([access(engineFolder, constants.W_OK)]);
-    return join(isWritable.status === 'fulfilled' ? engineFolder : stateDir, FILE);
+    const [accessResult] = await Promise.allSettled([access(engineFolder, constants.W_OK)]);
+    return join(accessResult.status === 'fulfilled' ? engineFolder : stateDir, JOURNAL_FILE_NAME);
   };
   return {
     read: async () => {
       const path = await findPath();
       return readFile(path, 'utf8').catch((error: unknown) => {
         if (isMissingFile(error)) return undefined;
-        throw fileError('FILE_UNREADABLE', path, error);
+        throw toFileError('FILE_UNREADABLE', path, error);
       });
     },
     write: async (text) => {
@@ -31,7 +31,7 @@ export function createJournalFile(engineFolder: string, stateDir: string): Journ
         const folder = await open(dirname(path));
         await folder.sync().finally(() => folder.close());
       } catch (error) {
-        throw fileError('FILE_UNWRITABLE', path, error);
+        throw toFileError('FILE_UNWRITABLE', path, error);
       }
     },
   };

@@ -6,10 +6,10 @@
 import { swarmError } from '../../lib/errors.js';
 import { formatDirectory } from '../../model/directories/directory.js';
 import { describeOlderData, findOlderData } from '../../model/directories/older-data.js';
-import { describeWorkload, findOverlaps, hasServerData, type Workload } from '../../model/directories/sharing.js';
+import { toWorkload, findMountOverlaps, hasServerData, type Workload } from '../../model/directories/sharing.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Task, WriteRecord } from '../../proto/types.js';
-import type { Engine, RunningContainer } from '../engine/engine.js';
+import type { Engine, RunningContainerInfo } from '../engine/engine.js';
 
 /**
  * Throws DIRECTORY_IN_USE while a server that the managers do not know uses the task's data directory: a Docker Compose
@@ -19,12 +19,12 @@ import type { Engine, RunningContainer } from '../engine/engine.js';
 export async function checkNoForeignServer(
   task: Task,
   engine: Pick<Engine, 'listRunningContainers'>,
-  isTask: (containerId: string) => boolean,
+  isTaskContainer: (containerId: string) => boolean,
 ): Promise<void> {
-  const own = describeWorkload(task);
-  if (!hasServerData(own) || own.server?.kind.mayBeCache) return;
-  for (const container of await engine.listRunningContainers((id) => !isTask(id))) {
-    const overlap = findOverlaps(own, describeContainer(container)).find(
+  const workload = toWorkload(task);
+  if (!hasServerData(workload) || workload.server?.kind.mayBeCache) return;
+  for (const container of await engine.listRunningContainers((id) => !isTaskContainer(id))) {
+    const overlap = findMountOverlaps(workload, describeContainer(container)).find(
       ({ verdict }) => verdict === 'server' || verdict === 'copy',
     );
     if (overlap)
@@ -35,10 +35,8 @@ export async function checkNoForeignServer(
   }
 }
 
-function describeContainer({ name, image, words, env, mounts }: RunningContainer): Workload {
-  return describeWorkload(
-    makeTask({ service_name: name, spec: { container_spec: { image, args: words, env, mounts } } }),
-  );
+function describeContainer({ name, image, command: words, env, mounts }: RunningContainerInfo): Workload {
+  return toWorkload(makeTask({ service_name: name, spec: { container_spec: { image, args: words, env, mounts } } }));
 }
 
 /**
@@ -47,10 +45,10 @@ function describeContainer({ name, image, words, env, mounts }: RunningContainer
  */
 export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]): void {
   if (task.run) return;
-  const own = records.filter(({ service }) => service === task.service_name);
-  const found = findOlderData(
+  const serviceRecords = records.filter(({ service }) => service === task.service_name);
+  const olderData = findOlderData(
     task,
-    own.map((record) => ({ ...record, node: '' })),
+    serviceRecords.map((record) => ({ ...record, node: '' })),
   ).find(({ isData, newer }) => isData && newer.epoch > task.data_epoch);
-  if (found) throw swarmError('OLDER_DATA', { changes: describeOlderData(found) });
+  if (olderData) throw swarmError('OLDER_DATA', { changes: describeOlderData(olderData) });
 }

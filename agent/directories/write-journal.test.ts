@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { rfc3339, SimClock } from '../../lib/clock.js';
+import { formatRfc3339, SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
@@ -34,7 +34,7 @@ function setUp(t: TestContext) {
   return { host, open };
 }
 const note = (journal: WriteJournal, task: ReturnType<typeof taskOn>, ...states: boolean[]): void =>
-  states.forEach((isRunning) => journal.noteTask(task, task.status, isRunning));
+  states.forEach((isRunning) => journal.recordTask(task, task.status, isRunning));
 const list = ({ records }: WriteJournal): string[] => records.map((one) => `${one.volume || one.path} ${one.in_use}`);
 
 test('write journal: the next daemon refuses a task that was assigned before a switch, until its volume is gone', async (t) => {
@@ -46,7 +46,7 @@ test('write journal: the next daemon refuses a task that was assigned before a s
   assert.deepEqual(list(first), ['data true', '/srv/db false']);
   await host.clock.advance(1000);
   await first.close();
-  const closedAt = rfc3339(host.clock.now());
+  const closedAt = formatRfc3339(host.clock.now());
   await host.clock.advance(1000);
 
   const next = await open();

@@ -6,12 +6,12 @@
  *
  * Never: keeps a task from running because the journal's disk fails, or touches a directory.
  */
-import { parseTime, rfc3339, type Cancel, type Clock } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { parseTime, formatRfc3339, type Cancel, type Clock } from '../../lib/clock.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
-import { compareByTime, listWrites } from '../../model/directories/older-data.js';
+import { compareByTime, buildWriteRecords } from '../../model/directories/older-data.js';
 import type { Task, TaskStatus, WriteRecord } from '../../proto/types.js';
 
 export interface JournalStorage {
@@ -21,7 +21,7 @@ export interface JournalStorage {
   write(text: string): Promise<void>;
 }
 
-export interface JournalOptions {
+export interface WriteJournalOptions {
   /** Whether the engine has the volume. */
   hasVolume: (name: string) => Promise<boolean>;
   /** Called when the managers need the records again. */
@@ -39,17 +39,17 @@ const formatKey = ({
   JSON.stringify([service, target, volume, path]);
 
 export class WriteJournal {
-  readonly #options: JournalOptions;
+  readonly #options: WriteJournalOptions;
   readonly #records = new Map<string, WriteRecord>();
   /** The keys of the records that each running task uses. */
-  readonly #running = new Map<string, readonly string[]>();
-  readonly #saving = new Mutex();
+  readonly #keysByRunningTask = new Map<string, readonly string[]>();
+  readonly #saveMutex = new Mutex();
   #storage: JournalStorage | undefined;
   #isDirty = false;
   #isClosed = false;
   #cancelPrune: Cancel | undefined;
 
-  constructor(options: JournalOptions) {
+  constructor(options: WriteJournalOptions) {
     this.#options = options;
   }
 
@@ -70,30 +70,30 @@ export class WriteJournal {
   }
 
   /** Updates the records for a task. `isRunning` means that its container is running and ready. Idempotent. */
-  noteTask(task: Task, status: TaskStatus, isRunning: boolean): void {
+  recordTask(task: Task, status: TaskStatus, isRunning: boolean): void {
     if (task.run || task.spec.container_spec.mounts.length === 0 || this.#isClosed) return;
-    const before = this.#running.get(task.id) ?? [];
-    const writes = isRunning ? listWrites(task, status.written_volumes) : [];
-    if (writes.length === before.length) return;
+    const previousKeys = this.#keysByRunningTask.get(task.id) ?? [];
+    const writes = isRunning ? buildWriteRecords(task, status.written_volumes) : [];
+    if (writes.length === previousKeys.length) return;
     const keys = writes.map(formatKey);
-    if (keys.length > 0) this.#running.set(task.id, keys);
-    else this.#running.delete(task.id);
+    if (keys.length > 0) this.#keysByRunningTask.set(task.id, keys);
+    else this.#keysByRunningTask.delete(task.id);
 
     const isJob = task.job_iteration !== null;
-    const last_write = rfc3339(this.#options.clock.now());
-    const isNews = writes.some((write) => (this.#records.get(formatKey(write))?.epoch ?? -1) < task.data_epoch);
+    const last_write = formatRfc3339(this.#options.clock.now());
+    const hasNewEpoch = writes.some((write) => (this.#records.get(formatKey(write))?.epoch ?? -1) < task.data_epoch);
     for (const write of writes) {
       const epoch = Math.max(task.data_epoch, this.#records.get(formatKey(write))?.epoch ?? 0);
       this.#records.set(formatKey(write), { ...write, epoch, last_write, in_use: !isJob });
     }
-    const used = new Set([...this.#running.values()].flat());
-    for (const key of before.filter((one) => !used.has(one))) {
+    const keysInUse = new Set([...this.#keysByRunningTask.values()].flat());
+    for (const key of previousKeys.filter((previous) => !keysInUse.has(previous))) {
       const record = this.#records.get(key);
       if (record) this.#records.set(key, { ...record, last_write, in_use: false });
     }
     // Skip repeated writes of jobs: a job may have thousands of short tasks, and each change of the description is a
     // raft commit.
-    if (isNews || !isJob) this.#publish();
+    if (hasNewEpoch || !isJob) this.#publish();
   }
 
   /** Drops the records of volumes that no longer exist, since there is no data left to protect. Never rejects. */
@@ -107,7 +107,7 @@ export class WriteJournal {
         this.#publish();
       }
     } catch (error) {
-      log.debug({ err: messageOf(error) }, 'cannot check which volumes still exist');
+      log.debug({ err: getErrorMessage(error) }, 'cannot check which volumes still exist');
     }
     this.#schedulePrune();
   }
@@ -116,7 +116,7 @@ export class WriteJournal {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#cancelPrune?.();
-    this.#isDirty ||= this.#running.size > 0;
+    this.#isDirty ||= this.#keysByRunningTask.size > 0;
     await this.#save();
   }
 
@@ -145,24 +145,24 @@ export class WriteJournal {
       for (const record of text === undefined ? [] : parseJournal(text)) {
         // A record that is still in use means that the previous daemon was killed, so the task may have written until
         // now.
-        const last_write = record.in_use ? rfc3339(clock.now()) : record.last_write;
+        const last_write = record.in_use ? formatRfc3339(clock.now()) : record.last_write;
         this.#records.set(formatKey(record), { ...record, last_write, in_use: false });
       }
     } catch (error) {
-      log.warn({ err: messageOf(error) }, 'cannot read which services have written to which directories');
+      log.warn({ err: getErrorMessage(error) }, 'cannot read which services have written to which directories');
     }
   }
 
   #save(): Promise<void> {
     const { clock, log } = this.#options;
-    return this.#saving.run(async () => {
+    return this.#saveMutex.run(async () => {
       if (!this.#isDirty) return;
       this.#isDirty = false;
-      const ended = this.#isClosed && { in_use: false, last_write: rfc3339(clock.now()) };
-      const records = this.records.map((record) => (record.in_use ? { ...record, ...ended } : record));
+      const closedFields = this.#isClosed && { in_use: false, last_write: formatRfc3339(clock.now()) };
+      const records = this.records.map((record) => (record.in_use ? { ...record, ...closedFields } : record));
       await this.#storage?.write(`${JSON.stringify({ version: 1, records })}\n`).catch((error: unknown) => {
         this.#isDirty = true;
-        log.warn({ err: messageOf(error) }, 'cannot store which services have written to which directories');
+        log.warn({ err: getErrorMessage(error) }, 'cannot store which services have written to which directories');
       });
     });
   }
@@ -174,9 +174,9 @@ const isPrunable = ({ volume, in_use }: WriteRecord): boolean => volume !== '' &
 function parseJournal(text: string): WriteRecord[] {
   const { records } = JSON.parse(text) as { records: Partial<Record<keyof WriteRecord, unknown>>[] };
   return records.map(({ service, stack, target, volume, path, is_project_folder, epoch, last_write, in_use }) => {
-    const hasTexts = [service, stack, target, volume, path, last_write].every((value) => typeof value === 'string');
+    const hasStrings = [service, stack, target, volume, path, last_write].every((value) => typeof value === 'string');
     const hasEpoch = Number.isInteger(epoch) && Number(epoch) >= 0 && Number(epoch) <= limits.data_epoch_max;
-    if (!hasTexts || !hasEpoch || Number.isNaN(parseTime(String(last_write)))) throw new Error('a record is damaged');
+    if (!hasStrings || !hasEpoch || Number.isNaN(parseTime(String(last_write)))) throw new Error('a record is damaged');
     const flags = { is_project_folder: is_project_folder === true, in_use: in_use === true };
     return { service, stack, target, volume, path, epoch, last_write, ...flags } as WriteRecord;
   });

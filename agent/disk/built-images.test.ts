@@ -3,14 +3,14 @@ import test from 'node:test';
 import { DAY, HOUR, SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { FakeImages } from '../testing/fake-images.js';
-import { BuiltImages } from './built-images.js';
+import { BuiltImageCleaner } from './built-images.js';
 
 const web = (tag: string): string => `swarm.internal/shop/web:${tag}`;
 
 function setUp(...tags: string[]) {
   const [clock, engine] = [new SimClock(), new FakeImages()];
   for (const tag of tags) engine.add(tag, [web(tag)]);
-  const built = new BuiltImages(engine, { clock, log: silentLog });
+  const built = new BuiltImageCleaner(engine, { clock, log: silentLog });
   const clean = (...needed: string[]) => built.clean(new Set(needed.map(web)), new AbortController().signal);
   return { clock, engine, built, clean };
 }
@@ -34,7 +34,7 @@ test('built images: one stays for its deploy after it has arrived, or a deploy w
   await clean('1', '2', '3');
   await clock.advance(DAY);
   engine.add('sent', [web('sent')]);
-  await built.asked(web('1'));
+  await built.markRequested(web('1'));
   await clean('3');
   assert.deepEqual(engine.ids, ['1', '3', 'sent']);
   await clock.advance(2 * HOUR);
@@ -61,7 +61,7 @@ test('built images: a question about an image that is being removed is answered 
   let seen: Promise<string[]> | undefined;
   engine.delete = async (path) => {
     await Promise.resolve();
-    seen ??= built.asked(web('1')).then(() => engine.ids);
+    seen ??= built.markRequested(web('1')).then(() => engine.ids);
     await new Promise(setImmediate);
     return remove(path);
   };

@@ -10,8 +10,8 @@ import { SERVICE_NAME_LABEL, TASK_LABEL } from '../../engine/labels.js';
 import { clearLogs } from '../../engine/log-files.js';
 import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
-import { fillersText } from '../../model/usage/disks.js';
-import { ContentsMeter, meterClient } from './contents-meter.js';
+import { describeFillers } from '../../model/usage/disks.js';
+import { DiskContentsMeter, createMeterClient } from './contents-meter.js';
 
 const KIB = 1024;
 
@@ -52,7 +52,7 @@ function setUp(t: TestContext) {
   const host = { use: null, engine_disk: disk, state_disk: disk };
   const meter = { read: () => Promise.resolve({ host, containers: new Map() }) };
   const engine = { get, find: get };
-  const contents = new ContentsMeter({
+  const contents = new DiskContentsMeter({
     meter,
     engine,
     keptLogs: join(root, 'logs'),
@@ -62,7 +62,7 @@ function setUp(t: TestContext) {
   const fillersAt = async (used: number): Promise<string[]> => {
     disk.used = used * KIB;
     const { engine_disk } = (await contents.read([], { engine: root, state: root })).host;
-    return (engine_disk?.fillers ?? []).map((one) => fillersText([one]));
+    return (engine_disk?.fillers ?? []).map((one) => describeFillers([one]));
   };
   return { root, engine, asked, fillersAt };
 }
@@ -109,6 +109,6 @@ test('a newer engine is asked for its disk usage in an API version that has the 
   );
   await once(engine.listen(0, '127.0.0.1'), 'listening');
   t.after(() => engine.close());
-  const client = meterClient(`tcp://127.0.0.1:${(engine.address() as AddressInfo).port}`);
+  const client = createMeterClient(`tcp://127.0.0.1:${(engine.address() as AddressInfo).port}`);
   assert.deepEqual(await client.get('/system/df'), { url: '/v1.51/system/df' });
 });

@@ -4,7 +4,7 @@ import { hasCode } from '../../lib/errors.js';
 import { OPT_INS } from '../../model/service/opt-ins.js';
 import { makeTask } from '../../proto/objects.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
-import { admit } from './admission.js';
+import { admitTask } from './admission.js';
 
 const specOf = (container_spec: ContainerSpecInput) => makeTask({ spec: { container_spec } }).spec.container_spec;
 const old = { allowed: [], apiVersion: '1.41', engineVersion: '20.10.24' };
@@ -30,14 +30,14 @@ const gates: [ContainerSpecInput, string, RegExp][] = [
 ];
 for (const [spec, since, field] of gates) {
   test(`admission: ${JSON.stringify(spec)} needs API ${since}`, () => {
-    assert.throws(() => admit(specOf(spec), old), field);
+    assert.throws(() => admitTask(specOf(spec), old), field);
     const needs = new RegExp(
       `needs an engine with API ${since} or later, but this node has 20\\.10\\.24 \\(API 1\\.41\\)`,
     );
-    assert.throws(() => admit(specOf(spec), old), needs);
-    admit(specOf(spec), { ...old, apiVersion: since });
-    admit(specOf(spec), { ...old, apiVersion: '1.100' });
-    admit(specOf(spec), { ...old, apiVersion: '2.0' });
+    assert.throws(() => admitTask(specOf(spec), old), needs);
+    admitTask(specOf(spec), { ...old, apiVersion: since });
+    admitTask(specOf(spec), { ...old, apiVersion: '1.100' });
+    admitTask(specOf(spec), { ...old, apiVersion: '2.0' });
   });
 }
 
@@ -47,7 +47,7 @@ test('admission: options that every engine supports need no newer version', () =
     { volume_options: { no_copy: true } },
     { tmpfs_options: {} },
   ];
-  admit(
+  admitTask(
     specOf({ mounts, healthcheck: { test: ['NONE'] }, oom_score_adj: 5, privileges: { no_new_privileges: true } }),
     old,
   );
@@ -68,9 +68,9 @@ for (const [spec, needed] of beyond) {
   test(`admission: ${JSON.stringify(spec)} is for nodes that allow ${needed}`, () => {
     const others = OPT_INS.filter((optIn) => optIn !== needed);
     assert.throws(
-      () => admit(specOf(spec), { ...old, allowed: others }),
+      () => admitTask(specOf(spec), { ...old, allowed: others }),
       (error) => hasCode(error, 'NOT_ALLOWED') && String(error).includes(needed),
     );
-    admit(specOf(spec), { ...old, allowed: [needed] });
+    admitTask(specOf(spec), { ...old, allowed: [needed] });
   });
 }

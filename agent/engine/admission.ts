@@ -4,12 +4,12 @@
  * so the container would run without them.
  */
 import { swarmError } from '../../lib/errors.js';
-import { optInsOf } from '../../model/service/opt-ins.js';
+import { listRequiredOptIns } from '../../model/service/opt-ins.js';
 import type { ContainerSpec, Mount } from '../../proto/types.js';
-import { isAtLeast } from '../../engine/versions.js';
-import { hasOlderForm } from './config/mounts.js';
+import { isVersionAtLeast } from '../../engine/versions.js';
+import { fitsLegacyBind } from './config/mounts.js';
 
-export interface Abilities {
+export interface NodeCapabilities {
   /** Value of swarmd --allow. */
   allowed: readonly string[];
   /** Version of the engine's API, such as "1.41". */
@@ -18,42 +18,42 @@ export interface Abilities {
 }
 
 /** A field, the version of the Engine API that introduced it, and a check whether a specification uses it. */
-type Gate = readonly [field: string, since: string, has: (spec: ContainerSpec) => boolean];
+type VersionGate = readonly [field: string, since: string, has: (spec: ContainerSpec) => boolean];
 
 const someMount =
-  (has: (mount: Mount) => boolean | undefined) =>
+  (isUsed: (mount: Mount) => boolean | undefined) =>
   (spec: ContainerSpec): boolean =>
-    spec.mounts.some((mount) => has(mount) === true);
+    spec.mounts.some((mount) => isUsed(mount) === true);
 
 /**
  * Whether a mount needs the engine's support for volume subpaths. The agent itself implements subpaths in a project's
  * volumes.
  */
-const hasOwnSubpath = ({ mounts, project_mounts }: ContainerSpec): boolean =>
+const needsEngineSubpath = ({ mounts, project_mounts }: ContainerSpec): boolean =>
   mounts.some(
     ({ source, volume_options }) => volume_options?.subpath && !project_mounts.some(({ volume }) => volume === source),
   );
 
 /** From the version history of the Docker Engine API. */
-const GATES: readonly Gate[] = [
+const VERSION_GATES: readonly VersionGate[] = [
   [
     'mount bind-create-src',
     '1.42',
-    someMount((mount) => mount.bind_options?.create_mountpoint && !hasOlderForm(mount)),
+    someMount((mount) => mount.bind_options?.create_mountpoint && !fitsLegacyBind(mount)),
   ],
   ['an annotation', '1.43', (spec) => Object.keys(spec.annotations).length > 0],
   ['mount bind-recursive=writable', '1.44', someMount((mount) => mount.bind_options?.read_only_non_recursive)],
   ['mount bind-recursive=readonly', '1.44', someMount((mount) => mount.bind_options?.read_only_force_recursive)],
-  ['mount volume-subpath', '1.45', hasOwnSubpath],
+  ['mount volume-subpath', '1.45', needsEngineSubpath],
 ];
 
 /** Throws NOT_ALLOWED, and ENGINE_TOO_OLD with the field and the version that it needs. */
-export function admit(spec: ContainerSpec, { allowed, apiVersion, engineVersion }: Abilities): void {
-  for (const optIn of optInsOf(spec)) {
+export function admitTask(spec: ContainerSpec, { allowed, apiVersion, engineVersion }: NodeCapabilities): void {
+  for (const optIn of listRequiredOptIns(spec)) {
     if (!allowed.includes(optIn)) throw swarmError('NOT_ALLOWED', { what: optIn });
   }
-  for (const [field, since, has] of GATES) {
-    if (!has(spec) || isAtLeast(apiVersion, since)) continue;
+  for (const [field, since, isUsed] of VERSION_GATES) {
+    if (!isUsed(spec) || isVersionAtLeast(apiVersion, since)) continue;
     throw swarmError('ENGINE_TOO_OLD', { field, since, version: engineVersion, api: apiVersion });
   }
 }

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeTask } from '../../proto/objects.js';
-import { containerName } from '../../model/task/name.js';
+import { formatContainerName } from '../../model/task/name.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
-import { containerConfig } from './container-config.js';
+import { buildContainerConfig } from './container-config.js';
 
 const plain = { nodeId: 'n1', files: [], selinux: false, apiVersion: '1.41', cpus: 4 };
 const base: TaskInput = { id: 't1', service_id: 's1', service_name: 'web', slot: 2, node_id: 'n1' };
 const config = (spec: NonNullable<TaskInput['spec']>, more: TaskInput = {}) =>
-  containerConfig(makeTask({ ...base, ...more, spec }), plain);
+  buildContainerConfig(makeTask({ ...base, ...more, spec }), plain);
 
 test('container config: name and labels are Docker’s; the spec’s labels cannot replace the swarm’s', () => {
   const made = config({
@@ -26,7 +26,7 @@ test('container config: name and labels are Docker’s; the spec’s labels cann
     'com.docker.swarm.task.id': 't1',
     'com.docker.swarm.task.name': 'web.2.t1',
   });
-  assert.equal(containerName(makeTask({ ...base, slot: 0 })), 'web.n1.t1');
+  assert.equal(formatContainerName(makeTask({ ...base, slot: 0 })), 'web.n1.t1');
 });
 
 test('container config: an empty spec sets only the restart policy, and leaves the rest to the image and the engine', () => {
@@ -255,7 +255,8 @@ test('container config: engines before API 1.42 create a missing folder for the 
     { type: 'bind', source: '/c', target: '/d', read_only: true, bind_options: { create_mountpoint: true } },
   ];
   const hostPart = (apiVersion: string) =>
-    containerConfig(makeTask({ ...base, spec: { container_spec: { mounts } } }), { ...plain, apiVersion }).HostConfig;
+    buildContainerConfig(makeTask({ ...base, spec: { container_spec: { mounts } } }), { ...plain, apiVersion })
+      .HostConfig;
   assert.deepEqual(hostPart('1.41')?.Binds, ['/a:/b:rw,rslave', '/c:/d:ro']);
   assert.equal(hostPart('1.41')?.Mounts, undefined);
   assert.equal(hostPart('1.42')?.Binds, undefined);
@@ -343,14 +344,14 @@ test('container config: files of secrets and configs are bound read-only, after 
     spec: { container_spec: { mounts: [{ type: 'volume', source: 'v', target: '/v' }] } },
   });
   const files = [{ source: '/run/x/0', target: '/run/secrets/key' }];
-  const made = containerConfig(task, { ...plain, files });
+  const made = buildContainerConfig(task, { ...plain, files });
   assert.deepEqual(made.HostConfig?.Mounts?.[1], {
     Type: 'bind',
     Source: '/run/x/0',
     Target: '/run/secrets/key',
     ReadOnly: true,
   });
-  const labelled = containerConfig(task, { ...plain, files, selinux: true }).HostConfig;
+  const labelled = buildContainerConfig(task, { ...plain, files, selinux: true }).HostConfig;
   assert.deepEqual([labelled?.Mounts?.length, labelled?.Binds], [1, ['/run/x/0:/run/secrets/key:ro,Z']]);
 });
 
@@ -383,7 +384,7 @@ test('container config: a task in networks gets its addresses and the node’s n
     nameservers: ['10.0.1.1'],
   };
   const task = makeTask({ ...base, spec: { container_spec: { dns_config } } });
-  const { HostConfig, NetworkingConfig } = containerConfig(task, { ...plain, networking });
+  const { HostConfig, NetworkingConfig } = buildContainerConfig(task, { ...plain, networking });
   const front = {
     IPAMConfig: { IPv4Address: '10.0.1.5', IPv6Address: 'fd00:1::5' },
     MacAddress: '02:42:0a:00:01:05',
@@ -392,7 +393,7 @@ test('container config: a task in networks gets its addresses and the node’s n
   const back = { IPAMConfig: { IPv4Address: '10.0.2.5' }, MacAddress: '02:42:0a:00:02:05' };
   assert.deepEqual(NetworkingConfig, { EndpointsConfig: { front } });
   const endpointsOn = (apiVersion: string, mode = 'front') =>
-    containerConfig(task, { ...plain, apiVersion, networking: { ...networking, mode } }).NetworkingConfig;
+    buildContainerConfig(task, { ...plain, apiVersion, networking: { ...networking, mode } }).NetworkingConfig;
   assert.deepEqual(endpointsOn('1.44'), { EndpointsConfig: { front, back } }, 'later engines take all');
   assert.deepEqual(endpointsOn('1.44', 'bridge'), { EndpointsConfig: { bridge: {}, front, back } });
   assert.equal(endpointsOn('1.43', 'bridge'), undefined);
@@ -408,7 +409,7 @@ test('container config: in the host’s network nothing is published, and the sp
   const networking = { mode: 'host', endpoints: [], nameservers: [] };
   const ports: TaskInput['ports'] = [{ target_port: 80, published_port: 80, publish_mode: 'host' }];
   const task = makeTask({ ...base, ports, spec: { container_spec: { dns_config } } });
-  const { HostConfig, NetworkingConfig, ExposedPorts } = containerConfig(task, { ...plain, networking });
+  const { HostConfig, NetworkingConfig, ExposedPorts } = buildContainerConfig(task, { ...plain, networking });
   assert.deepEqual(
     [HostConfig?.NetworkMode, HostConfig?.PortBindings, NetworkingConfig, ExposedPorts],
     ['host', undefined, undefined, {}],
@@ -420,7 +421,7 @@ test('container config: a task that mounts Docker’s socket gets the folder of 
   const socket = { type: 'bind', source: '/var/run/docker.sock', target: '/var/run/docker.sock' } as const;
   const task = makeTask({ ...base, spec: { container_spec: { mounts: [socket] } } });
   const mountsOf = (more: object) =>
-    containerConfig(task, { ...plain, ...more }).HostConfig?.Mounts?.map(({ Source, Target }) => [Source, Target]);
+    buildContainerConfig(task, { ...plain, ...more }).HostConfig?.Mounts?.map(({ Source, Target }) => [Source, Target]);
   assert.deepEqual(mountsOf({ dockerApi: '/run/swarm/docker.sock' }), [['/run/swarm', '/run/swarm-docker-api']]);
   assert.deepEqual(mountsOf({}), [[socket.source, socket.target]]);
 });
@@ -435,7 +436,7 @@ test('container config: settings of the first network interface move to its netw
   const task = makeTask({ ...base, spec: { container_spec: { sysctls } } });
   const on = (apiVersion: string, mode: string, options: Record<string, string>) => {
     const endpoints = mode === 'front' ? [{ network: 'front', endpoint: { addresses: [], mac: '', options } }] : [];
-    const made = containerConfig(task, { ...plain, apiVersion, networking: { mode, endpoints, nameservers: [] } });
+    const made = buildContainerConfig(task, { ...plain, apiVersion, networking: { mode, endpoints, nameservers: [] } });
     const settings = Object.values(made.NetworkingConfig?.EndpointsConfig ?? {}).map(({ DriverOpts }) => DriverOpts);
     return [made.HostConfig?.Sysctls, made.HostConfig?.NetworkMode, ...settings] as const;
   };

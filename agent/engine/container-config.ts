@@ -4,21 +4,26 @@
  * is left out. admission.ts has already checked that the node allows the task and that its engine supports it.
  */
 import type Docker from 'dockerode';
-import { graceOf } from '../../model/service/defaults.js';
-import { containerName } from '../../model/task/name.js';
+import { getMaxStopGracePeriod } from '../../model/service/defaults.js';
+import { formatContainerName } from '../../model/task/name.js';
 import type { ContainerSpec, HealthConfig, PortConfig, Task } from '../../proto/types.js';
-import { given } from './config/given.js';
-import { isolation } from './config/isolation.js';
-import { mounts, withDockerApi, type FileMount } from './config/mounts.js';
-import { DEFAULT_NETWORKING, networkingConfig, networkMode, type TaskNetworking } from './config/networking.js';
-import { resourceEnv, resourceLimits, swapLimits } from './config/resources.js';
+import { omitEmpty } from './config/omit-empty.js';
+import { buildIsolationOptions } from './config/isolation.js';
+import { buildMountOptions, withDockerApi, type FileMount } from './config/mounts.js';
+import {
+  DEFAULT_NETWORKING,
+  buildNetworkingConfig,
+  buildNetworkMode,
+  type TaskNetworking,
+} from './config/networking.js';
+import { buildResourceEnv, buildResourceLimits, buildSwapLimits } from './config/resources.js';
 import { placeSysctls } from './config/sysctls.js';
 import type { ContainerConfig } from './engine.js';
 import { NODE_LABEL, SERVICE_NAME_LABEL, TASK_LABEL } from '../../engine/labels.js';
 
 const NAME_LABEL = 'com.docker.swarm.task.name';
 
-export interface HostPart {
+export interface ContainerHostContext {
   nodeId: string;
   /** The task's secrets and configs, as files on this host. */
   files: readonly FileMount[];
@@ -34,11 +39,11 @@ export interface HostPart {
 }
 
 /** The task's templates must already be expanded. */
-export function containerConfig(task: Task, host: HostPart): ContainerConfig {
+export function buildContainerConfig(task: Task, host: ContainerHostContext): ContainerConfig {
   const { container_spec: spec, log_driver: logDriver } = task.spec;
   const { nodeId, files, selinux, apiVersion, cpus } = host;
   const { sysctls, networking } = placeSysctls(spec.sysctls, host.networking ?? DEFAULT_NETWORKING, apiVersion);
-  const name = containerName(task);
+  const name = formatContainerName(task);
   // In the host's own network there is nothing to publish.
   const hostPorts = networking.mode === 'host' ? [] : task.ports.filter((port) => port.publish_mode === 'host');
   return {
@@ -53,9 +58,9 @@ export function containerConfig(task: Task, host: HostPart): ContainerConfig {
       [TASK_LABEL]: task.id,
       [NAME_LABEL]: name,
     },
-    ...(spec.command.length > 0 && { Entrypoint: entrypointOf(spec) }),
+    ...(spec.command.length > 0 && { Entrypoint: buildEntrypoint(spec) }),
     ...(spec.args.length > 0 && { Cmd: spec.args }),
-    Env: [...spec.env, ...resourceEnv(task.assigned_generic_resources)],
+    Env: [...spec.env, ...buildResourceEnv(task.assigned_generic_resources)],
     User: spec.user,
     WorkingDir: spec.dir,
     Hostname: spec.hostname,
@@ -63,45 +68,45 @@ export function containerConfig(task: Task, host: HostPart): ContainerConfig {
     Tty: spec.tty,
     OpenStdin: spec.open_stdin,
     ...(task.run && { StdinOnce: true }), // so that the program sees the end of input
-    ExposedPorts: Object.fromEntries(hostPorts.map((port) => [portKey(port), {}])),
+    ExposedPorts: Object.fromEntries(hostPorts.map((port) => [formatPortKey(port), {}])),
     ...(spec.stop_signal !== '' && { StopSignal: spec.stop_signal }),
     // Whole seconds, because the engine supports nothing finer. Rounded up, because the period must not get shorter.
-    StopTimeout: Math.ceil(graceOf([task.spec]) / 1000),
-    ...(spec.healthcheck && { Healthcheck: health(spec.healthcheck) }),
+    StopTimeout: Math.ceil(getMaxStopGracePeriod([task.spec]) / 1000),
+    ...(spec.healthcheck && { Healthcheck: toEngineHealthConfig(spec.healthcheck) }),
     HostConfig: {
-      ...given({
+      ...omitEmpty({
         GroupAdd: spec.groups,
         ReadonlyRootfs: spec.read_only,
-        PortBindings: portBindings(hostPorts),
-        ...mounts(withDockerApi(spec, host.dockerApi), files, { selinux, apiVersion }),
-        ...isolation(spec),
+        PortBindings: buildPortBindings(hostPorts),
+        ...buildMountOptions(withDockerApi(spec, host.dockerApi), files, { selinux, apiVersion }),
+        ...buildIsolationOptions(spec),
         Sysctls: sysctls,
-        ...networkMode(networking),
-        ...names(spec, networking),
-        ...resourceLimits(spec, task.spec.resources, cpus),
+        ...buildNetworkMode(networking),
+        ...buildDnsOptions(spec, networking),
+        ...buildResourceLimits(spec, task.spec.resources, cpus),
       }),
-      ...swapLimits(task.spec.resources),
+      ...buildSwapLimits(task.spec.resources),
       RestartPolicy: { Name: 'no' }, // the cluster restarts tasks, by creating new ones
       ...(spec.init !== undefined && { Init: spec.init }),
       ...(logDriver && { LogConfig: { Type: logDriver.name, Config: logDriver.options } }),
     },
-    ...networkingConfig(networking, apiVersion),
+    ...buildNetworkingConfig(networking, apiVersion),
   };
 }
 
 /** `[""]` turns off the entry point, and the image's command too. `[]` keeps that command, as in Compose. */
-const entrypointOf = ({ command, args }: ContainerSpec): string[] =>
+const buildEntrypoint = ({ command, args }: ContainerSpec): string[] =>
   args.length === 0 && command.length === 1 && command[0] === '' ? [] : command;
 
-const portKey = (port: PortConfig): string => `${port.target_port}/${port.protocol}`;
+const formatPortKey = (port: PortConfig): string => `${port.target_port}/${port.protocol}`;
 
 /** One target port may be published more than once. */
-function portBindings(ports: readonly PortConfig[]): Docker.PortMap {
+function buildPortBindings(ports: readonly PortConfig[]): Docker.PortMap {
   const bindings: Record<string, Docker.PortBinding[]> = {};
   for (const port of ports) {
     const HostPort = port.published_port === 0 ? '' : String(port.published_port);
     const HostIp = port.host_ip === '' ? {} : { HostIp: port.host_ip };
-    (bindings[portKey(port)] ??= []).push({ ...HostIp, HostPort });
+    (bindings[formatPortKey(port)] ??= []).push({ ...HostIp, HostPort });
   }
   return bindings;
 }
@@ -111,7 +116,7 @@ function portBindings(ports: readonly PortConfig[]): Docker.PortMap {
  * in the task's networks. In that case the agent has already decided how the name servers of the spec are queried
  * (network/dns/upstreams.ts).
  */
-function names({ dns_config: dns }: Task['spec']['container_spec'], { nameservers }: TaskNetworking) {
+function buildDnsOptions({ dns_config: dns }: Task['spec']['container_spec'], { nameservers }: TaskNetworking) {
   if (nameservers.length === 0) {
     return { Dns: dns?.nameservers ?? [], DnsOptions: dns?.options ?? [], DnsSearch: dns?.search ?? [] };
   }
@@ -120,7 +125,7 @@ function names({ dns_config: dns }: Task['spec']['container_spec'], { nameserver
   return { Dns: [...nameservers], DnsOptions: options, DnsSearch: dns?.search ?? [] };
 }
 
-function health(config: HealthConfig): Docker.HealthConfig & { StartInterval?: number } {
+function toEngineHealthConfig(config: HealthConfig): Docker.HealthConfig & { StartInterval?: number } {
   return {
     ...(config.test.length > 0 && { Test: config.test }),
     Interval: config.interval,

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { EngineFailure, type CallOptions } from '../../engine/client.js';
+import { EngineFailure, type EngineCallOptions } from '../../engine/client.js';
 import type { LogConfig } from '../../engine/log-files.js';
-import { DefaultLimits, limitedLog } from './default-limits.js';
+import { DefaultLimits, withLogLimit } from './default-limits.js';
 
 const json = (Config: Record<string, string> = {}): LogConfig => ({ Type: 'json-file', Config });
 const LIMIT = { 'max-size': '20m', 'max-file': '5' };
 const NONE = { Type: '' };
 
 test('log limit: a log that would grow without end gets one, and other options stay', () => {
-  assert.deepEqual(limitedLog(NONE, json()), json(LIMIT));
-  assert.deepEqual(limitedLog({ Type: '', Config: { tag: 't' } }, json({ env: 'A' })), json({ tag: 't', ...LIMIT }));
-  assert.deepEqual(limitedLog(json({ 'max-file': '2' }), json()), json({ ...LIMIT, 'max-file': '2' }));
-  assert.deepEqual(limitedLog(NONE, json({ 'max-file': '9' })), json({ ...LIMIT, 'max-file': '9' }));
-  assert.deepEqual(limitedLog(json(), { Type: 'local', Config: { 'max-size': '1g' } }), json(LIMIT));
+  assert.deepEqual(withLogLimit(NONE, json()), json(LIMIT));
+  assert.deepEqual(withLogLimit({ Type: '', Config: { tag: 't' } }, json({ env: 'A' })), json({ tag: 't', ...LIMIT }));
+  assert.deepEqual(withLogLimit(json({ 'max-file': '2' }), json()), json({ ...LIMIT, 'max-file': '2' }));
+  assert.deepEqual(withLogLimit(NONE, json({ 'max-file': '9' })), json({ ...LIMIT, 'max-file': '9' }));
+  assert.deepEqual(withLogLimit(json(), { Type: 'local', Config: { 'max-size': '1g' } }), json(LIMIT));
 });
 
 test('log limit: the size and the driver of a service or an engine are not overridden', () => {
@@ -25,13 +25,13 @@ test('log limit: the size and the driver of a service or an engine are not overr
     [NONE, { Type: 'local', Config: null }],
     [NONE, { Type: 'journald' }],
   ];
-  for (const [asked, ofEngine] of cases) assert.equal(limitedLog(asked, ofEngine), asked);
+  for (const [asked, ofEngine] of cases) assert.equal(withLogLimit(asked, ofEngine), asked);
 });
 
 test('log limit: the engine is asked once for each of its starts, and a missing image fails only its own task', async () => {
   const state = { LogConfig: json(), probes: 0, isThere: true };
   const limit = new DefaultLimits({
-    post: <Answer>(_: string, { body }: CallOptions = {}) => {
+    post: <Answer>(_: string, { body }: EngineCallOptions = {}) => {
       if (JSON.stringify(body).includes('missing')) return Promise.reject(new EngineFailure(404, 'No such image'));
       if (state.isThere) return Promise.reject(new EngineFailure(409, 'the name is in use'));
       state.isThere = true;
@@ -48,7 +48,7 @@ test('log limit: the engine is asked once for each of its starts, and a missing 
   assert.deepEqual(await Promise.all(others), [json(LIMIT), json(LIMIT)]);
   assert.deepEqual([state.probes, state.isThere], [1, false]);
   state.LogConfig = json({ 'max-size': '1g' });
-  limit.forget();
+  limit.invalidate();
   assert.deepEqual(await logOf('web'), { Type: '', Config: {} });
 });
 

@@ -1,20 +1,22 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { EngineFailure } from '../../engine/client.js';
-import { hasNoAnswer } from '../../lib/registry-silence.js';
-import { engineError, imageMissing } from './docker-errors.js';
+import { isRegistryUnresponsive } from '../../lib/registry-unreachable.js';
+import { toEngineError, createImageNotFoundError } from './docker-errors.js';
 
 test('pulls that fail for the same reason have the same error, whatever port was used', () => {
   const asked = (port: number): string =>
-    imageMissing('a:1', `lookup r on 10.0.0.254:53: read udp 10.0.0.1:${port}->10.0.0.254:53: connection refused`)
-      .message;
+    createImageNotFoundError(
+      'a:1',
+      `lookup r on 10.0.0.254:53: read udp 10.0.0.1:${port}->10.0.0.254:53: connection refused`,
+    ).message;
   assert.equal(asked(40_001), asked(40_002));
   assert.match(asked(1), /10\.0\.0\.1->10\.0\.0\.254:53: connection refused$/);
 });
 
 test('a missing host folder: the error first says so, then names the folder, then says how to fix it', () => {
   const detail = 'invalid mount config for type "bind": bind source path does not exist: /var/lib/app data';
-  const { message } = engineError(new EngineFailure(400, detail), { addr: 'a', action: 'creating container failed' });
+  const { message } = toEngineError(new EngineFailure(400, detail), { addr: 'a', action: 'creating container failed' });
   assert.match(
     message,
     /^bind source path does not exist: \/var\/lib\/app data\. If another node has its data, .* Create the path only if .*without any files$/,
@@ -23,7 +25,7 @@ test('a missing host folder: the error first says so, then names the folder, the
 
 test('if something that a container needs to start is missing, the container itself is not reported as missing', () => {
   const about = { addr: 'a', action: 'starting container failed', container: 'c1' };
-  const codeOf = (detail: string): string => engineError(new EngineFailure(404, detail), about).code;
+  const codeOf = (detail: string): string => toEngineError(new EngineFailure(404, detail), about).code;
   assert.equal(codeOf('network shop_default not found'), 'ENGINE_REFUSED');
   const subpath = 'cannot access path /var/lib/docker/volumes/v/_data/a: no such file or directory';
   assert.equal(codeOf(subpath), 'ENGINE_REFUSED');
@@ -33,7 +35,8 @@ test('if something that a container needs to start is missing, the container its
 
 test('an engine whose containerd restarts is unreachable, and has not refused the request', () => {
   const about = { addr: 'a', action: 'starting container failed', container: 'c1' };
-  const codeOf = (status: number, detail: string): string => engineError(new EngineFailure(status, detail), about).code;
+  const codeOf = (status: number, detail: string): string =>
+    toEngineError(new EngineFailure(status, detail), about).code;
   const refused = 'dial unix /run/containerd/containerd.sock: connect: connection refused';
   assert.equal(codeOf(503, `Unavailable: connection error: desc = "${refused}"`), 'ENGINE_UNREACHABLE');
   assert.equal(codeOf(500, `connection error: desc = "${refused}": unavailable`), 'ENGINE_UNREACHABLE');
@@ -46,8 +49,8 @@ test('docker errors: a registry that is unavailable is not taken for the engine,
     [500, 'error from registry: unavailable\nunavailable'],
     [503, 'error from registry: The service is temporarily unavailable.'],
   ] as const) {
-    const error = engineError(new EngineFailure(status, message), { addr: 'a', action: 'pulling image failed' });
-    assert.deepEqual([error.code, hasNoAnswer(error.message)], ['ENGINE_REFUSED', true], message);
+    const error = toEngineError(new EngineFailure(status, message), { addr: 'a', action: 'pulling image failed' });
+    assert.deepEqual([error.code, isRegistryUnresponsive(error.message)], ['ENGINE_REFUSED', true], message);
   }
 });
 
@@ -55,5 +58,5 @@ test('an image whose layers are missing counts as missing, so that the node pull
   const about = { addr: 'a', action: 'creating container failed', image: 'web:1' };
   const detail = `failed to get reader from content store: content digest sha256:${'1'.repeat(64)}: not found`;
   for (const status of [404, 500])
-    assert.equal(engineError(new EngineFailure(status, detail), about).code, 'IMAGE_NOT_FOUND');
+    assert.equal(toEngineError(new EngineFailure(status, detail), about).code, 'IMAGE_NOT_FOUND');
 });

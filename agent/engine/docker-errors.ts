@@ -1,8 +1,8 @@
 /** Converts the errors of engine calls to SwarmErrors with error codes. */
-import { messageOf, swarmError, SwarmError } from '../../lib/errors.js';
-import { EngineFailure, EngineSilence } from '../../engine/client.js';
+import { getErrorMessage, swarmError, SwarmError } from '../../lib/errors.js';
+import { EngineFailure, EngineTimeoutError } from '../../engine/client.js';
 
-export interface CallContext {
+export interface EngineCallContext {
   addr: string;
   /** Start of the message, such as "starting container failed". */
   action: string;
@@ -12,11 +12,11 @@ export interface CallContext {
   image?: string;
 }
 
-export function engineError(error: unknown, { addr, action, container, image }: CallContext): SwarmError {
+export function toEngineError(error: unknown, { addr, action, container, image }: EngineCallContext): SwarmError {
   if (error instanceof SwarmError) return error;
   // An error without an HTTP status means that the engine did not respond.
-  if (!(error instanceof EngineFailure) || isAway(error)) {
-    const detail = error instanceof EngineSilence ? `${action}: ${error.message}` : messageOf(error);
+  if (!(error instanceof EngineFailure) || isUnavailable(error)) {
+    const detail = error instanceof EngineTimeoutError ? `${action}: ${error.message}` : getErrorMessage(error);
     return swarmError('ENGINE_UNREACHABLE', { addr, detail }, { cause: error });
   }
   const detail = error.message;
@@ -24,7 +24,8 @@ export function engineError(error: unknown, { addr, action, container, image }: 
     return swarmError('IMAGE_NOT_FOUND', { image, detail: 'it is not on this node' }, { cause: error });
   }
   // containerd may keep the name of an image whose layers are missing.
-  if (image !== undefined && /content digest \S+ not found/.test(detail)) return imageMissing(image, detail, error);
+  if (image !== undefined && /content digest \S+ not found/.test(detail))
+    return createImageNotFoundError(image, detail, error);
   // A 404 may also concern something that the container needs to start, such as a network or a folder in a volume.
   if (error.statusCode === 404 && container !== undefined && /no such container/i.test(detail)) {
     return swarmError('CONTAINER_NOT_FOUND', { id: container }, { cause: error });
@@ -42,7 +43,7 @@ export function engineError(error: unknown, { addr, action, container, image }: 
  * 500, and the message ends with ": unavailable". The containerd image store reports an unavailable registry in the
  * same ways, so that case is excluded.
  */
-const isAway = ({ statusCode, message }: EngineFailure): boolean =>
+const isUnavailable = ({ statusCode, message }: EngineFailure): boolean =>
   !message.includes('error from registry: ') &&
   (statusCode === 503 || (statusCode === 500 && /: unavailable$/.test(message)));
 
@@ -50,15 +51,15 @@ const isAway = ({ statusCode, message }: EngineFailure): boolean =>
  * Creates the error from the engine's message about the registry. Removes the engine's own port, which differs for each
  * connection: otherwise the same cause would look like a new error each time, and be stored and shown again.
  */
-export const imageMissing = (image: string, detail: string, cause?: unknown): SwarmError =>
+export const createImageNotFoundError = (image: string, detail: string, cause?: unknown): SwarmError =>
   swarmError('IMAGE_NOT_FOUND', { image, detail: detail.replace(/:\d+->/g, '->') }, { cause });
 
 /** The cause of IMAGE_NOT_FOUND if the agent has stopped waiting for the registry. */
-export class RegistrySilence extends Error {}
+export class RegistryTimeoutError extends Error {}
 
 /** An engine reserves the name when it starts to create a container, but reports the container only after that. */
 const NAME_TAKEN = /^creating container failed: .*container name \S+ is already in use/;
-export const isNameTaken = (error: unknown): boolean => NAME_TAKEN.test(messageOf(error));
+export const isNameTaken = (error: unknown): boolean => NAME_TAKEN.test(getErrorMessage(error));
 
 export const isNotFound = (error: unknown): boolean => error instanceof EngineFailure && error.statusCode === 404;
 

@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict';
 import type { ImageInfo } from 'dockerode';
 import test from 'node:test';
-import { readCheck, readInfo, readPorts, readUntagged, type InfoAnswer } from './docker-inspect.js';
+import {
+  toContainerCheck,
+  toEngineInfo,
+  toContainerPorts,
+  listUntaggedImageNames,
+  type EngineInfoResponse,
+} from './docker-inspect.js';
 
 test('ports of a container: one bound at every address is listed once, one at single addresses once for each', () => {
-  const ports = readPorts({
+  const ports = toContainerPorts({
     '80/tcp': [
       { HostIp: '0.0.0.0', HostPort: '8080' },
       { HostIp: '::', HostPort: '8080' },
@@ -30,7 +36,7 @@ test('ports of a container: one bound at every address is listed once, one at si
 
 test('docker inspect: if an engine remaps users, the name of its folder gives the containers’ root on the host', () => {
   const rootOf = (DockerRootDir: string, ...SecurityOptions: string[]) =>
-    readInfo({ DockerRootDir, SecurityOptions } as InfoAnswer, '1.51').containerRoot;
+    toEngineInfo({ DockerRootDir, SecurityOptions } as EngineInfoResponse, '1.51').containerRoot;
   const remapped = rootOf('/var/lib/docker/231072.100000', 'name=seccomp,profile=builtin', 'name=userns');
   assert.deepEqual(remapped, { uid: 231_072, gid: 100_000 });
   assert.deepEqual(rootOf('/mnt/docker/20.10', 'name=seccomp,profile=builtin'), { uid: 0, gid: 0 });
@@ -47,15 +53,19 @@ test('docker inspect: finds a pulled image without a tag in the listings of all 
   const ways = { containerd: [old], 'of its own': [], 'before 25': ['<none>:<none>'], 'before 24': null };
   for (const [engine, RepoTags] of Object.entries(ways)) {
     const images = [...listed, { Created: 1, RepoTags, RepoDigests: [old] }] as ImageInfo[];
-    assert.deepEqual(readUntagged(images), [old], engine);
+    assert.deepEqual(listUntaggedImageNames(images), [old], engine);
   }
 });
 
 test('docker inspect: the command of a health check is the one that the engine runs', () => {
   const Healthcheck = { Test: ['CMD-SHELL', 'test -f /up'], StartPeriod: 9e9 };
   const times = { timeout: 30e9, startPeriod: 9e9, startInterval: 0 };
-  assert.deepEqual(readCheck({ Healthcheck }, 41), { command: ['/bin/sh', '-c', 'test -f /up'], ...times });
-  assert.deepEqual(readCheck({ Healthcheck, Shell: ['bash', '-ec'] }, 41).command, ['bash', '-ec', 'test -f /up']);
-  assert.deepEqual(readCheck({ Healthcheck: { Test: ['CMD', 'ping', 'db'] } }, 41).command, ['ping', 'db']);
-  assert.equal(readCheck({ Healthcheck }, 46).startInterval, 5e9);
+  assert.deepEqual(toContainerCheck({ Healthcheck }, 41), { command: ['/bin/sh', '-c', 'test -f /up'], ...times });
+  assert.deepEqual(toContainerCheck({ Healthcheck, Shell: ['bash', '-ec'] }, 41).command, [
+    'bash',
+    '-ec',
+    'test -f /up',
+  ]);
+  assert.deepEqual(toContainerCheck({ Healthcheck: { Test: ['CMD', 'ping', 'db'] } }, 41).command, ['ping', 'db']);
+  assert.equal(toContainerCheck({ Healthcheck }, 46).startInterval, 5e9);
 });

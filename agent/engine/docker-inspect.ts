@@ -1,25 +1,25 @@
 /** Converts the Docker engine's API responses to the agent's own types (engine.ts). All functions are pure. */
-import { imagesFolder, type EngineStorage } from '../../engine/images/folder.js';
+import { getImagesFolder, type EngineStorage } from '../../engine/images/folder.js';
 import type { ContainerInfo, ContainerInspectInfo, HealthConfig, ImageInfo, NetworkInspectInfo } from 'dockerode';
-import { isOfTask } from '../../engine/own-containers.js';
+import { isTaskContainer } from '../../engine/own-containers.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { HUB } from '../../model/image/reference.js';
+import { DOCKER_HUB_CONFIG_KEY } from '../../model/image/reference.js';
 import {
   DEFAULT_START_INTERVAL,
-  type Container,
-  type ContainerCheck,
+  type ContainerDetails,
+  type ContainerHealthCheck,
   type ContainerPort,
-  type Distribution,
+  type ImageDistribution,
   type EngineEvent,
   type EngineInfo,
-  type EngineNetwork,
+  type EngineNetworkDetails,
   type NetworkContainer,
-  type NetworkEnd,
+  type NetworkEndpointInfo,
   type NetworkEvent,
 } from './engine.js';
 
 /** The part of GET /info that is used here. dockerode's type for it is `any`. */
-export interface InfoAnswer extends EngineStorage {
+export interface EngineInfoResponse extends EngineStorage {
   Name: string;
   Architecture: string;
   OSType: string;
@@ -44,52 +44,54 @@ export interface InfoAnswer extends EngineStorage {
 }
 
 /** The part of GET /version that is used here. */
-export interface VersionAnswer {
+export interface EngineVersionResponse {
   ApiVersion: string;
   Components?: { Name: string }[] | null;
 }
 
 /** GET /distribution/{name}/json. */
-export interface DistributionAnswer {
+export interface DistributionResponse {
   Descriptor: { digest: string };
   Platforms: { architecture?: string; os?: string }[] | null;
 }
 
 /** One line of GET /events. */
-export interface EventAnswer {
+export interface RawEngineEvent {
   Type: string;
   Action: string;
   Actor: { ID: string; Attributes: Record<string, string> };
 }
 
-export function readInfo(answer: InfoAnswer, apiVersion: string): EngineInfo {
-  const plugins = Object.entries(answer.Plugins ?? {})
+export function toEngineInfo(response: EngineInfoResponse, apiVersion: string): EngineInfo {
+  const plugins = Object.entries(response.Plugins ?? {})
     .flatMap(([type, names]) => (names ?? []).map((name) => ({ type, name })))
     .sort((a, b) => (`${a.type} ${a.name}` < `${b.type} ${b.name}` ? -1 : 1));
-  const labels = (answer.Labels ?? []).map((label): [string, string] => {
+  const labels = (response.Labels ?? []).map((label): [string, string] => {
     const equals = label.indexOf('=');
     return equals < 0 ? [label, ''] : [label.slice(0, equals), label.slice(equals + 1)];
   });
   return {
-    hostname: answer.Name,
-    architecture: answer.Architecture,
-    os: answer.OSType,
-    cpus: answer.NCPU,
-    memoryBytes: answer.MemTotal,
-    version: answer.ServerVersion,
+    hostname: response.Name,
+    architecture: response.Architecture,
+    os: response.OSType,
+    cpus: response.NCPU,
+    memoryBytes: response.MemTotal,
+    version: response.ServerVersion,
     apiVersion,
-    selinux: (answer.SecurityOptions ?? []).includes('name=selinux'),
-    liveRestore: answer.LiveRestoreEnabled === true,
-    defaultRuntime: answer.DefaultRuntime ?? 'runc',
-    firewall: answer.FirewallBackend?.Driver ?? 'iptables',
-    rootDir: answer.DockerRootDir ?? '',
-    imagesDir: imagesFolder(answer),
+    selinux: (response.SecurityOptions ?? []).includes('name=selinux'),
+    liveRestore: response.LiveRestoreEnabled === true,
+    defaultRuntime: response.DefaultRuntime ?? 'runc',
+    firewall: response.FirewallBackend?.Driver ?? 'iptables',
+    rootDir: response.DockerRootDir ?? '',
+    imagesDir: getImagesFolder(response),
     reachesHubDirectly:
-      answer.IndexServerAddress === HUB && !answer.HttpsProxy && !answer.RegistryConfig?.Mirrors?.length,
-    containerRoot: readContainerRoot(answer),
+      response.IndexServerAddress === DOCKER_HUB_CONFIG_KEY &&
+      !response.HttpsProxy &&
+      !response.RegistryConfig?.Mirrors?.length,
+    containerRoot: parseContainerRoot(response),
     labels: Object.fromEntries(labels),
     plugins,
-    genericResources: (answer.GenericResources ?? []).map((resource) =>
+    genericResources: (response.GenericResources ?? []).map((resource) =>
       'NamedResourceSpec' in resource
         ? { kind: resource.NamedResourceSpec.Kind, name: resource.NamedResourceSpec.Value }
         : { kind: resource.DiscreteResourceSpec.Kind, count: resource.DiscreteResourceSpec.Value },
@@ -98,14 +100,14 @@ export function readInfo(answer: InfoAnswer, apiVersion: string): EngineInfo {
 }
 
 /** An engine that remaps users names its folder after the user that root is mapped to: "/var/lib/docker/UID.GID". */
-function readContainerRoot({ SecurityOptions, DockerRootDir = '' }: InfoAnswer): EngineInfo['containerRoot'] {
+function parseContainerRoot({ SecurityOptions, DockerRootDir = '' }: EngineInfoResponse): EngineInfo['containerRoot'] {
   const isRemapped = (SecurityOptions ?? []).includes('name=userns');
   const [, uid = 0, gid = 0] = (isRemapped && /\/(\d+)\.(\d+)$/.exec(DockerRootDir)) || [];
   return { uid: Number(uid), gid: Number(gid) };
 }
 
 /** Some manifests of a list have no platform, such as attestations ("unknown"). */
-export function readDistribution({ Descriptor, Platforms }: DistributionAnswer): Distribution {
+export function toDistribution({ Descriptor, Platforms }: DistributionResponse): ImageDistribution {
   const platforms = (Platforms ?? []).map(({ architecture = '', os = '' }) => ({ architecture, os }));
   return { digest: Descriptor.digest, platforms: platforms.filter(({ os }) => os !== '' && os !== 'unknown') };
 }
@@ -114,28 +116,32 @@ export function readDistribution({ Descriptor, Platforms }: DistributionAnswer):
  * `coldStartAt` is the last time that the engine started with no container running, by the host's clock. `apiMinor` is
  * the minor number of the engine's newest API version, such as 41.
  */
-export function readContainer(answer: ContainerInspectInfo, emptySince: Millis, apiMinor: number): Container {
-  const { State: state, Config: config } = answer;
-  const nameservers = (answer.HostConfig.Dns ?? []).map(String);
+export function toContainerDetails(
+  response: ContainerInspectInfo,
+  coldStartAt: Millis,
+  apiMinor: number,
+): ContainerDetails {
+  const { State: state, Config: config } = response;
+  const nameservers = (response.HostConfig.Dns ?? []).map(String);
   const endedAt = Math.max(0, parseTime(state.FinishedAt) || 0); // the year 1 means never
   return {
-    id: answer.Id,
+    id: response.Id,
     labels: config.Labels,
     state: state.Running ? 'running' : state.Status === 'created' ? 'created' : 'exited',
     pid: state.Pid,
-    restarts: !['', 'no'].includes(answer.HostConfig.RestartPolicy?.Name ?? ''),
+    hasRestartPolicy: !['', 'no'].includes(response.HostConfig.RestartPolicy?.Name ?? ''),
     exitCode: state.ExitCode,
     endedAt,
-    endedWithEngine: !state.Running && endedAt > 0 && endedAt <= emptySince,
+    endedWithEngine: !state.Running && endedAt > 0 && endedAt <= coldStartAt,
     oomKilled: state.OOMKilled,
     error: state.Error,
-    health: state.Running ? readHealth(state.Health?.Status) : 'none',
-    ...(state.Running && state.Health?.Status === 'unhealthy' && readFailedCheck(state.Health.Log)),
-    ...(state.Running && state.Health?.Status === 'starting' && { check: readCheck(config, apiMinor) }),
-    ports: readPorts(answer.NetworkSettings.Ports),
-    addresses: state.Running ? readAddresses(answer.NetworkSettings.Networks) : [],
+    health: state.Running ? toContainerHealth(state.Health?.Status) : 'none',
+    ...(state.Running && state.Health?.Status === 'unhealthy' && toFailedCheck(state.Health.Log)),
+    ...(state.Running && state.Health?.Status === 'starting' && { check: toContainerCheck(config, apiMinor) }),
+    ports: toContainerPorts(response.NetworkSettings.Ports),
+    addresses: state.Running ? listAddresses(response.NetworkSettings.Networks) : [],
     ...(nameservers.length > 0 && { nameservers }),
-    ...(answer.LogPath && { logPath: answer.LogPath }),
+    ...(response.LogPath && { logPath: response.LogPath }),
     tty: config.Tty,
   };
 }
@@ -143,7 +149,7 @@ export function readContainer(answer: ContainerInspectInfo, emptySince: Millis, 
 /**
  * The part of a container's configuration that describes its health check, including what it inherits from its image.
  */
-interface CheckAnswer {
+interface HealthCheckSettings {
   Shell?: string[] | null;
   Healthcheck?: HealthConfig | undefined;
 }
@@ -152,27 +158,30 @@ interface CheckAnswer {
 const DEFAULT_START_INTERVAL_SINCE = 46;
 
 /** The defaults are the engine's (Docker reference: "Dockerfile", HEALTHCHECK and SHELL). */
-export function readCheck({ Shell, Healthcheck = {} }: CheckAnswer, apiMinor: number): ContainerCheck {
-  const { Test: [form, ...words] = [], Timeout, StartPeriod = 0, StartInterval = 0 } = Healthcheck;
+export function toContainerCheck(
+  { Shell, Healthcheck = {} }: HealthCheckSettings,
+  apiMinor: number,
+): ContainerHealthCheck {
+  const { Test: [form, ...args] = [], Timeout, StartPeriod = 0, StartInterval = 0 } = Healthcheck;
   const shell = Shell?.length ? Shell : ['/bin/sh', '-c'];
   return {
-    command: form === 'CMD-SHELL' ? [...shell, ...words] : words,
+    command: form === 'CMD-SHELL' ? [...shell, ...args] : args,
     timeout: Timeout || 30e9,
     startPeriod: StartPeriod,
     startInterval: StartInterval || (apiMinor < DEFAULT_START_INTERVAL_SINCE ? 0 : DEFAULT_START_INTERVAL),
   };
 }
 
-function readFailedCheck(
+function toFailedCheck(
   log: { Start: string; ExitCode: number; Output: string }[] | null,
-): Pick<Container, 'failedCheck' | 'checkedAt'> {
+): Pick<ContainerDetails, 'failedCheck' | 'checkedAt'> {
   const last = log?.at(-1);
   if (!last) return {};
   const checkedAt = parseTime(last.Start);
   return { failedCheck: { exitCode: last.ExitCode, output: last.Output }, ...(checkedAt > 0 && { checkedAt }) };
 }
 
-function readHealth(status: string | undefined): Container['health'] {
+function toContainerHealth(status: string | undefined): ContainerDetails['health'] {
   return status === 'starting' || status === 'healthy' || status === 'unhealthy' ? status : 'none';
 }
 
@@ -180,40 +189,52 @@ function readHealth(status: string | undefined): Container['health'] {
  * Parses `{"80/tcp": [{HostIp, HostPort}, …]}`. A port that is bound at every address has an entry for IPv4 and one for
  * IPv6; one of them is kept.
  */
-export function readPorts(
+export function toContainerPorts(
   ports: Record<string, { HostIp?: string; HostPort: string }[] | null> | null,
 ): ContainerPort[] {
-  const found = new Map<string, ContainerPort>();
+  const byBinding = new Map<string, ContainerPort>();
   for (const [key, bindings] of Object.entries(ports ?? {})) {
     const [port, protocol] = key.split('/');
     if (protocol !== 'tcp' && protocol !== 'udp' && protocol !== 'sctp') continue;
     for (const { HostIp = '', HostPort } of bindings ?? []) {
-      const hostIp = EVERY_ADDRESS.has(HostIp) ? '' : HostIp;
-      const one = { protocol, targetPort: Number(port), publishedPort: Number(HostPort), hostIp } as const;
-      found.set(`${key} ${HostPort} ${hostIp}`, one);
+      const hostIp = WILDCARD_ADDRESSES.has(HostIp) ? '' : HostIp;
+      const containerPort = { protocol, targetPort: Number(port), publishedPort: Number(HostPort), hostIp } as const;
+      byBinding.set(`${key} ${HostPort} ${hostIp}`, containerPort);
     }
   }
-  return [...found.values()];
+  return [...byBinding.values()];
 }
 
-const EVERY_ADDRESS = new Set(['', '0.0.0.0', '::']);
+const WILDCARD_ADDRESSES = new Set(['', '0.0.0.0', '::']);
 
-const readAddresses = (networks: ContainerInspectInfo['NetworkSettings']['Networks'] | null): string[] =>
+const listAddresses = (networks: ContainerInspectInfo['NetworkSettings']['Networks'] | null): string[] =>
   Object.values(networks ?? {}).flatMap(({ IPAddress }) => IPAddress || []);
 
-export const EVENTS = ['create', 'start', 'kill', 'oom', 'die', 'health_status', 'update', 'destroy'] as const;
+export const CONTAINER_EVENTS = [
+  'create',
+  'start',
+  'kill',
+  'oom',
+  'die',
+  'health_status',
+  'update',
+  'destroy',
+] as const;
 
-export function readNetworkEnd({ Containers }: NetworkInspectInfo, containerId: string): NetworkEnd | undefined {
-  const found = (Containers as NetworkInspectInfo['Containers'] | null)?.[containerId];
-  if (!found) return undefined;
-  const { Name: name, MacAddress: mac, IPv4Address, IPv6Address } = found;
-  const withoutLength = (address: string): string => address.split('/')[0] ?? '';
-  return { name, mac, addresses: [IPv4Address, IPv6Address].filter(Boolean).map(withoutLength) };
+export function toNetworkEndpoint(
+  { Containers }: NetworkInspectInfo,
+  containerId: string,
+): NetworkEndpointInfo | undefined {
+  const endpoint = (Containers as NetworkInspectInfo['Containers'] | null)?.[containerId];
+  if (!endpoint) return undefined;
+  const { Name: name, MacAddress: mac, IPv4Address, IPv6Address } = endpoint;
+  const stripPrefixLength = (address: string): string => address.split('/')[0] ?? '';
+  return { name, mac, addresses: [IPv4Address, IPv6Address].filter(Boolean).map(stripPrefixLength) };
 }
 
 /** Returns undefined for other kinds of events. */
-export function readEvent({ Action, Actor }: EventAnswer): EngineEvent | undefined {
-  const kind = EVENTS.find((one) => one === Action.split(':')[0]); // "health_status: healthy"
+export function toEngineEvent({ Action, Actor }: RawEngineEvent): EngineEvent | undefined {
+  const kind = CONTAINER_EVENTS.find((known) => known === Action.split(':')[0]); // "health_status: healthy"
   if (kind === undefined) return undefined;
   const { ID: containerId, Attributes: labels } = Actor;
   const event: EngineEvent = { kind, containerId, name: labels['name'] ?? '', labels };
@@ -221,18 +242,18 @@ export function readEvent({ Action, Actor }: EventAnswer): EngineEvent | undefin
   return kind === 'die' ? { ...event, exitCode: Number(Actor.Attributes.exitCode) } : event;
 }
 
-export function readNetwork(answer: NetworkInspectInfo): EngineNetwork {
-  const subnets = (answer.IPAM?.Config ?? []).map(({ Subnet = '', Gateway = '', IPRange = '' }) => {
+export function toEngineNetwork(response: NetworkInspectInfo): EngineNetworkDetails {
+  const subnets = (response.IPAM?.Config ?? []).map(({ Subnet = '', Gateway = '', IPRange = '' }) => {
     return { subnet: Subnet, gateway: Gateway.replace(/\/.*/, ''), range: IPRange };
   });
   const isIpv6 = ({ subnet }: { subnet: string }): number => Number(subnet.includes(':'));
   return {
-    id: answer.Id,
-    name: answer.Name,
-    driver: answer.Driver,
-    labels: (answer.Labels as Record<string, string> | null) ?? {},
-    options: (answer.Options as Record<string, string> | null) ?? {},
-    internal: answer.Internal,
+    id: response.Id,
+    name: response.Name,
+    driver: response.Driver,
+    labels: (response.Labels as Record<string, string> | null) ?? {},
+    options: (response.Options as Record<string, string> | null) ?? {},
+    internal: response.Internal,
     subnets: subnets.sort((a, b) => isIpv6(a) - isIpv6(b)),
   };
 }
@@ -241,28 +262,28 @@ export function readNetwork(answer: NetworkInspectInfo): EngineNetwork {
  * Returns an entry for each network in which the container has an address. The response to a list request has no
  * aliases.
  */
-export function readNetworkContainers({
+export function toNetworkContainers({
   Id,
   Names,
   Labels,
   NetworkSettings,
 }: Pick<ContainerInfo, 'Id' | 'Names' | 'Labels' | 'NetworkSettings'>): NetworkContainer[] {
   const inNetworks = Object.values(NetworkSettings.Networks).filter(({ IPAddress }) => IPAddress !== '');
-  return inNetworks.map((found) => ({
-    networkId: found.NetworkID,
+  return inNetworks.map((endpoint) => ({
+    networkId: endpoint.NetworkID,
     id: Id,
     name: (Names[0] ?? '').replace(/^\//, ''),
     labels: Labels,
-    addresses: [found.IPAddress, found.GlobalIPv6Address].filter((address) => address !== ''),
-    mac: found.MacAddress,
-    aliases: (found.Aliases as string[] | null | undefined) ?? [],
+    addresses: [endpoint.IPAddress, endpoint.GlobalIPv6Address].filter((address) => address !== ''),
+    mac: endpoint.MacAddress,
+    aliases: (endpoint.Aliases as string[] | null | undefined) ?? [],
   }));
 }
 
 /** Returns undefined for other kinds of events. */
-export function readNetworkEvent({ Type, Action, Actor }: EventAnswer): NetworkEvent | undefined {
+export function toNetworkEvent({ Type, Action, Actor }: RawEngineEvent): NetworkEvent | undefined {
   if (Type === 'container') {
-    return Action === 'start' && !isOfTask({ name: Actor.Attributes['name'] ?? '', labels: Actor.Attributes })
+    return Action === 'start' && !isTaskContainer({ name: Actor.Attributes['name'] ?? '', labels: Actor.Attributes })
       ? { kind: 'connect', networkId: '', containerId: '' }
       : undefined;
   }
@@ -285,11 +306,11 @@ export function readNetworkEvent({ Type, Action, Actor }: EventAnswer): NetworkE
  * Returns the names of pulled images without a tag, the oldest first. Engines before 25 write "<none>" for missing
  * names. Engines that store images in containerd list a name with a digest as a tag.
  */
-export function readUntagged(images: readonly ImageInfo[]): string[] {
-  const named = (names: string[] | null | undefined): string[] =>
+export function listUntaggedImageNames(images: readonly ImageInfo[]): string[] {
+  const dropPlaceholders = (names: string[] | null | undefined): string[] =>
     (names ?? []).filter((name) => !name.includes('<none>'));
   return images
-    .filter(({ RepoTags }) => named(RepoTags).every((name) => name.includes('@')))
+    .filter(({ RepoTags }) => dropPlaceholders(RepoTags).every((name) => name.includes('@')))
     .sort((a, b) => a.Created - b.Created)
-    .flatMap(({ RepoDigests }) => named(RepoDigests));
+    .flatMap(({ RepoDigests }) => dropPlaceholders(RepoDigests));
 }

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import test from 'node:test';
-import { rfc3339, SimClock, SystemClock } from '../../lib/clock.js';
+import { formatRfc3339, SimClock, SystemClock } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
-import { isSilent, isUnanswered } from '../task/images.js';
+import { isPullStillRunning, isRegistryUnreachable } from '../task/images.js';
 import { DockerEngine } from './docker.js';
 
 /* e2e/scenarios/docker-tools/engine.e2e.ts tests a real engine with the common suite. The tests here need none. */
@@ -51,7 +51,7 @@ test('docker engine: an engine that never answers is ENGINE_UNREACHABLE after a 
   const engine = new DockerEngine({
     addr: `tcp://127.0.0.1:${port}`,
     clock: new SystemClock(),
-    timeouts: { look: 50, act: 50 },
+    timeouts: { read: 50, write: 50 },
   });
   const looks = [
     () => engine.info(),
@@ -101,9 +101,9 @@ test('docker engine: each inspection opens a new connection, which an engine ref
 
 test('docker engine: setting the host’s clock back does not make a container look as if it ended with its engine', async (t) => {
   const clock = new SimClock();
-  const Created = rfc3339(clock.now());
+  const Created = formatRfc3339(clock.now());
   const server = createServer((request, response) => {
-    const State = { Status: 'exited', Running: false, ExitCode: 0, FinishedAt: rfc3339(clock.now() - 1_000) };
+    const State = { Status: 'exited', Running: false, ExitCode: 0, FinishedAt: formatRfc3339(clock.now() - 1_000) };
     const container = { Id: 'c1', State, Config: { Labels: {} }, HostConfig: {}, NetworkSettings: {} };
     response.end(JSON.stringify(request.url?.endsWith('/c1/json') ? container : { Created }));
   });
@@ -166,7 +166,7 @@ test('docker engine: a registry that never answers a pull is reported as the rea
   const engine = new DockerEngine({ addr: `tcp://127.0.0.1:${port}`, clock });
   await assert.rejects(
     engine.pullImage('a:1', ''),
-    (error) => hasCode(error, 'IMAGE_NOT_FOUND') && isUnanswered(error) && !isSilent(error),
+    (error) => hasCode(error, 'IMAGE_NOT_FOUND') && isRegistryUnreachable(error) && !isPullStillRunning(error),
   );
   assert.equal(clock.next(), undefined);
 });

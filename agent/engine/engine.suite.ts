@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { hasCode } from '../../lib/errors.js';
-import type { EngineLogLine, LogQuery } from '../../engine/streams/logs.js';
+import type { EngineLogLine, EngineLogQuery } from '../../engine/streams/logs.js';
 import type { ContainerConfig, Engine, EngineEvent } from './engine.js';
 
 export interface EngineUnderTest {
@@ -20,7 +20,7 @@ export interface EngineUnderTest {
   settle: () => Promise<void>;
 }
 
-const ALL_LOGS: LogQuery = { follow: false, tail: -1, since: '', stdout: true, stderr: true };
+const ALL_LOGS: EngineLogQuery = { follow: false, tail: -1, since: '', stdout: true, stderr: true };
 
 export function engineSuite(name: string, setUp: () => Promise<EngineUnderTest>): void {
   let names = 0;
@@ -88,10 +88,10 @@ export function engineSuite(name: string, setUp: () => Promise<EngineUnderTest>)
   scenario('tells what a container has used, as long as it runs', async (t) => {
     const id = await t.create(t.runs);
     await t.engine.startContainer(id);
-    const { cpu = 0, memory = 0 } = await t.engine.containerTotals(id);
+    const { cpu = 0, memory = 0 } = await t.engine.getContainerTotals(id);
     assert.ok(cpu > 0 && memory > 0);
     await t.engine.stopContainer(id);
-    assert.equal((await t.engine.containerTotals(id)).cpu, undefined);
+    assert.equal((await t.engine.getContainerTotals(id)).cpu, undefined);
   });
 
   scenario('the exit code is told by the event and afterwards', async (t) => {
@@ -109,8 +109,8 @@ export function engineSuite(name: string, setUp: () => Promise<EngineUnderTest>)
     const id = await t.create({ ...t.runs, HostConfig: { RestartPolicy: { Name: 'no' } } });
     const heard = await Promise.all((['start', 'kill', 'update'] as const).map((kind) => eventOf(t, kind, id)));
     await t.engine.startContainer(id);
-    const { pid, restarts } = await t.engine.inspectContainer(id);
-    await t.engine.neverRestart(id);
+    const { pid, hasRestartPolicy: restarts } = await t.engine.inspectContainer(id);
+    await t.engine.disableRestart(id);
     await t.engine.stopContainer(id);
     const [, killed] = await Promise.all(heard.map(([event]) => event));
     assert.deepEqual([restarts, killed?.signal], [false, 15]);
@@ -212,15 +212,15 @@ export function engineSuite(name: string, setUp: () => Promise<EngineUnderTest>)
         await engine.connectNetwork(`back-${suffix}`, container, endpoint);
         await engine.connectNetwork(`back-${suffix}`, container, endpoint);
         await engine.startContainer(container);
-        const [inBack, ...others] = await engine.networkContainers([back], () => true);
+        const [inBack, ...others] = await engine.listNetworkContainers([back], () => true);
         assert.deepEqual([inBack?.id, inBack?.addresses, others], [container, ['10.254.2.9'], []]);
-        const end = await engine.networkEnd(back, container);
+        const end = await engine.findNetworkEndpoint(back, container);
         assert.deepEqual([end?.name, end?.addresses, end?.mac], [inBack?.name, ['10.254.2.9'], inBack?.mac]);
-        assert.equal(await engine.networkEnd(back, 'no-such-container'), undefined);
-        assert.equal(await engine.networkEnd('no-such-network', container), undefined);
+        assert.equal(await engine.findNetworkEndpoint(back, 'no-such-container'), undefined);
+        assert.equal(await engine.findNetworkEndpoint('no-such-network', container), undefined);
         const labelled = Object.keys(labels)[0] ?? '';
-        assert.deepEqual(await engine.networkContainers([back], (one) => !(labelled in one.labels)), []);
-        assert.deepEqual(await engine.networkContainers([], () => true), []);
+        assert.deepEqual(await engine.listNetworkContainers([back], (one) => !(labelled in one.labels)), []);
+        assert.deepEqual(await engine.listNetworkContainers([], () => true), []);
 
         const twin = await t.create({
           ...t.runs,
@@ -230,7 +230,7 @@ export function engineSuite(name: string, setUp: () => Promise<EngineUnderTest>)
         await assert.rejects(engine.startContainer(twin), (error) => hasCode(error, 'ADDRESS_STILL_USED'));
         await assert.rejects(engine.removeNetwork(back), (error) => hasCode(error, 'ENGINE_REFUSED'));
         for (const id of [container, container, 'no-such-container']) await engine.disconnectNetwork(back, id);
-        assert.deepEqual(await engine.networkContainers([back], () => true), []);
+        assert.deepEqual(await engine.listNetworkContainers([back], () => true), []);
         await engine.removeNetwork(back);
         await engine.disconnectNetwork(back, container);
       } finally {
@@ -279,7 +279,7 @@ export function engineSuite(name: string, setUp: () => Promise<EngineUnderTest>)
 
 type Create = (more: Partial<ContainerConfig>) => Promise<string>;
 
-async function collect(engine: Engine, id: string, query: LogQuery, signal = new AbortController().signal) {
+async function collect(engine: Engine, id: string, query: EngineLogQuery, signal = new AbortController().signal) {
   const lines: EngineLogLine[] = [];
   for await (const batch of engine.logs(id, query, signal)) lines.push(...batch);
   return lines;

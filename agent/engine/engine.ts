@@ -9,7 +9,7 @@
 import type { ContainerCreateOptions } from 'dockerode';
 import type { Cancel, Millis, Nanos } from '../../lib/clock.js';
 import type { ContainerTotals } from '../../engine/stats.js';
-import type { EngineLogLine, LogQuery } from '../../engine/streams/logs.js';
+import type { EngineLogLine, EngineLogQuery } from '../../engine/streams/logs.js';
 import type { EngineUnit } from './unit.js';
 
 /** The body of the engine's "create container" call, and the container's name. */
@@ -59,7 +59,7 @@ export interface EngineInfo {
 }
 
 /** The registry's data about an image. */
-export interface Distribution {
+export interface ImageDistribution {
   /** sha256:… of the manifest, or of the list of manifests. */
   digest: string;
   /** Platforms of the image. Empty if the registry does not report them. */
@@ -72,7 +72,7 @@ export type ContainerHealth = 'none' | 'starting' | 'healthy' | 'unhealthy';
 export const DEFAULT_START_INTERVAL: Nanos = 5e9;
 
 /** A health check as the engine has stored it, including the settings inherited from the image. */
-export interface ContainerCheck {
+export interface ContainerHealthCheck {
   command: string[];
   timeout: Nanos;
   startPeriod: Nanos;
@@ -97,7 +97,7 @@ export interface ContainerPort {
 }
 
 /** A container, as reported by the engine. */
-export interface Container {
+export interface ContainerDetails {
   id: string;
   labels: Record<string, string>;
   /** `created`: it has never run. `running` includes paused containers and those that the engine will soon restart. */
@@ -105,7 +105,7 @@ export interface Container {
   /** Changes at each start. 0 unless the container runs, and while the engine is about to restart it. */
   pid: number;
   /** Whether the engine itself restarts the container when it ends, because someone used `docker update --restart`. */
-  restarts: boolean;
+  hasRestartPolicy: boolean;
   exitCode: number;
   /** When the container last exited, by the host's clock. 0 if it never has. */
   endedAt: Millis;
@@ -121,7 +121,7 @@ export interface Container {
   /** For an unhealthy container: when its last check began, by the host's clock. */
   checkedAt?: Millis;
   /** For a container whose health is `starting`. */
-  check?: ContainerCheck;
+  check?: ContainerHealthCheck;
   ports: ContainerPort[];
   /** IPv4 addresses in its networks. Only for a running container. */
   addresses: string[];
@@ -140,17 +140,17 @@ export interface ContainerSummary {
 }
 
 /** A running container's program and mounts. */
-export interface RunningContainer {
+export interface RunningContainerInfo {
   name: string;
   image: string;
   /** The entrypoint and its arguments. */
-  words: string[];
+  command: string[];
   env: string[];
   mounts: { type: 'bind' | 'volume'; source: string; target: string; read_only: boolean }[];
 }
 
 /** A network of the engine, with any driver. */
-export interface EngineNetwork {
+export interface EngineNetworkDetails {
   id: string;
   name: string;
   driver: string;
@@ -167,7 +167,7 @@ export interface EngineNetworkConfig {
   labels: Record<string, string>;
   options: Record<string, string>;
   internal: boolean;
-  subnets: EngineNetwork['subnets'];
+  subnets: EngineNetworkDetails['subnets'];
 }
 
 /** Requested settings for a container's endpoint in a network. */
@@ -181,7 +181,7 @@ export interface EngineEndpoint {
 }
 
 /** A container's endpoint in a network. */
-export interface NetworkEnd {
+export interface NetworkEndpointInfo {
   /** The container's name. */
   name: string;
   addresses: string[];
@@ -189,7 +189,7 @@ export interface NetworkEnd {
 }
 
 /** A running container in a network. */
-export interface NetworkContainer extends NetworkEnd {
+export interface NetworkContainer extends NetworkEndpointInfo {
   networkId: string;
   id: string;
   labels: Record<string, string>;
@@ -239,17 +239,17 @@ export interface Engine {
    * Returns the registry's data about the image, and pulls nothing. `registryAuth`: base64url of the engine's
    * AuthConfig, or "". Throws IMAGE_NOT_FOUND if the registry refuses, does not have the image or does not answer.
    */
-  distribution(image: string, registryAuth: string): Promise<Distribution>;
+  distribution(image: string, registryAuth: string): Promise<ImageDistribution>;
   /**
    * Resolves when the image is on this node. Throws IMAGE_NOT_FOUND with the reason of the registry or of the engine.
    * Calls `onManifest` when the registry has sent the manifest. The layers follow.
    */
-  pullImage(image: string, registryAuth: string, onAnswer?: () => void): Promise<void>;
+  pullImage(image: string, registryAuth: string, onManifest?: () => void): Promise<void>;
   /**
    * Returns the names, with a digest, of pulled images without a tag, oldest first. These are the images of services,
    * and images whose tag has moved to a newer image.
    */
-  untaggedImages(): Promise<string[]>;
+  listUntaggedImages(): Promise<string[]>;
   /**
    * Resolves to false if a container uses the image, even an exited container. Throws ENGINE_REFUSED for any other
    * reason, such as a broken disk.
@@ -259,37 +259,37 @@ export interface Engine {
    * Pulls nothing, but throws IMAGE_NOT_FOUND if the image is not on this node. Adds default limits for logs and open
    * files (default-limits.ts).
    */
-  createContainer(config: ContainerConfig): Promise<Created>;
+  createContainer(config: ContainerConfig): Promise<CreatedContainer>;
   /** Unpacks a tar archive at the root of the container's file system. */
   unpackInto(id: string, archive: Buffer): Promise<void>;
   /** Does nothing if the container already runs. */
   startContainer(id: string): Promise<void>;
   /** `id`: id or name. */
-  inspectContainer(id: string): Promise<Container>;
+  inspectContainer(id: string): Promise<ContainerDetails>;
   /**
    * Returns the container's cumulative resource usage. A container that is not running has no CPU time. May take a
    * second.
    */
-  containerTotals(id: string): Promise<ContainerTotals>;
+  getContainerTotals(id: string): Promise<ContainerTotals>;
   /**
    * Sends the container's stop signal, waits for its grace period or the given one, then kills it. Resolves when it has
    * ended, or at once with `false` if it was not running.
    */
   stopContainer(id: string, graceMs?: Millis): Promise<boolean>;
   /** Stops the engine from restarting the container by itself. */
-  neverRestart(id: string): Promise<void>;
+  disableRestart(id: string): Promise<void>;
   /**
    * Also removes its anonymous volumes, unless `keepVolumes` is set, and kills it if it runs. Resolves even if the
    * container does not exist.
    */
-  removeContainer(id: string, how?: { keepVolumes: boolean }): Promise<void>;
+  removeContainer(id: string, options?: { keepVolumes: boolean }): Promise<void>;
   /** Returns containers in any state that have all of these labels. */
   listContainers(labels: Record<string, string>): Promise<ContainerSummary[]>;
   /**
    * Returns the running containers that have a volume or a bind mount. `filter` selects them before their details are
    * requested.
    */
-  listRunningContainers(isWanted: (id: string) => boolean): Promise<RunningContainer[]>;
+  listRunningContainers(filter: (id: string) => boolean): Promise<RunningContainerInfo[]>;
   /**
    * Calls `listener` for all further events of containers with these labels. Resolves when no more events can be
    * missed. An event may come twice. `onEnd` is called once if the engine ends the stream.
@@ -299,7 +299,7 @@ export interface Engine {
     listener: (event: EngineEvent) => void,
     onEnd: (reason: Error) => void,
   ): Promise<Cancel>;
-  listNetworks(): Promise<EngineNetwork[]>;
+  listNetworks(): Promise<EngineNetworkDetails[]>;
   /**
    * Returns the network's id. Throws ENGINE_REFUSED if the name is in use, or a subnet overlaps with that of another
    * network.
@@ -317,15 +317,15 @@ export interface Engine {
    * Returns the running containers in these networks, once per network. `filter` selects them before the details are
    * requested, so it sees no aliases.
    */
-  networkContainers(
+  listNetworkContainers(
     networkIds: readonly string[],
-    isWanted: (container: NetworkContainer) => boolean,
+    filter: (container: NetworkContainer) => boolean,
   ): Promise<NetworkContainer[]>;
   /**
    * Returns undefined if the container is not in the network. Also works while the container starts, when the engine
    * answers no other request about it.
    */
-  networkEnd(networkId: string, containerId: string): Promise<NetworkEnd | undefined>;
+  findNetworkEndpoint(networkId: string, containerId: string): Promise<NetworkEndpointInfo | undefined>;
   /** Like `watchEvents`, for networks. */
   watchNetworks(listener: (event: NetworkEvent) => void, onEnd: (reason: Error) => void): Promise<Cancel>;
   /**
@@ -333,10 +333,10 @@ export interface Engine {
    * are consumed. With `follow`, ends with the container. Throws ENGINE_REFUSED if the container's log driver stores no
    * lines. Without `hasTty`, it inspects the container first.
    */
-  logs(id: string, query: LogQuery, signal: AbortSignal, hasTty?: boolean): AsyncIterable<EngineLogLine[]>;
+  logs(id: string, query: EngineLogQuery, signal: AbortSignal, hasTty?: boolean): AsyncIterable<EngineLogLine[]>;
 }
 
-export interface Created {
+export interface CreatedContainer {
   id: string;
   /**
    * What the engine changed or left out, such as a limit that its kernel cannot apply. The engine reports this only at

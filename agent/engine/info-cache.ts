@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import { BUILD } from '../../lib/version.js';
-import { resolvesWithin } from '../../lib/within.js';
+import { resolvesWithin } from '../../lib/timeout.js';
 import type { Engine, EngineInfo } from './engine.js';
 
 /** How long to wait for fresh info from an engine that has answered a ping. */

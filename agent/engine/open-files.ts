@@ -12,7 +12,7 @@ const CAP_SYS_RESOURCE = 1n << 24n;
  * The kernel gives its initial user namespace this number. Capabilities in other user namespaces, as in LXC, cannot
  * raise limits.
  */
-const FIRST_USER_NAMESPACE = 'user:[4026531837]';
+const INITIAL_USER_NAMESPACE = 'user:[4026531837]';
 
 /** Returns "" if the read fails, since a process may exit at any moment. */
 const readOrEmpty = (read: () => string): string => trySystemCall(read, () => '');
@@ -29,7 +29,7 @@ export class OpenFilesCeiling {
   /** Returns undefined if no Docker Engine process is visible on this host, as with Podman. */
   read(): number | undefined {
     const isCurrent = this.#pids.length > 0 && this.#pids.every((pid) => this.#isProgram(pid, 'containerd'));
-    if (!isCurrent) this.#pids = this.#findRuntimes();
+    if (!isCurrent) this.#pids = this.#findContainerdPids();
     const ceiling = Math.min(...this.#pids.map((pid) => this.#readCeiling(pid)));
     return Number.isFinite(ceiling) ? ceiling : undefined;
   }
@@ -39,26 +39,26 @@ export class OpenFilesCeiling {
     this.#pids = [];
   }
 
-  #findRuntimes(): string[] {
+  #findContainerdPids(): string[] {
     const names = trySystemCall(
       () => readdirSync(this.#proc),
       () => [],
     );
     const pids = names.filter((name) => /^\d+$/.test(name));
-    const find = (program: string): string[] =>
+    const findPids = (program: string): string[] =>
       // Skip processes in containers, such as another engine. They have a second pid in NSpid.
       pids.filter((pid) => this.#isProgram(pid, program) && !/^NSpid:\s+\d+\s+\d/m.test(this.#readFile(pid, 'status')));
-    return find('dockerd').length > 0 ? find('containerd') : [];
+    return findPids('dockerd').length > 0 ? findPids('containerd') : [];
   }
 
   #readCeiling(pid: string): number {
-    const ofKernel = Number.parseInt(this.#readFile('sys/fs/nr_open'));
+    const kernelMax = Number.parseInt(this.#readFile('sys/fs/nr_open'));
     const [, hard] = /^Max open files +\S+ +(\d+)/m.exec(this.#readFile(pid, 'limits')) ?? [];
     const [, capabilities = '0'] = /^CapEff:\s+([0-9a-f]+)$/m.exec(this.#readFile(pid, 'status')) ?? [];
     const mayRaise =
       (BigInt(`0x${capabilities}`) & CAP_SYS_RESOURCE) !== 0n &&
-      readOrEmpty(() => readlinkSync(join(this.#proc, pid, 'ns/user'))) === FIRST_USER_NAMESPACE;
-    return mayRaise ? ofKernel : Math.min(Number(hard), ofKernel);
+      readOrEmpty(() => readlinkSync(join(this.#proc, pid, 'ns/user'))) === INITIAL_USER_NAMESPACE;
+    return mayRaise ? kernelMax : Math.min(Number(hard), kernelMax);
   }
 
   #isProgram(pid: string, program: string): boolean {

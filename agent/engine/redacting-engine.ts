@@ -21,7 +21,7 @@ export function redactEngineError(error: unknown, redact: TextRedactor): unknown
 }
 
 export function createRedactingEngine(engine: Engine, redact: TextRedactor): Engine {
-  const withText: Partial<Engine> = {
+  const overrides: Partial<Engine> = {
     async createContainer(config) {
       const { id, warnings } = await engine.createContainer(config);
       return { id, warnings: warnings.map(redact) };
@@ -42,7 +42,7 @@ export function createRedactingEngine(engine: Engine, redact: TextRedactor): Eng
   // A proxy also covers the errors of methods that are added later.
   return new Proxy(engine, {
     get(_, key) {
-      const member: unknown = Reflect.get(Object.hasOwn(withText, key) ? withText : engine, key);
+      const member: unknown = Reflect.get(Object.hasOwn(overrides, key) ? overrides : engine, key);
       if (typeof member !== 'function') return member;
       return (...args: unknown[]): unknown => {
         const result: unknown = Reflect.apply(member, engine, args);

@@ -1,27 +1,27 @@
 /** Lists an engine's running containers that have mounts, each with its program and its mounts. */
 import type { ContainerInfo, ContainerInspectInfo } from 'dockerode';
 import type { EngineClient } from '../../engine/client.js';
-import type { RunningContainer } from './engine.js';
+import type { RunningContainerInfo } from './engine.js';
 
 export async function listRunningContainers(
   client: Pick<EngineClient, 'get' | 'find'>,
-  isWanted: (id: string) => boolean,
-): Promise<RunningContainer[]> {
+  filter: (id: string) => boolean,
+): Promise<RunningContainerInfo[]> {
   const listed = await client.get<(Pick<ContainerInfo, 'Id'> & { Mounts: unknown[] | null })[]>('/containers/json');
-  const found: RunningContainer[] = [];
-  for (const { Id: id } of listed.filter(({ Id, Mounts }) => Mounts?.length && isWanted(Id))) {
+  const containers: RunningContainerInfo[] = [];
+  for (const { Id: id } of listed.filter(({ Id, Mounts }) => Mounts?.length && filter(Id))) {
     const details = await client.find<ContainerInspectInfo>(`/containers/${id}/json`);
     if (!details?.State.Running) continue;
     const { Name: name, Config: config, Path: program, Args: args, Mounts: mounts } = details;
-    found.push({
+    containers.push({
       name: name.replace(/^\//, ''),
       image: config.Image,
-      words: [program, ...args],
+      command: [program, ...args],
       env: config.Env ?? [],
       mounts: mounts.flatMap(({ Type: type, Name: volume, Source: path, Destination: target, RW: isWritable }) =>
         type === 'bind' || type === 'volume' ? { type, source: volume ?? path, target, read_only: !isWritable } : [],
       ),
     });
   }
-  return found;
+  return containers;
 }

@@ -5,11 +5,11 @@
  */
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import type { Fault } from '../../model/node/faults.js';
+import type { KnownNodeFault } from '../../model/node/faults.js';
 import type { TaskSpec } from '../../proto/types.js';
-import { afterListening } from '../pause.js';
+import { setResponseTimeout } from '../pause.js';
 import type { Engine } from './engine.js';
 
 /**
@@ -23,13 +23,13 @@ const RETRY_PERIOD: Millis = 5_000;
 const PROBE_TIMEOUT: Millis = 30_000;
 const START_TIMEOUT: Millis = 60_000;
 
-const PROBE_FAULT: Fault = {
+const PROBE_FAULT: KnownNodeFault = {
   code: 'runtime_unavailable',
   text: 'its container runtime (containerd) does not answer',
   detail: '',
   advice: 'Run "systemctl status containerd" on that host, and restart it if it hangs',
 };
-const START_FAULT: Fault = {
+const START_FAULT: KnownNodeFault = {
   code: 'runtime_unavailable',
   text: 'its engine has not finished the start of a container for a minute',
   detail: '',
@@ -59,7 +59,7 @@ class Deadline {
   }
   /** Does nothing if it is set already. */
   set(): void {
-    this.#cancel ??= afterListening(this.#clock, this.#timeout, () => {
+    this.#cancel ??= setResponseTimeout(this.#clock, this.#timeout, () => {
       this.isExpired = true;
       this.#onChange();
     });
@@ -86,11 +86,11 @@ export class RuntimeMonitor {
 
   constructor(options: RuntimeMonitorOptions) {
     this.#options = options;
-    this.#probeDeadline = new Deadline(options.clock, PROBE_TIMEOUT, () => this.#report());
-    this.#startDeadline = new Deadline(options.clock, START_TIMEOUT, () => this.#report());
+    this.#probeDeadline = new Deadline(options.clock, PROBE_TIMEOUT, () => this.#notifyFaultChange());
+    this.#startDeadline = new Deadline(options.clock, START_TIMEOUT, () => this.#notifyFaultChange());
   }
 
-  get faults(): Fault[] {
+  get faults(): KnownNodeFault[] {
     if (this.#probeDeadline.isExpired) return [PROBE_FAULT];
     return this.#startDeadline.isExpired ? [START_FAULT] : [];
   }
@@ -150,7 +150,7 @@ export class RuntimeMonitor {
   async #sendProbe(onResult: () => void): Promise<void> {
     const { engine, clock, log } = this.#options;
     this.#probeDeadline.set();
-    const cancel = afterListening(clock, STALL_TIMEOUT, () => {
+    const cancel = setResponseTimeout(clock, STALL_TIMEOUT, () => {
       this.#isStalled = true;
       onResult();
     });
@@ -161,13 +161,13 @@ export class RuntimeMonitor {
       this.#probeDeadline.clear();
     } catch (error) {
       this.#isStalled = true;
-      log.debug({ err: messageOf(error) }, 'the container runtime did not answer');
+      log.debug({ err: getErrorMessage(error) }, 'the container runtime did not answer');
     }
     cancel();
     this.#pendingProbe = undefined;
     onResult();
   }
-  #report(): void {
+  #notifyFaultChange(): void {
     if (!this.#isWatching) return;
     const { log, onChange } = this.#options;
     const [fault] = this.faults;

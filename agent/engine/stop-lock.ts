@@ -13,7 +13,7 @@ import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Cancel, Clock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import { SYSTEMD_ANSWER, type RunProgram } from '../../lib/systemd.js';
+import { SYSTEMD_TIMEOUT, type RunProgram } from '../../lib/systemd.js';
 
 const SCRIPT = 'trap "echo stop; read -r line; exit 0" TERM; echo ready; read -r line; exit 0';
 
@@ -22,7 +22,7 @@ export interface StopLock {
    * Resolves to true when systemd wants to stop the unit and is waiting for `release`, or to false if the lock ends
    * first.
    */
-  isAwaited: Promise<boolean>;
+  stopRequested: Promise<boolean>;
   release(): void;
 }
 
@@ -58,10 +58,10 @@ export async function takeStopLock(options: StopLockOptions): Promise<StopLock> 
     const args = ['--quiet', '--collect', `--unit=${basename(folder)}`, ...properties, '/bin/sh', '-c', SCRIPT];
     const { code, output } = await run('systemd-run', args, '');
     if (code !== 0) throw new Error(`systemd-run failed: ${output.trim()}`);
-    const late = new Promise<never>((_, reject) => {
-      cancel = clock.after(SYSTEMD_ANSWER, () => reject(new Error('its service has not connected')));
+    const timeout = new Promise<never>((_, reject) => {
+      cancel = clock.after(SYSTEMD_TIMEOUT, () => reject(new Error('its service has not connected')));
     });
-    return await Promise.race([connection.then(lockAt), late]);
+    return await Promise.race([connection.then(createLockFromSocket), timeout]);
   } finally {
     cancel?.();
     server.close();
@@ -69,11 +69,11 @@ export async function takeStopLock(options: StopLockOptions): Promise<StopLock> 
   }
 }
 
-async function lockAt(socket: Socket): Promise<StopLock> {
+async function createLockFromSocket(socket: Socket): Promise<StopLock> {
   const lines = createInterface({ input: socket })[Symbol.asyncIterator]();
   const closed = new Promise<false>((resolve) => socket.once('close', () => resolve(false)));
   // A broken connection means the same as a closed one.
-  const hasLine = (): Promise<boolean> =>
+  const waitForLine = (): Promise<boolean> =>
     Promise.race([
       lines.next().then(
         ({ done }) => done !== true,
@@ -81,6 +81,6 @@ async function lockAt(socket: Socket): Promise<StopLock> {
       ),
       closed,
     ]);
-  if (!(await hasLine())) throw new Error('its service has ended at once');
-  return { isAwaited: hasLine(), release: () => void socket.destroy() };
+  if (!(await waitForLine())) throw new Error('its service has ended at once');
+  return { stopRequested: waitForLine(), release: () => void socket.destroy() };
 }

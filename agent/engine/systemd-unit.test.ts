@@ -11,7 +11,7 @@ import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import type { RunProgram } from '../../lib/systemd.js';
 import { DockerEngine } from './docker.js';
-import { refusalOf, SystemdUnit } from './systemd-unit.js';
+import { findRefusalReason, SystemdEngineUnit } from './systemd-unit.js';
 import type { EngineStop } from './unit.js';
 
 const RUNS = { ActiveState: 'active', Job: '', InactiveEnterTimestampMonotonic: '0' };
@@ -42,21 +42,30 @@ function systemd(t: TestContext) {
     const lines = Object.entries(host.service).map(([name, value]) => `${name}=${value}\n`);
     return { code: 0, output: `${lines.join('')}\nActiveState=active\nJob=\n` };
   };
-  const unit = new SystemdUnit({ addr: 'unix:///run/docker.sock', folder, run, clock, log: silentLog });
+  const unit = new SystemdEngineUnit({ addr: 'unix:///run/docker.sock', folder, run, clock, log: silentLog });
   return { unit, host, clock, folder, lock: () => must(child, 'the service of the lock') };
 }
 
 test('requests are refused while systemd stops the engine, and while they would start it again', () => {
   const listens = { ActiveState: 'active' };
   for (const service of [{ ...RUNS, Job: '71' }, { ActiveState: 'deactivating' }])
-    for (const socket of [listens, {}]) assert.equal(refusalOf(service, socket), 'systemd is stopping docker.service');
+    for (const socket of [listens, {}])
+      assert.equal(findRefusalReason(service, socket), 'systemd is stopping docker.service');
   for (const service of [STOPPED, { ...STOPPED, ActiveState: 'failed' }]) {
-    assert.equal(refusalOf(service, listens), 'docker.service is stopped: run "systemctl start docker"');
-    assert.equal(refusalOf(service, { ActiveState: 'inactive' }), undefined, 'an engine may have been started by hand');
+    assert.equal(findRefusalReason(service, listens), 'docker.service is stopped: run "systemctl start docker"');
+    assert.equal(
+      findRefusalReason(service, { ActiveState: 'inactive' }),
+      undefined,
+      'an engine may have been started by hand',
+    );
   }
-  assert.equal(refusalOf(RUNS, listens), undefined);
-  assert.equal(refusalOf({ ...STOPPED, ActiveState: 'activating', Job: '72' }, listens), undefined);
-  assert.equal(refusalOf({ ...RUNS, ActiveState: 'inactive' }, listens), undefined, 'it has not run since the boot');
+  assert.equal(findRefusalReason(RUNS, listens), undefined);
+  assert.equal(findRefusalReason({ ...STOPPED, ActiveState: 'activating', Job: '72' }, listens), undefined);
+  assert.equal(
+    findRefusalReason({ ...RUNS, ActiveState: 'inactive' }, listens),
+    undefined,
+    'it has not run since the boot',
+  );
 });
 
 test('the guard asks systemd once for many requests, and lets them pass if it gives no answer', async (t) => {

@@ -8,22 +8,22 @@
  * Never: refuses a request because systemd does not answer.
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { isShuttingDown, systemState, unitProperties, type RunProgram } from '../../lib/systemd.js';
+import { isShuttingDown, querySystemState, queryUnitProperties, type RunProgram } from '../../lib/systemd.js';
 import { takeStopLock, type StopLock } from './stop-lock.js';
 import type { EngineStop, EngineUnit } from './unit.js';
 
 const SERVICE = 'docker.service';
 const SOCKET = 'docker.socket';
 const PROPERTIES = ['ActiveState', 'Job', 'InactiveEnterTimestampMonotonic'] as const;
-type Properties = Partial<Record<(typeof PROPERTIES)[number], string>>;
+type UnitProperties = Partial<Record<(typeof PROPERTIES)[number], string>>;
 
 /** How long systemd's answer is cached. Each query starts a process, and many callers retry. */
-const ANSWER_FRESH: Millis = 1_000;
+const STATUS_CACHE_TTL: Millis = 1_000;
 
 /** Returns why no request may be sent to the engine, or undefined. */
-export function refusalOf(service: Properties, socket: Properties): string | undefined {
+export function findRefusalReason(service: UnitProperties, socket: UnitProperties): string | undefined {
   const { ActiveState: state, Job: job = '', InactiveEnterTimestampMonotonic: stoppedAt } = service;
   if (state === 'deactivating' || (state === 'active' && job !== '')) return `systemd is stopping ${SERVICE}`;
   // Some hosts enable only the socket. There, the first connection after the boot must start the engine.
@@ -33,7 +33,7 @@ export function refusalOf(service: Properties, socket: Properties): string | und
   return undefined;
 }
 
-export interface SystemdUnitOptions {
+export interface SystemdEngineUnitOptions {
   /** Address of the engine, for messages. */
   addr: string;
   /** A folder for short-lived sockets. */
@@ -43,34 +43,37 @@ export interface SystemdUnitOptions {
   log: Log;
 }
 
-export class SystemdUnit implements EngineUnit {
-  readonly #options: SystemdUnitOptions;
+export class SystemdEngineUnit implements EngineUnit {
+  readonly #options: SystemdEngineUnitOptions;
   /** While a stop lock is held, systemd cannot stop the engine, so there is no need to query systemd. */
   readonly #locks = new Set<StopLock>();
-  #answer: { refusal: Promise<string | undefined>; until: Millis } | undefined;
+  #cachedStatus: { refusal: Promise<string | undefined>; until: Millis } | undefined;
 
-  constructor(options: SystemdUnitOptions) {
+  constructor(options: SystemdEngineUnitOptions) {
     this.#options = options;
   }
 
   readonly guard = async (): Promise<void> => {
-    if (this.#locks.size === 0) await this.#assertRuns();
+    if (this.#locks.size === 0) await this.#assertRunning();
   };
 
   async delayStop(prepare: (stop: EngineStop) => Promise<void>): Promise<Cancel> {
     const { folder, run, clock, log } = this.#options;
     const lock = await takeStopLock({ unit: SERVICE, folder, run, clock }).catch((error: unknown) => {
-      log.warn({ err: messageOf(error) }, 'systemd will not announce a stop of the engine: requests may fail then');
+      log.warn(
+        { err: getErrorMessage(error) },
+        'systemd will not announce a stop of the engine: requests may fail then',
+      );
     });
     const release = (): void => {
       if (!lock) return;
       this.#locks.delete(lock);
-      this.#answer = undefined;
+      this.#cachedStatus = undefined;
       lock.release();
     };
     try {
-      this.#answer = undefined;
-      await this.#assertRuns(); // a stop that is already under way ignores the lock
+      this.#cachedStatus = undefined;
+      await this.#assertRunning(); // a stop that is already under way ignores the lock
     } catch (error) {
       release();
       throw error;
@@ -78,26 +81,26 @@ export class SystemdUnit implements EngineUnit {
     if (!lock) return release;
     this.#locks.add(lock);
     const prepareStop = async (): Promise<void> => {
-      if (!(await lock.isAwaited)) return;
-      const withHost = isShuttingDown(await systemState(run));
+      if (!(await lock.stopRequested)) return;
+      const withHost = isShuttingDown(await querySystemState(run));
       if (this.#locks.has(lock)) await prepare({ withHost });
     };
     void prepareStop().finally(release);
     return release;
   }
 
-  async #assertRuns(): Promise<void> {
+  async #assertRunning(): Promise<void> {
     const { addr, clock } = this.#options;
-    if (!this.#answer || this.#answer.until < clock.monotonic()) {
-      const answer = { refusal: this.#ask(), until: Infinity };
-      this.#answer = answer;
-      void answer.refusal.then(() => (answer.until = clock.monotonic() + ANSWER_FRESH));
+    if (!this.#cachedStatus || this.#cachedStatus.until < clock.monotonic()) {
+      const cached = { refusal: this.#querySystemd(), until: Infinity };
+      this.#cachedStatus = cached;
+      void cached.refusal.then(() => (cached.until = clock.monotonic() + STATUS_CACHE_TTL));
     }
-    const detail = await this.#answer.refusal;
+    const detail = await this.#cachedStatus.refusal;
     if (detail !== undefined) throw swarmError('ENGINE_UNREACHABLE', { addr, detail });
   }
-  async #ask(): Promise<string | undefined> {
-    const [service = {}, socket = {}] = await unitProperties(this.#options.run, [SERVICE, SOCKET], PROPERTIES);
-    return refusalOf(service, socket);
+  async #querySystemd(): Promise<string | undefined> {
+    const [service = {}, socket = {}] = await queryUnitProperties(this.#options.run, [SERVICE, SOCKET], PROPERTIES);
+    return findRefusalReason(service, socket);
   }
 }

@@ -16,9 +16,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Backoff } from '../../lib/backoff.js';
 import { pause, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
-import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { afterListening } from '../pause.js';
+import { setResponseTimeout } from '../pause.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import type { ContainerSummary, Engine, EngineEvent, EngineInfo } from './engine.js';
 import type { RuntimeMonitor } from './runtime-monitor.js';
@@ -52,42 +52,42 @@ export interface EngineWatchOptions {
  */
 const PING_PERIOD: Millis = 5_000;
 const PING_TIMEOUT: Millis = 10_000;
-const FACTS_PERIOD: Millis = 60_000;
+const INFO_PERIOD: Millis = 60_000;
 
 /** Runs until `signal` is aborted. */
 export async function watchEngine(options: EngineWatchOptions, signal: AbortSignal): Promise<void> {
   const { engine, clock, backoff, log } = options;
-  let told = false; // only the first failure is a warning
+  let hasWarned = false; // only the first failure is a warning
   while (!signal.aborted) {
     try {
-      const reason = await subscription(options, signal);
+      const reason = await runSubscription(options, signal);
       if (signal.aborted) return;
-      log.warn({ engine: engine.addr, err: messageOf(reason) }, 'the engine is gone');
-      told = true;
+      log.warn({ engine: engine.addr, err: getErrorMessage(reason) }, 'the engine is gone');
+      hasWarned = true;
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
       if (signal.aborted) return;
-      log[told ? 'debug' : 'warn']({ engine: engine.addr, err: error.message }, 'the engine does not answer');
-      told = true;
+      log[hasWarned ? 'debug' : 'warn']({ engine: engine.addr, err: error.message }, 'the engine does not answer');
+      hasWarned = true;
     }
     await pause(clock, backoff.next(), signal);
   }
 }
 
 /** Runs one subscription. Resolves with the reason when it has ended. */
-async function subscription(options: EngineWatchOptions, signal: AbortSignal): Promise<unknown> {
+async function runSubscription(options: EngineWatchOptions, signal: AbortSignal): Promise<unknown> {
   const { engine, nodeId, backoff, log, onUp, onEvent, onDown } = options;
   const labels = { [NODE_LABEL]: nodeId };
-  let ended!: (reason: unknown) => void;
-  const end = new Promise<unknown>((resolve) => (ended = resolve));
-  const onAbort = (): void => ended(signal.reason);
+  let finish!: (reason: unknown) => void;
+  const finished = new Promise<unknown>((resolve) => (finish = resolve));
+  const onAbort = (): void => finish(signal.reason);
   signal.addEventListener('abort', onAbort);
   const cancels: Cancel[] = [() => signal.removeEventListener('abort', onAbort)];
   try {
-    cancels.push(await engine.watchEvents(labels, onEvent, ended));
+    cancels.push(await engine.watchEvents(labels, onEvent, finish));
     const beforeStop = async (stop: EngineStop): Promise<void> => {
       await options.onStopping?.(stop);
-      ended(swarmError('ENGINE_UNREACHABLE', { addr: engine.addr, detail: 'it is being stopped' }));
+      finish(swarmError('ENGINE_UNREACHABLE', { addr: engine.addr, detail: 'it is being stopped' }));
     };
     if (engine.unit) cancels.push(await engine.unit.delayStop(beforeStop));
     const [info, containers] = await Promise.all([engine.info(), engine.listContainers(labels)]);
@@ -97,8 +97,8 @@ async function subscription(options: EngineWatchOptions, signal: AbortSignal): P
     log.info({ engine: engine.addr, version: info.version, containers: containers.length }, 'the engine answers');
     if (options.runtime) cancels.push(options.runtime.watch());
     onUp(info, containers);
-    cancels.push(watchSilence(options, ended), watchFacts(options, info));
-    const reason = await end;
+    cancels.push(watchPings(options, finish), watchInfo(options, info));
+    const reason = await finished;
     onDown();
     return reason;
   } finally {
@@ -107,22 +107,22 @@ async function subscription(options: EngineWatchOptions, signal: AbortSignal): P
 }
 
 /** Pings the engine periodically. Calls `onFailure` when a ping fails or times out. */
-function watchSilence({ engine, clock }: EngineWatchOptions, onSilent: (reason: Error) => void): Cancel {
-  let over = false;
+function watchPings({ engine, clock }: EngineWatchOptions, onFailure: (reason: Error) => void): Cancel {
+  let isCancelled = false;
   let cancel: Cancel;
-  const ask = (): void => {
+  const ping = (): void => {
     const detail = `no answer for ${String(PING_TIMEOUT / 1000)} s`;
-    const onTimeout = (): void => onSilent(swarmError('ENGINE_UNREACHABLE', { addr: engine.addr, detail }));
-    cancel = afterListening(clock, PING_TIMEOUT, onTimeout);
+    const onTimeout = (): void => onFailure(swarmError('ENGINE_UNREACHABLE', { addr: engine.addr, detail }));
+    cancel = setResponseTimeout(clock, PING_TIMEOUT, onTimeout);
     engine.ping().then(() => {
-      if (over) return;
+      if (isCancelled) return;
       cancel();
-      cancel = clock.after(PING_PERIOD, ask);
-    }, onSilent);
+      cancel = clock.after(PING_PERIOD, ping);
+    }, onFailure);
   };
-  cancel = clock.after(PING_PERIOD, ask);
+  cancel = clock.after(PING_PERIOD, ping);
   return () => {
-    over = true;
+    isCancelled = true;
     cancel();
   };
 }
@@ -130,19 +130,19 @@ function watchSilence({ engine, clock }: EngineWatchOptions, onSilent: (reason: 
 /**
  * Polls the engine's info, and reports changes. Ignores failed requests, since the pings detect an engine that is down.
  */
-function watchFacts({ engine, clock, log, onInfo }: EngineWatchOptions, first: EngineInfo): Cancel {
-  let known = first;
+function watchInfo({ engine, clock, log, onInfo }: EngineWatchOptions, initialInfo: EngineInfo): Cancel {
+  let lastInfo = initialInfo;
   const run = async (signal: AbortSignal): Promise<NextRun> => {
     try {
       const info = await engine.info();
       if (signal.aborted) return 'idle';
-      if (!isDeepStrictEqual(info, known)) onInfo(info);
-      known = info;
+      if (!isDeepStrictEqual(info, lastInfo)) onInfo(info);
+      lastInfo = info;
     } catch (error) {
-      log.debug({ engine: engine.addr, err: messageOf(error) }, 'the engine did not describe itself');
+      log.debug({ engine: engine.addr, err: getErrorMessage(error) }, 'the engine did not describe itself');
     }
-    return FACTS_PERIOD;
+    return INFO_PERIOD;
   };
-  const worker = new BackgroundWorker({ clock, run }).start(FACTS_PERIOD);
+  const worker = new BackgroundWorker({ clock, run }).start(INFO_PERIOD);
   return () => void worker.stop();
 }

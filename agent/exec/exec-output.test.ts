@@ -22,7 +22,11 @@ function unread(bytes: number, isRunning: () => Promise<boolean>, clock = new Si
     for (; engine.sent < bytes; engine.sent += CHUNK) yield frame(1, Buffer.alloc(CHUNK));
   }
   const onErrors = (data: Buffer): void => void (engine.errors += data.toString());
-  const output = new ExecOutput(Readable.from(frames(), { objectMode: false }), { clock, isRunning, onErrors });
+  const output = new ExecOutput(Readable.from(frames(), { objectMode: false }), {
+    clock,
+    isRunning,
+    onStderr: onErrors,
+  });
   return { clock, engine, output };
 }
 
@@ -32,7 +36,10 @@ test('while the command runs, a slow consumer slows it down', async () => {
   const { clock, engine, output } = unread(3 * MEGABYTE, () => Promise.resolve(true));
   await clock.advance(10_000);
   assert.ok(engine.sent < MEGABYTE);
-  assert.deepEqual([(await buffer(output.data)).length, engine.errors, output.mayBeCut], [3 * MEGABYTE, 'note', false]);
+  assert.deepEqual(
+    [(await buffer(output.data)).length, engine.errors, output.mayBeTruncated],
+    [3 * MEGABYTE, 'note', false],
+  );
   assert.equal(clock.next(), undefined);
 });
 
@@ -42,7 +49,7 @@ test('when the engine no longer says that it runs, the rest is read before the e
     await clock.advance(1000);
     assert.equal(engine.sent, 3 * MEGABYTE);
     await clock.advance(10_000);
-    assert.deepEqual([(await buffer(output.data)).length, output.mayBeCut], [3 * MEGABYTE, false]);
+    assert.deepEqual([(await buffer(output.data)).length, output.mayBeTruncated], [3 * MEGABYTE, false]);
   }
 });
 
@@ -67,6 +74,6 @@ test('if swarmd itself stood still just before the end, the output is in doubt',
     await clock.advance(1000);
     clock.stood = 3000;
     await buffer(output.data);
-    assert.equal(output.mayBeCut, mayBeCut, `${megabytes} MB`);
+    assert.equal(output.mayBeTruncated, mayBeCut, `${megabytes} MB`);
   }
 });

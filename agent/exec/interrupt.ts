@@ -10,15 +10,15 @@ import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 
 type Signal = 'SIGTERM' | 'SIGKILL';
 
-const ROUND: Millis = 100;
+const ROUND_INTERVAL: Millis = 100;
 /** Limits the rounds, since a shell loop starts a new child in each round. */
 const ROUNDS_MAX = 50;
 
-interface Member {
+interface GroupMember {
   pid: number;
   parent: number;
   /** A bit for each signal that the process handles. */
-  caught: number;
+  caughtMask: number;
 }
 
 /** Does nothing if the engine's processes are not visible on this host. */
@@ -32,43 +32,44 @@ export async function interruptGroup(clock: Clock, leader: number, signal: Signa
   const signalled = new Set<number>();
   const bit = 1 << (constants.signals[signal] - 1);
   for (let round = 0; round < ROUNDS_MAX; round++) {
-    send(-leader, 'SIGSTOP'); // so that no process forks between the listing and its signal
+    sendSignal(-leader, 'SIGSTOP'); // so that no process forks between the listing and its signal
     try {
-      const members = membersOf(leader);
-      if (!members.some(({ parent }) => parent === leader)) return send(-leader, signal);
+      const members = listGroupMembers(leader);
+      if (!members.some(({ parent }) => parent === leader)) return sendSignal(-leader, signal);
       const tree = members.filter(({ pid }) => pid === leader);
-      for (const { pid, caught } of tree) {
+      for (const { pid, caughtMask } of tree) {
         const children = members.filter(({ parent }) => parent === pid);
         tree.push(...children);
         // Signal a parent only if it handles the signal: a shell with a trap waits for its child by itself.
-        if (signalled.has(pid) || (children.length > 0 && !(caught & bit))) continue;
-        send(pid, signal);
+        if (signalled.has(pid) || (children.length > 0 && !(caughtMask & bit))) continue;
+        sendSignal(pid, signal);
         signalled.add(pid);
       }
     } finally {
-      send(-leader, 'SIGCONT');
+      sendSignal(-leader, 'SIGCONT');
     }
-    await sleep(clock, ROUND);
+    await sleep(clock, ROUND_INTERVAL);
   }
-  send(-leader, signal);
+  sendSignal(-leader, signal);
 }
 
 /** Includes zombies, which their parents have yet to reap. See proc_pid_stat(5). */
-function membersOf(group: number): Member[] {
+function listGroupMembers(group: number): GroupMember[] {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   return pids.flatMap((pid) => {
-    const stat = unlessGone(() => readFileSync(`/proc/${pid}/stat`, 'utf8')) ?? '';
+    const stat = ignoreMissingProcess(() => readFileSync(`/proc/${pid}/stat`, 'utf8')) ?? '';
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     if (Number(fields[2]) !== group) return [];
-    return { pid: Number(pid), parent: Number(fields[1]), caught: Number(fields[31]) };
+    return { pid: Number(pid), parent: Number(fields[1]), caughtMask: Number(fields[31]) };
   });
 }
 
-const send = (pid: number, signal: NodeJS.Signals): void => void unlessGone(() => process.kill(pid, signal));
+const sendSignal = (pid: number, signal: NodeJS.Signals): void =>
+  void ignoreMissingProcess(() => process.kill(pid, signal));
 
-function unlessGone<T>(act: () => T): T | undefined {
+function ignoreMissingProcess<T>(action: () => T): T | undefined {
   try {
-    return act();
+    return action();
   } catch (error) {
     if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
     throw error;

@@ -4,51 +4,51 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
-import { UNKNOWN, type HostPathCalls } from '../../model/host-paths/calls.js';
-import type { CallHandlers } from '../server/calls.js';
-import { ANY_SOCKET, Looker, type Sight } from './look.js';
-import { containerOf, isOnSharedMount, mountsIn, type MountEntry } from './mount-table.js';
+import { UNKNOWN_PATH_STATE, type HostPathCalls } from '../../model/host-paths/calls.js';
+import type { NodeCallHandlers } from '../server/calls.js';
+import { SOCKET_PROBE, PathInspector, type PathInspection } from './path-inspector.js';
+import { findContainerId, isOnSharedMount, parseMountInfo, type MountEntry } from './mount-table.js';
 
-type Engine = Pick<EngineClient, 'find'>;
+type EngineReader = Pick<EngineClient, 'find'>;
 
-export function hostPathCalls(engine: Engine, clock: Clock): CallHandlers<keyof HostPathCalls> {
-  const looker = new Looker(clock);
-  const searcher = new Looker(clock, ANY_SOCKET);
-  let seesHost = false;
+export function createHostPathHandlers(engine: EngineReader, clock: Clock): NodeCallHandlers<keyof HostPathCalls> {
+  const contentInspector = new PathInspector(clock);
+  const socketInspector = new PathInspector(clock, SOCKET_PROBE);
+  let sharesFilesystem = false;
   return {
     'host-paths': async ({ paths }) => {
-      seesHost ||= await hasFilesOf(engine);
-      if (!seesHost) return { found: paths.map(() => UNKNOWN) };
-      const sights = await looker.look(paths);
-      const mounts = await ownMounts(); // afterwards: an automounter mounts on first access
+      sharesFilesystem ||= await sharesFilesystemWithEngine(engine);
+      if (!sharesFilesystem) return { found: paths.map(() => UNKNOWN_PATH_STATE) };
+      const results = await contentInspector.inspect(paths);
+      const mounts = await readOwnMounts(); // afterwards: an automounter mounts on first access
       return {
         found: paths.map((path) => {
-          const sight = sights.get(path);
-          if (!sight) return UNKNOWN;
-          const { content, real } = sight;
+          const result = results.get(path);
+          if (!result) return UNKNOWN_PATH_STATE;
+          const { content, real } = result;
           return { content, shared: isOnSharedMount(real, mounts), ...(real !== path && { real_path: real }) };
         }),
       };
     },
     'host-sockets': async ({ folders }) => {
-      seesHost ||= await hasFilesOf(engine);
-      const sights = await searcher.look(seesHost ? folders : []);
-      const having = (content: Sight['content']): string[] =>
-        folders.filter((path) => sights.get(path)?.content === content);
-      return { withSockets: having('special'), without: having('files') };
+      sharesFilesystem ||= await sharesFilesystemWithEngine(engine);
+      const results = await socketInspector.inspect(sharesFilesystem ? folders : []);
+      const listWithContent = (content: PathInspection['content']): string[] =>
+        folders.filter((path) => results.get(path)?.content === content);
+      return { withSockets: listWithContent('special'), without: listWithContent('files') };
     },
   };
 }
 
-const ownMounts = async (): Promise<MountEntry[]> => mountsIn(await readFile('/proc/self/mountinfo', 'utf8'));
+const readOwnMounts = async (): Promise<MountEntry[]> => parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8'));
 
 /**
  * Whether a path means the same to this process as to the engine. It does not if the engine runs elsewhere, or if
  * swarmd runs in one of its containers.
  */
-async function hasFilesOf(engine: Engine): Promise<boolean> {
+async function sharesFilesystemWithEngine(engine: EngineReader): Promise<boolean> {
   const root = (await engine.find<{ DockerRootDir?: string }>('/info'))?.DockerRootDir;
   if (!root || !existsSync(join(root, 'containers'))) return false;
-  const container = containerOf(await ownMounts());
+  const container = findContainerId(await readOwnMounts());
   return container === undefined || !(await engine.find(`/containers/${container}/json`));
 }

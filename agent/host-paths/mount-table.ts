@@ -19,25 +19,25 @@ const SHARED_TYPES = new Set([
   ...['9p', 'virtiofs', 'vboxsf'],
 ]);
 
-export function mountsIn(mountinfo: string): MountEntry[] {
+export function parseMountInfo(mountinfo: string): MountEntry[] {
   return mountinfo.split('\n').flatMap((line) => {
     const [, , , root, point, ...rest] = line.split(' ');
     const type = rest[rest.indexOf('-') + 1];
-    return root && point && type ? [{ root: unescaped(root), point: unescaped(point), type }] : [];
+    return root && point && type ? [{ root: unescapeField(root), point: unescapeField(point), type }] : [];
   });
 }
 
-const unescaped = (field: string): string =>
+const unescapeField = (field: string): string =>
   field.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 
 /** `path` must contain no symbolic links. Of two mounts at the same point, the later mount hides the earlier. */
 export function isOnSharedMount(path: string, mounts: readonly MountEntry[]): boolean {
-  const above = mounts.filter(({ point }) => isWithin(path, point));
-  return SHARED_TYPES.has(above.toSorted((a, b) => a.point.length - b.point.length).at(-1)?.type ?? '');
+  const enclosing = mounts.filter(({ point }) => isWithin(path, point));
+  return SHARED_TYPES.has(enclosing.toSorted((a, b) => a.point.length - b.point.length).at(-1)?.type ?? '');
 }
 
 /** Returns the id of the container with these mounts. An engine mounts /etc/hostname from the container's folder. */
-export function containerOf(mounts: readonly MountEntry[]): string | undefined {
+export function findContainerId(mounts: readonly MountEntry[]): string | undefined {
   const hostname = mounts.find(({ point }) => point === '/etc/hostname');
   return /\/([0-9a-f]{64})\/hostname$/.exec(hostname?.root ?? '')?.[1];
 }

@@ -1,22 +1,37 @@
 /** Builds the engine's request to create a container of the proxy. The image only needs `haproxy` in its PATH. Pure. */
 import type { ContainerConfig } from '../engine/engine.js';
-import { containerName, IMAGE_LABEL, OWNER_LABEL, PIN_LABEL, type ProxyContainer, type ProxyHost } from './host.js';
-import { BACKENDS_FILE, inside, masterFile, MOUNTED_AT, SETTINGS_FILE, sharedFolder, WORKER_SOCKET } from './paths.js';
+import {
+  formatProxyContainerName,
+  IMAGE_LABEL,
+  OWNER_LABEL,
+  PIN_LABEL,
+  type ProxyContainer,
+  type ProxyHost,
+} from './host.js';
+import {
+  BACKENDS_FILE,
+  toContainerPath,
+  formatMasterSocketFile,
+  MOUNTED_AT,
+  SETTINGS_FILE,
+  getSharedFolder,
+  WORKER_SOCKET,
+} from './paths.js';
 
-export function proxyConfig(
+export function buildProxyContainerConfig(
   { nodeId, proxyDir }: Pick<ProxyHost, 'nodeId' | 'proxyDir'>,
   { number, image, pin }: Omit<ProxyContainer, 'id'>,
 ): ContainerConfig {
   return {
-    name: containerName(nodeId, number),
+    name: formatProxyContainerName(nodeId, number),
     Image: image,
     Labels: { [OWNER_LABEL]: nodeId, [IMAGE_LABEL]: image, [PIN_LABEL]: pin },
     Entrypoint: ['haproxy'],
     Cmd: [
-      ...['-W', '-db', '-f', inside(SETTINGS_FILE), '-f', inside(BACKENDS_FILE)],
-      ...['-S', `${inside(masterFile({ number, isRetired: false }))},mode,600`],
+      ...['-W', '-db', '-f', toContainerPath(SETTINGS_FILE), '-f', toContainerPath(BACKENDS_FILE)],
+      ...['-S', `${toContainerPath(formatMasterSocketFile({ number, isRetired: false }))},mode,600`],
       // Takes over the listening sockets of the previous container, with the connections that are queued on them.
-      ...['-x', inside(WORKER_SOCKET)],
+      ...['-x', toContainerPath(WORKER_SOCKET)],
     ],
     // Engines give no capabilities to users other than root. Only HAProxy's master process stays root, and it reads no
     // request.
@@ -31,7 +46,7 @@ export function proxyConfig(
       RestartPolicy: { Name: 'unless-stopped' },
       Init: false,
       // After a reboot the folder is gone, so the engine cannot start the container.
-      Mounts: [{ Type: 'bind', Source: sharedFolder(proxyDir), Target: MOUNTED_AT }],
+      Mounts: [{ Type: 'bind', Source: getSharedFolder(proxyDir), Target: MOUNTED_AT }],
       ReadonlyRootfs: true,
       CapDrop: ['ALL'],
       CapAdd: ['NET_BIND_SERVICE', 'SETUID', 'SETGID', 'KILL'],

@@ -1,14 +1,14 @@
 /** Creates a container of the proxy from the image that the node has or can pull. */
-import { hasCode, messageOf } from '../../lib/errors.js';
+import { hasCode, getErrorMessage } from '../../lib/errors.js';
 import { isRateLimited } from '../../lib/registry-refusal.js';
-import { unlessAborted } from '../../lib/within.js';
-import { copyName } from '../../model/image/pulled.js';
-import type { ContainerConfig, Created, Engine } from '../engine/engine.js';
-import { isUnanswered, type Images } from '../task/images.js';
+import { raceWithAbort } from '../../lib/timeout.js';
+import { toImageCopyName } from '../../model/image/pulled.js';
+import type { ContainerConfig, CreatedContainer, Engine } from '../engine/engine.js';
+import { isRegistryUnreachable, type ImageCoordinator } from '../task/images.js';
 
-interface Deps {
+interface CreateContainerDependencies {
   engine: Pick<Engine, 'createContainer'>;
-  images: Pick<Images, 'pull'>;
+  images: Pick<ImageCoordinator, 'pull'>;
   /** Aborts the wait for a pull. */
   signal: AbortSignal;
 }
@@ -19,15 +19,15 @@ interface Deps {
  * (manager/services/pulls/proxy-relay.ts).
  */
 export async function createProxyContainer(
-  { engine, images, signal }: Deps,
+  { engine, images, signal }: CreateContainerDependencies,
   config: ContainerConfig,
   pin: string,
-): Promise<Created> {
-  const pullAndCreate = async (Image: string): Promise<Created> => {
-    await unlessAborted(images.pull(Image, ''), signal);
+): Promise<CreatedContainer> {
+  const pullAndCreate = async (Image: string): Promise<CreatedContainer> => {
+    await raceWithAbort(images.pull(Image, ''), signal);
     return engine.createContainer({ ...config, Image });
   };
-  for (const Image of pin === '' ? [config.Image] : [config.Image, pin, copyName(pin)]) {
+  for (const Image of pin === '' ? [config.Image] : [config.Image, pin, toImageCopyName(pin)]) {
     try {
       return await engine.createContainer({ ...config, Image });
     } catch (error) {
@@ -38,7 +38,8 @@ export async function createProxyContainer(
   try {
     return await pullAndCreate(pin);
   } catch (error) {
-    if (!hasCode(error, 'IMAGE_NOT_FOUND') || isRateLimited(messageOf(error)) || isUnanswered(error)) throw error;
+    if (!hasCode(error, 'IMAGE_NOT_FOUND') || isRateLimited(getErrorMessage(error)) || isRegistryUnreachable(error))
+      throw error;
     return pullAndCreate(config.Image); // some registries delete a digest when its tag moves on
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { drainAction, type ClosedServer } from './drain.js';
-import { serverOf } from './setup.js';
+import { decideDrainAction, type ClosedServer } from './drain.js';
+import { parseServerName } from './setup.js';
 import { recordsOf, service, target } from './testing/records.js';
 
 /** Returns the first action, and its second. The service's grace period is two minutes. */
@@ -10,14 +10,14 @@ function firstAction(state: Partial<ClosedServer>, more = {}): string {
   const records = recordsOf({ update_routes, update_targets: [target('web', 2)], ...more });
   const closed = {
     backend: 'web:80:http:turns',
-    server: serverOf('t1:10.0.0.1:80:http'),
-    since: 0,
+    server: parseServerName('t1:10.0.0.1:80:http'),
+    closedAt: 0,
     open: 1,
     streams: 0,
     ...state,
   };
   for (let second = 0; ; second++) {
-    const action = drainAction(closed, records, second * 1_000);
+    const action = decideDrainAction(closed, records, second * 1_000);
     if (action !== 'wait') return `${action} at ${second}`;
   }
 }

@@ -4,14 +4,14 @@
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import { drainIn } from '../../model/route/drain.js';
+import { decodeDrainTimeout } from '../../model/route/drain.js';
 import type { ProxyRecords } from './records.js';
-import { backendOf, type Server } from './setup.js';
+import { parseBackendName, type BackendServer } from './setup.js';
 
 export interface ClosedServer {
   backend: string;
-  server: Server;
-  since: Millis;
+  server: BackendServer;
+  closedAt: Millis;
   /** The number of open requests. */
   open: number;
   /**
@@ -35,25 +35,29 @@ export type DrainAction = 'wait' | 'release' | 'reset' | 'shutdown' | 'delete';
 export type DrainRecords = Pick<ProxyRecords, 'services' | 'gaps' | 'lost'>;
 
 /** The time that HAProxy has to move requests to other tasks, after their connections were reset. */
-const AFTER_LOSS: Millis = 1_000;
+const LOST_TASK_GRACE: Millis = 1_000;
 
-export function drainAction(closed: ClosedServer, { services, gaps, lost }: DrainRecords, now: Millis): DrainAction {
-  const { since, open, streams, resetAt } = closed;
-  const after = (start: Millis, time: Millis, action: DrainAction): DrainAction =>
-    now >= start + time ? action : 'wait';
+export function decideDrainAction(
+  closed: ClosedServer,
+  { services, gaps, lost }: DrainRecords,
+  now: Millis,
+): DrainAction {
+  const { closedAt, open, streams, resetAt } = closed;
+  const actAfter = (start: Millis, delay: Millis, action: DrainAction): DrainAction =>
+    now >= start + delay ? action : 'wait';
   // The deletion is delayed so that the server's counters get into a metrics sample first.
-  if (open === 0) return after(since, limits.route_drain_ms, 'delete');
-  const { serviceId, protocol } = backendOf(closed.backend);
-  const drain = drainIn(services.get(serviceId) ?? { drain: 0 });
+  if (open === 0) return actAfter(closedAt, limits.route_drain_ms, 'delete');
+  const { serviceId, protocol } = parseBackendName(closed.backend);
+  const drainTimeout = decodeDrainTimeout(services.get(serviceId) ?? { drain: 0 });
   const isLost = lost.has(closed.server.taskId);
   // Some kernels cannot reset connections. A stopping task closes its connections within its grace period.
-  if (resetAt !== undefined) return after(resetAt, isLost ? AFTER_LOSS : drain, 'shutdown');
+  if (resetAt !== undefined) return actAfter(resetAt, isLost ? LOST_TASK_GRACE : drainTimeout, 'shutdown');
   if (isLost) return 'reset';
   // While the service has no serving task, all clients are waiting for this task to exit.
-  const isInGap = gaps.has(serviceId);
-  if (open <= (streams ?? 0)) return after(since, isInGap ? 0 : limits.route_drain_ms, 'shutdown');
-  if (!isInGap || now >= since + drain) return after(since, drain, 'reset');
+  const serviceHasNoTask = gaps.has(serviceId);
+  if (open <= (streams ?? 0)) return actAfter(closedAt, serviceHasNoTask ? 0 : limits.route_drain_ms, 'shutdown');
+  if (!serviceHasNoTask || now >= closedAt + drainTimeout) return actAfter(closedAt, drainTimeout, 'reset');
   // The task's program decides whether to spend its grace period on an open request, unless the request may never end.
   const mayBeEndless = protocol === 'h2c' || streams === undefined;
-  return after(since, limits.route_drain_ms, mayBeEndless ? 'reset' : 'release');
+  return actAfter(closedAt, limits.route_drain_ms, mayBeEndless ? 'reset' : 'release');
 }

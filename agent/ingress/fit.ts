@@ -4,18 +4,18 @@
  */
 import type { Millis } from '../../lib/clock.js';
 import {
-  answer,
-  backendIn,
-  backendOf,
-  isAnswer,
+  toFixedResponse,
+  parseDestinationBackend,
+  parseBackendName,
+  isFixedResponse,
   isPrivateBackend,
   type Scheme,
-  type Servers,
-  type Setup,
+  type ServerWeights,
+  type WorkerSetup,
 } from './setup.js';
 
-export const needsBackends = (present: Setup, wanted: Setup): boolean =>
-  [...wanted.backends.keys()].some((name) => !present.backends.has(name));
+export const needsNewBackends = (current: WorkerSetup, desired: WorkerSetup): boolean =>
+  [...desired.backends.keys()].some((name) => !current.backends.has(name));
 
 /**
  * A route that needs a new backend keeps its current backend. If the current backend is no longer desired, it gets the
@@ -23,46 +23,50 @@ export const needsBackends = (present: Setup, wanted: Setup): boolean =>
  * that shared a backend and move to different backends have no servers until then, and a route that becomes private is
  * closed.
  */
-export function fit(wanted: Setup, present: Setup): Setup {
+export function fitToExistingBackends(desired: WorkerSetup, current: WorkerSetup): WorkerSetup {
   const successors = new Map<string, string>();
   const fitRoutes = (scheme: Scheme): Map<string, string> => {
     const routes = new Map<string, string>();
-    for (const [key, destination] of wanted.routes[scheme]) {
-      const isPossible = present.backends.has(backendIn(destination)) || isAnswer(destination);
-      const chosen = isPossible ? destination : meanwhile(present.routes[scheme].get(key), destination);
+    for (const [key, destination] of desired.routes[scheme]) {
+      const isServable = current.backends.has(parseDestinationBackend(destination)) || isFixedResponse(destination);
+      const chosen = isServable ? destination : chooseInterimDestination(current.routes[scheme].get(key), destination);
       if (chosen === undefined) continue;
       routes.set(key, chosen);
-      if (isPossible) continue;
-      const [former, next] = [backendIn(chosen), backendIn(destination)];
+      if (isServable) continue;
+      const [former, next] = [parseDestinationBackend(chosen), parseDestinationBackend(destination)];
       successors.set(former, (successors.get(former) ?? next) === next ? next : '');
     }
     return routes;
   };
   const routes = { http: fitRoutes('http'), https: fitRoutes('https') };
-  const backends = new Map<string, Servers>();
+  const backends = new Map<string, ServerWeights>();
   const holds = new Map<string, Millis>();
-  for (const name of present.backends.keys()) {
-    const model = wanted.backends.has(name) ? name : (successors.get(name) ?? '');
-    backends.set(name, wanted.backends.get(model) ?? new Map<string, number>());
-    const deadline = wanted.holds?.get(model);
+  for (const name of current.backends.keys()) {
+    const sourceBackend = desired.backends.has(name) ? name : (successors.get(name) ?? '');
+    backends.set(name, desired.backends.get(sourceBackend) ?? new Map<string, number>());
+    const deadline = desired.holds?.get(sourceBackend);
     if (deadline !== undefined) holds.set(name, deadline);
   }
-  return { backends, routes, holds: present.holds && holds };
+  return { backends, routes, holds: current.holds && holds };
 }
 
 /**
  * The reload may fail. A private service (restricted by address or password) may keep its former access rules
  * meanwhile, but must never be served without any.
  */
-function meanwhile(present: string | undefined, wanted: string): string | undefined {
-  const [had, next] = [backendIn(present ?? ''), backendIn(wanted)];
-  const staysPrivate = isPrivateBackend(had) && backendOf(had).serviceId === backendOf(next).serviceId;
-  return isPrivateBackend(next) && !staysPrivate ? answer('closed') : present;
+function chooseInterimDestination(current: string | undefined, desired: string): string | undefined {
+  const [currentBackend, next] = [parseDestinationBackend(current ?? ''), parseDestinationBackend(desired)];
+  const staysPrivate =
+    isPrivateBackend(currentBackend) && parseBackendName(currentBackend).serviceId === parseBackendName(next).serviceId;
+  return isPrivateBackend(next) && !staysPrivate ? toFixedResponse('closed') : current;
 }
 
 /** Returns `current` without the servers that are no longer desired. */
-export function withServersOf(present: Setup, wanted: Setup): Setup {
-  const kept = (name: string, servers: Servers): Servers =>
-    new Map([...servers].filter(([server]) => wanted.backends.get(name)?.has(server)));
-  return { ...present, backends: new Map([...present.backends].map(([name, servers]) => [name, kept(name, servers)])) };
+export function withoutObsoleteServers(current: WorkerSetup, desired: WorkerSetup): WorkerSetup {
+  const filterServers = (name: string, servers: ServerWeights): ServerWeights =>
+    new Map([...servers].filter(([server]) => desired.backends.get(name)?.has(server)));
+  return {
+    ...current,
+    backends: new Map([...current.backends].map(([name, servers]) => [name, filterServers(name, servers)])),
+  };
 }

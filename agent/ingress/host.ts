@@ -5,18 +5,18 @@
 import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ownKindOf } from '../../engine/own-containers.js';
+import { classifyOwnContainer } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { systemTmpfs } from '../dependencies/tmpfs.js';
 import type { Engine } from '../engine/engine.js';
-import type { Commands } from '../network/commands.js';
+import type { CommandRunner } from '../network/commands.js';
 
 export interface ProxyHost {
   nodeId: string;
   engine: Engine;
-  commands: Commands;
+  commands: CommandRunner;
   /** The folder for the proxy's files. A tmpfs is mounted there if it is not one yet. */
   proxyDir: string;
   clock: Clock;
@@ -42,19 +42,19 @@ export interface ProxyContainer extends ProxyImage {
   number: number;
 }
 
-export const containerName = (nodeId: string, number: number): string => `swarm-proxy.${number}.${nodeId}`;
+export const formatProxyContainerName = (nodeId: string, number: number): string => `swarm-proxy.${number}.${nodeId}`;
 
 /** Returns this node's proxy containers, the newest first. */
-export async function proxyContainers({
+export async function listProxyContainers({
   engine,
   nodeId,
 }: Pick<ProxyHost, 'engine' | 'nodeId'>): Promise<ProxyContainer[]> {
   return (await engine.listContainers({ [OWNER_LABEL]: nodeId }))
-    .filter((container) => ownKindOf(container) === 'proxy')
+    .filter((container) => classifyOwnContainer(container) === 'proxy')
     .flatMap(({ id, name, labels }) => {
       const number = Number(name.split('.')[1]);
       const [image, pin] = [labels[IMAGE_LABEL] ?? '', labels[PIN_LABEL] ?? ''];
-      return name === containerName(nodeId, number) ? [{ id, number, image, pin }] : [];
+      return name === formatProxyContainerName(nodeId, number) ? [{ id, number, image, pin }] : [];
     })
     .sort((a, b) => b.number - a.number);
 }
@@ -62,7 +62,7 @@ export async function proxyContainers({
 /** Open requests get a second to finish. Throws the errors of the engine. */
 export async function removeProxy(host: Pick<ProxyHost, 'engine' | 'nodeId' | 'proxyDir'>): Promise<void> {
   const { engine, proxyDir } = host;
-  for (const { id } of await proxyContainers(host)) {
+  for (const { id } of await listProxyContainers(host)) {
     await Promise.allSettled([engine.stopContainer(id, 1_000)]); // if this fails, the removal kills it
     await engine.removeContainer(id);
   }

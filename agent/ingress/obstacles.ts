@@ -3,22 +3,22 @@ import { swarmError } from '../../lib/errors.js';
 import {
   findBlockedPorts,
   LISTING_COMMANDS,
-  showsFirewall,
+  hasKnownFirewall,
   type HostListings,
 } from '../../model/firewall/blocked-ports.js';
-import { judgeBlockedPorts } from '../../model/firewall/proxy-obstacle.js';
+import { assessBlockedPorts } from '../../model/firewall/proxy-obstacle.js';
 import { LISTEN_PORTS } from '../../model/route/ports.js';
 import type { ProxyObstacle } from '../../proto/gen/swarm/v1/ProxyObstacle.js';
 import type { Route } from '../../proto/types.js';
-import type { Commands } from '../network/commands.js';
-import { listenersOn } from '../network/listeners.js';
+import type { CommandRunner } from '../network/commands.js';
+import { findPortListeners } from '../network/listeners.js';
 
 /** In the format of `PortListener.port`, such as "tcp/80". */
-export const LISTENED = Object.values(LISTEN_PORTS).map((port) => `tcp/${port}`);
+export const PROXY_PORTS = Object.values(LISTEN_PORTS).map((port) => `tcp/${port}`);
 
 /** Call it while no proxy serves. Throws PROXY_PORT_TAKEN. */
-export async function assertPortsFree(commands: Commands): Promise<void> {
-  const [taken] = await listenersOn(commands, LISTENED).catch(() => []); // else HAProxy reports a conflict
+export async function assertPortsFree(commands: CommandRunner): Promise<void> {
+  const [taken] = await findPortListeners(commands, PROXY_PORTS).catch(() => []); // else HAProxy reports a conflict
   if (!taken) return;
   const program = taken.program === '' ? 'another program' : `the program "${taken.program}"`;
   throw swarmError('PROXY_PORT_TAKEN', { port: taken.port, program });
@@ -26,13 +26,18 @@ export async function assertPortsFree(commands: Commands): Promise<void> {
 
 /** Returns null if no firewall that we recognize blocks the ports. Throws COMMAND_FAILED. */
 export async function findFirewallObstacle(
-  commands: Commands,
+  commands: CommandRunner,
   routes: readonly Route[],
 ): Promise<ProxyObstacle | null> {
   // nft fails on a host without firewalld's table.
-  const list = async (name: keyof HostListings): Promise<string> => (await commands.run(LISTING_COMMANDS[name])).stdout;
-  const rules = { nft: await list('nft'), iptables: await list('iptables') };
-  if (!showsFirewall(rules)) return null;
-  const blocked = findBlockedPorts({ ...rules, addresses: await list('addresses'), routes: await list('routes') });
-  return judgeBlockedPorts(blocked, routes);
+  const runListing = async (name: keyof HostListings): Promise<string> =>
+    (await commands.run(LISTING_COMMANDS[name])).stdout;
+  const rules = { nft: await runListing('nft'), iptables: await runListing('iptables') };
+  if (!hasKnownFirewall(rules)) return null;
+  const blocked = findBlockedPorts({
+    ...rules,
+    addresses: await runListing('addresses'),
+    routes: await runListing('routes'),
+  });
+  return assessBlockedPorts(blocked, routes);
 }

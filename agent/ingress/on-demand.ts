@@ -2,13 +2,13 @@
  * Stores the managers' records for the proxy, and loads the proxy's code only when the node is told to run a proxy, or
  * finds a container that it must remove. Changes are ignored until a manager has sent a full set of records.
  */
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { RequestTotals } from '../../model/route/calls.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
-import { proxyContainers, removeProxy, type ProxyHost } from './host.js';
+import { listProxyContainers, removeProxy, type ProxyHost } from './host.js';
 import type { LoadedProxy, Proxy, ProxyEvents } from './proxy.js';
 import { ProxyRecords } from './records.js';
 
@@ -28,28 +28,28 @@ export class ProxyOnDemand implements Proxy {
   }
 
   async update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void> {
-    const isFirst = kind === 'full' && !this.#hasFullSet;
-    this.#hasFullSet ||= isFirst;
+    const isFirstFullSet = kind === 'full' && !this.#hasFullSet;
+    this.#hasFullSet ||= isFirstFullSet;
     if (!this.#hasFullSet) return;
     this.#records.apply(changes, kind);
-    if (this.#records.proxy || this.#loading) await this.#logged(this.#follow());
-    else if (isFirst) void this.#logged(this.#removeLeft());
+    if (this.#records.proxy || this.#loading) await this.#logErrors(this.#loadAndSync());
+    else if (isFirstFullSet) void this.#logErrors(this.#removeLeftovers());
   }
-  avoid(taskIds: ReadonlySet<string>): void {
-    if (this.#records.avoid(taskIds) && this.#loading) void this.#logged(this.#follow());
+  setAvoidedTasks(taskIds: ReadonlySet<string>): void {
+    if (this.#records.setAvoidedTasks(taskIds) && this.#loading) void this.#logErrors(this.#loadAndSync());
   }
 
   get status(): ProxyStatus | undefined {
     return this.#loaded?.status;
   }
-  async sample(): Promise<RequestSample[]> {
-    return (await this.#loaded?.sample()) ?? [];
+  async takeSamples(): Promise<RequestSample[]> {
+    return (await this.#loaded?.takeSamples()) ?? [];
   }
-  async latest(serviceIds: readonly string[]): Promise<RequestTotals[]> {
-    return (await this.#loaded?.latest(serviceIds)) ?? [];
+  async getRecentTotals(serviceIds: readonly string[]): Promise<RequestTotals[]> {
+    return (await this.#loaded?.getRecentTotals(serviceIds)) ?? [];
   }
-  owns(listener: PortListener): boolean {
-    return this.#loaded?.owns(listener) ?? false;
+  ownsListener(listener: PortListener): boolean {
+    return this.#loaded?.ownsListener(listener) ?? false;
   }
   async stop(): Promise<void> {
     this.#isStopped = true;
@@ -61,21 +61,21 @@ export class ProxyOnDemand implements Proxy {
   }
 
   /** The last route may have been removed while swarmd was not running. */
-  async #removeLeft(): Promise<void> {
-    if ((await proxyContainers(this.#host)).length > 0) await this.#follow();
+  async #removeLeftovers(): Promise<void> {
+    if ((await listProxyContainers(this.#host)).length > 0) await this.#loadAndSync();
   }
-  async #follow(): Promise<void> {
+  async #loadAndSync(): Promise<void> {
     if (this.#isStopped) return;
     this.#loading ??= import('./haproxy.js').then(
       ({ Haproxy }) => (this.#loaded = new Haproxy(this.#host, this.#records, this.#events)),
     );
-    await (await this.#loading).follow();
+    await (await this.#loading).sync();
   }
-  async #logged(work: Promise<void>): Promise<void> {
+  async #logErrors(work: Promise<void>): Promise<void> {
     try {
       await work;
     } catch (error) {
-      this.#host.log.error({ err: messageOf(error) }, 'cannot update the proxy');
+      this.#host.log.error({ err: getErrorMessage(error) }, 'cannot update the proxy');
     }
   }
 }

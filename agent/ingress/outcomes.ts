@@ -7,57 +7,60 @@
  * either pass or on both. The tables are never cleared, so no request falls between a reading and a clearing.
  */
 import type { DisruptionCounts } from '../../model/route/calls.js';
-import { commonSection } from './syntax.js';
+import { formatCommonSection } from './syntax.js';
 
 /** Both stick tables are keyed by backend name. */
-const [TOTALS, UNANSWERED] = ['outcomes', 'unanswered'];
+const [TOTALS_TABLE, UNANSWERED_TABLE] = ['outcomes', 'unanswered'];
 /** The indexes of the general purpose counters in TOTALS_TABLE. */
 const [SERVED_AFTER_HOLD, VISITOR_ERRORS, TASK_ERRORS] = [0, 1, 2];
 /** Requests in the waiting room are tracked a second time, under a key with this suffix, once they have a response. */
-const ANSWERED = '/answered';
+const ANSWERED_SUFFIX = '/answered';
 
 export const OUTCOME_TABLES = [
-  commonSection(`backend ${TOTALS}`, ['stick-table type string len 160 size 100k store gpc(3)']),
-  commonSection(`backend ${UNANSWERED}`, ['stick-table type string len 176 size 10k expire 1s store conn_cur']),
+  formatCommonSection(`backend ${TOTALS_TABLE}`, ['stick-table type string len 160 size 100k store gpc(3)']),
+  formatCommonSection(`backend ${UNANSWERED_TABLE}`, [
+    'stick-table type string len 176 size 10k expire 1s store conn_cur',
+  ]),
 ];
-export const SHOW_OUTCOMES = [TOTALS, UNANSWERED].map((table) => `show table ${table}`);
+export const SHOW_OUTCOMES = [TOTALS_TABLE, UNANSWERED_TABLE].map((table) => `show table ${table}`);
 
-const increment = (counter: number): string => `set-var(txn.counted) be_name,table_inc_gpc(${counter},${TOTALS})`;
+const buildIncrement = (counter: number): string =>
+  `set-var(txn.counted) be_name,table_inc_gpc(${counter},${TOTALS_TABLE})`;
 
 /**
  * Returns configuration lines for the backends of services. `waitingRoom` is the name of the backup server that is not
  * a task.
  */
-export const countOutcomes = (room: string): string[] => [
+export const buildOutcomeRules = (waitingRoom: string): string[] => [
   'acl is_second_pass var(txn.visits) -m found',
-  `acl is_from_room srv_name -m str ${room}`,
+  `acl is_from_room srv_name -m str ${waitingRoom}`,
   // Unlike the last rule, these two do not see the responses that the proxy generates itself.
-  `http-response ${increment(SERVED_AFTER_HOLD)} if is_second_pass !is_from_room`,
-  `http-response ${increment(TASK_ERRORS)} if { status ge 500 } !is_from_room`,
-  `http-after-response ${increment(VISITOR_ERRORS)} if { status ge 500 } !is_second_pass`,
+  `http-response ${buildIncrement(SERVED_AFTER_HOLD)} if is_second_pass !is_from_room`,
+  `http-response ${buildIncrement(TASK_ERRORS)} if { status ge 500 } !is_from_room`,
+  `http-after-response ${buildIncrement(VISITOR_ERRORS)} if { status ge 500 } !is_second_pass`,
 ];
 
 /** Configuration lines for the frontend of the waiting room. */
 export const TRACK_UNANSWERED = [
-  `http-request track-sc4 var(txn.backend) table ${UNANSWERED}`,
-  `http-response track-sc5 var(txn.backend),concat(${ANSWERED}) table ${UNANSWERED}`,
+  `http-request track-sc4 var(txn.backend) table ${UNANSWERED_TABLE}`,
+  `http-response track-sc5 var(txn.backend),concat(${ANSWERED_SUFFIX}) table ${UNANSWERED_TABLE}`,
 ];
 
 /** The counts, by backend name. */
 export type BackendOutcomes = ReadonlyMap<string, Required<DisruptionCounts>>;
 
 /** Parses the output of SHOW_OUTCOMES. Returns undefined if the worker has no such tables. */
-export function readOutcomes(text: string): BackendOutcomes | undefined {
-  if (!text.includes(`# table: ${TOTALS},`)) return undefined;
+export function parseOutcomes(text: string): BackendOutcomes | undefined {
+  if (!text.includes(`# table: ${TOTALS_TABLE},`)) return undefined;
   const outcomes = new Map<string, Required<DisruptionCounts>>();
   for (const [, key = '', fields = ''] of text.matchAll(/ key=(\S+) (.*)/g)) {
-    const read = (name: string): number => Number(new RegExp(`\\b${name}=(\\d+)`).exec(fields)?.[1] ?? 0);
-    const backend = key.replace(ANSWERED, '');
+    const readField = (name: string): number => Number(new RegExp(`\\b${name}=(\\d+)`).exec(fields)?.[1] ?? 0);
+    const backend = key.replace(ANSWERED_SUFFIX, '');
     const { held, lost, waiting } = outcomes.get(backend) ?? { held: 0, lost: 0, waiting: 0 };
     outcomes.set(backend, {
-      held: held + read(`gpc${SERVED_AFTER_HOLD}`),
-      lost: lost + read(`gpc${VISITOR_ERRORS}`) - read(`gpc${TASK_ERRORS}`),
-      waiting: waiting + (backend === key ? 1 : -1) * read('conn_cur'),
+      held: held + readField(`gpc${SERVED_AFTER_HOLD}`),
+      lost: lost + readField(`gpc${VISITOR_ERRORS}`) - readField(`gpc${TASK_ERRORS}`),
+      waiting: waiting + (backend === key ? 1 : -1) * readField('conn_cur'),
     });
   }
   return outcomes;

@@ -9,13 +9,13 @@
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import { commonSection } from './syntax.js';
+import { formatCommonSection } from './syntax.js';
 
 const TABLE = 'pacing';
 /** The indexes of the table's counters: tickets drawn, and responses received. */
 const [DRAWN, ANSWERED] = [0, 1];
 
-export const PACING_TABLE = commonSection(`backend ${TABLE}`, [
+export const PACING_TABLE = formatCommonSection(`backend ${TABLE}`, [
   `stick-table type string len 192 size 10k expire ${2 * limits.route_release_ms}ms store gpc(2)`,
 ]);
 
@@ -32,10 +32,10 @@ const PAUSE_MIN: Millis = 4;
 /** A request's pause grows by 1 ms for this many requests ahead of it. */
 const AHEAD_PER_MS = 4;
 /** HAProxy's rules have no loops, so the pause rule is repeated. A request that has passed all repetitions is sent. */
-const PAUSES = 500;
+const PAUSE_RULES_MAX = 500;
 
 /** `condition` selects the requests to pace. The frontend must have set `txn.backend` and `txn.deadline`. */
-export const pacingRules = (condition: string): string[] => [
+export const buildPacingRules = (condition: string): string[] => [
   // Each hold has its own counters, so a request that never got a response does not slow down the next hold.
   `http-request set-var(txn.hold) var(txn.backend),concat(/,txn.deadline) if ${condition}`,
   `http-request set-var(txn.turn) var(txn.hold),table_inc_gpc(${DRAWN},${TABLE}),sub(${limits.route_release_window})`,
@@ -45,7 +45,7 @@ export const pacingRules = (condition: string): string[] => [
   'acl was_early var(txn.ahead) -m int gt 0',
   `acl is_early var(txn.hold),table_gpc(${ANSWERED},${TABLE}),neg,add(txn.turn),set-var(txn.ahead) -m int gt 0`,
   `acl is_due ${DUE_BY_TIME},sub(txn.turn) -m int ge 0`,
-  ...Array<string>(PAUSES).fill(
+  ...Array<string>(PAUSE_RULES_MAX).fill(
     `http-request pause var(txn.ahead),div(${AHEAD_PER_MS}),add(${PAUSE_MIN}) if was_early is_early !is_due`,
   ),
   // This rule also sees the responses that the proxy generates itself.

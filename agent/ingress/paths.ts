@@ -2,26 +2,26 @@
 import type { Scheme } from './setup.js';
 
 /** Containers mount a subfolder. HAProxy's workers may enter it, but the parent folder keeps the host's users out. */
-export const sharedFolder = (proxyDir: string): string => `${proxyDir}/shared`;
+export const getSharedFolder = (proxyDir: string): string => `${proxyDir}/shared`;
 /** The path of the shared folder in the containers. */
 export const MOUNTED_AT = '/run/proxy';
-export const inside = (file: string): string => `${MOUNTED_AT}/${file}`;
+export const toContainerPath = (file: string): string => `${MOUNTED_AT}/${file}`;
 
 export const SETTINGS_FILE = 'settings.cfg';
 export const BACKENDS_FILE = 'backends.cfg';
-export const routesFile = (scheme: Scheme): string => `${scheme}.map`;
+export const getRouteMapFile = (scheme: Scheme): string => `${scheme}.map`;
 
 export const HOLDS_FILE = 'holds.map';
 export const CERTIFICATES_FILE = 'certificates.list';
-export const certificateFile = (name: string): string => `${name}.pem`;
+export const getCertificateFile = (name: string): string => `${name}.pem`;
 /** The certificate for clients that name no host, or a host without a certificate. */
-export const FALLBACK = 'fallback';
+export const FALLBACK_CERTIFICATE = 'fallback';
 
 /** The command socket of the newest worker. A new container fetches the listening sockets through it. */
 export const WORKER_SOCKET = 'worker.sock';
 
 /** The socket on which the newest worker accepts the requests that old workers pass on. */
-export const relayFile = (scheme: Scheme): string => `${scheme}.sock`;
+export const getRelaySocketFile = (scheme: Scheme): string => `${scheme}.sock`;
 
 /** The socket of the newest worker's waiting room, where requests pause while their service has no task. */
 export const WAITING_SOCKET = 'waiting.sock';
@@ -36,9 +36,9 @@ export interface MasterSocket {
   number: number;
   isRetired: boolean;
 }
-export const masterFile = ({ number, isRetired }: MasterSocket): string =>
+export const formatMasterSocketFile = ({ number, isRetired }: MasterSocket): string =>
   `${isRetired ? 'retired' : 'master'}.${number}.sock`;
-export function masterOf(file: string): MasterSocket | undefined {
+export function parseMasterSocketFile(file: string): MasterSocket | undefined {
   const [, kind, number] = /^(master|retired)\.(\d+)\.sock$/.exec(file) ?? [];
   return kind === undefined ? undefined : { number: Number(number), isRetired: kind === 'retired' };
 }

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
-import { changesBetween } from './changes.js';
-import { fit, needsBackends } from './fit.js';
-import { plan } from './plan.js';
-import { setupFiles } from './setup-files.js';
-import type { Plan, Setup } from './setup.js';
+import { diffSetups } from './setup-diff.js';
+import { fitToExistingBackends, needsNewBackends } from './fit.js';
+import { computeProxyPlan } from './plan.js';
+import { buildSetupFiles } from './setup-files.js';
+import type { ProxyPlan, WorkerSetup } from './setup.js';
 import { recordsOf, service, target } from './testing/records.js';
 
-const setupOf = (input: NetworkChangesInput, ...certified: string[]): Plan =>
-  plan(recordsOf(input), new Set(certified));
-const commands = (present: Setup, wanted: Setup): string[] =>
-  changesBetween(present, fit(wanted, present), () => false).commands;
+const setupOf = (input: NetworkChangesInput, ...certified: string[]): ProxyPlan =>
+  computeProxyPlan(recordsOf(input), new Set(certified));
+const commands = (present: WorkerSetup, wanted: WorkerSetup): string[] =>
+  diffSetups(present, fitToExistingBackends(wanted, present), () => false).commands;
 
 test('proxy plan: each host has an entry for its root, and HTTP leads to tasks only without TLS', () => {
   const routes = ['a.test:80/api', 'b.test:80', 'c.test:80/x,tls=none', 'd.test,redirect=https://a.test,tls=none'];
-  const files = setupFiles(
+  const files = buildSetupFiles(
     setupOf(
       {
         update_proxies: [{ key: 'proxy', acme_thumbprint: 'print' }],
@@ -51,7 +51,7 @@ test('proxy plan: each host has an entry for its root, and HTTP leads to tasks o
 
 test('proxy plan: among 1,000 routes, a new task is three commands, and the old one is closed last', () => {
   const update_routes = Array.from({ length: 1_000 }, (_, i) => service(`s${i}`, `s${i}.test:80`));
-  const withTask = (number: number): Setup => setupOf({ update_routes, update_targets: [target('s7', number)] });
+  const withTask = (number: number): WorkerSetup => setupOf({ update_routes, update_targets: [target('s7', number)] });
   assert.deepEqual(commands(withTask(1), withTask(2)), [
     'add server s7:80:http:turns/t2:10.0.0.2:80:http 10.0.0.2:80 weight 1 pool-purge-delay 100ms',
     'set server s7:80:http:turns/t2:10.0.0.2:80:http state ready',
@@ -60,14 +60,14 @@ test('proxy plan: among 1,000 routes, a new task is three commands, and the old 
 });
 
 test('proxy plan: only a new backend needs a reload, and until then the old one gets its tasks', () => {
-  const withRoutes = (...routes: string[]): Setup =>
+  const withRoutes = (...routes: string[]): WorkerSetup =>
     setupOf({ update_routes: [service('web', ...routes)], update_targets: [target('web', 1)] });
   const present = withRoutes('a.test:80');
   for (const wanted of [withRoutes(), withRoutes('a.test:80', 'b.test:80/x')])
-    assert.ok(!needsBackends(present, wanted));
+    assert.ok(!needsNewBackends(present, wanted));
   const moved = withRoutes('a.test:81');
-  assert.ok(needsBackends(present, moved));
-  assert.deepEqual(fit(moved, present), {
+  assert.ok(needsNewBackends(present, moved));
+  assert.deepEqual(fitToExistingBackends(moved, present), {
     backends: new Map([['web:80:http:turns', new Map([['t1:10.0.0.1:81:http', 1]])]]),
     routes: present.routes,
     holds: new Map(),
@@ -86,13 +86,17 @@ test('proxy plan: while the routes of a host disagree on TLS, each path still le
 test('proxy plan: until the reload, routes that move apart never get the tasks at each other’s port', () => {
   const at = (a: number, b: number) =>
     setupOf({ update_routes: [service('web', `a.test:${a}`, `b.test:${b}`)], update_targets: [target('web', 1)] });
-  const serversFor = (wanted: Setup) => [...fit(wanted, at(80, 80)).backends.get('web:80:http:turns')!.keys()];
+  const serversFor = (wanted: WorkerSetup) => [
+    ...fitToExistingBackends(wanted, at(80, 80)).backends.get('web:80:http:turns')!.keys(),
+  ];
   assert.deepEqual([serversFor(at(81, 81)), serversFor(at(81, 82))], [['t1:10.0.0.1:81:http'], []]);
 });
 
 test('proxy plan: gRPC may be quiet for an hour under the name that older agents gave its backend', () => {
   const routes = ['a.test:81,protocol=h2c', 'b.test:81,protocol=h2c,timeout=2s', 'c.test:80'];
-  const text = [...setupFiles(setupOf({ update_routes: [service('web', ...routes)] }), new Map()).values()].join('');
+  const text = [...buildSetupFiles(setupOf({ update_routes: [service('web', ...routes)] }), new Map()).values()].join(
+    '',
+  );
   assert.deepEqual(text.match(/^backend .*|timeout server .*/gm), [
     ...['backend web:81:h2c:turns', 'timeout server 3600000ms'],
     ...['backend web:81:h2c:turns:2000', 'timeout server 2000ms'],
@@ -101,11 +105,11 @@ test('proxy plan: gRPC may be quiet for an hour under the name that older agents
 });
 
 test('proxy plan: a route begins to log by commands, and keeps its backend', () => {
-  const withLog = (log: boolean): Setup =>
+  const withLog = (log: boolean): WorkerSetup =>
     setupOf({
       update_routes: [service('web', `a.test:80,tls=none,log=${log}`, `b.test,redirect=a.test,tls=none,log=${log}`)],
     });
-  assert.ok(!needsBackends(withLog(false), withLog(true)));
+  assert.ok(!needsNewBackends(withLog(false), withLog(true)));
   assert.deepEqual(commands(withLog(false), withLog(true)), [
     'set map /run/proxy/http.map a.test/ web:80:http:turns||web',
     'set map /run/proxy/http.map b.test/ redirect|https://a.test|web',
@@ -113,16 +117,17 @@ test('proxy plan: a route begins to log by commands, and keeps its backend', () 
 });
 
 test('proxy plan: until the reload, a private route keeps its rules or is closed, but is never open', () => {
-  const at = (key: string, rules: string): Plan =>
+  const at = (key: string, rules: string): ProxyPlan =>
     setupOf({ update_routes: [service(key, `a.test:80,tls=none${rules}`)] });
-  const meanwhile = (present: Setup, wanted: Setup) => fit(wanted, present).routes.http.get('a.test/');
+  const meanwhile = (present: WorkerSetup, wanted: WorkerSetup) =>
+    fitToExistingBackends(wanted, present).routes.http.get('a.test/');
   const [open, limited, office] = [at('web', ''), at('web', ',rate=1/s'), at('web', ',allow=10.0.0.1')];
   for (const present of [open, limited, setupOf({}), at('other', ',allow=10.0.0.1')])
     assert.equal(meanwhile(present, office), 'closed');
   assert.equal(meanwhile(office, at('web', ',allow=10.0.0.2')), office.routes.http.get('a.test/'));
   assert.equal(meanwhile(open, limited), open.routes.http.get('a.test/'));
   assert.equal(
-    setupFiles({ ...office, rules: open.rules }, new Map()).get('backends.cfg'),
+    buildSetupFiles({ ...office, rules: open.rules }, new Map()).get('backends.cfg'),
     '',
     'its rules are unknown',
   );
@@ -134,8 +139,8 @@ test('proxy plan: unreachable tasks get requests only if no other task may', () 
     update_targets: [target('web', 1), target('web', 2), target('web', 3, { canary: true })],
   });
   const servedWithout = (...taskIds: string[]): string[] => {
-    records.avoid(new Set(taskIds));
-    const servers = [...plan(records, new Set()).backends.values()].flatMap((backend) => [...backend]);
+    records.setAvoidedTasks(new Set(taskIds));
+    const servers = [...computeProxyPlan(records, new Set()).backends.values()].flatMap((backend) => [...backend]);
     return servers.flatMap(([name, weight]) => (weight > 0 ? name.slice(0, 2) : []));
   };
   assert.deepEqual(servedWithout('t1'), ['t2']);

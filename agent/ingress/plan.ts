@@ -7,120 +7,127 @@
 import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
-import { maintenancePage } from '../../model/route/maintenance.js';
+import { renderMaintenancePage } from '../../model/route/maintenance.js';
 import { leadsToTasks } from '../../model/route/ports.js';
-import { isGuarded } from '../../model/route/rules.js';
+import { isGuardedRoute } from '../../model/route/rules.js';
 import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
 import type { Route } from '../../proto/types.js';
 import type { ProxyRecords } from './records.js';
-import { rulesOf } from './rules.js';
+import { buildRouteRules } from './rules.js';
 import {
-  answer,
-  backendName,
+  toFixedResponse,
+  formatBackendName,
   CHALLENGE_PATH,
-  logged,
-  serverName,
-  type Plan,
-  type Rules,
-  type Servers,
+  withRequestLogging,
+  formatServerName,
+  type ProxyPlan,
+  type BackendRules,
+  type ServerWeights,
 } from './setup.js';
-import { weigh } from './weights.js';
+import { computeWeights } from './weights.js';
 
-type Records = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoided' | 'gaps'>;
+type PlanRecords = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoided' | 'gaps'>;
 
 /** `certifiedHosts` are the hosts for which the proxy has a certificate. */
-export function plan(
-  { proxy, services, targets, avoided, gaps }: Records,
-  certified: Pick<ReadonlySet<string>, 'has'>,
-): Plan {
-  const backends = new Map<string, Servers>();
-  const rules = new Map<string, Rules>();
+export function computeProxyPlan(
+  { proxy, services, targets, avoided, gaps }: PlanRecords,
+  certifiedHosts: Pick<ReadonlySet<string>, 'has'>,
+): ProxyPlan {
+  const backends = new Map<string, ServerWeights>();
+  const rules = new Map<string, BackendRules>();
   const holds = new Map<string, Millis>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
-  const targetsOf = groupBy(byKey(targets), (target) => target.service_id);
-  const challenge = proxy?.acme_thumbprint ? answer('challenge', proxy.acme_thumbprint) : answer('unknown');
+  const targetsByService = groupBy(sortByKey(targets), (target) => target.service_id);
+  const challenge = proxy?.acme_thumbprint
+    ? toFixedResponse('challenge', proxy.acme_thumbprint)
+    : toFixedResponse('unknown');
 
-  const backendFor = (service: RoutedService, route: Route): string => {
+  const ensureBackend = (service: RoutedService, route: Route): string => {
     const { key, sticky } = service;
     const { port, protocol, idle_timeout: timeout } = route;
-    const own = rulesByRoute(service).get(route);
-    if (own) rules.set(own.name, own);
-    const name = backendName({
+    const routeRules = getRulesByRoute(service).get(route);
+    if (routeRules) rules.set(routeRules.name, routeRules);
+    const name = formatBackendName({
       serviceId: key,
       port,
       protocol,
       isSticky: sticky,
       timeout: timeout / 1e6,
-      rules: own?.name ?? '',
+      rules: routeRules?.name ?? '',
     });
     if (!backends.has(name))
-      backends.set(name, serversOf(preferred(targetsOf.get(key) ?? [], service, avoided), service, route));
-    const since = gaps.get(key);
-    if (since !== undefined && !route.hold_off) holds.set(name, since + limits.route_hold_ms);
+      backends.set(
+        name,
+        buildServers(preferReachable(targetsByService.get(key) ?? [], service, avoided), service, route),
+      );
+    const gapStart = gaps.get(key);
+    if (gapStart !== undefined && !route.hold_off) holds.set(name, gapStart + limits.route_hold_ms);
     return name;
   };
 
   // The routes of a host disagree while users change its `tls`, one service after the other.
-  const all = [...services.values()].flatMap(({ routes }) => routes);
-  const secured = new Set(all.flatMap(({ host, tls }) => (tls === 'none' ? [] : host)));
-  const pages = new Map(proxy?.maintenance.map(({ host, page }) => [host, maintenanceAnswer(page)]));
+  const allRoutes = [...services.values()].flatMap(({ routes }) => routes);
+  const tlsHosts = new Set(allRoutes.flatMap(({ host, tls }) => (tls === 'none' ? [] : host)));
+  const maintenancePages = new Map(proxy?.maintenance.map(({ host, page }) => [host, buildMaintenanceResponse(page)]));
 
-  for (const service of byKey(services)) {
+  for (const service of sortByKey(services)) {
     for (const route of service.routes) {
       const { host } = route;
-      const isPlain = !secured.has(host);
+      const isPlain = !tlsHosts.has(host);
       // The backend stays during maintenance, so that neither the start nor the end of maintenance needs a reload.
-      const usual = leadsToTasks(route) ? backendFor(service, route) : answer('redirect', route.redirect);
-      const page = pages.get(host);
-      const [path, destination] = page === undefined ? [route.path, usual] : ['', page];
-      const overHttp = isPlain ? destination : answer(certified.has(host) ? 'to_https' : 'uncertified');
+      const normalDestination = leadsToTasks(route)
+        ? ensureBackend(service, route)
+        : toFixedResponse('redirect', route.redirect);
+      const page = maintenancePages.get(host);
+      const [path, destination] = page === undefined ? [route.path, normalDestination] : ['', page];
+      const overHttp = isPlain ? destination : toFixedResponse(certifiedHosts.has(host) ? 'to_https' : 'uncertified');
       // Other paths of the host must not reach a wildcard's service.
       const root = `${host}/`;
-      if (!http.has(root)) http.set(root, isPlain ? answer('unknown') : overHttp);
-      if (!https.has(root)) https.set(root, answer('unknown'));
-      const marked = (to: string): string => (route.log_requests ? logged(to, service.key) : to);
-      http.set(`${host}${path}/`, marked(overHttp));
+      if (!http.has(root)) http.set(root, isPlain ? toFixedResponse('unknown') : overHttp);
+      if (!https.has(root)) https.set(root, toFixedResponse('unknown'));
+      const withLogging = (to: string): string => (route.log_requests ? withRequestLogging(to, service.key) : to);
+      http.set(`${host}${path}/`, withLogging(overHttp));
       if (isPlain) continue;
-      https.set(`${host}${path}/`, marked(destination));
+      https.set(`${host}${path}/`, withLogging(destination));
       http.set(`${host}${CHALLENGE_PATH}`, challenge);
     }
   }
   return { backends, routes: { http, https }, rules, holds };
 }
 
-const maintenanceAnswer = (page: string): string =>
-  answer('maintenance', Buffer.from(page || maintenancePage()).toString('base64'));
+const buildMaintenanceResponse = (page: string): string =>
+  toFixedResponse('maintenance', Buffer.from(page || renderMaintenancePage()).toString('base64'));
 
 /** Rules are cached, since tasks change far more often than the records of their services. */
-const knownRules = new WeakMap<RoutedService, ReadonlyMap<Route, Rules | undefined>>();
+const rulesCache = new WeakMap<RoutedService, ReadonlyMap<Route, BackendRules | undefined>>();
 
-function rulesByRoute(service: RoutedService): ReadonlyMap<Route, Rules | undefined> {
-  const known = knownRules.get(service);
-  if (known) return known;
-  const guarded = groupBy(service.routes.filter(isGuarded), ({ host }) => host);
+function getRulesByRoute(service: RoutedService): ReadonlyMap<Route, BackendRules | undefined> {
+  const cached = rulesCache.get(service);
+  if (cached) return cached;
+  const guarded = groupBy(service.routes.filter(isGuardedRoute), ({ host }) => host);
   const rules = new Map(
-    service.routes.map((route) => [route, rulesOf(route, guarded.get(route.host) ?? [], service.user_lists)]),
+    service.routes.map((route) => [route, buildRouteRules(route, guarded.get(route.host) ?? [], service.user_lists)]),
   );
-  knownRules.set(service, rules);
+  rulesCache.set(service, rules);
   return rules;
 }
 
 /** Omits the unreachable tasks, provided that another task can take the requests. */
-function preferred(targets: RouteTarget[], service: RoutedService, avoided: ReadonlySet<string>): RouteTarget[] {
+function preferReachable(targets: RouteTarget[], service: RoutedService, avoided: ReadonlySet<string>): RouteTarget[] {
   const reachable = targets.filter(({ key }) => !avoided.has(key));
   return reachable.some(({ canary }) => !canary || service.canary_percent !== 0) ? reachable : targets;
 }
 
-function serversOf(targets: readonly RouteTarget[], service: RoutedService, route: Route): Servers {
+function buildServers(targets: readonly RouteTarget[], service: RoutedService, route: Route): ServerWeights {
   return new Map(
-    weigh(targets, service).map(([{ key, address, port }, weight]) => [
-      serverName({ taskId: key, address, port: port || route.port, protocol: route.protocol }),
+    computeWeights(targets, service).map(([{ key, address, port }, weight]) => [
+      formatServerName({ taskId: key, address, port: port || route.port, protocol: route.protocol }),
       weight,
     ]),
   );
 }
 
 /** All nodes must compute the same configuration, in whatever order they have received the records. */
-const byKey = <Record extends { key: string }>(records: ReadonlyMap<string, Record>): Record[] =>
+const sortByKey = <Record extends { key: string }>(records: ReadonlyMap<string, Record>): Record[] =>
   [...records.values()].sort((a, b) => (a.key < b.key ? -1 : 1));

@@ -14,18 +14,18 @@ export interface Proxy {
    */
   update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void>;
   /** These tasks get new requests only if no other task of their service can. */
-  avoid(taskIds: ReadonlySet<string>): void;
+  setAvoidedTasks(taskIds: ReadonlySet<string>): void;
   /** Undefined if the node runs no proxy. */
   readonly status: ProxyStatus | undefined;
   /** Returns the request counts since the last call. */
-  sample(): Promise<RequestSample[]>;
+  takeSamples(): Promise<RequestSample[]>;
   /**
    * Returns the request counts of these services, in the same order, since the sample before the last. Does not affect
    * the samples.
    */
-  latest(serviceIds: readonly string[]): Promise<RequestTotals[]>;
+  getRecentTotals(serviceIds: readonly string[]): Promise<RequestTotals[]>;
   /** Whether this listening socket of the host belongs to the proxy. */
-  owns(listener: PortListener): boolean;
+  ownsListener(listener: PortListener): boolean;
   /** Stops managing the proxy. Its container keeps serving. */
   stop(): Promise<void>;
   /** Removes the proxy's containers and files. Call it after `stop`. */
@@ -47,7 +47,7 @@ export interface ProxyEvents {
 export type CreateProxy = (events: ProxyEvents) => Proxy;
 
 /** The part of the proxy that is loaded on demand. It reads records that its creator keeps up to date. */
-export interface LoadedProxy extends Omit<Proxy, 'update' | 'avoid' | 'remove'> {
+export interface LoadedProxy extends Omit<Proxy, 'update' | 'setAvoidedTasks' | 'remove'> {
   /** Like `Proxy.update`, but the caller has already changed the records. */
-  follow(): Promise<void>;
+  sync(): Promise<void>;
 }

@@ -3,41 +3,41 @@
  * they must not contain characters that are syntax there. Pure.
  */
 import { limits } from '../../lib/limits.js';
-import { hostProblem, routeProblem } from '../../model/route/check.js';
-import { userProblem } from '../../model/route/users.js';
+import { findHostProblem, findRouteProblem } from '../../model/route/check.js';
+import { findUserProblem } from '../../model/route/users.js';
 import {
   anything,
-  bytes,
+  textUpTo,
   fields,
   id,
   ipv4,
   optional,
   orEmpty,
   rule,
-  shown,
-  whole,
-  type Check,
+  formatForDisplay,
+  integerBetween,
+  type FieldCheck,
 } from '../../proto/check.js';
 import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
 import type { UserList } from '../../proto/gen/swarm/v1/UserList.js';
 import type { Route } from '../../proto/types.js';
 
-export const hostCheck = rule('a host name', (host: string) => hostProblem(host) === undefined);
-export const routeCheck: Check<Route> = (route, field) => {
-  const problem = routeProblem(route);
+export const hostCheck = rule('a host name', (host: string) => findHostProblem(host) === undefined);
+export const routeCheck: FieldCheck<Route> = (route, field) => {
+  const problem = findRouteProblem(route);
   return problem === undefined
     ? undefined
-    : { field, value: shown(route.host + route.path), expected: `valid: ${problem}` };
+    : { field, value: formatForDisplay(route.host + route.path), expected: `valid: ${problem}` };
 };
-export const pageCheck = bytes(limits.maintenance_page_bytes_max);
+export const pageCheck = textUpTo(limits.maintenance_page_bytes_max);
 export const thumbprintCheck = rule('a thumbprint in base64url', (text: string) => /^[\w-]{0,128}$/.test(text));
 
 /** The reported error contains no password hash. */
-export const usersCheck: Check<UserList> = ({ secret_id, users }, field) =>
-  users.every((user) => userProblem(user) === undefined)
+export const usersCheck: FieldCheck<UserList> = ({ secret_id, users }, field) =>
+  users.every((user) => findUserProblem(user) === undefined)
     ? undefined
-    : { field, value: shown(secret_id), expected: 'a list of names with hashes' };
+    : { field, value: formatForDisplay(secret_id), expected: 'a list of names with hashes' };
 
 /** The service's routes and user lists are checked separately, one by one. */
 export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
@@ -50,29 +50,29 @@ export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   user_lists: anything,
   expects_task: anything,
   drain: anything,
-  canary_percent: optional(whole(0, 100)),
+  canary_percent: optional(integerBetween(0, 100)),
 });
 
 export const targetCheck = fields<RouteTarget>({
   key: id,
   service_id: id,
   address: ipv4,
-  port: whole(0, 65_535),
+  port: integerBetween(0, 65_535),
   canary: anything,
 });
 
-const BLOCK = /-----BEGIN (CERTIFICATE|(?:RSA |EC )?PRIVATE KEY)-----([A-Za-z\d+/=\s]+)-----END \1-----/g;
+const PEM_BLOCK = /-----BEGIN (CERTIFICATE|(?:RSA |EC )?PRIVATE KEY)-----([A-Za-z\d+/=\s]+)-----END \1-----/g;
 
 /**
  * Returns only the certificates and the key, in lines of equal length: an empty line would end the command that carries
  * them. Returns undefined if the key or a certificate is missing, or if they are too large for a command.
  */
-export function plainPem(pem: string): string | undefined {
-  const blocks = [...pem.matchAll(BLOCK)].map(([, label = '', body = '']) => {
+export function normalizePem(pem: string): string | undefined {
+  const blocks = [...pem.matchAll(PEM_BLOCK)].map(([, label = '', body = '']) => {
     const lines = body.replace(/\s/g, '').match(/.{1,64}/g) ?? [];
     return [`-----BEGIN ${label}-----`, ...lines, `-----END ${label}-----\n`].join('\n');
   });
-  const keys = blocks.filter((block) => block.includes('PRIVATE KEY')).length;
+  const keyCount = blocks.filter((block) => block.includes('PRIVATE KEY')).length;
   const text = blocks.join('');
-  return keys === 1 && blocks.length > 1 && text.length <= limits.proxy_pem_bytes_max ? text : undefined;
+  return keyCount === 1 && blocks.length > 1 && text.length <= limits.proxy_pem_bytes_max ? text : undefined;
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseRoute } from '../../model/route/syntax.js';
-import { plainPem } from './record-check.js';
+import { normalizePem } from './record-check.js';
 import { changesOf, recordsOf, service, target } from './testing/records.js';
 
 const SYNTAX = ['\n', '\r', ' ', '"', "'", ';', '%', '$', '#', '\\', '|', '<<', '\0'];
@@ -46,7 +46,7 @@ test('proxy records: a problem ends with its record, and only changes raise the 
 test('proxy records: of a PEM, only the chain and one key are used, without empty lines', () => {
   const block = (label: string, body = 'QUJD'): string => `-----BEGIN ${label}-----\n${body}\n-----END ${label}-----\n`;
   const [chain, key] = [block('CERTIFICATE'), block('EC PRIVATE KEY')];
-  assert.equal(plainPem(`a note\n\n${block('CERTIFICATE', 'QU\r\n\r\nJD')}\nshow info\n${key}`), chain + key);
+  assert.equal(normalizePem(`a note\n\n${block('CERTIFICATE', 'QU\r\n\r\nJD')}\nshow info\n${key}`), chain + key);
   for (const pem of [chain, key, chain + key + key, block('CERTIFICATE', 'A'.repeat(16_000)) + key])
-    assert.equal(plainPem(pem), undefined);
+    assert.equal(normalizePem(pem), undefined);
 });

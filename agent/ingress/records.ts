@@ -5,9 +5,9 @@
  */
 import { createHash } from 'node:crypto';
 import type { Clock, Millis } from '../../lib/clock.js';
-import { addressPart } from '../../lib/ip.js';
-import { isGuarded } from '../../model/route/rules.js';
-import { ipv4, shown, subnet, type Fault } from '../../proto/check.js';
+import { stripPrefixLength } from '../../lib/ip.js';
+import { isGuardedRoute } from '../../model/route/rules.js';
+import { ipv4, formatForDisplay, subnet, type FieldViolation } from '../../proto/check.js';
 import type { LostTarget } from '../../proto/gen/swarm/v1/LostTarget.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { ProxyRecord } from '../../proto/gen/swarm/v1/ProxyRecord.js';
@@ -17,7 +17,7 @@ import type { ServedCertificate } from '../../proto/gen/swarm/v1/ServedCertifica
 import {
   hostCheck,
   pageCheck,
-  plainPem,
+  normalizePem,
   routeCheck,
   serviceCheck,
   targetCheck,
@@ -25,7 +25,7 @@ import {
   usersCheck,
 } from './record-check.js';
 
-export interface Certificate {
+export interface ProxyCertificate {
   /** A digest of the host and the content. */
   name: string;
   /** Undefined if the PEM is invalid. The host then keeps its current certificate. */
@@ -33,42 +33,42 @@ export interface Certificate {
 }
 
 /** Takes the result of a check. Records the error, if there is one, and returns whether the check has passed. */
-type Passes = (fault: Fault | undefined) => boolean;
+type CheckReporter = (fault: FieldViolation | undefined) => boolean;
 
 /** The valid records of one kind, by key. */
-class Table<Told extends { key: string }, Used> extends Map<string, Used> {
-  readonly faults = new Map<string, Fault>();
-  readonly #admit: (record: Told, passes: Passes) => Used | undefined;
+class RecordTable<Received extends { key: string }, Validated> extends Map<string, Validated> {
+  readonly faults = new Map<string, FieldViolation>();
+  readonly #validate: (record: Received, accept: CheckReporter) => Validated | undefined;
 
-  constructor(admit: (record: Told, passes: Passes) => Used | undefined) {
+  constructor(validate: (record: Received, accept: CheckReporter) => Validated | undefined) {
     super();
-    this.#admit = admit;
+    this.#validate = validate;
   }
 
   /** Returns whether there was anything to apply. */
-  apply(updates: readonly Told[], removals: readonly string[], kind: 'full' | 'increment'): boolean {
-    const earlier = kind === 'full' ? [...this.keys(), ...this.faults.keys()] : removals;
-    for (const key of [...earlier, ...updates.map((record) => record.key)]) {
+  apply(updates: readonly Received[], removals: readonly string[], kind: 'full' | 'increment'): boolean {
+    const staleKeys = kind === 'full' ? [...this.keys(), ...this.faults.keys()] : removals;
+    for (const key of [...staleKeys, ...updates.map((record) => record.key)]) {
       this.delete(key);
       this.faults.delete(key);
     }
     for (const record of updates) {
-      const used = this.#admit(record, (fault) => {
+      const validated = this.#validate(record, (fault) => {
         if (fault) this.faults.set(record.key, fault);
         return !fault;
       });
-      if (used) this.set(record.key, used);
+      if (validated) this.set(record.key, validated);
     }
-    return earlier.length + updates.length > 0;
+    return staleKeys.length + updates.length > 0;
   }
 }
 
 export class ProxyRecords {
-  readonly #proxies = new Table(admitProxy);
-  readonly #services = new Table(admitService);
-  readonly #targets = new Table(admitTarget);
-  readonly #certificates = new Table(admitCertificate);
-  readonly #lost = new Table((record: LostTarget) => record);
+  readonly #proxies = new RecordTable(validateProxy);
+  readonly #services = new RecordTable(validateService);
+  readonly #targets = new RecordTable(validateTarget);
+  readonly #certificates = new RecordTable(validateCertificate);
+  readonly #lost = new RecordTable((record: LostTarget) => record);
   #servicesById = new Map<string, RoutedService>();
   #avoided: ReadonlySet<string> = new Set();
   #source = '';
@@ -81,13 +81,13 @@ export class ProxyRecords {
   }
 
   apply(changes: NetworkChanges, kind: 'full' | 'increment'): void {
-    const source = addressPart(changes.update_networks.find(({ ingress }) => ingress)?.node_address ?? '');
-    const hasMoved = source !== this.#source && !ipv4(source, '');
-    if (hasMoved) this.#source = source;
+    const source = stripPrefixLength(changes.update_networks.find(({ ingress }) => ingress)?.node_address ?? '');
+    const hasNewSource = source !== this.#source && !ipv4(source, '');
+    if (hasNewSource) this.#source = source;
     const hasNewServices = this.#services.apply(changes.update_routes, changes.remove_routes, kind);
-    if (hasNewServices) this.#servicesById = new Map([...this.#services.values()].map((one) => [one.key, one]));
+    if (hasNewServices) this.#servicesById = new Map([...this.#services.values()].map((entry) => [entry.key, entry]));
     const changed = [
-      hasMoved,
+      hasNewSource,
       hasNewServices,
       this.#proxies.apply(changes.update_proxies, changes.remove_proxies, kind),
       this.#lost.apply(changes.update_lost, changes.remove_lost, kind),
@@ -96,10 +96,10 @@ export class ProxyRecords {
     ];
     if (!changed.includes(true)) return;
     this.#version++;
-    this.#gaps = this.#findGaps();
+    this.#gaps = this.#computeGaps();
   }
 
-  #findGaps(): Map<string, Millis> {
+  #computeGaps(): Map<string, Millis> {
     const served = new Set<string>();
     for (const { service_id: id, canary } of this.#targets.values())
       if (!canary || this.#servicesById.get(id)?.canary_percent !== 0) served.add(id);
@@ -110,7 +110,7 @@ export class ProxyRecords {
   }
 
   /** Sets the tasks that this node cannot reach. Returns whether the set has changed. */
-  avoid(taskIds: ReadonlySet<string>): boolean {
+  setAvoidedTasks(taskIds: ReadonlySet<string>): boolean {
     if (taskIds.size === this.#avoided.size && [...taskIds].every((id) => this.#avoided.has(id))) return false;
     this.#avoided = taskIds;
     this.#version++;
@@ -153,7 +153,7 @@ export class ProxyRecords {
     return [...this.#services.values()].some(({ routes }) => routes.some((route) => route.log_requests));
   }
   /** By host. */
-  get certificates(): ReadonlyMap<string, Certificate> {
+  get certificates(): ReadonlyMap<string, ProxyCertificate> {
     return this.#certificates;
   }
   /**
@@ -166,46 +166,52 @@ export class ProxyRecords {
   /** One line for each record that is wholly or partly invalid. */
   get problems(): string[] {
     const tables = { settings: this.#proxies, service: this.#services, task: this.#targets, host: this.#certificates };
-    return Object.entries(tables).flatMap(([what, { faults }]) =>
+    return Object.entries(tables).flatMap(([kind, { faults }]) =>
       [...faults].map(
-        ([key, { field, value, expected }]) => `${what} ${shown(key)}: ${field} "${value}" is not ${expected}`,
+        ([key, { field, value, expected }]) =>
+          `${kind} ${formatForDisplay(key)}: ${field} "${value}" is not ${expected}`,
       ),
     );
   }
 }
 
-function admitProxy(record: ProxyRecord, passes: Passes): ProxyRecord {
+function validateProxy(record: ProxyRecord, accept: CheckReporter): ProxyRecord {
   const { trusted_networks: networks, acme_thumbprint: thumbprint } = record;
   return {
     ...record,
-    trusted_networks: networks.filter((network) => passes(subnet(network, 'trusted network'))),
-    acme_thumbprint: passes(thumbprintCheck(thumbprint, 'account')) ? thumbprint : '',
+    trusted_networks: networks.filter((network) => accept(subnet(network, 'trusted network'))),
+    acme_thumbprint: accept(thumbprintCheck(thumbprint, 'account')) ? thumbprint : '',
     // If a custom page is invalid, the host stays in maintenance, with the default page.
-    maintenance: record.maintenance.map((one) => (passes(pageCheck(one.page, 'page')) ? one : { ...one, page: '' })),
+    maintenance: record.maintenance.map((entry) =>
+      accept(pageCheck(entry.page, 'page')) ? entry : { ...entry, page: '' },
+    ),
   };
 }
 
-function admitService(record: RoutedService, passes: Passes): RoutedService | undefined {
-  if (!passes(serviceCheck(record, ''))) return undefined;
-  const refused = new Set(record.routes.filter((route) => !passes(routeCheck(route, 'route'))));
+function validateService(record: RoutedService, accept: CheckReporter): RoutedService | undefined {
+  if (!accept(serviceCheck(record, ''))) return undefined;
+  const invalidRoutes = new Set(record.routes.filter((route) => !accept(routeCheck(route, 'route'))));
   // Without an invalid route that restricts access, the service's other routes would get that route's requests
   // unchecked.
-  if ([...refused].some(isGuarded)) return undefined;
+  if ([...invalidRoutes].some(isGuardedRoute)) return undefined;
   return {
     ...record,
     key: record.guarded_id || record.key,
-    routes: record.routes.filter((route) => !refused.has(route)),
-    user_lists: record.user_lists.filter((list) => passes(usersCheck(list, 'users'))),
+    routes: record.routes.filter((route) => !invalidRoutes.has(route)),
+    user_lists: record.user_lists.filter((list) => accept(usersCheck(list, 'users'))),
   };
 }
 
-function admitTarget(record: RouteTarget, passes: Passes): RouteTarget | undefined {
-  return passes(targetCheck(record, '')) ? record : undefined;
+function validateTarget(record: RouteTarget, accept: CheckReporter): RouteTarget | undefined {
+  return accept(targetCheck(record, '')) ? record : undefined;
 }
 
-function admitCertificate({ key: host, pem: told }: ServedCertificate, passes: Passes): Certificate | undefined {
-  if (!passes(hostCheck(host, 'name'))) return undefined;
-  const pem = plainPem(told);
-  if (pem === undefined) passes({ field: 'certificate', value: '…', expected: 'a short chain and one key in PEM' });
-  return { name: createHash('sha256').update(`${host} ${told}`).digest('hex').slice(0, 32), pem };
+function validateCertificate(
+  { key: host, pem: receivedPem }: ServedCertificate,
+  accept: CheckReporter,
+): ProxyCertificate | undefined {
+  if (!accept(hostCheck(host, 'name'))) return undefined;
+  const pem = normalizePem(receivedPem);
+  if (pem === undefined) accept({ field: 'certificate', value: '…', expected: 'a short chain and one key in PEM' });
+  return { name: createHash('sha256').update(`${host} ${receivedPem}`).digest('hex').slice(0, 32), pem };
 }

@@ -6,118 +6,124 @@
 import type { Millis } from '../../lib/clock.js';
 import type { RequestTotals, DisruptionCounts } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
-import type { Row } from './answers.js';
+import type { StatsRow } from './command-output.js';
 import type { BackendOutcomes } from './outcomes.js';
 import type { ProxyRecords } from './records.js';
-import { backendOf, serverOf } from './setup.js';
+import { parseBackendName, parseServerName } from './setup.js';
 import { WAITING_ROOM } from './waiting-room.js';
 
 /** What one worker has counted since it was last read. */
 export interface WorkerCounts {
-  rows: readonly Row[];
+  rows: readonly StatsRow[];
   /** The held and lost requests. Undefined if the worker's version or configuration is too old to count them. */
   outcomes?: BackendOutcomes;
 }
 
-interface Sums {
+interface RequestSums {
   requests: number;
   errors: number;
   /** The number of responses from tasks, and the sum of their latencies. */
   answers: number;
-  waited: Millis;
+  totalLatency: Millis;
 }
-const nothing = (): Sums => ({ requests: 0, errors: 0, answers: 0, waited: 0 });
+const createEmptySums = (): RequestSums => ({ requests: 0, errors: 0, answers: 0, totalLatency: 0 });
 
-const UNDISTURBED: Required<DisruptionCounts> = { held: 0, lost: 0, waiting: 0 };
+const NO_DISRUPTIONS: Required<DisruptionCounts> = { held: 0, lost: 0, waiting: 0 };
 
-export class RequestCounts {
+export class RequestCounter {
   readonly #records: Pick<ProxyRecords, 'services' | 'targets'>;
   /** By service id. */
-  #sums = new Map<string, Record<'all' | 'canaries', Sums>>();
-  #before = new Map<string, Record<'all' | 'canaries', Sums>>();
+  #currentPeriod = new Map<string, Record<'all' | 'canaries', RequestSums>>();
+  #previousPeriod = new Map<string, Record<'all' | 'canaries', RequestSums>>();
   /**
    * The service id of each task that was a canary when last seen in this period. The task may have been removed since.
    */
-  #canaries = new Map<string, string>();
-  #since: Millis;
+  #canaryServiceIds = new Map<string, string>();
+  #periodStart: Millis;
   /** Held and lost requests, by service id. These counts are cumulative: a new period does not reset them. */
-  readonly #disrupted = new Map<string, Required<DisruptionCounts>>();
+  readonly #disruptions = new Map<string, Required<DisruptionCounts>>();
 
   constructor(records: Pick<ProxyRecords, 'services' | 'targets'>, now: Millis) {
     this.#records = records;
-    this.#since = now;
+    this.#periodStart = now;
   }
 
   /** Call it when the records have changed. */
-  noteCanaries(): void {
+  updateCanaries(): void {
     for (const { key, service_id: serviceId, canary } of this.#records.targets.values()) {
-      if (canary) this.#canaries.set(key, serviceId);
-      else this.#canaries.delete(key);
+      if (canary) this.#canaryServiceIds.set(key, serviceId);
+      else this.#canaryServiceIds.delete(key);
     }
   }
 
   /** Adds one reading of all workers. */
   add(workers: readonly WorkerCounts[]): void {
-    for (const [serviceId, counted] of this.#disrupted) this.#disrupted.set(serviceId, { ...counted, waiting: 0 });
+    for (const [serviceId, counted] of this.#disruptions) this.#disruptions.set(serviceId, { ...counted, waiting: 0 });
     for (const { rows, outcomes } of workers) {
-      for (const [backend, more] of outcomes ?? rows.map(estimateOutcome)) this.#addDisrupted(backend, more);
+      for (const [backend, delta] of outcomes ?? rows.map(estimateOutcome)) this.#addDisruptions(backend, delta);
       this.#addRows(rows);
     }
   }
 
-  #addRows(rows: readonly Row[]): void {
+  #addRows(rows: readonly StatsRow[]): void {
     for (const { backend, server, answers, errors, failures, latency } of rows) {
-      const { serviceId } = backendOf(backend);
-      const sums = this.#sums.get(serviceId) ?? { all: nothing(), canaries: nothing() };
-      this.#sums.set(serviceId, sums);
-      const timed = { answers, waited: answers * latency };
+      const { serviceId } = parseBackendName(backend);
+      const sums = this.#currentPeriod.get(serviceId) ?? { all: createEmptySums(), canaries: createEmptySums() };
+      this.#currentPeriod.set(serviceId, sums);
+      const latencySums = { answers, totalLatency: answers * latency };
       if (server === undefined) addTo(sums.all, { requests: answers, errors });
       // A held request enters its backend twice.
       else if (server === WAITING_ROOM) addTo(sums.all, { requests: -answers, errors: -errors });
-      else addTo(sums.all, timed);
-      if (server !== undefined && this.#canaries.has(serverOf(server).taskId))
-        addTo(sums.canaries, { requests: answers + failures, errors: errors + failures, ...timed });
+      else addTo(sums.all, latencySums);
+      if (server !== undefined && this.#canaryServiceIds.has(parseServerName(server).taskId))
+        addTo(sums.canaries, { requests: answers + failures, errors: errors + failures, ...latencySums });
     }
   }
 
-  #addDisrupted(backend: string, more: Required<DisruptionCounts>): void {
-    const { serviceId } = backendOf(backend);
-    const { held, lost, waiting } = this.#disrupted.get(serviceId) ?? UNDISTURBED;
-    this.#disrupted.set(serviceId, {
-      held: held + more.held,
-      lost: lost + more.lost,
-      waiting: waiting + more.waiting,
+  #addDisruptions(backend: string, delta: Required<DisruptionCounts>): void {
+    const { serviceId } = parseBackendName(backend);
+    const { held, lost, waiting } = this.#disruptions.get(serviceId) ?? NO_DISRUPTIONS;
+    this.#disruptions.set(serviceId, {
+      held: held + delta.held,
+      lost: lost + delta.lost,
+      waiting: waiting + delta.waiting,
     });
   }
 
   /** Returns a service's totals of the current and the previous period, without ending the current period. */
-  latest(serviceId: string): RequestTotals {
-    const sums = nothing();
-    for (const period of [this.#before, this.#sums]) addTo(sums, period.get(serviceId)?.all ?? {});
-    return { ...possible(sums), disrupted: this.#disrupted.get(serviceId) ?? UNDISTURBED };
+  getRecentTotals(serviceId: string): RequestTotals {
+    const sums = createEmptySums();
+    for (const period of [this.#previousPeriod, this.#currentPeriod]) addTo(sums, period.get(serviceId)?.all ?? {});
+    return { ...clampTotals(sums), disrupted: this.#disruptions.get(serviceId) ?? NO_DISRUPTIONS };
   }
 
   /** Ends the current period, and returns its samples. */
-  take(now: Millis): RequestSample[] {
-    const seconds = (now - this.#since) / 1000;
-    const withCanaries = new Set(this.#canaries.values());
+  takeSamples(now: Millis): RequestSample[] {
+    const seconds = (now - this.#periodStart) / 1000;
+    const withCanaries = new Set(this.#canaryServiceIds.values());
     const samples = [...this.#records.services.keys()].flatMap((serviceId) => {
-      const { all, canaries } = this.#sums.get(serviceId) ?? { all: nothing(), canaries: nothing() };
+      const { all, canaries } = this.#currentPeriod.get(serviceId) ?? {
+        all: createEmptySums(),
+        canaries: createEmptySums(),
+      };
       // An aborted response counts as a failure of its server, but the backend counts the status with which it began.
       const surplus = Math.max(0, canaries.errors - all.errors);
       addTo(canaries, { requests: -surplus, errors: -surplus });
-      const sample = (canary: boolean, { requests, errors, answers, waited }: Sums): RequestSample => ({
-        ...{ service_id: serviceId, canary, seconds, ...possible({ requests, errors }) },
-        ...(answers > 0 && { latency: waited / answers / 1000 }),
+      const toSample = (canary: boolean, { requests, errors, answers, totalLatency }: RequestSums): RequestSample => ({
+        ...{ service_id: serviceId, canary, seconds, ...clampTotals({ requests, errors }) },
+        ...(answers > 0 && { latency: totalLatency / answers / 1000 }),
       });
-      return [sample(false, without(all, canaries)), ...(withCanaries.has(serviceId) ? [sample(true, canaries)] : [])];
+      return [
+        toSample(false, subtractSums(all, canaries)),
+        ...(withCanaries.has(serviceId) ? [toSample(true, canaries)] : []),
+      ];
     });
-    for (const id of this.#disrupted.keys()) if (!this.#records.services.has(id)) this.#disrupted.delete(id);
-    this.#before = this.#sums;
-    this.#sums = new Map();
-    this.#canaries = new Map();
-    this.#since = now;
-    this.noteCanaries();
+    for (const id of this.#disruptions.keys()) if (!this.#records.services.has(id)) this.#disruptions.delete(id);
+    this.#previousPeriod = this.#currentPeriod;
+    this.#currentPeriod = new Map();
+    this.#canaryServiceIds = new Map();
+    this.#periodStart = now;
+    this.updateCanaries();
     return samples;
   }
 }
@@ -126,7 +132,7 @@ export class RequestCounts {
  * For workers that do not count held and lost requests. The errors of a backend that none of its servers has sent come
  * from the proxy itself. A held request may fail twice.
  */
-function estimateOutcome({ backend, server, answers, errors }: Row): [string, Required<DisruptionCounts>] {
+function estimateOutcome({ backend, server, answers, errors }: StatsRow): [string, Required<DisruptionCounts>] {
   const held = server === WAITING_ROOM ? answers - errors : 0;
   return [backend, { held, lost: server === undefined ? errors : -errors, waiting: 0 }];
 }
@@ -135,21 +141,24 @@ function estimateOutcome({ backend, server, answers, errors }: Row): [string, Re
  * Makes the totals consistent. A server counts a response when it begins, and a backend when it ends, which may be in
  * the next period.
  */
-const possible = ({ requests, errors }: RequestTotals): RequestTotals => ({
+const clampTotals = ({ requests, errors }: RequestTotals): RequestTotals => ({
   requests: Math.max(0, requests, errors),
   errors: Math.max(0, errors),
 });
 
-function addTo(sums: Sums, { requests = 0, errors = 0, answers = 0, waited = 0 }: Partial<Sums>): void {
+function addTo(
+  sums: RequestSums,
+  { requests = 0, errors = 0, answers = 0, totalLatency = 0 }: Partial<RequestSums>,
+): void {
   sums.requests += requests;
   sums.errors += errors;
   sums.answers += answers;
-  sums.waited += waited;
+  sums.totalLatency += totalLatency;
 }
 
-const without = (all: Sums, part: Sums): Sums => ({
+const subtractSums = (all: RequestSums, part: RequestSums): RequestSums => ({
   requests: all.requests - part.requests,
   errors: all.errors - part.errors,
   answers: all.answers - part.answers,
-  waited: all.waited - part.waited,
+  totalLatency: all.totalLatency - part.totalLatency,
 });

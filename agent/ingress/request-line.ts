@@ -6,30 +6,31 @@
  * it cannot inject a field or a line.
  */
 import type { Millis } from '../../lib/clock.js';
-import { shortId } from '../../lib/human.js';
+import { shortenId } from '../../lib/human.js';
 import { limits } from '../../lib/limits.js';
-import { serverOf } from './setup.js';
+import { parseServerName } from './setup.js';
 import { WAITING_ROOM } from './waiting-room.js';
 
 const [METHOD_BYTES_MAX, HOST_BYTES_MAX, PATH_BYTES_MAX] = [32, 253, limits.request_log_path_bytes_max];
 export const REPORT_BYTES_MAX = 2 * (METHOD_BYTES_MAX + HOST_BYTES_MAX + PATH_BYTES_MAX) + 512;
 
 /** Takes one byte more than `maxBytes`, which reveals that the value was truncated. */
-const hex = (sample: string, most: number): string => `%[${sample},bytes(0,${most + 1}),hex]`;
+const formatHexField = (sample: string, maxBytes: number): string => `%[${sample},bytes(0,${maxBytes + 1}),hex]`;
 
 /** HAProxy's `log-format`. The frontends in settings-file.ts set the variables. */
 export const REPORT_FORMAT = [
   'request %[var(txn.to),field(3,|)] %[date(0,ms)] %ci',
-  hex('var(txn.method)', METHOD_BYTES_MAX),
-  hex('var(txn.host)', HOST_BYTES_MAX),
-  hex('var(txn.path)', PATH_BYTES_MAX),
+  formatHexField('var(txn.method)', METHOD_BYTES_MAX),
+  formatHexField('var(txn.host)', HOST_BYTES_MAX),
+  formatHexField('var(txn.path)', PATH_BYTES_MAX),
   '%ST %B %Ta %ts %s',
 ].join(' ');
 
-const REPORT = /^request (\S+) (\d{13}) ([\da-f.:]+) (\S+) (\S+) (\S+) (-?\d+) (\d+) (-?\d+) ([\w-])[\w-] (\S+)$/;
+const REPORT_PATTERN =
+  /^request (\S+) (\d{13}) ([\da-f.:]+) (\S+) (\S+) (\S+) (-?\d+) (\d+) (-?\d+) ([\w-])[\w-] (\S+)$/;
 
 /** By the first letter of HAProxy's termination state. */
-const ENDS = new Map([
+const TERMINATION_REASONS = new Map([
   ['C', 'the visitor left'],
   ['c', 'the visitor timed out'],
   ['S', 'no task answered, or it broke off'],
@@ -45,30 +46,42 @@ export interface LoggedRequest {
 }
 
 /** Returns undefined for HAProxy's other messages. */
-export function readRequest(report: string): LoggedRequest | undefined {
-  const [, serviceId, at, visitor, method, host, path, status, bytes, time, end = '', server = ''] =
-    REPORT.exec(report) ?? [];
+export function parseRequestReport(report: string): LoggedRequest | undefined {
+  const [
+    ,
+    serviceId,
+    at,
+    clientAddress,
+    method,
+    host,
+    path,
+    status,
+    bytes,
+    duration,
+    terminationState = '',
+    server = '',
+  ] = REPORT_PATTERN.exec(report) ?? [];
   if (serviceId === undefined) return undefined;
   const text = [
-    visitor,
-    printable(method, METHOD_BYTES_MAX),
-    printable(host, HOST_BYTES_MAX) + withoutValues(printable(path, PATH_BYTES_MAX)),
+    clientAddress,
+    decodePrintable(method, METHOD_BYTES_MAX),
+    decodePrintable(host, HOST_BYTES_MAX) + stripParameters(decodePrintable(path, PATH_BYTES_MAX)),
     Number(status) > 0 ? status : '-',
     `${Number(bytes)}B`,
-    `${Math.max(0, Number(time))}ms`,
-    ...(server.includes(':') ? [`task=${shortId(serverOf(server).taskId)}`] : []),
+    `${Math.max(0, Number(duration))}ms`,
+    ...(server.includes(':') ? [`task=${shortenId(parseServerName(server).taskId)}`] : []),
     ...(server === WAITING_ROOM ? ['(held)'] : []),
-    ...(ENDS.has(end) ? [`(${ENDS.get(end) ?? ''})`] : []),
+    ...(TERMINATION_REASONS.has(terminationState) ? [`(${TERMINATION_REASONS.get(terminationState) ?? ''})`] : []),
   ].join(' ');
   return { serviceId, at: Number(at), text };
 }
 
 /** Bytes outside printable ASCII are percent-encoded. */
-function printable(hexDigits = '', most: number): string {
+function decodePrintable(hexDigits = '', maxBytes: number): string {
   const bytes = Buffer.from(hexDigits, 'hex');
   const escape = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
-  return bytes.toString('latin1', 0, most).replace(/[^!-~]/g, escape) + (bytes.length > most ? '...' : '');
+  return bytes.toString('latin1', 0, maxBytes).replace(/[^!-~]/g, escape) + (bytes.length > maxBytes ? '...' : '');
 }
 
 /** Java servers put the session id into the path, as in "/cart;jsessionid=1A2B". */
-const withoutValues = (path: string): string => path.replace(/[?#].*/, '').replace(/;[^/]*/g, ';...');
+const stripParameters = (path: string): string => path.replace(/[?#].*/, '').replace(/;[^/]*/g, ';...');

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createLog } from '../../lib/log.js';
 import { REQUESTS_SOCKET } from './paths.js';
-import { readRequest } from './request-line.js';
-import { RequestLog } from './request-log.js';
+import { parseRequestReport } from './request-line.js';
+import { RequestLogListener } from './request-log.js';
 import { changesOf, recordsOf, service } from './testing/records.js';
 
 const NOON = Date.UTC(2026, 0, 1, 12);
@@ -19,12 +19,13 @@ function report(path: string, { id = 'web', at = NOON, end = '200 512 7 -- t1:10
 }
 
 test('request lines: they are printable ASCII, without a query or the parameters of a path', () => {
-  const textOf = (...given: Parameters<typeof report>): string | undefined => readRequest(report(...given))?.text;
+  const textOf = (...given: Parameters<typeof report>): string | undefined =>
+    parseRequestReport(report(...given))?.text;
   assert.equal(textOf('/a'), '2001:db8::1 GET a.test/a 200 512B 7ms task=t1');
   assert.match(textOf('/a b\n\x1b[2J\x9b') ?? '', / a\.test\/a%20b%0A%1B\[2J%9B 200 /);
   assert.match(textOf('/a;id=1;b=2/c#token=3') ?? '', / a\.test\/a;\.\.\.\/c 200 /);
   assert.equal(textOf('/', { end: '-1 0 -1 CR <NOSRV>' }), '2001:db8::1 GET a.test/ - 0B 0ms (the visitor left)');
-  assert.equal(readRequest('Proxy http stopped (cumulated conns: FE: 1, BE: 0).'), undefined);
+  assert.equal(parseRequestReport('Proxy http stopped (cumulated conns: FE: 1, BE: 0).'), undefined);
 });
 
 test('request log: it listens only while a route logs, and passes whole lines on with rising times', async (t) => {
@@ -36,9 +37,9 @@ test('request log: it listens only while a route logs, and passes whole lines on
   });
   const records = recordsOf({ update_routes: [service('web', 'a.test:80')] });
   const [kept, news] = [[] as string[], new EventTarget()];
-  const requestLog = new RequestLog({
+  const requestLog = new RequestLogListener({
     records,
-    folder: { pathOf: (file) => join(folder, file) },
+    folder: { getPath: (file) => join(folder, file) },
     onRequests: ({ stack }, lines) => {
       for (const { timestamp, data } of lines)
         kept.push(`${stack} ${timestamp} ${data.toString().split(' ')[2] ?? ''}`);
@@ -47,12 +48,12 @@ test('request log: it listens only while a route logs, and passes whole lines on
     signal: stop.signal,
     log: createLog('silent'),
   });
-  await requestLog.follow();
+  await requestLog.reconcile();
   assert.ok(!existsSync(path));
 
   const update_routes = [{ ...service('web', 'a.test:80,log=true'), stack: 'shop' }];
   records.apply(changesOf({ update_routes }), 'full');
-  await requestLog.follow();
+  await requestLog.reconcile();
   const worker = connect(path).resume();
   const text = [report('/1'), report('/2', { at: NOON - 1 }), report('/3', { id: 'gone' }), report('/4'), ''].join(
     '\n',
@@ -68,6 +69,6 @@ test('request log: it listens only while a route logs, and passes whole lines on
   ]);
 
   records.apply(changesOf({}), 'full');
-  await Promise.all([requestLog.follow(), once(worker, 'close')]);
+  await Promise.all([requestLog.reconcile(), once(worker, 'close')]);
   assert.ok(!existsSync(path));
 });

@@ -10,34 +10,34 @@ import { chmod, rm } from 'node:fs/promises';
 import { createServer, type Server, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { nextTurn, type Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { Log } from '../../lib/log.js';
-import { FIRST_STAMP, stampAfter, stampAt, type Stamp } from '../../lib/log-stamp.js';
+import { FIRST_STAMP, incrementLogStamp, toLogStamp, type LogStamp } from '../../lib/log-stamp.js';
 import type { ProxyFolder } from './folder.js';
 import { REQUESTS_SOCKET } from './paths.js';
 import type { ProxyEvents } from './proxy.js';
 import type { ProxyRecords } from './records.js';
-import { readRequest, REPORT_BYTES_MAX, type LoggedRequest } from './request-line.js';
+import { parseRequestReport, REPORT_BYTES_MAX, type LoggedRequest } from './request-line.js';
 
 /** A report that is older than the last one by more than this means that the clock was set back. */
 const DISORDER_MAX: Millis = 5_000;
 
 export interface RequestLogOptions {
   records: Pick<ProxyRecords, 'version' | 'services' | 'logsRequests'>;
-  folder: Pick<ProxyFolder, 'pathOf'>;
+  folder: Pick<ProxyFolder, 'getPath'>;
   onRequests: ProxyEvents['onRequests'];
   signal: AbortSignal;
   log: Log;
 }
 
-export class RequestLog {
+export class RequestLogListener {
   readonly #options: RequestLogOptions;
   readonly #connections = new Set<Socket>();
   #server: Server | undefined;
-  #wanted = { version: -1, isOn: false };
+  #desired = { version: -1, isOn: false };
   #problem = '';
-  #last = FIRST_STAMP;
+  #lastStamp = FIRST_STAMP;
 
   constructor(options: RequestLogOptions) {
     this.#options = options;
@@ -53,49 +53,52 @@ export class RequestLog {
    * Starts or stops listening, depending on whether a route logs and the folder exists. Never rejects. Calls must not
    * overlap.
    */
-  async follow(): Promise<void> {
+  async reconcile(): Promise<void> {
     const { records, folder, signal } = this.#options;
-    if (this.#wanted.version !== records.version)
-      this.#wanted = { version: records.version, isOn: records.logsRequests };
+    if (this.#desired.version !== records.version)
+      this.#desired = { version: records.version, isOn: records.logsRequests };
     this.#problem = '';
-    if (!this.#wanted.isOn) return this.#close();
-    const path = folder.pathOf(REQUESTS_SOCKET);
+    if (!this.#desired.isOn) return this.#close();
+    const path = folder.getPath(REQUESTS_SOCKET);
     if ((this.#server && existsSync(path)) || !existsSync(dirname(path))) return;
     this.#close();
     try {
       await rm(path, { force: true });
-      this.#server = createServer((socket) => void this.#read(socket)).listen(path);
+      this.#server = createServer((socket) => void this.#readReports(socket)).listen(path);
       await once(this.#server, 'listening');
       await chmod(path, 0o666); // for the workers. No user of the host can enter the folder
     } catch (error) {
-      this.#problem = `requests cannot be logged: ${messageOf(error)}`;
+      this.#problem = `requests cannot be logged: ${getErrorMessage(error)}`;
     }
     if (this.#problem !== '' || signal.aborted) this.#close();
   }
 
-  async #read(socket: Socket): Promise<void> {
+  async #readReports(socket: Socket): Promise<void> {
     this.#connections.add(socket);
-    let rest = '';
+    let partialLine = '';
     try {
       for await (const chunk of socket.setEncoding('latin1')) {
-        const reports = `${rest}${String(chunk)}`.split('\n');
-        rest = reports.pop()?.slice(0, REPORT_BYTES_MAX) ?? '';
-        this.#keep(reports.flatMap((report) => readRequest(report) ?? []));
+        const reports = `${partialLine}${String(chunk)}`.split('\n');
+        partialLine = reports.pop()?.slice(0, REPORT_BYTES_MAX) ?? '';
+        this.#publish(reports.flatMap((report) => parseRequestReport(report) ?? []));
         await nextTurn(); // so that a flood does not block other work
       }
     } catch (error) {
-      this.#options.log.debug({ err: messageOf(error) }, 'a request log of the proxy has ended');
+      this.#options.log.debug({ err: getErrorMessage(error) }, 'a request log of the proxy has ended');
     } finally {
       this.#connections.delete(socket);
     }
   }
 
-  #keep(requests: readonly LoggedRequest[]): void {
+  #publish(requests: readonly LoggedRequest[]): void {
     const { records, onRequests } = this.#options;
-    for (const [serviceId, own] of groupBy(requests, (request) => request.serviceId)) {
+    for (const [serviceId, serviceRequests] of groupBy(requests, (request) => request.serviceId)) {
       const service = records.services.get(serviceId);
       if (!service) continue;
-      const lines = own.map(({ at, text }) => ({ timestamp: this.#stampFor(at), data: Buffer.from(text) }));
+      const lines = serviceRequests.map(({ at, text }) => ({
+        timestamp: this.#nextStamp(at),
+        data: Buffer.from(text),
+      }));
       onRequests({ service_id: serviceId, service_name: service.name, stack: service.stack }, lines);
     }
   }
@@ -104,10 +107,10 @@ export class RequestLog {
    * Returns increasing timestamps, since readers resume after the last timestamp that they have seen. HAProxy's threads
    * report in any order.
    */
-  #stampFor(at: Millis): Stamp {
-    const stamp = stampAt(at);
-    const isClockSetBack = stampAt(at + DISORDER_MAX) < this.#last;
-    return (this.#last = stamp > this.#last || isClockSetBack ? stamp : stampAfter(this.#last));
+  #nextStamp(at: Millis): LogStamp {
+    const stamp = toLogStamp(at);
+    const isClockSetBack = toLogStamp(at + DISORDER_MAX) < this.#lastStamp;
+    return (this.#lastStamp = stamp > this.#lastStamp || isClockSetBack ? stamp : incrementLogStamp(this.#lastStamp));
   }
 
   #close(): void {

@@ -5,115 +5,122 @@
  */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
-import { routeKey } from '../../model/route/hosts.js';
-import { isPrivate, pathAtTasks } from '../../model/route/rules.js';
+import { getRouteKey } from '../../model/route/hosts.js';
+import { isPrivateRoute, getBackendPath } from '../../model/route/rules.js';
 import { SHA_PREFIX } from '../../model/route/users.js';
 import type { RateLimit } from '../../proto/gen/swarm/v1/RateLimit.js';
 import type { SiteUser } from '../../proto/gen/swarm/v1/SiteUser.js';
 import type { UserList } from '../../proto/gen/swarm/v1/UserList.js';
 import type { Route } from '../../proto/types.js';
-import { rulesName, type Rules } from './setup.js';
-import { section, text } from './syntax.js';
+import { formatRulesName, type BackendRules } from './setup.js';
+import { formatSection, formatTextResponse } from './syntax.js';
 
-type Part = Pick<Rules, 'lines'> & Partial<Pick<Rules, 'sections'>>;
+type RuleFragment = Pick<BackendRules, 'lines'> & Partial<Pick<BackendRules, 'sections'>>;
 
 /**
  * `guardedRoutes` are the routes of the same service and host that restrict access, by address, password or rate.
  * Returns undefined if the route needs no rules.
  */
-export function rulesOf(route: Route, guarded: readonly Route[], lists: readonly UserList[]): Rules | undefined {
+export function buildRouteRules(
+  route: Route,
+  guardedRoutes: readonly Route[],
+  userLists: readonly UserList[],
+): BackendRules | undefined {
   const { allow, rate, users, strip_path, retry, hold_off, path } = route;
-  const neighbours = guarded.filter((other) => other !== route && other.port === route.port);
-  const parts: (Part | false | null)[] = [
-    allow.length > 0 && allowing(allow),
+  const siblingRoutes = guardedRoutes.filter((other) => other !== route && other.port === route.port);
+  const fragments: (RuleFragment | false | null)[] = [
+    allow.length > 0 && buildAllowListRules(allow),
     // Before the passwords, so that the rate limit also applies to password guesses.
-    rate && limiting(rate, routeKey(route)),
-    users && admitting(lists.find(({ secret_id }) => secret_id === users.secret_id)?.users ?? []),
-    strip_path && stripping(path),
-    neighbours.length > 0 && refusingDetours(pathAtTasks(route), neighbours.map(pathAtTasks)),
-    retry && RETRYING,
+    rate && buildRateLimitRules(rate, getRouteKey(route)),
+    users && buildBasicAuthRules(userLists.find(({ secret_id }) => secret_id === users.secret_id)?.users ?? []),
+    strip_path && buildStripPathRules(path),
+    siblingRoutes.length > 0 && buildAmbiguousPathRules(getBackendPath(route), siblingRoutes.map(getBackendPath)),
+    retry && RETRY_RULES,
     // Other routes to this port may hold requests while the service has no task, so this route needs its own backend.
     hold_off && { lines: ['# holds no requests'] },
   ];
-  const used = parts.flatMap((part) => part || []);
+  const used = fragments.flatMap((fragment) => fragment || []);
   if (used.length === 0) return undefined;
-  const [lines, sections] = [used.flatMap((part) => part.lines), used.flatMap((part) => part.sections ?? [])];
-  const name = rulesName(isPrivate(route), digestOf([...lines, ...sections]));
+  const [lines, sections] = [
+    used.flatMap((fragment) => fragment.lines),
+    used.flatMap((fragment) => fragment.sections ?? []),
+  ];
+  const name = formatRulesName(isPrivateRoute(route), computeDigest([...lines, ...sections]));
   // With `retry`, a request that crashes its task would use all tries.
   return { name, lines, sections, failsFast: retry || hold_off };
 }
 
-const digestOf = (texts: readonly string[]): string =>
+const computeDigest = (texts: readonly string[]): string =>
   createHash('sha256').update(texts.join('\n')).digest('hex').slice(0, 24);
 
-const allowing = (networks: readonly string[]): Part => ({
+const buildAllowListRules = (networks: readonly string[]): RuleFragment => ({
   lines: [
     ...networks.map((network) => `acl allowed src ${network}`),
-    `http-request ${text(403, 'This site is not open to your address.')} unless allowed`,
+    `http-request ${formatTextResponse(403, 'This site is not open to your address.')} unless allowed`,
   ],
 });
 
 /** With IPv6, one client has a whole /64 network. */
-const VISITOR = 'src,ipmask(32,64)';
+const CLIENT_KEY = 'src,ipmask(32,64)';
 
-const counting = (key: string, seconds: number): string =>
+const buildRateTable = (key: string, seconds: number): string =>
   `stick-table type ${key} size ${limits.route_visitors_max} expire ${2 * seconds}s store gpc0_rate(${seconds}s)`;
 
 /** Rejected requests do not count, so a client that is too fast still gets the allowed number. */
-const limiting = ({ requests, seconds }: RateLimit, route: string): Part => ({
+const buildRateLimitRules = ({ requests, seconds }: RateLimit, route: string): RuleFragment => ({
   lines: [
     `description ${route}`, // each route has a backend of its own, and so its own counts
-    counting('ipv6', seconds),
-    `http-request track-sc0 ${VISITOR}`,
-    `http-request ${tooMany('requests', seconds)} if { sc_gpc0_rate(0) ge ${requests} }`,
+    buildRateTable('ipv6', seconds),
+    `http-request track-sc0 ${CLIENT_KEY}`,
+    `http-request ${buildTooManyResponse('requests', seconds)} if { sc_gpc0_rate(0) ge ${requests} }`,
     'http-request sc-inc-gpc0(0)',
   ],
 });
 
-const tooMany = (what: string, seconds: number): string =>
-  `${text(429, `Too many ${what}. Try again later.`)} hdr retry-after ${seconds}`;
+const buildTooManyResponse = (what: string, seconds: number): string =>
+  `${formatTextResponse(429, `Too many ${what}. Try again later.`)} hdr retry-after ${seconds}`;
 
 /** If there are several Authorization headers, HAProxy checks the first. */
-const LOGIN = 'req.fhdr(authorization,1),sha2(256)';
-const WRONG_PASSWORDS = 'wrong_passwords';
+const AUTH_HEADER_DIGEST = 'req.fhdr(authorization,1),sha2(256)';
+const WRONG_PASSWORDS_TABLE = 'wrong_passwords';
 
 /**
  * HAProxy would hash the password for each request, which takes milliseconds. So these rules cache a digest of each
  * accepted header, and allow each client only a few wrong passwords.
  */
-function admitting(users: readonly SiteUser[]): Part {
+function buildBasicAuthRules(users: readonly SiteUser[]): RuleFragment {
   if (users.length === 0)
-    return { lines: [`http-request ${text(503, 'This site is closed: its users cannot be read.')}`] };
+    return { lines: [`http-request ${formatTextResponse(503, 'This site is closed: its users cannot be read.')}`] };
   const isSha = ({ hash }: SiteUser): boolean => hash.startsWith(SHA_PREFIX);
-  const list = `users_${digestOf(users.map(({ name, hash }) => `${name}:${hash}`))}`;
-  const crypted = users.filter((user) => !isSha(user));
-  const asking = `${text(401, 'This site needs a password.')} hdr www-authenticate 'Basic realm="Restricted", charset="UTF-8"'`;
+  const listName = `users_${computeDigest(users.map(({ name, hash }) => `${name}:${hash}`))}`;
+  const cryptUsers = users.filter((user) => !isSha(user));
+  const passwordPrompt = `${formatTextResponse(401, 'This site needs a password.')} hdr www-authenticate 'Basic realm="Restricted", charset="UTF-8"'`;
   return {
     sections: [
-      section(
-        `userlist ${list}`,
-        crypted.map(({ name, hash }) => `user ${escaped(name)} password ${escaped(hash)}`),
+      formatSection(
+        `userlist ${listName}`,
+        cryptUsers.map(({ name, hash }) => `user ${escapeWord(name)} password ${escapeWord(hash)}`),
       ),
-      section(`backend ${list}`, ['stick-table type binary len 32 size 10k expire 1h']),
-      section(`backend ${WRONG_PASSWORDS}`, [counting('binary len 20', 60)]),
+      formatSection(`backend ${listName}`, ['stick-table type binary len 32 size 10k expire 1h']),
+      formatSection(`backend ${WRONG_PASSWORDS_TABLE}`, [buildRateTable('binary len 20', 60)]),
     ],
     lines: [
       'acl is_new var(txn.new) -m found',
       'acl has_passed sc_tracked(2)',
-      `acl matches http_auth(${list})`,
+      `acl matches http_auth(${listName})`,
       ...users
         .filter(isSha)
-        .map(({ name, hash }) => escaped(`${name}:${hash.slice(SHA_PREFIX.length)}`))
+        .map(({ name, hash }) => escapeWord(`${name}:${hash.slice(SHA_PREFIX.length)}`))
         .map((pair) => `acl matches var(txn.user),concat(:,txn.sha) -m str -- ${pair}`),
-      `http-request set-var(txn.new) bool(1) unless { ${LOGIN},in_table(${list}) -m bool }`,
+      `http-request set-var(txn.new) bool(1) unless { ${AUTH_HEADER_DIGEST},in_table(${listName}) -m bool }`,
       'http-request set-var(txn.user) http_auth_user if is_new',
-      `http-request ${asking} if is_new !{ var(txn.user) -m found }`,
-      `http-request track-sc1 ${VISITOR},concat(/,txn.user),sha1 table ${WRONG_PASSWORDS} if is_new`,
-      `http-request ${tooMany('wrong passwords', 60)} if is_new { sc_gpc0_rate(1) ge ${limits.route_wrong_passwords_max} }`,
+      `http-request ${passwordPrompt} if is_new !{ var(txn.user) -m found }`,
+      `http-request track-sc1 ${CLIENT_KEY},concat(/,txn.user),sha1 table ${WRONG_PASSWORDS_TABLE} if is_new`,
+      `http-request ${buildTooManyResponse('wrong passwords', 60)} if is_new { sc_gpc0_rate(1) ge ${limits.route_wrong_passwords_max} }`,
       'http-request set-var(txn.sha) http_auth_pass,sha1,base64 if is_new',
-      `http-request track-sc2 ${LOGIN} table ${list} if is_new matches`,
+      `http-request track-sc2 ${AUTH_HEADER_DIGEST} table ${listName} if is_new matches`,
       'http-request sc-inc-gpc0(1) if is_new !has_passed',
-      `http-request ${asking} if is_new !has_passed`,
+      `http-request ${passwordPrompt} if is_new !has_passed`,
       'http-request set-header x-forwarded-user %[http_auth_user]',
       'http-request del-header authorization',
     ],
@@ -121,12 +128,12 @@ function admitting(users: readonly SiteUser[]): Part {
 }
 
 /** Escapes text so that HAProxy's configuration parser reads it as exactly one literal word. */
-const escaped = (word: string): string =>
+const escapeWord = (word: string): string =>
   Buffer.from(word)
     .toString('latin1')
     .replace(/[^\w./:]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 
-const stripping = (path: string): Part => ({
+const buildStripPathRules = (path: string): RuleFragment => ({
   lines: [`http-request set-path %[path,regsub(^${path}/?,/)]`, `http-request set-header x-forwarded-prefix ${path}`],
 });
 
@@ -134,31 +141,35 @@ const stripping = (path: string): Part => ({
  * Normalizes a path as some servers do: they ignore case, parameters after ";" and repeated slashes, or end the path at
  * "?".
  */
-const AS_READ = String.raw`url_dec,lower,regsub(";[^/]*",/,g),regsub("[/\x5c?#\x01-\x1f]+",/,g),concat(,,/)`;
+const NORMALIZE_PATH = String.raw`url_dec,lower,regsub(";[^/]*",/,g),regsub("[/\x5c?#\x01-\x1f]+",/,g),concat(,,/)`;
 
 /**
  * The proxy chooses a route by the path as it is written. A client could bypass a guarded route with a path that only
  * the task normalizes to that route's path, so such paths are rejected.
  */
-function refusingDetours(own: string, guarded: readonly string[]): Part {
-  const below = guarded.map((path) => `${path.toLowerCase()}/`).filter((path) => path.length > own.length + 1);
-  const detours = [
+function buildAmbiguousPathRules(ownPath: string, guardedPaths: readonly string[]): RuleFragment {
+  const longerPaths = guardedPaths
+    .map((path) => `${path.toLowerCase()}/`)
+    .filter((path) => path.length > ownPath.length + 1);
+  const bypassMatchers = [
     '-m sub /../ /./',
-    ...below.filter((path) => path.startsWith(`${own.toLowerCase()}/`)).map((path) => `-m beg ${path}`),
+    ...longerPaths.filter((path) => path.startsWith(`${ownPath.toLowerCase()}/`)).map((path) => `-m beg ${path}`),
   ];
   return {
     lines: [
-      `http-request set-var(txn.read) 'path,${AS_READ}'`,
+      `http-request set-var(txn.read) 'path,${NORMALIZE_PATH}'`,
       // A proxy inside the task may decode the path once more before the application does.
-      `http-request set-var(txn.reread) 'var(txn.read),${AS_READ}' if { var(txn.read) -m sub % }`,
+      `http-request set-var(txn.reread) 'var(txn.read),${NORMALIZE_PATH}' if { var(txn.read) -m sub % }`,
       'acl detour path -m sub %00 %2500',
-      ...['txn.read', 'txn.reread'].flatMap((name) => detours.map((match) => `acl detour var(${name}) ${match}`)),
-      `http-request ${text(400, 'This path is ambiguous.')} if detour || !{ var(txn.read) -m found }`,
+      ...['txn.read', 'txn.reread'].flatMap((name) =>
+        bypassMatchers.map((match) => `acl detour var(${name}) ${match}`),
+      ),
+      `http-request ${formatTextResponse(400, 'This path is ambiguous.')} if detour || !{ var(txn.read) -m found }`,
     ],
   };
 }
 
 /** METH_GET includes HEAD. */
-const RETRYING: Part = {
+const RETRY_RULES: RuleFragment = {
   lines: ['retry-on conn-failure empty-response', 'http-request disable-l7-retry unless METH_GET'],
 };

@@ -9,20 +9,33 @@ import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
 import { LISTEN_PORTS } from '../../model/route/ports.js';
 import { HEALTH_PATH } from '../../model/route/settings.js';
-import { CERTIFICATES_FILE, inside, relayFile, REQUESTS_SOCKET, routesFile, WORKER_SOCKET } from './paths.js';
+import {
+  CERTIFICATES_FILE,
+  toContainerPath,
+  getRelaySocketFile,
+  REQUESTS_SOCKET,
+  getRouteMapFile,
+  WORKER_SOCKET,
+} from './paths.js';
 import { REPORT_BYTES_MAX, REPORT_FORMAT } from './request-line.js';
 import {
-  ANSWERS,
+  FIXED_RESPONSES,
   CHALLENGE_PATH,
-  HANDED_OVER,
+  HANDED_OVER_VARIABLE,
   SCHEMES,
-  UNAVAILABLE,
+  UNAVAILABLE_MESSAGE,
   type FixedResponse,
   type Scheme,
-  type Settings,
+  type StaticProxySettings,
 } from './setup.js';
-import { commonSection, section, sectionsSince, sinceVersion, text } from './syntax.js';
-import { AROUND_WAITING, relayWhileHeld, WAITING_SECTIONS } from './waiting-room.js';
+import {
+  formatCommonSection,
+  formatSection,
+  guardSectionsByVersion,
+  guardByVersion,
+  formatTextResponse,
+} from './syntax.js';
+import { SHARED_BACKEND_RULES, buildHoldRelayRules, WAITING_SECTIONS } from './waiting-room.js';
 
 /** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
 const WORKER_USER = 99;
@@ -33,30 +46,32 @@ export interface SettingsFile {
   digest: string;
 }
 
-export function settingsFile(settings: Settings): SettingsFile {
-  const rest = [
-    ...(settings.logsRequests ? [section('ring requests', RING)] : []),
-    section('defaults common', DEFAULTS),
+export function buildSettingsFile(settings: StaticProxySettings): SettingsFile {
+  const sections = [
+    ...(settings.logsRequests ? [formatSection('ring requests', REQUEST_LOG_RING)] : []),
+    formatSection('defaults common', DEFAULTS),
     ...SCHEMES.flatMap((scheme) => [
-      commonSection(`frontend ${scheme}`, frontend(scheme, settings)),
-      commonSection(`backend to_newest_${scheme}`, toNewest(scheme)),
-      commonSection(`frontend from_old_${scheme}`, fromOld(scheme, settings)),
+      formatCommonSection(`frontend ${scheme}`, buildPublicFrontend(scheme, settings)),
+      formatCommonSection(`backend to_newest_${scheme}`, buildHandoverBackend(scheme)),
+      formatCommonSection(`frontend from_old_${scheme}`, buildHandoverFrontend(scheme, settings)),
     ]),
-    ...ANSWERS.map((kind) => commonSection(`backend ${kind}`, ANSWER_RULES[kind])),
-    sectionsSince('3.0', [
-      commonSection(`backend ${STREAMS}`, ['stick-table type string len 256 size 100k expire 1s store conn_cur']),
+    ...FIXED_RESPONSES.map((kind) => formatCommonSection(`backend ${kind}`, FIXED_RESPONSE_RULES[kind])),
+    guardSectionsByVersion('3.0', [
+      formatCommonSection(`backend ${STREAMS_TABLE}`, [
+        'stick-table type string len 256 size 100k expire 1s store conn_cur',
+      ]),
     ]),
     WAITING_SECTIONS,
-    commonSection('defaults services', forServices(settings)),
+    formatCommonSection('defaults services', buildServiceDefaults(settings)),
   ].join('');
-  const digest = createHash('sha256').update(GLOBAL.join()).update(rest).digest('hex').slice(0, 16);
-  return { text: section('global', [`description ${digest}`, ...GLOBAL]) + rest, digest };
+  const digest = createHash('sha256').update(GLOBAL.join()).update(sections).digest('hex').slice(0, 16);
+  return { text: formatSection('global', [`description ${digest}`, ...GLOBAL]) + sections, digest };
 }
 
 const GLOBAL = [
   `uid ${WORKER_USER}`,
   `gid ${WORKER_USER}`,
-  `stats socket ${inside(WORKER_SOCKET)} mode 600 level admin expose-fd listeners`,
+  `stats socket ${toContainerPath(WORKER_SOCKET)} mode 600 level admin expose-fd listeners`,
   'stats timeout 1m',
   // Otherwise a program of the host could listen on the same ports, and get a part of the connections.
   'noreuseport',
@@ -69,7 +84,7 @@ const GLOBAL = [
   // All headers must fit into one buffer, with the URL, our own headers and HAProxy's metadata for each header.
   `tune.bufsize ${limits.route_header_bytes + 8192}`,
   `tune.http.maxhdr ${limits.route_headers + 56}`,
-  ...sinceVersion('3.0', ['tune.stick-counters 6']),
+  ...guardByVersion('3.0', ['tune.stick-counters 6']),
 ];
 
 const DEFAULTS = [
@@ -92,20 +107,20 @@ const DEFAULTS = [
 ];
 
 /** A worker never waits for its ring buffer. If the buffer is full, lines are lost. */
-const RING = [
+const REQUEST_LOG_RING = [
   'format raw',
   `maxlen ${REPORT_BYTES_MAX}`,
   `size ${limits.request_log_buffer_bytes}`,
   'timeout connect 1s',
   'timeout server 24d',
-  `server agent unix@${inside(REQUESTS_SOCKET)}`,
+  `server agent unix@${toContainerPath(REQUESTS_SOCKET)}`,
 ];
 
 /**
  * Broken connections have the level `info`, and so are not logged. HAProxy builds no line for a request with the level
  * `silent`.
  */
-const logging = (condition = ''): string[] => [
+const buildLoggingRules = (condition = ''): string[] => [
   `log ring@requests len ${REPORT_BYTES_MAX} local0 notice`,
   `log-format "${REPORT_FORMAT}"`,
   'acl logged var(txn.to),field(3,|) -m len gt 0',
@@ -116,17 +131,17 @@ const logging = (condition = ''): string[] => [
 ];
 
 /** The defaults for the backends of services, which follow in the next configuration file. */
-const forServices = ({ source }: Settings): string[] => [
+const buildServiceDefaults = ({ source }: StaticProxySettings): string[] => [
   // Every node has the same gateway address, so a task's response to that address would stay on the task's node.
   ...(source === '' ? [] : [`source ${source}`]),
-  `http-error status 503 content-type text/plain string "${UNAVAILABLE}\\n"`,
+  `http-error status 503 content-type text/plain string "${UNAVAILABLE_MESSAGE}\\n"`,
   // TCP keepalives end the wait for a task whose node has died, even if no manager reports that.
   'option srvtcpka',
   'srvtcpka-idle 10s',
   'srvtcpka-intvl 3s',
   'srvtcpka-cnt 4',
-  ...sinceVersion('3.0', [...SENT_ONCE, ...COUNTING_STREAMS]),
-  ...AROUND_WAITING,
+  ...guardByVersion('3.0', [...SEND_ONCE_RULES, ...COUNT_STREAMS_RULES]),
+  ...SHARED_BACKEND_RULES,
 ];
 
 /**
@@ -134,7 +149,7 @@ const forServices = ({ source }: Settings): string[] => [
  * So a request other than GET or HEAD gets a new connection, whose failure causes a 502. Connections with an explicit
  * IP type of service, even the usual 0, have their own pool, and "connection: close" keeps that pool empty.
  */
-const SENT_ONCE = [
+const SEND_ONCE_RULES = [
   'http-request set-bc-tos 0 if !METH_GET',
   'http-request set-header connection close if !METH_GET !{ req.hdr(upgrade) -m found }',
 ];
@@ -143,57 +158,59 @@ const SENT_ONCE = [
  * The stick table that counts open WebSockets and event streams, by "backend/server". Such streams never end by
  * themselves.
  */
-export const STREAMS = 'streams';
-const COUNTING_STREAMS = [
+export const STREAMS_TABLE = 'streams';
+const COUNT_STREAMS_RULES = [
   'acl has_events res.hdr(content-type) -m beg -i text/event-stream',
   'http-response set-var-fmt(txn.stream) %b/%s if { status 101 } || has_events METH_GET',
-  `http-response track-sc3 var(txn.stream) table ${STREAMS}`,
+  `http-response track-sc3 var(txn.stream) table ${STREAMS_TABLE}`,
 ];
 
 const HOST = 'req.fhdr(host),field(1,:/),lower,rtrim(.)';
 const UNLESS_FOUND = ' unless { var(txn.to) -m found }';
 
-function frontend(scheme: Scheme, settings: Settings): string[] {
+function buildPublicFrontend(scheme: Scheme, settings: StaticProxySettings): string[] {
   const { hasIpv6, trustedNetworks, logsRequests } = settings;
-  const tls = scheme === 'https' ? ` ssl crt-list ${inside(CERTIFICATES_FILE)} alpn h2,http/1.1` : '';
+  const tls = scheme === 'https' ? ` ssl crt-list ${toContainerPath(CERTIFICATES_FILE)} alpn h2,http/1.1` : '';
   return [
     `bind 0.0.0.0:${LISTEN_PORTS[scheme]}${tls}`,
     ...(hasIpv6 ? [`bind :::${LISTEN_PORTS[scheme]} v6only${tls}`] : []),
     'http-request set-var(txn.path) path',
-    `http-request ${text(200, 'ok')} if { var(txn.path) -m str ${HEALTH_PATH} }`,
-    ...(trustedNetworks.length > 0 ? behindBalancers(scheme, trustedNetworks) : forwarding(scheme)),
-    ...routing(scheme, settings),
+    `http-request ${formatTextResponse(200, 'ok')} if { var(txn.path) -m str ${HEALTH_PATH} }`,
+    ...(trustedNetworks.length > 0
+      ? buildTrustedBalancerRules(scheme, trustedNetworks)
+      : buildForwardedHeaderRules(scheme)),
+    ...buildRoutingRules(scheme, settings),
     // A request that is handed over is logged by the newest worker.
-    ...(logsRequests ? logging(` !{ var(${HANDED_OVER}) -m found }`) : []),
-    ...relayWhileHeld(scheme, BACKEND),
-    `use_backend to_newest_${scheme} if { var(${HANDED_OVER}) -m found }`,
-    ...TO_DESTINATION,
+    ...(logsRequests ? buildLoggingRules(` !{ var(${HANDED_OVER_VARIABLE}) -m found }`) : []),
+    ...buildHoldRelayRules(scheme, BACKEND),
+    `use_backend to_newest_${scheme} if { var(${HANDED_OVER_VARIABLE}) -m found }`,
+    ...USE_BACKEND_RULES,
   ];
 }
 
-const toNewest = (scheme: Scheme): string[] => [
+const buildHandoverBackend = (scheme: Scheme): string[] => [
   'option http-server-close',
   // The newest worker applies the route's timeout.
   `timeout server ${limits.route_timeout_ms_max}ms`,
   `timeout tunnel ${limits.route_timeout_ms_max}ms`,
-  `server newest unix@${inside(relayFile(scheme))} send-proxy-v2`,
+  `server newest unix@${toContainerPath(getRelaySocketFile(scheme))} send-proxy-v2`,
 ];
 
 /** The old worker has already set the forwarding headers. */
-const fromOld = (scheme: Scheme, settings: Settings): string[] => [
-  `bind unix@${inside(relayFile(scheme))} mode 666 accept-proxy`,
+const buildHandoverFrontend = (scheme: Scheme, settings: StaticProxySettings): string[] => [
+  `bind unix@${toContainerPath(getRelaySocketFile(scheme))} mode 666 accept-proxy`,
   'http-request set-var(txn.path) path',
-  ...routing(scheme, settings),
-  ...(settings.logsRequests ? logging() : []),
-  ...TO_DESTINATION,
+  ...buildRoutingRules(scheme, settings),
+  ...(settings.logsRequests ? buildLoggingRules() : []),
+  ...USE_BACKEND_RULES,
 ];
 
 const BACKEND = 'var(txn.to),field(1,|)';
-const TO_DESTINATION = [`use_backend %[${BACKEND}]`, `default_backend ${'unknown' satisfies FixedResponse}`];
+const USE_BACKEND_RULES = [`use_backend %[${BACKEND}]`, `default_backend ${'unknown' satisfies FixedResponse}`];
 
-const routing = (scheme: Scheme, { trustedNetworks }: Settings): string[] => [
-  ...lookUp(scheme),
-  ...(scheme === 'http' && trustedNetworks.length > 0 ? AFTER_BALANCERS_TLS : []),
+const buildRoutingRules = (scheme: Scheme, { trustedNetworks }: StaticProxySettings): string[] => [
+  ...buildRouteLookup(scheme),
+  ...(scheme === 'http' && trustedNetworks.length > 0 ? BALANCER_TLS_RULES : []),
   ...CLIENT_TIMEOUTS,
 ];
 
@@ -201,21 +218,21 @@ const routing = (scheme: Scheme, { trustedNetworks }: Settings): string[] => [
  * While a request has not ended, as in a two-way stream, the client timeout applies. Only a frontend can set that
  * timeout, so the frontend reads the protocol and the timeout from the backend's name (see setup.ts).
  */
-const CLIENT_TIMEOUTS = sinceVersion('2.9', [
+const CLIENT_TIMEOUTS = guardByVersion('2.9', [
   `http-request set-timeout client ${limits.route_stream_idle_ms}ms if { var(txn.to),field(3,:) -m str h2c }`,
   `http-request set-timeout client ${BACKEND},field(5,:) if { ${BACKEND},field(5,:) -m int gt 0 }`,
 ]);
 
 /** Looks up the longest matching path of the host, and failing that of the wildcard that covers the host. */
-function lookUp(scheme: Scheme, condition = ''): string[] {
-  const found = `concat(,txn.path,/),map_beg(${inside(routesFile(scheme))})`;
+function buildRouteLookup(scheme: Scheme, condition = ''): string[] {
+  const mapLookup = `concat(,txn.path,/),map_beg(${toContainerPath(getRouteMapFile(scheme))})`;
   return [
-    `http-request set-var(txn.to) ${HOST},${found}${condition}`,
-    `http-request set-var(txn.to) '${HOST},regsub("^[^.]+",*),${found}'${UNLESS_FOUND}`,
+    `http-request set-var(txn.to) ${HOST},${mapLookup}${condition}`,
+    `http-request set-var(txn.to) '${HOST},regsub("^[^.]+",*),${mapLookup}'${UNLESS_FOUND}`,
   ];
 }
 
-function forwarding(scheme: Scheme, condition = ''): string[] {
+function buildForwardedHeaderRules(scheme: Scheme, condition = ''): string[] {
   return [
     'del-header x-forwarded- -m beg',
     'del-header forwarded',
@@ -230,18 +247,18 @@ function forwarding(scheme: Scheme, condition = ''): string[] {
  * Keeps the forwarding headers that a trusted load balancer has set. Sticky services then choose a task by the original
  * client's address.
  */
-function behindBalancers(scheme: Scheme, networks: readonly string[]): string[] {
-  const unlessSet = (header: string, value: string): string =>
+function buildTrustedBalancerRules(scheme: Scheme, networks: readonly string[]): string[] {
+  const addHeaderIfMissing = (header: string, value: string): string =>
     `http-request add-header ${header} ${value} if trusted !{ req.fhdr(${header}) -m found }`;
   return [
     ...networks.map((network) => `acl balancer src ${network}`),
     'http-request set-var(txn.balancer) src if balancer',
     'acl trusted var(txn.balancer) -m found',
-    ...forwarding(scheme, ' if !trusted'),
+    ...buildForwardedHeaderRules(scheme, ' if !trusted'),
     'http-request set-src req.hdr_ip(x-forwarded-for,-1) if trusted',
     'http-request add-header x-forwarded-for %[var(txn.balancer)] if trusted',
-    unlessSet('x-forwarded-proto', scheme),
-    unlessSet('x-forwarded-host', '%[req.fhdr(host)]'),
+    addHeaderIfMissing('x-forwarded-proto', scheme),
+    addHeaderIfMissing('x-forwarded-host', '%[req.fhdr(host)]'),
   ];
 }
 
@@ -249,18 +266,18 @@ function behindBalancers(scheme: Scheme, networks: readonly string[]): string[] 
  * A load balancer that terminates TLS would pass our redirect to a client that already uses HTTPS. So such requests are
  * routed as HTTPS.
  */
-const AFTER_BALANCERS_TLS = [
+const BALANCER_TLS_RULES = [
   `acl wants_tls ${BACKEND} -m str ${(['to_https', 'uncertified'] satisfies FixedResponse[]).join(' ')}`,
   'http-request unset-var(txn.to) if wants_tls { req.hdr(x-forwarded-proto,1) -m str -i https }',
-  ...lookUp('https', UNLESS_FOUND),
+  ...buildRouteLookup('https', UNLESS_FOUND),
 ];
 
 const ARGUMENT = '%[var(txn.to),field(2,|)]';
 
-const ANSWER_RULES: Record<FixedResponse, string[]> = {
-  unknown: [`http-request ${text(404, 'No site is served at this address.')}`],
-  uncertified: [`http-request ${text(503, 'This site has no certificate yet. Try again in a minute.')}`],
-  closed: [`http-request ${text(503, UNAVAILABLE)}`],
+const FIXED_RESPONSE_RULES: Record<FixedResponse, string[]> = {
+  unknown: [`http-request ${formatTextResponse(404, 'No site is served at this address.')}`],
+  uncertified: [`http-request ${formatTextResponse(503, 'This site has no certificate yet. Try again in a minute.')}`],
+  closed: [`http-request ${formatTextResponse(503, UNAVAILABLE_MESSAGE)}`],
   maintenance: [
     'http-request set-var(txn.page) var(txn.to),field(2,|),b64dec',
     // Older versions may send "%0A" for a line end.
@@ -274,6 +291,6 @@ const ANSWER_RULES: Record<FixedResponse, string[]> = {
   challenge: [
     `acl token path -m reg '^${CHALLENGE_PATH.replace('.', '[.]')}[A-Za-z0-9_-]{1,256}$'`,
     `http-request return status 200 content-type text/plain lf-string %[path,field(4,/)].${ARGUMENT} if token`,
-    `http-request ${text(404, 'This is no token of a challenge.')}`,
+    `http-request ${formatTextResponse(404, 'This is no token of a challenge.')}`,
   ],
 };

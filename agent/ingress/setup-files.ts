@@ -6,58 +6,67 @@ import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
 import {
   BACKENDS_FILE,
-  certificateFile,
+  getCertificateFile,
   CERTIFICATES_FILE,
-  FALLBACK,
+  FALLBACK_CERTIFICATE,
   HOLDS_FILE,
-  inside,
-  routesFile,
+  toContainerPath,
+  getRouteMapFile,
 } from './paths.js';
-import { backendOf, SCHEMES, serverOf, type Plan, type Servers } from './setup.js';
-import { section } from './syntax.js';
-import { holding } from './waiting-room.js';
+import { parseBackendName, SCHEMES, parseServerName, type ProxyPlan, type ServerWeights } from './setup.js';
+import { formatSection } from './syntax.js';
+import { buildHoldRules } from './waiting-room.js';
 
 /** The names of certificates, by host. */
-export type Certificates = ReadonlyMap<string, string>;
+export type CertificateNames = ReadonlyMap<string, string>;
 
 /** Returns the content of each file, by file name. */
-export function setupFiles({ backends, routes, rules, holds }: Plan, certificates: Certificates): Map<string, string> {
-  const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
-  const listed = [...certificates].map(([host, name]) => certificateLine(host, name));
+export function buildSetupFiles(
+  { backends, routes, rules, holds }: ProxyPlan,
+  certificates: CertificateNames,
+): Map<string, string> {
+  const joinLines = (items: readonly string[]): string => items.map((line) => `${line}\n`).join('');
+  const certificateLines = [...certificates].map(([host, name]) => formatCertificateLine(host, name));
   return new Map([
-    [BACKENDS_FILE, backendsFile({ backends, rules, holds })],
-    [HOLDS_FILE, lines([...(holds ?? [])].map((pair) => pair.join(' ')))],
-    ...SCHEMES.map((scheme) => [routesFile(scheme), lines([...routes[scheme]].map((pair) => pair.join(' ')))] as const),
+    [BACKENDS_FILE, buildBackendsFile({ backends, rules, holds })],
+    [HOLDS_FILE, joinLines([...(holds ?? [])].map((pair) => pair.join(' ')))],
+    ...SCHEMES.map(
+      (scheme) => [getRouteMapFile(scheme), joinLines([...routes[scheme]].map((pair) => pair.join(' ')))] as const,
+    ),
     // The first certificate is HAProxy's default.
-    [CERTIFICATES_FILE, lines([inside(certificateFile(FALLBACK)), ...listed])],
+    [CERTIFICATES_FILE, joinLines([toContainerPath(getCertificateFile(FALLBACK_CERTIFICATE)), ...certificateLines])],
   ]);
 }
 
 /** The certificate serves only this host, whatever other names it has. */
-export const certificateLine = (host: string, name: string): string => `${inside(certificateFile(name))} ${host}`;
+export const formatCertificateLine = (host: string, name: string): string =>
+  `${toContainerPath(getCertificateFile(name))} ${host}`;
 
 /** A backend whose rules are no longer known is left out. Requests for it get 404. */
-function backendsFile({ backends, rules, holds }: Omit<Plan, 'routes'>): string {
+function buildBackendsFile({ backends, rules, holds }: Omit<ProxyPlan, 'routes'>): string {
   const sections = [...backends].flatMap(([name, servers]) => {
-    const rulesName = backendOf(name).rules;
-    const own = rulesName === '' ? { lines: [], sections: [], failsFast: false } : rules.get(rulesName);
-    if (!own) return [];
-    const lines = [...own.lines, ...holding({ isHeld: holds?.has(name) ?? false, failsFast: own.failsFast })];
-    return [...own.sections, backendSection(name, lines, servers)];
+    const rulesName = parseBackendName(name).rules;
+    const backendRules = rulesName === '' ? { lines: [], sections: [], failsFast: false } : rules.get(rulesName);
+    if (!backendRules) return [];
+    const lines = [
+      ...backendRules.lines,
+      ...buildHoldRules({ isHeld: holds?.has(name) ?? false, failsFast: backendRules.failsFast }),
+    ];
+    return [...backendRules.sections, buildBackendSection(name, lines, servers)];
   });
   return [...new Set(sections)].join('');
 }
 
-function backendSection(name: string, rules: readonly string[], servers: Servers): string {
-  const { isSticky, protocol, timeout } = backendOf(name);
-  const idle = timeout || (protocol === 'h2c' ? limits.route_stream_idle_ms : 0);
-  return section(`backend ${name}`, [
+function buildBackendSection(name: string, rules: readonly string[], servers: ServerWeights): string {
+  const { isSticky, protocol, timeout } = parseBackendName(name);
+  const idleTimeout = timeout || (protocol === 'h2c' ? limits.route_stream_idle_ms : 0);
+  return formatSection(`backend ${name}`, [
     ...(isSticky ? ['balance source', 'hash-type consistent'] : ['balance roundrobin']),
     // With HTTP/2, a task announces that it closes a connection, so reusing connections loses no request.
     ...(protocol === 'h2c' ? ['http-reuse always'] : []),
-    ...(idle > 0 ? [`timeout server ${idle}ms`, `timeout tunnel ${idle}ms`] : []),
+    ...(idleTimeout > 0 ? [`timeout server ${idleTimeout}ms`, `timeout tunnel ${idleTimeout}ms`] : []),
     ...rules,
-    ...[...servers].map(([server, weight]) => `server ${server} ${serverOptions(name, server, weight)}`),
+    ...[...servers].map(([server, weight]) => `server ${server} ${formatServerOptions(name, server, weight)}`),
   ]);
 }
 
@@ -69,16 +78,17 @@ function backendSection(name: string, rules: readonly string[], servers: Servers
 const CLOSE_FIRST = 'pool-purge-delay 100ms';
 
 /** Returns the text after a server's name, both in a configuration file and in the command `add server`. */
-export function serverOptions(backend: string, server: string, weight: number): string {
-  const { address, port, protocol } = serverOf(server);
+export function formatServerOptions(backend: string, server: string, weight: number): string {
+  const { address, port, protocol } = parseServerName(server);
   return [
     `${address}:${port} weight ${weight}`,
     protocol === 'h2c' ? 'proto h2' : CLOSE_FIRST,
-    ...(backendOf(backend).isSticky ? [`id ${placeOf(server)}`] : []),
+    ...(parseBackendName(backend).isSticky ? [`id ${computeServerId(server)}`] : []),
   ].join(' ');
 }
 
 /**
  * HAProxy's consistent hash places servers by their ids. These ids are the same on all nodes, and after each reload.
  */
-const placeOf = (server: string): number => 1 + (createHash('sha256').update(server).digest().readUInt32BE() >>> 2);
+const computeServerId = (server: string): number =>
+  1 + (createHash('sha256').update(server).digest().readUInt32BE() >>> 2);

@@ -10,11 +10,11 @@ export const SCHEMES = ['http', 'https'] as const;
 export type Scheme = (typeof SCHEMES)[number];
 
 /** The weight of each server, by server name. */
-export type Servers = ReadonlyMap<string, number>;
+export type ServerWeights = ReadonlyMap<string, number>;
 
-export interface Setup {
+export interface WorkerSetup {
   /** By backend name. Only a reload can add a backend. */
-  backends: ReadonlyMap<string, Servers>;
+  backends: ReadonlyMap<string, ServerWeights>;
   /**
    * Maps "host/path/" to a destination: the name of a backend, or a fixed response of the proxy itself. The final slash
    * keeps "/api" from matching "/apix".
@@ -28,13 +28,13 @@ export interface Setup {
 }
 
 /** A setup with the text of its rules, which is needed to start a worker. */
-export interface Plan extends Setup {
+export interface ProxyPlan extends WorkerSetup {
   /** By `BackendRules.name`. */
-  rules: ReadonlyMap<string, Rules>;
+  rules: ReadonlyMap<string, BackendRules>;
 }
 
 /** What a backend does to requests before a task gets them. */
-export interface Rules {
+export interface BackendRules {
   name: string;
   lines: readonly string[];
   /** The configuration sections that `lines` refer to. Several backends may share a section. */
@@ -42,12 +42,12 @@ export interface Rules {
   /** Whether a request gets only the usual few retries, even if its task may be about to be replaced. */
   failsFast: boolean;
 }
-export const rulesName = (isPrivate: boolean, digest: string): string =>
+export const formatRulesName = (isPrivate: boolean, digest: string): string =>
   `${isPrivate ? 'private' : 'public'}-${digest}`;
-export const isPrivateBackend = (name: string): boolean => backendOf(name).rules.startsWith('private');
+export const isPrivateBackend = (name: string): boolean => parseBackendName(name).rules.startsWith('private');
 
 /** The settings that only a reload can change. */
-export interface Settings {
+export interface StaticProxySettings {
   /** The source address of connections to tasks. "" lets the kernel choose. */
   source: string;
   trustedNetworks: readonly string[];
@@ -60,9 +60,9 @@ export interface Settings {
  * An HAProxy variable that is set in an old worker, whose servers can no longer be changed. The worker then passes its
  * requests to the newest worker.
  */
-export const HANDED_OVER = 'proc.handed_over';
+export const HANDED_OVER_VARIABLE = 'proc.handed_over';
 
-export const UNAVAILABLE = 'This site is not available at present.';
+export const UNAVAILABLE_MESSAGE = 'This site is not available at present.';
 
 /** RFC 8555, section 8.3. */
 export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
@@ -71,7 +71,7 @@ export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
  * The responses that the proxy generates itself. In a destination, `redirect`, `challenge` and `maintenance` are
  * followed by "|" and an argument.
  */
-export const ANSWERS = [
+export const FIXED_RESPONSES = [
   'unknown',
   'uncertified',
   'to_https',
@@ -80,17 +80,19 @@ export const ANSWERS = [
   'closed',
   'maintenance',
 ] as const;
-export type FixedResponse = (typeof ANSWERS)[number];
+export type FixedResponse = (typeof FIXED_RESPONSES)[number];
 
-export const answer = (kind: FixedResponse, argument?: string): string => (argument ? `${kind}|${argument}` : kind);
-export const isAnswer = (destination: string): boolean => ANSWERS.some((kind) => kind === backendIn(destination));
-export const backendIn = (destination: string): string => destination.split('|')[0] ?? '';
+export const toFixedResponse = (kind: FixedResponse, argument?: string): string =>
+  argument ? `${kind}|${argument}` : kind;
+export const isFixedResponse = (destination: string): boolean =>
+  FIXED_RESPONSES.some((kind) => kind === parseDestinationBackend(destination));
+export const parseDestinationBackend = (destination: string): string => destination.split('|')[0] ?? '';
 
 /**
  * Appends a third field: the service under which requests are logged. It is not part of the backend's name, since a
  * replaced backend would have to drain.
  */
-export function logged(destination: string, serviceId: string): string {
+export function withRequestLogging(destination: string, serviceId: string): string {
   const [backend, argument = ''] = destination.split('|');
   return [backend, argument, serviceId].join('|');
 }
@@ -98,7 +100,7 @@ export function logged(destination: string, serviceId: string): string {
 type Protocol = Route['protocol'];
 
 /** The tasks of a service, at one port. */
-export interface Backend {
+export interface ProxyBackend {
   serviceId: string;
   port: number;
   protocol: Protocol;
@@ -108,32 +110,32 @@ export interface Backend {
   /** The name of the backend's rules, or "" if it has none. */
   rules: string;
 }
-export function backendName({ serviceId, port, protocol, isSticky, timeout, rules }: Backend): string {
-  const rare = rules === '' ? (timeout > 0 ? [timeout] : []) : [timeout, rules];
-  return [serviceId, port, protocol, isSticky ? 'sticky' : 'turns', ...rare].join(':');
+export function formatBackendName({ serviceId, port, protocol, isSticky, timeout, rules }: ProxyBackend): string {
+  const optionalFields = rules === '' ? (timeout > 0 ? [timeout] : []) : [timeout, rules];
+  return [serviceId, port, protocol, isSticky ? 'sticky' : 'turns', ...optionalFields].join(':');
 }
-export const isOfService = (backend: string): boolean => backend.includes(':');
-export function backendOf(name: string): Backend {
-  const [serviceId = '', port, protocol, choice, timeout = 0, rules = ''] = name.split(':');
+export const isServiceBackend = (backend: string): boolean => backend.includes(':');
+export function parseBackendName(name: string): ProxyBackend {
+  const [serviceId = '', port, protocol, balancing, timeout = 0, rules = ''] = name.split(':');
   return {
     serviceId,
     port: Number(port),
     protocol: protocol as Protocol,
-    isSticky: choice === 'sticky',
+    isSticky: balancing === 'sticky',
     timeout: Number(timeout),
     rules,
   };
 }
 
-export interface Server {
+export interface BackendServer {
   taskId: string;
   address: string;
   port: number;
   protocol: Protocol;
 }
-export const serverName = ({ taskId, address, port, protocol }: Server): string =>
+export const formatServerName = ({ taskId, address, port, protocol }: BackendServer): string =>
   [taskId, address, port, protocol].join(':');
-export function serverOf(name: string): Server {
+export function parseServerName(name: string): BackendServer {
   const [taskId = '', address = '', port, protocol] = name.split(':');
   return { taskId, address, port: Number(port), protocol: protocol as Protocol };
 }

@@ -1,33 +1,33 @@
 /** Sends commands to HAProxy's runtime API, over a Unix socket. */
 import { connect } from 'node:net';
 import type { Clock, Millis } from '../../lib/clock.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 
 /**
  * Sends one line, and returns the response. Throws PROXY_GONE if nobody listens, and PROXY_SILENT if the response is
  * late or incomplete.
  */
-export type Ask = (line: string) => Promise<string>;
+export type SendCommand = (line: string) => Promise<string>;
 
-export function askAt(path: string, clock: Clock, timeout: Millis = limits.proxy_answer_ms): Ask {
+export function createCommandSender(path: string, clock: Clock, timeout: Millis = limits.proxy_answer_ms): SendCommand {
   return (line) =>
     new Promise((resolve, reject) => {
-      let answer = '';
+      let response = '';
       const socket = connect(path).setEncoding('utf8');
       socket.write(`${line}\n`);
       // The master closes its side only after we close ours. It misses a close that arrives together with a command for
       // a worker that has just exited, so we close when the response begins.
       socket.once('data', () => socket.end());
       const cancel = clock.after(timeout, () => socket.destroy(new Error(`no answer for ${timeout / 1000} s`)));
-      socket.on('data', (text: string) => (answer += text));
+      socket.on('data', (text: string) => (response += text));
       socket.on('error', (cause: NodeJS.ErrnoException) => {
         const isGone = cause.code === 'ECONNREFUSED' || cause.code === 'ENOENT';
-        reject(swarmError(isGone ? 'PROXY_GONE' : 'PROXY_SILENT', { detail: messageOf(cause) }, { cause }));
+        reject(swarmError(isGone ? 'PROXY_GONE' : 'PROXY_SILENT', { detail: getErrorMessage(cause) }, { cause }));
       });
       socket.on('close', () => {
         cancel();
-        if (answer === '\n' || answer.endsWith('\n\n')) resolve(answer);
+        if (response === '\n' || response.endsWith('\n\n')) resolve(response);
         else reject(swarmError('PROXY_SILENT', { detail: 'its response was incomplete' }));
       });
     });

@@ -8,18 +8,18 @@
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import { countOutcomes, OUTCOME_TABLES, TRACK_UNANSWERED } from './outcomes.js';
-import { pacingRules, PACING_TABLE } from './pacing.js';
-import { HOLDS_FILE, inside, relayFile, WAITING_SOCKET } from './paths.js';
-import { HANDED_OVER, SCHEMES, UNAVAILABLE, type FixedResponse, type Scheme } from './setup.js';
-import { commonSection, sectionsSince, sinceVersion, text } from './syntax.js';
+import { buildOutcomeRules, OUTCOME_TABLES, TRACK_UNANSWERED } from './outcomes.js';
+import { buildPacingRules, PACING_TABLE } from './pacing.js';
+import { HOLDS_FILE, toContainerPath, getRelaySocketFile, WAITING_SOCKET } from './paths.js';
+import { HANDED_OVER_VARIABLE, SCHEMES, UNAVAILABLE_MESSAGE, type FixedResponse, type Scheme } from './setup.js';
+import { formatCommonSection, guardSectionsByVersion, guardByVersion, formatTextResponse } from './syntax.js';
 
 /** The name of the backup server. */
 export const WAITING_ROOM = 'waiting_room';
 
 /** The first version of HAProxy with `http-request pause`. */
-const VERSION = '3.2';
-const ifAble = (lines: readonly string[]): string[] => sinceVersion(VERSION, lines);
+const MIN_VERSION = '3.2';
+const guardIfSupported = (lines: readonly string[]): string[] => guardByVersion(MIN_VERSION, lines);
 
 const PAUSE: Millis = 100;
 /**
@@ -36,7 +36,7 @@ const TRIES_OF_ONLY_TASK = 20;
 const [BACKEND_FIELD, VISITS_FIELD] = ['0xE0', '0xE1'];
 
 /** The options of a server that leads back into the proxy. */
-const CANCELLABLE = [
+const CANCELLABLE_SERVER_OPTIONS = [
   // With HTTP/1.1, HAProxy would not notice that a paused request was cancelled.
   'proto h2 ws h1',
   // No connection is reused, but each stays long enough to pass on a cancellation.
@@ -46,19 +46,19 @@ const CANCELLABLE = [
 ].join(' ');
 
 /** `backend` is an HAProxy expression that yields the backend's name. */
-const server = (backend: string): string =>
+const formatWaitingRoomServer = (backend: string): string =>
   [
-    `server ${WAITING_ROOM} unix@${inside(WAITING_SOCKET)} send-proxy-v2`,
+    `server ${WAITING_ROOM} unix@${toContainerPath(WAITING_SOCKET)} send-proxy-v2`,
     `set-proxy-v2-tlv-fmt(${BACKEND_FIELD}) %[${backend}]`,
     `set-proxy-v2-tlv-fmt(${VISITS_FIELD}) %[var(txn.visits,0),add(1)]`,
-    CANCELLABLE,
+    CANCELLABLE_SERVER_OPTIONS,
   ].join(' ');
 
 /** Returns the lines that give a service's backend its waiting room. */
-export const holding = ({ isHeld, failsFast }: Record<'isHeld' | 'failsFast', boolean>): string[] =>
-  ifAble([
+export const buildHoldRules = ({ isHeld, failsFast }: Record<'isHeld' | 'failsFast', boolean>): string[] =>
+  guardIfSupported([
     ...(failsFast ? [] : [`http-request set-retries ${TRIES_OF_ONLY_TASK} if { nbsrv eq 1 }`]),
-    `${server('be_name')} backup${isHeld ? '' : ' disabled'}`,
+    `${formatWaitingRoomServer('be_name')} backup${isHeld ? '' : ' disabled'}`,
   ]);
 
 /**
@@ -72,27 +72,27 @@ const DROP_FALSE_UPGRADE =
  * The last of the rules that all backends share. A request that the waiting room refuses gets its 503 here, so that
  * every request that has waited enters its backend twice.
  */
-export const AROUND_WAITING = ifAble([
+export const SHARED_BACKEND_RULES = guardIfSupported([
   DROP_FALSE_UPGRADE,
   'acl has_waited var(txn.visits) -m found',
-  `http-request ${text(503, UNAVAILABLE)} if has_waited { var(txn.refused) -m found }`,
+  `http-request ${formatTextResponse(503, UNAVAILABLE_MESSAGE)} if has_waited { var(txn.refused) -m found }`,
   // The route's rules have already been applied to a request that has waited.
   'http-request disable-l7-retry if has_waited !METH_GET',
   'http-request allow if has_waited',
-  ...countOutcomes(WAITING_ROOM),
+  ...buildOutcomeRules(WAITING_ROOM),
 ]);
 
-const DEADLINE = `var(txn.backend),map_str_int(${inside(HOLDS_FILE)})`;
+const DEADLINE = `var(txn.backend),map_str_int(${toContainerPath(HOLDS_FILE)})`;
 const FRONTEND_NAME = 'waiting';
 const DROP_CANCELLED = 'http-request return status 400 if { fs.aborted -m bool }';
 
 const FRONTEND = [
-  `bind unix@${inside(WAITING_SOCKET)} mode 666 accept-proxy`,
+  `bind unix@${toContainerPath(WAITING_SOCKET)} mode 666 accept-proxy`,
   // The route's timeouts apply to the client's own connection.
   `timeout client ${limits.route_timeout_ms_max}ms`,
   'stick-table type string len 160 size 10k expire 1s store conn_cur',
   `acl is_held ${DEADLINE} -m found`,
-  `acl is_old var(${HANDED_OVER}) -m found`,
+  `acl is_old var(${HANDED_OVER_VARIABLE}) -m found`,
   'acl is_refused var(txn.refused) -m found',
 
   'acl has_time date(0,ms),sub(txn.deadline) lt 0',
@@ -113,7 +113,7 @@ const FRONTEND = [
   ...Array<string>(limits.route_hold_ms / PAUSE).fill(`http-request pause ${PAUSE}ms if is_held has_time !is_old`),
   DROP_CANCELLED,
   'http-request set-var(txn.refused) bool(1) if is_held !is_old',
-  ...pacingRules('!is_refused !is_old'),
+  ...buildPacingRules('!is_refused !is_old'),
   DROP_CANCELLED,
   'http-request track-sc1 str(released)',
   'use_backend to_newest_room if is_old !is_refused',
@@ -124,38 +124,38 @@ const FRONTEND = [
 /** The route's timeouts are applied by the service's backend. */
 const LONGEST_TIMEOUTS = ['server', 'tunnel'].map((kind) => `timeout ${kind} ${limits.route_timeout_ms_max}ms`);
 
-const TO_NEWEST = [...LONGEST_TIMEOUTS, server('var(txn.backend)')];
+const HANDOVER_BACKEND = [...LONGEST_TIMEOUTS, formatWaitingRoomServer('var(txn.backend)')];
 
 /**
  * Only `abortonclose` makes HAProxy cancel a request whose client has closed its connection. In a service's backend, it
  * would also cut off clients that merely close their sending side, at all times. So only the requests that arrive during
  * a hold pass a backend with this option, and are then routed again.
  */
-const abortOnClose = (scheme: Scheme): string[] => [
+const buildAbortOnCloseBackend = (scheme: Scheme): string[] => [
   'option abortonclose',
   ...LONGEST_TIMEOUTS,
   DROP_FALSE_UPGRADE,
-  `server relay unix@${inside(relayFile(scheme))} send-proxy-v2 ${CANCELLABLE}`,
+  `server relay unix@${toContainerPath(getRelaySocketFile(scheme))} send-proxy-v2 ${CANCELLABLE_SERVER_OPTIONS}`,
 ];
 
 /**
  * Returns the rules by which a public frontend sends requests to the `abortonclose` backend during a hold. `backend` is
  * an HAProxy expression that yields the name of the service's backend.
  */
-export const relayWhileHeld = (scheme: Scheme, backend: string): string[] =>
-  ifAble([
-    `acl is_held ${backend},map_str_int(${inside(HOLDS_FILE)}) -m found`,
+export const buildHoldRelayRules = (scheme: Scheme, backend: string): string[] =>
+  guardIfSupported([
+    `acl is_held ${backend},map_str_int(${toContainerPath(HOLDS_FILE)}) -m found`,
     // An upgrade is relayed with HTTP/1.1, which has no cancellation.
-    `http-request set-var(txn.relayed) bool(1) if is_held !{ req.hdr(upgrade) -m found } !{ var(${HANDED_OVER}) -m found }`,
+    `http-request set-var(txn.relayed) bool(1) if is_held !{ req.hdr(upgrade) -m found } !{ var(${HANDED_OVER_VARIABLE}) -m found }`,
     // The frontend behind the relay logs the request.
     'http-request set-log-level silent if { var(txn.relayed) -m found }',
     `use_backend abort_on_close_${scheme} if { var(txn.relayed) -m found }`,
   ]);
 
-export const WAITING_SECTIONS = sectionsSince(VERSION, [
-  commonSection(`frontend ${FRONTEND_NAME}`, FRONTEND),
-  commonSection('backend to_newest_room', TO_NEWEST),
-  ...SCHEMES.map((scheme) => commonSection(`backend abort_on_close_${scheme}`, abortOnClose(scheme))),
+export const WAITING_SECTIONS = guardSectionsByVersion(MIN_VERSION, [
+  formatCommonSection(`frontend ${FRONTEND_NAME}`, FRONTEND),
+  formatCommonSection('backend to_newest_room', HANDOVER_BACKEND),
+  ...SCHEMES.map((scheme) => formatCommonSection(`backend abort_on_close_${scheme}`, buildAbortOnCloseBackend(scheme))),
   PACING_TABLE,
   ...OUTCOME_TABLES,
 ]);

@@ -6,66 +6,66 @@ import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { readWorkers } from './answers.js';
-import type { FoundSocket, ProxyFolder } from './folder.js';
-import { askAt } from './socket.js';
+import { parseWorkerPids } from './command-output.js';
+import type { MasterSocketFile, ProxyFolder } from './folder.js';
+import { createCommandSender } from './socket.js';
 
-const ASK_EVERY: Millis = 2_000;
+const PROBE_INTERVAL: Millis = 2_000;
 /** Misses are counted, not timed, so that a pause of this process or of the whole host is not mistaken for a hang. */
-const MISSES = Math.ceil(limits.proxy_hang_ms / ASK_EVERY);
+const MISS_LIMIT = Math.ceil(limits.proxy_hang_ms / PROBE_INTERVAL);
 
-export interface WatchdogOptions {
-  folder: Pick<ProxyFolder, 'sockets'>;
+export interface ProxyWatchdogOptions {
+  folder: Pick<ProxyFolder, 'listMasterSockets'>;
   /** Whether HAProxy is expected not to respond, as during a reload. */
-  isExcused: () => boolean;
+  isSilenceExpected: () => boolean;
   /** Called with the container's sequence number, repeatedly while the container hangs. */
   onHang: (number: number) => void;
   clock: Clock;
   signal: AbortSignal;
 }
 
-export class Watchdog {
-  readonly #options: WatchdogOptions;
-  readonly #rounds: BackgroundWorker;
+export class ProxyWatchdog {
+  readonly #options: ProxyWatchdogOptions;
+  readonly #loop: BackgroundWorker;
   /** Consecutive missed probes, by the container's sequence number. */
   #misses = new Map<number, number>();
 
-  constructor(options: WatchdogOptions) {
+  constructor(options: ProxyWatchdogOptions) {
     this.#options = options;
-    this.#rounds = new BackgroundWorker({
+    this.#loop = new BackgroundWorker({
       clock: options.clock,
       signal: options.signal,
-      run: () => this.#round(),
+      run: () => this.#probeAll(),
     }).start('idle');
   }
 
   /** Starts probing, unless it already does. Probing continues until the last container is gone. */
-  watch(): void {
-    if (this.#misses.size === 0) this.#rounds.wake();
+  start(): void {
+    if (this.#misses.size === 0) this.#loop.wake();
   }
 
-  async #round(): Promise<NextRun> {
-    const { folder, isExcused, onHang, clock } = this.#options;
-    const began = clock.monotonic();
-    const sockets = await folder.sockets().catch(() => []); // the folder is being removed
-    const asked = sockets.map(async (socket): Promise<[number, number]> => {
-      const isWell = isExcused() || !(await this.#isSilent(socket));
-      return [socket.number, isWell ? 0 : (this.#misses.get(socket.number) ?? 0) + 1];
+  async #probeAll(): Promise<NextRun> {
+    const { folder, isSilenceExpected, onHang, clock } = this.#options;
+    const startedAt = clock.monotonic();
+    const sockets = await folder.listMasterSockets().catch(() => []); // the folder is being removed
+    const probes = sockets.map(async (socket): Promise<[number, number]> => {
+      const isHealthy = isSilenceExpected() || !(await this.#isUnresponsive(socket));
+      return [socket.number, isHealthy ? 0 : (this.#misses.get(socket.number) ?? 0) + 1];
     });
-    this.#misses = new Map(await Promise.all(asked));
+    this.#misses = new Map(await Promise.all(probes));
     for (const [number, misses] of this.#misses) {
-      if (misses < MISSES) continue;
+      if (misses < MISS_LIMIT) continue;
       this.#misses.set(number, 0); // its successor may get the same number
       onHang(number);
     }
-    return sockets.length === 0 ? 'idle' : Math.max(0, began + ASK_EVERY - clock.monotonic());
+    return sockets.length === 0 ? 'idle' : Math.max(0, startedAt + PROBE_INTERVAL - clock.monotonic());
   }
 
   /** A process that has exited does not count: the engine restarts its container. */
-  async #isSilent({ path }: FoundSocket): Promise<boolean> {
-    const ask = askAt(path, this.#options.clock, ASK_EVERY);
+  async #isUnresponsive({ path }: MasterSocketFile): Promise<boolean> {
+    const send = createCommandSender(path, this.#options.clock, PROBE_INTERVAL);
     try {
-      for (const pid of readWorkers(await ask('show proc'))) await ask(`@!${pid} show version`);
+      for (const pid of parseWorkerPids(await send('show proc'))) await send(`@!${pid} show version`);
       return false;
     } catch (error) {
       return hasCode(error, 'PROXY_SILENT');

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assertEvery } from '../../lib/testing/every.js';
-import { weigh } from './weights.js';
+import { computeWeights } from './weights.js';
 
 function weights(stable: number, canaries: number, percent?: number, sticky = false): number[] {
   const targets = Array.from({ length: stable + canaries }, (_, i) => {
     return { key: `t${i}`, service_id: 's', address: '', port: 0, canary: i >= stable };
   });
-  const weighted = new Map(weigh(targets, { sticky, ...(percent !== undefined && { canary_percent: percent }) }));
+  const weighted = new Map(
+    computeWeights(targets, { sticky, ...(percent !== undefined && { canary_percent: percent }) }),
+  );
   return targets.map((target) => weighted.get(target) ?? NaN);
 }
 const sum = (numbers: number[]): number => numbers.reduce((a, b) => a + b, 0);

@@ -6,22 +6,22 @@ import type { RouteTarget } from '../../proto/gen/swarm/v1/RouteTarget.js';
 import type { RoutedService } from '../../proto/gen/swarm/v1/RoutedService.js';
 
 /** HAProxy's limit. */
-const MOST = 256;
+const WEIGHT_MAX = 256;
 /** A consistent hash spreads clients more evenly with higher weights, but they cost memory. */
 const STICKY_FACTOR = 16;
 
-type Weighted = [target: RouteTarget, weight: number];
+type WeightedTarget = [target: RouteTarget, weight: number];
 
 /**
  * If there are only canaries or only stable tasks, they get all requests, except canaries with a share of 0 percent.
  */
-export function weigh(
+export function computeWeights(
   targets: readonly RouteTarget[],
   { canary_percent: percent, sticky }: Pick<RoutedService, 'canary_percent' | 'sticky'>,
-): Weighted[] {
-  const weighted = smallest(targets, percent);
+): WeightedTarget[] {
+  const weighted = computeSmallestWeights(targets, percent);
   const highest = Math.max(1, ...weighted.map(([, weight]) => weight));
-  const factor = sticky ? Math.min(STICKY_FACTOR, Math.floor(MOST / highest)) : 1;
+  const factor = sticky ? Math.min(STICKY_FACTOR, Math.floor(WEIGHT_MAX / highest)) : 1;
   return weighted.map(([target, weight]) => [target, factor * weight]);
 }
 
@@ -29,23 +29,24 @@ export function weigh(
  * Small weights are better: after a change, HAProxy's round robin is uneven for up to 16 times as many requests as the
  * sum of the weights.
  */
-function smallest(targets: readonly RouteTarget[], percent: number | undefined): Weighted[] {
+function computeSmallestWeights(targets: readonly RouteTarget[], percent: number | undefined): WeightedTarget[] {
   const canaries = targets.filter(({ canary }) => canary);
   const stable = targets.filter(({ canary }) => !canary);
   if (percent === undefined || canaries.length === 0 || stable.length === 0)
     return targets.map((target) => [target, target.canary && percent === 0 ? 0 : 1]);
-  const unit = greatestDivisor(percent, 100);
-  const [few, rest] = [percent / unit, (100 - percent) / unit];
+  const divisor = greatestCommonDivisor(percent, 100);
+  const [canaryShare, stableShare] = [percent / divisor, (100 - percent) / divisor];
   // The total weights of the canaries and of the stable tasks are always exact. Within each group, the weights are
   // equal if WEIGHT_MAX allows that.
-  const most = Math.floor(MOST * Math.min(canaries.length / few, stable.length / rest));
+  const maxScale = Math.floor(WEIGHT_MAX * Math.min(canaries.length / canaryShare, stable.length / stableShare));
   let scale = 1;
-  while (scale < most && ((scale * few) % canaries.length) + ((scale * rest) % stable.length) > 0) scale++;
-  return [...spread(scale * few, canaries), ...spread(scale * rest, stable)];
+  while (scale < maxScale && ((scale * canaryShare) % canaries.length) + ((scale * stableShare) % stable.length) > 0)
+    scale++;
+  return [...distributeWeight(scale * canaryShare, canaries), ...distributeWeight(scale * stableShare, stable)];
 }
 
-const greatestDivisor = (a: number, b: number): number => (b === 0 ? a : greatestDivisor(b, a % b));
+const greatestCommonDivisor = (a: number, b: number): number => (b === 0 ? a : greatestCommonDivisor(b, a % b));
 
-function spread(sum: number, targets: readonly RouteTarget[]): Weighted[] {
+function distributeWeight(sum: number, targets: readonly RouteTarget[]): WeightedTarget[] {
   return targets.map((target, index) => [target, Math.floor((sum + index) / targets.length)]);
 }

@@ -2,83 +2,83 @@
  * Installs and removes the certificates of one HAProxy worker. A new certificate is added before the old one is
  * removed, so a host is never without a certificate.
  */
-import { readCertificates } from './answers.js';
-import { CERTIFICATES_FILE, certificateFile, inside } from './paths.js';
-import { certificateLine, type Certificates } from './setup-files.js';
-import type { Ask } from './socket.js';
+import { parseCertificateList } from './command-output.js';
+import { CERTIFICATES_FILE, getCertificateFile, toContainerPath } from './paths.js';
+import { formatCertificateLine, type CertificateNames } from './setup-files.js';
+import type { SendCommand } from './socket.js';
 
-const LIST = inside(CERTIFICATES_FILE);
-const pathOf = (name: string): string => inside(certificateFile(name));
+const CRT_LIST = toContainerPath(CERTIFICATES_FILE);
+const getCertificatePath = (name: string): string => toContainerPath(getCertificateFile(name));
 
 export class WorkerCertificates {
-  readonly #ask: Ask;
+  readonly #send: SendCommand;
   /**
    * The cached name of each host's certificate. Undefined if the names must be read from the worker: at first, and
    * after an interrupted change.
    */
-  #present: Map<string, string> | undefined;
+  #installed: Map<string, string> | undefined;
 
-  constructor(ask: Ask) {
-    this.#ask = ask;
+  constructor(send: SendCommand) {
+    this.#send = send;
   }
 
-  async present(): Promise<Certificates> {
-    return (this.#present ??= await this.#read());
+  async getInstalled(): Promise<CertificateNames> {
+    return (this.#installed ??= await this.#read());
   }
 
   /** Returns why HAProxy has rejected the certificate, or undefined on success. */
   install(host: string, name: string, pem: string): Promise<string | undefined> {
-    return this.#change(async (present) => {
-      const path = pathOf(name);
-      await this.#ask(`new ssl cert ${path}`);
+    return this.#change(async (installed) => {
+      const path = getCertificatePath(name);
+      await this.#send(`new ssl cert ${path}`);
       const steps = [
         [`set ssl cert ${path} <<\n${pem}`, /^Transaction (created|updated)/],
         [`commit ssl cert ${path}`, /Success!/],
-        [`add ssl crt-list ${LIST} <<\n${certificateLine(host, name)}\n`, /Success!/],
+        [`add ssl crt-list ${CRT_LIST} <<\n${formatCertificateLine(host, name)}\n`, /Success!/],
       ] as const;
       for (const [command, success] of steps) {
-        const answer = await this.#ask(command);
-        if (success.test(answer)) continue;
-        await this.#ask(`abort ssl cert ${path}`);
-        await this.#ask(`del ssl cert ${path}`);
-        return answer.replaceAll(path, 'it').replace(/\s+/g, ' ').trim();
+        const response = await this.#send(command);
+        if (success.test(response)) continue;
+        await this.#send(`abort ssl cert ${path}`);
+        await this.#send(`del ssl cert ${path}`);
+        return response.replaceAll(path, 'it').replace(/\s+/g, ' ').trim();
       }
-      await this.#delete(present.get(host));
-      present.set(host, name);
+      await this.#delete(installed.get(host));
+      installed.set(host, name);
       return undefined;
     });
   }
 
   remove(host: string): Promise<void> {
-    return this.#change(async (present) => {
-      await this.#delete(present.get(host));
-      present.delete(host);
+    return this.#change(async (installed) => {
+      await this.#delete(installed.get(host));
+      installed.delete(host);
     });
   }
 
-  async #change<Result>(change: (present: Map<string, string>) => Promise<Result>): Promise<Result> {
-    const present = this.#present ?? (await this.#read());
-    this.#present = undefined;
-    const result = await change(present);
-    this.#present = present;
+  async #change<Result>(change: (installed: Map<string, string>) => Promise<Result>): Promise<Result> {
+    const installed = this.#installed ?? (await this.#read());
+    this.#installed = undefined;
+    const result = await change(installed);
+    this.#installed = installed;
     return result;
   }
 
   /** Also cleans up after a swarmd that exited in the middle of a change. */
   async #read(): Promise<Map<string, string>> {
-    const [, begun] = /^\*(\S+)/m.exec(await this.#ask('show ssl cert')) ?? [];
-    if (begun !== undefined) await this.#ask(`abort ssl cert ${begun}`);
-    const present = new Map<string, string>();
-    for (const [host, name] of readCertificates(await this.#ask(`show ssl crt-list ${LIST}`))) {
-      await this.#delete(present.get(host));
-      present.set(host, name);
+    const [, openTransaction] = /^\*(\S+)/m.exec(await this.#send('show ssl cert')) ?? [];
+    if (openTransaction !== undefined) await this.#send(`abort ssl cert ${openTransaction}`);
+    const installed = new Map<string, string>();
+    for (const [host, name] of parseCertificateList(await this.#send(`show ssl crt-list ${CRT_LIST}`))) {
+      await this.#delete(installed.get(host));
+      installed.set(host, name);
     }
-    return present;
+    return installed;
   }
 
   async #delete(name: string | undefined): Promise<void> {
     if (name === undefined) return;
-    await this.#ask(`del ssl crt-list ${LIST} ${pathOf(name)}`);
-    await this.#ask(`del ssl cert ${pathOf(name)}`);
+    await this.#send(`del ssl crt-list ${CRT_LIST} ${getCertificatePath(name)}`);
+    await this.#send(`del ssl cert ${getCertificatePath(name)}`);
   }
 }

@@ -8,72 +8,81 @@
  */
 import { HOUR, type Cancel, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import type { OpenDb } from '../../lib/history/sealed-db.js';
-import { HistoryStore, unlessUnavailable } from '../../lib/history/store.js';
+import type { OpenHistoryDb } from '../../lib/history/sealed-db.js';
+import { HistoryStore, ignoreHistoryUnavailable } from '../../lib/history/store.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { SingleFlight } from '../../lib/single-flight.js';
-import { FIRST_STAMP, stampAt, type Stamp } from '../../lib/log-stamp.js';
+import { FIRST_STAMP, toLogStamp, type LogStamp } from '../../lib/log-stamp.js';
 import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
-import { Block, encodeBlock, spanOf, weightOf, type Line, type Origin, type Piece, type Span } from './block.js';
-import { gapOf, withGaps, type Gap } from './bounds.js';
-import { after, type Position } from './position.js';
-import { DEFAULT_RULES, isKept, keptFrom, withPurges } from './rules.js';
-import { BlockStore, type Addition } from './block-store.js';
+import {
+  LogBlock,
+  encodeBlock,
+  computeStampRange,
+  estimateLineBytes,
+  type KeptLine,
+  type KeptLogOrigin,
+  type LogPiece,
+  type StampRange,
+} from './block.js';
+import { createGap, mergeGaps, type KeptLogGap } from './eviction.js';
+import { advancePosition, type LogReadPosition } from './position.js';
+import { DEFAULT_RULES, shouldKeepLogs, computeServiceCutoff, mergePurges } from './rules.js';
+import { BlockStore, type BlockAddition } from './block-store.js';
 
 /** The lines of a task that are not on disk yet. */
-interface Waiting {
-  origin: Origin;
-  lines: Line[];
+interface TaskBuffer {
+  origin: KeptLogOrigin;
+  lines: KeptLine[];
   /** The estimated size of `lines` in memory, in bytes. */
   weight: number;
   /** The read position after these lines. Undefined if the task is gone, or has no log that could be read again. */
-  position: Position | undefined;
+  position: LogReadPosition | undefined;
 }
 
-export interface Found {
-  pieces: Piece[];
-  gaps: Gap[];
+export interface ArchiveMatches {
+  pieces: LogPiece[];
+  gaps: KeptLogGap[];
   /** Why the lines on disk are missing from `pieces`. */
   trouble?: string;
 }
 
-export class Archive {
+export class LogArchive {
   readonly #store: HistoryStore<BlockStore>;
   readonly #clock: Clock;
   readonly #log: Log;
   /** By task id. */
-  readonly #waiting = new Map<string, Waiting>();
+  readonly #buffers = new Map<string, TaskBuffer>();
   readonly #writes = new SingleFlight(() => this.#write(() => true));
   /**
    * Writes only the full buffers. Otherwise a flooding task would cause the last blocks of all other tasks to be
    * rewritten each time.
    */
-  readonly #fullWrites = new SingleFlight(() => this.#write(({ origin }) => this.isFull(origin.task_id)));
-  #gaps: readonly Gap[] = [];
+  readonly #fullBufferWrites = new SingleFlight(() => this.#write(({ origin }) => this.isFull(origin.task_id)));
+  #pendingGaps: readonly KeptLogGap[] = [];
   /** The rules that the managers have last sent. While undefined, the rules stored on disk apply. */
-  #told: LogRules | undefined;
+  #receivedRules: LogRules | undefined;
   #rules = DEFAULT_RULES;
   /** The block store and the rules that were last enforced on it. */
-  #obeyed: { store: BlockStore; rules: LogRules } | undefined;
+  #enforced: { store: BlockStore; rules: LogRules } | undefined;
   /** A write that is in progress, or has failed and may still have reached the disk. */
-  #attempt: { serial: number; confirm: () => void } | undefined;
+  #unconfirmedWrite: { serial: number; confirm: () => void } | undefined;
   #isBlocked = false;
   #isClosed = false;
   #cancelWrite: Cancel | undefined;
   #cancelExpiry: Cancel | undefined;
-  readonly #origins: () => Origin[];
+  readonly #listOrigins: () => KeptLogOrigin[];
 
   /** `origins` returns the tasks whose containers exist. */
-  constructor(options: { openDb: OpenDb; origins: () => Origin[]; clock: Clock; log: Log }) {
+  constructor(options: { openDb: OpenHistoryDb; origins: () => KeptLogOrigin[]; clock: Clock; log: Log }) {
     this.#clock = options.clock;
     this.#log = options.log;
-    this.#origins = options.origins;
+    this.#listOrigins = options.origins;
     const onLost = (): void => {
-      const all = { service_name: '', stack: '', requests: false };
-      this.#attempt = undefined;
-      this.#told ??= this.#rules;
-      this.addGap({ ...all, first: FIRST_STAMP, last: stampAt(this.#clock.now()), cause: 'lost' });
+      const anyOrigin = { service_name: '', stack: '', requests: false };
+      this.#unconfirmedWrite = undefined;
+      this.#receivedRules ??= this.#rules;
+      this.addGap({ ...anyOrigin, first: FIRST_STAMP, last: toLogStamp(this.#clock.now()), cause: 'lost' });
     };
     this.#store = new HistoryStore({ openDb: options.openDb, load: (db) => BlockStore.load(db), onLost });
   }
@@ -91,75 +100,80 @@ export class Archive {
    * Resolves when the lines that the rules forbid are deleted from disk. On failure, rejects with HISTORY_UNAVAILABLE,
    * and retries later.
    */
-  async obey(change: Partial<LogRules>): Promise<void> {
+  async applyRules(change: Partial<LogRules>): Promise<void> {
     // A change with only purges says nothing about the other rules, so those are loaded from disk first.
-    if (!this.#told && !change.unkept_service_ids) await this.#use(() => undefined);
-    const purges = withPurges(this.#rules.purges, change.purges ?? []);
-    this.#rules = this.#told = { ...this.#rules, ...change, purges };
-    this.#writeSoon();
-    await this.#use(() => undefined);
+    if (!this.#receivedRules && !change.unkept_service_ids) await this.#withStore(() => undefined);
+    const purges = mergePurges(this.#rules.purges, change.purges ?? []);
+    this.#rules = this.#receivedRules = { ...this.#rules, ...change, purges };
+    this.#scheduleWrite();
+    await this.#withStore(() => undefined);
   }
 
   /** Returns where to continue in a task's log. Rejects with HISTORY_UNAVAILABLE. */
-  positionOf(taskId: string): Promise<Position> {
-    return this.#use((store) => this.#waiting.get(taskId)?.position ?? store.positions.get(taskId) ?? {});
+  getPosition(taskId: string): Promise<LogReadPosition> {
+    return this.#withStore((store) => this.#buffers.get(taskId)?.position ?? store.positions.get(taskId) ?? {});
   }
 
   /** Buffers lines. Takes the read position before the lines, and returns the position after them. */
-  add(origin: Origin, lines: readonly Line[], before?: Position): Position | undefined {
-    const position = before && after(before, lines);
-    if (!isKept(this.#rules, origin)) return position;
-    const waiting = this.#waiting.get(origin.task_id) ?? { origin, lines: [], weight: 0, position };
-    this.#waiting.set(origin.task_id, waiting);
-    waiting.position = position;
+  add(origin: KeptLogOrigin, lines: readonly KeptLine[], before?: LogReadPosition): LogReadPosition | undefined {
+    const position = before && advancePosition(before, lines);
+    if (!shouldKeepLogs(this.#rules, origin)) return position;
+    const buffer = this.#buffers.get(origin.task_id) ?? { origin, lines: [], weight: 0, position };
+    this.#buffers.set(origin.task_id, buffer);
+    buffer.position = position;
     for (const line of lines) {
-      waiting.lines.push(line);
-      waiting.weight += weightOf(line);
+      buffer.lines.push(line);
+      buffer.weight += estimateLineBytes(line);
     }
-    if (this.isFull(origin.task_id) && !this.#isBlocked) void this.#fullWrites.ask();
-    this.#writeSoon();
+    if (this.isFull(origin.task_id) && !this.#isBlocked) void this.#fullBufferWrites.request();
+    this.#scheduleWrite();
     return position;
   }
   /** Whether a task must wait for a write before it adds more. */
   isFull(taskId: string, blocks = 1): boolean {
-    return (this.#waiting.get(taskId)?.weight ?? 0) >= blocks * limits.log_block_bytes;
+    return (this.#buffers.get(taskId)?.weight ?? 0) >= blocks * limits.log_block_bytes;
   }
   /** Writes the task's buffer if it is full. Resolves to whether the task may add lines. */
-  async hasRoom(taskId: string): Promise<boolean> {
-    if (this.isFull(taskId) && !this.#isBlocked) await this.#fullWrites.ask();
+  async waitForRoom(taskId: string): Promise<boolean> {
+    if (this.isFull(taskId) && !this.#isBlocked) await this.#fullBufferWrites.request();
     return !this.isFull(taskId);
   }
-  addGap(gap: Gap): void {
-    this.#gaps = withGaps(this.#gaps, [gap]);
-    this.#writeSoon();
+  addGap(gap: KeptLogGap): void {
+    this.#pendingGaps = mergeGaps(this.#pendingGaps, [gap]);
+    this.#scheduleWrite();
   }
 
   /** Writes all buffers, if the disk allows it. */
   flush(): Promise<void> {
-    return this.#writes.ask();
+    return this.#writes.request();
   }
 
   /** Returns a snapshot of the matching blocks and buffers, and all gaps. */
-  async find(isWanted: (of: Span & { origin: Origin }) => boolean): Promise<Found> {
-    const found = (store?: BlockStore): Found => {
-      const pieces = store?.pieces(isWanted) ?? [];
-      const gaps = [...(store?.records.gaps ?? []), ...this.#gaps];
-      for (const { origin, lines: growing } of this.#waiting.values()) {
-        if (growing.length === 0) continue;
-        const lines = [...growing];
-        const load = () => Promise.resolve(new Block(encodeBlock(lines)));
-        const piece = { origin, ...spanOf(lines), count: lines.length, load };
-        if (isWanted(piece)) pieces.push(piece);
+  async find(isMatch: (candidate: StampRange & { origin: KeptLogOrigin }) => boolean): Promise<ArchiveMatches> {
+    const collectMatches = (store?: BlockStore): ArchiveMatches => {
+      const pieces = store?.listPieces(isMatch) ?? [];
+      const gaps = [...(store?.metadata.gaps ?? []), ...this.#pendingGaps];
+      for (const { origin, lines: buffered } of this.#buffers.values()) {
+        if (buffered.length === 0) continue;
+        const lines = [...buffered];
+        const load = () => Promise.resolve(new LogBlock(encodeBlock(lines)));
+        const piece = { origin, ...computeStampRange(lines), count: lines.length, load };
+        if (isMatch(piece)) pieces.push(piece);
         if (this.#isBlocked && this.isFull(origin.task_id))
-          gaps.push(gapOf(origin, { first: piece.last, last: stampAt(this.#clock.now()) }, 'disk_full'));
+          gaps.push(createGap(origin, { first: piece.last, last: toLogStamp(this.#clock.now()) }, 'disk_full'));
       }
-      return { pieces, gaps: withGaps([], gaps) };
+      return { pieces, gaps: mergeGaps([], gaps) };
     };
-    return (await unlessUnavailable(this.#use(found))) ?? { ...found(), trouble: 'see the log of its swarmd' };
+    return (
+      (await ignoreHistoryUnavailable(this.#withStore(collectMatches))) ?? {
+        ...collectMatches(),
+        trouble: 'see the log of its swarmd',
+      }
+    );
   }
 
   async close(): Promise<void> {
-    if (this.#waiting.size > 0 || this.#gaps.length > 0) await this.flush();
+    if (this.#buffers.size > 0 || this.#pendingGaps.length > 0) await this.flush();
     this.#isClosed = true;
     this.#cancelWrite?.();
     this.#cancelExpiry?.();
@@ -167,40 +181,44 @@ export class Archive {
   }
 
   /** Runs `work` on the block store, after enforcing the rules and settling a write whose result was unknown. */
-  #use<Result>(work: (store: BlockStore) => Promise<Result> | Result): Promise<Result> {
+  #withStore<Result>(work: (store: BlockStore) => Promise<Result> | Result): Promise<Result> {
     return this.#store.use(async (store) => {
       if (this.#isClosed) throw swarmError('HISTORY_UNAVAILABLE', { dir: 'logs', detail: 'swarmd stops' });
-      if (this.#attempt && store.records.serial > this.#attempt.serial) this.#attempt.confirm();
-      this.#attempt = undefined;
-      while (this.#obeyed?.store !== store || this.#obeyed.rules !== this.#rules) await this.#enforce(store);
+      if (this.#unconfirmedWrite && store.metadata.serial > this.#unconfirmedWrite.serial)
+        this.#unconfirmedWrite.confirm();
+      this.#unconfirmedWrite = undefined;
+      while (this.#enforced?.store !== store || this.#enforced.rules !== this.#rules) await this.#enforceRules(store);
       return work(store);
     });
   }
 
-  async #enforce(store: BlockStore): Promise<void> {
-    const stored = store.records.rules;
-    const rules = { ...(this.#told ?? stored), purges: withPurges(stored.purges, this.#rules.purges) };
+  async #enforceRules(store: BlockStore): Promise<void> {
+    const stored = store.metadata.rules;
+    const rules = { ...(this.#receivedRules ?? stored), purges: mergePurges(stored.purges, this.#rules.purges) };
     this.#rules = rules;
-    for (const [id, waiting] of this.#waiting) {
-      if (isKept(rules, waiting.origin)) this.#take(waiting, this.#allowed(waiting));
-      else this.#waiting.delete(id);
+    for (const [id, buffer] of this.#buffers) {
+      if (shouldKeepLogs(rules, buffer.origin)) this.#setLines(buffer, this.#filterRetained(buffer));
+      else this.#buffers.delete(id);
     }
-    await store.obey(rules, this.#origins());
-    await store.fit(rules);
+    await store.applyRules(rules, this.#listOrigins());
+    await store.evictToSizeLimit(rules);
     await this.#expire(store);
-    this.#obeyed = { store, rules };
+    this.#enforced = { store, rules };
   }
 
   async #expire(store: BlockStore): Promise<void> {
     this.#cancelExpiry?.();
-    this.#cancelExpiry = this.#clock.after(HOUR, () => void unlessUnavailable(this.#use((now) => this.#expire(now))));
-    const read = new Set(this.#origins().map((origin) => origin.task_id));
+    this.#cancelExpiry = this.#clock.after(
+      HOUR,
+      () => void ignoreHistoryUnavailable(this.#withStore((current) => this.#expire(current))),
+    );
+    const liveTaskIds = new Set(this.#listOrigins().map((origin) => origin.task_id));
     // Even a deletion is a write, and a write that fails on a full disk loses the whole database.
     if (this.#store.db.room() > -limits.history_leaves_free_bytes / 2)
-      await store.expire(this.#rules, this.#clock.now(), (id) => read.has(id));
+      await store.expire(this.#rules, this.#clock.now(), (id) => liveTaskIds.has(id));
   }
 
-  #writeSoon(): void {
+  #scheduleWrite(): void {
     if (this.#isClosed) return;
     this.#cancelWrite ??= this.#clock.after(limits.log_write_ms, () => {
       this.#cancelWrite = undefined;
@@ -208,14 +226,14 @@ export class Archive {
     });
   }
 
-  async #write(isDue: (waiting: Waiting) => boolean): Promise<void> {
-    const isWritten = await unlessUnavailable(
-      this.#use(async (store) => {
-        const due = [...this.#waiting.values()].filter(isDue);
-        if (due.length === 0 && this.#gaps.length === 0) return true;
+  async #write(isDue: (buffer: TaskBuffer) => boolean): Promise<void> {
+    const isWritten = await ignoreHistoryUnavailable(
+      this.#withStore(async (store) => {
+        const due = [...this.#buffers.values()].filter(isDue);
+        if (due.length === 0 && this.#pendingGaps.length === 0) return true;
         if (this.#store.db.room() <= 0) return false;
-        await this.#add(store, due);
-        await store.fit(this.#rules);
+        await this.#writeBuffers(store, due);
+        await store.evictToSizeLimit(this.#rules);
         return true;
       }),
     );
@@ -223,43 +241,47 @@ export class Archive {
     if (isWritten && this.#isBlocked) this.#log.info({}, 'log lines are kept again');
     this.#isBlocked = !isWritten;
     if (isWritten) return;
-    this.#giveUpOrphans();
-    this.#writeSoon();
+    this.#dropOrphanBuffers();
+    this.#scheduleWrite();
   }
 
-  async #add(store: BlockStore, tasks: readonly Waiting[]): Promise<void> {
-    const taken = tasks.map((waiting) => ({ waiting, count: waiting.lines.length, position: waiting.position }));
-    const additions = tasks.map((waiting): Addition => ({ ...waiting, lines: this.#allowed(waiting) }));
-    const gaps = this.#gaps;
+  async #writeBuffers(store: BlockStore, buffers: readonly TaskBuffer[]): Promise<void> {
+    const snapshots = buffers.map((buffer) => ({
+      waiting: buffer,
+      count: buffer.lines.length,
+      position: buffer.position,
+    }));
+    const additions = buffers.map((buffer): BlockAddition => ({ ...buffer, lines: this.#filterRetained(buffer) }));
+    const gaps = this.#pendingGaps;
     const confirm = (): void => {
-      if (this.#gaps === gaps) this.#gaps = []; // else they are written again, which is harmless
-      for (const { waiting, count, position } of taken) {
-        this.#take(waiting, waiting.lines.slice(count));
-        if (waiting.lines.length === 0 && waiting.position === position) this.#waiting.delete(waiting.origin.task_id);
+      if (this.#pendingGaps === gaps) this.#pendingGaps = []; // else they are written again, which is harmless
+      for (const { waiting: buffer, count, position } of snapshots) {
+        this.#setLines(buffer, buffer.lines.slice(count));
+        if (buffer.lines.length === 0 && buffer.position === position) this.#buffers.delete(buffer.origin.task_id);
       }
     };
-    this.#attempt = { serial: store.records.serial, confirm };
+    this.#unconfirmedWrite = { serial: store.metadata.serial, confirm };
     await store.add(additions, gaps);
-    this.#attempt = undefined;
+    this.#unconfirmedWrite = undefined;
     confirm();
   }
 
   /** The buffers of removed tasks would pile up in memory while the disk is full. */
-  #giveUpOrphans(): void {
-    if (this.#attempt) return;
-    const orphans = [...this.#waiting.values()].filter(({ position, origin }) => !position && !origin.requests);
+  #dropOrphanBuffers(): void {
+    if (this.#unconfirmedWrite) return;
+    const orphans = [...this.#buffers.values()].filter(({ position, origin }) => !position && !origin.requests);
     for (const { origin, lines } of orphans.slice(0, -limits.log_waiting_tasks_max)) {
-      if (lines.length > 0) this.addGap(gapOf(origin, spanOf(lines), 'disk_full'));
-      this.#waiting.delete(origin.task_id);
+      if (lines.length > 0) this.addGap(createGap(origin, computeStampRange(lines), 'disk_full'));
+      this.#buffers.delete(origin.task_id);
     }
   }
 
-  #allowed({ origin, lines }: Waiting): Line[] {
-    const from: Stamp = keptFrom(this.#rules, origin.service_name, this.#clock.now());
+  #filterRetained({ origin, lines }: TaskBuffer): KeptLine[] {
+    const from: LogStamp = computeServiceCutoff(this.#rules, origin.service_name, this.#clock.now());
     return lines.filter((line) => line.timestamp >= from);
   }
-  #take(waiting: Waiting, lines: Line[]): void {
-    waiting.lines = lines;
-    waiting.weight = lines.reduce((sum, line) => sum + weightOf(line), 0);
+  #setLines(buffer: TaskBuffer, lines: KeptLine[]): void {
+    buffer.lines = lines;
+    buffer.weight = lines.reduce((sum, line) => sum + estimateLineBytes(line), 0);
   }
 }

@@ -4,29 +4,29 @@
  * line. So a search for a word scans the text in one pass, and decodes no line that lacks the word.
  */
 import type { EngineLogLine } from '../../engine/streams/logs.js';
-import { parseTime, rfc3339, SECOND, type Millis } from '../../lib/clock.js';
-import type { Stamp } from '../../lib/log-stamp.js';
+import { parseTime, formatRfc3339, SECOND, type Millis } from '../../lib/clock.js';
+import type { LogStamp } from '../../lib/log-stamp.js';
 
 /**
  * A log line whose timestamp is normalized to a `LogStamp`: RFC 3339 in UTC with nine decimals, which sorts as text.
  */
-export type Line = EngineLogLine;
+export type KeptLine = EngineLogLine;
 
-const WORD = 4;
+const CELL_BYTES = 4;
 const COLUMNS = 3;
 /** Set in the nanoseconds of a line from stderr. Nanoseconds never use this bit. */
-const STDERR = 2 ** 31;
+const STDERR_BIT = 2 ** 31;
 const NEWLINE = 0x0a;
 /** The length of a timestamp up to and including its seconds. */
 const SECONDS_END = 19;
 
 /** Estimates a line's size in memory, with overhead, so that empty lines count too. */
-export const weightOf = (line: Line): number => line.data.length + 64;
+export const estimateLineBytes = (line: KeptLine): number => line.data.length + 64;
 
-export function encodeBlock(lines: readonly Line[]): Buffer {
-  const column = WORD * lines.length;
-  let at = WORD + COLUMNS * column;
-  const bytes = Buffer.allocUnsafeSlow(lines.reduce((sum, { data }) => sum + data.length + 1, at));
+export function encodeBlock(lines: readonly KeptLine[]): Buffer {
+  const columnBytes = CELL_BYTES * lines.length;
+  let offset = CELL_BYTES + COLUMNS * columnBytes;
+  const bytes = Buffer.allocUnsafeSlow(lines.reduce((sum, { data }) => sum + data.length + 1, offset));
   bytes.writeUInt32LE(lines.length);
   let second = { text: '-', number: 0 };
   lines.forEach(({ timestamp, stream, data }, i) => {
@@ -35,73 +35,74 @@ export function encodeBlock(lines: readonly Line[]): Buffer {
       second = { text, number: (parseTime(`${text}Z`) / SECOND) >>> 0 };
     }
     const nanos = Number(timestamp.slice(SECONDS_END + 1, -1));
-    bytes.writeUInt32LE(second.number, WORD + WORD * i);
-    bytes.writeUInt32LE(nanos + (stream === 'stderr' ? STDERR : 0), WORD + column + WORD * i);
-    bytes.writeUInt32LE(data.length, WORD + 2 * column + WORD * i);
-    bytes.set(data, at);
-    at += data.length;
-    bytes[at++] = NEWLINE;
+    bytes.writeUInt32LE(second.number, CELL_BYTES + CELL_BYTES * i);
+    bytes.writeUInt32LE(nanos + (stream === 'stderr' ? STDERR_BIT : 0), CELL_BYTES + columnBytes + CELL_BYTES * i);
+    bytes.writeUInt32LE(data.length, CELL_BYTES + 2 * columnBytes + CELL_BYTES * i);
+    bytes.set(data, offset);
+    offset += data.length;
+    bytes[offset++] = NEWLINE;
   });
   return bytes;
 }
 
-export class Block {
+export class LogBlock {
   readonly bytes: Buffer;
   readonly count: number;
   readonly text: Buffer;
-  #starts: Uint32Array | undefined;
-  #second = { number: -1, text: '' };
+  #lineOffsets: Uint32Array | undefined;
+  #cachedSecond = { number: -1, text: '' };
 
   constructor(bytes: Uint8Array) {
     this.bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     this.count = this.bytes.readUInt32LE(0);
-    this.text = this.bytes.subarray(WORD + COLUMNS * WORD * this.count);
+    this.text = this.bytes.subarray(CELL_BYTES + COLUMNS * CELL_BYTES * this.count);
   }
 
   /** Returns where a line begins in `text`. For the index `count`, it returns the end of the text. */
-  start(line: number): number {
-    if (!this.#starts) {
-      this.#starts = new Uint32Array(this.count + 1);
-      for (let i = 0, at = 0; i < this.count; i++) this.#starts[i + 1] = at += this.#cell(2, i) + 1;
+  getOffset(line: number): number {
+    if (!this.#lineOffsets) {
+      this.#lineOffsets = new Uint32Array(this.count + 1);
+      for (let i = 0, offset = 0; i < this.count; i++) this.#lineOffsets[i + 1] = offset += this.#readCell(2, i) + 1;
     }
-    return this.#starts[line] ?? this.text.length;
+    return this.#lineOffsets[line] ?? this.text.length;
   }
-  data(line: number): Buffer {
-    return this.text.subarray(this.start(line), this.start(line + 1) - 1);
+  getData(line: number): Buffer {
+    return this.text.subarray(this.getOffset(line), this.getOffset(line + 1) - 1);
   }
-  stream(line: number): Line['stream'] {
-    return this.#cell(1, line) >= STDERR ? 'stderr' : 'stdout';
+  getStream(line: number): KeptLine['stream'] {
+    return this.#readCell(1, line) >= STDERR_BIT ? 'stderr' : 'stdout';
   }
-  millis(line: number): Millis {
-    return this.#cell(0, line) * SECOND + Math.floor((this.#cell(1, line) % STDERR) / 1e6);
+  getMillis(line: number): Millis {
+    return this.#readCell(0, line) * SECOND + Math.floor((this.#readCell(1, line) % STDERR_BIT) / 1e6);
   }
-  stamp(line: number): Stamp {
-    const number = this.#cell(0, line);
-    if (number !== this.#second.number) this.#second = { number, text: rfc3339(number * SECOND).slice(0, SECONDS_END) };
-    return `${this.#second.text}.${String(this.#cell(1, line) % STDERR).padStart(9, '0')}Z`;
+  getStamp(line: number): LogStamp {
+    const number = this.#readCell(0, line);
+    if (number !== this.#cachedSecond.number)
+      this.#cachedSecond = { number, text: formatRfc3339(number * SECOND).slice(0, SECONDS_END) };
+    return `${this.#cachedSecond.text}.${String(this.#readCell(1, line) % STDERR_BIT).padStart(9, '0')}Z`;
   }
-  line(line: number): Line {
-    return { timestamp: this.stamp(line), stream: this.stream(line), data: this.data(line) };
+  getLine(line: number): KeptLine {
+    return { timestamp: this.getStamp(line), stream: this.getStream(line), data: this.getData(line) };
   }
-  lines(): Line[] {
-    return Array.from({ length: this.count }, (_, i) => this.line(i));
+  listLines(): KeptLine[] {
+    return Array.from({ length: this.count }, (_, i) => this.getLine(i));
   }
 
-  #cell(column: number, line: number): number {
-    return this.bytes.readUInt32LE(WORD * (1 + column * this.count + line));
+  #readCell(column: number, line: number): number {
+    return this.bytes.readUInt32LE(CELL_BYTES * (1 + column * this.count + line));
   }
 }
 
 /** The earliest and the latest timestamp of some lines, both inclusive. */
-export interface Span {
-  first: Stamp;
-  last: Stamp;
+export interface StampRange {
+  first: LogStamp;
+  last: LogStamp;
 }
 
 /**
  * `lines` must not be empty. Timestamps may be out of order: the engine reads two streams, and clocks can be set back.
  */
-export function spanOf(lines: readonly Line[]): Span {
+export function computeStampRange(lines: readonly KeptLine[]): StampRange {
   let [first, last] = ['~', ''];
   for (const { timestamp } of lines) {
     if (timestamp < first) first = timestamp;
@@ -111,16 +112,16 @@ export function spanOf(lines: readonly Line[]): Span {
 }
 
 /** A reference to a block that a search can load. */
-export interface Piece extends Span {
-  origin: Origin;
+export interface LogPiece extends StampRange {
+  origin: KeptLogOrigin;
   /** Only the first `count` lines belong to the piece: the block may have grown since the search began. */
   count: number;
   /** Resolves to undefined if the block has been evicted meanwhile. */
-  load(): Promise<Block | undefined>;
+  load(): Promise<LogBlock | undefined>;
 }
 
 /** The task that has written some lines. It is stored with each block. */
-export interface Origin {
+export interface KeptLogOrigin {
   task_id: string;
   service_id: string;
   service_name: string;

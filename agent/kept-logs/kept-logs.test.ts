@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { DAY, HOUR, SECOND } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { sizeOf } from '../../lib/history/sealed-db.js';
-import { stampAt } from '../../lib/log-stamp.js';
+import { measureFolderSize } from '../../lib/history/sealed-db.js';
+import { toLogStamp } from '../../lib/log-stamp.js';
 import { LogWorld } from '../testing/kept-logs.js';
 
 const MIB = 2 ** 20;
@@ -70,7 +70,7 @@ for (const reaches of [true, false])
 test('kept logs: lines that the engine has dropped while the node was stopped are a gap', async (t) => {
   const world = await LogWorld.create(t);
   const log = world.run('web');
-  const since = stampAt(world.clock.now());
+  const since = toLogStamp(world.clock.now());
   world.print('web', ['one']);
   await world.untilFound('one');
   await world.restart(async () => {
@@ -80,7 +80,7 @@ test('kept logs: lines that the engine has dropped while the node was stopped ar
     }
     log.dropped = 2;
   });
-  const gap = { node_id: 'n1', service_name: 'web', cause: 'rotated', since, until: stampAt(world.clock.now()) };
+  const gap = { node_id: 'n1', service_name: 'web', cause: 'rotated', since, until: toLogStamp(world.clock.now()) };
   await world.untilFound('three');
   const found = await world.search();
   assert.deepEqual([found.texts, found.gaps], [['one', 'three'], [gap]]);
@@ -96,7 +96,7 @@ for (const [fault, jumpTo] of [
     const log = world.run('web');
     const start = world.clock.now();
     const lines = numbered(0, 5).map((text, i) => {
-      return { timestamp: stampAt(start + 100 * (i + 1)), stream: 'stdout', data: Buffer.from(text) } as const;
+      return { timestamp: toLogStamp(start + 100 * (i + 1)), stream: 'stdout', data: Buffer.from(text) } as const;
     });
     while (world.readings === 0) await world.search();
     // The third line arrives late.
@@ -129,7 +129,7 @@ test('kept logs: a flood loses its own oldest lines, and the folder stays near t
   assert.deepEqual([flood.texts.includes('first'), flood.texts.at(-1)], [false, 'last']);
   assert.ok(flood.texts.length > 600, `${flood.texts.length} lines`);
   assert.deepEqual(causes(flood), ['flood evicted']);
-  assert.ok((await sizeOf(world.dir)) < 2.5 * MIB);
+  assert.ok((await measureFolderSize(world.dir)) < 2.5 * MIB);
 });
 
 test('kept logs: lines leave the disk after 14 days', async (t) => {
@@ -144,7 +144,7 @@ test('kept logs: lines leave the disk after 14 days', async (t) => {
   world.clock.adjust(DAY);
   await world.clock.advance(HOUR);
   assert.deepEqual((await world.search()).texts, ['new']);
-  assert.ok((await sizeOf(world.dir)) < MIB / 10);
+  assert.ok((await measureFolderSize(world.dir)) < MIB / 10);
 });
 
 test('kept logs: a purge leaves nothing on the disk, and is never taken back', async (t) => {
@@ -154,13 +154,13 @@ test('kept logs: a purge leaves nothing on the disk, and is never taken back', a
     const files = await Promise.all((await readdir(world.dir)).map((name) => readFile(join(world.dir, name))));
     return files.some((bytes) => bytes.includes(secret.subarray(1000, 1016)));
   };
-  world.run('web', { lines: [{ timestamp: stampAt(world.clock.now()), stream: 'stdout', data: secret }] });
+  world.run('web', { lines: [{ timestamp: toLogStamp(world.clock.now()), stream: 'stdout', data: secret }] });
   world.print('web', ['before']);
   world.print('db', ['other']);
   await world.untilFound('before');
   await world.written();
   assert.ok(await isOnDisk());
-  const purges = [{ service_name: 'web', until: stampAt(world.clock.now()) }];
+  const purges = [{ service_name: 'web', until: toLogStamp(world.clock.now()) }];
   world.print('web', ['after']);
   await world.untilFound('after');
   await world.written();
@@ -179,7 +179,7 @@ test('kept logs: a service that is turned off leaves the disk, and is searched i
   world.print('web', ['two']);
   assert.deepEqual((await world.search({ pattern: '^(one|two)$' })).texts, ['one', 'two']);
   await world.written();
-  assert.ok((await sizeOf(world.dir)) < MIB / 10);
+  assert.ok((await measureFolderSize(world.dir)) < MIB / 10);
   world.obey({});
   await world.untilFound('two');
   await world.remove('web');
@@ -222,7 +222,7 @@ test('kept logs: a damaged store begins again, says so, and leaves no copy that 
 
 test('kept logs: requests are kept apart from the lines of tasks', async (t) => {
   const world = await LogWorld.create(t);
-  const request = { timestamp: stampAt(world.clock.now()), data: Buffer.from('GET / 200') };
+  const request = { timestamp: toLogStamp(world.clock.now()), data: Buffer.from('GET / 200') };
   world.kept.addRequests({ service_id: 'web', service_name: 'web', stack: '' }, [request]);
   world.print('web', ['one']);
   await world.remove('web');
@@ -237,7 +237,7 @@ test('kept logs: rotated files that are cleared before they were read leave a ga
   const log = world.run('web');
   const printedBefore = (seconds: number, text: string) =>
     log.lines.push({
-      timestamp: stampAt(world.clock.now() - seconds * 1000),
+      timestamp: toLogStamp(world.clock.now() - seconds * 1000),
       stream: 'stdout',
       data: Buffer.from(text),
     });

@@ -5,105 +5,106 @@
  * It never fails a task, and delays nothing but the removal of a container.
  */
 import type { Cancel, Clock } from '../../lib/clock.js';
-import type { OpenDb } from '../../lib/history/sealed-db.js';
-import { unlessUnavailable } from '../../lib/history/store.js';
+import type { OpenHistoryDb } from '../../lib/history/sealed-db.js';
+import { ignoreHistoryUnavailable } from '../../lib/history/store.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import { resolvesWithin } from '../../lib/within.js';
+import { resolvesWithin } from '../../lib/timeout.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { encodeAnswer } from '../../model/logs/calls.js';
-import { FIRST_STAMP, stampOf } from '../../lib/log-stamp.js';
+import { encodeSearchFrame } from '../../model/logs/calls.js';
+import { FIRST_STAMP, parseLogStamp } from '../../lib/log-stamp.js';
 import { isAtLeast, isTerminal } from '../../model/task/state.js';
 import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
 import type { Task } from '../../proto/types.js';
-import type { Container } from '../engine/engine.js';
-import type { CallHandlers } from '../server/calls.js';
-import { Archive } from './archive.js';
-import { spanOf, type Line, type Origin } from './block.js';
-import { gapOf } from './bounds.js';
-import { Tailer, stamped, type TailerDeps } from './tailer.js';
-import type { HostFiles } from './log-file.js';
-import { isKept } from './rules.js';
-import { Searches, type SearchesDeps, type Source } from './searches.js';
+import type { ContainerDetails } from '../engine/engine.js';
+import type { NodeCallHandlers } from '../server/calls.js';
+import { LogArchive } from './archive.js';
+import { computeStampRange, type KeptLine, type KeptLogOrigin } from './block.js';
+import { createGap } from './eviction.js';
+import { Tailer, normalizeTimestamps, type TailerDependencies } from './tailer.js';
+import type { LogFileProbe } from './log-file.js';
+import { shouldKeepLogs } from './rules.js';
+import { LogSearcher, type LogSearcherDependencies, type TaskLogSource } from './searcher.js';
 
 /** What the host provides: access to log files, the database, and the program of the search thread. */
-export interface LogHost extends HostFiles, Pick<SearchesDeps, 'patternProgram'> {
-  openDb: OpenDb;
+export interface LogHost extends LogFileProbe, Pick<LogSearcherDependencies, 'patternProgram'> {
+  openDb: OpenHistoryDb;
 }
 
-export interface KeptLogsOptions extends LogHost, Pick<TailerDeps, 'engine'>, Pick<SearchesDeps, 'hostname'> {
+export interface LogKeeperOptions
+  extends LogHost, Pick<TailerDependencies, 'engine'>, Pick<LogSearcherDependencies, 'hostname'> {
   nodeId: string;
   clock: Clock;
   log: Log;
 }
 
 /** The methods by which the agent's worker reports on its tasks. */
-export type TaskLogs = Pick<KeptLogs, 'note' | 'beforeRemoval' | 'forget'>;
+export type TaskLogs = Pick<LogKeeper, 'updateTask' | 'flushBeforeRemoval' | 'forgetTask'>;
 
 /** The proxy's request lines cannot be read a second time, so this many blocks of them may be buffered in memory. */
-const REQUEST_BLOCKS = 8;
+const REQUEST_BUFFER_BLOCKS = 8;
 
-export class KeptLogs {
-  readonly #options: KeptLogsOptions;
-  readonly #archive: Archive;
-  readonly #searches: Searches;
+export class LogKeeper {
+  readonly #options: LogKeeperOptions;
+  readonly #archive: LogArchive;
+  readonly #searcher: LogSearcher;
   /** By task id. */
-  readonly #sources = new Map<string, Source>();
+  readonly #sources = new Map<string, TaskLogSource>();
   #cancelCheck: Cancel | undefined;
   #isClosed = false;
 
-  constructor(options: KeptLogsOptions) {
+  constructor(options: LogKeeperOptions) {
     this.#options = options;
-    const origins = (): Origin[] => [...this.#sources.values()].map(({ origin }) => origin);
-    this.#archive = new Archive({ ...options, origins });
-    this.#searches = new Searches({ ...options, archive: this.#archive, sources: () => this.#sources.values() });
+    const origins = (): KeptLogOrigin[] => [...this.#sources.values()].map(({ origin }) => origin);
+    this.#archive = new LogArchive({ ...options, origins });
+    this.#searcher = new LogSearcher({ ...options, archive: this.#archive, sources: () => this.#sources.values() });
   }
 
-  readonly calls: CallHandlers<'logs-search' | 'logs-purge'> = {
+  readonly calls: NodeCallHandlers<'logs-search' | 'logs-purge'> = {
     'logs-search': async (request, { signal, download }) => {
-      for await (const response of this.#searches.run(request, signal)) await download(encodeAnswer(response));
+      for await (const response of this.#searcher.run(request, signal)) await download(encodeSearchFrame(response));
       return {};
     },
     'logs-purge': async ({ purges }) => {
-      await this.#archive.obey({ purges });
+      await this.#archive.applyRules({ purges });
       return {};
     },
   };
 
-  obey(rules: LogRules): void {
-    const before = this.#archive.rules;
-    void unlessUnavailable(this.#archive.obey(rules));
+  applyRules(rules: LogRules): void {
+    const previousRules = this.#archive.rules;
+    void ignoreHistoryUnavailable(this.#archive.applyRules(rules));
     for (const source of this.#sources.values()) {
-      if (isKept(before, source.origin) === isKept(rules, source.origin)) continue;
+      if (shouldKeepLogs(previousRules, source.origin) === shouldKeepLogs(rules, source.origin)) continue;
       source.tailer?.stop();
-      source.tailer = this.#follow(source);
+      source.tailer = this.#startTailer(source);
     }
   }
 
   /** Called with each change of a task or its status. `container`: as last seen, if that is known. */
-  note(task: Task, container?: Pick<Container, 'state' | 'logPath' | 'tty'>): void {
+  updateTask(task: Task, container?: Pick<ContainerDetails, 'state' | 'logPath' | 'tty'>): void {
     const { container_id: containerId = '', pid = 0 } = task.status.container_status ?? {};
     if (containerId === '' || (pid === 0 && !isAtLeast(task.status.state, 'running'))) return;
     const hasEnded = isTerminal(task.status.state);
     let source = this.#sources.get(task.id);
     if (!source) {
-      const createdAt = stampOf(task.created_at) ?? FIRST_STAMP;
+      const createdAt = parseLogStamp(task.created_at) ?? FIRST_STAMP;
       // A container has its log file only once it runs.
       const inspected = container?.state === 'running' ? container : undefined;
-      source = { origin: originOf(task), containerId, createdAt, inspected, hasEnded, tailer: undefined };
+      source = { origin: toLogOrigin(task), containerId, createdAt, inspected, hasEnded, tailer: undefined };
       this.#sources.set(task.id, source);
-      source.tailer = this.#follow(source);
+      source.tailer = this.#startTailer(source);
     }
     source.hasEnded = hasEnded;
-    if (hasEnded) source.tailer?.end();
+    if (hasEnded) source.tailer?.handleContainerExit();
   }
 
-  engineUp(): void {
+  handleEngineUp(): void {
     for (const { tailer } of this.#sources.values()) tailer?.wake();
   }
 
   /** Resolves when the container's last lines are on disk, or after a timeout. */
-  async beforeRemoval(containerId: string): Promise<void> {
+  async flushBeforeRemoval(containerId: string): Promise<void> {
     const tailer = [...this.#sources.values()].find((source) => source.containerId === containerId)?.tailer;
     if (!tailer) return;
     await tailer.finish();
@@ -111,7 +112,7 @@ export class KeptLogs {
   }
 
   /** Call it when the task's container is gone. Its lines stay in the archive. */
-  forget(taskId: string): void {
+  forgetTask(taskId: string): void {
     const source = this.#sources.get(taskId);
     if (!source) return;
     source.tailer?.stop();
@@ -124,19 +125,19 @@ export class KeptLogs {
    * recorded as a gap.
    */
   addRequests(
-    { service_id, service_name, stack }: Pick<Origin, 'service_id' | 'service_name' | 'stack'>,
-    requests: readonly Pick<Line, 'timestamp' | 'data'>[],
+    { service_id, service_name, stack }: Pick<KeptLogOrigin, 'service_id' | 'service_name' | 'stack'>,
+    requests: readonly Pick<KeptLine, 'timestamp' | 'data'>[],
   ): void {
     if (requests.length === 0 || this.#isClosed) return;
     const { nodeId, clock } = this.#options;
     const task_id = `requests/${service_name}/${nodeId}`;
     const origin = { task_id, service_id, service_name, stack, slot: 0, requests: true };
-    const lines = stamped(
+    const lines = normalizeTimestamps(
       requests.map((line) => ({ ...line, stream: 'stdout' })),
       clock,
     );
-    if (!this.#archive.isFull(task_id, REQUEST_BLOCKS)) this.#archive.add(origin, lines);
-    else this.#archive.addGap(gapOf(origin, spanOf(lines), 'disk_full'));
+    if (!this.#archive.isFull(task_id, REQUEST_BUFFER_BLOCKS)) this.#archive.add(origin, lines);
+    else this.#archive.addGap(createGap(origin, computeStampRange(lines), 'disk_full'));
   }
 
   async close(): Promise<void> {
@@ -147,29 +148,29 @@ export class KeptLogs {
     await this.#archive.close();
   }
 
-  #follow(source: Source): Tailer | undefined {
+  #startTailer(source: TaskLogSource): Tailer | undefined {
     const { origin, hasEnded } = source;
-    if (this.#isClosed || !isKept(this.#archive.rules, origin)) return undefined;
+    if (this.#isClosed || !shouldKeepLogs(this.#archive.rules, origin)) return undefined;
     const tailer = new Tailer({ ...this.#options, archive: this.#archive }, source);
     tailer.done.catch((error: unknown) => {
       this.#options.log.error({ err: error, task: origin.task_id }, 'cannot keep the lines of a task');
     });
-    if (hasEnded) tailer.end();
-    this.#checkSoon();
+    if (hasEnded) tailer.handleContainerExit();
+    this.#scheduleCheck();
     return tailer;
   }
 
-  #checkSoon(): void {
+  #scheduleCheck(): void {
     this.#cancelCheck ??= this.#options.clock.after(limits.log_check_ms, () => {
       this.#cancelCheck = undefined;
       const tailers = [...this.#sources.values()].flatMap(({ tailer }) => tailer ?? []);
       for (const tailer of tailers) tailer.check();
-      if (tailers.length > 0) this.#checkSoon();
+      if (tailers.length > 0) this.#scheduleCheck();
     });
   }
 }
 
-const originOf = ({ id, service_id, service_name, service_labels, slot }: Task): Origin => ({
+const toLogOrigin = ({ id, service_id, service_name, service_labels, slot }: Task): KeptLogOrigin => ({
   ...{ task_id: id, service_id, service_name, slot },
   stack: service_labels[STACK_LABEL] ?? '',
   requests: false,

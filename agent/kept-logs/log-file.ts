@@ -3,67 +3,71 @@
  */
 
 /** Both functions return undefined for a file that cannot be read. */
-export interface HostFiles {
-  sizeOf: (path: string) => number | undefined;
+export interface LogFileProbe {
+  getSize: (path: string) => number | undefined;
   /**
    * Returns the file's inode number, a space, and its first bytes. That distinguishes the file from those that replace
    * it.
    */
-  startOf: (path: string) => string | undefined;
+  readFingerprint: (path: string) => string | undefined;
 }
 
 /** How many rotated files are looked for. The logs of our containers have four. */
-const PARTS_MAX = 20;
+const ROTATED_FILES_MAX = 20;
 
-export class LogFile {
-  readonly #host: HostFiles;
+export class LogFileWatcher {
+  readonly #probe: LogFileProbe;
   readonly #path: string;
   #size: number | undefined;
   /** The file's fingerprint when the stream was opened. */
-  #start: string | undefined;
+  #fingerprint: string | undefined;
   /** The oldest rotated file when the stream was opened. */
-  #oldest: string | undefined;
+  #oldestRotatedFile: string | undefined;
   #changed = { now: false, before: false };
 
-  constructor(host: HostFiles, path: string) {
-    this.#host = host;
+  constructor(probe: LogFileProbe, path: string) {
+    this.#probe = probe;
     this.#path = path;
-    this.#size = host.sizeOf(path);
+    this.#size = probe.getSize(path);
   }
 
   get isReadable(): boolean {
     return this.#size !== undefined;
   }
-  noteNewStream(): void {
-    this.#start = this.#host.startOf(this.#path);
-    this.#oldest = undefined;
-    for (let number = 1; number <= PARTS_MAX; number++) {
-      const part = [`${this.#path}.${number}`, `${this.#path}.${number}.gz`].find((path) => this.#host.sizeOf(path));
-      if (part === undefined) break;
-      this.#oldest = part;
+  handleStreamOpened(): void {
+    this.#fingerprint = this.#probe.readFingerprint(this.#path);
+    this.#oldestRotatedFile = undefined;
+    for (let number = 1; number <= ROTATED_FILES_MAX; number++) {
+      const rotatedFile = [`${this.#path}.${number}`, `${this.#path}.${number}.gz`].find((path) =>
+        this.#probe.getSize(path),
+      );
+      if (rotatedFile === undefined) break;
+      this.#oldestRotatedFile = rotatedFile;
     }
   }
   /**
    * Whether somebody has emptied the rotated files since the stream was opened. The stream then skips them silently.
    */
-  hasLostParts(): boolean {
-    return this.#oldest !== undefined && !this.#host.sizeOf(this.#oldest);
+  hasLostRotatedFiles(): boolean {
+    return this.#oldestRotatedFile !== undefined && !this.#probe.getSize(this.#oldestRotatedFile);
   }
   /** Whether the file was certainly neither rotated nor truncated since the stream was opened. */
-  isSame(): boolean {
-    return this.#start !== undefined && this.#host.startOf(this.#path)?.startsWith(this.#start) === true;
+  isSameFile(): boolean {
+    return (
+      this.#fingerprint !== undefined && this.#probe.readFingerprint(this.#path)?.startsWith(this.#fingerprint) === true
+    );
   }
   /**
    * Whether the file begins with zeros. After a truncation, the engine may continue to write at its old offset, and
    * cannot read the zeros before it.
    */
   hasHole(): boolean {
-    const start = this.#host.startOf(this.#path) ?? '';
-    return start[start.indexOf(' ') + 1] === '\0';
+    const fingerprint = this.#probe.readFingerprint(this.#path) ?? '';
+    return fingerprint[fingerprint.indexOf(' ') + 1] === '\0';
   }
   /** Whether the file's size has changed since the last call. */
   hasChanged(): boolean {
-    const size = this.#host.sizeOf(this.#path);
+    const size = this.#probe.getSize(this.#path);
     this.#changed = { now: size !== this.#size, before: this.#changed.now };
     this.#size = size;
     return this.#changed.now;
@@ -73,7 +77,7 @@ export class LogFile {
    * last two calls of `hasChanged`. The file may also have been truncated just before: after the last line arrived, and
    * before the first of these calls.
    */
-  isAhead(): boolean {
-    return this.#changed.now || (this.#changed.before && !this.isSame());
+  mayHaveUnreadLines(): boolean {
+    return this.#changed.now || (this.#changed.before && !this.isSameFile());
   }
 }

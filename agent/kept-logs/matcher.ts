@@ -8,16 +8,16 @@ import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { Mutex } from '../../lib/mutex.js';
-import { inTime } from '../../lib/within.js';
-import { literalOf } from '../../lib/literal-pattern.js';
-import { compilePattern, type PatternText } from '../../model/logs/pattern.js';
-import { Block } from './block.js';
-import { visibleText, type VisibleText } from './visible-text.js';
-import { wordsOf } from './words.js';
+import { runWithTimeout } from '../../lib/timeout.js';
+import { parseLiteralPattern } from '../../lib/literal-pattern.js';
+import { compilePattern, type LogPatternSource } from '../../model/logs/pattern.js';
+import { LogBlock } from './block.js';
+import { toVisibleText, type VisibleText } from './visible-text.js';
+import { findRequiredWords } from './required-words.js';
 
-export interface Matcher {
+export interface BlockMatcher {
   /** Returns the indexes of the matching lines, in ascending order. Throws LOG_PATTERN_SLOW. */
-  match(block: Block): Promise<number[]>;
+  match(block: LogBlock): Promise<number[]>;
   close(): void;
 }
 
@@ -25,40 +25,40 @@ export interface Matcher {
 const WORD_LENGTH_MAX = 64;
 
 /** Returns undefined for a pattern that needs a thread. */
-export function wordMatcher({ pattern, ignore_case }: PatternText): Matcher | undefined {
-  const word = literalOf(pattern);
+export function createWordMatcher({ pattern, ignore_case }: LogPatternSource): BlockMatcher | undefined {
+  const word = parseLiteralPattern(pattern);
   if (word === undefined || word.length > WORD_LENGTH_MAX) return undefined;
   if (ignore_case && !/^[ -~]*$/.test(word)) return undefined;
-  const find = ignore_case || word === '' ? anyCaseFinder([word]) : exactFinder(Buffer.from(word));
+  const find = ignore_case || word === '' ? createCaseInsensitiveFinder([word]) : createExactFinder(Buffer.from(word));
   return { match: (block) => Promise.resolve(find(block)), close: () => undefined };
 }
 
-function exactFinder(word: Buffer): (block: Block) => number[] {
+function createExactFinder(word: Buffer): (block: LogBlock) => number[] {
   return (block) => {
-    const visible = visibleText(block);
-    return linesWith(visible, (from) => visible.text.indexOf(word, from));
+    const visible = toVisibleText(block);
+    return listLinesWithMatch(visible, (from) => visible.text.indexOf(word, from));
   };
 }
 
 /** Returns a function that finds the lines with any of these ASCII words, ignoring case. */
-function anyCaseFinder(words: readonly string[]): (block: Block) => number[] {
+function createCaseInsensitiveFinder(words: readonly string[]): (block: LogBlock) => number[] {
   if (words.includes('')) return (block) => Array.from({ length: block.count }, (_, i) => i);
-  const any = new RegExp(words.map((word) => word.replace(/\W/g, '\\$&')).join('|'), 'gi');
+  const anyWord = new RegExp(words.map((word) => word.replace(/\W/g, '\\$&')).join('|'), 'gi');
   return (block) => {
-    const visible = visibleText(block);
+    const visible = toVisibleText(block);
     const text = visible.text.toString('latin1');
-    return linesWith(visible, (from) => {
-      any.lastIndex = from;
-      return any.exec(text)?.index ?? -1;
+    return listLinesWithMatch(visible, (from) => {
+      anyWord.lastIndex = from;
+      return anyWord.exec(text)?.index ?? -1;
     });
   };
 }
 
 /** `find` returns the offset of the next match in the text, or -1. */
-function linesWith(visible: VisibleText, find: (from: number) => number): number[] {
+function listLinesWithMatch(visible: VisibleText, find: (from: number) => number): number[] {
   const lines: number[] = [];
-  for (let line = 0, at = find(0); at >= 0; at = find(visible.start(++line))) {
-    while (visible.start(line + 1) <= at) line++;
+  for (let line = 0, offset = find(0); offset >= 0; offset = find(visible.getOffset(++line))) {
+    while (visible.getOffset(line + 1) <= offset) line++;
     lines.push(line);
   }
   return lines;
@@ -68,29 +68,40 @@ function linesWith(visible: VisibleText, find: (from: number) => number): number
  * Even a linear-time match can take long, and only a thread can be stopped in the middle of a line. `program` must call
  * `serveMatchRequests`.
  */
-export function threadMatcher(program: URL, text: PatternText, clock: Clock, signal: AbortSignal): Matcher {
+export function createThreadMatcher(
+  program: URL,
+  text: LogPatternSource,
+  clock: Clock,
+  signal: AbortSignal,
+): BlockMatcher {
   const thread = new Worker(program, { workerData: { pattern: text.pattern, ignore_case: text.ignore_case } });
   const failed = new AbortController();
   thread.on('error', (error) => failed.abort(error));
   const mutex = new Mutex();
-  const late = (): Error => swarmError('LOG_PATTERN_SLOW', { seconds: limits.log_pattern_ms / 1000 });
-  const limit = { ms: limits.log_pattern_ms, late, signal: AbortSignal.any([signal, failed.signal]) };
-  const ask = async (block: Block, over: AbortSignal): Promise<number[]> => {
+  const createTimeoutError = (): Error => swarmError('LOG_PATTERN_SLOW', { seconds: limits.log_pattern_ms / 1000 });
+  const limit = {
+    ms: limits.log_pattern_ms,
+    createTimeoutError,
+    signal: AbortSignal.any([signal, failed.signal]),
+  };
+  const matchInThread = async (block: LogBlock, attemptSignal: AbortSignal): Promise<number[]> => {
     try {
       thread.postMessage(block.bytes);
-      const [lines] = (await once(thread, 'message', { signal: over })) as [number[]];
+      const [lines] = (await once(thread, 'message', { signal: attemptSignal })) as [number[]];
       return lines;
     } catch (error) {
-      failed.abort(over.reason ?? error); // else a late reply would count for the next block
+      failed.abort(attemptSignal.reason ?? error); // else a late reply would count for the next block
       throw failed.signal.reason;
     }
   };
   // Copying a block to the thread costs more than checking here that it lacks all the words that the pattern requires.
-  const words = wordsOf(text.pattern);
-  const candidates = anyCaseFinder(words.join('').length <= WORD_LENGTH_MAX ? words : ['']);
+  const words = findRequiredWords(text.pattern);
+  const findCandidates = createCaseInsensitiveFinder(words.join('').length <= WORD_LENGTH_MAX ? words : ['']);
   return {
     match: async (block) =>
-      candidates(block).length === 0 ? [] : mutex.run(() => inTime(clock, limit, (over) => ask(block, over))),
+      findCandidates(block).length === 0
+        ? []
+        : mutex.run(() => runWithTimeout(clock, limit, (attemptSignal) => matchInThread(block, attemptSignal))),
     close: () => {
       failed.abort(swarmError('CANCELLED', { why: 'the search has ended' }));
       void thread.terminate();
@@ -99,11 +110,11 @@ export function threadMatcher(program: URL, text: PatternText, clock: Clock, sig
 }
 
 /** Runs in the worker thread. Replies to each block with the indexes of its matching lines. */
-export async function serve(port: MessagePort, text: PatternText): Promise<void> {
+export async function serveMatchRequests(port: MessagePort, text: LogPatternSource): Promise<void> {
   const matches = await compilePattern(text);
-  const candidates = anyCaseFinder(wordsOf(text.pattern));
+  const findCandidates = createCaseInsensitiveFinder(findRequiredWords(text.pattern));
   port.on('message', (bytes: Uint8Array) => {
-    const block = new Block(bytes);
-    port.postMessage(candidates(block).filter((line) => matches(block.data(line))));
+    const block = new LogBlock(bytes);
+    port.postMessage(findCandidates(block).filter((line) => matches(block.getData(line))));
   });
 }

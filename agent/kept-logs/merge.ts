@@ -2,20 +2,20 @@
  * Merges the log lines of several pieces (blocks whose time ranges may overlap) by timestamp. Each piece is loaded only
  * shortly before its lines are needed.
  */
-import type { Stamp } from '../../lib/log-stamp.js';
-import type { Span } from './block.js';
+import type { LogStamp } from '../../lib/log-stamp.js';
+import type { StampRange } from './block.js';
 
 /** The number of pieces that are loaded concurrently. Their decompression runs in other threads. */
-const AHEAD = 3;
+const PREFETCH_COUNT = 3;
 
 /** Yields the results of `load` in the order of `items`, while the next few items are being loaded. */
-export async function* loaded<Item, Result>(
+export async function* loadWithPrefetch<Item, Result>(
   items: readonly Item[],
   load: (item: Item) => Promise<Result>,
 ): AsyncGenerator<Result, undefined> {
   const loading: Promise<Result>[] = [];
   for (let next = 0; ;) {
-    for (const item of items.slice(next, next + AHEAD - loading.length)) {
+    for (const item of items.slice(next, next + PREFETCH_COUNT - loading.length)) {
       const result = load(item);
       void Promise.allSettled([result]); // a failure is thrown later, when this item is awaited
       loading.push(result);
@@ -31,16 +31,16 @@ export async function* loaded<Item, Result>(
  * Yields the lines of all pieces in order of time, in batches of at most `most`. Lines with equal timestamps keep the
  * order of `pieces` and of `load`, or the reverse of both with `newestFirst`.
  */
-export async function* merged<Piece extends Span, Line extends { timestamp: Stamp }>(
+export async function* mergeByTime<Piece extends StampRange, Line extends { timestamp: LogStamp }>(
   pieces: readonly Piece[],
   load: (piece: Piece) => Promise<Line[]>,
   { newestFirst, most }: { newestFirst: boolean; most: number },
 ): AsyncGenerator<Line[]> {
   const sign = newestFirst ? -1 : 1;
-  const compare = (a: Stamp, b: Stamp): number => (a < b ? -sign : a > b ? sign : 0);
-  const startOf = (piece: Piece): Stamp => (newestFirst ? piece.last : piece.first);
+  const compare = (a: LogStamp, b: LogStamp): number => (a < b ? -sign : a > b ? sign : 0);
+  const getStartStamp = (piece: Piece): LogStamp => (newestFirst ? piece.last : piece.first);
   const queue = pieces.map((piece, i) => ({ piece, rank: sign * i }));
-  queue.sort((a, b) => compare(startOf(a.piece), startOf(b.piece)));
+  queue.sort((a, b) => compare(getStartStamp(a.piece), getStartStamp(b.piece)));
   /**
    * A run is the remaining lines of one piece. Both the runs and their lines are in reverse order, so that the next one
    * can be popped.
@@ -54,7 +54,7 @@ export async function* merged<Piece extends Span, Line extends { timestamp: Stam
     runs.splice(runs.findLastIndex(isAfter) + 1, 0, run);
   };
   /** Takes the lines that come before `bound`. */
-  const take = (bound: Stamp | undefined): Line[] => {
+  const takeBatch = (bound: LogStamp | undefined): Line[] => {
     const batch: Line[] = [];
     for (let run = runs.at(-1); run && batch.length < most; run = runs.at(-1)) {
       const line = run.lines.at(-1);
@@ -66,13 +66,13 @@ export async function* merged<Piece extends Span, Line extends { timestamp: Stam
     }
     return batch;
   };
-  let count = 0;
-  for await (const run of loaded(queue, async ({ piece, rank }) => ({ lines: await load(piece), rank }))) {
+  let loadedCount = 0;
+  for await (const run of loadWithPrefetch(queue, async ({ piece, rank }) => ({ lines: await load(piece), rank }))) {
     if (!newestFirst) run.lines.reverse();
     run.lines.sort((a, b) => compare(b.timestamp, a.timestamp));
     insert(run);
-    const next = queue[++count];
-    const bound = next && startOf(next.piece);
-    for (let batch = take(bound); batch.length > 0; batch = take(bound)) yield batch;
+    const next = queue[++loadedCount];
+    const bound = next && getStartStamp(next.piece);
+    for (let batch = takeBatch(bound); batch.length > 0; batch = takeBatch(bound)) yield batch;
   }
 }

@@ -2,52 +2,52 @@
  * A position says how far a container's log has been read. The engine provides no offsets, so a position consists of
  * timestamps. Pure.
  */
-import type { Stamp } from '../../lib/log-stamp.js';
-import type { Line } from './block.js';
+import type { LogStamp } from '../../lib/log-stamp.js';
+import type { KeptLine } from './block.js';
 
 /** The timestamp of a stream's last line, and how many consecutive lines had that timestamp. */
-interface Mark {
-  stamp: Stamp;
+interface StreamPosition {
+  stamp: LogStamp;
   count: number;
 }
 
 /** Each stream has its own position, since the engine does not write the two in exact order. */
-export interface Position {
-  readonly stdout?: Mark;
-  readonly stderr?: Mark;
+export interface LogReadPosition {
+  readonly stdout?: StreamPosition;
+  readonly stderr?: StreamPosition;
   /** Whether the container has exited, and all its lines have been read. */
   readonly isFinal?: boolean;
 }
 
 /** Returns undefined if no line was read. */
-export function latestOf({ stdout, stderr }: Position): Stamp | undefined {
+export function getLatestStamp({ stdout, stderr }: LogReadPosition): LogStamp | undefined {
   return stdout && (!stderr || stdout.stamp > stderr.stamp) ? stdout.stamp : stderr?.stamp;
 }
 
-export function after(position: Position, lines: readonly Line[]): Position {
-  const marks = { ...position };
+export function advancePosition(position: LogReadPosition, lines: readonly KeptLine[]): LogReadPosition {
+  const next = { ...position };
   for (const { stream, timestamp: stamp } of lines) {
-    const mark = marks[stream];
-    marks[stream] = { stamp, count: mark?.stamp === stamp ? mark.count + 1 : 1 };
+    const streamPosition = next[stream];
+    next[stream] = { stamp, count: streamPosition?.stamp === stamp ? streamPosition.count + 1 : 1 };
   }
-  return marks;
+  return next;
 }
 
 /**
  * For a read that begins before `position`. Returns a stateful filter that must see the lines in order, and accepts
  * those after the position.
  */
-export function newSince(position: Position): (line: Line) => boolean {
-  const ahead = {
+export function createNewLineFilter(position: LogReadPosition): (line: KeptLine) => boolean {
+  const unreached = {
     stdout: position.stdout && { ...position.stdout },
     stderr: position.stderr && { ...position.stderr },
   };
   return ({ stream, timestamp }) => {
-    const mark = ahead[stream];
-    if (!mark) return true;
-    const isNew = timestamp > mark.stamp;
+    const streamPosition = unreached[stream];
+    if (!streamPosition) return true;
+    const isNew = timestamp > streamPosition.stamp;
     // All lines after the position are new, even if the clock is set back.
-    if (isNew || (timestamp === mark.stamp && --mark.count === 0)) ahead[stream] = undefined;
+    if (isNew || (timestamp === streamPosition.stamp && --streamPosition.count === 0)) unreached[stream] = undefined;
     return isNew;
   };
 }

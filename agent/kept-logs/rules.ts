@@ -3,27 +3,27 @@
  * kept, and purges. A purge deletes a service's lines up to a given time. Pure.
  */
 import type { Millis } from '../../lib/clock.js';
-import { purgedUntil } from '../../model/logs/filter.js';
-import { retentionOf } from '../../model/logs/retention.js';
-import { stampAt, type Stamp } from '../../lib/log-stamp.js';
+import { findPurgeCutoff } from '../../model/logs/filter.js';
+import { resolveLogRetention } from '../../model/logs/retention.js';
+import { toLogStamp, type LogStamp } from '../../lib/log-stamp.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
 import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
-import type { Origin } from './block.js';
+import type { KeptLogOrigin } from './block.js';
 
 export const DEFAULT_RULES: LogRules = { retention: null, unkept_service_ids: [], purges: [] };
 
-export const isKept = (rules: LogRules, { service_id }: Pick<Origin, 'service_id'>): boolean =>
+export const shouldKeepLogs = (rules: LogRules, { service_id }: Pick<KeptLogOrigin, 'service_id'>): boolean =>
   rules.retention?.off !== true && !rules.unkept_service_ids.includes(service_id);
 
 /** Returns the time before which lines are too old to keep. */
-export const horizonOf = (rules: LogRules, now: Millis): Stamp =>
-  stampAt(Math.max(0, now - retentionOf(rules.retention).age));
+export const computeRetentionCutoff = (rules: LogRules, now: Millis): LogStamp =>
+  toLogStamp(Math.max(0, now - resolveLogRetention(rules.retention).age));
 
-export const later = (one: Stamp, other: Stamp): Stamp => (one > other ? one : other);
+export const maxStamp = (a: LogStamp, b: LogStamp): LogStamp => (a > b ? a : b);
 
 /** Returns the time from which a service's lines are kept, considering both the retention and purges. */
-export const keptFrom = (rules: LogRules, serviceName: string, now: Millis): Stamp =>
-  later(horizonOf(rules, now), purgedUntil(rules.purges, serviceName));
+export const computeServiceCutoff = (rules: LogRules, serviceName: string, now: Millis): LogStamp =>
+  maxStamp(computeRetentionCutoff(rules, now), findPurgeCutoff(rules.purges, serviceName));
 
 /** Twice the number of purges that the cluster's state holds. */
 const PURGES_MAX = 2000;
@@ -32,8 +32,8 @@ const PURGES_MAX = 2000;
  * Keeps the latest purge of each service. So a purge is never undone, not even by a manager that lags behind or was
  * restored from a backup.
  */
-export function withPurges(known: readonly LogPurge[], more: readonly LogPurge[]): LogPurge[] {
-  const all = [...known, ...more].sort((a, b) => (a.until < b.until ? -1 : a.until > b.until ? 1 : 0));
+export function mergePurges(known: readonly LogPurge[], added: readonly LogPurge[]): LogPurge[] {
+  const all = [...known, ...added].sort((a, b) => (a.until < b.until ? -1 : a.until > b.until ? 1 : 0));
   const latest = new Map(all.map((purge) => [purge.service_name, purge]));
   return all.filter((purge) => latest.get(purge.service_name) === purge).slice(-PURGES_MAX);
 }

@@ -5,33 +5,33 @@
  * file was truncated. So in any doubt the tailer opens another stream, which must overlap the lines that were already
  * read. Without an overlap, the engine has dropped lines, and the tailer records a gap.
  */
-import type { LogQuery } from '../../engine/streams/logs.js';
+import type { EngineLogQuery } from '../../engine/streams/logs.js';
 import { parseTime, SECOND, sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { resolvesWithin } from '../../lib/within.js';
-import { stampAt, stampOf, type Stamp } from '../../lib/log-stamp.js';
-import type { Container, Engine } from '../engine/engine.js';
-import type { Archive } from './archive.js';
-import { weightOf, type Line, type Origin } from './block.js';
-import { gapOf, type Gap } from './bounds.js';
-import { LogFile, type HostFiles } from './log-file.js';
-import { latestOf, newSince, type Position } from './position.js';
-import { isKept, keptFrom } from './rules.js';
-import { suspectFinder } from './suspects.js';
+import { resolvesWithin } from '../../lib/timeout.js';
+import { toLogStamp, parseLogStamp, type LogStamp } from '../../lib/log-stamp.js';
+import type { ContainerDetails, Engine } from '../engine/engine.js';
+import type { LogArchive } from './archive.js';
+import { estimateLineBytes, type KeptLine, type KeptLogOrigin } from './block.js';
+import { createGap, type KeptLogGap } from './eviction.js';
+import { LogFileWatcher, type LogFileProbe } from './log-file.js';
+import { getLatestStamp, createNewLineFilter, type LogReadPosition } from './position.js';
+import { shouldKeepLogs, computeServiceCutoff } from './rules.js';
+import { createAnomalyFinder } from './stream-anomalies.js';
 
 /** A task's container. */
-export interface Followed {
-  origin: Origin;
+export interface TailedContainer {
+  origin: KeptLogOrigin;
   containerId: string;
-  createdAt: Stamp;
+  createdAt: LogStamp;
   /** From an earlier inspection, which saves further ones. */
-  inspected?: Pick<Container, 'logPath' | 'tty'> | undefined;
+  inspected?: Pick<ContainerDetails, 'logPath' | 'tty'> | undefined;
 }
 
-export interface TailerDeps extends HostFiles {
-  engine: Pick<Engine, 'logs'> & { inspectContainer(id: string): Promise<Pick<Container, 'logPath'>> };
-  archive: Archive;
+export interface TailerDependencies extends LogFileProbe {
+  engine: Pick<Engine, 'logs'> & { inspectContainer(id: string): Promise<Pick<ContainerDetails, 'logPath'>> };
+  archive: LogArchive;
   clock: Clock;
 }
 
@@ -39,73 +39,73 @@ export interface TailerDeps extends HostFiles {
  * How a stream ended. `short`: it began after the read position. `doubt`: it may have skipped or repeated lines.
  * `blocked`: the archive accepts no more lines.
  */
-type Outcome = 'ended' | 'short' | 'doubt' | 'blocked';
+type StreamResult = 'ended' | 'short' | 'doubt' | 'blocked';
 
 /**
  * The read position is first sought among this many last lines, since the engine reads all its files to find a
  * timestamp.
  */
-const TAILS = [500, 10_000];
-const ALL = -1;
+const TAIL_SIZES = [500, 10_000];
+const TAIL_ALL = -1;
 /** The only query that works on a file that begins with a hole (zeros left by a truncation). */
-const LAST = 1;
+const TAIL_LAST_LINE = 1;
 /** Lines of stdout and stderr are out of order by less than this. */
-const DISORDER: Millis = SECOND;
+const STREAM_SKEW_MAX: Millis = SECOND;
 /** The rate of reading is limited in windows of this length. */
-const PACE: Millis = 100;
+const THROTTLE_WINDOW: Millis = 100;
 /** A tailer whose last line is younger than this has caught up. */
-const FRESH: Millis = 50;
+const CAUGHT_UP_LAG: Millis = 50;
 /** How many periodic checks pass between two attempts to read a log that the engine refuses to read. */
-const REFUSED_CHECKS = 30;
+const CHECKS_PER_RETRY = 30;
 
 export class Tailer {
-  readonly #deps: TailerDeps;
-  readonly #origin: Origin;
-  readonly #id: string;
-  readonly #createdAt: Stamp;
-  readonly #inspected: Followed['inspected'];
+  readonly #deps: TailerDependencies;
+  readonly #origin: KeptLogOrigin;
+  readonly #containerId: string;
+  readonly #createdAt: LogStamp;
+  readonly #inspected: TailedContainer['inspected'];
   readonly #stop = new AbortController();
   #stream = new AbortController();
   #wake: () => void = () => undefined;
   /** Ends the wait for more lines to accumulate. */
-  #hurry: () => void = () => undefined;
-  #position: Position = {};
+  #endBatchWait: () => void = () => undefined;
+  #position: LogReadPosition = {};
   #hasEnded = false;
   /** Whether the removal of the container is waiting for this tailer. */
-  #isAwaited = false;
-  #refusal: { message: string; checks: number } | undefined;
-  #file: LogFile | undefined;
+  #isRemovalWaiting = false;
+  #engineError: { message: string; checks: number } | undefined;
+  #file: LogFileWatcher | undefined;
   #mayBeTruncated = false;
   /** Whether received lines were discarded, and no stream has overlapped the read position since. */
-  #lacksLines = false;
+  #hasDroppedLines = false;
   /** Whether lines have arrived since the last check. */
-  #hasHeard = false;
+  #hasReceivedLines = false;
   #lag: Millis = 0;
-  #pace = { since: -Infinity, weight: 0 };
+  #throttle = { since: -Infinity, weight: 0 };
   /** Resolves when all lines are read, or after `stop`. */
   readonly done: Promise<void>;
 
-  constructor(deps: TailerDeps, { origin, containerId, createdAt, inspected }: Followed) {
+  constructor(deps: TailerDependencies, { origin, containerId, createdAt, inspected }: TailedContainer) {
     this.#deps = deps;
     this.#origin = origin;
-    this.#id = containerId;
+    this.#containerId = containerId;
     this.#createdAt = createdAt;
     this.#inspected = inspected;
     this.done = this.#run();
   }
 
   /** Why the lines after `since` are not in the archive. Undefined if the tailer is at most briefly behind. */
-  get trouble(): { since: Stamp; why: string } | undefined {
-    const since = latestOf(this.#position) ?? '';
-    if (this.#refusal) return { since, why: this.#refusal.message };
+  get backlog(): { since: LogStamp; why: string } | undefined {
+    const since = getLatestStamp(this.#position) ?? '';
+    if (this.#engineError) return { since, why: this.#engineError.message };
     const isBehind = this.#lag > limits.log_behind_ms && !this.#deps.archive.isBlocked;
     return isBehind ? { since, why: `the node has read them only up to ${since}` } : undefined;
   }
 
-  end(): void {
+  handleContainerExit(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    this.#hurry();
+    this.#endBatchWait();
     this.#wake();
   }
   /** Retries at once. Call it when the engine is back, or the container runs. */
@@ -124,25 +124,25 @@ export class Tailer {
    */
   async finish(): Promise<void> {
     const { clock } = this.#deps;
-    this.#isAwaited = true;
-    this.end();
+    this.#isRemovalWaiting = true;
+    this.handleContainerExit();
     this.#wake();
     const isDone = await resolvesWithin(clock, limits.log_last_lines_ms, this.done);
     this.stop();
-    if (!isDone) this.#noteGap('rotated');
+    if (!isDone) this.#recordGap('rotated');
   }
 
   /** Called periodically. Retries after a failure, and notices a file that changes while its stream is silent. */
   check(): void {
-    const isSilent = !this.#hasHeard;
-    this.#hasHeard = false;
+    const isSilent = !this.#hasReceivedLines;
+    this.#hasReceivedLines = false;
     if (isSilent) this.#lag = 0;
     const hasChanged = this.#file?.hasChanged() ?? false;
-    if (isSilent && this.#file?.isAhead()) {
+    if (isSilent && this.#file?.mayHaveUnreadLines()) {
       this.#mayBeTruncated = true;
       this.#stream.abort();
     }
-    if (hasChanged || !this.#refusal || ++this.#refusal.checks % REFUSED_CHECKS === 0) this.#wake();
+    if (hasChanged || !this.#engineError || ++this.#engineError.checks % CHECKS_PER_RETRY === 0) this.#wake();
   }
 
   get #isStopped(): boolean {
@@ -155,87 +155,92 @@ export class Tailer {
     while (!this.#isStopped) {
       const woken = new Promise<void>((resolve) => (this.#wake = resolve));
       try {
-        this.#position = await archive.positionOf(this.#origin.task_id);
-        if (this.#position.isFinal || !isKept(archive.rules, this.#origin)) return;
-        const isLast = this.#hasEnded;
-        const outcome = (await archive.hasRoom(this.#origin.task_id)) ? await this.#read(!isLast) : 'blocked';
-        hasSeenEnd = outcome === 'ended';
-        if (hasSeenEnd && isLast) return this.#finalize();
-        if (outcome === 'blocked' && this.#isAwaited) return this.#noteGap('disk_full');
-        if (outcome === 'doubt') await resolvesWithin(clock, SECOND, woken);
+        this.#position = await archive.getPosition(this.#origin.task_id);
+        if (this.#position.isFinal || !shouldKeepLogs(archive.rules, this.#origin)) return;
+        const isFinalRead = this.#hasEnded;
+        const result = (await archive.waitForRoom(this.#origin.task_id)) ? await this.#read(!isFinalRead) : 'blocked';
+        hasSeenEnd = result === 'ended';
+        if (hasSeenEnd && isFinalRead) return this.#finalize();
+        if (result === 'blocked' && this.#isRemovalWaiting) return this.#recordGap('disk_full');
+        if (result === 'doubt') await resolvesWithin(clock, SECOND, woken);
         else await woken;
       } catch (error) {
         if (!(error instanceof SwarmError)) throw error;
         if (hasCode(error, 'CONTAINER_NOT_FOUND')) {
-          if (!hasSeenEnd && latestOf(this.#position)) this.#noteGap('rotated');
+          if (!hasSeenEnd && getLatestStamp(this.#position)) this.#recordGap('rotated');
           return this.#finalize();
         }
-        if (hasCode(error, 'HISTORY_UNAVAILABLE') && this.#isAwaited) return this.#noteGap('disk_full');
-        if (hasCode(error, 'ENGINE_REFUSED')) this.#refusal = { message: error.message, checks: 0 };
-        if (this.#refusal && this.#hasEnded) return;
+        if (hasCode(error, 'HISTORY_UNAVAILABLE') && this.#isRemovalWaiting) return this.#recordGap('disk_full');
+        if (hasCode(error, 'ENGINE_REFUSED')) this.#engineError = { message: error.message, checks: 0 };
+        if (this.#engineError && this.#hasEnded) return;
         await woken;
       }
     }
   }
 
-  async #read(follow: boolean): Promise<Outcome> {
+  async #read(follow: boolean): Promise<StreamResult> {
     const { engine, archive, clock } = this.#deps;
     if (follow && !this.#file) {
-      const { logPath: path } = this.#inspected ?? (await engine.inspectContainer(this.#id));
-      if (path) this.#file = new LogFile(this.#deps, path);
+      const { logPath: path } = this.#inspected ?? (await engine.inspectContainer(this.#containerId));
+      if (path) this.#file = new LogFileWatcher(this.#deps, path);
     }
-    if (this.#file?.hasHole()) return this.#take({ follow, tail: LAST, since: '' });
-    const latest = latestOf(this.#position);
+    if (this.#file?.hasHole()) return this.#readStream({ follow, tail: TAIL_LAST_LINE, since: '' });
+    const latest = getLatestStamp(this.#position);
     // The engine counts a tail from where it believes that the file ends, which is wrong after a truncation.
-    const tails = latest === undefined || this.#mayBeTruncated ? [] : TAILS;
+    const tails = latest === undefined || this.#mayBeTruncated ? [] : TAIL_SIZES;
     for (const tail of tails) {
-      const outcome = await this.#take({ follow, tail, since: '' }).catch((error: unknown) => {
+      const result = await this.#readStream({ follow, tail, since: '' }).catch((error: unknown) => {
         if (hasCode(error, 'ENGINE_REFUSED')) return 'short' as const;
         throw error;
       });
-      if (outcome !== 'short') return outcome;
+      if (result !== 'short') return result;
     }
     this.#mayBeTruncated = false;
-    const from = latest ?? keptFrom(archive.rules, this.#origin.service_name, clock.now());
-    return this.#take({ follow, tail: ALL, since: stampAt(Math.max(0, parseTime(from) - DISORDER)) });
+    const from = latest ?? computeServiceCutoff(archive.rules, this.#origin.service_name, clock.now());
+    return this.#readStream({
+      follow,
+      tail: TAIL_ALL,
+      since: toLogStamp(Math.max(0, parseTime(from) - STREAM_SKEW_MAX)),
+    });
   }
 
-  async #take(query: Pick<LogQuery, 'follow' | 'tail' | 'since'>): Promise<Outcome> {
+  async #readStream(query: Pick<EngineLogQuery, 'follow' | 'tail' | 'since'>): Promise<StreamResult> {
     const { engine, archive, clock } = this.#deps;
     if (this.#isStopped) return 'doubt';
     const { signal } = (this.#stream = new AbortController());
-    const latest = latestOf(this.#position);
-    const isNew = newSince(this.#position);
-    const findSuspect = suspectFinder(clock, this.#file?.isReadable ?? false);
-    this.#file?.noteNewStream();
-    const isLastTry = !TAILS.includes(query.tail);
-    let isJoined = latest === undefined;
+    const latest = getLatestStamp(this.#position);
+    const isNew = createNewLineFilter(this.#position);
+    const findAnomaly = createAnomalyFinder(clock, this.#file?.isReadable ?? false);
+    this.#file?.handleStreamOpened();
+    const isLastTry = !TAIL_SIZES.includes(query.tail);
+    let hasOverlap = latest === undefined;
     try {
       const bothStreams = { ...query, stdout: true, stderr: true };
-      for await (const batch of engine.logs(this.#id, bothStreams, signal, this.#inspected?.tty)) {
+      for await (const batch of engine.logs(this.#containerId, bothStreams, signal, this.#inspected?.tty)) {
         if (signal.aborted) break;
-        const lines = stamped(batch, clock);
+        const lines = normalizeTimestamps(batch, clock);
         const first = lines[0]?.timestamp;
         if (first === undefined) continue;
-        if (!isJoined && latest !== undefined) {
+        if (!hasOverlap && latest !== undefined) {
           if (!isLastTry && first >= latest) return 'short';
-          if (first > latest) this.#noteGap('rotated', first);
-          isJoined = true;
+          if (first > latest) this.#recordGap('rotated', first);
+          hasOverlap = true;
         }
-        this.#lacksLines = this.#file?.hasLostParts() ?? false;
-        if (this.#lacksLines) return 'doubt';
-        const suspect = query.follow ? findSuspect(lines) : -1;
-        const isSafe = suspect < 0 || this.#file?.isSame() === true;
-        await this.#add((isSafe ? lines : lines.slice(0, suspect)).filter(isNew));
+        this.#hasDroppedLines = this.#file?.hasLostRotatedFiles() ?? false;
+        if (this.#hasDroppedLines) return 'doubt';
+        const anomalyIndex = query.follow ? findAnomaly(lines) : -1;
+        const isSafe = anomalyIndex < 0 || this.#file?.isSameFile() === true;
+        await this.#addThrottled((isSafe ? lines : lines.slice(0, anomalyIndex)).filter(isNew));
         if (!isSafe) return 'doubt';
-        if (archive.isFull(this.#origin.task_id) && !(await archive.hasRoom(this.#origin.task_id))) return 'blocked';
+        if (archive.isFull(this.#origin.task_id) && !(await archive.waitForRoom(this.#origin.task_id)))
+          return 'blocked';
       }
       if (signal.aborted) return 'doubt';
-      this.#refusal = undefined;
+      this.#engineError = undefined;
       this.#lag = 0;
-      if (!isJoined && !isLastTry) return 'short';
-      if (this.#lacksLines) this.#noteGap('rotated');
-      this.#lacksLines = false;
+      if (!hasOverlap && !isLastTry) return 'short';
+      if (this.#hasDroppedLines) this.#recordGap('rotated');
+      this.#hasDroppedLines = false;
       return 'ended';
     } finally {
       this.#stream.abort(); // an open stream keeps the engine's rotated files on the disk
@@ -246,38 +251,39 @@ export class Tailer {
    * Adds lines to the archive, and may then sleep, for two reasons. A flood gets only a share of the CPU. And the
    * engine sends each fresh line separately, which costs several times as much as a line in a batch.
    */
-  async #add(lines: readonly Line[]): Promise<void> {
+  async #addThrottled(lines: readonly KeptLine[]): Promise<void> {
     const { archive, clock } = this.#deps;
-    this.#hasHeard = true;
+    this.#hasReceivedLines = true;
     const last = lines.at(-1);
     if (!last) return;
-    this.#refusal = undefined;
+    this.#engineError = undefined;
     this.#position = archive.add(this.#origin, lines, this.#position) ?? {};
-    for (const line of lines) this.#pace.weight += weightOf(line);
+    for (const line of lines) this.#throttle.weight += estimateLineBytes(line);
     const lag = clock.now() - parseTime(last.timestamp);
-    const isFlood = this.#pace.weight >= (limits.log_read_bytes_per_second * PACE) / SECOND;
-    if (!isFlood && (lag >= FRESH || this.#hasEnded)) return;
+    const isFlood = this.#throttle.weight >= (limits.log_read_bytes_per_second * THROTTLE_WINDOW) / SECOND;
+    if (!isFlood && (lag >= CAUGHT_UP_LAG || this.#hasEnded)) return;
     this.#lag = lag;
-    const early = this.#pace.since + PACE - clock.monotonic();
-    if (early > 0 && isFlood) await sleep(clock, early);
-    else if (early > 0) await resolvesWithin(clock, early, new Promise<void>((resolve) => (this.#hurry = resolve)));
-    this.#pace = { since: clock.monotonic(), weight: 0 };
+    const remaining = this.#throttle.since + THROTTLE_WINDOW - clock.monotonic();
+    if (remaining > 0 && isFlood) await sleep(clock, remaining);
+    else if (remaining > 0)
+      await resolvesWithin(clock, remaining, new Promise<void>((resolve) => (this.#endBatchWait = resolve)));
+    this.#throttle = { since: clock.monotonic(), weight: 0 };
   }
 
   #finalize(): void {
     if (!this.#isStopped) this.#deps.archive.add(this.#origin, [], { ...this.#position, isFinal: true });
   }
   /** Records that the lines from the read position up to `last` are lost. */
-  #noteGap(cause: Gap['cause'], last = stampAt(this.#deps.clock.now())): void {
-    const first = latestOf(this.#position) ?? this.#createdAt;
-    this.#deps.archive.addGap(gapOf(this.#origin, { first, last }, cause));
+  #recordGap(cause: KeptLogGap['cause'], last = toLogStamp(this.#deps.clock.now())): void {
+    const first = getLatestStamp(this.#position) ?? this.#createdAt;
+    this.#deps.archive.addGap(createGap(this.#origin, { first, last }, cause));
   }
 }
 
 /** Gives each line a timestamp in the format of `LogStamp`. Some log drivers write other formats. */
-export function stamped(lines: Line[], clock: Clock): Line[] {
+export function normalizeTimestamps(lines: KeptLine[], clock: Clock): KeptLine[] {
   return lines.map((line) => {
-    const timestamp = stampOf(line.timestamp) ?? stampAt(clock.now());
+    const timestamp = parseLogStamp(line.timestamp) ?? toLogStamp(clock.now());
     return timestamp === line.timestamp ? line : { ...line, timestamp };
   });
 }

@@ -3,10 +3,10 @@
  * -f`. An entry's key begins with its kind, followed by its device or nftables set. Pure.
  */
 import { swarmError } from '../../lib/errors.js';
-import { shown } from '../../proto/check.js';
-import { line, refusal, word } from '../../host/network/line.js';
-import { WIREGUARD } from '../../host/network/names-of-devices.js';
-import { chainRules, isSetName, SETS, TABLE } from '../../host/network/table.js';
+import { formatForDisplay } from '../../proto/check.js';
+import { safeLine, catchUnsafeWord, toSafeWord } from '../../host/network/safe-line.js';
+import { WIREGUARD_DEVICE } from '../../host/network/device-names.js';
+import { buildChainRules, isSetName, SETS, SWARM_TABLE } from '../../host/network/table.js';
 
 export interface EntryChange {
   key: string;
@@ -20,7 +20,7 @@ export interface EntryChange {
  * Commands, in the order in which they must run: a destination is added before packets are sent there, and removed only
  * afterwards.
  */
-export interface Batches {
+export interface CommandBatches {
   /** Additions for ip and bridge. */
   ipAdd: string[];
   bridgeAdd: string[];
@@ -32,15 +32,16 @@ export interface Batches {
   refused: Set<string>;
 }
 
-export function changesBetween(have: ReadonlyMap<string, string>, want: ReadonlyMap<string, string>): EntryChange[] {
+export function diffEntries(current: ReadonlyMap<string, string>, desired: ReadonlyMap<string, string>): EntryChange[] {
   const changes: EntryChange[] = [];
-  for (const [key, value] of have) if (!want.has(key)) changes.push({ key, have: value, want: undefined });
-  for (const [key, value] of want) if (have.get(key) !== value) changes.push({ key, have: have.get(key), want: value });
+  for (const [key, value] of current) if (!desired.has(key)) changes.push({ key, have: value, want: undefined });
+  for (const [key, value] of desired)
+    if (current.get(key) !== value) changes.push({ key, have: current.get(key), want: value });
   return changes;
 }
 
-export function toBatches(changes: readonly EntryChange[]): Batches {
-  const batches: Batches = {
+export function toCommandBatches(changes: readonly EntryChange[]): CommandBatches {
+  const batches: CommandBatches = {
     ipAdd: [],
     bridgeAdd: [],
     nft: [],
@@ -48,96 +49,108 @@ export function toBatches(changes: readonly EntryChange[]): Batches {
     ipRemove: [],
     refused: new Set(),
   };
-  const elements = new Elements();
+  const transaction = new NftTransaction();
   for (const change of changes) {
     if (change.have === change.want) continue;
-    if (refusal(() => addChange(batches, elements, change)) !== undefined) batches.refused.add(change.key);
+    if (catchUnsafeWord(() => addChange(batches, transaction, change)) !== undefined) batches.refused.add(change.key);
   }
-  batches.nft.push(...elements.lines());
+  batches.nft.push(...transaction.toLines());
   return batches;
 }
 
-function addChange(batches: Batches, elements: Elements, { key, have, want }: EntryChange): void {
-  const [kind = '', a = '', ...rest] = key.split(' ');
-  const b = rest.join(' ');
+function addChange(batches: CommandBatches, transaction: NftTransaction, { key, have, want }: EntryChange): void {
+  const [kind = '', deviceOrSet = '', ...itemWords] = key.split(' ');
+  const item = itemWords.join(' ');
   switch (kind) {
     case 'address':
       // `nodad`: no other host has the address. With duplicate detection, the kernel would not use an IPv6 address for
       // a second.
       if (want !== undefined)
-        batches.ipAdd.push(line`address replace ${b} dev ${a}` + (b.includes(':') ? ' nodad' : ''));
-      else batches.ipRemove.push(line`address del ${b} dev ${a}`);
+        batches.ipAdd.push(safeLine`address replace ${item} dev ${deviceOrSet}` + (item.includes(':') ? ' nodad' : ''));
+      else batches.ipRemove.push(safeLine`address del ${item} dev ${deviceOrSet}`);
       break;
     case 'neighbour':
-      if (want !== undefined) batches.ipAdd.push(line`neigh replace ${b} lladdr ${want} dev ${a} nud permanent`);
-      else batches.ipRemove.push(line`neigh del ${b} dev ${a}`);
+      if (want !== undefined)
+        batches.ipAdd.push(safeLine`neigh replace ${item} lladdr ${want} dev ${deviceOrSet} nud permanent`);
+      else batches.ipRemove.push(safeLine`neigh del ${item} dev ${deviceOrSet}`);
       break;
     case 'forward':
       if (want !== undefined)
-        batches.bridgeAdd.push(`${line`fdb replace ${b} dev ${a} dst ${want}`}${via(want)} self permanent`);
-      else batches.bridgeRemove.push(`${line`fdb del ${b} dev ${a} dst ${have ?? ''}`}${via(have)} self`);
+        batches.bridgeAdd.push(
+          `${safeLine`fdb replace ${item} dev ${deviceOrSet} dst ${want}`}${formatViaOption(want)} self permanent`,
+        );
+      else
+        batches.bridgeRemove.push(
+          `${safeLine`fdb del ${item} dev ${deviceOrSet} dst ${have ?? ''}`}${formatViaOption(have)} self`,
+        );
       break;
     case 'port':
-      if (want !== undefined) batches.bridgeAdd.push(line`fdb replace ${b} dev ${a} master static`);
-      else batches.bridgeRemove.push(line`fdb del ${b} dev ${a} master`);
+      if (want !== undefined) batches.bridgeAdd.push(safeLine`fdb replace ${item} dev ${deviceOrSet} master static`);
+      else batches.bridgeRemove.push(safeLine`fdb del ${item} dev ${deviceOrSet} master`);
       break;
     case 'chain':
-      elements.chain(word(a), want !== undefined);
+      transaction.changeChain(toSafeWord(deviceOrSet), want !== undefined);
       break;
     case 'element':
-      elements.change(a, b, { have, want });
+      transaction.changeElement(deviceOrSet, item, { have, want });
       break;
   }
 }
 
 /** A link-local address, as used within the WireGuard tunnel, is meaningless without its device. */
-const via = (end: string | undefined): string => (end?.startsWith('fe80:') ? ` via ${WIREGUARD}` : '');
+const formatViaOption = (vtep: string | undefined): string =>
+  vtep?.startsWith('fe80:') ? ` via ${WIREGUARD_DEVICE}` : '';
 
 /**
  * Collects the lines of one nftables transaction. Elements are deleted before the chains that they refer to, and added
  * after them.
  */
-class Elements {
+class NftTransaction {
   readonly #removed = new Map<string, string[]>();
   readonly #added = new Map<string, string[]>();
   readonly #newChains: string[] = [];
   readonly #oldChains: string[] = [];
 
-  change(set: string, key: string, { have, want }: Pick<EntryChange, 'have' | 'want'>): void {
-    const [removed, added] = [have, want].map((value) => value !== undefined && written(set, key, value));
-    if (removed) push(this.#removed, set, removed);
-    if (added) push(this.#added, set, added);
+  changeElement(set: string, key: string, { have, want }: Pick<EntryChange, 'have' | 'want'>): void {
+    const [removed, added] = [have, want].map((value) => value !== undefined && formatElement(set, key, value));
+    if (removed) appendToList(this.#removed, set, removed);
+    if (added) appendToList(this.#added, set, added);
   }
-  chain(name: string, isWanted: boolean): void {
-    (isWanted ? this.#newChains : this.#oldChains).push(name);
+  changeChain(name: string, shouldExist: boolean): void {
+    (shouldExist ? this.#newChains : this.#oldChains).push(name);
   }
-  lines(): string[] {
-    const elements = (verb: string, sets: Map<string, string[]>): string[] =>
-      [...sets].map(([set, items]) => `${verb} element ${TABLE} ${set} { ${items.join(', ')} }`);
+  toLines(): string[] {
+    const formatElements = (verb: string, sets: Map<string, string[]>): string[] =>
+      [...sets].map(([set, items]) => `${verb} element ${SWARM_TABLE} ${set} { ${items.join(', ')} }`);
     return [
-      ...elements('delete', this.#removed),
+      ...formatElements('delete', this.#removed),
       ...this.#newChains.flatMap((name) => [
-        `add chain ${TABLE} ${name}`,
-        `flush chain ${TABLE} ${name}`,
-        ...chainRules(name).map((rule) => `add rule ${TABLE} ${name} ${rule}`),
+        `add chain ${SWARM_TABLE} ${name}`,
+        `flush chain ${SWARM_TABLE} ${name}`,
+        ...buildChainRules(name).map((rule) => `add rule ${SWARM_TABLE} ${name} ${rule}`),
       ]),
-      ...elements('add', this.#added),
-      ...this.#oldChains.flatMap((name) => [`flush chain ${TABLE} ${name}`, `delete chain ${TABLE} ${name}`]),
+      ...formatElements('add', this.#added),
+      ...this.#oldChains.flatMap((name) => [
+        `flush chain ${SWARM_TABLE} ${name}`,
+        `delete chain ${SWARM_TABLE} ${name}`,
+      ]),
     ];
   }
 }
 
-function push(lists: Map<string, string[]>, key: string, item: string): void {
+function appendToList(lists: Map<string, string[]>, key: string, item: string): void {
   const list = lists.get(key);
   if (list) list.push(item);
   else lists.set(key, [item]);
 }
 
-function written(set: string, key: string, value: string): string {
-  if (!isSetName(set)) throw swarmError('WORD_REFUSED', { word: shown(set) });
-  const names: readonly number[] = SETS[set].names;
-  const parts = key.split(' . ').map((part, i) => (names.includes(i) ? `"${word(part)}"` : word(part)));
+function formatElement(set: string, key: string, value: string): string {
+  if (!isSetName(set)) throw swarmError('WORD_REFUSED', { word: formatForDisplay(set) });
+  const interfaceParts: readonly number[] = SETS[set].names;
+  const parts = key
+    .split(' . ')
+    .map((part, i) => (interfaceParts.includes(i) ? `"${toSafeWord(part)}"` : toSafeWord(part)));
   if (!SETS[set].isMap) return parts.join(' . ');
   const [, chain] = /^goto (.*)$/s.exec(value) ?? [];
-  return `${parts.join(' . ')} : ${chain === undefined ? word(value) : `goto ${word(chain)}`}`;
+  return `${parts.join(' . ')} : ${chain === undefined ? toSafeWord(value) : `goto ${toSafeWord(chain)}`}`;
 }

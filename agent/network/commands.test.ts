@@ -6,32 +6,32 @@ import test from 'node:test';
 import { SimClock, SystemClock } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { output, outputIfAny, SystemCommands } from './commands.js';
+import { runForOutput, runIfInstalled, SystemCommandRunner } from './commands.js';
 
-const commands = new SystemCommands({ clock: new SystemClock() });
+const commands = new SystemCommandRunner({ clock: new SystemClock() });
 
 test('commands: a program can read all of its input, also by opening it by name, as old versions of nft do', async () => {
   const text = 'add element\n'.repeat(100_000);
-  assert.equal(await output(commands, ['cat'], text), text);
-  assert.equal(await output(commands, ['cat', '/dev/stdin'], text), text);
-  assert.equal(await output(commands, ['cat']), '');
+  assert.equal(await runForOutput(commands, ['cat'], text), text);
+  assert.equal(await runForOutput(commands, ['cat', '/dev/stdin'], text), text);
+  assert.equal(await runForOutput(commands, ['cat']), '');
 });
 
 test('commands: errors contain the program’s message; a missing optional program is no error', async () => {
   const failing = ['sh', '-c', 'echo no such chain >&2; exit 1'];
-  for (const run of [output, outputIfAny])
+  for (const run of [runForOutput, runIfInstalled])
     await assert.rejects(
       run(commands, failing),
       (error) => hasCode(error, 'COMMAND_FAILED') && /no such chain/.test(String(error)),
     );
-  await assert.rejects(output(commands, ['no-such-program']), (error) => hasCode(error, 'COMMAND_FAILED'));
-  assert.equal(await outputIfAny(commands, ['no-such-program']), undefined);
-  assert.equal(await outputIfAny(commands, ['sh', '-c', 'exit 127']), undefined);
+  await assert.rejects(runForOutput(commands, ['no-such-program']), (error) => hasCode(error, 'COMMAND_FAILED'));
+  assert.equal(await runIfInstalled(commands, ['no-such-program']), undefined);
+  assert.equal(await runIfInstalled(commands, ['sh', '-c', 'exit 127']), undefined);
 });
 
 test('commands: a program that the system cannot start fails like any other', async () => {
   const tooLong = ['true', 'x'.repeat(256 * 1024)];
-  await assert.rejects(output(commands, tooLong, 'input'), (error) => hasCode(error, 'COMMAND_FAILED'));
+  await assert.rejects(runForOutput(commands, tooLong, 'input'), (error) => hasCode(error, 'COMMAND_FAILED'));
   assert.deepEqual(await commands.run(['nothing']), { code: 127, stdout: '', stderr: 'nothing: not found\n' });
 });
 
@@ -51,18 +51,18 @@ test('commands: a program that hangs is killed, and the next one runs', async (t
   t.after(() => server.close());
   await once(server, 'listening');
   const clock = new SimClock();
-  const slow = new SystemCommands({ clock });
+  const slow = new SystemCommandRunner({ clock });
   const program = `require('node:net').connect(${JSON.stringify(server.address())}.port, '127.0.0.1').resume()`;
   const failed = assert.rejects(slow.run([process.execPath, '-e', program]), /not done after/);
   const [connection] = (await once(server, 'connection')) as [Socket];
   await Promise.all([once(connection.resume(), 'close'), clock.advance(limits.network_command_ms), failed]);
-  assert.equal(await output(slow, ['echo', 'next']), 'next\n');
+  assert.equal(await runForOutput(slow, ['echo', 'next']), 'next\n');
 });
 
 test('commands: after too much output, or the end of the shell that starts programs, the next one runs', async () => {
   await assert.rejects(commands.run(['yes']), /output is too large/);
   await assert.rejects(commands.run(['sh', '-c', 'kill -KILL $PPID']), /shell that starts it has ended/);
-  assert.equal(await output(commands, ['echo', 'next']), 'next\n');
+  assert.equal(await runForOutput(commands, ['echo', 'next']), 'next\n');
 });
 
 test('commands: a followed program reports its lines, and why it has ended', async () => {

@@ -11,16 +11,16 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { readPackaging, type DistributionPackaging } from '../../host/distributions.js';
 import type { Clock } from '../../lib/clock.js';
-import { messageOf, swarmError, SwarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { resetOomScore } from '../../lib/oom-score.js';
+import { withDefaultOomScore } from '../../lib/oom-score.js';
 import { hasSystemd } from '../../lib/systemd.js';
-import { Launcher, type Outcome } from './launcher.js';
-import { ProgramFiles } from './program-files.js';
+import { ShellLauncher, type ProgramResult } from './launcher.js';
+import { RunnableProgramCache } from './program-cache.js';
 
-export type { Outcome };
+export type { ProgramResult as Outcome };
 
-export interface Commands {
+export interface CommandRunner {
   /** How this host installs packages, for advice in error messages. Undefined if unknown. */
   readonly packaging?: DistributionPackaging | undefined;
   /** Where sysfs has the network devices. Simulated hosts have no such folder. */
@@ -29,7 +29,7 @@ export interface Commands {
    * Runs a program to completion, and resolves with any exit code. A missing program has the code 127. Throws
    * COMMAND_FAILED if the host cannot start a process now, or the program takes too long or prints too much.
    */
-  run(argv: readonly string[], input?: string): Promise<Outcome>;
+  run(argv: readonly string[], input?: string): Promise<ProgramResult>;
   /**
    * Runs a program that reports events, until it exits or `signal` is aborted. The program also ends with this process,
    * even after SIGKILL. Resolves with the reason of its exit. Simulated hosts do not implement this.
@@ -39,51 +39,51 @@ export interface Commands {
    * Like `run`, for a program that leaves a daemon behind. The daemon runs outside swarmd's cgroup, and so does not use
    * swarmd's share of the host.
    */
-  startDaemon?(argv: readonly string[]): Promise<Outcome>;
+  startDaemon?(argv: readonly string[]): Promise<ProgramResult>;
   /** Whether a program would run, as far as that is known without starting it. */
   wouldRun?(program: string): boolean | undefined;
 }
 
 /** Returns the program's standard output. Throws COMMAND_FAILED with the program's own message. */
-export async function output(commands: Commands, argv: readonly string[], input?: string): Promise<string> {
+export async function runForOutput(commands: CommandRunner, argv: readonly string[], input?: string): Promise<string> {
   const { code, stdout, stderr } = await commands.run(argv, input);
   if (code === 0) return stdout;
-  throw commandFailed(argv, stderr.trim() || stdout.trim() || `exit code ${String(code)}`);
+  throw createCommandError(argv, stderr.trim() || stdout.trim() || `exit code ${String(code)}`);
 }
 
 /**
  * Like `runForOutput`, for programs that a host may lack. Returns undefined if the program is missing or cannot be
  * executed.
  */
-export async function outputIfAny(commands: Commands, argv: readonly string[]): Promise<string | undefined> {
-  return readOutputIfAny(argv, await commands.run(argv));
+export async function runIfInstalled(commands: CommandRunner, argv: readonly string[]): Promise<string | undefined> {
+  return getOutputIfInstalled(argv, await commands.run(argv));
 }
 
 /** Returns false if the host lacks the program. Throws COMMAND_FAILED. */
-export async function startDaemon(commands: Commands, argv: readonly string[]): Promise<boolean> {
-  return readOutputIfAny(argv, await (commands.startDaemon?.(argv) ?? commands.run(argv))) !== undefined;
+export async function startDaemon(commands: CommandRunner, argv: readonly string[]): Promise<boolean> {
+  return getOutputIfInstalled(argv, await (commands.startDaemon?.(argv) ?? commands.run(argv))) !== undefined;
 }
 
-function readOutputIfAny(argv: readonly string[], { code, stdout, stderr }: Outcome): string | undefined {
+function getOutputIfInstalled(argv: readonly string[], { code, stdout, stderr }: ProgramResult): string | undefined {
   if (code === 0) return stdout;
-  if (NOT_RUN.includes(code)) return undefined;
-  throw commandFailed(argv, stderr.trim() || `exit code ${String(code)}`);
+  if (NOT_EXECUTABLE_CODES.includes(code)) return undefined;
+  throw createCommandError(argv, stderr.trim() || `exit code ${String(code)}`);
 }
 
 /**
  * Runs `action`, and adds the message of a SwarmError to `errors` instead of throwing, so that other work can continue.
  */
-export async function attempt(errors: string[], effect: () => Promise<unknown>): Promise<void> {
+export async function collectError(errors: string[], action: () => Promise<unknown>): Promise<void> {
   try {
-    await effect();
+    await action();
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    errors.push(messageOf(error));
+    errors.push(getErrorMessage(error));
   }
 }
 
 /** Whether the program exists and runs. Undefined if the host could not try it just now. */
-export async function runs(commands: Commands, argv: readonly string[]): Promise<boolean | undefined> {
+export async function canRun(commands: CommandRunner, argv: readonly string[]): Promise<boolean | undefined> {
   try {
     return commands.wouldRun?.(argv[0] ?? '') ?? (await commands.run(argv)).code === 0;
   } catch {
@@ -92,20 +92,20 @@ export async function runs(commands: Commands, argv: readonly string[]): Promise
 }
 
 /** The exit codes of shells and loaders for a program that is missing, or cannot be executed. */
-const NOT_RUN = [126, 127];
+const NOT_EXECUTABLE_CODES = [126, 127];
 
-const commandFailed = (argv: readonly string[], detail: string, cause?: unknown) =>
+const createCommandError = (argv: readonly string[], detail: string, cause?: unknown) =>
   swarmError('COMMAND_FAILED', { command: argv.slice(0, 4).join(' '), detail: detail.slice(0, DETAIL_MAX) }, { cause });
 
 const DETAIL_MAX = 1000;
 /**
  * The maximum number of idle launchers (shells that start programs). More are started while more programs run at once.
  */
-const IDLE_MAX = 3;
+const IDLE_LAUNCHERS_MAX = 3;
 
 /** Folders of administrators' programs. Not every daemon has them on its path. */
-const SBIN = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin', '/bin'];
-const ENV = { PATH: SBIN.join(':'), LC_ALL: 'C' };
+const PROGRAM_FOLDERS = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin', '/bin'];
+const ENV = { PATH: PROGRAM_FOLDERS.join(':'), LC_ALL: 'C' };
 
 /**
  * A shell script that runs a program for as long as the shell's stdin is open. The kernel closes that pipe when this
@@ -123,65 +123,65 @@ const IN_OWN_SCOPE = `command -v "$1" >/dev/null || exit 127
 scope='systemd-run --quiet --scope --collect --property=DefaultDependencies=no'
 if $scope true 2>/dev/null; then exec $scope "$@"; else exec "$@"; fi`;
 
-export class SystemCommands implements Commands {
+export class SystemCommandRunner implements CommandRunner {
   readonly packaging = readPackaging();
   readonly deviceFolder = '/sys/class/net';
   readonly #clock: Clock;
-  readonly #files = new ProgramFiles(SBIN);
-  #idle: Launcher[] = [];
+  readonly #programCache = new RunnableProgramCache(PROGRAM_FOLDERS);
+  #idleLaunchers: ShellLauncher[] = [];
 
   constructor(options: { clock: Clock }) {
     this.#clock = options.clock;
   }
 
   wouldRun(program: string): boolean | undefined {
-    return this.#files.wouldRun(program);
+    return this.#programCache.wouldRun(program);
   }
 
-  async run(argv: readonly string[], input = ''): Promise<Outcome> {
-    const succeeded = this.#files.starts(argv[0] ?? '');
-    const file = input === '' ? undefined : fileOf(input, argv);
+  async run(argv: readonly string[], input = ''): Promise<ProgramResult> {
+    const markSucceeded = this.#programCache.beginRun(argv[0] ?? '');
+    const file = input === '' ? undefined : openInputFile(input, argv);
     try {
-      const outcome = await this.#launch(argv, file === undefined ? '/dev/null' : pathOf(file));
-      if (outcome.code === 0) succeeded();
-      return outcome;
+      const result = await this.#launch(argv, file === undefined ? '/dev/null' : getProcFdPath(file));
+      if (result.code === 0) markSucceeded();
+      return result;
     } catch (error) {
-      throw commandFailed(argv, messageOf(error), error);
+      throw createCommandError(argv, getErrorMessage(error), error);
     } finally {
       if (file !== undefined) closeSync(file);
     }
   }
-  startDaemon(argv: readonly string[]): Promise<Outcome> {
+  startDaemon(argv: readonly string[]): Promise<ProgramResult> {
     return this.run(hasSystemd() ? ['sh', '-c', IN_OWN_SCOPE, 'sh', ...argv] : argv);
   }
-  async #launch(argv: readonly string[], input: string): Promise<Outcome> {
-    this.#idle = this.#idle.filter(({ isIdle }) => isIdle);
-    const launcher = this.#idle.pop() ?? new Launcher(ENV);
+  async #launch(argv: readonly string[], input: string): Promise<ProgramResult> {
+    this.#idleLaunchers = this.#idleLaunchers.filter(({ isIdle }) => isIdle);
+    const launcher = this.#idleLaunchers.pop() ?? new ShellLauncher(ENV);
     const timeout = limits.network_command_ms;
-    const cancel = this.#clock.after(timeout, () => launcher.end(new Error(`not done after ${timeout / 1000} s`)));
+    const cancel = this.#clock.after(timeout, () => launcher.close(new Error(`not done after ${timeout / 1000} s`)));
     try {
       return await launcher.run({ argv, input, bytesMax: limits.network_command_output_bytes_max });
     } finally {
       cancel();
-      if (this.#idle.push(launcher) > IDLE_MAX) this.#idle.shift()?.end();
+      if (this.#idleLaunchers.push(launcher) > IDLE_LAUNCHERS_MAX) this.#idleLaunchers.shift()?.close();
     }
   }
 
   async follow(argv: readonly string[], onLine: (line: string) => void, signal: AbortSignal): Promise<string> {
     let stderr = '';
     try {
-      const [program, ...args] = resetOomScore(['sh', '-c', WHILE_INPUT_IS_OPEN, 'sh', ...argv]);
+      const [program, ...args] = withDefaultOomScore(['sh', '-c', WHILE_INPUT_IS_OPEN, 'sh', ...argv]);
       const shell = spawn(program, args, { env: ENV });
       await once(shell, 'spawn');
-      const end = (): void => void shell.stdin.destroy();
+      const closeInput = (): void => void shell.stdin.destroy();
       shell.stderr.on('data', (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(-DETAIL_MAX)));
-      createInterface({ input: shell.stdout }).on('line', onLine).on('close', end);
-      if (signal.aborted) end();
-      signal.addEventListener('abort', end);
-      await once(shell, 'close').finally(() => signal.removeEventListener('abort', end));
+      createInterface({ input: shell.stdout }).on('line', onLine).on('close', closeInput);
+      if (signal.aborted) closeInput();
+      signal.addEventListener('abort', closeInput);
+      await once(shell, 'close').finally(() => signal.removeEventListener('abort', closeInput));
       return stderr.trim() || `exit code ${String(shell.exitCode)}`;
     } catch (error) {
-      return messageOf(error);
+      return getErrorMessage(error);
     }
   }
 }
@@ -190,14 +190,14 @@ export class SystemCommands implements Commands {
  * Returns the descriptor of an already unlinked file with the text. nft up to 0.9.8 opens its standard input by name,
  * which fails for the sockets that Node.js uses as pipes. The file is in memory if there is space.
  */
-function fileOf(text: string, argv: readonly string[]): number {
+function openInputFile(text: string, argv: readonly string[]): number {
   const write = (folder: string): number => {
-    const own = mkdtempSync(join(folder, 'swarmd-')); // no other user can read this folder
+    const privateFolder = mkdtempSync(join(folder, 'swarmd-')); // no other user can read this folder
     try {
-      writeFileSync(join(own, 'input'), text);
-      return openSync(join(own, 'input'), 'r');
+      writeFileSync(join(privateFolder, 'input'), text);
+      return openSync(join(privateFolder, 'input'), 'r');
     } finally {
-      rmSync(own, { recursive: true });
+      rmSync(privateFolder, { recursive: true });
     }
   };
   try {
@@ -206,10 +206,10 @@ function fileOf(text: string, argv: readonly string[]): number {
     try {
       return write(tmpdir());
     } catch (error) {
-      throw commandFailed(argv, `there is no room for its input: ${messageOf(error)}`, error);
+      throw createCommandError(argv, `there is no room for its input: ${getErrorMessage(error)}`, error);
     }
   }
 }
 
 /** Returns the path by which another process can open a file descriptor of this process. */
-const pathOf = (file: number): string => `/proc/${readlinkSync('/proc/self')}/fd/${file}`;
+const getProcFdPath = (file: number): string => `/proc/${readlinkSync('/proc/self')}/fd/${file}`;

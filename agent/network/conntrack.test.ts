@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
-import type { Commands } from './commands.js';
-import { Forgetting, StaleFlows } from './conntrack.js';
-import { nothingDirty, Records } from './records.js';
+import type { CommandRunner } from './commands.js';
+import { GoneConnectionCleaner, StaleFlowCleaner } from './conntrack.js';
+import { createDirtyRecords, NetworkRecordIndex } from './records.js';
 import { changesOf, endpointRecord } from '../testing/network.js';
 
 /**
@@ -34,11 +34,11 @@ test('forgetting: lists the connections of each address, or all connections if t
     { responder: '10.0.1.99', port: 1002 },
   ]);
   const forgotten = 'conntrack -D -p tcp -s 10.0.1.9 --sport 1000 -d 10.0.1.2 --dport 80 --reply-src 10.0.1.21';
-  const forgetting = new Forgetting({ commands, log: silentLog, isEnded: () => true });
-  forgetting.note(['10.0.1.20']);
-  forgetting.note(['10.0.1.20', '10.0.1.21']);
+  const forgetting = new GoneConnectionCleaner({ commands, log: silentLog, isEnded: () => true });
+  forgetting.enqueue(['10.0.1.20']);
+  forgetting.enqueue(['10.0.1.20', '10.0.1.21']);
   while (!ran.includes('conntrack -L -p sctp --reply-src 10.0.1.21')) await Promise.resolve();
-  forgetting.note(addresses(9));
+  forgetting.enqueue(addresses(9));
   await forgetting.stop();
   assert.deepEqual(
     ran.splice(0),
@@ -53,8 +53,8 @@ test('forgetting: lists the connections of each address, or all connections if t
     'what was not begun when it is stopped is left',
   );
 
-  const many = new Forgetting({ commands, log: silentLog, isEnded: () => true });
-  many.note(addresses(10));
+  const many = new GoneConnectionCleaner({ commands, log: silentLog, isEnded: () => true });
+  many.enqueue(addresses(10));
   while (!ran.includes('conntrack -L -p sctp')) await Promise.resolve();
   await many.stop();
   assert.deepEqual(ran, ['conntrack -L -p tcp', forgotten, 'conntrack -L -p sctp']);
@@ -62,8 +62,8 @@ test('forgetting: lists the connections of each address, or all connections if t
 
 test('forgetting: lists IPv6 connections separately', async () => {
   const { ran, commands } = kernel([]);
-  const many = new Forgetting({ commands, log: silentLog, isEnded: () => true });
-  many.note([...addresses(10), 'fd00::5']);
+  const many = new GoneConnectionCleaner({ commands, log: silentLog, isEnded: () => true });
+  many.enqueue([...addresses(10), 'fd00::5']);
   while (!ran.includes('conntrack -L -p sctp -f ipv6')) await Promise.resolve();
   await many.stop();
   assert.deepEqual(ran.slice(0, 2), ['conntrack -L -p tcp', 'conntrack -L -p tcp -f ipv6']);
@@ -72,10 +72,10 @@ test('forgetting: lists IPv6 connections separately', async () => {
 test('forgetting: leaves an address alone that is in use again', async () => {
   const { ran, commands } = kernel([]);
   let isEnded = true;
-  const forgetting = new Forgetting({ commands, log: silentLog, isEnded: () => isEnded });
-  forgetting.note(addresses(2));
+  const forgetting = new GoneConnectionCleaner({ commands, log: silentLog, isEnded: () => isEnded });
+  forgetting.enqueue(addresses(2));
   isEnded = false;
-  forgetting.note(addresses(1));
+  forgetting.enqueue(addresses(1));
   for (let turns = 0; turns < 20; turns++) await Promise.resolve();
   assert.deepEqual(ran, []);
   await forgetting.stop();
@@ -85,18 +85,18 @@ test('forgetting: removes no more connections in a pass than the limit', async (
   const { ran, commands } = kernel(
     Array.from({ length: limits.network_forgotten_max + 5 }, (_, i) => ({ responder: '10.0.1.20', port: 1024 + i })),
   );
-  const forgetting = new Forgetting({ commands, log: silentLog, isEnded: () => true });
-  forgetting.note(addresses(4));
+  const forgetting = new GoneConnectionCleaner({ commands, log: silentLog, isEnded: () => true });
+  forgetting.enqueue(addresses(4));
   while (!ran.includes('conntrack -L -p sctp')) await Promise.resolve();
   await forgetting.stop();
   assert.equal(ran.filter((line) => line.startsWith('conntrack -D')).length, limits.network_forgotten_max);
 });
 
 /** Returns the stale flows after the backend 10.0.1.12 has ended. */
-function afterBackendEnded(commands: Commands): StaleFlows {
+function afterBackendEnded(commands: CommandRunner): StaleFlowCleaner {
   const [before] = changesOf({ update_endpoints: [endpointRecord('t1', 'web', 'a', '10.0.1.12')] }).update_endpoints;
-  const flows = new StaleFlows(commands, new Records());
-  flows.note({ ...nothingDirty(), endpoints: new Map([['t1/a', { before, after: undefined }]]) });
+  const flows = new StaleFlowCleaner(commands, new NetworkRecordIndex());
+  flows.recordChanges({ ...createDirtyRecords(), endpoints: new Map([['t1/a', { before, after: undefined }]]) });
   return flows;
 }
 
@@ -110,13 +110,13 @@ test('stale flows: stay due while the kernel has old entries; too many at once a
     return Promise.resolve({ code: 0, stdout: argv[1] === '-L' ? listed.join('\n') : '', stderr: '' });
   };
   const flows = afterBackendEnded({ run });
-  await flows.forget([], { isForGood: false });
+  await flows.deleteStale([], { areEntriesCurrent: false });
   listed = Array.from({ length: limits.network_forgotten_max + 1 }, (_, i) => flow(i));
-  await assert.rejects(flows.forget([], { isForGood: true }), { code: 'LIMIT_REACHED' });
+  await assert.rejects(flows.deleteStale([], { areEntriesCurrent: true }), { code: 'LIMIT_REACHED' });
   assert.equal(forgotten, 1 + limits.network_forgotten_max);
   listed = [flow(1)];
-  await flows.forget([], { isForGood: true });
-  await flows.forget([], { isForGood: true });
+  await flows.deleteStale([], { areEntriesCurrent: true });
+  await flows.deleteStale([], { areEntriesCurrent: true });
   assert.equal(forgotten, 2 + limits.network_forgotten_max);
 });
 
@@ -131,6 +131,6 @@ test('stale flows: one command removes the flows of all clients of a backend', a
     return Promise.resolve({ code: 0, stdout: argv[1] === '-L' ? listed : '', stderr: '' });
   };
   const flows = afterBackendEnded({ run });
-  await flows.forget([], { isForGood: true });
+  await flows.deleteStale([], { areEntriesCurrent: true });
   assert.deepEqual(ran, ['conntrack -D -p udp -d 10.0.1.2 --dport 53 --reply-src 10.0.1.12']);
 });

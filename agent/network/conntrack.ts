@@ -4,16 +4,16 @@
  * - UDP flows are deleted if they lead somewhere else than a new flow would (stale-flows.ts). A change waits for that.
  * - TCP and SCTP connections are deleted if they lead to a container that has exited. That happens in the background.
  */
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import { outputIfAny, type Commands } from './commands.js';
-import { Complaint } from './complaint.js';
-import type { Device } from './readback.js';
-import type { Dirty, Records } from './records.js';
-import { Suspects, type Flow } from './stale-flows.js';
+import { runIfInstalled, type CommandRunner } from './commands.js';
+import { DedupedWarning } from './deduped-warning.js';
+import type { HostDevice } from './readback.js';
+import type { DirtyRecords, NetworkRecordIndex } from './records.js';
+import { StaleFlowDetector, type ConntrackFlow } from './stale-flows.js';
 
-export interface TrackedFlow extends Flow {
+export interface TrackedFlow extends ConntrackFlow {
   /** The address and port to which replies go. They differ from the source if a rule has translated it. */
   replyTo: string;
   replyToPort: string;
@@ -22,14 +22,14 @@ export interface TrackedFlow extends Flow {
 /**
  * Parses the output of `conntrack -L -p PROTOCOL`. Each line has the addresses of the request, then those of the reply.
  */
-function readFlows(listing: string): TrackedFlow[] {
+function parseFlows(listing: string): TrackedFlow[] {
   return listing.split('\n').flatMap((line) => {
-    const all = (name: string): string[] =>
+    const findValues = (name: string): string[] =>
       [...line.matchAll(new RegExp(`\\b${name}=(\\S+)`, 'g'))].map(([, value = '']) => value);
-    const [source, responder] = all('src');
-    const [destination, replyTo = ''] = all('dst');
-    const [sourcePort, responderPort] = all('sport');
-    const [destinationPort, replyToPort = ''] = all('dport');
+    const [source, responder] = findValues('src');
+    const [destination, replyTo = ''] = findValues('dst');
+    const [sourcePort, responderPort] = findValues('sport');
+    const [destinationPort, replyToPort = ''] = findValues('dport');
     if (!source || !responder || !destination || !sourcePort || !destinationPort || !responderPort) return [];
     const isOver = /^tcp .* (TIME_WAIT|CLOSE) src=/.test(line);
     return [
@@ -39,55 +39,61 @@ function readFlows(listing: string): TrackedFlow[] {
 }
 
 /** Returns the TCP connections from and to these addresses that neither end has closed. */
-export async function establishedFlows(commands: Commands, addresses: ReadonlySet<string>): Promise<TrackedFlow[]> {
+export async function listEstablishedFlows(
+  commands: CommandRunner,
+  addresses: ReadonlySet<string>,
+): Promise<TrackedFlow[]> {
   const families = new Set([...addresses].map((address) => (address.includes(':') ? 'ipv6' : 'ipv4')));
-  const list = ['conntrack', '-L', '-p', 'tcp', '--state', 'ESTABLISHED', '-f'];
-  const listings = await Promise.all([...families].map((family) => outputIfAny(commands, [...list, family])));
+  const listCommand = ['conntrack', '-L', '-p', 'tcp', '--state', 'ESTABLISHED', '-f'];
+  const listings = await Promise.all([...families].map((family) => runIfInstalled(commands, [...listCommand, family])));
   // A busy node has many other connections, and parsing them all would block the event loop.
-  const isMeant = (line: string): boolean => {
+  const isRelevant = (line: string): boolean => {
     const [, source = '', responder = ''] = /src=(\S+) .*? src=(\S+)/.exec(line) ?? [];
     return addresses.has(source) || addresses.has(responder);
   };
-  return listings.flatMap((listing = '') => listing.split('\n').filter(isMeant).flatMap(readFlows));
+  return listings.flatMap((listing = '') => listing.split('\n').filter(isRelevant).flatMap(parseFlows));
 }
 
 /**
  * Deletes the UDP flows that changes have made stale. Flows that could not be deleted stay pending for the next call of
  * `deleteStale`.
  */
-export class StaleFlows {
-  readonly #commands: Commands;
-  readonly #records: Records;
-  #suspects: Suspects;
+export class StaleFlowCleaner {
+  readonly #commands: CommandRunner;
+  readonly #records: NetworkRecordIndex;
+  #detector: StaleFlowDetector;
 
-  constructor(commands: Commands, records: Records) {
+  constructor(commands: CommandRunner, records: NetworkRecordIndex) {
     this.#commands = commands;
     this.#records = records;
-    this.#suspects = new Suspects(records);
+    this.#detector = new StaleFlowDetector(records);
   }
 
-  note(dirty: Dirty): void {
-    this.#suspects.note(dirty);
+  recordChanges(dirty: DirtyRecords): void {
+    this.#detector.recordChanges(dirty);
   }
   /** Call it when the kernel may have lacked rules or entries. Flows that began meanwhile have bypassed them. */
-  noteGap(): void {
-    this.#suspects.noteAll();
+  markAllSuspect(): void {
+    this.#detector.markAllSuspect();
   }
   /**
    * Deletes the stale flows. `areEntriesCurrent` says that the kernel's entries are up to date, so that no new stale
    * flows can appear. Throws COMMAND_FAILED, and LIMIT_REACHED if there were too many flows for one pass.
    */
-  async forget(devices: readonly Device[], { isForGood }: { isForGood: boolean }): Promise<void> {
-    if (this.#suspects.isEmpty) return;
-    const isStale = this.#suspects.judge(devices);
+  async deleteStale(
+    devices: readonly HostDevice[],
+    { areEntriesCurrent }: { areEntriesCurrent: boolean },
+  ): Promise<void> {
+    if (this.#detector.isEmpty) return;
+    const isStale = this.#detector.createStaleCheck(devices);
     let left = 0;
-    for (const listed of this.#suspects.mayBeIpv6 ? EITHER : [[]])
-      left += await forget(this.#commands, 'udp', listed, isStale);
+    for (const listOptions of this.#detector.mayBeIpv6 ? BOTH_FAMILIES : [[]])
+      left += await deleteFlows(this.#commands, 'udp', listOptions, isStale);
     if (left > 0) {
       const what = 'the number of stale UDP flows that are deleted at once';
       throw swarmError('LIMIT_REACHED', { what, limit: limits.network_forgotten_max });
     }
-    if (isForGood) this.#suspects = new Suspects(this.#records);
+    if (areEntriesCurrent) this.#detector = new StaleFlowDetector(this.#records);
   }
 }
 
@@ -96,20 +102,21 @@ export class StaleFlows {
  * deletion. Returns how many were left because of the limit. If `conntrack` is not installed, all flows stay until they
  * expire; `warnIfConntrackMissing` has logged that.
  */
-async function forget(
-  commands: Commands,
+async function deleteFlows(
+  commands: CommandRunner,
   protocol: string,
-  listed: readonly string[],
-  isStale: (flow: Flow) => boolean,
+  listOptions: readonly string[],
+  isStale: (flow: ConntrackFlow) => boolean,
 ): Promise<number> {
-  const listing = await outputIfAny(commands, ['conntrack', '-L', '-p', protocol, ...listed]);
-  const kinds = new Map<string, Flow>();
-  for (const flow of readFlows(listing ?? '')) if (isStale(flow)) kinds.set(optionsOf(protocol, flow).join(' '), flow);
-  for (const flow of [...kinds.values()].slice(0, limits.network_forgotten_max)) {
+  const listing = await runIfInstalled(commands, ['conntrack', '-L', '-p', protocol, ...listOptions]);
+  const flowsByFilter = new Map<string, ConntrackFlow>();
+  for (const flow of parseFlows(listing ?? ''))
+    if (isStale(flow)) flowsByFilter.set(buildDeleteOptions(protocol, flow).join(' '), flow);
+  for (const flow of [...flowsByFilter.values()].slice(0, limits.network_forgotten_max)) {
     // Fails if the flow has just ended, which does no harm.
-    if (isStale(flow)) await commands.run(['conntrack', '-D', '-p', protocol, ...optionsOf(protocol, flow)]);
+    if (isStale(flow)) await commands.run(['conntrack', '-D', '-p', protocol, ...buildDeleteOptions(protocol, flow)]);
   }
-  return Math.max(0, kinds.size - limits.network_forgotten_max);
+  return Math.max(0, flowsByFilter.size - limits.network_forgotten_max);
 }
 
 /**
@@ -117,19 +124,19 @@ async function forget(
  * kernel. For UDP, changes wait for that, so one command deletes the flows of all clients, which are equally stale. The
  * responder is included because a client may have reconnected to another backend meanwhile.
  */
-function optionsOf(protocol: string, flow: Flow): string[] {
+function buildDeleteOptions(protocol: string, flow: ConntrackFlow): string[] {
   const { source, destination, sourcePort, destinationPort, responder } = flow;
-  const to = ['-d', destination, '--dport', destinationPort, '--reply-src', responder];
-  return protocol === 'udp' ? to : ['-s', source, '--sport', sourcePort, ...to];
+  const destinationOptions = ['-d', destination, '--dport', destinationPort, '--reply-src', responder];
+  return protocol === 'udp' ? destinationOptions : ['-s', source, '--sport', sourcePort, ...destinationOptions];
 }
 
 /** conntrack up to 1.4.6 lists only IPv4 connections by default. */
-const EITHER: readonly string[][] = [[], ['-f', 'ipv6']];
-const allOf = (addresses: ReadonlySet<string>): readonly string[][] =>
-  [...addresses].some((address) => address.includes(':')) ? EITHER : [[]];
+const BOTH_FAMILIES: readonly string[][] = [[], ['-f', 'ipv6']];
+const getFamilyOptions = (addresses: ReadonlySet<string>): readonly string[][] =>
+  [...addresses].some((address) => address.includes(':')) ? BOTH_FAMILIES : [[]];
 
 /** From this number of addresses on, listing all connections is cheaper than one list for each address. */
-const MANY = 4;
+const LIST_ALL_THRESHOLD = 4;
 
 /**
  * Deletes the connections to addresses whose containers have exited, in the background, one pass at a time. The kernel
@@ -137,24 +144,24 @@ const MANY = 4;
  * to an address without a container. Peers that still send something get a reset, from our rules or from the backend
  * that receives the packet. After a failure, the connections expire by themselves.
  */
-export class Forgetting {
-  readonly #commands: Commands;
+export class GoneConnectionCleaner {
+  readonly #commands: CommandRunner;
   readonly #log: Log;
-  readonly #failure: Complaint;
+  readonly #warning: DedupedWarning;
   /** Whether the address is still unused. */
   readonly #isEnded: (address: string) => boolean;
   #pending = new Set<string>();
   #running: Promise<void> | undefined;
   #stopped = false;
 
-  constructor(options: { commands: Commands; log: Log; isEnded: (address: string) => boolean }) {
+  constructor(options: { commands: CommandRunner; log: Log; isEnded: (address: string) => boolean }) {
     this.#commands = options.commands;
     this.#log = options.log;
-    this.#failure = new Complaint(options.log, 'cannot end connections to stopped containers');
+    this.#warning = new DedupedWarning(options.log, 'cannot end connections to stopped containers');
     this.#isEnded = options.isEnded;
   }
 
-  note(addresses: Iterable<string>): void {
+  enqueue(addresses: Iterable<string>): void {
     for (const address of addresses) this.#pending.add(address);
     if (this.#pending.size > 0) this.#running ??= this.#run();
   }
@@ -167,26 +174,29 @@ export class Forgetting {
   async #run(): Promise<void> {
     await Promise.resolve(); // batches the addresses of this event loop turn
     while (this.#pending.size > 0 && !this.#stopped) {
-      const ended = new Set([...this.#pending].filter((address) => this.#isEnded(address)));
+      const goneAddresses = new Set([...this.#pending].filter((address) => this.#isEnded(address)));
       this.#pending = new Set();
       for (const protocol of ['tcp', 'sctp']) {
         try {
-          await this.#forget(protocol, ended);
-          this.#failure.about('');
+          await this.#deleteConnections(protocol, goneAddresses);
+          this.#warning.update('');
         } catch (error) {
-          this.#failure.about(messageOf(error));
+          this.#warning.update(getErrorMessage(error));
         }
       }
     }
     this.#running = undefined;
   }
-  async #forget(protocol: string, ended: ReadonlySet<string>): Promise<void> {
-    const isDue = ({ responder, isOver }: Flow): boolean =>
-      !isOver && ended.has(responder) && !this.#stopped && this.#isEnded(responder);
-    const listings = ended.size < MANY ? [...ended].map((address) => ['--reply-src', address]) : allOf(ended);
+  async #deleteConnections(protocol: string, goneAddresses: ReadonlySet<string>): Promise<void> {
+    const shouldDelete = ({ responder, isOver }: ConntrackFlow): boolean =>
+      !isOver && goneAddresses.has(responder) && !this.#stopped && this.#isEnded(responder);
+    const listings =
+      goneAddresses.size < LIST_ALL_THRESHOLD
+        ? [...goneAddresses].map((address) => ['--reply-src', address])
+        : getFamilyOptions(goneAddresses);
     let left = 0;
-    for (const listed of listings) {
-      if (!this.#stopped) left += await forget(this.#commands, protocol, listed, isDue);
+    for (const listOptions of listings) {
+      if (!this.#stopped) left += await deleteFlows(this.#commands, protocol, listOptions, shouldDelete);
     }
     if (left > 0) this.#log.warn({ left, protocol }, 'too many connections to stopped containers: some stay open');
   }

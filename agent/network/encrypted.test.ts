@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { must } from '../../lib/assert.js';
-import { tunnelAddressOf } from '../../model/network/encryption.js';
+import { computeTunnelAddress } from '../../model/network/encryption.js';
 import { assignedTask } from '../testing/agent.js';
-import type { Networks } from './networks.js';
+import type { NodeNetworkController } from './network-controller.js';
 import { changesOf, expected, networkRecord, node, peerRecord, WEB } from '../testing/network.js';
 
 const KEY = 'hLYzZzwdnBJGK+66Ighbfr6lflgl9DyCVQieGGthvGY=';
@@ -23,10 +23,10 @@ function ableNode(t: TestContext) {
   return able;
 }
 /** Opens the networks of a node, with an encrypted one as far as it can exist. */
-async function withSecrets(open: () => Promise<Networks>): Promise<Networks> {
+async function withSecrets(open: () => Promise<NodeNetworkController>): Promise<NodeNetworkController> {
   const networks = await open();
   networks.update(changesOf(SECRET_WEB), 'full');
-  await networks.settled();
+  await networks.waitUntilSettled();
   return networks;
 }
 
@@ -34,21 +34,21 @@ test('encrypted networks: packets go only through the tunnel, and only to peers 
   const { host, open } = ableNode(t);
   const networks = await open();
   networks.update(changesOf(SECRET_WEB), 'full');
-  assert.deepEqual(await networks.settled(), { err: '' });
+  assert.deepEqual(await networks.waitUntilSettled(), { err: '' });
   await networks.attach(TASK);
-  const end = tunnelAddressOf(networks.wireguardKey);
+  const end = computeTunnelAddress(networks.wireguardKey);
   assert.equal(host.devices.get('vx-1001')?.vxlan?.link, 'wg-swarm');
   assert.equal(host.devices.get('vx-1001')?.vxlan?.local, end);
   assert.deepEqual(host.devices.get('wg-swarm')?.addresses, [`${end}/64`]);
   assert.deepEqual([host.devices.get('wg-swarm')?.mtu, host.devices.get('vx-1001')?.mtu], [1440, 1370]);
   assert.deepEqual(
     [...host.tunnel.peers],
-    [[KEY, { endpoint: '192.168.0.1:4790', allowed: `${tunnelAddressOf(KEY)}/128`, keepalive: '25' }]],
+    [[KEY, { endpoint: '192.168.0.1:4790', allowed: `${computeTunnelAddress(KEY)}/128`, keepalive: '25' }]],
   );
-  assert.equal(host.forwards.get('vx-1001 02:42:0a:00:01:0c'), tunnelAddressOf(KEY));
+  assert.equal(host.forwards.get('vx-1001 02:42:0a:00:01:0c'), computeTunnelAddress(KEY));
   assert.equal(host.forwards.get('vx-1000 02:42:0a:00:00:0c'), '192.168.0.1', 'others go as before');
   assert.equal(host.input6Rules.length, 2, 'VXLAN and the answers to probes may leave the tunnel');
-  assert.deepEqual(await networks.facts(), expected(SECRET_WEB));
+  assert.deepEqual(await networks.readAppliedFacts(), expected(SECRET_WEB));
   await networks.close();
 });
 
@@ -59,7 +59,7 @@ test('encrypted networks: the key and the device survive a restart of swarmd, ar
   await first.close();
 
   const second = await open();
-  await second.settled();
+  await second.waitUntilSettled();
   assert.equal(second.wireguardKey, wireguardKey);
   host.tunnel.peers.clear();
   assert.deepEqual(await second.check(), { err: '' });
@@ -67,14 +67,14 @@ test('encrypted networks: the key and the device survive a restart of swarmd, ar
   await host.run(['ip', 'link', 'delete', 'dev', 'wg-swarm']);
   assert.equal(host.devices.has('vx-1001'), false, 'the kernel takes what sends by it along');
   assert.deepEqual(await second.check(), { err: '' });
-  assert.deepEqual(await second.facts(), expected(SECRET_WEB));
+  assert.deepEqual(await second.readAppliedFacts(), expected(SECRET_WEB));
   assert.equal(second.wireguardKey, wireguardKey);
 
   second.update(changesOf(WEB), 'full');
-  await second.settled();
+  await second.waitUntilSettled();
   assert.equal(host.devices.has('wg-swarm'), false);
   await second.check();
-  assert.deepEqual([host.input6Rules, await second.settled()], [[], { err: '' }]);
+  assert.deepEqual([host.input6Rules, await second.waitUntilSettled()], [[], { err: '' }]);
   await second.close();
 });
 
@@ -94,13 +94,16 @@ test('encrypted networks: a host without the tools says what it lacks, and can e
   const { host, clock, open } = node(t);
   const networks = await open();
   networks.update(changesOf(SECRET_WEB), 'full');
-  assert.match((await networks.settled()).err, /it must be encrypted, and this node cannot encrypt: .*wireguard-tools/);
+  assert.match(
+    (await networks.waitUntilSettled()).err,
+    /it must be encrypted, and this node cannot encrypt: .*wireguard-tools/,
+  );
   await assert.rejects(networks.attach(TASK), { code: 'NETWORK_UNUSABLE' });
   assert.equal(networks.wireguardKey, '');
   host.hasWireguard = true;
   await clock.advance(40_000);
   must(networks.wireguardKey || undefined, 'its key');
-  assert.deepEqual(await networks.settled(), { err: '' });
+  assert.deepEqual(await networks.waitUntilSettled(), { err: '' });
   await networks.attach(TASK);
   await networks.close();
 });
@@ -131,7 +134,7 @@ test('encrypted networks: a node reports a missing tool, and its return; meanwhi
     await clock.advance(30_000);
     assert.deepEqual(abilities.at(-1), { networks: '', encryption: '' });
     assert.equal(abilities.length, 2);
-    assert.deepEqual(await networks.settled(), { err: '' });
+    assert.deepEqual(await networks.waitUntilSettled(), { err: '' });
     await networks.close();
   }
 });
@@ -140,9 +143,9 @@ test('encrypted networks: the first one of a node reaches the others at once', a
   const { host, open } = ableNode(t);
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
-  await networks.settled();
+  await networks.waitUntilSettled();
   networks.update(changesOf(SECRET_WEB), 'full');
-  assert.deepEqual(await networks.settled(), { err: '' });
+  assert.deepEqual(await networks.waitUntilSettled(), { err: '' });
   assert.deepEqual([...host.tunnel.peers.keys()], [KEY]);
   await networks.close();
 });
@@ -174,12 +177,12 @@ test('encrypted networks: after a restart without the tool, running tasks keep t
   const second = await open();
   assert.equal(second.wireguardKey, wireguardKey, 'the others go on to use it');
   second.update(changesOf(SECRET_WEB), 'full');
-  await second.settled();
+  await second.waitUntilSettled();
   assert.equal(host.devices.get('vx-1001')?.vxlan?.link, 'wg-swarm');
   await assert.rejects(second.attach(TASK), /install wireguard-tools/);
   host.hasWireguard = true;
   await clock.advance(40_000);
-  assert.deepEqual(await second.settled(), { err: '' });
+  assert.deepEqual(await second.waitUntilSettled(), { err: '' });
   assert.equal(second.wireguardKey, wireguardKey);
   await second.close();
 
@@ -218,7 +221,7 @@ test('encrypted networks: a peer that has answered from another address stays th
   const networks = await withSecrets(open);
   const peer = must(host.tunnel.peers.get(KEY), 'the peer');
   peer.endpoint = '192.168.0.77:31000';
-  assert.deepEqual(await networks.facts(), expected(SECRET_WEB));
+  assert.deepEqual(await networks.readAppliedFacts(), expected(SECRET_WEB));
   await networks.check();
   assert.deepEqual([peer.endpoint, repairs.count], ['192.168.0.77:31000', 0]);
 

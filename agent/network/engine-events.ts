@@ -1,7 +1,7 @@
 /** Subscribes to the engine's network events, and resubscribes with backoff whenever the stream ends. */
 import type { Backoff } from '../../lib/backoff.js';
 import { pause, type Clock } from '../../lib/clock.js';
-import { messageOf, SwarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Engine, NetworkEvent } from '../engine/engine.js';
 
@@ -11,18 +11,18 @@ export interface EngineEventsOptions {
   backoff: Backoff;
   log: Log;
   /** Called when a subscription has begun. Earlier events are unknown, because the engine may have been unreachable. */
-  onBegun: () => void;
+  onSubscribed: () => void;
   onEvent: (event: NetworkEvent) => void;
 }
 
 /** Runs until `signal` is aborted. */
-export async function watchNetworks(options: EngineEventsOptions, signal: AbortSignal): Promise<void> {
+export async function watchEngineNetworks(options: EngineEventsOptions, signal: AbortSignal): Promise<void> {
   const { engine, clock, backoff, log } = options;
   while (!signal.aborted) {
     try {
-      const reason = await subscription(options, signal);
+      const reason = await runSubscription(options, signal);
       if (signal.aborted) return;
-      log.debug({ err: messageOf(reason) }, 'the events of networks have ended');
+      log.debug({ err: getErrorMessage(reason) }, 'the events of networks have ended');
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
       log.debug({ engine: engine.addr, err: error.message }, 'cannot watch the networks of the engine');
@@ -32,22 +32,22 @@ export async function watchNetworks(options: EngineEventsOptions, signal: AbortS
 }
 
 /** Resolves with the reason when the subscription has ended. */
-async function subscription(options: EngineEventsOptions, signal: AbortSignal): Promise<unknown> {
-  const { engine, backoff, onBegun, onEvent } = options;
-  let ended!: (reason: unknown) => void;
-  const end = new Promise<unknown>((resolve) => (ended = resolve));
-  const onAbort = (): void => ended(signal.reason);
+async function runSubscription(options: EngineEventsOptions, signal: AbortSignal): Promise<unknown> {
+  const { engine, backoff, onSubscribed, onEvent } = options;
+  let resolveEnd!: (reason: unknown) => void;
+  const end = new Promise<unknown>((resolve) => (resolveEnd = resolve));
+  const onAbort = (): void => resolveEnd(signal.reason);
   signal.addEventListener('abort', onAbort);
-  const beginning = engine.watchNetworks(onEvent, ended);
+  const subscribing = engine.watchNetworks(onEvent, resolveEnd);
   try {
-    await Promise.race([beginning, end]); // a hung engine must not delay swarmd's exit
+    await Promise.race([subscribing, end]); // a hung engine must not delay swarmd's exit
     if (signal.aborted) return signal.reason;
     backoff.reset();
-    onBegun();
+    onSubscribed();
     return await end;
   } finally {
     signal.removeEventListener('abort', onAbort);
-    beginning.then(
+    subscribing.then(
       (cancel) => cancel(),
       () => undefined,
     );

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
-import type { EngineNetwork, NetworkContainer } from '../engine/engine.js';
-import { EngineNames } from './engine-names.js';
+import type { EngineNetworkDetails, NetworkContainer } from '../engine/engine.js';
+import { EngineNameResolver } from './engine-names.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 
-const network = (name: string, labels: Record<string, string> = {}): EngineNetwork => ({
+const network = (name: string, labels: Record<string, string> = {}): EngineNetworkDetails => ({
   ...{ id: `id-${name}`, name, labels },
   ...{ driver: 'bridge', options: {}, internal: false, subnets: [] },
 });
@@ -25,13 +25,13 @@ function setUp(containers: NetworkContainer[]) {
   const calls = { lists: 0 };
   const engine = {
     listNetworks: () => Promise.resolve(networks),
-    networkContainers: (ids: readonly string[], isWanted: (one: NetworkContainer) => boolean) => {
+    listNetworkContainers: (ids: readonly string[], isWanted: (one: NetworkContainer) => boolean) => {
       calls.lists += 1;
       return Promise.resolve(containers.filter((one) => ids.includes(one.networkId) && isWanted(one)));
     },
   };
   const clock = new SimClock();
-  return { names: new EngineNames({ engine, clock, log: silentLog }), clock, calls };
+  return { names: new EngineNameResolver({ engine, clock, log: silentLog }), clock, calls };
 }
 const app = [container('shop-app-1', 'web', '10.0.1.241'), container('shop-app-1', 'shop_default', '172.18.0.2')];
 
@@ -45,7 +45,7 @@ test('engine names: come from the networks of the container that asks, without o
     container('plain', 'bridge', '172.17.0.3'),
     container('tool', 'web', '10.0.1.242'),
   ]);
-  const found = (name: string) => names.addressesOf('10.0.1.241', name);
+  const found = (name: string) => names.findAddresses('10.0.1.241', name);
   assert.deepEqual(await found('DB'), ['172.18.0.3', '172.18.0.4']);
   assert.deepEqual(await found('shop-db-1.shop_default'), ['172.18.0.3']);
   for (const name of ['secret', 'plain', 'tool', 'example.com']) assert.deepEqual(await found(name), [], name);
@@ -54,17 +54,17 @@ test('engine names: come from the networks of the container that asks, without o
 test('engine names: wait until a container is listed, and are cached for a second', async () => {
   const containers: NetworkContainer[] = [];
   const { names, clock, calls } = setUp(containers);
-  const first = names.addressesOf('10.0.1.241', 'db');
+  const first = names.findAddresses('10.0.1.241', 'db');
   await clock.advance(50);
   containers.push(...app, container('shop-db-1', 'shop_default', '172.18.0.3', ['db']));
   await clock.advance(100);
   assert.deepEqual(await first, ['172.18.0.3']);
   const { lists } = calls;
   containers.push(container('shop-cache-1', 'shop_default', '172.18.0.4', ['cache']));
-  assert.deepEqual(await names.addressesOf('10.0.1.241', 'cache'), []);
+  assert.deepEqual(await names.findAddresses('10.0.1.241', 'cache'), []);
   assert.equal(calls.lists, lists);
   await clock.advance(1000);
-  assert.deepEqual(await names.addressesOf('10.0.1.241', 'cache'), ['172.18.0.4']);
+  assert.deepEqual(await names.findAddresses('10.0.1.241', 'cache'), ['172.18.0.4']);
 });
 
 test('engine names: an engine that hangs delays an answer by a second, and gets no further request meanwhile', async () => {
@@ -74,9 +74,13 @@ test('engine names: an engine that hangs delays an answer by a second, and gets 
     asked += 1;
     return new Promise(() => undefined);
   };
-  const names = new EngineNames({ engine: { listNetworks: hangs, networkContainers: hangs }, clock, log: silentLog });
+  const names = new EngineNameResolver({
+    engine: { listNetworks: hangs, listNetworkContainers: hangs },
+    clock,
+    log: silentLog,
+  });
   for (let i = 0; i < 3; i++) {
-    const answer = names.addressesOf('10.0.1.241', 'example.com');
+    const answer = names.findAddresses('10.0.1.241', 'example.com');
     await clock.advance(1000);
     assert.deepEqual(await answer, []);
   }

@@ -4,38 +4,38 @@
  * resolver, which knows these names.
  */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import type { Engine, EngineNetwork, NetworkContainer } from '../engine/engine.js';
+import type { Engine, EngineNetworkDetails, NetworkContainer } from '../engine/engine.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 
 /** As long as clients may cache our answers. */
-const FRESH: Millis = 1000;
+const CACHE_TTL: Millis = 1000;
 /** The engine lists a container only a moment after its start. */
-const LISTED: Millis = 100;
-const LOOKS = 4;
+const RETRY_DELAY: Millis = 100;
+const ATTEMPTS_MAX = 4;
 /** Resolvers give up after five seconds. The upstream servers must be tried before that, even if the engine hangs. */
-const PATIENCE: Millis = 1000;
-const NAMELESS: ReadonlySet<string> = new Set(['bridge', 'host', 'none']);
+const LOOKUP_TIMEOUT: Millis = 1000;
+const NETWORKS_WITHOUT_DNS: ReadonlySet<string> = new Set(['bridge', 'host', 'none']);
 
-type Names = ReadonlyMap<string, readonly string[]>;
+type AddressesByName = ReadonlyMap<string, readonly string[]>;
 
-interface Known {
-  names: Promise<Names>;
+interface CacheEntry {
+  names: Promise<AddressesByName>;
   /** Undefined until the engine has responded. */
-  until?: Millis;
+  expiresAt?: Millis;
 }
 
-type Lists = Pick<Engine, 'listNetworks' | 'networkContainers'>;
+type NetworkLister = Pick<Engine, 'listNetworks' | 'listNetworkContainers'>;
 
-export class EngineNames {
-  readonly #engine: Lists;
+export class EngineNameResolver {
+  readonly #engine: NetworkLister;
   readonly #clock: Clock;
   readonly #log: Log;
   /** By the address of the container that sent the query. */
-  readonly #known = new Map<string, Known>();
+  readonly #cache = new Map<string, CacheEntry>();
 
-  constructor({ engine, clock, log }: { engine: Lists; clock: Clock; log: Log }) {
+  constructor({ engine, clock, log }: { engine: NetworkLister; clock: Clock; log: Log }) {
     this.#engine = engine;
     this.#clock = clock;
     this.#log = log;
@@ -45,61 +45,67 @@ export class EngineNames {
    * Returns the addresses of a name in the engine's networks of the container with the address `source`. Empty if there
    * are none. Never rejects.
    */
-  async addressesOf(source: string, name: string): Promise<readonly string[]> {
+  async findAddresses(source: string, name: string): Promise<readonly string[]> {
     const now = this.#clock.monotonic();
-    for (const [address, { until = Infinity }] of this.#known) if (now >= until) this.#known.delete(address);
-    const { names } = this.#known.get(source) ?? this.#begin(source);
-    const enough = new AbortController();
-    const tired = sleep(this.#clock, PATIENCE, enough.signal).then((): Names => new Map());
+    for (const [address, { expiresAt = Infinity }] of this.#cache) if (now >= expiresAt) this.#cache.delete(address);
+    const { names } = this.#cache.get(source) ?? this.#startLookup(source);
+    const timer = new AbortController();
+    const timeout = sleep(this.#clock, LOOKUP_TIMEOUT, timer.signal).then((): AddressesByName => new Map());
     try {
-      return (await Promise.race([names, tired])).get(name.toLowerCase()) ?? [];
+      return (await Promise.race([names, timeout])).get(name.toLowerCase()) ?? [];
     } finally {
-      enough.abort(new Error('answered'));
+      timer.abort(new Error('answered'));
     }
   }
-  #begin(source: string): Known {
-    const names = this.#look(source);
-    const known: Known = { names };
-    this.#known.set(source, known);
-    void names.then(() => (known.until = this.#clock.monotonic() + FRESH));
-    return known;
+  #startLookup(source: string): CacheEntry {
+    const names = this.#loadNames(source);
+    const cacheEntry: CacheEntry = { names };
+    this.#cache.set(source, cacheEntry);
+    void names.then(() => (cacheEntry.expiresAt = this.#clock.monotonic() + CACHE_TTL));
+    return cacheEntry;
   }
 
-  async #look(source: string): Promise<Names> {
+  async #loadNames(source: string): Promise<AddressesByName> {
     try {
-      for (let looks = 1; looks <= LOOKS; looks++) {
-        const networks = await this.#networksOf(source);
-        if (networks) return await this.#namesIn(networks);
-        await sleep(this.#clock, LISTED);
+      for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
+        const networks = await this.#findContainerNetworks(source);
+        if (networks) return await this.#listNames(networks);
+        await sleep(this.#clock, RETRY_DELAY);
       }
     } catch (error) {
-      this.#log.debug({ asker: source, err: messageOf(error) }, 'cannot look for names in the networks of the engine');
+      this.#log.debug(
+        { asker: source, err: getErrorMessage(error) },
+        'cannot look for names in the networks of the engine',
+      );
     }
     return new Map();
   }
 
   /** Returns undefined if no container has the address. */
-  async #networksOf(source: string): Promise<EngineNetwork[] | undefined> {
+  async #findContainerNetworks(source: string): Promise<EngineNetworkDetails[] | undefined> {
     const networks = await this.#engine.listNetworks();
-    const all: NetworkContainer[] = [];
+    const containers: NetworkContainer[] = [];
     const ids = networks.map(({ id }) => id);
-    await this.#engine.networkContainers(ids, (one) => {
-      all.push(one);
+    await this.#engine.listNetworkContainers(ids, (container) => {
+      containers.push(container);
       return false; // the list has enough details, so inspect none
     });
-    const asker = all.find(({ addresses }) => addresses.includes(source))?.id;
-    if (asker === undefined) return undefined;
-    const its = new Set(all.filter(({ id }) => id === asker).map(({ networkId }) => networkId));
-    return networks.filter(({ id, name, labels }) => its.has(id) && !(NETWORK_LABEL in labels) && !NAMELESS.has(name));
+    const clientId = containers.find(({ addresses }) => addresses.includes(source))?.id;
+    if (clientId === undefined) return undefined;
+    const clientNetworkIds = new Set(containers.filter(({ id }) => id === clientId).map(({ networkId }) => networkId));
+    return networks.filter(
+      ({ id, name, labels }) =>
+        clientNetworkIds.has(id) && !(NETWORK_LABEL in labels) && !NETWORKS_WITHOUT_DNS.has(name),
+    );
   }
 
-  async #namesIn(networks: readonly EngineNetwork[]): Promise<Names> {
+  async #listNames(networks: readonly EngineNetworkDetails[]): Promise<AddressesByName> {
     const names = new Map<string, string[]>();
     const ids = networks.map(({ id }) => id);
-    for (const { name, aliases, addresses, networkId } of await this.#engine.networkContainers(ids, () => true)) {
+    for (const { name, aliases, addresses, networkId } of await this.#engine.listNetworkContainers(ids, () => true)) {
       const network = networks.find(({ id }) => id === networkId)?.name ?? '';
-      for (const one of new Set([name, ...aliases].map((each) => each.toLowerCase())))
-        for (const key of [one, `${one}.${network.toLowerCase()}`])
+      for (const hostname of new Set([name, ...aliases].map((alias) => alias.toLowerCase())))
+        for (const key of [hostname, `${hostname}.${network.toLowerCase()}`])
           names.set(key, [...(names.get(key) ?? []), ...addresses]);
     }
     return names;

@@ -1,18 +1,24 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { inputChains, openings, planChain, planRules, wantedRules } from './firewall.js';
+import {
+  parseForeignInputChains,
+  listOpenings,
+  planChainChanges,
+  planIptablesChanges,
+  buildIptablesRules,
+} from './firewall.js';
 
-const QUESTIONS = openings(true, undefined);
-const NOTHING = openings(false, undefined);
-const wanted = wantedRules(['sw-1000'], true);
+const QUESTIONS = listOpenings(true, undefined);
+const NOTHING = listOpenings(false, undefined);
+const wanted = buildIptablesRules(['sw-1000'], true);
 const lines = (...more: string[]): string =>
   ['-P INPUT DROP', '-P FORWARD DROP', '-N DOCKER-USER', ...more, '-A DOCKER-USER -j RETURN', ''].join('\n');
 const ours = wanted.map(({ where, text }) => `-A ${where === 'INPUT' ? where : 'DOCKER-USER'} ${text}`);
 const inShort = (commands: string[][]): string[] => commands.map(([verb, chain]) => `${verb ?? ''} ${chain ?? ''}`);
 
 test('firewall: missing rules are inserted at the top, existing ones stay', () => {
-  assert.deepEqual(planRules(lines(...ours), wanted), []);
-  assert.deepEqual(inShort(planRules(lines(), wanted)), [
+  assert.deepEqual(planIptablesChanges(lines(...ours), wanted), []);
+  assert.deepEqual(inShort(planIptablesChanges(lines(), wanted)), [
     '-I DOCKER-USER',
     '-I DOCKER-USER',
     '-I INPUT',
@@ -20,7 +26,7 @@ test('firewall: missing rules are inserted at the top, existing ones stay', () =
     '-I INPUT',
   ]);
   const [first = '', ...others] = ours;
-  assert.deepEqual(planRules(lines(...others), wanted), [['-I', ...first.split(' ').slice(1)]]);
+  assert.deepEqual(planIptablesChanges(lines(...others), wanted), [['-I', ...first.split(' ').slice(1)]]);
 });
 
 test('firewall: foreign rules are never touched; outdated and duplicate ones of ours are removed', () => {
@@ -29,18 +35,26 @@ test('firewall: foreign rules are never touched; outdated and duplicate ones of 
   const quoted = old.replace('swarm-ts', '"swarm-ts"');
   const twice = lines(foreign, old, quoted, ...ours, ours[0] ?? '');
   assert.deepEqual(
-    planRules(twice, wanted).map((argv) => argv.slice(0, 4).join(' ')),
+    planIptablesChanges(twice, wanted).map((argv) => argv.slice(0, 4).join(' ')),
     ['-D DOCKER-USER -o sw-2000', '-D DOCKER-USER -o sw-2000', '-D DOCKER-USER -o sw-1000'],
   );
-  assert.equal(planRules(lines(foreign, ...ours), wantedRules([], true)).length, 2, 'no port is published');
-  assert.equal(planRules(lines(foreign, ...ours), wantedRules([], false)).length, 5, 'no network is left');
+  assert.equal(
+    planIptablesChanges(lines(foreign, ...ours), buildIptablesRules([], true)).length,
+    2,
+    'no port is published',
+  );
+  assert.equal(
+    planIptablesChanges(lines(foreign, ...ours), buildIptablesRules([], false)).length,
+    5,
+    'no network is left',
+  );
 });
 
 test('firewall: without the engine’s chain the rules are in FORWARD, and move when it exists', () => {
   const bare = ['-P FORWARD DROP', ''].join('\n');
   const crossing = wanted.filter(({ where }) => where === 'crossing');
-  assert.deepEqual(inShort(planRules(bare, crossing)), ['-I FORWARD', '-I FORWARD']);
-  const moved = planRules(lines(...crossing.map(({ text }) => `-A FORWARD ${text}`)), crossing);
+  assert.deepEqual(inShort(planIptablesChanges(bare, crossing)), ['-I FORWARD', '-I FORWARD']);
+  const moved = planIptablesChanges(lines(...crossing.map(({ text }) => `-A FORWARD ${text}`)), crossing);
   assert.deepEqual(inShort(moved), ['-D FORWARD', '-D FORWARD', '-I DOCKER-USER', '-I DOCKER-USER']);
 });
 
@@ -55,7 +69,9 @@ test('firewall: finds foreign chains for incoming packets, without those of ipta
     { family: 'inet', table: 'filter', name: 'forward', ...input, hook: 'forward' },
     { family: 'inet', table: 'filter', name: 'more' },
   ];
-  const found = inputChains(JSON.stringify({ nftables: [{ metainfo: {} }, ...chains.map((chain) => ({ chain }))] }));
+  const found = parseForeignInputChains(
+    JSON.stringify({ nftables: [{ metainfo: {} }, ...chains.map((chain) => ({ chain }))] }),
+  );
   assert.deepEqual(
     found.map(({ family, table, name }) => `${family} ${table} ${name}`),
     ['inet filter input', 'ip6 six input'],
@@ -67,32 +83,32 @@ test('firewall: a foreign chain gets one rule for DNS queries if it may drop the
   const listing = (...comments: (string | undefined)[]): string =>
     JSON.stringify({ nftables: [{ chain }, ...comments.map((comment, handle) => ({ rule: { handle, comment } }))] });
   assert.match(
-    planChain(chain, listing(undefined), QUESTIONS).join(),
+    planChainChanges(chain, listing(undefined), QUESTIONS).join(),
     /^insert rule inet filter input .* dport 335 accept/,
   );
-  assert.deepEqual(planChain(chain, listing('swarm-ts names', undefined), QUESTIONS), []);
-  assert.deepEqual(planChain(chain, listing('swarm-ts names', 'swarm-ts names'), QUESTIONS), [
+  assert.deepEqual(planChainChanges(chain, listing('swarm-ts names', undefined), QUESTIONS), []);
+  assert.deepEqual(planChainChanges(chain, listing('swarm-ts names', 'swarm-ts names'), QUESTIONS), [
     'delete rule inet filter input handle 1',
   ]);
-  assert.deepEqual(planChain(chain, listing('theirs', 'swarm-ts names'), NOTHING), [
+  assert.deepEqual(planChainChanges(chain, listing('theirs', 'swarm-ts names'), NOTHING), [
     'delete rule inet filter input handle 1',
   ]);
   assert.match(
-    planChain(chain, listing('swarm-ts'), QUESTIONS).join(),
+    planChainChanges(chain, listing('swarm-ts'), QUESTIONS).join(),
     /^delete rule inet filter input handle 0,insert rule .* dport 335 accept/,
     'the rule of an earlier version is replaced',
   );
   const open = { ...chain, policy: 'accept' };
-  assert.deepEqual(planChain(open, listing(), QUESTIONS), [], 'nothing is dropped there');
-  assert.equal(planChain(open, listing('theirs'), QUESTIONS).length, 1);
-  const both = openings(true, 4789);
+  assert.deepEqual(planChainChanges(open, listing(), QUESTIONS), [], 'nothing is dropped there');
+  assert.equal(planChainChanges(open, listing('theirs'), QUESTIONS).length, 1);
+  const both = listOpenings(true, 4789);
   const six = { ...chain, family: 'ip6' };
-  assert.deepEqual(planChain(six, listing(), both), [
+  assert.deepEqual(planChainChanges(six, listing(), both), [
     'insert rule ip6 filter input iifname "wg-swarm" udp dport 4789 accept comment "swarm-ts encrypted"',
   ]);
-  assert.equal(planChain(chain, listing(), both).length, 2, 'a chain for both families has both rules');
-  assert.deepEqual(planChain(chain, listing('swarm-ts names', 'swarm-ts encrypted'), both), []);
-  assert.deepEqual(planChain(chain, listing('swarm-ts names', 'swarm-ts encrypted'), QUESTIONS), [
+  assert.equal(planChainChanges(chain, listing(), both).length, 2, 'a chain for both families has both rules');
+  assert.deepEqual(planChainChanges(chain, listing('swarm-ts names', 'swarm-ts encrypted'), both), []);
+  assert.deepEqual(planChainChanges(chain, listing('swarm-ts names', 'swarm-ts encrypted'), QUESTIONS), [
     'delete rule inet filter input handle 1',
   ]);
 });

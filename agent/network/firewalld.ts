@@ -6,29 +6,29 @@
 import { LISTING_COMMANDS } from '../../model/firewall/blocked-ports.js';
 import { parseZoneChain } from '../../model/firewall/firewalld.js';
 import type { FaultKind } from '../faults.js';
-import { output, type Commands } from './commands.js';
-import { BRIDGES } from './firewall.js';
-import { isOwnDevice, WIREGUARD } from '../../host/network/names-of-devices.js';
-import type { Device } from './readback.js';
+import { runForOutput, type CommandRunner } from './commands.js';
+import { BRIDGE_PREFIX } from './firewall.js';
+import { isOwnDevice, WIREGUARD_DEVICE } from '../../host/network/device-names.js';
+import type { HostDevice } from './readback.js';
 
 /**
  * The engine binds most bridges to its zone `docker`, which also accepts everything. The engine misses them if
  * firewalld starts later, and old engines miss those of internal networks. The engine fails for a bridge whose name is
  * already bound to a zone, but not if only a wildcard matches it.
  */
-const ALL_BRIDGES = `${BRIDGES}+`;
+const ALL_BRIDGES = `${BRIDGE_PREFIX}+`;
 
 const TRUSTED = 'trusted';
 
 /** The zone of each interface name that has one. A wildcard ends with "+". */
-export type Zones = ReadonlyMap<string, string>;
+export type FirewalldZones = ReadonlyMap<string, string>;
 
 /**
  * Reads the bindings from firewalld's nftables table, since firewall-cmd needs too much CPU time to run at each check.
  * Throws COMMAND_FAILED.
  */
-export async function readZones(commands: Commands): Promise<Zones> {
-  const rules = await output(commands, LISTING_COMMANDS.nft);
+export async function readZones(commands: CommandRunner): Promise<FirewalldZones> {
+  const rules = await runForOutput(commands, LISTING_COMMANDS.nft);
   const zones = new Map<string, string>();
   for (const [, name = '', chain = ''] of rules.matchAll(/iifname "([^"]+)".* (?:jump|goto) (\S+)/g)) {
     const zone = parseZoneChain(chain);
@@ -41,34 +41,38 @@ export async function readZones(commands: Commands): Promise<Zones> {
  * Returns the interface names to bind. The wildcard opens all ports of the host, so it is only for bridges that neither
  * the engine nor the administrator has given a zone, and must not match somebody's own device, such as sw-lan.
  */
-export function namesToTrust(devices: readonly Device[], zones: Zones): string[] {
-  const bridges = devices.map(({ name }) => name).filter((name) => name.startsWith(BRIDGES));
-  const ofOthers = [...zones.keys()].filter((name) => name !== ALL_BRIDGES || zones.get(name) !== TRUSTED);
+export function listInterfacesToTrust(devices: readonly HostDevice[], zones: FirewalldZones): string[] {
+  const bridges = devices.map(({ name }) => name).filter((name) => name.startsWith(BRIDGE_PREFIX));
+  const foreignBindings = [...zones.keys()].filter((name) => name !== ALL_BRIDGES || zones.get(name) !== TRUSTED);
   const hasZone = (bridge: string): boolean =>
-    ofOthers.some((name) => (name.endsWith('+') ? bridge.startsWith(name.slice(0, -1)) : bridge === name));
-  return bridges.every(isOwnDevice) && !bridges.every(hasZone) ? [WIREGUARD, ALL_BRIDGES] : [WIREGUARD];
+    foreignBindings.some((name) => (name.endsWith('+') ? bridge.startsWith(name.slice(0, -1)) : bridge === name));
+  return bridges.every(isOwnDevice) && !bridges.every(hasZone) ? [WIREGUARD_DEVICE, ALL_BRIDGES] : [WIREGUARD_DEVICE];
 }
 
-const commandFor = (verb: 'change' | 'remove', names: readonly string[]): string[] => [
+const buildZoneCommand = (verb: 'change' | 'remove', names: readonly string[]): string[] => [
   'firewall-cmd',
   `--zone=${TRUSTED}`,
   ...names.map((name) => `--${verb}-interface=${name}`),
 ];
 
-export const refusalToTrust = (names: readonly string[]): FaultKind => ({
+export const createFirewalldFault = (names: readonly string[]): FaultKind => ({
   code: 'firewall_refused',
   text: 'firewalld blocks encrypted traffic from other nodes',
-  advice: `Run "${commandFor('change', names).join(' ')}" on that host, and again with --permanent`,
+  advice: `Run "${buildZoneCommand('change', names).join(' ')}" on that host, and again with --permanent`,
 });
 
 /** Binds these interfaces and unbinds our other ones, both at runtime and permanently. Throws COMMAND_FAILED. */
-export async function keepTrusted(commands: Commands, wanted: readonly string[], zones: Zones): Promise<void> {
+export async function reconcileTrustedZone(
+  commands: CommandRunner,
+  desired: readonly string[],
+  zones: FirewalldZones,
+): Promise<void> {
   const isBound = (name: string): boolean => zones.get(name) === TRUSTED;
-  const wrong = [WIREGUARD, ALL_BRIDGES].filter((name) => isBound(name) !== wanted.includes(name));
+  const wrong = [WIREGUARD_DEVICE, ALL_BRIDGES].filter((name) => isBound(name) !== desired.includes(name));
   for (const verb of ['remove', 'change'] as const) {
     const names = wrong.filter((name) => isBound(name) === (verb === 'remove'));
     if (names.length === 0) continue;
-    await output(commands, commandFor(verb, names));
-    await output(commands, [...commandFor(verb, names), '--permanent']);
+    await runForOutput(commands, buildZoneCommand(verb, names));
+    await runForOutput(commands, [...buildZoneCommand(verb, names), '--permanent']);
   }
 }

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { enableHairpins } from './hairpins.js';
-import { readDevices } from './readback.js';
+import { parseDevices } from './readback.js';
 
-const DEVICES = readDevices(
+const DEVICES = parseDevices(
   JSON.stringify(
     [{ ifname: 'sw-1001' }, { ifname: 'vx-1001', master: 'sw-1001' }, { ifname: 'veth1', master: 'sw-1001' }].map(
       (link) => ({ flags: [], mtu: 1500, addr_info: [], ...link }),
@@ -25,7 +25,7 @@ function createHost(t: TestContext, ports: readonly string[]) {
   }
   const inputs: string[] = [];
   const run = (_: unknown, input = '') => (inputs.push(input), Promise.resolve({ code: 0, stdout: '', stderr: '' }));
-  const host = { commands: { deviceFolder, run }, devices: { look: () => Promise.resolve(DEVICES) } };
+  const host = { commands: { deviceFolder, run }, devices: { listDevices: () => Promise.resolve(DEVICES) } };
   return { host, inputs, readModes: () => files.map((file) => readFileSync(file, 'utf8').trim()) };
 }
 

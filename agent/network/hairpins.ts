@@ -5,33 +5,33 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { line } from '../../host/network/line.js';
-import { bridgeOf, vniOf } from '../../host/network/names-of-devices.js';
-import type { Commands } from './commands.js';
-import type { Device } from './readback.js';
+import { safeLine } from '../../host/network/safe-line.js';
+import { getBridgeName, parseDeviceVni } from '../../host/network/device-names.js';
+import type { CommandRunner } from './commands.js';
+import type { HostDevice } from './readback.js';
 
 export interface HairpinHost {
-  commands: Commands;
-  devices: { look(): Promise<Device[]> };
+  commands: CommandRunner;
+  devices: { listDevices(): Promise<HostDevice[]> };
 }
 
-const isContainerPort = (name: string): boolean => vniOf(name) === undefined;
+const isContainerPort = (name: string): boolean => parseDeviceVni(name) === undefined;
 
 function isOwnBridge(name: string): boolean {
-  const vni = vniOf(name);
-  return vni !== undefined && name === bridgeOf(vni);
+  const vni = parseDeviceVni(name);
+  return vni !== undefined && name === getBridgeName(vni);
 }
 
 /** `known`: the devices as of the last check. */
-export async function enableHairpins({ commands, devices }: HairpinHost, known: readonly Device[]): Promise<void> {
+export async function enableHairpins({ commands, devices }: HairpinHost, known: readonly HostDevice[]): Promise<void> {
   const bridges = known.map(({ name }) => name).filter(isOwnBridge);
   const { deviceFolder } = commands;
   if (deviceFolder !== undefined && bridges.length > 0 && (await tryWriteModes(deviceFolder, bridges))) return;
-  const ports = (await devices.look()).filter(
+  const ports = (await devices.listDevices()).filter(
     ({ name, master, hairpin }) => isOwnBridge(master) && isContainerPort(name) && !hairpin,
   );
   if (ports.length === 0) return;
-  const lines = ports.map(({ name }) => line`link set dev ${name} type bridge_slave hairpin on` + '\n');
+  const lines = ports.map(({ name }) => safeLine`link set dev ${name} type bridge_slave hairpin on` + '\n');
   // A port may have been removed with its container since the check.
   await commands.run(['ip', '-force', '-batch', '-'], lines.join(''));
 }

@@ -2,92 +2,95 @@
 import type { Log } from '../../lib/log.js';
 import { FIREWALLD_TABLE } from '../../model/firewall/firewalld.js';
 import { usesTunnel } from '../../model/network/encryption.js';
-import type { FaultKind, Faults } from '../faults.js';
-import { attempt, output, type Commands } from './commands.js';
-import { Complaint } from './complaint.js';
+import type { FaultKind, FaultTracker } from '../faults.js';
+import { collectError, runForOutput, type CommandRunner } from './commands.js';
+import { DedupedWarning } from './deduped-warning.js';
 import {
-  inputChains,
-  keepInputChains,
-  keepRules,
-  openings,
-  probeOpenings,
-  tunnelRules,
-  wantedRules,
-  type Chain,
+  parseForeignInputChains,
+  reconcileInputChains,
+  reconcileIptables,
+  listOpenings,
+  listProbeOpenings,
+  buildTunnelRules,
+  buildIptablesRules,
+  type NftChain,
 } from './firewall.js';
-import { bridgeOf, WIREGUARD } from '../../host/network/names-of-devices.js';
-import { keepTrusted, namesToTrust, readZones, refusalToTrust } from './firewalld.js';
-import type { Device } from './readback.js';
-import type { Records } from './records.js';
+import { getBridgeName, WIREGUARD_DEVICE } from '../../host/network/device-names.js';
+import { reconcileTrustedZone, listInterfacesToTrust, readZones, createFirewalldFault } from './firewalld.js';
+import type { HostDevice } from './readback.js';
+import type { NetworkRecordIndex } from './records.js';
 import { NFT_LIST } from '../../host/network/table.js';
 
-const REFUSES: FaultKind = {
+const FIREWALL_FAULT: FaultKind = {
   code: 'firewall_refused',
   text: 'published ports, encrypted traffic or the names of services may be blocked there',
   advice: 'Let swarmd add rules to the table that the error names. It keeps trying',
 };
 
 interface HostFirewallOptions {
-  commands: Commands;
-  records: Records;
-  faults: Faults;
+  commands: CommandRunner;
+  records: NetworkRecordIndex;
+  faults: FaultTracker;
   log: Log;
 }
 
 export class HostFirewall {
   readonly #options: HostFirewallOptions;
-  readonly #refused: Complaint;
+  readonly #warning: DedupedWarning;
   /** Whether ip6tables may have rules of ours, for example from an earlier process. */
   #mayHaveRules6 = true;
 
   constructor(options: HostFirewallOptions) {
     this.#options = options;
-    this.#refused = new Complaint(options.log, 'a firewall on this host refuses the rules for overlay networks');
+    this.#warning = new DedupedWarning(options.log, 'a firewall on this host refuses the rules for overlay networks');
   }
 
   /**
    * Returns the errors that are worth a quick retry. A rejection by the program that owns a table is not among them,
    * since it will not change soon.
    */
-  async keep(devices: readonly Device[]): Promise<string[]> {
+  async reconcile(devices: readonly HostDevice[]): Promise<string[]> {
     const { commands, records, faults } = this.#options;
     const hasNetworks = records.networks.size > 0;
     const port = [...records.networks.values()].find(usesTunnel)?.data_path_port;
-    const errors = await this.#keepIptables(hasNetworks, port);
-    const chains: Chain[] = [];
-    await attempt(errors, async () => chains.push(...inputChains(await output(commands, [...NFT_LIST, 'chains']))));
-    const wanted = [...openings(hasNetworks, port), ...probeOpenings(hasNetworks, port)];
-    const ofFirewalld = chains.filter(({ table }) => table === FIREWALLD_TABLE);
-    const others = chains.filter((chain) => !ofFirewalld.includes(chain));
-    const refusals = await keepInputChains(commands, others, wanted);
+    const errors = await this.#reconcileIptables(hasNetworks, port);
+    const chains: NftChain[] = [];
+    await collectError(errors, async () =>
+      chains.push(...parseForeignInputChains(await runForOutput(commands, [...NFT_LIST, 'chains']))),
+    );
+    const desired = [...listOpenings(hasNetworks, port), ...listProbeOpenings(hasNetworks, port)];
+    const firewalldChains = chains.filter(({ table }) => table === FIREWALLD_TABLE);
+    const otherChains = chains.filter((chain) => !firewalldChains.includes(chain));
+    const chainErrors = await reconcileInputChains(commands, otherChains, desired);
 
     // Either method opens firewalld: our rules if firewalld has not locked its table, and otherwise the zone `trusted`.
-    const isOwned = (await keepInputChains(commands, ofFirewalld, wanted)).length > 0;
-    let trusted = [WIREGUARD];
+    const isTableLocked = (await reconcileInputChains(commands, firewalldChains, desired)).length > 0;
+    let trusted = [WIREGUARD_DEVICE];
     const zoneErrors: string[] = [];
-    if (ofFirewalld.length > 0 && devices.length > 0)
-      await attempt(zoneErrors, async () => {
+    if (firewalldChains.length > 0 && devices.length > 0)
+      await collectError(zoneErrors, async () => {
         const zones = await readZones(commands);
-        trusted = hasNetworks ? namesToTrust(devices, zones) : [];
-        await keepTrusted(commands, trusted, zones);
+        trusted = hasNetworks ? listInterfacesToTrust(devices, zones) : [];
+        await reconcileTrustedZone(commands, trusted, zones);
       });
 
-    this.#refused.about([...refusals, ...zoneErrors].join('; '));
-    faults.noteError(REFUSES, hasNetworks ? [...errors, ...refusals].join('; ') : '');
-    faults.noteError(refusalToTrust(trusted), isOwned ? zoneErrors.join('; ') : '');
+    this.#warning.update([...chainErrors, ...zoneErrors].join('; '));
+    faults.reportError(FIREWALL_FAULT, hasNetworks ? [...errors, ...chainErrors].join('; ') : '');
+    faults.reportError(createFirewalldFault(trusted), isTableLocked ? zoneErrors.join('; ') : '');
     return errors;
   }
 
-  async #keepIptables(hasNetworks: boolean, port: number | undefined): Promise<string[]> {
+  async #reconcileIptables(hasNetworks: boolean, port: number | undefined): Promise<string[]> {
     const { commands, records } = this.#options;
     const errors: string[] = [];
-    const bridges = records.mesh.map(({ vni }) => bridgeOf(vni));
-    await attempt(errors, () => keepRules(commands, 'iptables', wantedRules(bridges, hasNetworks)));
+    const bridges = records.mesh.map(({ vni }) => getBridgeName(vni));
+    await collectError(errors, () => reconcileIptables(commands, 'iptables', buildIptablesRules(bridges, hasNetworks)));
     const bridges6 = records.mesh.flatMap(({ vni, ipam }) =>
-      ipam.some(({ subnet }) => subnet.includes(':')) ? bridgeOf(vni) : [],
+      ipam.some(({ subnet }) => subnet.includes(':')) ? getBridgeName(vni) : [],
     );
-    const rules6 = [...wantedRules(bridges6, false), ...tunnelRules(port)];
-    if (rules6.length > 0 || this.#mayHaveRules6) await attempt(errors, () => keepRules(commands, 'ip6tables', rules6));
+    const rules6 = [...buildIptablesRules(bridges6, false), ...buildTunnelRules(port)];
+    if (rules6.length > 0 || this.#mayHaveRules6)
+      await collectError(errors, () => reconcileIptables(commands, 'ip6tables', rules6));
     this.#mayHaveRules6 = rules6.length > 0;
     return errors;
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
-import { HostSubnets } from './host-subnets.js';
+import { HostSubnetWatcher } from './host-subnets.js';
 
 test('host subnets: routes of all tables and peers behind the gateway are reported, and changes once', async () => {
   const routes: object[] = [
@@ -24,9 +24,9 @@ test('host subnets: routes of all tables and peers behind the gateway are report
     Promise.resolve({ code: 0, stderr: '', stdout: program === 'ip' ? JSON.stringify(routes) : connections });
   const clock = new SimClock();
   let changes = 0;
-  const subnets = new HostSubnets({ commands: { run }, clock, log: silentLog, onChange: () => changes++ });
-  const known = (): string[] => subnets.known.map(({ kind, subnet }) => `${kind} ${subnet}`);
-  await subnets.look();
+  const subnets = new HostSubnetWatcher({ commands: { run }, clock, log: silentLog, onChange: () => changes++ });
+  const known = (): string[] => subnets.subnets.map(({ kind, subnet }) => `${kind} ${subnet}`);
+  await subnets.refresh();
   const first = [
     'routed 10.8.0.0/16',
     'connected 192.168.1.0/24',
@@ -42,7 +42,7 @@ test('host subnets: routes of all tables and peers behind the gateway are report
   await clock.advance(200_000);
   assert.deepEqual([known(), changes], [first, 0]);
   routes.push({ dst: '10.237.1.128/25', dev: 'tun0' });
-  subnets.noticed();
+  subnets.handleRouteChange();
   await clock.advance(0);
   await clock.advance(1_000);
   assert.deepEqual(

@@ -5,15 +5,15 @@
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Socket } from 'node:net';
-import { resetOomScore } from '../../lib/oom-score.js';
+import { withDefaultOomScore } from '../../lib/oom-score.js';
 
-export interface Outcome {
+export interface ProgramResult {
   code: number;
   stdout: string;
   stderr: string;
 }
 
-export interface Launch {
+export interface LaunchRequest {
   argv: readonly string[];
   /** The path of the file that becomes the program's stdin. */
   input: string;
@@ -22,45 +22,45 @@ export interface Launch {
 }
 
 /** Only the program is killed, not its process group: the wireguard-go daemon stays in that group after its start. */
-const WAIT = `trap 'kill -KILL $!; exit' TERM; wait $!; code=$?; trap - TERM`;
+const WAIT_SCRIPT = `trap 'kill -KILL $!; exit' TERM; wait $!; code=$?; trap - TERM`;
 /** The shell appends this marker, with the exit code, to stdout and stderr. No text output contains a zero byte. */
-const PRINT_END = String.raw`printf '\0end %03d' $code`;
-const END = { start: '\0end ', length: '\0end 000'.length };
+const PRINT_END_MARKER = String.raw`printf '\0end %03d' $code`;
+const END_MARKER = { start: '\0end ', length: '\0end 000'.length };
 
 /**
  * The shell prefixes errors with a line number, as in "sh: 12: exec: nft: not found". The prefix is removed, so that
  * the same fault always has the same message.
  */
-const SHELLS_PREFIX = /^sh: (line )?\d+: (exec: )?/;
+const SHELL_ERROR_PREFIX = /^sh: (line )?\d+: (exec: )?/;
 
-const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+const quoteForShell = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
 /** Collects stdout or stderr of one program. */
-class Output {
+class OutputBuffer {
   readonly #chunks: Buffer[] = [];
   #tail = '';
   bytes = 0;
 
   add(chunk: Buffer): void {
     this.#chunks.push(chunk);
-    this.#tail = (this.#tail + chunk.subarray(-END.length).toString('latin1')).slice(-END.length);
+    this.#tail = (this.#tail + chunk.subarray(-END_MARKER.length).toString('latin1')).slice(-END_MARKER.length);
     this.bytes += chunk.length;
   }
   /** The exit code. Undefined until the end marker has arrived. */
   get code(): number | undefined {
-    const isOver = this.#tail.length === END.length && this.#tail.startsWith(END.start);
-    return isOver ? Number(this.#tail.slice(END.start.length)) : undefined;
+    const isComplete = this.#tail.length === END_MARKER.length && this.#tail.startsWith(END_MARKER.start);
+    return isComplete ? Number(this.#tail.slice(END_MARKER.start.length)) : undefined;
   }
   get text(): string {
-    return Buffer.concat(this.#chunks).subarray(0, -END.length).toString();
+    return Buffer.concat(this.#chunks).subarray(0, -END_MARKER.length).toString();
   }
 }
 
-interface Run {
-  stdout: Output;
-  stderr: Output;
+interface ActiveRun {
+  stdout: OutputBuffer;
+  stderr: OutputBuffer;
   bytesMax: number;
-  resolve: (outcome: Outcome) => void;
+  resolve: (result: ProgramResult) => void;
   reject: (error: Error) => void;
 }
 
@@ -68,66 +68,66 @@ interface Run {
  * Runs one program at a time. The shell exits with this process, since its stdin then closes. An idle shell does not
  * keep this process alive.
  */
-export class Launcher {
+export class ShellLauncher {
   readonly #shell: ChildProcessWithoutNullStreams;
-  #run: Run | undefined;
-  #isOver = false;
+  #activeRun: ActiveRun | undefined;
+  #isClosed = false;
 
   /** Some failures to start the shell are thrown here. Others make the first run fail. */
   constructor(env: Record<string, string>) {
-    const [program, ...args] = resetOomScore(['sh']);
+    const [program, ...args] = withDefaultOomScore(['sh']);
     const shell = spawn(program, args, { env });
     this.#shell = shell;
-    shell.on('error', (error) => this.end(error));
+    shell.on('error', (error) => this.close(error));
     if (shell.pid === undefined) return;
-    shell.on('exit', () => this.end(new Error('the shell that starts it has ended')));
-    shell.stdin.on('error', (error) => this.end(error));
-    shell.stdout.on('data', (chunk: Buffer) => this.#read('stdout', chunk));
-    shell.stderr.on('data', (chunk: Buffer) => this.#read('stderr', chunk));
-    this.#hold('unref');
+    shell.on('exit', () => this.close(new Error('the shell that starts it has ended')));
+    shell.stdin.on('error', (error) => this.close(error));
+    shell.stdout.on('data', (chunk: Buffer) => this.#handleOutput('stdout', chunk));
+    shell.stderr.on('data', (chunk: Buffer) => this.#handleOutput('stderr', chunk));
+    this.#setKeepAlive('unref');
   }
 
   get isIdle(): boolean {
-    return !this.#isOver && !this.#run;
+    return !this.#isClosed && !this.#activeRun;
   }
 
   /** Resolves with any exit code. As in shells, it is 126 or 127 if the program cannot be started. */
-  run({ argv, input, bytesMax }: Launch): Promise<Outcome> {
+  run({ argv, input, bytesMax }: LaunchRequest): Promise<ProgramResult> {
     return new Promise((resolve, reject) => {
       if (argv.some((word) => word.includes('\0'))) throw new Error('an argument has a zero byte');
-      this.#run = { stdout: new Output(), stderr: new Output(), bytesMax, resolve, reject };
+      this.#activeRun = { stdout: new OutputBuffer(), stderr: new OutputBuffer(), bytesMax, resolve, reject };
       if (this.#shell.pid === undefined) return; // the shell's `error` event follows
-      this.#hold('ref');
-      const program = `(exec ${argv.map(quoted).join(' ')}) <${quoted(input)}`;
-      this.#shell.stdin.write(`${program} & ${WAIT}; ${PRINT_END}; ${PRINT_END} >&2\n`);
+      this.#setKeepAlive('ref');
+      const program = `(exec ${argv.map(quoteForShell).join(' ')}) <${quoteForShell(input)}`;
+      this.#shell.stdin.write(`${program} & ${WAIT_SCRIPT}; ${PRINT_END_MARKER}; ${PRINT_END_MARKER} >&2\n`);
     });
   }
 
   /** Ends the shell and kills its program, whose run fails with `reason`. */
-  end(reason = new Error('it was stopped')): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    this.#run?.reject(reason);
-    this.#run = undefined;
+  close(reason = new Error('it was stopped')): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#activeRun?.reject(reason);
+    this.#activeRun = undefined;
     if (this.#shell.pid === undefined) return;
     this.#shell.kill();
     for (const pipe of this.#shell.stdio) pipe?.destroy();
   }
 
-  #read(name: 'stdout' | 'stderr', chunk: Buffer): void {
-    const run = this.#run;
-    if (!run) return this.end(); // output of a process that a program left behind
+  #handleOutput(name: 'stdout' | 'stderr', chunk: Buffer): void {
+    const run = this.#activeRun;
+    if (!run) return this.close(); // output of a process that a program left behind
     const { stdout, stderr, bytesMax, resolve } = run;
     run[name].add(chunk);
-    if (stdout.bytes + stderr.bytes > bytesMax) return this.end(new Error('its output is too large'));
+    if (stdout.bytes + stderr.bytes > bytesMax) return this.close(new Error('its output is too large'));
     if (stdout.code === undefined || stderr.code === undefined) return;
-    this.#run = undefined;
-    this.#hold('unref');
-    resolve({ code: stdout.code, stdout: stdout.text, stderr: stderr.text.replace(SHELLS_PREFIX, '') });
+    this.#activeRun = undefined;
+    this.#setKeepAlive('unref');
+    resolve({ code: stdout.code, stdout: stdout.text, stderr: stderr.text.replace(SHELL_ERROR_PREFIX, '') });
   }
 
-  #hold(how: 'ref' | 'unref'): void {
-    this.#shell[how]();
-    for (const pipe of this.#shell.stdio) if (pipe instanceof Socket) pipe[how]();
+  #setKeepAlive(method: 'ref' | 'unref'): void {
+    this.#shell[method]();
+    for (const pipe of this.#shell.stdio) if (pipe instanceof Socket) pipe[method]();
   }
 }

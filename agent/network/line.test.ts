@@ -3,13 +3,13 @@ import test from 'node:test';
 import fc from 'fast-check';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import { silentLog } from '../../lib/log.js';
-import { changesBetween, toBatches } from './batches.js';
-import { Claims } from './claims.js';
-import { line } from '../../host/network/line.js';
+import { diffEntries, toCommandBatches } from './batches.js';
+import { ClaimMap } from './claims.js';
+import { safeLine } from '../../host/network/safe-line.js';
 import { planDevices } from './plan-devices.js';
-import { partOf } from './program.js';
-import { RecordFilter } from './record-filter.js';
-import { nothingDirty, Records, type Unit } from './records.js';
+import { computeRecordEntries } from './kernel-entries.js';
+import { NetworkRecordFilter } from './record-filter.js';
+import { createDirtyRecords, NetworkRecordIndex, type NetworkRecordId } from './records.js';
 import {
   changesOf,
   endpointRecord,
@@ -47,17 +47,17 @@ const good = (): NetworkChanges =>
   });
 
 type Filter = (changes: NetworkChanges) => NetworkChanges;
-const filter: Filter = (changes) => new RecordFilter(silentLog).admit(changes, 'full');
+const filter: Filter = (changes) => new NetworkRecordFilter(silentLog).filter(changes, 'full');
 const noFilter: Filter = (changes) => changes;
 
 /** Returns all lines that the programs of a new node get for these records. */
 function linesOf(changes: NetworkChanges, admit: Filter): string[] {
-  const records = new Records();
-  const dirty = nothingDirty();
+  const records = new NetworkRecordIndex();
+  const dirty = createDirtyRecords();
   records.apply(admit(changes), 'full', dirty);
-  const want = new Claims<Unit>();
-  for (const unit of dirty.units) want.claim(unit, partOf(unit, records, SELF), new Set());
-  const { ipAdd, bridgeAdd, nft } = toBatches(changesBetween(new Map(), want.toMap()));
+  const want = new ClaimMap<NetworkRecordId>();
+  for (const unit of dirty.recordIds) want.claim(unit, computeRecordEntries(unit, records, SELF), new Set());
+  const { ipAdd, bridgeAdd, nft } = toCommandBatches(diffEntries(new Map(), want.toMap()));
   const seen = { networks: [], devices: [], routes: [], sysctls: new Map<string, string>() };
   const plan = planDevices([...records.networks.values()], seen, {
     nodeId: SELF,
@@ -121,7 +121,7 @@ test('lines: an invalid record loses its own entries, and no others', () => {
 });
 
 test('lines: a word with unsafe characters is refused', () => {
-  assert.equal(line`neigh del ${'fd00::1'} dev ${'vx-1001'}`, 'neigh del fd00::1 dev vx-1001');
+  assert.equal(safeLine`neigh del ${'fd00::1'} dev ${'vx-1001'}`, 'neigh del fd00::1 dev vx-1001');
   for (const bad of ['', 'a b', 'a\nb', 'a"', '-a', 'a;b', '{', 'fe80::1%eth0', '10.0.0.1\n'])
-    assert.throws(() => line`neigh del ${bad} dev lo`, { code: 'WORD_REFUSED' }, bad);
+    assert.throws(() => safeLine`neigh del ${bad} dev lo`, { code: 'WORD_REFUSED' }, bad);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { listenersIn } from './listeners.js';
+import { parsePortListeners } from './listeners.js';
 
 const SS = `
 udp   UNCONN 0      0         127.0.0.53%lo:53        0.0.0.0:*    users:(("systemd-resolve",pid=300,fd=13))
@@ -13,7 +13,7 @@ tcp   LISTEN 0      64                   *:2049             *:*
 `;
 
 test('listeners: finds each program once, whatever its addresses, without this daemon and other ports', () => {
-  const on = (...ports: string[]) => listenersIn(SS, ports, 77).map(({ port, program }) => `${port} ${program}`);
+  const on = (...ports: string[]) => parsePortListeners(SS, ports, 77).map(({ port, program }) => `${port} ${program}`);
   assert.deepEqual(on('tcp/80', 'tcp/9302'), ['tcp/9302 python3', 'tcp/80 nginx']);
   assert.deepEqual(on('udp/53', 'udp/335'), ['udp/53 dnsmasq'], 'systemd-resolved keeps its address');
   assert.deepEqual(on('tcp/2049'), ['tcp/2049 '], 'the kernel');

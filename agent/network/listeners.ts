@@ -1,18 +1,22 @@
 /** Finds programs of this host that listen on given ports. */
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
-import { output, type Commands } from './commands.js';
+import { runForOutput, type CommandRunner } from './commands.js';
 import { isLocalResolver } from '../../host/network/dns-rules.js';
 
 /** `ports` have the form "tcp/8080". Throws COMMAND_FAILED. */
-export async function listenersOn(commands: Commands, ports: readonly string[]): Promise<PortListener[]> {
-  return listenersIn(await output(commands, ['ss', '-H', '-l', '-n', '-t', '-u', '-p']), ports, process.pid);
+export async function findPortListeners(commands: CommandRunner, ports: readonly string[]): Promise<PortListener[]> {
+  return parsePortListeners(
+    await runForOutput(commands, ['ss', '-H', '-l', '-n', '-t', '-u', '-p']),
+    ports,
+    process.pid,
+  );
 }
 
 /**
  * Parses lines such as `tcp LISTEN 0 4096 127.0.0.1:9302 0.0.0.0:* users:(("python3",pid=12,fd=3))`. Omits this daemon
  * and the host's local resolver, because they keep their traffic even if a service publishes their port.
  */
-export function listenersIn(text: string, ports: readonly string[], self: number): PortListener[] {
+export function parsePortListeners(text: string, ports: readonly string[], ownPid: number): PortListener[] {
   const found = new Map<string, PortListener>();
   for (const line of text.split('\n')) {
     const [protocol = '', , , , local = '', , ...users] = line.split(/\s+/);
@@ -20,7 +24,7 @@ export function listenersIn(text: string, ports: readonly string[], self: number
     const port = `${protocol}/${number}`;
     if (!ports.includes(port) || isLocalResolver(local.replace(/[%:].*/, ''), Number(number))) continue;
     const programs = [...users.join(' ').matchAll(/\("([^"]*)",pid=(\d+)/g)];
-    if (programs.some(([, , pid]) => Number(pid) === self)) continue;
+    if (programs.some(([, , pid]) => Number(pid) === ownPid)) continue;
     const program = programs[0]?.[1] ?? '';
     found.set(`${port} ${program}`, { port, program });
   }

@@ -8,7 +8,7 @@ test('MTU errors: each network has its way for them, which is repaired, and remo
   const { host, open } = node(t);
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
-  await networks.settled();
+  await networks.waitUntilSettled();
   const state = () => [host.filters.targets, host.devices.get('icmp-1001')?.master];
   assert.deepEqual(state(), [FILTERS, 'sw-1001']);
 
@@ -27,7 +27,7 @@ test('MTU errors: each network has its way for them, which is repaired, and remo
   }
 
   networks.update(changesOf({}), 'full');
-  await networks.settled();
+  await networks.waitUntilSettled();
   assert.deepEqual([host.filters.targets, [...host.devices.keys()]], [new Map(), ['eth0']]);
   await networks.close();
 });
@@ -42,7 +42,7 @@ test('MTU errors: only the routes of our bridges get a locked MTU, and only once
   host.routes = routes;
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
-  await networks.settled();
+  await networks.waitUntilSettled();
   const lines = host.ran('ip').flatMap((run) => run.split('\n').filter((line) => line.startsWith('route change')));
   const locked = 'route change 10.0.1.0/24 dev sw-1001 proto kernel scope link src 10.0.1.1 mtu lock 1500';
   assert.deepEqual([...new Set(lines)], [locked]);
@@ -54,7 +54,7 @@ test('MTU errors: networks work on a host that cannot create the way', async (t)
   host.refused.add('veth');
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
-  assert.deepEqual(await networks.settled(), { err: '' });
+  assert.deepEqual(await networks.waitUntilSettled(), { err: '' });
   assert.equal(host.filters.targets.size, 0);
   await networks.close();
 });

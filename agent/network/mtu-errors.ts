@@ -16,87 +16,96 @@
  * bridges' routes. Networks work without all this, except over paths with a small MTU. So a failure is only reported.
  */
 import type { Log } from '../../lib/log.js';
-import { buildErrorFilterLines, buildErrorPairLines, TOO_BIG } from '../../host/network/device-lines.js';
+import { buildErrorFilterLines, buildErrorPairLines, TOO_BIG_MATCHES } from '../../host/network/device-lines.js';
 import { OPTIONAL_PARTS } from '../../host/network/optional-parts.js';
-import { degraded, type Faults } from '../faults.js';
-import { attempt, output, type Commands } from './commands.js';
-import { Complaint } from './complaint.js';
-import { line } from '../../host/network/line.js';
-import { bridgeOf, errorInletOf, errorPortOf, vniOf, vxlanOf } from '../../host/network/names-of-devices.js';
-import type { Route } from './plan-devices.js';
-import { type Device } from './readback.js';
+import { createDegradedFault, type FaultTracker } from '../faults.js';
+import { collectError, runForOutput, type CommandRunner } from './commands.js';
+import { DedupedWarning } from './deduped-warning.js';
+import { safeLine } from '../../host/network/safe-line.js';
+import {
+  getBridgeName,
+  getErrorInletName,
+  getErrorPortName,
+  parseDeviceVni,
+  getVxlanName,
+} from '../../host/network/device-names.js';
+import type { HostRoute } from './plan-devices.js';
+import { type HostDevice } from './readback.js';
 
 /** Versions before 0.18.0 had rules in this nftables table instead of the filters. */
-const FORMER_TABLE = 'netdev swarm';
-const TC = ['tc', '-force', '-batch', '-'];
+const LEGACY_TABLE = 'netdev swarm';
+const TC_BATCH = ['tc', '-force', '-batch', '-'];
 
-const vnisOf = (devices: readonly Device[]): number[] =>
+const listAttachedVnis = (devices: readonly HostDevice[]): number[] =>
   devices.flatMap(({ name, master }) => {
-    const vni = vniOf(name);
-    return vni !== undefined && name === vxlanOf(vni) && master === bridgeOf(vni) ? [vni] : [];
+    const vni = parseDeviceVni(name);
+    return vni !== undefined && name === getVxlanName(vni) && master === getBridgeName(vni) ? [vni] : [];
   });
 
-function pairLines(vni: number, devices: ReadonlyMap<string, Device>): string[] {
-  const [port, inlet, bridge] = [errorPortOf(vni), errorInletOf(vni), bridgeOf(vni)];
+function planVethPair(vni: number, devices: ReadonlyMap<string, HostDevice>): string[] {
+  const [port, inlet, bridge] = [getErrorPortName(vni), getErrorInletName(vni), getBridgeName(vni)];
   const found = devices.get(port);
   if (found?.master === bridge && found.isUp && !found.learning && devices.get(inlet)?.isUp) return [];
   return buildErrorPairLines(vni, { exists: found !== undefined });
 }
 
-function routeLines({ subnet, device, source, mtu }: Route, devices: ReadonlyMap<string, Device>): string[] {
-  const vni = vniOf(device) ?? 0;
-  const [bridge, vxlan] = [devices.get(bridgeOf(vni)), devices.get(vxlanOf(vni))?.vxlan];
+function planRouteMtuLock(
+  { subnet, device, source, mtu }: HostRoute,
+  devices: ReadonlyMap<string, HostDevice>,
+): string[] {
+  const vni = parseDeviceVni(device) ?? 0;
+  const [bridge, vxlan] = [devices.get(getBridgeName(vni)), devices.get(getVxlanName(vni))?.vxlan];
   if (bridge?.name !== device || !vxlan || source === undefined || mtu === bridge.mtu) return [];
   if ([subnet, vxlan.local].some((address) => address.includes(':'))) return [];
-  return [line`route change ${subnet} dev ${device} proto kernel scope link src ${source} mtu lock ${bridge.mtu}`];
+  return [safeLine`route change ${subnet} dev ${device} proto kernel scope link src ${source} mtu lock ${bridge.mtu}`];
 }
 
 /** `listing` is the output of `tc filter show`. A filter whose inlet was deleted names no device there. */
-function filterLines(vni: number, listing: string): string[] {
-  if (listing.split(`to device ${errorInletOf(vni)})`).length - 1 === TOO_BIG.length) return [];
+function planFilters(vni: number, listing: string): string[] {
+  if (listing.split(`to device ${getErrorInletName(vni)})`).length - 1 === TOO_BIG_MATCHES.length) return [];
   return buildErrorFilterLines(vni);
 }
 
-export class MtuErrors {
-  readonly #commands: Commands;
-  readonly #faults: Faults;
-  readonly #complaint: Complaint;
-  #mayHaveTable = true;
+export class MtuErrorRelay {
+  readonly #commands: CommandRunner;
+  readonly #faults: FaultTracker;
+  readonly #warning: DedupedWarning;
+  #mayHaveLegacyTable = true;
 
-  constructor({ commands, faults, log }: { commands: Commands; faults: Faults; log: Log }) {
+  constructor({ commands, faults, log }: { commands: CommandRunner; faults: FaultTracker; log: Log }) {
     this.#commands = commands;
     this.#faults = faults;
-    this.#complaint = new Complaint(log, OPTIONAL_PARTS.tc.loss);
+    this.#warning = new DedupedWarning(log, OPTIONAL_PARTS.tc.loss);
   }
 
   /** Creates or repairs what the VXLAN devices among `devices` need. */
-  async keep(devices: readonly Device[], routes: readonly Route[]): Promise<void> {
+  async reconcile(devices: readonly HostDevice[], routes: readonly HostRoute[]): Promise<void> {
     const byName = new Map(devices.map((device) => [device.name, device]));
-    const vnis = vnisOf(devices);
+    const vnis = listAttachedVnis(devices);
     const errors: string[] = [];
-    await attempt(errors, () => {
-      const pairs = vnis.flatMap((vni) => pairLines(vni, byName));
-      const locks = routes.flatMap((route) => routeLines(route, byName));
-      return this.#run(['ip', '-force', '-batch', '-'], [...pairs, ...locks]);
+    await collectError(errors, () => {
+      const pairs = vnis.flatMap((vni) => planVethPair(vni, byName));
+      const locks = routes.flatMap((route) => planRouteMtuLock(route, byName));
+      return this.#runBatch(['ip', '-force', '-batch', '-'], [...pairs, ...locks]);
     });
-    await attempt(errors, () => this.#keepFilters(vnis));
-    await attempt(errors, () => this.#removeFormerTable());
-    this.#complaint.about(errors.join('; '));
-    this.#faults.noteError(degraded('tc', this.#commands.packaging), errors.join('; '));
+    await collectError(errors, () => this.#reconcileFilters(vnis));
+    await collectError(errors, () => this.#removeLegacyTable());
+    this.#warning.update(errors.join('; '));
+    this.#faults.reportError(createDegradedFault('tc', this.#commands.packaging), errors.join('; '));
   }
 
-  async #keepFilters(vnis: readonly number[]): Promise<void> {
-    const queries = vnis.map((vni) => `filter show dev ${vxlanOf(vni)} ingress`);
-    const listing = await this.#run(TC, queries);
-    const changes = vnis.flatMap((vni) => filterLines(vni, listing));
-    await this.#run(TC, changes);
+  async #reconcileFilters(vnis: readonly number[]): Promise<void> {
+    const queries = vnis.map((vni) => `filter show dev ${getVxlanName(vni)} ingress`);
+    const listing = await this.#runBatch(TC_BATCH, queries);
+    const changes = vnis.flatMap((vni) => planFilters(vni, listing));
+    await this.#runBatch(TC_BATCH, changes);
   }
-  async #removeFormerTable(): Promise<void> {
+  async #removeLegacyTable(): Promise<void> {
     // Fails if there is no such table.
-    if (this.#mayHaveTable) await this.#commands.run(['nft', 'delete', 'table', ...FORMER_TABLE.split(' ')]);
-    this.#mayHaveTable = false;
+    if (this.#mayHaveLegacyTable) await this.#commands.run(['nft', 'delete', 'table', ...LEGACY_TABLE.split(' ')]);
+    this.#mayHaveLegacyTable = false;
   }
-  async #run(argv: readonly string[], lines: readonly string[]): Promise<string> {
-    return lines.length > 0 ? output(this.#commands, argv, lines.join('\n') + '\n') : '';
+  async #runBatch(argv: readonly string[], lines: readonly string[]): Promise<string> {
+    return lines.length > 0 ? runForOutput(this.#commands, argv, lines.join('\n') + '\n') : '';
   }
 }

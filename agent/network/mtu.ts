@@ -6,16 +6,16 @@
  * clamped to what fits the tunnel. Other large packets enter the tunnel whole, and the encrypted packet is fragmented.
  */
 import { NETWORK_LABEL } from '../../engine/labels.js';
-import { MTU_LEAST_OF_IPV6 } from '../../host/network/device-lines.js';
-import { addressPart } from '../../lib/ip.js';
+import { IPV6_MIN_MTU } from '../../host/network/device-lines.js';
+import { stripPrefixLength } from '../../lib/ip.js';
 import { isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
-import type { EngineNetwork } from '../engine/engine.js';
-import { bridgeOf } from '../../host/network/names-of-devices.js';
-import { entry, type Part } from './program.js';
-import type { Device } from './readback.js';
-import { clampChain } from '../../host/network/table.js';
+import type { EngineNetworkDetails } from '../engine/engine.js';
+import { getBridgeName } from '../../host/network/device-names.js';
+import { entryKey, type KernelEntries } from './kernel-entries.js';
+import type { HostDevice } from './readback.js';
+import { formatClampChainName } from '../../host/network/table.js';
 
 /**
  * The bytes that VXLAN and WireGuard each add to a packet, over IPv4 and over IPv6. Within the tunnel, VXLAN uses IPv6.
@@ -32,55 +32,65 @@ export interface Underlay {
   isIpv6: boolean;
 }
 
-export function underlayOf(devices: readonly Device[], local: string): Underlay {
-  const device = devices.find(({ addresses }) => addresses.map(addressPart).includes(local));
+export function findUnderlay(devices: readonly HostDevice[], local: string): Underlay {
+  const device = devices.find(({ addresses }) => addresses.map(stripPrefixLength).includes(local));
   return { mtu: device?.mtu ?? MTU_DEFAULT, isIpv6: local.includes(':') };
 }
 
-const within = ({ mtu, isIpv6 }: Underlay, added: typeof VXLAN_BYTES): number => mtu - added[isIpv6 ? 'ipv6' : 'ipv4'];
-const leastOfTunnel = (underlay: Underlay): number => Math.max(MTU_LEAST_OF_IPV6, within(underlay, WIREGUARD_BYTES));
+const subtractOverhead = ({ mtu, isIpv6 }: Underlay, overhead: typeof VXLAN_BYTES): number =>
+  mtu - overhead[isIpv6 ? 'ipv6' : 'ipv4'];
+const computeMinTunnelMtu = (underlay: Underlay): number =>
+  Math.max(IPV6_MIN_MTU, subtractOverhead(underlay, WIREGUARD_BYTES));
 
 /**
  * Returns the largest packet in the tunnel that needs no fragmentation. Over IPv4, this leaves room for a home router's
  * PPPoE.
  */
-export const unfragmentedInTunnel = (underlayMtu: number): number =>
+export const computeTunnelPacketMax = (underlayMtu: number): number =>
   Math.floor((underlayMtu - WIREGUARD_BYTES.ipv6) / PADDING) * PADDING;
 
 /** Returns the MTU of the network's containers, if the network is created now. */
-export function mtuOf(network: NodeNetwork, underlay: Underlay): number {
-  const fitting = isEncrypted(network) ? leastOfTunnel(underlay) - VXLAN_BYTES.ipv6 : within(underlay, VXLAN_BYTES);
+export function computeNetworkMtu(network: NodeNetwork, underlay: Underlay): number {
+  const fitting = isEncrypted(network)
+    ? computeMinTunnelMtu(underlay) - VXLAN_BYTES.ipv6
+    : subtractOverhead(underlay, VXLAN_BYTES);
   const hasIpv6 = network.ipam.some(({ subnet }) => subnet.includes(':'));
-  const usual = hasIpv6 ? Math.max(fitting, MTU_LEAST_OF_IPV6) : fitting;
-  const asked = Number(network.options[NETWORK_OPTIONS.mtu]);
-  if (!(asked > 0)) return usual;
-  return isEncrypted(network) ? Math.min(asked, usual) : asked;
+  const defaultMtu = hasIpv6 ? Math.max(fitting, IPV6_MIN_MTU) : fitting;
+  const requested = Number(network.options[NETWORK_OPTIONS.mtu]);
+  if (!(requested > 0)) return defaultMtu;
+  return isEncrypted(network) ? Math.min(requested, defaultMtu) : requested;
 }
 
 /**
  * Returns the MTU of the network's VXLAN devices. Containers keep the MTU that their network was created with. If the
  * host's MTU has become smaller since, the bridge must not drop their large packets.
  */
-export function carriedMtu(network: NodeNetwork, underlay: Underlay, existing: readonly EngineNetwork[]): number {
+export function computeVxlanMtu(
+  network: NodeNetwork,
+  underlay: Underlay,
+  existing: readonly EngineNetworkDetails[],
+): number {
   const found = existing.find(({ labels }) => labels[NETWORK_LABEL] === network.id);
-  return Math.max(mtuOf(network, underlay), Number(found?.options[NETWORK_OPTIONS.mtu] ?? 0));
+  return Math.max(computeNetworkMtu(network, underlay), Number(found?.options[NETWORK_OPTIONS.mtu] ?? 0));
 }
 
 /** Returns the MTU of the WireGuard device. It fits the largest packet of every network. */
-export function tunnelMtu(
-  wanted: readonly NodeNetwork[],
+export function computeTunnelMtu(
+  desired: readonly NodeNetwork[],
   underlay: Underlay,
-  existing: readonly EngineNetwork[],
+  existing: readonly EngineNetworkDetails[],
 ): number {
-  const needed = wanted.filter(usesTunnel).map((network) => carriedMtu(network, underlay, existing) + VXLAN_BYTES.ipv6);
-  return Math.max(leastOfTunnel(underlay), ...needed);
+  const needed = desired
+    .filter(usesTunnel)
+    .map((network) => computeVxlanMtu(network, underlay, existing) + VXLAN_BYTES.ipv6);
+  return Math.max(computeMinTunnelMtu(underlay), ...needed);
 }
 
 /** Returns the nftables entries that clamp the MSS in the networks that use the tunnel. */
-export function clampPart(networks: Iterable<NodeNetwork>, underlay: Underlay): Part {
-  const chain = clampChain(unfragmentedInTunnel(underlay.mtu) - VXLAN_BYTES.ipv6);
-  const part: Part = new Map();
+export function computeMssClampEntries(networks: Iterable<NodeNetwork>, underlay: Underlay): KernelEntries {
+  const chain = formatClampChainName(computeTunnelPacketMax(underlay.mtu) - VXLAN_BYTES.ipv6);
+  const entries: KernelEntries = new Map();
   for (const { vni } of [...networks].filter(usesTunnel))
-    part.set(entry.chain(chain), '').set(entry.element('clamps', bridgeOf(vni)), `goto ${chain}`);
-  return part;
+    entries.set(entryKey.chain(chain), '').set(entryKey.element('clamps', getBridgeName(vni)), `goto ${chain}`);
+  return entries;
 }

@@ -21,11 +21,11 @@ async function nodeWith(t: TestContext, answer: Answer) {
   };
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
-  await networks.settled();
+  await networks.waitUntilSettled();
   const faults = async (): Promise<string> => {
     await networks.check();
     await clock.advance(limits.node_fault_confirm_ms);
-    await networks.settled();
+    await networks.waitUntilSettled();
     return networks.faults.map((fault) => Object.values(fault).join(' | ')).join('\n');
   };
   return { host, networks, faults };
@@ -123,7 +123,7 @@ test('faults: a policy rule is named only if it leads past the bridge', async (t
       : undefined;
   });
   assert.match(await faults(), /^route_diverted .*"5270: lookup 52".* ts0 .*rule add pref 5269 lookup main/);
-  assert.match(toSentences(await networks.facts()).join(), /5270: lookup 52/);
+  assert.match(toSentences(await networks.readAppliedFacts()).join(), /5270: lookup 52/);
   for (route of [{ dev: 'sw-1001', table: '7' }, { dev: 'lo', table: 'local', type: 'local' }, { dev: 'eth0' }])
     assert.equal(await faults(), '');
   await networks.close();

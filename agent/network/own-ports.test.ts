@@ -1,17 +1,20 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { listenersAt } from '../../model/node/listeners.js';
-import { ownPortsPart } from './own-ports.js';
-import { entry } from './program.js';
+import { toOwnListeners } from '../../model/node/listeners.js';
+import { computeOwnPortEntries } from './own-ports.js';
+import { entryKey } from './kernel-entries.js';
 
 test('own ports: a node keeps each listener at its address, and a worker only those that it opens', () => {
-  const listeners = listenersAt({
+  const listeners = toOwnListeners({
     '--api': { host: '0.0.0.0', port: 2376 },
     '--ui': { host: '10.0.0.1', port: 2443 },
     '--metrics': { host: 'FD00:0::1', port: 9323 },
   });
-  const ofWorker = [entry.element('own_ports_at', '10.0.0.1', 2443), entry.element('own_ports_at6', 'fd00::1', 9323)];
-  const ofManager = [entry.element('own_ports', 2377), entry.element('own_ports', 2376), ...ofWorker];
-  assert.deepEqual([...ownPortsPart(undefined, listeners).keys()], ofWorker);
-  assert.deepEqual([...ownPortsPart(2377, listeners).keys()], ofManager);
+  const ofWorker = [
+    entryKey.element('own_ports_at', '10.0.0.1', 2443),
+    entryKey.element('own_ports_at6', 'fd00::1', 9323),
+  ];
+  const ofManager = [entryKey.element('own_ports', 2377), entryKey.element('own_ports', 2376), ...ofWorker];
+  assert.deepEqual([...computeOwnPortEntries(undefined, listeners).keys()], ofWorker);
+  assert.deepEqual([...computeOwnPortEntries(2377, listeners).keys()], ofManager);
 });

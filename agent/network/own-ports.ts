@@ -4,18 +4,21 @@
  */
 import { listensOnWorkers } from '../../model/node/listeners.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
-import { entry, type Part } from './program.js';
+import { entryKey, type KernelEntries } from './kernel-entries.js';
 
 /** `managerPort` is undefined on a worker. */
-export function ownPortsPart(managerPort: number | undefined, listeners: readonly OwnListener[]): Part {
+export function computeOwnPortEntries(
+  managerPort: number | undefined,
+  listeners: readonly OwnListener[],
+): KernelEntries {
   const keys =
     managerPort === undefined
-      ? listeners.filter(listensOnWorkers).map(keyOf)
-      : [entry.element('own_ports', managerPort), ...listeners.map(keyOf)];
+      ? listeners.filter(listensOnWorkers).map(getListenerEntryKey)
+      : [entryKey.element('own_ports', managerPort), ...listeners.map(getListenerEntryKey)];
   return new Map(keys.map((key) => [key, '']));
 }
 
-function keyOf({ address, port }: OwnListener): string {
-  if (address === '') return entry.element('own_ports', port);
-  return entry.element(address.includes(':') ? 'own_ports_at6' : 'own_ports_at', address, port);
+function getListenerEntryKey({ address, port }: OwnListener): string {
+  if (address === '') return entryKey.element('own_ports', port);
+  return entryKey.element(address.includes(':') ? 'own_ports_at6' : 'own_ports_at', address, port);
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { EngineNetwork } from '../engine/engine.js';
+import type { EngineNetworkDetails } from '../engine/engine.js';
 import { must } from '../../lib/assert.js';
-import { planDevices, readRoutes, readSysctls, type Seen } from './plan-devices.js';
-import { readDevices, type Device } from './readback.js';
+import { planDevices, parseRoutes, parseSysctls, type ObservedHostState } from './plan-devices.js';
+import { parseDevices, type HostDevice } from './readback.js';
 import { changesOf, ingressRecord, networkRecord } from '../testing/network.js';
 
 const SELF = { nodeId: 'self', local: '192.168.0.100', firewall: 'iptables', tunnel: { problem: 'no wg' } };
@@ -11,7 +11,7 @@ const records = (...inputs: Parameters<typeof networkRecord>[2][]) =>
   changesOf({ update_networks: inputs.map((more) => ({ ...more })) }).update_networks;
 const front = () => records(networkRecord('a', 1));
 
-const plain: Device = {
+const plain: HostDevice = {
   name: 'eth0',
   mac: '02:00:00:00:00:01',
   mtu: 1500,
@@ -23,8 +23,8 @@ const plain: Device = {
   hairpin: false,
   learning: false,
 };
-const bridge: Device = { ...plain, name: 'sw-1001', addresses: ['10.0.1.1/24'], callsIptables: true };
-const vxlan: Device = {
+const bridge: HostDevice = { ...plain, name: 'sw-1001', addresses: ['10.0.1.1/24'], callsIptables: true };
+const vxlan: HostDevice = {
   ...plain,
   name: 'vx-1001',
   mtu: 1450,
@@ -32,7 +32,7 @@ const vxlan: Device = {
   addresses: [],
   vxlan: { vni: 4097, port: 4789, local: '192.168.0.100', link: '', learning: false, proxy: true },
 };
-const known: EngineNetwork = {
+const known: EngineNetworkDetails = {
   id: 'e1',
   name: 'net-a',
   driver: 'bridge',
@@ -41,17 +41,17 @@ const known: EngineNetwork = {
   internal: false,
   subnets: [{ subnet: '10.0.1.0/24', gateway: '10.0.1.1', range: '10.0.1.1/32' }],
 };
-const seen = (more: Partial<Seen> = {}): Seen => ({
+const seen = (more: Partial<ObservedHostState> = {}): ObservedHostState => ({
   networks: [],
   devices: [plain],
   routes: [],
   sysctls: new Map([['net.ipv4.ip_forward', '1']]),
   ...more,
 });
-const whole = (...devices: Device[]) => seen({ networks: [known], devices: [plain, bridge, vxlan, ...devices] });
+const whole = (...devices: HostDevice[]) => seen({ networks: [known], devices: [plain, bridge, vxlan, ...devices] });
 
 test('devices: containers are disconnected from a network without a bridge; otherwise, a new configuration waits for them', () => {
-  const evicts = (networks: EngineNetwork[], devices: Device[]) =>
+  const evicts = (networks: EngineNetworkDetails[], devices: HostDevice[]) =>
     planDevices(front(), seen({ networks, devices }), SELF).make.get('a')?.evict;
   assert.deepEqual(evicts([known], [plain, vxlan]), ['e1']);
   assert.deepEqual(evicts([{ ...known, internal: true }], [plain, bridge, vxlan]), []);
@@ -64,7 +64,7 @@ test('devices: containers are disconnected from a network without a bridge; othe
 
 test('devices: an engine that uses nftables leaves only the ingress network unprotected, and an old one is replaced', () => {
   const wanted = [...records(ingressRecord()), ...front()];
-  const made = (firewall: string, networks: EngineNetwork[] = []) =>
+  const made = (firewall: string, networks: EngineNetworkDetails[] = []) =>
     planDevices(wanted, seen({ networks, devices: [plain, { ...plain, name: 'sw-1000' }] }), { ...SELF, firewall })
       .make;
   const mode = (firewall: string, id: string) =>
@@ -185,7 +185,7 @@ test('devices: if the MTU of the host shrinks, the VXLAN device still takes what
 });
 
 test('devices: repairs a port that is down or learns, another VTEP, and a bridge that bypasses the rules', () => {
-  const broken = (part: Partial<Device>, of = vxlan) => {
+  const broken = (part: Partial<HostDevice>, of = vxlan) => {
     const devices = [plain, bridge, vxlan].map((each) => (each === of ? { ...each, ...part } : each));
     return planDevices(front(), seen({ networks: [known], devices }), SELF).make.get('a')?.ip ?? [];
   };
@@ -205,7 +205,7 @@ test('devices: repairs a port that is down or learns, another VTEP, and a bridge
 });
 
 test('devices: a bridge that is down is set up, and gets a lost gateway back', () => {
-  const with_ = (part: Partial<Device>) =>
+  const with_ = (part: Partial<HostDevice>) =>
     planDevices(front(), seen({ networks: [known], devices: [plain, { ...bridge, ...part }, vxlan] }), SELF);
   assert.deepEqual(with_({ isUp: false }).make.get('a')?.ip, ['link set dev sw-1001 up']);
   assert.deepEqual(with_({ addresses: ['10.0.1.2/32'] }).make.get('a')?.ip, [
@@ -215,14 +215,14 @@ test('devices: a bridge that is down is set up, and gets a lost gateway back', (
 
 test('devices: leftovers of any node are removed, foreign ones stay', () => {
   const labels = { 'com.docker.swarm.network.id': 'old', 'com.docker.swarm.node.id': 'another' };
-  const old: EngineNetwork = {
+  const old: EngineNetworkDetails = {
     ...known,
     id: 'e2',
     name: 'old',
     labels,
     options: { 'com.docker.network.bridge.name': 'sw-2000' },
   };
-  const foreign: EngineNetwork = { ...known, id: 'e3', name: 'mine', labels: {}, options: {} };
+  const foreign: EngineNetworkDetails = { ...known, id: 'e3', name: 'mine', labels: {}, options: {} };
   const names = ['sw-2000', 'vx-2000', 'sw-3000', 'vx-ffffff', 'vx-100', 'sw-1', 'sw-own-bridge', 'br-1', 'vxlan1'];
   const devices = [plain, bridge, vxlan, ...names.map((name) => ({ ...plain, name }))];
   const plan = planDevices(front(), seen({ networks: [known, old, foreign], devices }), SELF);
@@ -240,7 +240,7 @@ test('devices: a network is created again after a change, or if its bridge is lo
 });
 
 test('devices: a network may not overlap with a route of the host, except the default one', () => {
-  const routes = readRoutes(
+  const routes = parseRoutes(
     '[{"dst":"default","gateway":"10.0.0.254","dev":"eth0"},{"dst":"10.0.1.0/24","dev":"sw-1001"},{"dst":"10.0.1.9","dev":"tun0"}]',
   );
   assert.deepEqual(
@@ -251,16 +251,16 @@ test('devices: a network may not overlap with a route of the host, except the de
     planDevices(front(), seen({ routes }), SELF).problems.get('a') ?? '',
     /overlaps with the route to 10\.0\.1\.9 by tun0/,
   );
-  assert.deepEqual(readRoutes(''), []);
+  assert.deepEqual(parseRoutes(''), []);
   const parts = ['0.0.0.0/1', '128.0.0.0/1', '2000::/4', 'fc00::/7'].map((dst) => ({ dst, dev: 'tun0' }));
-  assert.deepEqual(readRoutes(JSON.stringify(parts)), [], 'nor is one in parts, as VPNs write it');
+  assert.deepEqual(parseRoutes(JSON.stringify(parts)), [], 'nor is one in parts, as VPNs write it');
 });
 
 test('devices: reads the output of the tool', () => {
   const json = `[{"ifname":"vx-1001","flags":["BROADCAST","UP"],"mtu":1450,"master":"sw-1001","address":"ae:be:de:b6:44:bb","linkinfo":{"info_kind":"vxlan",
     "info_data":{"id":4097,"local":"192.168.0.100","port":4789,"learning":false,"proxy":true},"info_slave_kind":"bridge","info_slave_data":{"hairpin":false,"learning":false}},
     "addr_info":[{"family":"inet6","local":"fe80::1","prefixlen":64,"scope":"link"}]},{}]`;
-  assert.deepEqual(readDevices(json), [{ ...vxlan, mac: 'ae:be:de:b6:44:bb' }]);
+  assert.deepEqual(parseDevices(json), [{ ...vxlan, mac: 'ae:be:de:b6:44:bb' }]);
 });
 
 test('devices: forwarding is turned on again if somebody turned it off, but only on a host with networks', () => {
@@ -273,7 +273,7 @@ test('devices: forwarding is turned on again if somebody turned it off, but only
     'what cannot be read is not touched',
   );
   assert.deepEqual(
-    readSysctls('net.ipv4.ip_forward = 1\nnet.x.y = 0 5\n'),
+    parseSysctls('net.ipv4.ip_forward = 1\nnet.x.y = 0 5\n'),
     new Map([
       ['net.ipv4.ip_forward', '1'],
       ['net.x.y', '0 5'],

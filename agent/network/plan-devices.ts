@@ -7,38 +7,38 @@
  */
 import { hasBothTransports, isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
-import { bridgeMacOf } from '../../model/network/facts.js';
-import { routeInWords, rulesOut } from '../../model/network/host-subnets.js';
-import { isOfHost } from '../../model/network/reach.js';
+import { computeBridgeMac } from '../../model/network/facts.js';
+import { describeHostRoute, conflictsWithOverlay } from '../../model/network/host-subnets.js';
+import { isValidHostAddress } from '../../model/network/reach.js';
 import type { HostSubnet } from '../../proto/gen/swarm/v1/HostSubnet.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { IpamConfig } from '../../proto/types.js';
 import { NODE_LABEL, NETWORK_LABEL } from '../../engine/labels.js';
-import type { EngineNetwork, EngineNetworkConfig } from '../engine/engine.js';
+import type { EngineNetworkDetails, EngineNetworkConfig } from '../engine/engine.js';
 import {
-  addressPart,
-  canonicalAddress,
-  canonicalSubnet,
+  stripPrefixLength,
+  canonicalizeAddress,
+  canonicalizeSubnet,
   formatBlock,
-  isWithin,
-  subnetOf,
-  type Block,
+  isBlockWithin,
+  parseSubnet,
+  type IpBlock,
 } from '../../lib/ip.js';
-import { buildBridgeFilterLine, buildVxlanLines, MTU_LEAST_OF_IPV6 } from '../../host/network/device-lines.js';
-import { line, refusal } from '../../host/network/line.js';
+import { buildBridgeFilterLine, buildVxlanLines, IPV6_MIN_MTU } from '../../host/network/device-lines.js';
+import { safeLine, catchUnsafeWord } from '../../host/network/safe-line.js';
 import {
-  bridgeOf,
+  getBridgeName,
   BRIDGE_OPTION,
-  engineNameOf,
-  tunneledOf,
-  vniOf,
-  vxlanOf,
-  WIREGUARD,
-} from '../../host/network/names-of-devices.js';
-import { answerOf, type Device } from './readback.js';
-import { carriedMtu, MTU_DEFAULT, mtuOf, underlayOf, VXLAN_BYTES } from './mtu.js';
+  getEngineNetworkName,
+  getTunnelVxlanName,
+  parseDeviceVni,
+  getVxlanName,
+  WIREGUARD_DEVICE,
+} from '../../host/network/device-names.js';
+import { parseToolOutput, type HostDevice } from './readback.js';
+import { computeVxlanMtu, MTU_DEFAULT, computeNetworkMtu, findUnderlay, VXLAN_BYTES } from './mtu.js';
 
-export interface Route {
+export interface HostRoute {
   /** Such as "10.1.0.0/16". */
   subnet: string;
   device: string;
@@ -47,16 +47,16 @@ export interface Route {
   mtu?: number | undefined;
 }
 
-export interface Seen {
-  networks: readonly EngineNetwork[];
-  devices: readonly Device[];
-  routes: readonly Route[];
+export interface ObservedHostState {
+  networks: readonly EngineNetworkDetails[];
+  devices: readonly HostDevice[];
+  routes: readonly HostRoute[];
   /** The values of those sysctls in `listSysctlNames` that exist. */
   sysctls: ReadonlyMap<string, string>;
 }
 
 /** The steps for one network, in this order. */
-export interface Making {
+export interface NetworkSetupSteps {
   /**
    * The networks in `remove` whose containers must be disconnected first, because nothing reaches them any more. Their
    * tasks fail, and are replaced.
@@ -81,37 +81,41 @@ export interface DevicePlan {
   /** Devices that belong to no network. */
   deleteLinks: string[];
   /** The networks to create or repair, by network id. */
-  make: Map<string, Making>;
+  make: Map<string, NetworkSetupSteps>;
   /** Why a network cannot exist on this node, by network id. */
   problems: Map<string, string>;
 }
 
 /** The engine turns this on when it starts. If somebody turns it off, no packet leaves its network. */
-const FORWARDS = 'net.ipv4.ip_forward';
+const IP_FORWARD = 'net.ipv4.ip_forward';
 
 /** The kernel settings that the devices of a network need. */
-function settingsOf({ vni, ingress, ipam }: NodeNetwork, vxlans: readonly string[], mtu = MTU_DEFAULT): Setting[] {
-  const hasIpv6 = mtu >= MTU_LEAST_OF_IPV6 && ipam.some(({ subnet }) => isIpv6(subnet));
+function listNetworkSysctls(
+  { vni, ingress, ipam }: NodeNetwork,
+  vxlans: readonly string[],
+  mtu = MTU_DEFAULT,
+): Sysctl[] {
+  const hasIpv6 = mtu >= IPV6_MIN_MTU && ipam.some(({ subnet }) => isIpv6(subnet));
   return [
     // The node's own connections to 127.0.0.1 leave by this bridge.
-    ...(ingress ? [[`net.ipv4.conf.${bridgeOf(vni)}.route_localnet`, '1'] satisfies Setting] : []),
+    ...(ingress ? [[`net.ipv4.conf.${getBridgeName(vni)}.route_localnet`, '1'] satisfies Sysctl] : []),
     // Needed if an administrator has turned IPv6 off for new devices. The engine turns it on for its bridge only.
-    ...(hasIpv6 ? vxlans.map((name): Setting => [`net.ipv6.conf.${name}.disable_ipv6`, '0']) : []),
+    ...(hasIpv6 ? vxlans.map((name): Sysctl => [`net.ipv6.conf.${name}.disable_ipv6`, '0']) : []),
   ];
 }
-type Setting = [name: string, value: string];
+type Sysctl = [name: string, value: string];
 
 /** Returns the names of the settings that must be read. */
-export const wantedSysctls = (wanted: readonly NodeNetwork[]): string[] => [
-  FORWARDS,
-  ...wanted.flatMap((network) =>
-    settingsOf(network, [vxlanOf(network.vni), tunneledOf(network.vni)]).map(([name]) => name),
+export const listSysctlNames = (desired: readonly NodeNetwork[]): string[] => [
+  IP_FORWARD,
+  ...desired.flatMap((network) =>
+    listNetworkSysctls(network, [getVxlanName(network.vni), getTunnelVxlanName(network.vni)]).map(([name]) => name),
   ),
 ];
 
-const NO_ADDRESS = 'this node has no address for overlay networks that other nodes can reach';
+const NO_ADDRESS_PROBLEM = 'this node has no address for overlay networks that other nodes can reach';
 
-export interface Here {
+export interface LocalNetworkInfo {
   nodeId: string;
   /** This node's VTEP address: the source of its VXLAN packets. */
   local: string;
@@ -121,58 +125,80 @@ export interface Here {
   tunnel: { address: string } | { problem: string };
 }
 
-export function planDevices(wanted: readonly NodeNetwork[], seen: Seen, here: Here): DevicePlan {
+export function planDevices(
+  desired: readonly NodeNetwork[],
+  observed: ObservedHostState,
+  localNode: LocalNetworkInfo,
+): DevicePlan {
   const plan: DevicePlan = { sysctls: [], removeNetworks: [], deleteLinks: [], make: new Map(), problems: new Map() };
-  for (const network of wanted) {
-    const make = (): void => makeOne(plan, network, seen, here);
-    const problem = problemOf(network, seen, here) ?? (isOfHost(here.local) ? refusal(make) : NO_ADDRESS);
+  for (const network of desired) {
+    const planThisNetwork = (): void => planNetwork(plan, network, observed, localNode);
+    const problem =
+      findNetworkProblem(network, observed, localNode) ??
+      (isValidHostAddress(localNode.local) ? catchUnsafeWord(planThisNetwork) : NO_ADDRESS_PROBLEM);
     if (problem !== undefined) plan.problems.set(network.id, problem);
   }
-  if (wanted.length > 0)
-    plan.sysctls = [FORWARDS].filter((name) => seen.sysctls.get(name) === '0').map((name) => `${name}=1`);
-  const ids = new Set(wanted.map(({ id }) => id));
-  const strays = seen.networks.filter(({ labels }) => NETWORK_LABEL in labels && !ids.has(labels[NETWORK_LABEL] ?? ''));
+  if (desired.length > 0)
+    plan.sysctls = [IP_FORWARD].filter((name) => observed.sysctls.get(name) === '0').map((name) => `${name}=1`);
+  const ids = new Set(desired.map(({ id }) => id));
+  const strays = observed.networks.filter(
+    ({ labels }) => NETWORK_LABEL in labels && !ids.has(labels[NETWORK_LABEL] ?? ''),
+  );
   plan.removeNetworks = strays.map(({ id }) => id);
   // The engine itself removes the bridges that it knows.
-  const vnis = new Set(wanted.map(({ vni }) => vni));
-  const ofEngine = new Set(seen.networks.map(({ options }) => options[BRIDGE_OPTION]));
-  const surplus = new Set(wanted.filter((network) => !hasBothTransports(network)).map(({ vni }) => tunneledOf(vni)));
-  plan.deleteLinks = seen.devices.flatMap(({ name }) => {
-    const vni = vniOf(name);
-    return vni === undefined || (vnis.has(vni) && !surplus.has(name)) || ofEngine.has(name) ? [] : [name];
+  const vnis = new Set(desired.map(({ vni }) => vni));
+  const engineBridges = new Set(observed.networks.map(({ options }) => options[BRIDGE_OPTION]));
+  const surplus = new Set(
+    desired.filter((network) => !hasBothTransports(network)).map(({ vni }) => getTunnelVxlanName(vni)),
+  );
+  plan.deleteLinks = observed.devices.flatMap(({ name }) => {
+    const vni = parseDeviceVni(name);
+    return vni === undefined || (vnis.has(vni) && !surplus.has(name)) || engineBridges.has(name) ? [] : [name];
   });
   // The WireGuard device is deleted last, because that also deletes the VXLAN devices that send through it.
-  const hasTunnel = seen.devices.some(({ name }) => name === WIREGUARD);
-  if (hasTunnel && !wanted.some(usesTunnel)) plan.deleteLinks.push(WIREGUARD);
+  const hasTunnel = observed.devices.some(({ name }) => name === WIREGUARD_DEVICE);
+  if (hasTunnel && !desired.some(usesTunnel)) plan.deleteLinks.push(WIREGUARD_DEVICE);
   return plan;
 }
 
-function problemOf(network: NodeNetwork, seen: Seen, { tunnel }: Here): string | undefined {
-  const { networks } = seen;
+function findNetworkProblem(
+  network: NodeNetwork,
+  observed: ObservedHostState,
+  { tunnel }: LocalNetworkInfo,
+): string | undefined {
+  const { networks } = observed;
   if ((isEncrypted(network) || network.encryption === 'required') && 'problem' in tunnel)
     return `it must be encrypted, and this node cannot encrypt: ${tunnel.problem}`;
-  const name = engineNameOf(network);
-  const namesake = networks.find((each) => each.name === name && each.labels[NETWORK_LABEL] !== network.id);
-  if (namesake && namesake.labels[NETWORK_LABEL] === undefined) {
-    return `the engine already has a network of that name, with driver ${namesake.driver}${originOf(namesake)}`;
+  const name = getEngineNetworkName(network);
+  const sameName = networks.find(
+    (candidate) => candidate.name === name && candidate.labels[NETWORK_LABEL] !== network.id,
+  );
+  if (sameName && sameName.labels[NETWORK_LABEL] === undefined) {
+    return `the engine already has a network of that name, with driver ${sameName.driver}${describeForeignNetwork(sameName)}`;
   }
   // An existing network is not checked for overlaps: rejecting it would block its next task, and would not give the
   // subnet back to the host.
-  return networks.some(({ labels }) => labels[NETWORK_LABEL] === network.id) ? undefined : overlapOf(network, seen);
+  return networks.some(({ labels }) => labels[NETWORK_LABEL] === network.id)
+    ? undefined
+    : findSubnetOverlap(network, observed);
 }
 
-function overlapOf({ ipam }: NodeNetwork, { routes, devices }: Seen): string | undefined {
+function findSubnetOverlap({ ipam }: NodeNetwork, { routes, devices }: ObservedHostState): string | undefined {
   const lans = devices.flatMap(({ name: device, addresses, isUp }) =>
     addresses
-      .flatMap((address) => (isUp && device !== 'lo' && subnetOf(address)) || [])
+      .flatMap((address) => (isUp && device !== 'lo' && parseSubnet(address)) || [])
       .map((block): HostSubnet => ({ subnet: formatBlock(block), device, kind: 'connected' })),
   );
   const used = [...lans, ...routes.map((route): HostSubnet => ({ ...route, kind: 'routed' }))];
   for (const { subnet } of ipam) {
-    const own = subnetOf(subnet);
-    const clash = own && used.find((each) => vniOf(each.device) === undefined && rulesOut(each, own));
+    const block = parseSubnet(subnet);
+    const clash =
+      block &&
+      used.find(
+        (candidate) => parseDeviceVni(candidate.device) === undefined && conflictsWithOverlay(candidate, block),
+      );
     if (clash)
-      return `its subnet ${subnet} overlaps with ${routeInWords(clash)}: create it again with another --subnet`;
+      return `its subnet ${subnet} overlaps with ${describeHostRoute(clash)}: create it again with another --subnet`;
   }
   return undefined;
 }
@@ -180,38 +206,46 @@ function overlapOf({ ipam }: NodeNetwork, { routes, devices }: Seen): string | u
 const COMPOSE_LABEL = 'com.docker.compose.project';
 
 /** Returns who made a foreign network and what to do about it; "" if unknown. */
-function originOf({ driver, labels }: EngineNetwork): string {
+function describeForeignNetwork({ driver, labels }: EngineNetworkDetails): string {
   if (driver === 'overlay') return '. A Docker Swarm left it: "swarm check" says how to remove it';
   const project = labels[COMPOSE_LABEL];
   if (project === undefined) return '';
   return `. It belongs to the Compose project ${project}: end that with "docker compose down", or give this network another name`;
 }
 
-function makeOne(
+function planNetwork(
   plan: DevicePlan,
   network: NodeNetwork,
-  { networks, devices, sysctls: values }: Seen,
-  here: Here,
+  { networks, devices, sysctls: values }: ObservedHostState,
+  localNode: LocalNetworkInfo,
 ): void {
   const { id, vni } = network;
-  const bridge = bridgeOf(vni);
-  const byName = new Map(devices.map((each) => [each.name, each]));
-  const underlay = underlayOf(devices, here.local);
-  const mtu = mtuOf(network, underlay);
-  const config = engineNetwork(network, here, mtu);
-  const standing = networks.filter((each) => each.labels[NETWORK_LABEL] === id);
-  const found = standing.find((each) => fits(each, config) && byName.has(bridge));
-  const ends = endsHere(network, here, byName.get(WIREGUARD), carriedMtu(network, underlay, found ? [found] : []));
-  const ip = [...bridgeLines(network, found && byName.get(bridge)), ...vxlanLines(network, ends, byName, !found)];
+  const bridge = getBridgeName(vni);
+  const byName = new Map(devices.map((candidate) => [candidate.name, candidate]));
+  const underlay = findUnderlay(devices, localNode.local);
+  const mtu = computeNetworkMtu(network, underlay);
+  const config = buildEngineNetworkConfig(network, localNode, mtu);
+  const existing = networks.filter((candidate) => candidate.labels[NETWORK_LABEL] === id);
+  const found = existing.find((candidate) => canKeepNetwork(candidate, config) && byName.has(bridge));
+  const vxlans = listVxlanSpecs(
+    network,
+    localNode,
+    byName.get(WIREGUARD_DEVICE),
+    computeVxlanMtu(network, underlay, found ? [found] : []),
+  );
+  const ip = [
+    ...planBridgeCommands(network, found && byName.get(bridge)),
+    ...planVxlanCommands(network, vxlans, byName, !found),
+  ];
   // Without the bridge, nothing reaches the network's containers.
-  const evict = byName.has(bridge) ? [] : standing.map((each) => each.id);
-  const remove = standing.flatMap((each) => (each === found ? [] : [each.id]));
+  const evict = byName.has(bridge) ? [] : existing.map((candidate) => candidate.id);
+  const remove = existing.flatMap((candidate) => (candidate === found ? [] : [candidate.id]));
   // A bridge of ours that the engine does not know would prevent the engine from creating the new bridge.
   const isUnknown = !networks.some(({ options }) => options[BRIDGE_OPTION] === bridge);
-  const clear = byName.has(bridge) && isUnknown ? [line`link delete dev ${bridge}`] : [];
-  const sysctls = settingsOf(
+  const clear = byName.has(bridge) && isUnknown ? [safeLine`link delete dev ${bridge}`] : [];
+  const sysctls = listNetworkSysctls(
     network,
-    ends.map(({ name }) => name),
+    vxlans.map(({ name }) => name),
     mtu,
   ).flatMap(([name, value]) => (found && values.get(name) === value ? [] : [`${name}=${value}`]));
   if (!found || remove.length + ip.length + sysctls.length > 0) {
@@ -223,20 +257,32 @@ function makeOne(
  * A desired VXLAN device. `local` is the source address of its packets, and `link` the only device that sends them (""
  * allows every device).
  */
-interface End {
+interface VxlanSpec {
   name: string;
   local: string;
   link: string;
   mtu: number;
 }
-function endsHere(network: NodeNetwork, here: Here, wireguard: Device | undefined, mtu: number): End[] {
-  const plain = { name: vxlanOf(network.vni), local: here.local, link: '', mtu };
+function listVxlanSpecs(
+  network: NodeNetwork,
+  localNode: LocalNetworkInfo,
+  wireguard: HostDevice | undefined,
+  mtu: number,
+): VxlanSpec[] {
+  const plain = { name: getVxlanName(network.vni), local: localNode.local, link: '', mtu };
   // An existing tunnel keeps working without the program `wg`, and its peers have no other way to reach this node.
-  const local = 'address' in here.tunnel ? here.tunnel.address : wireguard?.addresses.map(addressPart)[0];
+  const local =
+    'address' in localNode.tunnel ? localNode.tunnel.address : wireguard?.addresses.map(stripPrefixLength)[0];
   if (local === undefined || !usesTunnel(network)) return [plain];
   // The kernel refuses a larger MTU than the sending device supports.
-  const tunneled = { local, link: WIREGUARD, mtu: Math.min(mtu, (wireguard?.mtu ?? Infinity) - VXLAN_BYTES.ipv6) };
-  return isEncrypted(network) ? [{ ...plain, ...tunneled }] : [plain, { name: tunneledOf(network.vni), ...tunneled }];
+  const tunneled = {
+    local,
+    link: WIREGUARD_DEVICE,
+    mtu: Math.min(mtu, (wireguard?.mtu ?? Infinity) - VXLAN_BYTES.ipv6),
+  };
+  return isEncrypted(network)
+    ? [{ ...plain, ...tunneled }]
+    : [plain, { name: getTunnelVxlanName(network.vni), ...tunneled }];
 }
 
 /**
@@ -253,39 +299,47 @@ const isIpv6 = (subnet: string): boolean => subnet.includes(':');
  * Builds the engine's configuration of a network. Standalone containers (`docker run`) get addresses only from this
  * node's range, and none at all if the node has no range.
  */
-function engineNetwork(network: NodeNetwork, { nodeId, firewall }: Here, mtu: number): EngineNetworkConfig {
+function buildEngineNetworkConfig(
+  network: NodeNetwork,
+  { nodeId, firewall }: LocalNetworkInfo,
+  mtu: number,
+): EngineNetworkConfig {
   return {
-    name: engineNameOf(network),
+    name: getEngineNetworkName(network),
     labels: { ...network.labels, [NETWORK_LABEL]: network.id, [NODE_LABEL]: nodeId },
     options: {
-      [BRIDGE_OPTION]: bridgeOf(network.vni),
+      [BRIDGE_OPTION]: getBridgeName(network.vni),
       [NETWORK_OPTIONS.mtu]: String(mtu),
-      ...(network.ingress && firewall.startsWith('nftables') && unprotected(network)),
+      ...(network.ingress && firewall.startsWith('nftables') && buildUnprotectedOptions(network)),
     },
     internal: network.internal,
     subnets: network.ipam.map((config) => {
       const { subnet, gateway } = config;
-      const range = isIpv6(subnet) ? ipv6Range(config, network.range) : network.range;
+      const range = isIpv6(subnet) ? computeIpv6Range(config, network.range) : network.range;
       return { subnet, gateway, range: range || `${gateway}/${isIpv6(subnet) ? '128' : '32'}` };
     }),
   };
 }
 
 /** Tasks get the first 2^32 addresses of an IPv6 subnet (manager/rules/networks/pool.ts). */
-const AFTER_TASKS = 2n ** 32n;
+const TASK_RANGE_SIZE = 2n ** 32n;
 
 /**
  * Returns the node's range in an IPv6 subnet, or "" if it has none. The low bits repeat the node's IPv4 range, so no
  * other node has the same range.
  */
-function ipv6Range({ subnet, ip_range: limit }: IpamConfig, ipv4Range: string): string {
-  const [whole, part] = [subnetOf(subnet), subnetOf(ipv4Range)];
-  if (!whole || !part || limit !== '') return '';
-  const range: Block = { family: 6, base: whole.base + AFTER_TASKS + part.base, prefix: 96 + part.prefix };
-  return isWithin(range, whole) ? formatBlock(range) : '';
+function computeIpv6Range({ subnet, ip_range: limit }: IpamConfig, ipv4Range: string): string {
+  const [subnetBlock, ipv4Block] = [parseSubnet(subnet), parseSubnet(ipv4Range)];
+  if (!subnetBlock || !ipv4Block || limit !== '') return '';
+  const range: IpBlock = {
+    family: 6,
+    base: subnetBlock.base + TASK_RANGE_SIZE + ipv4Block.base,
+    prefix: 96 + ipv4Block.prefix,
+  };
+  return isBlockWithin(range, subnetBlock) ? formatBlock(range) : '';
 }
 
-const unprotected = ({ ipam }: NodeNetwork): Record<string, string> => ({
+const buildUnprotectedOptions = ({ ipam }: NodeNetwork): Record<string, string> => ({
   [GATEWAY_MODE]: 'nat-unprotected',
   ...(ipam.some(({ subnet }) => isIpv6(subnet)) && { [GATEWAY_MODE6]: 'nat-unprotected' }),
 });
@@ -294,8 +348,8 @@ const unprotected = ({ ipam }: NodeNetwork): Record<string, string> => ({
  * Whether an existing network can stay. Its labels, MTU and range in IPv6 may differ: labels are only for people, and
  * the other two are not worth recreating the network.
  */
-function fits(found: EngineNetwork, wanted: EngineNetworkConfig): boolean {
-  const shape = ({ name, internal, subnets, options }: EngineNetworkConfig): string =>
+function canKeepNetwork(found: EngineNetworkDetails, desired: EngineNetworkConfig): boolean {
+  const toComparable = ({ name, internal, subnets, options }: EngineNetworkConfig): string =>
     JSON.stringify([
       name,
       internal,
@@ -304,66 +358,77 @@ function fits(found: EngineNetwork, wanted: EngineNetworkConfig): boolean {
       options[GATEWAY_MODE6],
       // Engines from 29 on normalize IPv6 addresses.
       subnets.map(({ subnet, gateway, range }) => [
-        canonicalSubnet(subnet),
-        canonicalAddress(gateway),
-        isIpv6(subnet) ? '' : canonicalSubnet(range),
+        canonicalizeSubnet(subnet),
+        canonicalizeAddress(gateway),
+        isIpv6(subnet) ? '' : canonicalizeSubnet(range),
       ]),
     ]);
-  return shape(found) === shape(wanted);
+  return toComparable(found) === toComparable(desired);
 }
 
-function bridgeLines({ vni, ipam, ingress, node_address }: NodeNetwork, bridge: Device | undefined): string[] {
-  const name = bridgeOf(vni);
-  const mac = ingress && node_address !== '' ? bridgeMacOf(addressPart(node_address)) : undefined;
+function planBridgeCommands(
+  { vni, ipam, ingress, node_address }: NodeNetwork,
+  bridge: HostDevice | undefined,
+): string[] {
+  const name = getBridgeName(vni);
+  const mac = ingress && node_address !== '' ? computeBridgeMac(stripPrefixLength(node_address)) : undefined;
   // The engine configures a new bridge itself, with its gateways.
-  const own = bridge?.addresses.map((address) => canonicalAddress(addressPart(address)));
-  const lost = own ? ipam.filter(({ gateway }) => !own.includes(canonicalAddress(gateway))) : [];
+  const bridgeAddresses = bridge?.addresses.map((address) => canonicalizeAddress(stripPrefixLength(address)));
+  const missingGateways = bridgeAddresses
+    ? ipam.filter(({ gateway }) => !bridgeAddresses.includes(canonicalizeAddress(gateway)))
+    : [];
   return [
-    ...(bridge?.isUp === false ? [line`link set dev ${name} up`] : []),
-    ...lost.map(({ subnet, gateway }) => line`address replace ${gateway}/${subnet.replace(/^.*\//, '')} dev ${name}`),
+    ...(bridge?.isUp === false ? [safeLine`link set dev ${name} up`] : []),
+    ...missingGateways.map(
+      ({ subnet, gateway }) => safeLine`address replace ${gateway}/${subnet.replace(/^.*\//, '')} dev ${name}`,
+    ),
     ...(bridge?.callsIptables ? [] : [buildBridgeFilterLine(vni)]),
-    ...(mac === undefined || bridge?.mac === mac ? [] : [line`link set dev ${name} address ${mac}`]),
+    ...(mac === undefined || bridge?.mac === mac ? [] : [safeLine`link set dev ${name} address ${mac}`]),
   ];
 }
 
-function vxlanLines(
+function planVxlanCommands(
   network: NodeNetwork,
-  ends: readonly End[],
-  devices: ReadonlyMap<string, Device>,
+  vxlans: readonly VxlanSpec[],
+  devices: ReadonlyMap<string, HostDevice>,
   isNewBridge: boolean,
 ): string[] {
   // Over IPv6, the kernel accepts two devices with one VNI only if the link-local device is created second.
-  const firstWrong = ends.findIndex((end) => !isRight(network, end, devices.get(end.name)));
-  const wrong = firstWrong < 0 ? [] : ends.slice(firstWrong);
+  const firstWrong = vxlans.findIndex((vxlan) => !matchesVxlanSpec(network, vxlan, devices.get(vxlan.name)));
+  const wrong = firstWrong < 0 ? [] : vxlans.slice(firstWrong);
   return [
-    ...wrong.filter(({ name }) => devices.has(name)).map(({ name }) => line`link delete dev ${name}`),
-    ...ends.flatMap((end) =>
-      endLines(network, end, wrong.includes(end) ? undefined : devices.get(end.name), isNewBridge),
+    ...wrong.filter(({ name }) => devices.has(name)).map(({ name }) => safeLine`link delete dev ${name}`),
+    ...vxlans.flatMap((vxlan) =>
+      planVxlanDevice(network, vxlan, wrong.includes(vxlan) ? undefined : devices.get(vxlan.name), isNewBridge),
     ),
   ];
 }
 
-function isRight({ vni, data_path_port: port }: NodeNetwork, { local, link }: End, found: Device | undefined): boolean {
+function matchesVxlanSpec(
+  { vni, data_path_port: port }: NodeNetwork,
+  { local, link }: VxlanSpec,
+  found: HostDevice | undefined,
+): boolean {
   const { vxlan } = found ?? {};
   return (
     vxlan?.vni === vni &&
     vxlan.port === port &&
-    canonicalAddress(vxlan.local) === canonicalAddress(local) &&
+    canonicalizeAddress(vxlan.local) === canonicalizeAddress(local) &&
     vxlan.link === link &&
     vxlan.proxy &&
     !vxlan.learning
   );
 }
 
-function endLines(
+function planVxlanDevice(
   { vni, data_path_port: port }: NodeNetwork,
-  { name, local, link, mtu }: End,
-  found: Device | undefined,
+  { name, local, link, mtu }: VxlanSpec,
+  found: HostDevice | undefined,
   isNewBridge: boolean,
 ): string[] {
-  const bridge = bridgeOf(vni);
-  const isPort = found?.master === bridge && found.isUp && !found.learning && found.mtu === mtu;
-  if (isPort && !isNewBridge) return [];
+  const bridge = getBridgeName(vni);
+  const isAttached = found?.master === bridge && found.isUp && !found.learning && found.mtu === mtu;
+  if (isAttached && !isNewBridge) return [];
   return buildVxlanLines({ vni, port, name, local, link, mtu }, { exists: found !== undefined });
 }
 
@@ -371,30 +436,30 @@ function endLines(
  * Routes with a prefix up to this length count as default routes. A VPN for all traffic adds two such as 0.0.0.0/1 and
  * 128.0.0.0/1, and no network's subnet is that large.
  */
-const DEFAULT_MOST = 7;
-export const isDefaultRoute = (dst: string): boolean => (subnetOf(dst)?.prefix ?? 0) <= DEFAULT_MOST;
+const DEFAULT_ROUTE_PREFIX_MAX = 7;
+export const isDefaultRoute = (dst: string): boolean => (parseSubnet(dst)?.prefix ?? 0) <= DEFAULT_ROUTE_PREFIX_MAX;
 
 /** A route as `ip -json` prints it. */
-export interface RouteAnswer {
+export interface IpRouteJson {
   dst: string;
   dev?: string;
   prefsrc?: string;
   metrics?: { mtu?: number }[];
 }
-export const mtuOfRoute = ({ metrics = [] }: RouteAnswer): number | undefined =>
+export const getRouteMtu = ({ metrics = [] }: IpRouteJson): number | undefined =>
   metrics.find((metric) => 'mtu' in metric)?.mtu;
 
 /** Parses the output of `ip -json route show`, without default routes. */
-export function readRoutes(json: string): Route[] {
-  return answerOf('ip route', json, [], (answer: RouteAnswer[]) =>
-    answer
+export function parseRoutes(json: string): HostRoute[] {
+  return parseToolOutput('ip route', json, [], (routes: IpRouteJson[]) =>
+    routes
       .filter(({ dst }) => !isDefaultRoute(dst))
-      .map((route) => ({ subnet: route.dst, device: route.dev ?? '', source: route.prefsrc, mtu: mtuOfRoute(route) })),
+      .map((route) => ({ subnet: route.dst, device: route.dev ?? '', source: route.prefsrc, mtu: getRouteMtu(route) })),
   );
 }
 
 /** Parses the output of `sysctl -e NAME …`: a line "name = value" for each setting that exists. */
-export function readSysctls(text: string): Map<string, string> {
+export function parseSysctls(text: string): Map<string, string> {
   return new Map(
     text.split('\n').flatMap((line): [string, string][] => {
       const [, name, value] = /^(\S+) = (.*)$/.exec(line) ?? [];

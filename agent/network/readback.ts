@@ -2,14 +2,14 @@
  * Parses the JSON output of ip, bridge and nft into the host's devices and the kernel's current entries. The entries
  * have the same keys as the desired entries in kernel-entries.ts. Pure.
  */
-import { messageOf, swarmError } from '../../lib/errors.js';
-import { canonicalAddress } from '../../lib/ip.js';
-import { isVxlan, vniOf, WIREGUARD } from '../../host/network/names-of-devices.js';
-import { entry, type Part } from './program.js';
-import { chainRules, endsDrawn, isOwnChain, isSetName, type SetName } from '../../host/network/table.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { canonicalizeAddress } from '../../lib/ip.js';
+import { isVxlan, parseDeviceVni, WIREGUARD_DEVICE } from '../../host/network/device-names.js';
+import { entryKey, type KernelEntries } from './kernel-entries.js';
+import { buildChainRules, hasBackendIndex, isOwnChain, isSetName, type SetName } from '../../host/network/table.js';
 
 /** A network device of the host. */
-export interface Device {
+export interface HostDevice {
   name: string;
   mac: string;
   mtu: number;
@@ -27,7 +27,7 @@ export interface Device {
   learning: boolean;
 }
 
-interface LinkAnswer {
+interface IpLinkJson {
   ifname: string;
   flags: string[];
   mtu: number;
@@ -51,14 +51,14 @@ interface LinkAnswer {
 }
 
 /** Parses all devices of the host from the output of `ip -json -details address show`. */
-export function readDevices(json: string): Device[] {
+export function parseDevices(json: string): HostDevice[] {
   // Some versions of the tool print {} for devices that they leave out.
-  return answerOf('ip address', json, [], (links: LinkAnswer[]) =>
-    links.filter((link) => 'ifname' in link).map(deviceOf),
+  return parseToolOutput('ip address', json, [], (links: IpLinkJson[]) =>
+    links.filter((link) => 'ifname' in link).map(toHostDevice),
   );
 }
 
-function deviceOf(link: LinkAnswer): Device {
+function toHostDevice(link: IpLinkJson): HostDevice {
   const { info_kind: kind, info_data: data, info_slave_data: port } = link.linkinfo ?? {};
   const vxlan = kind === 'vxlan' && data ? data : undefined;
   return {
@@ -68,7 +68,7 @@ function deviceOf(link: LinkAnswer): Device {
     isUp: link.flags.includes('UP'),
     master: link.master ?? '',
     addresses: (link.addr_info ?? [])
-      .filter(({ scope }) => scope === 'global' || link.ifname === WIREGUARD)
+      .filter(({ scope }) => scope === 'global' || link.ifname === WIREGUARD_DEVICE)
       .map(({ local, prefixlen }) => `${local}/${String(prefixlen)}`),
     vxlan: vxlan && {
       vni: vxlan.id ?? 0,
@@ -84,23 +84,23 @@ function deviceOf(link: LinkAnswer): Device {
   };
 }
 
-const isBridge = (device: string): boolean => device.startsWith('sw-') && vniOf(device) !== undefined;
+const isBridge = (device: string): boolean => device.startsWith('sw-') && parseDeviceVni(device) !== undefined;
 
 /**
  * Returns the addresses of our bridges with a full-length prefix: the virtual IPs, and this node's address in the
  * ingress network.
  */
-export function addressEntries(devices: readonly Device[]): Part {
-  const own = devices.filter(({ name }) => isBridge(name));
-  const single = own.flatMap(({ name, addresses }) =>
+export function listAddressEntries(devices: readonly HostDevice[]): KernelEntries {
+  const bridges = devices.filter(({ name }) => isBridge(name));
+  const hostAddresses = bridges.flatMap(({ name, addresses }) =>
     addresses
       .filter((address) => /\/(32|128)$/.test(address))
-      .map((address) => [entry.address(name, address), ''] as const),
+      .map((address) => [entryKey.address(name, address), ''] as const),
   );
-  return new Map(single);
+  return new Map(hostAddresses);
 }
 
-interface ForwardAnswer {
+interface FdbEntryJson {
   mac: string;
   ifname?: string;
   dst?: string;
@@ -109,68 +109,69 @@ interface ForwardAnswer {
 }
 
 /** Parses the output of `bridge -json fdb show`. */
-export function forwardEntries(json: string): Part {
-  return answerOf('bridge fdb', json, [], (answer: ForwardAnswer[]) => {
-    const part: Part = new Map();
-    for (const { mac, ifname = '', dst, flags, state } of answer) {
+export function parseForwardEntries(json: string): KernelEntries {
+  return parseToolOutput('bridge fdb', json, [], (parsed: FdbEntryJson[]) => {
+    const entries: KernelEntries = new Map();
+    for (const { mac, ifname = '', dst, flags, state } of parsed) {
       if (!isVxlan(ifname)) continue;
-      if (dst !== undefined && flags.includes('self')) part.set(entry.forward(ifname, mac), canonicalAddress(dst));
-      else if (state === 'static') part.set(entry.port(ifname, mac), '');
+      if (dst !== undefined && flags.includes('self'))
+        entries.set(entryKey.forward(ifname, mac), canonicalizeAddress(dst));
+      else if (state === 'static') entries.set(entryKey.port(ifname, mac), '');
     }
-    return part;
+    return entries;
   });
 }
 
-interface NeighbourAnswer {
+interface NeighbourJson {
   dst: string;
   dev: string;
   lladdr?: string;
 }
 
 /** Parses the output of `ip -json neigh show nud permanent`. */
-export function neighbourEntries(json: string): Part {
-  return answerOf('ip neigh', json, [], (answer: NeighbourAnswer[]) => {
-    const part: Part = new Map();
-    for (const { dst, dev, lladdr } of answer)
-      if (isVxlan(dev) && lladdr !== undefined) part.set(entry.neighbour(dev, canonicalAddress(dst)), lladdr);
-    return part;
+export function parseNeighbourEntries(json: string): KernelEntries {
+  return parseToolOutput('ip neigh', json, [], (parsed: NeighbourJson[]) => {
+    const entries: KernelEntries = new Map();
+    for (const { dst, dev, lladdr } of parsed)
+      if (isVxlan(dev) && lladdr !== undefined) entries.set(entryKey.neighbour(dev, canonicalizeAddress(dst)), lladdr);
+    return entries;
   });
 }
 
-export interface TableRead {
-  entries: Part;
+export interface ParsedNftTable {
+  entries: KernelEntries;
   /** Rules, chains and declarations of sets, in a form that differs only if somebody has changed them. */
   structure: string;
 }
 
-type Value =
+type NftValue =
   | string
   | number
-  | { concat: Value[] }
+  | { concat: NftValue[] }
   | { prefix: { addr: string; len: number } }
-  | { range: [Value, Value] }
-  | { elem: { val: Value } };
-type Verdict = { goto: { target: string } };
-type Element = Value | [Value, Value | Verdict];
-interface TableObject {
-  set?: SetAnswer;
-  map?: SetAnswer;
+  | { range: [NftValue, NftValue] }
+  | { elem: { val: NftValue } };
+type NftVerdict = { goto: { target: string } };
+type NftElement = NftValue | [NftValue, NftValue | NftVerdict];
+interface NftObject {
+  set?: NftSetJson;
+  map?: NftSetJson;
   chain?: { name: string; handle?: number };
   rule?: { chain: string; handle?: number };
 }
-interface SetAnswer {
+interface NftSetJson {
   name: string;
   handle?: number;
-  elem?: Element[];
+  elem?: NftElement[];
 }
 
 /** Parses the output of `nft -j -s -n list table inet swarm`. */
-export function readTable(json: string): TableRead {
-  return answerOf('nft list table', json, { nftables: [] }, tableOf);
+export function parseNftTable(json: string): ParsedNftTable {
+  return parseToolOutput('nft list table', json, { nftables: [] }, toParsedTable);
 }
 
-function tableOf({ nftables }: { nftables: TableObject[] }): TableRead {
-  const entries: Part = new Map();
+function toParsedTable({ nftables }: { nftables: NftObject[] }): ParsedNftTable {
+  const entries: KernelEntries = new Map();
   const structure: string[] = [];
   const ruleCounts = new Map<string, number>();
   for (const object of nftables) {
@@ -185,14 +186,14 @@ function tableOf({ nftables }: { nftables: TableObject[] }): TableRead {
       structure.push(JSON.stringify({ ...(object.chain ?? object.rule), handle: undefined }));
   }
   for (const [chain, rules] of ruleCounts)
-    entries.set(entry.chain(chain), rules === chainRules(chain).length ? '' : `${String(rules)} rules`);
+    entries.set(entryKey.chain(chain), rules === buildChainRules(chain).length ? '' : `${String(rules)} rules`);
   return { entries, structure: structure.join('\n') };
 }
 
-function addElement(entries: Part, set: SetName, element: Element): void {
-  const [key, value] = Array.isArray(element) ? [element[0], valueText(element[1])] : [element, ''];
-  const text = keyText(key, PROTOCOL_PART[set]);
-  entries.set(entry.element(set, endsDrawn(set) ? text.replace(/[^ ]+$/, drawnNumber) : text), value);
+function addElement(entries: KernelEntries, set: SetName, element: NftElement): void {
+  const [key, value] = Array.isArray(element) ? [element[0], formatValue(element[1])] : [element, ''];
+  const text = formatKey(key, PROTOCOL_PART[set]);
+  entries.set(entryKey.element(set, hasBackendIndex(set) ? text.replace(/[^ ]+$/, parseBackendIndex) : text), value);
 }
 
 /** For the sets whose keys contain a protocol, the index of the protocol in the key. */
@@ -218,42 +219,42 @@ const PROTOCOLS: Record<string, string> = { '6': 'tcp', '17': 'udp', '132': 'sct
  * Our maps store a backend's index as a packet priority, which nft prints as "none" for 0, and otherwise as two
  * hexadecimal halves.
  */
-function drawnNumber(text: string): string {
+function parseBackendIndex(text: string): string {
   if (text === 'none') return '0';
   const [high = '', low] = text.split(':');
   return low === undefined ? text : String(parseInt(high, 16) * 0x10000 + parseInt(low, 16));
 }
 
-function keyText(value: Value, protocolPart?: number): string {
+function formatKey(value: NftValue, protocolPart?: number): string {
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return String(value);
-  if ('elem' in value) return keyText(value.elem.val, protocolPart);
+  if ('elem' in value) return formatKey(value.elem.val, protocolPart);
   if ('prefix' in value) return `${value.prefix.addr}/${String(value.prefix.len)}`;
-  if ('range' in value) return value.range.map((end) => keyText(end)).join('-'); // none of our sets has these
-  const parts = value.concat.map((part) => keyText(part));
+  if ('range' in value) return value.range.map((end) => formatKey(end)).join('-'); // none of our sets has these
+  const parts = value.concat.map((part) => formatKey(part));
   return parts.map((part, i) => (i === protocolPart ? (PROTOCOLS[part] ?? part) : part)).join(' . ');
 }
 
-const valueText = (value: Value | Verdict): string =>
-  typeof value === 'object' && 'goto' in value ? `goto ${value.goto.target}` : keyText(value);
+const formatValue = (value: NftValue | NftVerdict): string =>
+  typeof value === 'object' && 'goto' in value ? `goto ${value.goto.target}` : formatKey(value);
 
 /**
  * Parses a tool's JSON output, and converts it with `convert`. An empty output, as older versions print it, counts as
  * `emptyValue`. Throws COMMAND_FAILED if the output is not valid JSON, which happens with some versions for rare kinds
  * of devices, or if `convert` fails: no tool's output may crash swarmd.
  */
-export function answerOf<T, R>(command: string, json: string, nothing: T, read: (answer: T) => R): R {
-  const failed = (what: string, cause: unknown): Error =>
-    swarmError('COMMAND_FAILED', { command, detail: `its answer is ${what}: ${messageOf(cause)}` }, { cause });
-  let answer = nothing;
+export function parseToolOutput<T, R>(command: string, json: string, emptyValue: T, convert: (parsed: T) => R): R {
+  const createError = (what: string, cause: unknown): Error =>
+    swarmError('COMMAND_FAILED', { command, detail: `its answer is ${what}: ${getErrorMessage(cause)}` }, { cause });
+  let parsed = emptyValue;
   try {
-    if (json.trim() !== '') answer = JSON.parse(json) as T;
+    if (json.trim() !== '') parsed = JSON.parse(json) as T;
   } catch (error) {
-    throw failed('not valid JSON', error);
+    throw createError('not valid JSON', error);
   }
   try {
-    return read(answer);
+    return convert(parsed);
   } catch (error) {
-    throw failed('in an unexpected format', error);
+    throw createError('in an unexpected format', error);
   }
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { silentLog } from '../../lib/log.js';
-import { RecordStore } from './record-store.js';
-import { nothingDirty, Records } from './records.js';
+import { NetworkRecordStore } from './record-store.js';
+import { createDirtyRecords, NetworkRecordIndex } from './records.js';
 import { changesOf, endpointRecord, expected, node, peerRecord, WEB, toSentences } from '../testing/network.js';
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 
@@ -24,37 +24,37 @@ test('networks: an invalid record loses only its own entries, and a check report
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
   networks.update(changesOf(INVALID), 'increment');
-  assert.deepEqual(await networks.settled(), { err: '' });
-  assert.deepEqual(toSentences(await networks.facts()), withThem(expected(WEB)));
+  assert.deepEqual(await networks.waitUntilSettled(), { err: '' });
+  assert.deepEqual(toSentences(await networks.readAppliedFacts()), withThem(expected(WEB)));
 
   // A record that becomes invalid loses its entries.
   const spoilt = { update_peers: [{ ...peerRecord(1), addr: '10.0.0.1\nlink delete dev eth0' }] };
   networks.update(changesOf(spoilt), 'increment');
-  await networks.settled();
+  await networks.waitUntilSettled();
   assert.deepEqual(host.table.elements('members'), []);
   assert.ok(host.devices.has('eth0'));
 
   networks.update(changesOf({ ...WEB, remove_peers: ['node2'], remove_endpoints: ['t9/a'] }), 'increment');
-  await networks.settled();
-  assert.deepEqual(await networks.facts(), expected(WEB));
+  await networks.waitUntilSettled();
+  assert.deepEqual(await networks.readAppliedFacts(), expected(WEB));
   await networks.close();
 });
 
 test('networks: an invalid record on disk does no harm, and is deleted', async (t) => {
   const { open, stateDir } = node(t);
-  const records = new Records();
-  const store = new RecordStore({ stateDir, nodeId: 'self', records, log: silentLog });
+  const records = new NetworkRecordIndex();
+  const store = new NetworkRecordStore({ stateDir, nodeId: 'self', records, log: silentLog });
   await store.open();
-  const dirty = nothingDirty();
+  const dirty = createDirtyRecords();
   for (const changes of [WEB, INVALID]) records.apply(changesOf(changes), 'increment', dirty);
-  store.write(dirty.units);
+  store.write(dirty.recordIds);
   await store.close();
 
   const networks = await open();
-  assert.deepEqual(await networks.settled(), { err: '' });
-  assert.deepEqual(toSentences(await networks.facts()), withThem(expected(WEB)));
+  assert.deepEqual(await networks.waitUntilSettled(), { err: '' });
+  assert.deepEqual(toSentences(await networks.readAppliedFacts()), withThem(expected(WEB)));
   await networks.close();
   const again = await open();
-  assert.deepEqual(await again.facts(), expected(WEB));
+  assert.deepEqual(await again.readAppliedFacts(), expected(WEB));
   await again.close();
 });

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { silentLog } from '../../lib/log.js';
-import { onDisk, type Databases } from '../database.js';
-import { RecordStore } from './record-store.js';
-import { nothingDirty, Records } from './records.js';
+import { createDiskDatabase, type DatabaseFactory } from '../database.js';
+import { NetworkRecordStore } from './record-store.js';
+import { createDirtyRecords, NetworkRecordIndex } from './records.js';
 import { changesOf, networkRecord } from '../testing/network.js';
 
 for (const part of ['MANIFEST', '.ldb'])
@@ -17,12 +17,12 @@ for (const part of ['MANIFEST', '.ldb'])
     const log = { ...silentLog, error: (about: unknown) => void errors.push(about) };
     /** Opens the record and writes a network. Returns the networks that it contained before. */
     const put = async (id: string): Promise<string[]> => {
-      const records = new Records();
-      const store = new RecordStore({ stateDir, nodeId: 'n1', records, log });
+      const records = new NetworkRecordIndex();
+      const store = new NetworkRecordStore({ stateDir, nodeId: 'n1', records, log });
       const found = await store.open();
-      const dirty = nothingDirty();
+      const dirty = createDirtyRecords();
       records.apply(changesOf({ update_networks: [networkRecord(id, 1)] }), 'increment', dirty);
-      store.write(dirty.units);
+      store.write(dirty.recordIds);
       await store.close();
       return found.update_networks.map((network) => network.id);
     };
@@ -42,23 +42,29 @@ test('record store: writes at the end what did not fit on the disk before', asyn
   const stateDir = await mkdtemp(join(tmpdir(), 'record-store-'));
   t.after(() => rm(stateDir, { recursive: true }));
   const disk = { isFull: false };
-  const databases: Databases = (path) => {
-    const db = onDisk(path);
+  const databases: DatabaseFactory = (path) => {
+    const db = createDiskDatabase(path);
     const batch = db.batch.bind(db);
     db.batch = (operations) => (disk.isFull ? Promise.reject(new Error('no space left')) : batch(operations));
     return db;
   };
-  const records = new Records();
+  const records = new NetworkRecordIndex();
   let onError = (): void => undefined;
   const open = () =>
-    new RecordStore({ stateDir, nodeId: 'n1', records, log: { ...silentLog, error: () => onError() }, databases });
+    new NetworkRecordStore({
+      stateDir,
+      nodeId: 'n1',
+      records,
+      log: { ...silentLog, error: () => onError() },
+      databases,
+    });
   const store = open();
   await store.open();
-  const dirty = nothingDirty();
+  const dirty = createDirtyRecords();
   records.apply(changesOf({ update_networks: [networkRecord('a', 1)] }), 'full', dirty);
   disk.isFull = true;
   const failed = new Promise<void>((resolve) => (onError = resolve));
-  store.write(dirty.units);
+  store.write(dirty.recordIds);
   await failed;
   disk.isFull = false;
   await store.close();

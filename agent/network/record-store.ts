@@ -8,39 +8,39 @@
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { codec } from '../../proto/messages.js';
-import { noNetworkChanges } from '../../proto/network-changes.js';
+import { getCodec } from '../../proto/messages.js';
+import { createEmptyNetworkChanges } from '../../proto/network-changes.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { NetworkEndpoint, NetworkEndpointInput } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeer, NetworkPeerInput } from '../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NetworkService, NetworkServiceInput } from '../../proto/gen/swarm/v1/NetworkService.js';
 import type { NodeNetwork, NodeNetworkInput } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { PublishedPort, PublishedPortInput } from '../../proto/gen/swarm/v1/PublishedPort.js';
-import { BatchWriter, isLocked } from '../batch-writer.js';
-import { onDisk, type Database, type Databases } from '../database.js';
-import { kindOf, type Records, type Unit } from './records.js';
+import { BatchWriter, isDatabaseLocked } from '../batch-writer.js';
+import { createDiskDatabase, type AgentDatabase, type DatabaseFactory } from '../database.js';
+import { getRecordKind, type NetworkRecordIndex, type NetworkRecordId } from './records.js';
 import { PAIR_STAGES, type PairStage } from './tunnels/pair.js';
 
 const codecs = {
-  network: codec<NodeNetworkInput, NodeNetwork>('NodeNetwork'),
-  endpoint: codec<NetworkEndpointInput, NetworkEndpoint>('NetworkEndpoint'),
-  service: codec<NetworkServiceInput, NetworkService>('NetworkService'),
-  port: codec<PublishedPortInput, PublishedPort>('PublishedPort'),
-  peer: codec<NetworkPeerInput, NetworkPeer>('NetworkPeer'),
+  network: getCodec<NodeNetworkInput, NodeNetwork>('NodeNetwork'),
+  endpoint: getCodec<NetworkEndpointInput, NetworkEndpoint>('NetworkEndpoint'),
+  service: getCodec<NetworkServiceInput, NetworkService>('NetworkService'),
+  port: getCodec<PublishedPortInput, PublishedPort>('PublishedPort'),
+  peer: getCodec<NetworkPeerInput, NetworkPeer>('NetworkPeer'),
 };
 
 const NODE_KEY = 'node';
 
-export class RecordStore {
+export class NetworkRecordStore {
   readonly #path: string;
   readonly #nodeId: string;
-  readonly #records: Records;
+  readonly #records: NetworkRecordIndex;
   readonly #log: Log;
-  readonly #db: Database;
+  readonly #db: AgentDatabase;
   #writer: BatchWriter;
-  readonly #dirty = new Set<Unit>();
+  readonly #dirty = new Set<NetworkRecordId>();
   #writing: Promise<void> | undefined;
   /** The stages of node pairs that `open` has found, by the peer's node id. */
   readonly stages = new Map<string, PairStage>();
@@ -48,15 +48,15 @@ export class RecordStore {
   constructor(options: {
     stateDir: string;
     nodeId: string;
-    records: Records;
+    records: NetworkRecordIndex;
     log: Log;
-    databases?: Databases | undefined;
+    databases?: DatabaseFactory | undefined;
   }) {
     this.#path = join(options.stateDir, 'networks');
     this.#nodeId = options.nodeId;
     this.#records = options.records;
     this.#log = options.log;
-    this.#db = (options.databases ?? onDisk)(this.#path);
+    this.#db = (options.databases ?? createDiskDatabase)(this.#path);
     this.#writer = new BatchWriter(this.#db);
   }
 
@@ -71,18 +71,18 @@ export class RecordStore {
     } catch (error) {
       // the outer error says only that the database did not open
       const cause = error instanceof Error && error.cause ? error.cause : error;
-      const damaged = swarmError('STATE_DAMAGED', { path: this.#path, detail: messageOf(cause) }, { cause });
-      if (isLocked(cause)) throw damaged;
-      this.#log.error({ err: damaged.message }, 'cannot read the record of networks: beginning a new one');
+      const damageError = swarmError('STATE_DAMAGED', { path: this.#path, detail: getErrorMessage(cause) }, { cause });
+      if (isDatabaseLocked(cause)) throw damageError;
+      this.#log.error({ err: damageError.message }, 'cannot read the record of networks: beginning a new one');
     }
     await this.#db.close();
     await rm(this.#path, { recursive: true, force: true });
     this.#writer = new BatchWriter(this.#db, { isOpen: false });
-    return noNetworkChanges();
+    return createEmptyNetworkChanges();
   }
   /** Writes these records soon, in the background. */
-  write(units: Iterable<Unit>): void {
-    for (const unit of units) this.#dirty.add(unit);
+  write(recordIds: Iterable<NetworkRecordId>): void {
+    for (const recordId of recordIds) this.#dirty.add(recordId);
     this.#writing ??= this.#writeAll();
   }
   /** Retries failed writes, and closes the files. */
@@ -103,40 +103,41 @@ export class RecordStore {
       await this.#db.clear();
       await this.#db.put(NODE_KEY, Buffer.from(this.#nodeId), { sync: true });
     }
-    const found = noNetworkChanges();
+    const changes = createEmptyNetworkChanges();
     for await (const [key, value] of this.#db.iterator())
-      if (key !== NODE_KEY) addRecord(found, this.stages, key as Unit, value);
-    return found;
+      if (key !== NODE_KEY) addRecord(changes, this.stages, key as NetworkRecordId, value);
+    return changes;
   }
   async #writeAll(): Promise<void> {
     await Promise.resolve(); // batches the changes of this event loop turn
     while (this.#dirty.size > 0) {
-      const units = [...this.#dirty];
+      const recordIds = [...this.#dirty];
       this.#dirty.clear();
       try {
         // A newly created database does not contain its node's id yet.
         const owner = { type: 'put' as const, key: NODE_KEY, value: Buffer.from(this.#nodeId) };
-        await this.#writer.write([owner, ...units.map((unit) => this.#operation(unit))]);
-        if (units.some((unit) => kindOf(unit) === 'pair')) await this.#db.put(owner.key, owner.value, { sync: true });
+        await this.#writer.write([owner, ...recordIds.map((recordId) => this.#toOperation(recordId))]);
+        if (recordIds.some((recordId) => getRecordKind(recordId) === 'pair'))
+          await this.#db.put(owner.key, owner.value, { sync: true });
       } catch (error) {
-        for (const unit of units) this.#dirty.add(unit);
-        this.#log.error({ path: this.#path, err: messageOf(error) }, 'cannot write the record of networks');
+        for (const recordId of recordIds) this.#dirty.add(recordId);
+        this.#log.error({ path: this.#path, err: getErrorMessage(error) }, 'cannot write the record of networks');
         break;
       }
     }
     this.#writing = undefined;
   }
-  #operation(unit: Unit) {
-    const value = this.#encoded(unit, unit.slice(unit.indexOf('/') + 1));
-    return value ? { type: 'put' as const, key: unit, value } : { type: 'del' as const, key: unit };
+  #toOperation(recordId: NetworkRecordId) {
+    const value = this.#encode(recordId, recordId.slice(recordId.indexOf('/') + 1));
+    return value ? { type: 'put' as const, key: recordId, value } : { type: 'del' as const, key: recordId };
   }
-  #encoded(unit: Unit, key: string): Buffer | undefined {
+  #encode(recordId: NetworkRecordId, key: string): Buffer | undefined {
     const { networks, endpoints, services, ports, peers } = this.#records;
     const encode = <T extends object>(
       { encode }: { encode: (input: T) => Buffer },
       record: T | undefined,
     ): Buffer | undefined => record && encode(record);
-    switch (kindOf(unit)) {
+    switch (getRecordKind(recordId)) {
       case 'network':
         return encode(codecs.network, networks.get(key));
       case 'endpoint':
@@ -148,33 +149,38 @@ export class RecordStore {
       case 'peer':
         return encode(codecs.peer, peers.get(key));
       case 'pair': {
-        const stage = this.#records.stageOf(key);
+        const stage = this.#records.getPairStage(key);
         return stage === 'new' ? undefined : Buffer.from(stage);
       }
     }
   }
 }
 
-function addRecord(found: NetworkChanges, stages: Map<string, PairStage>, unit: Unit, value: Uint8Array): void {
-  switch (kindOf(unit)) {
+function addRecord(
+  changes: NetworkChanges,
+  stages: Map<string, PairStage>,
+  recordId: NetworkRecordId,
+  value: Uint8Array,
+): void {
+  switch (getRecordKind(recordId)) {
     case 'network':
-      found.update_networks.push(codecs.network.decode(value));
+      changes.update_networks.push(codecs.network.decode(value));
       break;
     case 'endpoint':
-      found.update_endpoints.push(codecs.endpoint.decode(value));
+      changes.update_endpoints.push(codecs.endpoint.decode(value));
       break;
     case 'service':
-      found.update_services.push(codecs.service.decode(value));
+      changes.update_services.push(codecs.service.decode(value));
       break;
     case 'port':
-      found.update_ports.push(codecs.port.decode(value));
+      changes.update_ports.push(codecs.port.decode(value));
       break;
     case 'peer':
-      found.update_peers.push(codecs.peer.decode(value));
+      changes.update_peers.push(codecs.peer.decode(value));
       break;
     case 'pair': {
       const text = Buffer.from(value).toString();
-      stages.set(unit.slice('pair/'.length), PAIR_STAGES.find((stage) => stage === text) ?? 'encrypted');
+      stages.set(recordId.slice('pair/'.length), PAIR_STAGES.find((stage) => stage === text) ?? 'encrypted');
       break;
     }
   }

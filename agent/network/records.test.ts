@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { before, nothingDirty, Records } from './records.js';
+import { computeRecordsBefore, createDirtyRecords, NetworkRecordIndex } from './records.js';
 import { changesOf, endpointRecord, networkRecord, serviceRecord } from '../testing/network.js';
 
 const key = fc.constantFrom('t1', 't2', 't3');
@@ -15,8 +15,8 @@ test('records: `before` returns the state before the changes', () => {
     fc.array(changes, { maxLength: 3 }),
     fc.array(changes, { maxLength: 6 }),
     (first, then) => {
-      const records = new Records();
-      const told = ({ endpoints, services }: (typeof first)[number], dirty = nothingDirty()) =>
+      const records = new NetworkRecordIndex();
+      const told = ({ endpoints, services }: (typeof first)[number], dirty = createDirtyRecords()) =>
         records.apply(
           changesOf({
             update_networks: [networkRecord('a', 1)],
@@ -33,9 +33,9 @@ test('records: `before` returns the state before the changes', () => {
       for (const each of first) told(each);
       const was = { endpoints: new Map(records.endpoints), services: new Map(records.services) };
       // Some changes are being applied while the others arrive.
-      const [underWay, due] = [nothingDirty(), nothingDirty()];
+      const [underWay, due] = [createDirtyRecords(), createDirtyRecords()];
       then.forEach((each, i) => told(each, i < then.length / 2 ? underWay : due));
-      const { endpoints, services } = before(records, [underWay, due]);
+      const { endpoints, services } = computeRecordsBefore(records, [underWay, due]);
       assert.deepEqual(
         { endpoints: new Map([...endpoints].sort()), services: new Map([...services].sort()) },
         {

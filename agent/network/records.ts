@@ -7,12 +7,12 @@
  * VXLAN (tunnels/pair.ts).
  */
 import { must } from '../../lib/assert.js';
-import { canonicalAddress, type Family } from '../../lib/ip.js';
+import { canonicalizeAddress, type IpFamily } from '../../lib/ip.js';
 import { limits } from '../../lib/limits.js';
-import { modeOf, type EncryptionMode } from '../../model/network/encryption.js';
+import { toEncryptionMode, type EncryptionMode } from '../../model/network/encryption.js';
 import type { NetworkRecords } from '../../model/network/facts.js';
-import { sameMessage } from '../../proto/objects.js';
-import { noNetworkChanges } from '../../proto/network-changes.js';
+import { isSameMessage } from '../../proto/objects.js';
+import { createEmptyNetworkChanges } from '../../proto/network-changes.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeer } from '../../proto/gen/swarm/v1/NetworkPeer.js';
@@ -21,11 +21,12 @@ import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { PublishedPort } from '../../proto/gen/swarm/v1/PublishedPort.js';
 import type { PairStage } from './tunnels/pair.js';
 
-type Kind = 'network' | 'endpoint' | 'service' | 'port' | 'peer' | 'pair';
+type RecordKind = 'network' | 'endpoint' | 'service' | 'port' | 'peer' | 'pair';
 /** Such as "endpoint/<key>". The record may exist, be new, or be removed. */
-export type Unit = `${Kind}/${string}`;
+export type NetworkRecordId = `${RecordKind}/${string}`;
 
-export const kindOf = (unit: Unit): Kind => unit.slice(0, unit.indexOf('/')) as Kind;
+export const getRecordKind = (recordId: NetworkRecordId): RecordKind =>
+  recordId.slice(0, recordId.indexOf('/')) as RecordKind;
 
 /** An endpoint before and after a change. If it was removed or has moved, its connections may have to end. */
 export interface EndpointChange {
@@ -34,8 +35,8 @@ export interface EndpointChange {
 }
 
 /** The changes that have not been applied to the kernel yet. */
-export interface Dirty {
-  units: Set<Unit>;
+export interface DirtyRecords {
+  recordIds: Set<NetworkRecordId>;
   /** By endpoint key. Several changes of one endpoint are merged. */
   endpoints: Map<string, EndpointChange>;
   /** The previous version of each changed service, by key. Undefined for new services. */
@@ -48,8 +49,8 @@ export interface Dirty {
   redirected: Set<string>;
 }
 
-export const nothingDirty = (): Dirty => ({
-  units: new Set(),
+export const createDirtyRecords = (): DirtyRecords => ({
+  recordIds: new Set(),
   endpoints: new Map(),
   services: new Map(),
   ports: new Set(),
@@ -61,50 +62,50 @@ export const nothingDirty = (): Dirty => ({
  * Marks these changes as already applied by an earlier swarmd process. They stay dirty, but count as the previous state
  * for later changes.
  */
-export function markInherited(dirty: Dirty): void {
+export function markInherited(dirty: DirtyRecords): void {
   for (const change of dirty.endpoints.values()) change.before = change.after;
   dirty.services.clear();
   dirty.newAddresses.clear();
 }
 
-export const addressKey = (networkId: string, address: string): string => `${networkId} ${address}`;
+export const toAddressKey = (networkId: string, address: string): string => `${networkId} ${address}`;
 
 /**
  * Returns the endpoints and services as they were before these changes, which are in chronological order. Copies all of
  * them.
  */
-export function before(records: NetworkRecords, changes: readonly Dirty[]): NetworkRecords {
+export function computeRecordsBefore(records: NetworkRecords, changes: readonly DirtyRecords[]): NetworkRecords {
   const { networks, ports, peers } = records;
   const endpoints = new Map(records.endpoints);
   const services = new Map(records.services);
-  const putBack = <T>(all: Map<string, T>, key: string, was: T | undefined): void => {
-    if (was === undefined) all.delete(key);
-    else all.set(key, was);
+  const restore = <T>(target: Map<string, T>, key: string, previous: T | undefined): void => {
+    if (previous === undefined) target.delete(key);
+    else target.set(key, previous);
   };
   for (const dirty of changes.toReversed()) {
-    for (const [key, was] of dirty.endpoints) putBack(endpoints, key, was.before);
-    for (const [key, was] of dirty.services) putBack(services, key, was);
+    for (const [key, previous] of dirty.endpoints) restore(endpoints, key, previous.before);
+    for (const [key, previous] of dirty.services) restore(services, key, previous);
   }
   return { networks, endpoints, services, ports, peers };
 }
 
-export class Records implements NetworkRecords {
+export class NetworkRecordIndex implements NetworkRecords {
   networks = new Map<string, NodeNetwork>();
   endpoints = new Map<string, NetworkEndpoint>();
   services = new Map<string, NetworkService>();
   ports = new Map<string, PublishedPort>();
   peers = new Map<string, NetworkPeer>();
   /** By "serviceId/networkId". Only the serving endpoints get new connections. */
-  readonly #endpointsOf = new Map<string, Map<string, NetworkEndpoint>>();
-  readonly #portsOf = new Map<string, Set<string>>();
+  readonly #endpointsByService = new Map<string, Map<string, NetworkEndpoint>>();
+  readonly #portsByService = new Map<string, Set<string>>();
   /** How many endpoints have each address. For a moment, an exited container and its successor may share an address. */
-  readonly #holders = new Map<string, number>();
+  readonly #addressRefCounts = new Map<string, number>();
 
   /**
    * The extensions (additional subnets) of the ingress network that this node has not set up. The node cannot reach the
    * tasks in them.
    */
-  #absent: ReadonlySet<string> = new Set();
+  #absentExtensions: ReadonlySet<string> = new Set();
   #mesh: readonly NodeNetwork[] = [];
 
   /** The destinations behind broken paths, as "nodeId/networkId". */
@@ -120,23 +121,25 @@ export class Records implements NetworkRecords {
   get encryption(): EncryptionMode {
     return this.#encryption;
   }
-  stageOf(nodeId: string): PairStage {
+  getPairStage(nodeId: string): PairStage {
     return this.#stages.get(nodeId) ?? 'new';
   }
   /** Returns how packets travel to a peer. Packets of networks with the option `encrypted` always take the tunnel. */
-  transportTo(nodeId: string): 'plain' | 'tunnel' {
-    const isPlain = this.#encryption === 'on' ? this.stageOf(nodeId) === 'plain' : this.#encryption === 'off';
+  getTransport(nodeId: string): 'plain' | 'tunnel' {
+    const isPlain = this.#encryption === 'on' ? this.getPairStage(nodeId) === 'plain' : this.#encryption === 'off';
     return isPlain ? 'plain' : 'tunnel';
   }
   acceptsPlainFrom(nodeId: string): boolean {
-    return this.transportTo(nodeId) === 'plain' || (this.#encryption === 'on' && this.stageOf(nodeId) === 'switching');
+    return (
+      this.getTransport(nodeId) === 'plain' || (this.#encryption === 'on' && this.getPairStage(nodeId) === 'switching')
+    );
   }
-  putStages(stages: ReadonlyMap<string, PairStage>, dirty: Dirty): void {
+  putStages(stages: ReadonlyMap<string, PairStage>, dirty: DirtyRecords): void {
     for (const [id, stage] of stages) {
       this.#put('pair', this.#stages, id, stage === 'new' ? undefined : stage, dirty);
-      dirty.units.add(`peer/${id}`);
+      dirty.recordIds.add(`peer/${id}`);
     }
-    for (const [key, { node_id }] of this.endpoints) if (stages.has(node_id)) dirty.units.add(`endpoint/${key}`);
+    for (const [key, { node_id }] of this.endpoints) if (stages.has(node_id)) dirty.recordIds.add(`endpoint/${key}`);
     if (this.#stages.size <= limits.tunnel_pairs_max || this.peers.size === 0) return;
     for (const id of this.#stages.keys())
       if (!this.peers.has(id)) this.#put('pair', this.#stages, id, undefined, dirty);
@@ -148,83 +151,87 @@ export class Records implements NetworkRecords {
   }
 
   /** Returns the IPv4 addresses of the serving endpoints of a service in a network. */
-  backends(serviceKey: string): string[] {
-    return addressesOf(this.#preferred(this.servingOf(serviceKey)), 4);
+  listBackends(serviceKey: string): string[] {
+    return listAddresses(this.#preferReachable(this.listServingEndpoints(serviceKey)), 4);
   }
   /** Returns the addresses to which the published ports of a service lead. */
-  portBackends(serviceId: string, family: Family): string[] {
-    const present = this.#mesh.filter(({ id }) => !this.#absent.has(id));
-    return addressesOf(this.#preferred(present.flatMap(({ id }) => this.servingOf(`${serviceId}/${id}`))), family);
+  listPortBackends(serviceId: string, family: IpFamily): string[] {
+    const present = this.#mesh.filter(({ id }) => !this.#absentExtensions.has(id));
+    return listAddresses(
+      this.#preferReachable(present.flatMap(({ id }) => this.listServingEndpoints(`${serviceId}/${id}`))),
+      family,
+    );
   }
   /**
    * Sets which extensions of the ingress network are not set up on this node. Published ports omit the tasks in them.
    */
-  noteAbsent(networkIds: readonly string[], dirty: Dirty): void {
-    if (networkIds.length === this.#absent.size && networkIds.every((id) => this.#absent.has(id))) return;
-    this.#absent = new Set(networkIds);
-    this.#touchPorts(this.ports.keys(), dirty);
+  setAbsentExtensions(networkIds: readonly string[], dirty: DirtyRecords): void {
+    if (networkIds.length === this.#absentExtensions.size && networkIds.every((id) => this.#absentExtensions.has(id)))
+      return;
+    this.#absentExtensions = new Set(networkIds);
+    this.#markPortsDirty(this.ports.keys(), dirty);
   }
   /** Sets the destinations behind broken paths. Their endpoints are backends only if their service has no others. */
-  avoid(places: readonly Place[], dirty: Dirty): void {
-    const before = this.avoided;
-    this.#unreachable = new Set(places.map(placeKey));
-    for (const endpoint of [...before, ...this.avoided]) {
-      this.#touchService(endpoint, dirty);
-      dirty.redirected.add(serviceKeyOf(endpoint));
+  setUnreachable(destinations: readonly Destination[], dirty: DirtyRecords): void {
+    const before = this.unreachableEndpoints;
+    this.#unreachable = new Set(destinations.map(toDestinationKey));
+    for (const endpoint of [...before, ...this.unreachableEndpoints]) {
+      this.#markServiceDirty(endpoint, dirty);
+      dirty.redirected.add(toServiceKey(endpoint));
     }
   }
-  get avoided(): NetworkEndpoint[] {
+  get unreachableEndpoints(): NetworkEndpoint[] {
     if (this.#unreachable.size === 0) return [];
-    return [...this.endpoints.values()].filter((endpoint) => this.#unreachable.has(placeKey(endpoint)));
+    return [...this.endpoints.values()].filter((endpoint) => this.#unreachable.has(toDestinationKey(endpoint)));
   }
-  #preferred(endpoints: NetworkEndpoint[]): NetworkEndpoint[] {
+  #preferReachable(endpoints: NetworkEndpoint[]): NetworkEndpoint[] {
     if (this.#unreachable.size === 0) return endpoints;
-    const reachable = endpoints.filter((endpoint) => !this.#unreachable.has(placeKey(endpoint)));
+    const reachable = endpoints.filter((endpoint) => !this.#unreachable.has(toDestinationKey(endpoint)));
     return reachable.length > 0 ? reachable : endpoints;
   }
   /** Whether an endpoint has the address, other than that of a replaced task. */
   isAssigned(address: string): boolean {
-    return this.#holders.has(address);
+    return this.#addressRefCounts.has(address);
   }
-  servingOf(serviceKey: string): NetworkEndpoint[] {
-    return [...(this.#endpointsOf.get(serviceKey)?.values() ?? [])].filter(({ serving }) => serving);
+  listServingEndpoints(serviceKey: string): NetworkEndpoint[] {
+    return [...(this.#endpointsByService.get(serviceKey)?.values() ?? [])].filter(({ serving }) => serving);
   }
 
   /**
    * Applies changes. Adds to `dirty` what must be processed again: the changed records, and those that depend on them.
    */
-  apply(changes: NetworkChanges, kind: 'full' | 'increment', dirty: Dirty): void {
-    this.#followEncryption(changes, dirty);
-    const removals = kind === 'full' ? this.#missingIn(changes) : changes;
+  apply(changes: NetworkChanges, kind: 'full' | 'increment', dirty: DirtyRecords): void {
+    this.#updateEncryptionMode(changes, dirty);
+    const removals = kind === 'full' ? this.#computeRemovals(changes) : changes;
     for (const key of removals.remove_endpoints) this.#putEndpoint(key, undefined, dirty);
     for (const key of removals.remove_ports) this.#putPort(key, undefined, dirty);
     for (const key of removals.remove_services) this.#putService(key, undefined, dirty);
     for (const id of removals.remove_peers) this.#putPeer(id, undefined, dirty);
     for (const id of removals.remove_networks) this.#putNetwork(id, undefined, dirty);
     // A full set repeats known records. They are not changes.
-    const isNews = <T extends object>(records: ReadonlyMap<string, T>, key: string, record: T): boolean =>
-      !sameMessage(records.get(key), record);
+    const hasChanged = <T extends object>(records: ReadonlyMap<string, T>, key: string, record: T): boolean =>
+      !isSameMessage(records.get(key), record);
     for (const network of changes.update_networks) {
-      if (isNews(this.networks, network.id, network)) this.#putNetwork(network.id, network, dirty);
+      if (hasChanged(this.networks, network.id, network)) this.#putNetwork(network.id, network, dirty);
     }
     for (const peer of changes.update_peers) {
-      if (isNews(this.peers, peer.node_id, peer)) this.#putPeer(peer.node_id, peer, dirty);
+      if (hasChanged(this.peers, peer.node_id, peer)) this.#putPeer(peer.node_id, peer, dirty);
     }
     for (const service of changes.update_services) {
-      if (isNews(this.services, service.key, service)) this.#putService(service.key, service, dirty);
+      if (hasChanged(this.services, service.key, service)) this.#putService(service.key, service, dirty);
     }
     for (const port of changes.update_ports) {
-      if (isNews(this.ports, port.key, port)) this.#putPort(port.key, port, dirty);
+      if (hasChanged(this.ports, port.key, port)) this.#putPort(port.key, port, dirty);
     }
     for (const endpoint of changes.update_endpoints) {
-      if (isNews(this.endpoints, endpoint.key, endpoint)) this.#putEndpoint(endpoint.key, endpoint, dirty);
+      if (hasChanged(this.endpoints, endpoint.key, endpoint)) this.#putEndpoint(endpoint.key, endpoint, dirty);
     }
   }
 
   /** Returns all records as a full set. */
   toChanges(): NetworkChanges {
     return {
-      ...noNetworkChanges(),
+      ...createEmptyNetworkChanges(),
       update_networks: [...this.networks.values()],
       update_endpoints: [...this.endpoints.values()],
       update_services: [...this.services.values()],
@@ -237,135 +244,141 @@ export class Records implements NetworkRecords {
    * All network records carry the swarm's encryption setting, and change together. Call it before the changes are
    * applied.
    */
-  #followEncryption({ update_networks: [network] }: NetworkChanges, dirty: Dirty): void {
+  #updateEncryptionMode({ update_networks: [network] }: NetworkChanges, dirty: DirtyRecords): void {
     if (!network) return;
-    const [was, mode] = [this.#encryption, modeOf(network.encryption)];
+    const [previousMode, mode] = [this.#encryption, toEncryptionMode(network.encryption)];
     this.#encryption = mode;
     const putAll = (ids: Iterable<string>, stage: PairStage): void =>
       this.putStages(new Map([...ids].map((id) => [id, stage])), dirty);
     if (mode === 'off' && this.#stages.size > 0) putAll(this.#stages.keys(), 'new');
     // Existing traffic must keep flowing until its tunnel is established.
-    if (was === 'off' && mode === 'on') putAll(this.#peersInNetworks(), 'plain');
-    if (mode !== was) for (const id of this.peers.keys()) dirty.units.add(`peer/${id}`);
+    if (previousMode === 'off' && mode === 'on') putAll(this.#listPeersInNetworks(), 'plain');
+    if (mode !== previousMode) for (const id of this.peers.keys()) dirty.recordIds.add(`peer/${id}`);
   }
-  #peersInNetworks(): string[] {
+  #listPeersInNetworks(): string[] {
     const hosting = new Set([...this.endpoints.values()].map(({ node_id }) => node_id));
     return [...this.peers.keys()].filter((id) => this.#mesh.length > 0 || hosting.has(id));
   }
-  #missingIn(changes: NetworkChanges) {
-    const missing = (records: ReadonlyMap<string, unknown>, keys: string[]): string[] => {
-      const told = new Set(keys);
-      return [...records.keys()].filter((key) => !told.has(key));
+  #computeRemovals(changes: NetworkChanges) {
+    const listMissing = (records: ReadonlyMap<string, unknown>, keys: string[]): string[] => {
+      const received = new Set(keys);
+      return [...records.keys()].filter((key) => !received.has(key));
     };
-    const keyOf = ({ key }: { key: string }): string => key;
+    const getKey = ({ key }: { key: string }): string => key;
     return {
-      remove_networks: missing(
+      remove_networks: listMissing(
         this.networks,
         changes.update_networks.map(({ id }) => id),
       ),
-      remove_endpoints: missing(this.endpoints, changes.update_endpoints.map(keyOf)),
-      remove_services: missing(this.services, changes.update_services.map(keyOf)),
-      remove_ports: missing(this.ports, changes.update_ports.map(keyOf)),
-      remove_peers: missing(
+      remove_endpoints: listMissing(this.endpoints, changes.update_endpoints.map(getKey)),
+      remove_services: listMissing(this.services, changes.update_services.map(getKey)),
+      remove_ports: listMissing(this.ports, changes.update_ports.map(getKey)),
+      remove_peers: listMissing(
         this.peers,
         changes.update_peers.map(({ node_id }) => node_id),
       ),
     };
   }
 
-  #put<T>(kind: Kind, records: Map<string, T>, key: string, record: T | undefined, dirty: Dirty): T | undefined {
+  #put<T>(
+    kind: RecordKind,
+    records: Map<string, T>,
+    key: string,
+    record: T | undefined,
+    dirty: DirtyRecords,
+  ): T | undefined {
     const before = records.get(key);
     if (record === undefined) records.delete(key);
     else records.set(key, record);
-    dirty.units.add(`${kind}/${key}`);
+    dirty.recordIds.add(`${kind}/${key}`);
     return before;
   }
   /**
    * Everything in a network depends on the network's VNI and kind. The entries of peers also depend on whether there is
    * an ingress network.
    */
-  #putNetwork(id: string, network: NodeNetwork | undefined, dirty: Dirty): void {
+  #putNetwork(id: string, network: NodeNetwork | undefined, dirty: DirtyRecords): void {
     const before = this.#put('network', this.networks, id, network, dirty);
-    for (const [key, { network_id }] of this.endpoints) if (network_id === id) dirty.units.add(`endpoint/${key}`);
-    for (const [key, { network_id }] of this.services) if (network_id === id) dirty.units.add(`service/${key}`);
-    const either = [before, network].filter((one) => one !== undefined);
-    const isOfMesh = either.some(({ ingress }) => ingress);
-    if (isOfMesh) {
+    for (const [key, { network_id }] of this.endpoints) if (network_id === id) dirty.recordIds.add(`endpoint/${key}`);
+    for (const [key, { network_id }] of this.services) if (network_id === id) dirty.recordIds.add(`service/${key}`);
+    const versions = [before, network].filter((version) => version !== undefined);
+    const isIngress = versions.some(({ ingress }) => ingress);
+    if (isIngress) {
       this.#mesh = [...this.networks.values()].filter(({ ingress }) => ingress);
-      this.#touchPorts(this.ports.keys(), dirty);
-      for (const key of this.peers.keys()) dirty.units.add(`peer/${key}`);
+      this.#markPortsDirty(this.ports.keys(), dirty);
+      for (const key of this.peers.keys()) dirty.recordIds.add(`peer/${key}`);
     }
   }
-  #putPeer(id: string, peer: NetworkPeer | undefined, dirty: Dirty): void {
+  #putPeer(id: string, peer: NetworkPeer | undefined, dirty: DirtyRecords): void {
     this.#put('peer', this.peers, id, peer, dirty);
-    for (const [key, { node_id }] of this.endpoints) if (node_id === id) dirty.units.add(`endpoint/${key}`);
+    for (const [key, { node_id }] of this.endpoints) if (node_id === id) dirty.recordIds.add(`endpoint/${key}`);
   }
-  #putService(key: string, service: NetworkService | undefined, dirty: Dirty): void {
+  #putService(key: string, service: NetworkService | undefined, dirty: DirtyRecords): void {
     const before = this.#put('service', this.services, key, service, dirty);
     if (service && service.virtual_ip !== '' && service.virtual_ip !== before?.virtual_ip)
-      dirty.newAddresses.add(addressKey(service.network_id, service.virtual_ip));
+      dirty.newAddresses.add(toAddressKey(service.network_id, service.virtual_ip));
     if (!dirty.services.has(key)) dirty.services.set(key, before);
   }
-  #putPort(key: string, port: PublishedPort | undefined, dirty: Dirty): void {
+  #putPort(key: string, port: PublishedPort | undefined, dirty: DirtyRecords): void {
     const before = this.#put('port', this.ports, key, port, dirty);
     if (before) {
-      const keys = this.#portsOf.get(before.service_id);
+      const keys = this.#portsByService.get(before.service_id);
       keys?.delete(key);
-      if (keys?.size === 0) this.#portsOf.delete(before.service_id);
+      if (keys?.size === 0) this.#portsByService.delete(before.service_id);
     }
     if (port) {
-      const keys = this.#portsOf.get(port.service_id) ?? new Set();
-      this.#portsOf.set(port.service_id, keys.add(key));
+      const keys = this.#portsByService.get(port.service_id) ?? new Set();
+      this.#portsByService.set(port.service_id, keys.add(key));
     }
-    for (const each of [before, port]) if (each) dirty.ports.add(each);
+    for (const version of [before, port]) if (version) dirty.ports.add(version);
   }
-  #touchPorts(keys: Iterable<string>, dirty: Dirty): void {
+  #markPortsDirty(keys: Iterable<string>, dirty: DirtyRecords): void {
     for (const key of keys) {
-      dirty.units.add(`port/${key}`);
+      dirty.recordIds.add(`port/${key}`);
       dirty.ports.add(must(this.ports.get(key), `port ${key}`));
     }
   }
-  #putEndpoint(key: string, endpoint: NetworkEndpoint | undefined, dirty: Dirty): void {
+  #putEndpoint(key: string, endpoint: NetworkEndpoint | undefined, dirty: DirtyRecords): void {
     const before = this.#put('endpoint', this.endpoints, key, endpoint, dirty);
-    for (const each of [before, endpoint]) if (each) this.#touchService(each, dirty);
-    for (const address of heldBy(endpoint)) this.#hold(address, 1);
+    for (const version of [before, endpoint]) if (version) this.#markServiceDirty(version, dirty);
+    for (const address of listHeldAddresses(endpoint)) this.#adjustRefCount(address, 1);
     const { network_id = '', addresses = [] } = endpoint ?? {};
     for (const address of addresses)
-      if (!before?.addresses.includes(address)) dirty.newAddresses.add(addressKey(network_id, address));
-    for (const address of heldBy(before)) this.#hold(address, -1);
-    if (before) this.#endpointsOf.get(serviceKeyOf(before))?.delete(key);
+      if (!before?.addresses.includes(address)) dirty.newAddresses.add(toAddressKey(network_id, address));
+    for (const address of listHeldAddresses(before)) this.#adjustRefCount(address, -1);
+    if (before) this.#endpointsByService.get(toServiceKey(before))?.delete(key);
     if (endpoint) {
-      const group = this.#endpointsOf.get(serviceKeyOf(endpoint)) ?? new Map<string, NetworkEndpoint>();
-      this.#endpointsOf.set(serviceKeyOf(endpoint), group.set(key, endpoint));
-    } else if (before && this.#endpointsOf.get(serviceKeyOf(before))?.size === 0) {
-      this.#endpointsOf.delete(serviceKeyOf(before));
+      const group = this.#endpointsByService.get(toServiceKey(endpoint)) ?? new Map<string, NetworkEndpoint>();
+      this.#endpointsByService.set(toServiceKey(endpoint), group.set(key, endpoint));
+    } else if (before && this.#endpointsByService.get(toServiceKey(before))?.size === 0) {
+      this.#endpointsByService.delete(toServiceKey(before));
     }
     const known = dirty.endpoints.get(key);
     dirty.endpoints.set(key, { before: known ? known.before : before, after: endpoint });
   }
-  #hold(address: string, by: 1 | -1): void {
-    const count = (this.#holders.get(address) ?? 0) + by;
-    if (count > 0) this.#holders.set(address, count);
-    else this.#holders.delete(address);
+  #adjustRefCount(address: string, delta: 1 | -1): void {
+    const count = (this.#addressRefCounts.get(address) ?? 0) + delta;
+    if (count > 0) this.#addressRefCounts.set(address, count);
+    else this.#addressRefCounts.delete(address);
   }
-  #touchService(endpoint: NetworkEndpoint, dirty: Dirty): void {
-    dirty.units.add(`service/${serviceKeyOf(endpoint)}`);
+  #markServiceDirty(endpoint: NetworkEndpoint, dirty: DirtyRecords): void {
+    dirty.recordIds.add(`service/${toServiceKey(endpoint)}`);
     if (this.networks.get(endpoint.network_id)?.ingress)
-      this.#touchPorts(this.#portsOf.get(endpoint.service_id) ?? [], dirty);
+      this.#markPortsDirty(this.#portsByService.get(endpoint.service_id) ?? [], dirty);
   }
 }
 
-const heldBy = (endpoint: NetworkEndpoint | undefined): readonly string[] =>
+const listHeldAddresses = (endpoint: NetworkEndpoint | undefined): readonly string[] =>
   endpoint && !endpoint.replaced ? endpoint.addresses : [];
 
-type Place = Pick<NetworkEndpoint, 'node_id' | 'network_id'>;
-const placeKey = ({ node_id, network_id }: Place): string => `${node_id}/${network_id}`;
-const serviceKeyOf = ({ service_id, network_id }: NetworkEndpoint): string => `${service_id}/${network_id}`;
+type Destination = Pick<NetworkEndpoint, 'node_id' | 'network_id'>;
+const toDestinationKey = ({ node_id, network_id }: Destination): string => `${node_id}/${network_id}`;
+const toServiceKey = ({ service_id, network_id }: NetworkEndpoint): string => `${service_id}/${network_id}`;
 
 /** Returns the addresses in the kernel's notation, sorted and without duplicates. */
-function addressesOf(endpoints: readonly NetworkEndpoint[], family: Family): string[] {
+function listAddresses(endpoints: readonly NetworkEndpoint[], family: IpFamily): string[] {
   const all = endpoints.flatMap(({ addresses }) =>
-    family === 4 ? addresses.slice(0, 1) : addresses.slice(1).map(canonicalAddress),
+    family === 4 ? addresses.slice(0, 1) : addresses.slice(1).map(canonicalizeAddress),
   );
   return [...new Set(all)].sort();
 }

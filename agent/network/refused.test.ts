@@ -18,7 +18,7 @@ test('networks: the error says why a node cannot have a network: a route, a name
     networkRecord('c', 3, { options: { encrypted: '' }, ipam: [{ subnet: '172.21.0.0/24', gateway: '172.21.0.1' }] }),
   ];
   networks.update(changesOf({ update_networks }), 'full');
-  const { err } = await networks.settled();
+  const { err } = await networks.waitUntilSettled();
   for (const reason of [
     /this node cannot create network net-a: its subnet 10\.0\.1\.0\/24 overlaps with the route to 10\.0\.1\.0\/24 by tun0/,
     /this node cannot create network net-b: the engine already has a network of that name, with driver bridge\. It belongs to the Compose project net: end that with "docker compose down"/,
@@ -78,6 +78,6 @@ test('networks: invalid or unexpected JSON from a tool is reported and does not 
   }
   host.run = run;
   await clock.advance(20_000);
-  assert.deepEqual(await networks.settled(), { err: '' });
+  assert.deepEqual(await networks.waitUntilSettled(), { err: '' });
   await networks.close();
 });

@@ -11,41 +11,45 @@
 import { watch } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 
-const ENGINE = 'nameserver 127.0.0.11';
+const ENGINE_RESOLVER_LINE = 'nameserver 127.0.0.11';
 /**
  * Engines from 25 on list their resolver's upstream servers in a comment of the file, and mark those that are queried
  * from the host.
  */
-const SERVERS = /^# ExtServers: /m;
-const FROM_HOST = /^# ExtServers: \[.*\bhost\(/m;
-const NOTE = '# swarm-ts: this name server knows the services of the network, and asks the host’s for the rest.';
+const EXT_SERVERS_COMMENT = /^# ExtServers: /m;
+const HOST_SERVERS_COMMENT = /^# ExtServers: \[.*\bhost\(/m;
+const OUR_COMMENT = '# swarm-ts: this name server knows the services of the network, and asks the host’s for the rest.';
 
 /**
  * Returns the file with the gateway instead of the engine's resolver. Undefined if the container already uses our
  * server, or uses a server that somebody chose.
  */
-export function askingGateway(text: string, gateway: string): string | undefined {
-  if ((SERVERS.test(text) && !FROM_HOST.test(text)) || !text.split('\n').includes(ENGINE)) return undefined;
-  return text.replace(ENGINE, `${NOTE}\nnameserver ${gateway}`);
+export function withGatewayResolver(text: string, gateway: string): string | undefined {
+  if (
+    (EXT_SERVERS_COMMENT.test(text) && !HOST_SERVERS_COMMENT.test(text)) ||
+    !text.split('\n').includes(ENGINE_RESOLVER_LINE)
+  )
+    return undefined;
+  return text.replace(ENGINE_RESOLVER_LINE, `${OUR_COMMENT}\nnameserver ${gateway}`);
 }
 
 /** Returns the file as the engine wrote it. Undefined if we have not changed it. */
-export function askingEngine(text: string, gateway: string): string | undefined {
-  const ours = `${NOTE}\nnameserver ${gateway}`;
-  return text.includes(ours) ? text.replace(ours, ENGINE) : undefined;
+export function withEngineResolver(text: string, gateway: string): string | undefined {
+  const ours = `${OUR_COMMENT}\nnameserver ${gateway}`;
+  return text.includes(ours) ? text.replace(ours, ENGINE_RESOLVER_LINE) : undefined;
 }
 
-export interface ResolvFile {
+export interface ContainerResolvFile {
   /** Returns the engine's data directory, such as /var/lib/docker. */
   rootDir: () => Promise<string>;
   containerId: string;
   log: Log;
 }
 
-const folderOf = async ({ rootDir, containerId }: ResolvFile): Promise<string> =>
+const getContainerFolder = async ({ rootDir, containerId }: ContainerResolvFile): Promise<string> =>
   join(await rootDir(), 'containers', containerId);
 
 /**
@@ -53,16 +57,23 @@ const folderOf = async ({ rootDir, containerId }: ResolvFile): Promise<string> =
  * file after they have reported that the container connects to a network, and just before its program starts. Resolves
  * when the watch has begun. Never rejects.
  */
-export async function watchResolvFile(of: ResolvFile, onWritten: () => void, signal: AbortSignal): Promise<void> {
-  const failed = (error: unknown): void =>
-    of.log.debug({ container: of.containerId, err: messageOf(error) }, 'cannot watch the name server of a container');
+export async function watchResolvFile(
+  target: ContainerResolvFile,
+  onWritten: () => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const logFailure = (error: unknown): void =>
+    target.log.debug(
+      { container: target.containerId, err: getErrorMessage(error) },
+      'cannot watch the name server of a container',
+    );
   try {
-    const watcher = watch(await folderOf(of), { persistent: false, signal }, (_event, name) => {
+    const watcher = watch(await getContainerFolder(target), { persistent: false, signal }, (_event, name) => {
       if (name === 'resolv.conf') onWritten();
     });
-    watcher.on('error', failed);
+    watcher.on('error', logFailure);
   } catch (error) {
-    failed(error);
+    logFailure(error);
   }
 }
 
@@ -70,16 +81,19 @@ export async function watchResolvFile(of: ResolvFile, onWritten: () => void, sig
  * Never rejects: if the file is missing, the container is gone, or the engine keeps its
  * files elsewhere.
  */
-export async function changeResolvFile(of: ResolvFile, change: (text: string) => string | undefined): Promise<void> {
-  const { containerId, log } = of;
+export async function changeResolvFile(
+  target: ContainerResolvFile,
+  change: (text: string) => string | undefined,
+): Promise<void> {
+  const { containerId, log } = target;
   try {
-    const folder = await folderOf(of);
+    const folder = await getContainerFolder(target);
     // Never creates the file: the engine may be removing the container's folder, and could not if a new file appeared
     // there.
     const file = await open(join(folder, 'resolv.conf'), 'r+');
     try {
       const text = await file.readFile('utf8');
-      if (!SERVERS.test(text) && (await hasServers(folder))) return;
+      if (!EXT_SERVERS_COMMENT.test(text) && (await hasCustomServers(folder))) return;
       const changed = change(text);
       if (changed === undefined) return;
       // Written in place, because this very file is mounted in the container.
@@ -89,7 +103,7 @@ export async function changeResolvFile(of: ResolvFile, change: (text: string) =>
       await file.close();
     }
   } catch (error) {
-    log.debug({ container: containerId, err: messageOf(error) }, 'cannot change the name server of a container');
+    log.debug({ container: containerId, err: getErrorMessage(error) }, 'cannot change the name server of a container');
   }
 }
 
@@ -97,7 +111,7 @@ export async function changeResolvFile(of: ResolvFile, change: (text: string) =>
  * Whether somebody chose name servers for the container (`--dns`), as we do for tasks. Engines up to 24 record this
  * nowhere else.
  */
-async function hasServers(folder: string): Promise<boolean> {
+async function hasCustomServers(folder: string): Promise<boolean> {
   const { Dns } = JSON.parse(await readFile(join(folder, 'hostconfig.json'), 'utf8')) as { Dns?: string[] | null };
   return (Dns ?? []).length > 0;
 }

@@ -1,35 +1,35 @@
 import type { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
-import type { Complaint } from './complaint.js';
+import type { DedupedWarning } from './deduped-warning.js';
 
 /** Schedules retries with backoff, until an attempt reports no problem. */
-export class Retry {
-  readonly #options: { clock: Clock; backoff: Backoff; complaint: Complaint; again: () => void };
+export class RetryTimer {
+  readonly #options: { clock: Clock; backoff: Backoff; warning: DedupedWarning; retry: () => void };
   #cancel: Cancel | undefined;
   #isStopped = false;
 
-  constructor(options: { clock: Clock; backoff: Backoff; complaint: Complaint; again: () => void }) {
+  constructor(options: { clock: Clock; backoff: Backoff; warning: DedupedWarning; retry: () => void }) {
     this.#options = options;
   }
 
   /** `err` describes the current problems; "" if there are none. */
-  note(err: string): void {
-    const { clock, backoff, complaint, again } = this.#options;
-    complaint.about(err);
+  recordResult(err: string): void {
+    const { clock, backoff, warning, retry } = this.#options;
+    warning.update(err);
     if (err === '') {
       backoff.reset();
-      this.#forget();
+      this.#cancelTimer();
     } else if (!this.#isStopped)
       this.#cancel ??= clock.after(backoff.next(), () => {
         this.#cancel = undefined;
-        again();
+        retry();
       });
   }
   stop(): void {
     this.#isStopped = true;
-    this.#forget();
+    this.#cancelTimer();
   }
-  #forget(): void {
+  #cancelTimer(): void {
     this.#cancel?.();
     this.#cancel = undefined;
   }

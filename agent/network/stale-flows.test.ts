@@ -36,7 +36,7 @@ async function withFlows(t: TestContext, flows: Record<string, [string, string]>
   const networks = await open();
   t.after(() => networks.close());
   networks.update(changesOf(BOTH), 'full');
-  await networks.settled();
+  await networks.waitUntilSettled();
   const all = Object.entries(flows).map(([name, [to, from]]) => {
     const [[dst, dport], [src, sport]] = [to.split(':'), from.split(':')];
     const listed = `udp 17 20 src=192.168.0.7 dst=${dst} sport=9 dport=${dport} src=${src} dst=192.168.0.7 sport=${sport} dport=9`;
@@ -81,7 +81,7 @@ for (const [name, changes, stale] of CASES) {
   test(`stale flows: ${name}`, async (t) => {
     const { networks, forgotten } = await withFlows(t);
     networks.update(changesOf(changes), 'increment');
-    assert.deepEqual(await networks.applied(), { err: '' });
+    assert.deepEqual(await networks.waitUntilApplied(), { err: '' });
     assert.deepEqual(forgotten(), stale);
   });
 }

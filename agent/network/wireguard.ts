@@ -6,14 +6,14 @@
  * wireguard-go creates an equivalent device.
  */
 import { generateKeyPairSync } from 'node:crypto';
-import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
-import { setKeyCommand } from '../../lib/wireguard.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
+import { buildSetKeyCommand } from '../../lib/wireguard.js';
 import { wireguardKey } from '../../proto/check.js';
-import { tunnelAddressOf } from '../../model/network/encryption.js';
-import { output, outputIfAny, runs, startDaemon, type Commands } from './commands.js';
-import { line } from '../../host/network/line.js';
-import { WIREGUARD } from '../../host/network/names-of-devices.js';
-import { answerOf, type Device } from './readback.js';
+import { computeTunnelAddress } from '../../model/network/encryption.js';
+import { runForOutput, runIfInstalled, canRun, startDaemon, type CommandRunner } from './commands.js';
+import { safeLine } from '../../host/network/safe-line.js';
+import { WIREGUARD_DEVICE } from '../../host/network/device-names.js';
+import { parseToolOutput, type HostDevice } from './readback.js';
 
 interface KeyPair {
   private: string;
@@ -21,38 +21,38 @@ interface KeyPair {
 }
 
 /** If an administrator has turned IPv6 off for new devices, this device needs it turned on. */
-const HAS_IPV6 = `net.ipv6.conf.${WIREGUARD}.disable_ipv6=0`;
+const ENABLE_IPV6 = `net.ipv6.conf.${WIREGUARD_DEVICE}.disable_ipv6=0`;
 
 /** The system limits the length of a command line. */
-const PEERS_AT_ONCE = 1000;
+const PEERS_PER_COMMAND = 1000;
 
-const VERSION = ['wg', '--version'];
-const MISSING = 'this program is missing: install wireguard-tools';
+const VERSION_COMMAND = ['wg', '--version'];
+const MISSING_TOOL = 'this program is missing: install wireguard-tools';
 
-export interface WantedTunnel {
+export interface DesiredTunnel {
   port: number;
   mtu: number;
 }
 
-export class Wireguard {
-  readonly #commands: Commands;
+export class WireguardDevice {
+  readonly #commands: CommandRunner;
   #keys: KeyPair | undefined;
   /** The public key from the device's alias, for when `wg` cannot read the keys. */
-  #label = '';
+  #aliasKey = '';
   #problem = '';
-  #looking: Promise<void> | undefined;
+  #initializing: Promise<void> | undefined;
 
-  constructor(commands: Commands) {
+  constructor(commands: CommandRunner) {
     this.#commands = commands;
   }
 
   /** In base64. "" if this node cannot encrypt, or this is not known yet. */
   get publicKey(): string {
-    return this.#keys?.public ?? this.#label;
+    return this.#keys?.public ?? this.#aliasKey;
   }
   /** This node's address within the tunnel. */
   get address(): string | undefined {
-    return this.#keys && tunnelAddressOf(this.#keys.public);
+    return this.#keys && computeTunnelAddress(this.#keys.public);
   }
   /** Why no further task can use the tunnel; "" if tasks can. */
   get problem(): string {
@@ -60,10 +60,10 @@ export class Wireguard {
   }
 
   /** Loads or generates the keys, unless they are known. Returns whether this node can encrypt. */
-  async look(): Promise<boolean> {
+  async ensureKeys(): Promise<boolean> {
     if (this.#keys) return true;
-    this.#looking ??= this.#look().finally(() => (this.#looking = undefined));
-    await this.#looking;
+    this.#initializing ??= this.#initKeys().finally(() => (this.#initializing = undefined));
+    await this.#initializing;
     return this.#keys !== undefined;
   }
 
@@ -71,43 +71,44 @@ export class Wireguard {
    * Like `ensureKeys`, but also checks that the program `wg` still runs, because somebody may have removed it. An
    * existing tunnel keeps working without the program.
    */
-  async lookAgain(): Promise<void> {
-    if (!(await this.look())) return;
-    const hasTool = await runs(this.#commands, VERSION);
-    if (hasTool !== undefined) this.#problem = hasTool ? '' : messageOf(failed(MISSING));
+  async recheck(): Promise<void> {
+    if (!(await this.ensureKeys())) return;
+    const hasTool = await canRun(this.#commands, VERSION_COMMAND);
+    if (hasTool !== undefined) this.#problem = hasTool ? '' : getErrorMessage(createWgError(MISSING_TOOL));
   }
 
   /** Creates or repairs the device. Returns whether that was necessary. */
-  async keep(wanted: WantedTunnel, devices: readonly Device[]): Promise<boolean> {
+  async ensureDevice(desired: DesiredTunnel, devices: readonly HostDevice[]): Promise<boolean> {
     try {
-      const isNew = await this.#keep(wanted, devices);
+      const isNew = await this.#ensureDevice(desired, devices);
       this.#problem = '';
       return isNew;
     } catch (error) {
-      await this.lookAgain();
-      if (this.#problem !== '') throw failed(MISSING, error);
-      if (!messageOf(error).includes('Address already in use')) throw error;
-      throw failed(`another program uses UDP port ${wanted.port}: "ss -ulnp" shows which`, error);
+      await this.recheck();
+      if (this.#problem !== '') throw createWgError(MISSING_TOOL, error);
+      if (!getErrorMessage(error).includes('Address already in use')) throw error;
+      throw createWgError(`another program uses UDP port ${desired.port}: "ss -ulnp" shows which`, error);
     }
   }
-  async #keep({ port, mtu }: WantedTunnel, devices: readonly Device[]): Promise<boolean> {
+  async #ensureDevice({ port, mtu }: DesiredTunnel, devices: readonly HostDevice[]): Promise<boolean> {
     const { address } = this;
-    if (!this.#keys || address === undefined) throw failed(this.#problem);
-    const found = devices.find(({ name }) => name === WIREGUARD);
+    if (!this.#keys || address === undefined) throw createWgError(this.#problem);
+    const found = devices.find(({ name }) => name === WIREGUARD_DEVICE);
     if (!found) await this.#create();
-    const state = found && readTunnel(await output(this.#commands, ['wg', 'show', WIREGUARD, 'dump']));
-    const isSet = state?.privateKey === this.#keys.private && state.port === port;
-    if (!isSet) {
+    const state =
+      found && parseTunnelDump(await runForOutput(this.#commands, ['wg', 'show', WIREGUARD_DEVICE, 'dump']));
+    const isConfigured = state?.privateKey === this.#keys.private && state.port === port;
+    if (!isConfigured) {
       await this.#setKey(this.#keys, ['listen-port', String(port)]);
-      await output(this.#commands, ['ip', 'link', 'set', 'dev', WIREGUARD, 'alias', this.#keys.public]);
+      await runForOutput(this.#commands, ['ip', 'link', 'set', 'dev', WIREGUARD_DEVICE, 'alias', this.#keys.public]);
     }
-    if (isSet && found?.isUp && found.mtu === mtu && found.addresses.includes(`${address}/64`)) return false;
-    await output(this.#commands, ['sysctl', '-q', '-w', HAS_IPV6]);
+    if (isConfigured && found?.isUp && found.mtu === mtu && found.addresses.includes(`${address}/64`)) return false;
+    await runForOutput(this.#commands, ['sysctl', '-q', '-w', ENABLE_IPV6]);
     const lines = [
-      line`link set dev ${WIREGUARD} mtu ${mtu} addrgenmode none up`,
-      line`address replace ${address}/64 dev ${WIREGUARD} nodad`,
+      safeLine`link set dev ${WIREGUARD_DEVICE} mtu ${mtu} addrgenmode none up`,
+      safeLine`address replace ${address}/64 dev ${WIREGUARD_DEVICE} nodad`,
     ];
-    await output(this.#commands, ['ip', '-batch', '-'], lines.join('\n') + '\n');
+    await runForOutput(this.#commands, ['ip', '-batch', '-'], lines.join('\n') + '\n');
     return true;
   }
 
@@ -115,7 +116,7 @@ export class Wireguard {
   async read(): Promise<TunnelState | undefined> {
     if (!this.#keys) return undefined;
     try {
-      const state = readTunnel(await output(this.#commands, ['wg', 'show', WIREGUARD, 'dump']));
+      const state = parseTunnelDump(await runForOutput(this.#commands, ['wg', 'show', WIREGUARD_DEVICE, 'dump']));
       return state.publicKey === this.#keys.public ? state : undefined;
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
@@ -124,19 +125,24 @@ export class Wireguard {
   }
   /** `changes` has the arguments of `wg set` for each peer. */
   async setPeers(changes: readonly string[][]): Promise<void> {
-    for (let at = 0; at < changes.length; at += PEERS_AT_ONCE)
-      await output(this.#commands, ['wg', 'set', WIREGUARD, ...changes.slice(at, at + PEERS_AT_ONCE).flat()]);
+    for (let offset = 0; offset < changes.length; offset += PEERS_PER_COMMAND)
+      await runForOutput(this.#commands, [
+        'wg',
+        'set',
+        WIREGUARD_DEVICE,
+        ...changes.slice(offset, offset + PEERS_PER_COMMAND).flat(),
+      ]);
   }
 
-  async #look(): Promise<void> {
+  async #initKeys(): Promise<void> {
     try {
-      if ((await outputIfAny(this.#commands, VERSION)) === undefined) throw failed(MISSING);
-      this.#keys = (await this.#kept()) ?? (await this.#tried());
+      if ((await runIfInstalled(this.#commands, VERSION_COMMAND)) === undefined) throw createWgError(MISSING_TOOL);
+      this.#keys = (await this.#readExistingKeys()) ?? (await this.#generateAndTestKeys());
       this.#problem = '';
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
-      this.#problem = messageOf(error);
-      this.#label = await this.#labelled();
+      this.#problem = getErrorMessage(error);
+      this.#aliasKey = await this.#readKeyFromAlias();
     }
   }
   /**
@@ -144,12 +150,12 @@ export class Wireguard {
    * missing. But if this node stopped reporting its key, the other nodes would remove it, and running tasks would be
    * cut off.
    */
-  async #labelled(): Promise<string> {
+  async #readKeyFromAlias(): Promise<string> {
     try {
-      const { code, stdout } = await this.#commands.run(['ip', '-json', 'link', 'show', 'dev', WIREGUARD]);
-      const read = ([link]: { ifalias?: string }[]): string => link?.ifalias ?? '';
-      const label = code === 0 ? answerOf('ip link', stdout, [], read) : '';
-      return wireguardKey(label, '') ? '' : label;
+      const { code, stdout } = await this.#commands.run(['ip', '-json', 'link', 'show', 'dev', WIREGUARD_DEVICE]);
+      const getAlias = ([link]: { ifalias?: string }[]): string => link?.ifalias ?? '';
+      const alias = code === 0 ? parseToolOutput('ip link', stdout, [], getAlias) : '';
+      return wireguardKey(alias, '') ? '' : alias;
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
       return '';
@@ -159,20 +165,20 @@ export class Wireguard {
    * Returns the keys of the device that an earlier swarmd has created. A device without a key was never finished, and
    * is deleted.
    */
-  async #kept(): Promise<KeyPair | undefined> {
-    const { code, stdout } = await this.#commands.run(['wg', 'show', WIREGUARD, 'dump']);
+  async #readExistingKeys(): Promise<KeyPair | undefined> {
+    const { code, stdout } = await this.#commands.run(['wg', 'show', WIREGUARD_DEVICE, 'dump']);
     if (code !== 0) return undefined;
-    const { privateKey, publicKey } = readTunnel(stdout);
+    const { privateKey, publicKey } = parseTunnelDump(stdout);
     if (isKey(privateKey) && isKey(publicKey)) return { private: privateKey, public: publicKey };
     await this.#delete();
     return undefined;
   }
   /** Returns new keys, if the device can be created, and can have an address and a key. */
-  async #tried(): Promise<KeyPair> {
-    const keys = newKeys();
+  async #generateAndTestKeys(): Promise<KeyPair> {
+    const keys = generateKeyPair();
     await this.#create();
     try {
-      await output(this.#commands, ['sysctl', '-q', '-w', HAS_IPV6]);
+      await runForOutput(this.#commands, ['sysctl', '-q', '-w', ENABLE_IPV6]);
       await this.#setKey(keys);
     } finally {
       await this.#delete();
@@ -180,37 +186,40 @@ export class Wireguard {
     return keys;
   }
   async #setKey(keys: KeyPair, settings: readonly string[] = []): Promise<void> {
-    const { code, stderr } = await this.#commands.run(setKeyCommand(WIREGUARD, settings), `${keys.private}\n`);
-    if (code !== 0) throw failed(`cannot set the key: ${stderr.trim() || `exit code ${String(code)}`}`);
+    const { code, stderr } = await this.#commands.run(
+      buildSetKeyCommand(WIREGUARD_DEVICE, settings),
+      `${keys.private}\n`,
+    );
+    if (code !== 0) throw createWgError(`cannot set the key: ${stderr.trim() || `exit code ${String(code)}`}`);
   }
   async #delete(): Promise<void> {
-    await output(this.#commands, ['ip', 'link', 'delete', 'dev', WIREGUARD]);
+    await runForOutput(this.#commands, ['ip', 'link', 'delete', 'dev', WIREGUARD_DEVICE]);
   }
   async #create(): Promise<void> {
-    const { code, stderr } = await this.#commands.run(['ip', 'link', 'add', WIREGUARD, 'type', 'wireguard']);
+    const { code, stderr } = await this.#commands.run(['ip', 'link', 'add', WIREGUARD_DEVICE, 'type', 'wireguard']);
     if (code === 0) return;
-    const why = `the kernel cannot make a WireGuard device (${stderr.trim()})`;
+    const reason = `the kernel cannot make a WireGuard device (${stderr.trim()})`;
     try {
-      if (await startDaemon(this.#commands, ['wireguard-go', WIREGUARD])) return;
+      if (await startDaemon(this.#commands, ['wireguard-go', WIREGUARD_DEVICE])) return;
     } catch (error) {
       // The output of wireguard-go says little about failures, and much about other things.
       throw swarmError(
         'COMMAND_FAILED',
-        { command: 'wireguard-go', detail: `it needs /dev/net/tun, and ${why}` },
+        { command: 'wireguard-go', detail: `it needs /dev/net/tun, and ${reason}` },
         { cause: error },
       );
     }
-    throw failed(`${why}, and there is no program wireguard-go`);
+    throw createWgError(`${reason}, and there is no program wireguard-go`);
   }
 }
 
-const failed = (detail: string, cause?: unknown): SwarmError =>
+const createWgError = (detail: string, cause?: unknown): SwarmError =>
   swarmError('COMMAND_FAILED', { command: 'wg', detail }, { cause });
 
-function newKeys(): KeyPair {
+function generateKeyPair(): KeyPair {
   const { d = '', x = '' } = generateKeyPairSync('x25519').privateKey.export({ format: 'jwk' });
-  const standard = (base64url: string): string => Buffer.from(base64url, 'base64url').toString('base64');
-  return { private: standard(d), public: standard(x) };
+  const toBase64 = (base64url: string): string => Buffer.from(base64url, 'base64url').toString('base64');
+  return { private: toBase64(d), public: toBase64(x) };
 }
 
 /** `wg` prints "(none)" if there is no key. */
@@ -236,10 +245,10 @@ export interface WireguardPeer {
 }
 
 /** Parses the output of `wg show DEVICE dump`: a line for the device, and one for each peer. */
-export function readTunnel(text: string): TunnelState {
-  const [own = '', ...rest] = text.trimEnd().split('\n');
-  const [privateKey = '', publicKey = '', port = '0'] = own.split('\t');
-  const peers = rest.map((peer): [string, WireguardPeer] => {
+export function parseTunnelDump(text: string): TunnelState {
+  const [deviceLine = '', ...peerLines] = text.trimEnd().split('\n');
+  const [privateKey = '', publicKey = '', port = '0'] = deviceLine.split('\t');
+  const peers = peerLines.map((peer): [string, WireguardPeer] => {
     const [key = '', , endpoint = '', allowed = '', handshake = '0', received, sent, keepalive = ''] = peer.split('\t');
     const counters = { received: Number(received), sent: Number(sent) };
     return [key, { endpoint, allowed, keepalive, hasHandshake: handshake !== '0', ...counters }];

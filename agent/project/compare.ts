@@ -3,17 +3,17 @@
  * version. `base` is the manifest of the files that were last written, and `wanted` is the manifest of the new version.
  */
 import type { Millis } from '../../lib/clock.js';
-import { sameContent, type Entry, type Manifest } from '../../model/project/manifest.js';
+import { hasSameContent, type ManifestEntry, type FilesetManifest } from '../../model/project/manifest.js';
 import {
-  binaryFolders,
-  pathsToRead,
+  listChangedBinaryFolders,
+  listPathsToRead,
   planMerge,
   withoutOrphans,
-  type Found,
-  type Merge,
+  type FoundEntry,
+  type MergePlan,
   type MergeInput,
   type MergeStep,
-  type Provenance,
+  type MergeBase,
 } from '../../model/project/merge.js';
 import type { SafeTree } from './safe-tree.js';
 
@@ -23,13 +23,13 @@ import type { SafeTree } from './safe-tree.js';
  */
 const SETTLED_MS: Millis = 2000;
 
-const sizesOf = (...entries: (Entry | undefined)[]): number[] =>
+const listFileSizes = (...entries: (ManifestEntry | undefined)[]): number[] =>
   entries.flatMap((entry) => (entry?.kind === 'file' ? entry.size : []));
-const isSame = (found: Found | undefined, entry: Entry | undefined): boolean =>
-  found?.kind !== 'other' && sameContent(found, entry);
+const matchesEntry = (found: FoundEntry | undefined, entry: ManifestEntry | undefined): boolean =>
+  found?.kind !== 'other' && hasSameContent(found, entry);
 
 /** Remembers the files that matched the project's content, so that the next check only has to stat them. */
-export interface Verified {
+export interface VerifiedFileCache {
   stamps: Map<string, string>;
   now: Millis;
 }
@@ -38,33 +38,36 @@ export interface Verified {
  * Whether the folder's content differs from `base`. Modes and owners do not count, since many images set them at each
  * start. Nor do new, empty folders, which the engine creates as mount points.
  */
-export async function hasWrites(tree: SafeTree, base: Manifest, verified?: Verified): Promise<boolean> {
-  let seen = 0;
+export async function hasWrites(tree: SafeTree, base: FilesetManifest, cache?: VerifiedFileCache): Promise<boolean> {
+  let matchedCount = 0;
   for await (const { path, stats } of tree.walk()) {
     const entry = base.get(path);
     if (!entry && stats?.isDirectory()) continue;
     if (!entry || !stats) return true;
-    seen++;
+    matchedCount++;
     const stamp = `${stats.ino} ${stats.size} ${stats.ctimeMs} ${entry.kind === 'file' ? entry.hash : ''}`;
-    if (verified?.stamps.get(path) === stamp) continue;
-    if (!isSame(await tree.read(path, sizesOf(entry)), entry)) return true;
-    if (verified && stats.ctimeMs < verified.now - SETTLED_MS) verified.stamps.set(path, stamp);
+    if (cache?.stamps.get(path) === stamp) continue;
+    if (!matchesEntry(await tree.read(path, listFileSizes(entry)), entry)) return true;
+    if (cache && stats.ctimeMs < cache.now - SETTLED_MS) cache.stamps.set(path, stamp);
   }
-  return seen < base.size - 1;
+  return matchedCount < base.size - 1;
 }
 
 /** Returns the steps and conflicts of a merge. Changes nothing. */
-export async function mergeOf(tree: SafeTree, input: Omit<MergeInput, 'found' | 'dataFolders'>): Promise<Merge> {
-  const { base, wanted } = input;
-  const found = new Map<string, Found>();
-  for (const path of pathsToRead(base, wanted)) {
-    const entry = await tree.read(path, sizesOf(base.get(path), wanted.get(path)));
+export async function planVolumeMerge(
+  tree: SafeTree,
+  input: Omit<MergeInput, 'found' | 'dataFolders'>,
+): Promise<MergePlan> {
+  const { base, desired: wanted } = input;
+  const found = new Map<string, FoundEntry>();
+  for (const path of listPathsToRead(base, wanted)) {
+    const entry = await tree.read(path, listFileSizes(base.get(path), wanted.get(path)));
     // A file can replace a folder only if the merge empties that folder.
-    const isInTheWay = entry?.kind === 'folder' && (wanted.get(path)?.kind ?? 'folder') !== 'folder';
-    if (entry) found.set(path, isInTheWay && (await hasMore(tree, input, path)) ? { kind: 'other' } : entry);
+    const blocksFile = entry?.kind === 'folder' && (wanted.get(path)?.kind ?? 'folder') !== 'folder';
+    if (entry) found.set(path, blocksFile && (await hasTaskFiles(tree, input, path)) ? { kind: 'other' } : entry);
   }
   const dataFolders: string[] = [];
-  for (const folder of binaryFolders(base, wanted))
+  for (const folder of listChangedBinaryFolders(base, wanted))
     if (await hasWrittenBinary(tree, folder, base, wanted)) dataFolders.push(folder);
   return planMerge({ ...input, found, dataFolders });
 }
@@ -73,15 +76,15 @@ export async function mergeOf(tree: SafeTree, input: Omit<MergeInput, 'found' | 
  * Adds to the provenance the steps that have already taken effect in the volume. Otherwise they would look like writes
  * of a task.
  */
-export async function withDoneSteps(
+export async function withCompletedSteps(
   tree: SafeTree,
-  before: Provenance,
+  before: MergeBase,
   steps: readonly MergeStep[],
-): Promise<Provenance> {
+): Promise<MergeBase> {
   const [base, taskPaths] = [new Map(before.base), new Set(before.taskPaths)];
   for (const step of steps) {
     const entry = step.do === 'put' ? step.entry : undefined;
-    if (step.do === 'chmod' || !isSame(await tree.read(step.path, sizesOf(entry)), entry)) continue;
+    if (step.do === 'chmod' || !matchesEntry(await tree.read(step.path, listFileSizes(entry)), entry)) continue;
     if (entry) base.set(step.path, entry);
     else base.delete(step.path);
     taskPaths.delete(step.path);
@@ -90,17 +93,18 @@ export async function withDoneSteps(
 }
 
 /** Whether the folder contains anything that a task has written. */
-async function hasMore(tree: SafeTree, { base, taskPaths }: Provenance, folder: string): Promise<boolean> {
+async function hasTaskFiles(tree: SafeTree, { base, taskPaths }: MergeBase, folder: string): Promise<boolean> {
   for await (const { path } of tree.walk(folder))
-    if (taskPaths.has(path) || !isSame(await tree.read(path, sizesOf(base.get(path))), base.get(path))) return true;
+    if (taskPaths.has(path) || !matchesEntry(await tree.read(path, listFileSizes(base.get(path))), base.get(path)))
+      return true;
   return false;
 }
 
-async function hasWrittenBinary(tree: SafeTree, folder: string, ...manifests: Manifest[]): Promise<boolean> {
+async function hasWrittenBinary(tree: SafeTree, folder: string, ...manifests: FilesetManifest[]): Promise<boolean> {
   for await (const { path, stats } of tree.walk(folder, false)) {
     const known = manifests.map((manifest) => manifest.get(path));
-    const found = stats?.isFile() ? await tree.read(path, sizesOf(...known)) : undefined;
-    if (found?.kind === 'file' && found.isBinary && !known.some((entry) => isSame(found, entry))) return true;
+    const found = stats?.isFile() ? await tree.read(path, listFileSizes(...known)) : undefined;
+    if (found?.kind === 'file' && found.isBinary && !known.some((entry) => matchesEntry(found, entry))) return true;
   }
   return false;
 }

@@ -11,12 +11,12 @@ import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { readFileset, verifyFileset, type Fileset } from '../../model/project/fileset.js';
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
-import type { Download } from '../../proto/rpc/fileset-download.js';
+import type { FilesetDownload } from '../../proto/rpc/fileset-download.js';
 
 /** Downloads a fileset from any manager. Throws the same errors as `downloadFileset`. */
-export type FetchFileset = (download: Omit<Download, 'from'>) => Promise<void>;
+export type FetchFileset = (download: Omit<FilesetDownload, 'from'>) => Promise<void>;
 
-interface Options {
+interface FilesetCacheOptions {
   folder: string;
   fetch: FetchFileset;
   clock: Clock;
@@ -24,10 +24,10 @@ interface Options {
 }
 
 export class FilesetCache {
-  readonly #options: Options;
+  readonly #options: FilesetCacheOptions;
   readonly #downloads = new Map<string, Promise<void>>();
 
-  constructor(options: Options) {
+  constructor(options: FilesetCacheOptions) {
     this.#options = options;
   }
 
@@ -40,16 +40,16 @@ export class FilesetCache {
     taskFolder: string,
     use: (fileset: Fileset) => Promise<Result> | Result,
   ): Promise<Result> {
-    const own = join(taskFolder, fileset.digest);
-    if (!existsSync(own)) {
+    const taskLink = join(taskFolder, fileset.digest);
+    if (!existsSync(taskLink)) {
       await this.#download(fileset);
-      await link(this.#pathOf(fileset), own);
+      await link(this.#getPath(fileset), taskLink);
     }
     try {
-      return await readFileset(createReadStream(own), fileset.digest, use);
+      return await readFileset(createReadStream(taskLink), fileset.digest, use);
     } catch (cause) {
       if (!hasCode(cause, 'FILESET_DAMAGED')) throw cause;
-      for (const path of [own, this.#pathOf(fileset)]) await rm(path, { force: true });
+      for (const path of [taskLink, this.#getPath(fileset)]) await rm(path, { force: true });
       throw swarmError('FILESET_UNREACHABLE', { detail: "this node's copy was damaged" }, { cause });
     }
   }
@@ -67,7 +67,7 @@ export class FilesetCache {
 
   #download(fileset: FilesetRef): Promise<void> {
     const { folder, fetch, signal } = this.#options;
-    const path = this.#pathOf(fileset);
+    const path = this.#getPath(fileset);
     if (existsSync(path)) return Promise.resolve();
     const save = async (packed: AsyncIterable<Buffer>): Promise<void> => {
       await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -75,13 +75,13 @@ export class FilesetCache {
       await verifyFileset(createReadStream(`${path}.draft`), fileset.digest);
       await rename(`${path}.draft`, path);
     };
-    const running =
+    const download =
       this.#downloads.get(path) ?? fetch({ fileset, save, signal }).finally(() => this.#downloads.delete(path));
-    this.#downloads.set(path, running);
-    return running;
+    this.#downloads.set(path, download);
+    return download;
   }
   /** The stack is a part of the name, so that a task cannot get a fileset that only another stack has uploaded. */
-  #pathOf({ stack, digest }: FilesetRef): string {
+  #getPath({ stack, digest }: FilesetRef): string {
     return join(this.#options.folder, `${Buffer.from(stack).toString('base64url')}.${digest}`);
   }
 }

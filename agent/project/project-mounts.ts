@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
-import { isAtLeast } from '../../engine/versions.js';
+import { isVersionAtLeast } from '../../engine/versions.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -19,57 +19,72 @@ import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
 import type { FileMount } from '../engine/config/mounts.js';
 import type { EngineInfo } from '../engine/engine.js';
-import type { Faults } from '../faults.js';
+import type { FaultTracker } from '../faults.js';
 import type { VolumeEngine } from '../volumes/engine.js';
-import { userOf } from './container-user.js';
+import { resolveContainerUser } from './container-user.js';
 import { FilesetCache, type FetchFileset } from './fileset-cache.js';
-import { SafeTree, type Owner } from './safe-tree.js';
-import { isReachable } from './seed-record.js';
-import type { SeededVolumes } from './seeded-volumes.js';
-import { asBindMount, ensureFile, ensureFolder, holderOf, pinSource, subpathOf, SUBPATHS_SINCE } from './subpaths.js';
-import { unpack } from './unpack.js';
-import { WantedFiles } from './wanted-files.js';
+import { SafeTree, type FileOwnerIds } from './safe-tree.js';
+import { isVolumeAccessible } from './seed-record.js';
+import type { SeededVolumeManager } from './seeded-volumes.js';
+import {
+  toBindMount,
+  ensureFile,
+  ensureFolder,
+  createKeepAliveMount,
+  pinBindSource,
+  getSubpath,
+  SUBPATHS_SINCE,
+} from './subpaths.js';
+import { unpackFileset } from './unpack.js';
+import { DesiredProjectFiles } from './desired-files.js';
 
 /**
  * The methods that tasks need. They throw PROJECT_MOUNT_FAILED, FILESET_MISSING, FILESET_UNREACHABLE and the engine's
  * errors.
  */
-export type TaskProjectMounts = Pick<ProjectMounts, 'prepare' | 'beforeStart' | 'written' | 'release' | 'sweep'> & {
-  wanted: Pick<WantedFiles, 'assign' | 'running'>;
+export type TaskProjectMounts = Pick<
+  ProjectMountManager,
+  'prepare' | 'beforeStart' | 'listWrittenVolumes' | 'release' | 'sweep'
+> & {
+  desiredFiles: Pick<DesiredProjectFiles, 'assign' | 'addRunningTask'>;
 };
 
-interface Options {
+interface ProjectMountManagerOptions {
   folder: string;
   fetch: FetchFileset;
   engine: VolumeEngine;
-  volumes: SeededVolumes;
-  faults?: Faults | undefined;
+  volumes: SeededVolumeManager;
+  faults?: FaultTracker | undefined;
   clock: Clock;
   random: Random;
   log: Log;
 }
 
-type Host = Pick<EngineInfo, 'apiVersion' | 'containerRoot'>;
+type HostInfo = Pick<EngineInfo, 'apiVersion' | 'containerRoot'>;
 
-export class ProjectMounts {
-  readonly wanted: WantedFiles;
-  readonly #options: Options;
+export class ProjectMountManager {
+  readonly desiredFiles: DesiredProjectFiles;
+  readonly #options: ProjectMountManagerOptions;
   readonly #closing = new AbortController();
   readonly #cache: FilesetCache;
   /** By task id, volume name and path: the stat values of files that were last found unchanged. */
   readonly #stamps = new Map<string, Map<string, Map<string, string>>>();
 
-  constructor(options: Options) {
+  constructor(options: ProjectMountManagerOptions) {
     this.#options = options;
     this.#cache = new FilesetCache({
       ...options,
       folder: join(options.folder, 'filesets'),
       signal: this.#closing.signal,
     });
-    this.wanted = new WantedFiles({ ...options, cache: this.#cache, folderOf: (task) => this.#folderOf(task) });
+    this.desiredFiles = new DesiredProjectFiles({
+      ...options,
+      cache: this.#cache,
+      getTaskFolder: (task) => this.#getTaskFolder(task),
+    });
   }
   close(): void {
-    this.wanted.close();
+    this.desiredFiles.close();
     this.#closing.abort(swarmError('FILESET_UNREACHABLE', { detail: 'this node stops' }));
   }
 
@@ -77,60 +92,64 @@ export class ProjectMounts {
    * Downloads the task's files, and returns the mounts for its container. `spec` is the task's spec with its templates
    * expanded.
    */
-  async prepare(task: Task, spec: ContainerSpec, host: Host): Promise<{ mounts: Mount[]; files: FileMount[] }> {
+  async prepare(task: Task, spec: ContainerSpec, host: HostInfo): Promise<{ mounts: Mount[]; files: FileMount[] }> {
     const files: FileMount[] = [];
     const mounts = new Map(spec.mounts.map((mount) => [mount, [mount]]));
-    await eachOf(spec, async (project, at) => {
-      await mkdir(this.#folderOf(task), { recursive: true, mode: 0o700 });
-      if (project.volume === '') return void files.push(await this.#prepareCopy(task, project, at));
-      for (const [mount, engines] of await this.#prepareVolume(task, project, spec, host)) mounts.set(mount, engines);
+    await forEachProjectMount(spec, async (project, index) => {
+      await mkdir(this.#getTaskFolder(task), { recursive: true, mode: 0o700 });
+      if (project.volume === '') return void files.push(await this.#prepareCopy(task, project, index));
+      for (const [mount, engineMounts] of await this.#prepareVolume(task, project, spec, host))
+        mounts.set(mount, engineMounts);
     });
     const byTarget = new Map([...mounts.values()].flat().map((mount) => [mount.target, mount]));
     return { mounts: [...byTarget.values()], files };
   }
 
   /** Writes the files. The container must exist, and must not have run. */
-  async beforeStart(task: Task, spec: ContainerSpec, containerId: string, host: Host): Promise<void> {
+  async beforeStart(task: Task, spec: ContainerSpec, containerId: string, host: HostInfo): Promise<void> {
     const { engine, volumes, random } = this.#options;
-    let owner: Promise<Owner> | undefined;
-    const ownerOf = (): Promise<Owner> =>
-      (owner ??= userOf(engine.client, containerId).then(({ uid, gid }) => ({
+    let owner: Promise<FileOwnerIds> | undefined;
+    const getOwner = (): Promise<FileOwnerIds> =>
+      (owner ??= resolveContainerUser(engine.client, containerId).then(({ uid, gid }) => ({
         uid: uid + host.containerRoot.uid,
         gid: gid + host.containerRoot.gid,
       })));
-    await eachOf(spec, async (project) => {
-      const volume = project.volume === '' ? undefined : await this.#volumeOf(project, spec);
+    await forEachProjectMount(spec, async (project) => {
+      const volume = project.volume === '' ? undefined : await this.#ensureVolume(project, spec);
       if (!volume) return;
-      await volumes.reserve(volume, this.wanted.seedOf(task, project)); // a volume copy may have emptied it
-      await volumes.merge(volume, this.wanted.seedOf(task, project), {
-        ownerOf,
-        mounted: this.wanted.mountedIn(volume.Name),
+      await volumes.reserve(volume, this.desiredFiles.getSeed(task, project)); // a volume copy may have emptied it
+      await volumes.merge(volume, this.desiredFiles.getSeed(task, project), {
+        getOwner,
+        mounted: this.desiredFiles.listMountedSubpaths(volume.Name),
       });
-      const isWriter = mountsOf(project, spec).some(({ read_only }) => !read_only);
-      if (isWriter) await volumes.offer(volume, await ownerOf(), host.containerRoot);
+      const isWriter = listVolumeMounts(project, spec).some(({ read_only }) => !read_only);
+      if (isWriter) await volumes.chownIfUnwritten(volume, await getOwner(), host.containerRoot);
       await SafeTree.with(volume.Mountpoint, async (tree) => {
-        for (const subpath of mountsOf(project, spec).map(subpathOf).filter(Boolean)) {
+        for (const subpath of listVolumeMounts(project, spec).map(getSubpath).filter(Boolean)) {
           await (subpath === project.file ? ensureFile : ensureFolder)(tree, subpath);
-          if (!isAtLeast(host.apiVersion, SUBPATHS_SINCE) && !(await pinSource(tree, volume, subpath, random)))
-            throw failed(project, `${subpath} in its volume is neither a file nor a folder`);
+          if (
+            !isVersionAtLeast(host.apiVersion, SUBPATHS_SINCE) &&
+            !(await pinBindSource(tree, volume, subpath, random))
+          )
+            throw createMountError(project, `${subpath} in its volume is neither a file nor a folder`);
         }
       });
     });
-    await eachOf(spec, async (project, at) => {
-      if (project.volume === '') await this.#fillCopy(task, project, at, spec, await ownerOf());
+    await forEachProjectMount(spec, async (project, index) => {
+      if (project.volume === '') await this.#fillCopy(task, project, index, spec, await getOwner());
     });
   }
 
   /** Returns the task's volumes that began as plain copies of the project's files, and have since been written to. */
-  async written(task: Task): Promise<string[]> {
+  async listWrittenVolumes(task: Task): Promise<string[]> {
     const { engine, volumes } = this.#options;
-    const ofTask = this.#stamps.get(task.id) ?? new Map<string, Map<string, string>>();
-    this.#stamps.set(task.id, ofTask);
+    const taskStamps = this.#stamps.get(task.id) ?? new Map<string, Map<string, string>>();
+    this.#stamps.set(task.id, taskStamps);
     const names: string[] = [];
-    await eachOf(task.spec.container_spec, async (project) => {
-      const volume = mayBeReproducible(project) ? await engine.named(project.volume) : undefined;
-      const stamps = ofTask.get(project.volume) ?? new Map<string, string>();
-      ofTask.set(project.volume, stamps);
+    await forEachProjectMount(task.spec.container_spec, async (project) => {
+      const volume = mayBeReproducible(project) ? await engine.findVolume(project.volume) : undefined;
+      const stamps = taskStamps.get(project.volume) ?? new Map<string, string>();
+      taskStamps.set(project.volume, stamps);
       if (volume && ((await volumes.isWritten(volume, stamps)) ?? true)) names.push(volume.Name);
     });
     return names;
@@ -139,7 +158,7 @@ export class ProjectMounts {
   /** Removes the file copies of a terminated task. */
   async release({ id }: Pick<Task, 'id'>): Promise<void> {
     this.#stamps.delete(id);
-    this.wanted.ended(id);
+    this.desiredFiles.removeTask(id);
     await this.#remove([id]);
   }
   /** Removes the file copies of all tasks except `taskIds`. */
@@ -149,10 +168,10 @@ export class ProjectMounts {
   }
   async #remove(taskIds: readonly string[]): Promise<void> {
     try {
-      for (const id of taskIds) await rm(this.#folderOf({ id }), { recursive: true, force: true });
+      for (const id of taskIds) await rm(this.#getTaskFolder({ id }), { recursive: true, force: true });
       await this.#cache.sweep();
     } catch (error) {
-      throw explained({ path: 'the files' }, error);
+      throw toMountError({ path: 'the files' }, error);
     }
   }
 
@@ -160,18 +179,24 @@ export class ProjectMounts {
    * Creates the still empty source of a read-only mount, since the engine requires it to exist when it creates the
    * container.
    */
-  async #prepareCopy(task: Task, project: ProjectMount, at: number): Promise<FileMount> {
-    const top = join(this.#folderOf(task), String(at));
-    await mkdir(top, { recursive: true });
-    if (project.digest !== '') await this.wanted.seedOf(task, project).read(() => undefined);
-    if (project.file !== '') await SafeTree.with(top, (tree) => ensureFile(tree, project.file));
-    return { source: join(top, project.file), target: project.target };
+  async #prepareCopy(task: Task, project: ProjectMount, index: number): Promise<FileMount> {
+    const copyFolder = join(this.#getTaskFolder(task), String(index));
+    await mkdir(copyFolder, { recursive: true });
+    if (project.digest !== '') await this.desiredFiles.getSeed(task, project).read(() => undefined);
+    if (project.file !== '') await SafeTree.with(copyFolder, (tree) => ensureFile(tree, project.file));
+    return { source: join(copyFolder, project.file), target: project.target };
   }
-  async #fillCopy(task: Task, project: ProjectMount, at: number, spec: ContainerSpec, owner: Owner): Promise<void> {
-    await SafeTree.with(join(this.#folderOf(task), String(at)), async (tree) => {
-      const seed = this.wanted.seedOf(task, project);
+  async #fillCopy(
+    task: Task,
+    project: ProjectMount,
+    index: number,
+    spec: ContainerSpec,
+    owner: FileOwnerIds,
+  ): Promise<void> {
+    await SafeTree.with(join(this.#getTaskFolder(task), String(index)), async (tree) => {
+      const seed = this.desiredFiles.getSeed(task, project);
       const time = seed.time ?? this.#options.clock.now();
-      if (seed.digest !== '') await seed.read((fileset) => unpack(tree, fileset, { owner, time }));
+      if (seed.digest !== '') await seed.read((fileset) => unpackFileset(tree, fileset, { owner, time }));
       // The engine cannot make a mount point in a read-only folder.
       const folders = [
         ...spec.mounts.filter(({ type }) => type !== 'bind'),
@@ -192,29 +217,32 @@ export class ProjectMounts {
     task: Task,
     project: ProjectMount,
     spec: ContainerSpec,
-    host: Host,
+    host: HostInfo,
   ): Promise<Map<Mount, Mount[]>> {
     const replaced = new Map<Mount, Mount[]>();
-    const volume = await this.#volumeOf(project, spec);
+    const volume = await this.#ensureVolume(project, spec);
     if (!volume) return replaced;
     await this.#options.volumes.reserve(
       volume,
-      this.wanted.seedOf(task, project),
+      this.desiredFiles.getSeed(task, project),
       async (tree, { manifest, isFirst }) => {
-        for (const mount of mountsOf(project, spec).filter(subpathOf)) {
-          const subpath = subpathOf(mount);
-          const present = await tree.stat(subpath);
-          const isFile = present
-            ? !present.isDirectory()
+        for (const mount of listVolumeMounts(project, spec).filter(getSubpath)) {
+          const subpath = getSubpath(mount);
+          const existing = await tree.stat(subpath);
+          const isFile = existing
+            ? !existing.isDirectory()
             : subpath === project.file || manifest.get(subpath)?.kind === 'file';
           if (!isFile) await ensureFolder(tree, subpath);
           else if (isFirst) await ensureFile(tree, subpath);
-          if (isAtLeast(host.apiVersion, SUBPATHS_SINCE)) continue;
+          if (isVersionAtLeast(host.apiVersion, SUBPATHS_SINCE)) continue;
           if (!isFile && task.confinement)
-            throw failed(project, `the role deploy needs Docker Engine 26 to mount its folder ${subpath} by itself`);
+            throw createMountError(
+              project,
+              `the role deploy needs Docker Engine 26 to mount its folder ${subpath} by itself`,
+            );
           replaced.set(mount, [
-            await asBindMount(mount, volume, isFile),
-            ...(subpath === project.file ? [holderOf(mount)] : []),
+            await toBindMount(mount, volume, isFile),
+            ...(subpath === project.file ? [createKeepAliveMount(mount)] : []),
           ]);
         }
       },
@@ -226,34 +254,37 @@ export class ProjectMounts {
    * Creates the volume if the node lacks it. Returns undefined if the task does not mount the volume, or if swarmd
    * cannot access the volume and has nothing to write there.
    */
-  async #volumeOf(project: ProjectMount, spec: ContainerSpec): Promise<EngineVolume | undefined> {
-    const mounts = mountsOf(project, spec);
+  async #ensureVolume(project: ProjectMount, spec: ContainerSpec): Promise<EngineVolume | undefined> {
+    const mounts = listVolumeMounts(project, spec);
     const { engine } = this.#options;
     if (mounts.length === 0) return undefined;
     const volume = await engine.create({ Name: project.volume, Labels: mounts[0]?.volume_options?.labels ?? {} });
-    if (isReachable(volume)) return volume;
-    if (project.digest === '' && !mounts.some(subpathOf)) return undefined;
-    throw failed(project, `swarmd cannot reach the folder of the volume ${volume.Name}. Mount it read-only`);
+    if (isVolumeAccessible(volume)) return volume;
+    if (project.digest === '' && !mounts.some(getSubpath)) return undefined;
+    throw createMountError(project, `swarmd cannot reach the folder of the volume ${volume.Name}. Mount it read-only`);
   }
-  #folderOf({ id }: Pick<Task, 'id'>): string {
+  #getTaskFolder({ id }: Pick<Task, 'id'>): string {
     return join(this.#options.folder, 'tasks', id);
   }
 }
 
-const mountsOf = ({ volume }: ProjectMount, { mounts }: ContainerSpec): Mount[] =>
+const listVolumeMounts = ({ volume }: ProjectMount, { mounts }: ContainerSpec): Mount[] =>
   mounts.filter(({ type, source }) => type === 'volume' && source === volume);
 
-const failed = ({ path }: Pick<ProjectMount, 'path'>, why: string, cause?: Error): SwarmError =>
+const createMountError = ({ path }: Pick<ProjectMount, 'path'>, why: string, cause?: Error): SwarmError =>
   swarmError('PROJECT_MOUNT_FAILED', { path, why }, { cause });
 
-const explained = (project: Pick<ProjectMount, 'path'>, error: unknown): unknown =>
-  error instanceof Error && 'syscall' in error ? failed(project, error.message, error) : error;
+const toMountError = (project: Pick<ProjectMount, 'path'>, error: unknown): unknown =>
+  error instanceof Error && 'syscall' in error ? createMountError(project, error.message, error) : error;
 
 /** Runs `work` for each project mount, and names the mount in file system errors. */
-async function eachOf(spec: ContainerSpec, work: (project: ProjectMount, at: number) => Promise<void>): Promise<void> {
-  for (const [at, project] of spec.project_mounts.entries()) {
-    await work(project, at).catch((error: unknown) => {
-      throw explained(project, error);
+async function forEachProjectMount(
+  spec: ContainerSpec,
+  work: (project: ProjectMount, index: number) => Promise<void>,
+): Promise<void> {
+  for (const [index, project] of spec.project_mounts.entries()) {
+    await work(project, index).catch((error: unknown) => {
+      throw toMountError(project, error);
     });
   }
 }

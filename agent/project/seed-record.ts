@@ -10,12 +10,12 @@ import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folde
 import type { Millis } from '../../lib/clock.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { MovedSeed } from '../../model/project/calls.js';
-import { isRelativePath, manifestText, parseManifest } from '../../model/project/manifest.js';
-import type { MergeInput, MergeStep, Provenance } from '../../model/project/merge.js';
+import { isRelativePath, serializeManifest, parseManifest } from '../../model/project/manifest.js';
+import type { MergeInput, MergeStep, MergeBase } from '../../model/project/merge.js';
 
-const FILE = 'swarm-seed';
+const SEED_FILE_NAME = 'swarm-seed';
 
-export interface SeedRecord extends Provenance, Pick<MergeInput, 'replaced'> {
+export interface SeedRecord extends MergeBase, Pick<MergeInput, 'replaced'> {
   /**
    * The digest of the fileset (version of the files) that was merged last. "" means that the first fill is not
    * complete, so no task has run yet.
@@ -34,7 +34,7 @@ export interface SeedRecord extends Provenance, Pick<MergeInput, 'replaced'> {
   pending?: MergeStep[];
 }
 
-interface Stored extends Omit<SeedRecord, 'base' | 'taskPaths'> {
+interface StoredSeedRecord extends Omit<SeedRecord, 'base' | 'taskPaths'> {
   taskPaths?: string[];
   folder: string;
   manifest: string;
@@ -44,13 +44,13 @@ interface Stored extends Omit<SeedRecord, 'base' | 'taskPaths'> {
  * Identifies the volume's data folder. A move or a restore replaces it with a folder that existed at the same time, and
  * so has a different inode.
  */
-const identityOf = (volume: EngineVolume): string => String(statSync(volume.Mountpoint, { bigint: true }).ino);
+const getFolderInode = (volume: EngineVolume): string => String(statSync(volume.Mountpoint, { bigint: true }).ino);
 
 /** Returns the path of a file beside the volume's data folder, where containers cannot see it. */
-export const besideData = (volume: EngineVolume, name: string): string => join(dirname(volume.Mountpoint), name);
+export const getSiblingPath = (volume: EngineVolume, name: string): string => join(dirname(volume.Mountpoint), name);
 
 /** Whether swarmd can access the volume's folder. It cannot if it runs inside a container. */
-export const isReachable = (volume: EngineVolume): boolean =>
+export const isVolumeAccessible = (volume: EngineVolume): boolean =>
   !hasDriver(volume) &&
   basename(volume.Mountpoint) === '_data' &&
   trySystemCall(
@@ -59,15 +59,15 @@ export const isReachable = (volume: EngineVolume): boolean =>
   );
 
 export function readSeed(volume: EngineVolume): SeedRecord | undefined {
-  if (!isReachable(volume)) return undefined;
+  if (!isVolumeAccessible(volume)) return undefined;
   const text = trySystemCall(
-    () => readFileSync(besideData(volume, FILE), 'utf8'),
+    () => readFileSync(getSiblingPath(volume, SEED_FILE_NAME), 'utf8'),
     () => undefined,
   );
   if (text === undefined) return undefined;
   try {
-    const { folder, manifest, taskPaths, ...rest } = JSON.parse(text) as Stored;
-    return folder === identityOf(volume)
+    const { folder, manifest, taskPaths, ...rest } = JSON.parse(text) as StoredSeedRecord;
+    return folder === getFolderInode(volume)
       ? { ...rest, base: parseManifest(manifest), taskPaths: new Set(taskPaths) }
       : undefined;
   } catch {
@@ -80,7 +80,7 @@ export function exportSeed(volume: EngineVolume): MovedSeed | undefined {
   const record = readSeed(volume);
   if (!record?.digest) return undefined;
   const { digest, base, isSettled, taskPaths, pending = [] } = record;
-  return { digest, manifest: manifestText(base), isSettled, taskPaths: [...taskPaths], pending };
+  return { digest, manifest: serializeManifest(base), isSettled, taskPaths: [...taskPaths], pending };
 }
 
 /** Writes the record of a volume that was moved to this node or restored. */
@@ -99,13 +99,13 @@ export const importSeed = async (
 
 /** Resolves when the record is on disk. */
 export async function writeSeed(volume: EngineVolume, { base, taskPaths, ...rest }: SeedRecord): Promise<void> {
-  const stored: Stored = {
+  const stored: StoredSeedRecord = {
     ...rest,
-    folder: identityOf(volume),
-    manifest: manifestText(base),
+    folder: getFolderInode(volume),
+    manifest: serializeManifest(base),
     taskPaths: [...taskPaths],
   };
-  const path = besideData(volume, FILE);
+  const path = getSiblingPath(volume, SEED_FILE_NAME);
   await writeFile(`${path}.new`, JSON.stringify(stored), { flush: true, mode: 0o600 });
   await rename(`${path}.new`, path);
   const folder = await open(dirname(path));

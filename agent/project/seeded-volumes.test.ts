@@ -10,11 +10,11 @@ import { SystemClock } from '../../lib/clock.js';
 import { SystemRandom } from '../../lib/random.js';
 import { readFileset, type Fileset } from '../../model/project/fileset.js';
 import { filesetOf, type Tree } from '../../model/project/testing/filesets.js';
-import type { CallContext } from '../server/calls.js';
+import type { NodeCallContext } from '../server/calls.js';
 import { writeMark } from '../volumes/marks.js';
-import { surveyCalls } from '../volumes/survey.js';
-import type { VolumeWork } from '../volumes/work.js';
-import { SeededVolumes, type Seed } from './seeded-volumes.js';
+import { createSurveyHandlers } from '../volumes/survey.js';
+import type { VolumeGuard } from '../volumes/volume-guard.js';
+import { SeededVolumeManager, type VolumeSeed } from './seeded-volumes.js';
 
 const owner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
 /** Each first fill flushes its whole file system. */
@@ -43,16 +43,16 @@ function rig(t: TestContext) {
       marks.push(mark);
       return writeMark(volume, mark, replaces);
     },
-  } as object as VolumeWork;
-  const volumes = new SeededVolumes(work, { clock: new SystemClock(), random: new SystemRandom() });
-  const context = {} as CallContext;
-  const seedOf = (tree: Tree): Seed => {
+  } as object as VolumeGuard;
+  const volumes = new SeededVolumeManager(work, { clock: new SystemClock(), random: new SystemRandom() });
+  const context = {} as NodeCallContext;
+  const seedOf = (tree: Tree): VolumeSeed => {
     const { digest, pack } = filesetOf(tree);
     return { digest, isData: false, isFirst: false, time: undefined, read: (use) => readFileset(pack(), digest, use) };
   };
   return {
     ...{ top, outside, marks, volumes, volume, seedOf, context },
-    survey: surveyCalls(work, new SystemClock(), (found) => volumes.isWritten(found)),
+    survey: createSurveyHandlers(work, new SystemClock(), (found) => volumes.isWritten(found)),
     files: () => treeOf(top),
     isWritten: () => volumes.isWritten(volume),
     /** As a task does. */
@@ -67,7 +67,7 @@ function rig(t: TestContext) {
         context,
       );
       await volumes.reserve(volume, seedOf(tree));
-      await volumes.merge(volume, seedOf(tree), { ownerOf: () => Promise.resolve(owner) });
+      await volumes.merge(volume, seedOf(tree), { getOwner: () => Promise.resolve(owner) });
       return conflicts.map(({ path, cause }) => `${path} ${cause}`);
     },
   };
@@ -118,7 +118,7 @@ test('seed: a merge that was cut short is no write, and can be taken back', asyn
   async function* torn({ files }: Fileset) {
     for await (const file of files) yield file.path === 'z' ? assert.fail('the disk is full') : file;
   }
-  const read: Seed['read'] = (use) => seed.read((fileset) => use({ ...fileset, files: torn(fileset) }));
+  const read: VolumeSeed['read'] = (use) => seed.read((fileset) => use({ ...fileset, files: torn(fileset) }));
   await assert.rejects(volumes.merge(volume, { ...seed, read }, {}), /full/);
   assert.deepEqual([files(), await isWritten()], [{ a: '2', b: '2', z: '1' }, false]);
   await volumes.merge(volume, seedOf(first), {});

@@ -7,28 +7,34 @@
  * Writes: the project's files, and the volume's mark (an id that identifies this copy of its data) once a task has
  * written to it.
  */
-import { flush, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { syncToDisk, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Clock, Millis } from '../../lib/clock.js';
-import { newId } from '../../lib/id.js';
+import { generateId } from '../../lib/id.js';
 import { Mutex } from '../../lib/mutex.js';
 import type { Random } from '../../lib/random.js';
 import type { ProjectCalls } from '../../model/project/calls.js';
 import type { Fileset } from '../../model/project/fileset.js';
-import { changedPaths, hasFiles, isLeaf, parseManifest, type Manifest } from '../../model/project/manifest.js';
-import type { Merge, MergeStep } from '../../model/project/merge.js';
-import type { ResultOf } from '../../model/volume/calls/calls.js';
-import type { CallHandlers } from '../server/calls.js';
-import { explained } from '../volumes/tree.js';
-import type { VolumeWork } from '../volumes/work.js';
-import { hasWrites, mergeOf, withDoneSteps, type Verified } from './compare.js';
-import { SafeTree, type Owner } from './safe-tree.js';
-import { isReachable, readSeed, writeSeed, type SeedRecord } from './seed-record.js';
-import { applySteps, retime, unpack } from './unpack.js';
+import {
+  listChangedPaths,
+  hasFiles,
+  isLeaf,
+  parseManifest,
+  type FilesetManifest,
+} from '../../model/project/manifest.js';
+import type { MergePlan, MergeStep } from '../../model/project/merge.js';
+import type { NodeCallResult } from '../../model/volume/calls/calls.js';
+import type { NodeCallHandlers } from '../server/calls.js';
+import { rethrowFileError } from '../volumes/tree.js';
+import type { VolumeGuard } from '../volumes/volume-guard.js';
+import { hasWrites, planVolumeMerge, withCompletedSteps, type VerifiedFileCache } from './compare.js';
+import { SafeTree, type FileOwnerIds } from './safe-tree.js';
+import { isVolumeAccessible, readSeed, writeSeed, type SeedRecord } from './seed-record.js';
+import { applyMergeSteps, updateFileTimes, unpackFileset } from './unpack.js';
 
-const EMPTY: Manifest = new Map([['', { kind: 'folder', mode: 0o755 }]]);
+const EMPTY_MANIFEST: FilesetManifest = new Map([['', { kind: 'folder', mode: 0o755 }]]);
 
 /** The files that a volume should have. */
-export interface Seed {
+export interface VolumeSeed {
   /** The digest of the fileset, or "" if there are no files. */
   digest: string;
   /** Whether this version has no real files, only empty folders and the like. */
@@ -42,31 +48,31 @@ export interface Seed {
 
 interface MergeOptions {
   /** Called only for the first fill. Undefined if no task is starting. Then only a changed version is merged. */
-  ownerOf?: () => Promise<Owner>;
+  getOwner?: () => Promise<FileOwnerIds>;
   /** The paths in the volume that running tasks mount individually, as subpaths. */
   mounted?: ReadonlySet<string>;
 }
 
 /** What the next task start will put into a volume. */
-interface Next {
-  manifest: Manifest;
+interface UpcomingContent {
+  manifest: FilesetManifest;
   /** Whether the volume has no files yet. */
   isFirst: boolean;
 }
 
-function isDue({ digest, isData, isFirst }: Seed, record: SeedRecord | undefined): boolean {
+function needsMerge({ digest, isData, isFirst }: VolumeSeed, record: SeedRecord | undefined): boolean {
   // A version without files is merged only to roll back a folder's first files.
-  if (digest === '' || (isData && (isFirst || !hasFiles(record?.base ?? EMPTY)))) return false;
+  if (digest === '' || (isData && (isFirst || !hasFiles(record?.base ?? EMPTY_MANIFEST)))) return false;
   return !(record?.digest === digest && record.isSettled);
 }
 
-export class SeededVolumes {
-  readonly #work: Pick<VolumeWork, 'engine' | 'mark'>;
+export class SeededVolumeManager {
+  readonly #work: Pick<VolumeGuard, 'engine' | 'mark'>;
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #mutexes = new Map<string, Mutex>();
 
-  constructor(work: Pick<VolumeWork, 'engine' | 'mark'>, { clock, random }: { clock: Clock; random: Random }) {
+  constructor(work: Pick<VolumeGuard, 'engine' | 'mark'>, { clock, random }: { clock: Clock; random: Random }) {
     this.#work = work;
     this.#clock = clock;
     this.#random = random;
@@ -76,35 +82,45 @@ export class SeededVolumes {
    * Downloads the files, and reserves an empty volume for its first fill. After that, `prepare` can add what the
    * creation of a container needs, which would otherwise count as data.
    */
-  reserve(volume: EngineVolume, seed: Seed, prepare?: (tree: SafeTree, next: Next) => Promise<void>): Promise<void> {
-    return this.#exclusively(volume, async (tree, record) => {
-      const isFirst = record ? record.digest === '' : !(await hasWrites(tree, EMPTY));
-      const isRead = isFirst ? seed.digest !== '' : isDue(seed, record);
-      const manifest = isRead ? await seed.read((fileset) => fileset.manifest) : (record?.base ?? EMPTY);
-      if (isFirst && !record) await writeSeed(volume, UNFILLED);
+  reserve(
+    volume: EngineVolume,
+    seed: VolumeSeed,
+    prepare?: (tree: SafeTree, next: UpcomingContent) => Promise<void>,
+  ): Promise<void> {
+    return this.#withLockedTree(volume, async (tree, record) => {
+      const isFirst = record ? record.digest === '' : !(await hasWrites(tree, EMPTY_MANIFEST));
+      const needsFileset = isFirst ? seed.digest !== '' : needsMerge(seed, record);
+      const manifest = needsFileset ? await seed.read((fileset) => fileset.manifest) : (record?.base ?? EMPTY_MANIFEST);
+      if (isFirst && !record) await writeSeed(volume, UNFILLED_RECORD);
       await prepare?.(tree, { manifest, isFirst });
     });
   }
 
   /** Fills the volume with the project's files, or merges a new version of them. */
-  merge(volume: EngineVolume, seed: Seed, { ownerOf, mounted }: MergeOptions): Promise<void> {
-    return this.#exclusively(volume, async (tree, record) => {
+  merge(volume: EngineVolume, seed: VolumeSeed, { getOwner, mounted }: MergeOptions): Promise<void> {
+    return this.#withLockedTree(volume, async (tree, record) => {
       const { digest } = seed;
-      if (record?.digest === '') return ownerOf && this.#fill(volume, tree, seed, await ownerOf());
-      if (!isDue(seed, record) || (!ownerOf && record?.digest === digest)) return;
+      if (record?.digest === '') return getOwner && this.#fill(volume, tree, seed, await getOwner());
+      if (!needsMerge(seed, record) || (!getOwner && record?.digest === digest)) return;
       await seed.read(async (fileset) => {
         // The data came from a volume copy, or from a backup without a record. Leave it unchanged, and adopt the
         // manifest as its base.
         if (!record)
-          return writeSeed(volume, { ...UNFILLED, digest, base: fileset.manifest, isWritten: true, isSettled: true });
-        const { steps, conflicts, ...provenance } = await mergeInto(tree, record, fileset.manifest, seed.isFirst);
+          return writeSeed(volume, {
+            ...UNFILLED_RECORD,
+            digest,
+            base: fileset.manifest,
+            isWritten: true,
+            isSettled: true,
+          });
+        const { steps, conflicts, ...provenance } = await planSeedMerge(tree, record, fileset.manifest, seed.isFirst);
         // Caches compare modification times, so a changed file must never get an earlier time.
         const time = seed.time !== undefined && seed.time > (record.time ?? 0) ? seed.time : this.#clock.now();
-        await writeSeed(volume, { ...record, digest: UNFINISHED, pending: steps });
-        await applySteps(tree, fileset, steps, { time, mounted });
+        await writeSeed(volume, { ...record, digest: UNFINISHED_DIGEST, pending: steps });
+        await applyMergeSteps(tree, fileset, steps, { time, mounted });
         // Give all files the same time as in a replica that is filled anew on another node. Leave a volume with data
         // alone, since its times may matter.
-        if (!record.isWritten) await retime(tree, provenance.base, record.time, time);
+        if (!record.isWritten) await updateFileTimes(tree, provenance.base, record.time, time);
         const pending = conflicts.flatMap(({ path }): MergeStep[] => {
           const entry = fileset.manifest.get(path);
           return entry ? [{ do: 'put', path, entry }] : [];
@@ -127,21 +143,27 @@ export class SeededVolumes {
    * Gives a root-owned volume to a non-root user that wants to write to it, as long as it holds no data. Otherwise the
    * owner would depend on which of its services starts first.
    */
-  offer(volume: EngineVolume, owner: Owner, root: Owner): Promise<void> {
-    return this.#exclusively(volume, async (tree, record) => {
+  chownIfUnwritten(volume: EngineVolume, owner: FileOwnerIds, root: FileOwnerIds): Promise<void> {
+    return this.#withLockedTree(volume, async (tree, record) => {
       if (owner.uid === root.uid || (await tree.stat(''))?.uid !== root.uid) return;
       if (record && !(await holdsData(tree, record))) await chownAll(tree, owner);
     });
   }
-  async #fill(volume: EngineVolume, tree: SafeTree, seed: Seed, owner: Owner): Promise<void> {
+  async #fill(volume: EngineVolume, tree: SafeTree, seed: VolumeSeed, owner: FileOwnerIds): Promise<void> {
     await chownAll(tree, owner);
     const time = seed.time ?? this.#clock.now();
     const base =
       seed.digest === ''
-        ? EMPTY
-        : await seed.read((fileset) => unpack(tree, fileset, { owner, time }).then(() => fileset.manifest));
-    if (base !== EMPTY) await flush(this.#clock, volume.Mountpoint);
-    await writeSeed(volume, { ...UNFILLED, digest: seed.digest || NO_FILES, base, time, isSettled: true });
+        ? EMPTY_MANIFEST
+        : await seed.read((fileset) => unpackFileset(tree, fileset, { owner, time }).then(() => fileset.manifest));
+    if (base !== EMPTY_MANIFEST) await syncToDisk(this.#clock, volume.Mountpoint);
+    await writeSeed(volume, {
+      ...UNFILLED_RECORD,
+      digest: seed.digest || NO_FILES_DIGEST,
+      base,
+      time,
+      isSettled: true,
+    });
   }
 
   /**
@@ -151,39 +173,44 @@ export class SeededVolumes {
    */
   isWritten(volume: EngineVolume, stamps?: Map<string, string>): Promise<boolean | undefined> {
     if (!readSeed(volume)) return Promise.resolve(undefined);
-    return this.#exclusively(volume, async (tree, record) => {
+    return this.#withLockedTree(volume, async (tree, record) => {
       if (!record || record.isWritten || record.digest === '') return record?.isWritten;
       if (!(await holdsData(tree, record, stamps && { stamps, now: this.#clock.now() }))) return false;
-      await this.#work.mark(volume.Name, newId(this.#random), '');
+      await this.#work.mark(volume.Name, generateId(this.#random), '');
       await writeSeed(volume, { ...record, isWritten: true });
       return true;
     });
   }
 
-  get calls(): CallHandlers<keyof ProjectCalls> {
+  get calls(): NodeCallHandlers<keyof ProjectCalls> {
     const { engine } = this.#work;
     return {
       'project-volumes': async ({ names }) => {
-        const volumes = (await Promise.all(names.map((name) => engine.named(name)))).filter((one) => one !== undefined);
+        const volumes = (await Promise.all(names.map((name) => engine.findVolume(name)))).filter(
+          (volume) => volume !== undefined,
+        );
         const describe = async (volume: EngineVolume) => ({
           name: volume.Name,
           has_data:
-            !isReachable(volume) ||
-            ((await this.isWritten(volume)) ?? (await this.#exclusively(volume, (tree) => hasWrites(tree, EMPTY)))),
-          is_seeded: hasFiles(readSeed(volume)?.base ?? EMPTY),
+            !isVolumeAccessible(volume) ||
+            ((await this.isWritten(volume)) ??
+              (await this.#withLockedTree(volume, (tree) => hasWrites(tree, EMPTY_MANIFEST)))),
+          is_seeded: hasFiles(readSeed(volume)?.base ?? EMPTY_MANIFEST),
         });
-        return { volumes: await Promise.all(volumes.map(describe)).catch(explained) };
+        return { volumes: await Promise.all(volumes.map(describe)).catch(rethrowFileError) };
       },
       'project-merge-preview': async ({ name, manifest, isFirst = false }) => {
-        const volume = await engine.named(name);
-        if (!volume || !isReachable(volume)) return { conflicts: [] };
+        const volume = await engine.findVolume(name);
+        if (!volume || !isVolumeAccessible(volume)) return { conflicts: [] };
         const wanted = parseManifest(manifest);
-        return this.#exclusively(volume, (tree, record) => previewOf(tree, record, wanted, isFirst)).catch(explained);
+        return this.#withLockedTree(volume, (tree, record) => previewMerge(tree, record, wanted, isFirst)).catch(
+          rethrowFileError,
+        );
       },
     };
   }
 
-  #exclusively<Result>(
+  #withLockedTree<Result>(
     volume: EngineVolume,
     work: (tree: SafeTree, record?: SeedRecord) => Promise<Result>,
   ): Promise<Result> {
@@ -193,38 +220,53 @@ export class SeededVolumes {
       SafeTree.with(volume.Mountpoint, async (tree) => {
         const record = readSeed(volume);
         if (!record?.pending?.length) return work(tree, record);
-        return work(tree, { ...record, ...(await withDoneSteps(tree, record, record.pending)) });
+        return work(tree, { ...record, ...(await withCompletedSteps(tree, record, record.pending)) });
       }),
     );
   }
 }
 
-const UNFILLED: SeedRecord = { digest: '', base: EMPTY, taskPaths: new Set(), isWritten: false, isSettled: false };
+const UNFILLED_RECORD: SeedRecord = {
+  digest: '',
+  base: EMPTY_MANIFEST,
+  taskPaths: new Set(),
+  isWritten: false,
+  isSettled: false,
+};
 /** Used in place of a digest, for a volume that began empty. */
-const NO_FILES = 'none';
+const NO_FILES_DIGEST = 'none';
 /** Used in place of a digest, while a merge is changing the files. */
-const UNFINISHED = 'unfinished';
+const UNFINISHED_DIGEST = 'unfinished';
 
-async function chownAll(tree: SafeTree, owner: Owner): Promise<void> {
+async function chownAll(tree: SafeTree, owner: FileOwnerIds): Promise<void> {
   for await (const { path, stats } of tree.walk()) if (stats) await tree.chown(path, owner);
   await tree.chown('', owner);
 }
 
-const holdsData = async (tree: SafeTree, record: SeedRecord, verified?: Verified): Promise<boolean> =>
-  record.isWritten || record.taskPaths.size > 0 || hasWrites(tree, record.base, verified);
+const holdsData = async (tree: SafeTree, record: SeedRecord, cache?: VerifiedFileCache): Promise<boolean> =>
+  record.isWritten || record.taskPaths.size > 0 || hasWrites(tree, record.base, cache);
 
-const mergeInto = async (tree: SafeTree, record: SeedRecord, wanted: Manifest, isFirst: boolean): Promise<Merge> =>
-  mergeOf(tree, { ...record, wanted, mayDelete: !isFirst || !(await holdsData(tree, record)) });
+const planSeedMerge = async (
+  tree: SafeTree,
+  record: SeedRecord,
+  wanted: FilesetManifest,
+  isFirst: boolean,
+): Promise<MergePlan> =>
+  planVolumeMerge(tree, { ...record, desired: wanted, mayDelete: !isFirst || !(await holdsData(tree, record)) });
 
-async function previewOf(
+async function previewMerge(
   tree: SafeTree,
   record: SeedRecord | undefined,
-  wanted: Manifest,
+  wanted: FilesetManifest,
   isFirst: boolean,
-): Promise<ResultOf<'project-merge-preview'>> {
-  if (record ? record.digest === '' || changedPaths(record.base, wanted).length === 0 : !(await hasWrites(tree, EMPTY)))
+): Promise<NodeCallResult<'project-merge-preview'>> {
+  if (
+    record
+      ? record.digest === '' || listChangedPaths(record.base, wanted).length === 0
+      : !(await hasWrites(tree, EMPTY_MANIFEST))
+  )
     return { conflicts: [] };
-  const { steps, conflicts } = await mergeInto(tree, record ?? UNFILLED, wanted, isFirst);
+  const { steps, conflicts } = await planSeedMerge(tree, record ?? UNFILLED_RECORD, wanted, isFirst);
   if (record) {
     const deletions = steps.flatMap((step) =>
       step.do === 'remove' && isLeaf(record.base.get(step.path)) ? step.path : [],
@@ -232,6 +274,6 @@ async function previewOf(
     return { conflicts, deletions: deletions.length > 0 && (await holdsData(tree, record)) ? deletions.sort() : [] };
   }
   // Without a record, the next task uses the volume unchanged, so files that it lacks are reported as deleted.
-  const lacking = steps.filter((step) => step.do === 'put' && isLeaf(step.entry));
-  return { conflicts: [...conflicts, ...lacking.map(({ path }) => ({ path, cause: 'deleted' as const }))] };
+  const missing = steps.filter((step) => step.do === 'put' && isLeaf(step.entry));
+  return { conflicts: [...conflicts, ...missing.map(({ path }) => ({ path, cause: 'deleted' as const }))] };
 }

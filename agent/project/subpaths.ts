@@ -8,36 +8,36 @@ import { createHash } from 'node:crypto';
 import { lstat, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
-import { newId } from '../../lib/id.js';
+import { generateId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
-import { parentOf } from '../../model/project/manifest.js';
+import { getParentPath } from '../../model/project/manifest.js';
 import { makeMount } from '../../proto/blank.js';
 import type { Mount } from '../../proto/types.js';
 import type { SafeTree } from './safe-tree.js';
-import { besideData } from './seed-record.js';
+import { getSiblingPath } from './seed-record.js';
 
 export const SUBPATHS_SINCE = '1.45';
 
-export const subpathOf = ({ volume_options }: Mount): string => volume_options?.subpath ?? '';
+export const getSubpath = ({ volume_options }: Mount): string => volume_options?.subpath ?? '';
 
-const linkOf = (volume: EngineVolume, subpath: string): string =>
-  besideData(volume, `swarm-links/${createHash('sha256').update(subpath).digest('hex')}`);
+const getHardLinkPath = (volume: EngineVolume, subpath: string): string =>
+  getSiblingPath(volume, `swarm-links/${createHash('sha256').update(subpath).digest('hex')}`);
 
 /** Creates the folder and its parents, as an engine does for the source of a bind mount. */
 export async function ensureFolder(tree: SafeTree, path: string): Promise<void> {
   if (path === '' || (await tree.stat(path))) return;
-  await ensureFolder(tree, parentOf(path));
+  await ensureFolder(tree, getParentPath(path));
   await tree.put(path, { kind: 'folder', mode: 0o755 });
 }
 
 export async function ensureFile(tree: SafeTree, path: string): Promise<void> {
-  await ensureFolder(tree, parentOf(path));
+  await ensureFolder(tree, getParentPath(path));
   if (!(await tree.stat(path))) await tree.put(path, { kind: 'file', mode: 0o644, size: 0, hash: '', isBinary: false });
 }
 
 /** Returns the bind mount that replaces a subpath mount. */
-export async function asBindMount(mount: Mount, volume: EngineVolume, isFile: boolean): Promise<Mount> {
-  const source = isFile ? linkOf(volume, subpathOf(mount)) : join(volume.Mountpoint, subpathOf(mount));
+export async function toBindMount(mount: Mount, volume: EngineVolume, isFile: boolean): Promise<Mount> {
+  const source = isFile ? getHardLinkPath(volume, getSubpath(mount)) : join(volume.Mountpoint, getSubpath(mount));
   if (isFile) {
     await mkdir(dirname(source), { recursive: true, mode: 0o700 });
     await writeFile(source, '', { flag: 'a' });
@@ -46,7 +46,7 @@ export async function asBindMount(mount: Mount, volume: EngineVolume, isFile: bo
 }
 
 /** Returns a mount whose only purpose is to keep `docker volume prune` from treating the volume as unused. */
-export const holderOf = ({ source, volume_options }: Mount): Mount =>
+export const createKeepAliveMount = ({ source, volume_options }: Mount): Mount =>
   makeMount({
     type: 'volume',
     source,
@@ -59,19 +59,19 @@ export const holderOf = ({ source, volume_options }: Mount): Mount =>
  * Points the bind mount's source to what the volume now has at `subpath`. Returns false if that is neither a file nor a
  * folder.
  */
-export async function pinSource(
+export async function pinBindSource(
   tree: SafeTree,
   volume: EngineVolume,
   subpath: string,
   random: Random,
 ): Promise<boolean> {
   if ((await tree.stat(subpath))?.isDirectory()) return true;
-  const source = linkOf(volume, subpath);
-  const draft = `${source}.${newId(random)}`;
+  const source = getHardLinkPath(volume, subpath);
+  const tempPath = `${source}.${generateId(random)}`;
   await mkdir(dirname(source), { recursive: true, mode: 0o700 });
-  await tree.link(subpath, draft);
-  const isFile = (await lstat(draft)).isFile();
-  if (isFile) await rename(draft, source);
-  await rm(draft, { force: true }); // renaming onto the same inode keeps both names
+  await tree.link(subpath, tempPath);
+  const isFile = (await lstat(tempPath)).isFile();
+  if (isFile) await rename(tempPath, source);
+  await rm(tempPath, { force: true }); // renaming onto the same inode keeps both names
   return isFile;
 }

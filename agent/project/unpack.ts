@@ -4,37 +4,37 @@
 import { buffer } from 'node:stream/consumers';
 import type { Millis } from '../../lib/clock.js';
 import type { Fileset } from '../../model/project/fileset.js';
-import type { Manifest } from '../../model/project/manifest.js';
+import type { FilesetManifest } from '../../model/project/manifest.js';
 import type { MergeStep } from '../../model/project/merge.js';
-import type { Owner, SafeTree } from './safe-tree.js';
+import type { FileOwnerIds, SafeTree } from './safe-tree.js';
 
 /** Writes all of a fileset into a folder that no container uses yet. */
-export async function unpack(
+export async function unpackFileset(
   tree: SafeTree,
   { manifest, files }: Fileset,
-  { owner, time }: { owner: Owner; time: Millis },
+  { owner, time }: { owner: FileOwnerIds; time: Millis },
 ): Promise<void> {
   for (const [path, entry] of manifest) if (entry.kind !== 'file') await tree.put(path, entry, { owner });
   for await (const { path, entry, content } of files) await tree.put(path, entry, { owner, content, time });
 }
 
 /** Each step is flushed to disk before the next. `mounted` has the paths that running tasks mount individually. */
-export async function applySteps(
+export async function applyMergeSteps(
   tree: SafeTree,
   { files }: Fileset,
   steps: readonly MergeStep[],
   { time, mounted }: { time: Millis; mounted: ReadonlySet<string> | undefined },
 ): Promise<void> {
-  const wanted = new Set<string>();
+  const filesToWrite = new Set<string>();
   for (const step of steps) {
     if (step.do === 'remove') await tree.remove(step.path);
     else if (step.do === 'chmod') await tree.chmod(step.path, step.mode);
-    else if (step.entry.kind === 'file') wanted.add(step.path);
+    else if (step.entry.kind === 'file') filesToWrite.add(step.path);
     else await tree.put(step.path, step.entry, { flush: true });
   }
-  if (wanted.size === 0) return;
+  if (filesToWrite.size === 0) return;
   for await (const { path, entry, content } of files) {
-    if (!wanted.has(path)) continue;
+    if (!filesToWrite.has(path)) continue;
     // Rewrite a mounted file in place. If it were replaced, the container would keep writing to the deleted file.
     if (mounted?.has(path)) await tree.overwrite(path, entry, { content: await buffer(content), time });
     else await tree.put(path, entry, { content, time, flush: true });
@@ -42,9 +42,14 @@ export async function applySteps(
 }
 
 /** Sets the modification time `time` on the files that still have the time of the previous merge. */
-export async function retime(tree: SafeTree, base: Manifest, before: Millis | undefined, time: Millis): Promise<void> {
+export async function updateFileTimes(
+  tree: SafeTree,
+  base: FilesetManifest,
+  previousTime: Millis | undefined,
+  time: Millis,
+): Promise<void> {
   for (const [path, { kind }] of base) {
     const stats = kind === 'file' ? await tree.stat(path) : undefined;
-    if (stats && Math.abs(stats.mtimeMs - (before ?? stats.mtimeMs)) < 1) await tree.touch(path, time);
+    if (stats && Math.abs(stats.mtimeMs - (previousTime ?? stats.mtimeMs)) < 1) await tree.touch(path, time);
   }
 }

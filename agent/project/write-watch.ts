@@ -12,45 +12,45 @@ import { mayBeReproducible } from '../../model/project/mounts.js';
 import type { Task } from '../../proto/types.js';
 
 /** A large folder is checked less often, so that checking takes no more than a hundredth of the time. */
-const PAUSE_FACTOR = 100;
+const DELAY_FACTOR = 100;
 
-interface Deps {
-  preparer: { writtenVolumes(task: Task): Promise<string[]> };
+interface WriteWatcherDeps {
+  preparer: { listWrittenVolumes(task: Task): Promise<string[]> };
   clock: Clock;
   log: Log;
 }
 
 /** Polls the volumes of one task, and calls `onWritten` when more of them have been written to. */
-export class WriteWatch {
-  readonly #deps: Deps;
+export class VolumeWriteWatcher {
+  readonly #deps: WriteWatcherDeps;
   readonly #onWritten: (names: string[]) => void;
   readonly #worker: BackgroundWorker;
-  #known = 0;
+  #writtenCount = 0;
   #task: Task | undefined;
 
-  constructor(deps: Deps, onWritten: (names: string[]) => void) {
+  constructor(deps: WriteWatcherDeps, onWritten: (names: string[]) => void) {
     this.#deps = deps;
     this.#onWritten = onWritten;
     this.#worker = new BackgroundWorker({ clock: deps.clock, run: () => this.#run() });
   }
 
   /** Idempotent. */
-  begin(task: Task): void {
-    if (!this.#isOpen(task)) return;
+  start(task: Task): void {
+    if (!this.#hasUnwrittenVolumes(task)) return;
     this.#task ??= task;
     this.#worker.start(limits.seed_watch_ms / 5);
   }
-  end(): void {
+  stop(): void {
     void this.#worker.stop();
   }
 
   /** Only logs a failure. The next check, or the managers' survey of volumes, finds the write later. */
-  async look(task: Task): Promise<void> {
-    if (!this.#isOpen(task)) return;
+  async check(task: Task): Promise<void> {
+    if (!this.#hasUnwrittenVolumes(task)) return;
     try {
-      const names = await this.#deps.preparer.writtenVolumes(task);
-      if (names.length <= this.#known) return;
-      this.#known = names.length;
+      const names = await this.#deps.preparer.listWrittenVolumes(task);
+      if (names.length <= this.#writtenCount) return;
+      this.#writtenCount = names.length;
       this.#onWritten(names);
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
@@ -58,15 +58,15 @@ export class WriteWatch {
     }
   }
 
-  #isOpen({ spec }: Task): boolean {
-    return spec.container_spec.project_mounts.filter(mayBeReproducible).length > this.#known;
+  #hasUnwrittenVolumes({ spec }: Task): boolean {
+    return spec.container_spec.project_mounts.filter(mayBeReproducible).length > this.#writtenCount;
   }
   async #run(): Promise<NextRun> {
     const { clock } = this.#deps;
     const task = must(this.#task, 'the task of a watch that has begun');
-    const began = clock.monotonic();
-    await this.look(task);
-    const pause = Math.max(limits.seed_watch_ms, PAUSE_FACTOR * (clock.monotonic() - began));
-    return this.#isOpen(task) ? Math.min(pause, limits.volume_watch_ms) : 'idle';
+    const startedAt = clock.monotonic();
+    await this.check(task);
+    const nextDelay = Math.max(limits.seed_watch_ms, DELAY_FACTOR * (clock.monotonic() - startedAt));
+    return this.#hasUnwrittenVolumes(task) ? Math.min(nextDelay, limits.volume_watch_ms) : 'idle';
   }
 }

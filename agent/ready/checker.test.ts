@@ -6,7 +6,7 @@ import type { TaskStatus } from '../../proto/types.js';
 import type { ImageBehaviour } from '../testing/fake-engine.js';
 import { setUp, TO_RUNNING } from '../testing/task.js';
 
-const BUSY = { how: 'answered 503', said: 'no database' };
+const BUSY = { summary: 'answered 503', output: 'no database' };
 
 function checked(ready: ReadyCheckInput = {}, image: ImageBehaviour = {}) {
   const world = setUp({ app: image });
@@ -63,7 +63,7 @@ test('ready: a task runs only when it is healthy too, and is still stopped when 
     ['unhealthy', 'failed'],
   ] as const) {
     engine.setHealth('c1', health);
-    runner.look();
+    runner.refresh();
     await clock.advance(0);
     assert.equal(seen()[0], state);
   }
@@ -91,7 +91,7 @@ test('ready: a task drops out after its retries, is never stopped for it, and co
   start();
   await clock.advance(0);
   let count = 0;
-  checks.answer = () => ({ how: BUSY.how, said: `try ${++count}` });
+  checks.answer = () => ({ summary: BUSY.summary, output: `try ${++count}` });
   await clock.advance(4_000);
   assert.deepEqual(seen(), ['running', false, '']);
   await clock.advance(600_000);
@@ -118,7 +118,7 @@ test('ready: a check that flaps, or fails in ever new ways, causes few reports',
   const { clock, checks, start, reports } = checked({ interval: 100e6, retries: 1 });
   start();
   await clock.advance(0);
-  checks.answer = () => (checks.asked.length % 2 === 0 ? 'passed' : { how: `${checks.asked.length}`, said: '' });
+  checks.answer = () => (checks.asked.length % 2 === 0 ? 'passed' : { summary: `${checks.asked.length}`, output: '' });
   await clock.advance(300_000);
   assert.ok(checks.asked.length >= 3000);
   assert.ok(reports() < 60, `${reports()} reports`);

@@ -5,18 +5,25 @@
  * runner does that, as task/step.ts decides.
  */
 import { nanosToMillis, pause, type Clock, type Millis } from '../../lib/clock.js';
-import { inTime } from '../../lib/within.js';
-import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
+import { runWithTimeout } from '../../lib/timeout.js';
+import { withReadyDefaults, listCandidatePorts } from '../../model/service/ready-check.js';
 import type { TextRedactor } from '../../model/variables/redact.js';
 import type { HostPort } from '../../proto/rpc/address.js';
 import type { QueuedConnection } from '../../proto/rpc/tcp-table.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
-import type { Container } from '../engine/engine.js';
+import type { ContainerDetails } from '../engine/engine.js';
 import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
-import { answered, readinessOf, READY, type ProbeResult, type Readiness, type Verdict } from './readiness.js';
+import {
+  applyProbeResult,
+  restoreReadiness,
+  READY,
+  type ReadinessProbeResult,
+  type ReadinessState,
+  type ReadinessStatus,
+} from './readiness.js';
 
 /** The container to probe, and how to probe it. */
-export interface Target {
+export interface ProbeTarget {
   /** The check, with all defaults filled in. */
   check: ReadyCheck;
   containerId: string;
@@ -28,22 +35,22 @@ export interface Target {
  * Runs one check. The check fails as soon as the signal is aborted, since that means a timeout. Resolves to undefined
  * if the engine is unavailable, since the check then says nothing about the task. Never rejects.
  */
-export type Probe = (signal: AbortSignal) => Promise<ProbeResult | undefined>;
+export type ReadinessProbe = (signal: AbortSignal) => Promise<ReadinessProbeResult | undefined>;
 
 /** The ways in which a host can probe its containers. No method rejects. */
-export interface Probes {
+export interface ContainerProbes {
   /** `redact` is applied to the container's response or output. */
-  check(target: Target, redact?: TextRedactor): Probe;
+  createProbe(target: ProbeTarget, redact?: TextRedactor): ReadinessProbe;
   /** Whether a TCP connection is accepted before the signal is aborted. */
-  accepts(to: HostPort, signal: AbortSignal): Promise<boolean>;
+  acceptsConnections(to: HostPort, signal: AbortSignal): Promise<boolean>;
   /** The listening TCP sockets in the network namespace of a process, as far as this host can see them. */
-  listeners(pid: number): Promise<HostPort[]>;
+  listListeners(pid: number): Promise<HostPort[]>;
   /** The incoming TCP connections in the network namespace of a process that are still waiting for their program. */
   listQueuedConnections(pid: number): Promise<QueuedConnection[]>;
 }
 
-export interface CheckerDeps {
-  probes: Probes;
+export interface ReadinessCheckerDeps {
+  probes: ContainerProbes;
   runtime?: RuntimeMonitor | undefined;
   clock: Clock;
 }
@@ -52,69 +59,73 @@ export interface CheckerDeps {
  * An update waits for each task's first successful check. So until then, the delay between checks is a share of the
  * time since the start, within bounds.
  */
-const STARTING = { share: 0.1, least: 100, most: 1_000 };
-const startingPause = (elapsed: Millis): Millis =>
-  Math.min(Math.max(elapsed * STARTING.share, STARTING.least), STARTING.most);
+const STARTUP_DELAY = { share: 0.1, least: 100, most: 1_000 };
+const computeStartupDelay = (elapsed: Millis): Millis =>
+  Math.min(Math.max(elapsed * STARTUP_DELAY.share, STARTUP_DELAY.least), STARTUP_DELAY.most);
 
-export class Checker {
-  readonly #deps: CheckerDeps;
+export class ReadinessChecker {
+  readonly #deps: ReadinessCheckerDeps;
   readonly #onChange: () => void;
-  readonly #stop = new AbortController();
-  #readiness: Readiness | undefined;
-  #target: Target | undefined;
-  #running = Promise.resolve();
+  readonly #stopController = new AbortController();
+  #readiness: ReadinessState | undefined;
+  #target: ProbeTarget | undefined;
+  #loop = Promise.resolve();
 
-  constructor(deps: CheckerDeps, onChange: () => void) {
+  constructor(deps: ReadinessCheckerDeps, onChange: () => void) {
     this.#deps = deps;
     this.#onChange = onChange;
   }
 
-  get verdict(): Verdict {
+  get status(): ReadinessStatus {
     return this.#readiness ?? READY;
   }
   /** Undefined until the checks have begun. */
-  get target(): Target | undefined {
+  get target(): ProbeTarget | undefined {
     return this.#target;
   }
   /** Starts checking a running container, if its task has a readiness check. Later calls do nothing. */
-  begin(
+  start(
     { spec, ports, route_ports }: Task,
     status: TaskStatus,
-    container: Container,
+    container: ContainerDetails,
     addresses: readonly string[],
   ): void {
     if (!spec.ready || this.#readiness) return;
-    this.#readiness = readinessOf(status, this.#deps.clock.monotonic());
-    const check = completeCheck(spec.ready, usualPorts(ports, route_ports));
+    this.#readiness = restoreReadiness(status, this.#deps.clock.monotonic());
+    const check = withReadyDefaults(spec.ready, listCandidatePorts(ports, route_ports));
     this.#target = { check, containerId: container.id, addresses };
-    this.#running = this.#run(this.#target, this.#readiness, status.state !== 'running');
+    this.#loop = this.#run(this.#target, this.#readiness, status.state !== 'running');
   }
   /** Stops the checks permanently, and keeps the last status. Resolves when no check is running. */
-  end(): Promise<void> {
-    this.#stop.abort();
-    return this.#running;
+  stop(): Promise<void> {
+    this.#stopController.abort();
+    return this.#loop;
   }
 
-  async #run(target: Target, first: Readiness, isStarting: boolean): Promise<void> {
+  async #run(target: ProbeTarget, initial: ReadinessState, isStarting: boolean): Promise<void> {
     const { probes, clock } = this.#deps;
-    const { signal } = this.#stop;
+    const { signal } = this.#stopController;
     const { check } = target;
-    const probe = probes.check(target);
-    const limit = { ms: nanosToMillis(check.timeout), late: () => new Error('the check is late'), signal };
+    const probe = probes.createProbe(target);
+    const timeout = {
+      ms: nanosToMillis(check.timeout),
+      createTimeoutError: () => new Error('the check is late'),
+      signal,
+    };
     const interval = nanosToMillis(check.interval);
-    for (let before = first; !signal.aborted;) {
+    for (let before = initial; !signal.aborted;) {
       const startedAt = clock.monotonic();
-      let answer = await inTime(clock, limit, probe);
-      const isFailedCommand = before.isReady && typeof answer === 'object' && check.command.length > 0;
-      if (isFailedCommand && !signal.aborted && (await this.#hasRuntimeStalled(startedAt))) answer = undefined;
+      let result = await runWithTimeout(clock, timeout, probe);
+      const isFailedCommand = before.isReady && typeof result === 'object' && check.command.length > 0;
+      if (isFailedCommand && !signal.aborted && (await this.#hasRuntimeStalled(startedAt))) result = undefined;
       if (signal.aborted) return;
-      const after = answer ? answered(before, answer, check, clock.monotonic()) : before;
+      const after = result ? applyProbeResult(before, result, check, clock.monotonic()) : before;
       this.#readiness = after;
-      if (differ(before, after)) this.#onChange();
+      if (hasChanged(before, after)) this.#onChange();
       before = after;
       isStarting &&= !after.isReady;
-      const sooner = isStarting ? startingPause(clock.monotonic() - first.since) : Infinity;
-      await pause(clock, Math.min(interval, sooner), signal);
+      const startupDelay = isStarting ? computeStartupDelay(clock.monotonic() - initial.since) : Infinity;
+      await pause(clock, Math.min(interval, startupDelay), signal);
     }
   }
   /** A check command that failed because the container runtime stalled must not take the task out of service. */
@@ -124,5 +135,5 @@ export class Checker {
   }
 }
 
-const differ = (a: Verdict, b: Verdict): boolean =>
+const hasChanged = (a: ReadinessStatus, b: ReadinessStatus): boolean =>
   a.isReady !== b.isReady || a.why !== b.why || (a.overdue === undefined) !== (b.overdue === undefined);

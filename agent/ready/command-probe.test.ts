@@ -7,7 +7,7 @@ import { EngineClient } from '../../engine/client.js';
 import { SimClock } from '../../lib/clock.js';
 import { keepText } from '../../model/variables/redact.js';
 import { makeReadyCheck } from '../../proto/blank.js';
-import { commandProbe } from './command-probe.js';
+import { createCommandProbe } from './command-probe.js';
 
 /** An engine whose commands print "warming up". They have no process on this host, so nothing can kill them. */
 async function engine(t: TestContext) {
@@ -36,7 +36,7 @@ async function engine(t: TestContext) {
   const after = clock.after.bind(clock);
   clock.after = (ms, run) => (state.onHang(), after(ms, run));
   const check = makeReadyCheck({ command: ['check'], timeout: 5e9 });
-  const probe = commandProbe(
+  const probe = createCommandProbe(
     { client, clock, findRedactor: () => keepText },
     { check, containerId: 'c1', addresses: [] },
   );
@@ -47,14 +47,14 @@ test('command: its exit code decides, and a failure shows its output', async (t)
   const { state, probe } = await engine(t);
   assert.equal(await probe(), 'passed');
   state.exitCode = 3;
-  assert.deepEqual(await probe(), { how: 'its command ended with 3', said: 'warming up' });
+  assert.deepEqual(await probe(), { summary: 'its command ended with 3', output: 'warming up' });
 });
 
 test('command: none starts beside one that is late and cannot be killed', async (t) => {
   const { state, probe } = await engine(t);
   const late = new AbortController();
   Object.assign(state, { exitCode: null, onHang: () => late.abort() });
-  const failure = { how: 'its command has not ended within 5s', said: '' };
+  const failure = { summary: 'its command has not ended within 5s', output: '' };
   assert.deepEqual([await probe(late), await probe(), state.starts], [failure, failure, 1]);
   state.exitCode = 0;
   assert.equal(await probe(), 'passed');

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { keepText } from '../../model/variables/redact.js';
 import { makeReadyCheck } from '../../proto/blank.js';
-import { httpProbe } from './http-probe.js';
+import { createHttpProbe } from './http-probe.js';
 
 /** Checks a server that listens on 127.0.0.1 only. The port is left out of the result. */
 async function ask(t: TestContext, listener: RequestListener, addresses = ['127.0.0.1'], late = new AbortController()) {
@@ -14,8 +14,8 @@ async function ask(t: TestContext, listener: RequestListener, addresses = ['127.
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   const check = makeReadyCheck({ path: '/up?a=1', port, timeout: 5e9 });
-  const answer = await httpProbe({ check, containerId: 'c1', addresses }, keepText)(late.signal);
-  return typeof answer === 'object' ? [answer.how.replace(`GET on port ${port} `, ''), answer.said] : answer;
+  const answer = await createHttpProbe({ check, containerId: 'c1', addresses }, keepText)(late.signal);
+  return typeof answer === 'object' ? [answer.summary.replace(`GET on port ${port} `, ''), answer.output] : answer;
 }
 
 test('path: a status from 200 to 299 passes, at any address of the task', async (t) => {

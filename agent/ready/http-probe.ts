@@ -3,34 +3,36 @@
  * client.
  */
 import { get, type IncomingMessage } from 'node:http';
-import { cut } from '../../lib/cut.js';
-import { messageOf } from '../../lib/errors.js';
+import { truncateToBytes } from '../../lib/truncate.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
-import { HIDDEN } from '../../model/access/open-keys.js';
+import { HIDDEN } from '../../model/access/visible-keys.js';
 import { CUT_MARK, type TextRedactor } from '../../model/variables/redact.js';
-import type { Probe, Target } from './checker.js';
-import type { ProbeResult } from './readiness.js';
+import type { ReadinessProbe, ProbeTarget } from './checker.js';
+import type { ReadinessProbeResult } from './readiness.js';
 
-export const httpProbe =
-  ({ check: { path, port, timeout }, addresses }: Target, redact: TextRedactor): Probe =>
+export const createHttpProbe =
+  ({ check: { path, port, timeout }, addresses }: ProbeTarget, redact: TextRedactor): ReadinessProbe =>
   async (signal) => {
     // Leave out the path: it may contain a token, and everybody who may list tasks can read the failure.
-    const asked = `GET on port ${port}`;
-    let said = 'the task has no address';
+    const requestLabel = `GET on port ${port}`;
+    let reason = 'the task has no address';
     // A program may listen on only one of its addresses, such as that of its host name.
     for (const host of addresses) {
       try {
-        return await judge(await request({ host, port, path, signal }), asked, path, redact);
+        return await evaluateResponse(await sendRequest({ host, port, path, signal }), requestLabel, path, redact);
       } catch (error) {
-        if (signal.aborted) return { how: `${asked} got no answer within ${formatDuration(timeout)}`, said: '' };
-        said = (error as NodeJS.ErrnoException).code === 'ECONNREFUSED' ? 'connection refused' : messageOf(error);
+        if (signal.aborted)
+          return { summary: `${requestLabel} got no answer within ${formatDuration(timeout)}`, output: '' };
+        reason =
+          (error as NodeJS.ErrnoException).code === 'ECONNREFUSED' ? 'connection refused' : getErrorMessage(error);
       }
     }
-    return { how: `${asked} failed: ${said}`, said: '' };
+    return { summary: `${requestLabel} failed: ${reason}`, output: '' };
   };
 
-function request(to: { host: string; port: number; path: string; signal: AbortSignal }): Promise<IncomingMessage> {
+function sendRequest(to: { host: string; port: number; path: string; signal: AbortSignal }): Promise<IncomingMessage> {
   // Frameworks that reject unknown host names usually accept localhost. Each check opens a new connection, to show that
   // the task still accepts connections.
   const headers = { Host: `localhost:${to.port}`, 'User-Agent': 'swarm-ready' };
@@ -40,26 +42,26 @@ function request(to: { host: string; port: number; path: string; signal: AbortSi
 /** Enough for a typical response, so that the task seldom sees its client disconnect early. */
 const BODY_BYTES_MAX = 16 * 1024;
 
-async function judge(
+async function evaluateResponse(
   response: IncomingMessage,
-  asked: string,
+  requestLabel: string,
   path: string,
   redact: TextRedactor,
-): Promise<ProbeResult> {
+): Promise<ReadinessProbeResult> {
   const { statusCode: status = 0, headers } = response;
-  const body = await beginningOf(response);
+  const body = await readBodyPrefix(response);
   if (status >= 200 && status < 300) return 'passed';
-  const how = `${asked} answered ${status}`;
-  if (status >= 300 && status < 400) return { how, said: 'redirects are not followed' };
-  const isPage = headers['content-type']?.includes('html') ?? body.trimStart().startsWith('<');
-  if (isPage) return { how, said: '' };
+  const summary = `${requestLabel} answered ${status}`;
+  if (status >= 300 && status < 400) return { summary, output: 'redirects are not followed' };
+  const isHtml = headers['content-type']?.includes('html') ?? body.trimStart().startsWith('<');
+  if (isHtml) return { summary, output: '' };
   // Hide the path, since many frameworks echo a path that they do not know.
   const text = path === '/' ? redact(body) : redact(body).replaceAll(path, HIDDEN);
-  return { how, said: cut(text.replace(/[\s\p{Cc}]+/gu, ' ').trim(), limits.ready_said_bytes_max) };
+  return { summary, output: truncateToBytes(text.replace(/[\s\p{Cc}]+/gu, ' ').trim(), limits.ready_said_bytes_max) };
 }
 
 /** Reads until the body ends or is long enough, and closes the connection. */
-async function beginningOf(response: IncomingMessage): Promise<string> {
+async function readBodyPrefix(response: IncomingMessage): Promise<string> {
   let body = Buffer.alloc(0);
   for await (const chunk of response) {
     body = Buffer.concat([body, chunk as Buffer]);

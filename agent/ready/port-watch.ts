@@ -8,89 +8,90 @@
  */
 import { pause, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import { taskReason } from '../../model/reasons.js';
+import { getTaskReason } from '../../model/reasons.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
-import type { Container } from '../engine/engine.js';
-import type { CheckerDeps } from './checker.js';
-import { openPorts, portPause, whyClosed } from './ports.js';
+import type { ContainerDetails } from '../engine/engine.js';
+import type { ReadinessCheckerDeps } from './checker.js';
+import { findOpenPorts, computePortPollDelay, explainClosedPort } from './ports.js';
 
-export interface PortWait {
+export interface PortWaitStatus {
   /** `unknown`: the first probe is still running. `over`: the wait is over, and the task may be reported as running. */
   is: 'unknown' | 'waiting' | 'overdue' | 'over';
   /** A message about a port that is still closed. "" if there is none, or the task has only just started. */
   why: string;
 }
 
-export const NO_WAIT: PortWait = { is: 'over', why: '' };
+export const NO_PORT_WAIT: PortWaitStatus = { is: 'over', why: '' };
 
-export class PortWatch {
-  readonly #deps: CheckerDeps;
-  readonly #task: () => Task;
+export class RoutedPortWatcher {
+  readonly #deps: ReadinessCheckerDeps;
+  readonly #getTask: () => Task;
   readonly #onChange: () => void;
-  readonly #stop = new AbortController();
-  #wait = NO_WAIT;
-  #running: Promise<void> | undefined;
+  readonly #stopController = new AbortController();
+  #status = NO_PORT_WAIT;
+  #loop: Promise<void> | undefined;
 
   /** `getTask` returns the latest version of the task, since routes can change without a restart. */
-  constructor(deps: CheckerDeps, task: () => Task, onChange: () => void) {
+  constructor(deps: ReadinessCheckerDeps, getTask: () => Task, onChange: () => void) {
     this.#deps = deps;
-    this.#task = task;
+    this.#getTask = getTask;
     this.#onChange = onChange;
   }
 
-  get wait(): PortWait {
-    return this.#wait;
+  get status(): PortWaitStatus {
+    return this.#status;
   }
   /** Starts probing a running container, if its task needs that. Later calls do nothing. */
-  begin(status: TaskStatus, { health, pid }: Container): void {
-    const { checks_ports, spec } = this.#task();
-    if (this.#running || !checks_ports || spec.ready || health !== 'none') return;
-    this.#wait = waitOf(status);
-    if (!isSettled(this.#wait)) this.#running = this.#run(pid);
+  start(status: TaskStatus, { health, pid }: ContainerDetails): void {
+    const { checks_ports, spec } = this.#getTask();
+    if (this.#loop || !checks_ports || spec.ready || health !== 'none') return;
+    this.#status = restorePortWait(status);
+    if (!isSettled(this.#status)) this.#loop = this.#run(pid);
   }
   /** Stops the probes permanently. Resolves when no probe is running. */
-  async end(): Promise<void> {
-    this.#stop.abort();
-    await this.#running;
+  async stop(): Promise<void> {
+    this.#stopController.abort();
+    await this.#loop;
   }
 
   async #run(pid: number): Promise<void> {
     const { clock, probes } = this.#deps;
-    const { signal } = this.#stop;
-    const began = clock.monotonic();
-    const age = (): Millis => clock.monotonic() - began;
+    const { signal } = this.#stopController;
+    const startedAt = clock.monotonic();
+    const getAge = (): Millis => clock.monotonic() - startedAt;
     /** For each open port: the container's age when the port first accepted a connection. */
-    const opened = new Map<number, Millis>();
-    const closed = (): number[] => this.#task().route_ports.filter((port) => !opened.has(port));
+    const openedAt = new Map<number, Millis>();
+    const listClosedPorts = (): number[] => this.#getTask().route_ports.filter((port) => !openedAt.has(port));
     let explainedAt = 0;
     while (!signal.aborted) {
-      for (const port of await openPorts(this.#deps, this.#task(), closed(), signal)) opened.set(port, age());
-      const [port] = closed();
-      if (port === undefined) return this.#set(NO_WAIT);
-      let { is, why } = this.#wait;
-      if (age() - explainedAt >= limits.ready_reason_ms) {
-        explainedAt = age();
-        why = whyClosed(port, await probes.listeners(pid));
+      for (const port of await findOpenPorts(this.#deps, this.#getTask(), listClosedPorts(), signal))
+        openedAt.set(port, getAge());
+      const [port] = listClosedPorts();
+      if (port === undefined) return this.#setStatus(NO_PORT_WAIT);
+      let { is, why } = this.#status;
+      if (getAge() - explainedAt >= limits.ready_reason_ms) {
+        explainedAt = getAge();
+        why = explainClosedPort(port, await probes.listListeners(pid));
       }
       if (is === 'unknown') is = 'waiting';
-      if (is === 'waiting' && age() >= limits.port_wait_ms) is = 'overdue';
-      if (age() - Math.min(...opened.values()) >= limits.further_ports_wait_ms) is = 'over';
-      this.#set({ is, why });
-      await pause(clock, portPause(age()), signal);
+      if (is === 'waiting' && getAge() >= limits.port_wait_ms) is = 'overdue';
+      if (getAge() - Math.min(...openedAt.values()) >= limits.further_ports_wait_ms) is = 'over';
+      this.#setStatus({ is, why });
+      await pause(clock, computePortPollDelay(getAge()), signal);
     }
   }
-  #set(wait: PortWait): void {
-    if (wait.is === this.#wait.is && wait.why === this.#wait.why) return;
-    this.#wait = wait;
+  #setStatus(next: PortWaitStatus): void {
+    if (next.is === this.#status.is && next.why === this.#status.why) return;
+    this.#status = next;
     this.#onChange();
   }
 }
 
-const isSettled = ({ is, why }: PortWait): boolean => is === 'over' && why === '';
+const isSettled = ({ is, why }: PortWaitStatus): boolean => is === 'over' && why === '';
 
 /** Continues from the task's last status, so that a restart of the daemon changes nothing. */
-function waitOf(status: TaskStatus): PortWait {
-  const reason = taskReason(status);
+function restorePortWait(status: TaskStatus): PortWaitStatus {
+  const reason = getTaskReason(status);
   if (reason === 'port_overdue') return { is: 'overdue', why: status.err };
   return { is: status.state === 'running' ? 'over' : 'unknown', why: reason === 'port_closed' ? status.err : '' };
 }

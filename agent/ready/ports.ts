@@ -3,45 +3,49 @@
  * ports to which the reverse proxy sends requests.
  */
 import type { Millis } from '../../lib/clock.js';
-import { addressPart, isEveryAddress } from '../../lib/ip.js';
+import { stripPrefixLength, isWildcardAddress } from '../../lib/ip.js';
 import { limits } from '../../lib/limits.js';
-import { inTime } from '../../lib/within.js';
+import { runWithTimeout } from '../../lib/timeout.js';
 import type { HostPort } from '../../proto/rpc/address.js';
 import type { Task } from '../../proto/types.js';
-import type { CheckerDeps } from './checker.js';
+import type { ReadinessCheckerDeps } from './checker.js';
 
 /**
  * Returns the `ports` that accept a connection on the task's address in the ingress network, which is where the proxies
  * connect.
  */
-export async function openPorts(
-  { probes, clock }: CheckerDeps,
+export async function findOpenPorts(
+  { probes, clock }: ReadinessCheckerDeps,
   { networks }: Task,
   ports: readonly number[],
   signal: AbortSignal,
 ): Promise<number[]> {
   const [address] = networks.at(-1)?.addresses ?? [];
   if (address === undefined) return [];
-  const limit = { ms: limits.port_probe_ms, signal };
-  const answers = await Promise.all(
-    ports.map((port) => inTime(clock, limit, (late) => probes.accepts({ host: addressPart(address), port }, late))),
+  const timeout = { ms: limits.port_probe_ms, signal };
+  const results = await Promise.all(
+    ports.map((port) =>
+      runWithTimeout(clock, timeout, (timeoutSignal) =>
+        probes.acceptsConnections({ host: stripPrefixLength(address), port }, timeoutSignal),
+      ),
+    ),
   );
-  return ports.filter((_, at) => answers[at]);
+  return ports.filter((_, index) => results[index]);
 }
 
 /**
  * Returns the delay before the next probe of a container of this age. A young container is probed more often, since
  * requests may be waiting for it.
  */
-export const portPause = (age: Millis): Millis => Math.min(Math.max(age / 300, 100), 2_000);
+export const computePortPollDelay = (age: Millis): Millis => Math.min(Math.max(age / 300, 100), 2_000);
 
 const PORTS_NAMED_MAX = 5;
 
-export function whyClosed(port: number, listeners: readonly HostPort[]): string {
-  const closed = `routed port ${port} accepts no connections`;
-  const hosts = listeners.filter((one) => one.port === port).map(({ host }) => host);
-  if (listeners.length === 0 || hosts.some(isEveryAddress)) return closed;
-  if (hosts.length > 0) return `${closed}: the task listens only on ${hosts.sort()[0]}, and must listen on 0.0.0.0`;
-  const others = [...new Set(listeners.map((one) => one.port))].sort((a, b) => a - b);
-  return `${closed}: the task listens on ${others.slice(0, PORTS_NAMED_MAX).join(', ')}`;
+export function explainClosedPort(port: number, listeners: readonly HostPort[]): string {
+  const message = `routed port ${port} accepts no connections`;
+  const hosts = listeners.filter((listener) => listener.port === port).map(({ host }) => host);
+  if (listeners.length === 0 || hosts.some(isWildcardAddress)) return message;
+  if (hosts.length > 0) return `${message}: the task listens only on ${hosts.sort()[0]}, and must listen on 0.0.0.0`;
+  const otherPorts = [...new Set(listeners.map((listener) => listener.port))].sort((a, b) => a - b);
+  return `${message}: the task listens on ${otherPorts.slice(0, PORTS_NAMED_MAX).join(', ')}`;
 }

@@ -6,19 +6,22 @@ import { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
 import { keepText, type TextRedactor } from '../../model/variables/redact.js';
 import type { Engine } from '../engine/engine.js';
-import type { Probe, Probes, Target } from './checker.js';
-import { accepts, listeners, listQueuedConnections } from './sockets.js';
+import type { ReadinessProbe, ContainerProbes, ProbeTarget } from './checker.js';
+import { acceptsConnections, listListeners, listQueuedConnections } from './sockets.js';
 
-export function hostProbes({ addr, unit }: Pick<Engine, 'addr' | 'unit'>, clock: Clock): Probes {
+export function createHostProbes({ addr, unit }: Pick<Engine, 'addr' | 'unit'>, clock: Clock): ContainerProbes {
   let client: EngineClient | undefined;
-  const load = async (target: Target, redact: TextRedactor): Promise<Probe> => {
-    if (target.check.path !== '') return (await import('./http-probe.js')).httpProbe(target, redact);
+  const load = async (target: ProbeTarget, redact: TextRedactor): Promise<ReadinessProbe> => {
+    if (target.check.path !== '') return (await import('./http-probe.js')).createHttpProbe(target, redact);
     client ??= new EngineClient(addr, { guard: unit?.guard });
-    return (await import('./command-probe.js')).commandProbe({ client, clock, findRedactor: () => redact }, target);
+    return (await import('./command-probe.js')).createCommandProbe(
+      { client, clock, findRedactor: () => redact },
+      target,
+    );
   };
-  const check = (target: Target, redact = keepText): Probe => {
+  const createProbe = (target: ProbeTarget, redact = keepText): ReadinessProbe => {
     const probe = load(target, redact);
     return async (signal) => (await probe)(signal);
   };
-  return { check, accepts, listeners, listQueuedConnections };
+  return { createProbe, acceptsConnections, listListeners, listQueuedConnections };
 }

@@ -4,7 +4,7 @@ import test from 'node:test';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import { setUp } from '../testing/task.js';
 
-const FAILED = { how: 'its command ended with 1', said: '' };
+const FAILED = { summary: 'its command ended with 1', output: '' };
 const CHECK = { command: ['check'], timeout: 30e9, startPeriod: 0, startInterval: 0 };
 
 function quickWorld() {
@@ -15,7 +15,7 @@ function quickWorld() {
     await clock.advance(0);
     const container = Object.assign(engine.ofTask(id), { check: CHECK });
     const look = (): Promise<void> => {
-      runner.look();
+      runner.refresh();
       return clock.advance(0);
     };
     await look();
@@ -88,7 +88,7 @@ test('quick checks: a restart of the daemon keeps the head start', async () => {
   const next = run({ quick_checks: 'from_start', status: status() }, true, container.id);
   await clock.advance(9_000);
   engine.setHealth(container.id, 'healthy');
-  next.look();
+  next.refresh();
   await clock.advance(0);
   assert.deepEqual([checks.asked.length, status().state, status().head_start], [1, 'running', 9e9]);
 });

@@ -2,12 +2,12 @@
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { HostPort } from '../../proto/rpc/address.js';
-import { listenersIn, parseQueuedConnections, type QueuedConnection } from '../../proto/rpc/tcp-table.js';
+import { parseListeners, parseQueuedConnections, type QueuedConnection } from '../../proto/rpc/tcp-table.js';
 
 /** The engine's name server, which listens in each container. */
-const RESOLVER = '127.0.0.11';
+const ENGINE_RESOLVER = '127.0.0.11';
 
-export function accepts(to: HostPort, signal: AbortSignal): Promise<boolean> {
+export function acceptsConnections(to: HostPort, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ ...to, signal }, () => {
       socket.destroy();
@@ -16,8 +16,8 @@ export function accepts(to: HostPort, signal: AbortSignal): Promise<boolean> {
   });
 }
 
-export async function listeners(pid: number): Promise<HostPort[]> {
-  return listenersIn(await readTcpTables(pid)).filter(({ host }) => host !== RESOLVER);
+export async function listListeners(pid: number): Promise<HostPort[]> {
+  return parseListeners(await readTcpTables(pid)).filter(({ host }) => host !== ENGINE_RESOLVER);
 }
 
 export async function listQueuedConnections(pid: number): Promise<QueuedConnection[]> {

@@ -6,14 +6,20 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
-import { bodyTooLarge, parseJson } from '../../engine/http/body.js';
+import { createBodyTooLargeError, parseJsonBody } from '../../engine/http/body.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
-import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import type { CallLine, CallName, CallProgress, RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
+import type {
+  CallLine,
+  NodeCallName,
+  CallProgress,
+  NodeCallRequest,
+  NodeCallResult,
+} from '../../model/volume/calls/calls.js';
 
-export interface CallContext {
+export interface NodeCallContext {
   /** Aborted when the manager no longer waits. */
   signal: AbortSignal;
   /** Reports progress to the manager. Throttled, so it can be called at any rate. */
@@ -21,75 +27,75 @@ export interface CallContext {
   /** The rest of the request body, after its first line. */
   upload: Readable;
   /** Sends bytes to the manager. Resolves when more may be sent. */
-  download: (piece: Buffer) => Promise<void>;
+  download: (chunk: Buffer) => Promise<void>;
 }
 
-export type CallHandlers<Names extends CallName = CallName> = {
-  [Name in Names]: (request: RequestOf<Name>, context: CallContext) => Promise<ResultOf<Name>>;
+export type NodeCallHandlers<Names extends NodeCallName = NodeCallName> = {
+  [Name in Names]: (request: NodeCallRequest<Name>, context: NodeCallContext) => Promise<NodeCallResult<Name>>;
 };
 
-export class CallServer {
-  readonly #handlers: Partial<CallHandlers>;
+export class NodeCallServer {
+  readonly #handlers: Partial<NodeCallHandlers>;
   readonly #clock: Clock;
   readonly #log: Log;
 
-  constructor(handlers: Partial<CallHandlers>, { clock, log }: { clock: Clock; log: Log }) {
+  constructor(handlers: Partial<NodeCallHandlers>, { clock, log }: { clock: Clock; log: Log }) {
     this.#handlers = handlers;
     this.#clock = clock;
     this.#log = log;
   }
 
-  has(name: string): name is CallName {
+  has(name: string): name is NodeCallName {
     return Object.hasOwn(this.#handlers, name);
   }
 
-  async serve(name: CallName, upload: IncomingMessage, response: ServerResponse): Promise<void> {
-    const gone = new AbortController();
-    response.on('close', () => gone.abort(swarmError('CANCELLED', { why: 'the manager has gone' })));
-    const request = parseJson(await firstLine(upload));
+  async serve(name: NodeCallName, upload: IncomingMessage, response: ServerResponse): Promise<void> {
+    const disconnected = new AbortController();
+    response.on('close', () => disconnected.abort(swarmError('CANCELLED', { why: 'the manager has gone' })));
+    const request = parseJsonBody(await readFirstLine(upload));
     const write = (line: CallLine): void => void response.write(`${JSON.stringify(line)}\n`);
-    const download = async (piece: Buffer): Promise<void> => {
-      write({ download: piece.length });
-      if (response.write(piece) || response.writableLength < limits.move_buffer_bytes)
-        return gone.signal.throwIfAborted();
-      await once(response, 'drain', { signal: gone.signal }).catch((error: unknown) => {
-        throw gone.signal.reason ?? error;
+    const download = async (chunk: Buffer): Promise<void> => {
+      write({ download: chunk.length });
+      if (response.write(chunk) || response.writableLength < limits.move_buffer_bytes)
+        return disconnected.signal.throwIfAborted();
+      await once(response, 'drain', { signal: disconnected.signal }).catch((error: unknown) => {
+        throw disconnected.signal.reason ?? error;
       });
     };
-    let toldAt = -Infinity;
+    let progressSentAt = -Infinity;
     const progress = (progress: CallProgress): void => {
-      if (this.#clock.monotonic() - toldAt < limits.volume_progress_ms / 2) return;
-      toldAt = this.#clock.monotonic();
+      if (this.#clock.monotonic() - progressSentAt < limits.volume_progress_ms / 2) return;
+      progressSentAt = this.#clock.monotonic();
       write({ progress });
     };
-    let stopBeats: Cancel;
-    const beat = (): void => {
+    let stopHeartbeats: Cancel;
+    const sendHeartbeat = (): void => {
       write({});
-      stopBeats = this.#clock.after(limits.node_call_beat_ms, beat);
+      stopHeartbeats = this.#clock.after(limits.node_call_beat_ms, sendHeartbeat);
     };
     response.writeHead(200, { 'Content-Type': 'application/x-ndjson' });
-    beat();
+    sendHeartbeat();
     // Only managers can reach this server, so the request is trusted to match its call's type.
-    const handle = this.#handlers[name] as (request: unknown, context: CallContext) => Promise<object>;
-    await handle(request, { signal: gone.signal, progress, upload, download })
+    const handle = this.#handlers[name] as (request: unknown, context: NodeCallContext) => Promise<object>;
+    await handle(request, { signal: disconnected.signal, progress, upload, download })
       .then(
         (result) => write({ result }),
-        (error: unknown) => write({ error: this.#told(name, error) }),
+        (error: unknown) => write({ error: this.#toWireError(name, error) }),
       )
-      .finally(() => stopBeats());
+      .finally(() => stopHeartbeats());
     response.end();
   }
 
-  #told(call: CallName, error: unknown): { code: string; message: string } {
+  #toWireError(call: NodeCallName, error: unknown): { code: string; message: string } {
     if (!(error instanceof SwarmError)) this.#log.error({ err: error, call }, 'a call of a manager failed');
     const { code, message } =
-      error instanceof SwarmError ? error : swarmError('INTERNAL', { detail: messageOf(error) });
+      error instanceof SwarmError ? error : swarmError('INTERNAL', { detail: getErrorMessage(error) });
     return { code, message };
   }
 }
 
 /** Reads up to the first line end, and leaves the rest in the stream. */
-async function firstLine(body: Readable): Promise<Buffer> {
+async function readFirstLine(body: Readable): Promise<Buffer> {
   const parts: Buffer[] = [];
   let length = 0;
   for await (const part of body.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
@@ -98,7 +104,7 @@ async function firstLine(body: Readable): Promise<Buffer> {
     length += part.length;
     if (end >= 0 && end + 1 < part.length) body.unshift(part.subarray(end + 1));
     if (end >= 0) break;
-    if (length > limits.message_bytes_max) throw bodyTooLarge();
+    if (length > limits.message_bytes_max) throw createBodyTooLargeError();
   }
   return Buffer.concat(parts);
 }

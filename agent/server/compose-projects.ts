@@ -4,62 +4,68 @@
  */
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { EngineClient } from '../../engine/client.js';
-import { ownKindOf, type ListedContainer } from '../../engine/own-containers.js';
+import { classifyOwnContainer, type ListedContainer } from '../../engine/own-containers.js';
 import type { ComposeContainer } from '../../proto/gen/swarm/v1/ComposeContainer.js';
 import type { ComposeProject } from '../../proto/gen/swarm/v1/ComposeProject.js';
-import type { CallHandlers } from './calls.js';
+import type { NodeCallHandlers } from './calls.js';
 
-const PROJECT = 'com.docker.compose.project';
-const FOLDER = 'com.docker.compose.project.working_dir';
-const SERVICE = 'com.docker.compose.service';
-const VOLUME = 'com.docker.compose.volume';
+const PROJECT_LABEL = 'com.docker.compose.project';
+const WORKING_DIR_LABEL = 'com.docker.compose.project.working_dir';
+const SERVICE_LABEL = 'com.docker.compose.service';
+const VOLUME_LABEL = 'com.docker.compose.volume';
 /**
  * Only containers that Compose has created have this label. The project and service labels are not enough, since
  * containers inherit them from images that Compose has built.
  */
-const OF_CONTAINER = 'com.docker.compose.config-hash';
+const CONFIG_HASH_LABEL = 'com.docker.compose.config-hash';
 
-interface Listed extends ListedContainer {
+interface ListedComposeContainer extends ListedContainer {
   Mounts: { Type: string; Name?: string; Source: string; Destination: string; RW: boolean }[] | null;
   Ports: { Type: string; PublicPort?: number }[] | null;
 }
 
-export function composeCalls(engine: Pick<EngineClient, 'get'>): CallHandlers<'compose-projects'> {
+export function createComposeHandlers(engine: Pick<EngineClient, 'get'>): NodeCallHandlers<'compose-projects'> {
   return {
-    'compose-projects': async ({ volumes: asked }) => {
+    'compose-projects': async ({ volumes: requestedVolumes }) => {
       const [containers, { Volumes }] = await Promise.all([
-        engine.get<Listed[]>('/containers/json', { all: true, filters: { label: [PROJECT, OF_CONTAINER] } }),
+        engine.get<ListedComposeContainer[]>('/containers/json', {
+          all: true,
+          filters: { label: [PROJECT_LABEL, CONFIG_HASH_LABEL] },
+        }),
         // Without the filter, the engine would wait for its volume plugins.
         engine.get<{ Volumes: EngineVolume[] | null }>('/volumes', { filters: { driver: ['local'] } }),
       ]);
       const volumes = Volumes ?? [];
-      const foreign = containers.filter((container) => ownKindOf(container) === undefined);
+      const foreign = containers.filter((container) => classifyOwnContainer(container) === undefined);
       return {
-        projects: projectsOf(foreign, volumes),
-        existing: asked.filter((name) => volumes.some(({ Name }) => Name === name)),
+        projects: groupIntoProjects(foreign, volumes),
+        existing: requestedVolumes.filter((name) => volumes.some(({ Name }) => Name === name)),
       };
     },
   };
 }
 
-function projectsOf(containers: readonly Listed[], volumes: readonly EngineVolume[]): ComposeProject[] {
-  const names = new Set([...containers, ...volumes].flatMap(({ Labels }) => Labels?.[PROJECT] ?? []));
+function groupIntoProjects(
+  containers: readonly ListedComposeContainer[],
+  volumes: readonly EngineVolume[],
+): ComposeProject[] {
+  const names = new Set([...containers, ...volumes].flatMap(({ Labels }) => Labels?.[PROJECT_LABEL] ?? []));
   return [...names].map((name) => {
-    const own = containers.filter(({ Labels }) => Labels[PROJECT] === name);
+    const projectContainers = containers.filter(({ Labels }) => Labels[PROJECT_LABEL] === name);
     return {
       name,
       node: '',
-      folder: own[0]?.Labels[FOLDER] ?? '',
-      containers: own.map(containerOf),
+      folder: projectContainers[0]?.Labels[WORKING_DIR_LABEL] ?? '',
+      containers: projectContainers.map(toComposeContainer),
       volumes: volumes
-        .filter(({ Labels }) => Labels?.[PROJECT] === name)
-        .map(({ Name, Labels }) => ({ name: Name, key: Labels?.[VOLUME] ?? '' })),
+        .filter(({ Labels }) => Labels?.[PROJECT_LABEL] === name)
+        .map(({ Name, Labels }) => ({ name: Name, key: Labels?.[VOLUME_LABEL] ?? '' })),
     };
   });
 }
 
-const containerOf = ({ Labels, State, Mounts, Ports }: Listed): ComposeContainer => ({
-  service: Labels[SERVICE] ?? '',
+const toComposeContainer = ({ Labels, State, Mounts, Ports }: ListedComposeContainer): ComposeContainer => ({
+  service: Labels[SERVICE_LABEL] ?? '',
   is_running: ['running', 'restarting', 'paused'].includes(State),
   mounts: (Mounts ?? [])
     .filter(({ Type }) => Type === 'volume' || Type === 'bind')

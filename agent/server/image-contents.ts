@@ -6,9 +6,9 @@
 import type { Readable } from 'node:stream';
 import type { EngineClient } from '../../engine/client.js';
 import { readImageArchive } from '../../engine/images/archive.js';
-import { contentReader, provenDigests } from '../../engine/images/content-digest.js';
-import { watchedArchive } from '../../engine/images/watched-archive.js';
-import { messageOf } from '../../lib/errors.js';
+import { createContentReader, listProvenDigests } from '../../engine/images/content-digest.js';
+import { inspectArchiveInTransit } from '../../engine/images/watched-archive.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { checkBuiltName } from '../../model/image/built.js';
@@ -16,22 +16,22 @@ import { checkBuiltName } from '../../model/image/built.js';
 /**
  * Returns the archive stream to pass to the engine. The stream fails with IMAGE_NOT_AS_NAMED if a name does not match.
  */
-export const checkedArchive = (archive: Readable, variants: string | null): Readable =>
-  watchedArchive(archive, {
-    read: contentReader(),
+export const verifyImageArchive = (archive: Readable, variants: string | null): Readable =>
+  inspectArchiveInTransit(archive, {
+    read: createContentReader(),
     isLenient: true,
     accept: (images) => {
       for (const image of images)
         for (const name of image.names)
-          checkBuiltName(name, { digests: () => provenDigests(image), variants, isTrusted: true });
+          checkBuiltName(name, { digests: () => listProvenDigests(image), variants, isTrusted: true });
     },
   });
 
-export class ImageContents {
+export class ImageDigestCache {
   readonly #engine: Pick<EngineClient, 'stream'>;
   readonly #log: Log;
   /** The content of an image id never changes, so entries stay valid. */
-  readonly #known = new Map<string, string[]>();
+  readonly #digestsById = new Map<string, string[]>();
 
   constructor(engine: Pick<EngineClient, 'stream'>, log: Log) {
     this.#engine = engine;
@@ -39,16 +39,16 @@ export class ImageContents {
   }
 
   /** Reads the whole image at the first call. Returns undefined if that fails. */
-  async digestsOf(id: string, signal: AbortSignal): Promise<string[] | undefined> {
-    if (this.#known.has(id)) return this.#known.get(id);
+  async getDigests(id: string, signal: AbortSignal): Promise<string[] | undefined> {
+    if (this.#digestsById.has(id)) return this.#digestsById.get(id);
     try {
       const archive = await this.#engine.stream('GET', `/images/${id}/get`, { signal });
-      const digests = (await readImageArchive(archive, contentReader())).flatMap(provenDigests);
-      if (this.#known.size >= limits.image_contents_max) this.#known.clear();
-      this.#known.set(id, digests);
+      const digests = (await readImageArchive(archive, createContentReader())).flatMap(listProvenDigests);
+      if (this.#digestsById.size >= limits.image_contents_max) this.#digestsById.clear();
+      this.#digestsById.set(id, digests);
       return digests;
     } catch (error) {
-      this.#log.warn({ id, reason: messageOf(error) }, 'cannot read the content of an image');
+      this.#log.warn({ id, reason: getErrorMessage(error) }, 'cannot read the content of an image');
       return undefined;
     }
   }

@@ -1,17 +1,17 @@
 /** Forwards a connection to a port inside a container, for clients that cannot reach the container's networks. */
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { EngineClient } from '../../engine/client.js';
-import { headText } from '../../engine/http/headers.js';
+import { formatHttpHead } from '../../engine/http/headers.js';
 
-interface Inspected {
+interface InspectedContainer {
   State?: { Running?: boolean };
   HostConfig?: { NetworkMode?: string };
   NetworkSettings?: { Networks?: Record<string, { IPAddress?: string; GlobalIPv6Address?: string }> };
 }
 
-interface Wanted {
+interface PortForwardRequest {
   engine: Pick<EngineClient, 'find'>;
   container: string;
   port: number;
@@ -24,16 +24,17 @@ interface Wanted {
  * Connects the client to the port. After the 101 response, bytes flow both ways, and each side closes its half
  * separately. Throws PORT_SILENT, CONTAINER_NOT_FOUND.
  */
-export async function connectToPort({ engine, container, port, stream, head }: Wanted): Promise<void> {
-  const found = await engine.find<Inspected>(`/containers/${container}/json`);
-  if (!found?.State?.Running) throw swarmError('CONTAINER_NOT_FOUND', { id: container });
-  const [, ownerId] = /^container:(.+)$/.exec(found.HostConfig?.NetworkMode ?? '') ?? [];
-  const owner = ownerId === undefined ? undefined : await engine.find<Inspected>(`/containers/${ownerId}/json`);
-  const socket = await firstOf(addressesOf(owner ?? found), port);
+export async function connectToPort({ engine, container, port, stream, head }: PortForwardRequest): Promise<void> {
+  const inspected = await engine.find<InspectedContainer>(`/containers/${container}/json`);
+  if (!inspected?.State?.Running) throw swarmError('CONTAINER_NOT_FOUND', { id: container });
+  const [, ownerId] = /^container:(.+)$/.exec(inspected.HostConfig?.NetworkMode ?? '') ?? [];
+  const owner =
+    ownerId === undefined ? undefined : await engine.find<InspectedContainer>(`/containers/${ownerId}/json`);
+  const socket = await connectToAny(listAddresses(owner ?? inspected), port);
   if (stream.destroyed) return void socket.destroy(); // the client has disconnected meanwhile
   if (head.length > 0) stream.unshift(head);
   stream.write(
-    headText('HTTP/1.1 101 UPGRADED', [
+    formatHttpHead('HTTP/1.1 101 UPGRADED', [
       ['Connection', 'Upgrade'],
       ['Upgrade', 'tcp'],
     ]),
@@ -47,25 +48,27 @@ export async function connectToPort({ engine, container, port, stream, head }: W
  * Returns a container's addresses in all its networks. This host can reach each of them, since it has its own address
  * in each network.
  */
-function addressesOf({ HostConfig: host, NetworkSettings: settings }: Inspected): string[] {
+function listAddresses({ HostConfig: host, NetworkSettings: settings }: InspectedContainer): string[] {
   if (host?.NetworkMode === 'host') return ['127.0.0.1', '::1'];
-  const ends = Object.values(settings?.Networks ?? {});
-  return ends.flatMap(({ IPAddress = '', GlobalIPv6Address = '' }) => [IPAddress, GlobalIPv6Address]).filter(Boolean);
+  const endpoints = Object.values(settings?.Networks ?? {});
+  return endpoints
+    .flatMap(({ IPAddress = '', GlobalIPv6Address = '' }) => [IPAddress, GlobalIPv6Address])
+    .filter(Boolean);
 }
 
-async function firstOf(addresses: readonly string[], port: number): Promise<Socket> {
+async function connectToAny(addresses: readonly string[], port: number): Promise<Socket> {
   let why = 'it is in no network';
   for (const host of addresses) {
     try {
-      return await connected(host, port);
+      return await openSocket(host, port);
     } catch (error) {
-      why = messageOf(error);
+      why = getErrorMessage(error);
     }
   }
   throw swarmError('PORT_SILENT', { port, why });
 }
 
-function connected(host: string, port: number): Promise<Socket> {
+function openSocket(host: string, port: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port, allowHalfOpen: true });
     socket.once('error', reject);

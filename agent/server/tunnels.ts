@@ -5,34 +5,34 @@
  *
  * Never: listens, or connects to anything but a manager of this cluster.
  */
-import { directWay, EngineProxy } from '../../engine/proxy/proxy.js';
-import { Backups } from '../backups/backups.js';
-import type { TaskHost } from '../backups/deps.js';
-import { BuiltImages } from '../disk/built-images.js';
-import { AnonymousSurvey } from '../volumes/anonymous-survey.js';
-import { HostFolders } from '../volumes/host-folders.js';
-import { KeptVolumes } from '../volumes/kept-volumes.js';
-import { hostPathCalls } from '../host-paths/calls.js';
-import type { Faults } from '../faults.js';
+import { createDirectConnector, EngineProxy } from '../../engine/proxy/proxy.js';
+import { BackupService } from '../backups/backups.js';
+import type { TaskRuntime } from '../backups/deps.js';
+import { BuiltImageCleaner } from '../disk/built-images.js';
+import { AnonymousVolumeScanner } from '../volumes/anonymous-survey.js';
+import { HostFolderCopier } from '../volumes/host-folders.js';
+import { VolumeRetainer } from '../volumes/retained-volumes.js';
+import { createHostPathHandlers } from '../host-paths/calls.js';
+import type { FaultTracker } from '../faults.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
-import { ProjectMounts } from '../project/project-mounts.js';
-import { SeededVolumes } from '../project/seeded-volumes.js';
-import { promotionCalls } from '../volumes/promotion.js';
-import { receiverCalls } from '../volumes/receiver.js';
-import { Sender } from '../volumes/sender.js';
-import { imageCalls } from './prepare-image.js';
-import { cloneChowner, type ChownClone } from '../volumes/clone-owner.js';
-import { DriverOptions } from '../volumes/driver-options.js';
-import { Staging } from '../volumes/staging.js';
-import { surveyCalls } from '../volumes/survey.js';
-import { CallServer, type CallHandlers } from './calls.js';
-import { composeCalls } from './compose-projects.js';
-import { layerCalls } from './present-layers.js';
+import { ProjectMountManager } from '../project/project-mounts.js';
+import { SeededVolumeManager } from '../project/seeded-volumes.js';
+import { createPromotionHandlers } from '../volumes/promotion.js';
+import { createReceiverHandlers } from '../volumes/receiver.js';
+import { VolumeSender } from '../volumes/sender.js';
+import { createImageHandlers } from './prepare-image.js';
+import { createCloneChowner, type ChownClone } from '../volumes/clone-owner.js';
+import { VolumeDriverReconciler } from '../volumes/driver-options.js';
+import { StagingVolumeManager } from '../volumes/staging.js';
+import { createSurveyHandlers } from '../volumes/survey.js';
+import { NodeCallServer, type NodeCallHandlers } from './calls.js';
+import { createComposeHandlers } from './compose-projects.js';
+import { createLayerHandlers } from './present-layers.js';
 import { NodeServer } from './node-server.js';
-import type { VolumeWork } from '../volumes/work.js';
-import { Volumes } from '../volumes/volumes.js';
+import type { VolumeGuard } from '../volumes/volume-guard.js';
+import { VolumeArchiveService } from '../volumes/volumes.js';
 import type { Clock } from '../../lib/clock.js';
-import { diskSpace } from '../../lib/disk.js';
+import { readDiskSpace } from '../../lib/disk.js';
 import type { EngineGuard } from '../../engine/client.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
@@ -46,12 +46,12 @@ export interface NodeTunnelsOptions {
   engine: string;
   guard?: EngineGuard | undefined;
   /** Whether the container belongs to one of this node's tasks. */
-  isTasks: (containerId: string) => boolean;
-  host: TaskHost;
+  isTaskContainer: (containerId: string) => boolean;
+  host: TaskRuntime;
   /** Where this node keeps the project files of its tasks, and how it gets them. */
-  projectFiles: { folder: string; fetch: FetchFileset; faults?: Faults | undefined };
+  projectFiles: { folder: string; fetch: FetchFileset; faults?: FaultTracker | undefined };
   /** Calls that other parts of the agent serve. */
-  calls?: Partial<CallHandlers>;
+  calls?: Partial<NodeCallHandlers>;
   /** Called before a manager learns that its request has removed a volume. */
   onVolumeRemoved?: (() => Promise<void>) | undefined;
   /**
@@ -65,43 +65,53 @@ export interface NodeTunnelsOptions {
 }
 
 export class NodeTunnels {
-  readonly driverOptions: DriverOptions;
-  readonly keptVolumes: KeptVolumes;
-  readonly anonymousVolumes: AnonymousSurvey;
-  readonly projectMounts: ProjectMounts;
+  readonly driverOptions: VolumeDriverReconciler;
+  readonly keptVolumes: VolumeRetainer;
+  readonly anonymousVolumes: AnonymousVolumeScanner;
+  readonly projectMounts: ProjectMountManager;
   readonly chownClone: ChownClone;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
-  readonly #volumes: Volumes;
-  readonly #staging: Staging;
-  readonly #sender: Sender;
-  readonly #backups: Backups;
+  readonly #volumes: VolumeArchiveService;
+  readonly #staging: StagingVolumeManager;
+  readonly #sender: VolumeSender;
+  readonly #backups: BackupService;
   readonly #server: NodeServer;
 
   constructor(options: NodeTunnelsOptions) {
     this.#options = options;
-    this.#engine = new EngineProxy(options.engine, options.clock, directWay(options.engine, options.guard));
-    const { isTasks, clock, log } = options;
-    this.#volumes = new Volumes(this.#engine.client, options);
+    this.#engine = new EngineProxy(options.engine, options.clock, createDirectConnector(options.engine, options.guard));
+    const { isTaskContainer, clock, log } = options;
+    this.#volumes = new VolumeArchiveService(this.#engine.client, options);
     const { work } = this.#volumes;
-    this.driverOptions = new DriverOptions(work.engine, options.random);
-    this.keptVolumes = new KeptVolumes({ engine: work.engine, disk: diskSpace, clock, log });
-    this.anonymousVolumes = new AnonymousSurvey({ engine: this.#engine.client, kept: this.keptVolumes, clock, log });
-    this.chownClone = cloneChowner(work.engine);
-    const seeded = new SeededVolumes(work, options);
-    this.projectMounts = new ProjectMounts({
+    this.driverOptions = new VolumeDriverReconciler(work.engine, options.random);
+    this.keptVolumes = new VolumeRetainer({ engine: work.engine, disk: readDiskSpace, clock, log });
+    this.anonymousVolumes = new AnonymousVolumeScanner({
+      engine: this.#engine.client,
+      kept: this.keptVolumes,
+      clock,
+      log,
+    });
+    this.chownClone = createCloneChowner(work.engine);
+    const seeded = new SeededVolumeManager(work, options);
+    this.projectMounts = new ProjectMountManager({
       ...options,
       ...options.projectFiles,
       engine: work.engine,
       volumes: seeded,
     });
-    this.#staging = new Staging(work, options);
-    this.#sender = new Sender(work, options.clock);
-    const parts = { client: this.#engine.client, work, staging: this.#staging, projectMounts: this.projectMounts };
-    this.#backups = new Backups({ ...options, ...options.host, ...parts });
-    const builtImages = new BuiltImages(this.#engine.client, options);
-    const survey = surveyCalls(work, options.clock, (volume) => seeded.isWritten(volume));
-    const handlers: Partial<CallHandlers> = {
+    this.#staging = new StagingVolumeManager(work, options);
+    this.#sender = new VolumeSender(work, options.clock);
+    const dependencies = {
+      client: this.#engine.client,
+      work,
+      staging: this.#staging,
+      projectMounts: this.projectMounts,
+    };
+    this.#backups = new BackupService({ ...options, ...options.host, ...dependencies });
+    const builtImages = new BuiltImageCleaner(this.#engine.client, options);
+    const survey = createSurveyHandlers(work, options.clock, (volume) => seeded.isWritten(volume));
+    const handlers: Partial<NodeCallHandlers> = {
       ...builtImages.calls,
       ...survey,
       'volume-remove': async (request, context) => {
@@ -111,24 +121,24 @@ export class NodeTunnels {
       },
       ...seeded.calls,
       ...this.anonymousVolumes.calls,
-      ...composeCalls(this.#engine.client),
+      ...createComposeHandlers(this.#engine.client),
       ...this.#staging.calls,
       ...this.#sender.calls,
-      ...receiverCalls(this.#staging, work.engine, options.clock),
-      ...new HostFolders(this.#staging, work.engine, clock).calls,
-      ...imageCalls(this.#engine.client, options.host.puller ?? options.host.engine),
-      ...layerCalls(this.#engine.client, builtImages),
-      ...hostPathCalls(this.#engine.client, clock),
+      ...createReceiverHandlers(this.#staging, work.engine, options.clock),
+      ...new HostFolderCopier(this.#staging, work.engine, clock).calls,
+      ...createImageHandlers(this.#engine.client, options.host.puller ?? options.host.engine),
+      ...createLayerHandlers(this.#engine.client, builtImages),
+      ...createHostPathHandlers(this.#engine.client, clock),
       ...this.#backups.calls,
-      ...promotionCalls(work, clock, this.#backups.calls),
+      ...createPromotionHandlers(work, clock, this.#backups.calls),
       ...options.calls,
     };
-    const calls = new CallServer(handlers, options);
+    const calls = new NodeCallServer(handlers, options);
     this.#server = new NodeServer({
       engine: this.#engine,
       volumes: this.#volumes,
       calls,
-      isTasks,
+      isTaskContainer,
       builtImages,
       clock,
       log,
@@ -143,16 +153,16 @@ export class NodeTunnels {
     this.#server.serve(stream);
   }
 
-  get volumeWork(): Pick<VolumeWork, 'check' | 'mark' | 'removeLeft'> {
+  get volumeWork(): Pick<VolumeGuard, 'check' | 'mark' | 'removeLeftovers'> {
     const { work } = this.#volumes;
     return {
-      check: (...call) => work.check(...call),
-      mark: (...call) => work.mark(...call),
-      removeLeft: async () => {
+      check: (...args) => work.check(...args),
+      mark: (...args) => work.mark(...args),
+      removeLeftovers: async () => {
         void this.keptVolumes.sweep(); // tasks need not wait for the sweep
-        await work.removeLeft();
-        await this.#staging.removeLeft();
-        await this.#backups.removeLeft();
+        await work.removeLeftovers();
+        await this.#staging.removeLeftovers();
+        await this.#backups.removeLeftovers();
       },
     };
   }

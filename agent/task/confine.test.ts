@@ -6,25 +6,25 @@ import { STACK_LABEL } from '../../model/labels.js';
 import type { ConfinementInput } from '../../proto/gen/swarm/v1/Confinement.js';
 import { assignedTask, testPreparer } from '../testing/agent.js';
 import { FakeEngine } from '../testing/fake-engine.js';
-import { DriverOptions } from '../volumes/driver-options.js';
+import { VolumeDriverReconciler } from '../volumes/driver-options.js';
 
 /** Prepares and starts a task of the stack "shop", on an engine whose volume has the label of `creator`. */
 function setUp(creator: string | undefined, confinement: ConfinementInput | null, source = 'shop_db_data') {
   const Labels = creator === undefined ? null : { [STACK_LABEL]: creator };
   const unexpected = () => assert.fail('the volume must stay as it is');
-  const volumes: ConstructorParameters<typeof DriverOptions>[0] = {
-    named: (Name) => Promise.resolve({ Name, Labels, Driver: 'local', Options: null, Mountpoint: '' }),
-    ...{ local: unexpected, create: unexpected, remove: unexpected, removeUnused: unexpected },
-    ...{ containers: unexpected, removePlaceholder: unexpected },
+  const volumes: ConstructorParameters<typeof VolumeDriverReconciler>[0] = {
+    findVolume: (Name) => Promise.resolve({ Name, Labels, Driver: 'local', Options: null, Mountpoint: '' }),
+    ...{ listLocalVolumes: unexpected, create: unexpected, remove: unexpected, removeUnused: unexpected },
+    ...{ listContainers: unexpected, removePlaceholder: unexpected },
   };
-  const drivers = new DriverOptions(volumes, new SeededRandom(1));
+  const drivers = new VolumeDriverReconciler(volumes, new SeededRandom(1));
   const { preparer } = testPreparer(new FakeEngine({ clock: new SimClock() }), { driverOptions: () => drivers });
   const task = assignedTask('t1', {
     service_labels: { [STACK_LABEL]: 'shop' },
     spec: { networks: [{ target: 'none' }], container_spec: { mounts: [{ type: 'volume', source, target: '/d' }] } },
     confinement: confinement && { holder: 'ci', stacks: ['shop', 'pr-*'], ...confinement },
   });
-  return [() => preparer.config(task), () => preparer.beforeStart(task, unexpected)];
+  return [() => preparer.buildConfig(task), () => preparer.beforeStart(task, unexpected)];
 }
 
 test("a confined task is rejected if its volume has another stack's label", async () => {

@@ -4,7 +4,7 @@
  * without a request, as in a rollback.
  */
 import { swarmError } from '../../lib/errors.js';
-import { forbiddenIn, withDriver } from '../../model/access/confinement.js';
+import { listServiceViolations, explainVolumeDriverRefusal } from '../../model/access/confinement.js';
 import { explainForeignVolume, isForeignVolume, type MountedVolume } from '../../model/access/volume-owners.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
@@ -21,13 +21,14 @@ export function checkConfined(task: Task, volumes: readonly InspectedVolume[]): 
   const { confinement, service_name: name, spec: task_template } = task;
   if (!confinement) return;
   const what = `this task, which ${confinement.holder} has caused`;
-  const [forbidden] = forbiddenIn(makeServiceSpec({ name, task_template }));
+  const [forbidden] = listServiceViolations(makeServiceSpec({ name, task_template }));
   if (forbidden !== undefined)
     throw swarmError('UNCONFINED', { what, why: `it ${forbidden}`, remedy: 'An administrator can deploy it' });
   const isAllowed = (volume: InspectedVolume): boolean =>
     confinement.volumes.includes(volume.name) || confinement.volumes.includes(volume.source);
-  const refused = volumes.find((volume) => volume.hasDriver && !isAllowed(volume));
-  if (refused) throw swarmError('UNCONFINED', { what, ...withDriver('it', refused.name, task.node_id) });
+  const volumeWithDriver = volumes.find((volume) => volume.hasDriver && !isAllowed(volume));
+  if (volumeWithDriver)
+    throw swarmError('UNCONFINED', { what, ...explainVolumeDriverRefusal('it', volumeWithDriver.name, task.node_id) });
   const foreign = volumes.find((volume) => isForeignVolume(volume, confinement, task.service_labels));
   if (foreign) throw swarmError('UNCONFINED', { what, ...explainForeignVolume('it', foreign) });
 }
@@ -39,5 +40,5 @@ const GPU_RUNTIME = /nvidia|amd/i;
  * Returns the runtime for the task's container, or "" for the engine's default. A confined task gets runc instead of a
  * default GPU runtime.
  */
-export const runtimeOf = ({ confinement, spec }: Task, { defaultRuntime }: EngineInfo): string =>
+export const selectRuntime = ({ confinement, spec }: Task, { defaultRuntime }: EngineInfo): string =>
   confinement && GPU_RUNTIME.test(defaultRuntime) ? 'runc' : spec.container_spec.runtime;

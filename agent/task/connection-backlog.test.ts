@@ -73,7 +73,7 @@ test('backlog: the sockets of the host do not delay a task in its network', asyn
 test('backlog: a task that is too busy for its health check reads its queue too', async () => {
   const { engine, checks, runner, isStoppedAfter } = await startBusyTask();
   engine.setHealth(engine.ofTask('t1').id, 'unhealthy');
-  runner.look();
+  runner.refresh();
   assert.equal(await isStoppedAfter(2000), false);
   checks.queued = [];
   assert.equal(await isStoppedAfter(100), true);

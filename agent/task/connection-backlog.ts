@@ -7,7 +7,7 @@ import { nanosToMillis, sleep, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import type { Task } from '../../proto/types.js';
-import type { CheckerDeps } from '../ready/checker.js';
+import type { ReadinessCheckerDeps } from '../ready/checker.js';
 
 const POLL_PERIOD: Millis = 100;
 
@@ -15,7 +15,11 @@ const POLL_PERIOD: Millis = 100;
  * Resolves when no connection is queued, when the program makes no progress, or after the time limit. Later requests on
  * accepted connections do not count, because their clients may never pause.
  */
-export async function waitForBacklog(deps: CheckerDeps & { log: Log }, task: Task, pid: number): Promise<void> {
+export async function waitForBacklog(
+  deps: ReadinessCheckerDeps & { log: Log },
+  task: Task,
+  pid: number,
+): Promise<void> {
   const { probes, clock, log } = deps;
   // In the host's network, the sockets of all programs are in one table.
   if (task.spec.networks.some(({ target }) => target === 'host')) return;

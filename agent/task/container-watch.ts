@@ -4,14 +4,21 @@
  */
 import { assertNever } from '../../lib/assert.js';
 import type { Millis } from '../../lib/clock.js';
-import type { Container } from '../engine/engine.js';
-import { missedEvents, seenEnded, seenRunning, signalled, WATCHED, type OutsideStop } from './outside-stop.js';
-import type { Observed } from './step.js';
+import type { ContainerDetails } from '../engine/engine.js';
+import {
+  onEventsMissed,
+  onSeenExited,
+  onSeenRunning,
+  onOutsideSignal,
+  INITIAL_OUTSIDE_STOP,
+  type OutsideStop,
+} from './outside-stop.js';
+import type { ObservedContainer } from './step.js';
 
 export interface ContainerWatch {
   /** The container's id. Undefined until there is a container, and kept after the container's removal. */
   readonly id: string | undefined;
-  readonly observed: Observed;
+  readonly observed: ObservedContainer;
   /**
    * Whether a change was signalled since the current step began. A response that was already in flight may be older
    * than that change.
@@ -28,7 +35,7 @@ export interface ContainerWatch {
   readonly restartPolicy: 'removable' | 'permanent';
 }
 
-export type Fact =
+export type ContainerWatchEvent =
   /** An event says that the container has changed. */
   | { is: 'hint'; exitCode: number | undefined }
   | { is: 'events-missed' }
@@ -37,8 +44,8 @@ export type Fact =
   | { is: 'between-steps' }
   /** The runner is about to decide the next step of a task that is still assigned. */
   | { is: 'time'; now: Millis; monotonic: Millis }
-  | { is: 'created'; container: Container }
-  | { is: 'inspected'; container: Container; answeredIn: Millis }
+  | { is: 'created'; container: ContainerDetails }
+  | { is: 'inspected'; container: ContainerDetails; answeredIn: Millis }
   | { is: 'stop-sent' }
   | { is: 'stop-answered'; wasRunning: boolean }
   | { is: 'policy-change-refused' }
@@ -53,7 +60,7 @@ const SIGKILL = 9;
  * `id` is the container that the task had before its runner started, if any. Events of that container may have been
  * missed.
  */
-export function watchOf(id: string | undefined): ContainerWatch {
+export function createContainerWatch(id: string | undefined): ContainerWatch {
   return {
     id,
     observed: id === undefined ? 'absent' : 'unknown',
@@ -61,39 +68,39 @@ export function watchOf(id: string | undefined): ContainerWatch {
     exitCode: undefined,
     answeredIn: 0,
     nextSignal: 'foreign',
-    outsideStop: id === undefined ? WATCHED : missedEvents(WATCHED),
+    outsideStop: id === undefined ? INITIAL_OUTSIDE_STOP : onEventsMissed(INITIAL_OUTSIDE_STOP),
     restartPolicy: 'removable',
   };
 }
 
-export function learn(watch: ContainerWatch, fact: Fact): ContainerWatch {
-  switch (fact.is) {
+export function applyWatchEvent(watch: ContainerWatch, event: ContainerWatchEvent): ContainerWatch {
+  switch (event.is) {
     case 'hint':
-      return { ...watch, isStale: true, exitCode: fact.exitCode ?? watch.exitCode };
+      return { ...watch, isStale: true, exitCode: event.exitCode ?? watch.exitCode };
     case 'events-missed':
-      return { ...watch, isStale: true, outsideStop: missedEvents(watch.outsideStop) };
+      return { ...watch, isStale: true, outsideStop: onEventsMissed(watch.outsideStop) };
     case 'signal':
-      if (fact.signal === SIGKILL) return watch; // `docker kill` or a grace timeout: it begins no stop
+      if (event.signal === SIGKILL) return watch; // `docker kill` or a grace timeout: it begins no stop
       if (watch.nextSignal === 'ours') return { ...watch, nextSignal: 'foreign' };
-      return { ...watch, outsideStop: signalled(watch.outsideStop) };
+      return { ...watch, outsideStop: onOutsideSignal(watch.outsideStop) };
     case 'between-steps':
       if (!watch.isStale) return watch;
       return { ...watch, isStale: false, observed: watch.id === undefined ? watch.observed : 'unknown' };
     case 'time': {
-      const ended = endedAlone(watch);
-      if (!ended) return watch;
-      const end = { monotonic: fact.monotonic, ago: fact.now - ended.endedAt, answeredIn: watch.answeredIn };
-      return { ...watch, outsideStop: seenEnded(watch.outsideStop, end) };
+      const exited = findExitedContainer(watch);
+      if (!exited) return watch;
+      const exit = { monotonic: event.monotonic, ago: event.now - exited.endedAt, answeredIn: watch.answeredIn };
+      return { ...watch, outsideStop: onSeenExited(watch.outsideStop, exit) };
     }
     case 'created':
-      return seen(watch, fact.container);
+      return withContainer(watch, event.container);
     case 'inspected':
-      return { ...seen(watch, fact.container), answeredIn: fact.answeredIn };
+      return { ...withContainer(watch, event.container), answeredIn: event.answeredIn };
     case 'stop-sent':
       return { ...watch, nextSignal: 'ours' };
     case 'stop-answered': {
       // If the container had already exited, somebody else stopped it, perhaps with `docker restart`.
-      const outsideStop = fact.wasRunning ? watch.outsideStop : signalled(watch.outsideStop);
+      const outsideStop = event.wasRunning ? watch.outsideStop : onOutsideSignal(watch.outsideStop);
       return { ...watch, observed: 'unknown', nextSignal: 'foreign', outsideStop };
     }
     case 'policy-change-refused':
@@ -103,26 +110,26 @@ export function learn(watch: ContainerWatch, fact: Fact): ContainerWatch {
     case 'removed':
       return { ...watch, observed: 'absent' };
     case 'not-found':
-      return { ...watch, observed: remains(watch) };
+      return { ...watch, observed: describeRemovedContainer(watch) };
     default:
-      return assertNever(fact);
+      return assertNever(event);
   }
 }
 
-function seen(watch: ContainerWatch, container: Container): ContainerWatch {
-  const outsideStop = container.state === 'running' ? seenRunning(watch.outsideStop) : watch.outsideStop;
+function withContainer(watch: ContainerWatch, container: ContainerDetails): ContainerWatch {
+  const outsideStop = container.state === 'running' ? onSeenRunning(watch.outsideStop) : watch.outsideStop;
   return { ...watch, id: container.id, observed: container, outsideStop };
 }
 
 /** A container that was removed still counts as exited if an event gave its exit code. */
-function remains({ id, exitCode }: ContainerWatch): Observed {
+function describeRemovedContainer({ id, exitCode }: ContainerWatch): ObservedContainer {
   if (id === undefined || exitCode === undefined) return 'absent';
   return {
     id,
     labels: {},
     state: 'exited',
     pid: 0,
-    restarts: false,
+    hasRestartPolicy: false,
     endedAt: 0,
     endedWithEngine: false,
     exitCode,
@@ -136,28 +143,30 @@ function remains({ id, exitCode }: ContainerWatch): Observed {
 }
 
 /** Returns the container as last seen, unless it is absent or must be inspected again. */
-export const lastSeen = ({ observed }: ContainerWatch): Container | undefined =>
+export const getLastSeenContainer = ({ observed }: ContainerWatch): ContainerDetails | undefined =>
   typeof observed === 'object' ? observed : undefined;
 
 /** Returns the container if it exited while its engine kept running. */
-function endedAlone(watch: ContainerWatch): Container | undefined {
-  const container = lastSeen(watch);
+function findExitedContainer(watch: ContainerWatch): ContainerDetails | undefined {
+  const container = getLastSeenContainer(watch);
   return container?.state === 'exited' && !container.endedWithEngine ? container : undefined;
 }
 
 export const isUncertain = (watch: ContainerWatch): boolean => watch.isStale || watch.observed === 'unknown';
 
-export const mayRun = (watch: ContainerWatch): boolean =>
-  watch.observed !== 'absent' && (isUncertain(watch) || lastSeen(watch)?.state === 'running');
+export const mayBeRunning = (watch: ContainerWatch): boolean =>
+  watch.observed !== 'absent' && (isUncertain(watch) || getLastSeenContainer(watch)?.state === 'running');
 
 export const hasRemovablePolicy = (watch: ContainerWatch): boolean =>
-  lastSeen(watch)?.restarts === true && watch.restartPolicy === 'removable';
+  getLastSeenContainer(watch)?.hasRestartPolicy === true && watch.restartPolicy === 'removable';
 
 /**
  * Returns how much longer somebody else may restart the exited container, as with `docker restart`. Returns 0 if its
  * exit is final, or it has not exited.
  */
-export function returnsWithin(watch: ContainerWatch, monotonic: Millis): Millis {
+export function getRemainingRestartWindow(watch: ContainerWatch, monotonic: Millis): Millis {
   const { outsideStop } = watch;
-  return outsideStop.is === 'ended' && endedAlone(watch) ? Math.max(0, outsideStop.returnsUntil - monotonic) : 0;
+  return outsideStop.is === 'ended' && findExitedContainer(watch)
+    ? Math.max(0, outsideStop.returnsUntil - monotonic)
+    : 0;
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { copyName } from '../../model/image/pulled.js';
+import { toImageCopyName } from '../../model/image/pulled.js';
 import { setUp } from '../testing/task.js';
 
 const image = `shop.example/web:1@sha256:${'1'.repeat(64)}`;
@@ -14,7 +14,7 @@ test('after one failed pull, a task waits for a copy, which a task without that 
   run({ id: 'own', expects_image: true, spec });
   await clock.advance(MINUTE);
   assert.deepEqual([statuses.last('own')?.reason_code, engine.pulls.length], ['awaits_image', 1]);
-  engine.images.set(copyName(image), {});
+  engine.images.set(toImageCopyName(image), {});
   run({ id: 'other', spec });
   await clock.advance(MINUTE);
   assert.deepEqual([statuses.last('own')?.state, statuses.last('other')?.state], ['running', 'rejected']);

@@ -5,19 +5,25 @@
  * another node can replace an image with a digest.
  */
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
-import { copyName } from '../../model/image/pulled.js';
+import { toImageCopyName } from '../../model/image/pulled.js';
 import { isNameTaken } from '../engine/docker-errors.js';
-import type { Container, ContainerConfig, Engine } from '../engine/engine.js';
-import { commandToSupply } from '../../model/image/built.js';
-import { loginFor } from '../../model/image/registry-login.js';
+import type { ContainerDetails, ContainerConfig, Engine } from '../engine/engine.js';
+import { getSupplyCommand } from '../../model/image/built.js';
+import { selectRegistryLogin } from '../../model/image/registry-login.js';
 import type { ContainerSpec } from '../../proto/types.js';
-import type { Gate } from './gate.js';
-import { isFixed, isSilent, isUnanswered, withoutDigest, type Images } from './images.js';
+import type { ConcurrencyLimiter } from './concurrency-limiter.js';
+import {
+  isImmutableImage,
+  isPullStillRunning,
+  isRegistryUnreachable,
+  withoutDigest,
+  type ImageCoordinator,
+} from './images.js';
 
-export interface CreateDeps {
+export interface ContainerCreationDeps {
   engine: Engine;
-  images: Pick<Images, 'pull' | 'pullUnlessSilent'>;
-  gate: Gate;
+  images: Pick<ImageCoordinator, 'pull' | 'pullUnlessUnresponsive'>;
+  gate: ConcurrencyLimiter;
   /** Whether to pull the image, and the credentials for that. */
   spec: Pick<ContainerSpec, 'image' | 'never_pull' | 'pull_options'>;
   /** Whether the managers send a copy of the image if the node cannot pull it. */
@@ -26,75 +32,87 @@ export interface CreateDeps {
   whileWanted: (work: Promise<void>) => Promise<boolean>;
 }
 
-export interface Made {
-  container: Container;
+export interface CreatedTaskContainer {
+  container: ContainerDetails;
   /** A suffix for the task's status messages: "" or ", with …". */
   note: string;
   /** The engine's warnings, or "". */
   warning: string;
 }
 
-type Pull = Images['pull'];
+type PullFunction = ImageCoordinator['pull'];
 
 /**
  * Returns undefined if the task was cancelled during a pull. Throws the engine's errors, IMAGE_NOT_FOUND with a
  * registry's reason, and NAME_STILL_USED while the engine is still creating the container for an earlier call whose
  * response was lost.
  */
-export async function makeContainer(deps: CreateDeps, config: ContainerConfig): Promise<Made | undefined> {
+export async function createTaskContainer(
+  deps: ContainerCreationDeps,
+  config: ContainerConfig,
+): Promise<CreatedTaskContainer | undefined> {
   const { images } = deps;
   try {
-    return await makeWith(deps, config, (...of) => images.pullUnlessSilent(...of));
+    return await createWithPull(deps, config, (...args) => images.pullUnlessUnresponsive(...args));
   } catch (error) {
-    if (!isSilent(error)) throw error;
-    return makeWith(deps, config, (...of) => images.pull(...of)); // no local image, so wait for the pull
+    if (!isPullStillRunning(error)) throw error;
+    return createWithPull(deps, config, (...args) => images.pull(...args)); // no local image, so wait for the pull
   }
 }
 
-async function makeWith(deps: CreateDeps, config: ContainerConfig, pull: Pull): Promise<Made | undefined> {
-  const pulled = deps.spec.never_pull
-    ? notCopied(config.Image, deps)
-    : isFixed(config.Image)
+async function createWithPull(
+  deps: ContainerCreationDeps,
+  config: ContainerConfig,
+  pull: PullFunction,
+): Promise<CreatedTaskContainer | undefined> {
+  const pullResult = deps.spec.never_pull
+    ? createNotCopiedError(config.Image, deps)
+    : isImmutableImage(config.Image)
       ? 'not yet'
       : await pullTag(deps, config.Image, pull);
-  if (pulled === 'called off') return undefined;
+  if (pullResult === 'called off') return undefined;
   try {
-    return await createFromPresent(deps, config);
+    return await createFromLocalImage(deps, config);
   } catch (error) {
-    const found = hasCode(error, 'ENGINE_REFUSED') ? await madeBefore(deps.engine, config.name) : undefined;
-    if (found) return { container: found, note: '', warning: '' };
+    const existing = hasCode(error, 'ENGINE_REFUSED')
+      ? await findExistingContainer(deps.engine, config.name)
+      : undefined;
+    if (existing) return { container: existing, note: '', warning: '' };
     if (isNameTaken(error))
       throw swarmError('NAME_STILL_USED', { action: 'creating container failed' }, { cause: error });
     if (!hasCode(error, 'IMAGE_NOT_FOUND')) throw error;
-    if (pulled instanceof SwarmError) throw pulled;
+    if (pullResult instanceof SwarmError) throw pullResult;
     return pullAndCreate(deps, config, pull);
   }
 }
 
-const notCopied = (image: string, { expectsImage }: CreateDeps): SwarmError =>
+const createNotCopiedError = (image: string, { expectsImage }: ContainerCreationDeps): SwarmError =>
   expectsImage
     ? swarmError('IMAGE_AWAITED', { image })
     : swarmError('IMAGE_NOT_FOUND', {
         image,
-        detail: `the service never pulls it. Copy it to the nodes with "${commandToSupply(image)}"`,
+        detail: `the service never pulls it. Copy it to the nodes with "${getSupplyCommand(image)}"`,
       });
 
 /** Resolves to the error if the pull failed. The error matters only if the node does not have the image either. */
-async function pullTag(deps: CreateDeps, image: string, pull: Pull) {
+async function pullTag(deps: ContainerCreationDeps, image: string, pull: PullFunction) {
   try {
-    return (await deps.whileWanted(pull(image, loginFor(image, deps.spec)))) ? 'pulled' : 'called off';
+    return (await deps.whileWanted(pull(image, selectRegistryLogin(image, deps.spec)))) ? 'pulled' : 'called off';
   } catch (error) {
     if (error instanceof SwarmError && error.code === 'IMAGE_NOT_FOUND') return error;
     throw error;
   }
 }
 
-async function create({ engine, gate }: CreateDeps, config: ContainerConfig): Promise<Made> {
+async function createContainer(
+  { engine, gate }: ContainerCreationDeps,
+  config: ContainerConfig,
+): Promise<CreatedTaskContainer> {
   const { id, warnings } = await gate.run(() => engine.createContainer(config), { urgent: false });
-  const fresh = {
+  const initialState = {
     state: 'created',
     pid: 0,
-    restarts: false,
+    hasRestartPolicy: false,
     exitCode: 0,
     endedAt: 0,
     endedWithEngine: false,
@@ -102,40 +120,51 @@ async function create({ engine, gate }: CreateDeps, config: ContainerConfig): Pr
     error: '',
     health: 'none',
   } as const;
-  const container = { id, labels: config.Labels, ...fresh, ports: [], addresses: [], tty: config.Tty ?? false };
+  const container = { id, labels: config.Labels, ...initialState, ports: [], addresses: [], tty: config.Tty ?? false };
   return { container, note: '', warning: warnings.join(' ') };
 }
 
 /** Uses the image itself, or else a copy from another node if the task expects one. */
-async function createFromPresent(deps: CreateDeps, config: ContainerConfig): Promise<Made> {
+async function createFromLocalImage(
+  deps: ContainerCreationDeps,
+  config: ContainerConfig,
+): Promise<CreatedTaskContainer> {
   try {
-    return await create(deps, config);
+    return await createContainer(deps, config);
   } catch (error) {
     if (!hasCode(error, 'IMAGE_NOT_FOUND') || !deps.expectsImage || deps.spec.never_pull) throw error;
-    const made = await create(deps, { ...config, Image: copyName(config.Image) });
-    return { ...made, note: ', with a copy of its image from another node' };
+    const created = await createContainer(deps, { ...config, Image: toImageCopyName(config.Image) });
+    return { ...created, note: ', with a copy of its image from another node' };
   }
 }
 
-async function pullAndCreate(deps: CreateDeps, config: ContainerConfig, pull: Pull): Promise<Made | undefined> {
+async function pullAndCreate(
+  deps: ContainerCreationDeps,
+  config: ContainerConfig,
+  pull: PullFunction,
+): Promise<CreatedTaskContainer | undefined> {
   try {
-    if (!(await deps.whileWanted(pull(config.Image, loginFor(config.Image, deps.spec))))) return undefined;
+    if (!(await deps.whileWanted(pull(config.Image, selectRegistryLogin(config.Image, deps.spec))))) return undefined;
   } catch (error) {
-    if (isUnanswered(error)) return createWithoutRegistry(deps, config, error);
+    if (isRegistryUnreachable(error)) return createWithoutRegistry(deps, config, error);
     throw error;
   }
-  return create(deps, config);
+  return createContainer(deps, config);
 }
 
 /** Called when no registry answers for the digest. Uses the node's image with that tag, like `--no-resolve-image`. */
-async function createWithoutRegistry(deps: CreateDeps, config: ContainerConfig, refusal: SwarmError): Promise<Made> {
+async function createWithoutRegistry(
+  deps: ContainerCreationDeps,
+  config: ContainerConfig,
+  pullError: SwarmError,
+): Promise<CreatedTaskContainer> {
   const local = withoutDigest(config.Image);
-  if (local === undefined) throw refusal;
+  if (local === undefined) throw pullError;
   try {
-    const made = await create(deps, { ...config, Image: local });
-    return { ...made, note: `, with this node's own ${local}: no registry answers for ${config.Image}` };
+    const created = await createContainer(deps, { ...config, Image: local });
+    return { ...created, note: `, with this node's own ${local}: no registry answers for ${config.Image}` };
   } catch (error) {
-    if (hasCode(error, 'IMAGE_NOT_FOUND')) throw refusal;
+    if (hasCode(error, 'IMAGE_NOT_FOUND')) throw pullError;
     throw error;
   }
 }
@@ -144,7 +173,7 @@ async function createWithoutRegistry(deps: CreateDeps, config: ContainerConfig, 
  * Finds the container that an earlier call created, if swarmd or the engine stopped before the response arrived. The
  * container's name contains the task's id.
  */
-async function madeBefore(engine: Engine, name: string): Promise<Container | undefined> {
+async function findExistingContainer(engine: Engine, name: string): Promise<ContainerDetails | undefined> {
   try {
     return await engine.inspectContainer(name);
   } catch (error) {

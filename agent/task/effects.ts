@@ -4,50 +4,55 @@
  */
 import { assertNever } from '../../lib/assert.js';
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
-import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
+import { hasCode, getErrorMessage, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import { localVolumes } from '../../model/service/local-volumes.js';
-import { containerName } from '../../model/task/name.js';
+import { listLocalVolumes } from '../../model/service/local-volumes.js';
+import { formatContainerName } from '../../model/task/name.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
-import type { Container, Engine } from '../engine/engine.js';
+import type { ContainerDetails, Engine } from '../engine/engine.js';
 import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
-import type { Probes } from '../ready/checker.js';
+import type { ContainerProbes } from '../ready/checker.js';
 import { waitForBacklog } from './connection-backlog.js';
-import { lastSeen, returnsWithin, type ContainerWatch, type Fact } from './container-watch.js';
-import { CopyWait } from './copy-wait.js';
-import type { Made } from './create.js';
-import type { Gate } from './gate.js';
-import type { Images } from './images.js';
-import type { Preparer } from './prepare.js';
-import { removeEnded, type RemovalHooks } from './removal.js';
-import type { Step } from './step.js';
+import {
+  getLastSeenContainer,
+  getRemainingRestartWindow,
+  type ContainerWatch,
+  type ContainerWatchEvent,
+} from './container-watch.js';
+import { ImageCopyWaiter } from './copy-wait.js';
+import type { CreatedTaskContainer } from './create.js';
+import type { ConcurrencyLimiter } from './concurrency-limiter.js';
+import type { ImageCoordinator } from './images.js';
+import type { TaskPreparer } from './prepare.js';
+import { removeTaskContainer, type RemovalHooks } from './removal.js';
+import type { TaskStep } from './step.js';
 import type { Wakeup } from './wakeup.js';
 
-export type Effect = Exclude<Step['do'], 'wait' | 'report' | 'withdraw'> | 'remove';
+export type TaskEffect = Exclude<TaskStep['do'], 'wait' | 'report' | 'withdraw'> | 'remove';
 
 /** A health check that fails again causes no event, so the container must be polled. */
 const HEALTH_POLL_PERIOD: Millis = 5_000;
 
-export interface EffectDeps extends RemovalHooks {
+export interface TaskEffectDeps extends RemovalHooks {
   engine: Engine;
-  probes: Probes;
+  probes: ContainerProbes;
   runtime?: RuntimeMonitor | undefined;
-  preparer: Preparer;
-  images: Images;
-  gate: Gate;
+  preparer: TaskPreparer;
+  images: ImageCoordinator;
+  gate: ConcurrencyLimiter;
   clock: Clock;
   log: Log;
 }
 
 /** The task's runner, as its effects see it. The results of these methods may change during any call to the engine. */
-export interface Runner {
+export interface TaskRunnerHandle {
   task(): Task;
   state(): TaskState;
   watch(): ContainerWatch;
   /** Whether the task should still get a running container. */
-  isWanted(): boolean;
+  shouldRun(): boolean;
   /**
    * Whether the task is known only from the agent's disk, and so without its secrets, because no manager has sent it
    * yet.
@@ -55,47 +60,47 @@ export interface Runner {
   awaitsManager(): boolean;
   /** The container whose network namespace the task joins. */
   ownerContainerId(): string | undefined;
-  learn(fact: Fact): void;
+  applyEvent(event: ContainerWatchEvent): void;
   inspectAgain(): void;
-  onCreated(made: Made): void;
+  onCreated(created: CreatedTaskContainer): void;
   /**
    * Reports the task's volumes that have a driver. The container keeps its volumes from being replaced, so the list
    * stays valid.
    */
   onDriverVolumes(names: string[]): void;
-  lookForWrites(): Promise<void>;
+  checkForWrites(): Promise<void>;
   onReleased(): void;
 }
 
-export class Effects {
-  readonly #deps: EffectDeps;
-  readonly #runner: Runner;
+export class TaskEffectExecutor {
+  readonly #deps: TaskEffectDeps;
+  readonly #runner: TaskRunnerHandle;
   readonly #wakeup: Wakeup;
-  readonly #copyWait = new CopyWait();
-  #hasAskedVolumes = false;
+  readonly #copyWaiter = new ImageCopyWaiter();
+  #hasInspectedVolumes = false;
   #cancelHealthPoll: Cancel | undefined;
 
-  constructor(deps: EffectDeps, runner: Runner, wakeup: Wakeup) {
+  constructor(deps: TaskEffectDeps, runner: TaskRunnerHandle, wakeup: Wakeup) {
     this.#deps = deps;
     this.#runner = runner;
     this.#wakeup = wakeup;
   }
 
-  async run(effect: Effect): Promise<void> {
+  async run(effect: TaskEffect): Promise<void> {
     const { clock, engine, preparer } = this.#deps;
     const runner = this.#runner;
-    const id = runner.watch().id ?? containerName(runner.task());
+    const id = runner.watch().id ?? formatContainerName(runner.task());
     switch (effect) {
       case 'inspect': {
         // An earlier version of the agent may have started the task without reporting its volumes. Not awaited, since a
         // volume plugin that hangs must not hide the container's exit.
-        if (runner.state() === 'running') void this.#lookAtVolumes();
-        const asked = clock.monotonic();
+        if (runner.state() === 'running') void this.#reportDriverVolumes();
+        const requestedAt = clock.monotonic();
         const container = await engine.inspectContainer(id);
-        const answeredIn = clock.monotonic() - asked;
+        const answeredIn = clock.monotonic() - requestedAt;
         // The terminal status must include the task's last writes, or its successor might start without that data.
-        if (container.state === 'exited') await runner.lookForWrites();
-        return runner.learn({ is: 'inspected', container: await this.#verifyHealth(container), answeredIn });
+        if (container.state === 'exited') await runner.checkForWrites();
+        return runner.applyEvent({ is: 'inspected', container: await this.#verifyHealth(container), answeredIn });
       }
       case 'create':
         return this.#create();
@@ -103,20 +108,20 @@ export class Effects {
         return this.#start(id);
       case 'stop': {
         if (isTerminal(runner.state())) await this.#disconnect(id);
-        const container = lastSeen(runner.watch());
+        const container = getLastSeenContainer(runner.watch());
         if (container && runner.state() === 'running') await waitForBacklog(this.#deps, runner.task(), container.pid);
         const { stop_grace_period: grace } = runner.task(); // undefined: use the container's own
-        runner.learn({ is: 'stop-sent' });
+        runner.applyEvent({ is: 'stop-sent' });
         const wasRunning = await engine.stopContainer(id, grace === undefined ? undefined : nanosToMillis(grace));
-        return runner.learn({ is: 'stop-answered', wasRunning });
+        return runner.applyEvent({ is: 'stop-answered', wasRunning });
       }
       case 'await-return':
-        return this.#awaitReturn();
+        return this.#awaitRestartWindow();
       case 'forbid-restart':
         return this.#forbidRestart(id);
       case 'remove':
-        await removeEnded(this.#deps, id, runner.task().service_labels);
-        return runner.learn({ is: 'removed' });
+        await removeTaskContainer(this.#deps, id, runner.task().service_labels);
+        return runner.applyEvent({ is: 'removed' });
       case 'release':
         await preparer.release(runner.task());
         return runner.onReleased();
@@ -126,10 +131,10 @@ export class Effects {
   }
 
   /** While the runtime is stalled, every health check fails. The container then counts as not checked yet. */
-  async #verifyHealth(container: Container): Promise<Container> {
+  async #verifyHealth(container: ContainerDetails): Promise<ContainerDetails> {
     const { runtime, clock } = this.#deps;
     this.#cancelHealthPoll?.();
-    if (!runtime || container.health !== 'unhealthy' || !this.#runner.isWanted()) return container;
+    if (!runtime || container.health !== 'unhealthy' || !this.#runner.shouldRun()) return container;
     const now = clock.now();
     if (await runtime.hasBeenResponsiveFor(now - (container.checkedAt ?? now))) return container;
     this.#cancelHealthPoll = clock.after(HEALTH_POLL_PERIOD, () => this.#runner.inspectAgain());
@@ -139,33 +144,33 @@ export class Effects {
   async #create(): Promise<void> {
     const { engine, gate, images, preparer, log } = this.#deps;
     const task = this.#runner.task();
-    const config = await preparer.config(task, this.#runner.ownerContainerId());
-    const whileWanted = (work: Promise<void>): Promise<boolean> => this.#whileWanted(work);
-    const made = await this.#copyWait.makeContainer(
+    const config = await preparer.buildConfig(task, this.#runner.ownerContainerId());
+    const whileWanted = (work: Promise<void>): Promise<boolean> => this.#waitUnlessCancelled(work);
+    const created = await this.#copyWaiter.createContainer(
       { engine, gate, images, spec: task.spec.container_spec, expectsImage: task.expects_image, whileWanted },
       config,
     );
-    if (!made) return;
-    this.#runner.onCreated(made);
+    if (!created) return;
+    this.#runner.onCreated(created);
     await preparer.markVolumes(task);
-    if (made.warning !== '') log.warn({ task: task.id }, `the engine warns: ${made.warning}`);
-    if (made.note !== '') log.warn({ task: task.id }, `created${made.note}`);
+    if (created.warning !== '') log.warn({ task: task.id }, `the engine warns: ${created.warning}`);
+    if (created.note !== '') log.warn({ task: task.id }, `created${created.note}`);
   }
   /**
    * Returns whether `work` finished before the task was cancelled. If the task is cancelled, `work` continues in the
    * background.
    */
-  async #whileWanted(work: Promise<void>): Promise<boolean> {
+  async #waitUnlessCancelled(work: Promise<void>): Promise<boolean> {
     let done = false;
     const watched = work.then(() => {
       done = true;
     });
-    while (!done && this.#runner.isWanted()) await Promise.race([watched, this.#wakeup.next]);
+    while (!done && this.#runner.shouldRun()) await Promise.race([watched, this.#wakeup.next]);
     if (!done)
       watched.catch((error: unknown) =>
         this.#deps.log.debug({ err: error }, 'pulling an image failed, but no task needs it any more'),
       );
-    return done && this.#runner.isWanted();
+    return done && this.#runner.shouldRun();
   }
 
   async #start(id: string): Promise<void> {
@@ -175,29 +180,31 @@ export class Effects {
     await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive));
     await preparer.writeProjectFiles(runner.task(), id);
     await preparer.chownClone(runner.task(), id);
-    await this.#lookAtVolumes();
-    for (const { network, endpoint } of await preparer.connections(runner.task())) {
+    await this.#reportDriverVolumes();
+    for (const { network, endpoint } of await preparer.listPendingEndpoints(runner.task())) {
       await engine.connectNetwork(network, id, endpoint);
     }
     const start = async (): Promise<void> => {
-      if (!runner.isWanted()) return; // it may have been cancelled while queued
+      if (!runner.shouldRun()) return; // it may have been cancelled while queued
       const started = engine.startContainer(id);
       await (runtime?.trackStart(runner.task().spec, started) ?? started);
     };
     await gate.run(start, { urgent: true });
-    runner.learn({ is: 'outdated' });
-    await preparer.started(runner.task());
+    runner.applyEvent({ is: 'outdated' });
+    await preparer.handleStarted(runner.task());
   }
   /** Runs until it has succeeded once. After an error of the engine, the next inspection tries again. */
-  async #lookAtVolumes(): Promise<void> {
-    if (this.#hasAskedVolumes) return;
-    this.#hasAskedVolumes = true;
+  async #reportDriverVolumes(): Promise<void> {
+    if (this.#hasInspectedVolumes) return;
+    this.#hasInspectedVolumes = true;
     try {
-      const volumes = (await this.#deps.preparer.inspectVolumes(this.#runner.task())).filter((one) => one.hasDriver);
+      const volumes = (await this.#deps.preparer.inspectVolumes(this.#runner.task())).filter(
+        (volume) => volume.hasDriver,
+      );
       this.#runner.onDriverVolumes(volumes.slice(0, limits.task_driver_volumes_max).map(({ name }) => name));
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
-      this.#hasAskedVolumes = false;
+      this.#hasInspectedVolumes = false;
       this.#deps.log.debug({ task: this.#runner.task().id, err: error.message }, 'cannot look at its volumes');
     }
   }
@@ -208,7 +215,7 @@ export class Effects {
    */
   async #needsManager(): Promise<boolean> {
     const task = this.#runner.task();
-    return localVolumes(task.spec).length > 0 || !(await this.#deps.preparer.hasFiles(task));
+    return listLocalVolumes(task.spec).length > 0 || !(await this.#deps.preparer.hasFiles(task));
   }
   async #awaitManager(): Promise<void> {
     if (this.#runner.awaitsManager()) await this.#wakeup.next;
@@ -222,26 +229,29 @@ export class Effects {
     const task = this.#runner.task();
     log.warn({ task: task.id, container: id }, 'stopping a container that was started again after its task had ended');
     try {
-      await preparer.putOut(task, id);
+      await preparer.disconnect(task, id);
     } catch (error) {
-      log.warn({ task: task.id, err: messageOf(error) }, 'cannot disconnect it from its networks first');
+      log.warn({ task: task.id, err: getErrorMessage(error) }, 'cannot disconnect it from its networks first');
     }
   }
-  async #awaitReturn(): Promise<void> {
-    await this.#wakeup.pause(returnsWithin(this.#runner.watch(), this.#deps.clock.monotonic()));
-    this.#runner.learn({ is: 'outdated' });
+  async #awaitRestartWindow(): Promise<void> {
+    await this.#wakeup.pause(getRemainingRestartWindow(this.#runner.watch(), this.#deps.clock.monotonic()));
+    this.#runner.applyEvent({ is: 'outdated' });
   }
   async #forbidRestart(id: string): Promise<void> {
     const { engine, log } = this.#deps;
     const task = this.#runner.task().id;
     try {
-      await engine.neverRestart(id);
+      await engine.disableRestart(id);
       log.warn({ task }, 'removed a restart policy that somebody had given to the container');
     } catch (error) {
       if (!hasCode(error, 'ENGINE_REFUSED')) throw error;
-      this.#runner.learn({ is: 'policy-change-refused' });
-      log.warn({ task, err: messageOf(error) }, 'cannot remove a restart policy that somebody gave to the container');
+      this.#runner.applyEvent({ is: 'policy-change-refused' });
+      log.warn(
+        { task, err: getErrorMessage(error) },
+        'cannot remove a restart policy that somebody gave to the container',
+      );
     }
-    this.#runner.learn({ is: 'outdated' });
+    this.#runner.applyEvent({ is: 'outdated' });
   }
 }

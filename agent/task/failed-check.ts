@@ -1,4 +1,4 @@
-import { cut } from '../../lib/cut.js';
+import { truncateToBytes } from '../../lib/truncate.js';
 import type { FailedCheck } from '../engine/engine.js';
 
 const SHOWN_BYTES_MAX = 200;
@@ -9,8 +9,8 @@ const SHOWN_BYTES_MAX = 200;
  */
 export function describeFailedCheck({ exitCode, output }: FailedCheck): string {
   const lines = output.trim().split(/[\r\n]+/);
-  const said = cut(lines.at(-1) ?? '', SHOWN_BYTES_MAX);
+  const lastLine = truncateToBytes(lines.at(-1) ?? '', SHOWN_BYTES_MAX);
   // If the engine could not complete the check, it reports -1 and the reason.
-  const how = exitCode < 0 ? 'its health check failed' : `its health check ended with ${exitCode}`;
-  return said === '' ? how : `${how}: ${said}`;
+  const summary = exitCode < 0 ? 'its health check failed' : `its health check ended with ${exitCode}`;
+  return lastLine === '' ? summary : `${summary}: ${lastLine}`;
 }

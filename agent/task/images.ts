@@ -1,16 +1,16 @@
 import type { Clock, Millis } from '../../lib/clock.js';
-import { hasCode, messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
-import { hasNoAnswer } from '../../lib/registry-silence.js';
-import { registryOf } from '../../model/image/reference.js';
-import { RegistrySilence } from '../engine/docker-errors.js';
+import { hasCode, getErrorMessage, swarmError, type SwarmError } from '../../lib/errors.js';
+import { isRegistryUnresponsive } from '../../lib/registry-unreachable.js';
+import { parseImageRegistry } from '../../model/image/reference.js';
+import { RegistryTimeoutError } from '../engine/docker-errors.js';
 import type { Engine } from '../engine/engine.js';
 
 /** How long a task waits for a registry that did not answer last time, if the node may have the image. */
-const PATIENCE: Millis = 1_000;
+const UNRESPONSIVE_REGISTRY_WAIT: Millis = 1_000;
 
 export type ImagePuller = Pick<Engine, 'pullImage'>;
 
-interface Pull {
+interface ActivePull {
   /** Rejects with IMAGE_NOT_FOUND and the reason. */
   done: Promise<void>;
   /** Resolves when the registry answers, or when the pull ends. */
@@ -18,12 +18,12 @@ interface Pull {
 }
 
 /** Pulls images. Tasks that need the same image at the same time share one pull. */
-export class Images {
+export class ImageCoordinator {
   readonly #engine: ImagePuller;
   readonly #clock: Clock;
-  readonly #pulls = new Map<string, Pull>();
+  readonly #pulls = new Map<string, ActivePull>();
   /** Registries that did not answer the last pull. */
-  readonly #silent = new Set<string>();
+  readonly #unresponsiveRegistries = new Set<string>();
 
   constructor(engine: ImagePuller, clock: Clock) {
     this.#engine = engine;
@@ -39,37 +39,42 @@ export class Images {
    * it throws an error for which `isPullStillRunning` is true, while the pull continues. Otherwise each task that
    * replaces a task of a lost node would wait for the engine's own timeout, up to half a minute.
    */
-  async pullUnlessSilent(image: string, registryAuth: string): Promise<void> {
+  async pullUnlessUnresponsive(image: string, registryAuth: string): Promise<void> {
     const { done, answered } = this.#pull(image, registryAuth);
-    if (this.#silent.has(registryOf(image))) {
-      const isAnswered = await this.#isWithin(PATIENCE, answered);
-      if (!isAnswered) throw swarmError('IMAGE_NOT_FOUND', { image, detail: SILENT }, { cause: new PullContinues() });
+    if (this.#unresponsiveRegistries.has(parseImageRegistry(image))) {
+      const isAnswered = await this.#resolvesWithin(UNRESPONSIVE_REGISTRY_WAIT, answered);
+      if (!isAnswered)
+        throw swarmError(
+          'IMAGE_NOT_FOUND',
+          { image, detail: UNRESPONSIVE_DETAIL },
+          { cause: new PullStillRunningError() },
+        );
     }
     return done;
   }
 
-  #pull(image: string, registryAuth: string): Pull {
+  #pull(image: string, registryAuth: string): ActivePull {
     const key = `${image} ${registryAuth}`;
-    const underWay = this.#pulls.get(key);
-    if (underWay) return underWay;
-    const registry = registryOf(image);
-    let onAnswer = (): void => undefined;
-    const heard = new Promise<void>((resolve) => (onAnswer = resolve));
+    const existing = this.#pulls.get(key);
+    if (existing) return existing;
+    const registry = parseImageRegistry(image);
+    let onManifest = (): void => undefined;
+    const manifestReceived = new Promise<void>((resolve) => (onManifest = resolve));
     const done = this.#engine
-      .pullImage(image, registryAuth, onAnswer)
+      .pullImage(image, registryAuth, onManifest)
       .then(
-        () => void this.#silent.delete(registry),
+        () => void this.#unresponsiveRegistries.delete(registry),
         (error: unknown) => {
-          this.#silent[isUnanswered(error) ? 'add' : 'delete'](registry);
+          this.#unresponsiveRegistries[isRegistryUnreachable(error) ? 'add' : 'delete'](registry);
           throw error;
         },
       )
       .finally(() => this.#pulls.delete(key));
-    const pull = { done, answered: Promise.race([heard, Promise.allSettled([done])]) };
+    const pull = { done, answered: Promise.race([manifestReceived, Promise.allSettled([done])]) };
     this.#pulls.set(key, pull);
     return pull;
   }
-  #isWithin(limit: Millis, event: Promise<unknown>): Promise<boolean> {
+  #resolvesWithin(limit: Millis, event: Promise<unknown>): Promise<boolean> {
     return new Promise((resolve) => {
       const cancel = this.#clock.after(limit, () => resolve(false));
       void event.then(() => {
@@ -81,7 +86,7 @@ export class Images {
 }
 
 /** Whether the reference always means the same image, because it has a digest or is an image id. */
-export const isFixed = (image: string): boolean => /(^|@)sha\d+:[0-9a-f]+$/.test(image);
+export const isImmutableImage = (image: string): boolean => /(^|@)sha\d+:[0-9a-f]+$/.test(image);
 
 /**
  * Returns the `name:tag` of `name:tag@digest`. An image that was loaded from a file has no registry digest, so only its
@@ -91,15 +96,15 @@ export function withoutDigest(image: string): string | undefined {
   return /^(.*:[^/@]+)@/.exec(image)?.[1];
 }
 
-const SILENT = `its registry has not answered for ${PATIENCE / 1000} s`;
-class PullContinues extends RegistrySilence {}
+const UNRESPONSIVE_DETAIL = `its registry has not answered for ${UNRESPONSIVE_REGISTRY_WAIT / 1000} s`;
+class PullStillRunningError extends RegistryTimeoutError {}
 
 /** Whether a pull failed because no registry answered, and not because a registry refused. */
-export function isUnanswered(error: unknown): error is SwarmError {
+export function isRegistryUnreachable(error: unknown): error is SwarmError {
   if (!hasCode(error, 'IMAGE_NOT_FOUND')) return false;
-  return (error as SwarmError).cause instanceof RegistrySilence || hasNoAnswer(messageOf(error));
+  return (error as SwarmError).cause instanceof RegistryTimeoutError || isRegistryUnresponsive(getErrorMessage(error));
 }
 /** Whether the pull is still running and may yet find the image. See `pullUnlessUnresponsive`. */
-export function isSilent(error: unknown): error is SwarmError {
-  return error instanceof Error && error.cause instanceof PullContinues;
+export function isPullStillRunning(error: unknown): error is SwarmError {
+  return error instanceof Error && error.cause instanceof PullStillRunningError;
 }

@@ -4,23 +4,23 @@
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import type { Container } from '../engine/engine.js';
+import type { ContainerDetails } from '../engine/engine.js';
 
 /**
  * A container that exits this soon after a kill has exited because of the kill, as when a shell exits after its child.
  */
-const AFTERMATH: Millis = 3_000;
+const FATAL_KILL_WINDOW: Millis = 3_000;
 /** With cgroup v1, the engine often sends two events for one kill. */
 const DEBOUNCE: Millis = 1_000;
 const SIGKILL_EXIT = 137;
 
-export class OomKills {
+export class OomKillTracker {
   readonly #clock: Clock;
   readonly #report: (count: number) => void;
   #count: number;
   /** By the host's clock, like the container's exit time. */
-  #lastAt: Millis | undefined;
-  #hasGap = false;
+  #lastKillAt: Millis | undefined;
+  #mayHaveMissedEvents = false;
   /** This time and the next are monotonic. */
   #reportedAt: Millis = -Infinity;
   #countedAt: Millis = -Infinity;
@@ -41,34 +41,35 @@ export class OomKills {
    * Records an OOM event. The report is delayed, so that a fatal kill is reported only once, with the task's terminal
    * status.
    */
-  heard(): void {
+  recordKill(): void {
     const clock = this.#clock;
-    this.#lastAt = clock.now();
+    this.#lastKillAt = clock.now();
     if (clock.monotonic() - this.#countedAt < DEBOUNCE) return;
     this.#countedAt = clock.monotonic();
     this.#count++;
-    const wait = Math.max(AFTERMATH, this.#reportedAt + limits.oom_report_ms - clock.monotonic());
-    this.#cancelReport ??= clock.after(wait, () => {
+    const delay = Math.max(FATAL_KILL_WINDOW, this.#reportedAt + limits.oom_report_ms - clock.monotonic());
+    this.#cancelReport ??= clock.after(delay, () => {
       this.#cancelReport = undefined;
       this.#reportedAt = clock.monotonic();
       this.#report(this.#count);
     });
   }
-  missedEvents(): void {
-    this.#hasGap = true;
+  markEventsMissed(): void {
+    this.#mayHaveMissedEvents = true;
   }
-  end(): void {
+  stop(): void {
     this.#cancelReport?.();
   }
 
   /** Returns the container with `oomKilled` set only if an OOM kill caused its exit. */
-  judged(container: Container): Container {
-    return container.state === 'exited' ? { ...container, oomKilled: this.#hasEnded(container) } : container;
+  withEffectiveOomFlag(container: ContainerDetails): ContainerDetails {
+    return container.state === 'exited' ? { ...container, oomKilled: this.#wasKilledByOom(container) } : container;
   }
 
-  #hasEnded({ endedAt, exitCode, oomKilled }: Container): boolean {
-    if (this.#lastAt !== undefined && (endedAt || this.#clock.now()) - this.#lastAt <= AFTERMATH) return true;
-    if (this.#hasGap) return oomKilled && exitCode === SIGKILL_EXIT;
-    return oomKilled && this.#lastAt === undefined; // the event is still on its way
+  #wasKilledByOom({ endedAt, exitCode, oomKilled }: ContainerDetails): boolean {
+    if (this.#lastKillAt !== undefined && (endedAt || this.#clock.now()) - this.#lastKillAt <= FATAL_KILL_WINDOW)
+      return true;
+    if (this.#mayHaveMissedEvents) return oomKilled && exitCode === SIGKILL_EXIT;
+    return oomKilled && this.#lastKillAt === undefined; // the event is still on its way
   }
 }

@@ -21,22 +21,25 @@ export type OutsideStop =
    */
   | { readonly is: 'ended'; readonly returnsUntil: Millis };
 
-export const WATCHED: OutsideStop = { is: 'watched' };
+export const INITIAL_OUTSIDE_STOP: OutsideStop = { is: 'watched' };
 
 /**
  * The longest expected gap between the stop and the start of a `docker restart`. The start itself does not count, since
  * the engine answers no request about a container while starting it.
  */
-const RETURNS_WITHIN: Millis = 1_000;
+const RESTART_WINDOW: Millis = 1_000;
 /** A slow engine also restarts slowly, so this multiple of its response time is added, up to the limit below. */
 const SLOWNESS_FACTOR = 10;
-const SLOWNESS_MOST: Millis = 14_000;
+const SLOWNESS_EXTRA_MAX: Millis = 14_000;
 
-export const missedEvents = (stop: OutsideStop): OutsideStop => (stop.is === 'watched' ? { is: 'unwatched' } : stop);
-export const signalled = (stop: OutsideStop): OutsideStop => (stop.is === 'ended' ? stop : { is: 'signalled' });
-export const seenRunning = (stop: OutsideStop): OutsideStop => (stop.is === 'signalled' ? stop : WATCHED);
+export const onEventsMissed = (state: OutsideStop): OutsideStop =>
+  state.is === 'watched' ? { is: 'unwatched' } : state;
+export const onOutsideSignal = (state: OutsideStop): OutsideStop =>
+  state.is === 'ended' ? state : { is: 'signalled' };
+export const onSeenRunning = (state: OutsideStop): OutsideStop =>
+  state.is === 'signalled' ? state : INITIAL_OUTSIDE_STOP;
 
-export interface End {
+export interface ObservedExit {
   monotonic: Millis;
   /** How long ago the container exited. Negative if the date was set back since. */
   ago: Millis;
@@ -44,8 +47,8 @@ export interface End {
   answeredIn: Millis;
 }
 
-export function seenEnded(stop: OutsideStop, { monotonic, ago, answeredIn }: End): OutsideStop {
-  if (stop.is === 'watched' || stop.is === 'ended') return stop;
-  const within = RETURNS_WITHIN + Math.min(SLOWNESS_MOST, SLOWNESS_FACTOR * answeredIn);
-  return { is: 'ended', returnsUntil: monotonic + Math.max(0, within - Math.max(0, ago)) };
+export function onSeenExited(state: OutsideStop, { monotonic, ago, answeredIn }: ObservedExit): OutsideStop {
+  if (state.is === 'watched' || state.is === 'ended') return state;
+  const restartWindow = RESTART_WINDOW + Math.min(SLOWNESS_EXTRA_MAX, SLOWNESS_FACTOR * answeredIn);
+  return { is: 'ended', returnsUntil: monotonic + Math.max(0, restartWindow - Math.max(0, ago)) };
 }

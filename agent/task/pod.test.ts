@@ -8,7 +8,7 @@ import type { Task } from '../../proto/types.js';
 import { assignedTask, makeAssignments, StatusLog, testPreparer } from '../testing/agent.js';
 import { FakeEngine } from '../testing/fake-engine.js';
 import { FakeProbes } from '../testing/probes.js';
-import { Worker } from '../worker.js';
+import { TaskWorker } from '../worker.js';
 
 const GRACE_MS = 10_000;
 const vpn = assignedTask('vpn', { service_id: 's1', service_name: 'vpn' });
@@ -28,16 +28,16 @@ function node() {
   const begin = async () => {
     const state = { put: (task: Task) => void recorded.set(task.id, task), remove: () => undefined };
     const parts = { engine, clock, state, random: new SeededRandom(1), log: silentLog, ...testPreparer(engine) };
-    const worker = new Worker(
+    const worker = new TaskWorker(
       { ...parts, probes: new FakeProbes().probes, onStatus: statuses.add, onForgotten: () => undefined },
       [...recorded.values()],
     );
     await engine.watchEvents(
       {},
-      (event) => worker.engineEvent(event),
+      (event) => worker.handleEngineEvent(event),
       () => undefined,
     );
-    worker.engineUp(await engine.listContainers({ 'com.docker.swarm.node.id': 'n1' }));
+    worker.handleEngineUp(await engine.listContainers({ 'com.docker.swarm.node.id': 'n1' }));
     const assign = async (...tasks: Task[]): Promise<void> => {
       worker.assign(makeAssignments('full', 1, { update_tasks: tasks }));
       await clock.advance(0);

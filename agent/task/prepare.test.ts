@@ -29,16 +29,16 @@ test('prepare: templates can use the task, its service with labels, and the node
     hostname: '{{.Service.Name}}-{{.Task.Slot}}',
     env: ['A={{.Service.Labels.l}} {{.Node.Hostname}} {{.Task.Name}}'],
   };
-  const config = await preparer.config(taskOf(spec, { service_labels: { l: 'label' } }));
+  const config = await preparer.buildConfig(taskOf(spec, { service_labels: { l: 'label' } }));
   assert.equal(config.Hostname, 'web-1');
   assert.deepEqual(config.Env, ['A=label host web.1.t1']);
-  const global = await preparer.config(taskOf({ hostname: '{{.Task.Slot}} {{.Node.ID}}' }, { slot: 0 }));
+  const global = await preparer.buildConfig(taskOf({ hostname: '{{.Task.Slot}} {{.Node.ID}}' }, { slot: 0 }));
   assert.equal(global.Hostname, 'n1 n1');
 });
 
 test('prepare: refuses what the node does not allow, what its engine does not support, and templates that fail', async (t) => {
   const { preparer } = await setUp(t);
-  await preparer.config(taskOf({ devices: [{ path_on_host: '/dev/fuse' }] }));
+  await preparer.buildConfig(taskOf({ devices: [{ path_on_host: '/dev/fuse' }] }));
   const refused: [ReturnType<typeof taskOf>, Parameters<typeof hasCode>[1]][] = [
     [taskOf({ privileged: true }), 'NOT_ALLOWED'],
     [taskOf({ annotations: { a: 'b' } }), 'ENGINE_TOO_OLD'],
@@ -46,7 +46,7 @@ test('prepare: refuses what the node does not allow, what its engine does not su
     [withSecret, 'DEPENDENCY_MISSING'],
   ];
   for (const [task, code] of refused)
-    await assert.rejects(preparer.config(task), (error) => hasCode(error, code), code);
+    await assert.rejects(preparer.buildConfig(task), (error) => hasCode(error, code), code);
 });
 
 test('prepare: checks the results of templates, and reports whether another task in the same place would fail as well', async (t) => {
@@ -68,12 +68,12 @@ test('prepare: checks the results of templates, and reports whether another task
   ];
   for (const [spec, reason, isHopeless] of refused) {
     const task = taskOf(spec, { service_labels: { l: '', path: '/data' } });
-    await assert.rejects(preparer.config(task), reason);
-    assert.equal(preparer.isHopeless(task), isHopeless, String(reason));
+    await assert.rejects(preparer.buildConfig(task), reason);
+    assert.equal(preparer.hasPermanentSpecError(task), isHopeless, String(reason));
   }
   const global = taskOf({ hostname: `{{.Node.Hostname}}-${long}` }, { slot: 0 });
-  assert.ok(preparer.isHopeless(global), 'the node is its place');
-  assert.equal(preparer.isHopeless(taskOf({ privileged: true })), false, 'that may be allowed later');
+  assert.ok(preparer.hasPermanentSpecError(global), 'the node is its place');
+  assert.equal(preparer.hasPermanentSpecError(taskOf({ privileged: true })), false, 'that may be allowed later');
 });
 
 const nothing = (): Promise<void> => Promise.reject(new Error('nothing is to be unpacked'));
@@ -81,7 +81,7 @@ const nothing = (): Promise<void> => Promise.reject(new Error('nothing is to be 
 test('prepare: a secret becomes a file for the container, which is written again only if it is missing', async (t) => {
   const { preparer, store, path } = await setUp(t);
   store.update(makeAssignments('full', 1, { update_secrets: [secretMessage('x', 'one')] }));
-  const config = await preparer.config(withSecret);
+  const config = await preparer.buildConfig(withSecret);
   const source = join(path, 't1/secrets/0');
   assert.deepEqual(config.HostConfig?.Mounts, [
     { Type: 'bind', Source: source, Target: '/run/secrets/{{.Task.ID}}', ReadOnly: true },

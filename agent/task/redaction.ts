@@ -1,15 +1,15 @@
 import type { Task } from '../../proto/types.js';
 import { createRedactingEngine } from '../engine/redacting-engine.js';
-import type { CheckerDeps, Probes } from '../ready/checker.js';
-import type { EffectDeps } from './effects.js';
+import type { ReadinessCheckerDeps, ContainerProbes } from '../ready/checker.js';
+import type { TaskEffectDeps } from './effects.js';
 
 /**
  * Wraps the engine and the probes so that they return none of the task's sealed (secret) variable values. They are the
  * only ways in which a task's runner gets text from its container.
  */
-export function addRedaction<Deps extends EffectDeps & CheckerDeps>(deps: Deps, task: Task): Deps {
+export function addRedaction<Deps extends TaskEffectDeps & ReadinessCheckerDeps>(deps: Deps, task: Task): Deps {
   if (task.spec.container_spec.variables.length === 0) return deps;
   const redact = deps.preparer.createRedactor(task);
-  const probes: Probes = { ...deps.probes, check: (target) => deps.probes.check(target, redact) };
+  const probes: ContainerProbes = { ...deps.probes, createProbe: (target) => deps.probes.createProbe(target, redact) };
   return { ...deps, engine: createRedactingEngine(deps.engine, redact), probes };
 }

@@ -10,19 +10,19 @@ import { assertNever } from '../../lib/assert.js';
 import { START_PERIOD_ADVICE } from '../../model/task/never-healthy.js';
 import { isAtLeast, isTerminal } from '../../model/task/state.js';
 import type { TaskState } from '../../proto/types.js';
-import type { Container } from '../engine/engine.js';
+import type { ContainerDetails } from '../engine/engine.js';
 import type { TaskReason } from '../../model/reasons.js';
-import type { PortWait } from '../ready/port-watch.js';
-import type { Verdict } from '../ready/readiness.js';
+import type { PortWaitStatus } from '../ready/port-watch.js';
+import type { ReadinessStatus } from '../ready/readiness.js';
 import { describeFailedCheck } from './failed-check.js';
 
 /** `unknown`: the container may have changed since the last inspection. */
-export type Observed = Container | 'absent' | 'unknown';
+export type ObservedContainer = ContainerDetails | 'absent' | 'unknown';
 
-export interface TaskView {
+export interface TaskStepInput {
   state: TaskState;
   desired: TaskState;
-  container: Observed;
+  container: ObservedContainer;
   /**
    * Why the task cannot continue: the engine's refusal, or the reason why the agent stopped it. "" if there is none.
    */
@@ -40,11 +40,11 @@ export interface TaskView {
   /** Whether the task was reported as waiting for a routed port (a port to which the reverse proxy sends requests). */
   awaitsPort: boolean;
   /** The current result of probing the task's routed ports. */
-  ports: PortWait;
+  ports: PortWaitStatus;
   /** Whether the health check has passed at least once. */
   wasHealthy: boolean;
   /** The current result of the readiness check. */
-  readiness: Verdict;
+  readiness: ReadinessStatus;
   /** The error in the task's last status. For a withdrawn task, this is the reason for the withdrawal. */
   err: string;
   /** The reason code of the task's last status. */
@@ -54,16 +54,16 @@ export interface TaskView {
   /** The container's process id when the task was last reported as running. 0 if unknown. */
   pid: number;
   /** Whether someone else stopped the container just now, which may be the first half of a `docker restart`. */
-  mayReturn: boolean;
+  mayBeRestarted: boolean;
   /** Whether the container exited because its engine or the whole host was stopped. */
   endedWithEngine: boolean;
   /** Whether the engine itself restarts the container whenever it exits. */
-  restarts: boolean;
+  hasRestartPolicy: boolean;
   /** The name of a container that must exit before this task's container starts, or "". */
   obstacle: string;
 }
 
-export type Step =
+export type TaskStep =
   | { do: 'wait' }
   | { do: 'inspect' }
   /** Also pulls the image if it is missing. */
@@ -95,49 +95,53 @@ export type Step =
 const UNHEALTHY = 'dockerexec: unhealthy container';
 const DESTROYED = 'dockerexec: container destroyed';
 /** Our own messages, for cases that Docker does not detect. */
-const ENDED = { err: 'its container has ended', reason_code: 'container_ended' } as const;
+const CONTAINER_ENDED = { err: 'its container has ended', reason_code: 'container_ended' } as const;
 const STOPPED = 'its engine or its host was stopped';
 const RESTARTED = 'its container was started again from outside';
-const disconnected = (address: string): string => `its container was disconnected from a network: ${address} is gone`;
+const describeDisconnect = (address: string): string =>
+  `its container was disconnected from a network: ${address} is gone`;
 
-const report = (state: TaskState, message: string, err = '') => ({ do: 'report', state, message, err }) as const;
-const isRunning = (container: Observed): boolean => typeof container === 'object' && container.state === 'running';
+const reportStep = (state: TaskState, message: string, err = '') => ({ do: 'report', state, message, err }) as const;
+const isRunning = (container: ObservedContainer): boolean =>
+  typeof container === 'object' && container.state === 'running';
 
-export function nextStep(view: TaskView): Step {
+export function decideNextStep(view: TaskStepInput): TaskStep {
   const { state, desired, container } = view;
   if (container === 'unknown') return { do: 'inspect' };
-  if (view.restarts) return { do: 'forbid-restart' };
+  if (view.hasRestartPolicy) return { do: 'forbid-restart' };
   if (isTerminal(state)) {
     if (isRunning(container)) return { do: 'stop', cause: '' };
     return view.hasFiles ? { do: 'release' } : { do: 'wait' };
   }
   if (isAtLeast(desired, 'shutdown')) {
     if (isRunning(container)) return { do: 'stop', cause: '' };
-    if (view.mayReturn) return { do: 'await-return' };
+    if (view.mayBeRestarted) return { do: 'await-return' };
     // Keep the error, since it explains why the service's update has failed.
     if (view.reason === 'port_overdue')
-      return { ...report('shutdown', 'shutdown', view.err), reason_code: view.reason };
-    return report('shutdown', 'shutdown');
+      return { ...reportStep('shutdown', 'shutdown', view.err), reason_code: view.reason };
+    return reportStep('shutdown', 'shutdown');
   }
   switch (state) {
     case 'new':
     case 'pending':
     case 'assigned':
-      return report('accepted', 'accepted');
+      return reportStep('accepted', 'accepted');
     case 'accepted':
-      return report('preparing', 'preparing');
+      return reportStep('preparing', 'preparing');
     case 'preparing':
-      return container === 'absent' ? nextOfMissing(view, 'preparing') : report('ready', `prepared${view.note}`);
+      return container === 'absent'
+        ? decideWithoutContainer(view, 'preparing')
+        : reportStep('ready', `prepared${view.note}`);
     case 'ready':
       // The container never ran, so it can be created again. `docker container prune` removes containers that are
       // waiting for their predecessors to exit.
-      if (container === 'absent') return nextOfMissing(view, 'prepared');
+      if (container === 'absent') return decideWithoutContainer(view, 'prepared');
       return isAtLeast(desired, 'running') || container.state !== 'created'
-        ? report('starting', view.obstacle === '' ? 'starting' : `waits until ${view.obstacle} has ended`)
+        ? reportStep('starting', view.obstacle === '' ? 'starting' : `waits until ${view.obstacle} has ended`)
         : { do: 'wait' };
     case 'starting':
     case 'running':
-      return container === 'absent' ? report('failed', 'started', DESTROYED) : nextOfStarted(view, container);
+      return container === 'absent' ? reportStep('failed', 'started', DESTROYED) : decideAfterStart(view, container);
     case 'complete':
     case 'shutdown':
     case 'failed':
@@ -150,68 +154,79 @@ export function nextStep(view: TaskView): Step {
   }
 }
 
-function nextOfMissing({ cause, awaitsManager }: TaskView, message: string): Step {
-  if (cause !== '') return report('rejected', message, cause);
+function decideWithoutContainer({ cause, awaitsManager }: TaskStepInput, message: string): TaskStep {
+  if (cause !== '') return reportStep('rejected', message, cause);
   return awaitsManager ? { do: 'wait' } : { do: 'create' };
 }
 
-function nextOfStarted(view: TaskView, container: Container): Step {
+function decideAfterStart(view: TaskStepInput, container: ContainerDetails): TaskStep {
   const { state, isWithdrawn, err } = view;
   // A withdrawn task does not recover, even if its container becomes healthy again.
-  const before = isWithdrawn ? err : undefined;
-  const fault = faultOf(view, container) ?? before;
+  const withdrawalReason = isWithdrawn ? err : undefined;
+  const fault = findFault(view, container) ?? withdrawalReason;
   // If the agent restarted while the container stopped, only the status still has the reason.
-  const cause = view.cause || (before !== undefined && view.reason !== 'container_ended' ? before : '');
+  const cause =
+    view.cause || (withdrawalReason !== undefined && view.reason !== 'container_ended' ? withdrawalReason : '');
   switch (container.state) {
     case 'created':
-      if (cause !== '') return { ...report('failed', 'starting', cause), reason_code: 'start_failed' };
+      if (cause !== '') return { ...reportStep('failed', 'starting', cause), reason_code: 'start_failed' };
       return view.obstacle === '' ? { do: 'start' } : { do: 'wait' };
     case 'running':
       if (fault !== undefined && isWithdrawn) return { do: 'stop', cause: fault };
       if (fault !== undefined)
         return { do: 'withdraw', err: fault, ...(container.health === 'unhealthy' && { reason_code: 'unhealthy' }) };
-      if (state === 'running') return nextOfRunning(view);
-      return view.ports.is === 'over' ? nextOfStarting(view, container) : nextOfPortWait(view);
+      if (state === 'running') return decideWhileRunning(view);
+      return view.ports.is === 'over' ? decideWhileStarting(view, container) : decidePortWait(view);
     case 'exited':
-      if (view.endedWithEngine) return { ...ended(container, cause || STOPPED), unheard: true };
+      if (view.endedWithEngine) return { ...reportExit(container, cause || STOPPED), unheard: true };
       // Report the exit only when it is final. Otherwise a successor would run beside a container that is restarted.
-      if (!view.mayReturn) {
-        const reason_code = reasonOfEnd(view, container);
-        return { ...ended(container, cause), ...(reason_code && { reason_code }) };
+      if (!view.mayBeRestarted) {
+        const reason_code = getExitReason(view, container);
+        return { ...reportExit(container, cause), ...(reason_code && { reason_code }) };
       }
-      return state === 'running' && !isWithdrawn ? { do: 'withdraw', ...ENDED } : { do: 'await-return' };
+      return state === 'running' && !isWithdrawn ? { do: 'withdraw', ...CONTAINER_ENDED } : { do: 'await-return' };
     default:
       return assertNever(container.state);
   }
 }
 
-function nextOfPortWait({ ports: { is, why }, awaitsPort, reason, err }: TaskView): Step {
+function decidePortWait({ ports: { is, why }, awaitsPort, reason, err }: TaskStepInput): TaskStep {
   const reason_code = is === 'overdue' ? 'port_overdue' : 'port_closed';
   if (is === 'unknown' || (awaitsPort && reason === reason_code && err === why)) return { do: 'wait' };
-  return { ...report('starting', 'starting', why), reason_code, awaits_port: true };
+  return { ...reportStep('starting', 'starting', why), reason_code, awaits_port: true };
 }
 
 /** A task is `running` once it is both healthy and ready. Everything that waits for a task waits for that state. */
-function nextOfStarting(
-  { readiness: { isReady, why, overdue }, note, reason, err }: TaskView,
-  { health }: Container,
-): Step {
-  if (isReady && health !== 'starting') return report('running', `started${note}`);
+function decideWhileStarting(
+  { readiness: { isReady, why, overdue }, note, reason, err }: TaskStepInput,
+  { health }: ContainerDetails,
+): TaskStep {
+  if (isReady && health !== 'starting') return reportStep('running', `started${note}`);
   if (overdue !== undefined) return { do: 'withdraw', err: overdue, reason_code: 'never_ready' };
   if (why === (reason === 'not_ready' ? err : '')) return { do: 'wait' };
-  return { ...report('starting', 'starting', why), ...(why !== '' && { reason_code: 'not_ready' }) };
+  return { ...reportStep('starting', 'starting', why), ...(why !== '' && { reason_code: 'not_ready' }) };
 }
 
 /** A task that is no longer ready keeps running, for however long. Only its status changes. */
-function nextOfRunning({ readiness: { isReady, why }, ports, isUnready, note, reason, err }: TaskView): Step {
-  const running = report('running', `started${note}`, why);
+function decideWhileRunning({
+  readiness: { isReady, why },
+  ports,
+  isUnready,
+  note,
+  reason,
+  err,
+}: TaskStepInput): TaskStep {
+  const running = reportStep('running', `started${note}`, why);
   if (ports.why !== (reason === 'port_closed' ? err : ''))
     return ports.why === '' ? running : { ...running, err: ports.why, reason_code: 'port_closed' };
   if (isReady) return isUnready ? running : { do: 'wait' };
   return isUnready && err === why ? { do: 'wait' } : { ...running, reason_code: 'not_ready', not_ready: true };
 }
 
-function faultOf({ state, pid, reason, lostAddress, wasHealthy }: TaskView, container: Container): string | undefined {
+function findFault(
+  { state, pid, reason, lostAddress, wasHealthy }: TaskStepInput,
+  container: ContainerDetails,
+): string | undefined {
   if (container.health === 'unhealthy') {
     const fault = container.failedCheck ? `${UNHEALTHY}: ${describeFailedCheck(container.failedCheck)}` : UNHEALTHY;
     return wasHealthy ? fault : `${fault}. It was never healthy. ${START_PERIOD_ADVICE}`;
@@ -219,24 +234,24 @@ function faultOf({ state, pid, reason, lostAddress, wasHealthy }: TaskView, cont
   // A restart is a fault: what the agent prepared for the first start, and what managers know about the container, is
   // no longer valid.
   if (state === 'running' && (reason === 'container_ended' || (pid !== 0 && container.pid !== pid))) return RESTARTED;
-  return lostAddress === undefined ? undefined : disconnected(lostAddress);
+  return lostAddress === undefined ? undefined : describeDisconnect(lostAddress);
 }
 
 /** A task that the agent has stopped for a failed check keeps that reason. */
-function reasonOfEnd({ reason }: TaskView, { exitCode, oomKilled }: Container): TaskReason | undefined {
+function getExitReason({ reason }: TaskStepInput, { exitCode, oomKilled }: ContainerDetails): TaskReason | undefined {
   if (reason === 'never_ready' || reason === 'unhealthy') return reason;
   return oomKilled && exitCode !== 0 ? 'out_of_memory' : undefined;
 }
 
-function ended({ exitCode, error, oomKilled }: Container, cause: string) {
-  if (exitCode === 0) return cause === '' ? report('complete', 'finished') : report('failed', 'started', cause);
+function reportExit({ exitCode, error, oomKilled }: ContainerDetails, cause: string) {
+  if (exitCode === 0) return cause === '' ? reportStep('complete', 'finished') : reportStep('failed', 'started', cause);
   const reason = cause || error || (oomKilled ? 'out of memory' : '');
-  return report('failed', 'started', `task: non-zero exit (${exitCode})${reason && `: ${reason}`}`);
+  return reportStep('failed', 'started', `task: non-zero exit (${exitCode})${reason && `: ${reason}`}`);
 }
 
 /** Returns the next step for a task that is no longer assigned. `done` means that nothing is left of the task. */
-export function nextRemoval(
-  container: Observed,
+export function decideRemovalStep(
+  container: ObservedContainer,
   hasFiles: boolean,
 ): { do: 'inspect' | 'remove' | 'release' | 'done' } | { do: 'stop'; cause: string } {
   if (container === 'unknown') return { do: 'inspect' };

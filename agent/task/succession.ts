@@ -1,5 +1,5 @@
 /** Decides which containers on this node must end before a task's container starts. Pure functions. */
-import { describeWorkload, findOverlaps } from '../../model/directories/sharing.js';
+import { toWorkload, findMountOverlaps } from '../../model/directories/sharing.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { ContainerSpec, Task } from '../../proto/types.js';
 
@@ -14,21 +14,21 @@ type Mount = ContainerSpec['mounts'][number];
  * service which was removed and created again. It also covers a database server that is being stopped, which managers
  * restored from a backup do not know about.
  */
-export function hasToWaitFor(task: Task, earlier: Task, earlierState: Task['status']['state']): boolean {
-  if (task.id === earlier.id) return false;
-  const overlaps = findOverlaps(describeWorkload(task), describeWorkload(earlier));
+export function hasToWaitFor(task: Task, previous: Task, previousState: Task['status']['state']): boolean {
+  if (task.id === previous.id) return false;
+  const overlaps = findMountOverlaps(toWorkload(task), toWorkload(previous));
   if (overlaps.some(({ verdict }) => verdict === 'server' || verdict === 'copy')) return true;
-  if (task.service_name !== earlier.service_name) return false;
-  if (task.service_id === earlier.service_id) return task.slot === earlier.slot && isTerminal(earlierState);
-  const used = new Set(writtenBy(earlier));
-  return writtenBy(task).some((source) => used.has(source));
+  if (task.service_name !== previous.service_name) return false;
+  if (task.service_id === previous.service_id) return task.slot === previous.slot && isTerminal(previousState);
+  const used = new Set(listWritableSources(previous));
+  return listWritableSources(task).some((source) => used.has(source));
 }
 
 /** Returns the volumes and bind mounts on this node that the task can write to. */
-function writtenBy({ slot, spec }: Task): string[] {
-  const isShared = ({ type, source, read_only }: Mount): boolean =>
+function listWritableSources({ slot, spec }: Task): string[] {
+  const isWritableSource = ({ type, source, read_only }: Mount): boolean =>
     (type === 'volume' || type === 'bind') && source !== '' && !read_only;
-  return spec.container_spec.mounts.filter(isShared).map(({ type, source }) => {
+  return spec.container_spec.mounts.filter(isWritableSource).map(({ type, source }) => {
     const perTask = source.includes('{{') ? String(slot) : ''; // a template: each slot may have its own
     return `${type} ${source} ${perTask}`;
   });

@@ -7,9 +7,7 @@ import type { TaskNetworks } from './prepare.js';
 import { setUp, TO_RUNNING } from '../testing/task.js';
 
 /** Simulates the node's networks "front" and "back", with one address in each. */
-function inNetworks(
-  attach: () => void = () => undefined,
-): TaskNetworks & { started: () => Promise<void>; starts: number } {
+function inNetworks(attach: () => void = () => undefined): TaskNetworks & { starts: number } {
   const networks = {
     starts: 0,
     attach: () => {
@@ -22,8 +20,8 @@ function inNetworks(
       return Promise.resolve({ mode: 'front', endpoints, nameservers: ['10.0.1.1'] });
     },
     prepare: (): ReturnType<TaskNetworks['prepare']> => networks.attach(),
-    started: () => Promise.resolve(void networks.starts++),
-    putOut: () => Promise.resolve(),
+    handleTaskStarted: () => Promise.resolve(void networks.starts++),
+    disconnectContainer: () => Promise.resolve(),
   };
   return networks;
 }
@@ -47,7 +45,7 @@ for (const [apiVersion, calls] of [
     assert.equal(statuses.last('t1')?.state, 'running');
     assert.deepEqual(engine.calls, calls);
     assert.equal(networks.starts, 1);
-    const found = await Promise.all(ids.map((id) => engine.networkContainers([id], () => true)));
+    const found = await Promise.all(ids.map((id) => engine.listNetworkContainers([id], () => true)));
     assert.deepEqual(
       found.map(([container]) => container?.addresses),
       [['10.0.1.5'], ['10.0.2.5']],
@@ -66,10 +64,10 @@ test('task: fails if someone disconnects its container from a network; other con
   await clock.advance(0);
   assert.equal(statuses.last('t1')?.state, 'running');
   const { id } = engine.ofTask('t1');
-  runner.left('another');
+  runner.handleNetworkDisconnect('another');
   await engine.disconnectNetwork('back', id);
   engine.calls.splice(0);
-  runner.left(id);
+  runner.handleNetworkDisconnect(id);
   await clock.advance(20_000);
   assert.deepEqual(engine.calls, ['inspect', 'stop', 'inspect']);
   assert.equal(statuses.last('t1')?.state, 'failed');

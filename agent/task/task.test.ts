@@ -4,7 +4,7 @@ import { sleep } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
-import { containerConfig } from '../engine/container-config.js';
+import { buildContainerConfig } from '../engine/container-config.js';
 import { assignedTask } from '../testing/agent.js';
 import { setUp, TO_RUNNING } from '../testing/task.js';
 
@@ -19,7 +19,7 @@ test('task: reaches running with few engine calls, then reports its end with the
   const { id, pid } = engine.ofTask('t1');
   assert.deepEqual(statuses.last('t1')?.container_status, { container_id: id, pid, exit_code: 0 });
   engine.exit(id, 3);
-  runner.look();
+  runner.refresh();
   await clock.advance(0);
   assert.equal(statuses.last('t1')?.state, 'failed');
   assert.equal(statuses.last('t1')?.err, 'task: non-zero exit (3)');
@@ -52,7 +52,7 @@ test('task: a prepared container that someone removes, for example with `docker 
   await clock.advance(0);
   const { id } = engine.ofTask('t1');
   await engine.removeContainer(id);
-  runner.look();
+  runner.refresh();
   await clock.advance(0);
   assert.notEqual(engine.ofTask('t1').id, id);
   runner.update(assignedTask('t1'));
@@ -274,7 +274,7 @@ test('task: an unreachable engine is logged once, however long that lasts', asyn
   await clock.advance(0);
   for (const times of [1, 2]) {
     engine.disconnect(); // the last events before this are the ends of its containers
-    runner.look();
+    runner.refresh();
     await clock.advance(3_600_000);
     assert.equal(warn.mock.callCount(), times);
     engine.connect();
@@ -323,11 +323,11 @@ test('task: with a health check, it runs once it is healthy, and is stopped and 
   assert.equal(statuses.last('t1')?.state, 'starting');
   const { id } = engine.ofTask('t1');
   engine.setHealth(id, 'healthy');
-  runner.look();
+  runner.refresh();
   await clock.advance(0);
   assert.equal(statuses.last('t1')?.state, 'running');
   engine.setHealth(id, 'unhealthy');
-  runner.look();
+  runner.refresh();
   await clock.advance(0);
   assert.equal(engine.ofTask('t1').state, 'exited');
   assert.equal(statuses.last('t1')?.err, 'task: non-zero exit (143): dockerexec: unhealthy container');
@@ -340,7 +340,7 @@ test('task: if it must stop while its health is being inspected, it ends as stop
   await clock.advance(0);
   engine.setHealth(engine.ofTask('t1').id, 'unhealthy');
   engine.latency.inspect = 100;
-  runner.look();
+  runner.refresh();
   await clock.advance(50);
   runner.update(shutdown);
   await clock.advance(1000);
@@ -381,7 +381,7 @@ test('task: if someone else removes the container, the status has the exit code 
   const runner = run();
   await clock.advance(0);
   engine.destroy(engine.ofTask('t1').id);
-  runner.look(137);
+  runner.refresh(137);
   await clock.advance(0);
   assert.equal(statuses.last('t1')?.err, 'task: non-zero exit (137)');
 });
@@ -402,7 +402,7 @@ test('task: `containerId` waits until there is a container, or until there can b
   engine.latency.create = 100;
   const runner = run();
   let answer: unknown = 'waiting';
-  void runner.containerId(new AbortController().signal).then((id) => (answer = id));
+  void runner.waitForContainerId(new AbortController().signal).then((id) => (answer = id));
   await clock.advance(50);
   assert.equal(answer, 'waiting');
   await clock.advance(100);
@@ -422,7 +422,7 @@ test('task: a task that is cancelled while it waits for others to start does not
 
 test('task: adopts the container of an earlier call whose answer was lost', async () => {
   const { clock, engine, statuses, run } = setUp();
-  const { name, Labels } = containerConfig(assignedTask('t1'), {
+  const { name, Labels } = buildContainerConfig(assignedTask('t1'), {
     nodeId: 'n1',
     files: [],
     selinux: false,
@@ -465,13 +465,13 @@ test('task: a look at its volumes that fails reports none, and one that hangs do
   assert.deepEqual([statuses.last('t1')?.state, statuses.last('t1')?.driver_volumes], ['running', []]);
 
   answer = () => sleep(clock, 100).then(() => nas);
-  first.look();
+  first.refresh();
   await clock.advance(100);
   assert.deepEqual(statuses.last('t1')?.driver_volumes, ['nas']);
 
   answer = () => new Promise(() => undefined);
   engine.exit(engine.ofTask('t2').id, 3);
-  second.look();
+  second.refresh();
   await clock.advance(0);
   assert.equal(statuses.last('t2')?.state, 'failed');
 });

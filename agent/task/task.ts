@@ -8,42 +8,42 @@
  * Never: goes back in state, treats an unreachable engine as a failure of the task, or starts a container twice.
  */
 import type { Backoff } from '../../lib/backoff.js';
-import { rfc3339 } from '../../lib/clock.js';
+import { formatRfc3339 } from '../../lib/clock.js';
 import { hasCode, SwarmError } from '../../lib/errors.js';
-import { pullFailureIn, type PullFailure } from '../../model/image/pull-failure.js';
-import { loginFor } from '../../model/image/registry-login.js';
-import { assertForward, isAtLeast, isTerminal } from '../../model/task/state.js';
-import { sameMessage } from '../../proto/objects.js';
+import { classifyPullFailure, type PullFailure } from '../../model/image/pull-failure.js';
+import { selectRegistryLogin } from '../../model/image/registry-login.js';
+import { assertForwardTransition, isAtLeast, isTerminal } from '../../model/task/state.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
-import { needsFiles } from '../dependencies/task-files.js';
+import { needsTaskFiles } from '../dependencies/task-files.js';
 import type { WriteJournal } from '../directories/write-journal.js';
-import type { Container, EngineEvent } from '../engine/engine.js';
-import { taskReason, type TaskReason } from '../../model/reasons.js';
-import { WriteWatch } from '../project/write-watch.js';
-import { Checker } from '../ready/checker.js';
-import { FirstHealth } from '../ready/first-health.js';
-import { PortWatch } from '../ready/port-watch.js';
-import { QuickChecks, type QuickDeps, type QuickFacts } from '../ready/quick-checks.js';
+import type { ContainerDetails, EngineEvent } from '../engine/engine.js';
+import { getTaskReason, type TaskReason } from '../../model/reasons.js';
+import { VolumeWriteWatcher } from '../project/write-watch.js';
+import { ReadinessChecker } from '../ready/checker.js';
+import { StartupHealthTracker } from '../ready/startup-health.js';
+import { RoutedPortWatcher } from '../ready/port-watch.js';
+import { QuickChecker, type QuickCheckerDeps, type QuickCheckStatus } from '../ready/quick-checks.js';
 import {
   hasRemovablePolicy,
   isUncertain,
-  lastSeen,
-  learn,
-  mayRun,
-  returnsWithin,
-  watchOf,
+  getLastSeenContainer,
+  applyWatchEvent,
+  mayBeRunning,
+  getRemainingRestartWindow,
+  createContainerWatch,
   type ContainerWatch,
-  type Fact,
+  type ContainerWatchEvent,
 } from './container-watch.js';
-import { Effects, type Effect, type EffectDeps, type Runner } from './effects.js';
-import { Hindrance } from './hindrance.js';
-import { OomKills } from './oom-kills.js';
-import type { Namespace, Pods, PodTask } from './pod.js';
+import { TaskEffectExecutor, type TaskEffect, type TaskEffectDeps, type TaskRunnerHandle } from './effects.js';
+import { RetryTracker } from './retry-tracker.js';
+import { OomKillTracker } from './oom-kills.js';
+import type { PodNamespaceState, PodCoordinator, PodTask } from './pod.js';
 import { addRedaction } from './redaction.js';
-import { nextRemoval, nextStep, type Step, type TaskView } from './step.js';
+import { decideRemovalStep, decideNextStep, type TaskStep, type TaskStepInput } from './step.js';
 import { Wakeup } from './wakeup.js';
 
-export interface TaskDeps extends EffectDeps, QuickDeps {
+export interface TaskRunnerDeps extends TaskEffectDeps, QuickCheckerDeps {
   backoff: Backoff;
   onStatus: (taskId: string, status: TaskStatus) => void;
   /** Called whenever the task has no next step. */
@@ -55,12 +55,12 @@ export interface TaskDeps extends EffectDeps, QuickDeps {
   obstacle: (task: Task) => string;
   /** Called when the container of a task that is over has stopped running. */
   onFreed: () => void;
-  pods: Pods;
-  journal?: Pick<WriteJournal, 'noteTask'> | undefined;
+  pods: PodCoordinator;
+  journal?: Pick<WriteJournal, 'recordTask'> | undefined;
 }
 
 /** What is known about a task when its runner starts. */
-export interface TaskStart {
+export interface TaskRunnerInit {
   task: Task;
   /** The task's last known status. */
   status: TaskStatus;
@@ -75,59 +75,59 @@ export interface TaskStart {
   isAwaited: boolean;
 }
 
-type Report = Pick<TaskStatus, 'state' | 'message' | 'err'> &
+type StatusUpdate = Pick<TaskStatus, 'state' | 'message' | 'err'> &
   Partial<Pick<TaskStatus, 'reason_code' | 'withdrawn' | 'unheard' | 'not_ready' | 'awaits_port'>>;
 /** What managers have said about the task since the daemon's start. It only moves forward. */
-type Assignment = 'unconfirmed' | 'confirmed' | 'removed';
+type AssignmentState = 'unconfirmed' | 'confirmed' | 'removed';
 
 export class TaskRunner implements PodTask {
-  readonly #deps: TaskDeps;
+  readonly #deps: TaskRunnerDeps;
   readonly #wakeup: Wakeup;
-  readonly #effects: Effects;
-  readonly #hindrance: Hindrance;
-  readonly #checker: Checker;
-  readonly #ports: PortWatch;
-  readonly #health: FirstHealth;
-  readonly #quick: QuickChecks;
-  readonly #writes: WriteWatch;
-  readonly #oomKills: OomKills;
-  readonly #ended: Promise<void>;
+  readonly #effects: TaskEffectExecutor;
+  readonly #retries: RetryTracker;
+  readonly #readiness: ReadinessChecker;
+  readonly #ports: RoutedPortWatcher;
+  readonly #startupHealth: StartupHealthTracker;
+  readonly #quickChecks: QuickChecker;
+  readonly #writeWatcher: VolumeWriteWatcher;
+  readonly #oomKills: OomKillTracker;
+  readonly #done: Promise<void>;
   #task: Task;
-  #assignment: Assignment;
+  #assignment: AssignmentState;
   #status: TaskStatus;
   #watch: ContainerWatch;
   /** The state that earlier steps pass on to the next decision. */
-  readonly #past: Pick<TaskView, 'cause' | 'note' | 'hasFiles' | 'obstacle'>;
+  readonly #stepState: Pick<TaskStepInput, 'cause' | 'note' | 'hasFiles' | 'obstacle'>;
   /** Whether the status must be sent to the manager again. */
-  #isAwaited: boolean;
+  #needsResend: boolean;
   #isHalted = false;
   #pullFailure: PullFailure | undefined;
 
-  constructor(shared: TaskDeps, { task, status, containerId, isConfirmed, isAwaited }: TaskStart) {
-    const deps = addRedaction(shared, task);
+  constructor(sharedDeps: TaskRunnerDeps, { task, status, containerId, isConfirmed, isAwaited }: TaskRunnerInit) {
+    const deps = addRedaction(sharedDeps, task);
     this.#deps = deps;
     this.#wakeup = new Wakeup(deps.clock);
-    this.#effects = new Effects(deps, this.#forEffects(), this.#wakeup);
-    this.#hindrance = new Hindrance(task.id, deps);
-    this.#checker = new Checker(deps, () => this.#wakeup.wake());
-    this.#ports = new PortWatch(
+    this.#effects = new TaskEffectExecutor(deps, this.#createEffectsHandle(), this.#wakeup);
+    this.#retries = new RetryTracker(task.id, deps);
+    this.#readiness = new ReadinessChecker(deps, () => this.#wakeup.wake());
+    this.#ports = new RoutedPortWatcher(
       deps,
       () => this.#task,
       () => this.#wakeup.wake(),
     );
-    this.#health = new FirstHealth(deps, status, () => this.#wakeup.wake());
-    this.#quick = new QuickChecks(deps, status, () => this.#wakeup.wake());
-    this.#writes = new WriteWatch(deps, (written_volumes) => this.#amend({ written_volumes }));
-    this.#oomKills = new OomKills(deps.clock, status.oom_kills, (oom_kills) => this.#amend({ oom_kills }));
-    if (containerId !== undefined) this.#oomKills.missedEvents();
+    this.#startupHealth = new StartupHealthTracker(deps, status, () => this.#wakeup.wake());
+    this.#quickChecks = new QuickChecker(deps, status, () => this.#wakeup.wake());
+    this.#writeWatcher = new VolumeWriteWatcher(deps, (written_volumes) => this.#amendStatus({ written_volumes }));
+    this.#oomKills = new OomKillTracker(deps.clock, status.oom_kills, (oom_kills) => this.#amendStatus({ oom_kills }));
+    if (containerId !== undefined) this.#oomKills.markEventsMissed();
     this.#task = task;
     this.#assignment = isConfirmed ? 'confirmed' : 'unconfirmed';
     this.#status = status;
-    this.#watch = watchOf(containerId);
-    const hasFiles = needsFiles(task.spec.container_spec) || task.spec.container_spec.project_mounts.length > 0;
-    this.#past = { cause: '', note: '', hasFiles, obstacle: '' };
-    this.#isAwaited = isAwaited;
-    this.#ended = this.#run().then(() => this.#endChecks());
+    this.#watch = createContainerWatch(containerId);
+    const hasFiles = needsTaskFiles(task.spec.container_spec) || task.spec.container_spec.project_mounts.length > 0;
+    this.#stepState = { cause: '', note: '', hasFiles, obstacle: '' };
+    this.#needsResend = isAwaited;
+    this.#done = this.#run().then(() => this.#stopChecks());
   }
 
   get task(): Task {
@@ -137,19 +137,19 @@ export class TaskRunner implements PodTask {
     return this.#status;
   }
   /** Whether the task is over, but its container runs or may run. */
-  get lingers(): boolean {
-    return this.#isOver && this.mayRun;
+  get isLingering(): boolean {
+    return this.#isOver && this.mayBeRunning;
   }
-  get mayRun(): boolean {
-    return mayRun(this.#watch);
+  get mayBeRunning(): boolean {
+    return mayBeRunning(this.#watch);
   }
   get knownId(): string | undefined {
     return this.#watch.id;
   }
-  get container(): Container | undefined {
-    return lastSeen(this.#watch);
+  get container(): ContainerDetails | undefined {
+    return getLastSeenContainer(this.#watch);
   }
-  get namespace(): Namespace {
+  get namespace(): PodNamespaceState {
     if (this.#isOver || this.#status.withdrawn) return 'ending';
     return this.container?.state === 'running' ? 'open' : 'coming';
   }
@@ -166,53 +166,54 @@ export class TaskRunner implements PodTask {
    * Call this when the manager lacks the status or has a different one. Reports the status, after an inspection if it
    * may be outdated.
    */
-  retell(): void {
-    if (isUncertain(this.#watch)) this.#isAwaited = true;
+  resendStatus(): void {
+    if (isUncertain(this.#watch)) this.#needsResend = true;
     else this.#deps.onStatus(this.#task.id, this.#status);
   }
   /** Makes the runner inspect its container, because the container has changed or may have changed. */
-  look(exitCode?: number): void {
-    this.#learn({ is: 'hint', exitCode });
+  refresh(exitCode?: number): void {
+    this.#applyEvent({ is: 'hint', exitCode });
     this.#wakeup.wake();
   }
   /** Like `refresh`, after a period in which events may have been missed. */
   resync(): void {
-    this.#learn({ is: 'events-missed' });
-    this.#oomKills.missedEvents();
+    this.#applyEvent({ is: 'events-missed' });
+    this.#oomKills.markEventsMissed();
     this.#wakeup.wake();
   }
-  heard({ kind, exitCode, signal }: Pick<EngineEvent, 'kind' | 'exitCode' | 'signal'>): void {
-    if (kind === 'oom') return isTerminal(this.#status.state) ? undefined : this.#oomKills.heard();
-    if (kind === 'kill') return this.#learn({ is: 'signal', signal });
+  handleEvent({ kind, exitCode, signal }: Pick<EngineEvent, 'kind' | 'exitCode' | 'signal'>): void {
+    if (kind === 'oom') return isTerminal(this.#status.state) ? undefined : this.#oomKills.recordKill();
+    if (kind === 'kill') return this.#applyEvent({ is: 'signal', signal });
     // Ignore the creation and the first start, since the responses to the runner's own calls already report them.
-    if (kind !== 'create' && (kind !== 'start' || isAtLeast(this.#status.state, 'running'))) this.look(exitCode);
+    if (kind !== 'create' && (kind !== 'start' || isAtLeast(this.#status.state, 'running'))) this.refresh(exitCode);
   }
   /** Called when a container that may have blocked this task's container has exited. */
-  freed(): void {
-    if (this.#past.obstacle !== '') this.#wakeup.wake();
+  handleContainerFreed(): void {
+    if (this.#stepState.obstacle !== '') this.#wakeup.wake();
   }
   /**
    * Called when a container has left a network. Undefined stands for any container. Exiting containers leave their
    * networks too, but they cause other events.
    */
-  left(containerId: string | undefined): void {
-    const isMeant = containerId === undefined || containerId === this.#watch.id;
-    if (isMeant && lastSeen(this.#watch)?.state === 'running' && !this.#isShutDown) this.look();
+  handleNetworkDisconnect(containerId: string | undefined): void {
+    const isAffected = containerId === undefined || containerId === this.#watch.id;
+    if (isAffected && getLastSeenContainer(this.#watch)?.state === 'running' && !this.#isShutdownDesired)
+      this.refresh();
   }
   /** Stops and removes the container, however long that takes. Resolves when nothing is left, or when halted. */
   remove(): Promise<void> {
     this.#assignment = 'removed';
     this.#wakeup.wake();
-    return this.#ended;
+    return this.#done;
   }
   /** Stops all steps and reports, and leaves the container as it is. Resolves after the current step. */
   halt(): Promise<void> {
     this.#isHalted = true;
     this.#wakeup.wake();
-    return this.#ended;
+    return this.#done;
   }
   /** Resolves to the container's id as soon as there is one, or to undefined if there will be none, or when aborted. */
-  async containerId(signal: AbortSignal): Promise<string | undefined> {
+  async waitForContainerId(signal: AbortSignal): Promise<string | undefined> {
     const abort = (): void => this.#wakeup.wake();
     signal.addEventListener('abort', abort);
     try {
@@ -226,44 +227,46 @@ export class TaskRunner implements PodTask {
   }
 
   get #isOver(): boolean {
-    return this.#assignment === 'removed' || isTerminal(this.#status.state) || this.#isShutDown;
+    return this.#assignment === 'removed' || isTerminal(this.#status.state) || this.#isShutdownDesired;
   }
   get #isEnding(): boolean {
     return this.#assignment === 'removed' || this.#isHalted;
   }
-  get #isShutDown(): boolean {
+  get #isShutdownDesired(): boolean {
     return isAtLeast(this.#task.desired_state, 'shutdown');
   }
-  #learn(fact: Fact): void {
-    this.#watch = learn(this.#watch, fact);
+  #applyEvent(event: ContainerWatchEvent): void {
+    this.#watch = applyWatchEvent(this.#watch, event);
   }
   /** Adds fields to the current status, and schedules it to be sent again. */
-  #amend(facts: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'> & QuickFacts>): void {
-    const status = { ...this.#status, ...facts };
-    if (sameMessage(status, this.#status)) return;
+  #amendStatus(
+    fields: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'> & QuickCheckStatus>,
+  ): void {
+    const status = { ...this.#status, ...fields };
+    if (isSameMessage(status, this.#status)) return;
     this.#status = status;
-    this.#isAwaited = true;
+    this.#needsResend = true;
     this.#wakeup.wake();
   }
-  #forEffects(): Runner {
+  #createEffectsHandle(): TaskRunnerHandle {
     return {
       task: () => this.#task,
       state: () => this.#status.state,
       watch: () => this.#watch,
-      isWanted: () => !this.#isEnding && !this.#isShutDown,
+      shouldRun: () => !this.#isEnding && !this.#isShutdownDesired,
       awaitsManager: () => this.#assignment === 'unconfirmed' && !this.#isHalted,
-      ownerContainerId: () => this.#deps.pods.ownerOf(this)?.knownId,
-      learn: (fact) => this.#learn(fact),
-      inspectAgain: () => this.look(),
+      ownerContainerId: () => this.#deps.pods.findOwner(this)?.knownId,
+      applyEvent: (event) => this.#applyEvent(event),
+      inspectAgain: () => this.refresh(),
       onCreated: ({ container, note, warning }) => {
-        this.#learn({ is: 'created', container });
-        this.#past.note = note;
+        this.#applyEvent({ is: 'created', container });
+        this.#stepState.note = note;
         this.#status = { ...this.#status, warning };
       },
-      onDriverVolumes: (driver_volumes) => this.#amend({ driver_volumes }),
-      lookForWrites: () => this.#writes.look(this.#task),
+      onDriverVolumes: (driver_volumes) => this.#amendStatus({ driver_volumes }),
+      checkForWrites: () => this.#writeWatcher.check(this.#task),
       onReleased: () => {
-        this.#past.hasFiles = false;
+        this.#stepState.hasFiles = false;
       },
     };
   }
@@ -271,123 +274,132 @@ export class TaskRunner implements PodTask {
   async #run(): Promise<void> {
     await Promise.resolve(); // let the worker register this runner first
     const { pods } = this.#deps;
-    let lingered = false;
+    let wasLingering = false;
     while (!this.#isHalted) {
-      this.#learn({ is: 'between-steps' });
-      if (lingered && !this.lingers) this.#deps.onFreed();
-      lingered = this.lingers;
-      pods.note(this);
-      this.#tendChecks();
-      this.#noteWrites();
+      this.#applyEvent({ is: 'between-steps' });
+      if (wasLingering && !this.isLingering) this.#deps.onFreed();
+      wasLingering = this.isLingering;
+      pods.notifyPeers(this);
+      this.#reconcileChecks();
+      this.#updateJournal();
       const step =
-        this.#assignment === 'removed' ? nextRemoval(this.#watch.observed, this.#past.hasFiles) : this.#next();
+        this.#assignment === 'removed'
+          ? decideRemovalStep(this.#watch.observed, this.#stepState.hasFiles)
+          : this.#decideStep();
       if (step.do === 'done') return;
-      if (this.#isAwaited && step.do !== 'inspect' && step.do !== 'report' && step.do !== 'withdraw') this.#send();
+      if (this.#needsResend && step.do !== 'inspect' && step.do !== 'report' && step.do !== 'withdraw') this.#send();
       if (step.do === 'wait' || (step.do === 'stop' && pods.hasRunningMembers(this))) {
         this.#deps.backoff.reset();
-        this.#hindrance.passed();
+        this.#retries.clearError();
         this.#deps.onWaiting?.();
         await this.#wakeup.next;
       } else if (step.do === 'report') this.#report(step);
       else if (step.do === 'withdraw')
         this.#report({ state: this.#status.state, message: this.#status.message, ...step, withdrawn: true });
       else {
-        if (step.do === 'stop' && step.cause !== '') this.#past.cause = step.cause;
-        await this.#attempt(step.do);
+        if (step.do === 'stop' && step.cause !== '') this.#stepState.cause = step.cause;
+        await this.#runEffect(step.do);
       }
     }
   }
   /** The checks run from the container's start until the task is about to end. */
-  #tendChecks(): void {
-    const container = lastSeen(this.#watch);
+  #reconcileChecks(): void {
+    const container = getLastSeenContainer(this.#watch);
     const { state, withdrawn } = this.#status;
-    if (this.#isEnding || this.#isShutDown || withdrawn || isTerminal(state)) void this.#endChecks();
+    if (this.#isEnding || this.#isShutdownDesired || withdrawn || isTerminal(state)) void this.#stopChecks();
     else if (container?.state === 'running') {
-      this.#health.note(this.#task, container);
-      if (this.#health.hasPassed) this.#quick.noteConfirmed();
-      this.#amend(this.#quick.facts);
-      const addresses = this.#deps.pods.addressesOf(this);
+      this.#startupHealth.observe(this.#task, container);
+      if (this.#startupHealth.hasPassed) this.#quickChecks.markConfirmed();
+      this.#amendStatus(this.#quickChecks.status);
+      const addresses = this.#deps.pods.findAddresses(this);
       if (addresses) {
-        this.#checker.begin(this.#task, this.#status, container, addresses);
-        this.#quick.begin(this.#task, container, this.#checker.target);
+        this.#readiness.start(this.#task, this.#status, container, addresses);
+        this.#quickChecks.start(this.#task, container, this.#readiness.target);
       }
-      this.#ports.begin(this.#status, container);
-      this.#writes.begin(this.#task);
-      this.#deps.preparer.followProjectFiles(this.#task);
+      this.#ports.start(this.#status, container);
+      this.#writeWatcher.start(this.#task);
+      this.#deps.preparer.syncProjectFiles(this.#task);
     }
   }
-  #noteWrites(): void {
+  #updateJournal(): void {
     const isRunning = this.#status.state === 'running' && this.container?.state === 'running';
-    this.#deps.journal?.noteTask(this.#task, this.#status, isRunning);
+    this.#deps.journal?.recordTask(this.#task, this.#status, isRunning);
   }
-  async #endChecks(): Promise<void> {
-    this.#writes.end();
-    this.#oomKills.end();
-    await Promise.all([this.#checker.end(), this.#ports.end(), this.#health.end(), this.#quick.end()]);
+  async #stopChecks(): Promise<void> {
+    this.#writeWatcher.stop();
+    this.#oomKills.stop();
+    await Promise.all([
+      this.#readiness.stop(),
+      this.#ports.stop(),
+      this.#startupHealth.stop(),
+      this.#quickChecks.stop(),
+    ]);
   }
-  #next(): Step {
-    const { clock, obstacle, preparer } = this.#deps;
+  #decideStep(): TaskStep {
+    const { clock, obstacle: findBlockingContainer, preparer } = this.#deps;
     const monotonic = clock.monotonic();
-    this.#learn({ is: 'time', now: clock.now(), monotonic });
+    this.#applyEvent({ is: 'time', now: clock.now(), monotonic });
     const { container_spec: spec } = this.#task.spec;
-    const container = lastSeen(this.#watch);
-    const isDone = this.#task.job_iteration !== null && container?.exitCode === 0;
-    this.#past.obstacle = container?.state === 'created' ? obstacle(this.#task) : '';
-    const view: TaskView = {
-      ...this.#past,
+    const container = getLastSeenContainer(this.#watch);
+    const isCompletedJob = this.#task.job_iteration !== null && container?.exitCode === 0;
+    this.#stepState.obstacle = container?.state === 'created' ? findBlockingContainer(this.#task) : '';
+    const view: TaskStepInput = {
+      ...this.#stepState,
       state: this.#status.state,
       desired: this.#task.desired_state,
       container: container
-        ? this.#oomKills.judged(this.#quick.judged(this.#health.judged(container)))
+        ? this.#oomKills.withEffectiveOomFlag(
+            this.#quickChecks.withEffectiveHealth(this.#startupHealth.withEffectiveHealth(container)),
+          )
         : this.#watch.observed,
       awaitsManager:
         this.#assignment === 'unconfirmed' &&
-        (needsFiles(spec) || spec.variables.length > 0 || spec.pull_options !== null),
+        (needsTaskFiles(spec) || spec.variables.length > 0 || spec.pull_options !== null),
       isWithdrawn: this.#status.withdrawn,
       isUnready: this.#status.not_ready,
       awaitsPort: this.#status.awaits_port,
-      ports: this.#ports.wait,
-      wasHealthy: this.#health.hasPassed,
-      readiness: this.#checker.verdict,
+      ports: this.#ports.status,
+      wasHealthy: this.#startupHealth.hasPassed,
+      readiness: this.#readiness.status,
       err: this.#status.err,
-      reason: taskReason(this.#status),
-      lostAddress: container && preparer.lostAddress(this.#task, container),
+      reason: getTaskReason(this.#status),
+      lostAddress: container && preparer.findLostAddress(this.#task, container),
       pid: this.#status.container_status?.pid ?? 0,
-      mayReturn: returnsWithin(this.#watch, monotonic) > 0,
-      endedWithEngine: container?.endedWithEngine === true && !isDone,
-      restarts: hasRemovablePolicy(this.#watch),
+      mayBeRestarted: getRemainingRestartWindow(this.#watch, monotonic) > 0,
+      endedWithEngine: container?.endedWithEngine === true && !isCompletedJob,
+      hasRestartPolicy: hasRemovablePolicy(this.#watch),
     };
-    return this.#deps.pods.stepOfMember(this, view) ?? nextStep(view);
+    return this.#deps.pods.decideMemberStep(this, view) ?? decideNextStep(view);
   }
 
   /**
    * Runs one effect. A permanent error is remembered and decides the next step. Temporary errors are retried with
    * backoff.
    */
-  async #attempt(effect: Effect): Promise<void> {
+  async #runEffect(effect: TaskEffect): Promise<void> {
     const { log, backoff } = this.#deps;
     try {
       await this.#effects.run(effect);
-      if (effect === 'start') this.#explain('');
+      if (effect === 'start') this.#reportBlocker('');
       if (effect === 'inspect') return; // an inspection does not show that an error is over
-      this.#hindrance.progressed();
+      this.#retries.resetTimeouts();
       backoff.reset();
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
       const isStarting = effect === 'create' || effect === 'start';
-      if (hasCode(error, 'CONTAINER_NOT_FOUND')) this.#learn({ is: 'not-found' });
-      else if (isStarting && (!error.retryable || this.#hindrance.isStuck(error))) {
+      if (hasCode(error, 'CONTAINER_NOT_FOUND')) this.#applyEvent({ is: 'not-found' });
+      else if (isStarting && (!error.retryable || this.#retries.hasTimedOut(error))) {
         const { container_spec: spec } = this.#task.spec;
-        this.#past.cause = error.message;
-        this.#pullFailure = pullFailureIn(error, loginFor(spec.image, spec));
-        if (effect === 'start') this.#learn({ is: 'outdated' }); // the container has the exit code
+        this.#stepState.cause = error.message;
+        this.#pullFailure = classifyPullFailure(error, selectRegistryLogin(spec.image, spec));
+        if (effect === 'start') this.#applyEvent({ is: 'outdated' }); // the container has the exit code
         log.info({ task: this.#task.id, err: error.message }, `${effect} refused`);
       } else {
-        const lasts = this.#hindrance.met(effect, error.message);
-        if (hasCode(error, 'IMAGE_COPY_AWAITED')) this.#explain(error.message, 'awaits_image');
-        else if (hasCode(error, 'DIRECTORY_IN_USE')) this.#explain(error.message, 'directory_in_use');
-        else if (lasts && isStarting) this.#explain(error.message);
-        this.#learn({ is: 'outdated' });
+        const isPersistent = this.#retries.recordError(effect, error.message);
+        if (hasCode(error, 'IMAGE_COPY_AWAITED')) this.#reportBlocker(error.message, 'awaits_image');
+        else if (hasCode(error, 'DIRECTORY_IN_USE')) this.#reportBlocker(error.message, 'directory_in_use');
+        else if (isPersistent && isStarting) this.#reportBlocker(error.message);
+        this.#applyEvent({ is: 'outdated' });
         if (hasCode(error, 'ADDRESS_STILL_USED')) backoff.reset(); // this clears quickly, and the service is waiting
         await this.#wakeup.pause(backoff.next());
       }
@@ -403,18 +415,18 @@ export class TaskRunner implements PodTask {
     unheard = false,
     not_ready = false,
     awaits_port = false,
-  }: Report): void {
+  }: StatusUpdate): void {
     const { clock, preparer } = this.#deps;
-    assertForward(this.#status.state, state);
-    if (state === 'running' && this.#status.state !== 'running') this.#quick.noteRunning();
+    assertForwardTransition(this.#status.state, state);
+    if (state === 'running' && this.#status.state !== 'running') this.#quickChecks.markRunning();
     this.#status = {
-      timestamp: rfc3339(clock.now()),
+      timestamp: formatRfc3339(clock.now()),
       state,
       message,
       err,
       reason_code: (state === 'rejected' && this.#pullFailure) || reason_code,
       awaited_services: [],
-      ...containerStatus(this.#watch.id, lastSeen(this.#watch)),
+      ...toContainerStatus(this.#watch.id, getLastSeenContainer(this.#watch)),
       withdrawn,
       unheard,
       not_ready,
@@ -423,19 +435,19 @@ export class TaskRunner implements PodTask {
       driver_volumes: this.#status.driver_volumes,
       written_volumes: this.#status.written_volumes,
       oom_kills: this.#oomKills.count,
-      start_overrun: this.#health.overrun,
-      ...this.#quick.facts,
-      final: state === 'rejected' && preparer.isHopeless(this.#task),
+      start_overrun: this.#startupHealth.overrun,
+      ...this.#quickChecks.status,
+      final: state === 'rejected' && preparer.hasPermanentSpecError(this.#task),
     };
     this.#send();
     this.#wakeup.wake();
   }
   /** Reports why the task makes no progress. "" means that nothing blocks it any more. */
-  #explain(err: string, reason_code: TaskReason | '' = ''): void {
+  #reportBlocker(err: string, reason_code: TaskReason | '' = ''): void {
     if (err !== this.#status.err) this.#report({ ...this.#status, err, reason_code });
   }
   #send(): void {
-    this.#isAwaited = false;
+    this.#needsResend = false;
     this.#deps.onStatus(this.#task.id, this.#status);
   }
 }
@@ -444,9 +456,9 @@ export class TaskRunner implements PodTask {
  * Returns the part of a task's status that describes its container. `container` is the result of the last inspection,
  * if any.
  */
-function containerStatus(
+function toContainerStatus(
   id: string | undefined,
-  container: Container | undefined,
+  container: ContainerDetails | undefined,
 ): Pick<TaskStatus, 'container_status' | 'port_status'> {
   return {
     container_status:

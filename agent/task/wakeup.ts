@@ -1,5 +1,5 @@
 import type { Clock, Millis } from '../../lib/clock.js';
-import { resolvesWithin } from '../../lib/within.js';
+import { resolvesWithin } from '../../lib/timeout.js';
 
 /**
  * Wakes everything that a task's runner is waiting for, when anything about its task changes. A `wake` is not

@@ -11,8 +11,8 @@ import { TaskFolder } from '../dependencies/folder.js';
 import { DependencyStore } from '../dependencies/store.js';
 import type { Tmpfs } from '../dependencies/tmpfs.js';
 import type { FakeEngine } from './fake-engine.js';
-import { Preparer, type PreparerOptions } from '../task/prepare.js';
-import type { Link, LogSink, SessionEvents, Transport } from '../transport.js';
+import { TaskPreparer, type TaskPreparerOptions } from '../task/prepare.js';
+import type { ManagerLink, LogSink, SessionEvents, AgentTransport } from '../transport.js';
 
 export function assignedTask(id: string, more: TaskInput = {}): Task {
   return makeTask({
@@ -35,13 +35,13 @@ export function assignedTask(id: string, more: TaskInput = {}): Task {
 export function testPreparer(
   engine: FakeEngine,
   options: { path?: string } & Partial<
-    Pick<PreparerOptions, 'allowed' | 'networks' | 'dockerApi' | 'driverOptions'>
+    Pick<TaskPreparerOptions, 'allowed' | 'networks' | 'dockerApi' | 'driverOptions'>
   > = {},
 ) {
   const { path = '/nonexistent', allowed = [], networks, dockerApi, driverOptions } = options;
   const store = new DependencyStore();
   const folder = new TaskFolder({ path, tmpfs: plainFolder });
-  const preparer = new Preparer({
+  const preparer = new TaskPreparer({
     nodeId: 'n1',
     allowed,
     info: () => engine.facts,
@@ -106,7 +106,7 @@ export class StatusLog {
  * Managers that do what the test says. At most one session is open at a time. Each connects at once, except black
  * holes.
  */
-export class FakeTransport implements Transport {
+export class FakeTransport implements AgentTransport {
   /** Addresses in the order in which the agent tried them. */
   readonly opened: string[] = [];
   /** Number of links that are not closed yet. */
@@ -117,11 +117,11 @@ export class FakeTransport implements Transport {
   #sent: AgentMessageInput[] = [];
   #session: SessionEvents | undefined;
 
-  open(addr: string): Link {
+  open(addr: string): ManagerLink {
     this.opened.push(addr);
     this.links++;
     return {
-      session: (events) => {
+      openSession: (events) => {
         this.#session = events;
         if (!this.blackHoles.has(addr)) events.onConnected();
         return { send: (message) => void this.#sent.push(message) };
@@ -134,7 +134,7 @@ export class FakeTransport implements Transport {
       },
     };
   }
-  knock(addr: string, signal: AbortSignal): Promise<boolean> {
+  canConnect(addr: string, signal: AbortSignal): Promise<boolean> {
     if (!this.blackHoles.has(addr)) return Promise.resolve(true);
     return new Promise((resolve) => signal.addEventListener('abort', () => resolve(false)));
   }

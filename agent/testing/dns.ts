@@ -7,7 +7,7 @@ import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.j
 import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { NetworkRecords } from '../../model/network/facts.js';
-import { Frames, framed } from '../network/dns/frames.js';
+import { DnsFrameDecoder, encodeFrame } from '../network/dns/frames.js';
 
 /**
  * A port that probably no service of this host uses at all addresses, and that the system does not choose for clients.
@@ -126,7 +126,7 @@ export class TcpClient {
   readonly socket: Socket;
   readonly replies: Buffer[] = [];
   readonly closed: Promise<unknown>;
-  readonly #frames = new Frames(0xffff);
+  readonly #frames = new DnsFrameDecoder(0xffff);
   readonly #events = new EventEmitter();
 
   constructor(from: string, to: string) {
@@ -146,7 +146,7 @@ export class TcpClient {
 
 export async function askTcp(from: string, to: string, message: Buffer): Promise<Buffer> {
   const client = new TcpClient(from, to);
-  client.socket.write(framed(message));
+  client.socket.write(encodeFrame(message));
   const [reply = Buffer.alloc(0)] = await client.until(1);
   client.socket.destroy();
   return reply;
@@ -169,11 +169,11 @@ export class Upstream {
       if (reply) this.#udp.send(reply, port, source);
     });
     this.#tcp.on('connection', (socket) => {
-      const frames = new Frames(0xffff);
+      const frames = new DnsFrameDecoder(0xffff);
       socket.on('data', (chunk) => {
         for (const message of frames.push(chunk) ?? []) {
           const reply = this.#take(message, true, socket.remotePort ?? 0);
-          if (reply) socket.write(framed(reply));
+          if (reply) socket.write(encodeFrame(reply));
         }
       });
     });

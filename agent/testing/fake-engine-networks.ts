@@ -1,19 +1,19 @@
 /** The networks of the engine in memory, with their containers and addresses. */
 import { swarmError } from '../../lib/errors.js';
-import { macOf } from '../../model/network/facts.js';
+import { computeContainerMac } from '../../model/network/facts.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import type {
-  Container,
+  ContainerDetails,
   ContainerConfig,
   EngineEndpoint,
-  EngineNetwork,
+  EngineNetworkDetails,
   EngineNetworkConfig,
   NetworkContainer,
-  NetworkEnd,
+  NetworkEndpointInfo,
   NetworkEvent,
 } from '../engine/engine.js';
 
-interface FakeContainer extends Pick<Container, 'id' | 'labels' | 'state'> {
+interface FakeContainer extends Pick<ContainerDetails, 'id' | 'labels' | 'state'> {
   config: ContainerConfig;
 }
 interface Watcher {
@@ -28,7 +28,7 @@ const PREDEFINED = ['bridge', 'host', 'none'].map((name) => ({
 }));
 
 export class FakeNetworks {
-  readonly #networks = new Map<string, EngineNetwork>();
+  readonly #networks = new Map<string, EngineNetworkDetails>();
   /** Endpoints by network, then by container. */
   readonly #endpoints = new Map<string, Map<string, EngineEndpoint>>();
   /** Containers that run or are about to. */
@@ -44,7 +44,7 @@ export class FakeNetworks {
     }
   }
 
-  list(): EngineNetwork[] {
+  list(): EngineNetworkDetails[] {
     return [...this.#networks.values()].map((network) => ({ ...network }));
   }
   create(config: EngineNetworkConfig): string {
@@ -87,7 +87,7 @@ export class FakeNetworks {
       const { IPv4Address, IPv6Address } = settings.IPAMConfig ?? {};
       const addresses = [IPv4Address, IPv6Address].flatMap((address) => address ?? []);
       // engines up to 27 derive it like this
-      const mac = settings.MacAddress ?? (IPv4Address === undefined ? '' : macOf(IPv4Address));
+      const mac = settings.MacAddress ?? (IPv4Address === undefined ? '' : computeContainerMac(IPv4Address));
       this.connect(network, id, { addresses, mac, options: settings.DriverOpts ?? {} });
     }
   }
@@ -125,7 +125,7 @@ export class FakeNetworks {
   containers(networkIds: readonly string[]): NetworkContainer[] {
     return networkIds.flatMap((id) => this.#running(id));
   }
-  end(networkId: string, containerId: string): NetworkEnd | undefined {
+  end(networkId: string, containerId: string): NetworkEndpointInfo | undefined {
     const endpoint = this.#endpoints.get(networkId)?.get(containerId);
     const container = this.#containers().find(({ id }) => id === containerId);
     if (!endpoint || !container || !this.#present.has(containerId)) return undefined;
@@ -145,7 +145,7 @@ export class FakeNetworks {
     for (const [networkId, endpoints] of this.#endpoints)
       if (endpoints.has(id)) this.#emit({ kind, networkId, containerId: id });
   }
-  #find(name: string): EngineNetwork | undefined {
+  #find(name: string): EngineNetworkDetails | undefined {
     return this.#networks.get(name) ?? [...this.#networks.values()].find((network) => network.name === name);
   }
   #running(networkId: string): NetworkContainer[] {

@@ -5,27 +5,27 @@
  */
 import { createHash } from 'node:crypto';
 import { must } from '../../lib/assert.js';
-import { rfc3339, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
+import { formatRfc3339, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import type { ContainerTotals } from '../../engine/stats.js';
-import type { EngineLogLine, LogQuery } from '../../engine/streams/logs.js';
+import type { EngineLogLine, EngineLogQuery } from '../../engine/streams/logs.js';
 import { swarmError } from '../../lib/errors.js';
 import type {
-  Container,
+  ContainerDetails,
   ContainerConfig,
   ContainerHealth,
   ContainerSummary,
-  Created,
-  Distribution,
+  CreatedContainer,
+  ImageDistribution,
   Engine,
   EngineEndpoint,
   EngineEvent,
   EngineInfo,
-  EngineNetwork,
+  EngineNetworkDetails,
   EngineNetworkConfig,
   NetworkContainer,
-  NetworkEnd,
+  NetworkEndpointInfo,
   NetworkEvent,
-  RunningContainer,
+  RunningContainerInfo,
 } from '../engine/engine.js';
 import { describeConfig } from './running-container.js';
 import { FakeNetworks } from './fake-engine-networks.js';
@@ -66,7 +66,7 @@ export type EngineCall =
   | 'disconnect-network'
   | 'logs';
 
-interface FakeContainer extends Container {
+interface FakeContainer extends ContainerDetails {
   config: ContainerConfig;
   lines: EngineLogLine[];
 }
@@ -162,7 +162,7 @@ export class FakeEngine implements Engine {
     this.connect();
   }
   /** The networks, as the host sees them without calling the engine. Undefined while the engine is unreachable. */
-  get networks(): readonly EngineNetwork[] | undefined {
+  get networks(): readonly EngineNetworkDetails[] | undefined {
     return this.#connected ? this.#networks.list() : undefined;
   }
   /** All containers, oldest first. */
@@ -177,7 +177,7 @@ export class FakeEngine implements Engine {
   listAddresses(id: string): string[] {
     return this.#networks.addressesOf(id);
   }
-  exit(id: string, code: number, more: Partial<Pick<Container, 'oomKilled' | 'error'>> = {}): void {
+  exit(id: string, code: number, more: Partial<Pick<ContainerDetails, 'oomKilled' | 'error'>> = {}): void {
     const container = this.#container(id);
     if (container.state !== 'running') return;
     const endedAt = this.#clock.now();
@@ -200,7 +200,7 @@ export class FakeEngine implements Engine {
   /** Simulates `docker update --restart always`. */
   setRestarts(id: string): void {
     const container = this.#container(id);
-    container.restarts = true;
+    container.hasRestartPolicy = true;
     this.#emit(container, { kind: 'update' });
   }
   setHealth(id: string, health: ContainerHealth): void {
@@ -210,7 +210,7 @@ export class FakeEngine implements Engine {
     this.#emit(container, { kind: 'health_status' });
   }
   write(id: string, stream: EngineLogLine['stream'], text: string): void {
-    this.#container(id).lines.push({ stream, timestamp: rfc3339(this.#clock.now()), data: Buffer.from(text) });
+    this.#container(id).lines.push({ stream, timestamp: formatRfc3339(this.#clock.now()), data: Buffer.from(text) });
     this.#wake();
   }
   /** Simulates a `docker rm -f` by someone else. */
@@ -233,7 +233,7 @@ export class FakeEngine implements Engine {
   info(): Promise<EngineInfo> {
     return this.#call('info', () => ({ ...this.facts }));
   }
-  distribution(image: string): Promise<Distribution> {
+  distribution(image: string): Promise<ImageDistribution> {
     return this.#call('distribution', () => {
       if (!this.registry.has(image)) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'manifest unknown' });
       const digest = `sha256:${createHash('sha256').update(image).digest('hex')}`;
@@ -250,7 +250,7 @@ export class FakeEngine implements Engine {
       this.images.set(image, behaviour);
     });
   }
-  untaggedImages(): Promise<string[]> {
+  listUntaggedImages(): Promise<string[]> {
     return this.#call('images', () => [...this.images.keys()].filter((name) => name.includes('@')));
   }
   removeImage(image: string): Promise<boolean> {
@@ -259,7 +259,7 @@ export class FakeEngine implements Engine {
       return !isUsed && this.images.delete(image);
     });
   }
-  createContainer(config: ContainerConfig): Promise<Created> {
+  createContainer(config: ContainerConfig): Promise<CreatedContainer> {
     return this.#call('create', () => {
       const { Image: image, name, Labels: labels } = config;
       if (!this.images.has(image)) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'it is not on this node' });
@@ -271,7 +271,7 @@ export class FakeEngine implements Engine {
       const state = {
         state: 'created',
         pid: 0,
-        restarts: false,
+        hasRestartPolicy: false,
         exitCode: 0,
         endedAt: 0,
         endedWithEngine: false,
@@ -306,13 +306,13 @@ export class FakeEngine implements Engine {
       if (container.state !== 'running') this.#start(container);
     });
   }
-  inspectContainer(id: string): Promise<Container> {
+  inspectContainer(id: string): Promise<ContainerDetails> {
     return this.#call('inspect', () => {
       const { config: _config, lines: _lines, ...container } = this.#container(id);
       return { ...container, addresses: container.state === 'running' ? this.#networks.addressesOf(container.id) : [] };
     });
   }
-  containerTotals(id: string): Promise<ContainerTotals> {
+  getContainerTotals(id: string): Promise<ContainerTotals> {
     return this.#call('inspect', () => (this.#container(id).state === 'running' ? { cpu: 1, memory: 2 ** 20 } : {}));
   }
   stopContainer(id: string, graceMs?: Millis): Promise<boolean> {
@@ -330,10 +330,10 @@ export class FakeEngine implements Engine {
       return true;
     });
   }
-  neverRestart(id: string): Promise<void> {
+  disableRestart(id: string): Promise<void> {
     return this.#call('update', () => {
       const container = this.#container(id);
-      container.restarts = false;
+      container.hasRestartPolicy = false;
       this.#emit(container, { kind: 'update' });
     });
   }
@@ -349,7 +349,7 @@ export class FakeEngine implements Engine {
         .map((c) => ({ id: c.id, name: c.config.name, labels: c.labels })),
     );
   }
-  listRunningContainers(isWanted: (id: string) => boolean): Promise<RunningContainer[]> {
+  listRunningContainers(isWanted: (id: string) => boolean): Promise<RunningContainerInfo[]> {
     return this.#call('list', () =>
       this.containers
         .filter(({ id, state }) => state === 'running' && isWanted(id))
@@ -368,7 +368,7 @@ export class FakeEngine implements Engine {
       return () => void this.#watchers.delete(watcher);
     });
   }
-  listNetworks(): Promise<EngineNetwork[]> {
+  listNetworks(): Promise<EngineNetworkDetails[]> {
     return this.#call('networks', () => this.#networks.list());
   }
   createNetwork(config: EngineNetworkConfig): Promise<string> {
@@ -385,19 +385,19 @@ export class FakeEngine implements Engine {
   disconnectNetwork(network: string, containerId: string): Promise<void> {
     return this.#call('disconnect-network', () => this.#networks.disconnect(network, containerId));
   }
-  networkContainers(
+  listNetworkContainers(
     networkIds: readonly string[],
     isWanted: (container: NetworkContainer) => boolean,
   ): Promise<NetworkContainer[]> {
     return this.#call('networks', () => this.#networks.containers(networkIds).filter(isWanted));
   }
-  networkEnd(networkId: string, containerId: string): Promise<NetworkEnd | undefined> {
+  findNetworkEndpoint(networkId: string, containerId: string): Promise<NetworkEndpointInfo | undefined> {
     return this.#call('networks', () => this.#networks.end(networkId, containerId));
   }
   watchNetworks(listener: (event: NetworkEvent) => void, onEnd: (reason: Error) => void): Promise<Cancel> {
     return this.#call('events', () => this.#networks.watch({ listener, onEnd }));
   }
-  async *logs(id: string, query: LogQuery, signal: AbortSignal): AsyncGenerator<EngineLogLine[]> {
+  async *logs(id: string, query: EngineLogQuery, signal: AbortSignal): AsyncGenerator<EngineLogLine[]> {
     const container = await this.#call('logs', () => {
       const found = this.#container(id);
       if (found.config.HostConfig?.LogConfig?.Type !== 'none') return found;

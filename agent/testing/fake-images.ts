@@ -30,7 +30,7 @@ export class FakeImages implements ImageEngine {
     const found = lists[path] ?? this.#image(path.replace(/\/json$/, ''));
     return Promise.resolve(structuredClone(found) as Answer | undefined);
   }
-  async ask(method: string, path: string): Promise<EngineReply> {
+  async fetch(method: string, path: string): Promise<EngineReply> {
     if (method === 'DELETE') this.containers = this.containers.filter(({ Id }) => path !== `/containers/${Id}?v=1`);
     const found = await this.find<object>(path);
     return { status: found ? 200 : 404, rawHeaders: [], bytes: Buffer.from(JSON.stringify(found ?? {})) };

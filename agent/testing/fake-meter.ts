@@ -1,18 +1,18 @@
 import type { Clock } from '../../lib/clock.js';
-import type { Totals } from '../../model/usage/use.js';
-import type { Meter, Reading, RunningContainer } from '../usage/meter.js';
+import type { UsageCounters } from '../../model/usage/use.js';
+import type { UsageMeter, MeterReading, MeteredContainer } from '../usage/meter.js';
 
 /** A kernel in which the host and each container keep half a processor busy, unless the test says otherwise. */
-export class FakeMeter implements Meter {
+export class FakeMeter implements UsageMeter {
   readonly #clock: Clock;
   /** Undefined: the container's cgroups are not found. */
-  totalsOf: (id: string) => Totals | undefined = () => this.#steady();
+  totalsOf: (id: string) => UsageCounters | undefined = () => this.#steady();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  read(running: readonly RunningContainer[]): Promise<Reading> {
+  read(running: readonly MeteredContainer[]): Promise<MeterReading> {
     const at = this.#clock.monotonic();
     const found = running.flatMap(({ id }) => {
       const totals = this.totalsOf(id);
@@ -22,7 +22,7 @@ export class FakeMeter implements Meter {
     return Promise.resolve({ host, containers: new Map(found) });
   }
 
-  #steady(): Totals {
+  #steady(): UsageCounters {
     return { cpu: this.#clock.monotonic() / 2_000, memory: 2 ** 20 };
   }
 }

@@ -1,7 +1,7 @@
 /** The nftables table in memory, for tests. It reads text and prints JSON, and refuses what the real one refuses. */
 import { must } from '../../lib/assert.js';
-import { overlaps, subnetOf } from '../../lib/ip.js';
-import { endsDrawn, isSetName, SETS } from '../../host/network/table.js';
+import { blocksOverlap, parseSubnet } from '../../lib/ip.js';
+import { hasBackendIndex, isSetName, SETS } from '../../host/network/table.js';
 
 type Element = [key: string, value: string];
 
@@ -75,9 +75,9 @@ export class FakeTable {
       if (verb === 'delete') must(set.delete(key) || undefined, `element ${item} of ${name}`);
       else if (set.has(key) && set.get(key) !== value)
         throw new Error(`element ${item} of ${name} is there with another value`);
-      else if (!set.has(key) && isSetName(name) && SETS[name].declared.includes('flags interval')) {
-        const block = must(subnetOf(key), `subnet ${key}`);
-        const other = [...set.keys()].find((each) => overlaps(must(subnetOf(each), `subnet ${each}`), block));
+      else if (!set.has(key) && isSetName(name) && SETS[name].declaration.includes('flags interval')) {
+        const block = must(parseSubnet(key), `subnet ${key}`);
+        const other = [...set.keys()].find((each) => blocksOverlap(must(parseSubnet(each), `subnet ${each}`), block));
         if (other !== undefined) throw new Error(`interval ${key} of ${name} overlaps with ${other}`);
         set.set(key, value);
       } else set.set(key, value);
@@ -106,7 +106,7 @@ function elementJson(set: string, key: string, value: string): unknown {
     return length === undefined ? text : { prefix: { addr: address, len: Number(length) } };
   };
   const parts = key.split(' . ').map(part);
-  if (isSetName(set) && endsDrawn(set)) parts.push(classid(Number(parts.pop())));
+  if (isSetName(set) && hasBackendIndex(set)) parts.push(classid(Number(parts.pop())));
   const written = parts.length > 1 ? { concat: parts } : parts[0];
   if (!isSetName(set) || !SETS[set].isMap) return written;
   return [written, value.startsWith('goto ') ? { goto: { target: value.slice(5) } } : value];

@@ -4,26 +4,26 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
-import type { LogQuery } from '../../engine/streams/logs.js';
+import type { EngineLogQuery } from '../../engine/streams/logs.js';
 import { nextTurn, SimClock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { SealedDb, UNSEALED, type HistoryDb, type Write } from '../../lib/history/sealed-db.js';
+import { SealedDb, NO_ENCRYPTION, type HistoryDb, type HistoryWrite } from '../../lib/history/sealed-db.js';
 import { silentLog } from '../../lib/log.js';
-import { searchAnswers } from '../../model/logs/calls.js';
-import { stampAt } from '../../lib/log-stamp.js';
+import { createSearchDecoder } from '../../model/logs/calls.js';
+import { toLogStamp } from '../../lib/log-stamp.js';
 import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
 import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponse } from '../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
-import type { Line } from '../kept-logs/block.js';
-import { KeptLogs } from '../kept-logs/kept-logs.js';
+import type { KeptLine } from '../kept-logs/block.js';
+import { LogKeeper } from '../kept-logs/kept-logs.js';
 import { DEFAULT_RULES } from '../kept-logs/rules.js';
 
 interface ContainerLog {
   task: Task;
-  lines: Line[];
+  lines: KeptLine[];
   /** Lines at the start that the engine no longer has. */
   dropped: number;
   isRunning: boolean;
@@ -48,7 +48,7 @@ export class LogWorld {
   readings = 0;
   /** Also those that the engine makes for a stream. */
   inspections = 0;
-  kept: KeptLogs;
+  kept: LogKeeper;
   readonly #waiting = new Set<() => void>();
 
   private constructor(dir: string) {
@@ -82,21 +82,21 @@ export class LogWorld {
     });
   }
   obey(rules: Partial<LogRules>): void {
-    this.kept.obey({ ...DEFAULT_RULES, ...rules });
+    this.kept.applyRules({ ...DEFAULT_RULES, ...rules });
   }
 
-  run(name: string, more: Partial<ContainerLog> = {}, seen?: Parameters<KeptLogs['note']>[1]): ContainerLog {
+  run(name: string, more: Partial<ContainerLog> = {}, seen?: Parameters<LogKeeper['updateTask']>[1]): ContainerLog {
     const status = { state: 'running', container_status: { container_id: name, pid: 1 } } as const;
-    const created_at = stampAt(this.clock.now());
+    const created_at = toLogStamp(this.clock.now());
     const task = makeTask({ id: name, service_id: name, service_name: name, slot: 1, created_at, status });
     const log = { task, lines: [], dropped: 0, isRunning: true, ...more };
     this.containers.set(name, log);
-    this.kept.note(task, seen);
+    this.kept.updateTask(task, seen);
     return log;
   }
   /** The lines get the same time. */
-  print(name: string, texts: readonly string[], stream: Line['stream'] = 'stdout'): void {
-    const timestamp = stampAt(this.clock.now());
+  print(name: string, texts: readonly string[], stream: KeptLine['stream'] = 'stdout'): void {
+    const timestamp = toLogStamp(this.clock.now());
     const log = this.containers.get(name) ?? this.run(name);
     for (const text of texts) log.lines.push({ timestamp, stream, data: Buffer.from(text) });
     this.#changed();
@@ -105,9 +105,9 @@ export class LogWorld {
     const log = this.containers.get(name);
     if (log) log.isRunning = false;
     this.#changed();
-    await this.kept.beforeRemoval(name);
+    await this.kept.flushBeforeRemoval(name);
     this.containers.delete(name);
-    this.kept.forget(name);
+    this.kept.forgetTask(name);
   }
 
   async search({ service, ...query }: Query = {}) {
@@ -119,7 +119,7 @@ export class LogWorld {
       ...{ newest_first, limit, spans, task_limit },
     };
     const all: SearchLogsResponse[] = [];
-    const download = searchAnswers((response) => Promise.resolve(void all.push(response)));
+    const download = createSearchDecoder((response) => Promise.resolve(void all.push(response)));
     await this.kept.calls['logs-search'](request, this.call(download));
     return {
       texts: all.flatMap(({ lines }) => lines.map(({ data }) => data.toString())),
@@ -141,15 +141,15 @@ export class LogWorld {
     await this.search({ limit: 1 });
   }
 
-  #boot(): KeptLogs {
+  #boot(): LogKeeper {
     const { clock, dir } = this;
     const openDb = (onLost: () => void): HistoryDb => {
       const options = { dir, clock, log: silentLog, onLost, freeBytes: () => this.freeBytes };
-      const db = new SealedDb({ ...options, cipher: UNSEALED });
+      const db = new SealedDb({ ...options, cipher: NO_ENCRYPTION });
       const write = db.write.bind(db);
-      return Object.assign(db, { write: (writes: readonly Write[]) => this.onWrite(() => write(writes)) });
+      return Object.assign(db, { write: (writes: readonly HistoryWrite[]) => this.onWrite(() => write(writes)) });
     };
-    const kept = new KeptLogs({
+    const kept = new LogKeeper({
       ...{ nodeId: 'n1', hostname: () => 'h1', clock, log: silentLog, openDb },
       engine: {
         logs: (id, query, signal, hasTty) => {
@@ -161,15 +161,15 @@ export class LogWorld {
           return Promise.resolve(this.files.has('log') ? { logPath: 'log' } : {});
         },
       },
-      sizeOf: (path) => this.files.get(path),
-      startOf: () => undefined,
+      getSize: (path) => this.files.get(path),
+      readFingerprint: () => undefined,
       patternProgram: new URL('../../node/pattern-thread.js', import.meta.url),
     });
-    for (const { task } of this.containers.values()) kept.note(task);
+    for (const { task } of this.containers.values()) kept.updateTask(task);
     return kept;
   }
 
-  async *#logs(id: string, { follow, tail, since }: LogQuery, signal: AbortSignal): AsyncGenerator<Line[]> {
+  async *#logs(id: string, { follow, tail, since }: EngineLogQuery, signal: AbortSignal): AsyncGenerator<KeptLine[]> {
     this.readings++;
     const log = this.containers.get(id);
     if (!log) throw swarmError('CONTAINER_NOT_FOUND', { id });

@@ -10,30 +10,30 @@ import { must } from '../../lib/assert.js';
 import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
-import { codec } from '../../proto/messages.js';
-import { bridgeMacOf, factsOf, macOf } from '../../model/network/facts.js';
+import { getCodec } from '../../proto/messages.js';
+import { computeBridgeMac, computeNetworkFacts, computeContainerMac } from '../../model/network/facts.js';
 import type { NetworkChanges, NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { NetworkEndpointInput } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NodeNetworkInput } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import { FakeEngine } from './fake-engine.js';
 import type { AttachedContainer } from '../../proto/types.js';
-import type { Commands, Outcome } from '../network/commands.js';
+import type { CommandRunner, Outcome } from '../network/commands.js';
 import { NameTable } from '../network/dns/names.js';
-import { Networks } from '../network/networks.js';
+import { NodeNetworkController } from '../network/network-controller.js';
 import { FALLBACK_TABLE } from '../../host/network/fallback-table.js';
-import { BRIDGE_OPTION, ERROR_INLETS, WIREGUARD } from '../../host/network/names-of-devices.js';
+import { BRIDGE_OPTION, ERROR_INLET_PREFIX, WIREGUARD_DEVICE } from '../../host/network/device-names.js';
 import { FakeFilters } from './fake-mtu-errors.js';
 import { FakeTable } from './fake-table.js';
 import { FakeTunnel } from './fake-tunnel.js';
-import type { PathHost } from '../network/paths/paths.js';
-import type { Device } from '../network/readback.js';
-import { RESETS_REMOVAL } from '../../host/network/resets-table.js';
+import type { PathProbeOptions } from '../network/paths/path-controller.js';
+import type { HostDevice } from '../network/readback.js';
+import { RESETS_REMOVAL_SCRIPT } from '../../host/network/resets-table.js';
 import { findPackaging } from '../../host/distributions.js';
-import { nothingDirty, Records } from '../network/records.js';
+import { createDirtyRecords, NetworkRecordIndex } from '../network/records.js';
 import { describeNetworkFact } from '../../model/network/fact-text.js';
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 
-const changesCodec = codec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
+const changesCodec = getCodec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
 export const changesOf = (input: NetworkChangesInput): NetworkChanges => changesCodec.canonical(input);
 
 export const networkRecord = (id: string, number: number, more: NodeNetworkInput = {}): NodeNetworkInput => ({
@@ -50,7 +50,7 @@ export const peerRecord = (n: number) => ({
   node_id: `node${n}`,
   addr: `192.168.0.${n}`,
   ingress_address: `10.0.0.${200 + n}`,
-  ingress_mac: bridgeMacOf(`10.0.0.${200 + n}`),
+  ingress_mac: computeBridgeMac(`10.0.0.${200 + n}`),
 });
 export const endpointRecord = (
   task: string,
@@ -66,7 +66,7 @@ export const endpointRecord = (
   node_id: 'self',
   name: `${service}.1.${task}`,
   addresses: [address],
-  mac: macOf(address),
+  mac: computeContainerMac(address),
   serving: true,
   lasting_names: [],
   ...more,
@@ -91,12 +91,12 @@ export function node(t: TestContext) {
   const attached: AttachedContainer[][] = [];
   let addr = '192.168.0.100';
   /** The problems at each call of `onAbility`. */
-  const abilities: Networks['problems'][] = [];
+  const abilities: NodeNetworkController['problems'][] = [];
   /** Number of calls of `onRepaired`. */
   const repairs = { count: 0 };
-  const names = { table: new NameTable(new Records(), 'self') };
-  const open = async (paths: PathHost = {}): Promise<Networks> => {
-    const networks: Networks = new Networks({
+  const names = { table: new NameTable(new NetworkRecordIndex(), 'self') };
+  const open = async (paths: PathProbeOptions = {}): Promise<NodeNetworkController> => {
+    const networks: NodeNetworkController = new NodeNetworkController({
       nodeId: 'self',
       engine,
       commands: host,
@@ -139,9 +139,9 @@ export function node(t: TestContext) {
 export const OF_TASK = { 'com.docker.swarm.task.id': 't1' };
 
 export function expected(...changes: NetworkChangesInput[]): NetworkFact[] {
-  const records = new Records();
-  for (const each of changes) records.apply(changesOf(each), 'increment', nothingDirty());
-  return factsOf(records, 'self');
+  const records = new NetworkRecordIndex();
+  for (const each of changes) records.apply(changesOf(each), 'increment', createDirtyRecords());
+  return computeNetworkFacts(records, 'self');
 }
 
 export const toSentences = (facts: readonly NetworkFact[]): string[] => facts.map(describeNetworkFact).sort();
@@ -158,14 +158,14 @@ export const WEB: NetworkChangesInput = {
   update_ports: [{ key: 'tcp/8080', service_id: 'web', protocol: 'tcp', published_port: 8080, target_port: 80 }],
 };
 /** A host with only the parts that networks need. */
-export class FakeHost implements Commands {
+export class FakeHost implements CommandRunner {
   packaging = findPackaging('ID=debian', new Set(['apt']));
   /** What the trial of networks prints. */
   trial = '@end rules 0\n@end devices 0\n';
   readonly table = new FakeTable();
   /** Text of the table of agent/network/dns/fallback.ts, if it exists. */
   fallback: string | undefined;
-  readonly devices = new Map<string, Device>();
+  readonly devices = new Map<string, HostDevice>();
   readonly filters = new FakeFilters(this.devices);
   /** Forwarding entries: "dev mac" to the VTEP. `ports` are those of bridges. */
   readonly forwards = new Map<string, string>();
@@ -260,23 +260,23 @@ export class FakeHost implements Commands {
       return this.fallback === undefined ? outcome('Error: No such file or directory') : said(this.fallback);
     if (argv[0] === 'unshare') return said(this.trial);
     if (argv[0] === 'tc') return this.filters.run(input);
-    if (line === 'nft -f -') return outcome(this.table.load(input.replace(RESETS_REMOVAL, '')));
+    if (line === 'nft -f -') return outcome(this.table.load(input.replace(RESETS_REMOVAL_SCRIPT, '')));
     if (line === 'nft -j -s -n list chains') return said('{"nftables":[]}');
     if (line.startsWith('nft -j -s -n list')) {
       return this.table.exists ? said(this.table.json()) : outcome('Error: No such file or directory');
     }
     if (argv.includes('-batch')) return outcome(this.#batch(argv, input));
     if (argv[0] === 'wg') return this.#wg(argv.slice(1), input);
-    if (line === `ip link add ${WIREGUARD} type wireguard`) return outcome(this.#addTunnel());
-    if (line === `ip link delete dev ${WIREGUARD}`) return outcome(this.#ip(argv.slice(1)));
-    if (line.startsWith(`ip link set dev ${WIREGUARD} alias `)) {
+    if (line === `ip link add ${WIREGUARD_DEVICE} type wireguard`) return outcome(this.#addTunnel());
+    if (line === `ip link delete dev ${WIREGUARD_DEVICE}`) return outcome(this.#ip(argv.slice(1)));
+    if (line.startsWith(`ip link set dev ${WIREGUARD_DEVICE} alias `)) {
       this.#alias = argv[6] ?? '';
       return said('');
     }
-    if (line === `ip -json link show dev ${WIREGUARD}`)
-      return this.devices.has(WIREGUARD)
-        ? said(JSON.stringify([{ ifname: WIREGUARD, ifalias: this.#alias }]))
-        : outcome(`Device "${WIREGUARD}" does not exist.`);
+    if (line === `ip -json link show dev ${WIREGUARD_DEVICE}`)
+      return this.devices.has(WIREGUARD_DEVICE)
+        ? said(JSON.stringify([{ ifname: WIREGUARD_DEVICE, ifalias: this.#alias }]))
+        : outcome(`Device "${WIREGUARD_DEVICE}" does not exist.`);
     if (argv[0] === 'wireguard-go') return { code: 127, stdout: '', stderr: '' };
     if (argv[0] === 'iptables' || argv[0] === 'ip6tables') return this.#iptables(argv[0], argv.slice(3));
     if (line.startsWith('sysctl -e')) {
@@ -305,8 +305,8 @@ export class FakeHost implements Commands {
   }
   #addTunnel(): string {
     if (!this.hasWireguard) return 'Error: Unknown device type.';
-    if (this.devices.has(WIREGUARD)) return 'RTNETLINK answers: File exists';
-    this.devices.set(WIREGUARD, { ...device(WIREGUARD), mtu: 1420, isUp: false });
+    if (this.devices.has(WIREGUARD_DEVICE)) return 'RTNETLINK answers: File exists';
+    this.devices.set(WIREGUARD_DEVICE, { ...device(WIREGUARD_DEVICE), mtu: 1420, isUp: false });
     this.tunnel.reset();
     this.#alias = '';
     return '';
@@ -366,7 +366,7 @@ export class FakeHost implements Commands {
         return '';
     }
   }
-  #setLink(found: Device, words: readonly string[], after: (word: string) => string): void {
+  #setLink(found: HostDevice, words: readonly string[], after: (word: string) => string): void {
     if (words.includes('mtu')) found.mtu = Number(after('mtu'));
     if (words.includes('master')) found.master = after('master');
     if (words.includes('learning')) found.learning = false;
@@ -434,7 +434,7 @@ export class FakeHost implements Commands {
   #forget(name: string): void {
     this.devices.delete(name);
     this.filters.targets.delete(name);
-    this.devices.delete(name.replace(/^icmp-/, ERROR_INLETS)); // the other end of a veth pair
+    this.devices.delete(name.replace(/^icmp-/, ERROR_INLET_PREFIX)); // the other end of a veth pair
     for (const { name: other, vxlan } of [...this.devices.values()]) if (vxlan?.link === name) this.#forget(other);
     const isOf = (key: string): boolean => key.startsWith(`${name} `);
     for (const map of [this.forwards, this.neighbours]) for (const key of map.keys()) if (isOf(key)) map.delete(key);
@@ -442,7 +442,7 @@ export class FakeHost implements Commands {
   }
 }
 
-function device(name: string): Device {
+function device(name: string): HostDevice {
   return {
     name,
     mac: '02:00:00:00:00:01',
@@ -468,7 +468,7 @@ function linkJson({
   callsIptables,
   hairpin,
   learning,
-}: Device): object {
+}: HostDevice): object {
   return {
     ifname: name,
     address: mac,

@@ -7,13 +7,13 @@ import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import { FakeEngine, type ImageBehaviour } from './fake-engine.js';
 import { assignedTask, StatusLog, testPreparer } from './agent.js';
 import { FakeProbes } from './probes.js';
-import { Gate } from '../task/gate.js';
-import { Images } from '../task/images.js';
-import { Pods } from '../task/pod.js';
+import { ConcurrencyLimiter } from '../task/concurrency-limiter.js';
+import { ImageCoordinator } from '../task/images.js';
+import { PodCoordinator } from '../task/pod.js';
 import type { TaskNetworks } from '../task/prepare.js';
 import { TaskRunner } from '../task/task.js';
 
-const ALONE = { obstacle: () => '', onFreed: () => undefined, pods: new Pods(() => []) };
+const ALONE = { obstacle: () => '', onFreed: () => undefined, pods: new PodCoordinator(() => []) };
 
 export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, networks?: TaskNetworks) {
   const clock = new SimClock();
@@ -26,9 +26,9 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
     engine,
     probes: checks.probes,
     preparer,
-    images: new Images(engine, clock),
-    gate: new Gate(4, clock),
-    checkGate: new Gate(2, clock),
+    images: new ImageCoordinator(engine, clock),
+    gate: new ConcurrencyLimiter(4, clock),
+    checkGate: new ConcurrencyLimiter(2, clock),
     clock,
     backoff,
     log: silentLog,

@@ -8,12 +8,12 @@ import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { SystemClock, type Clock } from '../../lib/clock.js';
-import { EngineFailure, type CallOptions } from '../../engine/client.js';
+import { EngineFailure, type EngineCallOptions } from '../../engine/client.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { silentLog, type Log } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
-import { Volumes } from '../volumes/volumes.js';
+import { VolumeArchiveService } from '../volumes/volumes.js';
 
 interface Body {
   Name?: string;
@@ -53,7 +53,7 @@ export class FakeEngine {
   /** The engine fails after this number of requests, for the next `outage` ones. `isTorn`: it does half of the first. */
   failure = { after: Infinity, outage: Infinity, isTorn: false };
   /** The swarmd that uses the engine. */
-  copies: Volumes;
+  copies: VolumeArchiveService;
   #made = 0;
 
   /** `users`: name of the folder that an engine has when it remaps users. */
@@ -71,13 +71,13 @@ export class FakeEngine {
     });
     this.copies = this.newSwarmd();
   }
-  newSwarmd({ log = silentLog, clock = new SystemClock() }: { log?: Log; clock?: Clock } = {}): Volumes {
-    return (this.copies = new Volumes(this, { clock, random: new SystemRandom(), log }));
+  newSwarmd({ log = silentLog, clock = new SystemClock() }: { log?: Log; clock?: Clock } = {}): VolumeArchiveService {
+    return (this.copies = new VolumeArchiveService(this, { clock, random: new SystemRandom(), log }));
   }
   /** Resolves when the present swarmd has finished and removed what copies have left. */
   async removeLeft(): Promise<void> {
-    await this.copies.work.removeLeft();
-    await this.copies.work.finished;
+    await this.copies.work.removeLeftovers();
+    await this.copies.work.recoveryDone;
   }
   folder(name: string): string {
     return join(this.root, 'volumes', name, '_data');
@@ -111,11 +111,11 @@ export class FakeEngine {
   }
 
   async find<Answer>(path: string): Promise<Answer | undefined> {
-    const { status, bytes } = await this.ask('GET', path);
+    const { status, bytes } = await this.fetch('GET', path);
     return status === 200 ? (JSON.parse(bytes.toString()) as Answer) : undefined;
   }
   /** Returns the archive of a container's volume. */
-  async open(method: string, url: string, { signal }: CallOptions = {}) {
+  async open(method: string, url: string, { signal }: EngineCallOptions = {}) {
     await Promise.resolve();
     signal?.throwIfAborted();
     const [, id = ''] = /^\/containers\/([^/]+)\/archive/.exec(url) ?? [];
@@ -124,7 +124,7 @@ export class FakeEngine {
     const archive = execFileSync('tar', ['c', '-C', this.folder(volume), '.']);
     return Object.assign(Readable.from([archive]), { statusCode: 200 });
   }
-  async ask(method: string, url: string, { body, signal }: CallOptions = {}) {
+  async fetch(method: string, url: string, { body, signal }: EngineCallOptions = {}) {
     await Promise.resolve();
     signal?.throwIfAborted();
     const [path = '', query = ''] = decodeURIComponent(url).split('?');

@@ -4,8 +4,8 @@ import { readlink, statfs } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 
-const readPart = promisify(read);
-const missing = (): undefined => undefined;
+const readAsync = promisify(read);
+const ignoreError = (): undefined => undefined;
 
 /** Not safe for concurrent calls, since they share one buffer. */
 export class KernelFiles {
@@ -22,13 +22,13 @@ export class KernelFiles {
    * two threads for each step. Only the first read is asynchronous, since only it can take long: many milliseconds for
    * `memory.stat`.
    */
-  async text(path: string): Promise<string | undefined> {
+  async readText(path: string): Promise<string | undefined> {
     const buffer = this.#buffer;
     let file: number | undefined;
     try {
       file = openSync(this.#root + path, 'r');
       let text = '';
-      let { bytesRead } = await readPart(file, buffer, 0, buffer.length, null);
+      let { bytesRead } = await readAsync(file, buffer, 0, buffer.length, null);
       for (; bytesRead > 0; bytesRead = readSync(file, buffer)) text += buffer.toString('latin1', 0, bytesRead);
       return text;
     } catch {
@@ -38,13 +38,13 @@ export class KernelFiles {
     }
   }
 
-  link(path: string): Promise<string | undefined> {
-    return readlink(this.#root + path).catch(missing);
+  readLink(path: string): Promise<string | undefined> {
+    return readlink(this.#root + path).catch(ignoreError);
   }
 
   /** How full the disk with this folder is. */
-  async fill(folder: string): Promise<DiskFill | undefined> {
-    const disk = await statfs(this.#root + folder).catch(missing);
+  async readDiskFill(folder: string): Promise<DiskFill | undefined> {
+    const disk = await statfs(this.#root + folder).catch(ignoreError);
     if (!disk || disk.blocks === 0) return undefined;
     const used = Math.max(0, disk.blocks - disk.bfree) * disk.bsize;
     return { used, total: used + disk.bavail * disk.bsize, fillers: [] };
@@ -52,20 +52,20 @@ export class KernelFiles {
 }
 
 /** Returns the words of each line. */
-export const rowsOf = (text = ''): string[][] =>
+export const splitRows = (text = ''): string[][] =>
   text
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => line.trim().split(/\s+/));
 
 /** Returns the number after `name` in lines such as "inactive_file 4096"; NaN if there is none. */
-export const numberOf = (text: string | undefined, name: string): number =>
+export const parseNamedNumber = (text: string | undefined, name: string): number =>
   Number(new RegExp(`^${name}\\s+(\\d+)`, 'm').exec(text ?? '')?.[1]);
 
 /** Leaves out the values that are NaN or invalid, because their file was missing or had an unexpected format. */
-export const known = <Name extends string>(numbers: Record<Name, number>): Partial<Record<Name, number>> =>
+export const omitUnknown = <Name extends string>(numbers: Record<Name, number>): Partial<Record<Name, number>> =>
   Object.fromEntries(Object.entries<number>(numbers).filter(([, n]) => n >= 0 && n < Infinity)) as Record<Name, number>;
 
 /** Adds up one number of each item. */
-export const total = <Item>(items: readonly Item[], numberIn: (item: Item) => unknown): number =>
-  items.reduce((sum, item) => sum + Number(numberIn(item)), 0);
+export const sumBy = <Item>(items: readonly Item[], getNumber: (item: Item) => unknown): number =>
+  items.reduce((sum, item) => sum + Number(getNumber(item)), 0);

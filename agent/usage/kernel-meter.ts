@@ -1,28 +1,34 @@
 /** Reads the counters of the host and of its containers from /proc and the cgroup files. */
 import type { Clock } from '../../lib/clock.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
-import { cgroupMounts, cgroupsOf, readCgroups, type Cgroups, type Mount } from './cgroups.js';
-import { KernelFiles, known } from './kernel-files.js';
-import type { Counted, Totals } from '../../model/usage/use.js';
-import type { Folders, Meter, Reading, RunningContainer } from './meter.js';
-import { busySeconds, disksOf, linksOf, memoryOf, trafficOf } from './proc.js';
+import {
+  parseCgroupMounts,
+  findContainerCgroups,
+  readCgroups,
+  type ContainerCgroups,
+  type CgroupMount,
+} from './cgroups.js';
+import { KernelFiles, omitUnknown } from './kernel-files.js';
+import type { CounterReading, UsageCounters } from '../../model/usage/use.js';
+import type { MeteredFolders, UsageMeter, MeterReading, MeteredContainer } from './meter.js';
+import { parseBusySeconds, parseDiskstats, parseNetDev, parseMeminfo, sumTraffic } from './proc.js';
 
 /** Where the counters of one run of a container are. */
-interface Place {
+interface CounterLocation {
   pid: number;
-  cgroups: Cgroups;
+  cgroups: ContainerCgroups;
   /** False in the host's network, where the counters are those of the host. */
   hasOwnNetwork: boolean;
 }
 
-export class KernelMeter implements Meter {
+export class KernelMeter implements UsageMeter {
   readonly #clock: Clock;
   readonly #files: KernelFiles;
-  #mounts: Mount[] | undefined;
+  #mounts: CgroupMount[] | undefined;
   /** By the container's id. */
-  #places = new Map<string, Place>();
+  #locations = new Map<string, CounterLocation>();
   /** For each of the host's network devices: whether it is a physical interface. */
-  #cards = new Map<string, boolean>();
+  #isPhysicalByName = new Map<string, boolean>();
 
   /** `root` is the folder that contains `proc` and `sys`, or "" for this host's own. */
   constructor(clock: Clock, root = '') {
@@ -30,35 +36,35 @@ export class KernelMeter implements Meter {
     this.#files = new KernelFiles(root);
   }
 
-  async read(running: readonly RunningContainer[], folders: Folders): Promise<Reading> {
+  async read(running: readonly MeteredContainer[], folders: MeteredFolders): Promise<MeterReading> {
     const files = this.#files;
-    const disks = disksOf(await files.text('/proc/diskstats'));
-    const host = await this.#host(disks.totals, folders);
-    const containers = new Map<string, Counted>();
-    const places = new Map<string, Place>();
+    const disks = parseDiskstats(await files.readText('/proc/diskstats'));
+    const host = await this.#readHost(disks.totals, folders);
+    const containers = new Map<string, CounterReading>();
+    const locations = new Map<string, CounterLocation>();
     for (const container of running) {
-      const place = await this.#placeOf(container);
-      if (!place) continue;
+      const location = await this.#locateCounters(container);
+      if (!location) continue;
       // Read the cgroups last: if they still exist, the pid has not been reused by another process.
-      const links = place.hasOwnNetwork ? linksOf(await files.text(`/proc/${place.pid}/net/dev`)) : [];
-      const totals = await readCgroups(files, place.cgroups, disks.devices);
+      const devices = location.hasOwnNetwork ? parseNetDev(await files.readText(`/proc/${location.pid}/net/dev`)) : [];
+      const totals = await readCgroups(files, location.cgroups, disks.devices);
       if (!totals) continue;
-      places.set(container.id, place);
-      containers.set(container.id, { totals: { ...totals, ...trafficOf(links) }, at: this.#clock.monotonic() });
+      locations.set(container.id, location);
+      containers.set(container.id, { totals: { ...totals, ...sumTraffic(devices) }, at: this.#clock.monotonic() });
     }
-    this.#places = places;
+    this.#locations = locations;
     return { host, containers };
   }
 
-  async #host(disks: Totals, folders: Folders): Promise<HostSample> {
+  async #readHost(disks: UsageCounters, folders: MeteredFolders): Promise<HostSample> {
     const files = this.#files;
-    const cpu = busySeconds(await files.text('/proc/stat'));
-    const memory = memoryOf(await files.text('/proc/meminfo'));
+    const cpu = parseBusySeconds(await files.readText('/proc/stat'));
+    const memory = parseMeminfo(await files.readText('/proc/meminfo'));
     return {
-      use: { ...known({ cpu, memory: memory.used }), ...(await this.#traffic()), ...disks },
-      ...known({ load: parseFloat((await files.text('/proc/loadavg')) ?? ''), memory_total: memory.size }),
-      engine_disk: folders.engine === undefined ? null : ((await files.fill(folders.engine)) ?? null),
-      state_disk: (await files.fill(folders.state)) ?? null,
+      use: { ...omitUnknown({ cpu, memory: memory.used }), ...(await this.#readHostTraffic()), ...disks },
+      ...omitUnknown({ load: parseFloat((await files.readText('/proc/loadavg')) ?? ''), memory_total: memory.size }),
+      engine_disk: folders.engine === undefined ? null : ((await files.readDiskFill(folders.engine)) ?? null),
+      state_disk: (await files.readDiskFill(folders.state)) ?? null,
     };
   }
 
@@ -66,28 +72,28 @@ export class KernelMeter implements Meter {
    * Counts only physical interfaces, since bridges, bonds, tunnels and veth devices carry the same packets again. A
    * host that is itself a container has no physical interface, so `ethN` counts too.
    */
-  async #traffic(): Promise<Totals> {
-    const links = linksOf(await this.#files.text('/proc/net/dev'));
-    const isCard = async (name: string): Promise<boolean> =>
-      /^eth\d+$/.test(name) || (await this.#files.link(`/sys/class/net/${name}/device`)) !== undefined;
-    const cards = new Map<string, boolean>();
-    for (const { name } of links) cards.set(name, this.#cards.get(name) ?? (await isCard(name)));
-    this.#cards = cards;
-    return trafficOf(links.filter(({ name }) => cards.get(name)));
+  async #readHostTraffic(): Promise<UsageCounters> {
+    const devices = parseNetDev(await this.#files.readText('/proc/net/dev'));
+    const isPhysical = async (name: string): Promise<boolean> =>
+      /^eth\d+$/.test(name) || (await this.#files.readLink(`/sys/class/net/${name}/device`)) !== undefined;
+    const physical = new Map<string, boolean>();
+    for (const { name } of devices) physical.set(name, this.#isPhysicalByName.get(name) ?? (await isPhysical(name)));
+    this.#isPhysicalByName = physical;
+    return sumTraffic(devices.filter(({ name }) => physical.get(name)));
   }
 
-  async #placeOf({ id, pid }: RunningContainer): Promise<Place | undefined> {
-    const before = this.#places.get(id);
-    if (before?.pid === pid) return before;
+  async #locateCounters({ id, pid }: MeteredContainer): Promise<CounterLocation | undefined> {
+    const cached = this.#locations.get(id);
+    if (cached?.pid === pid) return cached;
     const files = this.#files;
-    if (!this.#mounts?.length) this.#mounts = cgroupMounts(await files.text('/proc/self/mountinfo'));
-    const cgroups = cgroupsOf(id, await files.text(`/proc/${pid}/cgroup`), this.#mounts);
+    if (!this.#mounts?.length) this.#mounts = parseCgroupMounts(await files.readText('/proc/self/mountinfo'));
+    const cgroups = findContainerCgroups(id, await files.readText(`/proc/${pid}/cgroup`), this.#mounts);
     if (!cgroups) return undefined;
-    const network = await files.link(`/proc/${pid}/ns/net`);
+    const network = await files.readLink(`/proc/${pid}/ns/net`);
     return {
       pid,
       cgroups,
-      hasOwnNetwork: network !== undefined && network !== (await files.link('/proc/self/ns/net')),
+      hasOwnNetwork: network !== undefined && network !== (await files.readLink('/proc/self/ns/net')),
     };
   }
 }

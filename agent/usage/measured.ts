@@ -1,4 +1,4 @@
-import type { Totals, Use } from '../../model/usage/use.js';
+import type { UsageCounters, Use } from '../../model/usage/use.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Task } from '../../proto/types.js';
@@ -7,9 +7,9 @@ import type { Task } from '../../proto/types.js';
  * One measurement of the resource usage of this node and its tasks. `use` has the current rates, and `totals` the
  * cumulative counters.
  */
-export interface Measured {
+export interface NodeUsageSample {
   host: HostSample;
-  tasks: readonly { task: Task; use: Use; totals: Totals }[];
+  tasks: readonly { task: Task; use: Use; totals: UsageCounters }[];
   /**
    * The requests that the node's reverse proxy has answered since the previous measurement. Undefined if the node
    * cannot have a proxy.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
-import { SAMPLE_EVERY } from '../../model/usage/use.js';
+import { SAMPLE_INTERVAL } from '../../model/usage/use.js';
 import type { AgentMessageInput } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import { SampleOutbox } from './outbox.js';
 
@@ -13,7 +13,7 @@ function setUp() {
   /** Returns the ages, in seconds, of what was sent meanwhile. */
   const measure = async (times: number): Promise<number[]> => {
     for (let i = 0; i < times; i++) {
-      await clock.advance(SAMPLE_EVERY);
+      await clock.advance(SAMPLE_INTERVAL);
       outbox.add({ host: { use: {}, engine_disk: null, state_disk: null }, tasks: [] }, clock.monotonic());
     }
     return sent.splice(0).map(({ sample }) => Number(sample?.age) / 1000);
@@ -23,21 +23,21 @@ function setUp() {
 
 test('outbox: a leader of an earlier version gets no samples; the next one gets the last three minutes, once', async () => {
   const { outbox, measure } = setUp();
-  outbox.begun({ takes_samples: false });
+  outbox.handleSessionStarted({ takes_samples: false });
   assert.deepEqual(await measure(30), []);
-  outbox.begun({ takes_samples: true });
+  outbox.handleSessionStarted({ takes_samples: true });
   assert.deepEqual(
     await measure(1),
     Array.from({ length: 18 }, (_, i) => 170 - 10 * i),
   );
   assert.deepEqual(await measure(2), [0, 0]);
-  outbox.ended();
+  outbox.handleSessionEnded();
   assert.deepEqual(await measure(1), []);
 });
 
 test('outbox: a session that is behind gets nothing until it has caught up', async () => {
   const { line, outbox, measure } = setUp();
-  outbox.begun({ takes_samples: true });
+  outbox.handleSessionStarted({ takes_samples: true });
   await measure(3);
   line.isBehind = true;
   assert.deepEqual(await measure(2), []);
@@ -49,6 +49,6 @@ test('outbox: managers that are late get no old samples', async () => {
   const { line, outbox, measure } = setUp();
   await measure(5);
   line.areManagersLate = true;
-  outbox.begun({ takes_samples: true });
+  outbox.handleSessionStarted({ takes_samples: true });
   assert.deepEqual(await measure(2), [0, 0]);
 });

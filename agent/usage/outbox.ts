@@ -3,29 +3,29 @@
  * are sent again, since the leader may be new.
  */
 import type { Clock, Millis } from '../../lib/clock.js';
-import { SAMPLES_KEPT } from '../../model/usage/use.js';
+import { SAMPLE_RETENTION } from '../../model/usage/use.js';
 import type { AgentMessageInput } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import type { SampleInput } from '../../proto/gen/swarm/v1/Sample.js';
 import type { Welcome } from '../../proto/gen/swarm/v1/Welcome.js';
-import type { Measured } from './measured.js';
+import type { NodeUsageSample } from './measured.js';
 
-interface Line {
+interface SampleChannel {
   send(message: AgentMessageInput): unknown;
   readonly isBehind: boolean;
   readonly areManagersLate: boolean;
 }
 
 export class SampleOutbox {
-  readonly #line: Line;
+  readonly #channel: SampleChannel;
   readonly #clock: Clock;
-  #kept: { at: Millis; sample: SampleInput }[] = [];
+  #buffered: { at: Millis; sample: SampleInput }[] = [];
   /**
    * The time of the last sample that was sent in this session. Undefined if there is no session that accepts samples.
    */
   #sentUntil: Millis | undefined;
 
-  constructor(line: Line, clock: Clock) {
-    this.#line = line;
+  constructor(channel: SampleChannel, clock: Clock) {
+    this.#channel = channel;
     this.#clock = clock;
   }
 
@@ -33,10 +33,10 @@ export class SampleOutbox {
    * Sends nothing yet, since a new leader is busy with all nodes reconnecting. The samples go out with the next
    * measurement, which nodes take at different times.
    */
-  begun({ takes_samples }: Pick<Welcome, 'takes_samples'>): void {
+  handleSessionStarted({ takes_samples }: Pick<Welcome, 'takes_samples'>): void {
     this.#sentUntil = takes_samples ? -Infinity : undefined;
   }
-  ended(): void {
+  handleSessionEnded(): void {
     this.#sentUntil = undefined;
   }
 
@@ -45,14 +45,16 @@ export class SampleOutbox {
    * are falling behind get only the newest sample, since after an election the old samples of all nodes would arrive at
    * once.
    */
-  add({ tasks, ...rest }: Measured, at: Millis): void {
+  add({ tasks, ...rest }: NodeUsageSample, at: Millis): void {
     const sample = { ...rest, tasks: tasks.map(({ task, use }) => ({ task_id: task.id, use })) };
-    this.#kept = [...this.#kept.filter((one) => one.at > at - SAMPLES_KEPT), { at, sample }];
+    this.#buffered = [...this.#buffered.filter((entry) => entry.at > at - SAMPLE_RETENTION), { at, sample }];
     const sentUntil = this.#sentUntil;
-    if (sentUntil === undefined || this.#line.isBehind) return;
-    const unsent = this.#kept.filter((each) => each.at > sentUntil);
-    for (const one of this.#line.areManagersLate ? unsent.slice(-1) : unsent)
-      this.#line.send({ sample: { ...one.sample, age: this.#clock.monotonic() - one.at, sent_at: this.#clock.now() } });
+    if (sentUntil === undefined || this.#channel.isBehind) return;
+    const unsent = this.#buffered.filter((buffered) => buffered.at > sentUntil);
+    for (const entry of this.#channel.areManagersLate ? unsent.slice(-1) : unsent)
+      this.#channel.send({
+        sample: { ...entry.sample, age: this.#clock.monotonic() - entry.at, sent_at: this.#clock.now() },
+      });
     this.#sentUntil = at;
   }
 }

@@ -3,25 +3,25 @@ import test, { type TestContext } from 'node:test';
 import { SimClock, sleep, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
-import { SAMPLE_EVERY, type Totals, type Use } from '../../model/usage/use.js';
+import { SAMPLE_INTERVAL, type UsageCounters, type Use } from '../../model/usage/use.js';
 import { makeTask } from '../../proto/objects.js';
 import { FakeMeter } from '../testing/fake-meter.js';
-import { Sampler } from './sampler.js';
+import { UsageSampler } from './sampler.js';
 
 /** Each task has a container with the same id. */
 function setUp(
   t: TestContext,
   ids: string[],
-  ask: (id: string, clock: SimClock) => Promise<Totals> = () => Promise.resolve({}),
+  ask: (id: string, clock: SimClock) => Promise<UsageCounters> = () => Promise.resolve({}),
 ) {
   const clock = new SimClock(0);
   const meter = new FakeMeter(clock);
   const got: { at: Millis; uses: Record<string, Use> }[] = [];
   const stop = new AbortController();
   t.after(() => stop.abort());
-  const sampler = new Sampler({
+  const sampler = new UsageSampler({
     meter,
-    engine: { containerTotals: (id) => ask(id, clock) },
+    engine: { getContainerTotals: (id) => ask(id, clock) },
     tasks: () => ids.map((id) => ({ task: makeTask({ id }), container: { id, pid: 1 } })),
     folders: () => ({ engine: undefined, state: '' }),
     onMeasured: ({ tasks }, at) =>
@@ -31,7 +31,7 @@ function setUp(
   });
   const run = async (periods: number) => {
     void sampler.run(stop.signal);
-    await clock.advance(periods * SAMPLE_EVERY - 1);
+    await clock.advance(periods * SAMPLE_INTERVAL - 1);
     return got;
   };
   return { clock, meter, run };

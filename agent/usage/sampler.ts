@@ -6,46 +6,46 @@
  * Never: reports 0 for a value that it could not read.
  */
 import { pause, type Clock, type Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import { resolvesWithin } from '../../lib/within.js';
-import { SAMPLE_EVERY, useBetween, type Counted, type Use } from '../../model/usage/use.js';
+import { resolvesWithin } from '../../lib/timeout.js';
+import { SAMPLE_INTERVAL, computeUsageRates, type CounterReading, type Use } from '../../model/usage/use.js';
 import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import type { Proxy } from '../ingress/proxy.js';
-import type { AnonymousSurvey } from '../volumes/anonymous-survey.js';
-import type { Measured } from './measured.js';
-import type { Folders, Meter, RunningContainer } from './meter.js';
+import type { AnonymousVolumeScanner } from '../volumes/anonymous-survey.js';
+import type { NodeUsageSample } from './measured.js';
+import type { MeteredFolders, UsageMeter, MeteredContainer } from './meter.js';
 
 /** An engine that hangs must not delay the next measurement. */
-const ENGINE_WITHIN: Millis = SAMPLE_EVERY / 2;
+const ENGINE_STATS_TIMEOUT: Millis = SAMPLE_INTERVAL / 2;
 /** The key of the host's totals in the map that is otherwise keyed by container id. */
-const HOST = '';
+const HOST_KEY = '';
 
 export interface RunningTask {
   task: Task;
-  container: RunningContainer;
+  container: MeteredContainer;
 }
 
-export interface SamplerOptions {
-  meter: Meter;
-  engine: Pick<Engine, 'containerTotals'>;
-  proxy?: Pick<Proxy, 'sample'> | undefined;
-  anonymousVolumes?: Pick<AnonymousSurvey, 'written'> | undefined;
+export interface UsageSamplerOptions {
+  meter: UsageMeter;
+  engine: Pick<Engine, 'getContainerTotals'>;
+  proxy?: Pick<Proxy, 'takeSamples'> | undefined;
+  anonymousVolumes?: Pick<AnonymousVolumeScanner, 'listWritten'> | undefined;
   tasks: () => readonly RunningTask[];
-  folders: () => Folders;
+  folders: () => MeteredFolders;
   /** `at` is on the monotonic clock. */
-  onMeasured: (measured: Measured, at: Millis) => void;
+  onMeasured: (sample: NodeUsageSample, at: Millis) => void;
   clock: Clock;
   log: Log;
 }
 
-export class Sampler {
-  readonly #options: SamplerOptions;
-  #before = new Map<string, Counted>();
+export class UsageSampler {
+  readonly #options: UsageSamplerOptions;
+  #previous = new Map<string, CounterReading>();
 
-  constructor(options: SamplerOptions) {
+  constructor(options: UsageSamplerOptions) {
     this.#options = options;
   }
 
@@ -55,58 +55,59 @@ export class Sampler {
     const start = clock.monotonic();
     for (let period = 1; !signal.aborted; period++) {
       const at = clock.monotonic();
-      const measured = await this.#measure(at);
-      if (!signal.aborted) onMeasured(measured, at);
-      period = Math.max(period, Math.ceil((clock.monotonic() - start) / SAMPLE_EVERY));
-      await pause(clock, start + period * SAMPLE_EVERY - clock.monotonic(), signal);
+      const sample = await this.#measure(at);
+      if (!signal.aborted) onMeasured(sample, at);
+      period = Math.max(period, Math.ceil((clock.monotonic() - start) / SAMPLE_INTERVAL));
+      await pause(clock, start + period * SAMPLE_INTERVAL - clock.monotonic(), signal);
     }
   }
 
-  async #measure(at: Millis): Promise<Measured> {
+  async #measure(at: Millis): Promise<NodeUsageSample> {
     const { meter, proxy, anonymousVolumes, tasks, folders } = this.#options;
     const running = tasks().slice(0, limits.sample_tasks_max);
     const containers = running.map(({ container }) => container);
     // The proxy is queried at once, since the leader assumes that the counted requests end at `at`.
     const [requests, reading, volumes = []] = await Promise.all([
-      proxy?.sample(),
+      proxy?.takeSamples(),
       meter.read(containers, folders()),
-      anonymousVolumes?.written(containers.map(({ id }) => id)),
+      anonymousVolumes?.listWritten(containers.map(({ id }) => id)),
     ]);
-    const answers = await this.#askEngine(containers.filter(({ id }) => !reading.containers.has(id)));
+    const engineStats = await this.#fetchEngineStats(containers.filter(({ id }) => !reading.containers.has(id)));
 
-    const before = this.#before;
-    this.#before = new Map();
-    const useOf = (key: string, counted: Counted): Use => {
-      this.#before.set(key, counted);
-      return useBetween(before.get(key), counted);
+    const previous = this.#previous;
+    this.#previous = new Map();
+    const computeUse = (key: string, counted: CounterReading): Use => {
+      this.#previous.set(key, counted);
+      return computeUsageRates(previous.get(key), counted);
     };
     return {
       ...(requests && { requests }),
       host: {
         ...reading.host,
         ...(volumes.length > 0 && { anonymous: { volumes } }),
-        use: useOf(HOST, { at, totals: reading.host.use ?? {} }),
+        use: computeUse(HOST_KEY, { at, totals: reading.host.use ?? {} }),
       },
       tasks: running.flatMap(({ task, container: { id } }) => {
-        const counted = reading.containers.get(id) ?? answers.get(id);
-        return counted ? [{ task, totals: counted.totals, use: useOf(id, counted) }] : [];
+        const counted = reading.containers.get(id) ?? engineStats.get(id);
+        return counted ? [{ task, totals: counted.totals, use: computeUse(id, counted) }] : [];
       }),
     };
   }
 
   /** Queries all containers in parallel, since an engine may take a second for each. */
-  async #askEngine(containers: readonly RunningContainer[]): Promise<ReadonlyMap<string, Counted>> {
+  async #fetchEngineStats(containers: readonly MeteredContainer[]): Promise<ReadonlyMap<string, CounterReading>> {
     const { engine, clock, log } = this.#options;
-    const answers = new Map<string, Counted>();
-    const ask = async ({ id }: RunningContainer): Promise<void> => {
+    const engineStats = new Map<string, CounterReading>();
+    const fetchStats = async ({ id }: MeteredContainer): Promise<void> => {
       try {
-        const totals = await engine.containerTotals(id);
-        if (totals.cpu !== undefined) answers.set(id, { totals, at: clock.monotonic() });
+        const totals = await engine.getContainerTotals(id);
+        if (totals.cpu !== undefined) engineStats.set(id, { totals, at: clock.monotonic() });
       } catch (error) {
-        log.debug({ container: id, reason: messageOf(error) }, 'the engine does not say what a container uses');
+        log.debug({ container: id, reason: getErrorMessage(error) }, 'the engine does not say what a container uses');
       }
     };
-    if (containers.length > 0) await resolvesWithin(clock, ENGINE_WITHIN, Promise.all(containers.map(ask)));
-    return answers;
+    if (containers.length > 0)
+      await resolvesWithin(clock, ENGINE_STATS_TIMEOUT, Promise.all(containers.map(fetchStats)));
+    return engineStats;
   }
 }

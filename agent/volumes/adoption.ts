@@ -5,56 +5,56 @@
  * Two renames do this: the old folder is set aside, and the new folder takes its place. So the folder keeps its owner
  * and mode, and stopped containers need no change. While the staging volume still has its folder, the adoption has not
  * happened, and `revert` brings the old folder back. If only the engine can access the folders, the engine copies them
- * instead (work.ts).
+ * instead (volume-guard.ts).
  */
 import { existsSync, opendirSync, renameSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { flush, isPlain, type EngineVolume } from '../../engine/archives/volume-folder.js';
-import { opened } from '../../engine/archives/volume-root.js';
-import { isOfTask, ownKindOf } from '../../engine/own-containers.js';
-import { rfc3339, type Clock } from '../../lib/clock.js';
+import { syncToDisk, isPlainVolume, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { openArchive } from '../../engine/archives/volume-root.js';
+import { isTaskContainer, classifyOwnContainer } from '../../engine/own-containers.js';
+import { formatRfc3339, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { ASIDE_STACK_LABEL, readCreator } from '../../model/access/volume-owners.js';
-import { inUse, PLACE, type VolumeEngine } from './engine.js';
-import type { Target, VolumeWork } from './work.js';
+import { ASIDE_STACK_LABEL, getVolumeCreator } from '../../model/access/volume-owners.js';
+import { createInUseError, PLACEHOLDER_MOUNT_PATH, type VolumeEngine } from './engine.js';
+import type { CopyTarget, VolumeGuard } from './volume-guard.js';
 
 /** Label of a volume with old data. Its value is the name of the staging volume that replaced the data. */
 const REPLACED_BY_LABEL = 'com.docker.swarm.replaced-by';
 
-export class Adoption {
-  readonly #work: VolumeWork;
+export class StagingAdopter {
+  readonly #work: VolumeGuard;
   readonly #engine: VolumeEngine;
   readonly #clock: Clock;
 
-  constructor(work: VolumeWork, clock: Clock) {
+  constructor(work: VolumeGuard, clock: Clock) {
     this.#work = work;
     this.#engine = work.engine;
     this.#clock = clock;
   }
 
   /** Returns the name of the volume with the old data, or "" if there was none. Throws IN_USE, VOLUME_ELSEWHERE. */
-  async adopt(staging: EngineVolume, target: Target, signal: AbortSignal): Promise<string> {
+  async adopt(staging: EngineVolume, target: CopyTarget, signal: AbortSignal): Promise<string> {
     const { name } = target;
     await this.#work.findUnfilled(name); // throws while another copy replaces the data
-    const old = await replaceable(this.#engine, name);
+    const old = await ensureReplaceable(this.#engine, name);
     // If the folder exists on this host, it is the staging volume's, since no other engine has a volume with that name.
     const setAside = existsSync(staging.Mountpoint)
-      ? await this.#rename(staging, old, target, signal)
-      : await this.#work.copying(() => this.#copy(staging, old, target, signal));
-    await this.#work.hasData(name);
+      ? await this.#adoptByRename(staging, old, target, signal)
+      : await this.#work.runCopy(() => this.#adoptByCopy(staging, old, target, signal));
+    await this.#work.markFilled(name);
     return setAside;
   }
 
   /** Moves the old data back to the volume `name` if the adoption of `staging` has not happened. */
   async revert(staging: EngineVolume, name: string): Promise<void> {
     if (!existsSync(staging.Mountpoint)) return;
-    const aside = await this.#asideFor(staging.Name);
+    const aside = await this.#findSetAside(staging.Name);
     if (!aside) return;
-    const place = (await this.#engine.named(name))?.Mountpoint;
-    if (place !== undefined && !hasFiles(place) && hasFiles(aside.Mountpoint)) {
-      renameSync(aside.Mountpoint, place);
-      await persist(place, aside.Mountpoint);
+    const targetFolder = (await this.#engine.findVolume(name))?.Mountpoint;
+    if (targetFolder !== undefined && !hasFiles(targetFolder) && hasFiles(aside.Mountpoint)) {
+      renameSync(aside.Mountpoint, targetFolder);
+      await syncParentFolders(targetFolder, aside.Mountpoint);
     }
     if (!hasFiles(aside.Mountpoint)) await this.#engine.remove(aside.Name);
   }
@@ -62,47 +62,47 @@ export class Adoption {
   /**
    * Returns the name of the volume in which an earlier `adopt` of this staging volume set the old data aside, or "".
    */
-  async setAsideFor(staging: string): Promise<string> {
-    return (await this.#asideFor(staging))?.Name ?? '';
+  async findSetAsideName(staging: string): Promise<string> {
+    return (await this.#findSetAside(staging))?.Name ?? '';
   }
 
-  async #asideFor(staging: string): Promise<EngineVolume | undefined> {
-    const asides = await this.#engine.local({ label: REPLACED_BY_LABEL });
+  async #findSetAside(staging: string): Promise<EngineVolume | undefined> {
+    const asides = await this.#engine.listLocalVolumes({ label: REPLACED_BY_LABEL });
     return asides.find(({ Labels: labels }) => labels?.[REPLACED_BY_LABEL] === staging);
   }
 
-  async #rename(
+  async #adoptByRename(
     staging: EngineVolume,
     old: EngineVolume | undefined,
-    { name, labels }: Target,
+    { name, labels }: CopyTarget,
     signal: AbortSignal,
   ): Promise<string> {
-    const aside = old && hasFiles(old.Mountpoint) ? await this.#createAside(old, labels, staging) : undefined;
-    const { Mountpoint: place } = old ?? (await this.#engine.create({ Name: name, Labels: labels }));
+    const aside = old && hasFiles(old.Mountpoint) ? await this.#createSetAside(old, labels, staging) : undefined;
+    const { Mountpoint: targetFolder } = old ?? (await this.#engine.create({ Name: name, Labels: labels }));
     try {
-      if (aside) await persist(dirname(aside.Mountpoint), aside.Mountpoint);
-      await refuseUsed(this.#engine, name);
+      if (aside) await syncParentFolders(dirname(aside.Mountpoint), aside.Mountpoint);
+      await assertUnused(this.#engine, name);
       signal.throwIfAborted();
-      if (aside) renameSync(place, aside.Mountpoint);
-      renameSync(staging.Mountpoint, place);
+      if (aside) renameSync(targetFolder, aside.Mountpoint);
+      renameSync(staging.Mountpoint, targetFolder);
     } catch (error) {
       if (aside) await Promise.allSettled([this.revert(staging, name)]);
       // Remove the volume that was just created: a database would start from scratch in an empty volume.
       if (!old) await Promise.allSettled([this.#engine.removeUnused(name)]);
       throw error;
     }
-    await persist(dirname(place), place, staging.Mountpoint);
+    await syncParentFolders(dirname(targetFolder), targetFolder, staging.Mountpoint);
     return aside?.Name ?? '';
   }
 
-  async #copy(
+  async #adoptByCopy(
     staging: EngineVolume,
     old: EngineVolume | undefined,
-    target: Target,
+    target: CopyTarget,
     signal: AbortSignal,
   ): Promise<string> {
     const { name } = target;
-    const aside = old && (await this.#createAside(old, target.labels, staging));
+    const aside = old && (await this.#createSetAside(old, target.labels, staging));
     try {
       if (aside) await this.#copyByEngine(name, aside.Name);
       signal.throwIfAborted();
@@ -111,17 +111,17 @@ export class Adoption {
       if (aside) await Promise.allSettled([this.#engine.remove(aside.Name)]);
       throw error;
     }
-    await this.#work.filling(staging.Name, target, () => Promise.resolve({ next: 'replace' as const }));
+    await this.#work.fillTemporaryVolume(staging.Name, target, () => Promise.resolve({ next: 'replace' as const }));
     return aside?.Name ?? '';
   }
 
   async #copyByEngine(from: string, to: string): Promise<void> {
-    await this.#work.holding(from, (reader) =>
-      this.#work.holding(to, async (writer) =>
-        this.#engine.unpack(writer, await opened(await this.#engine.pack(reader), PLACE)),
+    await this.#work.withPlaceholder(from, (reader) =>
+      this.#work.withPlaceholder(to, async (writer) =>
+        this.#engine.unpack(writer, await openArchive(await this.#engine.pack(reader), PLACEHOLDER_MOUNT_PATH)),
       ),
     );
-    await flush(this.#clock);
+    await syncToDisk(this.#clock);
   }
 
   /**
@@ -129,41 +129,43 @@ export class Adoption {
    * They are only kept for their logs.
    */
   async #removeIdleUsers(name: string): Promise<void> {
-    await refuseUsed(this.#engine, name);
-    const users = await this.#engine.containers({ volume: name }, true);
-    const others = users.filter((user) => !isOfTask(user));
-    if (others.length > 0) throw inUse(name, others, '. Remove them first');
+    await assertUnused(this.#engine, name);
+    const users = await this.#engine.listContainers({ volume: name }, true);
+    const others = users.filter((user) => !isTaskContainer(user));
+    if (others.length > 0) throw createInUseError(name, others, '. Remove them first');
     for (const { Id: id } of users) await this.#engine.removePlaceholder(id);
   }
 
   /** Creates an empty volume with a name such as "db.old-20260131-235959", in UTC. */
-  async #createAside(old: EngineVolume, labels: Target['labels'], staging: EngineVolume): Promise<EngineVolume> {
+  async #createSetAside(old: EngineVolume, labels: CopyTarget['labels'], staging: EngineVolume): Promise<EngineVolume> {
     const name = old.Name;
-    const time = rfc3339(this.#clock.now()).slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
-    let free = `${name}.old-${time}`;
-    for (let number = 2; await this.#engine.named(free); number++) free = `${name}.old-${time}-${number}`;
-    const stack = readCreator(old.Labels) || readCreator(labels);
+    const time = formatRfc3339(this.#clock.now()).slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
+    let freeName = `${name}.old-${time}`;
+    for (let number = 2; await this.#engine.findVolume(freeName); number++) freeName = `${name}.old-${time}-${number}`;
+    const stack = getVolumeCreator(old.Labels) || getVolumeCreator(labels);
     const Labels = { [REPLACED_BY_LABEL]: staging.Name, ...(stack && { [ASIDE_STACK_LABEL]: stack }) };
-    return this.#engine.create({ Name: free, Labels });
+    return this.#engine.create({ Name: freeName, Labels });
   }
 }
 
 /** Returns the volume if it exists. Throws IN_USE or VOLUME_ELSEWHERE if its data cannot be replaced now. */
-export async function replaceable(engine: VolumeEngine, name: string): Promise<EngineVolume | undefined> {
-  const volume = await engine.named(name);
+export async function ensureReplaceable(engine: VolumeEngine, name: string): Promise<EngineVolume | undefined> {
+  const volume = await engine.findVolume(name);
   if (!volume) return undefined;
-  if (!isPlain(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
+  if (!isPlainVolume(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
   // Remove restic containers that still read the volume. A volume has one operation at a time, so their backup was
   // cancelled, or its leader was lost.
-  const readers = (await engine.containers({ volume: name })).filter((user) => ownKindOf(user) === 'restic');
-  await Promise.allSettled(readers.map(({ Id: id }) => engine.kill(id)));
-  await refuseUsed(engine, name);
+  const readers = (await engine.listContainers({ volume: name })).filter(
+    (user) => classifyOwnContainer(user) === 'restic',
+  );
+  await Promise.allSettled(readers.map(({ Id: id }) => engine.forceRemoveContainer(id)));
+  await assertUnused(engine, name);
   return volume;
 }
 
-async function refuseUsed(engine: VolumeEngine, name: string): Promise<void> {
-  const users = await engine.containers({ volume: name });
-  if (users.length > 0) throw inUse(name, users, '. Stop them first');
+async function assertUnused(engine: VolumeEngine, name: string): Promise<void> {
+  const users = await engine.listContainers({ volume: name });
+  if (users.length > 0) throw createInUseError(name, users, '. Stop them first');
 }
 
 function hasFiles(folder: string): boolean {
@@ -177,7 +179,7 @@ function hasFiles(folder: string): boolean {
 }
 
 /** Syncs the parent folders, so that the creation or removal of these paths is durable. */
-async function persist(...paths: string[]): Promise<void> {
+async function syncParentFolders(...paths: string[]): Promise<void> {
   for (const path of paths) {
     const parent = await open(dirname(path));
     await parent.sync().finally(() => parent.close());

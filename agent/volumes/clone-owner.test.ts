@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { STANDBY_LABEL } from '../../model/labels.js';
 import { makeTask } from '../../proto/objects.js';
-import { cloneChowner } from './clone-owner.js';
+import { createCloneChowner } from './clone-owner.js';
 import type { VolumeEngine } from './engine.js';
 
 const skip = process.getuid?.() !== 0 && 'only root can change an owner';
@@ -19,7 +19,7 @@ test("only a standby's volume is given to its user, and never to root", { skip }
       named: () => Promise.resolve({ Mountpoint }),
     };
     const task = makeTask({ service_name, service_labels: { [STANDBY_LABEL]: 'db' } });
-    await cloneChowner(engine as unknown as VolumeEngine)(task, 'c1', { uid: 10_000, gid: 20_000 });
+    await createCloneChowner(engine as unknown as VolumeEngine)(task, 'c1', { uid: 10_000, gid: 20_000 });
     const { uid, gid } = statSync(Mountpoint);
     return [uid, gid];
   };

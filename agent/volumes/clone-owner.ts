@@ -5,31 +5,31 @@
  */
 import { existsSync } from 'node:fs';
 import { lchown } from 'node:fs/promises';
-import { messageOf, swarmError } from '../../lib/errors.js';
-import { standbyName, isStandby } from '../../model/volume/standby.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { formatStandbyName, isStandby } from '../../model/volume/standby.js';
 import type { Task } from '../../proto/types.js';
-import { userOf } from '../project/container-user.js';
-import type { Owner } from '../project/safe-tree.js';
+import { resolveContainerUser } from '../project/container-user.js';
+import type { FileOwnerIds } from '../project/safe-tree.js';
 import type { VolumeEngine } from './engine.js';
 
 /**
  * Does nothing for a task that is not a standby. `root` is the user on this host that is root in containers. Throws
  * STANDBY_FAILED.
  */
-export type ChownClone = (task: Task, containerId: string, root: Owner) => Promise<void>;
+export type ChownClone = (task: Task, containerId: string, root: FileOwnerIds) => Promise<void>;
 
-export const cloneChowner =
-  (engine: Pick<VolumeEngine, 'client' | 'named'>): ChownClone =>
+export const createCloneChowner =
+  (engine: Pick<VolumeEngine, 'client' | 'findVolume'>): ChownClone =>
   async ({ service_labels, service_name, node_id }, containerId, root) => {
-    if (!isStandby(service_labels) || !service_name.startsWith(standbyName(''))) return;
-    const { uid, gid } = await userOf(engine.client, containerId);
-    const volume = uid === 0 ? undefined : await engine.named(`${service_name}-${node_id}`);
+    if (!isStandby(service_labels) || !service_name.startsWith(formatStandbyName(''))) return;
+    const { uid, gid } = await resolveContainerUser(engine.client, containerId);
+    const volume = uid === 0 ? undefined : await engine.findVolume(`${service_name}-${node_id}`);
     // A folder that swarmd cannot access is skipped here. The managers report that problem.
     if (!volume || !existsSync(volume.Mountpoint)) return;
     await lchown(volume.Mountpoint, root.uid + uid, root.gid + gid).catch((cause: unknown) => {
       throw swarmError(
         'STANDBY_FAILED',
-        { why: `cannot give its volume to the user ${uid}: ${messageOf(cause)}` },
+        { why: `cannot give its volume to the user ${uid}: ${getErrorMessage(cause)}` },
         { cause },
       );
     });

@@ -5,8 +5,8 @@ import { TASK_LABEL } from '../../engine/labels.js';
 import { swarmError } from '../../lib/errors.js';
 import { SeededRandom } from '../../lib/random.js';
 import { makeMount } from '../../proto/blank.js';
-import { DriverOptions } from './driver-options.js';
-import type { Container } from './engine.js';
+import { VolumeDriverReconciler } from './driver-options.js';
+import type { VolumeUserContainer } from './engine.js';
 
 type Options = Record<string, string>;
 const folder = (device: string): Options => ({ type: 'none', o: 'bind', device });
@@ -17,7 +17,7 @@ const mountOf = (options: Options, name = '') =>
 function setUp(Options: Options | null, Driver = 'local', seed = 1) {
   const data: EngineVolume = { Name: 'data', Driver, Options, Labels: null, Mountpoint: '' };
   const volumes = new Map([['data', data]]);
-  const users = new Map<string, Container & { volume: string }>();
+  const users = new Map<string, VolumeUserContainer & { volume: string }>();
   const usersOf = (name = '') => [...users.values()].filter(({ volume }) => volume === name);
   const remove = (name: string): Promise<void> =>
     usersOf(name).length > 0
@@ -28,24 +28,24 @@ function setUp(Options: Options | null, Driver = 'local', seed = 1) {
     volumes.set(Name, volume);
     return Promise.resolve(volume);
   };
-  const engine: ConstructorParameters<typeof DriverOptions>[0] = {
-    named: (name) => Promise.resolve(volumes.get(name)),
-    local: ({ label = '' } = {}) => {
+  const engine: ConstructorParameters<typeof VolumeDriverReconciler>[0] = {
+    findVolume: (name) => Promise.resolve(volumes.get(name)),
+    listLocalVolumes: ({ label = '' } = {}) => {
       const has = ({ Labels }: EngineVolume) => Object.entries(Labels ?? {}).some((pair) => pair.join('=') === label);
       return Promise.resolve([...volumes.values()].filter(has));
     },
     create,
     remove,
     removeUnused: (name) => (usersOf(name).length > 0 ? Promise.resolve() : remove(name)),
-    containers: ({ volume }) => Promise.resolve(usersOf(volume)),
+    listContainers: ({ volume }) => Promise.resolve(usersOf(volume)),
     removePlaceholder: (id) => Promise.resolve(void users.delete(id)),
   };
-  const drivers = new DriverOptions(engine, new SeededRandom(seed));
+  const drivers = new VolumeDriverReconciler(engine, new SeededRandom(seed));
   const put = (Id: string, State: string, volume = 'data', Labels: Options = { [TASK_LABEL]: Id }): void =>
     void users.set(Id, { Id, State, Labels, volume, Names: [`/web.1.${Id}`], ImageID: '' });
   /** Creates the container of a task, and returns the device that it gets. */
   const prepare = async (task: string, options: Options): Promise<string | undefined> => {
-    const { source, volume_options: own } = await drivers.mountFor(mountOf(options));
+    const { source, volume_options: own } = await drivers.resolveMount(mountOf(options));
     put(task, 'created', source);
     return (await create({ Name: source, Labels: own?.labels, DriverOpts: options })).Options?.['device'];
   };
@@ -102,7 +102,7 @@ test("a volume with data in the engine's folder or in a plugin stays, and the ta
     const { drivers, volumes } = setUp(options, driver);
     const before = volumes.get('data');
     const message = new RegExp(`has ${present} on this node, but .* options device, o, type.*--force NODE:data"$`);
-    await assert.rejects(drivers.mountFor(mountOf(folder('/b'))), { code: 'VOLUME_DIFFERS', message });
+    await assert.rejects(drivers.resolveMount(mountOf(folder('/b'))), { code: 'VOLUME_DIFFERS', message });
     assert.equal(volumes.get('data'), before);
   }
 });
@@ -111,21 +111,21 @@ test('a volume in use gets no stand-in if that would have other data', async () 
   const { drivers, put } = setUp(folder('/a'));
   put('old', 'running');
   for (const mount of [mountOf({ type: 'tmpfs', device: 'tmpfs' }), mountOf({}, 'sshfs')])
-    await assert.rejects(drivers.mountFor(mount), { message: /while containers use it: web\.1\.old\./ });
+    await assert.rejects(drivers.resolveMount(mount), { message: /while containers use it: web\.1\.old\./ });
 });
 
 test('a refusal names options by their keys, and says whose values differ', async () => {
   const wanted = { size: '1g', o: 'username=ana,password=hunter,,2' };
   const { drivers } = setUp({ size: '1g', o: 'username=bob' });
   const message = /has driver local and the options o, size on .* the options o, size, with another value for o\. It/;
-  await assert.rejects(drivers.mountFor(mountOf(wanted)), { message });
+  await assert.rejects(drivers.resolveMount(mountOf(wanted)), { message });
 });
 
 test('the name of a stand-in confirms no guess of its options', async () => {
   const nameOn = async (seed: number): Promise<string> => {
     const { drivers, put } = setUp(folder('/a'), 'local', seed);
     put('old', 'running');
-    return (await drivers.mountFor(mountOf(folder('/b')))).source;
+    return (await drivers.resolveMount(mountOf(folder('/b')))).source;
   };
   assert.notEqual(await nameOn(1), await nameOn(2));
 });
@@ -139,7 +139,7 @@ test('a mount takes the volume as it is if it names nothing that is known to dif
   ] as const;
   for (const [{ drivers, volumes }, mount] of cases) {
     const before = volumes.get('data');
-    assert.equal(await drivers.mountFor(mount), mount);
+    assert.equal(await drivers.resolveMount(mount), mount);
     assert.equal(volumes.get('data'), before);
   }
 });

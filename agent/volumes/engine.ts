@@ -9,21 +9,21 @@ import { finished as ended } from 'node:stream/promises';
 import { EngineClient, EngineFailure } from '../../engine/client.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
 import type { ListedContainer } from '../../engine/own-containers.js';
-import { createPlaceholder, type Placeholder } from '../../engine/placeholders.js';
-import { filtersText } from '../../engine/http/query.js';
+import { createPlaceholder, type PlaceholderConfig } from '../../engine/placeholders.js';
+import { formatFilters } from '../../engine/http/query.js';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
-import type { Opened } from '../../engine/archives/volume-root.js';
+import type { OpenedArchive } from '../../engine/archives/volume-root.js';
 
 /** Path of the volume in its placeholder. */
-export const PLACE = 'volume';
+export const PLACEHOLDER_MOUNT_PATH = 'volume';
 const EMPTY_TAR = Buffer.alloc(1024);
 
 /** The part of the engine client that copies need. */
-export type VolumeClient = Pick<EngineClient, 'addr' | 'guard' | 'ask' | 'find'> & {
-  open: (...call: Parameters<EngineClient['open']>) => Promise<Readable & { statusCode?: number | undefined }>;
+export type VolumeClient = Pick<EngineClient, 'addr' | 'guard' | 'fetch' | 'find'> & {
+  open: (...args: Parameters<EngineClient['open']>) => Promise<Readable & { statusCode?: number | undefined }>;
 };
 
-export interface Container extends ListedContainer {
+export interface VolumeUserContainer extends ListedContainer {
   Id: string;
 }
 
@@ -37,7 +37,7 @@ export class VolumeEngine {
    * Options for a request without a timeout. Reading, filling or removing a volume may take any amount of time. And
    * once the old data is removed, a slow engine must not be treated as unreachable.
    */
-  readonly #patient = { signal: this.#closing.signal };
+  readonly #noTimeout = { signal: this.#closing.signal };
 
   constructor(client: VolumeClient) {
     this.client = client;
@@ -49,34 +49,37 @@ export class VolumeEngine {
   }
 
   /** Returns undefined if there is no such volume. */
-  async named(name: string): Promise<EngineVolume | undefined> {
-    return (await this.#ask('GET', pathOf(name))) as EngineVolume | undefined;
+  async findVolume(name: string): Promise<EngineVolume | undefined> {
+    return (await this.#request('GET', buildVolumePath(name))) as EngineVolume | undefined;
   }
   /** Lists only the volumes of the local driver, since the engine would wait for its plugins otherwise. */
-  async local(filter: { label?: string } = {}): Promise<EngineVolume[]> {
-    const answer = await this.#ask('GET', `/volumes?filters=${filterBy({ driver: 'local', ...filter })}`);
-    return (answer as { Volumes: EngineVolume[] | null }).Volumes ?? [];
+  async listLocalVolumes(filter: { label?: string } = {}): Promise<EngineVolume[]> {
+    const response = await this.#request('GET', `/volumes?filters=${encodeFilters({ driver: 'local', ...filter })}`);
+    return (response as { Volumes: EngineVolume[] | null }).Volumes ?? [];
   }
   /** Creates the volume, or returns the existing volume with this name. */
-  async create(named: {
+  async create(options: {
     Name: string;
     Labels?: Record<string, string>;
     Driver?: string;
     DriverOpts?: Record<string, string>;
   }): Promise<EngineVolume> {
-    return (await this.#ask('POST', '/volumes/create', named)) as EngineVolume;
+    return (await this.#request('POST', '/volumes/create', options)) as EngineVolume;
   }
   async remove(name: string): Promise<void> {
-    await this.#ask('DELETE', pathOf(name));
+    await this.#request('DELETE', buildVolumePath(name));
   }
   /** Removes the volume unless a container uses it. */
   async removeUnused(name: string): Promise<void> {
-    await this.client.ask('DELETE', pathOf(name));
+    await this.client.fetch('DELETE', buildVolumePath(name));
   }
 
   /** Returns the running containers that match the filter. With `all`, includes stopped containers. */
-  async containers(filter: Record<string, string>, all = false): Promise<Container[]> {
-    return (await this.#ask('GET', `/containers/json?all=${all}&filters=${filterBy(filter)}`)) as Container[];
+  async listContainers(filter: Record<string, string>, all = false): Promise<VolumeUserContainer[]> {
+    return (await this.#request(
+      'GET',
+      `/containers/json?all=${all}&filters=${encodeFilters(filter)}`,
+    )) as VolumeUserContainer[];
   }
 
   /**
@@ -84,7 +87,9 @@ export class VolumeEngine {
    * volumes.
    */
   async withImage<Result>(use: (image: string) => Promise<Result>): Promise<Result> {
-    const { status: image } = (await this.#ask('POST', '/images/create?fromSrc=-', EMPTY_TAR)) as { status: string };
+    const { status: image } = (await this.#request('POST', '/images/create?fromSrc=-', EMPTY_TAR)) as {
+      status: string;
+    };
     try {
       return await use(image);
     } finally {
@@ -93,38 +98,46 @@ export class VolumeEngine {
   }
   /** Removes the image unless a container still uses it. */
   async removeImage(image: string): Promise<void> {
-    await this.client.ask('DELETE', `/images/${image}`);
+    await this.client.fetch('DELETE', `/images/${image}`);
   }
 
   /** Returns the id of a new container that never starts. The engine creates the volume if it does not exist. */
-  async createPlaceholder(volume: string | undefined, made: Omit<Placeholder, 'HostConfig'>): Promise<string> {
-    const Mounts = volume === undefined ? [] : [{ Type: 'volume', Source: volume, Target: `/${PLACE}` }];
-    const container = await createPlaceholder(this.client, { ...made, HostConfig: { Mounts } }, this.#patient);
+  async createPlaceholder(
+    volume: string | undefined,
+    placeholder: Omit<PlaceholderConfig, 'HostConfig'>,
+  ): Promise<string> {
+    const Mounts =
+      volume === undefined ? [] : [{ Type: 'volume', Source: volume, Target: `/${PLACEHOLDER_MOUNT_PATH}` }];
+    const container = await createPlaceholder(this.client, { ...placeholder, HostConfig: { Mounts } }, this.#noTimeout);
     if (container !== undefined) return container;
     throw swarmError('ENGINE_REFUSED', { action: 'holding the volume', detail: 'somebody removed the image' });
   }
   async rename(container: string, name: string): Promise<void> {
-    await this.#ask('POST', `/containers/${container}/rename?name=${name}`);
+    await this.#request('POST', `/containers/${container}/rename?name=${name}`);
   }
   /** Removes a container, but not its volume. */
   async removePlaceholder(container: string): Promise<void> {
-    await this.#ask('DELETE', `/containers/${container}`);
+    await this.#request('DELETE', `/containers/${container}`);
   }
   /** Removes a container even if it runs. */
-  async kill(container: string): Promise<void> {
-    await this.#ask('DELETE', `/containers/${container}?force=true`);
+  async forceRemoveContainer(container: string): Promise<void> {
+    await this.#request('DELETE', `/containers/${container}?force=true`);
   }
 
   /** Returns an archive of the container's volume. */
   async pack(container: string): Promise<Readable> {
-    const answer = await this.client.open('GET', `/containers/${container}/archive?path=/${PLACE}/.`, this.#patient);
-    if (answer.statusCode === 200) return answer;
-    const detail = (await buffer(answer)).toString();
+    const response = await this.client.open(
+      'GET',
+      `/containers/${container}/archive?path=/${PLACEHOLDER_MOUNT_PATH}/.`,
+      this.#noTimeout,
+    );
+    if (response.statusCode === 200) return response;
+    const detail = (await buffer(response)).toString();
     throw swarmError('ENGINE_REFUSED', { action: 'reading the volume', detail });
   }
   /** Fills the container's volume. */
-  async unpack(container: string, { plain, root }: Opened): Promise<void> {
-    await this.#unpack(container, `/${PLACE}`, plain);
+  async unpack(container: string, { plain, root }: OpenedArchive): Promise<void> {
+    await this.#unpack(container, `/${PLACEHOLDER_MOUNT_PATH}`, plain);
     if (root) await this.#unpack(container, '/', Readable.from([root]));
   }
   async #unpack(container: string, path: string, upload: Readable): Promise<void> {
@@ -132,9 +145,9 @@ export class VolumeEngine {
     const client = new EngineClient(this.client.addr, { guard: this.client.guard, keepAlive: false });
     const headers = { 'Content-Type': 'application/x-tar' };
     try {
-      const options = { query: { path }, upload, headers, ...this.#patient };
-      const answer = await client.stream('PUT', `/containers/${container}/archive`, options);
-      await ended(answer.resume());
+      const options = { query: { path }, upload, headers, ...this.#noTimeout };
+      const response = await client.stream('PUT', `/containers/${container}/archive`, options);
+      await ended(response.resume());
     } catch (error) {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error; // from the guard
       const detail = error instanceof EngineFailure ? error.message : 'the archive is damaged or incomplete';
@@ -143,12 +156,12 @@ export class VolumeEngine {
   }
 
   /** Returns undefined if the object at the path does not exist. */
-  async #ask(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object): Promise<unknown> {
-    const { status, bytes } = await this.client.ask(method, path, { ...this.#patient, body });
+  async #request(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object): Promise<unknown> {
+    const { status, bytes } = await this.client.fetch(method, path, { ...this.#noTimeout, body });
     if (status === 404 && method !== 'POST') return undefined;
-    const answer = bytes.length > 0 ? (JSON.parse(bytes.toString()) as { message?: string }) : {};
-    if (status < 300) return answer;
-    throw swarmError('ENGINE_REFUSED', { action: `${method} ${path}`, detail: answer.message ?? String(status) });
+    const response = bytes.length > 0 ? (JSON.parse(bytes.toString()) as { message?: string }) : {};
+    if (status < 300) return response;
+    throw swarmError('ENGINE_REFUSED', { action: `${method} ${path}`, detail: response.message ?? String(status) });
   }
 }
 
@@ -156,27 +169,30 @@ export class VolumeEngine {
  * Runs `use`, and then `cleanup`. If both fail, the engine may be unreachable. The first error is thrown then, since it
  * says more, and `VolumeGuard.removeLeftovers` removes what remains.
  */
-export async function tidying<Result>(use: () => Promise<Result>, tidy: () => Promise<unknown>): Promise<Result> {
+export async function withCleanup<Result>(
+  use: () => Promise<Result>,
+  cleanup: () => Promise<unknown>,
+): Promise<Result> {
   let result: Result;
   try {
     result = await use();
   } catch (error) {
-    await Promise.allSettled([tidy()]);
+    await Promise.allSettled([cleanup()]);
     throw error;
   }
-  await tidy();
+  await cleanup();
   return result;
 }
 
-export const inUse = (name: string, users: readonly Container[], suggestion = ''): SwarmError =>
-  swarmError('IN_USE', { kind: 'volume', name, users: `containers: ${namesOf(users)}` }, { suggestion });
+export const createInUseError = (name: string, users: readonly VolumeUserContainer[], suggestion = ''): SwarmError =>
+  swarmError('IN_USE', { kind: 'volume', name, users: `containers: ${formatContainerNames(users)}` }, { suggestion });
 
-export const namesOf = (containers: readonly Container[]): string =>
+export const formatContainerNames = (containers: readonly VolumeUserContainer[]): string =>
   containers.map(({ Names: [first = ''] }) => first.replace(/^\//, '')).join(', ');
 
-function filterBy(filter: Record<string, string>): string {
+function encodeFilters(filter: Record<string, string>): string {
   const values = Object.entries(filter).map(([key, value]) => [key, { values: [value] }]);
-  return encodeURIComponent(filtersText(Object.fromEntries(values) as Record<string, { values: string[] }>));
+  return encodeURIComponent(formatFilters(Object.fromEntries(values) as Record<string, { values: string[] }>));
 }
 
-const pathOf = (volume: string): string => `/volumes/${encodeURIComponent(volume)}`;
+const buildVolumePath = (volume: string): string => `/volumes/${encodeURIComponent(volume)}`;

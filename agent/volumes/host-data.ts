@@ -4,9 +4,9 @@
  */
 import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { EngineClient } from '../../engine/client.js';
-import { filtersText } from '../../engine/http/query.js';
+import { formatFilters } from '../../engine/http/query.js';
 import { NODE_LABEL } from '../../engine/labels.js';
-import { isOfTask } from '../../engine/own-containers.js';
+import { isTaskContainer } from '../../engine/own-containers.js';
 import { BUILT_LABEL } from '../../model/image/built.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isAnonymousName } from '../../model/volume/anonymous.js';
@@ -14,7 +14,7 @@ import { mayHaveData } from '../../model/host-paths/binds.js';
 import type { HostData } from '../../model/warnings/leave.js';
 import { readMark } from './marks.js';
 
-interface Listed {
+interface ListedTaskContainer {
   Names: string[];
   Labels: Record<string, string> | null;
   State: string;
@@ -22,31 +22,35 @@ interface Listed {
 }
 
 /** Call this while the node's containers still exist. Throws the errors of the client, and FILE_UNREADABLE. */
-export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: string | undefined): Promise<HostData> {
-  const by = (key: string, value: string) => ({ filters: filtersText({ [key]: { values: [value] } }) });
+export async function findHostData(client: Pick<EngineClient, 'get'>, nodeId: string | undefined): Promise<HostData> {
+  const toFilterQuery = (key: string, value: string) => ({ filters: formatFilters({ [key]: { values: [value] } }) });
   // Without the filter, the engine would wait for its volume plugins.
-  const listed = await client.get<{ Volumes: EngineVolume[] | null }>('/volumes', by('driver', 'local'));
+  const listed = await client.get<{ Volumes: EngineVolume[] | null }>('/volumes', toFilterQuery('driver', 'local'));
   const label = nodeId === undefined ? NODE_LABEL : `${NODE_LABEL}=${nodeId}`;
-  const labelled = await client.get<Listed[]>('/containers/json', { all: 'true', ...by('label', label) });
-  const containers = labelled.filter(isOfTask);
+  const labelled = await client.get<ListedTaskContainer[]>('/containers/json', {
+    all: 'true',
+    ...toFilterQuery('label', label),
+  });
+  const containers = labelled.filter(isTaskContainer);
   const running = containers.filter(({ State: state }) => state === 'running');
-  const mountsOf = (some: readonly Listed[]) => some.flatMap(({ Mounts: mounts }) => mounts ?? []);
+  const listMounts = (selected: readonly ListedTaskContainer[]) =>
+    selected.flatMap(({ Mounts: mounts }) => mounts ?? []);
   const hasData = (volume: EngineVolume): boolean => {
     if (hasDriver(volume) || isAnonymousName(volume.Name)) return false;
     const { mark } = readMark(volume);
     // A copy that a move has replaced has no mark, but stopped containers still mount it. So an unmarked volume counts
     // only if a running task uses it, unless marks cannot be read here.
     return (
-      Boolean(mark) || mountsOf(mark === undefined ? containers : running).some(({ Name }) => Name === volume.Name)
+      Boolean(mark) || listMounts(mark === undefined ? containers : running).some(({ Name }) => Name === volume.Name)
     );
   };
   // The task of a global service is named after its node, and has no successor on another node.
   const movable = running.filter(({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)));
-  const folders = mountsOf(movable).filter(({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source));
-  const built = await client.get<unknown[]>('/images/json', by('label', BUILT_LABEL));
-  const ofStacks = (listed.Volumes ?? []).filter((volume) => volume.Labels?.[STACK_LABEL] && !hasDriver(volume));
+  const folders = listMounts(movable).filter(({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source));
+  const built = await client.get<unknown[]>('/images/json', toFilterQuery('label', BUILT_LABEL));
+  const stackVolumes = (listed.Volumes ?? []).filter((volume) => volume.Labels?.[STACK_LABEL] && !hasDriver(volume));
   return {
-    otherVolumes: ofStacks
+    otherVolumes: stackVolumes
       .filter((volume) => !hasData(volume))
       .map(({ Name }) => Name)
       .sort(),

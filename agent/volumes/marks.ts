@@ -10,33 +10,33 @@ import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
-import { fileError } from '../../lib/files.js';
+import { toFileError } from '../../lib/files.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
 
-const FILE = 'swarm-mark';
+const MARK_FILE_NAME = 'swarm-mark';
 
-export type Marked = Pick<VolumeFinding, 'mark'>;
+export type VolumeMarkResult = Pick<VolumeFinding, 'mark'>;
 
 /** Returns undefined if only the engine can access the volume, as when swarmd runs in a container. */
-function pathOf(volume: EngineVolume): string | undefined {
+function findMarkPath(volume: EngineVolume): string | undefined {
   if (hasDriver(volume) || basename(volume.Mountpoint) !== '_data') return undefined;
   const folder = dirname(volume.Mountpoint);
-  const ifWritable = (): string => {
+  const getPathIfWritable = (): string => {
     accessSync(folder, constants.W_OK);
-    return join(folder, FILE);
+    return join(folder, MARK_FILE_NAME);
   };
-  return trySystemCall(ifWritable, () => undefined);
+  return trySystemCall(getPathIfWritable, () => undefined);
 }
 
 /** The result's `mark` is "" if the volume has none, and undefined if this node cannot tell. Throws FILE_UNREADABLE. */
-export function readMark(volume: EngineVolume): Marked {
-  const path = pathOf(volume);
+export function readMark(volume: EngineVolume): VolumeMarkResult {
+  const path = findMarkPath(volume);
   if (path === undefined) return {};
   try {
     return { mark: existsSync(path) ? readFileSync(path, 'utf8').trim() : '' };
   } catch (error) {
-    throw fileError('FILE_UNREADABLE', path, error);
+    throw toFileError('FILE_UNREADABLE', path, error);
   }
 }
 
@@ -44,9 +44,9 @@ export function readMark(volume: EngineVolume): Marked {
  * Resolves when the mark is on disk. A `mark` of "" removes the mark. With `replaces`, writes only if that is the
  * current mark. Throws FILE_UNWRITABLE.
  */
-export async function writeMark(volume: EngineVolume, mark: string, replaces?: string): Promise<Marked> {
-  const [path, present] = [pathOf(volume), readMark(volume)];
-  if (path === undefined || present.mark === mark || present.mark !== (replaces ?? present.mark)) return present;
+export async function writeMark(volume: EngineVolume, mark: string, replaces?: string): Promise<VolumeMarkResult> {
+  const [path, current] = [findMarkPath(volume), readMark(volume)];
+  if (path === undefined || current.mark === mark || current.mark !== (replaces ?? current.mark)) return current;
   try {
     if (mark === '') await rm(path);
     else {
@@ -56,7 +56,7 @@ export async function writeMark(volume: EngineVolume, mark: string, replaces?: s
     const folder = await open(dirname(path));
     await folder.sync().finally(() => folder.close());
   } catch (error) {
-    throw fileError('FILE_UNWRITABLE', path, error);
+    throw toFileError('FILE_UNWRITABLE', path, error);
   }
   return { mark };
 }

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import test, { type TestContext } from 'node:test';
 import { SimClock } from '../../lib/clock.js';
-import { REFUSED } from '../../model/volume/calls/standby.js';
+import { REFUSED_EXIT_CODE } from '../../model/volume/calls/standby.js';
 import { withEpoch } from '../../model/volume/marks.js';
 import { FakeEngine } from '../testing/volume-engine.js';
 import { withoutSync } from '../testing/volume-files.js';
-import { promotionCalls } from './promotion.js';
+import { createPromotionHandlers } from './promotion.js';
 
 withoutSync(process.env);
 
@@ -23,7 +23,7 @@ function standbyNode(t: TestContext) {
   engine.make('db', { table: 'old' });
   engine.make('clone', { table: 'new' });
   const promote = (epoch: number, code = 0, clone = 'clone') => {
-    const calls = promotionCalls(engine.newSwarmd().work, new SimClock(), {
+    const calls = createPromotionHandlers(engine.newSwarmd().work, new SimClock(), {
       'archive-command': () => Promise.resolve({ code, output: '' }),
     });
     const promotion = { containerId: 'c', command: [] };
@@ -51,7 +51,7 @@ test('promotion: it can be repeated after a failure at any step, and names the v
 
 test('promotion: another clone than the recorded one is refused', async (t) => {
   const { engine, promote } = standbyNode(t);
-  assert.deepEqual([await promote(1, REFUSED), engine.content('db')], [{ refused: true }, ['table: old']]);
+  assert.deepEqual([await promote(1, REFUSED_EXIT_CODE), engine.content('db')], [{ refused: true }, ['table: old']]);
 });
 
 test('promotion: a delayed call does not replace a later primary', async (t) => {

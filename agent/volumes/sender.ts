@@ -5,138 +5,144 @@
  * Owns: for each volume that is moving, the manifest of its files at the previous pass. Never: changes a volume.
  */
 import { Readable } from 'node:stream';
-import { flush, folderOf, packList, type EngineVolume, type Folder } from '../../engine/archives/volume-folder.js';
+import {
+  syncToDisk,
+  findVolumeFolder,
+  packList,
+  type EngineVolume,
+  type VolumeFolder,
+} from '../../engine/archives/volume-folder.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { noteSpent } from '../../lib/spent-buffers.js';
-import type { Changes, Transfer } from '../../model/volume/calls/transfer.js';
+import { trackSpentBuffer } from '../../lib/spent-buffers.js';
+import type { TransferChanges, TransferRef } from '../../model/volume/calls/transfer.js';
 import { exportSeed } from '../project/seed-record.js';
-import type { CallContext, CallHandlers } from '../server/calls.js';
-import { inUse, tidying } from './engine.js';
-import { differenceOf, manifestOf, type Difference, type Manifest } from './manifest.js';
-import { entriesOf, explained } from './tree.js';
-import type { VolumeWork } from './work.js';
+import type { NodeCallContext, NodeCallHandlers } from '../server/calls.js';
+import { createInUseError, withCleanup } from './engine.js';
+import { diffVolumeManifests, buildVolumeManifest, type ManifestDiff, type VolumeManifest } from './manifest.js';
+import { walkTree, rethrowFileError } from './tree.js';
+import type { VolumeGuard } from './volume-guard.js';
 
-interface Sending {
+interface OutgoingTransfer {
   staging: string;
-  folder: Folder;
+  folder: VolumeFolder;
   volume: EngineVolume;
   /** The manifest of what the receiving node has. */
-  sent?: Manifest;
-  scanned?: { manifest: Manifest; difference: Difference; last: boolean } | undefined;
+  sent?: VolumeManifest;
+  scanned?: { manifest: VolumeManifest; difference: ManifestDiff; last: boolean } | undefined;
   cancelExpiry: Cancel;
 }
 
-export class Sender {
-  readonly #work: VolumeWork;
+export class VolumeSender {
+  readonly #work: VolumeGuard;
   readonly #clock: Clock;
   /** By the volume's name. */
-  readonly #sendings = new Map<string, Sending>();
+  readonly #transfers = new Map<string, OutgoingTransfer>();
 
-  constructor(work: VolumeWork, clock: Clock) {
+  constructor(work: VolumeGuard, clock: Clock) {
     this.#work = work;
     this.#clock = clock;
   }
 
-  get calls(): CallHandlers<'transfer-scan' | 'transfer-send' | 'transfer-close'> {
+  get calls(): NodeCallHandlers<'transfer-scan' | 'transfer-send' | 'transfer-close'> {
     return {
       'transfer-scan': async ({ last, mark, ...transfer }, { signal }) => {
         await this.#work.check(transfer.volume, { mustExist: mark !== undefined, mark });
-        return this.#scan(transfer, last, signal).catch(explained);
+        return this.#scan(transfer, last, signal).catch(rethrowFileError);
       },
       'transfer-send': async ({ root, ...transfer }, { download }) => {
-        const sending = this.#find(transfer);
-        if (!sending?.scanned) throw swarmError('MOVE_FORGOTTEN', {});
-        const { manifest, difference, last } = sending.scanned;
-        sending.scanned = undefined;
-        sending.cancelExpiry();
-        await tidying(
-          () => send(packPass(sending.folder, difference, { root, mayChange: !last }), download),
-          () => Promise.resolve(this.#keep(transfer, sending)),
+        const outgoing = this.#find(transfer);
+        if (!outgoing?.scanned) throw swarmError('MOVE_FORGOTTEN', {});
+        const { manifest, difference, last } = outgoing.scanned;
+        outgoing.scanned = undefined;
+        outgoing.cancelExpiry();
+        await withCleanup(
+          () => sendChunks(packPass(outgoing.folder, difference, { root, mayChange: !last }), download),
+          () => Promise.resolve(this.#scheduleExpiry(transfer, outgoing)),
         );
-        if (last) await this.#checkAtRest(transfer.volume);
-        sending.sent = manifest;
-        const seed = last ? exportSeed(sending.volume) : undefined;
-        return { digest: manifest.digest, labels: sending.volume.Labels ?? {}, ...(seed && { seed }) };
+        if (last) await this.#assertUnused(transfer.volume);
+        outgoing.sent = manifest;
+        const seed = last ? exportSeed(outgoing.volume) : undefined;
+        return { digest: manifest.digest, labels: outgoing.volume.Labels ?? {}, ...(seed && { seed }) };
       },
       'transfer-close': (transfer) => Promise.resolve(this.#forget(transfer)).then(() => ({})),
     };
   }
 
   close(): void {
-    for (const [volume, { staging }] of this.#sendings) this.#forget({ volume, staging });
+    for (const [volume, { staging }] of this.#transfers) this.#forget({ volume, staging });
   }
 
-  async #scan(transfer: Transfer, last: boolean, signal: AbortSignal): Promise<Changes> {
-    const sending = this.#find(transfer) ?? (await this.#begin(transfer, last));
-    const { path } = sending.folder;
-    const settled = last ? Infinity : this.#clock.now() - limits.file_time_step_ms;
+  async #scan(transfer: TransferRef, last: boolean, signal: AbortSignal): Promise<TransferChanges> {
+    const outgoing = this.#find(transfer) ?? (await this.#begin(transfer, last));
+    const { path } = outgoing.folder;
+    const settledBefore = last ? Infinity : this.#clock.now() - limits.file_time_step_ms;
     // Flush first: a write to a memory-mapped file changes the file's times only if the page was written to disk since
     // the previous write.
-    await (last ? this.#checkAtRest(transfer.volume) : flush(this.#clock, path));
-    const manifest = await manifestOf(entriesOf(path, signal), settled);
-    const difference = await differenceOf(sending.sent, manifest, last);
-    sending.scanned = { manifest, difference, last };
+    await (last ? this.#assertUnused(transfer.volume) : syncToDisk(this.#clock, path));
+    const manifest = await buildVolumeManifest(walkTree(path, signal), settledBefore);
+    const difference = await diffVolumeManifests(outgoing.sent, manifest, last);
+    outgoing.scanned = { manifest, difference, last };
     const { bytes, files, others } = difference;
     return { bytes, files, others };
   }
 
-  async #begin({ volume: name, staging }: Transfer, last: boolean): Promise<Sending> {
+  async #begin({ volume: name, staging }: TransferRef, last: boolean): Promise<OutgoingTransfer> {
     // After a restart, this node no longer knows what the receiving node has.
     if (last) throw swarmError('MOVE_FORGOTTEN', {});
     const { engine } = this.#work;
-    const volume = await engine.named(name);
+    const volume = await engine.findVolume(name);
     if (!volume) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
-    let folder: Folder | undefined;
-    const find = async (container: string): Promise<void> => {
-      folder = await folderOf(engine.client, volume, container);
+    let folder: VolumeFolder | undefined;
+    const resolveFolder = async (container: string): Promise<void> => {
+      folder = await findVolumeFolder(engine.client, volume, container);
     };
-    const [user] = await engine.containers({ volume: name }, true);
-    await (user ? find(user.Id) : this.#work.copying(() => this.#work.holding(name, find)));
+    const [user] = await engine.listContainers({ volume: name }, true);
+    await (user ? resolveFolder(user.Id) : this.#work.runCopy(() => this.#work.withPlaceholder(name, resolveFolder)));
     if (!folder) throw swarmError('MOVE_UNREACHABLE', { name });
-    const sending = { staging, folder, volume, cancelExpiry: () => undefined };
-    this.#sendings.get(name)?.cancelExpiry();
-    this.#sendings.set(name, sending);
-    this.#keep({ volume: name, staging }, sending);
-    return sending;
+    const outgoing = { staging, folder, volume, cancelExpiry: () => undefined };
+    this.#transfers.get(name)?.cancelExpiry();
+    this.#transfers.set(name, outgoing);
+    this.#scheduleExpiry({ volume: name, staging }, outgoing);
+    return outgoing;
   }
 
-  async #checkAtRest(volume: string): Promise<void> {
-    const users = await this.#work.engine.containers({ volume });
-    if (users.length > 0) throw inUse(volume, users, '. A move stops only tasks, so stop these first');
+  async #assertUnused(volume: string): Promise<void> {
+    const users = await this.#work.engine.listContainers({ volume });
+    if (users.length > 0) throw createInUseError(volume, users, '. A move stops only tasks, so stop these first');
   }
 
-  #find({ volume, staging }: Transfer): Sending | undefined {
-    const sending = this.#sendings.get(volume);
-    return sending?.staging === staging ? sending : undefined;
+  #find({ volume, staging }: TransferRef): OutgoingTransfer | undefined {
+    const outgoing = this.#transfers.get(volume);
+    return outgoing?.staging === staging ? outgoing : undefined;
   }
   /** Forgets an idle transfer after a timeout, since a leader that fails does not close its transfers. */
-  #keep(transfer: Transfer, sending: Sending): void {
+  #scheduleExpiry(transfer: TransferRef, outgoing: OutgoingTransfer): void {
     if (this.#find(transfer))
-      sending.cancelExpiry = this.#clock.after(limits.staging_idle_ms, () => this.#forget(transfer));
+      outgoing.cancelExpiry = this.#clock.after(limits.staging_idle_ms, () => this.#forget(transfer));
   }
-  #forget(transfer: Transfer): void {
-    const sending = this.#find(transfer);
-    sending?.cancelExpiry();
-    if (sending) this.#sendings.delete(transfer.volume);
+  #forget(transfer: TransferRef): void {
+    const outgoing = this.#find(transfer);
+    outgoing?.cancelExpiry();
+    if (outgoing) this.#transfers.delete(transfer.volume);
   }
 }
 
-async function send(pieces: AsyncIterable<Buffer>, download: CallContext['download']): Promise<void> {
-  for await (const piece of pieces) await download(piece);
+async function sendChunks(chunks: AsyncIterable<Buffer>, download: NodeCallContext['download']): Promise<void> {
+  for await (const chunk of chunks) await download(chunk);
 }
 
 /** Yields one pass in the format of `transfer-send`: the paths to remove, a zero byte, and a tar archive. */
 export async function* packPass(
-  folder: Folder,
-  { removed, sent }: Difference,
-  how: Parameters<typeof packList>[2],
+  folder: VolumeFolder,
+  { removed, sent }: ManifestDiff,
+  options: Parameters<typeof packList>[2],
 ): AsyncGenerator<Buffer> {
-  yield* removed.pieces();
+  yield* removed.readChunks();
   yield Buffer.alloc(1);
-  for await (const piece of packList(folder, Readable.from(sent.pieces()), how)) {
-    noteSpent(piece);
-    yield piece;
+  for await (const chunk of packList(folder, Readable.from(sent.readChunks()), options)) {
+    trackSpentBuffer(chunk);
+    yield chunk;
   }
 }

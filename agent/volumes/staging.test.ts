@@ -6,11 +6,11 @@ import test, { type TestContext } from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog as log } from '../../lib/log.js';
-import { readCreator } from '../../model/access/volume-owners.js';
+import { getVolumeCreator } from '../../model/access/volume-owners.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { FakeEngine } from '../testing/volume-engine.js';
 import { withoutSync } from '../testing/volume-files.js';
-import { Staging } from './staging.js';
+import { StagingVolumeManager } from './staging.js';
 
 withoutSync(process.env);
 
@@ -27,7 +27,7 @@ const context = {
 async function staged(t: TestContext, old?: Record<string, string>) {
   const [engine, clock] = [new FakeEngine(t), new SimClock()];
   if (old) engine.make('db', old);
-  const staging = new Staging(engine.copies.work, { clock, log });
+  const staging = new StagingVolumeManager(engine.copies.work, { clock, log });
   await staging.fill(names, ({ Mountpoint: folder }) => {
     writeFileSync(join(folder, 'table'), 'new');
     return Promise.resolve(chmodSync(folder, 0o710));
@@ -40,15 +40,15 @@ async function staged(t: TestContext, old?: Record<string, string>) {
       try {
         return (await staging.calls['staging-adopt']({ ...names, labels: { a: 'b' } }, context)).setAside;
       } finally {
-        await staging.swept;
+        await staging.pendingRemovals;
       }
     },
     restart: async (): Promise<void> => {
       engine.failure.after = Infinity;
-      const next = new Staging(engine.newSwarmd().work, { clock, log });
+      const next = new StagingVolumeManager(engine.newSwarmd().work, { clock, log });
       await engine.removeLeft();
-      await next.removeLeft();
-      await next.swept;
+      await next.removeLeftovers();
+      await next.pendingRemovals;
     },
     state: () => Object.fromEntries(engine.volumes().map((name) => [name, engine.content(name).join()])),
   };
@@ -74,7 +74,7 @@ test('staging: new data takes the place of a volume with its folder, and old dat
 test('staging: old data that is set aside still names its stack', async (t) => {
   const { engine, adopt } = await staged(t, { table: 'old' });
   engine.labels.set('db', { [STACK_LABEL]: 'shop_db' });
-  assert.equal(readCreator(engine.labels.get(await adopt())), 'shop_db');
+  assert.equal(getVolumeCreator(engine.labels.get(await adopt())), 'shop_db');
 });
 
 test('staging: a volume that a container runs on is not replaced', async (t) => {
@@ -110,8 +110,8 @@ test('staging: if the power fails between the two renames, the old data returns'
 test('staging: if only the engine can reach the folders, it copies the old data aside and the new in', async (t) => {
   const { engine, adopt, state } = await staged(t, { table: 'old' });
   const { engine: requests } = engine.copies.work;
-  const named = requests.named.bind(requests);
-  t.mock.method(requests, 'named', async (name: string) => {
+  const named = requests.findVolume.bind(requests);
+  t.mock.method(requests, 'findVolume', async (name: string) => {
     const volume = await named(name);
     return volume && { ...volume, Mountpoint: '/nowhere' };
   });
@@ -134,10 +134,10 @@ test('staging: a volume goes after a failure, with the next attempt, after a res
   assert.deepEqual(restarted.state(), {});
 
   const forgotten = await staged(t);
-  await forgotten.staging.removeLeft();
+  await forgotten.staging.removeLeftovers();
   await forgotten.clock.advance(limits.staging_idle_ms - 1);
   assert.deepEqual(Object.keys(forgotten.state()), [names.staging]);
   await forgotten.clock.advance(1);
-  await forgotten.staging.swept;
+  await forgotten.staging.pendingRemovals;
   assert.deepEqual(forgotten.state(), {});
 });

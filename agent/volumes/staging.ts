@@ -8,16 +8,16 @@
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { checkNewVolumeName } from '../../engine/archives/volume-name.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import type { MovedSeed } from '../../model/project/calls.js';
 import type { StagingCalls } from '../../model/volume/calls/staging.js';
 import { exportSeed, importSeed } from '../project/seed-record.js';
-import type { CallHandlers } from '../server/calls.js';
-import { Adoption } from './adoption.js';
-import { tidying, type VolumeEngine } from './engine.js';
-import type { VolumeWork } from './work.js';
+import type { NodeCallHandlers } from '../server/calls.js';
+import { StagingAdopter } from './adoption.js';
+import { withCleanup, type VolumeEngine } from './engine.js';
+import type { VolumeGuard } from './volume-guard.js';
 
 /** Label of a staging volume. Its value is the name of the volume that the data is for. */
 const STAGING_LABEL = 'com.docker.swarm.staging-for';
@@ -27,36 +27,36 @@ export interface StagingNames {
   staging: string;
 }
 
-export class Staging {
+export class StagingVolumeManager {
   /** Resolves when the removals that run in the background have finished. */
-  swept = Promise.resolve();
-  readonly #work: VolumeWork;
+  pendingRemovals = Promise.resolve();
+  readonly #work: VolumeGuard;
   readonly #engine: VolumeEngine;
-  readonly #adoption: Adoption;
+  readonly #adopter: StagingAdopter;
   readonly #clock: Clock;
   readonly #log: Log;
   /** Names of the staging volumes that a call is using. */
-  readonly #used = new Set<string>();
+  readonly #inUse = new Set<string>();
   /** The staging volumes that wait for their next call, each with the timer for its removal. */
-  readonly #idle = new Map<string, Cancel>();
+  readonly #idleTimers = new Map<string, Cancel>();
 
-  constructor(work: VolumeWork, { clock, log }: { clock: Clock; log: Log }) {
+  constructor(work: VolumeGuard, { clock, log }: { clock: Clock; log: Log }) {
     this.#work = work;
     this.#engine = work.engine;
-    this.#adoption = new Adoption(work, clock);
+    this.#adopter = new StagingAdopter(work, clock);
     this.#clock = clock;
     this.#log = log;
   }
 
-  get calls(): CallHandlers<keyof StagingCalls> {
+  get calls(): NodeCallHandlers<keyof StagingCalls> {
     return {
-      'staging-adopt': async ({ labels, mark, seed: moved, ...names }, { signal }) => {
+      'staging-adopt': async ({ labels, mark, seed: movedSeed, ...names }, { signal }) => {
         const { seed, setAside } = await this.resume(names, async (filled) => ({
-          seed: moved ?? exportSeed(filled),
-          setAside: await this.#adoption.adopt(filled, { name: names.volume, labels }, signal),
+          seed: movedSeed ?? exportSeed(filled),
+          setAside: await this.#adopter.adopt(filled, { name: names.volume, labels }, signal),
         }));
-        this.#sweep(names.staging);
-        if (seed) await this.#keepSeed(names.volume, seed);
+        this.#removeInBackground(names.staging);
+        if (seed) await this.#importSeedRecord(names.volume, seed);
         return { setAside, ...(mark !== undefined && (await this.#work.mark(names.volume, mark))) };
       },
       'staging-create': (names) => this.fill(names, () => Promise.resolve({})),
@@ -71,12 +71,12 @@ export class Staging {
    * Writes the list of the volume's project files. A failure is only logged: the data is already in place, and without
    * the record all of it counts as written by tasks, which loses nothing.
    */
-  async #keepSeed(name: string, seed: MovedSeed): Promise<void> {
+  async #importSeedRecord(name: string, seed: MovedSeed): Promise<void> {
     try {
-      const volume = await this.#engine.named(name);
+      const volume = await this.#engine.findVolume(name);
       if (volume) await importSeed(volume, seed);
     } catch (error) {
-      this.#log.warn({ volume: name, err: messageOf(error) }, 'cannot record the project files of a volume');
+      this.#log.warn({ volume: name, err: getErrorMessage(error) }, 'cannot record the project files of a volume');
     }
   }
 
@@ -87,20 +87,20 @@ export class Staging {
   async fill<Result>(names: StagingNames, fill: (volume: EngineVolume) => Promise<Result>): Promise<Result> {
     checkNewVolumeName(names.staging);
     await this.#discard(names.volume);
-    const create = { Name: names.staging, Labels: { [STAGING_LABEL]: names.volume } };
-    return tidying(
-      () => this.#use(names, async () => fill(await this.#engine.create(create))),
-      () => this.swept,
+    const createOptions = { Name: names.staging, Labels: { [STAGING_LABEL]: names.volume } };
+    return withCleanup(
+      () => this.#use(names, async () => fill(await this.#engine.create(createOptions))),
+      () => this.pendingRemovals,
     );
   }
 
   /** Like `fill`, for a staging volume that an earlier call has filled. Throws STAGING_GONE. */
   async resume<Result>(names: StagingNames, use: (volume: EngineVolume) => Promise<Result>): Promise<Result> {
-    const gone = swarmError('STAGING_GONE', { name: names.volume });
-    if (!this.#idle.has(names.staging)) throw gone;
+    const goneError = swarmError('STAGING_GONE', { name: names.volume });
+    if (!this.#idleTimers.has(names.staging)) throw goneError;
     return this.#use(names, async () => {
-      const volume = await this.#engine.named(names.staging);
-      if (!volume) throw gone;
+      const volume = await this.#engine.findVolume(names.staging);
+      if (!volume) throw goneError;
       return use(volume);
     });
   }
@@ -109,67 +109,68 @@ export class Staging {
    * Reverts interrupted adoptions, and starts removing the staging volumes that an earlier swarmd has left. Must run
    * before any task starts.
    */
-  async removeLeft(): Promise<void> {
-    for (const volume of await this.#engine.local({ label: STAGING_LABEL })) {
-      if (this.#used.has(volume.Name) || this.#idle.has(volume.Name)) continue;
-      await this.#adoption.revert(volume, volume.Labels?.[STAGING_LABEL] ?? '');
-      this.#sweep(volume.Name);
+  async removeLeftovers(): Promise<void> {
+    for (const volume of await this.#engine.listLocalVolumes({ label: STAGING_LABEL })) {
+      if (this.#inUse.has(volume.Name) || this.#idleTimers.has(volume.Name)) continue;
+      await this.#adopter.revert(volume, volume.Labels?.[STAGING_LABEL] ?? '');
+      this.#removeInBackground(volume.Name);
     }
   }
 
   close(): void {
-    for (const cancel of this.#idle.values()) cancel();
-    this.#idle.clear();
+    for (const cancel of this.#idleTimers.values()) cancel();
+    this.#idleTimers.clear();
   }
 
   async #use<Result>({ volume, staging }: StagingNames, work: () => Promise<Result>): Promise<Result> {
-    if (this.#used.has(staging)) throw swarmError('VOLUME_AWAITED', { name: volume });
-    this.#forget(staging);
-    this.#used.add(staging);
+    if (this.#inUse.has(staging)) throw swarmError('VOLUME_AWAITED', { name: volume });
+    this.#cancelIdleTimer(staging);
+    this.#inUse.add(staging);
     try {
       const result = await work();
-      const cancel = this.#clock.after(limits.staging_idle_ms, () => this.#sweep(staging));
-      this.#idle.set(staging, cancel);
+      const cancel = this.#clock.after(limits.staging_idle_ms, () => this.#removeInBackground(staging));
+      this.#idleTimers.set(staging, cancel);
       return result;
     } catch (error) {
-      this.#sweep(staging);
+      this.#removeInBackground(staging);
       throw error;
     } finally {
-      this.#used.delete(staging);
+      this.#inUse.delete(staging);
     }
   }
 
   async #discard(volume: string): Promise<void> {
-    await this.swept;
-    for (const { Name: name, Labels: labels } of await this.#engine.local({ label: STAGING_LABEL }))
-      if (labels?.[STAGING_LABEL] === volume && !this.#used.has(name)) await this.#remove(name);
+    await this.pendingRemovals;
+    for (const { Name: name, Labels: labels } of await this.#engine.listLocalVolumes({ label: STAGING_LABEL }))
+      if (labels?.[STAGING_LABEL] === volume && !this.#inUse.has(name)) await this.#remove(name);
   }
 
   /** Removing a large volume takes long. After a failure, `removeLeftovers` tries again. */
-  #sweep(name: string): void {
-    this.#forget(name);
-    this.swept = this.swept
+  #removeInBackground(name: string): void {
+    this.#cancelIdleTimer(name);
+    this.pendingRemovals = this.pendingRemovals
       .then(() => this.#remove(name))
       .catch((error: unknown) =>
-        this.#log.warn({ volume: name, reason: messageOf(error) }, 'cannot remove a staging volume'),
+        this.#log.warn({ volume: name, reason: getErrorMessage(error) }, 'cannot remove a staging volume'),
       );
   }
 
   async #remove(name: string): Promise<void> {
-    this.#forget(name);
-    const staging = await this.#engine.named(name);
+    this.#cancelIdleTimer(name);
+    const staging = await this.#engine.findVolume(name);
     const volume = staging?.Labels?.[STAGING_LABEL];
     if (!staging || volume === undefined) return;
     // An adoption that is half done needs the staging volume.
-    await this.#work.finished;
+    await this.#work.recoveryDone;
     if ((await this.#work.findUnfilled(volume))?.from === name) return;
-    await this.#adoption.revert(staging, volume);
-    for (const { Id: id } of await this.#engine.containers({ volume: name }, true)) await this.#engine.kill(id);
+    await this.#adopter.revert(staging, volume);
+    for (const { Id: id } of await this.#engine.listContainers({ volume: name }, true))
+      await this.#engine.forceRemoveContainer(id);
     await this.#engine.remove(name);
   }
 
-  #forget(name: string): void {
-    this.#idle.get(name)?.();
-    this.#idle.delete(name);
+  #cancelIdleTimer(name: string): void {
+    this.#idleTimers.get(name)?.();
+    this.#idleTimers.delete(name);
   }
 }

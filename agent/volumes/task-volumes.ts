@@ -2,13 +2,13 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { EngineClient } from '../../engine/client.js';
-import { taskOf } from '../../engine/log-files.js';
+import { findContainerTask } from '../../engine/log-files.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { isAnonymousName } from '../../model/volume/anonymous.js';
-import type { Life } from './written.js';
+import type { ContainerLifetime } from './written.js';
 
 /** The part of the engine's description of a container that is used here. */
-interface Inspected {
+interface InspectedTaskContainer {
   Name: string;
   Created: string;
   State: { Running: boolean; StartedAt: string; FinishedAt: string };
@@ -17,48 +17,51 @@ interface Inspected {
   Mounts: { Type: string; Name?: string; Source: string; Destination: string; Driver?: string }[] | null;
 }
 
-export interface TaskVolume {
+export interface TaskAnonymousVolume {
   name: string;
   /** The volume's folder on this host. */
   folder: string;
   target: string;
 }
 
-export interface TaskVolumes extends Life {
+export interface TaskContainerVolumes extends ContainerLifetime {
   service: string;
   slot: string;
   labels: Record<string, string>;
   /** Undefined while the container runs. */
   endedAt: Millis | undefined;
   /** Empty if the container has never run. */
-  anonymous: TaskVolume[];
+  anonymous: TaskAnonymousVolume[];
   /** Anonymous volumes of earlier tasks, which this task mounts by their names. */
-  adopted: TaskVolume[];
+  adopted: TaskAnonymousVolume[];
 }
 
 /**
  * Returns undefined if there is no such container, or it belongs to no task. Leaves out the volumes that only the
  * engine can access.
  */
-export async function taskVolumes(engine: Pick<EngineClient, 'find'>, id: string): Promise<TaskVolumes | undefined> {
-  const found = await engine.find<Inspected>(`/containers/${id}/json`);
-  const labels = found?.Config.Labels ?? {};
-  const task = found && taskOf({ Names: [found.Name], Labels: labels });
-  if (!found || !task) return undefined;
-  const volumes = (found.Mounts ?? [])
+export async function inspectTaskVolumes(
+  engine: Pick<EngineClient, 'find'>,
+  id: string,
+): Promise<TaskContainerVolumes | undefined> {
+  const inspected = await engine.find<InspectedTaskContainer>(`/containers/${id}/json`);
+  const labels = inspected?.Config.Labels ?? {};
+  const task = inspected && findContainerTask({ Names: [inspected.Name], Labels: labels });
+  if (!inspected || !task) return undefined;
+  const volumes = (inspected.Mounts ?? [])
     .filter(({ Type, Driver, Name = '' }) => Type === 'volume' && Driver === 'local' && isAnonymousName(Name))
     .map(({ Name = '', Source, Destination }) => ({ name: Name, folder: Source, target: Destination }))
     .filter(({ folder }) => basename(folder) === '_data' && existsSync(folder));
-  const named = new Set((found.HostConfig.Mounts ?? []).map(({ Source }) => Source));
-  const { Running, StartedAt, FinishedAt } = found.State;
+  const explicitSources = new Set((inspected.HostConfig.Mounts ?? []).map(({ Source }) => Source));
+  const { Running, StartedAt, FinishedAt } = inspected.State;
   const startedAt = parseTime(StartedAt);
   return {
     ...task,
     labels,
-    createdAt: parseTime(found.Created),
+    createdAt: parseTime(inspected.Created),
     startedAt,
     endedAt: Running ? undefined : Math.max(startedAt, parseTime(FinishedAt)),
-    anonymous: startedAt > 0 ? volumes.filter(({ name }) => !named.has(name)) : [],
-    adopted: volumes.filter(({ name }) => named.has(name)),
+    anonymous: startedAt > 0 ? volumes.filter(({ name }) => !explicitSources.has(name)) : [],
+    adopted: volumes.filter(({ name }) => explicitSources.has(name)),
   };
 }

@@ -10,9 +10,9 @@ import { SystemClock } from '../../lib/clock.js';
 import { silentLog as log } from '../../lib/log.js';
 import { FakeEngine } from '../testing/volume-engine.js';
 import { fillWithOddFiles, wholeOf, withoutSync } from '../testing/volume-files.js';
-import { receiverCalls } from './receiver.js';
-import { Sender } from './sender.js';
-import { Staging } from './staging.js';
+import { createReceiverHandlers } from './receiver.js';
+import { VolumeSender } from './sender.js';
+import { StagingVolumeManager } from './staging.js';
 
 withoutSync(process.env);
 
@@ -30,9 +30,12 @@ class ShiftedClock extends SystemClock {
 /** `users`: see FakeEngine. */
 async function opened(t: TestContext, script: string, users: { from?: string; to?: string } = {}) {
   const [from, to, clock] = [new FakeEngine(t, users.from), new FakeEngine(t, users.to), new ShiftedClock()];
-  const [sender, staging] = [new Sender(from.copies.work, clock), new Staging(to.copies.work, { clock, log })];
+  const [sender, staging] = [
+    new VolumeSender(from.copies.work, clock),
+    new StagingVolumeManager(to.copies.work, { clock, log }),
+  ];
   t.after(() => [sender, staging].forEach((each) => each.close()));
-  const calls = { ...sender.calls, ...receiverCalls(staging, to.copies.work.engine, clock) };
+  const calls = { ...sender.calls, ...createReceiverHandlers(staging, to.copies.work.engine, clock) };
   const context = (upload: Buffer[] = [], downloaded: Buffer[] = []) => ({
     signal: new AbortController().signal,
     progress: () => undefined,

@@ -12,7 +12,7 @@ const UNFILLED_LABEL = 'com.docker.swarm.unfilled-volume';
 /** Label of a marker: `UnfilledVolumeDetails` as JSON. */
 const DETAILS_LABEL = 'com.docker.swarm.unfilled-details';
 
-export interface Unfilled {
+export interface UnfilledVolumeDetails {
   /** Name of the volume that contains the data. */
   from: string;
   /** Why the copy failed. */
@@ -21,42 +21,46 @@ export interface Unfilled {
   labels: Record<string, string>;
 }
 
-const markOf = (volume: string): string => `${volume}.unfilled`;
+const getMarkerName = (volume: string): string => `${volume}.unfilled`;
 
-export class UnfilledVolumes {
+export class UnfilledVolumeTracker {
   readonly #engine: VolumeEngine;
-  readonly #known = new Map<string, Unfilled>();
+  readonly #byVolume = new Map<string, UnfilledVolumeDetails>();
 
   constructor(engine: VolumeEngine) {
     this.#engine = engine;
   }
 
   /** Loads the markers from the engine. */
-  async look(): Promise<void> {
-    const marks = await this.#engine.local({ label: UNFILLED_LABEL });
-    this.#known.clear();
-    for (const { Labels: labels } of marks)
-      this.#known.set(labels?.[UNFILLED_LABEL] ?? '', JSON.parse(labels?.[DETAILS_LABEL] ?? '{}') as Unfilled);
+  async load(): Promise<void> {
+    const markers = await this.#engine.listLocalVolumes({ label: UNFILLED_LABEL });
+    this.#byVolume.clear();
+    for (const { Labels: labels } of markers)
+      this.#byVolume.set(
+        labels?.[UNFILLED_LABEL] ?? '',
+        JSON.parse(labels?.[DETAILS_LABEL] ?? '{}') as UnfilledVolumeDetails,
+      );
   }
 
-  async add(volume: string, unfilled: Unfilled): Promise<void> {
+  async add(volume: string, unfilled: UnfilledVolumeDetails): Promise<void> {
     const Labels = { [UNFILLED_LABEL]: volume, [DETAILS_LABEL]: JSON.stringify(unfilled) };
     await this.remove(volume); // an earlier marker has other labels
-    await this.#engine.create({ Name: markOf(volume), Labels });
-    this.#known.set(volume, unfilled);
+    await this.#engine.create({ Name: getMarkerName(volume), Labels });
+    this.#byVolume.set(volume, unfilled);
   }
   async remove(volume: string): Promise<void> {
-    if (!this.#known.has(volume)) return;
-    await this.#engine.remove(markOf(volume));
-    this.#known.delete(volume);
+    if (!this.#byVolume.has(volume)) return;
+    await this.#engine.remove(getMarkerName(volume));
+    this.#byVolume.delete(volume);
   }
 
   /** Returns undefined if the volume has its data, or if somebody has removed the marker. */
-  async find(volume: string): Promise<Unfilled | undefined> {
-    if (this.#known.has(volume) && !(await this.#engine.named(markOf(volume)))) this.#known.delete(volume);
-    return this.#known.get(volume);
+  async find(volume: string): Promise<UnfilledVolumeDetails | undefined> {
+    if (this.#byVolume.has(volume) && !(await this.#engine.findVolume(getMarkerName(volume))))
+      this.#byVolume.delete(volume);
+    return this.#byVolume.get(volume);
   }
 }
 
-export const unfilledError = (name: string, { from, why }: Unfilled): Error =>
-  swarmError('VOLUME_UNFILLED', { name, from, why, mark: markOf(name) });
+export const createUnfilledError = (name: string, { from, why }: UnfilledVolumeDetails): Error =>
+  swarmError('VOLUME_UNFILLED', { name, from, why, mark: getMarkerName(name) });

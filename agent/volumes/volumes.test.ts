@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import test from 'node:test';
 import { FakeEngine } from '../testing/volume-engine.js';
 import { fillWithOddFiles, wholeOf } from '../testing/volume-files.js';
-import { replaceable } from './adoption.js';
+import { ensureReplaceable } from './adoption.js';
 
 test('volumes: a copy contains everything that the volume does', { skip: process.getuid?.() !== 0 }, async (t) => {
   const engine = new FakeEngine(t);
@@ -42,7 +42,7 @@ test('volumes: one on a device is not replaced, and the refusal has no value of 
   engine.driverOptions.set('db', { device: 'ana:hunter2@nas:/db' });
   const refusal = { code: 'VOLUME_ELSEWHERE', message: /^(?!.*hunter2)/ };
   await assert.rejects(engine.receive('db', Readable.from([]), { replace: true }), refusal);
-  await assert.rejects(replaceable(engine.copies.work.engine, 'db'), refusal);
+  await assert.rejects(ensureReplaceable(engine.copies.work.engine, 'db'), refusal);
 });
 
 test('volumes: the old data stays until the new data is complete, or if the client stops waiting', async (t) => {
@@ -158,15 +158,15 @@ test('volumes: if the engine fails while remains are removed, the next attempt f
   const engine = new FakeEngine(t);
   engine.make('db', { table: 'half' });
   engine.leave('c1', { 'com.docker.swarm.half-volume': 'db', 'com.docker.swarm.copied-volume': '' });
-  const ask = engine.ask.bind(engine);
+  const ask = engine.fetch.bind(engine);
   let isGone = false;
-  engine.ask = (method, url, question) => {
+  engine.fetch = (method, url, question) => {
     isGone ||= method === 'DELETE' && url.startsWith('/volumes/');
     return isGone ? Promise.reject(new Error('the engine has gone')) : ask(method, url, question);
   };
   await engine.removeLeft();
   assert.deepEqual([engine.volumes(), engine.containers.size], [['db'], 1]);
-  engine.ask = ask;
+  engine.fetch = ask;
   await engine.removeLeft();
   assert.deepEqual([engine.volumes(), engine.containers.size], [[], 0]);
 });

@@ -1,15 +1,15 @@
 /** Measures what a task has written to a volume, as opposed to the files that were copied there from its image. */
 import { lstat, readdir } from 'node:fs/promises';
 import type { Millis } from '../../lib/clock.js';
-import { unlessGone } from './tree.js';
+import { ignoreVanished } from './tree.js';
 
 /** The times of a container, by its host's clock. */
-export interface Life {
+export interface ContainerLifetime {
   createdAt: Millis;
   startedAt: Millis;
 }
 
-export interface Written {
+export interface WrittenData {
   /** Also true if the scan timed out before all files were read. */
   isWritten: boolean;
   /** The size of the written files that were found. */
@@ -23,14 +23,18 @@ const SEPARATOR = Buffer.from('/');
  * times. So the task's files are those that were modified since the creation, or were created since the start (as by
  * `cp -p`). A `chown` changes neither time. Empty files do not count, since the engine creates them as mount points.
  */
-export async function writtenIn(top: string, { createdAt, startedAt }: Life, isLate: () => boolean): Promise<Written> {
+export async function measureWrites(
+  top: string,
+  { createdAt, startedAt }: ContainerLifetime,
+  isTimedOut: () => boolean,
+): Promise<WrittenData> {
   let bytes = 0;
   const folders = [Buffer.from(top)];
   for (const folder of folders) {
-    for (const name of (await readdir(folder, { encoding: 'buffer' }).catch(unlessGone)) ?? []) {
-      if (isLate()) return { isWritten: true, bytes };
+    for (const name of (await readdir(folder, { encoding: 'buffer' }).catch(ignoreVanished)) ?? []) {
+      if (isTimedOut()) return { isWritten: true, bytes };
       const path = Buffer.concat([folder, SEPARATOR, name]);
-      const stats = await lstat(path).catch(unlessGone);
+      const stats = await lstat(path).catch(ignoreVanished);
       if (stats?.isDirectory()) folders.push(path);
       if (stats?.isFile() && (stats.mtimeMs >= createdAt || stats.birthtimeMs > startedAt)) bytes += stats.size;
     }

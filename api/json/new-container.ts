@@ -1,16 +1,16 @@
 /** Reads the parts of `POST /containers/create` that we check or change. */
 import { parseForEngine } from '../../engine/http/body.js';
-import { parseExact } from '../../engine/http/exact-json.js';
+import { parseExactJson } from '../../engine/http/exact-json.js';
 import type { PortBindings } from '../host-ports.js';
-import type { Mounting } from '../socket-mounts.js';
-import { ANY_OBJECT, readShaped, type Shape } from '../../model/json/shape.js';
+import type { HostConfigMounts } from '../socket-mounts.js';
+import { ANY_OBJECT, parseWithShape, type JsonShape } from '../../model/json/shape.js';
 
 export interface NewContainer {
-  HostConfig?: Mounting & { NetworkMode?: string; PortBindings?: PortBindings };
+  HostConfig?: HostConfigMounts & { NetworkMode?: string; PortBindings?: PortBindings };
   NetworkingConfig?: { EndpointsConfig?: Record<string, unknown> };
 }
 
-const NEW_CONTAINER: Shape = {
+const NEW_CONTAINER_SHAPE: JsonShape = {
   fields: {
     HostConfig: {
       fields: {
@@ -26,6 +26,9 @@ const NEW_CONTAINER: Shape = {
   },
 };
 
-/** Parses the body so that `exactText` can serialize it again without loss. Throws BODY_UNREADABLE, REQUEST_UNFIT. */
+/**
+ * Parses the body so that `stringifyExactJson` can serialize it again without loss. Throws BODY_UNREADABLE,
+ * REQUEST_UNFIT.
+ */
 export const readNewContainer = (bytes: Buffer): NewContainer =>
-  readShaped(NEW_CONTAINER, parseForEngine(bytes, parseExact));
+  parseWithShape(NEW_CONTAINER_SHAPE, parseForEngine(bytes, parseExactJson));

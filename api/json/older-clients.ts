@@ -24,40 +24,47 @@ const SWAP_SINCE = 52;
  * Returns the requested specification, plus the stored values of the options that are newer than the client's
  * `apiVersion`.
  */
-export function withNewerFields(asked: ServiceSpecInput, stored: ServiceSpec, api: number): ServiceSpecInput {
-  const { container_spec: container, placement, resources, ...template } = asked.task_template ?? {};
+export function withNewerFields(
+  requested: ServiceSpecInput,
+  stored: ServiceSpec,
+  apiVersion: number,
+): ServiceSpecInput {
+  const { container_spec: container, placement, resources, ...template } = requested.task_template ?? {};
   const {
     container_spec: storedContainer,
     placement: storedPlacement,
     resources: storedResources,
   } = stored.task_template;
   const names = Object.keys(CONTAINER_SINCE) as (keyof typeof CONTAINER_SINCE)[];
-  const unknown = names.filter((name) => api < CONTAINER_SINCE[name] && container?.[name] === undefined);
-  const max_replicas = api < MAX_REPLICAS_SINCE ? (storedPlacement?.max_replicas ?? 0) : 0;
+  const unknownToClient = names.filter((name) => apiVersion < CONTAINER_SINCE[name] && container?.[name] === undefined);
+  const max_replicas = apiVersion < MAX_REPLICAS_SINCE ? (storedPlacement?.max_replicas ?? 0) : 0;
   return {
-    ...asked,
+    ...requested,
     task_template: {
       ...template,
-      container_spec: { ...container, ...Object.fromEntries(unknown.map((name) => [name, storedContainer[name]])) },
+      container_spec: {
+        ...container,
+        ...Object.fromEntries(unknownToClient.map((name) => [name, storedContainer[name]])),
+      },
       placement: max_replicas > 0 ? { max_replicas, ...placement } : (placement ?? null),
-      resources: withNewerLimits(resources ?? null, storedResources, api),
+      resources: withNewerLimits(resources ?? null, storedResources, apiVersion),
     },
   };
 }
 
 function withNewerLimits(
-  asked: ResourceRequirementsInput | null,
+  requested: ResourceRequirementsInput | null,
   stored: ResourceRequirements | null,
-  api: number,
+  apiVersion: number,
 ): ResourceRequirementsInput | null {
-  if (!stored || api >= SWAP_SINCE) return asked;
+  if (!stored || apiVersion >= SWAP_SINCE) return requested;
   const { limits, swap_bytes, memory_swappiness } = stored;
-  const pids = api < PIDS_SINCE ? (limits?.pids ?? 0) : 0;
+  const pids = apiVersion < PIDS_SINCE ? (limits?.pids ?? 0) : 0;
   const newer = {
-    ...(pids > 0 && { limits: { pids, ...asked?.limits } }),
+    ...(pids > 0 && { limits: { pids, ...requested?.limits } }),
     // Swap can only be set together with a memory limit.
-    ...(swap_bytes !== undefined && asked?.limits?.memory_bytes && { swap_bytes }),
+    ...(swap_bytes !== undefined && requested?.limits?.memory_bytes && { swap_bytes }),
     ...(memory_swappiness !== undefined && { memory_swappiness }),
   };
-  return Object.keys(newer).length > 0 ? { ...asked, ...newer } : asked;
+  return Object.keys(newer).length > 0 ? { ...requested, ...newer } : requested;
 }

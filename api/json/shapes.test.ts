@@ -3,21 +3,21 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SystemClock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { rootDigest } from '../../proto/join-token.js';
+import { computeRootDigest } from '../../proto/join-token.js';
 import { makeCluster, makeNetwork, makeNode, makeService, makeServiceSpec, makeTask } from '../../proto/objects.js';
 import { TestRoot } from '../../proto/testing/rpc.js';
-import { errorAnswer } from '../../engine/http/answer.js';
-import { describeNetwork } from '../../model/json/network.js';
-import { nodeJson } from '../../model/json/node.js';
+import { toErrorResponse } from '../../engine/http/response.js';
+import { toNetworkJson } from '../../model/json/network.js';
+import { toNodeJson } from '../../model/json/node.js';
 import { withNewerFields } from './older-clients.js';
-import { readServiceSpec, readServiceUpdate } from '../../model/json/service-spec.js';
-import { serviceJson } from '../../model/json/service.js';
-import { clusterInfoJson } from '../../model/json/swarm.js';
-import { taskConverter } from '../../model/json/task.js';
+import { parseServiceSpec, parseServiceUpdate } from '../../model/json/service-spec.js';
+import { toServiceJson } from '../../model/json/service.js';
+import { toClusterInfoJson } from '../../model/json/swarm.js';
+import { createTaskConverter } from '../../model/json/task.js';
 
 test('task json: slots of a job begin at 0, those of a service at 1', () => {
   const slotOf = (task: Parameters<typeof makeTask>[0]) =>
-    (taskConverter([])(makeTask(task)) as { Slot?: number }).Slot;
+    (createTaskConverter([])(makeTask(task)) as { Slot?: number }).Slot;
   assert.equal(slotOf({ slot: 2 }), 2);
   assert.equal(slotOf({ slot: 2, job_iteration: { index: 5 } }), 1);
   assert.equal(slotOf({ slot: 1, job_iteration: { index: 5 } }), undefined);
@@ -26,7 +26,9 @@ test('task json: slots of a job begin at 0, those of a service at 1', () => {
 
 test('task json: a rejected task has an empty container, and one that still waits for its container has none', () => {
   const containerOf = (state: 'preparing' | 'rejected') => {
-    const { Status } = taskConverter([])(makeTask({ status: { state } })) as { Status: { ContainerStatus?: object } };
+    const { Status } = createTaskConverter([])(makeTask({ status: { state } })) as {
+      Status: { ContainerStatus?: object };
+    };
     return Status.ContainerStatus;
   };
   assert.deepEqual(containerOf('rejected'), { ContainerID: '', ExitCode: 0, PID: 0 });
@@ -40,7 +42,7 @@ test('service json: a job shows its numbers, and empty settings are left out', (
     resources: { limits },
   };
   const service = makeService({ id: 's', spec: { name: 'job', mode: { replicated_job: {} }, task_template } });
-  const { Spec: spec } = serviceJson(service, { api: 41 }) as {
+  const { Spec: spec } = toServiceJson(service, { api: 41 }) as {
     Spec: { Mode: object; TaskTemplate: Record<string, object> };
   };
   assert.deepEqual(spec.Mode, { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 1 } });
@@ -53,7 +55,7 @@ test('service json: a job shows its numbers, and empty settings are left out', (
 test('service json: a port that the node will choose has no number', () => {
   const ports = [{ target_port: 80, publish_mode: 'host' as const }];
   const service = makeService({ spec: { endpoint_spec: { ports } }, endpoint: { ports } });
-  const { Spec: spec, Endpoint: endpoint } = serviceJson(service, { api: 41 }) as Record<
+  const { Spec: spec, Endpoint: endpoint } = toServiceJson(service, { api: 41 }) as Record<
     'Spec' | 'Endpoint',
     Record<string, object>
   >;
@@ -63,12 +65,12 @@ test('service json: a port that the node will choose has no number', () => {
 });
 
 test('service json: with defaults it has every part that templates read, even if the client sent none', () => {
-  const spec = readServiceSpec({ Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'x' } } });
-  assert.throws(() => readServiceSpec({ Name: 'web', Mode: { Global: {}, Replicated: { Replicas: 2 } } }), {
+  const spec = parseServiceSpec({ Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'x' } } });
+  assert.throws(() => parseServiceSpec({ Name: 'web', Mode: { Global: {}, Replicated: { Replicas: 2 } } }), {
     message: /invalid Mode "Global, Replicated" in the request: must specify only one service mode/,
   });
   const partsOf = (insertDefaults: boolean) => {
-    const json = serviceJson(makeService({ spec }), { api: 41, insertDefaults });
+    const json = toServiceJson(makeService({ spec }), { api: 41, insertDefaults });
     const { Resources, Placement } = (json.Spec as { TaskTemplate: Record<string, object> }).TaskTemplate;
     return { Resources, Placement };
   };
@@ -78,16 +80,16 @@ test('service json: with defaults it has every part that templates read, even if
 
 test('service json: a job that waits for its schedule has a status, which the docker command reads', () => {
   const service = makeService({ spec: { mode: { global_job: {} }, schedule: '@daily' } });
-  const { JobStatus: status } = serviceJson(service, { api: 41 });
+  const { JobStatus: status } = toServiceJson(service, { api: 41 });
   assert.deepEqual(status, { JobIteration: { Index: 0 }, LastExecution: '0001-01-01T00:00:00Z' });
-  assert.ok(!('JobStatus' in serviceJson(makeService({}), { api: 41 })));
+  assert.ok(!('JobStatus' in toServiceJson(makeService({}), { api: 41 })));
 });
 
 test('service json: after an update that changed nothing, the previous specification equals the current one', () => {
   const spec = { name: 'web', task_template: { container_spec: { image: 'x:2' } } };
   const previous_spec = { name: 'web', task_template: { container_spec: { image: 'x:1' } } };
   const before = (reapplied: boolean) => {
-    const { PreviousSpec } = serviceJson(makeService({ spec, previous_spec, reapplied }), { api: 41 }) as {
+    const { PreviousSpec } = toServiceJson(makeService({ spec, previous_spec, reapplied }), { api: 41 }) as {
       PreviousSpec: { TaskTemplate: { ContainerSpec: { Image: string } } };
     };
     return PreviousSpec.TaskTemplate.ContainerSpec.Image;
@@ -103,8 +105,8 @@ test('service json: networks are where the client has put them, and in the templ
   const Networks = [{ Target: 'n1' }];
   const RestartPolicy = { Condition: 'any', MaxAttempts: 0, Window: 0 };
   const shown = (json: object, read: number): Shown => {
-    const service = makeService({ spec: readServiceSpec(json) });
-    return (serviceJson(service, { api: read }) as { Spec: Shown }).Spec;
+    const service = makeService({ spec: parseServiceSpec(json) });
+    return (toServiceJson(service, { api: read }) as { Spec: Shown }).Spec;
   };
   const old = { Networks, TaskTemplate: { RestartPolicy } };
   const sent = shown(old, 41);
@@ -120,8 +122,8 @@ test('service json: networks are where the client has put them, and in the templ
 test('service update: a client that has read the networks in both places may edit or send either', () => {
   const [one, other] = [[{ Target: 'n1' }], [{ Target: 'n2' }]];
   const json = (Networks?: object[], inTemplate?: object[]) => ({ Networks, TaskTemplate: { Networks: inTemplate } });
-  const [beside, within] = [json(one), json(undefined, one)].map((each) => makeServiceSpec(readServiceSpec(each)));
-  const updated = (sent: object, stored = beside!) => makeServiceSpec(readServiceUpdate(sent, stored, 44));
+  const [beside, within] = [json(one), json(undefined, one)].map((each) => makeServiceSpec(parseServiceSpec(each)));
+  const updated = (sent: object, stored = beside!) => makeServiceSpec(parseServiceUpdate(sent, stored, 44));
   for (const sent of [json(one, one), json(one), json(undefined, one)])
     for (const stored of [beside, within]) assert.deepEqual(updated(sent, stored), stored, 'no change');
   for (const sent of [json(other, one), json(one, other), json(other), json(undefined, other)])
@@ -137,8 +139,8 @@ test('service update: a client that sends back what it has read changes nothing'
     endpoint_spec: {},
     task_template: { container_spec: { image: 'nginx' } },
   });
-  const { Spec } = serviceJson(makeService({ spec: stored }), { api: 41 });
-  assert.deepEqual(makeServiceSpec(readServiceSpec(Spec)), stored);
+  const { Spec } = toServiceJson(makeService({ spec: stored }), { api: 41 });
+  assert.deepEqual(makeServiceSpec(parseServiceSpec(Spec)), stored);
 });
 
 test('service update: an old client does not remove options that it does not know', () => {
@@ -147,7 +149,7 @@ test('service update: an old client does not remove options that it does not kno
   const { spec } = makeService({ spec: { name: 'web', task_template } });
   const updated = (api: number) => {
     const TaskTemplate = { ContainerSpec: { Image: 'x:2' }, Resources: { Limits: { MemoryBytes: 5 } } };
-    const read = readServiceSpec({ Name: 'web', TaskTemplate });
+    const read = parseServiceSpec({ Name: 'web', TaskTemplate });
     const {
       container_spec: made,
       placement,
@@ -164,7 +166,7 @@ test('service update: clients before 1.52 do not know swap, and keep it while th
   const stored = { limits: { memory_bytes: 5 }, swap_bytes: 0, memory_swappiness: 0 };
   const { spec } = makeService({ spec: { task_template: { resources: stored } } });
   const updated = (api: number, MemoryBytes: number) => {
-    const read = readServiceSpec({ TaskTemplate: { Resources: { Limits: { MemoryBytes } } } });
+    const read = parseServiceSpec({ TaskTemplate: { Resources: { Limits: { MemoryBytes } } } });
     const { resources } = makeService({ spec: withNewerFields(read, spec, api) }).spec.task_template;
     return [resources?.limits?.memory_bytes, resources?.swap_bytes, resources?.memory_swappiness];
   };
@@ -174,7 +176,7 @@ test('service update: clients before 1.52 do not know swap, and keep it while th
 });
 
 test('service spec: without a mode, as some Go programs send it, a service has one replica', () => {
-  const modeOf = (Mode?: object) => makeService({ spec: readServiceSpec({ Mode }) }).spec.mode;
+  const modeOf = (Mode?: object) => makeService({ spec: parseServiceSpec({ Mode }) }).spec.mode;
   for (const mode of [undefined, {}, { Replicated: null, Global: null }, { Replicated: {} }])
     assert.deepEqual(modeOf(mode), { replicated: { replicas: 1 } });
   assert.deepEqual(modeOf({ Replicated: { Replicas: 0 } }), { replicated: { replicas: 0 } });
@@ -184,15 +186,15 @@ test('service spec: without a mode, as some Go programs send it, a service has o
 test('network json: a service without a virtual address has an empty one, which clients can read', () => {
   const services = [makeService({ id: 's1', spec: { name: 'web', endpoint_spec: { mode: 'dnsrr' } } })];
   const answer = { network: makeNetwork({ id: 'n1' }), services, members: [], addresses_used: 0, addresses_total: 0 };
-  const { Services } = describeNetwork(answer, { nodes: [], tasks: [], verbose: true }) as {
+  const { Services } = toNetworkJson(answer, { nodes: [], tasks: [], verbose: true }) as {
     Services: Record<string, { VIP: string }>;
   };
   assert.equal(Services['web']?.VIP, '');
 });
 
 test('errors: contain the text that clients look for', () => {
-  const said = (error: Parameters<typeof errorAnswer>[0], isManagers = true) => {
-    const { status, body } = errorAnswer(error, isManagers);
+  const said = (error: Parameters<typeof toErrorResponse>[0], isManagers = true) => {
+    const { status, body } = toErrorResponse(error, isManagers);
     return [status, (body as { message: string }).message];
   };
   const old = { kind: 'node', id: 'n1', stored: 8, expected: 7 };
@@ -223,10 +225,10 @@ test('tls json: during a rotation, nodes with a certificate of the new root alre
   const rotation = { certificate: Buffer.from(next.pem) };
   const cluster = makeCluster({ root_ca: { certificate: Buffer.from(old.pem), rotation } });
   const ofNode = (issuer: string) => {
-    const node = makeNode({ id: 'n', description: { tls_info: { issuer: rootDigest(issuer) } } });
-    return (nodeJson(node, cluster) as { Description: { TLSInfo: object } }).Description.TLSInfo;
+    const node = makeNode({ id: 'n', description: { tls_info: { issuer: computeRootDigest(issuer) } } });
+    return (toNodeJson(node, cluster) as { Description: { TLSInfo: object } }).Description.TLSInfo;
   };
-  const { TLSInfo: wanted } = clusterInfoJson(cluster) as { TLSInfo: { TrustRoot: string } };
+  const { TLSInfo: wanted } = toClusterInfoJson(cluster) as { TLSInfo: { TrustRoot: string } };
   assert.equal(wanted.TrustRoot, old.pem);
   assert.deepEqual(ofNode(next.pem), wanted); // "Ready" in `docker node ls`, and counted by `docker swarm ca --rotate`
   assert.notDeepEqual(ofNode(old.pem), wanted);
@@ -234,7 +236,7 @@ test('tls json: during a rotation, nodes with a certificate of the new root alre
 
 test('a task shows each of its addresses with its network, as far as that is known', () => {
   const networks = ['n1', 'gone'].map((network_id) => ({ network_id, addresses: ['10.0.0.2/24'] }));
-  const convert = taskConverter([makeNetwork({ id: 'n1', spec: { name: 'back' } })]);
+  const convert = createTaskConverter([makeNetwork({ id: 'n1', spec: { name: 'back' } })]);
   const { NetworksAttachments: shown } = convert(makeTask({ networks })) as {
     NetworksAttachments: { Network: { ID: string; Spec?: { Name: string } }; Addresses: string[] }[];
   };

@@ -1,21 +1,28 @@
 /** Creates, starts and locates containers. */
 import { swarmError } from '../../lib/errors.js';
-import { attachable } from '../attach.js';
-import { exactText } from '../../engine/http/exact-json.js';
-import { readBytes } from '../../engine/http/body.js';
-import type { Exchange, Route } from '../exchange.js';
-import { ok } from '../../engine/http/answer.js';
-import { refuseServicePorts } from '../host-ports.js';
+import { resolveAttachableNetwork } from '../attach.js';
+import { stringifyExactJson } from '../../engine/http/exact-json.js';
+import { readRequestBody } from '../../engine/http/body.js';
+import type { ApiExchange, RouteHandler } from '../exchange.js';
+import { createOkResponse } from '../../engine/http/response.js';
+import { rejectServicePorts } from '../host-ports.js';
 import { readNewContainer, type NewContainer } from '../json/new-container.js';
-import { filters } from '../../engine/http/query.js';
-import { isAtDockers, linkSocket, mountApi } from '../socket-mounts.js';
-import { pass } from '../../engine/proxy/translated.js';
+import { parseFilters } from '../../engine/http/query.js';
+import { usesDockerSocket, writeSocketLinks, rewriteSocketMounts } from '../socket-mounts.js';
+import { sendEngineReply } from '../../engine/proxy/translate.js';
 
 /** Returns where the containers of services and tasks are, for commands such as `swarm exec`. */
-export const locateContainers: Route = async ({ cluster, query, call }) => {
-  const containers = await cluster().containers.list(filters(query).ref?.values ?? [], call);
-  return ok(
-    containers.map(({ id, task, taskId, nodeId, node, closed }) => ({ id, task, taskId, nodeId, node, closed })),
+export const locateContainers: RouteHandler = async ({ cluster, query, call }) => {
+  const containers = await cluster().containers.list(parseFilters(query).ref?.values ?? [], call);
+  return createOkResponse(
+    containers.map(({ id, task, taskId, nodeId, node, refusalReason: closed }) => ({
+      id,
+      task,
+      taskId,
+      nodeId,
+      node,
+      closed,
+    })),
   );
 };
 
@@ -23,45 +30,48 @@ export const locateContainers: Route = async ({ cluster, query, call }) => {
  * For `docker run --network NAME`, translates the network's name: the engine has its own name for an overlay once this
  * node has joined it.
  */
-export const createContainer: Route = async (exchange) => {
-  const { engine, request, response, url, asked, socket, call } = exchange;
-  const bytes = await readBytes(request);
+export const createContainer: RouteHandler = async (exchange) => {
+  const { engine, request, response, url, apiVersion, socket, call } = exchange;
+  const bytes = await readRequestBody(request);
   const body = readNewContainer(bytes);
-  refuseServicePorts(exchange.host, body.HostConfig?.PortBindings ?? {});
-  const changed = await withNetworks(exchange, body);
-  const links = body.HostConfig && isAtDockers(engine) ? mountApi(body.HostConfig, socket) : undefined;
-  const sent = changed || links ? Buffer.from(exactText(body)) : bytes;
+  rejectServicePorts(exchange.host, body.HostConfig?.PortBindings ?? {});
+  const hasRenamedNetworks = await rewriteNetworkNames(exchange, body);
+  const links = body.HostConfig && usesDockerSocket(engine) ? rewriteSocketMounts(body.HostConfig, socket) : undefined;
+  const forwardedBody = hasRenamedNetworks || links ? Buffer.from(stringifyExactJson(body)) : bytes;
   if (!links?.length) {
-    await engine.forward(request, response, await engine.pathOf(url, asked), sent);
+    await engine.forward(request, response, await engine.buildVersionedPath(url, apiVersion), forwardedBody);
     return undefined;
   }
-  const answer = await engine.client.ask('POST', url, { asked, body: sent, signal: call.signal });
-  return pass(exchange, answer.status === 201 ? await linkSocket(engine.client, answer, links) : answer);
+  const reply = await engine.client.fetch('POST', url, { apiVersion, body: forwardedBody, signal: call.signal });
+  return sendEngineReply(exchange, reply.status === 201 ? await writeSocketLinks(engine.client, reply, links) : reply);
 };
 
 /**
  * An engine only notices a missing network when the container starts. Its error is replaced with the longer message
  * that Docker Swarm gives.
  */
-export const startContainer: Route = async (exchange) => {
-  const { engine, request, host, url, asked, call } = exchange;
-  const bytes = await readBytes(request);
-  const answer = await engine.client.ask('POST', url, { asked, body: bytes, signal: call.signal });
+export const startContainer: RouteHandler = async (exchange) => {
+  const { engine, request, host, url, apiVersion, call } = exchange;
+  const bytes = await readRequestBody(request);
+  const reply = await engine.client.fetch('POST', url, { apiVersion, body: bytes, signal: call.signal });
   const [, name] =
-    /"message":"(?:[^"]*: )?network ([^"\\ ]+) not found"/.exec(answer.status === 404 ? answer.bytes.toString() : '') ??
+    /"message":"(?:[^"]*: )?network ([^"\\ ]+) not found"/.exec(reply.status === 404 ? reply.bytes.toString() : '') ??
     [];
-  if (name === undefined || host.status().state !== 'active') return pass(exchange, answer);
+  if (name === undefined || host.status().state !== 'active') return sendEngineReply(exchange, reply);
   throw swarmError('NETWORK_NOT_FOUND', { name });
 };
 
 /** Replaces the networks' names in the request with their names in the engine. Returns whether any name has changed. */
-async function withNetworks(exchange: Exchange, { HostConfig: host, NetworkingConfig: networking }: NewContainer) {
+async function rewriteNetworkNames(
+  exchange: ApiExchange,
+  { HostConfig: hostConfig, NetworkingConfig: networking }: NewContainer,
+) {
   const endpoints = Object.entries(networking?.EndpointsConfig ?? {});
-  const mode = host?.NetworkMode ?? '';
+  const mode = hostConfig?.NetworkMode ?? '';
   const names = new Map<string, string>();
   for (const ref of new Set([mode, ...endpoints.map(([name]) => name)]))
-    names.set(ref, await attachable(exchange, ref));
-  if (host && mode !== '') host.NetworkMode = names.get(mode) ?? mode;
+    names.set(ref, await resolveAttachableNetwork(exchange, ref));
+  if (hostConfig && mode !== '') hostConfig.NetworkMode = names.get(mode) ?? mode;
   if (networking && endpoints.length > 0)
     networking.EndpointsConfig = Object.fromEntries(
       endpoints.map(([name, endpoint]) => [names.get(name) ?? name, endpoint]),

@@ -2,49 +2,50 @@ import { swarmError } from '../../lib/errors.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import { makeNode } from '../../proto/objects.js';
-import { readBody, type Route } from '../exchange.js';
-import { ok } from '../../engine/http/answer.js';
-import { nodeJson } from '../../model/json/node.js';
-import { filters, flag, versionOf } from '../../engine/http/query.js';
+import { readBody, type RouteHandler } from '../exchange.js';
+import { createOkResponse } from '../../engine/http/response.js';
+import { toNodeJson } from '../../model/json/node.js';
+import { parseFilters, parseFlag, parseObjectVersion } from '../../engine/http/query.js';
 import { sendList } from '../send-list.js';
-import { clusterOf } from './swarm.js';
+import { fetchCluster } from './swarm.js';
 
-export const listNodes: Route = async (exchange) => {
+export const listNodes: RouteHandler = async (exchange) => {
   const { reads, query, call } = exchange;
-  const { nodes } = await reads().listNodes({ filters: filters(query) }, call);
-  const settings = await clusterOf(exchange);
-  return sendList(exchange, nodes, (node) => nodeJson(node, settings));
+  const { nodes } = await reads().listNodes({ filters: parseFilters(query) }, call);
+  const cluster = await fetchCluster(exchange);
+  return sendList(exchange, nodes, (node) => toNodeJson(node, cluster));
 };
 
-export const inspectNode: Route = async (exchange) => {
+export const inspectNode: RouteHandler = async (exchange) => {
   const { reads, params, call } = exchange;
   const node = await reads().getNode({ ref: params.id ?? '' }, call);
-  return ok(nodeJson(node, await clusterOf(exchange)));
+  return createOkResponse(toNodeJson(node, await fetchCluster(exchange)));
 };
 
-export const updateNode: Route = async (exchange) => {
+export const updateNode: RouteHandler = async (exchange) => {
   const { cluster, params, query, call } = exchange;
   const { id: ref = '' } = params;
-  const version = versionOf(query);
+  const version = parseObjectVersion(query);
   const { spec: stored } = await cluster().getNode({ ref }, call);
-  const asked = fromApiJson<NodeInput['spec'] & object>('NodeSpec', await readBody(exchange));
+  const requested = fromApiJson<NodeInput['spec'] & object>('NodeSpec', await readBody(exchange));
   // Both fields are required. They would default to `worker` and `active`, so a client that only sets a label would
   // demote a manager.
-  if (!asked.role) throw missing('Role', 'worker or manager');
-  if (!asked.availability) throw missing('Availability', 'active, pause or drain');
+  if (!requested.role) throw missingFieldError('Role', 'worker or manager');
+  if (!requested.availability) throw missingFieldError('Availability', 'active, pause or drain');
   // Docker's clients do not know `drain_deadline`, so the stored value is kept while the node stays drained.
-  const isSameDrain = asked.availability === 'drain' && stored.availability === 'drain';
-  const drain_deadline = asked.drain_deadline ?? (isSameDrain ? stored.drain_deadline : '');
+  const isSameDrain = requested.availability === 'drain' && stored.availability === 'drain';
+  const drain_deadline = requested.drain_deadline ?? (isSameDrain ? stored.drain_deadline : '');
   // Docker's clients do not know `former_manager` either.
-  const former_manager = asked.former_manager ?? stored.former_manager;
-  const { spec } = makeNode({ spec: { ...asked, drain_deadline, former_manager } });
+  const former_manager = requested.former_manager ?? stored.former_manager;
+  const { spec } = makeNode({ spec: { ...requested, drain_deadline, former_manager } });
   await cluster().updateNode({ ref, version, spec, force: false }, call);
-  return ok();
+  return createOkResponse();
 };
 
-const missing = (field: string, expected: string): Error => swarmError('REQUEST_UNFIT', { field, value: '', expected });
+const missingFieldError = (field: string, expected: string): Error =>
+  swarmError('REQUEST_UNFIT', { field, value: '', expected });
 
-export const removeNode: Route = async ({ cluster, params, query, call }) => {
-  await cluster().removeNode({ ref: params.id ?? '', force: flag(query, 'force') }, call);
-  return ok();
+export const removeNode: RouteHandler = async ({ cluster, params, query, call }) => {
+  await cluster().removeNode({ ref: params.id ?? '', force: parseFlag(query, 'force') }, call);
+  return createOkResponse();
 };

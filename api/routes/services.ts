@@ -1,115 +1,119 @@
 import { swarmError } from '../../lib/errors.js';
 import { forecastServiceChange } from '../../model/disruption/forecasts.js';
-import { describeDowntime } from '../../model/disruption/words.js';
+import { describeDowntime } from '../../model/disruption/format.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
-import { warningsAbout } from '../../model/warnings/rules.js';
+import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
+import { collectWarnings } from '../../model/warnings/rules.js';
 import { withAllRoutes } from '../../model/route/service-routes.js';
 import { createWithDefaultName } from '../../model/service/default-name.js';
-import { beyondLimits } from '../../model/service/replica-limits.js';
-import { stoppedNote } from '../../model/service/stopped.js';
+import { findReplicaLimitProblem } from '../../model/service/replica-limits.js';
+import { describeStoppedServices } from '../../model/service/stopped.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { readBody, type Exchange, type Route } from '../exchange.js';
-import { ok } from '../../engine/http/answer.js';
+import { readBody, type ApiExchange, type RouteHandler } from '../exchange.js';
+import { createOkResponse } from '../../engine/http/response.js';
 import { withNewerFields } from '../json/older-clients.js';
-import { listedServiceJson, serviceJson } from '../../model/json/service.js';
-import { readServiceSpec, readServiceUpdate, withOwnFields } from '../../model/json/service-spec.js';
-import { filters, flag, versionOf } from '../../engine/http/query.js';
+import { toListedServiceJson, toServiceJson } from '../../model/json/service.js';
+import { parseServiceSpec, parseServiceUpdate, withStoredExtensions } from '../../model/json/service-spec.js';
+import { parseFilters, parseFlag, parseObjectVersion } from '../../engine/http/query.js';
 import { sendList } from '../send-list.js';
 
-export const listServices: Route = async (exchange) => {
+export const listServices: RouteHandler = async (exchange) => {
   const { reads, query, call, api } = exchange;
-  const { services } = await reads().listServices({ filters: filters(query) }, call);
-  return sendList(exchange, services, (service) => listedServiceJson(service, api, flag(query, 'status')));
+  const { services } = await reads().listServices({ filters: parseFilters(query) }, call);
+  return sendList(exchange, services, (service) => toListedServiceJson(service, api, parseFlag(query, 'status')));
 };
 
-export const inspectService: Route = async ({ reads, params, query, call, api }) => {
+export const inspectService: RouteHandler = async ({ reads, params, query, call, api }) => {
   const service = await reads().getService({ ref: params.id ?? '' }, call);
-  return ok(serviceJson(service, { api, insertDefaults: flag(query, 'insertDefaults') }));
+  return createOkResponse(toServiceJson(service, { api, insertDefaults: parseFlag(query, 'insertDefaults') }));
 };
 
-export const createService: Route = async (exchange) => {
-  const spec = withRegistryAuth(exchange, readServiceSpec(await readBody(exchange)));
+export const createService: RouteHandler = async (exchange) => {
+  const spec = withRegistryAuth(exchange, parseServiceSpec(await readBody(exchange)));
   const [cluster, call] = [exchange.cluster(), exchange.call];
   const {
     id: ID,
     spec: stored,
     stopped,
   } = await (spec.name ? cluster.createService({ spec }, call) : createWithDefaultName({ cluster, call }, spec));
-  const Warnings = [...stopWarnings(stored, stopped), ...(await warningTexts(exchange, stored, null))];
+  const Warnings = [...listStopWarnings(stored, stopped), ...(await listSpecWarnings(exchange, stored, null))];
   return { status: 201, body: { ID, ...(Warnings.length > 0 && { Warnings }) } };
 };
 
-export const updateService: Route = async (exchange) => {
+export const updateService: RouteHandler = async (exchange) => {
   const { cluster, params, query, call } = exchange;
-  const version = versionOf(query);
+  const version = parseObjectVersion(query);
   const rollback = query.get('rollback') ?? '';
   if (!['', 'none', 'previous'].includes(rollback))
     throw swarmError('REQUEST_UNFIT', { field: 'rollback', value: rollback, expected: 'none or previous' });
-  const from = query.get('registryAuthFrom') ?? '';
-  if (!['', 'spec', 'previous-spec'].includes(from))
-    throw swarmError('REQUEST_UNFIT', { field: 'registryAuthFrom', value: from, expected: 'spec or previous-spec' });
+  const authSource = query.get('registryAuthFrom') ?? '';
+  if (!['', 'spec', 'previous-spec'].includes(authSource))
+    throw swarmError('REQUEST_UNFIT', {
+      field: 'registryAuthFrom',
+      value: authSource,
+      expected: 'spec or previous-spec',
+    });
   const { id, spec: stored, previous_spec } = await cluster().getService({ ref: params.id ?? '' }, call);
-  const read = readServiceUpdate(await readBody(exchange), stored, exchange.api);
-  const asked = withOwnFields(withNewerFields(read, stored, exchange.api), stored);
-  const wanted = makeServiceSpec(withRegistryAuth(exchange, asked));
-  const next = rollback === 'previous' ? (previous_spec ?? stored) : withAllRoutes(wanted);
-  const ofChange = await warningTexts(exchange, next, stored, rollback === 'previous');
+  const parsed = parseServiceUpdate(await readBody(exchange), stored, exchange.api);
+  const requested = withStoredExtensions(withNewerFields(parsed, stored, exchange.api), stored);
+  const desired = makeServiceSpec(withRegistryAuth(exchange, requested));
+  const next = rollback === 'previous' ? (previous_spec ?? stored) : withAllRoutes(desired);
+  const changeWarnings = await listSpecWarnings(exchange, next, stored, rollback === 'previous');
   const { spec, stopped } = await cluster().updateService(
     {
       ref: id,
       version,
-      spec: wanted,
+      spec: desired,
       rollback: rollback === 'previous',
-      registry_auth_from: from === 'previous-spec' ? 'previous_spec' : 'spec',
+      registry_auth_from: authSource === 'previous-spec' ? 'previous_spec' : 'spec',
       note_reapplied: true,
     },
     call,
   );
-  const warnings = [...stopWarnings(spec, stopped), ...scaleWarnings(wanted, spec), ...ofChange];
-  return ok({ Warnings: warnings.length > 0 ? warnings : null });
+  const warnings = [...listStopWarnings(spec, stopped), ...listScaleWarnings(desired, spec), ...changeWarnings];
+  return createOkResponse({ Warnings: warnings.length > 0 ? warnings : null });
 };
 
-export const removeService: Route = async ({ cluster, params, call }) => {
+export const removeService: RouteHandler = async ({ cluster, params, call }) => {
   await cluster().removeService({ ref: params.id ?? '' }, call);
-  return ok();
+  return createOkResponse();
 };
 
 /** Warns if the service is stopped. Docker's clients do not know that state, and would wait for the service's tasks. */
-const stopWarnings = ({ name }: ServiceSpec, stopped: boolean): string[] =>
-  stopped ? [`${stoppedNote([name])}. The change is stored, but no task runs it until then`] : [];
+const listStopWarnings = ({ name }: ServiceSpec, stopped: boolean): string[] =>
+  stopped ? [`${describeStoppedServices([name])}. The change is stored, but no task runs it until then`] : [];
 
 /** Warns if an autoscaled service got a different number of replicas than requested, because of its scaling limits. */
-function scaleWarnings(asked: ServiceSpec, { name, mode }: ServiceSpec): string[] {
-  const why = sameMessage(asked.mode, mode) ? undefined : beyondLimits(asked);
-  return why === undefined ? [] : [`${name} has ${mode.replicated?.replicas} replicas: ${why}`];
+function listScaleWarnings(requested: ServiceSpec, { name, mode }: ServiceSpec): string[] {
+  const reason = isSameMessage(requested.mode, mode) ? undefined : findReplicaLimitProblem(requested);
+  return reason === undefined ? [] : [`${name} has ${mode.replicated?.replicas} replicas: ${reason}`];
 }
 
-async function warningTexts(
-  { cluster, call }: Exchange,
+async function listSpecWarnings(
+  { cluster, call }: ApiExchange,
   spec: ServiceSpec,
   before: ServiceSpec | null,
   isRollback = false,
 ): Promise<string[]> {
   const access = { cluster: cluster(), call };
-  const warnings = await warningsAbout({ services: [{ spec, before }] }, access);
+  const warnings = await collectWarnings({ services: [{ spec, before }] }, access);
   // With any other update, Docker's users expect downtime, and their scripts do not expect a warning about it.
-  const expectsNoGap = spec.routes.length > 0 || spec.update_config?.order === 'start_first';
-  const downtimes = expectsNoGap ? await forecastServiceChange(access, { spec, before, isRollback }) : [];
+  const expectsNoDowntime = spec.routes.length > 0 || spec.update_config?.order === 'start_first';
+  const downtimes = expectsNoDowntime ? await forecastServiceChange(access, { spec, before, isRollback }) : [];
   return [...downtimes.map(describeDowntime), ...warnings.map(({ text }) => text)];
 }
 
 /** Adds the credentials that the request contains. `e30=` is an empty object, and means that there are none. */
-function withRegistryAuth({ request }: Exchange, spec: ServiceSpecInput): ServiceSpecInput {
+function withRegistryAuth({ request }: ApiExchange, spec: ServiceSpecInput): ServiceSpecInput {
   const header = request.headers['x-registry-auth'];
-  const registry_auth = typeof header === 'string' && isAuth(header) ? header : '';
+  const registry_auth = typeof header === 'string' && hasCredentials(header) ? header : '';
   const { task_template: template } = spec;
   const pull_options = registry_auth === '' ? null : { registry_auth };
   return { ...spec, task_template: { ...template, container_spec: { ...template?.container_spec, pull_options } } };
 }
 
 /** Whether the header contains credentials. Malformed credentials are ignored, as in Docker. */
-function isAuth(text: string): boolean {
+function hasCredentials(text: string): boolean {
   try {
     const auth = JSON.parse(Buffer.from(text, 'base64url').toString()) as unknown;
     return typeof auth === 'object' && auth !== null && Object.keys(auth).length > 0;

@@ -1,13 +1,13 @@
 /**
  * The route table: the Docker API requests that swarmd handles itself. All other requests are forwarded to the engine.
  */
-import { CLEAR_LOGS } from '../../engine/log-files.js';
-import type { Route } from '../exchange.js';
+import { CLEAR_LOGS_PATH } from '../../engine/log-files.js';
+import type { RouteHandler } from '../exchange.js';
 import { createContainer, locateContainers, startContainer } from './containers.js';
 import { inspectContainer, listContainers } from '../../engine/proxy/show-containers.js';
 import { streamEvents } from './events.js';
 import * as layers from './layers.js';
-import { serviceLogs, taskLogs } from './logs.js';
+import { streamServiceLogs, streamTaskLogs } from './logs.js';
 import * as networks from './networks.js';
 import * as nodes from './nodes.js';
 import * as payloads from './payloads.js';
@@ -17,26 +17,26 @@ import * as system from './system.js';
 import * as tasks from './tasks.js';
 import * as volumes from './volumes.js';
 
-type Row = readonly [method: string, pattern: string, route: Route];
+type RouteEntry = readonly [method: string, pattern: string, route: RouteHandler];
 
-const ROWS: readonly Row[] = [
+const ROUTE_TABLE: readonly RouteEntry[] = [
   ['GET', '/_ping', system.ping],
   ['HEAD', '/_ping', system.ping],
-  ['GET', '/version', system.version],
-  ['GET', '/info', system.info],
+  ['GET', '/version', system.getVersion],
+  ['GET', '/info', system.getInfo],
   ['GET', '/events', streamEvents],
-  ['GET', '/system/df', system.diskUsage],
-  ['POST', CLEAR_LOGS, system.clearTaskLogs],
+  ['GET', '/system/df', system.getDiskUsage],
+  ['POST', CLEAR_LOGS_PATH, system.clearTaskLogs],
 
   ['GET', '/swarm', swarm.inspectSwarm],
   ['POST', '/swarm/init', swarm.initSwarm],
   ['POST', '/swarm/join', swarm.joinSwarm],
   ['POST', '/swarm/leave', swarm.leaveSwarm],
   ['POST', '/swarm/update', swarm.updateSwarm],
-  ['GET', '/swarm/unlockkey', swarm.unlockKey],
+  ['GET', '/swarm/unlockkey', swarm.getUnlockKey],
   ['POST', '/swarm/unlock', swarm.unlockSwarm],
 
-  ['POST', '/swarm/layers/missing', layers.missingLayers],
+  ['POST', '/swarm/layers/missing', layers.listMissingLayers],
   ['PUT', '/swarm/layers/{id}', layers.receiveLayer],
   ['POST', '/swarm/layers/preload', layers.preloadLayers],
   ['POST', '/swarm/layers/load', layers.loadLayers],
@@ -51,11 +51,11 @@ const ROWS: readonly Row[] = [
   ['GET', '/services/{id}', services.inspectService],
   ['DELETE', '/services/{id}', services.removeService],
   ['POST', '/services/{id}/update', services.updateService],
-  ['GET', '/services/{id}/logs', serviceLogs],
+  ['GET', '/services/{id}/logs', streamServiceLogs],
 
   ['GET', '/tasks', tasks.listTasks],
   ['GET', '/tasks/{id}', tasks.inspectTask],
-  ['GET', '/tasks/{id}/logs', taskLogs],
+  ['GET', '/tasks/{id}/logs', streamTaskLogs],
 
   ['GET', '/secrets', payloads.listSecrets],
   ['POST', '/secrets/create', payloads.createSecret],
@@ -74,8 +74,8 @@ const ROWS: readonly Row[] = [
   ['POST', '/networks/prune', networks.pruneNetworks],
   ['GET', '/networks/{id}', networks.inspectNetwork],
   ['DELETE', '/networks/{id}', networks.removeNetwork],
-  ['POST', '/networks/{id}/connect', networks.connect],
-  ['POST', '/networks/{id}/disconnect', networks.disconnect],
+  ['POST', '/networks/{id}/connect', networks.connectContainer],
+  ['POST', '/networks/{id}/disconnect', networks.disconnectContainer],
 
   ['POST', '/volumes/create', volumes.createVolume],
   ['PUT', '/volumes/{name}', volumes.updateVolume],
@@ -88,16 +88,16 @@ const ROWS: readonly Row[] = [
 ];
 
 /** The methods and path patterns of all routes. */
-export const routes = ROWS.map(([method, path]) => ({ method, path }));
+export const routes = ROUTE_TABLE.map(([method, path]) => ({ method, path }));
 
-export interface Match {
-  route: Route;
+export interface RouteMatch {
+  route: RouteHandler;
   /** Pattern in the table, such as "/services/{id}". */
   pattern: string;
   params: Record<string, string>;
 }
 
-const COMPILED = ROWS.map(([method, pattern, route]) => {
+const COMPILED_ROUTES = ROUTE_TABLE.map(([method, pattern, route]) => {
   const source = pattern.replace(/\{(\w+)\}/g, '(?<$1>[^/]+)');
   return { method, pattern, route, path: new RegExp(`^${source}$`) };
 });
@@ -106,11 +106,11 @@ const COMPILED = ROWS.map(([method, pattern, route]) => {
  * Returns the first route that matches, or undefined if the request is for the engine. `path` is decoded, and has no
  * version prefix.
  */
-export function findRoute(method: string, path: string): Match | undefined {
-  for (const row of COMPILED) {
-    const found = row.method === method ? row.path.exec(path) : null;
-    if (!found) continue;
-    return { route: row.route, pattern: row.pattern, params: { ...found.groups } };
+export function findRoute(method: string, path: string): RouteMatch | undefined {
+  for (const row of COMPILED_ROUTES) {
+    const match = row.method === method ? row.path.exec(path) : null;
+    if (!match) continue;
+    return { route: row.route, pattern: row.pattern, params: { ...match.groups } };
   }
   return undefined;
 }

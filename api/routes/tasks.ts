@@ -1,24 +1,24 @@
-import { collect } from '../../lib/listing.js';
+import { collectItems } from '../../lib/listing.js';
 import type { Network } from '../../proto/types.js';
-import type { Exchange, Route } from '../exchange.js';
-import { ok } from '../../engine/http/answer.js';
-import { taskConverter } from '../../model/json/task.js';
-import { filters } from '../../engine/http/query.js';
+import type { ApiExchange, RouteHandler } from '../exchange.js';
+import { createOkResponse } from '../../engine/http/response.js';
+import { createTaskConverter } from '../../model/json/task.js';
+import { parseFilters } from '../../engine/http/query.js';
 import { sendList } from '../send-list.js';
 
-export const listTasks: Route = async (exchange) => {
+export const listTasks: RouteHandler = async (exchange) => {
   const { reads, query, call } = exchange;
-  const { tasks } = await reads().listTasks({ filters: filters(query) }, call);
-  return sendList(exchange, tasks, taskConverter(await networksOf(exchange)));
+  const { tasks } = await reads().listTasks({ filters: parseFilters(query) }, call);
+  return sendList(exchange, tasks, createTaskConverter(await listAllNetworks(exchange)));
 };
 
-export const inspectTask: Route = async (exchange) => {
+export const inspectTask: RouteHandler = async (exchange) => {
   const { reads, params, call } = exchange;
   const task = await reads().getTask({ ref: params.id ?? '' }, call);
-  return ok(taskConverter(await networksOf(exchange))(task));
+  return createOkResponse(createTaskConverter(await listAllNetworks(exchange))(task));
 };
 
-async function networksOf({ reads, call }: Exchange): Promise<Network[]> {
+async function listAllNetworks({ reads, call }: ApiExchange): Promise<Network[]> {
   const { networks } = await reads().listNetworks({ filters: {} }, call);
-  return collect(networks);
+  return collectItems(networks);
 }

@@ -1,22 +1,22 @@
 /** Rejects cluster volumes, which need a CSI plugin. All other volumes are handled by the engine. */
 import { swarmError } from '../../lib/errors.js';
-import { parseForEngine, readBytes } from '../../engine/http/body.js';
-import type { Route } from '../exchange.js';
+import { parseForEngine, readRequestBody } from '../../engine/http/body.js';
+import type { RouteHandler } from '../exchange.js';
 
 /** Older versions of the API do not know cluster volumes, and ignore this part of a request. */
-const SINCE = 42;
+const CLUSTER_VOLUMES_SINCE = 42;
 
-export const createVolume: Route = async ({ engine, request, response, url, asked, api }) => {
-  const bytes = await readBytes(request);
-  if (api >= SINCE && isOfCluster(bytes)) throw swarmError('CLUSTER_VOLUME', {});
-  await engine.forward(request, response, await engine.pathOf(url, asked), bytes);
+export const createVolume: RouteHandler = async ({ engine, request, response, url, apiVersion, api }) => {
+  const bytes = await readRequestBody(request);
+  if (api >= CLUSTER_VOLUMES_SINCE && isClusterVolume(bytes)) throw swarmError('CLUSTER_VOLUME', {});
+  await engine.forward(request, response, await engine.buildVersionedPath(url, apiVersion), bytes);
   return undefined;
 };
 
 /** In Docker's API, only cluster volumes can be updated. */
-export const updateVolume: Route = () => Promise.reject(swarmError('CLUSTER_VOLUME', {}));
+export const updateVolume: RouteHandler = () => Promise.reject(swarmError('CLUSTER_VOLUME', {}));
 
-function isOfCluster(body: Buffer): boolean {
+function isClusterVolume(body: Buffer): boolean {
   const { ClusterVolumeSpec: spec } = (parseForEngine(body) ?? {}) as { ClusterVolumeSpec?: unknown };
   return spec !== undefined && spec !== null;
 }

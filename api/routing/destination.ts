@@ -1,14 +1,14 @@
 /** Types for routing a Docker API request: which node handles it, and which object it accesses. */
 import type { IncomingMessage } from 'node:http';
-import type { Target } from '../../engine/http/target.js';
-import type { Call, TaskContainer } from '../../model/cluster-api.js';
+import type { RequestTarget } from '../../engine/http/target.js';
+import type { ClusterCall, TaskContainer } from '../../model/cluster-api.js';
 import type { Node } from '../../proto/types.js';
 import type { ContainerCall } from '../container-calls.js';
 
-export interface Asked {
+export interface ApiRequest {
   request: IncomingMessage;
-  target: Target;
-  call: Call;
+  target: RequestTarget;
+  call: ClusterCall;
 }
 
 export interface NamedNode {
@@ -17,27 +17,27 @@ export interface NamedNode {
 }
 
 /** The object that a request accesses, for the kinds of access that are authorized or audited. */
-export type Subject =
+export type AccessedObject =
   | { kind: 'container'; container: TaskContainer; call: ContainerCall }
   | { kind: 'exec'; id: string; isStart: boolean }
   | { kind: 'volume'; name: string; node: NamedNode };
 
-export interface Destination {
+export interface RequestDestination {
   /**
    * The request's path and query. A task's container is named by its full id, so that the engine acts on the container
    * that was authorized.
    */
-  target: Target;
+  target: RequestTarget;
   /** The node that gets the request through a tunnel. Undefined if this host handles the request. */
   tunnel?: NamedNode | undefined;
   /** Set if this host handles the request, but the response describes another node. */
   onBehalfOf?: Node;
-  subject?: Subject;
+  subject?: AccessedObject;
 }
 
-export const namedNode = ({ id, spec, description }: Node): NamedNode => ({
+export const toNamedNode = ({ id, spec, description }: Node): NamedNode => ({
   id,
   name: spec.name || (description?.hostname ?? id),
 });
 
-export const nodeOf = ({ nodeId, node }: TaskContainer): NamedNode => ({ id: nodeId, name: node });
+export const getContainerNode = ({ nodeId, node }: TaskContainer): NamedNode => ({ id: nodeId, name: node });

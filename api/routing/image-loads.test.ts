@@ -6,22 +6,22 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { targetOf } from '../../engine/http/target.js';
-import { contentDigest } from '../../engine/images/content-digest.js';
+import { parseRequestTarget } from '../../engine/http/target.js';
+import { computeContentDigest } from '../../engine/images/content-digest.js';
 import { EngineProxy } from '../../engine/proxy/proxy.js';
 import { imageArchive, inPieces, tarOf } from '../../engine/testing/archives.js';
 import { SystemClock } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { callAs } from '../../manager/testing/roles.js';
-import { contentTag, multiTag } from '../../model/image/built.js';
-import { confinedLoad, passLoad } from './image-loads.js';
+import { toContentTag, computeMultiPlatformTag } from '../../model/image/built.js';
+import { forwardConfinedLoad, forwardAdminLoad } from './image-loads.js';
 
 const REPOSITORY = 'swarm.internal/shop/web';
 const REFUSED = /does not match the content/;
 const SETTINGS = { config: { User: 'app' } };
 const layerOf = (text: string): Promise<Buffer> => tarOf([{ name: 'run', content: text.repeat(100_000) }]);
 const [CLEAN, OTHER] = [await layerOf('a'), await layerOf('b')];
-const NAME = `${REPOSITORY}:${contentTag(await contentDigest(inPieces(await imageArchive('a:1', SETTINGS, [CLEAN]))))}`;
+const NAME = `${REPOSITORY}:${toContentTag(await computeContentDigest(inPieces(await imageArchive('a:1', SETTINGS, [CLEAN]))))}`;
 
 async function serve(t: TestContext, listener: RequestListener): Promise<string> {
   const server = createServer(listener).listen(0, '127.0.0.1');
@@ -45,13 +45,13 @@ async function setUp(t: TestContext, role: 'deploy' | 'admin') {
   const holder = call.caller.kind === 'user' ? call.caller.holder : assert.fail();
   const holders = () => ({ checkImageName: () => undefined });
   const front = await serve(t, (request, response) => {
-    const asked = { request, target: targetOf(request.url ?? ''), call };
-    const load = { asked, response, engine, record: (images: string[]) => recorded.push(images) };
+    const asked = { request, target: parseRequestTarget(request.url ?? ''), call };
+    const load = { incoming: asked, response, engine, record: (images: string[]) => recorded.push(images) };
     const loading =
       role === 'admin'
-        ? passLoad(load, { path: '/images/load', isForAgent: false })
-        : confinedLoad(load, holder, holders);
-    loading.catch((error: unknown) => response.end(messageOf(error)));
+        ? forwardAdminLoad(load, { path: '/images/load', isForAgent: false })
+        : forwardConfinedLoad(load, holder, holders);
+    loading.catch((error: unknown) => response.end(getErrorMessage(error)));
   });
   const load = async (archive: Buffer, query = ''): Promise<string> =>
     (await fetch(`http://${front}/images/load${query}`, { method: 'POST', body: new Uint8Array(archive) })).text();
@@ -66,7 +66,7 @@ for (const role of ['deploy', 'admin'] as const)
   test(`loads: ${role} gets a built name only for its content, and the load is recorded`, async (t) => {
     const { load, whole, recorded } = await setUp(t, role);
     const variants = `${NAME},${REPOSITORY}:${'0'.repeat(20)}`;
-    const multi = `${REPOSITORY}:${multiTag(variants)}`;
+    const multi = `${REPOSITORY}:${computeMultiPlatformTag(variants)}`;
     assert.match(await load(await imageArchive(NAME, SETTINGS, [OTHER])), REFUSED);
     assert.match(await load(await imageArchive(NAME, {}, [CLEAN])), REFUSED);
     assert.match(await load(await imageArchive(multi, SETTINGS, [OTHER]), `?variants=${variants}`), REFUSED);
@@ -79,7 +79,11 @@ for (const role of ['deploy', 'admin'] as const)
 test('loads: only an administrator may send names that prove nothing, and archives that we cannot read', async (t) => {
   const [ci, admin] = [await setUp(t, 'deploy'), await setUp(t, 'admin')];
   const named = (tag: string) => imageArchive(`${REPOSITORY}:${tag}`, SETTINGS, [CLEAN]);
-  const archives = [await named('latest'), await named(multiTag('a,b')), gzipSync(await named('latest'))];
+  const archives = [
+    await named('latest'),
+    await named(computeMultiPlatformTag('a,b')),
+    gzipSync(await named('latest')),
+  ];
   for (const archive of archives) for (const { load } of [ci, admin]) await load(archive);
   assert.deepEqual([ci.whole, admin.whole], [[], archives]);
   assert.equal(admin.recorded.length, archives.length);

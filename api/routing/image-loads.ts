@@ -6,22 +6,27 @@ import type { ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
 import type { SavedImage } from '../../engine/images/archive.js';
 import { confineArchive } from '../../engine/images/confined-archive.js';
-import { contentReader, layersIn, provenDigests, type ContentPart } from '../../engine/images/content-digest.js';
-import { provingReader } from '../../engine/images/layer-digests.js';
-import { watchedArchive } from '../../engine/images/watched-archive.js';
+import {
+  createContentReader,
+  parseLayerIds,
+  listProvenDigests,
+  type ContentPart,
+} from '../../engine/images/content-digest.js';
+import { createVerifyingReader } from '../../engine/images/layer-digests.js';
+import { inspectArchiveInTransit } from '../../engine/images/watched-archive.js';
 import type { EngineProxy } from '../../engine/proxy/proxy.js';
-import { pass } from '../../engine/proxy/translated.js';
+import { sendEngineReply } from '../../engine/proxy/translate.js';
 import { swarmError } from '../../lib/errors.js';
-import type { Holders } from '../../model/cluster-api.js';
+import type { AccessChecker } from '../../model/cluster-api.js';
 import { checkBuiltName } from '../../model/image/built.js';
-import type { Holder } from '../../proto/rpc/caller.js';
-import type { Asked } from './destination.js';
+import type { GrantHolder } from '../../proto/rpc/caller.js';
+import type { ApiRequest } from './destination.js';
 
-export const isImageLoad = ({ request, target }: Asked): boolean =>
+export const isImageLoad = ({ request, target }: ApiRequest): boolean =>
   request.method === 'POST' && target.path === '/images/load';
 
-export interface Load {
-  asked: Asked;
+export interface ImageLoadRequest {
+  incoming: ApiRequest;
   response: ServerResponse;
   engine: EngineProxy;
   /**
@@ -32,38 +37,41 @@ export interface Load {
 }
 
 /** Forwards an administrator's archive. If `isForAgent`, a node's agent receives the archive and checks its content. */
-export function passLoad(load: Load, { path, isForAgent }: { path: string; isForAgent: boolean }): Promise<void> {
-  const { asked, response, engine, record } = load;
+export function forwardAdminLoad(
+  load: ImageLoadRequest,
+  { path, isForAgent }: { path: string; isForAgent: boolean },
+): Promise<void> {
+  const { incoming, response, engine, record } = load;
   const upload = isForAgent
-    ? watchedArchive(asked.request, {
+    ? inspectArchiveInTransit(incoming.request, {
         read: () => Promise.resolve({}),
-        accept: (images) => record(namesOf(images)),
+        accept: (images) => record(listImageNames(images)),
         isLenient: true,
       })
-    : checked(asked.request, load, true);
-  return engine.forward(asked.request, response, path, upload);
+    : withArchiveChecks(incoming.request, load, true);
+  return engine.forward(incoming.request, response, path, upload);
 }
 
 /**
  * Forwards the archive of a user whose role is below `admin`. The archive is checked here, since the node may run an
  * older version.
  */
-export async function confinedLoad(
-  load: Load,
-  holder: Holder,
-  holders: () => Pick<Holders, 'checkImageName'>,
+export async function forwardConfinedLoad(
+  load: ImageLoadRequest,
+  holder: GrantHolder,
+  holders: () => Pick<AccessChecker, 'checkImageName'>,
 ): Promise<void> {
-  const { request, target, call } = load.asked;
+  const { request, target, call } = load.incoming;
   const confined = confineArchive(request, (image) => holders().checkImageName(holder, image));
-  const upload = checked(confined, load, false);
+  const upload = withArchiveChecks(confined, load, false);
   const options = {
-    asked: target.asked,
+    apiVersion: target.apiVersion,
     upload,
     headers: { 'Content-Type': 'application/x-tar' },
     signal: call.signal,
   };
   try {
-    pass(load, await load.engine.client.ask('POST', '/images/load?quiet=1', options));
+    sendEngineReply(load, await load.engine.client.fetch('POST', '/images/load?quiet=1', options));
   } catch (error) {
     throw upload.errored ?? error;
   } finally {
@@ -73,17 +81,21 @@ export async function confinedLoad(
   }
 }
 
-function checked(archive: Readable, { asked, record }: Load, isTrusted: boolean): Readable {
-  const variants = asked.target.query.get('variants');
+function withArchiveChecks(archive: Readable, { incoming, record }: ImageLoadRequest, isTrusted: boolean): Readable {
+  const variants = incoming.target.query.get('variants');
   const accept = (images: SavedImage<ContentPart>[]): void => {
     for (const image of images) {
       if (!isTrusted) checkLayersSent(image);
       for (const name of image.names)
-        checkBuiltName(name, { digests: () => provenDigests(image), variants, isTrusted });
+        checkBuiltName(name, { digests: () => listProvenDigests(image), variants, isTrusted });
     }
-    record(namesOf(images));
+    record(listImageNames(images));
   };
-  return watchedArchive(archive, { read: isTrusted ? contentReader() : provingReader(), accept, isLenient: isTrusted });
+  return inspectArchiveInTransit(archive, {
+    read: isTrusted ? createContentReader() : createVerifyingReader(),
+    accept,
+    isLenient: isTrusted,
+  });
 }
 
 /**
@@ -91,8 +103,8 @@ function checked(archive: Readable, { asked, record }: Load, isTrusted: boolean)
  * file would give access to another stack's layer.
  */
 function checkLayersSent({ names, config, layers }: SavedImage<ContentPart>): void {
-  if (layersIn(config.text ?? '')?.some((_, index) => layers[index]?.bytes === undefined))
+  if (parseLayerIds(config.text ?? '')?.some((_, index) => layers[index]?.bytes === undefined))
     throw swarmError('LAYER_UNCHECKED', { image: names[0] ?? '' });
 }
 
-const namesOf = (images: readonly SavedImage<unknown>[]): string[] => images.flatMap(({ names }) => names);
+const listImageNames = (images: readonly SavedImage<unknown>[]): string[] => images.flatMap(({ names }) => names);

@@ -16,10 +16,10 @@ import type { ClusterApi } from '../../model/cluster-api.js';
 import { EngineProxy } from '../../engine/proxy/proxy.js';
 import type { HostApi } from '../host.js';
 import { DockerApi } from '../server.js';
-import { BuiltImages } from '../../agent/disk/built-images.js';
+import { BuiltImageCleaner } from '../../agent/disk/built-images.js';
 import { NodeServer } from '../../agent/server/node-server.js';
-import { bodyOf } from '../../engine/proxy/upgrade-body.js';
-import { Volumes } from '../../agent/volumes/volumes.js';
+import { readUpgradeBody } from '../../engine/proxy/upgrade-body.js';
+import { VolumeArchiveService } from '../../agent/volumes/volumes.js';
 
 export interface Seen {
   method: string;
@@ -98,7 +98,7 @@ export async function stage(t: Pick<TestContext, 'after'>, options: StageOptions
   server.on('connection', (socket: Socket) => atEngine.add(socket.on('close', () => atEngine.delete(socket))));
   if (upgrade)
     server.on('upgrade', (asked, connection: Socket, head) => {
-      void bodyOf(asked, connection, head).then(({ body, rest }) => {
+      void readUpgradeBody(asked, connection, head).then(({ body, rest }) => {
         if (rest.length > 0) connection.unshift(rest);
         upgrade(asked, connection, body);
         if (connection.listenerCount('data') > 0) connection.resume();
@@ -149,9 +149,9 @@ export async function tunnelEnd(
 ): Promise<string> {
   const clock = new SystemClock();
   const engine = new EngineProxy(addr, clock);
-  const volumes = new Volumes(engine.client, { clock, random: new SystemRandom(), log: silentLog });
-  const builtImages = new BuiltImages(engine.client, { clock, log: silentLog });
-  const end = new NodeServer({ engine, volumes, isTasks, builtImages, clock, log: silentLog });
+  const volumes = new VolumeArchiveService(engine.client, { clock, random: new SystemRandom(), log: silentLog });
+  const builtImages = new BuiltImageCleaner(engine.client, { clock, log: silentLog });
+  const end = new NodeServer({ engine, volumes, isTaskContainer: isTasks, builtImages, clock, log: silentLog });
   const server = createNetServer({ allowHalfOpen: true }, (stream) => end.serve(stream));
   const path = `${socket}.tunnel`;
   await new Promise<void>((resolve) => server.listen(path, resolve));

@@ -2,7 +2,7 @@
 import { EngineApi } from '../../e2e/lab/engine-api.js';
 import type { Lab } from '../../e2e/lab/lab.js';
 import { EngineClient } from '../../engine/client.js';
-import { jsonLines } from '../../engine/streams/lines.js';
+import { readJsonLines } from '../../engine/streams/lines.js';
 
 const PATIENCE_MS = 120_000;
 
@@ -27,7 +27,7 @@ export async function timeStarts(
   const allStarted = new Promise<void>((resolve, reject) => {
     late.onabort = () => reject(new Error(`${started.length} of ${count} containers started on ${hosts.join()}`));
     const follow = async ({ engine, events }: (typeof subscriptions)[number]): Promise<void> => {
-      for await (const event of jsonLines(events))
+      for await (const event of readJsonLines(events))
         if (started.push({ engine, id: (event as { Actor: { ID: string } }).Actor.ID }) === count) resolve();
     };
     for (const subscription of subscriptions) follow(subscription).catch(reject);

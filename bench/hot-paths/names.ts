@@ -1,11 +1,11 @@
 /** The name server, from the bytes of a query to those of its answer. */
 import assert from 'node:assert/strict';
 import { decode, encode } from 'dns-packet';
-import { decide } from '../../agent/network/dns/answer.js';
-import { readQuery } from '../../agent/network/dns/message.js';
+import { resolveQuery } from '../../agent/network/dns/answer.js';
+import { parseQuery } from '../../agent/network/dns/message.js';
 import { NameTable } from '../../agent/network/dns/names.js';
 import { SeededRandom } from '../../lib/random.js';
-import { recordsFor } from '../../manager/cluster/sessions/networks/node-networks.js';
+import { computeNodeRecords } from '../../manager/cluster/sessions/networks/node-networks.js';
 import { NetworkProjection } from '../../manager/cluster/sessions/networks/projection.js';
 import { times, trialOf, type Case, type Trial } from './case.js';
 import { GATEWAY, REPLICAS, runningCluster, STACK_SERVICES, taskAddress } from './cluster.js';
@@ -15,9 +15,9 @@ const asked = { source: taskAddress(0), gateway: GATEWAY, overTcp: false };
 const random = new SeededRandom(1);
 
 function answer(table: NameTable, question: Buffer): Buffer {
-  const query = readQuery(question);
+  const query = parseQuery(question);
   assert.ok(query && !('reply' in query));
-  const decision = decide(query, { table, asked, random });
+  const decision = resolveQuery(query, { table, asked, random });
   assert.ok('reply' in decision);
   return decision.reply;
 }
@@ -29,7 +29,7 @@ function check(reply: Buffer, service: number): void {
 
 async function answering(size: number, { service, isFirst }: { service: number; isFirst: boolean }): Promise<Trial> {
   const question = encode({ type: 'query', id: 1, questions: [{ name: `tasks.service${service}`, type: 'A' }] });
-  const records = recordsFor(new NetworkProjection((await runningCluster(size)).view), 'node0');
+  const records = computeNodeRecords(new NetworkProjection((await runningCluster(size)).view), 'node0');
   const used = new NameTable(records, 'node0');
   answer(used, question);
   return trialOf(

@@ -1,32 +1,35 @@
 /** The records of networks that a manager derives and encodes for an agent. Unlike its tasks, they grow with the cluster. */
 import assert from 'node:assert/strict';
 import { must } from '../../lib/assert.js';
-import { NodeNetworks, type NetworkNews } from '../../manager/cluster/sessions/networks/node-networks.js';
+import { NodeNetworkCursor, type NetworkDelta } from '../../manager/cluster/sessions/networks/node-networks.js';
 import { NetworkProjection } from '../../manager/cluster/sessions/networks/projection.js';
 import type { Commit, StoreChange } from '../../manager/store/types.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
-import { codec } from '../../proto/messages.js';
+import { getCodec } from '../../proto/messages.js';
 import { times, trialOf, type Case, type Trial } from './case.js';
 import { runningCluster } from './cluster.js';
 
 const CHANGED = 10;
-const changes = codec<object, NetworkChanges>('NetworkChanges');
+const changes = getCodec<object, NetworkChanges>('NetworkChanges');
 
 const assertEndpoints =
   (count: number) =>
-  ({ fields }: NetworkNews): void =>
+  ({ fields }: NetworkDelta): void =>
     assert.equal(changes.decode(Buffer.concat(fields)).update_endpoints.length, count);
 
 async function fullSet(size: number): Promise<Trial> {
   const { view } = await runningCluster(size);
-  return trialOf(() => new NodeNetworks(new NetworkProjection(view), 'node0', '').next(), assertEndpoints(size));
+  return trialOf(
+    () => new NodeNetworkCursor(new NetworkProjection(view), 'node0', '').takeDelta(),
+    assertEndpoints(size),
+  );
 }
 
 async function increment(size: number): Promise<Trial> {
   const store = await runningCluster(size);
   const projection = new NetworkProjection(store.view);
-  const agent = new NodeNetworks(projection, 'node0', '');
-  agent.next();
+  const agent = new NodeNetworkCursor(projection, 'node0', '');
+  agent.takeDelta();
   let last: Commit;
   store.watch((commit) => void (last = commit));
   const toggled = (index: number): StoreChange => {
@@ -34,9 +37,9 @@ async function increment(size: number): Promise<Trial> {
     const state = task.status.state === 'running' ? 'starting' : 'running';
     return { action: 'update', kind: 'task', object: { ...task, status: { ...task.status, state } } };
   };
-  const project = (): NetworkNews => {
-    projection.note(last);
-    return agent.next();
+  const project = (): NetworkDelta => {
+    projection.applyCommit(last);
+    return agent.takeDelta();
   };
   return { ...trialOf(project, assertEndpoints(CHANGED)), prepare: () => store.update(() => times(CHANGED, toggled)) };
 }

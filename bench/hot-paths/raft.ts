@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { must } from '../../lib/assert.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { RaftBatch, RaftBatchInput } from '../../proto/gen/swarm/v1/RaftBatch.js';
-import { codec } from '../../proto/messages.js';
+import { getCodec } from '../../proto/messages.js';
 import { RaftCore } from '../../raft/core.js';
-import type { Append, Entry } from '../../raft/messages.js';
+import type { AppendRequest, RaftLogEntry } from '../../raft/messages.js';
 import { CORE_CONFIG } from '../../raft/node.js';
 import { decodeRun, encodeRun } from '../../raft/storage-codec.js';
 import { fromWire, toWire } from '../../raft/wire.js';
@@ -13,9 +13,9 @@ import { times, trialOf, type Case, type Trial } from './case.js';
 
 const MEMBERS = ['a', 'b', 'c'];
 const COMMAND = Buffer.alloc(256, 'command');
-const batches = codec<RaftBatchInput, RaftBatch>('RaftBatch');
+const batches = getCodec<RaftBatchInput, RaftBatch>('RaftBatch');
 
-const entriesOf = (count: number): Entry[] =>
+const entriesOf = (count: number): RaftLogEntry[] =>
   times(count, (at) => ({ index: at + 2, term: 1, kind: 'command', data: COMMAND }));
 
 /** Three members with a leader, whose logs begin with `logged` entries. */
@@ -25,7 +25,7 @@ class Group {
   readonly leader: RaftCore;
   readonly #cores: Map<string, RaftCore>;
 
-  constructor(logged: readonly Entry[]) {
+  constructor(logged: readonly RaftLogEntry[]) {
     const stored = {
       hardState: { term: 1, vote: '', commit: 1 + logged.length },
       snapshot: { index: 1, term: 1, members: MEMBERS, data: [] },
@@ -65,7 +65,7 @@ function committing({ logged = 0, rounds = 1, proposals = 1 }): Trial {
   };
 }
 
-function roundTrip(size: number, through: (entries: Entry[]) => readonly Entry[]): Trial {
+function roundTrip(size: number, through: (entries: RaftLogEntry[]) => readonly RaftLogEntry[]): Trial {
   const entries = entriesOf(size);
   return trialOf(
     () => through(entries),
@@ -77,8 +77,17 @@ function roundTrip(size: number, through: (entries: Entry[]) => readonly Entry[]
   );
 }
 
-function throughWire(entries: Entry[]): readonly Entry[] {
-  const append: Append = { kind: 'append', from: 'a', to: 'b', term: 1, prevIndex: 1, prevTerm: 1, commit: 1, entries };
+function throughWire(entries: RaftLogEntry[]): readonly RaftLogEntry[] {
+  const append: AppendRequest = {
+    kind: 'append',
+    from: 'a',
+    to: 'b',
+    term: 1,
+    prevIndex: 1,
+    prevTerm: 1,
+    commit: 1,
+    entries,
+  };
   const [wire] = batches.decode(batches.encode({ messages: [toWire(append)] })).messages;
   const message = wire && fromWire('a', 'b', wire);
   return message?.kind === 'append' ? message.entries : [];

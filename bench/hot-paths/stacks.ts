@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { makeNetwork, makeService } from '../../proto/objects.js';
-import { convert } from '../../stackfiles/convert/convert.js';
+import { convertProject } from '../../stackfiles/convert/convert.js';
 import { loadStack } from '../../stackfiles/load.js';
-import { plan, type PlanInput } from '../../stackfiles/plan/plan.js';
+import { computePlan, type PlanInput } from '../../stackfiles/plan/plan.js';
 import { renderConfig } from '../../stackfiles/render.js';
 import { times, trialOf, type Case, type Trial } from './case.js';
 
@@ -58,7 +58,7 @@ function load(files: Files, tag = '1') {
     fileExists: (path) => find(path) !== undefined,
     toDeploy: true,
   });
-  return { specs: convert(project, 'shop'), printed: renderConfig(project) };
+  return { specs: convertProject(project, 'shop'), printed: renderConfig(project) };
 }
 
 /** `trace`: what the last of the n items leaves in the printed file. */
@@ -95,12 +95,12 @@ function planning(files: Files, updates: number): Trial {
     images: new Map(),
     prune: true,
   };
-  const deployed = plan(first).operations.flatMap((operation, index) =>
+  const deployed = computePlan(first).operations.flatMap((operation, index) =>
     operation.kind === 'service' ? makeService({ id: `service${index}`, spec: operation.spec ?? {} }) : [],
   );
   const next = { ...first, services: deployed, wanted: load(files, '2').specs };
   return trialOf(
-    () => plan(next),
+    () => computePlan(next),
     ({ operations }) => assert.equal(operations.filter(({ action }) => action === 'update').length, updates),
   );
 }

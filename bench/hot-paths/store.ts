@@ -1,7 +1,7 @@
 /** What every manager does with a committed entry: decode, check, index and tell the watchers. */
 import assert from 'node:assert/strict';
 import { must } from '../../lib/assert.js';
-import { rfc3339 } from '../../lib/clock.js';
+import { formatRfc3339 } from '../../lib/clock.js';
 import { encodeTransaction } from '../../manager/store/transaction.js';
 import type { StoreChange } from '../../manager/store/types.js';
 import { times, type Case, type Trial } from './case.js';
@@ -20,7 +20,7 @@ async function applying({ stored = 1000, changed = 100 }): Promise<Trial> {
   return {
     prepare: () => {
       [message, told] = [`after ${view.index}`, 0];
-      entry = encodeTransaction(times(changed, change), rfc3339(clock.now()), view);
+      entry = encodeTransaction(times(changed, change), formatRfc3339(clock.now()), view);
     },
     run: () => store.apply(view.index + 1, entry),
     check: () => assert.deepEqual([told, view.tasks.get('task0')?.status.message], [changed, message]),

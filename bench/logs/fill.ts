@@ -1,13 +1,13 @@
 /** Makes a day of log lines twice: in a node's store, and in a file for zgrep. */
 import { appendFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
-import { Archive } from '../../agent/kept-logs/archive.js';
-import type { Line } from '../../agent/kept-logs/block.js';
+import { LogArchive } from '../../agent/kept-logs/archive.js';
+import type { KeptLine } from '../../agent/kept-logs/block.js';
 import { DAY, SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
-import { stampAt } from '../../lib/log-stamp.js';
-import { logHost } from '../../node/log-host.js';
+import { toLogStamp } from '../../lib/log-stamp.js';
+import { createLogHost } from '../../node/log-host.js';
 
 export const SERVICE = 'shop';
 const TASKS = 4;
@@ -43,7 +43,7 @@ function round(): Buffer[] {
 export async function fill(stateDir: string, gzipFile: string, bytes: number): Promise<void> {
   const clock = new SystemClock();
   const options = { clock, log: silentLog };
-  const archive = new Archive({ ...logHost(stateDir, options), ...options, origins: () => [] });
+  const archive = new LogArchive({ ...createLogHost(stateDir, options), ...options, origins: () => [] });
   const texts = round();
   const zipped = gzipSync(`${texts.join('\n')}\n`);
   const rounds = Math.ceil(bytes / ROUND_BYTES);
@@ -52,9 +52,11 @@ export async function fill(stateDir: string, gzipFile: string, bytes: number): P
     await appendFile(gzipFile, zipped);
     for (let at = 0; at < texts.length; at += LINES_AT_ONCE) {
       const task_id = `task${(at / LINES_AT_ONCE) % TASKS}`;
-      const timestamp = stampAt(first + (DAY * (i + at / texts.length)) / rounds);
-      const lines = texts.slice(at, at + LINES_AT_ONCE).map((data): Line => ({ timestamp, stream: 'stdout', data }));
-      if (!(await archive.hasRoom(task_id))) throw new Error('the disk is too full');
+      const timestamp = toLogStamp(first + (DAY * (i + at / texts.length)) / rounds);
+      const lines = texts
+        .slice(at, at + LINES_AT_ONCE)
+        .map((data): KeptLine => ({ timestamp, stream: 'stdout', data }));
+      if (!(await archive.waitForRoom(task_id))) throw new Error('the disk is too full');
       archive.add({ task_id, service_id: '', service_name: SERVICE, stack: '', slot: 1, requests: false }, lines);
     }
   }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
-import { storedService } from '../../proto/objects.js';
+import { asStoredService } from '../../proto/objects.js';
 import { unary } from '../../proto/rpc/client.js';
 
 /** Time for the effects of a request to arrive, before they are counted. */
@@ -49,14 +49,14 @@ export async function withChurn<T>(
 async function workersOf(control: ControlClient): Promise<string[]> {
   const { services } = await unary(control, 'ListServices', {});
   const workers = services
-    .map(({ service }) => storedService(service))
+    .map(({ service }) => asStoredService(service))
     .filter(({ spec }) => spec.name.endsWith('_worker'));
   if (workers.length === 0) throw new Error('this is not the cluster of "npm run fleet"');
   return workers.map(({ id }) => id);
 }
 
 async function scale(control: ControlClient, ref: string, by: number): Promise<void> {
-  const { version, spec } = storedService(await unary(control, 'GetService', { ref }));
+  const { version, spec } = asStoredService(await unary(control, 'GetService', { ref }));
   const mode = { replicated: { replicas: (spec.mode?.replicated?.replicas ?? 0) + by } };
   await unary(control, 'UpdateService', { ref, version: version.index, spec: { ...spec, mode } });
 }

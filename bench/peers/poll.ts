@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 
 export class TooLate extends Error {}
 
@@ -19,7 +19,7 @@ export async function poll<T>(
       const found = await look();
       if (found !== false && found !== undefined) return found;
     } catch (cause) {
-      if (isLast) throw new Error(`${what}: ${messageOf(cause)}`, { cause });
+      if (isLast) throw new Error(`${what}: ${getErrorMessage(cause)}`, { cause });
     }
   }
   throw new TooLate(`${what}: not so after ${patienceMs / 1000} s`);

@@ -8,8 +8,8 @@ import { SystemRandom } from '../../lib/random.js';
 import { Raft } from '../../proto/load.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
 import { RpcServer } from '../../proto/rpc/server.js';
-import { tlsDialer } from '../../proto/rpc/transport.js';
-import { KeyRing, newDataKey } from '../../raft/key-ring.js';
+import { createTlsDialer } from '../../proto/rpc/transport.js';
+import { KeyRing, generateDataKey } from '../../raft/key-ring.js';
 import { RaftNode } from '../../raft/node.js';
 import { LevelStorage } from '../../raft/storage-level.js';
 import { GrpcRaftTransport } from '../../raft/transport-grpc.js';
@@ -36,9 +36,9 @@ const advertiseAddr = await server.listenTls(must(peers[id], 'our address'), liv
 const transport = new GrpcRaftTransport({
   id,
   group: () => 'bench',
-  dialer: tlsDialer(live, clock),
+  dialer: createTlsDialer(live, clock),
   advertiseAddr,
-  addrOf: (peer) => peers[peer],
+  findStoredAddress: (peer) => peers[peer],
   clock,
   random: new SystemRandom(),
   log,
@@ -46,7 +46,7 @@ const transport = new GrpcRaftTransport({
 server.addService(Raft.service, transport.handlers);
 const node = await RaftNode.open({
   id,
-  storage: new LevelStorage(dir, { cipher: new KeyRing([newDataKey()], () => Promise.resolve()) }),
+  storage: new LevelStorage(dir, { cipher: new KeyRing([generateDataKey()], () => Promise.resolve()) }),
   stateMachine: new Table(),
   clock,
   random: new SystemRandom(),

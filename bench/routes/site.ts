@@ -1,5 +1,5 @@
 /** The site under measurement. Its tasks are HAProxy too, which answers by itself, so that they cost little. */
-import { PROXY_IMAGE } from '../../model/route/settings.js';
+import { DEFAULT_PROXY_IMAGE } from '../../model/route/settings.js';
 import type { Cluster } from '../../e2e/scenarios/cluster.js';
 
 /** The lab resolves the names of its hosts, so every client finds this site at h1. */
@@ -30,7 +30,7 @@ export const backendArgs = (name: string, routes: readonly string[]): string[] =
   ...['service', 'create', '--name', name, '--env', 'TASK={{.Service.Name}}.{{.Task.Slot}}', '--stop-signal', 'TERM'],
   ...['--config', 'source=site,target=/usr/local/etc/haproxy/haproxy.cfg', '--constraint', 'node.hostname==h1'],
   ...routes.flatMap((host) => ['--route', `${host}:${PORT}`]),
-  PROXY_IMAGE,
+  DEFAULT_PROXY_IMAGE,
 ];
 
 export async function createBackend(cluster: Cluster): Promise<void> {

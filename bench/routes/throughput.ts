@@ -11,7 +11,7 @@ import { must } from '../../lib/assert.js';
 import { SystemClock } from '../../lib/clock.js';
 import { SystemRandom } from '../../lib/random.js';
 import { createRoot } from '../../manager/access/ca/issue.js';
-import { PROXY_IMAGE } from '../../model/route/settings.js';
+import { DEFAULT_PROXY_IMAGE } from '../../model/route/settings.js';
 import { median } from '../network-tables.js';
 import { GUARDED, LOGIN, PORT, RETRYING, SITE } from './site.js';
 
@@ -61,7 +61,16 @@ export class Throughput {
     await write('site.pem', `${certificatePem}\n${keyPem}`);
     await write('haproxy.cfg', configFor(address));
     await lab.must('h2', ['sh', '-c', `echo 'wrk.method = "POST"' >${POSTING}`]);
-    const run = ['docker', 'run', '--detach', '--network', 'host', '--volume', '/run/site:/site:ro', PROXY_IMAGE];
+    const run = [
+      'docker',
+      'run',
+      '--detach',
+      '--network',
+      'host',
+      '--volume',
+      '/run/site:/site:ro',
+      DEFAULT_PROXY_IMAGE,
+    ];
     await lab.must('h1', [...run, 'haproxy', '-f', '/site/haproxy.cfg']);
     const root = await unpacked(['wrk']);
     const libraries = `LD_LIBRARY_PATH=${join(root, 'usr/lib', `${process.arch === 'x64' ? 'x86_64' : 'aarch64'}-linux-gnu`)}`;

@@ -6,7 +6,7 @@ import type { Lab } from '../../e2e/lab/lab.js';
 import { pause, until } from '../../e2e/lab/run.js';
 import { must } from '../../lib/assert.js';
 import { SystemClock, type Millis } from '../../lib/clock.js';
-import { messageOf, SwarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError } from '../../lib/errors.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import type { TimelineResponse } from '../../proto/gen/swarm/v1/TimelineResponse.js';
@@ -91,7 +91,7 @@ export class Managers {
         this.check();
         const code = error instanceof SwarmError ? ` (${error.code})` : '';
         if (this.isStarved) end = performance.now() + REPEAT_FOR;
-        if (performance.now() > end) throw new Error(`${what}: ${messageOf(error)}${code}`, { cause: error });
+        if (performance.now() > end) throw new Error(`${what}: ${getErrorMessage(error)}${code}`, { cause: error });
       }
     }
   }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FleetState } from '../../e2e/fleet/orders.js';
 import type { Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { Cluster } from './cluster.js';
 import { limitManagers, type ProcessorLimit } from './limit.js';
@@ -94,7 +94,7 @@ export class Meter {
     let failure: string | undefined;
     const attempt = <T>(work: Promise<T>): Promise<T | undefined> =>
       work.catch((error: unknown) => {
-        failure ??= messageOf(error);
+        failure ??= getErrorMessage(error);
         return undefined;
       });
     const late = sleep(this.#patience + step.watch + (limit?.duration ?? 0), undefined, { signal: over.signal }).then(

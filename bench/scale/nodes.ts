@@ -5,7 +5,7 @@ import type { FleetAnswers, FleetOrder, FleetState } from '../../e2e/fleet/order
 import type { Lab } from '../../e2e/lab/lab.js';
 import { must } from '../../lib/assert.js';
 import { SystemClock, type Millis } from '../../lib/clock.js';
-import { resolvesWithin } from '../../lib/within.js';
+import { resolvesWithin } from '../../lib/timeout.js';
 
 /** With more, the turns of a process would be long enough to disturb its nodes. */
 const NODES_PER_HOST = 500;

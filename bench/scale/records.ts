@@ -1,7 +1,7 @@
 /** Compares the network records of the witnesses with what the stored tasks demand. */
 import type { Testimony } from '../../e2e/fleet/orders.js';
 import { groupBy } from '../../lib/group-by.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { Task } from '../../proto/types.js';
 
 export interface Truth {
@@ -30,7 +30,7 @@ export function differences(testimonies: readonly Testimony[], { tasks, ingressI
       'lacks the serving endpoints': without(keys, has.serving),
       'has endpoints that should not serve:': without(has.serving, keys),
       'lacks the peers': without(peers, [has.nodeId, ...has.peers]),
-    }).flatMap(([what, wrong]) => (wrong.length > 0 ? [`${what} ${someOf(wrong, 2)}`] : []));
+    }).flatMap(([what, wrong]) => (wrong.length > 0 ? [`${what} ${formatShortList(wrong, 2)}`] : []));
     if (has.ports.length !== ports) found.push(`has ${has.ports.length} of ${ports} ports`);
     return found.map((line) => `node ${has.nodeId} ${line}`);
   });

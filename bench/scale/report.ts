@@ -1,7 +1,7 @@
 /** Prints outcomes. */
 import { MANAGERS } from '../../e2e/fleet/managers.js';
 import type { Millis } from '../../lib/clock.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { Case } from './cases.js';
 import { isFaulty, type Events, type Harm, type LimitPhases, type Outcome } from './measure.js';
 import { sum } from './nodes.js';
@@ -54,7 +54,7 @@ const markInWords = ({ what, after, aim }: Mark): string =>
   `${what} ${seconds(after)}${aim === undefined ? '' : ` (aim ${seconds(aim)})`}`;
 
 const formatList = (what: string, all: readonly string[]): string =>
-  `${what} ${all.length}${all.length > 0 ? ` (${someOf(all, 3)})` : ''}`;
+  `${what} ${all.length}${all.length > 0 ? ` (${formatShortList(all, 3)})` : ''}`;
 
 const formatHarm = ({ down, twice, sessionsLost }: Harm): string =>
   `${formatList('live nodes down', down)}, ${formatList('started twice', twice)}, healthy sessions lost ${formatCount(sessionsLost)}`;

@@ -26,7 +26,7 @@ export interface Step {
 
 /** Longer than a new leader waits for the nodes. */
 const AFTER_ELECTION: Millis = 20_000;
-/** Includes the last round of records, which may follow a rest of 5 s (manager/cluster/sessions/deliveries.ts). */
+/** Includes the last round of records, which may follow a rest of 5 s (manager/cluster/sessions/delivery-scheduler.ts). */
 const AFTER_RECORDS: Millis = 7_000;
 const BRIEFLY: Millis = 3_000;
 const CALLS_AT_ONCE = 8;

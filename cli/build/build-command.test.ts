@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { loadFiles } from '../../stackfiles/testing/files.js';
-import { buildCommand, keysOfBuildKit } from './build-command.js';
+import { toBuildCommand, listBuildKitKeys } from './build-command.js';
 
 const FILE = `services:
   web:
@@ -30,7 +30,7 @@ secrets: {key: {file: 'a,"b'}, token: {environment: TOKEN}}`;
 
 test('build command: each key becomes a flag, and no secret becomes an argument', () => {
   const build = must(loadFiles({ 'a.yml': FILE }, { toBuild: true, env: { TOKEN: 'hidden' } }).builds[0], 'a build');
-  assert.deepEqual(buildCommand(build, { tag: 'web:1', platform: 'linux/arm64' }), {
+  assert.deepEqual(toBuildCommand(build, { tag: 'web:1', platform: 'linux/arm64' }), {
     args: [
       ...['--tag=web:1', '--platform=linux/arm64', '--file=-', '--target=last', '--build-arg=TEXT=a b; $c'],
       ...['--label=team=shop', '--label=swarm-ts.built=true'],
@@ -44,5 +44,5 @@ test('build command: each key becomes a flag, and no secret becomes an argument'
     env: { BUILDX_NO_DEFAULT_ATTESTATIONS: '1', SWARM_BUILD_SECRET_1: 'hidden' },
     input: 'FROM base',
   });
-  assert.deepEqual(keysOfBuildKit({ service: 'web', context: '/', secrets: [], constraints: [], ssh: {} }), ['ssh']);
+  assert.deepEqual(listBuildKitKeys({ service: 'web', context: '/', secrets: [], constraints: [], ssh: {} }), ['ssh']);
 });

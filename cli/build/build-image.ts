@@ -1,25 +1,36 @@
 /** Builds the images of services in the local engine, and names them by their content. */
 import type { EngineClient } from '../../engine/client.js';
-import { buildsOf, platformText, type Build, type InspectedImage } from '../../engine/images/answers.js';
+import {
+  listPlatformImages,
+  formatPlatform,
+  type PlatformImage,
+  type InspectedImage,
+} from '../../engine/images/platforms.js';
 import { swarmError } from '../../lib/errors.js';
-import { newId } from '../../lib/id.js';
-import { builtRepository, builtStackOf, contentTag, isContentTag, multiTag } from '../../model/image/built.js';
+import { generateId } from '../../lib/id.js';
+import {
+  formatBuiltRepository,
+  parseBuiltImageStack,
+  toContentTag,
+  isContentTag,
+  computeMultiPlatformTag,
+} from '../../model/image/built.js';
 import type { NamedBuild, ServiceBuild } from '../../stackfiles/builds.js';
 import type { Io } from '../app.js';
-import { imagePath, type Inspected } from '../containers/node-images.js';
-import { buildKey } from './build-command.js';
-import type { Builder } from './builder.js';
+import { getImagePath, type ImageInspectResponse } from '../containers/node-images.js';
+import { computeBuildKey } from './build-command.js';
+import type { ImageBuilder } from './builder.js';
 import { ExportedImage, type ExportTools } from './exported-image.js';
 import { withLocalEngine } from './local-engine.js';
-import { asBuild } from './platforms.js';
+import { parsePlatformBuild } from './platforms.js';
 import { readStore } from './store/read-store.js';
 
 /** The result of one build, for one platform. Services with equal builds share it. */
-export interface Variant {
-  build: Build;
+export interface ImageVariant {
+  build: PlatformImage;
   /** The tag that is derived from the image's content. */
   tag: string;
-  inspected: Inspected;
+  inspected: ImageInspectResponse;
   exported: ExportedImage;
 }
 
@@ -32,17 +43,17 @@ export interface BuiltImage extends NamedBuild {
    * Keyed by the variant's name in the local engine. Each has its own name, since most engines keep only one platform
    * under a name.
    */
-  variants: ReadonlyMap<string, Variant>;
+  variants: ReadonlyMap<string, ImageVariant>;
 }
 
 export interface BuildTools extends ExportTools {
-  builder: Pick<Builder, 'build'>;
+  builder: Pick<ImageBuilder, 'build'>;
   engine: EngineClient;
   io: Pick<Io, 'random' | 'env'>;
-  say(line: string): void;
+  report(line: string): void;
 }
 
-export interface WantedImage {
+export interface ImageBuildRequest {
   build: ServiceBuild;
   platforms: readonly string[];
 }
@@ -51,74 +62,84 @@ export interface WantedImage {
 export async function buildImages(
   tools: BuildTools,
   stack: string,
-  all: readonly WantedImage[],
+  requests: readonly ImageBuildRequest[],
 ): Promise<BuiltImage[]> {
-  const made = new Map<string, Variant>();
+  const variantsByKey = new Map<string, ImageVariant>();
   const images: BuiltImage[] = [];
-  for (const { build, platforms } of all) {
-    const repository = builtRepository(stack, build.service);
-    const variants = new Map<string, Variant>();
+  for (const { build, platforms } of requests) {
+    const repository = formatBuiltRepository(stack, build.service);
+    const variants = new Map<string, ImageVariant>();
     for (const platform of platforms) {
-      const key = buildKey(build, platform);
-      if (!made.has(key)) {
-        const equal = all.filter((one) => one.platforms.includes(platform) && buildKey(one.build, platform) === key);
-        tools.say(`Building ${equal.map((one) => one.build.service).join(', ')} for ${platform}`);
+      const key = computeBuildKey(build, platform);
+      if (!variantsByKey.has(key)) {
+        const equalBuilds = requests.filter(
+          (other) => other.platforms.includes(platform) && computeBuildKey(other.build, platform) === key,
+        );
+        tools.report(`Building ${equalBuilds.map((other) => other.build.service).join(', ')} for ${platform}`);
       }
-      const variant = made.get(key) ?? (await buildOne(tools, build, repository, platform));
-      made.set(key, variant);
-      await addName(tools, variant, repository);
+      const variant = variantsByKey.get(key) ?? (await buildVariant(tools, build, repository, platform));
+      variantsByKey.set(key, variant);
+      await tagImage(tools, variant, repository);
       variants.set(`${repository}:${variant.tag}`, variant);
     }
     const names = [...variants.keys()].join();
-    images.push({ build, name: variants.size === 1 ? names : `${repository}:${multiTag(names)}`, variants });
+    images.push({
+      build,
+      name: variants.size === 1 ? names : `${repository}:${computeMultiPlatformTag(names)}`,
+      variants,
+    });
   }
   return images;
 }
 
-async function buildOne(
+async function buildVariant(
   tools: BuildTools,
   build: ServiceBuild,
   repository: string,
   platform: string,
-): Promise<Variant> {
+): Promise<ImageVariant> {
   const { builder, engine, io } = tools;
   // The temporary name is unique, since other deploys may use the engine at the same time.
-  const draft = `${repository}:draft-${newId(io.random)}`;
-  await builder.build(build, { tag: draft, platform });
+  const draftName = `${repository}:draft-${generateId(io.random)}`;
+  await builder.build(build, { tag: draftName, platform });
   try {
-    const inspected = await engine.get<Inspected>(`${imagePath(draft)}/json`);
+    const inspected = await engine.get<ImageInspectResponse>(`${getImagePath(draftName)}/json`);
     checkPlatform(inspected, build.service, platform);
     const exported = new ExportedImage(
       tools,
-      () => engine.stream('GET', `${imagePath(inspected.Id)}/get`),
-      (request) => withLocalEngine(io, (own) => readStore(own, inspected, request)),
+      () => engine.stream('GET', `${getImagePath(inspected.Id)}/get`),
+      (request) => withLocalEngine(io, (storeEngine) => readStore(storeEngine, inspected, request)),
     );
-    const tag = earlierTag(inspected) ?? contentTag(await exported.digest());
-    const variant = { build: asBuild(platform), tag, inspected, exported };
-    await addName(tools, variant, repository);
+    const tag = findContentTag(inspected) ?? toContentTag(await exported.computeDigest());
+    const variant = { build: parsePlatformBuild(platform), tag, inspected, exported };
+    await tagImage(tools, variant, repository);
     return variant;
   } finally {
-    await engine.delete(imagePath(draft), { noprune: 1 });
+    await engine.delete(getImagePath(draftName), { noprune: 1 });
   }
 }
 
 /** An image from the builder's cache already has its content tag, so it need not be exported and hashed. */
-const earlierTag = ({ RepoTags }: Inspected): string | undefined =>
-  RepoTags?.filter((name) => builtStackOf(name) !== undefined)
+const findContentTag = ({ RepoTags }: ImageInspectResponse): string | undefined =>
+  RepoTags?.filter((name) => parseBuiltImageStack(name) !== undefined)
     .map((name) => name.slice(name.indexOf(':') + 1))
     .find(isContentTag);
 
-async function addName({ engine }: BuildTools, { inspected, tag }: Variant, repo: string): Promise<void> {
+async function tagImage({ engine }: BuildTools, { inspected, tag }: ImageVariant, repo: string): Promise<void> {
   const name = `${repo}:${tag}`;
   if (inspected.RepoTags?.includes(name)) return;
-  await engine.post(`${imagePath(inspected.Id)}/tag`, { query: { repo, tag } });
+  await engine.post(`${getImagePath(inspected.Id)}/tag`, { query: { repo, tag } });
   inspected.RepoTags = [...(inspected.RepoTags ?? []), name];
 }
 
 /** The classic builder may ignore the requested platform, and use the platform of a base image that it already has. */
-function checkPlatform(image: InspectedImage, service: string, wanted: string): void {
-  const { architecture } = asBuild(wanted).platform;
-  const made = buildsOf(image).map(({ platform }) => platform);
-  if (made.some((platform) => platform.architecture === architecture)) return;
-  throw swarmError('BUILD_WRONG_PLATFORM', { service, wanted, made: made.map(platformText).join(', ') });
+function checkPlatform(image: InspectedImage, service: string, requestedPlatform: string): void {
+  const { architecture } = parsePlatformBuild(requestedPlatform).platform;
+  const builtPlatforms = listPlatformImages(image).map(({ platform }) => platform);
+  if (builtPlatforms.some((platform) => platform.architecture === architecture)) return;
+  throw swarmError('BUILD_WRONG_PLATFORM', {
+    service,
+    wanted: requestedPlatform,
+    made: builtPlatforms.map(formatPlatform).join(', '),
+  });
 }

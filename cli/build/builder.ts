@@ -4,13 +4,13 @@ import { Readable } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
 import type { ServiceBuild } from '../../stackfiles/builds.js';
 import type { Io } from '../app.js';
-import { buildCommand, keysOfBuildKit, type BuildCommand, type Wanted } from './build-command.js';
-import { dockerMissing } from './local-engine.js';
-import { isUnsteady, withSteadyContext } from './steady-context.js';
+import { toBuildCommand, listBuildKitKeys, type BuildCommand, type BuildTarget } from './build-command.js';
+import { dockerMissingError } from './local-engine.js';
+import { isContextRandomized, withReproducibleContext } from './reproducible-context.js';
 
 const STDERR = 2;
 
-export class Builder {
+export class ImageBuilder {
   readonly #io: Io;
   readonly #isQuiet: boolean;
   readonly #hasBuildx: boolean;
@@ -22,28 +22,31 @@ export class Builder {
   }
 
   /** Uses the current buildx builder if buildx is installed, as Compose does. Throws DOCKER_MISSING. */
-  static async find(io: Io, { quiet }: { quiet: boolean }): Promise<Builder> {
-    const isOff = /^(0|f|false)$/i.test(io.env['DOCKER_BUILDKIT'] ?? '');
-    const hasBuildx = !isOff && (await runDocker(io, { args: ['buildx', 'version'], env: {}, input: '' }, 'ignore'));
-    return new Builder(io, quiet, hasBuildx);
+  static async detect(io: Io, { quiet }: { quiet: boolean }): Promise<ImageBuilder> {
+    const isBuildKitDisabled = /^(0|f|false)$/i.test(io.env['DOCKER_BUILDKIT'] ?? '');
+    const hasBuildx =
+      !isBuildKitDisabled && (await runDocker(io, { args: ['buildx', 'version'], env: {}, input: '' }, 'ignore'));
+    return new ImageBuilder(io, quiet, hasBuildx);
   }
 
   /** Leaves the image in the local engine. All output goes to stderr. Throws BUILD_FAILED. */
-  async build(build: ServiceBuild, wanted: Wanted): Promise<void> {
-    if (this.#hasBuildx || !isUnsteady(build)) return this.#run(build, wanted, buildCommand(build, wanted));
-    await withSteadyContext(this.#io, build, (packed) => this.#run(build, wanted, buildCommand(build, wanted, packed)));
+  async build(build: ServiceBuild, target: BuildTarget): Promise<void> {
+    if (this.#hasBuildx || !isContextRandomized(build)) return this.#run(build, target, toBuildCommand(build, target));
+    await withReproducibleContext(this.#io, build, (packed) =>
+      this.#run(build, target, toBuildCommand(build, target, packed)),
+    );
   }
 
-  async #run(build: ServiceBuild, wanted: Wanted, { args, ...rest }: BuildCommand): Promise<void> {
+  async #run(build: ServiceBuild, target: BuildTarget, { args, ...rest }: BuildCommand): Promise<void> {
     const command = this.#hasBuildx ? ['buildx', 'build', '--load'] : ['build'];
     const quiet = this.#isQuiet ? ['--quiet'] : [];
     // On a terminal, the builder draws its own display.
-    const shown = this.#io.terminalSize ? STDERR : 'pipe';
-    const stdio: StdioOptions = ['pipe', this.#isQuiet ? 'ignore' : shown, shown];
+    const output = this.#io.terminalSize ? STDERR : 'pipe';
+    const stdio: StdioOptions = ['pipe', this.#isQuiet ? 'ignore' : output, output];
     if (await runDocker(this.#io, { args: [...command, ...quiet, ...args], ...rest }, stdio)) return;
-    const keys = this.#hasBuildx ? [] : keysOfBuildKit(build);
+    const keys = this.#hasBuildx ? [] : listBuildKitKeys(build);
     const suggestion = keys.length > 0 ? `. For ${keys.join(', ')}, the docker command needs its plugin buildx` : '';
-    throw swarmError('BUILD_FAILED', { service: build.service, platform: wanted.platform }, { suggestion });
+    throw swarmError('BUILD_FAILED', { service: build.service, platform: target.platform }, { suggestion });
   }
 }
 
@@ -53,9 +56,9 @@ function runDocker(io: Io, { args, env, input }: BuildCommand, stdio: StdioOptio
   docker.stdin?.on('error', () => undefined); // docker may exit without reading
   const source = Readable.from(input).once('error', () => docker.kill()); // or docker would build a partial context
   if (docker.stdin) source.pipe(docker.stdin);
-  for (const output of [docker.stdout, docker.stderr]) output?.on('data', (piece: Buffer) => io.err(piece));
+  for (const output of [docker.stdout, docker.stderr]) output?.on('data', (chunk: Buffer) => io.err(chunk));
   return new Promise((resolve, reject) => {
-    docker.once('error', (error) => reject(dockerMissing(error)));
+    docker.once('error', (error) => reject(dockerMissingError(error)));
     docker.once('close', (code) => resolve(code === 0));
   });
 }

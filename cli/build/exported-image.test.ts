@@ -28,11 +28,11 @@ function command<Result>(layers: Buffer[], work: (image: ExportedImage) => Promi
     return { result, exports: archive.mock.callCount(), hasReadBase: kept.includes(BASE.length) };
   });
 }
-const digest = (image: ExportedImage): Promise<string> => image.digest();
+const digest = (image: ExportedImage): Promise<string> => image.computeDigest();
 const layer = (index: number) => async (image: ExportedImage) => {
-  await image.digest();
-  const id = must((await image.config()).layers[index], 'a layer');
-  return buffer(must((await image.layers([id])).get(id), 'its file').read());
+  await image.computeDigest();
+  const id = must((await image.readConfig()).layers[index], 'a layer');
+  return buffer(must((await image.readLayers([id])).get(id), 'its file').read());
 };
 
 test('an image keeps the digest that 0.8.2 gave it, also when its base is not read again', async () => {
@@ -62,7 +62,7 @@ test('a full cache forgets what was used longest ago', async () => {
   const cache = await LayerCache.open({ XDG_CACHE_HOME: home });
   for (let key = 0; key <= limits.layer_cache_entries_max; key++) cache.set('id', String(key), 'known');
   cache.get('id', '0');
-  await cache.store();
+  await cache.save();
   const next = await LayerCache.open({ XDG_CACHE_HOME: home });
   assert.deepEqual([next.get('id', '0'), next.get('id', '1'), next.get('id', '2')], ['known', undefined, 'known']);
 });

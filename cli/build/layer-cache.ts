@@ -16,10 +16,10 @@ import { writePrivateFile } from '../private-file.js';
  * `files` maps a layer's diff id to the digest of its files. `id` maps a layer's path in the engine's archives to its
  * diff id.
  */
-type Fact = 'files' | 'id';
+type EntryKind = 'files' | 'id';
 
 /** Change this name whenever the way to compute the digest of files changes. */
-const FILE = 'swarm/layers-1';
+const CACHE_FILE = 'swarm/layers-1';
 
 export class LayerCache {
   /** Undefined for a user without a home directory. */
@@ -33,30 +33,30 @@ export class LayerCache {
   }
 
   static async open({ XDG_CACHE_HOME: cache = '', HOME: home }: Io['env']): Promise<LayerCache> {
-    const path = isAbsolute(cache) ? join(cache, FILE) : home ? join(home, '.cache', FILE) : undefined;
+    const path = isAbsolute(cache) ? join(cache, CACHE_FILE) : home ? join(home, '.cache', CACHE_FILE) : undefined;
     const text = path === undefined ? '' : await readFile(path, 'latin1').catch(() => '');
     const entries = text.split('\n').flatMap((line): [string, string][] => {
       const [key = '', value = ''] = line.split(' ');
-      return line === lineOf([key, value]) ? [[key, value]] : [];
+      return line === formatLine([key, value]) ? [[key, value]] : [];
     });
     return new LayerCache(path, new Map(entries));
   }
 
-  get(fact: Fact, key: string): string | undefined {
-    const value = this.#entries.get(`${fact}:${key}`);
-    if (value !== undefined) this.set(fact, key, value);
+  get(kind: EntryKind, key: string): string | undefined {
+    const value = this.#entries.get(`${kind}:${key}`);
+    if (value !== undefined) this.set(kind, key, value);
     return value;
   }
 
-  set(fact: Fact, key: string, value: string): void {
-    this.#entries.delete(`${fact}:${key}`);
-    this.#entries.set(`${fact}:${key}`, value);
+  set(kind: EntryKind, key: string, value: string): void {
+    this.#entries.delete(`${kind}:${key}`);
+    this.#entries.set(`${kind}:${key}`, value);
   }
 
   /** If two commands save at the same time, the last one wins. */
-  async store(): Promise<void> {
+  async save(): Promise<void> {
     if (this.#path === undefined) return;
-    const lines = [...this.#entries].slice(-limits.layer_cache_entries_max).map(lineOf);
+    const lines = [...this.#entries].slice(-limits.layer_cache_entries_max).map(formatLine);
     try {
       ensureFolder(dirname(this.#path));
       await writePrivateFile(this.#path, `${lines.join('\n')}\n`);
@@ -67,5 +67,5 @@ export class LayerCache {
 }
 
 /** Each line ends with a checksum, because a corrupted digest would give an image a wrong name. */
-const lineOf = ([key, value]: [string, string]): string =>
+const formatLine = ([key, value]: [string, string]): string =>
   `${key} ${value} ${createHash('sha256').update(`${key} ${value}`).digest('hex').slice(0, 16)}`;

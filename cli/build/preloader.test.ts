@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nextTurn } from '../../lib/clock.js';
-import type { LayersPreload, NodeLoaded } from '../../model/image/layers.js';
-import { Preloader } from './preloader.js';
+import type { PreloadLayersRequest, NodeLoadResult } from '../../model/image/layers.js';
+import { LayerPreloader } from './preloader.js';
 
 function setUp() {
   const asked: string[] = [];
-  let settle: (ends: NodeLoaded[] | Promise<never>) => void;
-  async function* preload({ count, nodes }: LayersPreload): AsyncGenerator<NodeLoaded> {
+  let settle: (ends: NodeLoadResult[] | Promise<never>) => void;
+  async function* preload({ count, nodes }: PreloadLayersRequest): AsyncGenerator<NodeLoadResult> {
     asked.push(`${count} to ${nodes.join()}`);
-    yield* await new Promise<NodeLoaded[]>((resolve) => (settle = resolve));
+    yield* await new Promise<NodeLoadResult[]>((resolve) => (settle = resolve));
   }
-  const preloader = new Preloader({ preload }, { image: 'web:1', config: '{}', nodes: ['a', 'b'] });
+  const preloader = new LayerPreloader({ preload }, { image: 'web:1', config: '{}', nodes: ['a', 'b'] });
   const offer = async (...counts: number[]): Promise<void> => {
     for (const count of counts) {
       preloader.offer(count);

@@ -1,18 +1,18 @@
 /** Has nodes load the layers that the manager has already received, while the next layers are uploaded. */
-import type { LayersPreload } from '../../model/image/layers.js';
-import type { ClusterLayers } from '../containers/cluster-layers.js';
+import type { PreloadLayersRequest } from '../../model/image/layers.js';
+import type { LayersClient } from '../containers/cluster-layers.js';
 
 /** Preloading is only an optimization, so it reports no errors: the final load of the image hits the same error. */
-export class Preloader {
-  readonly #cluster: Pick<ClusterLayers, 'preload'>;
-  readonly #image: Pick<LayersPreload, 'image' | 'config'>;
+export class LayerPreloader {
+  readonly #cluster: Pick<LayersClient, 'preload'>;
+  readonly #image: Pick<PreloadLayersRequest, 'image' | 'config'>;
   /** The nodes on which preloading has not failed. */
   readonly #nodes: Set<string>;
-  readonly #cancelled = new AbortController();
-  #next = 0;
-  #requests = Promise.resolve();
+  readonly #controller = new AbortController();
+  #pendingCount = 0;
+  #requestQueue = Promise.resolve();
 
-  constructor(cluster: Pick<ClusterLayers, 'preload'>, { nodes, ...image }: Omit<LayersPreload, 'count'>) {
+  constructor(cluster: Pick<LayersClient, 'preload'>, { nodes, ...image }: Omit<PreloadLayersRequest, 'count'>) {
     this.#cluster = cluster;
     this.#image = image;
     this.#nodes = new Set(nodes);
@@ -23,27 +23,27 @@ export class Preloader {
    * wins.
    */
   offer(count: number): void {
-    this.#next = count;
-    this.#requests = this.#requests.then(() => this.#request());
+    this.#pendingCount = count;
+    this.#requestQueue = this.#requestQueue.then(() => this.#request());
   }
 
   /** Waits for the running request, or the nodes would get its layers twice. */
   finish(): Promise<void> {
-    this.#next = 0;
-    return this.#requests;
+    this.#pendingCount = 0;
+    return this.#requestQueue;
   }
 
   cancel(): void {
-    this.#next = 0;
-    this.#cancelled.abort();
+    this.#pendingCount = 0;
+    this.#controller.abort();
   }
 
   async #request(): Promise<void> {
-    const preload = { ...this.#image, count: this.#next, nodes: [...this.#nodes] };
-    this.#next = 0;
+    const preload = { ...this.#image, count: this.#pendingCount, nodes: [...this.#nodes] };
+    this.#pendingCount = 0;
     if (preload.count === 0 || preload.nodes.length === 0) return;
     try {
-      for await (const { node, error } of this.#cluster.preload(preload, this.#cancelled.signal))
+      for await (const { node, error } of this.#cluster.preload(preload, this.#controller.signal))
         if (error !== undefined) this.#nodes.delete(node);
     } catch {
       this.#nodes.clear(); // e.g. a manager older than 0.15.0

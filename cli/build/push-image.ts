@@ -1,55 +1,61 @@
 /** `swarm image push`: copies an image from this machine to nodes, keeping its name. */
-import { buildFor, buildsOf, exportQuery, otherPlatform, type Build } from '../../engine/images/answers.js';
+import {
+  choosePlatformImage,
+  listPlatformImages,
+  buildExportQuery,
+  describePlatformMismatch,
+  type PlatformImage,
+} from '../../engine/images/platforms.js';
 import { swarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { App } from '../app.js';
-import { onEach, type NodeSpot } from '../containers/node-engines.js';
-import { isUsable } from '../containers/node-images.js';
+import { forEachNode, type NodeTarget } from '../containers/node-engines.js';
+import { isImageUsable } from '../containers/node-images.js';
 import { isSameImage } from '../containers/same-image.js';
 import { exitCodes } from '../exit-codes.js';
 import { ExportedImage, type ExportTools } from './exported-image.js';
 import { findLocalImage, type LocalImage } from './local-image.js';
-import type { Sender, Shipment } from './sender.js';
+import type { ImageSender, ImageTransfer } from './sender.js';
 
 /** Prints the result for each node, and returns whether all nodes have the image. */
 export async function pushImage(
   app: App,
-  { sender, ...tools }: ExportTools & { sender: Sender },
+  { sender, ...tools }: ExportTools & { sender: ImageSender },
   image: string,
-  nodes: readonly NodeSpot[],
+  nodes: readonly NodeTarget[],
 ): Promise<boolean> {
   const { io } = app;
-  const own = await findLocalImage(app, image);
-  const builds = buildsOf(own.inspected);
-  const lacking: { node: NodeSpot; build: Build }[] = [];
-  const asked = await onEach(app, nodes, async (node) => {
-    const choice = buildFor(builds, node.host);
-    if (!choice) throw swarmError('IMAGE_NOT_RUNNABLE', { image, why: otherPlatform(builds, node.host) });
+  const localImage = await findLocalImage(app, image);
+  const builds = listPlatformImages(localImage.inspected);
+  const nodesToUpdate: { node: NodeTarget; build: PlatformImage }[] = [];
+  const inspectExitCode = await forEachNode(app, nodes, async (node) => {
+    const choice = choosePlatformImage(builds, node.host);
+    if (!choice) throw swarmError('IMAGE_NOT_RUNNABLE', { image, why: describePlatformMismatch(builds, node.host) });
     if (choice.runs === 'perhaps')
       io.err(`Warning: node ${node.name} needs an emulator for ${image}, and does not say whether it has one\n`);
-    const there = await sender.nodeImages.inspect(node, image);
-    if (there && isSameImage(there, own.inspected) && isUsable(there, node, choice))
+    const imageOnNode = await sender.nodeImages.inspect(node, image);
+    if (imageOnNode && isSameImage(imageOnNode, localImage.inspected) && isImageUsable(imageOnNode, node, choice))
       io.out(`${node.name} has ${image} already\n`);
-    else lacking.push({ node, build: choice.build });
+    else nodesToUpdate.push({ node, build: choice.build });
   });
-  const codes = [asked];
-  for (const [build, alike] of groupBy(lacking, (one) => one.build)) {
-    const shipment = { ...shipmentOf(tools, own, build), nodes: alike.map(({ node }) => node) };
-    for await (const { node, error } of sender.send(shipment)) {
-      if (error) codes.push(await onEach(app, [node], () => Promise.reject(error)));
+  const nodeExitCodes = [inspectExitCode];
+  for (const [build, group] of groupBy(nodesToUpdate, (entry) => entry.build)) {
+    const transfer = { ...buildTransfer(tools, localImage, build), nodes: group.map(({ node }) => node) };
+    for await (const { node, error } of sender.send(transfer)) {
+      if (error) nodeExitCodes.push(await forEachNode(app, [node], () => Promise.reject(error)));
       else io.out(`Copied ${image} to ${node.name}\n`);
     }
   }
-  return codes.every((code) => code === exitCodes.done);
+  return nodeExitCodes.every((code) => code === exitCodes.done);
 }
 
-function shipmentOf(tools: ExportTools, own: LocalImage, build: Build): Omit<Shipment, 'nodes'> {
-  const { name, inspected } = own;
+function buildTransfer(tools: ExportTools, localImage: LocalImage, build: PlatformImage): Omit<ImageTransfer, 'nodes'> {
+  const { name, inspected } = localImage;
   const image = new ExportedImage(
     tools,
-    () => own.save(exportQuery(build)),
-    build.isDefault ? own.readStore : undefined,
+    () => localImage.save(buildExportQuery(build)),
+    build.isDefault ? localImage.readStore : undefined,
   );
   const layers = build.isDefault ? (inspected.RootFS?.Layers ?? []) : undefined;
-  return { image, names: [{ name }], layers, size: inspected.Size ?? 0, whole: image.archive };
+  return { image, names: [{ name }], layers, size: inspected.Size ?? 0, openArchive: image.openArchive };
 }

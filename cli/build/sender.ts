@@ -6,56 +6,56 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { GZIP } from '../../engine/archives/peek.js';
+import { GZIP_MAGIC } from '../../engine/archives/peek.js';
 import { EngineFailure } from '../../engine/client.js';
 import { must } from '../../lib/assert.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
-import { counted } from '../../lib/format.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { formatCount } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import type { ImageName } from '../../model/image/layers.js';
 import type { App } from '../app.js';
-import { ClusterLayers, isWithoutRoom } from '../containers/cluster-layers.js';
-import type { NodeSpot } from '../containers/node-engines.js';
-import { NodeImages } from '../containers/node-images.js';
+import { LayersClient, isLayerStorageError } from '../containers/cluster-layers.js';
+import type { NodeTarget } from '../containers/node-engines.js';
+import { EngineImageClient } from '../containers/node-images.js';
 import { UploadProgress } from '../progress/upload.js';
 import type { ExportedImage } from './exported-image.js';
-import { Preloader } from './preloader.js';
-import type { Spooled } from './spool.js';
+import { LayerPreloader } from './preloader.js';
+import type { SpooledFile } from './spool.js';
 
 /** The size of Node.js's thread pool. A single compression thread would be slower than a fast network. */
-const AHEAD = 4;
+const PARALLEL_COMPRESSIONS = 4;
 
 /** An image for one platform, and the nodes that lack it. */
-export interface Shipment {
+export interface ImageTransfer {
   image: ExportedImage;
   names: readonly [ImageName, ...ImageName[]];
-  nodes: readonly NodeSpot[];
+  nodes: readonly NodeTarget[];
   /** The ids of the image's layers, if they are known without an export. */
   layers: readonly string[] | undefined;
   /** The approximate size of the image's archive, in bytes. */
   size: number;
   /** Returns an archive of the whole image, tagged with these names. */
-  whole(names: string[]): Promise<Readable>;
+  openArchive(names: string[]): Promise<Readable>;
 }
 
-export interface Arrival {
-  node: NodeSpot;
+export interface ImageTransferResult {
+  node: NodeTarget;
   /** Set if the node did not get the image. */
   error?: Error;
 }
 
 /** RFC 8878. Node.js 20 cannot decompress zstd. */
-const ZSTD = Buffer.from([0x28, 0xb5, 0x2f, 0xfd]);
+const ZSTD_MAGIC = Buffer.from([0x28, 0xb5, 0x2f, 0xfd]);
 
-export class Sender {
-  readonly nodeImages: NodeImages;
-  readonly #cluster: ClusterLayers;
+export class ImageSender {
+  readonly nodeImages: EngineImageClient;
+  readonly #cluster: LayersClient;
   readonly #io: App['io'];
   readonly #quiet: boolean;
 
   constructor(app: App, { quiet }: { quiet: boolean }) {
-    this.nodeImages = new NodeImages(app);
-    this.#cluster = new ClusterLayers(app);
+    this.nodeImages = new EngineImageClient(app);
+    this.#cluster = new LayersClient(app);
     this.#io = app.io;
     this.#quiet = quiet;
   }
@@ -64,57 +64,67 @@ export class Sender {
    * Yields a result for each node, when the node has the image or has failed. Throws UPLOAD_BROKEN, and the manager's
    * errors.
    */
-  async *send(shipment: Shipment): AsyncGenerator<Arrival> {
-    const waiting = new Map(shipment.nodes.map((node) => [node.nodeId, node]));
+  async *send(transfer: ImageTransfer): AsyncGenerator<ImageTransferResult> {
+    const pendingNodes = new Map(transfer.nodes.map((node) => [node.nodeId, node]));
     try {
-      if (await this.#sendLayers(shipment)) {
-        const { names, image } = shipment;
-        const load = { names, config: (await image.config()).text, nodes: [...waiting.keys()] };
+      if (await this.#sendLayers(transfer)) {
+        const { names, image } = transfer;
+        const load = { names, config: (await image.readConfig()).text, nodes: [...pendingNodes.keys()] };
         for await (const { node: id, error } of this.#cluster.load(load)) {
-          yield { node: must(waiting.get(id), `node ${id}`), ...(error !== undefined && { error: new Error(error) }) };
-          waiting.delete(id);
+          yield {
+            node: must(pendingNodes.get(id), `node ${id}`),
+            ...(error !== undefined && { error: new Error(error) }),
+          };
+          pendingNodes.delete(id);
         }
       }
     } catch (error) {
-      if (!isWithoutRoom(error)) throw error;
-      this.#io.err(`Warning: each node gets the whole image from this machine, because ${messageOf(error)}\n`);
+      if (!isLayerStorageError(error)) throw error;
+      this.#io.err(`Warning: each node gets the whole image from this machine, because ${getErrorMessage(error)}\n`);
     }
-    for (const node of waiting.values())
-      yield await this.#sendWhole(shipment, node).then(
+    for (const node of pendingNodes.values())
+      yield await this.#sendWholeImage(transfer, node).then(
         () => ({ node }),
         (error: Error) => ({ node, error }),
       );
   }
 
   /** Uploads the layers that the manager lacks. Returns false if the manager cannot accept layers. */
-  async #sendLayers({ image, names: [{ name }], nodes, layers }: Shipment): Promise<boolean> {
-    const missing = await this.#cluster.missing({ image: name, layers: layers ?? (await image.config()).layers });
+  async #sendLayers({ image, names: [{ name }], nodes, layers }: ImageTransfer): Promise<boolean> {
+    const missing = await this.#cluster.listMissing({
+      image: name,
+      layers: layers ?? (await image.readConfig()).layers,
+    });
     if (!missing) return false;
     if (missing.length === 0) return true;
-    const files = await image.layers(missing);
-    for (const file of files.values()) if (await beginsWith(file, ZSTD)) return false;
+    const files = await image.readLayers(missing);
+    for (const file of files.values()) if (await hasMagic(file, ZSTD_MAGIC)) return false;
     const size = [...files.values()].reduce((sum, file) => sum + file.size, 0);
-    const config = await image.config();
-    const preloader = new Preloader(this.#cluster, {
+    const config = await image.readConfig();
+    const preloader = new LayerPreloader(this.#cluster, {
       image: name,
       config: config.text,
       nodes: nodes.map(({ nodeId }) => nodeId),
     });
-    const progress = new UploadProgress(this.#io, { what: counted(files.size, 'layer'), size, quiet: this.#quiet });
-    let [kept, left] = [0, size];
+    const progress = new UploadProgress(this.#io, { what: formatCount(files.size, 'layer'), size, quiet: this.#quiet });
+    let [sentLayers, remainingBytes] = [0, size];
     try {
       // Layers are sent one at a time from the lowest, so that an interrupted upload has completed as many as possible.
       for (const [id, file] of files) {
-        if (left >= limits.preload_bytes_min) preloader.offer(config.layers.indexOf(id));
-        await this.#cluster.send(name, id, Readable.from(piecesOf(file, progress), { objectMode: false }));
-        kept++;
-        left -= file.size;
+        if (remainingBytes >= limits.preload_bytes_min) preloader.offer(config.layers.indexOf(id));
+        await this.#cluster.send(name, id, Readable.from(readGzippedLayer(file, progress), { objectMode: false }));
+        sentLayers++;
+        remainingBytes -= file.size;
       }
     } catch (cause) {
       progress.end();
       preloader.cancel();
       if (cause instanceof EngineFailure) throw cause;
-      throw swarmError('UPLOAD_BROKEN', { kept, all: counted(files.size, 'layer'), why: messageOf(cause) }, { cause });
+      throw swarmError(
+        'UPLOAD_BROKEN',
+        { kept: sentLayers, all: formatCount(files.size, 'layer'), why: getErrorMessage(cause) },
+        { cause },
+      );
     }
     const sent = progress.end();
     if (!this.#quiet) this.#io.err(`Sent ${sent}\n`);
@@ -122,52 +132,54 @@ export class Sender {
     return true;
   }
 
-  async #sendWhole(shipment: Shipment, node: NodeSpot): Promise<void> {
+  async #sendWholeImage(transfer: ImageTransfer, node: NodeTarget): Promise<void> {
     // One request can carry only one `variants` value, so names are grouped by that value.
-    for (const variants of new Set(shipment.names.map((one) => one.variants))) {
-      const archive = await shipment.whole(
-        shipment.names.flatMap((one) => (one.variants === variants ? one.name : [])),
+    for (const variants of new Set(transfer.names.map((entry) => entry.variants))) {
+      const archive = await transfer.openArchive(
+        transfer.names.flatMap((entry) => (entry.variants === variants ? entry.name : [])),
       );
       const what = `the whole image to ${node.name}`;
-      const progress = new UploadProgress(this.#io, { what, size: shipment.size, quiet: this.#quiet });
-      archive.on('data', (piece: Buffer) => progress.count(piece.length));
+      const progress = new UploadProgress(this.#io, { what, size: transfer.size, quiet: this.#quiet });
+      archive.on('data', (chunk: Buffer) => progress.count(chunk.length));
       await this.nodeImages.load(node, archive, variants).finally(() => progress.end());
     }
   }
 }
 
-const beginsWith = async (file: Spooled, magic: Buffer): Promise<boolean> =>
+const hasMagic = async (file: SpooledFile, magic: Buffer): Promise<boolean> =>
   magic.equals(await buffer(file.read(magic.length)));
 
 /** Yields the layer gzip-compressed, and reports the progress. */
-async function* piecesOf(file: Spooled, progress: UploadProgress): AsyncGenerator<Buffer> {
-  for await (const { bytes, share } of (await beginsWith(file, GZIP)) ? asItIs(file) : gzipped(file.read())) {
+async function* readGzippedLayer(file: SpooledFile, progress: UploadProgress): AsyncGenerator<Buffer> {
+  for await (const { bytes, sourceBytes } of (await hasMagic(file, GZIP_MAGIC))
+    ? readUnchanged(file)
+    : gzipInParallel(file.read())) {
     yield bytes;
-    progress.count(bytes.length, share);
+    progress.count(bytes.length, sourceBytes);
   }
 }
 
-async function* asItIs(file: Spooled): AsyncGenerator<Piece> {
-  for await (const bytes of file.read()) yield { bytes, share: bytes.length };
+async function* readUnchanged(file: SpooledFile): AsyncGenerator<UploadChunk> {
+  for await (const bytes of file.read()) yield { bytes, sourceBytes: bytes.length };
 }
 
 const compress = promisify(gzip);
 /** Compared with zlib's default of 6, this level saves at least a fifth of the time, and sends less than 1% more. */
-const LEVEL = 5;
+const GZIP_LEVEL = 5;
 
 /** A chunk of a layer as it is sent, and the number of the layer's original bytes that the chunk covers. */
-interface Piece {
+interface UploadChunk {
   bytes: Buffer;
-  share: number;
+  sourceBytes: number;
 }
 
 /** Compresses chunks in parallel. Each chunk becomes a member of one gzip file (RFC 1952, 2.2). */
-async function* gzipped(pieces: AsyncIterable<Buffer>): AsyncGenerator<Piece> {
-  const begun: Promise<Piece>[] = [];
-  for await (const piece of pieces) {
-    const compressed = compress(piece, { level: LEVEL, chunkSize: piece.length + 1024 });
-    begun.push(compressed.then((bytes) => ({ bytes, share: piece.length })));
-    if (begun.length >= AHEAD) yield* begun.splice(0, 1);
+async function* gzipInParallel(chunks: AsyncIterable<Buffer>): AsyncGenerator<UploadChunk> {
+  const inFlight: Promise<UploadChunk>[] = [];
+  for await (const chunk of chunks) {
+    const compressed = compress(chunk, { level: GZIP_LEVEL, chunkSize: chunk.length + 1024 });
+    inFlight.push(compressed.then((bytes) => ({ bytes, sourceBytes: chunk.length })));
+    if (inFlight.length >= PARALLEL_COMPRESSIONS) yield* inFlight.splice(0, 1);
   }
-  yield* begun;
+  yield* inFlight;
 }

@@ -5,35 +5,36 @@ import { randomBytes } from 'node:crypto';
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { messageOf, swarmError } from '../../lib/errors.js';
-import { noteSpent } from '../../lib/spent-buffers.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { trackSpentBuffer } from '../../lib/spent-buffers.js';
 
-export interface Spooled {
+export interface SpooledFile {
   size: number;
   /** Yields the file's first `bytes` bytes, or all of them. May be called several times. */
   read(bytes?: number): AsyncIterable<Buffer>;
 }
 
-const PIECE = 1024 * 1024;
+const CHUNK_SIZE = 1024 * 1024;
 
-export class Spool {
+export class FileSpool {
   #file: FileHandle | undefined;
   #end = 0;
 
   /** Appends a file. Calls must not overlap. Throws FILE_UNWRITABLE. */
-  async add(content: AsyncIterable<Buffer>): Promise<Spooled> {
-    const file = (this.#file ??= await openNameless().catch(unwritable));
+  async add(content: AsyncIterable<Buffer>): Promise<SpooledFile> {
+    const file = (this.#file ??= await openUnlinkedFile().catch(throwUnwritable));
     const start = this.#end;
-    let at = start;
-    for await (const piece of joined(content)) {
-      for (let done = 0; done < piece.length;)
-        done += (await file.write(piece, done, piece.length - done, at + done).catch(unwritable)).bytesWritten;
-      at += piece.length;
-      noteSpent(piece);
+    let position = start;
+    for await (const chunk of coalesceChunks(content)) {
+      for (let written = 0; written < chunk.length;)
+        written += (await file.write(chunk, written, chunk.length - written, position + written).catch(throwUnwritable))
+          .bytesWritten;
+      position += chunk.length;
+      trackSpentBuffer(chunk);
     }
-    this.#end = at;
-    const size = at - start;
-    return { size, read: (bytes = size) => piecesOf(file, start, start + Math.min(bytes, size)) };
+    this.#end = position;
+    const size = position - start;
+    return { size, read: (bytes = size) => readRange(file, start, start + Math.min(bytes, size)) };
   }
 
   async close(): Promise<void> {
@@ -42,35 +43,37 @@ export class Spool {
 }
 
 /** A layer of small files arrives in small chunks, and each write would take a turn of the event loop. */
-async function* joined(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  const pieces: Buffer[] = [];
+async function* coalesceChunks(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const piece of content) {
-    pieces.push(piece);
-    bytes += piece.length;
-    if (bytes < PIECE) continue;
-    yield Buffer.concat(pieces.splice(0));
+  for await (const chunk of content) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes < CHUNK_SIZE) continue;
+    yield Buffer.concat(chunks.splice(0));
     bytes = 0;
   }
-  yield Buffer.concat(pieces);
+  yield Buffer.concat(chunks);
 }
 
-async function openNameless(): Promise<FileHandle> {
+async function openUnlinkedFile(): Promise<FileHandle> {
   const path = join(tmpdir(), `swarm-layers-${randomBytes(8).toString('hex')}`);
   const file = await open(path, 'wx+', 0o600);
   await rm(path);
   return file;
 }
 
-function unwritable(cause: unknown): never {
-  const facts = { path: `the layers of the image to ${tmpdir()}`, detail: messageOf(cause) };
-  throw swarmError('FILE_UNWRITABLE', facts, { cause, suggestion: '. $TMPDIR chooses another folder' });
+function throwUnwritable(cause: unknown): never {
+  const details = { path: `the layers of the image to ${tmpdir()}`, detail: getErrorMessage(cause) };
+  throw swarmError('FILE_UNWRITABLE', details, { cause, suggestion: '. $TMPDIR chooses another folder' });
 }
 
-async function* piecesOf(file: FileHandle, start: number, end: number): AsyncGenerator<Buffer> {
-  for (let at = start; at < end; at += PIECE) {
-    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(Math.min(PIECE, end - at)), { position: at });
+async function* readRange(file: FileHandle, start: number, end: number): AsyncGenerator<Buffer> {
+  for (let position = start; position < end; position += CHUNK_SIZE) {
+    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(Math.min(CHUNK_SIZE, end - position)), {
+      position: position,
+    });
     yield buffer.subarray(0, bytesRead);
-    noteSpent(buffer);
+    trackSpentBuffer(buffer);
   }
 }

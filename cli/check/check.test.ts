@@ -15,11 +15,11 @@ import { TestRoot } from '../../proto/testing/rpc.js';
 import { runHelper } from '../../host/run-program.js';
 import { renderFindings } from '../render/findings.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
-import { checkHost, checkNode, isProblem, type HostView } from '../../host/check.js';
+import { checkHost, checkNodejs, isProblem, type HostView } from '../../host/check.js';
 import { findPackaging } from '../../host/distributions.js';
-import { ADVISED_NODES, canStartOnNodejs, isSupportedNodejs, OLDEST_NODE } from '../../host/nodejs-version.js';
-import { checkPeers, reachOver, type Reach } from './peers.js';
-import { hostView } from '../../host/view.js';
+import { RECOMMENDED_NODEJS, canStartOnNodejs, isSupportedNodejs, OLDEST_NODEJS } from '../../host/nodejs-version.js';
+import { checkPeers, createNetworkProber, type NetworkProber } from './peers.js';
+import { createHostView } from '../../host/view.js';
 
 const HANGS_MS = 300_000;
 const NODE = { version: '24.1.0', path: '/usr/bin/node', hasSharedOpenssl: false };
@@ -43,7 +43,7 @@ function host(more: Partial<HostView> & { info?: object; api?: string } = {}): H
       const output = program === 'timedatectl' ? 'yes' : args.includes('--list-rules') ? '-N DOCKER' : `${program} v1`;
       return Promise.resolve({ code: 0, output: `${output}\n` });
     },
-    askEngine: (path) => Promise.resolve(answers[path]),
+    fetchFromEngine: (path) => Promise.resolve(answers[path]),
     read: (path) => files[path],
     freeBytes: () => 50e9,
     isReadOnly: () => false,
@@ -61,9 +61,9 @@ test('check: the supported versions of Node.js are those of the docs and the pac
   const tried = ['18.20.0', '20.18.1', '20.19.0', '21.7.3', '22.1.0', '22.2.0', '23.0.0', '100.0.0'];
   assert.deepEqual(tried.filter(isSupportedNodejs), ['20.19.0', '22.2.0', '23.0.0', '100.0.0']);
   assert.deepEqual(['20.14.0', '20.15.0', '21.7.3'].filter(canStartOnNodejs), ['20.15.0']);
-  assert.equal(checkNode({ ...NODE, version: '20.18.1' }).found, 'Node.js 20.18.1, but 20.19 is needed');
+  assert.equal(checkNodejs({ ...NODE, version: '20.18.1' }).found, 'Node.js 20.18.1, but 20.19 is needed');
   const versions = ['20.19.0', '22.2.0', '24.1.0', '25.1.0', '26.1.0'].map((version) =>
-    checkNode({ ...NODE, version }),
+    checkNodejs({ ...NODE, version }),
   );
   const levels = versions.map(({ level }) => level);
   assert.deepEqual(levels, ['poor', 'good', 'good', 'poor', 'good']);
@@ -71,16 +71,16 @@ test('check: the supported versions of Node.js are those of the docs and the pac
   for (const { fix } of versions.filter(isProblem))
     assert.match(fix ?? '', /^install Node\.js 24 or 26 for the whole system/);
   const text = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
-  assert.ok(text('docs/guides/install.md').includes(`Use Node.js ${ADVISED_NODES} if you can`));
+  assert.ok(text('docs/guides/install.md').includes(`Use Node.js ${RECOMMENDED_NODEJS} if you can`));
   const { engines } = JSON.parse(text('package.json')) as { engines: { node: string } };
-  assert.equal(engines.node, `>=${OLDEST_NODE.join('.')}`);
+  assert.equal(engines.node, `>=${OLDEST_NODEJS.join('.')}`);
 });
 
 test("check: a distribution's own Node.js passes, unless it is too old", () => {
   const debian = { version: '20.19.2', path: '/usr/bin/node', hasSharedOpenssl: true };
   const others = [{ version: '20.18.1' }, { path: '/opt/conda/bin/node' }, { hasSharedOpenssl: false }];
-  assert.equal(checkNode(debian).level, 'good');
-  for (const other of others) assert.equal(checkNode({ ...debian, ...other }).level, 'poor');
+  assert.equal(checkNodejs(debian).level, 'good');
+  for (const other of others) assert.equal(checkNodejs({ ...debian, ...other }).level, 'poor');
 });
 
 /** An enforcing host. `type`: that of its Node.js. `started`: the program of its unit, if it has one. */
@@ -168,7 +168,7 @@ test('check: without root, it says what it did not check, and how to', async () 
     });
   assert.deepEqual(await unchecked(host({ run: barred })), ['engine: rules', 'wireguard']);
   const askEngine = () => Promise.reject(new Error('connect EACCES /var/run/docker.sock'));
-  assert.deepEqual(await unchecked(host({ askEngine })), ['engine']);
+  assert.deepEqual(await unchecked(host({ fetchFromEngine: askEngine })), ['engine']);
 });
 
 test('check: an MTU that cannot be read is not checked', async () => {
@@ -205,7 +205,7 @@ test('check: each missing part is reported with the command that fixes it', asyn
   assert.match((await wireguard(host({ run: missing('unshare') })))?.fix ?? '', /install wireguard-go/);
   assert.equal((await wireguard(host()))?.fix, undefined);
   const gone = () => Promise.reject(new Error('connect ENOENT'));
-  assert.deepEqual(await troubles(host({ askEngine: gone })), ['engine poor systemctl start docker']);
+  assert.deepEqual(await troubles(host({ fetchFromEngine: gone })), ['engine poor systemctl start docker']);
   const flushed: HostView['run'] = (program, args, input) =>
     args.includes('--list-rules')
       ? Promise.resolve({ code: 0, output: '-P PREROUTING ACCEPT\n' })
@@ -215,9 +215,9 @@ test('check: each missing part is reported with the command that fixes it', asyn
   assert.deepEqual(await troubles(host({ run: flushed, read })), [], 'an engine that is to make none');
   const docker = { Swarm: { LocalNodeState: 'active' } };
   assert.deepEqual(await troubles(host({ info: docker })), ['swarm mode poor docker swarm leave']);
-  const leftovers: HostView['askEngine'] = (path) =>
-    path.startsWith('/networks?') ? Promise.resolve([{ Name: 'back' }]) : host().askEngine(path);
-  assert.deepEqual(await troubles(host({ askEngine: leftovers })), [
+  const leftovers: HostView['fetchFromEngine'] = (path) =>
+    path.startsWith('/networks?') ? Promise.resolve([{ Name: 'back' }]) : host().fetchFromEngine(path);
+  assert.deepEqual(await troubles(host({ fetchFromEngine: leftovers })), [
     'networks poor docker network disconnect -f back back-endpoint; systemctl restart docker',
   ]);
   assert.deepEqual(await troubles(host({ freeBytes: (folder) => (folder === '/images' ? 1e9 : 1e7) })), [
@@ -254,7 +254,7 @@ test('check: an engine that uses nftables needs its rules and IP forwarding', as
     ...plain,
     run: (program, args, input) => (args[0] === 'list' ? Promise.resolve(nft) : plain.run(program, args, input)),
     read: (path) => forwards[path] ?? plain.read(path),
-    askEngine: (path) => (path.includes('bridge') ? Promise.resolve(networks) : plain.askEngine(path)),
+    fetchFromEngine: (path) => (path.includes('bridge') ? Promise.resolve(networks) : plain.fetchFromEngine(path)),
   });
   const rules = 'engine: rules poor systemctl restart docker';
   const later = { code: 0, output: 'elements = { "br-0123" : jump filter-forward-in__br-0123 }' };
@@ -287,10 +287,10 @@ test('check: init refuses a host on which no node can work, and starts nothing',
 });
 
 test('check: the ports of other nodes are tried, and failures are reported', async () => {
-  const reach: Reach = {
-    tcp: (at, port) => Promise.resolve(at === 'fd00::1' && port === 2377 ? undefined : 'connect ECONNREFUSED'),
-    udp: (at) => Promise.resolve(at === '10.0.0.3' ? 'recvmsg ECONNREFUSED' : undefined),
-    ahead: () => Promise.resolve(1_000),
+  const reach: NetworkProber = {
+    probeTcp: (at, port) => Promise.resolve(at === 'fd00::1' && port === 2377 ? undefined : 'connect ECONNREFUSED'),
+    probeUdp: (at) => Promise.resolve(at === '10.0.0.3' ? 'recvmsg ECONNREFUSED' : undefined),
+    measureClockSkew: () => Promise.resolve(1_000),
   };
   const found = await checkPeers(reach, [
     { name: 'h1', manager: '[fd00::1]:2377', data: { host: 'fd00::1', port: 4789 } },
@@ -336,10 +336,10 @@ test('check: a manager whose clock differs is reported', async () => {
     ['h2', -50 * HOUR],
     ['h3', undefined],
   ]);
-  const reach: Reach = {
-    tcp: () => Promise.resolve(undefined),
-    udp: () => Promise.resolve(undefined),
-    ahead: (at) => Promise.resolve(ahead.get(at)),
+  const reach: NetworkProber = {
+    probeTcp: () => Promise.resolve(undefined),
+    probeUdp: () => Promise.resolve(undefined),
+    measureClockSkew: (at) => Promise.resolve(ahead.get(at)),
   };
   const found = await checkPeers(
     reach,
@@ -365,10 +365,10 @@ test("check: a manager's time is read without a certificate", async (t) => {
   const late = new (class extends SystemClock {
     override now = (): number => Date.now() - 3_600_000;
   })();
-  const ahead = await reachOver(late).ahead(host, Number(port));
+  const ahead = await createNetworkProber(late).measureClockSkew(host, Number(port));
   assert.ok(Math.abs((ahead ?? 0) - 3_600_000) < 60_000, `${ahead}`);
   await server.close({ graceMs: 0 });
-  assert.equal(await reachOver(late).ahead(host, Number(port)), undefined);
+  assert.equal(await createNetworkProber(late).measureClockSkew(host, Number(port)), undefined);
 });
 
 test('check: a node without overlay networks passes, even if there are services', async (t) => {
@@ -435,8 +435,8 @@ test('check: the engine is queried over its socket, and a missing program has no
   const server = createServer((request, response) => response.end(JSON.stringify({ asked: request.url })));
   t.after(() => server.close());
   await new Promise<void>((resolve) => server.listen(socket, resolve));
-  const view = hostView(() => Promise.resolve({ code: 127, output: '' }), `unix://${socket}`);
-  assert.deepEqual(await view.askEngine('/info'), { asked: '/info' });
+  const view = createHostView(() => Promise.resolve({ code: 127, output: '' }), `unix://${socket}`);
+  assert.deepEqual(await view.fetchFromEngine('/info'), { asked: '/info' });
   assert.equal((await view.run('nft', [])).code, undefined);
   assert.ok(view.freeBytes('/no/such/folder') > 0);
   assert.equal(view.isReadOnly(join(fake.dir, 'none')), false);

@@ -4,24 +4,24 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { parseTime, type Clock, type Millis } from '../../lib/clock.js';
 import type { NodeNetworks } from '../../proto/gen/swarm/v1/NodeNetworks.js';
-import { humanDuration } from '../../lib/human.js';
+import { formatHumanDuration } from '../../lib/human.js';
 import type { Finding } from '../../host/check.js';
 
 const TIMEOUT_MS = 3_000;
 /** How long to wait for a host to refuse a datagram. A host that accepts the datagram sends nothing. */
-const REFUSAL_MS = 500;
+const UDP_REFUSAL_TIMEOUT_MS = 500;
 /** The tolerance is large, since managers report their time in whole seconds, and late if they are busy. */
-const AHEAD_MOST_MS = 20_000;
+const CLOCK_SKEW_MAX_MS = 20_000;
 
-export interface Reach {
+export interface NetworkProber {
   /** Tries to connect. Resolves to the reason if that fails. */
-  tcp(host: string, port: number): Promise<string | undefined>;
-  udp(host: string, port: number): Promise<string | undefined>;
+  probeTcp(host: string, port: number): Promise<string | undefined>;
+  probeUdp(host: string, port: number): Promise<string | undefined>;
   /** How far a manager's clock is ahead of the local one. Undefined if the manager does not report its time. */
-  ahead(host: string, port: number): Promise<Millis | undefined>;
+  measureClockSkew(host: string, port: number): Promise<Millis | undefined>;
 }
 
-export interface Peer {
+export interface PeerNode {
   name: string;
   /** The address of the node's manager, as host:port. */
   manager?: string;
@@ -35,57 +35,58 @@ export interface Peer {
    */
   lacksOpenNetworks?: boolean;
   /** Asks the managers for the state of the node's networks, which takes a moment. */
-  networks?: () => Promise<NetworksThere>;
+  networks?: () => Promise<PeerNetworkState>;
 }
 
-export type NetworksThere = Pick<NodeNetworks, 'facts' | 'missing' | 'err'>;
+export type PeerNetworkState = Pick<NodeNetworks, 'facts' | 'missing' | 'err'>;
 
-export async function checkPeers(reach: Reach, peers: readonly Peer[]): Promise<Finding[]> {
-  return (await Promise.all(peers.map((peer) => checkPeer(reach, peer)))).flat();
+export async function checkPeers(prober: NetworkProber, peers: readonly PeerNode[]): Promise<Finding[]> {
+  return (await Promise.all(peers.map((peer) => checkPeer(prober, peer)))).flat();
 }
 
 /** Returns one finding for all checks that ran, and one finding for each check that could not run. */
-async function checkPeer(reach: Reach, peer: Peer): Promise<Finding[]> {
-  const { name, manager, data, encrypted, lacksOpenNetworks = false, networks } = peer;
-  const said: string[] = [];
+async function checkPeer(prober: NetworkProber, peer: PeerNode): Promise<Finding[]> {
+  const { name, manager, data, encrypted, lacksOpenNetworks = false, networks: fetchNetworks } = peer;
+  const results: string[] = [];
   const unchecked = manager || data || encrypted ? [] : ['the managers do not know its address yet'];
   let level: Finding['level'] = 'good';
-  const note = (what: string, isGood: boolean): void => {
-    said.push(what);
+  const addResult = (text: string, isGood: boolean): void => {
+    results.push(text);
     if (!isGood) level = 'poor';
   };
   if (manager !== undefined) {
     const [, host = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(manager) ?? [];
-    const why = await reach.tcp(host, Number(port));
-    note(`${port}/tcp ${why === undefined ? 'answers' : `fails: ${why}`}`, why === undefined);
-    const ahead = why === undefined ? ((await reach.ahead(host, Number(port))) ?? 0) : 0;
-    if (Math.abs(ahead) > AHEAD_MOST_MS) {
-      const way = ahead > 0 ? 'ahead of' : 'behind';
-      const time = humanDuration(Math.abs(ahead)).toLowerCase();
-      note(`its clock is ${way} this host's by ${time}. Synchronize both clocks with NTP`, false);
+    const failure = await prober.probeTcp(host, Number(port));
+    addResult(`${port}/tcp ${failure === undefined ? 'answers' : `fails: ${failure}`}`, failure === undefined);
+    const skew = failure === undefined ? ((await prober.measureClockSkew(host, Number(port))) ?? 0) : 0;
+    if (Math.abs(skew) > CLOCK_SKEW_MAX_MS) {
+      const direction = skew > 0 ? 'ahead of' : 'behind';
+      const time = formatHumanDuration(Math.abs(skew)).toLowerCase();
+      addResult(`its clock is ${direction} this host's by ${time}. Synchronize both clocks with NTP`, false);
     }
   }
   if (data) {
     const port = `${data.port}/udp`;
-    const why = await reach.udp(data.host, data.port);
-    const isRefused = why?.includes('ECONNREFUSED') === true;
-    const there = isRefused && !lacksOpenNetworks ? await networks?.() : undefined;
-    if (why === undefined) note(`${port} is not refused`, true);
+    const failure = await prober.probeUdp(data.host, data.port);
+    const isRefused = failure?.includes('ECONNREFUSED') === true;
+    const networkState = isRefused && !lacksOpenNetworks ? await fetchNetworks?.() : undefined;
+    if (failure === undefined) addResult(`${port} is not refused`, true);
     else if (isRefused && lacksOpenNetworks)
       unchecked.push(`${port} cannot be checked until ${name} has tasks in a network that is not encrypted`);
-    else if (there?.err === '' && there.facts === 0)
+    else if (networkState?.err === '' && networkState.facts === 0)
       unchecked.push(`${port} cannot be checked until ${name} has an overlay network`);
-    else note(`${port} fails: ${why}. ${adviceFor(name, data.port, there)}`, false);
+    else addResult(`${port} fails: ${failure}. ${buildAdvice(name, data.port, networkState)}`, false);
   }
   if (encrypted) {
     const { host, port } = encrypted;
-    const why = await reach.udp(host, port);
-    if (why === undefined) note(`${port}/udp is not refused`, true);
-    else note(`${port}/udp fails: ${why}. Open UDP port ${port} to all nodes in the firewall of ${name}`, false);
+    const failure = await prober.probeUdp(host, port);
+    if (failure === undefined) addResult(`${port}/udp is not refused`, true);
+    else
+      addResult(`${port}/udp fails: ${failure}. Open UDP port ${port} to all nodes in the firewall of ${name}`, false);
   }
   const subject = `to ${name}`;
   return [
-    ...(said.length > 0 ? [{ subject, level, found: said.join(', ') }] : []),
+    ...(results.length > 0 ? [{ subject, level, found: results.join(', ') }] : []),
     ...unchecked.map((found) => ({ subject, level: 'unknown' as const, found })),
   ];
 }
@@ -94,57 +95,57 @@ async function checkPeer(reach: Reach, peer: Peer): Promise<Finding[]> {
  * Returns what to do about a failed port. `networkState` is set if the node refused the datagram. A node with an
  * overlay network keeps the port open, so the refusal must then come from a firewall.
  */
-function adviceFor(name: string, port: number, there: NetworksThere | undefined): string {
-  if (!there) return `Check that ${name} is up, and that its firewall opens UDP port ${port} to all nodes`;
-  if (there.err !== '')
-    return `The managers cannot tell whether ${name} has overlay networks: ${there.err}. "swarm node ls" shows its state`;
-  if (there.missing.some((fact) => fact.startsWith('network ')))
+function buildAdvice(name: string, port: number, networkState: PeerNetworkState | undefined): string {
+  if (!networkState) return `Check that ${name} is up, and that its firewall opens UDP port ${port} to all nodes`;
+  if (networkState.err !== '')
+    return `The managers cannot tell whether ${name} has overlay networks: ${networkState.err}. "swarm node ls" shows its state`;
+  if (networkState.missing.some((fact) => fact.startsWith('network ')))
     return `${name} lacks overlay networks that it should have: "swarm network verify" lists them`;
   return `Open UDP port ${port} to all nodes in the firewall of ${name}`;
 }
 
-export const reachOver = (clock: Clock): Reach => ({
-  tcp: (host, port) =>
+export const createNetworkProber = (clock: Clock): NetworkProber => ({
+  probeTcp: (host, port) =>
     new Promise((resolve) => {
       const socket = connect({ host, port, timeout: TIMEOUT_MS });
-      const end = (why?: string): void => {
+      const finish = (failure?: string): void => {
         socket.destroy();
-        resolve(why);
+        resolve(failure);
       };
-      socket.once('connect', () => end());
-      socket.once('timeout', () => end(`no answer for ${TIMEOUT_MS / 1000} s`));
-      socket.once('error', (error) => end(error.message));
+      socket.once('connect', () => finish());
+      socket.once('timeout', () => finish(`no answer for ${TIMEOUT_MS / 1000} s`));
+      socket.once('error', (error) => finish(error.message));
     }),
-  udp: (host, port) =>
+  probeUdp: (host, port) =>
     new Promise((resolve) => {
       const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4');
-      const end = (why?: string): void => {
+      const finish = (failure?: string): void => {
         cancel();
         socket.close();
-        resolve(why);
+        resolve(failure);
       };
-      const cancel = clock.after(REFUSAL_MS, end);
-      socket.once('error', (error) => end(error.message));
+      const cancel = clock.after(UDP_REFUSAL_TIMEOUT_MS, finish);
+      socket.once('error', (error) => finish(error.message));
       socket.once('connect', () => socket.send(Buffer.alloc(0)));
       socket.connect(port, host); // a callback would get the error instead of the listener
     }),
-  ahead: (host, port) =>
+  measureClockSkew: (host, port) =>
     new Promise((resolve) => {
       // Every response has a Date header. The certificate is not verified, since it would be rejected if the clocks
       // differ.
       const session = connectHttp2(`https://${host.includes(':') ? `[${host}]` : host}:${port}`, {
         rejectUnauthorized: false,
       });
-      const end = (time?: Millis): void => {
+      const finish = (time?: Millis): void => {
         cancel();
         clock.after(0, () => session.destroy()); // see Connection.close of local-client.ts
         resolve(time === undefined || Number.isNaN(time) ? undefined : time - clock.now());
       };
-      const cancel = clock.after(TIMEOUT_MS, end);
-      session.once('error', () => end());
+      const cancel = clock.after(TIMEOUT_MS, finish);
+      session.once('error', () => finish());
       const request = session.request({ ':method': 'POST', 'content-type': 'application/grpc' });
-      request.once('error', () => end());
-      request.once('response', ({ date = '' }) => end(parseTime(date)));
+      request.once('error', () => finish());
+      request.once('response', ({ date = '' }) => finish(parseTime(date)));
       request.end();
     }),
 });

@@ -1,14 +1,14 @@
 /** Waits until services have converged (all desired tasks run the current specification), and shows their progress. */
 import { Option, type Command } from 'commander';
 import type { Nanos } from '../../lib/clock.js';
-import type { Case } from '../../model/convergence/judge.js';
-import { waitForServices, type WaitProgress } from '../../stackfiles/deploy/wait.js';
+import type { ConvergenceOptions } from '../../model/convergence/checker.js';
+import { waitForServices, type WaitProgress } from '../../client/wait.js';
 import type { App } from '../app.js';
-import { contextOf } from '../cluster-client.js';
+import { createClusterContext } from '../cluster-client.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { parseDuration } from '../flags/units.js';
-import { displayOf, type Display } from '../progress/display.js';
-import { VerdictView } from '../progress/verdicts.js';
+import { createDisplay, type ProgressDisplay } from '../progress/display.js';
+import { ConvergenceView } from '../progress/verdicts.js';
 
 export interface WaitFlags {
   detach?: boolean;
@@ -34,29 +34,33 @@ export function addTimeoutOption(
   return command.option('--timeout <duration>', description, (text) => parseDuration('--timeout', text));
 }
 
-interface Waiting extends Omit<Case, 'serviceIds'> {
+interface ServiceWaitOptions extends Omit<ConvergenceOptions, 'serviceIds'> {
   services: readonly { id: string; name: string }[];
   /** Command that the user is told to run after Ctrl-C, to check the progress. */
   hint: string;
 }
 
 /** Shows progress until the services have converged, unless `--detach` is given. */
-export async function converge(app: App, { services, hint, ...which }: Waiting, flags: WaitFlags): Promise<ExitCode> {
+export async function waitForConvergence(
+  app: App,
+  { services, hint, ...criteria }: ServiceWaitOptions,
+  flags: WaitFlags,
+): Promise<ExitCode> {
   if (flags.detach || services.length === 0) return exitCodes.done;
-  const view = new VerdictView(app.io, chooseDisplay(app, flags), { ...flags, hint });
+  const view = new ConvergenceView(app.io, chooseDisplay(app, flags), { ...flags, hint });
   const names = services.map(({ name }) => name);
-  const wait = { ...which, serviceIds: services.map(({ id }) => id), timeout: flags.timeout ?? 0 };
+  const wait = { ...criteria, serviceIds: services.map(({ id }) => id), timeout: flags.timeout ?? 0 };
   const report = (progress: WaitProgress): void =>
     progress.type === 'verdicts' ? view.show({ names, ...progress }) : view.showObstacle(progress.obstacle);
-  const waited = await waitForServices(contextOf(app), wait, report).catch((error: unknown) => {
-    view.leave();
+  const result = await waitForServices(createClusterContext(app), wait, report).catch((error: unknown) => {
+    view.printContinuesInBackground();
     throw error;
   });
-  if (!waited.interrupted) return view.conclude({ names, ...waited });
-  view.leave({ names, ...waited });
+  if (!result.interrupted) return view.conclude({ names, ...result });
+  view.printContinuesInBackground({ names, ...result });
   return exitCodes.interrupted;
 }
 
-export function chooseDisplay({ io }: App, { quiet }: Pick<WaitFlags, 'quiet'>): Display {
-  return quiet ? { show: () => undefined } : displayOf(io);
+export function chooseDisplay({ io }: App, { quiet }: Pick<WaitFlags, 'quiet'>): ProgressDisplay {
+  return quiet ? { show: () => undefined } : createDisplay(io);
 }

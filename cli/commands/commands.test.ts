@@ -6,7 +6,7 @@ import test, { afterEach, beforeEach } from 'node:test';
 import { swarmError } from '../../lib/errors.js';
 import { makeNode } from '../../proto/objects.js';
 import { makeCluster } from '../../proto/objects.js';
-import { notRunning } from '../connect.js';
+import { createUnreachableError } from '../connect.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
 
 let fake: FakeSwarm;
@@ -303,7 +303,10 @@ test('without a daemon the error says what to do; for an unknown command it sugg
 });
 
 test('the error for a user without permission for the socket says who may use it', () => {
-  const { code, message } = notRunning('unix:///s', Object.assign(new Error('connect EACCES /s'), { code: 'EACCES' }));
+  const { code, message } = createUnreachableError(
+    'unix:///s',
+    Object.assign(new Error('connect EACCES /s'), { code: 'EACCES' }),
+  );
   assert.equal(code, 'UNREACHABLE');
   assert.equal(
     message,

@@ -1,7 +1,7 @@
 import { Argument } from 'commander';
 import { must } from '../../lib/assert.js';
-import { complete, type Commands } from '../complete.js';
-import { forBash, readTyped } from '../typed-word.js';
+import { listCompletions, type CommandTree } from '../complete.js';
+import { quoteForBash, parseTypedWord } from '../typed-word.js';
 import type { AddCommand } from './shared.js';
 
 /** Each script calls `swarm completion` for suggestions, and falls back to file names if there are none. */
@@ -36,7 +36,7 @@ complete -c swarm -f -a '(__swarm_complete)'
 } as const;
 
 export const addCompletion =
-  (commands: Commands): AddCommand =>
+  (commands: CommandTree): AddCommand =>
   (command, app) => {
     command
       .addArgument(new Argument('<shell>').choices(Object.keys(SCRIPTS)))
@@ -50,15 +50,16 @@ export const addCompletion =
       .action(
         app.action(async ([shell, ...words]) => {
           if (words.length === 0) return app.io.out(SCRIPTS[shell as keyof typeof SCRIPTS]);
-          const typed = words.map(readTyped);
-          const last = must(typed.at(-1), 'the word at the cursor');
-          const found = await complete(
+          const typedWords = words.map(parseTypedWord);
+          const currentWord = must(typedWords.at(-1), 'the word at the cursor');
+          const suggestions = await listCompletions(
             app,
             commands,
-            typed.map(({ text }) => text),
+            typedWords.map(({ text }) => text),
           );
-          const offered = shell === 'bash' ? found.flatMap((word) => forBash(word, last) ?? []) : found;
-          for (const word of offered) app.io.out(`${word}\n`);
+          const printed =
+            shell === 'bash' ? suggestions.flatMap((word) => quoteForBash(word, currentWord) ?? []) : suggestions;
+          for (const word of printed) app.io.out(`${word}\n`);
         }),
       );
   };

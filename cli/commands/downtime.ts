@@ -1,7 +1,7 @@
-import { describeDowntime, encodeDowntimes } from '../../model/disruption/words.js';
+import { describeDowntime, encodeDowntimes } from '../../model/disruption/format.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { App } from '../app.js';
-import { asLines } from '../render/visible.js';
+import { joinLines } from '../render/escape.js';
 
 /** Prints on stderr which services a command is about to take down, and adds them to the command's result. */
 export function announceDowntimes(
@@ -9,5 +9,5 @@ export function announceDowntimes(
   downtimes: readonly ServiceDowntime[],
 ): void {
   result.add(encodeDowntimes(downtimes));
-  if (downtimes.length > 0) io.err(asLines(downtimes.map(describeDowntime)));
+  if (downtimes.length > 0) io.err(joinLines(downtimes.map(describeDowntime)));
 }

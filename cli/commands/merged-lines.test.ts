@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock, sleep } from '../../lib/clock.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
-import { MergedLines, withEndOfPast } from './merged-lines.js';
+import { LogLineSorter, markEndOfBacklog } from './merged-lines.js';
 
 const line = (task_id: string, second: number): LogLine => ({
   ...{ task_id, node_id: 'n1', stream: 'stdout', data: Buffer.from(`${task_id}${second}`) },
@@ -11,18 +11,18 @@ const line = (task_id: string, second: number): LogLine => ({
 const texts = (lines: readonly LogLine[]): string => lines.map(({ data }) => data.toString()).join(' ');
 
 test('lines of several tasks are merged by time; lines with the same time keep their order', () => {
-  const merged = new MergedLines();
-  assert.deepEqual(merged.take([line('b', 2), line('b', 4), line('b', 5)]), []);
-  assert.deepEqual(merged.take([line('a', 1), line('a', 2), line('a', 6)]), []);
-  assert.equal(texts(merged.rest()), 'a1 b2 a2 b4 b5 a6');
-  assert.deepEqual(merged.rest(), []);
+  const merged = new LogLineSorter();
+  assert.deepEqual(merged.add([line('b', 2), line('b', 4), line('b', 5)]), []);
+  assert.deepEqual(merged.add([line('a', 1), line('a', 2), line('a', 6)]), []);
+  assert.equal(texts(merged.flush()), 'a1 b2 a2 b4 b5 a6');
+  assert.deepEqual(merged.flush(), []);
 });
 
 test('when too many lines wait, the oldest ones are returned first', () => {
-  const merged = new MergedLines(900);
-  assert.equal(texts(merged.take([line('b', 4), line('b', 5), line('a', 1), line('a', 2)])), '');
-  assert.equal(texts(merged.take([line('a', 3)])), 'a1 a2 a3');
-  assert.equal(texts(merged.rest()), 'b4 b5');
+  const merged = new LogLineSorter(900);
+  assert.equal(texts(merged.add([line('b', 4), line('b', 5), line('a', 1), line('a', 2)])), '');
+  assert.equal(texts(merged.add([line('a', 3)])), 'a1 a2 a3');
+  assert.equal(texts(merged.flush()), 'b4 b5');
 });
 
 test('the past of a followed stream ends half a second after its first part, also while nothing comes', async () => {
@@ -40,7 +40,7 @@ test('the past of a followed stream ends half a second after its first part, als
   }
   const got: string[] = [];
   const reading = (async () => {
-    for await (const part of withEndOfPast(parts(), clock)) got.push(part);
+    for await (const part of markEndOfBacklog(parts(), clock)) got.push(part);
   })();
   await clock.advance(3_000);
   assert.deepEqual(got, ['a', 'b', 'end of past']);

@@ -8,70 +8,70 @@ import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
  * Size of the sort buffer. This is enough for logs that people read. Longer logs are sorted only approximately,
  * depending on how evenly the nodes deliver.
  */
-const WAITING_BYTES_MAX = 64 * 1024 * 1024;
+const BUFFER_BYTES_MAX = 64 * 1024 * 1024;
 /** Memory that a line takes in addition to its text. */
-const LINE_BYTES = 200;
+const LINE_OVERHEAD_BYTES = 200;
 
-export class MergedLines {
-  readonly #most: number;
+export class LogLineSorter {
+  readonly #maxBytes: number;
   #lines: LogLine[] = [];
   #bytes = 0;
 
-  constructor(most = WAITING_BYTES_MAX) {
-    this.#most = most;
+  constructor(maxBytes = BUFFER_BYTES_MAX) {
+    this.#maxBytes = maxBytes;
   }
   /** Buffers lines. If the buffer is over its limit, removes and returns the older half, oldest first. */
-  take(lines: readonly LogLine[]): LogLine[] {
+  add(lines: readonly LogLine[]): LogLine[] {
     for (const line of lines) {
       this.#lines.push(line);
-      this.#bytes += bytesOf(line);
+      this.#bytes += estimateBytes(line);
     }
-    if (this.#bytes <= this.#most) return [];
-    const oldest = this.#sorted().splice(0, Math.ceil(this.#lines.length / 2));
-    for (const line of oldest) this.#bytes -= bytesOf(line);
+    if (this.#bytes <= this.#maxBytes) return [];
+    const oldest = this.#sort().splice(0, Math.ceil(this.#lines.length / 2));
+    for (const line of oldest) this.#bytes -= estimateBytes(line);
     return oldest;
   }
   /** Empties the buffer, and returns its lines in order. */
-  rest(): LogLine[] {
-    const rest = this.#sorted();
+  flush(): LogLine[] {
+    const remaining = this.#sort();
     this.#lines = [];
     this.#bytes = 0;
-    return rest;
+    return remaining;
   }
   /** The sort is stable: lines with the same timestamp keep their order. */
-  #sorted(): LogLine[] {
+  #sort(): LogLine[] {
     return this.#lines.sort((a, b) => (a.timestamp < b.timestamp ? -1 : a.timestamp > b.timestamp ? 1 : 0));
   }
 }
 
-const bytesOf = ({ data }: LogLine): number => data.length + LINE_BYTES;
+const estimateBytes = ({ data }: LogLine): number => data.length + LINE_OVERHEAD_BYTES;
 
 /**
  * How long after its first part a followed stream is assumed to deliver its backlog (the lines that already existed).
  * Nodes do not mark the end of the backlog.
  */
-const PAST_MS: Millis = 500;
+const BACKLOG_MS: Millis = 500;
 
 /** Passes on the parts of a followed stream, and yields 'end of past' once, when the backlog has probably arrived. */
-export async function* withEndOfPast<Part>(
+export async function* markEndOfBacklog<Part>(
   parts: AsyncIterable<Part>,
   clock: Clock,
 ): AsyncIterable<Part | 'end of past'> {
   const stream = parts[Symbol.asyncIterator]();
   let next = await stream.next();
   let cancel: Cancel | undefined;
-  let late: Promise<'end of past'> | undefined = new Promise((resolve) => {
-    cancel = clock.after(PAST_MS, () => resolve('end of past'));
+  let backlogEnd: Promise<'end of past'> | undefined = new Promise((resolve) => {
+    cancel = clock.after(BACKLOG_MS, () => resolve('end of past'));
   });
   try {
     while (!next.done) {
       yield next.value;
-      const coming = stream.next();
-      if (late && (await Promise.race([late, coming])) === 'end of past') {
-        late = undefined;
+      const pending = stream.next();
+      if (backlogEnd && (await Promise.race([backlogEnd, pending])) === 'end of past') {
+        backlogEnd = undefined;
         yield 'end of past';
       }
-      next = await coming;
+      next = await pending;
     }
   } finally {
     cancel?.();

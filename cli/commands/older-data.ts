@@ -3,8 +3,8 @@
  * the user consents.
  */
 import { Option } from 'commander';
-import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
-import type { DataConsent } from '../../stackfiles/deploy/consent.js';
+import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
+import type { DataConsent } from '../../client/consent.js';
 import type { App } from '../app.js';
 import { confirm } from './shared.js';
 
@@ -23,8 +23,9 @@ export async function runWithConsent<Result>(
   try {
     return await change({ acceptOlderData });
   } catch (error) {
-    if (!hasCode(error, 'OLDER_DATA') || acceptOlderData || !app.io.terminalSize || app.result.isAsked) throw error;
-    app.io.err(`Warning: ${messageOf(error)}\n`);
+    if (!hasCode(error, 'OLDER_DATA') || acceptOlderData || !app.io.terminalSize || app.result.isJsonRequested)
+      throw error;
+    app.io.err(`Warning: ${getErrorMessage(error)}\n`);
     if (!(await confirm(app, 'Go on with the older data?')))
       throw swarmError('CANCELLED', { why: 'nothing was changed' });
     return change({ acceptOlderData: true });

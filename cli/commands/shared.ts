@@ -4,14 +4,14 @@ import { makeNetwork } from '../../proto/objects.js';
 import type { Network, Service, Task } from '../../proto/types.js';
 import type { App } from '../app.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
-import { collect } from '../flags/define.js';
+import { collectValues } from '../flags/define.js';
 import { parseFilters } from '../flags/pairs.js';
-import { hasCode, messageOf } from '../../lib/errors.js';
-import { autoUpdateProblems } from '../render/auto-update.js';
-import { canaryLines } from '../../model/convergence/canaries.js';
-import { pausedLines } from '../../model/convergence/paused.js';
-import { nodeName } from '../../model/node/name.js';
-import { asLines } from '../render/visible.js';
+import { hasCode, getErrorMessage } from '../../lib/errors.js';
+import { listAutoUpdateProblems } from '../render/auto-update.js';
+import { formatCanaryLines } from '../../model/convergence/canaries.js';
+import { formatPausedUpdates } from '../../model/convergence/paused.js';
+import { getNodeName } from '../../model/node/name.js';
+import { joinLines } from '../render/escape.js';
 
 /** Adds the operands, options and action of a command to `command`, which already has its name. */
 export type AddCommand = (command: Command, app: App) => void;
@@ -22,9 +22,9 @@ export interface ListOptions {
   quiet?: boolean;
 }
 
-const FORMAT_SAYS = "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.ID}}'";
+const FORMAT_HELP = "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.ID}}'";
 
-interface ListTexts {
+interface ListHelpTexts {
   filter?: string;
   format?: string;
   quiet?: string;
@@ -34,32 +34,38 @@ export function addListOptions(
   command: Command,
   {
     filter = 'Filter output based on conditions provided',
-    format = FORMAT_SAYS,
+    format = FORMAT_HELP,
     quiet = 'Only display IDs',
-  }: ListTexts = {},
+  }: ListHelpTexts = {},
 ): Command {
   return command
-    .option('-f, --filter <key=value>', filter, collect)
+    .option('-f, --filter <key=value>', filter, collectValues)
     .option('--format <string>', format)
     .option('-q, --quiet', quiet);
 }
 
-export function listRequest({ filter }: ListOptions, more: Record<string, string[]> = {}) {
+export function buildListRequest({ filter }: ListOptions, extraFilters: Record<string, string[]> = {}) {
   const filters = parseFilters(filter ?? []);
-  for (const [key, values] of Object.entries(more)) filters[key] = { values };
+  for (const [key, values] of Object.entries(extraFilters)) filters[key] = { values };
   return { filters };
 }
 
 /** Whether the output is for a person and may have notes. Scripts pass --format or --quiet. */
-export const isForPeople = ({ format, quiet }: ListOptions): boolean => format === undefined && !quiet;
+export const isHumanOutput = ({ format, quiet }: ListOptions): boolean => format === undefined && !quiet;
 
 /** Prints notes on stderr about updates that are paused or wait for a promotion, and about missed automatic updates. */
-export function noteProblems({ io }: App, services: readonly Service[], options: ListOptions): void {
-  if (isForPeople(options))
-    io.err(asLines([...pausedLines(services), ...canaryLines(services), ...autoUpdateProblems(services)]));
+export function printUpdateProblems({ io }: App, services: readonly Service[], options: ListOptions): void {
+  if (isHumanOutput(options))
+    io.err(
+      joinLines([
+        ...formatPausedUpdates(services),
+        ...formatCanaryLines(services),
+        ...listAutoUpdateProblems(services),
+      ]),
+    );
 }
 
-export const listFormat = ({ format, quiet }: ListOptions) => ({ format: format ?? '', quiet: quiet === true });
+export const getListFormat = ({ format, quiet }: ListOptions) => ({ format: format ?? '', quiet: quiet === true });
 
 export function addInspectOptions(command: Command, pretty = true, example = '{{.Spec.Name}}'): Command {
   command.option('-f, --format <string>', `Format output: 'json' or a Go template such as '${example}'`);
@@ -73,15 +79,15 @@ export async function listNetworks({ cluster }: App): Promise<Network[]> {
   return (await cluster.listNetworks({})).networks;
 }
 
-export async function listTasks({ cluster }: App, request: ReturnType<typeof listRequest>): Promise<Task[]> {
+export async function listTasks({ cluster }: App, request: ReturnType<typeof buildListRequest>): Promise<Task[]> {
   return (await cluster.listTasks(request)).tasks;
 }
 
 /** Returns the names of nodes by id, or an empty map if `resolve` is false. */
-export async function nodeNames({ cluster }: App, resolve: boolean): Promise<ReadonlyMap<string, string>> {
+export async function fetchNodeNames({ cluster }: App, resolve: boolean): Promise<ReadonlyMap<string, string>> {
   if (!resolve) return new Map();
   const { nodes } = await cluster.listNodes({});
-  return new Map(nodes.map((node) => [node.id, nodeName(node)]));
+  return new Map(nodes.map((node) => [node.id, getNodeName(node)]));
 }
 
 /**
@@ -89,33 +95,33 @@ export async function nodeNames({ cluster }: App, resolve: boolean): Promise<Rea
  * cluster-wide error, because every other item would fail in the same way after the same timeout. `getErrorPrefix`
  * returns text to put before an item's error.
  */
-export async function forEach<Item>(
+export async function runForEach<Item>(
   app: App,
   items: readonly Item[],
-  act: (item: Item) => Promise<void>,
-  prefix: (item: Item, error: unknown) => string = () => '',
+  action: (item: Item) => Promise<void>,
+  getErrorPrefix: (item: Item, error: unknown) => string = () => '',
 ): Promise<ExitCode> {
   let code: ExitCode = exitCodes.done;
   for (const item of items) {
     try {
-      await act(item);
+      await action(item);
     } catch (error) {
-      const isOfSwarm = OF_SWARM.some((each) => hasCode(error, each));
-      app.io.err(`Error: ${isOfSwarm ? '' : prefix(item, error)}${messageOf(error)}\n`);
+      const isClusterWide = CLUSTER_WIDE_ERRORS.some((errorCode) => hasCode(error, errorCode));
+      app.io.err(`Error: ${isClusterWide ? '' : getErrorPrefix(item, error)}${getErrorMessage(error)}\n`);
       code = exitCodes.failed;
-      if (isOfSwarm) break;
+      if (isClusterWide) break;
     }
   }
   return code;
 }
 /** Errors that affect every item: the managers have no quorum, or the daemon does not respond. */
-const OF_SWARM = ['QUORUM_LOST', 'RAFT_NO_QUORUM', 'NO_ANSWER'] as const;
+const CLUSTER_WIDE_ERRORS = ['QUORUM_LOST', 'RAFT_NO_QUORUM', 'NO_ANSWER'] as const;
 
 /**
  * Asks a yes/no question as Docker does, before an irreversible action. Any answer but "y" means no. With `--format
  * json`, returns false without asking.
  */
-export async function confirm({ io, result }: App, question: string, giveUp?: AbortSignal): Promise<boolean> {
-  if (result.isAsked) return false;
-  return (await io.readLine(`${question} [y/N] `, giveUp)).trim().toLowerCase() === 'y';
+export async function confirm({ io, result }: App, question: string, signal?: AbortSignal): Promise<boolean> {
+  if (result.isJsonRequested) return false;
+  return (await io.readLine(`${question} [y/N] `, signal)).trim().toLowerCase() === 'y';
 }

@@ -4,34 +4,34 @@
  */
 import type { Readable } from 'node:stream';
 import { EngineFailure, type EngineClient } from '../../engine/client.js';
-import { userHeader } from '../../engine/places.js';
-import { jsonLines } from '../../engine/streams/lines.js';
+import { buildUserHeader } from '../../engine/container-location.js';
+import { readJsonLines } from '../../engine/streams/lines.js';
 import {
   LAYERS_PATH,
-  type LayersLoad,
-  type LayersPreload,
-  type LayersQuestion,
-  type NodeLoaded,
+  type LoadLayersRequest,
+  type PreloadLayersRequest,
+  type MissingLayersRequest,
+  type NodeLoadResult,
 } from '../../model/image/layers.js';
 import type { App } from '../app.js';
-import { userOf } from '../author.js';
-import { dockerClient } from './engine.js';
+import { getUserName } from '../author.js';
+import { createDockerClient } from './engine.js';
 
 /** All methods throw EngineFailure for an error response, and pass on connection errors. */
-export class ClusterLayers {
+export class LayersClient {
   readonly #client: EngineClient;
   readonly #headers: Readonly<Record<string, string>>;
 
   constructor({ endpoint, io }: Pick<App, 'endpoint' | 'io'>) {
-    this.#client = dockerClient(endpoint);
-    this.#headers = userHeader(userOf(io.env));
+    this.#client = createDockerClient(endpoint);
+    this.#headers = buildUserHeader(getUserName(io.env));
   }
 
   /**
    * Returns the layers to send, without duplicates. Returns undefined if the manager has an older version, which takes
    * only whole images.
    */
-  async missing(body: LayersQuestion): Promise<string[] | undefined> {
+  async listMissing(body: MissingLayersRequest): Promise<string[] | undefined> {
     try {
       const options = { body, headers: this.#headers };
       return (await this.#client.post<{ missing: string[] }>(`${LAYERS_PATH}/missing`, options)).missing;
@@ -53,19 +53,19 @@ export class ClusterLayers {
   }
 
   /** Yields a result for each node, when the node has the layers or has failed. */
-  async *preload(body: LayersPreload, signal: AbortSignal): AsyncGenerator<NodeLoaded> {
-    const answer = await this.#client.stream('POST', `${LAYERS_PATH}/preload`, {
+  async *preload(body: PreloadLayersRequest, signal: AbortSignal): AsyncGenerator<NodeLoadResult> {
+    const response = await this.#client.stream('POST', `${LAYERS_PATH}/preload`, {
       body,
       headers: this.#headers,
       signal,
     });
-    yield* jsonLines(answer) as AsyncGenerator<NodeLoaded>;
+    yield* readJsonLines(response) as AsyncGenerator<NodeLoadResult>;
   }
 
   /** Yields a result for each node, when the node has the image or has failed. The nodes load the image in parallel. */
-  async *load(body: LayersLoad): AsyncGenerator<NodeLoaded> {
-    const answer = await this.#client.stream('POST', `${LAYERS_PATH}/load`, { body, headers: this.#headers });
-    yield* jsonLines(answer) as AsyncGenerator<NodeLoaded>;
+  async *load(body: LoadLayersRequest): AsyncGenerator<NodeLoadResult> {
+    const response = await this.#client.stream('POST', `${LAYERS_PATH}/load`, { body, headers: this.#headers });
+    yield* readJsonLines(response) as AsyncGenerator<NodeLoadResult>;
   }
 }
 
@@ -81,5 +81,5 @@ const isUnknownRequest = (error: unknown): boolean =>
  * Whether `send` or `load` has failed because the manager cannot store the layers. Sending whole images still works
  * then.
  */
-export const isWithoutRoom = (error: unknown): boolean =>
+export const isLayerStorageError = (error: unknown): boolean =>
   error instanceof EngineFailure && (error.swarmCode === 'LAYERS_NO_ROOM' || error.swarmCode === 'LAYER_MISSING');

@@ -6,50 +6,64 @@ import { dirname, join, posix, resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Clock } from '../../lib/clock.js';
-import type { Copied } from './copied.js';
-import { clean, isDirectory, meansContent, readStat, statInside, statOf, unfit, type Inside } from './paths.js';
+import type { CopyProgress } from './copy-progress.js';
+import {
+  toAbsolutePath,
+  isDirectory,
+  isFolderContentPath,
+  parseStatHeader,
+  statContainerPath,
+  statLocalPath,
+  usageError,
+  type ContainerPath,
+} from './paths.js';
 import { unpack } from './tar.js';
 
-interface Copying {
+interface CopyOutOptions {
   /** Copy the target of a symbolic link in the container, not the link itself. */
   follow: boolean;
   clock: Clock;
   /** Aborted when the user interrupts the command. */
   signal: AbortSignal;
-  copied: Copied;
+  progress: CopyProgress;
 }
 
 /** Resolves to the number of bytes received, including the archive's headers. */
-export async function copyOut(
-  inside: Inside,
-  asked: string,
-  { follow, clock, signal, copied }: Copying,
+export async function copyFromContainer(
+  source: ContainerPath,
+  requestedPath: string,
+  { follow, clock, signal, progress }: CopyOutOptions,
 ): Promise<number> {
-  const { engine, place, path } = inside;
-  const named = destinationOf(asked);
-  const found = statOf(named, true);
-  if (found && !found.isDirectory() && !found.isFile()) throw unfit(`${asked} is neither a folder nor a file`);
-  const folder = dirname(resolve(named));
-  if (!found && !statOf(folder, true)) throw unfit(`there is no folder ${folder}`);
-  const target = follow ? (await statInside(inside))?.linkTarget : '';
-  const isContent = meansContent(path);
+  const { engine, place, path } = source;
+  const destination = resolveSymlinks(requestedPath);
+  const destinationStat = statLocalPath(destination, true);
+  if (destinationStat && !destinationStat.isDirectory() && !destinationStat.isFile())
+    throw usageError(`${requestedPath} is neither a folder nor a file`);
+  const folder = dirname(resolve(destination));
+  if (!destinationStat && !statLocalPath(folder, true)) throw usageError(`there is no folder ${folder}`);
+  const linkTarget = follow ? (await statContainerPath(source))?.linkTarget : '';
+  const isContent = isFolderContentPath(path);
   // The target of a link gets the name of the link.
-  const isRenamed = Boolean(target) && !isContent && found?.isDirectory() === true;
-  const to = isRenamed ? join(named, posix.basename(clean(path))) : named;
-  const there = isRenamed ? statOf(to, true) : found;
-  const answer = await engine.stream('GET', place, 'archive', { query: { path: target || path }, signal });
-  const { socket } = answer;
-  const before = socket.bytesRead;
-  copied.follow(() => socket.bytesRead - before);
-  const isFolder = isDirectory(readStat(answer));
-  if (isFolder && there && !there.isDirectory()) throw unfit(`${to} is a file: a folder cannot replace it`);
-  if (!isFolder && !there && /\/\.?$/.test(asked)) throw unfit(`there is no folder ${asked}`);
-  if (!there?.isDirectory()) return unpackAs(answer, resolve(to), { isContent, clock });
-  return unpack(answer, to, clock, isContent || isRenamed ? ['--strip-components=1'] : []);
+  const isRenamed = Boolean(linkTarget) && !isContent && destinationStat?.isDirectory() === true;
+  const to = isRenamed ? join(destination, posix.basename(toAbsolutePath(path))) : destination;
+  const existing = isRenamed ? statLocalPath(to, true) : destinationStat;
+  const response = await engine.stream('GET', place, 'archive', { query: { path: linkTarget || path }, signal });
+  const { socket } = response;
+  const bytesBefore = socket.bytesRead;
+  progress.start(() => socket.bytesRead - bytesBefore);
+  const isFolder = isDirectory(parseStatHeader(response));
+  if (isFolder && existing && !existing.isDirectory()) throw usageError(`${to} is a file: a folder cannot replace it`);
+  if (!isFolder && !existing && /\/\.?$/.test(requestedPath)) throw usageError(`there is no folder ${requestedPath}`);
+  if (!existing?.isDirectory()) return unpackAs(response, resolve(to), { isContent, clock });
+  return unpack(response, to, clock, isContent || isRenamed ? ['--strip-components=1'] : []);
 }
 
 /** Writes the tar archive of a path in a container to `output`. */
-export async function download({ engine, place, path }: Inside, output: Writable, signal: AbortSignal): Promise<void> {
+export async function downloadArchive(
+  { engine, place, path }: ContainerPath,
+  output: Writable,
+  signal: AbortSignal,
+): Promise<void> {
   await pipeline(await engine.stream('GET', place, 'archive', { query: { path }, signal }), output, { end: false });
 }
 
@@ -78,10 +92,10 @@ async function unpackAs(
 }
 
 /** Follows symbolic links on this host, even to a target that does not exist. */
-function destinationOf(path: string): string {
+function resolveSymlinks(path: string): string {
   let to = path;
-  for (let links = 0; links < LINKS_MAX && statOf(to, false)?.isSymbolicLink(); links++)
+  for (let links = 0; links < SYMLINKS_MAX && statLocalPath(to, false)?.isSymbolicLink(); links++)
     to = resolve(dirname(to), readlinkSync(to));
   return to;
 }
-const LINKS_MAX = 40;
+const SYMLINKS_MAX = 40;

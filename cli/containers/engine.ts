@@ -4,75 +4,97 @@
  */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { EngineClient, EngineFailure, type CallOptions, type ClientOptions } from '../../engine/client.js';
-import { throughTunnel } from '../../engine/dialing-agent.js';
-import { pathOf, userHeader, type Place, type Spot } from '../../engine/places.js';
+import { EngineClient, EngineFailure, type EngineCallOptions, type EngineClientOptions } from '../../engine/client.js';
+import { createTunnelTransport } from '../../engine/dialing-agent.js';
+import {
+  buildContainerPath,
+  buildUserHeader,
+  type ContainerLocation,
+  type ContainerAddress,
+} from '../../engine/container-location.js';
 import { SwarmError, swarmError, type ErrorCode } from '../../lib/errors.js';
-import { refusalReason } from '../../model/reasons.js';
+import { getRefusalCode } from '../../model/reasons.js';
 import type { App } from '../app.js';
-import { userOf } from '../author.js';
-import { isUnserved } from '../connect.js';
+import { getUserName } from '../author.js';
+import { isNobodyListening } from '../connect.js';
 import type { Endpoint } from '../endpoint/endpoint.js';
 
 /** Returns a client of the daemon's Docker API. */
-export function dockerClient(
+export function createDockerClient(
   endpoint: Endpoint,
-  { timeout, keepAlive }: Pick<ClientOptions, 'timeout' | 'keepAlive'> = {},
+  { timeout, keepAlive }: Pick<EngineClientOptions, 'timeout' | 'keepAlive'> = {},
 ): EngineClient {
-  const transport = { addr: endpoint.addr, ...throughTunnel(() => endpoint.open('docker'), keepAlive) };
+  const transport = { addr: endpoint.addr, ...createTunnelTransport(() => endpoint.open('docker'), keepAlive) };
   return new EngineClient(transport, timeout === undefined ? {} : { timeout });
 }
 
-export class NodeEngine {
+export class NodeEngineClient {
   readonly #endpoint: Endpoint;
   readonly #client: EngineClient;
   readonly #headers: Readonly<Record<string, string>>;
 
   constructor({ endpoint, io }: App) {
     this.#endpoint = endpoint;
-    this.#client = dockerClient(endpoint);
-    this.#headers = userHeader(userOf(io.env));
+    this.#client = createDockerClient(endpoint);
+    this.#headers = buildUserHeader(getUserName(io.env));
   }
 
   /**
    * A relative `path`, such as "exec", addresses the target's container. An absolute path, such as "/images/load",
    * addresses the target's node. Throws EngineFailure.
    */
-  async post<Answer>(place: Spot, path: string, options: CallOptions = {}): Promise<Answer> {
-    return this.#reached(this.#client.post<Answer>(pathOf(place, path), this.#said(options)), place);
+  async post<Result>(target: ContainerAddress, path: string, options: EngineCallOptions = {}): Promise<Result> {
+    return this.#withExplainedErrors(
+      this.#client.post<Result>(buildContainerPath(target, path), this.#withUserHeader(options)),
+      target,
+    );
   }
-  async get<Answer>(place: Spot, path: string, query: CallOptions['query'] = {}): Promise<Answer> {
-    return this.#reached(this.#client.get<Answer>(pathOf(place, path), query, this.#headers), place);
+  async get<Result>(target: ContainerAddress, path: string, query: EngineCallOptions['query'] = {}): Promise<Result> {
+    return this.#withExplainedErrors(
+      this.#client.get<Result>(buildContainerPath(target, path), query, this.#headers),
+      target,
+    );
   }
   /** Returns the response as a stream. Throws EngineFailure. */
-  stream(method: string, place: Spot, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
-    return this.#reached(this.#client.stream(method, pathOf(place, path), this.#said(options)), place);
+  stream(
+    method: string,
+    target: ContainerAddress,
+    path: string,
+    options: EngineCallOptions = {},
+  ): Promise<IncomingMessage> {
+    return this.#withExplainedErrors(
+      this.#client.stream(method, buildContainerPath(target, path), this.#withUserHeader(options)),
+      target,
+    );
   }
   /** Opens a connection that is upgraded from HTTP to a raw stream. Throws EngineFailure. */
-  upgrade(place: Place, path: string, options: CallOptions = {}): Promise<Duplex> {
-    return this.#reached(this.#client.upgrade(pathOf(place, path), this.#said(options)), place);
+  upgrade(target: ContainerLocation, path: string, options: EngineCallOptions = {}): Promise<Duplex> {
+    return this.#withExplainedErrors(
+      this.#client.upgrade(buildContainerPath(target, path), this.#withUserHeader(options)),
+      target,
+    );
   }
 
   /** Posts to the connected daemon itself, which works without a manager. */
-  postHere<Answer>(path: string): Promise<Answer> {
-    return this.#reached(this.#client.post<Answer>(path, this.#said({})));
+  postToDaemon<Result>(path: string): Promise<Result> {
+    return this.#withExplainedErrors(this.#client.post<Result>(path, this.#withUserHeader({})));
   }
 
   /** Sends a GET to the connected daemon without naming a node, as for requests about the whole cluster. */
-  ofSwarm<Answer>(path: string, query: CallOptions['query'] = {}): Promise<Answer> {
-    return this.#reached(this.#client.get<Answer>(path, query, this.#headers));
+  getFromDaemon<Result>(path: string, query: EngineCallOptions['query'] = {}): Promise<Result> {
+    return this.#withExplainedErrors(this.#client.get<Result>(path, query, this.#headers));
   }
-  streamOfSwarm(path: string, query: CallOptions['query'] = {}): Promise<IncomingMessage> {
-    return this.#reached(this.#client.stream('GET', path, this.#said({ query })));
+  streamFromDaemon(path: string, query: EngineCallOptions['query'] = {}): Promise<IncomingMessage> {
+    return this.#withExplainedErrors(this.#client.stream('GET', path, this.#withUserHeader({ query })));
   }
 
   /**
    * Returns the error for a connection that worked and then broke: either the forwarding daemon has exited, or the node
    * is lost.
    */
-  async lost(node: string, cause: unknown): Promise<SwarmError> {
-    if (!(await this.#endpoint.answers())) return swarmError('DAEMON_LOST', {}, { cause });
-    const why = isRefusal(cause, 'NODE_AWAY') ? cause.message : `the connection to ${node} broke`;
+  async explainConnectionLoss(node: string, cause: unknown): Promise<SwarmError> {
+    if (!(await this.#endpoint.isReachable())) return swarmError('DAEMON_LOST', {}, { cause });
+    const why = isRefusedWith(cause, 'NODE_AWAY') ? cause.message : `the connection to ${node} broke`;
     return swarmError('NODE_LOST', { node, why }, { cause });
   }
 
@@ -80,21 +102,24 @@ export class NodeEngine {
    * Adds advice to the error if no connection could be made. Later errors, such as read errors of an uploaded file, are
    * passed on unchanged.
    */
-  async #reached<Answer>(answer: Promise<Answer>, { node, name = node }: Partial<Spot> = {}): Promise<Answer> {
+  async #withExplainedErrors<Result>(
+    request: Promise<Result>,
+    { node, name = node }: Partial<ContainerAddress> = {},
+  ): Promise<Result> {
     try {
-      return await answer;
+      return await request;
     } catch (error) {
       // Only nodes of an older version refuse one of our requests in this way.
-      if (name !== undefined && isRefusal(error, 'NOT_FOR_MANAGERS'))
+      if (name !== undefined && isRefusedWith(error, 'NOT_FOR_MANAGERS'))
         throw swarmError('NODE_TOO_OLD', { node: name }, { cause: error });
-      throw await this.#explained(error);
+      throw await this.#explainError(error);
     }
   }
-  async #explained(error: unknown): Promise<unknown> {
-    const isUnmet = error instanceof SwarmError && isUnserved(error.cause);
-    const isUnknown = error instanceof EngineFailure && error.message === 'page not found';
-    if (!isUnmet && !isUnknown) return error;
-    if (isUnmet && !(await this.#endpoint.answers())) return error;
+  async #explainError(error: unknown): Promise<unknown> {
+    const isNotListening = error instanceof SwarmError && isNobodyListening(error.cause);
+    const isUnknownRoute = error instanceof EngineFailure && error.message === 'page not found';
+    if (!isNotListening && !isUnknownRoute) return error;
+    if (isNotListening && !(await this.#endpoint.isReachable())) return error;
     // An older daemon has no Docker API socket, or forwards the request to its engine.
     const suggestion = '. After an upgrade, restart it';
     return swarmError(
@@ -104,12 +129,12 @@ export class NodeEngine {
     );
   }
 
-  #said(options: CallOptions): CallOptions {
+  #withUserHeader(options: EngineCallOptions): EngineCallOptions {
     return { ...options, headers: { ...this.#headers, ...options.headers } };
   }
 }
 
-export const isAbsent = (error: unknown): boolean => error instanceof EngineFailure && error.statusCode === 404;
+export const isNotFound = (error: unknown): boolean => error instanceof EngineFailure && error.statusCode === 404;
 
-const isRefusal = (error: unknown, code: ErrorCode): error is EngineFailure =>
-  error instanceof EngineFailure && refusalReason(error) === code;
+const isRefusedWith = (error: unknown, code: ErrorCode): error is EngineFailure =>
+  error instanceof EngineFailure && getRefusalCode(error) === code;

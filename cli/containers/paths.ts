@@ -2,14 +2,14 @@
 import { lstatSync, statSync, type Stats } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
-import type { Place } from '../../engine/places.js';
+import type { ContainerLocation } from '../../engine/container-location.js';
 import { EngineFailure } from '../../engine/client.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
-import type { NodeEngine } from './engine.js';
+import type { NodeEngineClient } from './engine.js';
 
-export interface Inside {
-  engine: NodeEngine;
-  place: Place;
+export interface ContainerPath {
+  engine: NodeEngineClient;
+  place: ContainerLocation;
   path: string;
 }
 
@@ -18,33 +18,33 @@ export interface PathStat {
   mode: number;
   linkTarget: string;
 }
-const GO_DIRECTORY = 2 ** 31;
+const GO_MODE_DIR = 2 ** 31;
 const STAT_HEADER = 'x-docker-container-path-stat';
 
-export const isDirectory = ({ mode }: PathStat): boolean => mode >= GO_DIRECTORY;
+export const isDirectory = ({ mode }: PathStat): boolean => mode >= GO_MODE_DIR;
 /** "folder/." means the content of the folder. */
-export const meansContent = (path: string): boolean => /(^|\/)\.$/.test(path);
-export const clean = (path: string): string => posix.resolve('/', path);
-export const unfit = (why: string): SwarmError => swarmError('USAGE', { why });
+export const isFolderContentPath = (path: string): boolean => /(^|\/)\.$/.test(path);
+export const toAbsolutePath = (path: string): string => posix.resolve('/', path);
+export const usageError = (why: string): SwarmError => swarmError('USAGE', { why });
 
-export function statOf(path: string, follow: boolean): Stats | undefined {
+export function statLocalPath(path: string, follow: boolean): Stats | undefined {
   return follow ? statSync(path, { throwIfNoEntry: false }) : lstatSync(path, { throwIfNoEntry: false });
 }
 
 /** Returns undefined if nothing exists at that path. */
-export async function statInside({ engine, place, path }: Inside): Promise<PathStat | undefined> {
-  const ask = (method: string): Promise<IncomingMessage> =>
+export async function statContainerPath({ engine, place, path }: ContainerPath): Promise<PathStat | undefined> {
+  const requestArchive = (method: string): Promise<IncomingMessage> =>
     engine.stream(method, place, 'archive', { query: { path } });
   try {
-    return readStat((await ask('HEAD')).resume());
+    return parseStatHeader((await requestArchive('HEAD')).resume());
   } catch (error) {
     if (!(error instanceof EngineFailure)) throw error;
     if (error.statusCode === 404) return undefined;
     // A response to HEAD has no body, so repeat the request with GET to get the error message.
-    return readStat((await ask('GET')).destroy());
+    return parseStatHeader((await requestArchive('GET')).destroy());
   }
 }
 
-export function readStat({ headers }: Pick<IncomingMessage, 'headers'>): PathStat {
+export function parseStatHeader({ headers }: Pick<IncomingMessage, 'headers'>): PathStat {
   return JSON.parse(Buffer.from(String(headers[STAT_HEADER] ?? ''), 'base64').toString() || '{"mode":0}') as PathStat;
 }

@@ -3,18 +3,18 @@
  * task's lease, without which the managers remove the task (see manager/services/runs).
  */
 import { sleep, type Millis } from '../../lib/clock.js';
-import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
+import { hasCode, getErrorMessage, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { taskName } from '../../model/task/name.js';
+import { formatTaskName } from '../../model/task/name.js';
 import { isAtLeast } from '../../model/task/state.js';
 import type { Task } from '../../proto/types.js';
 import type { App } from '../app.js';
 
 /** A normal start takes less than this, and prints no progress. */
-const QUIET_MS: Millis = 2_000;
+const PROGRESS_DELAY_MS: Millis = 2_000;
 const RETRY_MS: Millis = 500;
 
-export class Run {
+export class RunFollower {
   readonly #app: App;
   #task: Task;
   #waiters: (() => void)[] = [];
@@ -23,18 +23,18 @@ export class Run {
   #wantsStart = false;
   #ending: Promise<void> | undefined;
   #interrupts = 0;
-  readonly #closed = new AbortController();
+  readonly #closeController = new AbortController();
   /** The last progress message. Undefined while it is too early to print progress. */
-  #told: string | undefined;
+  #lastProgress: string | undefined;
 
   constructor(app: App, task: Task) {
     this.#app = app;
     this.#task = task;
-    const cancel = app.io.clock.after(QUIET_MS, () => {
-      this.#told = '';
-      this.#tell();
+    const cancel = app.io.clock.after(PROGRESS_DELAY_MS, () => {
+      this.#lastProgress = '';
+      this.#reportProgress();
     });
-    this.#closed.signal.addEventListener('abort', cancel);
+    this.#closeController.signal.addEventListener('abort', cancel);
     this.#follow().catch((error: Error) => this.#fail(error));
   }
 
@@ -46,7 +46,7 @@ export class Run {
   }
 
   /** Rejects if the task can no longer be followed. */
-  async until(isMet: (task: Task) => boolean): Promise<Task> {
+  async waitUntil(isMet: (task: Task) => boolean): Promise<Task> {
     while (!isMet(this.#task)) {
       if (this.#failure) throw this.#failure;
       await new Promise<void>((resolve) => this.#waiters.push(resolve));
@@ -55,70 +55,70 @@ export class Run {
   }
   start(): void {
     this.#wantsStart = true;
-    void Promise.allSettled([this.#ask()]); // after a failure, #follow retries
+    void Promise.allSettled([this.#poll()]); // after a failure, #follow retries
   }
   /** Stops the task. After a second interrupt, the command no longer waits for the task to exit. */
   interrupt(): void {
-    void this.#end();
-    if (++this.#interrupts > 1) this.#learn(gone(this.#task));
-    else if (this.#task.status.state === 'running') this.#app.io.err(`Stopping ${taskName(this.#task)}.\n`);
+    void this.#endRun();
+    if (++this.#interrupts > 1) this.#updateTask(toRemovedTask(this.#task));
+    else if (this.#task.status.state === 'running') this.#app.io.err(`Stopping ${formatTaskName(this.#task)}.\n`);
   }
   async close(): Promise<void> {
-    this.#closed.abort();
-    await this.#end();
+    this.#closeController.abort();
+    await this.#endRun();
   }
 
-  #end(): Promise<void> {
+  #endRun(): Promise<void> {
     const { cluster, io } = this.#app;
-    return (this.#ending ??= cluster.endRun({ id: this.#task.id }, { readsOnly: true }).then(
+    return (this.#ending ??= cluster.endRun({ id: this.#task.id }, { isIdempotent: true }).then(
       () => undefined,
-      (error: unknown) => io.err(`Warning: ${messageOf(error)}. The swarm removes the task within a minute.\n`),
+      (error: unknown) => io.err(`Warning: ${getErrorMessage(error)}. The swarm removes the task within a minute.\n`),
     ));
   }
 
   async #follow(): Promise<void> {
     const { clock } = this.#app.io;
-    const { signal } = this.#closed;
-    for (let heard = clock.monotonic(); !signal.aborted;) {
+    const { signal } = this.#closeController;
+    for (let lastSuccessAt = clock.monotonic(); !signal.aborted;) {
       try {
-        await this.#ask();
-        heard = clock.monotonic();
+        await this.#poll();
+        lastSuccessAt = clock.monotonic();
       } catch (error) {
-        if (hasCode(error, 'NOT_FOUND')) return this.#learn(gone(this.#task));
+        if (hasCode(error, 'NOT_FOUND')) return this.#updateTask(toRemovedTask(this.#task));
         // The program does not need a leader, so an election must not end it.
-        const mayPass = error instanceof SwarmError && (error.retryable || hasCode(error, 'RAFT_OUTCOME_UNKNOWN'));
-        if (!mayPass || clock.monotonic() - heard > limits.run_lease_ms) throw error;
+        const isTransient = error instanceof SwarmError && (error.retryable || hasCode(error, 'RAFT_OUTCOME_UNKNOWN'));
+        if (!isTransient || clock.monotonic() - lastSuccessAt > limits.run_lease_ms) throw error;
         await sleep(clock, RETRY_MS, signal);
       }
     }
   }
-  async #ask(): Promise<void> {
+  async #poll(): Promise<void> {
     const request = { id: this.#task.id, seen: this.#task.version.index, start: this.#wantsStart };
-    const options = { readsOnly: true, notice: '', timeoutMs: 3 * limits.run_renewal_ms };
+    const options = { isIdempotent: true, notice: '', timeoutMs: 3 * limits.run_renewal_ms };
     const task = await this.#app.cluster.followRun(request, options);
-    if (task.version.index > this.#task.version.index) this.#learn(task);
+    if (task.version.index > this.#task.version.index) this.#updateTask(task);
   }
 
-  #learn(task: Task): void {
+  #updateTask(task: Task): void {
     this.#task = task;
-    this.#tell();
+    this.#reportProgress();
     for (const wake of this.#waiters.splice(0)) wake();
   }
   #fail(error: Error): void {
     this.#failure = error;
-    this.#learn(this.#task);
+    this.#updateTask(this.#task);
   }
-  #tell(): void {
+  #reportProgress(): void {
     const { state, err, message } = this.#task.status;
     const text = err || (state === 'preparing' ? 'its node gets the image, and creates the container' : message);
-    if (this.#told === undefined || this.#told === text || isAtLeast(state, 'ready')) return;
-    this.#told = text;
-    this.#app.io.err(`Waiting for ${taskName(this.#task)}: ${text}\n`);
+    if (this.#lastProgress === undefined || this.#lastProgress === text || isAtLeast(state, 'ready')) return;
+    this.#lastProgress = text;
+    this.#app.io.err(`Waiting for ${formatTaskName(this.#task)}: ${text}\n`);
   }
 }
 
 /** Returns a terminal state for a task that will get no more status updates. */
-const gone = (task: Task): Task => ({
+const toRemovedTask = (task: Task): Task => ({
   ...task,
   version: { index: Infinity },
   desired_state: 'remove',

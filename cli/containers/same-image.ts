@@ -10,7 +10,7 @@ export interface ImageContent {
 }
 
 /** The fields that belong to the image itself. Engines add other fields, and differ in which empty fields they omit. */
-const SETTINGS = [
+const COMPARED_CONFIG_FIELDS = [
   ...['User', 'Env', 'Entrypoint', 'Cmd', 'WorkingDir', 'ExposedPorts', 'Volumes'],
   ...['Labels', 'StopSignal', 'Healthcheck', 'Shell', 'OnBuild'],
 ] as const;
@@ -20,19 +20,19 @@ const SETTINGS = [
  * than other engines.
  */
 export const isSameImage = (a: ImageContent, b: ImageContent): boolean =>
-  a.Id === b.Id || (hasLayers(a) && contentOf(a) === contentOf(b));
+  a.Id === b.Id || (hasLayers(a) && serializeContent(a) === serializeContent(b));
 
 const hasLayers = ({ RootFS }: ImageContent): boolean => (RootFS?.Layers ?? []).length > 0;
 
-const contentOf = ({ Created, Os, Architecture, Variant, RootFS, Config }: ImageContent): string =>
+const serializeContent = ({ Created, Os, Architecture, Variant, RootFS, Config }: ImageContent): string =>
   JSON.stringify([
     Created,
     Os,
     Architecture,
     Variant ?? '',
     RootFS?.Layers,
-    SETTINGS.map((name) => full(Config?.[name])),
+    COMPARED_CONFIG_FIELDS.map((name) => omitIfEmpty(Config?.[name])),
   ]);
 
-const full = (value: unknown): unknown =>
+const omitIfEmpty = (value: unknown): unknown =>
   value === '' || (typeof value === 'object' && Object.keys(value ?? {}).length === 0) ? undefined : value;

@@ -6,17 +6,17 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
-import { archiveSize, packedAs, type Entry } from './tar.js';
+import { computeArchiveSize, packEntry, type LocalTarEntry } from './tar.js';
 
-const FILE: Entry = { name: 'file', type: 'file', size: 0, mode: 0o640, uid: 1, gid: 2, mtime: new Date(0) };
+const FILE: LocalTarEntry = { name: 'file', type: 'file', size: 0, mode: 0o640, uid: 1, gid: 2, mtime: new Date(0) };
 /** More than the headers and the end of any archive here. */
 const ROOM = 8 * 1024;
 
 /** Returns what GNU tar lists of the entry's archive. The content is a hole in a file, so it needs no space. */
-async function listed(t: TestContext, entry: Entry): Promise<string> {
+async function listed(t: TestContext, entry: LocalTarEntry): Promise<string> {
   const zeros = new Readable({ read: () => void zeros.push(Buffer.alloc(ROOM)) });
   let head = Buffer.alloc(0);
-  for await (const part of packedAs(entry, entry.size > 0 ? zeros : undefined) as AsyncIterable<Buffer>) {
+  for await (const part of packEntry(entry, entry.size > 0 ? zeros : undefined) as AsyncIterable<Buffer>) {
     head = Buffer.concat([head, part]);
     if (head.length > ROOM) break;
   }
@@ -53,7 +53,7 @@ test('tar: large ids, long names and long targets of links are kept', async (t) 
 });
 
 test('tar: the size of an archive is only predicted if it has a plain header', async () => {
-  assert.equal(archiveSize(FILE), (await buffer(packedAs(FILE))).length);
+  assert.equal(computeArchiveSize(FILE), (await buffer(packEntry(FILE))).length);
   for (const more of [{ size: 2 ** 33 }, { mtime: new Date(-1000) }, { uid: 2 ** 18 }, { name: 'ä' }])
-    assert.equal(archiveSize({ ...FILE, ...more }), undefined);
+    assert.equal(computeArchiveSize({ ...FILE, ...more }), undefined);
 });

@@ -4,27 +4,35 @@
  */
 import { pipeline, Transform, type Readable, type Writable } from 'node:stream';
 import { checkNewVolumeName, checkVolumeName } from '../../engine/archives/volume-name.js';
-import { relabelCopy } from '../../model/access/volume-owners.js';
-import type { Received } from '../../model/volume-copy.js';
+import { computeCopyLabels } from '../../model/access/volume-owners.js';
+import type { VolumeCopyResult } from '../../model/volume-copy.js';
 import { EngineFailure } from '../../engine/client.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
-import { checkDestination, noteCopy, sourceWarnings } from '../commands/volume/copy-records.js';
-import { bytesSize } from '../../lib/human.js';
-import { Copied } from './copied.js';
-import { NodeEngine } from './engine.js';
-import { findNodes } from './node-engines.js';
-import { readFileOf, readVolume, volumeOf, writeFileOf, writeOut, writeVolume, type NodeVolume } from './volume.js';
+import { checkDestination, recordCopy, listSourceWarnings } from '../commands/volume/copy-records.js';
+import { formatDockerBytes } from '../../lib/human.js';
+import { CopyProgress } from './copy-progress.js';
+import { NodeEngineClient } from './engine.js';
+import { findReadyNodes } from './node-engines.js';
+import {
+  openArchiveFile,
+  readVolume,
+  inspectVolume,
+  writeArchiveFile,
+  writeToOutput,
+  writeVolume,
+  type VolumeOnNode,
+} from './volume.js';
 
 /** A volume, as the user names it. `name` is "" if it is the same as on the other side. */
-export interface Named {
+export interface VolumeArgument {
   node: string;
   name: string;
 }
 /** One side of a copy. `path` is a file on this host, or "-" for stdin or stdout. */
-export type Side = Named | { path: string };
+export type VolumeCopySide = VolumeArgument | { path: string };
 
-export interface CopyOptions {
+export interface VolumeCopyOptions {
   live: boolean;
   replace: boolean;
   quiet: boolean;
@@ -35,25 +43,25 @@ export interface CopyOptions {
 
 export class VolumeCopy {
   readonly #app: App;
-  readonly #from: Side;
-  readonly #to: Side;
-  readonly #options: CopyOptions;
-  readonly #copied: Copied;
+  readonly #from: VolumeCopySide;
+  readonly #to: VolumeCopySide;
+  readonly #options: VolumeCopyOptions;
+  readonly #progress: CopyProgress;
   /** A failure before the step `send` has changed nothing, so its error need not describe the destination. */
   #step: 'look' | 'send' | 'finish' = 'look';
   #bytes = 0;
 
-  constructor(app: App, [from, to]: readonly [Side, Side], options: CopyOptions) {
+  constructor(app: App, [from, to]: readonly [VolumeCopySide, VolumeCopySide], options: VolumeCopyOptions) {
     this.#app = app;
     this.#from = from;
     this.#to = to;
     this.#options = options;
-    this.#copied = new Copied(app.io, options);
+    this.#progress = new CopyProgress(app.io, options);
   }
 
   /** The size of the copy, such as "3.2MB". */
   get size(): string {
-    return bytesSize(this.#bytes);
+    return formatDockerBytes(this.#bytes);
   }
   get hasBegun(): boolean {
     return this.#step !== 'look';
@@ -64,83 +72,96 @@ export class VolumeCopy {
     try {
       return await this.#run();
     } finally {
-      this.#copied.end();
+      this.#progress.end();
     }
   }
   async #run(): Promise<string[]> {
     const [from, to, { live, input, output, signal }] = [this.#from, this.#to, this.#options];
-    const engine = new NodeEngine(this.#app);
-    const volume = 'node' in from ? await this.#volumeAt(from) : undefined;
-    const target = 'node' in to ? await this.#volumeAt({ ...to, name: to.name || volume?.name || '' }) : undefined;
+    const engine = new NodeEngineClient(this.#app);
+    const source = 'node' in from ? await this.#resolveVolume(from) : undefined;
+    const target = 'node' in to ? await this.#resolveVolume({ ...to, name: to.name || source?.name || '' }) : undefined;
     if (target) checkNewVolumeName(target.name);
-    if (volume && target?.name === volume.name && target.node.nodeId === volume.node.nodeId) throw ontoItself(volume);
+    if (source && target?.name === source.name && target.node.nodeId === source.node.nodeId)
+      throw sameVolumeError(source);
     if (target) await checkDestination(this.#app, target);
-    const labels = (volume && (await volumeOf(engine, volume)).Labels) ?? {};
-    for (const text of volume ? await sourceWarnings(this.#app, volume) : []) this.#app.io.err(`Warning: ${text}\n`);
-    const opened = volume
-      ? await readVolume(engine, volume, { live, signal })
+    const labels = (source && (await inspectVolume(engine, source)).Labels) ?? {};
+    for (const text of source ? await listSourceWarnings(this.#app, source) : [])
+      this.#app.io.err(`Warning: ${text}\n`);
+    const sourceStream = source
+      ? await readVolume(engine, source, { live, signal })
       : 'path' in from && from.path !== '-'
-        ? await readFileOf(from.path)
+        ? await openArchiveFile(from.path)
         : input;
     this.#step = 'send';
-    this.#copied.follow(() => this.#bytes);
-    const archive = pipeline(opened, this.#counter(), () => undefined); // the archive's reader receives errors
+    this.#progress.start(() => this.#bytes);
+    const archive = pipeline(sourceStream, this.#createByteCounter(), () => undefined); // the archive's reader receives errors
     if (target) {
-      const received = await this.#write(engine, target, archive, relabelCopy(labels, volume?.name ?? '', target.name));
-      return [...warningsOf(target, received), ...(await noteCopy(this.#app, target, volume))];
+      const received = await this.#write(
+        engine,
+        target,
+        archive,
+        computeCopyLabels(labels, source?.name ?? '', target.name),
+      );
+      return [...listCopyWarnings(target, received), ...(await recordCopy(this.#app, target, source))];
     }
     if ('path' in to)
-      await (to.path === '-' ? writeOut(archive, output, signal) : writeFileOf(archive, to.path, signal));
+      await (to.path === '-' ? writeToOutput(archive, output, signal) : writeArchiveFile(archive, to.path, signal));
     return [];
   }
 
-  #write(engine: NodeEngine, target: NodeVolume, archive: Readable, labels: Record<string, string>): Promise<Received> {
+  #write(
+    engine: NodeEngineClient,
+    target: VolumeOnNode,
+    archive: Readable,
+    labels: Record<string, string>,
+  ): Promise<VolumeCopyResult> {
     const { replace, signal } = this.#options;
     const onSent = (): void => {
-      this.#copied.say(`Copied ${this.size}. Waiting until ${target.node.name} has written it to disk`);
+      this.#progress.showText(`Copied ${this.size}. Waiting until ${target.node.name} has written it to disk`);
       this.#step = 'finish';
     };
     return writeVolume(engine, target, archive, { labels, replace, clock: this.#app.io.clock, signal, onSent });
   }
 
-  #counter(): Transform {
+  #createByteCounter(): Transform {
     return new Transform({
-      transform: (piece: Buffer, _, done) => {
-        this.#bytes += piece.length;
-        done(null, piece);
+      transform: (chunk: Buffer, _, done) => {
+        this.#bytes += chunk.length;
+        done(null, chunk);
       },
     });
   }
 
-  async #volumeAt({ node: ref, name }: Named): Promise<NodeVolume> {
+  async #resolveVolume({ node: ref, name }: VolumeArgument): Promise<VolumeOnNode> {
     if (name === '') throw swarmError('USAGE', { why: `give a name for the volume, such as ${ref}:shop_db` });
     checkVolumeName(name);
-    const [node] = await findNodes(this.#app, [ref]);
+    const [node] = await findReadyNodes(this.#app, [ref]);
     if (!node) throw swarmError('NODE_AWAY', { node: ref, why: 'it is down' });
     return { node, name };
   }
 
   /** Describes the state of the destination after a failure or an interruption. */
-  leftAfter(error: unknown): string {
+  describeDestinationAfter(error: unknown): string {
     const to = this.#to;
     if ('path' in to) return to.path === '-' ? 'The output is incomplete' : 'No file was written';
     const { cause } = error as Error;
     if (cause instanceof EngineFailure && cause.swarmCode === 'VOLUME_NOT_FILLED')
       return 'Copy that volume to its place with "swarm volume cp"';
     // An older swarmd sends no error code, and neither does an engine.
-    const isKnown = cause instanceof EngineFailure && cause.swarmCode !== undefined && !(error instanceof SwarmError);
-    return this.#step === 'finish' && !isKnown
+    const isOutcomeKnown =
+      cause instanceof EngineFailure && cause.swarmCode !== undefined && !(error instanceof SwarmError);
+    return this.#step === 'finish' && !isOutcomeKnown
       ? `${to.node} received the whole archive. Check whether the volume has the new data`
       : `Nothing has changed on ${to.node}`;
   }
 }
 
-function ontoItself({ node, name }: NodeVolume): SwarmError {
+function sameVolumeError({ node, name }: VolumeOnNode): SwarmError {
   const why = `${node.name}:${name} is both the source and the destination: name another node, or another volume, such as ${node.name}:${name}-copy`;
   return swarmError('USAGE', { why });
 }
 
-function warningsOf({ node }: NodeVolume, { folder, late }: Received): string[] {
+function listCopyWarnings({ node }: VolumeOnNode, { folder, late }: VolumeCopyResult): string[] {
   const warnings: string[] = [];
   // Users get such an archive when they pack a container's "/data". A database that does not find its files at the
   // expected path creates new ones.

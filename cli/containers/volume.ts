@@ -10,66 +10,66 @@ import { json } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { EngineVolume } from '../../engine/archives/volume-folder.js';
-import { untilEnd } from '../../engine/archives/volume-root.js';
-import type { Received } from '../../model/volume-copy.js';
+import { requireCompleteArchive } from '../../engine/archives/volume-root.js';
+import type { VolumeCopyResult } from '../../model/volume-copy.js';
 import type { Clock } from '../../lib/clock.js';
 import { EngineFailure } from '../../engine/client.js';
-import { messageOf, SwarmError, swarmError, type ErrorCode } from '../../lib/errors.js';
-import { fileError } from '../../lib/files.js';
-import { bufferedPipe } from '../../lib/buffered-pipe.js';
-import type { NodeEngine } from './engine.js';
-import type { NodeSpot } from './node-engines.js';
+import { getErrorMessage, SwarmError, swarmError, type ErrorCode } from '../../lib/errors.js';
+import { toFileError } from '../../lib/files.js';
+import { pipeBuffered } from '../../lib/buffered-pipe.js';
+import type { NodeEngineClient } from './engine.js';
+import type { NodeTarget } from './node-engines.js';
 
-export interface NodeVolume {
-  node: NodeSpot;
+export interface VolumeOnNode {
+  node: NodeTarget;
   name: string;
 }
 
-export const ARCHIVE = /\.(tar|tar\.gz|tgz)$/i;
+export const ARCHIVE_FILE_NAME = /\.(tar|tar\.gz|tgz)$/i;
 
-const pathOf = (name: string): string => `/volumes/${encodeURIComponent(name)}`;
+const getVolumePath = (name: string): string => `/volumes/${encodeURIComponent(name)}`;
 
 /**
  * Returns the volume's archive. The stream breaks if the archive is incomplete. Throws the node's error, for example if
  * the volume does not exist or is in use.
  */
 export async function readVolume(
-  engine: NodeEngine,
-  { node, name }: NodeVolume,
+  engine: NodeEngineClient,
+  { node, name }: VolumeOnNode,
   { live, signal }: { live: boolean; signal: AbortSignal },
 ): Promise<Readable> {
-  const whole = async function* (answer: IncomingMessage): AsyncGenerator<Buffer> {
+  const readComplete = async function* (response: IncomingMessage): AsyncGenerator<Buffer> {
     try {
-      yield* untilEnd(answer);
+      yield* requireCompleteArchive(response);
     } catch (error) {
-      throw await saidBy(engine, node, error);
+      throw await toNodeError(engine, node, error);
     }
   };
   try {
-    const answer = await engine.stream('GET', node, `${pathOf(name)}/archive`, { query: { live }, signal });
-    return Readable.from(whole(answer), { objectMode: false });
+    const response = await engine.stream('GET', node, `${getVolumePath(name)}/archive`, { query: { live }, signal });
+    return Readable.from(readComplete(response), { objectMode: false });
   } catch (error) {
-    throw await saidBy(engine, node, error);
+    throw await toNodeError(engine, node, error);
   }
 }
 
 /** Adds the node's name to its error, because a copy may have two nodes. */
-async function saidBy(engine: NodeEngine, { name }: NodeSpot, error: unknown): Promise<Error> {
+async function toNodeError(engine: NodeEngineClient, { name }: NodeTarget, error: unknown): Promise<Error> {
   if (error instanceof SwarmError) return error;
   // Either a forwarding manager reports that the node is unreachable, or the connection broke.
-  const isLost = error instanceof EngineFailure ? AWAY.has(error.swarmCode) : hasErrno(error);
-  if (isLost) return engine.lost(name, error);
-  const said = messageOf(error);
-  const advice = /no space left/i.test(said) ? ': free up space there, and run this command again' : '';
-  return new Error(`node ${name}: ${said}${advice}`, { cause: error });
+  const isLost = error instanceof EngineFailure ? NODE_UNREACHABLE_CODES.has(error.swarmCode) : hasErrno(error);
+  if (isLost) return engine.explainConnectionLoss(name, error);
+  const message = getErrorMessage(error);
+  const advice = /no space left/i.test(message) ? ': free up space there, and run this command again' : '';
+  return new Error(`node ${name}: ${message}${advice}`, { cause: error });
 }
-const AWAY = new Set<string | undefined>(['ENGINE_UNREACHABLE', 'NODE_AWAY'] satisfies ErrorCode[]);
+const NODE_UNREACHABLE_CODES = new Set<string | undefined>(['ENGINE_UNREACHABLE', 'NODE_AWAY'] satisfies ErrorCode[]);
 const hasErrno = (error: unknown): boolean => (error as NodeJS.ErrnoException).code !== undefined;
 
 /** Throws NOT_FOUND. */
-export async function volumeOf(engine: NodeEngine, { node, name }: NodeVolume): Promise<EngineVolume> {
+export async function inspectVolume(engine: NodeEngineClient, { node, name }: VolumeOnNode): Promise<EngineVolume> {
   try {
-    return await engine.get<EngineVolume>(node, pathOf(name));
+    return await engine.get<EngineVolume>(node, getVolumePath(name));
   } catch (error) {
     if (!(error instanceof EngineFailure) || error.statusCode !== 404) throw error;
     const suggestion = ` on ${node.name}. To see the volumes of all nodes, run "swarm volume ls"`;
@@ -82,24 +82,27 @@ export async function volumeOf(engine: NodeEngine, { node, name }: NodeVolume): 
  * exists, or the archive's error.
  */
 export async function writeVolume(
-  engine: NodeEngine,
-  { node, name }: NodeVolume,
+  engine: NodeEngineClient,
+  { node, name }: VolumeOnNode,
   archive: Readable,
   options: { labels: Record<string, string>; replace: boolean; clock: Clock; signal: AbortSignal; onSent: () => void },
-): Promise<Received> {
+): Promise<VolumeCopyResult> {
   const { labels, replace, clock, signal, onSent } = options;
   const query = new URLSearchParams({ replace: String(replace) });
   for (const [key, value] of Object.entries(labels)) query.append('label', `${key}=${value}`);
   const upload = new PassThrough();
-  const put = async (): Promise<Received> => {
-    const answer = await engine.stream('PUT', node, `${pathOf(name)}/archive?${query.toString()}`, { upload, signal });
-    return (await json(answer)) as Received;
+  const put = async (): Promise<VolumeCopyResult> => {
+    const reply = await engine.stream('PUT', node, `${getVolumePath(name)}/archive?${query.toString()}`, {
+      upload,
+      signal,
+    });
+    return (await json(reply)) as VolumeCopyResult;
   };
-  const ended = put().finally(() => upload.destroy()); // a node that rejects the upload stops reading it
-  const [sent, written] = await Promise.allSettled([bufferedPipe(archive, upload, clock).then(onSent), ended]);
+  const response = put().finally(() => upload.destroy()); // a node that rejects the upload stops reading it
+  const [sent, written] = await Promise.allSettled([pipeBuffered(archive, upload, clock).then(onSent), response]);
   // A failure on one side also breaks the other side. These checks find the original error.
   if (archive.errored) throw archive.errored;
-  if (written.status === 'rejected') throw await saidBy(engine, node, written.reason);
+  if (written.status === 'rejected') throw await toNodeError(engine, node, written.reason);
   if (sent.status === 'rejected') throw sent.reason;
   return written.value;
 }
@@ -109,33 +112,33 @@ export async function writeVolume(
  * created: an existing file could be a symlink, or readable by others, and a volume may contain files that only root
  * may read.
  */
-export async function writeFileOf(archive: Readable, path: string, signal: AbortSignal): Promise<void> {
-  const part = join(dirname(path), `swarm-volume-${randomBytes(6).toString('hex')}.part`);
-  const zipped = /\.t?gz$/i.test(path) ? [createGzip()] : [];
+export async function writeArchiveFile(archive: Readable, path: string, signal: AbortSignal): Promise<void> {
+  const tempPath = join(dirname(path), `swarm-volume-${randomBytes(6).toString('hex')}.part`);
+  const compressors = /\.t?gz$/i.test(path) ? [createGzip()] : [];
   try {
     // Opened synchronously, or the cleanup after a failure could run before the file is created.
-    const file = createWriteStream(part, { fd: openSync(part, 'wx', 0o600), flush: true });
+    const file = createWriteStream(tempPath, { fd: openSync(tempPath, 'wx', 0o600), flush: true });
     try {
-      await pipeline([archive, ...zipped, file], { signal });
-      await rename(part, path);
+      await pipeline([archive, ...compressors, file], { signal });
+      await rename(tempPath, path);
     } finally {
-      await rm(part, { force: true });
+      await rm(tempPath, { force: true });
     }
   } catch (error) {
     archive.destroy();
-    throw fileError('FILE_UNWRITABLE', path, error); // returns errors of the archive unchanged
+    throw toFileError('FILE_UNWRITABLE', path, error); // returns errors of the archive unchanged
   }
 }
 
 /** Throws FILE_UNREADABLE. */
-export async function readFileOf(path: string): Promise<Readable> {
+export async function openArchiveFile(path: string): Promise<Readable> {
   const file = createReadStream(path);
   try {
     await once(file, 'ready');
   } catch (error) {
     const isAbsent = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const isVolume = isAbsent && !path.includes('/') && !ARCHIVE.test(path);
-    if (!isVolume) throw fileError('FILE_UNREADABLE', path, error);
+    const looksLikeVolume = isAbsent && !path.includes('/') && !ARCHIVE_FILE_NAME.test(path);
+    if (!looksLikeVolume) throw toFileError('FILE_UNREADABLE', path, error);
     const detail = `there is no such file. To name a volume, write NODE:${path}`;
     throw swarmError('FILE_UNREADABLE', { path, detail }, { cause: error });
   }
@@ -145,5 +148,5 @@ export async function readFileOf(path: string): Promise<Readable> {
   throw swarmError('FILE_UNREADABLE', { path, detail });
 }
 
-export const writeOut = (archive: Readable, output: Writable, signal: AbortSignal): Promise<void> =>
+export const writeToOutput = (archive: Readable, output: Writable, signal: AbortSignal): Promise<void> =>
   pipeline(archive, output, { end: false, signal });

@@ -6,10 +6,10 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
-import { ensureFolder, fileError } from '../../lib/files.js';
-import type { Env } from '../author.js';
+import { ensureFolder, toFileError } from '../../lib/files.js';
+import type { EnvVariables } from '../author.js';
 
-export interface Context {
+export interface ConnectionContext {
   description: string;
   /** The addresses of managers, in the order in which they are tried. */
   hosts: string[];
@@ -20,100 +20,104 @@ export interface Context {
 /** The built-in context for the daemon on this host, as in Docker. It has no file. */
 export const LOCAL_CONTEXT = 'default';
 
-const NAME = /^[a-zA-Z0-9][\w.+-]{0,62}$/;
-const SUFFIX = '.json';
-const CURRENT = 'current-context';
+const VALID_NAME = /^[a-zA-Z0-9][\w.+-]{0,62}$/;
+const FILE_SUFFIX = '.json';
+const CURRENT_CONTEXT_FILE = 'current-context';
 
-export class Contexts {
+export class ContextStore {
   /** Undefined for a user without a home directory, such as a service account. */
   readonly #folder: string | undefined;
 
-  constructor({ XDG_CONFIG_HOME: config = '', HOME: home }: Env) {
+  constructor({ XDG_CONFIG_HOME: config = '', HOME: home }: EnvVariables) {
     this.#folder = isAbsolute(config) ? join(config, 'swarm') : home ? join(home, '.config/swarm') : undefined;
   }
 
   /** Returns the names of the stored contexts, sorted. */
-  names(): string[] {
+  listNames(): string[] {
     const folder = this.#folder && join(this.#folder, 'contexts');
     if (folder === undefined || !existsSync(folder)) return [];
-    const files = readdirSync(folder).filter((file) => file.endsWith(SUFFIX));
+    const files = readdirSync(folder).filter((file) => file.endsWith(FILE_SUFFIX));
     return files
-      .map((file) => file.slice(0, -SUFFIX.length))
-      .filter((name) => NAME.test(name))
+      .map((file) => file.slice(0, -FILE_SUFFIX.length))
+      .filter((name) => VALID_NAME.test(name))
       .sort();
   }
 
   /** Returns the name that `use` has stored. */
-  current(): string {
-    const path = this.#folder && join(this.#folder, CURRENT);
-    return (path !== undefined && existsSync(path) && read(path).trim()) || LOCAL_CONTEXT;
+  getCurrentName(): string {
+    const path = this.#folder && join(this.#folder, CURRENT_CONTEXT_FILE);
+    return (path !== undefined && existsSync(path) && readText(path).trim()) || LOCAL_CONTEXT;
   }
 
   /** Throws CONTEXT_NOT_FOUND, or FILE_UNREADABLE for a damaged file. */
-  get(name: string): Context {
-    const path = this.#existing(name);
-    const context = parse(read(path));
+  get(name: string): ConnectionContext {
+    const path = this.#getExistingPath(name);
+    const context = parseContext(readText(path));
     if (context) return context;
     throw swarmError('FILE_UNREADABLE', { path, detail: `it is damaged. Run "swarm context rm ${name}"` });
   }
 
   /** Throws CONTEXT_EXISTS, INVALID_FIELD or FILE_UNWRITABLE. */
-  async create(name: string, context: Context): Promise<void> {
+  async create(name: string, context: ConnectionContext): Promise<void> {
     const expected = 'up to 63 letters, digits and "_.+-", beginning with a letter or digit';
-    if (!NAME.test(name)) throw swarmError('INVALID_FIELD', { field: 'name', value: name, expected });
-    if (name === LOCAL_CONTEXT || existsSync(this.#pathOf(name))) throw swarmError('CONTEXT_EXISTS', { name });
-    await write(this.#pathOf(name), JSON.stringify(context, null, 2));
+    if (!VALID_NAME.test(name)) throw swarmError('INVALID_FIELD', { field: 'name', value: name, expected });
+    if (name === LOCAL_CONTEXT || existsSync(this.#getPath(name))) throw swarmError('CONTEXT_EXISTS', { name });
+    await writeText(this.#getPath(name), JSON.stringify(context, null, 2));
   }
 
-  async replace(name: string, context: Context): Promise<void> {
-    await write(this.#existing(name), JSON.stringify(context, null, 2));
+  async replace(name: string, context: ConnectionContext): Promise<void> {
+    await writeText(this.#getExistingPath(name), JSON.stringify(context, null, 2));
   }
 
   async use(name: string): Promise<void> {
     if (name !== LOCAL_CONTEXT) this.get(name);
-    await write(join(this.#home, CURRENT), name);
+    await writeText(join(this.#requiredFolder, CURRENT_CONTEXT_FILE), name);
   }
 
   async remove(name: string): Promise<void> {
-    const path = this.#existing(name);
-    if (this.current() === name) await this.use(LOCAL_CONTEXT);
+    const path = this.#getExistingPath(name);
+    if (this.getCurrentName() === name) await this.use(LOCAL_CONTEXT);
     try {
       rmSync(path);
     } catch (error) {
-      throw fileError('FILE_UNWRITABLE', path, error);
+      throw toFileError('FILE_UNWRITABLE', path, error);
     }
   }
 
-  #existing(name: string): string {
+  #getExistingPath(name: string): string {
     if (name === LOCAL_CONTEXT) throw swarmError('CONTEXT_BUILT_IN', { name });
-    if (!this.names().includes(name)) throw swarmError('CONTEXT_NOT_FOUND', { name });
-    return this.#pathOf(name);
+    if (!this.listNames().includes(name)) throw swarmError('CONTEXT_NOT_FOUND', { name });
+    return this.#getPath(name);
   }
-  #pathOf(name: string): string {
-    return join(this.#home, 'contexts', name + SUFFIX);
+  #getPath(name: string): string {
+    return join(this.#requiredFolder, 'contexts', name + FILE_SUFFIX);
   }
-  get #home(): string {
+  get #requiredFolder(): string {
     if (this.#folder !== undefined) return this.#folder;
     throw swarmError('FILE_UNWRITABLE', { path: '~/.config/swarm', detail: '$HOME is not set' });
   }
 }
 
-function read(path: string): string {
+function readText(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    throw fileError('FILE_UNREADABLE', path, error);
+    throw toFileError('FILE_UNREADABLE', path, error);
   }
 }
 
-async function write(path: string, text: string): Promise<void> {
+async function writeText(path: string, text: string): Promise<void> {
   ensureFolder(dirname(path));
   await (await import('../private-file.js')).writePrivateFile(path, `${text}\n`);
 }
 
-function parse(text: string): Context | undefined {
+function parseContext(text: string): ConnectionContext | undefined {
   try {
-    const { description = '', hosts, credentials } = JSON.parse(text) as Partial<Record<keyof Context, unknown>>;
+    const {
+      description = '',
+      hosts,
+      credentials,
+    } = JSON.parse(text) as Partial<Record<keyof ConnectionContext, unknown>>;
     if (!Array.isArray(hosts) || hosts.length === 0 || typeof description !== 'string') return undefined;
     return { description, hosts: hosts.map(String), ...(typeof credentials === 'string' && { credentials }) };
   } catch {

@@ -3,7 +3,7 @@ import type { SwarmError } from '../../lib/errors.js';
 import type { SshHost } from '../remote/ssh.js';
 
 /** The two APIs that a daemon serves: gRPC (`Control` and `LocalNode`), and the Docker API. */
-export type Api = 'control' | 'docker';
+export type DaemonApi = 'control' | 'docker';
 
 /** A host on which the command can run programs. */
 export interface Machine {
@@ -14,45 +14,45 @@ export interface Machine {
 }
 
 /** A way to connect to the daemon at one address: a local socket, ssh or TLS. */
-export interface Route {
+export interface DaemonRoute {
   readonly addr: string;
   /** Not set if the route reaches only the daemon and not its host, as with TLS. */
   readonly machine?: Machine;
-  open(api: Api): Promise<Duplex>;
+  open(api: DaemonApi): Promise<Duplex>;
   /** Returns UNREACHABLE with advice, for an error of `open` or a connection on which no daemon has responded. */
   explain(cause: unknown): SwarmError;
   /** Releases the route's own resources. Callers close the connections that they opened. */
   close(): void;
 }
 
-export interface Choice {
-  route: Route;
+export interface RouteSelection {
+  route: DaemonRoute;
   /** True if no address has a manager. The daemon at the selected address then reports why it has none. */
   lacksManager?: boolean;
 }
 
 /** Decides which route new connections take. */
-export interface Chooser {
-  readonly last: Choice | undefined;
+export interface RouteSelector {
+  readonly last: RouteSelection | undefined;
   /** Throws UNREACHABLE. */
-  choice(): Promise<Choice>;
+  select(): Promise<RouteSelection>;
   /** Reports that a connection on this route has failed, so that the route is tried last. */
-  moveOn(from: Choice): void;
+  markFailed(from: RouteSelection): void;
   /**
    * Reports that the daemon has closed a connection cleanly. The daemon may be healthy or about to stop, so the routes
    * are probed again.
    */
-  doubt(choice: Choice): void;
+  markClosed(choice: RouteSelection): void;
   close(): void;
 }
 
-export function theOnly(route: Route): Chooser {
+export function createSingleRouteSelector(route: DaemonRoute): RouteSelector {
   const last = { route };
   return {
     last,
-    choice: () => Promise.resolve(last),
-    moveOn: () => undefined,
-    doubt: () => undefined,
+    select: () => Promise.resolve(last),
+    markFailed: () => undefined,
+    markClosed: () => undefined,
     close: () => route.close(),
   };
 }

@@ -1,16 +1,16 @@
 import type { Command } from 'commander';
 import type { ServiceSpec } from '../../proto/types.js';
-import { rollout, type Draft } from './draft.js';
+import { ensureRolloutConfig, type ServiceDraft } from './draft.js';
 import { isJob } from '../../model/service/mode.js';
 
 /**
  * When a command turns automatic updates on, changes the failure action from "pause" to "rollback", because nobody
  * watches these updates. An explicit --update-failure-action wins. `previous` is the specification before this command.
  */
-export function settleFailureAction(draft: Draft, command: Command, before?: ServiceSpec): void {
+export function applyAutoUpdateFailureAction(draft: ServiceDraft, command: Command, previous?: ServiceSpec): void {
   const { auto_update: schedule } = draft.spec;
-  if (schedule === '' || (before && before.auto_update !== '') || isJob(draft.spec)) return;
+  if (schedule === '' || (previous && previous.auto_update !== '') || isJob(draft.spec)) return;
   if (command.getOptionValueSource('updateFailureAction') === 'cli') return;
-  const config = rollout(draft, 'update');
+  const config = ensureRolloutConfig(draft, 'update');
   if (config.failure_action === 'pause') config.failure_action = 'rollback';
 }

@@ -9,12 +9,12 @@ export function parseAutoscale(flag: string, text: string): Autoscale {
   for (const field of parseCsv(flag, text)) {
     const [, key = '', value = ''] = /^\s*(min|max|cpu)\s*=\s*(.*?)\s*$/i.exec(field) ?? [];
     const name = key.toLowerCase() as keyof typeof numbers | '';
-    if (name === '') throw expected(flag, text);
+    if (name === '') throw createInvalidError(flag, text);
     numbers[name] = parseCount(flag, name === 'cpu' ? value.replace(/\s*%$/, '') : value);
   }
-  if (numbers.max === 0 || numbers.cpu === 0) throw expected(flag, text);
+  if (numbers.max === 0 || numbers.cpu === 0) throw createInvalidError(flag, text);
   return { min: numbers.min, max: numbers.max, cpu_percent: numbers.cpu };
 }
 
-const expected = (field: string, value: string): Error =>
+const createInvalidError = (field: string, value: string): Error =>
   swarmError('INVALID_FIELD', { field, value, expected: 'limits such as min=2,max=10,cpu=70' });

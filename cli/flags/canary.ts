@@ -9,18 +9,19 @@ import { parseCount, parseDuration } from './units.js';
  */
 export function parseCanary(flag: string, text: string): Canary {
   const canary: Canary = { tasks: 1, promote_after: 0 };
-  const expected = (what: string): Error => swarmError('INVALID_FIELD', { field: flag, value: text, expected: what });
+  const invalid = (expected: string): Error =>
+    swarmError('INVALID_FIELD', { field: flag, value: text, expected: expected });
   for (const field of parseCsv(flag, text)) {
     const [, key, value = ''] = /^\s*(tasks|traffic|promote)\s*=\s*(.+?)\s*$/.exec(field.toLowerCase()) ?? [];
     if (key === 'tasks') {
       canary.tasks = value === 'all' ? 0 : parseCount(flag, value);
-      if (canary.tasks === 0 && value !== 'all') throw expected('tasks=all, or one or more tasks');
+      if (canary.tasks === 0 && value !== 'all') throw invalid('tasks=all, or one or more tasks');
     } else if (key === 'promote') {
       canary.promote_after = value === 'manual' ? 0 : parseDuration(flag, value);
       if (canary.promote_after <= 0 && value !== 'manual')
-        throw expected('promote=manual, or a time such as promote=5m');
+        throw invalid('promote=manual, or a time such as promote=5m');
     } else if (key === 'traffic') canary.traffic = parseCount(flag, value.replace(/\s*%$/, ''));
-    else throw expected('settings such as tasks=1,promote=5m or tasks=all,traffic=0,promote=manual');
+    else throw invalid('settings such as tasks=1,promote=5m or tasks=all,traffic=0,promote=manual');
   }
   return canary;
 }

@@ -3,8 +3,8 @@
  * update`).
  */
 import { swarmError } from '../../lib/errors.js';
-import { capabilityName, capabilitySuggestion, isCapability } from '../../model/service/capabilities.js';
-import { container, type Draft } from './draft.js';
+import { normalizeCapability, suggestCapability, isCapability } from '../../model/service/capabilities.js';
+import { getContainerSpec, type ServiceDraft } from './draft.js';
 
 const ALL = 'ALL';
 /** On update: clears the list of added (or dropped) capabilities. */
@@ -16,26 +16,26 @@ const RESET = 'RESET';
  * give equal specifications.
  * Throws INVALID_FIELD for an unknown name, except for a name that the service already has, which must stay removable.
  */
-export function settleCapabilities(draft: Draft): void {
+export function applyCapabilityFlags(draft: ServiceDraft): void {
   if (!draft.capabilities) return;
-  const spec = container(draft);
-  let added = new Set(spec.capability_add.map(capabilityName));
-  let dropped = new Set(spec.capability_drop.map(capabilityName));
+  const spec = getContainerSpec(draft);
+  let added = new Set(spec.capability_add.map(normalizeCapability));
+  let dropped = new Set(spec.capability_drop.map(normalizeCapability));
   const known = new Set([...added, ...dropped]);
   for (const [flag, names] of Object.entries(draft.capabilities)) {
-    const wrong = names.find((name) => !isCapability(name) && !known.has(capabilityName(name)));
-    if (wrong === undefined) continue;
-    const told = { field: `--cap-${flag}`, value: wrong, expected: 'Linux has no such capability' };
-    throw swarmError('INVALID_FIELD', told, { suggestion: capabilitySuggestion(wrong) });
+    const unknownName = names.find((name) => !isCapability(name) && !known.has(normalizeCapability(name)));
+    if (unknownName === undefined) continue;
+    const details = { field: `--cap-${flag}`, value: unknownName, expected: 'Linux has no such capability' };
+    throw swarmError('INVALID_FIELD', details, { suggestion: suggestCapability(unknownName) });
   }
-  const add = new Set(draft.capabilities.add.map(capabilityName));
-  const drop = new Set(draft.capabilities.drop.map(capabilityName));
+  const add = new Set(draft.capabilities.add.map(normalizeCapability));
+  const drop = new Set(draft.capabilities.drop.map(normalizeCapability));
   if (add.delete(RESET)) added = new Set();
   if (drop.delete(RESET)) dropped = new Set();
   for (const name of drop) if (!add.has(name) && !added.delete(name)) dropped.add(name);
   for (const name of add) if (!dropped.delete(name)) added.add(name);
-  spec.capability_add = listed(added);
-  spec.capability_drop = listed(dropped);
+  spec.capability_add = toSortedList(added);
+  spec.capability_drop = toSortedList(dropped);
 }
 
-const listed = (names: ReadonlySet<string>): string[] => (names.has(ALL) ? [ALL] : [...names].sort());
+const toSortedList = (names: ReadonlySet<string>): string[] => (names.has(ALL) ? [ALL] : [...names].sort());

@@ -6,21 +6,21 @@ import { swarmError } from '../../lib/errors.js';
  */
 export function parseCsv(flag: string, line: string): string[] {
   const fields: string[] = [];
-  let at = 0;
+  let position = 0;
   for (;;) {
-    const quoted = /^"((?:[^"]|"")*)"(?=,|$)/.exec(line.slice(at));
-    const plain = /^[^",]*(?=,|$)/.exec(line.slice(at));
-    const found = quoted ?? plain;
-    if (!found) {
+    const quoted = /^"((?:[^"]|"")*)"(?=,|$)/.exec(line.slice(position));
+    const plain = /^[^",]*(?=,|$)/.exec(line.slice(position));
+    const match = quoted ?? plain;
+    if (!match) {
       throw swarmError('INVALID_FIELD', {
         field: flag,
         value: line,
         expected: 'fields separated by commas, quotes only around a whole field',
       });
     }
-    fields.push(quoted ? (quoted[1] ?? '').replaceAll('""', '"') : found[0]);
-    at += found[0].length;
-    if (at >= line.length) return fields;
-    at++;
+    fields.push(quoted ? (quoted[1] ?? '').replaceAll('""', '"') : match[0]);
+    position += match[0].length;
+    if (position >= line.length) return fields;
+    position++;
   }
 }

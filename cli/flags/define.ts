@@ -4,7 +4,7 @@
  */
 import { Option, type Command } from 'commander';
 
-export interface Flag<Target> {
+export interface FlagDefinition<Target> {
   option: Option;
   kind: 'text' | 'list' | 'bool';
   apply: (target: Target, value: unknown) => void;
@@ -12,48 +12,63 @@ export interface Flag<Target> {
 
 type Apply<Target, Value> = (target: Target, value: Value, flag: string) => void;
 
-export function text<Target>(written: string, says: string, apply: Apply<Target, string>): Flag<Target> {
-  const option = new Option(written, says);
+export function textFlag<Target>(
+  syntax: string,
+  description: string,
+  apply: Apply<Target, string>,
+): FlagDefinition<Target> {
+  const option = new Option(syntax, description);
   return { option, kind: 'text', apply: (target, value) => apply(target, value as string, `--${option.name()}`) };
 }
 
 /** A flag that may be repeated. */
-export function list<Target>(written: string, says: string, apply: Apply<Target, string[]>): Flag<Target> {
-  const option = new Option(written, says).argParser(collect);
+export function listFlag<Target>(
+  syntax: string,
+  description: string,
+  apply: Apply<Target, string[]>,
+): FlagDefinition<Target> {
+  const option = new Option(syntax, description).argParser(collectValues);
   return { option, kind: 'list', apply: (target, value) => apply(target, value as string[], `--${option.name()}`) };
 }
 
 /** A boolean flag, which also accepts `=false`, as in Docker. */
-export function bool<Target>(written: string, says: string, apply: Apply<Target, boolean>): Flag<Target> {
-  const option = new Option(written, says);
+export function boolFlag<Target>(
+  syntax: string,
+  description: string,
+  apply: Apply<Target, boolean>,
+): FlagDefinition<Target> {
+  const option = new Option(syntax, description);
   return { option, kind: 'bool', apply: (target, value) => apply(target, value as boolean, `--${option.name()}`) };
 }
 
 /** Shows flags under their own heading in the help. */
-export function grouped<Target>(heading: string, flags: readonly Flag<Target>[]): readonly Flag<Target>[] {
+export function withHelpGroup<Target>(
+  heading: string,
+  flags: readonly FlagDefinition<Target>[],
+): readonly FlagDefinition<Target>[] {
   for (const { option } of flags) option.helpGroup(heading);
   return flags;
 }
 
-export function collect(value: string, before: string[] | undefined): string[] {
-  return [...(before ?? []), value];
+export function collectValues(value: string, previous: string[] | undefined): string[] {
+  return [...(previous ?? []), value];
 }
 
-export function addFlags<Target>(command: Command, flags: readonly Flag<Target>[]): Command {
+export function addFlags<Target>(command: Command, flags: readonly FlagDefinition<Target>[]): Command {
   for (const { option } of flags) command.addOption(option);
   return command;
 }
 
 /** The booleans that Go accepts (strconv.ParseBool). */
-const WORDS: readonly [word: string, value: boolean][] = [
+const BOOLEAN_WORDS: readonly [word: string, value: boolean][] = [
   ...['1', 't', 'T', 'TRUE', 'true', 'True'].map((word): [string, boolean] => [word, true]),
   ...['0', 'f', 'F', 'FALSE', 'false', 'False'].map((word): [string, boolean] => [word, false]),
 ];
 
 /** Lets every boolean flag of a command also accept `=true`, `=false` and the like, in its long and its short form. */
-export function addWords(command: Command): void {
+export function addBooleanAliases(command: Command): void {
   for (const option of command.options.filter(isSwitch)) {
-    for (const [word, value] of WORDS) {
+    for (const [word, value] of BOOLEAN_WORDS) {
       const alias = new Option(`${option.long ?? ''}=${word}`).hideHelp();
       alias.negate = false; // the listener below sets the value
       if (option.short) alias.short = `${option.short}=${word}`;
@@ -71,33 +86,36 @@ export function addWords(command: Command): void {
 const isSwitch = ({ required, optional, hidden }: Option): boolean => !required && !optional && !hidden;
 
 /** Replaces commander's error `message` with Docker's if a boolean flag was given a value other than true or false. */
-export function withWords(refusal: string, command: Command | undefined): string {
-  const [, flag = '', word = ''] = /unknown option '(--?[\w-]+)=(.*?)'/s.exec(refusal) ?? [];
-  const option = command?.options.find((one) => isSwitch(one) && [one.short, one.long].includes(flag));
-  return option ? `error: invalid argument "${word}" for "${option.flags}" flag: use true or false\n` : refusal;
+export function withBooleanValueError(message: string, command: Command | undefined): string {
+  const [, flag = '', word = ''] = /unknown option '(--?[\w-]+)=(.*?)'/s.exec(message) ?? [];
+  const option = command?.options.find(
+    (candidate) => isSwitch(candidate) && [candidate.short, candidate.long].includes(flag),
+  );
+  return option ? `error: invalid argument "${word}" for "${option.flags}" flag: use true or false\n` : message;
 }
 
 /** Applies the flags that the user gave, in the order of the table. */
-export function applyFlags<Target>(command: Command, flags: readonly Flag<Target>[], target: Target): void {
+export function applyFlags<Target>(command: Command, flags: readonly FlagDefinition<Target>[], target: Target): void {
   for (const { option, apply } of flags) {
     const name = option.attributeName();
     if (command.getOptionValueSource(name) === 'cli') apply(target, command.getOptionValue(name));
   }
 }
 
-export function isGiven<Target>(command: Command, { option }: Flag<Target>): boolean {
+export function isFlagGiven<Target>(command: Command, { option }: FlagDefinition<Target>): boolean {
   return command.getOptionValueSource(option.attributeName()) === 'cli';
 }
 
-export function isAnyGiven<Target>(command: Command, flags: readonly Flag<Target>[]): boolean {
-  return flags.some((flag) => isGiven(command, flag));
+export function isAnyFlagGiven<Target>(command: Command, flags: readonly FlagDefinition<Target>[]): boolean {
+  return flags.some((flag) => isFlagGiven(command, flag));
 }
 
 /**
  * For commands that change only the settings that are named: a default in the help would suggest that the other
  * settings are reset to it.
  */
-export function withoutDefaults(command: Command): void {
-  const says = (option: Option): string => option.description.replace(/ \(default (?!0 = |equal)[^()]*\)$/, '');
-  command.configureHelp({ ...command.configureHelp(), optionDescription: says });
+export function hideDefaultsInHelp(command: Command): void {
+  const describeOption = (option: Option): string =>
+    option.description.replace(/ \(default (?!0 = |equal)[^()]*\)$/, '');
+  command.configureHelp({ ...command.configureHelp(), optionDescription: describeOption });
 }

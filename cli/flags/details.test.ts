@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { makePrivileges } from '../../proto/blank.js';
-import { settleCapabilities } from './capabilities.js';
+import { applyCapabilityFlags } from './capabilities.js';
 import { parseDevice, parseDeviceRule, parseGpus } from './device.js';
-import { container, startDraft } from './draft.js';
+import { getContainerSpec, createServiceDraft } from './draft.js';
 import { parseHost, removeHosts } from './hosts.js';
 import { parseMount } from './mount.js';
-import { parseDependency, parseGenericResource, parseNameserver, parseSearchDomain } from './names.js';
+import { parseDependency, parseGenericResource, parseNameserver, parseSearchDomain } from './list-values.js';
 import { parseFileReference } from './reference.js';
 import { parseSecurityOption } from './security.js';
 import { parseUlimit } from './ulimit.js';
@@ -150,9 +150,9 @@ test('capabilities: removed from the other list, or else added; adding wins; RES
   const settle = (has: [string[], string[]], add: string[], drop: string[]): unknown => {
     const [capability_add, capability_drop] = has;
     const spec = makeServiceSpec({ task_template: { container_spec: { capability_add, capability_drop } } });
-    const draft = { ...startDraft(spec, { env: {}, cwd: '/', readFile: String }), capabilities: { add, drop } };
-    settleCapabilities(draft);
-    return [container(draft).capability_add, container(draft).capability_drop];
+    const draft = { ...createServiceDraft(spec, { env: {}, cwd: '/', readFile: String }), capabilities: { add, drop } };
+    applyCapabilityFlags(draft);
+    return [getContainerSpec(draft).capability_add, getContainerSpec(draft).capability_drop];
   };
   assert.deepEqual(settle([[], []], ['net_admin', 'CAP_SYS_TIME'], ['chown']), [
     ['CAP_NET_ADMIN', 'CAP_SYS_TIME'],

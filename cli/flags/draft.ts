@@ -6,10 +6,10 @@ import type { ContainerSpec, DnsConfig, HealthConfig, Placement, Resources, Rout
 import type { Driver, NetworkAttachmentConfig, PortConfig } from '../../proto/types.js';
 import type { ResourceRequirements, RestartPolicy, ServiceSpec, UpdateConfig } from '../../proto/types.js';
 import * as make from '../../proto/blank.js';
-import { DEFAULT_RESTART_DELAY_NANOS, defaultRollout } from '../../model/service/defaults.js';
+import { DEFAULT_RESTART_DELAY_NANOS, createDefaultUpdateConfig } from '../../model/service/defaults.js';
 
 /** The parts of the user's environment that flags may read. */
-export interface Surroundings {
+export interface FlagEnvironment {
   env: Readonly<Record<string, string | undefined>>;
   cwd: string;
   /** Throws FILE_UNREADABLE. */
@@ -26,7 +26,7 @@ export interface NetworkChange {
   remove: string[];
 }
 
-export interface Draft extends Surroundings {
+export interface ServiceDraft extends FlagEnvironment {
   /** The routes that are still served instead of the routes in `spec`, until the release with `spec` is running. */
   formerRoutes?: readonly Route[];
   spec: ServiceSpec;
@@ -39,56 +39,56 @@ export interface Draft extends Surroundings {
   warnings: string[];
 }
 
-export function startDraft(
+export function createServiceDraft(
   spec: ServiceSpec,
-  { env, cwd, readFile }: Surroundings,
+  { env, cwd, readFile }: FlagEnvironment,
   published: readonly PortConfig[] = [],
-): Draft {
+): ServiceDraft {
   return { spec, env, cwd, readFile, published, warnings: [] };
 }
 
-export const container = (draft: Draft): ContainerSpec => draft.spec.task_template.container_spec;
+export const getContainerSpec = (draft: ServiceDraft): ContainerSpec => draft.spec.task_template.container_spec;
 
-export function placement(draft: Draft): Placement {
+export function ensurePlacement(draft: ServiceDraft): Placement {
   return (draft.spec.task_template.placement ??= make.makePlacement());
 }
 
-export function requirements(draft: Draft): ResourceRequirements {
+export function ensureRequirements(draft: ServiceDraft): ResourceRequirements {
   return (draft.spec.task_template.resources ??= make.makeRequirements());
 }
 
-export function resources(draft: Draft, which: 'limits' | 'reservations'): Resources {
-  return (requirements(draft)[which] ??= make.makeResources());
+export function ensureResources(draft: ServiceDraft, kind: 'limits' | 'reservations'): Resources {
+  return (ensureRequirements(draft)[kind] ??= make.makeResources());
 }
 
-export function restart(draft: Draft): RestartPolicy {
+export function ensureRestartPolicy(draft: ServiceDraft): RestartPolicy {
   return (draft.spec.task_template.restart_policy ??= make.makeRestartPolicy({ delay: DEFAULT_RESTART_DELAY_NANOS }));
 }
 
 /** A new configuration starts with Docker's defaults, because a parallelism of zero would mean all tasks at once. */
-export function rollout(draft: Draft, which: 'update' | 'rollback'): UpdateConfig {
-  return (draft.spec[`${which}_config`] ??= defaultRollout());
+export function ensureRolloutConfig(draft: ServiceDraft, kind: 'update' | 'rollback'): UpdateConfig {
+  return (draft.spec[`${kind}_config`] ??= createDefaultUpdateConfig());
 }
 
 /** Also re-enables a health check that was disabled, since the caller is about to configure the check. */
-export function health(draft: Draft): HealthConfig {
-  const config = (container(draft).healthcheck ??= make.makeHealthConfig());
+export function ensureHealthCheck(draft: ServiceDraft): HealthConfig {
+  const config = (getContainerSpec(draft).healthcheck ??= make.makeHealthConfig());
   if (config.test[0] === 'NONE') config.test = [];
   return config;
 }
 
-export function logDriver(draft: Draft): Driver {
+export function ensureLogDriver(draft: ServiceDraft): Driver {
   return (draft.spec.task_template.log_driver ??= make.makeDriver());
 }
 
-export function dns(draft: Draft): DnsConfig {
-  return (container(draft).dns_config ??= make.makeDnsConfig());
+export function ensureDnsConfig(draft: ServiceDraft): DnsConfig {
+  return (getContainerSpec(draft).dns_config ??= make.makeDnsConfig());
 }
 
-export function networks(draft: Draft): NetworkChange {
+export function ensureNetworkChange(draft: ServiceDraft): NetworkChange {
   return (draft.networks ??= { add: [], remove: [] });
 }
 
-export function endpoint(draft: Draft) {
+export function ensureEndpointSpec(draft: ServiceDraft) {
   return (draft.spec.endpoint_spec ??= make.makeEndpointSpec());
 }

@@ -17,18 +17,18 @@ export function parseExternalCa(
   line: string,
   { root, readFile }: { root: Buffer; readFile: (path: string) => string },
 ): ExternalCa {
-  const wrong = (expected: string) => swarmError('INVALID_FIELD', { field: '--external-ca', value: line, expected });
+  const invalid = (expected: string) => swarmError('INVALID_FIELD', { field: '--external-ca', value: line, expected });
   const parsed: ExternalCa = { protocol: 'cfssl', url: '', options: {}, ca_cert: root };
   let protocol = '';
   for (const field of parseCsv('--external-ca', line)) {
     const [, key = '', value = ''] = /^([^=]+)=(.*)$/.exec(field) ?? [];
-    if (key === '') throw wrong('fields as in NAME=VALUE');
+    if (key === '') throw invalid('fields as in NAME=VALUE');
     if (key.toLowerCase() === 'protocol') protocol = value.toLowerCase();
     else if (key.toLowerCase() === 'url') parsed.url = value;
     else if (key.toLowerCase() === 'cacert') parsed.ca_cert = Buffer.from(readFile(value));
     else parsed.options[key] = value;
   }
-  if (protocol !== 'cfssl') throw wrong('protocol=cfssl');
-  if (parsed.url === '') throw wrong('url=URL');
+  if (protocol !== 'cfssl') throw invalid('protocol=cfssl');
+  if (parsed.url === '') throw invalid('url=URL');
   return parsed;
 }

@@ -5,13 +5,13 @@ import { parseCsv } from './csv.js';
 import { parseMount } from './mount.js';
 import { addEnv, parseFilters, parsePairs, readEnvFile } from './pairs.js';
 import { parseNetwork } from './network.js';
-import { parsePorts, removePorts } from './port.js';
-import { ipamConfigs } from './ipam.js';
-import { parseWords } from './words.js';
+import { parsePublishFlag, removePorts } from './port.js';
+import { buildIpamConfigs } from './ipam.js';
+import { parseShellWords } from './words.js';
 
 const mount = (text: string) => parseMount('--mount', text, '/here');
 const plain = { read_only: false, bind_options: null, volume_options: null, tmpfs_options: null, consistency: '' };
-const onePort = (text: string) => parsePorts('--publish', text)[0];
+const onePort = (text: string) => parsePublishFlag('--publish', text)[0];
 
 test('mounts of each type are parsed', () => {
   assert.deepEqual(mount('type=bind,source=/srv,target=/data,readonly'), {
@@ -69,7 +69,8 @@ test('ports are parsed in both forms', () => {
   });
   const short = onePort('8080:80');
   assert.deepEqual([short?.published_port, short?.target_port, short?.publish_mode], [8080, 80, 'ingress']);
-  const pairs = (text: string) => parsePorts('--publish', text).map((port) => [port.published_port, port.target_port]);
+  const pairs = (text: string) =>
+    parsePublishFlag('--publish', text).map((port) => [port.published_port, port.target_port]);
   assert.deepEqual(pairs('8000-8001:80-81'), [
     [8000, 80],
     [8001, 81],
@@ -91,7 +92,7 @@ test('ports are parsed in both forms', () => {
     'target=80,mode=vip',
     'target=80,port=1',
   ]) {
-    assert.throws(() => parsePorts('--publish', text), /invalid --publish/, text);
+    assert.throws(() => parsePublishFlag('--publish', text), /invalid --publish/, text);
   }
 });
 
@@ -106,13 +107,18 @@ test('an error about a port is one sentence', () => {
   };
   for (const [text, says] of Object.entries(table)) {
     const message = `invalid --publish "${text}": ${says}`;
-    assert.throws(() => parsePorts('--publish', text), { message });
+    assert.throws(() => parsePublishFlag('--publish', text), { message });
   }
 });
 
 test('a port can be published at one address of the nodes', () => {
   const read = (text: string) =>
-    parsePorts('--publish', text).map((port) => [port.host_ip, port.published_port, port.target_port, port.protocol]);
+    parsePublishFlag('--publish', text).map((port) => [
+      port.host_ip,
+      port.published_port,
+      port.target_port,
+      port.protocol,
+    ]);
   const table: [string, ...ReturnType<typeof read>][] = [
     ['127.0.0.1:8080:80', ['127.0.0.1', 8080, 80, 'tcp']],
     ['127.0.0.1::53/udp', ['127.0.0.1', 0, 53, 'udp']],
@@ -168,7 +174,7 @@ test('networks are parsed in both forms', () => {
 
 test('subnets with their ranges and gateways', () => {
   const read = (subnets: string[], ranges: string[] = [], gateways: string[] = []) =>
-    ipamConfigs({ subnets, ranges, gateways }).map(({ subnet, ip_range, gateway }) => [subnet, ip_range, gateway]);
+    buildIpamConfigs({ subnets, ranges, gateways }).map(({ subnet, ip_range, gateway }) => [subnet, ip_range, gateway]);
   assert.deepEqual(read([]), []);
   assert.deepEqual(read(['10.1.0.0/24', 'fd00::/64'], ['10.1.0.128/25'], ['fd00::1', '10.1.0.9']), [
     ['10.1.0.0/24', '10.1.0.128/25', '10.1.0.9'],
@@ -242,13 +248,13 @@ test('labels and filters are pairs', () => {
 });
 
 test('command lines are split as in a shell', () => {
-  assert.deepEqual(parseWords('--args', `sh -c "echo 'a b' \\"c\\"" '' d\\ e`), [
+  assert.deepEqual(parseShellWords('--args', `sh -c "echo 'a b' \\"c\\"" '' d\\ e`), [
     'sh',
     '-c',
     `echo 'a b' "c"`,
     '',
     'd e',
   ]);
-  assert.deepEqual(parseWords('--args', '  '), []);
-  assert.throws(() => parseWords('--args', 'sh "'), /the closing " is missing/);
+  assert.deepEqual(parseShellWords('--args', '  '), []);
+  assert.throws(() => parseShellWords('--args', 'sh "'), /the closing " is missing/);
 });

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { swarmError } from '../../lib/errors.js';
-import { readHostEntry } from '../../model/service/host-entry.js';
+import { parseHostEntry } from '../../model/service/host-entry.js';
 
 const GATEWAY = 'host-gateway'; // the engine replaces this with a host address
 
@@ -21,21 +21,21 @@ export function removeHosts(
   lines: readonly string[],
   removals: readonly string[],
 ): { lines: string[]; missed: string[] } {
-  const found = new Set<string>();
-  const isGone = (name: string, ip: string): boolean => {
-    const by = removals.filter((removal) => {
-      const { host, ip: only } = splitHost(removal);
-      return host === name && (only === '' || only === ip);
+  const matched = new Set<string>();
+  const shouldRemove = (name: string, ip: string): boolean => {
+    const matching = removals.filter((removal) => {
+      const { host, ip: requiredIp } = splitHost(removal);
+      return host === name && (requiredIp === '' || requiredIp === ip);
     });
-    for (const removal of by) found.add(removal);
-    return by.length > 0;
+    for (const removal of matching) matched.add(removal);
+    return matching.length > 0;
   };
-  const left = lines.flatMap((line) => {
-    const { ip, names } = readHostEntry(line);
-    const kept = names.filter((name) => !isGone(name, ip));
+  const remaining = lines.flatMap((line) => {
+    const { ip, names } = parseHostEntry(line);
+    const kept = names.filter((name) => !shouldRemove(name, ip));
     return kept.length > 0 ? [`${ip} ${kept.join(' ')}`] : [];
   });
-  return { lines: left, missed: removals.filter((removal) => !found.has(removal)) };
+  return { lines: remaining, missed: removals.filter((removal) => !matched.has(removal)) };
 }
 
 function splitHost(text: string): { host: string; ip: string } {

@@ -6,7 +6,7 @@ import { BlockList, isIP } from 'node:net';
 import { swarmError } from '../../lib/errors.js';
 import type { IpamConfig } from '../../proto/types.js';
 
-interface Lists {
+interface IpamFlagValues {
   subnets: readonly string[];
   ranges: readonly string[];
   gateways: readonly string[];
@@ -15,24 +15,24 @@ interface Lists {
 /**
  * Returns the configurations in the order of the subnets. The managers decide whether each is suitable for a network.
  */
-export function ipamConfigs({ subnets, ranges, gateways }: Lists): IpamConfig[] {
+export function buildIpamConfigs({ subnets, ranges, gateways }: IpamFlagValues): IpamConfig[] {
   // With subnets, the checks below give more specific errors: a range or gateway that is in no subnet, or a second one
   // for the same subnet.
   if (subnets.length === 0 && ranges.length + gateways.length > 0) {
-    throw refused('every ip-range or gateway must have a corresponding subnet');
+    throw usageError('every ip-range or gateway must have a corresponding subnet');
   }
-  const known = subnets.map((subnet) => ({ subnet: parseSubnet('--subnet', subnet), ip_range: '', gateway: '' }));
-  for (const [index, { subnet }] of known.entries()) {
-    if (known.slice(0, index).some((other) => contains(other.subnet, subnet) || contains(subnet, other.subnet))) {
-      throw refused('multiple overlapping subnet configuration is not supported');
+  const configs = subnets.map((subnet) => ({ subnet: parseSubnet('--subnet', subnet), ip_range: '', gateway: '' }));
+  for (const [index, { subnet }] of configs.entries()) {
+    if (configs.slice(0, index).some((other) => contains(other.subnet, subnet) || contains(subnet, other.subnet))) {
+      throw usageError('multiple overlapping subnet configuration is not supported');
     }
   }
   for (const range of ranges) {
-    const match = known.find(({ subnet }) => contains(subnet, parseSubnet('--ip-range', range)));
-    if (!match) throw refused(`no matching subnet for range ${range}`);
+    const match = configs.find(({ subnet }) => contains(subnet, parseSubnet('--ip-range', range)));
+    if (!match) throw usageError(`no matching subnet for range ${range}`);
     if (match.ip_range !== '') {
       const both = `(${range}, ${match.ip_range})`;
-      throw refused(`cannot configure multiple ranges ${both} on the same subnet (${match.subnet})`);
+      throw usageError(`cannot configure multiple ranges ${both} on the same subnet (${match.subnet})`);
     }
     match.ip_range = range;
   }
@@ -40,15 +40,15 @@ export function ipamConfigs({ subnets, ranges, gateways }: Lists): IpamConfig[] 
     if (isIP(gateway) === 0) {
       throw swarmError('INVALID_FIELD', { field: '--gateway', value: gateway, expected: 'an IP address' });
     }
-    const match = known.find(({ subnet }) => contains(subnet, gateway));
-    if (!match) throw refused(`no matching subnet for gateway ${gateway}`);
+    const match = configs.find(({ subnet }) => contains(subnet, gateway));
+    if (!match) throw usageError(`no matching subnet for gateway ${gateway}`);
     if (match.gateway !== '') {
       const both = `(${gateway}, ${match.gateway})`;
-      throw refused(`cannot configure multiple gateways ${both} for the same subnet (${match.subnet})`);
+      throw usageError(`cannot configure multiple gateways ${both} for the same subnet (${match.subnet})`);
     }
     match.gateway = gateway;
   }
-  return known;
+  return configs;
 }
 
 /** Validates a subnet in CIDR notation, such as "10.0.0.0/24", and returns it unchanged. Throws INVALID_FIELD. */
@@ -73,4 +73,4 @@ function contains(subnet: string, other: string): boolean {
   return list.check(address, family);
 }
 
-const refused = (why: string) => swarmError('USAGE', { why });
+const usageError = (why: string) => swarmError('USAGE', { why });

@@ -4,8 +4,8 @@
  */
 import { swarmError } from '../../lib/errors.js';
 import type { ServiceMode } from '../../proto/gen/swarm/v1/ServiceMode.js';
-import { jobSize } from '../../model/service/mode.js';
-import { checkedJob, setTasks } from '../../model/service/scaling.js';
+import { getJobSize } from '../../model/service/mode.js';
+import { validateJobSize, setTaskCount } from '../../model/service/scaling.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { parseCount } from './units.js';
 
@@ -16,46 +16,51 @@ export interface ModeFlags {
   replicasMaxPerNode?: string;
 }
 
-const refuse = (why: string) => swarmError('USAGE', { why });
-const REPLICAS = 'replicas can only be used with replicated or replicated-job mode';
-const PER_NODE = 'replicas-max-per-node can only be used with replicated or replicated-job mode';
-const CONCURRENT = 'max-concurrent can only be used with replicated-job mode';
+const usageError = (why: string) => swarmError('USAGE', { why });
+const REPLICAS_ERROR = 'replicas can only be used with replicated or replicated-job mode';
+const PER_NODE_ERROR = 'replicas-max-per-node can only be used with replicated or replicated-job mode';
+const CONCURRENT_ERROR = 'max-concurrent can only be used with replicated-job mode';
 
 /** Returns the mode that the flags of `service create` select. */
-export function readMode(flags: ModeFlags): ServiceMode {
+export function parseServiceMode(flags: ModeFlags): ServiceMode {
   const { mode = 'replicated' } = flags;
   const replicas = flags.replicas === undefined ? undefined : parseCount('--replicas', flags.replicas);
   const concurrent =
     flags.maxConcurrent === undefined ? undefined : parseCount('--max-concurrent', flags.maxConcurrent);
   switch (mode) {
     case 'replicated':
-      if (concurrent !== undefined) throw refuse(CONCURRENT);
+      if (concurrent !== undefined) throw usageError(CONCURRENT_ERROR);
       return { replicated: { replicas: replicas ?? 1 } };
     case 'replicated-job': {
-      const most = concurrent ?? replicas ?? 1;
-      return { replicated_job: checkedJob({ max_concurrent: most, total_completions: replicas ?? most }) };
+      const maxConcurrent = concurrent ?? replicas ?? 1;
+      return {
+        replicated_job: validateJobSize({
+          max_concurrent: maxConcurrent,
+          total_completions: replicas ?? maxConcurrent,
+        }),
+      };
     }
     case 'global':
     case 'global-job':
-      if (replicas !== undefined) throw refuse(REPLICAS);
-      if (flags.replicasMaxPerNode !== undefined && flags.replicasMaxPerNode !== '0') throw refuse(PER_NODE);
-      if (concurrent !== undefined) throw refuse(CONCURRENT);
+      if (replicas !== undefined) throw usageError(REPLICAS_ERROR);
+      if (flags.replicasMaxPerNode !== undefined && flags.replicasMaxPerNode !== '0') throw usageError(PER_NODE_ERROR);
+      if (concurrent !== undefined) throw usageError(CONCURRENT_ERROR);
       return mode === 'global' ? { global: {} } : { global_job: {} };
     default:
-      throw refuse(`unknown mode: ${mode}, only replicated, global, replicated-job and global-job supported`);
+      throw usageError(`unknown mode: ${mode}, only replicated, global, replicated-job and global-job supported`);
   }
 }
 
 /** Applies `service update --replicas`. */
 export function setReplicas(spec: ServiceSpec, flag: string, value: string): void {
   const { replicated, replicated_job: job } = spec.mode;
-  if (!replicated && !job) throw refuse('replicas can only be used with replicated mode');
-  setTasks(spec, parseCount(flag, value));
+  if (!replicated && !job) throw usageError('replicas can only be used with replicated mode');
+  setTaskCount(spec, parseCount(flag, value));
 }
 
 /** Applies `service update --max-concurrent`. */
 export function setConcurrency(spec: ServiceSpec, flag: string, value: string): void {
-  if (!spec.mode.replicated_job) throw refuse(CONCURRENT);
+  if (!spec.mode.replicated_job) throw usageError(CONCURRENT_ERROR);
   const max_concurrent = parseCount(flag, value);
-  spec.mode = { replicated_job: checkedJob({ max_concurrent, total_completions: jobSize(spec).completions }) };
+  spec.mode = { replicated_job: validateJobSize({ max_concurrent, total_completions: getJobSize(spec).completions }) };
 }

@@ -19,8 +19,8 @@ export function parseNetwork(flag: string, text: string): NetworkAttachmentConfi
   if (!text.includes('=')) network.target = text;
   else {
     for (const field of parseCsv(flag, text)) {
-      const [written, value] = splitPair(field);
-      const key = written.trim().toLowerCase();
+      const [rawKey, value] = splitPair(field);
+      const key = rawKey.trim().toLowerCase();
       if (!field.includes('=') || key === '') throw invalid(`key=value in place of "${field}"`);
       if (RUN_ONLY.has(key)) {
         throw invalid(`no "${key}": a service has many tasks, and the cluster gives each its address`);

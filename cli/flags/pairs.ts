@@ -5,8 +5,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Splits "key=value" at the first "=". Without "=", the value is "". */
 export function splitPair(text: string): [key: string, value: string] {
-  const at = text.indexOf('=');
-  return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
+  const separator = text.indexOf('=');
+  return separator < 0 ? [text, ''] : [text.slice(0, separator), text.slice(separator + 1)];
 }
 
 /** Parses key=value pairs, such as labels and driver options. For a repeated key, the last value wins. */
@@ -25,12 +25,17 @@ export function parsePairs(flag: string, texts: readonly string[]): Record<strin
  * Adds variables to a list of NAME=value, replacing earlier variables of the same name. A bare NAME takes its value
  * from `shellEnv`, or stays without a value if it is not set there, as in Docker.
  */
-export function addEnv(flag: string, present: readonly string[], added: readonly string[], own: Environment): string[] {
-  const env = new Map(present.map((entry) => [splitPair(entry)[0], entry]));
+export function addEnv(
+  flag: string,
+  existing: readonly string[],
+  added: readonly string[],
+  shellEnv: Environment,
+): string[] {
+  const env = new Map(existing.map((entry) => [splitPair(entry)[0], entry]));
   for (const text of added) {
     const [name] = splitPair(text);
     if (name === '') throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: 'must be NAME=value' });
-    const value = own[name];
+    const value = shellEnv[name];
     env.delete(name);
     env.set(name, text.includes('=') || value === undefined ? text : `${name}=${value}`);
   }
@@ -38,8 +43,8 @@ export function addEnv(flag: string, present: readonly string[], added: readonly
 }
 
 /** Returns the variables of an env file, as NAME=value. */
-export function readEnvFile(path: string, content: string, own: Environment): string[] {
-  const { variables, errors } = parseEnvFile(content, own);
+export function readEnvFile(path: string, content: string, shellEnv: Environment): string[] {
+  const { variables, errors } = parseEnvFile(content, shellEnv);
   const [error] = errors;
   if (!error) return [...variables].map(([name, value]) => `${name}=${value}`);
   throw swarmError('INVALID_FIELD', {

@@ -1,11 +1,11 @@
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
 import type { PortConfig } from '../../proto/types.js';
-import { hostAddress, parsePort } from '../../stackfiles/schema/short-forms.js';
+import { parseHostAddress, parsePort } from '../../stackfiles/schema/short-forms.js';
 import { parseCsv } from './csv.js';
-import type { Missed } from './edit.js';
+import type { UnmatchedValue } from './edit.js';
 import { splitPair } from './pairs.js';
-import { parseWord } from './units.js';
+import { parseChoice } from './units.js';
 
 const PROTOCOLS = ['tcp', 'udp', 'sctp'] as const;
 
@@ -14,11 +14,11 @@ const PROTOCOLS = ['tcp', 'udp', 'sctp'] as const;
  * "8000-8009:80-89" (mode ingress). A range of published ports may map to one container port. Unlike Docker, also
  * accepts a node address to which the port is restricted: "127.0.0.1:8080:80", "[::1]:8080:80", "host_ip=127.0.0.1".
  */
-export function parsePorts(flag: string, text: string): PortConfig[] {
-  return text.includes('=') ? [parseLong(flag, text)] : parseShort(flag, text);
+export function parsePublishFlag(flag: string, text: string): PortConfig[] {
+  return text.includes('=') ? [parseLongSyntax(flag, text)] : parseShortSyntax(flag, text);
 }
 
-function parseShort(flag: string, text: string): PortConfig[] {
+function parseShortSyntax(flag: string, text: string): PortConfig[] {
   const ports = parsePort(text);
   if ('error' in ports) throw invalid(flag, text, ports.error);
   return ports.map(({ target, published = 0, protocol, host_ip = '' }) => {
@@ -27,7 +27,7 @@ function parseShort(flag: string, text: string): PortConfig[] {
   });
 }
 
-function parseLong(flag: string, text: string): PortConfig {
+function parseLongSyntax(flag: string, text: string): PortConfig {
   const port: PortConfig = {
     name: '',
     protocol: 'tcp',
@@ -46,10 +46,10 @@ function parseLong(flag: string, text: string): PortConfig {
         port.target_port = parseNumber(flag, text, field);
         break;
       case 'protocol':
-        port.protocol = parseWord(`${flag} protocol`, value, PROTOCOLS);
+        port.protocol = parseChoice(`${flag} protocol`, value, PROTOCOLS);
         break;
       case 'mode':
-        port.publish_mode = parseWord(`${flag} mode`, value, ['ingress', 'host']);
+        port.publish_mode = parseChoice(`${flag} mode`, value, ['ingress', 'host']);
         break;
       case 'host_ip':
       case 'host-ip':
@@ -64,13 +64,13 @@ function parseLong(flag: string, text: string): PortConfig {
 }
 
 function parseAddress(flag: string, text: string, value: string): string {
-  const address = hostAddress(value.replace(/^\[(.*)\]$/, '$1'));
+  const address = parseHostAddress(value.replace(/^\[(.*)\]$/, '$1'));
   if (address === undefined) throw invalid(flag, text, `host_ip "${value}" is not an IP address`);
   return address;
 }
 
 /** Identifies a published port. As in Docker, one port of the container may be published several times. */
-export const portKey = ({ published_port, target_port, protocol, publish_mode, host_ip }: PortConfig): string =>
+export const getPortKey = ({ published_port, target_port, protocol, publish_mode, host_ip }: PortConfig): string =>
   `${host_ip} ${published_port}:${target_port}/${protocol}/${publish_mode}`;
 
 /**
@@ -83,42 +83,51 @@ export function removePorts(
   ports: PortConfig[],
   values: readonly string[],
   { flag, published }: { flag: string; published: readonly PortConfig[] },
-): Missed[] {
-  const there = ports.map((port) => ({ ...port, published_port: numberOf(port, published) }));
-  const named = new Set<PortConfig>();
-  const missed = values.flatMap((value): Missed[] => {
-    const wanted = parsePorts(flag, value);
-    const none = wanted.filter((one) => {
-      const found = there.filter((port) => isNamed(port, one, /mode=/.test(value)));
-      for (const port of found) named.add(port);
+): UnmatchedValue[] {
+  const resolvedPorts = ports.map((port) => ({ ...port, published_port: resolvePublishedPort(port, published) }));
+  const matched = new Set<PortConfig>();
+  const unmatched = values.flatMap((value): UnmatchedValue[] => {
+    const selectors = parsePublishFlag(flag, value);
+    const unmatchedSelectors = selectors.filter((candidate) => {
+      const found = resolvedPorts.filter((port) => matchesSelector(port, candidate, /mode=/.test(value)));
+      for (const port of found) matched.add(port);
       return found.length === 0;
     });
-    if (none.length === 0) return [];
-    if (none.length < wanted.length) return [none.map(portName).join(', ')];
-    return [{ value, hint: pairHint(there.filter((port) => port.published_port === none[0]?.target_port)) }];
+    if (unmatchedSelectors.length === 0) return [];
+    if (unmatchedSelectors.length < selectors.length) return [unmatchedSelectors.map(formatPort).join(', ')];
+    return [
+      {
+        value,
+        hint: formatPairHint(
+          resolvedPorts.filter((port) => port.published_port === unmatchedSelectors[0]?.target_port),
+        ),
+      },
+    ];
   });
-  ports.splice(0, ports.length, ...ports.filter((_, index) => !named.has(must(there[index], 'a port'))));
-  return missed;
+  ports.splice(0, ports.length, ...ports.filter((_, index) => !matched.has(must(resolvedPorts[index], 'a port'))));
+  return unmatched;
 }
 
 /** Returns the published port number, even if the managers assigned that number. */
-const numberOf = (port: PortConfig, published: readonly PortConfig[]): number =>
+const resolvePublishedPort = (port: PortConfig, published: readonly PortConfig[]): number =>
   port.published_port ||
-  (published.find((one) => portKey({ ...one, published_port: 0 }) === portKey(port))?.published_port ?? 0);
+  (published.find((candidate) => getPortKey({ ...candidate, published_port: 0 }) === getPortKey(port))
+    ?.published_port ??
+    0);
 
-const isNamed = (port: PortConfig, wanted: PortConfig, byMode: boolean): boolean =>
-  port.target_port === wanted.target_port &&
-  port.protocol === wanted.protocol &&
-  (wanted.published_port === 0 || wanted.published_port === port.published_port) &&
-  (!byMode || wanted.publish_mode === port.publish_mode) &&
-  (wanted.host_ip === '' || wanted.host_ip === port.host_ip);
+const matchesSelector = (port: PortConfig, selector: PortConfig, byMode: boolean): boolean =>
+  port.target_port === selector.target_port &&
+  port.protocol === selector.protocol &&
+  (selector.published_port === 0 || selector.published_port === port.published_port) &&
+  (!byMode || selector.publish_mode === port.publish_mode) &&
+  (selector.host_ip === '' || selector.host_ip === port.host_ip);
 
 /** Returns a port as users write it: "80", "8080:80/udp". */
-const portName = ({ published_port, target_port, protocol }: PortConfig): string =>
+const formatPort = ({ published_port, target_port, protocol }: PortConfig): string =>
   `${published_port === 0 ? '' : `${published_port}:`}${target_port}${protocol === 'tcp' ? '' : `/${protocol}`}`;
 
-const pairHint = (ports: readonly PortConfig[]): string =>
-  ports.length === 0 ? '' : `give the port in the container, or the whole pair: ${ports.map(portName).join(', ')}`;
+const formatPairHint = (ports: readonly PortConfig[]): string =>
+  ports.length === 0 ? '' : `give the port in the container, or the whole pair: ${ports.map(formatPort).join(', ')}`;
 
 /** Parses the port of a field such as "target=80". */
 function parseNumber(flag: string, text: string, field: string): number {

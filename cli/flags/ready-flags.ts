@@ -7,62 +7,73 @@ import { formatDuration } from '../../lib/units.js';
 import { READY_DEFAULTS } from '../../model/service/ready-check.js';
 import { makeReadyCheck } from '../../proto/blank.js';
 import type { ReadyCheck } from '../../proto/types.js';
-import { BEYOND } from './beyond-flags.js';
-import { bool, grouped, text, type Flag } from './define.js';
-import type { Draft } from './draft.js';
+import { EXTENDED_FLAGS_HEADING } from './extended-flags.js';
+import { boolFlag, withHelpGroup, textFlag, type FlagDefinition } from './define.js';
+import type { ServiceDraft } from './draft.js';
 import { parseCount, parseDuration } from './units.js';
 
-const check = ({ spec }: Draft): ReadyCheck => (spec.task_template.ready ??= makeReadyCheck());
+const ensureReadyCheck = ({ spec }: ServiceDraft): ReadyCheck => (spec.task_template.ready ??= makeReadyCheck());
 
-const time = (key: 'interval' | 'timeout' | 'start_period', says: string): Flag<Draft> =>
-  text(
+const durationFlag = (
+  key: 'interval' | 'timeout' | 'start_period',
+  description: string,
+): FlagDefinition<ServiceDraft> =>
+  textFlag(
     `--ready-${key.replace('_', '-')} <duration>`,
-    `${says} (ms|s|m|h) (default ${formatDuration(READY_DEFAULTS[key])})`,
+    `${description} (ms|s|m|h) (default ${formatDuration(READY_DEFAULTS[key])})`,
     (draft, value, flag) => {
-      check(draft)[key] = parseDuration(flag, value);
+      ensureReadyCheck(draft)[key] = parseDuration(flag, value);
     },
   );
 
-const command = text<Draft>(
+const commandFlag = textFlag<ServiceDraft>(
   '--ready-cmd <string>',
   'Readiness check: a command that exits with 0 while the task can serve',
   (draft, value) => {
-    Object.assign(check(draft), { command: value.trim() === '' ? [] : ['sh', '-c', value], path: '', port: 0 });
+    Object.assign(ensureReadyCheck(draft), {
+      command: value.trim() === '' ? [] : ['sh', '-c', value],
+      path: '',
+      port: 0,
+    });
   },
 );
-const path = text<Draft>(
+const pathFlag = textFlag<ServiceDraft>(
   '--ready-path <path>',
   'Readiness check: an HTTP path that returns 2xx while the task can serve, such as /healthz',
   (draft, value) => {
-    Object.assign(check(draft), { path: value.trim(), command: [] });
+    Object.assign(ensureReadyCheck(draft), { path: value.trim(), command: [] });
   },
 );
-const settings: readonly Flag<Draft>[] = [
-  command,
-  time('interval', 'Time between readiness checks'),
-  path,
-  text('--ready-port <port>', 'Port for --ready-path (default the only target port)', (draft, value, flag) => {
-    check(draft).port = parseCount(flag, value);
+const settingFlags: readonly FlagDefinition<ServiceDraft>[] = [
+  commandFlag,
+  durationFlag('interval', 'Time between readiness checks'),
+  pathFlag,
+  textFlag('--ready-port <port>', 'Port for --ready-path (default the only target port)', (draft, value, flag) => {
+    ensureReadyCheck(draft).port = parseCount(flag, value);
   }),
-  text(
+  textFlag(
     '--ready-retries <int>',
     `Consecutive failures after which a task is not ready (default ${READY_DEFAULTS.retries})`,
     (draft, value, flag) => {
-      check(draft).retries = parseCount(flag, value);
+      ensureReadyCheck(draft).retries = parseCount(flag, value);
     },
   ),
-  time('start_period', 'Time within which a new task must become ready'),
-  time('timeout', 'Maximum time for one readiness check'),
+  durationFlag('start_period', 'Time within which a new task must become ready'),
+  durationFlag('timeout', 'Maximum time for one readiness check'),
 ];
-const none = bool<Draft>('--no-ready', 'Remove the readiness check', (draft) => {
+const noReadyFlag = boolFlag<ServiceDraft>('--no-ready', 'Remove the readiness check', (draft) => {
   draft.spec.task_template.ready = null;
 });
 
-export const readyFlags: readonly Flag<Draft>[] = grouped(BEYOND, [...settings, none]);
+export const readyFlags: readonly FlagDefinition<ServiceDraft>[] = withHelpGroup(EXTENDED_FLAGS_HEADING, [
+  ...settingFlags,
+  noReadyFlag,
+]);
 
 /** Throws USAGE for conflicting flags. */
-export function checkReadyFlags(isGiven: (flag: Flag<Draft>) => boolean): void {
-  if (isGiven(none) && settings.some(isGiven))
+export function checkReadyFlags(isGiven: (flag: FlagDefinition<ServiceDraft>) => boolean): void {
+  if (isGiven(noReadyFlag) && settingFlags.some(isGiven))
     throw swarmError('USAGE', { why: '--no-ready conflicts with --ready-* options' });
-  if (isGiven(command) && isGiven(path)) throw swarmError('USAGE', { why: '--ready-cmd conflicts with --ready-path' });
+  if (isGiven(commandFlag) && isGiven(pathFlag))
+    throw swarmError('USAGE', { why: '--ready-cmd conflicts with --ready-path' });
 }

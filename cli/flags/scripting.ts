@@ -4,9 +4,9 @@ import { swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
 
 /** A --format flag that accepts `defaultFormat` or "json". */
-export const formatOption = (says: string, usual = 'text'): Option =>
-  new Option('--format <string>', `${says} ("${usual}", "json") (default "${usual}")`).argParser(
-    oneOf('--format', [usual, 'json']),
+export const createFormatOption = (description: string, defaultFormat = 'text'): Option =>
+  new Option('--format <string>', `${description} ("${defaultFormat}", "json") (default "${defaultFormat}")`).argParser(
+    createChoiceParser('--format', [defaultFormat, 'json']),
   );
 
 /** Adds `--format json`, with which the command prints its result (`app.result`) as one JSON object on stdout. */
@@ -14,12 +14,12 @@ export function addResultFormat(command: Command, app: App): Command {
   // Scan the raw arguments first: an invalid flag may abort the parsing before --format, and that error must be JSON
   // too.
   const words = command.parent?.args ?? [];
-  app.result.isAsked = words.some(
-    (word, at) => word === '--format=json' || (word === '--format' && words[at + 1] === 'json'),
+  app.result.isJsonRequested = words.some(
+    (word, index) => word === '--format=json' || (word === '--format' && words[index + 1] === 'json'),
   );
-  return command.addOption(formatOption('Format of the result')).hook('preAction', () => {
-    app.result.isAsked = command.getOptionValue('format') === 'json';
-    if (app.result.isAsked) app.reserveStdout();
+  return command.addOption(createFormatOption('Format of the result')).hook('preAction', () => {
+    app.result.isJsonRequested = command.getOptionValue('format') === 'json';
+    if (app.result.isJsonRequested) app.reserveStdout();
   });
 }
 
@@ -27,10 +27,13 @@ export function addResultFormat(command: Command, app: App): Command {
  * Returns a flag that is an alias of the flag `name`, such as `--yes` for `--force`, so that the usual spelling works
  * in every command.
  */
-export const sameAs = (flags: string, name: string): Option =>
+export const createAliasOption = (flags: string, name: string): Option =>
   new Option(flags, `The same as --${name}`).implies({ [name]: true });
 
-export function oneOf<Word extends string>(field: string, words: readonly Word[]): (value: string) => Word {
+export function createChoiceParser<Word extends string>(
+  field: string,
+  words: readonly Word[],
+): (value: string) => Word {
   return (value) => {
     const found = words.find((word) => word === value);
     if (found !== undefined) return found;
@@ -38,5 +41,5 @@ export function oneOf<Word extends string>(field: string, words: readonly Word[]
   };
 }
 
-export const showPasswordsOption = (): Option =>
+export const createShowPasswordsOption = (): Option =>
   new Option('--show-passwords', 'Do not hide values that look like passwords');

@@ -12,7 +12,7 @@ const LABEL_PARTS = ['user', 'role', 'type', 'level'] as const;
 export function parseSecurityOption(
   flag: string,
   text: string,
-  into: Privileges,
+  privileges: Privileges,
   readFile: (path: string) => string,
 ): void {
   const invalid = (expected: string) => swarmError('INVALID_FIELD', { field: flag, value: text, expected });
@@ -20,14 +20,14 @@ export function parseSecurityOption(
   switch (name) {
     case 'no-new-privileges':
       if (!['', 'true', 'false'].includes(value)) throw invalid('no-new-privileges, =true or =false');
-      into.no_new_privileges = value !== 'false';
+      privileges.no_new_privileges = value !== 'false';
       return;
     case 'seccomp':
-      into.seccomp = seccomp(value);
+      privileges.seccomp = parseSeccomp(value);
       return;
     case 'apparmor':
       if (value !== 'unconfined' && value !== 'default') throw invalid('apparmor=unconfined or apparmor=default');
-      into.app_armor = { mode: value === 'default' ? 'apparmor_default' : 'apparmor_disabled' };
+      privileges.app_armor = { mode: value === 'default' ? 'apparmor_default' : 'apparmor_disabled' };
       return;
     case 'label':
       return setLabel(value);
@@ -35,11 +35,11 @@ export function parseSecurityOption(
       throw invalid('no-new-privileges, seccomp=PROFILE, apparmor=unconfined, label=disable or label=type:NAME');
   }
 
-  function seccomp(profile: string): NonNullable<Privileges['seccomp']> {
+  function parseSeccomp(profile: string): NonNullable<Privileges['seccomp']> {
     if (profile === '') throw invalid('seccomp=unconfined, seccomp=builtin or the path of a profile');
-    const none = Buffer.alloc(0);
-    if (profile === 'unconfined') return { mode: 'seccomp_unconfined', profile: none };
-    if (profile === 'builtin') return { mode: 'seccomp_default', profile: none };
+    const emptyProfile = Buffer.alloc(0);
+    if (profile === 'unconfined') return { mode: 'seccomp_unconfined', profile: emptyProfile };
+    if (profile === 'builtin') return { mode: 'seccomp_default', profile: emptyProfile };
     const content = readFile(profile);
     try {
       JSON.parse(content);
@@ -50,7 +50,7 @@ export function parseSecurityOption(
   }
 
   function setLabel(label: string): void {
-    const context = (into.se_linux_context ??= makeSeLinuxContext());
+    const context = (privileges.se_linux_context ??= makeSeLinuxContext());
     if (label === 'disable') {
       context.disable = true;
       return;

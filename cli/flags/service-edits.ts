@@ -5,125 +5,141 @@
 import { swarmError } from '../../lib/errors.js';
 import type { PlacementPreference } from '../../proto/gen/swarm/v1/PlacementPreference.js';
 import { containerEdits } from './container-edits.js';
-import { BEYOND } from './beyond-flags.js';
-import { grouped } from './define.js';
-import { endpoint, networks, placement, resources } from './draft.js';
-import { createFlags, isSame, replaceBy, takeOut, takeOutKeys, union, updateFlags, type Edit } from './edit.js';
-import { parseDependency, parseGenericResource } from './names.js';
+import { EXTENDED_FLAGS_HEADING } from './extended-flags.js';
+import { withHelpGroup } from './define.js';
+import { ensureEndpointSpec, ensureNetworkChange, ensurePlacement, ensureResources } from './draft.js';
+import {
+  buildCreateFlags,
+  isSame,
+  upsertBy,
+  removeMatching,
+  removeKeys,
+  union,
+  buildUpdateFlags,
+  type ListEdit,
+} from './edit.js';
+import { parseDependency, parseGenericResource } from './list-values.js';
 import { parseNetwork } from './network.js';
 import { parsePairs, splitPair } from './pairs.js';
-import { parsePorts, removePorts, portKey } from './port.js';
+import { parsePublishFlag, removePorts, getPortKey } from './port.js';
 import { routeEdit } from './route.js';
 
-const dependencyEdit: Edit = {
+const dependencyEdit: ListEdit = {
   name: 'depends-on',
-  takes: 'service[:condition]',
-  says: 'Start tasks only when the named service is started, healthy or completed (default started)',
-  addSays: 'Add or change a dependency: tasks start only when the named service is started, healthy or completed',
-  rmTakes: 'service',
-  rmSays: 'Remove a service from the dependencies',
+  valueName: 'service[:condition]',
+  help: 'Start tasks only when the named service is started, healthy or completed (default started)',
+  addHelp: 'Add or change a dependency: tasks start only when the named service is started, healthy or completed',
+  rmValueName: 'service',
+  rmHelp: 'Remove a service from the dependencies',
   add: (draft, values, flag) => {
     const added = values.map((value) => parseDependency(flag, value));
-    draft.spec.depends_on = replaceBy(draft.spec.depends_on, added, ({ service }) => service);
+    draft.spec.depends_on = upsertBy(draft.spec.depends_on, added, ({ service }) => service);
   },
-  remove: (draft, names) => takeOut(draft.spec.depends_on, names, (name, { service }) => name === service),
+  remove: (draft, names) => removeMatching(draft.spec.depends_on, names, (name, { service }) => name === service),
 };
 
-const serviceEdits: readonly Edit[] = [
+const serviceEdits: readonly ListEdit[] = [
   {
     name: 'constraint',
-    takes: 'list',
-    says: 'Placement constraints',
-    addSays: 'Add or update a placement constraint',
-    rmTakes: 'list',
-    rmSays: 'Remove a constraint',
-    add: (draft, values) => (placement(draft).constraints = union(placement(draft).constraints, values)),
-    remove: (draft, values) => takeOut(draft.spec.task_template.placement?.constraints ?? [], values, isSame),
+    valueName: 'list',
+    help: 'Placement constraints',
+    addHelp: 'Add or update a placement constraint',
+    rmValueName: 'list',
+    rmHelp: 'Remove a constraint',
+    add: (draft, values) => (ensurePlacement(draft).constraints = union(ensurePlacement(draft).constraints, values)),
+    remove: (draft, values) => removeMatching(draft.spec.task_template.placement?.constraints ?? [], values, isSame),
   },
   {
     name: 'generic-resource',
-    takes: 'list',
-    says: 'User defined resources',
-    addSays: 'Add a Generic resource',
-    rmTakes: 'list',
-    rmSays: 'Remove a Generic resource',
+    valueName: 'list',
+    help: 'User defined resources',
+    addHelp: 'Add a Generic resource',
+    rmValueName: 'list',
+    rmHelp: 'Remove a Generic resource',
     add: (draft, values, flag) => {
-      const reserved = resources(draft, 'reservations');
+      const reserved = ensureResources(draft, 'reservations');
       const added = values.map((value) => parseGenericResource(flag, value));
-      const kinds = new Set(added.map(kindOf));
+      const kinds = new Set(added.map(getResourceKind));
       if (kinds.size < added.length) {
         throw swarmError('INVALID_FIELD', { field: flag, value: values.join(' '), expected: 'each kind once' });
       }
-      reserved.generic_resources = replaceBy(reserved.generic_resources, added, kindOf);
+      reserved.generic_resources = upsertBy(reserved.generic_resources, added, getResourceKind);
     },
     remove: (draft, kinds) => {
       const generic_resources = draft.spec.task_template.resources?.reservations?.generic_resources ?? [];
-      const [missed] = takeOut(generic_resources, kinds, (kind, resource) => kind === kindOf(resource));
-      if (missed === undefined) return [];
-      throw swarmError('USAGE', { why: `could not find generic-resource \`${missed}\` to remove it` }); // as in Docker
+      const [unmatched] = removeMatching(
+        generic_resources,
+        kinds,
+        (kind, resource) => kind === getResourceKind(resource),
+      );
+      if (unmatched === undefined) return [];
+      throw swarmError('USAGE', { why: `could not find generic-resource \`${unmatched}\` to remove it` }); // as in Docker
     },
   },
   {
     name: 'label',
     short: 'l',
-    takes: 'list',
-    says: 'Service labels',
-    addSays: 'Add or update a service label',
-    rmTakes: 'list',
-    rmSays: 'Remove a label by its key',
+    valueName: 'list',
+    help: 'Service labels',
+    addHelp: 'Add or update a service label',
+    rmValueName: 'list',
+    rmHelp: 'Remove a label by its key',
     add: (draft, values, flag) => Object.assign(draft.spec.labels, parsePairs(flag, values)),
-    remove: (draft, keys) => takeOutKeys(draft.spec.labels, keys),
+    remove: (draft, keys) => removeKeys(draft.spec.labels, keys),
   },
   {
     name: 'network',
-    takes: 'network',
-    says: 'Network attachments',
-    addSays: 'Add a network',
-    rmTakes: 'list',
-    rmSays: 'Remove a network',
-    add: (draft, values, flag) => networks(draft).add.push(...values.map((value) => parseNetwork(flag, value))),
+    valueName: 'network',
+    help: 'Network attachments',
+    addHelp: 'Add a network',
+    rmValueName: 'list',
+    rmHelp: 'Remove a network',
+    add: (draft, values, flag) =>
+      ensureNetworkChange(draft).add.push(...values.map((value) => parseNetwork(flag, value))),
     remove: (draft, refs) => {
-      networks(draft).remove.push(...refs);
+      ensureNetworkChange(draft).remove.push(...refs);
       return []; // resolve-networks.ts warns instead, because it knows the ids
     },
   },
   {
     name: 'placement-pref',
-    takes: 'pref',
-    says: 'Add a placement preference',
-    addSays: 'Add a placement preference',
-    rmTakes: 'pref',
-    rmSays: 'Remove a placement preference',
+    valueName: 'pref',
+    help: 'Add a placement preference',
+    addHelp: 'Add a placement preference',
+    rmValueName: 'pref',
+    rmHelp: 'Remove a placement preference',
     add: (draft, values, flag) =>
-      placement(draft).preferences.push(...values.map((value) => parsePreference(flag, value))),
+      ensurePlacement(draft).preferences.push(...values.map((value) => parsePreference(flag, value))),
     remove: (draft, values, flag) => {
-      const spreadOf = (value: string) => parsePreference(flag, value).spread?.spread_descriptor;
-      return takeOut(
+      const parseSpreadDescriptor = (value: string) => parsePreference(flag, value).spread?.spread_descriptor;
+      return removeMatching(
         draft.spec.task_template.placement?.preferences ?? [],
         values,
-        (value, { spread }) => spreadOf(value) === spread?.spread_descriptor,
+        (value, { spread }) => parseSpreadDescriptor(value) === spread?.spread_descriptor,
       );
     },
   },
   {
     name: 'publish',
     short: 'p',
-    takes: 'port',
-    says: 'Publish a port as a node port',
-    addSays: 'Add or update a published port',
-    rmTakes: 'port',
-    rmSays: 'Remove a published port by its target port',
+    valueName: 'port',
+    help: 'Publish a port as a node port',
+    addHelp: 'Add or update a published port',
+    rmValueName: 'port',
+    rmHelp: 'Remove a published port by its target port',
     add: (draft, values, flag) => {
-      const added = values.flatMap((value) => parsePorts(flag, value));
-      endpoint(draft).ports = replaceBy(endpoint(draft).ports, added, portKey);
+      const added = values.flatMap((value) => parsePublishFlag(flag, value));
+      ensureEndpointSpec(draft).ports = upsertBy(ensureEndpointSpec(draft).ports, added, getPortKey);
     },
     remove: (draft, values, flag) =>
       removePorts(draft.spec.endpoint_spec?.ports ?? [], values, { flag, published: draft.published }),
   },
 ];
 
-const kindOf = ({ discrete_resource_spec: counted, named_resource_spec: named }: GenericResourceLike): string =>
-  counted?.kind ?? named?.kind ?? '';
+const getResourceKind = ({
+  discrete_resource_spec: counted,
+  named_resource_spec: named,
+}: GenericResourceLike): string => counted?.kind ?? named?.kind ?? '';
 interface GenericResourceLike {
   discrete_resource_spec?: { kind: string } | null;
   named_resource_spec?: { kind: string } | null;
@@ -141,7 +157,13 @@ function parsePreference(flag: string, value: string): PlacementPreference {
   return { spread: { spread_descriptor } };
 }
 
-const edits = [...containerEdits, ...serviceEdits];
-const ownEdits = [dependencyEdit, routeEdit];
-export const createLists = [...createFlags(edits), ...grouped(BEYOND, createFlags(ownEdits))];
-export const updateLists = [...updateFlags(edits), ...grouped(BEYOND, updateFlags(ownEdits))];
+const dockerEdits = [...containerEdits, ...serviceEdits];
+const extendedEdits = [dependencyEdit, routeEdit];
+export const createListFlags = [
+  ...buildCreateFlags(dockerEdits),
+  ...withHelpGroup(EXTENDED_FLAGS_HEADING, buildCreateFlags(extendedEdits)),
+];
+export const updateListFlags = [
+  ...buildUpdateFlags(dockerEdits),
+  ...withHelpGroup(EXTENDED_FLAGS_HEADING, buildUpdateFlags(extendedEdits)),
+];

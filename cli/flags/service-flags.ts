@@ -1,71 +1,80 @@
 /** The flags that have the same meaning in `service create` and `service update`. */
-import { beyondFlags } from './beyond-flags.js';
+import { extendedFlags } from './extended-flags.js';
 import { makeDriver } from '../../proto/blank.js';
 import { containerFlags, healthFlags } from './container-flags.js';
-import { list, text, type Flag } from './define.js';
-import { endpoint, logDriver, placement, requirements, resources, restart, rollout, type Draft } from './draft.js';
+import { listFlag, textFlag, type FlagDefinition } from './define.js';
+import {
+  ensureEndpointSpec,
+  ensureLogDriver,
+  ensurePlacement,
+  ensureRequirements,
+  ensureResources,
+  ensureRestartPolicy,
+  ensureRolloutConfig,
+  type ServiceDraft,
+} from './draft.js';
 import { parsePairs } from './pairs.js';
-import { parseBytes, parseCount, parseCpus, parseDuration, parseMemory, parseRatio, parseWord } from './units.js';
+import { parseBytes, parseCount, parseCpus, parseDuration, parseMemory, parseRatio, parseChoice } from './units.js';
 import { readyFlags } from './ready-flags.js';
 
-const resourceFlags: readonly Flag<Draft>[] = [
-  ...(['limits', 'reservations'] as const).flatMap((which): Flag<Draft>[] => {
-    const [verb, Verb] = which === 'limits' ? ['limit', 'Limit'] : ['reserve', 'Reserve'];
+const resourceFlags: readonly FlagDefinition<ServiceDraft>[] = [
+  ...(['limits', 'reservations'] as const).flatMap((kind): FlagDefinition<ServiceDraft>[] => {
+    const [verb, Verb] = kind === 'limits' ? ['limit', 'Limit'] : ['reserve', 'Reserve'];
     return [
-      text(`--${verb}-cpu <decimal>`, `${Verb} CPUs`, (draft, value, flag) => {
-        resources(draft, which).nano_cpus = parseCpus(flag, value);
+      textFlag(`--${verb}-cpu <decimal>`, `${Verb} CPUs`, (draft, value, flag) => {
+        ensureResources(draft, kind).nano_cpus = parseCpus(flag, value);
       }),
-      text(`--${verb}-memory <bytes>`, `${Verb} Memory`, (draft, value, flag) => {
-        resources(draft, which).memory_bytes = parseMemory(flag, value);
+      textFlag(`--${verb}-memory <bytes>`, `${Verb} Memory`, (draft, value, flag) => {
+        ensureResources(draft, kind).memory_bytes = parseMemory(flag, value);
         // swap can only be limited together with memory
-        if (which === 'limits' && parseMemory(flag, value) === 0) delete requirements(draft).swap_bytes;
+        if (kind === 'limits' && parseMemory(flag, value) === 0) delete ensureRequirements(draft).swap_bytes;
       }),
     ];
   }),
-  text('--limit-pids <int>', 'Limit maximum number of processes (default 0 = unlimited)', (draft, value, flag) => {
-    resources(draft, 'limits').pids = parseCount(flag, value);
+  textFlag('--limit-pids <int>', 'Limit maximum number of processes (default 0 = unlimited)', (draft, value, flag) => {
+    ensureResources(draft, 'limits').pids = parseCount(flag, value);
   }),
-  text('--memory-swap <bytes>', 'Swap Bytes (-1 for unlimited)', (draft, value, flag) => {
-    requirements(draft).swap_bytes = value === '-1' ? -1 : parseBytes(flag, value);
+  textFlag('--memory-swap <bytes>', 'Swap Bytes (-1 for unlimited)', (draft, value, flag) => {
+    ensureRequirements(draft).swap_bytes = value === '-1' ? -1 : parseBytes(flag, value);
   }),
-  text(
+  textFlag(
     '--memory-swappiness <int>',
     'Tune memory swappiness (0-100), -1 to reset to default (default -1)',
     (draft, value, flag) => {
-      requirements(draft).memory_swappiness = value === '-1' ? -1 : parseCount(flag, value);
+      ensureRequirements(draft).memory_swappiness = value === '-1' ? -1 : parseCount(flag, value);
     },
   ),
 ];
 
-const restartFlags: readonly Flag<Draft>[] = [
-  text(
+const restartFlags: readonly FlagDefinition<ServiceDraft>[] = [
+  textFlag(
     '--restart-condition <string>',
     'Restart when condition is met ("none", "on-failure", "any") (default "any")',
     (draft, value, flag) => {
-      restart(draft).condition = parseWord(flag, value, ['any', 'none', 'on_failure']);
+      ensureRestartPolicy(draft).condition = parseChoice(flag, value, ['any', 'none', 'on_failure']);
     },
   ),
-  text(
+  textFlag(
     '--restart-delay <duration>',
     'Delay between restart attempts (ns|us|ms|s|m|h) (default 5s)',
     (draft, value, flag) => {
-      restart(draft).delay = parseDuration(flag, value);
+      ensureRestartPolicy(draft).delay = parseDuration(flag, value);
     },
   ),
-  text('--restart-max-attempts <uint>', 'Maximum number of restarts before giving up', (draft, value, flag) => {
-    restart(draft).max_attempts = parseCount(flag, value);
+  textFlag('--restart-max-attempts <uint>', 'Maximum number of restarts before giving up', (draft, value, flag) => {
+    ensureRestartPolicy(draft).max_attempts = parseCount(flag, value);
   }),
-  text(
+  textFlag(
     '--restart-window <duration>',
     'Window used to evaluate the restart policy (ns|us|ms|s|m|h)',
     (draft, value, flag) => {
-      restart(draft).window = parseDuration(flag, value);
+      ensureRestartPolicy(draft).window = parseDuration(flag, value);
     },
   ),
 ];
 
 /** Docker's descriptions differ between the --update-* and the --rollback-* flags. */
-const ROLLOUTS = {
+const ROLLOUT_HELP = {
   update: {
     delay: 'Delay between updates',
     failureRate: 'an update',
@@ -82,76 +91,76 @@ const ROLLOUTS = {
   },
 } as const;
 
-function rolloutFlags(which: keyof typeof ROLLOUTS): Flag<Draft>[] {
-  const says = ROLLOUTS[which];
-  const known = says.actions.map((action) => `"${action}"`).join(', ');
+function defineRolloutFlags(kind: keyof typeof ROLLOUT_HELP): FlagDefinition<ServiceDraft>[] {
+  const help = ROLLOUT_HELP[kind];
+  const actionList = help.actions.map((action) => `"${action}"`).join(', ');
   return [
-    text(`--${which}-delay <duration>`, `${says.delay} (ns|us|ms|s|m|h) (default 0s)`, (draft, value, flag) => {
-      rollout(draft, which).delay = parseDuration(flag, value);
+    textFlag(`--${kind}-delay <duration>`, `${help.delay} (ns|us|ms|s|m|h) (default 0s)`, (draft, value, flag) => {
+      ensureRolloutConfig(draft, kind).delay = parseDuration(flag, value);
     }),
-    text(
-      `--${which}-failure-action <string>`,
-      `Action on ${which} failure (${known}) (default "pause")`,
+    textFlag(
+      `--${kind}-failure-action <string>`,
+      `Action on ${kind} failure (${actionList}) (default "pause")`,
       (draft, value, flag) => {
-        rollout(draft, which).failure_action = parseWord(flag, value, ROLLOUTS.update.actions);
+        ensureRolloutConfig(draft, kind).failure_action = parseChoice(flag, value, ROLLOUT_HELP.update.actions);
       },
     ),
-    text(
-      `--${which}-max-failure-ratio <float>`,
-      `Failure rate to tolerate during ${says.failureRate} (default 0)`,
+    textFlag(
+      `--${kind}-max-failure-ratio <float>`,
+      `Failure rate to tolerate during ${help.failureRate} (default 0)`,
       (draft, value, flag) => {
-        rollout(draft, which).max_failure_ratio = parseRatio(flag, value);
+        ensureRolloutConfig(draft, kind).max_failure_ratio = parseRatio(flag, value);
       },
     ),
-    text(
-      `--${which}-monitor <duration>`,
-      `Duration after each task ${which} to monitor for failure (ns|us|ms|s|m|h) (default 5s) (and the time that checks need to fail)`,
+    textFlag(
+      `--${kind}-monitor <duration>`,
+      `Duration after each task ${kind} to monitor for failure (ns|us|ms|s|m|h) (default 5s) (and the time that checks need to fail)`,
       (draft, value, flag) => {
-        rollout(draft, which).monitor = parseDuration(flag, value);
+        ensureRolloutConfig(draft, kind).monitor = parseDuration(flag, value);
       },
     ),
-    text(
-      `--${which}-order <string>`,
-      `${says.order} ("start-first", "stop-first") (default "stop-first") (in new swarms "start-first" if it is stateless, with a route, or a port and a check)`,
+    textFlag(
+      `--${kind}-order <string>`,
+      `${help.order} ("start-first", "stop-first") (default "stop-first") (in new swarms "start-first" if it is stateless, with a route, or a port and a check)`,
       (draft, value, flag) => {
-        const order = parseWord(flag, value, ['stop_first', 'start_first']);
-        Object.assign(rollout(draft, which), { order, order_unset: false });
+        const order = parseChoice(flag, value, ['stop_first', 'start_first']);
+        Object.assign(ensureRolloutConfig(draft, kind), { order, order_unset: false });
       },
     ),
-    text(`--${which}-parallelism <uint>`, `${says.parallelism} (default 1)`, (draft, value, flag) => {
-      rollout(draft, which).parallelism = parseCount(flag, value);
+    textFlag(`--${kind}-parallelism <uint>`, `${help.parallelism} (default 1)`, (draft, value, flag) => {
+      ensureRolloutConfig(draft, kind).parallelism = parseCount(flag, value);
     }),
   ];
 }
 
-const serviceFlags: readonly Flag<Draft>[] = [
-  text('--endpoint-mode <string>', 'Endpoint mode (vip or dnsrr) (default "vip")', (draft, value, flag) => {
-    endpoint(draft).mode = parseWord(flag, value, ['vip', 'dnsrr']);
+const serviceFlags: readonly FlagDefinition<ServiceDraft>[] = [
+  textFlag('--endpoint-mode <string>', 'Endpoint mode (vip or dnsrr) (default "vip")', (draft, value, flag) => {
+    ensureEndpointSpec(draft).mode = parseChoice(flag, value, ['vip', 'dnsrr']);
   }),
-  text('--log-driver <string>', 'Logging driver for service', (draft, value) => {
+  textFlag('--log-driver <string>', 'Logging driver for service', (draft, value) => {
     // drops the old options, which belong to the old driver
     draft.spec.task_template.log_driver = makeDriver({ name: value });
   }),
-  list('--log-opt <list>', 'Logging driver options', (draft, values, flag) => {
-    logDriver(draft).options = parsePairs(flag, values);
+  listFlag('--log-opt <list>', 'Logging driver options', (draft, values, flag) => {
+    ensureLogDriver(draft).options = parsePairs(flag, values);
   }),
-  text(
+  textFlag(
     '--replicas-max-per-node <uint>',
     'Maximum number of tasks per node (default 0 = unlimited)',
     (draft, value, flag) => {
-      placement(draft).max_replicas = parseCount(flag, value);
+      ensurePlacement(draft).max_replicas = parseCount(flag, value);
     },
   ),
 ];
 
-export const commonFlags: readonly Flag<Draft>[] = [
+export const commonFlags: readonly FlagDefinition<ServiceDraft>[] = [
   ...containerFlags,
   ...healthFlags,
   ...resourceFlags,
   ...restartFlags,
   ...serviceFlags,
-  ...rolloutFlags('update'),
-  ...rolloutFlags('rollback'),
-  ...beyondFlags,
+  ...defineRolloutFlags('update'),
+  ...defineRolloutFlags('rollback'),
+  ...extendedFlags,
   ...readyFlags,
 ];

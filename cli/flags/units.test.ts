@@ -8,7 +8,7 @@ import {
   parseDuration,
   parseMemory,
   parseRatio,
-  parseWord,
+  parseChoice,
 } from './units.js';
 
 const tables: {
@@ -112,8 +112,8 @@ for (const { name, parse, good, bad } of tables) {
 }
 
 test('words are written with dashes', () => {
-  assert.equal(parseWord('--restart-condition', 'on-failure', ['any', 'none', 'on_failure']), 'on_failure');
-  assert.throws(() => parseWord('--restart-condition', 'on_failure', ['any', 'none', 'on_failure']), {
+  assert.equal(parseChoice('--restart-condition', 'on-failure', ['any', 'none', 'on_failure']), 'on_failure');
+  assert.throws(() => parseChoice('--restart-condition', 'on_failure', ['any', 'none', 'on_failure']), {
     message: 'invalid --restart-condition "on_failure": one of any, none, on-failure',
   });
 });

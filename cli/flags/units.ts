@@ -1,6 +1,6 @@
 import { DAY, type Millis, type Nanos } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { spanOf } from '../../lib/moment.js';
+import { parseTimeSpan } from '../../lib/moment.js';
 import * as units from '../../lib/units.js';
 
 /**
@@ -71,11 +71,11 @@ export function parseBool(flag: string, text: string): boolean {
 /**
  * Returns the choice that `text` names. `choices` are spelled as in the .proto files, but the user writes "-" for "_".
  */
-export function parseWord<W extends string>(flag: string, text: string, words: readonly W[]): W {
-  const wanted = text.toLowerCase().replaceAll('-', '_');
-  const found = words.find((word) => word === wanted && !text.includes('_'));
+export function parseChoice<W extends string>(flag: string, text: string, choices: readonly W[]): W {
+  const normalized = text.toLowerCase().replaceAll('-', '_');
+  const found = choices.find((choice) => choice === normalized && !text.includes('_'));
   if (found !== undefined) return found;
-  const expected = words.map((word) => word.replaceAll('_', '-')).join(', ');
+  const expected = choices.map((choice) => choice.replaceAll('_', '-')).join(', ');
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: `one of ${expected}` });
 }
 
@@ -83,8 +83,8 @@ export function parseWord<W extends string>(flag: string, text: string, words: r
  * Parses a positive duration that may include days, such as "7d". It is limited to 100 years, so that its nanoseconds
  * fit into 64 bits.
  */
-export function parseSpan(flag: string, text: string): Millis {
-  const span = spanOf(text);
+export function parseLongDuration(flag: string, text: string): Millis {
+  const span = parseTimeSpan(text);
   if (span && span <= 100 * 365 * DAY) return span;
   throw swarmError('INVALID_FIELD', { field: flag, value: text, expected: 'a duration such as 30m, 12h or 7d' });
 }

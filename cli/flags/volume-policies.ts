@@ -3,41 +3,42 @@
  * lost) and `--shared-volume` (all tasks use one copy).
  */
 import { swarmError } from '../../lib/errors.js';
-import { localVolumes } from '../../model/service/local-volumes.js';
-import { isChosen, mountedOnly, namedVolumes } from '../../model/volume/policy.js';
+import { listLocalVolumes } from '../../model/service/local-volumes.js';
+import { hasExplicitPolicy, filterMountedPolicies, listNamedVolumeSources } from '../../model/volume/policy.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
-import { parseWord } from './units.js';
+import { parseChoice } from './units.js';
 
 /**
  * `value` is [VOLUME=]CHOICE. An empty choice restores the cluster's default. The mount flags must already be applied.
  */
 export function setOnLoss(spec: ServiceSpec, flag: string, value: string): void {
-  const at = value.lastIndexOf('=');
-  const word = value.slice(at + 1);
-  const on_loss = word === '' ? 'inherit' : parseWord(flag, word, ['wait', 'restore', 'empty']);
-  const mounted = namedVolumes(spec.task_template);
-  const sources = at < 0 ? localVolumes(spec.task_template) : mounted.filter((name) => name === value.slice(0, at));
-  if (sources.length === 0 && value !== '') throw notMounted(flag, value, at < 0 ? [] : mounted);
+  const separator = value.lastIndexOf('=');
+  const choice = value.slice(separator + 1);
+  const on_loss = choice === '' ? 'inherit' : parseChoice(flag, choice, ['wait', 'restore', 'empty']);
+  const mounted = listNamedVolumeSources(spec.task_template);
+  const sources =
+    separator < 0 ? listLocalVolumes(spec.task_template) : mounted.filter((name) => name === value.slice(0, separator));
+  if (sources.length === 0 && value !== '') throw createNotMountedError(flag, value, separator < 0 ? [] : mounted);
   for (const source of value === '' ? mounted : sources) setPolicy(spec, source, { on_loss });
 }
 
 /** `value` is VOLUME, VOLUME=true or VOLUME=false. The mount flags must already be applied. */
 export function setShared(spec: ServiceSpec, flag: string, value: string): void {
   const source = value.replace(/=(true|false)$/, '');
-  const mounted = namedVolumes(spec.task_template);
-  if (!mounted.includes(source)) throw notMounted(flag, value, mounted);
+  const mounted = listNamedVolumeSources(spec.task_template);
+  if (!mounted.includes(source)) throw createNotMountedError(flag, value, mounted);
   setPolicy(spec, source, { shared_by_tasks: !value.endsWith('=false') });
 }
 
 function setPolicy(spec: ServiceSpec, source: string, change: Partial<VolumePolicy>): void {
-  const policy = spec.volumes.find((each) => each.source === source);
+  const policy = spec.volumes.find((candidate) => candidate.source === source);
   if (policy) Object.assign(policy, change);
   else spec.volumes.push(makeVolumePolicy({ source, ...change }));
-  spec.volumes = spec.volumes.filter(isChosen);
+  spec.volumes = spec.volumes.filter(hasExplicitPolicy);
 }
 
-function notMounted(flag: string, value: string, mounted: readonly string[]): Error {
+function createNotMountedError(flag: string, value: string, mounted: readonly string[]): Error {
   const expected =
     mounted.length === 0
       ? 'a service with a named local volume, as from --mount source=data,target=/data'
@@ -46,6 +47,6 @@ function notMounted(flag: string, value: string, mounted: readonly string[]): Er
 }
 
 /** Removes the policies of volumes that are no longer mounted. */
-export function settleVolumePolicies(spec: ServiceSpec): void {
-  spec.volumes = mountedOnly(spec.volumes, spec.task_template);
+export function pruneVolumePolicies(spec: ServiceSpec): void {
+  spec.volumes = filterMountedPolicies(spec.volumes, spec.task_template);
 }

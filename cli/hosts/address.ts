@@ -10,11 +10,14 @@ export const SSH_LABEL = 'swarm-ts.ssh';
  * Returns the address in the node's label. Without the label, uses the IP address that the managers see, with the user
  * and port of `defaults`.
  */
-export function sshAddressOf(
+export function getSshAddress(
   { spec, status }: Node,
-  like: Pick<SshAddress, 'user' | 'port'> = { user: 'root' },
+  defaults: Pick<SshAddress, 'user' | 'port'> = { user: 'root' },
 ): string {
   const host = isIPv6(status.addr) ? `[${status.addr}]` : status.addr;
-  const [user, port] = [like.user === undefined ? '' : `${like.user}@`, like.port === undefined ? '' : `:${like.port}`];
+  const [user, port] = [
+    defaults.user === undefined ? '' : `${defaults.user}@`,
+    defaults.port === undefined ? '' : `:${defaults.port}`,
+  ];
   return spec.labels[SSH_LABEL] || `ssh://${user}${host}${port}`;
 }

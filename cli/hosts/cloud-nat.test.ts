@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parseSshAddress } from '../remote/ssh-address.js';
-import { natWarnings } from './cloud-nat.js';
+import { listNatWarnings } from './cloud-nat.js';
 
 async function warningFor(dialed: string, client: string, arrivedAt: string, advertised = '10.0.0.5:2377') {
   const run = () => Promise.resolve({ code: 0, stdout: `${client} 50000 ${arrivedAt} 22\n`, stderr: '' });
   const ssh = { address: parseSshAddress(`ssh://root@${dialed}`), run };
-  return (await natWarnings({ advertised, dataPathPort: 0, ssh, env: {} })).join();
+  return (await listNatWarnings({ advertised, dataPathPort: 0, ssh, env: {} })).join();
 }
 
 test('cloud NAT: a connection from outside that arrives at a private address reveals it', async () => {

@@ -6,13 +6,13 @@ import { isIP } from 'node:net';
 import { SwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { isPrivateAddress } from '../../model/dns/addresses.js';
-import { DATA_PATH_PORT_DEFAULT, wireguardPortOf } from '../../model/network/encryption.js';
+import { DATA_PATH_PORT_DEFAULT, getWireguardPort } from '../../model/network/encryption.js';
 import { parseAddr } from '../../proto/rpc/address.js';
 import type { SshHost } from '../remote/ssh.js';
 
 const isPublic = (address: string): boolean => isIP(address) !== 0 && !isPrivateAddress(address);
 
-interface FirstManager {
+interface NatCheckInput {
   /** The manager's advertised address, as HOST:PORT. */
   advertised: string;
   /** 0 means the default port. */
@@ -22,27 +22,27 @@ interface FirstManager {
   env: Readonly<Record<string, string | undefined>>;
 }
 
-export async function natWarnings({ advertised, dataPathPort, ssh, env }: FirstManager): Promise<string[]> {
+export async function listNatWarnings({ advertised, dataPathPort, ssh, env }: NatCheckInput): Promise<string[]> {
   const { host, port } = parseAddr(advertised);
   if (!isPrivateAddress(host)) return [];
-  const connection = ssh ? await connectionOf(ssh) : (env['SSH_CONNECTION'] ?? '');
-  const [client = '', , arrivedAt = ''] = connection.split(' ');
+  const connection = ssh ? await readSshConnection(ssh) : (env['SSH_CONNECTION'] ?? '');
+  const [client = '', , serverAddress = ''] = connection.split(' ');
   const dialed = ssh?.address.host ?? '';
   // If the user dialed a host name, its address is unknown. But a client with a public address cannot have dialed a
   // private address.
-  if (!isPrivateAddress(arrivedAt) || !isPublic(isIP(dialed) ? dialed : client)) return [];
+  if (!isPrivateAddress(serverAddress) || !isPublic(isIP(dialed) ? dialed : client)) return [];
   const swarm = ssh ? `swarm -H ${shellQuote(ssh.address.text)}` : 'swarm';
   const address = isIP(dialed) ? dialed : 'PUBLIC_ADDRESS';
-  const udp = wireguardPortOf(dataPathPort || DATA_PATH_PORT_DEFAULT);
+  const udpPort = getWireguardPort(dataPathPort || DATA_PATH_PORT_DEFAULT);
   return [
     `this host is behind NAT, and advertises its private address ${host}, so only hosts in its own network can join. ` +
       `For hosts elsewhere, run "${swarm} leave --force", repeat this command with "--advertise-addr ${address}", ` +
-      `and open TCP ${port} and UDP ${udp} in the provider's firewall. The public address must be static`,
+      `and open TCP ${port} and UDP ${udpPort} in the provider's firewall. The public address must be static`,
   ];
 }
 
 /** Returns "" on errors: the swarm already exists at this point, so a broken connection must not fail the command. */
-async function connectionOf(ssh: Pick<SshHost, 'run'>): Promise<string> {
+async function readSshConnection(ssh: Pick<SshHost, 'run'>): Promise<string> {
   try {
     return (await ssh.run('echo "$SSH_CONNECTION"')).stdout;
   } catch (error) {

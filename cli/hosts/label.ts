@@ -1,20 +1,21 @@
 import type { Millis } from '../../lib/clock.js';
 import type { App } from '../app.js';
 import { SSH_LABEL } from './address.js';
-import { untilHealthy } from './wait.js';
+import { pollUntilHealthy } from './wait.js';
 
-const TRIES_MS: Millis = 15_000;
+const RETRY_TIMEOUT_MS: Millis = 15_000;
 
 /**
  * Stores a node's SSH address in its label, and only warns if that fails. The update is retried, since each status
  * report of a new node changes the node's version.
  */
-export async function rememberAddress(app: App, id: string, address: string): Promise<void> {
-  const label = async (): Promise<undefined> => {
+export async function storeSshAddress(app: App, id: string, address: string): Promise<void> {
+  const updateLabel = async (): Promise<undefined> => {
     const { version, spec } = await app.cluster.getNode({ ref: id });
     const labels = { ...spec.labels, [SSH_LABEL]: address };
     await app.cluster.updateNode({ ref: id, version: version.index, spec: { ...spec, labels } });
   };
-  const why = await untilHealthy(app.io.clock, label, { timeout: TRIES_MS });
-  if (why !== undefined) app.io.err(`Warning: the node did not get the label ${SSH_LABEL}=${address}: ${why}\n`);
+  const failure = await pollUntilHealthy(app.io.clock, updateLabel, { timeout: RETRY_TIMEOUT_MS });
+  if (failure !== undefined)
+    app.io.err(`Warning: the node did not get the label ${SSH_LABEL}=${address}: ${failure}\n`);
 }

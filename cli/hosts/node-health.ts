@@ -1,13 +1,13 @@
 /** Decides whether a node is healthy. No I/O. */
-import { nodeReason } from '../../model/reasons.js';
+import { getNodeReason } from '../../model/reasons.js';
 import type { LocalStatus } from '../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Node } from '../../proto/types.js';
 
 /** Returns the problem that the managers see with a node, or undefined if the node works in its role. */
-export function problemSeenByManagers({ spec, status, manager_status }: Node): string | undefined {
+export function findProblemSeenByManagers({ spec, status, manager_status }: Node): string | undefined {
   if (status.state !== 'ready')
     return `the managers see it as ${status.state}${status.message && ` (${status.message})`}`;
-  const reason = nodeReason(status);
+  const reason = getNodeReason(status);
   if (reason === 'busy' || reason === 'restarting' || reason === 'unreachable')
     return 'its agent does not answer the managers';
   if (spec.role !== 'manager' || manager_status?.leader || manager_status?.reachability === 'reachable')
@@ -16,7 +16,7 @@ export function problemSeenByManagers({ spec, status, manager_status }: Node): s
 }
 
 /** Returns the problem that a node's own daemon reports, or undefined. */
-export function problemReportedByNode({ state, error, role, manager }: LocalStatus): string | undefined {
+export function findProblemReportedByNode({ state, error, role, manager }: LocalStatus): string | undefined {
   const reason = error && `: ${error}`;
   if (state === 'locked') return 'its manager is locked';
   if (state === 'error') return `its swarmd cannot take part in the swarm${reason}`;
@@ -31,10 +31,15 @@ export function problemReportedByNode({ state, error, role, manager }: LocalStat
  * Returns why a node is not healthy after its restart with `build`, or undefined if it is healthy. `before` is the node
  * before the restart. Network problems that already existed then are not blamed on the build.
  */
-export function problemAfterRestart(build: string, status: LocalStatus, node: Node, before: Node): string | undefined {
+export function findProblemAfterRestart(
+  build: string,
+  status: LocalStatus,
+  node: Node,
+  before: Node,
+): string | undefined {
   if (status.version !== build) return `it runs ${status.version}`;
-  const trouble = problemReportedByNode(status) ?? problemSeenByManagers(node);
-  if (trouble !== undefined) return trouble;
+  const healthProblem = findProblemReportedByNode(status) ?? findProblemSeenByManagers(node);
+  if (healthProblem !== undefined) return healthProblem;
   // Until the node reports the new build, the managers' view describes the daemon from before the restart.
   if (node.description?.swarm_version !== build) return 'it has not reported to the managers';
   for (const kind of ['network_problem', 'encryption_problem'] as const) {

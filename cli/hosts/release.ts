@@ -18,10 +18,11 @@ export const PROGRAMS = { swarm: 'dist/bundle/cli/main.js', swarmd: 'dist/bundle
 export const isBuild = (text: string): boolean => /^\d+\.\d+\.\d+[\w.+-]*$/.test(text);
 
 /** Compares the numeric parts of two versions. Different commits of one version have no order. */
-export function isOlder(version: string, other: string): boolean {
-  const [ours, theirs] = [numbersOf(version), numbersOf(other)];
-  const differences = theirs.map((number, at) => (ours[at] ?? 0) - number);
+export function isOlderVersion(version: string, other: string): boolean {
+  const [ours, theirs] = [parseVersionNumbers(version), parseVersionNumbers(other)];
+  const differences = theirs.map((number, index) => (ours[index] ?? 0) - number);
   return (differences.find((difference) => difference !== 0) ?? 0) < 0;
 }
 
-const numbersOf = (version: string): number[] => /^\d+(\.\d+)*/.exec(version)?.[0].split('.').map(Number) ?? [];
+const parseVersionNumbers = (version: string): number[] =>
+  /^\d+(\.\d+)*/.exec(version)?.[0].split('.').map(Number) ?? [];

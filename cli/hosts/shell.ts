@@ -5,19 +5,19 @@ import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { isOurRuntime } from '../../host/runtime-file.js';
 import { swarmError } from '../../lib/errors.js';
-import type { Env } from '../author.js';
-import type { RunOptions, ScriptResult } from '../remote/ssh.js';
+import type { EnvVariables } from '../author.js';
+import type { ScriptOptions, ScriptResult } from '../remote/ssh.js';
 
 /** Runs sh scripts. `SshHost` implements this for remote hosts. */
-export interface Shell {
-  run(script: string, options?: RunOptions & { input?: string | Uint8Array }): Promise<ScriptResult>;
+export interface ScriptShell {
+  run(script: string, options?: ScriptOptions & { input?: string | Uint8Array }): Promise<ScriptResult>;
 }
 
 /** Runs scripts on this host, each in its own session, so that Ctrl-C does not interrupt a script halfway. */
-export const ownShell = (env: Env): Shell => ({
+export const createLocalShell = (env: EnvVariables): ScriptShell => ({
   run: async (script, { args = [], input = '' } = {}) => {
-    const node = isOurRuntime(process.execPath) ? [] : [dirname(process.execPath)];
-    const PATH = [...node, env['PATH'] ?? '/usr/bin:/bin'].join(':');
+    const nodeFolders = isOurRuntime(process.execPath) ? [] : [dirname(process.execPath)];
+    const PATH = [...nodeFolders, env['PATH'] ?? '/usr/bin:/bin'].join(':');
     const child = spawn('/bin/sh', ['-c', script, 'sh', ...args], { env: { ...env, PATH }, detached: true });
     child.stdin.on('error', () => undefined).end(input); // a script may exit without reading stdin
     const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
@@ -25,24 +25,24 @@ export const ownShell = (env: Env): Shell => ({
   },
 });
 
-const NO_SUDO = 77;
+const NO_SUDO_EXIT_CODE = 77;
 
 /**
  * sudo resets PATH, which may contain the user's Node.js. So the original PATH is passed as `$0`, and appended again.
  */
-const AS_ROOT = `script='PATH=$PATH:$0:/usr/local/sbin:/usr/sbin:/sbin; cd /; '$1; shift
+const AS_ROOT_SCRIPT = `script='PATH=$PATH:$0:/usr/local/sbin:/usr/sbin:/sbin; cd /; '$1; shift
 [ "$(id -u)" != 0 ] || exec sh -c "$script" "$PATH" "$@"
-sudo -n true || exit ${NO_SUDO}
+sudo -n true || exit ${NO_SUDO_EXIT_CODE}
 exec sudo -n -H sh -c "$script" "$PATH" "$@"`;
 
 /**
  * Wraps a shell so that its scripts run as root. The process list shows scripts and their arguments, so secrets belong
  * in stdin. Throws SUDO_NEEDED.
  */
-export const asRoot = (shell: Shell, host: string): Shell => ({
+export const withRootAccess = (shell: ScriptShell, host: string): ScriptShell => ({
   run: async (script, options = {}) => {
-    const result = await shell.run(AS_ROOT, { ...options, args: [script, ...(options.args ?? [])] });
-    if (result.code === NO_SUDO) throw swarmError('SUDO_NEEDED', { host, said: result.stderr.trim() });
+    const result = await shell.run(AS_ROOT_SCRIPT, { ...options, args: [script, ...(options.args ?? [])] });
+    if (result.code === NO_SUDO_EXIT_CODE) throw swarmError('SUDO_NEEDED', { host, said: result.stderr.trim() });
     return result;
   },
 });

@@ -1,40 +1,40 @@
 /** The last step of `swarm node add`: tests the network paths from the new nodes to all other nodes. */
-import { messageOf, SwarmError } from '../../lib/errors.js';
-import { someOf } from '../../lib/some-of.js';
-import { brokenPathsOf, explainPaths } from '../../model/network/paths.js';
-import { nodeName } from '../../model/node/name.js';
+import { getErrorMessage, SwarmError } from '../../lib/errors.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { listBrokenPaths, explainPaths } from '../../model/network/paths.js';
+import { getNodeName } from '../../model/node/name.js';
 import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
-import { viewOf } from './view.js';
+import { fetchSwarmView } from './view.js';
 
 const TIMEOUT_MS = 90_000;
 
 /** A failure is only a warning, because the nodes have already joined. */
-export async function testPaths(app: App, nodes: readonly Node[]): Promise<void> {
+export async function testNetworkPaths(app: App, nodes: readonly Node[]): Promise<void> {
   app.io.err('Testing the network paths to the other nodes\n');
-  const lines = await Promise.all(nodes.map((node) => resultsOf(app, node)));
+  const lines = await Promise.all(nodes.map((node) => testNodePaths(app, node)));
   for (const line of lines.flat()) app.io.err(`${line}.\n`);
 }
 
-async function resultsOf({ cluster }: App, node: Node): Promise<string[]> {
-  const notTested = (why: string): string[] => [`Warning: the paths of ${nodeName(node)} were not tested: ${why}`];
+async function testNodePaths({ cluster }: App, node: Node): Promise<string[]> {
+  const notTested = (why: string): string[] => [`Warning: the paths of ${getNodeName(node)} were not tested: ${why}`];
   try {
     const { paths, untested } = await cluster.testPaths({ node_id: node.id }, { timeoutMs: TIMEOUT_MS });
     if (untested !== '') return notTested(untested);
-    const nodes = new Map((await viewOf(cluster)).nodes.map((each) => [each.id, each]));
+    const nodes = new Map((await fetchSwarmView(cluster)).nodes.map((entry) => [entry.id, entry]));
     const failed = new Set(paths.filter(({ carried, mtu }) => carried < mtu).map(({ node_id }) => node_id));
     const reached = [...nodes.values()].filter(
       ({ id }) => !failed.has(id) && paths.some(({ node_id }) => node_id === id),
     );
-    const names = someOf(reached.map(nodeName).sort(), 8);
-    const broken = explainPaths(brokenPathsOf(nodes.get(node.id) ?? node, nodes, paths));
+    const names = formatShortList(reached.map(getNodeName).sort(), 8);
+    const broken = explainPaths(listBrokenPaths(nodes.get(node.id) ?? node, nodes, paths));
     const lines = [
-      ...(reached.length > 0 ? [`${nodeName(node)} reaches ${names}, with small and large packets`] : []),
+      ...(reached.length > 0 ? [`${getNodeName(node)} reaches ${names}, with small and large packets`] : []),
       ...broken.map(({ text, advice }) => `Warning: ${text}. ${advice}`),
     ];
     return lines.length > 0 ? lines : notTested('nodes have stopped answering the managers');
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    return notTested(messageOf(error));
+    return notTested(getErrorMessage(error));
   }
 }

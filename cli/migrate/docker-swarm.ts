@@ -3,9 +3,9 @@
  * `swarm migrate save` writes the file, and `swarm migrate load` reads it.
  */
 import type { DockerNetwork } from '../../model/json/network-spec.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { decodeText } from '../../lib/decode-text.js';
-import { base64, flag, listOf, mapOf, name, objectWith, optional, text } from './shape.js';
+import { base64, flag, list, dictionary, name, objectWith, optional, text } from './shape.js';
 
 type Labels = Record<string, string> | null;
 
@@ -47,8 +47,8 @@ export interface DockerSwarm {
  * A host that has left and joined again is listed twice. Returns the last node of each host, with the labels of all of
  * its nodes.
  */
-export function hostsOf<One extends DockerNode>(nodes: readonly One[]): One[] {
-  const hosts = new Map<string, One>();
+export function mergeNodesByHost<Item extends DockerNode>(nodes: readonly Item[]): Item[] {
+  const hosts = new Map<string, Item>();
   for (const node of nodes) {
     const host = node.Description?.Hostname ?? '';
     const Labels = { ...hosts.get(host)?.Spec.Labels, ...node.Spec.Labels };
@@ -57,69 +57,79 @@ export function hostsOf<One extends DockerNode>(nodes: readonly One[]): One[] {
   return [...hosts.values()];
 }
 
-const FORMAT = 'docker-swarm-1';
+const FILE_FORMAT = 'docker-swarm-1';
 
-const texts = optional(mapOf(text));
-const someText = optional(text);
-const someFlag = optional(flag);
-const driver = optional(objectWith({ Name: someText, Options: texts }));
+const optionalStringMap = optional(dictionary(text));
+const optionalString = optional(text);
+const optionalBoolean = optional(flag);
+const driver = optional(objectWith({ Name: optionalString, Options: optionalStringMap }));
 const payload = objectWith({
-  Spec: objectWith({ Name: name, Labels: texts, Data: optional(base64), Templating: driver, Driver: driver }),
+  Spec: objectWith({
+    Name: name,
+    Labels: optionalStringMap,
+    Data: optional(base64),
+    Templating: driver,
+    Driver: driver,
+  }),
 });
-const subnet = objectWith({ Subnet: someText, IPRange: someText, Gateway: someText });
+const subnet = objectWith({ Subnet: optionalString, IPRange: optionalString, Gateway: optionalString });
 
 /**
  * Covers only what the migration plan relies on. The plan checks the rest of each service itself, and skips only a
  * service that is invalid.
  */
-const SAVED = objectWith({
-  nodes: listOf(
+const SAVED_SWARM_SHAPE = objectWith({
+  nodes: list(
     objectWith({
-      ID: someText,
-      Spec: objectWith({ Labels: texts, Role: someText, Availability: someText }),
-      Description: optional(objectWith({ Hostname: someText })),
+      ID: optionalString,
+      Spec: objectWith({ Labels: optionalStringMap, Role: optionalString, Availability: optionalString }),
+      Description: optional(objectWith({ Hostname: optionalString })),
     }),
   ),
-  networks: listOf(
+  networks: list(
     objectWith({
       Name: name,
-      Id: someText,
-      Driver: someText,
-      Labels: texts,
-      Options: texts,
-      EnableIPv6: someFlag,
-      Internal: someFlag,
-      Attachable: someFlag,
-      Ingress: someFlag,
-      IPAM: optional(objectWith({ Driver: someText, Options: texts, Config: optional(listOf(subnet)) })),
+      Id: optionalString,
+      Driver: optionalString,
+      Labels: optionalStringMap,
+      Options: optionalStringMap,
+      EnableIPv6: optionalBoolean,
+      Internal: optionalBoolean,
+      Attachable: optionalBoolean,
+      Ingress: optionalBoolean,
+      IPAM: optional(
+        objectWith({ Driver: optionalString, Options: optionalStringMap, Config: optional(list(subnet)) }),
+      ),
     }),
   ),
-  secrets: listOf(payload),
-  configs: listOf(payload),
-  services: listOf(objectWith({ ID: someText, Spec: objectWith({ Name: name }) })),
-  places: mapOf(optional(listOf(text))),
+  secrets: list(payload),
+  configs: list(payload),
+  services: list(objectWith({ ID: optionalString, Spec: objectWith({ Name: name }) })),
+  places: dictionary(optional(list(text))),
 });
 
-export const encodeSwarm = (swarm: DockerSwarm): string => `${JSON.stringify({ format: FORMAT, ...swarm }, null, 2)}\n`;
+export const encodeSwarm = (swarm: DockerSwarm): string =>
+  `${JSON.stringify({ format: FILE_FORMAT, ...swarm }, null, 2)}\n`;
 
 /** Throws FILE_UNREADABLE, whose message contains `path`. */
 export function decodeSwarm(file: Uint8Array, path: string): DockerSwarm {
-  const refuse = (detail: string): Error => swarmError('FILE_UNREADABLE', { path, detail });
+  const unreadableError = (detail: string): Error => swarmError('FILE_UNREADABLE', { path, detail });
   const decoded = decodeText(file);
-  if ('error' in decoded) throw refuse(decoded.error);
-  let read: Partial<DockerSwarm & { format: string }> | null;
+  if ('error' in decoded) throw unreadableError(decoded.error);
+  let parsed: Partial<DockerSwarm & { format: string }> | null;
   try {
-    read = JSON.parse(decoded.text) as typeof read;
+    parsed = JSON.parse(decoded.text) as typeof parsed;
   } catch (error) {
     // The parser's own message may contain parts of a secret.
-    const [, position] = / at position (\d+)/.exec(messageOf(error)) ?? [];
+    const [, position] = / at position (\d+)/.exec(getErrorMessage(error)) ?? [];
     const where = position === undefined ? '' : ` (line ${decoded.text.slice(0, Number(position)).split('\n').length})`;
-    throw refuse(`it is not JSON, or not the whole file${where}`);
+    throw unreadableError(`it is not JSON, or not the whole file${where}`);
   }
-  if (read?.format !== FORMAT) throw refuse('it was not written by "swarm migrate save", or by a newer version of it');
-  const { init = '', nodes = [], networks = [], secrets = [], configs = [], services = [], places = {} } = read;
+  if (parsed?.format !== FILE_FORMAT)
+    throw unreadableError('it was not written by "swarm migrate save", or by a newer version of it');
+  const { init = '', nodes = [], networks = [], secrets = [], configs = [], services = [], places = {} } = parsed;
   const swarm = { init, nodes, networks, secrets, configs, services, places };
-  const problem = SAVED(swarm, '');
-  if (problem !== undefined) throw refuse(problem);
+  const problem = SAVED_SWARM_SHAPE(swarm, '');
+  if (problem !== undefined) throw unreadableError(problem);
   return swarm;
 }

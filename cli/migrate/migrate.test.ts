@@ -7,7 +7,7 @@ import { hasCode, type SwarmError } from '../../lib/errors.js';
 import { makeNode } from '../../proto/objects.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
 import { decodeSwarm, encodeSwarm, type DockerNode, type DockerService, type DockerSwarm } from './docker-swarm.js';
-import { planMigration, type Here, type MigrationPlan } from './plan.js';
+import { planMigration, type ExistingObjects, type MigrationPlan } from './plan.js';
 
 const nothing = new Set<string>();
 const host = (name: string, labels = {}) =>
@@ -48,7 +48,7 @@ const swarmOf = (more: Partial<DockerSwarm> = {}): DockerSwarm => ({
   places: {},
   ...more,
 });
-const hereWith = (more: Partial<Here> = {}): Here => ({
+const hereWith = (more: Partial<ExistingObjects> = {}): ExistingObjects => ({
   nodes: [host('h1'), host('h2')],
   networks: nothing,
   ingress: undefined,

@@ -1,28 +1,28 @@
 /** Plans which objects of a saved Docker Swarm to create in this swarm, and which warnings to show. No I/O. */
-import { readServiceSpec } from '../../model/json/service-spec.js';
-import { messageOf } from '../../lib/errors.js';
+import { parseServiceSpec } from '../../model/json/service-spec.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
 import { makePlacement } from '../../proto/blank.js';
-import { constraintText, parseConstraint } from '../../model/service/constraint.js';
+import { formatConstraint, parseConstraint } from '../../model/service/constraint.js';
 import type { ConfigSpecInput } from '../../proto/gen/swarm/v1/ConfigSpec.js';
 import type { SecretSpecInput } from '../../proto/gen/swarm/v1/SecretSpec.js';
-import { localVolumes } from '../../model/service/local-volumes.js';
+import { listLocalVolumes } from '../../model/service/local-volumes.js';
 import { makeConfig, makeSecret, makeServiceSpec } from '../../proto/objects.js';
 import { isJob } from '../../model/service/mode.js';
 import type { Config, Node, Secret, ServiceSpec, TaskSpec } from '../../proto/types.js';
-import { naturalOrder } from '../../lib/human.js';
-import { hostsOf, type DockerPayload, type DockerService, type DockerSwarm } from './docker-swarm.js';
-import { planNetworks, type NetworkPlan, type NetworksHere } from './networks.js';
+import { compareNaturally } from '../../lib/human.js';
+import { mergeNodesByHost, type DockerPayload, type DockerService, type DockerSwarm } from './docker-swarm.js';
+import { planNetworks, type NetworkMigrationPlan, type ExistingNetworks } from './networks.js';
 
-export interface Here extends NetworksHere {
+export interface ExistingObjects extends ExistingNetworks {
   /** Names of the objects that exist already. These are not changed. */
   secrets: ReadonlySet<string>;
   configs: ReadonlySet<string>;
   services: ReadonlySet<string>;
 }
 
-export interface MigrationPlan extends NetworkPlan {
+export interface MigrationPlan extends NetworkMigrationPlan {
   secrets: Secret['spec'][];
   configs: Config['spec'][];
   /** Labels that nodes do not have yet. */
@@ -35,28 +35,31 @@ export interface MigrationPlan extends NetworkPlan {
   warnings: string[];
 }
 
-export function planMigration(saved: DockerSwarm, here: Here): MigrationPlan {
+export function planMigration(saved: DockerSwarm, existing: ExistingObjects): MigrationPlan {
   const warnings: string[] = [];
-  const missing = <One extends DockerPayload | DockerService>(all: readonly One[], names: ReadonlySet<string>): One[] =>
-    all.filter(({ Spec }) => !names.has(Spec.Name)).sort((a, b) => naturalOrder(a.Spec.Name, b.Spec.Name));
-  const networks = planNetworks(saved, here, warnings);
-  const secrets = missing(saved.secrets, here.secrets).filter(({ Spec }) => {
+  const selectMissing = <Item extends DockerPayload | DockerService>(
+    objects: readonly Item[],
+    names: ReadonlySet<string>,
+  ): Item[] =>
+    objects.filter(({ Spec }) => !names.has(Spec.Name)).sort((a, b) => compareNaturally(a.Spec.Name, b.Spec.Name));
+  const networks = planNetworks(saved, existing, warnings);
+  const secrets = selectMissing(saved.secrets, existing.secrets).filter(({ Spec }) => {
     if (Spec.Data === undefined) warnings.push(`secret ${Spec.Name}: its data was not saved, so create it by hand`);
     return Spec.Data !== undefined;
   });
-  const labels = labelsFor(saved, here.nodes, warnings);
-  const services = missing(saved.services, here.services).flatMap((service) => {
+  const labels = planNodeLabels(saved, existing.nodes, warnings);
+  const services = selectMissing(saved.services, existing.services).flatMap((service) => {
     try {
-      return serviceFor(service, saved, warnings) ?? [];
+      return planService(service, saved, warnings) ?? [];
     } catch (error) {
-      warnings.push(`service ${service.Spec.Name} is left out: ${messageOf(error)}`);
+      warnings.push(`service ${service.Spec.Name} is left out: ${getErrorMessage(error)}`);
       return [];
     }
   });
   return {
     ...networks,
     secrets: secrets.map(({ Spec }) => makeSecret({ spec: fromApiJson<SecretSpecInput>('SecretSpec', Spec) }).spec),
-    configs: missing(saved.configs, here.configs).map(
+    configs: selectMissing(saved.configs, existing.configs).map(
       ({ Spec }) => makeConfig({ spec: fromApiJson<ConfigSpecInput>('ConfigSpec', Spec) }).spec,
     ),
     labels,
@@ -65,42 +68,42 @@ export function planMigration(saved: DockerSwarm, here: Here): MigrationPlan {
   };
 }
 
-function labelsFor(saved: DockerSwarm, nodes: readonly Node[], warnings: string[]): MigrationPlan['labels'] {
-  const absent: string[] = [];
-  const managers: string[] = [];
-  const found = hostsOf(saved.nodes).flatMap(({ Spec, Description }) => {
+function planNodeLabels(saved: DockerSwarm, nodes: readonly Node[], warnings: string[]): MigrationPlan['labels'] {
+  const absentHosts: string[] = [];
+  const formerManagers: string[] = [];
+  const labelUpdates = mergeNodesByHost(saved.nodes).flatMap(({ Spec, Description }) => {
     const host = Description?.Hostname ?? '';
     const node = nodes.find(({ description }) => description?.hostname === host);
     if (!node) {
-      absent.push(host);
+      absentHosts.push(host);
       return [];
     }
     if (Spec.Availability !== 'active' && node.spec.availability === 'active')
       warnings.push(
         `node ${host} was set to "${Spec.Availability}", and is "active" here: see "swarm node update --availability"`,
       );
-    if (Spec.Role === 'manager' && node.spec.role !== 'manager') managers.push(host);
+    if (Spec.Role === 'manager' && node.spec.role !== 'manager') formerManagers.push(host);
     const labels = Object.entries(Spec.Labels ?? {}).filter(([key]) => !Object.hasOwn(node.spec.labels, key));
     return labels.length > 0 ? [{ node, labels: Object.fromEntries(labels) }] : [];
   });
-  if (managers.length > 0)
+  if (formerManagers.length > 0)
     warnings.push(
-      `managers of the Docker Swarm that are workers here: ${managers.sort().join(', ')}. To change that: swarm node promote ${managers.map(shellQuote).join(' ')}`,
+      `managers of the Docker Swarm that are workers here: ${formerManagers.sort().join(', ')}. To change that: swarm node promote ${formerManagers.map(shellQuote).join(' ')}`,
     );
-  if (absent.length > 0)
+  if (absentHosts.length > 0)
     warnings.push(
-      `not in this swarm yet: ${absent.sort().join(', ')}. When they have joined, run this command again to copy their labels`,
+      `not in this swarm yet: ${absentHosts.sort().join(', ')}. When they have joined, run this command again to copy their labels`,
     );
-  return found;
+  return labelUpdates;
 }
 
 /** Returns undefined if the service is left out. */
-function serviceFor(
+function planService(
   { ID, Spec }: DockerService,
   saved: DockerSwarm,
   warnings: string[],
 ): MigrationPlan['services'][number] | undefined {
-  const spec = makeServiceSpec({ ...readServiceSpec(Spec), networks_beside: false });
+  const spec = makeServiceSpec({ ...parseServiceSpec(Spec), networks_beside: false });
   if (isJob(spec)) {
     warnings.push(`service ${spec.name} is left out: it is a job, and would run again`);
     return undefined;
@@ -112,18 +115,20 @@ function serviceFor(
   }
   for (const secret of task.container_spec.secrets) secret.secret_id = '';
   for (const config of task.container_spec.configs) config.config_id = '';
-  if (task.placement) task.placement.constraints = task.placement.constraints.map((text) => byHost(text, saved));
+  if (task.placement)
+    task.placement.constraints = task.placement.constraints.map((text) => toHostnameConstraint(text, saved));
   const mayMove = spec.mode.replicated && saved.nodes.length > 1;
-  return { spec, host: mayMove ? keptWithData(spec, placesOf(ID, saved), warnings) : undefined };
+  return { spec, host: mayMove ? pinToDataHost(spec, listServiceHosts(ID, saved), warnings) : undefined };
 }
 
-const placesOf = (id: string, { places }: DockerSwarm): string[] => (Object.hasOwn(places, id) && places[id]) || [];
+const listServiceHosts = (id: string, { places }: DockerSwarm): string[] =>
+  (Object.hasOwn(places, id) && places[id]) || [];
 
 /** Replaces a node id with the host name: nodes have other ids in the new swarm, but the same host names. */
-function byHost(text: string, { nodes }: DockerSwarm): string {
+function toHostnameConstraint(text: string, { nodes }: DockerSwarm): string {
   const constraint = parseConstraint(text);
   const host = constraint.key === 'node.id' && nodes.find(({ ID }) => ID === constraint.value)?.Description?.Hostname;
-  return host ? constraintText({ ...constraint, key: 'node.hostname', value: host }) : text;
+  return host ? formatConstraint({ ...constraint, key: 'node.hostname', value: host }) : text;
 }
 
 /**
@@ -131,10 +136,10 @@ function byHost(text: string, { nodes }: DockerSwarm): string {
  * another host, with an empty volume. After the first start, the managers remember where volumes are, but not where
  * bind-mounted folders are.
  */
-function keptWithData(spec: ServiceSpec, hosts: readonly string[], warnings: string[]): string | undefined {
+function pinToDataHost(spec: ServiceSpec, hosts: readonly string[], warnings: string[]): string | undefined {
   const { name, task_template: task } = spec;
-  const folders = localFolders(task);
-  const data = [...localVolumes(task), ...folders];
+  const folders = listWritableBindMounts(task);
+  const data = [...listLocalVolumes(task), ...folders];
   if (data.length === 0) return undefined;
   const [host, ...others] = hosts;
   if (host === undefined || others.length > 0) {
@@ -145,7 +150,7 @@ function keptWithData(spec: ServiceSpec, hosts: readonly string[], warnings: str
     return undefined;
   }
   const placement = (task.placement ??= makePlacement());
-  const constraint = constraintText({ key: 'node.hostname', equal: true, value: host });
+  const constraint = formatConstraint({ key: 'node.hostname', equal: true, value: host });
   if (!placement.constraints.includes(constraint)) {
     placement.constraints.push(constraint);
     if (folders.length > 0)
@@ -157,9 +162,9 @@ function keptWithData(spec: ServiceSpec, hosts: readonly string[], warnings: str
 }
 
 /** Folders that every host has. */
-const OF_THE_SYSTEM = /^\/(dev|etc|proc|run|sys|var\/run)(\/|$)/;
+const SYSTEM_FOLDERS = /^\/(dev|etc|proc|run|sys|var\/run)(\/|$)/;
 
-const localFolders = ({ container_spec: { mounts } }: TaskSpec): string[] =>
+const listWritableBindMounts = ({ container_spec: { mounts } }: TaskSpec): string[] =>
   mounts
-    .filter(({ type, source, read_only }) => type === 'bind' && !read_only && !OF_THE_SYSTEM.test(source))
+    .filter(({ type, source, read_only }) => type === 'bind' && !read_only && !SYSTEM_FOLDERS.test(source))
     .map(({ source }) => source);

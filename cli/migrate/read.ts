@@ -3,12 +3,18 @@ import type { EngineClient } from '../../engine/client.js';
 import { swarmError } from '../../lib/errors.js';
 import { parseAddr } from '../../proto/rpc/address.js';
 import type { TrialHost, TrialSetup } from '../../model/trial.js';
-import { hostsOf, type DockerNode, type DockerPayload, type DockerService, type DockerSwarm } from './docker-swarm.js';
+import {
+  mergeNodesByHost,
+  type DockerNode,
+  type DockerPayload,
+  type DockerService,
+  type DockerSwarm,
+} from './docker-swarm.js';
 
-interface Info {
+interface EngineInfo {
   Swarm?: { LocalNodeState?: string; ControlAvailable?: boolean };
 }
-interface Cluster {
+interface DockerCluster {
   Spec?: { EncryptionConfig?: { AutoLockManagers?: boolean } };
   DefaultAddrPool?: string[] | null;
   SubnetSize?: number;
@@ -18,40 +24,40 @@ interface ListedNode extends DockerNode {
   Status?: { State?: string; Addr?: string };
   ManagerStatus?: { Addr?: string } | null;
 }
-interface Task {
+interface DockerTask {
   ServiceID?: string;
   NodeID?: string;
   Status?: { State?: string };
 }
 
-export interface Reading {
+export interface DockerSwarmSnapshot {
   swarm: DockerSwarm;
   /** Describes the future swarm for a dry run of the migration: the same settings, on the same hosts. */
   setup: TrialSetup;
 }
 
 /** Reads everything but the data of secrets. Throws USAGE if this host is not a manager of a Docker Swarm. */
-export async function readSwarm(engine: EngineClient): Promise<Reading> {
-  const { Swarm: membership } = await engine.get<Info>('/info');
+export async function fetchDockerSwarm(engine: EngineClient): Promise<DockerSwarmSnapshot> {
+  const { Swarm: membership } = await engine.get<EngineInfo>('/info');
   if (membership?.LocalNodeState !== 'active')
     throw swarmError('USAGE', { why: 'the container engine of this host is not in a Docker Swarm' });
   if (!membership.ControlAvailable)
     throw swarmError('USAGE', { why: 'this host is a worker: run the command on a manager of the Docker Swarm' });
   const [cluster, listed, overlays, secrets, configs, services, tasks] = await Promise.all([
-    engine.get<Cluster>('/swarm'),
+    engine.get<DockerCluster>('/swarm'),
     engine.get<ListedNode[]>('/nodes'),
     engine.get<DockerSwarm['networks']>('/networks', { filters: { scope: { swarm: true } } }),
     engine.get<DockerPayload[]>('/secrets'),
     engine.get<DockerPayload[]>('/configs'),
     engine.get<DockerService[]>('/services'),
-    engine.get<Task[]>('/tasks', { filters: { 'desired-state': { running: true } } }),
+    engine.get<DockerTask[]>('/tasks', { filters: { 'desired-state': { running: true } } }),
   ]);
-  const networks = [...overlays, ...(await predefined(engine, services, overlays))];
+  const networks = [...overlays, ...(await fetchPredefinedNetworks(engine, services, overlays))];
   // Ready nodes are sorted last, since the last of two nodes with the same host name is used.
-  const isUp = ({ Status }: ListedNode): number => Number(Status?.State === 'ready');
-  const nodes = listed.toSorted((a, b) => isUp(a) - isUp(b));
+  const rankByReadiness = ({ Status }: ListedNode): number => Number(Status?.State === 'ready');
+  const nodes = listed.toSorted((a, b) => rankByReadiness(a) - rankByReadiness(b));
   const swarm: DockerSwarm = {
-    init: initOf(cluster),
+    init: buildInitCommand(cluster),
     nodes: nodes.map(({ ID, Spec, Description }) => ({
       ID,
       Spec,
@@ -61,17 +67,17 @@ export async function readSwarm(engine: EngineClient): Promise<Reading> {
     secrets: secrets.map(({ ID, Spec }) => ({ ID, Spec })),
     configs: configs.map(({ ID, Spec }) => ({ ID, Spec })),
     services: services.map(({ ID, Spec, UpdateStatus }) => ({ ID, Spec, UpdateStatus })),
-    places: placesOf(tasks, nodes),
+    places: listHostsByService(tasks, nodes),
   };
   const addressing = {
     default_addr_pool: cluster.DefaultAddrPool ?? [],
     subnet_size: cluster.SubnetSize ?? 0,
     data_path_port: cluster.DataPathPort ?? 0,
   };
-  return { swarm, setup: { addressing, hosts: hostsOf(nodes).map(trialHostOf) } };
+  return { swarm, setup: { addressing, hosts: mergeNodesByHost(nodes).map(toTrialHost) } };
 }
 
-function trialHostOf({ Spec, Description, Status, ManagerStatus }: ListedNode): TrialHost {
+function toTrialHost({ Spec, Description, Status, ManagerStatus }: ListedNode): TrialHost {
   return {
     hostname: Description?.Hostname ?? '',
     // The status of a manager may have the address 0.0.0.0.
@@ -81,7 +87,7 @@ function trialHostOf({ Spec, Description, Status, ManagerStatus }: ListedNode): 
   };
 }
 
-function initOf({ Spec, DefaultAddrPool, SubnetSize, DataPathPort }: Cluster): string {
+function buildInitCommand({ Spec, DefaultAddrPool, SubnetSize, DataPathPort }: DockerCluster): string {
   const options = (DefaultAddrPool ?? []).map((pool) => `--default-addr-pool ${pool}`);
   if (SubnetSize && SubnetSize !== 24) options.push(`--default-addr-pool-mask-length ${SubnetSize}`);
   if (DataPathPort && DataPathPort !== 4789) options.push(`--data-path-port ${DataPathPort}`);
@@ -90,17 +96,17 @@ function initOf({ Spec, DefaultAddrPool, SubnetSize, DataPathPort }: Cluster): s
 }
 
 /** Returns networks such as `host`. Services refer to them by id, but the list of networks does not contain them. */
-async function predefined(
+async function fetchPredefinedNetworks(
   engine: EngineClient,
   services: readonly DockerService[],
   listed: DockerSwarm['networks'],
 ): Promise<DockerSwarm['networks']> {
   const used = services.flatMap(({ Spec }) => (Spec.TaskTemplate?.Networks ?? []).map(({ Target = '' }) => Target));
-  const others = new Set(used.filter((id) => id !== '' && !listed.some(({ Id }) => Id === id)));
-  return Promise.all([...others].map((id) => engine.get<DockerSwarm['networks'][number]>(`/networks/${id}`)));
+  const unlisted = new Set(used.filter((id) => id !== '' && !listed.some(({ Id }) => Id === id)));
+  return Promise.all([...unlisted].map((id) => engine.get<DockerSwarm['networks'][number]>(`/networks/${id}`)));
 }
 
-function placesOf(tasks: readonly Task[], nodes: readonly DockerNode[]): DockerSwarm['places'] {
+function listHostsByService(tasks: readonly DockerTask[], nodes: readonly DockerNode[]): DockerSwarm['places'] {
   const hosts = new Map(nodes.map(({ ID, Description }) => [ID, Description?.Hostname ?? ID]));
   const places = new Map<string, Set<string>>();
   for (const { ServiceID: service = '', NodeID = '', Status } of tasks) {

@@ -10,9 +10,9 @@ import { sleep, type Clock } from '../../lib/clock.js';
 import { readTar } from '../../engine/archives/read-tar.js';
 import type { EngineClient } from '../../engine/client.js';
 import { swarmError } from '../../lib/errors.js';
-import { newId } from '../../lib/id.js';
+import { generateId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
-import { unframed } from '../../engine/streams/frames.js';
+import { createDemultiplexer } from '../../engine/streams/frames.js';
 import type { DockerNode, DockerPayload, DockerService } from './docker-swarm.js';
 
 interface Options {
@@ -24,7 +24,7 @@ interface Options {
   signal: AbortSignal;
 }
 
-interface Task {
+interface DockerTask {
   Status: { State: string; Err?: string; ContainerStatus?: { ContainerID?: string } };
 }
 
@@ -32,13 +32,13 @@ interface Task {
  * Marks the temporary service. If the command was killed, that service may still exist at the next `swarm migrate
  * save`.
  */
-const LABEL = 'swarm-ts.migrate';
-export const isReader = ({ Spec }: DockerService): boolean => Object.hasOwn(Spec.Labels ?? {}, LABEL);
+const READER_LABEL = 'swarm-ts.migrate';
+export const isSecretReader = ({ Spec }: DockerService): boolean => Object.hasOwn(Spec.Labels ?? {}, READER_LABEL);
 
-const FOLDER = '/run/secrets';
-const LOOK_EVERY_MS = 200;
+const SECRETS_FOLDER = '/run/secrets';
+const POLL_INTERVAL_MS = 200;
 /** The task exits after this time, in case the service was not removed. */
-const LASTS_S = 600;
+const TASK_LIFETIME_S = 600;
 
 /** Returns the data, keyed by secret id. Throws ENGINE_REFUSED with the reason if the task cannot start. */
 export async function readSecretData(
@@ -49,17 +49,17 @@ export async function readSecretData(
   const { Swarm: membership } = await engine.get<{ Swarm: { NodeID: string } }>('/info');
   const { Spec: node } = await engine.get<DockerNode>(`/nodes/${membership.NodeID}`);
   if (node.Availability !== 'active')
-    throw refusal(
+    throw secretReadError(
       `a task has to read them, and this node is set to "${node.Availability}". Run the command on another manager, or first "docker node update --availability active ${membership.NodeID}"`,
     );
   const { ID: service } = await engine.post<{ ID: string }>('/services/create', {
     body: {
-      Name: `swarm-migrate-${newId(options.random)}`,
-      Labels: { [LABEL]: '' },
+      Name: `swarm-migrate-${generateId(options.random)}`,
+      Labels: { [READER_LABEL]: '' },
       TaskTemplate: {
         ContainerSpec: {
           Image: options.image,
-          Command: ['sleep', String(LASTS_S)],
+          Command: ['sleep', String(TASK_LIFETIME_S)],
           Secrets: secrets.map(({ ID, Spec }) => ({
             SecretID: ID,
             SecretName: Spec.Name,
@@ -73,7 +73,7 @@ export async function readSecretData(
     },
   });
   try {
-    const files = await filesIn(engine, await containerOf(engine, service, options));
+    const files = await readSecretFiles(engine, await waitForContainer(engine, service, options));
     options.signal.throwIfAborted();
     return files;
   } finally {
@@ -82,43 +82,47 @@ export async function readSecretData(
 }
 
 /** Returns the id of the container once it runs. */
-async function containerOf(engine: EngineClient, service: string, { clock, image, signal }: Options): Promise<string> {
+async function waitForContainer(
+  engine: EngineClient,
+  service: string,
+  { clock, image, signal }: Options,
+): Promise<string> {
   for (;;) {
-    const [task] = await engine.get<Task[]>('/tasks', { filters: { service: { [service]: true } } });
-    const { State: state = 'new', Err: why = '', ContainerStatus: container } = task?.Status ?? {};
+    const [task] = await engine.get<DockerTask[]>('/tasks', { filters: { service: { [service]: true } } });
+    const { State: state = 'new', Err: taskError = '', ContainerStatus: container } = task?.Status ?? {};
     if (state === 'running' && container?.ContainerID) return container.ContainerID;
-    if (why !== '' || ['complete', 'failed', 'rejected', 'shutdown'].includes(state))
-      throw refusal(
-        `the task that reads them does not start: ${why || state}. It uses the image ${image}: choose another with --image`,
+    if (taskError !== '' || ['complete', 'failed', 'rejected', 'shutdown'].includes(state))
+      throw secretReadError(
+        `the task that reads them does not start: ${taskError || state}. It uses the image ${image}: choose another with --image`,
       );
-    await sleep(clock, LOOK_EVERY_MS, signal);
+    await sleep(clock, POLL_INTERVAL_MS, signal);
   }
 }
 
-async function filesIn(engine: EngineClient, container: string): Promise<Map<string, Buffer>> {
-  const body = { AttachStdout: true, AttachStderr: true, Cmd: ['tar', '-c', '-f', '-', '-C', FOLDER, '.'] };
+async function readSecretFiles(engine: EngineClient, container: string): Promise<Map<string, Buffer>> {
+  const body = { AttachStdout: true, AttachStderr: true, Cmd: ['tar', '-c', '-f', '-', '-C', SECRETS_FOLDER, '.'] };
   const { Id: id } = await engine.post<{ Id: string }>(`/containers/${container}/exec`, { body });
   const output = await engine.stream('POST', `/exec/${id}/start`, { body: { Detach: false, Tty: false } });
-  const { archive, errors } = await separated(output);
+  const { archive, errors } = await demultiplex(output);
   const { ExitCode: code } = await engine.get<{ ExitCode: number }>(`/exec/${id}/json`);
-  if (code !== 0) throw refusal(errors.toString().trim() || `tar ended with exit code ${code}`);
-  return unpacked(archive);
+  if (code !== 0) throw secretReadError(errors.toString().trim() || `tar ended with exit code ${code}`);
+  return unpackFiles(archive);
 }
 
 /** Returns files by name. */
-async function unpacked(archive: Buffer): Promise<Map<string, Buffer>> {
+async function unpackFiles(archive: Buffer): Promise<Map<string, Buffer>> {
   const files = new Map<string, Buffer>();
   for await (const { name, data } of readTar(archive)) if (data) files.set(name.replace(/^\.\//, ''), data);
   return files;
 }
 
-async function separated(output: IncomingMessage): Promise<{ archive: Buffer; errors: Buffer }> {
-  const [archive, errors] = [collector(), collector()];
-  await pipeline(output, unframed(archive.stream, errors.stream));
+async function demultiplex(output: IncomingMessage): Promise<{ archive: Buffer; errors: Buffer }> {
+  const [archive, errors] = [createCollector(), createCollector()];
+  await pipeline(output, createDemultiplexer(archive.stream, errors.stream));
   return { archive: Buffer.concat(archive.parts), errors: Buffer.concat(errors.parts) };
 }
 
-function collector(): { parts: Buffer[]; stream: Writable } {
+function createCollector(): { parts: Buffer[]; stream: Writable } {
   const parts: Buffer[] = [];
   const write = (part: Buffer, _: unknown, done: () => void): void => {
     parts.push(part);
@@ -127,4 +131,5 @@ function collector(): { parts: Buffer[]; stream: Writable } {
   return { parts, stream: new Writable({ write }) };
 }
 
-const refusal = (detail: string): Error => swarmError('ENGINE_REFUSED', { action: 'reading the secrets', detail });
+const secretReadError = (detail: string): Error =>
+  swarmError('ENGINE_REFUSED', { action: 'reading the secrets', detail });

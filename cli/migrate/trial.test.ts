@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
 import { SystemClock } from '../../lib/clock.js';
 import type { Io } from '../app.js';
-import { socketPath } from '../connect.js';
+import { parseSocketPath } from '../connect.js';
 import { FakeSwarm, type Result } from '../testing/fake-swarm.js';
 import { decodeSwarm } from './docker-swarm.js';
 import { withTrialManager } from './trial.js';
@@ -147,7 +147,7 @@ test('migrate save: fails if the trial cannot start, and says why', async () => 
 test('migrate: the manager of a trial leaves nothing behind', async () => {
   const setup = { addressing: { default_addr_pool: [], subnet_size: 0, data_path_port: 0 }, hosts: [] };
   const host = await withTrialManager(fake.io(), setup, (host) => Promise.resolve(host));
-  assert.equal(existsSync(dirname(socketPath(host))), false);
+  assert.equal(existsSync(dirname(parseSocketPath(host))), false);
 });
 
 test('migrate load: an encrypted ingress network with its own name and subnet is carried over, once', async () => {

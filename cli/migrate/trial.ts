@@ -5,28 +5,28 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { Command } from 'commander';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { TrialSetup } from '../../model/trial.js';
 import { App, type Io } from '../app.js';
 import { addCommand as addLoad } from '../commands/migrate/load.js';
 import { exitCodes } from '../exit-codes.js';
 import { encodeSwarm, type DockerPayload, type DockerSwarm } from './docker-swarm.js';
 
-export interface Trial {
+export interface MigrationTrialResult {
   passed: boolean;
   /** The warnings and errors of `load`. */
   report: string;
 }
 
 /** Rejects if the dry run cannot be started. */
-export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Promise<Trial> {
-  const file = Buffer.from(encodeSwarm({ ...swarm, secrets: swarm.secrets.map(withSomeData) }));
+export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Promise<MigrationTrialResult> {
+  const file = Buffer.from(encodeSwarm({ ...swarm, secrets: swarm.secrets.map(withPlaceholderData) }));
   return withTrialManager(io, setup, async (host) => {
     let report = '';
     const app = new App({
       ...io,
       env: { SWARM_HOST: host },
-      readStdinBytes: (most) => Promise.resolve(file.subarray(0, most)),
+      readStdinBytes: (maxBytes) => Promise.resolve(file.subarray(0, maxBytes)),
       out: () => undefined,
       err: (text) => void (report += Buffer.from(text).toString()),
     });
@@ -36,7 +36,7 @@ export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Pr
       await load.parseAsync(['--detach', '-'], { from: 'user' });
       return { passed: app.exitCode === exitCodes.done, report };
     } catch (error) {
-      return { passed: false, report: `${report}Error: ${messageOf(error)}\n` };
+      return { passed: false, report: `${report}Error: ${getErrorMessage(error)}\n` };
     } finally {
       app.close();
     }
@@ -46,7 +46,7 @@ export async function tryLoad(io: Io, swarm: DockerSwarm, setup: TrialSetup): Pr
 /**
  * If a secret's data could not be saved, the user creates the secret by hand. The dry run assumes that this was done.
  */
-const withSomeData = (secret: DockerPayload): DockerPayload =>
+const withPlaceholderData = (secret: DockerPayload): DockerPayload =>
   secret.Spec.Data === undefined ? { ...secret, Spec: { Name: secret.Spec.Name, Data: 'eA==' } } : secret;
 
 /** Starts an in-memory manager in a child process, and calls `use` with the address of its control socket. */
@@ -58,7 +58,7 @@ export async function withTrialManager<T>(io: Io, setup: TrialSetup, use: (host:
   let errors = '';
   child.stderr.on('data', (data: Buffer) => (errors += data.toString()));
   child.on('error', (error) => (errors += error.message));
-  const ended = new Promise((resolve) => child.on('close', resolve));
+  const exited = new Promise((resolve) => child.on('close', resolve));
   child.stdin.on('error', () => undefined); // if the child exits early, `errors` has the reason
   child.stdin.write(`${JSON.stringify(setup)}\n`);
   try {
@@ -66,7 +66,7 @@ export async function withTrialManager<T>(io: Io, setup: TrialSetup, use: (host:
   } finally {
     child.stdin.end();
     child.stdout.resume();
-    await ended;
+    await exited;
   }
   throw swarmError('USAGE', { why: errors.trim() || 'its manager ended without a message' });
 }

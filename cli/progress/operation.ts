@@ -1,5 +1,5 @@
 /** Renders the progress of an operation on data: a move, a backup or a restore. */
-import { amountOf } from '../../model/volume/operation-words.js';
+import { formatProgressBytes } from '../../model/volume/operation-text.js';
 import type { Io } from '../app.js';
 import type { ProgressLine } from './display.js';
 
@@ -10,9 +10,9 @@ import type { ProgressLine } from './display.js';
 export function renderOperation(
   { terminalSize }: Pick<Io, 'terminalSize'>,
   subject: string,
-  describe: (amount: typeof amountOf) => string,
+  describe: (amount: typeof formatProgressBytes) => string,
 ): ProgressLine[] {
-  const [step, whole] = [`${subject}: ${describe(() => '')}`, `${subject}: ${describe(amountOf)}`];
-  if (terminalSize) return [whole];
-  return whole === step ? [step] : [step, { key: step, text: whole }];
+  const [step, stepWithAmount] = [`${subject}: ${describe(() => '')}`, `${subject}: ${describe(formatProgressBytes)}`];
+  if (terminalSize) return [stepWithAmount];
+  return stepWithAmount === step ? [step] : [step, { key: step, text: stepWithAmount }];
 }

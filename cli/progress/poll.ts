@@ -4,11 +4,11 @@
  */
 import { sleep, type Millis } from '../../lib/clock.js';
 import type { App } from '../app.js';
-import type { Display, ProgressLine } from './display.js';
-import { waitingFor } from './waiting.js';
+import type { ProgressDisplay, ProgressLine } from './display.js';
+import { describeTransientError } from './waiting.js';
 
 /** 'late' means that the deadline has passed, and 'interrupted' that the user has pressed Ctrl-C. */
-export type PollEnd = 'done' | 'late' | 'interrupted';
+export type PollOutcome = 'done' | 'late' | 'interrupted';
 
 export interface PollResult<Line = ProgressLine> {
   done: boolean;
@@ -22,18 +22,18 @@ export interface PollResult<Line = ProgressLine> {
  */
 export async function poll(
   app: App,
-  display: Display,
-  look: () => Promise<PollResult>,
+  display: ProgressDisplay,
+  check: () => Promise<PollResult>,
   { deadline = Infinity, pause = 500 }: { deadline?: Millis; pause?: Millis } = {},
-): Promise<PollEnd> {
+): Promise<PollOutcome> {
   const { clock } = app.io;
   const interrupt = new AbortController();
-  const forget = app.io.onInterrupt(() => interrupt.abort());
+  const removeListener = app.io.onInterrupt(() => interrupt.abort());
   try {
     while (!interrupt.signal.aborted) {
-      const seen = await lookOnce(look);
-      display.show(seen.lines);
-      if (seen.done) return 'done';
+      const result = await checkOnce(check);
+      display.show(result.lines);
+      if (result.done) return 'done';
       if (clock.monotonic() >= deadline) return 'late';
       await sleep(clock, pause, interrupt.signal);
     }
@@ -42,16 +42,16 @@ export async function poll(
     if (interrupt.signal.aborted) return 'interrupted';
     throw error;
   } finally {
-    forget();
+    removeListener();
   }
 }
 
-async function lookOnce(look: () => Promise<PollResult>): Promise<PollResult> {
+async function checkOnce(check: () => Promise<PollResult>): Promise<PollResult> {
   try {
-    return await look();
+    return await check();
   } catch (error) {
-    const what = waitingFor(error);
-    if (what === undefined) throw error;
-    return { done: false, lines: [what] };
+    const waitingMessage = describeTransientError(error);
+    if (waitingMessage === undefined) throw error;
+    return { done: false, lines: [waitingMessage] };
   }
 }

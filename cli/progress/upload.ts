@@ -6,13 +6,13 @@ import { SECOND, type Cancel, type Millis } from '../../lib/clock.js';
 import { formatBytes, formatWait } from '../../lib/format.js';
 import type { Io } from '../app.js';
 
-const REDRAWN_EVERY: Millis = 500;
-const PRINTED_EVERY: Millis = 5 * SECOND;
+const REDRAW_INTERVAL: Millis = 500;
+const PRINT_INTERVAL: Millis = 5 * SECOND;
 const CLEAR_LINE = '\r\x1b[K';
 
 export type UploadIo = Pick<Io, 'err' | 'terminalSize' | 'clock'>;
 
-export interface Upload {
+export interface UploadDescription {
   /** What is being sent, such as "2 layers". */
   what: string;
   /** Size in bytes before compression. The compressed size is known only at the end. */
@@ -20,56 +20,56 @@ export interface Upload {
   quiet: boolean;
 }
 
-const size = (bytes: number): string =>
+const formatSize = (bytes: number): string =>
   formatBytes(bytes, { round: (value, unit) => value.toFixed(value < 100 && unit !== 'B' ? 1 : 0) });
 
 export class UploadProgress {
   readonly #io: UploadIo;
-  readonly #upload: Upload;
-  readonly #begun: Millis;
-  #sent = 0;
-  #done = 0;
+  readonly #upload: UploadDescription;
+  readonly #startedAt: Millis;
+  #sentBytes = 0;
+  #doneBytes = 0;
   #cancel: Cancel | undefined;
 
   /** Starts the clock, so construct this when the upload begins. */
-  constructor(io: UploadIo, upload: Upload) {
+  constructor(io: UploadIo, upload: UploadDescription) {
     this.#io = io;
     this.#upload = upload;
-    this.#begun = io.clock.monotonic();
-    if (!upload.quiet) this.#showLater();
+    this.#startedAt = io.clock.monotonic();
+    if (!upload.quiet) this.#scheduleUpdate();
   }
 
   /** Records that `bytes` were sent, which correspond to `uncompressedBytes` of the total size. */
-  count(bytes: number, share = bytes): void {
-    this.#sent += bytes;
-    this.#done += share;
+  count(bytes: number, uncompressedBytes = bytes): void {
+    this.#sentBytes += bytes;
+    this.#doneBytes += uncompressedBytes;
   }
 
   /** Stops the updates and clears the line. Returns a summary of what was sent. */
   end(): string {
     this.#cancel?.();
     if (this.#cancel && this.#io.terminalSize) this.#io.err(CLEAR_LINE);
-    return `${this.#upload.what}: ${size(this.#sent)} in ${formatWait(Math.max(this.#elapsed, 1))}`;
+    return `${this.#upload.what}: ${formatSize(this.#sentBytes)} in ${formatWait(Math.max(this.#elapsed, 1))}`;
   }
 
   get #elapsed(): Millis {
-    return this.#io.clock.monotonic() - this.#begun;
+    return this.#io.clock.monotonic() - this.#startedAt;
   }
 
-  #showLater(): void {
+  #scheduleUpdate(): void {
     const { clock, terminalSize } = this.#io;
-    this.#cancel = clock.after(terminalSize ? REDRAWN_EVERY : PRINTED_EVERY, () => {
-      const line = `Sending ${this.#upload.what}: ${this.#standing()}`;
+    this.#cancel = clock.after(terminalSize ? REDRAW_INTERVAL : PRINT_INTERVAL, () => {
+      const line = `Sending ${this.#upload.what}: ${this.#describeProgress()}`;
       // Truncate, because a wrapped line could not be cleared.
       this.#io.err(terminalSize ? CLEAR_LINE + line.slice(0, terminalSize().columns - 1) : `${line}\n`);
-      this.#showLater();
+      this.#scheduleUpdate();
     });
   }
 
-  #standing(): string {
-    const left = (this.#upload.size - this.#done) / this.#done;
-    if (this.#done === 0 || left <= 0) return `${size(this.#sent)}, waiting for the answer`;
-    const speed = `${size((this.#sent * SECOND) / this.#elapsed)}/s`;
-    return `${size(this.#sent)} of about ${size(this.#sent * (1 + left))}, ${speed}, ${formatWait(this.#elapsed * left)} left`;
+  #describeProgress(): string {
+    const remainingRatio = (this.#upload.size - this.#doneBytes) / this.#doneBytes;
+    if (this.#doneBytes === 0 || remainingRatio <= 0) return `${formatSize(this.#sentBytes)}, waiting for the answer`;
+    const speed = `${formatSize((this.#sentBytes * SECOND) / this.#elapsed)}/s`;
+    return `${formatSize(this.#sentBytes)} of about ${formatSize(this.#sentBytes * (1 + remainingRatio))}, ${speed}, ${formatWait(this.#elapsed * remainingRatio)} left`;
   }
 }

@@ -4,16 +4,16 @@ import { SimClock } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
-import type { Context } from '../../stackfiles/deploy/context.js';
-import { waitForServices } from '../../stackfiles/deploy/wait.js';
+import type { DeployContext } from '../../client/context.js';
+import { waitForServices } from '../../client/wait.js';
 import { PlainDisplay } from './display.js';
-import { VerdictView } from './verdicts.js';
+import { ConvergenceView } from './verdicts.js';
 
 /** Returns what a pipe has got after 9 s and after a minute, while a task does not get beyond `starting`. */
 async function showStuckTask(spec: TaskSpecInput): Promise<string[]> {
   const clock = new SimClock();
   const user = new AbortController();
-  const watch: Context<'watch'>['cluster']['watch'] = (_request, _call, sink) => {
+  const watch: DeployContext<'watch'>['cluster']['watch'] = (_request, _call, sink) => {
     const task = { id: 't', service_id: 's', slot: 1, node_id: 'n', desired_state: 'running' } as const;
     sink.write({ node: makeNode({ id: 'n', description: { hostname: 'h1' }, status: { state: 'ready' } }) });
     sink.write({
@@ -24,7 +24,7 @@ async function showStuckTask(spec: TaskSpecInput): Promise<string[]> {
     return new Promise(() => undefined);
   };
   let text = '';
-  const view = new VerdictView({ clock, err: () => undefined }, new PlainDisplay((line) => (text += line), clock), {
+  const view = new ConvergenceView({ clock, err: () => undefined }, new PlainDisplay((line) => (text += line), clock), {
     hint: '',
   });
   const call = { caller: { kind: 'local' }, signal: user.signal } as const;

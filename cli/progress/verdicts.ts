@@ -3,28 +3,35 @@
  * service: its task counts, its errors, and whether it has converged, has failed or is still waiting.
  */
 import type { Millis } from '../../lib/clock.js';
-import { slotErrors } from '../../model/convergence/converge.js';
-import { hasSucceeded } from '../../model/convergence/judge.js';
-import type { Verdict } from '../../model/convergence/observed.js';
-import { WAITING_FOR, type Obstacle } from '../../stackfiles/deploy/obstacle.js';
+import { listSlotErrors } from '../../model/convergence/converge.js';
+import { hasSucceeded } from '../../model/convergence/checker.js';
+import type { ConvergenceVerdict } from '../../model/convergence/observed.js';
+import { WAITING_MESSAGES, type TransientErrorKind } from '../../client/transient-errors.js';
 import type { Io } from '../app.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
-import type { Display, ProgressLine } from './display.js';
-import { ending, focusedLines, plainLines, serviceLines, summaries, withoutRepetition } from './view.js';
+import type { ProgressDisplay, ProgressLine } from './display.js';
+import {
+  formatFinalMessage,
+  formatFocusedLines,
+  formatPlainLines,
+  formatServiceLines,
+  formatSummaries,
+  withoutRepeatedErrors,
+} from './verdict-lines.js';
 
 /** Verdicts, and the names of their services in the same order. */
-export interface Named {
+export interface NamedVerdicts {
   names: readonly string[];
-  verdicts: readonly Verdict[];
+  verdicts: readonly ConvergenceVerdict[];
 }
 
 /**
  * How long a service may make no progress before the view says what it is waiting for. The normal steps of a task take
  * less time.
  */
-const PATIENCE: Millis = 10_000;
+const STALL_THRESHOLD: Millis = 10_000;
 
-type Screen = Pick<Io, 'clock' | 'err' | 'terminalSize'>;
+type ViewIo = Pick<Io, 'clock' | 'err' | 'terminalSize'>;
 
 interface Options {
   quiet?: boolean | undefined;
@@ -33,18 +40,18 @@ interface Options {
   focus?: ReadonlySet<string>;
 }
 
-export class VerdictView {
-  readonly #io: Screen;
-  readonly #display: Display;
+export class ConvergenceView {
+  readonly #io: ViewIo;
+  readonly #display: ProgressDisplay;
   readonly #isQuiet: boolean;
   /** Command with which the user can check the progress after this command has exited. */
   readonly #hint: string;
   readonly #focus: Options['focus'];
   /** For each service, by name: the number of running tasks, and when that number last changed. */
-  readonly #counts = new Map<string, { running: number; since: Millis }>();
-  #shown: ProgressLine[] = [];
+  readonly #runningCounts = new Map<string, { running: number; since: Millis }>();
+  #lines: ProgressLine[] = [];
 
-  constructor(io: Screen, display: Display, options: Options) {
+  constructor(io: ViewIo, display: ProgressDisplay, options: Options) {
     this.#io = io;
     this.#display = display;
     this.#isQuiet = options.quiet ?? false;
@@ -53,40 +60,40 @@ export class VerdictView {
   }
 
   /** `notes` are extra lines about the wait as a whole. */
-  show({ names, verdicts: all }: Named, notes: readonly string[] = []): void {
-    const verdicts = all.map((verdict, i) => this.#withPatience(names[i] ?? '', verdict));
+  show({ names, verdicts: rawVerdicts }: NamedVerdicts, notes: readonly string[] = []): void {
+    const verdicts = rawVerdicts.map((verdict, i) => this.#hideWaitReasonUntilStalled(names[i] ?? '', verdict));
     const { terminalSize } = this.#io;
     const [only] = verdicts.length === 1 ? verdicts : [];
-    if (!terminalSize) this.#shown = verdicts.flatMap((verdict, i) => plainLines(names[i] ?? '', verdict));
-    else if (this.#focus) this.#shown = focusedLines(names, verdicts, this.#focus);
-    else this.#shown = only ? serviceLines(only) : summaries(names, verdicts, terminalSize().rows);
-    this.#display.show([...this.#shown, ...notes]);
+    if (!terminalSize) this.#lines = verdicts.flatMap((verdict, i) => formatPlainLines(names[i] ?? '', verdict));
+    else if (this.#focus) this.#lines = formatFocusedLines(names, verdicts, this.#focus);
+    else this.#lines = only ? formatServiceLines(only) : formatSummaries(names, verdicts, terminalSize().rows);
+    this.#display.show([...this.#lines, ...notes]);
   }
 
   /** Omits what the service is waiting for (`awaited`) as long as the service makes progress. */
-  #withPatience(name: string, verdict: Verdict): Verdict {
-    const { awaited: _, ...rest } = verdict;
+  #hideWaitReasonUntilStalled(name: string, verdict: ConvergenceVerdict): ConvergenceVerdict {
+    const { awaited: _, ...withoutWaitReason } = verdict;
     const now = this.#io.clock.monotonic();
-    const known = this.#counts.get(name);
-    const since = known?.running === verdict.running ? known.since : now;
-    this.#counts.set(name, { running: verdict.running, since });
-    return now - since < PATIENCE ? rest : verdict;
+    const previous = this.#runningCounts.get(name);
+    const since = previous?.running === verdict.running ? previous.since : now;
+    this.#runningCounts.set(name, { running: verdict.running, since });
+    return now - since < STALL_THRESHOLD ? withoutWaitReason : verdict;
   }
 
   /**
    * With a focus, the last progress line already says that a service has converged. Only the next run of a scheduled
    * job (`outlook`) still needs a message.
    */
-  #isNews(name: string, { outlook }: Verdict): boolean {
+  #needsFinalMessage(name: string, { scheduleNote: outlook }: ConvergenceVerdict): boolean {
     return !this.#focus || (this.#focus.has(name) && outlook !== undefined);
   }
 
-  showObstacle(obstacle: Obstacle): void {
-    this.#display.show([WAITING_FOR[obstacle], ...this.#shown]);
+  showObstacle(obstacle: TransientErrorKind): void {
+    this.#display.show([WAITING_MESSAGES[obstacle], ...this.#lines]);
   }
 
   /** Tells the user that the change continues although the command exits. */
-  leave({ names, verdicts }: Named = { names: [], verdicts: [] }): void {
+  printContinuesInBackground({ names, verdicts }: NamedVerdicts = { names: [], verdicts: [] }): void {
     this.#io.err(`Operation continuing in background.\nUse \`${this.#hint}\` to check progress.\n`);
     names.forEach((name, i) => {
       if (verdicts[i]?.noNode) this.#io.err(`Use \`swarm task why ${name}\` to see why no node runs it.\n`);
@@ -96,21 +103,25 @@ export class VerdictView {
   /**
    * Prints the result of each service, and returns the overall exit code. Services that are still waiting get no line.
    */
-  conclude({ names, verdicts, warnings }: Named & { warnings: readonly string[] }): ExitCode {
+  conclude({ names, verdicts, warnings }: NamedVerdicts & { warnings: readonly string[] }): ExitCode {
     const io = this.#io;
     // On a terminal, the final message contains the full errors. In a pipe, the progress lines already contain them.
-    if (io.terminalSize) this.show({ names, verdicts: verdicts.map(withoutRepetition) });
-    else this.#display.show(this.#shown.map((line) => (typeof line === 'string' ? line : { ...line, isFinal: true })));
+    if (io.terminalSize) this.show({ names, verdicts: verdicts.map(withoutRepeatedErrors) });
+    else this.#display.show(this.#lines.map((line) => (typeof line === 'string' ? line : { ...line, isFinal: true })));
     for (const line of warnings) io.err(`Warning: ${line}\n`);
-    const isWritten = !io.terminalSize && !this.#isQuiet;
+    const areErrorsPrinted = !io.terminalSize && !this.#isQuiet;
     let code: ExitCode = exitCodes.done;
     verdicts.forEach((verdict, i) => {
       if (verdict.phase === 'waiting') return;
       const isOnHold = verdict.phase === 'awaits_promotion';
       const failed = !hasSucceeded(verdict) && !isOnHold;
       const name = names[i] ?? '';
-      if (failed) io.err(`Error: ${name}: ${ending(name, verdict, isWritten ? slotErrors(verdict) : [])}\n`);
-      else if (isOnHold || (!this.#isQuiet && this.#isNews(name, verdict))) io.err(`${ending(name, verdict)}\n`);
+      if (failed)
+        io.err(
+          `Error: ${name}: ${formatFinalMessage(name, verdict, areErrorsPrinted ? listSlotErrors(verdict) : [])}\n`,
+        );
+      else if (isOnHold || (!this.#isQuiet && this.#needsFinalMessage(name, verdict)))
+        io.err(`${formatFinalMessage(name, verdict)}\n`);
       if (failed) code = exitCodes.failed;
       else if (isOnHold && code === exitCodes.done) code = exitCodes.awaitsPromotion;
     });

@@ -1,8 +1,8 @@
 /** Explains what a command is waiting for while its requests fail with a transient error. */
-import { obstacleOf, WAITING_FOR } from '../../stackfiles/deploy/obstacle.js';
+import { classifyTransientError, WAITING_MESSAGES } from '../../client/transient-errors.js';
 
 /** Returns undefined if the error is not transient, so that a retry would not help. */
-export function waitingFor(error: unknown): string | undefined {
-  const obstacle = obstacleOf(error);
-  return obstacle && WAITING_FOR[obstacle];
+export function describeTransientError(error: unknown): string | undefined {
+  const obstacle = classifyTransientError(error);
+  return obstacle && WAITING_MESSAGES[obstacle];
 }

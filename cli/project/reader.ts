@@ -19,32 +19,32 @@ import {
 import { readFile } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
-import { fileError } from '../../lib/files.js';
+import { toFileError } from '../../lib/files.js';
 import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import { packFileset } from '../../model/project/fileset.js';
 import {
-  childOf,
-  digestOf,
+  joinPath,
+  computeManifestDigest,
   FILE_MODE_MASK,
   FOLDER_MODE_MASK,
   isEnvFile,
-  isInside,
-  isPlaceholder,
+  isInsideFolder,
+  isPlaceholderFile,
   looksBinary,
-  manifestText,
-  type Entry,
+  serializeManifest,
+  type ManifestEntry,
   type FileEntry,
 } from '../../model/project/manifest.js';
-import { below } from '../../stackfiles/project-files/paths.js';
-import type { Listing, LocalFileset, ProjectReader, Tracking } from '../../stackfiles/project-files/reader.js';
+import { getSubpath } from '../../stackfiles/project-files/paths.js';
+import type { MountListing, LocalFileset, ProjectReader, FileTracking } from '../../stackfiles/project-files/reader.js';
 import type { Io } from '../app.js';
-import { databaseInFile, databaseInFolder, HEAD_BYTES, isJournal } from './databases.js';
+import { detectDatabaseFile, detectDatabaseFolder, HEAD_BYTES, isSqliteJournal } from './databases.js';
 import { IgnoreRules } from './ignore-rules.js';
 
-const OF_CONTAINER = 'not readable, as if a container had written it';
+const UNREADABLE_DATA_TEXT = 'not readable, as if a container had written it';
 
-export function projectReader(io: Pick<Io, 'readFile'>, folder: string): ProjectReader {
+export function createProjectReader(io: Pick<Io, 'readFile'>, folder: string): ProjectReader {
   let rules: IgnoreRules | undefined;
   return {
     exists: (path) => existsSync(resolve(folder, path)),
@@ -52,11 +52,11 @@ export function projectReader(io: Pick<Io, 'readFile'>, folder: string): Project
     list: (path, options) => {
       rules ??= new IgnoreRules(io, folder);
       const absolute = resolve(folder, path);
-      const real = realPath(folder, path);
+      const real = resolveRealPath(folder, path);
       const stats = real === undefined ? undefined : lstatSync(real);
-      if (rules.isLeftOut(absolute, stats?.isDirectory() ?? true)) return 'ignored';
+      if (rules.isExcluded(absolute, stats?.isDirectory() ?? true)) return 'ignored';
       if (real === undefined || !stats) return 'missing';
-      return new Scan({ path, absolute, real, stats, rules, ...options });
+      return new MountScan({ path, absolute, real, stats, rules, ...options });
     },
   };
 }
@@ -65,15 +65,15 @@ export function projectReader(io: Pick<Io, 'readFile'>, folder: string): Project
  * Returns undefined if the path does not exist. Throws if a symlink leads out of the project: whoever can add a symlink
  * to a repository must not gain access to other files of this machine.
  */
-function realPath(folder: string, path: string): string | undefined {
+function resolveRealPath(folder: string, path: string): string | undefined {
   try {
-    const [top, real] = [realpathSync(folder), realpathSync(resolve(folder, path))];
-    const isAsWritten = real === resolve(top, path) || real === resolve(folder, path);
-    if (isAsWritten || below(top, real) !== undefined) return real;
+    const [projectRoot, real] = [realpathSync(folder), realpathSync(resolve(folder, path))];
+    const isAsWritten = real === resolve(projectRoot, path) || real === resolve(folder, path);
+    if (isAsWritten || getSubpath(projectRoot, real) !== undefined) return real;
     throw swarmError('PROJECT_LINK_LEAVES', { path, target: real });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw fileError('FILE_UNREADABLE', path, error);
+    throw toFileError('FILE_UNREADABLE', path, error);
   }
 }
 
@@ -90,15 +90,15 @@ interface ScanOptions {
 /**
  * An entry whose content has not been read yet. `from` is the file to read, or undefined for a file that is sent empty.
  */
-type Listed = Exclude<Entry, FileEntry> | { kind: 'file'; mode: number; from: string | undefined };
+type ScannedEntry = Exclude<ManifestEntry, FileEntry> | { kind: 'file'; mode: number; from: string | undefined };
 
-class Scan implements Listing {
+class MountScan implements MountListing {
   readonly file: string;
-  readonly localData: Listing['localData'] = [];
+  readonly localData: MountListing['localData'] = [];
   readonly special: string[] = [];
   hasFiles = false;
   readonly #options: ScanOptions;
-  readonly #entries = new Map<string, Listed>();
+  readonly #entries = new Map<string, ScannedEntry>();
   #bytes = 0;
 
   constructor(options: ScanOptions) {
@@ -111,125 +111,132 @@ class Scan implements Listing {
 
   read(): LocalFileset {
     const { path } = this.#options;
-    if (this.#excess !== undefined) throw swarmError('PROJECT_FILES_TOO_LARGE', { path, limit: this.#excess });
-    const contentOf = (inner: string, from: string | undefined): Buffer =>
-      from === undefined ? Buffer.alloc(0) : this.#explained(inner, () => readFileSync(from));
-    const entries = [...this.#entries].map(([inner, entry]): [string, Entry] => {
-      if (entry.kind !== 'file') return [inner, entry];
-      const content = contentOf(inner, entry.from);
+    if (this.#exceededLimit !== undefined)
+      throw swarmError('PROJECT_FILES_TOO_LARGE', { path, limit: this.#exceededLimit });
+    const readContent = (innerPath: string, from: string | undefined): Buffer =>
+      from === undefined ? Buffer.alloc(0) : this.#withFileError(innerPath, () => readFileSync(from));
+    const entries = [...this.#entries].map(([innerPath, entry]): [string, ManifestEntry] => {
+      if (entry.kind !== 'file') return [innerPath, entry];
+      const content = readContent(innerPath, entry.from);
       return [
-        inner,
-        { kind: 'file', mode: entry.mode, size: content.length, hash: hashOf(content), isBinary: looksBinary(content) },
+        innerPath,
+        {
+          kind: 'file',
+          mode: entry.mode,
+          size: content.length,
+          hash: hashContent(content),
+          isBinary: looksBinary(content),
+        },
       ];
     });
-    const manifest = manifestText(new Map(entries));
+    const manifest = serializeManifest(new Map(entries));
     if (Buffer.byteLength(manifest) >= limits.fileset_manifest_bytes_max)
       throw swarmError('PROJECT_FILES_TOO_LARGE', {
         path,
         limit: `${formatBytes(limits.fileset_manifest_bytes_max)} of names`,
       });
-    const unchanged = async (inner: string, { hash }: FileEntry): Promise<Buffer> => {
-      const entry = this.#entries.get(inner);
-      const changed = (cause?: unknown): never => {
-        throw swarmError('PROJECT_FILE_CHANGED', { path: this.#shown(inner) }, { cause });
+    const readUnchanged = async (innerPath: string, { hash }: FileEntry): Promise<Buffer> => {
+      const entry = this.#entries.get(innerPath);
+      const throwChanged = (cause?: unknown): never => {
+        throw swarmError('PROJECT_FILE_CHANGED', { path: this.#toDisplayPath(innerPath) }, { cause });
       };
       const content =
-        entry?.kind === 'file' && entry.from ? await readFile(entry.from).catch(changed) : Buffer.alloc(0);
-      return hashOf(content) === hash ? content : changed();
+        entry?.kind === 'file' && entry.from ? await readFile(entry.from).catch(throwChanged) : Buffer.alloc(0);
+      return hashContent(content) === hash ? content : throwChanged();
     };
-    return { digest: digestOf(manifest), manifest, pack: () => packFileset(manifest, unchanged) };
+    return { digest: computeManifestDigest(manifest), manifest, pack: () => packFileset(manifest, readUnchanged) };
   }
 
-  trackingOf(inner: string, isFolder: boolean): Tracking {
+  getTracking(innerPath: string, isFolder: boolean): FileTracking {
     const { rules, absolute } = this.#options;
-    const path = join(absolute, inner);
-    const isData = this.localData.some((data) => isInside(this.#shown(inner), data.path));
-    if (isData || rules.isLeftOut(path, isFolder)) return 'left out';
+    const path = join(absolute, innerPath);
+    const isData = this.localData.some((data) => isInsideFolder(this.#toDisplayPath(innerPath), data.path));
+    if (isData || rules.isExcluded(path, isFolder)) return 'left out';
     if (rules.isIncluded(path, isFolder)) return 'included';
-    return rules.isIgnoredByGit(path, isFolder) || (!isFolder && isEnvFile(inner)) ? 'private' : 'tracked';
+    return rules.isIgnoredByGit(path, isFolder) || (!isFolder && isEnvFile(innerPath)) ? 'private' : 'tracked';
   }
 
-  get #excess(): string | undefined {
+  get #exceededLimit(): string | undefined {
     if (this.#entries.size > limits.fileset_entries_max) return `${limits.fileset_entries_max} files`;
     return this.#bytes > limits.fileset_bytes_max ? formatBytes(limits.fileset_bytes_max) : undefined;
   }
 
-  #add(inner: string, real: string, stats: Stats): void {
-    const isMountPoint = this.#options.without.includes(inner);
+  #add(innerPath: string, real: string, stats: Stats): void {
+    const isMountPoint = this.#options.without.includes(innerPath);
     if (isMountPoint) {
       // A mount point gets a fixed mode, since a container may have changed the mode on this machine.
       this.#entries.set(
-        inner,
+        innerPath,
         stats.isFile() ? { kind: 'file', mode: 0o644, from: undefined } : { kind: 'folder', mode: 0o755 },
       );
-    } else if (stats.isDirectory()) this.#addFolder(inner, real, stats);
+    } else if (stats.isDirectory()) this.#addFolder(innerPath, real, stats);
     else if (stats.isSymbolicLink())
-      this.#addFile(inner, { kind: 'link', target: this.#explained(inner, () => readlinkSync(real)) });
-    else if (!stats.isFile()) this.special.push(this.#shown(inner));
-    else if (!this.#isLocalData(inner, () => databaseInFile(headOf(real)))) {
+      this.#addFile(innerPath, { kind: 'link', target: this.#withFileError(innerPath, () => readlinkSync(real)) });
+    else if (!stats.isFile()) this.special.push(this.#toDisplayPath(innerPath));
+    else if (!this.#isLocalData(innerPath, () => detectDatabaseFile(readHead(real)))) {
       this.#bytes += stats.size;
-      this.#addFile(inner, { kind: 'file', mode: stats.mode & FILE_MODE_MASK, from: real });
+      this.#addFile(innerPath, { kind: 'file', mode: stats.mode & FILE_MODE_MASK, from: real });
     }
   }
-  #addFile(inner: string, entry: Listed): void {
-    this.hasFiles ||= inner === this.file || !isPlaceholder(inner);
-    this.#entries.set(inner, entry);
+  #addFile(innerPath: string, entry: ScannedEntry): void {
+    this.hasFiles ||= innerPath === this.file || !isPlaceholderFile(innerPath);
+    this.#entries.set(innerPath, entry);
   }
-  #addFolder(inner: string, real: string, { mode }: Stats): void {
+  #addFolder(innerPath: string, real: string, { mode }: Stats): void {
     const { rules, absolute, isWritable, path } = this.#options;
-    const isIgnored = (child: string, isFolder: boolean): boolean => rules.isLeftOut(join(absolute, child), isFolder);
-    const names = (): string[] => readdirSync(real).filter((name) => !isIgnored(childOf(inner, name), false));
-    const isProject = inner === '' && /^[./]+$/.test(path);
-    if (!isProject && this.#isLocalData(inner, () => databaseInFolder(names()))) {
-      if (inner === '') this.#entries.set(inner, { kind: 'folder', mode: 0o755 });
+    const isIgnored = (child: string, isFolder: boolean): boolean => rules.isExcluded(join(absolute, child), isFolder);
+    const listNames = (): string[] => readdirSync(real).filter((name) => !isIgnored(joinPath(innerPath, name), false));
+    const isProject = innerPath === '' && /^[./]+$/.test(path);
+    if (!isProject && this.#isLocalData(innerPath, () => detectDatabaseFolder(listNames()))) {
+      if (innerPath === '') this.#entries.set(innerPath, { kind: 'folder', mode: 0o755 });
       return;
     }
-    this.#entries.set(inner, { kind: 'folder', mode: mode & FOLDER_MODE_MASK });
-    const all = this.#explained(inner, () => readdirSync(real).sort());
-    for (const name of all) {
+    this.#entries.set(innerPath, { kind: 'folder', mode: mode & FOLDER_MODE_MASK });
+    const childNames = this.#withFileError(innerPath, () => readdirSync(real).sort());
+    for (const name of childNames) {
       // The scan continues past the size limit to look for a database, but stops at five times the limit.
       if (this.#entries.size > 5 * limits.fileset_entries_max) return;
-      const child = childOf(inner, name);
+      const child = joinPath(innerPath, name);
       if (name.includes('\uFFFD') && !existsSync(join(real, name)))
         throw swarmError('FILE_UNREADABLE', {
-          path: this.#shown(child),
+          path: this.#toDisplayPath(child),
           detail: 'its name is not in UTF-8. Rename it',
         });
-      const stats = this.#explained(child, () => lstatSync(join(real, name)));
-      if (isIgnored(child, stats.isDirectory()) || (isWritable && isJournal(name, all))) continue;
+      const stats = this.#withFileError(child, () => lstatSync(join(real, name)));
+      if (isIgnored(child, stats.isDirectory()) || (isWritable && isSqliteJournal(name, childNames))) continue;
       this.#add(child, join(real, name), stats);
     }
   }
 
-  #isLocalData(inner: string, recognize: () => string | undefined): boolean {
+  #isLocalData(innerPath: string, recognize: () => string | undefined): boolean {
     if (!this.#options.isWritable) return false;
-    const what = this.#explained(inner, () => {
+    const description = this.#withFileError(innerPath, () => {
       try {
         return recognize();
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code === 'EACCES') return OF_CONTAINER;
+        if ((error as NodeJS.ErrnoException).code === 'EACCES') return UNREADABLE_DATA_TEXT;
         throw error;
       }
     });
-    if (what !== undefined) this.localData.push({ path: this.#shown(inner), what });
-    return what !== undefined;
+    if (description !== undefined) this.localData.push({ path: this.#toDisplayPath(innerPath), what: description });
+    return description !== undefined;
   }
-  #shown(inner: string): string {
+  #toDisplayPath(innerPath: string): string {
     const { path } = this.#options;
-    return this.file !== '' || inner === '' ? path : `${path}/${inner}`;
+    return this.file !== '' || innerPath === '' ? path : `${path}/${innerPath}`;
   }
-  #explained<Result>(inner: string, call: () => Result): Result {
+  #withFileError<Result>(innerPath: string, call: () => Result): Result {
     try {
       return call();
     } catch (error) {
-      throw fileError('FILE_UNREADABLE', this.#shown(inner), error);
+      throw toFileError('FILE_UNREADABLE', this.#toDisplayPath(innerPath), error);
     }
   }
 }
 
-const hashOf = (content: Buffer): string => createHash('sha256').update(content).digest('hex');
+const hashContent = (content: Buffer): string => createHash('sha256').update(content).digest('hex');
 
-function headOf(path: string): Buffer {
+function readHead(path: string): Buffer {
   const [file, head] = [openSync(path, 'r'), Buffer.alloc(HEAD_BYTES)];
   try {
     return head.subarray(0, readSync(file, head));

@@ -11,12 +11,12 @@ export const TRY_SUDO = `{ sudo -n true 2>/dev/null && sudo='sudo -n -H'; }`;
 /**
  * A script that is running on a host. The caller must read its output, which contains nothing that the login printed.
  */
-export interface Script {
+export interface RemoteScript {
   stdin: Writable;
   stdout: Readable;
   stderr: Readable;
   /** Resolves to the exit code. Rejects with SSH_BROKEN. */
-  ended: Promise<number>;
+  exitCode: Promise<number>;
   /** Closes the script's input and output. As usual with ssh, the script gets no signal. */
   abandon(): void;
 }

@@ -13,28 +13,31 @@ export interface SshAddress {
   socket?: string;
 }
 
-const FORM = /^ssh:\/\/(?:([^/]*)@)?(?:\[([^\]]*)\]|([^/:]*))(?::([^/]*))?(\/.*)?$/;
+const ADDRESS_PATTERN = /^ssh:\/\/(?:([^/]*)@)?(?:\[([^\]]*)\]|([^/:]*))(?::([^/]*))?(\/.*)?$/;
 /**
  * These patterns are strict, since ssh would take a leading dash for an option, and may pass the user and host to a
  * shell, as for a ProxyCommand.
  */
-const USER = /^[\p{L}\d_][\p{L}\d_.@+-]*$/u;
-const HOST = /^[\p{L}\d_:][\p{L}\d_.:%+-]*$/u;
+const USER_PATTERN = /^[\p{L}\d_][\p{L}\d_.@+-]*$/u;
+const HOST_PATTERN = /^[\p{L}\d_:][\p{L}\d_.:%+-]*$/u;
 const PORT_MAX = 65_535;
 
 /** Throws INVALID_FIELD. */
 export function parseSshAddress(text: string): SshAddress {
-  const refused = (expected: string, value = text) => swarmError('INVALID_FIELD', { field: 'host', value, expected });
-  const parts = FORM.exec(text);
-  if (!parts) throw refused('expected ssh://[USER@]HOST[:PORT]');
+  const invalidAddressError = (expected: string, value = text) =>
+    swarmError('INVALID_FIELD', { field: 'host', value, expected });
+  const parts = ADDRESS_PATTERN.exec(text);
+  if (!parts) throw invalidAddressError('expected ssh://[USER@]HOST[:PORT]');
   const [, user, ipv6, name = '', port, socket = '/'] = parts;
   const host = ipv6 ?? name;
-  if (user?.includes(':')) throw refused('leave out the password, and use a key or let ssh ask', `ssh://…@${host}`);
-  if (user !== undefined && !USER.test(user))
-    throw refused('a user has letters, digits and "_.@+-", and begins with a letter or digit');
-  if (!HOST.test(host)) throw refused('a host is a name or an IP address, and does not begin with "-"');
+  if (user?.includes(':'))
+    throw invalidAddressError('leave out the password, and use a key or let ssh ask', `ssh://…@${host}`);
+  if (user !== undefined && !USER_PATTERN.test(user))
+    throw invalidAddressError('a user has letters, digits and "_.@+-", and begins with a letter or digit');
+  if (!HOST_PATTERN.test(host))
+    throw invalidAddressError('a host is a name or an IP address, and does not begin with "-"');
   if (port !== undefined && !(/^[1-9]\d*$/.test(port) && Number(port) <= PORT_MAX))
-    throw refused(`a port is a number from 1 to ${PORT_MAX}. Put an IPv6 address in brackets`);
+    throw invalidAddressError(`a port is a number from 1 to ${PORT_MAX}. Put an IPv6 address in brackets`);
   return {
     text,
     host,
@@ -45,6 +48,6 @@ export function parseSshAddress(text: string): SshAddress {
 }
 
 /** Returns the arguments of ssh that name the host. */
-export function destinationOf({ host, user, port }: SshAddress): string[] {
+export function toSshArguments({ host, user, port }: SshAddress): string[] {
   return [...(port === undefined ? [] : ['-p', String(port)]), user === undefined ? host : `${user}@${host}`];
 }

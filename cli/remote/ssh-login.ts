@@ -8,24 +8,24 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Env } from '../author.js';
+import type { EnvVariables } from '../author.js';
 import { NO_SUCH_PROGRAM } from './script.js';
-import { destinationOf, type SshAddress } from './ssh-address.js';
+import { toSshArguments, type SshAddress } from './ssh-address.js';
 
-const FOLDER = 'swarm-ssh-';
-const SOCKET = 'login';
+const FOLDER_PREFIX = 'swarm-ssh-';
+const SOCKET_NAME = 'login';
 /**
  * macOS has 104 bytes for the path of a socket, including the final zero byte. ssh first binds a name that is 17 bytes
  * longer.
  */
 const SOCKET_PATH_MAX = 104 - 1 - 17;
 
-const asOptions = (settings: readonly string[]): string[] => settings.flatMap((setting) => ['-o', setting]);
+const toOptionFlags = (settings: readonly string[]): string[] => settings.flatMap((setting) => ['-o', setting]);
 
 /** The default for a host that does not respond. A user with a slow proxy can configure another timeout. */
 const CONNECT_TIMEOUT = 'ConnectTimeout=5';
 /** The connection to a host that stops responding is closed after about 10 s. */
-const COMMON = asOptions([
+const COMMON_OPTIONS = toOptionFlags([
   'ServerAliveInterval=2',
   'ServerAliveCountMax=4',
   // Overrides the user's settings for interactive sessions, which would interfere.
@@ -35,19 +35,22 @@ const COMMON = asOptions([
   'ControlPersist=no',
 ]);
 /** ssh runs LocalCommand once it has logged in and accepts sessions, so the output of `echo` signals readiness. */
-const OF_LOGIN = ['-N', ...asOptions(['ControlMaster=yes', 'PermitLocalCommand=yes', 'LocalCommand=echo'])];
-const NO_QUESTIONS = asOptions(['BatchMode=yes']);
+const MASTER_OPTIONS = ['-N', ...toOptionFlags(['ControlMaster=yes', 'PermitLocalCommand=yes', 'LocalCommand=echo'])];
+const NO_PROMPTS = toOptionFlags(['BatchMode=yes']);
 /**
  * If the server allows no more sessions on one connection, ssh opens another connection. It cannot prompt the user
  * then.
  */
-const OF_SESSION = [...asOptions([CONNECT_TIMEOUT, 'ControlMaster=no', 'PermitLocalCommand=no']), ...NO_QUESTIONS];
+const SESSION_OPTIONS = [
+  ...toOptionFlags([CONNECT_TIMEOUT, 'ControlMaster=no', 'PermitLocalCommand=no']),
+  ...NO_PROMPTS,
+];
 
 /**
  * Runs ssh until stdin closes, so that nothing is left behind even if this process is killed. ssh keeps the terminal
  * for its prompts, but ignores Ctrl-C, because commands may need the connection to clean up.
  */
-const WRAPPER = `folder=$1; shift
+const WRAPPER_SCRIPT = `folder=$1; shift
 exec 3<&0
 trap '' INT HUP PIPE
 trap : TERM
@@ -62,8 +65,8 @@ exit $code`;
 /**
  * Returns $TMPDIR. Falls back to /tmp if a socket's path there would be too long, or has characters that ssh expands.
  */
-export function folderForSockets({ TMPDIR: folder = '' }: Env): string {
-  const longest = join(folder, `${FOLDER}XXXXXX`, SOCKET);
+export function chooseSocketFolder({ TMPDIR: folder = '' }: EnvVariables): string {
+  const longest = join(folder, `${FOLDER_PREFIX}XXXXXX`, SOCKET_NAME);
   return /^\/[\w./+-]*$/.test(folder) && longest.length <= SOCKET_PATH_MAX ? folder : '/tmp';
 }
 
@@ -71,41 +74,41 @@ export class SshLogin {
   /** Resolves when sessions can start. Rejects with SSH_MISSING or SSH_FAILED. */
   readonly ready: Promise<void>;
   readonly #address: SshAddress;
-  readonly #env: Env;
+  readonly #env: EnvVariables;
   readonly #socket: string;
   readonly #wrapper: ChildProcessWithoutNullStreams;
-  #said = '';
+  #stderr = '';
 
-  constructor(address: SshAddress, env: Env, mayAsk: boolean) {
-    const folder = mkdtempSync(join(folderForSockets(env), FOLDER));
+  constructor(address: SshAddress, env: EnvVariables, mayPrompt: boolean) {
+    const folder = mkdtempSync(join(chooseSocketFolder(env), FOLDER_PREFIX));
     this.#address = address;
     this.#env = env;
-    this.#socket = join(folder, SOCKET);
-    const options = [...OF_LOGIN, ...(mayAsk ? [] : NO_QUESTIONS)];
-    const wrapper = spawn('/bin/sh', ['-c', WRAPPER, 'sh', folder, ...this.#arguments(options)], { env });
+    this.#socket = join(folder, SOCKET_NAME);
+    const options = [...MASTER_OPTIONS, ...(mayPrompt ? [] : NO_PROMPTS)];
+    const wrapper = spawn('/bin/sh', ['-c', WRAPPER_SCRIPT, 'sh', folder, ...this.#buildArguments(options)], { env });
     this.#wrapper = wrapper;
     wrapper.stdin.on('error', () => undefined); // the exit code is more informative
-    wrapper.stderr.setEncoding('utf8').on('data', (text: string) => (this.#said += text));
+    wrapper.stderr.setEncoding('utf8').on('data', (text: string) => (this.#stderr += text));
     this.ready = new Promise((resolve, reject) => {
       wrapper.stdout.once('data', () => {
-        this.#said = ''; // a login banner is not part of later errors
+        this.#stderr = ''; // a login banner is not part of later errors
         resolve();
       });
-      wrapper.once('error', reject).once('close', (code) => reject(this.#failure(code)));
+      wrapper.once('error', reject).once('close', (code) => reject(this.#createError(code)));
     });
   }
 
-  get isOver(): boolean {
+  get hasExited(): boolean {
     return this.#wrapper.exitCode !== null || this.#wrapper.signalCode !== null;
   }
   /** What ssh has printed since the login, such as why the connection broke. */
-  get said(): string {
-    return plainLines(this.#said);
+  get errorOutput(): string {
+    return cleanSshOutput(this.#stderr);
   }
 
   /** Starts a command line in the user's shell on the host. The terminal's signals do not reach the session. */
-  session(command: string): ChildProcessWithoutNullStreams {
-    return spawn('ssh', [...this.#arguments(OF_SESSION), command], { env: this.#env, detached: true });
+  startSession(command: string): ChildProcessWithoutNullStreams {
+    return spawn('ssh', [...this.#buildArguments(SESSION_OPTIONS), command], { env: this.#env, detached: true });
   }
 
   close(): void {
@@ -113,17 +116,17 @@ export class SshLogin {
     for (const pipe of [this.#wrapper.stdin, this.#wrapper.stdout, this.#wrapper.stderr]) pipe.destroy();
   }
 
-  #arguments(options: readonly string[]): string[] {
-    return ['-S', this.#socket, ...COMMON, ...options, ...destinationOf(this.#address)];
+  #buildArguments(options: readonly string[]): string[] {
+    return ['-S', this.#socket, ...COMMON_OPTIONS, ...options, ...toSshArguments(this.#address)];
   }
 
-  #failure(code: number | null): SwarmError {
+  #createError(code: number | null): SwarmError {
     const host = this.#address.text;
     if (code === NO_SUCH_PROGRAM) return swarmError('SSH_MISSING', { host });
-    const command = ['ssh', ...destinationOf(this.#address)].map(shellQuote).join(' ');
-    return swarmError('SSH_FAILED', { host, said: this.said || 'ssh has ended', command });
+    const command = ['ssh', ...toSshArguments(this.#address)].map(shellQuote).join(' ');
+    return swarmError('SSH_FAILED', { host, said: this.errorOutput || 'ssh has ended', command });
   }
 }
 
 /** ssh ends its lines with CRLF. */
-export const plainLines = (text: string): string => text.replaceAll('\r', '').trim();
+export const cleanSshOutput = (text: string): string => text.replaceAll('\r', '').trim();

@@ -5,20 +5,20 @@
 import { Duplex, type Readable } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { FIND_RUNTIME } from '../hosts/runtime/layout.js';
-import { AfterMark } from './after-mark.js';
-import { NO_SUCH_PROGRAM, TRY_SUDO, type Script } from './script.js';
-import { plainLines } from './ssh-login.js';
+import { FIND_RUNTIME_SCRIPT } from '../hosts/runtime/layout.js';
+import { SkipToMarker } from './skip-to-marker.js';
+import { NO_SUCH_PROGRAM, TRY_SUDO, type RemoteScript } from './script.js';
+import { cleanSshOutput } from './ssh-login.js';
 
-const CONNECTED = 'connected';
+const CONNECTED_MARKER = 'connected';
 
 /**
  * Prints CONNECTED_MARKER and then copies in both directions, or else prints the error's code. Its arguments are socket
  * paths, of which it takes the first whose folder exists. It uses sudo only for a socket that the user may not open. A
  * new host, which has no such folder, needs no working Node.js.
  */
-export const RELAY = `for socket; do [ -d "\${socket%/*}" ] && break; done
-${FIND_RUNTIME}
+export const RELAY_SCRIPT = `for socket; do [ -d "\${socket%/*}" ] && break; done
+${FIND_RUNTIME_SCRIPT}
 [ -x "$ours" ] || ours=$(command -v node) || exit ${NO_SUCH_PROGRAM}
 [ -d "\${socket%/*}" ] || { printf ENOENT; exit; }
 sudo=; [ -w "$socket" ] || [ ! -e "$socket" ] || ${TRY_SUDO}
@@ -27,34 +27,35 @@ const socket = require("net").connect(process.argv[1]);
 const end = (text) => process.stdout.write(text, () => process.exit());
 const refuse = (error) => end(error.code);
 socket.once("error", refuse).once("connect", () => {
-  process.stdout.write("${CONNECTED}");
+  process.stdout.write("${CONNECTED_MARKER}");
   socket.off("error", refuse).on("error", () => {}).on("close", () => end("")).on("end", () => end(""));
   process.stdin.pipe(socket).pipe(process.stdout);
 });' "$socket"`;
 
 /** Resolves when the relay script has connected. Throws as `SshHost.open` does. */
-export function socketOf(relay: Script, host: string): Promise<Duplex> {
-  const data = relay.stdout.pipe(new AfterMark(CONNECTED));
-  let said = '';
-  relay.stderr.setEncoding('utf8').on('data', (text: string) => (said += text));
-  const failureOf = (exitCode: number): Error => {
+export function connectRelay(relay: RemoteScript, host: string): Promise<Duplex> {
+  const data = relay.stdout.pipe(new SkipToMarker(CONNECTED_MARKER));
+  let stderr = '';
+  relay.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
+  const toError = (exitCode: number): Error => {
     if (exitCode === NO_SUCH_PROGRAM) return swarmError('SSH_NO_NODE', { host });
-    if (exitCode !== 0) return swarmError('SSH_BROKEN', { host, said: `Node.js failed there: ${plainLines(said)}` });
-    return Object.assign(new Error(`connect ${data.before}`), { code: data.before, syscall: 'connect' });
+    if (exitCode !== 0)
+      return swarmError('SSH_BROKEN', { host, said: `Node.js failed there: ${cleanSshOutput(stderr)}` });
+    return Object.assign(new Error(`connect ${data.skippedText}`), { code: data.skippedText, syscall: 'connect' });
   };
   return new Promise((resolve, reject) => {
     data.once('mark', () => resolve(new RelaySocket(relay, data)));
-    relay.ended.then((exitCode) => reject(failureOf(exitCode)), reject);
+    relay.exitCode.then((exitCode) => reject(toError(exitCode)), reject);
   });
 }
 
 /** Implements the parts of net.Socket that HTTP clients use. */
 class RelaySocket extends Duplex {
   bytesRead = 0;
-  readonly #relay: Script;
+  readonly #relay: RemoteScript;
   readonly #data: Readable;
 
-  constructor(relay: Script, data: Readable) {
+  constructor(relay: RemoteScript, data: Readable) {
     super({ allowHalfOpen: false, highWaterMark: limits.stream_buffer_bytes });
     this.#relay = relay;
     this.#data = data;
@@ -64,7 +65,7 @@ class RelaySocket extends Duplex {
     });
     // Only the exit code distinguishes the end of the data from a broken connection.
     data.once('end', () => {
-      relay.ended.then(
+      relay.exitCode.then(
         () => this.push(null),
         (error: unknown) => this.destroy(error as Error),
       );

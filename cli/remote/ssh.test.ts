@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { fakeSsh } from '../testing/fake-ssh.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
-import { folderForSockets } from './ssh-login.js';
+import { chooseSocketFolder } from './ssh-login.js';
 import { parseSshAddress, SshHost } from './ssh.js';
 
 let fake: FakeSwarm;
@@ -45,9 +45,9 @@ test('ssh: scripts share one login, get any text, and show nothing that the logi
 
 test('ssh: the path of its socket fits the 104 bytes of macOS', () => {
   const ofMacos = '/var/folders/zz/zyxvpxvq6csfxvn_n0000000000000/T/';
-  assert.equal(folderForSockets({ TMPDIR: ofMacos }), ofMacos);
+  assert.equal(chooseSocketFolder({ TMPDIR: ofMacos }), ofMacos);
   for (const TMPDIR of [`${ofMacos}${'x'.repeat(20)}`, '/my tmp', '/%h', 'tmp', ''])
-    assert.equal(folderForSockets({ TMPDIR }), '/tmp');
+    assert.equal(chooseSocketFolder({ TMPDIR }), '/tmp');
 });
 
 test('ssh: the error tells what is missing here or there', async () => {
@@ -98,7 +98,7 @@ test('macOS: every command loads without native code and /proc, and one works th
   const loadAll = `const { swarmVerbs, nouns } = await import('${url('../registry.js')}');
     const rows = ({ verbs, nouns = [] }) => [...verbs, ...nouns, ...nouns.flatMap(rows)];
     await Promise.all(rows({ verbs: swarmVerbs, nouns }).map((row) => row.load?.()));
-    await import('${url('../commands/ui/local-page.js')}');
+    await import('${url('../commands/ui/local-server.js')}');
     await import('${url('../endpoint/tls-route.js')}');
     await import('${import.meta.resolve('classic-level')}').catch(() => console.log('only the database fails'));`;
   assert.equal(await node('--input-type=module', '-e', loadAll), 'only the database fails\n');

@@ -3,17 +3,17 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Readable, type Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { swarmError } from '../../lib/errors.js';
-import type { Env } from '../author.js';
-import { AfterMark } from './after-mark.js';
-import type { Script } from './script.js';
+import type { EnvVariables } from '../author.js';
+import { SkipToMarker } from './skip-to-marker.js';
+import type { RemoteScript } from './script.js';
 import type { SshAddress } from './ssh-address.js';
-import { plainLines, SshLogin } from './ssh-login.js';
-import { RELAY, socketOf } from './ssh-socket.js';
+import { cleanSshOutput, SshLogin } from './ssh-login.js';
+import { RELAY_SCRIPT, connectRelay } from './ssh-socket.js';
 
-export type { Script } from './script.js';
+export type { RemoteScript as Script } from './script.js';
 export { parseSshAddress, type SshAddress } from './ssh-address.js';
 
-export interface RunOptions {
+export interface ScriptOptions {
   /** The script's "$1", "$2" and so on. They may contain any text. */
   args?: readonly string[];
   input?: string | Uint8Array | Readable;
@@ -26,19 +26,19 @@ export interface ScriptResult {
 }
 
 /** The exit code of ssh for its own errors. Scripts must not use it. */
-const SSH_ERROR = 255;
-const MARK = 'swarm-ts: the script begins';
+const SSH_ERROR_EXIT_CODE = 255;
+const START_MARKER = 'swarm-ts: the script begins';
 /**
  * Reads a script from the first line of stdin, and runs it. That way the user's shell, which may be fish or csh, has
  * nothing to interpret, and the process list shows neither the script nor its arguments.
  */
-const READER = `exec sh -c 'IFS= read -r script && eval "$(printf %b "$script")"'`;
+const BOOTSTRAP_COMMAND = `exec sh -c 'IFS= read -r script && eval "$(printf %b "$script")"'`;
 
-function lineFor(script: string, args: readonly string[]): string {
+function encodeScript(script: string, args: readonly string[]): string {
   // `shellQuote` writes control characters in a form that not every sh knows.
-  const words = args.map((word) => `'${word.replaceAll("'", `'\\''`)}'`);
-  const whole = `set -- ${words.join(' ')}; echo '${MARK}'; echo '${MARK}' >&2\n${script}`;
-  return `${whole.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
+  const quotedArgs = args.map((arg) => `'${arg.replaceAll("'", `'\\''`)}'`);
+  const fullScript = `set -- ${quotedArgs.join(' ')}; echo '${START_MARKER}'; echo '${START_MARKER}' >&2\n${script}`;
+  return `${fullScript.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`;
 }
 
 /**
@@ -47,8 +47,8 @@ function lineFor(script: string, args: readonly string[]): string {
  */
 export class SshHost {
   readonly address: SshAddress;
-  readonly #env: Env;
-  readonly #mayAsk: boolean;
+  readonly #env: EnvVariables;
+  readonly #mayPrompt: boolean;
   readonly #sessions = new Set<ChildProcessWithoutNullStreams>();
   #login: SshLogin | undefined;
   #isClosed = false;
@@ -57,22 +57,22 @@ export class SshHost {
    * `env` is the environment for ssh, including the PATH in which to find it. `mayAsk` allows ssh to prompt, as for a
    * password.
    */
-  constructor(address: SshAddress, env: Env, { mayAsk = true } = {}) {
-    this.#mayAsk = mayAsk;
+  constructor(address: SshAddress, env: EnvVariables, { mayAsk = true } = {}) {
+    this.#mayPrompt = mayAsk;
     this.address = address;
     this.#env = env;
   }
 
   /** Runs an sh script to completion, and collects its output. A non-zero exit code is returned, not thrown. */
-  async run(script: string, { args, input = '' }: RunOptions = {}): Promise<ScriptResult> {
+  async run(script: string, { args, input = '' }: ScriptOptions = {}): Promise<ScriptResult> {
     const running = await this.start(script, args);
-    const unreadable = new Promise<never>((_, reject) => {
+    const inputError = new Promise<never>((_, reject) => {
       if (input instanceof Readable) input.once('error', reject).pipe(running.stdin);
       else running.stdin.end(input);
     });
     try {
-      const outcome = Promise.all([running.ended, text(running.stdout), text(running.stderr)]);
-      const [code, stdout, stderr] = await Promise.race([outcome, unreadable]);
+      const outcome = Promise.all([running.exitCode, text(running.stdout), text(running.stderr)]);
+      const [code, stdout, stderr] = await Promise.race([outcome, inputError]);
       return { code, stdout, stderr };
     } finally {
       running.abandon();
@@ -80,30 +80,31 @@ export class SshHost {
   }
 
   /** Starts an sh script. Resolves when the script is running. */
-  async start(script: string, args: readonly string[] = []): Promise<Script> {
-    const login = await this.#loggedIn();
+  async start(script: string, args: readonly string[] = []): Promise<RemoteScript> {
+    const login = await this.#ensureLogin();
     const host = this.address.text;
-    const session = login.session(READER);
+    const session = login.startSession(BOOTSTRAP_COMMAND);
     this.#sessions.add(session);
     session.stdin.on('error', () => undefined); // a script may exit without reading stdin
-    session.stdin.write(lineFor(script, args));
-    const stdout = session.stdout.pipe(new AfterMark(`${MARK}\n`));
-    const stderr = session.stderr.pipe(new AfterMark(`${MARK}\n`));
-    const ended = new Promise<number>((resolve, reject) => {
+    session.stdin.write(encodeScript(script, args));
+    const stdout = session.stdout.pipe(new SkipToMarker(`${START_MARKER}\n`));
+    const stderr = session.stderr.pipe(new SkipToMarker(`${START_MARKER}\n`));
+    const exitCode = new Promise<number>((resolve, reject) => {
       session.once('error', reject).once('close', (code) => {
         this.#sessions.delete(session);
-        if (code !== null && code !== SSH_ERROR) resolve(code);
-        else reject(swarmError('SSH_BROKEN', { host, said: login.said || 'ssh has ended' }));
+        if (code !== null && code !== SSH_ERROR_EXIT_CODE) resolve(code);
+        else reject(swarmError('SSH_BROKEN', { host, said: login.errorOutput || 'ssh has ended' }));
       });
     });
     await new Promise((resolve, reject) => {
       stdout.once('mark', resolve);
-      ended.then((code) => {
-        const said = plainLines(stdout.before + stderr.before) || `its shell ends with exit code ${code}`;
-        reject(swarmError('SSH_NO_SHELL', { host, said }));
+      exitCode.then((code) => {
+        const output =
+          cleanSshOutput(stdout.skippedText + stderr.skippedText) || `its shell ends with exit code ${code}`;
+        reject(swarmError('SSH_NO_SHELL', { host, said: output }));
       }, reject);
     });
-    return { stdin: session.stdin, stdout, stderr, ended, abandon: () => abandon(session) };
+    return { stdin: session.stdin, stdout, stderr, exitCode, abandon: () => killSession(session) };
   }
 
   /**
@@ -111,26 +112,26 @@ export class SshHost {
    * connection's error as Node.js reports it, with a `code` such as ENOENT or EACCES.
    */
   async open(...paths: string[]): Promise<Duplex> {
-    return socketOf(await this.start(RELAY, paths), this.address.text);
+    return connectRelay(await this.start(RELAY_SCRIPT, paths), this.address.text);
   }
 
   /** Ends all sessions and the login. */
   close(): void {
     this.#isClosed = true;
-    this.#sessions.forEach(abandon);
+    this.#sessions.forEach(killSession);
     this.#login?.close();
   }
 
-  async #loggedIn(): Promise<SshLogin> {
+  async #ensureLogin(): Promise<SshLogin> {
     if (this.#isClosed) throw swarmError('SSH_BROKEN', { host: this.address.text, said: 'it was closed' });
-    if (!this.#login || this.#login.isOver) this.#login = new SshLogin(this.address, this.#env, this.#mayAsk);
+    if (!this.#login || this.#login.hasExited) this.#login = new SshLogin(this.address, this.#env, this.#mayPrompt);
     const login = this.#login;
     await login.ready;
     return login;
   }
 }
 
-function abandon(session: ChildProcessWithoutNullStreams): void {
+function killSession(session: ChildProcessWithoutNullStreams): void {
   session.kill();
   for (const pipe of [session.stdin, session.stdout, session.stderr]) pipe.destroy();
 }

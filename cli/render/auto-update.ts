@@ -2,7 +2,7 @@
 import type { Service } from '../../proto/types.js';
 
 /** Returns a line for each service whose last check for a new image has failed, unless a retry is scheduled. */
-export function autoUpdateProblems(services: readonly Service[]): string[] {
+export function listAutoUpdateProblems(services: readonly Service[]): string[] {
   return services.flatMap(({ spec, auto_update_status: status }) =>
     status?.schedule === spec.auto_update && status.problem !== '' && status.retry_at === ''
       ? [`${spec.name}: no automatic update at ${status.settled}: ${status.problem}`]

@@ -1,22 +1,22 @@
 /** Messages about backups of the managers' state, and about restoring or rebuilding a cluster. */
-import { counted } from '../../lib/format.js';
-import type { Backup } from '../../proto/backup-file.js';
+import { formatCount } from '../../lib/format.js';
+import type { ClusterBackupFile } from '../../proto/backup-file.js';
 
 /** Describes a backup for the user. The digest has its own line, for scripts. */
-export function describeBackup({ facts, digest }: Backup, written: string, more = ''): string {
+export function describeBackup({ facts, digest }: ClusterBackupFile, headline: string, extraLines = ''): string {
   const { cluster, created, index, version, contents } = facts;
   const counts = [
-    counted(contents.nodes, 'node'),
-    counted(contents.services, 'service'),
-    counted(contents.tasks, 'task'),
-    counted(contents.secrets ?? 0, 'secret'),
-    counted(contents.configs ?? 0, 'config'),
+    formatCount(contents.nodes, 'node'),
+    formatCount(contents.services, 'service'),
+    formatCount(contents.tasks, 'task'),
+    formatCount(contents.secrets ?? 0, 'secret'),
+    formatCount(contents.configs ?? 0, 'config'),
   ];
   return (
-    `${written}\n` +
+    `${headline}\n` +
     ` Swarm:    ${cluster}, as of ${created} (index ${index}, swarm-ts ${version})\n` +
     ` Contents: ${counts.join(', ')}, the root CA with its key, the join tokens\n` +
-    more +
+    extraLines +
     `sha256:${digest}\n`
   );
 }
@@ -25,14 +25,14 @@ export function describeBackup({ facts, digest }: Backup, written: string, more 
  * Returns the line that says whether a restore needs an unlock key. `isUnlocked` is true if the user gave a key that
  * opens the backup.
  */
-export function sealLine({ facts }: Backup, isOpened: boolean): string {
-  const sealed = isOpened
+export function formatSealLine({ facts }: ClusterBackupFile, isUnlocked: boolean): string {
+  const sealed = isUnlocked
     ? 'yes. This unlock key opens it.'
     : 'yes. To restore it, you need the unlock key that was valid when it was made.';
   return ` Sealed:   ${facts.sealed ? sealed : 'no'}\n`;
 }
 
-export function secrecyOf({ facts }: Backup): string {
+export function describeSecrecy({ facts }: ClusterBackupFile): string {
   return facts.sealed
     ? 'It is sealed with the present unlock key. You need that key to restore it: store it somewhere else.'
     : 'It has the key of the root CA, and all secrets. Whoever reads it can take over the swarm: keep it secret.';
@@ -42,12 +42,12 @@ export function secrecyOf({ facts }: Backup): string {
  * Returns what `restore` and `--force-new-cluster` say about the other managers. `total` is the number of managers in
  * the old cluster.
  */
-export function formerManagers(names: readonly string[], total: number): string {
+export function describeFormerManagers(names: readonly string[], total: number): string {
   if (names.length === 0) return '';
   return (
     `These managers are workers now:\n${names.map((name) => `  ${name}\n`).join('')}` +
     'Services that are bound to managers (node.role==manager) still run on them until you promote or demote them.\n' +
-    comeback(names, Math.floor(total / 2) + 1)
+    describeSplitBrainRisk(names, Math.floor(total / 2) + 1)
   );
 }
 
@@ -55,11 +55,11 @@ export function formerManagers(names: readonly string[], total: number): string 
  * Returns what `restore` says about the other managers. Their number may have changed since the backup, and with it the
  * quorum that can continue the old cluster.
  */
-export function formerManagersOfBackup(names: readonly string[], total: number): string {
+export function describeFormerManagersOfBackup(names: readonly string[], total: number): string {
   return (
-    formerManagers(names, total) +
+    describeFormerManagers(names, total) +
     'That is as of the backup. If the managers have changed since, one old manager alone may continue the old swarm, ' +
-    `also one that the backup does not have. On every old manager, run ${FORGET} before swarmd starts.\n`
+    `also one that the backup does not have. On every old manager, run ${FORGET_CLUSTER_COMMAND} before swarmd starts.\n`
   );
 }
 
@@ -68,17 +68,17 @@ export function formerManagersOfBackup(names: readonly string[], total: number):
  * If the whole state folder were removed, the host would no longer be a node, and its containers would run alongside
  * their replacements.
  */
-const FORGET = '"rm -r /var/lib/swarm/raft"';
+const FORGET_CLUSTER_COMMAND = '"rm -r /var/lib/swarm/raft"';
 
 /** `majority` is the number of old managers that can continue the old cluster without the others. */
-function comeback(names: readonly string[], majority: number): string {
+function describeSplitBrainRisk(names: readonly string[], majority: number): string {
   if (names.length < majority) return 'If one of them comes back, it becomes a worker.\n';
-  const isOne = majority === 1;
+  const isOneEnough = majority === 1;
   return (
-    (isOne
+    (isOneEnough
       ? `WARNING: if ${names.join(' or ')} starts again, it continues`
       : `One that comes back by itself becomes a worker. But if ${majority} of them come back together, they continue`) +
     ' the old swarm beside this one, and services run twice. ' +
-    `Before swarmd starts there, run ${FORGET}. Where it runs already, stop it first.\n`
+    `Before swarmd starts there, run ${FORGET_CLUSTER_COMMAND}. Where it runs already, stop it first.\n`
   );
 }

@@ -4,9 +4,9 @@
  */
 import type { ContainerSpec, HealthConfig } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
-import { bytesSize } from '../../lib/human.js';
+import { formatDockerBytes } from '../../lib/human.js';
 
-export function containerLines(container: ContainerSpec): string[] {
+export function formatContainerLines(container: ContainerSpec): string[] {
   return [
     'ContainerSpec:',
     ` Image:		${container.image}`,
@@ -16,53 +16,54 @@ export function containerLines(container: ContainerSpec): string[] {
     ...(container.dir ? [` Dir:		${container.dir}`] : []),
     ...(container.init !== undefined ? [` Init:		${container.init}`] : []),
     ...(container.user ? [` User: ${container.user}`] : []),
-    ...capabilityLines(container),
-    ...section('SysCtls:', pairs(container.sysctls, ': ')),
-    ...section(
+    ...formatCapabilities(container),
+    ...formatSection('SysCtls:', formatPairs(container.sysctls, ': ')),
+    ...formatSection(
       'Ulimits:',
       container.ulimits.map(({ name, soft, hard }) => ` ${name}: ${soft}:${hard}`),
     ),
-    ...section('Mounts:', container.mounts.flatMap(mountLines)),
-    ...section(
+    ...formatSection('Mounts:', container.mounts.flatMap(formatMount)),
+    ...formatSection(
       'Project files:',
       container.project_mounts.flatMap(({ path, target, volume }) => [
         ` Path:		${path}`,
         target === '' ? `  Volume:	${volume}` : `  Target:	${target}`,
       ]),
     ),
-    ...section(
+    ...formatSection(
       'Configs:',
       container.configs.flatMap(({ file, config_name: name }) => [
         ` Target:	${file?.name ?? ''}`,
         `  Source:	${name}`,
       ]),
     ),
-    ...section(
+    ...formatSection(
       'Secrets:',
       container.secrets.flatMap(({ file, secret_name: name }) => [
         ` Target:	${file?.name ?? ''}`,
         `  Source:	${name}`,
       ]),
     ),
-    ...section('Beyond the container:', beyondLines(container)),
+    ...formatSection('Beyond the container:', formatHostAccess(container)),
   ];
 }
 
-const section = (title: string, lines: readonly string[]): string[] => (lines.length > 0 ? [title, ...lines] : []);
+const formatSection = (title: string, lines: readonly string[]): string[] =>
+  lines.length > 0 ? [title, ...lines] : [];
 
-function pairs(map: Readonly<Record<string, string>>, between: string): string[] {
+function formatPairs(map: Readonly<Record<string, string>>, separator: string): string[] {
   const entries = Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1));
-  return entries.map(([key, value]) => ` ${key}${value ? `${between}${value}` : ''}`);
+  return entries.map(([key, value]) => ` ${key}${value ? `${separator}${value}` : ''}`);
 }
 
-function capabilityLines({ capability_add: add, capability_drop: drop }: ContainerSpec): string[] {
-  return section('Capabilities:', [
+function formatCapabilities({ capability_add: add, capability_drop: drop }: ContainerSpec): string[] {
+  return formatSection('Capabilities:', [
     ...(add.length > 0 ? [` Add: ${add.join(', ')}`] : []),
     ...(drop.length > 0 ? [` Drop: ${drop.join(', ')}`] : []),
   ]);
 }
 
-function mountLines(mount: ContainerSpec['mounts'][number]): string[] {
+function formatMount(mount: ContainerSpec['mounts'][number]): string[] {
   return [
     ` Target:	${mount.target}`,
     `  Source:	${mount.source}`,
@@ -72,7 +73,7 @@ function mountLines(mount: ContainerSpec['mounts'][number]): string[] {
 }
 
 /** Returns the settings that give the container access to its host, which a reader should notice. */
-function beyondLines(container: ContainerSpec): string[] {
+function formatHostAccess(container: ContainerSpec): string[] {
   const modes = {
     PID: container.pid_mode,
     IPC: container.ipc_mode,
@@ -84,19 +85,20 @@ function beyondLines(container: ContainerSpec): string[] {
   return [
     ...(container.privileged ? [' Privileged:	true'] : []),
     ...container.devices.map(
-      ({ path_on_host: from, path_in_container: to, cgroup_permissions: may }) => ` Device:	${from}:${to}:${may}`,
+      ({ path_on_host: from, path_in_container: to, cgroup_permissions: permissions }) =>
+        ` Device:	${from}:${to}:${permissions}`,
     ),
     ...container.device_cgroup_rules.map((rule) => ` Device rule:	${rule}`),
     ...container.device_requests.map(
       ({ count, device_ids: ids }) => ` GPUs:		${ids.length > 0 ? ids.join(', ') : count < 0 ? 'all' : count}`,
     ),
     ...Object.entries(modes).flatMap(([name, mode]) => (mode === '' ? [] : [` ${name}:	${mode}`])),
-    ...(container.shm_size > 0 ? [` Shm size:	${bytesSize(container.shm_size)}`] : []),
+    ...(container.shm_size > 0 ? [` Shm size:	${formatDockerBytes(container.shm_size)}`] : []),
   ];
 }
 
 /** Separate from the other container lines, since Docker prints the health check last. */
-export function healthLines(health: HealthConfig | null): string[] {
+export function formatHealthCheckLines(health: HealthConfig | null): string[] {
   if (!health) return [];
   return [
     ' Healthcheck:',

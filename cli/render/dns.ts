@@ -5,87 +5,98 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
-import { humanDuration } from '../../lib/human.js';
-import { someOf } from '../../lib/some-of.js';
-import type { AnswerOf } from '../../model/cluster-api.js';
-import { ADDRESS_LABEL, holdEnd, isPrivateAddress, publishedIn } from '../../model/dns/addresses.js';
-import { nameAdvice } from '../../model/dns/advice.js';
+import { formatHumanDuration } from '../../lib/human.js';
+import { formatShortList } from '../../lib/short-list.js';
+import type { MethodResponse } from '../../model/cluster-api.js';
+import {
+  ADDRESS_LABEL,
+  computeRepublishTime,
+  isPrivateAddress,
+  listPublishedAddresses,
+} from '../../model/dns/addresses.js';
+import { adviseOnDnsName } from '../../model/dns/advice.js';
 import { isPrivateHost } from '../../model/route/hosts.js';
 import type { DnsName } from '../../proto/gen/swarm/v1/DnsName.js';
 import type { DnsNodeReport } from '../../proto/gen/swarm/v1/DnsNodeReport.js';
 import type { DnsRecord } from '../../proto/gen/swarm/v1/DnsRecord.js';
 import type { TakeDnsNameResponse } from '../../proto/gen/swarm/v1/TakeDnsNameResponse.js';
 import type { DnsZone } from '../../proto/types.js';
-import type { Column } from './list.js';
+import type { ListColumn } from './list.js';
 
-type Row = DnsName & { zone: DnsZone };
+type DnsNameRow = DnsName & { zone: DnsZone };
 
-const ADVISED_MAX = 10;
+const ADVICE_LINES_MAX = 10;
 
-export const nameRows = (zones: readonly DnsZone[]): Row[] =>
+export const toDnsNameRows = (zones: readonly DnsZone[]): DnsNameRow[] =>
   zones.flatMap((zone) => zone.status.names.map((name) => ({ ...name, zone })));
 
 /** While calls to the DNS provider fail, it is unknown which records the provider serves. */
-const stateOf = ({ state, zone }: Row): string => (state === 'kept' && zone.status.failure ? 'unknown' : state);
+const getDisplayState = ({ state, zone }: DnsNameRow): string =>
+  state === 'kept' && zone.status.failure ? 'unknown' : state;
 
-const addressesOf = (row: Row): string =>
-  ['kept', 'unused'].includes(stateOf(row)) ? publishedIn(row.zone.status.addresses).join(', ') : '';
+const formatAddresses = (row: DnsNameRow): string =>
+  ['kept', 'unused'].includes(getDisplayState(row)) ? listPublishedAddresses(row.zone.status.addresses).join(', ') : '';
 
-export const nameColumns: Column<Row>[] = [
+export const dnsNameColumns: ListColumn<DnsNameRow>[] = [
   { key: 'ID', header: 'ID', value: ({ name }) => name, extra: true },
   { key: 'Name', header: 'NAME', value: ({ name }) => name },
-  { key: 'State', header: 'STATE', value: stateOf },
-  { key: 'Addresses', header: 'ADDRESSES', value: addressesOf },
+  { key: 'State', header: 'STATE', value: getDisplayState },
+  { key: 'Addresses', header: 'ADDRESSES', value: formatAddresses },
   { key: 'Detail', header: 'DETAIL', value: ({ detail }) => detail },
   { key: 'Zone', header: 'ZONE', value: ({ zone }) => zone.spec.name, extra: true },
   { key: 'Provider', header: 'PROVIDER', value: ({ zone }) => zone.spec.access.provider, extra: true },
 ];
 
 /** Returns each zone's settings, and a line for each problem that needs attention. */
-export function zoneNotes({ zones, nodes }: AnswerOf<'listDnsZones'>, now: Millis): string[] {
-  const advice = nameRows(zones).map(nameAdvice).filter(Boolean);
+export function listZoneNotes({ zones, nodes }: MethodResponse<'listDnsZones'>, now: Millis): string[] {
+  const advice = toDnsNameRows(zones).map(adviseOnDnsName).filter(Boolean);
   const used = zones.filter(({ status }) => status.addresses.length > 0);
-  const byObstacle = groupBy(used.length > 0 ? nodes : [], (node) => obstacleOf(node, used, now));
+  const byObstacle = groupBy(used.length > 0 ? nodes : [], (node) => describeNodeProblem(node, used, now));
   return [
-    ...zones.flatMap((zone) => [settingsOf(zone), ...troublesOf(zone, now)]),
-    ...[...byObstacle].flatMap(([why, all]) => (why ? `${someOf(all.map((one) => one.node_name))} ${why}` : [])),
-    ...advice.slice(0, ADVISED_MAX),
-    ...(advice.length > ADVISED_MAX ? [`… and ${advice.length - ADVISED_MAX} more`] : []),
+    ...zones.flatMap((zone) => [describeZoneSettings(zone), ...listZoneProblems(zone, now)]),
+    ...[...byObstacle].flatMap(([problem, reports]) =>
+      problem ? `${formatShortList(reports.map((entry) => entry.node_name))} ${problem}` : [],
+    ),
+    ...advice.slice(0, ADVICE_LINES_MAX),
+    ...(advice.length > ADVICE_LINES_MAX ? [`… and ${advice.length - ADVICE_LINES_MAX} more`] : []),
   ];
 }
 
-function settingsOf({ spec: { name, access, keeps, names, ttl, proxied, deploy_names } }: DnsZone): string {
-  const kept = [...(keeps === 'routes' ? ['the hosts of routes'] : []), ...names];
-  const what = kept.length > 0 ? `keeps ${someOf(kept)} with a TTL of ${ttl}s` : 'keeps no addresses';
-  const allowed = deploy_names.length > 0 ? `. The role deploy may take ${someOf(deploy_names)}` : '';
-  return `Zone ${name} (${access.provider}${proxied ? ', proxied' : ''}) ${what}${allowed}`;
+function describeZoneSettings({ spec: { name, access, keeps, names, ttl, proxied, deploy_names } }: DnsZone): string {
+  const managedNames = [...(keeps === 'routes' ? ['the hosts of routes'] : []), ...names];
+  const summary =
+    managedNames.length > 0 ? `keeps ${formatShortList(managedNames)} with a TTL of ${ttl}s` : 'keeps no addresses';
+  const allowed = deploy_names.length > 0 ? `. The role deploy may take ${formatShortList(deploy_names)}` : '';
+  return `Zone ${name} (${access.provider}${proxied ? ', proxied' : ''}) ${summary}${allowed}`;
 }
 
-function troublesOf({ spec, status }: DnsZone, now: Millis): string[] {
-  const published = publishedIn(status.addresses);
+function listZoneProblems({ spec, status }: DnsZone, now: Millis): string[] {
+  const published = listPublishedAddresses(status.addresses);
   const isUnreachable = published.length > 0 && published.every(isPrivateAddress) && !isPrivateHost(spec.name);
-  const age = (): string => humanDuration(now - parseTime(status.failing_since)).toLowerCase();
+  const formatAge = (): string => formatHumanDuration(now - parseTime(status.failing_since)).toLowerCase();
   return [
-    ...(status.failure ? [`Its provider has failed for ${age()}: ${status.failure}`] : []),
+    ...(status.failure ? [`Its provider has failed for ${formatAge()}: ${status.failure}`] : []),
     ...(isUnreachable ? [`Its addresses are private. Behind NAT, give the nodes the label ${ADDRESS_LABEL}`] : []),
   ];
 }
 
-function obstacleOf({ addresses, obstacle }: DnsNodeReport, zones: readonly DnsZone[], now: Millis): string {
-  const entries = zones.flatMap(({ status }) => status.addresses.filter((one) => addresses.includes(one.address)));
-  if (entries.some((one) => one.is_published)) return obstacle && `stays in DNS, although ${obstacle}`;
-  const left = Math.max(...entries.map(holdEnd)) - now;
-  const why = obstacle || (left > 0 ? `it has failed lately, and returns in ${formatWait(left)}` : '');
-  return why && `gets no visitors: ${why}`;
+function describeNodeProblem({ addresses, obstacle }: DnsNodeReport, zones: readonly DnsZone[], now: Millis): string {
+  const entries = zones.flatMap(({ status }) => status.addresses.filter((entry) => addresses.includes(entry.address)));
+  if (entries.some((entry) => entry.is_published)) return obstacle && `stays in DNS, although ${obstacle}`;
+  const remaining = Math.max(...entries.map(computeRepublishTime)) - now;
+  const problem = obstacle || (remaining > 0 ? `it has failed lately, and returns in ${formatWait(remaining)}` : '');
+  return problem && `gets no visitors: ${problem}`;
 }
 
-const lineOf = (sign: string) => (record: DnsRecord) =>
+const createRecordFormatter = (sign: string) => (record: DnsRecord) =>
   `  ${sign} ${record.name} ${record.type} ${record.value} (${record.proxied ? 'proxied' : `TTL ${record.ttl}s`})\n`;
 
-export const takeoverPlan = ({ zone, remove, add, hidden }: TakeDnsNameResponse): string =>
+export const renderTakeoverPlan = ({ zone, remove, add, hidden }: TakeDnsNameResponse): string =>
   [
     `In the zone ${zone}:\n`,
-    ...remove.map(lineOf('-')),
-    ...add.map(lineOf('+')),
-    ...(hidden.length > 0 ? ['These stay, but no longer answer for this name:\n', ...hidden.map(lineOf(' '))] : []),
+    ...remove.map(createRecordFormatter('-')),
+    ...add.map(createRecordFormatter('+')),
+    ...(hidden.length > 0
+      ? ['These stay, but no longer answer for this name:\n', ...hidden.map(createRecordFormatter(' '))]
+      : []),
   ].join('');

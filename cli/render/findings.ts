@@ -1,13 +1,13 @@
 import type { Finding } from '../../host/check.js';
 import { renderTable } from './table.js';
 
-const WORDS = { good: 'ok', unknown: 'not checked', poor: 'WARNING', bad: 'FAILURE' } as const;
+const LEVEL_LABELS = { good: 'ok', unknown: 'not checked', poor: 'WARNING', bad: 'FAILURE' } as const;
 
 /** Returns a line for each finding: what was checked, the result, and the command that fixes it. */
 export function renderFindings(findings: readonly Finding[]): string {
   const rows = findings.map(({ subject, level, found, fix }) => [
     subject,
-    WORDS[level],
+    LEVEL_LABELS[level],
     fix === undefined ? found : `${found} (to fix it: ${fix})`,
   ]);
   return renderTable(['CHECK', 'RESULT', 'FOUND'], rows);

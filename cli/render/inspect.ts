@@ -5,7 +5,7 @@ import { parseTemplate } from './template.js';
 export function renderInspect(objects: readonly object[], format: string): string {
   const isJson = format === '' || format === 'json';
   return renderApiObjects(
-    objects.map((one) => (isJson ? (toApiJson(one) as object) : toTemplateValue(one))),
+    objects.map((object) => (isJson ? (toApiJson(object) as object) : toTemplateValue(object))),
     format,
   );
 }

@@ -1,13 +1,13 @@
-import { TemplateFault } from '../../model/template/fault.js';
-import { text, type TemplateFunction, type Value } from '../../model/template/functions.js';
+import { TemplateError } from '../../model/template/error.js';
+import { requireString, type TemplateFunction, type TemplateValue } from '../../model/template/functions.js';
 import { renderTable } from './table.js';
-import { parseTemplate, type Template } from './template.js';
+import { parseTemplate, type FormatTemplate } from './template.js';
 
 type Labels = Readonly<Record<string, string>>;
 type Fields = Record<string, string | number | boolean>;
 
 /** One column of a list, which is also a field of its --format. */
-export interface Column<Row> {
+export interface ListColumn<Row> {
   /** The name of the field, as in `--format '{{.Key}}'`. */
   key: string;
   header: string;
@@ -31,40 +31,40 @@ export interface ListFormat {
  */
 export function renderList<Row>(
   rows: readonly Row[],
-  columns: readonly Column<Row>[],
+  columns: readonly ListColumn<Row>[],
   { format, quiet }: ListFormat,
-  labelsOf?: (row: Row) => Labels,
+  getLabels?: (row: Row) => Labels,
 ): string {
-  const rowOf = new Map<unknown, Row>();
+  const rowsByFields = new Map<unknown, Row>();
   const values = rows.map((row): Fields => {
     const fields = Object.fromEntries(columns.map(({ key, value }) => [key, value(row)]));
-    rowOf.set(fields, row);
+    rowsByFields.set(fields, row);
     return fields;
   });
-  const titles: Value = Object.fromEntries(columns.map(({ key, header }) => [key, header]));
+  const titles: TemplateValue = Object.fromEntries(columns.map(({ key, header }) => [key, header]));
   const Label: TemplateFunction = ([dot, key], at) => {
-    const row = rowOf.get(dot);
-    if (row !== undefined) return labelsOf?.(row)[text(key, at)] ?? '';
-    if (dot !== titles) throw new TemplateFault(at, 'no .Label of this value');
-    return titleOf(text(key, at));
+    const row = rowsByFields.get(dot);
+    if (row !== undefined) return getLabels?.(row)[requireString(key, at)] ?? '';
+    if (dot !== titles) throw new TemplateError(at, 'no .Label of this value');
+    return getLabelHeader(requireString(key, at));
   };
-  const fill = (template: string): Template => parseTemplate(template, labelsOf && { Label });
+  const compile = (template: string): FormatTemplate => parseTemplate(template, getLabels && { Label });
   const tableTemplate = /^table\s+(.+)$/s.exec(format)?.[1];
   if (tableTemplate !== undefined) {
-    const [headers = [], ...cells] = [titles, ...values].map(fill(tableTemplate)).map((line) => line.split('\t'));
+    const [headers = [], ...cells] = [titles, ...values].map(compile(tableTemplate)).map((line) => line.split('\t'));
     return renderTable(headers, cells);
   }
-  if (format === 'json') return lines(values.map((value) => JSON.stringify(value)));
-  if (format !== '' && format !== 'table') return lines(values.map(fill(format)));
-  if (quiet) return lines(values.map((value) => String(value['ID'] ?? '')));
-  const shown = columns.filter(({ extra }) => !extra);
+  if (format === 'json') return joinRawLines(values.map((value) => JSON.stringify(value)));
+  if (format !== '' && format !== 'table') return joinRawLines(values.map(compile(format)));
+  if (quiet) return joinRawLines(values.map((value) => String(value['ID'] ?? '')));
+  const visibleColumns = columns.filter(({ extra }) => !extra);
   return renderTable(
-    shown.map(({ header }) => header),
-    rows.map((row) => shown.map((column) => String((column.cell ?? column.value)(row)))),
+    visibleColumns.map(({ header }) => header),
+    rows.map((row) => visibleColumns.map((column) => String((column.cell ?? column.value)(row)))),
   );
 }
 
 /** Returns Docker's header for the column of a label: the last part of its name. */
-const titleOf = (label: string): string => (label.split('.').at(-1) ?? label).replaceAll(/[-_]/g, ' ');
+const getLabelHeader = (label: string): string => (label.split('.').at(-1) ?? label).replaceAll(/[-_]/g, ' ');
 
-const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');
+const joinRawLines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');

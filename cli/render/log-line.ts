@@ -1,10 +1,10 @@
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { Task } from '../../proto/types.js';
-import { shortId } from '../../lib/human.js';
-import { shortName } from '../../model/labels.js';
-import { onOneLine } from './visible.js';
+import { shortenId } from '../../lib/human.js';
+import { stripStackPrefix } from '../../model/labels.js';
+import { escapeToOneLine } from './escape.js';
 
-export interface LogFormat {
+export interface LogLineFormat {
   timestamps: boolean;
   raw: boolean;
   taskIds: boolean;
@@ -19,24 +19,24 @@ export interface LineOrigin {
 }
 
 /** Returns the prefix of a log line, escaped for a terminal. */
-export type Marker = (origin: LineOrigin) => string;
+export type LogPrefixer = (origin: LineOrigin) => string;
 
 /** As in Docker, each line is prefixed with its task, and keeps its colours. */
-export function renderLogLine(line: LogLine, origin: LineOrigin, marker: Marker, format: LogFormat): Buffer {
-  const time = format.timestamps ? onOneLine(`${line.timestamp} `) : '';
-  return Buffer.concat([Buffer.from(time + (format.raw ? '' : marker(origin))), line.data, Buffer.from('\n')]);
+export function renderLogLine(line: LogLine, origin: LineOrigin, prefixer: LogPrefixer, format: LogLineFormat): Buffer {
+  const time = format.timestamps ? escapeToOneLine(`${line.timestamp} `) : '';
+  return Buffer.concat([Buffer.from(time + (format.raw ? '' : prefixer(origin))), line.data, Buffer.from('\n')]);
 }
 
-export function logLineJson({ timestamp, stream, data }: LogLine, { id, task, node }: LineOrigin): Buffer {
+export function renderLogLineJson({ timestamp, stream, data }: LogLine, { id, task, node }: LineOrigin): Buffer {
   const origin = { Service: task?.service_name ?? '', Slot: task?.slot ?? 0, TaskID: id, Node: node };
   return Buffer.from(`${JSON.stringify({ Time: timestamp, ...origin, Stream: stream, Text: data.toString() })}\n`);
 }
 
 /** Docker's prefixes, such as "web.2.q1w2e3r4t5y6@host-3    | ". They are aligned for slots up to `slotMax`. */
-export function serviceMarker(slotMax: number, format: LogFormat): Marker {
+export function createServicePrefixer(slotMax: number, format: LogLineFormat): LogPrefixer {
   return (origin) => {
     const padding = Math.max(0, String(slotMax).length - String(origin.task?.slot ?? 0).length);
-    return `${originName(origin, origin.task?.service_name ?? '', format)}${' '.repeat(padding)}    | `;
+    return `${formatOrigin(origin, origin.task?.service_name ?? '', format)}${' '.repeat(padding)}    | `;
   };
 }
 
@@ -47,29 +47,29 @@ const COLOURS = ['36', '33', '32', '35', '34', '1;36', '1;33', '1;32', '1;35', '
  * Prefixes without the stack's name, and with a colour for each service. They are aligned for the `known` origins, and
  * widen when a longer name appears.
  */
-export function stackMarker(
+export function createStackPrefixer(
   stack: string,
   known: readonly LineOrigin[],
-  format: LogFormat,
+  format: LogLineFormat,
   hasColours: boolean,
-): Marker {
-  const nameOf = (origin: LineOrigin): string =>
-    originName(origin, shortName(stack, origin.task?.service_name ?? ''), format);
+): LogPrefixer {
+  const getName = (origin: LineOrigin): string =>
+    formatOrigin(origin, stripStackPrefix(stack, origin.task?.service_name ?? ''), format);
   const services = [...new Set(known.flatMap(({ task }) => task?.service_name ?? []))].sort();
-  let width = known.reduce((most, origin) => Math.max(most, nameOf(origin).length), 0);
+  let width = known.reduce((widest, origin) => Math.max(widest, getName(origin).length), 0);
   return (origin) => {
-    const name = nameOf(origin);
+    const name = getName(origin);
     width = Math.max(width, name.length);
-    const mark = `${name.padEnd(width)} |`;
+    const prefix = `${name.padEnd(width)} |`;
     const service = origin.task?.service_name;
-    if (!hasColours || service === undefined) return `${mark} `;
+    if (!hasColours || service === undefined) return `${prefix} `;
     if (!services.includes(service)) services.push(service);
-    return `\x1b[${COLOURS[services.indexOf(service) % COLOURS.length]}m${mark}\x1b[0m `;
+    return `\x1b[${COLOURS[services.indexOf(service) % COLOURS.length]}m${prefix}\x1b[0m `;
   };
 }
 
-function originName({ id, task, node }: LineOrigin, service: string, { taskIds, trunc }: LogFormat): string {
-  const shown = trunc ? shortId(id) : id;
-  const name = task && `${service}.${task.slot > 0 ? task.slot : shortId(task.node_id)}`;
-  return onOneLine(`${name === undefined ? shown : taskIds ? `${name}.${shown}` : name}@${node}`);
+function formatOrigin({ id, task, node }: LineOrigin, service: string, { taskIds, trunc }: LogLineFormat): string {
+  const displayId = trunc ? shortenId(id) : id;
+  const name = task && `${service}.${task.slot > 0 ? task.slot : shortenId(task.node_id)}`;
+  return escapeToOneLine(`${name === undefined ? displayId : taskIds ? `${name}.${displayId}` : name}@${node}`);
 }

@@ -1,26 +1,26 @@
-import { rebootText } from '../../model/node/reboot.js';
-import { nodeReason } from '../../model/reasons.js';
+import { describeReboot } from '../../model/node/reboot.js';
+import { getNodeReason } from '../../model/reasons.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { GenericResource, Node, NodeStatus } from '../../proto/types.js';
-import { bytesSize, capital } from '../../lib/human.js';
+import { formatDockerBytes, capitalize } from '../../lib/human.js';
 import { formatDuration } from '../../lib/units.js';
-import type { Column } from './list.js';
-import { asLines } from './visible.js';
+import type { ListColumn } from './list.js';
+import { joinLines } from './escape.js';
 
 /** The node with the id `localNodeId` is marked with a star. */
-export function nodeColumns(self: string): readonly Column<Node>[] {
+export function buildNodeColumns(localNodeId: string): readonly ListColumn<Node>[] {
   return [
-    { key: 'ID', header: 'ID', value: ({ id }) => id, cell: ({ id }) => `${id} ${id === self ? '*' : ' '}` },
-    { key: 'Self', header: '', value: (node) => node.id === self, extra: true },
+    { key: 'ID', header: 'ID', value: ({ id }) => id, cell: ({ id }) => `${id} ${id === localNodeId ? '*' : ' '}` },
+    { key: 'Self', header: '', value: (node) => node.id === localNodeId, extra: true },
     { key: 'Hostname', header: 'HOSTNAME', value: (node) => node.description?.hostname ?? '' },
     {
       key: 'Status',
       header: 'STATUS',
-      value: (node) => capital(node.status.state),
-      cell: ({ status }) => capital(status.state) + remarkOn(status),
+      value: (node) => capitalize(node.status.state),
+      cell: ({ status }) => capitalize(status.state) + formatStatusSuffix(status),
     },
-    { key: 'Availability', header: 'AVAILABILITY', value: (node) => capital(node.spec.availability) },
-    { key: 'ManagerStatus', header: 'MANAGER STATUS', value: managerStatus },
+    { key: 'Availability', header: 'AVAILABILITY', value: (node) => capitalize(node.spec.availability) },
+    { key: 'ManagerStatus', header: 'MANAGER STATUS', value: formatManagerStatus },
     { key: 'EngineVersion', header: 'ENGINE VERSION', value: (node) => node.description?.engine.engine_version ?? '' },
     {
       key: 'SwarmVersion',
@@ -35,15 +35,15 @@ export function nodeColumns(self: string): readonly Column<Node>[] {
  * A ready node has a status message if it is overloaded, unreachable, or a clone of another node. `node inspect` shows
  * the whole message.
  */
-function remarkOn(status: NodeStatus): string {
-  const reason = nodeReason(status);
+function formatStatusSuffix(status: NodeStatus): string {
+  const reason = getNodeReason(status);
   if (status.state !== 'ready' || status.message === '' || reason === 'copied') return '';
   return reason === 'unreachable' ? ' (unreachable)' : ' (busy)';
 }
 
-function managerStatus({ manager_status: status }: Node): string {
+function formatManagerStatus({ manager_status: status }: Node): string {
   if (!status) return '';
-  return status.leader ? 'Leader' : capital(status.reachability);
+  return status.leader ? 'Leader' : capitalize(status.reachability);
 }
 
 /** Returns the output of `node inspect --pretty`. */
@@ -52,20 +52,24 @@ export function renderNodePretty(node: Node): string {
   const lines = [
     `ID:			${node.id}`,
     ...(node.spec.name ? [`Name:			${node.spec.name}`] : []),
-    ...labelLines('Labels:', node.spec.labels),
+    ...formatLabels('Labels:', node.spec.labels),
     `Hostname:              	${description?.hostname ?? ''}`,
     `Joined at:             	${node.created_at}`,
     'Status:',
-    ` State:			${capital(node.status.state)}`,
-    ...(node.status.message ? [` Message:              	${capital(node.status.message)}`] : []),
-    ` Availability:         	${capital(node.spec.availability)}`,
+    ` State:			${capitalize(node.status.state)}`,
+    ...(node.status.message ? [` Message:              	${capitalize(node.status.message)}`] : []),
+    ` Availability:         	${capitalize(node.spec.availability)}`,
     ...(node.spec.drain_deadline ? [` Drain deadline:		${node.spec.drain_deadline}`] : []),
     ...(node.spec.down_after ? [` Down after:		${formatDuration(node.spec.down_after)}`] : []),
-    ...(node.reboot ? [` Reboot:		It ${rebootText(node.reboot, node.status.state === 'ready')}`] : []),
+    ...(node.reboot ? [` Reboot:		It ${describeReboot(node.reboot, node.status.state === 'ready')}`] : []),
     ...(node.status.addr ? [` Address:		${node.status.addr}`] : []),
   ];
   if (manager) {
-    lines.push('Manager Status:', ` Address:		${manager.addr}`, ` Raft Status:		${capital(manager.reachability)}`);
+    lines.push(
+      'Manager Status:',
+      ` Address:		${manager.addr}`,
+      ` Raft Status:		${capitalize(manager.reachability)}`,
+    );
     lines.push(` Leader:		${manager.leader ? 'Yes' : 'No'}`);
   }
   if (description) {
@@ -74,48 +78,48 @@ export function renderNodePretty(node: Node): string {
     lines.push(
       'Resources:',
       ` CPUs:			${Math.floor(resources.nano_cpus / 1e9)}`,
-      ` Memory:		${bytesSize(resources.memory_bytes)}`,
+      ` Memory:		${formatDockerBytes(resources.memory_bytes)}`,
     );
-    lines.push(...genericLines(resources.generic_resources));
+    lines.push(...formatGenericResources(resources.generic_resources));
     if (description.allowed.length > 0) lines.push(`Allowed:		${description.allowed.join(', ')}`);
     if (description.shortcomings.length > 0) {
-      lines.push('Shortcomings:', ...description.shortcomings.map((each) => ` - ${each}`));
+      lines.push('Shortcomings:', ...description.shortcomings.map((shortcoming) => ` - ${shortcoming}`));
     }
-    if (description.proxy) lines.push(...proxyLines(description.proxy));
-    lines.push(...pluginLines(engine.plugins), `Engine Version:		${engine.engine_version}`);
+    if (description.proxy) lines.push(...formatProxy(description.proxy));
+    lines.push(...formatPlugins(engine.plugins), `Engine Version:		${engine.engine_version}`);
     if (description.swarm_version) lines.push(`Swarm Version:		${description.swarm_version}`);
     if (description.feature_level > 0) lines.push(`Feature Level:		${description.feature_level}`);
-    lines.push(...labelLines('Engine Labels:', engine.labels));
+    lines.push(...formatLabels('Engine Labels:', engine.labels));
   }
-  return asLines(lines);
+  return joinLines(lines);
 }
 
-function proxyLines({ state, image, problem, obstacle }: ProxyStatus): string[] {
+function formatProxy({ state, image, problem, obstacle }: ProxyStatus): string[] {
   return [
     'Proxy:',
-    ` State:			${capital(state)}`,
+    ` State:			${capitalize(state)}`,
     ` Image:			${image}`,
     ...(problem ? [` Problem:		${problem}`] : []),
     ...(obstacle ? [` Obstacle:		${obstacle.cause}. ${obstacle.advice}`] : []),
   ];
 }
 
-function labelLines(title: string, labels: Readonly<Record<string, string>>): string[] {
+function formatLabels(title: string, labels: Readonly<Record<string, string>>): string[] {
   const entries = Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1));
   if (entries.length === 0) return [];
   return [title, ...entries.map(([key, value]) => ` - ${key}${value ? `=${value}` : ''}`)];
 }
 
-function genericLines(resources: readonly GenericResource[]): string[] {
+function formatGenericResources(resources: readonly GenericResource[]): string[] {
   const byKind = new Map<string, string[]>();
-  for (const { discrete_resource_spec: counted, named_resource_spec: named } of resources) {
-    const kind = counted?.kind ?? named?.kind ?? '';
-    byKind.set(kind, [...(byKind.get(kind) ?? []), String(counted?.value ?? named?.value ?? '')]);
+  for (const { discrete_resource_spec: discrete, named_resource_spec: named } of resources) {
+    const kind = discrete?.kind ?? named?.kind ?? '';
+    byKind.set(kind, [...(byKind.get(kind) ?? []), String(discrete?.value ?? named?.value ?? '')]);
   }
   return [...byKind].map(([kind, values]) => ` ${kind}:\t\t\t${values.join(', ')}`);
 }
 
-function pluginLines(plugins: readonly { type: string; name: string }[]): string[] {
+function formatPlugins(plugins: readonly { type: string; name: string }[]): string[] {
   const byType = new Map<string, string[]>();
   for (const { type, name } of plugins) byType.set(type, [...(byType.get(type) ?? []), name]);
   if (byType.size === 0) return [];

@@ -1,16 +1,22 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../lib/clock.js';
+import { formatRfc3339 } from '../../lib/clock.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
-import { bytesSize, ellipsis, familiarImage, humanDuration, naturalOrder } from '../../lib/human.js';
+import {
+  formatDockerBytes,
+  truncateToWidth,
+  formatFamiliarImage,
+  formatHumanDuration,
+  compareNaturally,
+} from '../../lib/human.js';
 import { renderInspect } from './inspect.js';
 import { renderList } from './list.js';
-import { renderLogLine, serviceMarker, type LogFormat } from './log-line.js';
-import { nodeColumns, renderNodePretty } from './node.js';
+import { renderLogLine, createServicePrefixer, type LogLineFormat } from './log-line.js';
+import { buildNodeColumns, renderNodePretty } from './node.js';
 import { serviceColumns } from './service.js';
 import { renderServicePretty } from './service-pretty.js';
-import { countStacks, stackColumns } from './stack.js';
-import { taskColumns, taskRows } from './task.js';
+import { toStackRows, stackColumns } from './stack.js';
+import { buildTaskColumns, toTaskRows } from './task.js';
 import { parseTemplate } from './template.js';
 
 const NOW = Date.UTC(2026, 0, 1, 12);
@@ -49,13 +55,13 @@ test('tasks: newest of a slot first, older ones indented, errors cut and quoted'
       service_name: 'web',
       slot,
       node_id: 'n1',
-      created_at: rfc3339(NOW - minutes * 60_000),
+      created_at: formatRfc3339(NOW - minutes * 60_000),
       desired_state: state === 'running' ? 'running' : 'shutdown',
       spec: { container_spec: { image: 'nginx:1.27' } },
       status: {
         state,
         err,
-        timestamp: rfc3339(NOW - minutes * 60_000),
+        timestamp: formatRfc3339(NOW - minutes * 60_000),
         port_status: state === 'running' ? [{ published_port: 8080, target_port: 80 }] : [],
       },
     });
@@ -64,16 +70,16 @@ test('tasks: newest of a slot first, older ones indented, errors cut and quoted'
     task('a', 2, 'failed', 5, 'task: non-zero exit (137): out of memory'),
     task('b', 2, 'running', 3),
   ];
-  const rows = taskRows(tasks, { resolve: true, nodes: new Map([['n1', 'host-1']]) });
+  const rows = toTaskRows(tasks, { resolve: true, nodes: new Map([['n1', 'host-1']]) });
   assert.equal(
-    renderList(rows, taskColumns({ now: NOW, trunc: true }), table),
+    renderList(rows, buildTaskColumns({ now: NOW, trunc: true }), table),
     'ID             NAME        IMAGE        NODE      DESIRED STATE   CURRENT STATE                ERROR                              PORTS\n' +
       'b23456789012   web.2       nginx:1.27   host-1    Running         Running 3 minutes ago                                           *:8080->80/tcp\n' +
       'a23456789012    \\_ web.2   nginx:1.27   host-1    Shutdown        Failed 5 minutes ago         "task: non-zero exit (137): ou…"   \n' +
       'c23456789012   web.10      nginx:1.27   host-1    Running         Running about a minute ago                                      *:8080->80/tcp\n',
   );
   assert.equal(
-    renderList(rows, taskColumns({ now: NOW, trunc: false }), { format: '', quiet: true }).split('\n')[0],
+    renderList(rows, buildTaskColumns({ now: NOW, trunc: false }), { format: '', quiet: true }).split('\n')[0],
     tasks[2]?.id,
   );
 });
@@ -94,28 +100,28 @@ const node = makeNode({
 
 test('tasks: a port that is published at one address of its node is shown with it', () => {
   const port_status = ['', '127.0.0.1', '::1'].map((host_ip) => ({ host_ip, published_port: 8080, target_port: 80 }));
-  const rows = taskRows([makeTask({ id: 't', status: { port_status } })], { resolve: true, nodes: new Map() });
+  const rows = toTaskRows([makeTask({ id: 't', status: { port_status } })], { resolve: true, nodes: new Map() });
   assert.equal(
-    renderList(rows, taskColumns({ now: NOW, trunc: true }), { format: '{{.Ports}}', quiet: false }),
+    renderList(rows, buildTaskColumns({ now: NOW, trunc: true }), { format: '{{.Ports}}', quiet: false }),
     '*:8080->80/tcp,127.0.0.1:8080->80/tcp,[::1]:8080->80/tcp\n',
   );
 });
 
 test("nodes are listed with a star at this host's node", () => {
   assert.equal(
-    renderList([node], nodeColumns(node.id), table),
+    renderList([node], buildNodeColumns(node.id), table),
     'ID                            HOSTNAME   STATUS    AVAILABILITY   MANAGER STATUS   ENGINE VERSION\n' +
       'n1w2e3r4t5y6u7i8o9p0asdfg *   host-1     Ready     Active         Leader           20.10.24\n',
   );
   assert.equal(
-    renderList([node], nodeColumns('other'), { format: '{{.ID}} {{.Self}}', quiet: false }),
+    renderList([node], buildNodeColumns('other'), { format: '{{.ID}} {{.Self}}', quiet: false }),
     `${node.id} false\n`,
   );
 });
 
 test('a node is shown as busy while its daemon is late, but not because it has been copied', () => {
   const statusOf = (message: string): string =>
-    renderList([makeNode({ status: { state: 'ready', message } })], nodeColumns(''), table).replace(/\s+/g, ' ');
+    renderList([makeNode({ status: { state: 'ready', message } })], buildNodeColumns(''), table).replace(/\s+/g, ' ');
   assert.match(statusOf('busy: its host answers, but its daemon is late'), /Ready \(busy\)/);
   assert.doesNotMatch(statusOf('not alone: another machine, at 10.0.0.7, also runs as this node'), /busy/);
 });
@@ -157,7 +163,7 @@ test('inspect prints the JSON of the Engine API', () => {
 });
 
 test('lists as JSON, templates and template tables', () => {
-  const rows = countStacks([web, web]);
+  const rows = toStackRows([web, web]);
   assert.equal(renderList(rows, stackColumns, { format: 'json', quiet: false }), '{"Name":"shop","Services":"2"}\n');
   assert.equal(
     renderList(rows, stackColumns, { format: '{{upper .Name}}\\t{{.Services}}', quiet: false }),
@@ -218,12 +224,12 @@ test('log lines are marked with their task', () => {
     data: Buffer.from('hi'),
   } as const;
   const task = makeTask({ id: line.task_id, service_name: 'web', slot: 2 });
-  const render = (slotMax: number, more: Partial<LogFormat> = {}): string => {
+  const render = (slotMax: number, more: Partial<LogLineFormat> = {}): string => {
     const format = { timestamps: false, raw: false, taskIds: true, trunc: true, ...more };
     return renderLogLine(
       line,
       { id: task.id, task, node: 'host-1' },
-      serviceMarker(slotMax, format),
+      createServicePrefixer(slotMax, format),
       format,
     ).toString();
   };
@@ -246,11 +252,14 @@ test('durations, sizes and images as lists show them', () => {
     [100 * 86400, '3 months'],
     [800 * 86400, '2 years'],
   ];
-  for (const [seconds, words] of ages) assert.equal(humanDuration(seconds * 1000), words);
-  assert.deepEqual([bytesSize(0), bytesSize(1536), bytesSize(2 ** 30)], ['0B', '1.5KiB', '1GiB']);
-  assert.equal(ellipsis('abcdef', 4), 'abc…');
-  assert.equal(familiarImage('registry:5000/a/b@sha256:00'), 'registry:5000/a/b@sha256:00');
-  assert.equal(familiarImage('registry:5000/a/b:1@sha256:00'), 'registry:5000/a/b:1');
+  for (const [seconds, words] of ages) assert.equal(formatHumanDuration(seconds * 1000), words);
+  assert.deepEqual(
+    [formatDockerBytes(0), formatDockerBytes(1536), formatDockerBytes(2 ** 30)],
+    ['0B', '1.5KiB', '1GiB'],
+  );
+  assert.equal(truncateToWidth('abcdef', 4), 'abc…');
+  assert.equal(formatFamiliarImage('registry:5000/a/b@sha256:00'), 'registry:5000/a/b@sha256:00');
+  assert.equal(formatFamiliarImage('registry:5000/a/b:1@sha256:00'), 'registry:5000/a/b:1');
 });
 
 test('names are in the order of Docker’s lists', () => {
@@ -271,5 +280,5 @@ test('names are in the order of Docker’s lists', () => {
     `x${'9'.repeat(30)}1`,
   ];
   const shuffled = [...names].sort((a, b) => (a.at(-1) ?? '').localeCompare(b.at(-1) ?? '')).reverse();
-  assert.deepEqual(shuffled.sort(naturalOrder), ['Web', 'a', 'db01', 'db1', ...names.slice(4)]);
+  assert.deepEqual(shuffled.sort(compareNaturally), ['Web', 'a', 'db01', 'db1', ...names.slice(4)]);
 });

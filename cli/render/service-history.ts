@@ -1,16 +1,16 @@
 /** Renders the revisions of a service (`service history`), and what a rollback changes. */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { maskedDifferences } from '../../model/access/passwords.js';
-import { relapsesOf } from '../../model/health/relapses.js';
-import { revisionDifferences } from '../../model/revision/changes.js';
-import { earlierVersion } from '../../model/revision/service-history.js';
+import { maskDifferences } from '../../model/access/passwords.js';
+import { findRelapsedRevisions } from '../../model/health/relapses.js';
+import { diffServiceRevision } from '../../model/revision/changes.js';
+import { findPreviousVersion } from '../../model/revision/service-history.js';
 import { isSameVersion } from '../../model/revision/version.js';
 import { isNewRun } from '../../model/service/mode.js';
 import type { Network, ServiceRevision, ServiceSpec, Task } from '../../proto/types.js';
 import { withNetworkNames } from '../../model/network/targets.js';
-import { describeDifference, serviceDifferences, type Difference } from '../../model/words/differences.js';
-import { ellipsis, familiarImage, humanDuration } from '../../lib/human.js';
-import type { Column } from './list.js';
+import { describeDifference, diffServiceSpecs, type SettingDifference } from '../../model/words/differences.js';
+import { truncateToWidth, formatFamiliarImage, formatHumanDuration } from '../../lib/human.js';
+import type { ListColumn } from './list.js';
 
 const CHANGES_WIDTH = 60;
 
@@ -23,40 +23,46 @@ interface HistoryView {
   showPasswords?: boolean | undefined;
 }
 
-export function revisionColumns({
+export function buildRevisionColumns({
   history,
   networks,
   tasks,
   now,
   trunc,
   showPasswords,
-}: HistoryView): Column<ServiceRevision>[] {
-  const image = ({ spec }: ServiceRevision): string => spec.task_template.container_spec.image;
+}: HistoryView): ListColumn<ServiceRevision>[] {
+  const getImage = ({ spec }: ServiceRevision): string => spec.task_template.container_spec.image;
   // The image's value is omitted here, since it has its own column.
-  const describe = (each: Difference): string => (each.key === 'image' ? each.key : describeDifference(each));
-  const changes = (row: ServiceRevision, isMasked: boolean): string => {
-    const all = revisionDifferences(row, history, networks) ?? [];
-    return (isMasked ? maskedDifferences(all) : all).map(describe).join(', ');
+  const describe = (difference: SettingDifference): string =>
+    difference.key === 'image' ? difference.key : describeDifference(difference);
+  const formatChanges = (row: ServiceRevision, isMasked: boolean): string => {
+    const differences = diffServiceRevision(row, history, networks) ?? [];
+    return (isMasked ? maskDifferences(differences) : differences).map(describe).join(', ');
   };
-  const relapses = relapsesOf(history, tasks, now);
+  const crashedRevisions = findRelapsedRevisions(history, tasks, now);
   return [
     { key: 'Revision', header: 'REVISION', value: ({ number }) => String(number) },
-    { key: 'CreatedSince', header: 'CREATED', value: (row) => `${humanDuration(now - parseTime(row.created_at))} ago` },
+    {
+      key: 'CreatedSince',
+      header: 'CREATED',
+      value: (row) => `${formatHumanDuration(now - parseTime(row.created_at))} ago`,
+    },
     { key: 'CreatedAt', header: 'CREATED AT', value: ({ created_at }) => created_at, extra: true },
     { key: 'Author', header: 'AUTHOR', value: ({ author }) => author },
-    { key: 'Cause', header: 'CAUSE', value: causeOf },
+    { key: 'Cause', header: 'CAUSE', value: formatCause },
     {
       key: 'Outcome',
       header: 'OUTCOME',
       value: ({ outcome }) => OUTCOMES[outcome],
-      cell: ({ number, outcome }) => (relapses.has(number) ? 'good, then crashed' : OUTCOMES[outcome]),
+      cell: ({ number, outcome }) => (crashedRevisions.has(number) ? 'good, then crashed' : OUTCOMES[outcome]),
     },
-    { key: 'Image', header: 'IMAGE', value: (row) => (trunc ? familiarImage(image(row)) : image(row)) },
+    { key: 'Image', header: 'IMAGE', value: (row) => (trunc ? formatFamiliarImage(getImage(row)) : getImage(row)) },
     {
       key: 'Changes',
       header: 'CHANGES',
-      value: (row) => changes(row, false),
-      cell: (row) => (trunc ? ellipsis(changes(row, !showPasswords), CHANGES_WIDTH) : changes(row, !showPasswords)),
+      value: (row) => formatChanges(row, false),
+      cell: (row) =>
+        trunc ? truncateToWidth(formatChanges(row, !showPasswords), CHANGES_WIDTH) : formatChanges(row, !showPasswords),
     },
   ];
 }
@@ -70,14 +76,14 @@ const CAUSES: Record<ServiceRevision['cause'], string> = {
   rolled_back: 'rollback',
 };
 
-function causeOf({ cause, restores, stack_revision: deploy }: ServiceRevision): string {
+function formatCause({ cause, restores, stack_revision: deploy }: ServiceRevision): string {
   return `${CAUSES[cause]}${restores > 0 ? ` to ${restores}` : ''}${deploy > 0 ? ` (stack revision ${deploy})` : ''}`;
 }
 
-const differences = (old: ServiceSpec, next: ServiceSpec, networks: readonly Network[]): Difference[] =>
-  serviceDifferences(withNetworkNames(old, networks), withNetworkNames(next, networks));
+const diffSpecs = (old: ServiceSpec, next: ServiceSpec, networks: readonly Network[]): SettingDifference[] =>
+  diffServiceSpecs(withNetworkNames(old, networks), withNetworkNames(next, networks));
 
-interface Rollback {
+interface ServiceRollback {
   from: ServiceSpec;
   to: ServiceSpec;
   /** The history before the rollback. Empty if the cluster keeps none. */
@@ -89,9 +95,11 @@ interface Rollback {
  * Describes what a rollback undoes. If the undone change, such as a scaling, created no new version of the tasks, also
  * says how to return to the previous version.
  */
-export function rollbackLines({ from, to, history, networks }: Rollback): string[] {
+export function describeRollback({ from, to, history, networks }: ServiceRollback): string[] {
   const { name } = from;
-  const changes = maskedDifferences(differences(from, to, networks)).map((each) => `  ${describeDifference(each)}`);
+  const changes = maskDifferences(diffSpecs(from, to, networks)).map(
+    (difference) => `  ${describeDifference(difference)}`,
+  );
   const lines = changes.length > 0 ? [`Rolling back ${name}:`, ...changes] : [];
   if (changes.length > 0 && isNewRun(to, from)) lines.push('The job runs again.');
   if (!isSameVersion(from, to)) return lines;
@@ -101,7 +109,7 @@ export function rollbackLines({ from, to, history, networks }: Rollback): string
       ? `The last change of ${name} made no new version, so the version stays. So does the login for the registry.`
       : `This only undoes a scaling. "swarm service scale ${name}=${replicas}" brings that back.`,
   );
-  const number = earlierVersion(history)?.number;
+  const number = findPreviousVersion(history)?.number;
   if (number === undefined) return lines;
   return [...lines, `To return to the version before, use "swarm service rollback --to ${number} ${name}".`];
 }

@@ -1,6 +1,6 @@
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { formatQuorum } from '../../model/disruption/members.js';
-import { nextTime } from '../../model/service/schedule.js';
+import { computeNextScheduledTime } from '../../model/service/schedule.js';
 import type {
   Driver,
   GenericResource,
@@ -13,86 +13,86 @@ import type {
   UpdateStatus,
 } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
-import { jobSize } from '../../model/service/mode.js';
-import { containerLines, healthLines } from './container-pretty.js';
-import { bytesSize, dashed, humanDuration } from '../../lib/human.js';
-import { nextSteps } from '../../model/convergence/paused.js';
+import { getJobSize } from '../../model/service/mode.js';
+import { formatContainerLines, formatHealthCheckLines } from './container-pretty.js';
+import { formatDockerBytes, toKebabCase, formatHumanDuration } from '../../lib/human.js';
+import { describeNextSteps } from '../../model/convergence/paused.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
-import { asLines } from './visible.js';
-import { policyLines } from './volume-policy.js';
-import { isOnTrial } from '../../model/service/canary.js';
-import { portsOf } from '../../model/network/needs.js';
-import { routePortsOf } from '../../model/route/ports.js';
+import { withReadyDefaults, listCandidatePorts } from '../../model/service/ready-check.js';
+import { joinLines } from './escape.js';
+import { formatVolumePolicies } from './volume-policy.js';
+import { isInCanaryTrial } from '../../model/service/canary.js';
+import { getPublishedPorts } from '../../model/network/needs.js';
+import { listRoutePorts } from '../../model/route/ports.js';
 import { formatRoute } from '../../model/route/syntax.js';
 
 /** Returns the output of `service inspect --pretty`. `networks` maps network ids to names. */
 export function renderServicePretty(service: Service, now: Millis, networks: ReadonlyMap<string, string>): string {
   const { spec } = service;
-  return asLines([
+  return joinLines([
     '',
     `ID:		${service.id}`,
     `Name:		${spec.name}`,
-    ...labelLines(spec.labels),
+    ...formatLabels(spec.labels),
     ...(service.stopped ? [`Stopped:	yes, until "swarm service start ${spec.name}"`] : []),
-    ...modeLines(spec),
-    ...scheduleLines(service),
-    ...autoscaleLines(service),
-    ...autoUpdateLines(service),
-    ...canaryLines(spec),
+    ...formatMode(spec),
+    ...formatJobSchedule(service),
+    ...formatAutoscale(service),
+    ...formatAutoUpdate(service),
+    ...formatCanary(spec),
     ...(service.zone_warning === '' ? [] : [`Warning:	${service.zone_warning}`]),
     ...(service.update_status && service.update_status.state !== 'none'
-      ? statusLines(service, service.update_status, now)
+      ? formatUpdateStatus(service, service.update_status, now)
       : []),
-    ...placementLines(spec.task_template),
-    ...dependencyLines(spec),
+    ...formatPlacement(spec.task_template),
+    ...formatDependencies(spec),
     ...(spec.rebalance === 'rebalance_on_join' ? ['Rebalance:	on-join'] : []),
     ...(formatQuorum(spec.quorum) === '' ? [] : [`Quorum:		${formatQuorum(spec.quorum)}`]),
-    ...(spec.update_config ? updateLines('Update', spec.update_config) : []),
-    ...(spec.rollback_config ? updateLines('Rollback', spec.rollback_config) : []),
-    ...containerLines(spec.task_template.container_spec),
-    ...policyLines(spec),
-    ...logLines(spec.task_template.log_driver),
+    ...(spec.update_config ? formatUpdateConfig('Update', spec.update_config) : []),
+    ...(spec.rollback_config ? formatUpdateConfig('Rollback', spec.rollback_config) : []),
+    ...formatContainerLines(spec.task_template.container_spec),
+    ...formatVolumePolicies(spec),
+    ...formatLogDriver(spec.task_template.log_driver),
     ...(spec.keep_logs_off ? ['Keep logs:	no'] : []),
-    ...resourceLines(spec.task_template.resources),
-    ...networkLines(spec.task_template, networks),
+    ...formatResources(spec.task_template.resources),
+    ...formatNetworks(spec.task_template, networks),
     `Endpoint Mode:	${spec.endpoint_spec?.mode ?? 'vip'}${spec.sticky ? ', sticky' : ''}`,
-    ...portLines(service),
+    ...formatPorts(service),
     ...(spec.routes.length > 0 ? ['Routes:', ...spec.routes.map((route) => ` ${formatRoute(route)}`)] : []),
-    ...healthLines(spec.task_template.container_spec.healthcheck),
-    ...readyLines(spec),
+    ...formatHealthCheckLines(spec.task_template.container_spec.healthcheck),
+    ...formatReadinessCheck(spec),
   ]);
 }
 
-function labelLines(labels: Readonly<Record<string, string>>): string[] {
+function formatLabels(labels: Readonly<Record<string, string>>): string[] {
   const entries = Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1));
   if (entries.length === 0) return [];
   return ['Labels:', ...entries.map(([key, value]) => ` ${key}${value ? `=${value}` : ''}`)];
 }
 
-function modeLines({ mode }: ServiceSpec): string[] {
+function formatMode({ mode }: ServiceSpec): string[] {
   if (mode.global) return ['Service Mode:	Global'];
   if (mode.global_job) return ['Service Mode:	GlobalJob'];
   if (mode.replicated_job) {
-    const { concurrent, completions } = jobSize({ mode });
+    const { concurrent, completions } = getJobSize({ mode });
     return ['Service Mode:	ReplicatedJob', ` Max Concurrent:	${concurrent}`, ` Total Completions:	${completions}`];
   }
   return ['Service Mode:	Replicated', ` Replicas:	${mode.replicated?.replicas ?? 0}`];
 }
 
-function scheduleLines({ spec: { schedule }, schedule_status: status, job_status: last }: Service): string[] {
+function formatJobSchedule({ spec: { schedule }, schedule_status: status, job_status: last }: Service): string[] {
   if (schedule === '') return [];
-  const next = status?.schedule === schedule ? nextTime(schedule, parseTime(status.settled)) : Infinity;
+  const next = status?.schedule === schedule ? computeNextScheduledTime(schedule, parseTime(status.settled)) : Infinity;
   return [
     'Schedule:',
     ` Times:		${schedule}`,
-    ...(next === Infinity ? [] : [` Next Run:	${rfc3339(next)}`]),
+    ...(next === Infinity ? [] : [` Next Run:	${formatRfc3339(next)}`]),
     ...(last ? [` Last Run:	${last.last_execution}`] : []),
     ...(status?.skipped ? [` Skipped:	${status.settled}: ${status.skipped}`] : []),
   ];
 }
 
-function autoscaleLines({ spec: { autoscale }, autoscale_status: last }: Service): string[] {
+function formatAutoscale({ spec: { autoscale }, autoscale_status: last }: Service): string[] {
   if (!autoscale) return [];
   const because = last?.cpu_percent ? `, since each task used ${last.cpu_percent}% CPU` : '';
   return [
@@ -104,7 +104,7 @@ function autoscaleLines({ spec: { autoscale }, autoscale_status: last }: Service
   ];
 }
 
-function canaryLines({ canary }: ServiceSpec): string[] {
+function formatCanary({ canary }: ServiceSpec): string[] {
   if (!canary) return [];
   const { tasks, traffic, promote_after: after } = canary;
   return [
@@ -115,37 +115,37 @@ function canaryLines({ canary }: ServiceSpec): string[] {
   ];
 }
 
-function autoUpdateLines({ spec: { auto_update: schedule }, auto_update_status: status }: Service): string[] {
+function formatAutoUpdate({ spec: { auto_update: schedule }, auto_update_status: status }: Service): string[] {
   if (schedule === '') return [];
-  const next = status?.schedule === schedule ? nextTime(schedule, parseTime(status.settled)) : Infinity;
+  const next = status?.schedule === schedule ? computeNextScheduledTime(schedule, parseTime(status.settled)) : Infinity;
   return [
     'Auto Update:',
     ` Times:		${schedule}`,
-    ...(next === Infinity ? [] : [` Next Look:	${status?.retry_at || rfc3339(next)}`]),
+    ...(next === Infinity ? [] : [` Next Look:	${status?.retry_at || formatRfc3339(next)}`]),
     ...(status?.image ? [` Last Update:	${status.image}`] : []),
     ...(status?.problem ? [` Problem:	${status.settled}: ${status.problem}`] : []),
   ];
 }
 
-function statusLines(service: Service, status: UpdateStatus, now: Millis): string[] {
-  const steps = nextSteps(service);
-  const ago = (time: string): string => `${humanDuration(now - parseTime(time)).toLowerCase()} ago`;
+function formatUpdateStatus(service: Service, status: UpdateStatus, now: Millis): string[] {
+  const steps = describeNextSteps(service);
+  const formatAge = (time: string): string => `${formatHumanDuration(now - parseTime(time)).toLowerCase()} ago`;
   return [
     'UpdateStatus:',
     ` State:		${status.state}`,
-    ...(status.started_at ? [` Started:	${ago(status.started_at)}`] : []),
-    ...(status.completed_at ? [` Completed:	${ago(status.completed_at)}`] : []),
+    ...(status.started_at ? [` Started:	${formatAge(status.started_at)}`] : []),
+    ...(status.completed_at ? [` Completed:	${formatAge(status.completed_at)}`] : []),
     ` Message:	${status.message}`,
-    ...(status.canary && isOnTrial(service) ? [` Since:		${ago(status.canary.since)}`] : []),
+    ...(status.canary && isInCanaryTrial(service) ? [` Since:		${formatAge(status.canary.since)}`] : []),
     ...(steps === undefined ? [] : [` Next:		${steps}`]),
   ];
 }
 
-function readyLines(spec: ServiceSpec): string[] {
+function formatReadinessCheck(spec: ServiceSpec): string[] {
   const { ready } = spec.task_template;
   if (!ready) return [];
-  const ports = usualPorts(portsOf(spec), routePortsOf(spec));
-  const { path, port, command, interval, timeout, retries, start_period } = completeCheck(ready, ports);
+  const ports = listCandidatePorts(getPublishedPorts(spec), listRoutePorts(spec));
+  const { path, port, command, interval, timeout, retries, start_period } = withReadyDefaults(ready, ports);
   return [
     'Ready Check:',
     ...(path === '' ? [` Command:	${command.map(shellQuote).join(' ')}`] : [` Path:		${path}`, ` Port:		${port}`]),
@@ -156,7 +156,7 @@ function readyLines(spec: ServiceSpec): string[] {
   ];
 }
 
-function placementLines({ placement }: TaskSpec): string[] {
+function formatPlacement({ placement }: TaskSpec): string[] {
   if (!placement) return ['Placement:'];
   const { constraints, preferences, max_replicas } = placement;
   const spread = preferences.map((preference) => `spread=${preference.spread?.spread_descriptor ?? ''}`);
@@ -168,19 +168,19 @@ function placementLines({ placement }: TaskSpec): string[] {
   ];
 }
 
-function updateLines(which: 'Update' | 'Rollback', config: UpdateConfig): string[] {
+function formatUpdateConfig(kind: 'Update' | 'Rollback', config: UpdateConfig): string[] {
   return [
-    `${which}Config:`,
+    `${kind}Config:`,
     ` Parallelism:	${config.parallelism}`,
     ...(config.delay > 0 ? [` Delay:		${formatDuration(config.delay)}`] : []),
     ` On failure:	${config.failure_action}`,
     ...(config.monitor > 0 ? [` Monitoring Period: ${formatDuration(config.monitor)}`] : []),
     ` Max failure ratio: ${config.max_failure_ratio}`,
-    ` ${which} order:${which === 'Update' ? '      ' : '    '}${dashed(config.order)}`,
+    ` ${kind} order:${kind === 'Update' ? '      ' : '    '}${toKebabCase(config.order)}`,
   ];
 }
 
-function logLines(driver: Driver | null): string[] {
+function formatLogDriver(driver: Driver | null): string[] {
   if (!driver) return [];
   const options = Object.entries(driver.options).sort(([a], [b]) => (a < b ? -1 : 1));
   return [
@@ -190,19 +190,19 @@ function logLines(driver: Driver | null): string[] {
   ];
 }
 
-function dependencyLines({ depends_on: dependencies }: ServiceSpec): string[] {
+function formatDependencies({ depends_on: dependencies }: ServiceSpec): string[] {
   if (dependencies.length === 0) return [];
   return ['Depends on:', ...dependencies.map(({ service, condition }) => ` ${service} (${condition})`)];
 }
 
-function resourceLines(resources: ResourceRequirements | null): string[] {
+function formatResources(resources: ResourceRequirements | null): string[] {
   const part = (title: string, part: Resources | null | undefined): string[] => {
     if (!part) return [];
     const lines = [
       ...(part.nano_cpus > 0 ? [`  CPU:		${part.nano_cpus / 1e9}`] : []),
-      ...(part.memory_bytes > 0 ? [`  Memory:	${bytesSize(part.memory_bytes)}`] : []),
+      ...(part.memory_bytes > 0 ? [`  Memory:	${formatDockerBytes(part.memory_bytes)}`] : []),
       ...(part.pids > 0 ? [`  PIDs:		${part.pids}`] : []),
-      ...part.generic_resources.map((resource) => `  ${genericResource(resource)}`),
+      ...part.generic_resources.map((resource) => `  ${formatGenericResource(resource)}`),
     ];
     return lines.length > 0 ? [` ${title}:`, ...lines] : [];
   };
@@ -211,23 +211,26 @@ function resourceLines(resources: ResourceRequirements | null): string[] {
     'Resources:',
     ...part('Reservations', resources?.reservations),
     ...part('Limits', resources?.limits),
-    ...(swap === undefined ? [] : [`  Swap:		${swap < 0 ? 'unlimited' : bytesSize(swap)}`]),
+    ...(swap === undefined ? [] : [`  Swap:		${swap < 0 ? 'unlimited' : formatDockerBytes(swap)}`]),
     ...(swappiness < 0 ? [] : [` Swappiness:	${swappiness}`]),
   ];
 }
 
-function genericResource({ discrete_resource_spec: counted, named_resource_spec: named }: GenericResource): string {
-  return counted ? `${counted.kind}:\t\t${counted.value}` : `${named?.kind ?? ''}:\t\t${named?.value ?? ''}`;
+function formatGenericResource({
+  discrete_resource_spec: discrete,
+  named_resource_spec: named,
+}: GenericResource): string {
+  return discrete ? `${discrete.kind}:\t\t${discrete.value}` : `${named?.kind ?? ''}:\t\t${named?.value ?? ''}`;
 }
 
-function networkLines({ networks, network_owner }: TaskSpec, names: ReadonlyMap<string, string>): string[] {
+function formatNetworks({ networks, network_owner }: TaskSpec, names: ReadonlyMap<string, string>): string[] {
   if (network_owner !== '') return [`Network of service: ${network_owner}`];
   if (networks.length === 0) return [];
   return [`Networks: ${networks.map(({ target }) => `${names.get(target) ?? target} `).join('')}`];
 }
 
 /** Includes the ports that the cluster has chosen. */
-function portLines({ endpoint, spec }: Service): string[] {
+function formatPorts({ endpoint, spec }: Service): string[] {
   const ports = endpoint?.ports ?? spec.endpoint_spec?.ports ?? [];
   if (ports.length === 0) return [];
   return [

@@ -3,24 +3,24 @@
  * whole stack, as of one moment.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { bytesSize, humanDuration } from '../../lib/human.js';
-import { toSecond } from '../../model/volume/spans.js';
+import { formatDockerBytes, formatHumanDuration } from '../../lib/human.js';
+import { truncateToSecond } from '../../model/volume/spans.js';
 import type { RestoreStackResponse } from '../../proto/gen/swarm/v1/RestoreStackResponse.js';
 import type { BackupSet } from '../../proto/types.js';
-import { renderList, type Column } from './list.js';
-import { asLines } from './visible.js';
+import { renderList, type ListColumn } from './list.js';
+import { joinLines } from './escape.js';
 
-export function renderSets(
+export function renderBackupSets(
   sets: readonly BackupSet[],
   { format, ownCluster }: { format: string; ownCluster: string },
   now: Millis,
 ): string {
-  const columns: Column<BackupSet>[] = [
+  const columns: ListColumn<BackupSet>[] = [
     { key: 'Stack', header: 'STACK', value: ({ stack }) => stack },
     { key: 'ID', header: 'SET', value: ({ id }) => id },
-    { key: 'Time', header: 'TIME', value: ({ time }) => time, cell: ({ time }) => toSecond(time) },
-    { key: 'Age', header: 'AGE', value: ({ time }) => humanDuration(now - parseTime(time)) },
-    { key: 'Size', header: 'SIZE', value: ({ bytes }) => bytesSize(bytes) },
+    { key: 'Time', header: 'TIME', value: ({ time }) => time, cell: ({ time }) => truncateToSecond(time) },
+    { key: 'Age', header: 'AGE', value: ({ time }) => formatHumanDuration(now - parseTime(time)) },
+    { key: 'Size', header: 'SIZE', value: ({ bytes }) => formatDockerBytes(bytes) },
     { key: 'Revision', header: 'REVISION', value: ({ revision }) => String(revision || '') },
     { key: 'State', header: 'STATE', value: ({ suspect }) => (suspect ? 'suspect' : 'good') },
     {
@@ -36,16 +36,16 @@ export function renderSets(
   return renderList(sets, columns, { format, quiet: false });
 }
 
-const SIGNS: Partial<Record<string, string>> = { create: '+', load: '+', replace: '~', remove: '-', keep: '=' };
+const ACTION_SIGNS: Partial<Record<string, string>> = { create: '+', load: '+', replace: '~', remove: '-', keep: '=' };
 
 export function renderRestorePlan({ stack, steps }: RestoreStackResponse, set: BackupSet, now: Millis): string {
-  const what = stack === set.stack ? `Stack ${stack}` : `Stack ${stack}, as a copy of ${set.stack}`;
+  const subject = stack === set.stack ? `Stack ${stack}` : `Stack ${stack}, as a copy of ${set.stack}`;
   const revision = set.revision > 0 ? `, revision ${set.revision}${set.release && ` (${set.release})`}` : '';
-  return asLines([
-    `${what}: backup set ${set.id} of ${toSecond(set.time)} (${humanDuration(now - parseTime(set.time)).toLowerCase()} ago)`,
+  return joinLines([
+    `${subject}: backup set ${set.id} of ${truncateToSecond(set.time)} (${formatHumanDuration(now - parseTime(set.time)).toLowerCase()} ago)`,
     `From the cluster ${set.cluster_id}${revision}`,
     ...steps.map(
-      ({ action, kind, name, detail }) => `${SIGNS[action] ?? '?'} ${kind} ${name}${detail && ` (${detail})`}`,
+      ({ action, kind, name, detail }) => `${ACTION_SIGNS[action] ?? '?'} ${kind} ${name}${detail && ` (${detail})`}`,
     ),
   ]);
 }

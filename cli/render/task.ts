@@ -1,9 +1,16 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Task } from '../../proto/types.js';
-import { runsUnready } from '../../model/task/readiness.js';
-import { capital, ellipsis, familiarImage, humanDuration, naturalOrder, shortId } from '../../lib/human.js';
-import type { Column } from './list.js';
-import { portList } from './service.js';
+import { isRunningButNotReady } from '../../model/task/readiness.js';
+import {
+  capitalize,
+  truncateToWidth,
+  formatFamiliarImage,
+  formatHumanDuration,
+  compareNaturally,
+  shortenId,
+} from '../../lib/human.js';
+import type { ListColumn } from './list.js';
+import { formatPortList } from './service.js';
 
 const ERROR_WIDTH = 30;
 
@@ -24,35 +31,35 @@ export interface TaskNames {
  * Returns tasks sorted by name, with the newest of a slot first, and the older ones marked. Nodes without a name in
  * `names` are shown by id.
  */
-export function taskRows(tasks: readonly Task[], names: TaskNames): TaskRow[] {
+export function toTaskRows(tasks: readonly Task[], names: TaskNames): TaskRow[] {
   const rows = tasks.map((task) => {
     const service = names.resolve ? task.service_name || task.service_id : task.service_id;
-    const place = task.slot > 0 ? String(task.slot) : task.node_id;
+    const slotOrNode = task.slot > 0 ? String(task.slot) : task.node_id;
     return {
       task,
-      name: `${service}.${place}${task.canary ? ' (canary)' : ''}`,
+      name: `${service}.${slotOrNode}${task.canary ? ' (canary)' : ''}`,
       node: names.nodes.get(task.node_id) ?? task.node_id,
     };
   });
-  rows.sort((a, b) => naturalOrder(a.name, b.name) || newestFirst(a.task, b.task));
+  rows.sort((a, b) => compareNaturally(a.name, b.name) || compareNewestFirst(a.task, b.task));
   return rows.map((row, i) => (row.name === rows[i - 1]?.name ? { ...row, name: ` \\_ ${row.name}` } : row));
 }
 
-function newestFirst(a: Task, b: Task): number {
+function compareNewestFirst(a: Task, b: Task): number {
   return b.created_at === a.created_at ? b.version.index - a.version.index : b.created_at < a.created_at ? -1 : 1;
 }
 
 /** `now` is needed to show how long ago a state was reached. */
-export function taskColumns({ now, trunc }: { now: Millis; trunc: boolean }): readonly Column<TaskRow>[] {
+export function buildTaskColumns({ now, trunc }: { now: Millis; trunc: boolean }): readonly ListColumn<TaskRow>[] {
   return [
-    { key: 'ID', header: 'ID', value: ({ task }) => (trunc ? shortId(task.id) : task.id) },
+    { key: 'ID', header: 'ID', value: ({ task }) => (trunc ? shortenId(task.id) : task.id) },
     { key: 'Name', header: 'NAME', value: ({ name }) => name },
-    { key: 'Image', header: 'IMAGE', value: ({ task }) => image(task, trunc) },
+    { key: 'Image', header: 'IMAGE', value: ({ task }) => formatImage(task, trunc) },
     { key: 'Node', header: 'NODE', value: ({ node }) => node },
-    { key: 'DesiredState', header: 'DESIRED STATE', value: ({ task }) => capital(task.desired_state) },
-    { key: 'CurrentState', header: 'CURRENT STATE', value: ({ task }) => currentState(task, now) },
-    { key: 'Error', header: 'ERROR', value: ({ task }) => quoted(task.status.err, trunc) },
-    { key: 'Ports', header: 'PORTS', value: ({ task }) => portList(task.status.port_status) },
+    { key: 'DesiredState', header: 'DESIRED STATE', value: ({ task }) => capitalize(task.desired_state) },
+    { key: 'CurrentState', header: 'CURRENT STATE', value: ({ task }) => formatCurrentState(task, now) },
+    { key: 'Error', header: 'ERROR', value: ({ task }) => formatError(task.status.err, trunc) },
+    { key: 'Ports', header: 'PORTS', value: ({ task }) => formatPortList(task.status.port_status) },
     // The fields above are Docker's, formatted for a table. The fields below are raw values for --format.
     { key: 'Service', header: 'SERVICE', value: ({ task }) => task.service_name, extra: true },
     { key: 'Slot', header: 'SLOT', value: ({ task }) => task.slot, extra: true },
@@ -61,17 +68,17 @@ export function taskColumns({ now, trunc }: { now: Millis; trunc: boolean }): re
   ];
 }
 
-function image(task: Task, trunc: boolean): string {
+function formatImage(task: Task, trunc: boolean): string {
   const { image } = task.spec.container_spec;
-  return trunc ? familiarImage(image) : image;
+  return trunc ? formatFamiliarImage(image) : image;
 }
 
-function currentState({ status }: Task, now: Millis): string {
+function formatCurrentState({ status }: Task, now: Millis): string {
   const since = parseTime(status.timestamp);
-  const state = runsUnready({ status }) ? 'Not ready' : capital(status.state);
-  return Number.isNaN(since) ? state : `${state} ${humanDuration(now - since).toLowerCase()} ago`;
+  const state = isRunningButNotReady({ status }) ? 'Not ready' : capitalize(status.state);
+  return Number.isNaN(since) ? state : `${state} ${formatHumanDuration(now - since).toLowerCase()} ago`;
 }
 
-function quoted(err: string, trunc: boolean): string {
-  return err === '' ? '' : `"${trunc ? ellipsis(err, ERROR_WIDTH) : err}"`;
+function formatError(err: string, trunc: boolean): string {
+  return err === '' ? '' : `"${trunc ? truncateToWidth(err, ERROR_WIDTH) : err}"`;
 }

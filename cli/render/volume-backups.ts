@@ -4,20 +4,24 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
-import { managersBackupProblems, volumeBackupProblems, type BackupProblem } from '../../model/volume/backup-health.js';
-import { doubtKinds, type DoubtKind } from '../../model/volume/doubts.js';
-import { volumeRef, type Names } from '../../model/volume/refs.js';
-import { MANAGERS } from '../../model/volume/repository.js';
-import { lagOf, restorableOf } from '../../model/volume/restorable.js';
-import { nextSecond, spansText, toSecond, type Span } from '../../model/volume/spans.js';
+import {
+  listManagersBackupProblems,
+  listVolumeBackupProblems,
+  type BackupProblem,
+} from '../../model/volume/backup-health.js';
+import { listDoubtKinds, type DoubtKind } from '../../model/volume/doubts.js';
+import { formatVolumeRef, type NodeNameLookup } from '../../model/volume/refs.js';
+import { MANAGERS_VOLUME_ID } from '../../model/volume/repository.js';
+import { computeArchiveLag, getRestorableSpan } from '../../model/volume/restorable.js';
+import { roundUpToSecond, formatSpans, truncateToSecond, type RestorableSpan } from '../../model/volume/spans.js';
 import type { BackupRepository } from '../../proto/gen/swarm/v1/BackupRepository.js';
 import type { BackupSnapshot } from '../../proto/gen/swarm/v1/BackupSnapshot.js';
 import type { BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
-import { bytesSize, humanDuration, naturalOrder } from '../../lib/human.js';
-import { renderList, type Column } from './list.js';
+import { formatDockerBytes, formatHumanDuration, compareNaturally } from '../../lib/human.js';
+import { renderList, type ListColumn } from './list.js';
 
 /** The backup state of one volume, or of the managers' state in one backup target. */
-export interface BackupState {
+export interface BackupStateRow {
   name: string;
   target: string;
   schedule: string;
@@ -30,61 +34,77 @@ export interface BackupState {
 }
 
 /** Returns the problem as sentences, with its advice. */
-export const problemLine = ({ text, advice }: BackupProblem): string => (advice ? `${text}. ${advice}` : text);
+export const formatBackupProblem = ({ text, advice }: BackupProblem): string => (advice ? `${text}. ${advice}` : text);
 
-export function backupStates(
+export function toBackupStateRows(
   volumes: readonly Volume[],
   targets: readonly BackupTarget[],
-  names: Names,
+  names: NodeNameLookup,
   now: Millis,
-): BackupState[] {
-  const ofVolumes = volumes.flatMap((volume): BackupState[] => {
+): BackupStateRow[] {
+  const volumeRows = volumes.flatMap((volume): BackupStateRow[] => {
     const { id: name, policy, backup_status: status } = volume;
-    const problems = volumeBackupProblems(volume, now, status.suspect ? volumeRef(volume, volumes, names) : name);
+    const problems = listVolumeBackupProblems(
+      volume,
+      now,
+      status.suspect ? formatVolumeRef(volume, volumes, names) : name,
+    );
     if (!policy.backup && status.last_good_at === '' && problems.length === 0) return [];
-    const { target = '', schedule: own = '' } = policy.backup ?? {};
-    const schedule = own || (volume.stacks.length > 0 ? 'with its stack' : '');
-    return [{ name, target, schedule, status, problems, doubts: doubtKinds(volume), note: noteOn(volume) }];
+    const { target = '', schedule: ownSchedule = '' } = policy.backup ?? {};
+    const schedule = ownSchedule || (volume.stacks.length > 0 ? 'with its stack' : '');
+    return [
+      { name, target, schedule, status, problems, doubts: listDoubtKinds(volume), note: describeBackupState(volume) },
+    ];
   });
-  const ofManagers = targets.flatMap((target): BackupState[] => {
+  const managerRows = targets.flatMap((target): BackupStateRow[] => {
     const { name, managers_schedule: schedule } = target.spec;
     const { managers_status: status } = target;
-    const problems = managersBackupProblems(target, now);
+    const problems = listManagersBackupProblems(target, now);
     const note = status.last_good_at === '' ? 'none yet' : 'ok';
-    return schedule === '' ? [] : [{ name: MANAGERS, target: name, schedule, status, problems, doubts: [], note }];
+    return schedule === ''
+      ? []
+      : [{ name: MANAGERS_VOLUME_ID, target: name, schedule, status, problems, doubts: [], note }];
   });
-  return [...ofVolumes.sort((a, b) => naturalOrder(a.name, b.name)), ...ofManagers];
+  return [...volumeRows.sort((a, b) => compareNaturally(a.name, b.name)), ...managerRows];
 }
 
-function noteOn({ operation, in_use, policy, backup_status: status }: Volume): string {
+function describeBackupState({ operation, in_use, policy, backup_status: status }: Volume): string {
   if (operation) return `${operation.kind} runs`;
   if (!in_use) return 'unused';
   if (!policy.backup) return 'off';
   return status.last_good_at === '' ? 'none yet' : 'ok';
 }
 
-const ago = (time: string, now: Millis): string =>
-  time === '' ? 'never' : `${humanDuration(now - parseTime(time))} ago`;
+const formatAge = (time: string, now: Millis): string =>
+  time === '' ? 'never' : `${formatHumanDuration(now - parseTime(time))} ago`;
 
-const startText = (span: Span | undefined): string => (span ? nextSecond(span.from) : '');
-const lagText = (lag: Millis | undefined): string => (lag === undefined ? '' : formatWait(lag));
+const formatSpanStart = (span: RestorableSpan | undefined): string => (span ? roundUpToSecond(span.from) : '');
+const formatLag = (lag: Millis | undefined): string => (lag === undefined ? '' : formatWait(lag));
 
-export function renderBackupStates(states: readonly BackupState[], format: string, now: Millis): string {
-  const timeColumn = (key: string, header: string, field: 'last_good_at' | 'tested_at'): Column<BackupState> => ({
+export function renderBackupStates(states: readonly BackupStateRow[], format: string, now: Millis): string {
+  const timeColumn = (
+    key: string,
+    header: string,
+    field: 'last_good_at' | 'tested_at',
+  ): ListColumn<BackupStateRow> => ({
     key,
     header,
     value: ({ status }) => status[field],
-    cell: ({ status }) => ago(status[field], now),
+    cell: ({ status }) => formatAge(status[field], now),
   });
   // Scripts read this table, so the columns about archived logs (WAL) come last, and appear only if some volume's
   // backup method archives a log.
-  const hasLog = states.some(({ status }) => status.archive);
-  const columns: Column<BackupState>[] = [
+  const hasWalArchive = states.some(({ status }) => status.archive);
+  const columns: ListColumn<BackupStateRow>[] = [
     { key: 'Volume', header: 'VOLUME', value: ({ name }) => name },
     { key: 'Target', header: 'TARGET', value: ({ target }) => target },
     { key: 'Schedule', header: 'SCHEDULE', value: ({ schedule }) => schedule },
     timeColumn('LastGood', 'LAST GOOD', 'last_good_at'),
-    { key: 'Size', header: 'SIZE', value: ({ status }) => (status.last_good_at ? bytesSize(status.last_bytes) : '') },
+    {
+      key: 'Size',
+      header: 'SIZE',
+      value: ({ status }) => (status.last_good_at ? formatDockerBytes(status.last_bytes) : ''),
+    },
     timeColumn('Tested', 'TESTED', 'tested_at'),
     {
       key: 'State',
@@ -94,12 +114,22 @@ export function renderBackupStates(states: readonly BackupState[], format: strin
     {
       key: 'RestorableFrom',
       header: 'RESTORABLE FROM',
-      value: ({ status }) => restorableOf(status)?.from ?? '',
-      cell: ({ status }) => startText(restorableOf(status)),
-      extra: !hasLog,
+      value: ({ status }) => getRestorableSpan(status)?.from ?? '',
+      cell: ({ status }) => formatSpanStart(getRestorableSpan(status)),
+      extra: !hasWalArchive,
     },
-    { key: 'RestorableUntil', header: 'UNTIL', value: ({ status }) => restorableOf(status)?.until ?? '', extra: true },
-    { key: 'Lag', header: 'LAG', value: ({ status }) => lagText(lagOf(status, now)), extra: !hasLog },
+    {
+      key: 'RestorableUntil',
+      header: 'UNTIL',
+      value: ({ status }) => getRestorableSpan(status)?.until ?? '',
+      extra: true,
+    },
+    {
+      key: 'Lag',
+      header: 'LAG',
+      value: ({ status }) => formatLag(computeArchiveLag(status, now)),
+      extra: !hasWalArchive,
+    },
     {
       key: 'Error',
       header: 'ERROR',
@@ -112,9 +142,9 @@ export function renderBackupStates(states: readonly BackupState[], format: strin
 }
 
 /** Returns the lines below the table of backups, which show the periods that can be restored. */
-export const spanLines = (repositories: readonly BackupRepository[], withOrigin: boolean): string[] =>
+export const formatRestorableSpans = (repositories: readonly BackupRepository[], withOrigin: boolean): string[] =>
   repositories.flatMap(({ cluster_id, volume_id, spans }) =>
-    spans.map((span) => `Restorable${withOrigin ? ` (${volume_id} of ${cluster_id})` : ''} ${spansText([span])}`),
+    spans.map((span) => `Restorable${withOrigin ? ` (${volume_id} of ${cluster_id})` : ''} ${formatSpans([span])}`),
   );
 
 type SnapshotRow = BackupSnapshot & { of: BackupRepository };
@@ -126,14 +156,14 @@ export function renderSnapshots(
   now: Millis,
 ): string {
   const hasSuspect = repositories.some(({ backups }) => backups.some(({ suspect }) => suspect));
-  const columns: Column<SnapshotRow>[] = [
+  const columns: ListColumn<SnapshotRow>[] = [
     { key: 'Cluster', header: 'CLUSTER', value: ({ of }) => of.cluster_id, extra: !withOrigin },
     { key: 'Volume', header: 'VOLUME', value: ({ of }) => of.volume_id, extra: !withOrigin },
     { key: 'ID', header: 'SNAPSHOT', value: ({ id }) => id, cell: ({ id }) => id.slice(0, 8) },
-    { key: 'Time', header: 'TIME', value: ({ time }) => time, cell: ({ time }) => toSecond(time) },
-    { key: 'Age', header: 'AGE', value: ({ time }) => humanDuration(now - parseTime(time)) },
+    { key: 'Time', header: 'TIME', value: ({ time }) => time, cell: ({ time }) => truncateToSecond(time) },
+    { key: 'Age', header: 'AGE', value: ({ time }) => formatHumanDuration(now - parseTime(time)) },
     { key: 'Kind', header: 'KIND', value: ({ kind }) => (kind === 'upload' ? 'managers' : kind) },
-    { key: 'Size', header: 'SIZE', value: ({ bytes }) => bytesSize(bytes) },
+    { key: 'Size', header: 'SIZE', value: ({ bytes }) => formatDockerBytes(bytes) },
     { key: 'Node', header: 'NODE', value: ({ node }) => node },
     { key: 'State', header: 'STATE', value: ({ suspect }) => (suspect ? 'suspect' : 'good'), extra: !hasSuspect },
     {
@@ -145,7 +175,7 @@ export function renderSnapshots(
     { key: 'Repository', header: 'REPOSITORY', value: ({ of }) => of.address, extra: true },
   ];
   const rows = repositories
-    .toSorted((a, b) => naturalOrder(a.address, b.address))
+    .toSorted((a, b) => compareNaturally(a.address, b.address))
     .flatMap((of) => of.backups.map((backup) => ({ ...backup, of })));
   return renderList(rows, columns, { format, quiet: false });
 }

@@ -1,56 +1,59 @@
 /** Renders the managers' records of volumes. The "true copy" of a volume is the authoritative one, which tasks use. */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { volumeBackupProblems } from '../../model/volume/backup-health.js';
-import { operationName } from '../../model/volume/operation-words.js';
-import type { Names } from '../../model/volume/refs.js';
-import { toSecond } from '../../model/volume/spans.js';
-import { standbyLag, standbyState } from '../../model/volume/standby-words.js';
-import { isInSync, wantsStandby } from '../../model/volume/standby.js';
+import { listVolumeBackupProblems } from '../../model/volume/backup-health.js';
+import { getOperationName } from '../../model/volume/operation-text.js';
+import type { NodeNameLookup } from '../../model/volume/refs.js';
+import { truncateToSecond } from '../../model/volume/spans.js';
+import { describeStandbyLag, describeStandbyState } from '../../model/volume/standby-text.js';
+import { isStandbyInSync, shouldHaveStandby } from '../../model/volume/standby.js';
 import type { Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
-import { bytesSize, humanDuration } from '../../lib/human.js';
-import { asLines } from './visible.js';
-import { settingLines } from './volume-policy.js';
+import { formatDockerBytes, formatHumanDuration } from '../../lib/human.js';
+import { joinLines } from './escape.js';
+import { formatVolumeSettings } from './volume-policy.js';
 
-export const ago = (time: string, now: Millis): string => `${humanDuration(now - parseTime(time)).toLowerCase()} ago`;
+export const formatTimeAgo = (time: string, now: Millis): string =>
+  `${formatHumanDuration(now - parseTime(time)).toLowerCase()} ago`;
 
 /** Returns a line for each problem with the backups of the volumes. */
-export const backupLines = (volumes: readonly Volume[], now: Millis): string[] =>
-  volumes.flatMap((volume) => volumeBackupProblems(volume, now).map(({ text }) => `Volume ${volume.id}: ${text}`));
+export const listBackupProblemLines = (volumes: readonly Volume[], now: Millis): string[] =>
+  volumes.flatMap((volume) => listVolumeBackupProblems(volume, now).map(({ text }) => `Volume ${volume.id}: ${text}`));
 
 /** Returns the output of `volume inspect --pretty`. */
-export function renderVolumePretty(volume: Volume, names: Names, now: Millis): string {
+export function renderVolumePretty(volume: Volume, names: NodeNameLookup, now: Millis): string {
   const { id, name, services, node_id, generation, copies, operation, history, backup_status: backup } = volume;
-  const node = (nodeId: string): string => names.get(nodeId) ?? `${nodeId} (removed)`;
-  const copyLine = ({ node_id, state, since, name }: VolumeCopy): string =>
-    ` ${node(node_id)}:	${state} since ${since}${name && `, set aside as ${name}`}`;
-  const section = (title: string, lines: string[]): string[] => (lines.length > 0 ? [`${title}:`, ...lines] : []);
-  return asLines([
+  const formatNode = (nodeId: string): string => names.get(nodeId) ?? `${nodeId} (removed)`;
+  const formatCopy = ({ node_id, state, since, name }: VolumeCopy): string =>
+    ` ${formatNode(node_id)}:	${state} since ${since}${name && `, set aside as ${name}`}`;
+  const formatSection = (title: string, lines: string[]): string[] => (lines.length > 0 ? [`${title}:`, ...lines] : []);
+  return joinLines([
     '',
     `ID:		${id}`,
     `Name:		${name}`,
     `Services:	${services.join(', ') || 'none is bound to it'}`,
-    `True Copy:	${node_id === '' ? 'none yet' : node(node_id)}`,
+    `True Copy:	${node_id === '' ? 'none yet' : formatNode(node_id)}`,
     `Generation:	${generation}`,
-    ...section('Standby', wantsStandby(volume) ? standbyLines(volume, node) : []),
-    ...section('Other Copies', copies.map(copyLine)),
-    ...section('Policy', settingLines(volume.policy, volume.stacks.length > 0)),
-    ...section('Backups', [
+    ...formatSection('Standby', shouldHaveStandby(volume) ? formatStandby(volume, formatNode) : []),
+    ...formatSection('Other Copies', copies.map(formatCopy)),
+    ...formatSection('Policy', formatVolumeSettings(volume.policy, volume.stacks.length > 0)),
+    ...formatSection('Backups', [
       ...(backup.last_good_at
-        ? [` Last Good:	${ago(backup.last_good_at, now)}, ${bytesSize(backup.last_bytes)}`]
+        ? [` Last Good:	${formatTimeAgo(backup.last_good_at, now)}, ${formatDockerBytes(backup.last_bytes)}`]
         : []),
       ...(backup.suspect
-        ? [` Suspect:	${ago(backup.suspect.began_at, now)}, only ${bytesSize(backup.suspect.bytes)}`]
+        ? [` Suspect:	${formatTimeAgo(backup.suspect.began_at, now)}, only ${formatDockerBytes(backup.suspect.bytes)}`]
         : []),
       ...(backup.failure ? [` Failure:	${backup.failure}`] : []),
-      ...(backup.checked_at ? [` Checked:	${ago(backup.checked_at, now)}: ${backup.damage || 'no damage'}`] : []),
-      ...(backup.tested_at ? [` Tested:	${ago(backup.tested_at, now)}`] : []),
+      ...(backup.checked_at
+        ? [` Checked:	${formatTimeAgo(backup.checked_at, now)}: ${backup.damage || 'no damage'}`]
+        : []),
+      ...(backup.tested_at ? [` Tested:	${formatTimeAgo(backup.tested_at, now)}`] : []),
       ...(backup.test_failure ? [` Test Failure:	${backup.test_failure}`] : []),
     ]),
-    ...section('Operations', [...history, ...(operation ? [operation] : [])].map(operationLine)),
+    ...formatSection('Operations', [...history, ...(operation ? [operation] : [])].map(formatOperation)),
   ]);
 }
 
-function standbyLines(volume: Volume, node: (id: string) => string): string[] {
+function formatStandby(volume: Volume, formatNode: (id: string) => string): string[] {
   const {
     node_id = '',
     failovers = 0,
@@ -58,13 +61,13 @@ function standbyLines(volume: Volume, node: (id: string) => string): string[] {
     last_clone: clone,
     logical_slots: slots = [],
   } = volume.standby ?? {};
-  const lag = standbyLag(volume);
+  const lag = describeStandbyLag(volume);
   return [
-    ` Node:		${node_id === '' ? 'none' : node(node_id)}`,
-    ` State:		${standbyState(volume)}`,
+    ` Node:		${node_id === '' ? 'none' : formatNode(node_id)}`,
+    ` State:		${describeStandbyState(volume)}`,
     ...(lag ? [` Lag:		${lag}`] : []),
-    ...(clone && !isInSync(volume)
-      ? [` Data:		on ${node(clone.node_id)}, complete until ${toSecond(clone.complete_until)}`]
+    ...(clone && !isStandbyInSync(volume)
+      ? [` Data:		on ${formatNode(clone.node_id)}, complete until ${truncateToSecond(clone.complete_until)}`]
       : []),
     ...(slots.length > 0 ? [` Logical slots:	${slots.join(', ')}`] : []),
     ` Failovers:	${failovers}`,
@@ -72,8 +75,8 @@ function standbyLines(volume: Volume, node: (id: string) => string): string[] {
   ];
 }
 
-function operationLine(operation: VolumeOperation): string {
+function formatOperation(operation: VolumeOperation): string {
   const { requested_at, state, progress, message } = operation;
   const detail = state === 'running' ? progress?.step : message;
-  return ` ${requested_at}	${operationName(operation)} ${state}${detail ? `: ${detail}` : ''}`;
+  return ` ${requested_at}	${getOperationName(operation)} ${state}${detail ? `: ${detail}` : ''}`;
 }

@@ -4,12 +4,12 @@
  */
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import type { Problem } from '../../proto/gen/swarm/v1/Problem.js';
-import { gistOf } from './redact.js';
+import { redactErrorText } from './redact.js';
 
-export const redactedHealth = (health: Health): Health => ({
+export const redactHealth = (health: Health): Health => ({
   ...health,
-  troubles: health.troubles.map((trouble) => ({ ...trouble, problems: trouble.problems.map(redactedProblem) })),
-  under_way: health.under_way.map(withGistOfReason),
+  troubles: health.troubles.map((group) => ({ ...group, problems: group.problems.map(redactProblem) })),
+  under_way: health.under_way.map(redactReason),
   silences: health.silences.map((silence) => ({ ...silence, comment: '' })),
 });
 
@@ -17,9 +17,9 @@ export const redactedHealth = (health: Health): Health => ({
  * The reason for a service's or stack's problem may be an engine's error, which quotes settings such as the options of
  * a mount.
  */
-function redactedProblem({ rule, labels, text, detail }: Problem): Problem {
-  const isOfTasks = 'service' in labels || 'stack' in labels;
-  return { rule, labels, text: isOfTasks ? withGistOfReason(text) : text, detail: gistOf(detail) };
+function redactProblem({ rule, labels, text, detail }: Problem): Problem {
+  const isAboutTasks = 'service' in labels || 'stack' in labels;
+  return { rule, labels, text: isAboutTasks ? redactReason(text) : text, detail: redactErrorText(detail) };
 }
 
-const withGistOfReason = (sentence: string): string => sentence.replace(/(?<=: ).*/s, gistOf);
+const redactReason = (sentence: string): string => sentence.replace(/(?<=: ).*/s, redactErrorText);

@@ -3,28 +3,30 @@ import test from 'node:test';
 import { errorTable } from '../../lib/errors/table.js';
 import { createLog, type Log } from '../../lib/log.js';
 import { assertEvery } from '../../lib/testing/every.js';
-import { redactedLine } from './log-line.js';
-import { gistOf, withoutCredentials } from './redact.js';
+import { redactLogLine } from './log-line.js';
+import { redactErrorText, withoutCredentials } from './redact.js';
 
 /** Returns what a report shows of a line of the real logger, after its time. */
 function reported(write: (log: Log) => void): string {
   let line = '';
   write(createLog('info', { write: (text) => (line = text) }));
-  return redactedLine(line).replace(/^\S+Z /, '');
+  return redactLogLine(line).replace(/^\S+Z /, '');
 }
 
 test('report: an error keeps its row and its causes', () => {
   assert.equal(
-    gistOf('cannot reach the container engine at hunter2: connect ECONNREFUSED hunter2'),
+    redactErrorText('cannot reach the container engine at hunter2: connect ECONNREFUSED hunter2'),
     'cannot reach the container engine at {addr}: {detail} [ECONNREFUSED]',
   );
-  assert.equal(gistOf('exec: "hunter2": executable file not found'), '(hidden) [executable file not found]');
-  assert.equal(gistOf('exit code 3'), 'exit code 3');
-  assert.equal(gistOf('exit code 123456'), '(hidden)');
+  assert.equal(redactErrorText('exec: "hunter2": executable file not found'), '(hidden) [executable file not found]');
+  assert.equal(redactErrorText('exit code 3'), 'exit code 3');
+  assert.equal(redactErrorText('exit code 123456'), '(hidden)');
 });
 
 test('report: no error of the table shows a parameter', () => {
-  const gists = Object.values(errorTable).map(({ message }) => gistOf(message.replace(/\{\w+\}/g, 'a\nhunter2')));
+  const gists = Object.values(errorTable).map(({ message }) =>
+    redactErrorText(message.replace(/\{\w+\}/g, 'a\nhunter2')),
+  );
   assertEvery(gists, (gist) => !gist.includes('hunter2'));
 });
 
@@ -64,13 +66,13 @@ test('report: a crash keeps its kind and our own frames', () => {
 
 test('report: lines that are cut, or of other programs, keep only causes', () => {
   for (const line of ['{"level":30,"command":"hunter2', '{"msg":"hunter2"}', 'hunter2', 'null'])
-    assert.equal(redactedLine(line), '(hidden)');
+    assert.equal(redactLogLine(line), '(hidden)');
   assert.equal(
-    redactedLine('swarmd: cannot listen on a: EADDRINUSE'),
+    redactLogLine('swarmd: cannot listen on a: EADDRINUSE'),
     'cannot listen on {addr}: {detail} [EADDRINUSE]',
   );
   assert.equal(
-    redactedLine('swarmd.service: Main process exited, code=killed, status=9/KILL'),
+    redactLogLine('swarmd.service: Main process exited, code=killed, status=9/KILL'),
     '(hidden) [Main process exited, code=killed, status=9]',
   );
 });

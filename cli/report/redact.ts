@@ -4,7 +4,7 @@
  */
 import { getSystemErrorMap } from 'node:util';
 import { errorTable } from '../../lib/errors/table.js';
-import { HIDDEN } from '../../model/access/open-keys.js';
+import { HIDDEN } from '../../model/access/visible-keys.js';
 
 /** Templates with less fixed text, such as "{action}: {detail}", would also match unrelated errors. */
 const FIXED_LENGTH_MIN = 12;
@@ -16,10 +16,10 @@ const TEMPLATES = Object.values(errorTable)
   .sort((a, b) => b.parts.join('').length - a.parts.join('').length);
 
 /** Well-known causes of errors. No pattern may match text that a user has chosen. */
-const CAUSES = new RegExp(
+const KNOWN_CAUSES = new RegExp(
   String.raw`\b(?:${[
     // System errors, by code and by description
-    ...[...getSystemErrorMap().values()].flat().filter((words) => /^[\w /-]+$/.test(words) && words !== 'UNKNOWN'),
+    ...[...getSystemErrorMap().values()].flat().filter((phrase) => /^[\w /-]+$/.test(phrase) && phrase !== 'UNKNOWN'),
     'ENOTFOUND|timed out|timeout|socket hang up|out of memory|certificate has expired|certificate is not yet valid',
     // Node.js and LevelDB
     'Cannot read properties of (?:undefined|null)|is not a function|is not iterable|Maximum call stack size exceeded',
@@ -41,23 +41,23 @@ const CAUSES = new RegExp(
  * Reduces an error message to fixed words: its template from the error table, with the placeholders unfilled, and the
  * well-known causes that it mentions.
  */
-export function gistOf(text: string): string {
+export function redactErrorText(text: string): string {
   if (text === '') return '';
-  const found = [...new Set(text.match(CAUSES))];
-  if (found[0] === text) return text;
-  const template = TEMPLATES.find(({ parts }) => fits(text, parts))?.template ?? HIDDEN;
-  const causes = found.filter((cause) => !template.includes(cause));
+  const matches = [...new Set(text.match(KNOWN_CAUSES))];
+  if (matches[0] === text) return text;
+  const template = TEMPLATES.find(({ parts }) => matchesTemplate(text, parts))?.template ?? HIDDEN;
+  const causes = matches.filter((cause) => !template.includes(cause));
   return causes.length === 0 ? template : `${template} [${causes.join(', ')}]`;
 }
 
 /** Whether the text consists of these parts, with anything between them. */
-function fits(text: string, parts: readonly string[]): boolean {
+function matchesTemplate(text: string, parts: readonly string[]): boolean {
   if (!text.startsWith(parts[0] ?? '') || !text.endsWith(parts.at(-1) ?? '')) return false;
   let from = 0;
   for (const part of parts) {
-    const at = text.indexOf(part, from);
-    if (at < 0) return false;
-    from = at + part.length;
+    const index = text.indexOf(part, from);
+    if (index < 0) return false;
+    from = index + part.length;
   }
   return true;
 }

@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { limits } from '../../lib/limits.js';
-import { loneTrouble } from '../../model/health/lone-trouble.js';
+import { buildStandaloneProblem } from '../../model/health/standalone-problem.js';
 import type { Io } from '../app.js';
-import { unitText } from '../system-service.js';
+import { renderUnitFile } from '../system-service.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
 
 const TIME = '2026-01-01T12:00:00Z';
@@ -21,7 +21,7 @@ async function start(t: TestContext) {
   const fake = await FakeSwarm.start({
     GetHealth: () => ({
       time: TIME,
-      troubles: [{ ...loneTrouble('no_task', 'web is down', 'Look'), problems: [problem] }],
+      troubles: [{ ...buildStandaloneProblem('no_task', 'web is down', 'Look'), problems: [problem] }],
       under_way: ['web: hunter2'],
       silences: [{ until: TIME, comment: 'hunter2' }],
     }),
@@ -56,7 +56,7 @@ test('report: has the log of a daemon that is down, or hangs', async (t) => {
   const expected = /== Daemon ==\nNot available.*the last line/s;
   assert.match(await report({ env: { SWARM_HOST: `${fake.host}.gone` } }), expected);
   fake.onRequest = () => new Promise(() => undefined);
-  assert.match(await report({ patience: { answerMs: 20 } }), expected);
+  assert.match(await report({ timeouts: { responseMs: 20 } }), expected);
 });
 
 test('report: says what is wrong with the address', async (t) => {
@@ -77,7 +77,7 @@ test('report: --tail reaches into the end of the previous file', async (t) => {
 test('report: reads the journal of the unit at the socket, or says where it has looked', async (t) => {
   const { fake } = await start(t);
   const command = ['swarmd', '--state-dir', join(fake.dir, 'other'), '--host', fake.host];
-  writeFileSync(join(fake.dir, 'swarmd-other.service'), unitText(command));
+  writeFileSync(join(fake.dir, 'swarmd-other.service'), renderUnitFile(command));
   const withJournal = async (output: string): Promise<string> => {
     const runHelper = () => Promise.resolve({ code: 0, output });
     return (await fake.swarm(['report'], { unitFolder: fake.dir, runHelper })).out;

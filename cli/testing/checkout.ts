@@ -1,8 +1,8 @@
 /** For tests of stored variables: commands in checkouts, and what the tasks get. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { taskFiles } from '../../agent/dependencies/task-files.js';
-import { variableValuesOf, withVariableValues } from '../../agent/dependencies/variables.js';
+import { buildTaskFiles } from '../../agent/dependencies/task-files.js';
+import { resolveVariableValues, withVariableValues } from '../../agent/dependencies/variables.js';
 import { must } from '../../lib/assert.js';
 import type { TemplateContext } from '../../model/template/template.js';
 import type { Task } from '../../proto/types.js';
@@ -42,8 +42,8 @@ export async function teamSwarm(t: TestContext) {
   const containerOf = (service: string) => {
     const task = taskOf(service);
     const { container_spec: spec } = task.spec;
-    const { env, args } = withVariableValues(spec, variableValuesOf(spec, known));
-    const files = taskFiles(spec, known, {} as TemplateContext).map(({ data }) => data.toString());
+    const { env, args } = withVariableValues(spec, resolveVariableValues(spec, known));
+    const files = buildTaskFiles(spec, known, {} as TemplateContext).map(({ data }) => data.toString());
     return { id: task.id, env, args, files, image: spec.image };
   };
   return { world, run, env, folder, containerOf, transcript };

@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import { must } from '../../lib/assert.js';
-import { rfc3339, SystemClock, type Cancel, type Millis } from '../../lib/clock.js';
+import { formatRfc3339, SystemClock, type Cancel, type Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
-import { suggestion } from '../../lib/suggestion.js';
+import { suggestWord } from '../../lib/suggestion.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
 import type { MissingLogs } from '../../proto/gen/swarm/v1/MissingLogs.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
@@ -32,7 +32,7 @@ import type { WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import type { WatchRequest } from '../../proto/gen/swarm/v1/WatchRequest.js';
 import { Control, LocalNode } from '../../proto/load.js';
 import { makeCluster, makeNode, makeService, makeServiceSpec, makeTask } from '../../proto/objects.js';
-import { recoveryHandlers } from '../../proto/rpc/backup-service.js';
+import { createRecoveryHandlers } from '../../proto/rpc/backup-service.js';
 import { endWithError, unary } from '../../proto/rpc/handlers.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { Node, NodeSpec, Service, ServiceSpec, Task } from '../../proto/types.js';
@@ -218,7 +218,7 @@ export class FakeSwarm {
       onStop: (listener) => this.io().onInterrupt(listener),
       terminal: () => Promise.resolve(must<Terminal>(undefined, 'a terminal')),
       // The notice comes by real time, so a busy machine would add it to the output.
-      patience: { noticeMs: 3_600_000 },
+      timeouts: { noticeMs: 3_600_000 },
       version: '1.2.3',
       swarmd: ['false'],
       trialManager: [process.execPath, fileURLToPath(new URL('../../node/trial.js', import.meta.url))],
@@ -274,7 +274,7 @@ export class FakeSwarm {
       const task = makeTask({
         id: `t${slot}${id}`,
         desired_state: 'running',
-        created_at: rfc3339(NOW),
+        created_at: formatRfc3339(NOW),
         ...made,
         ...this.runs(spec),
       });
@@ -295,7 +295,7 @@ export class FakeSwarm {
     const found = this.services.get(ref) ?? [...this.services.values()].find(({ spec }) => spec.name === ref);
     if (found) return found;
     const names = [...this.services.values()].map(({ spec }) => spec.name);
-    throw swarmError('NOT_FOUND', { kind: 'service', ref }, { suggestion: suggestion(ref, names) });
+    throw swarmError('NOT_FOUND', { kind: 'service', ref }, { suggestion: suggestWord(ref, names) });
   }
   #node(ref: string): Node {
     const found = this.nodes.get(ref);
@@ -425,7 +425,7 @@ export class FakeSwarm {
       })),
       Unlock: noted('Unlock', () => ({})),
       Join: noted('Join', () => ({ node_id: 'n1', role: 'worker', known_already: this.isMember })),
-      ...recoveryHandlers({
+      ...createRecoveryHandlers({
         backup: async () => {
           if (!this.backup) throw swarmError('NOT_A_MANAGER', {});
           return Promise.resolve([this.backup]);

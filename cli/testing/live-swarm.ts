@@ -5,14 +5,14 @@ import type { sendUnaryData } from '@grpc/grpc-js';
 import { sleep, SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
-import { controlHandlers } from '../../manager/control/grpc.js';
+import { createControlHandlers } from '../../manager/control/grpc.js';
 import { AlertWorld } from '../../manager/testing/alerts.js';
 import { Visitors } from '../../manager/testing/visitors.js';
-import { isUnderWay } from '../../model/revision/stack-history.js';
+import { isRevisionInProgress } from '../../model/revision/stack-history.js';
 import { Control, LocalNode } from '../../proto/load.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { Io } from '../app.js';
-import { parseWords } from '../flags/words.js';
+import { parseShellWords } from '../flags/words.js';
 import { FakeSwarm, type Result } from './fake-swarm.js';
 import { withFiles } from './stack-files.js';
 
@@ -27,7 +27,7 @@ export async function liveSwarm(t: TestContext) {
   const socket = join(shell.dir, 'live.sock');
   const clock = new SystemClock();
   const server = new RpcServer({ clock, log: silentLog });
-  server.addService(Control.service, controlHandlers(world.api()));
+  server.addService(Control.service, createControlHandlers(world.api()));
   server.addService(LocalNode.service, {
     GetStatus: (_: unknown, answer: sendUnaryData<object>) =>
       answer(null, { state: 'active', role: 'manager', manager: { quorum: true } }),
@@ -43,11 +43,11 @@ export async function liveSwarm(t: TestContext) {
 
   /** Virtual time passes only for work that the command has caused, so a slow machine changes no result. */
   async function run(line: string, more: Partial<Io> = {}): Promise<Result> {
-    const running = shell.swarm(parseWords('the command', line).slice(1), { env, random, ...more });
+    const running = shell.swarm(parseShellWords('the command', line).slice(1), { env, random, ...more });
     const state = { isOver: false };
     void running.finally(() => (state.isOver = true));
     while (!state.isOver) {
-      if (ticks-- > 0 || world.revisions.some(isUnderWay)) await world.tick();
+      if (ticks-- > 0 || world.revisions.some(isRevisionInProgress)) await world.tick();
       await sleep(clock, 0);
     }
     return running;

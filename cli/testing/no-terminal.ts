@@ -5,6 +5,6 @@ import type { Terminal } from '../terminal.js';
 export const noTerminal = (): Promise<Terminal> => {
   const nothing = (): undefined => undefined;
   const [input, output] = [new PassThrough(), new PassThrough()];
-  const streams = { input, output, errors: output, isTyped: false };
-  return Promise.resolve({ ...streams, size: nothing, onResize: () => nothing, raw: () => nothing });
+  const streams = { input, output, errors: output, isInputTty: false };
+  return Promise.resolve({ ...streams, size: nothing, onResize: () => nothing, enterRawMode: () => nothing });
 };

@@ -1,11 +1,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { Backups } from '../../agent/backups/backups.js';
+import { BackupService } from '../../agent/backups/backups.js';
 import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { DockerEngine } from '../../agent/engine/docker.js';
-import { CallServer } from '../../agent/server/calls.js';
-import { Staging } from '../../agent/volumes/staging.js';
-import { VolumeWork } from '../../agent/volumes/work.js';
+import { NodeCallServer } from '../../agent/server/calls.js';
+import { StagingVolumeManager } from '../../agent/volumes/staging.js';
+import { VolumeGuard } from '../../agent/volumes/volume-guard.js';
 import { EngineClient } from '../../engine/client.js';
 import { SystemClock } from '../../lib/clock.js';
 import { createLog } from '../../lib/log.js';
@@ -23,19 +23,19 @@ const clock = new (class extends SystemClock {
 const addr = 'unix:///run/docker.sock';
 const basics = { clock, random: new SystemRandom(), log: createLog('info') };
 const client = new EngineClient(addr);
-const work = new VolumeWork(client, basics);
-const staging = new Staging(work, basics);
-const backups = new Backups({
+const work = new VolumeGuard(client, basics);
+const staging = new StagingVolumeManager(work, basics);
+const backups = new BackupService({
   ...basics,
   ...{ nodeId, client, work, staging, allowed: [] },
   engine: new DockerEngine({ addr, clock }),
   taskFiles: new TaskFolder({ path: '/run/swarm/tasks' }),
   findRedactor: () => keepText,
-  isTasks: (id) => existsSync(`${TASKS}/${id}`),
+  isTaskContainer: (id) => existsSync(`${TASKS}/${id}`),
 });
-await backups.removeLeft();
+await backups.removeLeftovers();
 
-const calls = new CallServer({ ...backups.calls, ...staging.calls }, basics);
+const calls = new NodeCallServer({ ...backups.calls, ...staging.calls }, basics);
 rmSync(SOCKET, { force: true });
 createServer({ requestTimeout: 0 }, (request, response) => {
   const name = request.url?.slice(CALLS_PATH.length) ?? '';

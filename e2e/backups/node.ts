@@ -1,14 +1,14 @@
 import { dirname, join } from 'node:path';
 import { EngineClient } from '../../engine/client.js';
-import { jsonLines } from '../../engine/streams/lines.js';
+import { readJsonLines } from '../../engine/streams/lines.js';
 import { isErrorCode, SwarmError } from '../../lib/errors.js';
-import type { BackupSource, Loader, Repository, StoredBackup } from '../../model/volume/calls/backup.js';
+import type { BackupSource, RestoreLoader, ResticRepository, StoredBackup } from '../../model/volume/calls/backup.js';
 import {
   CALLS_PATH,
   type CallLine,
-  type CallName,
-  type RequestOf,
-  type ResultOf,
+  type NodeCallName,
+  type NodeCallRequest,
+  type NodeCallResult,
 } from '../../model/volume/calls/calls.js';
 import type { BackupRetention } from '../../proto/types.js';
 import { accepts } from '../lab/host.js';
@@ -51,18 +51,18 @@ export class BackupNode {
     await until('the node has ended', async () => !(await accepts(this.#socket)));
   }
 
-  call<Name extends CallName>(
+  call<Name extends NodeCallName>(
     name: Name,
-    request: RequestOf<Name>,
+    request: NodeCallRequest<Name>,
     options: CallOptions = {},
-  ): Promise<ResultOf<Name>> {
+  ): Promise<NodeCallResult<Name>> {
     return patiently(name, this.#call(name, request, options));
   }
 
   store(
-    repository: Repository,
+    repository: ResticRepository,
     source: BackupSource,
-    more: Partial<RequestOf<'backup-store'>> = {},
+    more: Partial<NodeCallRequest<'backup-store'>> = {},
     options?: CallOptions,
   ) {
     return this.call(
@@ -73,19 +73,24 @@ export class BackupNode {
   }
   /** Stores a snapshot, and confirms it. */
   async backUp(
-    repository: Repository,
+    repository: ResticRepository,
     source: BackupSource,
-    more: Partial<RequestOf<'backup-store'>> = {},
+    more: Partial<NodeCallRequest<'backup-store'>> = {},
     keep = KEEP_ALL,
   ) {
     const { snapshot, addedBytes } = await this.store(repository, source, more);
     return { addedBytes, ...(await this.call('backup-confirm', { repository, snapshot, keep })) };
   }
-  async list(repository: Repository): Promise<StoredBackup[]> {
+  async list(repository: ResticRepository): Promise<StoredBackup[]> {
     return (await this.call('backup-list', { repository })).backups;
   }
   /** Returns the name of the staging volume. */
-  async restore(repository: Repository, backup: StoredBackup, loader?: Loader, options?: CallOptions): Promise<string> {
+  async restore(
+    repository: ResticRepository,
+    backup: StoredBackup,
+    loader?: RestoreLoader,
+    options?: CallOptions,
+  ): Promise<string> {
     const volume = repository.volumeId.replace(/@.*/, '');
     const staging = `${volume}.incoming-${++this.#restores}`;
     await this.call('backup-restore', { repository, backup, volume, staging, ...(loader && { loader }) }, options);
@@ -105,11 +110,11 @@ export class BackupNode {
     return (await this.#lab.must(this.#host, ['bash', '-ec', script, 'bash', ...args])).trim();
   }
 
-  async #call(name: CallName, request: object, { signal, upload = '' }: CallOptions): Promise<object> {
+  async #call(name: NodeCallName, request: object, { signal, upload = '' }: CallOptions): Promise<object> {
     const client = new EngineClient(`unix://${this.#socket}`, { keepAlive: false });
     const body = Buffer.from(`${JSON.stringify(request)}\n${upload}`);
     const answer = await client.stream('POST', `${CALLS_PATH}${name}`, { body, signal });
-    for await (const { progress, result, error } of jsonLines(answer) as AsyncIterable<CallLine>) {
+    for await (const { progress, result, error } of readJsonLines(answer) as AsyncIterable<CallLine>) {
       if (error) throw new SwarmError(isErrorCode(error.code) ? error.code : 'INTERNAL', error.message);
       if (result) return result;
       if (progress) hear(() => [`${name}: ${progress.bytes} bytes`]);

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { CHECKOUT } from '../lab/programs.js';
 import { Lab } from '../lab/lab.js';
 import { stopSignal } from '../lab/signals.js';
@@ -128,7 +128,7 @@ async function main(wanted: readonly string[]): Promise<number> {
       if (stopped) return 1;
       const { services, differences } = await comparison
         .compare(name, files)
-        .catch((error: unknown) => ({ services: 0, differences: [messageOf(error)] }));
+        .catch((error: unknown) => ({ services: 0, differences: [getErrorMessage(error)] }));
       if (differences.length > 0) failed++;
       const verdict = differences.length > 0 ? 'DIFFER' : 'agree ';
       console.log(`${verdict}  ${name} (${services === 1 ? '1 service' : `${services} services`})`);

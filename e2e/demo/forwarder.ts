@@ -1,6 +1,6 @@
 import { connect, type Server, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 
 /*
  * Connects two networks. It runs in the network of a lab's switch, and receives servers that listen in another network
@@ -15,7 +15,7 @@ async function join(client: Socket, upstream: Socket): Promise<void> {
     const { code } = error as NodeJS.ErrnoException;
     // One side closed before the other, as browsers do.
     if (code !== 'ECONNRESET' && code !== 'EPIPE' && code !== 'ERR_STREAM_PREMATURE_CLOSE') {
-      console.error(`a forwarded connection: ${messageOf(error)}`);
+      console.error(`a forwarded connection: ${getErrorMessage(error)}`);
     }
     client.destroy();
     upstream.destroy();

@@ -2,7 +2,7 @@
 import { EventEmitter, once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onEnter } from '../../cli/commands/ui/enter.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Lab } from '../lab/lab.js';
 import { UiProcess } from '../page/ui-process.js';
 
@@ -12,7 +12,7 @@ const MOMENT_S = 20;
 export class DemoPage {
   readonly #lab: Lab;
   readonly #keys = new EventEmitter();
-  readonly #stopReading = onEnter({ input: process.stdin, isTyped: process.stdin.isTTY }, () =>
+  readonly #stopReading = onEnter({ input: process.stdin, isInputTty: process.stdin.isTTY }, () =>
     this.#keys.emit('enter'),
   );
   #ui: UiProcess | undefined;
@@ -31,7 +31,7 @@ export class DemoPage {
   /** Returns a new link. From now on, Enter prints another one. */
   async offerLinks(): Promise<string> {
     const link = await this.#link();
-    this.#keys.on('enter', () => void this.#link().then(console.log, (error) => console.error(messageOf(error))));
+    this.#keys.on('enter', () => void this.#link().then(console.log, (error) => console.error(getErrorMessage(error))));
     return link;
   }
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { CHECKOUT } from '../lab/programs.js';
 import { stopSignal } from '../lab/signals.js';
 import { reasonFor, type Meant } from './differences.js';
@@ -87,7 +87,7 @@ async function main(args: readonly string[]): Promise<number> {
     let failed = 0;
     for (const story of chosen) {
       if (stopped) return 1;
-      const lines = await comparison.tell(story).catch((error: unknown) => [messageOf(error)]);
+      const lines = await comparison.tell(story).catch((error: unknown) => [getErrorMessage(error)]);
       if (lines.length > 0) failed++;
       console.log(`${lines.length > 0 ? 'DIFFER' : 'agree '}  ${story.chapter}: ${story.title}`);
       for (const line of lines) console.log(`          ${line}`);

@@ -6,9 +6,9 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '../../lib/assert.js';
 import type { Millis } from '../../lib/clock.js';
-import { formatAddress } from '../../lib/ip.js';
+import { formatIpAddress } from '../../lib/ip.js';
 import { createLog } from '../../lib/log.js';
-import { SAMPLE_EVERY } from '../../model/usage/use.js';
+import { SAMPLE_INTERVAL } from '../../model/usage/use.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
 import { joinAll } from './join-all.js';
 import type { FleetAnswers, FleetOrder, FleetState, Run } from './orders.js';
@@ -45,7 +45,7 @@ function add(index: number, identity: Identity): void {
     hostname,
     identity: new LiveIdentity(identity),
     manager: remoteAddr,
-    dataPathAddr: formatAddress({ family: 4, value: BigInt(address) }),
+    dataPathAddr: formatIpAddress({ family: 4, value: BigInt(address) }),
     isWitness: index % WITNESS_EVERY === 0,
     log,
     onRun: (run) => runs.push(run),
@@ -68,7 +68,7 @@ function count(): FleetState {
 async function startSampling(past: Millis): Promise<void> {
   for (const node of nodes.values()) {
     node.startSampling(past);
-    await sleep(SAMPLE_EVERY / nodes.size);
+    await sleep(SAMPLE_INTERVAL / nodes.size);
   }
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SystemClock, type Millis } from '../../lib/clock.js';
 import { withNodeCa } from '../../node/identity/join.js';
-import { requestIdentity, type SendRequest } from '../../node/identity/request.js';
+import { requestIdentity, type CsrSender } from '../../node/identity/request.js';
 import { unary } from '../../proto/rpc/client.js';
 import type { Identity } from '../../proto/rpc/identity.js';
 
@@ -31,7 +31,7 @@ export async function joinAll(
   const overOneConnection = (): Promise<void> =>
     withNodeCa({ addr, rootPem }, async (client) => {
       const request = { token, availability: 'active', takes_chain: true } as const;
-      const send: SendRequest = (csr) => repeated(() => unary(client, 'IssueNodeCertificate', { ...request, csr }));
+      const send: CsrSender = (csr) => repeated(() => unary(client, 'IssueNodeCertificate', { ...request, csr }));
       for (const end = clock.monotonic() + CONNECTION_USED; next < count && clock.monotonic() < end;) {
         const index = next++;
         onJoined(index, await requestIdentity(send, { rootPem }, clock));

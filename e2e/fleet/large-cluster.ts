@@ -2,7 +2,7 @@
 import { mapConcurrently } from '../../lib/map-concurrently.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import { Control } from '../../proto/load.js';
-import { storedNode } from '../../proto/objects.js';
+import { asStoredNode } from '../../proto/objects.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 import { deployData } from '../lab/deploy.js';
 import type { Lab } from '../lab/lab.js';
@@ -70,7 +70,7 @@ export async function withControl<T>(lab: Lab, use: (control: ControlClient) => 
 /** Without `swarm node update`, which would start a process for each node. */
 async function labelZones(control: ControlClient, names: readonly string[]): Promise<void> {
   for (const name of names) {
-    const { id, version, spec } = storedNode(await unary(control, 'GetNode', { ref: name }));
+    const { id, version, spec } = asStoredNode(await unary(control, 'GetNode', { ref: name }));
     const labels = { zone: zoneOf(name) };
     await unary(control, 'UpdateNode', { ref: id, version: version.index, spec: { ...spec, labels } });
   }

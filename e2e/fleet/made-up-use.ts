@@ -1,8 +1,8 @@
 /** Samples that look like those of real work: each service has its own level and its own slow wave. */
 import { createHash } from 'node:crypto';
-import type { Measured } from '../../agent/usage/measured.js';
+import type { NodeUsageSample } from '../../agent/usage/measured.js';
 import type { Millis } from '../../lib/clock.js';
-import { sumOf, type Use } from '../../model/usage/use.js';
+import { sumUsage, type Use } from '../../model/usage/use.js';
 import type { Task } from '../../proto/types.js';
 
 const GIB = 2 ** 30;
@@ -14,9 +14,9 @@ const SYSTEM: Use = { cpu: 0.2, memory: 1.5 * GIB };
 /** A number from 0 to 1 that is always the same for a name. */
 const traitOf = (name: string): number => createHash('sha256').update(name).digest().readUInt32BE() / 2 ** 32;
 
-export function measure(hostname: string, running: Iterable<Task>, at: Millis): Measured {
+export function measure(hostname: string, running: Iterable<Task>, at: Millis): NodeUsageSample {
   const tasks = [...running].map((task) => ({ task, use: useOf(task, at), totals: {} }));
-  const use = sumOf([SYSTEM, ...tasks.map((each) => each.use)]);
+  const use = sumUsage([SYSTEM, ...tasks.map((each) => each.use)]);
   const disk = { used: Math.round((60 + 200 * traitOf(hostname)) * GIB), total: 500 * GIB, fillers: [] };
   const load = use.cpu ?? 0;
   return { host: { use, load, memory_total: MACHINE.memoryBytes, engine_disk: disk, state_disk: disk }, tasks };

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { countOf } from '../lab/flags.js';
 import { withLab } from '../lab/with-lab.js';
 import { breakSome, FULL_SIZE, largeCluster } from './large-cluster.js';
@@ -27,6 +27,6 @@ Ctrl-C here removes everything.`);
     await new Promise(() => undefined);
   });
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

@@ -1,19 +1,19 @@
 /** A node without an engine. Its session, its reports and its samples' way are those of a real agent. */
 import { describeNode } from '../../agent/description.js';
-import { Reporter } from '../../agent/reporter.js';
+import { StatusReporter } from '../../agent/reporter.js';
 import type { SessionHandlers } from '../../agent/session-receiver.js';
-import { Sessions } from '../../agent/session.js';
+import { SessionClient } from '../../agent/session.js';
 import { FakeEngine } from '../../agent/testing/fake-engine.js';
-import { grpcTransport } from '../../agent/transport-grpc.js';
+import { createGrpcTransport } from '../../agent/transport-grpc.js';
 import { SampleOutbox } from '../../agent/usage/outbox.js';
 import { Backoff } from '../../lib/backoff.js';
 import { SystemClock, type Millis } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
-import { taskName } from '../../model/task/name.js';
-import { SAMPLE_EVERY } from '../../model/usage/use.js';
+import { formatTaskName } from '../../model/task/name.js';
+import { SAMPLE_INTERVAL } from '../../model/usage/use.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
-import { tlsInfoOf } from '../../proto/rpc/roots.js';
+import { computeTlsInfo } from '../../proto/rpc/roots.js';
 import type { NodeDescription } from '../../proto/types.js';
 import { MACHINE, measure } from './made-up-use.js';
 import type { Run, Testimony } from './orders.js';
@@ -24,7 +24,7 @@ import { Witness } from './witness.js';
 const clock = new SystemClock();
 const nothing = (): void => undefined;
 
-/** Real nodes have started at different times, so their heartbeats do not come at once (lib/beats.ts). */
+/** Real nodes have started at different times, so their heartbeats do not come at once (lib/timer-alignment.ts). */
 class ClockOfNode extends SystemClock {
   readonly #start = super.monotonic();
 
@@ -54,7 +54,7 @@ export class SimulatedNode {
   sessionsBegun = 0;
   readonly #options: SimulatedNodeOptions;
   readonly #power = new AbortController();
-  readonly #sessions: Sessions;
+  readonly #sessions: SessionClient;
   readonly #outbox: SampleOutbox;
   readonly #witness: Witness | undefined;
   #managers: readonly string[];
@@ -67,15 +67,16 @@ export class SimulatedNode {
     this.#options = options;
     this.#managers = [options.manager];
     this.#witness = isWitness ? new Witness() : undefined;
-    const reporter = new Reporter({ clock });
+    const reporter = new StatusReporter({ clock });
     this.tasks = new SimulatedTasks({
       clock,
       reporter,
-      onRun: (what, task) => onRun({ what, at: clock.now(), node: hostname, taskId: task.id, slot: taskName(task) }),
+      onRun: (what, task) =>
+        onRun({ what, at: clock.now(), node: hostname, taskId: task.id, slot: formatTaskName(task) }),
     });
     const start = { name: hostname, isCopy: false };
-    const transport = (isWitness ? grpcTransport : skimmingTransport)(identity, () => start);
-    this.#sessions = new Sessions({
+    const transport = (isWitness ? createGrpcTransport : skimmingTransport)(identity, () => start);
+    this.#sessions = new SessionClient({
       transport,
       managers: () => this.#managers,
       clock: new ClockOfNode(),
@@ -86,7 +87,7 @@ export class SimulatedNode {
       handlers: this.#handlers(),
     });
     this.#outbox = new SampleOutbox(this.#sessions, clock);
-    this.#sessions.describe(descriptionOf(options));
+    this.#sessions.setDescription(descriptionOf(options));
     void this.#sessions.run(this.#power.signal);
   }
 
@@ -97,8 +98,8 @@ export class SimulatedNode {
       const measured = measure(this.#options.hostname, this.tasks.running.values(), clock.now() - age);
       this.#outbox.add(measured, clock.monotonic() - age);
     };
-    for (let age = past; age >= 0; age -= SAMPLE_EVERY) sample(age);
-    setInterval(() => sample(0), SAMPLE_EVERY);
+    for (let age = past; age >= 0; age -= SAMPLE_INTERVAL) sample(age);
+    setInterval(() => sample(0), SAMPLE_INTERVAL);
   }
 
   /** Returns undefined unless it is a witness. */
@@ -125,17 +126,17 @@ export class SimulatedNode {
         this.#listedBy = addr;
         if (addrs.length > 0) this.#managers = addrs;
       },
-      onBegun: (welcome) => {
+      onSessionStarted: (welcome) => {
         this.#takesSamples = welcome.takes_samples;
-        this.#outbox.begun(welcome);
+        this.#outbox.handleSessionStarted(welcome);
       },
-      onEnded: () => {
+      onSessionEnded: () => {
         if (this.servedBy !== undefined) this.#options.onSessionEnded(this.servedBy);
         this.servedBy = undefined;
-        this.#outbox.ended();
+        this.#outbox.handleSessionEnded();
       },
       ...{ onNetworkCheck: nothing, onLogRequest: nothing, onLogCancel: nothing },
-      ...{ onTunnelRequest: nothing, onCopied: nothing, onWithdrawn: nothing },
+      ...{ onTunnelRequest: nothing, onCopied: nothing, onWithdrawalAck: nothing },
     };
   }
 }
@@ -151,6 +152,6 @@ function descriptionOf({ hostname, identity, dataPathAddr }: SimulatedNodeOption
     apiAt: '',
     pageAt: '',
     problems: { networks: '', encryption: '' },
-    tlsInfo: tlsInfoOf(identity.current),
+    tlsInfo: computeTlsInfo(identity.current),
   });
 }

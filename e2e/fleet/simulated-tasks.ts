@@ -1,10 +1,10 @@
 /** The tasks of a simulated node. They start and stop at once. Otherwise they are treated as by agent/worker.ts. */
-import type { Reporter } from '../../agent/reporter.js';
-import { rfc3339, type Clock } from '../../lib/clock.js';
+import type { StatusReporter } from '../../agent/reporter.js';
+import { formatRfc3339, type Clock } from '../../lib/clock.js';
 import { isAfter, isAtLeast, isTerminal } from '../../model/task/state.js';
 import type { Assignments } from '../../proto/gen/swarm/v1/Assignments.js';
 import type { TaskStatusInput } from '../../proto/gen/swarm/v1/TaskStatus.js';
-import { makeTask, sameMessage } from '../../proto/objects.js';
+import { makeTask, isSameMessage } from '../../proto/objects.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import type { Run } from './orders.js';
 
@@ -16,7 +16,7 @@ const FAILED: Goal = { state: 'failed', err: 'task: non-zero exit (1)', containe
 
 export interface SimulatedTasksOptions {
   clock: Clock;
-  reporter: Reporter;
+  reporter: StatusReporter;
   onRun: (what: Run['what'], task: Task) => void;
 }
 
@@ -53,7 +53,7 @@ export class SimulatedTasks {
     if (!own || (!isTerminal(own.state) && isAfter(goal.state, own.state))) {
       if (goal.state === 'running') this.#start(task);
       this.#advance(task.id, goal);
-    } else if (!isAfter(task.status.state, own.state) && !sameMessage(task.status, own)) this.#report(task.id, own);
+    } else if (!isAfter(task.status.state, own.state) && !isSameMessage(task.status, own)) this.#report(task.id, own);
   }
   #forget(id: string): void {
     this.#stop(id);
@@ -70,7 +70,7 @@ export class SimulatedTasks {
     if (task) this.#options.onRun('stopped', task);
   }
   #advance(id: string, next: Goal): void {
-    const { status } = makeTask({ status: { ...next, timestamp: rfc3339(this.#options.clock.now()) } });
+    const { status } = makeTask({ status: { ...next, timestamp: formatRfc3339(this.#options.clock.now()) } });
     if (isTerminal(status.state)) this.#stop(id);
     this.#statuses.set(id, status);
     this.#report(id, status);
@@ -80,7 +80,7 @@ export class SimulatedTasks {
     reporter.report(id, status);
     if (!this.areStored) return;
     this.areStored = false;
-    void reporter.stored().then(() => (this.areStored = true));
+    void reporter.waitUntilStored().then(() => (this.areStored = true));
   }
 }
 

@@ -4,20 +4,20 @@
  */
 import { makeClientConstructor } from '@grpc/grpc-js';
 import protobuf from 'protobufjs/minimal.js';
-import { GrpcLink, grpcTransport } from '../../agent/transport-grpc.js';
-import type { Transport } from '../../agent/transport.js';
+import { GrpcLink, createGrpcTransport } from '../../agent/transport-grpc.js';
+import type { AgentTransport } from '../../agent/transport.js';
 import { Dispatcher } from '../../proto/load.js';
-import { fieldsOf } from '../../proto/messages.js';
+import { getMessageFields } from '../../proto/messages.js';
 import { connect } from '../../proto/rpc/client.js';
-import type { DaemonStart } from '../../proto/rpc/daemon-start.js';
+import type { DaemonIncarnation } from '../../proto/rpc/incarnation.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 
 /** The numbers of the fields that lead from a `ManagerMessage` to its `NetworkChanges`, and of the lists in there. */
-const PATH = [fieldsOf('ManagerMessage')['assignments']?.id, fieldsOf('Assignments')['networks']?.id];
+const PATH = [getMessageFields('ManagerMessage')['assignments']?.id, getMessageFields('Assignments')['networks']?.id];
 const LISTS = new Set(
-  Object.values(fieldsOf('NetworkChanges')).flatMap(({ id, rule }) => (rule === 'repeated' ? [id] : [])),
+  Object.values(getMessageFields('NetworkChanges')).flatMap(({ id, rule }) => (rule === 'repeated' ? [id] : [])),
 );
-const PACKED = fieldsOf('Assignments')['packed_records']?.id;
+const PACKED = getMessageFields('Assignments')['packed_records']?.id;
 
 /** Returns an encoded `ManagerMessage` without its records of networks. */
 function withoutRecords(message: Buffer, depth = 0): Buffer {
@@ -45,9 +45,9 @@ const Skimming = makeClientConstructor(
   'Dispatcher',
 ) as unknown as typeof Dispatcher;
 
-export function skimmingTransport(identity: LiveIdentity, start: () => DaemonStart): Transport {
+export function skimmingTransport(identity: LiveIdentity, start: () => DaemonIncarnation): AgentTransport {
   return {
-    ...grpcTransport(identity),
+    ...createGrpcTransport(identity),
     open: (addr) => new GrpcLink(addr, (options) => connect(Skimming, { addr, identity }, options), start()),
   };
 }

@@ -1,6 +1,6 @@
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { cached, SoftwareUnavailable } from '../lab/cache.js';
 import { must, run } from '../lab/run.js';
 
@@ -40,7 +40,7 @@ function fetched(cache: string, wanted: string, options: string[], folders: stri
         wanted,
       ]);
     } catch (error) {
-      throw new SoftwareUnavailable(`micromamba cannot fetch ${wanted}: ${messageOf(error)}`, { cause: error });
+      throw new SoftwareUnavailable(`micromamba cannot fetch ${wanted}: ${getErrorMessage(error)}`, { cause: error });
     }
     for (const folder of folders) renameSync(join(draft, 'prefix', folder), join(draft, folder));
     // also removes it from the user's list of environments

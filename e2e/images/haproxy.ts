@@ -1,6 +1,6 @@
 /** Debian's HAProxy, in the likeness of the official image. */
 import { basename, join } from 'node:path';
-import { PROXY_IMAGE } from '../../model/route/settings.js';
+import { DEFAULT_PROXY_IMAGE } from '../../model/route/settings.js';
 import { loaderOf, rootOf } from '../lab/debian.js';
 import { must } from '../lab/run.js';
 import type { Image } from './image.js';
@@ -18,7 +18,7 @@ exec haproxy -W -db "$@"
 `;
 
 /** Throws SoftwareUnavailable. */
-export async function haproxyImage(name = PROXY_IMAGE, release: HaproxyRelease = 'sid'): Promise<Image> {
+export async function haproxyImage(name = DEFAULT_PROXY_IMAGE, release: HaproxyRelease = 'sid'): Promise<Image> {
   const entries = [
     ...(await base()),
     ...(await programWithLibraries(await rootOf('haproxy', release))),

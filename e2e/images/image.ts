@@ -3,7 +3,7 @@ import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { textFile, writeTar } from '../../engine/archives/write-tar.js';
+import { createTextFile, writeTar } from '../../engine/archives/write-tar.js';
 import { CACHE } from './cache.js';
 import type { Layer } from './layer.js';
 
@@ -56,8 +56,8 @@ export async function archiveOf(image: Image): Promise<string> {
   const tar = writeTar(async (add) => {
     for (const [index, { file, size }] of image.layers.entries())
       await add({ name: files[index] ?? '', size, content: createReadStream(file) });
-    await add(textFile(`${hex}.json`, text));
-    await add(textFile('manifest.json', manifest));
+    await add(createTextFile(`${hex}.json`, text));
+    await add(createTextFile('manifest.json', manifest));
   });
   const draft = `${path}.${randomUUID()}`; // other callers, also in this process, may create the same archive
   await pipeline(tar, createWriteStream(draft));

@@ -1,6 +1,6 @@
 /** A bare host whose logins run programs for arm64, through QEMU. Its kernel and its engine stay the machine's. */
 import { release } from 'node:os';
-import { isOlder } from '../../cli/hosts/release.js';
+import { isOlderVersion } from '../../cli/hosts/release.js';
 import { SoftwareUnavailable } from './cache.js';
 import { foreignRootOf, rootOf } from './debian.js';
 import { BARE_PATH } from './bare.js';
@@ -31,7 +31,7 @@ export interface ArmFiles {
 
 /** Throws SoftwareUnavailable. */
 export async function armFiles(): Promise<ArmFiles> {
-  if (process.arch !== 'x64' || isOlder(release(), OLDEST_KERNEL))
+  if (process.arch !== 'x64' || isOlderVersion(release(), OLDEST_KERNEL))
     throw new SoftwareUnavailable(`an emulated host needs an x64 machine with Linux ${OLDEST_KERNEL} or later`);
   return {
     qemu: await rootOf('qemu-user-static', 'bookworm'),

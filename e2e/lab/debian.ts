@@ -4,7 +4,7 @@
  */
 import { existsSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { cached, SoftwareUnavailable } from './cache.js';
 import { must, run, shellWord } from './run.js';
 
@@ -78,14 +78,14 @@ export async function rootOf(name: string, release: string, { withData = false }
   return join(await cached(`${name}-${release}-root`, (draft) => fetch(name, packages, release, draft)), 'root');
 }
 
-/** Like `rootOf`, for several packages and another processor, such as "arm64". */
+/** Like `getClusterRoot`, for several packages and another processor, such as "arm64". */
 export async function foreignRootOf(names: readonly string[], release: string, arch: string): Promise<string> {
   const name = `${names.join('_')}-${release}-${arch}`;
   const packages = { names, more: [], withLibraries: true, arch };
   return join(await cached(name, (draft) => fetch(name, packages, release, draft)), 'root');
 }
 
-/** Like `rootOf`, for several packages with their data. */
+/** Like `getClusterRoot`, for several packages with their data. */
 export async function systemOf(names: readonly string[], release: string): Promise<string> {
   const name = `${names.join('_')}-${release}`;
   const packages = { names, more: [], withLibraries: true, withData: true };
@@ -138,7 +138,7 @@ async function fetch(
     const how = withLibraries ? ['install', '-y', '--download-only', '--no-install-recommends'] : ['download'];
     await must(['apt-get', ...options, '-qq', ...how, ...wanted], { cwd: archives });
   } catch (error) {
-    const detail = messageOf(error).replaceAll(/https?:\S+/g, 'its source');
+    const detail = getErrorMessage(error).replaceAll(/https?:\S+/g, 'its source');
     throw new SoftwareUnavailable(`apt cannot fetch the ${what} of Debian ${release}: ${detail}`, { cause: error });
   }
   const root = join(folder, 'root');

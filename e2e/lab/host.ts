@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { must as present } from '../../lib/assert.js';
 import { DAEMON_FLAGS } from '../../host/daemon-flags.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { cgroupFiles, createCgroups } from './cgroups.js';
 import { LOCAL_IMAGE } from './image.js';
 import type { ProcessId } from './processes.js';
@@ -174,7 +174,7 @@ export async function startEngine(host: RunningHost, launcher: readonly string[]
     await until('the engine answers', () => answers(engineSocket(host.init)), { everyMs: 50 });
   } catch (error) {
     const log = tail(join(hostDir(host.lab, host.name), 'engine.log'));
-    throw new Error(`host ${host.name}: ${messageOf(error)}. Its log ends:\n${log}`, { cause: error });
+    throw new Error(`host ${host.name}: ${getErrorMessage(error)}. Its log ends:\n${log}`, { cause: error });
   }
 }
 

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { once } from 'node:events';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { Lab } from './lab.js';
 import { usualSoftware, type Software } from './software.js';
 import { isInUse, listLabs, loadState } from './state.js';
@@ -108,6 +108,6 @@ function daemon(what: string): 'swarmd' | 'engine' {
 try {
   await program.parseAsync();
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

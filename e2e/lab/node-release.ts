@@ -1,7 +1,7 @@
 /** Other releases of Node.js, from the npm registry, and archives like those of nodejs.org. */
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { cached, SoftwareUnavailable } from './cache.js';
 import { extraRoots } from './extra-roots.js';
 import { must } from './run.js';
@@ -15,7 +15,7 @@ export async function nodeOf(release: string, arch: string = process.arch): Prom
     try {
       await must(['npm', 'pack', '--silent', '--pack-destination', draft, name], { cwd: draft, env: extraRoots() });
     } catch (error) {
-      throw new SoftwareUnavailable(`npm cannot fetch ${name}: ${messageOf(error)}`, { cause: error });
+      throw new SoftwareUnavailable(`npm cannot fetch ${name}: ${getErrorMessage(error)}`, { cause: error });
     }
     mkdirSync(join(draft, 'bin'));
     const archive = await must(['sh', '-c', 'echo *.tgz'], { cwd: draft });

@@ -1,6 +1,6 @@
 /** Packages of swarm-ts as `npm pack` writes them, for hosts that install them. */
 import { join } from 'node:path';
-import { archiveOf, filesOf } from '../../cli/hosts/archive.js';
+import { packPackage, readPackageFolder } from '../../cli/hosts/archive.js';
 import { PROGRAMS } from '../../cli/hosts/release.js';
 import { VERSION } from '../../lib/version.js';
 import { nodeArchiveOf } from './node-release.js';
@@ -11,12 +11,12 @@ import { must } from './run.js';
 /** Returns the package of this checkout's bundle. `changed`: other contents for some files. */
 export function packageWith(changed: Readonly<Record<string, string>> = {}): Promise<Buffer> {
   const others = Object.entries(changed).map(([path, text]) => [path, Buffer.from(text)] as const);
-  return archiveOf(new Map([...filesOf(CHECKOUT), ...others]));
+  return packPackage(new Map([...readPackageFolder(CHECKOUT), ...others]));
 }
 
 /** Returns the package of an earlier commit. Throws SoftwareUnavailable. */
 export async function packageOf(commit: string): Promise<Buffer> {
-  return archiveOf(filesOf(join(await releaseOf(commit), '../..')));
+  return packPackage(readPackageFolder(join(await releaseOf(commit), '../..')));
 }
 
 /** Returns the version that this checkout's swarmd tells. */
@@ -34,7 +34,7 @@ export const packageThat = (build: string, code: string): Promise<Buffer> => pac
 export async function nextPackage(code?: string): Promise<{ build: string; archive: Buffer }> {
   const next = VERSION.replace(/\d+$/, (patch) => String(Number(patch) + 1));
   const build = (await ownBuild()).replace(VERSION, next);
-  const texts = [...filesOf(CHECKOUT)].filter(([path]) => /\.js(on)?$/.test(path));
+  const texts = [...readPackageFolder(CHECKOUT)].filter(([path]) => /\.js(on)?$/.test(path));
   const changed = texts.map(([path, data]) => [path, data.toString().replaceAll(`"${VERSION}`, `"${next}`)] as const);
   const daemon = code === undefined ? {} : daemonThat(build, code);
   return { build, archive: await packageWith({ ...Object.fromEntries(changed), ...daemon }) };

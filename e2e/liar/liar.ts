@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import type { ServiceError } from '@grpc/grpc-js';
 import { SystemClock } from '../../lib/clock.js';
 import { forgedMessages } from '../../manager/testing/forged-messages.js';
-import { join } from '../../node/identity/join.js';
+import { requestInitialIdentity } from '../../node/identity/join.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { Dispatcher } from '../../proto/load.js';
 import { connect } from '../../proto/rpc/client.js';
@@ -17,7 +17,7 @@ const [addr = '', token = '', attachable = '', closed = ''] = process.argv.slice
 const clock = new SystemClock();
 
 for (const [i, [field, lie]] of forgedMessages({ attachable, closed }).entries()) {
-  const identity = await join({ remoteAddr: addr, token, availability: 'drain', clock });
+  const identity = await requestInitialIdentity({ remoteAddr: addr, token, availability: 'drain', clock });
   const client = connect(Dispatcher, { addr, identity: new LiveIdentity(identity) });
   const session = client.Session();
   const ended = once(session, 'error') as Promise<[ServiceError]>;

@@ -9,7 +9,7 @@ import { SystemClock } from '../../lib/clock.js';
 import { must } from '../../lib/assert.js';
 import { SwarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
-import { rootOf } from '../../manager/access/ca/cluster.js';
+import { getClusterRoot } from '../../manager/access/ca/cluster.js';
 import { forge } from '../../manager/testing/ca.js';
 import { openBackup } from '../../manager/cluster/recovery/backup.js';
 import { Control, NodeCa } from '../../proto/load.js';
@@ -18,7 +18,7 @@ import { unary as handler } from '../../proto/rpc/handlers.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { NodeRole } from '../../proto/types.js';
-import { createRequest, generateKeys } from '../../proto/x509.js';
+import { createNodeCsr, generateKeys } from '../../proto/x509.js';
 
 const [path = '', what, ...addrs] = process.argv.slice(2);
 const clock = new SystemClock();
@@ -32,7 +32,7 @@ function made(role: NodeRole): Promise<Identity> {
     role,
   );
   const validity = { now: clock.now(), lifetime: 24 * 3_600_000 };
-  return forge(rootOf(cluster), { nodeId, clusterId: cluster.id, role }, validity);
+  return forge(getClusterRoot(cluster), { nodeId, clusterId: cluster.id, role }, validity);
 }
 
 async function rootAt(addr: string): Promise<string> {
@@ -51,7 +51,7 @@ async function outcome(call: Promise<unknown>): Promise<string> {
 }
 
 async function callAll(): Promise<void> {
-  const csr = Buffer.from(await createRequest(await generateKeys()));
+  const csr = Buffer.from(await createNodeCsr(await generateKeys()));
   for (const addr of addrs) {
     const rootPem = await rootAt(addr);
     for (const role of ['manager', 'worker'] as const) {

@@ -1,8 +1,13 @@
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { must } from '../../lib/assert.js';
-import { factsOf, macOf, bridgeMacOf, type NetworkRecords } from '../../model/network/facts.js';
-import { codec } from '../../proto/messages.js';
+import {
+  computeNetworkFacts,
+  computeContainerMac,
+  computeBridgeMac,
+  type NetworkRecords,
+} from '../../model/network/facts.js';
+import { getCodec } from '../../proto/messages.js';
 import type { NetworkChanges, NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { NetworkEndpointInput } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NodeNetworkInput } from '../../proto/gen/swarm/v1/NodeNetwork.js';
@@ -12,7 +17,7 @@ import { patiently } from '../lab/patience.js';
 import type { Request } from './node.js';
 import { describeNetworkFact } from '../../model/network/fact-text.js';
 
-const changesCodec = codec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
+const changesCodec = getCodec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
 
 /** The port at which a manager would listen. */
 export const LISTEN_PORT = 2377;
@@ -137,7 +142,7 @@ export class Cluster {
       node_id: nodeIdOf(host),
       name: `${serviceId}.1.${taskId}`,
       addresses,
-      mac: macOf(addresses[0] ?? ''),
+      mac: computeContainerMac(addresses[0] ?? ''),
       serving,
     };
     const { update_endpoints: all } = this.changes;
@@ -149,7 +154,9 @@ export class Cluster {
     const peers = this.hosts.flatMap(({ name, address }, i) => {
       const ingress = ingressAddress(i);
       if (name === host) return [];
-      return [{ node_id: nodeIdOf(name), addr: address, ingress_address: ingress, ingress_mac: bridgeMacOf(ingress) }];
+      return [
+        { node_id: nodeIdOf(name), addr: address, ingress_address: ingress, ingress_mac: computeBridgeMac(ingress) },
+      ];
     });
     const own = this.hosts.findIndex(({ name }) => name === host);
     const networks = this.changes.update_networks.map((network) =>
@@ -168,7 +175,7 @@ export class Cluster {
       ports: byKey(changes.update_ports),
       peers: new Map(changes.update_peers.map((peer) => [peer.node_id, peer])),
     };
-    return factsOf(records, nodeIdOf(host)).map(describeNetworkFact).sort();
+    return computeNetworkFacts(records, nodeIdOf(host)).map(describeNetworkFact).sort();
   }
 }
 

@@ -1,10 +1,10 @@
 import { createInterface } from 'node:readline';
 import { Backoff } from '../../lib/backoff.js';
 import { SystemClock } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { createLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
-import { codec } from '../../proto/messages.js';
+import { getCodec } from '../../proto/messages.js';
 import { makeTask } from '../../proto/objects.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { NetworkChanges, NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -15,16 +15,16 @@ import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { DependencyStore } from '../../agent/dependencies/store.js';
 import { DockerEngine } from '../../agent/engine/docker.js';
 import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
-import { SystemCommands } from '../../agent/network/commands.js';
+import { SystemCommandRunner } from '../../agent/network/commands.js';
 import { NameServer } from '../../agent/network/dns/server.js';
-import { Networks } from '../../agent/network/networks.js';
+import { NodeNetworkController } from '../../agent/network/network-controller.js';
 import { sendSyn } from '../../agent/network/resets/syn.js';
-import { Gate } from '../../agent/task/gate.js';
-import { Images } from '../../agent/task/images.js';
-import { Pods } from '../../agent/task/pod.js';
-import { Preparer } from '../../agent/task/prepare.js';
+import { ConcurrencyLimiter } from '../../agent/task/concurrency-limiter.js';
+import { ImageCoordinator } from '../../agent/task/images.js';
+import { PodCoordinator } from '../../agent/task/pod.js';
+import { TaskPreparer } from '../../agent/task/prepare.js';
 import { TaskRunner } from '../../agent/task/task.js';
-import { hostProbes } from '../../agent/ready/probes.js';
+import { createHostProbes } from '../../agent/ready/probes.js';
 import { describeNetworkFact } from '../../model/network/fact-text.js';
 
 /*
@@ -59,14 +59,14 @@ export interface ProxyState {
 }
 
 const [, , nodeId = '', address = '', ownPort = ''] = process.argv;
-const changesCodec = codec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
+const changesCodec = getCodec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
 const clock = new SystemClock();
 const random = new SystemRandom();
 const log = createLog('info');
 const engine = new DockerEngine({ addr: 'unix:///run/docker.sock', clock });
-const commands = new SystemCommands({ clock });
+const commands = new SystemCommandRunner({ clock });
 const tasks = new Map<string, TaskInput>();
-const networks = new Networks({
+const networks = new NodeNetworkController({
   nodeId,
   engine,
   commands,
@@ -95,7 +95,7 @@ const proxy = new ProxyOnDemand(
 const runners = new Map<string, TaskRunner>();
 const info = await engine.info();
 const folder = new TaskFolder({ path: '/run/networks-tasks' });
-const preparer = new Preparer({
+const preparer = new TaskPreparer({
   nodeId,
   allowed: [],
   info: () => info,
@@ -103,14 +103,14 @@ const preparer = new Preparer({
   folder,
   networks,
 });
-const probes = hostProbes(engine, clock);
+const probes = createHostProbes(engine, clock);
 const shared = {
   engine,
   preparer,
   probes,
-  images: new Images(engine, clock),
-  gate: new Gate(8, clock),
-  checkGate: new Gate(8, clock),
+  images: new ImageCoordinator(engine, clock),
+  gate: new ConcurrencyLimiter(8, clock),
+  checkGate: new ConcurrencyLimiter(8, clock),
   clock,
   log,
 };
@@ -128,7 +128,14 @@ function run(input: TaskInput): Promise<void> {
     runners.set(
       task.id,
       new TaskRunner(
-        { ...shared, backoff, onStatus, obstacle: () => '', onFreed: () => undefined, pods: new Pods(() => []) },
+        {
+          ...shared,
+          backoff,
+          onStatus,
+          obstacle: () => '',
+          onFreed: () => undefined,
+          pods: new PodCoordinator(() => []),
+        },
         start,
       ),
     );
@@ -140,22 +147,22 @@ async function answer(request: Request): Promise<unknown> {
     case 'update': {
       const changes = changesCodec.canonical(request.changes);
       networks.update(changes, request.kind);
-      const outcome = await networks.settled();
+      const outcome = await networks.waitUntilSettled();
       await proxy.update(changes, request.kind);
       return outcome;
     }
     case 'proxy':
       return { status: proxy.status, open } satisfies ProxyState;
     case 'sample':
-      return proxy.sample();
+      return proxy.takeSamples();
     case 'latest':
-      return (await proxy.latest([request.serviceId]))[0];
+      return (await proxy.getRecentTotals([request.serviceId]))[0];
     case 'pid':
       return process.pid;
     case 'requests':
       return logged.splice(0);
     case 'facts':
-      return networks.facts().then((facts) => facts.map(describeNetworkFact).sort());
+      return networks.readAppliedFacts().then((facts) => facts.map(describeNetworkFact).sort());
     case 'check':
       return networks.check();
     case 'run':
@@ -179,7 +186,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   const say = (outcome: object): boolean => process.stdout.write(`${JSON.stringify({ id, ...outcome })}\n`);
   answer(request).then(
     (value) => say({ value }),
-    (error: unknown) => say({ error: messageOf(error) }),
+    (error: unknown) => say({ error: getErrorMessage(error) }),
   );
 }
 process.exit(0);

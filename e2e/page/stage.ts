@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Browser, BrowserContextOptions } from 'playwright-core';
 import type { Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Role } from '../../web/protocol/messages.js';
 import { CHECKOUT } from '../lab/programs.js';
 import { chapters } from '../scenarios/chapters.js';
@@ -100,7 +100,9 @@ export class Stage {
       await Promise.race([this.#faulted, work()]);
     } catch (error) {
       const pictures = await this.#takePictures();
-      throw pictures.length === 0 ? error : new Error([messageOf(error), ...pictures].join('\n'), { cause: error });
+      throw pictures.length === 0
+        ? error
+        : new Error([getErrorMessage(error), ...pictures].join('\n'), { cause: error });
     }
   }
 
@@ -115,7 +117,7 @@ export class Stage {
       await page.screenshot({ path });
       return `a picture of ${page.url()}: ${path}`;
     });
-    return Promise.all(pictures.map((picture) => picture.catch((error) => `no picture: ${messageOf(error)}`)));
+    return Promise.all(pictures.map((picture) => picture.catch((error) => `no picture: ${getErrorMessage(error)}`)));
   }
 
   async #clear(): Promise<void> {

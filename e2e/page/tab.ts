@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import axe from 'axe-core';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import type { Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { PATIENCE_S } from '../lab/patience.js';
 
 /** For tests. A step must fail before its file counts as hung, or there would be no picture of it. */
@@ -144,7 +144,7 @@ function watch(page: Page, { origin, hidden, onFault }: TabOptions): void {
   page.on('dialog', (dialog) => {
     // The page has its own dialogs, so this one comes from a user's text.
     if (dialog.type() !== 'beforeunload') fault(`a script has opened a dialog: ${dialog.message()}`);
-    dialog.accept().catch((error: unknown) => page.isClosed() || fault(messageOf(error)));
+    dialog.accept().catch((error: unknown) => page.isClosed() || fault(getErrorMessage(error)));
   });
   page.on('websocket', (socket) => {
     checkHost(socket.url());

@@ -1,6 +1,6 @@
 import test from 'node:test';
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { countOf } from '../lab/flags.js';
 import { Cluster } from '../scenarios/cluster.js';
 import { OUTAGE, runTours, tourNames } from './tours.js';
@@ -27,6 +27,6 @@ try {
     await runTours(t, cluster, names, patience);
   });
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

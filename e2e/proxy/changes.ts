@@ -4,7 +4,7 @@ import { Agent } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { assertEvery } from '../../lib/testing/every.js';
-import { PROXY_IMAGE } from '../../model/route/settings.js';
+import { DEFAULT_PROXY_IMAGE } from '../../model/route/settings.js';
 import { parseRoute } from '../../model/route/syntax.js';
 import { until } from '../lab/run.js';
 import { pemOf } from './certificate.js';
@@ -146,7 +146,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
 
   await t.test('no request fails through updates, a new port, reloads, a crash of swarmd and new images', async () => {
     const [first] = await it.containers();
-    await it.shell(`docker tag ${PROXY_IMAGE} proxy:next`);
+    await it.shell(`docker tag ${DEFAULT_PROXY_IMAGE} proxy:next`);
     const agent = keeping();
     const failures = await visitor.failuresDuring(URL, agent, async () => {
       for (const task of ['a', 'c', 'b'] as const) {
@@ -168,7 +168,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
         await until(`${image} is reported`, async () => why.test(await it.problem()));
         assert.deepEqual(
           { ...(await it.state()).status, problem: '' },
-          { state: 'serving', image: PROXY_IMAGE, problem: '', obstacle: null },
+          { state: 'serving', image: DEFAULT_PROXY_IMAGE, problem: '', obstacle: null },
         );
       }
       assert.deepEqual(await it.containers(), [first]);

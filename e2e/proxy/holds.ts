@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { readRows } from '../../agent/ingress/answers.js';
+import { parseStats } from '../../agent/ingress/command-output.js';
 import { WAITING_ROOM } from '../../agent/ingress/waiting-room.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
@@ -30,7 +30,7 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
   };
   const order = (name: string) => ({ method: 'POST', headers: { 'x-order': name } });
   const countHeld = async (): Promise<number> =>
-    readRows((await it.askMaster('@1 show stat -1 4 -1')).join())
+    parseStats((await it.askMaster('@1 show stat -1 4 -1')).join())
       .filter(({ server }) => server === WAITING_ROOM)
       .reduce((sum, { open }) => sum + open, 0);
   const held = (count: number) => until(`${count} requests are held`, async () => (await countHeld()) === count);

@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test';
 import { limits } from '../../lib/limits.js';
 import { HEALTH_PATH } from '../../model/route/settings.js';
 import { USERS, USERS_FILE } from '../../model/route/testing/users.js';
-import { readUsers } from '../../model/route/users.js';
+import { parseHtpasswd } from '../../model/route/users.js';
 import { until } from '../lab/run.js';
 import { ipv6Of } from '../scenarios/ipv6.js';
 import { pemOf } from './certificate.js';
@@ -28,7 +28,7 @@ const DETOURS = [
 export async function ruleTests(t: TestContext, it: ProxyStage, { keepsLineEnds = true }): Promise<void> {
   const { visitor, visitor6, stage } = it;
   const serve = (routes: readonly string[], file = USERS_FILE): void => {
-    const read = readUsers(Buffer.from(file));
+    const read = parseHtpasswd(Buffer.from(file));
     const user_lists = 'users' in read ? [{ secret_id: '', users: read.users }] : [];
     it.route('app', routes, { key: 'app.guarded', guarded_id: 'app', user_lists });
   };

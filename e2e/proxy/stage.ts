@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '../../lib/assert.js';
 import type { DisruptionCounts, RequestTotals } from '../../model/route/calls.js';
-import { PROXY_IMAGE } from '../../model/route/settings.js';
+import { DEFAULT_PROXY_IMAGE } from '../../model/route/settings.js';
 import { parseRoute } from '../../model/route/syntax.js';
 import type { NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { ProxyRecordInput } from '../../proto/gen/swarm/v1/ProxyRecord.js';
@@ -36,7 +36,7 @@ export class ProxyStage {
   readonly visitor: Visitor;
   readonly visitor6: Visitor;
   /** The records, which `tell` sends. */
-  proxy: ProxyRecordInput | undefined = { key: 'proxy', image: PROXY_IMAGE };
+  proxy: ProxyRecordInput | undefined = { key: 'proxy', image: DEFAULT_PROXY_IMAGE };
   readonly services = new Map<string, RoutedServiceInput>();
   readonly certificates = new Map<string, string>();
   /** Ids of tasks. */

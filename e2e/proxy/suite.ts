@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { PROXY_IMAGE } from '../../model/route/settings.js';
+import { DEFAULT_PROXY_IMAGE } from '../../model/route/settings.js';
 import { haproxyImage, type HaproxyRelease } from '../images/haproxy.js';
 import { available } from '../scenarios/available.js';
 import { changeTests } from './changes.js';
@@ -11,7 +11,7 @@ import { ProxyStage } from './stage.js';
 
 /** Tests one node's proxy with the HAProxy of this release. The tests build on each other. */
 export async function proxySuite(t: TestContext, release: HaproxyRelease): Promise<void> {
-  const image = await available(t, haproxyImage(PROXY_IMAGE, release));
+  const image = await available(t, haproxyImage(DEFAULT_PROXY_IMAGE, release));
   if (!image) return;
   const it = await ProxyStage.up(image);
   t.after(() => it.down());

@@ -1,6 +1,6 @@
 /** One task of BusyBox's httpd, whose listen queue takes 10 connections. It opens its port only when it is told to. */
 import { uptime } from 'node:os';
-import { readRows } from '../../agent/ingress/answers.js';
+import { parseStats } from '../../agent/ingress/command-output.js';
 import { WAITING_ROOM } from '../../agent/ingress/waiting-room.js';
 import { must } from '../../lib/assert.js';
 import { CHECKOUT } from '../lab/programs.js';
@@ -67,7 +67,7 @@ export async function releaseToShortQueue(
 async function countHeld({ lab }: Cluster): Promise<number> {
   const ask = `${process.execPath} ${CHECKOUT}/dist/e2e/proxy/ask.js '@1 show stat -1 4 -1' 1`;
   const answers = await lab.must('h1', ['sh', '-c', `${ask} /run/swarm/proxy/shared/master.*.sock`]);
-  return readRows((JSON.parse(answers) as string[]).join())
+  return parseStats((JSON.parse(answers) as string[]).join())
     .filter(({ server }) => server === WAITING_ROOM)
     .reduce((sum, { open }) => sum + open, 0);
 }

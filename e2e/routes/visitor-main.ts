@@ -1,7 +1,7 @@
 import { Resolver } from 'node:dns/promises';
 import { appendFileSync } from 'node:fs';
 import { get } from 'node:http';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 
 /*
  * The least forgiving visitor. It keeps the addresses of a name for their whole TTL, takes them in turn, and never
@@ -49,7 +49,7 @@ async function visit(): Promise<void> {
     const status = await statusAt(line.address);
     if (status !== 200) line.failure = `status ${status}`;
   } catch (error) {
-    line.failure = messageOf(error);
+    line.failure = getErrorMessage(error);
   }
   appendFileSync(file, `${JSON.stringify(line)}\n`);
 }

@@ -1,7 +1,7 @@
 import type { ClientReadableStream } from '@grpc/grpc-js';
-import { emptyObserved, observe, type Observed } from '../../model/convergence/observed.js';
+import { createObservedState, applyWatchEvent, type ObservedState } from '../../model/convergence/observed.js';
 import { must } from '../../lib/assert.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { makeVolume } from '../../proto/objects.js';
@@ -25,7 +25,7 @@ function indexOf({ action, synced, service, task, node }: WatchEvent): number {
   return action === 'update' ? (version?.index ?? 0) - 1 : 0;
 }
 
-function versionsOf({ services, tasks, nodes }: Observed): string {
+function versionsOf({ services, tasks, nodes }: ObservedState): string {
   // A new stream does not contain tasks of removed services, even if some of them wait for a node that is down.
   const ofServices = [...tasks].filter(([service]) => services.has(service));
   const objects = [...services.values(), ...nodes.values(), ...ofServices.flatMap(([, each]) => [...each.values()])];
@@ -42,7 +42,7 @@ function versionsOf({ services, tasks, nodes }: Observed): string {
 export class ClusterState {
   readonly lab: Lab;
   /** The last known state. It remains while the stream reconnects, for code that does not wait. */
-  #seen: Observed = emptyObserved();
+  #seen: ObservedState = createObservedState();
   /** Whether a stream currently reports all changes. */
   #isLive = false;
   #client: ControlClient | undefined;
@@ -80,13 +80,13 @@ export class ClusterState {
   }
 
   /** Returns the current state of a manager, and its log index. */
-  #stored(): Promise<{ seen: Observed; index: number } | undefined> {
+  #stored(): Promise<{ seen: ObservedState; index: number } | undefined> {
     const call = this.#client?.Watch({ service_ids: [], nodes: true });
     if (call === undefined) return Promise.resolve(undefined);
-    const seen = emptyObserved();
-    const answer = new Promise<{ seen: Observed; index: number } | undefined>((resolve) => {
+    const seen = createObservedState();
+    const answer = new Promise<{ seen: ObservedState; index: number } | undefined>((resolve) => {
       call.on('data', (event: WatchEvent) => {
-        observe(seen, event);
+        applyWatchEvent(seen, event);
         if (event.synced) resolve({ seen, index: event.synced.index });
       });
       call.on('error', () => resolve(undefined));
@@ -145,7 +145,7 @@ export class ClusterState {
           resolve();
         } catch (error) {
           finish();
-          reject(error instanceof Error ? error : new Error(messageOf(error)));
+          reject(error instanceof Error ? error : new Error(getErrorMessage(error)));
         }
       };
       const wait = new Wait(what, (error) => {
@@ -169,12 +169,12 @@ export class ClusterState {
     if (this.#closed) return;
     const socket = `/proc/${this.lab.hosts[this.#vantage]?.init?.pid ?? 0}/root/run/swarm/swarm.sock`;
     this.#client = connect(Control, { unix: socket });
-    const seen = emptyObserved();
+    const seen = createObservedState();
     let index = 0;
     const call = this.#client.Watch({ service_ids: [], nodes: true });
     this.#watch = call;
     call.on('data', (event: WatchEvent) => {
-      observe(seen, event);
+      applyWatchEvent(seen, event);
       index = Math.max(index, indexOf(event));
       if (!seen.synced) return;
       [this.#seen, this.#index, this.#isLive] = [seen, index, true];
@@ -184,7 +184,7 @@ export class ClusterState {
     // The test has killed the manager, it has crashed, or it is not a manager. The description of the cluster contains
     // the error.
     call.once('error', (error) => {
-      this.#streamError = messageOf(error);
+      this.#streamError = getErrorMessage(error);
       this.#isLive = false;
       this.#client?.close();
       this.#client = undefined;

@@ -1,6 +1,6 @@
 /** Judges the shop by what was seen. levels.ts judges the use of memory and disks. */
 import { MINUTE, SECOND, type Millis } from '../../lib/clock.js';
-import { counted, formatWait } from '../../lib/format.js';
+import { formatCount, formatWait } from '../../lib/format.js';
 import { describeRound } from './plan.js';
 import { timeOfDay, type Audit, type Look, type Problem, type Seen, type Verdict, type Visit } from './seen.js';
 
@@ -19,7 +19,7 @@ function judgeAudits(claim: string, audits: readonly Audit[], noun: string): Ver
   if (confirmed === 0) objections.push('no confirmed order was checked');
   return {
     claim,
-    facts: [`${counted(audits.length, noun)}, the last with ${counted(confirmed, 'order')}`],
+    facts: [`${formatCount(audits.length, noun)}, the last with ${formatCount(confirmed, 'order')}`],
     objections,
   };
 }
@@ -31,7 +31,10 @@ export function judgeOrders({ audits, visits }: Seen): Verdict {
     'check',
   );
   const failed = visits.filter(({ version }) => version === '').length;
-  return { ...verdict, facts: [`${counted(visits.length, 'request')}, of which ${failed} failed`, ...verdict.facts] };
+  return {
+    ...verdict,
+    facts: [`${formatCount(visits.length, 'request')}, of which ${failed} failed`, ...verdict.facts],
+  };
 }
 
 export const judgeBackups = ({ audits }: Seen): Verdict =>
@@ -94,7 +97,7 @@ export function judgeStatus({ visits, looks }: Seen): Verdict {
   }
   if (outages.length === 0) objections.push('there was no such outage');
   const total = outages.filter(({ isTotal }) => isTotal).length;
-  const facts = [`${counted(outages.length, 'outage')} of a minute or more, ${total} of them for most requests`];
+  const facts = [`${formatCount(outages.length, 'outage')} of a minute or more, ${total} of them for most requests`];
   if (delays.length > 0) facts.push(`the slowest was first seen there after ${formatWait(Math.max(...delays))}`);
   return { claim: 'When requests fail for a minute, "swarm status" says so', facts, objections };
 }
@@ -107,13 +110,13 @@ export function judgeRounds({ played }: Seen): Verdict {
   );
   const [faults, works] = [played.filter(({ round }) => round.fault), played.flatMap(({ round }) => round.work ?? [])];
   const broken = works.filter((work) => work.kind === 'release' && work.defect !== 'none').length;
-  const count = (kind: string): string => counted(works.filter((work) => work.kind === kind).length, kind);
+  const count = (kind: string): string => formatCount(works.filter((work) => work.kind === kind).length, kind);
   const slowest = Math.max(0, ...faults.map(({ recovery = 0 }) => recovery));
   return {
     claim: 'Commands do what they say, and the shop comes back by itself',
     facts: [
       `${count('release')} (${broken} broken), ${count('backup')}, ${count('flood')}, ${count('switchover')}`,
-      `${counted(faults.length, 'fault')}; all was well at most ${formatWait(slowest)} after the end of each`,
+      `${formatCount(faults.length, 'fault')}; all was well at most ${formatWait(slowest)} after the end of each`,
     ],
     objections,
   };

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { MINUTE } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { SystemRandom } from '../../lib/random.js';
 import { countOf } from '../lab/flags.js';
 import { Lab } from '../lab/lab.js';
@@ -77,7 +77,7 @@ async function main({ minutes, seed, method, keep }: Options): Promise<boolean> 
     tell(`the shop is open for ${minutes} minutes; its commands are in ${folder}`);
     await new Soak(shop, plan, seen, tell).run();
   };
-  const early = await Promise.race([stopped, soak().catch(messageOf)]);
+  const early = await Promise.race([stopped, soak().catch(getErrorMessage)]);
   const verdicts = [judgeOrders, judgeBackups, judgeStatus, judgeRounds, judgeLevels].map((judge) => judge(seen));
   const hasPassed = early === undefined && verdicts.every(({ objections }) => objections.length === 0);
   try {
@@ -101,7 +101,7 @@ try {
   if (options) process.exitCode = (await main(options)) ? 0 : 1;
   else console.log(USAGE);
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }
 // After an early end, rounds and waits are still under way.

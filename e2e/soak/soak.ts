@@ -1,6 +1,6 @@
 /** Plays a plan on the shop, and notes what it sees. */
 import { SECOND, type Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { formatWait } from '../../lib/format.js';
 import { hear } from '../lab/patience.js';
 import { asSoonAs, pause, until } from '../lab/run.js';
@@ -79,8 +79,8 @@ export class Soak {
     const { work, fault } = round;
     const played: Played = { round, complaints: [] };
     const complain = (error: unknown): void => {
-      played.complaints.push(messageOf(error));
-      this.#tell(`  WRONG: ${messageOf(error)}`);
+      played.complaints.push(getErrorMessage(error));
+      this.#tell(`  WRONG: ${getErrorMessage(error)}`);
     };
     this.#tell(`round ${this.#seen.played.push(played)}: ${describeRound(round)}`);
     const start = Date.now();
@@ -198,7 +198,8 @@ export class Soak {
       try {
         this.#seen.samples.push(...(await measure(this.#shop.lab, host)));
       } catch (error) {
-        if (host !== this.#hit) throw new Error(`${host} cannot be measured: ${messageOf(error)}`, { cause: error });
+        if (host !== this.#hit)
+          throw new Error(`${host} cannot be measured: ${getErrorMessage(error)}`, { cause: error });
       }
     }
   }

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { text } from 'node:stream/consumers';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { afterTurns } from '../lab/turns.js';
 import type { Visit } from './seen.js';
 
@@ -32,7 +32,7 @@ async function visit(number: number): Promise<void> {
     if (answer.statusCode === 200 && confirmed === order) line.version = version;
     else line.failure = `status ${answer.statusCode}`;
   } catch (error) {
-    line.failure = messageOf(error);
+    line.failure = getErrorMessage(error);
   }
   console.log(JSON.stringify({ ...line, took: Date.now() - line.at }));
 }

@@ -4,7 +4,7 @@
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { BLOCK, field, FIELDS, isHeader, type Field } from './tar-header.js';
+import { BLOCK_BYTES, readField, FIELDS, isHeader, type TarField } from './tar-header.js';
 
 /** Strings are decoded as latin1 (one character per byte), since names may be in any encoding. */
 export interface TarEntry {
@@ -24,106 +24,108 @@ export interface TarEntry {
   content: AsyncIterable<Buffer>;
 }
 
-export const TYPES = { file: '0', hardLink: '1', symbolicLink: '2', folder: '5' } as const;
+export const ENTRY_TYPES = { file: '0', hardLink: '1', symbolicLink: '2', folder: '5' } as const;
 /** Links, devices, folders and pipes have no content, whatever their size says. */
-const WITHOUT_CONTENT = /^[1-6]$/;
+const TYPES_WITHOUT_CONTENT = /^[1-6]$/;
 /** By type flag: parsers for the extension entries, which describe the entry after them. Each returns pax records. */
-const EXTENSIONS: Readonly<Record<string, (text: string) => [string, string][]>> = {
-  x: paxRecords,
+const EXTENSION_PARSERS: Readonly<Record<string, (text: string) => [string, string][]>> = {
+  x: parsePaxRecords,
   L: (text) => [['path', text.replace(/\0.*$/s, '')]],
   K: (text) => [['linkpath', text.replace(/\0.*$/s, '')]],
 };
 
-const unreadable = (why: string): SwarmError => swarmError('ARCHIVE_UNREADABLE', { why });
+const createUnreadableError = (why: string): SwarmError => swarmError('ARCHIVE_UNREADABLE', { why });
 
 /** Yields the entries up to the first block of zeros, and then drains the input. Throws ARCHIVE_UNREADABLE. */
-export async function* tarEntries(archive: AsyncIterable<Buffer>): AsyncGenerator<TarEntry> {
-  const pieces = archive[Symbol.asyncIterator]();
-  const input = new Input(pieces);
+export async function* readTarEntries(archive: AsyncIterable<Buffer>): AsyncGenerator<TarEntry> {
+  const chunks = archive[Symbol.asyncIterator]();
+  const input = new ArchiveReader(chunks);
   try {
-    for (let entry = await nextEntry(input); entry; entry = await nextEntry(input)) {
+    for (let entry = await readNextEntry(input); entry; entry = await readNextEntry(input)) {
       const end = input.position + entry.size;
-      const content = input.upTo(end);
+      const content = input.streamUntil(end);
       yield { ...entry, content };
       await content.return(undefined); // a stream may still be reading ahead
-      await input.skipTo(wholeBlocks(end));
+      await input.skipTo(roundUpToBlock(end));
     }
-    while (!(await pieces.next()).done);
+    while (!(await chunks.next()).done);
   } finally {
-    await pieces.return?.();
+    await chunks.return?.();
   }
 }
 
-const wholeBlocks = (bytes: number): number => Math.ceil(bytes / BLOCK) * BLOCK;
+const roundUpToBlock = (bytes: number): number => Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
 
-async function nextEntry(input: Input): Promise<Omit<TarEntry, 'content'> | undefined> {
+async function readNextEntry(input: ArchiveReader): Promise<Omit<TarEntry, 'content'> | undefined> {
   const records = new Map<string, string>();
   const start = input.position;
-  const types = new Set<string>();
+  const seenTypes = new Set<string>();
   while (!(await input.isAtEnd())) {
-    const header = await input.read(BLOCK);
+    const header = await input.read(BLOCK_BYTES);
     if (header.every((byte) => byte === 0)) return undefined;
-    if (!isHeader(header)) throw unreadable('it is damaged, compressed, or no tar file');
-    const type = field(header, FIELDS.type);
-    const extension = EXTENSIONS[type];
-    if (!extension) return entryOf(header, records);
-    const size = numberIn(header, FIELDS.size);
-    if (input.position + size - start > limits.tar_header_bytes_max) throw unreadable('a header is too long');
-    const text = (await input.read(wholeBlocks(size))).toString('latin1', 0, size);
-    const added = extension(text);
+    if (!isHeader(header)) throw createUnreadableError('it is damaged, compressed, or no tar file');
+    const type = readField(header, FIELDS.type);
+    const parseExtension = EXTENSION_PARSERS[type];
+    if (!parseExtension) return parseEntry(header, records);
+    const size = readNumberField(header, FIELDS.size);
+    if (input.position + size - start > limits.tar_header_bytes_max)
+      throw createUnreadableError('a header is too long');
+    const text = (await input.read(roundUpToBlock(size))).toString('latin1', 0, size);
+    const added = parseExtension(text);
     // Tar readers disagree on which of two conflicting headers wins.
-    if (types.has(type) || added.some(([key]) => records.has(key))) throw unreadable('the headers of a file disagree');
-    types.add(type);
+    if (seenTypes.has(type) || added.some(([key]) => records.has(key)))
+      throw createUnreadableError('the headers of a file disagree');
+    seenTypes.add(type);
     for (const [key, value] of added) records.set(key, value);
   }
   return undefined;
 }
 
-function entryOf(header: Buffer, records: Map<string, string>): Omit<TarEntry, 'content'> {
+function parseEntry(header: Buffer, records: Map<string, string>): Omit<TarEntry, 'content'> {
   const take = (key: string): string | undefined => {
     const value = records.get(key);
     records.delete(key);
     return value;
   };
-  const number = (key: 'size' | 'uid' | 'gid'): number => {
+  const takeNumber = (key: 'size' | 'uid' | 'gid'): number => {
     const text = take(key);
-    return text === undefined ? numberIn(header, FIELDS[key]) : checked(Number(text));
+    return text === undefined ? readNumberField(header, FIELDS[key]) : validateNumber(Number(text));
   };
-  const type = field(header, FIELDS.type) || TYPES.file;
-  const prefix = field(header, FIELDS.magic) === 'ustar' ? field(header, FIELDS.prefix) : '';
-  const size = number('size');
+  const type = readField(header, FIELDS.type) || ENTRY_TYPES.file;
+  const prefix = readField(header, FIELDS.magic) === 'ustar' ? readField(header, FIELDS.prefix) : '';
+  const size = takeNumber('size');
   return {
-    name: take('path') ?? [prefix, field(header, FIELDS.name)].filter(Boolean).join('/'),
+    name: take('path') ?? [prefix, readField(header, FIELDS.name)].filter(Boolean).join('/'),
     type,
-    link: take('linkpath') ?? field(header, FIELDS.link),
-    size: WITHOUT_CONTENT.test(type) ? 0 : size,
-    mode: numberIn(header, FIELDS.mode),
-    uid: number('uid'),
-    gid: number('gid'),
-    device: [numberIn(header, FIELDS.major), numberIn(header, FIELDS.minor)],
+    link: take('linkpath') ?? readField(header, FIELDS.link),
+    size: TYPES_WITHOUT_CONTENT.test(type) ? 0 : size,
+    mode: readNumberField(header, FIELDS.mode),
+    uid: takeNumber('uid'),
+    gid: takeNumber('gid'),
+    device: [readNumberField(header, FIELDS.major), readNumberField(header, FIELDS.minor)],
     records,
   };
 }
 
 /** A number is octal text, or binary after a first byte of 0x80. Throws ARCHIVE_UNREADABLE. */
-export function numberIn(header: Buffer, place: Field): number {
-  const bytes = header.subarray(place.at, place.at + place.length);
-  if (bytes[0] === 0x80) return checked(bytes.subarray(1).reduce((sum, byte) => sum * 256 + byte, 0));
-  return checked(Number(`0o0${field(header, place).trim()}`));
+export function readNumberField(header: Buffer, numberField: TarField): number {
+  const bytes = header.subarray(numberField.at, numberField.at + numberField.length);
+  if (bytes[0] === 0x80) return validateNumber(bytes.subarray(1).reduce((sum, byte) => sum * 256 + byte, 0));
+  return validateNumber(Number(`0o0${readField(header, numberField).trim()}`));
 }
 
-function checked(number: number): number {
-  if (!Number.isSafeInteger(number) || number < 0) throw unreadable('a header has an invalid number');
+function validateNumber(number: number): number {
+  if (!Number.isSafeInteger(number) || number < 0) throw createUnreadableError('a header has an invalid number');
   return number;
 }
 
 /** Each record is "LENGTH KEY=VALUE\n". The length counts the whole record. */
-function paxRecords(text: string): [string, string][] {
+function parsePaxRecords(text: string): [string, string][] {
   const records: [string, string][] = [];
   for (let rest = text; rest !== '';) {
     const record = rest.slice(0, Number(/^\d+/.exec(rest)?.[0] ?? 0));
     const [, key, value] = /^\d+ ([^=]+)=(.*)\n$/s.exec(record) ?? [];
-    if (key === undefined || value === undefined) throw unreadable('an extended header is damaged');
+    if (key === undefined || value === undefined) throw createUnreadableError('an extended header is damaged');
     records.push([key, value]);
     rest = rest.slice(record.length);
   }
@@ -131,42 +133,42 @@ function paxRecords(text: string): [string, string][] {
 }
 
 /** Reads an archive's bytes in lengths that the caller chooses, regardless of the stream's chunk boundaries. */
-class Input {
+class ArchiveReader {
   position = 0;
-  private piece: Buffer = Buffer.alloc(0);
-  private readonly pieces: AsyncIterator<Buffer>;
+  private chunk: Buffer = Buffer.alloc(0);
+  private readonly chunks: AsyncIterator<Buffer>;
 
-  constructor(pieces: AsyncIterator<Buffer>) {
-    this.pieces = pieces;
+  constructor(chunks: AsyncIterator<Buffer>) {
+    this.chunks = chunks;
   }
 
   async isAtEnd(): Promise<boolean> {
-    while (this.piece.length === 0) {
-      const next = await this.pieces.next();
+    while (this.chunk.length === 0) {
+      const next = await this.chunks.next();
       if (next.done) return true;
-      this.piece = next.value;
+      this.chunk = next.value;
     }
     return false;
   }
 
-  async *upTo(end: number): AsyncGenerator<Buffer> {
-    while (this.position < end) yield await this.some(end);
+  async *streamUntil(end: number): AsyncGenerator<Buffer> {
+    while (this.position < end) yield await this.readChunk(end);
   }
 
   async read(length: number): Promise<Buffer> {
     const parts: Buffer[] = [];
-    for await (const part of this.upTo(this.position + length)) parts.push(part);
+    for await (const part of this.streamUntil(this.position + length)) parts.push(part);
     return Buffer.concat(parts);
   }
 
   async skipTo(end: number): Promise<void> {
-    while (this.position < end) await this.some(end);
+    while (this.position < end) await this.readChunk(end);
   }
 
-  private async some(end: number): Promise<Buffer> {
-    if (await this.isAtEnd()) throw unreadable('it was cut short');
-    const part = this.piece.subarray(0, end - this.position);
-    this.piece = this.piece.subarray(part.length);
+  private async readChunk(end: number): Promise<Buffer> {
+    if (await this.isAtEnd()) throw createUnreadableError('it was cut short');
+    const part = this.chunk.subarray(0, end - this.position);
+    this.chunk = this.chunk.subarray(part.length);
     this.position += part.length;
     return part;
   }

@@ -1,8 +1,8 @@
 /** A tar entry (pax format, POSIX.1-2001) is a header of one block, followed by its data padded to whole blocks. */
-export const BLOCK = 512;
+export const BLOCK_BYTES = 512;
 
 /** The offset and length of a field in a header block. */
-export interface Field {
+export interface TarField {
   at: number;
   length: number;
 }
@@ -20,17 +20,19 @@ export const FIELDS = {
   major: { at: 329, length: 8 },
   minor: { at: 337, length: 8 },
   prefix: { at: 345, length: 155 },
-} as const satisfies Record<string, Field>;
+} as const satisfies Record<string, TarField>;
 
-export const field = (header: Buffer, { at, length }: Field): string =>
+export const readField = (header: Buffer, { at, length }: TarField): string =>
   header.toString('latin1', at, at + length).replace(/\0.*$/s, '');
 
 /** Checks the block's checksum. Also accepts pre-POSIX headers, which have no magic number. */
 export const isHeader = (block: Buffer): boolean =>
-  block.length === BLOCK && block[0] !== 0 && parseInt(field(block, FIELDS.sum), 8) === sumOf(block);
+  block.length === BLOCK_BYTES &&
+  block[0] !== 0 &&
+  parseInt(readField(block, FIELDS.sum), 8) === computeChecksum(block);
 
 /** Adds up the header's bytes, with spaces in place of the checksum. */
-export function sumOf(header: Buffer): number {
-  const summed = Buffer.from(header).fill(' ', FIELDS.sum.at, FIELDS.sum.at + FIELDS.sum.length);
-  return summed.reduce((total, byte) => total + byte, 0);
+export function computeChecksum(header: Buffer): number {
+  const blanked = Buffer.from(header).fill(' ', FIELDS.sum.at, FIELDS.sum.at + FIELDS.sum.length);
+  return blanked.reduce((total, byte) => total + byte, 0);
 }

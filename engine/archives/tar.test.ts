@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import test from 'node:test';
 import { SystemClock } from '../../lib/clock.js';
-import { pipeInto, runTar } from './tar.js';
+import { pipeIntoTar, runTar } from './tar.js';
 
 test('tar: the error is the first cause, not its consequences', async () => {
   const full = runTar(['-c', '-f', '/dev/full', 'package.json']);
@@ -20,6 +20,6 @@ test('tar: a stream may end later than its archive', async () => {
   const archive = await buffer(runTar(['-c', '-f', '-', 'package.json']).stdout);
   // More than a pipe holds, so that it is still being written when tar has read the archive.
   const padding = Buffer.alloc(8 * 1024 * 1024);
-  const bytes = await pipeInto(runTar(['-t', '-f', '-']), Readable.from([archive, padding]), new SystemClock());
+  const bytes = await pipeIntoTar(runTar(['-t', '-f', '-']), Readable.from([archive, padding]), new SystemClock());
   assert.equal(bytes, archive.length + padding.length);
 });

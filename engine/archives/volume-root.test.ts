@@ -7,8 +7,8 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import test from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { BLOCK, FIELDS, sumOf } from './tar-header.js';
-import { opened } from './volume-root.js';
+import { BLOCK_BYTES, FIELDS, computeChecksum } from './tar-header.js';
+import { openArchive } from './volume-root.js';
 
 /** Returns the archive in pieces, as it may arrive over a network. */
 const inPieces = (archive: Buffer, size: number): Readable =>
@@ -34,17 +34,17 @@ test('volume archives: the folder’s own entry is found, however the archive wa
       [archive, 65_536],
       [gzipSync(archive), 100],
     ] as const) {
-      const { plain, root } = await opened(inPieces(sent, size), 'volume');
+      const { plain, root } = await openArchive(inPieces(sent, size), 'volume');
       assert.ok(root);
       assert.match(list(root), /^drwxr-x--- 999\/(34567890|998) .* volume\/\n$/, format);
       assert.deepEqual(await buffer(plain), archive);
     }
   }
   // Like archives of `git archive`, which begin with attributes of all entries.
-  const comment = await opened(inPieces(pack('--format=pax', '--pax-option=comment=x', '.'), 512), 'volume');
+  const comment = await openArchive(inPieces(pack('--format=pax', '--pax-option=comment=x', '.'), 512), 'volume');
   assert.match(list(comment.root ?? Buffer.alloc(0)), /^drwxr-x--- .* volume\/\n$/);
   for (const format of ['--format=pax', '--format=v7']) {
-    const { plain, root, folder } = await opened(inPieces(pack(format, 'data'), 512), 'volume');
+    const { plain, root, folder } = await openArchive(inPieces(pack(format, 'data'), 512), 'volume');
     assert.deepEqual({ root, folder }, { root: undefined, folder: 'data/' });
     assert.match(list(await buffer(plain)), /data\/table/);
   }
@@ -52,30 +52,30 @@ test('volume archives: the folder’s own entry is found, however the archive wa
 
 test('volume archives: one that is cut short is reported as incomplete', async () => {
   const cut = gzipSync('text'.repeat(1000)).subarray(0, 30);
-  await assert.rejects(opened(inPieces(cut, 100), 'volume'), /damaged or incomplete \(unexpected end of file\)/);
+  await assert.rejects(openArchive(inPieces(cut, 100), 'volume'), /damaged or incomplete \(unexpected end of file\)/);
 });
 
 test('volume archives: other files are refused', async () => {
   for (const text of ['', 'x', 'text'.repeat(1000), gzipSync('text')])
-    await assert.rejects(opened(inPieces(Buffer.from(text), 100), 'volume'), { code: 'ARCHIVE_UNREADABLE' });
+    await assert.rejects(openArchive(inPieces(Buffer.from(text), 100), 'volume'), { code: 'ARCHIVE_UNREADABLE' });
 });
 
 test('volume archives: one that was cut between two files fails as well', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'volume-root-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const archive = execFileSync('tar', ['c', '-C', folder, '.']);
-  const { plain } = await opened(inPieces(archive.subarray(0, 512), 100), 'volume');
+  const { plain } = await openArchive(inPieces(archive.subarray(0, 512), 100), 'volume');
   await assert.rejects(buffer(plain), /cut short/);
 });
 
 test('volume archives: an extended header with an invalid size is refused', async () => {
   for (const size of ['zzz', '-1000', '9']) {
-    const header = Buffer.alloc(BLOCK);
+    const header = Buffer.alloc(BLOCK_BYTES);
     header.write('PaxHeaders/x');
     header.write(size, FIELDS.size.at);
     header.write('x', FIELDS.type.at);
-    header.write(sumOf(header).toString(8), FIELDS.sum.at);
-    await assert.rejects(opened(inPieces(header, 100), 'volume'), {
+    header.write(computeChecksum(header).toString(8), FIELDS.sum.at);
+    await assert.rejects(openArchive(inPieces(header, 100), 'volume'), {
       code: 'ARCHIVE_UNREADABLE',
       message: /invalid number/,
     });

@@ -4,21 +4,21 @@
  */
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { messageOf, swarmError } from '../../lib/errors.js';
-import { GZIP, peek } from './peek.js';
-import { numberIn } from './tar-entries.js';
-import { BLOCK, field, FIELDS, isHeader, sumOf } from './tar-header.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { GZIP_MAGIC, peek } from './peek.js';
+import { readNumberField } from './tar-entries.js';
+import { BLOCK_BYTES, readField, FIELDS, isHeader, computeChecksum } from './tar-header.js';
 
 /** Type flags of pax headers, which hold extra attributes (such as a large uid) of the next entry or of all entries. */
-const EXTENDED = ['x', 'g'];
-const FOLDER = '5';
+const PAX_HEADER_TYPES = ['x', 'g'];
+const FOLDER_TYPE = '5';
 /** Enough for the first entry, even with many attributes. */
 const HEAD_BYTES = 64 * 1024;
 
-const NO_TAR =
+const NOT_A_TAR_MESSAGE =
   'it is no .tar or .tar.gz file. Unpack any other compression on the way: bzip2 -dc FILE | swarm volume cp - NODE:VOLUME';
 
-export interface Opened {
+export interface OpenedArchive {
   /** The whole archive, as an uncompressed tar file. */
   plain: Readable;
   /** A tar file with only the entry "./", renamed to `rootName`. Undefined if the archive does not begin with "./". */
@@ -28,42 +28,46 @@ export interface Opened {
 }
 
 /** Throws ARCHIVE_UNREADABLE. */
-export async function opened(archive: Readable, name: string): Promise<Opened> {
-  const [start, whole] = await peek(archive, GZIP.length);
-  const isZipped = start.subarray(0, GZIP.length).equals(GZIP);
-  const unzipped = isZipped ? pipeline(whole, createGunzip(), () => undefined) : whole;
-  const [head, checked] = await peek(unzipped, HEAD_BYTES).catch((error: unknown) => {
+export async function openArchive(archive: Readable, rootName: string): Promise<OpenedArchive> {
+  const [start, whole] = await peek(archive, GZIP_MAGIC.length);
+  const isGzipped = start.subarray(0, GZIP_MAGIC.length).equals(GZIP_MAGIC);
+  const unzipped = isGzipped ? pipeline(whole, createGunzip(), () => undefined) : whole;
+  const [head, replayed] = await peek(unzipped, HEAD_BYTES).catch((error: unknown) => {
     throw swarmError(
       'ARCHIVE_UNREADABLE',
-      { why: `it is damaged or incomplete (${messageOf(error)})` },
+      { why: `it is damaged or incomplete (${getErrorMessage(error)})` },
       { cause: error },
     );
   });
-  if (!isHeader(head.subarray(0, BLOCK))) throw swarmError('ARCHIVE_UNREADABLE', { why: NO_TAR });
-  const plain = Readable.from(untilEnd(checked), { objectMode: false });
-  let at = 0;
-  while (EXTENDED.includes(field(head.subarray(at), FIELDS.type)))
-    at += BLOCK + Math.ceil(numberIn(head.subarray(at), FIELDS.size) / BLOCK) * BLOCK;
-  const header = head.subarray(at, at + BLOCK);
-  const first = field(header, FIELDS.type) === FOLDER ? field(header, FIELDS.name) : '';
-  if (!['.', './'].includes(first)) return { plain, root: undefined, folder: first };
-  const end = Buffer.alloc(2 * BLOCK);
-  return { plain, root: Buffer.concat([head.subarray(0, at), renamed(header, `${name}/`), end]), folder: '' };
+  if (!isHeader(head.subarray(0, BLOCK_BYTES))) throw swarmError('ARCHIVE_UNREADABLE', { why: NOT_A_TAR_MESSAGE });
+  const plain = Readable.from(requireCompleteArchive(replayed), { objectMode: false });
+  let offset = 0;
+  while (PAX_HEADER_TYPES.includes(readField(head.subarray(offset), FIELDS.type)))
+    offset += BLOCK_BYTES + Math.ceil(readNumberField(head.subarray(offset), FIELDS.size) / BLOCK_BYTES) * BLOCK_BYTES;
+  const header = head.subarray(offset, offset + BLOCK_BYTES);
+  const firstFolder = readField(header, FIELDS.type) === FOLDER_TYPE ? readField(header, FIELDS.name) : '';
+  if (!['.', './'].includes(firstFolder)) return { plain, root: undefined, folder: firstFolder };
+  const endMarker = Buffer.alloc(2 * BLOCK_BYTES);
+  return {
+    plain,
+    root: Buffer.concat([head.subarray(0, offset), renameHeader(header, `${rootName}/`), endMarker]),
+    folder: '',
+  };
 }
 
-function renamed(header: Buffer, name: string): Buffer {
-  const made = Buffer.from(header);
-  made.fill(0, FIELDS.name.at, FIELDS.name.at + FIELDS.name.length).write(name, FIELDS.name.at);
-  made.write(`${sumOf(made).toString(8).padStart(6, '0')}\0 `, FIELDS.sum.at);
-  return made;
+function renameHeader(header: Buffer, name: string): Buffer {
+  const copy = Buffer.from(header);
+  copy.fill(0, FIELDS.name.at, FIELDS.name.at + FIELDS.name.length).write(name, FIELDS.name.at);
+  copy.write(`${computeChecksum(copy).toString(8).padStart(6, '0')}\0 `, FIELDS.sum.at);
+  return copy;
 }
 
-const REASON = 'incomplete: ';
+const REASON_PREFIX = 'incomplete: ';
 
 /** Returns the block that ends an incomplete archive, and tells the receiver why data is missing. */
-export function endWithReason(reason: string): Buffer {
-  const block = Buffer.alloc(BLOCK);
-  block.write(`${REASON}${reason}`);
+export function createFailureBlock(reason: string): Buffer {
+  const block = Buffer.alloc(BLOCK_BYTES);
+  block.write(`${REASON_PREFIX}${reason}`);
   return block;
 }
 
@@ -71,13 +75,13 @@ export function endWithReason(reason: string): Buffer {
  * Passes an archive through, and throws at its end unless it is complete, i.e. ends with a block of zeros. Engines do
  * not notice an archive that was truncated between two files.
  */
-export async function* untilEnd(archive: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let end: Buffer = Buffer.alloc(0);
-  for await (const piece of archive) {
-    end = (piece.length < BLOCK ? Buffer.concat([end, piece]) : piece).subarray(-BLOCK);
-    yield piece;
+export async function* requireCompleteArchive(archive: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let lastBlock: Buffer = Buffer.alloc(0);
+  for await (const chunk of archive) {
+    lastBlock = (chunk.length < BLOCK_BYTES ? Buffer.concat([lastBlock, chunk]) : chunk).subarray(-BLOCK_BYTES);
+    yield chunk;
   }
-  if (end.equals(Buffer.alloc(BLOCK))) return;
-  const text = end.toString().replace(/\0*$/, '');
-  throw new Error(text.startsWith(REASON) ? text.slice(REASON.length) : 'the archive was cut short');
+  if (lastBlock.equals(Buffer.alloc(BLOCK_BYTES))) return;
+  const text = lastBlock.toString().replace(/\0*$/, '');
+  throw new Error(text.startsWith(REASON_PREFIX) ? text.slice(REASON_PREFIX.length) : 'the archive was cut short');
 }

@@ -4,11 +4,11 @@ import { buffer } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import test from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { textFile, writeTar } from './write-tar.js';
+import { createTextFile, writeTar } from './write-tar.js';
 
 test('writeTar: content of another size breaks the archive', async () => {
   for (const size of [0, 2, 4])
-    await assert.rejects(buffer(writeTar((add) => add({ ...textFile('a', 'abc'), size }))), /Size mismatch/);
+    await assert.rejects(buffer(writeTar((add) => add({ ...createTextFile('a', 'abc'), size }))), /Size mismatch/);
 });
 
 test('writeTar: the archive breaks with the error of the writer, and not that of the content', async () => {

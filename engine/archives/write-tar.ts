@@ -18,47 +18,47 @@ export interface PlainFile {
 /** Resolves when the file is written. */
 export type AddFile = (file: PlainFile) => Promise<void>;
 
-export const textFile = (name: string, text: string): PlainFile => ({
+export const createTextFile = (name: string, text: string): PlainFile => ({
   name,
   size: Buffer.byteLength(text),
   content: [Buffer.from(text)],
 });
 
-const NO_TIME = new Date(0);
+const UNIX_EPOCH = new Date(0);
 /** POSIX needs a pax header for larger sizes. Without one, tar-stream would use a GNU extension. */
-const PLAIN_SIZE_MAX = 0o77777777777;
+const USTAR_SIZE_MAX = 0o77777777777;
 
 /** Like `writeEntries`, for files that have only a name and content. */
 export function writeTar(write: (add: AddFile) => Promise<void>): Readable {
   return writeEntries((add) =>
     write(({ name, size, content }) =>
-      add({ name, size, mtime: NO_TIME, pax: size > PLAIN_SIZE_MAX ? { size: String(size) } : undefined }, content),
+      add({ name, size, mtime: UNIX_EPOCH, pax: size > USTAR_SIZE_MAX ? { size: String(size) } : undefined }, content),
     ),
   );
 }
 
 /** Returns the tar stream. It ends when `write` resolves, and is destroyed with the error if `write` rejects. */
 export function writeEntries(write: (add: AddEntry) => Promise<void>): Readable {
-  const packing = pack();
+  const packer = pack();
   const result = new PassThrough();
-  const written = write((header, content = []) => addEntry(packing, header, content))
-    .then(() => packing.finalize())
+  const written = write((header, content = []) => addEntry(packer, header, content))
+    .then(() => packer.finalize())
     .catch((error: Error) => result.destroy(error));
   // streamx's `pipe` would destroy the result before `write` has cleaned up and thrown its own error.
-  packing.on('error', (error) => void written.then(() => result.destroy(error)));
-  packing.on('data', (piece) => {
-    if (!result.write(piece)) packing.pause();
+  packer.on('error', (error) => void written.then(() => result.destroy(error)));
+  packer.on('data', (chunk) => {
+    if (!result.write(chunk)) packer.pause();
   });
-  packing.on('end', () => result.end());
-  return result.on('drain', () => packing.resume()).once('close', () => packing.destroy());
+  packer.on('end', () => result.end());
+  return result.on('drain', () => packer.resume()).once('close', () => packer.destroy());
 }
 
-function addEntry(packing: Pack, header: EntryHeader, content: Content): Promise<void> {
+function addEntry(packer: Pack, header: EntryHeader, content: Content): Promise<void> {
   return new Promise((resolve, reject) => {
-    const writing = packing.entry(header, (error) => {
+    const entryStream = packer.entry(header, (error) => {
       if (!error) resolve(); // on an error, the pipeline rejects with the cause
     });
     // streamx has all that `pipeline` uses, but its types differ from those of Node.js.
-    pipeline(content, writing as unknown as NodeJS.WritableStream).catch(reject);
+    pipeline(content, entryStream as unknown as NodeJS.WritableStream).catch(reject);
   });
 }

@@ -4,13 +4,13 @@ import { createServer, IncomingMessage, request } from 'node:http';
 import { Socket, type AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { limits } from '../../lib/limits.js';
-import { readBytes } from './body.js';
+import { readRequestBody } from './body.js';
 
 /** Starts a server that answers with the length of the body, or why it could not read it. */
 async function reader(t: TestContext) {
   const outcomes: Promise<string>[] = [];
   const server = createServer((asked, response) => {
-    const read = readBytes(asked).then(
+    const read = readRequestBody(asked).then(
       (bytes) => String(bytes.length),
       (error: unknown) => (error as NodeJS.ErrnoException).code ?? '',
     );
@@ -47,5 +47,5 @@ test('body: nothing waits for the rest of a body whose client has disconnected, 
 
   const late = new IncomingMessage(new Socket());
   late.destroy();
-  await assert.rejects(readBytes(late), { code: 'CANCELLED' });
+  await assert.rejects(readRequestBody(late), { code: 'CANCELLED' });
 });

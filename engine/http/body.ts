@@ -1,38 +1,38 @@
 import type { IncomingMessage } from 'node:http';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { checkJsonLimits, invalidJson } from './json-limits.js';
+import { checkJsonLimits, createInvalidJsonError } from './json-limits.js';
 
-export const bodyTooLarge = (): Error =>
+export const createBodyTooLargeError = (): Error =>
   swarmError('BODY_TOO_LARGE', { mebibytes: limits.message_bytes_max / 2 ** 20 });
 
 /** Reads the body of a request. Rejects with BODY_TOO_LARGE, and with CANCELLED if the client disconnects. */
-export function readBytes(request: IncomingMessage): Promise<Buffer> {
+export function readRequestBody(request: IncomingMessage): Promise<Buffer> {
   // Listening to events takes half as long as an async iterator, which matters for short bodies.
   return new Promise((resolve, reject) => {
     const cancel = (): void => reject(swarmError('CANCELLED', { why: 'the client has gone' }));
     if (request.destroyed) return cancel();
-    const parts: Buffer[] = [];
+    const chunks: Buffer[] = [];
     let length = 0;
-    request.on('data', (part: Buffer) => {
-      length += part.length;
-      if (length <= limits.message_bytes_max) return void parts.push(part);
-      parts.length = 0; // keep draining: clients read the response only after sending everything
-      reject(bodyTooLarge());
+    request.on('data', (chunk: Buffer) => {
+      length += chunk.length;
+      if (length <= limits.message_bytes_max) return void chunks.push(chunk);
+      chunks.length = 0; // keep draining: clients read the response only after sending everything
+      reject(createBodyTooLargeError());
     });
-    request.on('end', () => resolve(Buffer.concat(parts)));
+    request.on('end', () => resolve(Buffer.concat(chunks)));
     request.on('error', cancel);
   });
 }
 
 /** Parses the JSON of a request, after checking its limits. Throws BODY_UNREADABLE. */
-export function parseJson(bytes: Buffer): unknown {
+export function parseJsonBody(bytes: Buffer): unknown {
   const text = bytes.toString();
   checkJsonLimits(text);
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw invalidJson(messageOf(error));
+    throw createInvalidJsonError(getErrorMessage(error));
   }
 }
 

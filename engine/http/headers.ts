@@ -13,18 +13,18 @@ export const HOP_BY_HOP: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the name and value of each header, unchanged. */
-export function pairs(rawHeaders: readonly string[]): [name: string, value: string][] {
+export function toHeaderPairs(rawHeaders: readonly string[]): [name: string, value: string][] {
   return rawHeaders.flatMap((name, i): [string, string][] => (i % 2 === 0 ? [[name, rawHeaders[i + 1] ?? '']] : []));
 }
 
 /** Headers that say where the body of a request ends, or when it is sent. */
-const FRAMING: ReadonlySet<string> = new Set(['content-length', 'transfer-encoding', 'trailer', 'expect']);
+const FRAMING_HEADERS: ReadonlySet<string> = new Set(['content-length', 'transfer-encoding', 'trailer', 'expect']);
 
 /** The length of a body in bytes, or "chunked" if it is not known in advance. */
-export type Framing = number | 'chunked';
+export type BodyFraming = number | 'chunked';
 
 /** Returns how the client has framed its body. Throws BODY_UNREADABLE for an unsupported transfer coding. */
-export function framingOf({ headers }: IncomingMessage): Framing {
+export function parseFraming({ headers }: IncomingMessage): BodyFraming {
   const { 'content-length': length = '0', 'transfer-encoding': coding = '' } = headers;
   if (coding === '') return Number(length);
   if (coding.toLowerCase() === 'chunked') return 'chunked';
@@ -36,18 +36,18 @@ export function framingOf({ headers }: IncomingMessage): Framing {
  * DELETE and OPTIONS, and the engine would read the body as a second, unchecked request (request smuggling).
  * `keptHopByHop`: hop-by-hop headers to forward too. A header may occur several times, as BuildKit's do.
  */
-export function passedOn(
+export function buildForwardedHeaders(
   { rawHeaders }: IncomingMessage,
-  framing: Framing,
-  kept: readonly string[] = [],
+  framing: BodyFraming,
+  keptHopByHop: readonly string[] = [],
 ): Record<string, string | string[]> {
   const grouped = new Map<string, string[]>();
-  for (const [name, value] of pairs(rawHeaders)) {
-    const small = name.toLowerCase();
-    if (FRAMING.has(small) || (HOP_BY_HOP.has(small) && !kept.includes(small))) continue;
-    const values = grouped.get(small);
+  for (const [name, value] of toHeaderPairs(rawHeaders)) {
+    const lowerName = name.toLowerCase();
+    if (FRAMING_HEADERS.has(lowerName) || (HOP_BY_HOP.has(lowerName) && !keptHopByHop.includes(lowerName))) continue;
+    const values = grouped.get(lowerName);
     if (values) values.push(value);
-    else grouped.set(small, [value]);
+    else grouped.set(lowerName, [value]);
   }
   if (framing === 'chunked') grouped.set('transfer-encoding', ['chunked']);
   else grouped.set('content-length', [String(framing)]);
@@ -57,29 +57,32 @@ export function passedOn(
 }
 
 /** Whether the client requests a protocol upgrade. h2c does not count: some clients offer it on every request. */
-export const offersProtocol = ({ headers: { upgrade = '' } }: IncomingMessage): boolean => !/^(h2c)?$/i.test(upgrade);
+export const requestsUpgrade = ({ headers: { upgrade = '' } }: IncomingMessage): boolean => !/^(h2c)?$/i.test(upgrade);
 
 /** Copies another response's end-to-end headers, replacing ours of the same name. `excluded`: names in lower case. */
 export function setHeaders(
   response: ServerResponse,
   rawHeaders: readonly string[],
-  without: readonly string[] = [],
+  excluded: readonly string[] = [],
 ): void {
-  const own = pairs(rawHeaders).filter(([name]) => {
-    const small = name.toLowerCase();
-    return !HOP_BY_HOP.has(small) && !without.includes(small);
+  const endToEnd = toHeaderPairs(rawHeaders).filter(([name]) => {
+    const lowerName = name.toLowerCase();
+    return !HOP_BY_HOP.has(lowerName) && !excluded.includes(lowerName);
   });
-  for (const [name] of own) response.removeHeader(name);
-  for (const [name, value] of own) response.appendHeader(name, value);
+  for (const [name] of endToEnd) response.removeHeader(name);
+  for (const [name, value] of endToEnd) response.appendHeader(name, value);
 }
 
 /** Formats the start line and headers of a message, for writing to a raw connection. */
-export function headText(first: string, headers: readonly (readonly [name: string, value: string])[]): string {
-  return [first, ...headers.map(([name, value]) => `${name}: ${value}`), '', ''].join('\r\n');
+export function formatHttpHead(
+  startLine: string,
+  headers: readonly (readonly [name: string, value: string])[],
+): string {
+  return [startLine, ...headers.map(([name, value]) => `${name}: ${value}`), '', ''].join('\r\n');
 }
 
 /** Formats the request line and headers, without the headers that request an upgrade. */
-export function withoutOffer({ method, url, httpVersion, rawHeaders }: IncomingMessage): string {
-  const headers = pairs(rawHeaders).filter(([name]) => !/^(connection|upgrade|http2-settings)$/i.test(name));
-  return headText(`${method} ${url} HTTP/${httpVersion}`, headers);
+export function formatHeadWithoutUpgrade({ method, url, httpVersion, rawHeaders }: IncomingMessage): string {
+  const headers = toHeaderPairs(rawHeaders).filter(([name]) => !/^(connection|upgrade|http2-settings)$/i.test(name));
+  return formatHttpHead(`${method} ${url} HTTP/${httpVersion}`, headers);
 }

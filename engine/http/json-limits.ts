@@ -8,18 +8,18 @@ export function checkJsonLimits(text: string): void {
   let values = 0;
   for (let at = 0; at < text.length; at++) {
     const char = text[at];
-    if (char === '"') at = endOfString(text, at) - 1;
+    if (char === '"') at = findStringEnd(text, at) - 1;
     else if (char === ']' || char === '}') depth = Math.max(0, depth - 1);
     else if (char === '[' || char === '{' || char === ',') {
       if (char !== ',' && ++depth > limits.json_depth_max)
-        throw invalidJson(`nested deeper than ${limits.json_depth_max} levels`);
-      if (++values > limits.json_values_max) throw invalidJson(`more than ${limits.json_values_max} values`);
+        throw createInvalidJsonError(`nested deeper than ${limits.json_depth_max} levels`);
+      if (++values > limits.json_values_max) throw createInvalidJsonError(`more than ${limits.json_values_max} values`);
     }
   }
 }
 
 /** Returns the position after the string whose opening quote is at `start`, or the end of a text that is cut off. */
-export function endOfString(text: string, start: number): number {
+export function findStringEnd(text: string, start: number): number {
   for (let at = start + 1; at < text.length; at++) {
     if (text[at] === '"') return at + 1;
     if (text[at] === '\\') at++;
@@ -27,5 +27,5 @@ export function endOfString(text: string, start: number): number {
   return text.length;
 }
 
-export const invalidJson = (reason: string): Error =>
+export const createInvalidJsonError = (reason: string): Error =>
   swarmError('BODY_UNREADABLE', { problem: `invalid JSON: ${reason}` });

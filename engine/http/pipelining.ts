@@ -4,33 +4,33 @@
  */
 import { ServerResponse, type IncomingMessage, type RequestListener, type ServerOptions } from 'node:http';
 import type { Socket } from 'node:net';
-import { atEndOfTurn } from '../../lib/clock.js';
+import { runAtEndOfTurn } from '../../lib/clock.js';
 
 /** Returns server options that close a connection on which more than `maxPending` requests are queued. */
-export function limitPipelining(most: number): ServerOptions {
-  const unanswered = new WeakMap<Socket, number>();
+export function limitPipelining(maxPending: number): ServerOptions {
+  const pendingCounts = new WeakMap<Socket, number>();
   // Counts here, since a request listener would miss the requests that Node.js rejects itself, which are queued too.
   class CountedResponse<Request extends IncomingMessage> extends ServerResponse<Request> {
     constructor(...args: [Request]) {
       super(...args); // Node.js passes more than its types say
       const { socket } = this.req;
-      const ahead = unanswered.get(socket) ?? 0;
-      if (ahead > most) socket.destroy();
-      unanswered.set(socket, ahead + 1);
-      this.once('finish', () => unanswered.set(socket, (unanswered.get(socket) ?? 1) - 1));
+      const ahead = pendingCounts.get(socket) ?? 0;
+      if (ahead > maxPending) socket.destroy();
+      pendingCounts.set(socket, ahead + 1);
+      this.once('finish', () => pendingCounts.set(socket, (pendingCounts.get(socket) ?? 1) - 1));
     }
   }
   return { ServerResponse: CountedResponse };
 }
 
 /** Wraps a listener, so that a request is handled only after all earlier responses on its connection were sent. */
-export const inOrder =
-  (answer: RequestListener): RequestListener =>
+export const serializeRequests =
+  (handle: RequestListener): RequestListener =>
   (request, response) => {
     const begin = (): void => {
-      if (!request.socket.destroyed) answer(request, response);
+      if (!request.socket.destroyed) handle(request, response);
     };
     if (response.socket) begin();
     // A response gets the socket while the previous response is finishing, whose listeners must run first.
-    else response.once('socket', () => atEndOfTurn(begin));
+    else response.once('socket', () => runAtEndOfTurn(begin));
   };

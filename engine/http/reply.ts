@@ -2,8 +2,8 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-export interface Reply {
-  answer: IncomingMessage;
+export interface ResponseOrUpgrade {
+  response: IncomingMessage;
   /** The raw connection after a protocol upgrade, including the data that has already arrived. */
   stream?: Duplex;
 }
@@ -13,30 +13,31 @@ export interface Reply {
  * the request is then sent again, unless `guard` rejects: the engine may have closed the connection because it is
  * stopping.
  */
-export async function replyTo(
+export async function sendWithRetry(
   send: () => ClientRequest,
   isRepeatable: boolean,
   guard?: () => Promise<void>,
-): Promise<Reply> {
+): Promise<ResponseOrUpgrade> {
   for (;;) {
     const call = send();
     try {
-      return await firstOf(call);
+      return await waitForResponse(call);
     } catch (error) {
-      const isStale = call.reusedSocket && CLOSED.includes((error as NodeJS.ErrnoException).code ?? '');
+      const isStale =
+        call.reusedSocket && CONNECTION_CLOSED_CODES.includes((error as NodeJS.ErrnoException).code ?? '');
       if (!isStale || !isRepeatable) throw error;
     }
     await guard?.();
   }
 }
-const CLOSED = ['ECONNRESET', 'EPIPE'];
+const CONNECTION_CLOSED_CODES = ['ECONNRESET', 'EPIPE'];
 
-function firstOf(call: ClientRequest): Promise<Reply> {
+function waitForResponse(call: ClientRequest): Promise<ResponseOrUpgrade> {
   return new Promise((resolve, reject) => {
-    call.on('response', (answer) => resolve({ answer })).on('error', reject);
-    call.on('upgrade', (answer, stream: Duplex, first: Buffer) => {
-      stream.unshift(first);
-      resolve({ answer, stream });
+    call.on('response', (response) => resolve({ response })).on('error', reject);
+    call.on('upgrade', (response, stream: Duplex, head: Buffer) => {
+      stream.unshift(head);
+      resolve({ response, stream });
     });
   });
 }

@@ -2,11 +2,11 @@
 import { swarmError } from '../../lib/errors.js';
 import { splitVersion } from '../versions.js';
 
-export interface Target {
+export interface RequestTarget {
   /** Node in the prefix `/node/REF`. Undefined if the request is for this host. */
   node: string | undefined;
   /** The minor API version that the client requests. Undefined if the path has no version. */
-  asked: number | undefined;
+  apiVersion: number | undefined;
   /** Decoded path without the version, such as "/services/web". */
   path: string;
   /**
@@ -18,28 +18,28 @@ export interface Target {
 }
 
 /** Matches `/node/` without a node name, followed directly by what clients append: the API version, or `_ping`. */
-const NAMELESS = /^\/node\/(v\d+\.\d+\/|_ping$)/;
+const MISSING_NODE_NAME = /^\/node\/(v\d+\.\d+\/|_ping$)/;
 
 /** Matches paths that stay the same when they are decoded, normalized and encoded. */
-const PLAIN = /^(\/[\w-][\w.-]*)+$/;
+const CANONICAL_PATH = /^(\/[\w-][\w.-]*)+$/;
 
 /** Throws VERSION_REFUSED, BODY_UNREADABLE. */
-export function targetOf(url: string): Target {
-  const at = url.indexOf('?');
-  const [pathname, search] = at < 0 ? [url, ''] : [url.slice(0, at), url.slice(at)];
-  const isPlain = PLAIN.test(pathname);
-  const whole = isPlain ? pathname : cleaned(decoded(pathname));
-  if (NAMELESS.test(whole))
+export function parseRequestTarget(url: string): RequestTarget {
+  const queryStart = url.indexOf('?');
+  const [pathname, search] = queryStart < 0 ? [url, ''] : [url.slice(0, queryStart), url.slice(queryStart)];
+  const isCanonical = CANONICAL_PATH.test(pathname);
+  const fullPath = isCanonical ? pathname : normalizePath(decodePath(pathname));
+  if (MISSING_NODE_NAME.test(fullPath))
     throw swarmError('BODY_UNREADABLE', {
       problem: 'the address names no node: write /node/NAME after the host and port',
     });
-  const [, node, rest = whole] = /^\/node\/([^/]+)(\/.*)$/.exec(whole) ?? [];
-  const { asked, path } = splitVersion(rest);
-  const encoded = isPlain ? path : path.split('/').map(encodeURIComponent).join('/');
-  return { node, asked, path, url: encoded + search, query: new URLSearchParams(search) };
+  const [, node, versionedPath = fullPath] = /^\/node\/([^/]+)(\/.*)$/.exec(fullPath) ?? [];
+  const { apiVersion, path } = splitVersion(versionedPath);
+  const encoded = isCanonical ? path : path.split('/').map(encodeURIComponent).join('/');
+  return { node, apiVersion, path, url: encoded + search, query: new URLSearchParams(search) };
 }
 
-function decoded(pathname: string): string {
+function decodePath(pathname: string): string {
   try {
     return decodeURIComponent(pathname);
   } catch {
@@ -48,11 +48,11 @@ function decoded(pathname: string): string {
 }
 
 /** Resolves empty, "." and ".." segments. Engines would respond to them with a redirect to the normalized path. */
-function cleaned(path: string): string {
-  const steps: string[] = [];
-  for (const step of path.split('/')) {
-    if (step === '..') steps.pop();
-    else if (step !== '' && step !== '.') steps.push(step);
+function normalizePath(path: string): string {
+  const segments: string[] = [];
+  for (const segment of path.split('/')) {
+    if (segment === '..') segments.pop();
+    else if (segment !== '' && segment !== '.') segments.push(segment);
   }
-  return `/${steps.join('/')}${path.endsWith('/') && steps.length > 0 ? '/' : ''}`;
+  return `/${segments.join('/')}${path.endsWith('/') && segments.length > 0 ? '/' : ''}`;
 }

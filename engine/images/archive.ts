@@ -7,10 +7,10 @@ import { posix } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { tarEntries, TYPES, type TarEntry } from '../archives/tar-entries.js';
+import { readTarEntries, ENTRY_TYPES, type TarEntry } from '../archives/tar-entries.js';
 
 export const MANIFEST = 'manifest.json';
-const PART = /^(blobs\/sha256\/[0-9a-f]{64}|[0-9a-f]{64}(\.json|\.tar|\/layer\.tar))$/;
+const CONFIG_OR_LAYER_PATH = /^(blobs\/sha256\/[0-9a-f]{64}|[0-9a-f]{64}(\.json|\.tar|\/layer\.tar))$/;
 
 /** An image in an archive. `Part` is what the caller's `read` function returns for a configuration or layer file. */
 export interface SavedImage<Part> {
@@ -19,7 +19,7 @@ export interface SavedImage<Part> {
   layers: Part[];
 }
 
-const unreadable = (why: string): SwarmError => swarmError('ARCHIVE_UNREADABLE', { why });
+const createUnreadableError = (why: string): SwarmError => swarmError('ARCHIVE_UNREADABLE', { why });
 
 /**
  * Calls `read` for each regular file that may be a configuration or a layer, and ignores all other files. Returns the
@@ -33,49 +33,54 @@ export async function readImageArchive<Part>(
   const links = new Map<string, string>();
   let manifest: string | undefined;
   let count = 0;
-  for await (const entry of tarEntries(archive)) {
-    if (++count > limits.image_archive_files_max) throw unreadable('it has too many files');
+  for await (const entry of readTarEntries(archive)) {
+    if (++count > limits.image_archive_files_max) throw createUnreadableError('it has too many files');
     const name = entry.name.replace(/^\.\//, '');
-    if (name === MANIFEST && entry.type === TYPES.file) {
-      if (entry.size > limits.image_manifest_bytes_max) throw unreadable(`its ${MANIFEST} is too long`);
+    if (name === MANIFEST && entry.type === ENTRY_TYPES.file) {
+      if (entry.size > limits.image_manifest_bytes_max) throw createUnreadableError(`its ${MANIFEST} is too long`);
       manifest = await text(entry.content);
-    } else if (PART.test(name)) {
-      if (parts.has(name) || links.has(name)) throw unreadable(`it has ${name} twice`);
-      if (entry.type === TYPES.file) parts.set(name, await read({ ...entry, name }));
-      else links.set(name, targetOf(name, entry));
+    } else if (CONFIG_OR_LAYER_PATH.test(name)) {
+      if (parts.has(name) || links.has(name)) throw createUnreadableError(`it has ${name} twice`);
+      if (entry.type === ENTRY_TYPES.file) parts.set(name, await read({ ...entry, name }));
+      else links.set(name, resolveLinkTarget(name, entry));
     }
   }
-  if (manifest === undefined) throw unreadable(`it has no ${MANIFEST}. Make it with "docker save"`);
-  return imagesOf(manifest, (name) => {
+  if (manifest === undefined) throw createUnreadableError(`it has no ${MANIFEST}. Make it with "docker save"`);
+  return parseManifest(manifest, (name) => {
     const part = parts.get(links.get(name) ?? name);
-    if (part === undefined) throw unreadable(`its ${MANIFEST} names a file that it lacks`);
+    if (part === undefined) throw createUnreadableError(`its ${MANIFEST} names a file that it lacks`);
     return part;
   });
 }
 
-function targetOf(name: string, { type, link }: TarEntry): string {
-  const target = posix.normalize(type === TYPES.symbolicLink ? `${posix.dirname(name)}/${link}` : link);
-  if (!PART.test(target)) throw unreadable(`${name} is neither a file nor a link to a layer`);
+function resolveLinkTarget(name: string, { type, link }: TarEntry): string {
+  const target = posix.normalize(type === ENTRY_TYPES.symbolicLink ? `${posix.dirname(name)}/${link}` : link);
+  if (!CONFIG_OR_LAYER_PATH.test(target))
+    throw createUnreadableError(`${name} is neither a file nor a link to a layer`);
   return target;
 }
 
-function imagesOf<Part>(manifest: string, partAt: (name: string) => Part): SavedImage<Part>[] {
-  const invalid = (): SwarmError => unreadable(`its ${MANIFEST} is no list of images`);
-  const texts = (value: unknown): string[] => {
+function parseManifest<Part>(manifest: string, getPart: (name: string) => Part): SavedImage<Part>[] {
+  const createInvalidError = (): SwarmError => createUnreadableError(`its ${MANIFEST} is no list of images`);
+  const parseStrings = (value: unknown): string[] => {
     const list = value ?? [];
     if (Array.isArray(list) && list.every((item): item is string => typeof item === 'string')) return list;
-    throw invalid();
+    throw createInvalidError();
   };
   let images: unknown;
   try {
     images = JSON.parse(manifest);
   } catch {
-    throw invalid();
+    throw createInvalidError();
   }
-  if (!Array.isArray(images) || images.length === 0) throw invalid();
+  if (!Array.isArray(images) || images.length === 0) throw createInvalidError();
   return (images as (Record<string, unknown> | null)[]).map((image) => {
     const config = image?.['Config'];
-    if (typeof config !== 'string') throw invalid();
-    return { names: texts(image?.['RepoTags']), config: partAt(config), layers: texts(image?.['Layers']).map(partAt) };
+    if (typeof config !== 'string') throw createInvalidError();
+    return {
+      names: parseStrings(image?.['RepoTags']),
+      config: getPart(config),
+      layers: parseStrings(image?.['Layers']).map(getPart),
+    };
   });
 }

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { extract } from 'tar-stream';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { tarEntries } from '../archives/tar-entries.js';
+import { readTarEntries } from '../archives/tar-entries.js';
 import { inPieces, tarOf, type Packed } from '../testing/archives.js';
 import { confineArchive } from './confined-archive.js';
 
@@ -124,7 +124,7 @@ test('a layer of 8 GiB keeps its size, and is read no faster than the engine tak
     for (yield head; ; pieces++) yield piece;
   };
   const source = Readable.from(endless(), { objectMode: false });
-  for await (const entry of tarEntries(confineArchive(source, checkName))) {
+  for await (const entry of readTarEntries(confineArchive(source, checkName))) {
     assert.equal(entry.size, size);
     for (let turn = 0; turn < 100; turn++) await new Promise(setImmediate);
     break;

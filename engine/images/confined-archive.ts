@@ -5,7 +5,7 @@
  */
 import type { Readable } from 'node:stream';
 import { swarmError } from '../../lib/errors.js';
-import { textFile, writeTar } from '../archives/write-tar.js';
+import { createTextFile, writeTar } from '../archives/write-tar.js';
 import { MANIFEST, readImageArchive } from './archive.js';
 
 /**
@@ -14,7 +14,7 @@ import { MANIFEST, readImageArchive } from './archive.js';
  * response.
  */
 export function confineArchive(archive: Readable, checkName: (name: string) => void): Readable {
-  return rewritten(archive, (names) => {
+  return rewriteArchive(archive, (names) => {
     if (names.length === 0)
       throw swarmError('ARCHIVE_UNREADABLE', { why: 'an image in it has no name. Save it by its name, not its id' });
     for (const name of names) checkName(name);
@@ -23,19 +23,19 @@ export function confineArchive(archive: Readable, checkName: (name: string) => v
 }
 
 /** Like `confineArchive`, for an archive of one image, whose names are replaced by `names`. */
-export const renameArchive = (archive: Readable, ...names: string[]): Readable => rewritten(archive, () => names);
+export const renameArchive = (archive: Readable, ...names: string[]): Readable => rewriteArchive(archive, () => names);
 
 /** Maps an image's names in the old archive to its names in the new archive. */
-type Naming = (names: string[]) => string[];
+type NameMapper = (names: string[]) => string[];
 
-const rewritten = (archive: Readable, naming: Naming): Readable =>
+const rewriteArchive = (archive: Readable, mapNames: NameMapper): Readable =>
   writeTar(async (add) => {
-    const pieces = archive.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
-    const images = await readImageArchive(pieces, (file) => add(file).then(() => file.name));
+    const chunks = archive.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+    const images = await readImageArchive(chunks, (file) => add(file).then(() => file.name));
     const manifest = images.map(({ names, config, layers }) => ({
       Config: config,
-      RepoTags: naming(names),
+      RepoTags: mapNames(names),
       Layers: layers,
     }));
-    await add(textFile(MANIFEST, JSON.stringify(manifest)));
+    await add(createTextFile(MANIFEST, JSON.stringify(manifest)));
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { imageArchive, inPieces, tarOf, type Packed } from '../testing/archives.js';
-import { contentDigest } from './content-digest.js';
+import { computeContentDigest } from './content-digest.js';
 
 const APP: Packed = { name: 'app/run', content: 'echo 1', mode: 0o755 };
 const LINK: Packed = { name: 'run', type: 'symlink', linkname: 'app/run' };
@@ -11,7 +11,7 @@ const CONFIG = { os: 'linux', architecture: 'amd64', config: SETTINGS };
 
 async function digestOf(layers: readonly (Packed[] | Buffer)[], config: object = {}): Promise<string> {
   const bytes = await Promise.all(layers.map(async (layer) => (Buffer.isBuffer(layer) ? layer : tarOf(layer))));
-  return contentDigest(inPieces(await imageArchive('web:1', { ...CONFIG, ...config }, bytes)));
+  return computeContentDigest(inPieces(await imageArchive('web:1', { ...CONFIG, ...config }, bytes)));
 }
 
 test('content digest: times, the builder and compression do not count', async () => {

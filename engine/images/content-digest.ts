@@ -9,17 +9,17 @@ import { text } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { tarEntries, type TarEntry } from '../archives/tar-entries.js';
-import { BLOCK, isHeader } from '../archives/tar-header.js';
-import { GZIP, peek } from '../archives/peek.js';
+import { readTarEntries, type TarEntry } from '../archives/tar-entries.js';
+import { BLOCK_BYTES, isHeader } from '../archives/tar-header.js';
+import { GZIP_MAGIC, peek } from '../archives/peek.js';
 import { readImageArchive, type SavedImage } from './archive.js';
 
-const STRING = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?/g;
+const JSON_STRING = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?/g;
 
 /**
  * Build metadata, which the digest omits. This is a denylist, so a field that engines add in future counts as a change.
  */
-const OF_THE_BUILD = {
+const IGNORED_KEYS = {
   image: /^(created|history|id|parent|container|container_config|docker_version|rootfs|config|moby\.buildkit\..*)$/,
   /** The classic builder records the image id of the previous step. */
   settings: /^Image$/,
@@ -43,23 +43,23 @@ interface ImageConfig {
 
 /** The id of the layer that builders create for a step that changes no file: two blocks of zeros. */
 export const EMPTY_LAYER = `sha256:${createHash('sha256')
-  .update(Buffer.alloc(2 * BLOCK))
+  .update(Buffer.alloc(2 * BLOCK_BYTES))
   .digest('hex')}`;
-const NO_FILES = createHash('sha256').digest('hex');
+const EMPTY_FILES_DIGEST = createHash('sha256').digest('hex');
 
 /** Returns the digest in hex. `archive`: what `docker save` writes for one image. Throws ARCHIVE_UNREADABLE. */
-export async function contentDigest(archive: AsyncIterable<Buffer>): Promise<string> {
-  const [image, ...more] = await readImageArchive(archive, contentReader());
-  if (image?.config.text === undefined || more.length > 0)
+export async function computeContentDigest(archive: AsyncIterable<Buffer>): Promise<string> {
+  const [image, ...otherImages] = await readImageArchive(archive, createContentReader());
+  if (image?.config.text === undefined || otherImages.length > 0)
     throw swarmError('ARCHIVE_UNREADABLE', { why: 'it does not have the configuration of exactly one image' });
-  return digestOfParts(image.config.text, image.layers);
+  return computeDigestFromParts(image.config.text, image.layers);
 }
 
 /** Computes the content digest from the configuration, and the result of `createContentReader` for each layer. */
-export function digestOfParts(configText: string, layers: readonly ContentPart[]): string {
+export function computeDigestFromParts(configText: string, layers: readonly ContentPart[]): string {
   const config = JSON.parse(configText) as ImageConfig;
-  const digests = (config.rootfs?.diff_ids ?? []).map((exact, index) => layers[index]?.files ?? exact);
-  return digestsOf(config, [digests]).join();
+  const digests = (config.rootfs?.diff_ids ?? []).map((diffId, index) => layers[index]?.files ?? diffId);
+  return computeDigests(config, [digests]).join();
 }
 
 /**
@@ -67,42 +67,50 @@ export function digestOfParts(configText: string, layers: readonly ContentPart[]
  * several, since its lowest layers may have been unreadable there, and then counted with their ids. Returns none if an
  * engine could find different content in the archive than we do.
  */
-export function provenDigests(image: SavedImage<ContentPart>): string[] {
-  const { config, ids } = configIn(image.config.text ?? '') ?? {};
+export function listProvenDigests(image: SavedImage<ContentPart>): string[] {
+  const { config, ids } = parseConfig(image.config.text ?? '') ?? {};
   if (!config || !ids) return [];
   // An engine that already has a layer with this id ignores the file, so the id must match the file's content.
-  const isTrue = (id: string, index: number): boolean =>
+  const matchesContent = (id: string, index: number): boolean =>
     id.startsWith('sha256:') && id === (image.layers[index]?.bytes ?? id);
-  if (!ids.every(isTrue)) return [];
-  const read = ids.map((id, index) => (id === EMPTY_LAYER ? NO_FILES : image.layers[index]?.files));
+  if (!ids.every(matchesContent)) return [];
+  const fileDigests = ids.map((id, index) => (id === EMPTY_LAYER ? EMPTY_FILES_DIGEST : image.layers[index]?.files));
   // On the building host, a layer without files was readable only if it was compressed. So try both cases.
-  const lists = [read, read.map((files) => (files === NO_FILES ? undefined : files))].flatMap((files) =>
-    [...Array(ids.length + 1).keys()].map((unread) => ids.map((id, i) => (i < unread ? id : (files[i] ?? id)))),
+  const layerLists = [
+    fileDigests,
+    fileDigests.map((files) => (files === EMPTY_FILES_DIGEST ? undefined : files)),
+  ].flatMap((files) =>
+    [...Array(ids.length + 1).keys()].map((unreadableCount) =>
+      ids.map((id, i) => (i < unreadableCount ? id : (files[i] ?? id))),
+    ),
   );
-  return [...new Set(digestsOf(config, lists))];
+  return [...new Set(computeDigests(config, layerLists))];
 }
 
 /** Returns the layer ids in an untrusted image configuration, or undefined if an engine might read different ids. */
-export const layersIn = (configText: string): string[] | undefined => configIn(configText)?.ids;
+export const parseLayerIds = (configText: string): string[] | undefined => parseConfig(configText)?.ids;
 
-function configIn(text: string): { config: ImageConfig; ids: string[] } | undefined {
+function parseConfig(text: string): { config: ImageConfig; ids: string[] } | undefined {
   try {
     const config = JSON.parse(text) as ImageConfig;
     const ids: unknown = config.rootfs?.diff_ids ?? [];
     if (!Array.isArray(ids) || ids.length > limits.image_layers_max) return undefined;
     const structs = [config, config.config ?? {}, config.rootfs ?? {}];
-    return hasOneMeaning(text, config, structs) ? { config, ids: ids.map(String) } : undefined;
+    return isUnambiguous(text, config, structs) ? { config, ids: ids.map(String) } : undefined;
   } catch {
     return undefined; // not a JSON object
   }
 }
 
 /** Returns a digest of the JSON of [fields, settings, layers] for each list of layers. */
-function digestsOf(config: ImageConfig, lists: readonly string[][]): string[] {
-  const fields = [fieldsOf(config, OF_THE_BUILD.image), fieldsOf(config.config ?? {}, OF_THE_BUILD.settings)];
-  const start = createHash('sha256').update(JSON.stringify(fields, withSortedKeys).slice(0, -1));
-  return lists.map((layers) =>
-    start
+function computeDigests(config: ImageConfig, layerLists: readonly string[][]): string[] {
+  const fields = [
+    pickSignificantFields(config, IGNORED_KEYS.image),
+    pickSignificantFields(config.config ?? {}, IGNORED_KEYS.settings),
+  ];
+  const prefixHash = createHash('sha256').update(JSON.stringify(fields, withSortedKeys).slice(0, -1));
+  return layerLists.map((layers) =>
+    prefixHash
       .copy()
       .update(`,${JSON.stringify(layers)}]`)
       .digest('hex'),
@@ -110,8 +118,8 @@ function digestsOf(config: ImageConfig, lists: readonly string[][]): string[] {
 }
 
 /** Also drops empty fields, since builders differ in which of them they omit. */
-const fieldsOf = (object: object, leftOut: RegExp): object =>
-  Object.fromEntries(Object.entries(object).filter(([key, value]) => !leftOut.test(key) && !isEmpty(value)));
+const pickSignificantFields = (object: object, ignored: RegExp): object =>
+  Object.fromEntries(Object.entries(object).filter(([key, value]) => !ignored.test(key) && !isEmpty(value)));
 
 const isEmpty = (value: unknown): boolean =>
   value === '' || value === false || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
@@ -125,54 +133,56 @@ function withSortedKeys(_: string, value: unknown): unknown {
  * Returns a reader for the files of one archive. A layer that it cannot read, such as a zstd layer, gives an empty
  * result, and is then represented by its id in the digest.
  */
-export function contentReader(): (file: TarEntry) => Promise<ContentPart> {
-  let room: number = limits.image_answer_bytes_max;
+export function createContentReader(): (file: TarEntry) => Promise<ContentPart> {
+  let remainingBytes: number = limits.image_answer_bytes_max;
   return async ({ size, content }) => {
-    const [head, whole] = await peek(content, BLOCK);
-    const tar = tarOf(head, whole);
-    if (tar) return (await readLayer(tar).catch(unlessUnreadable)) ?? {};
-    if (head.toString('latin1', 0, 1) !== '{' || size > room) return {};
-    room -= size;
-    return { text: await text(whole) };
+    const [head, stream] = await peek(content, BLOCK_BYTES);
+    const tar = toTarStream(head, stream);
+    if (tar) return (await readLayer(tar).catch(ignoreUnreadable)) ?? {};
+    if (head.toString('latin1', 0, 1) !== '{' || size > remainingBytes) return {};
+    remainingBytes -= size;
+    return { text: await text(stream) };
   };
 }
 
 /** Computes only `ContentPart.files` for a layer, which takes half as long as `createContentReader`. */
-export async function filesOfLayer(layer: AsyncIterable<Buffer>): Promise<string | undefined> {
-  const tar = tarOf(...(await peek(layer, BLOCK)));
-  return tar && filesDigest(tar).catch(unlessUnreadable);
+export async function computeLayerFilesDigest(layer: AsyncIterable<Buffer>): Promise<string | undefined> {
+  const tar = toTarStream(...(await peek(layer, BLOCK_BYTES)));
+  return tar && computeFilesDigest(tar).catch(ignoreUnreadable);
 }
 
 /** Decompresses the file if necessary. Returns undefined if it is neither tar nor gzip. */
-function tarOf(head: Buffer, whole: AsyncIterable<Buffer>): AsyncIterable<Buffer> | undefined {
-  if (isHeader(head.subarray(0, BLOCK))) return whole;
-  return head.subarray(0, GZIP.length).equals(GZIP) ? pipeline(whole, createGunzip(), () => undefined) : undefined;
+function toTarStream(head: Buffer, stream: AsyncIterable<Buffer>): AsyncIterable<Buffer> | undefined {
+  if (isHeader(head.subarray(0, BLOCK_BYTES))) return stream;
+  return head.subarray(0, GZIP_MAGIC.length).equals(GZIP_MAGIC)
+    ? pipeline(stream, createGunzip(), () => undefined)
+    : undefined;
 }
 
-function unlessUnreadable(error: unknown): undefined {
+function ignoreUnreadable(error: unknown): undefined {
   if (!hasCode(error, 'ARCHIVE_UNREADABLE')) throw error;
 }
 
 async function readLayer(layer: AsyncIterable<Buffer>): Promise<ContentPart> {
-  const bytes = createHash('sha256');
-  async function* counted(): AsyncGenerator<Buffer> {
-    for await (const piece of layer) {
-      bytes.update(piece);
-      yield piece;
+  const hash = createHash('sha256');
+  async function* hashChunks(): AsyncGenerator<Buffer> {
+    for await (const chunk of layer) {
+      hash.update(chunk);
+      yield chunk;
     }
   }
-  return { files: await filesDigest(counted()), bytes: `sha256:${bytes.digest('hex')}` };
+  return { files: await computeFilesDigest(hashChunks()), bytes: `sha256:${hash.digest('hex')}` };
 }
 
 /** `layer` must be uncompressed. Throws ARCHIVE_UNREADABLE. */
-export async function filesDigest(layer: AsyncIterable<Buffer>): Promise<string> {
-  const files = createHash('sha256');
-  for await (const { content, records, ...header } of tarEntries(layer)) {
-    const attributes = Object.fromEntries([...records].filter(([key]) => !OF_THE_BUILD.file.test(key)));
-    files.update(JSON.stringify([header, attributes], withSortedKeys));
-    for await (const piece of content) files.update(piece);
+export async function computeFilesDigest(layer: AsyncIterable<Buffer>): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const { content, records, ...header } of readTarEntries(layer)) {
+    const attributes = Object.fromEntries([...records].filter(([key]) => !IGNORED_KEYS.file.test(key)));
+    hash.update(JSON.stringify([header, attributes], withSortedKeys));
+    for await (const chunk of content) hash.update(chunk);
   }
-  return files.digest('hex');
+  return hash.digest('hex');
 }
 
 /**
@@ -182,10 +192,10 @@ export async function filesDigest(layer: AsyncIterable<Buffer>): Promise<string>
  * `structs`: the objects in `parsed` whose empty fields the digest ignores, so that a key in a different case could
  * hide there.
  */
-function hasOneMeaning(text: string, parsed: unknown, structs: readonly object[]): boolean {
+function isUnambiguous(text: string, parsed: unknown, structs: readonly object[]): boolean {
   const isUnique = (keys: string[]): boolean =>
     new Set(keys.map((key) => key.toUpperCase().toLowerCase())).size === keys.length;
-  return keysIn(text) === keysIn(JSON.stringify(parsed)) && structs.map(Object.keys).every(isUnique);
+  return countKeys(text) === countKeys(JSON.stringify(parsed)) && structs.map(Object.keys).every(isUnique);
 }
 
-const keysIn = (json: string): number => [...json.matchAll(STRING)].filter(([, , colon]) => colon).length;
+const countKeys = (json: string): number => [...json.matchAll(JSON_STRING)].filter(([, , colon]) => colon).length;

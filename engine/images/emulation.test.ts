@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { emulatedArchitectures } from './emulation.js';
+import { listEmulatedArchitectures } from './emulation.js';
 
 const AMD64 = '7f454c4602010100000000000000000002003e00';
 const ARM = '7f454c4601010100000000000000000002002800';
@@ -34,7 +34,7 @@ test('emulation: a handler counts by its ELF header, whatever its name', async (
   };
   const folder = folderWith(t, files);
   mkdirSync(join(folder, 'register')); // reading it fails, as in the kernel
-  assert.deepEqual(await emulatedArchitectures(folder), ['amd64', 'arm', 'arm64', 's390x']);
+  assert.deepEqual(await listEmulatedArchitectures(folder), ['amd64', 'arm', 'arm64', 's390x']);
 });
 
 test('emulation: disabled handlers, and those for other kinds of files, do not count', async (t) => {
@@ -48,17 +48,20 @@ test('emulation: disabled handlers, and those for other kinds of files, do not c
     jar: handler('504b0304'),
     wine: 'enabled\ninterpreter /usr/bin/wine\nflags: \nextension .exe\n',
   });
-  assert.deepEqual(await emulatedArchitectures(folder), []);
+  assert.deepEqual(await listEmulatedArchitectures(folder), []);
 });
 
 test('emulation: there is none if binfmt_misc is switched off, not mounted, or not in the kernel', async (t) => {
-  assert.deepEqual(await emulatedArchitectures(folderWith(t, { status: 'disabled\n', rosetta: handler(AMD64) })), []);
-  assert.deepEqual(await emulatedArchitectures(folderWith(t, {})), []);
-  assert.deepEqual(await emulatedArchitectures(join(folderWith(t, {}), 'missing')), []);
+  assert.deepEqual(
+    await listEmulatedArchitectures(folderWith(t, { status: 'disabled\n', rosetta: handler(AMD64) })),
+    [],
+  );
+  assert.deepEqual(await listEmulatedArchitectures(folderWith(t, {})), []);
+  assert.deepEqual(await listEmulatedArchitectures(join(folderWith(t, {}), 'missing')), []);
 });
 
 test('emulation: it is not known if a handler cannot be read', async (t) => {
   const folder = folderWith(t, { status: 'enabled\n' });
   mkdirSync(join(folder, 'rosetta'));
-  assert.equal(await emulatedArchitectures(folder), undefined);
+  assert.equal(await listEmulatedArchitectures(folder), undefined);
 });

@@ -24,19 +24,21 @@ const ARCHITECTURES: Readonly<Record<string, string>> = {
 };
 
 /** Returns a sorted list, which is empty if binfmt_misc is not mounted. Returns undefined if it cannot be read. */
-export async function emulatedArchitectures(folder = BINFMT_MISC): Promise<string[] | undefined> {
+export async function listEmulatedArchitectures(folder = BINFMT_MISC): Promise<string[] | undefined> {
   try {
-    if (!isEnabled(await textOf(join(folder, 'status')))) return [];
+    if (!isEnabled(await readOptionalFile(join(folder, 'status')))) return [];
     const names = (await readdir(folder)).filter((name) => name !== 'status' && name !== 'register');
-    const handlers = await Promise.all(names.map((name) => textOf(join(folder, name))));
-    return [...new Set(handlers.filter(isEnabled).flatMap((handler) => architectureOf(handler) ?? []))].sort();
+    const handlers = await Promise.all(names.map((name) => readOptionalFile(join(folder, name))));
+    return [
+      ...new Set(handlers.filter(isEnabled).flatMap((handler) => parseHandlerArchitecture(handler) ?? [])),
+    ].sort();
   } catch {
     return undefined;
   }
 }
 
 /** Returns "" if there is no such file. A handler may be removed at any time. */
-async function textOf(path: string): Promise<string> {
+async function readOptionalFile(path: string): Promise<string> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
@@ -47,7 +49,7 @@ async function textOf(path: string): Promise<string> {
 
 const isEnabled = (text: string): boolean => text.startsWith('enabled\n');
 
-function architectureOf(handler: string): string | undefined {
+function parseHandlerArchitecture(handler: string): string | undefined {
   const magic = /^offset 0\nmagic (7f454c46[0-9a-f]{32})/m.exec(handler)?.[1];
   if (magic === undefined) return undefined;
   const header = Buffer.from(magic, 'hex');

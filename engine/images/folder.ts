@@ -12,10 +12,12 @@ export interface EngineStorage {
  * Engine 29 stores images in containerd, unless it was upgraded from an older version. If the engine uses the system's
  * containerd rather than its own, the images are in that containerd's folder.
  */
-const IN_CONTAINERD = 'io.containerd.snapshotter.v1';
+const CONTAINERD_DRIVER_TYPE = 'io.containerd.snapshotter.v1';
 const SYSTEM_CONTAINERD = { address: '/run/containerd/containerd.sock', folder: '/var/lib/containerd' };
 
-export function imagesFolder({ DockerRootDir = '', DriverStatus, Containerd }: EngineStorage): string {
-  const isInContainerd = DriverStatus?.some(([name, value]) => name === 'driver-type' && value === IN_CONTAINERD);
+export function getImagesFolder({ DockerRootDir = '', DriverStatus, Containerd }: EngineStorage): string {
+  const isInContainerd = DriverStatus?.some(
+    ([name, value]) => name === 'driver-type' && value === CONTAINERD_DRIVER_TYPE,
+  );
   return isInContainerd && Containerd?.Address === SYSTEM_CONTAINERD.address ? SYSTEM_CONTAINERD.folder : DockerRootDir;
 }

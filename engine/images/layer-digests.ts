@@ -2,30 +2,30 @@
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
-import { noteSpent } from '../../lib/spent-buffers.js';
-import { GZIP, peek } from '../archives/peek.js';
+import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
+import { trackSpentBuffer } from '../../lib/spent-buffers.js';
+import { GZIP_MAGIC, peek } from '../archives/peek.js';
 import type { TarEntry } from '../archives/tar-entries.js';
-import { BLOCK, isHeader } from '../archives/tar-header.js';
-import { contentReader, filesDigest, type ContentPart } from './content-digest.js';
+import { BLOCK_BYTES, isHeader } from '../archives/tar-header.js';
+import { createContentReader, computeFilesDigest, type ContentPart } from './content-digest.js';
 
 /** `bytes` is the layer's id. `files` is the digest of its files, and is missing if the tar file is unreadable. */
 export type LayerDigests = Pick<ContentPart, 'files'> & { bytes: string };
 
 /** Reads the tar file to its end, whatever it contains. */
-export async function layerDigests(tar: AsyncIterable<Buffer>): Promise<LayerDigests> {
+export async function computeLayerDigests(tar: AsyncIterable<Buffer>): Promise<LayerDigests> {
   const hash = createHash('sha256');
   const source = tar[Symbol.asyncIterator]();
-  let broken: Error | undefined;
+  let sourceError: Error | undefined;
   const next = async (): Promise<IteratorResult<Buffer>> => {
-    const step = await source.next().catch((error: Error) => Promise.reject((broken = error)));
-    if (step.done) return step;
-    hash.update(step.value);
-    noteSpent(step.value);
-    return step;
+    const result = await source.next().catch((error: Error) => Promise.reject((sourceError = error)));
+    if (result.done) return result;
+    hash.update(result.value);
+    trackSpentBuffer(result.value);
+    return result;
   };
-  const files = await filesDigest({ [Symbol.asyncIterator]: () => ({ next }) }).catch((error: unknown) => {
-    if (broken || !hasCode(error, 'ARCHIVE_UNREADABLE')) throw error;
+  const files = await computeFilesDigest({ [Symbol.asyncIterator]: () => ({ next }) }).catch((error: unknown) => {
+    if (sourceError || !hasCode(error, 'ARCHIVE_UNREADABLE')) throw error;
     return undefined;
   });
   while (!(await next()).done);
@@ -33,43 +33,45 @@ export async function layerDigests(tar: AsyncIterable<Buffer>): Promise<LayerDig
 }
 
 /** Larger than zlib's default, so that a layer takes fewer turns of the event loop. */
-export const ZLIB_PIECE_BYTES = 256 * 1024;
+export const ZLIB_CHUNK_BYTES = 256 * 1024;
 
 /** Throws ARCHIVE_UNREADABLE, also for trailing bytes after the gzip stream, which zlib ignores but engines reject. */
-export async function* gunzipped(gzipped: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  const gunzip = createGunzip({ chunkSize: ZLIB_PIECE_BYTES });
-  let [size, isRead] = [0, false];
-  async function* counted(): AsyncGenerator<Buffer> {
-    for await (const piece of gzipped) {
-      size += piece.length;
-      yield piece;
+export async function* gunzipLayer(gzipped: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const gunzip = createGunzip({ chunkSize: ZLIB_CHUNK_BYTES });
+  let [size, isFullyRead] = [0, false];
+  async function* countBytes(): AsyncGenerator<Buffer> {
+    for await (const chunk of gzipped) {
+      size += chunk.length;
+      yield chunk;
     }
-    isRead = true;
+    isFullyRead = true;
   }
-  const damaged = (detail: string): Error =>
+  const createDamagedError = (detail: string): Error =>
     swarmError('ARCHIVE_UNREADABLE', { why: `the gzip of a layer is damaged: ${detail}` });
   try {
-    yield* pipeline(counted(), gunzip, () => undefined) as AsyncIterable<Buffer>;
+    yield* pipeline(countBytes(), gunzip, () => undefined) as AsyncIterable<Buffer>;
   } catch (error) {
-    throw (error as NodeJS.ErrnoException).code?.startsWith('Z_') ? damaged(messageOf(error)) : error;
+    throw (error as NodeJS.ErrnoException).code?.startsWith('Z_') ? createDamagedError(getErrorMessage(error)) : error;
   }
-  if (!isRead || gunzip.bytesWritten !== size) throw damaged('there are bytes after its end');
+  if (!isFullyRead || gunzip.bytesWritten !== size) throw createDamagedError('there are bytes after its end');
 }
 
 /** Detects the format of a file in an image archive from its first bytes. Also returns the file's whole content. */
-export async function kindOf({ content }: TarEntry): Promise<['tar' | 'gzip' | 'other', AsyncIterable<Buffer>]> {
-  const [start, whole] = await peek(content, BLOCK);
-  const head = start.subarray(0, BLOCK);
-  if (isHeader(head) || head.every((byte) => byte === 0)) return ['tar', whole];
-  return [head.subarray(0, GZIP.length).equals(GZIP) ? 'gzip' : 'other', whole];
+export async function detectFileFormat({
+  content,
+}: TarEntry): Promise<['tar' | 'gzip' | 'other', AsyncIterable<Buffer>]> {
+  const [start, stream] = await peek(content, BLOCK_BYTES);
+  const head = start.subarray(0, BLOCK_BYTES);
+  if (isHeader(head) || head.every((byte) => byte === 0)) return ['tar', stream];
+  return [head.subarray(0, GZIP_MAGIC.length).equals(GZIP_MAGIC) ? 'gzip' : 'other', stream];
 }
 
 /** Like `createContentReader`, but computes the id of every tar or gzip layer, even if its files are unreadable. */
-export function provingReader(): (file: TarEntry) => Promise<ContentPart> {
-  const readOther = contentReader();
+export function createVerifyingReader(): (file: TarEntry) => Promise<ContentPart> {
+  const readOther = createContentReader();
   return async (file) => {
-    const [kind, content] = await kindOf(file);
-    if (kind === 'other') return readOther({ ...file, content });
-    return layerDigests(kind === 'gzip' ? gunzipped(content) : content);
+    const [format, content] = await detectFileFormat(file);
+    if (format === 'other') return readOther({ ...file, content });
+    return computeLayerDigests(format === 'gzip' ? gunzipLayer(content) : content);
   };
 }

@@ -5,69 +5,69 @@
  */
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
-import { textFile, writeTar } from '../archives/write-tar.js';
+import { createTextFile, writeTar } from '../archives/write-tar.js';
 import { MANIFEST } from './archive.js';
 
 /** A gzip-compressed layer. */
-export interface Blob {
+export interface LayerBlob {
   /** The digest of the compressed bytes: "sha256:…". */
   digest: string;
   size: number;
 }
 
-export interface LayeredImage<Layer extends Blob = Blob> {
+export interface LayeredImage<Layer extends LayerBlob = LayerBlob> {
   /** Fully qualified, as containerd stores them: "docker.io/library/web:1". */
   names: readonly string[];
   config: string;
   layers: readonly Layer[];
 }
 
-const TYPES = {
+const MEDIA_TYPES = {
   manifest: 'application/vnd.docker.distribution.manifest.v2+json',
   config: 'application/vnd.docker.container.image.v1+json',
   layer: 'application/vnd.docker.image.rootfs.diff.tar.gzip',
 };
 
-const pathOf = ({ digest }: Blob): string => `blobs/${digest.replace(':', '/')}`;
-const described = (mediaType: string, { digest, size }: Blob) => ({ mediaType, digest, size });
-const blobOf = (text: string): Blob => ({
+const getBlobPath = ({ digest }: LayerBlob): string => `blobs/${digest.replace(':', '/')}`;
+const toDescriptor = (mediaType: string, { digest, size }: LayerBlob) => ({ mediaType, digest, size });
+const computeBlob = (text: string): LayerBlob => ({
   digest: `sha256:${createHash('sha256').update(text).digest('hex')}`,
   size: Buffer.byteLength(text),
 });
 
-const manifestOf = ({ config, layers }: LayeredImage): string =>
+const buildManifest = ({ config, layers }: LayeredImage): string =>
   JSON.stringify({
     schemaVersion: 2,
-    mediaType: TYPES.manifest,
-    config: described(TYPES.config, blobOf(config)),
-    layers: layers.map((layer) => described(TYPES.layer, layer)),
+    mediaType: MEDIA_TYPES.manifest,
+    config: toDescriptor(MEDIA_TYPES.config, computeBlob(config)),
+    layers: layers.map((layer) => toDescriptor(MEDIA_TYPES.layer, layer)),
   });
 
 /** Returns the ids that engines give the image, without and with containerd. */
-export const idsOf = (image: LayeredImage): string[] =>
-  [image.config, manifestOf(image)].map((text) => blobOf(text).digest);
+export const computeImageIds = (image: LayeredImage): string[] =>
+  [image.config, buildManifest(image)].map((text) => computeBlob(text).digest);
 
 /** Returns the archive as a stream, which fails if a stream from `read` fails. */
-export function layeredArchive<Layer extends Blob>(
+export function createLayeredArchive<Layer extends LayerBlob>(
   image: LayeredImage<Layer>,
-  sent: readonly Layer[],
+  includedLayers: readonly Layer[],
   read: (layer: Layer) => AsyncIterable<Buffer>,
 ): Readable {
   const { names, config, layers } = image;
-  const manifest = manifestOf(image);
+  const manifest = buildManifest(image);
   const { os, architecture, variant } = JSON.parse(config) as Record<string, unknown>;
   const manifests = names.map((name) => ({
-    ...described(TYPES.manifest, blobOf(manifest)),
+    ...toDescriptor(MEDIA_TYPES.manifest, computeBlob(manifest)),
     platform: { os, architecture, variant },
     annotations: { 'io.containerd.image.name': name },
   }));
-  const files = new Map(sent.map((layer) => [pathOf(layer), layer]));
-  const listed = { Config: pathOf(blobOf(config)), RepoTags: names, Layers: layers.map(pathOf) };
+  const files = new Map(includedLayers.map((layer) => [getBlobPath(layer), layer]));
+  const dockerManifest = { Config: getBlobPath(computeBlob(config)), RepoTags: names, Layers: layers.map(getBlobPath) };
   return writeTar(async (add) => {
     for (const [name, layer] of files) await add({ name, size: layer.size, content: read(layer) });
-    for (const text of [config, manifest]) await add(textFile(pathOf(blobOf(text)), text));
-    await add(textFile('oci-layout', JSON.stringify({ imageLayoutVersion: '1.0.0' })));
-    await add(textFile('index.json', JSON.stringify({ schemaVersion: 2, manifests })));
-    await add(textFile(MANIFEST, JSON.stringify([listed])));
+    for (const text of [config, manifest]) await add(createTextFile(getBlobPath(computeBlob(text)), text));
+    await add(createTextFile('oci-layout', JSON.stringify({ imageLayoutVersion: '1.0.0' })));
+    await add(createTextFile('index.json', JSON.stringify({ schemaVersion: 2, manifests })));
+    await add(createTextFile(MANIFEST, JSON.stringify([dockerManifest])));
   });
 }

@@ -12,26 +12,29 @@ export interface NamedImage {
 }
 
 /** Engines before 25 write "<none>" for missing names. */
-const real = (names: NamedImage['RepoTags']): string[] => (names ?? []).filter((name) => !name.includes('<none>'));
+const dropPlaceholders = (names: NamedImage['RepoTags']): string[] =>
+  (names ?? []).filter((name) => !name.includes('<none>'));
 
 /** Engines that store images in containerd list a name with a digest as a tag. */
-export const tagsOf = ({ RepoTags }: NamedImage): string[] => real(RepoTags);
-export const namesOf = (image: NamedImage): string[] => [...new Set([...tagsOf(image), ...real(image.RepoDigests)])];
+export const getImageTags = ({ RepoTags }: NamedImage): string[] => dropPlaceholders(RepoTags);
+export const getImageNames = (image: NamedImage): string[] => [
+  ...new Set([...getImageTags(image), ...dropPlaceholders(image.RepoDigests)]),
+];
 
 const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof EngineFailure && error.statusCode === status;
 
 /** Untags an image, and removes it with its last name. Resolves to false if a container or another image needs it. */
-export async function removeName(engine: ImageRemover, name: string): Promise<boolean> {
+export async function removeImageName(engine: ImageRemover, name: string): Promise<boolean> {
   try {
     const { Id } = await engine.get<NamedImage>(`/images/${name}/json`);
     await engine.delete(`/images/${name}`).catch(async (error: unknown) => {
       if (!isDiskFull(error)) throw error;
       // The engine has dropped the name in memory, but failed to persist that. Removing an untagged image needs no
       // write.
-      const left = namesOf(await engine.get<NamedImage>(`/images/${Id}/json`));
-      if (left.includes(name)) throw error;
-      if (left.length === 0) await engine.delete(`/images/${Id}`);
+      const remainingNames = getImageNames(await engine.get<NamedImage>(`/images/${Id}/json`));
+      if (remainingNames.includes(name)) throw error;
+      if (remainingNames.length === 0) await engine.delete(`/images/${Id}`);
     });
     return true;
   } catch (error) {
@@ -46,6 +49,6 @@ export async function removeName(engine: ImageRemover, name: string): Promise<bo
  * only refuse to remove the last name.
  */
 export async function removeImage(engine: ImageRemover, image: NamedImage): Promise<boolean> {
-  for (const name of [...namesOf(image), image.Id]) if (!(await removeName(engine, name))) return false;
+  for (const name of [...getImageNames(image), image.Id]) if (!(await removeImageName(engine, name))) return false;
   return true;
 }

@@ -4,7 +4,7 @@ import { PassThrough, type Readable } from 'node:stream';
 import type { TarEntry } from '../archives/tar-entries.js';
 import { readImageArchive, type SavedImage } from './archive.js';
 
-export interface Watcher<Part> {
+export interface ArchiveInspector<Part> {
   read: (file: TarEntry) => Promise<Part>;
   /** Throws to refuse the archive. */
   accept: (images: SavedImage<Part>[]) => void;
@@ -23,24 +23,28 @@ const PENDING_BYTES = 64 * 1024;
  * error of `accept` or of `archive`. The rest of `archive` is then drained, since clients read the response only after
  * they have sent everything.
  */
-export function watchedArchive<Part>(archive: Readable, watcher: Watcher<Part>): Readable {
+export function inspectArchiveInTransit<Part>(archive: Readable, inspector: ArchiveInspector<Part>): Readable {
   const result = new PassThrough();
   result.on('error', () => undefined); // may fail before it is read; readers check `errored`
   const source = archive.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
-  void passOn(source, result, watcher)
+  void forwardAndInspect(source, result, inspector)
     .catch((error: Error) => result.destroy(error))
     .then(() => source.return?.())
     .then(() => archive.resume());
   return result;
 }
 
-async function passOn<Part>(source: AsyncIterator<Buffer>, result: PassThrough, watcher: Watcher<Part>): Promise<void> {
+async function forwardAndInspect<Part>(
+  source: AsyncIterator<Buffer>,
+  result: PassThrough,
+  inspector: ArchiveInspector<Part>,
+): Promise<void> {
   const closed = new AbortController();
   result.once('close', () => closed.abort());
   const pending: Buffer[] = [];
   let pendingBytes = 0;
-  let broken: Error | undefined;
-  const step = async (): Promise<IteratorResult<Buffer>> => {
+  let streamError: Error | undefined;
+  const forwardNextChunk = async (): Promise<IteratorResult<Buffer>> => {
     const next = await source.next();
     if (next.done) return next;
     pending.push(next.value);
@@ -51,15 +55,15 @@ async function passOn<Part>(source: AsyncIterator<Buffer>, result: PassThrough, 
     }
     return next;
   };
-  const next = () => step().catch((error: Error) => Promise.reject((broken ??= error)));
+  const next = () => forwardNextChunk().catch((error: Error) => Promise.reject((streamError ??= error)));
 
-  const pieces = { [Symbol.asyncIterator]: () => ({ next }) };
-  const images = await readImageArchive(pieces, watcher.read).catch((error: unknown) => {
-    if (!watcher.isLenient) throw broken ?? error;
+  const chunks = { [Symbol.asyncIterator]: () => ({ next }) };
+  const images = await readImageArchive(chunks, inspector.read).catch((error: unknown) => {
+    if (!inspector.isLenient) throw streamError ?? error;
     return [];
   });
-  while (!broken && !(await next()).done);
-  if (broken) throw broken;
-  watcher.accept(images);
+  while (!streamError && !(await next()).done);
+  if (streamError) throw streamError;
+  inspector.accept(images);
   result.end(Buffer.concat(pending));
 }

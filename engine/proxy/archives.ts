@@ -7,16 +7,16 @@ import type { Agent, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { must } from '../../lib/assert.js';
 import type { Clock } from '../../lib/clock.js';
-import { bufferedPipe } from '../../lib/buffered-pipe.js';
-import { headText } from '../http/headers.js';
+import { pipeBuffered } from '../../lib/buffered-pipe.js';
+import { formatHttpHead } from '../http/headers.js';
 
-const ARCHIVE = /^(\/v[\d.]+)?\/(containers\/[^/]+\/(archive|export)|images\/(.+\/)?get)(\?|$)/;
+const ARCHIVE_PATH = /^(\/v[\d.]+)?\/(containers\/[^/]+\/(archive|export)|images\/(.+\/)?get)(\?|$)/;
 
 /**
  * HTTP/1.0 clients do not understand chunked encoding. A response has no socket while earlier responses still use it.
  */
-export const asksForArchive = ({ req: { method, httpVersion }, socket }: ServerResponse, path: string): boolean =>
-  method === 'GET' && httpVersion === '1.1' && socket !== null && ARCHIVE.test(path);
+export const isArchiveDownload = ({ req: { method, httpVersion }, socket }: ServerResponse, path: string): boolean =>
+  method === 'GET' && httpVersion === '1.1' && socket !== null && ARCHIVE_PATH.test(path);
 
 interface Download {
   agent: Agent;
@@ -27,28 +27,33 @@ interface Download {
 }
 
 /** Both connections close after the response. Resolves when the response begins. Rejects if there is none. */
-export async function passArchive(response: ServerResponse, { agent, path, headers, clock }: Download): Promise<void> {
-  const engine = await connection(agent);
+export async function forwardArchive(
+  response: ServerResponse,
+  { agent, path, headers, clock }: Download,
+): Promise<void> {
+  const engine = await openConnection(agent);
   response.on('close', () => engine.destroy()); // the client has disconnected, or has everything
   if (response.destroyed) return void engine.destroy();
-  const lines = Object.entries(headers).flatMap(([name, values]) => [values].flat().map((one) => [name, one] as const));
-  engine.write(headText(`GET ${path} HTTP/1.1`, [...lines, ['Connection', 'close']]), 'latin1');
-  await answerOf(engine);
+  const lines = Object.entries(headers).flatMap(([name, values]) =>
+    [values].flat().map((value) => [name, value] as const),
+  );
+  engine.write(formatHttpHead(`GET ${path} HTTP/1.1`, [...lines, ['Connection', 'close']]), 'latin1');
+  await waitForFirstBytes(engine);
   const client = must(response.socket, 'the connection of a client that is there');
-  void bufferedPipe(engine, client, clock).then(
+  void pipeBuffered(engine, client, clock).then(
     () => client.destroy(),
     () => undefined, // incomplete: the client notices that the last chunk is missing
   );
 }
 
-function connection(agent: Agent): Promise<Duplex> {
+function openConnection(agent: Agent): Promise<Duplex> {
   return new Promise((resolve, reject) => {
-    const made = agent.createConnection({}, (error, stream) => (error ? reject(error) : resolve(stream)));
-    if (made) resolve(made);
+    const socket = agent.createConnection({}, (error, stream) => (error ? reject(error) : resolve(stream)));
+    if (socket) resolve(socket);
   });
 }
 
-function answerOf(engine: Duplex): Promise<void> {
+function waitForFirstBytes(engine: Duplex): Promise<void> {
   return new Promise((resolve, reject) => {
     engine.once('readable', resolve);
     engine.on('error', reject).on('close', () => reject(new Error('it hung up without an answer')));

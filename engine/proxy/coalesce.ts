@@ -1,17 +1,17 @@
 import type { Readable, Writable } from 'node:stream';
-import { atEndOfTurn } from '../../lib/clock.js';
+import { runAtEndOfTurn } from '../../lib/clock.js';
 
 /**
  * Pipes `from` into `to`, and coalesces the writes of one turn of the event loop. Each separate write would cost a
  * system call and a TLS record, and wake the reader. `socket`: the socket underneath `to`.
  */
-export function flow(from: Readable, to: Writable, socket: Writable | null = to): void {
+export function pipeCoalesced(from: Readable, to: Writable, socket: Writable | null = to): void {
   let isCorked = false;
   from.on('data', () => {
     if (isCorked || !socket) return;
     isCorked = true;
     socket.cork();
-    atEndOfTurn(() => {
+    runAtEndOfTurn(() => {
       isCorked = false;
       socket.uncork();
     });

@@ -3,62 +3,65 @@ import { request as connect } from 'node:http';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
-import { flow } from './coalesce.js';
-import { headText, HOP_BY_HOP, pairs, passedOn } from '../http/headers.js';
-import { replyTo } from '../http/reply.js';
-import { bodyOf } from './upgrade-body.js';
+import { pipeCoalesced } from './coalesce.js';
+import { formatHttpHead, HOP_BY_HOP, toHeaderPairs, buildForwardedHeaders } from '../http/headers.js';
+import { sendWithRetry } from '../http/reply.js';
+import { readUpgradeBody } from './upgrade-body.js';
 
-interface Client {
+interface UpgradeRequest {
   request: IncomingMessage;
   client: Duplex;
   /** Bytes that followed the request's headers. */
   head: Buffer;
 }
-interface Engine {
+interface HijackTarget {
   /** Options for a connection that supports half-close. */
-  way: RequestOptions;
+  connectOptions: RequestOptions;
   path: string;
   clock: Clock;
 }
 
 /** How often to check whether a client that has half-closed its connection is still connected. */
-const LOOK_EVERY: Millis = 5_000;
+const CLIENT_PROBE_INTERVAL: Millis = 5_000;
 
 /**
  * Forwards the request. If the engine accepts the upgrade, bytes flow both ways, and each side closes its half
  * separately. Resolves when the engine has responded. Rejects if it does not.
  */
-export async function hijack({ request, client, head }: Client, { way, path, clock }: Engine): Promise<void> {
-  const { body, rest } = await bodyOf(request, client, head);
-  const headers = passedOn(request, body.length, ['connection', 'upgrade', 'http2-settings']);
+export async function hijack(
+  { request, client, head }: UpgradeRequest,
+  { connectOptions, path, clock }: HijackTarget,
+): Promise<void> {
+  const { body, rest } = await readUpgradeBody(request, client, head);
+  const headers = buildForwardedHeaders(request, body.length, ['connection', 'upgrade', 'http2-settings']);
   let call: ClientRequest | undefined;
   client.on('close', () => call?.destroy());
-  const { answer, stream } = await replyTo(() => {
-    call = connect({ ...way, method: request.method, path, headers });
+  const { response, stream } = await sendWithRetry(() => {
+    call = connect({ ...connectOptions, method: request.method, path, headers });
     if (client.destroyed) call.destroy();
     return call.end(body);
   }, true); // safe to retry, since an engine starts a program only once
-  const { statusCode, statusMessage, rawHeaders } = answer;
-  const status = `HTTP/1.1 ${statusCode} ${statusMessage}`;
+  const { statusCode, statusMessage, rawHeaders } = response;
+  const statusLine = `HTTP/1.1 ${statusCode} ${statusMessage}`;
   if (stream) {
-    client.write(headText(status, pairs(rawHeaders)));
+    client.write(formatHttpHead(statusLine, toHeaderPairs(rawHeaders)));
     client.unshift(rest);
     return splice(client, stream, clock);
   }
   // The engine declined the upgrade, and sent an ordinary response. The connection must close after it, since no HTTP
   // server reads from it any more.
-  const kept = pairs(rawHeaders).filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
-  client.write(headText(status, [...kept, ['Connection', 'close']]));
-  answer.on('error', () => client.destroy());
-  answer.pipe(client);
+  const endToEndHeaders = toHeaderPairs(rawHeaders).filter(([name]) => !HOP_BY_HOP.has(name.toLowerCase()));
+  client.write(formatHttpHead(statusLine, [...endToEndHeaders, ['Connection', 'close']]));
+  response.on('error', () => client.destroy());
+  response.pipe(client);
   client.resume(); // discards what the client still sends
 }
 
 function splice(client: Duplex, engine: Duplex, clock: Clock): void {
-  let stopLooking: Cancel | undefined;
-  client.on('end', () => (stopLooking = lookFor(client, clock)));
+  let stopProbing: Cancel | undefined;
+  client.on('end', () => (stopProbing = startProbingClient(client, clock)));
   client.on('close', () => {
-    stopLooking?.();
+    stopProbing?.();
     engine.destroy();
   });
   engine.on('error', () => client.destroy()); // the client must notice the truncation
@@ -67,20 +70,20 @@ function splice(client: Duplex, engine: Duplex, clock: Clock): void {
     client.unpipe(engine).resume();
     engine.end();
   });
-  flow(client, engine);
-  flow(engine, client);
+  pipeCoalesced(client, engine);
+  pipeCoalesced(engine, client);
 }
 
 /**
  * Detects a client that was killed. Until something is written to it, it looks like a client that has only half-closed
  * the connection. An empty write is enough.
  */
-function lookFor(client: Duplex, clock: Clock): Cancel {
+function startProbingClient(client: Duplex, clock: Clock): Cancel {
   let cancel: Cancel;
-  const look = (): void => {
+  const probe = (): void => {
     if (client.writable) client.write(Buffer.alloc(0));
-    cancel = clock.after(LOOK_EVERY, look);
+    cancel = clock.after(CLIENT_PROBE_INTERVAL, probe);
   };
-  look();
+  probe();
   return () => cancel();
 }

@@ -2,25 +2,31 @@
 import { request as connect, type ClientRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import { finished, type Duplex, type Readable } from 'node:stream';
 import type { Clock } from '../../lib/clock.js';
-import { EngineClient, targetOf, unreachable, type EngineGuard, type Transport } from '../client.js';
-import { framingOf, passedOn, setHeaders } from '../http/headers.js';
-import { replyTo } from '../http/reply.js';
-import { VersionChoice } from '../version-choice.js';
-import { asksForArchive, passArchive } from './archives.js';
-import { flow } from './coalesce.js';
+import {
+  EngineClient,
+  parseEngineAddress,
+  toUnreachableError,
+  type EngineGuard,
+  type EngineTransport,
+} from '../client.js';
+import { parseFraming, buildForwardedHeaders, setHeaders } from '../http/headers.js';
+import { sendWithRetry } from '../http/reply.js';
+import { VersionNegotiator } from '../version-choice.js';
+import { isArchiveDownload, forwardArchive } from './archives.js';
+import { pipeCoalesced } from './coalesce.js';
 import { hijack } from './hijack.js';
 import { dialEngine, EngineAgent } from './socket.js';
 
 /** How a proxy reaches its engine. */
-export interface EngineWay extends Omit<Transport, 'addr'> {
+export interface EngineConnector extends Omit<EngineTransport, 'addr'> {
   /** Opens a connection that supports half-close. Default: the connections of `agent`, which support it. */
   dial?: () => Duplex;
   guard?: EngineGuard | undefined;
 }
 
 /** Connects without a tunnel. `addr`: unix:///path or tcp://host:port. */
-export function directWay(addr: string, guard?: EngineGuard): EngineWay {
-  const target = targetOf(addr);
+export function createDirectConnector(addr: string, guard?: EngineGuard): EngineConnector {
+  const target = parseEngineAddress(addr);
   const agent = new EngineAgent(target, { keepAlive: true, maxSockets: Infinity });
   return { target, agent, guard, dial: () => dialEngine(target, true) };
 }
@@ -29,24 +35,24 @@ export class EngineProxy {
   readonly addr: string;
   /** For our own requests to the same engine. It shares the proxy's connections, guard and versions. */
   readonly client: EngineClient;
-  readonly versions: VersionChoice;
-  readonly #way: EngineWay;
+  readonly versions: VersionNegotiator;
+  readonly #connector: EngineConnector;
   readonly #clock: Clock;
 
   /** If `connector` is given, `addr` only appears in messages. */
-  constructor(addr: string, clock: Clock, way: EngineWay = directWay(addr)) {
-    const { target, agent, guard } = way;
+  constructor(addr: string, clock: Clock, connector: EngineConnector = createDirectConnector(addr)) {
+    const { target, agent, guard } = connector;
     const transport = { addr, target, agent };
     this.addr = addr;
-    this.versions = VersionChoice.forClients(new EngineClient(transport, { guard }), clock);
+    this.versions = VersionNegotiator.forClients(new EngineClient(transport, { guard }), clock);
     this.client = new EngineClient(transport, { guard, version: this.versions });
-    this.#way = way;
+    this.#connector = connector;
     this.#clock = clock;
   }
 
   /** Prefixes `url` with the engine's API version nearest to the client's `apiVersion`. Throws ENGINE_UNREACHABLE. */
-  async pathOf(url: string, asked: number | undefined): Promise<string> {
-    return (await this.versions.prefix(asked)) + url;
+  async buildVersionedPath(url: string, apiVersion: number | undefined): Promise<string> {
+    return (await this.versions.getPathPrefix(apiVersion)) + url;
   }
 
   /**
@@ -58,57 +64,63 @@ export class EngineProxy {
     request: IncomingMessage,
     response: ServerResponse,
     path: string,
-    given?: Buffer | Readable,
+    bodyOverride?: Buffer | Readable,
   ): Promise<void> {
-    const [body, upload] = Buffer.isBuffer(given) ? [given, undefined] : [undefined, given];
+    const [body, upload] = Buffer.isBuffer(bodyOverride) ? [bodyOverride, undefined] : [undefined, bodyOverride];
     if (upload) finished(response, () => upload.destroy());
-    await this.#way.guard?.();
+    await this.#connector.guard?.();
     if (response.destroyed) return;
-    const framing = body?.length ?? framingOf(request);
-    const headers = passedOn(request, framing);
+    const framing = body?.length ?? parseFraming(request);
+    const headers = buildForwardedHeaders(request, framing);
     const isEmpty = !body && framing === 0;
     let call: ClientRequest | undefined;
     response.on('close', () => call?.destroy()); // the client has disconnected, or has everything
     try {
-      if (isEmpty && asksForArchive(response, path))
-        return await passArchive(response, { agent: this.#way.agent, path, headers, clock: this.#clock });
+      if (isEmpty && isArchiveDownload(response, path))
+        return await forwardArchive(response, { agent: this.#connector.agent, path, headers, clock: this.#clock });
       const send = (): ClientRequest => {
         // A request that is destroyed before it is sent fails as if its connection were stale, and would be retried
         // forever.
         if (response.destroyed) throw new Error('the client has disconnected');
-        call = connect({ ...this.#way.target, agent: this.#way.agent, method: request.method, path, headers });
+        call = connect({
+          ...this.#connector.target,
+          agent: this.#connector.agent,
+          method: request.method,
+          path,
+          headers,
+        });
         if (upload && !isEmpty) finished(upload, (error) => error && call?.destroy(error));
         if (body || isEmpty) call.end(body);
-        else call.once('socket', (socket) => flow(upload ?? request, call as ClientRequest, socket));
+        else call.once('socket', (socket) => pipeCoalesced(upload ?? request, call as ClientRequest, socket));
         return call;
       };
-      const { answer } = await replyTo(send, isEmpty, this.#way.guard);
-      relay(answer, response);
+      const { response: engineResponse } = await sendWithRetry(send, isEmpty, this.#connector.guard);
+      relayResponse(engineResponse, response);
     } catch (error) {
-      if (!response.destroyed) throw upload?.errored ?? unreachable(this.addr, error);
+      if (!response.destroyed) throw upload?.errored ?? toUnreachableError(this.addr, error);
     }
   }
 
   /** Forwards an upgrade request, and then the raw stream. Throws ENGINE_UNREACHABLE. */
   async upgrade(request: IncomingMessage, client: Duplex, head: Buffer, path: string): Promise<void> {
-    const { target, agent, dial, guard } = this.#way;
+    const { target, agent, dial, guard } = this.#connector;
     await guard?.();
-    const way = dial ? { createConnection: dial } : { ...target, agent };
+    const connectOptions = dial ? { createConnection: dial } : { ...target, agent };
     try {
-      await hijack({ request, client, head }, { way, path, clock: this.#clock });
+      await hijack({ request, client, head }, { connectOptions, path, clock: this.#clock });
     } catch (error) {
-      if (!client.destroyed) throw unreachable(this.addr, error);
+      if (!client.destroyed) throw toUnreachableError(this.addr, error);
     }
   }
 
   close(): void {
-    this.#way.agent.destroy();
+    this.#connector.agent.destroy();
   }
 }
 
-function relay(answer: IncomingMessage, response: ServerResponse): void {
-  const { headers, statusCode = 502, statusMessage } = answer;
-  setHeaders(response, answer.rawHeaders);
+function relayResponse(engineResponse: IncomingMessage, response: ServerResponse): void {
+  const { headers, statusCode = 502, statusMessage } = engineResponse;
+  setHeaders(response, engineResponse.rawHeaders);
   const hasBody = response.req.method !== 'HEAD' && statusCode !== 204 && statusCode !== 304;
   if (hasBody && headers['content-length'] === undefined && headers['transfer-encoding'] === undefined) {
     // The body has neither a length nor chunks. It ends with the connection, and must reach the client in the same way.
@@ -117,6 +129,6 @@ function relay(answer: IncomingMessage, response: ServerResponse): void {
   }
   response.writeHead(statusCode, statusMessage);
   response.flushHeaders(); // clients of a stream wait for the headers, even before there is data
-  answer.on('error', () => response.destroy()); // the client must notice the truncation
-  flow(answer, response, response.socket);
+  engineResponse.on('error', () => response.destroy()); // the client must notice the truncation
+  pipeCoalesced(engineResponse, response, response.socket);
 }

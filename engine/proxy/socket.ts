@@ -9,7 +9,7 @@ type Callback = (error?: Error | null) => void;
  * client may still be writing. An ordinary socket fails then, and drops the data that was not read yet.
  */
 export class EngineSocket extends Socket {
-  #isOver = false;
+  #hasHungUp = false;
 
   override _write(chunk: unknown, encoding: BufferEncoding, done: Callback): void {
     super._write(chunk, encoding, (error) => done(isHangUp(error) ? null : error));
@@ -18,8 +18,8 @@ export class EngineSocket extends Socket {
     super._writev?.(chunks, (error) => done(isHangUp(error) ? null : error));
   }
   override destroy(error?: Error): this {
-    if (this.#isOver || !isHangUp(error) || this.readableEnded) return super.destroy(error);
-    this.#isOver = true;
+    if (this.#hasHungUp || !isHangUp(error) || this.readableEnded) return super.destroy(error);
+    this.#hasHungUp = true;
     this.push(null); // the kernel reports this error after all received data
     this.read(0); // emits the end even if nothing reads
     return this;

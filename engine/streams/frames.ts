@@ -8,7 +8,7 @@ const HEADER_BYTES = 8;
 export const STDOUT = 1;
 const STDERR = 2;
 /** Number of the stream with the engine's own errors. Docker calls it "Systemerr". */
-export const ENGINE_STREAM = 3;
+export const ENGINE_ERROR_STREAM = 3;
 
 /** The part of a frame's data that one chunk contains. Never empty. */
 export interface FramePart {
@@ -22,42 +22,42 @@ export class FrameReader {
   readonly #header = Buffer.alloc(HEADER_BYTES);
   #headerLength = 0;
   /** Bytes of the current frame that have not arrived yet. */
-  #missing = 0;
+  #remainingBytes = 0;
 
   *read(chunk: Buffer): Generator<FramePart> {
-    for (let at = 0; at < chunk.length;) {
-      if (this.#missing === 0) {
-        at += this.#readHeader(chunk, at);
+    for (let offset = 0; offset < chunk.length;) {
+      if (this.#remainingBytes === 0) {
+        offset += this.#readHeader(chunk, offset);
         continue;
       }
-      const data = chunk.subarray(at, at + this.#missing);
-      at += data.length;
-      this.#missing -= data.length;
-      yield { stream: this.#header.readUInt8(0), data, endsFrame: this.#missing === 0 };
+      const data = chunk.subarray(offset, offset + this.#remainingBytes);
+      offset += data.length;
+      this.#remainingBytes -= data.length;
+      yield { stream: this.#header.readUInt8(0), data, endsFrame: this.#remainingBytes === 0 };
     }
   }
 
   /** Returns the number of bytes consumed. */
-  #readHeader(chunk: Buffer, at: number): number {
-    const used = chunk.copy(this.#header, this.#headerLength, at);
+  #readHeader(chunk: Buffer, offset: number): number {
+    const used = chunk.copy(this.#header, this.#headerLength, offset);
     this.#headerLength = (this.#headerLength + used) % HEADER_BYTES;
-    if (this.#headerLength === 0) this.#missing = this.#header.readUInt32BE(4);
+    if (this.#headerLength === 0) this.#remainingBytes = this.#header.readUInt32BE(4);
     return used;
   }
 }
 
 /** Returns a stream that splits frames into `output` and `errors`, and respects their backpressure. */
-export function unframed(output: Writable, errors: Writable): Writable {
+export function createDemultiplexer(output: Writable, errors: Writable): Writable {
   const frames = new FrameReader();
   const write = async (chunk: Buffer): Promise<void> => {
-    for (const { stream, data } of frames.read(chunk)) await written(stream === STDERR ? errors : output, data);
+    for (const { stream, data } of frames.read(chunk)) await writeAsync(stream === STDERR ? errors : output, data);
   };
   return new Writable({ write: (chunk: Buffer, _, done) => void write(chunk).then(() => done(), done) });
 }
 
 /** Returns a stream that writes to `output`, but leaves it open at its own end. */
-export const kept = (output: Writable): Writable =>
+export const createNonClosingWriter = (output: Writable): Writable =>
   new Writable({ write: (chunk: Buffer, _, done) => void output.write(chunk, done) });
 
-const written = (to: Writable, data: Buffer): Promise<void> =>
+const writeAsync = (to: Writable, data: Buffer): Promise<void> =>
   new Promise((resolve, reject) => to.write(data, (error) => (error ? reject(error) : resolve())));

@@ -1,18 +1,18 @@
 import { StringDecoder } from 'node:string_decoder';
 
 /** Yields the lines of a stream as they arrive. Rejects if the stream breaks off. */
-export async function* linesOf(stream: AsyncIterable<Buffer>): AsyncGenerator<string> {
+export async function* readLines(stream: AsyncIterable<Buffer>): AsyncGenerator<string> {
   const decoder = new StringDecoder('utf8');
-  let rest = '';
+  let partialLine = '';
   for await (const bytes of stream) {
-    const parts = (rest + decoder.write(bytes)).split('\n');
-    rest = parts.pop() ?? '';
+    const parts = (partialLine + decoder.write(bytes)).split('\n');
+    partialLine = parts.pop() ?? '';
     yield* parts;
   }
-  if (rest !== '') yield rest;
+  if (partialLine !== '') yield partialLine;
 }
 
 /** Parses a stream with one JSON value on each line. Throws the stream's errors. */
-export async function* jsonLines(stream: AsyncIterable<Buffer>): AsyncGenerator<unknown> {
-  for await (const line of linesOf(stream)) if (line.trim() !== '') yield JSON.parse(line);
+export async function* readJsonLines(stream: AsyncIterable<Buffer>): AsyncGenerator<unknown> {
+  for await (const line of readLines(stream)) if (line.trim() !== '') yield JSON.parse(line);
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { LogParser, logSince, type EngineLogLine } from './logs.js';
+import { LogParser, formatLogSince, type EngineLogLine } from './logs.js';
 import { limits } from '../../lib/limits.js';
 
 const TIME = '2026-01-02T03:04:05.123456789Z';
@@ -94,7 +94,7 @@ test('logs: a line without a time is cut too, wherever its first space is', () =
 });
 
 test('logs: since keeps its nanoseconds', () => {
-  assert.equal(logSince('1970-01-01T00:01:00.000000001Z'), '60.000000001');
-  assert.equal(logSince('1970-01-01T00:01:00Z'), '60.000000000');
-  assert.equal(logSince(''), '0');
+  assert.equal(formatLogSince('1970-01-01T00:01:00.000000001Z'), '60.000000001');
+  assert.equal(formatLogSince('1970-01-01T00:01:00Z'), '60.000000000');
+  assert.equal(formatLogSince(''), '0');
 });

@@ -15,24 +15,24 @@ type Require = (specifier: string) => unknown;
  * When a program saves its compiled code to the cache. "exit" includes all functions that the program has called.
  * "load" suits programs that run for long or get killed: it includes only the code that ran during loading.
  */
-export type SaveAt = 'load' | 'exit';
+export type CacheSaveTime = 'load' | 'exit';
 
-interface Compiled {
+interface CompiledChunk {
   entry: string;
-  sourceSum: number;
+  sourceChecksum: number;
   script: Script;
 }
 
-export class Chunks {
+export class ChunkLoader {
   readonly #folder: string;
   readonly #cache: CodeCache;
-  readonly #saveAt: SaveAt;
+  readonly #saveAt: CacheSaveTime;
   readonly #requireOther: Require;
   readonly #exports = new Map<string, object>();
-  readonly #unsaved: Compiled[] = [];
-  #hasMissed = false;
+  readonly #unsaved: CompiledChunk[] = [];
+  #hadCacheMiss = false;
 
-  constructor(folder: string, cache: CodeCache, saveAt: SaveAt, requireOther: Require) {
+  constructor(folder: string, cache: CodeCache, saveAt: CacheSaveTime, requireOther: Require) {
     this.#folder = folder;
     this.#cache = cache;
     this.#saveAt = saveAt;
@@ -59,11 +59,11 @@ export class Chunks {
   #compile(name: string): Chunk {
     const filename = `${this.#folder}/${name}`;
     const source = readFileSync(filename);
-    const [entry, sourceSum] = [`${name}.cache`, crc32(source)];
-    const cachedData = this.#cache.read(entry, sourceSum);
+    const [entry, sourceChecksum] = [`${name}.cache`, crc32(source)];
+    const cachedData = this.#cache.read(entry, sourceChecksum);
     const script = new Script(source.toString(), { filename, ...(cachedData && { cachedData }) });
-    if (!cachedData || script.cachedDataRejected) this.#hasMissed = true;
-    this.#unsaved.push({ entry, sourceSum, script });
+    if (!cachedData || script.cachedDataRejected) this.#hadCacheMiss = true;
+    this.#unsaved.push({ entry, sourceChecksum, script });
     return script.runInThisContext() as Chunk;
   }
 
@@ -73,9 +73,9 @@ export class Chunks {
    */
   #save(): void {
     const compiled = this.#unsaved.splice(0);
-    if (this.#hasMissed && this.#cache.prepare())
-      for (const { entry, sourceSum, script } of compiled)
-        this.#cache.write(entry, sourceSum, () => script.createCachedData());
-    this.#hasMissed = false;
+    if (this.#hadCacheMiss && this.#cache.prepare())
+      for (const { entry, sourceChecksum, script } of compiled)
+        this.#cache.write(entry, sourceChecksum, () => script.createCachedData());
+    this.#hadCacheMiss = false;
   }
 }

@@ -31,18 +31,18 @@ const ENTRY_BYTES_MAX = 32 * 1024 * 1024;
 const ROOT_USER = 0;
 
 /** A program also runs without its cache, so a full or read-only disk is no error. */
-function ifPossible<Result>(call: () => Result): Result | undefined {
+function ignoreErrors<Result>(call: () => Result): Result | undefined {
   try {
     return call();
   } catch {
     return undefined;
   }
 }
-const statOf = (path: string): Stats | undefined => ifPossible(() => lstatSync(path));
-const checksumOf = (sourceSum: number, code: Buffer): number => crc32(code, sourceSum);
+const tryLstat = (path: string): Stats | undefined => ignoreErrors(() => lstatSync(path));
+const computeChecksum = (sourceChecksum: number, code: Buffer): number => crc32(code, sourceChecksum);
 
 export class CodeCache {
-  readonly #top: string;
+  readonly #cacheRoot: string;
   readonly #program: string;
   readonly #folder: string;
   readonly #user = process.geteuid?.();
@@ -52,38 +52,38 @@ export class CodeCache {
    * `cacheRoot` is the folder with the caches of all programs. `variant` describes everything besides the source that
    * compiled code depends on.
    */
-  constructor(top: string, program: string, variant: string) {
-    this.#top = top;
+  constructor(cacheRoot: string, program: string, variant: string) {
+    this.#cacheRoot = cacheRoot;
     this.#program = program;
-    this.#folder = join(top, `${program}-${crc32(variant).toString(16)}`);
-    this.#isReadable = [top, this.#folder].every((folder) => this.#isTrustedFolder(folder));
+    this.#folder = join(cacheRoot, `${program}-${crc32(variant).toString(16)}`);
+    this.#isReadable = [cacheRoot, this.#folder].every((folder) => this.#isTrustedFolder(folder));
   }
 
   /** Returns undefined unless the entry is intact, and was made from a source with this CRC-32. */
-  read(name: string, sourceSum: number): Buffer | undefined {
-    const entry = this.#isReadable ? ifPossible(() => this.#readTrusted(`${this.#folder}/${name}`)) : undefined;
+  read(name: string, sourceChecksum: number): Buffer | undefined {
+    const entry = this.#isReadable ? ignoreErrors(() => this.#readTrusted(`${this.#folder}/${name}`)) : undefined;
     if (!entry || entry.length <= CHECKSUM_BYTES) return undefined;
     const code = entry.subarray(CHECKSUM_BYTES);
-    return entry.readUInt32BE() === checksumOf(sourceSum, code) ? code : undefined;
+    return entry.readUInt32BE() === computeChecksum(sourceChecksum, code) ? code : undefined;
   }
 
   /** Creates the folders. Returns whether this process may `write`. */
   prepare(): boolean {
     // Only the owner of the installation writes, since the owner could not remove what root has written there.
-    if (ifPossible(() => statSync(dirname(this.#top)).uid === this.#user) !== true) return false;
-    if (![this.#top, this.#folder].every((folder) => this.#ensureFolder(folder))) return false;
-    ifPossible(() => this.#removeOldVariants());
+    if (ignoreErrors(() => statSync(dirname(this.#cacheRoot)).uid === this.#user) !== true) return false;
+    if (![this.#cacheRoot, this.#folder].every((folder) => this.#ensureFolder(folder))) return false;
+    ignoreErrors(() => this.#removeOldVariants());
     return true;
   }
 
   /** Needs neither a lock nor a temporary file: each file has one writer, and readers reject an incomplete entry. */
-  write(name: string, sourceSum: number, serialize: () => Buffer): void {
+  write(name: string, sourceChecksum: number, serialize: () => Buffer): void {
     const path = join(this.#folder, name);
-    ifPossible(() => {
+    ignoreErrors(() => {
       rmSync(path, { force: true, recursive: true });
       withFile(openSync(path, 'wx', 0o600), (fd) => {
         const [checksum, code] = [Buffer.alloc(CHECKSUM_BYTES), serialize()];
-        checksum.writeUInt32BE(checksumOf(sourceSum, code));
+        checksum.writeUInt32BE(computeChecksum(sourceChecksum, code));
         writevSync(fd, [checksum, code]);
         fchmodSync(fd, 0o644);
       });
@@ -95,7 +95,7 @@ export class CodeCache {
   }
 
   #isTrustedFolder(path: string): boolean {
-    const stats = statOf(path);
+    const stats = tryLstat(path);
     return stats !== undefined && stats.isDirectory() && this.#isTrusted(stats);
   }
 
@@ -109,7 +109,7 @@ export class CodeCache {
   }
 
   #ensureFolder(path: string): boolean {
-    ifPossible(() => {
+    ignoreErrors(() => {
       mkdirSync(path, 0o700);
       chmodSync(path, 0o755); // whatever the umask is, all users may read what root has compiled
     });
@@ -117,9 +117,9 @@ export class CodeCache {
   }
 
   #removeOldVariants(): void {
-    const others = readdirSync(this.#top)
+    const others = readdirSync(this.#cacheRoot)
       .filter((name) => name.startsWith(`${this.#program}-`))
-      .map((name) => join(this.#top, name))
+      .map((name) => join(this.#cacheRoot, name))
       .filter((folder) => folder !== this.#folder)
       .sort((a, b) => lstatSync(b).mtimeMs - lstatSync(a).mtimeMs);
     for (const folder of others.slice(VARIANTS_MAX - 1)) rmSync(folder, { recursive: true, force: true });

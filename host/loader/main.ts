@@ -2,19 +2,19 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { trySystemCall } from '../../lib/system-errors.js';
-import { Chunks, type SaveAt } from './chunks.js';
+import { ChunkLoader, type CacheSaveTime } from './chunks.js';
 import { CodeCache } from './code-cache.js';
 import { CACHE_FOLDER, CHUNK_FOLDER } from './layout.js';
 
-export interface Program {
+export interface BundledProgram {
   name: string;
   /** The path from the folder of the main file to dist/bundle. */
   bundle: string;
   /** The first chunk. Its name has a hash of the whole program. */
   chunk: string;
-  saveAt: SaveAt;
+  saveAt: CacheSaveTime;
 }
-declare const PROGRAM: Program;
+declare const PROGRAM: BundledProgram;
 
 /**
  * The size of the binary distinguishes builds of one version of Node.js, which V8 does not do. An upgrade may have
@@ -29,4 +29,4 @@ const bundle = join(__dirname, PROGRAM.bundle);
 // Compiled code contains the path of its source, for stack traces.
 const variant = [bundle, PROGRAM.chunk, ...runtime].join('\n');
 const cache = new CodeCache(join(bundle, CACHE_FOLDER), PROGRAM.name, variant);
-new Chunks(join(bundle, CHUNK_FOLDER), cache, PROGRAM.saveAt, require).require(`./${PROGRAM.chunk}`);
+new ChunkLoader(join(bundle, CHUNK_FOLDER), cache, PROGRAM.saveAt, require).require(`./${PROGRAM.chunk}`);

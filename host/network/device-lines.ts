@@ -1,13 +1,13 @@
 /** The lines for `ip -batch` and `tc -batch` that create the devices of a network. Pure. */
-import { line } from './line.js';
-import { bridgeOf, errorInletOf, errorPortOf, vxlanOf } from './names-of-devices.js';
+import { safeLine } from './safe-line.js';
+import { getBridgeName, getErrorInletName, getErrorPortName, getVxlanName } from './device-names.js';
 
 /** RFC 8200, section 5. */
-export const MTU_LEAST_OF_IPV6 = 1280;
+export const IPV6_MIN_MTU = 1280;
 
 /** Makes the packets that cross the bridge pass the firewall's IP rules, if the kernel has br_netfilter. */
 export const buildBridgeFilterLine = (vni: number): string =>
-  line`link set dev ${bridgeOf(vni)} type bridge nf_call_iptables 1 nf_call_ip6tables 1`;
+  safeLine`link set dev ${getBridgeName(vni)} type bridge nf_call_iptables 1 nf_call_ip6tables 1`;
 
 interface VxlanDevice {
   vni: number;
@@ -21,17 +21,17 @@ interface VxlanDevice {
 }
 
 export function buildVxlanLines({ vni, port, name, local, link, mtu }: VxlanDevice, { exists = false } = {}): string[] {
-  const bridge = bridgeOf(vni);
-  const by = link === '' ? '' : line` dev ${link}`;
-  const added = `${line`link add ${name} type vxlan id ${vni} dstport ${port} local ${local}`}${by} nolearning proxy`;
+  const bridge = getBridgeName(vni);
+  const viaDevice = link === '' ? '' : safeLine` dev ${link}`;
+  const addLine = `${safeLine`link add ${name} type vxlan id ${vni} dstport ${port} local ${local}`}${viaDevice} nolearning proxy`;
   return [
-    ...(exists ? [] : [added]),
+    ...(exists ? [] : [addLine]),
     // With a smaller MTU, the device has no IPv6, and the kernel accepts no settings for its addresses.
-    mtu < MTU_LEAST_OF_IPV6
-      ? line`link set dev ${name} mtu ${mtu} master ${bridge}`
-      : line`link set dev ${name} mtu ${mtu} addrgenmode none master ${bridge}`,
-    line`link set dev ${name} type bridge_slave learning off`,
-    line`link set dev ${name} up`,
+    mtu < IPV6_MIN_MTU
+      ? safeLine`link set dev ${name} mtu ${mtu} master ${bridge}`
+      : safeLine`link set dev ${name} mtu ${mtu} addrgenmode none master ${bridge}`,
+    safeLine`link set dev ${name} type bridge_slave learning off`,
+    safeLine`link set dev ${name} up`,
   ];
 }
 
@@ -46,21 +46,21 @@ const PORT_MTU = 65_535;
  * of the bridge; the errors are sent into the other end, the "inlet". agent/network/mtu-errors.ts has the reason.
  */
 export function buildErrorPairLines(vni: number, { exists = false } = {}): string[] {
-  const [port, inlet, bridge] = [errorPortOf(vni), errorInletOf(vni), bridgeOf(vni)];
+  const [port, inlet, bridge] = [getErrorPortName(vni), getErrorInletName(vni), getBridgeName(vni)];
   return [
-    ...(exists ? [] : [line`link add ${port} mtu ${PORT_MTU} type veth peer name ${inlet} mtu ${PORT_MTU}`]),
-    ...[port, inlet].map((name) => line`link set dev ${name} addrgenmode none`),
-    line`link set dev ${port} master ${bridge}`,
-    line`link set dev ${port} type bridge_slave learning off flood off`,
+    ...(exists ? [] : [safeLine`link add ${port} mtu ${PORT_MTU} type veth peer name ${inlet} mtu ${PORT_MTU}`]),
+    ...[port, inlet].map((name) => safeLine`link set dev ${name} addrgenmode none`),
+    safeLine`link set dev ${port} master ${bridge}`,
+    safeLine`link set dev ${port} type bridge_slave learning off flood off`,
     // The network's broadcasts leave by the inlet. The host must not answer them there: see also the chain `guard` in
     // table.ts.
-    line`link set dev ${inlet} arp off up`,
-    line`link set dev ${port} up`,
+    safeLine`link set dev ${inlet} arp off up`,
+    safeLine`link set dev ${port} up`,
   ];
 }
 
 /** The tc matches for ICMP errors that say that a packet was too big. */
-export const TOO_BIG = [
+export const TOO_BIG_MATCHES = [
   // A header without options, no later fragment, ICMP, type 3 with code 4.
   'protocol ip prio 1 u32 match u8 0x45 0xff at 0 match u16 0 0x1fff at 6 match u8 1 0xff at 9 match u16 0x0304 0xffff at 20',
   // ICMPv6, type 2.
@@ -69,10 +69,12 @@ export const TOO_BIG = [
 
 /** The filters that send these errors from the VXLAN device into the pair. */
 export function buildErrorFilterLines(vni: number): string[] {
-  const [device, inlet] = [vxlanOf(vni), errorInletOf(vni)];
+  const [device, inlet] = [getVxlanName(vni), getErrorInletName(vni)];
   return [
     `qdisc replace dev ${device} ingress`,
     `filter delete dev ${device} ingress`,
-    ...TOO_BIG.map((match) => `filter add dev ${device} ingress ${match} action mirred egress redirect dev ${inlet}`),
+    ...TOO_BIG_MATCHES.map(
+      (match) => `filter add dev ${device} ingress ${match} action mirred egress redirect dev ${inlet}`,
+    ),
   ];
 }

@@ -9,28 +9,28 @@ import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 export const NAME_SERVER_PORT = 335;
 
 /** Returns the addresses at which our DNS server listens for these networks: their IPv4 gateways. */
-export const gatewaysOf = (networks: Iterable<NodeNetwork>): string[] =>
+export const listGateways = (networks: Iterable<NodeNetwork>): string[] =>
   [...networks].flatMap(({ ipam }) => ipam.flatMap(({ subnet, gateway }) => (subnet.includes(':') ? [] : gateway)));
 
-const DNS = 'meta l4proto { tcp, udp } th dport 53';
+const DNS_MATCH = 'meta l4proto { tcp, udp } th dport 53';
 
 /** Redirects queries for a gateway to our name server. */
-export const QUERIES_TO_GATEWAYS = `iifname . ip daddr @gateways ${DNS} dnat ip to ip daddr : ${NAME_SERVER_PORT}`;
+export const GATEWAY_DNS_RULE = `iifname . ip daddr @gateways ${DNS_MATCH} dnat ip to ip daddr : ${NAME_SERVER_PORT}`;
 
 /**
  * Redirects the queries of standalone containers (`docker run`). Their engine's resolver would query the host's
  * servers, which do not know the cluster's names.
  */
-export const QUERIES_BY_HAND = `iifname @bridges ip saddr @ranges ${DNS} redirect to :${NAME_SERVER_PORT}`;
+export const STANDALONE_DNS_RULE = `iifname @bridges ip saddr @ranges ${DNS_MATCH} redirect to :${NAME_SERVER_PORT}`;
 
 /** Matches queries that these rules have redirected to our name server. */
-export const REDIRECTED_QUERY = `meta l4proto { tcp, udp } th dport ${NAME_SERVER_PORT}`;
+export const REDIRECTED_QUERY_MATCH = `meta l4proto { tcp, udp } th dport ${NAME_SERVER_PORT}`;
 
 /**
  * Matches queries for a resolver of the host at a loopback address of its own, such as systemd-resolved at 127.0.0.53.
  * A service that publishes port 53 does not get them: the host needs names to pull that service's image.
  */
-export const LOCAL_QUERY = `ip daddr 127.0.0.2-127.255.255.255 ${DNS}`;
+export const LOCAL_QUERY_MATCH = `ip daddr 127.0.0.2-127.255.255.255 ${DNS_MATCH}`;
 
 /** Whether `LOCAL_QUERY_MATCH` matches this destination. */
 export const isLocalResolver = (address: string, port: number): boolean =>

@@ -8,18 +8,18 @@ import { NAME_SERVER_PORT } from './dns-rules.js';
 export const FALLBACK_TABLE = 'ip swarm_names';
 
 /** The flags of a DNS message follow the header of UDP and the id. Their first bit marks a reply. */
-const FLAGS = '@th,80,16';
+const DNS_FLAGS = '@th,80,16';
 const IS_REPLY = '@th,80,1 1';
 const SERVFAIL = '0x8182';
 
-export const FALLBACK_REMOVAL = `table ${FALLBACK_TABLE}\ndelete table ${FALLBACK_TABLE}\n`;
+export const FALLBACK_REMOVAL_SCRIPT = `table ${FALLBACK_TABLE}\ndelete table ${FALLBACK_TABLE}\n`;
 
 /**
  * Runs after the chain `input` of table.ts, which decides who may send queries. `socket` matches only if a socket would
  * receive the packet. The first query that finds no socket at a gateway starts that gateway's wait, so a crash is
  * covered too. After the wait, the query itself becomes the reply, and `dup` sends it. UDP over IPv4 needs no checksum.
  */
-export const FALLBACK_TEXT = `${FALLBACK_REMOVAL}table ${FALLBACK_TABLE} {
+export const FALLBACK_TABLE_SCRIPT = `${FALLBACK_REMOVAL_SCRIPT}table ${FALLBACK_TABLE} {
   set missed { type ipv4_addr; flags dynamic; }
   set awaited { type ipv4_addr; flags dynamic, timeout; timeout ${limits.name_server_wait_ms / 1000}s; }
   chain input {
@@ -35,7 +35,7 @@ export const FALLBACK_TEXT = `${FALLBACK_REMOVAL}table ${FALLBACK_TABLE} {
     ${IS_REPLY} drop
     ip daddr set ct original ip saddr ip saddr set ct original ip daddr
     udp dport set udp sport udp sport set 53
-    ${FLAGS} set ${SERVFAIL} udp checksum set 0
+    ${DNS_FLAGS} set ${SERVFAIL} udp checksum set 0
     dup to ip daddr drop
   }
 }

@@ -2,7 +2,7 @@
  * The connection marks (connmark) that record through which other node's published port a connection came in, so that
  * its replies return through that node.
  */
-import { parseAddress } from '../../lib/ip.js';
+import { parseIpAddress } from '../../lib/ip.js';
 
 /**
  * The bits of a connection's 32-bit mark that we use. The managers' allocator keeps these bits of the ingress addresses
@@ -11,8 +11,8 @@ import { parseAddress } from '../../lib/ip.js';
 export const MARK_MASK = 0x00ffffff;
 
 /** Returns the lower bytes of the other node's ingress address. So marks need no allocation. */
-export const markOf = (ingressAddress: string): number =>
-  Number((parseAddress(ingressAddress)?.value ?? 0n) & BigInt(MARK_MASK));
+export const computeConnmark = (ingressAddress: string): number =>
+  Number((parseIpAddress(ingressAddress)?.value ?? 0n) & BigInt(MARK_MASK));
 
 /** Returns the name of the nftables chain that sets this mark. */
-export const fromChain = (mark: number): string => `from_${mark.toString(16)}`;
+export const formatMarkChainName = (mark: number): string => `from_${mark.toString(16)}`;

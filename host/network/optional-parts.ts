@@ -49,6 +49,6 @@ export function adviseKernel(name: OptionalPartName, packaging: DistributionPack
 /** Returns advice on everything that a part needs, including its tool, as a sentence. */
 export function adviseOptionalPart(name: OptionalPartName, packaging: DistributionPackaging | undefined): string {
   const { tool } = OPTIONAL_PARTS[name];
-  const forTool = tool ? `If ${tool} is missing: ${adviseTool(packaging, tool)}. Otherwise` : 'To fix it';
-  return `${forTool}: ${adviseKernel(name, packaging)}`;
+  const prefix = tool ? `If ${tool} is missing: ${adviseTool(packaging, tool)}. Otherwise` : 'To fix it';
+  return `${prefix}: ${adviseKernel(name, packaging)}`;
 }

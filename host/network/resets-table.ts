@@ -11,7 +11,7 @@
 import { limits } from '../../lib/limits.js';
 
 const RESETS_TABLE = 'inet swarm_resets';
-export const RESETS_REMOVAL = `table ${RESETS_TABLE}\ndelete table ${RESETS_TABLE}\n`;
+export const RESETS_REMOVAL_SCRIPT = `table ${RESETS_TABLE}\ndelete table ${RESETS_TABLE}\n`;
 
 /** No program can listen at this port, so the rule takes nobody's packets. */
 export const TICKLE_PORT = 0;
@@ -25,7 +25,7 @@ export const TICKLE_PORT = 0;
 export const TICKLE_FLAGS = { synAck: 0x12, ack: 0x10 };
 
 /** The surviving end of a connection, with the addresses as its socket sees them. */
-export interface HalfOpen {
+export interface HalfOpenSocket {
   address: string;
   port: string;
   peer: string;
@@ -39,28 +39,28 @@ export interface HalfOpen {
 
 const IPV4 = { ip: 'ip', type: 'ipv4_addr', loopback: '127.0.0.1' };
 const IPV6 = { ip: 'ip6', type: 'ipv6_addr', loopback: '::1' };
-export const familyOf = ({ address }: HalfOpen) => (address.includes(':') ? IPV6 : IPV4);
+export const getSocketFamily = ({ address }: HalfOpenSocket) => (address.includes(':') ? IPV6 : IPV4);
 
 /** Returns commands that create the table, or replace it. Each SYN then tickles the next socket of its family. */
-export function resetsText(all: readonly HalfOpen[], flags: number): string {
+export function buildResetsScript(allSockets: readonly HalfOpenSocket[], flags: number): string {
   const parts = [IPV4, IPV6].flatMap((family) => {
-    const sockets = all.filter((socket) => familyOf(socket) === family);
-    return sockets.length === 0 ? [] : [tickling(family, sockets, flags), rejecting(family, sockets)];
+    const sockets = allSockets.filter((socket) => getSocketFamily(socket) === family);
+    return sockets.length === 0 ? [] : [buildTickleChains(family, sockets, flags), buildRejectChains(family, sockets)];
   });
-  return `${RESETS_REMOVAL}table ${RESETS_TABLE} {${parts.join('')}\n}\n`;
+  return `${RESETS_REMOVAL_SCRIPT}table ${RESETS_TABLE} {${parts.join('')}\n}\n`;
 }
 
 /**
  * These chains run before connection tracking. A chain of the type `route` routes the packet to the new destination.
  */
-function tickling({ ip, loopback }: typeof IPV4, sockets: readonly HalfOpen[], flags: number): string {
-  const next = (field: keyof HalfOpen): string =>
+function buildTickleChains({ ip, loopback }: typeof IPV4, sockets: readonly HalfOpenSocket[], flags: number): string {
+  const pickNext = (field: keyof HalfOpenSocket): string =>
     `numgen inc mod ${sockets.length} map { ${sockets.map((socket, i) => `${i} : ${socket[field]}`).join(', ')} }`;
   return `
   chain rewrite_${ip} {
     notrack tcp flags set ${flags}
-    ${ip} saddr set ${next('peer')} tcp sport set ${next('peerPort')}
-    ${ip} daddr set ${next('address')} tcp dport set ${next('port')}
+    ${ip} saddr set ${pickNext('peer')} tcp sport set ${pickNext('peerPort')}
+    ${ip} daddr set ${pickNext('address')} tcp dport set ${pickNext('port')}
   }
   chain tickle_${ip} {
     type route hook output priority -300
@@ -72,10 +72,12 @@ function tickling({ ip, loopback }: typeof IPV4, sockets: readonly HalfOpen[], f
  * These chains run after connection tracking, and before addresses are translated. The hook `output` sees programs of
  * this host. The elements expire in case swarmd crashes.
  */
-function rejecting({ ip, type }: typeof IPV4, sockets: readonly HalfOpen[]): string {
-  const keys = sockets.map((each) => [each.address, each.port, each.peer, each.peerPort, each.responder].join(' . '));
+function buildRejectChains({ ip, type }: typeof IPV4, sockets: readonly HalfOpenSocket[]): string {
+  const keys = sockets.map((socket) =>
+    [socket.address, socket.port, socket.peer, socket.peerPort, socket.responder].join(' . '),
+  );
   const key = `${ip} saddr . tcp sport . ${ip} daddr . tcp dport . ct reply ${ip} saddr`;
-  const chain = (hook: string): string => `
+  const buildChain = (hook: string): string => `
   chain ${hook}_${ip} {
     type filter hook ${hook} priority -151
     ${key} @sockets_${ip} reject with tcp reset
@@ -85,5 +87,5 @@ function rejecting({ ip, type }: typeof IPV4, sockets: readonly HalfOpen[]): str
     type ${type} . inet_service . ${type} . inet_service . ${type}
     timeout ${limits.network_command_ms / 1000}s
     elements = { ${keys.join(', ')} }
-  }${chain('prerouting')}${chain('output')}`;
+  }${buildChain('prerouting')}${buildChain('output')}`;
 }

@@ -4,36 +4,40 @@
  * isolates the overlay networks. Pure. docs/internals/networking.md follows a packet through it.
  */
 import { limits } from '../../lib/limits.js';
-import { LOCAL_QUERY, QUERIES_BY_HAND, QUERIES_TO_GATEWAYS, REDIRECTED_QUERY } from './dns-rules.js';
+import { LOCAL_QUERY_MATCH, STANDALONE_DNS_RULE, GATEWAY_DNS_RULE, REDIRECTED_QUERY_MATCH } from './dns-rules.js';
 import { MARK_MASK } from './mark.js';
-import { ERROR_INLETS, WIREGUARD } from './names-of-devices.js';
+import { ERROR_INLET_PREFIX, WIREGUARD_DEVICE } from './device-names.js';
 
-export const TABLE = 'inet swarm';
+export const SWARM_TABLE = 'inet swarm';
 /** Lists in JSON, without counters, and with numbers instead of names. */
 export const NFT_LIST = ['nft', '-j', '-s', '-n', 'list'];
 
 interface SetSpec {
   /** The declaration in nftables. */
-  declared: string;
+  declaration: string;
   /** Which parts of a key are names of interfaces. nftables requires quotes around these. */
   names: readonly number[];
   isMap: boolean;
 }
 
-const set = (type: string, names: readonly number[] = []): SetSpec => ({
-  declared: `type ${type};`,
+const defineSet = (type: string, names: readonly number[] = []): SetSpec => ({
+  declaration: `type ${type};`,
   names,
   isMap: false,
 });
-const intervals = (type: string): SetSpec => ({ declared: `type ${type}; flags interval;`, names: [], isMap: false });
-/** Elements expire `ms` milliseconds after they were added. */
-const forgotten = (type: string, size: number, ms: number): SetSpec => ({
-  declared: `type ${type}; size ${String(size)}; timeout ${String(ms / 1000)}s;`,
+const defineIntervalSet = (type: string): SetSpec => ({
+  declaration: `type ${type}; flags interval;`,
   names: [],
   isMap: false,
 });
-const map = (type: string, names: readonly number[] = []): SetSpec => ({
-  declared: `type ${type};`,
+/** Elements expire `ms` milliseconds after they were added. */
+const defineExpiringSet = (type: string, size: number, ms: number): SetSpec => ({
+  declaration: `type ${type}; size ${String(size)}; timeout ${String(ms / 1000)}s;`,
+  names: [],
+  isMap: false,
+});
+const defineMap = (type: string, names: readonly number[] = []): SetSpec => ({
+  declaration: `type ${type};`,
   names,
   isMap: true,
 });
@@ -43,88 +47,88 @@ const map = (type: string, names: readonly number[] = []): SetSpec => ({
  * This concerns only the first packet of a connection, and to other programs such a low priority only selects a band of
  * a queue.
  */
-const drawn = (key: string, value = 'ipv4_addr'): SetSpec => map(`${key} . classid : ${value}`);
-const DRAW = 'meta priority';
+const defineBackendMap = (key: string, value = 'ipv4_addr'): SetSpec => defineMap(`${key} . classid : ${value}`);
+const BACKEND_INDEX = 'meta priority';
 
 export const SETS = {
   /**
    * `bridges` are our bridges. `pairs` has each bridge paired with itself, because a rule cannot compare two names.
    * `ingress` has the bridges of the ingress network.
    */
-  bridges: set('ifname', [0]),
-  pairs: set('ifname . ifname', [0, 1]),
-  ingress: set('ifname', [0]),
+  bridges: defineSet('ifname', [0]),
+  pairs: defineSet('ifname . ifname', [0, 1]),
+  ingress: defineSet('ifname', [0]),
   /** Bridges of internal networks, which lead only to their own containers. */
-  internal: set('ifname', [0]),
+  internal: defineSet('ifname', [0]),
   /** TCP ports that this node uses itself, at all addresses or at one. It keeps them even if a service publishes them. */
-  own_ports: set('inet_service'),
-  own_ports_at: set('ipv4_addr . inet_service'),
-  own_ports_at6: set('ipv6_addr . inet_service'),
+  own_ports: defineSet('inet_service'),
+  own_ports_at: defineSet('ipv4_addr . inet_service'),
+  own_ports_at6: defineSet('ipv6_addr . inet_service'),
   /** This node's own addresses in its networks, without virtual IPs. */
-  gateways: set('ifname . ipv4_addr', [0]),
-  node_addresses: map('ifname : ipv4_addr', [0]),
-  node_addresses6: map('ifname : ipv6_addr', [0]),
+  gateways: defineSet('ifname . ipv4_addr', [0]),
+  node_addresses: defineMap('ifname : ipv4_addr', [0]),
+  node_addresses6: defineMap('ifname : ipv6_addr', [0]),
   /** `nets` are the subnets of our networks, and `inside` those of all networks of the engine. */
-  nets: intervals('ipv4_addr'),
-  nets6: intervals('ipv6_addr'),
-  inside: intervals('ipv4_addr'),
-  inside6: intervals('ipv6_addr'),
+  nets: defineIntervalSet('ipv4_addr'),
+  nets6: defineIntervalSet('ipv6_addr'),
+  inside: defineIntervalSet('ipv4_addr'),
+  inside6: defineIntervalSet('ipv6_addr'),
   /** The address ranges of standalone containers (`docker run`). */
-  ranges: intervals('ipv4_addr'),
+  ranges: defineIntervalSet('ipv4_addr'),
   /** `vxlan_ports` are the UDP ports of plain and encrypted VXLAN. `tunnel_ports` has only that of WireGuard. */
-  vxlan_ports: set('inet_service'),
-  tunnel_ports: set('inet_service'),
+  vxlan_ports: defineSet('inet_service'),
+  tunnel_ports: defineSet('inet_service'),
   /** `members` are the host addresses of the other nodes, and `plain` those that may send us plain VXLAN. */
-  members: set('ipv4_addr'),
-  members6: set('ipv6_addr'),
-  plain: set('ipv4_addr'),
-  plain6: set('ipv6_addr'),
+  members: defineSet('ipv4_addr'),
+  members6: defineSet('ipv6_addr'),
+  plain: defineSet('ipv4_addr'),
+  plain6: defineSet('ipv6_addr'),
   /** Bridges whose TCP segments must fit the tunnel (mtu.ts). */
-  clamps: map('ifname : verdict', [0]),
+  clamps: defineMap('ifname : verdict', [0]),
   /**
    * `nodes` are the ingress addresses of all nodes. `marks` sets the connection mark for the node by which a connection
    * came in, and `back` maps that mark to the node's MAC address.
    */
-  nodes: set('ipv4_addr'),
-  nodes6: set('ipv6_addr'),
-  marks: map('ether_addr : verdict'),
-  back: map('mark : ether_addr'),
+  nodes: defineSet('ipv4_addr'),
+  nodes6: defineSet('ipv6_addr'),
+  marks: defineMap('ether_addr : verdict'),
+  back: defineMap('mark : ether_addr'),
   /** For each virtual IP, `vips` has the chain that chooses a backend, and `backends` the backends' addresses. */
-  vips: map('ifname . ipv4_addr : verdict', [0]),
-  backends: drawn('ipv4_addr'),
+  vips: defineMap('ifname . ipv4_addr : verdict', [0]),
+  backends: defineBackendMap('ipv4_addr'),
   /**
    * Published ports, at every address of the node or (`_at`) at one address. The `idle` sets have the ports without
    * backends.
    */
-  ports: map('inet_proto . inet_service : verdict'),
-  port_targets: map('inet_proto . inet_service : inet_service'),
-  port_backends: drawn('inet_proto . inet_service'),
-  port_backends6: drawn('inet_proto . inet_service', 'ipv6_addr'),
-  idle: set('inet_proto . inet_service'),
-  ports_at: map('ipv4_addr . inet_proto . inet_service : verdict'),
-  port_at_targets: map('ipv4_addr . inet_proto . inet_service : inet_service'),
-  port_at_backends: drawn('ipv4_addr . inet_proto . inet_service'),
-  idle_at: set('ipv4_addr . inet_proto . inet_service'),
+  ports: defineMap('inet_proto . inet_service : verdict'),
+  port_targets: defineMap('inet_proto . inet_service : inet_service'),
+  port_backends: defineBackendMap('inet_proto . inet_service'),
+  port_backends6: defineBackendMap('inet_proto . inet_service', 'ipv6_addr'),
+  idle: defineSet('inet_proto . inet_service'),
+  ports_at: defineMap('ipv4_addr . inet_proto . inet_service : verdict'),
+  port_at_targets: defineMap('ipv4_addr . inet_proto . inet_service : inet_service'),
+  port_at_backends: defineBackendMap('ipv4_addr . inet_proto . inet_service'),
+  idle_at: defineSet('ipv4_addr . inet_proto . inet_service'),
   /**
    * The virtual IPs and published ports that have backends. If a packet to one of them reaches this node itself, no
    * rule has translated it.
    */
-  led_vips: set('ifname . ipv4_addr', [0]),
-  led: set('inet_proto . inet_service'),
-  led6: set('inet_proto . inet_service'),
-  led_at: set('ipv4_addr . inet_proto . inet_service'),
+  led_vips: defineSet('ifname . ipv4_addr', [0]),
+  led: defineSet('inet_proto . inet_service'),
+  led6: defineSet('inet_proto . inet_service'),
+  led_at: defineSet('ipv4_addr . inet_proto . inet_service'),
   /** Containers of this node, each as a pair with itself. */
-  self: set('ipv4_addr . ipv4_addr'),
-  self6: set('ipv6_addr . ipv6_addr'),
+  self: defineSet('ipv4_addr . ipv4_addr'),
+  self6: defineSet('ipv6_addr . ipv6_addr'),
   /** Addresses of containers that have exited. They expire in case no daemon runs that could remove them. */
-  gone: forgotten('ipv4_addr', limits.network_gone_max, 2 * limits.network_gone_ms),
-  gone6: forgotten('ipv6_addr', limits.network_gone_max, 2 * limits.network_gone_ms),
+  gone: defineExpiringSet('ipv4_addr', limits.network_gone_max, 2 * limits.network_gone_ms),
+  gone6: defineExpiringSet('ipv6_addr', limits.network_gone_max, 2 * limits.network_gone_ms),
 } as const satisfies Record<string, SetSpec>;
 
 export type SetName = keyof typeof SETS;
 export const isSetName = (name: string): name is SetName => Object.hasOwn(SETS, name);
 /** Whether the keys of this set end with the index of a backend. */
-export const endsDrawn = (name: SetName): boolean => SETS[name].declared.includes('. classid :');
+export const hasBackendIndex = (name: SetName): boolean => SETS[name].declaration.includes('. classid :');
 
 /**
  * Short conntrack timeouts of TCP connections into our networks, in seconds. They apply on the node by which a
@@ -139,11 +143,11 @@ export const endsDrawn = (name: SetName): boolean => SETS[name].declared.include
  * breaks, because the container's node forgets where the answers go. Kernels use a port again after a second at the
  * earliest (RFC 6191; Linux, tcp_tw_reuse_delay). By then, the old connection is forgotten.
  */
-const BRIEF = 'brief';
-const BRIEF_SECONDS = { syn_sent: 1, time_wait: 1, close: 1 };
+const SHORT_TIMEOUTS = 'brief';
+const SHORT_TIMEOUT_SECONDS = { syn_sent: 1, time_wait: 1, close: 1 };
 
-const hex = (number: number): string => `0x${(number >>> 0).toString(16).padStart(8, '0')}`;
-const ownPorts = (verdict: string): string[] =>
+const formatHex = (number: number): string => `0x${(number >>> 0).toString(16).padStart(8, '0')}`;
+const buildOwnPortRules = (verdict: string): string[] =>
   ['tcp dport @own_ports', 'ip daddr . tcp dport @own_ports_at', 'ip6 daddr . tcp dport @own_ports_at6'].map(
     (match) => `${match} ${verdict}`,
   );
@@ -151,10 +155,10 @@ const ownPorts = (verdict: string): string[] =>
 const TRANSPORT = 'meta l4proto { tcp, udp, sctp }';
 
 /** What clients connect to: a virtual address (n), a published port (p), or a port at one address (a). */
-type Frontend = 'n' | 'p' | 'a';
+type FrontendKind = 'n' | 'p' | 'a';
 /** The chains that rewrite the destination to the chosen backend. */
-const TRANSLATE: Record<string, string> = { n: 'to_vip', p: 'to_port', a: 'to_port_at' } satisfies Record<
-  Frontend,
+const DNAT_CHAINS: Record<string, string> = { n: 'to_vip', p: 'to_port', a: 'to_port_at' } satisfies Record<
+  FrontendKind,
   string
 >;
 
@@ -163,25 +167,25 @@ const TRANSLATE: Record<string, string> = { n: 'to_vip', p: 'to_port', a: 'to_po
  * robin, and the kernel keeps the counter in a rule, so each frontend has its own chain. Frontends that need no counter
  * share chains: those with a single backend, and sticky frontends, whose chains have a capital letter.
  */
-export function chainFor(
-  letter: Frontend,
-  where: readonly (string | number)[],
+export function formatBalancerChainName(
+  letter: FrontendKind,
+  frontendKey: readonly (string | number)[],
   backends: number,
   isSticky: boolean,
 ): string {
   if (isSticky) return `${letter.toUpperCase()}${String(backends)}`;
-  return [`${letter}${String(backends)}`, ...(backends > 1 ? where : [])].join('_');
+  return [`${letter}${String(backends)}`, ...(backends > 1 ? frontendKey : [])].join('_');
 }
 /** Returns the number of backends from which a balancer chain chooses, or 0 for other chains. */
-export const backendsOf = (chain: string): number => Number(CHOOSING.exec(chain)?.[2] ?? 0);
-const CHOOSING = /^([npa])(\d+)(?:_|$)/i;
+export const parseBackendCount = (chain: string): number => Number(BALANCER_CHAIN.exec(chain)?.[2] ?? 0);
+const BALANCER_CHAIN = /^([npa])(\d+)(?:_|$)/i;
 
 /** Returns the name of the chain that clamps the MSS of a new TCP connection to fit this MTU. */
-export const clampChain = (mtu: number): string => `mtu_${String(mtu)}`;
-const CLAMPING = /^mtu_(\d+)$/;
+export const formatClampChainName = (mtu: number): string => `mtu_${String(mtu)}`;
+const CLAMP_CHAIN = /^mtu_(\d+)$/;
 const TCP_IP_HEADERS = { ipv4: 40, ipv6: 60 };
 /** The kernel only ever lowers the MSS option. */
-const clampRules = (mtu: number): string[] =>
+const buildClampRules = (mtu: number): string[] =>
   Object.entries(TCP_IP_HEADERS).map(
     ([family, bytes]) => `meta nfproto ${family} tcp option maxseg size set ${mtu - bytes}`,
   );
@@ -191,48 +195,51 @@ const clampRules = (mtu: number): string[] =>
  * marks connections from another node (from_). The rules name no map, because the kernel checks all elements of a map
  * for each new rule that does.
  */
-export function chainRules(name: string): string[] {
-  const [, mtu] = CLAMPING.exec(name) ?? [];
-  if (mtu !== undefined) return clampRules(Number(mtu));
-  const [, letter, backends = ''] = CHOOSING.exec(name) ?? [];
+export function buildChainRules(name: string): string[] {
+  const [, mtu] = CLAMP_CHAIN.exec(name) ?? [];
+  if (mtu !== undefined) return buildClampRules(Number(mtu));
+  const [, letter, backends = ''] = BALANCER_CHAIN.exec(name) ?? [];
   if (letter === undefined) {
     const mark = parseInt(name.slice('from_'.length), 16);
-    return [`ct mark set ct mark and ${hex(~MARK_MASK)} or ${hex(mark)}`];
+    return [`ct mark set ct mark and ${formatHex(~MARK_MASK)} or ${formatHex(mark)}`];
   }
-  const choose = (number: string): string => `${DRAW} set ${number} goto ${TRANSLATE[letter.toLowerCase()] ?? ''}`;
-  if (letter === letter.toLowerCase()) return [choose(`numgen inc mod ${backends}`)];
+  const buildChoice = (number: string): string =>
+    `${BACKEND_INDEX} set ${number} goto ${DNAT_CHAINS[letter.toLowerCase()] ?? ''}`;
+  if (letter === letter.toLowerCase()) return [buildChoice(`numgen inc mod ${backends}`)];
   // The fixed seed makes every node choose the same backend.
   const families = letter === 'P' ? ['ip', 'ip6'] : ['ip'];
-  return families.map((family) => choose(`jhash ${family} saddr mod ${backends} seed 0x5357`));
+  return families.map((family) => buildChoice(`jhash ${family} saddr mod ${backends} seed 0x5357`));
 }
 
 export const isOwnChain = (name: string): boolean =>
-  CHOOSING.test(name) || CLAMPING.test(name) || /^from_[0-9a-f]+$/.test(name);
+  BALANCER_CHAIN.test(name) || CLAMP_CHAIN.test(name) || /^from_[0-9a-f]+$/.test(name);
 
-const BRIEF_POLICY = Object.entries(BRIEF_SECONDS).map(([state, count]) => `${state} : ${String(count)}`);
-const BRIEF_OBJECT = `ct timeout ${BRIEF} {\n    protocol tcp;\n    l3proto ip;\n    policy = { ${BRIEF_POLICY.join(', ')} }\n  }`;
-const BRIEF_RULE = `oifname @bridges meta l4proto tcp ct timeout set "${BRIEF}"`;
+const SHORT_TIMEOUT_POLICY = Object.entries(SHORT_TIMEOUT_SECONDS).map(
+  ([state, count]) => `${state} : ${String(count)}`,
+);
+const SHORT_TIMEOUT_OBJECT = `ct timeout ${SHORT_TIMEOUTS} {\n    protocol tcp;\n    l3proto ip;\n    policy = { ${SHORT_TIMEOUT_POLICY.join(', ')} }\n  }`;
+const SHORT_TIMEOUT_RULE = `oifname @bridges meta l4proto tcp ct timeout set "${SHORT_TIMEOUTS}"`;
 
 /** Shows whether the kernel has CONFIG_NF_CONNTRACK_TIMEOUT, and changes nothing. */
 export const TIMEOUTS_PROBE = {
   argv: ['nft', '--check', '-f', '-'],
-  input: `table ${TABLE}_trial {\n  ${BRIEF_OBJECT}\n}\n`,
+  input: `table ${SWARM_TABLE}_trial {\n  ${SHORT_TIMEOUT_OBJECT}\n}\n`,
 };
 
 /** Returns commands that create the table without elements. They replace an existing one in the same transaction. */
-export function tableText({ hasTimeouts = true } = {}): string {
+export function buildTableScript({ hasTimeouts = true } = {}): string {
   const sets = Object.entries(SETS).map(
-    ([name, { declared, isMap }]) => `${isMap ? 'map' : 'set'} ${name} { ${declared} }`,
+    ([name, { declaration, isMap }]) => `${isMap ? 'map' : 'set'} ${name} { ${declaration} }`,
   );
-  const isKept = (rule: string): boolean => hasTimeouts || rule !== BRIEF_RULE;
+  const isSupported = (rule: string): boolean => hasTimeouts || rule !== SHORT_TIMEOUT_RULE;
   const chains = Object.entries(CHAINS).map(
     ([name, rules]) =>
       `chain ${name} {\n${rules
-        .filter(isKept)
+        .filter(isSupported)
         .map((rule) => `    ${rule}\n`)
         .join('')}  }`,
   );
-  return `table ${TABLE}\ndelete table ${TABLE}\ntable ${TABLE} {\n${[...sets, ...(hasTimeouts ? [BRIEF_OBJECT] : []), ...chains].map((line) => `  ${line}\n`).join('')}}\n`;
+  return `table ${SWARM_TABLE}\ndelete table ${SWARM_TABLE}\ntable ${SWARM_TABLE} {\n${[...sets, ...(hasTimeouts ? [SHORT_TIMEOUT_OBJECT] : []), ...chains].map((line) => `  ${line}\n`).join('')}}\n`;
 }
 
 const CHAINS: Record<string, string[]> = {
@@ -241,7 +248,7 @@ const CHAINS: Record<string, string[]> = {
   guard: [
     'type filter hook prerouting priority -300',
     'iifname @bridges ip daddr 127.0.0.0/8 drop',
-    `iifname "${ERROR_INLETS}*" drop`,
+    `iifname "${ERROR_INLET_PREFIX}*" drop`,
     'tcp flags & syn == syn iifname vmap @clamps',
   ],
   // Both directions are clamped, so the node with the smallest MTU on the way decides, without any ICMP.
@@ -251,7 +258,7 @@ const CHAINS: Record<string, string[]> = {
   // bridge, so this node's routes do not matter.
   origin: [
     'type filter hook prerouting priority -150',
-    `iifname @ingress ct direction reply ct mark and ${hex(MARK_MASK)} != 0 ether daddr set ct mark and ${hex(MARK_MASK)} map @back`,
+    `iifname @ingress ct direction reply ct mark and ${formatHex(MARK_MASK)} != 0 ether daddr set ct mark and ${formatHex(MARK_MASK)} map @back`,
     'meta l4proto tcp ct direction original ct reply ip saddr @gone jump ended',
     'meta l4proto tcp ct direction original ct reply ip6 saddr @gone6 jump ended',
     // For each packet: a client may use the same port again through another node, and answers must return through the
@@ -271,12 +278,12 @@ const CHAINS: Record<string, string[]> = {
   // Before the engine's rules, which take a port in host mode at every address, even at gateways and virtual IPs.
   pre: [
     'type nat hook prerouting priority -101',
-    QUERIES_TO_GATEWAYS,
+    GATEWAY_DNS_RULE,
     `${TRANSPORT} iifname . ip daddr vmap @vips`,
     'ip daddr @nets return',
     'ip6 daddr @nets6 return',
     'ip daddr 127.0.0.0/8 return',
-    QUERIES_BY_HAND,
+    STANDALONE_DNS_RULE,
     'iifname @internal return',
     'fib daddr type local jump published',
   ],
@@ -290,24 +297,24 @@ const CHAINS: Record<string, string[]> = {
     'fib daddr type local jump published',
   ],
   published: [
-    ...ownPorts('return'),
+    ...buildOwnPortRules('return'),
     'udp dport @vxlan_ports return',
     'ip daddr . meta l4proto . th dport vmap @ports_at',
-    `${LOCAL_QUERY} return`,
+    `${LOCAL_QUERY_MATCH} return`,
     'meta l4proto . th dport vmap @ports',
   ],
-  to_vip: [`dnat ip to ip daddr . ${DRAW} map @backends`],
+  to_vip: [`dnat ip to ip daddr . ${BACKEND_INDEX} map @backends`],
   to_port: [
-    `${TRANSPORT} dnat ip to meta l4proto . th dport . ${DRAW} map @port_backends : meta l4proto . th dport map @port_targets`,
-    `${TRANSPORT} dnat ip6 to meta l4proto . th dport . ${DRAW} map @port_backends6 : meta l4proto . th dport map @port_targets`,
+    `${TRANSPORT} dnat ip to meta l4proto . th dport . ${BACKEND_INDEX} map @port_backends : meta l4proto . th dport map @port_targets`,
+    `${TRANSPORT} dnat ip6 to meta l4proto . th dport . ${BACKEND_INDEX} map @port_backends6 : meta l4proto . th dport map @port_targets`,
   ],
   to_port_at: [
-    `${TRANSPORT} dnat ip to ip daddr . meta l4proto . th dport . ${DRAW} map @port_at_backends : ip daddr . meta l4proto . th dport map @port_at_targets`,
+    `${TRANSPORT} dnat ip to ip daddr . meta l4proto . th dport . ${BACKEND_INDEX} map @port_at_backends : ip daddr . meta l4proto . th dport map @port_at_targets`,
   ],
   // Before the engine's own masquerading. The addresses inside this host may exist on other nodes too.
   post: [
     'type nat hook postrouting priority 99',
-    BRIEF_RULE,
+    SHORT_TIMEOUT_RULE,
     'oifname @ingress ct status dnat ip saddr 127.0.0.0/8 snat ip to oifname map @node_addresses',
     'oifname @ingress ct status dnat ip saddr @inside snat ip to oifname map @node_addresses',
     'ip saddr . ip daddr @self masquerade',
@@ -326,7 +333,7 @@ const CHAINS: Record<string, string[]> = {
   ],
   forward: [
     'type filter hook forward priority 0',
-    `iifname "${WIREGUARD}" drop`,
+    `iifname "${WIREGUARD_DEVICE}" drop`,
     'iifname != @bridges oifname @ingress ct state new jump arriving',
     // With masquerading, a container's VXLAN packets would seem to come from a node of the cluster.
     'ip saddr @inside ip daddr @members udp dport @vxlan_ports drop',
@@ -348,16 +355,16 @@ const CHAINS: Record<string, string[]> = {
   // packets.
   input: [
     'type filter hook input priority -10',
-    `iifname "${WIREGUARD}" goto decrypted`,
+    `iifname "${WIREGUARD_DEVICE}" goto decrypted`,
     'udp dport @vxlan_ports jump underlay',
     'iifname @internal jump sealed',
     'iifname @bridges ip daddr @nets jump own',
     'iifname @bridges ip6 daddr @nets6 fib daddr . iif type != local drop',
     // Published ports without a task are refused. A host program that used the port before keeps its open connections.
     'ct state != new accept',
-    ...ownPorts('accept'),
+    ...buildOwnPortRules('accept'),
     'fib daddr type local ip daddr . meta l4proto . th dport @idle_at goto refuse',
-    `${LOCAL_QUERY} accept`,
+    `${LOCAL_QUERY_MATCH} accept`,
     'fib daddr type local meta l4proto . th dport @idle goto refuse',
     'iifname != "lo" jump missed',
   ],
@@ -370,17 +377,17 @@ const CHAINS: Record<string, string[]> = {
     'ip daddr @nets return',
     'ip6 daddr @nets6 return',
     'ip6 daddr ::1 return',
-    ...ownPorts('return'),
+    ...buildOwnPortRules('return'),
     'udp dport @vxlan_ports return',
     'fib daddr type local ip daddr . meta l4proto . th dport @led_at drop',
-    `${LOCAL_QUERY} return`,
+    `${LOCAL_QUERY_MATCH} return`,
     'meta nfproto ipv4 fib daddr type local meta l4proto . th dport @led drop',
     'meta nfproto ipv6 fib daddr type local meta l4proto . th dport @led6 drop',
   ],
   // From an internal network to this host: DNS, answers, and the network's own addresses are allowed.
   sealed: [
     'ct state { established, related } return',
-    `iifname . ip daddr @gateways ${REDIRECTED_QUERY} return`,
+    `iifname . ip daddr @gateways ${REDIRECTED_QUERY_MATCH} return`,
     'iifname . ip daddr @gateways meta l4proto icmp return',
     `iifname . ip daddr @gateways ${TRANSPORT} goto refuse`,
     'ip daddr @nets return',

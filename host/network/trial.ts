@@ -5,17 +5,24 @@
  */
 import { adviseModules, type DistributionPackaging } from '../distributions.js';
 import { buildBridgeFilterLine, buildErrorFilterLines, buildErrorPairLines, buildVxlanLines } from './device-lines.js';
-import { FALLBACK_TEXT } from './fallback-table.js';
-import { fromChain } from './mark.js';
-import { bridgeOf, vxlanOf } from './names-of-devices.js';
+import { FALLBACK_TABLE_SCRIPT } from './fallback-table.js';
+import { formatMarkChainName } from './mark.js';
+import { getBridgeName, getVxlanName } from './device-names.js';
 import type { OptionalPartName } from './optional-parts.js';
-import { resetsText, TICKLE_FLAGS } from './resets-table.js';
-import { chainFor, chainRules, clampChain, TABLE, tableText, TIMEOUTS_PROBE } from './table.js';
+import { buildResetsScript, TICKLE_FLAGS } from './resets-table.js';
+import {
+  formatBalancerChainName,
+  buildChainRules,
+  formatClampChainName,
+  SWARM_TABLE,
+  buildTableScript,
+  TIMEOUTS_PROBE,
+} from './table.js';
 
 /** No network works without these. */
 export const ESSENTIAL_PARTS = ['rules', 'devices'] as const;
 export type EssentialPartName = (typeof ESSENTIAL_PARTS)[number];
-type Part = EssentialPartName | OptionalPartName;
+type TrialPart = EssentialPartName | OptionalPartName;
 
 /** The command that runs the script, which it gets on stdin. */
 export const TRIAL_COMMAND = ['unshare', '--net', 'sh', '-s'] as const;
@@ -25,32 +32,41 @@ const ADDRESS = '192.0.2.1'; // RFC 5737
 const MTU = 1450;
 const SOCKET = { address: ADDRESS, port: '1', peer: ADDRESS, peerPort: '2', responder: ADDRESS };
 /** One chain of each kind that is added to the table at runtime. */
-const CHAINS = [chainFor('n', [], 1, false), chainFor('p', [], 2, true), fromChain(1), clampChain(MTU)];
-
-const feed = (command: string, lines: readonly string[]): string => `${command} <<'END'\n${lines.join('\n')}\nEND`;
-const load = (...texts: string[]): string => feed('nft -f -', texts);
-const addChain = (name: string): string[] => [
-  `add chain ${TABLE} ${name}`,
-  ...chainRules(name).map((rule) => `add rule ${TABLE} ${name} ${rule}`),
+const CHAINS = [
+  formatBalancerChainName('n', [], 1, false),
+  formatBalancerChainName('p', [], 2, true),
+  formatMarkChainName(1),
+  formatClampChainName(MTU),
 ];
 
-const STEPS: Record<Part, () => string[]> = {
-  rules: () => [load(tableText({ hasTimeouts: false }), ...CHAINS.flatMap(addChain))],
+const buildHereDoc = (command: string, lines: readonly string[]): string =>
+  `${command} <<'END'\n${lines.join('\n')}\nEND`;
+const buildNftLoad = (...texts: string[]): string => buildHereDoc('nft -f -', texts);
+const buildAddChainLines = (name: string): string[] => [
+  `add chain ${SWARM_TABLE} ${name}`,
+  ...buildChainRules(name).map((rule) => `add rule ${SWARM_TABLE} ${name} ${rule}`),
+];
+
+const STEPS: Record<TrialPart, () => string[]> = {
+  rules: () => [buildNftLoad(buildTableScript({ hasTimeouts: false }), ...CHAINS.flatMap(buildAddChainLines))],
   devices: () => [
-    feed('ip -batch -', [
-      `link add ${bridgeOf(VNI)} type bridge`, // on a node, the engine does this
+    buildHereDoc('ip -batch -', [
+      `link add ${getBridgeName(VNI)} type bridge`, // on a node, the engine does this
       buildBridgeFilterLine(VNI),
-      ...buildVxlanLines({ vni: VNI, port: 4789, name: vxlanOf(VNI), local: ADDRESS, link: '', mtu: MTU }),
+      ...buildVxlanLines({ vni: VNI, port: 4789, name: getVxlanName(VNI), local: ADDRESS, link: '', mtu: MTU }),
     ]),
   ],
-  timeouts: () => [feed(TIMEOUTS_PROBE.argv.join(' '), [TIMEOUTS_PROBE.input])],
-  names: () => [load(FALLBACK_TEXT)],
-  resets: () => [load(resetsText([SOCKET], TICKLE_FLAGS.ack))],
-  tc: () => [feed('ip -batch -', buildErrorPairLines(VNI)), feed('tc -batch -', buildErrorFilterLines(VNI))],
+  timeouts: () => [buildHereDoc(TIMEOUTS_PROBE.argv.join(' '), [TIMEOUTS_PROBE.input])],
+  names: () => [buildNftLoad(FALLBACK_TABLE_SCRIPT)],
+  resets: () => [buildNftLoad(buildResetsScript([SOCKET], TICKLE_FLAGS.ack))],
+  tc: () => [
+    buildHereDoc('ip -batch -', buildErrorPairLines(VNI)),
+    buildHereDoc('tc -batch -', buildErrorFilterLines(VNI)),
+  ],
 };
 
 /** The essential parts must come before the optional parts. The script exits with 0 even if parts fail. */
-export function buildTrialScript(parts: readonly Part[]): string {
+export function buildTrialScript(parts: readonly TrialPart[]): string {
   const steps = parts.map((part) => {
     const commands = STEPS[part]().map((command) => `{ ${command}\n}`);
     return `${commands.join(' && ')}\necho "@end ${part} $?"\n`;
@@ -68,23 +84,23 @@ export interface TrialResult {
   detail: string;
 }
 
-export const isForbidden = (output: string): boolean => /not permitted|permission denied|EACCES/i.test(output);
+export const isPermissionError = (output: string): boolean => /not permitted|permission denied|EACCES/i.test(output);
 /** The exit codes of a shell for a program that is missing, or cannot be executed. */
-const NOT_RUN = ['126', '127'];
+const NOT_EXECUTABLE_CODES = ['126', '127'];
 
 /** `output` is everything that TRIAL_COMMAND has printed. */
-export function readTrial(output: string, part: Part): TrialResult {
+export function parseTrialResult(output: string, part: TrialPart): TrialResult {
   const ends = output.matchAll(/([^]*?)@end (\w+) (\d+)\n/g);
-  const [, said = output, , code] = [...ends].find((end) => end[2] === part) ?? [];
+  const [, partOutput = output, , code] = [...ends].find((end) => end[2] === part) ?? [];
   if (code === '0') return { verdict: 'works', detail: '' };
-  const detail = summarize(said);
-  if (code !== undefined && NOT_RUN.includes(code)) return { verdict: 'no program', detail };
-  return { verdict: code === undefined || isForbidden(said) ? 'untried' : 'refused', detail };
+  const detail = summarizeError(partOutput);
+  if (code !== undefined && NOT_EXECUTABLE_CODES.includes(code)) return { verdict: 'no program', detail };
+  return { verdict: code === undefined || isPermissionError(partOutput) ? 'untried' : 'refused', detail };
 }
 
 /** Keeps the first two lines: nft also reports each error that follows from the first, and underlines it. */
-function summarize(said: string): string {
-  const lines = said.split('\n').map((line) => line.replace(/^\S*stdin:[\d:-]+ /, '').trim());
+function summarizeError(partOutput: string): string {
+  const lines = partOutput.split('\n').map((line) => line.replace(/^\S*stdin:[\d:-]+ /, '').trim());
   return lines
     .filter((line) => /\w/.test(line))
     .slice(0, 2)
@@ -92,7 +108,7 @@ function summarize(said: string): string {
 }
 
 /** The messages for an essential part that the kernel or a tool has rejected. */
-export const REFUSALS: Record<EssentialPartName, string> = {
+export const REJECTION_MESSAGES: Record<EssentialPartName, string> = {
   rules: 'nft cannot load the rules of overlay networks',
   devices: 'the kernel cannot create the bridge and VXLAN device of an overlay network',
 };

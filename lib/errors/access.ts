@@ -1,7 +1,7 @@
 /** Errors of role-based access control for users. */
 import { row } from './row.js';
 
-export const access = {
+export const accessErrors = {
   CREDENTIALS_INVALID: row(
     'cannot read the credentials in {source}: {why}. "swarm access add" prints new ones',
     'INVALID_ARGUMENT',

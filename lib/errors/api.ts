@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of the Docker API and of the tunnels to nodes. */
-export const api = {
+export const apiErrors = {
   BODY_UNREADABLE: row('{problem}', 'INVALID_ARGUMENT'),
   BODY_TOO_LARGE: row('the body of a request is limited to {mebibytes} MiB', 'INVALID_ARGUMENT', false, 413),
   REQUEST_UNFIT: row('invalid {field} "{value}" in the request: {expected}', 'INVALID_ARGUMENT'),

@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors with which the managers reject or abort a backup or a restore of a volume or a stack. */
-export const backupRuns = {
+export const backupRunErrors = {
   BACKUP_IMPOSSIBLE: row('cannot back up the volume {name}: {why}', 'FAILED_PRECONDITION'),
   RESTORE_IMPOSSIBLE: row('cannot restore the volume {name}: {why}', 'FAILED_PRECONDITION'),
   STACK_BACKUP_IMPOSSIBLE: row('cannot back up the stack {stack}: {why}', 'FAILED_PRECONDITION'),

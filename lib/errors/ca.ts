@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors about tokens, certificates and roles. */
-export const ca = {
+export const caErrors = {
   TOKEN_INVALID: row('A valid join token is necessary to join this cluster', 'PERMISSION_DENIED'),
   TOKEN_FORMAT: row(
     'invalid join token of {length} characters: expected SWMTKN-1-<digest>-<secret>, 85 characters in all',

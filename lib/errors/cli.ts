@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of the `swarm` command and its stack files. */
-export const cli = {
+export const cliErrors = {
   // stackfiles/
   FILE_UNREADABLE: row('cannot read {path}: {detail}', 'NOT_FOUND'),
   STACK_FILE_INVALID: row('{problems}', 'INVALID_ARGUMENT'),

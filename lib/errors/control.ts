@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors that reject requests about services, nodes, networks, secrets and configs. */
-export const control = {
+export const controlErrors = {
   NOT_FOUND: row('{kind} {ref} not found', 'NOT_FOUND'),
   // Clients of the Docker API would interpret a 404 as a missing service.
   NETWORK_UNKNOWN: row('network {ref} not found', 'NOT_FOUND', false, 500),

@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of `swarm dns`. No message contains a credential. */
-export const dns = {
+export const dnsErrors = {
   DNS_ZONE_EXISTS: row(
     'the swarm already has the zone {zone}. Change its credential or settings with "swarm dns update {zone}"',
     'ALREADY_EXISTS',

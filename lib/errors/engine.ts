@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors about the Docker Engine. */
-export const engine = {
+export const engineErrors = {
   ENGINE_UNREACHABLE: row('cannot reach the container engine at {addr}: {detail}', 'UNAVAILABLE', true),
   IMAGE_NOT_FOUND: row('No such image: {image}: {detail}', 'NOT_FOUND'),
   IMAGE_AWAITED: row(

@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors that any component may throw. */
-export const general = {
+export const generalErrors = {
   INTERNAL: row('internal error: {detail}', 'INTERNAL'),
   LIMIT_REACHED: row('{what} is limited to {limit}', 'RESOURCE_EXHAUSTED', true),
   CANCELLED: row('cancelled: {why}', 'CANCELLED'),

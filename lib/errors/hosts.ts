@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of the commands that install swarm-ts on hosts. */
-export const hosts = {
+export const hostErrors = {
   PACKAGE_INVALID: row('{what} is not a valid swarm-ts package: {why}', 'INVALID_ARGUMENT'),
   PACKAGE_MISSING: row(
     'the swarm runs {build}, and no manager could send it. Name its package with --package FILE.{lines}',

@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of searches in the task logs that nodes retain. */
-export const logKeeping = {
+export const logSearchErrors = {
   LOG_PATTERN_INVALID: row(
     'the pattern is invalid: {why}. Patterns are RE2 regular expressions: to match one of ( ) [ ] . * + ? | ^ $, put a backslash before it',
     'INVALID_ARGUMENT',

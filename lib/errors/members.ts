@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors about the managers and their unlock key. */
-export const members = {
+export const memberErrors = {
   MANAGER_UNREACHABLE: row(
     'the managers cannot reach this host at {addr}: {detail}. If the address is right, check the firewalls. If it is wrong, join with "--advertise-addr" and "--listen-addr"',
     'FAILED_PRECONDITION',

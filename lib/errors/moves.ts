@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of moves of volumes between nodes. */
-export const moves = {
+export const moveErrors = {
   MOVE_REFUSED: row('cannot move the volume {name}: {why}', 'FAILED_PRECONDITION'),
   MOVE_NEEDLESS: row('the volume {name} is already on {node}', 'ALREADY_EXISTS'),
   MOVE_UNREACHABLE: row(

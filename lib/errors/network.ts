@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors about the networks of a node. */
-export const network = {
+export const networkErrors = {
   NETWORK_MISSING: row('this node does not know network {id} yet', 'FAILED_PRECONDITION', true),
   NETWORK_UNUSABLE: row('this node cannot create network {name}: {detail}', 'FAILED_PRECONDITION'),
   NETWORK_HIDDEN: row(

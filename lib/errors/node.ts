@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors about the membership and the stored state of a node. */
-export const node = {
+export const nodeErrors = {
   NOT_IN_SWARM: row('This node is not part of a swarm', 'FAILED_PRECONDITION', false, 503),
   ALREADY_IN_SWARM: row(
     'This node is already part of a swarm. Use "swarm leave" to leave this swarm and join another one.',

@@ -4,7 +4,7 @@ import { row } from './row.js';
  * Errors about project files: the local files and folders that a stack mounts, and that a deploy uploads to the
  * cluster.
  */
-export const projectFiles = {
+export const projectFileErrors = {
   PROJECT_FILES_TOO_LARGE: row(
     '{path} has more than {limit}, which is the most that a deploy sends for one mount. List what the tasks do not need in .swarmignore. Put code into an image ("build"), and data into a volume ("swarm volume cp")',
     'RESOURCE_EXHAUSTED',

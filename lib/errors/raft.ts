@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of raft and the store. */
-export const raft = {
+export const raftErrors = {
   RAFT_STOPPED: row('this manager is stopping', 'UNAVAILABLE', true),
   RAFT_NOT_LEADER: row('this manager is not the leader{hint}', 'UNAVAILABLE', true),
   RAFT_ENTRY_TOO_LARGE: row(

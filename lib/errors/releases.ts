@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of revisions, deploys and canaries. */
-export const releases = {
+export const releaseErrors = {
   DEPLOY_OVERTAKEN: row(
     'another deploy of stack {stack} came first: revision {number}{by}. This deploy changed no service. See that revision with "swarm stack history {stack}", and run the command again to deploy over it',
     'ABORTED',

@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of the `swarm` command about other hosts. */
-export const remote = {
+export const remoteErrors = {
   SSH_MISSING: row('cannot reach {host}: this machine has no ssh command. Install OpenSSH', 'FAILED_PRECONDITION'),
   SSH_FAILED: row('cannot log in to {host}: {said}\nMake sure that "{command}" works', 'UNAVAILABLE'),
   SSH_NO_SHELL: row(

@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Failures of restic on a node, and of the commands that run with it. */
-export const restic = {
+export const resticErrors = {
   RESTIC_IMAGE: row(
     'cannot pull the image of restic: {detail}. Load it on the node, or give the backup target another image',
     'FAILED_PRECONDITION',

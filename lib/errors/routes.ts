@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors about HTTP routes. */
-export const routes = {
+export const routeErrors = {
   INVALID_ROUTE: row('invalid route "{route}": {why}', 'INVALID_ARGUMENT'),
   ROUTE_IN_USE: row(
     'the route {route} belongs to service {name}. Remove it there first, or choose another path',

@@ -16,7 +16,7 @@ export type GrpcStatusName =
   | 'UNIMPLEMENTED'
   | 'INTERNAL';
 
-export interface Row {
+export interface ErrorDefinition {
   /**
    * What happened, to what, and what to do. Each `{name}` is replaced by a parameter. Messages copied from Docker must
    * not change, since scripts match them.

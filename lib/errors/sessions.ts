@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors that end the session of an agent. */
-export const sessions = {
+export const sessionErrors = {
   SESSION_REPLACED: row('node {id} has opened a newer connection to the managers', 'ABORTED', true),
   NODE_COPIED: row(
     'this machine is a copy of node {id}, which runs at {addr}. The tasks on this machine were stopped. Run "swarm leave" here, then "swarm join"',

@@ -1,58 +1,58 @@
-import { merged } from '../merged.js';
-import { access } from './access.js';
-import { agent } from './agent.js';
-import { api } from './api.js';
-import { backupRuns } from './backup-runs.js';
-import { ca } from './ca.js';
-import { channels } from './channels.js';
-import { cli } from './cli.js';
-import { control } from './control.js';
-import { dns } from './dns.js';
-import { engine } from './engine.js';
-import { general } from './general.js';
-import { hosts } from './hosts.js';
-import { logKeeping } from './log-keeping.js';
-import { members } from './members.js';
-import { moves } from './moves.js';
-import { network } from './network.js';
-import { node } from './node.js';
-import { page } from './page.js';
-import { projectFiles } from './project-files.js';
-import { raft } from './raft.js';
-import { releases } from './releases.js';
-import { remote } from './remote.js';
-import { restic } from './restic.js';
-import { routes } from './routes.js';
-import type { Row } from './row.js';
-import { sessions } from './sessions.js';
-import { volumes } from './volumes.js';
+import { mergeTables } from '../merge-tables.js';
+import { accessErrors } from './access.js';
+import { agentErrors } from './agent.js';
+import { apiErrors } from './api.js';
+import { backupRunErrors } from './backup-runs.js';
+import { caErrors } from './ca.js';
+import { channelErrors } from './channels.js';
+import { cliErrors } from './cli.js';
+import { controlErrors } from './control.js';
+import { dnsErrors } from './dns.js';
+import { engineErrors } from './engine.js';
+import { generalErrors } from './general.js';
+import { hostErrors } from './hosts.js';
+import { logSearchErrors } from './log-keeping.js';
+import { memberErrors } from './members.js';
+import { moveErrors } from './moves.js';
+import { networkErrors } from './network.js';
+import { nodeErrors } from './node.js';
+import { webUiErrors } from './web-ui.js';
+import { projectFileErrors } from './project-files.js';
+import { raftErrors } from './raft.js';
+import { releaseErrors } from './releases.js';
+import { remoteErrors } from './remote.js';
+import { resticErrors } from './restic.js';
+import { routeErrors } from './routes.js';
+import type { ErrorDefinition } from './row.js';
+import { sessionErrors } from './sessions.js';
+import { volumeErrors } from './volumes.js';
 
 /** Every error that a caller may get. `npm run docs` writes docs/reference/errors.md from it. */
-export const errorTable = merged(
-  general,
-  raft,
-  control,
-  releases,
-  routes,
-  dns,
-  access,
-  page,
-  members,
-  ca,
-  channels,
-  sessions,
-  node,
-  agent,
-  logKeeping,
-  network,
-  engine,
-  backupRuns,
-  api,
-  restic,
-  moves,
-  volumes,
-  projectFiles,
-  cli,
-  remote,
-  hosts,
-) satisfies Record<string, Row>;
+export const errorTable = mergeTables(
+  generalErrors,
+  raftErrors,
+  controlErrors,
+  releaseErrors,
+  routeErrors,
+  dnsErrors,
+  accessErrors,
+  webUiErrors,
+  memberErrors,
+  caErrors,
+  channelErrors,
+  sessionErrors,
+  nodeErrors,
+  agentErrors,
+  logSearchErrors,
+  networkErrors,
+  engineErrors,
+  backupRunErrors,
+  apiErrors,
+  resticErrors,
+  moveErrors,
+  volumeErrors,
+  projectFileErrors,
+  cliErrors,
+  remoteErrors,
+  hostErrors,
+) satisfies Record<string, ErrorDefinition>;

@@ -1,7 +1,7 @@
 import { row } from './row.js';
 
 /** Errors of operations on the data of volumes. */
-export const volumes = {
+export const volumeErrors = {
   VOLUME_AMBIGUOUS: row(
     '{count} nodes have separate data in a volume {name}. Name one of them: {refs}',
     'INVALID_ARGUMENT',

@@ -4,48 +4,48 @@
  */
 import { Backoff } from '../backoff.js';
 import type { Cancel, Clock, Millis } from '../clock.js';
-import { messageOf, SwarmError } from '../errors.js';
+import { getErrorMessage, SwarmError } from '../errors.js';
 import type { Log } from '../log.js';
 import type { Random } from '../random.js';
 import { SingleFlight } from '../single-flight.js';
 
 /** A connection to another manager with a copy of the history. Its calls reject with a SwarmError. */
-export type Peer<Calls> = Calls & { readonly addr: string; close(): void };
+export type HistoryPeer<Calls> = Calls & { readonly addr: string; close(): void };
 
 export interface CatchUpOptions<Calls> {
   /** Connects to the other managers. */
-  peers: () => Peer<Calls>[];
+  peers: () => HistoryPeer<Calls>[];
   clock: Clock;
   random: Random;
   log: Log;
 }
 
-export interface Fetcher<Calls> {
+export interface HistoryFetcher<Calls> {
   /** The name of the history, for the log. */
   history: string;
   /** The initial and maximum delay between two attempts. */
-  pause: { first: Millis; most: Millis };
+  backoff: { first: Millis; most: Millis };
   /** Makes one attempt. Returns whether the history is known to be complete. */
-  fetch: (catchUp: CatchUp<Calls>) => Promise<boolean>;
+  fetch: (catchUp: HistoryCatchUp<Calls>) => Promise<boolean>;
 }
 
 /** Fetches missing data from peers, one attempt at a time, and retries with backoff until the history is complete. */
-export class CatchUp<Calls> {
-  readonly #options: CatchUpOptions<Calls> & Fetcher<Calls>;
+export class HistoryCatchUp<Calls> {
+  readonly #options: CatchUpOptions<Calls> & HistoryFetcher<Calls>;
   readonly #backoff: Backoff;
   readonly #attempts = new SingleFlight(() => this.#attempt());
   readonly #stopping = new AbortController();
-  #cancel: Cancel = () => undefined;
+  #cancelRetry: Cancel = () => undefined;
 
-  constructor(options: CatchUpOptions<Calls>, fetcher: Fetcher<Calls>) {
+  constructor(options: CatchUpOptions<Calls>, fetcher: HistoryFetcher<Calls>) {
     this.#options = { ...options, ...fetcher };
-    this.#backoff = new Backoff({ ...fetcher.pause, random: options.random });
+    this.#backoff = new Backoff({ ...fetcher.backoff, random: options.random });
   }
 
   /** Reports that something may be missing, or that there is another peer. Resolves after the next attempt. */
   wake(): Promise<void> {
     this.#backoff.reset();
-    return this.#attempts.ask();
+    return this.#attempts.request();
   }
   /** Resolves when the attempts that are due now are over. */
   settled(): Promise<void> {
@@ -54,7 +54,7 @@ export class CatchUp<Calls> {
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.settled();
-    this.#cancel();
+    this.#cancelRetry();
   }
 
   /**
@@ -63,12 +63,12 @@ export class CatchUp<Calls> {
    */
   async withPeers(work: (peer: Calls, signal: AbortSignal) => Promise<void>): Promise<void> {
     const { peers, history, log } = this.#options;
-    const visit = async (peer: Peer<Calls>): Promise<void> => {
+    const visit = async (peer: HistoryPeer<Calls>): Promise<void> => {
       try {
         await work(peer, this.#stopping.signal);
       } catch (error) {
         const message = `cannot exchange ${history} with a peer now`;
-        if (error instanceof SwarmError) log.debug({ addr: peer.addr, reason: messageOf(error) }, message);
+        if (error instanceof SwarmError) log.debug({ addr: peer.addr, reason: getErrorMessage(error) }, message);
         else log.error({ addr: peer.addr, err: error }, message);
       } finally {
         peer.close();
@@ -79,11 +79,11 @@ export class CatchUp<Calls> {
 
   async #attempt(): Promise<void> {
     const { fetch, history, clock, log } = this.#options;
-    this.#cancel();
+    this.#cancelRetry();
     if (this.#stopping.signal.aborted) return;
     const isComplete = await fetch(this).catch((error: unknown) =>
       log.error({ err: error }, `cannot complete ${history}`),
     );
-    if (!isComplete) this.#cancel = clock.after(this.#backoff.next(), () => void this.#attempts.ask());
+    if (!isComplete) this.#cancelRetry = clock.after(this.#backoff.next(), () => void this.#attempts.request());
   }
 }

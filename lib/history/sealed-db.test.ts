@@ -48,8 +48,8 @@ test('sealed database: values are not readable on the disk, and outlast a change
     (await files()).toString('latin1').split(sealedWithOld.toString('latin1')).length - 1;
   assert.ok((await count()) >= keys.length);
 
-  await world.cipher.renew();
-  await world.cipher.forget(world.cipher.others);
+  await world.cipher.rotateKey();
+  await world.cipher.removeKeys(world.cipher.previousKeyIds);
   assert.ok((await count()) < 5, 'only by chance');
   await db.close();
   assert.equal((await open().read({ limit: 1000 })).filter(([, value]) => SECRET.equals(value)).length, keys.length);
@@ -69,8 +69,8 @@ test('sealed database: a damaged one is set aside, and calls from before the los
   assert.ok(existsSync(`${world.dir}.damaged`));
   assert.deepEqual(await db.read({ limit: 10 }), []);
 
-  await world.cipher.renew();
-  await world.cipher.forget(world.cipher.others);
+  await world.cipher.rotateKey();
+  await world.cipher.removeKeys(world.cipher.previousKeyIds);
   assert.ok(!existsSync(`${world.dir}.damaged`), 'the old key has sealed it');
 });
 
@@ -93,8 +93,8 @@ test('sealed database: on a full disk, a small one waits and a large one gives u
 test('sealed database: one that cannot be sealed again is deleted, and the change of keys succeeds', async (t) => {
   const { world, open, failNextWrite } = await setUp(t);
   await open().write([['a', SECRET]]);
-  await world.cipher.renew();
+  await world.cipher.rotateKey();
   failNextWrite();
-  await world.cipher.forget(world.cipher.others);
-  assert.deepEqual([world.cipher.others, world.losses, existsSync(world.dir)], [[], 1, false]);
+  await world.cipher.removeKeys(world.cipher.previousKeyIds);
+  assert.deepEqual([world.cipher.previousKeyIds, world.losses, existsSync(world.dir)], [[], 1, false]);
 });

@@ -12,30 +12,30 @@ import { promisify } from 'node:util';
 import { constants, deflateRaw, inflateRaw } from 'node:zlib';
 import type { ClassicLevel } from 'classic-level';
 import { Level } from 'level';
-import { SealBroken, SealedElse, type Cipher } from '../cipher.js';
+import { BrokenSealError, MissingSealKeyError, type Cipher } from '../cipher.js';
 import type { Cancel, Clock, Millis } from '../clock.js';
-import { freeBytes, isDiskFull } from '../disk.js';
-import { messageOf, swarmError } from '../errors.js';
-import { compactFiles, findFlaw, isCorruption } from '../level-files.js';
+import { readFreeBytes, isDiskFull } from '../disk.js';
+import { getErrorMessage, swarmError } from '../errors.js';
+import { compactFiles, findLevelDbDamage, isCorruption } from '../level-files.js';
 import { limits } from '../limits.js';
 import type { Log } from '../log.js';
 import { Mutex } from '../mutex.js';
 import { trySystemCall } from '../system-errors.js';
 
-type Sealing = Pick<Cipher, 'keyId' | 'keyIdOf' | 'seal' | 'open' | 'alsoSeals'>;
+type HistoryCipher = Pick<Cipher, 'keyId' | 'readKeyId' | 'seal' | 'open' | 'registerResealer'>;
 
 /** The cipher for an owner without keys. */
-export const UNSEALED: Sealing = {
+export const NO_ENCRYPTION: HistoryCipher = {
   keyId: '',
-  keyIdOf: () => '',
+  readKeyId: () => '',
   seal: (_, plain) => plain,
   open: (_, stored) => stored,
-  alsoSeals: () => () => undefined,
+  registerResealer: () => () => undefined,
 };
 
 export interface SealedDbOptions {
   dir: string;
-  cipher: Sealing;
+  cipher: HistoryCipher;
   clock: Clock;
   log: Log;
   /** Called when the content is lost. All calls made before then fail, and later calls find an empty database. */
@@ -53,32 +53,32 @@ export interface KeyRange {
 }
 
 /** A write without a value deletes the record. */
-export type Write = readonly [key: string, value?: Uint8Array];
+export type HistoryWrite = readonly [key: string, value?: Uint8Array];
 
 export type HistoryDb = Pick<
   SealedDb,
   'get' | 'read' | 'write' | 'compress' | 'decompress' | 'compact' | 'room' | 'close'
 >;
 /** Creates the database of a history. For `onLost`, see SealedDbOptions. */
-export type OpenDb = (onLost: () => void) => HistoryDb;
+export type OpenHistoryDb = (onLost: () => void) => HistoryDb;
 
 type Db = Level<string, Uint8Array>;
 
 /** After a failure that left the content in place, calls fail at once for this long. */
-const PAUSE: Millis = 10_000;
+const RETRY_DELAY: Millis = 10_000;
 /** Encrypted data does not compress. The defaults would take 16 MB of memory. */
-const TUNING = {
+const LEVEL_OPTIONS = {
   valueEncoding: 'view',
   compression: false,
   cacheSize: 2 ** 18,
   writeBufferSize: 2 ** 20,
   maxOpenFiles: 80,
 };
-const RESEALED_AT_ONCE = 64;
+const RESEAL_BATCH_SIZE = 64;
 
 const inflate = promisify(inflateRaw);
 
-class Damaged extends Error {}
+class DamagedDbError extends Error {}
 
 /** Calls are serialized. They reject with HISTORY_UNAVAILABLE, whose cause is already logged. */
 export class SealedDb {
@@ -96,7 +96,7 @@ export class SealedDb {
   readonly #mutex = new Mutex();
   readonly #unregister: Cancel;
   #db: Db | undefined;
-  #losses = 0;
+  #lossCount = 0;
   #failure: { until: Millis; detail: string } | undefined;
 
   /**
@@ -104,11 +104,11 @@ export class SealedDb {
    */
   constructor(options: SealedDbOptions) {
     this.#options = options;
-    this.#unregister = options.cipher.alsoSeals(() => this.#reseal());
+    this.#unregister = options.cipher.registerResealer(() => this.#reseal());
   }
 
   get(key: string): Promise<Uint8Array | undefined> {
-    return this.#use(async (db) => {
+    return this.#withDb(async (db) => {
       const sealed = await db.get(key);
       return sealed && this.#options.cipher.open(key, sealed);
     });
@@ -116,20 +116,20 @@ export class SealedDb {
 
   /** Returns records in the order of their keys. */
   read(range: KeyRange): Promise<[key: string, value: Uint8Array][]> {
-    return this.#use(async (db) => {
+    return this.#withDb(async (db) => {
       const records = await db.iterator(range).all();
       return records.map(([key, sealed]) => [key, this.#options.cipher.open(key, sealed)]);
     });
   }
 
   /** Writes atomically. After a failure, it is unknown whether the writes were applied. */
-  write(writes: readonly Write[]): Promise<void> {
-    return this.#use((db) => this.#write(db, writes));
+  write(writes: readonly HistoryWrite[]): Promise<void> {
+    return this.#withDb((db) => this.#write(db, writes));
   }
 
   /** Frees the space of deleted records between two keys. LevelDB only does so by itself where new keys arrive. */
   compact(first: string, last: string): Promise<void> {
-    return this.#use((db) => (db as Db & Pick<ClassicLevel, 'compactRange'>).compactRange(first, last));
+    return this.#withDb((db) => (db as Db & Pick<ClassicLevel, 'compactRange'>).compactRange(first, last));
   }
 
   /**
@@ -137,9 +137,9 @@ export class SealedDb {
    * result is negative, the owner should delete that much, but keep limits.history_kept_bytes.
    */
   room(): number {
-    const { dir, freeBytes: free = freeBytes } = this.#options;
+    const { dir, freeBytes: getFreeBytes = readFreeBytes } = this.#options;
     const bytes = trySystemCall(
-      () => free(dir),
+      () => getFreeBytes(dir),
       () => undefined, // the daemon's disk check reports this
     );
     return (bytes ?? Infinity) - limits.history_leaves_free_bytes;
@@ -149,37 +149,37 @@ export class SealedDb {
     this.#unregister();
     return this.#mutex.run(async () => {
       this.#failure = { until: Infinity, detail: 'it is closed' };
-      await this.#shut();
+      await this.#closeDb();
     });
   }
 
-  #use<Result>(work: (db: Db) => Promise<Result>): Promise<Result> {
+  #withDb<Result>(work: (db: Db) => Promise<Result>): Promise<Result> {
     const { dir, clock } = this.#options;
-    const losses = this.#losses;
-    const unavailable = (detail: string): Error => swarmError('HISTORY_UNAVAILABLE', { dir, detail });
+    const lossCount = this.#lossCount;
+    const createUnavailableError = (detail: string): Error => swarmError('HISTORY_UNAVAILABLE', { dir, detail });
     return this.#mutex.run(async () => {
-      if (this.#failure && clock.monotonic() < this.#failure.until) throw unavailable(this.#failure.detail);
-      if (losses !== this.#losses) throw unavailable('it was lost, and begins again');
+      if (this.#failure && clock.monotonic() < this.#failure.until) throw createUnavailableError(this.#failure.detail);
+      if (lossCount !== this.#lossCount) throw createUnavailableError('it was lost, and begins again');
       try {
         return await work(this.#db ?? (await this.#open()));
       } catch (error) {
         const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
         await this.#recover(cause);
-        throw unavailable(messageOf(cause));
+        throw createUnavailableError(getErrorMessage(cause));
       }
     });
   }
 
   async #open(): Promise<Db> {
-    const flaw = await findFlaw(this.#options.dir);
-    if (flaw !== undefined) throw new Damaged(flaw);
-    this.#db = new Level<string, Uint8Array>(this.#options.dir, TUNING);
+    const damage = await findLevelDbDamage(this.#options.dir);
+    if (damage !== undefined) throw new DamagedDbError(damage);
+    this.#db = new Level<string, Uint8Array>(this.#options.dir, LEVEL_OPTIONS);
     await this.#db.open();
     return this.#db;
   }
 
   /** Writes are synced, since a hole that a power failure leaves in LevelDB's log would count as damage. */
-  #write(db: Db, writes: readonly Write[]): Promise<void> {
+  #write(db: Db, writes: readonly HistoryWrite[]): Promise<void> {
     const { cipher } = this.#options;
     return db.batch(
       writes.map(([key, value]) =>
@@ -192,31 +192,34 @@ export class SealedDb {
   /** LevelDB must be opened again after any failed write. */
   async #recover(error: unknown): Promise<void> {
     const { dir, cipher, clock, log } = this.#options;
-    const reason = messageOf(error);
-    await this.#shut();
-    if (isDamage(error)) {
-      const keep = cipher !== UNSEALED; // no key rotation would ever remove that copy
-      log.error({ dir, reason, ...(keep && { kept_in: this.#aside }) }, 'a history is damaged, and begins again');
+    const reason = getErrorMessage(error);
+    await this.#closeDb();
+    if (isDamageError(error)) {
+      const keep = cipher !== NO_ENCRYPTION; // no key rotation would ever remove that copy
+      log.error({ dir, reason, ...(keep && { kept_in: this.#damagedDir }) }, 'a history is damaged, and begins again');
       if (await this.#discard({ keep })) return;
-    } else if (isDiskFull(error) && (await sizeOf(dir)) + (await sizeOf(this.#aside)) > 2 * limits.history_kept_bytes) {
+    } else if (
+      isDiskFull(error) &&
+      (await measureFolderSize(dir)) + (await measureFolderSize(this.#damagedDir)) > 2 * limits.history_kept_bytes
+    ) {
       log.error({ dir }, 'the disk is full: a history is deleted to make room');
       await this.#discard({ keep: false });
     } else if (reason !== this.#failure?.detail) log.warn({ dir, reason }, 'cannot use a history now');
-    this.#failure = { until: clock.monotonic() + PAUSE, detail: reason };
+    this.#failure = { until: clock.monotonic() + RETRY_DELAY, detail: reason };
   }
 
   /** Returns whether the folder is gone. */
   async #discard({ keep }: { keep: boolean }): Promise<boolean> {
     const { dir, log, onLost } = this.#options;
     try {
-      await remove(this.#aside);
-      await (keep && this.room() > 0 ? rename(dir, this.#aside) : remove(dir));
+      await removeFolder(this.#damagedDir);
+      await (keep && this.room() > 0 ? rename(dir, this.#damagedDir) : removeFolder(dir));
       return true;
     } catch (error) {
-      log.error({ dir, reason: messageOf(error) }, 'cannot remove a history');
+      log.error({ dir, reason: getErrorMessage(error) }, 'cannot remove a history');
       return false;
     } finally {
-      this.#losses++;
+      this.#lossCount++;
       onLost();
     }
   }
@@ -224,9 +227,9 @@ export class SealedDb {
   /** Re-encrypts all records with the current key, and leaves nothing on the disk that an earlier key can decrypt. */
   async #reseal(): Promise<void> {
     const { dir, cipher, log } = this.#options;
-    const resealSome = async (db: Db, gt: string): Promise<string | undefined> => {
-      const records = await db.iterator({ gt, limit: RESEALED_AT_ONCE }).all();
-      const old = records.filter(([, sealed]) => cipher.keyIdOf(sealed) !== cipher.keyId);
+    const resealBatch = async (db: Db, gt: string): Promise<string | undefined> => {
+      const records = await db.iterator({ gt, limit: RESEAL_BATCH_SIZE }).all();
+      const old = records.filter(([, sealed]) => cipher.readKeyId(sealed) !== cipher.keyId);
       await this.#write(
         db,
         old.map(([key, sealed]) => [key, cipher.open(key, sealed)]),
@@ -236,42 +239,45 @@ export class SealedDb {
     try {
       // Compact first: if a record and its new version are both only in LevelDB's log, a compaction writes both into
       // one file.
-      await this.#use(compactFiles);
+      await this.#withDb(compactFiles);
       for (let last: string | undefined = ''; last !== undefined;) {
         const after: string = last;
-        last = await this.#use((db) => resealSome(db, after));
+        last = await this.#withDb((db) => resealBatch(db, after));
       }
-      await this.#use(compactFiles);
-      await remove(this.#aside);
+      await this.#withDb(compactFiles);
+      await removeFolder(this.#damagedDir);
     } catch (error) {
-      log.error({ dir, reason: messageOf(error) }, 'a history cannot be sealed with the new key, and is deleted');
+      log.error({ dir, reason: getErrorMessage(error) }, 'a history cannot be sealed with the new key, and is deleted');
       await this.#mutex.run(async () => {
-        await this.#shut();
+        await this.#closeDb();
         await this.#discard({ keep: false });
       });
     }
   }
 
-  async #shut(): Promise<void> {
+  async #closeDb(): Promise<void> {
     const db = this.#db;
     this.#db = undefined;
     await db?.close().catch((error: unknown) => {
-      this.#options.log.warn({ dir: this.#options.dir, reason: messageOf(error) }, 'cannot close a history');
+      this.#options.log.warn({ dir: this.#options.dir, reason: getErrorMessage(error) }, 'cannot close a history');
     });
   }
 
-  get #aside(): string {
+  get #damagedDir(): string {
     return `${this.#options.dir}.damaged`;
   }
 }
 
-const isDamage = (error: unknown): boolean =>
-  error instanceof Damaged || error instanceof SealBroken || error instanceof SealedElse || isCorruption(error);
+const isDamageError = (error: unknown): boolean =>
+  error instanceof DamagedDbError ||
+  error instanceof BrokenSealError ||
+  error instanceof MissingSealKeyError ||
+  isCorruption(error);
 
-const remove = (dir: string): Promise<void> => rm(dir, { recursive: true, force: true });
+const removeFolder = (dir: string): Promise<void> => rm(dir, { recursive: true, force: true });
 
 /** Returns the total size of the files in a folder. Ignores files that cannot be read. */
-export async function sizeOf(dir: string): Promise<number> {
+export async function measureFolderSize(dir: string): Promise<number> {
   const [names] = await Promise.allSettled([readdir(dir)]);
   if (names.status === 'rejected') return 0;
   const files = await Promise.allSettled(names.value.map((name) => stat(join(dir, name))));

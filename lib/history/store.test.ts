@@ -7,17 +7,17 @@ import { testCipher } from '../../raft/testing/cipher.js';
 import { SimClock } from '../clock.js';
 import { silentLog } from '../log.js';
 import { SealedDb } from './sealed-db.js';
-import { Segments, type Layout } from './segments.js';
+import { SegmentSeries, type SegmentLayout } from './segments.js';
 import { HistoryStore } from './store.js';
 
 /** A head is a letter, repeated once for each byte of its segment. */
-const LAYOUT: Layout<string> = {
+const LAYOUT: SegmentLayout<string> = {
   headPrefix: 'head/',
   contentPrefix: 'content/',
   codec: { encode: (head) => Buffer.from(head), decode: (bytes) => Buffer.from(bytes).toString() },
-  idOf: (head) => head.charAt(0),
-  bytesOf: (head) => head.length,
-  contentKeysOf: (head) => [`content/${head.charAt(0)}`],
+  getId: (head) => head.charAt(0),
+  getBytes: (head) => head.length,
+  listContentKeys: (head) => [`content/${head.charAt(0)}`],
 };
 
 async function setUp(t: TestContext) {
@@ -28,7 +28,7 @@ async function setUp(t: TestContext) {
       reportLoss = onLost;
       return new SealedDb({ dir, cipher: testCipher(), clock: new SimClock(), log: silentLog, onLost });
     },
-    load: (db) => Segments.load(db, LAYOUT),
+    load: (db) => SegmentSeries.load(db, LAYOUT),
     onLost: () => undefined,
   });
   t.after(() => store.db.close().then(() => rm(dir, { recursive: true })));
@@ -36,7 +36,7 @@ async function setUp(t: TestContext) {
   return { store, keys, reportLoss };
 }
 
-const put = (segments: Segments<string>, head: string): Promise<void> =>
+const put = (segments: SegmentSeries<string>, head: string): Promise<void> =>
   segments.put(head, [[`content/${head.charAt(0)}`, Buffer.from(head)]]);
 
 test('history: segments stay in order, and the oldest go with their content', async (t) => {
@@ -45,13 +45,13 @@ test('history: segments stay in order, and the oldest go with their content', as
     for (const head of ['cc', 'a', 'b', 'bbb']) await put(segments, head);
     assert.deepEqual(segments.heads, ['a', 'bbb', 'cc']);
     assert.deepEqual(
-      [6, 5, 4, 0].map((most) => segments.surplus(most)),
+      [6, 5, 4, 0].map((most) => segments.countExcessSegments(most)),
       [0, 1, 2, 3],
     );
     await segments.deleteOldest(2);
   });
   assert.deepEqual(await keys(), ['content/c', 'head/c']);
-  assert.deepEqual((await Segments.load(store.db, LAYOUT)).heads, ['cc']);
+  assert.deepEqual((await SegmentSeries.load(store.db, LAYOUT)).heads, ['cc']);
 });
 
 test('history: work that began before a loss writes nothing, and the index is loaded again', async (t) => {

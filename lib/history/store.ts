@@ -1,6 +1,6 @@
 import { hasCode } from '../errors.js';
 import { Mutex } from '../mutex.js';
-import type { HistoryDb, OpenDb } from './sealed-db.js';
+import type { HistoryDb, OpenHistoryDb } from './sealed-db.js';
 
 /**
  * The database of a history (such as the timeline), with an in-memory index of its records. The index is loaded on
@@ -13,7 +13,7 @@ export class HistoryStore<Index> {
   readonly #mutex = new Mutex();
   #index: Promise<Index> | undefined;
 
-  constructor(options: { openDb: OpenDb; load: (db: HistoryDb) => Promise<Index>; onLost: () => void }) {
+  constructor(options: { openDb: OpenHistoryDb; load: (db: HistoryDb) => Promise<Index>; onLost: () => void }) {
     const db = options.openDb(() => {
       this.#index = undefined;
       options.onLost();
@@ -46,7 +46,7 @@ export class HistoryStore<Index> {
 }
 
 /** Returns undefined if the database has failed. The database has already logged that. */
-export async function unlessUnavailable<Result>(work: Promise<Result>): Promise<Result | undefined> {
+export async function ignoreHistoryUnavailable<Result>(work: Promise<Result>): Promise<Result | undefined> {
   try {
     return await work;
   } catch (error) {

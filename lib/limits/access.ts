@@ -1,7 +1,7 @@
 /** Limits of role-based access control. A grant is a user's certificate or web UI sign-in, with its name and role. */
 import { DAY } from '../clock.js';
 
-export const access = {
+export const accessLimits = {
   /** The default and maximum lifetime of a sign-in to the web UI. */
   sign_in_ms: 30 * DAY,
   sign_in_ms_max: 90 * DAY,

@@ -1,5 +1,5 @@
 /** Limits of the Docker API and the other servers of a daemon. */
-export const api = {
+export const apiLimits = {
   /** Exec ids of other nodes' containers that a manager remembers. Clients inspect an exec until it has exited. */
   programs_known_max: 10_000,
   /** Connections to the port of `--api` that have not presented a certificate yet. A client needs some milliseconds. */

@@ -1,5 +1,5 @@
 /** Limits and timing of the backups, restores, WAL archives and database standbys of volumes. */
-export const backupRuns = {
+export const backupRunLimits = {
   /** Default of `max_pause`. Enough for a database to stop, and for a second pass over some gigabytes. */
   backup_pause_default_ms: 2 * 60_000,
   /** Default of `timeout`. Enough for a first backup of 100 GB at 5 MB/s. */

@@ -1,5 +1,5 @@
 /** Limits of backup sets, which are backups of whole stacks, and of their restores. */
-export const backupSets = {
+export const backupSetLimits = {
   /** Volumes in one set. Their records change in one transaction. */
   set_volumes_max: 100,
   /** Volumes of a set that are copied concurrently, while the tasks still run. */

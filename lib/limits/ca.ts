@@ -1,5 +1,5 @@
 /** Limits of certificates and their authorities. */
-export const ca = {
+export const caLimits = {
   /** The size of a certificate request, which anybody may send. A request for a P-256 key has about 400 bytes. */
   csr_bytes_max: 16 * 1024,
   /**

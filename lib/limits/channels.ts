@@ -1,5 +1,5 @@
 /** Limits of the channels for alerts. */
-export const channels = {
+export const channelLimits = {
   alert_channels_max: 20,
   channel_url_bytes_max: 2_048,
   channel_ca_bytes_max: 16 * 1024,

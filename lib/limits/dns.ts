@@ -1,5 +1,5 @@
 /** Limits of the DNS records that the leader maintains at DNS providers. */
-export const dns = {
+export const dnsLimits = {
   dns_zones_max: 100,
   /** Names in each list of a zone's settings. */
   dns_listed_names_max: 100,

@@ -1,5 +1,5 @@
 /** Limits of the files that users pass to commands. */
-export const files = {
+export const fileLimits = {
   /** Values of one stack file after its aliases are resolved. A few lines of nested aliases can expand to millions. */
   stack_file_nodes_max: 100_000,
   /**

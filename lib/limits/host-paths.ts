@@ -1,5 +1,5 @@
 /** Limits and timeouts for host paths, which are the sources of bind mounts, and for their conversion to volumes. */
-export const hostPaths = {
+export const hostPathLimits = {
   /** Paths in one request to a node, which starts a process for each. */
   host_paths_asked_max: 200,
   /** A node's timeout for inspecting its paths. A disk needs milliseconds, and a dead network mount never answers. */

@@ -1,5 +1,5 @@
 /** Limits of the engine, the tasks and the disk of a node. */
-export const host = {
+export const hostLimits = {
   /**
    * Hosts that one command inspects or prepares concurrently. They share its network connection, and each needs a few
    * processes.

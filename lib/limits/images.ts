@@ -1,5 +1,5 @@
 /** Limits of images on the nodes. */
-export const images = {
+export const imageLimits = {
   /**
    * A pull fails after this many milliseconds without progress. Stalls of registries and disks, and the unpacking of
    * large layers, take less.

@@ -2,7 +2,7 @@
  * Limits of incidents and silences. An incident groups the problems with one cause, for alerts.
  * docs/internals/alerts.md explains them.
  */
-export const incidents = {
+export const incidentLimits = {
   /** Open incidents. Further causes wait until an incident is resolved, but `swarm status` still shows them. */
   incidents_max: 100,
   /** Problems that one incident remembers. Further problems belong to it only while they have the same cause. */

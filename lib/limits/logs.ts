@@ -1,5 +1,5 @@
 /** Limits of the logs of tasks. */
-export const logs = {
+export const logLimits = {
   /** Bytes of a log line. A longer line is truncated, and marked as such. */
   log_line_bytes_max: 1024 * 1024,
   /**

@@ -2,7 +2,7 @@
  * Limits of volume moves. A move copies the files in incremental passes into a staging volume on the new node, and
  * stops the tasks only for the last pass.
  */
-export const moves = {
+export const moveLimits = {
   /** A staging volume without a call for this long is removed. Between two calls, an operation may wait for a job. */
   staging_idle_ms: 3 * 3600_000,
   /**

@@ -1,5 +1,5 @@
 /** Limits of the name server of a node. */
-export const names = {
+export const nameServerLimits = {
   /**
    * DNS queries of containers that a node has forwarded to other name servers, in total and per container. Each holds a
    * socket for a few seconds at most, and a process has some thousands of them. A container that floods the server

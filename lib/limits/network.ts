@@ -1,5 +1,5 @@
 /** Limits of the networks of a node. */
-export const network = {
+export const networkLimits = {
   /**
    * Text of the differences that `network verify` reports for one node. Enough for a thousand differences, and a
    * hundred nodes fit into one answer.

@@ -1,5 +1,5 @@
 /** Limits of the loops that create, place and restart tasks. */
-export const orchestration = {
+export const orchestrationLimits = {
   /** Tasks that the scheduler places before it stores them, and reads the changes of the cluster. */
   placements_per_pass_max: 5_000,
   /**

@@ -2,7 +2,7 @@
  * Limits of project files: the local files and folders that a stack mounts, and that a deploy uploads. A fileset is one
  * such mounted file or folder. Putting it into a volume on a node is called seeding.
  */
-export const projectFiles = {
+export const projectFileLimits = {
   /**
    * The size of one fileset. Each edit sends all of it again, managers keep it for each revision, and each task gets a
    * copy. More belongs in an image or a volume.

@@ -1,5 +1,5 @@
 /** Limits of raft, its log and the store. */
-export const raft = {
+export const raftLimits = {
   /**
    * The size of one raft entry. A larger transaction is refused before it is proposed. swarmkit has the same limit (1.5
    * MB), which keeps heartbeats prompt.

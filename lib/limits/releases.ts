@@ -1,5 +1,5 @@
 /** Limits of revisions and deploys. */
-export const releases = {
+export const releaseLimits = {
   /** Revisions that are kept of each service and each stack, as in Helm. The last good revision is kept in addition. */
   revisions_kept: 10,
   /** How long a rollback can undo the removal of a stack: until the working day after a mistake, with time to spare. */

@@ -1,5 +1,5 @@
 /** Limits and timeouts of restic on a node, and of the commands that run with it. */
-export const restic = {
+export const resticLimits = {
   /** restic keeps a repository's index in memory. */
   restic_memory_bytes: 2 * 1024 ** 3,
   /** restic has this long to remove its lock when it is stopped. */

@@ -1,5 +1,5 @@
 /** Limits of routes, and of the proxies that serve them. */
-export const routes = {
+export const routeLimits = {
   /** Routes in the whole cluster. Every proxy has all of them, and their certificates, in memory. */
   routes_max: 5_000,
   /** Networks whose X-Forwarded-For the proxies pass on. Large providers publish a few hundred. */

@@ -1,5 +1,5 @@
 /** Limits of connections and messages between nodes. */
-export const rpc = {
+export const rpcLimits = {
   /**
    * The size of one gRPC message. Docker allows 4 MiB of raft payload. A full set of assignments for a large node must
    * fit too.

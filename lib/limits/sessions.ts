@@ -1,5 +1,5 @@
 /** Limits of nodes and their sessions with the managers. */
-export const sessions = {
+export const sessionLimits = {
   /** Tasks in one sample of a node: far more containers than a host runs, and a message of under 1 MB. */
   sample_tasks_max: 5_000,
   /**

@@ -1,5 +1,5 @@
 /** Limits of specifications and their templates. */
-export const specs = {
+export const specLimits = {
   /**
    * Nesting depth of a template's actions and parentheses. Real templates need three or four levels. Without a limit,
    * the call stack could overflow.

@@ -6,7 +6,7 @@ const MIB = 2 ** 20;
  * Limits of the timeline (the event history and audit log), and of the history databases. docs/internals/timeline.md
  * explains them.
  */
-export const timeline = {
+export const timelineLimits = {
   /** A history database shrinks while less than this is free on its disk: twice what a manager needs to start. */
   history_leaves_free_bytes: 200e6,
   /**

@@ -1,7 +1,7 @@
 const MIB = 2 ** 20;
 
 /** Limits of the history of resource usage. docs/internals/usage.md explains them. */
-export const usage = {
+export const usageLimits = {
   /**
    * The limit for the database's folder. The two budgets below leave a quarter of it to LevelDB, which frees space
    * late.

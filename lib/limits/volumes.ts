@@ -1,5 +1,5 @@
 /** Limits and timeouts for the store's records of local volumes, and for operations on their data. */
-export const volumes = {
+export const volumeLimits = {
   /** A new task waits this long for the nodes to report who has its volume. A slower node counts as not having it. */
   volume_survey_ms: 5000,
   /**

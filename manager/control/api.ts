@@ -1,101 +1,101 @@
 import { nanosToMillis, type Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import { inSlices } from '../../lib/slices.js';
-import { limitedHolder } from '../../model/access/roles.js';
+import { runInSlices } from '../../lib/slices.js';
+import { findRestrictedHolder } from '../../model/access/roles.js';
 import {
-  methodsFrom,
-  type AnswerOf,
+  buildClusterMethods,
+  type MethodResponse,
   type AnyMethod,
-  type Call,
+  type ClusterCall,
   type ClusterApi,
   type ClusterMethod,
   type ClusterMethods,
-  type RequestTo,
-  type TaskContainers,
+  type MethodRequest,
+  type TaskContainerAccess,
 } from '../../model/cluster-api.js';
-import { knownFeatures, type Features } from '../../model/features/features.js';
+import { knownFeatures, type FeatureDetector } from '../../model/features/features.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import type { CallRow } from '../../proto/rpc/calls.js';
+import type { ControlCallInfo } from '../../proto/rpc/calls.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
-import { isForReaders } from '../../proto/rpc/policy.js';
-import type { Dialer } from '../../proto/rpc/transport.js';
+import { isAllowedForReaders } from '../../proto/rpc/policy.js';
+import type { ManagerDialer } from '../../proto/rpc/transport.js';
 import type { Task } from '../../proto/types.js';
 import { issueApiCertificate } from '../access/roles/api-certificates.js';
 import { GrantApi } from '../access/roles/grants.js';
-import { guarded } from '../access/roles/guard.js';
-import { StoredGrants } from '../access/roles/stored-grants.js';
+import { runGuardedCall } from '../access/roles/guard.js';
+import { GrantAuthenticator } from '../access/roles/stored-grants.js';
 import type { CallNode } from '../access/tunnels/node-calls.js';
-import { requestCheck } from '../cluster/features/guards.js';
+import { createRequestCheck } from '../cluster/features/guards.js';
 import type { GroupMember } from '../cluster/members/group.js';
 import { NodeApi } from '../cluster/members/node-requests.js';
 import { BackupApi } from '../data/backups/requests.js';
 import { BackupTargetApi } from '../data/backups/target-requests.js';
-import { FilesetApi, type FilesetOptions } from '../data/filesets/requests.js';
+import { FilesetApi, type FilesetApiOptions } from '../data/filesets/requests.js';
 import { findHostPaths } from '../data/host-paths/find.js';
 import { measureHostFolder } from '../data/host-paths/measure.js';
 import { withFreshPaths } from '../data/host-paths/preview.js';
 import { moveVolume, previewMove } from '../data/volumes/move-requests.js';
-import { NodeFindings } from '../data/volumes/node-findings.js';
+import { EngineInventory } from '../data/volumes/engine-inventory.js';
 import { VolumeApi } from '../data/volumes/requests.js';
-import { notLeader } from '../loops/not-leader.js';
+import { createNotLeaderError } from '../loops/not-leader.js';
 import { SilenceApi } from '../monitoring/alerts/silence-requests.js';
 import { AlertChannelApi } from '../monitoring/channels/requests.js';
-import type { MergedLogs } from '../monitoring/logs/merged-logs.js';
+import type { LogBroker } from '../monitoring/logs/merged-logs.js';
 import { purgeLogs } from '../monitoring/logs/purge-requests.js';
-import { clientsOf, forwardLogs, hasOlderAgents, serveLogs } from '../monitoring/logs/requests.js';
+import { getLogClientClass, forwardLogs, hasOlderAgents, serveLogs } from '../monitoring/logs/requests.js';
 import { DnsZoneApi } from '../routes/dns/requests.js';
 import { countDisruptions } from '../routes/networks/disruptions.js';
 import { setMaintenance } from '../routes/networks/maintenance.js';
 import { NetworkApi } from '../routes/networks/requests.js';
 import { listRoutes } from '../routes/networks/routes.js';
-import { whileAllowed, whyRefused, type Audience } from '../rules/objects/callers.js';
-import { findContainer, findNode, listContainers, whyVolumeClosed } from '../rules/objects/containers.js';
-import { onlyRoots, shownTask } from '../rules/objects/redact.js';
-import { recoverableOf } from '../rules/objects/removed.js';
+import { serveWhileAuthorized, findCallerRejection, type CallerAudience } from '../rules/objects/callers.js';
+import { findContainer, findNode, listContainers, explainVolumeCopyDenial } from '../rules/objects/containers.js';
+import { redactClusterForWorker, redactTask } from '../rules/objects/redact.js';
+import { listRecoverableObjects } from '../rules/objects/tombstones.js';
 import { resolveNode } from '../rules/objects/resolve.js';
 import { BackupSetApi } from '../services/backup-sets/requests.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
-import { resolveImage, type Registry } from '../services/images/digests.js';
+import { resolveImage, type ImageRegistry } from '../services/images/digests.js';
 import { rebalance } from '../services/rebalance/rebalance.js';
-import { heldVolumes, purgeStack, recoverObjects } from '../services/removals/requests.js';
-import { configApi, secretApi } from '../services/requests/payload-api.js';
-import { previewOf } from '../services/requests/preview.js';
+import { listHeldVolumes, purgeStack, recoverObjects } from '../services/removals/requests.js';
+import { createConfigApi, createSecretApi } from '../services/requests/payload-api.js';
+import { previewServiceChanges } from '../services/requests/preview.js';
 import { ServiceApi } from '../services/requests/services.js';
 import { setStopped } from '../services/requests/stop-start.js';
 import { TaskApi } from '../services/requests/tasks.js';
 import { listVariables, setVariables } from '../services/requests/variables.js';
-import { revisionNeeds } from '../services/revisions/needs.js';
+import { collectRevisionNeeds } from '../services/revisions/needs.js';
 import { prepareRun, endRun, followRun } from '../services/runs/requests.js';
 import { previewDrain } from '../services/scheduler/drain-preview.js';
 import { explainTask } from '../services/scheduler/explain.js';
-import { signed } from '../store/origin.js';
+import { withOrigin } from '../store/origin.js';
 import type { Store } from '../store/types.js';
 import { getHealth, type HealthOptions } from './health.js';
 import { SettingsApi } from './settings.js';
-import { nodeQuestions, planReboot, updateNode, type LeaderOptions } from './through-leader.js';
+import { routeDiagnostics, planReboot, updateNode, type LeaderForwardingOptions } from './leader-forwarding.js';
 import { serveWatch } from './watch.js';
 
-interface Options extends LeaderOptions, HealthOptions {
+interface ClusterApiOptions extends LeaderForwardingOptions, HealthOptions {
   store: Store;
   identity: LiveIdentity;
   random: Random;
   clock: Clock;
   log: Log;
-  registry: Registry;
-  dialer: Dialer;
-  logs: MergedLogs;
-  visits: Pick<TaskContainers, 'announce' | 'onAuditEvent' | 'noteLoad'>;
-  dial: TaskContainers['dial'];
+  registry: ImageRegistry;
+  dialer: ManagerDialer;
+  logs: LogBroker;
+  visits: Pick<TaskContainerAccess, 'publishAuditEvent' | 'onAuditEvent' | 'recordImageLoad'>;
+  dial: TaskContainerAccess['dial'];
   callNode: CallNode;
   uploads: ClusterApi['uploads'];
-  filesets: FilesetOptions['filesets'];
+  filesets: FilesetApiOptions['filesets'];
   group: GroupMember;
   timeline: ClusterApi['timeline'];
   getUsage: ClusterApi['getUsage'];
   /** Default: the features of this version. */
-  features?: Features;
+  features?: FeatureDetector;
   /** The read barrier: resolves when this manager's store has applied everything that is committed. */
   barrier: () => Promise<void>;
 }
@@ -105,19 +105,21 @@ interface Options extends LeaderOptions, HealthOptions {
  * and writes go to the leader. proto/rpc/policy.ts has already decided which nodes may call, and manager/access/roles/
  * decides what each user role allows.
  */
-export function clusterApi(options: Options): ClusterApi {
-  const methods = methodsFrom((row) => (request, call, sink) => {
-    const serve = (store: Store, asked = request, to = sink): Promise<unknown> => {
-      const signing = signed(store, () => ({ author: call.author ?? '' }));
-      return methodOn({ ...options, store: signing }, row)(asked, call, to);
+export function createClusterApi(options: ClusterApiOptions): ClusterApi {
+  const methods = buildClusterMethods((row) => (request, call, sink) => {
+    const serve = (store: Store, servedRequest = request, servedSink = sink): Promise<unknown> => {
+      const attributedStore = withOrigin(store, () => ({ author: call.author ?? '' }));
+      return createMethod({ ...options, store: attributedStore }, row)(servedRequest, call, servedSink);
     };
-    const holder = limitedHolder(call.caller);
-    return holder ? guarded(options, { name: row.method, holder, request, sink }, serve) : serve(options.store);
+    const restrictedUser = findRestrictedHolder(call.caller);
+    return restrictedUser
+      ? runGuardedCall(options, { name: row.method, holder: restrictedUser, request, sink }, serve)
+      : serve(options.store);
   });
   return {
     ...methods,
-    containers: containersOn(options),
-    holders: new StoredGrants(options),
+    containers: createTaskContainers(options),
+    holders: new GrantAuthenticator(options),
     uploads: options.uploads,
   };
 }
@@ -126,45 +128,52 @@ export function clusterApi(options: Options): ClusterApi {
  * Creates the implementation of one call, on a store that records the call's author in every write. Since this happens
  * for each call, any state that must outlive a call has to come in through the options.
  */
-function methodOn(options: Options, { name, method }: CallRow): AnyMethod {
-  const special: Partial<ClusterMethods> = specialMethods(options);
+function createMethod(options: ClusterApiOptions, { name, method }: ControlCallInfo): AnyMethod {
+  const special: Partial<ClusterMethods> = createSpecialMethods(options);
   if (method in special) return special[method] as AnyMethod;
-  const handle = handlers(options)[method as keyof Handlers] as (request: object, call: Call) => unknown;
+  const handle = createHandlers(options)[method as keyof Handlers] as (request: object, call: ClusterCall) => unknown;
   return async (request, call) => {
-    await upToDate(options, call, isForReaders(name) ? 'readers' : 'managers');
-    requestCheck(options.features ?? knownFeatures, name)(options.store.view, request, call);
+    await syncAndAuthorize(options, call, isAllowedForReaders(name) ? 'readers' : 'managers');
+    createRequestCheck(options.features ?? knownFeatures, name)(options.store.view, request, call);
     return (await handle(request, call)) ?? {};
   };
 }
 
 /** Waits for the read barrier, unless `wait` skips it. Then throws if the caller is not authorized. */
-async function upToDate(options: Options, { caller }: Call, audience: Audience, wait = options.barrier): Promise<void> {
+async function syncAndAuthorize(
+  options: ClusterApiOptions,
+  { caller }: ClusterCall,
+  audience: CallerAudience,
+  wait = options.barrier,
+): Promise<void> {
   await wait();
-  const refusal = whyRefused(options.store.view, caller, audience);
+  const refusal = findCallerRejection(options.store.view, caller, audience);
   if (refusal) throw refusal;
 }
 
 /** A handler may be synchronous. It returns nothing if its response has no fields. */
 type Handlers = {
   [Method in Exclude<ClusterMethod, keyof SpecialMethods>]: (
-    request: RequestTo<Method>,
-    call: Call,
-  ) => keyof AnswerOf<Method> extends never ? Promise<void> : Promise<AnswerOf<Method>> | AnswerOf<Method>;
+    request: MethodRequest<Method>,
+    call: ClusterCall,
+  ) => keyof MethodResponse<Method> extends never
+    ? Promise<void>
+    : Promise<MethodResponse<Method>> | MethodResponse<Method>;
 };
 
 /**
  * Returns the handler of each call, which runs after the checks in `createMethod`. The compiler requires an entry for
  * each method of `Control`.
  */
-function handlers(options: Options): Handlers {
+function createHandlers(options: ClusterApiOptions): Handlers {
   const { store, clock } = options;
   const services = new ServiceApi(options);
   const stacks = new StackApi(options);
   const filesets = new FilesetApi(options);
   const nodes = new NodeApi(options);
   const tasks = new TaskApi(store);
-  const secrets = secretApi(options);
-  const configs = configApi(options);
+  const secrets = createSecretApi(options);
+  const configs = createConfigApi(options);
   const targets = new BackupTargetApi(options);
   const silences = new SilenceApi(options);
   const grants = new GrantApi(options);
@@ -174,12 +183,12 @@ function handlers(options: Options): Handlers {
   const sets = new BackupSetApi(options);
   const networks = new NetworkApi(options);
   const volumes = new VolumeApi(options);
-  const findings = new NodeFindings(options);
+  const findings = new EngineInventory(options);
   const settings = new SettingsApi(options);
 
   return {
     getCluster: (_, { caller }) =>
-      whyRefused(store.view, caller, 'managers') ? onlyRoots(settings.get()) : settings.get(),
+      findCallerRejection(store.view, caller, 'managers') ? redactClusterForWorker(settings.get()) : settings.get(),
     updateCluster: (request) => settings.update(request),
     getUnlockKey: () => settings.getUnlockKey(),
     issueApiCertificate: (request, { author }) => issueApiCertificate(options, request, author),
@@ -197,8 +206,8 @@ function handlers(options: Options): Handlers {
     removeService: (request, { author }) => services.remove(request, author),
     promote: (request) => services.promote(request),
     setStopped: (request) => setStopped(options, request),
-    getRevisionNeeds: () => revisionNeeds(store.view),
-    listServiceRevisions: ({ ref }) => ({ revisions: services.revisions(ref) }),
+    getRevisionNeeds: () => collectRevisionNeeds(store.view),
+    listServiceRevisions: ({ ref }) => ({ revisions: services.listRevisions(ref) }),
 
     prepareRun: (request) => prepareRun(options, request),
     followRun: (request, { signal }) => followRun(options, request, signal),
@@ -208,16 +217,16 @@ function handlers(options: Options): Handlers {
     setStackVariables: (request, { author }) => setVariables(options, request, author),
 
     listStackRevisions: (request) => ({
-      revisions: stacks.revisions(request),
-      recoverable: recoverableOf(store.view, request.stack),
+      revisions: stacks.listRevisions(request),
+      recoverable: listRecoverableObjects(store.view, request.stack),
     }),
     recoverObjects: (request) => recoverObjects(options, request),
     purgeStack: async (request) => {
       await purgeStack(options, request);
-      return { held_volumes: heldVolumes(store.view, request.stack) };
+      return { held_volumes: listHeldVolumes(store.view, request.stack) };
     },
     deployStack: async (request, { author, caller }) => ({
-      revision: await stacks.deploy(request, author, limitedHolder(caller)),
+      revision: await stacks.deploy(request, author, findRestrictedHolder(caller)),
     }),
     commitFilesets: async (request) => ({ missing: await filesets.commit(request) }),
     uploadFileset: (request) => filesets.upload(request),
@@ -228,20 +237,22 @@ function handlers(options: Options): Handlers {
     getTask: ({ ref }) => tasks.get(ref),
     explainTask: async ({ ref }, { signal }) => {
       const now = clock.now();
-      return explained(await inSlices(explainTask(store.view, tasks.toExplain(ref, now), now), clock, signal));
+      return redactExplanation(
+        await runInSlices(explainTask(store.view, tasks.findTaskToExplain(ref, now), now), clock, signal),
+      );
     },
     preview: async (request, { signal, caller }) => {
       // Only an administrator may learn which paths exist on the hosts.
-      const specs = limitedHolder(caller) ? [] : request.specs.map(makeServiceSpec);
+      const specs = findRestrictedHolder(caller) ? [] : request.specs.map(makeServiceSpec);
       const view = await withFreshPaths(options, store.view, specs, signal);
-      return inSlices(previewOf(view, request, clock.now()), clock, signal);
+      return runInSlices(previewServiceChanges(view, request, clock.now()), clock, signal);
     },
     previewDrain: async ({ ref, drain_time }, { signal }) => {
       const tasks = [...store.view.tasks.byNode(resolveNode(store.view, ref).id)];
       const specs = tasks.flatMap(({ service_id }) => store.view.services.get(service_id)?.spec ?? []);
       const view = await withFreshPaths(options, store.view, [...new Set(specs)], signal);
       const time = drain_time === undefined ? Infinity : nanosToMillis(drain_time);
-      return inSlices(previewDrain(view, resolveNode(view, ref), clock.now(), time), clock, signal);
+      return runInSlices(previewDrain(view, resolveNode(view, ref), clock.now(), time), clock, signal);
     },
     previewMove: (request) => previewMove({ view: store.view, now: clock.now() }, request),
     rebalance: (request) => rebalance(options, request),
@@ -264,14 +275,14 @@ function handlers(options: Options): Handlers {
     listNetworks: (request) => ({ networks: networks.list(request) }),
     getNetwork: ({ ref }) => networks.get(ref),
     removeNetwork: (request) => networks.remove(request),
-    verifyNetworks: (_, call) => nodeQuestions(options, call.caller).verifyNetworks(),
-    testPaths: (request, call) => nodeQuestions(options, call.caller).testPaths(request),
-    findListeners: (request, call) => nodeQuestions(options, call.caller).findListeners(request),
+    verifyNetworks: (_, call) => routeDiagnostics(options, call.caller).verifyNetworks(),
+    testPaths: (request, call) => routeDiagnostics(options, call.caller).testPaths(request),
+    findListeners: (request, call) => routeDiagnostics(options, call.caller).findListeners(request),
     findHostPaths: (request, { signal }) => findHostPaths(options, request, signal),
     measureHostFolder: (request, { signal }) => measureHostFolder(options, request, signal),
 
     countDisruptions: (request, { signal }) => countDisruptions(options, request, signal),
-    listRoutes: (_, { signal }) => inSlices(listRoutes(store.view, clock.now()), clock, signal),
+    listRoutes: (_, { signal }) => runInSlices(listRoutes(store.view, clock.now()), clock, signal),
     setMaintenance: (request) => setMaintenance(options, request),
 
     addDnsZone: (request, call) => zones.add(request, call),
@@ -310,16 +321,16 @@ function handlers(options: Options): Handlers {
     backupStack: (request, call) => sets.backUp(request, call),
     restoreStack: (request, call) => sets.restore(request, call),
     cancelStackOperation: ({ ref }) => sets.cancel(ref),
-    listStackBackups: () => ({ stacks: sets.records() }),
+    listStackBackups: () => ({ stacks: sets.listRecords() }),
     listBackupSets: (request, { signal }) => sets.list(request, signal),
     deleteStackBackups: (request, { signal }) => sets.delete(request, signal),
 
     listVolumes: () => ({ volumes: volumes.list() }),
     getVolume: ({ ref }) => volumes.get(ref),
     measureVolumes: ({ ref }, { signal }) => volumes.measure(ref, signal),
-    listAnonymousVolumes: (request, { signal }) => findings.anonymousVolumes(request, signal),
-    findImageVolumes: (request, { signal }) => findings.imageVolumes(request, signal),
-    findComposeProjects: (request, { signal }) => findings.composeProjects(request, signal),
+    listAnonymousVolumes: (request, { signal }) => findings.listAnonymousVolumes(request, signal),
+    findImageVolumes: (request, { signal }) => findings.findImageVolumes(request, signal),
+    findComposeProjects: (request, { signal }) => findings.findComposeProjects(request, signal),
     useVolume: (request, { signal }) => volumes.use(request, signal),
     promoteStandby: ({ ref }) => volumes.promoteStandby(ref),
     noteVolumeCopy: (request, { signal }) => volumes.noteCopy(request, signal),
@@ -340,54 +351,54 @@ type SpecialMethods = Pick<
  * Returns the streaming calls, and the calls that can answer without a quorum. Each of them authorizes its caller
  * itself.
  */
-function specialMethods(options: Options): SpecialMethods {
+function createSpecialMethods(options: ClusterApiOptions): SpecialMethods {
   const { store, clock, barrier } = options;
-  const barrierFor = ({ own_copy }: { own_copy?: boolean }) => (own_copy ? () => Promise.resolve() : barrier);
+  const chooseBarrier = ({ own_copy }: { own_copy?: boolean }) => (own_copy ? () => Promise.resolve() : barrier);
   return {
     getHealth: (_, call) => getHealth(options, call),
     listGrants: async (request, call) => {
-      await upToDate(options, call, 'managers', barrierFor(request));
+      await syncAndAuthorize(options, call, 'managers', chooseBarrier(request));
       return { grants: new GrantApi(options).list(request) };
     },
     watch: async (request, call, sink) => {
-      const source = { store, clock, barrier: barrierFor(request) };
-      await upToDate(options, call, 'readers', source.barrier);
-      await whileAllowed(store, call, (signal) => serveWatch(source, request, sink, signal));
+      const source = { store, clock, barrier: chooseBarrier(request) };
+      await syncAndAuthorize(options, call, 'readers', source.barrier);
+      await serveWhileAuthorized(store, call, (signal) => serveWatch(source, request, sink, signal));
     },
     timeline: options.timeline,
     getUsage: options.getUsage,
     searchLogs: async (request, call, sink) => {
-      await upToDate(options, call, 'readers');
-      const clients = clientsOf(store.view, call.caller);
-      await whileAllowed(store, call, (signal) => options.logs.search(request, sink, signal, clients));
+      await syncAndAuthorize(options, call, 'readers');
+      const clients = getLogClientClass(store.view, call.caller);
+      await serveWhileAuthorized(store, call, (signal) => options.logs.search(request, sink, signal, clients));
     },
     serviceLogs: async (request, call, sink) => {
-      await upToDate(options, call, 'readers');
-      await whileAllowed(store, call, (signal) => {
+      await syncAndAuthorize(options, call, 'readers');
+      await serveWhileAuthorized(store, call, (signal) => {
         const leader = options.leaderAddr();
         if (leader === undefined || !hasOlderAgents(store.view))
           return serveLogs(options, request, sink, signal, call.caller);
         // The managers do not agree on the leader yet. Forwarding the call again might cause a loop.
-        if (call.isForwarded) throw notLeader(leader);
+        if (call.isForwarded) throw createNotLeaderError(leader);
         return forwardLogs({ addr: leader, dialer: options.dialer }, request, sink, signal);
       });
     },
   };
 }
 
-function containersOn(options: Options): TaskContainers {
+function createTaskContainers(options: ClusterApiOptions): TaskContainerAccess {
   const { store, clock } = options;
   return {
     find: (ref) => findContainer(store.view, ref),
     list: async (refs, call) => {
-      await upToDate(options, call, 'managers');
-      return inSlices(listContainers(store.view, refs), clock, call.signal);
+      await syncAndAuthorize(options, call, 'managers');
+      return runInSlices(listContainers(store.view, refs), clock, call.signal);
     },
-    volumeClosed: (name) => whyVolumeClosed(store.view, name),
-    node: (ref) => findNode(store.view, ref),
+    findVolumeRefusal: (name) => explainVolumeCopyDenial(store.view, name),
+    findNode: (ref) => findNode(store.view, ref),
     dial: options.dial,
-    announce: (visit) => options.visits.announce(visit),
-    noteLoad: (load) => options.visits.noteLoad(load),
+    publishAuditEvent: (visit) => options.visits.publishAuditEvent(visit),
+    recordImageLoad: (load) => options.visits.recordImageLoad(load),
     onAuditEvent: (listener) => options.visits.onAuditEvent(listener),
   };
 }
@@ -396,6 +407,6 @@ function containersOn(options: Options): TaskContainers {
  * Removes the parts of the stored task that no response may contain. This happens last, since the scheduler needs the
  * whole task.
  */
-function explained(answer: ExplainTaskResponse): ExplainTaskResponse {
-  return { ...answer, task: answer.task && shownTask(answer.task as Task) };
+function redactExplanation(response: ExplainTaskResponse): ExplainTaskResponse {
+  return { ...response, task: response.task && redactTask(response.task as Task) };
 }

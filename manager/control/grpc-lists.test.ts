@@ -8,33 +8,33 @@ import test, { type TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { SimClock, SystemClock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { collect, type Listing } from '../../lib/listing.js';
+import { collectItems, type LazyList } from '../../lib/listing.js';
 import { silentLog } from '../../lib/log.js';
 import { Control } from '../../proto/load.js';
 import { makeTask } from '../../proto/objects.js';
 import { connect } from '../../proto/rpc/client.js';
-import { localClient, unary } from '../../proto/rpc/local-client.js';
+import { createLocalClient, unary } from '../../proto/rpc/local-client.js';
 import { readList } from '../../proto/rpc/read-list.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { Task } from '../../proto/types.js';
-import { slicedList, wholeList } from './grpc-lists.js';
+import { createStreamingListHandler, createUnaryListHandler } from './grpc-lists.js';
 
 const task = (id: number, bytes = 20_000): Task =>
   makeTask({ id: String(id), spec: { container_spec: { env: ['x'.repeat(bytes)] } } });
 
 /** Serves the tasks by these methods only. */
-async function serve(t: TestContext, tasks: () => Listing<Task>, names = ['ListTasks', 'StreamTasks']) {
+async function serve(t: TestContext, tasks: () => LazyList<Task>, names = ['ListTasks', 'StreamTasks']) {
   const dir = await mkdtemp(join(tmpdir(), 'swarm-lists-'));
   const path = join(dir, 'swarm.sock');
   const list = () => Promise.resolve({ tasks: tasks() });
   const server = new RpcServer({ clock: new SystemClock(), log: silentLog });
   server.addService(Object.fromEntries(Object.entries(Control.service).filter(([name]) => names.includes(name))), {
-    ListTasks: wholeList('ListTasks', list),
-    StreamTasks: slicedList('ListTasks', list),
+    ListTasks: createUnaryListHandler('ListTasks', list),
+    StreamTasks: createStreamingListHandler('ListTasks', list),
   });
   await server.listenUnix(path);
   const client = connect(Control, { unix: path });
-  const local = localClient<typeof client>('Control', path);
+  const local = createLocalClient<typeof client>('Control', path);
   t.after(async () => {
     client.close();
     local.close();
@@ -44,7 +44,7 @@ async function serve(t: TestContext, tasks: () => Listing<Task>, names = ['ListT
   const [clock, caller] = [new SimClock(), new AbortController()];
   const slices = () =>
     readList(client, 'ListTasks', { filters: {} }, { timeoutMs: 300_000, signal: caller.signal, clock });
-  const asNode = async () => (await collect(slices())).flat();
+  const asNode = async () => (await collectItems(slices())).flat();
   const asCommand = async () => (await unary(local, 'ListTasks', {}, { timeoutMs: 300_000 })).tasks;
   return { clock, caller, slices, readers: [asNode, asCommand] };
 }

@@ -4,56 +4,56 @@
  */
 import type { handleServerStreamingCall, handleUnaryCall } from '@grpc/grpc-js';
 import type { Writable } from 'node:stream';
-import type { Call } from '../../model/cluster-api.js';
+import type { ClusterCall } from '../../model/cluster-api.js';
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
-import { writeSlices, type Listing } from '../../lib/listing.js';
+import { writeSlices, type LazyList } from '../../lib/listing.js';
 import type { ListRequest } from '../../proto/gen/swarm/v1/ListRequest.js';
-import { codec, methodsOf } from '../../proto/messages.js';
-import { contextOf, endWithError, unary } from '../../proto/rpc/handlers.js';
-import { LISTS, type FieldOf, type ListMethod } from '../../proto/rpc/lists.js';
+import { getCodec, getServiceMethods } from '../../proto/messages.js';
+import { buildCallContext, endWithError, unary } from '../../proto/rpc/handlers.js';
+import { LISTS, type ListItemsField, type ListMethod } from '../../proto/rpc/lists.js';
 
-type List<Method extends ListMethod> = (
+type ListHandler<Method extends ListMethod> = (
   request: ListRequest,
-  call: Call,
-) => Promise<Record<FieldOf<Method>, Listing<object>>>;
+  call: ClusterCall,
+) => Promise<Record<ListItemsField<Method>, LazyList<object>>>;
 
 /**
  * In protobuf, concatenating encoded lists gives the encoding of the combined list. So each item can be encoded
  * separately.
  */
-function encoderOf(method: ListMethod): (item: object) => Buffer {
-  const answer = codec(must(methodsOf('Control')[method], method).responseType);
-  return (item) => answer.encode({ [LISTS[method].field]: [item] });
+function createItemEncoder(method: ListMethod): (item: object) => Buffer {
+  const responseCodec = getCodec(must(getServiceMethods('Control')[method], method).responseType);
+  return (item) => responseCodec.encode({ [LISTS[method].field]: [item] });
 }
 
-export function wholeList<Method extends ListMethod>(
+export function createUnaryListHandler<Method extends ListMethod>(
   method: Method,
-  list: List<Method>,
+  list: ListHandler<Method>,
 ): handleUnaryCall<ListRequest, object> {
-  const field: FieldOf<Method> = LISTS[method].field;
-  const encode = encoderOf(method);
+  const field: ListItemsField<Method> = LISTS[method].field;
+  const encode = createItemEncoder(method);
   return unary(async (request: ListRequest, call) => {
     const slices: Buffer[] = [];
-    const keep = (slice: Buffer[]): Promise<void> => Promise.resolve(void slices.push(Buffer.concat(slice)));
-    const rest = await writeSlices((await list(request, call))[field], encode, keep);
-    return Buffer.concat([...slices, ...rest]);
+    const collect = (slice: Buffer[]): Promise<void> => Promise.resolve(void slices.push(Buffer.concat(slice)));
+    const lastSlice = await writeSlices((await list(request, call))[field], encode, collect);
+    return Buffer.concat([...slices, ...lastSlice]);
   });
 }
 
-export function slicedList<Method extends ListMethod>(
+export function createStreamingListHandler<Method extends ListMethod>(
   method: Method,
-  list: List<Method>,
+  list: ListHandler<Method>,
 ): handleServerStreamingCall<ListRequest, object> {
-  const field: FieldOf<Method> = LISTS[method].field;
-  const encode = encoderOf(method);
+  const field: ListItemsField<Method> = LISTS[method].field;
+  const encode = createItemEncoder(method);
   return (stream) => {
-    const call = contextOf(stream);
+    const call = buildCallContext(stream);
     const write = (slice: Buffer[]): Promise<void> => send(stream, Buffer.concat(slice));
     const serve = async (): Promise<void> => {
-      const rest = await writeSlices((await list(stream.request, call))[field], encode, write);
+      const lastSlice = await writeSlices((await list(stream.request, call))[field], encode, write);
       if (!stream.writable) return;
-      stream.write(Buffer.concat(rest));
+      stream.write(Buffer.concat(lastSlice));
       stream.end();
     };
     serve().catch((error: unknown) => stream.writable && endWithError(stream, error));
@@ -66,10 +66,10 @@ export function slicedList<Method extends ListMethod>(
  */
 function send(stream: Writable, message: Buffer): Promise<void> {
   return new Promise((resolve, reject) => {
-    const ended = (): void => reject(swarmError('CANCELLED', { why: 'the stream has ended' }));
-    if (!stream.writable) return ended();
-    stream.once('close', ended).write(message, () => {
-      stream.off('close', ended);
+    const rejectAsEnded = (): void => reject(swarmError('CANCELLED', { why: 'the stream has ended' }));
+    if (!stream.writable) return rejectAsEnded();
+    stream.once('close', rejectAsEnded).write(message, () => {
+      stream.off('close', rejectAsEnded);
       resolve();
     });
   });

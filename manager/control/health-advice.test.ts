@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../lib/clock.js';
+import { formatRfc3339 } from '../../lib/clock.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import type { Call } from '../../model/cluster-api.js';
+import type { ClusterCall } from '../../model/cluster-api.js';
 import { VOLUMES_LEVEL } from '../../model/features/table.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { isUp } from '../../model/service/canary.js';
+import { isTaskUp } from '../../model/service/canary.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
 import { makeVolume } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
@@ -17,7 +17,7 @@ import { shop } from '../testing/deploys.js';
 import { VolumeCluster, type SpecOverrides } from '../testing/volume-cluster.js';
 
 const MINUTE = 60_000;
-const call: Call = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
+const call: ClusterCall = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
 const getHealth = (world: AlertWorld) => world.api().getHealth({}, call);
 const mounts = [{ type: 'volume' as const, source: 'data', target: '/data' }];
 const db = (image: string) => shop('db', image, { task_template: { container_spec: { mounts } } });
@@ -28,7 +28,7 @@ async function failAfter(change: (now: string) => VolumeInput, { victim = 'db', 
   for (const tag of ['1', '2']) await world.deploy([db(`db:${tag}`), shop('app', `app:${tag}`)]);
   await world.clock.advance(29 * MINUTE);
   const record = { id: 'data', name: 'data', node_id: 'n1', services: ['db'], has_data: true, in_use: true };
-  const object = makeVolume({ ...record, ...change(rfc3339(world.clock.now())) });
+  const object = makeVolume({ ...record, ...change(formatRfc3339(world.clock.now())) });
   await world.write({ action: 'create', kind: 'volume', object });
   await world.clock.advance(MINUTE);
   if (deploysLater) await world.deploy([db('db:3'), shop('app', 'app:2')]);
@@ -92,7 +92,7 @@ test('advice: an update that waits for a failed member is a problem, and no move
   const explain = () => explainUnmovable({ view: c.view, now: c.clock.now() }, c.volume('a'));
   assert.equal(explain(), undefined);
   await member('c', { constraints: ['node.hostname==nowhere'] });
-  await c.change(...c.tasks('c').filter(isUp).map(failTask));
+  await c.change(...c.tasks('c').filter(isTaskUp).map(failTask));
   await member('a', { image: 'app:2' });
   await c.settle(MINUTE + 1_000);
   const texts = (await askCluster(c)).troubles.flatMap(({ problems }) => problems.map(({ text }) => text));
@@ -113,7 +113,7 @@ test('advice: status recommends the move of a drained volume only if a node can 
   const c = await VolumeCluster.start();
   await c.setNodeLevels(VOLUMES_LEVEL);
   await c.deploy('db', { cpus: 2 });
-  await c.setSpec('h1', { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
+  await c.setSpec('h1', { availability: 'drain', drain_deadline: formatRfc3339(c.clock.now()) });
   await c.settle(MINUTE);
   const advice = async () => (await askCluster(c)).troubles.map((trouble) => trouble.advice).join('\n');
   assert.match(await advice(), /"swarm volume move data"/);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../lib/clock.js';
-import { atOnce } from '../../lib/slices.js';
-import type { Call } from '../../model/cluster-api.js';
-import { NOTHING_MEASURED } from '../../model/health/problem.js';
-import { healthOf as healthSteps } from '../../model/health/report.js';
-import { timesOf } from '../../model/health/times.js';
+import { formatRfc3339 } from '../../lib/clock.js';
+import { runToCompletion } from '../../lib/slices.js';
+import type { ClusterCall } from '../../model/cluster-api.js';
+import { NO_SAMPLES } from '../../model/health/problem.js';
+import { buildHealthReport as healthSteps } from '../../model/health/report.js';
+import { computeAlertTimes } from '../../model/health/times.js';
 import { makeBackupTarget, makeNode, makeVolume } from '../../proto/objects.js';
 import { createCluster } from '../access/ca/cluster.js';
 import { issueForSelf } from '../access/ca/sign.js';
@@ -14,7 +14,7 @@ import { shop } from '../testing/deploys.js';
 import { World } from '../testing/orchestrator.js';
 
 const MINUTE = 60_000;
-const call: Call = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
+const call: ClusterCall = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
 
 const healthOf = (world: AlertWorld) => world.api().getHealth({}, call);
 const wrongIn = async (world: AlertWorld): Promise<string[]> =>
@@ -106,7 +106,9 @@ test('health: a task that stays on a node that is down is not said to be gone wh
     [true, `db may still serve with 1 of 1 task on ${node_id}, but its health is unknown`],
     [false, `db runs 0 of 1 task: node ${node_id} is down`],
   ] as const) {
-    await world.setNode(node_id, { status: { state: 'down', down_since: rfc3339(world.clock.now()), host_reachable } });
+    await world.setNode(node_id, {
+      status: { state: 'down', down_since: formatRfc3339(world.clock.now()), host_reachable },
+    });
     await world.settle();
     assert.equal((await wrongIn(world)).at(-1), `no_task: ${text}`);
   }
@@ -134,7 +136,7 @@ test('health: tasks without a place or their data, full nodes, managers and back
   const target = makeBackupTarget({
     id: 't',
     spec,
-    managers_status: { last_good_at: rfc3339(world.clock.now() - 3e8) },
+    managers_status: { last_good_at: formatRfc3339(world.clock.now() - 3e8) },
   });
   await world.write({ action: 'create', kind: 'backup_target', object: target });
   assert.deepEqual((await wrongIn(world)).sort(), [
@@ -149,7 +151,7 @@ test('health: tasks without a place or their data, full nodes, managers and back
 
 test('health: a suspect backup is a problem, and its advice has the commands', async () => {
   const world = await AlertWorld.start();
-  const now = rfc3339(world.clock.now());
+  const now = formatRfc3339(world.clock.now());
   const backup_status = { last_good_at: now, last_snapshot: '4f2a91c0ff', last_bytes: 9, suspect: { began_at: now } };
   const policy = { backup: { target: 'vault' } };
   const object = makeVolume({ id: 'db@n1', name: 'db', node_id: 'n1', in_use: true, policy, backup_status });
@@ -215,7 +217,7 @@ test('silences: names and durations are checked, and a second one replaces the f
   await assert.rejects(world.api().endSilence({ target: '' }, call), /silence of cluster not found/);
   for (const minutes of [5, 1]) await silence(world, 'stack/shop', minutes);
   const { silences } = await world.api().listSilences({}, call);
-  const until = rfc3339(world.clock.now() + MINUTE);
+  const until = formatRfc3339(world.clock.now() + MINUTE);
   assert.deepEqual(
     silences.map((one) => [one.id, one.until, one.author]),
     [['stack/shop', until, 'ana']],
@@ -229,13 +231,18 @@ test('health: a service that is removed between two steps is no problem', async 
     for (const id of ['db', 'web']) await world.addService(id, { mode: { replicated: { replicas: 1 } } });
     await world.settle();
     const { view } = world.store;
-    const work = healthSteps({ view, now: world.clock.now(), times: timesOf(undefined), measured: NOTHING_MEASURED });
+    const work = healthSteps({
+      view,
+      now: world.clock.now(),
+      times: computeAlertTimes(undefined),
+      measured: NO_SAMPLES,
+    });
     let step = work.next();
     for (let i = 0; i < steps && !step.done; i++) step = work.next();
     isOver = step.done === true;
     await world.removeService('web');
     await world.settle();
-    const { troubles, counts } = step.done ? step.value : atOnce(work);
+    const { troubles, counts } = step.done ? step.value : runToCompletion(work);
     assert.deepEqual([troubles, counts?.tasks], [[], counts?.tasks_up], `after ${steps} steps`);
   }
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Dialer } from '../../proto/rpc/transport.js';
+import type { ManagerDialer } from '../../proto/rpc/transport.js';
 import { LeaderLink } from './leader-link.js';
 
 function setUp() {
@@ -10,7 +10,7 @@ function setUp() {
     seen.push(`open ${addr}`);
     return { close: () => seen.push(`close ${addr}`) };
   };
-  return { seen, identity, link: new LeaderLink({ identity, connect } as unknown as Dialer) };
+  return { seen, identity, link: new LeaderLink({ identity, connect } as unknown as ManagerDialer) };
 }
 const answer = (): Promise<void> => Promise.resolve();
 
@@ -31,7 +31,7 @@ test('leader link: calls share a connection until the leader or the certificate 
 test('leader link: a connection closes only after its last call', async () => {
   const { seen, link } = setUp();
   const running = link.call('a', answer);
-  link.hangUp();
+  link.disconnect();
   assert.deepEqual(seen, ['open a']);
   await running;
   assert.deepEqual(seen, ['open a', 'close a']);

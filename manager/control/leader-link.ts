@@ -1,7 +1,7 @@
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import { Control } from '../../proto/load.js';
 import type { Identity } from '../../proto/rpc/identity.js';
-import type { Dialer } from '../../proto/rpc/transport.js';
+import type { ManagerDialer } from '../../proto/rpc/transport.js';
 
 interface Connection {
   addr: string;
@@ -16,32 +16,32 @@ interface Connection {
  * calls.
  */
 export class LeaderLink {
-  readonly #dialer: Pick<Dialer, 'connect' | 'identity'>;
-  #open: Connection | undefined;
+  readonly #dialer: Pick<ManagerDialer, 'connect' | 'identity'>;
+  #connection: Connection | undefined;
 
-  constructor(dialer: Pick<Dialer, 'connect' | 'identity'>) {
+  constructor(dialer: Pick<ManagerDialer, 'connect' | 'identity'>) {
     this.#dialer = dialer;
   }
 
   /** Reconnects if the address or this node's certificate has changed, and after any error. */
-  async call<Answer>(addr: string, ask: (leader: ControlClient) => Promise<Answer>): Promise<Answer> {
+  async call<Result>(addr: string, send: (leader: ControlClient) => Promise<Result>): Promise<Result> {
     const identity = this.#dialer.identity.current;
-    if (this.#open?.addr !== addr || this.#open.identity !== identity) this.hangUp();
-    const open = (this.#open ??= { addr, identity, client: this.#dialer.connect(Control, addr), calls: 0 });
-    open.calls++;
+    if (this.#connection?.addr !== addr || this.#connection.identity !== identity) this.disconnect();
+    const connection = (this.#connection ??= { addr, identity, client: this.#dialer.connect(Control, addr), calls: 0 });
+    connection.calls++;
     try {
-      return await ask(open.client);
+      return await send(connection.client);
     } catch (error) {
-      if (this.#open === open) this.#open = undefined;
+      if (this.#connection === connection) this.#connection = undefined;
       throw error;
     } finally {
-      if (--open.calls === 0 && this.#open !== open) open.client.close();
+      if (--connection.calls === 0 && this.#connection !== connection) connection.client.close();
     }
   }
 
   /** The connection is closed once its calls in progress have ended. */
-  hangUp(): void {
-    if (this.#open?.calls === 0) this.#open.client.close();
-    this.#open = undefined;
+  disconnect(): void {
+    if (this.#connection?.calls === 0) this.#connection.client.close();
+    this.#connection = undefined;
   }
 }

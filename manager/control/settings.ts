@@ -3,10 +3,10 @@ import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
 import { parseDefaults } from '../../model/defaults.js';
-import { checkAlertDelay } from '../../model/health/times.js';
-import { checkRetention } from '../../model/logs/retention.js';
-import { encryptionOf } from '../../model/network/encryption.js';
-import { CLUSTER_ON_LOSS } from '../../model/volume/policy.js';
+import { validateAlertDelay } from '../../model/health/times.js';
+import { validateLogRetention } from '../../model/logs/retention.js';
+import { getClusterEncryptionMode } from '../../model/network/encryption.js';
+import { CLUSTER_ON_LOSS_CHOICES } from '../../model/volume/policy.js';
 import type { NewRoot } from '../../proto/gen/swarm/v1/NewRoot.js';
 import type { RootRotation } from '../../proto/gen/swarm/v1/RootRotation.js';
 import type { UpdateClusterRequest } from '../../proto/gen/swarm/v1/UpdateClusterRequest.js';
@@ -14,16 +14,16 @@ import { makeCluster } from '../../proto/objects.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import type { Cluster, ClusterSpec } from '../../proto/types.js';
 import { formatUnlockKey } from '../../proto/unlock-key.js';
-import { presentSigner, signerOf } from '../access/ca/cluster.js';
-import { beginRotation, checkManagersRotate } from '../access/ca/rotation.js';
+import { getCurrentRootSigner, getActiveSigner } from '../access/ca/cluster.js';
+import { beginRotation, checkManagersSupportRotation } from '../access/ca/rotation.js';
 import { rotateJoinToken } from '../access/ca/tokens.js';
-import { nextUnlockKey } from '../access/ca/unlock-key.js';
+import { computeNextUnlockKey } from '../access/ca/unlock-key.js';
 import { assertVersion } from '../rules/objects/versions.js';
 import { checkPoolsUsable, validateAddressing } from '../rules/validate/addressing.js';
 import { checkLabels } from '../rules/validate/labels.js';
 import { checkWireguardPort } from '../rules/validate/network-spec.js';
-import { knownWord } from '../rules/validate/problem.js';
-import { checkRouteSettings, nextRouteSettings } from '../rules/validate/route-settings.js';
+import { checkKnownEnum } from '../rules/validate/errors.js';
+import { checkRouteSettings, mergeRouteSettings } from '../rules/validate/route-settings.js';
 import type { Store, StoreView } from '../store/types.js';
 import { checkExecForStandby } from '../rules/validate/standby.js';
 
@@ -49,49 +49,51 @@ export class SettingsApi {
   }
 
   get(): Cluster {
-    const cluster = stored(this.#store.view);
-    const none = Buffer.alloc(0);
+    const cluster = requireCluster(this.#store.view);
+    const empty = Buffer.alloc(0);
     const { rotation } = cluster.root_ca;
-    const root_ca = { ...cluster.root_ca, key: none, rotation: rotation && { ...rotation, key: none } };
-    const api_ca = cluster.api_ca && { ...cluster.api_ca, key: none };
+    const root_ca = { ...cluster.root_ca, key: empty, rotation: rotation && { ...rotation, key: empty } };
+    const api_ca = cluster.api_ca && { ...cluster.api_ca, key: empty };
     const acme = cluster.spec.acme && { ...cluster.spec.acme, eab_key: '' };
-    return { ...cluster, spec: { ...cluster.spec, acme }, root_ca, unlock_key: none, api_ca };
+    return { ...cluster, spec: { ...cluster.spec, acme }, root_ca, unlock_key: empty, api_ca };
   }
 
   /** The key is "" while autolock is off. */
   getUnlockKey(): { unlock_key: string } {
-    const { unlock_key: key } = stored(this.#store.view);
+    const { unlock_key: key } = requireCluster(this.#store.view);
     return { unlock_key: key.length > 0 ? formatUnlockKey(key) : '' };
   }
 
   async update(request: UpdateClusterRequest): Promise<Cluster> {
     if (request.spec) validateClusterSpec(request.spec);
-    const rotation = request.rotate_root && (await this.#rotation(request, request.rotate_root));
+    const rotation = request.rotate_root && (await this.#beginRootRotation(request, request.rotate_root));
     await this.#store.update((view) => {
-      const cluster = stored(view);
+      const cluster = requireCluster(view);
       assertVersion(cluster, request.version, 'cluster');
       const ca = { ...cluster.root_ca, ...(rotation && { rotation }) };
       if (request.rotate_worker_token) ca.worker_join_token = rotateJoinToken(ca.digest, this.#random);
       if (request.rotate_manager_token) ca.manager_join_token = rotateJoinToken(ca.digest, this.#random);
-      const asked = request.spec ?? cluster.spec;
+      const requested = request.spec ?? cluster.spec;
       // Docker's clients do not know these settings, and must not reset them.
-      const on_loss = asked.on_loss === 'inherit' ? cluster.spec.on_loss : asked.on_loss;
-      const alert_delay = asked.alert_delay || cluster.spec.alert_delay;
-      const log_retention = asked.log_retention ?? cluster.spec.log_retention;
-      const network_encryption = (asked.network_encryption === 'unset' ? cluster.spec : asked).network_encryption;
+      const on_loss = requested.on_loss === 'inherit' ? cluster.spec.on_loss : requested.on_loss;
+      const alert_delay = requested.alert_delay || cluster.spec.alert_delay;
+      const log_retention = requested.log_retention ?? cluster.spec.log_retention;
+      const network_encryption = (requested.network_encryption === 'unset' ? cluster.spec : requested)
+        .network_encryption;
       const spec = {
-        ...asked,
+        ...requested,
         on_loss,
         alert_delay,
         log_retention,
         network_encryption,
-        defaults: asked.defaults || cluster.spec.defaults,
-        ...nextRouteSettings(asked, cluster.spec),
+        defaults: requested.defaults || cluster.spec.defaults,
+        ...mergeRouteSettings(requested, cluster.spec),
       };
-      if (encryptionOf(cluster) === 'off' && encryptionOf({ spec }) !== 'off') checkWireguardPort(view);
+      if (getClusterEncryptionMode(cluster) === 'off' && getClusterEncryptionMode({ spec }) !== 'off')
+        checkWireguardPort(view);
       if (spec.exec_off && !cluster.spec.exec_off) checkExecForStandby(view);
       const rotate = request.rotate_unlock_key;
-      const unlock_key = nextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
+      const unlock_key = computeNextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
       // Anyone who had the old root CA's key may also have the key of the Docker API's CA, so that CA is discarded too.
       const api_ca = rotation ? null : cluster.api_ca;
       const object = makeCluster({ ...cluster, ...request.address_pools, spec, root_ca: ca, unlock_key, api_ca });
@@ -109,17 +111,17 @@ export class SettingsApi {
   /**
    * Begins a rotation of the root CA, if the cluster object is still at `version`. The current root signs the new one.
    */
-  async #rotation({ version, spec }: UpdateClusterRequest, newRoot: NewRoot): Promise<RootRotation> {
+  async #beginRootRotation({ version, spec }: UpdateClusterRequest, newRoot: NewRoot): Promise<RootRotation> {
     const { view } = this.#store;
-    const cluster = stored(view);
+    const cluster = requireCluster(view);
     assertVersion(cluster, version, 'cluster');
-    checkManagersRotate(view.nodes.values());
+    checkManagersSupportRotation(view.nodes.values());
     const options = { now: this.#clock.now(), random: this.#random, identity: this.#identity.current };
     return beginRotation({ ...cluster, spec: spec ?? cluster.spec }, newRoot, options);
   }
 }
 
-function stored(view: StoreView): Cluster {
+function requireCluster(view: StoreView): Cluster {
   const cluster = view.cluster();
   if (!cluster) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
   return cluster;
@@ -130,13 +132,13 @@ export function validateClusterSpec(spec: ClusterSpec): void {
   checkLabels(spec.labels);
   checkExternalCas(spec.external_cas);
   checkRouteSettings(spec);
-  checkRetention(spec.log_retention);
-  knownWord('encryption', spec.network_encryption);
+  validateLogRetention(spec.log_retention);
+  checkKnownEnum('encryption', spec.network_encryption);
   if (spec.defaults !== '' && parseDefaults('defaults', spec.defaults) !== spec.defaults)
     throw swarmError('INVALID_FIELD', { field: 'defaults', value: spec.defaults, expected: 'a version such as 0.17' });
-  knownWord('on-loss', spec.on_loss);
+  checkKnownEnum('on-loss', spec.on_loss);
   if (spec.on_loss === 'restore')
-    throw swarmError('INVALID_FIELD', { field: 'on-loss', value: spec.on_loss, expected: CLUSTER_ON_LOSS });
+    throw swarmError('INVALID_FIELD', { field: 'on-loss', value: spec.on_loss, expected: CLUSTER_ON_LOSS_CHOICES });
   if (spec.node_cert_expiry !== 0 && spec.node_cert_expiry < CERT_EXPIRY_MIN_NANOS) {
     throw swarmError('INVALID_FIELD', {
       field: 'cert-expiry',
@@ -151,7 +153,7 @@ export function validateClusterSpec(spec: ClusterSpec): void {
       expected: 'at least 100ms',
     });
   }
-  if (spec.alert_delay !== 0) checkAlertDelay(spec.alert_delay);
+  if (spec.alert_delay !== 0) validateAlertDelay(spec.alert_delay);
   if ((spec.task_history_retention_limit ?? 0) < 0) {
     throw swarmError('INVALID_FIELD', {
       field: 'task-history-limit',
@@ -165,13 +167,15 @@ export function validateClusterSpec(spec: ClusterSpec): void {
  * Whether both the current root CA and the next one can sign certificates, with a stored key or through an external CA.
  */
 function canSign(cluster: Cluster): boolean {
-  return [presentSigner(cluster), signerOf(cluster)].every(({ keyPem, urls }) => keyPem !== '' || urls.length > 0);
+  return [getCurrentRootSigner(cluster), getActiveSigner(cluster)].every(
+    ({ keyPem, urls }) => keyPem !== '' || urls.length > 0,
+  );
 }
 
-function checkExternalCas(all: ClusterSpec['external_cas']): void {
-  if (all.length > limits.external_cas_max)
+function checkExternalCas(externalCas: ClusterSpec['external_cas']): void {
+  if (externalCas.length > limits.external_cas_max)
     throw swarmError('LIMIT_REACHED', { what: 'the number of external CAs', limit: limits.external_cas_max });
-  for (const { url, ca_cert } of all) {
+  for (const { url, ca_cert } of externalCas) {
     if (!URL.canParse(url) || new URL(url).protocol !== 'https:')
       throw swarmError('INVALID_FIELD', { field: 'external-ca', value: url, expected: 'url=https://HOST[:PORT]/PATH' });
     if (ca_cert.length === 0)

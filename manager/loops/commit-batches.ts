@@ -14,8 +14,9 @@ export async function commitBatches<T>(
   decide: (view: StoreView, batch: readonly T[]) => StoreChange[],
   changesPerItem = 1,
 ): Promise<void> {
-  const size = Math.max(1, Math.floor(limits.transaction_changes_max / changesPerItem));
-  for (let at = 0; at < items.length; at += size) await commit(store, items.slice(at, at + size), decide);
+  const batchSize = Math.max(1, Math.floor(limits.transaction_changes_max / changesPerItem));
+  for (let offset = 0; offset < items.length; offset += batchSize)
+    await commit(store, items.slice(offset, offset + batchSize), decide);
 }
 
 /**

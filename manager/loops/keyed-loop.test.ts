@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { atEndOfTurn, SimClock } from '../../lib/clock.js';
+import { runAtEndOfTurn, SimClock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
@@ -221,7 +221,7 @@ test('stop waits for the running key; nothing runs after it', async () => {
 test('other events run between keys that write nothing', async () => {
   let seen = '';
   const reconcile = (key: string): Promise<void> => {
-    atEndOfTurn(() => atEndOfTurn(() => (seen += '|')));
+    runAtEndOfTurn(() => runAtEndOfTurn(() => (seen += '|')));
     return Promise.resolve(void (seen += key));
   };
   const { clock, loop } = setUp(reconcile, { clock: new SlowClock() });

@@ -4,14 +4,14 @@ import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import { eachInSteps, Slicer, type Steps } from '../../lib/slices.js';
-import { signed } from '../store/origin.js';
+import { forEachInSteps, TimeSlicer, type PausableWork } from '../../lib/slices.js';
+import { withOrigin } from '../store/origin.js';
 import type { LeaderLoop, Store } from '../store/types.js';
-import { dispatch, type Watches } from '../store/watches.js';
-import { SideJobs } from './side-jobs.js';
+import { dispatchStoreEvent, type Watches } from '../store/watches.js';
+import { BackgroundJobs } from './background-jobs.js';
 
 const RETRY_FIRST_MS = 100;
-const RETRY_MOST_MS = 10_000;
+const RETRY_MAX_MS = 10_000;
 /** The `concurrency` of a loop whose keys are independent. Raft then commits their writes in one round. */
 export const CONCURRENT_KEYS = 16;
 
@@ -40,7 +40,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   abstract readonly name: string;
   protected readonly options: Options;
   /** Runs slow work outside the store. Each `start` creates a new instance, and `stop` aborts its jobs. */
-  protected jobs: SideJobs;
+  protected jobs: BackgroundJobs;
   /**
    * When the loop is idle, the first key waits this long for further keys. By default it waits only until the writer
    * that caused it has received its response.
@@ -52,9 +52,9 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   protected readonly concurrency: number = 1;
   readonly #queue = new Set<string>();
   /** The keys that are being reconciled. */
-  readonly #active = new Set<string>();
+  readonly #activeKeys = new Set<string>();
   /** The unfinished iterations of `enqueueEach`. */
-  #walks: Steps[] = [];
+  #scans: PausableWork[] = [];
   readonly #timers = new Map<string, { at: Millis; cancel: Cancel }>();
   readonly #backoffs = new Map<string, Backoff>();
   #started = false;
@@ -67,8 +67,8 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   #wake: () => void = () => undefined;
 
   constructor(options: Options) {
-    this.options = { ...options, store: signed(options.store, () => ({ loop: this.name })) };
-    this.jobs = new SideJobs(options);
+    this.options = { ...options, store: withOrigin(options.store, () => ({ loop: this.name })) };
+    this.jobs = new BackgroundJobs(options);
   }
   /** Brings the key's object to its desired state. Level-triggered: decides by what is stored, not by the event. */
   protected abstract reconcile(key: string): Promise<void>;
@@ -80,15 +80,15 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   /** Schedules the key for reconciliation. A loop that is not started only queues the key. */
   enqueue(key: string): void {
     this.#queue.add(key);
-    this.#pump();
+    this.#ensureRunning();
   }
   /** Enqueues the key after `ms`, or earlier if an earlier time was requested since the key last ran. */
   enqueueAfter(key: string, ms: Millis): void {
     const { clock } = this.options;
     const at = clock.monotonic() + ms;
-    const waiting = this.#timers.get(key);
-    if (waiting && waiting.at <= at) return;
-    waiting?.cancel();
+    const timer = this.#timers.get(key);
+    if (timer && timer.at <= at) return;
+    timer?.cancel();
     const cancel = clock.after(ms, () => {
       this.#timers.delete(key);
       this.enqueue(key);
@@ -98,21 +98,21 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   /**
    * Calls `enqueueObject` for each of many objects, asynchronously and in time slices. An object may be stale by then.
    */
-  protected enqueueEach<T>(objects: Iterable<T>, enqueueFor: (object: T) => void): void {
-    this.#walks.push(eachInSteps(objects, enqueueFor));
-    this.#pump();
+  protected enqueueEach<T>(objects: Iterable<T>, enqueueObject: (object: T) => void): void {
+    this.#scans.push(forEachInSteps(objects, enqueueObject));
+    this.#ensureRunning();
   }
   start(): void {
     assert(!this.#started, `the loop ${this.name} is started once`);
     const { store, clock, startDelay } = this.options;
-    this.jobs = new SideJobs(this.options);
+    this.jobs = new BackgroundJobs(this.options);
     this.#notBefore = clock.monotonic() + (startDelay?.() ?? 0);
     this.#unwatch = store.watch((commit) => {
       if (commit.reset) this.enqueueAll();
-      for (const event of commit.events) dispatch(this.watches, event);
+      for (const event of commit.events) dispatchStoreEvent(this.watches, event);
     });
     this.#started = true;
-    this.#pump();
+    this.#ensureRunning();
     this.enqueueAll();
   }
   /** Resolves when no key and no job is running. Nothing runs again until the next `start`. */
@@ -121,7 +121,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     this.#unwatch = undefined;
     this.#started = false;
     this.#queue.clear();
-    this.#walks = [];
+    this.#scans = [];
     this.#backoffs.clear();
     this.#endDebounce();
     await Promise.all([this.jobs.stop(), this.#running]);
@@ -129,44 +129,44 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     this.#timers.clear();
   }
 
-  #pump(): void {
+  #ensureRunning(): void {
     if (!this.#started) return;
     this.#wake();
     this.#running ??= this.#run()
       .catch(this.options.onFatal)
       .finally(() => {
         this.#running = undefined;
-        if (this.#queue.size + this.#walks.length > 0) this.#pump();
+        if (this.#queue.size + this.#scans.length > 0) this.#ensureRunning();
       });
   }
   async #run(): Promise<void> {
     await this.#debounce();
     this.#notBefore = this.options.clock.monotonic() + this.minInterval;
-    const slicer = new Slicer(this.options.clock);
+    const slicer = new TimeSlicer(this.options.clock);
     for (;;) {
       if (slicer.isFull) await slicer.pause();
-      if (this.#started && slicer.step(() => this.#walk() || this.#beginKey())) continue;
-      if (this.#active.size === 0) return;
+      if (this.#started && slicer.step(() => this.#advanceScan() || this.#startNextKey())) continue;
+      if (this.#activeKeys.size === 0) return;
       await new Promise<void>((resolve) => (this.#wake = resolve));
     }
   }
   /** Takes one step of the oldest scan. Returns false if there is no scan. */
-  #walk(): boolean {
-    const [walk] = this.#walks;
-    if (walk?.next().done) this.#walks.shift();
-    return walk !== undefined;
+  #advanceScan(): boolean {
+    const [scan] = this.#scans;
+    if (scan?.next().done) this.#scans.shift();
+    return scan !== undefined;
   }
   /** Returns false if no key can start now. */
-  #beginKey(): boolean {
-    if (this.#active.size >= this.concurrency) return false;
+  #startNextKey(): boolean {
+    if (this.#activeKeys.size >= this.concurrency) return false;
     for (const key of this.#queue) {
-      if (this.#active.has(key)) continue;
+      if (this.#activeKeys.has(key)) continue;
       this.#queue.delete(key);
       this.#timers.get(key)?.cancel();
       this.#timers.delete(key);
-      this.#active.add(key);
-      void this.#runOne(key).finally(() => {
-        this.#active.delete(key);
+      this.#activeKeys.add(key);
+      void this.#reconcileKey(key).finally(() => {
+        this.#activeKeys.delete(key);
         this.#wake();
       });
       return true;
@@ -177,8 +177,8 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     const { clock } = this.options;
     // Let pending promise callbacks run first, including those that send responses to callers.
     await new Promise((resolve) => process.nextTick(resolve));
-    const early = this.#notBefore - clock.monotonic();
-    const debounce = early > 0 ? Math.max(early, this.debounce ?? 0) : this.debounce;
+    const startDelayLeft = this.#notBefore - clock.monotonic();
+    const debounce = startDelayLeft > 0 ? Math.max(startDelayLeft, this.debounce ?? 0) : this.debounce;
     if (debounce === undefined || !this.#started) return;
     return new Promise((resolve) => {
       const cancel = clock.after(debounce, resolve);
@@ -188,7 +188,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
       };
     });
   }
-  async #runOne(key: string): Promise<void> {
+  async #reconcileKey(key: string): Promise<void> {
     const { name } = this;
     const { log, onFatal } = this.options;
     try {
@@ -199,19 +199,19 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
       if (!(error instanceof SwarmError)) return onFatal(error);
       if (!isTransient(error)) return log.error({ loop: name, key, err: error }, 'failed; waits for the next change');
       this.#queue.delete(key); // even if it was enqueued meanwhile, or it would skip the backoff
-      const wait = this.#backoffOf(key).next();
+      const wait = this.#getBackoff(key).next();
       // When leadership is lost, a thousand keys may fail with this error. Raft has already logged it.
-      const level = isAboutTheLead(error) ? 'debug' : 'warn';
+      const level = isLeadershipError(error) ? 'debug' : 'warn';
       log[level]({ loop: name, key, err: error, wait_ms: wait }, 'failed; will be tried again');
       this.enqueueAfter(key, wait);
     }
   }
-  #backoffOf(key: string): Backoff {
+  #getBackoff(key: string): Backoff {
     const backoff = this.#backoffs.get(key);
     if (backoff) return backoff;
-    const made = new Backoff({ first: RETRY_FIRST_MS, most: RETRY_MOST_MS, random: this.options.random });
-    this.#backoffs.set(key, made);
-    return made;
+    const created = new Backoff({ first: RETRY_FIRST_MS, most: RETRY_MAX_MS, random: this.options.random });
+    this.#backoffs.set(key, created);
+    return created;
   }
 }
 
@@ -220,6 +220,6 @@ export function isTransient(error: SwarmError): boolean {
   return error.retryable || error.code === 'RAFT_OUTCOME_UNKNOWN';
 }
 
-function isAboutTheLead({ code }: SwarmError): boolean {
+function isLeadershipError({ code }: SwarmError): boolean {
   return code === 'RAFT_NOT_LEADER' || code === 'RAFT_TRANSFERRING' || code === 'RAFT_STOPPED';
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
-import { hasCode, messageOf } from '../../lib/errors.js';
+import { hasCode, getErrorMessage } from '../../lib/errors.js';
 import { makeNode } from '../../proto/objects.js';
 import type { LeaderLoop } from '../store/types.js';
 import { localStore } from '../testing/store.js';
-import { Leadership, LeaderTerm } from './leadership.js';
+import { LeaderLoopRunner, LeaderTerm } from './leadership.js';
 
 /** A loop that stops only when `release` is called. */
 function slowLoop(name: string, journal: string[]): LeaderLoop & { release(): void } {
@@ -28,7 +28,7 @@ const fail = (error: unknown): never => {
 test('leadership: loops are told to stop in reverse order, and start again only when all have stopped', async () => {
   const journal: string[] = [];
   const [a, b] = [slowLoop('a', journal), slowLoop('b', journal)];
-  const leadership = new Leadership([a, b], new LeaderTerm(), fail);
+  const leadership = new LeaderLoopRunner([a, b], new LeaderTerm(), fail);
   leadership.set(true);
   await turn();
   leadership.set(false);
@@ -47,7 +47,7 @@ test('leadership: loops are told to stop in reverse order, and start again only 
 test('leadership: a decision from an earlier term is not written, though this manager leads again', async () => {
   const loop = slowLoop('a', []);
   const term = new LeaderTerm();
-  const leadership = new Leadership([loop], term, fail);
+  const leadership = new LeaderLoopRunner([loop], term, fail);
   const store = localStore(new SimClock()).asLeader(() => term.assertCurrent());
   const write = (id: string): Promise<unknown> =>
     store.update(() => [{ action: 'create', kind: 'node', object: makeNode({ id }) }]);
@@ -69,7 +69,7 @@ test('leadership: a decision from an earlier term is not written, though this ma
 test('leadership: a term that ended before its loops could start is not held', async () => {
   const term = new LeaderTerm();
   const loop = slowLoop('a', []);
-  const leadership = new Leadership([loop], term, fail);
+  const leadership = new LeaderLoopRunner([loop], term, fail);
   leadership.set(true);
   leadership.set(false);
   leadership.set(true);
@@ -83,7 +83,7 @@ test('leadership: a term that ended before its loops could start is not held', a
 test('leadership: a loop that cannot stop is fatal', async () => {
   const failures: string[] = [];
   const broken: LeaderLoop = { name: 'x', start: () => undefined, stop: () => Promise.reject(new Error('stuck')) };
-  const leadership = new Leadership([broken], new LeaderTerm(), (error) => failures.push(messageOf(error)));
+  const leadership = new LeaderLoopRunner([broken], new LeaderTerm(), (error) => failures.push(getErrorMessage(error)));
   leadership.set(true);
   await leadership.stop();
   assert.deepEqual(failures, ['stuck']);

@@ -6,7 +6,7 @@ import type { LeaderLoop } from '../store/types.js';
  * After an election, the writes that were waiting for a leader go first. For this long, the leader's loops delay their
  * pass over the whole state, and the other managers delay the TLS handshakes of their links to the leader.
  */
-export const WRITES_FIRST: Millis = 100;
+export const POST_ELECTION_DELAY: Millis = 100;
 
 /**
  * A fence for the writes of the leader's loops. When this manager becomes the leader again, a loop from an earlier term
@@ -26,13 +26,13 @@ export class LeaderTerm {
  * Starts the leader's loops when this manager becomes the leader, and stops them when it loses leadership. No loop
  * starts before its previous run has completely stopped. Until then, LeaderTerm rejects all their writes.
  */
-export class Leadership {
+export class LeaderLoopRunner {
   readonly #loops: readonly LeaderLoop[];
   readonly #term: LeaderTerm;
   readonly #onFatal: (error: unknown) => void;
-  #running = false;
+  #isRunning = false;
   /** How many times the leadership has changed. */
-  #changes = 0;
+  #changeCount = 0;
   #queue: Promise<void> = Promise.resolve();
 
   /**
@@ -46,10 +46,12 @@ export class Leadership {
     this.#onFatal = onFatal;
   }
 
-  set(leading: boolean): void {
+  set(isLeader: boolean): void {
     this.#term.isCurrent = false;
-    const change = ++this.#changes;
-    this.#queue = this.#queue.then(() => this.#follow(leading, change)).catch((error: unknown) => this.#onFatal(error));
+    const changeNumber = ++this.#changeCount;
+    this.#queue = this.#queue
+      .then(() => this.#applyChange(isLeader, changeNumber))
+      .catch((error: unknown) => this.#onFatal(error));
   }
 
   /** Resolves when no loop runs. */
@@ -58,11 +60,11 @@ export class Leadership {
     await this.#queue;
   }
 
-  async #follow(leading: boolean, change: number): Promise<void> {
-    if (leading === this.#running) return;
-    this.#running = leading;
-    this.#term.isCurrent = leading && change === this.#changes; // otherwise leadership is already lost again
-    if (leading) for (const loop of this.#loops) loop.start();
+  async #applyChange(isLeader: boolean, changeNumber: number): Promise<void> {
+    if (isLeader === this.#isRunning) return;
+    this.#isRunning = isLeader;
+    this.#term.isCurrent = isLeader && changeNumber === this.#changeCount; // otherwise leadership is already lost again
+    if (isLeader) for (const loop of this.#loops) loop.start();
     else await Promise.all([...this.#loops].reverse().map((loop) => loop.stop()));
   }
 }

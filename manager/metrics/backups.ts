@@ -1,68 +1,74 @@
 /** Metrics about backups, and about diverged copies of volumes. */
 import { parseTime } from '../../lib/clock.js';
-import { gauge, type Reading } from '../../lib/metrics.js';
-import { setsRepositoryOf, stackPolicyOf } from '../../model/stack/backup.js';
-import { isSplit, mayLackData } from '../../model/volume/copies.js';
-import { MANAGERS } from '../../model/volume/repository.js';
+import { defineGauge, type ScrapedMetric } from '../../lib/metrics.js';
+import { formatSetsRepositoryId, findStackBackupPolicy } from '../../model/stack/backup.js';
+import { hasSplitCopy, mayLackData } from '../../model/volume/copies.js';
+import { MANAGERS_VOLUME_ID } from '../../model/volume/repository.js';
 import type { BackupStatus } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 
-export const BACKUP = ['volume', 'target'] as const;
+export const BACKUP_LABELS = ['volume', 'target'] as const;
 
 /**
  * Returns everything that has scheduled backups: stacks, volumes, and the managers' state. `id` is that of the stack's
  * repository, of the volume, or of the backup target for the managers.
  */
-export function backedUp({ services, stackBackups, volumes, backupTargets }: StoreView) {
+export function listBackupSubjects({ services, stackBackups, volumes, backupTargets }: StoreView) {
   return [
     ...[...stackBackups.values()].flatMap(({ id, status }) => {
-      const policy = stackPolicyOf(services.byStack(id));
-      const volume = setsRepositoryOf(id);
+      const policy = findStackBackupPolicy(services.byStack(id));
+      const volume = formatSetsRepositoryId(id);
       return policy ? [{ id: volume, labels: { volume, target: policy.target }, status }] : [];
     }),
     ...[...volumes.values()].flatMap(({ id, in_use, policy: { backup }, backup_status: status }) =>
       in_use && backup ? [{ id, labels: { volume: id, target: backup.target }, status }] : [],
     ),
     ...[...backupTargets.values()].flatMap(({ id, spec, managers_status: status }) =>
-      spec.managers_schedule === '' ? [] : [{ id, labels: { volume: MANAGERS, target: spec.name }, status }],
+      spec.managers_schedule === '' ? [] : [{ id, labels: { volume: MANAGERS_VOLUME_ID, target: spec.name }, status }],
     ),
   ];
 }
 
-const secondsOf = (time: string): number => (time === '' ? 0 : Math.floor(parseTime(time) / 1000));
+const toUnixSeconds = (time: string): number => (time === '' ? 0 : Math.floor(parseTime(time) / 1000));
 
-const ofBackups = (name: string, help: string, valueOf: (status: BackupStatus) => number | boolean) =>
-  gauge(name, BACKUP, help, (view: StoreView) => backedUp(view).map(({ labels, status }) => [labels, valueOf(status)]));
+const createBackupGauge = (name: string, help: string, getValue: (status: BackupStatus) => number | boolean) =>
+  defineGauge(name, BACKUP_LABELS, help, (view: StoreView) =>
+    listBackupSubjects(view).map(({ labels, status }) => [labels, getValue(status)]),
+  );
 
-export const BACKUP_METRICS: Reading<StoreView>[] = [
-  ofBackups(
+export const BACKUP_METRICS: ScrapedMetric<StoreView>[] = [
+  createBackupGauge(
     'swarm_backup_last_success_timestamp_seconds',
-    `When the last good backup of a volume began; 0 if there is none. The managers' own have the volume \`${MANAGERS}\`, and a stack's sets \`${setsRepositoryOf('NAME')}\``,
-    ({ last_good_at: time }) => secondsOf(time),
+    `When the last good backup of a volume began; 0 if there is none. The managers' own have the volume \`${MANAGERS_VOLUME_ID}\`, and a stack's sets \`${formatSetsRepositoryId('NAME')}\``,
+    ({ last_good_at: time }) => toUnixSeconds(time),
   ),
-  ofBackups('swarm_backup_failed', 'Whether the last backup of a volume has failed', ({ failure }) => failure !== ''),
-  ofBackups(
+  createBackupGauge(
+    'swarm_backup_failed',
+    'Whether the last backup of a volume has failed',
+    ({ failure }) => failure !== '',
+  ),
+  createBackupGauge(
     'swarm_backup_suspect',
     'Whether its last backup is empty, or much smaller than the last good one',
     ({ suspect }) => suspect !== null,
   ),
-  ofBackups(
+  createBackupGauge(
     'swarm_backup_damaged',
     'Whether the last check of its repository has found damage',
     ({ damage }) => damage !== '',
   ),
-  ofBackups(
+  createBackupGauge(
     'swarm_backup_last_test_timestamp_seconds',
     'When a restore of a volume was last tested with success; 0 if never',
-    ({ tested_at: time }) => secondsOf(time),
+    ({ tested_at: time }) => toUnixSeconds(time),
   ),
-  gauge(
+  defineGauge(
     'swarm_volume_split',
     ['volume'],
     'Whether another copy of a volume may have data that the true one lacks. A former primary does not count',
     ({ volumes }) =>
       [...volumes.values()]
-        .filter((volume) => volume.services.length > 0 || isSplit(volume))
+        .filter((volume) => volume.services.length > 0 || hasSplitCopy(volume))
         .map((volume) => [{ volume: volume.id }, mayLackData(volume)]),
   ),
 ];

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../lib/assert.js';
 import { SimClock, type Clock } from '../../lib/clock.js';
-import { metricsText } from '../../lib/metrics.js';
-import { Announced } from '../../raft/announced.js';
+import { renderMetrics } from '../../lib/metrics.js';
+import { ObservableValue } from '../../raft/observable.js';
 import { BackupWorld } from '../data/backups/testing/backup-world.js';
 import type { Store } from '../store/types.js';
 import { DeployWorld, shop } from '../testing/deploys.js';
@@ -15,7 +15,7 @@ import { ManagerMetrics } from './manager-metrics.js';
 
 /** Returns a function that scrapes the series whose names begin with `swarm_` and a pattern. */
 const scraper = (metrics: ManagerMetrics) => async (pattern: string) => {
-  const lines = (await metricsText(metrics.printers())).match(new RegExp(`^swarm_(?:${pattern}).*`, 'gm')) ?? [];
+  const lines = (await renderMetrics(metrics.listPrinters())).match(new RegExp(`^swarm_(?:${pattern}).*`, 'gm')) ?? [];
   return lines.map((line) => line.replace(',stack=""', '').replace('swarm_', ''));
 };
 const aboveZero = (lines: string[]): string[] => lines.filter((line) => !line.endsWith(' 0'));
@@ -26,7 +26,7 @@ const ANSWERED = {
 };
 
 function managerOf({ store, clock }: { store: Store; clock: Clock }, { leads = true } = {}) {
-  const [leading, leader] = [new Announced(leads), new Announced<string | undefined>('a')];
+  const [leading, leader] = [new ObservableValue(leads), new ObservableValue<string | undefined>('a')];
   const status = { id: 'a', term: 1, commit: 1, applied: 1, last: 1, membership: { members: ['a'] }, leader: 'a' };
   const metrics = new ManagerMetrics(
     {
@@ -34,14 +34,14 @@ function managerOf({ store, clock }: { store: Store; clock: Clock }, { leads = t
       raft: {
         status: () => ({ ...status, role: leads ? 'leader' : 'follower' }),
         compaction: { count: 0, took: 0, bytes: 0 },
-        onLeader: (listener) => leader.follow(listener),
-        onLeadership: (listener) => leading.follow(listener),
+        onLeader: (listener) => leader.subscribe(listener),
+        onLeadership: (listener) => leading.subscribe(listener),
       },
       dispatcher: { sessions: { open: 1, opened: 1 } },
-      requests: { ofService: () => [{ ...ANSWERED, at: clock.now(), from: 0, until: 0 }], totalOf: () => ANSWERED },
+      requests: { listPeriods: () => [{ ...ANSWERED, at: clock.now(), from: 0, until: 0 }], findTotal: () => ANSWERED },
       recentUse: {
-        ofNode: (id) => (id === 'n1' ? { use: { cpu: 0.5 }, engine_disk: null, state_disk: null } : undefined),
-        ofServices: () => new Map([['web', { memory: 9 }]]),
+        getHostSample: (id) => (id === 'n1' ? { use: { cpu: 0.5 }, engine_disk: null, state_disk: null } : undefined),
+        sumByService: () => new Map([['web', { memory: 9 }]]),
       },
     },
     clock,
@@ -165,7 +165,7 @@ test('metrics of real managers: writes are timed, and a change of leader is coun
   const scraperOf = ({ manager }: TestHost) => scraper(new ManagerMetrics(manager.probe, new SimClock()));
   const ofA = scraperOf(a);
   await b.start();
-  await b.manager.voting();
+  await b.manager.waitUntilVoter();
   assert.equal(aboveZero(await ofA('raft_proposal_duration_seconds_count')).length, 1);
   const ofB = scraperOf(b);
   await a.stop();

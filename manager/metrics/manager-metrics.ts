@@ -6,74 +6,74 @@
  * a replay of the log counts nothing.
  */
 import type { Cancel, Clock } from '../../lib/clock.js';
-import { Durations, printers, type Printer } from '../../lib/metrics.js';
+import { DurationHistogram, createMetricPrinters, type MetricPrinter } from '../../lib/metrics.js';
 import type { Commit } from '../store/types.js';
 import { BACKUP_METRICS } from './backups.js';
 import { CERTIFICATE_METRICS } from './certificates.js';
-import { Counts } from './counts.js';
-import { JobRuns } from './job-runs.js';
-import { leaderPrinters } from './leader.js';
-import { outcomeOf } from './outcomes.js';
-import type { Probe } from './probe.js';
+import { OutcomeCounters } from './counts.js';
+import { JobRunTracker } from './job-runs.js';
+import { listLeaderPrinters } from './leader.js';
+import { classifyEvent } from './outcomes.js';
+import type { ManagerMetricsSource } from './metrics-source.js';
 import { PROPOSAL_DURATION, RAFT_METRICS } from './raft.js';
-import { requestPrinters } from './requests.js';
+import { listRequestPrinters } from './requests.js';
 import { STANDBY_METRICS } from './standby.js';
 import { STATE_METRICS } from './state.js';
 
 export class ManagerMetrics {
-  readonly #probe: Probe;
+  readonly #source: ManagerMetricsSource;
   readonly #clock: Clock;
-  readonly #counts = new Counts();
-  readonly #runs = new JobRuns();
-  readonly #proposals = new Durations(PROPOSAL_DURATION);
+  readonly #counts = new OutcomeCounters();
+  readonly #runs = new JobRunTracker();
+  readonly #proposals = new DurationHistogram(PROPOSAL_DURATION);
   readonly #raft = { leaderChanges: 0, failedProposals: 0 };
   readonly #cancels: Cancel[];
   #isLeading = false;
 
-  constructor(probe: Probe, clock: Clock) {
-    this.#probe = probe;
+  constructor(source: ManagerMetricsSource, clock: Clock) {
+    this.#source = source;
     this.#clock = clock;
-    const { store, raft } = probe;
-    this.#runs.recall({ view: store.view, now: clock.now() });
+    const { store, raft } = source;
+    this.#runs.rebuild({ view: store.view, now: clock.now() });
     let lastLeader: string | undefined;
     this.#cancels = [
-      store.watch((commit) => this.#follow(commit)),
+      store.watch((commit) => this.#handleCommit(commit)),
       raft.onLeadership((isLeading) => (this.#isLeading = isLeading)),
       raft.onLeader((leader = lastLeader) => {
         if (lastLeader !== undefined && leader !== lastLeader) this.#raft.leaderChanges++;
         lastLeader = leader;
       }),
     ];
-    probe.onProposal = (took, isCommitted) => {
-      if (isCommitted) this.#proposals.observe(took);
+    source.onProposal = (duration, isCommitted) => {
+      if (isCommitted) this.#proposals.observe(duration);
       else this.#raft.failedProposals++;
     };
   }
 
-  printers(): Printer[] {
-    const { store, raft } = this.#probe;
+  listPrinters(): MetricPrinter[] {
+    const { store, raft } = this.#source;
     return [
-      ...printers(RAFT_METRICS, { ...raft.status(), compaction: raft.compaction, ...this.#raft }),
+      ...createMetricPrinters(RAFT_METRICS, { ...raft.status(), compaction: raft.compaction, ...this.#raft }),
       this.#proposals.print,
-      ...printers([...STATE_METRICS, ...BACKUP_METRICS, ...STANDBY_METRICS], store.view),
-      ...printers(CERTIFICATE_METRICS, { view: store.view, now: this.#clock.now() }),
-      ...this.#counts.printers(store.view),
-      ...(this.#isLeading ? leaderPrinters(this.#probe, this.#runs) : []),
-      ...(this.#isLeading ? requestPrinters(this.#probe, this.#clock.now()) : []),
+      ...createMetricPrinters([...STATE_METRICS, ...BACKUP_METRICS, ...STANDBY_METRICS], store.view),
+      ...createMetricPrinters(CERTIFICATE_METRICS, { view: store.view, now: this.#clock.now() }),
+      ...this.#counts.listPrinters(store.view),
+      ...(this.#isLeading ? listLeaderPrinters(this.#source, this.#runs) : []),
+      ...(this.#isLeading ? listRequestPrinters(this.#source, this.#clock.now()) : []),
     ];
   }
 
   close(): void {
     for (const cancel of this.#cancels) cancel();
-    this.#probe.onProposal = undefined;
+    this.#source.onProposal = undefined;
   }
 
-  #follow(commit: Commit): void {
-    const moment = { view: this.#probe.store.view, now: this.#clock.now() };
-    if (commit.reset) this.#runs.recall(moment);
-    const runs = this.#runs.follow(commit, moment);
+  #handleCommit(commit: Commit): void {
+    const moment = { view: this.#source.store.view, now: this.#clock.now() };
+    if (commit.reset) this.#runs.rebuild(moment);
+    const runs = this.#runs.handleCommit(commit, moment);
     if (this.#isLeading)
-      for (const outcome of [...commit.events.map(outcomeOf), ...runs]) if (outcome) this.#counts.add(outcome);
+      for (const outcome of [...commit.events.map(classifyEvent), ...runs]) if (outcome) this.#counts.add(outcome);
     if (commit.reset || commit.events.some(({ action, kind }) => action === 'remove' && kind !== 'task'))
       this.#counts.forgetRemoved(moment.view);
   }

@@ -1,7 +1,7 @@
 /** Classifies a store event as an outcome for the metrics, such as a failed task or a completed update. Pure. */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { taskReason } from '../../model/reasons.js';
-import { setsRepositoryOf } from '../../model/stack/backup.js';
+import { getTaskReason } from '../../model/reasons.js';
+import { formatSetsRepositoryId } from '../../model/stack/backup.js';
 import type {
   BackupTarget,
   Service,
@@ -11,7 +11,7 @@ import type {
   UpdateStatus,
   Volume,
 } from '../../proto/types.js';
-import { managersBackup } from '../monitoring/timeline/derive/volumes.js';
+import { describeManagersBackup } from '../monitoring/timeline/derive/volumes.js';
 import type { StoreEvent } from '../store/types.js';
 
 /**
@@ -26,78 +26,87 @@ export const OUTCOMES = {
   deploy: ['succeeded', 'failed', 'superseded', 'untried'],
   backup: ['succeeded', 'failed'],
 } as const;
-export type Topic = keyof typeof OUTCOMES;
-type OutcomeOf<T extends Topic> = (typeof OUTCOMES)[T][number];
+export type OutcomeTopic = keyof typeof OUTCOMES;
+type TopicOutcome<T extends OutcomeTopic> = (typeof OUTCOMES)[T][number];
 
 /** `subject`: the id of a service, volume or backup target, or the name of a stack or of its repository. */
-export type Outcome = { [T in Topic]: { topic: T; subject: string; outcome: OutcomeOf<T>; took?: Millis } }[Topic];
+export type CountedOutcome = {
+  [T in OutcomeTopic]: { topic: T; subject: string; outcome: TopicOutcome<T>; took?: Millis };
+}[OutcomeTopic];
 
-export function outcomeOf(event: StoreEvent): Outcome | undefined {
+export function classifyEvent(event: StoreEvent): CountedOutcome | undefined {
   if (event.action === 'remove') return undefined;
-  if (event.kind === 'stack_revision') return ofDeploy(event.action === 'update' ? event.old : undefined, event.object);
+  if (event.kind === 'stack_revision')
+    return classifyDeploy(event.action === 'update' ? event.old : undefined, event.object);
   if (event.action === 'create') return undefined;
-  if (event.kind === 'task') return event.object.run ? undefined : ofTask(event.old, event.object);
-  if (event.kind === 'service') return ofUpdate(event.old, event.object);
-  if (event.kind === 'volume') return ofBackup(event.old, event.object);
-  if (event.kind === 'stack_backup') return ofSet(event.old, event.object);
-  return event.kind === 'backup_target' ? ofManagersBackup(event.old, event.object) : undefined;
+  if (event.kind === 'task') return event.object.run ? undefined : classifyTaskChange(event.old, event.object);
+  if (event.kind === 'service') return classifyUpdate(event.old, event.object);
+  if (event.kind === 'volume') return classifyVolumeBackup(event.old, event.object);
+  if (event.kind === 'stack_backup') return classifyStackBackup(event.old, event.object);
+  return event.kind === 'backup_target' ? classifyManagersBackup(event.old, event.object) : undefined;
 }
 
-const between = (from: string, to: string): Millis => parseTime(to) - parseTime(from);
+const millisBetween = (from: string, to: string): Millis => parseTime(to) - parseTime(from);
 
-function ofTask(old: Task, task: Task): Outcome | undefined {
+function classifyTaskChange(old: Task, task: Task): CountedOutcome | undefined {
   const { service_id: subject, status } = task;
   if (old.running_since === '' && task.running_since !== '')
-    return { topic: 'start', subject, outcome: 'running', took: between(task.created_at, task.running_since) };
+    return { topic: 'start', subject, outcome: 'running', took: millisBetween(task.created_at, task.running_since) };
   // `unheard` means that the task was lost with its node, and did not fail by itself.
   if (status.state === old.status.state || status.unheard) return undefined;
   if (status.state === 'rejected') return { topic: 'failure', subject, outcome: 'rejected' };
   if (status.state !== 'failed') return undefined;
-  const reason: string | undefined = taskReason(status);
+  const reason: string | undefined = getTaskReason(status);
   return { topic: 'failure', subject, outcome: OUTCOMES.failure.find((each) => each === reason) ?? 'exited' };
 }
 
-const UPDATE_ENDS: Partial<Record<UpdateStatus['state'], OutcomeOf<'update'>>> = {
+const UPDATE_OUTCOMES: Partial<Record<UpdateStatus['state'], TopicOutcome<'update'>>> = {
   completed: 'completed',
   paused: 'paused',
   rollback_completed: 'rolled_back',
   rollback_paused: 'rollback_paused',
 };
 
-function ofUpdate({ update_status: old }: Service, { id: subject, update_status: now }: Service): Outcome | undefined {
-  const outcome = now && now.state !== old?.state && UPDATE_ENDS[now.state];
+function classifyUpdate(
+  { update_status: old }: Service,
+  { id: subject, update_status: current }: Service,
+): CountedOutcome | undefined {
+  const outcome = current && current.state !== old?.state && UPDATE_OUTCOMES[current.state];
   if (!outcome) return undefined;
-  const took = outcome === 'completed' && { took: between(now.started_at, now.completed_at) };
-  return { topic: 'update', subject, outcome, ...took };
+  const timing = outcome === 'completed' && { took: millisBetween(current.started_at, current.completed_at) };
+  return { topic: 'update', subject, outcome, ...timing };
 }
 
-function ofDeploy(old: StackRevision | undefined, now: StackRevision): Outcome | undefined {
-  const { stack: subject, state, cause } = now;
+function classifyDeploy(old: StackRevision | undefined, current: StackRevision): CountedOutcome | undefined {
+  const { stack: subject, state, cause } = current;
   if (cause === 'found' || state === 'applying' || state === 'converging' || state === old?.state) return undefined;
-  const took = state === 'succeeded' && { took: between(now.created_at, now.updated_at) };
-  return { topic: 'deploy', subject, outcome: state, ...took };
+  const timing = state === 'succeeded' && { took: millisBetween(current.created_at, current.updated_at) };
+  return { topic: 'deploy', subject, outcome: state, ...timing };
 }
 
-function ofBackup({ operation }: Volume, { id: subject, history }: Volume): Outcome | undefined {
+function classifyVolumeBackup({ operation }: Volume, { id: subject, history }: Volume): CountedOutcome | undefined {
   const ended = operation?.kind === 'backup' ? history.find(({ id }) => id === operation.id) : undefined;
   if (ended?.state === 'failed') return { topic: 'backup', subject, outcome: 'failed' };
   if (ended?.state !== 'succeeded') return undefined;
-  return { topic: 'backup', subject, outcome: 'succeeded', took: between(ended.requested_at, ended.ended_at) };
+  return { topic: 'backup', subject, outcome: 'succeeded', took: millisBetween(ended.requested_at, ended.ended_at) };
 }
 
-function ofSet({ operation }: StackBackup, { id: stack, history }: StackBackup): Outcome | undefined {
+function classifyStackBackup(
+  { operation }: StackBackup,
+  { id: stack, history }: StackBackup,
+): CountedOutcome | undefined {
   const outcome = operation?.kind === 'backup' && history.find(({ id }) => id === operation.id)?.state;
   if (outcome !== 'succeeded' && outcome !== 'failed') return undefined;
-  return { topic: 'backup', subject: setsRepositoryOf(stack), outcome };
+  return { topic: 'backup', subject: formatSetsRepositoryId(stack), outcome };
 }
 
-function ofManagersBackup(old: BackupTarget, now: BackupTarget): Outcome | undefined {
-  const [told] = managersBackup(old, now);
+function classifyManagersBackup(old: BackupTarget, current: BackupTarget): CountedOutcome | undefined {
+  const [entry] = describeManagersBackup(old, current);
   return (
-    told && {
+    entry && {
       topic: 'backup',
-      subject: now.id,
-      outcome: told.type === 'managers_backup.failed' ? 'failed' : 'succeeded',
+      subject: current.id,
+      outcome: entry.type === 'managers_backup.failed' ? 'failed' : 'succeeded',
     }
   );
 }

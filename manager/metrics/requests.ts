@@ -1,18 +1,29 @@
 /** Metrics about the HTTP requests that the proxies have served. Only the leader exports them. */
 import type { Millis } from '../../lib/clock.js';
-import { counter, gauge, printers, type Printer, type Reading } from '../../lib/metrics.js';
-import { servedRoutes } from '../../model/route/hosts.js';
-import { latencyOf, sumOfSides, type Sides, type Tally } from '../../model/usage/requests.js';
+import {
+  defineCounter,
+  defineGauge,
+  createMetricPrinters,
+  type MetricPrinter,
+  type ScrapedMetric,
+} from '../../lib/metrics.js';
+import { getServedRoutes } from '../../model/route/hosts.js';
+import {
+  computeMeanLatency,
+  sumByVersion,
+  type TalliesByVersion,
+  type RequestTally,
+} from '../../model/usage/requests.js';
 import type { Service } from '../../proto/types.js';
-import { SERVICE, serviceLabels } from './labels.js';
-import type { Probe } from './probe.js';
+import { SERVICE_LABELS, getServiceLabels } from './labels.js';
+import type { ManagerMetricsSource } from './metrics-source.js';
 
-const LABELS = [...SERVICE, 'canary'] as const;
-const LATENCY_SPAN: Millis = 60_000;
+const LABELS = [...SERVICE_LABELS, 'canary'] as const;
+const LATENCY_WINDOW: Millis = 60_000;
 
-interface Source {
+interface RequestMetricsInput {
   services: readonly Service[];
-  requests: Probe['requests'];
+  requests: ManagerMetricsSource['requests'];
   now: Millis;
 }
 
@@ -20,43 +31,49 @@ interface Source {
  * Yields a series for each service's stable tasks, and one for its canaries. A service that may get canaries has that
  * series from the start, so that Prometheus sees its first increment.
  */
-function* bySide(
-  { services }: Source,
-  sidesOf: (serviceId: string) => Sides | undefined,
-  valueOf: (tally: Tally) => number | undefined,
+function* listStableAndCanarySeries(
+  { services }: RequestMetricsInput,
+  getSides: (serviceId: string) => TalliesByVersion | undefined,
+  getValue: (tally: RequestTally) => number | undefined,
 ) {
   for (const service of services) {
-    const sides = sidesOf(service.id);
+    const sides = getSides(service.id);
     if (!sides) continue;
-    const labels = serviceLabels(service);
-    yield [{ ...labels, canary: 'false' }, valueOf(sides.stable)] as const;
-    if (service.spec.canary) yield [{ ...labels, canary: 'true' }, valueOf(sides.canary)] as const;
+    const labels = getServiceLabels(service);
+    yield [{ ...labels, canary: 'false' }, getValue(sides.stable)] as const;
+    if (service.spec.canary) yield [{ ...labels, canary: 'true' }, getValue(sides.canary)] as const;
   }
 }
 
-const total = (name: string, help: string, valueOf: (tally: Tally) => number) =>
-  counter(name, LABELS, help, (source: Source) => bySide(source, (id) => source.requests.totalOf(id), valueOf));
+const createRequestCounter = (name: string, help: string, getValue: (tally: RequestTally) => number) =>
+  defineCounter(name, LABELS, help, (source: RequestMetricsInput) =>
+    listStableAndCanarySeries(source, (id) => source.requests.findTotal(id), getValue),
+  );
 
-export const REQUEST_METRICS: Reading<Source>[] = [
-  total('swarm_service_requests_total', 'Requests to the routes of a service', ({ requests }) => requests),
-  total(
+export const REQUEST_METRICS: ScrapedMetric<RequestMetricsInput>[] = [
+  createRequestCounter(
+    'swarm_service_requests_total',
+    'Requests to the routes of a service',
+    ({ requests }) => requests,
+  ),
+  createRequestCounter(
     'swarm_service_request_errors_total',
     'Requests with a 5xx response from a task or the proxy',
     ({ errors }) => errors,
   ),
-  gauge(
+  defineGauge(
     'swarm_service_request_latency_seconds',
     LABELS,
     "The mean time until a task's answer begins, in the last minute. No series if no task has answered",
-    (source: Source) => {
-      const lastMinute = (id: string): Sides =>
-        sumOfSides(source.requests.ofService(id).filter(({ at }) => at > source.now - LATENCY_SPAN));
-      return bySide(source, lastMinute, latencyOf);
+    (source: RequestMetricsInput) => {
+      const lastMinute = (id: string): TalliesByVersion =>
+        sumByVersion(source.requests.listPeriods(id).filter(({ at }) => at > source.now - LATENCY_WINDOW));
+      return listStableAndCanarySeries(source, lastMinute, computeMeanLatency);
     },
   ),
 ];
 
-export function requestPrinters({ store: { view }, requests }: Probe, now: Millis): Printer[] {
-  const services = [...view.services.values()].filter((service) => servedRoutes(service).length > 0);
-  return printers(REQUEST_METRICS, { services, requests, now });
+export function listRequestPrinters({ store: { view }, requests }: ManagerMetricsSource, now: Millis): MetricPrinter[] {
+  const services = [...view.services.values()].filter((service) => getServedRoutes(service).length > 0);
+  return createMetricPrinters(REQUEST_METRICS, { services, requests, now });
 }

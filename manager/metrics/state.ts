@@ -3,76 +3,90 @@
  * most. The names that begin with `swarm_manager_` are those of Docker Swarm, which existing dashboards use.
  */
 import { mapLazily } from '../../lib/listing.js';
-import { gauge, only, type Reading, type Series } from '../../lib/metrics.js';
-import { modeOf } from '../../model/service/mode.js';
+import { defineGauge, withoutLabels, type ScrapedMetric, type MetricSeries } from '../../lib/metrics.js';
+import { getServiceMode } from '../../model/service/mode.js';
 import { TASK_STATE_ORDER } from '../../model/task/state.js';
 import { _swarm_v1_NodeStatus_State as NODE_STATES } from '../../proto/gen/swarm/v1/NodeStatus.js';
-import { taskCounts, type TaskCounts } from '../../model/service/task-counts.js';
-import { isJob } from '../../model/service/job-runs.js';
+import { countServiceTasks, type TaskCounts } from '../../model/service/task-counts.js';
+import { isJobService } from '../../model/service/job-runs.js';
 import type { StoreView } from '../store/types.js';
-import { NODE, nodeLabels, SERVICE, serviceLabels } from './labels.js';
+import { NODE_LABELS, getNodeLabels, SERVICE_LABELS, getServiceLabels } from './labels.js';
 
-export const STATE_METRICS: Reading<StoreView>[] = [
+export const STATE_METRICS: ScrapedMetric<StoreView>[] = [
   ...(['configs', 'networks', 'secrets', 'services'] as const).map((kind) =>
-    gauge(`swarm_manager_${kind}_total`, [], `The number of ${kind} in the cluster`, (view: StoreView) =>
-      only(view[kind].size),
+    defineGauge(`swarm_manager_${kind}_total`, [], `The number of ${kind} in the cluster`, (view: StoreView) =>
+      withoutLabels(view[kind].size),
     ),
   ),
-  gauge('swarm_manager_nodes', ['state'], 'The number of nodes in each state', ({ nodes }) =>
-    byState(Object.keys(NODE_STATES), nodes.values()),
+  defineGauge('swarm_manager_nodes', ['state'], 'The number of nodes in each state', ({ nodes }) =>
+    countByState(Object.keys(NODE_STATES), nodes.values()),
   ),
-  gauge(
+  defineGauge(
     'swarm_manager_tasks_total',
     ['state'],
     'The number of tasks in each state, with those that have ended and are still kept',
-    ({ tasks }) => byState(Object.keys(TASK_STATE_ORDER), tasks.values()),
+    ({ tasks }) => countByState(Object.keys(TASK_STATE_ORDER), tasks.values()),
   ),
-  gauge('swarm_node_ready', NODE, 'Whether a node is ready', ({ nodes }) =>
-    [...nodes.values()].map((node) => [nodeLabels(node), node.status.state === 'ready']),
+  defineGauge('swarm_node_ready', NODE_LABELS, 'Whether a node is ready', ({ nodes }) =>
+    [...nodes.values()].map((node) => [getNodeLabels(node), node.status.state === 'ready']),
   ),
-  gauge('swarm_node_drained', NODE, 'Whether its availability is `drain`', ({ nodes }) =>
-    [...nodes.values()].map((node) => [nodeLabels(node), node.spec.availability === 'drain']),
+  defineGauge('swarm_node_drained', NODE_LABELS, 'Whether its availability is `drain`', ({ nodes }) =>
+    [...nodes.values()].map((node) => [getNodeLabels(node), node.spec.availability === 'drain']),
   ),
-  gauge('swarm_node_reachable', NODE, 'For managers: whether the leader reaches it', ({ nodes }) =>
+  defineGauge('swarm_node_reachable', NODE_LABELS, 'For managers: whether the leader reaches it', ({ nodes }) =>
     [...nodes.values()].flatMap((node) =>
-      node.manager_status ? [[nodeLabels(node), node.manager_status.reachability === 'reachable']] : [],
+      node.manager_status ? [[getNodeLabels(node), node.manager_status.reachability === 'reachable']] : [],
     ),
   ),
-  gauge('swarm_node_cpu_capacity_cores', NODE, 'The number of its processors', ({ nodes }) =>
+  defineGauge('swarm_node_cpu_capacity_cores', NODE_LABELS, 'The number of its processors', ({ nodes }) =>
     [...nodes.values()].map((node) => {
       const nanos = node.description?.resources.nano_cpus;
-      return [nodeLabels(node), nanos ? nanos / 1e9 : undefined];
+      return [getNodeLabels(node), nanos ? nanos / 1e9 : undefined];
     }),
   ),
-  gauge('swarm_service_info', [...SERVICE, 'mode'], 'Always 1. Tells the stack and the mode of a service', (view) =>
-    [...view.services.values()].map((service) => [{ ...serviceLabels(service), mode: modeOf(service.spec) }, 1]),
+  defineGauge(
+    'swarm_service_info',
+    [...SERVICE_LABELS, 'mode'],
+    'Always 1. Tells the stack and the mode of a service',
+    (view) =>
+      [...view.services.values()].map((service) => [
+        { ...getServiceLabels(service), mode: getServiceMode(service.spec) },
+        1,
+      ]),
   ),
-  gauge(
+  defineGauge(
     'swarm_service_tasks_desired',
     ['service'],
     'The number of tasks that a service should have; jobs are left out',
-    (view) => byService(view, 'desired_tasks'),
+    (view) => listTaskCountSeries(view, 'desired_tasks'),
   ),
-  gauge('swarm_service_tasks_running', ['service'], 'The number of its tasks that run', (view) =>
-    byService(view, 'running_tasks'),
+  defineGauge('swarm_service_tasks_running', ['service'], 'The number of its tasks that run', (view) =>
+    listTaskCountSeries(view, 'running_tasks'),
   ),
-  gauge('swarm_service_update_paused', SERVICE, 'Whether its update or rollback is paused', ({ services }) =>
-    [...services.values()].map((service) => {
-      const state = service.update_status?.state;
-      return [serviceLabels(service), state === 'paused' || state === 'rollback_paused'];
-    }),
+  defineGauge(
+    'swarm_service_update_paused',
+    SERVICE_LABELS,
+    'Whether its update or rollback is paused',
+    ({ services }) =>
+      [...services.values()].map((service) => {
+        const state = service.update_status?.state;
+        return [getServiceLabels(service), state === 'paused' || state === 'rollback_paused'];
+      }),
   ),
 ];
 
 /** Returns a series for each state, also for empty ones: a series that disappears cannot be compared. */
-function byState(states: readonly string[], all: Iterable<{ status: { state: string } }>): Series<'state'>[] {
+function countByState(
+  states: readonly string[],
+  objects: Iterable<{ status: { state: string } }>,
+): MetricSeries<'state'>[] {
   const counts = new Map(states.map((state) => [state, 0]));
-  for (const { status } of all) counts.set(status.state, (counts.get(status.state) ?? 0) + 1);
+  for (const { status } of objects) counts.set(status.state, (counts.get(status.state) ?? 0) + 1);
   return [...counts].sort().map(([state, value]) => [{ state }, value]);
 }
 
-const byService = (view: StoreView, count: keyof TaskCounts): Iterable<Series<'service'>> =>
+const listTaskCountSeries = (view: StoreView, count: keyof TaskCounts): Iterable<MetricSeries<'service'>> =>
   mapLazily(
-    [...view.services.values()].filter((service) => !isJob(service)),
-    (service) => [{ service: service.spec.name }, taskCounts(view, service)[count]],
+    [...view.services.values()].filter((service) => !isJobService(service)),
+    (service) => [{ service: service.spec.name }, countServiceTasks(view, service)[count]],
   );

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import type { Transaction, TransactionInput } from '../../proto/gen/swarm/v1/Transaction.js';
-import { codec } from '../../proto/messages.js';
+import { getCodec } from '../../proto/messages.js';
 import { makeCluster, makeNode, makeService, makeTask } from '../../proto/objects.js';
 import { bytesOf } from '../testing/store.js';
 import { MemoryStore } from './memory-store.js';
@@ -52,7 +52,7 @@ test('a version without abridged tasks finds no object in such a change, and sto
   const task = view.tasks.get('t1')!;
   const object = { ...task, status: { ...task.status, state: 'failed' as const } };
   const bytes = encodeTransaction([{ action: 'update', kind: 'task', object }], '', view);
-  const [change] = codec<TransactionInput, Transaction>('Transaction').decode(bytes).changes;
+  const [change] = getCodec<TransactionInput, Transaction>('Transaction').decode(bytes).changes;
   assert.equal(change?.abridged_task?.id, 't1');
   assert.equal(change.task, undefined);
 });

@@ -3,11 +3,11 @@
  * and each sees the effects of the earlier ones.
  */
 import { STACK_LABEL } from '../../model/labels.js';
-import { claimedHosts } from '../../model/route/hosts.js';
-import { volumeNamesOf } from '../../model/volume/names.js';
+import { listClaimedHosts } from '../../model/route/hosts.js';
+import { listStableVolumeNames } from '../../model/volume/names.js';
 import type { Node, Secret, Service, Task, Volume } from '../../proto/types.js';
-import { claimKeys } from './ports.js';
-import { namedIds } from './references.js';
+import { listClaimedPortKeys } from './ports.js';
+import { listIdsInBothSpecs } from './references.js';
 import type { StoreChange, StoreView, Table } from './types.js';
 
 class DraftTable<T extends { id: string }, Stored extends Table<T>> implements Table<T> {
@@ -46,7 +46,7 @@ class DraftTable<T extends { id: string }, Stored extends Table<T>> implements T
   }
 }
 
-class Services extends DraftTable<Service, StoreView['services']> {
+class DraftServiceTable extends DraftTable<Service, StoreView['services']> {
   byName(name: string): Service | undefined {
     const stored = this.stored.byName(name);
     return this.select(stored ? [stored] : [], ({ spec }) => spec.name === name)[0];
@@ -58,23 +58,23 @@ class Services extends DraftTable<Service, StoreView['services']> {
     return this.values().filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
   }
   byPort(key: string): Service[] {
-    return this.reselect(this.stored.byPort(key), (service) => claimKeys(service).includes(key));
+    return this.reselect(this.stored.byPort(key), (service) => listClaimedPortKeys(service).includes(key));
   }
   byNetwork(networkId: string): Service[] {
-    return this.values().filter((service) => namedIds(service, ['network']).includes(networkId));
+    return this.values().filter((service) => listIdsInBothSpecs(service, ['network']).includes(networkId));
   }
   byPayload(id: string): Service[] {
-    return this.values().filter((service) => namedIds(service, ['secret', 'config']).includes(id));
+    return this.values().filter((service) => listIdsInBothSpecs(service, ['secret', 'config']).includes(id));
   }
   byRouteHost(host: string): Service[] {
-    return this.reselect(this.stored.byRouteHost(host), (service) => claimedHosts(service).includes(host));
+    return this.reselect(this.stored.byRouteHost(host), (service) => listClaimedHosts(service).includes(host));
   }
   byNetworkOwner(name: string): Service[] {
     return this.reselect(this.stored.byNetworkOwner(name), ({ spec }) => spec.task_template.network_owner === name);
   }
 }
 
-class Tasks extends DraftTable<Task, StoreView['tasks']> {
+class DraftTaskTable extends DraftTable<Task, StoreView['tasks']> {
   byService(serviceId: string): Task[] {
     return this.select(this.stored.byService(serviceId), (task) => task.service_id === serviceId);
   }
@@ -85,17 +85,17 @@ class Tasks extends DraftTable<Task, StoreView['tasks']> {
     return this.byService(serviceId).filter((task) => task.slot === slot);
   }
   byVolume(name: string): Task[] {
-    return this.select(this.stored.byVolume(name), (task) => volumeNamesOf(task).includes(name));
+    return this.select(this.stored.byVolume(name), (task) => listStableVolumeNames(task).includes(name));
   }
 }
 
-class Volumes extends DraftTable<Volume, StoreView['volumes']> {
+class DraftVolumeTable extends DraftTable<Volume, StoreView['volumes']> {
   byName(name: string): Volume[] {
     return this.select(this.stored.byName(name), (volume) => volume.name === name);
   }
 }
 
-class Secrets extends DraftTable<Secret, StoreView['secrets']> {
+class DraftSecretTable extends DraftTable<Secret, StoreView['secrets']> {
   byName(name: string): Secret | undefined {
     const stored = this.stored.byName(name);
     return this.select(stored ? [stored] : [], ({ spec }) => spec.name === name)[0];
@@ -105,26 +105,26 @@ class Secrets extends DraftTable<Secret, StoreView['secrets']> {
 /** Returns a view that also has the secrets that `changes` create. */
 export function withCreatedSecrets(view: StoreView, changes: readonly StoreChange[]): StoreView {
   if (changes.length === 0) return view;
-  const secrets = new Secrets(view.secrets);
+  const secrets = new DraftSecretTable(view.secrets);
   for (const { action, kind, object } of changes) if (kind === 'secret' && action === 'create') secrets.put(object);
   return { ...view, secrets, cluster: () => view.cluster() };
 }
 
 /** Services, tasks, volumes and nodes can be changed. Later commits show through, except in the changed objects. */
-export interface Draft extends StoreView {
-  readonly services: Services;
-  readonly tasks: Tasks;
-  readonly volumes: Volumes;
+export interface StoreDraft extends StoreView {
+  readonly services: DraftServiceTable;
+  readonly tasks: DraftTaskTable;
+  readonly volumes: DraftVolumeTable;
   readonly nodes: DraftTable<Node, StoreView['nodes']>;
 }
 
-export function draftOf(view: StoreView): Draft {
+export function createStoreDraft(view: StoreView): StoreDraft {
   const cluster = view.cluster();
   return {
     ...view,
-    services: new Services(view.services),
-    tasks: new Tasks(view.tasks),
-    volumes: new Volumes(view.volumes),
+    services: new DraftServiceTable(view.services),
+    tasks: new DraftTaskTable(view.tasks),
+    volumes: new DraftVolumeTable(view.volumes),
     nodes: new DraftTable(view.nodes),
     cluster: () => cluster,
   };

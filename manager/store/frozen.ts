@@ -1,4 +1,4 @@
-import { owned } from '../../lib/own-buffers.js';
+import { copyIfView } from '../../lib/own-buffers.js';
 
 /**
  * Returns a frozen copy to store, since other code will refer to it.
@@ -6,18 +6,18 @@ import { owned } from '../../lib/own-buffers.js';
  * The object literal must not begin with the spread. V8 gives each such object a hidden class of its own when it is
  * frozen, which takes memory, and makes a search through the objects several times slower.
  */
-export const frozen = <T extends { id: string }>(object: T): T =>
-  deeplyFrozen({ id: object.id, ...(object as object) }) as T;
+export const toFrozenCopy = <T extends { id: string }>(object: T): T =>
+  deepFreeze({ id: object.id, ...(object as object) }) as T;
 
 /**
  * Buffers cannot be frozen. They are copied, or a small secret would keep its whole raft entry or snapshot in memory.
  */
-function deeplyFrozen<T extends object>(value: T): T {
+function deepFreeze<T extends object>(value: T): T {
   if (Object.isFrozen(value) || ArrayBuffer.isView(value)) return value;
   for (const key in value) {
     const part = value[key];
-    if (Buffer.isBuffer(part)) value[key] = owned(part) as typeof part;
-    else if (typeof part === 'object' && part !== null) deeplyFrozen(part);
+    if (Buffer.isBuffer(part)) value[key] = copyIfView(part) as typeof part;
+    else if (typeof part === 'object' && part !== null) deepFreeze(part);
   }
   return Object.freeze(value);
 }

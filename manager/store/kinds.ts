@@ -1,6 +1,6 @@
 /** The kinds of object that the cluster stores. The types of the store, its tables and its drafts follow from one list. */
 import type * as objects from '../../proto/types.js';
-import { NamedTable, ObjectTable, type Table } from './object-table.js';
+import { NamedTable, ObjectTable, type ReadonlyTable } from './object-table.js';
 import {
   CertificateTable,
   RemovedObjectTable,
@@ -12,7 +12,7 @@ import {
 } from './tables.js';
 
 /** In the order of the fields of `StoreSnapshot`. The store keeps the names in a `NamedTable` unique. */
-const DECLARED = {
+const KIND_TABLES = {
   cluster: { table: 'clusters', Table: ObjectTable<objects.Cluster> },
   node: { table: 'nodes', Table: ObjectTable<objects.Node> },
   service: { table: 'services', Table: ServiceTable },
@@ -37,20 +37,20 @@ const DECLARED = {
   removed_object: { table: 'removedObjects', Table: RemovedObjectTable },
 } as const;
 
-type Declared = typeof DECLARED;
-export type Kind = keyof Declared;
-type TableFor<K extends Kind> = InstanceType<Declared[K]['Table']>;
-export type ObjectOf = { [K in Kind]: NonNullable<ReturnType<TableFor<K>['get']>> };
+type KindTables = typeof KIND_TABLES;
+export type StoreKind = keyof KindTables;
+type TableFor<K extends StoreKind> = InstanceType<KindTables[K]['Table']>;
+export type ObjectOf = { [K in StoreKind]: NonNullable<ReturnType<TableFor<K>['get']>> };
 export type NamedKind = {
-  [K in Kind]: TableFor<K> extends { byName(name: string): ObjectOf[K] | undefined } ? K : never;
-}[Kind];
+  [K in StoreKind]: TableFor<K> extends { byName(name: string): ObjectOf[K] | undefined } ? K : never;
+}[StoreKind];
 
-export const KINDS = Object.keys(DECLARED) as readonly Kind[];
+export const OBJECT_KINDS = Object.keys(KIND_TABLES) as readonly StoreKind[];
 
-const NAMED = new Set(KINDS.filter((kind) => new DECLARED[kind].Table() instanceof NamedTable));
-export const isNamedKind = (kind: Kind): kind is NamedKind => NAMED.has(kind);
+const NAMED_KINDS = new Set(OBJECT_KINDS.filter((kind) => new KIND_TABLES[kind].Table() instanceof NamedTable));
+export const isNamedKind = (kind: StoreKind): kind is NamedKind => NAMED_KINDS.has(kind);
 
-type WritableTables = { readonly [K in Kind as Declared[K]['table']]: TableFor<K> };
+type WritableTables = { readonly [K in StoreKind as KindTables[K]['table']]: TableFor<K> };
 type ReadableTables = { [Name in keyof WritableTables]: Omit<WritableTables[Name], 'put' | 'delete' | 'adopt'> };
 
 /**
@@ -64,33 +64,33 @@ export interface StoreView extends ReadableTables {
   cluster(): objects.Cluster | undefined;
 }
 
-export const tableOf = <K extends Kind>(view: StoreView, kind: K): Table<ObjectOf[K]> =>
-  view[DECLARED[kind].table] as Table<ObjectOf[K]>;
+export const getTable = <K extends StoreKind>(view: StoreView, kind: K): ReadonlyTable<ObjectOf[K]> =>
+  view[KIND_TABLES[kind].table] as ReadonlyTable<ObjectOf[K]>;
 
-export const holderOfName = (view: StoreView, kind: NamedKind, name: string): { id: string } | undefined =>
-  view[DECLARED[kind].table].byName(name);
+export const findByName = (view: StoreView, kind: NamedKind, name: string): { id: string } | undefined =>
+  view[KIND_TABLES[kind].table].byName(name);
 
 /** Everything that is stored, writable. Only the store holds it. All other code sees it as a StoreView. */
-export interface Tables extends WritableTables, Pick<StoreView, 'cluster'> {
+export interface StoreTables extends WritableTables, Pick<StoreView, 'cluster'> {
   index: number;
-  of<K extends Kind>(kind: K): ObjectTable<ObjectOf[K]>;
+  getWritableTable<K extends StoreKind>(kind: K): ObjectTable<ObjectOf[K]>;
   /** Takes the content of `other` in one step, whatever its size. The view and its tables keep their identity. */
-  adopt(other: Tables): void;
+  adopt(other: StoreTables): void;
 }
 
-export function emptyTables(): Tables {
-  const entries = Object.values(DECLARED).map(({ table, Table }) => [table, new Table()]);
-  const tables: Tables = {
+export function createEmptyTables(): StoreTables {
+  const entries = Object.values(KIND_TABLES).map(({ table, Table }) => [table, new Table()]);
+  const tables: StoreTables = {
     ...(Object.fromEntries(entries) as WritableTables),
     index: 0,
     cluster() {
       for (const cluster of tables.clusters.values()) return cluster;
       return undefined;
     },
-    of: <K extends Kind>(kind: K) => tableOf(tables, kind) as ObjectTable<ObjectOf[K]>,
+    getWritableTable: <K extends StoreKind>(kind: K) => getTable(tables, kind) as ObjectTable<ObjectOf[K]>,
     adopt(other) {
       tables.index = other.index;
-      for (const kind of KINDS) tables.of(kind).adopt(other.of(kind));
+      for (const kind of OBJECT_KINDS) tables.getWritableTable(kind).adopt(other.getWritableTable(kind));
     },
   };
   return tables;

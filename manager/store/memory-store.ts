@@ -7,22 +7,22 @@
  * Never: waits, reads a clock or uses randomness inside `apply`; applies a part of a transaction.
  */
 import { assert, must } from '../../lib/assert.js';
-import { rfc3339, type Cancel, type Clock } from '../../lib/clock.js';
+import { formatRfc3339, type Cancel, type Clock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Pieces } from '../../lib/pieces.js';
-import { sameMessage } from '../../proto/objects.js';
+import { isSameMessage } from '../../proto/objects.js';
 import { isNewRun } from '../../model/service/mode.js';
 import type { Node, Service, ServiceRevision, Task } from '../../proto/types.js';
 import type { StateMachine } from '../../raft/state-machine.js';
-import { frozen } from './frozen.js';
-import { emptyTables } from './kinds.js';
+import { toFrozenCopy } from './frozen.js';
+import { createEmptyTables } from './kinds.js';
 import type { ObjectTable } from './object-table.js';
-import { keepsOrigins } from './origin.js';
-import { refusalOf } from './refusal.js';
-import { snapshotOf, tablesFrom } from './snapshot.js';
+import { supportsOrigins } from './origin.js';
+import { findTransactionConflict } from './refusal.js';
+import { createSnapshot, decodeSnapshot } from './snapshot.js';
 import {
-  completed,
-  completedRevision,
+  expandTask,
+  expandRevision,
   decodeTransaction,
   encodeTransaction,
   isTransaction,
@@ -46,7 +46,7 @@ export type WriteCheck = (view: StoreView, change: StoreChange) => void;
 
 export class MemoryStore implements Store, StateMachine<ApplyResult> {
   readonly #clock: Clock;
-  readonly #tables = emptyTables();
+  readonly #tables = createEmptyTables();
   readonly #listeners = new Set<(commit: Commit) => void>();
   readonly #check: WriteCheck | undefined;
   #proposer: Proposer | undefined;
@@ -72,16 +72,16 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
    * Returns the same store for loops that must not write once another manager leads. `update` then refuses with
    * RAFT_NOT_LEADER, or with the error that `assertStillLeader` throws.
    */
-  asLeader(assertInOffice: () => void): Store {
+  asLeader(assertStillLeader: () => void): Store {
     return {
       view: this.#tables,
       watch: (listener) => this.watch(listener),
       update: (decide, options = {}) => {
-        const inOffice = (view: StoreView): readonly StoreChange[] => {
-          assertInOffice();
+        const decideAsLeader = (view: StoreView): readonly StoreChange[] => {
+          assertStillLeader();
           return decide(view);
         };
-        return this.#update(inOffice, options, { asLeader: true });
+        return this.#update(decideAsLeader, options, { asLeader: true });
       },
     };
   }
@@ -103,11 +103,11 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     for (let attempt = 1; ; attempt++) {
       const decidedAt = this.#tables.index;
       const changes = decide(this.#tables);
-      const told = keepsOrigins(this.#tables) ? options : undefined;
-      if (changes.length === 0 && !told?.notes?.length) return;
+      const timelineInfo = supportsOrigins(this.#tables) ? options : undefined;
+      if (changes.length === 0 && !timelineInfo?.notes?.length) return;
       for (const change of changes) this.#check?.(this.#tables, change);
       const result = await proposer.propose(
-        encodeTransaction(changes, rfc3339(this.#clock.now()), this.#tables, told),
+        encodeTransaction(changes, formatRfc3339(this.#clock.now()), this.#tables, timelineInfo),
         role,
       );
       if (result.applied) return;
@@ -122,7 +122,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   apply(index: number, data: Uint8Array): ApplyResult {
     assert(index > this.#tables.index, `raft entry ${index} applied after ${this.#tables.index}`);
     const { changes, origin, notes } = decodeTransaction(data);
-    const refusal = refusalOf(changes, this.#tables);
+    const refusal = findTransactionConflict(changes, this.#tables);
     if (refusal) return { applied: false, refusal };
     this.#tables.index = index;
     this.#emit({
@@ -134,11 +134,11 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
   }
 
   snapshot(): Iterable<Uint8Array> {
-    return snapshotOf(this.#tables);
+    return createSnapshot(this.#tables);
   }
   /** Readers see the old state until the new one is complete. If the snapshot cannot be read, nothing changes. */
   async restore(index: number, snapshot: Pieces): Promise<void> {
-    const restored = await tablesFrom(snapshot);
+    const restored = await decodeSnapshot(snapshot);
     assert(restored.index <= index, `a snapshot of index ${restored.index} restored as ${index}`);
     this.#tables.adopt(restored);
     this.#emit({ index: restored.index, events: [], reset: true });
@@ -148,17 +148,25 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
     const tables = this.#tables;
     switch (change.kind) {
       case 'node':
-        return write(tables.nodes, withNodeSpecVersion(change, index, tables.nodes.get(change.object.id)), index);
+        return writeToTable(
+          tables.nodes,
+          withNodeSpecVersion(change, index, tables.nodes.get(change.object.id)),
+          index,
+        );
       case 'service':
-        return write(tables.services, withSpecVersion(change, index, tables.services.get(change.object.id)), index);
+        return writeToTable(
+          tables.services,
+          withSpecVersion(change, index, tables.services.get(change.object.id)),
+          index,
+        );
       case 'task':
-        return write(tables.tasks, withTaskTimes({ ...change, object: completed(change, tables) }), index);
+        return writeToTable(tables.tasks, withTaskTimes({ ...change, object: expandTask(change, tables) }), index);
       case 'service_revision': {
-        const object = completedRevision(change, tables);
-        return write(tables.serviceRevisions, withFirstSpecVersion({ ...change, object }, index), index);
+        const object = expandRevision(change, tables);
+        return writeToTable(tables.serviceRevisions, withFirstSpecVersion({ ...change, object }, index), index);
       }
       default:
-        return write(tables.of(change.kind), change, index);
+        return writeToTable(tables.getWritableTable(change.kind), change, index);
     }
   }
   #emit(commit: Commit): void {
@@ -167,7 +175,7 @@ export class MemoryStore implements Store, StateMachine<ApplyResult> {
 }
 
 /** Stores one change that was not refused, and returns its event. */
-function write<K extends Kind>(
+function writeToTable<K extends Kind>(
   table: ObjectTable<ObjectOf[K]>,
   { action, kind, object }: { action: StoreChange['action']; kind: K; object: ObjectOf[K] },
   index: number,
@@ -178,7 +186,7 @@ function write<K extends Kind>(
     return { action, kind, object: old } as StoreEvent;
   }
   // The object was just decoded from the log, so nothing else refers to it yet.
-  const stored = frozen(Object.assign(object, { version: { index } }));
+  const stored = toFrozenCopy(Object.assign(object, { version: { index } }));
   table.put(stored);
   return { action, kind, object: stored, ...(old && { old }) } as StoreEvent;
 }
@@ -195,7 +203,7 @@ function withSpecVersion<C extends { action: StoreChange['action']; object: Serv
 ): C {
   const { object } = change;
   if (change.action === 'remove') return change;
-  if (old && sameMessage(old.spec, object.spec)) {
+  if (old && isSameMessage(old.spec, object.spec)) {
     return { ...change, object: { ...object, spec_version: old.spec_version, job_status: old.job_status } };
   }
   const job_status = isNewRun(object.spec, old?.spec)
@@ -221,7 +229,7 @@ function withNodeSpecVersion<C extends { action: StoreChange['action']; object: 
 ): C {
   const { object } = change;
   if (change.action === 'remove' || !old) return change;
-  const spec_version = sameMessage(old.spec, object.spec) ? old.spec_version : { index };
+  const spec_version = isSameMessage(old.spec, object.spec) ? old.spec_version : { index };
   return { ...change, object: { ...object, spec_version } };
 }
 

@@ -1,7 +1,7 @@
 /** A table of immutable objects by their ids, with indexes. */
 import { must } from '../../lib/assert.js';
 
-export interface Table<T> {
+export interface ReadonlyTable<T> {
   readonly size: number;
   get(id: string): T | undefined;
   values(): Iterable<T>;
@@ -21,7 +21,7 @@ interface TableIndex<T> {
  */
 class Index<T extends { id: string }> implements TableIndex<T> {
   #rows: ReadonlyMap<string, T>;
-  readonly #keyOf: (row: T) => string;
+  readonly #getKey: (row: T) => string;
   readonly #hasSameKey: (a: T, b: T) => boolean;
   /**
    * Row ids by key. A single id is stored without a set: most slots have one task, and a set for each would need more
@@ -35,11 +35,11 @@ class Index<T extends { id: string }> implements TableIndex<T> {
    */
   constructor(
     rows: ReadonlyMap<string, T>,
-    keyOf: (row: T) => string,
-    hasSameKey = (a: T, b: T): boolean => keyOf(a) === keyOf(b),
+    getKey: (row: T) => string,
+    hasSameKey = (a: T, b: T): boolean => getKey(a) === getKey(b),
   ) {
     this.#rows = rows;
-    this.#keyOf = keyOf;
+    this.#getKey = getKey;
     this.#hasSameKey = hasSameKey;
   }
   *get(key: string): Generator<T, void> {
@@ -51,7 +51,7 @@ class Index<T extends { id: string }> implements TableIndex<T> {
       if (this.#hasSameKey(row, old)) return;
       this.delete(old);
     }
-    const key = this.#keyOf(row);
+    const key = this.#getKey(row);
     if (key === '') return;
     const group = this.#groups.get(key);
     if (group === undefined) this.#groups.set(key, row.id);
@@ -63,7 +63,7 @@ class Index<T extends { id: string }> implements TableIndex<T> {
     this.#groups = other.#groups;
   }
   delete(row: T): void {
-    const key = this.#keyOf(row);
+    const key = this.#getKey(row);
     const group = this.#groups.get(key);
     if (group === undefined) return;
     if (typeof group !== 'string') group.delete(row.id);
@@ -77,18 +77,18 @@ class Index<T extends { id: string }> implements TableIndex<T> {
  */
 class MultiIndex<T extends { id: string }> implements TableIndex<T> {
   #rows: ReadonlyMap<string, T>;
-  readonly #keysOf: (row: T) => readonly string[];
+  readonly #getKeys: (row: T) => readonly string[];
   readonly #hasSameKeys: ((a: T, b: T) => boolean) | undefined;
   #groups = new Map<string, Set<string>>();
 
   constructor(
     rows: ReadonlyMap<string, T>,
-    keysOf: (row: T) => readonly string[],
+    getKeys: (row: T) => readonly string[],
     hasSameKeys?: (a: T, b: T) => boolean,
   ) {
     this.#hasSameKeys = hasSameKeys;
     this.#rows = rows;
-    this.#keysOf = keysOf;
+    this.#getKeys = getKeys;
   }
   *get(key: string): Generator<T, void> {
     for (const id of this.#groups.get(key) ?? []) yield must(this.#rows.get(id), `the row ${id} of an index`);
@@ -96,7 +96,7 @@ class MultiIndex<T extends { id: string }> implements TableIndex<T> {
   put(row: T, old: T | undefined): void {
     if (old && this.#hasSameKeys?.(row, old)) return;
     if (old) this.delete(old);
-    for (const key of this.#keysOf(row)) {
+    for (const key of this.#getKeys(row)) {
       const group = this.#groups.get(key);
       if (group) group.add(row.id);
       else this.#groups.set(key, new Set([row.id]));
@@ -107,7 +107,7 @@ class MultiIndex<T extends { id: string }> implements TableIndex<T> {
     this.#groups = other.#groups;
   }
   delete(row: T): void {
-    for (const key of this.#keysOf(row)) {
+    for (const key of this.#getKeys(row)) {
       const group = this.#groups.get(key);
       group?.delete(row.id);
       if (group?.size === 0) this.#groups.delete(key);
@@ -115,7 +115,7 @@ class MultiIndex<T extends { id: string }> implements TableIndex<T> {
   }
 }
 
-export class ObjectTable<T extends { id: string }> implements Table<T> {
+export class ObjectTable<T extends { id: string }> implements ReadonlyTable<T> {
   #rows = new Map<string, T>();
   readonly #indexes: TableIndex<T>[] = [];
 
@@ -142,16 +142,20 @@ export class ObjectTable<T extends { id: string }> implements Table<T> {
   /** Takes the content of `other`, which must not be used again. */
   adopt(other: this): void {
     this.#rows = other.#rows;
-    for (const [place, index] of this.#indexes.entries()) index.adopt(must(other.#indexes[place], 'the same index'));
+    for (const [position, index] of this.#indexes.entries())
+      index.adopt(must(other.#indexes[position], 'the same index'));
   }
   /** Must be called while the table is empty: it does not add existing rows. */
-  protected addIndex(keyOf: (row: T) => string, hasSameKey?: (a: T, b: T) => boolean): Index<T> {
-    const index = new Index(this.#rows, keyOf, hasSameKey);
+  protected addIndex(getKey: (row: T) => string, hasSameKey?: (a: T, b: T) => boolean): Index<T> {
+    const index = new Index(this.#rows, getKey, hasSameKey);
     this.#indexes.push(index);
     return index;
   }
-  protected addMultiIndex(keysOf: (row: T) => readonly string[], hasSameKeys?: (a: T, b: T) => boolean): MultiIndex<T> {
-    const index = new MultiIndex(this.#rows, keysOf, hasSameKeys);
+  protected addMultiIndex(
+    getKeys: (row: T) => readonly string[],
+    hasSameKeys?: (a: T, b: T) => boolean,
+  ): MultiIndex<T> {
+    const index = new MultiIndex(this.#rows, getKeys, hasSameKeys);
     this.#indexes.push(index);
     return index;
   }

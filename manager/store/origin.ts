@@ -2,36 +2,36 @@
  * What a transaction records for the timeline besides its changes: its origin (the time, and the user or loop that
  * wrote it), and notes (facts that no stored object shows, such as an exec).
  */
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { MONITORING_LEVEL } from '../../model/features/table.js';
-import type { Note } from '../../model/timeline/types.js';
+import type { TimelineNote } from '../../model/timeline/types.js';
 import type { Cluster } from '../../proto/types.js';
 import type { Store, StoreChange, StoreView, WriteOptions } from './types.js';
 
 /** Whether all managers support origins and notes. */
-export const keepsOrigins = (view: StoreView): boolean => (view.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL;
+export const supportsOrigins = (view: StoreView): boolean => (view.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL;
 
 /** Returns the same store, whose writes name their author or loop. */
-export function signed(store: Store, signature: () => Pick<WriteOptions, 'author' | 'loop'>): Store {
+export function withOrigin(store: Store, getOrigin: () => Pick<WriteOptions, 'author' | 'loop'>): Store {
   return {
     view: store.view,
     watch: (listener) => store.watch(listener),
-    update: (decide, options) => store.update(decide, { ...signature(), ...options }),
+    update: (decide, options) => store.update(decide, { ...getOrigin(), ...options }),
   };
 }
 
 /** Adds facts to the timeline of every manager. Does nothing below MONITORING_LEVEL. Rejects as `update` does. */
-export const writeNotes = (store: Pick<Store, 'update'>, ...notes: Note[]): Promise<void> =>
+export const writeNotes = (store: Pick<Store, 'update'>, ...notes: TimelineNote[]): Promise<void> =>
   store.update(() => [], { notes });
 
 /** A restored backup reuses raft indexes, so each recovery begins a new epoch of the timeline. */
-export const epochOf = (cluster: Cluster | undefined): Millis =>
+export const getTimelineEpoch = (cluster: Cluster | undefined): Millis =>
   cluster?.recovered_at ? parseTime(cluster.recovered_at) : 0;
 
 /** Returns the change that begins a new epoch at a recovery. The epoch rises even if the clock is wrong. */
-export function newEpoch(view: StoreView, now: Millis): (StoreChange & { kind: 'cluster' })[] {
+export function planNewEpoch(view: StoreView, now: Millis): (StoreChange & { kind: 'cluster' })[] {
   const cluster = view.cluster();
-  if (!cluster || !keepsOrigins(view)) return [];
-  const recovered_at = rfc3339(Math.max(now, epochOf(cluster) + 1));
+  if (!cluster || !supportsOrigins(view)) return [];
+  const recovered_at = formatRfc3339(Math.max(now, getTimelineEpoch(cluster) + 1));
   return [{ action: 'update', kind: 'cluster', object: { ...cluster, recovered_at } }];
 }

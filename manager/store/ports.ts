@@ -5,53 +5,59 @@
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { PortConfig, Service, ServiceSpec } from '../../proto/types.js';
-import { isMeshPort, portsOf, usesMesh } from '../../model/network/needs.js';
+import { isMeshPort, getPublishedPorts, usesMesh } from '../../model/network/needs.js';
 
 type Publisher = Pick<Service, 'id' | 'spec'> & Partial<Pick<Service, 'endpoint' | 'update_status' | 'previous_spec'>>;
 
 /** Returns a key such as "tcp/8080". Ports with the same key may be published at different addresses of the nodes. */
-export const portKey = ({ protocol, published_port }: PortConfig): string => `${protocol}/${published_port}`;
+export const getPortKey = ({ protocol, published_port }: PortConfig): string => `${protocol}/${published_port}`;
 
 /** Returns the ports that the service publishes: those of its specification, and those that were chosen for it. */
-function published({ spec, endpoint }: Publisher): PortConfig[] {
-  const wanted = portsOf(spec);
-  const open = wanted.filter((port) => port.published_port === 0 && isMeshPort(port));
+function listPublishedPorts({ spec, endpoint }: Publisher): PortConfig[] {
+  const requested = getPublishedPorts(spec);
+  const dynamic = requested.filter((port) => port.published_port === 0 && isMeshPort(port));
   const chosen =
-    open.length === 0 ? [] : (endpoint?.ports ?? []).filter((port) => open.some((one) => isChosenFor(port, one)));
-  return [...wanted.filter((port) => port.published_port !== 0), ...chosen];
+    dynamic.length === 0
+      ? []
+      : (endpoint?.ports ?? []).filter((port) => dynamic.some((dynamicPort) => isAllocationOfPort(port, dynamicPort)));
+  return [...requested.filter((port) => port.published_port !== 0), ...chosen];
 }
 
 /** Returns the previous specification, while a failed update would roll back to it automatically. */
-export function restorableSpec({ spec, update_status, previous_spec }: Publisher): ServiceSpec | undefined {
-  const mayComeBack = update_status?.state === 'updating' && spec.update_config?.failure_action === 'rollback';
-  return mayComeBack ? (previous_spec ?? undefined) : undefined;
+export function findAutoRollbackSpec({ spec, update_status, previous_spec }: Publisher): ServiceSpec | undefined {
+  const mayRollBack = update_status?.state === 'updating' && spec.update_config?.failure_action === 'rollback';
+  return mayRollBack ? (previous_spec ?? undefined) : undefined;
 }
 
 /**
  * Returns the ports that no other service may get. During an update, they include those that a rollback would restore.
  */
-function claimsOf(service: Publisher): PortConfig[] {
-  const previous = restorableSpec(service);
-  return previous ? [...published(service), ...published({ ...service, spec: previous })] : published(service);
+function listClaimedPorts(service: Publisher): PortConfig[] {
+  const previous = findAutoRollbackSpec(service);
+  return previous
+    ? [...listPublishedPorts(service), ...listPublishedPorts({ ...service, spec: previous })]
+    : listPublishedPorts(service);
 }
 
 /** Whether `port` is `dynamic`, a port whose published port the cluster chooses, with that choice filled in. */
-export function isChosenFor(port: PortConfig, open: PortConfig): boolean {
+export function isAllocationOfPort(port: PortConfig, dynamic: PortConfig): boolean {
   return (
     port.published_port !== 0 &&
-    port.protocol === open.protocol &&
-    port.target_port === open.target_port &&
-    port.publish_mode === open.publish_mode &&
-    port.host_ip === open.host_ip &&
-    port.name === open.name
+    port.protocol === dynamic.protocol &&
+    port.target_port === dynamic.target_port &&
+    port.publish_mode === dynamic.publish_mode &&
+    port.host_ip === dynamic.host_ip &&
+    port.name === dynamic.name
   );
 }
 
-export const claimKeys = (service: Publisher): string[] => [...new Set(claimsOf(service).map(portKey))];
+export const listClaimedPortKeys = (service: Publisher): string[] => [
+  ...new Set(listClaimedPorts(service).map(getPortKey)),
+];
 
 /** Whether no node can publish both ports. */
-function clash(a: PortConfig, b: PortConfig): boolean {
-  if (portKey(a) !== portKey(b) || (!isMeshPort(a) && !isMeshPort(b))) return false;
+function doPortsConflict(a: PortConfig, b: PortConfig): boolean {
+  if (getPortKey(a) !== getPortKey(b) || (!isMeshPort(a) && !isMeshPort(b))) return false;
   return a.host_ip === '' || b.host_ip === '' || a.host_ip === b.host_ip;
 }
 
@@ -59,13 +65,16 @@ function clash(a: PortConfig, b: PortConfig): boolean {
  * Returns PORT_IN_USE if another service has one of the ports. `byPort`: returns the services that claim a port with
  * this key. The cost depends only on the service's own ports.
  */
-export function portConflict(service: Publisher, byPort: (key: string) => Iterable<Service>): SwarmError | undefined {
-  for (const port of published(service)) {
-    for (const other of byPort(portKey(port))) {
+export function findPortConflict(
+  service: Publisher,
+  byPort: (key: string) => Iterable<Service>,
+): SwarmError | undefined {
+  for (const port of listPublishedPorts(service)) {
+    for (const other of byPort(getPortKey(port))) {
       if (other.id === service.id) continue;
-      const theirs = claimsOf(other).find((claim) => clash(port, claim));
-      if (!theirs) continue;
-      const how = isMeshPort(theirs) ? 'an ingress port' : 'a host-published port';
+      const conflicting = listClaimedPorts(other).find((claim) => doPortsConflict(port, claim));
+      if (!conflicting) continue;
+      const how = isMeshPort(conflicting) ? 'an ingress port' : 'a host-published port';
       const { id, spec } = other;
       return swarmError('PORT_IN_USE', { port: port.published_port, name: spec.name, id, how });
     }
@@ -77,7 +86,7 @@ export function portConflict(service: Publisher, byPort: (key: string) => Iterab
  * Whether the service begins to publish ports through the mesh. It does not if the stored specification, or the one for
  * a rollback, already did. So a loop that updates an existing service is never refused for this reason.
  */
-export function gainsMesh(service: Service, stored: Service | undefined): boolean {
-  const did = (spec: ServiceSpec | null | undefined): boolean => Boolean(spec && usesMesh(spec));
-  return usesMesh(service.spec) && !did(stored?.spec) && !did(stored?.previous_spec);
+export function startsUsingMesh(service: Service, stored: Service | undefined): boolean {
+  const usedMesh = (spec: ServiceSpec | null | undefined): boolean => Boolean(spec && usesMesh(spec));
+  return usesMesh(service.spec) && !usedMesh(stored?.spec) && !usedMesh(stored?.previous_spec);
 }

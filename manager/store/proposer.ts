@@ -5,23 +5,23 @@ import type { ApplyResult, Proposer } from './types.js';
 
 const RETRY_MS: Millis = 50;
 /** As long as raft itself waits for a leader. */
-const PATIENCE_MS: Millis = 4_000;
+const RETRY_TIMEOUT_MS: Millis = 4_000;
 
 /**
  * Lets writes of users and nodes survive a change of leadership: proposals that were definitely refused are retried.
  * The leader's own loops decide again instead.
  */
-export function patientProposer(raft: Pick<RaftNode<ApplyResult>, 'propose'>, clock: Clock): Proposer {
+export function createRetryingProposer(raft: Pick<RaftNode<ApplyResult>, 'propose'>, clock: Clock): Proposer {
   return {
     propose: async (data, options) => {
       if (options.asLeader) return raft.propose(data, options);
-      const deadline = clock.monotonic() + PATIENCE_MS;
+      const deadline = clock.monotonic() + RETRY_TIMEOUT_MS;
       for (;;) {
         try {
           return await raft.propose(data, options);
         } catch (error) {
-          const isPassing = hasCode(error, 'RAFT_TRANSFERRING') || hasCode(error, 'RAFT_NOT_LEADER');
-          if (!isPassing || clock.monotonic() >= deadline) throw error;
+          const isLeaderChanging = hasCode(error, 'RAFT_TRANSFERRING') || hasCode(error, 'RAFT_NOT_LEADER');
+          if (!isLeaderChanging || clock.monotonic() >= deadline) throw error;
           await sleep(clock, RETRY_MS);
         }
       }

@@ -8,11 +8,11 @@ import { groupBy } from '../../lib/group-by.js';
 import { coversStack } from '../../lib/stack-patterns.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import type { RevisionTable } from '../../model/revision/stack-history.js';
-import { routeKey } from '../../model/route/hosts.js';
+import { getRouteKey } from '../../model/route/hosts.js';
 import { PROXY_PORTS } from '../../model/route/ports.js';
-import { listForeignReservations, refuseReserved } from '../../model/route/reservations.js';
+import { listForeignReservations, createRouteReservedError } from '../../model/route/reservations.js';
 import type { Route, Service, ServiceSpec } from '../../proto/types.js';
-import { claimKeys, restorableSpec } from './ports.js';
+import { listClaimedPortKeys, findAutoRollbackSpec } from './ports.js';
 
 type Claimant = Pick<Service, 'id' | 'spec'> &
   Partial<Pick<Service, 'update_status' | 'previous_spec' | 'former_routes'>>;
@@ -30,39 +30,39 @@ export interface RouteLookup {
  * Returns the routes that `rival` may not get. They include those that a rollback may soon restore. Former routes may
  * only move within their stack.
  */
-function claimsOf(service: Claimant, rival: ServiceSpec): Route[] {
+function listClaimedRoutes(service: Claimant, rival: ServiceSpec): Route[] {
   const isForeign = service.spec.labels[STACK_LABEL] !== rival.labels[STACK_LABEL];
-  return [service.spec, restorableSpec(service), isForeign ? service.former_routes : null].flatMap(
-    (one) => one?.routes ?? [],
+  return [service.spec, findAutoRollbackSpec(service), isForeign ? service.former_routes : null].flatMap(
+    (source) => source?.routes ?? [],
   );
 }
 
-const inWords = (key: string): string => key.split('/').reverse().join('/');
+const formatPortKey = (key: string): string => key.split('/').reverse().join('/');
 
 /**
  * Returns ROUTE_IN_USE, ROUTE_PORT_IN_USE or PORT_USED_BY_ROUTES. Only what `stored` does not have yet is looked up, so
  * most writes cost nothing.
  */
-export function routeConflict(
+export function findRouteConflict(
   service: Claimant,
   stored: Service | undefined,
   lookup: RouteLookup,
 ): SwarmError | undefined {
   const { id, spec } = service;
-  const had = new Set(stored?.spec.routes.map(routeKey));
-  const gained = spec.routes.filter((route) => !had.has(routeKey(route)));
+  const existingKeys = new Set(stored?.spec.routes.map(getRouteKey));
+  const gained = spec.routes.filter((route) => !existingKeys.has(getRouteKey(route)));
   for (const [host, routes] of groupBy(gained, (route) => route.host)) {
     const paths = new Set(routes.map(({ path }) => path));
     for (const other of lookup.byRouteHost(host)) {
       const taken =
-        other.id !== id && claimsOf(other, spec).find((route) => route.host === host && paths.has(route.path));
-      if (taken) return swarmError('ROUTE_IN_USE', { route: routeKey(taken), name: other.spec.name });
+        other.id !== id && listClaimedRoutes(other, spec).find((route) => route.host === host && paths.has(route.path));
+      if (taken) return swarmError('ROUTE_IN_USE', { route: getRouteKey(taken), name: other.spec.name });
     }
   }
   for (const key of gained.length > 0 ? PROXY_PORTS : [])
     for (const other of lookup.byPort(key))
-      if (other.id !== id) return swarmError('ROUTE_PORT_IN_USE', { port: inWords(key), name: other.spec.name });
-  return portRefusal(service, stored, lookup);
+      if (other.id !== id) return swarmError('ROUTE_PORT_IN_USE', { port: formatPortKey(key), name: other.spec.name });
+  return findProxyPortConflict(service, stored, lookup);
 }
 
 /**
@@ -75,24 +75,28 @@ export function findReservedRoute(
   revisions: RevisionTable,
 ): SwarmError | undefined {
   if (!confinement?.stacks.length || spec.routes.length === 0) return undefined;
-  const allowed = new Set([...confinement.routes, ...(stored?.spec.routes.map(routeKey) ?? [])]);
-  const gained = new Set(spec.routes.map(routeKey).filter((key) => !allowed.has(key)));
+  const allowed = new Set([...confinement.routes, ...(stored?.spec.routes.map(getRouteKey) ?? [])]);
+  const gained = new Set(spec.routes.map(getRouteKey).filter((key) => !allowed.has(key)));
   if (gained.size === 0) return undefined;
   const reserved = listForeignReservations(revisions, (stack) => coversStack(confinement.stacks, stack)).find(
-    ({ route }) => gained.has(routeKey(route)),
+    ({ route }) => gained.has(getRouteKey(route)),
   );
-  return reserved && refuseReserved(reserved, reserved.route.host);
+  return reserved && createRouteReservedError(reserved, reserved.route.host);
 }
 
-function portRefusal({ id, spec }: Claimant, stored: Service | undefined, lookup: RouteLookup): SwarmError | undefined {
-  const key = claimKeys({ id, spec }).find((one) => PROXY_PORTS.includes(one));
+function findProxyPortConflict(
+  { id, spec }: Claimant,
+  stored: Service | undefined,
+  lookup: RouteLookup,
+): SwarmError | undefined {
+  const key = listClaimedPortKeys({ id, spec }).find((portKey) => PROXY_PORTS.includes(portKey));
   if (key === undefined) return undefined;
-  const refusal = (route: Route | undefined, name: string): SwarmError | undefined =>
-    route && swarmError('PORT_USED_BY_ROUTES', { port: inWords(key), route: routeKey(route), name });
-  if (spec.routes.length > 0) return refusal(spec.routes[0], spec.name);
-  if (stored && claimKeys({ id, spec: stored.spec }).includes(key)) return undefined;
+  const toError = (route: Route | undefined, name: string): SwarmError | undefined =>
+    route && swarmError('PORT_USED_BY_ROUTES', { port: formatPortKey(key), route: getRouteKey(route), name });
+  if (spec.routes.length > 0) return toError(spec.routes[0], spec.name);
+  if (stored && listClaimedPortKeys({ id, spec: stored.spec }).includes(key)) return undefined;
   for (const other of lookup.values()) {
-    const found = other.id === id ? undefined : refusal(claimsOf(other, spec)[0], other.spec.name);
+    const found = other.id === id ? undefined : toError(listClaimedRoutes(other, spec)[0], other.spec.name);
     if (found) return found;
   }
   return undefined;

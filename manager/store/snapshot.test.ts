@@ -3,10 +3,10 @@ import test from 'node:test';
 import { nextTurn, SimClock } from '../../lib/clock.js';
 import { CODING_BYTES, type Pieces } from '../../lib/pieces.js';
 import type { StoreSnapshot, StoreSnapshotInput } from '../../proto/gen/swarm/v1/StoreSnapshot.js';
-import { codec, fieldsOf } from '../../proto/messages.js';
+import { getCodec, getMessageFields } from '../../proto/messages.js';
 import { makeConfig, makeService, makeTask } from '../../proto/objects.js';
 import { bytesOf, storeWith } from '../testing/store.js';
-import { KINDS } from './kinds.js';
+import { OBJECT_KINDS } from './kinds.js';
 import { MemoryStore } from './memory-store.js';
 import type { StoreChange } from './types.js';
 
@@ -36,7 +36,7 @@ const cut = (bytes: Buffer, size: number): Pieces =>
 test('snapshot: its pieces together are the bytes of one message, as earlier versions write and read it', async () => {
   const store = await largeStore();
   const { index, services, tasks, configs } = store.view;
-  const whole = codec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot').encode({
+  const whole = getCodec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot').encode({
     index,
     services: [...services.values()],
     tasks: [...tasks.values()],
@@ -44,7 +44,10 @@ test('snapshot: its pieces together are the bytes of one message, as earlier ver
   });
   assert.ok([...store.snapshot()].length > 4);
   assert.ok(bytesOf(store).equals(whole));
-  assert.deepEqual(Object.keys(fieldsOf('StoreSnapshot')), ['index', ...KINDS.map((kind) => `${kind}s`)]);
+  assert.deepEqual(Object.keys(getMessageFields('StoreSnapshot')), [
+    'index',
+    ...OBJECT_KINDS.map((kind) => `${kind}s`),
+  ]);
 });
 
 test('snapshot: it has the state at the time of the call, whatever is written before it is read', async () => {

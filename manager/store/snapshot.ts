@@ -5,27 +5,27 @@
 import { nextTurn } from '../../lib/clock.js';
 import { CODING_BYTES, type Pieces } from '../../lib/pieces.js';
 import type { StoreSnapshot, StoreSnapshotInput } from '../../proto/gen/swarm/v1/StoreSnapshot.js';
-import { partsOf } from '../../proto/message-parts.js';
-import { codec } from '../../proto/messages.js';
-import { sameMessage } from '../../proto/objects.js';
+import { splitMessage } from '../../proto/message-parts.js';
+import { getCodec } from '../../proto/messages.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
-import { frozen } from './frozen.js';
-import { emptyTables, KINDS, tableOf, type Tables } from './kinds.js';
+import { toFrozenCopy } from './frozen.js';
+import { createEmptyTables, OBJECT_KINDS, getTable, type StoreTables } from './kinds.js';
 import type { Kind, ObjectOf, StoreView } from './types.js';
 
-const snapshotCodec = codec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot');
+const snapshotCodec = getCodec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot');
 
-const fieldOf = (kind: Kind) => `${kind}s` as const satisfies keyof StoreSnapshot;
+const getSnapshotField = (kind: Kind) => `${kind}s` as const satisfies keyof StoreSnapshot;
 
 /** Captures the current state, which costs a reference to each object. The pieces are encoded when they are read. */
-export function snapshotOf(view: StoreView): Iterable<Uint8Array> {
-  return encoded(
+export function createSnapshot(view: StoreView): Iterable<Uint8Array> {
+  return encodePieces(
     view.index,
-    KINDS.map((kind) => ({ field: fieldOf(kind), objects: [...tableOf(view, kind).values()] })),
+    OBJECT_KINDS.map((kind) => ({ field: getSnapshotField(kind), objects: [...getTable(view, kind).values()] })),
   );
 }
 
-function* encoded(
+function* encodePieces(
   index: number,
   lists: readonly { field: keyof StoreSnapshot; objects: readonly object[] }[],
 ): Generator<Uint8Array, void> {
@@ -45,15 +45,17 @@ function* encoded(
 }
 
 /** Returns new tables with the content of a snapshot. Rejects if it cannot be read. */
-export async function tablesFrom(snapshot: Pieces): Promise<Tables> {
-  const tables = emptyTables();
-  for (const part of partsOf(snapshot, CODING_BYTES)) {
+export async function decodeSnapshot(snapshot: Pieces): Promise<StoreTables> {
+  const tables = createEmptyTables();
+  for (const part of splitMessage(snapshot, CODING_BYTES)) {
     const stored = snapshotCodec.decode(part);
     tables.index ||= stored.index;
-    for (const kind of KINDS) {
+    for (const kind of OBJECT_KINDS) {
       // Only complete objects were ever stored, see proto/objects.ts.
-      for (const object of stored[fieldOf(kind)] as ObjectOf[Kind][])
-        tables.of(kind).put(frozen(kind === 'task' ? withSharedSpec(object as Task, tables) : object));
+      for (const object of stored[getSnapshotField(kind)] as ObjectOf[Kind][])
+        tables
+          .getWritableTable(kind)
+          .put(toFrozenCopy(kind === 'task' ? withSharedSpec(object as Task, tables) : object));
     }
     if (part.length >= CODING_BYTES) await nextTurn();
   }
@@ -66,7 +68,7 @@ export async function tablesFrom(snapshot: Pieces): Promise<Tables> {
  */
 function withSharedSpec(task: Task, view: StoreView): Task {
   const service = view.services.get(task.service_id);
-  const isSame =
-    service?.spec_version.index === task.spec_version.index && sameMessage(service.spec.task_template, task.spec);
-  return isSame ? Object.assign(task, { spec: service.spec.task_template }) : task;
+  const hasSameSpec =
+    service?.spec_version.index === task.spec_version.index && isSameMessage(service.spec.task_template, task.spec);
+  return hasSameSpec ? Object.assign(task, { spec: service.spec.task_template }) : task;
 }

@@ -7,7 +7,7 @@ import { makeConfig, makeNode, makeSecret, makeService, makeTask } from '../../p
 import type { Service, Task } from '../../proto/types.js';
 import { bytesOf } from '../testing/store.js';
 import { MemoryStore } from './memory-store.js';
-import { tableOf } from './kinds.js';
+import { getTable } from './kinds.js';
 import { encodeTransaction } from './transaction.js';
 import type { StoreChange, StoreView } from './types.js';
 
@@ -44,7 +44,7 @@ const transactions = fc.array(fc.array(change, { minLength: 1, maxLength: 3 }), 
 
 /** Returns the change as a caller that has read the store would make it. */
 function fitting(view: StoreView, c: StoreChange): StoreChange {
-  const stored = tableOf(view, c.kind).get(c.object.id);
+  const stored = getTable(view, c.kind).get(c.object.id);
   if (!stored) return { ...c, action: 'create' };
   const action = c.action === 'create' ? 'update' : c.action;
   return { ...c, action, object: { ...c.object, version: stored.version } } as StoreChange;

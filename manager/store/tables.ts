@@ -1,7 +1,7 @@
 /** The store's tables that have secondary indexes. */
 import { STACK_LABEL } from '../../model/labels.js';
-import { claimedHosts } from '../../model/route/hosts.js';
-import { volumeNamesOf } from '../../model/volume/names.js';
+import { listClaimedHosts } from '../../model/route/hosts.js';
+import { listStableVolumeNames } from '../../model/volume/names.js';
 import type {
   RemovedObject,
   Service,
@@ -12,16 +12,16 @@ import type {
   Volume,
 } from '../../proto/types.js';
 import { NamedTable, ObjectTable } from './object-table.js';
-import { claimKeys } from './ports.js';
-import { namedIds } from './references.js';
+import { listClaimedPortKeys } from './ports.js';
+import { listIdsInBothSpecs } from './references.js';
 
 export class ServiceTable extends NamedTable<Service> {
   readonly #byCaselessName = this.addIndex(({ spec }) => spec.name.toLowerCase());
   readonly #byStack = this.addIndex(({ spec }) => spec.labels[STACK_LABEL] ?? '');
-  readonly #byPort = this.addMultiIndex(claimKeys);
-  readonly #byNetwork = this.addMultiIndex((service) => namedIds(service, ['network']));
-  readonly #byPayload = this.addMultiIndex((service) => namedIds(service, ['secret', 'config']));
-  readonly #byRouteHost = this.addMultiIndex(claimedHosts);
+  readonly #byPort = this.addMultiIndex(listClaimedPortKeys);
+  readonly #byNetwork = this.addMultiIndex((service) => listIdsInBothSpecs(service, ['network']));
+  readonly #byPayload = this.addMultiIndex((service) => listIdsInBothSpecs(service, ['secret', 'config']));
+  readonly #byRouteHost = this.addMultiIndex(listClaimedHosts);
   readonly #byNetworkOwner = this.addIndex(({ spec }) => spec.task_template.network_owner);
 
   /** Returns the services with this name, ignoring case. */
@@ -60,7 +60,7 @@ export class TaskTable extends ObjectTable<Task> {
     (task) => (task.slot === 0 ? '' : `${task.service_id}/${task.slot}`),
     (a, b) => a.slot === b.slot && a.service_id === b.service_id,
   );
-  readonly #byVolume = this.addMultiIndex(volumeNamesOf, (a, b) => a.spec === b.spec && a.slot === b.slot);
+  readonly #byVolume = this.addMultiIndex(listStableVolumeNames, (a, b) => a.spec === b.spec && a.slot === b.slot);
 
   byService(serviceId: string): Iterable<Task> {
     return this.#byService.get(serviceId);
@@ -96,14 +96,14 @@ export class CertificateTable extends ObjectTable<SiteCertificate> {
 }
 
 /** Returns the oldest first. */
-const inOrder = <T extends { number: number }>(revisions: Iterable<T>): T[] =>
+const sortByNumber = <T extends { number: number }>(revisions: Iterable<T>): T[] =>
   [...revisions].sort((a, b) => a.number - b.number);
 
 export class ServiceRevisionTable extends ObjectTable<ServiceRevision> {
   readonly #byService = this.addIndex((revision) => revision.service_id);
 
   byService(serviceId: string): ServiceRevision[] {
-    return inOrder(this.#byService.get(serviceId));
+    return sortByNumber(this.#byService.get(serviceId));
   }
 }
 
@@ -111,7 +111,7 @@ export class StackRevisionTable extends ObjectTable<StackRevision> {
   readonly #byStack = this.addIndex((revision) => revision.stack);
 
   byStack(stack: string): StackRevision[] {
-    return inOrder(this.#byStack.get(stack));
+    return sortByNumber(this.#byStack.get(stack));
   }
 }
 

@@ -3,18 +3,18 @@
  * what every manager has already stored, such as the spec, and are expanded again when the log is applied.
  */
 import { must } from '../../lib/assert.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { codec } from '../../proto/messages.js';
+import { getCodec } from '../../proto/messages.js';
 import type { Change, ChangeInput } from '../../proto/gen/swarm/v1/Change.js';
 import type { Transaction, TransactionInput } from '../../proto/gen/swarm/v1/Transaction.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import type { ServiceRevision, Task } from '../../proto/types.js';
-import { KINDS } from './kinds.js';
+import { OBJECT_KINDS } from './kinds.js';
 import type { StoreChange, StoreView, WriteOptions } from './types.js';
 
-const transactionCodec = codec<TransactionInput, Transaction>('Transaction');
-const changeCodec = codec<ChangeInput, Change>('Change');
+const transactionCodec = getCodec<TransactionInput, Transaction>('Transaction');
+const changeCodec = getCodec<ChangeInput, Change>('Change');
 /** Room for the time and the name of a loop or a user. */
 const ORIGIN_BYTES = 1024;
 
@@ -40,7 +40,7 @@ export function encodeTransaction(
   changes: readonly StoreChange[],
   now: string,
   view?: StoreView,
-  told?: WriteOptions,
+  timelineInfo?: WriteOptions,
 ): Uint8Array {
   if (changes.length > limits.transaction_changes_max) {
     throw swarmError('LIMIT_REACHED', {
@@ -50,9 +50,9 @@ export function encodeTransaction(
   }
   const bytes = transactionCodec.encode({
     changes: toWireAll(changes, now, view),
-    ...(told && {
-      origin: { time: now, author: told.author ?? '', loop: told.loop ?? '' },
-      notes: [...(told.notes ?? [])],
+    ...(timelineInfo && {
+      origin: { time: now, author: timelineInfo.author ?? '', loop: timelineInfo.loop ?? '' },
+      notes: [...(timelineInfo.notes ?? [])],
     }),
   });
   if (bytes.length > limits.raft_entry_bytes_max) {
@@ -68,36 +68,38 @@ export function encodeTransaction(
 export function fitTransaction(changes: readonly StoreChange[]): readonly StoreChange[] {
   const longestTime = '2000-01-01T00:00:00.000Z';
   const overhead = 8; // tag and length of a change inside its transaction
-  const written = servicesIn(changes.slice(0, limits.transaction_changes_max));
+  const writtenServiceIds = collectServiceIds(changes.slice(0, limits.transaction_changes_max));
   let bytes = ORIGIN_BYTES;
   let count = 0;
   for (const change of changes.slice(0, limits.transaction_changes_max)) {
     bytes +=
-      changeCodec.encode(abridgedRevision(change, longestTime, written) ?? toWire(change, longestTime)).length +
-      overhead;
+      changeCodec.encode(abridgeRevision(change, longestTime, writtenServiceIds) ?? toWire(change, longestTime))
+        .length + overhead;
     if (bytes > limits.raft_entry_bytes_max && count > 0) break;
     count++;
   }
   return changes.slice(0, count);
 }
 
-function transactionIn(data: Uint8Array): Transaction {
+function parseTransaction(data: Uint8Array): Transaction {
   try {
     return transactionCodec.decode(data);
   } catch (error) {
-    throw new Error(`a change in the raft log cannot be read by this version: ${messageOf(error)}`, { cause: error });
+    throw new Error(`a change in the raft log cannot be read by this version: ${getErrorMessage(error)}`, {
+      cause: error,
+    });
   }
 }
 
 export function decodeTransaction(data: Uint8Array): Omit<Transaction, 'changes'> & { changes: LoggedChange[] } {
-  const transaction = transactionIn(data);
-  return { ...transaction, changes: transaction.changes.map(loggedChange) };
+  const transaction = parseTransaction(data);
+  return { ...transaction, changes: transaction.changes.map(toLoggedChange) };
 }
 
-function loggedChange(change: Change): LoggedChange {
+function toLoggedChange(change: Change): LoggedChange {
   const { action, expected_version: expectedVersion, abridged_task: abridged } = change;
   if (abridged) return { action, kind: 'task', object: abridged, expectedVersion, isAbridged: true } as LoggedChange;
-  for (const kind of KINDS) {
+  for (const kind of OBJECT_KINDS) {
     const object = change[kind];
     if (object) return { action, kind, object, expectedVersion, isAbridged: false } as LoggedChange;
   }
@@ -107,20 +109,20 @@ function loggedChange(change: Change): LoggedChange {
 /** Whether `decodeTransaction` can read the data, and `findTransactionConflict` can check it. */
 export function isTransaction(data: Uint8Array): boolean {
   try {
-    return decodeTransaction(data).changes.every(isSound);
+    return decodeTransaction(data).changes.every(isWellFormed);
   } catch {
     return false; // the caller reports it
   }
 }
 
-const isSound = ({ object, action, isAbridged }: LoggedChange): boolean =>
+const isWellFormed = ({ object, action, isAbridged }: LoggedChange): boolean =>
   object.id !== '' && !(isAbridged && action === 'remove');
 
 /**
  * Returns the task of a change, with everything that the log leaves out. Must be called before the change is written,
  * and only if nothing refuses it.
  */
-export function completed({ action, object, isAbridged }: LoggedChange & { object: Task }, view: StoreView): Task {
+export function expandTask({ action, object, isAbridged }: LoggedChange & { object: Task }, view: StoreView): Task {
   if (!isAbridged) return object;
   if (action === 'create') {
     const service = must(view.services.get(object.service_id), 'the service of a new task');
@@ -130,15 +132,15 @@ export function completed({ action, object, isAbridged }: LoggedChange & { objec
     view.tasks.get(object.id),
     'the task to be updated',
   );
-  const origin = { service_id, service_name, service_labels, slot, spec, spec_version, ports, created_at };
-  return Object.assign(object, origin);
+  const immutableFields = { service_id, service_name, service_labels, slot, spec, spec_version, ports, created_at };
+  return Object.assign(object, immutableFields);
 }
 
 /**
  * Returns the revision of a change, with the specification that the log leaves out. Like `expandTask`, must be called
  * before the change is written.
  */
-export function completedRevision(
+export function expandRevision(
   { action, object }: LoggedChange & { object: ServiceRevision },
   view: StoreView,
 ): ServiceRevision {
@@ -148,7 +150,7 @@ export function completedRevision(
 }
 
 /** Whether the task has the same immutable fields as the stored one. Compares only references, which costs nothing. */
-function hasOriginOf(task: Task, stored: Task): boolean {
+function hasSameImmutableFields(task: Task, stored: Task): boolean {
   return (
     task.service_id === stored.service_id &&
     task.service_name === stored.service_name &&
@@ -162,24 +164,30 @@ function hasOriginOf(task: Task, stored: Task): boolean {
 }
 
 function toWireAll(changes: readonly StoreChange[], now: string, view: StoreView | undefined): ChangeInput[] {
-  const written = servicesIn(changes);
+  const writtenServiceIds = collectServiceIds(changes);
   return changes.map(
     (change) =>
-      (view && abridged(change, now, view, written)) ?? abridgedRevision(change, now, written) ?? toWire(change, now),
+      (view && abridgeTaskChange(change, now, view, writtenServiceIds)) ??
+      abridgeRevision(change, now, writtenServiceIds) ??
+      toWire(change, now),
   );
 }
 
-const servicesIn = (changes: readonly StoreChange[]): Set<string> =>
+const collectServiceIds = (changes: readonly StoreChange[]): Set<string> =>
   new Set(changes.flatMap(({ kind, object }) => (kind === 'service' ? [object.id] : [])));
 
 /**
  * Leaves out the specification of a revision that is written after its service, since an entry has room for only two
  * large specifications. A new revision then has that of the service, and a stored one keeps its own.
  */
-function abridgedRevision(change: StoreChange, now: string, written: ReadonlySet<string>): ChangeInput | undefined {
+function abridgeRevision(
+  change: StoreChange,
+  now: string,
+  writtenServiceIds: ReadonlySet<string>,
+): ChangeInput | undefined {
   if (change.kind !== 'service_revision' || change.action === 'remove') return undefined;
-  const isEarlier = change.action === 'create' && change.object.spec_version.index !== 0;
-  if (isEarlier || !written.has(change.object.service_id)) return undefined;
+  const isOfEarlierSpec = change.action === 'create' && change.object.spec_version.index !== 0;
+  if (isOfEarlierSpec || !writtenServiceIds.has(change.object.service_id)) return undefined;
   const wire = toWire(change, now);
   return { ...wire, service_revision: { ...wire.service_revision, spec: null } };
 }
@@ -200,27 +208,27 @@ function toWire(change: StoreChange, now: string): ChangeInput {
  * Returns a change of a task without what every manager has stored, or undefined if nothing can be left out.
  * `writtenServiceIds`: services whose spec the same transaction may change.
  */
-function abridged(
+function abridgeTaskChange(
   { action, kind, object }: StoreChange,
   now: string,
   view: StoreView,
-  written: ReadonlySet<string>,
+  writtenServiceIds: ReadonlySet<string>,
 ): ChangeInput | undefined {
   if (kind !== 'task') return undefined;
   if (action === 'create') {
     const service = view.services.get(object.service_id);
-    if (service?.spec.task_template !== object.spec || written.has(service.id)) return undefined;
+    if (service?.spec.task_template !== object.spec || writtenServiceIds.has(service.id)) return undefined;
     const abridged_task = { ...object, created_at: now, updated_at: now, spec: null };
     return { action, expected_version: service.spec_version.index, abridged_task };
   }
   const stored = view.tasks.get(object.id);
   if (action !== 'update' || stored?.version.index !== object.version.index) return undefined;
-  if (!hasOriginOf(object, stored)) return undefined;
-  return { action, expected_version: object.version.index, abridged_task: withoutOrigin(object, now) };
+  if (!hasSameImmutableFields(object, stored)) return undefined;
+  return { action, expected_version: object.version.index, abridged_task: pickMutableFields(object, now) };
 }
 
 /** The fields that describe what a task was created from, and never change. */
-type Origin =
+type ImmutableTaskField =
   | 'service_id'
   | 'service_name'
   | 'service_labels'
@@ -231,7 +239,7 @@ type Origin =
   | 'created_at';
 
 /** Returns the fields of a task that may change. The version is left out: the store sets it. */
-function withoutOrigin(task: Task, now: string): TaskInput {
+function pickMutableFields(task: Task, now: string): TaskInput {
   return {
     id: task.id,
     updated_at: now,
@@ -268,5 +276,5 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     route_ports: task.route_ports,
     run: task.run,
     stop_grace_period: task.stop_grace_period as number, // may be undefined, which leaves the field unset
-  } satisfies Record<Exclude<keyof Task, Origin | 'version'>, unknown>;
+  } satisfies Record<Exclude<keyof Task, ImmutableTaskField | 'version'>, unknown>;
 }

@@ -1,11 +1,11 @@
 import type { Cancel } from '../../lib/clock.js';
 import type { SwarmError } from '../../lib/errors.js';
-import type { Note, TimelineEntry } from '../../model/timeline/types.js';
+import type { TimelineNote, TimelineEntry } from '../../model/timeline/types.js';
 import type { Origin } from '../../proto/gen/swarm/v1/Origin.js';
-import type { Kind, ObjectOf, StoreView } from './kinds.js';
+import type { StoreKind, ObjectOf, StoreView } from './kinds.js';
 
-export type { Table } from './object-table.js';
-export type { Kind, ObjectOf, StoreView };
+export type { ReadonlyTable as Table } from './object-table.js';
+export type { StoreKind as Kind, ObjectOf, StoreView };
 
 /**
  * One requested write. For `update` and `remove`, `object.version` is the version from which the change was decided. If
@@ -13,21 +13,21 @@ export type { Kind, ObjectOf, StoreView };
  * versions and times.
  */
 export type StoreChange = {
-  [K in Kind]: { action: 'create' | 'update' | 'remove'; kind: K; object: ObjectOf[K] };
-}[Kind];
+  [K in StoreKind]: { action: 'create' | 'update' | 'remove'; kind: K; object: ObjectOf[K] };
+}[StoreKind];
 
 /**
  * One write that was applied. `object` is the new value, or the last one for a removal. `old` is the value that an
  * update replaced.
  */
 export type StoreEvent = {
-  [K in Kind]:
+  [K in StoreKind]:
     | { action: 'create'; kind: K; object: ObjectOf[K] }
     | { action: 'update'; kind: K; object: ObjectOf[K]; old: ObjectOf[K] }
     | { action: 'remove'; kind: K; object: ObjectOf[K] };
-}[Kind];
+}[StoreKind];
 
-export type EventOf<K extends Kind> = Extract<StoreEvent, { kind: K }>;
+export type EventOf<K extends StoreKind> = Extract<StoreEvent, { kind: K }>;
 
 /** One applied transaction, in log order. A restored snapshot of another manager arrives as `reset` without events. */
 export interface Commit {
@@ -52,7 +52,7 @@ export interface WriteOptions {
   /** The name of the leader's loop that made the write. */
   loop?: string;
   /** Facts that no change shows. They are committed with the changes, and also if there are none. */
-  notes?: readonly Note[];
+  notes?: readonly TimelineNote[];
 }
 
 export interface Store {

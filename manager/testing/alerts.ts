@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { rfc3339, type Millis } from '../../lib/clock.js';
+import { formatRfc3339, type Millis } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { NO_ERROR } from '../../model/reasons.js';
 import { makeAlertChannel } from '../../proto/alert-objects.js';
 import type { Notice, Task } from '../../proto/types.js';
 import { IncidentLoop } from '../monitoring/alerts/incident-loop.js';
-import { Sightings } from '../monitoring/alerts/sightings.js';
+import { ProblemTracker } from '../monitoring/alerts/problem-tracker.js';
 import { apiWith } from './api.js';
 import { DeployWorld } from './deploys.js';
 
@@ -16,7 +16,7 @@ const MEMORY_NEEDED = 256 * 2 ** 20;
 export class AlertWorld extends DeployWorld {
   /** Every notice that was ever stored. */
   readonly notices: Notice[] = [];
-  readonly #seen = new Sightings();
+  readonly #seen = new ProblemTracker();
   #loop: IncidentLoop | undefined;
 
   static override async start(): Promise<AlertWorld> {
@@ -43,7 +43,7 @@ export class AlertWorld extends DeployWorld {
     await this.write({ action: 'create', kind: 'alert_channel', object });
   }
   async lose(...ids: string[]): Promise<void> {
-    const down_since = rfc3339(this.clock.now());
+    const down_since = formatRfc3339(this.clock.now());
     for (const id of ids)
       await this.setNode(id, { status: { state: 'down', message: 'heartbeat failure', down_since } });
   }
@@ -67,7 +67,7 @@ export class AlertWorld extends DeployWorld {
       clock,
       random,
       measured,
-      sinceOf: this.#seen.sinceOf,
+      findSince: this.#seen.findSince,
       wasExplained: this.#seen.wasExplained,
     });
   }

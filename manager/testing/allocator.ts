@@ -1,13 +1,13 @@
 import type { Millis } from '../../lib/clock.js';
-import { atOnce } from '../../lib/slices.js';
+import { runToCompletion } from '../../lib/slices.js';
 import { AddressTable } from '../routes/allocator/address-table.js';
-import { allocate, type Due } from '../routes/allocator/decide.js';
+import { allocate, type AllocationBatch } from '../routes/allocator/decide.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { Store, StoreView } from '../store/types.js';
 
 export function tableOf(view: StoreView): AddressTable {
   const table = new AddressTable(view);
-  atOnce(table.loading);
+  runToCompletion(table.loading);
   return table;
 }
 
@@ -21,7 +21,7 @@ export async function allocateAll(store: Store, now: Millis = 0): Promise<boolea
     let written = 0;
     await store.update((view) => {
       const ids = (objects: Iterable<{ id: string }>): string[] => [...objects].map(({ id }) => id);
-      const due: Due = {
+      const due: AllocationBatch = {
         networks: ids(view.networks.values()),
         nodes: ids(view.nodes.values()),
         services: ids(view.services.values()),

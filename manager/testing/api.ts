@@ -1,10 +1,10 @@
 import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
-import { NOTHING_MEASURED } from '../../model/health/problem.js';
-import { clusterApi } from '../control/api.js';
+import { NO_SAMPLES } from '../../model/health/problem.js';
+import { createClusterApi } from '../control/api.js';
 
-type Options = Parameters<typeof clusterApi>[0];
+type Options = Parameters<typeof createClusterApi>[0];
 
 /** For tests: the control API of a store, without the parts that need nodes, a registry or other managers. */
 export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Partial<Options>): ClusterApi {
@@ -12,9 +12,9 @@ export function apiWith(given: Pick<Options, 'store' | 'clock' | 'random'> & Par
     log: silentLog,
     barrier: () => Promise.resolve(),
     leaderAddr: () => undefined,
-    measured: NOTHING_MEASURED,
+    measured: NO_SAMPLES,
     callNode: (node: string) => Promise.reject(swarmError('NODE_CALL_BROKEN', { node, detail: 'it has no agent' })),
     group: { status: () => ({ leader: undefined }) },
   };
-  return clusterApi({ ...usual, ...given } as unknown as Options);
+  return createClusterApi({ ...usual, ...given } as unknown as Options);
 }

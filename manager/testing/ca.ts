@@ -4,29 +4,29 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { SystemClock, type Clock, type Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
-import { isReader } from '../../model/node/readers.js';
+import { isReaderNode } from '../../model/node/readers.js';
 import { NodeCa } from '../../proto/load.js';
 import { makeNode } from '../../proto/objects.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { Cluster, NodeRole } from '../../proto/types.js';
 import {
-  createRequest,
+  createNodeCsr,
   generateKeys,
   Pkcs10CertificateRequest,
   privateKeyToPem,
   SIGNATURE_ALGORITHM,
   X509CertificateGenerator,
 } from '../../proto/x509.js';
-import { createCluster, rootOf } from '../access/ca/cluster.js';
+import { createCluster, getClusterRoot } from '../access/ca/cluster.js';
 import { wasDemoted } from '../access/ca/demoted.js';
-import type { SignRequest } from '../access/ca/external.js';
-import { crossSign, issue, type Root } from '../access/ca/issue.js';
-import { nodeCaHandlers } from '../access/ca/node-ca.js';
-import { NodeClocks } from '../access/ca/node-clocks.js';
+import type { CfsslSignRequest } from '../access/ca/external.js';
+import { crossSign, issueNodeCertificate, type RootCaKeyPair } from '../access/ca/issue.js';
+import { createNodeCaHandlers } from '../access/ca/node-ca.js';
+import { NodeClockTracker } from '../access/ca/node-clocks.js';
 import { issueForSelf } from '../access/ca/sign.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import { storeWith } from './store.js';
@@ -36,9 +36,9 @@ const random = new SystemRandom();
 export interface TestCa {
   cluster: Cluster;
   store: MemoryStore;
-  root: Root;
+  root: RootCaKeyPair;
   server: RpcServer;
-  clocks: NodeClocks;
+  clocks: NodeClockTracker;
   /** The first manager's identity. */
   identity: LiveIdentity;
   /** host:port */
@@ -62,23 +62,23 @@ export async function startCa(
     ...more,
     isRemoved: (id) => !store.view.nodes.get(id),
     wasDemoted: (facts) => wasDemoted(store.view.nodes.get(facts.nodeId), facts),
-    isReader: (id) => isReader(store.view.nodes.get(id)),
+    isReader: (id) => isReaderNode(store.view.nodes.get(id)),
   });
-  const clocks = new NodeClocks('m1', clock);
-  server.addService(NodeCa.service, nodeCaHandlers({ store, clock, random, log: silentLog, barrier }, clocks));
+  const clocks = new NodeClockTracker('m1', clock);
+  server.addService(NodeCa.service, createNodeCaHandlers({ store, clock, random, log: silentLog, barrier }, clocks));
   const addr = await server.listenTls('127.0.0.1:0', identity);
-  return { cluster, store, root: rootOf(cluster), server, clocks, identity, addr };
+  return { cluster, store, root: getClusterRoot(cluster), server, clocks, identity, addr };
 }
 
 /** Creates an identity with any subject and validity, signed by `root`, even one that no cluster would issue. */
 export async function forge(
-  root: Root,
+  root: RootCaKeyPair,
   subject: { nodeId: string; clusterId: string; role: NodeRole },
   validity: { now: Millis; lifetime: Millis },
 ): Promise<Identity> {
   const keys = await generateKeys();
-  const csr = Buffer.from(await createRequest(keys));
-  const certificatePem = await issue(root, csr, subject, validity, random);
+  const csr = Buffer.from(await createNodeCsr(keys));
+  const certificatePem = await issueNodeCertificate(root, csr, subject, validity, random);
   return { ...subject, certificatePem, keyPem: await privateKeyToPem(keys.privateKey), rootPem: root.certificatePem };
 }
 
@@ -94,16 +94,22 @@ export interface TestCfssl {
  * Its profile "CA" signs roots. Clients must have a certificate of `clients`, PEM. `nodeId`: the name in its
  * certificates, whatever is requested.
  */
-export async function startCfssl(root: Root, clients: string, nodeId?: string): Promise<TestCfssl> {
+export async function startCfssl(root: RootCaKeyPair, clients: string, nodeId?: string): Promise<TestCfssl> {
   const asked: string[] = [];
   const validity = { now: new SystemClock().now(), lifetime: 3_600_000 };
   const own = await forge(root, { nodeId: 'localhost', clusterId: 'ca', role: 'worker' }, validity);
   const answer = async (body: string): Promise<string> => {
-    const { certificate_request: csr, subject, profile } = JSON.parse(body) as SignRequest;
+    const { certificate_request: csr, subject, profile } = JSON.parse(body) as CfsslSignRequest;
     if (profile === 'CA') return crossSign(await selfSigned(csr), root, random);
     const [{ O = '', OU = '' } = {}] = subject?.names ?? [];
     const role = OU === 'swarm-manager' ? 'manager' : 'worker';
-    return issue(root, Buffer.from(csr), { nodeId: nodeId ?? subject?.CN ?? '', clusterId: O, role }, validity, random);
+    return issueNodeCertificate(
+      root,
+      Buffer.from(csr),
+      { nodeId: nodeId ?? subject?.CN ?? '', clusterId: O, role },
+      validity,
+      random,
+    );
   };
   const tls = { cert: own.certificatePem, key: own.keyPem, ca: clients, requestCert: true };
   const server = createServer(tls, (request, response) => {
@@ -114,11 +120,11 @@ export async function startCfssl(root: Root, clients: string, nodeId?: string): 
       answer(body).then(
         (certificate) => {
           const by = String((request.socket as TLSSocket).getPeerCertificate().subject.CN);
-          asked.push(`${(JSON.parse(body) as SignRequest).profile ?? 'node'} by ${by}`);
+          asked.push(`${(JSON.parse(body) as CfsslSignRequest).profile ?? 'node'} by ${by}`);
           response.end(JSON.stringify({ success: true, result: { certificate }, errors: [], messages: [] }));
         },
         (error: unknown) => {
-          const errors = [{ code: 1, message: messageOf(error) }];
+          const errors = [{ code: 1, message: getErrorMessage(error) }];
           response.end(JSON.stringify({ success: false, result: null, errors, messages: [] }));
         },
       );

@@ -1,11 +1,11 @@
 /** For tests of canaries: a service `web` whose image identifies its versions, in a cluster that keeps revisions. */
 import { MINUTE, type Millis } from '../../lib/clock.js';
-import { canaryPhase, isUp } from '../../model/service/canary.js';
+import { getCanaryPhase, isTaskUp } from '../../model/service/canary.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Task } from '../../proto/types.js';
 import { isServing } from '../cluster/sessions/networks/records.js';
-import { promotion } from '../services/requests/promotion.js';
+import { planPromotion } from '../services/requests/promotion.js';
 import { World } from './orchestrator.js';
 
 export const BLUE_GREEN = { tasks: 0, traffic: 0 };
@@ -42,11 +42,11 @@ export async function pass(w: World, time: Millis): Promise<void> {
 }
 
 export function promote(w: World, version = w.service('web').version.index): Promise<void> {
-  return w.write(promotion({ view: w.store.view, now: w.clock.now() }, { ref: 'web', version }));
+  return w.write(planPromotion({ view: w.store.view, now: w.clock.now() }, { ref: 'web', version }));
 }
 
 export const imageOf = (task: Task): string => task.spec.container_spec.image;
-export const phaseOf = (w: World) => canaryPhase(w.service('web'));
+export const phaseOf = (w: World) => getCanaryPhase(w.service('web'));
 export const canariesOf = (w: World): Task[] => w.wanted('web').filter((task) => task.canary);
 export const stableOf = (w: World): Task[] => w.wanted('web').filter((task) => !task.canary);
 
@@ -54,7 +54,7 @@ export const stableOf = (w: World): Task[] => w.wanted('web').filter((task) => !
 export const picture = (w: World): string =>
   w
     .wanted('web')
-    .filter(isUp)
+    .filter(isTaskUp)
     .map((task) => `${imageOf(task)}${task.canary ? '*' : ''}`)
     .sort()
     .join(' ');

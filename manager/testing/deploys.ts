@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { newId } from '../../lib/id.js';
+import { generateId } from '../../lib/id.js';
 import { silentLog } from '../../lib/log.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
-import type { Measured } from '../../model/health/problem.js';
+import type { HealthSamples } from '../../model/health/problem.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { isUnderWay, lastRequested } from '../../model/revision/stack-history.js';
-import { isWanted } from '../../model/task/state.js';
-import type { RouteAnswers } from '../../model/usage/requests.js';
-import { SAMPLE_EVERY } from '../../model/usage/use.js';
+import { isRevisionInProgress, findLastRequestedRevision } from '../../model/revision/stack-history.js';
+import { isDesiredToRun } from '../../model/task/state.js';
+import type { RouteResponseStats } from '../../model/usage/requests.js';
+import { SAMPLE_INTERVAL } from '../../model/usage/use.js';
 import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -16,9 +16,9 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../proto/types.js';
 import type { CallNode } from '../access/tunnels/node-calls.js';
 import { Deployer } from '../services/deploys/deployer.js';
-import type { AskProxies } from '../services/deploys/proxies.js';
+import type { QueryProxies } from '../services/deploys/proxies.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
-import { servicesOf } from '../services/deploys/stack.js';
+import { listStackServices } from '../services/deploys/stack.js';
 import { RemovalExpirer } from '../services/removals/expirer.js';
 import { ServiceApi } from '../services/requests/services.js';
 import { RevisionRecorder } from '../services/revisions/recorder.js';
@@ -50,13 +50,16 @@ export class DeployWorld extends World {
   /** What each node uses. */
   readonly use = new Map<string, HostSample>();
   /** The requests to each service. */
-  requestsOf: Measured['requestsOf'] = (id) => this.answersOf(id);
+  requestsOf: HealthSamples['listRequestPeriods'] = (id) => this.answersOf(id);
   /** The same, as the deployer gets them. */
-  answersOf: RouteAnswers['ofService'] = () => [];
-  knownUntil = (): Millis => this.clock.now() - (this.clock.now() % SAMPLE_EVERY);
-  askProxies: AskProxies = () => Promise.resolve(undefined);
+  answersOf: RouteResponseStats['listPeriods'] = () => [];
+  knownUntil = (): Millis => this.clock.now() - (this.clock.now() % SAMPLE_INTERVAL);
+  askProxies: QueryProxies = () => Promise.resolve(undefined);
   callNode: CallNode = () => assert.fail('no node takes calls');
-  readonly measured: Measured = { ofNode: (id) => this.use.get(id), requestsOf: (id) => this.requestsOf(id) };
+  readonly measured: HealthSamples = {
+    getHostSample: (id) => this.use.get(id),
+    listRequestPeriods: (id) => this.requestsOf(id),
+  };
   override fails = (task: Task): boolean => imageOf(task).endsWith(':bad');
   override fitsNode: World['fitsNode'] = (task) => !imageOf(task).endsWith(':huge');
   #loops: LeaderLoop[] = [];
@@ -83,8 +86,8 @@ export class DeployWorld extends World {
     await this.stopLeader();
     const { store, clock, random } = this;
     const options = { store, clock, random, log: silentLog, onFatal: (error: unknown) => assert.ifError(error) };
-    const answers = { ofService: (id: string) => this.answersOf(id), knownUntil: () => this.knownUntil() };
-    const askProxies: AskProxies = (...call) => this.askProxies(...call);
+    const answers = { listPeriods: (id: string) => this.answersOf(id), getCompleteUntil: () => this.knownUntil() };
+    const askProxies: QueryProxies = (...call) => this.askProxies(...call);
     const callNode: CallNode = (...call) => this.callNode(...call);
     this.#loops = [
       new Deployer({ ...options, answers, askProxies, callNode }),
@@ -98,8 +101,8 @@ export class DeployWorld extends World {
   request(specs: readonly ServiceSpec[], more: Partial<DeployStackRequest> = {}): DeployStackRequest {
     return {
       stack: 'shop',
-      id: newId(this.random),
-      follows: lastRequested(this.revisions)?.request_id ?? '',
+      id: generateId(this.random),
+      follows: findLastRequestedRevision(this.revisions)?.request_id ?? '',
       remove_services: [],
       services: specs.map((spec) => ({ spec, version: 0, keeps_replicas: false, forces: false, run_skipped: false })),
       restores: 0,
@@ -124,7 +127,7 @@ export class DeployWorld extends World {
   }
   /** Lets time pass until no revision is under way. */
   finish(): Promise<void> {
-    return this.until(() => !this.revisions.some(isUnderWay));
+    return this.until(() => !this.revisions.some(isRevisionInProgress));
   }
   async until(isDone: () => boolean, tickMs?: Millis): Promise<void> {
     for (let ticks = 0; !isDone(); ticks++) {
@@ -159,13 +162,13 @@ export class DeployWorld extends World {
   }
   /** The images in the specifications of the stack's services. */
   get images(): string[] {
-    return servicesOf(this.store.view, 'shop')
+    return listStackServices(this.store.view, 'shop')
       .map(({ spec }) => spec.task_template.container_spec.image)
       .sort();
   }
   /** The image of each task that serves. */
   get serving(): string[] {
-    return this.#running().filter(isWanted).map(imageOf).sort();
+    return this.#running().filter(isDesiredToRun).map(imageOf).sort();
   }
   named(name: string): Service {
     return this.store.view.services.byName(name)!;

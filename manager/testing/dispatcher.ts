@@ -5,13 +5,13 @@ import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { AgentMessage } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
-import { codec } from '../../proto/messages.js';
+import { getCodec } from '../../proto/messages.js';
 import { makeNode, makeNodeDescription, makeService, makeTask } from '../../proto/objects.js';
 import type { HostProbeResult } from '../../proto/rpc/host-probe.js';
 import type { NodeState, Task, TaskState } from '../../proto/types.js';
-import { agentLinks } from '../agent-links.js';
-import type { Wire } from '../cluster/sessions/session.js';
-import type { AgentSession, Arrival, Sessions } from '../cluster/sessions/sessions.js';
+import { createAgentLinks } from '../agent-links.js';
+import type { AgentStream } from '../cluster/sessions/session.js';
+import type { AgentStreamEvents, ConnectingNode, SessionServer } from '../cluster/sessions/sessions.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
 import { storeWith } from './store.js';
@@ -44,19 +44,19 @@ export const report = (sequence: number, ...updates: [taskId: string, state: Tas
   },
 });
 
-const managerMessages = codec<object, ManagerMessage>('ManagerMessage');
+const managerMessages = getCodec<object, ManagerMessage>('ManagerMessage');
 export const decoded = (bytes: Buffer): ManagerMessage => managerMessages.decode(bytes);
 
 /** An agent's end of a session: what it received, and how the session ended. */
 export class Agent {
   readonly got: ManagerMessage[] = [];
-  readonly session: AgentSession;
+  readonly session: AgentStreamEvents;
   takesMore = true;
   hasTimedOut = false;
   ended: Error | 'quietly' | undefined;
 
-  constructor(sessions: Sessions, node: string | Arrival, isHostResponsive?: () => Promise<boolean>) {
-    const wire: Wire = {
+  constructor(sessions: SessionServer, node: string | ConnectingNode, isHostResponsive?: () => Promise<boolean>) {
+    const wire: AgentStream = {
       send: (message) => {
         this.got.push(decoded(message));
         return this.takesMore;
@@ -93,19 +93,19 @@ export async function cluster(...changes: StoreChange[]) {
   const raft = {
     leads: (addr: string | undefined): void => {
       other = addr;
-      sessions.leaderChanged();
+      sessions.handleLeaderChange();
     },
     barrier: (): Promise<void> => Promise.resolve(),
     silences: new Map<string, Millis>(),
   };
   const self = { nodeId: 'm', addr: '10.0.0.9:2377' };
-  const { sessions, dispatcher, sendTo } = agentLinks({
+  const { sessions, dispatcher, sendTo } = createAgentLinks({
     ...{ store, clock, random: new SeededRandom(1), log: silentLog, self, source: 'test' },
-    managers: () => [...managers],
+    getManagerAddrs: () => [...managers],
     leaderAddr: () => other,
     dialLeader: () => () => ({ send: () => {}, close: () => {} }), // another leader never answers
     delay: () => 0,
-    silenceOf: (id) => raft.silences.get(id) ?? 0,
+    getRaftSilence: (id) => raft.silences.get(id) ?? 0,
     probeHost: (addr) => Promise.resolve(probes.get(addr) ?? 'silent'),
     onSample: () => {},
     barrier: () => raft.barrier(),
@@ -116,7 +116,7 @@ export async function cluster(...changes: StoreChange[]) {
   await clock.advance(0);
   const stateOf = (id: string): string => must(store.view.nodes.get(id), id).status.state;
   /** `isHostResponsive`: what the kernel reports about the connection. Default: the node's kernel does not answer. */
-  const join = async (node: string | Arrival, isHostResponsive?: () => Promise<boolean>): Promise<Agent> => {
+  const join = async (node: string | ConnectingNode, isHostResponsive?: () => Promise<boolean>): Promise<Agent> => {
     await clock.advance(0);
     const agent = new Agent(sessions, node, isHostResponsive);
     agent.session.receive(hello());

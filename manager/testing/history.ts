@@ -5,7 +5,7 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { UpdateServiceRequest } from '../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
-import { reap, slotRef } from '../services/orchestrator/reap.js';
+import { findTasksToReap, toSlotRef } from '../services/orchestrator/reap.js';
 import { ServiceApi } from '../services/requests/services.js';
 import { RevisionRecorder } from '../services/revisions/recorder.js';
 import { World } from './orchestrator.js';
@@ -82,7 +82,7 @@ export class HistoryWorld extends World {
     for (let second = 0; second < seconds; second++) {
       while ((await this.decide()).changed || (await this.work()));
       const { view } = this.store;
-      const dead = new Set([...view.tasks.values()].flatMap((task) => reap(view, slotRef(task))));
+      const dead = new Set([...view.tasks.values()].flatMap((task) => findTasksToReap(view, toSlotRef(task))));
       for (const object of dead) await this.write({ action: 'remove', kind: 'task', object });
       await this.clock.advance(1_000);
     }

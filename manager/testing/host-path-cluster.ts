@@ -1,7 +1,7 @@
 /** For tests: the nodes of a VolumeCluster, with paths on their hosts that the real surveyor asks about. */
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import type { PathFinding } from '../../model/host-paths/calls.js';
+import type { HostPathState } from '../../model/host-paths/calls.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { makeNode } from '../../proto/objects.js';
 import type { CallNode } from '../access/tunnels/node-calls.js';
@@ -28,7 +28,7 @@ export class Hosts {
   readonly silent = new Set<string>();
   questions = 0;
   /** By "NODE:PATH". */
-  readonly #paths = new Map<string, PathFinding>();
+  readonly #paths = new Map<string, HostPathState>();
 
   static async start(level = FEATURE_LEVEL): Promise<Hosts> {
     const hosts = new Hosts(await VolumeCluster.start('empty', level));
@@ -44,7 +44,7 @@ export class Hosts {
     return { ...this.cluster.options, callNode: this.#call as CallNode };
   }
   /** `places`: as "NODE:PATH". */
-  put(content: PathFinding['content'], places: string[], { shared = false, real_path = '' } = {}): void {
+  put(content: HostPathState['content'], places: string[], { shared = false, real_path = '' } = {}): void {
     for (const place of places) this.#paths.set(place, { content, shared, real_path });
   }
   setLevel(id: string, feature_level: number): Promise<void> {

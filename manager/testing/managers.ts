@@ -14,15 +14,15 @@ import { Control } from '../../proto/load.js';
 import { makeNode } from '../../proto/objects.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 import { LiveIdentity } from '../../proto/rpc/identity.js';
-import { tlsTransport } from '../../proto/rpc/transport.js';
+import { createTlsTransport } from '../../proto/rpc/transport.js';
 import type { Cluster, Node } from '../../proto/types.js';
 import { testCipher } from '../../raft/testing/cipher.js';
-import { createCluster, rootOf } from '../access/ca/cluster.js';
+import { createCluster, getClusterRoot } from '../access/ca/cluster.js';
 import { issueForSelf } from '../access/ca/sign.js';
-import { levelDisk } from '../cluster/members/disk.js';
+import { createLevelDisk } from '../cluster/members/disk.js';
 import { Manager } from '../manager.js';
 import type { ManagerStart } from '../options.js';
-import type { Registry } from '../services/images/digests.js';
+import type { ImageRegistry } from '../services/images/digests.js';
 import type { StoreChange } from '../store/types.js';
 import { forge } from './ca.js';
 
@@ -30,7 +30,7 @@ const clock = new SystemClock();
 const random = new SystemRandom();
 
 /** A registry that does not answer. */
-const noRegistry: Registry = {
+const noRegistry: ImageRegistry = {
   distribution: (image) => Promise.reject(swarmError('IMAGE_NOT_FOUND', { image, detail: 'no registry answers' })),
 };
 
@@ -72,8 +72,8 @@ export class TestHost {
     const surroundings = { clock: this.clock, random, log: this.#log };
     this.#manager = await Manager.open({
       ...surroundings,
-      disk: levelDisk({ ...surroundings, dir: this.dir, filesetsFolder: join(this.dir, 'filesets'), cipher }),
-      transport: tlsTransport({ ...surroundings, identity: this.identity, listenAddr: this.addr }),
+      disk: createLevelDisk({ ...surroundings, dir: this.dir, filesetsFolder: join(this.dir, 'filesets'), cipher }),
+      transport: createTlsTransport({ ...surroundings, identity: this.identity, listenAddr: this.addr }),
       keys: { cipher, lockWith: () => Promise.resolve(false) },
       advertiseAddr,
       onFatal: (error) => {
@@ -143,7 +143,7 @@ export async function startCluster(t: TestContext, ids: readonly string[], log: 
 
 async function issued(cluster: Cluster, nodeId: string): ReturnType<typeof forge> {
   const subject = { nodeId, clusterId: cluster.id, role: 'manager' } as const;
-  return forge(rootOf(cluster), subject, { now: clock.now(), lifetime: DAY });
+  return forge(getClusterRoot(cluster), subject, { now: clock.now(), lifetime: DAY });
 }
 
 /**

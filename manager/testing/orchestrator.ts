@@ -1,19 +1,19 @@
-import { SimClock, rfc3339, type Millis } from '../../lib/clock.js';
-import { newId } from '../../lib/id.js';
+import { SimClock, formatRfc3339, type Millis } from '../../lib/clock.js';
+import { generateId } from '../../lib/id.js';
 import { SeededRandom } from '../../lib/random.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { NO_ERROR } from '../../model/reasons.js';
-import { isAfter, isTerminal, isWanted } from '../../model/task/state.js';
+import { isAfter, isTerminal, isDesiredToRun } from '../../model/task/state.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeCluster, makeNetwork, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { Service, Task, TaskState } from '../../proto/types.js';
-import { changeOf, rollbackOf } from '../rules/specs/service-changes.js';
-import { withRevision, type Origin } from '../rules/specs/service-history.js';
-import type { CanaryAnswers } from '../rules/tasks/plan.js';
-import { isLost } from '../rules/tasks/task.js';
-import { reconcile } from '../services/orchestrator/reconcile.js';
-import type { ZoneWarning } from '../services/orchestrator/zone-check.js';
+import { computeUpdate, computeRollback } from '../rules/specs/service-changes.js';
+import { buildRevisionedWrites, type ChangeOrigin } from '../rules/specs/service-history.js';
+import type { CanaryRequestStats } from '../rules/tasks/plan.js';
+import { isOnLostNode } from '../rules/tasks/task.js';
+import { reconcileServiceById } from '../services/orchestrator/reconcile.js';
+import type { GetZoneWarning } from '../services/orchestrator/time-zone-check.js';
 import { setStopped } from '../services/requests/stop-start.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import { fitTransaction } from '../store/transaction.js';
@@ -47,8 +47,8 @@ export class World {
   stops: (task: Task) => boolean = () => true;
   /** Whether the node has room for the task. */
   fitsNode: (task: Task, nodeId: string) => boolean = () => true;
-  zoneWarning: ZoneWarning = () => '';
-  answers: CanaryAnswers | undefined;
+  zoneWarning: GetZoneWarning = () => '';
+  answers: CanaryRequestStats | undefined;
   /** Called after each commit of a decision. */
   afterDecision: () => void = () => undefined;
 
@@ -88,22 +88,22 @@ export class World {
   }
   async addService(id: string, spec: ServiceSpecInput): Promise<void> {
     const service = makeService({ id, spec: { name: id, ...spec } });
-    await this.write(...withRevision(this.#moment, undefined, service, { cause: 'created' }));
+    await this.write(...buildRevisionedWrites(this.#moment, undefined, service, { cause: 'created' }));
   }
   /** Changes the service as manager/control does. */
   async setService(id: string, spec: ServiceSpecInput): Promise<void> {
     const old = this.service(id);
-    await this.#change(old, changeOf(this.#moment, old, makeServiceSpec({ ...old.spec, ...spec })), 'updated');
+    await this.#change(old, computeUpdate(this.#moment, old, makeServiceSpec({ ...old.spec, ...spec })), 'updated');
   }
   async rollBack(id: string): Promise<void> {
     const old = this.service(id);
-    await this.#change(old, rollbackOf(this.#moment, old), 'rolled_back');
+    await this.#change(old, computeRollback(this.#moment, old), 'rolled_back');
   }
   async setStopped(stopped: boolean, ...refs: string[]): Promise<void> {
     await setStopped(this, { refs, stopped });
   }
-  async #change(old: Service, change: Partial<Service> | undefined, cause: Origin['cause']): Promise<void> {
-    if (change) await this.write(...withRevision(this.#moment, old, { ...old, ...change }, { cause }));
+  async #change(old: Service, change: Partial<Service> | undefined, cause: ChangeOrigin['cause']): Promise<void> {
+    if (change) await this.write(...buildRevisionedWrites(this.#moment, old, { ...old, ...change }, { cause }));
   }
   get #moment() {
     return { view: this.store.view, now: this.clock.now() };
@@ -121,7 +121,7 @@ export class World {
     return [...this.store.view.tasks.byService(serviceId)];
   }
   wanted(serviceId: string): Task[] {
-    return this.tasks(serviceId).filter(isWanted);
+    return this.tasks(serviceId).filter(isDesiredToRun);
   }
 
   /**
@@ -136,8 +136,8 @@ export class World {
     const wakes: Millis[] = [];
     if (await allocateAll(this.store, this.clock.now())) changed = true;
     for (const id of ids) {
-      const context = { view, now: this.clock.now(), newId: () => newId(this.random), answers: this.answers };
-      const plan = reconcile(context, id, this.zoneWarning);
+      const context = { view, now: this.clock.now(), newId: () => generateId(this.random), answers: this.answers };
+      const plan = reconcileServiceById(context, id, this.zoneWarning);
       if (plan.wakeAt !== undefined) wakes.push(plan.wakeAt);
       if (plan.changes.length === 0) continue;
       changed = true;
@@ -177,11 +177,11 @@ export class World {
   #moved(task: Task): Task | undefined {
     const { view } = this.store;
     const { state } = task.status;
-    if (isTerminal(state) || isLost(task, view)) return undefined;
+    if (isTerminal(state) || isOnLostNode(task, view)) return undefined;
     const nodes = [...view.nodes.values()].filter(
       (n) => n.status.state === 'ready' && n.spec.availability === 'active',
     );
-    if (!isWanted(task))
+    if (!isDesiredToRun(task))
       return isAfter(state, 'pending') && this.stops(task) ? this.#inState(task, 'shutdown') : undefined;
     if (state === 'pending' && task.node_id === '') {
       const fitting = nodes.filter((node) => this.fitsNode(task, node.id));
@@ -198,8 +198,8 @@ export class World {
     return next && this.#inState(task, next);
   }
   #inState(task: Task, state: TaskState): Task {
-    const error = isWanted(task) ? NO_ERROR : {}; // as the status writer does
-    return { ...task, status: { ...task.status, state, ...error, timestamp: rfc3339(this.clock.now()) } };
+    const error = isDesiredToRun(task) ? NO_ERROR : {}; // as the status writer does
+    return { ...task, status: { ...task.status, state, ...error, timestamp: formatRfc3339(this.clock.now()) } };
   }
 }
 

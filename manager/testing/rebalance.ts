@@ -1,16 +1,16 @@
 import { must } from '../../lib/assert.js';
-import { atOnce } from '../../lib/slices.js';
+import { runToCompletion } from '../../lib/slices.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskMove } from '../../proto/gen/swarm/v1/TaskMove.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
-import { planMoves } from '../services/rebalance/plan.js';
-import { emptyTables } from '../store/kinds.js';
+import { planRebalanceMoves } from '../services/rebalance/plan.js';
+import { createEmptyTables } from '../store/kinds.js';
 
 /** For tests: nodes and running tasks, without a store. */
 export class Scene {
-  readonly view = emptyTables();
+  readonly view = createEmptyTables();
 
   node(id: string, input: NodeInput = {}): this {
     this.view.nodes.put(makeNode({ status: { state: 'ready' }, ...input, id }));
@@ -43,7 +43,9 @@ export class Scene {
     return service;
   }
   plan(...services: Service[]): TaskMove[] {
-    return atOnce(planMoves(this.view, services.length > 0 ? services : [...this.view.services.values()]));
+    return runToCompletion(
+      planRebalanceMoves(this.view, services.length > 0 ? services : [...this.view.services.values()]),
+    );
   }
   task(id: string): Task {
     return must(this.view.tasks.get(id), `task ${id}`);

@@ -2,10 +2,10 @@
 import { SimClock } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import type { Call } from '../../model/cluster-api.js';
+import type { ClusterCall } from '../../model/cluster-api.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { codec, methodsOf } from '../../proto/messages.js';
+import { getCodec, getServiceMethods } from '../../proto/messages.js';
 import { makeCluster, makeServiceSpec } from '../../proto/objects.js';
 import type { Role } from '../../proto/rpc/caller.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -15,15 +15,15 @@ import { storeWith } from './store.js';
 /** Is in every place of the stack "bank" that may hold a password. */
 export const PASSWORD = 'hunter2';
 
-export function callAs(role: Role, shared: string[] = []): Call {
+export function callAs(role: Role, shared: string[] = []): ClusterCall {
   const holder = { id: 'g1', name: 'ci', role, stacks: role === 'deploy' ? ['shop'] : [], shared };
   return { caller: { kind: 'user', holder }, signal: new AbortController().signal };
 }
 
 /** Fills in the fields that a request of this method leaves out. */
 export function whole<Request>(method: string, request: object): Request {
-  const { requestType = '' } = methodsOf('Control')[method.charAt(0).toUpperCase() + method.slice(1)] ?? {};
-  return codec<object, object>(requestType).canonical(request) as Request;
+  const { requestType = '' } = getServiceMethods('Control')[method.charAt(0).toUpperCase() + method.slice(1)] ?? {};
+  return getCodec<object, object>(requestType).canonical(request) as Request;
 }
 
 export const labelsOf = (stack: string): Record<string, string> => ({ [STACK_LABEL]: stack });
@@ -46,8 +46,11 @@ export async function twoStacks() {
   const cluster = makeCluster({ id: 'c', feature_level: FEATURE_LEVEL, root_ca });
   const store = await storeWith(clock, [{ action: 'create', kind: 'cluster', object: cluster }]);
   const api = apiWith({ store, clock, random: new SeededRandom(1), timeline: nothing, getUsage: nothing });
-  const ask = (call: Call, method: string, request: object = {}): Promise<unknown> =>
-    (Reflect.get(api, method) as (request: object, call: Call) => Promise<unknown>)(whole(method, request), call);
+  const ask = (call: ClusterCall, method: string, request: object = {}): Promise<unknown> =>
+    (Reflect.get(api, method) as (request: object, call: ClusterCall) => Promise<unknown>)(
+      whole(method, request),
+      call,
+    );
   const asAdmin = (method: string, request: object = {}) => ask(callAs('admin'), method, request);
 
   const secret = { password: PASSWORD };

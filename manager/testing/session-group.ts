@@ -7,9 +7,9 @@ import { SeededRandom } from '../../lib/random.js';
 import type { NetworkPosition } from '../../proto/gen/swarm/v1/NetworkPosition.js';
 import { makeNode, makeNodeDescription } from '../../proto/objects.js';
 import type { HostProbeResult } from '../../proto/rpc/host-probe.js';
-import { agentLinks, type AgentLinks } from '../agent-links.js';
-import { dialHere, type Dial } from '../cluster/sessions/link.js';
-import { WRITES_FIRST } from '../loops/leadership.js';
+import { createAgentLinks, type AgentLinks } from '../agent-links.js';
+import { createInProcessDialer, type RelayLinkDialer } from '../cluster/sessions/link.js';
+import { POST_ELECTION_DELAY } from '../loops/leadership.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
 import { Agent, newNode, web } from './dispatcher.js';
@@ -42,8 +42,8 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
     for (const data of log.slice(each.applied, each.applied + entries)) each.store.apply(++each.applied, data);
   };
   const probe = (addr: string): HostProbeResult => (IDS.map(addrOf).includes(addr) ? 'open' : 'silent');
-  const dial = (from: string, to: string): Dial =>
-    dialHere((link) => {
+  const dial = (from: string, to: string): RelayLinkDialer =>
+    createInProcessDialer((link) => {
       const passes = (): boolean => !faults.cut.has(from) && !faults.cut.has(to) && !faults.stalled.has(from);
       const silent = { onMessage: () => undefined, onEnd: () => undefined };
       if (faults.old.has(to)) link.close(swarmError('UNIMPLEMENTED', { addr: addrOf(to), method: 'Connect' }));
@@ -75,14 +75,14 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
         return result;
       },
     });
-    const links = agentLinks({
+    const links = createAgentLinks({
       ...{ store, clock, random: new SeededRandom(at), log: silentLog, source: 'test' },
       self: { nodeId: id, addr: addrOf(id) },
-      managers: () => IDS.map(addrOf),
+      getManagerAddrs: () => IDS.map(addrOf),
       leaderAddr: () => (leader === undefined || leader === id ? undefined : addrOf(leader)),
       dialLeader: (addr) => dial(id, addr.replace(':2377', '')),
       delay: () => faults.delay,
-      silenceOf: () => 0,
+      getRaftSilence: () => 0,
       probeHost: (addr) => Promise.resolve(faults.cut.has(id) && addr !== addrOf(id) ? 'silent' : probe(addr)),
       barrier: () => Promise.resolve(),
       onSample: () => undefined,
@@ -106,8 +106,8 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
     leader = id;
     if (id !== undefined) catchUp(member(id));
     if (id !== undefined) member(id).dispatcher.start();
-    for (const { sessions } of members.values()) sessions.leaderChanged();
-    await clock.advance(WRITES_FIRST);
+    for (const { sessions } of members.values()) sessions.handleLeaderChange();
+    await clock.advance(POST_ELECTION_DELAY);
   };
   await lead('m1');
   return {

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SimClock } from '../../lib/clock.js';
-import type { Peer } from '../../lib/history/catch-up.js';
+import type { HistoryPeer } from '../../lib/history/catch-up.js';
 import { SealedDb, type SealedDbOptions } from '../../lib/history/sealed-db.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
@@ -13,7 +13,7 @@ import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { TimelineRequest } from '../../proto/gen/swarm/v1/TimelineRequest.js';
 import { makeCluster } from '../../proto/objects.js';
 import { testCipher } from '../../raft/testing/cipher.js';
-import type { TimelineCalls } from '../monitoring/timeline/gaps.js';
+import type { TimelinePeerCalls } from '../monitoring/timeline/gaps.js';
 import { Timeline, type TimelineOptions } from '../monitoring/timeline/timeline.js';
 import { MemoryStore } from '../store/memory-store.js';
 import { localStore } from './store.js';
@@ -89,13 +89,13 @@ export class TimelineWorld {
     });
     await store.restore(this.#snapshot.index, this.#snapshot.data);
     this.#log.forEach((data, i) => store.apply(this.#snapshot.index + i + 1, data));
-    const stream = timeline.stream(() => Promise.resolve());
+    const stream = timeline.createStreamHandler(() => Promise.resolve());
     const close = (): Promise<void> => {
       this.#copies.delete(name);
       return timeline.close();
     };
     // A manager writes before it answers another one.
-    const flush = () => timeline.firstRun('changes', { after: '', through: '' });
+    const flush = () => timeline.readFirstRun('changes', { after: '', through: '' });
     const copy: Copy = { store, timeline, stream, flush, read: (request) => readTimeline(stream, request), close };
     this.#copies.set(name, copy);
     return copy;
@@ -107,8 +107,8 @@ export class TimelineWorld {
   }
 }
 
-const peerOf = ([addr, { timeline }]: [string, Copy]): Peer<TimelineCalls> => ({
+const peerOf = ([addr, { timeline }]: [string, Copy]): HistoryPeer<TimelinePeerCalls> => ({
   addr,
-  fetch: (budget, span) => timeline.firstRun(budget, span),
+  fetch: (budget, span) => timeline.readFirstRun(budget, span),
   close: () => undefined,
 });

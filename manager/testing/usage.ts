@@ -2,15 +2,15 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { rfc3339, SimClock, type Millis } from '../../lib/clock.js';
-import type { Peer } from '../../lib/history/catch-up.js';
+import { formatRfc3339, SimClock, type Millis } from '../../lib/clock.js';
+import type { HistoryPeer } from '../../lib/history/catch-up.js';
 import { SealedDb } from '../../lib/history/sealed-db.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { Usage } from '../../model/usage/history.js';
 import type { GetUsageRequest } from '../../proto/gen/swarm/v1/GetUsageRequest.js';
 import { testCipher } from '../../raft/testing/cipher.js';
-import type { UsageCalls } from '../monitoring/usage/history/copies.js';
+import type { UsagePeerCalls } from '../monitoring/usage/history/copies.js';
 import { UsageHistory } from '../monitoring/usage/history/history.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
@@ -22,7 +22,7 @@ export class UsageWorld {
   readonly store: MemoryStore;
   readonly dir: string;
   /** Managers besides the running ones. */
-  readonly strangers: Peer<UsageCalls>[] = [];
+  readonly strangers: HistoryPeer<UsagePeerCalls>[] = [];
   freeBytes = Infinity;
   /** Blocks that managers have fetched from each other. */
   fetched = 0;
@@ -72,10 +72,10 @@ export class UsageWorld {
   /** Asks for the time between two moments, at the later one. */
   ask(history: UsageHistory, since: Millis, until: Millis, request: Partial<GetUsageRequest> = {}): Promise<Usage> {
     this.clock.adjust(until - this.clock.now());
-    return history.getUsage({ since: rfc3339(since), ...request }, localCall());
+    return history.getUsage({ since: formatRfc3339(since), ...request }, localCall());
   }
 
-  #peer(addr: string, other: UsageHistory): Peer<UsageCalls> {
+  #peer(addr: string, other: UsageHistory): HistoryPeer<UsagePeerCalls> {
     return {
       addr,
       addMinute: (minute) => other.addMinute(minute),

@@ -1,8 +1,14 @@
 import type { Millis } from '../../lib/clock.js';
-import { servedRoutes } from '../../model/route/hosts.js';
-import { isWanted } from '../../model/task/state.js';
-import { addTallies, bothSides, NO_REQUESTS, type Tally, type TimedPeriod } from '../../model/usage/requests.js';
-import { SAMPLE_EVERY } from '../../model/usage/use.js';
+import { getServedRoutes } from '../../model/route/hosts.js';
+import { isDesiredToRun } from '../../model/task/state.js';
+import {
+  addTallies,
+  combineVersions,
+  NO_REQUESTS,
+  type RequestTally,
+  type TimedPeriod,
+} from '../../model/usage/requests.js';
+import { SAMPLE_INTERVAL } from '../../model/usage/use.js';
 import type { Task } from '../../proto/types.js';
 import type { DeployWorld } from './deploys.js';
 
@@ -27,11 +33,11 @@ export class Visitors {
     this.#world = world;
     this.#phase = phase;
     const { clock } = world;
-    world.knownUntil = () => clock.now() - ((clock.now() - phase) % SAMPLE_EVERY);
+    world.knownUntil = () => clock.now() - ((clock.now() - phase) % SAMPLE_INTERVAL);
     world.answersOf = (id) => (this.#periods.get(id) ?? []).filter(({ until }) => until <= clock.now());
     world.askProxies = (ids) => {
-      const latest = (id: string): Tally =>
-        (this.#periods.get(id) ?? []).slice(-2).map(bothSides).reduce(addTallies, NO_REQUESTS);
+      const latest = (id: string): RequestTally =>
+        (this.#periods.get(id) ?? []).slice(-2).map(combineVersions).reduce(addTallies, NO_REQUESTS);
       return Promise.resolve(new Map(ids.map((id) => [id, latest(id)])));
     };
     const visit = (): void => {
@@ -43,13 +49,13 @@ export class Visitors {
 
   #visit(): void {
     const { clock, store } = this.#world;
-    const at = Math.ceil((clock.now() - this.#phase) / SAMPLE_EVERY) * SAMPLE_EVERY;
-    const span = { from: at + this.#phase - SAMPLE_EVERY, until: at + this.#phase };
+    const at = Math.ceil((clock.now() - this.#phase) / SAMPLE_INTERVAL) * SAMPLE_INTERVAL;
+    const span = { from: at + this.#phase - SAMPLE_INTERVAL, until: at + this.#phase };
     for (const service of store.view.services.values()) {
       const { id } = service;
-      if (servedRoutes(service).length === 0) continue;
+      if (getServedRoutes(service).length === 0) continue;
       const serving = [...store.view.tasks.byService(id)].filter(
-        (one) => isWanted(one) && one.status.state === 'running',
+        (one) => isDesiredToRun(one) && one.status.state === 'running',
       );
       const share = serving.length === 0 ? 1 : serving.filter(this.isBroken).length / serving.length;
       const periods = this.#periods.get(id) ?? [];

@@ -1,18 +1,18 @@
 /** For tests: the leader's loops that place tasks with volumes, and nodes that obey at once, in virtual time. */
-import { millisToNanos, rfc3339, type Millis } from '../../lib/clock.js';
+import { millisToNanos, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { NO_ERROR } from '../../model/reasons.js';
-import { isAfter, isTerminal, isWanted } from '../../model/task/state.js';
-import { stale, withFilledCopy } from '../../model/volume/copies.js';
+import { isAfter, isTerminal, isDesiredToRun } from '../../model/task/state.js';
+import { markStale, withFilledCopy } from '../../model/volume/copies.js';
 import type { NodeSpecInput } from '../../proto/gen/swarm/v1/NodeSpec.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeService, makeServiceSpec, makeTask } from '../../proto/objects.js';
 import type { OnLoss, ServiceSpec, Task, TaskState, VolumeOperation } from '../../proto/types.js';
-import type { AskNode } from '../data/volumes/ask-node.js';
+import type { SurveyNodeFunction } from '../data/volumes/ask-node.js';
 import { VolumeSurveyor } from '../data/volumes/surveyor.js';
 import { VolumeTracker } from '../data/volumes/tracker.js';
-import { changeOf } from '../rules/specs/service-changes.js';
-import { isLost } from '../rules/tasks/task.js';
-import { ended, updated, withOperation } from '../rules/volumes/operation.js';
+import { computeUpdate } from '../rules/specs/service-changes.js';
+import { isOnLostNode } from '../rules/tasks/task.js';
+import { withOperationEnded, buildVolumeUpdate, withOperation } from '../rules/volumes/operation.js';
 import { Orchestrator } from '../services/orchestrator/orchestrator.js';
 import { TaskReaper } from '../services/orchestrator/task-reaper.js';
 import { Scheduler } from '../services/scheduler/scheduler.js';
@@ -73,7 +73,7 @@ export class VolumeCluster extends VolumeStore {
   }
   #startLoops(): void {
     const finding = { shared: false, empty: false, modified: 0 };
-    const ask: AskNode = async (nodeId, { names }) => {
+    const ask: SurveyNodeFunction = async (nodeId, { names }) => {
       await this.surveys;
       const has = (name: string): boolean =>
         [...this.view.volumes.byName(name)].some((volume) =>
@@ -105,7 +105,7 @@ export class VolumeCluster extends VolumeStore {
     const changes = Object.entries(byService).map(([name, overrides]): StoreChange => {
       const [old, spec] = [this.view.services.byName(name), specOf(name, overrides)];
       if (!old) return { action: 'create', kind: 'service', object: makeService({ id: `s${++this.#created}`, spec }) };
-      const change = changeOf({ view: this.view, now: this.clock.now() }, old, spec);
+      const change = computeUpdate({ view: this.view, now: this.clock.now() }, old, spec);
       return { action: 'update', kind: 'service', object: { ...old, ...change } };
     });
     return this.change(...changes);
@@ -135,7 +135,7 @@ export class VolumeCluster extends VolumeStore {
     return this.change(...nodes.map((object): StoreChange => ({ action: 'update', kind: 'node', object })));
   }
   setDown(id: string): Promise<void> {
-    const status = { state: 'down', down_since: rfc3339(this.clock.now()) } as const;
+    const status = { state: 'down', down_since: formatRfc3339(this.clock.now()) } as const;
     return this.change({ action: 'update', kind: 'node', object: makeNode({ ...this.view.nodes.get(id), status }) });
   }
   setUp(id: string): Promise<void> {
@@ -144,19 +144,21 @@ export class VolumeCluster extends VolumeStore {
 
   begin(kind: VolumeOperation['kind'], id = 'data'): Promise<void> {
     return this.change(
-      updated(withOperation({ view: this.view, now: this.clock.now() }, this.volume(id), kind, { id: 'op', kind })),
+      buildVolumeUpdate(
+        withOperation({ view: this.view, now: this.clock.now() }, this.volume(id), kind, { id: 'op', kind }),
+      ),
     );
   }
   hold(id = 'data'): Promise<void> {
-    const hold = { since: rfc3339(this.clock.now()), max: millisToNanos(60_000) };
-    return this.change(updated({ ...this.volume(id), hold }));
+    const hold = { since: formatRfc3339(this.clock.now()), max: millisToNanos(60_000) };
+    return this.change(buildVolumeUpdate({ ...this.volume(id), hold }));
   }
   /** Ends the operation and its hold. With `nodeId`, it has put the data there. */
   end(nodeId?: string, id = 'data'): Promise<void> {
     const now = this.clock.now();
-    const filled = { leaves: stale(rfc3339(now)), now: rfc3339(now) };
+    const filled = { oldCopy: markStale(formatRfc3339(now)), now: formatRfc3339(now) };
     const volume = nodeId ? withFilledCopy(this.volume(id), { nodeId, ...filled }) : this.volume(id);
-    return this.change(updated(ended(volume, { state: 'succeeded', message: '' }, now)));
+    return this.change(buildVolumeUpdate(withOperationEnded(volume, { state: 'succeeded', message: '' }, now)));
   }
 
   tasks(name: string): Task[] {
@@ -164,26 +166,26 @@ export class VolumeCluster extends VolumeStore {
   }
   /** Returns the newest wanted task. */
   task(name: string): Task {
-    return this.tasks(name).findLast(isWanted)!;
+    return this.tasks(name).findLast(isDesiredToRun)!;
   }
   /** Returns the wanted tasks, such as "running on h1" or "pending: awaits_volume". */
   shown(name: string): string {
     const told = ({ node_id, status: { state, reason_code } }: Task): string =>
       `${state}${node_id && ` on ${node_id}`}${reason_code && `: ${reason_code}`}`;
-    return this.tasks(name).filter(isWanted).map(told).join(', ');
+    return this.tasks(name).filter(isDesiredToRun).map(told).join(', ');
   }
 
   #report(task: Task): StoreChange[] {
     const state = this.#nextState(task);
     if (!state) return [];
-    const status = { ...task.status, state, unheard: false, ...(isWanted(task) && NO_ERROR) };
+    const status = { ...task.status, state, unheard: false, ...(isDesiredToRun(task) && NO_ERROR) };
     const container = state === 'running' && { container_status: { container_id: task.id } };
     return [{ action: 'update', kind: 'task', object: makeTask({ ...task, status: { ...status, ...container } }) }];
   }
   #nextState(task: Task): TaskState | undefined {
     const { state, unheard } = task.status;
-    if (!isAfter(state, 'pending') || isTerminal(state) || isLost(task, this.view)) return undefined;
-    if (!isWanted(task)) return this.stops(task) ? 'shutdown' : undefined;
+    if (!isAfter(state, 'pending') || isTerminal(state) || isOnLostNode(task, this.view)) return undefined;
+    if (!isDesiredToRun(task)) return this.stops(task) ? 'shutdown' : undefined;
     if (unheard) return state;
     if (state === 'starting') return this.ends(task) ?? 'running';
     return state === 'ready' && task.desired_state === 'ready' ? undefined : WAY_UP[state];

@@ -1,8 +1,8 @@
 import { swarmError } from '../../lib/errors.js';
-import type { RequestOf } from '../../model/volume/calls/calls.js';
+import type { NodeCallRequest } from '../../model/volume/calls/calls.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
 import type { CallNode } from '../access/tunnels/node-calls.js';
-import { askNode } from '../data/volumes/ask-node.js';
+import { createSurveyFunction } from '../data/volumes/ask-node.js';
 import { NodeSurveyor } from '../data/volumes/node-surveyor.js';
 import { VolumeApi } from '../data/volumes/requests.js';
 import { VolumeSurveyor } from '../data/volumes/surveyor.js';
@@ -26,7 +26,7 @@ export class VolumeDisks {
 
   start(): void {
     const options = { ...this.#world.options, callNode: this.#call as CallNode };
-    const ask = askNode({ ...options, dial: () => Promise.reject(new Error('no test dials')) });
+    const ask = createSurveyFunction({ ...options, dial: () => Promise.reject(new Error('no test dials')) });
     const nodes = new NodeSurveyor({ ...options, ask });
     nodes.start();
     new VolumeSurveyor({ ...options, ask, onSkipped: (nodeId) => nodes.survey(nodeId) }).start();
@@ -54,7 +54,7 @@ export class VolumeDisks {
     await Promise.resolve();
     if (this.#world.view.nodes.get(node)?.status.state !== 'ready') throw swarmError('NODE_AWAY', { node, why: '' });
     if (call === 'volume-survey') return this.#survey(node, request);
-    const { name, mark, replaces } = request as RequestOf<'volume-mark'>;
+    const { name, mark, replaces } = request as NodeCallRequest<'volume-mark'>;
     const copy = `${node}:${name}`;
     const present = this.get(copy);
     if (call === 'volume-remove') this.remove(copy);
@@ -62,7 +62,7 @@ export class VolumeDisks {
     return { mark: present?.mark };
   };
 
-  #survey(node: string, { names = [], marked }: RequestOf<'volume-survey'>): object {
+  #survey(node: string, { names = [], marked }: NodeCallRequest<'volume-survey'>): object {
     this.asked.push(node);
     const found = [...this.#volumes].flatMap(([copy, finding]) => {
       const [host, name = ''] = copy.split(':');

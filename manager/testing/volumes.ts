@@ -1,4 +1,4 @@
-import { rfc3339, SimClock } from '../../lib/clock.js';
+import { formatRfc3339, SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import { VOLUMES_LEVEL } from '../../model/features/table.js';
@@ -76,7 +76,7 @@ export class VolumeStore {
     const object = makeTask({
       ...{ id: `t${++this.#tasks}`, service_id: name, service_name: name, slot: spec.mode.global ? 0 : 1, node_id },
       ...{ spec: spec.task_template, job_iteration: job_status?.job_iteration ?? null, desired_state: 'running' },
-      status: { state: node_id === '' ? 'pending' : 'running', timestamp: rfc3339(this.clock.now()) },
+      status: { state: node_id === '' ? 'pending' : 'running', timestamp: formatRfc3339(this.clock.now()) },
       ...more,
     });
     await this.write({ action: 'create', kind: 'task', object });

@@ -5,7 +5,7 @@
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { swarmError } from '../../lib/errors.js';
 
-export interface Credentials {
+export interface ClientCredentials {
   /** The root CA of the managers' certificates, in PEM. */
   ca: string;
   cert: string;
@@ -15,34 +15,35 @@ export interface Credentials {
 }
 
 const PREFIX = 'SWMCRT-1-';
-const BYTES_MAX = 64 * 1024;
+const DECODED_BYTES_MAX = 64 * 1024;
 
 /** The result contains only characters that GitLab can mask in a job's log. */
-export const encodeCredentials = ({ ca, cert, key, hosts }: Credentials): string =>
+export const encodeCredentials = ({ ca, cert, key, hosts }: ClientCredentials): string =>
   PREFIX + brotliCompressSync(JSON.stringify({ ca, cert, key, hosts })).toString('base64url');
 
 export const isCredentialsLine = (text: string): boolean => text.startsWith(PREFIX);
 
 /** Ignores the whitespace that copy and paste adds. `source` names the origin in errors. Throws CREDENTIALS_INVALID. */
-export function decodeCredentials(text: string, source: string): Credentials {
+export function decodeCredentials(text: string, source: string): ClientCredentials {
   const line = text.replace(/\s+/g, '');
   if (!isCredentialsLine(line))
     throw swarmError('CREDENTIALS_INVALID', { source, why: `they do not begin with ${PREFIX}` });
-  const found = unpacked(line.slice(PREFIX.length));
-  if (!isCredentials(found)) throw swarmError('CREDENTIALS_INVALID', { source, why: 'they are cut short or changed' });
-  return found;
+  const decoded = tryUnpack(line.slice(PREFIX.length));
+  if (!isCredentials(decoded))
+    throw swarmError('CREDENTIALS_INVALID', { source, why: 'they are cut short or changed' });
+  return decoded;
 }
 
-function unpacked(packed: string): unknown {
+function tryUnpack(packed: string): unknown {
   try {
-    const bytes = brotliDecompressSync(Buffer.from(packed, 'base64url'), { maxOutputLength: BYTES_MAX });
+    const bytes = brotliDecompressSync(Buffer.from(packed, 'base64url'), { maxOutputLength: DECODED_BYTES_MAX });
     return JSON.parse(bytes.toString());
   } catch {
     return undefined;
   }
 }
 
-function isCredentials(value: unknown): value is Credentials {
-  const { ca, cert, key, hosts } = (value ?? {}) as Partial<Record<keyof Credentials, unknown>>;
-  return Array.isArray(hosts) && [ca, cert, key, ...(hosts as unknown[])].every((each) => typeof each === 'string');
+function isCredentials(value: unknown): value is ClientCredentials {
+  const { ca, cert, key, hosts } = (value ?? {}) as Partial<Record<keyof ClientCredentials, unknown>>;
+  return Array.isArray(hosts) && [ca, cert, key, ...(hosts as unknown[])].every((field) => typeof field === 'string');
 }

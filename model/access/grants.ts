@@ -10,33 +10,34 @@ import { ROLES } from '../../lib/roles.js';
 import { isStackPattern } from '../../lib/stack-patterns.js';
 import type { Cluster, Grant } from '../../proto/types.js';
 import { SHARED_KINDS } from './confinement.js';
-import { roleOf } from './roles.js';
+import { normalizeRole } from './roles.js';
 
-interface View {
+interface GrantStoreView {
   cluster(): Cluster | undefined;
   grants: { values(): Iterable<Grant> };
 }
 
 /** Credentials are looked up by hash, so that neither the store nor the timing of a comparison reveals them. */
-export const hashOf = (credential: string | Uint8Array): string =>
+export const hashCredential = (credential: string | Uint8Array): string =>
   createHash('sha256').update(credential).digest('hex');
 
-const invalid = (field: string, value: string, expected: string): Error =>
+const invalidFieldError = (field: string, value: string, expected: string): Error =>
   swarmError('INVALID_FIELD', { field, value: value.slice(0, 100), expected });
 
 /** Validates the name of the person or machine that gets access. Throws INVALID_FIELD. */
-export function checkHolder(name: string): void {
-  if (!/^[\w@.-]{1,64}$/.test(name)) throw invalid('name', name, 'up to 64 letters, digits and any of @ . _ -');
+export function validateHolderName(name: string): void {
+  if (!/^[\w@.-]{1,64}$/.test(name))
+    throw invalidFieldError('name', name, 'up to 64 letters, digits and any of @ . _ -');
 }
 
-const NAME = /^[a-zA-Z0-9][\w.-]{0,127}$/;
-const SHARED = new RegExp(
+const STACK_NAME = /^[a-zA-Z0-9][\w.-]{0,127}$/;
+const SHARED_RESOURCE = new RegExp(
   String.raw`^((${SHARED_KINDS.filter((kind) => kind !== 'port').join('|')}):\w[\w.-]{0,254}|host:\*\.[\w.-]{1,251}|port:[1-9]\d{0,4})$`,
 );
 
 /** Validates a grant's role, stacks and shared resources. Throws INVALID_FIELD, USAGE or LIMIT_REACHED. */
-export function checkRights({ role, stacks, shared }: Pick<Grant, 'role' | 'stacks' | 'shared'>): void {
-  if (!ROLES.includes(roleOf(role))) throw invalid('--role', String(role), ROLES.join(', '));
+export function validateGrantScope({ role, stacks, shared }: Pick<Grant, 'role' | 'stacks' | 'shared'>): void {
+  if (!ROLES.includes(normalizeRole(role))) throw invalidFieldError('--role', String(role), ROLES.join(', '));
   if (role === 'deploy' && stacks.length === 0)
     throw swarmError('USAGE', { why: 'the role deploy needs --stack, with the name of a stack that it may change' });
   if (role !== 'deploy' && stacks.length + shared.length > 0)
@@ -44,15 +45,19 @@ export function checkRights({ role, stacks, shared }: Pick<Grant, 'role' | 'stac
   if (Math.max(stacks.length, shared.length) > limits.grant_names_max)
     throw swarmError('LIMIT_REACHED', { what: 'the number of --stack or --share', limit: limits.grant_names_max });
   for (const stack of stacks)
-    if (!NAME.test(stack) && !isStackPattern(stack))
-      throw invalid(
+    if (!STACK_NAME.test(stack) && !isStackPattern(stack))
+      throw invalidFieldError(
         '--stack',
         stack,
         'the name of one stack, or a pattern such as "pr-*": letters, digits and "-", with "-*" at the end',
       );
-  for (const each of shared)
-    if (!SHARED.test(each))
-      throw invalid('--share', each, `KIND:NAME, such as network:proxy. The kinds are ${SHARED_KINDS.join(', ')}`);
+  for (const resource of shared)
+    if (!SHARED_RESOURCE.test(resource))
+      throw invalidFieldError(
+        '--share',
+        resource,
+        `KIND:NAME, such as network:proxy. The kinds are ${SHARED_KINDS.join(', ')}`,
+      );
 }
 
 /**
@@ -60,17 +65,17 @@ export function checkRights({ role, stacks, shared }: Pick<Grant, 'role' | 'stac
  * when the API's root CA changes. Other grants end when the cluster is recovered, since the recovered state may lack
  * revocations.
  */
-export function epochIn(view: View, credential: Grant['credential']): string {
+export function computeGrantEpoch(view: GrantStoreView, credential: Grant['credential']): string {
   const { recovered_at = '', api_ca } = view.cluster() ?? {};
-  return credential === 'certificate' ? hashOf(api_ca?.certificate ?? '') : recovered_at;
+  return credential === 'certificate' ? hashCredential(api_ca?.certificate ?? '') : recovered_at;
 }
 
 /**
  * Returns 0 for a grant that has expired, or is from another epoch. Each manager checks by its own clock, because
  * removing the grant from the store needs a quorum.
  */
-export const timeLeft = (view: View, grant: Grant, now: Millis): Millis =>
-  grant.epoch === epochIn(view, grant.credential) ? Math.max(0, parseTime(grant.until) - now) : 0;
+export const computeGrantTimeLeft = (view: GrantStoreView, grant: Grant, now: Millis): Millis =>
+  grant.epoch === computeGrantEpoch(view, grant.credential) ? Math.max(0, parseTime(grant.until) - now) : 0;
 
-export const validGrants = (view: View, now: Millis): Grant[] =>
-  [...view.grants.values()].filter((grant) => timeLeft(view, grant, now) > 0);
+export const listValidGrants = (view: GrantStoreView, now: Millis): Grant[] =>
+  [...view.grants.values()].filter((grant) => computeGrantTimeLeft(view, grant, now) > 0);

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { STACK_LABEL } from '../labels.js';
-import { historyHider } from './hidden-history.js';
+import { createHistoryHider } from './hidden-history.js';
 
 const spec = (stack: string, env: string[], name = 'db') =>
   makeServiceSpec({ name, labels: { [STACK_LABEL]: stack }, task_template: { container_spec: { env } } });
 
 function hiderWith(present: ReturnType<typeof spec>) {
-  const hide = historyHider((name) => (name === present.name ? present : undefined));
+  const hide = createHistoryHider((name) => (name === present.name ? present : undefined));
   return (...args: Parameters<typeof spec>) => hide(spec(...args)).task_template.container_spec.env;
 }
 

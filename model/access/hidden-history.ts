@@ -6,19 +6,21 @@
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import { hiddenSpec, type Hide } from './hiding.js';
-import { HIDDEN } from './open-keys.js';
+import { hideSpecValues, type ValueHider } from './hiding.js';
+import { HIDDEN } from './visible-keys.js';
 
 /**
  * Returns a function to apply to every specification in one response. `findCurrentSpec` looks up a service's current
  * specification by name.
  */
-export function historyHider(present: (name: string) => ServiceSpec | undefined): (spec: ServiceSpec) => ServiceSpec {
-  const services = new Map<string, Numbering>();
+export function createHistoryHider(
+  findCurrentSpec: (name: string) => ServiceSpec | undefined,
+): (spec: ServiceSpec) => ServiceSpec {
+  const numberings = new Map<string, ValueNumbering>();
   return (spec) => {
-    const key = identityOf(spec);
-    const numbering = services.get(key) ?? new Numbering(spec, present(spec.name));
-    services.set(key, numbering);
+    const key = toServiceKey(spec);
+    const numbering = numberings.get(key) ?? new ValueNumbering(spec, findCurrentSpec(spec.name));
+    numberings.set(key, numbering);
     return numbering.hide(spec);
   };
 }
@@ -27,37 +29,37 @@ export function historyHider(present: (name: string) => ServiceSpec | undefined)
  * Includes the stack: a user who may deploy one stack must not be able to test guesses against the values that a
  * service of the same name had in another stack.
  */
-const identityOf = ({ name, labels }: ServiceSpec): string => JSON.stringify([name, labels[STACK_LABEL]]);
+const toServiceKey = ({ name, labels }: ServiceSpec): string => JSON.stringify([name, labels[STACK_LABEL]]);
 
 /** Numbers the distinct values of each field of one service. Both maps are keyed by the field's path. */
-class Numbering {
-  readonly #present = new Map<string, string>();
-  readonly #others = new Map<string, string[]>();
+class ValueNumbering {
+  readonly #currentValues = new Map<string, string>();
+  readonly #otherValues = new Map<string, string[]>();
 
-  constructor(some: ServiceSpec, present: ServiceSpec | undefined) {
-    if (!present || identityOf(present) !== identityOf(some)) return;
-    byPlace(present, (place, value) => {
-      this.#present.set(place, value);
+  constructor(spec: ServiceSpec, current: ServiceSpec | undefined) {
+    if (!current || toServiceKey(current) !== toServiceKey(spec)) return;
+    hideWithUniquePaths(current, (path, value) => {
+      this.#currentValues.set(path, value);
       return HIDDEN;
     });
   }
 
   hide(spec: ServiceSpec): ServiceSpec {
-    return byPlace(spec, (place, value) => {
-      if (this.#present.get(place) === value) return HIDDEN;
-      const others = this.#others.get(place) ?? [];
-      this.#others.set(place, others);
+    return hideWithUniquePaths(spec, (path, value) => {
+      if (this.#currentValues.get(path) === value) return HIDDEN;
+      const others = this.#otherValues.get(path) ?? [];
+      this.#otherValues.set(path, others);
       return `(hidden ${others.indexOf(value) + 1 || others.push(value)})`;
     });
   }
 }
 
 /** Prefixes each path with a count, because an environment variable may occur twice. */
-function byPlace(spec: ServiceSpec, hide: Hide): ServiceSpec {
+function hideWithUniquePaths(spec: ServiceSpec, hide: ValueHider): ServiceSpec {
   const counts = new Map<string, number>();
-  return hiddenSpec(spec, (place, value) => {
-    const count = counts.get(place) ?? 0;
-    counts.set(place, count + 1);
-    return hide(`${count} ${place}`, value);
+  return hideSpecValues(spec, (path, value) => {
+    const count = counts.get(path) ?? 0;
+    counts.set(path, count + 1);
+    return hide(`${count} ${path}`, value);
   });
 }

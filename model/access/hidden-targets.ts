@@ -5,23 +5,24 @@
 import type { BackupTarget } from '../../proto/types.js';
 
 /** Returns the response with each target's address replaced by the target's name, in all strings. */
-export function withoutAddresses<Answer>(answer: Answer, targets: Iterable<BackupTarget>): Answer {
-  const names = [...targets]
+export function hideTargetAddresses<Payload>(response: Payload, targets: Iterable<BackupTarget>): Payload {
+  const replacements = [...targets]
     .sort((a, b) => b.spec.address.length - a.spec.address.length)
-    .map(({ spec }) => ({ pattern: patternOf(spec.address), name: `(target ${spec.name})` }));
-  const hide = (text: string): string => names.reduce((rest, { pattern, name }) => rest.replace(pattern, name), text);
-  return names.length === 0 ? answer : (mapTexts(answer, hide) as Answer);
+    .map(({ spec }) => ({ pattern: buildAddressPattern(spec.address), name: `(target ${spec.name})` }));
+  const hide = (text: string): string =>
+    replacements.reduce((result, { pattern, name }) => result.replace(pattern, name), text);
+  return replacements.length === 0 ? response : (mapStrings(response, hide) as Payload);
 }
 
 /** restic also prints addresses without "s3:" or "sftp:". A folder such as /data must not match inside another path. */
-function patternOf(address: string): RegExp {
-  const place = address.replace(/^(s3|sftp):|\/+$/gi, '').replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-  return new RegExp(`(?<![\\w.-])(s3:|sftp:)?${place}(?![\\w-])`, 'gi');
+function buildAddressPattern(address: string): RegExp {
+  const escaped = address.replace(/^(s3|sftp):|\/+$/gi, '').replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  return new RegExp(`(?<![\\w.-])(s3:|sftp:)?${escaped}(?![\\w-])`, 'gi');
 }
 
-function mapTexts(value: unknown, map: (text: string) => string): unknown {
+function mapStrings(value: unknown, map: (text: string) => string): unknown {
   if (typeof value === 'string') return map(value);
-  if (Array.isArray(value)) return value.map((each) => mapTexts(each, map));
+  if (Array.isArray(value)) return value.map((item) => mapStrings(item, map));
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, mapTexts(each, map)]));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapStrings(item, map)]));
 }

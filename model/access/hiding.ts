@@ -17,43 +17,43 @@ import type {
   VolumePolicy,
 } from '../../proto/types.js';
 import { PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../labels.js';
-import { inline } from '../words/rows.js';
-import { HIDDEN } from './open-keys.js';
+import { formatInline } from '../words/formatters.js';
+import { HIDDEN } from './visible-keys.js';
 
-type Texts = Record<string, string>;
+type StringMap = Record<string, string>;
 
 /** Labels that are never hidden, because lists and filters rely on them. */
-const OPEN_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, PRE_DEPLOY_LABEL];
-export const isOpenLabel = (key: string): boolean => OPEN_LABELS.includes(key);
+const VISIBLE_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, PRE_DEPLOY_LABEL];
+export const isVisibleLabel = (key: string): boolean => VISIBLE_LABELS.includes(key);
 
 /** Returns the placeholder for a value. `path` identifies the value within its object. */
-export type Hide = (place: string, value: string) => string;
+export type ValueHider = (path: string, value: string) => string;
 
-const plainly: Hide = () => HIDDEN;
-const within =
-  (hide: Hide, outer: string): Hide =>
-  (place, value) =>
-    hide(`${outer}.${place}`, value);
+const hideAlways: ValueHider = () => HIDDEN;
+const withPathPrefix =
+  (hide: ValueHider, prefix: string): ValueHider =>
+  (path, value) =>
+    hide(`${prefix}.${path}`, value);
 
-export const hiddenValues = (texts: Texts, hide = plainly): Texts =>
-  Object.fromEntries(Object.entries(texts).map(([key, value]) => [key, isOpenLabel(key) ? value : hide(key, value)]));
+export const hideValues = (map: StringMap, hide = hideAlways): StringMap =>
+  Object.fromEntries(Object.entries(map).map(([key, value]) => [key, isVisibleLabel(key) ? value : hide(key, value)]));
 
 /** Returns functions that each hide one kind of field: a map of strings, a command, or a driver's options. */
-function fieldsBy(hide: Hide) {
-  const values = (place: string, texts: Texts): Texts => hiddenValues(texts, within(hide, place));
+function createFieldHiders(hide: ValueHider) {
+  const values = (path: string, map: StringMap): StringMap => hideValues(map, withPathPrefix(hide, path));
   return {
     values,
-    words: (place: string, command: string[]) => {
-      const line = command.map(inline).join(' ');
-      const shown = line && hide(place, line);
-      return shown === line ? command : [shown];
+    words: (path: string, command: string[]) => {
+      const line = command.map(formatInline).join(' ');
+      const placeholder = line && hide(path, line);
+      return placeholder === line ? command : [placeholder];
     },
-    driver: (place: string, one: Driver | null) => one && { ...one, options: values(place, one.options) },
+    driver: (path: string, config: Driver | null) => config && { ...config, options: values(path, config.options) },
   };
 }
 
-function hiddenContainer(spec: ContainerSpec, hide: Hide): ContainerSpec {
-  const { values, words, driver } = fieldsBy(hide);
+function hideContainerValues(spec: ContainerSpec, hide: ValueHider): ContainerSpec {
+  const { values, words, driver } = createFieldHiders(hide);
   const { healthcheck: check } = spec;
   return {
     ...spec,
@@ -66,9 +66,9 @@ function hiddenContainer(spec: ContainerSpec, hide: Hide): ContainerSpec {
     ),
     healthcheck: check && { ...check, test: [...check.test.slice(0, 1), ...words('test', check.test.slice(1))] },
     // The digest of a short file would confirm a guess of its content.
-    project_mounts: spec.project_mounts.map((one) => ({
-      ...one,
-      digest: one.digest && hide(`files.${one.path}`, one.digest),
+    project_mounts: spec.project_mounts.map((mount) => ({
+      ...mount,
+      digest: mount.digest && hide(`files.${mount.path}`, mount.digest),
     })),
     mounts: spec.mounts.map(({ volume_options: volume, ...mount }) => ({
       ...mount,
@@ -81,14 +81,17 @@ function hiddenContainer(spec: ContainerSpec, hide: Hide): ContainerSpec {
   };
 }
 
-function hiddenTemplate(spec: TaskSpec, hide = plainly): TaskSpec {
-  const { values, words, driver } = fieldsBy(hide);
+function hideTemplateValues(spec: TaskSpec, hide = hideAlways): TaskSpec {
+  const { values, words, driver } = createFieldHiders(hide);
   const { ready } = spec;
   return {
     ...spec,
-    container_spec: hiddenContainer(spec.container_spec, within(hide, 'container')),
+    container_spec: hideContainerValues(spec.container_spec, withPathPrefix(hide, 'container')),
     log_driver: driver('log_driver', spec.log_driver),
-    networks: spec.networks.map((one) => ({ ...one, driver_opts: values(`networks.${one.target}`, one.driver_opts) })),
+    networks: spec.networks.map((network) => ({
+      ...network,
+      driver_opts: values(`networks.${network.target}`, network.driver_opts),
+    })),
     ready: ready && {
       ...ready,
       path: ready.path && hide('ready.path', ready.path),
@@ -97,8 +100,8 @@ function hiddenTemplate(spec: TaskSpec, hide = plainly): TaskSpec {
   };
 }
 
-function hiddenBackup(backup: BackupPolicy, hide: Hide): BackupPolicy {
-  const { words } = fieldsBy(hide);
+function hideBackupValues(backup: BackupPolicy, hide: ValueHider): BackupPolicy {
+  const { words } = createFieldHiders(hide);
   return {
     ...backup,
     dump: words('dump', backup.dump),
@@ -110,41 +113,41 @@ function hiddenBackup(backup: BackupPolicy, hide: Hide): BackupPolicy {
   };
 }
 
-const hiddenPolicy = (policy: VolumePolicy, hide = plainly): VolumePolicy => ({
+const hidePolicyValues = (policy: VolumePolicy, hide = hideAlways): VolumePolicy => ({
   ...policy,
-  backup: policy.backup && hiddenBackup(policy.backup, within(hide, `volumes.${policy.source}`)),
+  backup: policy.backup && hideBackupValues(policy.backup, withPathPrefix(hide, `volumes.${policy.source}`)),
 });
 
-export const hiddenSpec = (spec: ServiceSpec, hide = plainly): ServiceSpec => ({
+export const hideSpecValues = (spec: ServiceSpec, hide = hideAlways): ServiceSpec => ({
   ...spec,
-  labels: hiddenValues(spec.labels, within(hide, 'labels')),
-  task_template: hiddenTemplate(spec.task_template, hide),
+  labels: hideValues(spec.labels, withPathPrefix(hide, 'labels')),
+  task_template: hideTemplateValues(spec.task_template, hide),
   environment_recipe: null,
-  volumes: spec.volumes.map((policy) => hiddenPolicy(policy, hide)),
+  volumes: spec.volumes.map((policy) => hidePolicyValues(policy, hide)),
 });
 
-export const hiddenService = (service: Service): Service => ({
+export const hideServiceValues = (service: Service): Service => ({
   ...service,
-  spec: hiddenSpec(service.spec),
-  previous_spec: service.previous_spec && hiddenSpec(service.previous_spec),
+  spec: hideSpecValues(service.spec),
+  previous_spec: service.previous_spec && hideSpecValues(service.previous_spec),
 });
 
-export const hiddenTask = (task: Task): Task => ({
+export const hideTaskValues = (task: Task): Task => ({
   ...task,
-  spec: hiddenTemplate(task.spec),
-  service_labels: hiddenValues(task.service_labels),
-  networks: task.networks.map((network) => ({ ...network, driver_opts: hiddenValues(network.driver_opts) })),
+  spec: hideTemplateValues(task.spec),
+  service_labels: hideValues(task.service_labels),
+  networks: task.networks.map((network) => ({ ...network, driver_opts: hideValues(network.driver_opts) })),
 });
 
-export const hiddenPayload = <Payload extends Secret | Config>(payload: Payload): Payload => ({
+export const hidePayloadValues = <Payload extends Secret | Config>(payload: Payload): Payload => ({
   ...payload,
-  spec: { ...payload.spec, labels: hiddenValues(payload.spec.labels), data: Buffer.alloc(0) },
+  spec: { ...payload.spec, labels: hideValues(payload.spec.labels), data: Buffer.alloc(0) },
 });
 
 /** The options of an overlay network stay visible: only a few are supported, and none of them is secret. */
-export const hiddenNetwork = (network: Network): Network => ({
+export const hideNetworkValues = (network: Network): Network => ({
   ...network,
-  spec: { ...network.spec, labels: hiddenValues(network.spec.labels) },
+  spec: { ...network.spec, labels: hideValues(network.spec.labels) },
 });
 
-export const hiddenVolume = (volume: Volume): Volume => ({ ...volume, policy: hiddenPolicy(volume.policy) });
+export const hideVolumeValues = (volume: Volume): Volume => ({ ...volume, policy: hidePolicyValues(volume.policy) });

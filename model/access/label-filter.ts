@@ -3,23 +3,23 @@
  * that value, so such filters are applied only after the values have been hidden.
  */
 import { hasLabel } from '../labels.js';
-import { isOpenLabel } from './hiding.js';
+import { isVisibleLabel } from './hiding.js';
 
 type Filters = Record<string, { values: string[] }>;
 
 interface SplitFilters {
   /** The filters that may safely be applied to the stored objects. */
-  open: Filters;
+  safe: Filters;
   /** Applies the remaining filters. `labels`: those of an object whose values are already hidden. */
-  fits: (labels: Record<string, string>) => boolean;
+  matchesLabels: (labels: Record<string, string>) => boolean;
 }
 
 export function splitFilters({ label, ...others }: Filters): SplitFilters {
-  const all = label?.values ?? [];
-  const isOpen = (wanted: string): boolean => !wanted.includes('=') || isOpenLabel(wanted.split('=', 1).join());
-  const [values, rest] = [all.filter(isOpen), all.filter((wanted) => !isOpen(wanted))];
+  const labelFilters = label?.values ?? [];
+  const isSafe = (filter: string): boolean => !filter.includes('=') || isVisibleLabel(filter.split('=', 1).join());
+  const [values, valueFilters] = [labelFilters.filter(isSafe), labelFilters.filter((filter) => !isSafe(filter))];
   return {
-    open: values.length > 0 ? { ...others, label: { values } } : others,
-    fits: (labels) => rest.every((wanted) => hasLabel(labels, wanted)),
+    safe: values.length > 0 ? { ...others, label: { values } } : others,
+    matchesLabels: (labels) => valueFilters.every((filter) => hasLabel(labels, filter)),
   };
 }

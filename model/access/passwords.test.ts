@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { serviceDifferences } from '../words/differences.js';
-import { maskedDifferences, maskedSpec, withoutPasswords } from './passwords.js';
+import { diffServiceSpecs } from '../words/differences.js';
+import { maskDifferences, maskSpec, maskPasswords } from './passwords.js';
 
 const specOf = (container_spec: object) => makeServiceSpec({ task_template: { container_spec } });
 
@@ -47,13 +47,10 @@ test('passwords are hidden wherever people put them', () => {
     { mounts: [{ type: 'volume', target: '/d', volume_options }] },
   ]) {
     const spec = specOf(container);
-    for (const shown of [
-      maskedSpec(spec).task_template.container_spec,
-      maskedDifferences(serviceDifferences(null, spec)),
-    ])
+    for (const shown of [maskSpec(spec).task_template.container_spec, maskDifferences(diffServiceSpecs(null, spec))])
       assert.doesNotMatch(JSON.stringify(shown), /s3cr3t/);
   }
-  assert.equal(withoutPasswords('postgres://u:s3cr3t@db/x'), 'postgres://u:(hidden)@db/x');
+  assert.equal(maskPasswords('postgres://u:s3cr3t@db/x'), 'postgres://u:(hidden)@db/x');
 });
 
 test('other settings stay readable', () => {
@@ -74,6 +71,6 @@ test('other settings stay readable', () => {
     args: ['serve', '--port', '80', '--token', '$TOKEN'],
     secrets: [{ secret_name: 'db_password', file: { name: 'password' } }],
   });
-  assert.deepEqual(maskedSpec(spec), spec);
-  assert.deepEqual(maskedDifferences(serviceDifferences(null, spec)), serviceDifferences(null, spec));
+  assert.deepEqual(maskSpec(spec), spec);
+  assert.deepEqual(maskDifferences(diffServiceSpecs(null, spec)), diffServiceSpecs(null, spec));
 });

@@ -4,69 +4,69 @@
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import type { TimelineEntry } from '../timeline/types.js';
-import { hiddenSpec } from './hiding.js';
-import { HIDDEN, maySee, type OldAndNew } from './open-keys.js';
+import { hideSpecValues } from './hiding.js';
+import { HIDDEN, canSeeValue, type KeyChange } from './visible-keys.js';
 
-const SENSITIVE =
+const SENSITIVE_NAME =
   /passw|passphrase|secret|token|credential|(api|access|app|private|master|crypt(ion|o)?|cipher|sign(ing)?|jwt|hmac|session|auth|admin|licen[sc]e|ssh|gpg)key|webhook|basicauth|((?<!by|com)pass|masterauth|cookie)$|(^|[^a-z])(pass|pwd?|keys?|salts?|dsn|auth|authorization|pepper)($|[^a-z])/i;
 const HARMLESS_NAME = /[_.-](file|path|dir|method|enabled|ttl|length|seconds|minutes|days)$/i;
 const HARMLESS_VALUE = /^\\?["']?(|true|false|\$\{stored:[^}]+\}|\$\{?[A-Z_]+\}?|\(hidden( \d+)?\))\\?["']?$/;
 
 export const isPasswordName = (name: string): boolean =>
-  SENSITIVE.test(name.replace(/([a-z])([A-Z])/g, '$1_$2')) && !HARMLESS_NAME.test(name);
+  SENSITIVE_NAME.test(name.replace(/([a-z])([A-Z])/g, '$1_$2')) && !HARMLESS_NAME.test(name);
 
-const hiddenValue = (value: string): string => (HARMLESS_VALUE.test(value) ? value : HIDDEN);
+const maskUnlessHarmless = (value: string): string => (HARMLESS_VALUE.test(value) ? value : HIDDEN);
 
 const VALUE = /\\"(?:(?!\\").)*\\"|"(?:[^"\\]|\\.)*"|'[^']*'|(?:(?!, |\]$)[^\s"'])+/y;
 /** What comes before a value: `NAME=`, `"name": `, `--name `, or SQL's `PASSWORD '`. */
-const NAMED =
+const VALUE_PREFIX =
   /(?<![\w.-])(?:([\w.-]+)(?:=|\\?": ?|: (?:Bearer |Basic )?)|(--[\w-]+),? +(?!-)|(password|identified by) +(?=\\?['"]))/gi;
 /** A password in a URL. Also matches Go's `user:password@tcp(host)`, and a token in place of the user name. */
-const IN_URL =
+const URL_PASSWORD =
   /(:\/\/[^\s:/$]{0,200}(?:\$\{[^}]{0,500}\})?:|^"?\w+:(?=\S{1,500}@tcp\()|https?:\/\/(?=[\w-]+@))([^\s"]{1,500})(?=@)/g;
 /** Anyone who knows a webhook's path can post to it. Matches Slack, Discord, Teams, Mattermost and Telegram. */
-const OF_WEBHOOK =
+const WEBHOOK_PATH =
   /(https?:\/\/(?:hooks\.[\w.-]{1,200}\/|[\w.:-]{1,200}\/(?:api\/(?:v\d+\/)?)?(?:web)?hook(?:s|b2)?\/|api\.telegram\.org\/bot))((?:(?!, |\]$)[^\s"'\\])+)/gi;
 /** The password flags of common clients: `mysql -p`, `redis-cli -a` and `curl -u`. */
-const OF_CLIENT =
+const CLIENT_PASSWORD_FLAG =
   /((?<![\w-])(?:(?:mysql|mariadb)[\w-]{0,20}(?![\w-]).{0,200}? "?-p|(?:redis|valkey)-cli\b.{0,200}? -a,? |curl\b.{0,200}? (?:-u|--user),? ))((?:(?!, |\]$)\S)+)/g;
 
 /** Hides the passwords in a URL, a command line or a connection string. */
-export function withoutPasswords(whole: string): string {
-  const hide = (_: string, before: string, value: string): string => before + hiddenValue(value);
-  const text = whole.replace(OF_WEBHOOK, hide).replace(IN_URL, hide).replace(OF_CLIENT, hide);
-  let [shown, from] = ['', 0];
-  for (const { 0: before, 1: key, 2: flag, 3: sql, index } of text.matchAll(NAMED)) {
-    if (index < from || !(sql ?? isPasswordName(key ?? flag ?? ''))) continue;
+export function maskPasswords(input: string): string {
+  const hide = (_: string, before: string, value: string): string => before + maskUnlessHarmless(value);
+  const text = input.replace(WEBHOOK_PATH, hide).replace(URL_PASSWORD, hide).replace(CLIENT_PASSWORD_FLAG, hide);
+  let [masked, offset] = ['', 0];
+  for (const { 0: before, 1: key, 2: flag, 3: sql, index } of text.matchAll(VALUE_PREFIX)) {
+    if (index < offset || !(sql ?? isPasswordName(key ?? flag ?? ''))) continue;
     const start = (VALUE.lastIndex = index + before.length);
     const [value = ''] = VALUE.exec(text) ?? [];
-    shown += text.slice(from, start) + hiddenValue(value);
-    from = start + value.length;
+    masked += text.slice(offset, start) + maskUnlessHarmless(value);
+    offset = start + value.length;
   }
-  return shown + text.slice(from);
+  return masked + text.slice(offset);
 }
 
 /** Masks a value, or the passwords within it. `key`: a stack file key, or the name of a variable or label. */
-export function maskedValue(key: string, value: string): string {
-  if (maySee('view', key)) return value;
+export function maskValue(key: string, value: string): string {
+  if (canSeeValue('view', key)) return value;
   const name = /\[([^\]]*)\]$/.exec(key)?.[1] ?? key.replace(/^volumes\[[^\]]*\]/, '');
-  return isPasswordName(name) ? hiddenValue(value) : withoutPasswords(value);
+  return isPasswordName(name) ? maskUnlessHarmless(value) : maskPasswords(value);
 }
 
-export const maskedDifferences = <Difference extends OldAndNew>(all: readonly Difference[]): Difference[] =>
-  all.map((one) => ({
-    ...one,
-    ...(typeof one.old === 'string' && { old: maskedValue(one.key, one.old) }),
-    ...(typeof one.new === 'string' && { new: maskedValue(one.key, one.new) }),
+export const maskDifferences = <Difference extends KeyChange>(differences: readonly Difference[]): Difference[] =>
+  differences.map((difference) => ({
+    ...difference,
+    ...(typeof difference.old === 'string' && { old: maskValue(difference.key, difference.old) }),
+    ...(typeof difference.new === 'string' && { new: maskValue(difference.key, difference.new) }),
   }));
 
-export function maskedEntry<Entry extends TimelineEntry>(entry: Entry): Entry {
+export function maskTimelineEntry<Entry extends TimelineEntry>(entry: Entry): Entry {
   const { command } = entry.facts;
   return {
     ...entry,
-    facts: { ...entry.facts, ...(command !== undefined && { command: withoutPasswords(command) }) },
-    differences: maskedDifferences(entry.differences),
+    facts: { ...entry.facts, ...(command !== undefined && { command: maskPasswords(command) }) },
+    differences: maskDifferences(entry.differences),
   };
 }
 
-export const maskedSpec = (spec: ServiceSpec): ServiceSpec => hiddenSpec(spec, maskedValue);
+export const maskSpec = (spec: ServiceSpec): ServiceSpec => hideSpecValues(spec, maskValue);

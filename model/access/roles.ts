@@ -1,30 +1,30 @@
 /** Role checks for a holder: the user or machine that has been granted access under a name and a role. */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
-import { allows, type Role } from '../../lib/roles.js';
-import type { Caller, Holder } from '../../proto/rpc/caller.js';
+import { roleIncludes, type Role } from '../../lib/roles.js';
+import type { Caller, GrantHolder } from '../../proto/rpc/caller.js';
 import type { Grant } from '../../proto/types.js';
 
 /** The web UI of 0.5.0 and 0.6.0 stored `admin` as "operate". */
-export const roleOf = (stored: Grant['role']): Role => (stored === 'operate' ? 'admin' : stored);
+export const normalizeRole = (stored: Grant['role']): Role => (stored === 'operate' ? 'admin' : stored);
 
-export const holderOf = ({ id, name, role, stacks, shared }: Grant): Holder => ({
+export const toHolder = ({ id, name, role, stacks, shared }: Grant): GrantHolder => ({
   id,
   name,
-  role: roleOf(role),
+  role: normalizeRole(role),
   stacks,
   shared,
 });
 
 /** Returns the caller's holder if it is a user with a role below `admin`. Other callers may do everything. */
-export const limitedHolder = (caller: Caller): Holder | undefined =>
+export const findRestrictedHolder = (caller: Caller): GrantHolder | undefined =>
   caller.kind === 'user' && caller.holder.role !== 'admin' ? caller.holder : undefined;
 
 /** Returns undefined if the holder has the required role. `what` names the call in the error message. */
-export const roleRefusal = ({ name, role }: Holder, needed: Role, what: string): SwarmError | undefined =>
-  allows(role, needed) ? undefined : swarmError('ACCESS_REFUSED', { what, needed, name, role });
+export const findRoleRefusal = ({ name, role }: GrantHolder, needed: Role, what: string): SwarmError | undefined =>
+  roleIncludes(role, needed) ? undefined : swarmError('ACCESS_REFUSED', { what, needed, name, role });
 
 /** Throws ACCESS_REFUSED. */
-export function checkRole(holder: Holder, needed: Role, what: string): void {
-  const refusal = roleRefusal(holder, needed, what);
-  if (refusal) throw refusal;
+export function checkRole(holder: GrantHolder, needed: Role, what: string): void {
+  const error = findRoleRefusal(holder, needed, what);
+  if (error) throw error;
 }

@@ -9,7 +9,7 @@ import type { Role } from '../../proto/rpc/caller.js';
 import type { ClusterMethod } from '../cluster-api.js';
 
 /** The methods of the cluster API. */
-export const CLUSTER_CALLS = {
+export const CLUSTER_CALL_ROLES = {
   getCluster: 'view',
   updateCluster: 'admin',
   getUnlockKey: 'admin',
@@ -147,15 +147,15 @@ export const CLUSTER_CALLS = {
 } as const satisfies Record<ClusterMethod, Role>;
 
 /** The methods whose minimum role is one of `MinRole`. */
-export type CallsOf<Least extends Role> = {
-  [Name in ClusterMethod]: (typeof CLUSTER_CALLS)[Name] extends Least ? Name : never;
+export type MethodsWithMinRole<MinRole extends Role> = {
+  [Name in ClusterMethod]: (typeof CLUSTER_CALL_ROLES)[Name] extends MinRole ? Name : never;
 }[ClusterMethod];
 
 /** Drops the index signature of the generated type, which allows any key. */
 type NodeMethod = keyof { [Name in keyof LocalNodeHandlers as string extends Name ? never : Name]: true };
 
 /** The calls that concern the local node. */
-export const NODE_CALLS: Readonly<Record<NodeMethod, Role>> = {
+export const NODE_CALL_ROLES: Readonly<Record<NodeMethod, Role>> = {
   GetStatus: 'view',
   Init: 'admin',
   Join: 'admin',
@@ -170,7 +170,7 @@ export const NODE_CALLS: Readonly<Record<NodeMethod, Role>> = {
  * the container of a task, and `{exec}` a command that runs in such a container. A request about the cluster also needs
  * the role of the cluster method that serves it.
  */
-export const DOCKER_REQUESTS = {
+export const DOCKER_REQUEST_ROLES = {
   'GET /_ping': 'view',
   'HEAD /_ping': 'view',
   'GET /version': 'view',
@@ -231,4 +231,4 @@ export const DOCKER_REQUESTS = {
   'POST /swarm/layers/load': 'deploy',
 } as const satisfies Record<string, Role>;
 
-export type DockerRequest = keyof typeof DOCKER_REQUESTS;
+export type DockerRequest = keyof typeof DOCKER_REQUEST_ROLES;

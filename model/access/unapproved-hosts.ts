@@ -4,24 +4,28 @@
  */
 import type { Service, ServiceSpec } from '../../proto/types.js';
 
-const hostsOf = ({ routes }: ServiceSpec): string[] => [...new Set(routes.map(({ host }) => host))];
+const listRouteHosts = ({ routes }: ServiceSpec): string[] => [...new Set(routes.map(({ host }) => host))];
 
 /** A service has a `confinement` if the role `deploy` has deployed it. Then none of its hosts is approved. */
-const unapprovedHosts = ({ spec, confinement, unapproved_hosts }: Service): string[] =>
-  confinement ? hostsOf(spec) : unapproved_hosts;
+const listUnapprovedHosts = ({ spec, confinement, unapproved_hosts }: Service): string[] =>
+  confinement ? listRouteHosts(spec) : unapproved_hosts;
 
-export function approvedHosts(service: Service): string[] {
-  const unapproved = new Set(unapprovedHosts(service));
-  return hostsOf(service.spec).filter((host) => !unapproved.has(host));
+export function listApprovedHosts(service: Service): string[] {
+  const unapproved = new Set(listUnapprovedHosts(service));
+  return listRouteHosts(service.spec).filter((host) => !unapproved.has(host));
 }
 
 /**
  * Returns `Service.unapproved_hosts` after a change. An administrator's deploy approves all hosts in the stack file, an
  * update approves the hosts that it adds, and a rollback approves none.
  */
-export function unapprovedAfter(stored: Service, next: Service, change: 'deploy' | 'update' | 'rollback'): string[] {
+export function computeNextUnapprovedHosts(
+  stored: Service,
+  next: Service,
+  change: 'deploy' | 'update' | 'rollback',
+): string[] {
   if (next.confinement || change === 'deploy') return [];
-  if (change === 'rollback') return unapprovedHosts(stored);
-  const [had, has] = [hostsOf(stored.spec), hostsOf(next.spec)];
-  return unapprovedHosts(stored).filter((host) => had.includes(host) || !has.includes(host));
+  if (change === 'rollback') return listUnapprovedHosts(stored);
+  const [oldHosts, newHosts] = [listRouteHosts(stored.spec), listRouteHosts(next.spec)];
+  return listUnapprovedHosts(stored).filter((host) => oldHosts.includes(host) || !newHosts.includes(host));
 }

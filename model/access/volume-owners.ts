@@ -6,7 +6,7 @@
 import { coversStack } from '../../lib/stack-patterns.js';
 import type { Confinement, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import { howToShare } from './confinement.js';
+import { adviseOnSharingResource } from './confinement.js';
 
 export interface MountedVolume {
   name: string;
@@ -23,7 +23,7 @@ export interface MountedVolume {
 export const ASIDE_STACK_LABEL = 'com.docker.swarm.set-aside-from-stack';
 
 /** Returns the stack that created a volume, from the volume's labels in the engine, or "". */
-export const readCreator = (labels: Record<string, string> | null | undefined): string =>
+export const getVolumeCreator = (labels: Record<string, string> | null | undefined): string =>
   labels?.[STACK_LABEL] ?? labels?.[ASIDE_STACK_LABEL] ?? '';
 
 export const listVolumeSources = ({ task_template }: ServiceSpec): string[] =>
@@ -51,7 +51,9 @@ export function isForeignVolume(
   if (!confinement?.stacks.length || creator === '') return false;
   // A stack that is restored as a copy keeps the confinements of the original, so they may not list its name.
   if (creator === serviceLabels[STACK_LABEL] || coversStack(confinement.stacks, creator)) return false;
-  return ![...confinement.volumes, ...confinement.inherited_volumes].some((each) => each === name || each === source);
+  return ![...confinement.volumes, ...confinement.inherited_volumes].some(
+    (allowed) => allowed === name || allowed === source,
+  );
 }
 
 export const explainForeignVolume = (
@@ -59,18 +61,18 @@ export const explainForeignVolume = (
   { name, creator }: Omit<MountedVolume, 'source'>,
 ): { why: string; remedy: string } => ({
   why: `${subject} mounts the volume ${name}, which the stack ${creator} has created`,
-  remedy: `Give the volume another name. ${howToShare('volume', name)}`,
+  remedy: `Give the volume another name. ${adviseOnSharingResource('volume', name)}`,
 });
 
 /** Whether a stack file would give this name to a volume of the stack. */
-export const isNamedAfter = (volume: string, stack: string | undefined): stack is string =>
+export const hasStackPrefix = (volume: string, stack: string | undefined): stack is string =>
   Boolean(stack) && volume.startsWith(`${stack}_`);
 
 /**
  * Returns the labels for a copy of a volume. If the copy's name lacks the prefix of the creating stack, the copy is
  * meant for another stack, and loses the stack labels.
  */
-export function relabelCopy(labels: Record<string, string>, from: string, to: string): Record<string, string> {
+export function computeCopyLabels(labels: Record<string, string>, from: string, to: string): Record<string, string> {
   const { [STACK_LABEL]: _stack, [ASIDE_STACK_LABEL]: _aside, ...others } = labels;
-  return from === to || isNamedAfter(to, readCreator(labels)) ? labels : others;
+  return from === to || hasStackPrefix(to, getVolumeCreator(labels)) ? labels : others;
 }

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeService, makeTask } from '../../proto/objects.js';
 import type { TaskState, UpdateStatus } from '../../proto/types.js';
-import { failLooping } from './blocked.js';
-import { emptyObserved, observe, type Verdict } from './observed.js';
+import { failStuckServices } from './blocked.js';
+import { createObservedState, applyWatchEvent, type ConvergenceVerdict } from './observed.js';
 
-type Phase = Verdict['phase'] | 'loops';
+type Phase = ConvergenceVerdict['phase'] | 'loops';
 
 /**
  * Takes services as `[name, dependencies, phase, message of its task, message of its update]`, and returns their
@@ -14,7 +14,7 @@ type Phase = Verdict['phase'] | 'loops';
 function look(
   ...rows: [name: string, on: string[], phase: Phase, task?: string | undefined, update?: string][]
 ): string[] {
-  const seen = emptyObserved();
+  const seen = createObservedState();
   for (const [name, on, phase, task, update] of rows) {
     const depends_on = on.map((service) => ({ service, condition: 'completed' as const, required: true }));
     const labels = name.startsWith('shop_') ? { 'com.docker.stack.namespace': 'shop' } : {};
@@ -30,23 +30,23 @@ function look(
           canary: null,
         }
       : null;
-    observe(seen, {
+    applyWatchEvent(seen, {
       action: 'update',
       service: makeService({ id: name, spec: { name, labels, depends_on }, update_status: status }),
     });
     if (task === undefined && phase !== 'loops') continue;
     const made = makeTask({ id: `${name}.1`, service_id: name, desired_state: 'running' });
-    observe(seen, {
+    applyWatchEvent(seen, {
       action: 'update',
       task: { ...made, status: { ...made.status, state: 'new', message: task ?? '' } },
     });
   }
-  const verdicts = rows.map(([, , phase]): Verdict => {
+  const verdicts = rows.map(([, , phase]): ConvergenceVerdict => {
     const verdict = { running: 0, wanted: 1, rollingBack: false, slots: [], message: '' };
     return phase === 'loops' ? { ...verdict, phase: 'waiting', loop: 'it fails' } : { ...verdict, phase };
   });
   const names = rows.map(([name]) => name);
-  return failLooping(seen, names, verdicts).map(({ phase, message }) => `${phase} ${message}`.trim());
+  return failStuckServices(seen, names, verdicts).map(({ phase, message }) => `${phase} ${message}`.trim());
 }
 
 test('services that wait for a failed service, directly or through others, have failed too', () => {
@@ -101,12 +101,20 @@ test('a service whose tasks fail repeatedly has failed when there is nothing els
 });
 
 test('only a new attempt shows that a service still fails', () => {
-  const seen = emptyObserved();
-  const fail = (id: string): void => observe(seen, { action: 'create', task: makeTask({ id, service_id: 's' }) });
-  const waiting: Verdict = { phase: 'waiting', running: 0, wanted: 1, rollingBack: false, slots: [], message: '' };
-  const phase = () => failLooping(seen, ['s'], [{ ...waiting, loop: 'it fails' }])[0]?.phase;
+  const seen = createObservedState();
+  const fail = (id: string): void =>
+    applyWatchEvent(seen, { action: 'create', task: makeTask({ id, service_id: 's' }) });
+  const waiting: ConvergenceVerdict = {
+    phase: 'waiting',
+    running: 0,
+    wanted: 1,
+    rollingBack: false,
+    slots: [],
+    message: '',
+  };
+  const phase = () => failStuckServices(seen, ['s'], [{ ...waiting, loop: 'it fails' }])[0]?.phase;
   fail('before');
-  observe(seen, { action: 'create', synced: { index: 7 } });
+  applyWatchEvent(seen, { action: 'create', synced: { index: 7 } });
   assert.equal(phase(), 'waiting', 'the user may have removed the cause since then');
   fail('after');
   assert.equal(phase(), 'failed');
@@ -114,15 +122,22 @@ test('only a new attempt shows that a service still fails', () => {
 
 test('logs are only recommended if a container has run', () => {
   const advice = (state: TaskState, message: string, version = 7): string => {
-    const seen = emptyObserved();
-    observe(seen, {
+    const seen = createObservedState();
+    applyWatchEvent(seen, {
       action: 'create',
       service: makeService({ id: 's', spec: { name: 'web' }, spec_version: { index: 7 } }),
     });
     const task = makeTask({ id: 't', service_id: 's', spec_version: { index: version }, status: { state, message } });
-    observe(seen, { action: 'create', task });
-    const verdict: Verdict = { phase: 'waiting', running: 0, wanted: 1, rollingBack: false, slots: [], message: '' };
-    return failLooping(seen, ['s'], [{ ...verdict, loop: 'it fails' }])[0]?.message ?? '';
+    applyWatchEvent(seen, { action: 'create', task });
+    const verdict: ConvergenceVerdict = {
+      phase: 'waiting',
+      running: 0,
+      wanted: 1,
+      rollingBack: false,
+      slots: [],
+      message: '',
+    };
+    return failStuckServices(seen, ['s'], [{ ...verdict, loop: 'it fails' }])[0]?.message ?? '';
   };
   assert.match(advice('failed', 'started'), /Swarm keeps trying\. "swarm service logs web" may show the cause\. Use/);
   assert.doesNotMatch(advice('rejected', 'preparing'), /logs/);
@@ -132,14 +147,21 @@ test('logs are only recommended if a container has run', () => {
 
 test('a service of a stack whose tasks succeed is told how to run once', () => {
   const advice = (state: TaskState): string => {
-    const seen = emptyObserved();
-    observe(seen, {
+    const seen = createObservedState();
+    applyWatchEvent(seen, {
       action: 'create',
       service: makeService({ id: 's', spec: { labels: { 'com.docker.stack.namespace': 'shop' } } }),
     });
-    observe(seen, { action: 'create', task: makeTask({ id: 't', service_id: 's', status: { state } }) });
-    const verdict: Verdict = { phase: 'waiting', running: 0, wanted: 1, rollingBack: false, slots: [], message: '' };
-    return failLooping(seen, ['s'], [{ ...verdict, loop: 'it ends' }])[0]?.message ?? '';
+    applyWatchEvent(seen, { action: 'create', task: makeTask({ id: 't', service_id: 's', status: { state } }) });
+    const verdict: ConvergenceVerdict = {
+      phase: 'waiting',
+      running: 0,
+      wanted: 1,
+      rollingBack: false,
+      slots: [],
+      message: '',
+    };
+    return failStuckServices(seen, ['s'], [{ ...verdict, loop: 'it ends' }])[0]?.message ?? '';
   };
   assert.match(advice('complete'), /give it restart: "no"/);
   assert.doesNotMatch(advice('failed'), /restart/);

@@ -3,62 +3,72 @@
  * have failed, are stopped or wait for a canary promotion, so that nothing will start them automatically.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
-import { isWanted } from '../task/state.js';
+import { isDesiredToRun } from '../task/state.js';
 import type { Service } from '../../proto/types.js';
 import { findMemberWait, isMemberBroken } from '../disruption/member-wait.js';
 import { STACK_LABEL } from '../labels.js';
-import { awaitedServices } from '../reasons.js';
-import { hasRun, type Observed, type Verdict } from './observed.js';
-import { wayBack } from './paused.js';
+import { listAwaitedServices } from '../reasons.js';
+import { hasRun, type ObservedState, type ConvergenceVerdict } from './observed.js';
+import { adviseOnRollback } from './paused.js';
 
-const BLOCKS = { failed: 'which has failed', awaits_promotion: 'which waits for a promotion' } as const;
+const BLOCKING_PHASES = { failed: 'which has failed', awaits_promotion: 'which waits for a promotion' } as const;
 
 /**
  * Returns the verdicts for `serviceIds`, in the same order. A service that depends, directly or transitively, on a
  * service in `phase` gets that phase too.
  */
-function passOn(
-  phase: keyof typeof BLOCKS,
-  seen: Observed,
+function propagatePhase(
+  phase: keyof typeof BLOCKING_PHASES,
+  observed: ObservedState,
   serviceIds: readonly string[],
-  verdicts: readonly Verdict[],
-): Verdict[] {
-  const judged = [...verdicts];
+  verdicts: readonly ConvergenceVerdict[],
+): ConvergenceVerdict[] {
+  const results = [...verdicts];
   const blocking = new Set<string>();
-  const note = (id: string | undefined): void => {
-    const name = seen.services.get(id ?? '')?.spec.name;
+  const addBlocking = (id: string | undefined): void => {
+    const name = observed.services.get(id ?? '')?.spec.name;
     if (name !== undefined) blocking.add(name);
   };
-  judged.forEach((verdict, i) => verdict.phase === phase && note(serviceIds[i]));
-  for (let before = -1; before < blocking.size;) {
-    before = blocking.size;
-    judged.forEach((verdict, i) => {
-      const service = seen.services.get(serviceIds[i] ?? '');
+  results.forEach((verdict, i) => verdict.phase === phase && addBlocking(serviceIds[i]));
+  for (let previousSize = -1; previousSize < blocking.size;) {
+    previousSize = blocking.size;
+    results.forEach((verdict, i) => {
+      const service = observed.services.get(serviceIds[i] ?? '');
       if (verdict.phase !== 'waiting' || !service) return;
-      const cause = waitedFor(seen, service).find((name) => blocking.has(name));
+      const cause = listAwaitedDependencies(observed, service).find((name) => blocking.has(name));
       if (cause === undefined) return;
-      judged[i] = { ...verdict, phase, message: `it waits for service ${cause}, ${BLOCKS[phase]}` };
-      note(service.id);
+      results[i] = { ...verdict, phase, message: `it waits for service ${cause}, ${BLOCKING_PHASES[phase]}` };
+      addBlocking(service.id);
     });
   }
-  return judged;
+  return results;
 }
 
-const failBlocked = (seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] =>
-  passOn(
+const propagateBlocking = (
+  observed: ObservedState,
+  serviceIds: readonly string[],
+  verdicts: readonly ConvergenceVerdict[],
+): ConvergenceVerdict[] =>
+  propagatePhase(
     'awaits_promotion',
-    seen,
+    observed,
     serviceIds,
-    passOn('failed', seen, serviceIds, failBehindStopped(seen, serviceIds, verdicts)),
+    propagatePhase('failed', observed, serviceIds, failDependentsOfStopped(observed, serviceIds, verdicts)),
   );
 
 /** Fails the services that wait for a stopped service, since only a user can end that wait. */
-function failBehindStopped(seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] {
-  const stopped = new Set([...seen.services.values()].filter(({ stopped }) => stopped).map(({ spec }) => spec.name));
+function failDependentsOfStopped(
+  observed: ObservedState,
+  serviceIds: readonly string[],
+  verdicts: readonly ConvergenceVerdict[],
+): ConvergenceVerdict[] {
+  const stopped = new Set(
+    [...observed.services.values()].filter(({ stopped }) => stopped).map(({ spec }) => spec.name),
+  );
   return verdicts.map((verdict, i) => {
-    const service = seen.services.get(serviceIds[i] ?? '');
+    const service = observed.services.get(serviceIds[i] ?? '');
     if (verdict.phase !== 'waiting' || !service || service.stopped || stopped.size === 0) return verdict;
-    const cause = waitedFor(seen, service).find((name) => stopped.has(name));
+    const cause = listAwaitedDependencies(observed, service).find((name) => stopped.has(name));
     if (cause === undefined) return verdict;
     const message = `it waits for service ${cause}, which is stopped. Use "swarm service start ${cause}"`;
     return { ...verdict, phase: 'failed', message };
@@ -71,14 +81,19 @@ function failBehindStopped(seen: Observed, serviceIds: readonly string[], verdic
  * failed since the wait began. The next attempt comes within a minute. A service that lacks a host path fails at the
  * same point, since another service may create the path.
  */
-export function failLooping(seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] {
-  const given = verdicts.map((verdict, i): Verdict => {
-    const { phase, loop, lack } = verdict;
+export function failStuckServices(
+  observed: ObservedState,
+  serviceIds: readonly string[],
+  verdicts: readonly ConvergenceVerdict[],
+): ConvergenceVerdict[] {
+  const withFailures = verdicts.map((verdict, i): ConvergenceVerdict => {
+    const { phase, loop, pathWaitError: lack } = verdict;
     if (phase === 'waiting' && lack !== undefined)
       return { ...verdict, phase: 'failed', message: `${lack}. The task keeps waiting, and starts as soon as it can` };
-    const tasks = [...(seen.tasks.get(serviceIds[i] ?? '')?.values() ?? [])];
-    if (phase !== 'waiting' || loop === undefined || tasks.every(({ id }) => seen.first.has(id))) return verdict;
-    const service = seen.services.get(serviceIds[i] ?? '');
+    const tasks = [...(observed.tasks.get(serviceIds[i] ?? '')?.values() ?? [])];
+    if (phase !== 'waiting' || loop === undefined || tasks.every(({ id }) => observed.initialTaskStates.has(id)))
+      return verdict;
+    const service = observed.services.get(serviceIds[i] ?? '');
     const name = service?.spec.name ?? '';
     const stack = service?.spec.labels[STACK_LABEL];
     const change = stack
@@ -87,27 +102,27 @@ export function failLooping(seen: Observed, serviceIds: readonly string[], verdi
     const removal = stack
       ? `"swarm stack rm ${shellQuote(stack)}" to remove the stack`
       : `"swarm service rm ${name}" to remove it`;
-    const other = (service && wayBack(service)) ?? removal;
-    const present = tasks.filter((task) => task.spec_version.index === service?.spec_version.index);
-    const logs = present.some(hasRun) ? ` "swarm service logs ${name}" may show the cause.` : '';
-    const hasSucceeded = present.some(({ status }) => status.state === 'complete');
-    const once = stack && hasSucceeded ? ' If it should run only once, give it restart: "no".' : '';
-    const now = `Once the cause is gone, "swarm service update --force ${name}" tries at once`;
+    const alternative = (service && adviseOnRollback(service)) ?? removal;
+    const currentTasks = tasks.filter((task) => task.spec_version.index === service?.spec_version.index);
+    const logsHint = currentTasks.some(hasRun) ? ` "swarm service logs ${name}" may show the cause.` : '';
+    const hasSucceeded = currentTasks.some(({ status }) => status.state === 'complete');
+    const runOnceHint = stack && hasSucceeded ? ' If it should run only once, give it restart: "no".' : '';
+    const retryHint = `Once the cause is gone, "swarm service update --force ${name}" tries at once`;
     return {
       ...verdict,
       phase: 'failed',
-      message: `${loop}. Swarm keeps trying.${once}${logs} ${change} ${other}. ${now}`,
+      message: `${loop}. Swarm keeps trying.${runOnceHint}${logsHint} ${change} ${alternative}. ${retryHint}`,
     };
   });
-  const judged = failBlocked(seen, serviceIds, given);
-  return judged.some(({ phase }) => phase === 'waiting') ? failBlocked(seen, serviceIds, verdicts) : judged;
+  const results = propagateBlocking(observed, serviceIds, withFailures);
+  return results.some(({ phase }) => phase === 'waiting') ? propagateBlocking(observed, serviceIds, verdicts) : results;
 }
 
 /** Returns the names of the services that this service's new tasks or update wait for, according to the managers. */
-function waitedFor(seen: Observed, { id, spec, update_status }: Service): string[] {
-  const tasks = [...(seen.tasks.get(id)?.values() ?? [])].filter(isWanted);
+function listAwaitedDependencies(observed: ObservedState, { id, spec, update_status }: Service): string[] {
+  const tasks = [...(observed.tasks.get(id)?.values() ?? [])].filter(isDesiredToRun);
   const statuses = [...tasks.map(({ status }) => status).filter(({ state }) => state === 'new'), update_status];
-  const awaited = new Set(statuses.flatMap((status) => (status ? awaitedServices(status) : [])));
+  const awaited = new Set(statuses.flatMap((status) => (status ? listAwaitedServices(status) : [])));
   const direct = spec.depends_on.map(({ service }) => service).filter((name) => awaited.has(name));
   const member = findMemberWait(tasks);
   const peers = member && isMemberBroken(member) && member.service !== spec.name ? [member.service] : [];

@@ -1,21 +1,27 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../lib/clock.js';
+import { formatRfc3339 } from '../../lib/clock.js';
 import type { ServiceInput } from '../../proto/gen/swarm/v1/Service.js';
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { ServiceSpec, TaskState, TaskStatus } from '../../proto/types.js';
-import { assess, slotErrors } from './converge.js';
-import { emptyObserved, hasEnded, observe, type Observed } from './observed.js';
-import { ending, plainLines, serviceLines, summaries, summaryLines } from '../../cli/progress/view.js';
+import { evaluateConvergence, listSlotErrors } from './converge.js';
+import { createObservedState, isServiceGone, applyWatchEvent, type ObservedState } from './observed.js';
+import {
+  formatFinalMessage,
+  formatPlainLines,
+  formatServiceLines,
+  formatSummaries,
+  formatSummaryLines,
+} from '../../cli/progress/verdict-lines.js';
 
 /** A service "s" at version 10 of its specification, and the events about it. */
 class World {
-  readonly seen: Observed = emptyObserved();
+  readonly seen: ObservedState = createObservedState();
   #age = 0;
 
   send(event: Partial<WatchEvent>): this {
-    observe(this.seen, { action: 'update', ...event });
+    applyWatchEvent(this.seen, { action: 'update', ...event });
     return this;
   }
   synced(): this {
@@ -56,7 +62,7 @@ class World {
         service_id: 's',
         slot,
         node_id: node,
-        created_at: rfc3339(this.#age++),
+        created_at: formatRfc3339(this.#age++),
         spec: { container_spec: { image: version === 10 ? 'v2' : 'v1' }, ...template },
         spec_version: { index: version },
         status: { state, err, final, ...options.status },
@@ -66,15 +72,15 @@ class World {
     });
   }
   get verdict() {
-    return assess(this.seen, 's');
+    return evaluateConvergence(this.seen, 's');
   }
   get phase() {
     return this.verdict.phase;
   }
 }
 
-const renderPlain = (...args: Parameters<typeof plainLines>): string[] =>
-  plainLines(...args).map((line) => (typeof line === 'string' ? line : line.text));
+const renderPlain = (...args: Parameters<typeof formatPlainLines>): string[] =>
+  formatPlainLines(...args).map((line) => (typeof line === 'string' ? line : line.text));
 
 test('a service has converged when every replica runs', () => {
   const world = new World().service(2).synced();
@@ -140,7 +146,7 @@ test('a task that waits for the node with its volume shows why', () => {
   world.send({
     task: makeTask({ id: 'a', service_id: 's', slot: 1, node_id: 'lost', desired_state: 'running', status }),
   });
-  assert.deepEqual([world.phase, slotErrors(world.verdict)], ['waiting', [status.err]]);
+  assert.deepEqual([world.phase, listSlotErrors(world.verdict)], ['waiting', [status.err]]);
 });
 
 test('a global service needs a task on each node that the orchestrator chose', () => {
@@ -170,7 +176,7 @@ test('a service does not converge during an update, and has failed if the update
   world.service(1, { update_status: { state: 'rollback_started', message: 'm' } });
   assert.deepEqual([world.phase, world.verdict.rollingBack], ['waiting', true]);
   world.service(1, { update_status: { state: 'rollback_completed', message: 'm' } });
-  assert.deepEqual([world.phase, ending('web', world.verdict)], ['failed', 'service rolled back: m']);
+  assert.deepEqual([world.phase, formatFinalMessage('web', world.verdict)], ['failed', 'service rolled back: m']);
   assert.equal(world.service(1, { update_status: { state: 'completed' } }).phase, 'converged');
 });
 
@@ -194,17 +200,17 @@ test('while an update pauses by its own settings, the progress says so', () => {
   world.task('a', 1, 'running');
   const delay = 'the next tasks follow after a delay of 10m0s';
   assert.deepEqual(renderPlain('web', world.verdict), ['web: 1 out of 2 tasks', `web: ${delay}`]);
-  assert.equal(serviceLines(world.verdict).at(-1), delay);
+  assert.equal(formatServiceLines(world.verdict).at(-1), delay);
   world.task('old', 2, 'shutdown', { version: 5, desired: 'shutdown' }).task('b', 2, 'running');
-  assert.equal(summaryLines('web', world.verdict).at(-1), '  all tasks run, and are watched for 1m30s');
+  assert.equal(formatSummaryLines('web', world.verdict).at(-1), '  all tasks run, and are watched for 1m30s');
   assert.equal(world.send({ service: updating('completed') }).verdict.pause, undefined);
 });
 
 test('a task that keeps failing shows its error until it runs', () => {
   const world = new World().service(1).synced().task('a', 1, 'failed', { desired: 'shutdown', err: 'exit 1' });
   world.task('b', 1, 'ready');
-  assert.deepEqual([world.phase, slotErrors(world.verdict)], ['waiting', ['exit 1']]);
-  assert.deepEqual(slotErrors(world.task('b', 1, 'running').verdict), []);
+  assert.deepEqual([world.phase, listSlotErrors(world.verdict)], ['waiting', ['exit 1']]);
+  assert.deepEqual(listSlotErrors(world.task('b', 1, 'running').verdict), []);
 });
 
 test('a service that should always run has failed when it has used up its attempts, also with exit code 0', () => {
@@ -220,7 +226,7 @@ test('the wait ends for tasks that will not restart', () => {
   const world = new World().service(1, {}, once).synced();
   world.task('a', 1, 'complete', { desired: 'shutdown', template: once });
   assert.deepEqual(
-    [world.phase, ending('web', world.verdict)],
+    [world.phase, formatFinalMessage('web', world.verdict)],
     ['ended', 'verify: the tasks of service web have completed'],
   );
   world.task('a', 1, 'failed', { desired: 'shutdown', err: 'exit 2', template: once });
@@ -228,14 +234,14 @@ test('the wait ends for tasks that will not restart', () => {
   assert.equal(world.task('a', 1, 'shutdown', { desired: 'shutdown', template: once }).phase, 'waiting');
   const hopeless = new World().service(1).synced();
   hopeless.task('a', 1, 'rejected', { err: 'invalid hostname', final: true });
-  assert.deepEqual([hopeless.phase, slotErrors(hopeless.verdict)], ['failed', ['invalid hostname']]);
+  assert.deepEqual([hopeless.phase, listSlotErrors(hopeless.verdict)], ['failed', ['invalid hostname']]);
 });
 
 test('a service that is removed during the wait', () => {
   const world = new World().service(1).synced().task('a', 1, 'running');
   world.send({ action: 'remove', service: makeService({ id: 's' }) });
-  assert.deepEqual([world.phase, hasEnded(world.seen, 's')], ['removed', false]);
-  assert.equal(hasEnded(world.task('a', 1, 'shutdown', { desired: 'remove' }).seen, 's'), true);
+  assert.deepEqual([world.phase, isServiceGone(world.seen, 's')], ['removed', false]);
+  assert.equal(isServiceGone(world.task('a', 1, 'shutdown', { desired: 'remove' }).seen, 's'), true);
 });
 
 test('the lines for a terminal and for a file', () => {
@@ -244,19 +250,19 @@ test('the lines for a terminal and for a file', () => {
     .synced()
     .task('a', 1, 'running')
     .task('b', 2, 'rejected', { err: 'no such image' });
-  assert.deepEqual(serviceLines(verdict), [
+  assert.deepEqual(formatServiceLines(verdict), [
     'overall progress: 1 out of 2 tasks',
     '1/2: running',
     '2/2: rejected  no such image',
   ]);
-  assert.deepEqual(summaryLines('web', verdict), ['web: 1 out of 2 tasks', '  no such image']);
+  assert.deepEqual(formatSummaryLines('web', verdict), ['web: 1 out of 2 tasks', '  no such image']);
   assert.deepEqual(renderPlain('web', verdict), ['web: 1 out of 2 tasks', 'web: no such image']);
 });
 
 test('progress: if the services do not fit on the terminal, those that have not converged come first', () => {
   const { verdict } = new World().service(1).synced();
   const now = [{ ...verdict, phase: 'converged' as const }, verdict];
-  const order = (rows: number) => summaries(['db', 'web'], now, rows).map((line) => line.split(':')[0]);
+  const order = (rows: number) => formatSummaries(['db', 'web'], now, rows).map((line) => line.split(':')[0]);
   assert.deepEqual(
     [order(3), order(2)],
     [
@@ -285,7 +291,7 @@ test('a port that the mesh gains or loses does not concern tasks that are alread
         service_id: 's',
         slot: 1,
         node_id: 'n1',
-        created_at: rfc3339(1),
+        created_at: formatRfc3339(1),
         desired_state: 'running' as const,
       },
       ...{
@@ -329,7 +335,7 @@ test('a loop is also found while a task of the previous version keeps running', 
 test('a task that is not ready is waited for, but not a second one after one that never was', () => {
   const world = new World().service(1).synced();
   world.task('a', 1, 'running', { err: 'not ready: 503', status: { not_ready: true } });
-  assert.deepEqual([world.phase, slotErrors(world.verdict)], ['waiting', ['not ready: 503']]);
+  assert.deepEqual([world.phase, listSlotErrors(world.verdict)], ['waiting', ['not ready: 503']]);
   world.task('a', 1, 'failed', { desired: 'shutdown', err: '503', status: { reason_code: 'never_ready' } });
   assert.equal(world.task('b', 1, 'ready').verdict.loop, 'a task does not become ready: 503');
 });
@@ -348,7 +354,7 @@ test('while an old task stops to make room for its successor, the progress says 
   world
     .task('old', 1, 'running', { version: 5, desired: 'shutdown', err })
     .task('new', 1, 'pending', { err: 'no room' });
-  assert.deepEqual(slotErrors(world.verdict), ['the old task stops first: no node has room for both']);
+  assert.deepEqual(listSlotErrors(world.verdict), ['the old task stops first: no node has room for both']);
   world.task('old', 1, 'shutdown', { version: 5, desired: 'shutdown', err }).task('new', 1, 'starting');
-  assert.deepEqual(slotErrors(world.verdict), []);
+  assert.deepEqual(listSlotErrors(world.verdict), []);
 });

@@ -4,12 +4,12 @@
  */
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNode, makeService, makeStackRevision, makeTask } from '../../proto/objects.js';
-import { taskReason } from '../reasons.js';
+import { getTaskReason } from '../reasons.js';
 import { isPortOverdue } from '../task/readiness.js';
-import { isTerminal, isWanted } from '../task/state.js';
+import { isTerminal, isDesiredToRun } from '../task/state.js';
 import type { Node, Service, StackRevision, Task, TaskState } from '../../proto/types.js';
 
-export interface Observed {
+export interface ObservedState {
   services: Map<string, Service>;
   /** Tasks by service id, then by task id, so that an event of one service costs nothing for the others. */
   tasks: Map<string, Map<string, Task>>;
@@ -19,7 +19,7 @@ export interface Observed {
   /** Whether the initial snapshot is complete. */
   synced: boolean;
   /** The state of each task in the initial snapshot, by task id. */
-  first: ReadonlyMap<string, TaskState>;
+  initialTaskStates: ReadonlyMap<string, TaskState>;
 }
 
 export interface SlotProgress {
@@ -31,9 +31,10 @@ export interface SlotProgress {
 }
 
 /** How far a service is from its desired state. */
-export interface Verdict {
+export interface ConvergenceVerdict {
   /**
-   * - `ended`: the tasks that do not run have completed successfully and will not restart, so nothing more will happen.
+   * - `lastTerminal`: the tasks that do not run have completed successfully and will not restart, so nothing more will
+   *   happen.
    * - `awaits_promotion`: nothing happens until a user promotes the canaries. This is neither success nor failure.
    */
   phase: 'waiting' | 'converged' | 'ended' | 'awaits_promotion' | 'failed' | 'removed';
@@ -43,7 +44,7 @@ export interface Verdict {
   /** Only for a job: the number of active tasks, and the maximum that may be active at once. */
   active?: { now: number; most: number };
   /** For a scheduled job that this change did not run: what happens next, e.g. "runs next at …". */
-  outlook?: string;
+  scheduleNote?: string;
   /** Set for a job that a rollback has restored without running it. */
   isSkipped?: true;
   /** Set if `running` and `wanted` count canaries. */
@@ -64,109 +65,114 @@ export interface Verdict {
   /** The message for the user, if the service only waits for tasks that are in a crash loop. */
   loop?: string;
   /** The task's error, if a task has waited too long for the source of a bind mount. */
-  lack?: string;
+  pathWaitError?: string;
   /** Why the service failed, or the message of an update or rollback. */
   message: string;
 }
 
-export function emptyObserved(): Observed {
+export function createObservedState(): ObservedState {
   return {
     services: new Map(),
     tasks: new Map(),
     nodes: new Map(),
     revisions: new Map(),
     synced: false,
-    first: new Map(),
+    initialTaskStates: new Map(),
   };
 }
 
 /** Updates `observed` with one event. */
-export function observe(seen: Observed, event: WatchEvent): void {
-  const gone = event.action === 'remove';
+export function applyWatchEvent(observed: ObservedState, event: WatchEvent): void {
+  const isRemoval = event.action === 'remove';
   if (event.service) {
-    if (gone) seen.services.delete(event.service.id);
-    else seen.services.set(event.service.id, makeService(event.service));
+    if (isRemoval) observed.services.delete(event.service.id);
+    else observed.services.set(event.service.id, makeService(event.service));
   } else if (event.task) {
     const { id, service_id: service } = event.task;
-    const tasks = seen.tasks.get(service) ?? new Map<string, Task>();
-    seen.tasks.set(service, tasks);
-    if (gone) tasks.delete(id);
+    const tasks = observed.tasks.get(service) ?? new Map<string, Task>();
+    observed.tasks.set(service, tasks);
+    if (isRemoval) tasks.delete(id);
     else tasks.set(id, makeTask(event.task));
   } else if (event.node) {
-    if (gone) seen.nodes.delete(event.node.id);
-    else seen.nodes.set(event.node.id, makeNode(event.node));
+    if (isRemoval) observed.nodes.delete(event.node.id);
+    else observed.nodes.set(event.node.id, makeNode(event.node));
   } else if (event.stack_revision) {
-    if (gone) seen.revisions.delete(event.stack_revision.number);
-    else seen.revisions.set(event.stack_revision.number, makeStackRevision(event.stack_revision));
+    if (isRemoval) observed.revisions.delete(event.stack_revision.number);
+    else observed.revisions.set(event.stack_revision.number, makeStackRevision(event.stack_revision));
   } else if (event.synced) {
-    seen.synced = true;
-    const all = [...seen.tasks.values()].flatMap((tasks) => [...tasks.values()]);
-    seen.first = new Map(all.map(({ id, status }) => [id, status.state]));
+    observed.synced = true;
+    const all = [...observed.tasks.values()].flatMap((tasks) => [...tasks.values()]);
+    observed.initialTaskStates = new Map(all.map(({ id, status }) => [id, status.state]));
   }
 }
 
 /** Returns whether a service is removed, and none of its tasks runs any more. */
-export function hasEnded(seen: Observed, serviceId: string): boolean {
-  const tasks = [...(seen.tasks.get(serviceId)?.values() ?? [])];
+export function isServiceGone(observed: ObservedState, serviceId: string): boolean {
+  const tasks = [...(observed.tasks.get(serviceId)?.values() ?? [])];
   return (
-    seen.synced &&
-    !seen.services.has(serviceId) &&
-    tasks.every((task) => isTerminal(task.status.state) || isLost(seen, task))
+    observed.synced &&
+    !observed.services.has(serviceId) &&
+    tasks.every((task) => isTerminal(task.status.state) || isOnDownNode(observed, task))
   );
 }
 
 /**
  * A task on a node that is down keeps its last known state, so it must not delay a wait. Docker counts the same way.
  */
-export function isLost(seen: Observed, task: Task): boolean {
+export function isOnDownNode(observed: ObservedState, task: Task): boolean {
   return (
-    task.node_id !== '' && seen.nodes.size > 0 && (seen.nodes.get(task.node_id)?.status.state ?? 'down') === 'down'
+    task.node_id !== '' &&
+    observed.nodes.size > 0 &&
+    (observed.nodes.get(task.node_id)?.status.state ?? 'down') === 'down'
   );
 }
 
 /** Returns the slot number, or the node's id for a task of a global service. */
-export const slotOf = (task: Task): string => (task.slot > 0 ? String(task.slot) : task.node_id);
+export const getSlotKey = (task: Task): string => (task.slot > 0 ? String(task.slot) : task.node_id);
 
 /**
  * After this many consecutive failures, a command does not wait for the next attempt. With the backoff of the default
  * restart policy, that takes half a minute, which is enough for the service's dependencies to start.
  */
-const CRASHES_MIN = 5;
+const CRASH_LOOP_FAILURES = 5;
 /**
  * The same limit for tasks that exit successfully, which restart without backoff. Only the tasks that still exist can
  * be counted, and managers keep only a few.
  */
-const ENDINGS_MIN = 4;
+const EXIT_LOOP_COMPLETIONS = 4;
 
 /** Returns a message if a slot's tasks keep failing or exiting. `tasks`: the slot's tasks of the current version. */
-export function loopOf(tasks: readonly Task[], latest: Task, err: string): string | undefined {
+export function describeCrashLoop(tasks: readonly Task[], latest: Task, err: string): string | undefined {
   const { state } = latest.status;
   if (isPortOverdue(latest)) return `a task does not become ready: ${latest.status.err}`;
   if (state === 'starting' || state === 'running') return undefined;
   // An attempt that never becomes ready takes a whole start period, so one such attempt is enough.
-  const ended = tasks.findLast((task) => isTerminal(task.status.state));
-  if (ended && taskReason(ended.status) === 'never_ready') return `a task does not become ready: ${ended.status.err}`;
-  if (latest.crashes >= CRASHES_MIN) return `a task fails at every start: ${err}`;
-  const endings = tasks.filter((task) => task.status.state === 'complete').length;
-  return endings >= ENDINGS_MIN ? 'a task ends after every start (exit code 0)' : undefined;
+  const lastTerminal = tasks.findLast((task) => isTerminal(task.status.state));
+  if (lastTerminal && getTaskReason(lastTerminal.status) === 'never_ready')
+    return `a task does not become ready: ${lastTerminal.status.err}`;
+  if (latest.crashes >= CRASH_LOOP_FAILURES) return `a task fails at every start: ${err}`;
+  const completions = tasks.filter((task) => task.status.state === 'complete').length;
+  return completions >= EXIT_LOOP_COMPLETIONS ? 'a task ends after every start (exit code 0)' : undefined;
 }
 
 /** Returns the task's status message if it waits for other services (depends_on), and otherwise "". */
-export function waitsFor({ status }: Task): string {
-  return status.state === 'new' && taskReason(status) === 'awaits_dependencies' ? status.message : '';
+export function describeDependencyWait({ status }: Task): string {
+  return status.state === 'new' && getTaskReason(status) === 'awaits_dependencies' ? status.message : '';
 }
 
 /**
  * Returns, by slot, the errors of tasks that wait for a volume. Each error names the volume and what would end the
  * wait. Such a task may be on a node that is down.
  */
-export function awaitedVolumes(tasks: Iterable<Task>): Map<string, string> {
-  const waiting = [...tasks].filter((task) => isWanted(task) && taskReason(task.status) === 'awaits_volume');
-  return new Map(waiting.map((task) => [slotOf(task), task.status.err]));
+export function collectVolumeWaits(tasks: Iterable<Task>): Map<string, string> {
+  const waiting = [...tasks].filter((task) => isDesiredToRun(task) && getTaskReason(task.status) === 'awaits_volume');
+  return new Map(waiting.map((task) => [getSlotKey(task), task.status.err]));
 }
 
 /** Whether the task's container has run, and so may have written logs. */
 export function hasRun({ status }: Task): boolean {
   const { state } = status;
-  return state === 'running' || state === 'complete' || (state === 'failed' && taskReason(status) !== 'start_failed');
+  return (
+    state === 'running' || state === 'complete' || (state === 'failed' && getTaskReason(status) !== 'start_failed')
+  );
 }

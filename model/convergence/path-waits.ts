@@ -5,8 +5,8 @@
 import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Task } from '../../proto/types.js';
-import { isHeldForData, taskReason } from '../reasons.js';
-import { isWanted } from '../task/state.js';
+import { isHeldForData, getTaskReason } from '../reasons.js';
+import { isDesiredToRun } from '../task/state.js';
 
 export interface PathWait {
   err: string;
@@ -14,26 +14,26 @@ export interface PathWait {
   leftMs: Millis;
 }
 
-export class PathWaits {
+export class PathWaitTracker {
   readonly #clock: Clock;
   /** When each task was first seen waiting, by task id. */
-  readonly #since = new Map<string, Millis>();
+  readonly #waitingSince = new Map<string, Millis>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Returns the longest wait among the tasks of a service. Must be called with every observed state. */
-  longestOf(tasks: readonly Task[]): PathWait | undefined {
+  findLongestWait(tasks: readonly Task[]): PathWait | undefined {
     const now = this.#clock.monotonic();
     const waits = tasks.flatMap((task) => {
       const { id, status } = task;
-      if (!isWanted(task) || (taskReason(status) !== 'awaits_path' && !isHeldForData(status))) {
-        this.#since.delete(id);
+      if (!isDesiredToRun(task) || (getTaskReason(status) !== 'awaits_path' && !isHeldForData(status))) {
+        this.#waitingSince.delete(id);
         return [];
       }
-      const since = this.#since.get(id) ?? now;
-      this.#since.set(id, since);
+      const since = this.#waitingSince.get(id) ?? now;
+      this.#waitingSince.set(id, since);
       return { err: status.err, leftMs: Math.max(0, since + limits.host_path_patience_ms - now) };
     });
     return waits.sort((a, b) => a.leftMs - b.leftMs)[0];

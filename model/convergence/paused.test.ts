@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { UpdateStatusInput } from '../../proto/gen/swarm/v1/UpdateStatus.js';
 import { makeService, makeTask } from '../../proto/objects.js';
-import { adviseOnPausedUpdate, nextSteps, wayBack } from './paused.js';
+import { adviseOnPausedUpdate, describeNextSteps, adviseOnRollback } from './paused.js';
 
 const steps = (update_status: UpdateStatusInput, previous_spec: object | null = {}) =>
-  nextSteps(makeService({ spec: { name: 'web' }, previous_spec, update_status }));
+  describeNextSteps(makeService({ spec: { name: 'web' }, previous_spec, update_status }));
 
 test('a rollback is suggested if there is a version to return to', () => {
   assert.match(
@@ -26,7 +26,7 @@ test('a rollback is suggested if there is a version to return to', () => {
 test('for a service of a stack, the advice is to change the stack file', () => {
   const spec = { name: 'shop_web', labels: { 'com.docker.stack.namespace': 'shop' } };
   const stepsOf = (previous_spec: object | null) =>
-    nextSteps(makeService({ spec, previous_spec, update_status: { state: 'paused' } }));
+    describeNextSteps(makeService({ spec, previous_spec, update_status: { state: 'paused' } }));
   assert.match(stepsOf(null) ?? '', /to see why\. Then correct the stack file and deploy stack shop again$/);
   assert.match(stepsOf({}) ?? '', /deploy stack shop again, or use "swarm service rollback shop_web"/);
 });
@@ -34,7 +34,7 @@ test('for a service of a stack, the advice is to change the stack file', () => {
 test('after a deploy, the way back is that of the stack, and never the rollback of a migration', () => {
   const labels = { 'com.docker.stack.namespace': 'shop' };
   const wayOf = (spec: object, stack_revision = 0) =>
-    wayBack(makeService({ spec: { name: 'shop_x', labels, ...spec }, previous_spec: {}, stack_revision }));
+    adviseOnRollback(makeService({ spec: { name: 'shop_x', labels, ...spec }, previous_spec: {}, stack_revision }));
   const job = { mode: { replicated_job: {} } };
   for (const spec of [{}, job]) assert.match(wayOf(spec, 2) ?? '', /^"swarm stack rollback shop"/);
   assert.deepEqual([wayOf(job), wayOf(job, 1), wayOf({ ...job, labels: {} })], [undefined, undefined, undefined]);

@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../lib/clock.js';
+import { formatRfc3339 } from '../../lib/clock.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { STACK_LABEL } from '../labels.js';
-import { firstTaskOf } from '../volume/policy.js';
-import { describeOlderData, findOlderData, type NodeWrite } from './older-data.js';
+import { buildFirstSlotTask } from '../volume/policy.js';
+import { describeOlderData, findOlderData, type NodeWriteRecord } from './older-data.js';
 
 const HOUR = 3_600_000;
 
 /** `until`: in hours. Without it, the volume is in use. */
-const wrote = (service: string, volume: string, epoch: number, until?: number, target = '/db'): NodeWrite => ({
+const wrote = (service: string, volume: string, epoch: number, until?: number, target = '/db'): NodeWriteRecord => ({
   ...{ service, volume, epoch, target, stack: 'shop', path: '/', node: 'h1', is_project_folder: false },
-  last_write: rfc3339((until ?? 0) * HOUR),
+  last_write: formatRfc3339((until ?? 0) * HOUR),
   in_use: until === undefined,
 });
 
 /** `mounts`: as "VOLUME:TARGET[:ro]". */
-function find(service: string, mounts: string[], writes: NodeWrite[]) {
+function find(service: string, mounts: string[], writes: NodeWriteRecord[]) {
   const parsed = mounts.map((text) => {
     const [source = '', target = '', option] = text.split(':');
     return { type: 'volume' as const, source, target, read_only: option === 'ro' };
@@ -26,7 +26,7 @@ function find(service: string, mounts: string[], writes: NodeWrite[]) {
     labels: { [STACK_LABEL]: 'shop' },
     task_template: { container_spec: { mounts: parsed } },
   });
-  return findOlderData(firstTaskOf(spec), writes, { isRemoved: (name) => name === 'removed' });
+  return findOlderData(buildFirstSlotTask(spec), writes, { isRemoved: (name) => name === 'removed' });
 }
 const findNewer = (...input: Parameters<typeof find>): string =>
   find(...input)

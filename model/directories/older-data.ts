@@ -4,54 +4,54 @@
  * directory. So the evidence survives the loss of the managers' state.
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { humanDuration } from '../../lib/human.js';
+import { formatHumanDuration } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { WriteRecord } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { mayBeReproducible } from '../project/mounts.js';
-import { isReceiver } from '../volume/archive.js';
-import type { Mounter } from '../volume/names.js';
-import { isCacheOf } from '../volume/shadows.js';
+import { isWalReceiver } from '../volume/archive.js';
+import type { MountingTask } from '../volume/names.js';
+import { isTaskCachePath } from '../volume/shadows.js';
 import { isStandby } from '../volume/standby.js';
 import {
-  areNested,
+  arePathsNested,
   containsDirectory,
   formatDirectory,
   isHostFolder,
   isSameDirectory,
   isStatePath,
   listDirectoryMounts,
-  type Directory,
+  type DataDirectory,
   type DirectoryMount,
 } from './directory.js';
 import { isDatabasePath } from './servers.js';
 
 /** A write record, with the name of the node that keeps it. */
-export interface NodeWrite extends WriteRecord {
+export interface NodeWriteRecord extends WriteRecord {
   node: string;
   /** The directory contains nothing that its service needs. */
   isExpendable?: boolean;
 }
 
-export interface OlderData {
+export interface OlderDataMount {
   service: string;
   /** The directory that the service would mount. */
-  directory: Directory;
+  directory: DataDirectory;
   target: string;
   /** False if the directory is probably a cache, or the code of a release. Then a warning is enough. */
   isData: boolean;
   /** The last write to `directory`, or undefined if unknown. */
-  older: NodeWrite | undefined;
+  older: NodeWriteRecord | undefined;
   /** The later write to another directory. */
-  newer: NodeWrite;
+  newer: NodeWriteRecord;
 }
 
 /**
  * Returns the mounts that get write records. A source that contains the slot counts as one directory for all slots. The
  * cluster's own services (standbys and WAL receivers) get no records.
  */
-export function listTrackedMounts(task: Mounter): DirectoryMount[] {
-  if (isStandby(task.service_labels) || isReceiver(task.service_labels)) return [];
+export function listTrackedMounts(task: MountingTask): DirectoryMount[] {
+  if (isStandby(task.service_labels) || isWalReceiver(task.service_labels)) return [];
   return listDirectoryMounts({ ...task, slot: 1 }).map((mount) => ({ ...mount, directory: mount.named }));
 }
 
@@ -59,8 +59,8 @@ export function listTrackedMounts(task: Mounter): DirectoryMount[] {
  * Returns the write records for a running task. `writtenVolumes`: the project volumes that the task has written to,
  * from its status.
  */
-export function listWrites(
-  task: Mounter,
+export function buildWriteRecords(
+  task: MountingTask,
   writtenVolumes: readonly string[],
 ): Omit<WriteRecord, 'epoch' | 'last_write' | 'in_use'>[] {
   return listTrackedMounts(task).flatMap(({ target, directory, isWritable }) => {
@@ -80,9 +80,9 @@ export function listWrites(
 }
 
 /** Lookups that only the managers can answer. */
-export interface StoredFacts {
+export interface OlderDataLookups {
   /** Whether a directory without a record has data from before `newer`. Nodes keep records only since 0.19.0. */
-  hasEarlierData?: (directory: Directory, newer: NodeWrite) => boolean;
+  hasEarlierData?: (directory: DataDirectory, newer: NodeWriteRecord) => boolean;
   /** Whether a service is gone, or is about to be removed. */
   isRemoved?: (service: string) => boolean;
 }
@@ -90,16 +90,20 @@ export interface StoredFacts {
 /** A service that replaces another service is created up to this long before the old service has stopped. */
 const REPLACEMENT_OVERLAP_MS: Millis = 60_000;
 
-export function findOlderData(task: Mounter, writes: readonly NodeWrite[], facts: StoredFacts = {}): OlderData[] {
+export function findOlderData(
+  task: MountingTask,
+  writes: readonly NodeWriteRecord[],
+  lookups: OlderDataLookups = {},
+): OlderDataMount[] {
   const mounts = listTrackedMounts(task);
   return mounts.flatMap(({ directory, target, isWritable }) => {
     if (!isWritable) return [];
-    const kept = mounts.filter((mount) => areRelated(mount.target, target));
-    const related = writes.filter((write) => areRelated(write.target, target));
-    const pair = findSupersededWrite(task, { directory, target }, facts, {
-      here: related.filter((write) => isSameDirectory(write, directory)).sort(compareByTime),
-      elsewhere: related.filter(
-        (write) => !write.isExpendable && !kept.some((mount) => containsDirectory(mount.directory, write)),
+    const relatedMounts = mounts.filter((mount) => areTargetsRelated(mount.target, target));
+    const relatedWrites = writes.filter((write) => areTargetsRelated(write.target, target));
+    const pair = findSupersededWrite(task, { directory, target }, lookups, {
+      here: relatedWrites.filter((write) => isSameDirectory(write, directory)).sort(compareByTime),
+      elsewhere: relatedWrites.filter(
+        (write) => !write.isExpendable && !relatedMounts.some((mount) => containsDirectory(mount.directory, write)),
       ),
     });
     if (!pair) return [];
@@ -110,12 +114,13 @@ export function findOlderData(task: Mounter, writes: readonly NodeWrite[], facts
 }
 
 /** Whether two mount targets may hold the same data. A new image or version of a database may use another path. */
-const areRelated = (a: string, b: string): boolean => areNested(a, b) || (isDatabasePath(a) && isDatabasePath(b));
+const areTargetsRelated = (a: string, b: string): boolean =>
+  arePathsNested(a, b) || (isDatabasePath(a) && isDatabasePath(b));
 
 const CACHE_PATH = /(^|[/_.-])(caches?|tmp|temp|logs?|node_modules)(\/|$)/;
 
-function holdsData(task: Mounter, target: string, directories: readonly Directory[]): boolean {
-  if (isCacheOf(task, target) || CACHE_PATH.test(target)) return false;
+function holdsData(task: MountingTask, target: string, directories: readonly DataDirectory[]): boolean {
+  if (isTaskCachePath(task, target) || CACHE_PATH.test(target)) return false;
   return !directories.every(isHostFolder) || isStatePath(target) || isDatabasePath(target);
 }
 
@@ -124,44 +129,44 @@ function holdsData(task: Mounter, target: string, directories: readonly Director
  * `elsewhere`: the writes to directories that the task does not mount.
  */
 function findSupersededWrite(
-  { service_name: service, service_labels: labels }: Mounter,
+  { service_name: service, service_labels: labels }: MountingTask,
   { directory, target }: Pick<DirectoryMount, 'directory' | 'target'>,
-  { hasEarlierData, isRemoved }: StoredFacts,
-  { here, elsewhere }: Record<'here' | 'elsewhere', readonly NodeWrite[]>,
-): Pick<OlderData, 'older' | 'newer'> | undefined {
-  const findLast = (all: readonly NodeWrite[], name: string): NodeWrite | undefined =>
-    findLatest(
-      all.filter((write) => write.service === name),
+  { hasEarlierData, isRemoved }: OlderDataLookups,
+  { here, elsewhere }: Record<'here' | 'elsewhere', readonly NodeWriteRecord[]>,
+): Pick<OlderDataMount, 'older' | 'newer'> | undefined {
+  const findLast = (writes: readonly NodeWriteRecord[], name: string): NodeWriteRecord | undefined =>
+    findLatestWrite(
+      writes.filter((write) => write.service === name),
       compareByEpoch,
     );
-  const isOfStack = ({ stack }: NodeWrite): boolean => stack !== '' && stack === labels[STACK_LABEL];
-  const [own, last, newer] = [findLast(here, service), here.at(-1), findLast(elsewhere, service)];
+  const isSameStack = ({ stack }: NodeWriteRecord): boolean => stack !== '' && stack === labels[STACK_LABEL];
+  const [ownWrite, lastWrite, newer] = [findLast(here, service), here.at(-1), findLast(elsewhere, service)];
 
   // Case 1: the service itself has since written to another directory.
-  if (newer && own && isSuperseded(own, newer)) return { older: own, newer };
-  if (newer && !own && ((last && compareByTime(last, newer) < 0) || hasEarlierData?.(directory, newer)))
-    return { older: last, newer };
+  if (newer && ownWrite && isSuperseded(ownWrite, newer)) return { older: ownWrite, newer };
+  if (newer && !ownWrite && ((lastWrite && compareByTime(lastWrite, newer) < 0) || hasEarlierData?.(directory, newer)))
+    return { older: lastWrite, newer };
 
   // Case 2: the service was renamed, and has written to another directory under its other name.
   for (const older of here.toReversed()) {
     const next = older.service === service ? undefined : findLast(elsewhere, older.service);
-    if (!next || !isSuperseded(older, next) || (own && compareByTime(own, older) >= 0)) continue;
-    if (isOfStack(older) || isDatabasePath(target) || (isHostFolder(directory) && next.is_project_folder))
+    if (!next || !isSuperseded(older, next) || (ownWrite && compareByTime(ownWrite, older) >= 0)) continue;
+    if (isSameStack(older) || isDatabasePath(target) || (isHostFolder(directory) && next.is_project_folder))
       return { older, newer: next };
   }
 
   // Case 3: the service was renamed together with its volume.
   const replacement =
-    own && last && !last.in_use && (isStatePath(target) || isDatabasePath(target))
+    ownWrite && lastWrite && !lastWrite.in_use && (isStatePath(target) || isDatabasePath(target))
       ? elsewhere.find(
           (write) =>
-            isOfStack(write) &&
+            isSameStack(write) &&
             isRemoved?.(write.service) &&
-            write.epoch > Math.max(own.epoch, parseTime(own.last_write) - REPLACEMENT_OVERLAP_MS) &&
-            compareByTime(last, write) < 0,
+            write.epoch > Math.max(ownWrite.epoch, parseTime(ownWrite.last_write) - REPLACEMENT_OVERLAP_MS) &&
+            compareByTime(lastWrite, write) < 0,
         )
       : undefined;
-  return replacement && { older: own, newer: replacement };
+  return replacement && { older: ownWrite, newer: replacement };
 }
 
 /** Compares two records of one service. A directory that is still in use is not superseded by one that no longer is. */
@@ -176,36 +181,36 @@ export const compareByTime = (a: WriteRecord, b: WriteRecord): number => getLast
 /** The epoch (which rises when a service gets other directories) orders one service's records despite clock skew. */
 const compareByEpoch = (a: WriteRecord, b: WriteRecord): number => a.epoch - b.epoch || compareByTime(a, b);
 
-export const findLatest = <Write extends WriteRecord>(
+export const findLatestWrite = <Write extends WriteRecord>(
   writes: readonly Write[],
   compare: (a: Write, b: Write) => number,
 ): Write | undefined => writes.toSorted(compare).at(-1);
 
 /** Whether a project folder was converted to a volume, and the service would return to the original folder. */
-export const isConvertedOriginal = ({ directory, newer }: OlderData): boolean =>
+export const isConvertedOriginal = ({ directory, newer }: OlderDataMount): boolean =>
   isHostFolder(directory) && newer.is_project_folder;
 
 /**
  * Names both directories and their ages, without a final period. Without `now`, the text has absolute times, so it does
  * not become outdated.
  */
-export function describeOlderData({ service, directory, older, newer }: OlderData, now?: Millis): string {
+export function describeOlderData({ service, directory, older, newer }: OlderDataMount, now?: Millis): string {
   const formatAge = ({ in_use, last_write }: WriteRecord): string => {
     if (in_use) return 'in use now';
     if (now === undefined) return `last written at ${last_write.replace(/\.\d+/, '')}`;
-    return `last written ${humanDuration(now - parseTime(last_write)).toLowerCase()} ago`;
+    return `last written ${formatHumanDuration(now - parseTime(last_write)).toLowerCase()} ago`;
   };
-  const place = (node: string): string => (node === '' ? '' : ` on ${node}`);
-  const from = `${formatDirectory(directory)}${older ? `${place(older.node)} (${formatAge(older)})` : ' (not written since the switch)'}`;
+  const formatNode = (node: string): string => (node === '' ? '' : ` on ${node}`);
+  const from = `${formatDirectory(directory)}${older ? `${formatNode(older.node)} (${formatAge(older)})` : ' (not written since the switch)'}`;
   const writer = newer.service === service ? 'it' : newer.service;
-  return `${service} would get older data from the ${from}, though ${writer} has since used the ${formatDirectory(newer)}${place(newer.node)} (${formatAge(newer)})`;
+  return `${service} would get older data from the ${from}, though ${writer} has since used the ${formatDirectory(newer)}${formatNode(newer.node)} (${formatAge(newer)})`;
 }
 
 /**
  * Returns how to keep the newer data in a project folder that also has a volume. The stack file cannot express that,
  * because a deploy prefers the volume.
  */
-export function adviseOnProjectVolume({ older, newer }: OlderData): string[] {
+export function adviseOnProjectVolume({ older, newer }: OlderDataMount): string[] {
   if (!older?.is_project_folder || !isHostFolder(newer) || older.node === '') return [];
   const ref = shellQuote(`${older.node}:${older.volume}`);
   return [

@@ -90,7 +90,7 @@ const SERVERS: readonly ServerKind[] = [
 ];
 
 /** What a container runs. */
-export interface ContainerCommand {
+export interface ContainerInvocation {
   image: string;
   /** The entrypoint and its arguments, as far as they are known. */
   words: readonly string[];
@@ -110,26 +110,27 @@ export interface DatabaseServer {
 const CLIENT_VARIABLE = /^(PGHOST|(POSTGRES|MYSQL|MARIADB|MONGO|DB)_HOST)=/;
 
 /** Returns undefined if the container runs an unknown program, or a client from a server's image. */
-export function recognizeServer({ image, words, env }: ContainerCommand): DatabaseServer | undefined {
+export function recognizeServer({ image, words, env }: ContainerInvocation): DatabaseServer | undefined {
   const commands = splitCommands(words).filter(({ length }) => length > 0);
   const programs = commands.map(findProgram);
   const repository = withoutDigest(image).replace(/:[^/]*$/, '');
   const runsDefault = programs.every((program) => program === undefined);
-  const known = SERVERS.find((one) =>
-    runsDefault ? one.images.test(repository) : programs.some((program) => one.programs.includes(program ?? '')),
+  const recognized = SERVERS.find((server) =>
+    runsDefault ? server.images.test(repository) : programs.some((program) => server.programs.includes(program ?? '')),
   );
   const mayBeServer = runsDefault && !env.some((entry) => CLIENT_VARIABLE.test(entry));
-  const kind = known ?? SERVERS.find(({ setup }) => mayBeServer && env.some((entry) => setup?.test(entry)));
+  const kind = recognized ?? SERVERS.find(({ setup }) => mayBeServer && env.some((entry) => setup?.test(entry)));
   if (!kind) return undefined;
-  const own = commands.filter((_, at) => runsDefault || kind.programs.includes(programs[at] ?? '')).flat();
-  if (own.includes('--sentinel')) return undefined;
-  const chosen = findFlag(own, kind.flags ?? []) ?? findVariable(env, kind.variable);
-  const usual = kind.role && own.includes(kind.role.flag) ? [...kind.dataPaths, kind.role.dataPath] : kind.dataPaths;
+  const serverArgs = commands.filter((_, index) => runsDefault || kind.programs.includes(programs[index] ?? '')).flat();
+  if (serverArgs.includes('--sentinel')) return undefined;
+  const chosen = findFlag(serverArgs, kind.flags ?? []) ?? findVariable(env, kind.variable);
+  const defaultPaths =
+    kind.role && serverArgs.includes(kind.role.flag) ? [...kind.dataPaths, kind.role.dataPath] : kind.dataPaths;
   return {
     kind,
-    dataPaths: chosen?.startsWith('/') ? [cleanPath(chosen)] : usual,
+    dataPaths: chosen?.startsWith('/') ? [cleanPath(chosen)] : defaultPaths,
     chosenPath: chosen,
-    isGuess: !known,
+    isGuess: !recognized,
   };
 }
 
@@ -161,7 +162,7 @@ const WRAPPER =
 /** Programs that take a user name, and then run the next word. */
 const USER_SWITCH = /^(gosu|su-exec)$/;
 /** The scripts with which images start their own server. */
-const OWN_START = /(^|\/)docker-entrypoint\.sh$|^\/opt\/bitnami\/scripts\/[\w-]+\/run\.sh$/;
+const IMAGE_START_SCRIPT = /(^|\/)docker-entrypoint\.sh$|^\/opt\/bitnami\/scripts\/[\w-]+\/run\.sh$/;
 
 /**
  * Returns the program that a command runs. Returns undefined if the image's default runs, as with `-c
@@ -170,22 +171,22 @@ const OWN_START = /(^|\/)docker-entrypoint\.sh$|^\/opt\/bitnami\/scripts\/[\w-]+
 function findProgram(command: readonly string[]): string | undefined {
   if (command[0]?.startsWith('-')) return undefined;
   let wrapper = '';
-  for (let at = 0; at < command.length; at++) {
-    const word = command[at] ?? '';
+  for (let index = 0; index < command.length; index++) {
+    const word = command[index] ?? '';
     const name = posix.basename(word);
-    if (word.startsWith('-') && OWN_START.test(wrapper)) break;
-    if (USER_SWITCH.test(name)) at++;
+    if (word.startsWith('-') && IMAGE_START_SCRIPT.test(wrapper)) break;
+    if (USER_SWITCH.test(name)) index++;
     else if (word.startsWith('-') || word.includes('=')) continue;
-    else if (WRAPPER.test(name) || OWN_START.test(word)) wrapper = word;
+    else if (WRAPPER.test(name) || IMAGE_START_SCRIPT.test(word)) wrapper = word;
     else return name;
   }
-  return OWN_START.test(wrapper) ? undefined : wrapper;
+  return IMAGE_START_SCRIPT.test(wrapper) ? undefined : wrapper;
 }
 
 function findFlag(words: readonly string[], flags: readonly string[]): string | undefined {
   const parts = words.flatMap((word) => (word.startsWith('--') ? word.split('=') : word));
-  const at = parts.findLastIndex((part) => flags.includes(part));
-  return at < 0 ? undefined : parts[at + 1];
+  const index = parts.findLastIndex((part) => flags.includes(part));
+  return index < 0 ? undefined : parts[index + 1];
 }
 
 const findVariable = (env: readonly string[], name: string | undefined): string | undefined =>

@@ -5,8 +5,8 @@ import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeServiceSpec } from '../../proto/objects.js';
 import { MULTI_WRITER_LABEL, STACK_LABEL } from '../labels.js';
-import { firstTaskOf } from '../volume/policy.js';
-import { describeWorkload, findOverlaps } from './sharing.js';
+import { buildFirstSlotTask } from '../volume/policy.js';
+import { toWorkload, findMountOverlaps } from './sharing.js';
 
 const DATA = '/var/lib/postgresql/data';
 
@@ -29,7 +29,7 @@ function describe(name: string, { mounts = [`db:${DATA}`], stack = 'shop', spec,
     labels: { [STACK_LABEL]: stack, ...spec?.labels },
     task_template: { container_spec: { image: 'postgres:15', ...container, mounts: parsed } },
   });
-  return describeWorkload(firstTaskOf(made), made);
+  return toWorkload(buildFirstSlotTask(made), made);
 }
 
 const node = makeNode({
@@ -43,7 +43,7 @@ const node = makeNode({
 function check(expected: string, cases: Record<string, [Side, Side]>): void {
   for (const [title, [a, b]] of Object.entries(cases)) {
     const [one, other] = [describe('a', a), describe('b', b)];
-    for (const overlaps of [findOverlaps(one, other, node), findOverlaps(other, one, node)])
+    for (const overlaps of [findMountOverlaps(one, other, node), findMountOverlaps(other, one, node)])
       assert.equal(overlaps[0]?.verdict ?? 'apart', expected, title);
   }
 }

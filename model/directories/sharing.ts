@@ -4,18 +4,18 @@
  */
 import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { sameMessage } from '../../proto/objects.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { Cluster, ContainerSpec, Node, ServiceSpec, Task } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
 import { isWithin } from '../host-paths/binds.js';
-import { cleanPath, entryOf } from '../host-paths/entries.js';
-import { builtStackOf } from '../image/built.js';
-import { fullName, withoutDigest } from '../image/reference.js';
+import { cleanPath, findHostPathEntry } from '../host-paths/entries.js';
+import { parseBuiltImageStack } from '../image/built.js';
+import { toFullImageName, withoutDigest } from '../image/reference.js';
 import { MULTI_WRITER_LABEL, STACK_LABEL } from '../labels.js';
-import { localVolumes } from '../service/local-volumes.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isSharedBy, isSoleUser } from '../volume/binding.js';
-import type { Mounter } from '../volume/names.js';
+import type { MountingTask } from '../volume/names.js';
 import { isStandby } from '../volume/standby.js';
 import {
   areOverlapping,
@@ -24,7 +24,7 @@ import {
   isStatePath,
   listDirectoryMounts,
   parseHostPath,
-  type Directory,
+  type DataDirectory,
   type DirectoryMount,
 } from './directory.js';
 import { isDatabasePath, isDataTarget, recognizeServer, type DatabaseServer } from './servers.js';
@@ -67,28 +67,29 @@ export interface MountOverlap {
   other: WorkloadMount;
 }
 
-type WorkloadTask = Mounter & Partial<Pick<Task, 'run' | 'job_iteration'>>;
+type WorkloadTask = MountingTask & Partial<Pick<Task, 'run' | 'job_iteration'>>;
 
 /** `spec`: the current specification of the task's service, if known. */
-export function describeWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
+export function toWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
   const { container_spec: container } = task.spec;
   const labels = spec?.labels ?? task.service_labels;
-  const all = listDirectoryMounts(task);
+  const directoryMounts = listDirectoryMounts(task);
   const words = [...container.command, ...container.args];
-  const server = all.length > 0 ? recognizeServer({ ...container, words }) : undefined;
+  const server = directoryMounts.length > 0 ? recognizeServer({ ...container, words }) : undefined;
   const isTemporary = Boolean(task.run ?? task.job_iteration) || (spec !== undefined && isJob(spec));
-  const allowed = [labels, container.labels]
-    .flatMap((each) => each[MULTI_WRITER_LABEL]?.split(',') ?? [])
+  const multiWriterTargets = [labels, container.labels]
+    .flatMap((labelSet) => labelSet[MULTI_WRITER_LABEL]?.split(',') ?? [])
     .map((target) => cleanPath(target.trim()));
-  const mounts = all.map((mount) => {
+  const mounts = directoryMounts.map((mount) => {
     const { source, target, isWritable } = mount;
-    const isLasting = isWritable && !isTemporary && !allowed.includes(target) && !isStandby(labels);
+    const isLongRunningWriter =
+      isWritable && !isTemporary && !multiWriterTargets.includes(target) && !isStandby(labels);
     const isShared = spec !== undefined && isSharedBy(spec, source);
     return {
       ...mount,
-      mayConflict: isLasting && !isShared,
-      isSharedWriter: isLasting && isShared,
-      isLocalVolume: localVolumes(task.spec).includes(source),
+      mayConflict: isLongRunningWriter && !isShared,
+      isSharedWriter: isLongRunningWriter && isShared,
+      isLocalVolume: listLocalVolumes(task.spec).includes(source),
       isSoleTask: !spec || Boolean(spec.mode.global) || isSoleUser(spec, source, task),
       dataPath: server && findDataPath(server, target, container),
     };
@@ -97,9 +98,14 @@ export function describeWorkload(task: WorkloadTask, spec?: ServiceSpec): Worklo
 }
 
 function findDataPath({ dataPaths }: DatabaseServer, target: string, { mounts }: ContainerSpec): string | undefined {
-  const inner = mounts.map((mount) => cleanPath(mount.target)).filter((one) => one !== target && isWithin(one, target));
-  const isHidden = (path: string): boolean => inner.some((one) => isWithin(path, one) || isDataTarget(one, path));
-  const path = dataPaths.find((one) => (isWithin(one, target) || isDataTarget(target, one)) && !isHidden(one));
+  const nestedTargets = mounts
+    .map((mount) => cleanPath(mount.target))
+    .filter((candidate) => candidate !== target && isWithin(candidate, target));
+  const isShadowed = (path: string): boolean =>
+    nestedTargets.some((candidate) => isWithin(path, candidate) || isDataTarget(candidate, path));
+  const path = dataPaths.find(
+    (candidate) => (isWithin(candidate, target) || isDataTarget(target, candidate)) && !isShadowed(candidate),
+  );
   return path && (isWithin(path, target) ? posix.relative(target, path) : '');
 }
 
@@ -107,34 +113,48 @@ function findDataPath({ dataPaths }: DatabaseServer, target: string, { mounts }:
  * Returns the pairs of mounts that lead to the same files. `node`: the node of both workloads, to resolve symbolic
  * links.
  */
-export function findOverlaps(own: Workload, other: Workload, node?: Node): MountOverlap[] {
+export function findMountOverlaps(own: Workload, other: Workload, node?: Node): MountOverlap[] {
   return own.mounts.flatMap((a) =>
     other.mounts.flatMap((b) => {
       if (!areOverlapping(resolveLinks(a.directory, node), resolveLinks(b.directory, node))) return [];
-      return { verdict: judgeOverlap([own, a], [other, b], node), own: a, other: b };
+      return { verdict: classifyOverlap([own, a], [other, b], node), own: a, other: b };
     }),
   );
 }
 
-type Side = readonly [Workload, WorkloadMount];
+type MountedWorkload = readonly [Workload, WorkloadMount];
 
-function judgeOverlap([own, a]: Side, [other, b]: Side, node: Node | undefined): MountOverlap['verdict'] {
+function classifyOverlap(
+  [own, a]: MountedWorkload,
+  [other, b]: MountedWorkload,
+  node: Node | undefined,
+): MountOverlap['verdict'] {
   if (![a, b].every(({ mayConflict, isSharedWriter }) => mayConflict || isSharedWriter)) return 'shared';
   const areServers = own.server?.kind === other.server?.kind && [own, other].some(hasDataMount);
-  const verdict = areServers ? judgeServers([own, a], [other, b], node) : judgePrograms([own, a], [other, b], node);
+  const verdict = areServers
+    ? classifyServerOverlap([own, a], [other, b], node)
+    : classifyProgramOverlap([own, a], [other, b], node);
   if (a.mayConflict && b.mayConflict) return verdict;
   // `x-shared` is often set for the sake of other services, so it does not prove that two servers can share the data.
   return verdict === 'server' ? 'unknown' : 'shared';
 }
 
-function judgeServers([own, a]: Side, [other, b]: Side, node: Node | undefined): MountOverlap['verdict'] {
-  const [mine, theirs] = [locateData(a, node), locateData(b, node)];
-  if (!mine || !theirs || !areOverlapping(mine, theirs)) return 'shared';
+function classifyServerOverlap(
+  [own, a]: MountedWorkload,
+  [other, b]: MountedWorkload,
+  node: Node | undefined,
+): MountOverlap['verdict'] {
+  const [ownData, otherData] = [locateData(a, node), locateData(b, node)];
+  if (!ownData || !otherData || !areOverlapping(ownData, otherData)) return 'shared';
   const isGuess = (own.server?.isGuess || other.server?.isGuess) && !haveSameImage(own.container, other.container);
   return isGuess || own.server?.kind.mayBeCache ? 'copy' : 'server';
 }
 
-function judgePrograms([own, a]: Side, [other, b]: Side, node: Node | undefined): MountOverlap['verdict'] {
+function classifyProgramOverlap(
+  [own, a]: MountedWorkload,
+  [other, b]: MountedWorkload,
+  node: Node | undefined,
+): MountOverlap['verdict'] {
   const [x, y] = [own.container, other.container];
   if (own.service === other.service) return 'shared';
   if (!haveSameImage(x, y)) {
@@ -144,12 +164,12 @@ function judgePrograms([own, a]: Side, [other, b]: Side, node: Node | undefined)
       ? 'unknown'
       : 'shared';
   }
-  if (!sameMessage([x.command, x.args, x.dir], [y.command, y.args, y.dir]))
+  if (!isSameMessage([x.command, x.args, x.dir], [y.command, y.args, y.dir]))
     return a.dataPath === undefined && b.dataPath === undefined ? 'shared' : 'unknown';
   if (a.target !== b.target || !a.isSoleTask || !b.isSoleTask) return 'unknown';
   // Within a stack, different settings may give two services different roles. Between stacks, settings differ anyway.
   if (own.stack === other.stack)
-    return sameMessage(listSettings(x), listSettings(y)) && holdsState([own, a], other, node) ? 'copy' : 'unknown';
+    return isSameMessage(listSettings(x), listSettings(y)) && holdsState([own, a], other, node) ? 'copy' : 'unknown';
   return (a.isLocalVolume && b.isLocalVolume) || holdsState([own, a], other, node) ? 'copy' : 'unknown';
 }
 
@@ -158,13 +178,13 @@ const hasDataMount = ({ mounts }: Workload): boolean => mounts.some(({ dataPath 
 export const hasServerData = ({ mounts }: Workload): boolean =>
   mounts.some(({ mayConflict, dataPath }) => mayConflict && dataPath !== undefined);
 
-function locateData({ directory, dataPath }: WorkloadMount, node: Node | undefined): Directory | undefined {
+function locateData({ directory, dataPath }: WorkloadMount, node: Node | undefined): DataDirectory | undefined {
   const real = resolveLinks(directory, node);
   return dataPath === undefined ? undefined : { ...real, path: posix.join(real.path, dataPath) };
 }
 
-function resolveLinks(directory: Directory, node: Node | undefined): Directory {
-  const real = node && isHostFolder(directory) ? entryOf(node, directory.path)?.real_path : undefined;
+function resolveLinks(directory: DataDirectory, node: Node | undefined): DataDirectory {
+  const real = node && isHostFolder(directory) ? findHostPathEntry(node, directory.path)?.real_path : undefined;
   return real ? parseHostPath(real) : directory;
 }
 
@@ -174,12 +194,13 @@ function resolveLinks(directory: Directory, node: Node | undefined): Directory {
  */
 function haveSameImage({ image: a }: ContainerSpec, { image: b }: ContainerSpec): boolean {
   const [x, y] = [splitImage(a), splitImage(b)];
-  if (builtStackOf(a) === undefined || builtStackOf(b) === undefined) return x.repository === y.repository;
+  if (parseBuiltImageStack(a) === undefined || parseBuiltImageStack(b) === undefined)
+    return x.repository === y.repository;
   return x.tag === y.tag || posix.basename(x.repository) === posix.basename(y.repository);
 }
 
 function splitImage(image: string): { repository: string; tag: string } {
-  const [, repository = '', tag = ''] = /^(.*?)(?::([^/:]*))?$/.exec(fullName(withoutDigest(image))) ?? [];
+  const [, repository = '', tag = ''] = /^(.*?)(?::([^/:]*))?$/.exec(toFullImageName(withoutDigest(image))) ?? [];
   return { repository, tag };
 }
 
@@ -196,12 +217,12 @@ const listSettings = ({ env, user, mounts, configs, secrets, project_mounts }: C
  * Whether the program probably keeps its state in the mount. Directories with code, web pages or media are often
  * mounted writable for no reason. A program that also has a private state directory keeps its state there instead.
  */
-function holdsState([own, { directory, target }]: Side, other: Workload, node: Node | undefined): boolean {
+function holdsState([own, { directory, target }]: MountedWorkload, other: Workload, node: Node | undefined): boolean {
   const isPrivate = (mount: WorkloadMount): boolean =>
-    !other.mounts.some((each) =>
-      areOverlapping(resolveLinks(each.directory, node), resolveLinks(mount.directory, node)),
+    !other.mounts.some((otherMount) =>
+      areOverlapping(resolveLinks(otherMount.directory, node), resolveLinks(mount.directory, node)),
     );
-  const isFile = node !== undefined && entryOf(node, directory.path)?.content === 'file';
+  const isFile = node !== undefined && findHostPathEntry(node, directory.path)?.content === 'file';
   const hasPrivateState = own.mounts.some((mount) => mount.isWritable && isStatePath(mount.target) && isPrivate(mount));
   return isStatePath(target) && !isFile && !hasPrivateState;
 }
@@ -235,12 +256,12 @@ export function adviseOnConflict(
     ? `For separate data, give ${own.service} another folder, or a volume`
     : `For separate data, give ${own.service} a volume with another name`;
   const removal = `If ${own.service} is not needed, use "swarm service rm ${shellQuote(own.service)}"`;
-  const ways =
+  const remedies =
     own.stack !== undefined && own.stack === holder.stack
       ? [`If ${own.service} replaces ${holder.service}, deploy with --prune`, separate]
       : [separate, `It can only take over this data once ${holder.service} is removed`];
-  if (isStored) ways.push(removal);
-  return [...ways, ...(verdict === 'server' ? [] : [adviseOnSharing(mount)])].join('. ');
+  if (isStored) remedies.push(removal);
+  return [...remedies, ...(verdict === 'server' ? [] : [adviseOnSharing(mount)])].join('. ');
 }
 
 export const adviseOnSharing = ({ target }: WorkloadMount): string =>

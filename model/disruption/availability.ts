@@ -4,15 +4,15 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
-import { naturalOrder } from '../../lib/human.js';
+import { compareNaturally } from '../../lib/human.js';
 import { limits } from '../../lib/limits.js';
 import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
 import type { Node, Service, Task } from '../../proto/types.js';
-import { nodeReason, taskReason } from '../reasons.js';
-import { hasCheck } from '../service/monitor.js';
-import { isPortOverdue, runsReady } from '../task/readiness.js';
-import { isTerminal, isWanted } from '../task/state.js';
-import { volumesUsedBy, type VolumeLookup } from '../volume/binding.js';
+import { getNodeReason, getTaskReason } from '../reasons.js';
+import { hasHealthOrReadyCheck } from '../service/monitor.js';
+import { isPortOverdue, isRunningAndReady } from '../task/readiness.js';
+import { isTerminal, isDesiredToRun } from '../task/state.js';
+import { listVolumesUsedByTask, type VolumeLookup } from '../volume/binding.js';
 import { findQuorumGroup } from './members.js';
 
 /** The parts of the cluster state that these rules read. */
@@ -40,11 +40,11 @@ export type UnavailableMember = QuorumMember & { state: MemberWait['state'] };
 type MemberStatus = Pick<QuorumMember, 'state' | 'availableAt'>;
 
 /** The most severe state comes first. The first three need a user's action. */
-const SEVERITY: readonly MemberWait['state'][] = ['down', 'stopped', 'not_ready', 'stopping', 'starting'];
+const STATES_BY_SEVERITY: readonly MemberWait['state'][] = ['down', 'stopped', 'not_ready', 'stopping', 'starting'];
 
 /** Returns all members of the service's quorum group, sorted by name. Empty if the service is in no group. */
-export function listMembers(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
-  return listGroupServices(view, service).flatMap((each) => listSlots(view, each, now));
+export function listQuorumMembers(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
+  return listGroupServices(view, service).flatMap((groupService) => listServiceMembers(view, groupService, now));
 }
 
 /** Returns the services of the service's quorum group, sorted by name. */
@@ -54,7 +54,7 @@ export function listGroupServices(view: MemberLookup, service: Service): Service
   if (!service.spec.quorum?.group) return [service];
   return [...view.services.values()]
     .filter(({ spec }) => spec.quorum?.group && findQuorumGroup(spec, view.cluster())?.key === group.key)
-    .sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+    .sort((a, b) => compareNaturally(a.spec.name, b.spec.name));
 }
 
 /**
@@ -72,33 +72,33 @@ export function findUnavailableMember(
   const isOther = ({ service, slot }: QuorumMember): boolean =>
     !serving.some((task) => task.service_id === service.id && task.slot === slot);
   return [...new Set(serving.flatMap(({ service_id }) => view.services.get(service_id) ?? []))]
-    .flatMap((service) => listMembers(view, service, now))
+    .flatMap((service) => listQuorumMembers(view, service, now))
     .filter(isOther)
     .map((member): QuorumMember => (stopping.has(member.task?.id ?? '') ? { ...member, state: 'stopping' } : member))
     .filter((member): member is UnavailableMember => member.state !== 'available')
-    .sort((a, b) => SEVERITY.indexOf(a.state) - SEVERITY.indexOf(b.state))[0];
+    .sort((a, b) => STATES_BY_SEVERITY.indexOf(a.state) - STATES_BY_SEVERITY.indexOf(b.state))[0];
 }
 
 /** Whether the data store may rely on the task, so that stopping the task would cost a member. */
 export function servesAsMember(task: Task, view: Pick<MemberLookup, 'nodes'>): boolean {
-  if (!isWanted(task) || task.canary || !runsReady(task) || task.status.withdrawn) return false;
+  if (!isDesiredToRun(task) || task.canary || !isRunningAndReady(task) || task.status.withdrawn) return false;
   return !isOnLostNode(task, view);
 }
 
 const isOnLostNode = ({ node_id }: Task, { nodes }: Pick<MemberLookup, 'nodes'>): boolean =>
   node_id !== '' && (nodes.get(node_id)?.status.state ?? 'down') === 'down';
 
-function listSlots(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
-  const all = [...view.tasks.byService(service.id)].filter(({ canary }) => !canary);
-  const bySlot = groupBy(all, ({ slot }) => slot);
+function listServiceMembers(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
+  const serviceTasks = [...view.tasks.byService(service.id)].filter(({ canary }) => !canary);
+  const bySlot = groupBy(serviceTasks, ({ slot }) => slot);
   // After a scale-down, the remaining slot numbers may have gaps.
-  const slots = new Set(all.filter(isWanted).map(({ slot }) => slot));
+  const slots = new Set(serviceTasks.filter(isDesiredToRun).map(({ slot }) => slot));
   for (let slot = 1; slots.size < (service.spec.mode.replicated?.replicas ?? 0); slot++) slots.add(slot);
   return [...slots]
     .sort((a, b) => a - b)
     .map((slot) => {
       const tasks = bySlot.get(slot) ?? [];
-      const task = tasks.find((each) => servesAsMember(each, view)) ?? tasks.findLast(isWanted);
+      const task = tasks.find((candidate) => servesAsMember(candidate, view)) ?? tasks.findLast(isDesiredToRun);
       const status: MemberStatus = service.stopped ? { state: 'stopped' } : assessSlot(view, task, tasks, now);
       return { name: `${service.spec.name}.${slot}`, service, slot, task, ...status };
     });
@@ -111,28 +111,29 @@ function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly 
   if (node?.reboot && node.reboot.state !== 'preparing') return { state: 'stopping' };
   if (isOnLostNode(task, view)) return { state: 'down' };
   const isStopping = (other: Task): boolean =>
-    !isWanted(other) && other.status.state === 'running' && !isOnLostNode(other, view);
+    !isDesiredToRun(other) && other.status.state === 'running' && !isOnLostNode(other, view);
   if (tasks.some(isStopping)) return { state: 'stopping' };
-  if (!node || !servesAsMember(task, view)) return { state: assessIdleTask(task) };
-  if (volumesUsedBy(task, view).some(({ hold }) => hold) || isOwnerStopping(task, view)) return { state: 'stopping' };
-  if (node.status.state !== 'ready' || nodeReason(node.status) === 'unreachable') return { state: 'not_ready' };
+  if (!node || !servesAsMember(task, view)) return { state: assessNonServingTask(task) };
+  if (listVolumesUsedByTask(task, view).some(({ hold }) => hold) || isOwnerStopping(task, view))
+    return { state: 'stopping' };
+  if (node.status.state !== 'ready' || getNodeReason(node.status) === 'unreachable') return { state: 'not_ready' };
   if (task.status.unheard) return { state: 'starting' };
-  const warmUp = hasCheck(task.spec) ? limits.member_checked_ms : limits.member_unchecked_ms;
+  const warmUp = hasHealthOrReadyCheck(task.spec) ? limits.member_checked_ms : limits.member_unchecked_ms;
   const age = now - parseTime(task.running_since);
   // A start time far in the future means that the clock was set back.
   if (!(Math.abs(age) < warmUp)) return { state: 'available' };
   return { state: task.crashes > 0 ? 'not_ready' : 'starting', availableAt: now + warmUp - age };
 }
 
-function assessIdleTask(task: Task): MemberWait['state'] {
+function assessNonServingTask(task: Task): MemberWait['state'] {
   const { state, err } = task.status;
-  if (state === 'pending' && err !== '') return taskReason(task.status) === 'volume_held' ? 'stopping' : 'down';
+  if (state === 'pending' && err !== '') return getTaskReason(task.status) === 'volume_held' ? 'stopping' : 'down';
   return state === 'running' || isTerminal(state) || task.crashes > 0 || isPortOverdue(task) ? 'not_ready' : 'starting';
 }
 
 /** A task stops together with its owner, which is the task whose network namespace it shares. */
 function isOwnerStopping({ owner_task: owner, spec }: Task, view: MemberLookup): boolean {
   if (!owner) return false;
-  const service = [...view.services.values()].find((each) => each.spec.name === spec.network_owner);
-  return ![...view.tasks.byService(service?.id ?? '')].some((task) => task.id === owner.id && isWanted(task));
+  const service = [...view.services.values()].find((candidate) => candidate.spec.name === spec.network_owner);
+  return ![...view.tasks.byService(service?.id ?? '')].some((task) => task.id === owner.id && isDesiredToRun(task));
 }

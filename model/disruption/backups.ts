@@ -1,11 +1,11 @@
 /** Finds the backups that stop the tasks of a service. */
 import type { ServiceSpec } from '../../proto/types.js';
-import { isReproducible } from '../project/mounts.js';
-import { localVolumes } from '../service/local-volumes.js';
-import { effectivePolicy, isCovered } from '../stack/backup.js';
-import { methodOf } from '../volume/methods/table.js';
+import { isReproducibleVolume } from '../project/mounts.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
+import { getEffectiveVolumePolicy, isCoveredByStackBackup } from '../stack/backup.js';
+import { getBackupMethod } from '../volume/methods/table.js';
 import { isNamedBySlot } from '../volume/names.js';
-import { firstTaskOf, whyUntracked } from '../volume/policy.js';
+import { buildFirstSlotTask, findUntrackedReason } from '../volume/policy.js';
 
 export interface StoppingBackup {
   /** The source of the mount. */
@@ -29,14 +29,14 @@ export function findStoppingBackup(
   spec: ServiceSpec,
   hasRecord: (source: string) => boolean = () => false,
 ): StoppingBackup | undefined {
-  const { task_template: template, stack_backup: sets, mode } = spec;
-  const found = localVolumes(template).flatMap((volume): StoppingBackup[] => {
-    const policy = effectivePolicy(spec, volume)?.backup;
-    if (!policy || !methodOf(policy).stopsTasks || whyUntracked(spec, volume) !== undefined) return [];
-    if (isReproducible({ spec: template }, spec, volume) && !hasRecord(volume)) return [];
-    const isOfSet = isCovered(spec, volume);
-    const stopsAll = isOfSet || !(mode.global || isNamedBySlot(volume, firstTaskOf(spec)));
-    return [{ volume, schedule: (isOfSet && sets?.schedule) || policy.schedule, stopsAll, isOfSet }];
+  const { task_template: template, stack_backup: stackBackup, mode } = spec;
+  const backups = listLocalVolumes(template).flatMap((volume): StoppingBackup[] => {
+    const policy = getEffectiveVolumePolicy(spec, volume)?.backup;
+    if (!policy || !getBackupMethod(policy).stopsTasks || findUntrackedReason(spec, volume) !== undefined) return [];
+    if (isReproducibleVolume({ spec: template }, spec, volume) && !hasRecord(volume)) return [];
+    const isOfSet = isCoveredByStackBackup(spec, volume);
+    const stopsAll = isOfSet || !(mode.global || isNamedBySlot(volume, buildFirstSlotTask(spec)));
+    return [{ volume, schedule: (isOfSet && stackBackup?.schedule) || policy.schedule, stopsAll, isOfSet }];
   });
-  return found.find(({ stopsAll }) => stopsAll) ?? found[0];
+  return backups.find(({ stopsAll }) => stopsAll) ?? backups[0];
 }

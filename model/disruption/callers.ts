@@ -8,8 +8,8 @@ const NETWORK_PROBE = /https?:\/\/|localhost|127\.0\.0\.1|\/dev\/tcp\/|\b(curl|w
  * process or a file instead.
  */
 function probesPort({ task_template: { ready, container_spec: container } }: ServiceSpec): boolean {
-  const words = [...(ready?.command ?? []), ...(container.healthcheck?.test ?? [])];
-  return Boolean(ready?.path) || NETWORK_PROBE.test(words.join(' '));
+  const checkCommand = [...(ready?.command ?? []), ...(container.healthcheck?.test ?? [])];
+  return Boolean(ready?.path) || NETWORK_PROBE.test(checkCommand.join(' '));
 }
 
 /**
@@ -19,16 +19,18 @@ function probesPort({ task_template: { ready, container_spec: container } }: Ser
 export function callsService(caller: ServiceSpec, service: ServiceSpec): boolean {
   if (caller.name === service.name) return false;
   const { env, command, args } = caller.task_template.container_spec;
-  const waits = caller.depends_on.some((each) => each.service === service.name);
-  return (waits && probesPort(service)) || namesHost([...env, ...command, ...args].join('\n'), service);
+  const dependsOnService = caller.depends_on.some((dependency) => dependency.service === service.name);
+  return (
+    (dependsOnService && probesPort(service)) || mentionsServiceHost([...env, ...command, ...args].join('\n'), service)
+  );
 }
 
 /**
  * Whether the text contains a name or alias of the service in a URL, before a port, or as the value of a host setting.
  */
-export function namesHost(text: string, { name, task_template: { networks } }: ServiceSpec): boolean {
+export function mentionsServiceHost(text: string, { name, task_template: { networks } }: ServiceSpec): boolean {
   const names = [name, ...networks.flatMap(({ aliases }) => aliases)];
-  const host = `(?:tasks\\.)?(?:${names.map((each) => each.replace(/\W/g, '\\$&')).join('|')})`;
-  const before = `(?:://(?:[^\\s/@]*@)?|(?:host|hostname|addr|address|server|upstream|reverse_proxy)["']?[=: \\t]+["']?)`;
-  return new RegExp(`${before}${host}(?![\\w.-])|(?<![\\w./-])${host}:\\d{2,5}\\b`, 'i').test(text);
+  const host = `(?:tasks\\.)?(?:${names.map((alias) => alias.replace(/\W/g, '\\$&')).join('|')})`;
+  const hostPrefix = `(?:://(?:[^\\s/@]*@)?|(?:host|hostname|addr|address|server|upstream|reverse_proxy)["']?[=: \\t]+["']?)`;
+  return new RegExp(`${hostPrefix}${host}(?![\\w.-])|(?<![\\w./-])${host}:\\d{2,5}\\b`, 'i').test(text);
 }

@@ -8,13 +8,13 @@ import { withoutDigest } from '../image/reference.js';
 import { mayBeReproducible } from '../project/mounts.js';
 import { leadsToTasks } from '../route/ports.js';
 import { withAllRoutes } from '../route/service-routes.js';
-import { hasCheck } from '../service/monitor.js';
-import { findState } from './order.js';
+import { hasHealthOrReadyCheck } from '../service/monitor.js';
+import { findExclusiveResource } from './order.js';
 
-export const ROLLOUTS = ['update_config', 'rollback_config'] as const;
-export type RolloutField = (typeof ROLLOUTS)[number];
+export const ROLLOUT_FIELDS = ['update_config', 'rollback_config'] as const;
+export type RolloutField = (typeof ROLLOUT_FIELDS)[number];
 
-export interface DefaultOrderFacts {
+export interface DefaultOrderContext {
   cluster: Pick<Cluster, 'spec'>;
   /** Whether another service of the same stack calls the service. */
   isCalled?: boolean;
@@ -24,7 +24,10 @@ export interface DefaultOrderFacts {
  * Whether the swarm's defaults let the service update start-first: the service is stateless, and has clients that wait
  * for its responses.
  */
-export function suitsStartFirst(spec: ServiceSpec, { cluster, isCalled = false }: DefaultOrderFacts): boolean {
+export function shouldDefaultToStartFirst(
+  spec: ServiceSpec,
+  { cluster, isCalled = false }: DefaultOrderContext,
+): boolean {
   if (!canOverlap(spec, cluster)) return false;
   if (withAllRoutes(spec).routes.some(leadsToTasks)) return hasDefault(cluster, 'routed_start_first');
   const isPublished = (spec.endpoint_spec?.ports.length ?? 0) > 0;
@@ -32,7 +35,7 @@ export function suitsStartFirst(spec: ServiceSpec, { cluster, isCalled = false }
   return (
     hasDefault(cluster, 'called_start_first') &&
     (isPublished || isCalled) &&
-    hasCheck(spec.task_template) &&
+    hasHealthOrReadyCheck(spec.task_template) &&
     !isSingleton(spec)
   );
 }
@@ -47,11 +50,11 @@ export function canOverlap(spec: ServiceSpec, cluster: Pick<Cluster, 'spec'>): b
     !spec.volumes.some((policy) => policy.source === source) &&
     project_mounts.some((mount) => mount.volume === source && mount.file !== '' && mayBeReproducible(mount));
   const writesToHost = mounts.some(({ type, read_only }) => type === 'bind' && !read_only);
-  return devices.length === 0 && !writesToHost && !findState(spec, { cluster, isUnwritten });
+  return devices.length === 0 && !writesToHost && !findExclusiveResource(spec, { cluster, isUnwritten });
 }
 
 /** Brokers, caches and data stores, which keep their state in memory or in a volume that their image declares. */
-const STORE_IMAGE =
+const STATEFUL_IMAGE =
   /(^|\/)(memcached|rabbitmq|nats|(eclipse-)?mosquitto|emqx|(cp-)?kafka|(cp-)?zookeeper|etcd|consul|vault|minio|meilisearch|typesense|qdrant|neo4j|cassandra|prometheus)(:[^/]*)?$/;
 
 /** Whether two tasks would split their clients or their work, although they share no files. */
@@ -61,7 +64,7 @@ function isSingleton({ mode, task_template: { container_spec: container } }: Ser
     !mode.replicated ||
     hostname !== '' ||
     mounts.some(({ source }) => source.endsWith('/docker.sock')) ||
-    STORE_IMAGE.test(withoutDigest(image)) ||
+    STATEFUL_IMAGE.test(withoutDigest(image)) ||
     recognizeServer({ image, env, words: [...command, ...args] }) !== undefined
   );
 }
@@ -70,23 +73,23 @@ function isSingleton({ mode, task_template: { container_spec: container } }: Ser
  * Returns the update and rollback settings that the defaults change. `explicit`: the fields in which the user has set
  * the order. A user who keeps two versions from overlapping in updates wants the same in rollbacks.
  */
-export function completeOrders(
+export function computeDefaultOrders(
   spec: ServiceSpec,
-  chosen: readonly RolloutField[],
-  facts: DefaultOrderFacts & { cluster: Pick<Cluster, 'feature_level'> },
+  explicit: readonly RolloutField[],
+  context: DefaultOrderContext & { cluster: Pick<Cluster, 'feature_level'> },
 ): Partial<Pick<ServiceSpec, RolloutField>> {
   const { update_config: update } = spec;
-  const isChosen = chosen.includes('update_config');
-  if (suitsStartFirst(spec, facts) && (!isChosen || update?.order === 'start_first')) {
-    const open = ROLLOUTS.filter((which) => !chosen.includes(which));
+  const isUpdateOrderExplicit = explicit.includes('update_config');
+  if (shouldDefaultToStartFirst(spec, context) && (!isUpdateOrderExplicit || update?.order === 'start_first')) {
+    const unsetFields = ROLLOUT_FIELDS.filter((field) => !explicit.includes(field));
     return Object.fromEntries(
-      open.map((which) => [
-        which,
-        makeUpdateConfig({ parallelism: 1, ...spec[which], order: 'start_first', order_unset: false }),
+      unsetFields.map((field) => [
+        field,
+        makeUpdateConfig({ parallelism: 1, ...spec[field], order: 'start_first', order_unset: false }),
       ]),
     );
   }
   // `order_unset` only matters for moves between nodes, and only the tasks of replicated services move.
-  const canRecord = facts.cluster.feature_level >= UNSET_ORDER_LEVEL && spec.mode.replicated;
-  return update && !isChosen && canRecord ? { update_config: { ...update, order_unset: true } } : {};
+  const canRecord = context.cluster.feature_level >= UNSET_ORDER_LEVEL && spec.mode.replicated;
+  return update && !isUpdateOrderExplicit && canRecord ? { update_config: { ...update, order_unset: true } } : {};
 }

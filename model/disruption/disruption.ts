@@ -6,7 +6,7 @@ import type { ServiceSpec } from '../../proto/types.js';
 import { leadsToTasks } from '../route/ports.js';
 import { withAllRoutes } from '../route/service-routes.js';
 import { findQuorumGroup } from './members.js';
-import { decideOrder, type DisruptionReason, type OrderFacts, type ReplacingAction } from './order.js';
+import { decideTaskOrder, type DisruptionReason, type TaskOrderContext, type ReplacingAction } from './order.js';
 
 /** The actions that stop all affected tasks at once, for longer than a restart takes. */
 export type StoppingAction = 'volume_move' | 'node_stop' | 'backup' | 'restore';
@@ -25,7 +25,7 @@ export interface ServiceDisruption {
   reason: DisruptionReason;
 }
 
-export interface DisruptionFacts extends OrderFacts {
+export interface DisruptionContext extends TaskOrderContext {
   servingTasks: number;
   /** How many of the serving tasks the action stops. */
   affectedTasks: number;
@@ -44,25 +44,25 @@ const STOP_REASONS = {
   restore: 'restore',
 } as const;
 
-const isStopping = (action: DisruptiveAction): action is StoppingAction => action in STOP_REASONS;
+const isStoppingAction = (action: DisruptiveAction): action is StoppingAction => action in STOP_REASONS;
 
 /** For a stopping action, `context.exclusion` can give a more specific reason. */
 export function assessDisruption(
   spec: ServiceSpec,
   action: DisruptiveAction,
-  facts: DisruptionFacts,
+  context: DisruptionContext,
 ): ServiceDisruption {
-  const { isStartFirst, reason } = isStopping(action)
-    ? { isStartFirst: false, reason: facts.exclusion ?? { code: STOP_REASONS[action] } }
-    : decideOrder(spec, action, facts);
-  const { servingTasks, affectedTasks, affectedMembers = affectedTasks, members = 3 } = facts;
+  const { isStartFirst, reason } = isStoppingAction(action)
+    ? { isStartFirst: false, reason: context.exclusion ?? { code: STOP_REASONS[action] } }
+    : decideTaskOrder(spec, action, context);
+  const { servingTasks, affectedTasks, affectedMembers = affectedTasks, members = 3 } = context;
   if (affectedTasks === 0) return { kind: 'none', reason };
   if (isStartFirst) return { kind: 'start_first', reason };
-  if (findQuorumGroup(spec, facts.cluster)) {
-    const down = isStopping(action) ? affectedMembers : 1;
-    return { kind: down >= members / 2 ? 'outage' : down > 1 ? 'rolling' : 'one_member', reason };
+  if (findQuorumGroup(spec, context.cluster)) {
+    const membersDown = isStoppingAction(action) ? affectedMembers : 1;
+    return { kind: membersDown >= members / 2 ? 'outage' : membersDown > 1 ? 'rolling' : 'one_member', reason };
   }
-  if (Math.min(affectedTasks, readBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
+  if (Math.min(affectedTasks, getBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
   // A node stays away for longer than the proxy queues a request, and a restore stops the service itself.
   const isHeld = action !== 'node_stop' && action !== 'restore' && holdsRequests(spec);
   return { kind: isHeld ? 'held' : 'outage', reason };
@@ -70,8 +70,8 @@ export function assessDisruption(
 
 export const isDowntime = ({ kind }: ServiceDisruption): boolean => kind === 'held' || kind === 'outage';
 
-function readBatchSize(spec: ServiceSpec, action: DisruptiveAction): number {
-  if (isStopping(action)) return Infinity;
+function getBatchSize(spec: ServiceSpec, action: DisruptiveAction): number {
+  if (isStoppingAction(action)) return Infinity;
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
   return config ? config.parallelism || Infinity : 1;
 }

@@ -5,14 +5,14 @@ import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.j
 import type { ServiceSpec } from '../../proto/types.js';
 import { LATEST_DEFAULTS } from '../defaults.js';
 import { leadsToTasks } from '../route/ports.js';
-import { hasCheck } from '../service/monitor.js';
-import { suitsStartFirst } from './default-order.js';
-import { assessDisruption, isDowntime, type DisruptionFacts, type DisruptiveAction } from './disruption.js';
+import { hasHealthOrReadyCheck } from '../service/monitor.js';
+import { shouldDefaultToStartFirst } from './default-order.js';
+import { assessDisruption, isDowntime, type DisruptionContext, type DisruptiveAction } from './disruption.js';
 import { looksClustered } from './members.js';
-import { findState, type DisruptionReason } from './order.js';
+import { findExclusiveResource, type DisruptionReason } from './order.js';
 
 /** Maps each user action to its effect on tasks. `drain` and `reboot` apply to the tasks that get no replacement. */
-const ACTIONS = {
+const ACTION_EFFECTS = {
   update: 'update',
   rollback: 'rollback',
   move: 'move',
@@ -22,7 +22,7 @@ const ACTIONS = {
   backup: 'backup',
   restore: 'restore',
 } as const satisfies Record<string, DisruptiveAction>;
-export type DowntimeAction = keyof typeof ACTIONS;
+export type DowntimeAction = keyof typeof ACTION_EFFECTS;
 
 export type DowntimeRemedy =
   | 'parallelism'
@@ -39,7 +39,7 @@ export type DowntimeRemedy =
   | 'dump'
   | 'same_dump';
 
-export interface DowntimeFacts extends DisruptionFacts {
+export interface DowntimeContext extends DisruptionContext {
   /** No node has room for a replacement beside the old task. */
   lacksRoom?: boolean | undefined;
   /** The tasks stay on a drained node until its deadline stops them. */
@@ -52,12 +52,12 @@ export interface DowntimeFacts extends DisruptionFacts {
 export function forecastDowntime(
   spec: ServiceSpec,
   action: DowntimeAction,
-  known: DowntimeFacts,
+  input: DowntimeContext,
 ): ServiceDowntime | undefined {
-  const isInTheWay = known.lacksRoom && assessDisruption(spec, ACTIONS[action], known).kind === 'start_first';
-  const facts = isInTheWay ? withoutRoom(spec, action, known) : known;
-  const disruption = assessDisruption(spec, ACTIONS[action], facts);
-  const { affectedTasks, affectedMembers = affectedTasks, members = 0 } = facts;
+  const mustStopFirst = input.lacksRoom && assessDisruption(spec, ACTION_EFFECTS[action], input).kind === 'start_first';
+  const context = mustStopFirst ? withoutRoom(spec, action, input) : input;
+  const disruption = assessDisruption(spec, ACTION_EFFECTS[action], context);
+  const { affectedTasks, affectedMembers = affectedTasks, members = 0 } = context;
   if (!isDowntime(disruption)) return undefined;
   const { kind, reason } = disruption;
   return {
@@ -66,10 +66,10 @@ export function forecastDowntime(
     kind,
     reason: reason.code,
     subject: reason.subject ?? '',
-    remedy: chooseRemedy(spec, action, reason, facts) ?? '',
+    remedy: chooseRemedy(spec, action, reason, context) ?? '',
     stopped_tasks: affectedMembers,
-    node: facts.node ?? '',
-    schedule: facts.schedule ?? '',
+    node: context.node ?? '',
+    schedule: context.schedule ?? '',
     hold: kind === 'held' ? findLongestHold(spec) : 0,
     has_published_ports: (spec.endpoint_spec?.ports.length ?? 0) > 0,
     members,
@@ -80,56 +80,58 @@ export function forecastDowntime(
  * Returns the context for a start-first update that has to stop tasks first for lack of room. If the update would
  * replace all tasks at once, it stops only one task at a time.
  */
-function withoutRoom(spec: ServiceSpec, action: DowntimeAction, facts: DowntimeFacts): DowntimeFacts {
+function withoutRoom(spec: ServiceSpec, action: DowntimeAction, context: DowntimeContext): DowntimeContext {
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
-  const state = findState(spec, facts);
+  const exclusiveResource = findExclusiveResource(spec, context);
   return {
-    ...facts,
-    exclusion: state?.code === 'host_port' ? state : { code: 'no_room' },
-    affectedTasks: config?.parallelism === 0 ? Math.min(1, facts.affectedTasks) : facts.affectedTasks,
+    ...context,
+    exclusion: exclusiveResource?.code === 'host_port' ? exclusiveResource : { code: 'no_room' },
+    affectedTasks: config?.parallelism === 0 ? Math.min(1, context.affectedTasks) : context.affectedTasks,
   };
 }
 
 /** Returns the longest time, in nanoseconds, for which the proxy queues a request while no task serves. */
 function findLongestHold({ routes }: ServiceSpec): number {
-  const most = millisToNanos(limits.route_hold_ms);
-  const holding = routes.filter((route) => leadsToTasks(route) && !route.hold_off);
-  return Math.min(most, Math.max(...holding.map(({ idle_timeout }) => idle_timeout || most), 0) || most);
+  const maxHold = millisToNanos(limits.route_hold_ms);
+  const holdingRoutes = routes.filter((route) => leadsToTasks(route) && !route.hold_off);
+  return Math.min(maxHold, Math.max(...holdingRoutes.map(({ idle_timeout }) => idle_timeout || maxHold), 0) || maxHold);
 }
 
 function chooseRemedy(
   spec: ServiceSpec,
   action: DowntimeAction,
   { code }: DisruptionReason,
-  facts: DowntimeFacts,
+  context: DowntimeContext,
 ): DowntimeRemedy | undefined {
-  if (facts.isAtDeadline) return 'no_deadline';
+  if (context.isAtDeadline) return 'no_deadline';
   if (action === 'backup') return code === 'pod' ? undefined : looksClustered(spec) ? 'same_dump' : 'dump';
-  if (facts.members && facts.members < 3) return 'more_members';
+  if (context.members && context.members < 3) return 'more_members';
   if (action === 'volume_move' || action === 'restore' || code === 'pod') return undefined;
   if (action === 'drain' || action === 'reboot') return code === 'no_other_node' ? 'other_node' : undefined;
   // A rollback takes its settings from the earlier version, which the user cannot change.
   if (action === 'rollback') return code === 'no_room' ? 'room' : undefined;
-  if (facts.servingTasks > 1) return 'parallelism';
+  if (context.servingTasks > 1) return 'parallelism';
   if (code === 'no_room') return 'room';
-  const state = findState(spec, facts);
+  const exclusiveResource = findExclusiveResource(spec, context);
   // The port is free on another node, but the clients of the old node would not find the task there.
-  if (state?.code === 'host_port') return 'ingress_port';
-  if (facts.exclusion) return undefined;
-  if (facts.lacksRoom) return state ? undefined : 'room_and_start_first';
-  if (state) return 'start_first_if_shared';
-  return chooseOrderRemedy(spec, code, facts);
+  if (exclusiveResource?.code === 'host_port') return 'ingress_port';
+  if (context.exclusion) return undefined;
+  if (context.lacksRoom) return exclusiveResource ? undefined : 'room_and_start_first';
+  if (exclusiveResource) return 'start_first_if_shared';
+  return chooseOrderRemedy(spec, code, context);
 }
 
 function chooseOrderRemedy(
   spec: ServiceSpec,
   code: DisruptionReason['code'],
-  { cluster }: DowntimeFacts,
+  { cluster }: DowntimeContext,
 ): DowntimeRemedy {
-  if (code === 'default' && cluster && !suitsStartFirst(spec, { cluster })) {
+  if (code === 'default' && cluster && !shouldDefaultToStartFirst(spec, { cluster })) {
     const latest = { spec: { ...cluster.spec, defaults: LATEST_DEFAULTS } };
-    if (suitsStartFirst(spec, { cluster: latest })) return 'latest_defaults';
+    if (shouldDefaultToStartFirst(spec, { cluster: latest })) return 'latest_defaults';
   }
   // Without a health or readiness check, the old task would stop as soon as the new process exists.
-  return spec.routes.some(leadsToTasks) || hasCheck(spec.task_template) ? 'start_first' : 'check_and_start_first';
+  return spec.routes.some(leadsToTasks) || hasHealthOrReadyCheck(spec.task_template)
+    ? 'start_first'
+    : 'check_and_start_first';
 }

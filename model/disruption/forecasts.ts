@@ -2,7 +2,7 @@
 import type { Nanos } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
-import { sameMessage } from '../../proto/objects.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { isJob } from '../service/mode.js';
@@ -26,7 +26,7 @@ export const forecastDrain = (
 ): Promise<ServiceDowntime[]> =>
   awaitDowntimes(cluster.previewDrain({ ref: id, ...(drainTime !== undefined && { drain_time: drainTime }) }, call));
 
-export interface ServiceChange {
+export interface ProposedServiceChange {
   spec: ServiceSpec;
   /** Null for a new service. */
   before: ServiceSpec | null;
@@ -35,7 +35,7 @@ export interface ServiceChange {
 
 export async function forecastServiceChange(
   { cluster, call }: ClusterAccess<'preview'>,
-  change: ServiceChange,
+  change: ProposedServiceChange,
 ): Promise<ServiceDowntime[]> {
   if (!mayCauseDowntime(change)) return [];
   const request = { specs: [change.spec], remove_services: [], networks: [], is_rollback: change.isRollback ?? false };
@@ -48,10 +48,10 @@ const MANY_REPLICAS = 100;
 /**
  * A cheap check that avoids a preview. A preview schedules every task of the service, which is slow for large services.
  */
-function mayCauseDowntime({ spec, before, isRollback }: ServiceChange): boolean {
+function mayCauseDowntime({ spec, before, isRollback }: ProposedServiceChange): boolean {
   if (isJob(spec)) return false;
   if (findStoppingBackup(spec)) return true;
-  if (!before || sameMessage({ ...before, mode: spec.mode }, spec)) return false;
+  if (!before || isSameMessage({ ...before, mode: spec.mode }, spec)) return false;
   const batch = (isRollback ? spec.rollback_config : spec.update_config)?.parallelism ?? 1;
   const replicas = Math.min(...[spec, before].map(({ mode }) => mode.replicated?.replicas ?? 0));
   return replicas <= MANY_REPLICAS || batch === 0 || batch >= MANY_REPLICAS;

@@ -5,11 +5,11 @@
 import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
 import type { Service, Task } from '../../proto/types.js';
 import { isUpdating } from '../service/update-state.js';
-import { isWanted } from '../task/state.js';
+import { isDesiredToRun } from '../task/state.js';
 
-type Awaited = Pick<MemberWait, 'name' | 'state'>;
+type AwaitedMember = Pick<MemberWait, 'name' | 'state'>;
 
-const STATES: Readonly<Record<MemberWait['state'], string>> = {
+const STATE_DESCRIPTIONS: Readonly<Record<MemberWait['state'], string>> = {
   down: 'is down',
   stopped: 'is stopped',
   not_ready: 'is not ready',
@@ -18,19 +18,20 @@ const STATES: Readonly<Record<MemberWait['state'], string>> = {
 };
 
 /** Whether the wait may last until a user acts. */
-export const isMemberBroken = ({ state }: Awaited): boolean => state !== 'starting' && state !== 'stopping';
+export const isMemberBroken = ({ state }: AwaitedMember): boolean => state !== 'starting' && state !== 'stopping';
 
 /** Returns the member that one of the tasks waits for, if any. */
 export function findMemberWait(tasks: Iterable<Task>): MemberWait | undefined {
-  for (const task of tasks) if (task.awaited_member && isWanted(task)) return task.awaited_member;
+  for (const task of tasks) if (task.awaited_member && isDesiredToRun(task)) return task.awaited_member;
   return undefined;
 }
 
 /** Returns for example "quorum member etcd.2, which is down". */
-export const describeMemberWait = ({ name, state }: Awaited): string => `quorum member ${name}, which ${STATES[state]}`;
+export const describeMemberWait = ({ name, state }: AwaitedMember): string =>
+  `quorum member ${name}, which ${STATE_DESCRIPTIONS[state]}`;
 
 /** Describes the wait, and appends `advice` (a sentence on how to force the action) unless the wait ends by itself. */
-export const explainMemberWait = (wait: Awaited, advice: string): string =>
+export const explainMemberWait = (wait: AwaitedMember, advice: string): string =>
   `${describeMemberWait(wait)}${isMemberBroken(wait) ? `. ${advice}` : ''}`;
 
 /** Only an update or a rollback can be forced. A rebalance just waits. */
@@ -39,6 +40,6 @@ export const adviseForcedUpdate = (service: Service): string =>
     ? `To go on without it, and risk the quorum, use "swarm service update --ignore-quorum ${service.spec.name}"`
     : 'It goes on when that member is back';
 
-export const FORCE_DRAIN = 'To go on without it, and risk the quorum, add --deadline 0s to the drain';
-export const FORCE_REBOOT = 'To go on without it, and risk the quorum, add --force to the reboot';
-export const FORCE_MOVE = 'To go on without it, and risk the quorum, use "swarm volume move" with --force';
+export const FORCE_DRAIN_ADVICE = 'To go on without it, and risk the quorum, add --deadline 0s to the drain';
+export const FORCE_REBOOT_ADVICE = 'To go on without it, and risk the quorum, add --force to the reboot';
+export const FORCE_MOVE_ADVICE = 'To go on without it, and risk the quorum, use "swarm volume move" with --force';

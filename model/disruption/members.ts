@@ -5,8 +5,8 @@
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
 import { hasDefault } from '../defaults.js';
 import { STACK_LABEL } from '../labels.js';
-import { localVolumes } from '../service/local-volumes.js';
-import { isNamedBySlot, type Mounter } from '../volume/names.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
+import { isNamedBySlot, type MountingTask } from '../volume/names.js';
 
 export interface QuorumGroup {
   /** Identifies the group across all its services. */
@@ -36,17 +36,17 @@ export function looksClustered(spec: ServiceSpec): boolean {
   if (quorum?.disabled || (mode.replicated?.replicas ?? 0) < 2) return false;
   const isWritten = (source: string): boolean =>
     template.container_spec.mounts.some((mount) => mount.source === source && !mount.read_only);
-  const task: Mounter = {
+  const task: MountingTask = {
     service_id: '',
     service_name: spec.name,
     service_labels: spec.labels,
     slot: 1,
     spec: template,
   };
-  return localVolumes(template).some((source) => isWritten(source) && isNamedBySlot(source, task));
+  return listLocalVolumes(template).some((source) => isWritten(source) && isNamedBySlot(source, task));
 }
 
-export const GROUP_NAME_FORM = 'a name of up to 63 letters, digits, "_" and "-", other than true and false';
+export const GROUP_NAME_DESCRIPTION = 'a name of up to 63 letters, digits, "_" and "-", other than true and false';
 
 /** "true" and "false" are excluded, because a file or a flag could not distinguish them from booleans. */
 export const isGroupName = (name: string): boolean =>

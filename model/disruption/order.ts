@@ -28,7 +28,7 @@ export interface DisruptionReason {
 }
 
 /** What the decision needs to know in addition to the specification. */
-export interface OrderFacts {
+export interface TaskOrderContext {
   cluster: Pick<Cluster, 'spec'> | undefined;
   /** Set if the two tasks cannot run at once, regardless of the configured order. */
   exclusion?: DisruptionReason | undefined;
@@ -41,22 +41,25 @@ export interface TaskOrder {
   reason: DisruptionReason;
 }
 
-export function decideOrder(spec: ServiceSpec, action: ReplacingAction, facts: OrderFacts): TaskOrder {
-  if (facts.exclusion) return { isStartFirst: false, reason: facts.exclusion };
+export function decideTaskOrder(spec: ServiceSpec, action: ReplacingAction, context: TaskOrderContext): TaskOrder {
+  if (context.exclusion) return { isStartFirst: false, reason: context.exclusion };
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
   const isStartFirst = config?.order === 'start_first';
   if (isStartFirst || config?.order_unset === false) return { isStartFirst, reason: { code: 'configured' } };
-  const state = findState(spec, facts);
+  const exclusiveResource = findExclusiveResource(spec, context);
   // In a move, both tasks have the same version, so they may overlap. For updates and rollbacks, the swarm's defaults
   // were already applied when the specification was stored.
-  return { isStartFirst: !state && action === 'move', reason: state ?? { code: 'default' } };
+  return { isStartFirst: !exclusiveResource && action === 'move', reason: exclusiveResource ?? { code: 'default' } };
 }
 
 /** Returns a resource that two tasks of the service cannot both have. Returns undefined if the service is stateless. */
-export function findState(spec: ServiceSpec, { cluster, isUnwritten }: OrderFacts): DisruptionReason | undefined {
+export function findExclusiveResource(
+  spec: ServiceSpec,
+  { cluster, isUnwritten }: TaskOrderContext,
+): DisruptionReason | undefined {
   const { network_owner: owner, container_spec: container } = spec.task_template;
   if (owner !== '') return { code: 'pod', subject: owner };
-  const mount = container.mounts.find((each) => holdsState(each, isUnwritten));
+  const mount = container.mounts.find((candidate) => holdsState(candidate, isUnwritten));
   if (mount) return { code: mount.type === 'bind' ? 'folder' : 'volume', subject: mount.source || mount.target };
   const port = spec.endpoint_spec?.ports.find(({ publish_mode }) => publish_mode === 'host');
   if (port) return { code: 'host_port', subject: String(port.published_port || port.target_port) };
@@ -64,7 +67,7 @@ export function findState(spec: ServiceSpec, { cluster, isUnwritten }: OrderFact
   return group && { code: 'member', subject: group.name };
 }
 
-function holdsState({ type, source, read_only }: Mount, isUnwritten: OrderFacts['isUnwritten']): boolean {
+function holdsState({ type, source, read_only }: Mount, isUnwritten: TaskOrderContext['isUnwritten']): boolean {
   if (read_only || type === 'tmpfs') return false;
   return type === 'bind' ? mayHaveData(source) : !isUnwritten(source);
 }

@@ -2,13 +2,13 @@
  * The public addresses at which visitors reach the nodes' reverse proxies, and which of them work. The leader publishes
  * the working addresses in DNS.
  */
-import { delayAfter } from '../../lib/backoff.js';
+import { computeBackoffDelay } from '../../lib/backoff.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { contains, formatAddress, parseAddress, parseBlock } from '../../lib/ip.js';
+import { blockContains, formatIpAddress, parseIpAddress, parseBlock } from '../../lib/ip.js';
 import { limits } from '../../lib/limits.js';
 import type { DnsAddress } from '../../proto/gen/swarm/v1/DnsAddress.js';
 import type { Node } from '../../proto/types.js';
-import { isLeaving } from '../node/reboot.js';
+import { isAwayForReboot } from '../node/reboot.js';
 import { runsProxy } from '../route/settings.js';
 
 /**
@@ -17,7 +17,7 @@ import { runsProxy } from '../route/settings.js';
  */
 export const ADDRESS_LABEL = 'swarm-ts.public-address';
 
-const PRIVATE = [
+const PRIVATE_BLOCKS = [
   '10.0.0.0/8',
   '100.64.0.0/10',
   '127.0.0.0/8',
@@ -29,66 +29,75 @@ const PRIVATE = [
 let privateBlocks: ReturnType<typeof parseBlock>[] | undefined;
 
 export function isPrivateAddress(text: string): boolean {
-  const address = parseAddress(text);
-  privateBlocks ??= PRIVATE.map(parseBlock);
-  return privateBlocks.some((block) => block && address && contains(block, address));
+  const address = parseIpAddress(text);
+  privateBlocks ??= PRIVATE_BLOCKS.map(parseBlock);
+  return privateBlocks.some((block) => block && address && blockContains(block, address));
 }
 
 /** Returns undefined if any part of the text is not an IP address. */
 export function parseAddresses(text: string): string[] | undefined {
   if (text.trim().toLowerCase() === 'none') return [];
   const parts = text.split(/[\s,]+/).filter(Boolean);
-  const addresses = parts.flatMap((part) => parseAddress(part) ?? []).filter(({ value }) => value !== 0n);
-  return addresses.length === parts.length ? [...new Set(addresses.map(formatAddress))] : undefined;
+  const addresses = parts.flatMap((part) => parseIpAddress(part) ?? []).filter(({ value }) => value !== 0n);
+  return addresses.length === parts.length ? [...new Set(addresses.map(formatIpAddress))] : undefined;
 }
 
-const labelOf = ({ spec }: Node): string => spec.labels[ADDRESS_LABEL]?.trim() ?? '';
+const getAddressLabel = ({ spec }: Node): string => spec.labels[ADDRESS_LABEL]?.trim() ?? '';
 
-export const addressesOf = (node: Node): string[] => parseAddresses(labelOf(node) || node.status.addr) ?? [];
+export const listPublicAddresses = (node: Node): string[] =>
+  parseAddresses(getAddressLabel(node) || node.status.addr) ?? [];
 
 /** `leaving`: the address is out of service on purpose, e.g. for a reboot. */
-export type Standing = 'working' | 'leaving' | 'failing';
+export type AddressHealth = 'working' | 'leaving' | 'failing';
 
 /** A node that runs a proxy, with its public addresses. */
-export interface Offer {
+export interface ProxyNodeAddresses {
   node: Node;
   addresses: string[];
-  standing: Standing;
+  standing: AddressHealth;
   /** Why the node is not `working`, for users. */
   obstacle: string;
 }
 
 /** Returns an entry for each node that runs a proxy. */
-export function offersOf(nodes: Iterable<Node>): Offer[] {
-  const all = [...nodes].filter(runsProxy).map((node) => ({ node, addresses: addressesOf(node) }));
-  const isPublic = all.some(({ addresses }) => !addresses.every(isPrivateAddress));
-  return all.map((offer) => ({ ...offer, ...judge(offer, isPublic) }));
+export function listProxyNodeAddresses(nodes: Iterable<Node>): ProxyNodeAddresses[] {
+  const proxyNodes = [...nodes].filter(runsProxy).map((node) => ({ node, addresses: listPublicAddresses(node) }));
+  const hasPublicNodes = proxyNodes.some(({ addresses }) => !addresses.every(isPrivateAddress));
+  return proxyNodes.map((proxyNode) => ({ ...proxyNode, ...assessProxyNode(proxyNode, hasPublicNodes) }));
 }
 
-function judge({ node, addresses }: Pick<Offer, 'node' | 'addresses'>, isPublic: boolean) {
-  const is = (standing: Standing, obstacle: string) => ({ standing, obstacle });
-  if (addresses.length === 0) return is('leaving', `its label ${ADDRESS_LABEL} names no address`);
+function assessProxyNode({ node, addresses }: Pick<ProxyNodeAddresses, 'node' | 'addresses'>, hasPublicNodes: boolean) {
+  const toResult = (standing: AddressHealth, obstacle: string) => ({ standing, obstacle });
+  if (addresses.length === 0) return toResult('leaving', `its label ${ADDRESS_LABEL} names no address`);
   // Other nodes have public addresses, and visitors from the internet could not reach this node.
-  if (isPublic && labelOf(node) === '' && addresses.every(isPrivateAddress))
-    return is('leaving', `its address is private. Name its public one with the label ${ADDRESS_LABEL}`);
-  if (isLeaving(node)) return is('leaving', 'it reboots');
-  if (node.status.state === 'down') return is('failing', 'it is down');
-  return node.description?.proxy?.state === 'serving' ? is('working', '') : is('failing', 'its proxy does not serve');
+  if (hasPublicNodes && getAddressLabel(node) === '' && addresses.every(isPrivateAddress))
+    return toResult('leaving', `its address is private. Name its public one with the label ${ADDRESS_LABEL}`);
+  if (isAwayForReboot(node)) return toResult('leaving', 'it reboots');
+  if (node.status.state === 'down') return toResult('failing', 'it is down');
+  return node.description?.proxy?.state === 'serving'
+    ? toResult('working', '')
+    : toResult('failing', 'its proxy does not serve');
 }
 
-const RANK: readonly Standing[] = ['failing', 'leaving', 'working'];
+const WORST_TO_BEST: readonly AddressHealth[] = ['failing', 'leaving', 'working'];
 
 /**
  * Returns the health of each address. Nodes behind one router share an address, which gets the best health among them.
  */
-export function standingsOf(nodes: Iterable<Node>): Map<string, Standing> {
-  const offers = offersOf(nodes).sort((a, b) => RANK.indexOf(a.standing) - RANK.indexOf(b.standing));
-  return new Map(offers.flatMap(({ addresses, standing }) => addresses.map((address) => [address, standing] as const)));
+export function computeAddressHealth(nodes: Iterable<Node>): Map<string, AddressHealth> {
+  const proxyNodes = listProxyNodeAddresses(nodes).sort(
+    (a, b) => WORST_TO_BEST.indexOf(a.standing) - WORST_TO_BEST.indexOf(b.standing),
+  );
+  return new Map(
+    proxyNodes.flatMap(({ addresses, standing }) => addresses.map((address) => [address, standing] as const)),
+  );
 }
 
-export const publishedIn = (pool: readonly DnsAddress[]): string[] =>
-  pool.filter((one) => one.is_published).map((one) => one.address);
+export const listPublishedAddresses = (pool: readonly DnsAddress[]): string[] =>
+  pool.filter((entry) => entry.is_published).map((entry) => entry.address);
 
 /** Returns the time from which an address that has failed may be published again. The delay grows with each failure. */
-export const holdEnd = ({ lapsed_at, lapses }: DnsAddress): Millis =>
-  lapses === 0 ? -Infinity : parseTime(lapsed_at) + delayAfter(lapses, limits.dns_hold_ms, limits.dns_hold_ms_max);
+export const computeRepublishTime = ({ lapsed_at, lapses }: DnsAddress): Millis =>
+  lapses === 0
+    ? -Infinity
+    : parseTime(lapsed_at) + computeBackoffDelay(lapses, limits.dns_hold_ms, limits.dns_hold_ms_max);

@@ -6,10 +6,10 @@ import { shellQuote } from '../../lib/shell-quote.js';
  * soon will. The state `foreign` means that the name has records which the swarm did not create, and `kept` that the
  * swarm manages the name.
  */
-export function nameAdvice({ name, state, detail }: DnsName): string {
-  const take = `"swarm dns take ${shellQuote(name)}"`;
-  if (state === 'foreign') return `${name} has ${detail}, which stay. To replace them, use ${take}`;
-  if (state === 'forbidden') return `${name} gets no records, since ${detail}. An administrator can use ${take}`;
+export function adviseOnDnsName({ name, state, detail }: DnsName): string {
+  const takeCommand = `"swarm dns take ${shellQuote(name)}"`;
+  if (state === 'foreign') return `${name} has ${detail}, which stay. To replace them, use ${takeCommand}`;
+  if (state === 'forbidden') return `${name} gets no records, since ${detail}. An administrator can use ${takeCommand}`;
   if (state === 'kept') return detail && `${name} has its records, but ${detail}`;
   return state === 'failed' ? `The records of ${name} cannot be written: ${detail}` : '';
 }

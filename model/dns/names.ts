@@ -1,28 +1,28 @@
 /** Which DNS zone a name belongs to, and for which names the swarm may write records. */
 import type { DnsZone, Service } from '../../proto/types.js';
-import { approvedHosts } from '../access/unapproved-hosts.js';
-import { wildcardOf } from '../route/hosts.js';
+import { listApprovedHosts } from '../access/unapproved-hosts.js';
+import { toWildcardHost } from '../route/hosts.js';
 
-interface Services {
+interface ServiceLookup {
   byRouteHost(host: string): Iterable<Service>;
 }
 
 export const isInZone = (name: string, zone: string): boolean => name === zone || name.endsWith(`.${zone}`);
 
 /** Returns the most specific zone that contains the name. */
-export const zoneOf = (name: string, zones: Iterable<DnsZone>): DnsZone | undefined =>
+export const findDnsZone = (name: string, zones: Iterable<DnsZone>): DnsZone | undefined =>
   [...zones].filter(({ spec }) => isInZone(name, spec.name)).sort((a, b) => b.spec.name.length - a.spec.name.length)[0];
 
 /** Whether the leader manages the name's records, and so removes the addresses of dead nodes from them. */
-export const isKept = (name: string, zones: Iterable<DnsZone>): boolean =>
-  zoneOf(name, zones)?.status.names.some((one) => one.name === name && one.state === 'kept') ?? false;
+export const isManagedName = (name: string, zones: Iterable<DnsZone>): boolean =>
+  findDnsZone(name, zones)?.status.names.some((entry) => entry.name === name && entry.state === 'kept') ?? false;
 
 /**
  * Whether the zone's credential may be used for the host of a route. A route alone is not enough, because the limited
  * role `deploy` can write any route, even for mail.example.com. A name that the swarm already manages stays allowed,
  * whoever deploys next.
  */
-export const mayUseZone = (host: string, zone: DnsZone, services: Services): boolean =>
-  [host, wildcardOf(host)].some((pattern) => zone.spec.deploy_names.includes(pattern)) ||
-  [...services.byRouteHost(host)].some((service) => approvedHosts(service).includes(host)) ||
-  isKept(host, [zone]);
+export const mayUseZone = (host: string, zone: DnsZone, services: ServiceLookup): boolean =>
+  [host, toWildcardHost(host)].some((pattern) => zone.spec.deploy_names.includes(pattern)) ||
+  [...services.byRouteHost(host)].some((service) => listApprovedHosts(service).includes(host)) ||
+  isManagedName(host, [zone]);

@@ -4,9 +4,9 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatWait } from '../../lib/format.js';
 import type { DnsZone, Node } from '../../proto/types.js';
-import { addressesOf, standingsOf } from './addresses.js';
+import { listPublicAddresses, computeAddressHealth } from './addresses.js';
 
-interface View {
+interface DnsStoreView {
   nodes: { values(): Iterable<Node> };
   dnsZones: { values(): Iterable<DnsZone> };
 }
@@ -15,19 +15,19 @@ interface View {
  * Returns why the node must not stop yet. The node need not wait for an address that stays published: one that a
  * working node shares, or the last address.
  */
-export function dnsWait(view: View, node: Node, now: Millis): string | undefined {
+export function describeDnsWait(view: DnsStoreView, node: Node, now: Millis): string | undefined {
   const zones = [...view.dnsZones.values()].filter(({ status }) => status.addresses.length > 0);
   if (zones.length === 0) return undefined;
-  const standings = standingsOf(view.nodes.values());
-  const own = addressesOf(node).filter((address) => standings.get(address) !== 'working');
-  const hasSuccessor = [...standings.values()].includes('working');
+  const addressHealth = computeAddressHealth(view.nodes.values());
+  const leavingAddresses = listPublicAddresses(node).filter((address) => addressHealth.get(address) !== 'working');
+  const hasWorkingAddress = [...addressHealth.values()].includes('working');
   for (const { spec, status } of zones) {
     for (const { address, is_published, cached_until } of status.addresses) {
-      if (!own.includes(address) || (is_published && !hasSuccessor)) continue;
+      if (!leavingAddresses.includes(address) || (is_published && !hasWorkingAddress)) continue;
       if (cached_until === '')
         return `its address is still in the zone ${spec.name}${status.failure && `: ${status.failure}`}`;
-      const left = parseTime(cached_until) - now;
-      if (left > 0) return `resolvers may have its address for ${formatWait(left)} more`;
+      const remainingMs = parseTime(cached_until) - now;
+      if (remainingMs > 0) return `resolvers may have its address for ${formatWait(remainingMs)} more`;
     }
   }
   return undefined;

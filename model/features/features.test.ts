@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { Features } from './features.js';
+import { FeatureDetector } from './features.js';
 
-const features = new Features([
+const features = new FeatureDetector([
   { name: 'sticky', level: 1, indicators: ['ServiceSpec.sticky'] },
   { name: 'sctp', level: 3, indicators: ['PortConfig.protocol=sctp'] },
   { name: 'swap', level: 2, indicators: ['ResourceRequirements.swap_bytes', 'ResourceRequirements.memory_swappiness'] },
@@ -13,7 +13,7 @@ const features = new Features([
   { name: 'autoscale', level: 2, indicators: ['ServiceSpec.autoscale'] },
 ]);
 const namesIn = (spec: ServiceSpecInput, level = 0): string[] =>
-  features.above(level, 'CreateServiceRequest', { spec }).map(({ name }) => name);
+  features.findUsedAbove(level, 'CreateServiceRequest', { spec }).map(({ name }) => name);
 
 const rows: [ServiceSpecInput, string[]][] = [
   [{}, []],

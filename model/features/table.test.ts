@@ -7,8 +7,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import { fieldsOf, wordsOf } from '../../proto/messages.js';
-import { typeOf } from './features.js';
+import { getMessageFields, findEnumValues } from '../../proto/messages.js';
+import { resolveTypeName } from './features.js';
 import { FEATURES, type Feature } from './table.js';
 
 const FILE = join(import.meta.dirname, '../../../model/features/testdata/released.txt');
@@ -17,17 +17,17 @@ const FILE = join(import.meta.dirname, '../../../model/features/testdata/release
 function indicatorsBeside(covered: readonly string[]): string[] {
   const indicators = new Set<string>();
   const fieldsIn = (message: string) =>
-    Object.entries(fieldsOf(message)).filter(([field]) => !covered.includes(`${message}.${field}`));
+    Object.entries(getMessageFields(message)).filter(([field]) => !covered.includes(`${message}.${field}`));
   const addAll = (message: string): void => {
     for (const [field, { type }] of fieldsIn(message)) {
       indicators.add(`${message}.${field}`);
-      for (const word of wordsOf(message, type) ?? []) indicators.add(`${message}.${field}=${word}`);
-      addAll(typeOf(message, type));
+      for (const word of findEnumValues(message, type) ?? []) indicators.add(`${message}.${field}=${word}`);
+      addAll(resolveTypeName(message, type));
     }
   };
   for (const [kind, { type }] of fieldsIn('Change')) {
     indicators.add(`Change.${kind}`);
-    addAll(fieldsOf(type)['spec']?.type ?? '');
+    addAll(getMessageFields(type)['spec']?.type ?? '');
   }
   return [...indicators].filter((indicator) => !covered.includes(indicator)).sort();
 }
@@ -63,8 +63,8 @@ test('feature table: rows name what exists, and this version reports their level
     assert.ok(indicators.length > 0, `${name} has no indicators`);
     for (const indicator of indicators) {
       const [, message = '', field = '', word] = /^(.+)\.(\w+)(?:=(\w+))?$/.exec(indicator) ?? [];
-      const type = fieldsOf(message)[field]?.type;
-      const exists = type !== undefined && (word === undefined || wordsOf(message, type)?.includes(word));
+      const type = getMessageFields(message)[field]?.type;
+      const exists = type !== undefined && (word === undefined || findEnumValues(message, type)?.includes(word));
       assert.ok(exists, `${name}: the .proto files have no ${indicator}`);
     }
   }

@@ -20,7 +20,7 @@ export interface Feature {
   readonly mayBeDropped?: true;
 }
 
-export const SET_ENV: Feature = {
+export const SET_ENV_FEATURE: Feature = {
   name: '--set-env',
   level: 21,
   indicators: ['DeployStackRequest.set_variables', 'StackRevision.deployed_values'],
@@ -214,7 +214,7 @@ export const FEATURES: readonly Feature[] = [
     level: 21,
     indicators: ['Volume.creator', 'Confinement.stacks', 'Confinement.inherited_volumes', 'Confinement.routes'],
   },
-  SET_ENV,
+  SET_ENV_FEATURE,
   { name: 'the records of removed variables', level: 21, indicators: ['VariableSet.removed_names'] },
   { name: 'the pins of system images', level: 21, indicators: ['Cluster.system_images'] },
   { name: 'tasks that an update prepares ahead', level: 21, indicators: ['Task.prepared_ahead'] },
@@ -256,13 +256,13 @@ export const PASSWORDS_LEVEL = 9;
 /** From this level on, a node keeps the log lines of its tasks, and searches them. */
 export const KEPT_LOGS_LEVEL = 9;
 /** From this level on, nodes remove the built images that are no longer needed. */
-export const CLEANING_LEVEL = 9;
+export const BUILD_CLEANUP_LEVEL = 9;
 /** From this level on, a node that cannot pull an image gets a copy from another node. */
 export const PULLS_LEVEL = 17;
 /** From this level on, a node reports its boot id, and the leader prepares reboots. */
 export const REBOOT_LEVEL = 10;
 /** From this level on, a restore can go back to a point in time. */
-export const MOMENTS_LEVEL = 11;
+export const POINT_IN_TIME_LEVEL = 11;
 /** From this level on, the store records that the test of a restore has failed. */
 export const RESTORE_TESTS_LEVEL = 11;
 /** From this level on, a node stores base backups, and the write-ahead log (WAL) of a database. */
@@ -289,7 +289,7 @@ export const PROJECT_FILES_LEVEL = 12;
 /** From this level on, a swarm can encrypt all its networks. */
 export const ENCRYPTION_LEVEL = 12;
 /** From this level on, a node records and checks how far the WAL of a database reaches. */
-export const VERIFIED_LEVEL = 13;
+export const WAL_VERIFICATION_LEVEL = 13;
 /**
  * From this level on, a service that is no longer restricted by the role `deploy` records which hosts that role has
  * given it.

@@ -50,15 +50,15 @@ function findActiveFirewalls({
   nft,
   iptables,
 }: Pick<HostListings, 'nft' | 'iptables'>): [FirewallName, FirewallRuleset][] {
-  const ofIptables = parseIptables(iptables);
-  const usesIptables = ofIptables.chains.has('INPUT_direct') && /^-N IN_\S+_allow$/m.test(iptables);
-  const ofFirewalld = parseNftTable(nft) ?? (usesIptables ? ofIptables : undefined);
-  const active: [FirewallName, FirewallRuleset][] = ofFirewalld ? [['firewalld', ofFirewalld]] : [];
-  return iptables.includes(` -j ${UFW_RULES}\n`) ? [...active, ['ufw', ofIptables]] : active;
+  const iptablesRules = parseIptables(iptables);
+  const usesIptables = iptablesRules.chains.has('INPUT_direct') && /^-N IN_\S+_allow$/m.test(iptables);
+  const firewalldRules = parseNftTable(nft) ?? (usesIptables ? iptablesRules : undefined);
+  const active: [FirewallName, FirewallRuleset][] = firewalldRules ? [['firewalld', firewalldRules]] : [];
+  return iptables.includes(` -j ${UFW_RULES}\n`) ? [...active, ['ufw', iptablesRules]] : active;
 }
 
 /** Whether the listings contain the rules of ufw or firewalld. */
-export const showsFirewall = (listings: Pick<HostListings, 'nft' | 'iptables'>): boolean =>
+export const hasKnownFirewall = (listings: Pick<HostListings, 'nft' | 'iptables'>): boolean =>
   findActiveFirewalls(listings).length > 0;
 
 /**
@@ -67,26 +67,29 @@ export const showsFirewall = (listings: Pick<HostListings, 'nft' | 'iptables'>):
  * interface, or from a private network.
  */
 export function findBlockedPorts(listings: HostListings): BlockedPorts[] {
-  const keepExternal = (names: string[]): string[] => [...new Set(names)].filter((one) => !INTERNAL_DEVICE.test(one));
+  const filterExternal = (names: string[]): string[] =>
+    [...new Set(names)].filter((device) => !INTERNAL_DEVICE.test(device));
   const listDevices = (listing: string, pattern: RegExp): string[] =>
-    keepExternal([...listing.matchAll(pattern)].map(([, name = '']) => name));
-  const addressed = listDevices(listings.addresses, /^\d+: (\S+)/gm);
-  const routed = listDevices(listings.routes, / dev (\S+)/g);
+    filterExternal([...listing.matchAll(pattern)].map(([, name = '']) => name));
+  const devicesWithAddress = listDevices(listings.addresses, /^\d+: (\S+)/gm);
+  const defaultRouteDevices = listDevices(listings.routes, / dev (\S+)/g);
   // No rule matches the interface name "", so it leads to the default zone.
-  const expected = [routed, addressed].find((devices) => devices.length > 0) ?? [''];
+  const expectedDevices = [defaultRouteDevices, devicesWithAddress].find((devices) => devices.length > 0) ?? [''];
 
   return findActiveFirewalls(listings).flatMap(([firewall, ruleset]) => {
-    const others = keepExternal([...addressed, ...listNamedDevices(ruleset)]).filter((one) => !expected.includes(one));
+    const otherDevices = filterExternal([...devicesWithAddress, ...listNamedDevices(ruleset)]).filter(
+      (device) => !expectedDevices.includes(device),
+    );
     const blocked = Object.values(LISTEN_PORTS).flatMap((port) => {
-      const traces = expected.map((device) => tracePacket(ruleset, { device, port }));
+      const traces = expectedDevices.map((device) => tracePacket(ruleset, { device, port }));
       if (!traces[0] || traces.some(({ isAccepted }) => isAccepted)) return [];
-      const exceptions = listExceptions(ruleset, port, others, traces);
+      const exceptions = listExceptions(ruleset, port, otherDevices, traces);
       return [{ port, reason: { ...explainRefusal(firewall, traces[0]), exceptions } }];
     });
     const isPartlyOpen =
       blocked.length < Object.keys(LISTEN_PORTS).length || blocked.some(({ reason }) => reason.exceptions.length > 0);
-    return [...groupBy(blocked, ({ reason }) => JSON.stringify(reason)).values()].flatMap((all) =>
-      all[0] ? [{ firewall, ports: all.map(({ port }) => port), isPartlyOpen, ...all[0].reason }] : [],
+    return [...groupBy(blocked, ({ reason }) => JSON.stringify(reason)).values()].flatMap((group) =>
+      group[0] ? [{ firewall, ports: group.map(({ port }) => port), isPartlyOpen, ...group[0].reason }] : [],
     );
   });
 }
@@ -95,9 +98,14 @@ export function findBlockedPorts(listings: HostListings): BlockedPorts[] {
  * `refused`: the traces on the expected interfaces. A public source that may use all ports is a node or an
  * administrator rather than a load balancer, so it is not listed.
  */
-function listExceptions(ruleset: FirewallRuleset, port: number, others: string[], refused: PacketTrace[]): string[] {
+function listExceptions(
+  ruleset: FirewallRuleset,
+  port: number,
+  otherDevices: string[],
+  refused: PacketTrace[],
+): string[] {
   const senders = new Set(refused.flatMap(({ trustedSenders }) => trustedSenders));
-  const devices = others.filter((device) => {
+  const devices = otherDevices.filter((device) => {
     const trace = tracePacket(ruleset, { device, port });
     const admitsMore = trace.isAccepted || trace.trustedSenders.some((sender) => !senders.has(sender));
     return admitsMore && findZone(trace) !== ENGINE_ZONE;
@@ -141,11 +149,11 @@ export function describeBlockedPorts({ firewall, ports, exceptions }: BlockedPor
 
 /** Returns how to open the ports, as the end of a sentence. */
 export function adviseOnBlockedPorts(blocked: Omit<BlockedPorts, 'exceptions' | 'isPartlyOpen'>): string {
-  const run = `"${formatOpenCommand(blocked)}" as root on that host`;
-  if (!blocked.isDenied) return `run ${run}`;
-  const list =
+  const quotedCommand = `"${formatOpenCommand(blocked)}" as root on that host`;
+  if (!blocked.isDenied) return `run ${quotedCommand}`;
+  const listCommand =
     blocked.firewall === 'ufw'
       ? 'ufw status numbered'
       : ['firewall-cmd', ...formatZoneFlag(blocked.zone), '--list-all'].join(' ');
-  return `remove the rule that refuses TCP ${blocked.ports.join(' and ')} (see "${list}"), and run ${run}`;
+  return `remove the rule that refuses TCP ${blocked.ports.join(' and ')} (see "${listCommand}"), and run ${quotedCommand}`;
 }

@@ -1,5 +1,5 @@
 /** Decides whether the ports that a firewall blocks affect the routes of a node's reverse proxy. */
-import { capital } from '../../lib/human.js';
+import { capitalize } from '../../lib/human.js';
 import type { ProxyObstacle } from '../../proto/gen/swarm/v1/ProxyObstacle.js';
 import type { Route } from '../../proto/types.js';
 import { LISTEN_PORTS } from '../route/ports.js';
@@ -7,24 +7,27 @@ import { PROXY_LABEL } from '../route/settings.js';
 import { adviseOnBlockedPorts, describeBlockedPorts, type BlockedPorts } from './blocked-ports.js';
 
 /** Returns null if the routes use none of the ports. */
-export function judgeBlockedPorts(found: readonly BlockedPorts[], routes: readonly Route[]): ProxyObstacle | null {
+export function assessBlockedPorts(
+  allBlocked: readonly BlockedPorts[],
+  routes: readonly Route[],
+): ProxyObstacle | null {
   const { http, https } = LISTEN_PORTS;
   // With TLS, port 80 only serves redirects and ACME challenges. A missing certificate is reported separately.
-  const needed: number[] = [...new Set(routes.map(({ tls }) => (tls === 'none' ? http : https)))];
-  const used = [http, ...needed];
-  const blocked = found
-    .map((each) => ({ ...each, ports: each.ports.filter((port) => used.includes(port)) }))
+  const requiredPorts: number[] = [...new Set(routes.map(({ tls }) => (tls === 'none' ? http : https)))];
+  const usedPorts = [http, ...requiredPorts];
+  const blocked = allBlocked
+    .map((entry) => ({ ...entry, ports: entry.ports.filter((port) => usedPorts.includes(port)) }))
     .filter(({ ports }) => ports.length > 0);
   if (blocked.length === 0) return null;
 
   const isClosed = blocked.some(
-    ({ ports, exceptions }) => exceptions.length === 0 && ports.some((port) => needed.includes(port)),
+    ({ ports, exceptions }) => exceptions.length === 0 && ports.some((port) => requiredPorts.includes(port)),
   );
   const steps = blocked.map(adviseOnBlockedPorts).join(', and ');
   return {
     cause: blocked.map(describeBlockedPorts).join('; '),
     advice: isClosed
-      ? `${capital(steps)}. If the node should serve no visitors, give it the label ${PROXY_LABEL}=false`
+      ? `${capitalize(steps)}. If the node should serve no visitors, give it the label ${PROXY_LABEL}=false`
       : `If that keeps visitors out, ${steps}`,
     may_be_intended: !isClosed,
   };

@@ -10,7 +10,7 @@ export interface VisitorPacket {
   port: number;
 }
 
-type Condition =
+type RuleCondition =
   | { kind: 'device'; pattern: string; isNegated: boolean }
   | { kind: 'port'; ranges: string[]; isNegated: boolean }
   /** Matches only packets from these senders. */
@@ -19,16 +19,16 @@ type Condition =
   | { kind: 'never' }
   | { kind: 'unknown' };
 
-type Verdict = { kind: 'accept' | 'refuse' | 'return' } | { kind: 'jump' | 'goto'; chain: string };
+type RuleVerdict = { kind: 'accept' | 'refuse' | 'return' } | { kind: 'jump' | 'goto'; chain: string };
 
-interface Rule {
-  conditions: Condition[];
-  verdict: Verdict;
+interface FirewallRule {
+  conditions: RuleCondition[];
+  verdict: RuleVerdict;
 }
 
 export interface FirewallRuleset {
   /** The rules of each chain, without those that only log, count or mark. */
-  chains: ReadonlyMap<string, readonly Rule[]>;
+  chains: ReadonlyMap<string, readonly FirewallRule[]>;
   /** The chain at which packets for the host enter. */
   input: string;
   acceptsByDefault: boolean;
@@ -51,7 +51,7 @@ export interface PacketTrace {
 /**
  * The conditions of the rules that have led to a chain: whether one names the port, and to which senders they apply.
  */
-interface Path {
+interface JumpPath {
   namesPort: boolean;
   senders: string | undefined;
   depth: number;
@@ -65,28 +65,29 @@ export function tracePacket({ chains, input, acceptsByDefault }: FirewallRuleset
   const trace: PacketTrace = { isAccepted: false, trustedSenders: [], entered: [], passed: [] };
 
   /** Returns whether the packet can return from the chain. */
-  function walk(chain: string, before: Path): boolean {
-    if (before.depth > DEPTH_MAX) return true;
-    if (before.senders === undefined) trace.entered.push(chain);
+  function walk(chain: string, parentPath: JumpPath): boolean {
+    if (parentPath.depth > DEPTH_MAX) return true;
+    if (parentPath.senders === undefined) trace.entered.push(chain);
     let mayReturn = false;
     for (const { conditions, verdict } of chains.get(chain) ?? []) {
-      if (conditions.some((condition) => excludes(condition, packet))) continue;
-      const has = (kind: Condition['kind']): boolean => conditions.some((condition) => condition.kind === kind);
+      if (conditions.some((condition) => excludesPacket(condition, packet))) continue;
+      const hasCondition = (kind: RuleCondition['kind']): boolean =>
+        conditions.some((condition) => condition.kind === kind);
       const path = {
-        namesPort: before.namesPort || has('port'),
-        senders: conditions.find((condition) => condition.kind === 'source')?.senders ?? before.senders,
-        depth: before.depth + 1,
+        namesPort: parentPath.namesPort || hasCondition('port'),
+        senders: conditions.find((condition) => condition.kind === 'source')?.senders ?? parentPath.senders,
+        depth: parentPath.depth + 1,
       };
       if (verdict.kind === 'accept') {
         if (path.namesPort || path.senders === undefined) trace.isAccepted = true;
         else trace.trustedSenders.push(...path.senders.split(','));
       }
-      const comesBack = 'chain' in verdict ? walk(verdict.chain, path) : verdict.kind === 'return';
-      if (comesBack && verdict.kind === 'jump') continue;
-      mayReturn ||= comesBack;
-      if (!has('source') && !has('unknown')) return mayReturn;
+      const returns = 'chain' in verdict ? walk(verdict.chain, path) : verdict.kind === 'return';
+      if (returns && verdict.kind === 'jump') continue;
+      mayReturn ||= returns;
+      if (!hasCondition('source') && !hasCondition('unknown')) return mayReturn;
     }
-    if (before.senders === undefined) trace.passed.push(chain);
+    if (parentPath.senders === undefined) trace.passed.push(chain);
     return true;
   }
 
@@ -98,23 +99,25 @@ export function tracePacket({ chains, input, acceptsByDefault }: FirewallRuleset
 export const listNamedDevices = ({ chains }: FirewallRuleset): string[] =>
   [...chains.values()]
     .flat()
-    .flatMap(({ conditions }) => conditions.flatMap((one) => (one.kind === 'device' ? one.pattern : [])));
+    .flatMap(({ conditions }) =>
+      conditions.flatMap((condition) => (condition.kind === 'device' ? condition.pattern : [])),
+    );
 
-function excludes(condition: Condition, { device, port }: VisitorPacket): boolean {
+function excludesPacket(condition: RuleCondition, { device, port }: VisitorPacket): boolean {
   if (condition.kind === 'device') {
     const { pattern, isNegated } = condition;
     return (/[*+]$/.test(pattern) ? device.startsWith(pattern.slice(0, -1)) : device === pattern) === isNegated;
   }
   if (condition.kind !== 'port') return condition.kind === 'never';
-  const isAmong = condition.ranges.some((range) => {
+  const isInRange = condition.ranges.some((range) => {
     const [first = 0, last = first] = range.split(/[-:]/).map(Number);
     return first <= port && port <= last;
   });
-  return isAmong === condition.isNegated;
+  return isInRange === condition.isNegated;
 }
 
-const NEVER: Condition[] = [{ kind: 'never' }];
-const UNKNOWN: Condition[] = [{ kind: 'unknown' }];
+const NEVER: RuleCondition[] = [{ kind: 'never' }];
+const UNKNOWN: RuleCondition[] = [{ kind: 'unknown' }];
 
 /** The matches that both nftables and iptables have. `value` may be a comma-separated list. */
 const MATCHES = {
@@ -127,13 +130,13 @@ const MATCHES = {
   state: (value, isNegated) => (/\bnew\b/i.test(value) === isNegated ? NEVER : []),
   never: () => NEVER,
   always: () => [],
-} satisfies Record<string, (value: string, isNegated: boolean) => Condition[]>;
+} satisfies Record<string, (value: string, isNegated: boolean) => RuleCondition[]>;
 
 /** Each pattern has two groups: the negation, and the value. */
 type Syntax = readonly (readonly [RegExp, keyof typeof MATCHES])[];
 
-function parseConditions(text: string, syntax: Syntax): Condition[] {
-  const conditions: Condition[] = [];
+function parseConditions(text: string, syntax: Syntax): RuleCondition[] {
+  const conditions: RuleCondition[] = [];
   let rest = text;
   for (const [pattern, match] of syntax)
     rest = rest.replace(pattern, (_, negation: string | undefined, value: string) => {
@@ -156,7 +159,7 @@ const NFT_SYNTAX: Syntax = [
 
 /** Parses the output of `nft list table`. Returns undefined if the table has no input filter chain. */
 export function parseNftTable(listing: string): FirewallRuleset | undefined {
-  const chains = new Map<string, Rule[]>();
+  const chains = new Map<string, FirewallRule[]>();
   let base: Omit<FirewallRuleset, 'chains'> | undefined;
   for (const [, name = '', body = ''] of listing.matchAll(/^\s*chain (\S+) \{$([^]*?)^\s*\}$/gm)) {
     if (/type filter hook input /.test(body)) base = { input: name, acceptsByDefault: !body.includes('policy drop;') };
@@ -165,17 +168,17 @@ export function parseNftTable(listing: string): FirewallRuleset | undefined {
   return base && { ...base, chains };
 }
 
-function parseNftRule(line: string): Rule[] {
+function parseNftRule(line: string): FirewallRule[] {
   const text = line
     .replace(/ (?:comment|prefix) "[^"]*"/g, '')
     .replace(/\{ (.*?) \}/g, (_, members: string) => members.replaceAll(' ', ''));
-  const [, matches = '', word, chain = ''] =
+  const [, matches = '', keyword, chain = ''] =
     /^(.*?)(?:^|\s)(accept|drop|reject|return|jump|goto)(?: (\S+).*)?$/.exec(text) ?? [];
-  if (word === undefined) return [];
-  const verdict: Verdict =
-    word === 'jump' || word === 'goto'
-      ? { kind: word, chain }
-      : { kind: word === 'accept' || word === 'return' ? word : 'refuse' };
+  if (keyword === undefined) return [];
+  const verdict: RuleVerdict =
+    keyword === 'jump' || keyword === 'goto'
+      ? { kind: keyword, chain }
+      : { kind: keyword === 'accept' || keyword === 'return' ? keyword : 'refuse' };
   return [{ conditions: parseConditions(matches, NFT_SYNTAX), verdict }];
 }
 
@@ -190,7 +193,7 @@ const IPTABLES_SYNTAX: Syntax = [
   [/ --dst-type ()(LOCAL)/g, 'always'],
 ];
 
-const IPTABLES_VERDICTS = new Map<string, Verdict>([
+const IPTABLES_VERDICTS = new Map<string, RuleVerdict>([
   ['ACCEPT', { kind: 'accept' }],
   ['DROP', { kind: 'refuse' }],
   ['REJECT', { kind: 'refuse' }],
@@ -199,7 +202,9 @@ const IPTABLES_VERDICTS = new Map<string, Verdict>([
 
 /** Parses the output of `iptables -S`. A target such as LOG is treated as a chain without rules. */
 export function parseIptables(listing: string): FirewallRuleset {
-  const chains = new Map([...listing.matchAll(/^-[NP] (\S+)/gm)].map(([, name = '']): [string, Rule[]] => [name, []]));
+  const chains = new Map(
+    [...listing.matchAll(/^-[NP] (\S+)/gm)].map(([, name = '']): [string, FirewallRule[]] => [name, []]),
+  );
   const rules = listing.replace(/ --comment (?:"(?:\\.|[^"\\])*"|\S+)/g, '');
   for (const [, name = '', matches = '', flag, chain = ''] of rules.matchAll(/^-A (\S+)(.*?) -([jg]) (\S+)/gm)) {
     const verdict = IPTABLES_VERDICTS.get(chain) ?? { kind: flag === 'g' ? 'goto' : 'jump', chain };

@@ -3,34 +3,36 @@
  * has failed, and it is not urgent, since the volume outlives its task.
  */
 import { groupBy } from '../../lib/group-by.js';
-import { someOf } from '../../lib/some-of.js';
-import { nodeName } from '../node/name.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { getNodeName } from '../node/name.js';
 import { isJob } from '../service/mode.js';
-import { sizeText } from '../usage/disks.js';
-import { CACHE_LABEL, isCache } from '../volume/anonymous.js';
-import type { Facts } from './problem.js';
+import { formatRoundedBytes } from '../usage/disks.js';
+import { CACHE_LABEL, isCacheVolume } from '../volume/anonymous.js';
+import type { HealthContext } from './problem.js';
 
-export function anonymousVolumeNotes({ view, measured }: Pick<Facts, 'view' | 'measured'>): string[] {
+export function buildAnonymousVolumeNotes({ view, measured }: Pick<HealthContext, 'view' | 'measured'>): string[] {
   const written = [...view.nodes.values()]
     .filter(({ status }) => status.state !== 'down')
-    .flatMap((node) => (measured.ofNode(node.id)?.anonymous?.volumes ?? []).map((volume) => ({ ...volume, node })))
+    .flatMap((node) =>
+      (measured.getHostSample(node.id)?.anonymous?.volumes ?? []).map((volume) => ({ ...volume, node })),
+    )
     .filter(({ service, target }) => {
       const spec = view.services.byName(service)?.spec;
-      return spec !== undefined && !isJob(spec) && !isCache(spec, target);
+      return spec !== undefined && !isJob(spec) && !isCacheVolume(spec, target);
     });
   if (written.length === 0) return [];
-  const places = [...groupBy(written, ({ service, target }) => `${service} at ${target}`)]
+  const mounts = [...groupBy(written, ({ service, target }) => `${service} at ${target}`)]
     .map(([place, volumes]) => ({
       place,
       bytes: volumes.reduce((sum, { written_bytes }) => sum + written_bytes, 0),
-      nodes: [...new Set(volumes.map(({ node }) => nodeName(node)))].sort(),
+      nodes: [...new Set(volumes.map(({ node }) => getNodeName(node)))].sort(),
     }))
     .sort((a, b) => b.bytes - a.bytes)
-    .map(({ place, bytes, nodes }) => `${place} (${sizeText(bytes)} on ${someOf(nodes)})`);
+    .map(({ place, bytes, nodes }) => `${place} (${formatRoundedBytes(bytes)} on ${formatShortList(nodes)})`);
   return [
-    `Tasks write to anonymous volumes, and their successors will start without that data: ${someOf(places, PLACES_MAX)}`,
+    `Tasks write to anonymous volumes, and their successors will start without that data: ${formatShortList(mounts, LISTED_MOUNTS_MAX)}`,
     'To keep it, stop the service, find the volume with "swarm volume ls", copy it into a named one with "swarm volume cp", and mount that',
     `If it is a cache, give the service the label ${CACHE_LABEL}=PATH`,
   ];
 }
-const PLACES_MAX = 10;
+const LISTED_MOUNTS_MAX = 10;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../lib/clock.js';
-import { metricsText, printers } from '../../lib/metrics.js';
+import { formatRfc3339 } from '../../lib/clock.js';
+import { renderMetrics, createMetricPrinters } from '../../lib/metrics.js';
 import { BACKUP_METRICS } from '../../manager/metrics/backups.js';
 import { AlertWorld } from '../../manager/testing/alerts.js';
 import { shop } from '../../manager/testing/deploys.js';
@@ -30,7 +30,7 @@ test('a failed backup and a failed test of a stack are two alerts, and reach the
   ]);
   assert.equal(world.notices.length, 2);
   assert.match(
-    await metricsText(printers(BACKUP_METRICS, world.store.view)),
+    await renderMetrics(createMetricPrinters(BACKUP_METRICS, world.store.view)),
     /^swarm_backup_failed{volume="_stack.shop",target="vault"} 1$/m,
   );
 });
@@ -51,7 +51,7 @@ test('a service of a rehearsal raises no alert, unlike one of another copy', asy
     await world.clock.advance(60_000);
     const object = makeService({
       ...world.store.view.services.get('s'),
-      update_status: { state: 'paused', started_at: rfc3339(world.clock.now()) },
+      update_status: { state: 'paused', started_at: formatRfc3339(world.clock.now()) },
     });
     await world.write({ action: 'update', kind: 'service', object });
     await world.clock.advance(120_000);

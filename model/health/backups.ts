@@ -1,9 +1,9 @@
 /** The health rules for backups of stacks, of volumes, and of the managers' state. */
 import { parseTime } from '../../lib/clock.js';
 import type { BackupProblem } from '../volume/backup-health.js';
-import type { Facts, Finding } from './problem.js';
+import type { HealthContext, HealthFinding } from './problem.js';
 
-export interface BackupState {
+export interface BackupHealthInput {
   /** What is backed up, as it appears in titles: "stack shop", "volume shop_data" or "the managers". */
   of: string;
   problems: readonly BackupProblem[];
@@ -29,13 +29,13 @@ const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
  * Creates the rule for one kind of problem. The cause goes only into `detail`, which is not sent in alerts, because it
  * may quote the output of a dump.
  */
-export const backupRule =
+export const createBackupRule =
   (kind: BackupProblem['kind']) =>
-  ({ of, problems, changedAt }: BackupState, { now }: Facts): Finding | undefined => {
-    const problem = problems.find((one) => one.kind === kind);
+  ({ of, problems, changedAt }: BackupHealthInput, { now }: HealthContext): HealthFinding | undefined => {
+    const problem = problems.find((candidate) => candidate.kind === kind);
     if (!problem) return undefined;
     const title = TITLES[kind](of);
     const since = changedAt === '' ? now : parseTime(changedAt);
     const { text: detail, advice = 'Use "swarm volume backups" to see why' } = problem;
-    return { title, text: title, detail, since, advice, clearsChange: true };
+    return { title, text: title, detail, since, advice, isUnrelatedToChange: true };
   };

@@ -2,17 +2,17 @@
 import { formatSpan } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import type { Incident } from '../../proto/types.js';
-import { FULL } from '../usage/disks.js';
-import { percent } from './nodes.js';
-import { MOST_FAIL, SOME_FAIL } from './requests.js';
-import { RULES } from './rules.js';
-import { START_MAX } from './slots.js';
-import { LOOP_MIN, SHORT_LIFE } from './tasks.js';
-import type { Times } from './times.js';
+import { NEARLY_FULL_RATIO } from '../usage/disks.js';
+import { formatPercent } from './nodes.js';
+import { MOST_FAIL_RATE, SOME_FAIL_RATE } from './requests.js';
+import { HEALTH_RULES } from './rules.js';
+import { START_TIMEOUT_MS } from './slots.js';
+import { CRASH_LOOP_MIN, SHORT_LIFE_MS } from './tasks.js';
+import type { AlertTimes } from './times.js';
 
-type Group = keyof typeof RULES;
+type RuleGroup = keyof typeof HEALTH_RULES;
 
-const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
+const DESCRIPTIONS: Record<(typeof HEALTH_RULES)[RuleGroup][number]['code'], string> = {
   clock_wrong: 'the clock of a node differs from the others, or from the dates of their certificates',
   node_down: 'a node does not answer, unless it is a worker that is drained or has left',
   nodes_silent: 'most nodes are silent, so none whose host answers is marked down',
@@ -31,26 +31,26 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   proxy_outdated: 'the proxy of a node serves an outdated configuration',
   proxy_blocked: 'ufw or firewalld keeps visitors from the proxy of a node',
   disk_exhausted: 'a disk of a node is full',
-  disk_full: `a node uses more than ${percent(FULL)} of a disk`,
+  disk_full: `a node uses more than ${formatPercent(NEARLY_FULL_RATIO)} of a disk`,
   log_unlimited: 'the log of a task is large, and has no limit',
   node_notice: 'a manager reports that its disk has too little room',
   drain_blocked: 'a task stays on a drained node, since it can run on no other',
-  memory_full: `a node uses more than ${percent(FULL)} of its memory`,
+  memory_full: `a node uses more than ${formatPercent(NEARLY_FULL_RATIO)} of its memory`,
   certificate_overdue: 'a node has not renewed its certificate in time',
   image_missing: 'a node lacks the image of a service that never pulls it, and no manager can supply it',
   out_of_memory: 'the kernel has killed a task that ran out of memory',
   oom_kills: 'the kernel has killed a process of a task for lack of memory, and the task has survived',
-  crash_loop: `${LOOP_MIN} tasks in a row have failed, each within ${formatSpan(SHORT_LIFE)} of its start`,
+  crash_loop: `${CRASH_LOOP_MIN} tasks in a row have failed, each within ${formatSpan(SHORT_LIFE_MS)} of its start`,
   job_failed: 'a job has given up, or keeps failing',
   older_data: 'after a recovery of the managers, a task would start on older data than its service has written',
   directory_conflict: 'two servers have one data directory, so one of them waits, or both run',
   awaits_data: 'a task cannot run where its volume is',
   no_task: 'no task of a service is ready',
-  too_few_tasks: `some tasks have failed, are lost, are not ready, or have not started within ${formatSpan(START_MAX)}`,
+  too_few_tasks: `some tasks have failed, are lost, are not ready, or have not started within ${formatSpan(START_TIMEOUT_MS)}`,
   update_blocked: 'an update has waited a minute for a node or a quorum member',
   task_pending: 'no node fits a task',
-  most_requests_fail: `${percent(MOST_FAIL)} or more of the requests to a service get a 5xx response`,
-  some_requests_fail: `${percent(SOME_FAIL)} or more of the requests to a service get a 5xx response`,
+  most_requests_fail: `${formatPercent(MOST_FAIL_RATE)} or more of the requests to a service get a 5xx response`,
+  some_requests_fail: `${formatPercent(SOME_FAIL_RATE)} or more of the requests to a service get a 5xx response`,
   update_paused: 'a new version has failed, and its update is paused',
   update_rolled_back: 'a new version has failed, and was rolled back',
   site_certificate_expired: 'the certificate of a route has expired',
@@ -87,12 +87,12 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   dns_failing: 'the provider of a zone does not answer, or answers with errors',
   dns_name_failed: 'the records of a name cannot be written',
   network_overlap: 'the subnet of a network overlaps with a route of a node',
-  network_full: `more than ${percent(FULL)} of the addresses of a network are in use`,
+  network_full: `more than ${formatPercent(NEARLY_FULL_RATIO)} of the addresses of a network are in use`,
 };
 
 export interface DescribedRule {
   code: string;
-  group: Group;
+  group: RuleGroup;
   severity: Incident['severity'];
   /** The condition that the rule detects. */
   text: string;
@@ -100,13 +100,13 @@ export interface DescribedRule {
   waits: string;
 }
 
-export const describeRules = ({ delay }: Times): DescribedRule[] =>
-  (Object.keys(RULES) as Group[]).flatMap((group) =>
-    RULES[group].map(({ code, severity, waits }) => ({
+export const describeRules = ({ delay }: AlertTimes): DescribedRule[] =>
+  (Object.keys(HEALTH_RULES) as RuleGroup[]).flatMap((group) =>
+    HEALTH_RULES[group].map(({ code, severity, waits }) => ({
       code,
       group,
       severity,
-      text: WORDS[code],
+      text: DESCRIPTIONS[code],
       waits: waits === 0 ? 'no time' : formatSpan(waits * delay),
     })),
   );

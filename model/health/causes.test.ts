@@ -3,9 +3,9 @@ import test from 'node:test';
 import { AlertWorld } from '../../manager/testing/alerts.js';
 import { shop } from '../../manager/testing/deploys.js';
 import { makeVolume } from '../../proto/objects.js';
-import type { Call } from '../cluster-api.js';
+import type { ClusterCall } from '../cluster-api.js';
 
-const call: Call = { caller: { kind: 'local' }, signal: new AbortController().signal };
+const call: ClusterCall = { caller: { kind: 'local' }, signal: new AbortController().signal };
 const DATABASES = ['a', 'b'];
 
 async function addDatabase(world: AlertWorld, name: string): Promise<void> {

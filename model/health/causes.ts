@@ -5,48 +5,48 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
-import { mapInSteps, type Steps } from '../../lib/slices.js';
+import { mapInSteps, type PausableWork } from '../../lib/slices.js';
 import type { Incident, Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { FAULT_CODES } from '../node/faults.js';
-import { isUnderWay } from '../revision/stack-history.js';
-import { wantsNoTasks } from '../service/stopped.js';
-import { volumeNamesOf } from '../volume/names.js';
-import { isLockedOut } from './clocks.js';
-import { externalCauseOf, externalKeyOf, isStranded, type ExternalCause } from './external-cause.js';
-import { tasksLostWith } from './nodes.js';
-import { changeKeyOf, isOutcome } from './occasions.js';
-import { keyOf, type Facts, type Problem } from './problem.js';
-import type { Survey } from './rules.js';
-import { isOnLostNode, type ServiceState } from './slots.js';
+import { isRevisionInProgress } from '../revision/stack-history.js';
+import { shouldHaveNoTasks } from '../service/stopped.js';
+import { listStableVolumeNames } from '../volume/names.js';
+import { isLockedOutByClock } from './clocks.js';
+import { findExternalCause, toExternalCauseKey, isServiceStranded, type ExternalCause } from './external-cause.js';
+import { listTasksLostWithNode } from './nodes.js';
+import { getChangeKey, isRolloutOutcome } from './change-keys.js';
+import { toSubjectKey, type HealthContext, type HealthProblem } from './problem.js';
+import type { HealthScan } from './rules.js';
+import { isOnLostNode, type ServiceHealth } from './slots.js';
 
 /** Nodes that are lost within this time count as one event. */
-const TOGETHER: Millis = 30_000;
+const SIMULTANEOUS_LOSS_MS: Millis = 30_000;
 /**
  * A service that starts failing within these times is attributed to the loss of a node that it may need, or to a
  * deploy.
  */
-const AFTER_LOSS: Millis = 2 * 60_000;
-const AFTER_DEPLOY: Millis = 15 * 60_000;
+const AFTER_LOSS_MS: Millis = 2 * 60_000;
+const AFTER_DEPLOY_MS: Millis = 15 * 60_000;
 /** The clients of a service may fail this long before the managers notice that the service is gone. */
-const NOTICED: Millis = 15_000;
+const DETECTION_LAG_MS: Millis = 15_000;
 /** The rule topics "too few tasks" and "tasks fail". In one service, they are two stages of the same failure. */
-const STAGES = ['tasks', 'failures'];
+const TASK_TOPICS = ['tasks', 'failures'];
 /**
  * The rule codes of node problems that keep tasks from starting there, and of those that break the node's network
  * paths.
  */
-const STOP_STARTS = ['disk_exhausted', 'runtime_unavailable', 'engine_rules_missing'];
-const BREAK_PATHS = ['route_diverted', 'firewall_refused'];
+const START_BLOCKING_CODES = ['disk_exhausted', 'runtime_unavailable', 'engine_rules_missing'];
+const PATH_BREAKING_CODES = ['route_diverted', 'firewall_refused'];
 /** For each fault of a node, the other problems of that node that would explain it. */
-const BEHIND_FAULT: Record<string, readonly string[]> = {
-  network_failed: STOP_STARTS,
+const FAULT_CAUSES: Record<string, readonly string[]> = {
+  network_failed: START_BLOCKING_CODES,
   daemon_failing: ['manager_unreachable', 'disk_exhausted'],
 };
 
-export interface Traced extends Problem {
+export interface TracedProblem extends HealthProblem {
   /** The problem that explains this one, then the problem that explains that one, and so on to the root cause. */
-  behind: readonly Problem[];
+  causeChain: readonly HealthProblem[];
   /** The event outside the service that explains the problem, if any. */
   external: ExternalCause | undefined;
   /**
@@ -57,27 +57,27 @@ export interface Traced extends Problem {
 }
 
 /** All problems that share one cause. */
-export interface Trouble {
+export interface ProblemGroup {
   /** Undefined if no incident has been opened for the group yet. */
   incident: Incident | undefined;
   /** Root causes come first. */
-  problems: readonly Traced[];
+  problems: readonly TracedProblem[];
 }
 
 /** Finds the cause of each problem. Root causes come first in the result. */
-export function* trace(found: Survey, facts: Facts): Steps<Traced[]> {
-  const tracer = new Tracer(found, facts);
-  const traced = yield* mapInSteps(found.problems, (problem) => tracer.trace(problem));
-  return traced.sort((a, b) => a.behind.length - b.behind.length);
+export function* traceProblems(scan: HealthScan, context: HealthContext): PausableWork<TracedProblem[]> {
+  const tracer = new CauseTracer(scan, context);
+  const traced = yield* mapInSteps(scan.problems, (problem) => tracer.trace(problem));
+  return traced.sort((a, b) => a.causeChain.length - b.causeChain.length);
 }
 
 /**
  * Groups problems by cause. A problem stays with its incident, even when its cause is gone or no longer evident. Every
  * open incident gets a group, even if it currently has no problems.
  */
-export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
-  const incidents = [...facts.view.incidents.values()];
-  const byProblem = new Map(incidents.flatMap((one) => one.problems.map((key) => [key, one] as const)));
+export function groupProblemsByCause(traced: readonly TracedProblem[], context: HealthContext): ProblemGroup[] {
+  const incidents = [...context.view.incidents.values()];
+  const byProblem = new Map(incidents.flatMap((incident) => incident.problems.map((key) => [key, incident] as const)));
   const byCause = groupBy(
     incidents.flatMap((incident) => incident.causes.map((cause) => ({ cause, incident }))),
     ({ cause }) => cause,
@@ -86,19 +86,20 @@ export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
   const byService = new Map<string, Incident>();
   for (const { subject, key, cause } of traced) {
     const incident = byProblem.get(key);
-    if (incident && subject.kind === 'service' && cause === changeKeyOf(subject, facts)) byService.set(cause, incident);
+    if (incident && subject.kind === 'service' && cause === getChangeKey(subject, context))
+      byService.set(cause, incident);
   }
   const groups = groupBy(traced, (problem) => {
-    const root = problem.behind.at(-1) ?? problem;
-    const ofCause = (byCause.get(problem.cause) ?? []).map(({ incident }) => incident);
+    const root = problem.causeChain.at(-1) ?? problem;
+    const causeIncidents = (byCause.get(problem.cause) ?? []).map(({ incident }) => incident);
     // Each database that cannot fail over has its own remedy, which an earlier incident of several databases would
     // hide.
-    if (isBlockedFailover(root)) return ofCause.at(-1) ?? problem.cause;
-    const known = [problem, ...problem.behind].find(({ key }) => byProblem.has(key));
+    if (isBlockedFailover(root)) return causeIncidents.at(-1) ?? problem.cause;
+    const known = [problem, ...problem.causeChain].find(({ key }) => byProblem.has(key));
     if (known) return byProblem.get(known.key) ?? problem.cause;
-    if (isOutcome(root)) return ofCause.at(-1) ?? problem.cause;
-    const related = [...ofCause, byService.get(problem.cause) ?? []].flat();
-    return related.find((incident) => isPartOf(incident, root, facts)) ?? problem.cause;
+    if (isRolloutOutcome(root)) return causeIncidents.at(-1) ?? problem.cause;
+    const related = [...causeIncidents, byService.get(problem.cause) ?? []].flat();
+    return related.find((incident) => belongsToIncident(incident, root, context)) ?? problem.cause;
   });
   return [
     ...incidents.map((incident) => ({ incident, problems: groups.get(incident) ?? [] })),
@@ -110,59 +111,65 @@ export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
  * A problem that begins after an incident was reported, and that the incident does not explain, is a new failure. It
  * needs its own alert.
  */
-function isPartOf({ problems, created_at }: Incident, { subject, rule, since }: Problem, { times }: Facts): boolean {
+function belongsToIncident(
+  { problems, created_at }: Incident,
+  { subject, rule, since }: HealthProblem,
+  { times }: HealthContext,
+): boolean {
   if (since <= parseTime(created_at) + times.delay) return true;
-  return STAGES.includes(rule.topic) && STAGES.some((topic) => problems.includes(keyOf(subject, topic)));
+  return (
+    TASK_TOPICS.includes(rule.topic) && TASK_TOPICS.some((topic) => problems.includes(toSubjectKey(subject, topic)))
+  );
 }
 
-class Tracer {
-  readonly #found: Survey;
-  readonly #facts: Facts;
-  readonly #bySubject: ReadonlyMap<string, readonly Problem[]>;
+class CauseTracer {
+  readonly #scan: HealthScan;
+  readonly #context: HealthContext;
+  readonly #bySubject: ReadonlyMap<string, readonly HealthProblem[]>;
   /** One problem for each lost node, earliest first. */
-  readonly #losses: readonly Problem[];
-  readonly #lossByNode: ReadonlyMap<string, Problem>;
+  readonly #losses: readonly HealthProblem[];
+  readonly #lossByNode: ReadonlyMap<string, HealthProblem>;
   /** One problem for each service that has no task because of its node or its data. */
-  readonly #stranded: readonly Problem[];
+  readonly #stranded: readonly HealthProblem[];
   readonly #stopped: readonly Service[];
-  readonly #reach = new Map<Problem, ReadonlySet<string>>();
+  readonly #scopesByLoss = new Map<HealthProblem, ReadonlySet<string>>();
 
-  constructor(found: Survey, facts: Facts) {
-    this.#found = found;
-    this.#facts = facts;
+  constructor(scan: HealthScan, context: HealthContext) {
+    this.#scan = scan;
+    this.#context = context;
     this.#bySubject = groupBy(
-      found.problems.filter((problem) => !isOfCertificate(problem)),
-      ({ subject }) => keyOf(subject),
+      scan.problems.filter((problem) => !isCertificateProblem(problem)),
+      ({ subject }) => toSubjectKey(subject),
     );
-    const lost = groupBy(found.problems.filter(isLoss), ({ key }) => key);
+    const lost = groupBy(scan.problems.filter(isNodeLoss), ({ key }) => key);
     this.#losses = [...lost.values()].flatMap((problems) => problems.slice(0, 1)).sort((a, b) => a.since - b.since);
     this.#lossByNode = new Map(this.#losses.map((loss) => [loss.subject.id, loss]));
-    const states = [...found.services.values()];
+    const states = [...scan.services.values()];
     this.#stranded = states.flatMap((state) => {
-      const lack = this.#lackOfTasks(state.service.id);
-      return lack && isStranded(state, facts) ? [lack] : [];
+      const shortage = this.#findTaskShortage(state.service.id);
+      return shortage && isServiceStranded(state, context) ? [shortage] : [];
     });
-    this.#stopped = states.map(({ service }) => service).filter(wantsNoTasks);
+    this.#stopped = states.map(({ service }) => service).filter(shouldHaveNoTasks);
   }
 
-  trace(problem: Problem): Traced {
+  trace(problem: HealthProblem): TracedProblem {
     const chain = [problem];
-    for (let next = this.#explanationOf(problem); next && !chain.includes(next); next = this.#explanationOf(next))
+    for (let next = this.#findExplanation(problem); next && !chain.includes(next); next = this.#findExplanation(next))
       chain.push(next);
     const root = chain.at(-1) ?? problem;
-    const external = this.#externalCauseOf(root);
-    const cause = external ? externalKeyOf(external) : this.#ownCauseOf(root);
-    return { ...problem, behind: chain.slice(1), external, cause };
+    const external = this.#findExternalCause(root);
+    const cause = external ? toExternalCauseKey(external) : this.#getOwnCauseKey(root);
+    return { ...problem, causeChain: chain.slice(1), external, cause };
   }
 
-  #externalCauseOf(problem: Problem): ExternalCause | undefined {
+  #findExternalCause(problem: HealthProblem): ExternalCause | undefined {
     const { subject, rule } = problem;
-    const state = subject.kind === 'service' ? this.#found.services.get(subject.id) : undefined;
-    if (!state || ![...STAGES, 'requests'].includes(rule.topic)) return undefined;
-    const own = externalCauseOf(state, this.#facts);
+    const state = subject.kind === 'service' ? this.#scan.services.get(subject.id) : undefined;
+    if (!state || ![...TASK_TOPICS, 'requests'].includes(rule.topic)) return undefined;
+    const own = findExternalCause(state, this.#context);
     // An unschedulable task does not explain why other tasks fail.
     if (own && (rule.topic === 'tasks' || own.kind === 'cannot_start')) return own;
-    const service = this.#stopped.find((other) => this.#follows(problem, other, parseTime(other.updated_at)));
+    const service = this.#stopped.find((other) => this.#failedSoonAfter(problem, other, parseTime(other.updated_at)));
     return service && { kind: 'stopped', service };
   }
 
@@ -170,167 +177,183 @@ class Tracer {
    * Whether the problem's service, without having been changed, began to fail soon after `other` went away at the time
    * `at`, and may depend on `other`.
    */
-  #follows({ subject, since, rule }: Problem, other: Service, at: Millis): boolean {
-    const service = this.#found.services.get(subject.id)?.service;
+  #failedSoonAfter({ subject, since, rule }: HealthProblem, other: Service, at: Millis): boolean {
+    const service = this.#scan.services.get(subject.id)?.service;
     if (!service || service === other || rule.code === 'out_of_memory') return false;
-    if (since < at - NOTICED || since > at + AFTER_LOSS || this.#changedAt(service) >= at - NOTICED) return false;
-    return circlesOf(service).some((circle) => circlesOf(other).includes(circle));
+    if (
+      since < at - DETECTION_LAG_MS ||
+      since > at + AFTER_LOSS_MS ||
+      this.#getLastChangeTime(service) >= at - DETECTION_LAG_MS
+    )
+      return false;
+    return listScopes(service).some((scope) => listScopes(other).includes(scope));
   }
 
-  #strandedBefore(problem: Problem): Problem | undefined {
+  #findStrandedDependency(problem: HealthProblem): HealthProblem | undefined {
     return this.#stranded.find(({ subject, since }) => {
-      const other = this.#found.services.get(subject.id)?.service;
-      return other !== undefined && this.#follows(problem, other, since);
+      const other = this.#scan.services.get(subject.id)?.service;
+      return other !== undefined && this.#failedSoonAfter(problem, other, since);
     });
   }
 
-  #changedAt({ id }: Service): Millis {
-    const last = this.#facts.view.serviceRevisions.byService(id).at(-1);
+  #getLastChangeTime({ id }: Service): Millis {
+    const last = this.#context.view.serviceRevisions.byService(id).at(-1);
     return last ? parseTime(last.created_at) : -Infinity;
   }
 
   /** Returns the problem that directly explains `problem`, if any. */
-  #explanationOf(problem: Problem): Problem | undefined {
+  #findExplanation(problem: HealthProblem): HealthProblem | undefined {
     const { kind, id } = problem.subject;
-    const disk = problem.rule.code === 'manager_unreachable' ? this.#ofNode(id, ['disk_exhausted']) : undefined;
+    const disk =
+      problem.rule.code === 'manager_unreachable' ? this.#findNodeProblem(id, ['disk_exhausted']) : undefined;
     if (disk) return disk;
-    const firstSilent = problem.rule.code === 'nodes_silent' ? this.#firstWith(problem) : undefined;
+    const firstSilent = problem.rule.code === 'nodes_silent' ? this.#findFirstSimilar(problem) : undefined;
     if (firstSilent) return firstSilent;
-    if (isLoss(problem)) {
-      const clock = this.#clockAgainst(id);
+    if (isNodeLoss(problem)) {
+      const clock = this.#findClockLockout(id);
       if (clock) return clock;
-      const own = this.#lossOf(id) ?? problem;
+      const own = this.#findNodeLoss(id) ?? problem;
       const first = this.#losses.find(
-        ({ since, subject }) => own.since - since <= TOGETHER && !this.#clockAgainst(subject.id),
+        ({ since, subject }) => own.since - since <= SIMULTANEOUS_LOSS_MS && !this.#findClockLockout(subject.id),
       );
       return first === own ? undefined : first;
     }
     // Several failed proxies nearly always have one cause, such as an image that cannot be pulled.
-    if (problem.rule.topic === 'proxy') return this.#firstWith(problem);
+    if (problem.rule.topic === 'proxy') return this.#findFirstSimilar(problem);
     // Hosts that need the same firewall command were set up alike. A different command must not be hidden.
-    if (problem.rule.topic === 'visitors') return this.#firstWith(problem, ({ advice }) => advice === problem.advice);
+    if (problem.rule.topic === 'visitors')
+      return this.#findFirstSimilar(problem, ({ advice }) => advice === problem.advice);
     // One firewall or router can break the paths of many nodes.
-    if (problem.rule.topic === 'paths') return this.#obstacleToPathsOf(id) ?? this.#firstWith(problem);
-    if (isHostFault(problem)) return this.#behindFault(problem);
+    if (problem.rule.topic === 'paths') return this.#findPathFault(id) ?? this.#findFirstSimilar(problem);
+    if (isHostFault(problem)) return this.#explainHostFault(problem);
     // A certificate authority that is down affects all sites in the same way.
-    if (isOfCertificate(problem)) return this.#firstCertificateWith(problem);
+    if (isCertificateProblem(problem)) return this.#findFirstSimilarCertificate(problem);
     // The same nodes are missing for all volumes. Every other data problem has its own remedy, which must not be
     // hidden.
-    if (problem.rule.code === 'volume_unanswered') return this.#firstWith(problem);
-    if (isDoubt(problem)) return problem.rule.topic === 'split' ? this.#doubtAbout(id) : undefined;
-    if (isBlockedFailover(problem)) return this.#doubtAbout(id);
-    if (problem.rule.topic === 'standby') return this.#lossOf(this.#facts.view.volumes.get(id)?.standby?.node_id ?? '');
-    if (kind === 'volume') return this.#doubtAbout(id) ?? this.#lossOf(this.#facts.view.volumes.get(id)?.node_id ?? '');
-    if (kind === 'stack') return isOutcome(problem) ? this.#lossDuringDeploy(problem) : this.#lossOfSet(problem);
-    const state = kind === 'service' ? this.#found.services.get(id) : undefined;
+    if (problem.rule.code === 'volume_unanswered') return this.#findFirstSimilar(problem);
+    if (isDataProblem(problem)) return problem.rule.topic === 'split' ? this.#findDataProblem(id) : undefined;
+    if (isBlockedFailover(problem)) return this.#findDataProblem(id);
+    if (problem.rule.topic === 'standby')
+      return this.#findNodeLoss(this.#context.view.volumes.get(id)?.standby?.node_id ?? '');
+    if (kind === 'volume')
+      return this.#findDataProblem(id) ?? this.#findNodeLoss(this.#context.view.volumes.get(id)?.node_id ?? '');
+    if (kind === 'stack')
+      return isRolloutOutcome(problem) ? this.#findLossDuringDeploy(problem) : this.#findLossBlockingBackup(problem);
+    const state = kind === 'service' ? this.#scan.services.get(id) : undefined;
     if (!state) return undefined;
-    const lack = problem.rule.topic === 'requests' && state.up === 0 ? this.#lackOfTasks(id) : undefined;
-    if (lack) return lack;
-    const direct = problem.rule.topic === 'tasks' ? (this.#volumeProblemOf(state) ?? this.#lossOfTasks(id)) : undefined;
+    const shortage = problem.rule.topic === 'requests' && state.up === 0 ? this.#findTaskShortage(id) : undefined;
+    if (shortage) return shortage;
+    const direct =
+      problem.rule.topic === 'tasks' ? (this.#findVolumeProblem(state) ?? this.#findLossOfTasks(id)) : undefined;
     if (direct) return direct;
     const runtime = problem.rule.topic === 'tasks' ? this.#findRuntimeFault(state) : undefined;
     if (runtime) return runtime;
-    const external = this.#externalCauseOf(problem);
-    if (external?.kind === 'gone') return this.#lossOf(external.nodeId);
-    if (external?.kind === 'cannot_start') return this.#ofNode(external.node.id, STOP_STARTS);
+    const external = this.#findExternalCause(problem);
+    if (external?.kind === 'gone') return this.#findNodeLoss(external.nodeId);
+    if (external?.kind === 'cannot_start') return this.#findNodeProblem(external.node.id, START_BLOCKING_CODES);
     if (external) return undefined;
     return (
-      this.#failedDependency(state.service) ?? this.#lossBefore(problem, state.service) ?? this.#strandedBefore(problem)
+      this.#findFailedDependency(state.service) ??
+      this.#findPrecedingLoss(problem, state.service) ??
+      this.#findStrandedDependency(problem)
     );
   }
 
   /** Returns the problem of a wrong clock that locks the node out: the node's own clock, or this manager's. */
-  #clockAgainst(nodeId: string): Problem | undefined {
-    const { view, measured } = this.#facts;
+  #findClockLockout(nodeId: string): HealthProblem | undefined {
+    const { view, measured } = this.#context;
     const clock = [nodeId, measured.clocks?.ownId ?? '']
-      .flatMap((id) => this.#bySubject.get(keyOf({ kind: 'node', id })) ?? [])
+      .flatMap((id) => this.#bySubject.get(toSubjectKey({ kind: 'node', id })) ?? [])
       .find(({ rule }) => rule.topic === 'clock');
     const node = view.nodes.get(nodeId);
-    return clock && node && isLockedOut(node, this.#facts) ? clock : undefined;
+    return clock && node && isLockedOutByClock(node, this.#context) ? clock : undefined;
   }
 
-  #ofNode(id: string, codes: readonly string[]): Problem | undefined {
-    return this.#bySubject.get(keyOf({ kind: 'node', id }))?.find(({ rule }) => codes.includes(rule.code));
+  #findNodeProblem(id: string, codes: readonly string[]): HealthProblem | undefined {
+    return this.#bySubject.get(toSubjectKey({ kind: 'node', id }))?.find(({ rule }) => codes.includes(rule.code));
   }
 
   /**
    * Path probes can only guess at a cause. A node at either end may report the cause, unless small packets still get
    * through.
    */
-  #obstacleToPathsOf(id: string): Problem | undefined {
-    const broken = this.#facts.view.nodes.get(id)?.description?.paths?.broken ?? [];
+  #findPathFault(id: string): HealthProblem | undefined {
+    const broken = this.#context.view.nodes.get(id)?.description?.paths?.broken ?? [];
     const ends = broken.flatMap(({ node_id, carried }) => (carried > 0 ? [] : [id, node_id]));
-    return ends.flatMap((end) => this.#ofNode(end, BREAK_PATHS) ?? [])[0];
+    return ends.flatMap((end) => this.#findNodeProblem(end, PATH_BREAKING_CODES) ?? [])[0];
   }
 
   /** Hosts are usually set up alike, so one mistake shows on many of them. */
-  #behindFault(problem: Problem): Problem | undefined {
-    const cause = this.#ofNode(problem.subject.id, BEHIND_FAULT[problem.rule.code] ?? []);
+  #explainHostFault(problem: HealthProblem): HealthProblem | undefined {
+    const cause = this.#findNodeProblem(problem.subject.id, FAULT_CAUSES[problem.rule.code] ?? []);
     if (cause) return cause;
-    const first = this.#found.problems.find((other) => isSameFault(other, problem));
+    const first = this.#scan.problems.find((other) => isSameFault(other, problem));
     return first === problem ? undefined : first;
   }
 
-  #firstWith(problem: Problem, isAlike: (other: Problem) => boolean = () => true): Problem | undefined {
-    const first = this.#found.problems.find((other) => other.rule === problem.rule && isAlike(other));
+  #findFirstSimilar(
+    problem: HealthProblem,
+    isAlike: (other: HealthProblem) => boolean = () => true,
+  ): HealthProblem | undefined {
+    const first = this.#scan.problems.find((other) => other.rule === problem.rule && isAlike(other));
     return first === problem ? undefined : first;
   }
 
-  #firstCertificateWith(problem: Problem): Problem | undefined {
-    const first = this.#found.problems.find(({ rule, detail }) => rule === problem.rule && detail === problem.detail);
+  #findFirstSimilarCertificate(problem: HealthProblem): HealthProblem | undefined {
+    const first = this.#scan.problems.find(({ rule, detail }) => rule === problem.rule && detail === problem.detail);
     return first === problem ? undefined : first;
   }
 
   /** Returns the problem that makes the location of a volume's data uncertain. */
-  #doubtAbout(id: string): Problem | undefined {
-    return this.#bySubject.get(keyOf({ kind: 'volume', id }))?.find(({ rule }) => rule.topic === 'data');
+  #findDataProblem(id: string): HealthProblem | undefined {
+    return this.#bySubject.get(toSubjectKey({ kind: 'volume', id }))?.find(({ rule }) => rule.topic === 'data');
   }
 
-  #blockedFailoverOf(id: string): Problem | undefined {
-    return this.#bySubject.get(keyOf({ kind: 'volume', id }))?.find(isBlockedFailover);
+  #findBlockedFailover(id: string): HealthProblem | undefined {
+    return this.#bySubject.get(toSubjectKey({ kind: 'volume', id }))?.find(isBlockedFailover);
   }
 
   /** Returns the problem of a volume for which a task of the service waits. */
-  #volumeProblemOf({ service, slots }: ServiceState): Problem | undefined {
-    const names = slots.flatMap(({ state, task }) => (state === 'awaits_data' ? volumeNamesOf(task) : []));
+  #findVolumeProblem({ service, slots }: ServiceHealth): HealthProblem | undefined {
+    const names = slots.flatMap(({ state, task }) => (state === 'awaits_data' ? listStableVolumeNames(task) : []));
     return names
-      .flatMap((name) => [...this.#facts.view.volumes.byName(name)])
+      .flatMap((name) => [...this.#context.view.volumes.byName(name)])
       .filter(({ services }) => services.includes(service.spec.name))
-      .flatMap(({ id }) => this.#doubtAbout(id) ?? this.#blockedFailoverOf(id) ?? [])[0];
+      .flatMap(({ id }) => this.#findDataProblem(id) ?? this.#findBlockedFailover(id) ?? [])[0];
   }
 
-  #lackOfTasks(serviceId: string): Problem | undefined {
-    return this.#problemsOf(serviceId).find(({ rule }) => rule.topic === 'tasks');
+  #findTaskShortage(serviceId: string): HealthProblem | undefined {
+    return this.#listServiceProblems(serviceId).find(({ rule }) => rule.topic === 'tasks');
   }
 
-  #lossOf(nodeId: string): Problem | undefined {
+  #findNodeLoss(nodeId: string): HealthProblem | undefined {
     return this.#lossByNode.get(nodeId);
   }
 
   /** Finds a lost node that has a slot's task, had its last scheduled task, or has its data. */
-  #lossOfTasks(serviceId: string): Problem | undefined {
-    for (const { state, task, tasks } of this.#found.services.get(serviceId)?.slots ?? []) {
+  #findLossOfTasks(serviceId: string): HealthProblem | undefined {
+    for (const { state, task, tasks } of this.#scan.services.get(serviceId)?.slots ?? []) {
       if (state !== 'lost' && state !== 'awaits_data') continue;
-      const last = tasks.findLast((one) => isOnLostNode(one, this.#facts));
-      const loss = this.#lossOf(task.data_node_id) ?? this.#lossOf(last?.node_id ?? '');
+      const last = tasks.findLast((candidate) => isOnLostNode(candidate, this.#context));
+      const loss = this.#findNodeLoss(task.data_node_id) ?? this.#findNodeLoss(last?.node_id ?? '');
       if (loss) return loss;
     }
     return undefined;
   }
 
   /** Finds a node that cannot start containers, and on which a slot's task waits or was last scheduled. */
-  #findRuntimeFault({ slots }: ServiceState): Problem | undefined {
+  #findRuntimeFault({ slots }: ServiceHealth): HealthProblem | undefined {
     return slots
       .filter(({ state }) => state === 'starting' || state === 'slow' || state === 'no_place')
       .map(({ task, tasks }) => task.node_id || tasks.findLast(({ node_id }) => node_id !== '')?.node_id)
-      .flatMap((nodeId) => this.#ofNode(nodeId ?? '', ['runtime_unavailable']) ?? [])[0];
+      .flatMap((nodeId) => this.#findNodeProblem(nodeId ?? '', ['runtime_unavailable']) ?? [])[0];
   }
 
-  #failedDependency({ spec }: Service): Problem | undefined {
+  #findFailedDependency({ spec }: Service): HealthProblem | undefined {
     for (const { service: name } of spec.depends_on) {
-      const id = this.#facts.view.services.byName(name)?.id ?? '';
-      const problem = this.#problemsOf(id).find(({ rule }) => rule.topic !== 'update');
-      if (problem && this.#found.services.get(id)?.up === 0) return problem;
+      const id = this.#context.view.services.byName(name)?.id ?? '';
+      const problem = this.#listServiceProblems(id).find(({ rule }) => rule.topic !== 'update');
+      if (problem && this.#scan.services.get(id)?.up === 0) return problem;
     }
     return undefined;
   }
@@ -339,56 +362,59 @@ class Tracer {
    * Finds a node that was lost shortly before the problem. Most services do not declare their dependencies, but these
    * are likely in the same stack or network.
    */
-  #lossBefore({ since }: Problem, service: Service): Problem | undefined {
-    const changedAt = this.#changedAt(service);
-    const circles = circlesOf(service);
+  #findPrecedingLoss({ since }: HealthProblem, service: Service): HealthProblem | undefined {
+    const changedAt = this.#getLastChangeTime(service);
+    const scopes = listScopes(service);
     return this.#losses.find((loss) => {
-      if (since < loss.since - TOGETHER || since > loss.since + AFTER_LOSS) return false;
-      return changedAt <= loss.since && circles.some((circle) => this.#reachOf(loss).has(circle));
+      if (since < loss.since - SIMULTANEOUS_LOSS_MS || since > loss.since + AFTER_LOSS_MS) return false;
+      return changedAt <= loss.since && scopes.some((scope) => this.#getAffectedScopes(loss).has(scope));
     });
   }
 
   /** Returns the scopes (see `listScopes`) of the services that had tasks on a lost node. */
-  #reachOf(loss: Problem): ReadonlySet<string> {
-    const known = this.#reach.get(loss);
-    if (known) return known;
-    const { nodes, services } = this.#facts.view;
+  #getAffectedScopes(loss: HealthProblem): ReadonlySet<string> {
+    const cached = this.#scopesByLoss.get(loss);
+    if (cached) return cached;
+    const { nodes, services } = this.#context.view;
     const node = nodes.get(loss.subject.id);
-    const tasks = node?.status.state === 'down' ? tasksLostWith(node, this.#facts) : [];
-    const reach = new Set(tasks.flatMap(({ service_id }) => services.get(service_id) ?? []).flatMap(circlesOf));
-    this.#reach.set(loss, reach);
-    return reach;
+    const tasks = node?.status.state === 'down' ? listTasksLostWithNode(node, this.#context) : [];
+    const scopes = new Set(tasks.flatMap(({ service_id }) => services.get(service_id) ?? []).flatMap(listScopes));
+    this.#scopesByLoss.set(loss, scopes);
+    return scopes;
   }
 
-  #lossDuringDeploy({ subject }: Problem): Problem | undefined {
-    const services = this.#found.stacks.get(subject.id)?.services ?? [];
-    const isFailing = services.some(({ id }) => this.#problemsOf(id).some(({ rule }) => rule.topic === 'failures'));
+  #findLossDuringDeploy({ subject }: HealthProblem): HealthProblem | undefined {
+    const services = this.#scan.stacks.get(subject.id)?.services ?? [];
+    const isFailing = services.some(({ id }) =>
+      this.#listServiceProblems(id).some(({ rule }) => rule.topic === 'failures'),
+    );
     return isFailing
       ? undefined
       : services.flatMap(
-          ({ id }) => this.#lossOfTasks(id) ?? this.#stranded.filter((lack) => lack.subject.id === id),
+          ({ id }) => this.#findLossOfTasks(id) ?? this.#stranded.filter((shortage) => shortage.subject.id === id),
         )[0];
   }
 
   /** A stack cannot be backed up as a whole while the node of one of its volumes is lost. */
-  #lossOfSet({ subject, rule }: Problem): Problem | undefined {
+  #findLossBlockingBackup({ subject, rule }: HealthProblem): HealthProblem | undefined {
     if (rule.topic !== 'backup') return undefined;
-    const volumes = [...this.#facts.view.volumes.values()].filter(({ stacks }) => stacks.includes(subject.id));
-    return volumes.flatMap(({ node_id }) => this.#lossOf(node_id) ?? [])[0];
+    const volumes = [...this.#context.view.volumes.values()].filter(({ stacks }) => stacks.includes(subject.id));
+    return volumes.flatMap(({ node_id }) => this.#findNodeLoss(node_id) ?? [])[0];
   }
 
-  #ownCauseOf(problem: Problem): string {
+  #getOwnCauseKey(problem: HealthProblem): string {
     const { subject, key } = problem;
-    if (isOfCertificate(problem)) return key;
-    if (subject.kind !== 'service') return isOutcome(problem) ? changeKeyOf(subject, this.#facts) : key;
-    const { spec, stack_revision: madeBy = 0 } = this.#found.services.get(subject.id)?.service ?? {};
-    const stack = this.#found.stacks.get(spec?.labels[STACK_LABEL] ?? '');
+    if (isCertificateProblem(problem)) return key;
+    if (subject.kind !== 'service') return isRolloutOutcome(problem) ? getChangeKey(subject, this.#context) : key;
+    const { spec, stack_revision: serviceDeploy = 0 } = this.#scan.services.get(subject.id)?.service ?? {};
+    const stack = this.#scan.stacks.get(spec?.labels[STACK_LABEL] ?? '');
     const deploy = stack?.history.findLast(({ cause }) => cause !== 'found');
-    if (!deploy || this.#isChangedSince(subject.id, deploy.created_at)) return changeKeyOf(subject, this.#facts);
-    const since = Math.min(...this.#problemsOf(subject.id).map((one) => one.since));
-    const hasFailed = deploy.state === 'failed' && deploy.number === madeBy;
-    const isOfDeploy = hasFailed || isUnderWay(deploy) || since <= parseTime(deploy.ended_at) + AFTER_DEPLOY;
-    return changeKeyOf(isOfDeploy ? { kind: 'stack', id: deploy.stack } : subject, this.#facts);
+    if (!deploy || this.#isChangedSince(subject.id, deploy.created_at)) return getChangeKey(subject, this.#context);
+    const since = Math.min(...this.#listServiceProblems(subject.id).map((other) => other.since));
+    const hasFailed = deploy.state === 'failed' && deploy.number === serviceDeploy;
+    const isCausedByDeploy =
+      hasFailed || isRevisionInProgress(deploy) || since <= parseTime(deploy.ended_at) + AFTER_DEPLOY_MS;
+    return getChangeKey(isCausedByDeploy ? { kind: 'stack', id: deploy.stack } : subject, this.#context);
   }
 
   /**
@@ -396,28 +422,28 @@ class Tracer {
    * deploy.
    */
   #isChangedSince(serviceId: string, time: string): boolean {
-    const history = this.#facts.view.serviceRevisions.byService(serviceId);
+    const history = this.#context.view.serviceRevisions.byService(serviceId);
     const last = history.findLast(({ cause }) => cause === 'updated' || cause === 'auto_updated');
     return last !== undefined && last.stack_revision === 0 && last.created_at > time;
   }
 
-  #problemsOf(serviceId: string): readonly Problem[] {
-    return this.#bySubject.get(keyOf({ kind: 'service', id: serviceId })) ?? [];
+  #listServiceProblems(serviceId: string): readonly HealthProblem[] {
+    return this.#bySubject.get(toSubjectKey({ kind: 'service', id: serviceId })) ?? [];
   }
 }
 
-const isDoubt = ({ rule }: Problem): boolean => rule.topic === 'data' || rule.topic === 'split';
-const isBlockedFailover = ({ rule }: Problem): boolean => rule.code === 'failover_blocked';
-const isHostFault = ({ rule }: Problem): boolean => FAULT_CODES.some((code) => code === rule.code);
+const isDataProblem = ({ rule }: HealthProblem): boolean => rule.topic === 'data' || rule.topic === 'split';
+const isBlockedFailover = ({ rule }: HealthProblem): boolean => rule.code === 'failover_blocked';
+const isHostFault = ({ rule }: HealthProblem): boolean => FAULT_CODES.some((code) => code === rule.code);
 /** Compares the texts without their titles, because a title names the node. */
-const isSameFault = (a: Problem, b: Problem): boolean =>
+const isSameFault = (a: HealthProblem, b: HealthProblem): boolean =>
   a.rule === b.rule && a.advice === b.advice && a.text.slice(a.title.length) === b.text.slice(b.title.length);
-const isLoss = ({ rule }: Problem): boolean => rule.topic === 'lost';
+const isNodeLoss = ({ rule }: HealthProblem): boolean => rule.topic === 'lost';
 /** A certificate problem may last for weeks, and says nothing about the tasks of its service. */
-const isOfCertificate = ({ rule }: Problem): boolean => rule.topic === 'https';
+const isCertificateProblem = ({ rule }: HealthProblem): boolean => rule.topic === 'https';
 
 /** Returns the scopes in which a service may have undeclared dependencies: itself, its stack and its networks. */
-function circlesOf({ id, spec }: Service): string[] {
+function listScopes({ id, spec }: Service): string[] {
   const stack = spec.labels[STACK_LABEL];
   const networks = spec.task_template.networks.map(({ target }) => `network/${target}`);
   return [`service/${id}`, ...(stack === undefined ? [] : [`stack/${stack}`]), ...networks];

@@ -1,7 +1,7 @@
 import type { AlertChannel } from '../../proto/types.js';
 
 /** Returns the state of an alert channel. `stopped`: the channel gets no messages until a test succeeds. */
-export function channelState({ stopped, failure }: AlertChannel['status']): 'ok' | 'failing' | 'stopped' {
+export function getChannelState({ stopped, failure }: AlertChannel['status']): 'ok' | 'failing' | 'stopped' {
   if (stopped) return 'stopped';
   return failure === '' ? 'ok' : 'failing';
 }

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DAY, HOUR, rfc3339, SimClock, SystemClock, type Millis } from '../../lib/clock.js';
+import { DAY, HOUR, formatRfc3339, SimClock, SystemClock, type Millis } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
-import { inSlices } from '../../lib/slices.js';
+import { runInSlices } from '../../lib/slices.js';
 import { createRoot } from '../../manager/access/ca/issue.js';
 import { forge } from '../../manager/testing/ca.js';
 import { storeWith } from '../../manager/testing/store.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';
-import { NOTHING_MEASURED } from './problem.js';
-import { healthOf } from './report.js';
-import { timesOf } from './times.js';
+import { NO_SAMPLES } from './problem.js';
+import { buildHealthReport } from './report.js';
+import { computeAlertTimes } from './times.js';
 
 const NOW = Date.UTC(2026, 5, 1);
 const root = await createRoot('c', NOW, new SeededRandom(1));
@@ -24,7 +24,7 @@ async function status(ahead: Record<string, Millis>, down: string[] = [], downFo
   const now = NOW + (ahead['h1'] ?? 0);
   const nodes = ['h1', 'h2', 'h3'].map((id) => {
     const status = down.includes(id)
-      ? ({ state: 'down', down_since: rfc3339(now - downFor) } as const)
+      ? ({ state: 'down', down_since: formatRfc3339(now - downFor) } as const)
       : ({ state: 'ready' } as const);
     const object = makeNode({ id, status, certificate: { certificate: Buffer.from(certificatePem) } });
     return { action: 'create', kind: 'node', object } as const;
@@ -33,9 +33,9 @@ async function status(ahead: Record<string, Millis>, down: string[] = [], downFo
     { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c' }) },
     ...nodes,
   ]);
-  const clocks = { ownId: 'h1', timeOf: (id: string) => (id in ahead ? NOW + ahead[id]! : undefined) };
-  const facts = { view, now, times: timesOf(undefined), measured: { ...NOTHING_MEASURED, clocks } };
-  const { troubles } = await inSlices(healthOf(facts), new SystemClock());
+  const clocks = { ownId: 'h1', getNodeTime: (id: string) => (id in ahead ? NOW + ahead[id]! : undefined) };
+  const facts = { view, now, times: computeAlertTimes(undefined), measured: { ...NO_SAMPLES, clocks } };
+  const { troubles } = await runInSlices(buildHealthReport(facts), new SystemClock());
   return troubles.map(({ title, problems }) => `${title}: ${problems[0]?.text}`).join('\n');
 }
 

@@ -4,77 +4,96 @@
  */
 import { HOUR, parseTime } from '../../lib/clock.js';
 import type { Node } from '../../proto/types.js';
-import { readingText, SET_CLOCK, SKEW_MAX, skewText, timeText, type Reading } from '../node/clock.js';
-import { nodeName } from '../node/name.js';
-import { certificateDates, isExcused } from './nodes.js';
-import type { Facts, Finding } from './problem.js';
+import {
+  describeClockReading,
+  FIX_CLOCK_ADVICE,
+  SKEW_MAX,
+  describeClockSkew,
+  formatUtcMinute,
+  type ClockReading,
+} from '../node/clock-skew.js';
+import { getNodeName } from '../node/name.js';
+import { readCertificateDates, isOutOfService } from './nodes.js';
+import type { HealthContext, HealthFinding } from './problem.js';
 
-export function clockWrong(node: Node, facts: Facts): Finding | undefined {
-  const { view, now, measured } = facts;
+export function findWrongClock(node: Node, context: HealthContext): HealthFinding | undefined {
+  const { view, now, measured } = context;
   const self = view.nodes.get(measured.clocks?.ownId ?? '');
   if (!self) return undefined;
-  const own = { host: nodeName(self), time: now };
-  const found = { title: `the clock of ${nodeName(node)} seems wrong`, since: now, advice: SET_CLOCK };
+  const ownReading = { host: getNodeName(self), time: now };
+  const base = { title: `the clock of ${getNodeName(node)} seems wrong`, since: now, advice: FIX_CLOCK_ADVICE };
   if (node.id !== self.id) {
-    const reading = skewedReading(node, facts);
-    return reading && !witnessAgainstSelf(facts) ? { ...found, text: skewText(reading, own) } : undefined;
+    const reading = findSkewedReading(node, context);
+    return reading && !findOwnSkewEvidence(context)
+      ? { ...base, text: describeClockSkew(reading, ownReading) }
+      : undefined;
   }
-  const witness = witnessAgainstSelf(facts);
-  if (witness) return { ...found, text: skewText(own, witness) };
-  const [why] = [...view.nodes.values()].flatMap((other) => whyOutOfDate(other, facts) ?? []);
-  const rejoin = 'If the clock is right, a worker whose certificate has expired must leave and join again';
-  return why === undefined
+  const evidence = findOwnSkewEvidence(context);
+  if (evidence) return { ...base, text: describeClockSkew(ownReading, evidence) };
+  const [certificateProblem] = [...view.nodes.values()].flatMap(
+    (other) => explainInvalidCertificate(other, context) ?? [],
+  );
+  const rejoinAdvice = 'If the clock is right, a worker whose certificate has expired must leave and join again';
+  return certificateProblem === undefined
     ? undefined
-    : { ...found, text: `${readingText(own)}, but ${why}`, advice: `${SET_CLOCK}. ${rejoin}` };
+    : {
+        ...base,
+        text: `${describeClockReading(ownReading)}, but ${certificateProblem}`,
+        advice: `${FIX_CLOCK_ADVICE}. ${rejoinAdvice}`,
+      };
 }
 
 /** Whether a wrong clock can be why the node cannot connect. Certificates tolerate one hour of skew. */
-export function isLockedOut(node: Node, facts: Facts): boolean {
-  const reading = skewedReading(node, facts);
+export function isLockedOutByClock(node: Node, context: HealthContext): boolean {
+  const reading = findSkewedReading(node, context);
   return (
-    (reading !== undefined && Math.abs(reading.time - facts.now) > HOUR) || whyOutOfDate(node, facts) !== undefined
+    (reading !== undefined && Math.abs(reading.time - context.now) > HOUR) ||
+    explainInvalidCertificate(node, context) !== undefined
   );
 }
 
-function skewedReading(node: Node, { measured, now }: Facts): Reading | undefined {
-  const time = measured.clocks?.timeOf(node.id) ?? now;
-  return Math.abs(time - now) > SKEW_MAX ? { host: nodeName(node), time } : undefined;
+function findSkewedReading(node: Node, { measured, now }: HealthContext): ClockReading | undefined {
+  const time = measured.clocks?.getNodeTime(node.id) ?? now;
+  return Math.abs(time - now) > SKEW_MAX ? { host: getNodeName(node), time } : undefined;
 }
 
-const witnesses = new WeakMap<Facts, Reading | undefined>();
+const evidenceCache = new WeakMap<HealthContext, ClockReading | undefined>();
 
 /**
  * Returns another node's clock reading as evidence that this manager's clock is wrong: if most nodes disagree with this
  * manager, or if this manager's time is before the swarm's creation.
  */
-function witnessAgainstSelf(facts: Facts): Reading | undefined {
-  if (witnesses.has(facts)) return witnesses.get(facts);
-  const { view, now, measured } = facts;
-  const heard = [...view.nodes.values()].filter(({ id }) => measured.clocks?.timeOf(id) !== undefined);
-  const skewed = heard.flatMap((node) => skewedReading(node, facts) ?? []);
-  const witness =
-    2 * skewed.length > heard.length ? skewed[0] : skewed.find(({ time }) => time > now && isBeforeSwarm(facts));
-  witnesses.set(facts, witness);
-  return witness;
+function findOwnSkewEvidence(context: HealthContext): ClockReading | undefined {
+  if (evidenceCache.has(context)) return evidenceCache.get(context);
+  const { view, now, measured } = context;
+  const reportingNodes = [...view.nodes.values()].filter(({ id }) => measured.clocks?.getNodeTime(id) !== undefined);
+  const skewed = reportingNodes.flatMap((node) => findSkewedReading(node, context) ?? []);
+  const evidence =
+    2 * skewed.length > reportingNodes.length
+      ? skewed[0]
+      : skewed.find(({ time }) => time > now && isBeforeSwarmCreation(context));
+  evidenceCache.set(context, evidence);
+  return evidence;
 }
 
-const isBeforeSwarm = ({ view, now }: Facts): boolean => now < parseTime(view.cluster()?.created_at ?? '') - SKEW_MAX;
+const isBeforeSwarmCreation = ({ view, now }: HealthContext): boolean =>
+  now < parseTime(view.cluster()?.created_at ?? '') - SKEW_MAX;
 
 /**
  * Explains why the certificate of a node that is down is invalid at this manager's time. A certificate that expired
  * while its node was already down says nothing about a clock.
  */
-function whyOutOfDate(node: Node, facts: Facts): string | undefined {
+function explainInvalidCertificate(node: Node, context: HealthContext): string | undefined {
   const { status, id } = node;
-  const dates = status.state === 'down' && !isExcused(node) ? certificateDates(node) : undefined;
+  const dates = status.state === 'down' && !isOutOfService(node) ? readCertificateDates(node) : undefined;
   if (!dates) return undefined;
-  const certificate = `the certificate of ${nodeName(node)}`;
+  const certificate = `the certificate of ${getNodeName(node)}`;
   // A manager renews its expired certificate by itself, and cannot always store the new one.
-  if (!node.manager_status && Math.min(facts.now, parseTime(status.down_since)) > dates.end + HOUR)
-    return `${certificate} expired at ${timeText(dates.end)}`;
+  if (!node.manager_status && Math.min(context.now, parseTime(status.down_since)) > dates.end + HOUR)
+    return `${certificate} expired at ${formatUtcMinute(dates.end)}`;
   // The store keeps a not yet valid certificate even after the node has replaced it, and the node may simply be dead.
-  const isAlive = facts.measured.clocks?.timeOf(id) !== undefined;
-  return facts.now < dates.start && (isAlive || isBeforeSwarm(facts))
-    ? `${certificate} is not valid before ${timeText(dates.start)}`
+  const isAlive = context.measured.clocks?.getNodeTime(id) !== undefined;
+  return context.now < dates.start && (isAlive || isBeforeSwarmCreation(context))
+    ? `${certificate} is not valid before ${formatUtcMinute(dates.start)}`
     : undefined;
 }

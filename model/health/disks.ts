@@ -2,60 +2,75 @@
 import { parseTime } from '../../lib/clock.js';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 import type { Node } from '../../proto/types.js';
-import { nodeName } from '../node/name.js';
-import { fillersText, isExhausted, isNearlyFull, partOf, remediesFor, sizeText } from '../usage/disks.js';
-import { percent } from './nodes.js';
-import type { Facts, Finding } from './problem.js';
+import { getNodeName } from '../node/name.js';
+import {
+  describeFillers,
+  isDiskExhausted,
+  isNearlyFull,
+  computeUsedRatio,
+  listFillerRemedies,
+  formatRoundedBytes,
+} from '../usage/disks.js';
+import { formatPercent } from './nodes.js';
+import type { HealthContext, HealthFinding } from './problem.js';
 
-const NAMED_MAX = 3;
+const LISTED_FILLERS_MAX = 3;
 const REMEDIES_MAX = 2;
 /** For nodes that do not report what fills their disk. */
-const ADVICE = 'Free some space there. "docker system df" shows what images and volumes use, but not what logs do';
+const GENERIC_ADVICE =
+  'Free some space there. "docker system df" shows what images and volumes use, but not what logs do';
 
 /** Returns the node's disks, fullest first. */
-function disksOf(node: Node, { measured }: Facts): DiskFill[] {
-  const host = node.status.state === 'down' ? undefined : measured.ofNode(node.id);
-  return [host?.engine_disk ?? [], host?.state_disk ?? []].flat().sort((a, b) => partOf(b) - partOf(a));
+function listDisks(node: Node, { measured }: HealthContext): DiskFill[] {
+  const host = node.status.state === 'down' ? undefined : measured.getHostSample(node.id);
+  return [host?.engine_disk ?? [], host?.state_disk ?? []]
+    .flat()
+    .sort((a, b) => computeUsedRatio(b) - computeUsedRatio(a));
 }
 
-function finding(node: Node, { fillers }: DiskFill, state: string, figure: string): Omit<Finding, 'since'> {
-  const name = nodeName(node);
+function buildFinding(node: Node, { fillers }: DiskFill, state: string, usage: string): Omit<HealthFinding, 'since'> {
+  const name = getNodeName(node);
   const title = `the disk of node ${name} is ${state}`;
-  const largest = fillersText(fillers.slice(0, NAMED_MAX));
+  const largest = describeFillers(fillers.slice(0, LISTED_FILLERS_MAX));
   return {
     title,
-    text: `${title}: ${figure}${largest && `. The largest parts: ${largest}`}`,
-    advice: remediesFor(fillers, name).slice(0, REMEDIES_MAX).join('. ') || ADVICE,
+    text: `${title}: ${usage}${largest && `. The largest parts: ${largest}`}`,
+    advice: listFillerRemedies(fillers, name).slice(0, REMEDIES_MAX).join('. ') || GENERIC_ADVICE,
   };
 }
 
-export function diskExhausted(node: Node, facts: Facts): Finding | undefined {
-  const disk = disksOf(node, facts).find(isExhausted);
+export function findExhaustedDisk(node: Node, context: HealthContext): HealthFinding | undefined {
+  const disk = listDisks(node, context).find(isDiskExhausted);
   if (!disk) return undefined;
-  const figure = `${sizeText(disk.total - disk.used)} of ${sizeText(disk.total)} are free`;
-  return { ...finding(node, disk, 'full', figure), since: facts.now };
+  const usage = `${formatRoundedBytes(disk.total - disk.used)} of ${formatRoundedBytes(disk.total)} are free`;
+  return { ...buildFinding(node, disk, 'full', usage), since: context.now };
 }
 
-export function diskFull(node: Node, facts: Facts): Finding | undefined {
-  const disk = disksOf(node, facts).find(isNearlyFull);
-  return disk && { ...finding(node, disk, 'nearly full', `${percent(partOf(disk))} are used`), since: facts.now };
+export function findNearlyFullDisk(node: Node, context: HealthContext): HealthFinding | undefined {
+  const disk = listDisks(node, context).find(isNearlyFull);
+  return (
+    disk && {
+      ...buildFinding(node, disk, 'nearly full', `${formatPercent(computeUsedRatio(disk))} are used`),
+      since: context.now,
+    }
+  );
 }
 
 /** A manager itself reports when its disk has too little free space, regardless of the percentage. */
-export function nodeNotice(node: Node): Finding | undefined {
+export function findNodeNotice(node: Node): HealthFinding | undefined {
   const notice = node.description?.notice;
   if (!notice || node.status.state === 'down' || node.manager_status?.reachability === 'unreachable') return undefined;
-  const title = `node ${nodeName(node)} needs attention`;
-  return { title, text: `${title}: ${notice}`, since: parseTime(node.updated_at), advice: ADVICE };
+  const title = `node ${getNodeName(node)} needs attention`;
+  return { title, text: `${title}: ${notice}`, since: parseTime(node.updated_at), advice: GENERIC_ADVICE };
 }
 
 /** While a disk has enough space, the only `fillers` that its node reports are large logs without a size limit. */
-export function logUnlimited(node: Node, facts: Facts): Finding | undefined {
-  const disk = node.status.state === 'down' ? undefined : facts.measured.ofNode(node.id)?.engine_disk;
-  const logs = disk && !isNearlyFull(disk) ? disk.fillers.slice(0, NAMED_MAX) : [];
+export function findUnlimitedLog(node: Node, context: HealthContext): HealthFinding | undefined {
+  const disk = node.status.state === 'down' ? undefined : context.measured.getHostSample(node.id)?.engine_disk;
+  const logs = disk && !isNearlyFull(disk) ? disk.fillers.slice(0, LISTED_FILLERS_MAX) : [];
   if (logs.length === 0) return undefined;
-  const name = nodeName(node);
+  const name = getNodeName(node);
   const title = `node ${name} has a log that grows without end`;
-  const advice = remediesFor(logs, name).slice(0, REMEDIES_MAX).join('. ');
-  return { title, text: `${title}: ${fillersText(logs)}`, since: facts.now, advice };
+  const advice = listFillerRemedies(logs, name).slice(0, REMEDIES_MAX).join('. ');
+  return { title, text: `${title}: ${describeFillers(logs)}`, since: context.now, advice };
 }

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeCluster, makeNode } from '../../proto/objects.js';
 import type { ClusterSpec } from '../../proto/types.js';
-import { encryptionNotes } from './encryption.js';
+import { buildEncryptionNotes } from './encryption.js';
 
 function notes(network_encryption: ClusterSpec['network_encryption'], addrs: string[], feature_level = 12): string {
   const nodes = addrs.map((addr, i) =>
     makeNode({ id: `n${i}`, status: { state: 'ready', addr }, description: { hostname: `h${i + 1}` } }),
   );
-  return encryptionNotes(makeCluster({ spec: { network_encryption }, feature_level }), nodes).join('\n');
+  return buildEncryptionNotes(makeCluster({ spec: { network_encryption }, feature_level }), nodes).join('\n');
 }
 
 test('an older swarm is advised to encrypt if its nodes talk over public addresses', () => {

@@ -4,15 +4,15 @@
  * to blame.
  */
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
-import { taskReason } from '../reasons.js';
-import { isMet, parseConstraint } from '../service/constraint.js';
+import { getTaskReason } from '../reasons.js';
+import { meetsConstraint, parseConstraint } from '../service/constraint.js';
 import { fitsPlacement } from '../service/placement.js';
-import { isWanted } from '../task/state.js';
-import { hasPresentContainer } from '../task/up-to-date.js';
-import { activityOf } from '../volume/activity.js';
-import { volumeNamesOf } from '../volume/names.js';
-import type { Facts } from './problem.js';
-import { hasNoPlace, type ServiceState, type Slot } from './slots.js';
+import { isDesiredToRun } from '../task/state.js';
+import { hasCurrentContainerSpec } from '../task/up-to-date.js';
+import { getVolumeActivity } from '../volume/activity.js';
+import { listStableVolumeNames } from '../volume/names.js';
+import type { HealthContext } from './problem.js';
+import { cannotBeScheduled, type ServiceHealth, type SlotHealth } from './slots.js';
 
 export type ExternalCause =
   /** The node that the service needs is down, has left, or was removed. */
@@ -27,77 +27,97 @@ export type ExternalCause =
   | { kind: 'stopped'; service: Service };
 
 /** The exit codes of a container that got SIGKILL or SIGTERM. */
-const KILLED = [137, 143];
+const SIGNAL_EXIT_CODES = [137, 143];
 
 /** Problems whose causes have the same key are grouped together. */
-export function externalKeyOf(cause: ExternalCause): string {
+export function toExternalCauseKey(cause: ExternalCause): string {
   const id = cause.kind === 'gone' ? cause.nodeId : cause.kind === 'stopped' ? cause.service.id : cause.node.id;
   return `external/${cause.kind}/${id}`;
 }
 
-export function externalCauseOf({ service, slots }: ServiceState, facts: Facts): ExternalCause | undefined {
+export function findExternalCause(
+  { service, slots }: ServiceHealth,
+  context: HealthContext,
+): ExternalCause | undefined {
   for (const slot of slots) {
-    const cause = whyUnplaced(slot, service, facts) ?? whyFailed(slot, service, facts);
+    const cause = findSchedulingCause(slot, service, context) ?? findFailureCause(slot, service, context);
     if (cause) return cause;
   }
   return undefined;
 }
 
 /** Whether a service has no running task because of its node or its data. The services that need it then fail too. */
-export const isStranded = ({ service, slots, up }: ServiceState, facts: Facts): boolean =>
+export const isServiceStranded = ({ service, slots, up }: ServiceHealth, context: HealthContext): boolean =>
   up === 0 &&
   slots.some((slot) => {
-    const volume = volumeOf(slot.task, facts);
+    const volume = findNeededVolume(slot.task, context);
     const lacksData =
-      volume !== undefined && (volume.missing !== 'present' || activityOf(volume, facts.view) !== undefined);
-    return lacksData || whyUnplaced(slot, service, facts) !== undefined;
+      volume !== undefined && (volume.missing !== 'present' || getVolumeActivity(volume, context.view) !== undefined);
+    return lacksData || findSchedulingCause(slot, service, context) !== undefined;
   });
 
-function whyUnplaced({ state, task, tasks }: Slot, service: Service, facts: Facts): ExternalCause | undefined {
+function findSchedulingCause(
+  { state, task, tasks }: SlotHealth,
+  service: Service,
+  context: HealthContext,
+): ExternalCause | undefined {
   if (state === 'lost') return { kind: 'gone', nodeId: task.node_id };
   const newest = tasks.at(-1) ?? task;
-  if (state !== 'awaits_data' && (state === 'idle' || !isWanted(newest) || !hasNoPlace(newest))) return undefined;
-  const { nodes } = facts.view;
-  const ran = tasks.findLast(({ running_since }) => running_since !== '');
-  const constraints = constraintsOf(newest);
-  const had = (constraint: string): boolean => ran !== undefined && constraintsOf(ran).includes(constraint);
-  const isUnchanged = ran !== undefined && hasPresentContainer(ran, service) && constraints.every(had);
-  const fitting = [...nodes.values()].filter((node) => fitsPlacement(node, service));
-  const hasChoice = fitting.some(({ spec, status }) => spec.availability === 'active' && status.state !== 'down');
-  const volume = state === 'awaits_data' ? volumeOf(task, facts) : undefined;
+  if (state !== 'awaits_data' && (state === 'idle' || !isDesiredToRun(newest) || !cannotBeScheduled(newest)))
+    return undefined;
+  const { nodes } = context.view;
+  const lastRunTask = tasks.findLast(({ running_since }) => running_since !== '');
+  const constraints = getConstraints(newest);
+  const hadConstraint = (constraint: string): boolean =>
+    lastRunTask !== undefined && getConstraints(lastRunTask).includes(constraint);
+  const isUnchanged =
+    lastRunTask !== undefined && hasCurrentContainerSpec(lastRunTask, service) && constraints.every(hadConstraint);
+  const eligibleNodes = [...nodes.values()].filter((node) => fitsPlacement(node, service));
+  const hasUsableNode = eligibleNodes.some(
+    ({ spec, status }) => spec.availability === 'active' && status.state !== 'down',
+  );
+  const volume = state === 'awaits_data' ? findNeededVolume(task, context) : undefined;
 
   const nodeId =
-    volume?.node_id ?? (isUnchanged ? ran.node_id : hasChoice ? undefined : (fitting[0]?.id ?? ran?.node_id));
+    volume?.node_id ??
+    (isUnchanged ? lastRunTask.node_id : hasUsableNode ? undefined : (eligibleNodes[0]?.id ?? lastRunTask?.node_id));
   if (!nodeId) return undefined;
   const node = nodes.get(nodeId);
   if (!node || node.status.state === 'down') return { kind: 'gone', nodeId };
-  const constraint = constraints.find((text) => !isMet(parseConstraint(text), node));
+  const constraint = constraints.find((text) => !meetsConstraint(parseConstraint(text), node));
   if (constraint !== undefined)
-    return had(constraint) && ran?.node_id === nodeId ? { kind: 'unfit', node, constraint } : undefined;
+    return hadConstraint(constraint) && lastRunTask?.node_id === nodeId
+      ? { kind: 'unfit', node, constraint }
+      : undefined;
   if (node.spec.availability === 'active') return undefined;
-  return { kind: 'unavailable', node, volume: hasChoice ? volume : undefined };
+  return { kind: 'unavailable', node, volume: hasUsableNode ? volume : undefined };
 }
 
-function whyFailed({ state, task, tasks }: Slot, service: Service, { view }: Facts): ExternalCause | undefined {
+function findFailureCause(
+  { state, task, tasks }: SlotHealth,
+  service: Service,
+  { view }: HealthContext,
+): ExternalCause | undefined {
   const node = view.nodes.get(task.node_id);
   if (state !== 'failed' || !node) return undefined;
-  const reason = taskReason(task.status);
+  const reason = getTaskReason(task.status);
   // A version that is killed repeatedly may well be at fault itself.
-  const isKilled = KILLED.includes(task.status.container_status?.exit_code ?? 0) && task.crashes === 0;
+  const isKilled = SIGNAL_EXIT_CODES.includes(task.status.container_status?.exit_code ?? 0) && task.crashes === 0;
   if (isKilled && reason === undefined) return { kind: 'killed', node };
   if (reason !== 'start_failed' && task.status.state !== 'rejected') return undefined;
-  const hasRun = task.ran_well || tasks.some((one) => one.running_since !== '' && hasPresentContainer(one, service));
-  return hasRun && hasPresentContainer(task, service) ? { kind: 'cannot_start', node, task } : undefined;
+  const hasRun =
+    task.ran_well || tasks.some((other) => other.running_since !== '' && hasCurrentContainerSpec(other, service));
+  return hasRun && hasCurrentContainerSpec(task, service) ? { kind: 'cannot_start', node, task } : undefined;
 }
 
-const constraintsOf = ({ spec }: Task): readonly string[] => spec.placement?.constraints ?? [];
+const getConstraints = ({ spec }: Task): readonly string[] => spec.placement?.constraints ?? [];
 
 /** Returns a volume whose data the task needs, preferring a volume whose node is not ready. */
-function volumeOf(task: Task, { view }: Facts): Volume | undefined {
-  const own = volumeNamesOf(task)
+function findNeededVolume(task: Task, { view }: HealthContext): Volume | undefined {
+  const volumes = listStableVolumeNames(task)
     .flatMap((name) => [...view.volumes.byName(name)])
     .filter(
       ({ services, node_id, has_driver }) => !has_driver && node_id !== '' && services.includes(task.service_name),
     );
-  return own.find(({ node_id }) => view.nodes.get(node_id)?.status.state !== 'ready') ?? own[0];
+  return volumes.find(({ node_id }) => view.nodes.get(node_id)?.status.state !== 'ready') ?? volumes[0];
 }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock, SystemClock } from '../../lib/clock.js';
-import { inSlices } from '../../lib/slices.js';
+import { runInSlices } from '../../lib/slices.js';
 import { storeWith } from '../../manager/testing/store.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';
 import { FAULT_CODES } from '../node/faults.js';
-import { NOTHING_MEASURED } from './problem.js';
-import { healthOf } from './report.js';
-import { timesOf } from './times.js';
+import { NO_SAMPLES } from './problem.js';
+import { buildHealthReport } from './report.js';
+import { computeAlertTimes } from './times.js';
 
 type Input = Parameters<typeof makeNode>[0];
 
@@ -21,8 +21,8 @@ async function health(...inputs: Input[]) {
   const clock = new SimClock();
   const cluster = makeCluster({ id: 'c' });
   const { view } = await storeWith(clock, [{ action: 'create', kind: 'cluster', object: cluster }, ...nodes]);
-  const facts = { view, now: clock.now(), times: timesOf(undefined), measured: NOTHING_MEASURED };
-  const { troubles, notes } = await inSlices(healthOf(facts), new SystemClock());
+  const facts = { view, now: clock.now(), times: computeAlertTimes(undefined), measured: NO_SAMPLES };
+  const { troubles, notes } = await runInSlices(buildHealthReport(facts), new SystemClock());
   return {
     troubles,
     rules: troubles.map(({ problems }) => problems.map(({ rule }) => rule).join()),

@@ -3,12 +3,12 @@
  * supplies most of the text.
  */
 import { groupBy } from '../../lib/group-by.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
 import type { Node } from '../../proto/types.js';
-import { faultsOf, type FaultCode } from '../node/faults.js';
-import { nodeName } from '../node/name.js';
-import type { Facts, Finding } from './problem.js';
+import { listNodeFaults, type FaultCode } from '../node/faults.js';
+import { getNodeName } from '../node/name.js';
+import type { HealthContext, HealthFinding } from './problem.js';
 
 const TITLES: Record<Exclude<FaultCode, 'degraded'>, (node: string) => string> = {
   runtime_unavailable: (node) => `node ${node} cannot start containers`,
@@ -21,19 +21,19 @@ const TITLES: Record<Exclude<FaultCode, 'degraded'>, (node: string) => string> =
 };
 const NOTES_MAX = 5;
 
-export const hostFault =
+export const createFaultRule =
   (code: keyof typeof TITLES) =>
-  (node: Node, { now }: Facts): Finding | undefined => {
-    const faults = faultsOf(node, code);
+  (node: Node, { now }: HealthContext): HealthFinding | undefined => {
+    const faults = listNodeFaults(node, code);
     if (faults.length === 0) return undefined;
-    const all = (part: keyof NodeFault): string[] => [...new Set(faults.flatMap((fault) => fault[part] || []))];
-    const title = TITLES[code](nodeName(node));
+    const collect = (field: keyof NodeFault): string[] => [...new Set(faults.flatMap((fault) => fault[field] || []))];
+    const title = TITLES[code](getNodeName(node));
     return {
       title,
-      text: `${title}: ${all('text').join('; ')}`,
-      detail: all('detail').join('; '),
+      text: `${title}: ${collect('text').join('; ')}`,
+      detail: collect('detail').join('; '),
       since: now,
-      advice: all('advice').join('. '),
+      advice: collect('advice').join('. '),
     };
   };
 
@@ -41,11 +41,14 @@ export const hostFault =
  * Returns notes for `swarm status` on optional features that nodes lack. Networks work without these features, and some
  * kernels cannot have them, so they cause no alert.
  */
-export function degradationNotes(nodes: readonly Node[]): string[] {
-  const found = nodes.flatMap((node) =>
-    faultsOf(node, 'degraded').map(({ text, advice }) => ({ name: nodeName(node), words: `${text}. ${advice}` })),
+export function buildDegradationNotes(nodes: readonly Node[]): string[] {
+  const entries = nodes.flatMap((node) =>
+    listNodeFaults(node, 'degraded').map(({ text, advice }) => ({
+      name: getNodeName(node),
+      words: `${text}. ${advice}`,
+    })),
   );
-  return [...groupBy(found, ({ words }) => words)]
+  return [...groupBy(entries, ({ words }) => words)]
     .slice(0, NOTES_MAX)
-    .map(([words, all]) => `On ${someOf(all.map(({ name }) => name).sort())}, ${words}`);
+    .map(([words, group]) => `On ${formatShortList(group.map(({ name }) => name).sort())}, ${words}`);
 }

@@ -15,13 +15,13 @@ export interface AlertSettings {
   minTasks?: number;
 }
 
-interface Label {
+interface LabelParser {
   expected: string;
   /** Returns undefined if the value is invalid. */
   read: (value: string) => AlertSettings | undefined;
 }
 
-const LABELS: ReadonlyMap<string, Label> = new Map<string, Label>([
+const LABELS: ReadonlyMap<string, LabelParser> = new Map<string, LabelParser>([
   [
     PREFIX,
     { expected: 'on or off', read: (value) => (/^(on|off)$/i.test(value) ? { isOff: /off/i.test(value) } : undefined) },
@@ -53,7 +53,7 @@ const LABELS: ReadonlyMap<string, Label> = new Map<string, Label>([
 ]);
 
 /** An invalid label has no effect. */
-export function alertSettingsOf({ labels }: ServiceSpec): AlertSettings {
+export function parseAlertSettings({ labels }: ServiceSpec): AlertSettings {
   const settings: AlertSettings = {};
   for (const [name, { read }] of LABELS) {
     const value = labels[name];
@@ -63,7 +63,7 @@ export function alertSettingsOf({ labels }: ServiceSpec): AlertSettings {
 }
 
 /** Returns a warning for each label that looks like an alert setting, but has no effect. */
-export function alertLabelWarnings({ name: service, labels }: ServiceSpec): string[] {
+export function listAlertLabelWarnings({ name: service, labels }: ServiceSpec): string[] {
   return Object.entries(labels).flatMap(([name, value]) => {
     if (!name.startsWith('swarm.alert')) return [];
     const label = LABELS.get(name);

@@ -8,17 +8,17 @@ import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import type { Service, Silence } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import { rebootingNode } from '../node/reboot.js';
-import type { Traced } from './causes.js';
-import { alertSettingsOf } from './labels.js';
-import type { Facts, Problem } from './problem.js';
-import { labelsOf } from './story.js';
+import { findRebootingNode } from '../node/reboot.js';
+import type { TracedProblem } from './causes.js';
+import { parseAlertSettings } from './labels.js';
+import type { HealthContext, HealthProblem } from './problem.js';
+import { buildSubjectLabels } from './summary.js';
 
-export const activeSilences = ({ view, now }: Pick<Facts, 'view' | 'now'>): Silence[] =>
+export const listActiveSilences = ({ view, now }: Pick<HealthContext, 'view' | 'now'>): Silence[] =>
   [...view.silences.values()].filter(({ until }) => parseTime(until) > now);
 
 /** Throws INVALID_FIELD and LIMIT_REACHED. */
-export function checkSilence(duration: Nanos, comment: string): void {
+export function validateSilence(duration: Nanos, comment: string): void {
   if (duration < 1e9 || nanosToMillis(duration) > limits.silence_ms_max) {
     const expected = `1s to ${limits.silence_ms_max / 3_600_000}h`;
     throw swarmError('INVALID_FIELD', { field: '--for', value: formatDuration(duration), expected });
@@ -27,34 +27,38 @@ export function checkSilence(duration: Nanos, comment: string): void {
     throw swarmError('LIMIT_REACHED', { what: 'the size of a comment', limit: limits.silence_comment_bytes_max });
 }
 
-export const silencedText = ({ scope, name }: Pick<Silence, 'scope' | 'name'>): string =>
+export const describeSilenceScope = ({ scope, name }: Pick<Silence, 'scope' | 'name'>): string =>
   scope === 'cluster' ? 'the whole cluster' : `${scope} ${name}`;
 
 /** A silence also covers all problems that its subject causes. So does a planned reboot. */
-export function isSilenced(problem: Traced, silences: readonly Silence[], facts: Facts): boolean {
+export function isSilenced(problem: TracedProblem, silences: readonly Silence[], context: HealthContext): boolean {
   // A node that is lost together with another node is not a consequence of that loss.
-  const chain = problem.subject.kind === 'node' ? [problem] : [problem, ...problem.behind];
-  if (chain.some((link) => comesWithReboot(link, facts))) return true;
+  const chain = problem.subject.kind === 'node' ? [problem] : [problem, ...problem.causeChain];
+  if (chain.some((link) => isExplainedByReboot(link, context))) return true;
   return silences.some(
-    ({ scope, name }) => scope === 'cluster' || chain.some(({ subject }) => labelsOf(subject, facts)[scope] === name),
+    ({ scope, name }) =>
+      scope === 'cluster' || chain.some(({ subject }) => buildSubjectLabels(subject, context)[scope] === name),
   );
 }
 
 /** Whether a planned reboot explains the problem: the node is away, or it is back and its services are starting. */
-function comesWithReboot({ subject: { kind, id }, rule: { topic } }: Problem, { view }: Facts): boolean {
+function isExplainedByReboot(
+  { subject: { kind, id }, rule: { topic } }: HealthProblem,
+  { view }: HealthContext,
+): boolean {
   if (kind === 'node') return ['lost', 'link', 'proxy'].includes(topic) && Boolean(view.nodes.get(id)?.reboot);
   if (kind !== 'service' || !['tasks', 'requests'].includes(topic)) return false;
-  return rebootingNode(view)?.reboot?.services[id] !== undefined;
+  return findRebootingNode(view)?.reboot?.services[id] !== undefined;
 }
 
 /** Returns the services whose alert labels apply to a problem. */
-export function ownersOf({ subject: { kind, id } }: Problem, { view }: Facts): Service[] {
+export function listProblemServices({ subject: { kind, id } }: HealthProblem, { view }: HealthContext): Service[] {
   if (kind === 'stack') return [...view.services.values()].filter(({ spec }) => spec.labels[STACK_LABEL] === id);
   const service = kind === 'service' ? view.services.get(id) : undefined;
   return service ? [service] : [];
 }
 
-export function isTurnedOff(problem: Problem, facts: Facts): boolean {
-  const owners = ownersOf(problem, facts);
-  return owners.length > 0 && owners.every(({ spec }) => alertSettingsOf(spec).isOff);
+export function areAlertsDisabled(problem: HealthProblem, context: HealthContext): boolean {
+  const services = listProblemServices(problem, context);
+  return services.length > 0 && services.every(({ spec }) => parseAlertSettings(spec).isOff);
 }

@@ -1,11 +1,11 @@
 /** The health rule for broken network paths between nodes. */
 import type { Node } from '../../proto/types.js';
-import { brokenPathsOf, explainPaths, type BrokenPath } from '../network/paths.js';
-import { nodeName } from '../node/name.js';
-import type { Facts, Finding } from './problem.js';
+import { listBrokenPaths, explainPaths, type BrokenPath } from '../network/paths.js';
+import { getNodeName } from '../node/name.js';
+import type { HealthContext, HealthFinding } from './problem.js';
 
-export function pathBroken(node: Node, { view, now }: Facts): Finding | undefined {
-  const explained = explainPaths(brokenPathsOf(node, view.nodes).filter((broken) => !isToldByPeer(broken)));
+export function findBrokenPaths(node: Node, { view, now }: HealthContext): HealthFinding | undefined {
+  const explained = explainPaths(listBrokenPaths(node, view.nodes).filter((broken) => !isAttributedToPeer(broken)));
   const [first] = explained;
   if (!first) return undefined;
   return {
@@ -17,8 +17,10 @@ export function pathBroken(node: Node, { view, now }: Facts): Finding | undefine
 }
 
 /** A path that both ends report is attributed to the node with more broken paths, which is more likely at fault. */
-function isToldByPeer({ from, to, path }: BrokenPath): boolean {
-  const [own, others] = [from.description?.paths?.broken ?? [], to.description?.paths?.broken ?? []];
-  if (!others.some(({ node_id, port }) => node_id === from.id && port === path.port)) return false;
-  return others.length === own.length ? nodeName(to) < nodeName(from) : others.length > own.length;
+function isAttributedToPeer({ from, to, path }: BrokenPath): boolean {
+  const [ownBroken, peerBroken] = [from.description?.paths?.broken ?? [], to.description?.paths?.broken ?? []];
+  if (!peerBroken.some(({ node_id, port }) => node_id === from.id && port === path.port)) return false;
+  return peerBroken.length === ownBroken.length
+    ? getNodeName(to) < getNodeName(from)
+    : peerBroken.length > ownBroken.length;
 }

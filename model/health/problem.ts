@@ -21,59 +21,59 @@ import type {
   Volume,
 } from '../../proto/types.js';
 import type { CertificateView } from '../route/certificate-report.js';
-import type { Period } from '../usage/requests.js';
-import type { Times } from './times.js';
+import type { RequestPeriod } from '../usage/requests.js';
+import type { AlertTimes } from './times.js';
 
-interface All<T> {
+interface ObjectTable<T> {
   get(id: string): T | undefined;
   values(): Iterable<T>;
 }
 
 /** The part of a manager's store that the health rules read. */
 export interface HealthView extends CertificateView {
-  nodes: All<Node>;
-  services: All<Service> & { byName(name: string): Service | undefined };
+  nodes: ObjectTable<Node>;
+  services: ObjectTable<Service> & { byName(name: string): Service | undefined };
   tasks: { byService(serviceId: string): Iterable<Task>; byNode(nodeId: string): Iterable<Task> };
-  networks: All<Network>;
-  volumes: All<Volume> & { byName(name: string): Iterable<Volume> };
-  backupTargets: All<BackupTarget>;
-  stackBackups: All<StackBackup>;
+  networks: ObjectTable<Network>;
+  volumes: ObjectTable<Volume> & { byName(name: string): Iterable<Volume> };
+  backupTargets: ObjectTable<BackupTarget>;
+  stackBackups: ObjectTable<StackBackup>;
   serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
   stackRevisions: { byStack(stack: string): StackRevision[]; values(): Iterable<StackRevision> };
-  incidents: All<Incident>;
-  silences: All<Silence>;
-  alertChannels: All<AlertChannel> & { size: number };
-  dnsZones: All<DnsZone>;
+  incidents: ObjectTable<Incident>;
+  silences: ObjectTable<Silence>;
+  alertChannels: ObjectTable<AlertChannel> & { size: number };
+  dnsZones: ObjectTable<DnsZone>;
   cluster(): Cluster | undefined;
 }
 
 /** The samples that nodes report. Only the leader has them. */
-export interface Measured {
+export interface HealthSamples {
   /** Returns the node's current resource usage. */
-  ofNode(nodeId: string): HostSample | undefined;
+  getHostSample(nodeId: string): HostSample | undefined;
   /** Returns the request counts of a service's routes in the last minutes, oldest first. */
-  requestsOf(serviceId: string): readonly Period[];
-  clocks?: Clocks | undefined;
+  listRequestPeriods(serviceId: string): readonly RequestPeriod[];
+  clocks?: NodeClockReadings | undefined;
 }
 
-export interface Clocks {
+export interface NodeClockReadings {
   /** The id of the manager whose clock gives `HealthContext.now`. */
   ownId: string;
   /** Returns the current time by a node's clock, or undefined if the node has not reported it recently. */
-  timeOf(nodeId: string): Millis | undefined;
+  getNodeTime(nodeId: string): Millis | undefined;
 }
 
-export const NOTHING_MEASURED: Measured = { ofNode: () => undefined, requestsOf: () => [] };
+export const NO_SAMPLES: HealthSamples = { getHostSample: () => undefined, listRequestPeriods: () => [] };
 
-export interface Facts {
+export interface HealthContext {
   view: HealthView;
   now: Millis;
-  times: Times;
-  measured: Measured;
+  times: AlertTimes;
+  measured: HealthSamples;
   /** Returns why `swarm volume move` cannot succeed now. Only managers can tell, since it depends on placement. */
   explainUnmovable?: ((volume: Volume) => string | undefined) | undefined;
   /** Returns the earliest start time that the leader has recorded for a problem that it has seen continuously since. */
-  sinceOf?: ((problem: Pick<Problem, 'key' | 'rule'>) => Millis | undefined) | undefined;
+  findSince?: ((problem: Pick<HealthProblem, 'key' | 'rule'>) => Millis | undefined) | undefined;
   /**
    * Whether the leader has recently found an external cause for a service's problems. `change`: the key of the
    * service's last change, from `getChangeKey`.
@@ -81,14 +81,14 @@ export interface Facts {
   wasExplained?: ((change: string) => boolean) | undefined;
 }
 
-export interface Subject {
+export interface HealthSubject {
   kind: 'node' | 'service' | 'stack' | 'volume' | 'backup_target' | 'network' | 'dns_zone';
   id: string;
   name: string;
 }
 
 /** What one rule says about one subject. */
-export interface Finding {
+export interface HealthFinding {
   /** A few words that begin with the subject: "shop_web is out of memory". */
   title: string;
   /** The title with numbers and the reason. It is sent outside the cluster, so it never contains output of a task. */
@@ -103,14 +103,14 @@ export interface Finding {
   /**
    * A change of the service can cause this problem. Unless another cause is known, a rollback is added to the advice.
    */
-  suspectsChange?: boolean;
+  mayBeCausedByChange?: boolean;
   /** No change of the subject can have caused this problem, so the alert mentions none. */
-  clearsChange?: boolean;
+  isUnrelatedToChange?: boolean;
   /** A sentence for the message that the problem is over. */
   afterwards?: string;
 }
 
-export interface Rule<About> {
+export interface HealthRule<Input> {
   /** Codes are stored, and are labels of alerts: never rename a code. */
   code: string;
   /**
@@ -120,12 +120,12 @@ export interface Rule<About> {
   severity: Incident['severity'];
   /** How long the problem must last before an alert, in multiples of `AlertTimes.delay`. */
   waits: number;
-  find: (about: About, facts: Facts) => Finding | undefined;
+  find: (input: Input, context: HealthContext) => HealthFinding | undefined;
 }
 
-export interface Problem extends Finding {
-  rule: Omit<Rule<never>, 'find'>;
-  subject: Subject;
+export interface HealthProblem extends HealthFinding {
+  rule: Omit<HealthRule<never>, 'find'>;
+  subject: HealthSubject;
   /**
    * Identifies the subject and the topic, e.g. "node/ID/disk". For a deploy or an update, it ends with the revision
    * number.
@@ -133,5 +133,5 @@ export interface Problem extends Finding {
   key: string;
 }
 
-export const keyOf = ({ kind, id }: Pick<Subject, 'kind' | 'id'>, topic?: string): string =>
+export const toSubjectKey = ({ kind, id }: Pick<HealthSubject, 'kind' | 'id'>, topic?: string): string =>
   topic === undefined ? `${kind}/${id}` : `${kind}/${id}/${topic}`;

@@ -5,19 +5,25 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { ServiceRevision, Task } from '../../proto/types.js';
-import { slotOf } from '../convergence/observed.js';
-import { isSameTask } from '../revision/version.js';
+import { getSlotKey } from '../convergence/observed.js';
+import { isSameTaskTemplate } from '../revision/version.js';
 import { isJob } from '../service/mode.js';
-import { endsInLoop } from './tasks.js';
+import { endsInCrashLoop } from './tasks.js';
 
 /** Returns the numbers of the revisions that were stable, and whose latest tasks are in a crash loop. */
-export function relapsesOf(history: readonly ServiceRevision[], tasks: Iterable<Task>, now: Millis): Set<number> {
-  const versions = [...groupBy(tasks, ({ spec_version }) => spec_version.index).values()];
+export function findRelapsedRevisions(
+  history: readonly ServiceRevision[],
+  tasks: Iterable<Task>,
+  now: Millis,
+): Set<number> {
+  const tasksByVersion = [...groupBy(tasks, ({ spec_version }) => spec_version.index).values()];
   const hasRelapsed = ({ outcome, spec }: ServiceRevision): boolean => {
     if (outcome !== 'well' || isJob(spec)) return false;
-    const own = versions.filter(([first]) => first && isSameTask(first.spec, spec.task_template)).flat();
-    own.sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at));
-    return [...groupBy(own, slotOf).values()].some((slot) => endsInLoop(slot, now));
+    const revisionTasks = tasksByVersion
+      .filter(([first]) => first && isSameTaskTemplate(first.spec, spec.task_template))
+      .flat();
+    revisionTasks.sort((a, b) => parseTime(a.created_at) - parseTime(b.created_at));
+    return [...groupBy(revisionTasks, getSlotKey).values()].some((slotTasks) => endsInCrashLoop(slotTasks, now));
   };
   return new Set(history.filter(hasRelapsed).map(({ number }) => number));
 }

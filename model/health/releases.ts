@@ -1,36 +1,49 @@
 /** The health rules for updates of services and deploys of stacks. */
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { Service, ServiceRevision, StackRevision, Task } from '../../proto/types.js';
 import { adviseOnPausedUpdate } from '../convergence/paused.js';
-import { taskReason } from '../reasons.js';
+import { getTaskReason } from '../reasons.js';
 import { isAutomaticRollback } from '../revision/automatic.js';
-import { hasTasks, isUnderWay, rollbackTarget, titleOf } from '../revision/stack-history.js';
+import {
+  hasTaskTemplate,
+  isRevisionInProgress,
+  findRollbackTarget,
+  formatRevisionTitle,
+} from '../revision/stack-history.js';
 import { isMigrationService } from '../service/migration.js';
 import { isOneOffJob } from '../service/mode.js';
-import { wantsNoTasks } from '../service/stopped.js';
+import { shouldHaveNoTasks } from '../service/stopped.js';
 import { isUpdatePaused } from '../service/update-state.js';
-import type { Facts, Finding } from './problem.js';
-import { endOf } from './requests.js';
-import { hasFailed, type ServiceState } from './slots.js';
-import { failureOf, seeWhy } from './tasks.js';
-import { fartherBack, isInForce, stackWayBack, withWayBack } from './way-back.js';
+import type { HealthContext, HealthFinding } from './problem.js';
+import { findErrorsEnd } from './requests.js';
+import { hasFailed, type ServiceHealth } from './slots.js';
+import { describeTaskFailure, adviseCheckingLogs } from './tasks.js';
+import {
+  findExplicitRollbackRevision,
+  isLastRevisionLive,
+  findStackRollback,
+  appendRollbackAdvice,
+} from './rollback-advice.js';
 
-const NOT_IN_FORCE = 'The failed change is not in effect';
+const ROLLED_BACK_NOTE = 'The failed change is not in effect';
 
-export function updatePaused({ service }: ServiceState, facts: Facts): Finding | undefined {
+export function findPausedUpdate({ service }: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   const { spec, update_status: status } = service;
-  if (!status || !isUpdatePaused(service) || wantsNoTasks(service)) return undefined;
+  if (!status || !isUpdatePaused(service) || shouldHaveNoTasks(service)) return undefined;
   const title = `the ${status.state === 'paused' ? 'update' : 'rollback'} of ${spec.name} is paused`;
   return {
     title,
-    text: withFailure(title, [service], status.started_at, facts),
+    text: appendTaskFailure(title, [service], status.started_at, context),
     detail: status.message,
     since: parseTime(service.updated_at),
     advice:
-      adviseOnPausedUpdate(service, [...facts.view.tasks.byService(service.id)], fartherBack(service, facts)) ??
-      seeWhy(service),
+      adviseOnPausedUpdate(
+        service,
+        [...context.view.tasks.byService(service.id)],
+        findExplicitRollbackRevision(service, context),
+      ) ?? adviseCheckingLogs(service),
   };
 }
 
@@ -38,38 +51,41 @@ export function updatePaused({ service }: ServiceState, facts: Facts): Finding |
  * Returns the rollback that created the current version, if any. `failed`: the revision that the leader has rolled back
  * automatically. If `failed` is unset, a user requested the rollback, which is not a problem.
  */
-export function lastRollback(service: Service, facts: Facts): { at: string; failed?: ServiceRevision } | undefined {
-  const history = facts.view.serviceRevisions.byService(service.id);
-  const [before, last] = [history.at(-2), history.at(-1)];
+export function findLastRollback(
+  service: Service,
+  context: HealthContext,
+): { at: string; failed?: ServiceRevision } | undefined {
+  const history = context.view.serviceRevisions.byService(service.id);
+  const [previous, last] = [history.at(-2), history.at(-1)];
   if (last?.cause !== 'rolled_back') return undefined;
   const at = last.created_at;
-  if (last.author !== '' || !before || before.outcome === 'well') return { at };
+  if (last.author !== '' || !previous || previous.outcome === 'well') return { at };
   // A revision whose image could not be pulled keeps the outcome "untried". So does a revision that an anonymous user
   // has aborted. A failed task tells the two apart.
-  return before.outcome === 'failed' || failedTask([service], before.created_at, facts)
-    ? { at, failed: before }
+  return previous.outcome === 'failed' || findFailedTask([service], previous.created_at, context)
+    ? { at, failed: previous }
     : { at };
 }
 
-export function updateRolledBack({ service }: ServiceState, facts: Facts): Finding | undefined {
+export function findRolledBackUpdate({ service }: ServiceHealth, context: HealthContext): HealthFinding | undefined {
   const { spec, update_status: status } = service;
   if (status?.state !== 'rollback_started' && status?.state !== 'rollback_completed') return undefined;
   const isOver = status.state === 'rollback_completed';
-  if (isOver && facts.now - parseTime(status.completed_at) > facts.times.event) return undefined;
-  const rollback = lastRollback(service, facts);
+  if (isOver && context.now - parseTime(status.completed_at) > context.times.event) return undefined;
+  const rollback = findLastRollback(service, context);
   if (!rollback?.failed) return undefined;
   const title = `the update of ${spec.name} has failed, and ${isOver ? 'was' : 'is being'} rolled back`;
   return {
     title,
-    text: withFailure(title, [service], rollback.failed.created_at, facts),
+    text: appendTaskFailure(title, [service], rollback.failed.created_at, context),
     since: parseTime(rollback.at),
     until: isOver ? parseTime(status.completed_at) : undefined,
-    advice: seeWhy(service),
-    afterwards: NOT_IN_FORCE,
+    advice: adviseCheckingLogs(service),
+    afterwards: ROLLED_BACK_NOTE,
   };
 }
 
-export interface StackState {
+export interface StackHealthInput {
   name: string;
   /** Oldest first. */
   history: readonly StackRevision[];
@@ -80,95 +96,110 @@ export interface StackState {
  * A deploy that has left its stack half changed stays a problem until the next deploy. Any other failed deploy is
  * reported only briefly, and then the rules for its services take over.
  */
-export function deployFailed({ name, history, services }: StackState, facts: Facts): Finding | undefined {
+export function findFailedDeploy(
+  { name, history, services }: StackHealthInput,
+  context: HealthContext,
+): HealthFinding | undefined {
   const last = history.at(-1);
   if (last?.state !== 'failed') return undefined;
   const isHalfDone = last.steps_done < last.steps.length && services.length > 0;
-  if (!isHalfDone && !(services.length > 0 && isRecent(last, facts))) return undefined;
-  if (last.cause === 'deployed' && services.some((service) => wasAborted(service, last, facts))) return undefined;
+  if (!isHalfDone && !(services.length > 0 && isRecent(last, context))) return undefined;
+  if (last.cause === 'deployed' && services.some((service) => wasAborted(service, last, context))) return undefined;
   const title = `the ${last.cause === 'rolled_back' ? 'rollback' : 'deploy'} of stack ${name} has failed`;
   return {
     title,
-    text: withFailure(title, services, last.created_at, facts),
+    text: appendTaskFailure(title, services, last.created_at, context),
     detail: last.message,
     since: parseTime(last.ended_at),
-    advice: withWayBack(`${seeHistory(name)}. Then deploy again`, stackWayBack(history)),
+    advice: appendRollbackAdvice(`${adviseCheckingHistory(name)}. Then deploy again`, findStackRollback(history)),
   };
 }
 
 /** Whether a user has rolled the service back since the deploy began. */
-function wasAborted(service: Service, deploy: StackRevision, facts: Facts): boolean {
-  const rollback = lastRollback(service, facts);
+function wasAborted(service: Service, deploy: StackRevision, context: HealthContext): boolean {
+  const rollback = findLastRollback(service, context);
   return rollback !== undefined && !rollback.failed && rollback.at >= deploy.created_at;
 }
 
 /** `service rollback` ends a deploy, but reverts only its own service. */
-export function deployHalfAborted({ name, history, services }: StackState, facts: Facts): Finding | undefined {
-  const [last, target] = [history.at(-1), rollbackTarget(history)];
+export function findHalfAbortedDeploy(
+  { name, history, services }: StackHealthInput,
+  context: HealthContext,
+): HealthFinding | undefined {
+  const [last, target] = [history.at(-1), findRollbackTarget(history)];
   if (last?.state !== 'failed' || last.cause !== 'deployed' || !target) return undefined;
-  const aborted = services.find((service) => wasAborted(service, last, facts));
-  const isLeft = ({ spec, stack_revision }: Service): boolean =>
+  const aborted = services.find((service) => wasAborted(service, last, context));
+  const hasNewVersion = ({ spec, stack_revision }: Service): boolean =>
     stack_revision === last.number &&
     !isOneOffJob(spec) &&
     !isMigrationService(last.services, spec) &&
-    !hasTasks(target, spec);
-  const left = services.filter(isLeft).map(({ spec }) => spec.name);
-  if (!aborted || left.length === 0) return undefined;
+    !hasTaskTemplate(target, spec);
+  const notReverted = services.filter(hasNewVersion).map(({ spec }) => spec.name);
+  if (!aborted || notReverted.length === 0) return undefined;
   const title = `stack ${name} runs half a release`;
   return {
     title,
-    text: `${title}: ${aborted.spec.name} was rolled back, but ${titleOf(last)} is still in force for ${someOf(left.sort())}`,
+    text: `${title}: ${aborted.spec.name} was rolled back, but ${formatRevisionTitle(last)} is still in force for ${formatShortList(notReverted.sort())}`,
     since: parseTime(last.ended_at),
-    advice: withWayBack('Deploy again to finish it', stackWayBack(history)),
+    advice: appendRollbackAdvice('Deploy again to finish it', findStackRollback(history)),
   };
 }
 
-export function deployFaulty({ name, history }: StackState, { view, measured }: Facts): Finding | undefined {
+export function findFaultyDeploy(
+  { name, history }: StackHealthInput,
+  { view, measured }: HealthContext,
+): HealthFinding | undefined {
   const last = history.at(-1);
-  if (!last?.fault || !isInForce(history, view)) return undefined;
+  if (!last?.fault || !isLastRevisionLive(history, view)) return undefined;
   const { kind, service, text, at } = last.fault;
   // The errors have ended, although the recorded fault stays for a few more minutes.
-  if (kind !== 'crashes' && endOf(measured.requestsOf(view.services.byName(service)?.id ?? ''))) return undefined;
+  if (kind !== 'crashes' && findErrorsEnd(measured.listRequestPeriods(view.services.byName(service)?.id ?? '')))
+    return undefined;
   const title = `the last release of stack ${name} is faulty`;
   return {
     title,
     text: `${title}: ${text}`,
     since: parseTime(at),
-    advice: withWayBack(`Use "swarm service logs ${service}" to see why`, stackWayBack(history)),
+    advice: appendRollbackAdvice(`Use "swarm service logs ${service}" to see why`, findStackRollback(history)),
   };
 }
 
-export function deployRolledBack({ name, history, services }: StackState, facts: Facts): Finding | undefined {
+export function findRolledBackDeploy(
+  { name, history, services }: StackHealthInput,
+  context: HealthContext,
+): HealthFinding | undefined {
   const [failed, last] = [history.at(-2), history.at(-1)];
   if (!failed || !last || !isAutomaticRollback(last)) return undefined;
-  if (!isUnderWay(last) && !(last.state === 'succeeded' && isRecent(last, facts))) return undefined;
-  const title = `the deploy of stack ${name} has failed, and ${isUnderWay(last) ? 'is being' : 'was'} rolled back`;
+  if (!isRevisionInProgress(last) && !(last.state === 'succeeded' && isRecent(last, context))) return undefined;
+  const title = `the deploy of stack ${name} has failed, and ${isRevisionInProgress(last) ? 'is being' : 'was'} rolled back`;
   return {
     title,
-    text: failed.fault ? `${title}: ${failed.fault.text}` : withFailure(title, services, failed.created_at, facts),
+    text: failed.fault
+      ? `${title}: ${failed.fault.text}`
+      : appendTaskFailure(title, services, failed.created_at, context),
     detail: failed.message,
     since: parseTime(failed.fault?.at ?? failed.ended_at),
-    until: isUnderWay(last) ? undefined : parseTime(last.ended_at),
-    advice: seeHistory(name),
-    afterwards: NOT_IN_FORCE,
+    until: isRevisionInProgress(last) ? undefined : parseTime(last.ended_at),
+    advice: adviseCheckingHistory(name),
+    afterwards: ROLLED_BACK_NOTE,
   };
 }
 
-const isRecent = ({ ended_at }: StackRevision, { now, times }: Facts): boolean =>
+const isRecent = ({ ended_at }: StackRevision, { now, times }: HealthContext): boolean =>
   now - parseTime(ended_at) <= times.event;
-const seeHistory = (stack: string): string => `Use "swarm stack history ${shellQuote(stack)}" to see why`;
+const adviseCheckingHistory = (stack: string): string => `Use "swarm stack history ${shellQuote(stack)}" to see why`;
 
 /** Returns a failed task that was created since the time `from`. */
-const failedTask = (services: readonly Service[], from: string, { view }: Facts): Task | undefined =>
+const findFailedTask = (services: readonly Service[], from: string, { view }: HealthContext): Task | undefined =>
   services
     .flatMap(({ id }) => [...view.tasks.byService(id)])
-    .find((task) => task.created_at >= from && (hasFailed(task) || wasGivenUp(task)));
+    .find((task) => task.created_at >= from && (hasFailed(task) || hasFailedRouteCheck(task)));
 
-const wasGivenUp = ({ status }: Task): boolean =>
-  taskReason(status) === 'answered_worse' || taskReason(status) === 'port_overdue';
+const hasFailedRouteCheck = ({ status }: Task): boolean =>
+  getTaskReason(status) === 'answered_worse' || getTaskReason(status) === 'port_overdue';
 
-function withFailure(title: string, services: readonly Service[], from: string, facts: Facts): string {
-  const task = failedTask(services, from, facts);
+function appendTaskFailure(title: string, services: readonly Service[], from: string, context: HealthContext): string {
+  const task = findFailedTask(services, from, context);
   if (!task) return title;
-  return `${title}: ${failureOf(task)}${services.length > 1 ? ` (${task.service_name})` : ''}`;
+  return `${title}: ${describeTaskFailure(task)}${services.length > 1 ? ` (${task.service_name})` : ''}`;
 }

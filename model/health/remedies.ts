@@ -2,76 +2,76 @@
  * Describes the external causes of a service's problems, such as a drained node, and their remedies. Each command can
  * be pasted as it is, and commands are listed in the order in which they must run.
  */
-import { capital } from '../../lib/human.js';
+import { capitalize } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume } from '../../proto/types.js';
-import { pullRemedy } from '../image/pull-failure.js';
+import { adviseOnPullFailure } from '../image/pull-failure.js';
 import { STACK_LABEL } from '../labels.js';
-import { nodeArgument, nodeName } from '../node/name.js';
-import { taskReason } from '../reasons.js';
-import { factOf, matches, parseConstraint } from '../service/constraint.js';
+import { formatNodeArgument, getNodeName } from '../node/name.js';
+import { getTaskReason } from '../reasons.js';
+import { getNodeAttribute, matchesConstraints, parseConstraint } from '../service/constraint.js';
 import { fitsPlacement } from '../service/placement.js';
 import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.js';
-import { isReceiver } from '../volume/archive.js';
-import { findAdvisedMembership, waysWithout } from '../volume/doubts.js';
-import { fallbacksOf } from '../volume/fallbacks.js';
-import { namesIn, volumeRef } from '../volume/refs.js';
+import { isWalReceiver } from '../volume/archive.js';
+import { findAdvisedMembership, listRecoveryOptions } from '../volume/doubts.js';
+import { listFallbacks } from '../volume/fallbacks.js';
+import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
 import type { ExternalCause } from './external-cause.js';
-import type { Facts, HealthView } from './problem.js';
+import type { HealthContext, HealthView } from './problem.js';
 
-const NODE_LABELS = 'node.labels.';
+const NODE_LABEL_PREFIX = 'node.labels.';
 
 /** Returns a clause such as "node h2 is drained". */
-export function causeText(cause: ExternalCause, { view }: Facts): string {
+export function describeExternalCause(cause: ExternalCause, { view }: HealthContext): string {
   switch (cause.kind) {
     case 'gone': {
       const node = view.nodes.get(cause.nodeId);
-      return node ? `node ${nodeName(node)} ${node.status.has_left ? 'has left' : 'is down'}` : 'a node was removed';
+      return node ? `node ${getNodeName(node)} ${node.status.has_left ? 'has left' : 'is down'}` : 'a node was removed';
     }
     case 'unavailable':
-      return `node ${nodeName(cause.node)} is ${cause.node.spec.availability === 'drain' ? 'drained' : 'paused'}`;
+      return `node ${getNodeName(cause.node)} is ${cause.node.spec.availability === 'drain' ? 'drained' : 'paused'}`;
     case 'unfit': {
       const { key, equal, value } = parseConstraint(cause.constraint);
       return key === 'node.hostname' && equal
-        ? `node ${value} was renamed to ${factOf(key, cause.node)}`
-        : `node ${nodeName(cause.node)} no longer meets ${cause.constraint}`;
+        ? `node ${value} was renamed to ${getNodeAttribute(key, cause.node)}`
+        : `node ${getNodeName(cause.node)} no longer meets ${cause.constraint}`;
     }
     case 'cannot_start':
-      if (taskReason(cause.task.status) === 'login_refused') return 'the registry refuses the stored login';
-      return `node ${nodeName(cause.node)} cannot start a version that has worked`;
+      if (getTaskReason(cause.task.status) === 'login_refused') return 'the registry refuses the stored login';
+      return `node ${getNodeName(cause.node)} cannot start a version that has worked`;
     case 'killed':
-      return `a container was killed on node ${nodeName(cause.node)}`;
+      return `a container was killed on node ${getNodeName(cause.node)}`;
     case 'stopped':
       return `${cause.service.spec.name} is ${cause.service.stopped ? 'stopped' : 'scaled to 0'}`;
   }
 }
 
 /** Returns the sentences on how to resolve the cause for one service. */
-export function remedyFor(cause: ExternalCause, service: Service, facts: Facts): string[] {
-  const { view } = facts;
+export function listCauseRemedies(cause: ExternalCause, service: Service, context: HealthContext): string[] {
+  const { view } = context;
   const { name } = service.spec;
   switch (cause.kind) {
     case 'gone': {
       const node = view.nodes.get(cause.nodeId);
-      const removal = node ? [`use "swarm node rm ${nodeArgument(node, view.nodes)}"`] : [];
-      const steps = [...stepsWithout([cause.nodeId], facts), ...removal].join(', then ');
-      if (!node || node.status.has_left) return steps ? [capital(steps)] : [];
-      const back = `Bring it back${node.spec.availability === 'active' ? '' : `, and use ${activate(node, view)}`}`;
-      return [back, `If it is gone for good, ${steps}`];
+      const removal = node ? [`use "swarm node rm ${formatNodeArgument(node, view.nodes)}"`] : [];
+      const steps = [...listNodeLossSteps([cause.nodeId], context), ...removal].join(', then ');
+      if (!node || node.status.has_left) return steps ? [capitalize(steps)] : [];
+      const restoreAdvice = `Bring it back${node.spec.availability === 'active' ? '' : `, and use ${formatActivateCommand(node, view)}`}`;
+      return [restoreAdvice, `If it is gone for good, ${steps}`];
     }
     case 'unavailable':
       return [
-        `To run tasks there again, use ${activate(cause.node, view)}`,
+        `To run tasks there again, use ${formatActivateCommand(cause.node, view)}`,
         cause.volume
-          ? describeMove(cause.volume, name, facts)
+          ? describeMove(cause.volume, name, context)
           : 'Or let another node meet their constraints and reservations',
       ];
     case 'unfit':
-      return [refit(cause.node, cause.constraint, service, view)];
+      return [adviseOnUnmetConstraint(cause.node, cause.constraint, service, view)];
     case 'cannot_start':
       return [
-        pullRemedy(cause.task) ??
+        adviseOnPullFailure(cause.task) ??
           `Use "swarm service ps --no-trunc ${name}" to see the error, and correct it on that host`,
       ];
     case 'killed':
@@ -88,85 +88,88 @@ export function remedyFor(cause: ExternalCause, service: Service, facts: Facts):
   }
 }
 
-function describeMove(volume: Volume, service: string, { view, explainUnmovable }: Facts): string {
+function describeMove(volume: Volume, service: string, { view, explainUnmovable }: HealthContext): string {
   if (isBeingMoved(volume)) return `Or wait for the move of volume ${volume.name}`;
   const refusal = explainUnmovable?.(volume);
   return refusal === undefined
-    ? `Or move the data of ${service} with "swarm volume move ${refOf(volume, view)}"`
-    : capital(refusal);
+    ? `Or move the data of ${service} with "swarm volume move ${formatVolumeArgument(volume, view)}"`
+    : capitalize(refusal);
 }
 
-function refit(node: Node, constraint: string, service: Service, view: HealthView): string {
+function adviseOnUnmetConstraint(node: Node, constraint: string, service: Service, view: HealthView): string {
   const { key, equal, value } = parseConstraint(constraint);
-  const update = (flag: string, argument: string): string =>
-    `"swarm node update ${flag} ${shellQuote(argument)} ${nodeArgument(node, view.nodes)}"`;
-  if (key.startsWith(NODE_LABELS)) {
-    const label = key.slice(NODE_LABELS.length);
-    return `To undo that, use ${equal ? update('--label-add', `${label}=${value}`) : update('--label-rm', label)}`;
+  const formatUpdate = (flag: string, argument: string): string =>
+    `"swarm node update ${flag} ${shellQuote(argument)} ${formatNodeArgument(node, view.nodes)}"`;
+  if (key.startsWith(NODE_LABEL_PREFIX)) {
+    const label = key.slice(NODE_LABEL_PREFIX.length);
+    return `To undo that, use ${equal ? formatUpdate('--label-add', `${label}=${value}`) : formatUpdate('--label-rm', label)}`;
   }
-  const fact = equal ? factOf(key, node) : '';
-  const flags = `--constraint-rm ${shellQuote(constraint)}${fact && ` --constraint-add ${shellQuote(`${key}==${fact}`)}`}`;
-  return `Change the constraint${alsoInFile(service)} with "swarm service update ${flags} ${service.spec.name}"`;
+  const actual = equal ? getNodeAttribute(key, node) : '';
+  const flags = `--constraint-rm ${shellQuote(constraint)}${actual && ` --constraint-add ${shellQuote(`${key}==${actual}`)}`}`;
+  return `Change the constraint${formatStackFileHint(service)} with "swarm service update ${flags} ${service.spec.name}"`;
 }
 
 /**
  * Returns the steps that let services continue without these nodes. Constraints are removed first, because a restore
  * needs an eligible node.
  */
-export function stepsWithout(nodeIds: readonly string[], facts: Pick<Facts, 'view' | 'now'>): string[] {
-  const { view } = facts;
+export function listNodeLossSteps(nodeIds: readonly string[], context: Pick<HealthContext, 'view' | 'now'>): string[] {
+  const { view } = context;
   const volumes = [...view.volumes.values()].filter(
     ({ node_id, in_use, has_data, has_driver, services }) =>
       nodeIds.includes(node_id) && in_use && has_data && !has_driver && services.length > 0,
   );
-  const others = [...view.nodes.values()].filter(({ status }) => status.state !== 'down');
-  const ids = new Set([
+  const liveNodes = [...view.nodes.values()].filter(({ status }) => status.state !== 'down');
+  const serviceIds = new Set([
     ...volumes.flatMap(({ services }) => services.flatMap((name) => view.services.byName(name)?.id ?? [])),
     ...nodeIds.flatMap((id) => Array.from(view.tasks.byNode(id), ({ service_id }) => service_id)),
   ]);
-  const pinned = [...ids]
+  const pinned = [...serviceIds]
     .flatMap((id) => view.services.get(id) ?? [])
     // The managers move their own services (standbys and WAL receivers) to another node themselves.
-    .filter(({ spec: { labels } }) => !isStandby(labels) && !isReceiver(labels))
-    .filter((service) => service.spec.mode.replicated && !others.some((node) => fitsPlacement(node, service)));
-  return [...pinned.flatMap((service) => unpin(service, others)), ...volumes.map((one) => recover(one, facts))];
+    .filter(({ spec: { labels } }) => !isStandby(labels) && !isWalReceiver(labels))
+    .filter((service) => service.spec.mode.replicated && !liveNodes.some((node) => fitsPlacement(node, service)));
+  return [
+    ...pinned.flatMap((service) => adviseOnUnpinning(service, liveNodes)),
+    ...volumes.map((volume) => adviseOnVolumeRecovery(volume, context)),
+  ];
 }
 
 /** Returns the step that removes a service's unsatisfiable constraints. It keeps as many as one of `nodes` meets. */
-function unpin(service: Service, nodes: readonly Node[]): string[] {
+function adviseOnUnpinning(service: Service, nodes: readonly Node[]): string[] {
   const { name, task_template } = service.spec;
   const kept: string[] = [];
   const flags: string[] = [];
   for (const constraint of task_template.placement?.constraints ?? []) {
-    const all = [...kept, constraint].map(parseConstraint);
-    if (nodes.some((node) => matches(all, node))) kept.push(constraint);
+    const candidate = [...kept, constraint].map(parseConstraint);
+    if (nodes.some((node) => matchesConstraints(candidate, node))) kept.push(constraint);
     else flags.push(`--constraint-rm ${shellQuote(constraint)}`);
   }
   const command = `"swarm service update --detach ${flags.join(' ')} ${name}"`;
-  return flags.length > 0 ? [`unpin ${name}${alsoInFile(service)} with ${command}`] : [];
+  return flags.length > 0 ? [`unpin ${name}${formatStackFileHint(service)} with ${command}`] : [];
 }
 
 /**
  * Returns how to recover a volume whose node is lost. The options that lose the least data come first, and the last
  * option gives up all data.
  */
-function recover(volume: Volume, { view, now }: Pick<Facts, 'view' | 'now'>): string {
+function adviseOnVolumeRecovery(volume: Volume, { view, now }: Pick<HealthContext, 'view' | 'now'>): string {
   const { name } = volume;
   if (isBeingRestored(volume)) return `wait for the restore of volume ${name}`;
   if (isPromoting(volume)) return `wait for the failover of volume ${name}`;
-  const [ways, fallbacks] = [waysWithout(volume, view, now), fallbacksOf(volume, view)];
+  const [options, fallbacks] = [listRecoveryOptions(volume, view, now), listFallbacks(volume, view)];
   if (findAdvisedMembership(volume, view))
-    return fallbacks[0]?.asOf === Infinity ? (ways[0] ?? '') : ways.join(', or ');
+    return fallbacks[0]?.asOf === Infinity ? (options[0] ?? '') : options.join(', or ');
   // Never advise losing data while a complete copy exists (`asOf` is Infinity), or losing all data while some is left.
-  if (fallbacks[0]?.asOf === Infinity) return ways.at(-1 - fallbacks.length) ?? '';
-  const lack = fallbacks.some(({ kind }) => kind === 'backup') ? '' : ` (volume ${name} has no backup)`;
-  return (fallbacks.length > 0 ? ways.slice(0, -1) : ways).join(', or ') + lack;
+  if (fallbacks[0]?.asOf === Infinity) return options.at(-1 - fallbacks.length) ?? '';
+  const noBackupNote = fallbacks.some(({ kind }) => kind === 'backup') ? '' : ` (volume ${name} has no backup)`;
+  return (fallbacks.length > 0 ? options.slice(0, -1) : options).join(', or ') + noBackupNote;
 }
 
 /** The next deploy would undo a manual change. */
-const alsoInFile = ({ spec }: Service): string =>
+const formatStackFileHint = ({ spec }: Service): string =>
   STACK_LABEL in spec.labels ? ' in the stack file, or until the next deploy' : '';
-const activate = (node: Node, { nodes }: HealthView): string =>
-  `"swarm node update --availability active ${nodeArgument(node, nodes)}"`;
-const refOf = (volume: Volume, view: HealthView): string =>
-  shellQuote(volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view)));
+const formatActivateCommand = (node: Node, { nodes }: HealthView): string =>
+  `"swarm node update --availability active ${formatNodeArgument(node, nodes)}"`;
+const formatVolumeArgument = (volume: Volume, view: HealthView): string =>
+  shellQuote(formatVolumeRef(volume, [...view.volumes.byName(volume.name)], createNodeNameLookup(view)));

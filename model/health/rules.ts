@@ -7,173 +7,216 @@
  * problem leads the alert.
  */
 import { groupBy } from '../../lib/group-by.js';
-import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
+import { forEachInSteps, mapInSteps, type PausableWork } from '../../lib/slices.js';
 import type { BackupTarget, DnsZone, Network, Node, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import { nodeName } from '../node/name.js';
-import { deployedStacks } from '../revision/stack-history.js';
-import { stackBackupProblems } from '../stack/backup-health.js';
-import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
-import { namesIn, volumeRef } from '../volume/refs.js';
+import { getNodeName } from '../node/name.js';
+import { listDeployedStacks } from '../revision/stack-history.js';
+import { listStackBackupProblems } from '../stack/backup-health.js';
+import { listManagersBackupProblems, listVolumeBackupProblems } from '../volume/backup-health.js';
+import { createNodeNameLookup, formatVolumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
-import { backupRule, type BackupState } from './backups.js';
+import { createBackupRule, type BackupHealthInput } from './backups.js';
 import { findBlockedUpdate } from './blocked-update.js';
-import { clockWrong } from './clocks.js';
+import { findWrongClock } from './clocks.js';
 import { findDirectoryConflict, findOlderDataWait } from './directories.js';
-import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
-import { dnsDenied, dnsFailing, dnsNameFailed, dnsStale } from './dns.js';
-import { drainBlocked } from './drains.js';
-import { hostFault } from './host-faults.js';
-import { imageMissing } from './images.js';
-import { networkFull, networkUses, type NetworkUse } from './networks.js';
+import { findExhaustedDisk, findNearlyFullDisk, findUnlimitedLog, findNodeNotice } from './disks.js';
+import { findDnsDenied, findDnsFailing, findFailedDnsNames, findStaleDnsAddresses } from './dns.js';
+import { findBlockedDrain } from './drains.js';
+import { createFaultRule } from './host-faults.js';
+import { findMissingImage } from './images.js';
+import { findFullNetwork, computeAddressUsage, type NetworkAddressUsage } from './networks.js';
 import {
-  certificateOverdue,
+  findOverdueCertificate,
   findMostSilent,
-  managerUnreachable,
-  memoryFull,
-  nodeCopied,
-  nodeDown,
-  nodeUnreachable,
+  findUnreachableManager,
+  findFullMemory,
+  findClonedNode,
+  findNodeDown,
+  findUnreachableNode,
 } from './nodes.js';
-import { problemKeyOf } from './occasions.js';
-import { oomKills } from './oom-kills.js';
-import { pathBroken } from './paths.js';
-import type { Facts, Problem, Rule, Subject } from './problem.js';
-import { findBlockedProxy, proxyRule } from './proxies.js';
-import { isOfRehearsal } from './rehearsals.js';
+import { buildProblemKey } from './change-keys.js';
+import { findOomKills } from './oom-kills.js';
+import { findBrokenPaths } from './paths.js';
+import type { HealthContext, HealthProblem, HealthRule, HealthSubject } from './problem.js';
+import { findBlockedProxy, createProxyRule } from './proxies.js';
+import { belongsToRestoreTest } from './restore-tests.js';
 import {
-  deployFailed,
-  deployFaulty,
-  deployHalfAborted,
-  deployRolledBack,
-  updatePaused,
-  updateRolledBack,
-  type StackState,
+  findFailedDeploy,
+  findFaultyDeploy,
+  findHalfAbortedDeploy,
+  findRolledBackDeploy,
+  findPausedUpdate,
+  findRolledBackUpdate,
+  type StackHealthInput,
 } from './releases.js';
-import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
-import { sharedPassword } from './shared-password.js';
-import { siteCertificateRule as site } from './site-certificates.js';
-import { stateOf, type ServiceState } from './slots.js';
-import { databaseUnprotected, failoverBlocked, logicalSlotsAtRisk, staleCopiesPiledUp } from './standby.js';
-import { networkOverlap, subnetOverlaps, type Overlap } from './subnet-overlaps.js';
-import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
-import { doubtRule, preciousSplit, shadowedVolume } from './volumes.js';
+import { MOST_FAIL_RATE, createErrorRateRule, SOME_FAIL_RATE } from './requests.js';
+import { findSharedPassword } from './shared-password.js';
+import { createCertificateRule as site } from './site-certificates.js';
+import { assessServiceHealth, type ServiceHealth } from './slots.js';
+import {
+  findUnprotectedDatabase,
+  findBlockedFailover,
+  findLogicalSlotsAtRisk,
+  findExcessStaleCopies,
+} from './standby.js';
+import { buildOverlapFinding, findSubnetOverlaps, type HostRouteOverlap } from './subnet-overlaps.js';
+import {
+  findDataWait,
+  findCrashLoop,
+  findFailedJob,
+  findServiceDown,
+  findOutOfMemory,
+  findPendingTasks,
+  findTooFewTasks,
+} from './tasks.js';
+import { createDoubtRule, findCriticalSplit, findShadowedVolume } from './volumes.js';
 
 const NODE_RULES = [
-  { code: 'clock_wrong', topic: 'clock', severity: 'warning', waits: 4, find: clockWrong },
-  { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
+  { code: 'clock_wrong', topic: 'clock', severity: 'warning', waits: 4, find: findWrongClock },
+  { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: findNodeDown },
   { code: 'nodes_silent', topic: 'lost', severity: 'critical', waits: 1, find: findMostSilent },
-  { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
+  { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: findUnreachableManager },
   {
     code: 'runtime_unavailable',
     topic: 'runtime',
     severity: 'critical',
     waits: 1,
-    find: hostFault('runtime_unavailable'),
+    find: createFaultRule('runtime_unavailable'),
   },
   {
     code: 'engine_rules_missing',
     topic: 'engine',
     severity: 'critical',
     waits: 1,
-    find: hostFault('engine_rules_missing'),
+    find: createFaultRule('engine_rules_missing'),
   },
-  { code: 'route_diverted', topic: 'routing', severity: 'critical', waits: 1, find: hostFault('route_diverted') },
-  { code: 'firewall_refused', topic: 'firewall', severity: 'warning', waits: 1, find: hostFault('firewall_refused') },
-  { code: 'network_failed', topic: 'networks', severity: 'warning', waits: 4, find: hostFault('network_failed') },
-  { code: 'daemon_failing', topic: 'daemon', severity: 'warning', waits: 4, find: hostFault('daemon_failing') },
-  { code: 'host_check_failed', topic: 'host', severity: 'warning', waits: 20, find: hostFault('host_check_failed') },
-  { code: 'node_copied', topic: 'clone', severity: 'warning', waits: 4, find: nodeCopied },
-  { code: 'path_broken', topic: 'paths', severity: 'critical', waits: 1, find: pathBroken },
-  { code: 'node_unreachable', topic: 'link', severity: 'warning', waits: 4, find: nodeUnreachable },
-  { code: 'proxy_failed', topic: 'proxy', severity: 'critical', waits: 2, find: proxyRule('failed') },
-  { code: 'proxy_outdated', topic: 'proxy', severity: 'warning', waits: 4, find: proxyRule('outdated') },
+  { code: 'route_diverted', topic: 'routing', severity: 'critical', waits: 1, find: createFaultRule('route_diverted') },
+  {
+    code: 'firewall_refused',
+    topic: 'firewall',
+    severity: 'warning',
+    waits: 1,
+    find: createFaultRule('firewall_refused'),
+  },
+  { code: 'network_failed', topic: 'networks', severity: 'warning', waits: 4, find: createFaultRule('network_failed') },
+  { code: 'daemon_failing', topic: 'daemon', severity: 'warning', waits: 4, find: createFaultRule('daemon_failing') },
+  {
+    code: 'host_check_failed',
+    topic: 'host',
+    severity: 'warning',
+    waits: 20,
+    find: createFaultRule('host_check_failed'),
+  },
+  { code: 'node_copied', topic: 'clone', severity: 'warning', waits: 4, find: findClonedNode },
+  { code: 'path_broken', topic: 'paths', severity: 'critical', waits: 1, find: findBrokenPaths },
+  { code: 'node_unreachable', topic: 'link', severity: 'warning', waits: 4, find: findUnreachableNode },
+  { code: 'proxy_failed', topic: 'proxy', severity: 'critical', waits: 2, find: createProxyRule('failed') },
+  { code: 'proxy_outdated', topic: 'proxy', severity: 'warning', waits: 4, find: createProxyRule('outdated') },
   { code: 'proxy_blocked', topic: 'visitors', severity: 'warning', waits: 4, find: findBlockedProxy },
-  { code: 'disk_exhausted', topic: 'disk', severity: 'critical', waits: 0, find: diskExhausted },
-  { code: 'disk_full', topic: 'disk', severity: 'warning', waits: 20, find: diskFull },
-  { code: 'log_unlimited', topic: 'disk', severity: 'warning', waits: 20, find: logUnlimited },
-  { code: 'node_notice', topic: 'disk', severity: 'warning', waits: 20, find: nodeNotice },
-  { code: 'memory_full', topic: 'memory', severity: 'warning', waits: 20, find: memoryFull },
-  { code: 'certificate_overdue', topic: 'certificate', severity: 'warning', waits: 20, find: certificateOverdue },
-  { code: 'drain_blocked', topic: 'drain', severity: 'warning', waits: 10, find: drainBlocked },
-] as const satisfies readonly Rule<Node>[];
+  { code: 'disk_exhausted', topic: 'disk', severity: 'critical', waits: 0, find: findExhaustedDisk },
+  { code: 'disk_full', topic: 'disk', severity: 'warning', waits: 20, find: findNearlyFullDisk },
+  { code: 'log_unlimited', topic: 'disk', severity: 'warning', waits: 20, find: findUnlimitedLog },
+  { code: 'node_notice', topic: 'disk', severity: 'warning', waits: 20, find: findNodeNotice },
+  { code: 'memory_full', topic: 'memory', severity: 'warning', waits: 20, find: findFullMemory },
+  { code: 'certificate_overdue', topic: 'certificate', severity: 'warning', waits: 20, find: findOverdueCertificate },
+  { code: 'drain_blocked', topic: 'drain', severity: 'warning', waits: 10, find: findBlockedDrain },
+] as const satisfies readonly HealthRule<Node>[];
 
 const SERVICE_RULES = [
-  { code: 'image_missing', topic: 'image', severity: 'warning', waits: 4, find: imageMissing },
-  { code: 'out_of_memory', topic: 'failures', severity: 'critical', waits: 1, find: outOfMemory },
-  { code: 'crash_loop', topic: 'failures', severity: 'critical', waits: 1, find: crashLoop },
-  { code: 'job_failed', topic: 'failures', severity: 'warning', waits: 1, find: jobFailed },
+  { code: 'image_missing', topic: 'image', severity: 'warning', waits: 4, find: findMissingImage },
+  { code: 'out_of_memory', topic: 'failures', severity: 'critical', waits: 1, find: findOutOfMemory },
+  { code: 'crash_loop', topic: 'failures', severity: 'critical', waits: 1, find: findCrashLoop },
+  { code: 'job_failed', topic: 'failures', severity: 'warning', waits: 1, find: findFailedJob },
   { code: 'older_data', topic: 'tasks', severity: 'critical', waits: 1, find: findOlderDataWait },
   { code: 'directory_conflict', topic: 'tasks', severity: 'critical', waits: 1, find: findDirectoryConflict },
-  { code: 'awaits_data', topic: 'tasks', severity: 'critical', waits: 1, find: awaitsData },
-  { code: 'no_task', topic: 'tasks', severity: 'critical', waits: 1, find: noTask },
-  { code: 'too_few_tasks', topic: 'tasks', severity: 'warning', waits: 4, find: tooFewTasks },
+  { code: 'awaits_data', topic: 'tasks', severity: 'critical', waits: 1, find: findDataWait },
+  { code: 'no_task', topic: 'tasks', severity: 'critical', waits: 1, find: findServiceDown },
+  { code: 'too_few_tasks', topic: 'tasks', severity: 'warning', waits: 4, find: findTooFewTasks },
   { code: 'update_blocked', topic: 'tasks', severity: 'warning', waits: 4, find: findBlockedUpdate },
-  { code: 'task_pending', topic: 'tasks', severity: 'warning', waits: 10, find: taskPending },
-  { code: 'oom_kills', topic: 'memory', severity: 'warning', waits: 1, find: oomKills },
-  { code: 'update_paused', topic: 'update', severity: 'critical', waits: 1, find: updatePaused },
-  { code: 'update_rolled_back', topic: 'update', severity: 'warning', waits: 1, find: updateRolledBack },
-  { code: 'most_requests_fail', topic: 'requests', severity: 'critical', waits: 2, find: requestsFail(MOST_FAIL) },
-  { code: 'some_requests_fail', topic: 'requests', severity: 'warning', waits: 4, find: requestsFail(SOME_FAIL) },
+  { code: 'task_pending', topic: 'tasks', severity: 'warning', waits: 10, find: findPendingTasks },
+  { code: 'oom_kills', topic: 'memory', severity: 'warning', waits: 1, find: findOomKills },
+  { code: 'update_paused', topic: 'update', severity: 'critical', waits: 1, find: findPausedUpdate },
+  { code: 'update_rolled_back', topic: 'update', severity: 'warning', waits: 1, find: findRolledBackUpdate },
+  {
+    code: 'most_requests_fail',
+    topic: 'requests',
+    severity: 'critical',
+    waits: 2,
+    find: createErrorRateRule(MOST_FAIL_RATE),
+  },
+  {
+    code: 'some_requests_fail',
+    topic: 'requests',
+    severity: 'warning',
+    waits: 4,
+    find: createErrorRateRule(SOME_FAIL_RATE),
+  },
   { code: 'site_certificate_expired', topic: 'https', severity: 'critical', waits: 1, find: site('expired') },
   { code: 'site_certificate_overdue', topic: 'https', severity: 'warning', waits: 20, find: site('overdue') },
   { code: 'site_certificate_missing', topic: 'https', severity: 'warning', waits: 20, find: site('pending') },
-] as const satisfies readonly Rule<ServiceState>[];
+] as const satisfies readonly HealthRule<ServiceHealth>[];
 
 const STACK_RULES = [
-  { code: 'deploy_failed', topic: 'deploy', severity: 'critical', waits: 1, find: deployFailed },
-  { code: 'deploy_faulty', topic: 'deploy', severity: 'warning', waits: 1, find: deployFaulty },
-  { code: 'deploy_half_aborted', topic: 'deploy', severity: 'warning', waits: 1, find: deployHalfAborted },
-  { code: 'deploy_rolled_back', topic: 'deploy', severity: 'warning', waits: 1, find: deployRolledBack },
-] as const satisfies readonly Rule<StackState>[];
+  { code: 'deploy_failed', topic: 'deploy', severity: 'critical', waits: 1, find: findFailedDeploy },
+  { code: 'deploy_faulty', topic: 'deploy', severity: 'warning', waits: 1, find: findFaultyDeploy },
+  { code: 'deploy_half_aborted', topic: 'deploy', severity: 'warning', waits: 1, find: findHalfAbortedDeploy },
+  { code: 'deploy_rolled_back', topic: 'deploy', severity: 'warning', waits: 1, find: findRolledBackDeploy },
+] as const satisfies readonly HealthRule<StackHealthInput>[];
 
 const VOLUME_RULES = [
-  { code: 'volume_unanswered', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('unanswered') },
-  { code: 'volume_missing', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('missing') },
-  { code: 'volume_bypassed', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('bypassed') },
-  { code: 'volume_split', topic: 'split', severity: 'critical', waits: 1, find: preciousSplit },
-  { code: 'failover_blocked', topic: 'standby', severity: 'critical', waits: 1, find: failoverBlocked },
-  { code: 'database_unprotected', topic: 'standby', severity: 'warning', waits: 10, find: databaseUnprotected },
-  { code: 'logical_slots_at_risk', topic: 'slots', severity: 'warning', waits: 10, find: logicalSlotsAtRisk },
-  { code: 'stale_copies', topic: 'stale', severity: 'warning', waits: 10, find: staleCopiesPiledUp },
-  { code: 'volume_shadowed', topic: 'mount', severity: 'warning', waits: 1, find: shadowedVolume },
-  { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: doubtRule('split') },
-] as const satisfies readonly Rule<Volume>[];
+  { code: 'volume_unanswered', topic: 'data', severity: 'critical', waits: 1, find: createDoubtRule('unanswered') },
+  { code: 'volume_missing', topic: 'data', severity: 'critical', waits: 1, find: createDoubtRule('missing') },
+  { code: 'volume_bypassed', topic: 'data', severity: 'critical', waits: 1, find: createDoubtRule('bypassed') },
+  { code: 'volume_split', topic: 'split', severity: 'critical', waits: 1, find: findCriticalSplit },
+  { code: 'failover_blocked', topic: 'standby', severity: 'critical', waits: 1, find: findBlockedFailover },
+  { code: 'database_unprotected', topic: 'standby', severity: 'warning', waits: 10, find: findUnprotectedDatabase },
+  { code: 'logical_slots_at_risk', topic: 'slots', severity: 'warning', waits: 10, find: findLogicalSlotsAtRisk },
+  { code: 'stale_copies', topic: 'stale', severity: 'warning', waits: 10, find: findExcessStaleCopies },
+  { code: 'volume_shadowed', topic: 'mount', severity: 'warning', waits: 1, find: findShadowedVolume },
+  { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: createDoubtRule('split') },
+] as const satisfies readonly HealthRule<Volume>[];
 
 const BACKUP_RULES = [
-  { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: backupRule('not restored') },
-  { code: 'backup_damaged', topic: 'damage', severity: 'critical', waits: 1, find: backupRule('damaged') },
-  { code: 'database_replaced', topic: 'database', severity: 'critical', waits: 0, find: backupRule('replaced') },
-  { code: 'backup_gap', topic: 'gap', severity: 'warning', waits: 0, find: backupRule('gap') },
-  { code: 'backup_base_missing', topic: 'gap', severity: 'warning', waits: 20, find: backupRule('no base') },
-  { code: 'backup_log_behind', topic: 'log', severity: 'warning', waits: 1, find: backupRule('log not stored') },
-  { code: 'backup_suspect', topic: 'size', severity: 'warning', waits: 1, find: backupRule('suspect') },
-  { code: 'backup_failed', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('failed') },
-  { code: 'backup_overdue', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('overdue') },
-  { code: 'restore_test_failed', topic: 'test', severity: 'warning', waits: 1, find: backupRule('test failed') },
-  { code: 'restore_test_overdue', topic: 'test', severity: 'warning', waits: 1, find: backupRule('test overdue') },
-] as const satisfies readonly Rule<BackupState>[];
+  { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: createBackupRule('not restored') },
+  { code: 'backup_damaged', topic: 'damage', severity: 'critical', waits: 1, find: createBackupRule('damaged') },
+  { code: 'database_replaced', topic: 'database', severity: 'critical', waits: 0, find: createBackupRule('replaced') },
+  { code: 'backup_gap', topic: 'gap', severity: 'warning', waits: 0, find: createBackupRule('gap') },
+  { code: 'backup_base_missing', topic: 'gap', severity: 'warning', waits: 20, find: createBackupRule('no base') },
+  { code: 'backup_log_behind', topic: 'log', severity: 'warning', waits: 1, find: createBackupRule('log not stored') },
+  { code: 'backup_suspect', topic: 'size', severity: 'warning', waits: 1, find: createBackupRule('suspect') },
+  { code: 'backup_failed', topic: 'backup', severity: 'warning', waits: 1, find: createBackupRule('failed') },
+  { code: 'backup_overdue', topic: 'backup', severity: 'warning', waits: 1, find: createBackupRule('overdue') },
+  { code: 'restore_test_failed', topic: 'test', severity: 'warning', waits: 1, find: createBackupRule('test failed') },
+  {
+    code: 'restore_test_overdue',
+    topic: 'test',
+    severity: 'warning',
+    waits: 1,
+    find: createBackupRule('test overdue'),
+  },
+] as const satisfies readonly HealthRule<BackupHealthInput>[];
 
 const TARGET_RULES = [
-  { code: 'backup_password_shared', topic: 'password', severity: 'warning', waits: 20, find: sharedPassword },
-] as const satisfies readonly Rule<BackupTarget>[];
+  { code: 'backup_password_shared', topic: 'password', severity: 'warning', waits: 20, find: findSharedPassword },
+] as const satisfies readonly HealthRule<BackupTarget>[];
 
 const NETWORK_RULES = [
-  { code: 'network_full', topic: 'addresses', severity: 'warning', waits: 20, find: networkFull },
-] as const satisfies readonly Rule<NetworkUse>[];
+  { code: 'network_full', topic: 'addresses', severity: 'warning', waits: 20, find: findFullNetwork },
+] as const satisfies readonly HealthRule<NetworkAddressUsage>[];
 
 const OVERLAP_RULES = [
-  { code: 'network_overlap', topic: 'subnet', severity: 'warning', waits: 20, find: networkOverlap },
-] as const satisfies readonly Rule<Overlap>[];
+  { code: 'network_overlap', topic: 'subnet', severity: 'warning', waits: 20, find: buildOverlapFinding },
+] as const satisfies readonly HealthRule<HostRouteOverlap>[];
 
 const DNS_RULES = [
-  { code: 'dns_stale', topic: 'provider', severity: 'critical', waits: 1, find: dnsStale },
-  { code: 'dns_denied', topic: 'provider', severity: 'warning', waits: 4, find: dnsDenied },
-  { code: 'dns_failing', topic: 'provider', severity: 'warning', waits: 20, find: dnsFailing },
-  { code: 'dns_name_failed', topic: 'names', severity: 'warning', waits: 20, find: dnsNameFailed },
-] as const satisfies readonly Rule<DnsZone>[];
+  { code: 'dns_stale', topic: 'provider', severity: 'critical', waits: 1, find: findStaleDnsAddresses },
+  { code: 'dns_denied', topic: 'provider', severity: 'warning', waits: 4, find: findDnsDenied },
+  { code: 'dns_failing', topic: 'provider', severity: 'warning', waits: 20, find: findDnsFailing },
+  { code: 'dns_name_failed', topic: 'names', severity: 'warning', waits: 20, find: findFailedDnsNames },
+] as const satisfies readonly HealthRule<DnsZone>[];
 
-export const RULES = {
+export const HEALTH_RULES = {
   nodes: NODE_RULES,
   services: SERVICE_RULES,
   stacks: STACK_RULES,
@@ -183,91 +226,103 @@ export const RULES = {
   dns: DNS_RULES,
 };
 
-export interface Survey {
+export interface HealthScan {
   /** In the order of the rules. */
-  problems: Problem[];
+  problems: HealthProblem[];
   /** By service id. The stacks are keyed by name. */
-  services: ReadonlyMap<string, ServiceState>;
-  stacks: ReadonlyMap<string, StackState>;
+  services: ReadonlyMap<string, ServiceHealth>;
+  stacks: ReadonlyMap<string, StackHealthInput>;
 }
 
-const subjectOfNetwork = ({ id, spec }: Network): Subject => ({ kind: 'network', id, name: spec.name });
-const subjectOfTarget = ({ id, spec }: BackupTarget): Subject => ({ kind: 'backup_target', id, name: spec.name });
+const toNetworkSubject = ({ id, spec }: Network): HealthSubject => ({ kind: 'network', id, name: spec.name });
+const toTargetSubject = ({ id, spec }: BackupTarget): HealthSubject => ({ kind: 'backup_target', id, name: spec.name });
 
 /**
  * Runs all rules. The generator yields between steps, so each subject is evaluated in the state that it has at its
  * step.
  */
-export function* survey(facts: Facts): Steps<Survey> {
-  const { view, now } = facts;
+export function* runHealthRules(context: HealthContext): PausableWork<HealthScan> {
+  const { view, now } = context;
   // A service must be read in the same step as its tasks.
   const states = yield* mapInSteps(view.services.values(), ({ id }) => {
     const service = view.services.get(id);
-    return service && stateOf(service, facts);
+    return service && assessServiceHealth(service, context);
   });
   const services = states.filter((state) => state !== undefined);
-  const members = groupBy(view.services.values(), ({ spec }) => spec.labels[STACK_LABEL]);
-  const stacks = yield* mapInSteps(deployedStacks(view.stackRevisions), (name): StackState => ({
+  const servicesByStack = groupBy(view.services.values(), ({ spec }) => spec.labels[STACK_LABEL]);
+  const stacks = yield* mapInSteps(listDeployedStacks(view.stackRevisions), (name): StackHealthInput => ({
     name,
     history: view.stackRevisions.byStack(name),
-    services: members.get(name) ?? [],
+    services: servicesByStack.get(name) ?? [],
   }));
   const volumes = yield* mapInSteps(view.volumes.values(), (volume) => ({
     subject: { kind: 'volume', id: volume.id, name: volume.id } as const,
     of: `volume ${volume.id}`,
-    problems: volumeBackupProblems(
+    problems: listVolumeBackupProblems(
       volume,
       now,
-      volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view)),
+      formatVolumeRef(volume, [...view.volumes.byName(volume.name)], createNodeNameLookup(view)),
     ),
     changedAt: volume.updated_at,
   }));
-  const sets = yield* mapInSteps(view.stackBackups.values(), (record) => ({
+  const stackBackups = yield* mapInSteps(view.stackBackups.values(), (record) => ({
     subject: { kind: 'stack', id: record.id, name: record.id } as const,
     of: `stack ${record.id}`,
-    problems: stackBackupProblems(record, members.get(record.id) ?? [], now),
+    problems: listStackBackupProblems(record, servicesByStack.get(record.id) ?? [], now),
     changedAt: record.updated_at,
   }));
   const targets = [...view.backupTargets.values()].map((target) => ({
-    subject: subjectOfTarget(target),
+    subject: toTargetSubject(target),
     of: `the managers to ${target.spec.name}`,
-    problems: managersBackupProblems(target, now),
+    problems: listManagersBackupProblems(target, now),
     changedAt: target.updated_at,
   }));
-  const problems: Problem[] = [];
-  function* apply<About>(
-    rules: readonly Rule<About>[],
-    all: readonly About[],
-    subjectOf: (about: About) => Subject,
-  ): Steps {
+  const problems: HealthProblem[] = [];
+  function* applyRules<Input>(
+    rules: readonly HealthRule<Input>[],
+    inputs: readonly Input[],
+    toSubject: (input: Input) => HealthSubject,
+  ): PausableWork {
     for (const rule of rules) {
-      yield* eachInSteps(all, (about) => {
-        const finding = rule.find(about, facts);
+      yield* forEachInSteps(inputs, (input) => {
+        const finding = rule.find(input, context);
         if (!finding) return;
-        const subject = subjectOf(about);
-        if (isOfRehearsal(subject, view)) return;
-        const key = problemKeyOf(subject, rule, facts);
-        const since = Math.min(finding.since, facts.sinceOf?.({ key, rule }) ?? now, now);
+        const subject = toSubject(input);
+        if (belongsToRestoreTest(subject, view)) return;
+        const key = buildProblemKey(subject, rule, context);
+        const since = Math.min(finding.since, context.findSince?.({ key, rule }) ?? now, now);
         problems.push({ ...finding, since, rule, subject, key });
       });
     }
   }
-  yield* apply(NODE_RULES, [...view.nodes.values()], (node) => ({ kind: 'node', id: node.id, name: nodeName(node) }));
+  yield* applyRules(NODE_RULES, [...view.nodes.values()], (node) => ({
+    kind: 'node',
+    id: node.id,
+    name: getNodeName(node),
+  }));
   // A standby database that does not run is not an outage. The rules for its volume report it.
-  const judged = services.filter(({ service }) => !isStandby(service.spec.labels));
-  yield* apply(SERVICE_RULES, judged, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name }));
-  yield* apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name }));
-  yield* apply(VOLUME_RULES, [...view.volumes.values()], ({ id }) => ({ kind: 'volume', id, name: id }));
-  yield* apply<BackupState & { subject: Subject }>(
+  const checkedServices = services.filter(({ service }) => !isStandby(service.spec.labels));
+  yield* applyRules(SERVICE_RULES, checkedServices, ({ service: { id, spec } }) => ({
+    kind: 'service',
+    id,
+    name: spec.name,
+  }));
+  yield* applyRules(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name }));
+  yield* applyRules(VOLUME_RULES, [...view.volumes.values()], ({ id }) => ({ kind: 'volume', id, name: id }));
+  yield* applyRules<BackupHealthInput & { subject: HealthSubject }>(
     BACKUP_RULES,
-    [...sets, ...volumes, ...targets],
+    [...stackBackups, ...volumes, ...targets],
     ({ subject }) => subject,
   );
-  yield* apply(TARGET_RULES, [...view.backupTargets.values()], subjectOfTarget);
-  const networks = yield* networkUses(view);
-  yield* apply(NETWORK_RULES, networks, ({ network }) => subjectOfNetwork(network));
-  yield* apply(OVERLAP_RULES, yield* subnetOverlaps(view), ({ network }) => subjectOfNetwork(network));
-  yield* apply(DNS_RULES, [...view.dnsZones.values()], ({ id, spec }) => ({ kind: 'dns_zone', id, name: spec.name }));
+  yield* applyRules(TARGET_RULES, [...view.backupTargets.values()], toTargetSubject);
+  const networks = yield* computeAddressUsage(view);
+  yield* applyRules(NETWORK_RULES, networks, ({ network }) => toNetworkSubject(network));
+  yield* applyRules(OVERLAP_RULES, yield* findSubnetOverlaps(view), ({ network }) => toNetworkSubject(network));
+  yield* applyRules(DNS_RULES, [...view.dnsZones.values()], ({ id, spec }) => ({
+    kind: 'dns_zone',
+    id,
+    name: spec.name,
+  }));
   return {
     problems,
     services: new Map(services.map((state) => [state.service.id, state])),

@@ -5,35 +5,43 @@
 import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { BackupTarget } from '../../proto/types.js';
-import { sharingOf } from '../volume/target-passwords.js';
-import type { Facts, Finding, HealthView } from './problem.js';
+import { findPasswordSharingProblem } from '../volume/target-passwords.js';
+import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 
-export function sharedPassword(target: BackupTarget, { view }: Facts): Finding | undefined {
-  const sharing = sharingOf(view, target);
+export function findSharedPassword(target: BackupTarget, { view }: HealthContext): HealthFinding | undefined {
+  const sharing = findPasswordSharingProblem(view, target);
   if (!sharing) return undefined;
   const { name } = target.spec;
-  const [title, why] =
+  const [title, reason] =
     sharing === 'exposed'
       ? [`the managers' backups in ${name} are open to workers`, 'they get the same password for volumes']
       : [`the managers' backups in ${name} block those of volumes on workers`, 'no worker gets their password'];
-  return { title, text: `${title}: ${why}`, since: parseTime(target.updated_at), advice: nextStep(view, target) };
+  return {
+    title,
+    text: `${title}: ${reason}`,
+    since: parseTime(target.updated_at),
+    advice: adviseNextStep(view, target),
+  };
 }
 
 /** Advises one step at a time, so that the managers always have a backup. */
-function nextStep(view: HealthView, { spec, managers_status: status }: BackupTarget): string {
+function adviseNextStep(view: HealthView, { spec, managers_status: status }: BackupTarget): string {
   const { name, managers_schedule: schedule } = spec;
   if (schedule === '') {
     const folder = status.repository || 'the folder _managers of the target';
     return `Delete the old backups in ${folder}. Then run "swarm volume target check ${name}"`;
   }
   const targets = [...view.backupTargets.values()];
-  const safe = targets.find((each) => each.spec.managers_schedule !== '' && !sharingOf(view, each));
-  if (safe) {
-    const first = safe.managers_status.last_good_at === '' ? `Wait for the first backup in ${safe.spec.name}. ` : '';
-    return `${first}End these with "swarm volume target update --managers-schedule '' ${name}"`;
+  const safeTarget = targets.find(
+    (other) => other.spec.managers_schedule !== '' && !findPasswordSharingProblem(view, other),
+  );
+  if (safeTarget) {
+    const waitAdvice =
+      safeTarget.managers_status.last_good_at === '' ? `Wait for the first backup in ${safeTarget.spec.name}. ` : '';
+    return `${waitAdvice}End these with "swarm volume target update --managers-schedule '' ${name}"`;
   }
-  let free = 'managers';
-  for (let number = 2; targets.some((each) => each.spec.name === free); number++) free = `managers${number}`;
-  const command = `swarm volume target create --managers-schedule ${shellQuote(schedule)} ${free} ADDRESS`;
+  let freeName = 'managers';
+  for (let number = 2; targets.some((other) => other.spec.name === freeName); number++) freeName = `managers${number}`;
+  const command = `swarm volume target create --managers-schedule ${shellQuote(schedule)} ${freeName} ADDRESS`;
   return `Give them a target with a new password, and keep that outside the swarm: "${command}"`;
 }

@@ -5,64 +5,64 @@
 import { parseTime } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { StandbyStatus, Volume } from '../../proto/types.js';
-import { nodeArgument } from '../node/name.js';
-import { wantsNoTasks } from '../service/stopped.js';
+import { formatNodeArgument } from '../node/name.js';
+import { shouldHaveNoTasks } from '../service/stopped.js';
 import { isBeingRestored, isPromoting } from '../volume/activity.js';
-import { waysWithout } from '../volume/doubts.js';
+import { listRecoveryOptions } from '../volume/doubts.js';
 import { isTrueCopyLost } from '../volume/fallbacks.js';
-import { namesIn } from '../volume/refs.js';
-import { standbyName, isInSync, wantsStandby } from '../volume/standby.js';
-import type { Facts, Finding, HealthView } from './problem.js';
+import { createNodeNameLookup } from '../volume/refs.js';
+import { formatStandbyName, isStandbyInSync, shouldHaveStandby } from '../volume/standby.js';
+import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 
 const hasLostNode = ({ node_id }: Volume, view: HealthView): boolean =>
   node_id !== '' && (view.nodes.get(node_id)?.status.state ?? 'down') === 'down';
 
 const shouldRun = ({ services }: Volume, view: HealthView): boolean =>
-  services.flatMap((name) => view.services.byName(name) ?? []).some((service) => !wantsNoTasks(service));
+  services.flatMap((name) => view.services.byName(name) ?? []).some((service) => !shouldHaveNoTasks(service));
 
-export function failoverBlocked(volume: Volume, { view, now }: Facts): Finding | undefined {
+export function findBlockedFailover(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
   if (volume.standby?.phase === 'promoting' && volume.standby.trouble === 'error')
-    return promotionFails(volume, volume.standby, view);
-  if (!wantsStandby(volume) || !hasLostNode(volume, view) || !shouldRun(volume, view)) return undefined;
-  const isPossible = isInSync(volume) || isPromoting(volume);
-  const why = volume.standby?.waits_for ?? '';
-  if ((isPossible && why === '') || isBeingRestored(volume)) return undefined;
+    return buildPromotionFailure(volume, volume.standby, view);
+  if (!shouldHaveStandby(volume) || !hasLostNode(volume, view) || !shouldRun(volume, view)) return undefined;
+  const canFailOver = isStandbyInSync(volume) || isPromoting(volume);
+  const reason = volume.standby?.waits_for ?? '';
+  if ((canFailOver && reason === '') || isBeingRestored(volume)) return undefined;
   const title = `database in volume ${volume.id} does not fail over`;
-  const node = namesIn(view).get(volume.node_id);
-  const remedy = volume.standby?.trouble === 'cannot_take_over' ? `${takeoverAdvice(volume, view)}. ` : '';
-  const back = node === undefined ? 'Its node was removed' : `Bring ${node} back, and no commit is lost`;
+  const node = createNodeNameLookup(view).get(volume.node_id);
+  const remedy = volume.standby?.trouble === 'cannot_take_over' ? `${adviseOnTakeover(volume, view)}. ` : '';
+  const restoreAdvice = node === undefined ? 'Its node was removed' : `Bring ${node} back, and no commit is lost`;
   return {
     title,
-    text: `${title}: ${isPossible ? 'its standby cannot be promoted' : 'no standby is known to have all confirmed commits'}`,
-    detail: why,
+    text: `${title}: ${canFailOver ? 'its standby cannot be promoted' : 'no standby is known to have all confirmed commits'}`,
+    detail: reason,
     since: now,
-    advice: `${remedy}${back}. To do without it, ${waysWithout(volume, view, now).join(', or ')}`,
+    advice: `${remedy}${restoreAdvice}. To do without it, ${listRecoveryOptions(volume, view, now).join(', or ')}`,
   };
 }
 
-function promotionFails({ id }: Volume, standby: StandbyStatus, { nodes }: HealthView): Finding {
+function buildPromotionFailure({ id }: Volume, standby: StandbyStatus, { nodes }: HealthView): HealthFinding {
   const title = `database in volume ${id} does not fail over`;
   const node = nodes.get(standby.node_id);
   const removal = node
-    ? `. If the standby's node is beyond repair, use "swarm node rm --force ${nodeArgument(node, nodes)}"`
+    ? `. If the standby's node is beyond repair, use "swarm node rm --force ${formatNodeArgument(node, nodes)}"`
     : '';
   return {
     title,
     text: `${title}: its standby cannot be promoted`,
     detail: standby.waits_for,
     since: parseTime(standby.trouble_since),
-    advice: `Use "swarm service logs ${standbyName(standby.id)}" to see why. The managers try again, and return to the former primary if its node is up${removal}`,
+    advice: `Use "swarm service logs ${formatStandbyName(standby.id)}" to see why. The managers try again, and return to the former primary if its node is up${removal}`,
   };
 }
 
-export function databaseUnprotected(volume: Volume, { view, now }: Facts): Finding | undefined {
-  if (!wantsStandby(volume) || (isPromoting(volume) && volume.hold)) return undefined;
+export function findUnprotectedDatabase(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
+  if (!shouldHaveStandby(volume) || (isPromoting(volume) && volume.hold)) return undefined;
   if (hasLostNode(volume, view) || !volume.has_data || !shouldRun(volume, view)) return undefined;
   const { trouble = 'none', trouble_since = '', waits_for = '' } = volume.standby ?? {};
   const isLasting = trouble !== 'none' && now - parseTime(trouble_since) >= limits.standby_trouble_ms;
-  if (isInSync(volume) && !isLasting) return undefined;
+  if (isStandbyInSync(volume) && !isLasting) return undefined;
   const title = `database in volume ${volume.id} is unprotected`;
-  const ofPair =
+  const inSyncReason =
     trouble === 'error'
       ? 'the managers cannot check its standby, so it cannot switch over'
       : 'its standby cannot take over';
@@ -71,12 +71,12 @@ export function databaseUnprotected(volume: Volume, { view, now }: Facts): Findi
     none: `The managers set up a standby by themselves. ${inspect} shows what they wait for`,
     impossible: `Remove the cause that ${inspect} shows. The managers then set up a standby`,
     failing: `Correct the error that ${inspect} shows. A standby that keeps failing moves, if another node is free. For a new clone in its place, deploy once without x-standby`,
-    cannot_take_over: takeoverAdvice(volume, view),
+    cannot_take_over: adviseOnTakeover(volume, view),
     error: `Correct the error that ${inspect} shows. The managers log in with the POSTGRES_USER and POSTGRES_PASSWORD of the service. A former standby's data needs SELECT pg_promote()`,
   };
   return {
     title,
-    text: `${title}: ${isInSync(volume) ? ofPair : 'no standby is in sync, so it cannot fail over'}`,
+    text: `${title}: ${isStandbyInSync(volume) ? inSyncReason : 'no standby is in sync, so it cannot fail over'}`,
     // Only a detail, which is not sent in alerts, since it may quote PostgreSQL's output.
     detail: waits_for,
     since: now,
@@ -84,16 +84,16 @@ export function databaseUnprotected(volume: Volume, { view, now }: Facts): Findi
   };
 }
 
-function takeoverAdvice({ standby }: Volume, { nodes }: HealthView): string {
+function adviseOnTakeover({ standby }: Volume, { nodes }: HealthView): string {
   const node = nodes.get(standby?.node_id ?? '');
   if (!node || node.spec.availability === 'active')
     return "Let the standby's node meet the needs of the database's service";
-  return `Let the standby's node take tasks with "swarm node update --availability active ${nodeArgument(node, nodes)}"`;
+  return `Let the standby's node take tasks with "swarm node update --availability active ${formatNodeArgument(node, nodes)}"`;
 }
 
-export function logicalSlotsAtRisk(volume: Volume, { now }: Facts): Finding | undefined {
+export function findLogicalSlotsAtRisk(volume: Volume, { now }: HealthContext): HealthFinding | undefined {
   const slots = volume.standby?.logical_slots ?? [];
-  if (!wantsStandby(volume) || slots.length === 0) return undefined;
+  if (!shouldHaveStandby(volume) || slots.length === 0) return undefined;
   const title = `database in volume ${volume.id} has logical replication slots`;
   return {
     title,
@@ -106,10 +106,11 @@ export function logicalSlotsAtRisk(volume: Volume, { now }: Facts): Finding | un
 }
 
 /** A stale copy is a copy of a volume that another copy has replaced. */
-export function staleCopiesPiledUp(volume: Volume, { view, now }: Facts): Finding | undefined {
+export function findExcessStaleCopies(volume: Volume, { view, now }: HealthContext): HealthFinding | undefined {
   const stale = volume.copies.filter(({ state }) => state === 'stale');
   // Never advise deleting a copy that may be needed soon.
-  if (stale.length < limits.standby_stale_copies || !isInSync(volume) || isTrueCopyLost(volume, view)) return undefined;
+  if (stale.length < limits.standby_stale_copies || !isStandbyInSync(volume) || isTrueCopyLost(volume, view))
+    return undefined;
   const title = `volume ${volume.id} has ${stale.length} stale copies`;
   return {
     title,

@@ -1,57 +1,68 @@
 /** The health rule for overlay networks whose subnet overlaps with an IP route of a host. */
-import { formatBlock, isWithin, overlaps, parseBlock, type Block } from '../../lib/ip.js';
+import { formatBlock, isBlockWithin, blocksOverlap, parseBlock, type IpBlock } from '../../lib/ip.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { mapInSteps, type Steps } from '../../lib/slices.js';
-import { someOf } from '../../lib/some-of.js';
+import { mapInSteps, type PausableWork } from '../../lib/slices.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { Network } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import { hostSubnetsOf, obstacleOn, routeInWords, rulesOut, type SharedSubnet } from '../network/host-subnets.js';
-import { poolsOf } from '../network/pools.js';
-import { nodeName } from '../node/name.js';
-import type { Facts, Finding, HealthView } from './problem.js';
+import {
+  listHostSubnets,
+  findConflictingSubnet,
+  describeHostRoute,
+  conflictsWithOverlay,
+  type SharedSubnet,
+} from '../network/host-subnets.js';
+import { getAddressPools } from '../network/pools.js';
+import { getNodeName } from '../node/name.js';
+import type { HealthContext, HealthFinding, HealthView } from './problem.js';
 
-export interface Overlap {
+export interface HostRouteOverlap {
   network: Network;
-  subnet: Block;
+  subnet: IpBlock;
   route: SharedSubnet;
 }
 
 /** Returns the worst overlap of each network that has one. */
-export function* subnetOverlaps(view: HealthView): Steps<Overlap[]> {
+export function* findSubnetOverlaps(view: HealthView): PausableWork<HostRouteOverlap[]> {
   const nodes = [...view.nodes.values()].filter(({ status }) => !status.has_left);
-  const routes = hostSubnetsOf(nodes).filter(({ kind }) => kind !== 'contacted');
-  const pools = poolsOf(view.cluster()).pools.flatMap((pool) => parseBlock(pool) ?? []);
-  const found = yield* mapInSteps(view.networks.values(), (network) => {
+  const routes = listHostSubnets(nodes).filter(({ kind }) => kind !== 'contacted');
+  const pools = getAddressPools(view.cluster()).pools.flatMap((pool) => parseBlock(pool) ?? []);
+  const overlapsByNetwork = yield* mapInSteps(view.networks.values(), (network) => {
     const subnet = parseBlock(network.state?.ipam[0]?.subnet ?? '');
     if (!subnet || network.pending_delete) return [];
     // A user who chooses an address pool inside a wider route has reserved these addresses for the swarm.
     const isReserved = ({ block }: SharedSubnet): boolean =>
-      pools.some((pool) => pool.prefix > block.prefix && isWithin(subnet, pool));
-    const all = routes.filter(({ block }) => overlaps(block, subnet));
-    const route = all.find((each) => rulesOut(each, subnet)) ?? all.find((each) => !isReserved(each));
+      pools.some((pool) => pool.prefix > block.prefix && isBlockWithin(subnet, pool));
+    const overlapping = routes.filter(({ block }) => blocksOverlap(block, subnet));
+    const route =
+      overlapping.find((candidate) => conflictsWithOverlay(candidate, subnet)) ??
+      overlapping.find((candidate) => !isReserved(candidate));
     return route ? [{ network, subnet, route }] : [];
   });
-  return found.flat();
+  return overlapsByNetwork.flat();
 }
 
-export function networkOverlap({ network, subnet, route }: Overlap, { now }: Facts): Finding {
+export function buildOverlapFinding(
+  { network, subnet, route }: HostRouteOverlap,
+  { now }: HealthContext,
+): HealthFinding {
   const { name } = network.spec;
-  const nodes = someOf(route.nodes.map(nodeName).sort());
-  const isWider = !rulesOut(route, subnet);
-  const effect = route.nodes.some((node) => obstacleOn(node, subnet))
+  const nodes = formatShortList(route.nodes.map(getNodeName).sort());
+  const isWider = !conflictsWithOverlay(route, subnet);
+  const effect = route.nodes.some((node) => findConflictingSubnet(node, subnet))
     ? 'its tasks cannot start there'
     : 'these addresses lead to only one of the two there';
-  const reserve =
+  const reserveAdvice =
     '. If no machine has such an address, reserve a part of that route for the swarm: "swarm update --default-addr-pool"';
   return {
     title: `network ${name} overlaps with a route of ${nodes}`,
-    text: `network ${name} (${formatBlock(subnet)}) overlaps with ${routeInWords(route)} on ${nodes}: ${effect}`,
+    text: `network ${name} (${formatBlock(subnet)}) overlaps with ${describeHostRoute(route)} on ${nodes}: ${effect}`,
     since: now,
-    advice: `Remove the route, or ${howToRenumber(network)}${isWider ? reserve : ''}`,
+    advice: `Remove the route, or ${adviseOnRenumbering(network)}${isWider ? reserveAdvice : ''}`,
   };
 }
 
-function howToRenumber({ spec }: Network): string {
+function adviseOnRenumbering({ spec }: Network): string {
   const name = shellQuote(spec.name);
   if (spec.extension) return `add another subnet with "swarm network grow", and run "swarm network rm ${name}"`;
   if (spec.ingress)

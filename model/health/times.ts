@@ -9,7 +9,7 @@ import type { Cluster } from '../../proto/types.js';
 
 const DEFAULT_DELAY: Nanos = 30e9;
 
-export interface Times {
+export interface AlertTimes {
   /** The unit of the rules' delays. */
   delay: Millis;
   /** How long a new leader gives nodes and tasks to come back, before the delay of any rule begins. */
@@ -23,13 +23,13 @@ export interface Times {
   event: Millis;
 }
 
-export function timesOf(cluster: Cluster | undefined): Times {
+export function computeAlertTimes(cluster: Cluster | undefined): AlertTimes {
   const delay = nanosToMillis(cluster?.spec.alert_delay || DEFAULT_DELAY);
   return { delay, settle: 2 * delay, calm: 4 * delay, event: 10 * delay };
 }
 
 /** Throws INVALID_FIELD. */
-export function checkAlertDelay(delay: Nanos): void {
+export function validateAlertDelay(delay: Nanos): void {
   if (delay >= 1e9 && delay <= 600e9) return;
   throw swarmError('INVALID_FIELD', { field: 'alert-delay', value: formatDuration(delay), expected: '1s to 10m' });
 }

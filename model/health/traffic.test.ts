@@ -3,12 +3,12 @@ import test from 'node:test';
 import { AlertWorld } from '../../manager/testing/alerts.js';
 import { shop } from '../../manager/testing/deploys.js';
 import { ROUTED } from '../../manager/testing/requests.js';
-import type { Call } from '../cluster-api.js';
-import type { Period, Tally } from '../usage/requests.js';
-import { SAMPLE_EVERY } from '../usage/use.js';
+import type { ClusterCall } from '../cluster-api.js';
+import type { RequestPeriod, RequestTally } from '../usage/requests.js';
+import { SAMPLE_INTERVAL } from '../usage/use.js';
 
-const call: Call = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
-const tally = (requests: number, errors: number, latency: number): Tally => ({
+const call: ClusterCall = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
+const tally = (requests: number, errors: number, latency: number): RequestTally => ({
   requests,
   errors,
   timed: requests,
@@ -16,10 +16,10 @@ const tally = (requests: number, errors: number, latency: number): Tally => ({
 });
 
 /** Each period of the last five minutes has these answers. */
-function answer(world: AlertWorld, stable: Tally, canary: Tally): void {
-  const last = Math.floor(world.clock.now() / SAMPLE_EVERY);
+function answer(world: AlertWorld, stable: RequestTally, canary: RequestTally): void {
+  const last = Math.floor(world.clock.now() / SAMPLE_INTERVAL);
   world.requestsOf = () =>
-    Array.from({ length: 30 }, (_, i): Period => ({ at: (last - 29 + i) * SAMPLE_EVERY, stable, canary }));
+    Array.from({ length: 30 }, (_, i): RequestPeriod => ({ at: (last - 29 + i) * SAMPLE_INTERVAL, stable, canary }));
 }
 
 test('traffic: a service with routes has the figures that its problem names, and another has none', async () => {

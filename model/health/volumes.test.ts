@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { metricsText, printers } from '../../lib/metrics.js';
+import { renderMetrics, createMetricPrinters } from '../../lib/metrics.js';
 import { STANDBY_METRICS } from '../../manager/metrics/standby.js';
 import { AlertWorld } from '../../manager/testing/alerts.js';
 import { shop } from '../../manager/testing/deploys.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
 import { makeVolume } from '../../proto/objects.js';
-import type { Call } from '../cluster-api.js';
+import type { ClusterCall } from '../cluster-api.js';
 
-const call: Call = { caller: { kind: 'local' }, signal: new AbortController().signal };
+const call: ClusterCall = { caller: { kind: 'local' }, signal: new AbortController().signal };
 const SPLIT: VolumeInput = { copies: [{ node_id: 'n2', state: 'split', cause: 'lost' }] };
 
 /** Returns a world whose volumes have their true copies on n1. */
@@ -90,7 +90,7 @@ test('volume health: a database without a standby in sync is unprotected, and th
     const told = async () =>
       JSON.stringify((await troublesIn(world)).filter(({ title }) => title.startsWith('database')));
     assert.match(await told(), isSafe ? /^\[]$/ : /is unprotected.*it is slow/);
-    const metrics = await metricsText(printers(STANDBY_METRICS, world.store.view));
+    const metrics = await renderMetrics(createMetricPrinters(STANDBY_METRICS, world.store.view));
     assert.ok(metrics.includes(`swarm_standby_in_sync{volume="db"} ${Number(isSafe)}`));
     await world.lose(node_id);
     assert.match(await told(), isSafe ? /^\[]$/ : /does not fail over.*Bring n\d back/);

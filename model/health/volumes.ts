@@ -4,12 +4,12 @@
  */
 import { parseTime } from '../../lib/clock.js';
 import type { Volume } from '../../proto/types.js';
-import { nodeName } from '../node/name.js';
-import { onLossOf } from '../volume/binding.js';
+import { getNodeName } from '../node/name.js';
+import { resolveOnLossPolicy } from '../volume/binding.js';
 import { mayLackData } from '../volume/copies.js';
-import { doubtsOf, type DoubtKind } from '../volume/doubts.js';
-import { strayAdvice, strayData, strayText } from '../volume/shadows.js';
-import type { Facts, Finding } from './problem.js';
+import { listVolumeDoubts, type DoubtKind } from '../volume/doubts.js';
+import { formatStrayDataAdvice, listStrayData, describeStrayData } from '../volume/shadows.js';
+import type { HealthContext, HealthFinding } from './problem.js';
 
 const TITLES: Record<DoubtKind, string> = {
   unanswered: 'waits for nodes that may have its data',
@@ -18,36 +18,46 @@ const TITLES: Record<DoubtKind, string> = {
   split: 'is split',
 };
 
-export const doubtRule =
+export const createDoubtRule =
   (kind: DoubtKind) =>
-  (volume: Volume, { view, now }: Facts): Finding | undefined => {
-    const doubt = doubtsOf(volume, view, now).find((one) => one.kind === kind);
+  (volume: Volume, { view, now }: HealthContext): HealthFinding | undefined => {
+    const doubt = listVolumeDoubts(volume, view, now).find((candidate) => candidate.kind === kind);
     if (!doubt) return undefined;
-    const splits = volume.copies.flatMap(({ state, since }) => (kind === 'split' && state === 'split' && since) || []);
-    const since = splits.sort()[0] ?? volume.updated_at;
+    const splitTimes = volume.copies.flatMap(
+      ({ state, since }) => (kind === 'split' && state === 'split' && since) || [],
+    );
+    const since = splitTimes.sort()[0] ?? volume.updated_at;
     const { text, advice } = doubt;
-    const what = kind === 'split' && !mayLackData(volume) ? 'has failed over' : TITLES[kind];
-    return { title: `volume ${volume.id} ${what}`, text, advice, since: since ? parseTime(since) : now };
+    const description = kind === 'split' && !mayLackData(volume) ? 'has failed over' : TITLES[kind];
+    return { title: `volume ${volume.id} ${description}`, text, advice, since: since ? parseTime(since) : now };
   };
 
 /**
  * Finds a split that is critical. A volume that may start empty after a loss, or that no service uses, is not urgent.
  */
-export const preciousSplit = (volume: Volume, facts: Facts): Finding | undefined =>
-  volume.in_use && mayLackData(volume) && onLossOf(volume, facts.view.cluster()) !== 'empty'
-    ? doubtRule('split')(volume, facts)
+export const findCriticalSplit = (volume: Volume, context: HealthContext): HealthFinding | undefined =>
+  volume.in_use && mayLackData(volume) && resolveOnLossPolicy(volume, context.view.cluster()) !== 'empty'
+    ? createDoubtRule('split')(volume, context)
     : undefined;
 
 /** Finds a named volume that gets no data, because a VOLUME of the image is mounted inside it. */
-export function shadowedVolume({ id, name, node_id }: Volume, { view, measured, now }: Facts): Finding | undefined {
+export function findShadowedVolume(
+  { id, name, node_id }: Volume,
+  { view, measured, now }: HealthContext,
+): HealthFinding | undefined {
   const node = view.nodes.get(node_id);
-  const anonymous = measured.ofNode(node_id)?.anonymous?.volumes ?? [];
+  const anonymous = measured.getHostSample(node_id)?.anonymous?.volumes ?? [];
   if (!node || node.status.state === 'down' || anonymous.length === 0) return undefined;
   const tasks = [...view.tasks.byNode(node_id)].filter(
     ({ status, run, job_iteration }) => status.state === 'running' && !run && job_iteration === null,
   );
-  const stray = strayData(name, tasks, anonymous).find(({ isShadow }) => isShadow);
+  const stray = listStrayData(name, tasks, anonymous).find(({ isShadow }) => isShadow);
   if (!stray) return undefined;
   const title = `volume ${id} does not get its service's data`;
-  return { title, text: strayText(stray, name), advice: strayAdvice(stray, name, nodeName(node)), since: now };
+  return {
+    title,
+    text: describeStrayData(stray, name),
+    advice: formatStrayDataAdvice(stray, name, getNodeName(node)),
+    since: now,
+  };
 }

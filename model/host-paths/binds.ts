@@ -2,7 +2,7 @@
 import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { SHARED_PATHS_LABEL } from '../labels.js';
 import { isSoleUser } from '../volume/binding.js';
-import { lastingName, type Mounter } from '../volume/names.js';
+import { resolveStableVolumeName, type MountingTask } from '../volume/names.js';
 import { cleanPath } from './entries.js';
 
 /** Paths that never hold a task's data, nor does anything below them. A task mounts them to reach its current host. */
@@ -15,32 +15,32 @@ const SYSTEM_TREES = [
 /** System folders that hold no data themselves, although their subfolders may. "" is the root. */
 const SYSTEM_FOLDERS = ['', '/etc', '/usr', '/var', '/var/lib/docker', '/var/lib/docker/volumes'];
 
-const withoutEnd = (path: string): string => path.replace(/\/$/, '');
+const trimTrailingSlash = (path: string): string => path.replace(/\/$/, '');
 
 export const isWithin = (path: string, folder: string): boolean =>
-  `${withoutEnd(path)}/`.startsWith(`${withoutEnd(folder)}/`);
+  `${trimTrailingSlash(path)}/`.startsWith(`${trimTrailingSlash(folder)}/`);
 
 export const mayHaveData = (path: string): boolean =>
   !/\.sock(?:et)?$/.test(path) &&
-  !SYSTEM_FOLDERS.includes(withoutEnd(path)) &&
+  !SYSTEM_FOLDERS.includes(trimTrailingSlash(path)) &&
   !SYSTEM_TREES.some((tree) => isWithin(path, tree));
 
 /**
  * Whether the path has a user's files, which a new host would lack. That includes a project checked out in a temporary
  * folder.
  */
-export const isUsersPath = (path: string): boolean => mayHaveData(path.replace(/^(\/var)?\/tmp\/(?=[^.])/, '/home/'));
+export const isUserPath = (path: string): boolean => mayHaveData(path.replace(/^(\/var)?\/tmp\/(?=[^.])/, '/home/'));
 
 /** Returns the sources of the writable bind mounts that may have data. They may be templates. */
-export function writtenFolders({ container_spec: { mounts } }: TaskSpec): string[] {
-  const written = mounts.filter(({ type, source, read_only }) => type === 'bind' && !read_only && mayHaveData(source));
-  return [...new Set(written.map(({ source }) => withoutEnd(source)))].sort();
+export function listWritableFolders({ container_spec: { mounts } }: TaskSpec): string[] {
+  const writable = mounts.filter(({ type, source, read_only }) => type === 'bind' && !read_only && mayHaveData(source));
+  return [...new Set(writable.map(({ source }) => trimTrailingSlash(source)))].sort();
 }
 
-export const unsharedFolders = (spec: ServiceSpec): string[] =>
-  writtenFolders(spec.task_template).filter((folder) => !isDeclaredShared(spec, cleanPath(folder)));
+export const listUnsharedFolders = (spec: ServiceSpec): string[] =>
+  listWritableFolders(spec.task_template).filter((folder) => !isDeclaredShared(spec, cleanPath(folder)));
 
-export interface Bind {
+export interface HostBind {
   path: string;
   /** As written in the specification, so it may be a template. */
   source: string;
@@ -53,17 +53,22 @@ export interface Bind {
 /**
  * Returns each path once. Omits paths that depend on the node or on the task's id: nodes are not queried about those.
  */
-export function bindsOf(task: Mounter): Bind[] {
+export function listHostBinds(task: MountingTask): HostBind[] {
   const { mounts } = task.spec.container_spec;
   if (!mounts.some(({ type }) => type === 'bind')) return [];
-  const binds = new Map<string, Bind>();
+  const binds = new Map<string, HostBind>();
   for (const { type, source, read_only, bind_options } of mounts) {
-    const expanded = type === 'bind' ? lastingName(source, task) : undefined;
+    const expanded = type === 'bind' ? resolveStableVolumeName(source, task) : undefined;
     if (!expanded?.startsWith('/') || expanded.includes('\0')) continue;
     const path = cleanPath(expanded);
-    const same = binds.get(path);
-    const creates = (bind_options?.create_mountpoint ?? false) || (same?.creates ?? false);
-    binds.set(path, { path, source, creates, writes: (!read_only && mayHaveData(path)) || (same?.writes ?? false) });
+    const existing = binds.get(path);
+    const creates = (bind_options?.create_mountpoint ?? false) || (existing?.creates ?? false);
+    binds.set(path, {
+      path,
+      source,
+      creates,
+      writes: (!read_only && mayHaveData(path)) || (existing?.writes ?? false),
+    });
   }
   return [...binds.values()];
 }
@@ -79,5 +84,5 @@ export function isDeclaredShared({ labels }: Pick<ServiceSpec, 'labels'>, path: 
  * the same data on all nodes, or several tasks each use their own node's copy. `spec`: the current specification of the
  * task's service.
  */
-export const followsData = (spec: ServiceSpec, { path, source }: Bind, task: Mounter): boolean =>
+export const mustFollowData = (spec: ServiceSpec, { path, source }: HostBind, task: MountingTask): boolean =>
   mayHaveData(path) && isSoleUser(spec, source, task) && !isDeclaredShared(spec, path);

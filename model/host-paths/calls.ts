@@ -1,13 +1,13 @@
 /** The calls with which managers ask a node what exists at paths of its host, such as the sources of bind mounts. */
 import type { HostPath } from '../../proto/types.js';
 
-export type PathFinding = Pick<HostPath, 'content' | 'shared'> & Partial<Pick<HostPath, 'real_path'>>;
+export type HostPathState = Pick<HostPath, 'content' | 'shared'> & Partial<Pick<HostPath, 'real_path'>>;
 
-export const UNKNOWN: PathFinding = { content: 'unknown', shared: false };
+export const UNKNOWN_PATH_STATE: HostPathState = { content: 'unknown', shared: false };
 
 export interface HostPathCalls {
   /** Returns the state of each absolute path, in the same order. A hanging file system gives `unknown`. */
-  'host-paths': { request: { paths: string[] }; result: { found: PathFinding[] } };
+  'host-paths': { request: { paths: string[] }; result: { found: HostPathState[] } };
   /** Searches folders for sockets and named pipes. A folder that cannot be searched in time is in neither list. */
   'host-sockets': { request: { folders: string[] }; result: { withSockets: string[]; without: string[] } };
 }

@@ -5,7 +5,7 @@
 import { swarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { Mount, ServiceSpec, StackRevision } from '../../proto/types.js';
 import { isWithin } from './binds.js';
@@ -18,16 +18,20 @@ export const mountsOriginal = (
 ): boolean =>
   task_template.container_spec.mounts.some(({ type, source }) => type === 'bind' && isWithin(cleanPath(source), path));
 
-export const volumeMountsOf = ({ task_template }: ServiceSpec, { volume }: ConvertedFolder): Mount[] =>
+export const listConvertedMounts = ({ task_template }: ServiceSpec, { volume }: ConvertedFolder): Mount[] =>
   task_template.container_spec.mounts.filter(({ type, source }) => type === 'volume' && source === volume);
 
 /** The first step of a revision commits its conversion. Until then, the original folders hold the data. */
-export const convertedBy = ({ conversion, steps_done }: StackRevision): ConvertedFolder[] =>
+export const listConvertedFolders = ({ conversion, steps_done }: StackRevision): ConvertedFolder[] =>
   conversion && steps_done > 0 ? conversion.folders : [];
 
 /** Throws FOLDER_NO_SPACE. The services still run during the copy, and usually write to the same disk. */
-export function checkRoomForCopy(paths: readonly string[], bytes: number, free: number): void {
+export function checkSpaceForCopy(paths: readonly string[], bytes: number, free: number): void {
   const needed = bytes + limits.conversion_free_bytes_min;
   if (needed > free)
-    throw swarmError('FOLDER_NO_SPACE', { paths: someOf(paths), needed: formatBytes(needed), free: formatBytes(free) });
+    throw swarmError('FOLDER_NO_SPACE', {
+      paths: formatShortList(paths),
+      needed: formatBytes(needed),
+      free: formatBytes(free),
+    });
 }

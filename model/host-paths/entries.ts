@@ -4,7 +4,7 @@
  */
 import type { Cluster, HostPath, Node } from '../../proto/types.js';
 import { HOST_PATHS_LEVEL } from '../features/table.js';
-import { UNKNOWN, type PathFinding } from './calls.js';
+import { UNKNOWN_PATH_STATE, type HostPathState } from './calls.js';
 
 /** Whether the store has records of host paths. Until all managers support them, tasks may go to any node. */
 export const tracksHostPaths = (cluster: Cluster | undefined): boolean =>
@@ -20,46 +20,47 @@ export function cleanPath(path: string): string {
   return `/${names.join('/')}`;
 }
 
-export const entryOf = (node: Node, path: string): HostPath | undefined =>
+export const findHostPathEntry = (node: Node, path: string): HostPath | undefined =>
   node.host_paths.find((entry) => entry.path === path);
 
-export const exists = (finding: PathFinding | undefined): boolean =>
-  finding !== undefined && finding.content !== 'unknown' && finding.content !== 'missing';
+export const pathExists = (state: HostPathState | undefined): boolean =>
+  state !== undefined && state.content !== 'unknown' && state.content !== 'missing';
 
-export const findingOn = (node: Node, path: string): PathFinding => entryOf(node, path) ?? UNKNOWN;
+export const getHostPathState = (node: Node, path: string): HostPathState =>
+  findHostPathEntry(node, path) ?? UNKNOWN_PATH_STATE;
 
-export const hasContent = ({ content }: PathFinding): boolean => content === 'files' || content === 'file';
+export const hasContent = ({ content }: HostPathState): boolean => content === 'files' || content === 'file';
 
 /** Whether it is certain that a task would find no data at the path. */
-export const isBare = ({ content }: PathFinding): boolean => content === 'missing' || content === 'empty';
+export const isMissingOrEmpty = ({ content }: HostPathState): boolean => content === 'missing' || content === 'empty';
 
 /**
  * Returns the minimum `asked_after` (the version after which the node was queried) that an entry needs before a task of
  * `specVersion` is placed. A user who changes a service or a node may have created or filled the folder just before.
  */
-export const askedAfterFor = (node: Node, specVersion: number): number =>
+export const computeMinQueryVersion = (node: Node, specVersion: number): number =>
   Math.max(specVersion, node.spec_version?.index ?? 0);
 
 /** Whether the node must be queried about the path before a task of `specVersion` is placed. */
-export function isOutdated(node: Node, path: string, specVersion: number): boolean {
-  const entry = entryOf(node, path);
-  return !entry || (!isSettled(entry) && entry.asked_after < askedAfterFor(node, specVersion));
+export function isPathEntryOutdated(node: Node, path: string, specVersion: number): boolean {
+  const entry = findHostPathEntry(node, path);
+  return !entry || (!isSettled(entry) && entry.asked_after < computeMinQueryVersion(node, specVersion));
 }
 
 /** Whether the path is known to have content, so that the node need not be queried again. */
-export const isSettled = (finding: PathFinding): boolean => hasContent(finding) || finding.content === 'special';
+export const isSettled = (state: HostPathState): boolean => hasContent(state) || state.content === 'special';
 
 /**
  * Whether a task that has written to `origin` may find the same data in `other`, which is the same path on another
  * node. `shared` marks a network file system.
  */
-export function reachesData(home: PathFinding, other: PathFinding): boolean {
-  const mayBeShared = home.shared || home.content === 'unknown';
+export function mayReachSameData(origin: HostPathState, other: HostPathState): boolean {
+  const mayBeShared = origin.shared || origin.content === 'unknown';
   if (other.content === 'unknown') return mayBeShared;
   // The server of a network file system has the folder on its own disk.
-  if (other.shared) return mayBeShared || hasContent(other) || !hasContent(home);
-  if (home.content === 'special') return true;
+  if (other.shared) return mayBeShared || hasContent(other) || !hasContent(origin);
+  if (origin.content === 'special') return true;
   // A single file that several nodes have is nearly always a configuration file that is mounted without `:ro`.
-  if (home.content === 'file') return other.content === 'file';
-  return mayBeShared && !isBare(other);
+  if (origin.content === 'file') return other.content === 'file';
+  return mayBeShared && !isMissingOrEmpty(other);
 }

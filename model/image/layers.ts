@@ -15,7 +15,7 @@ export const LAYERS_PATH = '/swarm/layers';
 
 export const isLayerId = (text: string): boolean => /^sha256:[0-9a-f]{64}$/.test(text);
 
-export interface LayersQuestion {
+export interface MissingLayersRequest {
   /** A name that the image will have. Only the stack in the name matters, so any tag will do. */
   image: string;
   /** The ids of all the image's layers, lowest first. */
@@ -29,7 +29,7 @@ export interface ImageName {
   variants?: string | undefined;
 }
 
-export interface LayersLoad {
+export interface LoadLayersRequest {
   /** Either all names are built images of one stack, or none is a built image. */
   names: readonly ImageName[];
   /** The configuration for one platform, exactly as `docker save` writes it. */
@@ -38,12 +38,13 @@ export interface LayersLoad {
   nodes: readonly string[];
 }
 
-export interface LayersPreload extends Pick<LayersQuestion, 'image'>, Pick<LayersLoad, 'config' | 'nodes'> {
+export interface PreloadLayersRequest
+  extends Pick<MissingLayersRequest, 'image'>, Pick<LoadLayersRequest, 'config' | 'nodes'> {
   /** How many of the lowest layers the nodes get. */
   count: number;
 }
 
-export interface NodeLoaded {
+export interface NodeLoadResult {
   node: string;
   /** Why the node did not get the image. */
   error?: string;

@@ -7,11 +7,11 @@
 /** No stack name maps to "partial.images" (built.ts), so the limited role `deploy` cannot create such an image. */
 const REPOSITORY = 'swarm.internal/partial.images/layers';
 
-export const partialName = (id: string): string => `${REPOSITORY}:${id}`;
-export const isPartial = (name: string): boolean => name.startsWith(`${REPOSITORY}:`);
+export const formatPartialImageName = (id: string): string => `${REPOSITORY}:${id}`;
+export const isPartialImage = (name: string): boolean => name.startsWith(`${REPOSITORY}:`);
 
 /** Copies only the platform from the image's configuration. Without the platform, containerd unpacks nothing. */
-export function partialConfig(config: string, layers: readonly string[]): string {
+export function buildPartialImageConfig(config: string, layers: readonly string[]): string {
   const { os, architecture, variant } = JSON.parse(config) as Record<string, unknown>;
   return JSON.stringify({ os, architecture, variant, config: {}, rootfs: { type: 'layers', diff_ids: layers } });
 }

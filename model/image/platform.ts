@@ -6,18 +6,18 @@ const ARCHITECTURES: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch
 /**
  * Whether the node can run an image that exists for these platforms. An empty list or an empty field matches any node.
  */
-export function suitsPlatforms(platforms: readonly Platform[], { description }: Node): boolean {
+export function supportsAnyPlatform(platforms: readonly Platform[], { description }: Node): boolean {
   if (platforms.length === 0) return true;
-  return description !== null && platforms.some((platform) => isSame(platform, description.platform));
+  return description !== null && platforms.some((platform) => matchesPlatform(platform, description.platform));
 }
 
-function isSame(image: Platform, node: Platform): boolean {
-  const isArchitecture = image.architecture === '' || goArch(image.architecture) === goArch(node.architecture);
-  return isArchitecture && (image.os === '' || image.os === node.os);
+function matchesPlatform(image: Platform, node: Platform): boolean {
+  const matchesArchitecture = image.architecture === '' || toGoArch(image.architecture) === toGoArch(node.architecture);
+  return matchesArchitecture && (image.os === '' || image.os === node.os);
 }
 
-const goArch = (name: string): string => ARCHITECTURES[name] ?? name;
+const toGoArch = (name: string): string => ARCHITECTURES[name] ?? name;
 
 /** Returns for example "linux/amd64". */
 export const formatPlatform = ({ os, architecture }: Platform): string =>
-  `${os || 'any'}/${goArch(architecture) || 'any'}`;
+  `${os || 'any'}/${toGoArch(architecture) || 'any'}`;

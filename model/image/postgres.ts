@@ -15,7 +15,7 @@ const MAJOR_IN_TAG = new Map([
 
 export const POSTGRES_HOME = '/var/lib/postgresql';
 
-function partsOf(image: string): { name: string; tag: string } {
+function splitNameAndTag(image: string): { name: string; tag: string } {
   const [, name = '', tag = ''] = /([^/:]+):([^/:]+)$/.exec(withTag(withoutDigest(image))) ?? [];
   return { name, tag };
 }
@@ -24,8 +24,8 @@ function partsOf(image: string): { name: string; tag: string } {
  * Returns `floating` for a tag such as "latest", which follows new major versions. Returns undefined if the version is
  * unknown, or the image is not PostgreSQL.
  */
-export function postgresMajorOf(image: string): number | 'floating' | undefined {
-  const { name, tag } = partsOf(image);
+export function parsePostgresMajor(image: string): number | 'floating' | undefined {
+  const { name, tag } = splitNameAndTag(image);
   const pattern = MAJOR_IN_TAG.get(name);
   if (!pattern) return undefined;
   const major = pattern.exec(tag)?.[1];
@@ -37,11 +37,11 @@ export function postgresMajorOf(image: string): number | 'floating' | undefined 
  * Returns undefined if the image is not PostgreSQL, or has a digest but no tag. TimescaleDB is built on Alpine,
  * although its tags do not say so.
  */
-export function postgresLibcOf(image: string): Libc | undefined {
-  const { name, tag } = partsOf(image);
+export function inferPostgresLibc(image: string): Libc | undefined {
+  const { name, tag } = splitNameAndTag(image);
   if (!MAJOR_IN_TAG.has(name) || image.includes(`${name}@`)) return undefined;
   return name === 'timescaledb' || tag.includes('alpine') ? 'musl' : 'glibc';
 }
 
 /** Returns the VOLUME that the official image declares. */
-export const postgresVolumeOf = (major: number): string => (major < 18 ? `${POSTGRES_HOME}/data` : POSTGRES_HOME);
+export const getPostgresVolumePath = (major: number): string => (major < 18 ? `${POSTGRES_HOME}/data` : POSTGRES_HOME);

@@ -6,7 +6,7 @@ export function withTag(image: string): string {
 }
 
 /** Returns a default name for services of the image, such as "nginx" for registry/library/nginx:1.27. */
-export function nameFromImage(image: string): string {
+export function deriveServiceName(image: string): string {
   return /([a-zA-Z0-9-]+)[^/]*$/.exec(withoutDigest(image).replace(/:[^/]*$/, ''))?.[1] ?? 'service';
 }
 
@@ -22,31 +22,31 @@ export function withDigest(image: string, digest: string): string {
 export const withoutDigest = (image: string): string => image.replace(/@.*$/, '');
 
 /** Returns "sha256:…", or "" for a reference without a digest. */
-export const digestOf = (image: string): string => /@(.*)$/.exec(image)?.[1] ?? '';
+export const getImageDigest = (image: string): string => /@(.*)$/.exec(image)?.[1] ?? '';
 
 /**
  * Whether `name` refers to `image`. A name without a digest matches the image with any digest. A name with a digest
  * matches only itself.
  */
-export function isImageOf(image: string, name: string): boolean {
-  const plain = (reference: string): string => withDigest(withoutDigest(reference), '');
-  return image === name || (!name.includes('@') && plain(image) === plain(name));
+export function matchesImageReference(image: string, name: string): boolean {
+  const normalize = (reference: string): string => withDigest(withoutDigest(reference), '');
+  return image === name || (!name.includes('@') && normalize(image) === normalize(name));
 }
 
 /** Name of Docker Hub in Docker's config.json. */
-export const HUB = 'https://index.docker.io/v1/';
+export const DOCKER_HUB_CONFIG_KEY = 'https://index.docker.io/v1/';
 
 /** Returns the registry of an image reference, as Docker's config.json names it. */
-export function registryOf(image: string): string {
+export function parseImageRegistry(image: string): string {
   const slash = image.indexOf('/');
   const first = slash < 0 ? '' : image.slice(0, slash);
   const isHost = first === 'localhost' || /[.:]/.test(first) || first !== first.toLowerCase();
-  return !isHost || first === 'docker.io' || first === 'index.docker.io' ? HUB : first;
+  return !isHost || first === 'docker.io' || first === 'index.docker.io' ? DOCKER_HUB_CONFIG_KEY : first;
 }
 
 /** Returns the name with its registry and its tag: "docker.io/library/nginx:latest" for "nginx". */
-export function fullName(image: string): string {
-  if (registryOf(image) !== HUB) return withTag(image);
+export function toFullImageName(image: string): string {
+  if (parseImageRegistry(image) !== DOCKER_HUB_CONFIG_KEY) return withTag(image);
   const path = withTag(image.replace(/^(?:index\.)?docker\.io\//, ''));
   return `docker.io/${path.includes('/') ? '' : 'library/'}${path}`;
 }

@@ -2,7 +2,7 @@
  * Decides which registry may receive a service's login (its registry credentials). A registry that got another
  * registry's password could abuse it.
  */
-import { registryOf } from './reference.js';
+import { parseImageRegistry } from './reference.js';
 import type { ContainerSpec } from '../../proto/types.js';
 
 const DOCKER_HUB = 'docker.io';
@@ -15,30 +15,34 @@ const DOCKER_HUB_ALIASES = new Set([
   'hub.docker.com',
 ]);
 
-export const isSameRegistry = (image: string, other: string): boolean => hostOfImage(image) === hostOfImage(other);
+export const isSameRegistry = (image: string, other: string): boolean => getImageHost(image) === getImageHost(other);
 
 /**
  * Returns the container's login if it is for the registry of `image`, and otherwise "". A login is for the registry
  * that it names. That may differ from the registry of the container's image, since older managers keep a login through
  * every update. A login that names no registry is for the registry of the container's image.
  */
-export function loginFor(image: string, container: Pick<ContainerSpec, 'image' | 'pull_options'>): string {
+export function selectRegistryLogin(image: string, container: Pick<ContainerSpec, 'image' | 'pull_options'>): string {
   const login = container.pull_options?.registry_auth ?? '';
   if (login === '') return '';
-  const owner = hostOf(loginField(login, 'serveraddress')) || hostOfImage(container.image);
-  return owner === hostOfImage(image) ? login : '';
+  const loginHost = normalizeRegistryHost(readLoginField(login, 'serveraddress')) || getImageHost(container.image);
+  return loginHost === getImageHost(image) ? login : '';
 }
 
-const SECRETS = ['password', 'auth', 'identitytoken', 'registrytoken'] as const;
+const SECRET_FIELDS = ['password', 'auth', 'identitytoken', 'registrytoken'] as const;
 
 /**
  * Whether the login contains a credential. Docker's clients also send a login for a registry to which nobody has logged
  * in.
  */
-export const hasSecret = (login: string): boolean => SECRETS.some((field) => loginField(login, field) !== '');
+export const hasLoginSecret = (login: string): boolean =>
+  SECRET_FIELDS.some((field) => readLoginField(login, field) !== '');
 
 /** Returns "" if the login has no such field. Engines match field names case-insensitively. */
-export function loginField(login: string, field: 'serveraddress' | 'username' | (typeof SECRETS)[number]): string {
+export function readLoginField(
+  login: string,
+  field: 'serveraddress' | 'username' | (typeof SECRET_FIELDS)[number],
+): string {
   let fields: unknown;
   try {
     fields = JSON.parse(Buffer.from(login, 'base64url').toString());
@@ -49,10 +53,10 @@ export function loginField(login: string, field: 'serveraddress' | 'username' | 
   return typeof value === 'string' ? value : '';
 }
 
-const hostOfImage = (image: string): string => hostOf(registryOf(image));
+const getImageHost = (image: string): string => normalizeRegistryHost(parseImageRegistry(image));
 
 /** Returns the same host for all spellings of a registry's address, which may be a URL. */
-function hostOf(address: string): string {
+function normalizeRegistryHost(address: string): string {
   const host = address
     .toLowerCase()
     .replace(/^[a-z]+:\/\//, '')

@@ -4,4 +4,4 @@ import type { Cluster } from '../../proto/types.js';
 
 /** `image`: the name as it appears in the cluster's settings. */
 export const findSystemImage = (cluster: Cluster | undefined, image: string): SystemImage | undefined =>
-  cluster?.system_images.find((each) => each.image === image);
+  cluster?.system_images.find((entry) => entry.image === image);

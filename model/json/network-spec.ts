@@ -1,7 +1,7 @@
 import type { NetworkSpecInput } from '../../proto/gen/swarm/v1/NetworkSpec.js';
 import { makeNetwork } from '../../proto/objects.js';
 import type { NetworkSpec } from '../../proto/types.js';
-import { readShaped, type Shape } from './shape.js';
+import { parseWithShape, type JsonShape } from './shape.js';
 
 /** A network as clients of the Docker API request it, and as engines list it. */
 export interface DockerNetwork {
@@ -19,23 +19,23 @@ interface DockerSubnet {
   Gateway?: string;
 }
 
-const TEXTS: Shape = { map: 'string' };
-const SUBNET: Shape = { fields: { Subnet: 'string', IPRange: 'string', Gateway: 'string' } };
-const NEW_NETWORK: Shape = {
+const STRING_MAP: JsonShape = { map: 'string' };
+const SUBNET: JsonShape = { fields: { Subnet: 'string', IPRange: 'string', Gateway: 'string' } };
+const NEW_NETWORK: JsonShape = {
   fields: {
     Name: 'string',
     Driver: 'string',
     Scope: 'string',
-    Labels: TEXTS,
-    Options: TEXTS,
-    IPAM: { fields: { Driver: 'string', Options: TEXTS, Config: { list: SUBNET } } },
+    Labels: STRING_MAP,
+    Options: STRING_MAP,
+    IPAM: { fields: { Driver: 'string', Options: STRING_MAP, Config: { list: SUBNET } } },
   },
 };
 
 /** Parses the body of `POST /networks/create`. Throws REQUEST_UNFIT. */
-export const readNewNetwork = (json: unknown): DockerNetwork => readShaped(NEW_NETWORK, json);
+export const parseNewNetwork = (json: unknown): DockerNetwork => parseWithShape(NEW_NETWORK, json);
 
-export function readNetworkSpec({
+export function decodeNetworkSpec({
   Name,
   Labels,
   Driver,
@@ -55,10 +55,10 @@ export function readNetworkSpec({
     ingress: Ingress === true,
     ipam: IPAM && {
       ...(IPAM.Driver && { driver: { name: IPAM.Driver, options: IPAM.Options ?? {} } }),
-      configs: (IPAM.Config ?? []).map((one) => ({
-        subnet: one.Subnet ?? '',
-        ip_range: one.IPRange ?? '',
-        gateway: one.Gateway ?? '',
+      configs: (IPAM.Config ?? []).map((config) => ({
+        subnet: config.Subnet ?? '',
+        ip_range: config.IPRange ?? '',
+        gateway: config.Gateway ?? '',
       })),
     },
   } as NetworkSpecInput;

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { toApiJson } from '../../proto/api-json.js';
-import { rootDigest } from '../../proto/join-token.js';
+import { computeRootDigest } from '../../proto/join-token.js';
 import type { Cluster, Node } from '../../proto/types.js';
 import { X509Certificate as DecodedCertificate } from '../../proto/x509.js';
 
@@ -20,37 +20,37 @@ interface IssuerJson {
  * Returns the TLS info of a node that has completed the current rotation, or with `hasRotated` false, of a node that
  * has not. As in Docker, the old root is shown as trusted until the rotation ends.
  */
-export function tlsInfoJson({ certificate, rotation }: Cluster['root_ca'], hasFollowed = true): TlsInfoJson {
-  const issuer = (hasFollowed && rotation?.certificate) || certificate;
-  return { TrustRoot: certificate.toString(), ...issuerJson(issuer.toString()) };
+export function toTlsInfoJson({ certificate, rotation }: Cluster['root_ca'], hasRotated = true): TlsInfoJson {
+  const issuer = (hasRotated && rotation?.certificate) || certificate;
+  return { TrustRoot: certificate.toString(), ...toIssuerJson(issuer.toString()) };
 }
 
-const described = new Map<string, IssuerJson>();
+const issuerCache = new Map<string, IssuerJson>();
 
 /** Decodes each root certificate only once, since many nodes have the same root. */
-function issuerJson(rootPem: string): IssuerJson {
-  const known = described.get(rootPem);
-  if (known) return known;
+function toIssuerJson(rootPem: string): IssuerJson {
+  const cached = issuerCache.get(rootPem);
+  if (cached) return cached;
   const subject = new DecodedCertificate(rootPem).subjectName.toArrayBuffer();
   const key = new X509Certificate(rootPem).publicKey.export({ type: 'spki', format: 'der' });
   const info = {
     CertIssuerSubject: Buffer.from(subject).toString('base64'),
     CertIssuerPublicKey: key.toString('base64'),
   };
-  if (described.size > 1) described.clear(); // at most two roots are in use at a time
-  described.set(rootPem, info);
+  if (issuerCache.size > 1) issuerCache.clear(); // at most two roots are in use at a time
+  issuerCache.set(rootPem, info);
   return info;
 }
 
 /** A node as the Docker API shows it. */
-export function nodeJson(node: Node, cluster: Cluster): object {
+export function toNodeJson(node: Node, cluster: Cluster): object {
   const { certificate: _, attachments: _a, attached: _b, spec_version: _c, images: _d, description, ...more } = node;
   const { reboot: _r, host_paths: _h, ...rest } = more;
   if (!description) return toApiJson(rest) as object;
   const { tls_info: tls, listeners: _e, boot_id: _f, host_subnets: _s, ...reported } = description;
-  const { paths: _p, data_path_mtu: _m, faults: _t, ...facts } = reported;
-  const next = cluster.root_ca.rotation?.certificate.toString();
-  const hasFollowed = next !== undefined && tls?.issuer === rootDigest(next);
-  const TLSInfo = tlsInfoJson(cluster.root_ca, hasFollowed);
-  return { ...(toApiJson(rest) as object), Description: { ...(toApiJson(facts) as object), TLSInfo } };
+  const { paths: _p, data_path_mtu: _m, faults: _t, ...publicDescription } = reported;
+  const nextRoot = cluster.root_ca.rotation?.certificate.toString();
+  const hasRotated = nextRoot !== undefined && tls?.issuer === computeRootDigest(nextRoot);
+  const TLSInfo = toTlsInfoJson(cluster.root_ca, hasRotated);
+  return { ...(toApiJson(rest) as object), Description: { ...(toApiJson(publicDescription) as object), TLSInfo } };
 }

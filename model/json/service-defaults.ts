@@ -4,11 +4,11 @@ import {
   DEFAULT_MONITOR_NANOS,
   DEFAULT_RESTART_DELAY_NANOS,
   DEFAULT_STOP_GRACE_NANOS,
-  defaultRollout,
+  createDefaultUpdateConfig,
 } from '../service/defaults.js';
 
 /** A service as `service inspect` shows it. */
-export interface ShownService extends Service {
+export interface ServiceWithDefaults extends Service {
   endpoint: Endpoint & { spec: EndpointSpec };
 }
 
@@ -17,14 +17,14 @@ export interface ShownService extends Service {
  * Engine API). Scripts read `.Spec.UpdateConfig.Parallelism` and `.Endpoint.Ports` of any service. This is only for
  * display: the stored service stays as it is.
  */
-export function withDefaults(service: Service): ShownService {
+export function withDefaults(service: Service): ServiceWithDefaults {
   const { previous_spec: previous } = service;
-  const spec = complete(service.spec);
+  const spec = fillSpecDefaults(service.spec);
   const { endpoint_spec: endpoint } = spec;
   return {
     ...service,
     spec,
-    previous_spec: previous && complete(previous),
+    previous_spec: previous && fillSpecDefaults(previous),
     endpoint: {
       spec: endpoint,
       ports: service.endpoint?.ports ?? endpoint.ports,
@@ -33,10 +33,10 @@ export function withDefaults(service: Service): ShownService {
   };
 }
 
-function complete(spec: ServiceSpec): ServiceSpec & { endpoint_spec: EndpointSpec } {
+function fillSpecDefaults(spec: ServiceSpec): ServiceSpec & { endpoint_spec: EndpointSpec } {
   const { task_template: task, update_config: update, rollback_config: rollback } = spec;
-  const rollout = (config: typeof update) =>
-    config ? { ...config, monitor: config.monitor || DEFAULT_MONITOR_NANOS } : defaultRollout();
+  const fillRolloutDefaults = (config: typeof update) =>
+    config ? { ...config, monitor: config.monitor || DEFAULT_MONITOR_NANOS } : createDefaultUpdateConfig();
   return {
     ...spec,
     task_template: {
@@ -47,8 +47,8 @@ function complete(spec: ServiceSpec): ServiceSpec & { endpoint_spec: EndpointSpe
       placement: task.placement ?? makePlacement(),
       restart_policy: { delay: DEFAULT_RESTART_DELAY_NANOS, ...(task.restart_policy ?? makeRestartPolicy()) },
     },
-    update_config: rollout(update),
-    rollback_config: rollout(rollback),
+    update_config: fillRolloutDefaults(update),
+    rollback_config: fillRolloutDefaults(rollback),
     endpoint_spec: spec.endpoint_spec ?? makeEndpointSpec(),
   };
 }

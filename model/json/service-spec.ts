@@ -1,14 +1,14 @@
 /** Parses service specifications from clients of the Docker API. */
-import { fromApiJson, unfit } from '../../proto/api-json-read.js';
+import { fromApiJson, createUnfitError } from '../../proto/api-json-read.js';
 import { makeDnsConfig, makeUpdateConfig } from '../../proto/blank.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import { swarmError } from '../../lib/errors.js';
-import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
+import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
 import type { PortConfig, ServiceSpec } from '../../proto/types.js';
-import { mountedOnly } from '../volume/policy.js';
+import { filterMountedPolicies } from '../volume/policy.js';
 
 interface DockerSpec {
   Networks?: unknown[] | null;
@@ -22,11 +22,11 @@ interface DockerSpec {
 export const NETWORKS_IN_TEMPLATE_SINCE = 44;
 
 /** Throws REQUEST_UNFIT. */
-export function readServiceSpec(json: unknown): ServiceSpecInput {
+export function parseServiceSpec(json: unknown): ServiceSpecInput {
   const spec = fromApiJson<ServiceSpecInput>('ServiceSpec', json);
-  const { Networks: former, TaskTemplate: template, Mode: mode } = (json ?? {}) as DockerSpec;
+  const { Networks: topLevelNetworks, TaskTemplate: template, Mode: mode } = (json ?? {}) as DockerSpec;
   if (template?.Runtime && template.Runtime !== 'container')
-    throw unfit('TaskTemplate.Runtime', template.Runtime, 'container');
+    throw createUnfitError('TaskTemplate.Runtime', template.Runtime, 'container');
   const modes = Object.entries(mode ?? {}).flatMap(([name, value]) => (value ? [name] : []));
   if (modes.length > 1)
     throw swarmError('REQUEST_UNFIT', {
@@ -38,11 +38,11 @@ export function readServiceSpec(json: unknown): ServiceSpecInput {
   if (mode?.Replicated && typeof mode.Replicated.Replicas !== 'number') spec.mode = { replicated: { replicas: 1 } };
   // A service without DNS settings is shown with empty settings, and clients send back what they have read.
   const container = spec.task_template?.container_spec;
-  if (container?.dns_config && sameMessage(makeDnsConfig(container.dns_config), makeDnsConfig()))
+  if (container?.dns_config && isSameMessage(makeDnsConfig(container.dns_config), makeDnsConfig()))
     container.dns_config = null;
   // Clients older than API 1.25 put the networks at the top level, and so do some newer clients.
-  if (former?.length && !template?.Networks?.length) {
-    spec.task_template = withNetworks(spec, former);
+  if (topLevelNetworks?.length && !template?.Networks?.length) {
+    spec.task_template = withNetworks(spec, topLevelNetworks);
     spec.networks_beside = true;
   }
   return spec;
@@ -52,13 +52,17 @@ export function readServiceSpec(json: unknown): ServiceSpecInput {
  * Parses the specification of an update. Newer clients may have read the networks in both places, so they can send
  * either list back without changing the service. If they send both, the list that they have edited counts.
  */
-export function readServiceUpdate(json: unknown, stored: ServiceSpec, api: number): ServiceSpecInput {
-  const spec = readServiceSpec(json);
+export function parseServiceUpdate(json: unknown, stored: ServiceSpec, api: number): ServiceSpecInput {
+  const spec = parseServiceSpec(json);
   if (api < NETWORKS_IN_TEMPLATE_SINCE) return spec;
-  const { Networks: beside } = (json ?? {}) as DockerSpec;
+  const { Networks: topLevelNetworks } = (json ?? {}) as DockerSpec;
   const { networks_beside, task_template: template } = stored;
-  if (networks_beside && beside?.length && sameMessage(makeServiceSpec(spec).task_template.networks, template.networks))
-    spec.task_template = withNetworks(spec, beside);
+  if (
+    networks_beside &&
+    topLevelNetworks?.length &&
+    isSameMessage(makeServiceSpec(spec).task_template.networks, template.networks)
+  )
+    spec.task_template = withNetworks(spec, topLevelNetworks);
   return { ...spec, networks_beside };
 }
 
@@ -70,7 +74,7 @@ const withNetworks = ({ task_template }: ServiceSpecInput, Networks: unknown[]):
 /**
  * Options that Docker's services lack. Docker's clients drop them from what they read, without meaning to change them.
  */
-const OWN_OF_SERVICE = [
+const SERVICE_EXTENSIONS = [
   'depends_on',
   'rebalance',
   'schedule',
@@ -84,8 +88,8 @@ const OWN_OF_SERVICE = [
   'canary',
   'routes',
 ] as const;
-const OWN_OF_TASK = ['ready', 'network_owner'] as const;
-const OWN_OF_CONTAINER = [
+const TASK_EXTENSIONS = ['ready', 'network_owner'] as const;
+const CONTAINER_EXTENSIONS = [
   'privileged',
   'devices',
   'device_cgroup_rules',
@@ -106,45 +110,45 @@ const OWN_OF_CONTAINER = [
 ] as const satisfies readonly (keyof ContainerSpecInput)[];
 
 /** Returns the requested specification, with the stored value for each extension option that the request lacks. */
-export function withOwnFields(asked: ServiceSpecInput, stored: ServiceSpec): ServiceSpecInput {
-  const container = asked.task_template?.container_spec ?? {};
+export function withStoredExtensions(requested: ServiceSpecInput, stored: ServiceSpec): ServiceSpecInput {
+  const container = requested.task_template?.container_spec ?? {};
   return {
-    ...kept(asked, stored, OWN_OF_SERVICE),
-    ...(keepsUnsetOrder(asked, stored) && { update_config: stored.update_config }),
+    ...fillFromStored(requested, stored, SERVICE_EXTENSIONS),
+    ...(keepsUnsetOrder(requested, stored) && { update_config: stored.update_config }),
     // A volume's policy is dropped together with its mount.
-    volumes: asked.volumes ?? mountedOnly(stored.volumes, makeServiceSpec(asked).task_template),
-    ...(asked.endpoint_spec && {
+    volumes: requested.volumes ?? filterMountedPolicies(stored.volumes, makeServiceSpec(requested).task_template),
+    ...(requested.endpoint_spec && {
       endpoint_spec: {
-        ...asked.endpoint_spec,
-        ports: asked.endpoint_spec.ports?.map((port) => withHostIp(port, stored.endpoint_spec?.ports ?? [])) ?? [],
+        ...requested.endpoint_spec,
+        ports: requested.endpoint_spec.ports?.map((port) => withHostIp(port, stored.endpoint_spec?.ports ?? [])) ?? [],
       },
     }),
     task_template: {
-      ...kept(asked.task_template ?? {}, stored.task_template, OWN_OF_TASK),
-      container_spec: kept(container, stored.task_template.container_spec, OWN_OF_CONTAINER),
+      ...fillFromStored(requested.task_template ?? {}, stored.task_template, TASK_EXTENSIONS),
+      container_spec: fillFromStored(container, stored.task_template.container_spec, CONTAINER_EXTENSIONS),
     },
   };
 }
 
 /** Docker's clients read an unset order as stop-first, and send that back. */
-const keepsUnsetOrder = ({ update_config: asked }: ServiceSpecInput, stored: ServiceSpec): boolean =>
-  Boolean(asked) && sameMessage(makeUpdateConfig({ ...asked, order_unset: true }), stored.update_config);
+const keepsUnsetOrder = ({ update_config: requested }: ServiceSpecInput, stored: ServiceSpec): boolean =>
+  Boolean(requested) && isSameMessage(makeUpdateConfig({ ...requested, order_unset: true }), stored.update_config);
 
-function kept<Input extends object, Key extends keyof Input>(
-  asked: Input,
+function fillFromStored<Input extends object, Key extends keyof Input>(
+  requested: Input,
   stored: Partial<Record<Key, unknown>>,
   names: readonly Key[],
 ): Input {
-  const missing = names.filter((name) => asked[name] === undefined).map((name) => [name, stored[name]] as const);
-  return { ...asked, ...(Object.fromEntries(missing) as Partial<Input>) };
+  const missing = names.filter((name) => requested[name] === undefined).map((name) => [name, stored[name]] as const);
+  return { ...requested, ...(Object.fromEntries(missing) as Partial<Input>) };
 }
 
 function withHostIp(port: PortConfigInput, stored: readonly PortConfig[]): PortConfigInput {
-  const same = stored.find(
-    (each) =>
-      each.target_port === port.target_port &&
-      each.published_port === (port.published_port ?? 0) &&
-      each.protocol === (port.protocol ?? 'tcp'),
+  const storedPort = stored.find(
+    (candidate) =>
+      candidate.target_port === port.target_port &&
+      candidate.published_port === (port.published_port ?? 0) &&
+      candidate.protocol === (port.protocol ?? 'tcp'),
   );
-  return port.host_ip === undefined && same ? { ...port, host_ip: same.host_ip } : port;
+  return port.host_ip === undefined && storedPort ? { ...port, host_ip: storedPort.host_ip } : port;
 }

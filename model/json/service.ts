@@ -1,16 +1,16 @@
 /** Converts services to the JSON of the Docker API. */
-import { dockerUpdateState } from '../service/canary.js';
+import { getDockerUpdateState } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import type { ListedService } from '../cluster-api.js';
-import { dockerJson } from './docker-json.js';
-import { templateJson } from './task.js';
+import { toDockerJson } from './docker-json.js';
+import { toTemplateJson } from './task.js';
 import { withDefaults } from './service-defaults.js';
 import { NETWORKS_IN_TEMPLATE_SINCE } from './service-spec.js';
 
 type Json = Record<string, unknown>;
 
-interface How {
+interface ServiceJsonOptions {
   /** API version of the client. */
   api: number;
   /** Whether to fill in defaults where the specification has no value. */
@@ -18,39 +18,42 @@ interface How {
 }
 
 /** A service as the Docker API shows it. */
-export function serviceJson(service: Service, { api, insertDefaults = false }: How): Json {
+export function toServiceJson(service: Service, { api, insertDefaults = false }: ServiceJsonOptions): Json {
   const shown: Service = insertDefaults ? withDefaults(service) : service;
   const { spec, previous_spec: _, spec_version: _v, reapplied, endpoint, update_status: status, ...rest } = shown;
   // Update tools compare the two specifications to see whether there was anything new.
   const previous = reapplied ? service.spec : service.previous_spec;
   // Clients parse each address. An empty address, which Docker shows for the host network, breaks Prometheus.
   const virtual_ips = endpoint?.virtual_ips.filter(({ addr }) => addr !== '') ?? [];
-  const isToRun = isJob(spec) && !service.job_status;
+  const isJobAwaitingRun = isJob(spec) && !service.job_status;
   return {
-    ...(dockerJson({ ...rest, update_status: status && { ...status, state: dockerUpdateState(service) } }) as Json),
+    ...(toDockerJson({
+      ...rest,
+      update_status: status && { ...status, state: getDockerUpdateState(service) },
+    }) as Json),
     // Jobs that wait for their schedule also need a status: the docker command crashes without it.
-    ...(isToRun && { JobStatus: { JobIteration: { Index: 0 }, LastExecution: '0001-01-01T00:00:00Z' } }),
-    Spec: specJson(spec, api),
-    ...(previous && { PreviousSpec: specJson(previous, api) }),
+    ...(isJobAwaitingRun && { JobStatus: { JobIteration: { Index: 0 }, LastExecution: '0001-01-01T00:00:00Z' } }),
+    Spec: toSpecJson(spec, api),
+    ...(previous && { PreviousSpec: toSpecJson(previous, api) }),
     Endpoint: {
-      Spec: dockerJson(service.spec.endpoint_spec ?? {}),
-      ...(dockerJson({ ports: endpoint?.ports ?? [], virtual_ips }) as Json),
+      Spec: toDockerJson(service.spec.endpoint_spec ?? {}),
+      ...(toDockerJson({ ports: endpoint?.ports ?? [], virtual_ips }) as Json),
     },
   };
 }
 
-function specJson({ task_template: template, mode, networks_beside, ...spec }: ServiceSpec, api: number): Json {
-  const { Networks, ...rest } = templateJson(template) as Json;
+function toSpecJson({ task_template: template, mode, networks_beside, ...spec }: ServiceSpec, api: number): Json {
+  const { Networks, ...rest } = toTemplateJson(template) as Json;
   const isInTemplate = !networks_beside || api >= NETWORKS_IN_TEMPLATE_SINCE;
   return {
-    ...dockerJson({ ...spec, mode: settled(mode) }),
+    ...toDockerJson({ ...spec, mode: fillJobDefaults(mode) }),
     ...(networks_beside && { Networks }),
     TaskTemplate: { ...rest, ...(Networks !== undefined && isInTemplate && { Networks }), Runtime: 'container' },
   };
 }
 
 /** Fills in the numbers that a job leaves unset, since the docker command needs them to count progress. */
-function settled(mode: ServiceSpec['mode']): ServiceSpec['mode'] {
+function fillJobDefaults(mode: ServiceSpec['mode']): ServiceSpec['mode'] {
   const { replicated_job: job } = mode;
   if (!job) return mode;
   const max_concurrent = job.max_concurrent || 1;
@@ -61,13 +64,13 @@ function settled(mode: ServiceSpec['mode']): ServiceSpec['mode'] {
  * Dashboards and scripts often list all services, of which few have changed. Stored objects are immutable, so their
  * JSON is cached.
  */
-const listed = new WeakMap<Service, { api: number; json: Json }>();
+const jsonCache = new WeakMap<Service, { api: number; json: Json }>();
 
 /** Returns a service as lists show it. `withStatus`: whether to add the counts of its tasks. */
-export function listedServiceJson(of: ListedService, api: number, withStatus: boolean): Json {
-  const { service, running_tasks: RunningTasks, desired_tasks: DesiredTasks, completed_tasks: CompletedTasks } = of;
-  const known = listed.get(service);
-  const json = known?.api === api ? known.json : serviceJson(service, { api });
-  if (json !== known?.json) listed.set(service, { api, json });
+export function toListedServiceJson(entry: ListedService, api: number, withStatus: boolean): Json {
+  const { service, running_tasks: RunningTasks, desired_tasks: DesiredTasks, completed_tasks: CompletedTasks } = entry;
+  const cached = jsonCache.get(service);
+  const json = cached?.api === api ? cached.json : toServiceJson(service, { api });
+  if (json !== cached?.json) jsonCache.set(service, { api, json });
   return withStatus ? { ...json, ServiceStatus: { RunningTasks, DesiredTasks, CompletedTasks } } : json;
 }

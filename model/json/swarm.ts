@@ -3,38 +3,38 @@ import { limits } from '../../lib/limits.js';
 import type { ClusterSpecInput } from '../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { Cluster, ClusterSpec } from '../../proto/types.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
-import { poolsOf } from '../network/pools.js';
-import { tlsInfoJson } from './node.js';
-import { ANY_OBJECT, readShaped, type Shape } from './shape.js';
+import { getAddressPools } from '../network/pools.js';
+import { toTlsInfoJson } from './node.js';
+import { ANY_OBJECT, parseWithShape, type JsonShape } from './shape.js';
 
 const DEFAULT_DATA_PATH_PORT = 4789;
 const CFSSL = 'cfssl';
 
 /** Returns the part of `/info` about the cluster. */
-export function clusterInfoJson(cluster: Cluster): object {
+export function toClusterInfoJson(cluster: Cluster): object {
   const { id, version, created_at, updated_at, spec, root_ca } = cluster;
   return {
     ID: id,
     Version: { Index: version.index },
     CreatedAt: created_at,
     UpdatedAt: updated_at,
-    Spec: swarmSpecJson(spec),
-    TLSInfo: tlsInfoJson(root_ca),
+    Spec: toSwarmSpecJson(spec),
+    TLSInfo: toTlsInfoJson(root_ca),
     RootRotationInProgress: root_ca.rotation !== null,
-    DefaultAddrPool: poolsOf(cluster).pools,
-    SubnetSize: poolsOf(cluster).prefix,
+    DefaultAddrPool: getAddressPools(cluster).pools,
+    SubnetSize: getAddressPools(cluster).prefix,
     DataPathPort: cluster.data_path_port || DEFAULT_DATA_PATH_PORT,
   };
 }
 
 /** Returns the response to `GET /swarm`. */
-export function swarmJson(cluster: Cluster): object {
+export function toSwarmJson(cluster: Cluster): object {
   const { worker_join_token: Worker, manager_join_token: Manager } = cluster.root_ca;
-  return { ...clusterInfoJson(cluster), JoinTokens: { Worker, Manager } };
+  return { ...toClusterInfoJson(cluster), JoinTokens: { Worker, Manager } };
 }
 
-function swarmSpecJson(spec: ClusterSpec): object {
-  const cas = spec.external_cas.map(({ url, options, ca_cert }) => ({
+function toSwarmSpecJson(spec: ClusterSpec): object {
+  const externalCas = spec.external_cas.map(({ url, options, ca_cert }) => ({
     Protocol: CFSSL,
     URL: url,
     ...(Object.keys(options).length > 0 && { Options: options }),
@@ -44,11 +44,11 @@ function swarmSpecJson(spec: ClusterSpec): object {
     Name: spec.name,
     Labels: spec.labels,
     Orchestration: { TaskHistoryRetentionLimit: spec.task_history_retention_limit ?? 5 },
-    Raft: raftJson(spec.raft),
+    Raft: toRaftJson(spec.raft),
     Dispatcher: { HeartbeatPeriod: spec.heartbeat_period },
     CAConfig: {
       NodeCertExpiry: spec.node_cert_expiry,
-      ...(cas.length > 0 && { ExternalCAs: cas }),
+      ...(externalCas.length > 0 && { ExternalCAs: externalCas }),
       ...(spec.force_rotate > 0 && { ForceRotate: spec.force_rotate }),
     },
     TaskDefaults: {},
@@ -60,7 +60,7 @@ function swarmSpecJson(spec: ClusterSpec): object {
  * Shows Docker's defaults if nothing was set. Without these settings, our managers behave as Docker's do with these
  * values.
  */
-function raftJson(raft: ClusterSpec['raft']): object {
+function toRaftJson(raft: ClusterSpec['raft']): object {
   return {
     SnapshotInterval: raft?.snapshot_interval || limits.raft_snapshot_entries,
     KeepOldSnapshots: raft?.keep_old_snapshots ?? 0,
@@ -84,18 +84,21 @@ interface SwarmSpec {
 }
 
 /** The parts that `fromApiJson` does not check. */
-const SWARM_SPEC: Shape = {
+const SWARM_SPEC: JsonShape = {
   fields: {
     Orchestration: ANY_OBJECT,
     Dispatcher: ANY_OBJECT,
     CAConfig: { fields: { ExternalCAs: { list: { fields: { CACert: 'string' } } } } },
   },
 };
-const SIGNING_CA: Shape = { fields: { CAConfig: { fields: { SigningCACert: 'string', SigningCAKey: 'string' } } } };
+const SIGNING_CA: JsonShape = { fields: { CAConfig: { fields: { SigningCACert: 'string', SigningCAKey: 'string' } } } };
 
 /** Parses the root CA (PEM) that a client sends with the cluster's settings. Throws REQUEST_UNFIT. */
-export function readSigningCa(json: unknown): { certificate: string; key: string } {
-  const { CAConfig } = readShaped<{ CAConfig?: { SigningCACert?: string; SigningCAKey?: string } }>(SIGNING_CA, json);
+export function parseSigningCa(json: unknown): { certificate: string; key: string } {
+  const { CAConfig } = parseWithShape<{ CAConfig?: { SigningCACert?: string; SigningCAKey?: string } }>(
+    SIGNING_CA,
+    json,
+  );
   return { certificate: CAConfig?.SigningCACert ?? '', key: CAConfig?.SigningCAKey ?? '' };
 }
 
@@ -103,8 +106,8 @@ export function readSigningCa(json: unknown): { certificate: string; key: string
  * Parses the cluster's settings from a client's request. `root`: the root certificate (PEM) for external CAs that
  * specify none.
  */
-export function readSwarmSpec(json: unknown, root: Buffer = Buffer.alloc(0)): ClusterSpecInput {
-  const { Labels, Orchestration, Raft, Dispatcher, CAConfig, EncryptionConfig } = readShaped<SwarmSpec>(
+export function parseSwarmSpec(json: unknown, root: Buffer = Buffer.alloc(0)): ClusterSpecInput {
+  const { Labels, Orchestration, Raft, Dispatcher, CAConfig, EncryptionConfig } = parseWithShape<SwarmSpec>(
     SWARM_SPEC,
     json,
   );

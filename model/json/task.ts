@@ -1,7 +1,7 @@
 /** Converts tasks to the JSON of the Docker API. */
-import { dockerJson } from './docker-json.js';
+import { toDockerJson } from './docker-json.js';
 import type { Network, Task, TaskSpec } from '../../proto/types.js';
-import { apparentState } from '../task/readiness.js';
+import { getApparentState } from '../task/readiness.js';
 
 /** Clients look for a container in a rejected task, even though the task never had one. */
 const NO_CONTAINER = { ContainerID: '', PID: 0, ExitCode: 0 };
@@ -10,34 +10,34 @@ const NO_CONTAINER = { ContainerID: '', PID: 0, ExitCode: 0 };
  * Returns a function that converts tasks to Docker's form. It converts each network and each template only once: they
  * make up most of a task's size, and many tasks share them.
  */
-export function taskConverter(networks: readonly Network[]): (task: Task) => object {
+export function createTaskConverter(networks: readonly Network[]): (task: Task) => object {
   const byId = new Map(networks.map((network) => [network.id, network]));
-  const networkOf = memoized((network: Network) => dockerJson(described(network)));
-  const templateOf = memoized(templateJson);
-  const attachmentOf = ({ network_id: id, addresses, aliases }: Task['networks'][number]): object => {
+  const convertNetwork = memoize((network: Network) => toDockerJson(toAttachedNetwork(network)));
+  const convertTemplate = memoize(toTemplateJson);
+  const convertAttachment = ({ network_id: id, addresses, aliases }: Task['networks'][number]): object => {
     const network = byId.get(id);
-    return { Network: network ? networkOf(network) : { ID: id }, ...dockerJson({ addresses, aliases }) };
+    return { Network: network ? convertNetwork(network) : { ID: id }, ...toDockerJson({ addresses, aliases }) };
   };
-  return (task) => taskJson(task, templateOf(task.spec), task.networks.map(attachmentOf));
+  return (task) => toTaskJson(task, convertTemplate(task.spec), task.networks.map(convertAttachment));
 }
 
 /** Keeps a result only as long as its key is alive, because tasks that arrive from another node share no objects. */
-function memoized<Key extends object>(make: (key: Key) => object): (key: Key) => object {
-  const known = new WeakMap<Key, object>();
+function memoize<Key extends object>(compute: (key: Key) => object): (key: Key) => object {
+  const cache = new WeakMap<Key, object>();
   return (key) => {
-    const made = known.get(key) ?? make(key);
-    known.set(key, made);
-    return made;
+    const result = cache.get(key) ?? compute(key);
+    cache.set(key, result);
+    return result;
   };
 }
 
-function taskJson(task: Task, Spec: object, attachments: readonly object[]): object {
+function toTaskJson(task: Task, Spec: object, attachments: readonly object[]): object {
   const { id, version, created_at, updated_at, service_id, node_id, status, desired_state, job_iteration } = task;
-  const state = apparentState(task);
+  const state = getApparentState(task);
   const { timestamp, message, err, container_status, port_status: ports } = status;
   // Docker counts the slots of a job from 0. The docker command waits forever for a job whose slots begin at 1.
   const slot = job_iteration && task.slot > 0 ? task.slot - 1 : task.slot;
-  const { Status, ...json } = dockerJson({
+  const { Status, ...json } = toDockerJson({
     ...{ id, version, created_at, updated_at, labels: {}, service_id, node_id, desired_state },
     ...(slot > 0 && { slot }),
     ...(job_iteration && { job_iteration }),
@@ -51,17 +51,17 @@ function taskJson(task: Task, Spec: object, attachments: readonly object[]): obj
     Status: {
       ...(state === 'rejected' && { ContainerStatus: NO_CONTAINER }),
       ...Status,
-      PortStatus: ports.length > 0 ? { Ports: dockerJson(ports) } : {},
+      PortStatus: ports.length > 0 ? { Ports: toDockerJson(ports) } : {},
     },
   };
 }
 
 /** Returns the template of a task, which services and tasks show in the same form. */
-export function templateJson(spec: TaskSpec): object {
-  const { ContainerSpec, ...json } = dockerJson(spec) as { ContainerSpec: { Labels?: object } };
+export function toTemplateJson(spec: TaskSpec): object {
+  const { ContainerSpec, ...json } = toDockerJson(spec) as { ContainerSpec: { Labels?: object } };
   const { Labels = {}, ...container } = ContainerSpec;
-  const labelled = Object.keys(Labels).length > 0 ? { Labels } : {};
-  return { ...json, ContainerSpec: { DNSConfig: {}, ...container, ...labelled, Isolation: 'default' } };
+  const labelsField = Object.keys(Labels).length > 0 ? { Labels } : {};
+  return { ...json, ContainerSpec: { DNSConfig: {}, ...container, ...labelsField, Isolation: 'default' } };
 }
 
 /** Returns the task with its addresses as the Engine API shows them, each with its network. */
@@ -69,13 +69,13 @@ export function withAttachments(task: Task, networks: readonly Network[]): objec
   const { networks: attachments, ...rest } = task;
   if (attachments.length === 0) return rest;
   const networks_attachments = attachments.map(({ network_id: id, addresses, aliases }) => {
-    const network = networks.find((one) => one.id === id);
-    return { network: network ? described(network) : { id }, addresses, aliases };
+    const network = networks.find((candidate) => candidate.id === id);
+    return { network: network ? toAttachedNetwork(network) : { id }, addresses, aliases };
   });
   return { ...rest, networks_attachments };
 }
 
-function described({ id, version, created_at, updated_at, spec, state }: Network): object {
+function toAttachedNetwork({ id, version, created_at, updated_at, spec, state }: Network): object {
   const { driver_config: driver, ipam, labels, name, ...rest } = spec;
   const vni = state?.vni ? { 'com.docker.network.driver.overlay.vxlanid_list': String(state.vni) } : {};
   return {

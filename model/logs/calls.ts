@@ -6,9 +6,9 @@ import { limits } from '../../lib/limits.js';
 import type { LogPurge } from '../../proto/gen/swarm/v1/LogPurge.js';
 import type { SearchLogsRequest } from '../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponse, SearchLogsResponseInput } from '../../proto/gen/swarm/v1/SearchLogsResponse.js';
-import { codec } from '../../proto/messages.js';
+import { getCodec } from '../../proto/messages.js';
 
-export interface LogCalls {
+export interface NodeLogCalls {
   /**
    * The results are streamed as the call's download: see `createSearchDecoder`. Throws LOG_PATTERN_INVALID or
    * LOG_PATTERN_SLOW.
@@ -21,29 +21,31 @@ export interface LogCalls {
   'logs-purge': { request: { purges: LogPurge[] }; result: object };
 }
 
-const responses = codec<SearchLogsResponseInput, SearchLogsResponse>('SearchLogsResponse');
+const responseCodec = getCodec<SearchLogsResponseInput, SearchLogsResponse>('SearchLogsResponse');
 const LENGTH_BYTES = 4;
 
 /** Encodes a response as a length-prefixed frame of the 'logs-search' download. */
-export function encodeAnswer(response: SearchLogsResponseInput): Buffer {
-  const body = responses.encode(response);
+export function encodeSearchFrame(response: SearchLogsResponseInput): Buffer {
+  const body = responseCodec.encode(response);
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeUInt32BE(body.length);
   return Buffer.concat([length, body]);
 }
 
 /** Returns the `download` handler for a 'logs-search' call. A slow `onResponse` applies backpressure to the node. */
-export function searchAnswers(take: (response: SearchLogsResponse) => Promise<void>): (piece: Buffer) => Promise<void> {
-  let rest: Buffer = Buffer.alloc(0);
-  return async (piece) => {
-    rest = rest.length > 0 ? Buffer.concat([rest, piece]) : piece;
-    while (rest.length >= LENGTH_BYTES) {
-      const end = LENGTH_BYTES + rest.readUInt32BE(0);
+export function createSearchDecoder(
+  onResponse: (response: SearchLogsResponse) => Promise<void>,
+): (chunk: Buffer) => Promise<void> {
+  let buffered: Buffer = Buffer.alloc(0);
+  return async (chunk) => {
+    buffered = buffered.length > 0 ? Buffer.concat([buffered, chunk]) : chunk;
+    while (buffered.length >= LENGTH_BYTES) {
+      const end = LENGTH_BYTES + buffered.readUInt32BE(0);
       if (end > limits.log_publication_bytes_max) throw new Error('a part of its answer is too large');
-      if (rest.length < end) return;
-      const response = responses.decode(rest.subarray(LENGTH_BYTES, end));
-      rest = rest.subarray(end);
-      await take(response);
+      if (buffered.length < end) return;
+      const response = responseCodec.decode(buffered.subarray(LENGTH_BYTES, end));
+      buffered = buffered.subarray(end);
+      await onResponse(response);
     }
   };
 }

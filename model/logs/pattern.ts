@@ -1,22 +1,22 @@
 /** The patterns of log searches: RE2 regular expressions, which match in linear time. */
 import { ESCAPE_BYTE, stripColours } from '../../lib/ansi.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { literalOf } from '../../lib/literal-pattern.js';
+import { parseLiteralPattern } from '../../lib/literal-pattern.js';
 import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
 
-export type PatternText = Pick<LogFilter, 'pattern' | 'ignore_case'>;
+export type LogPatternSource = Pick<LogFilter, 'pattern' | 'ignore_case'>;
 
 /** Whether a line matches, ignoring its color codes. A long line with a large pattern can still take seconds. */
-export type Pattern = (line: Buffer) => boolean;
+export type LogLineMatcher = (line: Buffer) => boolean;
 
 /** Throws LOG_PATTERN_INVALID. The RE2 library is loaded only for patterns that are not literals. */
-export async function compilePattern({ pattern, ignore_case }: PatternText): Promise<Pattern> {
-  const invalid = (why: string): Error => swarmError('LOG_PATTERN_INVALID', { why });
+export async function compilePattern({ pattern, ignore_case }: LogPatternSource): Promise<LogLineMatcher> {
+  const invalidPatternError = (why: string): Error => swarmError('LOG_PATTERN_INVALID', { why });
   if (pattern.length > limits.log_pattern_length_max)
-    throw invalid(`it has more than ${limits.log_pattern_length_max} characters`);
+    throw invalidPatternError(`it has more than ${limits.log_pattern_length_max} characters`);
   if (pattern === '') return () => true;
-  const literal = ignore_case ? undefined : literalOf(pattern);
+  const literal = ignore_case ? undefined : parseLiteralPattern(pattern);
   if (literal !== undefined) {
     const bytes = Buffer.from(literal);
     return (line) =>
@@ -27,8 +27,9 @@ export async function compilePattern({ pattern, ignore_case }: PatternText): Pro
   try {
     compiled = RE2JS.compile(pattern, ignore_case ? RE2JS.CASE_INSENSITIVE : 0);
   } catch (error) {
-    throw invalid(messageOf(error).replace(/^error parsing regexp: /, ''));
+    throw invalidPatternError(getErrorMessage(error).replace(/^error parsing regexp: /, ''));
   }
-  if (compiled.programSize() > limits.log_pattern_steps_max) throw invalid('its repetitions make it too large');
+  if (compiled.programSize() > limits.log_pattern_steps_max)
+    throw invalidPatternError('its repetitions make it too large');
   return (line) => compiled.test(stripColours(line.toString()));
 }

@@ -8,7 +8,7 @@ export const DEFAULT_LOG_AGE: Millis = 14 * DAY;
 export const DEFAULT_LOG_BYTES = 2 ** 30;
 
 /** Returns for how long, and up to what size, each node keeps task logs. Both are 0 if the cluster keeps no logs. */
-export function retentionOf(setting: LogRetention | null | undefined): { age: Millis; bytes: number } {
+export function resolveLogRetention(setting: LogRetention | null | undefined): { age: Millis; bytes: number } {
   if (setting?.off) return { age: 0, bytes: 0 };
   return {
     age: nanosToMillis(setting?.max_age ?? 0) || DEFAULT_LOG_AGE,
@@ -17,8 +17,8 @@ export function retentionOf(setting: LogRetention | null | undefined): { age: Mi
 }
 
 /** Throws INVALID_FIELD. */
-export function checkRetention(setting: LogRetention | null): void {
-  const { age, bytes } = retentionOf(setting && { ...setting, off: false });
+export function validateLogRetention(setting: LogRetention | null): void {
+  const { age, bytes } = resolveLogRetention(setting && { ...setting, off: false });
   if (age < MINUTE || age > limits.log_kept_days_max * DAY) {
     const expected = `1m to ${limits.log_kept_days_max}d, or off`;
     throw swarmError('INVALID_FIELD', { field: 'keep-logs', value: formatMillis(age), expected });

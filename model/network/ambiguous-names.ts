@@ -3,13 +3,13 @@
  * depends on chance, or on the order of its networks. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { readStackLabel } from '../labels.js';
-import { isReceiver } from '../volume/archive.js';
+import { isWalReceiver } from '../volume/archive.js';
 import { isStandby } from '../volume/standby.js';
 import { describeHostnameConflict, findHostnameConflicts } from './hostname-conflicts.js';
-import { storedNetworks } from './needs.js';
+import { listClusterNetworks } from './needs.js';
 import { searchOwnStackFirst } from './short-names.js';
 
 interface AmbiguousName {
@@ -36,25 +36,31 @@ interface NameClaim {
  */
 export function describeNameConflicts(
   specs: readonly ServiceSpec[],
-  nameNetwork: (target: string) => string,
-  only?: ReadonlySet<string>,
+  getNetworkName: (target: string) => string,
+  onlyServices?: ReadonlySet<string>,
 ): string[] {
-  const isWanted = ({ services, callers }: Pick<AmbiguousName, 'services' | 'callers'>): boolean =>
-    !only || [...services, ...callers].some((name) => only.has(name));
+  const isRelevant = ({ services, callers }: Pick<AmbiguousName, 'services' | 'callers'>): boolean =>
+    !onlyServices || [...services, ...callers].some((name) => onlyServices.has(name));
   return [
-    ...findHostnameConflicts(specs, nameNetwork).filter(isWanted).map(describeHostnameConflict),
-    ...describeAmbiguousNames(findAmbiguousNames(specs, nameNetwork).filter(isWanted)),
+    ...findHostnameConflicts(specs, getNetworkName).filter(isRelevant).map(describeHostnameConflict),
+    ...describeAmbiguousNames(findAmbiguousNames(specs, getNetworkName).filter(isRelevant)),
   ];
 }
 
-function findAmbiguousNames(specs: readonly ServiceSpec[], nameNetwork: (target: string) => string): AmbiguousName[] {
+function findAmbiguousNames(
+  specs: readonly ServiceSpec[],
+  getNetworkName: (target: string) => string,
+): AmbiguousName[] {
   // WAL receivers and standbys, which the swarm creates itself, only use full names.
   const members = specs
-    .filter(({ labels }) => !isReceiver(labels) && !isStandby(labels))
+    .filter(({ labels }) => !isWalReceiver(labels) && !isStandby(labels))
     .map(({ name: service, labels, task_template }) => ({
       service,
       stack: readStackLabel(labels),
-      attached: storedNetworks(task_template).map(({ target, aliases }) => ({ network: nameNetwork(target), aliases })),
+      attached: listClusterNetworks(task_template).map(({ target, aliases }) => ({
+        network: getNetworkName(target),
+        aliases,
+      })),
     }));
   const claims = members.flatMap(({ service, stack, attached }) =>
     attached.flatMap(({ network, aliases }) =>
@@ -77,11 +83,11 @@ function findAmbiguousNames(specs: readonly ServiceSpec[], nameNetwork: (target:
   for (const { service, stack, attached } of members) {
     const joined = attached.map(({ network }) => network).sort();
     for (const name of new Set(joined.flatMap((network) => [...(byNetwork.get(network)?.keys() ?? [])]))) {
-      const result = searchOwnStackFirst(stack, (only) => {
+      const result = searchOwnStackFirst(stack, (ownStack) => {
         const networks = joined.filter((network) =>
-          only === undefined ? byNetwork.get(network)?.has(name) : byStack.has(`${only} ${network} ${name}`),
+          ownStack === undefined ? byNetwork.get(network)?.has(name) : byStack.has(`${ownStack} ${network} ${name}`),
         );
-        return networks.length > 0 ? { isOwn: only !== undefined, networks } : undefined;
+        return networks.length > 0 ? { isOwn: ownStack !== undefined, networks } : undefined;
       });
       if (!result || result.isOwn) continue;
       const { networks } = result;
@@ -95,7 +101,9 @@ function findAmbiguousNames(specs: readonly ServiceSpec[], nameNetwork: (target:
       if (ambiguous && (stack !== '' || !ambiguous.services.includes(service))) ambiguous.callers.push(service);
     }
   }
-  return [...found.values()].flatMap((each) => (each?.callers.length ? { ...each, callers: each.callers.sort() } : []));
+  return [...found.values()].flatMap((entry) =>
+    entry?.callers.length ? { ...entry, callers: entry.callers.sort() } : [],
+  );
 }
 
 const spansStacks = (claims: readonly NameClaim[]): boolean => claims.some(({ stack }) => stack !== claims[0]?.stack);
@@ -104,10 +112,10 @@ const sortUnique = (texts: readonly string[]): string[] => [...new Set(texts)].s
 /** Returns one text for each network, or set of networks. */
 function describeAmbiguousNames(all: readonly AmbiguousName[]): string[] {
   return [...groupBy(all, ({ networks }) => networks.join(', '))].map(([networks, group]) => {
-    const place = `network${networks.includes(',') ? 's' : ''} ${networks}`;
-    const names = sortUnique(group.map(({ name, services }) => `"${name}" (${someOf(services, 3)})`));
-    const callers = someOf(sortUnique(group.flatMap((each) => each.callers)), 3);
-    const subject = names.length > 1 ? `the names ${someOf(names, 3)} are` : `the name ${names.join()} is`;
-    return `in ${place}, ${subject} ambiguous for ${callers}. Calls from there need full names`;
+    const networksText = `network${networks.includes(',') ? 's' : ''} ${networks}`;
+    const names = sortUnique(group.map(({ name, services }) => `"${name}" (${formatShortList(services, 3)})`));
+    const callers = formatShortList(sortUnique(group.flatMap((entry) => entry.callers)), 3);
+    const subject = names.length > 1 ? `the names ${formatShortList(names, 3)} are` : `the name ${names.join()} is`;
+    return `in ${networksText}, ${subject} ambiguous for ${callers}. Calls from there need full names`;
   });
 }

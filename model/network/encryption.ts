@@ -5,7 +5,7 @@
  * WireGuard device is missing. Pure.
  */
 import { createHash } from 'node:crypto';
-import { canonicalAddress } from '../../lib/ip.js';
+import { canonicalizeAddress } from '../../lib/ip.js';
 import type { NetworkPeer } from '../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NodeDescription } from '../../proto/gen/swarm/v1/NodeDescription.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
@@ -17,10 +17,10 @@ export const ENCRYPTION_MODES = ['on', 'required', 'off'] as const;
 export type EncryptionMode = (typeof ENCRYPTION_MODES)[number];
 export type EncryptionState = NetworkPeer['encryption'];
 
-export const modeOf = (stored: ClusterSpec['network_encryption'] = 'unset'): EncryptionMode =>
+export const toEncryptionMode = (stored: ClusterSpec['network_encryption'] = 'unset'): EncryptionMode =>
   stored === 'unset' ? 'off' : stored;
-export const encryptionOf = (cluster: Pick<Cluster, 'spec'> | undefined): EncryptionMode =>
-  modeOf(cluster?.spec.network_encryption);
+export const getClusterEncryptionMode = (cluster: Pick<Cluster, 'spec'> | undefined): EncryptionMode =>
+  toEncryptionMode(cluster?.spec.network_encryption);
 
 /** Any value enables encryption, as in Docker. */
 export const isEncrypted = ({ options }: { options: Readonly<Record<string, string>> }): boolean =>
@@ -28,11 +28,11 @@ export const isEncrypted = ({ options }: { options: Readonly<Record<string, stri
 
 /** Whether each pair of nodes chooses between the tunnel and plain VXLAN for this network. */
 export const hasBothTransports = (network: NodeNetwork): boolean =>
-  !isEncrypted(network) && modeOf(network.encryption) !== 'off';
+  !isEncrypted(network) && toEncryptionMode(network.encryption) !== 'off';
 export const usesTunnel = (network: NodeNetwork): boolean => isEncrypted(network) || hasBothTransports(network);
 
 /** Returns whether the node can use the tunnel, as its peers should see it. Peers wait for a node that is `idle`. */
-export function encryptionStateOf({ description, status }: Node): EncryptionState {
+export function getEncryptionState({ description, status }: Node): EncryptionState {
   if (!description) return 'idle';
   const state = description.encryption?.state ?? 'unable';
   return state === 'ready' && status.state === 'down' ? 'idle' : state;
@@ -52,23 +52,23 @@ export const canEncrypt = (
 /** UDP port of VXLAN (RFC 7348, section 8; Docker reference, `swarm init --data-path-port`). */
 export const DATA_PATH_PORT_DEFAULT = 4789;
 /** WireGuard uses the next UDP port after that of VXLAN. */
-export const wireguardPortOf = (dataPathPort: number): number => dataPathPort + 1;
+export const getWireguardPort = (dataPathPort: number): number => dataPathPort + 1;
 
 /** Returns the address that the node with this public key has in the tunnel. */
-export function tunnelAddressOf(key: string): string {
+export function computeTunnelAddress(key: string): string {
   const digits = createHash('sha256').update(key).digest('hex').slice(0, 16);
-  return canonicalAddress(`fe80::${(digits.match(/.{4}/g) ?? []).join(':')}`);
+  return canonicalizeAddress(`fe80::${(digits.match(/.{4}/g) ?? []).join(':')}`);
 }
 
 /** Returns the peer's address in the tunnel, or undefined if it has none. */
-export const tunnelEndOf = ({ wireguard_key: key }: Pick<NetworkPeer, 'wireguard_key'>): string | undefined =>
-  key === '' ? undefined : tunnelAddressOf(key);
+export const getPeerTunnelAddress = ({ wireguard_key: key }: Pick<NetworkPeer, 'wireguard_key'>): string | undefined =>
+  key === '' ? undefined : computeTunnelAddress(key);
 
 /**
  * Returns the address to which VXLAN packets of this network are sent for the peer, ignoring the swarm-wide setting.
  * Returns undefined if the network is encrypted, and the peer has no key.
  */
-export const endOf = (
+export const getPeerVxlanAddress = (
   network: { options: Readonly<Record<string, string>> },
   peer: Pick<NetworkPeer, 'addr' | 'wireguard_key'>,
-): string | undefined => (isEncrypted(network) ? tunnelEndOf(peer) : peer.addr);
+): string | undefined => (isEncrypted(network) ? getPeerTunnelAddress(peer) : peer.addr);

@@ -1,6 +1,6 @@
 /** The sentences that `swarm network verify` prints. No program compares them, so they may be reworded. Pure. */
 import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
-import { mtuOption, type NetworkFactFormats } from './facts.js';
+import { formatMtuOption, type NetworkFactFormats } from './facts.js';
 
 export const NETWORK_FACT_SENTENCES: NetworkFactFormats = {
   network: (name, vni, port, ...subnets) =>
@@ -13,26 +13,26 @@ export const NETWORK_FACT_SENTENCES: NetworkFactFormats = {
   silent: (addr, port, isEncrypted) =>
     `member ${addr}: does not answer ${isEncrypted === 'true' ? 'encrypted' : 'VXLAN'} packets. Check that it is up, and that firewalls open UDP port ${port} between the nodes`,
   black_hole: (addr, arrives, needed, fitting) =>
-    `member ${addr}: packets of ${arrives} bytes reach it, but those of ${needed} are lost without an error, so large requests hang. Let the path carry them or report its MTU by ICMP, or create the networks with ${mtuOption(Number(fitting))}`,
+    `member ${addr}: packets of ${arrives} bytes reach it, but those of ${needed} are lost without an error, so large requests hang. Let the path carry them or report its MTU by ICMP, or create the networks with ${formatMtuOption(Number(fitting))}`,
   member: (addr) => `member ${addr}: may send us VXLAN`,
   tunnel: (addr, key) => `member ${addr}: encrypted networks use its key ${key}`,
-  virtual_ip: (network, addr, ...backends) => `virtual address ${addr} in ${network}: ${listed(backends)}`,
-  port: (key, ...backends) => `published port ${key}: ${listed(backends)}`,
-  name: (network, name, ...answers) => `name ${name} in ${network}: ${listed(answers)}`,
+  virtual_ip: (network, addr, ...backends) => `virtual address ${addr} in ${network}: ${formatList(backends)}`,
+  port: (key, ...backends) => `published port ${key}: ${formatList(backends)}`,
+  name: (network, name, ...answers) => `name ${name} in ${network}: ${formatList(answers)}`,
   unused: (record, why) => `not used: ${record}: ${why}`,
 };
 
 /** A newer node may report a code that this version does not know. That is shown with its values. */
 export function describeNetworkFact({ code, values }: NetworkFact): string {
-  if (!Object.hasOwn(NETWORK_FACT_SENTENCES, code)) return `${code}: ${listed(values)}`;
+  if (!Object.hasOwn(NETWORK_FACT_SENTENCES, code)) return `${code}: ${formatList(values)}`;
   return NETWORK_FACT_SENTENCES[code as keyof NetworkFactFormats](...values);
 }
 
 /** Returns a note, which is no difference. `fitting`: the largest MTU of a network that the path carries. */
 export const describeNarrowPath = (addr: string, mtu: number, needed: number, fitting: number): string =>
-  `member ${addr}: the path to it carries packets of ${mtu} bytes, not ${needed}. TCP adapts, but large UDP datagrams may be lost. Networks with ${mtuOption(fitting)} avoid that`;
+  `member ${addr}: the path to it carries packets of ${mtu} bytes, not ${needed}. TCP adapts, but large UDP datagrams may be lost. Networks with ${formatMtuOption(fitting)} avoid that`;
 
-const listed = (items: readonly string[]): string => (items.length === 0 ? 'nothing' : items.join(', '));
+const formatList = (items: readonly string[]): string => (items.length === 0 ? 'nothing' : items.join(', '));
 
 /** `values`: each subnet, followed by its gateway. */
 const describeSubnets = (values: readonly string[]): string =>

@@ -10,7 +10,7 @@ import type { NetworkPeer } from '../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { PublishedPort } from '../../proto/gen/swarm/v1/PublishedPort.js';
-import { endOf, isEncrypted } from './encryption.js';
+import { getPeerVxlanAddress, isEncrypted } from './encryption.js';
 import { NETWORK_OPTIONS } from './options.js';
 
 /**
@@ -26,7 +26,7 @@ export interface NetworkRecords {
 }
 
 /** The backends for new connections to one virtual IP, or to one published port. */
-export interface Balanced {
+export interface LoadBalancerEntry {
   key: string;
   /** Sorted, without duplicates. For a published port, each includes the target port: "10.0.0.5:80". */
   backends: string[];
@@ -56,27 +56,30 @@ const createFact = (code: NetworkFactCode, values: readonly (string | number | b
 });
 
 /** Nodes and managers of different versions compare these, so the codes and the order of their values must stay. */
-export const facts = {
+export const formatFact = {
   network: (name: string, vni: number, port: number, subnets: readonly { subnet: string; gateway: string }[]) =>
     createFact('network', [name, vni, port, ...subnets.flatMap(({ subnet, gateway }) => [subnet, gateway])]),
   /** An address of another node's container, or of another node itself in the ingress network. */
-  remote: (network: string, address: string, mac: string, at: string) =>
-    createFact('remote', [network, address, mac, at]),
+  remote: (network: string, address: string, mac: string, peerAddress: string) =>
+    createFact('remote', [network, address, mac, peerAddress]),
   /**
    * Reported for a container of the node itself, if its engine gave it another hardware address than the other nodes
    * know, so that they cannot reach it.
    */
-  misaddressed: (network: string, address: string, has: string, known: string) =>
-    createFact('misaddressed', [network, address, has, known]),
+  misaddressed: (network: string, address: string, actualMac: string, expectedMac: string) =>
+    createFact('misaddressed', [network, address, actualMac, expectedMac]),
   /** Only reported if somebody has changed the rules of the nftables table. The node then restores them. */
   altered: (table: string) => createFact('altered', [table]),
   /** Only reported if the host's routing diverts packets of a network. */
   diverted: (text: string, advice: string) => createFact('diverted', [text, advice]),
   /** Only reported for a member that does not answer probes. */
   silent: (addr: string, port: number, isEncrypted: boolean) => createFact('silent', [addr, port, isEncrypted]),
-  /** Only reported for a member whose path drops large packets. `fitting`: the largest MTU of a network that it carries. */
-  blackHole: (addr: string, arrives: number, needed: number, fitting: number) =>
-    createFact('black_hole', [addr, arrives, needed, fitting]),
+  /**
+   * Only reported for a member whose path drops large packets. `fittingMtu`: the largest MTU of a network that it
+   * carries.
+   */
+  blackHole: (addr: string, arrivingSize: number, needed: number, fittingMtu: number) =>
+    createFact('black_hole', [addr, arrivingSize, needed, fittingMtu]),
   /** A node that may send VXLAN packets to this one. */
   member: (addr: string) => createFact('member', [addr]),
   /** The WireGuard key of a member. */
@@ -98,50 +101,56 @@ export function normalizeNetworkFacts(all: readonly NetworkFact[]): NetworkFact[
   return [...byKey.keys()].sort().flatMap((key) => byKey.get(key) ?? []);
 }
 
-export const mtuOption = (mtu: number): string => `--opt ${NETWORK_OPTIONS.mtu}=${mtu}`;
+export const formatMtuOption = (mtu: number): string => `--opt ${NETWORK_OPTIONS.mtu}=${mtu}`;
 
 /** Returns the expected facts of the node `selfNodeId`, sorted. */
-export function factsOf(records: NetworkRecords, self: string): NetworkFact[] {
-  const found: NetworkFact[] = [];
-  const nameOf = (networkId: string): string => records.networks.get(networkId)?.name ?? networkId;
+export function computeNetworkFacts(records: NetworkRecords, selfNodeId: string): NetworkFact[] {
+  const tables: NetworkFact[] = [];
+  const getNetworkName = (networkId: string): string => records.networks.get(networkId)?.name ?? networkId;
   for (const { name, vni, data_path_port, ipam } of records.networks.values())
-    found.push(facts.network(name, vni, data_path_port, ipam));
+    tables.push(formatFact.network(name, vni, data_path_port, ipam));
   for (const { network_id, node_id, addresses, mac } of records.endpoints.values()) {
     const peer = records.peers.get(node_id);
     const network = records.networks.get(network_id);
-    const at = network && peer && endOf(network, peer);
-    if (node_id === self || at === undefined) continue;
-    for (const address of addresses) found.push(facts.remote(nameOf(network_id), address, mac, at));
+    const peerAddress = network && peer && getPeerVxlanAddress(network, peer);
+    if (node_id === selfNodeId || peerAddress === undefined) continue;
+    for (const address of addresses)
+      tables.push(formatFact.remote(getNetworkName(network_id), address, mac, peerAddress));
   }
-  const mesh = meshOf(records);
-  const encrypts = [...records.networks.values()].some(isEncrypted);
+  const mesh = listMeshNetworks(records);
+  const hasEncryptedNetwork = [...records.networks.values()].some(isEncrypted);
   for (const peer of records.peers.values()) {
     const { addr, ingress_address, ingress_address6, ingress_mac, wireguard_key: key } = peer;
-    found.push(facts.member(addr));
-    if (encrypts && key !== '') found.push(facts.tunnel(addr, key));
+    tables.push(formatFact.member(addr));
+    if (hasEncryptedNetwork && key !== '') tables.push(formatFact.tunnel(addr, key));
     for (const network of mesh) {
-      const at = endOf(network, peer);
+      const peerAddress = getPeerVxlanAddress(network, peer);
       for (const address of [ingress_address, ingress_address6])
-        if (address !== '' && at !== undefined) found.push(facts.remote(network.name, address, ingress_mac, at));
+        if (address !== '' && peerAddress !== undefined)
+          tables.push(formatFact.remote(network.name, address, ingress_mac, peerAddress));
     }
   }
-  for (const { key, network, backends } of virtualIps(records)) found.push(facts.virtualIp(network, key, backends));
-  for (const { key, backends } of publishedPorts(records)) found.push(facts.port(key, backends));
-  for (const [network, names] of namesOf(records))
-    for (const [name, answers] of names) found.push(facts.name(nameOf(network), name, answers));
-  return normalizeNetworkFacts(found);
+  for (const { key, network, backends } of listVirtualIpBackends(records))
+    tables.push(formatFact.virtualIp(network, key, backends));
+  for (const { key, backends } of listPublishedPortBackends(records)) tables.push(formatFact.port(key, backends));
+  for (const [network, names] of buildNameTables(records))
+    for (const [name, answers] of names) tables.push(formatFact.name(getNetworkName(network), name, answers));
+  return normalizeNetworkFacts(tables);
 }
 
 /** Returns the ingress network and the networks that extend its address range. */
-const meshOf = ({ networks }: NetworkRecords): NodeNetwork[] => [...networks.values()].filter(({ ingress }) => ingress);
+const listMeshNetworks = ({ networks }: NetworkRecords): NodeNetwork[] =>
+  [...networks.values()].filter(({ ingress }) => ingress);
 
 /** Returns the backends of each virtual IP: the IPv4 addresses of the service's serving endpoints in that network. */
-export function virtualIps(records: NetworkRecords): (Balanced & { networkId: string; network: string })[] {
-  const serving = servingByService(records);
+export function listVirtualIpBackends(
+  records: NetworkRecords,
+): (LoadBalancerEntry & { networkId: string; network: string })[] {
+  const serving = groupServingEndpoints(records);
   return [...records.services.values()].flatMap(({ key, network_id, virtual_ip }) => {
     const network = records.networks.get(network_id);
     if (virtual_ip === '' || !network) return [];
-    const backends = addressesAt(0, serving.get(key) ?? []);
+    const backends = listAddressesOfFamily(0, serving.get(key) ?? []);
     return [{ key: virtual_ip, networkId: network_id, network: network.name, backends }];
   });
 }
@@ -150,14 +159,14 @@ export function virtualIps(records: NetworkRecords): (Balanced & { networkId: st
  * Returns the backends of each published port: the service's serving endpoints in the ingress network, with the target
  * port.
  */
-export function publishedPorts(records: NetworkRecords): (Balanced & { port: PublishedPort })[] {
-  const mesh = meshOf(records);
+export function listPublishedPortBackends(records: NetworkRecords): (LoadBalancerEntry & { port: PublishedPort })[] {
+  const mesh = listMeshNetworks(records);
   if (mesh.length === 0) return [];
-  const serving = servingByService(records);
+  const serving = groupServingEndpoints(records);
   return [...records.ports.values()].map((port) => {
     const endpoints = mesh.flatMap(({ id }) => serving.get(`${port.service_id}/${id}`) ?? []);
-    const ipv4 = addressesAt(0, endpoints);
-    const ipv6 = addressesAt(1, endpoints);
+    const ipv4 = listAddressesOfFamily(0, endpoints);
+    const ipv6 = listAddressesOfFamily(1, endpoints);
     // A port that is published at only one host address is always IPv4.
     const hasIpv6 = port.host_ip === '' && ipv6.length === ipv4.length;
     const backends = [...ipv4, ...(hasIpv6 ? ipv6.map((address) => `[${address}]`) : [])];
@@ -170,62 +179,62 @@ export function publishedPorts(records: NetworkRecords): (Balanced & { port: Pub
  * priority count. So a task that is starting or stopping leaves its stable names (such as that of its slot) to a task
  * that is serving. "by hand" means a standalone container.
  */
-const RANKS = ['service', 'serving task', 'idle task', 'by hand'] as const;
-type Rank = (typeof RANKS)[number];
+const NAME_PRIORITIES = ['service', 'serving task', 'idle task', 'by hand'] as const;
+type NamePriority = (typeof NAME_PRIORITIES)[number];
 /** The network's id, the name, and the addresses that it should resolve to. */
-type Claim = [string, string, readonly string[]];
+type NameClaim = [string, string, readonly string[]];
 
 /**
  * Returns the addresses of all DNS names, by network id and lower-case name. If several claims of the same priority
  * share a name, it resolves to all their addresses. With `onlyNetworkId`, computes just that network, which is much
  * cheaper.
  */
-export function namesOf(records: NetworkRecords, only?: string): Map<string, Map<string, string[]>> {
-  const claims = claimsOf(records, only);
-  const found = new Map<string, Map<string, { rank: Rank; addresses: string[] }>>();
-  for (const rank of RANKS) {
+export function buildNameTables(records: NetworkRecords, onlyNetworkId?: string): Map<string, Map<string, string[]>> {
+  const claims = listNameClaims(records, onlyNetworkId);
+  const tables = new Map<string, Map<string, { rank: NamePriority; addresses: string[] }>>();
+  for (const rank of NAME_PRIORITIES) {
     for (const [networkId, name, addresses] of claims[rank]) {
       const network = records.networks.get(networkId);
       if (!network || network.ingress || name === '') continue; // the ingress network has no names
-      const names = found.get(networkId) ?? new Map<string, { rank: Rank; addresses: string[] }>();
-      found.set(networkId, names);
+      const names = tables.get(networkId) ?? new Map<string, { rank: NamePriority; addresses: string[] }>();
+      tables.set(networkId, names);
       const key = name.toLowerCase();
       const known = names.get(key);
       if (!known) names.set(key, { rank, addresses: [...addresses] });
       else if (known.rank === rank) for (const address of addresses) known.addresses.push(address);
     }
   }
-  return new Map([...found].map(([networkId, names]) => [networkId, inOrder(names)]));
+  return new Map([...tables].map(([networkId, names]) => [networkId, sortNameAddresses(names)]));
 }
 
 /** Sorts the addresses of each name. Nearly all names of a large network have only one address, and are skipped. */
-function inOrder(names: ReadonlyMap<string, { addresses: string[] }>): Map<string, string[]> {
+function sortNameAddresses(names: ReadonlyMap<string, { addresses: string[] }>): Map<string, string[]> {
   const sorted = new Map<string, string[]>();
   for (const [name, { addresses }] of names)
-    sorted.set(name, addresses.length > 1 ? ordered(new Set(addresses)) : addresses);
+    sorted.set(name, addresses.length > 1 ? sortAddresses(new Set(addresses)) : addresses);
   return sorted;
 }
 
-function claimsOf(records: NetworkRecords, only?: string): Record<Rank, Claim[]> {
-  const claims: Record<Rank, Claim[]> = { service: [], 'serving task': [], 'idle task': [], 'by hand': [] };
-  const serving = servingByService(records, only);
+function listNameClaims(records: NetworkRecords, onlyNetworkId?: string): Record<NamePriority, NameClaim[]> {
+  const claims: Record<NamePriority, NameClaim[]> = { service: [], 'serving task': [], 'idle task': [], 'by hand': [] };
+  const serving = groupServingEndpoints(records, onlyNetworkId);
   for (const { key, network_id, name, aliases, virtual_ip } of records.services.values()) {
-    if (only !== undefined && network_id !== only) continue;
+    if (onlyNetworkId !== undefined && network_id !== onlyNetworkId) continue;
     const tasks = (serving.get(key) ?? []).flatMap(({ addresses }) => addresses);
-    for (const each of [name, ...aliases]) {
-      claims.service.push([network_id, each, virtual_ip === '' ? tasks : [virtual_ip]]);
-      claims.service.push([network_id, `tasks.${each}`, tasks]);
+    for (const alias of [name, ...aliases]) {
+      claims.service.push([network_id, alias, virtual_ip === '' ? tasks : [virtual_ip]]);
+      claims.service.push([network_id, `tasks.${alias}`, tasks]);
     }
   }
   for (const endpoint of records.endpoints.values()) {
     const { network_id, task_id, name, aliases, lasting_names, addresses } = endpoint;
-    if (only !== undefined && network_id !== only) continue;
+    if (onlyNetworkId !== undefined && network_id !== onlyNetworkId) continue;
     if (task_id === '') {
-      for (const each of [name, ...aliases]) claims['by hand'].push([network_id, each, addresses]);
+      for (const alias of [name, ...aliases]) claims['by hand'].push([network_id, alias, addresses]);
     } else {
       claims.service.push([network_id, name, addresses]);
       const rank = endpoint.serving ? 'serving task' : 'idle task';
-      for (const each of lasting_names) claims[rank].push([network_id, each, addresses]);
+      for (const alias of lasting_names) claims[rank].push([network_id, alias, addresses]);
     }
   }
   return claims;
@@ -234,34 +243,34 @@ function claimsOf(records: NetworkRecords, only?: string): Record<Rank, Claim[]>
 /**
  * Groups the serving endpoints by the key of their service's record. With `onlyNetworkId`, includes just that network.
  */
-function servingByService({ endpoints }: NetworkRecords, only?: string): Map<string, NetworkEndpoint[]> {
+function groupServingEndpoints({ endpoints }: NetworkRecords, onlyNetworkId?: string): Map<string, NetworkEndpoint[]> {
   const serving = [...endpoints.values()].filter(
-    (endpoint) => endpoint.serving && (only === undefined || endpoint.network_id === only),
+    (endpoint) => endpoint.serving && (onlyNetworkId === undefined || endpoint.network_id === onlyNetworkId),
   );
   return groupBy(serving, ({ service_id, network_id }) => `${service_id}/${network_id}`);
 }
 
 /** `familyIndex` is 0 for IPv4, and 1 for IPv6, which not all networks have. */
-const addressesAt = (at: 0 | 1, endpoints: readonly NetworkEndpoint[]): string[] =>
-  ordered(new Set(endpoints.flatMap(({ addresses }) => addresses.slice(at, at + 1))));
+const listAddressesOfFamily = (familyIndex: 0 | 1, endpoints: readonly NetworkEndpoint[]): string[] =>
+  sortAddresses(new Set(endpoints.flatMap(({ addresses }) => addresses.slice(familyIndex, familyIndex + 1))));
 
-const ordered = (addresses: ReadonlySet<string>): string[] => [...addresses].sort();
+const sortAddresses = (addresses: ReadonlySet<string>): string[] => [...addresses].sort();
 
 /**
  * Returns a container's MAC address: 02:42 and the four bytes of its IPv4 address. Engines up to 27 assign this address
  * by default, and newer engines are configured to.
  */
-export function macOf(ipv4: string): string {
-  return hardwareAddress('02:42', ipv4);
+export function computeContainerMac(ipv4: string): string {
+  return formatMac('02:42', ipv4);
 }
 /**
  * Returns the MAC address of a node's bridge in the ingress network. It shows other nodes through which node a packet
  * came in.
  */
-export function bridgeMacOf(ingressAddress: string): string {
-  return hardwareAddress('02:53', ingressAddress);
+export function computeBridgeMac(ingressAddress: string): string {
+  return formatMac('02:53', ingressAddress);
 }
 
-function hardwareAddress(prefix: string, ipv4: string): string {
+function formatMac(prefix: string, ipv4: string): string {
   return [prefix, ...ipv4.split('.').map((part) => Number(part).toString(16).padStart(2, '0'))].join(':');
 }

@@ -3,43 +3,45 @@
  * host's table, and the longer prefix wins. So an overlay works inside a wider route, and takes over that part of its
  * addresses.
  */
-import { isWithin, overlaps, subnetOf, type Block } from '../../lib/ip.js';
+import { isBlockWithin, blocksOverlap, parseSubnet, type IpBlock } from '../../lib/ip.js';
 import type { HostSubnet } from '../../proto/gen/swarm/v1/HostSubnet.js';
 import type { Node } from '../../proto/types.js';
 
 /** Cached, since the scheduler checks the same entries for each kind of task. */
-const parsed = new WeakMap<HostSubnet, Block | undefined>();
-function blockOf(entry: HostSubnet): Block | undefined {
-  if (!parsed.has(entry)) parsed.set(entry, subnetOf(entry.subnet));
-  return parsed.get(entry);
+const blockCache = new WeakMap<HostSubnet, IpBlock | undefined>();
+function parseHostSubnet(entry: HostSubnet): IpBlock | undefined {
+  if (!blockCache.has(entry)) blockCache.set(entry, parseSubnet(entry.subnet));
+  return blockCache.get(entry);
 }
 
 /**
  * Whether a host must not create an overlay with this subnet. The host could lose its gateway or its neighbours, or its
  * own route would win, and capture the packets of containers.
  */
-export function rulesOut(entry: HostSubnet, overlay: Block): boolean {
+export function conflictsWithOverlay(entry: HostSubnet, overlay: IpBlock): boolean {
   const { kind } = entry;
-  const own = blockOf(entry);
-  if (!own) return false;
-  return kind === 'connected' ? overlaps(own, overlay) : kind === 'routed' && isWithin(own, overlay);
+  const hostBlock = parseHostSubnet(entry);
+  if (!hostBlock) return false;
+  return kind === 'connected'
+    ? blocksOverlap(hostBlock, overlay)
+    : kind === 'routed' && isBlockWithin(hostBlock, overlay);
 }
 
 /**
  * Returns the host subnet that keeps a node from creating an overlay. An overlay that the node already has stays
  * usable.
  */
-export function obstacleOn({ description }: Node, overlay: Block): HostSubnet | undefined {
+export function findConflictingSubnet({ description }: Node, overlay: IpBlock): HostSubnet | undefined {
   const all = description?.host_subnets ?? [];
-  const isThere = all.some(({ kind, subnet }) => kind === 'overlay' && subnetOf(subnet)?.base === overlay.base);
-  return isThere ? undefined : all.find((each) => rulesOut(each, overlay));
+  const hasOverlay = all.some(({ kind, subnet }) => kind === 'overlay' && parseSubnet(subnet)?.base === overlay.base);
+  return hasOverlay ? undefined : all.find((entry) => conflictsWithOverlay(entry, overlay));
 }
 
-export const routeInWords = ({ subnet, device }: HostSubnet): string =>
+export const describeHostRoute = ({ subnet, device }: HostSubnet): string =>
   `the route to ${subnet}${device && ` by ${device}`}`;
 
 export interface SharedSubnet extends HostSubnet {
-  block: Block;
+  block: IpBlock;
   nodes: Node[];
 }
 
@@ -47,16 +49,16 @@ export interface SharedSubnet extends HostSubnet {
  * Returns the subnets that the hosts use outside the swarm. A subnet that several hosts report is listed once, with all
  * their nodes.
  */
-export function hostSubnetsOf(nodes: Iterable<Node>): SharedSubnet[] {
+export function listHostSubnets(nodes: Iterable<Node>): SharedSubnet[] {
   const found = new Map<string, SharedSubnet>();
   for (const node of nodes)
-    for (const each of node.description?.host_subnets ?? []) {
-      if (each.kind === 'overlay') continue;
-      const key = `${each.kind} ${each.subnet} ${each.device}`;
+    for (const entry of node.description?.host_subnets ?? []) {
+      if (entry.kind === 'overlay') continue;
+      const key = `${entry.kind} ${entry.subnet} ${entry.device}`;
       const known = found.get(key);
       known?.nodes.push(node);
-      const block = known ? undefined : subnetOf(each.subnet);
-      if (block) found.set(key, { ...each, block, nodes: [node] });
+      const block = known ? undefined : parseSubnet(entry.subnet);
+      if (block) found.set(key, { ...entry, block, nodes: [node] });
     }
   return [...found.values()];
 }

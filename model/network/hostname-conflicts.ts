@@ -4,10 +4,10 @@
  * the ingress network, and that cannot be disabled. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { readStackLabel } from '../labels.js';
-import { storedNetworks, usesMesh } from './needs.js';
+import { listClusterNetworks, usesMesh } from './needs.js';
 
 export interface HostnameConflict {
   hostname: string;
@@ -18,7 +18,7 @@ export interface HostnameConflict {
 }
 
 /** Stands for the ingress network. No real network has this name. */
-const MESH = '';
+const MESH_NETWORK_KEY = '';
 
 /**
  * Returns the normalized hostname, or "" if it has a template other than the slot. Such hostnames differ from stack to
@@ -32,43 +32,48 @@ function readHostname({ task_template }: ServiceSpec): string {
 /** `getNetworkName` resolves a specification's reference to a network. */
 export function findHostnameConflicts(
   specs: readonly ServiceSpec[],
-  nameNetwork: (target: string) => string,
+  getNetworkName: (target: string) => string,
 ): HostnameConflict[] {
   const hostnames = new Set(specs.map(readHostname).filter(Boolean));
   if (hostnames.size === 0) return [];
   const members = specs.map((spec) => {
-    const attached = storedNetworks(spec.task_template);
+    const attached = listClusterNetworks(spec.task_template);
     const hostname = readHostname(spec);
-    const lasting = hostname.includes('{{') ? [hostname] : [];
-    const networks = attached.map(({ target }) => nameNetwork(target));
+    const perSlotNames = hostname.includes('{{') ? [hostname] : [];
+    const networks = attached.map(({ target }) => getNetworkName(target));
     const names = attached.flatMap(({ target, aliases }) =>
-      [spec.name, ...aliases, ...lasting].map((name) => ({ name: name.toLowerCase(), network: nameNetwork(target) })),
+      [spec.name, ...aliases, ...perSlotNames].map((name) => ({
+        name: name.toLowerCase(),
+        network: getNetworkName(target),
+      })),
     );
     return {
       ...{ service: spec.name, stack: readStackLabel(spec.labels), hostname },
-      networks: usesMesh(spec) ? [...networks, MESH] : networks,
+      networks: usesMesh(spec) ? [...networks, MESH_NETWORK_KEY] : networks,
       names: names.filter(({ name }) => hostnames.has(name)),
     };
   });
   const byHostname = groupBy(members, ({ hostname }) => hostname);
-  const found = new Map<string, { services: Set<string>; callers: Set<string> }>();
-  for (const [stack, own] of groupBy(members, (member) => member.stack)) {
-    const names = stack === '' ? [] : own.flatMap((member) => member.names);
-    for (const { service, networks, hostname } of own) {
-      for (const name of new Set(names.filter(({ network }) => networks.includes(network)).map((each) => each.name))) {
+  const conflicts = new Map<string, { services: Set<string>; callers: Set<string> }>();
+  for (const [stack, stackMembers] of groupBy(members, (member) => member.stack)) {
+    const names = stack === '' ? [] : stackMembers.flatMap((member) => member.names);
+    for (const { service, networks, hostname } of stackMembers) {
+      for (const name of new Set(
+        names.filter(({ network }) => networks.includes(network)).map((entry) => entry.name),
+      )) {
         // A container has its own hostname in /etc/hosts.
         if (name === hostname && !name.includes('{{')) continue;
         for (const other of byHostname.get(name) ?? []) {
           if (other.stack === stack || !other.networks.some((network) => networks.includes(network))) continue;
-          const conflict = found.get(name) ?? { services: new Set<string>(), callers: new Set<string>() };
+          const conflict = conflicts.get(name) ?? { services: new Set<string>(), callers: new Set<string>() };
           conflict.services.add(other.service);
           conflict.callers.add(service);
-          found.set(name, conflict);
+          conflicts.set(name, conflict);
         }
       }
     }
   }
-  return [...found].map(([hostname, { services, callers }]) => ({
+  return [...conflicts].map(([hostname, { services, callers }]) => ({
     hostname: hostname.replaceAll('{{.task.slot}}', '{{.Task.Slot}}'),
     services: [...services].sort(),
     callers: [...callers].sort(),
@@ -76,4 +81,4 @@ export function findHostnameConflicts(
 }
 
 export const describeHostnameConflict = ({ hostname, services, callers }: HostnameConflict): string =>
-  `the hostname "${hostname}" of ${someOf(services, 3)} can take the calls that ${someOf(callers, 3)} mean${callers.length > 1 ? '' : 's'} for a service of ${callers.length > 1 ? 'their' : 'its'} own stack, since the engine of a node resolves hostnames first. Remove or change that hostname`;
+  `the hostname "${hostname}" of ${formatShortList(services, 3)} can take the calls that ${formatShortList(callers, 3)} mean${callers.length > 1 ? '' : 's'} for a service of ${callers.length > 1 ? 'their' : 'its'} own stack, since the engine of a node resolves hostnames first. Remove or change that hostname`;

@@ -24,11 +24,11 @@ const ENGINE_NETWORKS: readonly string[] = ['host', 'bridge', 'none'];
 export const isEngineNetwork = (target: string): boolean => ENGINE_NETWORKS.includes(target);
 
 /** Returns the specification's networks that are objects of the cluster, without the engine's own networks. */
-export function storedNetworks({ networks }: Pick<TaskSpec, 'networks'>): NetworkAttachmentConfig[] {
+export function listClusterNetworks({ networks }: Pick<TaskSpec, 'networks'>): NetworkAttachmentConfig[] {
   return networks.filter(({ target }) => !isEngineNetwork(target));
 }
 
-export const portsOf = ({ endpoint_spec: endpoint }: Pick<ServiceSpec, 'endpoint_spec'>): PortConfig[] =>
+export const getPublishedPorts = ({ endpoint_spec: endpoint }: Pick<ServiceSpec, 'endpoint_spec'>): PortConfig[] =>
   endpoint?.ports ?? [];
 
 /** Whether the routing mesh publishes the port, on every node. */
@@ -36,7 +36,7 @@ export const isMeshPort = (port: PortConfig): boolean => port.publish_mode === '
 
 /** Whether the service's tasks are in the ingress network, through which published ports and proxies reach them. */
 export const usesMesh = (spec: Pick<ServiceSpec, 'endpoint_spec' | 'routes'>): boolean =>
-  portsOf(spec).some(isMeshPort) || spec.routes.some(leadsToTasks);
+  getPublishedPorts(spec).some(isMeshPort) || spec.routes.some(leadsToTasks);
 
 export const isInMesh = (task: Pick<Task, 'ports' | 'route_ports'>): boolean =>
   task.ports.some(isMeshPort) || task.route_ports.length > 0;
@@ -65,7 +65,7 @@ export function holdsAddresses({ networks, status, desired_state: desired }: Tas
  * Whether the allocator has given the network everything it needs. A network with an `err` in its state waits until
  * something is freed.
  */
-export const isUsable = (network: Network): boolean => network.state !== null && network.state.err === '';
+export const isNetworkUsable = (network: Network): boolean => network.state !== null && network.state.err === '';
 
-export const isEncrypted = ({ spec }: Pick<Network, 'spec'>): boolean =>
+export const isNetworkEncrypted = ({ spec }: Pick<Network, 'spec'>): boolean =>
   hasEncryption({ options: spec.driver_config?.options ?? {} });

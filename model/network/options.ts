@@ -11,21 +11,21 @@ export const NETWORK_OPTIONS = {
   vxlanId: 'com.docker.network.driver.overlay.vxlanid_list',
 } as const;
 
-const KNOWN: ReadonlySet<string> = new Set(Object.values(NETWORK_OPTIONS));
+const KNOWN_OPTIONS: ReadonlySet<string> = new Set(Object.values(NETWORK_OPTIONS));
 
 /**
  * Returns warnings about options of a new network that have no effect. Such options are stored, as in Docker, but may
  * be typos.
  */
-export function optionWarnings(
+export function listNetworkOptionWarnings(
   network: string,
   options: { driver?: Readonly<Record<string, string>>; ipam?: Readonly<Record<string, string>> },
 ): string[] {
   const known = Object.values(NETWORK_OPTIONS).join(', ');
   const names = Object.keys(options.driver ?? {});
-  const ofDriver = names.filter((name) => !KNOWN.has(name));
+  const unknownOptions = names.filter((name) => !KNOWN_OPTIONS.has(name));
   return [
-    ...ofDriver.map((name) => `network ${network}: the option "${name}" has no effect: use one of ${known}`),
+    ...unknownOptions.map((name) => `network ${network}: the option "${name}" has no effect: use one of ${known}`),
     ...Object.keys(options.ipam ?? {}).map((name) => `network ${network}: the IPAM option "${name}" has no effect`),
   ];
 }

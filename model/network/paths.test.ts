@@ -4,7 +4,7 @@ import type { NetworkPathInput } from '../../proto/gen/swarm/v1/NetworkPath.js';
 import type { NodeStatusInput } from '../../proto/gen/swarm/v1/NodeStatus.js';
 import { makeNode } from '../../proto/objects.js';
 import type { Node } from '../../proto/types.js';
-import { brokenPathsOf, explainPaths, isolatedNodes } from './paths.js';
+import { listBrokenPaths, explainPaths, findIsolatedNodes } from './paths.js';
 
 const to = (node_id: string, more: NetworkPathInput = {}): NetworkPathInput => ({
   node_id,
@@ -23,7 +23,7 @@ function node(n: number, broken: NetworkPathInput[] = [], status: NodeStatusInpu
 }
 const byId = (...nodes: Node[]) => new Map(nodes.map((one) => [one.id, one]));
 const told = (from: Node, ...others: Node[]): string =>
-  explainPaths(brokenPathsOf(from, byId(...others)))
+  explainPaths(listBrokenPaths(from, byId(...others)))
     .map(({ text }) => text)
     .join('\n');
 
@@ -56,6 +56,6 @@ test('paths: nothing is broken while either end is down, busy, restarting or rem
 });
 
 test('paths: a node that reaches nobody is isolated only if somebody is there', () => {
-  assert.deepEqual([...isolatedNodes(byId(node(1, [], {}, true), node(2, [to('h1')])))], ['h1']);
-  assert.deepEqual([...isolatedNodes(byId(node(1, [to('h2')], {}, true), node(2, [], { state: 'down' })))], []);
+  assert.deepEqual([...findIsolatedNodes(byId(node(1, [], {}, true), node(2, [to('h1')])))], ['h1']);
+  assert.deepEqual([...findIsolatedNodes(byId(node(1, [to('h2')], {}, true), node(2, [], { state: 'down' })))], []);
 });

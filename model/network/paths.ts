@@ -2,16 +2,16 @@
  * Diagnoses broken network paths between nodes, from the probe results that the nodes report (agent/network/paths/).
  * Pure.
  */
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { NetworkPath } from '../../proto/gen/swarm/v1/NetworkPath.js';
 import type { Node } from '../../proto/types.js';
-import { faultsOf } from '../node/faults.js';
-import { nodeName } from '../node/name.js';
-import { nodeReason } from '../reasons.js';
-import { isBehindNat, wireguardPortOf } from './encryption.js';
-import { mtuOption } from './facts.js';
+import { listNodeFaults } from '../node/faults.js';
+import { getNodeName } from '../node/name.js';
+import { getNodeReason } from '../reasons.js';
+import { isBehindNat, getWireguardPort } from './encryption.js';
+import { formatMtuOption } from './facts.js';
 
-interface Nodes {
+interface NodeTable {
   get(id: string): Node | undefined;
   values(): Iterable<Node>;
 }
@@ -29,37 +29,37 @@ export interface BrokenPath {
  * may be outdated.
  */
 export function isResponsive({ status }: Node): boolean {
-  const reason = nodeReason(status);
+  const reason = getNodeReason(status);
   return status.state === 'ready' && reason !== 'busy' && reason !== 'restarting' && reason !== 'unreachable';
 }
 
 /** `paths` are the probe results of the node `from`. By default, its last reported ones. */
-export function brokenPathsOf(
+export function listBrokenPaths(
   from: Node,
-  nodes: Pick<Nodes, 'get'>,
+  nodes: Pick<NodeTable, 'get'>,
   paths: readonly NetworkPath[] = from.description?.paths?.broken ?? [],
 ): BrokenPath[] {
   return paths.flatMap((path) => {
     const to = nodes.get(path.node_id);
     if (!to || path.carried >= path.mtu || !isResponsive(from) || !isResponsive(to)) return [];
-    return { from, to, path, cause: causeOf(path, [from, to]) };
+    return { from, to, path, cause: inferPathFailureCause(path, [from, to]) };
   });
 }
 
-function causeOf({ carried, encrypted }: NetworkPath, [from, to]: [Node, Node]): BrokenPath['cause'] {
+function inferPathFailureCause({ carried, encrypted }: NetworkPath, [from, to]: [Node, Node]): BrokenPath['cause'] {
   if (carried > 0) return 'mtu';
-  if ([from, to].some((end) => faultsOf(end, 'route_diverted').length > 0)) return 'routing';
-  const hidden = from.status.addr === to.status.addr ? 0 : [from, to].filter(isBehindNat).length;
-  if (hidden === 2) return 'two_nats';
-  return hidden === 1 && !encrypted ? 'nat' : 'firewall';
+  if ([from, to].some((end) => listNodeFaults(end, 'route_diverted').length > 0)) return 'routing';
+  const behindNatCount = from.status.addr === to.status.addr ? 0 : [from, to].filter(isBehindNat).length;
+  if (behindNatCount === 2) return 'two_nats';
+  return behindNatCount === 1 && !encrypted ? 'nat' : 'firewall';
 }
 
 /** Returns the ids of the nodes that reach no other node, although others are up. */
-export function isolatedNodes(nodes: Nodes): Set<string> {
+export function findIsolatedNodes(nodes: NodeTable): Set<string> {
   const isolated = new Set<string>();
   for (const node of nodes.values()) {
     if (!node.description?.paths) continue;
-    for (const { from, to } of brokenPathsOf(node, nodes))
+    for (const { from, to } of listBrokenPaths(node, nodes))
       for (const end of [from, to]) if (end.description?.paths?.reaches_nobody) isolated.add(end.id);
   }
   return isolated;
@@ -76,17 +76,17 @@ export interface PathExplanation {
 export function explainPaths(broken: readonly BrokenPath[]): PathExplanation[] {
   const [first] = broken;
   if (!first) return [];
-  const alike = broken.filter(({ cause, path }) => cause === first.cause && path.port === first.path.port);
-  const narrowest = alike.reduce((a, b) => (b.path.carried < a.path.carried ? b : a));
-  const peers = someOf(alike.map(({ to }) => nodeName(to)).sort(), 4);
-  return [explain(narrowest, peers), ...explainPaths(broken.filter((one) => !alike.includes(one)))];
+  const sameCause = broken.filter(({ cause, path }) => cause === first.cause && path.port === first.path.port);
+  const narrowest = sameCause.reduce((a, b) => (b.path.carried < a.path.carried ? b : a));
+  const peers = formatShortList(sameCause.map(({ to }) => getNodeName(to)).sort(), 4);
+  return [explainPath(narrowest, peers), ...explainPaths(broken.filter((entry) => !sameCause.includes(entry)))];
 }
 
-function explain({ from, to, path, cause }: BrokenPath, peers: string): PathExplanation {
+function explainPath({ from, to, path, cause }: BrokenPath, peers: string): PathExplanation {
   const { port, encrypted, mtu, carried, may_lack_icmp } = path;
-  const title = `node ${nodeName(from)} ${cause === 'mtu' ? 'loses large packets to' : 'cannot reach'} ${peers}`;
-  const where = `${title} on UDP port ${port} (${encrypted ? 'WireGuard' : 'VXLAN'})`;
-  const tunnelPort = encrypted ? port : wireguardPortOf(port);
+  const title = `node ${getNodeName(from)} ${cause === 'mtu' ? 'loses large packets to' : 'cannot reach'} ${peers}`;
+  const titleWithPort = `${title} on UDP port ${port} (${encrypted ? 'WireGuard' : 'VXLAN'})`;
+  const tunnelPort = encrypted ? port : getWireguardPort(port);
   const hasFallenBack = !encrypted && [from, to].every(({ description }) => description?.encryption?.state === 'ready');
   switch (cause) {
     case 'routing':
@@ -98,26 +98,26 @@ function explain({ from, to, path, cause }: BrokenPath, peers: string): PathExpl
     case 'firewall':
       return {
         title,
-        text: `${where}. Likely cause: a firewall`,
+        text: `${titleWithPort}. Likely cause: a firewall`,
         advice: `Allow UDP ${hasFallenBack ? `ports ${port} and ${tunnelPort}` : `port ${port}`}${may_lack_icmp ? ' and ICMP' : ''} between these nodes in both directions, on the hosts and at their provider`,
       };
     case 'nat':
       return {
         title,
-        text: `${where}. Likely cause: one side is behind NAT, which only WireGuard can cross`,
+        text: `${titleWithPort}. Likely cause: one side is behind NAT, which only WireGuard can cross`,
         advice: `Use "swarm update --encryption on", install wireguard-tools on both hosts, and allow UDP port ${tunnelPort} on the other side`,
       };
     case 'two_nats':
       return {
         title,
-        text: `${where}. Likely cause: they are behind different NATs, so neither can connect to the other`,
+        text: `${titleWithPort}. Likely cause: they are behind different NATs, so neither can connect to the other`,
         advice: `Forward UDP port ${tunnelPort} (WireGuard) to the node on one of the routers, or connect the hosts through a VPN`,
       };
     case 'mtu':
       return {
         title,
-        text: `${where}: packets of ${carried} bytes arrive, but not those of ${mtu}, so large requests hang. Likely cause: a link with a smaller MTU, and blocked ICMP`,
-        advice: `Lower the MTU of the interface on each of these hosts by ${mtu - carried} bytes, or create the networks with ${mtuOption(carried)}`,
+        text: `${titleWithPort}: packets of ${carried} bytes arrive, but not those of ${mtu}, so large requests hang. Likely cause: a link with a smaller MTU, and blocked ICMP`,
+        advice: `Lower the MTU of the interface on each of these hosts by ${mtu - carried} bytes, or create the networks with ${formatMtuOption(carried)}`,
       };
   }
 }

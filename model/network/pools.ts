@@ -5,10 +5,10 @@ import type { Cluster } from '../../proto/types.js';
 export const DEFAULT_POOL = '10.0.0.0/8';
 const DEFAULT_SUBNET_SIZE = 24;
 
-export type Pools = Pick<Cluster, 'default_addr_pool' | 'subnet_size'>;
+export type AddressPoolSettings = Pick<Cluster, 'default_addr_pool' | 'subnet_size'>;
 
 /** Returns the pools in their order, and the default prefix length of a subnet. */
-export function poolsOf(cluster: Pools | undefined): { pools: string[]; prefix: number } {
+export function getAddressPools(cluster: AddressPoolSettings | undefined): { pools: string[]; prefix: number } {
   const pools = cluster?.default_addr_pool.length ? cluster.default_addr_pool : [DEFAULT_POOL];
   return { pools, prefix: cluster?.subnet_size || DEFAULT_SUBNET_SIZE };
 }

@@ -6,26 +6,28 @@ import { isAddress } from '../../proto/check.js';
  * Multicast, broadcast and unspecified addresses, and IPv6 link-local addresses, which need a zone that only their own
  * host knows.
  */
-const NOWHERE = new BlockList();
-NOWHERE.addSubnet('0.0.0.0', 8);
-NOWHERE.addSubnet('224.0.0.0', 4);
-NOWHERE.addAddress('255.255.255.255');
-NOWHERE.addAddress('::', 'ipv6');
-NOWHERE.addSubnet('ff00::', 8, 'ipv6');
-NOWHERE.addSubnet('fe80::', 10, 'ipv6');
+const NON_HOST_ADDRESSES = new BlockList();
+NON_HOST_ADDRESSES.addSubnet('0.0.0.0', 8);
+NON_HOST_ADDRESSES.addSubnet('224.0.0.0', 4);
+NON_HOST_ADDRESSES.addAddress('255.255.255.255');
+NON_HOST_ADDRESSES.addAddress('::', 'ipv6');
+NON_HOST_ADDRESSES.addSubnet('ff00::', 8, 'ipv6');
+NON_HOST_ADDRESSES.addSubnet('fe80::', 10, 'ipv6');
 const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet('127.0.0.0', 8);
 LOOPBACK.addAddress('::1', 'ipv6');
 
-const isIn = (blocks: BlockList, address: string): boolean => blocks.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
+const isInBlockList = (blocks: BlockList, address: string): boolean =>
+  blocks.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
 
 /** Managers ask this for each record of a network, and a `BlockList` creates a native object for each question. */
 export const isLoopback = (address: string): boolean =>
   address.includes(':')
-    ? isAddress(address) && isIn(LOOPBACK, address)
+    ? isAddress(address) && isInBlockList(LOOPBACK, address)
     : address.startsWith('127.') && isAddress(address);
 /** Whether a host can have this address. Loopback is included, since it works if all nodes are on one host. */
-export const isOfHost = (address: string): boolean => isAddress(address) && !isIn(NOWHERE, address);
+export const isValidHostAddress = (address: string): boolean =>
+  isAddress(address) && !isInBlockList(NON_HOST_ADDRESSES, address);
 
 /** Whether the interface was made for containers. Such bridges and veth pairs carry no traffic between hosts. */
 export const isContainerInterface = (name: string): boolean => /^(docker|br-|veth|sw-|vx-)/.test(name);

@@ -40,21 +40,22 @@ export function selectStack(
 ): NetworkRecords {
   const { networks, ports, peers } = records;
   const [endpoints, services] = [new Map<string, NetworkEndpoint>(), new Map<string, NetworkService>()];
-  for (const each of records.endpoints.values()) if (findStack(each, stacks) === stack) endpoints.set(each.key, each);
-  for (const each of records.services.values()) if (each.stack === stack) services.set(each.key, each);
+  for (const entry of records.endpoints.values())
+    if (findStack(entry, stacks) === stack) endpoints.set(entry.key, entry);
+  for (const entry of records.services.values()) if (entry.stack === stack) services.set(entry.key, entry);
   return { networks, endpoints, services, ports, peers };
 }
 
 /** Stands for the slot in `NetworkService.slot_hostname`. No hostname has this character. */
-export const SLOT_MARK = '#';
+export const SLOT_PLACEHOLDER = '#';
 
 /**
  * Whether `name` (in lower case) could be the stable DNS name of one of the service's tasks, in some slot or on some
  * node.
  */
-export function mayNameTask(service: NetworkService, name: string): boolean {
-  if ([service.name, ...service.aliases].some((each) => name.endsWith(`.tasks.${each.toLowerCase()}`))) return true;
-  const [first = '', ...others] = service.slot_hostname.toLowerCase().split(SLOT_MARK);
+export function mayBeTaskName(service: NetworkService, name: string): boolean {
+  if ([service.name, ...service.aliases].some((entry) => name.endsWith(`.tasks.${entry.toLowerCase()}`))) return true;
+  const [first = '', ...others] = service.slot_hostname.toLowerCase().split(SLOT_PLACEHOLDER);
   if (others.length === 0) return false;
   const slotLength = (name.length - first.length - others.join('').length) / others.length;
   const slot = name.slice(first.length, first.length + slotLength);

@@ -4,13 +4,13 @@ import { isEngineNetwork } from './needs.js';
 
 /** Replaces ids of networks by names, for output. A network that is gone keeps its id. */
 export const withNetworkNames = (spec: ServiceSpec, networks: readonly Network[]): ServiceSpec =>
-  mapTargets(spec, (target) => networks.find(({ id }) => id === target)?.spec.name ?? target);
+  mapNetworkTargets(spec, (target) => networks.find(({ id }) => id === target)?.spec.name ?? target);
 
 /**
  * Applies `change` to each network that the specification refers to, except the engine's own networks (host, bridge,
  * none).
  */
-export function mapTargets(spec: ServiceSpec, change: (target: string) => string): ServiceSpec {
+export function mapNetworkTargets(spec: ServiceSpec, change: (target: string) => string): ServiceSpec {
   const networks = spec.task_template.networks.map((network) => ({
     ...network,
     target: isEngineNetwork(network.target) ? network.target : change(network.target),

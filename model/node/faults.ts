@@ -18,16 +18,16 @@ export type FaultCode = (typeof FAULT_CODES)[number];
 /** A kind of `network_failed` that the scheduler reads. Managers before 0.22.0 show it as `host_check_failed`. */
 export const BRIDGE_FILTER_MISSING = 'bridge_filter_missing';
 
-export interface Fault extends NodeFault {
+export interface KnownNodeFault extends NodeFault {
   code: FaultCode | typeof BRIDGE_FILTER_MISSING;
 }
 
-export const RUN_CHECK = 'Run "swarm check" on that host';
+export const RUN_CHECK_ADVICE = 'Run "swarm check" on that host';
 
 /** Returns the node's faults with this code. A node that is down has none, since its report is outdated. */
-export function faultsOf({ description, status }: Node, code: FaultCode): NodeFault[] {
+export function listNodeFaults({ description, status }: Node, code: FaultCode): NodeFault[] {
   if (!description || status.state === 'down') return [];
-  return [...description.faults, ...inabilitiesOf(description)].filter((fault) => knownCodeOf(fault) === code);
+  return [...description.faults, ...listNetworkFaults(description)].filter((fault) => toKnownFaultCode(fault) === code);
 }
 
 /** Whether the node has reported that it cannot start containers. */
@@ -38,7 +38,7 @@ export function hasRuntimeFault({ description }: Node): boolean {
 export const findBridgeFilterFault = ({ description }: Node): NodeFault | undefined =>
   description?.faults.find(({ code }) => code === BRIDGE_FILTER_MISSING);
 
-const knownCodeOf = ({ code }: NodeFault): FaultCode =>
+const toKnownFaultCode = ({ code }: NodeFault): FaultCode =>
   code === BRIDGE_FILTER_MISSING
     ? 'network_failed'
     : (FAULT_CODES.find((known) => known === code) ?? 'host_check_failed');
@@ -46,11 +46,16 @@ const knownCodeOf = ({ code }: NodeFault): FaultCode =>
 /**
  * Converts network problems to faults. They have their own fields in the node's description, which the scheduler reads.
  */
-function inabilitiesOf({ network_problem, encryption_problem, wireguard_key }: NodeDescription): Fault[] {
-  const unable = (networks: string, detail: string): Fault[] => [
-    { code: 'network_failed', text: `tasks in ${networks} networks cannot start there`, detail, advice: RUN_CHECK },
+function listNetworkFaults({ network_problem, encryption_problem, wireguard_key }: NodeDescription): KnownNodeFault[] {
+  const createFaults = (networks: string, detail: string): KnownNodeFault[] => [
+    {
+      code: 'network_failed',
+      text: `tasks in ${networks} networks cannot start there`,
+      detail,
+      advice: RUN_CHECK_ADVICE,
+    },
   ];
-  if (network_problem !== '') return unable('overlay', network_problem);
+  if (network_problem !== '') return createFaults('overlay', network_problem);
   // Encryption is optional: for a host that never had a key, this is not a fault.
-  return wireguard_key !== '' && encryption_problem !== '' ? unable('encrypted', encryption_problem) : [];
+  return wireguard_key !== '' && encryption_problem !== '' ? createFaults('encrypted', encryption_problem) : [];
 }

@@ -3,29 +3,31 @@ import { isIP } from 'node:net';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import type { HostPort } from '../../proto/rpc/address.js';
 import type { Node } from '../../proto/types.js';
-import { isEveryAddress } from './served-at.js';
+import { isWildcardHost } from './served-at.js';
 
 /** The default port of `swarm ui`, on loopback. It is between the port of the cluster and that of etcd. */
-export const LOCAL_PAGE_PORT = 2378;
+export const LOCAL_WEB_UI_PORT = 2378;
 
-type Flag = '--listen-addr' | '--api' | '--ui' | '--metrics';
-const OF_MANAGERS: readonly string[] = ['--listen-addr', '--api'] satisfies Flag[];
+type ListenerFlag = '--listen-addr' | '--api' | '--ui' | '--metrics';
+const MANAGER_ONLY_FLAGS: readonly string[] = ['--listen-addr', '--api'] satisfies ListenerFlag[];
 
 /** Converts the addresses in swarmd's flags to listeners. */
-export const listenersAt = (flags: Partial<Record<Flag, HostPort | undefined>>): OwnListener[] =>
-  Object.entries(flags).flatMap(([flag, at]) => (at?.port ? { flag, address: addressOf(at.host), port: at.port } : []));
+export const toOwnListeners = (flags: Partial<Record<ListenerFlag, HostPort | undefined>>): OwnListener[] =>
+  Object.entries(flags).flatMap(([flag, hostPort]) =>
+    hostPort?.port ? { flag, address: normalizeListenAddress(hostPort.host), port: hostPort.port } : [],
+  );
 
 /** Returns "" for all addresses. A host name counts as all addresses, since it may resolve to any. */
-function addressOf(host: string): string {
-  if (isEveryAddress(host) || isIP(host) === 0 || host.includes('%')) return '';
+function normalizeListenAddress(host: string): string {
+  if (isWildcardHost(host) || isIP(host) === 0 || host.includes('%')) return '';
   return isIP(host) === 4 ? host : new URL(`http://[${host}]`).hostname.slice(1, -1);
 }
 
-export const listensOnWorkers = ({ flag }: OwnListener): boolean => !OF_MANAGERS.includes(flag);
+export const listensOnWorkers = ({ flag }: OwnListener): boolean => !MANAGER_ONLY_FLAGS.includes(flag);
 
 /**
  * Returns the listeners of managers only, since a worker's report must not restrict the whole swarm. Each node also
  * protects its own ports locally.
  */
-export const listenersOfManagers = (nodes: Iterable<Node>): OwnListener[] =>
+export const listManagerListeners = (nodes: Iterable<Node>): OwnListener[] =>
   [...nodes].flatMap(({ manager_status: manager, description }) => (manager && description?.listeners) ?? []);

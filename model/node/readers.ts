@@ -13,4 +13,4 @@ export const allowsReads = (labels: Node['spec']['labels']): boolean =>
   labels[READER_LABEL]?.toLowerCase() === READER_VALUE;
 
 /** Ignores the role, so that a node's reads continue while it is promoted or demoted. */
-export const isReader = (node: Node | undefined): boolean => node !== undefined && allowsReads(node.spec.labels);
+export const isReaderNode = (node: Node | undefined): boolean => node !== undefined && allowsReads(node.spec.labels);

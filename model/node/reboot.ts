@@ -6,15 +6,15 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Reboot } from '../../proto/gen/swarm/v1/Reboot.js';
 import type { Node } from '../../proto/types.js';
 
-interface Nodes {
+interface NodeView {
   nodes: { values(): Iterable<Node> };
 }
 
 /** Whether the host is about to reboot, or has not returned from its reboot. */
-export const isLeaving = ({ reboot }: Node): boolean => reboot !== null && reboot.state !== 'booted';
+export const isAwayForReboot = ({ reboot }: Node): boolean => reboot !== null && reboot.state !== 'booted';
 
 /** At most one node reboots at a time. */
-export function rebootingNode({ nodes }: Nodes): Node | undefined {
+export function findRebootingNode({ nodes }: NodeView): Node | undefined {
   for (const node of nodes.values()) if (node.reboot) return node;
   return undefined;
 }
@@ -23,14 +23,14 @@ export function rebootingNode({ nodes }: Nodes): Node | undefined {
  * Returns until when a planned reboot explains that there is no leader. With one or two managers, rebooting any of them
  * loses the quorum.
  */
-export function leaderlessUntil({ nodes }: Nodes): Millis | undefined {
+export function findPlannedLeaderOutageEnd({ nodes }: NodeView): Millis | undefined {
   const managers = [...nodes.values()].filter(({ manager_status }) => manager_status);
-  const reboot = managers.length <= 2 ? managers.find(isLeaving)?.reboot : undefined;
+  const reboot = managers.length <= 2 ? managers.find(isAwayForReboot)?.reboot : undefined;
   return reboot ? parseTime(reboot.until) : undefined;
 }
 
 /** Describes the state of the reboot, such as "reboots, and is awaited until 12:00:00 UTC". */
-export function rebootText({ state, waits_for, until }: Reboot, isUp: boolean): string {
+export function describeReboot({ state, waits_for, until }: Reboot, isUp: boolean): string {
   const end = `until ${until.slice(11, 19)} UTC`;
   if (!isUp) return `reboots, and is awaited ${end}`;
   if (state === 'prepared') return `is kept free for a reboot ${end}`;

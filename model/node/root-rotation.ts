@@ -1,7 +1,7 @@
 /**
  * The progress of a rotation of the cluster's root CA, derived from what nodes report about their certificates. Pure.
  */
-import { rootDigest } from '../../proto/join-token.js';
+import { computeRootDigest } from '../../proto/join-token.js';
 import type { Cluster, Node } from '../../proto/types.js';
 
 export interface RotationProgress {
@@ -12,17 +12,22 @@ export interface RotationProgress {
    */
   uncertified: Node[];
   /** Nodes that are up and also trust another root. A node that is down drops that root when it returns. */
-  trustful: Node[];
+  trustingOtherRoots: Node[];
 }
 
-export function rotationProgress({ root_ca }: Pick<Cluster, 'root_ca'>, nodes: Iterable<Node>): RotationProgress {
+export function computeRotationProgress(
+  { root_ca }: Pick<Cluster, 'root_ca'>,
+  nodes: Iterable<Node>,
+): RotationProgress {
   const { rotation } = root_ca;
-  const digest = rotation ? rootDigest(rotation.certificate.toString('utf8')) : root_ca.digest;
+  const digest = rotation ? computeRootDigest(rotation.certificate.toString('utf8')) : root_ca.digest;
   const all = [...nodes];
-  const infoOf = ({ description }: Node) => description?.tls_info;
+  const getTlsInfo = ({ description }: Node) => description?.tls_info;
   return {
     digest,
-    uncertified: all.filter((node) => infoOf(node)?.issuer !== digest),
-    trustful: all.filter((node) => node.status.state === 'ready' && infoOf(node)?.roots.join() !== digest),
+    uncertified: all.filter((node) => getTlsInfo(node)?.issuer !== digest),
+    trustingOtherRoots: all.filter(
+      (node) => node.status.state === 'ready' && getTlsInfo(node)?.roots.join() !== digest,
+    ),
   };
 }

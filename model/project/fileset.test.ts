@@ -6,7 +6,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { readFileset, verifyFileset } from './fileset.js';
 import { parseManifest } from './manifest.js';
 import { filesetOf } from './testing/filesets.js';
-import { projectVolumeName } from './volume-name.js';
+import { formatProjectVolumeName } from './volume-name.js';
 
 const DAMAGED = { code: 'FILESET_DAMAGED' };
 const HASH = 'a'.repeat(64);
@@ -60,7 +60,7 @@ test('manifest: no path leads out of the top folder or through a link, and no fi
 });
 
 test('volume name: it never changes, and no two paths share one', () => {
-  const names = (...paths: string[]) => paths.map((path) => projectVolumeName('shop', path));
+  const names = (...paths: string[]) => paths.map((path) => formatProjectVolumeName('shop', path));
   assert.deepEqual(names('.', './data', './db/data', './my-app.conf', '../shared', './my files'), [
     'shop_project',
     'shop_project.data',

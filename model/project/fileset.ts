@@ -8,129 +8,145 @@ import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createGunzip, createGzip } from 'node:zlib';
 import { limits } from '../../lib/limits.js';
-import { damaged, digestOf, parseManifest, sameContent, type FileEntry, type Manifest } from './manifest.js';
+import {
+  createFilesetDamagedError,
+  computeManifestDigest,
+  parseManifest,
+  hasSameContent,
+  type FileEntry,
+  type FilesetManifest,
+} from './manifest.js';
 
-type Bytes = AsyncIterable<Buffer>;
+type ByteStream = AsyncIterable<Buffer>;
 
 /** Errors of both streams reach the reader of the result. */
-const piped = (source: Bytes, through: NodeJS.ReadWriteStream): Bytes =>
-  pipeline(Readable.from(source, { objectMode: false }), through, () => undefined) as Bytes;
+const pipeThrough = (source: ByteStream, through: NodeJS.ReadWriteStream): ByteStream =>
+  pipeline(Readable.from(source, { objectMode: false }), through, () => undefined) as ByteStream;
 
-export function packFileset(text: string, contentOf: (path: string, entry: FileEntry) => Promise<Buffer>): Bytes {
-  async function* parts(): AsyncGenerator<Buffer> {
-    yield Buffer.from(`${text}\n`);
-    for (const [path, entry] of parseManifest(text)) if (entry.kind === 'file') yield await contentOf(path, entry);
+export function packFileset(
+  manifestJson: string,
+  readContent: (path: string, entry: FileEntry) => Promise<Buffer>,
+): ByteStream {
+  async function* generateParts(): AsyncGenerator<Buffer> {
+    yield Buffer.from(`${manifestJson}\n`);
+    for (const [path, entry] of parseManifest(manifestJson))
+      if (entry.kind === 'file') yield await readContent(path, entry);
   }
-  return piped(parts(), createGzip());
+  return pipeThrough(generateParts(), createGzip());
 }
 
 /** Packs a fileset from the files in other filesets, which list them in the same order. Throws FILESET_DAMAGED. */
-export function assembleFileset(text: string, parts: readonly Fileset[]): Bytes {
+export function assembleFileset(manifestJson: string, parts: readonly Fileset[]): ByteStream {
   const sources = parts.map(({ manifest, files }) => ({ manifest, files: files[Symbol.asyncIterator]() }));
-  return packFileset(text, async (path, entry) => {
-    const { files } = sources.find(({ manifest }) => sameContent(manifest.get(path), entry)) ?? {};
+  return packFileset(manifestJson, async (path, entry) => {
+    const { files } = sources.find(({ manifest }) => hasSameContent(manifest.get(path), entry)) ?? {};
     for (let next = await files?.next(); next && !next.done; next = await files?.next())
       if (next.value.path === path) return buffer(next.value.content);
-    throw damaged(`${path} is missing`);
+    throw createFilesetDamagedError(`${path} is missing`);
   });
 }
 
 export interface Fileset {
-  manifest: Manifest;
+  manifest: FilesetManifest;
   /**
    * A file's `content` can be read until the next file is requested. It throws at its end if it does not match the
    * manifest.
    */
-  files: AsyncIterable<{ path: string; entry: FileEntry; content: Bytes }>;
+  files: AsyncIterable<{ path: string; entry: FileEntry; content: ByteStream }>;
 }
 
 /** Runs `use` on an untrusted fileset. Throws FILESET_DAMAGED if it does not match `digest`. */
 export async function readFileset<Result>(
-  packed: Bytes,
+  packed: ByteStream,
   digest: string,
   use: (fileset: Fileset) => Promise<Result> | Result,
 ): Promise<Result> {
-  const input = new Input(piped(packed, createGunzip({ chunkSize: 128 * 1024 })));
+  const input = new FilesetReader(pipeThrough(packed, createGunzip({ chunkSize: 128 * 1024 })));
   try {
-    const text = await input.line();
-    if (digestOf(text) !== digest) throw damaged('their digest does not match');
+    const text = await input.readLine();
+    if (computeManifestDigest(text) !== digest) throw createFilesetDamagedError('their digest does not match');
     const manifest = parseManifest(text);
-    return await use({ manifest, files: filesOf(manifest, input) });
+    return await use({ manifest, files: iterateFiles(manifest, input) });
   } finally {
     await input.close();
   }
 }
 
 /** Reads and verifies the whole fileset. Throws FILESET_DAMAGED. */
-export const verifyFileset = (packed: Bytes, digest: string): Promise<void> =>
+export const verifyFileset = (packed: ByteStream, digest: string): Promise<void> =>
   readFileset(packed, digest, async ({ files }) => {
     for await (const { content } of files) await drain(content);
   });
 
-async function* filesOf(manifest: Manifest, input: Input): Fileset['files'] {
+async function* iterateFiles(manifest: FilesetManifest, input: FilesetReader): Fileset['files'] {
   for (const [path, entry] of manifest) {
     if (entry.kind !== 'file') continue;
-    const content = checked(path, entry, input);
+    const content = readVerifiedContent(path, entry, input);
     yield { path, entry, content };
     await drain(content);
   }
-  if ((await input.take(1)).length > 0) throw damaged('they have more content than their manifest lists');
+  if ((await input.read(1)).length > 0)
+    throw createFilesetDamagedError('they have more content than their manifest lists');
 }
 
-async function* checked(path: string, { size, hash }: FileEntry, input: Input): AsyncGenerator<Buffer> {
-  const found = createHash('sha256');
-  for (let due = size; due > 0;) {
-    const piece = await input.take(due);
-    if (piece.length === 0) throw damaged(`they end within ${path}`);
-    due -= piece.length;
-    found.update(piece);
-    yield piece;
+async function* readVerifiedContent(
+  path: string,
+  { size, hash }: FileEntry,
+  input: FilesetReader,
+): AsyncGenerator<Buffer> {
+  const hasher = createHash('sha256');
+  for (let remaining = size; remaining > 0;) {
+    const chunk = await input.read(remaining);
+    if (chunk.length === 0) throw createFilesetDamagedError(`they end within ${path}`);
+    remaining -= chunk.length;
+    hasher.update(chunk);
+    yield chunk;
   }
-  if (found.digest('hex') !== hash) throw damaged(`${path} does not match its checksum`);
+  if (hasher.digest('hex') !== hash) throw createFilesetDamagedError(`${path} does not match its checksum`);
 }
 
-async function drain(content: Bytes): Promise<void> {
-  const pieces = content[Symbol.asyncIterator]();
-  while (!(await pieces.next()).done);
+async function drain(content: ByteStream): Promise<void> {
+  const chunks = content[Symbol.asyncIterator]();
+  while (!(await chunks.next()).done);
 }
 
-class Input {
-  readonly #pieces: AsyncIterator<Buffer>;
-  #rest: Buffer = Buffer.alloc(0);
+class FilesetReader {
+  readonly #chunks: AsyncIterator<Buffer>;
+  #buffered: Buffer = Buffer.alloc(0);
 
-  constructor(bytes: Bytes) {
-    this.#pieces = bytes[Symbol.asyncIterator]();
+  constructor(bytes: ByteStream) {
+    this.#chunks = bytes[Symbol.asyncIterator]();
   }
 
   /** Returns up to `maxBytes` bytes, or an empty buffer at the end of the stream. */
-  async take(most: number): Promise<Buffer> {
+  async read(maxBytes: number): Promise<Buffer> {
     await this.#fill();
-    const piece = this.#rest.subarray(0, most);
-    this.#rest = this.#rest.subarray(piece.length);
-    return piece;
+    const chunk = this.#buffered.subarray(0, maxBytes);
+    this.#buffered = this.#buffered.subarray(chunk.length);
+    return chunk;
   }
-  async line(): Promise<string> {
+  async readLine(): Promise<string> {
     const parts: Buffer[] = [];
     for (let length = 0; length <= limits.fileset_manifest_bytes_max;) {
       await this.#fill();
-      const end = this.#rest.indexOf('\n');
-      const piece = await this.take(end < 0 ? this.#rest.length : end + 1);
-      if (piece.length === 0) break;
-      parts.push(piece);
-      length += piece.length;
+      const end = this.#buffered.indexOf('\n');
+      const chunk = await this.read(end < 0 ? this.#buffered.length : end + 1);
+      if (chunk.length === 0) break;
+      parts.push(chunk);
+      length += chunk.length;
       if (end >= 0) return Buffer.concat(parts).toString('utf8', 0, length - 1);
     }
-    throw damaged('their manifest is truncated or too long');
+    throw createFilesetDamagedError('their manifest is truncated or too long');
   }
   async close(): Promise<void> {
-    await this.#pieces.return?.();
+    await this.#chunks.return?.();
   }
 
   async #fill(): Promise<void> {
-    if (this.#rest.length > 0) return;
-    const next = await this.#pieces.next().catch((error: NodeJS.ErrnoException) => {
-      throw error.code?.startsWith('Z_') ? damaged(error.message) : error;
+    if (this.#buffered.length > 0) return;
+    const next = await this.#chunks.next().catch((error: NodeJS.ErrnoException) => {
+      throw error.code?.startsWith('Z_') ? createFilesetDamagedError(error.message) : error;
     });
-    if (!next.done) this.#rest = next.value;
+    if (!next.done) this.#buffered = next.value;
   }
 }

@@ -4,11 +4,11 @@
  */
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
-import { folderMountsOf } from './mounts.js';
+import { listFolderMounts } from './mounts.js';
 
 /** Returns a version for each folder that the services mount. If services disagree, the first one wins. */
-export function versionsIn(specs: readonly ServiceSpec[], since: string): FolderVersion[] {
-  const mounts = specs.flatMap(({ task_template }) => folderMountsOf(task_template));
+export function deriveFolderVersions(specs: readonly ServiceSpec[], since: string): FolderVersion[] {
+  const mounts = specs.flatMap(({ task_template }) => listFolderMounts(task_template));
   return mounts
     .filter((mount) => mounts.find(({ volume }) => volume === mount.volume) === mount)
     .map(({ volume, digest, is_data }) => ({
@@ -26,5 +26,5 @@ export function versionsIn(specs: readonly ServiceSpec[], since: string): Folder
  * Older managers did not store `folders`, so they are derived from the services. That works because a revision lists
  * the deployed services before those that the deploy left unchanged.
  */
-export const foldersOf = ({ folders, services, created_at }: StackRevision): FolderVersion[] =>
-  folders.length > 0 ? folders : versionsIn(services, created_at);
+export const getFolderVersions = ({ folders, services, created_at }: StackRevision): FolderVersion[] =>
+  folders.length > 0 ? folders : deriveFolderVersions(services, created_at);

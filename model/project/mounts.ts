@@ -10,17 +10,17 @@ import type { ContainerSpec, Mount, ServiceSpec, Task, TaskSpec } from '../../pr
 import { readStackLabel } from '../labels.js';
 
 /** Returns the filesets that a service or a task with these labels needs. */
-export function filesetsOf(labels: Readonly<Record<string, string>>, { container_spec }: TaskSpec): FilesetRef[] {
+export function listFilesetRefs(labels: Readonly<Record<string, string>>, { container_spec }: TaskSpec): FilesetRef[] {
   const stack = readStackLabel(labels);
   return container_spec.project_mounts.flatMap(({ digest }) => (digest === '' ? [] : { stack, digest }));
 }
 
 /** Returns the project mounts that are merged into volumes. */
-export const folderMountsOf = ({ container_spec }: TaskSpec): ProjectMount[] =>
+export const listFolderMounts = ({ container_spec }: TaskSpec): ProjectMount[] =>
   container_spec.project_mounts.filter(({ volume }) => volume !== '');
 
-export const folderMountOf = (spec: Pick<ServiceSpec, 'task_template'>, volume: string): ProjectMount | undefined =>
-  folderMountsOf(spec.task_template).find((mount) => mount.volume === volume);
+export const findFolderMount = (spec: Pick<ServiceSpec, 'task_template'>, volume: string): ProjectMount | undefined =>
+  listFolderMounts(spec.task_template).find((mount) => mount.volume === volume);
 
 /** Returns the specification with these versions of its folders. */
 export function withFolderVersions(spec: ServiceSpec, versions: readonly FolderVersion[]): ServiceSpec {
@@ -40,7 +40,11 @@ export const mayBeReproducible = ({ volume, is_data, is_bound }: ProjectMount): 
  * copy from the project's files, so the store does not track the volume, and it ties no task to a node. `spec` is the
  * current spec of the task's service.
  */
-export function isReproducible(task: Pick<Task, 'spec'>, spec: Pick<ServiceSpec, 'volumes'>, name: string): boolean {
+export function isReproducibleVolume(
+  task: Pick<Task, 'spec'>,
+  spec: Pick<ServiceSpec, 'volumes'>,
+  name: string,
+): boolean {
   const mount = task.spec.container_spec.project_mounts.find(({ volume }) => volume === name);
   return mount !== undefined && mayBeReproducible(mount) && !spec.volumes.some(({ source }) => source === name);
 }
@@ -50,23 +54,25 @@ export function isReproducible(task: Pick<Task, 'spec'>, spec: Pick<ServiceSpec,
  * gets read-only copies of the project files, so that nothing is merged into a real volume. The mount of `keptVolume`
  * is unchanged.
  */
-export function withCopiesOnly(spec: ContainerSpec, kept: string): ContainerSpec {
-  const projectOf = ({ type, source }: Mount): ProjectMount | undefined =>
-    type === 'volume' && source !== kept ? spec.project_mounts.find(({ volume }) => volume === source) : undefined;
-  const copyOf = (mount: Mount): ProjectMount | undefined => {
-    const project = projectOf(mount);
-    const isWhole = project && !project.is_data && (mount.volume_options?.subpath ?? '') === project.file;
-    return isWhole ? { ...project, volume: '', target: mount.target } : undefined;
+export function withReadOnlyProjectCopies(spec: ContainerSpec, keptVolume: string): ContainerSpec {
+  const findProjectMount = ({ type, source }: Mount): ProjectMount | undefined =>
+    type === 'volume' && source !== keptVolume
+      ? spec.project_mounts.find(({ volume }) => volume === source)
+      : undefined;
+  const toReadOnlyCopy = (mount: Mount): ProjectMount | undefined => {
+    const project = findProjectMount(mount);
+    const canCopy = project && !project.is_data && (mount.volume_options?.subpath ?? '') === project.file;
+    return canCopy ? { ...project, volume: '', target: mount.target } : undefined;
   };
   return {
     ...spec,
     mounts: spec.mounts.flatMap((mount) => {
-      if (copyOf(mount)) return [];
-      return projectOf(mount) ? { ...mount, volume_options: null } : mount;
+      if (toReadOnlyCopy(mount)) return [];
+      return findProjectMount(mount) ? { ...mount, volume_options: null } : mount;
     }),
     project_mounts: [
       ...spec.project_mounts.filter(({ volume }) => volume === ''),
-      ...spec.mounts.flatMap((mount) => copyOf(mount) ?? []),
+      ...spec.mounts.flatMap((mount) => toReadOnlyCopy(mount) ?? []),
     ],
   };
 }

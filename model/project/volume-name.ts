@@ -8,12 +8,12 @@ const LENGTH_MAX = 80;
  * found by this name, so the format must never change. If the name cannot represent the path exactly, a hash is
  * appended.
  */
-export function projectVolumeName(stack: string, path: string): string {
+export function formatProjectVolumeName(stack: string, path: string): string {
   if (path === '.') return `${stack}_project`;
   const names = path.replace(/^\.\//, '').split('/');
-  const plain = names.join(SEPARATOR);
-  const isSpelled = names.every((name) => /^[\w.]+(-[\w.]+)*$/.test(name)) && plain.length <= LENGTH_MAX;
-  if (isSpelled) return `${stack}_project.${plain}`;
+  const joined = names.join(SEPARATOR);
+  const isRepresentable = names.every((name) => /^[\w.]+(-[\w.]+)*$/.test(name)) && joined.length <= LENGTH_MAX;
+  if (isRepresentable) return `${stack}_project.${joined}`;
   const hash = createHash('sha256').update(path).digest('hex').slice(0, 8);
-  return `${stack}_project.${plain.replace(/[^\w.-]/g, '_').slice(0, LENGTH_MAX)}---${hash}`;
+  return `${stack}_project.${joined.replace(/[^\w.-]/g, '_').slice(0, LENGTH_MAX)}---${hash}`;
 }

@@ -2,11 +2,11 @@
  * Warns that a rollback does not restore the volume and backup policies of the earlier revision, but keeps the current
  * ones (see version.ts).
  */
-import { sameMessage } from '../../proto/objects.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, VolumePolicy } from '../../proto/types.js';
-import { namedVolumes } from '../volume/policy.js';
+import { listNamedVolumeSources } from '../volume/policy.js';
 
-const KEYS: Record<Exclude<keyof VolumePolicy, 'source'>, string> = {
+const STACK_FILE_KEYS: Record<Exclude<keyof VolumePolicy, 'source'>, string> = {
   standby: 'x-standby',
   backup: 'x-backup',
   on_loss: 'x-on-loss',
@@ -14,31 +14,31 @@ const KEYS: Record<Exclude<keyof VolumePolicy, 'source'>, string> = {
 };
 
 /** `target` are the services in the revision to roll back to, and `current` the services whose policies are kept. */
-export function keptPolicyWarnings(wanted: readonly ServiceSpec[], present: readonly ServiceSpec[]): string[] {
-  const warnings = wanted.flatMap((earlier) => {
-    const live = present.find(({ name }) => name === earlier.name);
+export function listKeptPolicyWarnings(target: readonly ServiceSpec[], current: readonly ServiceSpec[]): string[] {
+  const warnings = target.flatMap((earlier) => {
+    const live = current.find(({ name }) => name === earlier.name);
     if (!live) return [];
-    const mounted = namedVolumes(live.task_template);
-    const sources = namedVolumes(earlier.task_template).filter((source) => mounted.includes(source));
+    const mounted = listNamedVolumeSources(live.task_template);
+    const sources = listNamedVolumeSources(earlier.task_template).filter((source) => mounted.includes(source));
     return [
-      ...sources.flatMap((source) => ofVolume(source, earlier, live)),
-      ...warning('x-backup of the stack', earlier.stack_backup, live.stack_backup),
+      ...sources.flatMap((source) => listVolumeWarnings(source, earlier, live)),
+      ...describeKeptPolicy('x-backup of the stack', earlier.stack_backup, live.stack_backup),
     ];
   });
   return [...new Set(warnings)];
 }
 
-function ofVolume(source: string, ...specs: [earlier: ServiceSpec, live: ServiceSpec]): string[] {
+function listVolumeWarnings(source: string, ...specs: [earlier: ServiceSpec, live: ServiceSpec]): string[] {
   const [earlier, live] = specs.map(({ volumes }) => volumes.find((policy) => policy.source === source));
-  return (Object.keys(KEYS) as (keyof typeof KEYS)[]).flatMap((field) =>
-    warning(`${KEYS[field]} of volume ${source}`, earlier?.[field], live?.[field]),
+  return (Object.keys(STACK_FILE_KEYS) as (keyof typeof STACK_FILE_KEYS)[]).flatMap((field) =>
+    describeKeptPolicy(`${STACK_FILE_KEYS[field]} of volume ${source}`, earlier?.[field], live?.[field]),
   );
 }
 
 const isSet = (value: unknown): boolean => Boolean(value) && value !== 'inherit';
 
-function warning(key: string, earlier: unknown, live: unknown): string[] {
+function describeKeptPolicy(key: string, earlier: unknown, live: unknown): string[] {
   if (!isSet(live))
     return isSet(earlier) ? [`a rollback does not bring back ${key}. Deploy a stack file that has the key`] : [];
-  return sameMessage([earlier], [live]) ? [] : [`a rollback keeps the current ${key}. Only a deploy changes the key`];
+  return isSameMessage([earlier], [live]) ? [] : [`a rollback keeps the current ${key}. Only a deploy changes the key`];
 }

@@ -1,16 +1,19 @@
 import type { StackRevision } from '../../proto/types.js';
 import { isOneOffJob } from '../service/mode.js';
-import { isBehind } from './stack-history.js';
+import { isDependencyBehind } from './stack-history.js';
 
 /**
  * Warns if a service in the revision is newer than the migration job that it depends on. That happens if somebody has
  * rolled back only the job.
  */
-export function missingMigrations({ number, services }: StackRevision, history: readonly StackRevision[]): string[] {
+export function listMissingMigrationWarnings(
+  { number, services }: StackRevision,
+  history: readonly StackRevision[],
+): string[] {
   return services.flatMap((spec) =>
     services
       .filter((job) => isOneOffJob(job) && spec.depends_on.some(({ service }) => service === job.name))
-      .filter((job) => isBehind(history, job, spec, { together: false }))
+      .filter((job) => isDependencyBehind(history, job, spec, { together: false }))
       .map(
         (job) =>
           `in revision ${number}, job ${job.name} is older than ${spec.name}. So that code may run without its migration`,

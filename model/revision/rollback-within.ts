@@ -9,15 +9,15 @@ import { FAULTS_LEVEL } from '../features/table.js';
 const FLAG = '--rollback-within';
 
 /** Throws INVALID_FIELD. */
-export function checkRollbackWithin(span: Nanos): Nanos {
-  const most = millisToNanos(limits.rollback_within_ms_max);
-  if (span >= 0 && span <= most) return span;
-  const expected = `at most ${formatDuration(most)}`;
+export function validateRollbackWithin(span: Nanos): Nanos {
+  const max = millisToNanos(limits.rollback_within_ms_max);
+  if (span >= 0 && span <= max) return span;
+  const expected = `at most ${formatDuration(max)}`;
   throw swarmError('INVALID_FIELD', { field: FLAG, value: formatDuration(span), expected });
 }
 
 /** Throws FEATURE_UNAVAILABLE. An older manager would ignore the option. */
-export function checkRollbackWithinAvailable({ feature_level: level }: Cluster): void {
+export function ensureRollbackWithinSupported({ feature_level: level }: Cluster): void {
   if (level >= FAULTS_LEVEL) return;
   const remedy = 'Upgrade swarm-ts on all managers, with "swarm upgrade"';
   throw swarmError('FEATURE_UNAVAILABLE', { features: FLAG, needed: FAULTS_LEVEL, level, remedy });

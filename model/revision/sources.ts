@@ -10,34 +10,40 @@ import type { StackRevision } from '../../proto/types.js';
  * Returns the sources of `revision`. A rollback inherits them from its target, and any other revision without sources
  * from the previous revision.
  */
-export function sourcesOf(history: readonly StackRevision[], revision = history.at(-1)): DeploySources | null {
+export function findDeploySources(history: readonly StackRevision[], revision = history.at(-1)): DeploySources | null {
   if (!revision || revision.sources) return revision?.sources ?? null;
   const earlier = history.filter(({ number }) => number < revision.number);
   const origin =
     revision.cause === 'rolled_back' ? earlier.find(({ number }) => number === revision.restores) : earlier.at(-1);
-  return origin ? sourcesOf(earlier, origin) : null;
+  return origin ? findDeploySources(earlier, origin) : null;
 }
 
-export const STORED_SOURCE = 'the cluster';
+export const STORED_VARIABLES_SOURCE = 'the cluster';
 
-export const boundedSources = (sources: DeploySources | null): DeploySources | null =>
+export const dropOversizedSources = (sources: DeploySources | null): DeploySources | null =>
   Buffer.byteLength(JSON.stringify(sources)) <= limits.deploy_sources_bytes_max ? sources : null;
 
-export const variablesText = ({ variables }: DeploySources): string =>
+export const describeVariableSources = ({ variables }: DeploySources): string =>
   variables.length > 0 ? `variables from ${variables.join(', ')}` : 'no variables';
-export const filesText = ({ files }: DeploySources): string => files.join(', ');
+export const describeSourceFiles = ({ files }: DeploySources): string => files.join(', ');
 
-export function changedSourceWarnings(stack: string, history: readonly StackRevision[], next: DeploySources): string[] {
-  const last = sourcesOf(history);
+export function listChangedSourceWarnings(
+  stack: string,
+  history: readonly StackRevision[],
+  next: DeploySources,
+): string[] {
+  const last = findDeploySources(history);
   if (!last) return [];
   // Switching to stored variables needs no warning: they belong to this very stack, and are meant to replace other
   // sources.
   const isImport =
-    next.variables.includes(STORED_SOURCE) &&
-    next.variables.every((one) => one === STORED_SOURCE || last.variables.includes(one));
-  const changed = (isImport ? [filesText] : [filesText, variablesText]).filter((text) => text(last) !== text(next));
+    next.variables.includes(STORED_VARIABLES_SOURCE) &&
+    next.variables.every((source) => source === STORED_VARIABLES_SOURCE || last.variables.includes(source));
+  const changed = (isImport ? [describeSourceFiles] : [describeSourceFiles, describeVariableSources]).filter(
+    (describe) => describe(last) !== describe(next),
+  );
   if (changed.length === 0) return [];
-  const [before, now] = [last, next].map((sources) => changed.map((text) => text(sources)).join(' and '));
+  const [before, now] = [last, next].map((sources) => changed.map((describe) => describe(sources)).join(' and '));
   return [
     `stack ${stack} was deployed with ${before}, but this deploy has ${now}. Check that you mean this stack and these files`,
   ];

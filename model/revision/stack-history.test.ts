@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeStackRevision } from '../../proto/objects.js';
 import type { StackRevision } from '../../proto/types.js';
-import { rollbackTarget } from './stack-history.js';
+import { findRollbackTarget } from './stack-history.js';
 
 /** Takes the image ("": no services) and the state of the revisions 1, 2, and so on. */
 function targetAfter(...history: [image: string, state: StackRevision['state']][]): number | undefined {
@@ -10,7 +10,7 @@ function targetAfter(...history: [image: string, state: StackRevision['state']][
     const services = image ? [{ name: 'web', task_template: { container_spec: { image } } }] : [];
     return makeStackRevision({ number: at + 1, state, services });
   });
-  return rollbackTarget(revisions)?.number;
+  return findRollbackTarget(revisions)?.number;
 }
 
 test('a deploy that has not succeeded goes back to the last success, or else to the state before', () => {

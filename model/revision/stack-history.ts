@@ -4,18 +4,19 @@
  * is a failure that was noticed after the revision had succeeded.
  */
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
-import { isSameTask, isSameVersion } from './version.js';
+import { isSameTaskTemplate, isSameVersion } from './version.js';
 
-type History = readonly StackRevision[];
+type StackHistory = readonly StackRevision[];
 
-export const isUnderWay = ({ state }: StackRevision): boolean => state === 'applying' || state === 'converging';
+export const isRevisionInProgress = ({ state }: StackRevision): boolean =>
+  state === 'applying' || state === 'converging';
 
 /** Whether the services are still as this revision has left them. */
-export const concernsServices = ({ state, rollback_on_failure }: StackRevision): boolean =>
+export const isRevisionInEffect = ({ state, rollback_on_failure }: StackRevision): boolean =>
   state !== 'superseded' && !(state === 'failed' && rollback_on_failure);
 
 /** Whether the revision fails if it makes no progress for `limits.deploy_progress_ms`. A timeout replaces that rule. */
-export const needsProgress = ({ timeout, rollback_on_failure, cause }: StackRevision): boolean =>
+export const hasProgressDeadline = ({ timeout, rollback_on_failure, cause }: StackRevision): boolean =>
   timeout === 0 && (rollback_on_failure || cause === 'rolled_back');
 
 /**
@@ -23,31 +24,31 @@ export const needsProgress = ({ timeout, rollback_on_failure, cause }: StackRevi
  * with `--rollback-on-failure`, where the result decides whether the release stays, nor while steps are being applied:
  * a step that takes over a port needs the previous update to be complete.
  */
-export const endsEarly = ({ state, rollback_on_failure }: StackRevision): boolean =>
+export const canFinishEarly = ({ state, rollback_on_failure }: StackRevision): boolean =>
   !rollback_on_failure && state !== 'applying';
 
-export const hasFailed = ({ state, fault }: StackRevision): boolean => state === 'failed' || fault !== null;
+export const hasRevisionFailed = ({ state, fault }: StackRevision): boolean => state === 'failed' || fault !== null;
 
 /** Returns the last revision that has succeeded, and has no fault. */
-export const lastGood = (history: History): StackRevision | undefined =>
+export const findLastGoodStackRevision = (history: StackHistory): StackRevision | undefined =>
   history.findLast(({ state, fault }) => state === 'succeeded' && !fault);
 
-export const stateOf = ({ state, fault }: StackRevision): StackRevision['state'] | 'faulty' =>
+export const getRevisionDisplayState = ({ state, fault }: StackRevision): StackRevision['state'] | 'faulty' =>
   state === 'succeeded' && fault ? 'faulty' : state;
 
 /** Returns `revision 4`, or `revision 4 "a1b2c3d Fix the basket"`. */
-export const titleOf = ({ number, name }: Pick<StackRevision, 'number' | 'name'>): string =>
+export const formatRevisionTitle = ({ number, name }: Pick<StackRevision, 'number' | 'name'>): string =>
   `revision ${number}${name && ` "${name}"`}`;
 
 /** Returns the last revision that a user has asked for. */
-export const lastRequested = (history: History): StackRevision | undefined =>
+export const findLastRequestedRevision = (history: StackHistory): StackRevision | undefined =>
   history.findLast(({ request_id }) => request_id !== '');
 
 /**
  * Returns the names of the services that the revision's steps have reached so far. The revision's result depends on
  * these services.
  */
-export const changedBy = ({ steps, steps_done }: StackRevision): string[] =>
+export const listChangedServices = ({ steps, steps_done }: StackRevision): string[] =>
   steps.slice(0, steps_done).flatMap(({ service, removes }) => (removes ? [] : [service]));
 
 /** Whether the revision records a removal of the stack that no rollback has undone. */
@@ -55,7 +56,7 @@ export const isRemoval = ({ removal }: StackRevision): boolean => removal !== nu
 
 export interface RevisionTable {
   values(): Iterable<StackRevision>;
-  byStack(stack: string): History;
+  byStack(stack: string): StackHistory;
 }
 
 export interface UndoableRemoval {
@@ -75,43 +76,45 @@ export const listUndoableRemovals = (table: RevisionTable): UndoableRemoval[] =>
   });
 
 /** Returns the names of the stacks with a history that does not end in a removal. */
-export const deployedStacks = (table: RevisionTable): string[] =>
+export const listDeployedStacks = (table: RevisionTable): string[] =>
   [...new Set(Array.from(table.values(), ({ stack }) => stack))].filter(
     (stack) => !table.byStack(stack).at(-1)?.removal,
   );
 
 /** Leaves out the revisions of an earlier stack with this name, and the removals themselves. */
-export const sinceRemoval = (history: History): History =>
+export const listRevisionsSinceRemoval = (history: StackHistory): StackHistory =>
   history.slice(history.findLastIndex(isRemoval) + 1).filter(({ removal }) => !removal);
 
 /** Returns the removal that a rollback to the revision with this number would undo. */
-export const removalAfter = (history: History, number: number): StackRevision | undefined =>
+export const findRemovalAfter = (history: StackHistory, number: number): StackRevision | undefined =>
   number === 0 ? undefined : history.find((revision) => revision.number > number && isRemoval(revision));
 
 /**
  * Returns the default target of a rollback. If the last revision has succeeded, that is the last good revision with
  * different services. Otherwise it is the last good revision, or else the previous one.
  */
-export function rollbackTarget(all: History): StackRevision | undefined {
-  const history = sinceRemoval(all);
-  const [present, earlier] = [history.at(-1), history.slice(0, -1)];
-  if (present?.state !== 'succeeded') return lastGood(earlier) ?? earlier.at(-1);
+export function findRollbackTarget(all: StackHistory): StackRevision | undefined {
+  const history = listRevisionsSinceRemoval(all);
+  const [current, earlier] = [history.at(-1), history.slice(0, -1)];
+  if (current?.state !== 'succeeded') return findLastGoodStackRevision(earlier) ?? earlier.at(-1);
   // Skip revisions without services, so that nobody removes the whole stack by accident.
-  return lastGood(earlier.filter(({ services }) => services.length > 0 && !isSameStack(services, present.services)));
+  return findLastGoodStackRevision(
+    earlier.filter(({ services }) => services.length > 0 && !isSameStack(services, current.services)),
+  );
 }
 
 /**
  * Returns the rollback that last replaced the services of `revision`. Returns undefined if they were replaced in
  * another way.
  */
-export function undoingOf(revision: StackRevision, history: History): StackRevision | undefined {
+export function findUndoingRollback(revision: StackRevision, history: StackHistory): StackRevision | undefined {
   const last = history.findLastIndex(({ services }) => isSameStack(services, revision.services));
   const next = history.slice(last + 1).find(({ cause }) => cause !== 'found');
   return next?.cause === 'rolled_back' ? next : undefined;
 }
 
 /** Whether this version of a service of `target` has run successfully. A rollback need not run such a job again. */
-export const hasProvedItself = (spec: ServiceSpec, target: StackRevision, history: History): boolean =>
+export const hasVersionSucceeded = (spec: ServiceSpec, target: StackRevision, history: StackHistory): boolean =>
   (target.cause === 'found' && !target.unproven.includes(spec.name)) ||
   history.some(({ state, services }) => state === 'succeeded' && hasVersion(services, spec));
 
@@ -119,24 +122,24 @@ export const hasProvedItself = (spec: ServiceSpec, target: StackRevision, histor
  * Whether `dependency` was rolled back to a task template from before the deploy that introduced the task template of
  * `dependent`. With `together`, that counts only if this deploy changed the dependency too.
  */
-export function isBehind(
-  history: History,
+export function isDependencyBehind(
+  history: StackHistory,
   dependency: ServiceSpec,
   dependent: ServiceSpec,
   { together }: { together: boolean },
 ): boolean {
-  const at = history.findIndex((revision) => hasTasks(revision, dependent));
-  const [previous, deploy] = [history[at - 1], history[at]];
+  const deployIndex = history.findIndex((revision) => hasTaskTemplate(revision, dependent));
+  const [previous, deploy] = [history[deployIndex - 1], history[deployIndex]];
   const needed = deploy?.services.find(({ name }) => name === dependency.name);
   if (!previous || deploy?.cause !== 'deployed' || !needed) return false;
-  if (together && hasTasks(previous, needed)) return false;
-  const hasPresent = (revision: StackRevision): boolean => hasTasks(revision, dependency);
-  const forward = history.slice(at).filter(({ cause }) => cause === 'deployed');
-  return history.slice(0, at).some(hasPresent) && !forward.some(hasPresent);
+  if (together && hasTaskTemplate(previous, needed)) return false;
+  const hasCurrentDependency = (revision: StackRevision): boolean => hasTaskTemplate(revision, dependency);
+  const laterDeploys = history.slice(deployIndex).filter(({ cause }) => cause === 'deployed');
+  return history.slice(0, deployIndex).some(hasCurrentDependency) && !laterDeploys.some(hasCurrentDependency);
 }
 
-export const hasTasks = ({ services }: StackRevision, { name, task_template }: ServiceSpec): boolean =>
-  services.some((spec) => spec.name === name && isSameTask(spec.task_template, task_template));
+export const hasTaskTemplate = ({ services }: StackRevision, { name, task_template }: ServiceSpec): boolean =>
+  services.some((spec) => spec.name === name && isSameTaskTemplate(spec.task_template, task_template));
 
 /** Whether both lists have the same services in the same versions. */
 export function isSameStack(a: readonly ServiceSpec[], b: readonly ServiceSpec[]): boolean {
@@ -144,6 +147,6 @@ export function isSameStack(a: readonly ServiceSpec[], b: readonly ServiceSpec[]
 }
 
 export function hasVersion(services: readonly ServiceSpec[], spec: ServiceSpec): boolean {
-  const own = services.find(({ name }) => name === spec.name);
-  return own !== undefined && isSameVersion(own, spec);
+  const match = services.find(({ name }) => name === spec.name);
+  return match !== undefined && isSameVersion(match, spec);
 }

@@ -1,7 +1,7 @@
 import type { ServiceSpec } from '../../proto/types.js';
-import { storedNetworks } from '../network/needs.js';
-import { mapTargets } from '../network/targets.js';
-import { mapSecrets, secretsOf } from '../route/secrets.js';
+import { listClusterNetworks } from '../network/needs.js';
+import { mapNetworkTargets } from '../network/targets.js';
+import { mapSecrets, listSecretRefs } from '../route/secrets.js';
 
 /**
  * Returns the specification with each reference to a network, secret or config replaced by that object's successor.
@@ -9,27 +9,27 @@ import { mapSecrets, secretsOf } from '../route/secrets.js';
  */
 export function withSuccessors(
   spec: ServiceSpec,
-  successorOf: (id: string) => { id: string; name: string } | undefined,
+  findSuccessor: (id: string) => { id: string; name: string } | undefined,
 ): ServiceSpec {
   const { container_spec: container } = spec.task_template;
   const configs = container.configs.map((ref) => {
-    const next = successorOf(ref.config_id);
+    const next = findSuccessor(ref.config_id);
     return next ? { ...ref, config_id: next.id, config_name: next.name } : ref;
   });
   const task_template = { ...spec.task_template, container_spec: { ...container, configs } };
   const withSecrets = mapSecrets({ ...spec, task_template }, ({ secret_id }) => {
-    const next = successorOf(secret_id);
+    const next = findSuccessor(secret_id);
     return next ? { secret_id: next.id, secret_name: next.name } : {};
   });
-  return mapTargets(withSecrets, (id) => successorOf(id)?.id ?? id);
+  return mapNetworkTargets(withSecrets, (id) => findSuccessor(id)?.id ?? id);
 }
 
 /** Returns the ids of the networks, secrets and configs that the specifications refer to. */
-export const objectIdsOf = (specs: readonly ServiceSpec[]): Set<string> =>
+export const collectReferencedIds = (specs: readonly ServiceSpec[]): Set<string> =>
   new Set(
     specs.flatMap((spec) => [
-      ...storedNetworks(spec.task_template).map(({ target }) => target),
-      ...secretsOf(spec).map(({ secret_id }) => secret_id),
+      ...listClusterNetworks(spec.task_template).map(({ target }) => target),
+      ...listSecretRefs(spec).map(({ secret_id }) => secret_id),
       ...spec.task_template.container_spec.configs.map(({ config_id }) => config_id),
     ]),
   );

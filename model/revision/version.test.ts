@@ -3,7 +3,7 @@ import test from 'node:test';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { isSameTask, isSameVersion, restoredSpec, withLoginOf } from './version.js';
+import { isSameTaskTemplate, isSameVersion, buildRollbackSpec, withCurrentRegistryLogin } from './version.js';
 
 const spec = (container: ContainerSpecInput = {}, more: ServiceSpecInput = {}, force_update = 0) =>
   makeServiceSpec({
@@ -22,7 +22,7 @@ test('replicas, logins, forced restarts and empty settings are no part of a vers
 test('a label makes another version with the same tasks, and a variable other tasks', () => {
   const compare = (other = spec()) => [
     isSameVersion(spec(), other),
-    isSameTask(spec().task_template, other.task_template),
+    isSameTaskTemplate(spec().task_template, other.task_template),
   ];
   assert.deepEqual(compare(spec({}, { labels: { a: '1' } })), [false, true]);
   assert.deepEqual(compare(spec({ env: ['A=1'] })), [false, false]);
@@ -30,7 +30,7 @@ test('a label makes another version with the same tasks, and a variable other ta
 
 test('a restored version keeps the present replicas, login and count of restarts', () => {
   const live = spec({ image: 'a.test/app:2', ...login('new') }, replicas(5), 7);
-  assert.deepEqual(restoredSpec(spec(login('old'), { labels: { a: '1' } }), live), {
+  assert.deepEqual(buildRollbackSpec(spec(login('old'), { labels: { a: '1' } }), live), {
     ...spec(login('new'), { ...replicas(5), labels: { a: '1' } }, 7),
   });
 });
@@ -38,11 +38,11 @@ test('a restored version keeps the present replicas, login and count of restarts
 test('the size of a job belongs to its version', () => {
   const job = (total_completions: number) => spec({}, { mode: { replicated_job: { total_completions } } });
   assert.equal(isSameVersion(job(1), job(2)), false);
-  assert.deepEqual(restoredSpec(job(1), job(2)), job(1));
+  assert.deepEqual(buildRollbackSpec(job(1), job(2)), job(1));
 });
 
 test('a login never goes to another registry', () => {
   const live = spec({ image: 'b.test/app', ...login('of b') }).task_template;
   for (const { task_template: earlier } of [spec(), spec(login('of a'))])
-    assert.deepEqual(withLoginOf(live, earlier), earlier);
+    assert.deepEqual(withCurrentRegistryLogin(live, earlier), earlier);
 });

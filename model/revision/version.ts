@@ -2,38 +2,40 @@
  * Defines which parts of a specification make up a version of a service. The number of replicas, the registry login and
  * the count of forced restarts do not: a rollback keeps their current values.
  */
-import { sameMessage } from '../../proto/objects.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec, TaskSpec } from '../../proto/types.js';
-import { isSameRegistry, loginFor } from '../image/registry-login.js';
-import { meaningOf } from '../task/meaning.js';
-import { withPoliciesOf } from '../volume/policy.js';
+import { isSameRegistry, selectRegistryLogin } from '../image/registry-login.js';
+import { normalizeTaskSpec } from '../task/normalize-spec.js';
+import { withCurrentPolicies } from '../volume/policy.js';
 
 /** Returns the specification without the fields that are not part of its version. */
-export function versionOf(spec: ServiceSpec): ServiceSpec {
+export function toVersionSpec(spec: ServiceSpec): ServiceSpec {
   const mode = spec.mode.replicated ? { ...spec.mode, replicated: { replicas: 0 } } : spec.mode;
-  return { ...spec, mode, task_template: unforced(spec.task_template) };
+  return { ...spec, mode, task_template: normalizeTemplate(spec.task_template) };
 }
 
-const unforced = (template: TaskSpec): TaskSpec => ({ ...meaningOf(template), force_update: 0 });
+const normalizeTemplate = (template: TaskSpec): TaskSpec => ({ ...normalizeTaskSpec(template), force_update: 0 });
 
-export const isSameVersion = (a: ServiceSpec, b: ServiceSpec): boolean => sameMessage(versionOf(a), versionOf(b));
+export const isSameVersion = (a: ServiceSpec, b: ServiceSpec): boolean =>
+  isSameMessage(toVersionSpec(a), toVersionSpec(b));
 
 /**
  * Whether two task templates are equivalent. Versions that differ only in labels or update settings have equivalent
  * templates.
  */
-export const isSameTask = (a: TaskSpec, b: TaskSpec): boolean => sameMessage(unforced(a), unforced(b));
+export const isSameTaskTemplate = (a: TaskSpec, b: TaskSpec): boolean =>
+  isSameMessage(normalizeTemplate(a), normalizeTemplate(b));
 
 /**
  * Returns the specification for rolling a service back from `live` to the version of `earlier`. The current volume
  * policies are kept too, so that a rollback does not stop the backups.
  */
-export function restoredSpec(earlier: ServiceSpec, live: ServiceSpec): ServiceSpec {
+export function buildRollbackSpec(earlier: ServiceSpec, live: ServiceSpec): ServiceSpec {
   const { force_update } = live.task_template;
   return {
-    ...withPoliciesOf(live, earlier),
+    ...withCurrentPolicies(live, earlier),
     mode: earlier.mode.replicated ? live.mode : earlier.mode,
-    task_template: { ...withLoginOf(live.task_template, earlier.task_template), force_update },
+    task_template: { ...withCurrentRegistryLogin(live.task_template, earlier.task_template), force_update },
   };
 }
 
@@ -41,9 +43,9 @@ export function restoredSpec(earlier: ServiceSpec, live: ServiceSpec): ServiceSp
  * Returns `earlier` with the current registry login, which may have changed since. If its image is from another
  * registry, it keeps its own login.
  */
-export function withLoginOf({ container_spec: live }: TaskSpec, earlier: TaskSpec): TaskSpec {
+export function withCurrentRegistryLogin({ container_spec: live }: TaskSpec, earlier: TaskSpec): TaskSpec {
   const { container_spec: container } = earlier;
-  const fits = isSameRegistry(container.image, live.image) || loginFor(container.image, live) !== '';
-  if (!fits || !live.pull_options) return earlier;
+  const loginApplies = isSameRegistry(container.image, live.image) || selectRegistryLogin(container.image, live) !== '';
+  if (!loginApplies || !live.pull_options) return earlier;
   return { ...earlier, container_spec: { ...container, pull_options: live.pull_options } };
 }

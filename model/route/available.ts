@@ -7,13 +7,14 @@ import { ROUTES_LEVEL, type Feature } from '../features/table.js';
  * Throws FEATURE_UNAVAILABLE if the cluster is too old for routes, or for one of their options. Clients must check
  * this, since an older manager would silently drop what it does not know.
  */
-export function checkRoutesAvailable(cluster: Pick<Cluster, 'feature_level'>, routes: readonly Route[] = []): void {
-  checkLevel(cluster, { name: 'routes', level: ROUTES_LEVEL });
+export function ensureRoutesSupported(cluster: Pick<Cluster, 'feature_level'>, routes: readonly Route[] = []): void {
+  ensureFeatureLevel(cluster, { name: 'routes', level: ROUTES_LEVEL });
   for (const route of routes)
-    for (const feature of knownFeatures.above(cluster.feature_level, 'Route', route)) checkLevel(cluster, feature);
+    for (const feature of knownFeatures.findUsedAbove(cluster.feature_level, 'Route', route))
+      ensureFeatureLevel(cluster, feature);
 }
 
-export function checkLevel(
+export function ensureFeatureLevel(
   { feature_level: level }: Pick<Cluster, 'feature_level'>,
   feature: Omit<Feature, 'indicators'>,
 ): void {

@@ -1,7 +1,7 @@
 /** Calls from a manager to a node about its reverse proxy. model/volume/calls/calls.ts describes their transport. */
-import type { Tally } from '../usage/requests.js';
+import type { RequestTally } from '../usage/requests.js';
 
-export interface RequestTotals extends Pick<Tally, 'requests' | 'errors'> {
+export interface RequestTotals extends Pick<RequestTally, 'requests' | 'errors'> {
   /** Counted since swarmd started. Nodes before 0.17.0 omit it. */
   disrupted?: DisruptionCounts;
 }
@@ -14,7 +14,7 @@ export interface DisruptionCounts {
   waiting?: number;
 }
 
-export interface RouteCalls {
+export interface ProxyNodeCalls {
   /**
    * Returns each service's request counts for the last 10 to 20 seconds, in the order of `serviceIds`. Returns no
    * counts if the node has no proxy.

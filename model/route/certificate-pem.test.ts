@@ -3,7 +3,7 @@ import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { DAY } from '../../lib/clock.js';
 import { ownCertificate } from '../../manager/routes/certificates/testing/own-certificate.js';
-import { checkSitePem, readSitePem } from './certificate-pem.js';
+import { validateSitePem, readSitePem } from './certificate-pem.js';
 
 const NOW = Date.UTC(2026, 0, 1);
 const SHOP = 'shop.example.com';
@@ -11,7 +11,7 @@ const { leaf, key, root } = await ownCertificate([SHOP, '*.apps.example.com', '1
 const other = await ownCertificate([SHOP], NOW, 90 * DAY);
 
 function faultOf(text: string | Buffer, host = SHOP, now = NOW): string {
-  const result = checkSitePem(Buffer.from(text), host, now);
+  const result = validateSitePem(Buffer.from(text), host, now);
   if ('pem' in result) return '';
   assert.ok(!result.why.includes(key.split('\n')[1] ?? ''));
   return result.fault;

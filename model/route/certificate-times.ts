@@ -2,30 +2,30 @@
 import { DAY, parseTime, type Millis } from '../../lib/clock.js';
 import type { IssuedCertificate } from '../../proto/types.js';
 
-export interface Validity {
+export interface CertificateValidity {
   notBefore: Millis;
   notAfter: Millis;
 }
 
-export const validityOf = ({ not_before, not_after }: IssuedCertificate): Validity => ({
+export const parseValidity = ({ not_before, not_after }: IssuedCertificate): CertificateValidity => ({
   notBefore: parseTime(not_before),
   notAfter: parseTime(not_after),
 });
 
-export const lifetimeOf = ({ notBefore, notAfter }: Validity): Millis => notAfter - notBefore;
+export const getLifetime = ({ notBefore, notAfter }: CertificateValidity): Millis => notAfter - notBefore;
 
 /** Renews as Let's Encrypt advises: when a third of the lifetime is left, or half for a short-lived certificate. */
-export function renewalByLifetime(validity: Validity): Millis {
-  const lifetime = lifetimeOf(validity);
+export function computeRenewalTime(validity: CertificateValidity): Millis {
+  const lifetime = getLifetime(validity);
   return validity.notAfter - Math.round(lifetime / (lifetime < 10 * DAY ? 2 : 3));
 }
 
 /** Leaves the leader time for several attempts: 3 days for a lifetime of 90 days, or 5 hours for one of 160 hours. */
-export const overdueAt = (issued: IssuedCertificate): Millis =>
-  parseTime(issued.renew_at) + lifetimeOf(validityOf(issued)) / 30;
+export const computeOverdueTime = (issued: IssuedCertificate): Millis =>
+  parseTime(issued.renew_at) + getLifetime(parseValidity(issued)) / 30;
 
 /**
  * For a certificate that the user provides. The result is later than the time at which common tools renew certificates.
  */
-export const ownOverdueAt = (validity: Validity): Millis =>
-  validity.notAfter - Math.min(lifetimeOf(validity) / 5, 21 * DAY);
+export const computeUserCertificateOverdueTime = (validity: CertificateValidity): Millis =>
+  validity.notAfter - Math.min(getLifetime(validity) / 5, 21 * DAY);

@@ -5,24 +5,25 @@
 import { nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceSpec, Task } from '../../proto/types.js';
-import { graceOf } from '../service/defaults.js';
+import { getMaxStopGracePeriod } from '../service/defaults.js';
 
 /** A long stop grace period suggests that requests may take long, so it extends the drain timeout. */
-const drainFor = (grace: Millis): Millis => Math.max(limits.route_drain_ms, grace);
+const computeDrainTimeout = (gracePeriod: Millis): Millis => Math.max(limits.route_drain_ms, gracePeriod);
 
-export const drainOf = ({ task_template }: ServiceSpec): Millis => drainFor(graceOf([task_template]));
+export const getServiceDrainTimeout = ({ task_template }: ServiceSpec): Millis =>
+  computeDrainTimeout(getMaxStopGracePeriod([task_template]));
 
 /** Reads the drain timeout from a message. Versions before 0.17.0 omit the field, which gives the default. */
-export const drainIn = ({ drain }: { drain: Nanos }): Millis => drainFor(nanosToMillis(drain));
+export const decodeDrainTimeout = ({ drain }: { drain: Nanos }): Millis => computeDrainTimeout(nanosToMillis(drain));
 
 /**
  * Returns the longest time that one of these tasks may need to stop: its grace period, plus the time by which that
  * extends the default drain timeout.
  */
-export function stopTimeOf(tasks: readonly Task[]): Millis {
-  const times = tasks.map(({ spec, stop_grace_period: own, route_ports }) => {
-    const grace = own === undefined ? graceOf([spec]) : nanosToMillis(own);
-    return grace + (route_ports.length > 0 ? drainFor(grace) - limits.route_drain_ms : 0);
+export function computeMaxStopTime(tasks: readonly Task[]): Millis {
+  const times = tasks.map(({ spec, stop_grace_period: taskGracePeriod, route_ports }) => {
+    const gracePeriod = taskGracePeriod === undefined ? getMaxStopGracePeriod([spec]) : nanosToMillis(taskGracePeriod);
+    return gracePeriod + (route_ports.length > 0 ? computeDrainTimeout(gracePeriod) - limits.route_drain_ms : 0);
   });
   return Math.max(0, ...times);
 }

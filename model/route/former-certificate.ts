@@ -5,12 +5,12 @@
 import type { Secret, Service } from '../../proto/types.js';
 import { readSitePem, type SitePem } from './certificate-pem.js';
 
-interface View {
+interface StoreView {
   services: { byRouteHost(host: string): Iterable<Service> };
   secrets: { get(id: string): Secret | undefined };
 }
 
-export function siteInSecret(secretId: string, { secrets }: Pick<View, 'secrets'>): SitePem | undefined {
+export function readSitePemFromSecret(secretId: string, { secrets }: Pick<StoreView, 'secrets'>): SitePem | undefined {
   const secret = secrets.get(secretId);
   const site = secret && readSitePem(secret.spec.data);
   return site && 'pem' in site ? site : undefined;
@@ -20,8 +20,8 @@ export function siteInSecret(secretId: string, { secrets }: Pick<View, 'secrets'
  * The former certificate can only be found until the service's next change, so the leader copies it into the host's
  * record.
  */
-export function formerSite(host: string, view: View): SitePem | undefined {
+export function findFormerSitePem(host: string, view: StoreView): SitePem | undefined {
   const routes = [...view.services.byRouteHost(host)].flatMap(({ previous_spec }) => previous_spec?.routes ?? []);
   const former = routes.find((route) => route.host === host && route.tls === 'secret');
-  return former && siteInSecret(former.secret_id, view);
+  return former && readSitePemFromSecret(former.secret_id, view);
 }

@@ -1,29 +1,32 @@
 /** Maintenance mode: the proxies answer all requests for a host with a static page. */
 import type { Cluster, Node, Route } from '../../proto/types.js';
 import { ROUTE_RULES_LEVEL } from '../features/table.js';
-import { hasRules } from './rules.js';
+import { hasRouteRules } from './rules.js';
 
-export const hostsInMaintenance = (cluster: Pick<Cluster, 'maintenance'> | undefined): ReadonlySet<string> =>
+export const getMaintenanceHosts = (cluster: Pick<Cluster, 'maintenance'> | undefined): ReadonlySet<string> =>
   new Set(cluster?.maintenance.map(({ host }) => host));
 
 /** Returns the hosts whose maintenance has begun, has ended, or whose page has changed. */
-export function changedHosts(before: Cluster | undefined, after: Cluster): string[] {
-  const pagesOf = (cluster?: Cluster) => new Map(cluster?.maintenance.map(({ host, page }) => [host, page]));
-  const [had, has] = [pagesOf(before), pagesOf(after)];
-  return [...new Set([...had.keys(), ...has.keys()])].filter((host) => had.get(host) !== has.get(host));
+export function listMaintenanceChanges(before: Cluster | undefined, after: Cluster): string[] {
+  const getPagesByHost = (cluster?: Cluster) => new Map(cluster?.maintenance.map(({ host, page }) => [host, page]));
+  const [oldPages, newPages] = [getPagesByHost(before), getPagesByHost(after)];
+  return [...new Set([...oldPages.keys(), ...newPages.keys()])].filter(
+    (host) => oldPages.get(host) !== newPages.get(host),
+  );
 }
 
 /**
  * Whether these routes need a proxy that supports access rules and maintenance pages. An older proxy would ignore
  * those, and leave the route open, so it must answer 503 for the service.
  */
-export const needsRules = (routes: readonly Route[], inMaintenance: ReadonlySet<string>): boolean =>
-  routes.some((route) => hasRules(route) || inMaintenance.has(route.host));
+export const needsRuleSupport = (routes: readonly Route[], inMaintenance: ReadonlySet<string>): boolean =>
+  routes.some((route) => hasRouteRules(route) || inMaintenance.has(route.host));
 
-export const knowsRules = ({ description }: Node): boolean => (description?.feature_level ?? 0) >= ROUTE_RULES_LEVEL;
+export const supportsRouteRules = ({ description }: Node): boolean =>
+  (description?.feature_level ?? 0) >= ROUTE_RULES_LEVEL;
 
 /** Returns a page that shows the message as plain text. */
-export function maintenancePage(message = 'This site is down for maintenance. Please try again soon.'): string {
+export function renderMaintenancePage(message = 'This site is down for maintenance. Please try again soon.'): string {
   const text = message.replace(/[&<>\n]/g, (character) => `&#${character.charCodeAt(0)};`);
   return `<!doctype html>
 <meta charset="utf-8">

@@ -1,7 +1,7 @@
 /** The ports on which the reverse proxies listen, and the ports at which they reach a service's tasks. */
 import type { PortConfig, Route, ServiceSpec, Task } from '../../proto/types.js';
 
-type Routed = Pick<ServiceSpec, 'routes'>;
+type RoutedSpec = Pick<ServiceSpec, 'routes'>;
 
 /** The TCP ports on which each proxy listens. */
 export const LISTEN_PORTS = { http: 80, https: 443 } as const;
@@ -12,13 +12,13 @@ export const PROXY_PORTS: readonly string[] = ['tcp/80', 'tcp/443', 'udp/443'];
 export const isProxyPort = ({ protocol, published_port }: PortConfig): boolean =>
   PROXY_PORTS.includes(`${protocol}/${published_port}`);
 
-export const tcpTargets = (ports: readonly Pick<PortConfig, 'protocol' | 'target_port'>[]): number[] => [
+export const listTcpTargetPorts = (ports: readonly Pick<PortConfig, 'protocol' | 'target_port'>[]): number[] => [
   ...new Set(ports.flatMap(({ protocol, target_port }) => (protocol === 'tcp' ? [target_port] : []))),
 ];
 
 export const leadsToTasks = (route: Route): boolean => route.redirect === '';
 
-export const routePortsOf = ({ routes }: Routed): number[] =>
+export const listRoutePorts = ({ routes }: RoutedSpec): number[] =>
   [...new Set(routes.filter(leadsToTasks).map(({ port }) => port))].sort((a, b) => a - b);
 
 /**
@@ -26,7 +26,10 @@ export const routePortsOf = ({ routes }: Routed): number[] =>
  * is then replaced, and gets its requests at the old port until then. With several ports, it is unknown which old port
  * corresponds to which new one.
  */
-export function formerPort({ route_ports: had }: Pick<Task, 'route_ports'>, spec: Routed): number | undefined {
-  const has = had.length === 1 ? routePortsOf(spec) : [];
-  return has.length === 1 && has[0] !== had[0] ? had[0] : undefined;
+export function findFormerRoutePort(
+  { route_ports: taskPorts }: Pick<Task, 'route_ports'>,
+  spec: RoutedSpec,
+): number | undefined {
+  const servicePorts = taskPorts.length === 1 ? listRoutePorts(spec) : [];
+  return servicePorts.length === 1 && servicePorts[0] !== taskPorts[0] ? taskPorts[0] : undefined;
 }

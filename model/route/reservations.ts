@@ -1,11 +1,11 @@
 /** The routes of a removed stack stay reserved while a rollback can bring it back. Pure. */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
-import { counted } from '../../lib/format.js';
+import { formatCount } from '../../lib/format.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Route } from '../../proto/types.js';
-import { howToShare } from '../access/confinement.js';
+import { adviseOnSharingResource } from '../access/confinement.js';
 import { listUndoableRemovals, type RevisionTable, type UndoableRemoval } from '../revision/stack-history.js';
-import { routeKey } from './hosts.js';
+import { getRouteKey } from './hosts.js';
 
 export interface RouteReservation extends Omit<UndoableRemoval, 'services'> {
   route: Route;
@@ -25,17 +25,22 @@ export function listForeignReservations(
   isOwn: (stack: string) => boolean,
 ): RouteReservation[] {
   const all = listReservations(revisions);
-  const own = new Set(all.filter(({ stack }) => isOwn(stack)).map(({ route }) => routeKey(route)));
-  return all.filter(({ route }) => !own.has(routeKey(route)));
+  const ownRouteKeys = new Set(all.filter(({ stack }) => isOwn(stack)).map(({ route }) => getRouteKey(route)));
+  return all.filter(({ route }) => !ownRouteKeys.has(getRouteKey(route)));
 }
 
 /** Returns the error ROUTE_RESERVED. `host` is the host of the rejected route. */
-export function refuseReserved(
+export function createRouteReservedError(
   { route, stack, hoursLeft, isDeployedAgain }: RouteReservation,
   host: string,
 ): SwarmError {
   // If the stack was deployed again, a purge would also remove what runs under that name now.
   const purge = isDeployedAgain ? '' : `, or end the reservation by "swarm stack rm --purge ${shellQuote(stack)}"`;
-  const remedy = `${howToShare('host', host)}${purge}`;
-  return swarmError('ROUTE_RESERVED', { route: routeKey(route), stack, time: counted(hoursLeft, 'hour'), remedy });
+  const remedy = `${adviseOnSharingResource('host', host)}${purge}`;
+  return swarmError('ROUTE_RESERVED', {
+    route: getRouteKey(route),
+    stack,
+    time: formatCount(hoursLeft, 'hour'),
+    remedy,
+  });
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeRoute } from '../../proto/objects.js';
-import { routeProblem } from './check.js';
-import { maintenancePage } from './maintenance.js';
-import { allRoutes } from './service-routes.js';
+import { findRouteProblem } from './check.js';
+import { renderMaintenancePage } from './maintenance.js';
+import { mergeRoutes } from './service-routes.js';
 import { formatRoute, parseRoute, parseRoutes } from './syntax.js';
 
 test('route rules: all ways to write them have one normal form', () => {
@@ -33,17 +33,17 @@ test('route rules: a rule that is empty or unclear is refused', () => {
   ] as const)
     assert.throws(() => parseRoute(`a.test,${rest}`), why);
   for (const odd of [{ allow: ['10.0.0.0/8 }\n'] }, { rate: { requests: 1, seconds: 7 } }, { users: {} }])
-    assert.ok(routeProblem(makeRoute({ ...parseRoute('a.test:80'), ...odd })));
+    assert.ok(findRouteProblem(makeRoute({ ...parseRoute('a.test:80'), ...odd })));
 });
 
 test('route rules: the label keeps the version of its secret that a deploy has chosen', () => {
   const label = 'a.test:80,users=team';
   const users = { secret_id: 'id2', secret_name: 'team.v2' };
-  const stored = allRoutes([], label, []).map((route) => ({ ...route, users }));
-  assert.deepEqual(allRoutes(stored, label, []), stored);
-  assert.deepEqual(allRoutes(stored, 'a.test:80,users=other', [])[0]?.users, { secret_id: '', secret_name: 'other' });
+  const stored = mergeRoutes([], label, []).map((route) => ({ ...route, users }));
+  assert.deepEqual(mergeRoutes(stored, label, []), stored);
+  assert.deepEqual(mergeRoutes(stored, 'a.test:80,users=other', [])[0]?.users, { secret_id: '', secret_name: 'other' });
 });
 
 test('maintenance: a message is text, not HTML', () => {
-  assert.match(maintenancePage('<b>Q&A'), />&#60;b&#62;Q&#38;A<\/p>/);
+  assert.match(renderMaintenancePage('<b>Q&A'), />&#60;b&#62;Q&#38;A<\/p>/);
 });

@@ -3,16 +3,16 @@ import type { RateLimit } from '../../proto/gen/swarm/v1/RateLimit.js';
 import type { Route } from '../../proto/types.js';
 
 /** Whether the route only admits certain networks or users. */
-export const isPrivate = ({ allow, users }: Route): boolean => allow.length > 0 || users !== null;
+export const isPrivateRoute = ({ allow, users }: Route): boolean => allow.length > 0 || users !== null;
 
 /** Whether the route rejects some requests, by access control or by a rate limit. */
-export const isGuarded = (route: Route): boolean => isPrivate(route) || route.rate !== null;
+export const isGuardedRoute = (route: Route): boolean => isPrivateRoute(route) || route.rate !== null;
 
 /** Whether an older proxy without support for rules would serve the route wrongly. */
-export const hasRules = (route: Route): boolean => isGuarded(route) || route.strip_path;
+export const hasRouteRules = (route: Route): boolean => isGuardedRoute(route) || route.strip_path;
 
 /** Returns the path below which the tasks get the route's requests. */
-export const pathAtTasks = ({ path, strip_path }: Route): string => (strip_path ? '' : path);
+export const getBackendPath = ({ path, strip_path }: Route): string => (strip_path ? '' : path);
 
 export const RATE_UNITS = { s: 1, m: 60, h: 3_600 } as const;
 
@@ -28,7 +28,7 @@ export const formatRate = ({ requests, seconds }: RateLimit): string =>
   `${requests}/${Object.entries(RATE_UNITS).find(([, length]) => length === seconds)?.[0] ?? `${seconds}s`}`;
 
 /** Returns the rules as options of a route's short form, such as "rate=10/s". */
-export const rulesInWords = ({ allow, users, rate, strip_path, retry, hold_off }: Route): string[] => [
+export const formatRuleOptions = ({ allow, users, rate, strip_path, retry, hold_off }: Route): string[] => [
   ...(allow.length > 0 ? [`allow=${allow.join(',')}`] : []),
   ...(users ? [`users=${users.secret_name}`] : []),
   ...(rate ? [`rate=${formatRate(rate)}`] : []),

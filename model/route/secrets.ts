@@ -1,41 +1,44 @@
 /** The secrets of a service: those that its tasks get as files or variables, and those with the certificates and users of its routes. */
 import type { Route, SecretReference, ServiceSpec } from '../../proto/types.js';
 
-export type SecretName = Pick<SecretReference, 'secret_id' | 'secret_name'>;
-type Change = (secret: SecretName) => Partial<SecretName>;
+export type SecretIdentity = Pick<SecretReference, 'secret_id' | 'secret_name'>;
+type SecretMapper = (secret: SecretIdentity) => Partial<SecretIdentity>;
 
 /** A service's spec, or just the template of a task, which has no routes. */
 export type SecretUser = Pick<ServiceSpec, 'task_template'> & Partial<Pick<ServiceSpec, 'routes'>>;
 
 export const hasOwnCertificate = ({ tls }: Route): boolean => tls === 'secret';
 
-export const secretsOfRoute = (route: Route): SecretName[] => [
+export const listRouteSecrets = (route: Route): SecretIdentity[] => [
   ...(hasOwnCertificate(route) ? [route] : []),
   ...(route.users ? [route.users] : []),
 ];
 
 /** Returns the specification's own reference objects, not copies. */
-export const secretsOf = ({ task_template: { container_spec }, routes = [] }: SecretUser): readonly SecretName[] =>
+export const listSecretRefs = ({
+  task_template: { container_spec },
+  routes = [],
+}: SecretUser): readonly SecretIdentity[] =>
   routes.length + container_spec.variables.length === 0
     ? container_spec.secrets
-    : [...container_spec.secrets, ...container_spec.variables, ...routes.flatMap(secretsOfRoute)];
+    : [...container_spec.secrets, ...container_spec.variables, ...routes.flatMap(listRouteSecrets)];
 
 /** Returns the route with other names or ids for its secrets. */
-export const mapRouteSecrets = (route: Route, change: Change): Route => ({
+export const mapRouteSecrets = (route: Route, mapper: SecretMapper): Route => ({
   ...route,
-  ...(hasOwnCertificate(route) && change(route)),
-  users: route.users && { ...route.users, ...change(route.users) },
+  ...(hasOwnCertificate(route) && mapper(route)),
+  users: route.users && { ...route.users, ...mapper(route.users) },
 });
 
 /** Returns the specification with other names or ids for all its secrets. */
-export function mapSecrets(spec: ServiceSpec, change: Change): ServiceSpec {
+export function mapSecrets(spec: ServiceSpec, mapper: SecretMapper): ServiceSpec {
   const { container_spec: container } = spec.task_template;
-  const changed = <Reference extends SecretName>(ref: Reference): Reference => ({ ...ref, ...change(ref) });
+  const applyMapper = <Reference extends SecretIdentity>(ref: Reference): Reference => ({ ...ref, ...mapper(ref) });
   const container_spec = {
     ...container,
-    secrets: container.secrets.map(changed),
-    variables: container.variables.map(changed),
+    secrets: container.secrets.map(applyMapper),
+    variables: container.variables.map(applyMapper),
   };
-  const routes = spec.routes.map((route) => mapRouteSecrets(route, change));
+  const routes = spec.routes.map((route) => mapRouteSecrets(route, mapper));
   return { ...spec, routes, task_template: { ...spec.task_template, container_spec } };
 }

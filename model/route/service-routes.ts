@@ -5,11 +5,11 @@
 import { groupBy } from '../../lib/group-by.js';
 import type { Route, ServiceSpec } from '../../proto/types.js';
 import { ROUTE_LABEL } from '../labels.js';
-import { isVersionOf } from '../stack/payload-versions.js';
-import { routeProblem } from './check.js';
-import { routeKey } from './hosts.js';
-import { leadsToTasks, tcpTargets } from './ports.js';
-import { mapRouteSecrets, secretsOfRoute, type SecretName } from './secrets.js';
+import { isVersionName } from '../stack/payload-versions.js';
+import { findRouteProblem } from './check.js';
+import { getRouteKey } from './hosts.js';
+import { leadsToTasks, listTcpTargetPorts } from './ports.js';
+import { mapRouteSecrets, listRouteSecrets, type SecretIdentity } from './secrets.js';
 import { formatRoute, parseRoutes } from './syntax.js';
 
 /**
@@ -19,35 +19,42 @@ import { formatRoute, parseRoutes } from './syntax.js';
 export function withAllRoutes(spec: ServiceSpec): ServiceSpec {
   const label = spec.labels[ROUTE_LABEL];
   if (label === undefined && spec.routes.length === 0) return spec;
-  return { ...spec, routes: allRoutes(spec.routes, label, tcpTargets(spec.endpoint_spec?.ports ?? [])) };
+  return { ...spec, routes: mergeRoutes(spec.routes, label, listTcpTargetPorts(spec.endpoint_spec?.ports ?? [])) };
 }
 
 /**
  * Replaces the routes from the label with those in its current value, fills in ports, and sorts. `targetPorts` are the
  * ports at which the tasks are known to listen. Throws INVALID_ROUTE for an invalid label.
  */
-export function allRoutes(routes: readonly Route[], label: string | undefined, targets: readonly number[]): Route[] {
-  const former = routes.filter(({ from_label }) => from_label);
-  const ofLabel = parseRoutes(label ?? '').map((route) => ({ ...withSecretsOf(former, route), from_label: true }));
-  const all = withOnlyPort([...routes.filter(({ from_label }) => !from_label), ...ofLabel], targets);
+export function mergeRoutes(
+  routes: readonly Route[],
+  label: string | undefined,
+  targetPorts: readonly number[],
+): Route[] {
+  const previousLabelRoutes = routes.filter(({ from_label }) => from_label);
+  const labelRoutes = parseRoutes(label ?? '').map((route) => ({
+    ...withKnownSecrets(previousLabelRoutes, route),
+    from_label: true,
+  }));
+  const all = withInferredPort([...routes.filter(({ from_label }) => !from_label), ...labelRoutes], targetPorts);
   // A stack file that is written for both Docker and swarm-ts may have a route twice.
-  const alike = groupBy(all, (route) =>
-    formatRoute(mapRouteSecrets(route, (secret) => ({ secret_name: secretBase(secret) }))),
+  const duplicates = groupBy(all, (route) =>
+    formatRoute(mapRouteSecrets(route, (secret) => ({ secret_name: getSecretBaseName(secret) }))),
   );
-  return [...alike.values()].flatMap((same) => same.slice(0, 1)).sort(byHostAndPath);
+  return [...duplicates.values()].flatMap((same) => same.slice(0, 1)).sort(compareByHostAndPath);
 }
 
-export const byHostAndPath = (a: Route, b: Route): number =>
+export const compareByHostAndPath = (a: Route, b: Route): number =>
   a.host === b.host ? Number(a.path > b.path) - Number(a.path < b.path) : a.host < b.host ? -1 : 1;
 
 /**
  * Copies secret references from the label's previous routes. The label has only a secret's name, while a deploy has
  * chosen its version, and the managers have looked up its id.
  */
-function withSecretsOf(former: readonly Route[], route: Route): Route {
-  const known = former.filter(({ host }) => host === route.host).flatMap(secretsOfRoute);
+function withKnownSecrets(previousLabelRoutes: readonly Route[], route: Route): Route {
+  const known = previousLabelRoutes.filter(({ host }) => host === route.host).flatMap(listRouteSecrets);
   return mapRouteSecrets(route, ({ secret_name: name }) => {
-    const same = known.find(({ secret_name }) => isVersionOf(secret_name, name));
+    const same = known.find(({ secret_name }) => isVersionName(secret_name, name));
     return same ? { secret_id: same.secret_id, secret_name: same.secret_name } : {};
   });
 }
@@ -55,8 +62,10 @@ function withSecretsOf(former: readonly Route[], route: Route): Route {
 /**
  * Fills in missing ports, if the routes and `otherPorts` together name exactly one port. Otherwise the port stays 0.
  */
-export function withOnlyPort(routes: readonly Route[], others: readonly number[]): Route[] {
-  const [port = 0, second] = new Set([...routes.map((route) => route.port), ...others].filter((one) => one !== 0));
+export function withInferredPort(routes: readonly Route[], otherPorts: readonly number[]): Route[] {
+  const [port = 0, second] = new Set(
+    [...routes.map((route) => route.port), ...otherPorts].filter((candidate) => candidate !== 0),
+  );
   return routes.map((route) => (lacksPort(route) && second === undefined ? { ...route, port } : route));
 }
 
@@ -66,62 +75,68 @@ const lacksPort = (route: Route): boolean => leadsToTasks(route) && route.port =
  * Whether two routes ask for the same certificate. All versions of a secret count as the same, since one replaces the
  * other.
  */
-export const isSameTls = (a: Route, b: Route): boolean => a.tls === b.tls && secretBase(a) === secretBase(b);
+export const isSameTls = (a: Route, b: Route): boolean =>
+  a.tls === b.tls && getSecretBaseName(a) === getSecretBaseName(b);
 
-export const secretBase = ({ secret_name }: SecretName): string => secret_name.replace(/\.v\d+$/, '');
+export const getSecretBaseName = ({ secret_name }: SecretIdentity): string => secret_name.replace(/\.v\d+$/, '');
 
-export const tlsInWords = ({ tls, secret_name }: Route): string =>
+export const formatTlsOption = ({ tls, secret_name }: Route): string =>
   tls === 'secret' ? `certificate=${secret_name}` : `tls=${tls}`;
 
-export interface RouteFault {
+export interface RouteProblem {
   route: Route;
   why: string;
 }
 
 /** What the validation of routes needs to know about their service. */
-export interface RoutedBy {
+export interface RoutedServiceContext {
   isJob: boolean;
   /** "host" or "none" if the tasks use that network of the engine, where proxies cannot reach them. */
-  meshless: string | undefined;
+  engineNetwork: string | undefined;
 }
 
 /** Returns the first route that the service cannot have, with a reason that suits both stack files and flags. */
-export function routeFault(routes: readonly Route[], service: RoutedBy): RouteFault | undefined {
+export function findServiceRoutesProblem(
+  routes: readonly Route[],
+  service: RoutedServiceContext,
+): RouteProblem | undefined {
   const keys = new Set<string>();
-  const firstAt = new Map<string, Route>();
+  const firstByHost = new Map<string, Route>();
   for (const route of routes) {
-    const first = firstAt.get(route.host) ?? route;
+    const first = firstByHost.get(route.host) ?? route;
     const why =
-      serviceProblem(route, service) ??
-      routeProblem(route) ??
-      (keys.has(routeKey(route)) ? `the service has two routes for ${routeKey(route)}: keep one` : undefined) ??
-      (tlsInWords(route) === tlsInWords(first) ? undefined : disagreement(first, 'another of its routes'));
+      findServiceProblem(route, service) ??
+      findRouteProblem(route) ??
+      (keys.has(getRouteKey(route)) ? `the service has two routes for ${getRouteKey(route)}: keep one` : undefined) ??
+      (formatTlsOption(route) === formatTlsOption(first)
+        ? undefined
+        : describeTlsMismatch(first, 'another of its routes'));
     if (why !== undefined) return { route, why };
-    keys.add(routeKey(route));
-    firstAt.set(route.host, first);
+    keys.add(getRouteKey(route));
+    firstByHost.set(route.host, first);
   }
   return undefined;
 }
 
-function serviceProblem(route: Route, { isJob, meshless }: RoutedBy): string | undefined {
+function findServiceProblem(route: Route, { isJob, engineNetwork }: RoutedServiceContext): string | undefined {
   if (isJob) return 'a job has no routes: its tasks run until they complete';
-  if (meshless !== undefined && leadsToTasks(route))
-    return `the proxies reach no task in the network "${meshless}": use another network`;
+  if (engineNetwork !== undefined && leadsToTasks(route))
+    return `the proxies reach no task in the network "${engineNetwork}": use another network`;
   return lacksPort(route)
     ? `give the port at which the tasks listen, as in ${route.host}:8080${route.path}`
     : undefined;
 }
 
 /** `where` names the owner of `other`, for the message. */
-export const tlsDisagreement = (route: Route, other: Route, where: string): string | undefined =>
-  isSameTls(route, other) ? undefined : disagreement(other, where);
+export const findTlsMismatch = (route: Route, other: Route, where: string): string | undefined =>
+  isSameTls(route, other) ? undefined : describeTlsMismatch(other, where);
 
-const disagreement = (other: Route, where: string): string =>
-  `${other.host} has ${tlsInWords(other)} in ${where}, and a host has one certificate: write the same in both`;
+const describeTlsMismatch = (other: Route, where: string): string =>
+  `${other.host} has ${formatTlsOption(other)} in ${where}, and a host has one certificate: write the same in both`;
 
 /** Returns `labels` with the route label of `spec`, since the spec's routes must match that label. */
-export function withRouteLabelOf(spec: ServiceSpec, labels: Record<string, string>): Record<string, string> {
+export function withSpecRouteLabel(spec: ServiceSpec, labels: Record<string, string>): Record<string, string> {
   const { [ROUTE_LABEL]: _, ...others } = labels;
-  const own = spec.labels[ROUTE_LABEL];
-  return own === undefined ? others : { ...others, [ROUTE_LABEL]: own };
+  const routeLabel = spec.labels[ROUTE_LABEL];
+  return routeLabel === undefined ? others : { ...others, [ROUTE_LABEL]: routeLabel };
 }

@@ -4,9 +4,9 @@ import fc from 'fast-check';
 import { hasCode } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { makeRoute } from '../../proto/objects.js';
-import { routeProblem } from './check.js';
-import { loopProblem } from './loops.js';
-import { allRoutes } from './service-routes.js';
+import { findRouteProblem } from './check.js';
+import { findRedirectLoop } from './loops.js';
+import { mergeRoutes } from './service-routes.js';
 import { formatRoute, parseRoute, parseRoutes } from './syntax.js';
 
 test('routes: the ways to write one have one normal form', () => {
@@ -35,7 +35,7 @@ test('routes: a timeout has a unit and limits, and is for routes to tasks', () =
   for (const timeout of ['60', '0', '0s', '-1s', '1500ms', '25h', 'never'])
     assert.throws(() => parseRoute(`a.example:80,timeout=${timeout}`), /from 1s to 24h/, timeout);
   assert.throws(() => parseRoute('a.example,redirect=b.example,timeout=1s'), /leave out the timeout/);
-  assert.match(routeProblem({ ...parseRoute('a.example:80'), idle_timeout: -1 }) ?? '', /from 1s to 24h/);
+  assert.match(findRouteProblem({ ...parseRoute('a.example:80'), idle_timeout: -1 }) ?? '', /from 1s to 24h/);
 });
 
 test('routes: the swarm signs the names that no public authority does', () => {
@@ -83,7 +83,7 @@ test('routes: no character that is syntax for a proxy gets in, by text or by a m
       { host, path: `/a${sign}`, port: 1 },
       { host, redirect },
     ])
-      assert.ok(routeProblem(makeRoute(route)), JSON.stringify(route));
+      assert.ok(findRouteProblem(makeRoute(route)), JSON.stringify(route));
   }
 });
 
@@ -105,14 +105,15 @@ test('routes: whatever is accepted is plain, and reads back as the same', () => 
 });
 
 test('routes: a port is filled in only if the service names just one', () => {
-  const ports = (text: string, targets: number[]) => allRoutes(parseRoutes(text), '', targets).map(({ port }) => port);
+  const ports = (text: string, targets: number[]) =>
+    mergeRoutes(parseRoutes(text), '', targets).map(({ port }) => port);
   assert.deepEqual(ports('a b:80 c,redirect=a', []), [80, 80, 0]);
   assert.deepEqual(ports('a', [80]), [80]);
   assert.deepEqual(ports('a b:81', [80]), [0, 81]);
 });
 
 test('routes: the label and x-route may name the same one, also after its secret got a new version', () => {
-  const routes = allRoutes(parseRoutes('a:80,certificate=site.v2'), 'a:80,certificate=site', []);
+  const routes = mergeRoutes(parseRoutes('a:80,certificate=site.v2'), 'a:80,certificate=site', []);
   assert.deepEqual(routes.map(formatRoute), ['a:80,certificate=site.v2']);
 });
 
@@ -120,7 +121,7 @@ test('routes: a redirect is followed as the proxy would', () => {
   const loopOf = (text: string): string | undefined => {
     const routes = parseRoutes(text);
     const byHost = groupBy(routes, ({ host }) => host);
-    return loopProblem(routes[0]!, (host) => byHost.get(host) ?? []);
+    return findRedirectLoop(routes[0]!, (host) => byHost.get(host) ?? []);
   };
   assert.match(loopOf('a,redirect=b b,redirect=a') ?? '', /circle: a > b > a$/);
   assert.match(loopOf('a,redirect=a/app a:1/apps') ?? '', /circle/);

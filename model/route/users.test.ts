@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { USERS, USERS_FILE } from './testing/users.js';
-import { readUsers } from './users.js';
+import { parseHtpasswd } from './users.js';
 
-const read = (text: string, encoding?: BufferEncoding) => readUsers(Buffer.from(text, encoding));
+const read = (text: string, encoding?: BufferEncoding) => parseHtpasswd(Buffer.from(text, encoding));
 
 test('users: a file is read in any encoding, with any line ends, comments and spaces', () => {
   const expected = read(USERS_FILE);

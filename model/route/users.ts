@@ -9,7 +9,7 @@ import type { SiteUser } from '../../proto/gen/swarm/v1/SiteUser.js';
 import type { Route, Secret } from '../../proto/types.js';
 
 /** `why` is a clause for users, such as "line 2 has no password". */
-export type Users = { users: SiteUser[] } | { why: string };
+export type ParsedUsers = { users: SiteUser[] } | { why: string };
 
 export const SHA_PREFIX = '{SHA}';
 /** HAProxy refuses its whole configuration for one hash that crypt(3) cannot read, so these patterns are strict. */
@@ -24,32 +24,32 @@ const NAME = /^[^\s:\p{Cc}]{1,64}$/u;
 const REMEDY = 'Make the line with "htpasswd -nB NAME"';
 
 /** Returns what is wrong with a user's name or hash, as a phrase that continues "line 3". */
-export function userProblem({ name, hash }: SiteUser): string | undefined {
+export function findUserProblem({ name, hash }: SiteUser): string | undefined {
   if (!NAME.test(name)) return 'needs a name of up to 64 characters without spaces';
   if (SHA.test(hash) || MD5_CRYPT.test(hash)) return undefined;
   const [, cost] = BCRYPT.exec(hash) ?? [];
-  if (cost !== undefined) return costProblem('a bcrypt cost of', Number(cost), limits.route_bcrypt_cost_max);
+  if (cost !== undefined) return findCostProblem('a bcrypt cost of', Number(cost), limits.route_bcrypt_cost_max);
   const [, kind, rounds = 0, digest = ''] = SHA_CRYPT.exec(hash) ?? [];
   if (digest.length === (kind === '5' ? 43 : 86))
-    return costProblem('a number of rounds of', Number(rounds), limits.route_crypt_rounds_max);
+    return findCostProblem('a number of rounds of', Number(rounds), limits.route_crypt_rounds_max);
   if (hash.startsWith('$$')) return 'has "$$", as for a Compose file: write each "$" once';
   if (hash.startsWith('$apr1$')) return `has Apache's own MD5 hash, which the proxy cannot check. ${REMEDY}`;
   return `has a hash that is damaged, or that the proxy cannot check. ${REMEDY}`;
 }
 
-const costProblem = (what: string, cost: number, most: number): string | undefined =>
-  cost <= most ? undefined : `has ${what} ${cost}, and more than ${most} would stall the proxy. ${REMEDY}`;
+const findCostProblem = (what: string, cost: number, max: number): string | undefined =>
+  cost <= max ? undefined : `has ${what} ${cost}, and more than ${max} would stall the proxy. ${REMEDY}`;
 
 /** Accepts lines of "name:hash" or "name:password", with any line ends, empty lines and comments. */
-export function readUsers(data: Uint8Array): Users {
+export function parseHtpasswd(data: Uint8Array): ParsedUsers {
   const decoded = decodeText(data);
   if ('error' in decoded) return { why: decoded.error };
   const users = new Map<string, SiteUser>();
-  for (const [at, line] of decoded.text.split('\n').entries()) {
+  for (const [index, line] of decoded.text.split('\n').entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
-    const user = readLine(line);
-    if (typeof user === 'string') return { why: `line ${at + 1} ${user}` };
-    if (users.has(user.name)) return { why: `line ${at + 1} has the name of an earlier line` };
+    const user = parseLine(line);
+    if (typeof user === 'string') return { why: `line ${index + 1} ${user}` };
+    if (users.has(user.name)) return { why: `line ${index + 1} has the name of an earlier line` };
     if (users.set(user.name, user).size > limits.route_users_max)
       return { why: `it has more than ${limits.route_users_max} users` };
   }
@@ -57,34 +57,37 @@ export function readUsers(data: Uint8Array): Users {
 }
 
 /** Returns the user, or what is wrong. */
-function readLine(line: string): SiteUser | string {
+function parseLine(line: string): SiteUser | string {
   const colon = line.indexOf(':');
   if (colon < 0) return 'is not NAME:PASSWORD or NAME:HASH';
-  const [name, rest] = [line.slice(0, colon).trim(), line.slice(colon + 1).trim()];
-  if (rest === '') return 'has no password';
-  if (DES_CRYPT.test(rest)) return `has 13 letters or digits, which may be a password or a DES hash. ${REMEDY}`;
+  const [name, password] = [line.slice(0, colon).trim(), line.slice(colon + 1).trim()];
+  if (password === '') return 'has no password';
+  if (DES_CRYPT.test(password)) return `has 13 letters or digits, which may be a password or a DES hash. ${REMEDY}`;
   // After a hash, nginx allows a comment.
-  const hash = ANY_HASH.test(rest) ? rest.replace(/:.*/, '') : SHA_PREFIX + sha1(rest);
-  return userProblem({ name, hash }) ?? { name, hash };
+  const hash = ANY_HASH.test(password) ? password.replace(/:.*/, '') : SHA_PREFIX + hashSha1(password);
+  return findUserProblem({ name, hash }) ?? { name, hash };
 }
 
-const sha1 = (text: string): string => createHash('sha1').update(text).digest('base64');
+const hashSha1 = (text: string): string => createHash('sha1').update(text).digest('base64');
 
 /** Cached, since the data of a stored secret never changes. */
-const known = new WeakMap<Uint8Array, Users>();
+const parseCache = new WeakMap<Uint8Array, ParsedUsers>();
 
-export function usersInSecret(secret: Secret | undefined): Users {
+export function readUsersFromSecret(secret: Secret | undefined): ParsedUsers {
   if (!secret) return { why: 'it does not exist' };
   const { data, templating } = secret.spec;
   if (templating?.name) return { why: 'it is a template' };
-  const users = known.get(data) ?? readUsers(data);
-  known.set(data, users);
+  const users = parseCache.get(data) ?? parseHtpasswd(data);
+  parseCache.set(data, users);
   return users;
 }
 
 /** Returns why the route's users secret is unusable, which locks everybody out, or undefined. */
-export function usersProblem({ users }: Route, secrets: { get(id: string): Secret | undefined }): string | undefined {
+export function findUsersProblem(
+  { users }: Route,
+  secrets: { get(id: string): Secret | undefined },
+): string | undefined {
   if (!users) return undefined;
-  const read = usersInSecret(secrets.get(users.secret_id));
-  return 'why' in read ? `the secret ${users.secret_name} cannot be used: ${read.why}` : undefined;
+  const result = readUsersFromSecret(secrets.get(users.secret_id));
+  return 'why' in result ? `the secret ${users.secret_name} cannot be used: ${result.why}` : undefined;
 }

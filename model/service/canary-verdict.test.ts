@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SeededRandom, type Random } from '../../lib/random.js';
-import type { Sides, Tally } from '../usage/requests.js';
-import { canaryVerdict } from './canary-verdict.js';
+import type { TalliesByVersion, RequestTally } from '../usage/requests.js';
+import { evaluateCanaries } from './canary-verdict.js';
 
-const tally = (requests: number, errors = 0, latency = 0.01): Tally => ({
+const tally = (requests: number, errors = 0, latency = 0.01): RequestTally => ({
   requests,
   errors,
   timed: requests,
   waited: requests * latency,
 });
-const times = (count: number, period: Sides): Sides[] => Array<Sides>(count).fill(period);
-const kindOf = (periods: readonly Sides[]): string => canaryVerdict(periods).kind;
+const times = (count: number, period: TalliesByVersion): TalliesByVersion[] =>
+  Array<TalliesByVersion>(count).fill(period);
+const kindOf = (periods: readonly TalliesByVersion[]): string => evaluateCanaries(periods).kind;
 
 interface Traffic {
   /** The mean number in a period. */
@@ -19,7 +20,7 @@ interface Traffic {
   /** The canaries' share. */
   share: number;
   /** The chance of an error in a period. */
-  failing: (period: number, side: keyof Sides) => number;
+  failing: (period: number, side: keyof TalliesByVersion) => number;
   /** The chance that an answer takes half a minute. */
   hanging?: number;
 }
@@ -27,7 +28,7 @@ interface Traffic {
 /** Returns the number of periods after which the canaries are called worse, with a look after each. */
 function periodsToAbort(random: Random, { requests, share, failing, hanging = 0 }: Traffic, most: number): number {
   const happens = (chance: number): boolean => chance > 0 && random.int(1e6) < chance * 1e6;
-  const periods: Sides[] = [];
+  const periods: TalliesByVersion[] = [];
   while (periods.length < most) {
     const sides = { stable: { ...tally(0) }, canary: { ...tally(0) } };
     for (let left = requests / 2 + random.int(requests + 1); left > 0; left--) {
@@ -90,18 +91,18 @@ test('canary verdict: it needs enough requests, a large difference, and more tha
     { stable: tally(900), canary: tally(100, 100) },
   ];
   assert.deepEqual([kindOf([good, bad]), kindOf([good, bad, good])], ['doubtful', 'no_worse']);
-  assert.deepEqual(canaryVerdict([good, bad, bad]), {
+  assert.deepEqual(evaluateCanaries([good, bad, bad]), {
     kind: 'worse',
     figures: '200 of 300 requests failed, against 0 of 2700',
   });
 });
 
 test('canary verdict: a slow one is aborted after three minutes, but not one that warms up or is a little slower', () => {
-  const taking = (latency: number, usual = 0.05): Sides => ({
+  const taking = (latency: number, usual = 0.05): TalliesByVersion => ({
     stable: tally(90, 0, usual),
     canary: tally(10, 0, latency),
   });
-  assert.deepEqual(canaryVerdict([taking(0.05), ...times(18, taking(0.8))]), {
+  assert.deepEqual(evaluateCanaries([taking(0.05), ...times(18, taking(0.8))]), {
     kind: 'worse',
     figures: 'they took 800 ms on average, against 50 ms',
   });

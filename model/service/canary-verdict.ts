@@ -3,23 +3,23 @@
  * period. A period has the request counts between two samples. docs/internals/releases.md gives the reasons.
  */
 import type { Millis } from '../../lib/clock.js';
-import { chanceOfErrors, excessOf } from '../usage/chance.js';
-import { latencyOf, sumOfSides, type Sides, type Tally } from '../usage/requests.js';
+import { computeErrorProbability, computeExcessErrors } from '../usage/error-significance.js';
+import { computeMeanLatency, sumByVersion, type TalliesByVersion, type RequestTally } from '../usage/requests.js';
 
 /** Older responses are ignored, so that a long healthy stretch does not hide a canary that has started to fail. */
-export const JUDGED_SPAN: Millis = 15 * 60_000;
+export const EVALUATION_WINDOW: Millis = 15 * 60_000;
 /** With fewer requests to the canaries, there is no verdict. */
-const LEAST_REQUESTS = 10;
+const MIN_REQUESTS = 10;
 /**
  * The highest accepted probability that one evaluation wrongly aborts an equally good version (`abort`), or delays its
  * promotion (`doubt`).
  */
-const RISK = { abort: 1e-7, doubt: 1e-3 };
+const FALSE_POSITIVE_RISK = { abort: 1e-7, doubt: 1e-3 };
 /**
  * Canaries count as slow if they are this much slower in each of `periods` periods. That is longer than most programs
  * need to warm up.
  */
-const SLOW = { times: 2, moreSeconds: 0.2, periods: 18, leastRequests: 100 };
+const SLOWNESS_THRESHOLD = { factor: 2, extraSeconds: 0.2, periods: 18, minRequests: 100 };
 /** The mean latency of this many requests includes the rare requests that take very long. */
 const MANY_REQUESTS = 500;
 
@@ -30,41 +30,51 @@ export type CanaryVerdict =
   | { kind: 'worse'; figures: string };
 
 /** `periods` must be sorted oldest first. */
-export function canaryVerdict(periods: readonly Sides[]): CanaryVerdict {
+export function evaluateCanaries(periods: readonly TalliesByVersion[]): CanaryVerdict {
   const compared = periods.filter(({ stable, canary }) => stable.requests > 0 && canary.requests > 0);
-  const isEnough = sumOfSides(compared).canary.requests >= LEAST_REQUESTS;
-  const figures = isEnough ? (errorsIn(compared) ?? slownessIn(compared)) : undefined;
+  const hasEnoughRequests = sumByVersion(compared).canary.requests >= MIN_REQUESTS;
+  const figures = hasEnoughRequests ? (describeExcessErrors(compared) ?? describeExcessLatency(compared)) : undefined;
   if (figures !== undefined) return { kind: 'worse', figures };
   const last = compared.at(-1);
-  if (last && excessOf(last) > 0 && chanceOfErrors(compared) <= RISK.doubt) return { kind: 'doubtful' };
-  return { kind: isEnough ? 'no_worse' : 'too_few' };
+  if (last && computeExcessErrors(last) > 0 && computeErrorProbability(compared) <= FALSE_POSITIVE_RISK.doubt)
+    return { kind: 'doubtful' };
+  return { kind: hasEnoughRequests ? 'no_worse' : 'too_few' };
 }
 
 /** Returns the error counts as text if the canaries fail significantly more often than the stable tasks. */
-function errorsIn(periods: readonly Sides[]): string | undefined {
+function describeExcessErrors(periods: readonly TalliesByVersion[]): string | undefined {
   // Simultaneous errors often have one cause, such as a lost connection. So the test must also hold without the worst
   // period.
-  const others = periods.toSorted((a, b) => excessOf(b) - excessOf(a)).slice(1);
-  if (![periods, others].every((part) => chanceOfErrors(part) <= RISK.abort)) return undefined;
-  const { stable, canary } = sumOfSides(periods);
+  const withoutWorst = periods.toSorted((a, b) => computeExcessErrors(b) - computeExcessErrors(a)).slice(1);
+  if (![periods, withoutWorst].every((part) => computeErrorProbability(part) <= FALSE_POSITIVE_RISK.abort))
+    return undefined;
+  const { stable, canary } = sumByVersion(periods);
   return `${canary.errors} of ${canary.requests} requests failed, against ${stable.errors} of ${stable.requests}`;
 }
 
 /** Returns the mean latencies as text if the canaries were slow in every recent period. */
-function slownessIn(periods: readonly Sides[]): string | undefined {
-  const last = periods.filter(hasFairTimes).slice(-SLOW.periods);
-  const { stable, canary } = sumOfSides(last);
-  if (last.length < SLOW.periods || canary.timed < SLOW.leastRequests || !last.every(isSlow)) return undefined;
-  return `they took ${millisOf(canary)} ms on average, against ${millisOf(stable)} ms`;
+function describeExcessLatency(periods: readonly TalliesByVersion[]): string | undefined {
+  const recent = periods.filter(hasComparableLatencies).slice(-SLOWNESS_THRESHOLD.periods);
+  const { stable, canary } = sumByVersion(recent);
+  if (
+    recent.length < SLOWNESS_THRESHOLD.periods ||
+    canary.timed < SLOWNESS_THRESHOLD.minRequests ||
+    !recent.every(isSlow)
+  )
+    return undefined;
+  return `they took ${computeLatencyMillis(canary)} ms on average, against ${computeLatencyMillis(stable)} ms`;
 }
 
 /** Stable tasks with far fewer requests than the canaries would mostly miss the rare slow requests, and seem faster. */
-const hasFairTimes = ({ stable, canary }: Sides): boolean =>
+const hasComparableLatencies = ({ stable, canary }: TalliesByVersion): boolean =>
   canary.timed > 0 && stable.timed >= Math.min(canary.timed / 2, MANY_REQUESTS);
 
-function isSlow({ stable, canary }: Sides): boolean {
-  const usual = latencyOf(stable) ?? Infinity;
-  return (latencyOf(canary) ?? 0) >= Math.max(usual * SLOW.times, usual + SLOW.moreSeconds);
+function isSlow({ stable, canary }: TalliesByVersion): boolean {
+  const stableLatency = computeMeanLatency(stable) ?? Infinity;
+  return (
+    (computeMeanLatency(canary) ?? 0) >=
+    Math.max(stableLatency * SLOWNESS_THRESHOLD.factor, stableLatency + SLOWNESS_THRESHOLD.extraSeconds)
+  );
 }
 
-const millisOf = (tally: Tally): number => Math.round(1000 * (latencyOf(tally) ?? 0));
+const computeLatencyMillis = (tally: RequestTally): number => Math.round(1000 * (computeMeanLatency(tally) ?? 0));

@@ -1,8 +1,8 @@
 /** The names of Linux capabilities. Engines reject unknown names too, but only when they create a task's container. */
-import { suggestion } from '../../lib/suggestion.js';
+import { suggestWord } from '../../lib/suggestion.js';
 
 // capabilities(7). Engines have the same fixed list (moby, daemon/pkg/oci/caps).
-const KNOWN = new Set(
+const KNOWN_CAPABILITIES = new Set(
   (
     'AUDIT_CONTROL AUDIT_READ AUDIT_WRITE BLOCK_SUSPEND BPF CHECKPOINT_RESTORE CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID ' +
     'IPC_LOCK IPC_OWNER KILL LEASE LINUX_IMMUTABLE MAC_ADMIN MAC_OVERRIDE MKNOD NET_ADMIN NET_BIND_SERVICE NET_BROADCAST NET_RAW ' +
@@ -14,21 +14,24 @@ const PREFIX = 'CAP_';
 /**
  * Values that the docker CLI accepts in place of a name. ALL means every capability, and RESET drops the earlier list.
  */
-const WORDS: readonly string[] = ['ALL', 'RESET'];
+const SPECIAL_VALUES: readonly string[] = ['ALL', 'RESET'];
 
 /** Returns the full name: CAP_NET_ADMIN for "net_admin". */
-export function capabilityName(text: string): string {
+export function normalizeCapability(text: string): string {
   const name = text.trim().toUpperCase();
-  return WORDS.includes(name) || name.startsWith(PREFIX) ? name : PREFIX + name;
+  return SPECIAL_VALUES.includes(name) || name.startsWith(PREFIX) ? name : PREFIX + name;
 }
 
 export function isCapability(text: string): boolean {
-  const name = capabilityName(text);
-  return WORDS.includes(name) || KNOWN.has(name.slice(PREFIX.length));
+  const name = normalizeCapability(text);
+  return SPECIAL_VALUES.includes(name) || KNOWN_CAPABILITIES.has(name.slice(PREFIX.length));
 }
 
 /** Returns text such as `: did you mean "NET_ADMIN"?`, with the prefix only if the user has written it. */
-export function capabilitySuggestion(text: string): string {
+export function suggestCapability(text: string): string {
   const hasPrefix = text.trim().toUpperCase().startsWith(PREFIX);
-  return suggestion(text.trim(), hasPrefix ? [...KNOWN].map((name) => PREFIX + name) : KNOWN);
+  return suggestWord(
+    text.trim(),
+    hasPrefix ? [...KNOWN_CAPABILITIES].map((name) => PREFIX + name) : KNOWN_CAPABILITIES,
+  );
 }

@@ -1,7 +1,7 @@
 import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 
 /** Returns the template of a task that runs one command beside the tasks of a service: `x-pre-deploy`, or `swarm run`. */
-export function companionTemplate(template: TaskSpecInput, args: string[]) {
+export function buildCompanionTemplate(template: TaskSpecInput, args: string[]) {
   const { container_spec, resources, placement, log_driver = null, networks = [], network_owner = '' } = template;
   return {
     container_spec: { ...container_spec, args, healthcheck: { test: ['NONE'] } },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { hasCode } from '../../lib/errors.js';
 import { makeNode } from '../../proto/objects.js';
-import { matches, parseConstraint } from './constraint.js';
+import { matchesConstraints, parseConstraint } from './constraint.js';
 
 const node = makeNode({
   id: 'n1',
@@ -37,25 +37,25 @@ const rows: [string, boolean][] = [
   ['node.ip==fd00::/8', false],
 ];
 for (const [text, expected] of rows) {
-  test(`${text} is ${expected}`, () => assert.equal(matches([parseConstraint(text)], node), expected));
+  test(`${text} is ${expected}`, () => assert.equal(matchesConstraints([parseConstraint(text)], node), expected));
 }
 
 test('every constraint must be met', () => {
   const both = ['node.id==n1', 'node.role==worker'].map(parseConstraint);
-  assert.equal(matches(both, node), false);
-  assert.equal(matches([], node), true);
+  assert.equal(matchesConstraints(both, node), false);
+  assert.equal(matchesConstraints([], node), true);
 });
 
 test('a former manager counts as a manager until somebody sets its role', () => {
   const former = makeNode({ id: 'n3', spec: { role: 'worker', former_manager: true } });
-  assert.equal(matches([parseConstraint('node.role==manager')], former), true);
-  assert.equal(matches([parseConstraint('node.role==worker')], former), false);
+  assert.equal(matchesConstraints([parseConstraint('node.role==manager')], former), true);
+  assert.equal(matchesConstraints([parseConstraint('node.role==worker')], former), false);
 });
 
 test('a node that has never reported has empty facts', () => {
   const silent = makeNode({ id: 'n2' });
-  assert.equal(matches([parseConstraint('node.hostname!=a')], silent), true);
-  assert.equal(matches([parseConstraint('engine.labels.storage==fast')], silent), false);
+  assert.equal(matchesConstraints([parseConstraint('node.hostname!=a')], silent), true);
+  assert.equal(matchesConstraints([parseConstraint('engine.labels.storage==fast')], silent), false);
 });
 
 for (const bad of [

@@ -6,7 +6,7 @@ import type { Node } from '../../proto/types.js';
  * One placement constraint of a service, such as `node.labels.zone==a` (Docker reference, "docker
  * service create --constraint").
  */
-export interface Constraint {
+export interface PlacementConstraint {
   /** Lower case, except the name of a label, which is case-sensitive. */
   key: string;
   /** True for `==`, false for `!=`. */
@@ -16,40 +16,44 @@ export interface Constraint {
 
 const KEYS = ['node.id', 'node.hostname', 'node.ip', 'node.role', 'node.platform.os', 'node.platform.arch'];
 const PREFIXES = ['node.labels.', 'engine.labels.'];
-const KEY_FORM = /^[a-z_][a-z0-9\-_./]+$/i;
+const KEY_PATTERN = /^[a-z_][a-z0-9\-_./]+$/i;
 // The characters that swarmkit allows. Characters that a future operator may need are excluded.
-const VALUE_FORM = /^[a-z0-9:\-_\s.*()?+[\]\\^$|/]+$/i;
+const VALUE_PATTERN = /^[a-z0-9:\-_\s.*()?+[\]\\^$|/]+$/i;
 
 /**
  * Parses `<key>==<value>` or `<key>!=<value>`. Throws INVALID_FIELD for anything else, and
  * for a key that could never match.
  */
-export function parseConstraint(text: string): Constraint {
+export function parseConstraint(text: string): PlacementConstraint {
   const parts = /^(.*?)(==|!=)(.*)$/s.exec(text);
-  if (!parts) throw invalid(text, 'one operator, == or !=, as in node.labels.zone==a');
+  if (!parts) throw createConstraintError(text, 'one operator, == or !=, as in node.labels.zone==a');
   const key = (parts[1] ?? '').trim();
   const value = (parts[3] ?? '').trim();
-  if (!KEY_FORM.test(key)) throw invalid(text, `one of ${[...KEYS, ...PREFIXES.map((p) => `${p}NAME`)].join(', ')}`);
-  if (!VALUE_FORM.test(value))
-    throw invalid(text, 'a value of letters, digits and :-_.*()?+[]\\^$|/ after the operator');
-  return { key: knownKey(text, key), equal: parts[2] === '==', value: knownValue(text, key, value) };
+  if (!KEY_PATTERN.test(key))
+    throw createConstraintError(text, `one of ${[...KEYS, ...PREFIXES.map((p) => `${p}NAME`)].join(', ')}`);
+  if (!VALUE_PATTERN.test(value))
+    throw createConstraintError(text, 'a value of letters, digits and :-_.*()?+[]\\^$|/ after the operator');
+  return { key: validateKey(text, key), equal: parts[2] === '==', value: validateValue(text, key, value) };
 }
 
-export const constraintText = ({ key, equal, value }: Constraint): string => `${key}${equal ? '==' : '!='}${value}`;
+export const formatConstraint = ({ key, equal, value }: PlacementConstraint): string =>
+  `${key}${equal ? '==' : '!='}${value}`;
 
 /** Whether the node meets every constraint. The comparison ignores case, and treats a missing value as "". */
-export function matches(constraints: readonly Constraint[], node: Node): boolean {
-  return constraints.every((constraint) => isMet(constraint, node));
+export function matchesConstraints(constraints: readonly PlacementConstraint[], node: Node): boolean {
+  return constraints.every((constraint) => meetsConstraint(constraint, node));
 }
 
-export function isMet({ key, equal, value }: Constraint, node: Node): boolean {
+export function meetsConstraint({ key, equal, value }: PlacementConstraint, node: Node): boolean {
   const isSame =
-    key === 'node.ip' ? inNetwork(node.status.addr, value) : factOf(key, node).toLowerCase() === value.toLowerCase();
+    key === 'node.ip'
+      ? isInNetwork(node.status.addr, value)
+      : getNodeAttribute(key, node).toLowerCase() === value.toLowerCase();
   return isSame === equal;
 }
 
 /** Returns the node's value for a constraint's key, or "" if it has none. */
-export function factOf(key: string, node: Node): string {
+export function getNodeAttribute(key: string, node: Node): string {
   switch (key) {
     case 'node.id':
       return node.id;
@@ -66,19 +70,19 @@ export function factOf(key: string, node: Node): string {
       return node.description?.platform.architecture ?? '';
     default:
       return key.startsWith('node.labels.')
-        ? labelOf(node.spec.labels, key.slice('node.labels.'.length))
-        : labelOf(node.description?.engine.labels ?? {}, key.slice('engine.labels.'.length));
+        ? getLabel(node.spec.labels, key.slice('node.labels.'.length))
+        : getLabel(node.description?.engine.labels ?? {}, key.slice('engine.labels.'.length));
   }
 }
 
 /** Every object has properties such as "constructor", which are not labels. */
-const labelOf = (labels: Readonly<Record<string, string>>, name: string): string =>
+const getLabel = (labels: Readonly<Record<string, string>>, name: string): string =>
   (Object.hasOwn(labels, name) ? labels[name] : undefined) ?? '';
 
 /** Whether `addr` equals the constraint's address, or is in the constraint's network. */
-function inNetwork(addr: string, wanted: string): boolean {
+function isInNetwork(addr: string, addressOrCidr: string): boolean {
   if (!isIP(addr)) return false;
-  const [base = '', bits] = wanted.split('/');
+  const [base = '', bits] = addressOrCidr.split('/');
   const network = new BlockList();
   const family = isIP(base) === 6 ? 'ipv6' : 'ipv4';
   if (bits === undefined) network.addAddress(base, family);
@@ -86,23 +90,24 @@ function inNetwork(addr: string, wanted: string): boolean {
   return network.check(addr, isIP(addr) === 6 ? 'ipv6' : 'ipv4');
 }
 
-function knownKey(text: string, key: string): string {
+function validateKey(text: string, key: string): string {
   const lower = key.toLowerCase();
   if (KEYS.includes(lower)) return lower;
   const prefix = PREFIXES.find((p) => lower.startsWith(p) && lower.length > p.length);
-  if (!prefix) throw invalid(text, `one of ${[...KEYS, ...PREFIXES.map((p) => `${p}NAME`)].join(', ')}`);
+  if (!prefix) throw createConstraintError(text, `one of ${[...KEYS, ...PREFIXES.map((p) => `${p}NAME`)].join(', ')}`);
   return prefix + key.slice(prefix.length);
 }
 
-function knownValue(text: string, key: string, value: string): string {
+function validateValue(text: string, key: string, value: string): string {
   if (key.toLowerCase() !== 'node.ip') return value;
   const [base = '', bits, ...rest] = value.split('/');
-  const most = isIP(base) === 6 ? 128 : 32;
-  const bitsFit = bits === undefined || (/^\d+$/.test(bits) && Number(bits) <= most);
-  if (!isIP(base) || !bitsFit || rest.length > 0) throw invalid(text, 'an IP address or a network such as 10.0.0.0/8');
+  const maxBits = isIP(base) === 6 ? 128 : 32;
+  const hasValidBits = bits === undefined || (/^\d+$/.test(bits) && Number(bits) <= maxBits);
+  if (!isIP(base) || !hasValidBits || rest.length > 0)
+    throw createConstraintError(text, 'an IP address or a network such as 10.0.0.0/8');
   return value;
 }
 
-function invalid(text: string, expected: string): Error {
+function createConstraintError(text: string, expected: string): Error {
   return swarmError('INVALID_FIELD', { field: 'constraint', value: text, expected });
 }

@@ -1,21 +1,21 @@
 /** A service without a name is named after its image: "nginx", then "nginx-2", "nginx-3" and so on. */
 import { hasCode } from '../../lib/errors.js';
-import { collect } from '../../lib/listing.js';
+import { collectItems } from '../../lib/listing.js';
 import type { CreateServiceRequestInput } from '../../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Service } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
-import { nameFromImage } from '../image/reference.js';
+import { deriveServiceName } from '../image/reference.js';
 
 /** Returns the first default name that no service has, and that is not in `excluded`. */
-export async function defaultName(
+export async function pickDefaultName(
   { cluster, call }: ClusterAccess<'listServices'>,
   image: string,
-  refused: readonly string[] = [],
+  excluded: readonly string[] = [],
 ): Promise<string> {
-  const base = nameFromImage(image);
+  const base = deriveServiceName(image);
   const { services } = await cluster.listServices({ filters: { name: { values: [base] } } }, call);
-  const taken = new Set([...refused, ...(await collect(services)).map(({ service }) => service.spec.name)]);
+  const taken = new Set([...excluded, ...(await collectItems(services)).map(({ service }) => service.spec.name)]);
   let name = base;
   for (let number = 2; taken.has(name); number++) name = `${base}-${number}`;
   return name;
@@ -25,16 +25,16 @@ export async function defaultName(
 export async function createWithDefaultName(
   access: ClusterAccess<'listServices' | 'createService'>,
   spec: ServiceSpecInput,
-  more: Omit<CreateServiceRequestInput, 'spec'> = {},
+  extraFields: Omit<CreateServiceRequestInput, 'spec'> = {},
 ): Promise<Service> {
-  const refused: string[] = [];
+  const excluded: string[] = [];
   for (;;) {
-    const name = await defaultName(access, spec.task_template?.container_spec?.image ?? '', refused);
+    const name = await pickDefaultName(access, spec.task_template?.container_spec?.image ?? '', excluded);
     try {
-      return await access.cluster.createService({ ...more, spec: { ...spec, name } }, access.call);
+      return await access.cluster.createService({ ...extraFields, spec: { ...spec, name } }, access.call);
     } catch (error) {
       if (!hasCode(error, 'NAME_CONFLICT')) throw error;
-      refused.push(name);
+      excluded.push(name);
     }
   }
 }

@@ -2,14 +2,14 @@
 import type { Nanos } from '../../lib/clock.js';
 import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
 import type { TaskSpec, UpdateConfig } from '../../proto/types.js';
-import { hasOwnMonitor, healthRounds } from './monitor.js';
+import { hasCustomMonitor, getHealthCheckTiming } from './monitor.js';
 
 export type ImageCheck = Pick<ImageVolumes, 'check_interval' | 'check_start_period'>;
 
 /** Whether a node may check a task before its engine does. `config`: that of the update or the rollback. */
 export function allowsQuickChecks({ container_spec: { labels } }: TaskSpec, config: UpdateConfig | null): boolean {
   // Traefik sends no requests to a container whose health is `starting`.
-  return !hasOwnMonitor(config) && !Object.keys(labels).some((key) => key.startsWith('traefik.'));
+  return !hasCustomMonitor(config) && !Object.keys(labels).some((key) => key.startsWith('traefik.'));
 }
 
 /**
@@ -20,5 +20,5 @@ export function findFirstCheckDelay(task: TaskSpec, image: ImageCheck | undefine
   const { test = [], interval = 0, start_period = 0 } = task.container_spec.healthcheck ?? {};
   if (test[0] === 'NONE' || start_period || image?.check_start_period) return undefined;
   if (image?.check_interval) return interval || image.check_interval;
-  return test.length > 0 ? healthRounds(task)?.interval : undefined;
+  return test.length > 0 ? getHealthCheckTiming(task)?.interval : undefined;
 }

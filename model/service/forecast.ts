@@ -1,6 +1,6 @@
 /** A dry run of changes to services: asks the managers what the changes would do to the tasks. */
 import { SwarmError } from '../../lib/errors.js';
-import { collect } from '../../lib/listing.js';
+import { collectItems } from '../../lib/listing.js';
 import type { DataProblem } from '../../proto/gen/swarm/v1/DataProblem.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { PreviewRequest } from '../../proto/gen/swarm/v1/PreviewRequest.js';
@@ -8,7 +8,7 @@ import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js'
 import type { Node, ServiceSpec, Task } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 
-export interface Forecast {
+export interface ChangeForecast {
   previews: readonly ServicePreview[];
   /** The running tasks that would be replaced. */
   restarted: readonly Task[];
@@ -21,7 +21,7 @@ export interface Forecast {
 }
 export type ForecastAccess = ClusterAccess<'preview' | 'listTasks' | 'listNodes'>;
 
-export const NO_EFFECT: Forecast = {
+export const EMPTY_FORECAST: ChangeForecast = {
   previews: [],
   restarted: [],
   nodes: new Map(),
@@ -31,21 +31,24 @@ export const NO_EFFECT: Forecast = {
 };
 
 /** Changes nothing in the cluster. Throws the error with which the managers would reject the changes. */
-export async function forecastOf(request: PreviewRequest, { cluster, call }: ForecastAccess): Promise<Forecast> {
-  if (request.specs.length + request.remove_services.length + request.networks.length === 0) return NO_EFFECT;
-  const answer = await cluster.preview(request, call);
+export async function fetchForecast(
+  request: PreviewRequest,
+  { cluster, call }: ForecastAccess,
+): Promise<ChangeForecast> {
+  if (request.specs.length + request.remove_services.length + request.networks.length === 0) return EMPTY_FORECAST;
+  const response = await cluster.preview(request, call);
   const {
     services: previews,
     ingress_addresses_missing: ingressShortage,
     data_problems: dataProblems,
     downtimes,
-  } = answer;
+  } = response;
   const ids = new Set(previews.flatMap(({ restarted_task_ids }) => restarted_task_ids));
-  if (ids.size === 0) return { ...NO_EFFECT, previews, ingressShortage, dataProblems, downtimes };
+  if (ids.size === 0) return { ...EMPTY_FORECAST, previews, ingressShortage, dataProblems, downtimes };
   const names = previews.filter(({ restarted_task_ids }) => restarted_task_ids.length > 0).map(({ name }) => name);
   const [tasks, nodes] = await Promise.all([
-    cluster.listTasks({ filters: { service: { values: names } } }, call).then(({ tasks }) => collect(tasks)),
-    cluster.listNodes({ filters: {} }, call).then(({ nodes }) => collect(nodes)),
+    cluster.listTasks({ filters: { service: { values: names } } }, call).then(({ tasks }) => collectItems(tasks)),
+    cluster.listNodes({ filters: {} }, call).then(({ nodes }) => collectItems(nodes)),
   ]);
   return {
     previews,
@@ -61,11 +64,11 @@ export async function forecastOf(request: PreviewRequest, { cluster, call }: For
  * Like `fetchForecast`, but returns an empty forecast if the changes are rejected. Callers only need it for warnings,
  * and the rejection is reported when the change is stored.
  */
-export async function forecastOrNone(specs: ServiceSpec[], access: ForecastAccess): Promise<Forecast> {
+export async function fetchForecastOrEmpty(specs: ServiceSpec[], access: ForecastAccess): Promise<ChangeForecast> {
   try {
-    return await forecastOf({ specs, remove_services: [], networks: [] }, access);
+    return await fetchForecast({ specs, remove_services: [], networks: [] }, access);
   } catch (error) {
-    if (error instanceof SwarmError && !error.retryable) return NO_EFFECT;
+    if (error instanceof SwarmError && !error.retryable) return EMPTY_FORECAST;
     throw error;
   }
 }

@@ -1,12 +1,12 @@
 /** Finds a task's local volumes: named volumes whose data exists only on one node. Pure. */
-import { expandedOn } from '../template/context.js';
+import { expandForNode } from '../template/context.js';
 import type { Node, Task, TaskSpec } from '../../proto/types.js';
 
 /**
  * Returns the named volumes whose data is on the task's node. The names are those in the specification, and may be
  * templates. Volumes with driver options or another driver are left out, since every node may reach their data.
  */
-export function localVolumes({ container_spec: { mounts } }: TaskSpec): string[] {
+export function listLocalVolumes({ container_spec: { mounts } }: TaskSpec): string[] {
   const local = mounts.filter(({ type, source, volume_options: options }) => {
     const { name = '', options: driver = {} } = options?.driver_config ?? {};
     return type === 'volume' && source !== '' && (name === '' || name === 'local') && Object.keys(driver).length === 0;
@@ -15,9 +15,9 @@ export function localVolumes({ container_spec: { mounts } }: TaskSpec): string[]
 }
 
 /** Returns the volume's name on the task's node. A template that cannot be expanded stays as it is. */
-export const volumeName = (name: string, task: Task, node: Node | undefined): string =>
-  expandedOn(node, task, name) ?? name;
+export const expandVolumeName = (name: string, task: Task, node: Node | undefined): string =>
+  expandForNode(node, task, name) ?? name;
 
 /** Returns the names of the task's local volumes, with templates expanded for the task's node. */
-export const volumesOn = (node: Node | undefined, task: Task): string[] =>
-  localVolumes(task.spec).map((name) => volumeName(name, task, node));
+export const listVolumeNamesOnNode = (node: Node | undefined, task: Task): string[] =>
+  listLocalVolumes(task.spec).map((name) => expandVolumeName(name, task, node));

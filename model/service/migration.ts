@@ -21,5 +21,5 @@ export const isMigrationService = (specs: readonly ServiceSpec[], spec: ServiceS
  * service is never skipped, since it prepares each node, including nodes that join later. `level` is the cluster's
  * feature level.
  */
-export const isSkippable = (specs: readonly ServiceSpec[], spec: ServiceSpec, level: number): boolean =>
+export const canSkipOnRollback = (specs: readonly ServiceSpec[], spec: ServiceSpec, level: number): boolean =>
   isOneOffJob(spec) || (level >= MIGRATION_SERVICES_LEVEL && !spec.mode.global && isMigrationService(specs, spec));

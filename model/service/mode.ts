@@ -1,9 +1,9 @@
 import type { ServiceSpec } from '../../proto/types.js';
-import { differsInPolicies } from '../volume/policy.js';
+import { differsOnlyInPolicies } from '../volume/policy.js';
 
 export type ServiceModeName = 'replicated' | 'global' | 'replicated_job' | 'global_job';
 
-export function modeOf({ mode }: Pick<ServiceSpec, 'mode'>): ServiceModeName {
+export function getServiceMode({ mode }: Pick<ServiceSpec, 'mode'>): ServiceModeName {
   if (mode.global) return 'global';
   if (mode.replicated_job) return 'replicated_job';
   return mode.global_job ? 'global_job' : 'replicated';
@@ -20,7 +20,7 @@ export const isOneOffJob = (spec: ServiceSpec): boolean => isJob(spec) && spec.s
 /**
  * Returns how many tasks of a replicated job should run at once, and how many slots (1 to `completions`) must complete.
  */
-export function jobSize({ mode }: Pick<ServiceSpec, 'mode'>): { concurrent: number; completions: number } {
+export function getJobSize({ mode }: Pick<ServiceSpec, 'mode'>): { concurrent: number; completions: number } {
   // Docker Engine API, ServiceSpec.Mode.ReplicatedJob: MaxConcurrent defaults to 1, TotalCompletions to MaxConcurrent.
   const concurrent = mode.replicated_job?.max_concurrent || 1;
   return { concurrent, completions: mode.replicated_job?.total_completions || concurrent };
@@ -32,7 +32,7 @@ export function jobSize({ mode }: Pick<ServiceSpec, 'mode'>): { concurrent: numb
  */
 export function isNewRun(spec: ServiceSpec, before?: ServiceSpec): boolean {
   if (!isJob(spec)) return false;
-  if (spec.schedule === '') return !before || !differsInPolicies(before, spec);
+  if (spec.schedule === '') return !before || !differsOnlyInPolicies(before, spec);
   // Some clients omit `force_update` without wanting a new run, so only an increase counts.
   return before !== undefined && before.task_template.force_update < spec.task_template.force_update;
 }

@@ -4,8 +4,8 @@ import type { HealthConfigInput } from '../../proto/gen/swarm/v1/HealthConfig.js
 import type { ReadyCheckInput } from '../../proto/gen/swarm/v1/ReadyCheck.js';
 import type { UpdateConfigInput } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { monitorWarning } from '../warnings/monitor.js';
-import { monitorOf } from './monitor.js';
+import { listMonitorWarnings } from '../warnings/monitor.js';
+import { computeMonitorPeriods } from './monitor.js';
 
 const DOCKERS: HealthConfigInput = { test: ['CMD', 'true'] };
 const ROLLBACK: UpdateConfigInput = { failure_action: 'rollback' };
@@ -17,8 +17,8 @@ function judged(
   ready: ReadyCheckInput | null = null,
 ) {
   const spec = makeServiceSpec({ update_config, task_template: { container_spec: { healthcheck }, ready } });
-  const { waits, counts } = monitorOf(spec.update_config, spec.task_template);
-  return [waits / 1e9, counts / 1e9, monitorWarning(spec).length];
+  const { finalWait: waits, failureWindow: counts } = computeMonitorPeriods(spec.update_config, spec.task_template);
+  return [waits / 1e9, counts / 1e9, listMonitorWarnings(spec).length];
 }
 
 test('monitor: without a check, it is that of Docker', () => {

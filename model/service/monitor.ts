@@ -8,60 +8,67 @@
 import type { Millis, Nanos } from '../../lib/clock.js';
 import type { TaskSpec, UpdateConfig } from '../../proto/types.js';
 import { DEFAULT_MONITOR_NANOS, DEFAULT_STOP_GRACE_NANOS } from './defaults.js';
-import { completeCheck } from './ready-check.js';
+import { withReadyDefaults } from './ready-check.js';
 
 /** How long a new task must run to show that it works. Even a version that crashes at startup runs for a moment. */
-export const TRIAL_MS: Millis = 5_000;
+export const TRIAL_PERIOD_MS: Millis = 5_000;
 
 /** Docker reference: "Dockerfile", HEALTHCHECK. */
 export const DEFAULT_HEALTH_INTERVAL: Nanos = 30e9;
 
-export interface Monitor {
+export interface MonitorPeriods {
   /** How long the update waits after its last task has begun to run. */
-  waits: Nanos;
+  finalWait: Nanos;
   /** During the update, a task that exits within this time after it began to run counts as a failure of the update. */
-  counts: Nanos;
+  failureWindow: Nanos;
 }
 
 /**
  * The longest time that a successful update waits for a check to detect a failure. It is shorter without a rollback:
  * all old tasks are gone by then, so a late failure would only change the reported result.
  */
-const PATIENCE = { rollback: 120e9, otherwise: 30e9 };
+const MAX_CHECK_WAIT_NANOS = { rollback: 120e9, otherwise: 30e9 };
 
-export function monitorOf(config: UpdateConfig | null, task: TaskSpec): Monitor {
-  if (config && hasOwnMonitor(config)) return { waits: config.monitor, counts: config.monitor };
-  const patience = config?.failure_action === 'rollback' ? PATIENCE.rollback : PATIENCE.otherwise;
-  const health = healthRounds(task);
-  const times = [health, task.ready && completeCheck(task.ready)].map((rounds) => (rounds ? timeToFail(rounds) : 0));
-  const waits = DEFAULT_MONITOR_NANOS + Math.max(0, ...times.filter((time) => time <= patience));
-  if (!health) return { waits, counts: waits };
+export function computeMonitorPeriods(config: UpdateConfig | null, task: TaskSpec): MonitorPeriods {
+  if (config && hasCustomMonitor(config)) return { finalWait: config.monitor, failureWindow: config.monitor };
+  const maxCheckWait =
+    config?.failure_action === 'rollback' ? MAX_CHECK_WAIT_NANOS.rollback : MAX_CHECK_WAIT_NANOS.otherwise;
+  const health = getHealthCheckTiming(task);
+  const detectionTimes = [health, task.ready && withReadyDefaults(task.ready)].map((timing) =>
+    timing ? computeDetectionTime(timing) : 0,
+  );
+  const finalWait = DEFAULT_MONITOR_NANOS + Math.max(0, ...detectionTimes.filter((time) => time <= maxCheckWait));
+  if (!health) return { finalWait, failureWindow: finalWait };
   // Each check may hang until its timeout, and an unhealthy task exits only after its grace period.
-  const ending = health.retries * health.timeout + (task.container_spec.stop_grace_period ?? DEFAULT_STOP_GRACE_NANOS);
-  return { waits, counts: Math.max(waits, DEFAULT_MONITOR_NANOS + timeToFail(health) + ending) };
+  const maxExitDelay =
+    health.retries * health.timeout + (task.container_spec.stop_grace_period ?? DEFAULT_STOP_GRACE_NANOS);
+  return {
+    finalWait,
+    failureWindow: Math.max(finalWait, DEFAULT_MONITOR_NANOS + computeDetectionTime(health) + maxExitDelay),
+  };
 }
 
 /**
  * Whether the user has chosen the monitor period. The default of 5 s does not count: commands store it along with any
  * other update setting, and Docker's clients send back the 5 s that they were shown.
  */
-export const hasOwnMonitor = (config: UpdateConfig | null): boolean =>
+export const hasCustomMonitor = (config: UpdateConfig | null): boolean =>
   config !== null && config.monitor !== 0 && config.monitor !== DEFAULT_MONITOR_NANOS;
 
 /** A health check that is only defined in the image does not count, since managers cannot see it. */
-export const hasCheck = (task: TaskSpec): boolean => Boolean(task.ready ?? healthRounds(task));
+export const hasHealthOrReadyCheck = (task: TaskSpec): boolean => Boolean(task.ready ?? getHealthCheckTiming(task));
 
-interface Rounds {
+interface CheckTiming {
   interval: Nanos;
   timeout: Nanos;
   retries: number;
 }
 
 /** Returns how long a check needs to notice that a task is broken, if each attempt fails at once. */
-export const timeToFail = ({ interval, retries }: Rounds): Nanos => interval * retries;
+export const computeDetectionTime = ({ interval, retries }: CheckTiming): Nanos => interval * retries;
 
 /** Returns null if the spec has no health check. Managers cannot see a check that is only defined in the image. */
-export function healthRounds({ container_spec: { healthcheck: check } }: TaskSpec): Rounds | null {
+export function getHealthCheckTiming({ container_spec: { healthcheck: check } }: TaskSpec): CheckTiming | null {
   if (!check || check.test[0] === 'NONE') return null;
   // Docker reference: "Dockerfile", HEALTHCHECK.
   return {

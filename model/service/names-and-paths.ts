@@ -5,39 +5,41 @@
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Mount } from '../../proto/types.js';
-import { firstTemplateAt } from '../template/template.js';
+import { findFirstTemplateIndex } from '../template/template.js';
 
 const HOSTNAME_BYTES_MAX = 64; // sethostname(2) on Linux
 
 /** `hasTemplates`: the values may contain unexpanded templates, whose results are unknown until the task has a node. */
-interface Reading {
+interface ValidationOptions {
   hasTemplates: boolean;
 }
 
 /** Throws INVALID_FIELD. */
-export function checkHostname(hostname: string, { hasTemplates }: Reading): void {
-  if (hasTemplates && firstTemplateAt(hostname) >= 0) return;
+export function validateHostname(hostname: string, { hasTemplates }: ValidationOptions): void {
+  if (hasTemplates && findFirstTemplateIndex(hostname) >= 0) return;
   if (Buffer.byteLength(hostname) <= HOSTNAME_BYTES_MAX) return;
   const expected = `${HOSTNAME_BYTES_MAX} characters or fewer`;
   throw swarmError('INVALID_FIELD', { field: 'hostname', value: hostname, expected });
 }
 
 /** Throws INVALID_SPEC, with the same messages as swarmkit (agent/exec) and the engine. */
-export function checkMountPaths(mounts: readonly Mount[], { hasTemplates }: Reading): void {
-  const isAbsolute = (path: string): boolean => path.startsWith('/') || (hasTemplates && firstTemplateAt(path) === 0);
+export function validateMountPaths(mounts: readonly Mount[], { hasTemplates }: ValidationOptions): void {
+  const isAbsolute = (path: string): boolean =>
+    path.startsWith('/') || (hasTemplates && findFirstTemplateIndex(path) === 0);
   const targets = new Set<string>();
   for (const { type, source, target } of mounts) {
-    if (target === '') throw problem('invalid mount target, must be an absolute path: none is given');
-    if (!isAbsolute(target)) throw problem(`invalid mount target, must be an absolute path: ${target}`);
+    if (target === '') throw createSpecError('invalid mount target, must be an absolute path: none is given');
+    if (!isAbsolute(target)) throw createSpecError(`invalid mount target, must be an absolute path: ${target}`);
     if (/^\/+$/.test(target))
-      throw problem(`invalid mount config for type "${type}": invalid specification: destination can't be '/'`);
-    if (targets.has(target)) throw problem(`ContainerSpec: duplicate mount point: ${target}`);
+      throw createSpecError(`invalid mount config for type "${type}": invalid specification: destination can't be '/'`);
+    if (targets.has(target)) throw createSpecError(`ContainerSpec: duplicate mount point: ${target}`);
     targets.add(target);
     if (type === 'bind' && !isAbsolute(source))
-      throw problem(`invalid bind mount source, must be an absolute path: ${source}`);
+      throw createSpecError(`invalid bind mount source, must be an absolute path: ${source}`);
     if (type === 'volume' && source.startsWith('/'))
-      throw problem(`invalid volume mount source, must not be an absolute path: ${source}`);
-    if (type === 'tmpfs' && source !== '') throw problem(`invalid tmpfs source, source must be empty: ${source}`);
+      throw createSpecError(`invalid volume mount source, must not be an absolute path: ${source}`);
+    if (type === 'tmpfs' && source !== '')
+      throw createSpecError(`invalid tmpfs source, source must be empty: ${source}`);
   }
 }
 
@@ -45,6 +47,6 @@ export function checkMountPaths(mounts: readonly Mount[], { hasTemplates }: Read
 const ALIAS =
   /^(?:[a-zA-Z0-9_](?:[a-zA-Z0-9_-]{0,61}[a-zA-Z0-9_])?\.)*[a-zA-Z0-9_](?:[a-zA-Z0-9_-]{0,61}[a-zA-Z0-9_])?$/;
 const ALIAS_LENGTH_MAX = 253;
-export const isAlias = (name: string): boolean => name.length <= ALIAS_LENGTH_MAX && ALIAS.test(name);
+export const isValidAlias = (name: string): boolean => name.length <= ALIAS_LENGTH_MAX && ALIAS.test(name);
 
-const problem = (text: string): SwarmError => swarmError('INVALID_SPEC', { problem: text });
+const createSpecError = (text: string): SwarmError => swarmError('INVALID_SPEC', { problem: text });

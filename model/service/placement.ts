@@ -1,14 +1,14 @@
 import type { Node, Service } from '../../proto/types.js';
-import { suitsPlatforms } from '../image/platform.js';
-import { matches, parseConstraint, type Constraint } from './constraint.js';
+import { supportsAnyPlatform } from '../image/platform.js';
+import { matchesConstraints, parseConstraint, type PlacementConstraint } from './constraint.js';
 
-const parsed = new WeakMap<Service, Constraint[]>();
+const constraintCache = new WeakMap<Service, PlacementConstraint[]>();
 
 /** Whether the node meets the service's constraints and has one of its image's platforms. */
 export function fitsPlacement(node: Node, service: Service): boolean {
   const { placement } = service.spec.task_template;
   if (!placement) return true;
-  const constraints = parsed.get(service) ?? placement.constraints.map(parseConstraint);
-  parsed.set(service, constraints);
-  return matches(constraints, node) && suitsPlatforms(placement.platforms, node);
+  const constraints = constraintCache.get(service) ?? placement.constraints.map(parseConstraint);
+  constraintCache.set(service, constraints);
+  return matchesConstraints(constraints, node) && supportsAnyPlatform(placement.platforms, node);
 }

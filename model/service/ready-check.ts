@@ -5,7 +5,7 @@ import type { Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import type { PortConfig, ReadyCheck } from '../../proto/types.js';
-import { tcpTargets } from '../route/ports.js';
+import { listTcpTargetPorts } from '../route/ports.js';
 
 export const READY_DEFAULTS = { interval: 2e9, timeout: 5e9, retries: 3, start_period: 300e9 } as const;
 
@@ -14,12 +14,12 @@ type Port = Pick<PortConfig, 'protocol' | 'target_port'>;
 /**
  * Returns the ports that a check without an explicit port may refer to: the targets of published ports and of routes.
  */
-export const usualPorts = (published: readonly Port[], routed: readonly number[]): number[] => [
-  ...new Set([...tcpTargets(published), ...routed]),
+export const listCandidatePorts = (published: readonly Port[], routed: readonly number[]): number[] => [
+  ...new Set([...listTcpTargetPorts(published), ...routed]),
 ];
 
 /** Fills in the default for each unset field. `ports` is the result of `listCandidatePorts` for the service or task. */
-export function completeCheck(check: ReadyCheck, ports: readonly number[] = []): ReadyCheck {
+export function withReadyDefaults(check: ReadyCheck, ports: readonly number[] = []): ReadyCheck {
   return {
     ...check,
     port: check.path === '' ? 0 : check.port || (ports[0] ?? 0),
@@ -31,7 +31,7 @@ export function completeCheck(check: ReadyCheck, ports: readonly number[] = []):
 }
 
 /** What the validation of a readiness check needs to know about the service. */
-export interface CheckedService {
+export interface ReadyCheckContext {
   /** The result of `listCandidatePorts`. */
   ports: readonly number[];
   isJob: boolean;
@@ -40,14 +40,14 @@ export interface CheckedService {
 }
 
 /** Returns why the service cannot have this check, in a wording that suits both stack files and flags. */
-export function readyProblem(check: ReadyCheck, service: CheckedService): string | undefined {
+export function findReadyCheckProblem(check: ReadyCheck, service: ReadyCheckContext): string | undefined {
   if (service.isJob) return 'a job has no readiness check: its tasks run until they complete';
   const hasCommand = check.command.length > 0;
   if (hasCommand === (check.path !== '')) return `give a path or a command${hasCommand ? ', not both' : ''}`;
-  return (hasCommand ? commandProblem(check) : pathProblem(check, service)) ?? timeProblem(check);
+  return (hasCommand ? findCommandProblem(check) : findPathProblem(check, service)) ?? findTimingProblem(check);
 }
 
-function commandProblem({ command: [program = ''], port }: ReadyCheck): string | undefined {
+function findCommandProblem({ command: [program = ''], port }: ReadyCheck): string | undefined {
   if (program.trim() === '') return 'the command is empty';
   if (program === 'CMD' || program === 'CMD-SHELL') return `the command is a list of its words: leave out "${program}"`;
   return port === 0 ? undefined : 'a command has no port: remove it, or give a path';
@@ -55,7 +55,7 @@ function commandProblem({ command: [program = ''], port }: ReadyCheck): string |
 
 const PORT_MAX = 65_535;
 
-function pathProblem({ path, port }: ReadyCheck, { ports, hasNetwork }: CheckedService): string | undefined {
+function findPathProblem({ path, port }: ReadyCheck, { ports, hasNetwork }: ReadyCheckContext): string | undefined {
   if (!path.startsWith('/'))
     return `"${path}" is not a path such as /healthz. A port or a command is a setting of its own`;
   if (/[^!-~]|#/.test(path))
@@ -63,15 +63,15 @@ function pathProblem({ path, port }: ReadyCheck, { ports, hasNetwork }: CheckedS
   if (!hasNetwork) return 'no request reaches a task in the network "none": give a command';
   if (port > PORT_MAX) return `${port} is not a port from 1 to ${PORT_MAX}`;
   if (port !== 0 || ports.length === 1) return undefined;
-  const has = ports.length === 0 ? 'publishes no TCP port' : `has the target ports ${ports.join(', ')}`;
-  return `give the port on which the task answers ${path}, since the service ${has}`;
+  const portsText = ports.length === 0 ? 'publishes no TCP port' : `has the target ports ${ports.join(', ')}`;
+  return `give the port on which the task answers ${path}, since the service ${portsText}`;
 }
 
-function timeProblem({ interval, timeout, start_period }: ReadyCheck): string | undefined {
-  const [least, most]: [Nanos, Nanos] = [limits.ready_time_ms_min * 1e6, limits.ready_time_ms_max * 1e6];
+function findTimingProblem({ interval, timeout, start_period }: ReadyCheck): string | undefined {
+  const [min, max]: [Nanos, Nanos] = [limits.ready_time_ms_min * 1e6, limits.ready_time_ms_max * 1e6];
   for (const [name, time] of Object.entries({ interval, timeout, 'start period': start_period })) {
-    if (time !== 0 && (time < least || time > most))
-      return `the ${name} must be from ${formatDuration(least)} to ${formatDuration(most)}, not ${formatDuration(time)}`;
+    if (time !== 0 && (time < min || time > max))
+      return `the ${name} must be from ${formatDuration(min)} to ${formatDuration(max)}, not ${formatDuration(time)}`;
   }
   return undefined;
 }

@@ -1,9 +1,9 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339, type Millis } from '../../lib/clock.js';
+import { formatRfc3339, type Millis } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
-import { nextTime } from './schedule.js';
+import { computeNextScheduledTime } from './schedule.js';
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -98,10 +98,10 @@ for (const [zone, days] of Object.entries(CHANGES)) {
           ...near.flatMap((at) => following(at) ?? []),
         ];
         for (const after of moments) {
-          const [next, wanted] = [nextTime(schedule, after), following(after)];
-          const what = `seed ${seed}: "${schedule}" after ${rfc3339(after)}`;
+          const [next, wanted] = [computeNextScheduledTime(schedule, after), following(after)];
+          const what = `seed ${seed}: "${schedule}" after ${formatRfc3339(after)}`;
           if (wanted === undefined) assert.ok(next > ticks.at(-1)!.at, what);
-          else assert.equal(rfc3339(next), rfc3339(wanted), what);
+          else assert.equal(formatRfc3339(next), formatRfc3339(wanted), what);
         }
       }
     }

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { nextTime, outlookOf } from './schedule.js';
+import { computeNextScheduledTime, describeNextRun } from './schedule.js';
 
-const next = (schedule: string, after: string) => new Date(nextTime(schedule, Date.parse(after))).toISOString();
+const next = (schedule: string, after: string) =>
+  new Date(computeNextScheduledTime(schedule, Date.parse(after))).toISOString();
 
 test('schedule: the next time, also around changes of the clock', () => {
   const table = [
@@ -39,14 +40,17 @@ test('schedule: the next time, also around changes of the clock', () => {
 
 test('schedule: a job that is paused never runs', () => {
   const settled = '2026-12-22T03:00:00.000Z';
-  assert.equal(nextTime('@never', Date.parse(settled)), Infinity);
-  assert.equal(outlookOf({ schedule: '@never', settled }), 'is paused: its schedule is "@never"');
-  assert.equal(outlookOf({ schedule: '@daily', settled }), 'runs next at 2026-12-23T00:00:00.000Z');
+  assert.equal(computeNextScheduledTime('@never', Date.parse(settled)), Infinity);
+  assert.equal(describeNextRun({ schedule: '@never', settled }), 'is paused: its schedule is "@never"');
+  assert.equal(describeNextRun({ schedule: '@daily', settled }), 'runs next at 2026-12-23T00:00:00.000Z');
 });
 
 test('schedule: an interval that lies only in the hour which the clocks skip has no next time', () => {
   const schedule = 'CRON_TZ=Europe/Vienna */30 2 * 3 0L';
-  assert.equal(outlookOf({ schedule, settled: '2026-12-22T03:00:00Z' }), 'never runs: the clocks skip all its times');
+  assert.equal(
+    describeNextRun({ schedule, settled: '2026-12-22T03:00:00Z' }),
+    'never runs: the clocks skip all its times',
+  );
 });
 
 test('schedule: invalid text is refused with the reason', () => {

@@ -8,13 +8,18 @@
  * its own rule treats some fixed times as intervals.
  */
 import { Cron } from 'croner';
-import { DAY, parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { DAY, parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { momentsOf, reachedAt, zoneNamed, type Zone } from '../../lib/time-zone.js';
+import {
+  listInstantsAtLocalTime,
+  findInstantReachingLocalTime,
+  findTimeZone,
+  type TimeZone,
+} from '../../lib/time-zone.js';
 import type { ScheduleStatus } from '../../proto/gen/swarm/v1/ScheduleStatus.js';
 
-const FORM = /^\s*(?:(?:CRON_)?TZ=(?<zone>\S+)\s+)?(?<times>@\w+|\S+(?:\s+\S+){4})\s*$/i;
-const NAMED: Readonly<Record<string, string>> = {
+const SCHEDULE_PATTERN = /^\s*(?:(?:CRON_)?TZ=(?<zone>\S+)\s+)?(?<times>@\w+|\S+(?:\s+\S+){4})\s*$/i;
+const NAMED_SCHEDULES: Readonly<Record<string, string>> = {
   '@yearly': '0 0 1 1 *',
   '@annually': '0 0 1 1 *',
   '@monthly': '0 0 1 * *',
@@ -34,7 +39,7 @@ const FIELDS = [
  * One token of a field, such as the text between two commas. Without this check, the cron library would also find names
  * of days and months inside longer words.
  */
-const WORD = /^(\*|\d+w?|[a-z]{3}l?|\d?lw?)$/i;
+const TOKEN_PATTERN = /^(\*|\d+w?|[a-z]{3}l?|\d?lw?)$/i;
 
 /** The schedule of a job that is paused. */
 const NEVER = /^\s*@never\s*$/i;
@@ -49,68 +54,74 @@ type Calendar = (after: Millis) => Millis;
  * Returns the first scheduled time after `after`. Returns Infinity for "@never", or if daylight saving changes skip all
  * scheduled times. Throws INVALID_FIELD if `schedule` is malformed.
  */
-export function nextTime(schedule: string, after: Millis): Millis {
+export function computeNextScheduledTime(schedule: string, after: Millis): Millis {
   if (NEVER.test(schedule)) return Infinity;
-  const { zone: name = 'UTC', times = '' } = FORM.exec(schedule)?.groups ?? {};
-  const fields = (NAMED[times.toLowerCase()] ?? times).replaceAll('?', '*').split(/\s+/);
+  const { zone: name = 'UTC', times = '' } = SCHEDULE_PATTERN.exec(schedule)?.groups ?? {};
+  const fields = (NAMED_SCHEDULES[times.toLowerCase()] ?? times).replaceAll('?', '*').split(/\s+/);
   if (fields.length !== FIELDS.length)
-    throw invalid(schedule, 'write five fields as in a crontab, such as "0 3 * * *"');
-  const zone = zoneNamed(name);
-  if (!zone) throw invalid(schedule, `"${name}" is not a time zone such as Europe/Vienna`);
+    throw createScheduleError(schedule, 'write five fields as in a crontab, such as "0 3 * * *"');
+  const zone = findTimeZone(name);
+  if (!zone) throw createScheduleError(schedule, `"${name}" is not a time zone such as Europe/Vienna`);
   const [minute = '', hour = ''] = fields;
   const isInterval = minute.startsWith('*') || hour === '*' || hour === '*/1';
-  return (isInterval ? nextOfInterval : nextFixedTime)(calendarOf(schedule, fields), zone, after);
+  return (isInterval ? findNextIntervalTime : findNextFixedTime)(createCalendar(schedule, fields), zone, after);
 }
 
 /** Returns the name of the schedule's time zone, if it has one. */
-export const zoneOf = (schedule: string): string | undefined => FORM.exec(schedule)?.groups?.['zone'];
+export const parseScheduleZone = (schedule: string): string | undefined =>
+  SCHEDULE_PATTERN.exec(schedule)?.groups?.['zone'];
 
 /**
  * Describes the next run of a scheduled job, as the rest of a sentence that begins with the job's name. `settled` is
  * the time up to which all scheduled runs have been handled.
  */
-export function outlookOf({ schedule, settled }: Pick<ScheduleStatus, 'schedule' | 'settled'>): string {
+export function describeNextRun({ schedule, settled }: Pick<ScheduleStatus, 'schedule' | 'settled'>): string {
   if (NEVER.test(schedule)) return 'is paused: its schedule is "@never"';
-  const next = nextTime(schedule, parseTime(settled));
-  return next === Infinity ? 'never runs: the clocks skip all its times' : `runs next at ${rfc3339(next)}`;
+  const next = computeNextScheduledTime(schedule, parseTime(settled));
+  return next === Infinity ? 'never runs: the clocks skip all its times' : `runs next at ${formatRfc3339(next)}`;
 }
 
-function nextFixedTime(calendar: Calendar, zone: Zone, after: Millis): Millis {
+function findNextFixedTime(calendar: Calendar, zone: TimeZone, after: Millis): Millis {
   for (let local = calendar(after + zone(after)); ; local = calendar(local)) {
-    const at = reachedAt(zone, local);
+    const at = findInstantReachingLocalTime(zone, local);
     if (at > after) return at;
   }
 }
 
-function nextOfInterval(calendar: Calendar, zone: Zone, after: Millis): Millis {
-  const firstFrom = (offset: Millis): Millis => {
+function findNextIntervalTime(calendar: Calendar, zone: TimeZone, after: Millis): Millis {
+  const findFirstWithOffset = (offset: Millis): Millis => {
     for (let local = calendar(after + offset); local < after + CALENDAR_CYCLE; local = calendar(local)) {
-      const at = momentsOf(zone, local).find((moment) => moment > after);
+      const at = listInstantsAtLocalTime(zone, local).find((moment) => moment > after);
       if (at !== undefined) return at;
     }
     return Infinity;
   };
   // If the clocks are about to be set back, local times that have already passed occur again.
-  const [present, coming] = [zone(after), zone(after + DAY)];
-  return Math.min(firstFrom(present), coming < present ? firstFrom(coming) : Infinity);
+  const [currentOffset, upcomingOffset] = [zone(after), zone(after + DAY)];
+  return Math.min(
+    findFirstWithOffset(currentOffset),
+    upcomingOffset < currentOffset ? findFirstWithOffset(upcomingOffset) : Infinity,
+  );
 }
 
-function calendarOf(schedule: string, fields: readonly string[]): Calendar {
-  const cron = parsed(fields);
+function createCalendar(schedule: string, fields: readonly string[]): Calendar {
+  const cron = parseCron(fields);
   if (!cron) {
-    const wrong = fields.findIndex((field, i) => !parsed(FIELDS.map((_, other) => (other === i ? field : '*'))));
-    throw invalid(schedule, `"${fields[wrong]}" is not a ${FIELDS[wrong]}`);
+    const invalidIndex = fields.findIndex(
+      (field, i) => !parseCron(FIELDS.map((_, other) => (other === i ? field : '*'))),
+    );
+    throw createScheduleError(schedule, `"${fields[invalidIndex]}" is not a ${FIELDS[invalidIndex]}`);
   }
   return (after) => {
     const next = cron.nextRun(new Date(after));
-    if (!next) throw invalid(schedule, 'such a time never comes');
+    if (!next) throw createScheduleError(schedule, 'such a time never comes');
     return next.getTime();
   };
 }
 
 /** Returns undefined if a field is invalid. */
-function parsed(fields: readonly string[]): Cron | undefined {
-  if (!fields.every((field) => field.split(/[-,/#]/).every((word) => WORD.test(word)))) return undefined;
+function parseCron(fields: readonly string[]): Cron | undefined {
+  if (!fields.every((field) => field.split(/[-,/#]/).every((token) => TOKEN_PATTERN.test(token)))) return undefined;
   // As in a crontab, a day must match only one of day-of-month and day-of-week, unless one of them begins with "*".
   const domAndDow = [fields[2], fields[4]].some((field) => field?.startsWith('*'));
   try {
@@ -120,5 +131,5 @@ function parsed(fields: readonly string[]): Cron | undefined {
   }
 }
 
-const invalid = (value: string, expected: string): Error =>
+const createScheduleError = (value: string, expected: string): Error =>
   swarmError('INVALID_FIELD', { field: 'schedule', value: value.slice(0, 200), expected });

@@ -9,14 +9,14 @@ import { isJob } from './mode.js';
 type Stoppable = Pick<Service, 'spec' | 'stopped'> & Partial<Pick<Service, 'run_skipped'>>;
 
 /** Returns how many slots of a replicated service should have a task. Returns undefined for other modes. */
-export function wantedReplicas({ spec, stopped, run_skipped }: Stoppable): number | undefined {
+export function getDesiredReplicas({ spec, stopped, run_skipped }: Stoppable): number | undefined {
   const { replicated } = spec.mode;
   return replicated ? (stopped || run_skipped ? 0 : replicated.replicas) : undefined;
 }
 
 /** Whether the service is stopped, scaled to 0, or a migration that a rollback has skipped. */
-export const wantsNoTasks = (service: Stoppable): boolean =>
-  service.stopped || wantedReplicas(service) === 0 || (service.run_skipped === true && !isJob(service.spec));
+export const shouldHaveNoTasks = (service: Stoppable): boolean =>
+  service.stopped || getDesiredReplicas(service) === 0 || (service.run_skipped === true && !isJob(service.spec));
 
 /**
  * Whether a new service is created as stopped, because all other services of its stack are stopped. Otherwise a deploy
@@ -30,7 +30,7 @@ export function joinsStoppedStack({ labels }: ServiceSpec, services: Iterable<St
 }
 
 /** Returns a note that tells users that the services are stopped, and how to start them. */
-export function stoppedNote(names: readonly string[]): string {
+export function describeStoppedServices(names: readonly string[]): string {
   const [subject, object] = names.length === 1 ? ['is', 'it'] : ['are', 'them'];
   return `${names.join(', ')} ${subject} stopped. Use "swarm service start ${names.join(' ')}" to start ${object}`;
 }

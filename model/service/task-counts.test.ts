@@ -6,7 +6,7 @@ import type { ServiceModeInput } from '../../proto/gen/swarm/v1/ServiceMode.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { TaskState } from '../../proto/types.js';
 import { storeWith } from '../../manager/testing/store.js';
-import { taskCounts } from './task-counts.js';
+import { countServiceTasks } from './task-counts.js';
 
 type Counted = readonly [state: TaskState, isOfPresentRun: boolean];
 
@@ -37,7 +37,7 @@ async function countsOf(mode: ServiceModeInput, tasks: readonly Counted[]) {
     running_tasks: running,
     desired_tasks: desired,
     completed_tasks: completed,
-  } = taskCounts(store.view, service);
+  } = countServiceTasks(store.view, service);
   return { running, desired, completed };
 }
 
@@ -55,7 +55,7 @@ test('service ls: a global service needs no task on a node that is down', async 
     }),
   );
   const service = must(store.view.services.get('s'), 's');
-  assert.deepEqual(taskCounts(store.view, service), { running_tasks: 1, desired_tasks: 1, completed_tasks: 0 });
+  assert.deepEqual(countServiceTasks(store.view, service), { running_tasks: 1, desired_tasks: 1, completed_tasks: 0 });
 });
 
 test('service ls: for a job, the present run counts: running tasks, how many may run at once, and complete ones', async () => {
@@ -91,5 +91,5 @@ test('service ls: a job that waits for the first time of its schedule needs no t
     { action: 'create', kind: 'service', object: makeService({ id: 'job', spec }) },
   ]);
   const service = must(store.view.services.get('job'), 'job');
-  assert.equal(taskCounts(store.view, service).desired_tasks, 0);
+  assert.equal(countServiceTasks(store.view, service).desired_tasks, 0);
 });

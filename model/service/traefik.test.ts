@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { isFoundByTasks } from './traefik.js';
+import { isTraefikRoutingToTasks } from './traefik.js';
 
 test('traefik: labels decide whether Traefik connects to tasks', () => {
   const router = { 'traefik.http.routers.web.rule': 'Host(`example.com`)' };
@@ -14,5 +14,6 @@ test('traefik: labels decide whether Traefik connects to tasks', () => {
     [{ ...router, 'Traefik.Docker.LBSwarm': 'True' }, false],
     [{ ...router, 'traefik.swarm.lbswarm': 'false' }, true],
   ];
-  for (const [labels, expected] of cases) assert.equal(isFoundByTasks(labels), expected, JSON.stringify(labels));
+  for (const [labels, expected] of cases)
+    assert.equal(isTraefikRoutingToTasks(labels), expected, JSON.stringify(labels));
 });

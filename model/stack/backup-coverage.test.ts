@@ -4,7 +4,7 @@ import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, makeVolume } from '../../proto/objects.js';
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
-import { dataOfStacks } from './backup-coverage.js';
+import { listStackData } from './backup-coverage.js';
 
 const volume = (source: string, more: MountInput = {}): MountInput => ({
   type: 'volume',
@@ -19,8 +19,8 @@ const spec = (mounts: MountInput[], more: ServiceSpecInput = {}) =>
     task_template: { container_spec: { mounts, project_mounts: [{ path: './site', volume: 'site' }] } },
     ...more,
   });
-const told = (...input: Parameters<typeof dataOfStacks>) =>
-  dataOfStacks(...input).map(({ name, method, obstacle }) => `${name}: ${method ?? obstacle ?? 'none'}`);
+const told = (...input: Parameters<typeof listStackData>) =>
+  listStackData(...input).map(({ name, method, obstacle }) => `${name}: ${method ?? obstacle ?? 'none'}`);
 
 test('the key covers local volumes, and what it cannot cover has a reason', () => {
   const mounts = [

@@ -1,16 +1,16 @@
 /** Finds out which data of stacks is backed up, and which is not. Pure. */
 import { groupBy } from '../../lib/group-by.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
-import { isUsersPath, mayHaveData } from '../host-paths/binds.js';
+import { isUserPath, mayHaveData } from '../host-paths/binds.js';
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
-import { isReproducible } from '../project/mounts.js';
-import { isCache } from '../volume/anonymous.js';
-import { UNTRACKED, whyUntracked } from '../volume/policy.js';
-import { ADD_STACK_BACKUP, isCovered } from './backup.js';
+import { isReproducibleVolume } from '../project/mounts.js';
+import { isCacheVolume } from '../volume/anonymous.js';
+import { UNTRACKED_REASONS, findUntrackedReason } from '../volume/policy.js';
+import { ADD_STACK_BACKUP_ADVICE, isCoveredByStackBackup } from './backup.js';
 
 /** A volume or folder that a stack writes to. */
-export interface StackData {
+export interface StackDataLocation {
   stack: string;
   /** The name of a volume, or the path of a folder. */
   name: string;
@@ -24,28 +24,30 @@ export interface StackData {
  * Lists the data of all stacks, except volumes that have opted out of backups, and stacks that are restored copies.
  * `specs` must include all services, since stacks may share a volume.
  */
-export function dataOfStacks(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackData[] {
+export function listStackData(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackDataLocation[] {
   const records = groupBy(volumes, ({ name }) => name);
-  const written = specs.flatMap((spec) =>
+  const dataMounts = specs.flatMap((spec) =>
     spec.task_template.container_spec.mounts
       .filter((mount) => mayHoldData(mount) || isNeededFromHost(spec, mount))
       .map((mount) => ({ spec, mount })),
   );
   const methods = new Map([
-    ...written.flatMap(({ spec, mount: { source } }) => (isCovered(spec, source) ? [[source, 'stop'] as const] : [])),
+    ...dataMounts.flatMap(({ spec, mount: { source } }) =>
+      isCoveredByStackBackup(spec, source) ? [[source, 'stop'] as const] : [],
+    ),
     ...specs
       .flatMap((spec) => spec.volumes)
       .flatMap(({ source, backup }) => (backup ? [[source, backup.method] as const] : [])),
   ]);
-  const found = written.flatMap(({ spec, mount }): StackData[] => {
+  const found = dataMounts.flatMap(({ spec, mount }): StackDataLocation[] => {
     const { labels, task_template: task, stack_backup } = spec;
     const { source, target } = mount;
     const stack = labels[STACK_LABEL];
     if (stack === undefined || COPY_LABEL in labels || stack_backup?.excluded.includes(source)) return [];
-    if (isReproducible({ spec: task }, spec, source) && !records.has(source)) return [];
-    const obstacle = obstacleOf(spec, mount, records.get(source));
+    if (isReproducibleVolume({ spec: task }, spec, source) && !records.has(source)) return [];
+    const obstacle = findBackupObstacle(spec, mount, records.get(source));
     const method = obstacle ? undefined : methods.get(source);
-    if (method === undefined && isCache(spec, target)) return [];
+    if (method === undefined && isCacheVolume(spec, target)) return [];
     const name = task.container_spec.project_mounts.find(({ volume }) => volume === source)?.path ?? source;
     return [{ stack, name, method, ...(obstacle && { obstacle }) }];
   });
@@ -61,36 +63,36 @@ function mayHoldData({ type, source, read_only, volume_options }: Mount): boolea
 
 /** A user who backs up a whole stack expects it to start on a new host, which also lacks bind-mounted settings. */
 const isNeededFromHost = ({ stack_backup }: ServiceSpec, { type, source }: Mount): boolean =>
-  stack_backup !== null && type === 'bind' && isUsersPath(source);
+  stack_backup !== null && type === 'bind' && isUserPath(source);
 
 /** For an external volume, only its record in the store shows whether it has a driver. */
-function obstacleOf(
+function findBackupObstacle(
   spec: ServiceSpec,
   { type, source }: Mount,
   records: readonly Volume[] = [],
-): StackData['obstacle'] {
+): StackDataLocation['obstacle'] {
   if (type === 'bind') return 'host folder';
-  const why = whyUntracked(spec, source);
-  if (why === UNTRACKED.name) return 'named by node or task';
-  return why !== undefined || records.some(({ has_driver }) => has_driver) ? 'volume driver' : undefined;
+  const reason = findUntrackedReason(spec, source);
+  if (reason === UNTRACKED_REASONS.name) return 'named by node or task';
+  return reason !== undefined || records.some(({ has_driver }) => has_driver) ? 'volume driver' : undefined;
 }
 
-const STACKS_SHOWN = 3;
+const MAX_STACKS_SHOWN = 3;
 
 /** Returns a note about the data that is not backed up, if there is any. `maxNames` limits the names for each stack. */
-export function noBackupNotes(all: readonly StackData[], most?: number): string[] {
-  const bare = all.filter(({ method }) => method === undefined);
-  if (bare.length === 0) return [];
-  const shown = ({ name, obstacle }: StackData): string => (obstacle ? `${name} (${obstacle})` : name);
-  const stacks = [...groupBy(bare, ({ stack }) => stack)].map(
-    ([stack, data]) => `${someOf(data.map(shown), most)} in stack ${stack}`,
+export function describeMissingBackups(all: readonly StackDataLocation[], maxNames?: number): string[] {
+  const unprotected = all.filter(({ method }) => method === undefined);
+  if (unprotected.length === 0) return [];
+  const formatLocation = ({ name, obstacle }: StackDataLocation): string => (obstacle ? `${name} (${obstacle})` : name);
+  const stacks = [...groupBy(unprotected, ({ stack }) => stack)].map(
+    ([stack, data]) => `${formatShortList(data.map(formatLocation), maxNames)} in stack ${stack}`,
   );
-  const more = stacks.length > STACKS_SHOWN ? '; and more, which "swarm stack plan" names' : '';
-  const advice = bare.every(({ obstacle }) => obstacle)
+  const more = stacks.length > MAX_STACKS_SHOWN ? '; and more, which "swarm stack plan" names' : '';
+  const advice = unprotected.every(({ obstacle }) => obstacle)
     ? 'Only local volumes can be backed up'
-    : `To back up local volumes and project folders, ${ADD_STACK_BACKUP}`;
-  const folders = bare.some(({ obstacle }) => obstacle === 'host folder')
+    : `To back up local volumes and project folders, ${ADD_STACK_BACKUP_ADVICE}`;
+  const folders = unprotected.some(({ obstacle }) => obstacle === 'host folder')
     ? '. To turn the folders of a project into volumes, run "swarm stack deploy --convert-folders", first with --dry-run'
     : '';
-  return [`data without a backup: ${stacks.slice(0, STACKS_SHOWN).join('; ')}${more}. ${advice}${folders}`];
+  return [`data without a backup: ${stacks.slice(0, MAX_STACKS_SHOWN).join('; ')}${more}. ${advice}${folders}`];
 }

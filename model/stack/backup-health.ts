@@ -3,28 +3,34 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, StackBackup } from '../../proto/types.js';
-import { problemsOf, type BackupProblem } from '../volume/backup-health.js';
-import { toSecond } from '../volume/spans.js';
-import { suspectSetAdvice } from './backup-words.js';
-import { stackPolicyOf } from './backup.js';
+import { listBackupStatusProblems, type BackupProblem } from '../volume/backup-health.js';
+import { truncateToSecond } from '../volume/spans.js';
+import { formatSuspectSetAdvice } from './operation-text.js';
+import { findStackBackupPolicy } from './backup.js';
 
 /** `services` are the stack's services. A stopped stack does not change, so its backups are never overdue. */
-export function stackBackupProblems(
+export function listStackBackupProblems(
   { id, status, operation, history }: StackBackup,
   services: readonly Service[],
   now: Millis,
 ): BackupProblem[] {
-  const policy = stackPolicyOf(services);
+  const policy = findStackBackupPolicy(services);
   if (!policy) return [];
   const stack = shellQuote(id);
-  const isDue = !operation && !services.every(({ stopped }) => stopped);
-  const problems: BackupProblem[] = problemsOf(status, isDue ? policy.schedule : '', now).map((problem) => ({
-    ...problem,
-    advice: `Remove the cause, and use "swarm stack backup ${stack}"`,
-  }));
+  const isScheduleActive = !operation && !services.every(({ stopped }) => stopped);
+  const problems: BackupProblem[] = listBackupStatusProblems(status, isScheduleActive ? policy.schedule : '', now).map(
+    (problem) => ({
+      ...problem,
+      advice: `Remove the cause, and use "swarm stack backup ${stack}"`,
+    }),
+  );
   if (status.suspect) {
-    const why = history.findLast(({ suspect }) => suspect)?.warnings[0] ?? 'its data has shrunk';
-    problems.push({ kind: 'suspect', text: `the last backup set is suspect: ${why}`, advice: suspectSetAdvice(id) });
+    const reason = history.findLast(({ suspect }) => suspect)?.warnings[0] ?? 'its data has shrunk';
+    problems.push({
+      kind: 'suspect',
+      text: `the last backup set is suspect: ${reason}`,
+      advice: formatSuspectSetAdvice(id),
+    });
   }
   const advice = `Use "swarm stack restore --test ${stack}" to test it again`;
   if (status.test_failure !== '')
@@ -32,7 +38,7 @@ export function stackBackupProblems(
   else if (policy.test_schedule !== '' && now > parseTime(status.untested_since) + limits.restore_test_overdue_ms)
     problems.push({
       kind: 'test overdue',
-      text: `the test that began at ${toSecond(status.untested_since)} has not passed`,
+      text: `the test that began at ${truncateToSecond(status.untested_since)} has not passed`,
       advice,
     });
   return problems;

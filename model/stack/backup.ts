@@ -13,53 +13,54 @@ import type {
 } from '../../proto/types.js';
 
 /** Shorter than the default retention of a volume, since a database's WAL is kept as long as the oldest set. */
-const DEFAULT_KEEP = makeBackupRetention({ last: 3, daily: 7, weekly: 4 });
+const DEFAULT_RETENTION = makeBackupRetention({ last: 3, daily: 7, weekly: 4 });
 
-export const ADD_STACK_BACKUP = 'add "x-backup: {to: TARGET}" at the top of the stack file';
+export const ADD_STACK_BACKUP_ADVICE = 'add "x-backup: {to: TARGET}" at the top of the stack file';
 
-export const setsToKeep = ({ keep }: Pick<StackBackupPolicy, 'keep'>): BackupRetention => keep ?? DEFAULT_KEEP;
+export const getSetRetention = ({ keep }: Pick<StackBackupPolicy, 'keep'>): BackupRetention =>
+  keep ?? DEFAULT_RETENTION;
 
 /**
  * Returns the backup policy of a stack, given its services. Each service stores a copy. The copies differ if a deploy
  * has left out a service, so the most recently changed service wins.
  */
-export const stackPolicyOf = (services: Iterable<Service>): StackBackupPolicy | undefined =>
+export const findStackBackupPolicy = (services: Iterable<Service>): StackBackupPolicy | undefined =>
   [...services]
     .sort((a, b) => b.spec_version.index - a.spec_version.index)
     .flatMap(({ spec }) => spec.stack_backup ?? [])[0];
 
 /** Whether the stack's backup sets include the local volume with this mount source. */
-export const isCovered = ({ stack_backup: policy }: ServiceSpec, source: string): boolean =>
+export const isCoveredByStackBackup = ({ stack_backup: policy }: ServiceSpec, source: string): boolean =>
   policy !== null && !policy.excluded.includes(source);
 
 /**
  * Returns the backup policy for a covered volume without a policy of its own. It has no schedule, since the stack's
  * schedule applies.
  */
-export function inheritedPolicy(policy: StackBackupPolicy, service: string): BackupPolicy {
+export function buildInheritedPolicy(policy: StackBackupPolicy, service: string): BackupPolicy {
   const { target, max_pause, timeout } = policy;
-  return makeBackupPolicy({ method: 'stop', target, keep: setsToKeep(policy), max_pause, timeout, service });
+  return makeBackupPolicy({ method: 'stop', target, keep: getSetRetention(policy), max_pause, timeout, service });
 }
 
 /** Returns the service's policy for the volume with this mount source, including backups inherited from the stack. */
-export function effectivePolicy(spec: ServiceSpec, source: string): VolumePolicy | undefined {
-  const own = spec.volumes.find((policy) => policy.source === source);
-  if (own?.backup || !spec.stack_backup || !isCovered(spec, source)) return own;
-  return makeVolumePolicy({ ...own, source, backup: inheritedPolicy(spec.stack_backup, spec.name) });
+export function getEffectiveVolumePolicy(spec: ServiceSpec, source: string): VolumePolicy | undefined {
+  const explicit = spec.volumes.find((policy) => policy.source === source);
+  if (explicit?.backup || !spec.stack_backup || !isCoveredByStackBackup(spec, source)) return explicit;
+  return makeVolumePolicy({ ...explicit, source, backup: buildInheritedPolicy(spec.stack_backup, spec.name) });
 }
 
-export const usesTarget = ({ stack_backup, volumes }: ServiceSpec, target: string): boolean =>
+export const specUsesBackupTarget = ({ stack_backup, volumes }: ServiceSpec, target: string): boolean =>
   stack_backup?.target === target || volumes.some(({ backup }) => backup?.target === target);
 
 /** Returns the name of the temporary stack in which a restore of `stack` is tested. */
-export const rehearsalOf = (stack: string): string => `${stack}-rehearsal`;
+export const formatRehearsalStackName = (stack: string): string => `${stack}-rehearsal`;
 
 /** Cannot collide with a volume, since no volume name begins with "_". */
-const PREFIX = '_stack.';
+const REPOSITORY_PREFIX = '_stack.';
 
 /** Returns the id that takes the place of a volume id in the path of the repository with a stack's backup sets. */
-export const setsRepositoryOf = (stack: string): string => PREFIX + stack;
+export const formatSetsRepositoryId = (stack: string): string => REPOSITORY_PREFIX + stack;
 
 /** Returns the stack's name if `volumeId` names a repository of backup sets. */
-export const stackOfRepository = (volumeId: string): string | undefined =>
-  volumeId.startsWith(PREFIX) ? volumeId.slice(PREFIX.length) : undefined;
+export const parseSetsRepositoryId = (volumeId: string): string | undefined =>
+  volumeId.startsWith(REPOSITORY_PREFIX) ? volumeId.slice(REPOSITORY_PREFIX.length) : undefined;

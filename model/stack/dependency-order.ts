@@ -4,42 +4,42 @@ import type { ServiceSpec } from '../../proto/types.js';
  * Sorts services so that each comes after its dependencies, and otherwise keeps their order. The stack file loader has
  * already rejected cycles.
  */
-export function byDependencies<T extends { spec: ServiceSpec }>(all: readonly T[]): T[] {
-  const byName = new Map(all.map((one) => [one.spec.name, one]));
+export function sortByDependencies<T extends { spec: ServiceSpec }>(services: readonly T[]): T[] {
+  const byName = new Map(services.map((entry) => [entry.spec.name, entry]));
   const ordered = new Set<T>();
   const visiting = new Set<T>();
-  const visit = (one: T): void => {
-    if (visiting.has(one)) return;
-    visiting.add(one);
-    for (const { service } of one.spec.depends_on) {
+  const visit = (entry: T): void => {
+    if (visiting.has(entry)) return;
+    visiting.add(entry);
+    for (const { service } of entry.spec.depends_on) {
       const dependency = byName.get(service);
       if (dependency) visit(dependency);
     }
-    ordered.add(one);
+    ordered.add(entry);
   };
-  all.forEach(visit);
+  services.forEach(visit);
   return [...ordered];
 }
 
 /** Groups services into tiers. Each service is in the first tier that comes after all of its dependencies. */
-export function inTiers<T extends { spec: ServiceSpec }>(all: readonly T[]): T[][] {
+export function groupIntoTiers<T extends { spec: ServiceSpec }>(services: readonly T[]): T[][] {
   const depths = new Map<string, number>();
-  for (const { spec } of byDependencies(all))
+  for (const { spec } of sortByDependencies(services))
     depths.set(spec.name, Math.max(-1, ...spec.depends_on.map(({ service }) => depths.get(service) ?? -1)) + 1);
   const tiers: T[][] = [];
-  for (const one of all) (tiers[depths.get(one.spec.name) ?? 0] ??= []).push(one);
+  for (const entry of services) (tiers[depths.get(entry.spec.name) ?? 0] ??= []).push(entry);
   return tiers;
 }
 
 /** Returns the order in which services stop: each service before its dependencies. Otherwise keeps their order. */
-export function dependentsFirst<T extends { spec: ServiceSpec }>(all: readonly T[]): T[] {
+export function sortDependentsFirst<T extends { spec: ServiceSpec }>(services: readonly T[]): T[] {
   const ordered: T[] = [];
-  for (let rest = all; rest.length > 0;) {
-    const needed = new Set(rest.flatMap(({ spec }) => spec.depends_on.map(({ service }) => service)));
-    const free = rest.filter(({ spec }) => !needed.has(spec.name));
-    if (free.length === 0) return [...ordered, ...rest]; // a cycle; managers reject cycles
-    ordered.push(...free);
-    rest = rest.filter((one) => !free.includes(one));
+  for (let remaining = services; remaining.length > 0;) {
+    const needed = new Set(remaining.flatMap(({ spec }) => spec.depends_on.map(({ service }) => service)));
+    const stoppable = remaining.filter(({ spec }) => !needed.has(spec.name));
+    if (stoppable.length === 0) return [...ordered, ...remaining]; // a cycle; managers reject cycles
+    ordered.push(...stoppable);
+    remaining = remaining.filter((entry) => !stoppable.includes(entry));
   }
   return ordered;
 }
@@ -48,14 +48,14 @@ export function dependentsFirst<T extends { spec: ServiceSpec }>(all: readonly T
 export function dependsOn(
   { depends_on }: ServiceSpec,
   name: string,
-  all: ReadonlyMap<string, ServiceSpec>,
+  specsByName: ReadonlyMap<string, ServiceSpec>,
   seen = new Set<string>(),
 ): boolean {
   return depends_on.some(({ service }) => {
     if (service === name) return true;
     if (seen.has(service)) return false;
     seen.add(service);
-    const next = all.get(service);
-    return next !== undefined && dependsOn(next, name, all, seen);
+    const next = specsByName.get(service);
+    return next !== undefined && dependsOn(next, name, specsByName, seen);
   });
 }

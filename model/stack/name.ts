@@ -1,7 +1,7 @@
 import { swarmError } from '../../lib/errors.js';
 
 /** Throws INVALID_FIELD for an invalid stack name. The name becomes part of service names and DNS names. */
-export function checkStackName(name: string): string {
+export function validateStackName(name: string): string {
   if (!/^[a-zA-Z0-9][a-zA-Z0-9_-]*$/.test(name)) {
     throw swarmError('INVALID_FIELD', {
       field: 'stack name',
@@ -16,7 +16,7 @@ export function checkStackName(name: string): string {
  * Returns the project name that Docker Compose derives from a folder name, so that the stack's volumes get the same
  * names as the Compose project's. Returns "" if the folder name has no usable characters.
  */
-export const stackNameOfFolder = (folder: string): string =>
+export const deriveStackName = (folder: string): string =>
   folder
     .toLowerCase()
     .replace(/[^a-z0-9_-]/g, '')

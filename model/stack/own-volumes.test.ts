@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec, makeVolume } from '../../proto/objects.js';
 import { STACK_LABEL } from '../labels.js';
-import { ownVolumes } from './own-volumes.js';
+import { planStackVolumeRemoval } from './own-volumes.js';
 
 const user = (stack: string, source: string, isExternal = false) => {
   const labels = { [STACK_LABEL]: stack };
@@ -11,7 +11,7 @@ const user = (stack: string, source: string, isExternal = false) => {
 };
 
 test('a stack takes all copies of its volumes along, but none that is external or that another stack has', () => {
-  const { copies, kept } = ownVolumes('pr', {
+  const { copies, kept } = planStackVolumeRemoval('pr', {
     specs: [
       ...['db', 'used', 'theirs', 'guarded', 'manual', 'held'].map((name) => user('pr', name)),
       user('pr', 'guarded', true),
@@ -40,7 +40,13 @@ test('a volume without a label stays if its record has another creator', () => {
   const found = [{ nodeId: 'n1', name: 'shop_db_data', stack: undefined }];
   const records = [makeVolume({ name: 'shop_db_data', node_id: 'n1', creator: 'shop_db' })];
   assert.deepEqual(
-    ownVolumes('shop', { specs: [user('shop', 'shop_db_data')], live: [], held: new Map(), found, records }),
+    planStackVolumeRemoval('shop', {
+      specs: [user('shop', 'shop_db_data')],
+      live: [],
+      held: new Map(),
+      found,
+      records,
+    }),
     {
       copies: [],
       kept: ['Volume shop_db_data stays, since stack shop_db has created it.'],

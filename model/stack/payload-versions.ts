@@ -9,12 +9,12 @@ export const BASE_LABEL = 'swarm-ts.stack.object';
 export const VERSION_LABEL = 'swarm-ts.stack.version';
 
 /** Shortens the name of a later version if necessary, because managers limit its length. */
-export function versionName(base: string, version: number): string {
+export function formatVersionName(base: string, version: number): string {
   if (version === 1) return base;
   const suffix = `.v${version}`;
   return base.slice(0, limits.payload_name_length_max - suffix.length) + suffix;
 }
 
 /** Whether `name` is the name of a version of `base`. */
-export const isVersionOf = (name: string, base: string): boolean =>
-  name === base || name === versionName(base, Number(/\.v(\d+)$/.exec(name)?.[1] ?? 1));
+export const isVersionName = (name: string, base: string): boolean =>
+  name === base || name === formatVersionName(base, Number(/\.v(\d+)$/.exec(name)?.[1] ?? 1));

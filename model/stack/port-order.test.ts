@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
 import { makeService, makeServiceSpec } from '../../proto/objects.js';
-import { portsFreedFirst } from './port-order.js';
+import { sortPortReleasersFirst } from './port-order.js';
 
 const spec = (name: string, ports: (number | PortConfigInput)[], needs: string[] = []) =>
   makeServiceSpec({
@@ -15,7 +15,7 @@ const spec = (name: string, ports: (number | PortConfigInput)[], needs: string[]
   });
 type Ports = (number | PortConfigInput)[];
 const order = (services: Record<string, { before?: Ports; after: Ports; needs?: string[] }>): string[] =>
-  portsFreedFirst(
+  sortPortReleasersFirst(
     Object.entries(services).map(([name, { before, after, needs }]) => ({
       current: before ? makeService({ id: name, spec: spec(name, before) }) : null,
       spec: spec(name, after, needs),

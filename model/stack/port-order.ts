@@ -4,11 +4,11 @@
  */
 import { swarmError } from '../../lib/errors.js';
 import type { PortConfig, Route, Service, ServiceSpec } from '../../proto/types.js';
-import { routeKey } from '../route/hosts.js';
+import { getRouteKey } from '../route/hosts.js';
 import { isProxyPort } from '../route/ports.js';
 import { dependsOn } from './dependency-order.js';
 
-export interface Changed {
+export interface ServiceSpecChange {
   current: Service | null;
   spec: ServiceSpec;
 }
@@ -18,39 +18,46 @@ export interface Changed {
  * forward takes its dependencies with it: its update waits for them, and the service that gets the port may wait for
  * that update. Throws PORTS_SWAPPED, ROUTES_SWAPPED.
  */
-export function portsFreedFirst<T extends Changed>(all: readonly T[]): T[] {
-  const givers = all.filter(givesUp);
-  if (givers.length === 0) return [...all];
-  const giversTo = (one: T): T[] => givers.filter((giver) => giver !== one && takesFrom(one, giver));
-  const places = new Map(all.map(({ spec }, place) => [spec.name, place]));
-  const neededBefore = ({ spec }: T): T[] => {
-    const own = places.get(spec.name) ?? 0;
-    const earlier = spec.depends_on.map(({ service }) => places.get(service) ?? own).filter((place) => place < own);
-    return earlier.sort((a, b) => a - b).flatMap((place) => all[place] ?? []);
+export function sortPortReleasersFirst<T extends ServiceSpecChange>(changes: readonly T[]): T[] {
+  const releasers = changes.filter(releasesPortOrRoute);
+  if (releasers.length === 0) return [...changes];
+  const findReleasers = (change: T): T[] =>
+    releasers.filter((releaser) => releaser !== change && takesOverFrom(change, releaser));
+  const indexByName = new Map(changes.map(({ spec }, index) => [spec.name, index]));
+  const listEarlierDependencies = ({ spec }: T): T[] => {
+    const ownIndex = indexByName.get(spec.name) ?? 0;
+    const earlier = spec.depends_on
+      .map(({ service }) => indexByName.get(service) ?? ownIndex)
+      .filter((index) => index < ownIndex);
+    return earlier.sort((a, b) => a - b).flatMap((index) => changes[index] ?? []);
   };
   /** Whether `change` must follow a service in `path` because of a port. */
-  const comesAfter = (one: T, path: readonly T[], seen = new Set<T>()): boolean => {
-    if (path.includes(one)) return true;
-    if (seen.has(one)) return false;
-    seen.add(one);
-    return giversTo(one).some((giver) => comesAfter(giver, path, seen));
+  const comesAfter = (change: T, path: readonly T[], seen = new Set<T>()): boolean => {
+    if (path.includes(change)) return true;
+    if (seen.has(change)) return false;
+    seen.add(change);
+    return findReleasers(change).some((releaser) => comesAfter(releaser, path, seen));
   };
   const ordered = new Set<T>();
-  const visit = (one: T, before: readonly T[]): void => {
-    if (ordered.has(one)) return;
-    if (before.includes(one)) {
-      const circle = before.slice(before.indexOf(one));
-      const names = circle.map(({ spec }) => spec.name).join(', ');
-      throw swarmError(circle.some((each) => portsGivenUp(each).length > 0) ? 'PORTS_SWAPPED' : 'ROUTES_SWAPPED', {
-        names,
-      });
+  const visit = (change: T, before: readonly T[]): void => {
+    if (ordered.has(change)) return;
+    if (before.includes(change)) {
+      const cycle = before.slice(before.indexOf(change));
+      const names = cycle.map(({ spec }) => spec.name).join(', ');
+      throw swarmError(
+        cycle.some((member) => listReleasedPorts(member).length > 0) ? 'PORTS_SWAPPED' : 'ROUTES_SWAPPED',
+        {
+          names,
+        },
+      );
     }
-    const path = [...before, one];
-    for (const giver of giversTo(one)) visit(giver, path);
-    for (const needed of neededBefore(one)) if (!ordered.has(needed) && !comesAfter(needed, path)) visit(needed, path);
-    ordered.add(one);
+    const path = [...before, change];
+    for (const releaser of findReleasers(change)) visit(releaser, path);
+    for (const dependency of listEarlierDependencies(change))
+      if (!ordered.has(dependency) && !comesAfter(dependency, path)) visit(dependency, path);
+    ordered.add(change);
   };
-  for (const one of all) visit(one, []);
+  for (const change of changes) visit(change, []);
   return [...ordered];
 }
 
@@ -59,60 +66,64 @@ export function portsFreedFirst<T extends Changed>(all: readonly T[]): T[] {
  * still roll back, its service keeps the ports that it releases. So the service that takes over such a port waits for
  * the update, unless the update itself depends on that service.
  */
-export function portGivers(ordered: readonly Changed[]): Map<string, string[]> {
+export function computePortWaits(ordered: readonly ServiceSpecChange[]): Map<string, string[]> {
   const specs = new Map(ordered.map(({ spec }) => [spec.name, spec]));
-  const mayComeBack = ({ spec }: Changed): boolean => spec.update_config?.failure_action === 'rollback';
-  const givers = ordered.filter((one) => mayComeBack(one) && givesUp(one));
-  const giversTo = (one: Changed, at: number): string[] =>
-    givers
+  const mayRollBack = ({ spec }: ServiceSpecChange): boolean => spec.update_config?.failure_action === 'rollback';
+  const releasers = ordered.filter((change) => mayRollBack(change) && releasesPortOrRoute(change));
+  const findReleasers = (change: ServiceSpecChange, position: number): string[] =>
+    releasers
       .filter(
-        (giver) => ordered.indexOf(giver) < at && takesFrom(one, giver) && !dependsOn(giver.spec, one.spec.name, specs),
+        (releaser) =>
+          ordered.indexOf(releaser) < position &&
+          takesOverFrom(change, releaser) &&
+          !dependsOn(releaser.spec, change.spec.name, specs),
       )
       .map(({ spec }) => spec.name);
-  return new Map(ordered.map((one, at) => [one.spec.name, giversTo(one, at)]));
+  return new Map(ordered.map((change, position) => [change.spec.name, findReleasers(change, position)]));
 }
 
-const givesUp = (one: Changed): boolean => portsGivenUp(one).length > 0 || routesGivenUp(one).size > 0;
+const releasesPortOrRoute = (change: ServiceSpecChange): boolean =>
+  listReleasedPorts(change).length > 0 || listReleasedRoutes(change).size > 0;
 
 /** Whether the first service needs a port or a route that `releaser` releases. */
-function takesFrom({ spec }: Changed, giver: Changed): boolean {
-  const [ports, routes] = [portsGivenUp(giver), routesGivenUp(giver)];
-  const freed = byNumber(ports);
+function takesOverFrom({ spec }: ServiceSpecChange, releaser: ServiceSpecChange): boolean {
+  const [ports, routes] = [listReleasedPorts(releaser), listReleasedRoutes(releaser)];
+  const freed = groupByPortNumber(ports);
   const takesPort = (port: PortConfig): boolean =>
-    (freed.get(port.published_port) ?? []).some((other) => exclude(port, other)) ||
+    (freed.get(port.published_port) ?? []).some((other) => portsConflict(port, other)) ||
     (routes.size > 0 && isProxyPort(port));
-  const takesRoute = (route: Route): boolean => routes.has(routeKey(route)) || ports.some(isProxyPort);
-  return portsOf(spec).some(takesPort) || spec.routes.some(takesRoute);
+  const takesRoute = (route: Route): boolean => routes.has(getRouteKey(route)) || ports.some(isProxyPort);
+  return listPublishedPorts(spec).some(takesPort) || spec.routes.some(takesRoute);
 }
 
-function routesGivenUp({ current, spec }: Changed): Set<string> {
-  const keys = new Set(current?.spec.routes.map(routeKey));
-  for (const route of spec.routes) keys.delete(routeKey(route));
+function listReleasedRoutes({ current, spec }: ServiceSpecChange): Set<string> {
+  const keys = new Set(current?.spec.routes.map(getRouteKey));
+  for (const route of spec.routes) keys.delete(getRouteKey(route));
   return keys;
 }
 
-const portsOf = ({ endpoint_spec }: ServiceSpec): PortConfig[] =>
+const listPublishedPorts = ({ endpoint_spec }: ServiceSpec): PortConfig[] =>
   (endpoint_spec?.ports ?? []).filter((port) => port.published_port > 0);
 
-function portsGivenUp({ current, spec }: Changed): PortConfig[] {
-  const before = current ? portsOf(current.spec) : [];
-  const kept = byNumber(portsOf(spec));
-  return before.filter((port) => !kept.get(port.published_port)?.some((other) => overlap(port, other)));
+function listReleasedPorts({ current, spec }: ServiceSpecChange): PortConfig[] {
+  const before = current ? listPublishedPorts(current.spec) : [];
+  const kept = groupByPortNumber(listPublishedPorts(spec));
+  return before.filter((port) => !kept.get(port.published_port)?.some((other) => portsOverlap(port, other)));
 }
 
 /** An index is needed, since a port range may have thousands of ports. */
-function byNumber(ports: readonly PortConfig[]): Map<number, PortConfig[]> {
-  const found = new Map<number, PortConfig[]>();
-  for (const port of ports) found.set(port.published_port, [...(found.get(port.published_port) ?? []), port]);
-  return found;
+function groupByPortNumber(ports: readonly PortConfig[]): Map<number, PortConfig[]> {
+  const groups = new Map<number, PortConfig[]>();
+  for (const port of ports) groups.set(port.published_port, [...(groups.get(port.published_port) ?? []), port]);
+  return groups;
 }
 
 /** Whether `a` and `b` are the same port on a common host address. */
-function overlap(a: PortConfig, b: PortConfig): boolean {
+function portsOverlap(a: PortConfig, b: PortConfig): boolean {
   if (a.protocol !== b.protocol || a.published_port !== b.published_port) return false;
   return a.host_ip === '' || b.host_ip === '' || a.host_ip === b.host_ip;
 }
 
 /** Whether two services cannot both publish these ports. In host mode they can, on different nodes. */
-const exclude = (a: PortConfig, b: PortConfig): boolean =>
-  overlap(a, b) && (a.publish_mode !== 'host' || b.publish_mode !== 'host');
+const portsConflict = (a: PortConfig, b: PortConfig): boolean =>
+  portsOverlap(a, b) && (a.publish_mode !== 'host' || b.publish_mode !== 'host');

@@ -1,11 +1,11 @@
 import type { Task } from '../../proto/types.js';
-import { taskReason } from '../reasons.js';
+import { getTaskReason } from '../reasons.js';
 
 /**
  * Whether the task failed its health check without ever having been reported healthy by the engine. Such a task may
  * just have needed more time to start.
  */
 export const wasNeverHealthy = ({ status, running_since }: Task): boolean =>
-  (running_since === '' || status.unconfirmed) && status.state === 'failed' && taskReason(status) === 'unhealthy';
+  (running_since === '' || status.unconfirmed) && status.state === 'failed' && getTaskReason(status) === 'unhealthy';
 
 export const START_PERIOD_ADVICE = 'If it needs longer to start, set start_period (--health-start-period)';

@@ -6,13 +6,13 @@ import type { Task } from '../../proto/types.js';
 import type { TaskError } from '../reasons.js';
 
 /** Returns the error of a task that must stop because the task of its network owner has exited. */
-export const ownerEnded = ({ spec }: Pick<Task, 'spec'>): TaskError => ({
+export const createOwnerEndedError = ({ spec }: Pick<Task, 'spec'>): TaskError => ({
   err: `the task of ${spec.network_owner}, whose network it shares, has ended`,
   reason_code: 'owner_ended',
 });
 
 /** The options that a service in a pod cannot have, each with the reason. */
-export const NOT_IN_PODS = {
+export const OPTIONS_FORBIDDEN_IN_PODS = {
   'x-canary': 'a canary has no counterpart in the other services',
   'x-autoscale': 'they need the same number of replicas',
 } as const;

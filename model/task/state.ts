@@ -33,20 +33,21 @@ export const isAtLeast = (a: TaskState, b: TaskState): boolean => compareStates(
 export const isTerminal = (state: TaskState): boolean => isAfter(state, 'running');
 
 /** Whether the task's desired state is `ready` or `running`. Any other task has terminated, or must be stopped. */
-export const isWanted = ({ desired_state }: Pick<Task, 'desired_state'>): boolean => !isAfter(desired_state, 'running');
+export const isDesiredToRun = ({ desired_state }: Pick<Task, 'desired_state'>): boolean =>
+  !isAfter(desired_state, 'running');
 
 /**
  * Whether the task uses resources on its node. It does until its container has exited, whatever its desired state is.
  */
-export function occupies(task: Task): boolean {
+export function occupiesNode(task: Task): boolean {
   return task.node_id !== '' && isAtLeast(task.status.state, 'assigned') && !isAfter(task.status.state, 'running');
 }
 
 /** Whether this is a terminal state that a task reaches by itself, without being told to stop. */
-export const isOwnEnd = (state: TaskState): boolean =>
+export const isSelfTerminated = (state: TaskState): boolean =>
   state === 'complete' || state === 'failed' || state === 'rejected';
 
 /** Asserts that a task's state does not move backward. */
-export function assertForward(from: TaskState, to: TaskState): void {
+export function assertForwardTransition(from: TaskState, to: TaskState): void {
   assert(isAtLeast(to, from), `a task went back from ${from} to ${to}`);
 }

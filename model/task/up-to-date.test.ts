@@ -4,8 +4,8 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import { makeService, makeTask } from '../../proto/objects.js';
 import type { Service } from '../../proto/types.js';
-import { assess } from '../convergence/converge.js';
-import { emptyObserved } from '../convergence/observed.js';
+import { evaluateConvergence } from '../convergence/converge.js';
+import { createObservedState } from '../convergence/observed.js';
 import { isUpToDate } from './up-to-date.js';
 
 const serviceWith = (spec: ServiceSpecInput): Service =>
@@ -18,11 +18,11 @@ const earlierTask = ({ spec }: Service, more: TaskInput) => ({
 test('a service that has a route in place of its published port has converged with the tasks that it had', () => {
   const service = serviceWith({ routes: [{ host: 'a.internal', port: 80 }] });
   const task = earlierTask(service, { ports: [{ target_port: 80, published_port: 8080, publish_mode: 'ingress' }] });
-  const seen = { ...emptyObserved(), synced: true };
+  const seen = { ...createObservedState(), synced: true };
   seen.services.set('s', service);
   seen.tasks.set('s', new Map([['t', task]]));
   assert.equal(isUpToDate(task, service, seen.nodes), true);
-  assert.equal(assess(seen, 's').phase, 'converged');
+  assert.equal(evaluateConvergence(seen, 's').phase, 'converged');
 });
 
 test('tasks of one version are judged by the routed ports that each has', () => {

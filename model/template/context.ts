@@ -1,8 +1,8 @@
 import { SwarmError } from '../../lib/errors.js';
-import { containerName } from '../task/name.js';
+import { formatContainerName } from '../task/name.js';
 import { expandTemplate, type TemplateContext } from './template.js';
 import type { Node, Task } from '../../proto/types.js';
-import { sourceOf } from '../task/run.js';
+import { getSourceServiceId } from '../task/run.js';
 
 /** The task's node, as the engine there describes it. */
 export interface TemplateNode {
@@ -13,14 +13,14 @@ export interface TemplateNode {
 }
 
 /** Returns the values that the templates of a task may use. */
-export function templateContext(
+export function buildTemplateContext(
   task: Pick<Task, 'id' | 'node_id' | 'slot' | `service_${'id' | 'name' | 'labels'}`> & Partial<Pick<Task, 'run'>>,
   { id, hostname, architecture, os }: TemplateNode,
 ): TemplateContext {
   return {
-    Service: { ID: sourceOf(task), Name: task.service_name, Labels: task.service_labels },
+    Service: { ID: getSourceServiceId(task), Name: task.service_name, Labels: task.service_labels },
     Node: { ID: id, Hostname: hostname, Platform: { Architecture: architecture, OS: os } },
-    Task: { ID: task.id, Name: containerName(task), Slot: task.slot === 0 ? id : String(task.slot) },
+    Task: { ID: task.id, Name: formatContainerName(task), Slot: task.slot === 0 ? id : String(task.slot) },
   };
 }
 
@@ -28,12 +28,12 @@ export function templateContext(
  * Expands the templates in a text of the task's specification, as the node would. Returns undefined if the node is
  * unknown or the expansion fails; the node then rejects the task with the reason.
  */
-export function expandedOn(node: Node | undefined, task: Task, text: string): string | undefined {
+export function expandForNode(node: Node | undefined, task: Task, text: string): string | undefined {
   if (!text.includes('{{')) return text;
   if (!node?.description) return undefined;
   const { hostname, platform } = node.description;
   try {
-    return expandTemplate(text, templateContext(task, { id: node.id, hostname, ...platform }));
+    return expandTemplate(text, buildTemplateContext(task, { id: node.id, hostname, ...platform }));
   } catch (error) {
     if (error instanceof SwarmError) return undefined;
     throw error;

@@ -3,9 +3,9 @@
  * `at` are offsets in the template's source, for error messages.
  */
 import { limits } from '../../lib/limits.js';
-import { TemplateFault } from './fault.js';
-import { isList, show, truth, type TemplateFunction, type Value } from './functions.js';
-import type { Command, Node, Operand, Pipeline } from './parse.js';
+import { TemplateError } from './error.js';
+import { isList, formatTemplateValue, isTruthy, type TemplateFunction, type TemplateValue } from './functions.js';
+import type { TemplateCommand, TemplateAstNode, Operand, Pipeline } from './parse.js';
 
 /**
  * How many characters the functions and conditions of one expansion may read. A limit on steps is not enough: a single
@@ -16,147 +16,152 @@ const READ_MAX = 16 * limits.template_output_max;
 const KEY_COST = 32;
 
 /** The variables of nested scopes, outermost first. */
-type Scope = Map<string, Value>[];
+type Scope = Map<string, TemplateValue>[];
 
 /** Returns a value for the field `name` that `holder` lacks. */
-export type Missing = (name: string, holder: Value, at: number) => Value;
+export type MissingFieldHandler = (name: string, holder: TemplateValue, at: number) => TemplateValue;
 
 /** Go's option missingkey=error, which Docker sets for tasks: a missing label is an error, not an empty text. */
-const refuse: Missing = (name, _, at) => {
-  throw new TemplateFault(at, `can't evaluate field ${name}`);
+const throwOnMissingField: MissingFieldHandler = (name, _, at) => {
+  throw new TemplateError(at, `can't evaluate field ${name}`);
 };
 
 /** Throws TemplateError. */
-export function evaluate(
-  nodes: readonly Node[],
-  root: Value,
+export function evaluateTemplate(
+  nodes: readonly TemplateAstNode[],
+  root: TemplateValue,
   functions: Readonly<Record<string, TemplateFunction>>,
-  missing: Missing = refuse,
+  onMissingField: MissingFieldHandler = throwOnMissingField,
 ): string {
-  return new Evaluation(root, functions, missing).run(nodes);
+  return new TemplateEvaluator(root, functions, onMissingField).run(nodes);
 }
 
-class Evaluation {
-  readonly #root: Value;
+class TemplateEvaluator {
+  readonly #root: TemplateValue;
   readonly #functions: Readonly<Record<string, TemplateFunction>>;
-  readonly #missing: Missing;
-  readonly #out: string[] = [];
-  #size = 0;
+  readonly #onMissingField: MissingFieldHandler;
+  readonly #output: string[] = [];
+  #outputLength = 0;
   /** Number of characters in all texts that functions have created. */
-  #made = 0;
+  #createdLength = 0;
   #steps = 0;
-  #read = 0;
+  #readLength = 0;
 
-  constructor(root: Value, functions: Readonly<Record<string, TemplateFunction>>, missing: Missing) {
+  constructor(
+    root: TemplateValue,
+    functions: Readonly<Record<string, TemplateFunction>>,
+    onMissingField: MissingFieldHandler,
+  ) {
     this.#root = root;
     this.#functions = functions;
-    this.#missing = missing;
+    this.#onMissingField = onMissingField;
   }
 
-  run(nodes: readonly Node[]): string {
+  run(nodes: readonly TemplateAstNode[]): string {
     this.#walk(nodes, this.#root, [new Map([['', this.#root]])]);
-    return this.#out.join('');
+    return this.#output.join('');
   }
 
-  #walk(nodes: readonly Node[], dot: Value, scope: Scope): void {
+  #walk(nodes: readonly TemplateAstNode[], dot: TemplateValue, scope: Scope): void {
     for (const node of nodes) {
       if (node.kind === 'text') {
         this.#write(node.text, 0);
         continue;
       }
       const { pipeline } = node;
-      const inner = node.kind === 'action' ? scope : [...scope, new Map<string, Value>()];
-      const value = this.#pipeline(pipeline, dot, inner);
+      const inner = node.kind === 'action' ? scope : [...scope, new Map<string, TemplateValue>()];
+      const value = this.#evaluatePipeline(pipeline, dot, inner);
       if (node.kind === 'action') {
-        if (pipeline.variables.length === 0) this.#write(show(value), pipeline.at);
+        if (pipeline.variables.length === 0) this.#write(formatTemplateValue(value), pipeline.at);
       } else if (node.kind === 'range') {
-        const entries = entriesOf(value, pipeline.at);
-        this.#step(entries.length, pipeline.at);
+        const entries = listSortedEntries(value, pipeline.at);
+        this.#countSteps(entries.length, pipeline.at);
         if (entries.length === 0) this.#walk(node.otherwise, dot, inner);
         for (const [key, entry] of entries) {
           const [first, second] = pipeline.variables;
-          if (first !== undefined) set(inner, first, second === undefined ? entry : key, true);
-          if (second !== undefined) set(inner, second, entry, true);
-          this.#walk(node.then, entry, [...inner, new Map<string, Value>()]);
+          if (first !== undefined) setVariable(inner, first, second === undefined ? entry : key, true);
+          if (second !== undefined) setVariable(inner, second, entry, true);
+          this.#walk(node.then, entry, [...inner, new Map<string, TemplateValue>()]);
         }
-      } else if (truth(this.#counted(value, pipeline.at)))
+      } else if (isTruthy(this.#countRead(value, pipeline.at)))
         this.#walk(node.then, node.kind === 'with' ? value : dot, inner);
       else this.#walk(node.otherwise, dot, inner);
     }
   }
 
-  #pipeline(pipeline: Pipeline, dot: Value, scope: Scope): Value {
-    let value: Value;
-    for (const command of pipeline.commands) value = this.#command(command, dot, scope, value);
+  #evaluatePipeline(pipeline: Pipeline, dot: TemplateValue, scope: Scope): TemplateValue {
+    let value: TemplateValue;
+    for (const command of pipeline.commands) value = this.#evaluateCommand(command, dot, scope, value);
     const [variable] = pipeline.variables;
-    if (variable !== undefined && !set(scope, variable, value, pipeline.declares)) {
-      throw new TemplateFault(pipeline.at, `undefined variable "$${variable}"`);
+    if (variable !== undefined && !setVariable(scope, variable, value, pipeline.declares)) {
+      throw new TemplateError(pipeline.at, `undefined variable "$${variable}"`);
     }
     return value;
   }
-  #command(command: Command, dot: Value, scope: Scope, piped: Value): Value {
+  #evaluateCommand(command: TemplateCommand, dot: TemplateValue, scope: Scope, piped: TemplateValue): TemplateValue {
     const [first, ...rest] = command;
-    if (first?.kind !== 'function') return first ? this.#operand(first, dot, scope) : null;
-    const args: Value[] = [];
+    if (first?.kind !== 'function') return first ? this.#evaluateOperand(first, dot, scope) : null;
+    const args: TemplateValue[] = [];
     for (const operand of rest) {
-      const value = this.#operand(operand, dot, scope);
+      const value = this.#evaluateOperand(operand, dot, scope);
       args.push(value);
-      if (decides(first.name, value)) return this.#call(first, dot, args);
+      if (shortCircuits(first.name, value)) return this.#call(first, dot, args);
     }
     return this.#call(first, dot, piped === undefined ? args : [...args, piped]);
   }
-  #operand(operand: Operand, dot: Value, scope: Scope): Value {
-    this.#step(1, operand.at);
+  #evaluateOperand(operand: Operand, dot: TemplateValue, scope: Scope): TemplateValue {
+    this.#countSteps(1, operand.at);
     switch (operand.kind) {
       case 'literal':
-        return this.#field(operand.value, operand);
+        return this.#resolveFields(operand.value, operand);
       case 'dot':
-        return this.#field(dot, operand);
+        return this.#resolveFields(dot, operand);
       case 'variable': {
-        const variables = scope.findLast((known) => known.has(operand.name));
-        if (!variables) throw new TemplateFault(operand.at, `undefined variable "$${operand.name}"`);
-        return this.#field(variables.get(operand.name), operand);
+        const variables = scope.findLast((level) => level.has(operand.name));
+        if (!variables) throw new TemplateError(operand.at, `undefined variable "$${operand.name}"`);
+        return this.#resolveFields(variables.get(operand.name), operand);
       }
       case 'pipeline':
-        return this.#field(this.#pipeline(operand.pipeline, dot, scope), operand);
+        return this.#resolveFields(this.#evaluatePipeline(operand.pipeline, dot, scope), operand);
       case 'function':
         return this.#call(operand, dot, []);
     }
   }
-  #call(operand: Operand & { kind: 'function' }, dot: Value, args: readonly Value[]): Value {
-    const called = this.#functions[operand.name];
-    if (!called) throw new TemplateFault(operand.at, `function "${operand.name}" not defined`);
+  #call(operand: Operand & { kind: 'function' }, dot: TemplateValue, args: readonly TemplateValue[]): TemplateValue {
+    const fn = this.#functions[operand.name];
+    if (!fn) throw new TemplateError(operand.at, `function "${operand.name}" not defined`);
     // `index` looks up its keys, and does not read the rest of the map.
-    for (const value of operand.name === 'index' ? args.slice(1) : args) this.#counted(value, operand.at);
-    const result = called(isMethod(operand.name) ? [dot, ...args] : args, operand.at);
-    if (typeof result === 'string') this.#made += result.length;
-    if (this.#made > limits.template_output_max) throw new TemplateFault(operand.at, 'makes more text than the limit');
-    return this.#field(result, operand);
+    for (const value of operand.name === 'index' ? args.slice(1) : args) this.#countRead(value, operand.at);
+    const result = fn(isMethod(operand.name) ? [dot, ...args] : args, operand.at);
+    if (typeof result === 'string') this.#createdLength += result.length;
+    if (this.#createdLength > limits.template_output_max)
+      throw new TemplateError(operand.at, 'makes more text than the limit');
+    return this.#resolveFields(result, operand);
   }
 
-  #field(value: Value, { at, path }: Operand): Value {
-    return path.reduce((holder, name): Value => {
+  #resolveFields(value: TemplateValue, { at, path }: Operand): TemplateValue {
+    return path.reduce((holder, name): TemplateValue => {
       const isStruct = typeof holder === 'object' && holder !== null && !isList(holder);
       const next = isStruct && Object.hasOwn(holder, name) ? holder[name] : undefined;
-      return next === undefined ? this.#missing(name, holder, at) : next;
+      return next === undefined ? this.#onMissingField(name, holder, at) : next;
     }, value);
   }
 
-  #step(count: number, at: number): void {
+  #countSteps(count: number, at: number): void {
     this.#steps += count;
-    if (this.#steps > limits.template_steps_max) throw new TemplateFault(at, 'takes too many steps');
+    if (this.#steps > limits.template_steps_max) throw new TemplateError(at, 'takes too many steps');
   }
   /** Returns the value, after counting the work of reading it. */
-  #counted(value: Value, at: number): Value {
-    if (typeof value === 'string') this.#read += value.length;
-    else if (typeof value === 'object' && value !== null) this.#read += KEY_COST * Object.keys(value).length;
-    if (this.#read > READ_MAX) throw new TemplateFault(at, 'reads more text than the limit');
+  #countRead(value: TemplateValue, at: number): TemplateValue {
+    if (typeof value === 'string') this.#readLength += value.length;
+    else if (typeof value === 'object' && value !== null) this.#readLength += KEY_COST * Object.keys(value).length;
+    if (this.#readLength > READ_MAX) throw new TemplateError(at, 'reads more text than the limit');
     return value;
   }
   #write(text: string, at: number): void {
-    this.#size += text.length;
-    if (this.#size > limits.template_output_max) throw new TemplateFault(at, 'expands to more than the limit');
-    this.#out.push(text);
+    this.#outputLength += text.length;
+    if (this.#outputLength > limits.template_output_max) throw new TemplateError(at, 'expands to more than the limit');
+    this.#output.push(text);
   }
 }
 
@@ -164,23 +169,23 @@ class Evaluation {
  * Whether `and` or `or` short-circuits at this argument. As in Go, later arguments are not evaluated, since they may
  * depend on this one.
  */
-const decides = (name: string, value: Value): boolean =>
-  (name === 'and' && !truth(value)) || (name === 'or' && truth(value));
+const shortCircuits = (name: string, value: TemplateValue): boolean =>
+  (name === 'and' && !isTruthy(value)) || (name === 'or' && isTruthy(value));
 
 /** Whether the function is called as `.Name`. Its first argument is the value of the dot. */
 const isMethod = (name: string): boolean => name.startsWith('.');
 
 /** Declares or assigns a variable. Returns false for an assignment to an undeclared variable. */
-function set(scope: Scope, name: string, value: Value, declares: boolean): boolean {
-  const variables = declares ? scope.at(-1) : scope.findLast((known) => known.has(name));
+function setVariable(scope: Scope, name: string, value: TemplateValue, declares: boolean): boolean {
+  const variables = declares ? scope.at(-1) : scope.findLast((level) => level.has(name));
   variables?.set(name, value);
   return variables !== undefined;
 }
 
 /** Returns the entries in the order of their keys, as in Go. */
-function entriesOf(value: Value, at: number): [Value, Value][] {
+function listSortedEntries(value: TemplateValue, at: number): [TemplateValue, TemplateValue][] {
   if (value === undefined || value === null) return [];
   if (isList(value)) return [...value.entries()];
-  if (typeof value !== 'object') throw new TemplateFault(at, "range can't iterate over this value");
+  if (typeof value !== 'object') throw new TemplateError(at, "range can't iterate over this value");
   return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
 }

@@ -3,45 +3,53 @@
  * Docker's `join`. Parameters named `at` are offsets in the template's source, for error messages.
  */
 import { limits } from '../../lib/limits.js';
-import { TemplateFault } from './fault.js';
+import { TemplateError } from './error.js';
 
 /**
  * A map (labels), a struct of the context, a list, a plain value, or nothing: null for an empty
  * value, undefined for a missing key.
  */
-export type Value = string | number | boolean | null | undefined | readonly Value[] | { readonly [key: string]: Value };
-export type TemplateFunction = (args: readonly Value[], at: number) => Value;
+export type TemplateValue =
+  | string
+  | number
+  | boolean
+  | null
+  | undefined
+  | readonly TemplateValue[]
+  | { readonly [key: string]: TemplateValue };
+export type TemplateFunction = (args: readonly TemplateValue[], at: number) => TemplateValue;
 
-export const isList = (value: Value): value is readonly Value[] => Array.isArray(value);
+export const isList = (value: TemplateValue): value is readonly TemplateValue[] => Array.isArray(value);
 
 /** Empty values are false, as in text/template. */
-export function truth(value: Value): boolean {
+export function isTruthy(value: TemplateValue): boolean {
   return typeof value === 'object' && value !== null ? Object.keys(value).length > 0 : Boolean(value);
 }
 
 /** Formats a value like fmt.Print. */
-export function show(value: Value): string {
+export function formatTemplateValue(value: TemplateValue): string {
   if (value === undefined) return '<no value>';
   if (value === null) return '<nil>';
   if (typeof value !== 'object') return String(value);
-  if (isList(value)) return `[${value.map(show).join(' ')}]`;
+  if (isList(value)) return `[${value.map(formatTemplateValue).join(' ')}]`;
   const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
-  return `map[${entries.map(([key, entry]) => `${key}:${show(entry)}`).join(' ')}]`;
+  return `map[${entries.map(([key, entry]) => `${key}:${formatTemplateValue(entry)}`).join(' ')}]`;
 }
 
-function compare(a: Value, b: Value, at: number): number {
-  const ordered = (value: Value): value is string | number => typeof value === 'string' || typeof value === 'number';
-  if (typeof a !== typeof b || !ordered(a) || !ordered(b)) {
-    throw new TemplateFault(at, 'incompatible types for comparison');
+function compare(a: TemplateValue, b: TemplateValue, at: number): number {
+  const isOrdered = (value: TemplateValue): value is string | number =>
+    typeof value === 'string' || typeof value === 'number';
+  if (typeof a !== typeof b || !isOrdered(a) || !isOrdered(b)) {
+    throw new TemplateError(at, 'incompatible types for comparison');
   }
   return a < b ? -1 : a > b ? 1 : 0;
 }
-function equal(a: Value, b: Value, at: number): boolean {
-  if (typeof a !== typeof b || typeof a === 'object') throw new TemplateFault(at, 'incompatible types for comparison');
+function isEqual(a: TemplateValue, b: TemplateValue, at: number): boolean {
+  if (typeof a !== typeof b || typeof a === 'object') throw new TemplateError(at, 'incompatible types for comparison');
   return a === b;
 }
-export const text = (value: Value, at: number): string => {
-  if (typeof value !== 'string') throw new TemplateFault(at, 'wrong type of argument: a string is expected');
+export const requireString = (value: TemplateValue, at: number): string => {
+  if (typeof value !== 'string') throw new TemplateError(at, 'wrong type of argument: a string is expected');
   return value;
 };
 
@@ -49,50 +57,55 @@ export const text = (value: Value, at: number): string => {
  * Joins the texts of the items. Throws as soon as the result is too long, since a template can double a text many
  * times, and pass it many times in one call.
  */
-function joined<T>(items: readonly T[], textOf: (item: T, i: number) => string, separator: string, at: number): string {
+function joinWithLimit<T>(
+  items: readonly T[],
+  toText: (item: T, i: number) => string,
+  separator: string,
+  at: number,
+): string {
   let length = 0;
   const parts = items.map((item, i) => {
-    const part = textOf(item, i);
+    const part = toText(item, i);
     length += part.length + separator.length;
-    if (length > limits.template_output_max) throw new TemplateFault(at, 'makes a text that is longer than the limit');
+    if (length > limits.template_output_max) throw new TemplateError(at, 'makes a text that is longer than the limit');
     return part;
   });
   return parts.join(separator);
 }
 
-function format(args: readonly Value[], at: number): string {
+function printf(args: readonly TemplateValue[], at: number): string {
   const [pattern, ...values] = args;
   let next = 0;
-  const take = (): Value => {
+  const takeArgument = (): TemplateValue => {
     const value = values[next++];
-    if (value === undefined) throw new TemplateFault(at, 'printf has too few arguments');
+    if (value === undefined) throw new TemplateError(at, 'printf has too few arguments');
     return value;
   };
-  const said = (verb: string): string => {
-    if (verb === '') throw new TemplateFault(at, 'printf knows %s, %d, %v, %t, %q and %%');
+  const expandVerb = (verb: string): string => {
+    if (verb === '') throw new TemplateError(at, 'printf knows %s, %d, %v, %t, %q and %%');
     if (verb === '%') return '%';
-    return verb === 'q' ? JSON.stringify(show(take())) : show(take());
+    return verb === 'q' ? JSON.stringify(formatTemplateValue(takeArgument())) : formatTemplateValue(takeArgument());
   };
   // Every second part is the verb after a "%".
-  const parts = text(pattern, at).split(/%([sdvtq%]?)/);
-  const result = joined(parts, (part, i) => (i % 2 === 0 ? part : said(part)), '', at);
-  if (next < values.length) throw new TemplateFault(at, 'printf has too many arguments');
+  const parts = requireString(pattern, at).split(/%([sdvtq%]?)/);
+  const result = joinWithLimit(parts, (part, i) => (i % 2 === 0 ? part : expandVerb(part)), '', at);
+  if (next < values.length) throw new TemplateError(at, 'printf has too many arguments');
   return result;
 }
 
-function itemOf(list: readonly Value[], key: Value, at: number): Value {
+function getListItem(list: readonly TemplateValue[], key: TemplateValue, at: number): TemplateValue {
   const item = typeof key === 'number' ? list[key] : undefined;
-  if (item === undefined) throw new TemplateFault(at, 'index out of range');
+  if (item === undefined) throw new TemplateError(at, 'index out of range');
   return item;
 }
 
 export const BUILTINS: Readonly<Record<string, TemplateFunction>> = {
   // If no argument short-circuits, the index is -1, which selects the last argument.
-  and: (args) => args.at(args.findIndex((value) => !truth(value))) ?? null,
-  or: (args) => args.at(args.findIndex(truth)) ?? null,
-  not: ([value = null]) => !truth(value),
-  eq: ([first, ...others], at) => others.some((other) => equal(first, other, at)),
-  ne: ([a, b = null], at) => !equal(a, b, at),
+  and: (args) => args.at(args.findIndex((value) => !isTruthy(value))) ?? null,
+  or: (args) => args.at(args.findIndex(isTruthy)) ?? null,
+  not: ([value = null]) => !isTruthy(value),
+  eq: ([first, ...others], at) => others.some((other) => isEqual(first, other, at)),
+  ne: ([a, b = null], at) => !isEqual(a, b, at),
   lt: ([a, b], at) => compare(a, b, at) < 0,
   le: ([a, b], at) => compare(a, b, at) <= 0,
   gt: ([a, b], at) => compare(a, b, at) > 0,
@@ -100,19 +113,20 @@ export const BUILTINS: Readonly<Record<string, TemplateFunction>> = {
   len: ([value = null], at) => {
     if (typeof value === 'string') return Buffer.byteLength(value);
     if (typeof value === 'object') return Object.keys(value ?? {}).length;
-    throw new TemplateFault(at, 'len of a value that has none');
+    throw new TemplateError(at, 'len of a value that has none');
   },
   /** Returns "" for a missing key of a map, which is Go's zero value. */
   index: ([map = null, ...keys], at) =>
-    keys.reduce((value: Value, key) => {
+    keys.reduce((value: TemplateValue, key) => {
       if (typeof value !== 'object' || value === null)
-        throw new TemplateFault(at, "can't index a value that is no map");
-      if (isList(value)) return itemOf(value, key, at);
-      const name = text(key, at);
+        throw new TemplateError(at, "can't index a value that is no map");
+      if (isList(value)) return getListItem(value, key, at);
+      const name = requireString(key, at);
       return Object.hasOwn(value, name) ? (value[name] ?? '') : '';
     }, map),
-  print: (args, at) => joined(args, show, '', at),
-  println: (args, at) => `${joined(args, show, ' ', at)}\n`,
-  printf: format,
-  join: ([separator, ...parts], at) => joined(parts, (part) => text(part, at), text(separator, at), at),
+  print: (args, at) => joinWithLimit(args, formatTemplateValue, '', at),
+  println: (args, at) => `${joinWithLimit(args, formatTemplateValue, ' ', at)}\n`,
+  printf: printf,
+  join: ([separator, ...parts], at) =>
+    joinWithLimit(parts, (part) => requireString(part, at), requireString(separator, at), at),
 };

@@ -2,9 +2,9 @@
  * Splits a Go template into pieces: the literal text between the actions ("{{ … }}"), and the tokens of each action.
  */
 import { limits } from '../../lib/limits.js';
-import { TemplateFault } from './fault.js';
+import { TemplateError } from './error.js';
 
-export type Token =
+export type TemplateToken =
   | { kind: 'word'; text: string } // if, else, end, functions, true, false, nil
   | { kind: 'field'; text: string } // ".Name" without the dot; "" is a lone dot
   | { kind: 'variable'; text: string } // "$x" without the "$"; "" is a lone "$"
@@ -13,9 +13,9 @@ export type Token =
   | { kind: 'sign'; text: string }; // | ( ) , := =
 
 /** A token with its position, and whether white space precedes it. */
-export type Placed = Token & { at: number; spaced: boolean };
+export type PositionedToken = TemplateToken & { at: number; spaced: boolean };
 
-export type Piece = { kind: 'text'; text: string } | { kind: 'action'; at: number; tokens: Placed[] };
+export type TemplatePiece = { kind: 'text'; text: string } | { kind: 'action'; at: number; tokens: PositionedToken[] };
 
 const OPEN = '{{';
 /** `{{- ` and ` -}}` remove the white space beside them. */
@@ -28,70 +28,70 @@ const TOKEN =
 /**
  * `actionStarts` lists the only positions at which an action may begin, in order. Other braces are then literal text.
  */
-export function lex(source: string, only?: readonly number[]): Piece[] {
-  const pieces: Piece[] = [];
+export function lexTemplate(source: string, actionStarts?: readonly number[]): TemplatePiece[] {
+  const pieces: TemplatePiece[] = [];
   let at = 0;
   let trimNext = false;
-  let count = 0;
-  let passed = 0;
-  const nextOpen = (): number => {
-    if (!only) return source.indexOf(OPEN, at);
-    while ((only[passed] ?? Infinity) < at) passed++;
-    return only[passed] ?? -1;
+  let tokenCount = 0;
+  let startIndex = 0;
+  const findNextOpen = (): number => {
+    if (!actionStarts) return source.indexOf(OPEN, at);
+    while ((actionStarts[startIndex] ?? Infinity) < at) startIndex++;
+    return actionStarts[startIndex] ?? -1;
   };
-  const text = (until: number, trimEnd: boolean): void => {
+  const emitText = (until: number, trimEnd: boolean): void => {
     let part = source.slice(at, until);
     if (trimNext) part = part.trimStart();
     if (trimEnd) part = part.trimEnd();
     if (part !== '') pieces.push({ kind: 'text', text: part });
   };
   for (;;) {
-    const open = nextOpen();
+    const open = findNextOpen();
     if (open < 0) {
-      text(source.length, false);
+      emitText(source.length, false);
       return pieces;
     }
     let inside = open + OPEN.length;
-    const trims = TRIM_LEFT.test(source.slice(inside, inside + 2));
-    if (trims) inside += 1;
-    text(open, trims);
-    const comment = source.startsWith('/*', inside + leadingSpace(source, inside))
+    const trimsLeft = TRIM_LEFT.test(source.slice(inside, inside + 2));
+    if (trimsLeft) inside += 1;
+    emitText(open, trimsLeft);
+    const comment = source.startsWith('/*', inside + countLeadingSpace(source, inside))
       ? COMMENT.exec(source.slice(inside))
       : null;
-    const read = comment ? { tokens: [], end: inside + comment[0].length } : tokens(source, inside);
-    if (!comment && read.tokens.length === 0) throw new TemplateFault(open, 'missing value for command');
-    count += read.tokens.length;
-    if (count > limits.template_tokens_max) {
-      throw new TemplateFault(open, `more than ${limits.template_tokens_max} tokens in its actions`);
+    const lexed = comment ? { tokens: [], end: inside + comment[0].length } : lexAction(source, inside);
+    if (!comment && lexed.tokens.length === 0) throw new TemplateError(open, 'missing value for command');
+    tokenCount += lexed.tokens.length;
+    if (tokenCount > limits.template_tokens_max) {
+      throw new TemplateError(open, `more than ${limits.template_tokens_max} tokens in its actions`);
     }
-    if (!comment) pieces.push({ kind: 'action', at: open, tokens: read.tokens });
-    const [mark = '', trim] = closeAt(source, read.end) ?? [];
+    if (!comment) pieces.push({ kind: 'action', at: open, tokens: lexed.tokens });
+    const [mark = '', trim] = matchClose(source, lexed.end) ?? [];
     trimNext = trim !== undefined;
-    at = read.end + mark.length;
+    at = lexed.end + mark.length;
   }
 }
 
-function closeAt(source: string, at: number): RegExpExecArray | null {
+function matchClose(source: string, at: number): RegExpExecArray | null {
   CLOSE.lastIndex = at;
   return CLOSE.exec(source);
 }
 
-const leadingSpace = (source: string, from: number): number =>
+const countLeadingSpace = (source: string, from: number): number =>
   /^\s?/.exec(source.slice(from, from + 1))?.[0].length ?? 0;
 
 /** `end` is the start of the closing delimiter, including its white space if it trims. */
-function tokens(source: string, from: number): { tokens: Placed[]; end: number } {
-  const found: Placed[] = [];
+function lexAction(source: string, from: number): { tokens: PositionedToken[]; end: number } {
+  const found: PositionedToken[] = [];
   let at = from;
   let spaced = true;
   while (at < source.length) {
-    if (closeAt(source, at)) return { tokens: found, end: at };
+    if (matchClose(source, at)) return { tokens: found, end: at };
     TOKEN.lastIndex = at;
     const match = TOKEN.exec(source);
-    if (!match) throw new TemplateFault(at, 'unexpected character in an action');
+    if (!match) throw new TemplateError(at, 'unexpected character in an action');
     const [whole, space, sign, , variable, word, number, quoted, raw] = match;
     if (space === undefined) {
-      const token = ((): Token => {
+      const token = ((): TemplateToken => {
         if (sign !== undefined) return { kind: 'sign', text: sign };
         if (variable !== undefined) return { kind: 'variable', text: variable };
         if (word !== undefined) return { kind: 'word', text: word };
@@ -102,13 +102,13 @@ function tokens(source: string, from: number): { tokens: Placed[]; end: number }
       })();
       found.push({ ...token, at, spaced });
       if (found.length > limits.template_action_tokens_max) {
-        throw new TemplateFault(at, `more than ${limits.template_action_tokens_max} tokens in one action`);
+        throw new TemplateError(at, `more than ${limits.template_action_tokens_max} tokens in one action`);
       }
     }
     spaced = space !== undefined;
     at += whole.length;
   }
-  throw new TemplateFault(from, 'unclosed action');
+  throw new TemplateError(from, 'unclosed action');
 }
 
 /** Supports the escapes of Go that JSON has as well. */
@@ -116,6 +116,6 @@ function unquote(quoted: string, at: number): string {
   try {
     return JSON.parse(quoted) as string;
   } catch {
-    throw new TemplateFault(at, 'malformed string');
+    throw new TemplateError(at, 'malformed string');
   }
 }

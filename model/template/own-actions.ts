@@ -2,10 +2,10 @@
  * Distinguishes our template actions from those meant for other programs. Many programs take settings such as "{{ year
  * }}" or "{{.Name}}", which must reach them unchanged. One value may contain both kinds.
  */
-import { nearest } from '../../lib/suggestion.js';
-import { checkFields, SHAPE } from './check.js';
-import { TemplateFault } from './fault.js';
-import { parse } from './parse.js';
+import { findNearestWords } from '../../lib/suggestion.js';
+import { checkFields, CONTEXT_SCHEMA } from './check.js';
+import { TemplateError } from './error.js';
+import { parseTemplateAst } from './parse.js';
 
 /** From "{{" up to "}}" or the next "{{". The pattern never backtracks, so matching takes linear time. */
 const ACTION = /\{\{(?!\{)((?:[^"`{}]+|"(?:[^"\\\n]|\\.)*"?|`[^`]*`?|\{(?!\{)|\}(?!\}))*)/g;
@@ -23,54 +23,58 @@ const CHAIN = /[\w$.)]+/g;
  * those that refer to a value of the task (even if misspelled), their `else` and `end`, and the uses of their
  * variables.
  */
-export function ownActions(text: string, functions: ReadonlySet<string>): readonly number[] | undefined {
+export function findOwnActions(text: string, functions: ReadonlySet<string>): readonly number[] | undefined {
   const actions = Array.from(text.matchAll(ACTION), ({ index: at, 1: inside = '' }) => {
     return { at, inside, code: inside.replace(QUOTED, '""') };
   });
   const allDeclared = new Set(actions.flatMap(({ code }) => code.match(DECLARED) ?? []));
-  const isComplete = actions.every(({ code }) => (code.match(VARIABLE) ?? []).every((name) => allDeclared.has(name)));
-  if (isComplete && isValid(text, functions)) return undefined;
+  const areVariablesDeclared = actions.every(({ code }) =>
+    (code.match(VARIABLE) ?? []).every((name) => allDeclared.has(name)),
+  );
+  if (areVariablesDeclared && isValidTemplate(text, functions)) return undefined;
 
-  const own: number[] = [];
+  const ownPositions: number[] = [];
   const declared = new Set<string>();
   /** The blocks that are open. Our `with` and `range` give the dot a meaning of their own. */
-  const open: { isOwn: boolean; hasOwnDot: boolean }[] = [];
+  const openBlocks: { isOwn: boolean; hasOwnDot: boolean }[] = [];
   for (const { at, inside, code } of actions) {
     const keyword = KEYWORD.exec(code)?.[1];
-    const block = open.at(-1);
+    const block = openBlocks.at(-1);
     const chains = code.match(CHAIN) ?? [];
     const isOwn =
       keyword === 'else' || keyword === 'end'
         ? block?.isOwn === true
         : ESCAPE.test(inside) ||
-          chains.some((chain) => namesContext(chain) || (block?.hasOwnDot === true && chain.startsWith('.'))) ||
+          chains.some((chain) => refersToContext(chain) || (block?.hasOwnDot === true && chain.startsWith('.'))) ||
           (code.match(VARIABLE) ?? []).some((name) => declared.has(name));
-    if (keyword === 'end') open.pop();
+    if (keyword === 'end') openBlocks.pop();
     else if (keyword !== undefined && keyword !== 'else')
-      open.push({ isOwn, hasOwnDot: (isOwn && keyword !== 'if') || block?.hasOwnDot === true });
+      openBlocks.push({ isOwn, hasOwnDot: (isOwn && keyword !== 'if') || block?.hasOwnDot === true });
     if (!isOwn) continue;
-    own.push(at);
+    ownPositions.push(at);
     for (const name of code.match(DECLARED) ?? []) declared.add(name);
   }
-  return own;
+  return ownPositions;
 }
 
-function isValid(text: string, functions: ReadonlySet<string>): boolean {
+function isValidTemplate(text: string, functions: ReadonlySet<string>): boolean {
   try {
-    checkFields(parse(text, functions), SHAPE, SHAPE);
+    checkFields(parseTemplateAst(text, functions), CONTEXT_SCHEMA, CONTEXT_SCHEMA);
     return true;
   } catch (error) {
-    if (error instanceof TemplateFault) return false;
+    if (error instanceof TemplateError) return false;
     throw error;
   }
 }
 
 /** Whether the chain begins with ".Service", ".Node" or ".Task", or is a typo such as "Task.Slot" or ".Taks.slot". */
-function namesContext(chain: string): boolean {
+function refersToContext(chain: string): boolean {
   const [, dot, root = '', field = ''] = /^(\$?\.)?(\w+)(?:\.(\w+))?/.exec(chain) ?? [];
-  const isRoot = Object.hasOwn(SHAPE, root);
-  if (dot === undefined) return isRoot && Object.hasOwn(SHAPE[root] ?? {}, field);
+  const isRoot = Object.hasOwn(CONTEXT_SCHEMA, root);
+  if (dot === undefined) return isRoot && Object.hasOwn(CONTEXT_SCHEMA[root] ?? {}, field);
   if (isRoot) return true;
-  const fields = nearest(root, Object.keys(SHAPE)).flatMap((meant) => Object.keys(SHAPE[meant] ?? {}));
+  const fields = findNearestWords(root, Object.keys(CONTEXT_SCHEMA)).flatMap((candidate) =>
+    Object.keys(CONTEXT_SCHEMA[candidate] ?? {}),
+  );
   return fields.some((name) => name.toLowerCase() === field.toLowerCase());
 }

@@ -3,8 +3,8 @@
  * `block`. Fields named `at` are offsets in the template's source, for error messages.
  */
 import { limits } from '../../lib/limits.js';
-import { TemplateFault } from './fault.js';
-import { lex, type Piece, type Placed } from './lex.js';
+import { TemplateError } from './error.js';
+import { lexTemplate, type TemplatePiece, type PositionedToken } from './lex.js';
 
 export type Operand = { at: number; path: readonly string[] } & (
   | { kind: 'literal'; value: string | number | boolean | null }
@@ -14,31 +14,36 @@ export type Operand = { at: number; path: readonly string[] } & (
   | { kind: 'function'; name: string }
 );
 /** A function and its arguments, or a single operand. */
-export type Command = readonly Operand[];
+export type TemplateCommand = readonly Operand[];
 export interface Pipeline {
   at: number;
   /** Variables that get the value. `range` may have two: the first one gets the key. */
   variables: readonly string[];
   /** True for `:=`, false for `=`. */
   declares: boolean;
-  commands: readonly Command[];
+  commands: readonly TemplateCommand[];
 }
-export type Branch = 'if' | 'with' | 'range';
-export type Node =
+export type BranchKind = 'if' | 'with' | 'range';
+export type TemplateAstNode =
   | { kind: 'text'; text: string }
   | { kind: 'action'; pipeline: Pipeline }
-  | { kind: Branch; pipeline: Pipeline; then: readonly Node[]; otherwise: readonly Node[] };
+  | { kind: BranchKind; pipeline: Pipeline; then: readonly TemplateAstNode[]; otherwise: readonly TemplateAstNode[] };
 
-const BRANCHES: readonly string[] = ['if', 'with', 'range'] satisfies Branch[];
-const isBranch = (word: string): word is Branch => BRANCHES.includes(word);
-const isSign = (token: Placed | undefined, text: string): boolean => token?.kind === 'sign' && token.text === text;
+const BRANCHES: readonly string[] = ['if', 'with', 'range'] satisfies BranchKind[];
+const isBranch = (word: string): word is BranchKind => BRANCHES.includes(word);
+const isSign = (token: PositionedToken | undefined, text: string): boolean =>
+  token?.kind === 'sign' && token.text === text;
 
 /**
  * Throws TemplateError. `functions` are the names of the functions that may be called. For `actionStarts`, see
  * `lexTemplate`.
  */
-export function parse(source: string, functions: ReadonlySet<string>, only?: readonly number[]): readonly Node[] {
-  const parser = new Parser(lex(source, only), functions);
+export function parseTemplateAst(
+  source: string,
+  functions: ReadonlySet<string>,
+  actionStarts?: readonly number[],
+): readonly TemplateAstNode[] {
+  const parser = new TemplateParser(lexTemplate(source, actionStarts), functions);
   return parser.parse();
 }
 
@@ -48,90 +53,90 @@ const CONSTANTS: ReadonlyMap<string, boolean | null> = new Map([
   ['nil', null],
 ]);
 
-class Parser {
-  readonly #pieces: readonly Piece[];
+class TemplateParser {
+  readonly #pieces: readonly TemplatePiece[];
   readonly #functions: ReadonlySet<string>;
-  #next = 0;
+  #position = 0;
   #depth = 0;
 
-  constructor(pieces: readonly Piece[], functions: ReadonlySet<string>) {
+  constructor(pieces: readonly TemplatePiece[], functions: ReadonlySet<string>) {
     this.#pieces = pieces;
     this.#functions = functions;
   }
 
-  parse(): readonly Node[] {
-    const { nodes, end } = this.#list();
-    if (end) throw new TemplateFault(end[0]?.at ?? 0, `unexpected {{${wordOf(end)}}}`);
+  parse(): readonly TemplateAstNode[] {
+    const { nodes, end } = this.#parseList();
+    if (end) throw new TemplateError(end[0]?.at ?? 0, `unexpected {{${getLeadingWord(end)}}}`);
     return nodes;
   }
 
   /** Parses up to the `end` or `else` that closes this list, and returns that action's tokens as `end`. */
-  #list(): { nodes: Node[]; end?: readonly Placed[] } {
-    const nodes: Node[] = [];
-    for (let piece = this.#pieces[this.#next]; piece; piece = this.#pieces[this.#next]) {
-      this.#next++;
+  #parseList(): { nodes: TemplateAstNode[]; end?: readonly PositionedToken[] } {
+    const nodes: TemplateAstNode[] = [];
+    for (let piece = this.#pieces[this.#position]; piece; piece = this.#pieces[this.#position]) {
+      this.#position++;
       if (piece.kind === 'text') {
         nodes.push(piece);
         continue;
       }
-      const word = wordOf(piece.tokens);
+      const word = getLeadingWord(piece.tokens);
       if (word === 'end' || word === 'else') return { nodes, end: piece.tokens };
-      nodes.push(isBranch(word) ? this.#branch(word, piece.tokens) : this.#action(piece));
+      nodes.push(isBranch(word) ? this.#parseBranch(word, piece.tokens) : this.#parseAction(piece));
     }
     return { nodes };
   }
 
-  #action({ tokens }: { tokens: readonly Placed[] }): Node {
-    return { kind: 'action', pipeline: this.#whole(tokens, 1) };
+  #parseAction({ tokens }: { tokens: readonly PositionedToken[] }): TemplateAstNode {
+    return { kind: 'action', pipeline: this.#parseFullPipeline(tokens, 1) };
   }
-  #branch(kind: Branch, tokens: readonly Placed[]): Node {
+  #parseBranch(kind: BranchKind, tokens: readonly PositionedToken[]): TemplateAstNode {
     const at = tokens[0]?.at ?? 0;
-    this.#deeper(at);
-    const pipeline = this.#whole(tokens.slice(1), kind === 'range' ? 2 : 1, at);
-    const { nodes: then, end } = this.#list();
-    if (!end) throw new TemplateFault(at, `{{${kind}}} has no {{end}}`);
-    let otherwise: readonly Node[] = [];
-    if (wordOf(end) === 'end') closes(end, 1);
+    this.#enterNesting(at);
+    const pipeline = this.#parseFullPipeline(tokens.slice(1), kind === 'range' ? 2 : 1, at);
+    const { nodes: then, end } = this.#parseList();
+    if (!end) throw new TemplateError(at, `{{${kind}}} has no {{end}}`);
+    let otherwise: readonly TemplateAstNode[] = [];
+    if (getLeadingWord(end) === 'end') expectNoMoreTokens(end, 1);
     else if (end.length > 1) {
       // {{else if x}} … {{end}} is {{else}}{{if x}} … {{end}}{{end}}
-      if (wordOf(end.slice(1)) !== kind || kind === 'range') throw new TemplateFault(at, 'malformed {{else}}');
-      otherwise = [this.#branch(kind, end.slice(1))];
+      if (getLeadingWord(end.slice(1)) !== kind || kind === 'range') throw new TemplateError(at, 'malformed {{else}}');
+      otherwise = [this.#parseBranch(kind, end.slice(1))];
     } else {
-      const rest = this.#list();
-      if (!rest.end || wordOf(rest.end) !== 'end') throw new TemplateFault(at, `{{else}} has no {{end}}`);
-      closes(rest.end, 1);
+      const rest = this.#parseList();
+      if (!rest.end || getLeadingWord(rest.end) !== 'end') throw new TemplateError(at, `{{else}} has no {{end}}`);
+      expectNoMoreTokens(rest.end, 1);
       otherwise = rest.nodes;
     }
     this.#depth--;
     return { kind, pipeline, then, otherwise };
   }
 
-  #whole(tokens: readonly Placed[], variablesMax: number, at = tokens[0]?.at ?? 0): Pipeline {
-    const { pipeline, rest } = this.#pipeline(tokens, variablesMax, at);
+  #parseFullPipeline(tokens: readonly PositionedToken[], variablesMax: number, at = tokens[0]?.at ?? 0): Pipeline {
+    const { pipeline, rest } = this.#parsePipeline(tokens, variablesMax, at);
     const [extra] = rest;
-    if (extra) throw new TemplateFault(extra.at, 'unexpected token');
+    if (extra) throw new TemplateError(extra.at, 'unexpected token');
     return pipeline;
   }
-  #pipeline(
-    tokens: readonly Placed[],
+  #parsePipeline(
+    tokens: readonly PositionedToken[],
     variablesMax: number,
     at: number,
-  ): { pipeline: Pipeline; rest: readonly Placed[] } {
-    const { variables, declares, length } = declaration(tokens, variablesMax);
-    let rest: readonly Placed[] = tokens.slice(length);
-    const commands: Command[] = [];
+  ): { pipeline: Pipeline; rest: readonly PositionedToken[] } {
+    const { variables, declares, length } = parseDeclaration(tokens, variablesMax);
+    let rest: readonly PositionedToken[] = tokens.slice(length);
+    const commands: TemplateCommand[] = [];
     for (;;) {
       const operands: Operand[] = [];
       while (rest.length > 0 && !isSign(rest[0], '|') && !isSign(rest[0], ')')) {
-        const read = this.#operand(rest);
-        operands.push(read.operand);
-        rest = read.rest;
+        const parsed = this.#parseOperand(rest);
+        operands.push(parsed.operand);
+        rest = parsed.rest;
       }
       const [first, second] = operands;
-      if (!first) throw new TemplateFault(rest[0]?.at ?? at, 'missing value for command');
-      if (second && first.kind !== 'function') throw new TemplateFault(second.at, 'only a function takes arguments');
+      if (!first) throw new TemplateError(rest[0]?.at ?? at, 'missing value for command');
+      if (second && first.kind !== 'function') throw new TemplateError(second.at, 'only a function takes arguments');
       if (commands.length > 0 && first.kind !== 'function') {
-        throw new TemplateFault(first.at, 'only a function can follow a |');
+        throw new TemplateError(first.at, 'only a function can follow a |');
       }
       commands.push(operands);
       if (!isSign(rest[0], '|')) break;
@@ -140,16 +145,16 @@ class Parser {
     return { pipeline: { at, variables, declares, commands }, rest };
   }
 
-  #operand(tokens: readonly Placed[]): { operand: Operand; rest: readonly Placed[] } {
+  #parseOperand(tokens: readonly PositionedToken[]): { operand: Operand; rest: readonly PositionedToken[] } {
     const [first] = tokens;
-    if (!first) throw new TemplateFault(0, 'missing value for command');
+    if (!first) throw new TemplateError(0, 'missing value for command');
     const { at } = first;
-    let rest: readonly Placed[] = tokens.slice(1);
+    let rest: readonly PositionedToken[] = tokens.slice(1);
     const path: string[] = [];
     /** Adds the fields that follow without a space, since they belong to the operand. */
     const withPath = <T extends object>(
       operand: T,
-    ): { operand: T & { at: number; path: string[] }; rest: readonly Placed[] } => {
+    ): { operand: T & { at: number; path: string[] }; rest: readonly PositionedToken[] } => {
       for (let next = rest[0]; next?.kind === 'field' && !next.spaced && next.text !== ''; next = rest[0]) {
         path.push(next.text);
         rest = rest.slice(1);
@@ -170,14 +175,14 @@ class Parser {
       case 'word': {
         const constant = CONSTANTS.get(first.text);
         if (constant !== undefined) return withPath({ kind: 'literal', value: constant });
-        if (!this.#functions.has(first.text)) throw new TemplateFault(at, `function "${first.text}" not defined`);
+        if (!this.#functions.has(first.text)) throw new TemplateError(at, `function "${first.text}" not defined`);
         return withPath({ kind: 'function', name: first.text });
       }
       case 'sign': {
-        if (first.text !== '(') throw new TemplateFault(at, `unexpected "${first.text}"`);
-        this.#deeper(at);
-        const inner = this.#pipeline(rest, 0, at);
-        if (!isSign(inner.rest[0], ')')) throw new TemplateFault(at, 'unclosed left paren');
+        if (first.text !== '(') throw new TemplateError(at, `unexpected "${first.text}"`);
+        this.#enterNesting(at);
+        const inner = this.#parsePipeline(rest, 0, at);
+        if (!isSign(inner.rest[0], ')')) throw new TemplateError(at, 'unclosed left paren');
         this.#depth--;
         rest = inner.rest.slice(1);
         return withPath({ kind: 'pipeline', pipeline: inner.pipeline });
@@ -185,26 +190,26 @@ class Parser {
     }
   }
 
-  #deeper(at: number): void {
+  #enterNesting(at: number): void {
     if (++this.#depth > limits.template_depth_max)
-      throw new TemplateFault(at, `nested deeper than ${limits.template_depth_max}`);
+      throw new TemplateError(at, `nested deeper than ${limits.template_depth_max}`);
   }
 }
 
-const wordOf = ([first]: readonly Placed[]): string => (first?.kind === 'word' ? first.text : '');
+const getLeadingWord = ([first]: readonly PositionedToken[]): string => (first?.kind === 'word' ? first.text : '');
 
-function closes(tokens: readonly Placed[], length: number): void {
+function expectNoMoreTokens(tokens: readonly PositionedToken[], length: number): void {
   const extra = tokens[length];
-  if (extra) throw new TemplateFault(extra.at, 'unexpected token');
+  if (extra) throw new TemplateError(extra.at, 'unexpected token');
 }
 
 /** Parses `$x :=` and `$x =`, and for `range` also `$key, $value :=`. */
-function declaration(
-  tokens: readonly Placed[],
-  most: number,
+function parseDeclaration(
+  tokens: readonly PositionedToken[],
+  variablesMax: number,
 ): { variables: string[]; declares: boolean; length: number } {
   const variables: string[] = [];
-  for (let at = 0; variables.length < most; at += 2) {
+  for (let at = 0; variables.length < variablesMax; at += 2) {
     const [variable, sign] = [tokens[at], tokens[at + 1]];
     if (variable?.kind !== 'variable') break;
     variables.push(variable.text);

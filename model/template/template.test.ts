@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { hasCode, messageOf } from '../../lib/errors.js';
+import { hasCode, getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { makeTask } from '../../proto/objects.js';
 import {
-  checkContainerTemplates,
-  checkTemplate,
+  validateContainerTemplates,
+  validateTemplate,
   expandContainerSpec,
   expandPayload,
   expandTemplate,
@@ -54,7 +54,7 @@ const expansions: [string, string][] = [
 ];
 for (const [text, expected] of expansions) {
   test(`template: ${text}`, () => {
-    checkTemplate(text, 'payload');
+    validateTemplate(text, 'payload');
     assert.equal(expand(text), expected);
   });
 }
@@ -86,8 +86,8 @@ const refusals: [string, TemplateKind, string][] = [
 for (const [text, kind, message] of refusals) {
   test(`template: refused: ${text.slice(0, 40)}`, () => {
     assert.throws(
-      () => checkTemplate(text, kind, 'hostname'),
-      (error) => hasCode(error, 'INVALID_TEMPLATE') && (assert.equal(messageOf(error), message), true),
+      () => validateTemplate(text, kind, 'hostname'),
+      (error) => hasCode(error, 'INVALID_TEMPLATE') && (assert.equal(getErrorMessage(error), message), true),
     );
   });
 }
@@ -118,9 +118,9 @@ test('template: text that keeps doubling ends at the limit, whatever function it
 test('template: one that would take too long to parse is refused', () => {
   const refusal = (text: string): string => {
     try {
-      checkTemplate(text, 'payload');
+      validateTemplate(text, 'payload');
     } catch (error) {
-      return messageOf(error);
+      return getErrorMessage(error);
     }
     return 'accepted';
   };
@@ -149,7 +149,7 @@ test('template: an error reveals nothing of a payload but names', () => {
     try {
       return expand(secret);
     } catch (error) {
-      return messageOf(error);
+      return getErrorMessage(error);
     }
   })();
   assert.match(told, /^expanding config c failed/);
@@ -192,11 +192,11 @@ test('template: a specification is expanded in the same places as in Docker, and
 });
 
 test('template: the error for a specification names the invalid template', () => {
-  checkContainerTemplates(containerSpec);
+  validateContainerTemplates(containerSpec);
   const [mount] = containerSpec.mounts;
   assert.ok(mount);
   const wrong = { ...containerSpec, mounts: [{ ...mount, source: '{{.Task.Nope}}' }] };
-  assert.throws(() => checkContainerTemplates(wrong), /^SwarmError: expanding mount source failed/);
+  assert.throws(() => validateContainerTemplates(wrong), /^SwarmError: expanding mount source failed/);
 });
 
 const withRule = (rule: string) => ({ ...containerSpec, mounts: [], env: ['A=b', `RULE=${rule}`] });
@@ -222,7 +222,7 @@ const foreign: [string, string?][] = [
 for (const [value, expected = value] of foreign) {
   test(`template: that of another program stays text: ${value}`, () => {
     const spec = withRule(value);
-    checkContainerTemplates(spec);
+    validateContainerTemplates(spec);
     assert.equal(expandContainerSpec(spec, context).env.at(-1), `RULE=${expected}`);
     assert.ok(hasForeignTemplate(spec));
   });
@@ -237,12 +237,12 @@ test('template: a value that is valid as a whole is expanded as a whole, also by
 });
 
 test('template: a slip in one of ours is refused, with the variable and the way to write braces', () => {
-  assert.throws(() => checkContainerTemplates(withRule('{{ year }}-{{.Task.Slott}}')), {
+  assert.throws(() => validateContainerTemplates(withRule('{{ year }}-{{.Task.Slott}}')), {
     message: `expanding env RULE failed: template:1:14: can't evaluate field Slott. For the text "{{" itself, write {{"{{"}}`,
   });
   const slips = ['{{.task.slot}}', '{{.Taks.Slot}}', '{{Task.Slot}}', '{{.Task.Slot}', '{{ lower .Node.ID }}'];
   for (const slip of [...slips, '{{if .Task.Slot}}x', '{{with .Node}}{{.Name}}{{end}}{{.Task.X}}'])
-    assert.throws(() => checkContainerTemplates(withRule(slip)), /expanding env RULE failed/, slip);
+    assert.throws(() => validateContainerTemplates(withRule(slip)), /expanding env RULE failed/, slip);
 });
 
 test('template: one that reads a long text or a large map many times ends at the limit', () => {

@@ -5,12 +5,12 @@
  * its context.
  */
 import { swarmError } from '../../lib/errors.js';
-import { checkFields, SHAPE } from './check.js';
-import { evaluate } from './evaluate.js';
-import { TemplateFault } from './fault.js';
+import { checkFields, CONTEXT_SCHEMA } from './check.js';
+import { evaluateTemplate } from './evaluate.js';
+import { TemplateError } from './error.js';
 import { BUILTINS, type TemplateFunction } from './functions.js';
-import { ownActions } from './own-actions.js';
-import { parse, type Node } from './parse.js';
+import { findOwnActions } from './own-actions.js';
+import { parseTemplateAst, type TemplateAstNode } from './parse.js';
 import type { ContainerSpec, Mount } from '../../proto/types.js';
 
 /** The values that a task's templates may use. The names are Docker's: `{{.Node.Hostname}}`. */
@@ -36,7 +36,7 @@ export interface PayloadFunctions {
 }
 
 const PAYLOAD_FUNCTIONS = ['env', 'secret', 'config'] as const satisfies (keyof PayloadFunctions)[];
-const NAMES: Record<TemplateKind, ReadonlySet<string>> = {
+const FUNCTION_NAMES: Record<TemplateKind, ReadonlySet<string>> = {
   spec: new Set(Object.keys(BUILTINS)),
   payload: new Set([...Object.keys(BUILTINS), ...PAYLOAD_FUNCTIONS]),
 };
@@ -45,23 +45,26 @@ const NAMES: Record<TemplateKind, ReadonlySet<string>> = {
  * In a specification, actions that are meant for other programs stay literal text. A secret or config is parsed
  * strictly, since it has opted in to templating.
  */
-const parseValue = (text: string): readonly Node[] => parse(text, NAMES.spec, ownActions(text, NAMES.spec));
+const parseSpecValue = (text: string): readonly TemplateAstNode[] =>
+  parseTemplateAst(text, FUNCTION_NAMES.spec, findOwnActions(text, FUNCTION_NAMES.spec));
 
 /** Explains how to write literal braces: another program's template may look like one of ours. */
-const BRACES = '. For the text "{{" itself, write {{"{{"}}';
+const BRACES_HINT = '. For the text "{{" itself, write {{"{{"}}';
 
 /**
  * Throws INVALID_TEMPLATE if no task could ever expand the template. `what` names it in
  * the message, such as "hostname".
  */
-export function checkTemplate(text: string, kind: TemplateKind, what = 'template'): void {
-  explained(text, what, () => checkFields(parse(text, NAMES[kind]), SHAPE, SHAPE));
+export function validateTemplate(text: string, kind: TemplateKind, what = 'template'): void {
+  withTemplateErrors(text, what, () =>
+    checkFields(parseTemplateAst(text, FUNCTION_NAMES[kind]), CONTEXT_SCHEMA, CONTEXT_SCHEMA),
+  );
 }
 
 /** Throws INVALID_TEMPLATE. */
 export function expandTemplate(text: string, context: TemplateContext, what = 'template'): string {
   if (!text.includes('{{')) return text;
-  return explained(text, what, () => evaluate(parseValue(text), { ...context }, BUILTINS));
+  return withTemplateErrors(text, what, () => evaluateTemplate(parseSpecValue(text), { ...context }, BUILTINS));
 }
 
 /**
@@ -69,36 +72,50 @@ export function expandTemplate(text: string, context: TemplateContext, what = 't
  * the data.
  */
 export function expandPayload(text: string, context: TemplateContext, payload: PayloadFunctions, what: string): string {
-  const named = Object.fromEntries(PAYLOAD_FUNCTIONS.map((name) => [name, byName(name, payload[name])]));
-  return explained(text, what, () => evaluate(parse(text, NAMES.payload), { ...context }, { ...BUILTINS, ...named }));
+  const payloadFunctions = Object.fromEntries(
+    PAYLOAD_FUNCTIONS.map((name) => [name, createLookupFunction(name, payload[name])]),
+  );
+  return withTemplateErrors(text, what, () =>
+    evaluateTemplate(
+      parseTemplateAst(text, FUNCTION_NAMES.payload),
+      { ...context },
+      { ...BUILTINS, ...payloadFunctions },
+    ),
+  );
 }
 
 /** Throws INVALID_TEMPLATE for the first invalid template of the specification. */
-export function checkContainerTemplates(spec: ContainerSpec): void {
+export function validateContainerTemplates(spec: ContainerSpec): void {
   mapTemplates(spec, (text, what) => {
-    checkContainerTemplate(text, what);
+    validateContainerTemplate(text, what);
     return text;
   });
 }
 /**
  * Throws INVALID_TEMPLATE if one value of a specification, such as an environment variable, has an invalid template.
  */
-export function checkContainerTemplate(text: string, what: string): void {
-  if (text.includes('{{')) explained(text, what, () => checkFields(parseValue(text), SHAPE, SHAPE), BRACES);
+export function validateContainerTemplate(text: string, what: string): void {
+  if (text.includes('{{'))
+    withTemplateErrors(
+      text,
+      what,
+      () => checkFields(parseSpecValue(text), CONTEXT_SCHEMA, CONTEXT_SCHEMA),
+      BRACES_HINT,
+    );
 }
 /** Returns the position of the first template of ours in a value of a specification, or -1. */
-export function firstTemplateAt(text: string): number {
+export function findFirstTemplateIndex(text: string): number {
   const at = text.indexOf('{{');
-  const own = at < 0 ? undefined : ownActions(text, NAMES.spec);
-  return own ? (own[0] ?? -1) : at;
+  const ownPositions = at < 0 ? undefined : findOwnActions(text, FUNCTION_NAMES.spec);
+  return ownPositions ? (ownPositions[0] ?? -1) : at;
 }
 /** Whether a value in the specification has braces that are meant for another program, and stay literal text. */
 export function hasForeignTemplate(spec: ContainerSpec): boolean {
-  return someValue(spec, (text) => ownActions(text, NAMES.spec) !== undefined);
+  return someTemplateValue(spec, (text) => findOwnActions(text, FUNCTION_NAMES.spec) !== undefined);
 }
 /** Whether a template in the specification may expand differently on different nodes. */
 export function differsByNode(spec: ContainerSpec): boolean {
-  return someValue(spec, (text) => text.includes('Node'));
+  return someTemplateValue(spec, (text) => text.includes('Node'));
 }
 /**
  * Returns the specification with all templates expanded. They may be in the hostname, in the values of env, and in
@@ -111,7 +128,7 @@ export function expandContainerSpec(spec: ContainerSpec, context: TemplateContex
 /**
  * Whether a value with braces passes the test. The scheduler calls this for each task, and most have no braces at all.
  */
-function someValue(spec: ContainerSpec, test: (text: string) => boolean): boolean {
+function someTemplateValue(spec: ContainerSpec, test: (text: string) => boolean): boolean {
   if (spec.mounts.length === 0 && ![spec.hostname, ...spec.env].some((text) => text.includes('{{'))) return false;
   let isFound = false;
   mapTemplates(spec, (text) => {
@@ -128,8 +145,8 @@ function mapTemplates(spec: ContainerSpec, map: (text: string, what: string) => 
       ? entry
       : entry.slice(0, equals) + map(entry.slice(equals), `env ${entry.slice(0, equals - 1)}`);
   });
-  const values = (of: Record<string, string>, what: string): Record<string, string> =>
-    Object.fromEntries(Object.entries(of).map(([key, value]) => [key, map(value, what)]));
+  const mapValues = (record: Record<string, string>, what: string): Record<string, string> =>
+    Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, what)]));
   const mounts = spec.mounts.map((mount): Mount => {
     const { volume_options: volume } = mount;
     return {
@@ -138,10 +155,10 @@ function mapTemplates(spec: ContainerSpec, map: (text: string, what: string) => 
       target: map(mount.target, 'mount target'),
       volume_options: volume && {
         ...volume,
-        labels: values(volume.labels, 'volume labels'),
+        labels: mapValues(volume.labels, 'volume labels'),
         driver_config: volume.driver_config && {
           ...volume.driver_config,
-          options: values(volume.driver_config.options, 'volume driver options'),
+          options: mapValues(volume.driver_config.options, 'volume driver options'),
         },
       },
     };
@@ -149,21 +166,25 @@ function mapTemplates(spec: ContainerSpec, map: (text: string, what: string) => 
   return { ...spec, env, mounts, hostname: map(spec.hostname, 'hostname') };
 }
 
-function byName(name: string, get: (argument: string) => string | undefined): TemplateFunction {
+function createLookupFunction(name: string, get: (argument: string) => string | undefined): TemplateFunction {
   return ([argument, ...more], at) => {
-    if (typeof argument !== 'string' || more.length > 0) throw new TemplateFault(at, `${name} takes one name`);
+    if (typeof argument !== 'string' || more.length > 0) throw new TemplateError(at, `${name} takes one name`);
     const value = get(argument);
-    if (value === undefined) throw new TemplateFault(at, `${name} target not found`);
+    if (value === undefined) throw new TemplateError(at, `${name} target not found`);
     return value;
   };
 }
 
-function explained<T>(text: string, what: string, run: () => T, suggestion = ''): T {
+function withTemplateErrors<T>(text: string, what: string, run: () => T, suggestion = ''): T {
   try {
     return run();
   } catch (error) {
-    if (!(error instanceof TemplateFault)) throw error;
+    if (!(error instanceof TemplateError)) throw error;
     const { message: detail } = error;
-    throw swarmError('INVALID_TEMPLATE', { what, place: error.place(text), detail }, { cause: error, suggestion });
+    throw swarmError(
+      'INVALID_TEMPLATE',
+      { what, place: error.formatPosition(text), detail },
+      { cause: error, suggestion },
+    );
   }
 }

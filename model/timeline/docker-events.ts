@@ -1,52 +1,59 @@
 /** Builds the events that Docker's clients expect: one for each write of a service, node, network, secret or config. */
 import type { Config, Network, Node, Secret, Service } from '../../proto/types.js';
-import { dockerUpdateState } from '../service/canary.js';
+import { getDockerUpdateState } from '../service/canary.js';
 import type { TimelineEntry } from './types.js';
 
 export type DockerEvent = NonNullable<TimelineEntry['event']>;
 type Attributes = Record<string, string>;
 
 /** The parts of an object that its events show. */
-export interface Face {
+export interface EventObjectView {
   type: string;
   id: string;
   name: string;
   /** The event of an update shows these attributes with their old and new value. */
-  changing: Readonly<Attributes>;
+  trackedAttributes: Readonly<Attributes>;
 }
 
-export const faceOf = (type: string, { id, spec }: Secret | Config | Network | Service): Face => ({
+export const toEventView = (type: string, { id, spec }: Secret | Config | Network | Service): EventObjectView => ({
   type,
   id,
   name: spec.name,
-  changing: {},
+  trackedAttributes: {},
 });
 
-export function faceOfService(service: Service): Face {
+export function toServiceEventView(service: Service): EventObjectView {
   const { mode, task_template: template } = service.spec;
-  const state = dockerUpdateState(service);
-  const changing = {
+  const state = getDockerUpdateState(service);
+  const trackedAttributes = {
     image: template.container_spec.image,
     ...(mode.replicated && { replicas: String(mode.replicated.replicas) }),
     ...(state && { [UPDATE_STATE]: state }),
   };
-  return { ...faceOf('service', service), changing };
+  return { ...toEventView('service', service), trackedAttributes };
 }
 
-export function faceOfNode({ id, spec, description, status, certificate, manager_status: manager }: Node): Face {
-  const changing = {
+export function toNodeEventView({
+  id,
+  spec,
+  description,
+  status,
+  certificate,
+  manager_status: manager,
+}: Node): EventObjectView {
+  const trackedAttributes = {
     availability: spec.availability,
     role: certificate.role,
     state: status.state,
     ...(manager && { leader: String(manager.leader), reachability: manager.reachability }),
   };
-  return { type: 'node', id, name: spec.name || (description?.hostname ?? ''), changing };
+  return { type: 'node', id, name: spec.name || (description?.hostname ?? ''), trackedAttributes };
 }
 
 /** For an update, `old` is the object before it. */
-export function dockerEvent(action: string, now: Face, old?: Face): DockerEvent {
-  const { type, id, name } = now;
-  return { type, action, id, attributes: { name, ...(old && changesOf(old, now)) } };
+export function buildDockerEvent(action: string, current: EventObjectView, old?: EventObjectView): DockerEvent {
+  const { type, id, name } = current;
+  return { type, action, id, attributes: { name, ...(old && diffAttributes(old, current)) } };
 }
 
 const UPDATE_STATE = 'updatestate';
@@ -55,11 +62,11 @@ const UPDATE_STATE = 'updatestate';
  * Returns attributes such as "replicas.old" and "replicas.new". Omits attributes that had no old value, except the
  * update state.
  */
-function changesOf(old: Face, now: Face): Attributes {
-  const changes = Object.entries(now.changing).flatMap(([key, value]) => {
-    const was = old.changing[key];
-    if (was === value || (was === undefined && key !== UPDATE_STATE)) return [];
-    return [...(was === undefined ? [] : [[`${key}.old`, was] as const]), [`${key}.new`, value] as const];
+function diffAttributes(old: EventObjectView, current: EventObjectView): Attributes {
+  const changes = Object.entries(current.trackedAttributes).flatMap(([key, value]) => {
+    const oldValue = old.trackedAttributes[key];
+    if (oldValue === value || (oldValue === undefined && key !== UPDATE_STATE)) return [];
+    return [...(oldValue === undefined ? [] : [[`${key}.old`, oldValue] as const]), [`${key}.new`, value] as const];
   });
   return Object.fromEntries(changes);
 }

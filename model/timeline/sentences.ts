@@ -3,30 +3,31 @@
  * types.ts). The sentences contain users' text, so callers must escape them for display.
  */
 import { parseTime } from '../../lib/clock.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import { formatDuration } from '../../lib/units.js';
-import { titleOf } from '../revision/stack-history.js';
+import { formatRevisionTitle } from '../revision/stack-history.js';
 import type { EntryType, TimelineEntry } from './types.js';
 
-type Sentence = (entry: TimelineEntry) => string;
+type SentenceFormatter = (entry: TimelineEntry) => string;
 
 /** Returns the sentence without a full stop. It may begin with a name, so it is not capitalized either. */
-export function sentenceOf(entry: TimelineEntry): string {
-  const sentence = Object.hasOwn(SENTENCES, entry.type) ? SENTENCES[entry.type as EntryType] : unknown;
+export function describeEntry(entry: TimelineEntry): string {
+  const sentence = Object.hasOwn(SENTENCES, entry.type) ? SENTENCES[entry.type as EntryType] : describeUnknownType;
   return sentence(entry);
 }
 
 /** `bad`: something went wrong. `good`: a problem is over, or something has succeeded. */
-export type Tone = 'bad' | 'good' | 'plain';
+export type EntryTone = 'bad' | 'good' | 'plain';
 
-export function toneOf({ type, facts }: TimelineEntry): Tone {
-  const isWanted = Boolean(facts['left']) || (type === 'update.rollback_started' && facts['reason'] === 'in_progress');
-  if (BAD.has(type) && !isWanted) return 'bad';
+export function getEntryTone({ type, facts }: TimelineEntry): EntryTone {
+  const isIntentional =
+    Boolean(facts['left']) || (type === 'update.rollback_started' && facts['reason'] === 'in_progress');
+  if (BAD_TYPES.has(type) && !isIntentional) return 'bad';
   // A successful automatic rollback does not make the deploy a success.
-  return GOOD.has(type) && !facts['automatic'] ? 'good' : 'plain';
+  return GOOD_TYPES.has(type) && !facts['automatic'] ? 'good' : 'plain';
 }
 
-const BAD: ReadonlySet<string> = new Set<EntryType>([
+const BAD_TYPES: ReadonlySet<string> = new Set<EntryType>([
   'update.paused',
   'update.rollback_started',
   'update.rollback_paused',
@@ -47,7 +48,7 @@ const BAD: ReadonlySet<string> = new Set<EntryType>([
   'issuer.failed',
   'dns_zone.failed',
 ]);
-const GOOD: ReadonlySet<string> = new Set<EntryType>([
+const GOOD_TYPES: ReadonlySet<string> = new Set<EntryType>([
   'deploy.succeeded',
   'node.back',
   'manager.reachable',
@@ -55,212 +56,230 @@ const GOOD: ReadonlySet<string> = new Set<EntryType>([
   'certificate.issued',
 ]);
 
-const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
-  'service.created': (e) => `${did(e, 'created')} with image ${fact(e, 'image').replace(/(:[^/@]+)@.*/, '$1')}`,
-  'service.updated': updated,
-  'service.restarted': (e) => did(e, 'restarted'),
-  'service.scaled': (e) => `${did(e, 'scaled')} ${fromTo(e)}`,
+const SENTENCES: Readonly<Record<EntryType, SentenceFormatter>> = {
+  'service.created': (e) =>
+    `${describeAction(e, 'created')} with image ${getFact(e, 'image').replace(/(:[^/@]+)@.*/, '$1')}`,
+  'service.updated': describeServiceUpdate,
+  'service.restarted': (e) => describeAction(e, 'restarted'),
+  'service.scaled': (e) => `${describeAction(e, 'scaled')} ${formatFromTo(e)}`,
   'service.autoscaled': (e) =>
-    `the autoscaler scaled ${name(e)} ${fromTo(e)}, at ${Math.round(Number(fact(e, 'cpu_percent')))}% CPU`,
-  'service.stopped': (e) => did(e, 'stopped'),
-  'service.started': (e) => did(e, 'started'),
-  'service.removed': (e) => did(e, 'removed'),
+    `the autoscaler scaled ${getName(e)} ${formatFromTo(e)}, at ${Math.round(Number(getFact(e, 'cpu_percent')))}% CPU`,
+  'service.stopped': (e) => describeAction(e, 'stopped'),
+  'service.started': (e) => describeAction(e, 'started'),
+  'service.removed': (e) => describeAction(e, 'removed'),
 
-  'update.completed': (e) => `the update of ${name(e)} completed`,
-  'update.paused': (e) => `the update of ${name(e)} was paused${whyHalted(e)}`,
-  'update.rollback_started': (e) => `the rollback of ${name(e)} began${whyHalted(e)}`,
-  'update.rollback_paused': (e) => `the rollback of ${name(e)} was paused${whyHalted(e)}`,
-  'update.rollback_completed': (e) => `the rollback of ${name(e)} completed`,
-  'canary.holding': (e) => `the canaries of ${name(e)} were up, and the update waited`,
-  'canary.switched': (e) => `the traffic of ${name(e)} was switched to the new version`,
-  'canary.promoted': (e) => did(e, 'promoted', `the new version of ${name(e)}`),
+  'update.completed': (e) => `the update of ${getName(e)} completed`,
+  'update.paused': (e) => `the update of ${getName(e)} was paused${formatHaltReason(e)}`,
+  'update.rollback_started': (e) => `the rollback of ${getName(e)} began${formatHaltReason(e)}`,
+  'update.rollback_paused': (e) => `the rollback of ${getName(e)} was paused${formatHaltReason(e)}`,
+  'update.rollback_completed': (e) => `the rollback of ${getName(e)} completed`,
+  'canary.holding': (e) => `the canaries of ${getName(e)} were up, and the update waited`,
+  'canary.switched': (e) => `the traffic of ${getName(e)} was switched to the new version`,
+  'canary.promoted': (e) => describeAction(e, 'promoted', `the new version of ${getName(e)}`),
 
   'deploy.started': (e) =>
-    fact(e, 'cause') === 'rolled_back'
-      ? `${fact(e, 'automatic') ? `the managers rolled back ${thing(e)} automatically` : did(e, 'rolled back')}${restored(e)} (now revision ${e.deploy})`
-      : `${did(e, 'deployed')} (${titleOf({ number: e.deploy, name: fact(e, 'name') })})`,
+    getFact(e, 'cause') === 'rolled_back'
+      ? `${getFact(e, 'automatic') ? `the managers rolled back ${formatSubject(e)} automatically` : describeAction(e, 'rolled back')}${formatRollbackTarget(e)} (now revision ${e.deploy})`
+      : `${describeAction(e, 'deployed')} (${formatRevisionTitle({ number: e.deploy, name: getFact(e, 'name') })})`,
   'deploy.succeeded': (e) =>
-    fact(e, 'automatic') ? `${deploy(e)} completed: the failed change is not in effect` : `${deploy(e)} succeeded`,
-  'deploy.failed': (e) => `${deploy(e)} ${fact(e, 'faulty') ? 'is faulty' : 'failed'}${why(e)}`,
-  'deploy.superseded': (e) => `${deploy(e)} was superseded${why(e)}`,
+    getFact(e, 'automatic')
+      ? `${formatDeploy(e)} completed: the failed change is not in effect`
+      : `${formatDeploy(e)} succeeded`,
+  'deploy.failed': (e) => `${formatDeploy(e)} ${getFact(e, 'faulty') ? 'is faulty' : 'failed'}${formatMessage(e)}`,
+  'deploy.superseded': (e) => `${formatDeploy(e)} was superseded${formatMessage(e)}`,
 
-  'task.failed': failed,
+  'task.failed': describeTaskFailure,
   'task.killed': (e) =>
     e.repeats > 0
-      ? `${e.repeats + 1} tasks of ${e.service} were killed${onNode(e)}: their host or engine has stopped`
-      : `${name(e)} was killed${onNode(e)}: its host or engine has stopped`,
-  'task.oom_killed': oomKilled,
-  'task.last_lines': (e) => `the last lines of ${name(e)}${onNode(e)}`,
-  'task.visited': visited,
-  'run.started': runStarted,
-  'run.ended': runEnded,
-  'image.sent': imageSent,
-  'job.started': (e) => `${did(e, 'started', `job ${name(e)}`)}${times(e)}`,
+      ? `${e.repeats + 1} tasks of ${e.service} were killed${formatOnNode(e)}: their host or engine has stopped`
+      : `${getName(e)} was killed${formatOnNode(e)}: its host or engine has stopped`,
+  'task.oom_killed': describeOomKill,
+  'task.last_lines': (e) => `the last lines of ${getName(e)}${formatOnNode(e)}`,
+  'task.visited': describeTaskAccess,
+  'run.started': describeRunStarted,
+  'run.ended': describeRunEnded,
+  'image.sent': describeImageSent,
+  'job.started': (e) => `${describeAction(e, 'started', `job ${getName(e)}`)}${formatTimes(e)}`,
   'job.completed': (e) =>
-    e.repeats > 0 ? `${e.repeats + 1} tasks of job ${e.service} completed` : `${name(e)} completed${onNode(e)}`,
+    e.repeats > 0
+      ? `${e.repeats + 1} tasks of job ${e.service} completed`
+      : `${getName(e)} completed${formatOnNode(e)}`,
 
-  'node.joined': (e) => `${thing(e)} joined as a ${fact(e, 'role')}`,
-  'node.down': (e) => (fact(e, 'left') ? `${thing(e)} left the swarm` : `${thing(e)} went down${why(e)}`),
-  'node.back': (e) => `${thing(e)} came back${after(fact(e, 'down_since'), e.time)}`,
-  'node.availability': (e) => did(e, AVAILABILITIES[fact(e, 'to')] ?? 'changed'),
-  'node.role': (e) => `${did(e, fact(e, 'to') === 'manager' ? 'promoted' : 'demoted')} to a ${fact(e, 'to')}`,
-  'node.updated': (e) => did(e, 'updated'),
-  'node.removed': (e) => did(e, 'removed'),
-  'manager.unreachable': (e) => `manager ${name(e)} stopped answering the leader${why(e)}`,
-  'manager.reachable': (e) => `manager ${name(e)} answered again`,
-  'leader.elected': (e) => `manager ${name(e)} became the leader`,
+  'node.joined': (e) => `${formatSubject(e)} joined as a ${getFact(e, 'role')}`,
+  'node.down': (e) =>
+    getFact(e, 'left') ? `${formatSubject(e)} left the swarm` : `${formatSubject(e)} went down${formatMessage(e)}`,
+  'node.back': (e) => `${formatSubject(e)} came back${formatAfter(getFact(e, 'down_since'), e.time)}`,
+  'node.availability': (e) => describeAction(e, AVAILABILITY_VERBS[getFact(e, 'to')] ?? 'changed'),
+  'node.role': (e) =>
+    `${describeAction(e, getFact(e, 'to') === 'manager' ? 'promoted' : 'demoted')} to a ${getFact(e, 'to')}`,
+  'node.updated': (e) => describeAction(e, 'updated'),
+  'node.removed': (e) => describeAction(e, 'removed'),
+  'manager.unreachable': (e) => `manager ${getName(e)} stopped answering the leader${formatMessage(e)}`,
+  'manager.reachable': (e) => `manager ${getName(e)} answered again`,
+  'leader.elected': (e) => `manager ${getName(e)} became the leader`,
 
-  'variables.updated': (e) => did(e, 'changed', `the environment of stack ${name(e)}`),
-  'secret.created': (e) => did(e, 'created'),
-  'secret.updated': (e) => did(e, 'updated'),
-  'secret.removed': (e) => did(e, 'removed'),
-  'config.created': (e) => did(e, 'created'),
-  'config.updated': (e) => did(e, 'updated'),
-  'config.removed': (e) => did(e, 'removed'),
-  'network.created': (e) => did(e, 'created'),
-  'network.removed': (e) => did(e, 'removed'),
+  'variables.updated': (e) => describeAction(e, 'changed', `the environment of stack ${getName(e)}`),
+  'secret.created': (e) => describeAction(e, 'created'),
+  'secret.updated': (e) => describeAction(e, 'updated'),
+  'secret.removed': (e) => describeAction(e, 'removed'),
+  'config.created': (e) => describeAction(e, 'created'),
+  'config.updated': (e) => describeAction(e, 'updated'),
+  'config.removed': (e) => describeAction(e, 'removed'),
+  'network.created': (e) => describeAction(e, 'created'),
+  'network.removed': (e) => describeAction(e, 'removed'),
 
-  'volume.started': (e) => did(e, 'started', operation(e)),
-  'volume.succeeded': (e) => `${operation(e)} succeeded${why(e)}`,
-  'volume.failed': (e) => `${operation(e)} failed${why(e)}`,
-  'volume.cancelled': (e) => did(e, 'cancelled', operation(e)),
-  'volume.relocated': (e) => `the true copy of ${thing(e)} changed ${fromTo(e)}`,
-  'volume.standby_in_sync': (e) => `the standby of ${thing(e)} on ${fact(e, 'standby')} is in sync`,
-  'volume.standby_lost': (e) => `${thing(e)} lost its standby on ${fact(e, 'standby')}`,
-  'stack_backup.started': (e) => did(e, 'started', operation(e)),
-  'stack_backup.succeeded': (e) => `${operation(e)} succeeded${why(e)}`,
-  'stack_backup.failed': (e) => `${operation(e)} failed${why(e)}`,
-  'stack_backup.cancelled': (e) => did(e, 'cancelled', operation(e)),
-  'backup_target.created': (e) => did(e, 'added'),
-  'backup_target.updated': (e) => did(e, 'updated'),
-  'backup_target.removed': (e) => did(e, 'removed'),
-  'managers_backup.succeeded': (e) => `the managers' state was backed up to ${name(e)}`,
-  'managers_backup.failed': (e) => `the backup of the managers' state to ${name(e)} failed${why(e)}`,
+  'volume.started': (e) => describeAction(e, 'started', formatOperation(e)),
+  'volume.succeeded': (e) => `${formatOperation(e)} succeeded${formatMessage(e)}`,
+  'volume.failed': (e) => `${formatOperation(e)} failed${formatMessage(e)}`,
+  'volume.cancelled': (e) => describeAction(e, 'cancelled', formatOperation(e)),
+  'volume.relocated': (e) => `the true copy of ${formatSubject(e)} changed ${formatFromTo(e)}`,
+  'volume.standby_in_sync': (e) => `the standby of ${formatSubject(e)} on ${getFact(e, 'standby')} is in sync`,
+  'volume.standby_lost': (e) => `${formatSubject(e)} lost its standby on ${getFact(e, 'standby')}`,
+  'stack_backup.started': (e) => describeAction(e, 'started', formatOperation(e)),
+  'stack_backup.succeeded': (e) => `${formatOperation(e)} succeeded${formatMessage(e)}`,
+  'stack_backup.failed': (e) => `${formatOperation(e)} failed${formatMessage(e)}`,
+  'stack_backup.cancelled': (e) => describeAction(e, 'cancelled', formatOperation(e)),
+  'backup_target.created': (e) => describeAction(e, 'added'),
+  'backup_target.updated': (e) => describeAction(e, 'updated'),
+  'backup_target.removed': (e) => describeAction(e, 'removed'),
+  'managers_backup.succeeded': (e) => `the managers' state was backed up to ${getName(e)}`,
+  'managers_backup.failed': (e) => `the backup of the managers' state to ${getName(e)} failed${formatMessage(e)}`,
 
-  'logs.purged': (e) => did(e, 'purged', `the log of ${e.service}`),
-  'maintenance.started': (e) => did(e, 'started', `the maintenance of ${fact(e, 'host')}`),
-  'maintenance.ended': (e) => did(e, 'ended', `the maintenance of ${fact(e, 'host')}`),
-  'cluster.created': (e) => did(e, 'created', 'the swarm'),
-  'cluster.updated': (e) => did(e, 'updated', 'the swarm'),
-  'cluster.rotated': (e) => did(e, 'replaced', ROTATED[fact(e, 'what')] ?? fact(e, 'what')),
+  'logs.purged': (e) => describeAction(e, 'purged', `the log of ${e.service}`),
+  'maintenance.started': (e) => describeAction(e, 'started', `the maintenance of ${getFact(e, 'host')}`),
+  'maintenance.ended': (e) => describeAction(e, 'ended', `the maintenance of ${getFact(e, 'host')}`),
+  'cluster.created': (e) => describeAction(e, 'created', 'the swarm'),
+  'cluster.updated': (e) => describeAction(e, 'updated', 'the swarm'),
+  'cluster.rotated': (e) => describeAction(e, 'replaced', ROTATED_OBJECTS[getFact(e, 'what')] ?? getFact(e, 'what')),
   'cluster.recovered': () => 'the swarm was recovered, from a backup or with --force-new-cluster',
-  'cluster.outage': (e) => `the swarm was down for ${between(fact(e, 'from'), fact(e, 'to'))}: it had no leader`,
+  'cluster.outage': (e) =>
+    `the swarm was down for ${formatTimeBetween(getFact(e, 'from'), getFact(e, 'to'))}: it had no leader`,
 
-  'incident.opened': (e) => `an incident began: ${fact(e, 'title')}`,
-  'incident.worsened': (e) => `an incident became critical: ${fact(e, 'title')}`,
+  'incident.opened': (e) => `an incident began: ${getFact(e, 'title')}`,
+  'incident.worsened': (e) => `an incident became critical: ${getFact(e, 'title')}`,
   'incident.closed': (e) =>
-    `an incident ended${after(fact(e, 'since'), fact(e, 'until') || e.time)}: ${fact(e, 'title')}`,
+    `an incident ended${formatAfter(getFact(e, 'since'), getFact(e, 'until') || e.time)}: ${getFact(e, 'title')}`,
   'silence.created': (e) =>
-    `${did(e, 'added', `a silence of ${alertsOf(e)}`)}, until ${fact(e, 'until')}${fact(e, 'comment') && `: ${fact(e, 'comment')}`}`,
+    `${describeAction(e, 'added', `a silence of ${formatSilenceScope(e)}`)}, until ${getFact(e, 'until')}${getFact(e, 'comment') && `: ${getFact(e, 'comment')}`}`,
   'silence.removed': (e) =>
-    e.author ? did(e, 'ended', `the silence of ${alertsOf(e)}`) : `the silence of ${alertsOf(e)} ended`,
-  'alert_channel.created': (e) => did(e, 'added'),
-  'alert_channel.updated': (e) => did(e, 'updated'),
-  'alert_channel.removed': (e) => did(e, 'removed'),
-  'alert.sent': (e) => `a message was sent to ${name(e)}: ${fact(e, 'title')}`,
+    e.author
+      ? describeAction(e, 'ended', `the silence of ${formatSilenceScope(e)}`)
+      : `the silence of ${formatSilenceScope(e)} ended`,
+  'alert_channel.created': (e) => describeAction(e, 'added'),
+  'alert_channel.updated': (e) => describeAction(e, 'updated'),
+  'alert_channel.removed': (e) => describeAction(e, 'removed'),
+  'alert.sent': (e) => `a message was sent to ${getName(e)}: ${getFact(e, 'title')}`,
 
-  'grant.created': grantCreated,
-  'grant.used': (e) => `${name(e)} signed in to the web UI, with ${roleOf(e)}`,
-  'grant.removed': grantRemoved,
+  'grant.created': describeGrantCreated,
+  'grant.used': (e) => `${getName(e)} signed in to the web UI, with ${formatRole(e)}`,
+  'grant.removed': describeGrantRemoved,
 
-  'certificate.issued': (e) => `${name(e)} got a certificate ${signed(e)}`,
-  'certificate.renewed': (e) => `${name(e)} got a new certificate ${signed(e)}`,
-  'certificate.failed': (e) => `the order of a certificate for ${name(e)} failed${why(e)}`,
-  'dns_zone.created': (e) => did(e, 'added', `DNS zone ${name(e)}`),
-  'dns_zone.updated': (e) => did(e, 'updated', `DNS zone ${name(e)}`),
-  'dns_zone.removed': (e) => did(e, 'removed', `DNS zone ${name(e)}`),
-  'dns_zone.taken': (e) => did(e, 'took over', `the name ${fact(e, 'name')}`),
+  'certificate.issued': (e) => `${getName(e)} got a certificate ${formatIssuer(e)}`,
+  'certificate.renewed': (e) => `${getName(e)} got a new certificate ${formatIssuer(e)}`,
+  'certificate.failed': (e) => `the order of a certificate for ${getName(e)} failed${formatMessage(e)}`,
+  'dns_zone.created': (e) => describeAction(e, 'added', `DNS zone ${getName(e)}`),
+  'dns_zone.updated': (e) => describeAction(e, 'updated', `DNS zone ${getName(e)}`),
+  'dns_zone.removed': (e) => describeAction(e, 'removed', `DNS zone ${getName(e)}`),
+  'dns_zone.taken': (e) => describeAction(e, 'took over', `the name ${getFact(e, 'name')}`),
   'dns_zone.published': (e) =>
-    `the names in ${name(e)} ${[
-      fact(e, 'added') && `get the address ${fact(e, 'added')}`,
-      fact(e, 'removed') && `lose the address ${fact(e, 'removed')}`,
+    `the names in ${getName(e)} ${[
+      getFact(e, 'added') && `get the address ${getFact(e, 'added')}`,
+      getFact(e, 'removed') && `lose the address ${getFact(e, 'removed')}`,
     ]
       .filter(Boolean)
       .join(', and ')}`,
-  'dns_zone.failed': (e) => `the records of ${name(e)} cannot be updated${why(e)}`,
-  'issuer.failed': (e) => `no certificate could be ordered from ${name(e)}${why(e)}`,
+  'dns_zone.failed': (e) => `the records of ${getName(e)} cannot be updated${formatMessage(e)}`,
+  'issuer.failed': (e) => `no certificate could be ordered from ${getName(e)}${formatMessage(e)}`,
 
-  touched: (e) => did(e, 'written'),
-  gap,
+  touched: (e) => describeAction(e, 'written'),
+  gap: describeGap,
 };
 
 export const ENTRY_TYPES = Object.keys(SENTENCES) as readonly EntryType[];
 
-const AVAILABILITIES: Readonly<Record<string, string>> = { active: 'activated', pause: 'paused', drain: 'drained' };
-const ROTATED: Readonly<Record<string, string>> = {
+const AVAILABILITY_VERBS: Readonly<Record<string, string>> = { active: 'activated', pause: 'paused', drain: 'drained' };
+const ROTATED_OBJECTS: Readonly<Record<string, string>> = {
   worker_token: 'the join token for workers',
   manager_token: 'the join token for managers',
   unlock_key: 'the unlock key',
   root: 'the root certificate',
 };
 
-const fact = ({ facts }: TimelineEntry, key: string): string => facts[key] ?? '';
-const name = ({ subject }: TimelineEntry): string => subject?.name || (subject?.id ?? '');
+const getFact = ({ facts }: TimelineEntry, key: string): string => facts[key] ?? '';
+const getName = ({ subject }: TimelineEntry): string => subject?.name || (subject?.id ?? '');
 /** Returns "backup target offsite". */
-const thing = (e: TimelineEntry): string => `${e.subject?.kind.replaceAll('_', ' ') ?? ''} ${name(e)}`.trim();
+const formatSubject = (e: TimelineEntry): string =>
+  `${e.subject?.kind.replaceAll('_', ' ') ?? ''} ${getName(e)}`.trim();
 
 /** Returns "ana removed service web", or "service web was removed" if no user is known. */
-const did = (e: TimelineEntry, verb: string, object = thing(e)): string =>
+const describeAction = (e: TimelineEntry, verb: string, object = formatSubject(e)): string =>
   e.author ? `${e.author} ${verb} ${object}` : `${object} was ${verb}`;
 
-const why = (e: TimelineEntry): string => (fact(e, 'message') ? `: ${fact(e, 'message')}` : '');
+const formatMessage = (e: TimelineEntry): string => (getFact(e, 'message') ? `: ${getFact(e, 'message')}` : '');
 /** For a failed task, the stored message would only repeat the sentence. */
-const whyHalted = (e: TimelineEntry): string => (fact(e, 'reason') === 'task_failed' ? ': a task has failed' : why(e));
-const fromTo = (e: TimelineEntry): string => `from ${fact(e, 'from')} to ${fact(e, 'to')}`;
-const onNode = ({ node }: TimelineEntry): string => (node ? ` on ${node}` : '');
-const times = ({ repeats }: TimelineEntry): string => (repeats > 0 ? ` ${repeats + 1} times` : '');
-const signed = (e: TimelineEntry): string => `from ${fact(e, 'issuer')}, valid until ${fact(e, 'until').slice(0, 10)}`;
-const restored = (e: TimelineEntry): string => (fact(e, 'restores') ? ` to revision ${fact(e, 'restores')}` : '');
+const formatHaltReason = (e: TimelineEntry): string =>
+  getFact(e, 'reason') === 'task_failed' ? ': a task has failed' : formatMessage(e);
+const formatFromTo = (e: TimelineEntry): string => `from ${getFact(e, 'from')} to ${getFact(e, 'to')}`;
+const formatOnNode = ({ node }: TimelineEntry): string => (node ? ` on ${node}` : '');
+const formatTimes = ({ repeats }: TimelineEntry): string => (repeats > 0 ? ` ${repeats + 1} times` : '');
+const formatIssuer = (e: TimelineEntry): string =>
+  `from ${getFact(e, 'issuer')}, valid until ${getFact(e, 'until').slice(0, 10)}`;
+const formatRollbackTarget = (e: TimelineEntry): string =>
+  getFact(e, 'restores') ? ` to revision ${getFact(e, 'restores')}` : '';
 
 /** Returns "4m12s", or "" if either time is unknown. */
-function between(from: string, to: string): string {
+function formatTimeBetween(from: string, to: string): string {
   const seconds = Math.round((parseTime(to) - parseTime(from)) / 1000);
   return seconds > 0 ? formatDuration(seconds * 1e9) : '';
 }
-const after = (from: string, to: string): string => between(from, to) && ` after ${between(from, to)}`;
+const formatAfter = (from: string, to: string): string =>
+  formatTimeBetween(from, to) && ` after ${formatTimeBetween(from, to)}`;
 
-function deploy(e: TimelineEntry): string {
-  if (fact(e, 'cause') !== 'rolled_back') return `the deploy of ${name(e)}`;
-  return `the ${fact(e, 'automatic') && 'automatic '}rollback of stack ${name(e)}`;
+function formatDeploy(e: TimelineEntry): string {
+  if (getFact(e, 'cause') !== 'rolled_back') return `the deploy of ${getName(e)}`;
+  return `the ${getFact(e, 'automatic') && 'automatic '}rollback of stack ${getName(e)}`;
 }
 
-function updated(e: TimelineEntry): string {
-  const cause = fact(e, 'cause');
-  if (cause === 'rolled_back') return `${did(e, 'rolled back')}${restored(e)}`;
-  const sentence = cause === 'auto_updated' ? `${thing(e)} got a newer image automatically` : did(e, 'updated');
+function describeServiceUpdate(e: TimelineEntry): string {
+  const cause = getFact(e, 'cause');
+  if (cause === 'rolled_back') return `${describeAction(e, 'rolled back')}${formatRollbackTarget(e)}`;
+  const sentence =
+    cause === 'auto_updated' ? `${formatSubject(e)} got a newer image automatically` : describeAction(e, 'updated');
   return e.revision > 0 ? `${sentence} (revision ${e.revision})` : sentence;
 }
 
-function oomKilled(e: TimelineEntry): string {
-  const kills = Number(fact(e, 'kills')) * (e.repeats + 1);
+function describeOomKill(e: TimelineEntry): string {
+  const kills = Number(getFact(e, 'kills')) * (e.repeats + 1);
   const processes = kills === 1 ? 'a process' : `${kills} processes`;
-  return `the kernel killed ${processes} of ${e.repeats > 0 ? e.service : name(e)}${onNode(e)}: out of memory`;
+  return `the kernel killed ${processes} of ${e.repeats > 0 ? e.service : getName(e)}${formatOnNode(e)}: out of memory`;
 }
 
-function failed(e: TimelineEntry): string {
-  const verb = fact(e, 'state') === 'rejected' ? 'was rejected' : 'failed';
-  const cause = fact(e, 'error').replace(/^task: /, '');
-  return `${e.repeats > 0 ? e.service : name(e)} ${verb}${times(e)}${onNode(e)}${cause && `: ${cause}`}`;
+function describeTaskFailure(e: TimelineEntry): string {
+  const verb = getFact(e, 'state') === 'rejected' ? 'was rejected' : 'failed';
+  const cause = getFact(e, 'error').replace(/^task: /, '');
+  return `${e.repeats > 0 ? e.service : getName(e)} ${verb}${formatTimes(e)}${formatOnNode(e)}${cause && `: ${cause}`}`;
 }
 
-const roleOf = (e: TimelineEntry): string =>
-  `the role ${fact(e, 'role')}${fact(e, 'stacks') && ` for ${fact(e, 'stacks')}`}`;
+const formatRole = (e: TimelineEntry): string =>
+  `the role ${getFact(e, 'role')}${getFact(e, 'stacks') && ` for ${getFact(e, 'stacks')}`}`;
 
-function grantCreated(e: TimelineEntry): string {
-  return fact(e, 'credential') === 'certificate'
-    ? `${did(e, 'issued', `a certificate for ${name(e)}`)}, with ${roleOf(e)}`
-    : `${did(e, 'invited', name(e))} to the web UI, with ${roleOf(e)}`;
+function describeGrantCreated(e: TimelineEntry): string {
+  return getFact(e, 'credential') === 'certificate'
+    ? `${describeAction(e, 'issued', `a certificate for ${getName(e)}`)}, with ${formatRole(e)}`
+    : `${describeAction(e, 'invited', getName(e))} to the web UI, with ${formatRole(e)}`;
 }
 
-function grantRemoved(e: TimelineEntry): string {
-  if (fact(e, 'credential') === 'certificate')
-    return e.author ? did(e, 'revoked', `a certificate of ${name(e)}`) : `a certificate of ${name(e)} has ended`;
-  const what = fact(e, 'credential') === 'link' ? `the unused link for ${name(e)}` : `a sign-in of ${name(e)}`;
-  return e.author ? did(e, 'ended', what) : `${what} expired`;
+function describeGrantRemoved(e: TimelineEntry): string {
+  if (getFact(e, 'credential') === 'certificate')
+    return e.author
+      ? describeAction(e, 'revoked', `a certificate of ${getName(e)}`)
+      : `a certificate of ${getName(e)} has ended`;
+  const what = getFact(e, 'credential') === 'link' ? `the unused link for ${getName(e)}` : `a sign-in of ${getName(e)}`;
+  return e.author ? describeAction(e, 'ended', what) : `${what} expired`;
 }
 
 /** Keyed by the actions in engine/audited-calls.ts. */
-const VISITS: Readonly<Record<string, string>> = {
+const ACCESS_VERBS: Readonly<Record<string, string>> = {
   exec: 'ran a command in',
   terminal: 'opened a terminal in',
   attach: 'attached to',
@@ -270,49 +289,51 @@ const VISITS: Readonly<Record<string, string>> = {
   'port-forward': 'connected to a port of',
 };
 
-function imageSent(e: TimelineEntry): string {
-  const [image, others] = [e.subject?.name, fact(e, 'others')];
+function describeImageSent(e: TimelineEntry): string {
+  const [image, others] = [e.subject?.name, getFact(e, 'others')];
   const what = image ? `the image${others && 's'} ${image}${others && `, ${others}`}` : 'an archive of images';
   return `${e.author || 'the managers'} sent ${what} to ${e.node}`;
 }
 
-function visited(e: TimelineEntry): string {
-  const command = fact(e, 'command');
-  const verb = VISITS[fact(e, 'action')] ?? 'worked in';
-  return `${e.author || 'somebody'} ${verb} ${name(e)}${onNode(e)}${times(e)}${command && `: ${command}`}`;
+function describeTaskAccess(e: TimelineEntry): string {
+  const command = getFact(e, 'command');
+  const verb = ACCESS_VERBS[getFact(e, 'action')] ?? 'worked in';
+  return `${e.author || 'somebody'} ${verb} ${getName(e)}${formatOnNode(e)}${formatTimes(e)}${command && `: ${command}`}`;
 }
 
-function runStarted(e: TimelineEntry): string {
-  const command = fact(e, 'command');
-  return `${e.author || 'somebody'} started ${name(e)}${onNode(e)}${command && `: ${command}`}`;
+function describeRunStarted(e: TimelineEntry): string {
+  const command = getFact(e, 'command');
+  return `${e.author || 'somebody'} started ${getName(e)}${formatOnNode(e)}${command && `: ${command}`}`;
 }
 
-function runEnded(e: TimelineEntry): string {
-  const reason = fact(e, 'reason');
-  const how = reason ? `was stopped: ${reason}` : `ended with exit code ${fact(e, 'exit_code') || 0}`;
-  return `${name(e)}${onNode(e)} ${how}`;
+function describeRunEnded(e: TimelineEntry): string {
+  const reason = getFact(e, 'reason');
+  const how = reason ? `was stopped: ${reason}` : `ended with exit code ${getFact(e, 'exit_code') || 0}`;
+  return `${getName(e)}${formatOnNode(e)} ${how}`;
 }
 
-function operation(e: TimelineEntry): string {
-  const kind = fact(e, 'operation');
-  const of = e.subject?.kind === 'stack_backup' ? `stack ${name(e)}` : thing(e);
-  const what = `the ${kind === 'test' ? 'test restore' : kind} of ${of}`;
-  return ['move', 'switchover', 'failover'].includes(kind) && fact(e, 'to') ? `${what} to ${fact(e, 'to')}` : what;
+function formatOperation(e: TimelineEntry): string {
+  const kind = getFact(e, 'operation');
+  const subject = e.subject?.kind === 'stack_backup' ? `stack ${getName(e)}` : formatSubject(e);
+  const what = `the ${kind === 'test' ? 'test restore' : kind} of ${subject}`;
+  return ['move', 'switchover', 'failover'].includes(kind) && getFact(e, 'to')
+    ? `${what} to ${getFact(e, 'to')}`
+    : what;
 }
 
-function gap(e: TimelineEntry): string {
-  const what = { activity: 'failures and runs of jobs', changes: 'changes' }[fact(e, 'only')] ?? 'entries';
-  return fact(e, 'beginning')
+function describeGap(e: TimelineEntry): string {
+  const what = { activity: 'failures and runs of jobs', changes: 'changes' }[getFact(e, 'only')] ?? 'entries';
+  return getFact(e, 'beginning')
     ? `no earlier ${what} are known`
     : `${what} may be missing here: no manager has supplied them`;
 }
 
 /** For a type that only a newer version knows. */
-function unknown(e: TimelineEntry): string {
+function describeUnknownType(e: TimelineEntry): string {
   const facts = Object.entries(e.facts).map(([key, value]) => `${key}=${value}`);
-  const words = [e.type, name(e), e.author && `by ${e.author}`, facts.length > 0 && `(${someOf(facts)})`];
-  return words.filter(Boolean).join(' ');
+  const parts = [e.type, getName(e), e.author && `by ${e.author}`, facts.length > 0 && `(${formatShortList(facts)})`];
+  return parts.filter(Boolean).join(' ');
 }
 
-const alertsOf = ({ subject }: TimelineEntry): string =>
+const formatSilenceScope = ({ subject }: TimelineEntry): string =>
   subject?.name ? `the alerts about ${subject.name}` : 'all alerts';

@@ -11,7 +11,7 @@ import type { TimelineEntry as EntryMessage, TimelineEntryInput } from '../../pr
  * Rare entries, which are retained for a long time. An entry whose type ends in `created` or `updated` may have
  * `differences`, and the fact more_differences if there are too many.
  */
-type Change =
+type ChangeEntryType =
   | 'service.created' // image
   | 'service.updated' // cause (of its revision: auto_updated, rolled_back…); restores (a revision's number)
   | 'service.restarted' // an update that only forces new tasks
@@ -100,7 +100,7 @@ type Change =
  * Frequent entries, which may come by the thousand. They have their own retention budget, so that they cannot evict a
  * change.
  */
-const ACTIVITY = [
+const ACTIVITY_ENTRY_TYPES = [
   'task.failed', // state: failed or rejected; exit_code, error, reason (model/reasons.ts)
   'task.killed', // the task died with its host or engine, or while its node was down
   'task.oom_killed', // kills: how many processes were killed since the task's last such entry
@@ -122,15 +122,15 @@ const ACTIVITY = [
  * missing, and that no other manager has supplied them. Its facts are `beginning` ("true" if nothing is known before
  * the gap) and `only` (the retention budget with the gap, if it is just one).
  */
-export type EntryType = Change | (typeof ACTIVITY)[number] | 'gap';
+export type EntryType = ChangeEntryType | (typeof ACTIVITY_ENTRY_TYPES)[number] | 'gap';
 
 export type TimelineEntry = EntryMessage;
 
 /** An entry that has no key yet. It gets its time and author from its transaction, unless it sets them. */
-export type Note = Omit<TimelineEntryInput, 'key' | 'type'> & { type: EntryType };
+export type TimelineNote = Omit<TimelineEntryInput, 'key' | 'type'> & { type: EntryType };
 
-export type Budget = 'changes' | 'activity';
+export type RetentionBudget = 'changes' | 'activity';
 
-const activity: ReadonlySet<string> = new Set(ACTIVITY);
+const activityTypes: ReadonlySet<string> = new Set(ACTIVITY_ENTRY_TYPES);
 
-export const budgetOf = (type: string): Budget => (activity.has(type) ? 'activity' : 'changes');
+export const getRetentionBudget = (type: string): RetentionBudget => (activityTypes.has(type) ? 'activity' : 'changes');

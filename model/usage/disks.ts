@@ -4,24 +4,24 @@ import { limits } from '../../lib/limits.js';
 import type { DiskFill } from '../../proto/gen/swarm/v1/DiskFill.js';
 import type { DiskFiller } from '../../proto/gen/swarm/v1/DiskFiller.js';
 
-type Fill = Pick<DiskFill, 'used' | 'total'>;
+type DiskUsage = Pick<DiskFill, 'used' | 'total'>;
 
 /** Above this used fraction, a disk, memory or a network's address range counts as nearly full. */
-export const FULL = 0.9;
+export const NEARLY_FULL_RATIO = 0.9;
 
-export const partOf = ({ used, total }: Fill): number => (total > 0 ? used / total : 0);
-export const isNearlyFull = (disk: Fill): boolean => partOf(disk) > FULL;
+export const computeUsedRatio = ({ used, total }: DiskUsage): number => (total > 0 ? used / total : 0);
+export const isNearlyFull = (disk: DiskUsage): boolean => computeUsedRatio(disk) > NEARLY_FULL_RATIO;
 /** Whether writes fail, or will within moments. */
-export const isExhausted = ({ used, total }: Fill): boolean =>
+export const isDiskExhausted = ({ used, total }: DiskUsage): boolean =>
   total - used < Math.min(limits.disk_free_least_bytes, total / 100);
 
-interface Words {
+interface FillerTexts {
   name: (filler: DiskFiller) => string;
   /** Advice on how to free the space. Absent if there is no safe way. */
   remedy?: (filler: DiskFiller, node: string) => string;
 }
 
-const KINDS = {
+const FILLER_KINDS = {
   task_log: {
     name: ({ name }) => `the log of task ${name}`,
     remedy: ({ service, is_unlimited }, node) =>
@@ -58,26 +58,26 @@ const KINDS = {
     name: () => 'other files of the host',
     remedy: () => 'Look for large files on that host, as with "du -xh --max-depth 3 / | sort -h"',
   },
-} satisfies Record<string, Words>;
+} satisfies Record<string, FillerTexts>;
 
-export type FillerKind = keyof typeof KINDS;
+export type FillerKind = keyof typeof FILLER_KINDS;
 
 /** A newer node may report other kinds. */
-const WORDS: ReadonlyMap<string, Words> = new Map(Object.entries(KINDS));
+const textsByKind: ReadonlyMap<string, FillerTexts> = new Map(Object.entries(FILLER_KINDS));
 
-export const sizeText = (bytes: number): string =>
+export const formatRoundedBytes = (bytes: number): string =>
   formatBytes(bytes, { round: (value) => String(Number(value.toFixed(value < 10 ? 1 : 0))) });
 
 /** Returns "the log of task web.1 (480 MiB, without a limit), unused images (12 MiB)", or "". */
-export const fillersText = (fillers: readonly DiskFiller[]): string =>
+export const describeFillers = (fillers: readonly DiskFiller[]): string =>
   fillers
     .map((filler) => {
-      const name = WORDS.get(filler.kind)?.name(filler) ?? filler.kind;
-      return `${name} (${sizeText(filler.bytes)}${filler.is_unlimited ? ', without a limit' : ''})`;
+      const name = textsByKind.get(filler.kind)?.name(filler) ?? filler.kind;
+      return `${name} (${formatRoundedBytes(filler.bytes)}${filler.is_unlimited ? ', without a limit' : ''})`;
     })
     .join(', ');
 
 /** Returns the advice for freeing the space of each filler, in order and without duplicates. */
-export const remediesFor = (fillers: readonly DiskFiller[], node: string): string[] => [
-  ...new Set(fillers.flatMap((filler) => WORDS.get(filler.kind)?.remedy?.(filler, node) ?? [])),
+export const listFillerRemedies = (fillers: readonly DiskFiller[], node: string): string[] => [
+  ...new Set(fillers.flatMap((filler) => textsByKind.get(filler.kind)?.remedy?.(filler, node) ?? [])),
 ];

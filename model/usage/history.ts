@@ -16,8 +16,8 @@ export type ResourceMeasure = (typeof RESOURCE_MEASURES)[number];
 export const REQUEST_MEASURES = ['requests', 'errors', 'latency'] as const;
 export type RequestMeasure = (typeof REQUEST_MEASURES)[number];
 
-export const KEPT_MEASURES = [...RESOURCE_MEASURES, ...REQUEST_MEASURES] as const;
-export type KeptMeasure = (typeof KEPT_MEASURES)[number];
+export const STORED_MEASURES = [...RESOURCE_MEASURES, ...REQUEST_MEASURES] as const;
+export type StoredMeasure = (typeof STORED_MEASURES)[number];
 
-export const isOfRequests = (measure: KeptMeasure): measure is RequestMeasure =>
-  REQUEST_MEASURES.some((each) => each === measure);
+export const isRequestMeasure = (measure: StoredMeasure): measure is RequestMeasure =>
+  REQUEST_MEASURES.some((candidate) => candidate === measure);

@@ -4,7 +4,7 @@
 import type { Millis } from '../../lib/clock.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 
-export interface Tally {
+export interface RequestTally {
   readonly requests: number;
   /** Responses with a 5xx status. */
   readonly errors: number;
@@ -15,67 +15,69 @@ export interface Tally {
 }
 
 /** The requests of one service, split by whether stable tasks or canaries served them. */
-export interface Sides {
-  readonly stable: Tally;
-  readonly canary: Tally;
+export interface TalliesByVersion {
+  readonly stable: RequestTally;
+  readonly canary: RequestTally;
 }
 
 /** The requests of one service on all nodes, between two samples. */
-export interface Period extends Sides {
+export interface RequestPeriod extends TalliesByVersion {
   /** The end of the period, accurate to one sample interval. */
   readonly at: Millis;
 }
 
 /** The time span in which requests were answered. */
-export interface Span {
+export interface RequestTimeSpan {
   readonly from: Millis;
   readonly until: Millis;
 }
 
 /** Nodes take their samples at different times, so the spans of adjacent periods may overlap. */
-export type TimedPeriod = Period & Span;
+export type TimedPeriod = RequestPeriod & RequestTimeSpan;
 
-export const NO_REQUESTS: Tally = { requests: 0, errors: 0, timed: 0, waited: 0 };
-export const NO_SIDES: Sides = { stable: NO_REQUESTS, canary: NO_REQUESTS };
+export const NO_REQUESTS: RequestTally = { requests: 0, errors: 0, timed: 0, waited: 0 };
+export const NO_TALLIES: TalliesByVersion = { stable: NO_REQUESTS, canary: NO_REQUESTS };
 
-export function tallyOf({ requests: counted, errors, latency }: RequestSample): Tally {
+export function toRequestTally({ requests: counted, errors, latency }: RequestSample): RequestTally {
   // A request may begin in one sample and fail in the next, so `errors` can exceed `requests`.
   const requests = Math.max(counted, errors);
   const timed = latency === undefined ? 0 : requests;
   return { requests, errors, timed, waited: timed * (latency ?? 0) };
 }
 
-export const addTallies = (a: Tally, b: Tally): Tally => ({
+export const addTallies = (a: RequestTally, b: RequestTally): RequestTally => ({
   requests: a.requests + b.requests,
   errors: a.errors + b.errors,
   timed: a.timed + b.timed,
   waited: a.waited + b.waited,
 });
 
-export const scaled = ({ requests, errors, timed, waited }: Tally, factor: number): Tally => ({
+export const scaleTally = ({ requests, errors, timed, waited }: RequestTally, factor: number): RequestTally => ({
   requests: requests * factor,
   errors: errors * factor,
   timed: timed * factor,
   waited: waited * factor,
 });
 
-export const addSides = (a: Sides, b: Sides): Sides => ({
+export const addByVersion = (a: TalliesByVersion, b: TalliesByVersion): TalliesByVersion => ({
   stable: addTallies(a.stable, b.stable),
   canary: addTallies(a.canary, b.canary),
 });
-export const sumOfSides = (all: readonly Sides[]): Sides => all.reduce(addSides, NO_SIDES);
-export const bothSides = ({ stable, canary }: Sides): Tally => addTallies(stable, canary);
+export const sumByVersion = (all: readonly TalliesByVersion[]): TalliesByVersion =>
+  all.reduce(addByVersion, NO_TALLIES);
+export const combineVersions = ({ stable, canary }: TalliesByVersion): RequestTally => addTallies(stable, canary);
 
 /** From 0 to 1, or NaN if there were no requests. */
-export const errorShare = ({ requests, errors }: Tally): number => errors / requests;
+export const computeErrorRate = ({ requests, errors }: RequestTally): number => errors / requests;
 
 /** Returns the mean latency in seconds, or undefined if no task has responded. */
-export const latencyOf = ({ timed, waited }: Tally): number | undefined => (timed > 0 ? waited / timed : undefined);
+export const computeMeanLatency = ({ timed, waited }: RequestTally): number | undefined =>
+  timed > 0 ? waited / timed : undefined;
 
 /** The recent request counts of all proxies. They exist only in the leader's memory. */
-export interface RouteAnswers {
+export interface RouteResponseStats {
   /** Returns the service's periods of the last minutes, oldest first. */
-  ofService(serviceId: string): readonly TimedPeriod[];
+  listPeriods(serviceId: string): readonly TimedPeriod[];
   /** Returns the time up to which the samples of all connected nodes have arrived. */
-  knownUntil(): Millis;
+  getCompleteUntil(): Millis;
 }

@@ -5,11 +5,11 @@ import type { Use } from '../../proto/gen/swarm/v1/Use.js';
 export type { Use };
 
 /** How often agents take a sample. */
-export const SAMPLE_EVERY: Millis = 10_000;
+export const SAMPLE_INTERVAL: Millis = 10_000;
 /** Agents keep their samples for this long, and send them again to a new leader. */
-export const SAMPLES_KEPT: Millis = 180_000;
+export const SAMPLE_RETENTION: Millis = 180_000;
 /** The time that agents need to find a new leader, and to resend their samples. */
-export const SAMPLES_RETURN: Millis = 30_000;
+export const SAMPLE_RESEND_TIME: Millis = 30_000;
 
 export const MEASURES = ['cpu', 'memory', 'received', 'sent', 'read', 'written'] as const satisfies (keyof Use)[];
 export type Measure = (typeof MEASURES)[number];
@@ -18,28 +18,28 @@ export type Measure = (typeof MEASURES)[number];
  * The kernel's counters. They have the fields of `Use`, but as totals since the start of the container or the host:
  * seconds of processor time, and bytes. Only `memory` is a current value.
  */
-export type Totals = Use;
-export interface Counted {
-  totals: Totals;
+export type UsageCounters = Use;
+export interface CounterReading {
+  totals: UsageCounters;
   /** The time of the reading, by a monotonic clock. */
   at: Millis;
 }
 
 /** Returns the rates between two readings. A counter that was reset, or that one reading lacks, gives no rate. */
-export function useBetween(before: Counted | undefined, { totals, at }: Counted): Use {
+export function computeUsageRates(before: CounterReading | undefined, { totals, at }: CounterReading): Use {
   const use: Use = {};
   for (const measure of MEASURES) {
-    const [last, present] = [before?.totals[measure], totals[measure]];
-    if (present === undefined) continue;
-    if (measure === 'memory') use.memory = present;
-    else if (before && last !== undefined && last <= present && before.at < at)
-      use[measure] = (1000 * (present - last)) / (at - before.at);
+    const [last, current] = [before?.totals[measure], totals[measure]];
+    if (current === undefined) continue;
+    if (measure === 'memory') use.memory = current;
+    else if (before && last !== undefined && last <= current && before.at < at)
+      use[measure] = (1000 * (current - last)) / (at - before.at);
   }
   return use;
 }
 
 /** Adds `use` to `sum` in place. A measure stays undefined until some summand has it. */
-export function addUse(sum: Use, use: Use): Use {
+export function addUsage(sum: Use, use: Use): Use {
   for (const measure of MEASURES) {
     const value = use[measure];
     if (value !== undefined) sum[measure] = (sum[measure] ?? 0) + value;
@@ -47,16 +47,16 @@ export function addUse(sum: Use, use: Use): Use {
   return sum;
 }
 
-export const sumOf = (uses: readonly Use[]): Use => uses.reduce(addUse, {});
+export const sumUsage = (uses: readonly Use[]): Use => uses.reduce(addUsage, {});
 
 /** Returns the mean of each measure, over the samples that have it. */
-export const meanOf = (uses: readonly Use[]): Use =>
-  combined(uses, (values) => values.reduce((sum, value) => sum + value) / values.length);
+export const computeMeanUsage = (uses: readonly Use[]): Use =>
+  combineUsage(uses, (values) => values.reduce((sum, value) => sum + value) / values.length);
 
 /** Returns the highest value of each measure. */
-export const peakOf = (uses: readonly Use[]): Use => combined(uses, (values) => Math.max(...values));
+export const computePeakUsage = (uses: readonly Use[]): Use => combineUsage(uses, (values) => Math.max(...values));
 
-function combined(uses: readonly Use[], combine: (values: number[]) => number): Use {
+function combineUsage(uses: readonly Use[], combine: (values: number[]) => number): Use {
   const result: Use = {};
   for (const measure of MEASURES) {
     const values = uses.map((use) => use[measure]).filter((value) => value !== undefined);

@@ -6,8 +6,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ContainerSpec } from '../../proto/types.js';
 import { recognizeServer } from '../directories/servers.js';
-import { findCommandFault, listSettingsPaths } from '../volume/standby-requirements.js';
-import { fillPlaceholders, placeholderOf, placeholdersIn, variablesNamedBy } from './placeholders.js';
+import { findStandbyCommandProblem, listSettingsPaths } from '../volume/standby-requirements.js';
+import { fillPlaceholders, formatPlaceholder, listPlaceholderNames, collectVariableNames } from './placeholders.js';
 
 type ContainerTexts = Pick<ContainerSpec, 'image' | 'command' | 'args' | 'env'>;
 
@@ -21,13 +21,13 @@ export function describeDecisions({ image, command, args, env }: ContainerTexts)
   return {
     'database server': server && `${server.kind.name}${server.isGuess ? ' (by its variables)' : ''}`,
     'data directory': server?.dataPaths.join(', '),
-    'command for a standby': isPostgres && findCommandFault(args) === undefined ? 'suitable' : undefined,
+    'command for a standby': isPostgres && findStandbyCommandProblem(args) === undefined ? 'suitable' : undefined,
     'files of settings': isPostgres ? listSettingsPaths(args).join(', ') : undefined,
   };
 }
 
 /** A node would interpret these parts of a value as a template or a placeholder. */
-const HAS_MEANING = /\{\{|\$\{stored:/;
+const SPECIAL_SYNTAX_PATTERN = /\{\{|\$\{stored:/;
 
 /**
  * Fills in only the plain values that change a decision. The other placeholders stay, so that their values can still be
@@ -44,26 +44,27 @@ export function fillDecidingValues(
     return { command: command.map(fillText), args: args.map(fillText), env: env.map(fillText) };
   };
   const needed = new Set(
-    [...variablesNamedBy({ command, args, env })].filter((name) => {
+    [...collectVariableNames({ command, args, env })].filter((name) => {
       const value = findPlainValue(name);
-      return value !== undefined && !HAS_MEANING.test(value);
+      return value !== undefined && !SPECIAL_SYNTAX_PATTERN.test(value);
     }),
   );
   if (needed.size === 0) return { command, args, env };
-  const real = describeDecisions({ image, ...fill(needed) });
-  const decidesAlike = (names: ReadonlySet<string>): boolean =>
-    isDeepStrictEqual(describeDecisions({ image, ...fill(names) }), real);
-  if (decidesAlike(new Set())) return { command, args, env };
+  const actualDecisions = describeDecisions({ image, ...fill(needed) });
+  const givesSameDecisions = (names: ReadonlySet<string>): boolean =>
+    isDeepStrictEqual(describeDecisions({ image, ...fill(names) }), actualDecisions);
+  if (givesSameDecisions(new Set())) return { command, args, env };
   for (const name of Array.from(needed)) {
     needed.delete(name);
-    if (!decidesAlike(needed)) needed.add(name);
+    if (!givesSameDecisions(needed)) needed.add(name);
   }
   return fill(needed);
 }
 
 /** Whether some rule's decision depends on this text in the command. */
 export function isDecidingInCommand(container: ContainerTexts, text: string): boolean {
-  const hide = (words: readonly string[]) => words.map((word) => word.replaceAll(text, () => placeholderOf('hidden')));
+  const hide = (words: readonly string[]) =>
+    words.map((word) => word.replaceAll(text, () => formatPlaceholder('hidden')));
   const hidden = { ...container, command: hide(container.command), args: hide(container.args) };
   return !isDeepStrictEqual(describeDecisions(container), describeDecisions(hidden));
 }
@@ -75,12 +76,12 @@ export function isDecidingInCommand(container: ContainerTexts, text: string): bo
 export function findHidingVariables({ image, command, args, env }: ContainerTexts): string[] {
   const words = [...command, ...args];
   const server = recognizeServer({ image, env, words });
-  if (server) return placeholdersIn(server.chosenPath ?? '');
-  return recognizeServer({ image, env: [], words: [] }) ? placeholdersIn(words[0] ?? '') : [];
+  if (server) return listPlaceholderNames(server.chosenPath ?? '');
+  return recognizeServer({ image, env: [], words: [] }) ? listPlaceholderNames(words[0] ?? '') : [];
 }
 
-export const adviseOnSealed = (stack: string, names: readonly string[]): string =>
+export const formatSealedVariableAdvice = (stack: string, names: readonly string[]): string =>
   `If it is not a password, use "swarm stack env set --plain ${stack} ${names.map((name) => `${name}=VALUE`).join(' ')}", and deploy`;
 
-export const describeSealed = (names: readonly string[]): string =>
+export const describeSealedVariables = (names: readonly string[]): string =>
   `${names.join(' and ')} ${names.length === 1 ? 'is' : 'are'} sealed`;

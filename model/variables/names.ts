@@ -8,11 +8,12 @@ import { swarmError } from '../../lib/errors.js';
 /** The env file whose variables are also used for `${NAME}` in stack files. */
 export const DEFAULT_ENV_FILE = '.env';
 
-const KEY = /^[\p{L}\p{N}_.[\]-]{1,200}$/u;
-const FILE = /^[\p{L}\p{N}_./@+ -]{1,200}$/u;
+const KEY_PATTERN = /^[\p{L}\p{N}_.[\]-]{1,200}$/u;
+const FILE_PATTERN = /^[\p{L}\p{N}_./@+ -]{1,200}$/u;
 
 /** A variable of any other env file has that file's path in its name: `db.env:PASSWORD`. */
-export const variableName = (file: string, key: string): string => (file === DEFAULT_ENV_FILE ? key : `${file}:${key}`);
+export const formatVariableName = (file: string, key: string): string =>
+  file === DEFAULT_ENV_FILE ? key : `${file}:${key}`;
 
 export function splitVariableName(name: string): { file: string; key: string } {
   const colon = name.indexOf(':');
@@ -21,31 +22,32 @@ export function splitVariableName(name: string): { file: string; key: string } {
 
 /** Returns the path in normal form. Throws INVALID_FIELD. */
 export function parseEnvFilePath(value: string): string {
-  if (FILE.test(value)) return posix.normalize(value);
+  if (FILE_PATTERN.test(value)) return posix.normalize(value);
   throw swarmError('INVALID_FIELD', { field: 'env file', value, expected: 'a path such as config/db.env' });
 }
 
 /** Returns the name in normal form. Throws INVALID_FIELD. */
 export function parseVariableName(value: string): string {
   const { file, key } = splitVariableName(value);
-  if (KEY.test(key)) return variableName(parseEnvFilePath(file), key);
+  if (KEY_PATTERN.test(key)) return formatVariableName(parseEnvFilePath(file), key);
   throw swarmError('INVALID_FIELD', { field: 'variable', value, expected: 'a name such as DB_PASSWORD' });
 }
 
 /** One version of a variable. */
-export interface ValueName {
+export interface VariableVersionRef {
   stack: string;
   name: string;
   version: number;
 }
 
 /** Users cannot give a secret a name with a slash, so they cannot forge a value. */
-export const secretNameOf = ({ stack, name, version }: ValueName): string => `${stack}/${name}.v${version}`;
+export const formatVariableSecretName = ({ stack, name, version }: VariableVersionRef): string =>
+  `${stack}/${name}.v${version}`;
 
 /** Returns undefined for an ordinary secret. */
-export function valueNameOf(secretName: string): ValueName | undefined {
+export function parseVariableSecretName(secretName: string): VariableVersionRef | undefined {
   const [, stack, name = '', version] = /^([^/]+)\/(.+)\.v(\d+)$/.exec(secretName) ?? [];
   return stack === undefined ? undefined : { stack, name, version: Number(version) };
 }
 
-export const isVariableValue = ({ spec }: { spec: { name: string } }): boolean => spec.name.includes('/');
+export const isVariableSecret = ({ spec }: { spec: { name: string } }): boolean => spec.name.includes('/');

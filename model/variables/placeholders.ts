@@ -12,18 +12,18 @@ import { ExpansionBudget } from './values.js';
 
 const PLACEHOLDER = /\$\{stored:([^${}]+)\}/g;
 
-export const placeholderOf = (name: string): string => `\${stored:${name}}`;
+export const formatPlaceholder = (name: string): string => `\${stored:${name}}`;
 
-export const placeholdersIn = (text: string): string[] =>
+export const listPlaceholderNames = (text: string): string[] =>
   Array.from(text.matchAll(PLACEHOLDER), ([, name = '']) => name);
 
 /**
  * A placeholder without a value is left as it is. Inserted values are not expanded again. Throws VARIABLES_TOO_LARGE.
  */
-export function fillPlaceholders(text: string, valueOf: (name: string) => string | undefined): string {
+export function fillPlaceholders(text: string, getValue: (name: string) => string | undefined): string {
   const budget = new ExpansionBudget();
   return text.replace(PLACEHOLDER, (placeholder, name: string) => {
-    const value = valueOf(name) ?? placeholder;
+    const value = getValue(name) ?? placeholder;
     if (!budget.spend(value.length))
       throw swarmError('VARIABLES_TOO_LARGE', { limit: limits.expansion_characters_max });
     return value;
@@ -31,26 +31,29 @@ export function fillPlaceholders(text: string, valueOf: (name: string) => string
 }
 
 /** The fields that may have placeholders. */
-type Texts = Pick<ContainerSpec, 'env' | 'command' | 'args'> & Partial<Pick<ContainerSpec, 'healthcheck'>>;
+type PlaceholderFields = Pick<ContainerSpec, 'env' | 'command' | 'args'> & Partial<Pick<ContainerSpec, 'healthcheck'>>;
 
-export const commandWordsOf = ({ command, args, healthcheck }: Texts): string[] => [
+export const listCommandWords = ({ command, args, healthcheck }: PlaceholderFields): string[] => [
   ...command,
   ...args,
   ...(healthcheck?.test ?? []),
 ];
 
-export const variablesNamedBy = (texts: Texts): Set<string> =>
-  new Set([...texts.env, ...commandWordsOf(texts)].flatMap(placeholdersIn));
+export const collectVariableNames = (texts: PlaceholderFields): Set<string> =>
+  new Set([...texts.env, ...listCommandWords(texts)].flatMap(listPlaceholderNames));
 
 /** Returns the references that a container with these texts needs. */
-export function usedReferences(texts: Texts, references: readonly VariableReference[]): VariableReference[] {
-  const named = variablesNamedBy(texts);
+export function filterUsedReferences(
+  texts: PlaceholderFields,
+  references: readonly VariableReference[],
+): VariableReference[] {
+  const named = collectVariableNames(texts);
   return references.filter(({ name, in_files }) => in_files || named.has(name));
 }
 
 /** Returns the stored variables that the data of a secret or config refers to. */
-export const variablesOfPayload = ({ labels }: { labels: Record<string, string> }): string[] =>
+export const listPayloadVariables = ({ labels }: { labels: Record<string, string> }): string[] =>
   labels[VARIABLES_LABEL]?.split(',') ?? [];
 
-export const shapeOf = (value: string): StoredVariable['shape'] =>
+export const getValueShape = (value: string): StoredVariable['shape'] =>
   value === '' ? 'empty' : /\s/.test(value) ? 'words' : 'word';

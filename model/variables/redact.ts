@@ -3,8 +3,8 @@
  * against accidents: a program can always print a value in a form that cannot be recognized. Pure.
  */
 import { limits } from '../../lib/limits.js';
-import { fillPlaceholders, placeholderOf } from './placeholders.js';
-import { collapseBlanks, listDecodings } from './unquote.js';
+import { fillPlaceholders, formatPlaceholder } from './placeholders.js';
+import { collapseWhitespace, listDecodings } from './unquote.js';
 
 /** Returns a text that everybody may read. */
 export type TextRedactor = (text: string) => string;
@@ -25,7 +25,7 @@ interface Needle {
   before: number;
   after: number;
 }
-interface Span {
+interface MatchSpan {
   name: string;
   start: number;
   end: number;
@@ -35,12 +35,12 @@ interface Span {
  * Matches the places where an engine, a program or our own masking has omitted text. A truncation may split a character
  * or an escape.
  */
-const CUT = /[\\\uFFFD]*(?:\.{3}|…|\*{8})\uFFFD*/g;
+const TRUNCATION_PATTERN = /[\\\uFFFD]*(?:\.{3}|…|\*{8})\uFFFD*/g;
 const URL_PASSWORD = /:\/\/[^\s:/]*:([^\s/]+)@/g;
 /** How many surrounding characters of its command or variable identify a short value. */
 const CONTEXT_LENGTH = 8;
 
-const normalize = (value: string): string => collapseBlanks(value).trim();
+const normalize = (value: string): string => collapseWhitespace(value).trim();
 const isSearchable = ({ text }: Needle): boolean => text.length >= limits.sealed_value_length_min;
 
 /** Returns the value, and the parts that programs print separately: its lines, and the passwords in its URLs. */
@@ -56,12 +56,12 @@ function listValueNeedles(name: string, value: string): Needle[] {
  */
 function listContextNeedles(name: string, template: string, values: ReadonlyMap<string, string>): Needle[] {
   const value = normalize(values.get(name) ?? '');
-  const pieces = template.split(placeholderOf(name));
-  const fill = (some: string[]): string =>
-    collapseBlanks(fillPlaceholders(some.join(placeholderOf(name)), (other) => values.get(other)));
-  return pieces.slice(1).flatMap((_, at) => {
-    const before = fill(pieces.slice(0, at + 1)).slice(-CONTEXT_LENGTH);
-    const afters = ['', fill(pieces.slice(at + 1)).slice(0, CONTEXT_LENGTH)];
+  const segments = template.split(formatPlaceholder(name));
+  const fill = (parts: string[]): string =>
+    collapseWhitespace(fillPlaceholders(parts.join(formatPlaceholder(name)), (other) => values.get(other)));
+  return segments.slice(1).flatMap((_, at) => {
+    const before = fill(segments.slice(0, at + 1)).slice(-CONTEXT_LENGTH);
+    const afters = ['', fill(segments.slice(at + 1)).slice(0, CONTEXT_LENGTH)];
     const needles = afters.map((after) => ({
       name,
       text: before + value + after,
@@ -72,19 +72,19 @@ function listContextNeedles(name: string, template: string, values: ReadonlyMap<
   });
 }
 
-function* findWhole(text: string, { name, text: needle, before, after }: Needle): Iterable<Span> {
+function* findWholeMatches(text: string, { name, text: needle, before, after }: Needle): Iterable<MatchSpan> {
   for (let at = text.indexOf(needle); at >= 0; at = text.indexOf(needle, at + 1))
     yield { name, start: at + before, end: at + needle.length - after };
 }
 
 /** Finds long fragments of values, wherever the values were truncated or wrapped. */
-function* findParts(text: string, needles: readonly Needle[]): Iterable<Span> {
+function* findPartialMatches(text: string, needles: readonly Needle[]): Iterable<MatchSpan> {
   const length = limits.sealed_part_length_min;
   const starts = new Map<string, number[]>();
   for (let at = 0; at + length <= text.length; at++) {
     const part = text.slice(at, at + length);
-    const known = starts.get(part);
-    if (known) known.push(at);
+    const offsets = starts.get(part);
+    if (offsets) offsets.push(at);
     else starts.set(part, [at]);
   }
   for (const { name, text: value } of needles)
@@ -96,8 +96,8 @@ function* findParts(text: string, needles: readonly Needle[]): Iterable<Span> {
 }
 
 /** Finds the short prefix of a value before a truncation mark, and its short suffix after one. */
-function* findBesideCuts(text: string, needles: readonly Needle[]): Iterable<Span> {
-  for (const { 0: mark, index: end } of text.matchAll(CUT)) {
+function* findMatchesAtTruncations(text: string, needles: readonly Needle[]): Iterable<MatchSpan> {
+  for (const { 0: mark, index: end } of text.matchAll(TRUNCATION_PATTERN)) {
     const start = end + mark.length;
     for (let length = limits.sealed_stub_length_min; length < limits.sealed_part_length_min; length++)
       for (const { name, text: value } of needles) {
@@ -109,14 +109,14 @@ function* findBesideCuts(text: string, needles: readonly Needle[]): Iterable<Spa
 }
 
 /** Overlapping spans are replaced together, with no original character left between their placeholders. */
-function replaceSpans(text: string, spans: Span[]): string {
-  let [shown, from, lastName] = ['', 0, ''];
+function replaceSpans(text: string, spans: MatchSpan[]): string {
+  let [result, from, lastName] = ['', 0, ''];
   for (const { name, start, end } of spans.sort((a, b) => a.start - b.start || b.end - a.end)) {
     if (end <= from) continue;
-    if (start >= from || name !== lastName) shown += text.slice(from, start) + placeholderOf(name);
+    if (start >= from || name !== lastName) result += text.slice(from, start) + formatPlaceholder(name);
     [from, lastName] = [end, name];
   }
-  return shown + text.slice(from);
+  return result + text.slice(from);
 }
 
 export interface SealedValues {
@@ -133,14 +133,14 @@ export function redactValues(text: string, { values, plainNames, templates }: Se
   // Of two values with a common fragment, the shorter one is more likely to be meant.
   sealed.sort(([, a], [, b]) => a.length - b.length);
   const needles = sealed.flatMap(([name, value]) => listValueNeedles(name, value));
-  const inContext = sealed
+  const contextNeedles = sealed
     .filter(([, value]) => normalize(value).length < limits.sealed_value_length_min)
     .flatMap(([name]) => templates.flatMap((template) => listContextNeedles(name, template, values)));
   const spans = listDecodings(text).flatMap(({ text: decoded, offsets }) =>
     [
-      ...[...needles, ...inContext].flatMap((needle) => [...findWhole(decoded, needle)]),
-      ...findParts(decoded, needles),
-      ...findBesideCuts(decoded, needles),
+      ...[...needles, ...contextNeedles].flatMap((needle) => [...findWholeMatches(decoded, needle)]),
+      ...findPartialMatches(decoded, needles),
+      ...findMatchesAtTruncations(decoded, needles),
     ].map(({ name, start, end }) => ({ name, start: offsets[start] ?? 0, end: offsets[end] ?? text.length })),
   );
   return replaceSpans(text, spans);

@@ -14,8 +14,8 @@ const QUOTING_DEPTH_MAX = 4;
 
 const HEX = '[0-9a-fA-F]';
 /** Matches one character in UTF-8, each of whose bytes is written as `prefix` and two hex digits. */
-const buildCharacterPattern = (mark: string): string =>
-  `${mark}[0-7]${HEX}|${mark}[c-fC-F]${HEX}(?:${mark}[89abAB]${HEX}){1,3}`;
+const buildCharacterPattern = (prefix: string): string =>
+  `${prefix}[0-7]${HEX}|${prefix}[c-fC-F]${HEX}(?:${prefix}[89abAB]${HEX}){1,3}`;
 
 /** The escape sequences of Go, JSON, Python and JavaScript. */
 const ESCAPE = new RegExp(
@@ -26,7 +26,7 @@ const PERCENT_ESCAPE = new RegExp(buildCharacterPattern('%'), 'g');
 /** How shells write a single quote within single quotes. */
 const SHELL_QUOTE = /'\\''|'"'"'/g;
 const CONTROLS: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
-const BLANKS = /[\s\p{Cc}]+/gu;
+const WHITESPACE_PATTERN = /[\s\p{Cc}]+/gu;
 
 const decodeBytes = (escape: string): string => Buffer.from(escape.replace(/%|\\x/g, ''), 'hex').toString();
 
@@ -59,7 +59,7 @@ function replaceMatches(
 }
 
 /** Terminals and shells change line endings and spaces, so a comparison must not depend on them. */
-export const collapseBlanks = (text: string): string => text.replace(BLANKS, ' ');
+export const collapseWhitespace = (text: string): string => text.replace(WHITESPACE_PATTERN, ' ');
 
 /** Returns the text itself and its possible decodings, each with collapsed white space. */
 export function listDecodings(text: string): DecodedText[] {
@@ -75,5 +75,7 @@ export function listDecodings(text: string): DecodedText[] {
     [replaceMatches(layer, PERCENT_ESCAPE, decodeBytes), replaceMatches(layer, SHELL_QUOTE, () => "'")].filter(
       (other) => other.text !== layer.text,
     );
-  return [...layers, ...layers.flatMap(decodeOthers)].map((layer) => replaceMatches(layer, BLANKS, () => ' '));
+  return [...layers, ...layers.flatMap(decodeOthers)].map((layer) =>
+    replaceMatches(layer, WHITESPACE_PATTERN, () => ' '),
+  );
 }

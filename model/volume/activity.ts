@@ -21,18 +21,18 @@ export const ACTIVITIES = [
   ['stack start', 'the restored services start'],
   ['stack test', "the test of a stack's restore, for its temporary copy"],
 ] as const;
-export type Activity = (typeof ACTIVITIES)[number][0];
+export type DataActivity = (typeof ACTIVITIES)[number][0];
 
-export interface StackLookup {
+export interface StackBackupLookup {
   stackBackups: { get(stack: string): StackBackup | undefined };
 }
 
-export function activityOf({ operation, standby }: Volume, view: StackLookup): Activity | undefined {
+export function getVolumeActivity({ operation, standby }: Volume, view: StackBackupLookup): DataActivity | undefined {
   if (!operation) return undefined;
   const { id, kind, automatic, stack, promotion, progress } = operation;
   if (stack !== '') {
     const record = view.stackBackups.get(stack);
-    if (record?.operation?.id === id) return stackActivityOf(record);
+    if (record?.operation?.id === id) return getStackActivity(record);
     return kind === 'backup' ? 'stack backup' : 'stack restore';
   }
   switch (kind) {
@@ -49,7 +49,7 @@ export function activityOf({ operation, standby }: Volume, view: StackLookup): A
   }
 }
 
-export function stackActivityOf(record: StackBackup | undefined): Activity | undefined {
+export function getStackActivity(record: StackBackup | undefined): DataActivity | undefined {
   if (!record?.operation) return undefined;
   const { kind, phase } = record.operation;
   if (phase === 'replacing') return 'stack adoption';
@@ -69,10 +69,10 @@ export const isPromoting = ({ operation }: Volume): boolean => operation !== nul
 export const isForcingFailover = ({ operation }: Volume): boolean => operation?.forced ?? false;
 
 /** Whether the volume's move may stop a member of a clustered store even while another member is unavailable. */
-export const ignoresQuorum = ({ operation }: Volume): boolean => operation?.ignores_quorum ?? false;
+export const moveIgnoresQuorum = ({ operation }: Volume): boolean => operation?.ignores_quorum ?? false;
 
 /** Returns the node that will have the true copy after the running operation. */
-export const futureNodeOf = (volume: Volume): string =>
+export const getFutureNodeId = (volume: Volume): string =>
   (isRelocating(volume) && volume.operation?.node_id) || volume.node_id;
 /** Whether the node has the true copy, or an operation is putting data there. */
 export const involvesNode = ({ node_id, operation }: Volume, nodeId: string): boolean =>

@@ -15,36 +15,38 @@ type Labels = Readonly<Record<string, string>>;
 export const isAnonymousName = (name: string): boolean => /^[0-9a-f]{64}$/.test(name);
 
 /** Removes trailing slashes, since images and stack files may write "/data/" for "/data". */
-export const plainTarget = (path: string): string => path.trim().replace(/(?<=.)\/+$/, '');
+export const normalizeMountTarget = (path: string): string => path.trim().replace(/(?<=.)\/+$/, '');
 
-export const isCacheIn = (labels: readonly Labels[], target: string): boolean =>
-  labels.some((each) => (each[CACHE_LABEL] ?? '').split(',').map(plainTarget).includes(plainTarget(target)));
+export const isLabeledAsCache = (labels: readonly Labels[], target: string): boolean =>
+  labels.some((labelSet) =>
+    (labelSet[CACHE_LABEL] ?? '').split(',').map(normalizeMountTarget).includes(normalizeMountTarget(target)),
+  );
 
-export const isCache = ({ labels, task_template: { container_spec } }: ServiceSpec, target: string): boolean =>
-  isCacheIn([labels, container_spec.labels], target);
+export const isCacheVolume = ({ labels, task_template: { container_spec } }: ServiceSpec, target: string): boolean =>
+  isLabeledAsCache([labels, container_spec.labels], target);
 
 /**
  * Returns the paths at which tasks can write to an anonymous volume. `imageVolumes` are the paths that the image
  * declares as VOLUME.
  */
-export function anonymousTargets({ task_template }: ServiceSpec, ofImage: readonly string[] = []): string[] {
+export function listAnonymousTargets({ task_template }: ServiceSpec, imageVolumes: readonly string[] = []): string[] {
   const { mounts } = task_template.container_spec;
-  const mounted = new Set(mounts.map(({ target }) => plainTarget(target)));
-  const own = mounts.filter(({ type, source, read_only }) => type === 'volume' && source === '' && !read_only);
-  const implied = ofImage.map(plainTarget).filter((target) => !mounted.has(target));
-  return [...new Set([...own.map(({ target }) => plainTarget(target)), ...implied])].sort();
+  const mounted = new Set(mounts.map(({ target }) => normalizeMountTarget(target)));
+  const explicit = mounts.filter(({ type, source, read_only }) => type === 'volume' && source === '' && !read_only);
+  const implied = imageVolumes.map(normalizeMountTarget).filter((target) => !mounted.has(target));
+  return [...new Set([...explicit.map(({ target }) => normalizeMountTarget(target)), ...implied])].sort();
 }
 
-export const KEPT_DAYS = `${limits.anonymous_kept_ms / (24 * 3600_000)} days`;
+export const RETENTION_DAYS_TEXT = `${limits.anonymous_kept_ms / (24 * 3600_000)} days`;
 
-export const howToMarkCache = (targets: readonly string[]): string =>
+export const formatCacheLabelAdvice = (targets: readonly string[]): string =>
   `If it is a cache, give the service the label ${CACHE_LABEL}=${targets.join(',')}`;
 
 /**
  * An anonymous volume whose container has been removed. Agents store these fields as JSON, so their names must not
  * change.
  */
-export interface Kept {
+export interface RetainedVolume {
   service: string;
   slot: string;
   target: string;
@@ -59,25 +61,27 @@ export interface Kept {
   isWanted: boolean;
 }
 
-export const keptUntil = ({ endedAt }: Pick<Kept, 'endedAt'>): Millis => endedAt + limits.anonymous_kept_ms;
+export const getRetentionDeadline = ({ endedAt }: Pick<RetainedVolume, 'endedAt'>): Millis =>
+  endedAt + limits.anonymous_kept_ms;
 
 /**
  * Returns the volumes that a node retains, the most valuable first. The longer a task has run, the more data it may
  * have collected, so the tasks of a crash loop never evict the volume of the task that worked before them. The latest
  * volume of each slot is also retained, since that is the one a user looks for.
  */
-export function staying<One extends Kept>(all: readonly One[], now: Millis): One[] {
-  const byLife = (a: Kept, b: Kept): number => b.endedAt - b.startedAt - (a.endedAt - a.startedAt);
-  const current = all.filter((one) => one.isWanted && keptUntil(one) > now);
-  const places = groupBy(current, ({ slot, target }) => `${slot} ${target}`);
-  return [...places.values()]
-    .flatMap((ofPlace) => {
-      const latestFirst = ofPlace.toSorted((a, b) => b.endedAt - a.endedAt);
-      return [...latestFirst.slice(0, 1), ...latestFirst.slice(1).sort(byLife)].slice(
+export function selectRetainedVolumes<T extends RetainedVolume>(volumes: readonly T[], now: Millis): T[] {
+  const byLongestLifetime = (a: RetainedVolume, b: RetainedVolume): number =>
+    b.endedAt - b.startedAt - (a.endedAt - a.startedAt);
+  const unexpired = volumes.filter((volume) => volume.isWanted && getRetentionDeadline(volume) > now);
+  const bySlotAndTarget = groupBy(unexpired, ({ slot, target }) => `${slot} ${target}`);
+  return [...bySlotAndTarget.values()]
+    .flatMap((group) => {
+      const latestFirst = group.toSorted((a, b) => b.endedAt - a.endedAt);
+      return [...latestFirst.slice(0, 1), ...latestFirst.slice(1).sort(byLongestLifetime)].slice(
         0,
         limits.anonymous_kept_per_slot_max,
       );
     })
-    .sort(byLife)
+    .sort(byLongestLifetime)
     .slice(0, limits.anonymous_kept_per_node_max);
 }

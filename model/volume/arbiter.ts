@@ -6,8 +6,14 @@
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
 import type { StackBackup, Volume, VolumeOperation } from '../../proto/types.js';
-import { ACTIVITIES, activityOf, stackActivityOf, type Activity, type StackLookup } from './activity.js';
-import { operationName } from './operation-words.js';
+import {
+  ACTIVITIES,
+  getVolumeActivity,
+  getStackActivity,
+  type DataActivity,
+  type StackBackupLookup,
+} from './activity.js';
+import { getOperationName } from './operation-text.js';
 
 /**
  * - `allow`: both proceed.
@@ -15,15 +21,15 @@ import { operationName } from './operation-words.js';
  * - `refuse`: the request fails.
  * - `preempt`: the running activity is cancelled, in the transaction of the request.
  */
-export type Verdict = 'allow' | 'wait' | 'refuse' | 'preempt';
+export type ConflictDecision = 'allow' | 'wait' | 'refuse' | 'preempt';
 const [_, W, R, P] = ['allow', 'wait', 'refuse', 'preempt'] as const;
 
-type OneForEach<Columns> = { readonly [Column in keyof Columns]: Verdict };
+type TableRow<Columns> = { readonly [Column in keyof Columns]: ConflictDecision };
 
 // Only a recovery of the managers preempts a promotion or an adoption (the step in which a restore puts its data in
 // place), since a node may have replaced the data already.
 // prettier-ignore
-const TABLE = {
+const CONFLICT_TABLE = {
   //                            backup
   //                            |  test
   //                            |  |  scheduled test
@@ -67,48 +73,48 @@ const TABLE = {
   'change of records':         [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
   'advance of the slot':       [W, _, _, _, _, _, _, _, _, W, _, _, _, _],
   'removal of WAL':            [_, W, W, _, _, _, W, W, W, _, W, W, _, W],
-} as const satisfies Record<string, OneForEach<typeof ACTIVITIES>>;
+} as const satisfies Record<string, TableRow<typeof ACTIVITIES>>;
 
-export type DataRequest = keyof typeof TABLE;
-export const DATA_REQUESTS = Object.keys(TABLE) as DataRequest[];
+export type DataRequest = keyof typeof CONFLICT_TABLE;
+export const DATA_REQUESTS = Object.keys(CONFLICT_TABLE) as DataRequest[];
 
-export function verdictOn(request: DataRequest, running: Activity | undefined): Verdict {
+export function decideConflict(request: DataRequest, running: DataActivity | undefined): ConflictDecision {
   if (running === undefined) return 'allow';
-  return must(TABLE[request][ACTIVITIES.findIndex(([name]) => name === running)], 'a cell of the table');
+  return must(CONFLICT_TABLE[request][ACTIVITIES.findIndex(([name]) => name === running)], 'a cell of the table');
 }
 
-const isGranted = (verdict: Verdict): boolean => verdict === 'allow' || verdict === 'preempt';
+const isGranted = (decision: ConflictDecision): boolean => decision === 'allow' || decision === 'preempt';
 
-export const admits = (view: StackLookup, volume: Volume, request: DataRequest): boolean =>
-  isGranted(verdictOn(request, activityOf(volume, view)));
-export const stackAdmits = (record: StackBackup | undefined, request: DataRequest): boolean =>
-  isGranted(verdictOn(request, stackActivityOf(record)));
+export const volumeAllows = (view: StackBackupLookup, volume: Volume, request: DataRequest): boolean =>
+  isGranted(decideConflict(request, getVolumeActivity(volume, view)));
+export const stackAllows = (record: StackBackup | undefined, request: DataRequest): boolean =>
+  isGranted(decideConflict(request, getStackActivity(record)));
 
 /** Throws VOLUME_BUSY or DATA_IN_TRANSITION unless the request may proceed now. For callers that cannot wait. */
-export function checkAdmits(view: StackLookup, volume: Volume, request: DataRequest): void {
+export function ensureVolumeAllows(view: StackBackupLookup, volume: Volume, request: DataRequest): void {
   const { name, operation } = volume;
-  if (!operation || admits(view, volume, request)) return;
-  const kind = operationName(operation);
-  if (admits(view, volume, 'cancel')) throw swarmError('VOLUME_BUSY', { name, kind });
+  if (!operation || volumeAllows(view, volume, request)) return;
+  const kind = getOperationName(operation);
+  if (volumeAllows(view, volume, 'cancel')) throw swarmError('VOLUME_BUSY', { name, kind });
   throw swarmError('DATA_IN_TRANSITION', { kind, subject: `volume ${name}` });
 }
 
 /** Throws STACK_BUSY or DATA_IN_TRANSITION unless the request may proceed now. */
-export function checkStackAdmits(record: StackBackup | undefined, request: DataRequest): void {
-  if (!record?.operation || stackAdmits(record, request)) return;
+export function ensureStackAllows(record: StackBackup | undefined, request: DataRequest): void {
+  if (!record?.operation || stackAllows(record, request)) return;
   const { kind } = record.operation;
-  if (stackAdmits(record, 'cancel')) throw swarmError('STACK_BUSY', { stack: record.id, kind });
+  if (stackAllows(record, 'cancel')) throw swarmError('STACK_BUSY', { stack: record.id, kind });
   throw swarmError('DATA_IN_TRANSITION', { kind, subject: `stack ${record.id}` });
 }
 
-const PREEMPTIONS: Partial<Record<DataRequest, string>> = {
+const PREEMPTION_MESSAGES: Partial<Record<DataRequest, string>> = {
   cancel: 'a user has cancelled it',
   'recovery of the managers': 'the swarm was recovered meanwhile',
   'automatic restore': 'it has given way to a restore',
   'urgent backup': 'it has given way to a backup',
 };
 /** Returns the final state and message of an operation that `request` has preempted. */
-export const preemptedBy = (request: DataRequest): Pick<VolumeOperation, 'state' | 'message'> => ({
+export const buildPreemptedResult = (request: DataRequest): Pick<VolumeOperation, 'state' | 'message'> => ({
   state: 'cancelled',
-  message: PREEMPTIONS[request] ?? `it has given way to a ${request}`,
+  message: PREEMPTION_MESSAGES[request] ?? `it has given way to a ${request}`,
 });

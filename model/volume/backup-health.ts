@@ -2,15 +2,15 @@
  * Finds problems with the backups of a volume, or of the managers' state, that need a user's attention. A suspect
  * backup is empty or much smaller than the last good one. A chain is one unbroken history in a database's WAL archive.
  */
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { ArchiveStatus, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
-import { nextTime } from '../service/schedule.js';
+import { computeNextScheduledTime } from '../service/schedule.js';
 import { isBeingBackedUp } from './activity.js';
-import { testProblem, type TestProblem } from './restore-tests.js';
-import { toSecond } from './spans.js';
-import { suspectAdvice, suspectSizes } from './suspect.js';
+import { findRestoreTestProblem, type RestoreTestProblem } from './restore-tests.js';
+import { truncateToSecond } from './spans.js';
+import { formatSuspectBackupAdvice, describeSuspectBackup } from './suspect.js';
 
 export interface BackupProblem {
   kind:
@@ -23,7 +23,7 @@ export interface BackupProblem {
     | 'gap'
     | 'no base'
     | 'replaced'
-    | TestProblem['kind'];
+    | RestoreTestProblem['kind'];
   /** The description for users. */
   text: string;
   /** The commands that resolve the problem, as sentences, unless `text` makes that obvious. */
@@ -33,20 +33,25 @@ export interface BackupProblem {
 /**
  * A volume that no service uses does not change, so it has no backup problems. `ref` is the volume's name in commands.
  */
-export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.id): BackupProblem[] {
+export function listVolumeBackupProblems(volume: Volume, now: Millis, ref = volume.id): BackupProblem[] {
   const { policy, in_use, has_data, backup_status: status } = volume;
   if (!in_use) return [];
-  const isDue = has_data && !isBeingBackedUp(volume);
-  const problems = policy.backup ? problemsOf(status, isDue ? policy.backup.schedule : '', now) : [];
+  const isScheduleActive = has_data && !isBeingBackedUp(volume);
+  const problems = policy.backup
+    ? listBackupStatusProblems(status, isScheduleActive ? policy.backup.schedule : '', now)
+    : [];
   // A suspect backup that is part of a stack's backup set is reported for the stack.
   if (policy.backup && status.suspect && !volume.history.findLast(({ suspect }) => suspect)?.stack) {
-    const text = `the last backup is suspect: ${suspectSizes(status)}`;
-    problems.push({ kind: 'suspect', text, advice: suspectAdvice(status, ref) });
+    const text = `the last backup is suspect: ${describeSuspectBackup(status)}`;
+    problems.push({ kind: 'suspect', text, advice: formatSuspectBackupAdvice(status, ref) });
   }
-  if (status.archive) problems.push(...archiveProblems(status.archive), ...chainProblems(status.archive, ref));
-  const untested = testProblem(volume, now);
-  if (untested)
-    problems.push({ ...untested, advice: `Use "swarm volume restore --test ${shellQuote(ref)}" to test it again` });
+  if (status.archive) problems.push(...listArchiveProblems(status.archive), ...listChainProblems(status.archive, ref));
+  const restoreTestProblem = findRestoreTestProblem(volume, now);
+  if (restoreTestProblem)
+    problems.push({
+      ...restoreTestProblem,
+      advice: `Use "swarm volume restore --test ${shellQuote(ref)}" to test it again`,
+    });
   if (status.restore_failure === '') return problems;
   return [
     { kind: 'not restored', text: `its node is lost, and it was not restored: ${status.restore_failure}` },
@@ -54,7 +59,7 @@ export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.i
   ];
 }
 
-function archiveProblems({ failure, stored_until: until, gap_since: gap }: ArchiveStatus): BackupProblem[] {
+function listArchiveProblems({ failure, stored_until: until, gap_since: gap }: ArchiveStatus): BackupProblem[] {
   const problems: BackupProblem[] = [];
   const since = until === '' ? '' : ` since ${until.replace(/\.\d+/, '')}`;
   if (failure !== '')
@@ -67,14 +72,14 @@ function archiveProblems({ failure, stored_until: until, gap_since: gap }: Archi
   return problems;
 }
 
-function chainProblems(archive: ArchiveStatus, ref: string): BackupProblem[] {
+function listChainProblems(archive: ArchiveStatus, ref: string): BackupProblem[] {
   const { has_base, began_because: because, gap_since, replaced_at: at } = archive;
   const name = shellQuote(ref);
   const problems: BackupProblem[] = [];
   if (at !== '')
     problems.push({
       kind: 'replaced',
-      text: `since ${toSecond(at)}, it has a different database. PostgreSQL's image creates an empty one when it does not find its data`,
+      text: `since ${truncateToSecond(at)}, it has a different database. PostgreSQL's image creates an empty one when it does not find its data`,
       advice: `If you have changed its image, mount or PGDATA, undo that first. If the data is still missing, use "swarm volume restore --at ${at} --allow-partial ${name}". If the new one is right, use "swarm volume backup --accept ${name}"`,
     });
   if (!has_base && because !== '' && gap_since === '')
@@ -86,17 +91,17 @@ function chainProblems(archive: ArchiveStatus, ref: string): BackupProblem[] {
   return problems;
 }
 
-export const managersBackupProblems = ({ spec, managers_status }: BackupTarget, now: Millis): BackupProblem[] =>
-  spec.managers_schedule === '' ? [] : problemsOf(managers_status, spec.managers_schedule, now);
+export const listManagersBackupProblems = ({ spec, managers_status }: BackupTarget, now: Millis): BackupProblem[] =>
+  spec.managers_schedule === '' ? [] : listBackupStatusProblems(managers_status, spec.managers_schedule, now);
 
 /** Returns the problems that any kind of backup can have. With an empty `schedule`, no backup is overdue. */
-export function problemsOf(status: BackupStatus, schedule: string, now: Millis): BackupProblem[] {
+export function listBackupStatusProblems(status: BackupStatus, schedule: string, now: Millis): BackupProblem[] {
   const problems: BackupProblem[] = [];
   const since = status.suspect?.began_at ?? (status.last_good_at || status.last_turn);
-  const due = schedule === '' || since === '' ? Infinity : nextTime(schedule, parseTime(since));
+  const due = schedule === '' || since === '' ? Infinity : computeNextScheduledTime(schedule, parseTime(since));
   if (status.failure !== '') problems.push({ kind: 'failed', text: `the last backup has failed: ${status.failure}` });
   else if (now > due + limits.backup_overdue_ms)
-    problems.push({ kind: 'overdue', text: `the backup that was due at ${rfc3339(due)} has not been made` });
+    problems.push({ kind: 'overdue', text: `the backup that was due at ${formatRfc3339(due)} has not been made` });
   if (status.damage !== '') problems.push({ kind: 'damaged', text: `the repository is damaged: ${status.damage}` });
   return problems;
 }

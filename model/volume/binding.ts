@@ -5,10 +5,10 @@
  */
 import type { Cluster, OnLoss, ServiceSpec, Task, Volume } from '../../proto/types.js';
 import { VOLUMES_LEVEL } from '../features/table.js';
-import { isReproducible } from '../project/mounts.js';
-import { localVolumes } from '../service/local-volumes.js';
-import { isJob, jobSize } from '../service/mode.js';
-import { isNamedBySlot, lastingName, volumeNamesOf, type Mounter } from './names.js';
+import { isReproducibleVolume } from '../project/mounts.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
+import { isJob, getJobSize } from '../service/mode.js';
+import { isNamedBySlot, resolveStableVolumeName, listStableVolumeNames, type MountingTask } from './names.js';
 
 /** The parts of the store that these rules read. */
 export interface VolumeLookup {
@@ -17,7 +17,7 @@ export interface VolumeLookup {
 }
 
 /** A volume whose true copy a task needs. */
-export interface Binding {
+export interface VolumeBinding {
   name: string;
   /**
    * Undefined if the leader has not created the record yet. The task must then wait, as it does while the nodes are
@@ -30,11 +30,11 @@ export interface Binding {
 export const tracksVolumes = (cluster: Cluster | undefined): boolean => (cluster?.feature_level ?? 0) >= VOLUMES_LEVEL;
 
 /** Whether only one task of the service at a time uses the volume with this mount source. */
-export function isSoleUser(spec: ServiceSpec, source: string, task: Mounter): boolean {
+export function isSoleUser(spec: ServiceSpec, source: string, task: MountingTask): boolean {
   const { replicated, replicated_job: job } = spec.mode;
   if (!replicated && !job) return false;
   if (isNamedBySlot(source, task)) return true;
-  if (!replicated) return Math.min(jobSize(spec).concurrent, jobSize(spec).completions) === 1;
+  if (!replicated) return Math.min(getJobSize(spec).concurrent, getJobSize(spec).completions) === 1;
   return replicated.replicas <= 1 && !spec.autoscale;
 }
 
@@ -47,33 +47,33 @@ export const isSharedBy = ({ mode, volumes }: ServiceSpec, source: string): bool
   volumes.some((policy) => policy.source === source && policy.shared_by_tasks);
 
 /** Like `isSharedBy`, but takes the volume's name in the engine instead of the mount source. */
-export const sharesName = (spec: ServiceSpec, name: string, task: Mounter): boolean =>
-  spec.volumes.some(({ source }) => isSharedBy(spec, source) && lastingName(source, task) === name);
+export const sharesVolumeName = (spec: ServiceSpec, name: string, task: MountingTask): boolean =>
+  spec.volumes.some(({ source }) => isSharedBy(spec, source) && resolveStableVolumeName(source, task) === name);
 
 /**
  * Whether the service's tasks must run where the true copy is. Otherwise each node has its own copy, and tasks run on
  * any node.
  */
-export const isBound = (spec: ServiceSpec, source: string, task: Mounter): boolean =>
+export const isBoundToVolume = (spec: ServiceSpec, source: string, task: MountingTask): boolean =>
   isSharedBy(spec, source) || isSoleUser(spec, source, task);
 
 /** Returns the names of the volumes to which the task's service is bound. `spec` is the service's current spec. */
-export function boundNamesOf(task: Mounter, spec: ServiceSpec): string[] {
+export function listBoundVolumeNames(task: MountingTask, spec: ServiceSpec): string[] {
   if (task.spec.container_spec.mounts.length === 0) return [];
-  const sources = localVolumes(task.spec).filter((source) => isBound(spec, source, task));
-  return [...new Set(sources.flatMap((source) => lastingName(source, task) ?? []))];
+  const sources = listLocalVolumes(task.spec).filter((source) => isBoundToVolume(spec, source, task));
+  return [...new Set(sources.flatMap((source) => resolveStableVolumeName(source, task) ?? []))];
 }
 
 /**
  * Whether the store may be unaware of writes to a volume with project files, because the store was restored from a
  * backup. Until all nodes have been surveyed, an unassigned task treats such a volume like any other.
  */
-export const mayMissWrites = (task: Mounter & { node_id?: string }, view: VolumeLookup): boolean =>
+export const mayMissWrites = (task: MountingTask & { node_id?: string }, view: VolumeLookup): boolean =>
   !task.node_id && (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0;
 
 /** Whether the volume only contains files that the deploy has sent, so that any node can create an identical copy. */
 export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: string, view: VolumeLookup): boolean =>
-  isReproducible(task, spec, name) &&
+  isReproducibleVolume(task, spec, name) &&
   !task.status.written_volumes.includes(name) &&
   [...view.volumes.byName(name)].length === 0;
 
@@ -81,23 +81,25 @@ export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: st
  * Returns the volumes whose true copies the task needs. A job that is not bound itself only needs the volumes to which
  * another service is bound. `spec` is the current spec of the task's service.
  */
-export function bindingsOf(task: Mounter, spec: ServiceSpec, view: VolumeLookup): Binding[] {
+export function listVolumeBindings(task: MountingTask, spec: ServiceSpec, view: VolumeLookup): VolumeBinding[] {
   if (task.spec.container_spec.mounts.length === 0 || !tracksVolumes(view.cluster())) return [];
-  const own = boundNamesOf(task, spec);
-  return volumeNamesOf(task).flatMap((name): Binding[] => {
+  const boundNames = listBoundVolumeNames(task, spec);
+  return listStableVolumeNames(task).flatMap((name): VolumeBinding[] => {
     const records = [...view.volumes.byName(name)];
-    if (records.length === 0 && isReproducible(task, spec, name) && !mayMissWrites(task, view)) return [];
-    const isOwn = own.includes(name);
-    const volume = records.find(({ services }) => (isOwn ? services.includes(spec.name) : services.length > 0));
+    if (records.length === 0 && isReproducibleVolume(task, spec, name) && !mayMissWrites(task, view)) return [];
+    const isServiceBound = boundNames.includes(name);
+    const volume = records.find(({ services }) =>
+      isServiceBound ? services.includes(spec.name) : services.length > 0,
+    );
     if (volume?.has_driver && volume.survey === 'done') return [];
-    return isOwn || (volume && isJob(spec) && spec.mode.replicated_job) ? [{ name, volume }] : [];
+    return isServiceBound || (volume && isJob(spec) && spec.mode.replicated_job) ? [{ name, volume }] : [];
   });
 }
 
 /** Returns the records whose true copies the task uses on its node, whether it is bound to them or not. */
-export function volumesUsedBy(task: Task, view: Pick<VolumeLookup, 'volumes'>): Volume[] {
+export function listVolumesUsedByTask(task: Task, view: Pick<VolumeLookup, 'volumes'>): Volume[] {
   if (task.node_id === '') return [];
-  return volumeNamesOf(task).flatMap((name) =>
+  return listStableVolumeNames(task).flatMap((name) =>
     [...view.volumes.byName(name)].filter(({ node_id }) => node_id === task.node_id),
   );
 }
@@ -107,7 +109,10 @@ export function volumesUsedBy(task: Task, view: Pick<VolumeLookup, 'volumes'>): 
  * to `wait`, since its data evidently matters. A shared volume never gets `empty`: a task that left it would no longer
  * see what the other tasks write.
  */
-export function onLossOf({ policy }: Pick<Volume, 'policy'>, cluster: Cluster | undefined): Exclude<OnLoss, 'inherit'> {
+export function resolveOnLossPolicy(
+  { policy }: Pick<Volume, 'policy'>,
+  cluster: Cluster | undefined,
+): Exclude<OnLoss, 'inherit'> {
   if ((policy.shared_by_tasks || policy.standby) && policy.on_loss !== 'restore') return 'wait';
   if (policy.on_loss !== 'inherit') return policy.on_loss;
   return policy.backup || cluster?.spec.on_loss === 'wait' ? 'wait' : 'empty';

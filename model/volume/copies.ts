@@ -1,22 +1,22 @@
 /**
  * Pure functions on the record of a local volume, which lists the volume's copies on all nodes. Tasks use the true
  * (authoritative) copy. Any other copy is:
- * - `stale`: replaced by another copy;
- * - `split`: diverged, so that it may have data that the true copy lacks; or
+ * - `markStale`: replaced by another copy;
+ * - `markSplit`: diverged, so that it may have data that the true copy lacks; or
  * - `copied`: made by a user, and still identical.
  * A mark is a random id that identifies a copy. A clone is the volume of a database's standby.
  */
 import { makeStandbyStatus, makeVolumeCopy } from '../../proto/blank.js';
 import type { VolumeCopyInput } from '../../proto/gen/swarm/v1/VolumeCopy.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
-import { clonesOf, cloneVolume, filledClones } from './standby.js';
+import { listClones, formatCloneVolumeName, listClonesWithData } from './standby.js';
 
 /** Returns the non-true copy on the node that has the volume's own name, which a task on that node would mount. */
-export const copyOn = ({ copies }: Volume, nodeId: string): VolumeCopy | undefined =>
+export const findCopyOnNode = ({ copies }: Volume, nodeId: string): VolumeCopy | undefined =>
   copies.find(({ node_id, name }) => node_id === nodeId && name === '');
 
 /** Whether another copy may have data that the true copy lacks. */
-export const isSplit = ({ copies }: Volume): boolean => copies.some(({ state }) => state === 'split');
+export const hasSplitCopy = ({ copies }: Volume): boolean => copies.some(({ state }) => state === 'split');
 
 /**
  * Like `hasSplitCopy`, but ignores former primaries, whose extra data can only be writes that were never acknowledged.
@@ -25,36 +25,38 @@ export const mayLackData = ({ copies }: Volume): boolean =>
   copies.some(({ state, cause }) => state === 'split' && cause !== 'failed_over');
 
 /** Whether some service is bound to the true copy, or will be again once it runs a single task. */
-export const isFollowed = ({ services, spread_services }: Volume): boolean =>
+export const hasBoundServices = ({ services, spread_services }: Volume): boolean =>
   services.length + spread_services.length > 0;
 
 /** Whether the record describes one node's own copy, used by tasks that are not bound to any true copy. */
-export const isOfReplica = (volume: Volume): boolean => volume.in_use && !isFollowed(volume);
+export const isPerNodeVolume = (volume: Volume): boolean => volume.in_use && !hasBoundServices(volume);
 
 /** Whether the service is bound to the true copy, or will be again once it runs a single task. */
-export const isUsedBy = ({ services, spread_services }: Volume, service: string): boolean =>
+export const isServiceBoundTo = ({ services, spread_services }: Volume, service: string): boolean =>
   services.includes(service) || spread_services.includes(service);
 
 /** Whether a task that uses this copy may keep using it. Only `x-on-loss: empty` creates such a copy. */
-export const isFork = (copy: VolumeCopy | undefined): boolean => copy?.state === 'split' && copy.cause === 'forked';
+export const isForkedCopy = (copy: VolumeCopy | undefined): boolean =>
+  copy?.state === 'split' && copy.cause === 'forked';
 
 /** Whether the node has a copy on which no task may run. */
-export function isReplacedOn(volume: Volume, nodeId: string): boolean {
-  const copy = copyOn(volume, nodeId);
-  return copy !== undefined && copy.state !== 'copied' && !isFork(copy);
+export function hasReplacedCopyOnNode(volume: Volume, nodeId: string): boolean {
+  const copy = findCopyOnNode(volume, nodeId);
+  return copy !== undefined && copy.state !== 'copied' && !isForkedCopy(copy);
 }
 
 /**
  * Whether the copy is really the true copy under another node id, as after its host has left and rejoined the cluster.
  */
-export const isReturned = (volume: Volume, { mark }: VolumeCopy): boolean => mark !== '' && mark === volume.mark;
+export const isReturnedTrueCopy = (volume: Volume, { mark }: VolumeCopy): boolean =>
+  mark !== '' && mark === volume.mark;
 
 /** The state that a copy gets when it is not, or no longer, the true copy. */
-export type Fate = { state: 'stale'; settled_at: string } | { state: 'split'; cause: VolumeCopy['cause'] };
+export type CopyDisposition = { state: 'stale'; settled_at: string } | { state: 'split'; cause: VolumeCopy['cause'] };
 
 /** The copy's writes up to `until` (RFC 3339) are in the true copy, or a user has discarded them. */
-export const stale = (until: string): Fate => ({ state: 'stale', settled_at: until });
-export const split = (cause: VolumeCopy['cause']): Fate => ({ state: 'split', cause });
+export const markStale = (until: string): CopyDisposition => ({ state: 'stale', settled_at: until });
+export const markSplit = (cause: VolumeCopy['cause']): CopyDisposition => ({ state: 'split', cause });
 
 /** Returns the volume with this copy added. It replaces any copy with the same node and name. */
 export function withCopy(volume: Volume, input: VolumeCopyInput): Volume {
@@ -67,61 +69,73 @@ export function withCopy(volume: Volume, input: VolumeCopyInput): Volume {
  * Returns the volume with all copies of `other`, another record with the same name. `disposition` applies to the true
  * copy of `other`.
  */
-export function withCopiesOf(volume: Volume, other: Volume, leaves: Fate, now: string): Volume {
+export function withMergedCopies(volume: Volume, other: Volume, disposition: CopyDisposition, now: string): Volume {
   const { id: former_id, node_id, mark, has_data } = other;
   const isKnown = (copy: VolumeCopy): boolean =>
-    copy.name === '' && (copy.node_id === volume.node_id || copyOn(volume, copy.node_id) !== undefined);
-  const copies = other.copies.filter((copy) => !isKnown(copy)).map(outdated);
-  const merged = copies.reduce((each, copy) => withCopy(each, copy), volume);
-  return has_data ? withCopy(merged, { node_id, mark, former_id, since: now, ...leaves }) : merged;
+    copy.name === '' && (copy.node_id === volume.node_id || findCopyOnNode(volume, copy.node_id) !== undefined);
+  const copies = other.copies.filter((copy) => !isKnown(copy)).map(invalidateUserCopy);
+  const merged = copies.reduce((result, copy) => withCopy(result, copy), volume);
+  return has_data ? withCopy(merged, { node_id, mark, former_id, since: now, ...disposition }) : merged;
 }
 
 /**
  * What happens to the volumes of standbys. `redundant` means that the true copy has all their data, so the leader
  * deletes them.
  */
-export type CloneFate = Fate | 'redundant';
+export type CloneDisposition = CopyDisposition | 'redundant';
 
 /**
  * Must be called for every change of the true copy, and every replacement of its data. The standby is dropped at once,
  * since it has replicated other data. The new generation begins a new WAL chain, and makes work that began earlier
  * fail.
  */
-export function withNextGeneration(volume: Volume, clones: CloneFate, now: string): Volume {
+export function withNextGeneration(volume: Volume, clones: CloneDisposition, now: string): Volume {
   return { ...withoutStandby(volume, clones, now), generation: volume.generation + 1 };
 }
 
-export function withoutStandby(volume: Volume, fate: CloneFate, now: string): Volume {
+export function withoutStandby(volume: Volume, disposition: CloneDisposition, now: string): Volume {
   const { standby } = volume;
   if (!standby) return volume;
   const { generation, epoch, service, failovers, switchovers, history, unproven } = standby;
-  const rest = makeStandbyStatus({ generation, epoch, service, failovers, switchovers });
+  const baseStatus = makeStandbyStatus({ generation, epoch, service, failovers, switchovers });
   // Keep `history`: the next primary must prove that it has this WAL history before the clones are deleted.
-  if (fate === 'redundant')
-    return { ...volume, standby: { ...rest, history, unproven, left: Object.fromEntries(clonesOf(volume)) } };
-  const filled = filledClones(volume);
-  const left = Object.fromEntries(clonesOf(volume).filter(([id]) => !filled.some(([other]) => other === id)));
-  const kept = filled.map(([id, nodeId]) => cloneAsCopy(id, nodeId, fate, now));
-  return { ...volume, standby: { ...rest, left }, copies: [...volume.copies, ...kept] };
+  if (disposition === 'redundant')
+    return { ...volume, standby: { ...baseStatus, history, unproven, left: Object.fromEntries(listClones(volume)) } };
+  const filled = listClonesWithData(volume);
+  const left = Object.fromEntries(listClones(volume).filter(([id]) => !filled.some(([other]) => other === id)));
+  const kept = filled.map(([id, nodeId]) => convertCloneToCopy(id, nodeId, disposition, now));
+  return { ...volume, standby: { ...baseStatus, left }, copies: [...volume.copies, ...kept] };
 }
 
 /**
  * `settled_at` stays empty, so that what the standby's server writes while it stops does not turn a stale copy into a
  * split one.
  */
-export const cloneAsCopy = (id: string, node_id: string, fate: Fate, now: string): VolumeCopy =>
-  makeVolumeCopy({ node_id, name: cloneVolume(id, node_id), since: now, undated: true, ...fate, settled_at: '' });
+export const convertCloneToCopy = (
+  id: string,
+  node_id: string,
+  disposition: CopyDisposition,
+  now: string,
+): VolumeCopy =>
+  makeVolumeCopy({
+    node_id,
+    name: formatCloneVolumeName(id, node_id),
+    since: now,
+    undated: true,
+    ...disposition,
+    settled_at: '',
+  });
 
 /** Describes which copy becomes the true copy, and what happens to the others. */
-export interface Succession {
+export interface TrueCopyChange {
   /** The node of the new true copy. If empty, the next task chooses a node, and starts with an empty volume. */
   nodeId: string;
   /** The mark of the new true copy. Defaults to that copy's existing mark. */
   mark?: string;
   /** What happens to the current true copy, if it has data and is on another node. */
-  leaves: Fate;
+  oldCopy: CopyDisposition;
   /** What happens to the volumes of standbys. By default, they become split copies. */
-  clones?: CloneFate;
+  clones?: CloneDisposition;
   /**
    * The name under which the node has set aside its previous data. Empty if it had none, or if that data is the new
    * true copy.
@@ -132,15 +146,21 @@ export interface Succession {
 }
 
 /** Returns the volume after another copy has become the true copy. No other function changes `node_id`. */
-export function withTrueCopy(stored: Volume, succession: Succession): Volume {
-  const { nodeId, mark, leaves, clones = split('lost'), setAside = '', now } = succession;
+export function withTrueCopy(stored: Volume, change: TrueCopyChange): Volume {
+  const { nodeId, mark, oldCopy, clones = markSplit('lost'), setAside = '', now } = change;
   const volume = withNextGeneration(stored, clones, now);
-  const replaced = copyOn(volume, nodeId);
-  const copies = volume.copies.filter((copy) => copy !== replaced).map(outdated);
-  const isLeft = volume.has_data && volume.missing !== 'gone' && volume.node_id !== '' && volume.node_id !== nodeId;
-  if (isLeft) copies.push(makeVolumeCopy({ node_id: volume.node_id, mark: volume.mark, since: now, ...leaves }));
+  const replaced = findCopyOnNode(volume, nodeId);
+  const copies = volume.copies.filter((copy) => copy !== replaced).map(invalidateUserCopy);
+  const leavesOldCopy =
+    volume.has_data && volume.missing !== 'gone' && volume.node_id !== '' && volume.node_id !== nodeId;
+  if (leavesOldCopy)
+    copies.push(makeVolumeCopy({ node_id: volume.node_id, mark: volume.mark, since: now, ...oldCopy }));
   if (setAside !== '') {
-    const before = replaced ? outdated(replaced) : nodeId === volume.node_id ? stale(now) : split('found');
+    const before = replaced
+      ? invalidateUserCopy(replaced)
+      : nodeId === volume.node_id
+        ? markStale(now)
+        : markSplit('found');
     copies.push(makeVolumeCopy({ since: now, ...before, node_id: nodeId, name: setAside, mark: '' }));
   }
   return {
@@ -155,27 +175,32 @@ export function withTrueCopy(stored: Volume, succession: Succession): Volume {
 }
 
 /** Returns the volume after data was put into its new true copy, by a move or a restore. */
-export const withFilledCopy = (volume: Volume, succession: Succession): Volume =>
-  decided({ ...withTrueCopy(volume, succession), has_data: true });
+export const withFilledCopy = (volume: Volume, change: TrueCopyChange): Volume =>
+  withSurveyEnded({ ...withTrueCopy(volume, change), has_data: true });
 
 /** Returns the volume after its data was discarded. The next task starts with an empty volume. */
 export function withoutTrueCopy(volume: Volume, now: string): Volume {
   // When none of its data is left, the name is free for any stack.
   const creator = volume.copies.length > 0 || volume.backup_status.last_good_at !== '' ? volume.creator : '';
-  return withTrueCopy({ ...volume, has_data: false, creator }, { nodeId: '', leaves: stale(now), now });
+  return withTrueCopy({ ...volume, has_data: false, creator }, { nodeId: '', oldCopy: markStale(now), now });
 }
 
 /**
  * Returns a per-node record after its copy was removed. The record keeps its node: otherwise the volume tracker would
  * create a new record, with data, for as long as a task of that node is in the task history.
  */
-export const emptied = (volume: Volume): Volume => ({ ...volume, has_data: false, mark: '', missing: 'present' });
+export const withEmptiedData = (volume: Volume): Volume => ({
+  ...volume,
+  has_data: false,
+  mark: '',
+  missing: 'present',
+});
 
 /**
  * Ends a survey (the query of all nodes for their copies) that is still waiting for nodes, so that it cannot overrule a
  * user. Copies that those nodes report later become split.
  */
-export const decided = (volume: Volume): Volume =>
+export const withSurveyEnded = (volume: Volume): Volume =>
   volume.survey === 'after_recovery' || volume.awaited_nodes.length > 0
     ? { ...volume, survey: 'done', awaited_nodes: [] }
     : volume;
@@ -183,5 +208,5 @@ export const decided = (volume: Volume): Volume =>
 /**
  * A copy made by a user is identical to the true copy only until the true copy is used or replaced. Then it is stale.
  */
-export const outdated = (copy: VolumeCopy): VolumeCopy =>
+export const invalidateUserCopy = (copy: VolumeCopy): VolumeCopy =>
   copy.state === 'copied' ? { ...copy, state: 'stale' } : copy;

@@ -5,7 +5,7 @@
 import type { VolumeFinding } from './calls/survey.js';
 
 /** What the managers expect a node to have under a volume's name. */
-export interface Expected {
+export interface ExpectedVolume {
   /** The volume has data on this node. */
   mustExist?: boolean;
   /** Empty if the managers know no mark. */
@@ -25,7 +25,7 @@ const EPOCH = /\.epoch-(\d{1,15})$/;
  * Returns the epoch in a mark. A database with a standby gets a higher epoch with each new primary. So of two copies,
  * the one with the higher epoch has replaced the other.
  */
-export const epochOf = (mark = ''): number => Number(EPOCH.exec(mark)?.[1] ?? 0);
+export const parseMarkEpoch = (mark = ''): number => Number(EPOCH.exec(mark)?.[1] ?? 0);
 
 export const withEpoch = (mark: string, epoch: number): string =>
   mark.replace(EPOCH, '') + (epoch === 0 ? '' : `.epoch-${epoch}`);

@@ -6,8 +6,8 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
 import { findQuorumGroup, looksClustered } from '../disruption/members.js';
 import { STACK_LABEL } from '../labels.js';
-import { writesTo, type Mounter } from './names.js';
-import { slotsOf } from './policy.js';
+import { writesToVolume, type MountingTask } from './names.js';
+import { buildSlotTasks } from './policy.js';
 
 export interface ServiceLookup {
   byName(name: string): Service | undefined;
@@ -20,7 +20,7 @@ export interface StoreMembership {
   /** All services of the store. */
   services: Service[];
   /** A task for each member. */
-  members: Mounter[];
+  members: MountingTask[];
   /** Only the names of the volumes suggest a store. The replicas may be independent shards. */
   isGuessed: boolean;
 }
@@ -35,14 +35,14 @@ export const getStoreName = ({ quorum, name }: ServiceSpec): string => quorum?.g
 export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMembership | undefined {
   const service = volume.services
     .flatMap((name) => lookup.byName(name) ?? [])
-    .find(({ spec }) => looksClustered(spec) && slotsOf(spec).some((task) => writesTo(task, volume.name)));
+    .find(({ spec }) => looksClustered(spec) && buildSlotTasks(spec).some((task) => writesToVolume(task, volume.name)));
   if (!service) return undefined;
   const { quorum, labels } = service.spec;
   const isInGroup = ({ spec }: Service): boolean =>
     spec.quorum?.group === quorum?.group && spec.labels[STACK_LABEL] === labels[STACK_LABEL];
   const services = quorum?.group ? [...lookup.values()].filter(isInGroup) : [service];
-  const members = services.flatMap(({ spec }) => slotsOf(spec));
-  const writers = members.filter((task) => writesTo(task, volume.name));
+  const members = services.flatMap(({ spec }) => buildSlotTasks(spec));
+  const writers = members.filter((task) => writesToVolume(task, volume.name));
   const isGuessed = !quorum?.group && !volume.policy.backup?.same_dump;
   return members.length > 1 && writers.length === 1 ? { service, services, members, isGuessed } : undefined;
 }
@@ -51,8 +51,10 @@ export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMemb
  * Whether restoring only this member is refused. A guessed membership counts only if the cluster's defaults recognize
  * members.
  */
-export const isProtected = ({ isGuessed, service }: StoreMembership, cluster: Cluster | undefined): boolean =>
-  !isGuessed || findQuorumGroup(service.spec, cluster) !== undefined;
+export const isMemberRestoreRefused = (
+  { isGuessed, service }: StoreMembership,
+  cluster: Cluster | undefined,
+): boolean => !isGuessed || findQuorumGroup(service.spec, cluster) !== undefined;
 
 /** Returns a clause with the commands that restore the whole store. */
 export function describeWholeRestore({ stacks: [stack] }: Volume, { service, services }: StoreMembership): string {

@@ -2,29 +2,29 @@
  * Helpers for a service's volume policies (`ServiceSpec.volumes`): backups, sharing, standby, and what happens when the
  * volume's node is lost.
  */
-import { sameMessage } from '../../proto/objects.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { BackupPolicy, ServiceSpec, TaskSpec, VolumePolicy } from '../../proto/types.js';
-import { localVolumes } from '../service/local-volumes.js';
-import { lastingName, type Mounter } from './names.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
+import { resolveStableVolumeName, type MountingTask } from './names.js';
 
 /** Returns the sources of the mounts that a policy can name. */
-export function namedVolumes({ container_spec: { mounts } }: TaskSpec): string[] {
+export function listNamedVolumeSources({ container_spec: { mounts } }: TaskSpec): string[] {
   return [...new Set(mounts.flatMap(({ type, source }) => (type === 'volume' && source !== '' ? [source] : [])))];
 }
 
 /** Returns the sources of the mounts whose WAL is archived from the service's database. */
 export const listArchivedVolumes = ({ name, volumes, task_template }: ServiceSpec): string[] =>
-  mountedOnly(volumes, task_template)
+  filterMountedPolicies(volumes, task_template)
     .filter(({ backup }) => backup?.method === 'postgres' && ['', name].includes(backup.service))
     .map(({ source }) => source);
 
 /** Whether the policy sets anything. Otherwise the cluster's setting applies. */
-export const isChosen = ({ on_loss, backup, shared_by_tasks, standby }: VolumePolicy): boolean =>
+export const hasExplicitPolicy = ({ on_loss, backup, shared_by_tasks, standby }: VolumePolicy): boolean =>
   on_loss !== 'inherit' || backup !== null || shared_by_tasks || standby;
 
 /** Drops the policies of volumes that the tasks do not mount. */
-export function mountedOnly(policies: readonly VolumePolicy[], task: TaskSpec): VolumePolicy[] {
-  const sources = namedVolumes(task);
+export function filterMountedPolicies(policies: readonly VolumePolicy[], task: TaskSpec): VolumePolicy[] {
+  const sources = listNamedVolumeSources(task);
   return policies.filter(({ source }) => sources.includes(source));
 }
 
@@ -32,27 +32,28 @@ export function mountedOnly(policies: readonly VolumePolicy[], task: TaskSpec): 
  * Whether two specifications differ in their volume or backup policies, and in nothing else. Such a change affects no
  * task.
  */
-export const differsInPolicies = (before: ServiceSpec, after: ServiceSpec): boolean =>
-  !sameMessage(policiesOf(before), policiesOf(after)) && sameMessage({ ...before, ...policiesOf(after) }, after);
+export const differsOnlyInPolicies = (before: ServiceSpec, after: ServiceSpec): boolean =>
+  !isSameMessage(pickPolicies(before), pickPolicies(after)) &&
+  isSameMessage({ ...before, ...pickPolicies(after) }, after);
 
-const policiesOf = ({ volumes, stack_backup }: ServiceSpec) => ({ volumes, stack_backup });
+const pickPolicies = ({ volumes, stack_backup }: ServiceSpec) => ({ volumes, stack_backup });
 
 /**
  * Returns `earlier` with the stack backup policy of `current`, and with the current policies of the volumes that both
  * mount.
  */
-export function withPoliciesOf(present: ServiceSpec, earlier: ServiceSpec): ServiceSpec {
-  const mounted = namedVolumes(present.task_template);
-  const own = earlier.volumes.filter(({ source }) => !mounted.includes(source));
-  const volumes = [...mountedOnly(present.volumes, earlier.task_template), ...own];
-  return { ...earlier, volumes, stack_backup: present.stack_backup };
+export function withCurrentPolicies(current: ServiceSpec, earlier: ServiceSpec): ServiceSpec {
+  const mounted = listNamedVolumeSources(current.task_template);
+  const earlierOnly = earlier.volumes.filter(({ source }) => !mounted.includes(source));
+  const volumes = [...filterMountedPolicies(current.volumes, earlier.task_template), ...earlierOnly];
+  return { ...earlier, volumes, stack_backup: current.stack_backup };
 }
 
 /**
  * Returns a stand-in for the task in slot 1 of a service, with the fields that volume names depend on. The task need
  * not exist.
  */
-export const firstTaskOf = ({ name, labels, task_template }: ServiceSpec, id = name): Mounter => ({
+export const buildFirstSlotTask = ({ name, labels, task_template }: ServiceSpec, id = name): MountingTask => ({
   service_id: id,
   service_name: name,
   service_labels: labels,
@@ -61,28 +62,31 @@ export const firstTaskOf = ({ name, labels, task_template }: ServiceSpec, id = n
 });
 
 /** Like `buildFirstSlotTask`, for each slot of the service. */
-export const slotsOf = (spec: ServiceSpec): Mounter[] =>
-  Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, at) => ({ ...firstTaskOf(spec), slot: at + 1 }));
+export const buildSlotTasks = (spec: ServiceSpec): MountingTask[] =>
+  Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, index) => ({
+    ...buildFirstSlotTask(spec),
+    slot: index + 1,
+  }));
 
-export const UNTRACKED = {
+export const UNTRACKED_REASONS = {
   driver: 'it has a driver or driver options, so its data is not in the folder of an engine',
   name: "its name contains the node or the task's id, so the next task may get another volume",
 } as const;
 
 /** Returns why the store has no record of a volume that the service mounts. */
-export function whyUntracked(spec: ServiceSpec, source: string): string | undefined {
-  if (!localVolumes(spec.task_template).includes(source)) return UNTRACKED.driver;
-  return lastingName(source, firstTaskOf(spec)) === undefined ? UNTRACKED.name : undefined;
+export function findUntrackedReason(spec: ServiceSpec, source: string): string | undefined {
+  if (!listLocalVolumes(spec.task_template).includes(source)) return UNTRACKED_REASONS.driver;
+  return resolveStableVolumeName(source, buildFirstSlotTask(spec)) === undefined ? UNTRACKED_REASONS.name : undefined;
 }
 
 /**
  * The allowed values of the cluster's on-loss setting. A restore loses what was written since the backup, so it is
  * never a default.
  */
-export const CLUSTER_ON_LOSS = 'wait or empty. Only a volume with x-backup can choose restore';
+export const CLUSTER_ON_LOSS_CHOICES = 'wait or empty. Only a volume with x-backup can choose restore';
 
 /** Returns "daily 7, weekly 4", or "" for the default. */
-export const retentionText = (keep: BackupPolicy['keep']): string =>
+export const formatRetention = (keep: BackupPolicy['keep']): string =>
   Object.entries(keep ?? {})
     .flatMap(([period, count]) => (count ? [`${period} ${count}`] : []))
     .join(', ');

@@ -3,16 +3,16 @@
  * so a reference may include the node: NODE:VOLUME.
  */
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
-import { nodeName } from '../node/name.js';
-import { isFollowed } from './copies.js';
+import { getNodeName } from '../node/name.js';
+import { hasBoundServices } from './copies.js';
 
 /** Names of nodes, by id. */
-export type Names = Pick<ReadonlyMap<string, string>, 'get'>;
+export type NodeNameLookup = Pick<ReadonlyMap<string, string>, 'get'>;
 
-export const namesIn = ({ nodes }: { nodes: Pick<ReadonlyMap<string, Node>, 'get'> }): Names => ({
+export const createNodeNameLookup = ({ nodes }: { nodes: Pick<ReadonlyMap<string, Node>, 'get'> }): NodeNameLookup => ({
   get: (id) => {
     const node = nodes.get(id);
-    return node && (nodeName(node) || id);
+    return node && (getNodeName(node) || id);
   },
 });
 
@@ -27,35 +27,36 @@ export interface KnownCopy {
 }
 
 /** Returns all copies of the volume, the true copy first. */
-export function copiesOf(volume: Volume): KnownCopy[] {
-  const own = { volume, nodeId: volume.node_id, name: volume.name, state: 'true' } as const;
+export function listKnownCopies(volume: Volume): KnownCopy[] {
+  const trueCopy = { volume, nodeId: volume.node_id, name: volume.name, state: 'true' } as const;
   const others = volume.copies.map(({ node_id, name, state }) => ({
     volume,
     nodeId: node_id,
     name: name || volume.name,
     state,
   }));
-  return volume.node_id === '' ? others : [own, ...others];
+  return volume.node_id === '' ? others : [trueCopy, ...others];
 }
 
 /** Returns NODE:VOLUME, as commands take it. */
-export const copyRef = ({ nodeId, name }: KnownCopy, names: Names): string => `${names.get(nodeId) ?? nodeId}:${name}`;
+export const formatCopyRef = ({ nodeId, name }: KnownCopy, names: NodeNameLookup): string =>
+  `${names.get(nodeId) ?? nodeId}:${name}`;
 
 /**
  * Of several records with one name, returns those that a user most likely means. For example, the tasks of a global
  * service may mount a volume with the name of a database's volume, and extra replicas have their own copies. The user
  * means the database's volume.
  */
-export function meantOf(named: readonly Volume[]): readonly Volume[] {
-  if (named.some(isFollowed)) return named.filter(isFollowed);
-  return named.some(({ has_data }) => has_data) ? named.filter(({ has_data }) => has_data) : named;
+export function selectIntendedVolumes(sameName: readonly Volume[]): readonly Volume[] {
+  if (sameName.some(hasBoundServices)) return sameName.filter(hasBoundServices);
+  return sameName.some(({ has_data }) => has_data) ? sameName.filter(({ has_data }) => has_data) : sameName;
 }
 
 /** Returns the reference to the volume for use in commands. `all` must include all records with the volume's name. */
-export function volumeRef(volume: Volume, all: readonly Volume[], names: Names): string {
+export function formatVolumeRef(volume: Volume, all: readonly Volume[], names: NodeNameLookup): string {
   const others = all.filter(({ id, name }) => id !== volume.id && name === volume.name);
-  const [meant, ...more] = meantOf([volume, ...others]);
-  if (meant === volume && more.length === 0) return volume.name;
+  const [intended, ...more] = selectIntendedVolumes([volume, ...others]);
+  if (intended === volume && more.length === 0) return volume.name;
   const node = names.get(volume.node_id);
   return node === undefined ? volume.id : `${node}:${volume.name}`;
 }

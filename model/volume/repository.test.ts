@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BackupTargetSpec } from '../../proto/types.js';
-import { checkedAddress, indexAddress, MANAGERS, parseAddress, repositoryAddress } from './repository.js';
+import {
+  validateTargetSpec,
+  formatIndexAddress,
+  MANAGERS_VOLUME_ID,
+  parseTargetAddress,
+  formatRepositoryAddress,
+} from './repository.js';
 
 test('addresses get the form that restic reads', () => {
   const texts = {
@@ -13,11 +19,11 @@ test('addresses get the form that restic reads', () => {
     'sftp:me@h1:backups': 'sftp:me@h1:backups',
     '/mnt/my backups//': '/mnt/my backups',
   };
-  for (const [given, text] of Object.entries(texts)) assert.equal(parseAddress(given).text, text);
+  for (const [given, text] of Object.entries(texts)) assert.equal(parseTargetAddress(given).text, text);
 });
 
 test('an SFTP address names its user, host and port', () => {
-  const parts = (text: string): object => ({ ...parseAddress(text), text: '' });
+  const parts = (text: string): object => ({ ...parseTargetAddress(text), text: '' });
   const sftp = { kind: 'sftp', text: '' };
   assert.deepEqual(parts('sftp:me@corp@h1:/srv/a@b'), { ...sftp, user: 'me@corp', host: 'h1', port: 22 });
   assert.deepEqual(parts('sftp://me@[fd00::1]:2222//srv'), { ...sftp, user: 'me', host: 'fd00::1', port: 2222 });
@@ -40,7 +46,8 @@ test('a wrong address is refused with the cause', () => {
     'sftp:me@host:2222:/srv': /with a port/,
     'sftp:me@host:~/backups': /home folder/,
   };
-  for (const [address, message] of Object.entries(causes)) assert.throws(() => parseAddress(address), { message });
+  for (const [address, message] of Object.entries(causes))
+    assert.throws(() => parseTargetAddress(address), { message });
 });
 
 test('an address with a password is refused, and not repeated', () => {
@@ -53,7 +60,11 @@ test('an address with a password is refused, and not repeated', () => {
     's3:https://host/bucket?Signature=hunter2',
   ];
   for (const address of addresses)
-    assert.throws(() => parseAddress(address), { message: /^(?!.*hunter2).*must not contain a password/ }, address);
+    assert.throws(
+      () => parseTargetAddress(address),
+      { message: /^(?!.*hunter2).*must not contain a password/ },
+      address,
+    );
 });
 
 test('each kind of target needs its own credentials', () => {
@@ -62,17 +73,17 @@ test('each kind of target needs its own credentials', () => {
     ...{ managers_schedule: '', managers_keep: null },
     credentials: { password: 'p', access_key_id: '', secret_access_key: '', ssh_key: '', ...more },
   });
-  assert.equal(checkedAddress(target('/mnt', {})).kind, 'folder');
-  assert.throws(() => checkedAddress(target('/mnt', { password: '\n' })), /the password must be given/);
-  assert.throws(() => checkedAddress(target('s3:h1/b', { access_key_id: 'a' })), /secret access key must be given/);
-  assert.throws(() => checkedAddress(target('sftp:me@h1:/b', {}, 'h1 key')), /SSH key must be given/);
-  assert.throws(() => checkedAddress(target('sftp://me@h1:23//b', { ssh_key: 'k' })), /"ssh-keyscan -p 23 h1"/);
+  assert.equal(validateTargetSpec(target('/mnt', {})).kind, 'folder');
+  assert.throws(() => validateTargetSpec(target('/mnt', { password: '\n' })), /the password must be given/);
+  assert.throws(() => validateTargetSpec(target('s3:h1/b', { access_key_id: 'a' })), /secret access key must be given/);
+  assert.throws(() => validateTargetSpec(target('sftp:me@h1:/b', {}, 'h1 key')), /SSH key must be given/);
+  assert.throws(() => validateTargetSpec(target('sftp://me@h1:23//b', { ssh_key: 'k' })), /"ssh-keyscan -p 23 h1"/);
 });
 
 test('each volume of each cluster has its own folder', () => {
-  const of = (volumeId: string, clusterId = 'c1'): string => repositoryAddress('/mnt/', { clusterId, volumeId });
+  const of = (volumeId: string, clusterId = 'c1'): string => formatRepositoryAddress('/mnt/', { clusterId, volumeId });
   assert.equal(of('db@h1.example'), '/mnt/c1/db@h1.example');
-  assert.equal(of(MANAGERS), '/mnt/c1/_managers');
+  assert.equal(of(MANAGERS_VOLUME_ID), '/mnt/c1/_managers');
   assert.equal(of('db@a/ü=', '..'), '/mnt/=2e./db@a=2f=c3=bc=3d');
-  assert.equal(indexAddress('sftp:me@h1:/srv/'), 'sftp:me@h1:/srv/_index');
+  assert.equal(formatIndexAddress('sftp:me@h1:/srv/'), 'sftp:me@h1:/srv/_index');
 });

@@ -8,7 +8,7 @@ import type { BackupTargetSpec } from '../../proto/types.js';
 export const DEFAULT_RESTIC_IMAGE = 'restic/restic:0.18.1';
 
 /** Takes the place of a volume id for the repository of the managers' backups. No volume name begins with "_". */
-export const MANAGERS = '_managers';
+export const MANAGERS_VOLUME_ID = '_managers';
 
 /**
  * The folder of the index: a repository with one snapshot for each other repository, since restic cannot list
@@ -40,23 +40,24 @@ const SFTP_URL = new RegExp(String.raw`^//${USER}@${HOST}(?::(?<port>\d+))?/(?<p
 const SFTP_SHORT = new RegExp(String.raw`^${USER}@(?<host>\w[\w.-]*):(?<path>.+)$`);
 
 /** Throws INVALID_FIELD or INVALID_SPEC. No message repeats an address that may contain a password. */
-export function parseAddress(given: string): TargetAddress {
-  const address = given.trim();
+export function parseTargetAddress(input: string): TargetAddress {
+  const address = input.trim();
   if (!address.startsWith('/') && hasPassword(address)) {
     const problem = 'the address of a backup target must not contain a password or a key, since everybody can see it';
     throw swarmError('INVALID_SPEC', { problem });
   }
-  if (/\p{Cc}/u.test(address)) throw invalid(JSON.stringify(address).slice(1, -1), 'it has a control character');
-  if (address.split('/').includes('..')) throw invalid(address, 'write the path without ".."');
+  if (/\p{Cc}/u.test(address))
+    throw createAddressError(JSON.stringify(address).slice(1, -1), 'it has a control character');
+  if (address.split('/').includes('..')) throw createAddressError(address, 'write the path without ".."');
   const text = address.replace(/(?<!\/)\/+$/, '');
   if (address.startsWith('/')) {
-    if (text === '') throw invalid(address, 'name a folder below it');
+    if (text === '') throw createAddressError(address, 'name a folder below it');
     return { kind: 'folder', text };
   }
   const [, scheme = '', rest = ''] = /^(\w+):(.*)$/.exec(text) ?? [];
   if (scheme.toLowerCase() === 's3') return parseS3(address, rest);
   if (scheme.toLowerCase() === 'sftp') return parseSftp(address, rest);
-  throw invalid(address, `use ${S3_FORM}, ${SFTP_FORMS}, or the absolute path of a folder on the nodes`);
+  throw createAddressError(address, `use ${S3_FORM}, ${SFTP_FORMS}, or the absolute path of a folder on the nodes`);
 }
 
 /**
@@ -71,70 +72,72 @@ function hasPassword(address: string): boolean {
 function parseS3(address: string, rest: string): TargetAddress {
   // Other tools write s3://BUCKET/PATH. restic would mistake that bucket for a host.
   if (rest.startsWith('//'))
-    throw invalid(address, `name the server too: ${S3_FORM}. That of Amazon is s3.REGION.amazonaws.com`);
+    throw createAddressError(address, `name the server too: ${S3_FORM}. That of Amazon is s3.REGION.amazonaws.com`);
   const { scheme = '', port, path } = S3.exec(rest)?.groups ?? {};
-  if (path === undefined) throw invalid(address, `use ${S3_FORM}. The path may be left out`);
-  checkUrlParts(address, port, path);
+  if (path === undefined) throw createAddressError(address, `use ${S3_FORM}. The path may be left out`);
+  validateUrlParts(address, port, path);
   return { kind: 's3', text: `s3:${scheme.toLowerCase()}${rest.slice(scheme.length)}` };
 }
 
 function parseSftp(address: string, rest: string): TargetAddress {
   const { user, host, port, path } = (SFTP_URL.exec(rest) ?? SFTP_SHORT.exec(rest))?.groups ?? {};
-  if (user === undefined || host === undefined || path === undefined) throw invalid(address, `use ${SFTP_FORMS}`);
-  if (rest.startsWith('//')) checkUrlParts(address, port, path);
-  else if (/^\d+[:/]/.test(path)) throw invalid(address, 'with a port, use sftp://USER@HOST:PORT//PATH');
-  if (path.startsWith('~')) throw invalid(address, 'leave out "~/": a relative path begins in the home folder');
+  if (user === undefined || host === undefined || path === undefined)
+    throw createAddressError(address, `use ${SFTP_FORMS}`);
+  if (rest.startsWith('//')) validateUrlParts(address, port, path);
+  else if (/^\d+[:/]/.test(path)) throw createAddressError(address, 'with a port, use sftp://USER@HOST:PORT//PATH');
+  if (path.startsWith('~'))
+    throw createAddressError(address, 'leave out "~/": a relative path begins in the home folder');
   const name = host.replace(/^\[|\]$/g, '');
   return { kind: 'sftp', text: `sftp:${rest}`, user, host: name, port: port === undefined ? SSH_PORT : Number(port) };
 }
 
-function checkUrlParts(address: string, port: string | undefined, path: string): void {
+function validateUrlParts(address: string, port: string | undefined, path: string): void {
   if (port !== undefined && (Number(port) < 1 || Number(port) > PORT_MAX))
-    throw invalid(address, `a port is a number from 1 to ${PORT_MAX}`);
-  if (/[?#%]/.test(path)) throw invalid(address, 'its path must not contain "?", "#" or "%"');
+    throw createAddressError(address, `a port is a number from 1 to ${PORT_MAX}`);
+  if (/[?#%]/.test(path)) throw createAddressError(address, 'its path must not contain "?", "#" or "%"');
 }
 
-const invalid = (value: string, expected: string): SwarmError =>
+const createAddressError = (value: string, expected: string): SwarmError =>
   swarmError('INVALID_FIELD', { field: 'address of a backup target', value, expected });
 
 /**
  * Checks that the target has all credentials that its kind needs, and returns its parsed address. Throws MISSING_FIELD,
  * and the errors of `parseTargetAddress`.
  */
-export function checkedAddress({ address: text, credentials, known_hosts }: BackupTargetSpec): TargetAddress {
-  const address = parseAddress(text);
-  const need = (value: string | undefined, field: string, expected: string): void => {
+export function validateTargetSpec({ address: text, credentials, known_hosts }: BackupTargetSpec): TargetAddress {
+  const address = parseTargetAddress(text);
+  const requireField = (value: string | undefined, field: string, expected: string): void => {
     if (!value?.trim()) throw swarmError('MISSING_FIELD', { field, expected });
   };
-  need(credentials?.password, 'the password', 'it encrypts the backups');
+  requireField(credentials?.password, 'the password', 'it encrypts the backups');
   if (address.kind === 's3') {
     // Without keys, restic would ask the cloud's metadata service, and so use the rights of the host.
-    need(credentials?.access_key_id, 'the id of the access key', 'an S3 target needs it');
-    need(credentials?.secret_access_key, 'the secret access key', 'an S3 target needs it');
+    requireField(credentials?.access_key_id, 'the id of the access key', 'an S3 target needs it');
+    requireField(credentials?.secret_access_key, 'the secret access key', 'an S3 target needs it');
   } else if (address.kind === 'sftp') {
-    need(credentials?.ssh_key, 'the private SSH key', 'an SFTP target needs one without a passphrase');
+    requireField(credentials?.ssh_key, 'the private SSH key', 'an SFTP target needs one without a passphrase');
     const port = address.port === SSH_PORT ? '' : `-p ${address.port} `;
-    need(known_hosts, 'the host key of the server', `"ssh-keyscan ${port}${address.host}" prints it`);
+    requireField(known_hosts, 'the host key of the server', `"ssh-keyscan ${port}${address.host}" prints it`);
   }
   return address;
 }
 
 /** Returns the folder of a repository below the address of its target. */
-export const repositoryFolder = ({ clusterId, volumeId }: RepositoryName): string =>
-  `${folderName(clusterId)}/${folderName(volumeId)}`;
+export const formatRepositoryFolder = ({ clusterId, volumeId }: RepositoryName): string =>
+  `${escapeFolderName(clusterId)}/${escapeFolderName(volumeId)}`;
 
 /** Returns the address that users give to restic: ADDRESS/CLUSTER_ID/VOLUME_ID. */
-export const repositoryAddress = (address: string, name: RepositoryName): string =>
-  `${parseAddress(address).text}/${repositoryFolder(name)}`;
+export const formatRepositoryAddress = (address: string, name: RepositoryName): string =>
+  `${parseTargetAddress(address).text}/${formatRepositoryFolder(name)}`;
 
 /** Returns the address of a backup target, given the address of one of its repositories. */
-export const targetAddressOf = (repository: string): string => repository.split('/').slice(0, -2).join('/');
+export const extractTargetAddress = (repository: string): string => repository.split('/').slice(0, -2).join('/');
 
-export const indexAddress = (address: string): string => `${parseAddress(address).text}/${INDEX_FOLDER}`;
+export const formatIndexAddress = (address: string): string => `${parseTargetAddress(address).text}/${INDEX_FOLDER}`;
 
 /**
  * An id may contain a node's name, which can be any text. Unsafe bytes become "=" and two hex digits. With "%" as the
  * escape character, restic would decode them in some addresses and not in others.
  */
-const folderName = (id: string): string =>
-  id.replace(/^\.|[^\w.@-]/gu, (odd) => Buffer.from(odd).toString('hex').replace(/../g, '=$&'));
+const escapeFolderName = (id: string): string =>
+  id.replace(/^\.|[^\w.@-]/gu, (character) => Buffer.from(character).toString('hex').replace(/../g, '=$&'));

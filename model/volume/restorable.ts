@@ -3,20 +3,20 @@
  */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { BackupStatus } from '../../proto/types.js';
-import { later, type Span } from './spans.js';
+import { pickLaterTime, type RestorableSpan } from './spans.js';
 
 /**
  * Returns the restorable span since the last gap in the WAL or the last restore. Only the backup target knows earlier
  * spans. Returns undefined if the backup method archives no WAL, or if there is no base backup yet.
  */
-export function restorableOf({ archive }: BackupStatus): Span | undefined {
+export function getRestorableSpan({ archive }: BackupStatus): RestorableSpan | undefined {
   if (!archive?.has_base || archive.restorable_from === '') return undefined;
   const { restorable_from: from, stored_until: stored } = archive;
-  return { from, until: later(from, stored) };
+  return { from, until: pickLaterTime(from, stored) };
 }
 
 /** Returns how far the WAL archive lags behind the database. Returns undefined if there is no restorable archive. */
-export function lagOf(status: BackupStatus, now: Millis): Millis | undefined {
-  const span = restorableOf(status);
+export function computeArchiveLag(status: BackupStatus, now: Millis): Millis | undefined {
+  const span = getRestorableSpan(status);
   return span && Math.max(0, now - parseTime(span.until));
 }

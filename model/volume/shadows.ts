@@ -5,33 +5,33 @@
  */
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Mount } from '../../proto/types.js';
-import { howToMarkCache, isCacheIn, plainTarget } from './anonymous.js';
-import { lastingName, type Mounter } from './names.js';
+import { formatCacheLabelAdvice, isLabeledAsCache, normalizeMountTarget } from './anonymous.js';
+import { resolveStableVolumeName, type MountingTask } from './names.js';
 
-export const isWithin = (path: string, folder: string): boolean =>
-  `${plainTarget(path)}/`.startsWith(`${plainTarget(folder)}/`);
+export const isWithinFolder = (path: string, folder: string): boolean =>
+  `${normalizeMountTarget(path)}/`.startsWith(`${normalizeMountTarget(folder)}/`);
 
 /**
  * Returns the mount of the named volume that a VOLUME at `path` shadows. A mount that the user has put at `path` is
  * intentional, and does not count.
  */
-export function shadowedMount(mounts: readonly Mount[], path: string): Mount | undefined {
+export function findShadowedMount(mounts: readonly Mount[], path: string): Mount | undefined {
   const [innermost] = mounts
-    .filter(({ target }) => isWithin(path, target))
+    .filter(({ target }) => isWithinFolder(path, target))
     .sort((a, b) => b.target.length - a.target.length);
   if (innermost?.type !== 'volume' || innermost.source === '' || innermost.read_only) return undefined;
-  return plainTarget(innermost.target) === plainTarget(path) ? undefined : innermost;
+  return normalizeMountTarget(innermost.target) === normalizeMountTarget(path) ? undefined : innermost;
 }
 
-export const isCacheOf = ({ service_labels, spec }: Mounter, path: string): boolean =>
-  isCacheIn([service_labels, spec.container_spec.labels], path);
+export const isTaskCachePath = ({ service_labels, spec }: MountingTask, path: string): boolean =>
+  isLabeledAsCache([service_labels, spec.container_spec.labels], path);
 
 /**
  * Whether the task's anonymous volume at `path` shadows a folder of the volume `name`, and is not labeled as a cache.
  */
-export function shadows(task: Mounter, path: string, name: string): boolean {
-  const mount = shadowedMount(task.spec.container_spec.mounts, path);
-  return mount !== undefined && lastingName(mount.source, task) === name && !isCacheOf(task, path);
+export function shadowsVolume(task: MountingTask, path: string, name: string): boolean {
+  const mount = findShadowedMount(task.spec.container_spec.mounts, path);
+  return mount !== undefined && resolveStableVolumeName(mount.source, task) === name && !isTaskCachePath(task, path);
 }
 
 /** Data that a task has written to an anonymous volume. */
@@ -44,24 +44,28 @@ export interface StrayData extends AnonymousVolume {
  * Returns the data that tasks have written to anonymous volumes, the largest first. `tasks` are the tasks on one node
  * that mount the volume `name`, and `anonymous` is what that node reports.
  */
-export const strayData = (
+export const listStrayData = (
   name: string,
-  tasks: readonly Mounter[],
+  tasks: readonly MountingTask[],
   anonymous: readonly AnonymousVolume[],
 ): StrayData[] =>
   anonymous
     .flatMap((volume) => {
       const task = tasks.find(({ service_name }) => service_name === volume.service);
-      if (!task || volume.written_bytes === 0 || isCacheOf(task, volume.target)) return [];
-      return { ...volume, isShadow: shadows(task, volume.target, name) };
+      if (!task || volume.written_bytes === 0 || isTaskCachePath(task, volume.target)) return [];
+      return { ...volume, isShadow: shadowsVolume(task, volume.target, name) };
     })
     .sort((a, b) => b.written_bytes - a.written_bytes);
 
-export const strayText = ({ service, target, isShadow }: StrayData, name: string): string =>
+export const describeStrayData = ({ service, target, isShadow }: StrayData, name: string): string =>
   `${service} writes to ${target}, which is not in the volume ${name} but in an anonymous one` +
   `${isShadow ? ', since its image has a VOLUME there' : ''}. Its next task starts without that data`;
 
-export const strayAdvice = ({ service, target, name: anonymous }: StrayData, name: string, node: string): string =>
+export const formatStrayDataAdvice = (
+  { service, target, name: anonymous }: StrayData,
+  name: string,
+  node: string,
+): string =>
   `If that is all of its data, run "swarm service stop ${service}" and "swarm volume cp --replace ${node}:${anonymous} ${node}:${name}", ` +
   `mount ${name} at ${target}, deploy, and run "swarm service start ${service}". ` +
-  `Otherwise mount a second named volume there. ${howToMarkCache([target])}`;
+  `Otherwise mount a second named volume there. ${formatCacheLabelAdvice([target])}`;

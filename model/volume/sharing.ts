@@ -2,12 +2,12 @@
  * Chooses which copy of a volume the services with `x-shared` use together. The leader and the deploy plan both call
  * this, so that they agree. Pure.
  */
-import { isWanted } from '../task/state.js';
+import { isDesiredToRun } from '../task/state.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
-import { isFollowed, isUsedBy } from './copies.js';
+import { hasBoundServices, isServiceBoundTo } from './copies.js';
 
 /** A service that mounts the volume. */
-export interface Mounting {
+export interface MountingService {
   name: string;
   writes: boolean;
   /** Whether the service has `x-shared` for the volume. */
@@ -16,38 +16,46 @@ export interface Mounting {
   tasks: readonly Task[];
 }
 
-export interface Candidates {
+export interface SharedRecordCandidates {
   /** The store's records with the volume's name. Replicas without `x-shared` leave one record for each node. */
   records: readonly Volume[];
-  nodeOf: (volume: Volume) => Node | undefined;
+  getNode: (volume: Volume) => Node | undefined;
   /** Whether a service with `x-shared` may run on the node with this record's data. */
-  suits: (volume: Volume) => boolean;
+  isPlaceable: (volume: Volume) => boolean;
 }
 
 /** Returns the node with the task's data. For an unassigned task, that is the node of the previous task in its slot. */
-export const placeOfData = ({ node_id, data_node_id }: Task): string => node_id || data_node_id;
+export const getDataNodeId = ({ node_id, data_node_id }: Task): string => node_id || data_node_id;
 
 /**
  * Returns the record to which all services with `x-shared` are bound, or undefined if they need a new record. A copy
  * that was only read is empty or outdated, so a writer's copy is preferred.
  */
-export function recordToShare(users: readonly Mounting[], { records, nodeOf, suits }: Candidates): Volume | undefined {
-  const isOf = (volume: Volume, { name, tasks }: Mounting): boolean =>
-    isUsedBy(volume, name) ||
-    (volume.node_id !== '' && tasks.some((task) => isWanted(task) && placeOfData(task) === volume.node_id));
-  const isSettled = (volume: Volume): boolean => volume.policy.shared_by_tasks && volume.services.length > 0;
+export function chooseSharedRecord(
+  users: readonly MountingService[],
+  { records, getNode, isPlaceable }: SharedRecordCandidates,
+): Volume | undefined {
+  const isUsedByService = (volume: Volume, { name, tasks }: MountingService): boolean =>
+    isServiceBoundTo(volume, name) ||
+    (volume.node_id !== '' && tasks.some((task) => isDesiredToRun(task) && getDataNodeId(task) === volume.node_id));
+  const isAlreadyShared = (volume: Volume): boolean => volume.policy.shared_by_tasks && volume.services.length > 0;
   const isCandidate = (volume: Volume): boolean =>
-    isSettled(volume) || users.some((user) => user.shares && isOf(volume, user)) || suits(volume);
-  const merits: readonly ((volume: Volume) => boolean)[] = [
-    isSettled,
-    (volume) => users.some(({ name, writes, shares }) => writes && shares && isUsedBy(volume, name)),
+    isAlreadyShared(volume) ||
+    users.some((user) => user.shares && isUsedByService(volume, user)) ||
+    isPlaceable(volume);
+  const preferences: readonly ((volume: Volume) => boolean)[] = [
+    isAlreadyShared,
+    (volume) => users.some(({ name, writes, shares }) => writes && shares && isServiceBoundTo(volume, name)),
     ({ has_data }) => has_data,
-    (volume) => users.some((user) => user.writes && isOf(volume, user)),
-    (volume) => users.some(({ name, shares }) => shares && isUsedBy(volume, name)),
-    isFollowed,
-    (volume) => nodeOf(volume)?.status.state === 'ready',
+    (volume) => users.some((user) => user.writes && isUsedByService(volume, user)),
+    (volume) => users.some(({ name, shares }) => shares && isServiceBoundTo(volume, name)),
+    hasBoundServices,
+    (volume) => getNode(volume)?.status.state === 'ready',
   ];
-  const best = merits.reduce((left, has) => (left.some(has) ? left.filter(has) : left), records.filter(isCandidate));
+  const best = preferences.reduce(
+    (remaining, isPreferred) => (remaining.some(isPreferred) ? remaining.filter(isPreferred) : remaining),
+    records.filter(isCandidate),
+  );
   // The plan must name the copy that the leader will choose, so ties are broken by the immutable id.
   return best.toSorted((a, b) => (a.id < b.id ? -1 : 1))[0];
 }

@@ -2,56 +2,57 @@
  * Computes the time spans to which a database can be restored (point-in-time recovery), from its base backups and the
  * parts of its WAL archive. A chain is one unbroken WAL history. Pure.
  */
-import { parseTime, rfc3339, SECOND } from '../../lib/clock.js';
+import { parseTime, formatRfc3339, SECOND } from '../../lib/clock.js';
 import type { ArchiveStatus } from '../../proto/types.js';
-import { partsFor } from './archive.js';
+import { listReplayableParts } from './archive.js';
 import type { ArchivePart } from './calls/archive.js';
-import type { Base, StoredBackup } from './calls/backup.js';
-import { furtherOf } from './wal.js';
+import type { BaseBackup, StoredBackup } from './calls/backup.js';
+import { pickFurtherPosition } from './wal.js';
 
 /** Both times are in RFC 3339, and inclusive. */
-export interface Span {
+export interface RestorableSpan {
   from: string;
   until: string;
 }
 
 /** Drops the fractional seconds of an RFC 3339 time. */
-export const toSecond = (time: string): string => time.replace(/\.\d+/, '');
+export const truncateToSecond = (time: string): string => time.replace(/\.\d+/, '');
 
 /** Rounds an RFC 3339 time up to a whole second. */
-export const nextSecond = (time: string): string => toSecond(rfc3339(Math.ceil(parseTime(time) / SECOND) * SECOND));
+export const roundUpToSecond = (time: string): string =>
+  truncateToSecond(formatRfc3339(Math.ceil(parseTime(time) / SECOND) * SECOND));
 
 /** Either time may be "". */
-export const later = (a: string, b: string): string => (a === '' || parseTime(b) > parseTime(a) ? b : a);
-export const earlier = (a: string, b: string): string => (a === '' || parseTime(b) < parseTime(a) ? b : a);
+export const pickLaterTime = (a: string, b: string): string => (a === '' || parseTime(b) > parseTime(a) ? b : a);
+export const pickEarlierTime = (a: string, b: string): string => (a === '' || parseTime(b) < parseTime(a) ? b : a);
 
 /** `parts` is the whole archive, oldest first. Without archived WAL, the span is a single moment. */
-export const spanOf = (base: Base, parts: readonly ArchivePart[]): Span => ({
+export const computeRestorableSpan = (base: BaseBackup, parts: readonly ArchivePart[]): RestorableSpan => ({
   from: base.ended,
-  until: later(base.ended, archivedUntil(base, parts)),
+  until: pickLaterTime(base.ended, computeArchivedUntil(base, parts)),
 });
 
 /** Returns the time up to which the parts after a base backup contain all commits, or "". */
-export function archivedUntil(base: Base, parts: readonly ArchivePart[]): string {
-  const end = partsFor(base, parts).at(-1)?.last ?? '';
+export function computeArchivedUntil(base: BaseBackup, parts: readonly ArchivePart[]): string {
+  const end = listReplayableParts(base, parts).at(-1)?.last ?? '';
   // A part that a later part repeats may still have a later `until`.
   const reached = parts.filter(({ chain, last }) => chain === base.chain && last <= end);
-  return reached.map(({ until }) => until).reduce(later, '');
+  return reached.map(({ until }) => until).reduce(pickLaterTime, '');
 }
 
 /** Returns the spans of the good base backups, oldest first. Overlapping spans are merged. */
-export function spansOf(backups: readonly StoredBackup[], parts: readonly ArchivePart[]): Span[] {
-  const spans: Span[] = [];
+export function listRestorableSpans(backups: readonly StoredBackup[], parts: readonly ArchivePart[]): RestorableSpan[] {
+  const spans: RestorableSpan[] = [];
   for (const { base, suspect } of backups) {
     if (!base || suspect) continue;
-    const [last, span] = [spans.at(-1), spanOf(base, parts)];
-    if (last && parseTime(span.from) <= parseTime(last.until)) last.until = later(last.until, span.until);
+    const [last, span] = [spans.at(-1), computeRestorableSpan(base, parts)];
+    if (last && parseTime(span.from) <= parseTime(last.until)) last.until = pickLaterTime(last.until, span.until);
     else spans.push(span);
   }
   return spans;
 }
 
-export const covers = ({ from, until }: Span, at: string): boolean =>
+export const spanCovers = ({ from, until }: RestorableSpan, at: string): boolean =>
   parseTime(from) <= parseTime(at) && parseTime(at) <= parseTime(until);
 
 /**
@@ -62,19 +63,19 @@ export function withStoredUntil(parts: readonly ArchivePart[], archive?: Archive
   const last = parts.findLast(({ chain }) => chain === archive?.chain);
   const { stored_until: until = '', stored_position: position = '' } = archive ?? {};
   // Copy the position along with the time, since the part that had both may have been removed.
-  const extended = (part: ArchivePart): ArchivePart => ({
+  const extendPart = (part: ArchivePart): ArchivePart => ({
     ...part,
-    until: later(until, part.until),
-    position: furtherOf(position, part.position ?? ''),
+    until: pickLaterTime(until, part.until),
+    position: pickFurtherPosition(position, part.position ?? ''),
   });
-  return parts.map((part) => (part === last && until !== '' ? extended(part) : part));
+  return parts.map((part) => (part === last && until !== '' ? extendPart(part) : part));
 }
 
 /** Returns "from A to B, and from C to D". Each time is within its span, so that `--at` accepts it as printed. */
-export function spansText(spans: readonly Span[]): string {
-  const words = spans.map((span) => {
-    const from = nextSecond(span.from);
-    return covers(span, from) ? `from ${from} to ${toSecond(span.until)}` : `at ${span.from}`;
+export function formatSpans(spans: readonly RestorableSpan[]): string {
+  const phrases = spans.map((span) => {
+    const from = roundUpToSecond(span.from);
+    return spanCovers(span, from) ? `from ${from} to ${truncateToSecond(span.until)}` : `at ${span.from}`;
   });
-  return words.join(', and ');
+  return phrases.join(', and ');
 }

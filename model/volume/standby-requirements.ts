@@ -4,7 +4,7 @@
  */
 import type { BackupPolicy } from '../../proto/types.js';
 import { EXEC_LABEL, isExecOff } from '../labels.js';
-import { placeholdersIn } from '../variables/placeholders.js';
+import { listPlaceholderNames } from '../variables/placeholders.js';
 
 export interface StandbyCandidate {
   /** The service is replicated, with at most one replica and no autoscaling. */
@@ -19,7 +19,7 @@ export interface StandbyCandidate {
   /** The service's other local volumes, which bind the task to their node. */
   otherVolumes: readonly string[];
   /** Why the store has no record of the volume, if it has none. */
-  whyUntracked: string | undefined;
+  untrackedReason: string | undefined;
   isShared: boolean;
   mayStartEmpty: boolean;
   backupMethod: BackupPolicy['method'] | undefined;
@@ -27,13 +27,13 @@ export interface StandbyCandidate {
 
 export const NO_STANDBY_IN_PODS = 'the service must not share a network namespace with another one';
 
-export const boundByVolume = (name: string): string =>
+export const describeBlockingVolume = (name: string): string =>
   `the service also needs the volume ${name}, which a failover would leave behind`;
 
-export const whyNoStandby = (candidate: StandbyCandidate): string | undefined =>
-  serviceFault(candidate) ?? volumeFault(candidate);
+export const findUnmetStandbyRequirement = (candidate: StandbyCandidate): string | undefined =>
+  findServiceProblem(candidate) ?? findVolumeProblem(candidate);
 
-function serviceFault({
+function findServiceProblem({
   isSingle,
   isInPod,
   hasOverlay,
@@ -46,14 +46,14 @@ function serviceFault({
   if (!hasOverlay) return 'the standby must reach the service: give that an overlay network';
   if (isExecOff(labels)) return `the managers run commands in its container: remove the label ${EXEC_LABEL}=off`;
   if (entrypoint.length > 0) return 'the standby cannot run a custom entrypoint: remove it';
-  return findCommandFault(args);
+  return findStandbyCommandProblem(args);
 }
 
 /** Whether the command starts the server directly. A custom script might start a standby, or only a client. */
 export const startsPostgres = (args: readonly string[]): boolean => /^(postgres$|-)/.test(args[0] ?? 'postgres');
 
-export function findCommandFault(args: readonly string[]): string | undefined {
-  const [sealed] = startsPostgres(args) ? [] : placeholdersIn(args[0] ?? '');
+export function findStandbyCommandProblem(args: readonly string[]): string | undefined {
+  const [sealed] = startsPostgres(args) ? [] : listPlaceholderNames(args[0] ?? '');
   if (sealed !== undefined)
     return `its command cannot be checked, since ${sealed} is sealed. If it is no password, store it with "swarm stack env set --plain"`;
   if (!startsPostgres(args))
@@ -69,25 +69,25 @@ const FILE_SETTING = /^(?:--|-c\s*)?(?:config|hba|ident)[_-]file=(.+)/i;
 
 /** Returns the files and folders in which the command tells the server to look for its settings. */
 export const listSettingsPaths = (args: readonly string[]): string[] =>
-  args.flatMap((arg, at) =>
-    args[at - 1] === '-D' ? arg : ((/^-D(.+)/.exec(arg) ?? FILE_SETTING.exec(arg))?.[1] ?? []),
+  args.flatMap((arg, index) =>
+    args[index - 1] === '-D' ? arg : ((/^-D(.+)/.exec(arg) ?? FILE_SETTING.exec(arg))?.[1] ?? []),
   );
 
-function volumeFault({
+function findVolumeProblem({
   isReadOnly,
   hasSubpath,
   otherVolumes: [other],
-  whyUntracked,
+  untrackedReason,
   isShared,
   mayStartEmpty,
   backupMethod,
 }: StandbyCandidate): string | undefined {
-  if (whyUntracked !== undefined) return whyUntracked;
+  if (untrackedReason !== undefined) return untrackedReason;
   if (isShared) return 'only one task may write to a database: remove x-shared';
   if (mayStartEmpty) return 'on-loss "empty" would start an empty database beside the standby';
   if (isReadOnly) return 'the service mounts it read-only';
   if (hasSubpath) return 'the service mounts only a part of it, but a failover replaces the whole';
-  if (other !== undefined) return boundByVolume(other);
+  if (other !== undefined) return describeBlockingVolume(other);
   if (backupMethod !== undefined && backupMethod !== 'postgres' && backupMethod !== 'dump')
     return `its backups have the method "${backupMethod}": give the volume an x-backup with the method "postgres" or "dump"`;
   return undefined;

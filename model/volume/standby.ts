@@ -9,10 +9,10 @@ import { withEpoch } from './marks.js';
 /** The standby's role in the database. The name of its replication slot begins with this name. */
 export const STANDBY_ROLE = 'swarm_standby';
 
-export const wantsStandby = ({ in_use, policy }: Volume): boolean => in_use && policy.standby;
+export const shouldHaveStandby = ({ in_use, policy }: Volume): boolean => in_use && policy.standby;
 
 /** Whether the standby has every confirmed commit of the primary, and is ready to take over. */
-export const isInSync = ({ standby, generation }: Volume): boolean =>
+export const isStandbyInSync = ({ standby, generation }: Volume): boolean =>
   standby?.phase === 'in_sync' && standby.generation === generation;
 
 /** Whether these are the labels of a standby's service or secret, which belong to no stack. */
@@ -20,24 +20,24 @@ export const isStandby = (labels: Record<string, string>): boolean =>
   labels[STANDBY_LABEL] !== undefined && labels[STACK_LABEL] === undefined;
 
 /** Returns the name of the service and the secret of the standby with this id. */
-export const standbyName = (id: string): string => `swarm-standby-${id}`;
+export const formatStandbyName = (id: string): string => `swarm-standby-${id}`;
 /** The name contains the node's id, so the store creates no record for this volume. */
-export const cloneVolume = (id: string, nodeId: string): string => `${standbyName(id)}-${nodeId}`;
-export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(standbyName(''));
+export const formatCloneVolumeName = (id: string, nodeId: string): string => `${formatStandbyName(id)}-${nodeId}`;
+export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(formatStandbyName(''));
 
 /** Whether no standby is in sync, but the managers are working on one. */
-export function awaitsSync(volume: Volume): boolean {
+export function isAwaitingStandbySync(volume: Volume): boolean {
   const { trouble, node_id = '', failed_nodes = {} } = volume.standby ?? {};
   const needsUser = trouble === 'impossible' || (trouble === 'failing' && Object.hasOwn(failed_nodes, node_id));
-  return wantsStandby(volume) && volume.has_data && !isInSync(volume) && !needsUser;
+  return shouldHaveStandby(volume) && volume.has_data && !isStandbyInSync(volume) && !needsUser;
 }
 
 /** Returns the current and former standbys that have a volume. */
-export const clonesOf = ({ standby }: Volume): [id: string, nodeId: string][] =>
+export const listClones = ({ standby }: Volume): [id: string, nodeId: string][] =>
   Object.entries({ ...standby?.left, ...(standby?.id && { [standby.id]: standby.node_id }) });
 /**
  * Leaves out the standby that was promoted, whose volume the promotion has emptied. That standby's id has become the
  * volume's mark.
  */
-export const filledClones = (volume: Volume): [id: string, nodeId: string][] =>
-  clonesOf(volume).filter(([id]) => id !== withEpoch(volume.mark, 0));
+export const listClonesWithData = (volume: Volume): [id: string, nodeId: string][] =>
+  listClones(volume).filter(([id]) => id !== withEpoch(volume.mark, 0));

@@ -2,27 +2,27 @@
  * Detects and describes suspect backups. A backup is suspect if it is empty, or much smaller than the last good backup.
  * It is stored, but does not count as good until a user accepts it. Pure.
  */
-import { bytesSize } from '../../lib/human.js';
+import { formatDockerBytes } from '../../lib/human.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { BackupPolicy, BackupStatus } from '../../proto/types.js';
 import type { StoredBackup } from './calls/backup.js';
 
-type Size = Pick<StoredBackup, 'kind' | 'bytes'>;
+type BackupSize = Pick<StoredBackup, 'kind' | 'bytes'>;
 
 /** Returns the first digits of a snapshot's id, which restic shows and accepts. */
-export const shortSnapshot = (id: string): string => id.slice(0, 8);
+export const shortenSnapshotId = (id: string): string => id.slice(0, 8);
 
-export const isEmpty = ({ kind, bytes }: Size): boolean =>
+export const isEmptyBackup = ({ kind, bytes }: BackupSize): boolean =>
   bytes <= (kind === 'dump' ? limits.backup_empty_dump_bytes : 0);
 
 /**
  * `good` are the good backups in the repository, oldest first. Only a backup of the same kind is a valid baseline,
  * since a dump is much smaller than the files. `emptyAccepted` means that a user has accepted an empty backup.
  */
-export function isSuspect(backup: Size, good: readonly Size[], emptyAccepted: boolean): boolean {
+export function isSuspectBackup(backup: BackupSize, good: readonly BackupSize[], emptyAccepted: boolean): boolean {
   const last = good.findLast(({ kind }) => kind === backup.kind);
-  if (isEmpty(backup)) return !(emptyAccepted && last && isEmpty(last));
+  if (isEmptyBackup(backup)) return !(emptyAccepted && last && isEmptyBackup(last));
   return last !== undefined && backup.bytes < last.bytes * limits.backup_suspect_share;
 }
 
@@ -32,32 +32,32 @@ export function isSuspect(backup: Size, good: readonly Size[], emptyAccepted: bo
  * the baseline of its next backup.
  */
 export function isSuspectInSet(
-  backup: Size,
-  good: readonly Size[],
+  backup: BackupSize,
+  good: readonly BackupSize[],
   { schedule }: Pick<BackupPolicy, 'schedule'>,
 ): boolean {
   const last = good.findLast(({ kind }) => kind === backup.kind);
-  const hasMeasure = last !== undefined && (schedule !== '' || last.bytes >= limits.set_suspect_bytes_min);
-  return (backup.kind === 'dump' || hasMeasure) && isSuspect(backup, good, true);
+  const hasBaseline = last !== undefined && (schedule !== '' || last.bytes >= limits.set_suspect_bytes_min);
+  return (backup.kind === 'dump' || hasBaseline) && isSuspectBackup(backup, good, true);
 }
 
 /** Returns why the last backup is suspect. */
-export function suspectSizes({ suspect, last_good_at, last_bytes }: BackupStatus): string {
+export function describeSuspectBackup({ suspect, last_good_at, last_bytes }: BackupStatus): string {
   const bytes = suspect?.bytes ?? 0;
-  const size = `it has only ${bytesSize(bytes)}`;
+  const size = `it has only ${formatDockerBytes(bytes)}`;
   return last_good_at !== '' && last_bytes > bytes
-    ? `${size}, and the last good one has ${bytesSize(last_bytes)}`
+    ? `${size}, and the last good one has ${formatDockerBytes(last_bytes)}`
     : size;
 }
 
 /** Returns the commands that deal with a suspect backup, as sentences. `ref` is the volume's name in commands. */
-export function suspectAdvice({ suspect, last_snapshot, last_bytes }: BackupStatus, ref: string): string {
+export function formatSuspectBackupAdvice({ suspect, last_snapshot, last_bytes }: BackupStatus, ref: string): string {
   const volume = shellQuote(ref);
-  const hasFuller = last_snapshot !== '' && last_bytes > (suspect?.bytes ?? 0);
-  const restore = `"swarm volume restore --snapshot ${shortSnapshot(last_snapshot)} ${volume}"`;
+  const hasLargerBackup = last_snapshot !== '' && last_bytes > (suspect?.bytes ?? 0);
+  const restore = `"swarm volume restore --snapshot ${shortenSnapshotId(last_snapshot)} ${volume}"`;
   return [
     `If that is right, accept it with "swarm volume backup --accept ${volume}"`,
     `Otherwise repair the data or its dump, and use "swarm volume backup ${volume}"`,
-    ...(hasFuller ? [`The last good backup is kept: ${restore} brings it back`] : []),
+    ...(hasLargerBackup ? [`The last good backup is kept: ${restore} brings it back`] : []),
   ].join('. ');
 }

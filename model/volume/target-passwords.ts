@@ -7,8 +7,8 @@
  * have the same password.
  */
 import type { BackupTarget, BackupTargetSpec, Node, Service, Volume } from '../../proto/types.js';
-import { usesTarget } from '../stack/backup.js';
-import { parseAddress, targetAddressOf } from './repository.js';
+import { specUsesBackupTarget } from '../stack/backup.js';
+import { parseTargetAddress, extractTargetAddress } from './repository.js';
 
 export interface PasswordView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
@@ -18,13 +18,13 @@ export interface PasswordView {
 }
 
 /** A manager has all credentials on its disk, and a node that is being promoted is about to get them. */
-export const hasStore = (node: Node | undefined): boolean =>
+export const isOrBecomesManager = (node: Node | undefined): boolean =>
   node !== undefined && (node.spec.role === 'manager' || node.manager_status !== null);
 
-export const hasWorkers = ({ nodes }: PasswordView): boolean => ![...nodes.values()].every(hasStore);
+export const hasWorkers = ({ nodes }: PasswordView): boolean => ![...nodes.values()].every(isOrBecomesManager);
 
 /** The managers' backups remain after their schedule is removed. Even a failed run may have stored a backup. */
-export const holdsManagers = ({ spec, managers_status }: BackupTarget): boolean =>
+export const holdsManagersBackups = ({ spec, managers_status }: BackupTarget): boolean =>
   spec.managers_schedule !== '' || managers_status.last_turn !== '';
 
 export const hasSamePassword = (a: BackupTargetSpec, b: BackupTargetSpec): boolean =>
@@ -33,40 +33,40 @@ export const hasSamePassword = (a: BackupTargetSpec, b: BackupTargetSpec): boole
 /**
  * Returns `target`, and the other targets with the same password. `target` may be new or modified, and not stored yet.
  */
-const groupOf = ({ backupTargets }: PasswordView, target: BackupTarget): BackupTarget[] => [
+const listTargetsWithSamePassword = ({ backupTargets }: PasswordView, target: BackupTarget): BackupTarget[] => [
   target,
   ...[...backupTargets.values()].filter(({ id, spec }) => id !== target.id && hasSamePassword(spec, target.spec)),
 ];
 
-export const hasServices = ({ services }: PasswordView, { spec: { name } }: BackupTarget): boolean =>
-  [...services.values()].some(({ spec }) => usesTarget(spec, name));
+export const isTargetUsedByServices = ({ services }: PasswordView, { spec: { name } }: BackupTarget): boolean =>
+  [...services.values()].some(({ spec }) => specUsesBackupTarget(spec, name));
 
-const volumesOf = (view: PasswordView, target: BackupTarget): Volume[] =>
+const listTargetVolumes = (view: PasswordView, target: BackupTarget): Volume[] =>
   [...view.volumes.values()].filter(
-    (volume) => volume.policy.backup?.target === target.spec.name || hasUsed(volume, target),
+    (volume) => volume.policy.backup?.target === target.spec.name || hasUsedTarget(volume, target),
   );
 
-const hasUsed = ({ backup_status: { repository, restored } }: Volume, { spec }: BackupTarget): boolean =>
+const hasUsedTarget = ({ backup_status: { repository, restored } }: Volume, { spec }: BackupTarget): boolean =>
   restored?.target === spec.name ||
-  (repository !== '' && targetAddressOf(repository) === parseAddress(spec.address).text);
+  (repository !== '' && extractTargetAddress(repository) === parseTargetAddress(spec.address).text);
 
 /**
  * Returns which nodes have received the password through this target. Older versions did not record that, so it is
  * inferred from the volumes. It stays `unrecorded` if the target is for volumes that no worker has backed up so far.
  */
-function knownTo(view: PasswordView, target: BackupTarget): BackupTarget['password_known_to'] {
+function inferTargetExposure(view: PasswordView, target: BackupTarget): BackupTarget['password_known_to'] {
   if (target.password_known_to !== 'unrecorded') return target.password_known_to;
-  const volumes = volumesOf(view, target);
+  const volumes = listTargetVolumes(view, target);
   const wasOnWorker = ({ node_id, copies }: Volume): boolean =>
-    [node_id, ...copies.map((copy) => copy.node_id)].some((id) => id !== '' && !hasStore(view.nodes.get(id)));
-  if (volumes.some((volume) => hasUsed(volume, target) && wasOnWorker(volume))) return 'workers';
-  return volumes.length > 0 || hasServices(view, target) ? 'unrecorded' : 'managers';
+    [node_id, ...copies.map((copy) => copy.node_id)].some((id) => id !== '' && !isOrBecomesManager(view.nodes.get(id)));
+  if (volumes.some((volume) => hasUsedTarget(volume, target) && wasOnWorker(volume))) return 'workers';
+  return volumes.length > 0 || isTargetUsedByServices(view, target) ? 'unrecorded' : 'managers';
 }
 
 /** Returns which nodes have received the target's password, through any target that has this password. */
-export function passwordKnownTo(view: PasswordView, target: BackupTarget): BackupTarget['password_known_to'] {
-  const all = groupOf(view, target).map((each) => knownTo(view, each));
-  return (['workers', 'unrecorded'] as const).find((who) => all.includes(who)) ?? 'managers';
+export function getPasswordExposure(view: PasswordView, target: BackupTarget): BackupTarget['password_known_to'] {
+  const all = listTargetsWithSamePassword(view, target).map((other) => inferTargetExposure(view, other));
+  return (['workers', 'unrecorded'] as const).find((exposure) => all.includes(exposure)) ?? 'managers';
 }
 
 /**
@@ -74,9 +74,9 @@ export function passwordKnownTo(view: PasswordView, target: BackupTarget): Backu
  * workers may get the password. That is also the case if an older version has used it for both purposes, since an
  * upgrade must not break any backups.
  */
-export function reservedFor(view: PasswordView, target: BackupTarget): BackupTarget | undefined {
-  const holder = groupOf(view, target).find(holdsManagers);
-  return holder && passwordKnownTo(view, target) === 'managers' ? holder : undefined;
+export function findReservingTarget(view: PasswordView, target: BackupTarget): BackupTarget | undefined {
+  const holder = listTargetsWithSamePassword(view, target).find(holdsManagersBackups);
+  return holder && getPasswordExposure(view, target) === 'managers' ? holder : undefined;
 }
 
 /**
@@ -84,16 +84,21 @@ export function reservedFor(view: PasswordView, target: BackupTarget): BackupTar
  * - `exposed`: workers have its password, or will get it.
  * - `blocking`: volumes need its password, and so cannot be backed up on a worker.
  */
-export function sharingOf(view: PasswordView, target: BackupTarget): 'exposed' | 'blocking' | undefined {
-  if (!holdsManagers(target)) return undefined;
-  const who = passwordKnownTo(view, target);
-  if (who === 'workers') return 'exposed';
+export function findPasswordSharingProblem(
+  view: PasswordView,
+  target: BackupTarget,
+): 'exposed' | 'blocking' | undefined {
+  if (!holdsManagersBackups(target)) return undefined;
+  const exposure = getPasswordExposure(view, target);
+  if (exposure === 'workers') return 'exposed';
   if (!hasWorkers(view)) return undefined;
-  if (who === 'unrecorded') return 'exposed';
-  return groupOf(view, target).some((each) => hasServices(view, each)) ? 'blocking' : undefined;
+  if (exposure === 'unrecorded') return 'exposed';
+  return listTargetsWithSamePassword(view, target).some((other) => isTargetUsedByServices(view, other))
+    ? 'blocking'
+    : undefined;
 }
 
-export const whyReserved = ({ name }: BackupTargetSpec, holder: BackupTargetSpec): string =>
+export const describeReservation = ({ name }: BackupTargetSpec, holder: BackupTargetSpec): string =>
   name === holder.name
     ? `the target ${name} has the managers' backups`
     : `the target ${name} has the same password as ${holder.name}, which has the managers' backups`;

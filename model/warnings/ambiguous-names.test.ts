@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { inSlices } from '../../lib/slices.js';
+import { runInSlices } from '../../lib/slices.js';
 import { callAs, twoStacks } from '../../manager/testing/roles.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { convertSharing } from '../../stackfiles/testing/shared-network.js';
-import { NOTHING_MEASURED } from '../health/problem.js';
-import { healthOf } from '../health/report.js';
-import { timesOf } from '../health/times.js';
+import { NO_SAMPLES } from '../health/problem.js';
+import { buildHealthReport } from '../health/report.js';
+import { computeAlertTimes } from '../health/times.js';
 import { ARCHIVE_LABEL, STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
-import { NO_EFFECT } from '../service/forecast.js';
-import { warnOfAmbiguousNames } from './ambiguous-names.js';
+import { EMPTY_FORECAST } from '../service/forecast.js';
+import { listAmbiguousNameWarnings } from './ambiguous-names.js';
 
 const PROXY = 'networks: [proxy]';
 const plain = (name: string, labels = {}, aliases: string[] = []): ServiceSpec =>
@@ -26,11 +26,11 @@ async function storeServices(specs: readonly ServiceSpec[]) {
   for (const spec of specs) await asAdmin('createService', { spec });
   const warn = (wanted: readonly ServiceSpec[], more = {}, call = callAs('admin')) => {
     const services = wanted.map((spec) => ({ spec, before: store.view.services.byName(spec.name)?.spec ?? null }));
-    return warnOfAmbiguousNames({ services, ...more }, { cluster: api, call });
+    return listAmbiguousNameWarnings({ services, ...more }, { cluster: api, call });
   };
   const { view } = store;
-  const facts = { view, now: clock.now(), times: timesOf(view.cluster()), measured: NOTHING_MEASURED };
-  const health = await inSlices(healthOf(facts), clock);
+  const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured: NO_SAMPLES };
+  const health = await runInSlices(buildHealthReport(facts), clock);
   return { ask, warn, store, health, notes: health.notes.filter((note) => note.includes('ambiguous')) };
 }
 
@@ -53,8 +53,8 @@ test('ambiguous names: a third stack is warned, and so is the stack that takes t
   const all = await storeServices([...edge, ...app('shop'), ...app('pr-1')]);
   assert.deepEqual(all.notes, [text]);
   assert.ok(!JSON.stringify(all.health.troubles).includes('ambiguous'), 'nobody gets an alert');
-  assert.deepEqual(await all.warn(edge, { forecast: NO_EFFECT }), [text]);
-  assert.deepEqual(await all.warn(edge, { forecast: NO_EFFECT, removed: ['pr-1_api', 'pr-1_app'] }), []);
+  assert.deepEqual(await all.warn(edge, { forecast: EMPTY_FORECAST }), [text]);
+  assert.deepEqual(await all.warn(edge, { forecast: EMPTY_FORECAST, removed: ['pr-1_api', 'pr-1_app'] }), []);
   assert.deepEqual(await all.warn([all.store.view.services.byName('edge_nginx')!.spec]), [], 'an update of its image');
   assert.deepEqual(await all.warn(convertSharing('other', { job: 'networks: [mail]' })), []);
 });

@@ -4,8 +4,8 @@ import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.j
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { NO_EFFECT } from '../service/forecast.js';
-import { anonymousVolumeWarnings } from './anonymous-volumes.js';
+import { EMPTY_FORECAST } from '../service/forecast.js';
+import { listAnonymousVolumeWarnings } from './anonymous-volumes.js';
 import { accessTo, h1, named, taskOf, warnings } from './testing/cluster.js';
 
 const NO_CHECK = { check_interval: 0, check_start_period: 0 };
@@ -25,8 +25,8 @@ async function plan(spec: ServiceSpec, before: ServiceSpec | null = null, bytes 
     findImageVolumes: ({ images }: { images: string[] }) =>
       Promise.resolve({ images: images.map((image) => ({ ...NO_CHECK, image, targets: ['/data/'] })) }),
   };
-  const forecast = { ...NO_EFFECT, restarted: before ? [taskOf(before)] : [], nodes: new Map([[h1.id, h1]]) };
-  return (await anonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');
+  const forecast = { ...EMPTY_FORECAST, restarted: before ? [taskOf(before)] : [], nodes: new Map([[h1.id, h1]]) };
+  return (await listAnonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');
 }
 
 test('a new service is told of each anonymous volume that is no cache', async () => {
@@ -48,8 +48,8 @@ test('a deploy that changes nothing asks no node', async () => {
   const unexpected = (): never => assert.fail('asked');
   const cluster = { listAnonymousVolumes: unexpected, findImageVolumes: unexpected };
   const spec = redis(7, [named('')]);
-  const proposal = { services: [{ spec, before: spec }], forecast: NO_EFFECT };
-  assert.deepEqual(await anonymousVolumeWarnings(proposal, { cluster, call }), []);
+  const proposal = { services: [{ spec, before: spec }], forecast: EMPTY_FORECAST };
+  assert.deepEqual(await listAnonymousVolumeWarnings(proposal, { cluster, call }), []);
 });
 
 test('a volume above the VOLUME of PostgreSQL gets a warning, also before any node has the image', async () => {
@@ -79,8 +79,8 @@ async function planMongo(spec: ServiceSpec, before: ServiceSpec | null = null, v
         images: images.map((image) => ({ ...NO_CHECK, image, targets: ['/data/configdb', '/data/db'] })),
       }),
   };
-  const forecast = { ...NO_EFFECT, restarted: before ? [taskOf(before)] : [] };
-  return (await anonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');
+  const forecast = { ...EMPTY_FORECAST, restarted: before ? [taskOf(before)] : [] };
+  return (await listAnonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');
 }
 
 const member = (image: string, args: string[] = [], mounts = [named('db', '/data/db')]): ServiceSpec =>

@@ -3,49 +3,54 @@
  * data.
  */
 import { groupBy } from '../../lib/group-by.js';
-import { collect } from '../../lib/listing.js';
+import { collectItems } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { someOf } from '../../lib/some-of.js';
-import { sameMessage } from '../../proto/objects.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
-import { unsharedFolders } from '../host-paths/binds.js';
-import { cleanPath, entryOf, findingOn, tracksHostPaths } from '../host-paths/entries.js';
+import { listUnsharedFolders } from '../host-paths/binds.js';
+import { cleanPath, findHostPathEntry, getHostPathState, tracksHostPaths } from '../host-paths/entries.js';
 import { SHARED_PATHS_LABEL, STACK_LABEL } from '../labels.js';
-import { nodeName } from '../node/name.js';
-import { forecastOrNone, type Forecast } from '../service/forecast.js';
+import { getNodeName } from '../node/name.js';
+import { fetchForecastOrEmpty, type ChangeForecast } from '../service/forecast.js';
 import { isSoleUser } from '../volume/binding.js';
-import { firstTaskOf } from '../volume/policy.js';
-import { leftFolderWarnings, pathsLeftBy } from './host-folders.js';
-import type { Proposal, RuleAccess } from './proposal.js';
-import { needsOf, nodesFor, volumeFacts, type VolumeFacts } from './volume-facts.js';
+import { buildFirstSlotTask } from '../volume/policy.js';
+import { listLeftFolderWarnings, listPathsLeftBehind } from './host-folders.js';
+import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
+import {
+  listRequiredVolumes,
+  listAllowedNodes,
+  fetchVolumeContext,
+  type VolumeWarningContext,
+} from './volume-context.js';
 
-type Change = Proposal['services'][number];
-interface Facts {
+type ProposedChange = ProposedChanges['services'][number];
+interface BindMountContext {
   nodes: readonly Node[];
-  records: VolumeFacts | undefined;
+  records: VolumeWarningContext | undefined;
 }
 
-export async function bindMountWarnings(proposal: Proposal, access: RuleAccess): Promise<string[]> {
-  const changes = proposal.services.filter(({ spec }) => foldersOf(spec).length > 0);
+export async function listBindMountWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<string[]> {
+  const changes = proposal.services.filter(({ spec }) => listNodeLocalFolders(spec).length > 0);
   if (changes.length === 0) return [];
   const updates = changes.flatMap(({ spec, before }) => (before ? [spec] : []));
-  const forecast = proposal.forecast ?? (await forecastOrNone(updates, access));
-  const facts = changes.some(mayBringRisk) ? await factsOf(access) : undefined;
+  const forecast = proposal.forecast ?? (await fetchForecastOrEmpty(updates, access));
+  const context = changes.some(mayAffectPlacement) ? await loadContext(access) : undefined;
   return changes.flatMap((change) => {
-    const moves = movedWarnings(change.spec, forecast);
-    return moves.length > 0 || !facts ? moves : roamingWarnings(change, facts);
+    const moves = listMovedTaskWarnings(change.spec, forecast);
+    return moves.length > 0 || !context ? moves : listUnpinnedFolderWarnings(change, context);
   });
 }
 
 /** Returns no folders for a global service, whose tasks never change their node. */
-function foldersOf(spec: ServiceSpec): string[] {
+function listNodeLocalFolders(spec: ServiceSpec): string[] {
   if (spec.mode.global || spec.mode.global_job) return [];
-  return unsharedFolders(spec);
+  return listUnsharedFolders(spec);
 }
 
-function mayBringRisk({ spec, before }: Change): boolean {
-  const tiesOf = (one: ServiceSpec) => {
-    const { mode, autoscale, volumes, task_template } = one;
+function mayAffectPlacement({ spec, before }: ProposedChange): boolean {
+  const pickPlacementFields = (serviceSpec: ServiceSpec) => {
+    const { mode, autoscale, volumes, task_template } = serviceSpec;
     return {
       mode,
       autoscale,
@@ -54,53 +59,60 @@ function mayBringRisk({ spec, before }: Change): boolean {
       mounts: task_template.container_spec.mounts,
     };
   };
-  return !before || !sameMessage(tiesOf(spec), tiesOf(before));
+  return !before || !isSameMessage(pickPlacementFields(spec), pickPlacementFields(before));
 }
 
-async function factsOf(access: RuleAccess): Promise<Facts> {
-  const records = await volumeFacts(access);
-  const nodes = records?.nodes ?? (await collect((await access.cluster.listNodes({ filters: {} }, access.call)).nodes));
+async function loadContext(access: WarningRuleAccess): Promise<BindMountContext> {
+  const records = await fetchVolumeContext(access);
+  const nodes =
+    records?.nodes ?? (await collectItems((await access.cluster.listNodes({ filters: {} }, access.call)).nodes));
   return { nodes, records };
 }
 
-function movedWarnings(spec: ServiceSpec, forecast: Forecast): string[] {
+function listMovedTaskWarnings(spec: ServiceSpec, forecast: ChangeForecast): string[] {
   const { previews, restarted, nodes } = forecast;
   const moved = new Set(previews.find(({ name }) => name === spec.name)?.moved_task_ids);
   const leaving = restarted.filter(({ id }) => moved.has(id));
   return [...groupBy(leaving, ({ node_id }) => node_id)].flatMap(([nodeId, tasks]) => {
     const from = nodes.get(nodeId);
     if (!from) return [];
-    const paths = new Set(tasks.flatMap((task) => pathsLeftBy(task, { from, spec })));
+    const paths = new Set(tasks.flatMap((task) => listPathsLeftBehind(task, { from, spec })));
     return [
-      ...leftFolderWarnings({ tasks, from, spec }),
-      ...[...paths].flatMap((path) => splitWarnings(spec, from, path, forecast)),
+      ...listLeftFolderWarnings({ tasks, from, spec }),
+      ...[...paths].flatMap((path) => listSplitFolderWarnings(spec, from, path, forecast)),
     ];
   });
 }
 
 /** Warns if other services keep writing to the folder that this service leaves behind. */
-function splitWarnings({ name }: ServiceSpec, from: Node, path: string, { previews }: Forecast): string[] {
-  const moves = (other: string): boolean => previews.some((one) => one.name === other && one.moved_task_ids.length > 0);
-  const staying = entryOf(from, path)?.services.filter((other) => !moves(other)) ?? [];
+function listSplitFolderWarnings(
+  { name }: ServiceSpec,
+  from: Node,
+  path: string,
+  { previews }: ChangeForecast,
+): string[] {
+  const isMoving = (other: string): boolean =>
+    previews.some((preview) => preview.name === other && preview.moved_task_ids.length > 0);
+  const staying = findHostPathEntry(from, path)?.services.filter((other) => !isMoving(other)) ?? [];
   if (staying.length === 0) return [];
   return [
-    `${name}: ${someOf(staying)} also wrote to ${path} on ${nodeName(from)}. ` +
+    `${name}: ${formatShortList(staying)} also wrote to ${path} on ${getNodeName(from)}. ` +
       'Services that share a folder need the same constraint, or each works on a copy of its own',
   ];
 }
 
 /** Warns only once: when the service gets the folder, or loses whatever has pinned it to one node. */
-function roamingWarnings({ spec, before }: Change, facts: Facts): string[] {
-  const known = before ? roamingFolders(before, facts) : [];
-  const folders = roamingFolders(spec, facts).filter((folder) => !known.includes(folder));
+function listUnpinnedFolderWarnings({ spec, before }: ProposedChange, context: BindMountContext): string[] {
+  const known = before ? listUnpinnedFolders(before, context) : [];
+  const folders = listUnpinnedFolders(spec, context).filter((folder) => !known.includes(folder));
   if (folders.length === 0) return [];
-  const constraint = `node.hostname==${(before && homeOf(before, facts)?.description?.hostname) || 'NODE'}`;
+  const constraint = `node.hostname==${(before && findPinnedNode(before, context)?.description?.hostname) || 'NODE'}`;
   const how =
     spec.labels[STACK_LABEL] === undefined
       ? `"swarm service update --constraint-add ${shellQuote(constraint)} ${shellQuote(spec.name)}"`
       : `"${constraint}" under deploy.placement.constraints`;
   return [
-    `${spec.name}: its tasks can run on several nodes, and each uses the ${someOf(folders)} of its own host. ` +
+    `${spec.name}: its tasks can run on several nodes, and each uses the ${formatShortList(folders)} of its own host. ` +
       `For a single copy of the data, use a named volume, or keep the service on one node with ${how}. ` +
       `If all nodes have the same files there, give it the label ${SHARED_PATHS_LABEL}=${folders.join(',')}`,
   ];
@@ -110,25 +122,29 @@ function roamingWarnings({ spec, before }: Change, facts: Facts): string[] {
  * Returns the folders whose node the service's tasks are not pinned to. A single task is pinned, since it returns to
  * its folder. So is a task that waits for its volume: it leaves only with a volume move, which has its own warning.
  */
-function roamingFolders(spec: ServiceSpec, facts: Facts): string[] {
-  const { records } = facts;
-  const open = openNodes(spec, facts);
-  if (open.length < 2 || (records && needsOf(spec, records).some(({ onLoss }) => onLoss === 'wait'))) return [];
-  const returns = (folder: string): boolean =>
-    tracksHostPaths(records?.cluster) && isSoleUser(spec, folder, firstTaskOf(spec));
-  const isShared = (folder: string): boolean => open.some((node) => findingOn(node, cleanPath(folder)).shared);
-  return foldersOf(spec).filter((folder) => !returns(folder) && !isShared(folder));
+function listUnpinnedFolders(spec: ServiceSpec, context: BindMountContext): string[] {
+  const { records } = context;
+  const eligible = listEligibleNodes(spec, context);
+  if (eligible.length < 2 || (records && listRequiredVolumes(spec, records).some(({ onLoss }) => onLoss === 'wait')))
+    return [];
+  const returnsToFolder = (folder: string): boolean =>
+    tracksHostPaths(records?.cluster) && isSoleUser(spec, folder, buildFirstSlotTask(spec));
+  const isShared = (folder: string): boolean =>
+    eligible.some((node) => getHostPathState(node, cleanPath(folder)).shared);
+  return listNodeLocalFolders(spec).filter((folder) => !returnsToFolder(folder) && !isShared(folder));
 }
 
-const openNodes = (spec: ServiceSpec, facts: Facts): Node[] =>
-  nodesFor(spec, facts).filter((node) => node.spec.availability !== 'drain' && !node.status.has_left);
+const listEligibleNodes = (spec: ServiceSpec, context: BindMountContext): Node[] =>
+  listAllowedNodes(spec, context).filter((node) => node.spec.availability !== 'drain' && !node.status.has_left);
 
 /** Returns the node to which the service is pinned by its folders, a volume or constraints, if there is exactly one. */
-function homeOf(spec: ServiceSpec, facts: Facts): Node | undefined {
-  const ids = facts.records ? needsOf(spec, facts.records).flatMap(({ record }) => record?.node_id || []) : [];
-  const withData = facts.nodes.filter(
+function findPinnedNode(spec: ServiceSpec, context: BindMountContext): Node | undefined {
+  const ids = context.records
+    ? listRequiredVolumes(spec, context.records).flatMap(({ record }) => record?.node_id || [])
+    : [];
+  const withData = context.nodes.filter(
     ({ id, host_paths }) => ids.includes(id) || host_paths.some(({ services }) => services.includes(spec.name)),
   );
-  const [only, more] = withData.length > 0 ? withData : openNodes(spec, facts);
+  const [only, more] = withData.length > 0 ? withData : listEligibleNodes(spec, context);
   return more ? undefined : only;
 }

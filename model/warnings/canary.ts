@@ -1,6 +1,6 @@
-import type { Proposal } from './proposal.js';
+import type { ProposedChanges } from './proposal.js';
 
-export function firstVersionWarnings({ services }: Proposal): string[] {
+export function listFirstVersionWarnings({ services }: ProposedChanges): string[] {
   return services
     .filter(({ spec, before }) => spec.canary && !before)
     .map(({ spec }) => `service ${spec.name} is new, so it starts without canaries. Its next version will have them`);

@@ -5,8 +5,8 @@ import type { ComposeMount } from '../../proto/gen/swarm/v1/ComposeMount.js';
 import type { ComposeProject } from '../../proto/gen/swarm/v1/ComposeProject.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { STACK_LABEL } from '../labels.js';
-import { NO_EFFECT } from '../service/forecast.js';
-import { composeWarnings } from './compose.js';
+import { EMPTY_FORECAST } from '../service/forecast.js';
+import { listComposeWarnings } from './compose.js';
 import { accessTo, bound, db, named } from './testing/cluster.js';
 
 const { call } = accessTo({});
@@ -24,7 +24,7 @@ async function plan(mounts: MountInput[], projects: ComposeProject[], { isDeploy
   const existing_volumes = [has, ...projects.flatMap(({ volumes }) => volumes.map(({ name }) => name))];
   const cluster = { findComposeProjects: () => Promise.resolve({ projects, existing_volumes }) };
   const services = [{ spec: service(mounts), before: isDeployed ? service(mounts) : null }];
-  return (await composeWarnings({ services, forecast: NO_EFFECT }, { cluster, call })).join('\n');
+  return (await listComposeWarnings({ services, forecast: EMPTY_FORECAST }, { cluster, call })).join('\n');
 }
 
 test("the stack's own project is named at every deploy while it runs, and another one only once", async () => {
@@ -71,6 +71,6 @@ test('data that Compose has in a folder or an anonymous volume is named, with th
 
 test('a manager that lacks or refuses the call costs only the warnings', async () => {
   const findComposeProjects = () => Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'h1', method: 'it' }));
-  const proposal = { services: [{ spec: service([]), before: null }], forecast: NO_EFFECT };
-  assert.deepEqual(await composeWarnings(proposal, { cluster: { findComposeProjects }, call }), []);
+  const proposal = { services: [{ spec: service([]), before: null }], forecast: EMPTY_FORECAST };
+  assert.deepEqual(await listComposeWarnings(proposal, { cluster: { findComposeProjects }, call }), []);
 });

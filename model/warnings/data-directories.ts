@@ -2,26 +2,29 @@
  * Warns if a change would put a second server on a data directory, or switch a service to older data. Only the managers
  * have enough information for that, so this relays their forecast.
  */
-import { sameMessage } from '../../proto/objects.js';
+import { isSameMessage } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { listDirectoryMounts } from '../directories/directory.js';
-import { forecastOrNone } from '../service/forecast.js';
-import { firstTaskOf } from '../volume/policy.js';
-import type { Proposal, RuleAccess } from './proposal.js';
+import { fetchForecastOrEmpty } from '../service/forecast.js';
+import { buildFirstSlotTask } from '../volume/policy.js';
+import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
 
 /**
  * Skips older data that needs the user's consent. The caller handles that: it asks the user first, or gets the
  * managers' refusal.
  */
-export async function dataDirectoryWarnings({ services, forecast }: Proposal, access: RuleAccess): Promise<string[]> {
+export async function listDataDirectoryWarnings(
+  { services, forecast }: ProposedChanges,
+  access: WarningRuleAccess,
+): Promise<string[]> {
   const changed = services.filter(
     ({ spec, before }) =>
-      listDirectoryMounts(firstTaskOf(spec)).length > 0 &&
-      !(before && sameMessage(listMounts(spec), listMounts(before))),
+      listDirectoryMounts(buildFirstSlotTask(spec)).length > 0 &&
+      !(before && isSameMessage(listMounts(spec), listMounts(before))),
   );
   const { dataProblems } =
     forecast ??
-    (await forecastOrNone(
+    (await fetchForecastOrEmpty(
       changed.map(({ spec }) => spec),
       access,
     ));

@@ -3,14 +3,14 @@ import test from 'node:test';
 import { makeNode, makeServiceSpec } from '../../proto/objects.js';
 import { HOST_PATHS_LEVEL as level } from '../features/table.js';
 import { ARCHIVE_LABEL, STANDBY_LABEL } from '../labels.js';
-import { dataLeftBehind } from './data-left.js';
-import { forgottenFolderWarnings } from './host-folders.js';
+import { listDataLeftWarnings } from './data-left.js';
+import { listForgottenFolderWarnings } from './host-folders.js';
 import { accessTo, bound, db, h1, h2, named, record, withFolder, type Setting } from './testing/cluster.js';
-import { boundTo } from './volume-facts.js';
+import { listBoundVolumesOnNode } from './volume-context.js';
 
 const folder = bound('/srv/db');
 const drain = async (setting: Setting, moving: string[] = []): Promise<string> =>
-  (await dataLeftBehind(accessTo(setting), h1, { ...h1.spec, availability: 'drain' }, moving)).join('\n');
+  (await listDataLeftWarnings(accessTo(setting), h1, { ...h1.spec, availability: 'drain' }, moving)).join('\n');
 
 test('a drain names the folders of tasks that really go to another node', async () => {
   assert.match(await drain({ before: db([folder]) }), /^db\.1 moves away from h1, .*"rsync -a \/srv\/db h2:\/srv\/"/);
@@ -44,7 +44,7 @@ test('a drain warns of project files only once a task has written to them', asyn
 test('a change of labels names the folders of a task that it sends away', async () => {
   const before = db([folder], { on: 'node.labels.a!=b' });
   const change = (labels: Record<string, string>) =>
-    dataLeftBehind(accessTo({ before }), h1, makeNode({ spec: { labels } }).spec);
+    listDataLeftWarnings(accessTo({ before }), h1, makeNode({ spec: { labels } }).spec);
   assert.match((await change({ a: 'b' })).join(), /^db\.1 moves away from h1/);
   assert.deepEqual(await change({ a: 'c' }), []);
 });
@@ -54,7 +54,7 @@ test('a drain says that a task waits for its folder, unless the nodes share that
   const drainOf = async (shared: boolean): Promise<string> => {
     const [from = h1] = nodes(shared);
     const access = accessTo({ before: db([folder]), level, nodes: nodes(shared) });
-    return (await dataLeftBehind(access, from, { ...from.spec, availability: 'drain' })).join('\n');
+    return (await listDataLeftWarnings(access, from, { ...from.spec, availability: 'drain' })).join('\n');
   };
   assert.match(
     await drainOf(false),
@@ -64,8 +64,8 @@ test('a drain says that a task waits for its folder, unless the nodes share that
 });
 
 test('the removal of a node names the folders of present services', () => {
-  assert.match(forgottenFolderWarnings(withFolder(h1), [db([folder])]).join(), /: \/srv\/db \(db\)\. .*empty$/);
-  assert.deepEqual(forgottenFolderWarnings(withFolder(h1), []), []);
+  assert.match(listForgottenFolderWarnings(withFolder(h1), [db([folder])]).join(), /: \/srv\/db \(db\)\. .*empty$/);
+  assert.deepEqual(listForgottenFolderWarnings(withFolder(h1), []), []);
 });
 
 test('the tasks of a service that was scaled up neither wait for their first copy nor follow it', async () => {
@@ -73,7 +73,7 @@ test('the tasks of a service that was scaled up neither wait for their first cop
   const spread = { services: [], spread_services: ['db'] };
   assert.match(await drain({ before, volumes: [record('data', spread)] }), /start with empty ones .*volume cp/);
   assert.equal(await drain({ before, volumes: [record('data', { ...spread, has_driver: true })] }), '');
-  assert.deepEqual(boundTo(h1, [record('data', spread)]), []);
+  assert.deepEqual(listBoundVolumesOnNode(h1, [record('data', spread)]), []);
 });
 
 test('a drain says nothing about the volume of a WAL receiver', async () => {

@@ -1,16 +1,18 @@
 /** Warns when a database's password variable changes. Database images read it only when they initialize the data. */
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
-import { placeholdersIn } from '../variables/placeholders.js';
+import { listPlaceholderNames } from '../variables/placeholders.js';
 
 const INITIAL_PASSWORD = /^(POSTGRES|(MYSQL|MARIADB)(_ROOT)?|MONGO_INITDB_ROOT)_PASSWORD(_FILE)?$/;
 
-export function databasePasswordWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
+export function listDatabasePasswordWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
   const [old, next] = [before.task_template.container_spec, spec.task_template.container_spec];
   const keepsData = next.mounts.some(
     ({ source, read_only }) => source !== '' && !read_only && old.mounts.some((mount) => mount.source === source),
   );
-  const [had, has] = [passwordsOf(old), passwordsOf(next)];
-  const changed = [...has].filter(([key, source]) => had.has(key) && had.get(key) !== source).map(([key]) => key);
+  const [oldSources, newSources] = [collectPasswordSources(old), collectPasswordSources(next)];
+  const changed = [...newSources]
+    .filter(([key, source]) => oldSources.has(key) && oldSources.get(key) !== source)
+    .map(([key]) => key);
   if (!keepsData || changed.length === 0) return [];
   return [
     `${spec.name}: a new value of ${changed.join(' and ')} does not change the password in an existing database. If the value is new, set it there too, such as with ALTER USER`,
@@ -18,14 +20,14 @@ export function databasePasswordWarnings(spec: ServiceSpec, before: ServiceSpec)
 }
 
 /** Returns, for each password variable, a text that changes whenever the password may have changed. */
-function passwordsOf({ env, secrets, variables }: ContainerSpec): Map<string, string> {
+function collectPasswordSources({ env, secrets, variables }: ContainerSpec): Map<string, string> {
   return new Map(
     env.flatMap((entry) => {
       const [key = ''] = entry.split('=', 1);
       if (!INITIAL_PASSWORD.test(key)) return [];
       const files = secrets.filter(({ file }) => file && entry.endsWith(file.name));
       const stored = variables.filter(
-        ({ name, in_files }) => placeholdersIn(entry).includes(name) || (in_files && files.length > 0),
+        ({ name, in_files }) => listPlaceholderNames(entry).includes(name) || (in_files && files.length > 0),
       );
       return [[key, [entry, ...[...files, ...stored].map(({ secret_name }) => secret_name)].join()] as const];
     }),

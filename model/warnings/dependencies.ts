@@ -1,12 +1,12 @@
-import { collect } from '../../lib/listing.js';
+import { collectItems } from '../../lib/listing.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
-import type { Proposal } from './proposal.js';
+import type { ProposedChanges } from './proposal.js';
 
 /** Warns about required dependencies that will not exist after the change. */
-export async function dependencyWarnings(
+export async function listDependencyWarnings(
   { name, depends_on }: ServiceSpec,
-  { services, removed = [] }: Proposal,
+  { services, removed = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listServices'>,
 ): Promise<string[]> {
   const outside = depends_on
@@ -14,7 +14,7 @@ export async function dependencyWarnings(
     .map(({ service }) => service);
   if (outside.length === 0) return [];
   const listed = await cluster.listServices({ filters: { name: { values: outside } } }, call);
-  const stored = new Set((await collect(listed.services)).map(({ service }) => service.spec.name));
+  const stored = new Set((await collectItems(listed.services)).map(({ service }) => service.spec.name));
   return outside
     .filter((service) => !stored.has(service) || removed.includes(service))
     .map((service) => `${name}: it will wait for service ${service}, which does not exist`);

@@ -2,18 +2,21 @@
  * Warns about mounts of Docker's socket. Under Compose, a proxy or a log collector sees all containers through that
  * socket. In a swarm, it sees only the containers of one node.
  */
-import { collect } from '../../lib/listing.js';
+import { collectItems } from '../../lib/listing.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import type { Proposal, RuleAccess } from './proposal.js';
+import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
 
 const SOCKETS = ['/var/run/docker.sock', '/run/docker.sock'];
 
 /** Warns once, when a service of a stack gets the socket. */
-export async function dockerSocketWarnings({ services }: Proposal, { cluster, call }: RuleAccess): Promise<string[]> {
+export async function listDockerSocketWarnings(
+  { services }: ProposedChanges,
+  { cluster, call }: WarningRuleAccess,
+): Promise<string[]> {
   const added = services.filter(({ spec, before }) => expectsOneHost(spec) && !(before && expectsOneHost(before)));
   if (added.length === 0) return [];
-  const nodes = await collect((await cluster.listNodes({ filters: {} }, call)).nodes);
+  const nodes = await collectItems((await cluster.listNodes({ filters: {} }, call)).nodes);
   if (nodes.length < 2) return [];
   return added.map(
     ({ spec }) =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeTask } from '../../proto/objects.js';
-import { engineWarnings } from './engine.js';
+import { listEngineWarnings } from './engine.js';
 
 const task = (service: string, node: string, warning: string, desired: 'running' | 'shutdown' = 'running') =>
   makeTask({ service_id: service, service_name: service, node_id: node, desired_state: desired, status: { warning } });
@@ -14,7 +14,7 @@ test('engine warnings: one line for each service and text, without replaced task
     task('db', 'b', 'No swap limit.', 'shutdown'),
   ];
   assert.deepEqual(
-    engineWarnings(tasks, (id) => id.toUpperCase()),
+    listEngineWarnings(tasks, (id) => id.toUpperCase()),
     ['db: the engine on A says: No memory limit.', 'web: the engine on A, B, C and 2 more says: No memory limit.'],
   );
 });

@@ -1,26 +1,26 @@
 /** Summarizes the warnings that engines returned when they created the containers of tasks. */
-import { someOf } from '../../lib/some-of.js';
-import { isWanted } from '../task/state.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { isDesiredToRun } from '../task/state.js';
 import type { Task } from '../../proto/types.js';
 
 /** A line names at most this many nodes. */
-const NODES_SHOWN = 3;
+const MAX_NODES_SHOWN = 3;
 
 /** Returns one line for each service and warning, with the nodes that it came from. Replaced tasks do not count. */
-export function engineWarnings(tasks: Iterable<Task>, nodeName: (id: string) => string): string[] {
+export function listEngineWarnings(tasks: Iterable<Task>, getNodeLabel: (id: string) => string): string[] {
   const groups = new Map<string, { service: string; warning: string; nodes: Set<string> }>();
   for (const task of tasks) {
     const { warning } = task.status;
-    if (warning === '' || !isWanted(task)) continue;
+    if (warning === '' || !isDesiredToRun(task)) continue;
     const key = `${task.service_id} ${warning}`;
     const group = groups.get(key) ?? { service: task.service_name || task.service_id, warning, nodes: new Set() };
     groups.set(key, group);
-    group.nodes.add(nodeName(task.node_id));
+    group.nodes.add(getNodeLabel(task.node_id));
   }
   return [...groups.values()]
     .map(
       ({ service, warning, nodes }) =>
-        `${service}: the engine on ${someOf([...nodes].sort(), NODES_SHOWN)} says: ${warning}`,
+        `${service}: the engine on ${formatShortList([...nodes].sort(), MAX_NODES_SHOWN)} says: ${warning}`,
     )
     .sort();
 }

@@ -14,20 +14,20 @@ export interface HostData {
 }
 
 /** `isLast` means that the host is the only manager, so the swarm ceases to exist. */
-export function leaveWarnings(
+export function listLeaveWarnings(
   { volumes, folders, otherVolumes, hasBuiltImages }: HostData,
   { isLast }: { isLast: boolean },
 ): string[] {
   const [only, more] = volumes;
-  const use = `swarm volume use ${only !== undefined && more === undefined ? shellQuote(only) : 'VOLUME'} NODE`;
-  const outlook = isLast
+  const useCommand = `swarm volume use ${only !== undefined && more === undefined ? shellQuote(only) : 'VOLUME'} NODE`;
+  const consequence = isLast
     ? 'Services of a new swarm find them under the same names'
     : 'Tasks that need this data wait for it, unless their on-loss setting says otherwise. ' +
-      `If this host joins again, the swarm finds the data: go on with "${use}" on a manager`;
+      `If this host joins again, the swarm finds the data: go on with "${useCommand}" on a manager`;
   return [
     ...(only === undefined
       ? []
-      : [`these volumes with data of services stay on this host: ${volumes.join(', ')}. ${outlook}`]),
+      : [`these volumes with data of services stay on this host: ${volumes.join(', ')}. ${consequence}`]),
     ...(folders.length === 0 || isLast
       ? []
       : [

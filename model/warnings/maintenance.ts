@@ -5,10 +5,10 @@
 import type { ClusterAccess } from '../cluster-access.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { STACK_LABEL } from '../labels.js';
-import type { Proposal } from './proposal.js';
+import type { ProposedChanges } from './proposal.js';
 
-export async function inheritedMaintenanceWarnings(
-  { services }: Proposal,
+export async function listInheritedMaintenanceWarnings(
+  { services }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes'>,
 ): Promise<string[]> {
   const gained = services.flatMap(({ spec, before }) =>
@@ -19,7 +19,7 @@ export async function inheritedMaintenanceWarnings(
   if (gained.length === 0) return [];
   const { routes, maintenance } = await cluster.listRoutes({}, call);
   return gained.flatMap(({ spec, host }) => {
-    const page = maintenance.find((each) => each.host === host);
+    const page = maintenance.find((entry) => entry.host === host);
     const isOwn = routes.some(({ route, stack }) => route.host === host && stack === spec.labels[STACK_LABEL]);
     if (!page || isOwn) return [];
     return (

@@ -1,23 +1,23 @@
 /** Warns about checks that take so long to fail that an update has stopped monitoring the task by then. */
 import type { ServiceSpec } from '../../proto/types.js';
 import { formatDuration } from '../../lib/units.js';
-import { healthRounds, monitorOf, timeToFail } from '../service/monitor.js';
-import { completeCheck } from '../service/ready-check.js';
+import { getHealthCheckTiming, computeMonitorPeriods, computeDetectionTime } from '../service/monitor.js';
+import { withReadyDefaults } from '../service/ready-check.js';
 
 /**
  * Only services that ask for rollbacks get this warning. The default monitor period covers their checks, unless the
  * checks are very slow.
  */
-export function monitorWarning({ name, update_config, task_template: task }: ServiceSpec): string[] {
+export function listMonitorWarnings({ name, update_config, task_template: task }: ServiceSpec): string[] {
   if (update_config?.failure_action !== 'rollback') return [];
-  const { waits } = monitorOf(update_config, task);
+  const { finalWait } = computeMonitorPeriods(update_config, task);
   const checks = [
-    { kind: 'health', rounds: healthRounds(task), becomes: 'becomes unhealthy' },
-    { kind: 'readiness', rounds: task.ready && completeCheck(task.ready), becomes: 'stops being ready' },
+    { kind: 'health', rounds: getHealthCheckTiming(task), becomes: 'becomes unhealthy' },
+    { kind: 'readiness', rounds: task.ready && withReadyDefaults(task.ready), becomes: 'stops being ready' },
   ];
   return checks.flatMap(({ kind, rounds, becomes }) =>
-    rounds && timeToFail(rounds) > waits
-      ? `${name}: its ${kind} check takes ${formatDuration(timeToFail(rounds))} to fail, but updates watch a new task only for ${formatDuration(waits)}: if it ${becomes} later, nothing is rolled back. Use a longer update monitor`
+    rounds && computeDetectionTime(rounds) > finalWait
+      ? `${name}: its ${kind} check takes ${formatDuration(computeDetectionTime(rounds))} to fail, but updates watch a new task only for ${formatDuration(finalWait)}: if it ${becomes} later, nothing is rolled back. Use a longer update monitor`
       : [],
   );
 }

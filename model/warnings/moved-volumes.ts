@@ -3,56 +3,56 @@
  * it.
  */
 import type { ServiceSpec } from '../../proto/types.js';
-import { nodeName } from '../node/name.js';
-import { forecastOrNone, type Forecast, type ForecastAccess } from '../service/forecast.js';
-import { localVolumes, volumeName } from '../service/local-volumes.js';
-import { placeOfData } from '../volume/sharing.js';
-import type { Proposal } from './proposal.js';
-import { needsOf, nodesFor, type VolumeFacts } from './volume-facts.js';
+import { getNodeName } from '../node/name.js';
+import { fetchForecastOrEmpty, type ChangeForecast, type ForecastAccess } from '../service/forecast.js';
+import { listLocalVolumes, expandVolumeName } from '../service/local-volumes.js';
+import { getDataNodeId } from '../volume/sharing.js';
+import type { ProposedChanges } from './proposal.js';
+import { listRequiredVolumes, listAllowedNodes, type VolumeWarningContext } from './volume-context.js';
 
-export async function movedVolumeWarnings(
-  proposal: Proposal,
+export async function listMovedVolumeWarnings(
+  proposal: ProposedChanges,
   access: ForecastAccess,
-  facts: VolumeFacts | undefined,
+  context: VolumeWarningContext | undefined,
 ): Promise<string[]> {
-  const { previews, restarted, nodes } = proposal.forecast ?? (await forecastForVolumes(proposal, access));
+  const { previews, restarted, nodes } = proposal.forecast ?? (await fetchVolumeForecast(proposal, access));
   const moved = new Set(previews.flatMap(({ moved_task_ids }) => moved_task_ids));
   return restarted.flatMap((task) => {
     const next = proposal.services.find(({ spec }) => spec.name === task.service_name);
-    const place = placeOfData(task);
-    if (!moved.has(task.id) || !next || place === '') return [];
-    const still = new Set(localVolumes(next.spec.task_template));
-    const node = nodes.get(place);
-    const kept = (facts ? needsOf(next.spec, facts) : []).filter(({ onLoss }) => onLoss !== 'empty');
-    const volumes = localVolumes(task.spec)
-      .filter((volume) => still.has(volume) && !kept.some(({ source }) => source === volume))
-      .map((volume) => volumeName(volume, task, node));
+    const dataNodeId = getDataNodeId(task);
+    if (!moved.has(task.id) || !next || dataNodeId === '') return [];
+    const stillMounted = new Set(listLocalVolumes(next.spec.task_template));
+    const node = nodes.get(dataNodeId);
+    const awaited = (context ? listRequiredVolumes(next.spec, context) : []).filter(({ onLoss }) => onLoss !== 'empty');
+    const volumes = listLocalVolumes(task.spec)
+      .filter((volume) => stillMounted.has(volume) && !awaited.some(({ source }) => source === volume))
+      .map((volume) => expandVolumeName(volume, task, node));
     if (volumes.length === 0) return [];
-    const from = node ? nodeName(node) : place;
+    const from = node ? getNodeName(node) : dataNodeId;
     const left = volumes.length === 1 ? `volume ${volumes[0]} stays` : `volumes ${volumes.join(', ')} stay`;
     return [`${task.service_name}.${task.slot} moves away from ${from}, but its local ${left} there`];
   });
 }
 
 /** Warns if the constraints forbid the node with the data, and the task may not start without it. */
-export function strandedWarnings(spec: ServiceSpec, facts: VolumeFacts): string[] {
-  const allowed = nodesFor(spec, facts);
+export function listStrandedWarnings(spec: ServiceSpec, context: VolumeWarningContext): string[] {
+  const allowed = listAllowedNodes(spec, context);
   const isAllowed = (nodeId: string): boolean => allowed.some(({ id }) => id === nodeId);
-  return needsOf(spec, facts).flatMap(({ name, record, onLoss }) => {
-    const home = facts.nodes.find(({ id }) => id === record?.node_id);
-    if (!record?.has_data || !home || onLoss === 'empty' || isAllowed(home.id)) return [];
+  return listRequiredVolumes(spec, context).flatMap(({ name, record, onLoss }) => {
+    const dataNode = context.nodes.find(({ id }) => id === record?.node_id);
+    if (!record?.has_data || !dataNode || onLoss === 'empty' || isAllowed(dataNode.id)) return [];
     if (record.copies.some(({ node_id, state }) => state === 'copied' && isAllowed(node_id))) return [];
     const [only, more] = allowed;
-    const move = `swarm volume move ${name} ${only && !more ? nodeName(only) : 'NODE'}`;
+    const move = `swarm volume move ${name} ${only && !more ? getNodeName(only) : 'NODE'}`;
     return [
-      `${spec.name}: its constraints exclude ${nodeName(home)}, which has its volume ${name}. The task does not move without its data: run "${move}"`,
+      `${spec.name}: its constraints exclude ${getNodeName(dataNode)}, which has its volume ${name}. The task does not move without its data: run "${move}"`,
     ];
   });
 }
 
-function forecastForVolumes({ services }: Proposal, access: ForecastAccess): Promise<Forecast> {
-  const updates = services.filter(({ spec, before }) => before && localVolumes(spec.task_template).length > 0);
-  return forecastOrNone(
+function fetchVolumeForecast({ services }: ProposedChanges, access: ForecastAccess): Promise<ChangeForecast> {
+  const updates = services.filter(({ spec, before }) => before && listLocalVolumes(spec.task_template).length > 0);
+  return fetchForecastOrEmpty(
     updates.map(({ spec }) => spec),
     access,
   );

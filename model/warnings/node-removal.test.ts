@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Volume } from '../../proto/types.js';
-import { removalWarnings } from './node-removal.js';
+import { listNodeRemovalWarnings } from './node-removal.js';
 import { cluster, h1, h2, record } from './testing/cluster.js';
 
-const removal = (...volumes: Volume[]): string[] => removalWarnings(h1, { cluster, volumes, nodes: [h1, h2] }, []);
+const removal = (...volumes: Volume[]): string[] =>
+  listNodeRemovalWarnings(h1, { cluster, volumes, nodes: [h1, h2] }, []);
 
 test('the advice names a newer copy on a ready node before a backup, and says that the data is found again', () => {
   const more = {

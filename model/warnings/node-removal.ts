@@ -4,35 +4,40 @@
  */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
-import { nodeName } from '../node/name.js';
-import { onLossOf } from '../volume/binding.js';
-import { isFollowed } from '../volume/copies.js';
-import { doubtView, waysWithout } from '../volume/doubts.js';
-import { boundTo, hasLocalData, type VolumeFacts } from './volume-facts.js';
+import { getNodeName } from '../node/name.js';
+import { resolveOnLossPolicy } from '../volume/binding.js';
+import { hasBoundServices } from '../volume/copies.js';
+import { createDoubtView, listRecoveryOptions } from '../volume/doubts.js';
+import { listBoundVolumesOnNode, hasLocalData, type VolumeWarningContext } from './volume-context.js';
 
-export function removalWarnings(
+export function listNodeRemovalWarnings(
   node: Node,
-  { cluster, volumes, nodes }: VolumeFacts,
+  { cluster, volumes, nodes }: VolumeWarningContext,
   services: readonly Service[],
 ): string[] {
-  const name = nodeName(node);
+  const name = getNodeName(node);
   const remaining = nodes.filter(({ id }) => id !== node.id);
-  const view = doubtView(volumes, remaining, services, cluster);
-  const here = volumes.filter((volume) => volume.node_id === node.id && hasLocalData(volume));
-  const needed = here.filter((volume) => volume.in_use && isFollowed(volume) && onLossOf(volume, cluster) !== 'empty');
+  const view = createDoubtView(volumes, remaining, services, cluster);
+  const volumesOnNode = volumes.filter((volume) => volume.node_id === node.id && hasLocalData(volume));
+  const needed = volumesOnNode.filter(
+    (volume) => volume.in_use && hasBoundServices(volume) && resolveOnLossPolicy(volume, cluster) !== 'empty',
+  );
   const others = [
-    ...here.filter((volume) => !needed.includes(volume)).map((volume) => `${volume.name} (${fateOf(volume)})`),
+    ...volumesOnNode
+      .filter((volume) => !needed.includes(volume))
+      .map((volume) => `${volume.name} (${describeDataLoss(volume)})`),
     ...volumes.flatMap((volume) =>
       volume.copies
         .filter(({ node_id, state }) => node_id === node.id && state === 'split')
-        .map((copy) => `${copy.name || volume.name} (${splitText(copy)})`),
+        .map((copy) => `${copy.name || volume.name} (${describeSplitCopy(copy)})`),
     ),
   ];
   if (needed.length + others.length === 0) return [];
   return [
     ...needed.map((volume) => {
-      const who = volume.services.length > 0 ? 'its tasks wait' : 'its service waits when it has one replica again';
-      return `the volume ${volume.name} has its data on ${name}. Without that node, ${who}. To end the wait, ${waysWithout(volume, view).join(', or ')}`;
+      const consequence =
+        volume.services.length > 0 ? 'its tasks wait' : 'its service waits when it has one replica again';
+      return `the volume ${volume.name} has its data on ${name}. Without that node, ${consequence}. To end the wait, ${listRecoveryOptions(volume, view).join(', or ')}`;
     }),
     ...(others.length > 0 ? [`without ${name}, the swarm forgets these volumes there: ${others.join(', ')}`] : []),
     `removing ${name} deletes no data. If its host joins again, the swarm finds the data, and ` +
@@ -40,16 +45,17 @@ export function removalWarnings(
   ];
 }
 
-const splitText = ({ cause }: VolumeCopy): string =>
+const describeSplitCopy = ({ cause }: VolumeCopy): string =>
   cause === 'failed_over'
     ? 'a former primary, whose synchronous commits are all in the true copy'
     : 'a split copy, which may have data that the true one lacks';
-const fateOf = ({ in_use }: Volume): string => (in_use ? 'tasks go on without this data' : 'no service uses it now');
+const describeDataLoss = ({ in_use }: Volume): string =>
+  in_use ? 'tasks go on without this data' : 'no service uses it now';
 
 /** Returns advice on how to save the data of a node whose removal was refused, if that is still possible. */
-export function rescueAdvice(node: Node, { volumes }: VolumeFacts): string[] {
-  if (node.status.state !== 'ready' || boundTo(node, volumes).length === 0) return [];
-  const name = shellQuote(nodeName(node));
+export function listRescueAdvice(node: Node, { volumes }: VolumeWarningContext): string[] {
+  if (node.status.state !== 'ready' || listBoundVolumesOnNode(node, volumes).length === 0) return [];
+  const name = shellQuote(getNodeName(node));
   return [
     `to move the data of its tasks away first, use "swarm node update --availability drain --move-volumes ${name}"`,
   ];

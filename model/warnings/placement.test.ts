@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ServiceModeInput } from '../../proto/gen/swarm/v1/ServiceMode.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { placementWarnings, stayingWarnings } from './placement.js';
+import { listPlacementWarnings, listRebalanceHints } from './placement.js';
 
 const warnings = (...constraints: string[]) =>
-  placementWarnings(makeServiceSpec({ name: 'web', task_template: { placement: { constraints } } }));
+  listPlacementWarnings(makeServiceSpec({ name: 'web', task_template: { placement: { constraints } } }));
 
 test('placement warnings: a constraint that no node can meet gives a warning with the reason', () => {
   const cases = {
@@ -34,9 +34,9 @@ test('placement warnings: an update that only spreads the tasks differently move
       },
     });
   const why = 'web: running tasks stay on their nodes. To move them, use "swarm service rebalance web"';
-  assert.deepEqual(stayingWarnings(spec(2), spec(0)), [why]);
-  assert.deepEqual(stayingWarnings(spec(1), spec(2)), [why]);
-  assert.deepEqual(stayingWarnings(spec(0, 'node.labels.zone'), spec(0)), [why]);
+  assert.deepEqual(listRebalanceHints(spec(2), spec(0)), [why]);
+  assert.deepEqual(listRebalanceHints(spec(1), spec(2)), [why]);
+  assert.deepEqual(listRebalanceHints(spec(0, 'node.labels.zone'), spec(0)), [why]);
   for (const [now, before] of [
     [spec(2), spec(2)],
     [spec(0), spec(2)],
@@ -44,12 +44,12 @@ test('placement warnings: an update that only spreads the tasks differently move
     [spec(1, '', 'b'), spec(0)],
     [spec(1, '', 'a', 1), spec(0, '', 'a', 1)],
   ] as const)
-    assert.deepEqual(stayingWarnings(now, before), []);
+    assert.deepEqual(listRebalanceHints(now, before), []);
 });
 
 test('placement warnings: only tasks of a replicated service are moved when a node joins', () => {
   const warned = (mode: ServiceModeInput) =>
-    placementWarnings(makeServiceSpec({ name: 'web', mode, rebalance: 'rebalance_on_join' })).map((text) =>
+    listPlacementWarnings(makeServiceSpec({ name: 'web', mode, rebalance: 'rebalance_on_join' })).map((text) =>
       text.replace(/.*: /, ''),
     );
   assert.deepEqual(warned({ replicated: { replicas: 2 } }), []);

@@ -4,7 +4,7 @@ import { swarmError } from '../../lib/errors.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { NodeListener } from '../../proto/gen/swarm/v1/NodeListener.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { publishWarnings } from './port-listeners.js';
+import { listPortTakeoverWarnings } from './port-listeners.js';
 
 const web = (...ports: number[]) => {
   const published = ports.map((published_port) => ({ published_port, target_port: 80 }));
@@ -14,7 +14,7 @@ const web = (...ports: number[]) => {
 
 type Find = (ports: string[]) => Promise<{ listeners: NodeListener[] }>;
 const warnings = (find: Find, spec: ServiceSpec, before: ServiceSpec | null = null): Promise<string[]> =>
-  publishWarnings(
+  listPortTakeoverWarnings(
     { services: [{ spec, before }] },
     {
       cluster: { findListeners: ({ ports }) => find(ports) },

@@ -6,25 +6,28 @@ import { SwarmError } from '../../lib/errors.js';
 import type { NodeListener } from '../../proto/gen/swarm/v1/NodeListener.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
-import type { Proposal } from './proposal.js';
+import type { ProposedChanges } from './proposal.js';
 
 /**
  * Returns warnings for ports that services newly publish. If the listeners cannot be found, as with an older manager,
  * there are no warnings.
  */
-export async function publishWarnings(
-  { services }: Proposal,
+export async function listPortTakeoverWarnings(
+  { services }: ProposedChanges,
   { cluster, call }: ClusterAccess<'findListeners'>,
 ): Promise<string[]> {
-  const published = services.map(({ spec, before }) => ({ name: spec.name, ports: newlyPublished(spec, before) }));
-  const ports = published.flatMap((one) => one.ports);
+  const published = services.map(({ spec, before }) => ({
+    name: spec.name,
+    ports: listNewlyPublishedPorts(spec, before),
+  }));
+  const ports = published.flatMap((entry) => entry.ports);
   if (ports.length === 0) return [];
   try {
     const { listeners } = await cluster.findListeners({ ports }, call);
-    return published.flatMap((one) =>
-      listenerWarnings(
-        one.name,
-        listeners.filter(({ port }) => one.ports.includes(port)),
+    return published.flatMap((entry) =>
+      listListenerWarnings(
+        entry.name,
+        listeners.filter(({ port }) => entry.ports.includes(port)),
       ),
     );
   } catch (error) {
@@ -37,30 +40,31 @@ export async function publishWarnings(
  * Returns the ports ("tcp/8080") that every node will publish for this service, without
  * those that it publishes already.
  */
-function newlyPublished(spec: ServiceSpec, before: ServiceSpec | null): string[] {
-  const had = new Set(before ? meshPorts(before) : []);
-  return meshPorts(spec).filter((port) => !had.has(port));
+function listNewlyPublishedPorts(spec: ServiceSpec, before: ServiceSpec | null): string[] {
+  const oldPorts = new Set(before ? listMeshPorts(before) : []);
+  return listMeshPorts(spec).filter((port) => !oldPorts.has(port));
 }
 
-const meshPorts = ({ endpoint_spec }: ServiceSpec): string[] =>
+const listMeshPorts = ({ endpoint_spec }: ServiceSpec): string[] =>
   (endpoint_spec?.ports ?? [])
     .filter((port) => port.publish_mode === 'ingress' && port.published_port > 0)
     .map(({ protocol, published_port }) => `${protocol}/${published_port}`);
 
 /** Returns one line for each program. `listeners` are the programs that listen on the ports of this service. */
-function listenerWarnings(service: string, listeners: readonly NodeListener[]): string[] {
-  return [...listenersByUse(listeners)].map(
-    ([use, names]) => `${use} on ${names.join(', ')}: new connections will go to service ${service} instead`,
+function listListenerWarnings(service: string, listeners: readonly NodeListener[]): string[] {
+  return [...groupListenerHosts(listeners)].map(
+    ([description, names]) =>
+      `${description} on ${names.join(', ')}: new connections will go to service ${service} instead`,
   );
 }
 
 /** Returns the sorted host names, grouped by descriptions such as "port 80/tcp is in use by nginx". */
-export function listenersByUse(listeners: readonly NodeListener[]): Map<string, string[]> {
+export function groupListenerHosts(listeners: readonly NodeListener[]): Map<string, string[]> {
   const hosts = new Map<string, string[]>();
   for (const { port, program, hostname } of listeners) {
     const [protocol, number] = port.split('/');
-    const who = program === 'docker-proxy' ? 'a container' : program || 'a program';
-    const key = `port ${number}/${protocol} is in use by ${who}`;
+    const owner = program === 'docker-proxy' ? 'a container' : program || 'a program';
+    const key = `port ${number}/${protocol} is in use by ${owner}`;
     hosts.set(key, [...(hosts.get(key) ?? []), hostname]);
   }
   for (const names of hosts.values()) names.sort();

@@ -1,11 +1,11 @@
 /** The input of the warning rules: the changes that they check, and the cluster API that they may call. */
-import { collect } from '../../lib/listing.js';
+import { collectItems } from '../../lib/listing.js';
 import type { NetworkSpec, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
-import type { Forecast } from '../service/forecast.js';
+import type { ChangeForecast } from '../service/forecast.js';
 
 /** Changes that a user is about to make: to one service, or to a whole stack. */
-export interface Proposal {
+export interface ProposedChanges {
   /** `before` is the stored specification, or null for a new service. The two may be equal. */
   services: readonly { spec: ServiceSpec; before: ServiceSpec | null }[];
   /** Names of the services that are removed. */
@@ -18,11 +18,11 @@ export interface Proposal {
    * The managers' dry run of these changes, if the caller already has it, as a deploy plan does. Some rules only run
    * for plans.
    */
-  forecast?: Forecast;
+  forecast?: ChangeForecast;
 }
 
 /** The methods of `ClusterApi` that rules may call. None of them changes anything. */
-export type RuleMethod =
+export type WarningRuleMethod =
   | 'listServices'
   | 'listTasks'
   | 'listNodes'
@@ -35,14 +35,14 @@ export type RuleMethod =
   | 'listAnonymousVolumes'
   | 'listNetworks'
   | 'listRoutes';
-export type RuleAccess = ClusterAccess<RuleMethod>;
+export type WarningRuleAccess = ClusterAccess<WarningRuleMethod>;
 
 /** Returns the specifications of all services, as they will be after the changes. */
-export async function specsAfter(
-  { services, removed = [] }: Proposal,
-  { cluster, call }: RuleAccess,
+export async function fetchSpecsAfterChanges(
+  { services, removed = [] }: ProposedChanges,
+  { cluster, call }: WarningRuleAccess,
 ): Promise<ServiceSpec[]> {
-  const stored = await collect((await cluster.listServices({ filters: {} }, call)).services);
+  const stored = await collectItems((await cluster.listServices({ filters: {} }, call)).services);
   const specs = [...stored.map(({ service }) => service.spec), ...services.map(({ spec }) => spec)];
   return [...new Map(specs.map((spec) => [spec.name, spec])).values()].filter(({ name }) => !removed.includes(name));
 }

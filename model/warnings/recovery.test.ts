@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Volume } from '../../proto/types.js';
-import { recoveryWarnings } from './recovery.js';
+import { listRecoveryWarnings } from './recovery.js';
 import { cluster, record } from './testing/cluster.js';
 
-const said = (...volumes: Volume[]): string => recoveryWarnings({ cluster, volumes }).join('\n');
+const said = (...volumes: Volume[]): string => listRecoveryWarnings({ cluster, volumes }).join('\n');
 
 test('a recovery says why tasks wait and what ends the wait, if there are volumes with data', () => {
   assert.match(said(record('db')), /volumes: db\. .*"swarm status".*"swarm node rm --force NODE" ends the wait$/);

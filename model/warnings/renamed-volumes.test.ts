@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { STACK_LABEL } from '../labels.js';
-import { purposeOf } from '../volume/purpose.js';
+import { computeMountPurpose } from '../volume/purpose.js';
 import { db, named, record, warnings } from './testing/cluster.js';
 
 const before = db([named('old')]);
@@ -77,7 +77,7 @@ test('a service that is renamed with its folder is told of the data, and the adv
     target: '',
   });
   const old = (more = {}) => [
-    record('s_project.old', { services: ['s_db'], purposes: [purposeOf(next, mounts[0]!)], ...more }),
+    record('s_project.old', { services: ['s_db'], purposes: [computeMountPurpose(next, mounts[0]!)], ...more }),
   ];
   const advice = /starts empty.* s_project\.old on h1.*"x-folder: \.\/new" and "name: s_project\.old"/;
   assert.match(await warnings(next, { volumes: old() }), advice);

@@ -1,19 +1,19 @@
 /** Warns when a service gets a new, empty volume although its data is in a volume with another name. Pure. */
 import { shellQuote } from '../../lib/shell-quote.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
 import { isWithin } from '../host-paths/binds.js';
-import { shortName, STACK_LABEL } from '../labels.js';
-import { nodeName } from '../node/name.js';
-import { localVolumes } from '../service/local-volumes.js';
-import { isFollowed, isUsedBy } from '../volume/copies.js';
-import { lastingName } from '../volume/names.js';
-import { firstTaskOf } from '../volume/policy.js';
-import { purposeOf } from '../volume/purpose.js';
-import { hasLocalData, type VolumeFacts } from './volume-facts.js';
+import { stripStackPrefix, STACK_LABEL } from '../labels.js';
+import { getNodeName } from '../node/name.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
+import { hasBoundServices, isServiceBoundTo } from '../volume/copies.js';
+import { resolveStableVolumeName } from '../volume/names.js';
+import { buildFirstSlotTask } from '../volume/policy.js';
+import { computeMountPurpose } from '../volume/purpose.js';
+import { hasLocalData, type VolumeWarningContext } from './volume-context.js';
 
 /** The data that a new volume lacks. */
-interface Left {
+interface LeftBehindData {
   /** The name of the old volume, and the name of its node. */
   name: string;
   node: string;
@@ -21,7 +21,7 @@ interface Left {
   next: string;
 }
 
-export interface Renaming {
+export interface VolumeRenameWarning {
   /**
    * The new volume. The warning does not apply if an engine already has this volume, which the store's records do not
    * show.
@@ -30,45 +30,61 @@ export interface Renaming {
   text: string;
 }
 
-export function renamedVolumeWarnings(spec: ServiceSpec, before: ServiceSpec | null, facts: VolumeFacts): string[] {
-  return before ? localMounts(spec).flatMap((mount) => replacedWarnings(spec, before, mount, facts)) : [];
+export function listRenamedVolumeWarnings(
+  spec: ServiceSpec,
+  before: ServiceSpec | null,
+  context: VolumeWarningContext,
+): string[] {
+  return before
+    ? listLocalMounts(spec).flatMap((mount) => listReplacedMountWarnings(spec, before, mount, context))
+    : [];
 }
 
 /** Finds likely renames for a new service. `proposed` are all services of the change. */
-export const newServiceRenamings = (
+export const listNewServiceRenames = (
   spec: ServiceSpec,
   proposed: readonly ServiceSpec[],
-  facts: VolumeFacts,
-): Renaming[] =>
-  localMounts(spec).flatMap((mount) => {
-    const [text] = [...otherStackWarnings(spec, mount, facts), ...otherServiceWarnings(spec, mount, proposed, facts)];
+  context: VolumeWarningContext,
+): VolumeRenameWarning[] =>
+  listLocalMounts(spec).flatMap((mount) => {
+    const [text] = [
+      ...listRenamedStackWarnings(spec, mount, context),
+      ...listRenamedServiceWarnings(spec, mount, proposed, context),
+    ];
     return text === undefined ? [] : { source: mount.source, text };
   });
 
-function replacedWarnings(spec: ServiceSpec, before: ServiceSpec, mount: Mount, facts: VolumeFacts): string[] {
+function listReplacedMountWarnings(
+  spec: ServiceSpec,
+  before: ServiceSpec,
+  mount: Mount,
+  context: VolumeWarningContext,
+): string[] {
   const { source, target } = mount;
   // A service that still mounts the old volume still has the data, for example in order to convert it.
-  const dropped = localMounts(before).filter((each) => !localVolumes(spec.task_template).includes(each.source));
+  const dropped = listLocalMounts(before).filter(
+    (candidate) => !listLocalVolumes(spec.task_template).includes(candidate.source),
+  );
   const old =
-    dropped.find((each) => each.target === target) ??
-    dropped.find((each) => isWithin(each.target, target) || isWithin(target, each.target));
-  if (!old || localVolumes(before.task_template).includes(source)) return [];
-  const left = slotsOf(before).flatMap((slot) => {
-    const name = nameIn(before, old.source, slot);
-    const named = facts.volumes.filter((volume) => volume.name === name);
-    const own = named.filter((volume) => isUsedBy(volume, spec.name));
+    dropped.find((candidate) => candidate.target === target) ??
+    dropped.find((candidate) => isWithin(candidate.target, target) || isWithin(target, candidate.target));
+  if (!old || listLocalVolumes(before.task_template).includes(source)) return [];
+  const left = listSlotNumbers(before).flatMap((slot) => {
+    const name = resolveSlotVolumeName(before, old.source, slot);
+    const named = context.volumes.filter((volume) => volume.name === name);
+    const bound = named.filter((volume) => isServiceBoundTo(volume, spec.name));
     // If a service has always had several tasks, each task uses the per-node volume of its node.
-    const used = own.length > 0 ? own : named.filter((volume) => volume.in_use && !isFollowed(volume));
-    return leftIn(used, nameIn(spec, source, slot), facts);
+    const used = bound.length > 0 ? bound : named.filter((volume) => volume.in_use && !hasBoundServices(volume));
+    return listLeftBehindData(used, resolveSlotVolumeName(spec, source, slot), context);
   });
   if (left.length === 0) return [];
-  const keep =
+  const keepAdvice =
     spec.labels[STACK_LABEL] === undefined
-      ? `mount ${old.source} again with "swarm service update ${remount(mount, old)} ${shellQuote(spec.name)}"`
-      : naming(spec, mount, old.source);
+      ? `mount ${old.source} again with "swarm service update ${formatRemountFlags(mount, old)} ${shellQuote(spec.name)}"`
+      : formatKeepNameAdvice(spec, mount, old.source);
   return [
     `${spec.name}: its new volume ${source} at ${target} starts empty, unless you have filled it. ` +
-      `The data stays in ${placesOf(left)}. To keep using it, ${keep}. ${copying(left)}`,
+      `The data stays in ${formatLocations(left)}. To keep using it, ${keepAdvice}. ${formatCopyAdvice(left)}`,
   ];
 }
 
@@ -76,87 +92,94 @@ function replacedWarnings(spec: ServiceSpec, before: ServiceSpec, mount: Mount, 
  * The names of a stack's volumes begin with the stack's name, so a stack that is deployed under another name finds none
  * of them.
  */
-function otherStackWarnings(spec: ServiceSpec, mount: Mount, facts: VolumeFacts): string[] {
+function listRenamedStackWarnings(spec: ServiceSpec, mount: Mount, context: VolumeWarningContext): string[] {
   const { source } = mount;
   const stack = spec.labels[STACK_LABEL];
   if (stack === undefined || !source.startsWith(`${stack}_`) || source.includes('{{')) return [];
-  const ending = `_${shortName(stack, source)}`;
-  const stackOf = ({ name }: { name: string }): string => name.slice(0, -ending.length);
+  const suffix = `_${stripStackPrefix(stack, source)}`;
+  const getStackName = ({ name }: { name: string }): string => name.slice(0, -suffix.length);
   // Many stacks have a service "db" with a volume "db". For an older record without `purposes`, a similar stack name is
   // the only further hint.
-  const isSimilar = (volume: Volume): boolean => stack.includes(stackOf(volume)) || stackOf(volume).includes(stack);
-  const isAkin = (volume: Volume): boolean =>
-    volume.purposes.length > 0 ? volume.purposes.includes(purposeOf(spec, mount)) : isSimilar(volume);
-  const former = facts.volumes
-    .filter((volume) => !volume.in_use && volume.name.endsWith(ending) && isAkin(volume))
-    .filter((volume) => isUsedBy(volume, `${stackOf(volume)}_${shortName(stack, spec.name)}`))
+  const isSimilar = (volume: Volume): boolean =>
+    stack.includes(getStackName(volume)) || getStackName(volume).includes(stack);
+  const isSameKind = (volume: Volume): boolean =>
+    volume.purposes.length > 0 ? volume.purposes.includes(computeMountPurpose(spec, mount)) : isSimilar(volume);
+  const former = context.volumes
+    .filter((volume) => !volume.in_use && volume.name.endsWith(suffix) && isSameKind(volume))
+    .filter((volume) => isServiceBoundTo(volume, `${getStackName(volume)}_${stripStackPrefix(stack, spec.name)}`))
     .sort((a, b) => Number(isSimilar(b)) - Number(isSimilar(a)) || b.updated_at.localeCompare(a.updated_at));
-  const [left] = leftIn(former, source, facts);
+  const [left] = listLeftBehindData(former, source, context);
   if (!left) return [];
   return [
     `${spec.name}: its new volume ${source} starts empty, unless you have filled it. The data of the former ` +
-      `stack ${stackOf(left)} is in ${placesOf([left])}. If this stack continues that one, ${naming(spec, mount, left.name)}`,
+      `stack ${getStackName(left)} is in ${formatLocations([left])}. If this stack continues that one, ${formatKeepNameAdvice(spec, mount, left.name)}`,
   ];
 }
 
 /**
  * If a service and its volume are both renamed, only the image and the mount's target show that they belong together.
  */
-function otherServiceWarnings(
+function listRenamedServiceWarnings(
   spec: ServiceSpec,
   mount: Mount,
   proposed: readonly ServiceSpec[],
-  facts: VolumeFacts,
+  context: VolumeWarningContext,
 ): string[] {
   const { source, target } = mount;
   const stack = spec.labels[STACK_LABEL];
   if (stack === undefined || source.includes('{{')) return [];
-  const hasLeft = (service: string): boolean =>
+  const isDroppedService = (service: string): boolean =>
     service.startsWith(`${stack}_`) && !proposed.some(({ name }) => name === service);
-  const former = facts.volumes
-    .filter(({ purposes }) => purposes.includes(purposeOf(spec, mount)))
+  const former = context.volumes
+    .filter(({ purposes }) => purposes.includes(computeMountPurpose(spec, mount)))
     // The record of a per-node volume lists no service.
-    .filter(({ name, services }) => (services.length > 0 ? services.some(hasLeft) : name.startsWith(`${stack}_`)))
-    .filter(({ name }) => !proposed.some(({ task_template }) => localVolumes(task_template).includes(name)))
+    .filter(({ name, services }) =>
+      services.length > 0 ? services.some(isDroppedService) : name.startsWith(`${stack}_`),
+    )
+    .filter(({ name }) => !proposed.some(({ task_template }) => listLocalVolumes(task_template).includes(name)))
     .sort((a, b) => b.updated_at.localeCompare(a.updated_at));
-  const [left] = leftIn(former, source, facts);
+  const [left] = listLeftBehindData(former, source, context);
   if (!left) return [];
   return [
     `${spec.name}: its new volume ${source} at ${target} starts empty, unless you have filled it. A service that this ` +
-      `deploy lacks has such data in ${placesOf([left])}. If this service continues that one, ${naming(spec, mount, left.name)}`,
+      `deploy lacks has such data in ${formatLocations([left])}. If this service continues that one, ${formatKeepNameAdvice(spec, mount, left.name)}`,
   ];
 }
 
 /** Returns the data in the `old` volumes, unless the managers already know of data under the name `next`. */
-function leftIn(old: readonly Volume[], next: string | undefined, { volumes, nodes }: VolumeFacts): Left[] {
+function listLeftBehindData(
+  old: readonly Volume[],
+  next: string | undefined,
+  { volumes, nodes }: VolumeWarningContext,
+): LeftBehindData[] {
   const isFilled = ({ name, has_data, has_driver, copies }: Volume): boolean =>
     name === next && (has_data || has_driver || copies.length > 0);
   if (next === undefined || volumes.some(isFilled)) return [];
   return old.filter(hasLocalData).flatMap(({ name, node_id }) => {
-    const home = nodes.find(({ id }) => id === node_id);
-    return home ? [{ name, node: nodeName(home), next }] : [];
+    const dataNode = nodes.find(({ id }) => id === node_id);
+    return dataNode ? [{ name, node: getNodeName(dataNode), next }] : [];
   });
 }
 
-function localMounts({ task_template: task }: ServiceSpec): Mount[] {
+function listLocalMounts({ task_template: task }: ServiceSpec): Mount[] {
   return task.container_spec.mounts.filter(
-    ({ type, source }) => type === 'volume' && localVolumes(task).includes(source),
+    ({ type, source }) => type === 'volume' && listLocalVolumes(task).includes(source),
   );
 }
 
 /** One slot is enough unless a volume's name is a template. */
-function slotsOf({ mode, task_template: task }: ServiceSpec): number[] {
-  const count = localVolumes(task).some((source) => source.includes('{{')) ? mode.replicated?.replicas : 1;
-  return Array.from({ length: count || 1 }, (_, at) => at + 1);
+function listSlotNumbers({ mode, task_template: task }: ServiceSpec): number[] {
+  const count = listLocalVolumes(task).some((source) => source.includes('{{')) ? mode.replicated?.replicas : 1;
+  return Array.from({ length: count || 1 }, (_, index) => index + 1);
 }
-const nameIn = (spec: ServiceSpec, source: string, slot: number): string | undefined =>
-  lastingName(source, { ...firstTaskOf(spec), slot });
+const resolveSlotVolumeName = (spec: ServiceSpec, source: string, slot: number): string | undefined =>
+  resolveStableVolumeName(source, { ...buildFirstSlotTask(spec), slot });
 
-const placesOf = (left: readonly Left[]): string =>
-  someOf([...new Set(left.map(({ name, node }) => `${name} on ${node}`))]);
+const formatLocations = (left: readonly LeftBehindData[]): string =>
+  formatShortList([...new Set(left.map(({ name, node }) => `${name} on ${node}`))]);
 
 /** A mounted folder of the project directory has no entry under `volumes` that could take the name. */
-function naming({ task_template: task }: ServiceSpec, { source }: Mount, name: string): string {
+function formatKeepNameAdvice({ task_template: task }: ServiceSpec, { source }: Mount, name: string): string {
   const folder = task.container_spec.project_mounts.find(({ volume }) => volume === source);
   return folder
     ? `declare a top-level volume with "x-folder: ${folder.path}" and "name: ${name}"`
@@ -164,12 +187,12 @@ function naming({ task_template: task }: ServiceSpec, { source }: Mount, name: s
 }
 
 /** `--mount-add` replaces a mount with the same target. */
-function remount(now: Mount, { source, target }: Mount): string {
+function formatRemountFlags(current: Mount, { source, target }: Mount): string {
   const add = `--mount-add ${shellQuote(`source=${source},target=${target}`)}`;
-  return now.target === target ? add : `--mount-rm ${shellQuote(now.target)} ${add}`;
+  return current.target === target ? add : `--mount-rm ${shellQuote(current.target)} ${add}`;
 }
 
-function copying([first]: readonly Left[]): string {
+function formatCopyAdvice([first]: readonly LeftBehindData[]): string {
   if (!first) return '';
   const refs = [first.name, first.next].map((name) => shellQuote(`${first.node}:${name}`));
   return `Or copy it before this change, while the service is stopped: "swarm volume cp ${refs.join(' ')}"`;

@@ -3,7 +3,7 @@ import test from 'node:test';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { parseRoutes } from '../route/syntax.js';
-import { bypassWarnings, droppedRuleWarnings } from './route-rules.js';
+import { listRuleBypassWarnings, listDroppedRuleWarnings } from './route-rules.js';
 
 const spec = (routes: string, ...ports: PortConfigInput[]) =>
   makeServiceSpec({ name: 'web', routes: parseRoutes(routes), endpoint_spec: { ports } });
@@ -11,16 +11,16 @@ const spec = (routes: string, ...ports: PortConfigInput[]) =>
 test('rule warnings: only a port that visitors can reach, and that leads to the same tasks, is a bypass', () => {
   const port = { target_port: 80, published_port: 8000 };
   assert.match(
-    bypassWarnings(spec('a:80,rate=1/s', port)).join(),
+    listRuleBypassWarnings(spec('a:80,rate=1/s', port)).join(),
     /^web: its published port 8000 bypasses the rules of a\./,
   );
   for (const other of [{ target_port: 22 }, { protocol: 'udp' }, { host_ip: '127.0.0.1' }] as const)
-    assert.deepEqual(bypassWarnings(spec('a:80,users=u', { ...port, ...other })), []);
-  assert.deepEqual(bypassWarnings(spec('a:80/x,strip=true', port)), []);
+    assert.deepEqual(listRuleBypassWarnings(spec('a:80,users=u', { ...port, ...other })), []);
+  assert.deepEqual(listRuleBypassWarnings(spec('a:80/x,strip=true', port)), []);
 });
 
 test('rule warnings: another route reaches the same pages', () => {
-  const warnings = (routes: string) => bypassWarnings(spec(routes));
+  const warnings = (routes: string) => listRuleBypassWarnings(spec(routes));
   assert.deepEqual(warnings('a:80 www.a:80 a:80/admin,users=u'), [
     'web: www.a reaches the same pages as a/admin, without its rules',
   ]);
@@ -31,16 +31,16 @@ test('rule warnings: another route reaches the same pages', () => {
 });
 
 test('rule warnings: a path with a rule of its own does not get those of its host', () => {
-  assert.deepEqual(bypassWarnings(spec('a:80,users=u a:80/login,rate=10/m')), [
+  assert.deepEqual(listRuleBypassWarnings(spec('a:80,users=u a:80/login,rate=10/m')), [
     'web: a/login is served without "users" of a. To keep a rule, repeat it',
   ]);
   for (const routes of ['a:80,users=u a:80/login,users=u,rate=10/m', 'a:80,rate=1/s a:80/admin,users=u'])
-    assert.deepEqual(bypassWarnings(spec(routes)), []);
+    assert.deepEqual(listRuleBypassWarnings(spec(routes)), []);
 });
 
 test('rule warnings: a change ends a rule, also by a shorter route or a wildcard', () => {
   const warnings = (before: string, after: string) =>
-    droppedRuleWarnings({ services: [{ spec: spec(after), before: spec(before) }] });
+    listDroppedRuleWarnings({ services: [{ spec: spec(after), before: spec(before) }] });
   assert.deepEqual(warnings('a:80,users=u,rate=1/s', 'a:80'), [
     'web: a is served without "users" and "rate" from now on',
   ]);

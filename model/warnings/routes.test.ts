@@ -4,14 +4,14 @@ import { makeCluster, makeNetwork, makeNode, makeServiceSpec } from '../../proto
 import type { RouteList } from '../cluster-api.js';
 import { STACK_LABEL } from '../labels.js';
 import { parseRoute, parseRoutes } from '../route/syntax.js';
-import { NO_EFFECT } from '../service/forecast.js';
+import { EMPTY_FORECAST } from '../service/forecast.js';
 import {
-  ingressRoomWarnings,
-  proxyPortWarnings,
-  routedNetworkWarnings,
-  routeLabelWarnings,
-  sharedHostWarnings,
-  takenRouteWarnings,
+  listIngressShortageWarnings,
+  listProxyPortWarnings,
+  listRoutedNetworkWarnings,
+  listRouteLabelWarnings,
+  listSharedHostWarnings,
+  listOverriddenRouteWarnings,
 } from './routes.js';
 
 const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
@@ -30,7 +30,7 @@ test('route warnings: the first route restarts tasks, opens a way out, and bypas
   const back = makeNetwork({ id: 'back', spec: { internal: true, driver_config } });
   const warnings = (before: string, ingress: object) => {
     const networks = [back, makeNetwork({ id: 'mesh', spec: { ingress: true, ...ingress } })];
-    return routedNetworkWarnings(change(before, 'a:80'), {
+    return listRoutedNetworkWarnings(change(before, 'a:80'), {
       cluster: { getCluster: () => Promise.resolve(makeCluster({})), listNetworks: answer({ networks }) },
       call,
     });
@@ -45,7 +45,7 @@ test('route warnings: the first route restarts tasks, opens a way out, and bypas
 
 test('route warnings: a misspelt label', () => {
   const labels = { 'swarm-ts.routes': 'a:80', 'swarm-ts.route': 'b:80', 'swarm.router': 'c' };
-  assert.deepEqual(routeLabelWarnings(makeServiceSpec({ name: 'web', labels })), [
+  assert.deepEqual(listRouteLabelWarnings(makeServiceSpec({ name: 'web', labels })), [
     'web: the label swarm-ts.routes has no effect. Routes are read from swarm-ts.route',
   ]);
 });
@@ -53,7 +53,10 @@ test('route warnings: a misspelt label', () => {
 test('route warnings: a full ingress network', async () => {
   const unexpected = (): never => assert.fail('the plan has the forecast');
   const access = { cluster: { preview: unexpected, listTasks: unexpected, listNodes: unexpected }, call };
-  const [warning] = await ingressRoomWarnings({ services: [], forecast: { ...NO_EFFECT, ingressShortage: 3 } }, access);
+  const [warning] = await listIngressShortageWarnings(
+    { services: [], forecast: { ...EMPTY_FORECAST, ingressShortage: 3 } },
+    access,
+  );
   assert.match(warning ?? '', /lacks 3 addresses.*swarm network grow ingress/);
 });
 
@@ -64,7 +67,7 @@ test('route warnings: programs at the ports of the proxies, on the nodes that wo
   const listeners = ['true', 'false'].map((hostname) => ({ hostname, port: 'tcp/80', program: 'nginx' }));
   const warnings = (list: RouteList) => {
     const cluster = { listRoutes: answer(list), listNodes: answer({ nodes }), findListeners: answer({ listeners }) };
-    return proxyPortWarnings(change('', 'a:80'), { cluster, call });
+    return listProxyPortWarnings(change('', 'a:80'), { cluster, call });
   };
   assert.match((await warnings(NO_ROUTES)).join('\n'), /^port 80\/tcp is in use by nginx on true, so [^\n]*$/);
   const status = { state: 'serving', problem: '', image: '', obstacle: null } as const;
@@ -76,10 +79,10 @@ test('route warnings: another service of the host still has the old certificate'
   const numbers = { tasks_serving: 0, tasks_wanted: 0, certificate: null, closed: '', closed_on: [], dns_advice: '' };
   const routes = [{ route: parseRoute('a:80/x'), service_id: '', service_name: 'api', stack: '', ...numbers }];
   const access = { cluster: { listRoutes: answer({ ...NO_ROUTES, routes }) }, call };
-  assert.deepEqual(await sharedHostWarnings(change('a:80', 'a:80,tls=none'), access), [
+  assert.deepEqual(await listSharedHostWarnings(change('a:80', 'a:80,tls=none'), access), [
     'a has one certificate, and service api still has tls=internal: change that too',
   ]);
-  assert.deepEqual(await sharedHostWarnings(change('a:80,tls=none', 'a:80'), access), []);
+  assert.deepEqual(await listSharedHostWarnings(change('a:80,tls=none', 'a:80'), access), []);
 });
 
 test('route warnings: another stack keeps a part of a new route', async () => {
@@ -89,7 +92,7 @@ test('route warnings: another stack keeps a part of a new route', async () => {
   const access = { cluster: { listRoutes: answer({ ...NO_ROUTES, routes }) }, call };
   const warnings = (before: string, after: string, stack = 'bank') => {
     const next = { ...spec(after), labels: { [STACK_LABEL]: stack } };
-    return takenRouteWarnings({ services: [{ spec: next, before: spec(before) }] }, access);
+    return listOverriddenRouteWarnings({ services: [{ spec: next, before: spec(before) }] }, access);
   };
   const text = 'web: services outside its stack keep a part of its requests: new.lan/login (service shop_web)';
   for (const added of ['new.lan:80', '*.lan:80']) assert.deepEqual(await warnings('new.lan:80/x', added), [text]);

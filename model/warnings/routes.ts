@@ -1,96 +1,104 @@
 /** Warnings about HTTP routes: what would keep them from working, and their side effects. */
 import { SwarmError } from '../../lib/errors.js';
-import { plural } from '../../lib/format.js';
+import { pluralize } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
-import { collect } from '../../lib/listing.js';
+import { collectItems } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { Network, Route, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { ROUTE_LABEL, STACK_LABEL } from '../labels.js';
-import { encryptionOf } from '../network/encryption.js';
-import { isEncrypted, storedNetworks, usesMesh } from '../network/needs.js';
-import { howToMakeRoom } from '../network/room.js';
-import { nodeName } from '../node/name.js';
-import { routeKey, wildcardOf } from '../route/hosts.js';
+import { getClusterEncryptionMode } from '../network/encryption.js';
+import { isNetworkEncrypted, listClusterNetworks, usesMesh } from '../network/needs.js';
+import { formatAddressShortageAdvice } from '../network/room.js';
+import { getNodeName } from '../node/name.js';
+import { getRouteKey, toWildcardHost } from '../route/hosts.js';
 import { leadsToTasks, PROXY_PORTS } from '../route/ports.js';
-import { isSameTls, tlsInWords } from '../route/service-routes.js';
+import { isSameTls, formatTlsOption } from '../route/service-routes.js';
 import { PROXY_LABEL, runsProxy } from '../route/settings.js';
-import { forecastOrNone, type ForecastAccess } from '../service/forecast.js';
-import { listenersByUse } from './port-listeners.js';
-import type { Proposal } from './proposal.js';
+import { fetchForecastOrEmpty, type ForecastAccess } from '../service/forecast.js';
+import { groupListenerHosts } from './port-listeners.js';
+import type { ProposedChanges } from './proposal.js';
 
-type Change = Proposal['services'][number];
+type ProposedChange = ProposedChanges['services'][number];
 
 const isRouted = (spec: ServiceSpec | null): boolean => spec?.routes.some(leadsToTasks) ?? false;
-const becomesRouted = ({ spec, before }: Change): boolean => isRouted(spec) && !isRouted(before);
+const becomesRouted = ({ spec, before }: ProposedChange): boolean => isRouted(spec) && !isRouted(before);
 
-function listGainedRoutes({ spec, before }: Change): string[] {
-  const had = new Set(before?.routes.map(routeKey));
-  return spec.routes.map(routeKey).filter((key) => !had.has(key));
+function listGainedRoutes({ spec, before }: ProposedChange): string[] {
+  const previous = new Set(before?.routes.map(getRouteKey));
+  return spec.routes.map(getRouteKey).filter((key) => !previous.has(key));
 }
-const gainsRoute = (change: Change): boolean => listGainedRoutes(change).length > 0;
+const gainsRoute = (change: ProposedChange): boolean => listGainedRoutes(change).length > 0;
 
 /** Warns about labels that look like a misspelling of the route label. */
-export const routeLabelWarnings = ({ name, labels }: ServiceSpec): string[] =>
+export const listRouteLabelWarnings = ({ name, labels }: ServiceSpec): string[] =>
   Object.keys(labels)
     .filter((label) => label !== ROUTE_LABEL && /^swarm(-ts)?[.-]routes?\b/i.test(label))
     .map((label) => `${name}: the label ${label} has no effect. Routes are read from ${ROUTE_LABEL}`);
 
 /** Proxies reach tasks through the ingress network, which may be less isolated than the service's own networks. */
-export async function routedNetworkWarnings(
-  { services, networks: created = [] }: Proposal,
+export async function listRoutedNetworkWarnings(
+  { services, networks: created = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listNetworks' | 'getCluster'>,
 ): Promise<string[]> {
   const changes = services.filter(becomesRouted);
   if (changes.length === 0) return [];
-  const stored = await collect((await cluster.listNetworks({ filters: {} }, call)).networks);
+  const stored = await collectItems((await cluster.listNetworks({ filters: {} }, call)).networks);
   const all: Pick<Network, 'id' | 'spec'>[] = [...stored, ...created.map((spec) => ({ id: spec.name, spec }))];
-  const isOff = encryptionOf(await cluster.getCluster({}, call)) === 'off';
-  const isPlain = isOff && stored.some((network) => network.spec.ingress && !isEncrypted(network));
+  const isEncryptionOff = getClusterEncryptionMode(await cluster.getCluster({}, call)) === 'off';
+  const isIngressUnencrypted =
+    isEncryptionOff && stored.some((network) => network.spec.ingress && !isNetworkEncrypted(network));
   return changes.flatMap(({ spec, before }) => {
-    const targets = storedNetworks(spec.task_template).map(({ target }) => target);
-    const own = all.filter(({ id, spec: { name } }) => targets.includes(id) || targets.includes(name));
-    const joins = !before || !usesMesh(before);
-    const isClosed = own.length > 0 && own.every((network) => network.spec.internal);
+    const targets = listClusterNetworks(spec.task_template).map(({ target }) => target);
+    const serviceNetworks = all.filter(({ id, spec: { name } }) => targets.includes(id) || targets.includes(name));
+    const joinsIngress = !before || !usesMesh(before);
+    const isInternalOnly = serviceNetworks.length > 0 && serviceNetworks.every((network) => network.spec.internal);
     return [
-      ...(before && joins ? ['its first route restarts its tasks, since they must join the ingress network'] : []),
-      ...(isClosed && joins ? ['its networks are internal, but a route gives its tasks outbound access'] : []),
-      ...(isPlain && own.some(isEncrypted) ? [PLAIN_TEXT] : []),
+      ...(before && joinsIngress
+        ? ['its first route restarts its tasks, since they must join the ingress network']
+        : []),
+      ...(isInternalOnly && joinsIngress
+        ? ['its networks are internal, but a route gives its tasks outbound access']
+        : []),
+      ...(isIngressUnencrypted && serviceNetworks.some(isNetworkEncrypted) ? [PLAIN_TEXT_WARNING] : []),
     ].map((text) => `${spec.name}: ${text}`);
   });
 }
 
-const PLAIN_TEXT =
+const PLAIN_TEXT_WARNING =
   'it has an encrypted network, but requests travel from the proxies to its tasks in plain text, since the ingress network is not encrypted';
 
-export async function ingressRoomWarnings({ services, forecast }: Proposal, access: ForecastAccess): Promise<string[]> {
+export async function listIngressShortageWarnings(
+  { services, forecast }: ProposedChanges,
+  access: ForecastAccess,
+): Promise<string[]> {
   const specs = services.filter(becomesRouted).map(({ spec }) => spec);
-  const { ingressShortage: missing } = forecast ?? (await forecastOrNone(specs, access));
+  const { ingressShortage: missing } = forecast ?? (await fetchForecastOrEmpty(specs, access));
   if (missing === 0) return [];
-  const lack = `${missing} ${plural(missing, 'address', 'addresses')}`;
-  const advice = howToMakeRoom({ spec: { name: 'ingress', ingress: true } });
-  return [`the ingress network lacks ${lack} for this change, so tasks will wait. ${advice}`];
+  const shortage = `${missing} ${pluralize(missing, 'address', 'addresses')}`;
+  const advice = formatAddressShortageAdvice({ spec: { name: 'ingress', ingress: true } });
+  return [`the ingress network lacks ${shortage} for this change, so tasks will wait. ${advice}`];
 }
 
 /**
  * Services that share a host change its certificate one at a time, so this warns about those that still have the old
  * setting.
  */
-export async function sharedHostWarnings(
-  { services, removed = [] }: Proposal,
+export async function listSharedHostWarnings(
+  { services, removed = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes'>,
 ): Promise<string[]> {
   const changed = services.flatMap(({ spec, before }) => {
-    const had = groupBy(before?.routes ?? [], ({ host }) => host);
-    return spec.routes.filter((route) => had.get(route.host)?.some((old) => !isSameTls(old, route)));
+    const previous = groupBy(before?.routes ?? [], ({ host }) => host);
+    return spec.routes.filter((route) => previous.get(route.host)?.some((old) => !isSameTls(old, route)));
   });
   if (changed.length === 0) return [];
   const replaced = new Set([...removed, ...services.map(({ spec }) => spec.name)]);
   const others = (await cluster.listRoutes({}, call)).routes.filter(({ service_name }) => !replaced.has(service_name));
   const texts = others.flatMap(({ route, service_name: name }) =>
-    changed.some((one) => one.host === route.host && !isSameTls(one, route))
-      ? [`${route.host} has one certificate, and service ${name} still has ${tlsInWords(route)}: change that too`]
+    changed.some((changedRoute) => changedRoute.host === route.host && !isSameTls(changedRoute, route))
+      ? [`${route.host} has one certificate, and service ${name} still has ${formatTlsOption(route)}: change that too`]
       : [],
   );
   return [...new Set(texts)];
@@ -100,8 +108,8 @@ export async function sharedHostWarnings(
  * Warns if another stack's route takes a part of the requests. A user with the role `deploy` may route a host that
  * nobody serves yet, and keeps those requests when another stack gets the host.
  */
-export async function takenRouteWarnings(
-  { services, removed = [] }: Proposal,
+export async function listOverriddenRouteWarnings(
+  { services, removed = [] }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes'>,
 ): Promise<string[]> {
   const gaining = services.filter(gainsRoute);
@@ -111,9 +119,9 @@ export async function takenRouteWarnings(
   return gaining.flatMap(({ spec, before }) => {
     const taken = others
       .filter(({ stack }) => stack === '' || stack !== spec.labels[STACK_LABEL])
-      .filter(({ route }) => takesFrom(route, spec) && !takesFrom(route, before))
-      .map(({ route, service_name }) => `${routeKey(route)} (service ${service_name})`);
-    const text = `${spec.name}: services outside its stack keep a part of its requests: ${someOf(taken)}`;
+      .filter(({ route }) => overridesServiceRoute(route, spec) && !overridesServiceRoute(route, before))
+      .map(({ route, service_name }) => `${getRouteKey(route)} (service ${service_name})`);
+    const text = `${spec.name}: services outside its stack keep a part of its requests: ${formatShortList(taken)}`;
     return taken.length > 0 ? [text] : [];
   });
 }
@@ -122,8 +130,8 @@ export async function takenRouteWarnings(
  * Warns about taking a route that is reserved for a removed stack. The managers only allow that for an administrator,
  * or for a user with access to both stacks.
  */
-export async function warnOfReservedRoutes(
-  { services }: Proposal,
+export async function listReservedRouteWarnings(
+  { services }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes'>,
 ): Promise<string[]> {
   const gaining = services.filter(gainsRoute);
@@ -135,7 +143,7 @@ export async function warnOfReservedRoutes(
     const taken = reserved.filter(({ route, stack }) => stack !== labels[STACK_LABEL] && gained.includes(route));
     return [...groupBy(taken, ({ stack }) => stack)].map(
       ([stack, routes]) =>
-        `${name}: it takes ${someOf([...new Set(routes.map(({ route }) => route))])} from the removed stack ${stack}, so "swarm stack rollback ${shellQuote(stack)}" is refused until it gives that up`,
+        `${name}: it takes ${formatShortList([...new Set(routes.map(({ route }) => route))])} from the removed stack ${stack}, so "swarm stack rollback ${shellQuote(stack)}" is refused until it gives that up`,
     );
   });
 }
@@ -143,17 +151,17 @@ export async function warnOfReservedRoutes(
 /**
  * Whether the route wins against one of the service's routes: by a longer path, or by an exact host below a wildcard.
  */
-const takesFrom = ({ host, path }: Route, spec: ServiceSpec | null): boolean =>
-  (spec?.routes ?? []).some((own) =>
-    own.host === host ? path.startsWith(`${own.path}/`) : own.host === wildcardOf(host),
+const overridesServiceRoute = ({ host, path }: Route, spec: ServiceSpec | null): boolean =>
+  (spec?.routes ?? []).some((ownRoute) =>
+    ownRoute.host === host ? path.startsWith(`${ownRoute.path}/`) : ownRoute.host === toWildcardHost(host),
   );
 
 /**
  * Warns about programs that listen on the proxies' ports, and would keep the first proxies from starting. There is no
  * warning if the listeners cannot be queried.
  */
-export async function proxyPortWarnings(
-  { services }: Proposal,
+export async function listProxyPortWarnings(
+  { services }: ProposedChanges,
   { cluster, call }: ClusterAccess<'listRoutes' | 'listNodes' | 'findListeners'>,
 ): Promise<string[]> {
   if (!services.some(({ spec, before }) => spec.routes.length > 0 && !before?.routes.length)) return [];
@@ -163,11 +171,12 @@ export async function proxyPortWarnings(
     if (proxies.some(({ status }) => status?.state === 'serving')) return [];
     const { listeners } = await cluster.findListeners({ ports: [...PROXY_PORTS] }, call);
     if (listeners.length === 0) return [];
-    const nodes = await collect((await cluster.listNodes({ filters: {} }, call)).nodes);
-    const names = new Set(nodes.filter(runsProxy).map(nodeName));
+    const nodes = await collectItems((await cluster.listNodes({ filters: {} }, call)).nodes);
+    const names = new Set(nodes.filter(runsProxy).map(getNodeName));
     const remedy = `Stop it, or give the node the label ${PROXY_LABEL}=false`;
-    return [...listenersByUse(listeners.filter(({ hostname }) => names.has(hostname)))].map(
-      ([use, hosts]) => `${use} on ${someOf(hosts)}, so routes cannot be served there. ${remedy}`,
+    return [...groupListenerHosts(listeners.filter(({ hostname }) => names.has(hostname)))].map(
+      ([description, hosts]) =>
+        `${description} on ${formatShortList(hosts)}, so routes cannot be served there. ${remedy}`,
     );
   } catch (error) {
     if (error instanceof SwarmError) return [];

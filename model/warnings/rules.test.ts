@@ -3,12 +3,15 @@ import test from 'node:test';
 import { swarmError } from '../../lib/errors.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeCluster, makeService, makeServiceSpec } from '../../proto/objects.js';
-import type { Proposal, RuleAccess } from './proposal.js';
-import { warningsAbout } from './rules.js';
+import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
+import { collectWarnings } from './rules.js';
 
 const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
 
-async function texts(proposal: Proposal, methods: Partial<RuleAccess['cluster']> = {}): Promise<string[]> {
+async function texts(
+  proposal: ProposedChanges,
+  methods: Partial<WarningRuleAccess['cluster']> = {},
+): Promise<string[]> {
   const lists = { listServices: unexpected, listTasks: unexpected, listNodes: unexpected };
   const getCluster = () => Promise.resolve(makeCluster({}));
   const cluster = {
@@ -24,7 +27,7 @@ async function texts(proposal: Proposal, methods: Partial<RuleAccess['cluster']>
     listRoutes: unexpected,
     ...methods,
   };
-  const warnings = await warningsAbout(proposal, {
+  const warnings = await collectWarnings(proposal, {
     cluster,
     call: { caller: { kind: 'local' }, signal: new AbortController().signal },
   });

@@ -4,96 +4,102 @@
  * `RULES`.
  */
 import type { ServiceSpec } from '../../proto/types.js';
-import { alertLabelWarnings } from '../health/labels.js';
-import { warnOfAmbiguousNames } from './ambiguous-names.js';
-import { anonymousVolumeWarnings } from './anonymous-volumes.js';
-import { bindMountWarnings } from './bind-mounts.js';
-import { firstVersionWarnings } from './canary.js';
-import { composeWarnings } from './compose.js';
-import { dataDirectoryWarnings } from './data-directories.js';
-import { databasePasswordWarnings } from './database-password.js';
-import { dependencyWarnings } from './dependencies.js';
-import { dockerSocketWarnings } from './docker-socket.js';
-import { encryptionWarnings } from './encryption.js';
-import { hostPortWarning } from './host-ports.js';
-import { inheritedMaintenanceWarnings } from './maintenance.js';
-import { monitorWarning } from './monitor.js';
-import { placementWarnings, stayingWarnings } from './placement.js';
-import { publishWarnings } from './port-listeners.js';
-import { postgresVersionWarnings } from './postgres-version.js';
-import type { Proposal, RuleAccess } from './proposal.js';
-import { bypassWarnings, droppedRuleWarnings, oldProxyWarnings } from './route-rules.js';
+import { listAlertLabelWarnings } from '../health/labels.js';
+import { listAmbiguousNameWarnings } from './ambiguous-names.js';
+import { listAnonymousVolumeWarnings } from './anonymous-volumes.js';
+import { listBindMountWarnings } from './bind-mounts.js';
+import { listFirstVersionWarnings } from './canary.js';
+import { listComposeWarnings } from './compose.js';
+import { listDataDirectoryWarnings } from './data-directories.js';
+import { listDatabasePasswordWarnings } from './database-password.js';
+import { listDependencyWarnings } from './dependencies.js';
+import { listDockerSocketWarnings } from './docker-socket.js';
+import { listEncryptionWarnings } from './encryption.js';
+import { listHostPortWarnings } from './host-ports.js';
+import { listInheritedMaintenanceWarnings } from './maintenance.js';
+import { listMonitorWarnings } from './monitor.js';
+import { listPlacementWarnings, listRebalanceHints } from './placement.js';
+import { listPortTakeoverWarnings } from './port-listeners.js';
+import { listPostgresVersionWarnings } from './postgres-version.js';
+import type { ProposedChanges, WarningRuleAccess } from './proposal.js';
+import { listRuleBypassWarnings, listDroppedRuleWarnings, listOldProxyWarnings } from './route-rules.js';
 import {
-  ingressRoomWarnings,
-  proxyPortWarnings,
-  routedNetworkWarnings,
-  routeLabelWarnings,
-  sharedHostWarnings,
-  takenRouteWarnings,
-  warnOfReservedRoutes,
+  listIngressShortageWarnings,
+  listProxyPortWarnings,
+  listRoutedNetworkWarnings,
+  listRouteLabelWarnings,
+  listSharedHostWarnings,
+  listOverriddenRouteWarnings,
+  listReservedRouteWarnings,
 } from './routes.js';
-import { warnOfHiddenData } from './sealed-variables.js';
-import { sharedVolumeWarnings } from './shared-volumes.js';
-import { unsharedVolumeWarnings } from './unshared-volumes.js';
-import { droppedOptionWarnings, policyWarnings } from './volume-settings.js';
-import { volumeWarnings } from './volumes.js';
-import { warnOfEndedArchives } from './wal-archives.js';
+import { listSealedVariableWarnings } from './sealed-variables.js';
+import { listSharedVolumeWarnings } from './shared-volumes.js';
+import { listUnsharedVolumeWarnings } from './unshared-volumes.js';
+import { listDroppedOptionWarnings, listVolumePolicyWarnings } from './volume-settings.js';
+import { listVolumeWarnings } from './volumes.js';
+import { listEndedArchiveWarnings } from './wal-archives.js';
 
-type Texts = string[] | Promise<string[]>;
+type WarningTexts = string[] | Promise<string[]>;
 /** Most changes deserve no warning, so a rule should query the cluster only if the changes give it a reason. */
-type Rule = (proposal: Proposal, access: RuleAccess) => Texts;
-type ServiceRule = (spec: ServiceSpec, proposal: Proposal, access: RuleAccess) => Texts;
+type WarningRule = (proposal: ProposedChanges, access: WarningRuleAccess) => WarningTexts;
+type ServiceRule = (spec: ServiceSpec, proposal: ProposedChanges, access: WarningRuleAccess) => WarningTexts;
 
 /** The rules by their topics, in the order in which users read the warnings. */
 const RULES = {
-  compose: composeWarnings,
-  settings: eachService([hostPortWarning, monitorWarning, placementWarnings, dependencyWarnings, policyWarnings]),
-  alerts: eachService([alertLabelWarnings]),
-  staying: eachUpdate(stayingWarnings),
-  canary: firstVersionWarnings,
-  encryption: encryptionWarnings,
-  names: warnOfAmbiguousNames,
-  ports: publishWarnings,
-  proxies: proxyPortWarnings,
-  routes: routedNetworkWarnings,
-  bypasses: eachService([bypassWarnings]),
-  rules: droppedRuleWarnings,
-  versions: oldProxyWarnings,
-  labels: eachService([routeLabelWarnings]),
-  hosts: sharedHostWarnings,
-  taken: takenRouteWarnings,
-  reserved: warnOfReservedRoutes,
-  maintenance: inheritedMaintenanceWarnings,
-  ingress: ingressRoomWarnings,
-  unshared: unsharedVolumeWarnings,
-  shared: sharedVolumeWarnings,
-  directories: dataDirectoryWarnings,
-  drivers: eachUpdate(droppedOptionWarnings),
-  volumes: volumeWarnings,
-  anonymous: anonymousVolumeWarnings,
-  postgres: eachUpdate(postgresVersionWarnings),
-  archives: warnOfEndedArchives,
-  sealed: eachService([warnOfHiddenData]),
-  password: eachUpdate(databasePasswordWarnings),
-  folders: bindMountWarnings,
-  socket: dockerSocketWarnings,
-} satisfies Record<string, Rule>;
+  compose: listComposeWarnings,
+  settings: applyToEachService([
+    listHostPortWarnings,
+    listMonitorWarnings,
+    listPlacementWarnings,
+    listDependencyWarnings,
+    listVolumePolicyWarnings,
+  ]),
+  alerts: applyToEachService([listAlertLabelWarnings]),
+  staying: applyToEachUpdate(listRebalanceHints),
+  canary: listFirstVersionWarnings,
+  encryption: listEncryptionWarnings,
+  names: listAmbiguousNameWarnings,
+  ports: listPortTakeoverWarnings,
+  proxies: listProxyPortWarnings,
+  routes: listRoutedNetworkWarnings,
+  bypasses: applyToEachService([listRuleBypassWarnings]),
+  rules: listDroppedRuleWarnings,
+  versions: listOldProxyWarnings,
+  labels: applyToEachService([listRouteLabelWarnings]),
+  hosts: listSharedHostWarnings,
+  taken: listOverriddenRouteWarnings,
+  reserved: listReservedRouteWarnings,
+  maintenance: listInheritedMaintenanceWarnings,
+  ingress: listIngressShortageWarnings,
+  unshared: listUnsharedVolumeWarnings,
+  shared: listSharedVolumeWarnings,
+  directories: listDataDirectoryWarnings,
+  drivers: applyToEachUpdate(listDroppedOptionWarnings),
+  volumes: listVolumeWarnings,
+  anonymous: listAnonymousVolumeWarnings,
+  postgres: applyToEachUpdate(listPostgresVersionWarnings),
+  archives: listEndedArchiveWarnings,
+  sealed: applyToEachService([listSealedVariableWarnings]),
+  password: applyToEachUpdate(listDatabasePasswordWarnings),
+  folders: listBindMountWarnings,
+  socket: listDockerSocketWarnings,
+} satisfies Record<string, WarningRule>;
 
-export interface Warning {
+export interface ChangeWarning {
   topic: keyof typeof RULES;
   text: string;
 }
 
 /** Call this before an update is stored: some rules compare the update with the running tasks. */
-export async function warningsAbout(proposal: Proposal, access: RuleAccess): Promise<Warning[]> {
-  const warnings: Warning[] = [];
-  for (const [topic, rule] of Object.entries(RULES) as [Warning['topic'], Rule][]) {
+export async function collectWarnings(proposal: ProposedChanges, access: WarningRuleAccess): Promise<ChangeWarning[]> {
+  const warnings: ChangeWarning[] = [];
+  for (const [topic, rule] of Object.entries(RULES) as [ChangeWarning['topic'], WarningRule][]) {
     for (const text of await rule(proposal, access)) warnings.push({ topic, text });
   }
   return warnings;
 }
 
-function eachService(rules: readonly ServiceRule[]): Rule {
+function applyToEachService(rules: readonly ServiceRule[]): WarningRule {
   return async (proposal, access) => {
     const texts: string[] = [];
     for (const { spec } of proposal.services) {
@@ -103,6 +109,6 @@ function eachService(rules: readonly ServiceRule[]): Rule {
   };
 }
 
-function eachUpdate(rule: (spec: ServiceSpec, before: ServiceSpec) => string[]): Rule {
+function applyToEachUpdate(rule: (spec: ServiceSpec, before: ServiceSpec) => string[]): WarningRule {
   return ({ services }) => services.flatMap(({ spec, before }) => (before ? rule(spec, before) : []));
 }

@@ -1,9 +1,13 @@
 import type { ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import { adviseOnSealed, describeSealed, findHidingVariables } from '../variables/deciding-values.js';
+import {
+  formatSealedVariableAdvice,
+  describeSealedVariables,
+  findHidingVariables,
+} from '../variables/deciding-values.js';
 
 /** Warns if a sealed (secret) variable, which managers do not expand, hides where a database has its data. */
-export function warnOfHiddenData({
+export function listSealedVariableWarnings({
   name,
   labels,
   task_template: { container_spec: container },
@@ -12,7 +16,7 @@ export function warnOfHiddenData({
   const sealed = hasData && container.variables.length > 0 ? findHidingVariables(container) : [];
   if (sealed.length === 0) return [];
   return [
-    `${name}: ${describeSealed(sealed)}, so the swarm cannot tell where the database has its data. ` +
-      `It may not keep a second server away from it, or choose the best backup method. ${adviseOnSealed(labels[STACK_LABEL] ?? 'STACK', sealed)}`,
+    `${name}: ${describeSealedVariables(sealed)}, so the swarm cannot tell where the database has its data. ` +
+      `It may not keep a second server away from it, or choose the best backup method. ${formatSealedVariableAdvice(labels[STACK_LABEL] ?? 'STACK', sealed)}`,
   ];
 }

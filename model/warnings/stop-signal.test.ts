@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeTask } from '../../proto/objects.js';
-import { stopSignalWarnings } from './stop-signal.js';
+import { listStopSignalWarnings } from './stop-signal.js';
 
 function advise(args: string[], init = false): string {
   const status = { state: 'shutdown', container_status: { exit_code: 137 } } as const;
   const task = makeTask({ service_name: 'db', spec: { container_spec: { args, init } }, status });
-  return stopSignalWarnings([task])
+  return listStopSignalWarnings([task])
     .join()
     .replace(/^.*killed after 10s\. /, '');
 }

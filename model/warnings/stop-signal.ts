@@ -4,21 +4,21 @@ import type { ContainerSpec, Task } from '../../proto/types.js';
 import { DEFAULT_STOP_GRACE_NANOS } from '../service/defaults.js';
 
 /** 128 plus the number of SIGKILL. */
-const KILLED = 137;
+const SIGKILL_EXIT_CODE = 137;
 
 /** `tasks` are the tasks that a change has stopped. */
-export function stopSignalWarnings(tasks: readonly Task[]): string[] {
+export function listStopSignalWarnings(tasks: readonly Task[]): string[] {
   const killed = tasks.filter(
     ({ status }) =>
       status.state === 'shutdown' &&
       !status.unheard &&
       status.oom_kills === 0 &&
-      status.container_status?.exit_code === KILLED,
+      status.container_status?.exit_code === SIGKILL_EXIT_CODE,
   );
-  const texts = killed.flatMap(({ service_name: name, spec, stop_grace_period: longer }) => {
+  const texts = killed.flatMap(({ service_name: name, spec, stop_grace_period: taskGrace }) => {
     const { stop_signal: signal, stop_grace_period: grace = DEFAULT_STOP_GRACE_NANOS } = spec.container_spec;
     if (grace === 0 || /^((SIG)?KILL|9)$/i.test(signal)) return [];
-    return `${name}: its program did not exit on ${signal || 'SIGTERM'}, and was killed after ${formatDuration(longer ?? grace)}. ${adviseOnKill(spec.container_spec)}`;
+    return `${name}: its program did not exit on ${signal || 'SIGTERM'}, and was killed after ${formatDuration(taskGrace ?? grace)}. ${adviseOnKill(spec.container_spec)}`;
   });
   return [...new Set(texts)];
 }
@@ -31,10 +31,10 @@ function adviseOnKill(container: ContainerSpec): string {
 }
 
 /** Matches a command line that ends in `sleep`, `tail` or a shell loop. */
-const WITHOUT_HANDLER = /(^|[;&|\n]|sh -\w*c )\s*((exec )?(\S*\/)?(sleep|tail) [^;&|\n]*|done)\s*$/;
+const NO_HANDLER_PATTERN = /(^|[;&|\n]|sh -\w*c )\s*((exec )?(\S*\/)?(sleep|tail) [^;&|\n]*|done)\s*$/;
 
 /** The kernel drops a signal to PID 1 of a container if the process has no handler for it. */
 function ignoresSignals({ command, args, init }: ContainerSpec): boolean {
   const line = [...command, ...args].join(' ');
-  return !init && WITHOUT_HANDLER.test(line) && !/\btrap\b/.test(line);
+  return !init && NO_HANDLER_PATTERN.test(line) && !/\btrap\b/.test(line);
 }

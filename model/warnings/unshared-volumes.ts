@@ -1,51 +1,59 @@
 /**
  * Warns if tasks seem to share a volume, as they would on a single host, although each node gives them a separate copy.
  */
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { nodeName } from '../node/name.js';
-import { localVolumes } from '../service/local-volumes.js';
+import { getNodeName } from '../node/name.js';
+import { listLocalVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
-import { isBound, isSharedBy } from '../volume/binding.js';
-import { isFollowed, isUsedBy } from '../volume/copies.js';
-import { lastingName, volumeNamesOf, writesTo } from '../volume/names.js';
-import { firstTaskOf } from '../volume/policy.js';
-import { specsAfter, type Proposal, type RuleAccess } from './proposal.js';
-import { hasLocalData, nodesFor, volumeFacts, type VolumeFacts } from './volume-facts.js';
+import { isBoundToVolume, isSharedBy } from '../volume/binding.js';
+import { hasBoundServices, isServiceBoundTo } from '../volume/copies.js';
+import { resolveStableVolumeName, listStableVolumeNames, writesToVolume } from '../volume/names.js';
+import { buildFirstSlotTask } from '../volume/policy.js';
+import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
+import { hasLocalData, listAllowedNodes, fetchVolumeContext, type VolumeWarningContext } from './volume-context.js';
 
 /** A volume that several tasks of a service mount, each on its own node. */
-interface Unshared {
+interface UnsharedVolume {
   spec: ServiceSpec;
   before: ServiceSpec | null;
   source: string;
   name: string;
 }
 
-export async function unsharedVolumeWarnings(proposal: Proposal, access: RuleAccess): Promise<string[]> {
-  const all = proposal.services.flatMap(({ spec, before }) => unsharedOf(spec, before));
+export async function listUnsharedVolumeWarnings(
+  proposal: ProposedChanges,
+  access: WarningRuleAccess,
+): Promise<string[]> {
+  const all = proposal.services.flatMap(({ spec, before }) => listUnsharedVolumes(spec, before));
   if (all.length === 0) return [];
-  const facts = await volumeFacts(access);
-  const local = all.filter(({ name }) => !facts?.volumes.some((volume) => volume.name === name && volume.has_driver));
-  const needsOthers = facts && local.some(({ spec, name }) => isJob(spec) || !writes(spec, name));
-  const specs = needsOthers ? await specsAfter(proposal, access) : [];
-  return local.flatMap((one) =>
-    about(one, whatChanges(one) ?? (facts && (whatIsLeft(one, facts) ?? whatDiverges(one, specs, facts)))),
+  const context = await fetchVolumeContext(access);
+  const local = all.filter(({ name }) => !context?.volumes.some((volume) => volume.name === name && volume.has_driver));
+  const needsOthers = context && local.some(({ spec, name }) => isJob(spec) || !specWritesVolume(spec, name));
+  const specs = needsOthers ? await fetchSpecsAfterChanges(proposal, access) : [];
+  return local.flatMap((unshared) =>
+    toWarnings(
+      unshared,
+      describeLostBinding(unshared) ??
+        (context && (describeExcludedData(unshared, context) ?? describeDivergence(unshared, specs, context))),
+    ),
   );
 }
 
 /** For a change of only the number of replicas, which needs no query of the cluster. */
-export const scaledVolumeWarnings = (spec: ServiceSpec, before: ServiceSpec): string[] =>
-  unsharedOf(spec, before).flatMap((one) => about(one, whatChanges(one)));
+export const listScaledVolumeWarnings = (spec: ServiceSpec, before: ServiceSpec): string[] =>
+  listUnsharedVolumes(spec, before).flatMap((unshared) => toWarnings(unshared, describeLostBinding(unshared)));
 
-const about = ({ spec }: Unshared, danger: string | undefined): string[] => (danger ? [`${spec.name}: ${danger}`] : []);
+const toWarnings = ({ spec }: UnsharedVolume, risk: string | undefined): string[] =>
+  risk ? [`${spec.name}: ${risk}`] : [];
 
 /** Ignores global services, whose purpose is to have something on each node. */
-function unsharedOf(spec: ServiceSpec, before: ServiceSpec | null): Unshared[] {
+function listUnsharedVolumes(spec: ServiceSpec, before: ServiceSpec | null): UnsharedVolume[] {
   if (spec.mode.global ?? spec.mode.global_job) return [];
-  const first = firstTaskOf(spec);
-  return localVolumes(spec.task_template).flatMap((source) => {
-    const name = lastingName(source, first);
-    return name === undefined || isBound(spec, source, first) || isSettingsFile(spec, source)
+  const first = buildFirstSlotTask(spec);
+  return listLocalVolumes(spec.task_template).flatMap((source) => {
+    const name = resolveStableVolumeName(source, first);
+    return name === undefined || isBoundToVolume(spec, source, first) || isSettingsFile(spec, source)
       ? []
       : [{ spec, before, source, name }];
   });
@@ -56,45 +64,60 @@ const isSettingsFile = ({ task_template: { container_spec } }: ServiceSpec, sour
   container_spec.project_mounts.some(({ volume, file, is_data }) => volume === source && file !== '' && !is_data);
 
 /** Describes what the service loses if its tasks were bound to one copy of the volume until now. */
-function whatChanges({ spec, before, source }: Unshared): string | undefined {
-  if (!before || !localVolumes(before.task_template).includes(source)) return undefined;
+function describeLostBinding({ spec, before, source }: UnsharedVolume): string | undefined {
+  if (!before || !listLocalVolumes(before.task_template).includes(source)) return undefined;
   if (isSharedBy(before, source))
     return `without x-shared, its tasks go on where they run, but no longer wait for the volume ${source} or move with it. One that starts on another node gets an empty volume there`;
-  if (isJob(spec) || before.mode.replicated?.replicas !== 1 || !isBound(before, source, firstTaskOf(before)))
+  if (
+    isJob(spec) ||
+    before.mode.replicated?.replicas !== 1 ||
+    !isBoundToVolume(before, source, buildFirstSlotTask(before))
+  )
     return undefined;
-  return `replicas on other nodes get an empty volume ${source}, and with several replicas no task waits for its data. With one replica again, the task returns to the first copy, and the others are split. ${remedy(spec, source)}`;
+  return `replicas on other nodes get an empty volume ${source}, and with several replicas no task waits for its data. With one replica again, the task returns to the first copy, and the others are split. ${formatSharingAdvice(spec, source)}`;
 }
 
 /**
  * Describes the case that constraints exclude all nodes on which the replicas have written, whether or not tasks run.
  */
-function whatIsLeft({ spec, source, name }: Unshared, facts: VolumeFacts): string | undefined {
-  if (isJob(spec) || !writes(spec, name) || isDispensable(spec, source)) return undefined;
-  const own = facts.volumes.filter(
-    (volume) => volume.name === name && hasLocalData(volume) && (!isFollowed(volume) || isUsedBy(volume, spec.name)),
+function describeExcludedData(
+  { spec, source, name }: UnsharedVolume,
+  context: VolumeWarningContext,
+): string | undefined {
+  if (isJob(spec) || !specWritesVolume(spec, name) || isDispensable(spec, source)) return undefined;
+  const copies = context.volumes.filter(
+    (volume) =>
+      volume.name === name &&
+      hasLocalData(volume) &&
+      (!hasBoundServices(volume) || isServiceBoundTo(volume, spec.name)),
   );
-  const homes = facts.nodes.filter(({ id }) => own.some(({ node_id }) => node_id === id));
-  const allowed = nodesFor(spec, facts);
-  if (homes.length === 0 || allowed.length === 0 || homes.some((home) => allowed.includes(home))) return undefined;
-  return `the data of its volume ${name} is on ${someOf(homes.map(nodeName))}, which its constraints exclude. So all replicas start empty. With "x-shared: true" on the volume, they wait for it, and "swarm volume move" takes it along`;
+  const dataNodes = context.nodes.filter(({ id }) => copies.some(({ node_id }) => node_id === id));
+  const allowed = listAllowedNodes(spec, context);
+  if (dataNodes.length === 0 || allowed.length === 0 || dataNodes.some((node) => allowed.includes(node)))
+    return undefined;
+  return `the data of its volume ${name} is on ${formatShortList(dataNodes.map(getNodeName))}, which its constraints exclude. So all replicas start empty. With "x-shared: true" on the volume, they wait for it, and "swarm volume move" takes it along`;
 }
 
 /** `specs` are the specs of all services. */
-function whatDiverges(one: Unshared, specs: readonly ServiceSpec[], facts: VolumeFacts): string | undefined {
-  const { spec, source, name } = one;
+function describeDivergence(
+  unshared: UnsharedVolume,
+  specs: readonly ServiceSpec[],
+  context: VolumeWarningContext,
+): string | undefined {
+  const { spec, source, name } = unshared;
   if (isDispensable(spec, source)) return undefined;
-  const others = specs.filter((other) => other.name !== spec.name && mounts(other, name));
+  const others = specs.filter((other) => other.name !== spec.name && specMountsVolume(other, name));
   // A job runs where the service's data is.
   if (isJob(spec) && others.some((other) => !isJob(other))) return undefined;
-  const writers = writes(spec, name) ? [spec] : others.filter((other) => writes(other, name));
-  const nodes = new Set([spec, ...writers].flatMap((each) => nodesFor(each, facts)));
+  const writers = specWritesVolume(spec, name) ? [spec] : others.filter((other) => specWritesVolume(other, name));
+  const nodes = new Set([spec, ...writers].flatMap((user) => listAllowedNodes(user, context)));
   if (writers.length === 0 || nodes.size < 2) return undefined;
   return writers.includes(spec)
-    ? `its tasks write to the volume ${source}, but each node has its own copy of it. So a task does not see what those on other nodes write, and starts empty on a new node. ${remedy(spec, source)}. If the data is dispensable, say so with "x-on-loss: empty"`
-    : `its tasks read the volume ${source}, which ${someOf(writers.map((writer) => writer.name))} writes. But each node has its own copy, so those on other nodes do not see the files. ${remedy(spec, source)}`;
+    ? `its tasks write to the volume ${source}, but each node has its own copy of it. So a task does not see what those on other nodes write, and starts empty on a new node. ${formatSharingAdvice(spec, source)}. If the data is dispensable, say so with "x-on-loss: empty"`
+    : `its tasks read the volume ${source}, which ${formatShortList(writers.map((writer) => writer.name))} writes. But each node has its own copy, so those on other nodes do not see the files. ${formatSharingAdvice(spec, source)}`;
 }
 
-function remedy({ task_template }: ServiceSpec, source: string): string {
+function formatSharingAdvice({ task_template }: ServiceSpec, source: string): string {
   const path = task_template.container_spec.project_mounts.find(({ volume }) => volume === source)?.path;
   return path === undefined
     ? `To let them share files on one node, give the volume "x-shared: true", or use --shared-volume ${source}`
@@ -103,5 +126,6 @@ function remedy({ task_template }: ServiceSpec, source: string): string {
 
 const isDispensable = ({ volumes }: ServiceSpec, source: string): boolean =>
   volumes.some((policy) => policy.source === source && policy.on_loss === 'empty');
-const writes = (spec: ServiceSpec, name: string): boolean => writesTo(firstTaskOf(spec), name);
-const mounts = (spec: ServiceSpec, name: string): boolean => volumeNamesOf(firstTaskOf(spec)).includes(name);
+const specWritesVolume = (spec: ServiceSpec, name: string): boolean => writesToVolume(buildFirstSlotTask(spec), name);
+const specMountsVolume = (spec: ServiceSpec, name: string): boolean =>
+  listStableVolumeNames(buildFirstSlotTask(spec)).includes(name);

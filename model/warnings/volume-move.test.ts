@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { bound, db, h1, named, record, taskOf } from './testing/cluster.js';
-import { moveWarnings } from './volume-move.js';
+import { listMoveWarnings } from './volume-move.js';
 
 const data = record('data');
 const records = [data, record('common', { services: [] }), record('nfs', { has_driver: true })];
 const moveWith = (mount: MountInput): string[] =>
-  moveWarnings({
+  listMoveWarnings({
     ...{ from: h1, to: 'h2', tasks: [taskOf(db([named('data'), mount]))], moving: [data] },
     volumes: { byName: (name) => records.filter((volume) => volume.name === name) },
   });

@@ -5,14 +5,14 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import type { MoveVolumeRequest } from '../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
-import { nodeName } from '../node/name.js';
-import { localVolumes, volumeName } from '../service/local-volumes.js';
-import { taskName } from '../task/name.js';
-import { lastingName } from '../volume/names.js';
-import { leftFolderWarnings } from './host-folders.js';
-import { hasLocalData } from './volume-facts.js';
+import { getNodeName } from '../node/name.js';
+import { listLocalVolumes, expandVolumeName } from '../service/local-volumes.js';
+import { formatTaskName } from '../task/name.js';
+import { resolveStableVolumeName } from '../volume/names.js';
+import { listLeftFolderWarnings } from './host-folders.js';
+import { hasLocalData } from './volume-context.js';
 
-export interface Move {
+export interface PlannedVolumeMove {
   from: Node;
   /** The name of the new node. Undefined if the managers choose one when the move starts. */
   to: string | undefined;
@@ -22,16 +22,16 @@ export interface Move {
   volumes: { byName(name: string): Iterable<Volume> };
 }
 
-export function moveWarnings(move: Move): string[] {
+export function listMoveWarnings(move: PlannedVolumeMove): string[] {
   const { from, to = 'NODE', tasks } = move;
-  const ofServices = [...groupBy(tasks, ({ service_name }) => service_name).values()];
-  const node = nodeName(from);
+  const tasksByService = [...groupBy(tasks, ({ service_name }) => service_name).values()];
+  const node = getNodeName(from);
   return [
-    ...ofServices.flatMap((own) => leftFolderWarnings({ tasks: own, from, to })),
+    ...tasksByService.flatMap((serviceTasks) => listLeftFolderWarnings({ tasks: serviceTasks, from, to })),
     ...tasks.flatMap((task) =>
-      stayingVolumes(task, move).map(
+      listStayingVolumes(task, move).map(
         (name) =>
-          `${taskName(task)} moves away from ${node}, but its local volume ${name} stays there. ` +
+          `${formatTaskName(task)} moves away from ${node}, but its local volume ${name} stays there. ` +
           `To copy it, use "swarm volume cp ${shellQuote(`${node}:${name}`)} ${shellQuote(`${to}:`)}"`,
       ),
     ),
@@ -42,12 +42,14 @@ export function moveWarnings(move: Move): string[] {
  * A move only includes volumes to which a task is bound. That excludes a volume that all replicas mount, and one that
  * is named after the node.
  */
-function stayingVolumes(task: Task, { from, moving, volumes }: Move): string[] {
-  return localVolumes(task.spec).flatMap((source) => {
-    const [name = source, ofNext] = ['a', 'b'].map((id) => volumeName(source, { ...task, id }, from));
-    if (name !== ofNext || moving.some((volume) => volume.name === name)) return [];
-    const isHere = (volume: Volume): boolean => volume.node_id === from.id && hasLocalData(volume);
-    return lastingName(source, task) === undefined || [...volumes.byName(name)].some(isHere) ? [name] : [];
+function listStayingVolumes(task: Task, { from, moving, volumes }: PlannedVolumeMove): string[] {
+  return listLocalVolumes(task.spec).flatMap((source) => {
+    const [name = source, nameForNextTask] = ['a', 'b'].map((id) => expandVolumeName(source, { ...task, id }, from));
+    if (name !== nameForNextTask || moving.some((volume) => volume.name === name)) return [];
+    const hasDataOnNode = (volume: Volume): boolean => volume.node_id === from.id && hasLocalData(volume);
+    return resolveStableVolumeName(source, task) === undefined || [...volumes.byName(name)].some(hasDataOnNode)
+      ? [name]
+      : [];
   });
 }
 
@@ -55,7 +57,7 @@ function stayingVolumes(task: Task, { from, moving, volumes }: Move): string[] {
  * Asks the managers for the warnings about these moves. A rejection is ignored here, since it is reported when the move
  * is requested.
  */
-export async function warningsAboutMoves(
+export async function fetchMoveWarnings(
   { cluster, call }: ClusterAccess<'previewMove'>,
   requests: readonly MoveVolumeRequest[],
 ): Promise<string[]> {

@@ -7,8 +7,8 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
 import { makeCluster, makeNode, makeServiceSpec, makeTask, makeVolume } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { NO_EFFECT, type Forecast } from '../service/forecast.js';
-import { warningsAbout } from './rules.js';
+import { EMPTY_FORECAST, type ChangeForecast } from '../service/forecast.js';
+import { collectWarnings } from './rules.js';
 import { plainEngines } from './testing/cluster.js';
 
 const nodes = ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } }));
@@ -26,10 +26,10 @@ interface Setting {
   cluster?: ClusterInput;
   /** The record of "data". By default there is none. */
   record?: VolumeInput;
-  forecast?: Forecast;
+  forecast?: ChangeForecast;
 }
 async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {}): Promise<string> {
-  const { before = null, cluster: input, record, forecast = NO_EFFECT } = setting;
+  const { before = null, cluster: input, record, forecast = EMPTY_FORECAST } = setting;
   const stored = makeCluster({ feature_level: 2, spec: { on_loss: 'wait' }, ...input });
   const data = { name: 'data', node_id: 'h1', services: ['db'], has_data: true, in_use: true };
   const volumes = record ? [makeVolume({ ...data, ...record })] : [];
@@ -43,7 +43,7 @@ async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {
   };
   const services = [specs].flat().map((spec) => ({ spec, before }));
   const call = { caller: { kind: 'local' as const }, signal: new AbortController().signal };
-  return (await warningsAbout({ services, forecast }, { cluster, call })).map(({ text }) => text).join('\n');
+  return (await collectWarnings({ services, forecast }, { cluster, call })).map(({ text }) => text).join('\n');
 }
 const choosing = (on_loss: 'wait' | 'empty', source = 'data'): SpecOverrides => ({ volumes: [{ source, on_loss }] });
 const replicas = (count: number): SpecOverrides => ({ mode: { replicated: { replicas: count } } });

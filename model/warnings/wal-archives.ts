@@ -1,12 +1,15 @@
 /** Warns about any change after which a database's write-ahead log (WAL) is no longer archived. */
 import type { ServiceSpec } from '../../proto/types.js';
-import { effectivePolicy } from '../stack/backup.js';
-import { listArchivedVolumes, namedVolumes } from '../volume/policy.js';
-import { specsAfter, type Proposal, type RuleAccess } from './proposal.js';
+import { getEffectiveVolumePolicy } from '../stack/backup.js';
+import { listArchivedVolumes, listNamedVolumeSources } from '../volume/policy.js';
+import { fetchSpecsAfterChanges, type ProposedChanges, type WarningRuleAccess } from './proposal.js';
 
-export async function warnOfEndedArchives(proposal: Proposal, access: RuleAccess): Promise<string[]> {
+export async function listEndedArchiveWarnings(
+  proposal: ProposedChanges,
+  access: WarningRuleAccess,
+): Promise<string[]> {
   const { services, removed = [] } = proposal;
-  const stored = removed.length > 0 ? await specsAfter({ services: [] }, access) : [];
+  const stored = removed.length > 0 ? await fetchSpecsAfterChanges({ services: [] }, access) : [];
   const lost = [
     ...services,
     ...stored.filter(({ name }) => removed.includes(name)).map((before) => ({ before })),
@@ -18,16 +21,19 @@ export async function warnOfEndedArchives(proposal: Proposal, access: RuleAccess
       : [],
   );
   if (lost.length === 0) return [];
-  const after = await specsAfter(proposal, access);
+  const after = await fetchSpecsAfterChanges(proposal, access);
   return lost
     .filter(({ source }) => !after.some((spec) => listArchivedVolumes(spec).includes(source)))
-    .map(({ service, source }) => `${service}: this ends the WAL archive of volume ${source}${explain(source, after)}`);
+    .map(
+      ({ service, source }) =>
+        `${service}: this ends the WAL archive of volume ${source}${describeConsequence(source, after)}`,
+    );
 }
 
-function explain(source: string, after: readonly ServiceSpec[]): string {
-  const users = after.filter(({ task_template }) => namedVolumes(task_template).includes(source));
+function describeConsequence(source: string, after: readonly ServiceSpec[]): string {
+  const users = after.filter(({ task_template }) => listNamedVolumeSources(task_template).includes(source));
   if (users.length === 0) return ', since no service mounts it any more';
-  const [backup] = users.flatMap((spec) => effectivePolicy(spec, source)?.backup ?? []);
+  const [backup] = users.flatMap((spec) => getEffectiveVolumePolicy(spec, source)?.backup ?? []);
   const loss = backup
     ? `With the method ${backup.method}, a restore loses all writes since the last backup`
     : 'It gets no more backups';

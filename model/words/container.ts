@@ -15,39 +15,39 @@ import type { Mount } from '../../proto/gen/swarm/v1/Mount.js';
 import type { Privileges } from '../../proto/gen/swarm/v1/Privileges.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { SecretReference } from '../../proto/gen/swarm/v1/SecretReference.js';
-import { valueNameOf } from '../variables/names.js';
+import { parseVariableSecretName } from '../variables/names.js';
 import {
   always,
   alwaysDuration,
   at,
   duration,
   hidden,
-  inline,
+  formatInline,
   list,
   mapping,
   message,
   named,
   permissions,
-  said,
-  shortDigests,
+  toSetting,
+  shortenDigests,
   size,
-  under,
+  prefixPaths,
   withDefault,
-  type Row,
-  type Setting,
-} from './rows.js';
+  type SettingFormatter,
+  type StackFileSetting,
+} from './formatters.js';
 
-export const driver = (optionsKey: string): Row<Driver> =>
+export const createDriverFormat = (optionsKey: string): SettingFormatter<Driver> =>
   message<Driver>({ name: at('driver'), options: at(optionsKey, mapping()) });
 
 /** A name without a value removes the image's variable. */
-const environment: Row<readonly string[]> = (variables) =>
+const environmentFormat: SettingFormatter<readonly string[]> = (variables) =>
   variables.flatMap((variable) => {
     const [, name = variable, value = null] = /^([^=]*)=(.*)$/s.exec(variable) ?? [];
-    return under([name], always(value));
+    return prefixPaths([name], always(value));
   });
 
-const mount = message<Mount>({
+const mountFieldsFormat = message<Mount>({
   target: hidden,
   source: at('source'),
   type: at('type', withDefault('volume', always)),
@@ -57,7 +57,7 @@ const mount = message<Mount>({
     message({
       no_copy: at('nocopy'),
       labels: at('labels', mapping(STACK_LABEL)),
-      driver_config: driver('driver_opts'),
+      driver_config: createDriverFormat('driver_opts'),
     }),
   ),
   tmpfs_options: at(
@@ -67,19 +67,19 @@ const mount = message<Mount>({
       mode: at('mode', withDefault(0, permissions)),
       options: at(
         'options',
-        list(({ values }) => inline(values.join('='))),
+        list(({ values }) => formatInline(values.join('='))),
       ),
     }),
   ),
 });
 
 /** An anonymous volume has no settings but its target, so it needs a text of its own. */
-const mounted: Row<Mount> = (one) => [
-  ...(one.source === '' && one.type === 'volume' ? said('anonymous') : []),
-  ...mount(one),
+const mountFormat: SettingFormatter<Mount> = (mount) => [
+  ...(mount.source === '' && mount.type === 'volume' ? toSetting('anonymous') : []),
+  ...mountFieldsFormat(mount),
 ];
 
-const projectMount = message<ProjectMount>({
+const projectMountFormat = message<ProjectMount>({
   target: hidden,
   path: at('source', always),
   digest: at('files', (digest) => (digest === '' ? [] : [{ path: [], text: digest.slice(0, 12), exact: digest }])),
@@ -87,7 +87,7 @@ const projectMount = message<ProjectMount>({
   is_bound: at('bound'),
 });
 
-const file = message<FileTarget>({
+const fileFormat = message<FileTarget>({
   name: hidden,
   uid: at('uid', withDefault('0', always)),
   gid: at('gid', withDefault('0', always)),
@@ -95,42 +95,42 @@ const file = message<FileTarget>({
 });
 
 /** The id matters only if another object has taken the same name. An object that the plan creates has no id yet. */
-const source = (name: string, id: string): Setting[] => [
-  { path: [], text: inline(name), exact: `${inline(name)} (id ${id || 'not known yet'})` },
+const formatReference = (name: string, id: string): StackFileSetting[] => [
+  { path: [], text: formatInline(name), exact: `${formatInline(name)} (id ${id || 'not known yet'})` },
 ];
 
-const secret: Row<SecretReference> = ({ secret_name, secret_id, ...rest }) => [
-  ...source(secret_name, secret_id),
-  ...message<typeof rest>({ file })(rest),
+const secretFormat: SettingFormatter<SecretReference> = ({ secret_name, secret_id, ...fields }) => [
+  ...formatReference(secret_name, secret_id),
+  ...message<typeof fields>({ file: fileFormat })(fields),
 ];
-const config: Row<ConfigReference> = ({ config_name, config_id, ...rest }) => [
-  ...source(config_name, config_id),
-  ...message<typeof rest>({ file })(rest),
+const configFormat: SettingFormatter<ConfigReference> = ({ config_name, config_id, ...fields }) => [
+  ...formatReference(config_name, config_id),
+  ...message<typeof fields>({ file: fileFormat })(fields),
 ];
 
-const storedValue: Row<VariableReference> = ({ secret_name, secret_id, in_files }) => [
+const storedValueFormat: SettingFormatter<VariableReference> = ({ secret_name, secret_id, in_files }) => [
   {
     path: [],
-    text: `version ${valueNameOf(secret_name)?.version ?? 0}`,
-    exact: `${inline(secret_name)} (id ${secret_id}${in_files ? ', also in files' : ''})`,
+    text: `version ${parseVariableSecretName(secret_name)?.version ?? 0}`,
+    exact: `${formatInline(secret_name)} (id ${secret_id}${in_files ? ', also in files' : ''})`,
   },
 ];
 
-const privileges = message<Privileges>({
+const privilegesFormat = message<Privileges>({
   no_new_privileges: at('no-new-privileges'),
   se_linux_context: at('label'),
-  seccomp: at('seccomp', message({ mode: (mode) => said(mode.replace('seccomp_', '')) })),
-  app_armor: at('apparmor', message({ mode: (mode) => said(mode.replace('apparmor_', '')) })),
+  seccomp: at('seccomp', message({ mode: (mode) => toSetting(mode.replace('seccomp_', '')) })),
+  app_armor: at('apparmor', message({ mode: (mode) => toSetting(mode.replace('apparmor_', '')) })),
 });
 
-export const container = message<ContainerSpec>({
-  image: at('image', (image) => [{ path: [], text: shortDigests(inline(image)), exact: inline(image) }]),
+export const containerFormat = message<ContainerSpec>({
+  image: at('image', (image) => [{ path: [], text: shortenDigests(formatInline(image)), exact: formatInline(image) }]),
   command: at('entrypoint'),
   args: at('command'),
-  env: at('environment', environment),
+  env: at('environment', environmentFormat),
   variables: at(
     'stored',
-    named(({ name }) => name, storedValue),
+    named(({ name }) => name, storedValueFormat),
   ),
   labels: at('labels', mapping(STACK_LABEL)),
   dir: at('working_dir'),
@@ -138,19 +138,19 @@ export const container = message<ContainerSpec>({
   open_stdin: at('stdin_open'),
   mounts: at(
     'volumes',
-    named(({ target }) => target, mounted),
+    named(({ target }) => target, mountFormat),
   ),
   project_mounts: at(
     'volumes',
-    named(({ target, path }) => target || path, projectMount),
+    named(({ target, path }) => target || path, projectMountFormat),
   ),
   secrets: at(
     'secrets',
-    named(({ file }) => file?.name ?? '', secret),
+    named(({ file }) => file?.name ?? '', secretFormat),
   ),
   configs: at(
     'configs',
-    named(({ file }) => file?.name ?? '', config),
+    named(({ file }) => file?.name ?? '', configFormat),
   ),
   healthcheck: at(
     'healthcheck',
@@ -164,10 +164,10 @@ export const container = message<ContainerSpec>({
   ),
   stop_grace_period: at('stop_grace_period', alwaysDuration),
   init: at('init', always),
-  privileges: at('security_opt', privileges),
+  privileges: at('security_opt', privilegesFormat),
   hosts: at(
     'extra_hosts',
-    list((line) => inline(line.replace(/^(\S+) (\S+)$/, '$2:$1'))),
+    list((line) => formatInline(line.replace(/^(\S+) (\S+)$/, '$2:$1'))),
   ),
   dns_config: message({ nameservers: at('dns'), search: at('dns_search'), options: at('dns_opt') }),
   sysctls: at('sysctls', mapping()),
@@ -179,7 +179,7 @@ export const container = message<ContainerSpec>({
   ),
   devices: at(
     'devices',
-    list((device) => inline(`${device.path_on_host}:${device.path_in_container}:${device.cgroup_permissions}`)),
+    list((device) => formatInline(`${device.path_on_host}:${device.path_in_container}:${device.cgroup_permissions}`)),
   ),
   device_requests: at('deploy.resources.reservations.devices'),
   pid_mode: at('pid'),
@@ -188,6 +188,6 @@ export const container = message<ContainerSpec>({
   shm_size: at('shm_size', size),
   storage_opt: at('storage_opt', mapping()),
   annotations: at('annotations', mapping()),
-  never_pull: at('pull_policy', (never) => (never ? said('never') : [])),
+  never_pull: at('pull_policy', (never) => (never ? toSetting('never') : [])),
   pull_options: hidden, // contains a password
 });

@@ -1,13 +1,24 @@
 /** Compares two specifications, and describes the differences with the keys and units of a stack file. */
 import { isDeepStrictEqual } from 'node:util';
 import { STACK_LABEL } from '../labels.js';
-import { meaningOf } from '../task/meaning.js';
+import { normalizeTaskSpec } from '../task/normalize-spec.js';
 import type { NetworkSpec, ServiceSpec, TaskSpec } from '../../proto/types.js';
-import { changesBetween } from './field-changes.js';
-import { at, hidden, keyOf, mapping, message, UNSET, withDefault, always, type Row, type Setting } from './rows.js';
-import { service, task } from './service.js';
+import { diffFields } from './field-changes.js';
+import {
+  at,
+  hidden,
+  formatSettingKey,
+  mapping,
+  message,
+  UNSET,
+  withDefault,
+  always,
+  type SettingFormatter,
+  type StackFileSetting,
+} from './formatters.js';
+import { serviceFormat, taskFormat } from './service.js';
 
-export interface Difference {
+export interface SettingDifference {
   /** Such as `deploy.resources.limits.memory`. */
   key: string;
   /** Such as `512M`. Null if it is not set. */
@@ -16,7 +27,7 @@ export interface Difference {
 }
 
 /** Returns `healthcheck.interval: 3s -> 5s`. */
-export const describeDifference = ({ key, old, new: next }: Difference): string =>
+export const describeDifference = ({ key, old, new: next }: SettingDifference): string =>
   `${key}: ${old ?? UNSET} -> ${next ?? UNSET}`;
 
 /**
@@ -26,32 +37,40 @@ export const describeDifference = ({ key, old, new: next }: Difference): string 
  * Some changes have no stack file key, such as a different order of the variables. If they are the only reason for an
  * update, or for new tasks, they appear under the field names of `inspect`.
  */
-export function serviceDifferences(old: ServiceSpec | null, next: ServiceSpec): Difference[] {
-  const ofTasks = taskDifferences(old && old.task_template, next.task_template);
-  const rest = (spec: ServiceSpec | null): object => ({ ...spec, name: '', task_template: null });
-  const worded = [...ofTasks, ...differences(service, old, next)];
-  return orRaw(worded.length > 0 ? worded : compareOrderChoice(old, next), rest(old), rest(next));
+export function diffServiceSpecs(old: ServiceSpec | null, next: ServiceSpec): SettingDifference[] {
+  const taskChanges = diffTaskSpecs(old && old.task_template, next.task_template);
+  const omitTaskTemplate = (spec: ServiceSpec | null): object => ({ ...spec, name: '', task_template: null });
+  const formatted = [...taskChanges, ...diffSettings(serviceFormat, old, next)];
+  return fallBackToRawFields(
+    formatted.length > 0 ? formatted : compareOrderChoice(old, next),
+    omitTaskTemplate(old),
+    omitTaskTemplate(next),
+  );
 }
 
 /**
  * Reports setting or unsetting an explicit `order: stop-first`. Updates stop first by default, so it only changes how
  * tasks move between nodes.
  */
-function compareOrderChoice(old: ServiceSpec | null, next: ServiceSpec): Difference[] {
+function compareOrderChoice(old: ServiceSpec | null, next: ServiceSpec): SettingDifference[] {
   return (['update_config', 'rollback_config'] as const).flatMap((which) => {
-    const [was, is] = [old?.[which]?.order_unset, next[which]?.order_unset];
-    if (was === undefined || is === undefined || was === is) return [];
-    return { key: `deploy.${which}.order`, old: was ? null : 'stop-first', new: is ? null : 'stop-first' };
+    const [oldValue, newValue] = [old?.[which]?.order_unset, next[which]?.order_unset];
+    if (oldValue === undefined || newValue === undefined || oldValue === newValue) return [];
+    return { key: `deploy.${which}.order`, old: oldValue ? null : 'stop-first', new: newValue ? null : 'stop-first' };
   });
 }
 
-function taskDifferences(old: TaskSpec | null, next: TaskSpec): Difference[] {
+function diffTaskSpecs(old: TaskSpec | null, next: TaskSpec): SettingDifference[] {
   if (isDeepStrictEqual(old, next)) return []; // much cheaper than formatting both; managers do this for each update
-  const [before, after] = [old && meaningOf(old), meaningOf(next)];
-  return orRaw(differences(task, before, after), { task_template: before }, { task_template: after });
+  const [before, after] = [old && normalizeTaskSpec(old), normalizeTaskSpec(next)];
+  return fallBackToRawFields(
+    diffSettings(taskFormat, before, after),
+    { task_template: before },
+    { task_template: after },
+  );
 }
 
-const network = message<NetworkSpec>({
+const networkFormat = message<NetworkSpec>({
   name: hidden,
   labels: at('labels', mapping(STACK_LABEL)),
   driver_config: message({ name: at('driver', withDefault('overlay', always)), options: at('driver_opts', mapping()) }),
@@ -63,35 +82,41 @@ const network = message<NetworkSpec>({
 });
 
 /** Returns what a new network sets. */
-export const networkDifferences = (spec: NetworkSpec): Difference[] => differences(network, null, spec);
+export const diffNewNetwork = (spec: NetworkSpec): SettingDifference[] => diffSettings(networkFormat, null, spec);
 
-export function differences<Value>(row: Row<Value>, old: Value | null, next: Value): Difference[] {
-  const [before, after] = [byKey(old === null ? [] : row(old)), byKey(row(next))];
+export function diffSettings<Value>(
+  formatter: SettingFormatter<Value>,
+  old: Value | null,
+  next: Value,
+): SettingDifference[] {
+  const [before, after] = [indexByKey(old === null ? [] : formatter(old)), indexByKey(formatter(next))];
   return [...new Set([...after.keys(), ...before.keys()])].flatMap((key) => {
-    const [was, is] = [before.get(key), after.get(key)];
-    if ((!was || was.isDefault) && (!is || is.isDefault)) return [];
-    if (was?.text !== is?.text) return [{ key, old: was?.text ?? null, new: is?.text ?? null }];
-    return was?.exact === is?.exact ? [] : [{ key, old: was?.exact ?? null, new: is?.exact ?? null }];
+    const [oldValue, newValue] = [before.get(key), after.get(key)];
+    if ((!oldValue || oldValue.isDefault) && (!newValue || newValue.isDefault)) return [];
+    if (oldValue?.text !== newValue?.text) return [{ key, old: oldValue?.text ?? null, new: newValue?.text ?? null }];
+    return oldValue?.exact === newValue?.exact
+      ? []
+      : [{ key, old: oldValue?.exact ?? null, new: newValue?.exact ?? null }];
   });
 }
 
 /** A key can occur twice, such as that of a repeated variable. It then has both values. */
-function byKey(settings: readonly Setting[]): Map<string, Setting> {
-  const found = new Map<string, Setting>();
+function indexByKey(settings: readonly StackFileSetting[]): Map<string, StackFileSetting> {
+  const found = new Map<string, StackFileSetting>();
   for (const setting of settings) {
-    const key = keyOf(setting.path);
+    const key = formatSettingKey(setting.path);
     const first = found.get(key);
     found.set(key, first ? { path: setting.path, text: `${first.text}, ${setting.text}` } : setting);
   }
   return found;
 }
 
-function orRaw(worded: Difference[], old: object, next: object): Difference[] {
-  if (worded.length > 0) return worded;
-  const text = (value: unknown): string | null => (value === null ? null : JSON.stringify(value));
-  return changesBetween(old, next).map((change) => ({
+function fallBackToRawFields(formatted: SettingDifference[], old: object, next: object): SettingDifference[] {
+  if (formatted.length > 0) return formatted;
+  const toText = (value: unknown): string | null => (value === null ? null : JSON.stringify(value));
+  return diffFields(old, next).map((change) => ({
     key: change.field,
-    old: text(change.old),
-    new: text(change.new),
+    old: toText(change.old),
+    new: toText(change.new),
   }));
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { changesBetween } from './field-changes.js';
+import { diffFields } from './field-changes.js';
 
 const changes = (old: object | null, next: object | null): [string, unknown, unknown][] =>
-  changesBetween(old, next).map(({ field, old, new: value }) => [field, old, value]);
+  diffFields(old, next).map(({ field, old, new: value }) => [field, old, value]);
 
 test('diff: equal messages have no changes, even if one contains empty values', () => {
   assert.deepEqual(changes({ a: { b: [1] } }, { a: { b: [1] } }), []);

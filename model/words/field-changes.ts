@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { toApiJson } from '../../proto/api-json.js';
 
-export interface Change {
+export interface FieldChange {
   /** Such as `TaskTemplate.ContainerSpec.Env[PATH]`. */
   field: string;
   /** The value in the Engine API's JSON, or null if it is missing. */
@@ -17,24 +17,26 @@ const NONE_AT_ZERO: ReadonlySet<string> = new Set(['NanoCPUs', 'MemoryBytes', 'P
  * Returns the changes, sorted by field. List items that have a name of their own (variables, mounts, ports, secrets …)
  * are compared one by one. Other lists are compared as a whole.
  */
-export function changesBetween(old: object | null, next: object | null): Change[] {
-  return compare(toApiJson(old ?? {}), toApiJson(next ?? {}), '');
+export function diffFields(old: object | null, next: object | null): FieldChange[] {
+  return diffValues(toApiJson(old ?? {}), toApiJson(next ?? {}), '');
 }
 
-function compare(old: unknown, next: unknown, field: string): Change[] {
+function diffValues(old: unknown, next: unknown, field: string): FieldChange[] {
   if (isDeepStrictEqual(old, next)) return [];
-  const [before, after] = asParts(old, next);
+  const [before, after] = splitBoth(old, next);
   if (!before || !after) return [{ field, old: old ?? null, new: next ?? null }];
-  const { parts: was, isList } = before;
-  const { parts: is } = after;
-  const names = [...new Set([...was.keys(), ...is.keys()])].sort();
-  const changes = names.flatMap((name) => compare(was.get(name), is.get(name), join(field, name, isList)));
+  const { parts: oldParts, isList } = before;
+  const { parts: newParts } = after;
+  const names = [...new Set([...oldParts.keys(), ...newParts.keys()])].sort();
+  const changes = names.flatMap((name) =>
+    diffValues(oldParts.get(name), newParts.get(name), joinFieldPath(field, name, isList)),
+  );
   if (changes.length > 0) return changes;
   // Only the order of a list differs, or one side is missing and the other has no parts.
   return [{ field, old: old ?? null, new: next ?? null }];
 }
 
-interface Parts {
+interface NamedParts {
   parts: ReadonlyMap<string, unknown>;
   isList: boolean;
 }
@@ -43,23 +45,24 @@ interface Parts {
  * Splits both values into named parts, if they can be compared that way. A missing value counts as a value without
  * parts.
  */
-function asParts(old: unknown, next: unknown): [Parts | undefined, Parts | undefined] {
-  const [before, after] = [partsOf(old), partsOf(next)];
+function splitBoth(old: unknown, next: unknown): [NamedParts | undefined, NamedParts | undefined] {
+  const [before, after] = [splitIntoParts(old), splitIntoParts(next)];
   if (before && after) return before.isList === after.isList ? [before, after] : [undefined, undefined];
-  const nothing = (like: Parts | undefined): Parts | undefined => like && { parts: new Map(), isList: like.isList };
-  if (old === undefined) return [nothing(after), after];
-  return next === undefined ? [before, nothing(before)] : [undefined, undefined];
+  const createEmptyParts = (like: NamedParts | undefined): NamedParts | undefined =>
+    like && { parts: new Map(), isList: like.isList };
+  if (old === undefined) return [createEmptyParts(after), after];
+  return next === undefined ? [before, createEmptyParts(before)] : [undefined, undefined];
 }
 
-function partsOf(value: unknown): Parts | undefined {
+function splitIntoParts(value: unknown): NamedParts | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   if (!Array.isArray(value)) {
-    const said = Object.entries(value).filter(([name, part]) => part !== 0 || !NONE_AT_ZERO.has(name));
-    return { parts: new Map(said), isList: false };
+    const entries = Object.entries(value).filter(([name, part]) => part !== 0 || !NONE_AT_ZERO.has(name));
+    return { parts: new Map(entries), isList: false };
   }
   const parts = new Map<string, unknown>();
   for (const item of value) {
-    const named = namedItem(item);
+    const named = toNamedItem(item);
     if (!named || parts.has(named[0])) return undefined;
     parts.set(...named);
   }
@@ -70,7 +73,7 @@ function partsOf(value: unknown): Parts | undefined {
  * Returns a list item with its name: a variable's name, the path of a mount, secret or config in the container, a
  * port's numbers and protocol, or the volume of a policy.
  */
-function namedItem(item: unknown): [name: string, value: unknown] | undefined {
+function toNamedItem(item: unknown): [name: string, value: unknown] | undefined {
   if (typeof item === 'string') {
     const [, name, value] = /^([A-Za-z_][\w.-]*)=(.*)$/s.exec(item) ?? [];
     return name === undefined ? undefined : [name, value];
@@ -79,15 +82,16 @@ function namedItem(item: unknown): [name: string, value: unknown] | undefined {
   const { Target, File, TargetPort, Protocol, PublishedPort, Name, Service, Source } = item as Partial<
     Record<string, unknown>
   >;
-  if (TargetPort !== undefined) return [`${text(PublishedPort ?? 0)}:${text(TargetPort)}/${text(Protocol)}`, item];
+  if (TargetPort !== undefined)
+    return [`${toText(PublishedPort ?? 0)}:${toText(TargetPort)}/${toText(Protocol)}`, item];
   const file = typeof File === 'object' && File !== null && 'Name' in File ? File.Name : undefined;
   const name = Target ?? file ?? Service ?? Name ?? Source;
   return typeof name === 'string' ? [name, item] : undefined;
 }
 
-const text = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const toText = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
-function join(field: string, name: string, isList: boolean): string {
+function joinFieldPath(field: string, name: string, isList: boolean): string {
   if (isList || !/^\w+$/.test(name)) return `${field}[${name}]`;
   return field === '' ? name : `${field}.${name}`;
 }

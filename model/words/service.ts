@@ -19,9 +19,9 @@ import type { ServiceMode } from '../../proto/gen/swarm/v1/ServiceMode.js';
 import type { UpdateConfig } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { VolumePolicy } from '../../proto/gen/swarm/v1/VolumePolicy.js';
 import type { Canary, Route, ServiceSpec, TaskSpec, StackBackupPolicy } from '../../proto/types.js';
-import { routeKey } from '../route/hosts.js';
+import { getRouteKey } from '../route/hosts.js';
 import { formatRoute } from '../route/syntax.js';
-import { container, driver } from './container.js';
+import { containerFormat, createDriverFormat } from './container.js';
 import {
   always,
   alwaysDuration,
@@ -29,55 +29,58 @@ import {
   cpus,
   duration,
   hidden,
-  inline,
+  formatInline,
   list,
   mapping,
   message,
   named,
   percent,
-  said,
+  toSetting,
   size,
-  under,
+  prefixPaths,
   withDefault,
-  word,
-  type Row,
-} from './rows.js';
+  enumValue,
+  type SettingFormatter,
+} from './formatters.js';
 
 export const FORCED_RESTARTS_KEY = 'forced restarts';
 
-const amounts = message<Resources>({ nano_cpus: at('cpus', cpus), memory_bytes: at('memory', size) });
+const amountsFormat = message<Resources>({ nano_cpus: at('cpus', cpus), memory_bytes: at('memory', size) });
 
-const resources: Row<ResourceRequirements> = (all) =>
+const resourcesFormat: SettingFormatter<ResourceRequirements> = (requirements) =>
   message<ResourceRequirements>({
-    limits: at('deploy.resources.limits', amounts),
-    reservations: at('deploy.resources.reservations', amounts),
+    limits: at('deploy.resources.limits', amountsFormat),
+    reservations: at('deploy.resources.reservations', amountsFormat),
     swap_bytes: at('memswap_limit', (swap) =>
-      said(swap < 0 ? '-1' : formatSize(swap + (all.limits?.memory_bytes ?? 0))),
+      toSetting(swap < 0 ? '-1' : formatSize(swap + (requirements.limits?.memory_bytes ?? 0))),
     ),
     memory_swappiness: at('mem_swappiness', always),
-  })(all);
+  })(requirements);
 
-const placement = message<Placement>({
+const placementFormat = message<Placement>({
   constraints: at('deploy.placement.constraints'),
   preferences: at(
     'deploy.placement.preferences',
-    list(({ spread }) => inline({ spread: spread?.spread_descriptor })),
+    list(({ spread }) => formatInline({ spread: spread?.spread_descriptor })),
   ),
   max_replicas: at('deploy.placement.max_replicas_per_node'),
   platforms: at(
     'platform',
-    list(({ os, architecture }) => inline(`${os}/${architecture}`)),
+    list(({ os, architecture }) => formatInline(`${os}/${architecture}`)),
   ),
 });
 
-const attachment = message<NetworkAttachmentConfig>({ target: hidden, driver_opts: at('driver_opts', mapping()) });
-const networks: Row<readonly NetworkAttachmentConfig[]> = (all) => [
-  ...list(inline)(all.map(({ target }) => target)),
-  ...named(({ target }) => target, attachment)(all),
+const attachmentFormat = message<NetworkAttachmentConfig>({
+  target: hidden,
+  driver_opts: at('driver_opts', mapping()),
+});
+const networksFormat: SettingFormatter<readonly NetworkAttachmentConfig[]> = (attachments) => [
+  ...list(formatInline)(attachments.map(({ target }) => target)),
+  ...named(({ target }) => target, attachmentFormat)(attachments),
 ];
 
-export const task = message<TaskSpec>({
-  container_spec: container,
+export const taskFormat = message<TaskSpec>({
+  container_spec: containerFormat,
   ready: at(
     'x-ready',
     message({
@@ -86,125 +89,125 @@ export const task = message<TaskSpec>({
       start_period: at('start_period', duration),
     }),
   ),
-  networks: at('networks', networks),
-  network_owner: at('network_mode', (name) => (name === '' ? [] : said(`service:${name}`))),
-  log_driver: at('logging', driver('options')),
-  resources,
+  networks: at('networks', networksFormat),
+  network_owner: at('network_mode', (name) => (name === '' ? [] : toSetting(`service:${name}`))),
+  log_driver: at('logging', createDriverFormat('options')),
+  resources: resourcesFormat,
   restart_policy: at(
     'deploy.restart_policy',
     message({
-      condition: at('condition', word),
+      condition: at('condition', enumValue),
       delay: at('delay', alwaysDuration),
       window: at('window', alwaysDuration),
     }),
   ),
-  placement,
+  placement: placementFormat,
   force_update: at(FORCED_RESTARTS_KEY),
 });
 
-const modeNamed = (name: string) => under(['mode'], said(name));
-const mode = message<ServiceMode>({
+const toModeSetting = (name: string) => prefixPaths(['mode'], toSetting(name));
+const modeFormat = message<ServiceMode>({
   replicated: message({ replicas: at('replicas', always) }),
-  global: () => modeNamed('global'),
+  global: () => toModeSetting('global'),
   replicated_job: (job) => [
-    ...modeNamed('replicated-job'),
+    ...toModeSetting('replicated-job'),
     ...message<typeof job>({ total_completions: at('replicas') })(job),
   ],
-  global_job: () => modeNamed('global-job'),
+  global_job: () => toModeSetting('global-job'),
 });
 
-const rollout = message<UpdateConfig>({
+const updateConfigFormat = message<UpdateConfig>({
   parallelism: at('parallelism', withDefault(1, always)),
   delay: at('delay', duration),
-  failure_action: at('failure_action', withDefault('pause', word)),
+  failure_action: at('failure_action', withDefault('pause', enumValue)),
   monitor: at('monitor', duration),
-  order: at('order', withDefault('stop_first', word)),
+  order: at('order', withDefault('stop_first', enumValue)),
   order_unset: hidden,
 });
 
 /** Returns the port in Compose's short syntax, followed by the options that only the long syntax has. */
-function port({ host_ip, published_port, target_port, protocol, publish_mode, ...rest }: PortConfig): string {
+function formatPort({ host_ip, published_port, target_port, protocol, publish_mode, ...rest }: PortConfig): string {
   const address = host_ip.includes(':') ? `[${host_ip}]` : host_ip;
   const numbers = `${address && `${address}:`}${published_port || ''}:${target_port}`.replace(/^:/, '');
-  const more = inline({ mode: publish_mode === 'ingress' ? '' : publish_mode, ...rest });
+  const more = formatInline({ mode: publish_mode === 'ingress' ? '' : publish_mode, ...rest });
   return `${numbers}${protocol === 'tcp' ? '' : `/${protocol}`}${more === '{}' ? '' : ` ${more}`}`;
 }
 
-const CONDITIONS = {
+const COMPOSE_CONDITIONS = {
   started: 'service_started',
   healthy: 'service_healthy',
   completed: 'service_completed_successfully',
 };
-const dependency = message<ServiceDependency>({
+const dependencyFormat = message<ServiceDependency>({
   service: hidden,
-  condition: (condition) => said(CONDITIONS[condition]),
+  condition: (condition) => toSetting(COMPOSE_CONDITIONS[condition]),
   required: at('required', withDefault(true, always)),
 });
 
-const backup = message<BackupPolicy>({
+const backupFormat = message<BackupPolicy>({
   target: at('to'),
   max_pause: at('max_pause', duration),
   max_log_size: at('max_log_size', size),
   timeout: at('timeout', duration),
 });
-const stackBackup = message<StackBackupPolicy>({
+const stackBackupFormat = message<StackBackupPolicy>({
   target: at('to'),
   schedule: at('schedule', (times) => always(times || '@never')),
   max_pause: at('max_pause', duration),
   timeout: at('timeout', duration),
 });
-const policy = message<VolumePolicy>({
+const volumePolicyFormat = message<VolumePolicy>({
   source: hidden,
-  on_loss: at('x-on-loss', withDefault('inherit', word)),
-  backup: at('x-backup', backup),
+  on_loss: at('x-on-loss', withDefault('inherit', enumValue)),
+  backup: at('x-backup', backupFormat),
   shared_by_tasks: at('x-shared'),
   standby: at('x-standby'),
 });
 
-const canary = message<Canary>({
+const canaryFormat = message<Canary>({
   tasks: at('tasks', (tasks) => always(tasks || 'all')),
-  traffic: at('traffic', (share) => said(`${share}%`)),
-  promote_after: at('promote', (after) => (after === 0 ? said('manual') : duration(after))),
+  traffic: at('traffic', (share) => toSetting(`${share}%`)),
+  promote_after: at('promote', (after) => (after === 0 ? toSetting('manual') : duration(after))),
 });
 
-const route: Row<Route> = (one) => {
-  const text = `${formatRoute(one)}${one.from_label ? ' (by the label)' : ''}`;
-  const ids = [one.secret_id, one.users?.secret_id].filter(Boolean).join(' and ');
+const routeFormat: SettingFormatter<Route> = (route) => {
+  const text = `${formatRoute(route)}${route.from_label ? ' (by the label)' : ''}`;
+  const ids = [route.secret_id, route.users?.secret_id].filter(Boolean).join(' and ');
   return [{ path: [], text, exact: `${text} (id of the secret ${ids})` }];
 };
 
 /** Formats all fields except the name and the task template. */
-export const service = message<ServiceSpec>({
+export const serviceFormat = message<ServiceSpec>({
   name: hidden,
   task_template: hidden,
-  mode: at('deploy', mode),
+  mode: at('deploy', modeFormat),
   endpoint_spec: message({
-    ports: at('ports', list(port)),
-    mode: at('deploy.endpoint_mode', withDefault('vip', word)),
+    ports: at('ports', list(formatPort)),
+    mode: at('deploy.endpoint_mode', withDefault('vip', enumValue)),
   }),
   depends_on: at(
     'depends_on',
-    named(({ service }) => service, dependency),
+    named(({ service }) => service, dependencyFormat),
   ),
   labels: at('deploy.labels', mapping(STACK_LABEL, STACK_IMAGE_LABEL, PRE_DEPLOY_LABEL)),
-  update_config: at('deploy.update_config', rollout),
-  rollback_config: at('deploy.rollback_config', rollout),
+  update_config: at('deploy.update_config', updateConfigFormat),
+  rollback_config: at('deploy.rollback_config', updateConfigFormat),
   rebalance: at(
     'deploy.x-rebalance',
-    withDefault('rebalance_off', (when) => word(when.replace('rebalance_', ''))),
+    withDefault('rebalance_off', (when) => enumValue(when.replace('rebalance_', ''))),
   ),
   schedule: at('deploy.x-schedule'),
   auto_update: at('deploy.x-auto-update'),
   autoscale: at('deploy.x-autoscale', message({ min: at('min', always), cpu_percent: at('cpu', percent) })),
-  canary: at('deploy.x-canary', canary),
-  quorum: at('deploy.x-quorum', (quorum) => (formatQuorum(quorum) === '' ? [] : said(formatQuorum(quorum)))),
+  canary: at('deploy.x-canary', canaryFormat),
+  quorum: at('deploy.x-quorum', (quorum) => (formatQuorum(quorum) === '' ? [] : toSetting(formatQuorum(quorum)))),
   sticky: at('deploy.x-sticky'),
-  keep_logs_off: at('deploy.x-keep-logs', (isOff) => (isOff ? said('false') : [])),
-  stack_backup: at('x-backup', stackBackup),
+  keep_logs_off: at('deploy.x-keep-logs', (isOff) => (isOff ? toSetting('false') : [])),
+  stack_backup: at('x-backup', stackBackupFormat),
   environment_recipe: hidden, // it would repeat each change of `environment`
-  routes: at('deploy.x-route', named(routeKey, route)),
+  routes: at('deploy.x-route', named(getRouteKey, routeFormat)),
   volumes: at(
     'volumes',
-    named(({ source }) => source, policy),
+    named(({ source }) => source, volumePolicyFormat),
   ),
 });

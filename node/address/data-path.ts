@@ -1,10 +1,10 @@
 /** Chooses the data path address: this host's endpoint for the traffic of overlay networks. */
 import { isIP } from 'node:net';
-import type { DataPath } from '../../agent/data-path.js';
-import { isOfHost } from '../../model/network/reach.js';
+import type { DataPathAddresses } from '../../agent/data-path.js';
+import { isValidHostAddress } from '../../model/network/reach.js';
 import { parseAddr } from '../../proto/rpc/address.js';
 import { checkReachable, resolveInterface, type InterfaceAddress } from './interfaces.js';
-import { sourceAddress } from './route.js';
+import { lookUpSourceAddress } from './route.js';
 import type { NodeState } from '../state/directory.js';
 
 const FLAG = '--data-path-addr';
@@ -18,27 +18,27 @@ export function checkDataPathAddr(flag: string, interfaces: readonly InterfaceAd
  * Returns `--data-path-addr`, else the advertised address (Docker reference, `swarm init`), else the address from which
  * this host reaches a manager. Throws INVALID_FIELD if the flag names an interface that no longer exists.
  */
-export async function dataPath(
+export async function resolveDataPath(
   { dataPathAddr, advertiseAddr, advertiseInterface, managers }: NodeState,
   interfaces: readonly InterfaceAddress[],
-): Promise<DataPath> {
+): Promise<DataPathAddresses> {
   const advertised = advertiseAddr === '' ? '' : parseAddr(advertiseAddr).host;
-  const asked = dataPathAddr === '' ? advertised : resolveInterface(dataPathAddr, interfaces, FLAG);
-  const chosen = isOfHost(asked) ? asked : ''; // earlier versions accepted any address
-  const isHere = interfaces.some(({ address }) => address === chosen);
+  const requested = dataPathAddr === '' ? advertised : resolveInterface(dataPathAddr, interfaces, FLAG);
+  const chosen = isValidHostAddress(requested) ? requested : ''; // earlier versions accepted any address
+  const isOnThisHost = interfaces.some(({ address }) => address === chosen);
   const isOfInterface = dataPathAddr !== '' && isIP(dataPathAddr) === 0;
-  if (isHere) return { announced: chosen, local: chosen, ...(isOfInterface && { isOfInterface }) };
-  const local = await towards(managers);
+  if (isOnThisHost) return { announced: chosen, local: chosen, ...(isOfInterface && { isOfInterface }) };
+  const local = await findSourceAddress(managers);
   // While a host boots, it may reach the managers before the intended interface is up, so `local` is a stand-in. An
   // address that was never on this host belongs to something external, such as a NAT gateway, and is not waited for.
   const isExpected = chosen !== '' && (dataPathAddr !== '' || advertiseInterface !== '');
   return { announced: chosen === '' ? local : chosen, local, ...(isExpected && { isStandIn: true }) };
 }
 
-async function towards(managers: readonly string[]): Promise<string> {
+async function findSourceAddress(managers: readonly string[]): Promise<string> {
   for (const manager of managers) {
     try {
-      return await sourceAddress(parseAddr(manager));
+      return await lookUpSourceAddress(parseAddr(manager));
     } catch {
       continue; // no route to this manager; try the next
     }

@@ -1,11 +1,11 @@
 /** Resolves the address flags of `swarm init` and `swarm join` against this host's network interfaces. */
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
-import { canonicalAddress } from '../../lib/ip.js';
-import { isOfHost, isContainerInterface } from '../../model/network/reach.js';
+import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
+import { canonicalizeAddress } from '../../lib/ip.js';
+import { isValidHostAddress, isContainerInterface } from '../../model/network/reach.js';
 import { formatAddr, parseAddr, type HostPort } from '../../proto/rpc/address.js';
-import { sourceAddress } from './route.js';
+import { lookUpSourceAddress } from './route.js';
 
 export const CLUSTER_PORT = 2377; // as in Docker Swarm
 
@@ -16,7 +16,7 @@ export interface InterfaceAddress {
   internal: boolean;
 }
 
-export function interfaceAddresses(): InterfaceAddress[] {
+export function listInterfaceAddresses(): InterfaceAddress[] {
   return Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
     addresses.map(({ address, internal }) => ({ interface: name, address, internal })),
   );
@@ -39,10 +39,10 @@ export function parseHostPort(text: string, field: string): HostPort {
 
 /** Returns the canonical form of an IP address, or the only address of a named interface. Throws INVALID_FIELD. */
 export function resolveInterface(host: string, interfaces: readonly InterfaceAddress[], field: string): string {
-  if (isIP(host)) return canonicalAddress(host);
-  const own = interfaces.filter((entry) => entry.interface === host);
-  const usable = preferV4(own);
-  if (own.length === 0) {
+  if (isIP(host)) return canonicalizeAddress(host);
+  const matches = interfaces.filter((entry) => entry.interface === host);
+  const usable = preferV4(matches);
+  if (matches.length === 0) {
     throw swarmError('INVALID_FIELD', {
       field,
       value: host,
@@ -50,7 +50,7 @@ export function resolveInterface(host: string, interfaces: readonly InterfaceAdd
     });
   }
   if (usable.length !== 1) {
-    const list = own.map((entry) => entry.address).join(', ');
+    const list = matches.map((entry) => entry.address).join(', ');
     throw swarmError('INVALID_FIELD', { field, value: host, expected: `one address: interface ${host} has ${list}` });
   }
   return (usable[0] as InterfaceAddress).address;
@@ -58,7 +58,7 @@ export function resolveInterface(host: string, interfaces: readonly InterfaceAdd
 
 /** Throws INVALID_FIELD for an address that no host has, or that only its own host can use, such as fe80::1%eth0. */
 export function checkReachable(address: string, field: string, value: string): void {
-  if (!isOfHost(address))
+  if (!isValidHostAddress(address))
     throw swarmError('INVALID_FIELD', { field, value, expected: 'an address that other nodes can reach' });
 }
 
@@ -68,7 +68,7 @@ const preferV4 = (entries: readonly InterfaceAddress[]): InterfaceAddress[] => {
 };
 
 /** Returns the address of `--listen-addr`. Default: every address, on the cluster port. */
-export function listenAddress(flag: string, interfaces: readonly InterfaceAddress[]): HostPort {
+export function resolveListenAddress(flag: string, interfaces: readonly InterfaceAddress[]): HostPort {
   if (flag === '') return { host: '0.0.0.0', port: CLUSTER_PORT };
   const { host, port } = parseHostPort(flag, '--listen-addr');
   return { host: resolveInterface(host, interfaces, '--listen-addr'), port };
@@ -79,7 +79,11 @@ export function listenAddress(flag: string, interfaces: readonly InterfaceAddres
  * only address that is not loopback. With several candidates it throws ADDRESS_UNCLEAR and lists them, as Docker does:
  * a wrong guess would cut nodes off later.
  */
-export function advertiseAddress(flag: string, listen: HostPort, interfaces: readonly InterfaceAddress[]): HostPort {
+export function resolveAdvertiseAddress(
+  flag: string,
+  listen: HostPort,
+  interfaces: readonly InterfaceAddress[],
+): HostPort {
   if (flag !== '') {
     const { host } = parseHostPort(flag, '--advertise-addr');
     const port = /:\d+$/.test(flag) && isIP(flag) !== 6 ? parseHostPort(flag, '--advertise-addr').port : listen.port;
@@ -108,15 +112,15 @@ export const isLinkLocal = ({ address }: InterfaceAddress): boolean => /^(169\.2
  * the advertised address (which may belong to a gateway in front of the host), the host's own addresses, and those of
  * its container bridges, for local containers. Omits the link-local address that comes with each container's interface.
  */
-export function clientNames(
-  given: readonly string[],
+export function listClientFacingNames(
+  configured: readonly string[],
   advertised: string | undefined,
   interfaces: readonly InterfaceAddress[],
 ): string[] {
   const onBridges = interfaces.filter((entry) => isContainerInterface(entry.interface) && !isLinkLocal(entry));
-  const own = interfaces.filter((entry) => !isContainerInterface(entry.interface));
-  const addresses = [...own, ...onBridges].map(({ address }) => address);
-  return [...given, ...(advertised ? [parseAddr(advertised).host] : []), ...addresses];
+  const onHost = interfaces.filter((entry) => !isContainerInterface(entry.interface));
+  const addresses = [...onHost, ...onBridges].map(({ address }) => address);
+  return [...configured, ...(advertised ? [parseAddr(advertised).host] : []), ...addresses];
 }
 
 /**
@@ -124,19 +128,19 @@ export function clientNames(
  * this host reaches the cluster's managers. (Docker uses the source address that the manager sees.) Throws
  * INVALID_FIELD, and ADDRESS_UNCLEAR if it has no route to any manager.
  */
-export async function advertiseTowards(
+export async function resolveAdvertiseAddressForJoin(
   managers: readonly string[],
   flag: string,
   listen: HostPort,
   interfaces: readonly InterfaceAddress[],
 ): Promise<HostPort> {
   try {
-    return advertiseAddress(flag, listen, interfaces);
+    return resolveAdvertiseAddress(flag, listen, interfaces);
   } catch (error) {
     if (!hasCode(error, 'ADDRESS_UNCLEAR')) throw error;
     for (const manager of managers) {
       try {
-        return { host: await sourceAddress(parseAddr(manager)), port: listen.port };
+        return { host: await lookUpSourceAddress(parseAddr(manager)), port: listen.port };
       } catch {
         continue; // no route to this manager; the error below says what to do
       }
@@ -148,23 +152,25 @@ export async function advertiseTowards(
 /**
  * Returns the advertise address (host:port) for a promoted worker that joined without one. Throws ADVERTISE_MISSING.
  */
-export async function addressForManager(listenAddr: string, managers: readonly string[]): Promise<string> {
+export async function resolvePromotedAddress(listenAddr: string, managers: readonly string[]): Promise<string> {
   try {
-    return formatAddr(await advertiseTowards(managers, '', parseAddr(listenAddr), interfaceAddresses()));
+    return formatAddr(
+      await resolveAdvertiseAddressForJoin(managers, '', parseAddr(listenAddr), listInterfaceAddresses()),
+    );
   } catch (error) {
-    throw swarmError('ADVERTISE_MISSING', { detail: messageOf(error) }, { cause: error });
+    throw swarmError('ADVERTISE_MISSING', { detail: getErrorMessage(error) }, { cause: error });
   }
 }
 
 /** Returns the address to bind. 0.0.0.0 means all addresses, as in Docker, so it becomes [::] on an IPv6 node. */
-export function everyAddress(listenAddr: string, advertiseAddr: string): string {
+export function toBindAddress(listenAddr: string, advertiseAddr: string): string {
   const { host, port } = parseAddr(listenAddr);
   const isIpv6 = isIP(parseAddr(advertiseAddr).host) === 6;
   return host === '0.0.0.0' && isIpv6 ? formatAddr({ host: '::', port }) : listenAddr;
 }
 
 /** Returns the address at which this host itself reaches a server that listens on `listenAddr`. */
-export function ownAddress(listenAddr: string): string {
+export function toLocalDialAddress(listenAddr: string): string {
   const { host, port } = parseAddr(listenAddr);
   if (host === '0.0.0.0') return formatAddr({ host: '127.0.0.1', port });
   return formatAddr({ host: host === '::' ? '::1' : host, port });

@@ -12,21 +12,23 @@ import { isLinkLocal, type InterfaceAddress } from './interfaces.js';
 import type { NodeState } from '../state/directory.js';
 
 /** Records in `state` which interface has the advertised address. If none has it, the previous value stays. */
-export function located(state: NodeState, interfaces: readonly InterfaceAddress[]): NodeState {
-  const on = interfaceOf(state.advertiseAddr, interfaces);
-  return on === '' || on === state.advertiseInterface ? state : { ...state, advertiseInterface: on };
+export function withAdvertiseInterface(state: NodeState, interfaces: readonly InterfaceAddress[]): NodeState {
+  const interfaceName = findInterfaceName(state.advertiseAddr, interfaces);
+  return interfaceName === '' || interfaceName === state.advertiseInterface
+    ? state
+    : { ...state, advertiseInterface: interfaceName };
 }
 
 /** Returns the name of the interface that has the host of `addr`, host:port, or "". */
-export function interfaceOf(addr: string, interfaces: readonly InterfaceAddress[]): string {
+export function findInterfaceName(addr: string, interfaces: readonly InterfaceAddress[]): string {
   if (addr === '') return '';
   const { host } = parseAddr(addr);
   return interfaces.find(({ address }) => address === host)?.interface ?? '';
 }
 
 /** Whether the advertised address was once on an interface of this host and is now on none. */
-export function isMoved(state: NodeState, interfaces: readonly InterfaceAddress[]): boolean {
-  return state.advertiseInterface !== '' && interfaceOf(state.advertiseAddr, interfaces) === '';
+export function hasHostMoved(state: NodeState, interfaces: readonly InterfaceAddress[]): boolean {
+  return state.advertiseInterface !== '' && findInterfaceName(state.advertiseAddr, interfaces) === '';
 }
 
 /**
@@ -34,11 +36,11 @@ export function isMoved(state: NodeState, interfaces: readonly InterfaceAddress[
  * advertised address, as the listen address if that was the same, and among the managers. Returns undefined if the
  * interface does not have exactly one address of that IP version.
  */
-export function relocated(state: NodeState, interfaces: readonly InterfaceAddress[]): NodeState | undefined {
-  const { advertiseAddr: before, advertiseInterface, listenAddr, managers } = state;
-  const { host: was, port } = parseAddr(before);
+export function computeMovedState(state: NodeState, interfaces: readonly InterfaceAddress[]): NodeState | undefined {
+  const { advertiseAddr: oldAddr, advertiseInterface, listenAddr, managers } = state;
+  const { host: oldHost, port } = parseAddr(oldAddr);
   const candidates = interfaces.filter(
-    (entry) => entry.interface === advertiseInterface && isIP(entry.address) === isIP(was) && !isLinkLocal(entry),
+    (entry) => entry.interface === advertiseInterface && isIP(entry.address) === isIP(oldHost) && !isLinkLocal(entry),
   );
   const [only] = candidates;
   if (!only || candidates.length > 1) return undefined;
@@ -48,7 +50,7 @@ export function relocated(state: NodeState, interfaces: readonly InterfaceAddres
   return {
     ...state,
     advertiseAddr,
-    listenAddr: listen.host === was ? formatAddr({ host, port: listen.port }) : listenAddr,
-    managers: managers.map((addr) => (addr === before ? advertiseAddr : addr)),
+    listenAddr: listen.host === oldHost ? formatAddr({ host, port: listen.port }) : listenAddr,
+    managers: managers.map((addr) => (addr === oldAddr ? advertiseAddr : addr)),
   };
 }

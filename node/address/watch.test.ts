@@ -4,7 +4,7 @@ import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import type { InterfaceAddress } from './interfaces.js';
 import type { NodeState } from '../state/directory.js';
-import { AddressWatch } from './watch.js';
+import { AddressWatcher } from './watch.js';
 
 const at = (name: string, ...addresses: string[]): InterfaceAddress[] =>
   addresses.map((address) => ({ interface: name, address, internal: false }));
@@ -27,7 +27,7 @@ function setUp(t: TestContext, more: Partial<NodeState> = {}) {
     state,
     moved: 0,
   };
-  const watch = new AddressWatch({
+  const watch = new AddressWatcher({
     interfaces: () => host.interfaces,
     clock,
     log: silentLog,

@@ -6,16 +6,16 @@
  * Never: changes the membership; daemon/address-restarter.ts does when it is notified.
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
-import { probe } from '../../proto/rpc/probe.js';
+import { probeManager } from '../../proto/rpc/probe.js';
 import type { InterfaceAddress } from './interfaces.js';
-import { isMoved, located, relocated } from './moved-host.js';
+import { hasHostMoved, withAdvertiseInterface, computeMovedState } from './moved-host.js';
 import type { NodeState } from '../state/directory.js';
 
-interface Surroundings {
+interface AddressDependencies {
   /** Returns this host's current addresses. */
   interfaces: () => readonly InterfaceAddress[];
   clock: Clock;
@@ -23,11 +23,11 @@ interface Surroundings {
 }
 
 /** Returns node.json as stored, or updated for a host whose address has changed. */
-export function hereNow(stored: NodeState, { interfaces, log }: Surroundings): NodeState {
+export function applyAddressChange(stored: NodeState, { interfaces, log }: AddressDependencies): NodeState {
   const addresses = interfaces();
-  if (!isMoved(stored, addresses)) return located(stored, addresses);
+  if (!hasHostMoved(stored, addresses)) return withAdvertiseInterface(stored, addresses);
   const { advertiseAddr: before, advertiseInterface } = stored;
-  const state = relocated(stored, addresses);
+  const state = computeMovedState(stored, addresses);
   if (!state) {
     log.warn(
       { before, interface: advertiseInterface },
@@ -43,45 +43,45 @@ export function hereNow(stored: NodeState, { interfaces, log }: Surroundings): N
  * Detects a clone: a machine with a copy of another node's state directory. If a manager has a new address, but a node
  * with its identity still responds at the old one, this machine is the clone. Returns the state to use.
  */
-export async function unlessCopied(
+export async function detectClone(
   stored: NodeState,
   moved: NodeState,
   identity: Identity,
-  { interfaces, clock, log }: Surroundings,
+  { interfaces, clock, log }: AddressDependencies,
 ): Promise<NodeState> {
-  if (stored.role !== 'manager' || !isMoved(stored, interfaces())) return moved;
+  if (stored.role !== 'manager' || !hasHostMoved(stored, interfaces())) return moved;
   const { advertiseAddr: addr } = stored;
   try {
-    await probe({ addr, identity: new LiveIdentity(identity), nodeId: identity.nodeId, clock });
+    await probeManager({ addr, identity: new LiveIdentity(identity), nodeId: identity.nodeId, clock });
   } catch (error) {
-    log.info({ addr, reason: messageOf(error) }, 'nobody answers as this node at its old address');
+    log.info({ addr, reason: getErrorMessage(error) }, 'nobody answers as this node at its old address');
     return { ...moved, isCopy: false };
   }
   log.error({}, swarmError('NODE_COPIED', { id: identity.nodeId, addr }).message);
   return { ...stored, isCopy: true };
 }
 
-const LOOK_EVERY: Millis = 5_000;
+const CHECK_INTERVAL: Millis = 5_000;
 
-interface WatchOptions extends Surroundings {
+interface WatchOptions extends AddressDependencies {
   /** Returns the content of node.json, or undefined if this host is not in a swarm. */
   state: () => NodeState | undefined;
   /** Called when two checks in a row found the same new address: while a network starts, addresses come and go. */
   onMoved: () => void;
 }
 
-export class AddressWatch {
+export class AddressWatcher {
   readonly #options: WatchOptions;
   #cancel: Cancel = () => undefined;
   /** The new address that the last check found. "" if there is no unique one, undefined if the host has not moved. */
-  #instead: string | undefined;
+  #replacementAddr: string | undefined;
   #notice = '';
 
   constructor(options: WatchOptions) {
     this.#options = options;
   }
   start(): void {
-    this.#cancel = this.#options.clock.after(LOOK_EVERY, () => this.#look());
+    this.#cancel = this.#options.clock.after(CHECK_INTERVAL, () => this.#check());
   }
   stop(): void {
     this.#cancel();
@@ -92,25 +92,25 @@ export class AddressWatch {
     return this.#notice;
   }
 
-  #look(): void {
+  #check(): void {
     this.start();
-    const { state: current, interfaces, log, onMoved } = this.#options;
-    const state = current();
+    const { state: getState, interfaces, log, onMoved } = this.#options;
+    const state = getState();
     const addresses = trySystemCall(interfaces, ({ message }) =>
       log.warn({ reason: message }, 'cannot check the addresses of this host'),
     );
     if (!addresses) return;
-    const before = this.#instead;
-    const told = this.#notice;
-    this.#instead = undefined;
+    const previousReplacement = this.#replacementAddr;
+    const previousNotice = this.#notice;
+    this.#replacementAddr = undefined;
     this.#notice = '';
     // A clone keeps the address of the original machine.
-    if (!state || state.isCopy || !isMoved(state, addresses)) return;
-    this.#instead = relocated(state, addresses)?.advertiseAddr ?? '';
-    if (this.#instead !== before) return;
-    if (this.#instead !== '') return onMoved();
+    if (!state || state.isCopy || !hasHostMoved(state, addresses)) return;
+    this.#replacementAddr = computeMovedState(state, addresses)?.advertiseAddr ?? '';
+    if (this.#replacementAddr !== previousReplacement) return;
+    if (this.#replacementAddr !== '') return onMoved();
     const { advertiseAddr, advertiseInterface } = state;
     this.#notice = `the address of this host, ${advertiseAddr}, is gone, and ${advertiseInterface} does not have exactly one other: other nodes do not reach its tasks until it has`;
-    if (told === '') log.warn({}, this.#notice);
+    if (previousNotice === '') log.warn({}, this.#notice);
   }
 }

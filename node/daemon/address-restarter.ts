@@ -1,42 +1,42 @@
 /** Restarts the node's Member (agent and manager) when the host has a new address. Containers keep running. */
-import { messageOf } from '../../lib/errors.js';
-import { AddressWatch } from '../address/watch.js';
-import type { Membership } from '../membership/membership.js';
-import type { Part } from '../parts.js';
+import { getErrorMessage } from '../../lib/errors.js';
+import { AddressWatcher } from '../address/watch.js';
+import type { HostMembership } from '../membership/membership.js';
+import type { LifecyclePart } from '../parts.js';
 
-export class AddressRestarter implements Part {
-  readonly #membership: Membership;
-  readonly #watch: AddressWatch;
+export class AddressRestarter implements LifecyclePart {
+  readonly #membership: HostMembership;
+  readonly #watcher: AddressWatcher;
   #restarting = Promise.resolve();
 
-  constructor(membership: Membership) {
+  constructor(membership: HostMembership) {
     const { interfaces, clock, log } = membership.dependencies;
     const state = () => membership.member?.state;
     this.#membership = membership;
-    this.#watch = new AddressWatch({ interfaces, clock, log, state, onMoved: () => this.#moved() });
+    this.#watcher = new AddressWatcher({ interfaces, clock, log, state, onMoved: () => this.#handleMoved() });
   }
 
   start(): void {
-    this.#watch.start();
+    this.#watcher.start();
   }
   stop(): Promise<void> {
-    this.#watch.stop();
+    this.#watcher.stop();
     return this.#restarting;
   }
 
   /** What the administrator must do about the address, or "". */
   get notice(): string {
-    return this.#watch.notice;
+    return this.#watcher.notice;
   }
 
-  #moved(): void {
+  #handleMoved(): void {
     const membership = this.#membership;
     const { member, isChanging, dependencies } = membership;
     if (!member || isChanging) return; // the next check will retry
     this.#restarting = membership
       .change('a new address', () => membership.restart(member, 'restart'))
       .catch((error: unknown) =>
-        dependencies.log.error({ reason: messageOf(error) }, 'cannot restart with the new address of this host'),
+        dependencies.log.error({ reason: getErrorMessage(error) }, 'cannot restart with the new address of this host'),
       );
   }
 }

@@ -9,36 +9,36 @@ import type {
   UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { Socket } from 'node:net';
-import { shareWithGroup } from '../../api/unix-socket.js';
-import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
+import { shareWithDockerGroup } from '../../api/unix-socket.js';
+import { getErrorMessage, swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Manager } from '../../manager/manager.js';
-import { roleRefusal } from '../../model/access/roles.js';
-import { NODE_CALLS } from '../../model/access/table.js';
+import { findRoleRefusal } from '../../model/access/roles.js';
+import { NODE_CALL_ROLES } from '../../model/access/table.js';
 import { Control, LocalNode } from '../../proto/load.js';
 import { formatAddr } from '../../proto/rpc/address.js';
-import type { Caller, Holder, Role } from '../../proto/rpc/caller.js';
+import type { Caller, GrantHolder, Role } from '../../proto/rpc/caller.js';
 import { endWithError, unary } from '../../proto/rpc/handlers.js';
 import { RpcServer } from '../../proto/rpc/server.js';
-import type { Membership } from '../membership/membership.js';
-import { switched, type SwitchedHandlers } from './control-switch.js';
-import { localNodeHandlers, type LocalNodeApi } from './local-service.js';
-import type { DaemonOptions } from './options.js';
+import type { HostMembership } from '../membership/membership.js';
+import { trackOpenStreams, type ClosableHandlers } from './control-switch.js';
+import { createLocalNodeHandlers, type LocalNodeApi } from './local-service.js';
+import type { SwarmdOptions } from './options.js';
 
 const SOCKET_MODE = 0o660; // root and the socket's group, as for Docker's socket
 const CLOSE_GRACE_MS = 500;
 
 export class ControlSocket {
-  readonly #options: DaemonOptions;
-  readonly #membership: Membership;
+  readonly #options: SwarmdOptions;
+  readonly #membership: HostMembership;
   readonly #server: RpcServer;
   /** The control API of this host's manager, while there is one. */
-  #control: SwitchedHandlers | undefined;
+  #control: ClosableHandlers | undefined;
 
-  constructor(options: DaemonOptions, membership: Membership, host: LocalNodeApi) {
+  constructor(options: SwarmdOptions, membership: HostMembership, localApi: LocalNodeApi) {
     this.#options = options;
     this.#membership = membership;
-    this.#server = new RpcServer({ clock: options.clock, log: options.log, refusalByRole });
-    this.#server.addService(LocalNode.service, localNodeHandlers(host));
+    this.#server = new RpcServer({ clock: options.clock, log: options.log, refusalByRole: findRoleError });
+    this.#server.addService(LocalNode.service, createLocalNodeHandlers(localApi));
     this.#serveControl(undefined);
     membership.watch({ onManager: (manager) => this.#serveControl(manager) });
   }
@@ -47,8 +47,8 @@ export class ControlSocket {
   async listen(): Promise<void> {
     const { socketPath, log } = this.#options;
     await this.#server.listenUnix(socketPath, SOCKET_MODE);
-    await shareWithGroup(socketPath).catch((error: unknown) => {
-      log.warn({ reason: messageOf(error) }, 'only root may use the control socket');
+    await shareWithDockerGroup(socketPath).catch((error: unknown) => {
+      log.warn({ reason: getErrorMessage(error) }, 'only root may use the control socket');
     });
   }
   /** Serves the same services on a connection from an authenticated client on the network. */
@@ -66,9 +66,11 @@ export class ControlSocket {
 
   #serveControl(manager: Manager | undefined): void {
     this.#server.removeService(Control.service);
-    this.#control?.end(swarmError('NOT_A_MANAGER', {}));
-    this.#control = manager && switched(Control.service, manager.control);
-    const handlers = this.#control?.handlers ?? refuseAll(Control.service, () => this.#membership.whyNoManager());
+    this.#control?.endStreams(swarmError('NOT_A_MANAGER', {}));
+    this.#control = manager && trackOpenStreams(Control.service, manager.control);
+    const handlers =
+      this.#control?.handlers ??
+      createRejectingHandlers(Control.service, () => this.#membership.createNoManagerError());
     this.#server.addService(Control.service, handlers);
   }
 }
@@ -77,20 +79,28 @@ export class ControlSocket {
  * Authorizes LocalNode calls. The manager authorizes Control calls itself, since the Docker API and the web UI bypass
  * this server.
  */
-function refusalByRole(holder: Holder, method: string): SwarmError | undefined {
+function findRoleError(holder: GrantHolder, method: string): SwarmError | undefined {
   const [service, name = ''] = method.split('.');
   if (service === 'Control') return undefined;
-  return roleRefusal(holder, (NODE_CALLS as Partial<Record<string, Role>>)[name] ?? 'admin', `the call ${name}`);
+  return findRoleRefusal(
+    holder,
+    (NODE_CALL_ROLES as Partial<Record<string, Role>>)[name] ?? 'admin',
+    `the call ${name}`,
+  );
 }
 
 /** Returns handlers for a service that this node cannot serve. Every call fails with a fresh `createError()`. */
-function refuseAll(definition: ServiceDefinition, why: () => SwarmError): UntypedServiceImplementation {
+function createRejectingHandlers(
+  definition: ServiceDefinition,
+  createError: () => SwarmError,
+): UntypedServiceImplementation {
   const handlers: UntypedServiceImplementation = {};
   for (const [name, method] of Object.entries(definition)) {
     handlers[name] = method.responseStream
-      ? (call: ServerWritableStream<object, object> | ServerDuplexStream<object, object>) => endWithError(call, why())
+      ? (call: ServerWritableStream<object, object> | ServerDuplexStream<object, object>) =>
+          endWithError(call, createError())
       : unary(() => {
-          throw why();
+          throw createError();
         });
   }
   return handlers;

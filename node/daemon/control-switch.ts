@@ -12,31 +12,34 @@ import type {
 import type { SwarmError } from '../../lib/errors.js';
 import { endWithError } from '../../proto/rpc/handlers.js';
 
-type Streaming = ServerWritableStream<object, object> | ServerDuplexStream<object, object>;
+type StreamingCall = ServerWritableStream<object, object> | ServerDuplexStream<object, object>;
 
-export interface SwitchedHandlers {
+export interface ClosableHandlers {
   readonly handlers: UntypedServiceImplementation;
   /** Ends all open streams with this error. */
-  end(why: SwarmError): void;
+  endStreams(reason: SwarmError): void;
 }
 
 /** Wraps `handlers` of `definition` so that their streams can be ended. */
-export function switched(definition: ServiceDefinition, handlers: UntypedServiceImplementation): SwitchedHandlers {
-  const open = new Set<Streaming>();
+export function trackOpenStreams(
+  definition: ServiceDefinition,
+  handlers: UntypedServiceImplementation,
+): ClosableHandlers {
+  const openCalls = new Set<StreamingCall>();
   const wrapped: UntypedServiceImplementation = { ...handlers };
   for (const [name, method] of Object.entries(definition)) {
     if (!method.responseStream) continue;
-    const handle = handlers[name] as (call: Streaming) => void;
-    wrapped[name] = (call: Streaming) => {
-      open.add(call);
-      call.once('close', () => open.delete(call));
+    const handle = handlers[name] as (call: StreamingCall) => void;
+    wrapped[name] = (call: StreamingCall) => {
+      openCalls.add(call);
+      call.once('close', () => openCalls.delete(call));
       handle(call);
     };
   }
   return {
     handlers: wrapped,
-    end: (why) => {
-      for (const call of open) endWithError(call, why);
+    endStreams: (reason) => {
+      for (const call of openCalls) endWithError(call, reason);
     },
   };
 }

@@ -1,33 +1,33 @@
 /** Serves the Docker API (api/) on this host, backed by its own manager or, for reads, by another node's manager. */
 import type { HostApi } from '../../api/host.js';
 import { DockerApi } from '../../api/server.js';
-import { makeFolder } from '../../api/unix-socket.js';
-import { messageOf } from '../../lib/errors.js';
+import { ensureSocketFolder } from '../../api/unix-socket.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { ClusterApi, ClusterReads } from '../../model/cluster-api.js';
-import type { Faults } from '../../agent/faults.js';
-import { clientNames } from '../address/interfaces.js';
-import { listenerFault } from '../host-faults.js';
-import type { Membership } from '../membership/membership.js';
-import type { Part } from '../parts.js';
+import type { FaultTracker } from '../../agent/faults.js';
+import { listClientFacingNames } from '../address/interfaces.js';
+import { createListenerFault } from '../host-faults.js';
+import type { HostMembership } from '../membership/membership.js';
+import type { LifecyclePart } from '../parts.js';
 import type { ControlSocket } from './control-socket.js';
-import type { DaemonOptions } from './options.js';
+import type { SwarmdOptions } from './options.js';
 
 /** Creates the folders of the API's sockets. Tasks may mount them before the API is served. */
-export function dockerSocketFolders({ dockerApi }: DaemonOptions): Part {
+export function createSocketFoldersPart({ dockerApi }: SwarmdOptions): LifecyclePart {
   return {
     start: async () => {
-      for (const path of [dockerApi?.socket, dockerApi?.readOnlySocket]) if (path) await makeFolder(path);
+      for (const path of [dockerApi?.socket, dockerApi?.readOnlySocket]) if (path) await ensureSocketFolder(path);
     },
   };
 }
 
-export function dockerApiServer(
-  options: DaemonOptions,
-  membership: Membership,
+export function createDockerApiPart(
+  options: SwarmdOptions,
+  membership: HostMembership,
   host: HostApi,
   control: ControlSocket,
-  faults: Faults,
-): Part {
+  faults: FaultTracker,
+): LifecyclePart {
   const { dockerApi, interfaces, version, clock, log } = options;
   if (!dockerApi) return {};
   const { engine, socket, readOnlySocket, at, names = [] } = dockerApi;
@@ -36,17 +36,17 @@ export function dockerApiServer(
   let hasManager = false;
 
   membership.watch({
-    onMember: () => api?.readsChanged(),
+    onMember: () => api?.onReadsChanged(),
     onManager: (manager) => {
       hasManager = manager !== undefined;
-      api?.managerChanged();
-      void manager?.voting().then(() => api?.readsChanged());
+      api?.onManagerChanged();
+      void manager?.waitUntilVoter().then(() => api?.onReadsChanged());
     },
     onRemoteReads: () => {
-      if (!hasManager) api?.readsChanged();
+      if (!hasManager) api?.onReadsChanged();
     },
   });
-  const cluster = (): ClusterApi => membership.manager().api;
+  const cluster = (): ClusterApi => membership.requireManager().api;
   const reads = (): ClusterReads => {
     const { remote, manager } = membership.member ?? {};
     // A manager rejects calls while it joins or leaves the raft group.
@@ -58,13 +58,18 @@ export function dockerApiServer(
       const guard = options.engine.unit?.guard;
       const serveControl = control.serve.bind(control);
       api = new DockerApi({ cluster, reads, host, serveControl, engine, guard, socket, version, clock, log });
-      const onOutcome = (err: string): void => faults.noteError(listenerFault('--api'), err);
-      if (at) api.listenNetwork(at, () => clientNames(names, host.status().advertise_addr, interfaces()), onOutcome);
+      const onOutcome = (err: string): void => faults.reportError(createListenerFault('--api'), err);
+      if (at)
+        api.listenNetwork(
+          at,
+          () => listClientFacingNames(names, host.status().advertise_addr, interfaces()),
+          onOutcome,
+        );
       try {
         await api.listenLocally(readOnlySocket);
       } catch (error) {
         // Another daemon on this host may own the sockets. Two daemons that share a folder are supported.
-        log.warn({ reason: messageOf(error) }, 'the Docker API is not served on its local sockets');
+        log.warn({ reason: getErrorMessage(error) }, 'the Docker API is not served on its local sockets');
       }
     },
     stop: () => api?.close(),

@@ -1,13 +1,13 @@
 import type { HostApi } from '../../api/host.js';
 import type { LocalNodeHandlers } from '../../proto/gen/swarm/v1/LocalNode.js';
 import { unary } from '../../proto/rpc/handlers.js';
-import { recoveryHandlers, type RecoveryApi } from '../../proto/rpc/backup-service.js';
+import { createRecoveryHandlers, type RecoveryApi } from '../../proto/rpc/backup-service.js';
 
 /** What the daemon offers to users of its own host. */
 export interface LocalNodeApi extends HostApi, RecoveryApi {}
 
 /** Returns the gRPC handlers of the LocalNode service, which the `swarm` CLI calls on this host. */
-export function localNodeHandlers(daemon: LocalNodeApi): LocalNodeHandlers {
+export function createLocalNodeHandlers(daemon: LocalNodeApi): LocalNodeHandlers {
   return {
     GetStatus: unary(() => daemon.status()),
     Init: unary((request) => daemon.init(request)),
@@ -17,6 +17,6 @@ export function localNodeHandlers(daemon: LocalNodeApi): LocalNodeHandlers {
       await daemon.unlock(request);
       return {};
     }),
-    ...recoveryHandlers(daemon),
+    ...createRecoveryHandlers(daemon),
   };
 }

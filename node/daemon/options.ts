@@ -1,15 +1,15 @@
 import type { Engine } from '../../agent/engine/engine.js';
-import type { Commands } from '../../agent/network/commands.js';
+import type { CommandRunner } from '../../agent/network/commands.js';
 import type { FindShortcomings } from '../../agent/shortcomings.js';
-import type { Meter } from '../../agent/usage/meter.js';
+import type { UsageMeter } from '../../agent/usage/meter.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import type { PageSettings } from '../../model/access/page-flags.js';
+import type { WebUiSettings } from '../../model/access/web-ui-flags.js';
 import type { HostPort } from '../../proto/rpc/address.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
 
-export interface DaemonOptions {
+export interface SwarmdOptions {
   stateDir: string;
   /** Path of the local control socket. */
   socketPath: string;
@@ -26,7 +26,7 @@ export interface DaemonOptions {
   /** Where metrics are served. Default: nowhere. */
   metricsAt?: HostPort;
   /** Where and how the web UI is served. Default: nowhere. */
-  page?: PageSettings | undefined;
+  page?: WebUiSettings | undefined;
   engine: Engine;
   /** Folder for the files of tasks' secrets and configs. */
   tasksDir: string;
@@ -37,9 +37,9 @@ export interface DaemonOptions {
   /** Returns one line for each requirement of a node that the host does not meet. */
   shortcomings?: FindShortcomings;
   /** Measures the resource usage of the host and its containers. Default: no samples are taken. */
-  meter?: Meter;
+  meter?: UsageMeter;
   /** Runs the programs that set up networks. */
-  commands: Commands;
+  commands: CommandRunner;
   /** Returns this host's current addresses. */
   interfaces: () => readonly InterfaceAddress[];
   version: string;

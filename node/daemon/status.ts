@@ -1,9 +1,12 @@
 /** What `swarm info` shows about this host. */
 import type { LocalStatusInput } from '../../proto/gen/swarm/v1/LocalStatus.js';
-import type { Membership } from '../membership/membership.js';
+import type { HostMembership } from '../membership/membership.js';
 
 /** `addressNotice`: what the administrator must do about the host's address, or "". */
-export function statusOf({ member, blocked, isChanging }: Membership, addressNotice: string): LocalStatusInput {
+export function buildLocalStatus(
+  { member, blocked, isChanging }: HostMembership,
+  addressNotice: string,
+): LocalStatusInput {
   if (!member) {
     if (isChanging) return { state: 'pending' };
     if (!blocked) return { state: 'inactive' };

@@ -7,7 +7,7 @@ import { connect as connectTls } from 'node:tls';
 import { DAY, SimClock, SystemClock, type Millis } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
-import { createRoot, type Root, type Subject } from '../../manager/access/ca/issue.js';
+import { createRoot, type RootCaKeyPair, type NodeCertificateSubject } from '../../manager/access/ca/issue.js';
 import { forge, startCa } from '../../manager/testing/ca.js';
 import { Control } from '../../proto/load.js';
 import { makeNode } from '../../proto/objects.js';
@@ -17,11 +17,11 @@ import { connect, unary } from '../../proto/rpc/client.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
 import * as x509 from '../../proto/x509.js';
 import { compareClocks } from './compare-clocks.js';
-import { join, withNodeCa } from './join.js';
-import { Renewal, throughManagers } from './renewal.js';
+import { requestInitialIdentity, withNodeCa } from './join.js';
+import { CertificateRenewer, createManagerCsrSender } from './renewal.js';
 import { requestIdentity } from './request.js';
 
-type Unusual = Partial<Subject & { root: Root }>;
+type Unusual = Partial<NodeCertificateSubject & { root: RootCaKeyPair }>;
 
 const random = new SystemRandom();
 const NOW = new SystemClock().now();
@@ -42,7 +42,7 @@ async function start(t: TestContext) {
   };
   const renew = (identity: LiveIdentity) =>
     requestIdentity(
-      throughManagers(identity, () => [ca.addr]),
+      createManagerCsrSender(identity, () => [ca.addr]),
       identity.current,
       clock,
     );
@@ -52,10 +52,10 @@ async function start(t: TestContext) {
 test('clocks: a worker replaces a certificate from the future by itself', async (t) => {
   const { clock, ca, dated } = await start(t);
   const identity = await dated(70);
-  const send = throughManagers(identity, () => [ca.addr]);
+  const send = createManagerCsrSender(identity, () => [ca.addr]);
   const renewed = new Promise<Identity>((resolve) => identity.watch(resolve));
   const save = (next: Identity) => Promise.resolve(identity.swap(next));
-  const renewal = new Renewal({ identity, save, send, clock, random, log: silentLog });
+  const renewal = new CertificateRenewer({ identity, save, send, clock, random, log: silentLog });
   t.after(() => renewal.stop());
   renewal.start();
   await clock.advance(30_000);
@@ -84,7 +84,7 @@ test('clocks: an expired, foreign or removed certificate is neither renewed nor 
   ] as const) {
     await assert.rejects(renew(identity), why);
     await compareClocks({ addr: ca.addr, shows: identity }, clock);
-    assert.equal(ca.clocks.timeOf(identity.current.nodeId), undefined);
+    assert.equal(ca.clocks.getNodeTime(identity.current.nodeId), undefined);
   }
 });
 
@@ -100,13 +100,13 @@ test('clocks: both sides learn of a difference, and a join names it', async (t) 
   const clock = new SimClock(NOW - 3 * DAY);
   const message = /the clock of \S+ says .*, 3 days behind that of the manager at 127/;
   assert.match(String(await compareClocks({ addr: ca.addr, shows: await dated(0) }, clock)), message);
-  assert.equal(ca.clocks.timeOf('w1'), clock.now());
+  assert.equal(ca.clocks.getNodeTime('w1'), clock.now());
   const token = ca.cluster.root_ca.worker_join_token;
-  await assert.rejects(join({ remoteAddr: ca.addr, token, availability: 'active', clock }), message);
+  await assert.rejects(requestInitialIdentity({ remoteAddr: ca.addr, token, availability: 'active', clock }), message);
 });
 
 /** As releases up to 0.13 have dated it, by the clock of `swarm init`. */
-async function rootBetween(from: Millis, until: Millis): Promise<Root> {
+async function rootBetween(from: Millis, until: Millis): Promise<RootCaKeyPair> {
   const keys = await x509.generateKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     name: 'CN=swarm-ca',
@@ -121,7 +121,7 @@ async function rootBetween(from: Millis, until: Millis): Promise<Root> {
 
 test('clocks: a root from the future is trusted, and all other dates still count', async (t) => {
   const { ca, dated } = await start(t);
-  const reach = async (root: Root, days = 0): Promise<void> => {
+  const reach = async (root: RootCaKeyPair, days = 0): Promise<void> => {
     const rootPem = root.certificatePem;
     ca.identity.swap({ ...(await dated(days, { root, nodeId: 'm1', role: 'manager' })).current, rootPem });
     for (const trust of [{ rootPem }, { identity: ca.identity }])

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import type { Clock } from '../../lib/clock.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
-import { SKEW_MAX, skewText } from '../../model/node/clock.js';
+import { SKEW_MAX, describeClockSkew } from '../../model/node/clock-skew.js';
 import { NodeCa } from '../../proto/load.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
@@ -24,7 +24,7 @@ export async function compareClocks(
     const { time } = await unary(client, 'CompareClocks', { time: clock.now() }, options);
     if (Number.isNaN(new Date(time).getTime())) return 'unknown';
     if (Math.abs(time - clock.now()) <= SKEW_MAX) return 'same';
-    const detail = skewText({ host: hostname(), time: clock.now() }, { host: `the manager at ${addr}`, time });
+    const detail = describeClockSkew({ host: hostname(), time: clock.now() }, { host: `the manager at ${addr}`, time });
     return swarmError('CLOCK_WRONG', { detail });
   } catch (error) {
     if (error instanceof SwarmError) return 'unknown';

@@ -8,7 +8,7 @@ import { SystemRandom } from '../../lib/random.js';
 import { createCluster } from '../../manager/access/ca/cluster.js';
 import { issueForSelf } from '../../manager/access/ca/sign.js';
 import type { Identity } from '../../proto/rpc/identity.js';
-import { expiryOf, loadIdentity, saveIdentity } from './files.js';
+import { findExpiredError, loadIdentity, saveIdentity } from './files.js';
 
 const now = new SystemClock().now();
 const random = new SystemRandom();
@@ -61,8 +61,8 @@ test('an expired certificate is loaded, and `expiryOf` says when it expired', as
   await saveIdentity(dir, await newIdentity());
   const identity = await loadIdentity(dir);
   assert.ok(identity);
-  assert.equal(expiryOf(identity, now + 89 * DAY), undefined);
-  const error = expiryOf(identity, now + 91 * DAY);
+  assert.equal(findExpiredError(identity, now + 89 * DAY), undefined);
+  const error = findExpiredError(identity, now + 91 * DAY);
   assert.equal(error?.code, 'CERTIFICATE_EXPIRED');
   assert.match(error.message, /^this node's certificate expired at \d{4}-\d\d-\d\dT/);
 });

@@ -8,12 +8,12 @@ import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Cipher } from '../../lib/cipher.js';
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
-import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
-import { readingText, timeText } from '../../model/node/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
+import { getErrorMessage, swarmError, type SwarmError } from '../../lib/errors.js';
+import { describeClockReading, formatUtcMinute } from '../../model/node/clock-skew.js';
 import { readNodeCertificate } from '../../proto/rpc/certificate.js';
 import type { Identity } from '../../proto/rpc/identity.js';
-import { certificatesIn, voucherOf } from '../../proto/rpc/roots.js';
+import { splitCertificates, findIssuingRoot } from '../../proto/rpc/roots.js';
 import { writeWithCopy } from '../state/copies.js';
 
 const FOLDER = 'certificates';
@@ -30,20 +30,20 @@ export async function saveIdentity(stateDir: string, identity: Identity, cipher?
 }
 
 /** Returns the node id in the certificate, which is never sealed, or undefined without a file. Throws STATE_DAMAGED. */
-export async function certifiedNode(stateDir: string): Promise<string | undefined> {
+export async function readCertifiedNodeId(stateDir: string): Promise<string | undefined> {
   const path = join(stateDir, FOLDER, NODE_FILE);
-  const node = await readIfThere(path);
-  if (node === undefined) return undefined;
+  const pem = await readIfExists(path);
+  if (pem === undefined) return undefined;
   try {
-    return readNodeCertificate(new X509Certificate(certificatesIn(node)[0] ?? '')).nodeId;
+    return readNodeCertificate(new X509Certificate(splitCertificates(pem)[0] ?? '')).nodeId;
   } catch (error) {
-    throw swarmError('STATE_DAMAGED', { path, detail: messageOf(error) }, { cause: error });
+    throw swarmError('STATE_DAMAGED', { path, detail: getErrorMessage(error) }, { cause: error });
   }
 }
 
 /** Whether the private key is sealed. */
 export async function isIdentitySealed(stateDir: string): Promise<boolean> {
-  return (await readIfThere(join(stateDir, FOLDER, NODE_FILE)))?.includes(SEALED_BEGIN) === true;
+  return (await readIfExists(join(stateDir, FOLDER, NODE_FILE)))?.includes(SEALED_BEGIN) === true;
 }
 
 /**
@@ -53,22 +53,22 @@ export async function isIdentitySealed(stateDir: string): Promise<boolean> {
 export async function loadIdentity(stateDir: string, cipher?: Cipher): Promise<Identity | undefined> {
   const nodePath = join(stateDir, FOLDER, NODE_FILE);
   const rootPath = join(stateDir, FOLDER, ROOT_FILE);
-  const [node, rootPem] = await Promise.all([readIfThere(nodePath), readIfThere(rootPath)]);
-  if (node === undefined) return undefined;
+  const [pem, rootPem] = await Promise.all([readIfExists(nodePath), readIfExists(rootPath)]);
+  if (pem === undefined) return undefined;
   if (rootPem === undefined) throw swarmError('STATE_DAMAGED', { path: rootPath, detail: 'the file is missing' });
-  return parseIdentity(openKey(node, nodePath, cipher), rootPem, nodePath);
+  return parseIdentity(unsealKey(pem, nodePath, cipher), rootPem, nodePath);
 }
 
 /** Returns an error if the certificate has expired. */
-export function expiryOf(identity: Identity, now: Millis): SwarmError | undefined {
+export function findExpiredError(identity: Identity, now: Millis): SwarmError | undefined {
   const { notAfter } = readNodeCertificate(new X509Certificate(identity.certificatePem));
-  return now > notAfter ? swarmError('CERTIFICATE_EXPIRED', { at: rfc3339(notAfter) }) : undefined;
+  return now > notAfter ? swarmError('CERTIFICATE_EXPIRED', { at: formatRfc3339(notAfter) }) : undefined;
 }
 
 /** Returns an error if the certificate is not valid yet. */
-export function earlinessOf(identity: Identity, time: Millis): SwarmError | undefined {
+export function findNotYetValidError(identity: Identity, time: Millis): SwarmError | undefined {
   const { notBefore } = readNodeCertificate(new X509Certificate(identity.certificatePem));
-  const detail = `${readingText({ host: hostname(), time })}, but its certificate is not valid before ${timeText(notBefore)}`;
+  const detail = `${describeClockReading({ host: hostname(), time })}, but its certificate is not valid before ${formatUtcMinute(notBefore)}`;
   return time < notBefore ? swarmError('CLOCK_WRONG', { detail }) : undefined;
 }
 
@@ -78,59 +78,59 @@ function sealKey(keyPem: string, cipher: Cipher): string {
 }
 
 /** Returns the file's text, with the private key decrypted if it was sealed. */
-function openKey(node: string, path: string, cipher: Cipher | undefined): string {
-  const begin = node.indexOf(SEALED_BEGIN);
-  const end = node.indexOf(SEALED_END);
-  if (begin < 0 || end < 0) return node;
-  const damaged = (detail: string, cause?: unknown): SwarmError =>
+function unsealKey(pem: string, path: string, cipher: Cipher | undefined): string {
+  const begin = pem.indexOf(SEALED_BEGIN);
+  const end = pem.indexOf(SEALED_END);
+  if (begin < 0 || end < 0) return pem;
+  const createDamagedError = (detail: string, cause?: unknown): SwarmError =>
     swarmError('STATE_DAMAGED', { path, detail }, { cause });
-  if (!cipher) throw damaged('the key is sealed, and the key file is missing');
+  if (!cipher) throw createDamagedError('the key is sealed, and the key file is missing');
   try {
-    const sealed = Buffer.from(node.slice(begin + SEALED_BEGIN.length, end), 'base64');
-    return Buffer.from(cipher.open(NODE_FILE, sealed)).toString() + node.slice(end + SEALED_END.length);
+    const sealed = Buffer.from(pem.slice(begin + SEALED_BEGIN.length, end), 'base64');
+    return Buffer.from(cipher.open(NODE_FILE, sealed)).toString() + pem.slice(end + SEALED_END.length);
   } catch (error) {
-    throw damaged(messageOf(error), error);
+    throw createDamagedError(getErrorMessage(error), error);
   }
 }
 
-function parseIdentity(node: string, rootPem: string, path: string): Identity {
-  const [keyPem] = /-----BEGIN PRIVATE KEY-----[^]*?-----END PRIVATE KEY-----\n/.exec(node) ?? [];
-  const certificatePem = certificatesIn(node).join('');
-  const damaged = (detail: string, cause?: unknown): SwarmError =>
+function parseIdentity(pem: string, rootPem: string, path: string): Identity {
+  const [keyPem] = /-----BEGIN PRIVATE KEY-----[^]*?-----END PRIVATE KEY-----\n/.exec(pem) ?? [];
+  const certificatePem = splitCertificates(pem).join('');
+  const createDamagedError = (detail: string, cause?: unknown): SwarmError =>
     swarmError('STATE_DAMAGED', { path, detail }, { cause });
-  if (!keyPem || !certificatePem) throw damaged('no key and certificate in PEM');
-  let flaw: string | undefined;
+  if (!keyPem || !certificatePem) throw createDamagedError('no key and certificate in PEM');
+  let problem: string | undefined;
   try {
     const certificate = new X509Certificate(certificatePem);
-    flaw = flawOf(certificate, keyPem, rootPem, certificatesIn(certificatePem).slice(1));
+    problem = findIdentityProblem(certificate, keyPem, rootPem, splitCertificates(certificatePem).slice(1));
     const { nodeId, clusterId, role } = readNodeCertificate(certificate);
-    if (!flaw) return { nodeId, clusterId, role, certificatePem, keyPem, rootPem };
+    if (!problem) return { nodeId, clusterId, role, certificatePem, keyPem, rootPem };
   } catch (error) {
-    throw damaged(messageOf(error), error);
+    throw createDamagedError(getErrorMessage(error), error);
   }
-  throw damaged(flaw);
+  throw createDamagedError(problem);
 }
 
-function flawOf(
+function findIdentityProblem(
   certificate: X509Certificate,
   keyPem: string,
   rootPem: string,
-  between: readonly string[],
+  intermediates: readonly string[],
 ): string | undefined {
   if (!certificate.checkPrivateKey(createPrivateKey(keyPem))) return "the key is not the certificate's";
   const parse = (pem: string): X509Certificate => new X509Certificate(pem);
   // Verify the chain as of the certificate's start. Expiry is checked when the certificate is used.
-  const then = parseTime(certificate.validFrom);
-  if (voucherOf(certificate, certificatesIn(rootPem), between.map(parse), then) === undefined)
+  const validFrom = parseTime(certificate.validFrom);
+  if (findIssuingRoot(certificate, splitCertificates(rootPem), intermediates.map(parse), validFrom) === undefined)
     return `the root in ${ROOT_FILE} has not signed it`;
   return undefined;
 }
 
-async function readIfThere(path: string): Promise<string | undefined> {
+async function readIfExists(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw swarmError('STATE_DAMAGED', { path, detail: messageOf(error) }, { cause: error });
+    throw swarmError('STATE_DAMAGED', { path, detail: getErrorMessage(error) }, { cause: error });
   }
 }

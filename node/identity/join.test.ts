@@ -7,8 +7,8 @@ import { SystemRandom } from '../../lib/random.js';
 import { startCa, type TestCa } from '../../manager/testing/ca.js';
 import { rotateJoinToken } from '../../manager/access/ca/tokens.js';
 import { LiveIdentity } from '../../proto/rpc/identity.js';
-import { join } from './join.js';
-import { throughManagers } from './renewal.js';
+import { requestInitialIdentity } from './join.js';
+import { createManagerCsrSender } from './renewal.js';
 import { requestIdentity } from './request.js';
 
 const clock = new SystemClock();
@@ -20,7 +20,8 @@ async function start(t: TestContext): Promise<TestCa> {
   return ca;
 }
 const tokens = (ca: TestCa) => ca.cluster.root_ca;
-const joinAs = (ca: TestCa, token: string) => join({ remoteAddr: ca.addr, token, availability: 'drain', clock });
+const joinAs = (ca: TestCa, token: string) =>
+  requestInitialIdentity({ remoteAddr: ca.addr, token, availability: 'drain', clock });
 
 test("a worker's token gives a worker's certificate, and the store has the node", async (t) => {
   const ca = await start(t);
@@ -47,7 +48,7 @@ test("a manager's token gives a manager's certificate, and an eighth manager is 
 
 test('a malformed token is refused before anything is sent', async () => {
   const options = { remoteAddr: '127.0.0.1:1', availability: 'active', clock } as const;
-  await assert.rejects(join({ ...options, token: 'SWMTKN-1-abc' }), {
+  await assert.rejects(requestInitialIdentity({ ...options, token: 'SWMTKN-1-abc' }), {
     code: 'TOKEN_FORMAT',
     message: /^(?!.*abc)/,
   });
@@ -100,7 +101,7 @@ test('renewal keeps the node id, creates a new key, and follows the stored role'
     assert.ok(node);
     return [{ action: 'update', kind: 'node', object: { ...node, spec: { ...node.spec, role: 'manager' } } }];
   });
-  const send = throughManagers(new LiveIdentity(first), () => ['127.0.0.1:1', ca.addr]);
+  const send = createManagerCsrSender(new LiveIdentity(first), () => ['127.0.0.1:1', ca.addr]);
   const second = await requestIdentity(send, first, clock);
   assert.equal(second.nodeId, first.nodeId);
   assert.equal(second.role, 'manager');
@@ -118,6 +119,6 @@ test('a removed node gets no new certificate', async (t) => {
     assert.ok(node);
     return [{ action: 'remove', kind: 'node', object: node }];
   });
-  const send = throughManagers(new LiveIdentity(identity), () => [ca.addr]);
+  const send = createManagerCsrSender(new LiveIdentity(identity), () => [ca.addr]);
   await assert.rejects(requestIdentity(send, identity, clock), { code: 'NODE_REMOVED' });
 });

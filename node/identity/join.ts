@@ -5,9 +5,9 @@
  */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
-import { parseJoinToken, rootDigest } from '../../proto/join-token.js';
+import { parseJoinToken, computeRootDigest } from '../../proto/join-token.js';
 import { NodeCa } from '../../proto/load.js';
-import { connect, unary, type Target } from '../../proto/rpc/client.js';
+import { connect, unary, type RpcTarget } from '../../proto/rpc/client.js';
 import type { Identity } from '../../proto/rpc/identity.js';
 import type { Availability } from '../../proto/types.js';
 import { compareClocks } from './compare-clocks.js';
@@ -23,33 +23,33 @@ interface JoinOptions {
 }
 
 /** Returns this host's identity without saving it. Throws TOKEN_FORMAT, TOKEN_INVALID, CA_MISMATCH, CLOCK_WRONG, UNREACHABLE. */
-export async function join(options: JoinOptions): Promise<Identity> {
+export async function requestInitialIdentity(options: JoinOptions): Promise<Identity> {
   const { remoteAddr, token, availability, clock } = options;
   const { digest } = parseJoinToken(token);
-  const calling = options.signal ? { signal: options.signal } : {};
+  const callOptions = options.signal ? { signal: options.signal } : {};
   const rootPem = await withNodeCa({ addr: remoteAddr, trust: 'nobody' }, async (client) => {
-    const { certificate } = await unary(client, 'GetRootCaCertificate', {}, calling);
+    const { certificate } = await unary(client, 'GetRootCaCertificate', {}, callOptions);
     return certificate.toString('utf8');
   });
-  const got = rootDigest(rootPem);
-  if (got !== digest) throw swarmError('CA_MISMATCH', { expected: digest, got });
+  const actualDigest = computeRootDigest(rootPem);
+  if (actualDigest !== digest) throw swarmError('CA_MISMATCH', { expected: digest, got: actualDigest });
   return withNodeCa({ addr: remoteAddr, rootPem }, (client) => {
     return requestIdentity(
-      (csr) => unary(client, 'IssueNodeCertificate', { token, csr, availability, takes_chain: true }, calling),
+      (csr) => unary(client, 'IssueNodeCertificate', { token, csr, availability, takes_chain: true }, callOptions),
       { rootPem },
       clock,
     );
   }).catch(async (error: unknown) => {
     if (!hasCode(error, 'UNREACHABLE') && !hasCode(error, 'CERTIFICATE_REFUSED')) throw error;
-    const compared = await compareClocks({ addr: remoteAddr }, clock, options.signal);
-    throw typeof compared === 'string' ? error : compared;
+    const clockResult = await compareClocks({ addr: remoteAddr }, clock, options.signal);
+    throw typeof clockResult === 'string' ? error : clockResult;
   });
 }
 
 type NodeCaClient = InstanceType<typeof NodeCa>;
 
 /** Runs `use` with a client, and closes the client afterwards. */
-export async function withNodeCa<T>(target: Target, use: (client: NodeCaClient) => Promise<T>): Promise<T> {
+export async function withNodeCa<T>(target: RpcTarget, use: (client: NodeCaClient) => Promise<T>): Promise<T> {
   const client = connect(NodeCa, target);
   try {
     return await use(client);

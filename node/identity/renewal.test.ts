@@ -17,14 +17,14 @@ import { renewOwnCertificate } from '../../manager/access/ca/node-ca.js';
 import { forge, startCa, type TestCa } from '../../manager/testing/ca.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { Dispatcher } from '../../proto/load.js';
-import { asThrown, connect } from '../../proto/rpc/client.js';
-import { contextOf } from '../../proto/rpc/handlers.js';
+import { toCallError, connect } from '../../proto/rpc/client.js';
+import { buildCallContext } from '../../proto/rpc/handlers.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
-import { expiryOf, loadIdentity } from './files.js';
+import { findExpiredError, loadIdentity } from './files.js';
 import { IdentityStore } from './store.js';
-import { join } from './join.js';
-import { Renewal, renewalPoint, throughManagers } from './renewal.js';
-import type { SendRequest } from './request.js';
+import { requestInitialIdentity } from './join.js';
+import { CertificateRenewer, pickRenewalTime, createManagerCsrSender } from './renewal.js';
+import type { CsrSender } from './request.js';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -36,7 +36,7 @@ interface Fixture {
   identity: LiveIdentity;
   stateDir: string;
   /** Starts a renewal that sends its requests with `send`. Default: over the network. */
-  renew: (send?: SendRequest) => void;
+  renew: (send?: CsrSender) => void;
   /** Resolves with the next identity that comes into use. */
   swapped: () => Promise<Identity>;
 }
@@ -47,9 +47,11 @@ async function start(t: TestContext, caClock?: Clock): Promise<Fixture> {
   const ca = await startCa(caClock ?? clock);
   const stateDir = await mkdtemp(joinPath(tmpdir(), 'swarm-renewal-'));
   const token = ca.cluster.root_ca.worker_join_token;
-  const identity = new LiveIdentity(await join({ remoteAddr: ca.addr, token, availability: 'active', clock }));
+  const identity = new LiveIdentity(
+    await requestInitialIdentity({ remoteAddr: ca.addr, token, availability: 'active', clock }),
+  );
   const identities = new IdentityStore(stateDir, identity);
-  const renewals: Renewal[] = [];
+  const renewals: CertificateRenewer[] = [];
   t.after(async () => {
     for (const renewal of renewals) await renewal.stop();
     await ca.server.close({ graceMs: 0 });
@@ -60,9 +62,16 @@ async function start(t: TestContext, caClock?: Clock): Promise<Fixture> {
     ca,
     identity,
     stateDir,
-    renew: (send = throughManagers(identity, () => [ca.addr])) => {
+    renew: (send = createManagerCsrSender(identity, () => [ca.addr])) => {
       const save = (next: Identity): Promise<void> => identities.save(next);
-      const renewal = new Renewal({ identity, save, send, clock, random: new SeededRandom(7), log: silentLog });
+      const renewal = new CertificateRenewer({
+        identity,
+        save,
+        send,
+        clock,
+        random: new SeededRandom(7),
+        log: silentLog,
+      });
       renewals.push(renewal);
       renewal.start();
     },
@@ -72,7 +81,7 @@ async function start(t: TestContext, caClock?: Clock): Promise<Fixture> {
 
 test('the renewal point lies between 50 % and 80 % of the lifetime, evenly distributed', () => {
   const random = new SeededRandom(1);
-  const points = Array.from({ length: 1000 }, () => renewalPoint({ notBefore: 1000, notAfter: 2000 }, random));
+  const points = Array.from({ length: 1000 }, () => pickRenewalTime({ notBefore: 1000, notAfter: 2000 }, random));
   assertEvery(points, (point) => point >= 1500 && point < 1800);
   assert.ok(Math.min(...points) < 1510 && Math.max(...points) > 1790);
 });
@@ -101,14 +110,14 @@ test('a certificate is renewed in time even if the clock was behind at the start
   const renewed = swapped();
   clock.adjust(85 * DAY);
   await clock.advance(300_000);
-  assert.equal(expiryOf(await renewed, now + 89 * DAY), undefined);
+  assert.equal(findExpiredError(await renewed, now + 89 * DAY), undefined);
 });
 
 test('a failed renewal is retried with backoff', async (t) => {
   // only the worker's own timers are virtual
   const { clock, ca, identity, renew, swapped } = await start(t, new SystemClock());
   const tries: number[] = [];
-  const real = throughManagers(identity, () => [ca.addr]);
+  const real = createManagerCsrSender(identity, () => [ca.addr]);
   const events = new EventEmitter();
   clock.adjust(0.8 * LIFETIME);
   renew((csr, signal) => {
@@ -136,7 +145,7 @@ async function managerOf(t: TestContext, { clock, ca, stateDir }: Fixture, made:
   const subject = { nodeId: 'm1', clusterId: ca.cluster.id, role: 'manager' } as const;
   const identity = new LiveIdentity(await forge(ca.root, subject, { now: made, lifetime: DAY }));
   const random = new SystemRandom();
-  const renewal = new Renewal({
+  const renewal = new CertificateRenewer({
     identity,
     save: (next) => new IdentityStore(stateDir, identity).save(next),
     clock,
@@ -160,7 +169,7 @@ test('a manager replaces its own expired certificate', async (t) => {
   const fixture = await start(t);
   const { clock } = fixture;
   const { renewed } = await managerOf(t, fixture, clock.now() - 2 * DAY);
-  assert.equal(expiryOf(await renewed, clock.now()), undefined);
+  assert.equal(findExpiredError(await renewed, clock.now()), undefined);
 });
 
 test('a manager replaces a certificate that it issued while its clock was ahead', async (t) => {
@@ -199,7 +208,7 @@ test('a manager keeps its certificate while its clock is behind, as some clocks 
 test('a manager tells a worker that its certificate has expired', async (t) => {
   const { clock, ca, identity } = await start(t);
   await clock.advance(91 * DAY);
-  const send = throughManagers(identity, () => [ca.addr]);
+  const send = createManagerCsrSender(identity, () => [ca.addr]);
   await assert.rejects(send(Buffer.alloc(0)), {
     code: 'CERTIFICATE_REFUSED',
     message: /expired at .*, the clock of \S+ says/,
@@ -241,7 +250,7 @@ type DispatcherClient = InstanceType<typeof Dispatcher>;
 async function openSession(t: TestContext, ca: TestCa, identity: LiveIdentity) {
   ca.server.addService(Dispatcher.service, {
     Session: (call: ServerDuplexStream<object, object>) => {
-      const { caller, peer } = contextOf(call);
+      const { caller, peer } = buildCallContext(call);
       const session_id = `${caller.kind === 'node' ? caller.nodeId : caller.kind} from ${peer}`;
       call.on('data', () => call.write({ welcome: { session_id } }));
       call.on('end', () => call.end());
@@ -257,7 +266,7 @@ async function greet(client: DispatcherClient) {
   const stream = client.Session();
   stream.write({ heartbeat: {} });
   const answer = await new Promise<string>((resolve, reject) => {
-    stream.on('error', (error) => reject(asThrown(client, 'Session', error as ServiceError)));
+    stream.on('error', (error) => reject(toCallError(client, 'Session', error as ServiceError)));
     stream.once('data', ({ welcome }: ManagerMessage) => resolve(welcome?.session_id ?? ''));
   });
   return { stream, answer };

@@ -9,67 +9,70 @@
 import { X509Certificate } from 'node:crypto';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { Backoff } from '../../lib/backoff.js';
-import { rfc3339, type Clock, type Millis } from '../../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { formatRfc3339, type Clock, type Millis } from '../../lib/clock.js';
+import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
 import type { Random } from '../../lib/random.js';
 import { unary } from '../../proto/rpc/client.js';
 import { readNodeCertificate } from '../../proto/rpc/certificate.js';
 import type { Identity, LiveIdentity } from '../../proto/rpc/identity.js';
-import { expiryOf } from './files.js';
+import { findExpiredError } from './files.js';
 import { withNodeCa } from './join.js';
-import { requestIdentity, type SendRequest } from './request.js';
+import { requestIdentity, type CsrSender } from './request.js';
 
 /**
  * The certificate is renewed at a random point between these fractions of its lifetime, as in swarmkit, so that nodes
  * do not all renew at once.
  */
-const EARLIEST = 0.5;
-const LATEST = 0.8;
+const EARLIEST_FRACTION = 0.5;
+const LATEST_FRACTION = 0.8;
 const PRECISION = 1_000_000;
 /**
  * How often the date is checked. A single timer for the whole wait would ignore changes of the clock, and would stop
  * while the host sleeps. A host without a clock battery boots with the time at which it was turned off.
  */
-const LOOK_EVERY_MS = 300_000;
+const CHECK_INTERVAL_MS = 300_000;
 /**
  * Checks are more frequent after a start or a clock jump, since a wrong clock is usually corrected within minutes.
  * Until the next renewal, other nodes may reject a certificate that this node has signed for itself with that clock.
  */
-const FIRST_LOOKS = { every: 10_000, within: 3_600_000 };
+const INITIAL_CHECKS = { every: 10_000, within: 3_600_000 };
 /** If the offset between wall clock and monotonic clock changes by more than this, the wall clock was set. */
-const SET_BY_MS = 60_000;
+const CLOCK_JUMP_MS = 60_000;
 /** How long a certificate may be not yet valid before it is replaced. Also caps the backoff between such attempts. */
-const EARLY_MS = 30_000;
+const NOT_YET_VALID_GRACE_MS = 30_000;
 const RETRY = { first: 5_000, most: 300_000 };
 /** A running manager responds within this time, even if it must first wait for the end of an election. */
 const MANAGER_TIMEOUT_MS = 5_000;
 
 /** Returns the time at which to renew a certificate with this validity. */
-export function renewalPoint({ notBefore, notAfter }: { notBefore: Millis; notAfter: Millis }, random: Random): Millis {
-  const part = EARLIEST + ((LATEST - EARLIEST) * random.int(PRECISION)) / PRECISION;
-  return notBefore + (notAfter - notBefore) * part;
+export function pickRenewalTime(
+  { notBefore, notAfter }: { notBefore: Millis; notAfter: Millis },
+  random: Random,
+): Millis {
+  const fraction = EARLIEST_FRACTION + ((LATEST_FRACTION - EARLIEST_FRACTION) * random.int(PRECISION)) / PRECISION;
+  return notBefore + (notAfter - notBefore) * fraction;
 }
 
-export interface RenewalOptions {
+export interface CertificateRenewerOptions {
   identity: LiveIdentity;
   /** Writes the new identity durably, then uses it (IdentityStore.save). */
   save: (identity: Identity) => Promise<void>;
   /** Sends certificate requests: to the managers (`createManagerCsrSender`), or on a manager to its own CA. */
-  send: SendRequest;
+  send: CsrSender;
   clock: Clock;
   random: Random;
   log: Log;
 }
 
-export class Renewal {
-  readonly #options: RenewalOptions;
+export class CertificateRenewer {
+  readonly #options: CertificateRenewerOptions;
   readonly #backoff: Backoff;
   readonly #worker: BackgroundWorker;
   readonly #renewing = new Mutex();
   /** When to renew the current certificate, and the start of its validity. */
-  #due: Millis = 0;
+  #renewAt: Millis = 0;
   #validFrom: Millis = 0;
   /** When the daemon started or the wall clock was last set. Monotonic. */
   #clockSetAt: Millis = 0;
@@ -78,16 +81,16 @@ export class Renewal {
   /** Since when the certificate has been seen as not valid yet. Monotonic. */
   #earlySince: Millis | undefined;
 
-  constructor(options: RenewalOptions) {
+  constructor(options: CertificateRenewerOptions) {
     this.#options = options;
     this.#backoff = new Backoff({ ...RETRY, random: options.random });
     this.#worker = new BackgroundWorker({ clock: options.clock, run: (signal) => this.#run(signal) });
   }
   start(): void {
     const { identity, clock, log } = this.#options;
-    const expired = expiryOf(identity.current, clock.now());
+    const expired = findExpiredError(identity.current, clock.now());
     if (expired) log.error({ code: expired.code }, expired.message);
-    this.#plan();
+    this.#scheduleRenewal();
     this.#clockSetAt = clock.monotonic();
     this.#clockOffset = clock.now() - this.#clockSetAt;
     this.#worker.start(0);
@@ -102,38 +105,39 @@ export class Renewal {
    * Renews the certificate at once, because this node's role has changed. Throws the managers' errors, and CANCELLED
    * after `stop`.
    */
-  now(): Promise<Identity> {
+  renewNow(): Promise<Identity> {
     return this.#renewing.run(() => this.#renew(this.#worker.signal));
   }
 
   async #run(stopping: AbortSignal): Promise<NextRun> {
     const { clock } = this.#options;
-    const [now, at] = [clock.now(), clock.monotonic()];
-    const wasSet = Math.abs(now - at - this.#clockOffset) > SET_BY_MS;
-    this.#clockOffset = now - at;
-    if (wasSet) this.#clockSetAt = at;
+    const [now, monotonic] = [clock.now(), clock.monotonic()];
+    const hasClockJumped = Math.abs(now - monotonic - this.#clockOffset) > CLOCK_JUMP_MS;
+    this.#clockOffset = now - monotonic;
+    if (hasClockJumped) this.#clockSetAt = monotonic;
     // Either a manager signed the certificate while its clock was ahead, or this clock is behind, as happens on some
     // hosts during boot.
-    const isEarly = now < this.#validFrom;
-    this.#earlySince = isEarly ? (this.#earlySince ?? at) : undefined;
-    const isWrong = this.#earlySince !== undefined && (wasSet || at - this.#earlySince >= EARLY_MS);
-    const isDue = now >= this.#due || isWrong;
-    const isCurrent = !isDue || (await this.#tried(stopping));
-    if (!isCurrent) return Math.min(this.#backoff.next(), isEarly ? EARLY_MS : Infinity);
+    const isNotYetValid = now < this.#validFrom;
+    this.#earlySince = isNotYetValid ? (this.#earlySince ?? monotonic) : undefined;
+    const isUnusable =
+      this.#earlySince !== undefined && (hasClockJumped || monotonic - this.#earlySince >= NOT_YET_VALID_GRACE_MS);
+    const isDue = now >= this.#renewAt || isUnusable;
+    const isCurrent = !isDue || (await this.#tryRenew(stopping));
+    if (!isCurrent) return Math.min(this.#backoff.next(), isNotYetValid ? NOT_YET_VALID_GRACE_MS : Infinity);
     this.#backoff.reset();
-    return at - this.#clockSetAt < FIRST_LOOKS.within ? FIRST_LOOKS.every : LOOK_EVERY_MS;
+    return monotonic - this.#clockSetAt < INITIAL_CHECKS.within ? INITIAL_CHECKS.every : CHECK_INTERVAL_MS;
   }
 
-  async #tried(stopping: AbortSignal): Promise<boolean> {
+  async #tryRenew(stopping: AbortSignal): Promise<boolean> {
     const { identity, clock, log } = this.#options;
     try {
-      await this.now();
+      await this.renewNow();
       return true;
     } catch (error) {
       if (stopping.aborted) return false;
-      const expired = expiryOf(identity.current, clock.now());
+      const expired = findExpiredError(identity.current, clock.now());
       log.error(
-        { reason: messageOf(error) },
+        { reason: getErrorMessage(error) },
         expired ? `cannot renew: ${expired.message}` : 'cannot renew the certificate yet',
       );
       return false;
@@ -145,16 +149,16 @@ export class Renewal {
     if (stopping.aborted) throw swarmError('CANCELLED', { why: 'the daemon stops' });
     const next = await requestIdentity(send, identity.current, clock, stopping);
     await save(next);
-    this.#plan();
-    log.info({ role: next.role, next: rfc3339(this.#due) }, 'certificate renewed');
+    this.#scheduleRenewal();
+    log.info({ role: next.role, next: formatRfc3339(this.#renewAt) }, 'certificate renewed');
     return next;
   }
 
-  #plan(): void {
+  #scheduleRenewal(): void {
     const { identity, random } = this.#options;
-    const facts = readNodeCertificate(new X509Certificate(identity.current.certificatePem));
-    this.#due = renewalPoint(facts, random);
-    this.#validFrom = facts.notBefore;
+    const validity = readNodeCertificate(new X509Certificate(identity.current.certificatePem));
+    this.#renewAt = pickRenewalTime(validity, random);
+    this.#validFrom = validity.notBefore;
   }
 }
 
@@ -162,9 +166,9 @@ export class Renewal {
  * Returns a sender that tries the managers in turn, authenticating with this node's certificate. It throws the error of
  * the last manager that was reached, or if none was, the error of the last attempt.
  */
-export function throughManagers(identity: LiveIdentity, addrs: () => readonly string[]): SendRequest {
+export function createManagerCsrSender(identity: LiveIdentity, addrs: () => readonly string[]): CsrSender {
   return async (csr, signal) => {
-    let why: unknown = swarmError('UNREACHABLE', { addr: 'a manager', detail: 'no address is known' });
+    let failure: unknown = swarmError('UNREACHABLE', { addr: 'a manager', detail: 'no address is known' });
     for (const addr of addrs()) {
       try {
         return await withNodeCa({ addr, identity }, (client) =>
@@ -177,9 +181,9 @@ export function throughManagers(identity: LiveIdentity, addrs: () => readonly st
         );
       } catch (error) {
         if (signal?.aborted) throw error;
-        if (!hasCode(error, 'UNREACHABLE') || hasCode(why, 'UNREACHABLE')) why = error; // then try the next manager
+        if (!hasCode(error, 'UNREACHABLE') || hasCode(failure, 'UNREACHABLE')) failure = error; // then try the next manager
       }
     }
-    throw why;
+    throw failure;
   };
 }

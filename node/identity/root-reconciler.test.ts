@@ -6,7 +6,7 @@ import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import { LiveIdentity } from '../../proto/rpc/identity.js';
 import { TestRoot } from '../../proto/testing/rpc.js';
-import { dropsRoots, RootReconciler, rootStep } from './root-reconciler.js';
+import { onlyRemovesRoots, RootReconciler, decideRootStep } from './root-reconciler.js';
 
 const clock = new SimClock(Date.UTC(2026, 0, 1));
 const [a, b] = await Promise.all([TestRoot.create(clock, 'c1'), TestRoot.create(clock, 'c1')]);
@@ -15,19 +15,19 @@ const ofA = { ...(await a.identity('n1')), rootPem: A };
 const ofB = { ...(await b.identity('n1')), rootPem: B + A };
 
 test('roots: first a certificate signed by the first root, then trust in exactly the announced roots', () => {
-  assert.equal(rootStep(ofA, ''), 'rest');
-  assert.equal(rootStep(ofA, A), 'rest');
-  assert.equal(rootStep(ofA, B + A), 'renew');
-  assert.equal(rootStep(ofA, B), 'renew');
-  assert.equal(rootStep(ofB, B + A), 'rest');
-  assert.equal(rootStep(ofB, B), 'trust');
+  assert.equal(decideRootStep(ofA, ''), 'rest');
+  assert.equal(decideRootStep(ofA, A), 'rest');
+  assert.equal(decideRootStep(ofA, B + A), 'renew');
+  assert.equal(decideRootStep(ofA, B), 'renew');
+  assert.equal(decideRootStep(ofB, B + A), 'rest');
+  assert.equal(decideRootStep(ofB, B), 'trust');
 });
 
 test("roots: a manager's stored roots, which may be old, can remove trust but never add it", () => {
-  assert.equal(dropsRoots(ofB, B), true, 'the rotation has ended');
-  assert.equal(dropsRoots(ofB, A), false, 'as it was before the rotation');
-  assert.equal(dropsRoots({ ...ofB, rootPem: B }, B + A), false, 'as it was during the rotation');
-  assert.equal(dropsRoots(ofA, B + A), false);
+  assert.equal(onlyRemovesRoots(ofB, B), true, 'the rotation has ended');
+  assert.equal(onlyRemovesRoots(ofB, A), false, 'as it was before the rotation');
+  assert.equal(onlyRemovesRoots({ ...ofB, rootPem: B }, B + A), false, 'as it was during the rotation');
+  assert.equal(onlyRemovesRoots(ofA, B + A), false);
 });
 
 function start(t: TestContext) {
@@ -55,17 +55,17 @@ function start(t: TestContext) {
 
 test('roots: a rotation from start to end; the certificate is requested within the given time', async (t) => {
   const { time, identity, done, reconciler } = start(t);
-  reconciler.told(B + A, 1_000);
+  reconciler.handleAnnouncedRoots(B + A, 1_000);
   await time.advance(0);
   assert.deepEqual(done, []);
   await time.advance(1_000);
   assert.deepEqual(done, ['renew']);
-  reconciler.told(B);
+  reconciler.handleAnnouncedRoots(B);
   await time.advance(0);
   assert.deepEqual(done, ['renew', 'trust']);
   assert.equal(identity.current.rootPem, B);
-  reconciler.stored(B + A);
-  reconciler.told('');
+  reconciler.handleStoredRoots(B + A);
+  reconciler.handleAnnouncedRoots('');
   await time.advance(60_000);
   assert.equal(done.length, 2);
 });
@@ -73,13 +73,13 @@ test('roots: a rotation from start to end; the certificate is requested within t
 test('roots: retries while no manager answers; corrects a renewal that brings back an old root', async (t) => {
   const { time, identity, done, state, reconciler } = start(t);
   state.broken = true;
-  reconciler.told(B + A);
+  reconciler.handleAnnouncedRoots(B + A);
   await time.advance(60_000);
   assert.ok(done.length > 3 && done.length < 20, String(done.length));
   state.broken = false;
   await time.advance(20_000);
   assert.equal(identity.current.rootPem, B + A);
-  reconciler.told(B);
+  reconciler.handleAnnouncedRoots(B);
   await time.advance(0);
   identity.swap(ofB); // the answer to an earlier request
   await time.advance(0);
@@ -98,7 +98,7 @@ test('roots: `stop` does not wait for the next retry', async () => {
     random: new SeededRandom(1),
     log: silentLog,
   });
-  reconciler.told(B + A);
+  reconciler.handleAnnouncedRoots(B + A);
   await new Promise((resolve) => setImmediate(resolve));
   const stopped = reconciler.stop().then(() => 'stopped');
   answer();

@@ -11,39 +11,39 @@ import { X509Certificate } from 'node:crypto';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { Backoff } from '../../lib/backoff.js';
 import type { Clock, Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { Identity, LiveIdentity } from '../../proto/rpc/identity.js';
-import { certificatesIn, isSignedBy } from '../../proto/rpc/roots.js';
+import { splitCertificates, isSignedBy } from '../../proto/rpc/roots.js';
 
 /** The first delay is short: the manager that we call may be milliseconds behind the one that announced the roots. */
 const RETRY = { first: 200, most: 15_000 };
 
-export type RootStep = 'rest' | 'renew' | 'trust';
+export type RootRotationStep = 'rest' | 'renew' | 'trust';
 
 /**
  * Decides the next step towards the announced roots (PEM). `rest`: nothing to do. `renew` comes before `trust`: a node
  * that trusted only a root which has not signed its own certificate could reach no other node.
  */
-export function rootStep({ certificatePem, rootPem }: Identity, told: string): RootStep {
-  const [first] = certificatesIn(told);
+export function decideRootStep({ certificatePem, rootPem }: Identity, announced: string): RootRotationStep {
+  const [first] = splitCertificates(announced);
   if (first === undefined) return 'rest';
   if (!isSignedBy(new X509Certificate(certificatePem), new X509Certificate(first))) return 'renew';
-  return rootPem === told ? 'rest' : 'trust';
+  return rootPem === announced ? 'rest' : 'trust';
 }
 
 /**
  * Whether the roots in this host's own manager can be applied without confirmation by another manager. They may be
  * stale, so they may only remove roots, and only if this node's certificate stays valid without those.
  */
-export function dropsRoots(identity: Identity, stored: string): boolean {
-  const trusted = certificatesIn(identity.rootPem);
-  const left = certificatesIn(stored);
+export function onlyRemovesRoots(identity: Identity, stored: string): boolean {
+  const trusted = splitCertificates(identity.rootPem);
+  const remaining = splitCertificates(stored);
   return (
-    rootStep(identity, stored) === 'trust' &&
-    left.length < trusted.length &&
-    left.every((each) => trusted.includes(each))
+    decideRootStep(identity, stored) === 'trust' &&
+    remaining.length < trusted.length &&
+    remaining.every((root) => trusted.includes(root))
   );
 }
 
@@ -63,8 +63,8 @@ export class RootReconciler {
   readonly #backoff: Backoff;
   readonly #worker: BackgroundWorker;
   readonly #unwatch: () => void;
-  #told = '';
-  #within: Millis = 0;
+  #announcedRoots = '';
+  #jitterWindow: Millis = 0;
 
   constructor(options: RootReconcilerOptions) {
     this.#options = options;
@@ -90,36 +90,36 @@ export class RootReconciler {
    * Called when a manager has announced the roots. The certificate is requested after a random delay of up to
    * `jitterWindow`, so that not all nodes renew at once.
    */
-  told(roots: string, within: Millis = 0): void {
-    if (roots === '' || roots === this.#told) return; // a manager with a single root announces none
-    this.#told = roots;
-    this.#within = within;
+  handleAnnouncedRoots(roots: string, jitterWindow: Millis = 0): void {
+    if (roots === '' || roots === this.#announcedRoots) return; // a manager with a single root announces none
+    this.#announcedRoots = roots;
+    this.#jitterWindow = jitterWindow;
     this.#backoff.reset();
     this.#worker.wake();
   }
   /** Called with the roots in the store of this host's manager. */
-  stored(roots: string): void {
-    if (dropsRoots(this.#options.identity.current, roots)) this.told(roots);
+  handleStoredRoots(roots: string): void {
+    if (onlyRemovesRoots(this.#options.identity.current, roots)) this.handleAnnouncedRoots(roots);
   }
 
   async #run(signal: AbortSignal): Promise<NextRun | 'retry'> {
     const { identity, renew, trust, random, log } = this.#options;
-    const told = this.#told;
-    const step = rootStep(identity.current, told);
+    const announced = this.#announcedRoots;
+    const step = decideRootStep(identity.current, announced);
     if (step === 'rest') return 'idle';
-    if (step === 'renew' && this.#within > 0) {
-      const wait = random.int(this.#within);
-      this.#within = 0;
-      return wait;
+    if (step === 'renew' && this.#jitterWindow > 0) {
+      const delay = random.int(this.#jitterWindow);
+      this.#jitterWindow = 0;
+      return delay;
     }
     try {
-      await (step === 'renew' ? renew() : trust(told));
-      if (rootStep(identity.current, told) !== step) return 'now';
+      await (step === 'renew' ? renew() : trust(announced));
+      if (decideRootStep(identity.current, announced) !== step) return 'now';
       log.debug({ step }, 'a manager does not know the new root yet');
     } catch (error) {
       if (signal.aborted) return 'idle';
-      log.warn({ step, reason: messageOf(error) }, 'cannot change to the new root yet');
+      log.warn({ step, reason: getErrorMessage(error) }, 'cannot change to the new root yet');
     }
-    return told === this.#told ? 'retry' : 'now';
+    return announced === this.#announcedRoots ? 'retry' : 'now';
   }
 }

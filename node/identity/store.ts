@@ -9,19 +9,19 @@ import { saveIdentity } from './files.js';
 export class IdentityStore {
   readonly #stateDir: string;
   readonly #live: LiveIdentity;
-  #ring: KeyRing | undefined;
+  #keyRing: KeyRing | undefined;
   readonly #writes = new Mutex();
 
   /** `ring`: the keys with which the private key on the disk is currently sealed (encrypted). */
   constructor(stateDir: string, live: LiveIdentity, ring?: KeyRing) {
     this.#stateDir = stateDir;
     this.#live = live;
-    this.#follow(ring);
+    this.#useKeyRing(ring);
   }
   /** Writes `identity` durably, then uses it. */
   save(identity: Identity): Promise<void> {
     return this.#writes.run(async () => {
-      await saveIdentity(this.#stateDir, identity, this.#ring);
+      await saveIdentity(this.#stateDir, identity, this.#keyRing);
       this.#live.swap(identity);
     });
   }
@@ -29,23 +29,23 @@ export class IdentityStore {
   trust(rootPem: string): Promise<void> {
     return this.#writes.run(async () => {
       const identity = { ...this.#live.current, rootPem };
-      await saveIdentity(this.#stateDir, identity, this.#ring);
+      await saveIdentity(this.#stateDir, identity, this.#keyRing);
       this.#live.swap(identity);
     });
   }
   /** Seals the private key with `ring` from now on. Undefined: writes it unencrypted. */
   async sealWith(ring: KeyRing | undefined): Promise<void> {
-    if (ring === this.#ring) return;
+    if (ring === this.#keyRing) return;
     await this.#writes.run(async () => {
       await saveIdentity(this.#stateDir, this.#live.current, ring);
-      this.#follow(ring);
+      this.#useKeyRing(ring);
     });
   }
-  #follow(ring: KeyRing | undefined): void {
-    this.#ring = ring;
-    ring?.alsoSeals(() =>
+  #useKeyRing(ring: KeyRing | undefined): void {
+    this.#keyRing = ring;
+    ring?.registerResealer(() =>
       this.#writes.run(async () => {
-        if (this.#ring === ring) await saveIdentity(this.#stateDir, this.#live.current, ring);
+        if (this.#keyRing === ring) await saveIdentity(this.#stateDir, this.#live.current, ring);
       }),
     );
   }

@@ -35,8 +35,8 @@ test("key file: unlocked, locked, locked with another key, unlocked: each time t
     if (unlockKey) await assert.rejects(KeyFile.load(dir), { code: 'SWARM_LOCKED' });
     if (unlockKey === NEW) await assert.rejects(KeyFile.load(dir, OLD), wrong);
   }
-  assert.equal(file.cipher.others.length, 3, 'each change has brought a new key');
-  assert.ok(file.cipher.others.includes(first));
+  assert.equal(file.cipher.previousKeyIds.length, 3, 'each change has brought a new key');
+  assert.ok(file.cipher.previousKeyIds.includes(first));
 });
 
 test('key file: the same unlock key, or an older state of the cluster, changes nothing', async () => {
@@ -98,9 +98,9 @@ test('key file: a rotation that is interrupted at any point leaves files that on
     await cp(dir, copy, { recursive: true });
     cuts.push({ at, dir: copy, opens });
   };
-  keys.cipher.alsoSeals(() => cut('the log is sealed again, the identity not yet', NEW));
+  keys.cipher.registerResealer(() => cut('the log is sealed again, the identity not yet', NEW));
   new IdentityStore(dir, new LiveIdentity(identity), keys.cipher);
-  keys.cipher.alsoSeals(() => cut('the identity is sealed again, the old data key not yet dropped', NEW));
+  keys.cipher.registerResealer(() => cut('the identity is sealed again, the old data key not yet dropped', NEW));
 
   await cut('nothing has happened', OLD);
   await keys.lockWith(NEW, 1);
@@ -123,7 +123,7 @@ test('key file: a rotation that is interrupted at any point leaves files that on
     assert.deepEqual(await log.load(), { hardState, snapshot, entries: [] }, at);
     await log.reseal(); // the next start completes what was interrupted
     await log.close();
-    assert.deepEqual(found.cipher.others, [], at);
+    assert.deepEqual(found.cipher.previousKeyIds, [], at);
   }
 });
 

@@ -7,90 +7,93 @@
  */
 import { Agent, type StopReason } from '../../agent/agent.js';
 import { createJournalFile } from '../../agent/directories/journal-file.js';
-import { ContentsMeter, meterClient } from '../../agent/disk/contents-meter.js';
+import { DiskContentsMeter, createMeterClient } from '../../agent/disk/contents-meter.js';
 import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
 import type { CreateProxy } from '../../agent/ingress/proxy.js';
 import type { AgentOwner, NodeUpdate } from '../../agent/owner.js';
 import { sendProbe } from '../../agent/network/paths/probe.js';
 import { sendSyn } from '../../agent/network/resets/syn.js';
-import { hostProbes } from '../../agent/ready/probes.js';
-import { nodeTunnels, type CreateTunnels } from '../../agent/tunnels.js';
-import { grpcTransport } from '../../agent/transport-grpc.js';
-import type { Meter } from '../../agent/usage/meter.js';
-import { bootId } from '../../host/boot-id.js';
-import { diskSpace } from '../../lib/disk.js';
-import { newId } from '../../lib/id.js';
-import { listenersAt } from '../../model/node/listeners.js';
+import { createHostProbes } from '../../agent/ready/probes.js';
+import { createNodeTunnelsFactory, type CreateTunnels } from '../../agent/tunnels.js';
+import { createGrpcTransport } from '../../agent/transport-grpc.js';
+import type { UsageMeter } from '../../agent/usage/meter.js';
+import { readBootId } from '../../host/boot-id.js';
+import { readDiskSpace } from '../../lib/disk.js';
+import { generateId } from '../../lib/id.js';
+import { toOwnListeners } from '../../model/node/listeners.js';
 import { formatAddr, parseAddr } from '../../proto/rpc/address.js';
 import { downloadFileset } from '../../proto/rpc/fileset-download.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
-import { tlsInfoOf } from '../../proto/rpc/roots.js';
-import { tlsDialer } from '../../proto/rpc/transport.js';
-import { dataPath } from '../address/data-path.js';
-import { ownAddress } from '../address/interfaces.js';
-import type { DiskRoom } from '../disk-room.js';
+import { computeTlsInfo } from '../../proto/rpc/roots.js';
+import { createTlsDialer } from '../../proto/rpc/transport.js';
+import { resolveDataPath } from '../address/data-path.js';
+import { toLocalDialAddress } from '../address/interfaces.js';
+import type { DiskSpaceMonitor } from '../disk-space.js';
 import type { RootReconciler } from '../identity/root-reconciler.js';
-import { logHost } from '../log-host.js';
+import { createLogHost } from '../log-host.js';
 import type { RoleReconciler } from '../membership/role-reconciler.js';
-import type { Part } from '../parts.js';
-import type { RemoteReads } from '../remote-reads.js';
-import { logsFolder, projectFilesFolder } from '../state/directory.js';
+import type { LifecyclePart } from '../parts.js';
+import type { RemoteReader } from '../remote-reads.js';
+import { getLogsFolder, getProjectFilesFolder } from '../state/directory.js';
 import type { NodeFile } from '../state/node-file.js';
-import type { CopyGuard } from './copy-guard.js';
+import type { CloneGuard } from './clone-guard.js';
 import type { MemberDependencies } from './dependencies.js';
 import type { ManagerHost } from './manager-host.js';
 
-interface Options extends MemberDependencies {
+interface AgentHostOptions extends MemberDependencies {
   identity: LiveIdentity;
   file: NodeFile;
   manager: ManagerHost;
-  copy: CopyGuard;
-  room: DiskRoom;
+  cloneGuard: CloneGuard;
+  diskMonitor: DiskSpaceMonitor;
   roles: RoleReconciler;
   roots: RootReconciler;
-  remote: RemoteReads;
+  remote: RemoteReader;
 }
 
-export class AgentHost implements Part, AgentOwner {
+export class AgentHost implements LifecyclePart, AgentOwner {
   readonly agent: Agent;
-  readonly #options: Options;
+  readonly #options: AgentHostOptions;
   hasSession = false;
   #notice = '';
   #onAccepted!: () => void;
   /** Resolves when a manager has accepted this node for the first time. */
   readonly accepted = new Promise<void>((resolve) => (this.#onAccepted = resolve));
 
-  constructor(options: Options) {
+  constructor(options: AgentHostOptions) {
     this.#options = options;
-    const { identity, file, manager, copy, interfaces, random } = options;
-    const start = newId(random);
+    const { identity, file, manager, cloneGuard, interfaces, random } = options;
+    const incarnationId = generateId(random);
     this.agent = new Agent({
       nodeId: identity.current.nodeId,
-      transport: grpcTransport(identity, () => ({ name: start, isCopy: copy.isCopy })),
-      tunnels: tunnelsOf(options),
-      proxy: proxyOf(options),
+      transport: createGrpcTransport(identity, () => ({ name: incarnationId, isCopy: cloneGuard.isCopy })),
+      tunnels: createTunnelsFactory(options),
+      proxy: createProxyFactory(options),
       owner: this,
       managers: () => manager.addresses,
       ownPort: () => (manager.current ? parseAddr(file.state.listenAddr).port : undefined),
-      dataPath: () => dataPath(file.state, interfaces()),
+      dataPath: () => resolveDataPath(file.state, interfaces()),
       engine: options.engine,
-      probes: hostProbes(options.engine, options.clock),
+      probes: createHostProbes(options.engine, options.clock),
       stateDir: options.stateDir,
       journalStorage: (engineFolder) => createJournalFile(engineFolder, options.stateDir),
       tasksDir: options.tasksDir,
       dockerApi: options.dockerSocket,
       apiAt: options.apiAt && formatAddr(options.apiAt),
       pageAt: options.pageAt && formatAddr(options.pageAt),
-      listeners: [...listenersAt({ '--listen-addr': parseAddr(file.state.listenAddr) }), ...(options.listeners ?? [])],
-      bootId: bootId(),
+      listeners: [
+        ...toOwnListeners({ '--listen-addr': parseAddr(file.state.listenAddr) }),
+        ...(options.listeners ?? []),
+      ],
+      bootId: readBootId(),
       allowed: options.allowed,
       commands: options.commands,
       sendProbe,
       sendSyn,
       shortcomings: options.shortcomings,
-      disk: diskSpace,
-      meter: meterOf(options),
-      logHost: logHost(options.stateDir, options),
+      disk: readDiskSpace,
+      meter: createMeter(options),
+      logHost: createLogHost(options.stateDir, options),
       clock: options.clock,
       random,
       log: options.log,
@@ -106,7 +109,7 @@ export class AgentHost implements Part, AgentOwner {
 
   /** What the administrator should know: why no manager is connected, else what the managers report. "" if nothing. */
   get notice(): string {
-    const { absence, isCutOff } = this.agent;
+    const { disconnectReason: absence, isCutOff } = this.agent;
     if (absence === '') return this.#notice;
     const hint = isCutOff
       ? '. Check that the managers run. If their addresses have changed, run "swarm join-token worker" on one of them, and run the printed command here'
@@ -115,9 +118,9 @@ export class AgentHost implements Part, AgentOwner {
   }
 
   describe(): ReturnType<AgentOwner['describe']> {
-    const { identity, file, room, faults } = this.#options;
-    const notice = file.state.role === 'manager' ? room.notice : '';
-    return { tlsInfo: tlsInfoOf(identity.current), notice, faults: faults?.lasting };
+    const { identity, file, diskMonitor, faults } = this.#options;
+    const notice = file.state.role === 'manager' ? diskMonitor.notice : '';
+    return { tlsInfo: computeTlsInfo(identity.current), notice, faults: faults?.confirmed };
   }
 
   onUpdate(update: NodeUpdate): void {
@@ -126,57 +129,72 @@ export class AgentHost implements Part, AgentOwner {
     if (notice !== '' && notice !== this.#notice) log.warn({}, `this node is ${notice}`);
     this.#notice = notice;
     this.hasSession = true;
-    if (managers.length > 0) this.#acceptedBy(managers);
-    roles.told(update.role);
-    remote.follow(update);
-    if (mayRead !== (file.state.mayRead ?? false)) file.remember({ mayRead });
-    roots.told(update.roots, update.rootsWithin);
+    if (managers.length > 0) this.#handleAccepted(managers);
+    roles.setDesiredRole(update.role);
+    remote.setSession(update);
+    if (mayRead !== (file.state.mayRead ?? false)) file.updateInBackground({ mayRead });
+    roots.handleAnnouncedRoots(update.roots, update.rootsWithin);
   }
   onSessionEnded(): void {
     this.hasSession = false;
-    this.#options.remote.follow(undefined);
+    this.#options.remote.setSession(undefined);
   }
   onCopied(reason: Error): void {
-    this.#options.copy.standDown(reason);
+    this.#options.cloneGuard.markAsClone(reason);
   }
 
   /** A machine that the managers accept is not a clone of another node, or is no longer one. */
-  #acceptedBy(managers: readonly string[]): void {
-    const { file, copy, roles } = this.#options;
+  #handleAccepted(managers: readonly string[]): void {
+    const { file, cloneGuard, roles } = this.#options;
     this.#onAccepted();
-    const wasCopy = copy.isCopy;
-    if (managers.join() === file.state.managers.join() && !wasCopy) return;
-    file.remember({ managers: [...managers], ...(wasCopy && { isCopy: false }) });
-    if (wasCopy) roles.changed();
+    const wasClone = cloneGuard.isCopy;
+    if (managers.join() === file.state.managers.join() && !wasClone) return;
+    file.updateInBackground({ managers: [...managers], ...(wasClone && { isCopy: false }) });
+    if (wasClone) roles.handleChange();
   }
 }
 
-function meterOf({ meter, engineAddr, engine: { unit }, stateDir, clock, log }: Options): Meter | undefined {
+function createMeter({
+  meter,
+  engineAddr,
+  engine: { unit },
+  stateDir,
+  clock,
+  log,
+}: AgentHostOptions): UsageMeter | undefined {
   if (!meter || engineAddr === undefined) return meter;
-  const engine = meterClient(engineAddr, unit?.guard);
-  return new ContentsMeter({ meter, engine, keptLogs: logsFolder(stateDir), clock, log });
+  const engine = createMeterClient(engineAddr, unit?.guard);
+  return new DiskContentsMeter({ meter, engine, keptLogs: getLogsFolder(stateDir), clock, log });
 }
 
-function proxyOf({ proxyDir, identity, engine, commands, clock, random, log }: Options): CreateProxy | undefined {
+function createProxyFactory({
+  proxyDir,
+  identity,
+  engine,
+  commands,
+  clock,
+  random,
+  log,
+}: AgentHostOptions): CreateProxy | undefined {
   if (proxyDir === undefined) return undefined;
   const { nodeId } = identity.current;
   return (events) => new ProxyOnDemand({ nodeId, proxyDir, engine, commands, clock, random, log }, events);
 }
 
-function tunnelsOf(options: Options): CreateTunnels | undefined {
+function createTunnelsFactory(options: AgentHostOptions): CreateTunnels | undefined {
   const { engineAddr, engine, identity, file, manager, stateDir, clock, random, log } = options;
   if (engineAddr === undefined) return undefined;
-  const reachedAt = (addr: string): string =>
-    addr === file.state.advertiseAddr ? ownAddress(file.state.listenAddr) : addr;
-  return nodeTunnels({
+  const toDialAddress = (addr: string): string =>
+    addr === file.state.advertiseAddr ? toLocalDialAddress(file.state.listenAddr) : addr;
+  return createNodeTunnelsFactory({
     identity,
     engine: engineAddr,
     guard: engine.unit?.guard,
-    reachedAt,
+    reachedAt: toDialAddress,
     projectFiles: {
-      folder: projectFilesFolder(stateDir),
+      folder: getProjectFilesFolder(stateDir),
       faults: options.faults,
-      fetch: (download) => downloadFileset(tlsDialer(identity, clock), { ...download, from: manager.addresses }),
+      fetch: (download) => downloadFileset(createTlsDialer(identity, clock), { ...download, from: manager.addresses }),
     },
     clock,
     random,

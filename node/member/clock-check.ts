@@ -7,27 +7,27 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import type { SwarmError } from '../../lib/errors.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { compareClocks } from '../identity/compare-clocks.js';
-import type { Part } from '../parts.js';
+import type { LifecyclePart } from '../parts.js';
 
-const EVERY: Millis = 15_000;
+const CHECK_INTERVAL: Millis = 15_000;
 /**
  * If the clocks agree, the outage has another cause. Struggling managers should be spared the handshakes of all nodes.
  */
-const AFTER_SAME: Millis = 60_000;
+const INTERVAL_IF_CLOCKS_AGREE: Millis = 60_000;
 
-interface Options {
+interface ClockCheckOptions {
   identity: LiveIdentity;
   managers: () => readonly string[];
   hasSession: () => boolean;
   clock: Clock;
 }
 
-export class ClockCheck implements Part {
-  readonly #options: Options;
+export class ClockSkewChecker implements LifecyclePart {
+  readonly #options: ClockCheckOptions;
   readonly #worker: BackgroundWorker;
   #error: SwarmError | undefined;
 
-  constructor(options: Options) {
+  constructor(options: ClockCheckOptions) {
     this.#options = options;
     this.#worker = new BackgroundWorker({ clock: options.clock, run: (signal) => this.#run(signal) });
   }
@@ -35,7 +35,7 @@ export class ClockCheck implements Part {
     return this.#options.hasSession() ? undefined : this.#error;
   }
   start(): void {
-    this.#worker.start(EVERY / 3);
+    this.#worker.start(CHECK_INTERVAL / 3);
   }
   stop(): Promise<void> {
     return this.#worker.stop();
@@ -47,7 +47,7 @@ export class ClockCheck implements Part {
     try {
       const results = await Promise.all(addrs.map((addr) => compareClocks({ addr, shows: identity }, clock, signal)));
       this.#error = results.find((result) => typeof result !== 'string');
-      return !this.#error && results.includes('same') ? AFTER_SAME : EVERY;
+      return !this.#error && results.includes('same') ? INTERVAL_IF_CLOCKS_AGREE : CHECK_INTERVAL;
     } catch (error) {
       if (!signal.aborted) throw error;
       return 'idle';

@@ -1,14 +1,14 @@
 import type { Engine } from '../../agent/engine/engine.js';
-import type { Commands } from '../../agent/network/commands.js';
+import type { CommandRunner } from '../../agent/network/commands.js';
 import type { FindShortcomings } from '../../agent/shortcomings.js';
-import type { Meter } from '../../agent/usage/meter.js';
+import type { UsageMeter } from '../../agent/usage/meter.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { Manager } from '../../manager/manager.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import type { HostPort } from '../../proto/rpc/address.js';
-import type { Faults } from '../../agent/faults.js';
+import type { FaultTracker } from '../../agent/faults.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
 
 /** What a SwarmMember and its parts get from the daemon. */
@@ -32,11 +32,11 @@ export interface MemberDependencies {
   allowed: readonly string[];
   /** Folder in memory for the files of the reverse proxy. Undefined: the node serves no routes. */
   proxyDir?: string | undefined;
-  commands: Commands;
+  commands: CommandRunner;
   shortcomings?: FindShortcomings | undefined;
   /** The daemon's faults (problems that raise an alert), which the agent reports along with its own. */
-  faults?: Faults | undefined;
-  meter?: Meter | undefined;
+  faults?: FaultTracker | undefined;
+  meter?: UsageMeter | undefined;
   clock: Clock;
   random: Random;
   log: Log;

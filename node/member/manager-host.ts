@@ -7,39 +7,39 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { isDiskFull } from '../../lib/disk.js';
-import { hasCode, messageOf } from '../../lib/errors.js';
+import { hasCode, getErrorMessage } from '../../lib/errors.js';
 import { isOutOfFiles } from '../../lib/system-errors.js';
-import { layersFolderIn, levelDisk } from '../../manager/cluster/members/disk.js';
+import { getLayersFolder, createLevelDisk } from '../../manager/cluster/members/disk.js';
 import { Manager } from '../../manager/manager.js';
-import { Admission } from '../../manager/cluster/members/admission.js';
+import { RaftJoinClient } from '../../manager/cluster/members/join-client.js';
 import type { ManagerStart } from '../../manager/options.js';
 import type { StoreChange } from '../../manager/store/types.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
-import { tlsDialer, tlsTransport } from '../../proto/rpc/transport.js';
-import { everyAddress } from '../address/interfaces.js';
-import { otherManagers, withOwnManager } from '../address/known-managers.js';
-import type { DiskRoom } from '../disk-room.js';
+import { createTlsDialer, createTlsTransport } from '../../proto/rpc/transport.js';
+import { toBindAddress } from '../address/interfaces.js';
+import { listOtherManagers, listManagersIncludingOwn } from '../address/known-managers.js';
+import type { DiskSpaceMonitor } from '../disk-space.js';
 import type { IdentityStore } from '../identity/store.js';
 import { KeyFile } from '../keys/key-file.js';
-import type { Part } from '../parts.js';
-import { logDamaged } from '../state/damage.js';
-import { filesetsFolder, raftFolder, removeLog, wipeRaft } from '../state/directory.js';
+import type { LifecyclePart } from '../parts.js';
+import { toLogDamagedError } from '../state/damage.js';
+import { getFilesetsFolder, getRaftFolder, removeRaftLog, wipeRaft } from '../state/directory.js';
 import type { NodeFile } from '../state/node-file.js';
 import type { MemberDependencies } from './dependencies.js';
 
 /** What `swarm init` or a resumed membership passes in for the manager. */
-export interface ManagerOrigin {
+export interface ManagerBootstrap {
   /** The initial objects of a new cluster. If set, the manager opens at the start. */
   seed?: readonly StoreChange[];
   /** The encryption keys of a manager's files, if they exist. */
   keys?: KeyFile | undefined;
 }
 
-interface Options extends MemberDependencies, ManagerOrigin {
+interface ManagerHostOptions extends MemberDependencies, ManagerBootstrap {
   identity: LiveIdentity;
   identities: IdentityStore;
   file: NodeFile;
-  room: DiskRoom;
+  diskMonitor: DiskSpaceMonitor;
   /** Called when the manager cannot continue now, but may after it is closed and opened again. */
   onHalted: () => void;
   /** Called when the raft group has removed the manager. */
@@ -48,15 +48,15 @@ interface Options extends MemberDependencies, ManagerOrigin {
   onRoots: (roots: string) => void;
 }
 
-export class ManagerHost implements Part {
-  readonly #options: Options;
+export class ManagerHost implements LifecyclePart {
+  readonly #options: ManagerHostOptions;
   readonly #cancelled = new AbortController();
   #keys: KeyFile | undefined;
   #manager: Manager | undefined;
   /** The local log has lost entries that a leader, and therefore a majority, has. */
-  #isLogOld = false;
+  #isLogStale = false;
 
-  constructor(options: Options) {
+  constructor(options: ManagerHostOptions) {
     this.#options = options;
     this.#keys = options.keys;
   }
@@ -69,12 +69,12 @@ export class ManagerHost implements Part {
     return this.#keys;
   }
   get hasLog(): boolean {
-    return existsSync(raftFolder(this.#options.stateDir));
+    return existsSync(getRaftFolder(this.#options.stateDir));
   }
   /** Where this host reaches the managers, its own included. */
   get addresses(): string[] {
     const { state } = this.#options.file;
-    return this.#manager ? withOwnManager(state) : state.managers;
+    return this.#manager ? listManagersIncludingOwn(state) : state.managers;
   }
 
   async start(): Promise<void> {
@@ -82,7 +82,7 @@ export class ManagerHost implements Part {
     if (seed) await this.#open({ kind: 'found', seed });
   }
   /** Aborts the manager's wait to be admitted to the raft group, now and in future. */
-  cancelAdmission(): void {
+  cancelJoin(): void {
     this.#cancelled.abort();
   }
   stop(): Promise<void> {
@@ -91,7 +91,7 @@ export class ManagerHost implements Part {
 
   /** The manager resumes from its log, or joins the raft group if it has none. */
   open(): Promise<void> {
-    return this.#open({ kind: 'resume', via: () => this.#others() });
+    return this.#open({ kind: 'resume', via: () => this.#listOtherManagers() });
   }
   async close(): Promise<void> {
     if (!this.#manager) return;
@@ -106,17 +106,17 @@ export class ManagerHost implements Part {
   }
 
   async #open(start: ManagerStart): Promise<void> {
-    const { identity, room } = this.#options;
-    room.assertRoom();
+    const { identity, diskMonitor } = this.#options;
+    diskMonitor.assertSpace();
     try {
-      if (this.#isLogOld) await this.#removeOldLog();
+      if (this.#isLogStale) await this.#removeStaleLog();
       await this.#openManager(start);
     } catch (error) {
-      if (isDiskFull(error)) this.#ranOut();
-      this.#isLogOld ||= hasCode(error, 'RAFT_LOG_OLD');
-      throw logDamaged(error, identity.current.nodeId, this.#others());
+      if (isDiskFull(error)) this.#handleDiskFull();
+      this.#isLogStale ||= hasCode(error, 'RAFT_LOG_OLD');
+      throw toLogDamagedError(error, identity.current.nodeId, this.#listOtherManagers());
     }
-    room.suffices();
+    diskMonitor.clearFull();
   }
 
   async #openManager(start: ManagerStart): Promise<void> {
@@ -125,20 +125,20 @@ export class ManagerHost implements Part {
     this.#keys ??= await KeyFile.open(stateDir);
     await identities.sealWith(this.#keys.cipher);
     this.#manager = await Manager.open({
-      disk: levelDisk({
-        dir: raftFolder(stateDir),
-        filesetsFolder: filesetsFolder(stateDir),
+      disk: createLevelDisk({
+        dir: getRaftFolder(stateDir),
+        filesetsFolder: getFilesetsFolder(stateDir),
         cipher: this.#keys.cipher,
         clock,
         log,
       }),
-      transport: tlsTransport({ identity, listenAddr: everyAddress(listenAddr, advertiseAddr), clock, log }),
+      transport: createTlsTransport({ identity, listenAddr: toBindAddress(listenAddr, advertiseAddr), clock, log }),
       keys: this.#keys,
       advertiseAddr,
       clock,
       random,
       log,
-      onFatal: (error) => this.#failed(error),
+      onFatal: (error) => this.#handleFatalError(error),
       onRemoved,
       onRoots,
       start,
@@ -154,29 +154,29 @@ export class ManagerHost implements Part {
   /**
    * The agent and containers survive a full disk or a lack of file descriptors. The manager does not, and is reopened.
    */
-  #failed(error: unknown): void {
+  #handleFatalError(error: unknown): void {
     const { onFatal, onHalted } = this.#options;
-    if (hasCode(error, 'RAFT_LOG_OLD')) this.#isLogOld = true;
-    else if (isDiskFull(error)) this.#ranOut();
+    if (hasCode(error, 'RAFT_LOG_OLD')) this.#isLogStale = true;
+    else if (isDiskFull(error)) this.#handleDiskFull();
     else if (!isOutOfFiles(error)) return onFatal(error);
     onHalted();
   }
 
   /** A closed manager cannot shrink its cache of image layers, which may occupy the very space that it waits for. */
-  #ranOut(): void {
-    const { stateDir, room, log } = this.#options;
-    room.ranOut();
-    rm(layersFolderIn(raftFolder(stateDir)), { recursive: true, force: true }).catch((error: unknown) =>
-      log.warn({ reason: messageOf(error) }, 'cannot remove the cache of layers'),
+  #handleDiskFull(): void {
+    const { stateDir, diskMonitor, log } = this.#options;
+    diskMonitor.markFull();
+    rm(getLayersFolder(getRaftFolder(stateDir)), { recursive: true, force: true }).catch((error: unknown) =>
+      log.warn({ reason: getErrorMessage(error) }, 'cannot remove the cache of layers'),
     );
   }
 
-  async #removeOldLog(): Promise<void> {
+  async #removeStaleLog(): Promise<void> {
     const { stateDir, log } = this.#options;
     await this.#assertMajority();
     log.warn({}, 'this manager removes its old raft log, and copies the state from the leader');
-    await removeLog(stateDir);
-    this.#isLogOld = false;
+    await removeRaftLog(stateDir);
+    this.#isLogStale = false;
   }
 
   /**
@@ -186,17 +186,24 @@ export class ManagerHost implements Part {
   async #assertMajority(): Promise<void> {
     const { identity, file, clock, random } = this.#options;
     const { signal } = this.#cancelled;
-    const via = (): string[] => this.#others();
-    const dialer = tlsDialer(identity, clock);
-    const admission = new Admission({ dialer, addr: file.state.advertiseAddr, via, clock, random, signal });
+    const via = (): string[] => this.#listOtherManagers();
+    const dialer = createTlsDialer(identity, clock);
+    const joinClient = new RaftJoinClient({
+      dialer,
+      addr: file.state.advertiseAddr,
+      getManagerAddrs: via,
+      clock,
+      random,
+      signal,
+    });
     try {
-      await admission.ask({ empty: false });
+      await joinClient.requestJoin({ empty: false });
     } catch (error) {
       if (!hasCode(error, 'MANAGER_EXPELLED')) throw error; // an expulsion also proves a majority
     }
   }
 
-  #others(): string[] {
-    return otherManagers(this.#options.file.state);
+  #listOtherManagers(): string[] {
+    return listOtherManagers(this.#options.file.state);
   }
 }

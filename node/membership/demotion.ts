@@ -6,7 +6,7 @@ import { connect, unary } from '../../proto/rpc/client.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 
 /** Retries on a version conflict: a status write may come between our read and write, but not many times in a row. */
-const TRIES = 5;
+const ATTEMPTS_MAX = 5;
 
 interface DemotionRequest {
   /** This node's identity. */
@@ -28,9 +28,9 @@ export async function requestDemotion({ identity, addrs, timeout }: DemotionRequ
     await Promise.any(clients.map((client) => demote(client, identity.current.nodeId, timeout)));
   } catch (error) {
     const { errors } = error as AggregateError;
-    const said: unknown = errors.findLast((each) => !hasCode(each, 'UNREACHABLE')) ?? errors.at(-1);
-    throw said instanceof Error
-      ? said
+    const failure: unknown = errors.findLast((candidate) => !hasCode(candidate, 'UNREACHABLE')) ?? errors.at(-1);
+    throw failure instanceof Error
+      ? failure
       : swarmError('UNREACHABLE', { addr: 'a manager', detail: 'no address is known' });
   } finally {
     for (const client of clients) client.close();
@@ -38,7 +38,7 @@ export async function requestDemotion({ identity, addrs, timeout }: DemotionRequ
 }
 
 async function demote(client: ControlClient, nodeId: string, timeoutMs: Millis): Promise<void> {
-  for (let tries = 1; ; tries++) {
+  for (let attempt = 1; ; attempt++) {
     const { version, spec } = await unary(client, 'GetNode', { ref: nodeId }, { timeoutMs });
     const request = {
       ref: nodeId,
@@ -50,7 +50,7 @@ async function demote(client: ControlClient, nodeId: string, timeoutMs: Millis):
       await unary(client, 'UpdateNode', request, { timeoutMs });
       return;
     } catch (error) {
-      if (!hasCode(error, 'OUT_OF_DATE') || tries === TRIES) throw error;
+      if (!hasCode(error, 'OUT_OF_DATE') || attempt === ATTEMPTS_MAX) throw error;
     }
   }
 }

@@ -1,16 +1,16 @@
 /** `swarm init`: creates a cluster. node.json is written last, and commits the membership. */
 import { X509Certificate } from 'node:crypto';
 import { isIPv6 } from 'node:net';
-import { HostSubnets } from '../../agent/network/host-subnets.js';
-import { rfc3339 } from '../../lib/clock.js';
-import { newId } from '../../lib/id.js';
-import { parseBlock, type Block } from '../../lib/ip.js';
-import { clusterWithIngress } from '../../manager/routes/allocator/ingress.js';
+import { HostSubnetWatcher } from '../../agent/network/host-subnets.js';
+import { formatRfc3339 } from '../../lib/clock.js';
+import { generateId } from '../../lib/id.js';
+import { parseBlock, type IpBlock } from '../../lib/ip.js';
+import { planNewCluster } from '../../manager/routes/allocator/ingress.js';
 import { createCluster } from '../../manager/access/ca/cluster.js';
 import { issueForSelf } from '../../manager/access/ca/sign.js';
 import { validateClusterSpec } from '../../manager/control/settings.js';
 import { validateAddressing } from '../../manager/rules/validate/addressing.js';
-import { hostAddressesOf } from '../../manager/rules/networks/node-addresses.js';
+import { listHostAddresses } from '../../manager/rules/networks/node-addresses.js';
 import type { StoreChange } from '../../manager/store/types.js';
 import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import type { InitResponseInput } from '../../proto/gen/swarm/v1/InitResponse.js';
@@ -20,24 +20,24 @@ import { readNodeCertificate } from '../../proto/rpc/certificate.js';
 import type { Cluster } from '../../proto/types.js';
 import { formatUnlockKey } from '../../proto/unlock-key.js';
 import { checkDataPathAddr } from '../address/data-path.js';
-import { advertiseAddress, listenAddress } from '../address/interfaces.js';
+import { resolveAdvertiseAddress, resolveListenAddress } from '../address/interfaces.js';
 import { saveIdentity } from '../identity/files.js';
 import { KeyFile } from '../keys/key-file.js';
-import { Member } from '../member.js';
+import { SwarmMember } from '../member.js';
 import type { MemberDependencies } from '../member/dependencies.js';
-import { claimFolder } from '../state/directory.js';
-import type { Membership } from './membership.js';
-import { nodeState } from './new-state.js';
+import { prepareStateDirectory } from '../state/directory.js';
+import type { HostMembership } from './membership.js';
+import { createNodeState } from './new-state.js';
 
 /** How long init waits until this node is ready for the next command. */
 export const INIT_WAIT_MS = 5_000;
 
 /** Throws ALREADY_IN_SWARM, and errors of the request. */
-export async function initSwarm(membership: Membership, request: InitRequest): Promise<InitResponseInput> {
+export async function initSwarm(membership: HostMembership, request: InitRequest): Promise<InitResponseInput> {
   membership.assertInactive();
-  const { member, cluster } = await foundCluster(membership.dependencies, request);
-  membership.adopt(member);
-  await member.isConnected(INIT_WAIT_MS); // a timeout is no error: the cluster exists even without an engine
+  const { member, cluster } = await bootstrapCluster(membership.dependencies, request);
+  membership.setMember(member);
+  await member.waitUntilConnected(INIT_WAIT_MS); // a timeout is no error: the cluster exists even without an engine
   const { worker_join_token, manager_join_token } = cluster.root_ca;
   return {
     node_id: member.identity.current.nodeId,
@@ -49,17 +49,17 @@ export async function initSwarm(membership: Membership, request: InitRequest): P
 }
 
 /** Creates a cluster with this host as its first manager. */
-async function foundCluster(
+async function bootstrapCluster(
   dependencies: MemberDependencies,
   request: InitRequest,
-): Promise<{ member: Member; cluster: Cluster }> {
+): Promise<{ member: SwarmMember; cluster: Cluster }> {
   const { stateDir, clock, random } = dependencies;
   const interfaces = dependencies.interfaces();
-  const listen = listenAddress(request.listen_addr, interfaces);
+  const listen = resolveListenAddress(request.listen_addr, interfaces);
   checkDataPathAddr(request.data_path_addr, interfaces);
-  const advertised = advertiseAddress(request.advertise_addr, listen, interfaces);
+  const advertised = resolveAdvertiseAddress(request.advertise_addr, listen, interfaces);
   const advertiseAddr = formatAddr(advertised);
-  const state = nodeState('manager', request, listen, advertiseAddr, [advertiseAddr]);
+  const state = createNodeState('manager', request, listen, advertiseAddr, [advertiseAddr]);
   if (request.spec) validateClusterSpec(request.spec);
   const addressing = {
     default_addr_pool: request.default_addr_pool,
@@ -67,9 +67,9 @@ async function foundCluster(
     data_path_port: request.data_path_port,
   };
   validateAddressing(addressing);
-  await claimFolder(stateDir);
+  await prepareStateDirectory(stateDir);
   const cluster = await createCluster({ spec: request.spec ?? {}, now: clock.now(), random, addressing });
-  const identity = await issueForSelf({ cluster, nodeId: newId(random), now: clock.now(), random });
+  const identity = await issueForSelf({ cluster, nodeId: generateId(random), now: clock.now(), random });
   const unlockKey = cluster.unlock_key.length > 0 ? cluster.unlock_key : undefined;
   const keys = await KeyFile.open(stateDir, unlockKey);
   await saveIdentity(stateDir, identity, keys.cipher);
@@ -79,20 +79,20 @@ async function foundCluster(
     id: identity.nodeId,
     spec: { role: 'manager', availability: request.availability },
     manager_status: { leader: true, reachability: 'reachable', addr: state.advertiseAddr },
-    certificate: { role: 'manager', certificate, not_after: rfc3339(notAfter) },
+    certificate: { role: 'manager', certificate, not_after: formatRfc3339(notAfter) },
   });
-  const founder = { hosts: hostAddressesOf(node), routed: await subnetsOfHost(dependencies) };
+  const founder = { hosts: listHostAddresses(node), routed: await listHostSubnets(dependencies) };
   const seed: StoreChange[] = [
-    ...clusterWithIngress(cluster, random, { ipv6: request.ipv6 || isIPv6(advertised.host), founder }),
+    ...planNewCluster(cluster, random, { ipv6: request.ipv6 || isIPv6(advertised.host), founder }),
     { action: 'create', kind: 'node', object: node },
   ];
-  const member = await Member.start(dependencies, state, identity, { seed, keys });
-  await member.record();
+  const member = await SwarmMember.start(dependencies, state, identity, { seed, keys });
+  await member.commitMembership();
   return { member, cluster };
 }
 
-async function subnetsOfHost(dependencies: MemberDependencies): Promise<Block[]> {
-  const subnets = new HostSubnets(dependencies);
-  await subnets.look();
-  return subnets.known.flatMap(({ subnet }) => parseBlock(subnet) ?? []);
+async function listHostSubnets(dependencies: MemberDependencies): Promise<IpBlock[]> {
+  const subnets = new HostSubnetWatcher(dependencies);
+  await subnets.refresh();
+  return subnets.subnets.flatMap(({ subnet }) => parseBlock(subnet) ?? []);
 }

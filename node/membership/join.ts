@@ -1,22 +1,27 @@
 /**
  * `swarm join`: makes this host a node of an existing cluster. node.json is written last, and commits the membership.
  */
-import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { JoinRequest } from '../../proto/gen/swarm/v1/JoinRequest.js';
 import type { JoinResponseInput } from '../../proto/gen/swarm/v1/JoinResponse.js';
 import { parseJoinToken } from '../../proto/join-token.js';
 import { formatAddr, type HostPort } from '../../proto/rpc/address.js';
 import { unary } from '../../proto/rpc/client.js';
-import { tlsInfoOf } from '../../proto/rpc/roots.js';
+import { computeTlsInfo } from '../../proto/rpc/roots.js';
 import { checkDataPathAddr } from '../address/data-path.js';
-import { advertiseTowards, listenAddress, parseHostPort, type InterfaceAddress } from '../address/interfaces.js';
+import {
+  resolveAdvertiseAddressForJoin,
+  resolveListenAddress,
+  parseHostPort,
+  type InterfaceAddress,
+} from '../address/interfaces.js';
 import { saveIdentity } from '../identity/files.js';
-import { join, withNodeCa } from '../identity/join.js';
-import { Member } from '../member.js';
+import { requestInitialIdentity, withNodeCa } from '../identity/join.js';
+import { SwarmMember } from '../member.js';
 import type { MemberDependencies } from '../member/dependencies.js';
-import { claimFolder } from '../state/directory.js';
-import type { Membership } from './membership.js';
-import { nodeState } from './new-state.js';
+import { prepareStateDirectory } from '../state/directory.js';
+import type { HostMembership } from './membership.js';
+import { createNodeState } from './new-state.js';
 
 /** How long a join waits until this node is ready for the next command. Docker's join waits as long. */
 const JOIN_WAIT_MS = 20_000;
@@ -25,36 +30,41 @@ const JOIN_WAIT_MS = 20_000;
  * Throws ALREADY_IN_SWARM, errors of the request, the manager's rejection of the token, and JOIN_PENDING or
  * MANAGER_PENDING if the join continues in the background.
  */
-export async function joinSwarm(membership: Membership, request: JoinRequest): Promise<JoinResponseInput> {
+export async function joinSwarm(membership: HostMembership, request: JoinRequest): Promise<JoinResponseInput> {
   membership.assertNotBlocked();
-  const known = membership.member;
-  const member = known ?? (await joinCluster(membership.dependencies, request));
-  if (known) await learnManager(known, request);
+  const existingMember = membership.member;
+  const member = existingMember ?? (await joinCluster(membership.dependencies, request));
+  if (existingMember) await addManagerToMember(existingMember, request);
   else {
-    membership.adopt(member);
-    await untilJoined(member);
+    membership.setMember(member);
+    await waitUntilJoined(member);
   }
   const { nodeId, role } = member.identity.current;
-  return { node_id: nodeId, role, known_already: known !== undefined };
+  return { node_id: nodeId, role, known_already: existingMember !== undefined };
 }
 
 /**
  * Makes this host a node of the cluster that `request.remote_addr` belongs to, with the role of the token. It starts as
  * a worker. With a manager's certificate it then becomes a manager like any promoted node (role-reconciler.ts).
  */
-async function joinCluster(dependencies: MemberDependencies, request: JoinRequest): Promise<Member> {
+async function joinCluster(dependencies: MemberDependencies, request: JoinRequest): Promise<SwarmMember> {
   const { stateDir, clock } = dependencies;
   const interfaces = dependencies.interfaces();
-  const remoteAddr = remoteAddress(request);
-  const listen = listenAddress(request.listen_addr, interfaces);
+  const remoteAddr = parseRemoteAddress(request);
+  const listen = resolveListenAddress(request.listen_addr, interfaces);
   checkDataPathAddr(request.data_path_addr, interfaces);
-  const advertiseAddr = await joinAddress(remoteAddr, request.advertise_addr, listen, interfaces);
-  const state = nodeState('worker', { ...request, data_path_port: 0 }, listen, advertiseAddr, [remoteAddr]);
-  await claimFolder(stateDir);
-  const identity = await join({ remoteAddr, token: request.token, availability: request.availability, clock });
+  const advertiseAddr = await resolveJoinAddress(remoteAddr, request.advertise_addr, listen, interfaces);
+  const state = createNodeState('worker', { ...request, data_path_port: 0 }, listen, advertiseAddr, [remoteAddr]);
+  await prepareStateDirectory(stateDir);
+  const identity = await requestInitialIdentity({
+    remoteAddr,
+    token: request.token,
+    availability: request.availability,
+    clock,
+  });
   await saveIdentity(stateDir, identity);
-  const member = await Member.start(dependencies, state, identity);
-  await member.record();
+  const member = await SwarmMember.start(dependencies, state, identity);
+  await member.commitMembership();
   return member;
 }
 
@@ -64,26 +74,26 @@ async function joinCluster(dependencies: MemberDependencies, request: JoinReques
  * TOKEN_FORMAT, ALREADY_IN_SWARM if the token is for another cluster, and UNREACHABLE if no manager of this cluster
  * responds at the address with a valid certificate.
  */
-async function learnManager(member: Member, request: JoinRequest): Promise<void> {
-  const remoteAddr = remoteAddress(request);
+async function addManagerToMember(member: SwarmMember, request: JoinRequest): Promise<void> {
+  const remoteAddr = parseRemoteAddress(request);
   const { identity } = member;
-  if (!tlsInfoOf(identity.current).roots.includes(parseJoinToken(request.token).digest)) {
+  if (!computeTlsInfo(identity.current).roots.includes(parseJoinToken(request.token).digest)) {
     throw swarmError('ALREADY_IN_SWARM', {});
   }
   await withNodeCa({ addr: remoteAddr, identity }, (client) => unary(client, 'GetRootCaCertificate', {}));
-  await member.learnManager(remoteAddr);
+  await member.addManagerAddress(remoteAddr);
 }
 
 /** Waits until a node that has just joined has the role of its token. Throws JOIN_PENDING, MANAGER_PENDING. */
-async function untilJoined(member: Member): Promise<void> {
+async function waitUntilJoined(member: SwarmMember): Promise<void> {
   if (member.identity.current.role === 'manager') {
-    if (await member.isVoter(JOIN_WAIT_MS)) return;
-    throw swarmError('MANAGER_PENDING', { why: messageOf(member.error ?? 'it is still copying the state') });
+    if (await member.waitUntilVoter(JOIN_WAIT_MS)) return;
+    throw swarmError('MANAGER_PENDING', { why: getErrorMessage(member.error ?? 'it is still copying the state') });
   }
-  if (!(await member.isConnected(JOIN_WAIT_MS))) throw swarmError('JOIN_PENDING', {});
+  if (!(await member.waitUntilConnected(JOIN_WAIT_MS))) throw swarmError('JOIN_PENDING', {});
 }
 
-function remoteAddress({ remote_addr }: JoinRequest): string {
+function parseRemoteAddress({ remote_addr }: JoinRequest): string {
   if (remote_addr === '')
     throw swarmError('MISSING_FIELD', { field: 'remote address', expected: 'HOST:PORT of a manager' });
   return formatAddr(parseHostPort(remote_addr, 'remote address'));
@@ -93,14 +103,14 @@ function remoteAddress({ remote_addr }: JoinRequest): string {
  * Returns the address to advertise, or "" for a node with several addresses and no route to its managers. Such a node
  * can still be a worker, and needs an address only when it is promoted.
  */
-async function joinAddress(
+async function resolveJoinAddress(
   remoteAddr: string,
   flag: string,
   listen: HostPort,
   interfaces: readonly InterfaceAddress[],
 ): Promise<string> {
   try {
-    return formatAddr(await advertiseTowards([remoteAddr], flag, listen, interfaces));
+    return formatAddr(await resolveAdvertiseAddressForJoin([remoteAddr], flag, listen, interfaces));
   } catch (error) {
     if (hasCode(error, 'ADDRESS_UNCLEAR')) return '';
     throw error;

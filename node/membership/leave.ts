@@ -2,26 +2,26 @@
 import { TaskFolder } from '../../agent/dependencies/folder.js';
 import { removeProxy, removeProxyFolder } from '../../agent/ingress/host.js';
 import { removeAllContainers, removeAllNetworks } from '../../agent/remove-all.js';
-import { dataOnHost } from '../../agent/volumes/host-data.js';
+import { findHostData } from '../../agent/volumes/host-data.js';
 import { EngineClient } from '../../engine/client.js';
 import { NODE_LABEL } from '../../engine/labels.js';
-import { isOfTask, ownKindOf } from '../../engine/own-containers.js';
-import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
-import { leaveWarnings } from '../../model/warnings/leave.js';
+import { isTaskContainer, classifyOwnContainer } from '../../engine/own-containers.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
+import { listLeaveWarnings } from '../../model/warnings/leave.js';
 import type { LeaveRequest } from '../../proto/gen/swarm/v1/LeaveRequest.js';
 import type { LeaveResponseInput } from '../../proto/gen/swarm/v1/LeaveResponse.js';
-import { certifiedNode } from '../identity/files.js';
-import type { Member } from '../member.js';
+import { readCertifiedNodeId } from '../identity/files.js';
+import type { SwarmMember } from '../member.js';
 import type { MemberDependencies } from '../member/dependencies.js';
 import { clearNodeState, loadNodeState } from '../state/directory.js';
-import type { Membership } from './membership.js';
-import { outlookWithoutOne } from './quorum-outlook.js';
+import type { HostMembership } from './membership.js';
+import { describeQuorumAfterLeave } from './quorum-outlook.js';
 
 /** How long a leaving manager waits until the others have removed it. Handing over the leadership takes much less. */
 const STEP_DOWN_MS = 15_000;
 
 /** Throws NOT_IN_SWARM. Without `force`: SWARM_LOCKED, and on a manager LAST_MANAGER, LEAVE_AS_MANAGER. */
-export async function leaveSwarm(membership: Membership, { force }: LeaveRequest): Promise<LeaveResponseInput> {
+export async function leaveSwarm(membership: HostMembership, { force }: LeaveRequest): Promise<LeaveResponseInput> {
   const { member, blocked, dependencies } = membership;
   if (!force) membership.assertNotBlocked();
   if (blocked) {
@@ -34,31 +34,44 @@ export async function leaveSwarm(membership: Membership, { force }: LeaveRequest
   // Fail early if the engine is down. Leaving needs it, and a manager that then stays must not have been demoted.
   await dependencies.engine.info();
   const { nodeId } = member.identity.current;
-  const isLast = member.state.role === 'manager' && !isOneOfSeveral(member);
+  const isLastManager = member.state.role === 'manager' && !isOneOfSeveralManagers(member);
   // A clone (a machine with a copied state directory) holds no data that the original node's tasks need.
-  const warnings = member.isCopy ? [] : await dataWarnings(dependencies, nodeId, isLast);
+  const warnings = member.isCopy ? [] : await listDataWarnings(dependencies, nodeId, isLastManager);
   // The raft group counts on the original machine, not on its clone.
-  const isCounted = isOneOfSeveral(member) && !member.isCopy;
-  const why = isCounted ? await member.stepDown(STEP_DOWN_MS) : undefined;
+  const needsDemotion = isOneOfSeveralManagers(member) && !member.isCopy;
+  const demotionFailure = needsDemotion ? await member.stepDown(STEP_DOWN_MS) : undefined;
   const networks = await member.leave().catch(async (error: unknown) => {
     await membership.restart(member); // the node is still a member, and needs its agent back
     throw error;
   });
-  membership.dismiss();
+  membership.clearMember();
   await clearNodeState(dependencies.stateDir);
-  return { notice: whatStays({ networks, ...(why !== undefined && { countedOn: { nodeId, why } }) }), warnings };
+  return {
+    notice: describeLeftovers({
+      networks,
+      ...(demotionFailure !== undefined && { countedOn: { nodeId, why: demotionFailure } }),
+    }),
+    warnings,
+  };
 }
 
 /**
  * Warns about data that stays on this host. Call this before the containers are removed. A failure only adds a warning.
  */
-async function dataWarnings(host: MemberDependencies, nodeId: string | undefined, isLast: boolean): Promise<string[]> {
-  if (host.engineAddr === undefined) return [];
+async function listDataWarnings(
+  dependencies: MemberDependencies,
+  nodeId: string | undefined,
+  isLastManager: boolean,
+): Promise<string[]> {
+  if (dependencies.engineAddr === undefined) return [];
   try {
-    const client = new EngineClient(host.engineAddr, { guard: host.engine.unit?.guard, keepAlive: false });
-    return leaveWarnings(await dataOnHost(client, nodeId), { isLast });
+    const client = new EngineClient(dependencies.engineAddr, {
+      guard: dependencies.engine.unit?.guard,
+      keepAlive: false,
+    });
+    return listLeaveWarnings(await findHostData(client, nodeId), { isLast: isLastManager });
   } catch (error) {
-    return [`volumes stay on this host, but they could not be listed: ${messageOf(error)}`];
+    return [`volumes stay on this host, but they could not be listed: ${getErrorMessage(error)}`];
   }
 }
 
@@ -67,33 +80,35 @@ async function dataWarnings(host: MemberDependencies, nodeId: string | undefined
  * networks, and then its state. It cannot inform the other managers. Returns notices about what remains. Throws the
  * errors of removeAllContainers, and SECRETS_UNAVAILABLE.
  */
-async function leaveBlocked(host: MemberDependencies, blocked: SwarmError): Promise<LeaveResponseInput> {
-  const { stateDir, tasksDir, proxyDir, engine } = host;
-  const nodeId = await unlessDamaged(certifiedNode(stateDir));
-  const { managers = [], advertiseAddr } = (await unlessDamaged(loadNodeState(stateDir))) ?? {};
+async function leaveBlocked(dependencies: MemberDependencies, blocked: SwarmError): Promise<LeaveResponseInput> {
+  const { stateDir, tasksDir, proxyDir, engine } = dependencies;
+  const nodeId = await ignoreDamage(readCertifiedNodeId(stateDir));
+  const { managers = [], advertiseAddr } = (await ignoreDamage(loadNodeState(stateDir))) ?? {};
   const isLocked = blocked.code === 'SWARM_LOCKED';
   const hasOthers = managers.some((addr) => addr !== advertiseAddr);
-  const warnings = await dataWarnings(host, nodeId, managers.length > 0 && !hasOthers);
-  const left: Left = {};
+  const warnings = await listDataWarnings(dependencies, nodeId, managers.length > 0 && !hasOthers);
+  const leftovers: Leftovers = {};
   if (nodeId === undefined) {
-    const all = await engine.listContainers({});
-    const ofSwarms = all.filter((each) => each.labels[NODE_LABEL] !== undefined && isOfTask(each));
-    const proxies = all.filter((each) => ownKindOf(each) === 'proxy');
-    left.containers = [...ofSwarms, ...proxies].map(({ id }) => id);
+    const containers = await engine.listContainers({});
+    const taskContainers = containers.filter(
+      (container) => container.labels[NODE_LABEL] !== undefined && isTaskContainer(container),
+    );
+    const proxies = containers.filter((container) => classifyOwnContainer(container) === 'proxy');
+    leftovers.containers = [...taskContainers, ...proxies].map(({ id }) => id);
     if (proxyDir !== undefined) await removeProxyFolder(proxyDir);
   } else {
     if (proxyDir !== undefined) await removeProxy({ engine, nodeId, proxyDir });
-    await removeAllContainers(engine, nodeId, host.log);
-    left.networks = await removeAllNetworks({ ...host, nodeId });
-    if (hasOthers) left.countedOn = { nodeId, why: isLocked ? 'it was locked' : 'its files are damaged' };
+    await removeAllContainers(engine, nodeId, dependencies.log);
+    leftovers.networks = await removeAllNetworks({ ...dependencies, nodeId });
+    if (hasOthers) leftovers.countedOn = { nodeId, why: isLocked ? 'it was locked' : 'its files are damaged' };
   }
   await new TaskFolder({ path: tasksDir }).remove();
   await clearNodeState(stateDir);
-  return { notice: whatStays(left), warnings };
+  return { notice: describeLeftovers(leftovers), warnings };
 }
 
 /** Returns undefined if the file is damaged or has an unknown format. */
-async function unlessDamaged<T>(reading: Promise<T>): Promise<T | undefined> {
+async function ignoreDamage<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
   } catch (error) {
@@ -103,21 +118,21 @@ async function unlessDamaged<T>(reading: Promise<T>): Promise<T | undefined> {
 }
 
 /** Whether this is one of several managers, and so counts toward their quorum. */
-function isOneOfSeveral({ manager, state }: Member): boolean {
+function isOneOfSeveralManagers({ manager, state }: SwarmMember): boolean {
   return manager ? manager.standing.managers > 1 : state.role === 'manager';
 }
 
 /** Throws LAST_MANAGER or LEAVE_AS_MANAGER on a manager. */
-function assertMayLeave({ manager, state, identity }: Member): void {
+function assertMayLeave({ manager, state, identity }: SwarmMember): void {
   if (state.role !== 'manager') return;
   const standing = manager?.standing;
   if (standing?.managers === 1) throw swarmError('LAST_MANAGER', {});
-  const outlook = standing === undefined ? 'The others count on it.' : outlookWithoutOne(standing);
+  const outlook = standing === undefined ? 'The others count on it.' : describeQuorumAfterLeave(standing);
   throw swarmError('LEAVE_AS_MANAGER', { outlook, id: identity.current.nodeId });
 }
 
 /** What could not be removed. */
-interface Left {
+interface Leftovers {
   /** Names of networks on this host. */
   networks?: string;
   /** Ids of the containers, if the node no longer knows its own id. */
@@ -127,7 +142,7 @@ interface Left {
 }
 
 /** Tells the administrator how to remove what is left. "" if nothing is. */
-function whatStays({ networks = '', containers = [], countedOn }: Left): string {
+function describeLeftovers({ networks = '', containers = [], countedOn }: Leftovers): string {
   const notices: string[] = [];
   if (countedOn)
     notices.push(

@@ -7,14 +7,14 @@
  */
 import type { StopReason } from '../../agent/agent.js';
 import { assert } from '../../lib/assert.js';
-import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Manager } from '../../manager/manager.js';
-import { hereNow, unlessCopied } from '../address/watch.js';
-import { Member } from '../member.js';
+import { applyAddressChange, detectClone } from '../address/watch.js';
+import { SwarmMember } from '../member.js';
 import type { MemberDependencies } from '../member/dependencies.js';
-import type { Part } from '../parts.js';
+import type { LifecyclePart } from '../parts.js';
 import { saveNodeState } from '../state/directory.js';
-import { isBlocked, openMembership } from './resume.js';
+import { isBlockingError, loadMembership } from './resume.js';
 
 export interface MembershipWatcher {
   /** Called when this host has become a member, or has resumed its membership. */
@@ -23,17 +23,17 @@ export interface MembershipWatcher {
   onRemoteReads?: MemberDependencies['onRemoteReads'];
 }
 
-export class Membership implements Part {
+export class HostMembership implements LifecyclePart {
   /** What a new SwarmMember needs. */
   readonly dependencies: MemberDependencies;
   readonly #watchers: MembershipWatcher[] = [];
-  #member: Member | undefined;
-  #blocked: SwarmError | undefined;
-  #changing: string | undefined;
+  #member: SwarmMember | undefined;
+  #blockingError: SwarmError | undefined;
+  #currentChange: string | undefined;
 
-  constructor(host: Omit<MemberDependencies, keyof MembershipWatcher>) {
+  constructor(dependencies: Omit<MemberDependencies, keyof MembershipWatcher>) {
     this.dependencies = {
-      ...host,
+      ...dependencies,
       onManager: (manager) => this.#watchers.forEach((watcher) => watcher.onManager?.(manager)),
       onRemoteReads: () => this.#watchers.forEach((watcher) => watcher.onRemoteReads?.()),
     };
@@ -50,33 +50,33 @@ export class Membership implements Part {
     this.#watchers.push(watcher);
   }
 
-  get member(): Member | undefined {
+  get member(): SwarmMember | undefined {
     return this.#member;
   }
   /** Why the membership in the state directory is not in use: it is locked, or one of its files is damaged. */
   get blocked(): SwarmError | undefined {
-    return this.#blocked;
+    return this.#blockingError;
   }
   get isChanging(): boolean {
-    return this.#changing !== undefined;
+    return this.#currentChange !== undefined;
   }
 
   /** Returns this host's manager. Throws the error of `createNoManagerError` if none is running. */
-  manager(): Manager {
+  requireManager(): Manager {
     const manager = this.#member?.manager;
-    if (!manager) throw this.whyNoManager();
+    if (!manager) throw this.createNoManagerError();
     return manager;
   }
-  whyNoManager(): SwarmError {
-    if (!this.#member) return this.#blocked ?? swarmError('NO_MANAGER', {});
+  createNoManagerError(): SwarmError {
+    if (!this.#member) return this.#blockingError ?? swarmError('NO_MANAGER', {});
     const { error, state } = this.#member;
     if (error instanceof SwarmError && error.code === 'NODE_REMOVED') return error;
     return state.role === 'manager' && error
-      ? swarmError('MANAGER_DOWN', { why: messageOf(error) })
+      ? swarmError('MANAGER_DOWN', { why: getErrorMessage(error) })
       : swarmError('NOT_A_MANAGER', {});
   }
   assertNotBlocked(): void {
-    if (this.#blocked) throw this.#blocked;
+    if (this.#blockingError) throw this.#blockingError;
   }
   assertInactive(): void {
     this.assertNotBlocked();
@@ -84,28 +84,28 @@ export class Membership implements Part {
   }
 
   /** Runs a change of the membership, which may use the methods below. Throws MEMBERSHIP_BUSY if another is running. */
-  async change<T>(what: string, run: () => Promise<T>): Promise<T> {
-    if (this.#changing) throw swarmError('MEMBERSHIP_BUSY', { what: this.#changing });
-    this.#changing = what;
+  async change<T>(description: string, run: () => Promise<T>): Promise<T> {
+    if (this.#currentChange) throw swarmError('MEMBERSHIP_BUSY', { what: this.#currentChange });
+    this.#currentChange = description;
     try {
       return await run();
     } finally {
-      this.#changing = undefined;
+      this.#currentChange = undefined;
     }
   }
 
-  adopt(member: Member): void {
+  setMember(member: SwarmMember): void {
     assert(!this.#member, 'a host is a member of one cluster');
     this.#member = member;
     for (const watcher of this.#watchers) watcher.onMember?.();
   }
   /** Forgets the member, which must have stopped. */
-  dismiss(): void {
+  clearMember(): void {
     this.#member = undefined;
   }
   /** Call this when the reason for `blocked` is gone. */
   unblock(): void {
-    this.#blocked = undefined;
+    this.#blockingError = undefined;
   }
 
   /**
@@ -114,21 +114,21 @@ export class Membership implements Part {
    */
   async resume(unlockKey?: Uint8Array): Promise<void> {
     const { dependencies } = this;
-    const opened = await openMembership(dependencies, unlockKey);
+    const opened = await loadMembership(dependencies, unlockKey);
     if (!opened) return;
     const { state: stored, identity, keys } = opened;
-    const state = await unlessCopied(stored, hereNow(stored, dependencies), identity, dependencies);
+    const state = await detectClone(stored, applyAddressChange(stored, dependencies), identity, dependencies);
     if (state !== stored) {
       await saveNodeState(dependencies.stateDir, state).catch((error: unknown) =>
         dependencies.log.error(
-          { reason: messageOf(error) },
+          { reason: getErrorMessage(error) },
           'cannot save the new address of this host: the next start detects it again',
         ),
       );
     }
-    const member = await Member.start(dependencies, state, identity, { keys });
-    this.adopt(member);
-    await member.resumed();
+    const member = await SwarmMember.start(dependencies, state, identity, { keys });
+    this.setMember(member);
+    await member.finishResume();
   }
 
   /** Like `resume`, but a membership that is locked or damaged becomes `blocked`. */
@@ -136,8 +136,8 @@ export class Membership implements Part {
     try {
       await this.resume();
     } catch (error) {
-      if (!isBlocked(error)) throw error;
-      this.#blocked = error;
+      if (!isBlockingError(error)) throw error;
+      this.#blockingError = error;
       this.dependencies.log.error({ code: error.code }, error.message);
     }
   }
@@ -156,10 +156,10 @@ export class Membership implements Part {
   }
 
   /** Stops whatever still runs of the member, and resumes it from the state directory. Containers keep running. */
-  async restart(member: Member, reason?: StopReason): Promise<void> {
+  async restart(member: SwarmMember, reason?: StopReason): Promise<void> {
     const { unlockKey } = member.keys ?? {};
     await member.stop(reason);
-    this.dismiss();
+    this.clearMember();
     await this.resumeOrExit(unlockKey);
   }
 }

@@ -3,12 +3,12 @@ import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import { formatAddr, type HostPort } from '../../proto/rpc/address.js';
 import type { NodeState } from '../state/directory.js';
 
-type Addresses = Pick<InitRequest, 'listen_addr' | 'data_path_addr' | 'data_path_port'>;
+type AddressFlags = Pick<InitRequest, 'listen_addr' | 'data_path_addr' | 'data_path_port'>;
 
 /** Returns the initial content of node.json for a new membership. */
-export function nodeState(
+export function createNodeState(
   role: NodeState['role'],
-  request: Addresses,
+  request: AddressFlags,
   listen: HostPort,
   advertiseAddr: string,
   managers: string[],

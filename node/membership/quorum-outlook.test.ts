@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { outlookWithoutOne } from './quorum-outlook.js';
+import { describeQuorumAfterLeave } from './quorum-outlook.js';
 
 test('outlook: describes the majority without one manager that was not demoted', () => {
   const cases: [number, RegExp][] = [
@@ -10,6 +10,7 @@ test('outlook: describes the majority without one manager that was not demoted',
     [5, /^It leaves 4 of 5 managers, of which 3 must keep answering: 1 more may fail/],
     [7, /^It leaves 6 of 7 managers, of which 4 must keep answering: 2 more may fail/],
   ];
-  for (const [managers, expected] of cases) assert.match(outlookWithoutOne({ managers, quorum: true }), expected);
-  assert.match(outlookWithoutOne({ managers: 3, quorum: false }), /^Fewer than 2 of 3 managers agree/);
+  for (const [managers, expected] of cases)
+    assert.match(describeQuorumAfterLeave({ managers, quorum: true }), expected);
+  assert.match(describeQuorumAfterLeave({ managers: 3, quorum: false }), /^Fewer than 2 of 3 managers agree/);
 });

@@ -9,17 +9,17 @@
  */
 import type { Engine } from '../../agent/engine/engine.js';
 import { NODE_LABEL } from '../../engine/labels.js';
-import { isOfTask } from '../../engine/own-containers.js';
+import { isTaskContainer } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
-import { newId } from '../../lib/id.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { generateId } from '../../lib/id.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { issueForSelf } from '../../manager/access/ca/sign.js';
 import type { ManagerKeys } from '../../manager/cluster/members/keys.js';
 import { openBackup } from '../../manager/cluster/recovery/backup.js';
-import { forceNewCluster, foundRestored } from '../../manager/cluster/recovery/offline.js';
-import { managerName, otherManagers } from '../../manager/cluster/recovery/sole-manager.js';
+import { forceNewCluster, bootstrapFromBackup } from '../../manager/cluster/recovery/offline.js';
+import { formatManagerName, listOtherManagers } from '../../manager/cluster/recovery/sole-manager.js';
 import type { StoreView } from '../../manager/store/types.js';
 import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import type { RestoreOptions } from '../../proto/gen/swarm/v1/RestoreOptions.js';
@@ -29,12 +29,12 @@ import type { Identity } from '../../proto/rpc/identity.js';
 import type { Cluster } from '../../proto/types.js';
 import { parseUnlockKey } from '../../proto/unlock-key.js';
 import { checkDataPathAddr } from '../address/data-path.js';
-import { advertiseAddress, listenAddress, type InterfaceAddress } from '../address/interfaces.js';
-import { interfaceOf } from '../address/moved-host.js';
+import { resolveAdvertiseAddress, resolveListenAddress, type InterfaceAddress } from '../address/interfaces.js';
+import { findInterfaceName } from '../address/moved-host.js';
 import { saveIdentity } from '../identity/files.js';
 import { KeyFile } from '../keys/key-file.js';
-import { claimFolder, raftFolder, saveNodeState, type NodeState } from '../state/directory.js';
-import { nodeState } from './new-state.js';
+import { prepareStateDirectory, getRaftFolder, saveNodeState, type NodeState } from '../state/directory.js';
+import { createNodeState } from './new-state.js';
 
 export interface RecoveryDependencies {
   stateDir: string;
@@ -48,7 +48,7 @@ export interface RecoveryDependencies {
  * Returns the node.json of a manager that continues alone, with the requested addresses, or else its current ones.
  * Throws RECOVERY_ON_WORKER, and errors for invalid addresses.
  */
-export function aloneState(
+export function buildSoleManagerState(
   state: NodeState,
   request: Pick<InitRequest, 'listen_addr' | 'advertise_addr' | 'data_path_addr' | 'data_path_port'>,
   interfaces: readonly InterfaceAddress[],
@@ -56,16 +56,16 @@ export function aloneState(
   if (state.role !== 'manager') throw swarmError('RECOVERY_ON_WORKER', {});
   const { listen_addr, advertise_addr, data_path_addr, data_path_port } = request;
   checkDataPathAddr(data_path_addr, interfaces);
-  const listen = listen_addr === '' ? parseAddr(state.listenAddr) : listenAddress(listen_addr, interfaces);
+  const listen = listen_addr === '' ? parseAddr(state.listenAddr) : resolveListenAddress(listen_addr, interfaces);
   const advertiseAddr =
     listen_addr === '' && advertise_addr === ''
       ? state.advertiseAddr
-      : formatAddr(advertiseAddress(advertise_addr, listen, interfaces));
+      : formatAddr(resolveAdvertiseAddress(advertise_addr, listen, interfaces));
   return {
     ...state,
     listenAddr: formatAddr(listen),
     advertiseAddr,
-    advertiseInterface: interfaceOf(advertiseAddr, interfaces),
+    advertiseInterface: findInterfaceName(advertiseAddr, interfaces),
     dataPathAddr: data_path_addr || state.dataPathAddr,
     dataPathPort: data_path_port || state.dataPathPort,
     isCopy: false, // this machine now is the node, even if it was a clone
@@ -77,24 +77,24 @@ export function aloneState(
  * Returns a node.json for a manager that has lost only that file. The request must contain the addresses, as for
  * `init`. Throws for invalid addresses.
  */
-export function rebuiltState(request: InitRequest, interfaces: readonly InterfaceAddress[]): NodeState {
-  const listen = listenAddress(request.listen_addr, interfaces);
+export function recreateNodeState(request: InitRequest, interfaces: readonly InterfaceAddress[]): NodeState {
+  const listen = resolveListenAddress(request.listen_addr, interfaces);
   checkDataPathAddr(request.data_path_addr, interfaces);
-  const advertiseAddr = formatAddr(advertiseAddress(request.advertise_addr, listen, interfaces));
-  return nodeState('manager', request, listen, advertiseAddr, [advertiseAddr]);
+  const advertiseAddr = formatAddr(resolveAdvertiseAddress(request.advertise_addr, listen, interfaces));
+  return createNodeState('manager', request, listen, advertiseAddr, [advertiseAddr]);
 }
 
 /**
  * `swarm init --force-new-cluster`. `former`: the previous other managers. Throws RECOVERY_NO_STATE,
  * RAFT_STORAGE_CORRUPT.
  */
-export async function rebuildAlone(
+export async function rebuildAsSoleManager(
   { stateDir, clock, random, log }: RecoveryDependencies,
   { state, identity, keys }: { state: NodeState; identity: Identity; keys: ManagerKeys },
 ): Promise<{ cluster: Cluster; former: string[] }> {
   const { nodeId, certificatePem } = identity;
   const survivor = { nodeId, addr: state.advertiseAddr, certificatePem };
-  const rebuilt = await forceNewCluster({ dir: raftFolder(stateDir), keys, clock, random }, survivor);
+  const rebuilt = await forceNewCluster({ dir: getRaftFolder(stateDir), keys, clock, random }, survivor);
   log.warn({ former: rebuilt.former }, 'the cluster continues with this manager alone');
   await saveNodeState(stateDir, state);
   return rebuilt;
@@ -110,33 +110,33 @@ export async function restoreCluster(
   options: RestoreOptions,
   file: Uint8Array,
   interfaces: readonly InterfaceAddress[],
-  makeRoom: () => Promise<string>,
+  setDamagedStateAside: () => Promise<string>,
 ): Promise<RestoreResponseInput> {
-  const listen = listenAddress(options.listen_addr, interfaces);
+  const listen = resolveListenAddress(options.listen_addr, interfaces);
   checkDataPathAddr(options.data_path_addr, interfaces);
-  const advertiseAddr = formatAddr(advertiseAddress(options.advertise_addr, listen, interfaces));
-  const unlocking = options.unlock_key === '' ? {} : { unlockKey: parseUnlockKey(options.unlock_key) };
-  const { store, cluster, unlockKey } = await openBackup(file, { path: options.file, clock, ...unlocking });
+  const advertiseAddr = formatAddr(resolveAdvertiseAddress(options.advertise_addr, listen, interfaces));
+  const unlockOptions = options.unlock_key === '' ? {} : { unlockKey: parseUnlockKey(options.unlock_key) };
+  const { store, cluster, unlockKey } = await openBackup(file, { path: options.file, clock, ...unlockOptions });
 
-  const formerId = await nodeOfHost(engine, store.view, log);
-  const nodeId = formerId ?? newId(random);
-  const others = otherManagers(store.view, nodeId);
-  const managers = otherManagers(store.view, '').flatMap(({ manager_status: status }) => status?.addr || []);
+  const formerId = await findFormerNodeId(engine, store.view, log);
+  const nodeId = formerId ?? generateId(random);
+  const others = listOtherManagers(store.view, nodeId);
+  const managers = listOtherManagers(store.view, '').flatMap(({ manager_status: status }) => status?.addr || []);
 
-  const set_aside = await makeRoom();
-  await claimFolder(stateDir);
+  const set_aside = await setDamagedStateAside();
+  await prepareStateDirectory(stateDir);
   const identity = await issueForSelf({ cluster, nodeId, now: clock.now(), random });
   const keys = await KeyFile.open(stateDir, unlockKey);
   await saveIdentity(stateDir, identity, keys.cipher);
   const { certificatePem } = identity;
   const survivor = { nodeId, addr: advertiseAddr, certificatePem, availability: options.availability };
-  await foundRestored({ dir: raftFolder(stateDir), keys, clock, random }, survivor, store);
-  await saveNodeState(stateDir, nodeState('manager', options, listen, advertiseAddr, [advertiseAddr]));
+  await bootstrapFromBackup({ dir: getRaftFolder(stateDir), keys, clock, random }, survivor, store);
+  await saveNodeState(stateDir, createNodeState('manager', options, listen, advertiseAddr, [advertiseAddr]));
   return {
     node_id: nodeId,
     advertise_addr: advertiseAddr,
     same_node: formerId !== undefined,
-    former_managers: others.map(managerName),
+    former_managers: others.map(formatManagerName),
     known_addrs: managers,
     set_aside,
   };
@@ -147,7 +147,7 @@ export async function restoreCluster(
  * containers keep running. Any other host becomes a new node: the node that made the backup may be alive, and two
  * machines must never act as one node.
  */
-async function nodeOfHost(
+async function findFormerNodeId(
   engine: Pick<Engine, 'listContainers'>,
   view: StoreView,
   log: Log,
@@ -155,11 +155,14 @@ async function nodeOfHost(
   try {
     // An image that `docker commit` made from a task's container keeps the labels, so other containers may carry the
     // labels of another node.
-    const containers = (await engine.listContainers({})).filter(isOfTask);
+    const containers = (await engine.listContainers({})).filter(isTaskContainer);
     const ids = containers.map(({ labels }) => labels[NODE_LABEL] ?? '');
     return ids.find((id) => view.nodes.get(id));
   } catch (error) {
-    log.warn({ reason: messageOf(error) }, 'the engine does not answer: this host becomes a new node of its swarm');
+    log.warn(
+      { reason: getErrorMessage(error) },
+      'the engine does not answer: this host becomes a new node of its swarm',
+    );
     return undefined;
   }
 }

@@ -4,40 +4,40 @@
  */
 import { existsSync } from 'node:fs';
 import { must } from '../../lib/assert.js';
-import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
-import { volumeRecords } from '../../model/warnings/volume-facts.js';
-import { recoveryWarnings } from '../../model/warnings/recovery.js';
+import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
+import { fetchVolumeRecords } from '../../model/warnings/volume-context.js';
+import { listRecoveryWarnings } from '../../model/warnings/recovery.js';
 import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import type { InitResponseInput } from '../../proto/gen/swarm/v1/InitResponse.js';
 import type { RestoreOptions } from '../../proto/gen/swarm/v1/RestoreOptions.js';
 import type { RestoreResponseInput } from '../../proto/gen/swarm/v1/RestoreResponse.js';
 import { parseUnlockKey } from '../../proto/unlock-key.js';
-import { otherManagers } from '../address/known-managers.js';
+import { listOtherManagers } from '../address/known-managers.js';
 import { KeyFile } from '../keys/key-file.js';
-import { logDamaged, restoreFailed } from '../state/damage.js';
-import { isBereft, raftFolder, saveNodeState, setAside } from '../state/directory.js';
+import { toLogDamagedError, toRestoreError } from '../state/damage.js';
+import { hasLostNodeFile, getRaftFolder, saveNodeState, setStateAside } from '../state/directory.js';
 import { INIT_WAIT_MS } from './init.js';
-import type { Membership } from './membership.js';
-import { aloneState, rebuildAlone, rebuiltState, restoreCluster } from './rebuild-state.js';
+import type { HostMembership } from './membership.js';
+import { buildSoleManagerState, rebuildAsSoleManager, recreateNodeState, restoreCluster } from './rebuild-state.js';
 
 /** `swarm init --force-new-cluster`. The member is resumed afterwards, even if the recovery failed. */
-export async function continueAlone(membership: Membership, request: InitRequest): Promise<InitResponseInput> {
+export async function forceNewSwarm(membership: HostMembership, request: InitRequest): Promise<InitResponseInput> {
   await replaceLostNodeFile(membership, request);
   membership.assertNotBlocked();
   const { member, dependencies } = membership;
   if (!member) throw swarmError('RECOVERY_NO_STATE', {});
-  const state = aloneState(member.state, request, dependencies.interfaces());
+  const state = buildSoleManagerState(member.state, request, dependencies.interfaces());
   const identity = member.identity.current;
-  const others = otherManagers(member.state);
+  const others = listOtherManagers(member.state);
   const keys = member.keys ?? (await KeyFile.open(dependencies.stateDir));
   await member.stop();
-  membership.dismiss();
-  const { cluster, former } = await rebuildAlone(dependencies, { state, identity, keys })
+  membership.clearMember();
+  const { cluster, former } = await rebuildAsSoleManager(dependencies, { state, identity, keys })
     .catch((error: unknown) => {
-      throw logDamaged(error, identity.nodeId, others);
+      throw toLogDamagedError(error, identity.nodeId, others);
     })
     .finally(() => membership.resumeOrExit(keys.unlockKey));
-  await assertManages(membership);
+  await assertManagerRunning(membership);
   const { worker_join_token, manager_join_token } = cluster.root_ca;
   return {
     node_id: identity.nodeId,
@@ -45,13 +45,13 @@ export async function continueAlone(membership: Membership, request: InitRequest
     manager_join_token,
     advertise_addr: state.advertiseAddr,
     former_managers: former,
-    warnings: await volumeWarnings(membership),
+    warnings: await listVolumeWarnings(membership),
   };
 }
 
 /** `swarm restore`, also over damaged state. Throws ALREADY_IN_SWARM, and the errors of restoreCluster. */
 export async function restoreSwarm(
-  membership: Membership,
+  membership: HostMembership,
   options: RestoreOptions,
   file: Buffer,
 ): Promise<RestoreResponseInput> {
@@ -59,46 +59,46 @@ export async function restoreSwarm(
   const isDamaged = hasCode(member?.error ?? blocked, member ? 'LOG_DAMAGED' : 'NODE_DAMAGED');
   if (!isDamaged) membership.assertInactive();
   let folder = '';
-  const makeRoom = async (): Promise<string> => {
+  const setDamagedStateAside = async (): Promise<string> => {
     if (!isDamaged) return '';
     await member?.stop();
-    membership.dismiss();
-    folder = await setAside(dependencies.stateDir, dependencies.clock);
+    membership.clearMember();
+    folder = await setStateAside(dependencies.stateDir, dependencies.clock);
     membership.unblock();
     return folder;
   };
   try {
-    const restored = await restoreCluster(dependencies, options, file, dependencies.interfaces(), makeRoom);
+    const restored = await restoreCluster(dependencies, options, file, dependencies.interfaces(), setDamagedStateAside);
     await membership.resumeOrExit(options.unlock_key === '' ? undefined : parseUnlockKey(options.unlock_key));
-    await assertManages(membership);
-    return { ...restored, warnings: await volumeWarnings(membership) };
+    await assertManagerRunning(membership);
+    return { ...restored, warnings: await listVolumeWarnings(membership) };
   } catch (error) {
-    throw restoreFailed(error, folder);
+    throw toRestoreError(error, folder);
   }
 }
 
 /** Never throws: the recovery is complete by now, and must not fail because of its warnings. */
-async function volumeWarnings(membership: Membership): Promise<string[]> {
+async function listVolumeWarnings(membership: HostMembership): Promise<string[]> {
   try {
     const call = { caller: { kind: 'local' as const }, signal: new AbortController().signal };
-    return recoveryWarnings(await volumeRecords({ cluster: membership.manager().api, call }));
+    return listRecoveryWarnings(await fetchVolumeRecords({ cluster: membership.requireManager().api, call }));
   } catch (error) {
-    return [`cannot tell whether tasks wait for their volumes: ${messageOf(error)}. "swarm status" shows it`];
+    return [`cannot tell whether tasks wait for their volumes: ${getErrorMessage(error)}. "swarm status" shows it`];
   }
 }
 
 /** Recreates node.json for a manager that has lost only that file, and resumes the manager. */
-async function replaceLostNodeFile(membership: Membership, request: InitRequest): Promise<void> {
+async function replaceLostNodeFile(membership: HostMembership, request: InitRequest): Promise<void> {
   const { stateDir, interfaces } = membership.dependencies;
-  if (!membership.blocked || !isBereft(stateDir) || !existsSync(raftFolder(stateDir))) return;
-  await saveNodeState(stateDir, rebuiltState(request, interfaces()));
+  if (!membership.blocked || !hasLostNodeFile(stateDir) || !existsSync(getRaftFolder(stateDir))) return;
+  await saveNodeState(stateDir, recreateNodeState(request, interfaces()));
   membership.unblock();
   await membership.resumeOrBlock();
 }
 
 /** After a recovery, the stored state is good, but the manager may not run, for example if its address is taken. */
-async function assertManages(membership: Membership): Promise<void> {
+async function assertManagerRunning(membership: HostMembership): Promise<void> {
   const member = must(membership.member, 'the member that was resumed');
   if (!member.manager) throw member.error ?? swarmError('NOT_A_MANAGER', {});
-  await member.isConnected(INIT_WAIT_MS);
+  await member.waitUntilConnected(INIT_WAIT_MS);
 }

@@ -10,8 +10,15 @@ import type { Identity } from '../../proto/rpc/identity.js';
 import { isIdentitySealed, loadIdentity } from '../identity/files.js';
 import { KeyFile } from '../keys/key-file.js';
 import { refreshCopies } from '../state/copies.js';
-import { nodeDamaged } from '../state/damage.js';
-import { asideIn, dropKeys, isBereft, loadNodeState, restoreFolder, type NodeState } from '../state/directory.js';
+import { toNodeDamagedError } from '../state/damage.js';
+import {
+  listSetAsideFolders,
+  dropKeys,
+  hasLostNodeFile,
+  loadNodeState,
+  repairStateDirectory,
+  type NodeState,
+} from '../state/directory.js';
 
 export interface StoredMembership {
   state: NodeState;
@@ -21,7 +28,7 @@ export interface StoredMembership {
 }
 
 /** Whether this error of `loadMembership` means that a membership exists, but cannot be resumed yet. */
-export function isBlocked(error: unknown): error is SwarmError {
+export function isBlockingError(error: unknown): error is SwarmError {
   return error instanceof SwarmError && ['SWARM_LOCKED', 'STATE_FORMAT', 'NODE_DAMAGED'].includes(error.code);
 }
 
@@ -29,39 +36,39 @@ export function isBlocked(error: unknown): error is SwarmError {
  * Returns what a host needs to resume its membership, or undefined if it has none. Throws SWARM_LOCKED,
  * UNLOCK_KEY_WRONG, STATE_FORMAT, NODE_DAMAGED.
  */
-export async function openMembership(
+export async function loadMembership(
   { stateDir, log }: { stateDir: string; log: Log },
   unlockKey: Uint8Array | undefined,
 ): Promise<StoredMembership | undefined> {
   try {
-    await restoreFolder(stateDir, log);
-    for (const folder of await asideIn(stateDir))
+    await repairStateDirectory(stateDir, log);
+    for (const folder of await listSetAsideFolders(stateDir))
       log.warn(
         { folder },
         'this folder holds the state that a restore has replaced, and its keys. Delete the folder when you no longer need it',
       );
     const state = await loadNodeState(stateDir);
     if (state) {
-      const opened = await openIdentity({ stateDir, log }, state, unlockKey);
+      const loaded = await loadIdentityAndKeys({ stateDir, log }, state, unlockKey);
       await refreshCopies(stateDir, log);
-      return { state, ...opened };
+      return { state, ...loaded };
     }
-    if (!isBereft(stateDir)) return undefined;
+    if (!hasLostNodeFile(stateDir)) return undefined;
     throw swarmError('STATE_DAMAGED', { path: join(stateDir, 'node.json'), detail: 'it is missing' });
   } catch (error) {
-    throw nodeDamaged(error, stateDir);
+    throw toNodeDamagedError(error, stateDir);
   }
 }
 
-async function openIdentity(
+async function loadIdentityAndKeys(
   { stateDir, log }: { stateDir: string; log: Log },
   { role }: NodeState,
   unlockKey: Uint8Array | undefined,
 ): Promise<Pick<StoredMembership, 'identity' | 'keys'>> {
   // On a worker, a key file is left over from its time as a manager, and encrypts nothing that is still needed.
-  const needed = role === 'manager' || (await isIdentitySealed(stateDir));
-  if (!needed) await dropKeys(stateDir, log);
-  const keys = needed ? await KeyFile.load(stateDir, unlockKey) : undefined;
+  const needsKeys = role === 'manager' || (await isIdentitySealed(stateDir));
+  if (!needsKeys) await dropKeys(stateDir, log);
+  const keys = needsKeys ? await KeyFile.load(stateDir, unlockKey) : undefined;
   const identity = await loadIdentity(stateDir, keys?.cipher);
   if (identity) return { identity, keys };
   throw swarmError('STATE_DAMAGED', { path: join(stateDir, 'certificates'), detail: 'the certificate is missing' });

@@ -5,10 +5,10 @@ import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { NodeRole } from '../../proto/types.js';
-import { RoleReconciler, type RoleActs } from './role-reconciler.js';
+import { RoleReconciler, type RoleActions } from './role-reconciler.js';
 
 /** A node in memory, and the cluster that issues its certificates. */
-class FakeNode implements RoleActs {
+class FakeNode implements RoleActions {
   readonly done: string[] = [];
   certified: NodeRole;
   recorded: NodeRole;
@@ -22,15 +22,15 @@ class FakeNode implements RoleActs {
     this.certified = this.recorded = this.desired = role;
     this.hasLog = role === 'manager';
   }
-  facts() {
+  getState() {
     const { certified, recorded, hasLog, running } = this;
-    return { certified, recorded, hasLog, running };
+    return { certificateRole: certified, storedRole: recorded, hasLog, isManagerRunning: running };
   }
   async renew(): Promise<NodeRole> {
     await this.#step('renew');
     return (this.certified = this.desired);
   }
-  async record(role: NodeRole): Promise<void> {
+  async storeRole(role: NodeRole): Promise<void> {
     await this.#step(`record ${role}`);
     this.recorded = role;
   }
@@ -56,7 +56,7 @@ class FakeNode implements RoleActs {
 async function start(t: TestContext, role: NodeRole) {
   const clock = new SimClock();
   const node = new FakeNode(role);
-  const reconciler = new RoleReconciler({ acts: node, clock, random: new SeededRandom(3), log: silentLog });
+  const reconciler = new RoleReconciler({ actions: node, clock, random: new SeededRandom(3), log: silentLog });
   t.after(() => reconciler.stop());
   reconciler.start();
   await clock.advance(0);
@@ -68,15 +68,15 @@ test('role reconciler: promoted, demoted, promoted again', async (t) => {
   const { clock, node, reconciler } = await start(t, 'worker');
   for (let round = 0; round < 2; round++) {
     node.desired = 'manager';
-    reconciler.told('manager');
+    reconciler.setDesiredRole('manager');
     await clock.advance(0);
     assert.deepEqual(node.done.splice(0), ['renew', 'record manager', 'open']);
     node.desired = 'worker';
-    reconciler.told('worker');
+    reconciler.setDesiredRole('worker');
     await clock.advance(0);
     assert.deepEqual(node.done.splice(0), ['renew', 'close', 'record worker', 'wipe']);
   }
-  reconciler.told('worker'); // each session sends it again
+  reconciler.setDesiredRole('worker'); // each session sends it again
   await clock.advance(60_000);
   assert.deepEqual(node.done, []);
 });
@@ -85,7 +85,7 @@ test('role reconciler: a failure is reported and retried with backoff, and the e
   const { clock, node, reconciler } = await start(t, 'worker');
   node.desired = 'manager';
   node.broken.set('open', swarmError('ADDRESS_IN_USE', { addr: 'here', detail: 'taken' }));
-  reconciler.told('manager');
+  reconciler.setDesiredRole('manager');
   await clock.advance(0);
   assert.equal(reconciler.error?.message, 'cannot listen on here: taken');
   await clock.advance(60_000);
@@ -102,11 +102,11 @@ test('role reconciler: a failing promotion ends when the managers withdraw it', 
   const { clock, node, reconciler } = await start(t, 'worker');
   node.desired = 'manager';
   node.broken.set('open', new Error('the leader cannot call back'));
-  reconciler.told('manager');
+  reconciler.setDesiredRole('manager');
   await clock.advance(1_000);
   node.done.splice(0);
   node.desired = 'worker';
-  reconciler.told('worker');
+  reconciler.setDesiredRole('worker');
   await clock.advance(0);
   assert.deepEqual(node.done, ['renew', 'close', 'record worker']);
   assert.equal(reconciler.error, undefined);
@@ -114,7 +114,7 @@ test('role reconciler: a failing promotion ends when the managers withdraw it', 
 
 test('role reconciler: if a manager that lags behind certifies the old role, the request is repeated', async (t) => {
   const { clock, node, reconciler } = await start(t, 'worker');
-  reconciler.told('manager');
+  reconciler.setDesiredRole('manager');
   await clock.advance(0);
   assert.equal(reconciler.error && 'code' in reconciler.error && reconciler.error.code, 'ROLE_UNSETTLED');
   node.desired = 'manager';
@@ -128,14 +128,14 @@ test('role reconciler: a certificate that does not settle the role does not caus
   node.renew = async () => {
     asked++;
     await sleep(clock, 10);
-    reconciler.certified(); // as after each certificate that comes into use
+    reconciler.handleNewCertificate(); // as after each certificate that comes into use
     return node.certified;
   };
-  reconciler.told('manager');
+  reconciler.setDesiredRole('manager');
   await clock.advance(60_000);
   assert.ok(asked >= 6 && asked <= 14, `${asked} certificates within a minute`);
   node.certified = 'manager'; // a regular renewal
-  reconciler.certified();
+  reconciler.handleNewCertificate();
   await clock.advance(0);
   assert.ok(node.running);
 });
@@ -143,11 +143,11 @@ test('role reconciler: a certificate that does not settle the role does not caus
 test('role reconciler: a manager that was removed from the group returns with an empty log, if it is still wanted', async (t) => {
   const { clock, node, reconciler } = await start(t, 'manager');
   assert.ok(node.running);
-  reconciler.expelled();
+  reconciler.handleExpelled();
   await clock.advance(0);
   assert.deepEqual(node.done.splice(0), ['close', 'record worker', 'wipe', 'renew', 'record manager', 'open']);
   node.desired = 'worker';
-  reconciler.expelled();
+  reconciler.handleExpelled();
   await clock.advance(0);
   assert.deepEqual(node.done, ['close', 'record worker', 'wipe', 'renew']);
 });
@@ -155,7 +155,7 @@ test('role reconciler: a manager that was removed from the group returns with an
 test('role reconciler: the log of a removed manager goes, even if its end could not be recorded at first', async (t) => {
   const { clock, node, reconciler } = await start(t, 'manager');
   node.broken.set('record worker', swarmError('DISK_FULL', { folder: '/s', megabytes: 100 }));
-  reconciler.expelled();
+  reconciler.handleExpelled();
   await clock.advance(0);
   node.broken.clear();
   await clock.advance(60_000);
@@ -168,13 +168,13 @@ test('role reconciler: the log of a removed manager goes, even if its end could 
 test('role reconciler: a halted manager is closed, and reopened as soon as possible', async (t) => {
   const { clock, node, reconciler } = await start(t, 'manager');
   node.broken.set('open', swarmError('DISK_FULL', { folder: '/s', megabytes: 100 }));
-  reconciler.halted();
+  reconciler.handleHalted();
   await clock.advance(60_000);
   assert.deepEqual(node.done.slice(0, 3), ['close', 'open', 'open']);
   assert.match(reconciler.error?.message ?? '', /the disk is full/);
   assert.equal(node.recorded, 'manager', 'it is one all the same');
   node.broken.clear();
-  reconciler.changed();
+  reconciler.handleChange();
   await clock.advance(0);
   assert.deepEqual([node.running, reconciler.error], [true, undefined]);
 });
@@ -182,7 +182,7 @@ test('role reconciler: a halted manager is closed, and reopened as soon as possi
 test('role reconciler: a removed node keeps requesting a certificate, and reports its removal', async (t) => {
   const { clock, node, reconciler } = await start(t, 'manager');
   node.broken.set('renew', swarmError('NODE_REMOVED', { id: 'n1' }));
-  reconciler.expelled();
+  reconciler.handleExpelled();
   await clock.advance(0);
   assert.match(reconciler.error?.message ?? '', /n1 was removed/);
   assert.deepEqual([node.running, node.hasLog], [false, false]);
@@ -191,14 +191,14 @@ test('role reconciler: a removed node keeps requesting a certificate, and report
 test('role reconciler: `until` checks after each step, and ends when the reconciler stops', async (t) => {
   const { clock, node, reconciler } = await start(t, 'worker');
   let opened = false;
-  void reconciler.until(() => node.running).then(() => (opened = true));
+  void reconciler.waitUntil(() => node.running).then(() => (opened = true));
   await clock.advance(0);
   assert.equal(opened, false);
   node.desired = 'manager';
-  reconciler.told('manager');
+  reconciler.setDesiredRole('manager');
   await clock.advance(0);
   assert.equal(opened, true);
-  const never = reconciler.until(() => false);
+  const never = reconciler.waitUntil(() => false);
   await reconciler.stop();
   await never;
 });

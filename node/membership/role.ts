@@ -14,16 +14,16 @@
  */
 import type { NodeRole } from '../../proto/types.js';
 
-export interface RoleFacts {
+export interface NodeRoleState {
   /** The role that the managers last sent for this node. Undefined: none since the start. */
-  told: NodeRole | undefined;
+  desiredRole: NodeRole | undefined;
   /**
    * The role in the certificate, which is authoritative. The desired role is only a reason to request a new
    * certificate.
    */
-  certified: NodeRole;
+  certificateRole: NodeRole;
   /** The role in node.json. */
-  recorded: NodeRole;
+  storedRole: NodeRole;
   /** Whether the raft folder exists. */
   hasLog: boolean;
   /**
@@ -31,19 +31,19 @@ export interface RoleFacts {
    */
   manager: 'none' | 'running' | 'expelled' | 'halted';
   /** The node was expelled while it had this certificate, so it must request its role again. */
-  doubted: boolean;
+  mustRecheckRole: boolean;
 }
 
 export type RoleStep = 'rest' | 'renew' | 'appoint' | 'open' | 'suspend' | 'retire' | 'wipe';
 
-export function nextStep(facts: RoleFacts): RoleStep {
-  const { told, certified, recorded, hasLog, manager, doubted } = facts;
+export function decideRoleStep(state: NodeRoleState): RoleStep {
+  const { desiredRole, certificateRole, storedRole, hasLog, manager, mustRecheckRole } = state;
   if (manager === 'expelled') return 'retire';
   if (manager === 'halted') return 'suspend';
-  if (certified === 'worker' && (manager === 'running' || recorded === 'manager')) return 'retire';
-  if (recorded === 'worker' && hasLog) return 'wipe';
-  if (doubted || (told !== undefined && told !== certified)) return 'renew';
-  if (certified === 'manager' && recorded === 'worker') return 'appoint';
-  if (certified === 'manager' && manager === 'none') return 'open';
+  if (certificateRole === 'worker' && (manager === 'running' || storedRole === 'manager')) return 'retire';
+  if (storedRole === 'worker' && hasLog) return 'wipe';
+  if (mustRecheckRole || (desiredRole !== undefined && desiredRole !== certificateRole)) return 'renew';
+  if (certificateRole === 'manager' && storedRole === 'worker') return 'appoint';
+  if (certificateRole === 'manager' && manager === 'none') return 'open';
   return 'rest';
 }

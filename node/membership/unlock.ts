@@ -2,10 +2,10 @@
 import { hasCode, swarmError } from '../../lib/errors.js';
 import type { UnlockRequest } from '../../proto/gen/swarm/v1/UnlockRequest.js';
 import { parseUnlockKey } from '../../proto/unlock-key.js';
-import type { Membership } from './membership.js';
+import type { HostMembership } from './membership.js';
 
 /** Throws SWARM_NOT_LOCKED, NOT_IN_SWARM, UNLOCK_KEY_FORMAT or UNLOCK_KEY_WRONG, without changing anything. */
-export async function unlockSwarm(membership: Membership, request: UnlockRequest): Promise<void> {
+export async function unlockSwarm(membership: HostMembership, request: UnlockRequest): Promise<void> {
   const { member, blocked } = membership;
   if (member) throw swarmError('SWARM_NOT_LOCKED', {});
   if (!hasCode(blocked, 'SWARM_LOCKED')) throw blocked ?? swarmError('NOT_IN_SWARM', {});

@@ -1,20 +1,20 @@
 /** Serves this node's metrics over HTTP, without authentication. They contain ids, numbers and names. */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { inOrder, limitPipelining } from '../../engine/http/pipelining.js';
+import { serializeRequests, limitPipelining } from '../../engine/http/pipelining.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import { METRICS_TYPE } from '../../lib/metrics.js';
-import { connectionsMax } from '../../lib/open-files.js';
+import { METRICS_CONTENT_TYPE } from '../../lib/metrics.js';
+import { getConnectionLimit } from '../../lib/open-files.js';
 import { formatAddr, type HostPort } from '../../proto/rpc/address.js';
-import { Connections } from '../../proto/rpc/connections.js';
+import { ConnectionLimiter } from '../../proto/rpc/connections.js';
 
-const RETRY: Millis = 5_000;
+const LISTEN_RETRY_DELAY: Millis = 5_000;
 
 export interface MetricsServerOptions {
   at: HostPort;
-  text: () => Promise<string>;
+  render: () => Promise<string>;
   /** Called after each attempt to listen, with its error or "". */
   onOutcome?: (err: string) => void;
   clock: Clock;
@@ -25,12 +25,12 @@ export class MetricsServer {
   readonly #options: MetricsServerOptions;
   readonly #server = createServer(
     limitPipelining(limits.pipelined_requests_max),
-    inOrder((request, response) => this.#answer(request, response)),
+    serializeRequests((request, response) => this.#handleRequest(request, response)),
   );
   /** No connection counts as authenticated: anyone may connect, and could hold a slot by not reading the response. */
-  readonly #connections = new Connections(this.#server, { pending: connectionsMax('metrics'), admitted: 0 });
+  readonly #connections = new ConnectionLimiter(this.#server, { pending: getConnectionLimit('metrics'), admitted: 0 });
   #cancel: Cancel = () => undefined;
-  #complaint = '';
+  #lastError = '';
   /** The scrape in progress. Concurrent requests share it, so that many cost no more than one. */
   #scrape: Promise<string> | undefined;
 
@@ -45,10 +45,10 @@ export class MetricsServer {
       onOutcome?.('');
     });
     this.#server.on('error', ({ message }) => {
-      if (message !== this.#complaint) log.warn({ addr: formatAddr(at), reason: message }, 'metrics are not served');
-      this.#complaint = message;
+      if (message !== this.#lastError) log.warn({ addr: formatAddr(at), reason: message }, 'metrics are not served');
+      this.#lastError = message;
       if (!this.#server.listening) onOutcome?.(message);
-      this.#cancel = clock.after(RETRY, listen);
+      this.#cancel = clock.after(LISTEN_RETRY_DELAY, listen);
     });
     listen();
   }
@@ -61,15 +61,15 @@ export class MetricsServer {
     await closed;
   }
 
-  #answer({ method = '', url = '' }: IncomingMessage, response: ServerResponse): void {
-    const isKnown = url.split('?')[0] === '/metrics';
-    if (!isKnown) return void response.writeHead(404).end('see /metrics\n');
+  #handleRequest({ method = '', url = '' }: IncomingMessage, response: ServerResponse): void {
+    const isMetricsPath = url.split('?')[0] === '/metrics';
+    if (!isMetricsPath) return void response.writeHead(404).end('see /metrics\n');
     if (method !== 'GET' && method !== 'HEAD') return void response.writeHead(405, { Allow: 'GET, HEAD' }).end();
-    this.#scrape ??= this.#options.text().finally(() => (this.#scrape = undefined));
+    this.#scrape ??= this.#options.render().finally(() => (this.#scrape = undefined));
     this.#scrape.then(
-      (text) => response.writeHead(200, { 'Content-Type': METRICS_TYPE }).end(text),
+      (text) => response.writeHead(200, { 'Content-Type': METRICS_CONTENT_TYPE }).end(text),
       (error: unknown) => {
-        this.#options.log.warn({ reason: messageOf(error) }, 'metrics cannot be read');
+        this.#options.log.warn({ reason: getErrorMessage(error) }, 'metrics cannot be read');
         response.writeHead(500).end('see the log of swarmd\n');
       },
     );

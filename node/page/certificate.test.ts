@@ -6,18 +6,18 @@ import test from 'node:test';
 import { createSecureContext } from 'node:tls';
 import { DAY, SimClock } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
-import { standInCertificate, type KeyPair } from '../../manager/access/roles/page-certificates.js';
-import { certificateFiles, swarmCertificate } from './certificate.js';
+import { createPlaceholderCertificate, type WebUiKeyPair } from '../../manager/access/roles/web-ui-certificates.js';
+import { createFileRefresher, createSwarmCaRefresher } from './certificate.js';
 
 test("page certificate: one's own is read again, but not used while only one of its files is new", async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'page-'));
   t.after(() => rm(dir, { recursive: true }));
   const paths = { cert: join(dir, 'cert.pem'), key: join(dir, 'key.pem') };
-  const renewal = certificateFiles(paths);
-  const used: KeyPair[] = [];
+  const renewal = createFileRefresher(paths);
+  const used: WebUiKeyPair[] = [];
   const look = () => renewal([], (pair) => void (createSecureContext(pair), used.push(pair)));
   const surroundings = { clock: new SimClock(), random: new SeededRandom(1) };
-  const pairs = await Promise.all([1, 2].map(() => standInCertificate(['a.test'], surroundings)));
+  const pairs = await Promise.all([1, 2].map(() => createPlaceholderCertificate(['a.test'], surroundings)));
   for (const { cert, key } of pairs) {
     for (const partly of ['', cert]) {
       await writeFile(paths.cert, partly);
@@ -34,7 +34,10 @@ test("page certificate: the swarm's is renewed for a new name, a new root or its
   const clock = new SimClock();
   const source = { issuer: 'first', issue: () => Promise.resolve({ cert: source.issuer, key: '' }) };
   let hasManager = true;
-  const renewal = swarmCertificate(() => (hasManager ? source : undefined), { clock, random: new SeededRandom(1) });
+  const renewal = createSwarmCaRefresher(() => (hasManager ? source : undefined), {
+    clock,
+    random: new SeededRandom(1),
+  });
   const look = async (...names: string[]): Promise<string | undefined> => {
     let used: string | undefined;
     await renewal(names, ({ cert }) => (used = cert));
@@ -51,7 +54,7 @@ test("page certificate: the swarm's is renewed for a new name, a new root or its
 
 test('a certificate that was made while the clock was ahead is replaced', async () => {
   const clock = new SimClock(DAY);
-  const renew = swarmCertificate(() => undefined, { clock, random: new SeededRandom(1) });
+  const renew = createSwarmCaRefresher(() => undefined, { clock, random: new SeededRandom(1) });
   let made = 0;
   for (const jump of [0, 0, -DAY / 8]) {
     clock.adjust(jump);

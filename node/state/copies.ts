@@ -8,35 +8,39 @@
 import { existsSync } from 'node:fs';
 import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { messageOf, swarmError } from '../../lib/errors.js';
-import { fileError } from '../../lib/files.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { toFileError } from '../../lib/files.js';
 import type { Log } from '../../lib/log.js';
 
-const FOLDER = 'spare';
+const SPARE_FOLDER = 'spare';
 
-interface Kind {
+interface FileKind {
   mode: number;
   /** Whether the text is complete, as far as can be checked without decrypting it. */
-  isWhole: (text: string) => boolean;
+  isComplete: (text: string) => boolean;
 }
 
-const json: Kind = { mode: 0o600, isWhole: isJson };
-const pem: Kind = { mode: 0o600, isWhole: (text) => /^-----BEGIN [^\0]*-----END CERTIFICATE-----\s*$/.test(text) };
-const kinds = {
-  'node.json': json,
-  'manager-keys.json': json,
-  'certificates/swarm-root-ca.crt': { ...pem, mode: 0o644 },
-  'certificates/swarm-node.pem': pem,
+const JSON_KIND: FileKind = { mode: 0o600, isComplete: isJson };
+const PEM_KIND: FileKind = {
+  mode: 0o600,
+  isComplete: (text) => /^-----BEGIN [^\0]*-----END CERTIFICATE-----\s*$/.test(text),
+};
+const FILE_KINDS = {
+  'node.json': JSON_KIND,
+  'manager-keys.json': JSON_KIND,
+  'certificates/swarm-root-ca.crt': { ...PEM_KIND, mode: 0o644 },
+  'certificates/swarm-node.pem': PEM_KIND,
 };
 /** Path in the state directory. */
-export type CopiedFile = keyof typeof kinds;
+export type CopiedFile = keyof typeof FILE_KINDS;
 
 /** Named differently from the file itself, so that a backup that excludes the file by name still includes the copy. */
-const copyOf = (stateDir: string, file: CopiedFile): string => join(stateDir, FOLDER, `${basename(file)}.copy`);
+const getCopyPath = (stateDir: string, file: CopiedFile): string =>
+  join(stateDir, SPARE_FOLDER, `${basename(file)}.copy`);
 
 export async function writeWithCopy(stateDir: string, file: CopiedFile, text: string): Promise<void> {
-  await writeFileDurably(copyOf(stateDir, file), text);
-  await writeFileDurably(join(stateDir, file), text, kinds[file].mode);
+  await writeFileDurably(getCopyPath(stateDir, file), text);
+  await writeFileDurably(join(stateDir, file), text, FILE_KINDS[file].mode);
 }
 
 /**
@@ -44,7 +48,7 @@ export async function writeWithCopy(stateDir: string, file: CopiedFile, text: st
  * the next start would restore the file, and advise to check the disk.
  */
 export async function removeWithCopy(stateDir: string, file: CopiedFile): Promise<void> {
-  const copyPath = copyOf(stateDir, file);
+  const copyPath = getCopyPath(stateDir, file);
   if (existsSync(copyPath)) {
     await rm(copyPath);
     await syncFolder(dirname(copyPath));
@@ -56,18 +60,18 @@ export async function removeWithCopy(stateDir: string, file: CopiedFile): Promis
  * Restores missing and damaged files from their copies, and corrects permissions and owner. Throws STATE_DAMAGED if the
  * disk accepts no writes, and FILE_UNREADABLE without read permission.
  */
-export async function putBack(stateDir: string, log: Log): Promise<void> {
-  for (const [file, { mode, isWhole }] of Object.entries(kinds) as [CopiedFile, Kind][]) {
+export async function restoreFromCopies(stateDir: string, log: Log): Promise<void> {
+  for (const [file, { mode, isComplete }] of Object.entries(FILE_KINDS) as [CopiedFile, FileKind][]) {
     const path = join(stateDir, file);
-    const copy = copyOf(stateDir, file);
-    const [own, copyPath] = await Promise.all([textOf(path), textOf(copy)]);
-    if (copyPath !== undefined) await shut(copy, copyPath, 0o600, log);
-    if (own !== undefined && isWhole(own)) await shut(path, own, mode, log);
-    else if (copyPath !== undefined && isWhole(copyPath)) {
+    const copy = getCopyPath(stateDir, file);
+    const [text, copyText] = await Promise.all([readIfReadable(path), readIfReadable(copy)]);
+    if (copyText !== undefined) await fixPermissions(copy, copyText, 0o600, log);
+    if (text !== undefined && isComplete(text)) await fixPermissions(path, text, mode, log);
+    else if (copyText !== undefined && isComplete(copyText)) {
       try {
-        await writeFileDurably(path, copyPath, mode);
+        await writeFileDurably(path, copyText, mode);
       } catch (error) {
-        const detail = `it is missing or damaged, and its copy in ${FOLDER}/ cannot take its place: ${messageOf(error)}`;
+        const detail = `it is missing or damaged, and its copy in ${SPARE_FOLDER}/ cannot take its place: ${getErrorMessage(error)}`;
         throw swarmError('STATE_DAMAGED', { path, detail }, { cause: error });
       }
       log.error({ path }, 'the file was missing or damaged, and its copy has taken its place: check the disk');
@@ -80,22 +84,22 @@ export async function putBack(stateDir: string, log: Log): Promise<void> {
  * be older than its copy, which is then the only good one.
  */
 export async function refreshCopies(stateDir: string, log: Log): Promise<void> {
-  for (const file of Object.keys(kinds) as CopiedFile[]) {
+  for (const file of Object.keys(FILE_KINDS) as CopiedFile[]) {
     const path = join(stateDir, file);
-    const [own, copyPath] = await Promise.all([textOf(path), textOf(copyOf(stateDir, file))]);
-    if (own === undefined || own === copyPath) continue;
-    await writeFileDurably(copyOf(stateDir, file), own).catch((error: unknown) =>
-      log.warn({ path, reason: messageOf(error) }, 'cannot keep a second copy of the file'),
+    const [text, copyText] = await Promise.all([readIfReadable(path), readIfReadable(getCopyPath(stateDir, file))]);
+    if (text === undefined || text === copyText) continue;
+    await writeFileDurably(getCopyPath(stateDir, file), text).catch((error: unknown) =>
+      log.warn({ path, reason: getErrorMessage(error) }, 'cannot keep a second copy of the file'),
     );
   }
 }
 
 /** Removes access for other users, which a copy of the folder may have granted. */
-async function shut(path: string, text: string, mode: number, log: Log): Promise<void> {
+async function fixPermissions(path: string, text: string, mode: number, log: Log): Promise<void> {
   if (!(await isExposed(path, mode))) return;
   log.warn({ path }, 'other users could access this file, possibly after a copy: restricted it to its owner');
   await writeFileDurably(path, text, mode).catch((error: unknown) =>
-    log.warn({ path, reason: messageOf(error) }, 'cannot write the file again'),
+    log.warn({ path, reason: getErrorMessage(error) }, 'cannot write the file again'),
   );
 }
 
@@ -125,16 +129,16 @@ export async function syncFolder(path: string): Promise<void> {
 }
 
 async function isExposed(path: string, mode: number): Promise<boolean> {
-  const found = await stat(path);
-  return (found.mode & 0o777 & ~mode) !== 0 || found.uid !== process.geteuid?.();
+  const stats = await stat(path);
+  return (stats.mode & 0o777 & ~mode) !== 0 || stats.uid !== process.geteuid?.();
 }
 
-async function textOf(path: string): Promise<string | undefined> {
+async function readIfReadable(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
     // Missing permissions are not damage. The administrator must correct them.
-    if ((error as NodeJS.ErrnoException).code === 'EACCES') throw fileError('FILE_UNREADABLE', path, error);
+    if ((error as NodeJS.ErrnoException).code === 'EACCES') throw toFileError('FILE_UNREADABLE', path, error);
     return undefined; // the code that needs the file reports why it cannot be read
   }
 }

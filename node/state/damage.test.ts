@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { chmod, cp, mkdir, readdir, readFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { fillDisk } from '../../lib/testing/full-disk.js';
 import { updateCluster } from '../../manager/testing/update-cluster.js';
 import { backup, containers, Host, restore, tasksIn, unary, until, web } from '../testing/hosts.js';
@@ -166,7 +166,7 @@ test('damage: an only manager with a damaged log can restore a backup, and keeps
   await host.start();
   assert.match((await host.status()).error, /the certificate is missing.*"swarm restore FILE" here/);
   const makeRoom = fillDisk(10);
-  const failure = await restore(host, file).then(() => '', messageOf);
+  const failure = await restore(host, file).then(() => '', getErrorMessage);
   makeRoom();
   const [, aside = ''] = /EFBIG.*The damaged state that was on this host is in (.*), with/.exec(failure) ?? [];
   assert.notEqual(aside, restored.set_aside);

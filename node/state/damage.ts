@@ -1,39 +1,39 @@
 /** Adds advice to errors about damaged files. The next command to run depends on whether there are other managers. */
 import { existsSync } from 'node:fs';
-import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { asSwarmError } from '../../proto/rpc/to-status.js';
-import { isBereft, raftFolder } from './directory.js';
+import { hasLostNodeFile, getRaftFolder } from './directory.js';
 
 /** Converts STATE_DAMAGED to NODE_DAMAGED: this host cannot continue as its node. Returns other errors unchanged. */
-export function nodeDamaged(error: unknown, stateDir: string): unknown {
+export function toNodeDamagedError(error: unknown, stateDir: string): unknown {
   if (!hasCode(error, 'STATE_DAMAGED')) return error;
-  const again = 'run "swarm leave --force" here, which removes its containers, and join again';
-  const alone = isBereft(stateDir) ? 'swarm init --force-new-cluster' : 'swarm restore FILE';
-  const advice = existsSync(raftFolder(stateDir))
-    ? `Otherwise, if other managers answer, ${again}. If this was the only manager, run "${alone}" here.`
-    : `Otherwise, ${again}.`;
-  return swarmError('NODE_DAMAGED', { why: messageOf(error), advice }, { cause: error });
+  const rejoinAdvice = 'run "swarm leave --force" here, which removes its containers, and join again';
+  const recoveryCommand = hasLostNodeFile(stateDir) ? 'swarm init --force-new-cluster' : 'swarm restore FILE';
+  const advice = existsSync(getRaftFolder(stateDir))
+    ? `Otherwise, if other managers answer, ${rejoinAdvice}. If this was the only manager, run "${recoveryCommand}" here.`
+    : `Otherwise, ${rejoinAdvice}.`;
+  return swarmError('NODE_DAMAGED', { why: getErrorMessage(error), advice }, { cause: error });
 }
 
 /**
  * Converts errors of a damaged or missing raft log to LOG_DAMAGED. Returns other errors unchanged. `others`: addresses
  * of the other managers.
  */
-export function logDamaged(error: unknown, nodeId: string, others: readonly string[]): unknown {
+export function toLogDamagedError(error: unknown, nodeId: string, others: readonly string[]): unknown {
   if (!hasCode(error, 'RAFT_STORAGE_CORRUPT') && !hasCode(error, 'LOG_MISSING')) return error;
-  const restore = 'run "swarm restore FILE" here with the newest backup';
+  const restoreAdvice = 'run "swarm restore FILE" here with the newest backup';
   const advice =
     others.length === 0
-      ? `This is the only manager: ${restore}.`
+      ? `This is the only manager: ${restoreAdvice}.`
       : `If a majority of the managers answers, run "swarm node demote ${nodeId}" on one of them, and then "swarm node promote ${nodeId}". ` +
-        `Otherwise, run "swarm init --force-new-cluster" on a manager with an undamaged log. If there is none, ${restore}.`;
-  return swarmError('LOG_DAMAGED', { why: messageOf(error), advice }, { cause: error });
+        `Otherwise, run "swarm init --force-new-cluster" on a manager with an undamaged log. If there is none, ${restoreAdvice}.`;
+  return swarmError('LOG_DAMAGED', { why: getErrorMessage(error), advice }, { cause: error });
 }
 
 /** Adds to an error of `swarm restore` where the damaged state is now. `folder`: "" if it was not moved. */
-export function restoreFailed(error: unknown, folder: string): unknown {
+export function toRestoreError(error: unknown, folder: string): unknown {
   if (folder === '') return error;
   const { code, message } = asSwarmError(error);
-  const where = `The damaged state that was on this host is in ${folder}, with its keys`;
-  return new SwarmError(code, `${message}. ${where}`, { cause: error });
+  const locationHint = `The damaged state that was on this host is in ${folder}, with its keys`;
+  return new SwarmError(code, `${message}. ${locationHint}`, { cause: error });
 }

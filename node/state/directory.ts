@@ -10,10 +10,10 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { rfc3339, type Clock } from '../../lib/clock.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { formatRfc3339, type Clock } from '../../lib/clock.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { putBack, removeWithCopy, syncFolder, writeWithCopy } from './copies.js';
+import { restoreFromCopies, removeWithCopy, syncFolder, writeWithCopy } from './copies.js';
 
 export interface NodeState {
   format: 1;
@@ -38,25 +38,25 @@ export interface NodeState {
   mayRead?: boolean;
 }
 
-const FILE = 'node.json';
-const MARK = 'unfinished';
-const RAFT = 'raft';
+const NODE_FILE = 'node.json';
+const UNFINISHED_MARKER = 'unfinished';
+const RAFT_FOLDER = 'raft';
 const KEY_FILE = 'manager-keys.json';
 /** What cannot be replaced. The managers send everything else again. */
-const PRECIOUS = ['certificates', RAFT, KEY_FILE];
-const COPIES = 'spare';
-const OWN_PARTS = [FILE, ...PRECIOUS, 'agent', 'networks'];
-const LOGS = 'logs';
-const PROJECT_FILES = 'project-files';
-const PARTS = [COPIES, LOGS, PROJECT_FILES, ...OWN_PARTS];
+const IRREPLACEABLE_ENTRIES = ['certificates', RAFT_FOLDER, KEY_FILE];
+const SPARE_FOLDER = 'spare';
+const CORE_ENTRIES = [NODE_FILE, ...IRREPLACEABLE_ENTRIES, 'agent', 'networks'];
+const LOGS_FOLDER = 'logs';
+const PROJECT_FILES_FOLDER = 'project-files';
+const MEMBERSHIP_ENTRIES = [SPARE_FOLDER, LOGS_FOLDER, PROJECT_FILES_FOLDER, ...CORE_ENTRIES];
 /** Cluster backups do not contain filesets (uploaded project files), so this folder is kept during a restore. */
-const FILESETS = 'filesets';
+const FILESETS_FOLDER = 'filesets';
 /** Prefix of folders that contain the state that a restore has replaced. */
-const ASIDE = 'replaced-';
+const SET_ASIDE_PREFIX = 'replaced-';
 
 /** Returns undefined if this host is not a member. */
 export async function loadNodeState(stateDir: string): Promise<NodeState | undefined> {
-  const path = join(stateDir, FILE);
+  const path = join(stateDir, NODE_FILE);
   let text: string;
   try {
     text = await readFile(path, 'utf8');
@@ -86,32 +86,32 @@ export function parseNodeState(text: string, path: string): NodeState {
 
 /** Commits the membership: this host is a member, and needs the files in the folder. */
 export async function saveNodeState(stateDir: string, state: NodeState): Promise<void> {
-  await writeWithCopy(stateDir, FILE, `${JSON.stringify(state, null, 2)}\n`);
-  await rm(join(stateDir, MARK), { force: true });
+  await writeWithCopy(stateDir, NODE_FILE, `${JSON.stringify(state, null, 2)}\n`);
+  await rm(join(stateDir, UNFINISHED_MARKER), { force: true });
 }
 
 /** Returns the folder of the raft log, which exists only on managers. */
-export const raftFolder = (stateDir: string): string => join(stateDir, RAFT);
+export const getRaftFolder = (stateDir: string): string => join(stateDir, RAFT_FOLDER);
 
 /** Returns the folder in which the node retains its tasks' log lines. */
-export const logsFolder = (stateDir: string): string => join(stateDir, LOGS);
+export const getLogsFolder = (stateDir: string): string => join(stateDir, LOGS_FOLDER);
 
 /** Returns the folder in which a manager stores uploaded project files. */
-export const filesetsFolder = (stateDir: string): string => join(stateDir, FILESETS);
+export const getFilesetsFolder = (stateDir: string): string => join(stateDir, FILESETS_FOLDER);
 /** Returns the folder with the project files that this node's tasks mount. */
-export const projectFilesFolder = (stateDir: string): string => join(stateDir, PROJECT_FILES);
+export const getProjectFilesFolder = (stateDir: string): string => join(stateDir, PROJECT_FILES_FOLDER);
 
 /** Removes the raft log of a node that stays a manager, and will get the log from the others. */
-export async function removeLog(stateDir: string): Promise<void> {
-  await rm(raftFolder(stateDir), { recursive: true, force: true });
+export async function removeRaftLog(stateDir: string): Promise<void> {
+  await rm(getRaftFolder(stateDir), { recursive: true, force: true });
   await syncFolder(stateDir);
 }
 
 /** Removes the keys and the raft folder. Even a power failure must not bring the old log back beside a new one. */
 export async function wipeRaft(stateDir: string): Promise<void> {
   await removeWithCopy(stateDir, KEY_FILE);
-  await rm(filesetsFolder(stateDir), { recursive: true, force: true });
-  await removeLog(stateDir);
+  await rm(getFilesetsFolder(stateDir), { recursive: true, force: true });
+  await removeRaftLog(stateDir);
 }
 
 /**
@@ -120,77 +120,80 @@ export async function wipeRaft(stateDir: string): Promise<void> {
  */
 export async function dropKeys(stateDir: string, log: Log): Promise<void> {
   await removeWithCopy(stateDir, KEY_FILE).catch((error: unknown) =>
-    log.warn({ reason: messageOf(error) }, 'cannot remove the keys of a former manager'),
+    log.warn({ reason: getErrorMessage(error) }, 'cannot remove the keys of a former manager'),
   );
 }
 
 /** Restores lost files from their copies. Call this before reading anything in the folder. Throws STATE_DAMAGED. */
-export async function restoreFolder(stateDir: string, log: Log): Promise<void> {
-  const mark = join(stateDir, MARK);
-  if (existsSync(join(stateDir, FILE))) {
+export async function repairStateDirectory(stateDir: string, log: Log): Promise<void> {
+  const marker = join(stateDir, UNFINISHED_MARKER);
+  if (existsSync(join(stateDir, NODE_FILE))) {
     // The daemon exited between writing node.json and removing the marker.
-    if (existsSync(mark))
-      await rm(mark).catch((error: unknown) => log.warn({ reason: messageOf(error) }, `cannot remove ${mark}`));
-  } else if (existsSync(mark)) return;
-  const folder = join(stateDir, COPIES);
-  if (existsSync(folder) && !OWN_PARTS.some((part) => existsSync(join(stateDir, part)))) {
+    if (existsSync(marker))
+      await rm(marker).catch((error: unknown) =>
+        log.warn({ reason: getErrorMessage(error) }, `cannot remove ${marker}`),
+      );
+  } else if (existsSync(marker)) return;
+  const folder = join(stateDir, SPARE_FOLDER);
+  if (existsSync(folder) && !CORE_ENTRIES.some((entry) => existsSync(join(stateDir, entry)))) {
     // An earlier version does not know this folder, and leaves it behind when it leaves a swarm.
     log.warn({ folder }, 'this folder has keys of a swarm that this host has left: delete it');
     return;
   }
-  await putBack(stateDir, log);
+  await restoreFromCopies(stateDir, log);
 }
 
 /** Whether node.json was lost. When `init`, `join`, `restore` or `leave` cause its absence, the marker exists. */
-export function isBereft(stateDir: string): boolean {
+export function hasLostNodeFile(stateDir: string): boolean {
   const has = (name: string): boolean => existsSync(join(stateDir, name));
-  return !has(FILE) && !has(MARK) && PRECIOUS.some(has);
+  return !has(NODE_FILE) && !has(UNFINISHED_MARKER) && IRREPLACEABLE_ENTRIES.some(has);
 }
 
 /**
  * Clears the directory for a new membership, and marks it until `saveNodeState`. Throws STATE_IN_USE if it holds one.
  */
-export async function claimFolder(stateDir: string): Promise<void> {
-  if (existsSync(join(stateDir, FILE)) || isBereft(stateDir)) throw swarmError('STATE_IN_USE', { dir: stateDir });
+export async function prepareStateDirectory(stateDir: string): Promise<void> {
+  if (existsSync(join(stateDir, NODE_FILE)) || hasLostNodeFile(stateDir))
+    throw swarmError('STATE_IN_USE', { dir: stateDir });
   await mkdir(stateDir, { recursive: true, mode: 0o700 });
-  await writeFile(join(stateDir, MARK), '');
+  await writeFile(join(stateDir, UNFINISHED_MARKER), '');
   await syncFolder(stateDir);
-  await removeParts(stateDir);
+  await removeMembershipEntries(stateDir);
 }
 
 /**
  * Moves all files of a membership into a new folder, and returns that folder, or "" if there was nothing. After a crash
  * midway, the remaining files count as damaged, and the next attempt moves them too.
  */
-export async function setAside(stateDir: string, clock: Clock): Promise<string> {
-  const parts = PARTS.filter((part) => existsSync(join(stateDir, part)));
-  if (parts.length === 0 || existsSync(join(stateDir, MARK))) return '';
-  const folder = join(stateDir, `${ASIDE}${rfc3339(clock.now()).replaceAll(':', '-')}`);
+export async function setStateAside(stateDir: string, clock: Clock): Promise<string> {
+  const entries = MEMBERSHIP_ENTRIES.filter((entry) => existsSync(join(stateDir, entry)));
+  if (entries.length === 0 || existsSync(join(stateDir, UNFINISHED_MARKER))) return '';
+  const folder = join(stateDir, `${SET_ASIDE_PREFIX}${formatRfc3339(clock.now()).replaceAll(':', '-')}`);
   await mkdir(folder, { mode: 0o700 });
-  for (const part of parts) await rename(join(stateDir, part), join(folder, part));
+  for (const entry of entries) await rename(join(stateDir, entry), join(folder, entry));
   await syncFolder(folder);
   await syncFolder(stateDir);
   return folder;
 }
 /** Returns the folders that `setStateAside` has created. */
-export async function asideIn(stateDir: string): Promise<string[]> {
+export async function listSetAsideFolders(stateDir: string): Promise<string[]> {
   const names = existsSync(stateDir) ? await readdir(stateDir) : [];
-  return names.filter((name) => name.startsWith(ASIDE)).map((name) => join(stateDir, name));
+  return names.filter((name) => name.startsWith(SET_ASIDE_PREFIX)).map((name) => join(stateDir, name));
 }
 
 /** Deletes the membership and all state that was set aside. A crash leaves no partial member. Works on a full disk. */
 export async function clearNodeState(stateDir: string): Promise<void> {
-  const mark = join(stateDir, MARK);
-  if (existsSync(join(stateDir, FILE))) await rename(join(stateDir, FILE), mark);
-  else await writeFile(mark, '');
+  const marker = join(stateDir, UNFINISHED_MARKER);
+  if (existsSync(join(stateDir, NODE_FILE))) await rename(join(stateDir, NODE_FILE), marker);
+  else await writeFile(marker, '');
   await syncFolder(stateDir);
-  await removeParts(stateDir);
-  await rm(filesetsFolder(stateDir), { recursive: true, force: true });
-  for (const folder of await asideIn(stateDir)) await rm(folder, { recursive: true });
+  await removeMembershipEntries(stateDir);
+  await rm(getFilesetsFolder(stateDir), { recursive: true, force: true });
+  for (const folder of await listSetAsideFolders(stateDir)) await rm(folder, { recursive: true });
   await syncFolder(stateDir);
-  await rm(mark);
+  await rm(marker);
 }
 
-async function removeParts(stateDir: string): Promise<void> {
-  for (const part of PARTS) await rm(join(stateDir, part), { recursive: true, force: true });
+async function removeMembershipEntries(stateDir: string): Promise<void> {
+  for (const entry of MEMBERSHIP_ENTRIES) await rm(join(stateDir, entry), { recursive: true, force: true });
 }

@@ -4,29 +4,29 @@
  * Owns: the file's content in memory, and its writes, which run one at a time.
  * Never: creates the file before `create`, since that commits the membership.
  */
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
 import type { NodeRole } from '../../proto/types.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
-import { located } from '../address/moved-host.js';
-import type { Part } from '../parts.js';
+import { withAdvertiseInterface } from '../address/moved-host.js';
+import type { LifecyclePart } from '../parts.js';
 import { saveNodeState, type NodeState } from './directory.js';
 
-interface Options {
+interface NodeFileOptions {
   stateDir: string;
   interfaces: () => readonly InterfaceAddress[];
   log: Log;
 }
 
-export class NodeFile implements Part {
-  readonly #options: Options;
+export class NodeFile implements LifecyclePart {
+  readonly #options: NodeFileOptions;
   #state: NodeState;
   /** Whether the file exists and must follow every change. */
   #exists = false;
   readonly #saving = new Mutex();
 
-  constructor(options: Options, state: NodeState) {
+  constructor(options: NodeFileOptions, state: NodeState) {
     this.#options = options;
     this.#state = state;
   }
@@ -41,7 +41,7 @@ export class NodeFile implements Part {
     return this.#save();
   }
   /** For a host that was a member before: the file is there already. */
-  adopt(): void {
+  markExisting(): void {
     this.#exists = true;
   }
 
@@ -52,20 +52,20 @@ export class NodeFile implements Part {
   }
   /** Like `update`, but the old role stays if the write fails: the next step may remove what that role needs. */
   async updateRole(role: NodeRole, advertiseAddr: string): Promise<void> {
-    const { role: before } = this.#state;
+    const { role: previousRole } = this.#state;
     try {
       await this.update({ role, advertiseAddr });
     } catch (error) {
-      this.#state = { ...this.#state, role: before };
+      this.#state = { ...this.#state, role: previousRole };
       throw error;
     }
   }
   /** Applies a change from the managers, and writes it in the background. A failure is only logged. */
-  remember(change: Partial<NodeState>): void {
+  updateInBackground(change: Partial<NodeState>): void {
     this.#state = { ...this.#state, ...change };
     if (!this.#exists) return;
     this.#save().catch((error: unknown) =>
-      this.#options.log.error({ reason: messageOf(error) }, 'cannot save what the managers said about this node'),
+      this.#options.log.error({ reason: getErrorMessage(error) }, 'cannot save what the managers said about this node'),
     );
   }
 
@@ -77,7 +77,7 @@ export class NodeFile implements Part {
   /** Queues a write, which stores the state that is current when it runs. */
   async #save(): Promise<void> {
     const { stateDir, interfaces } = this.#options;
-    this.#state = located(this.#state, interfaces());
+    this.#state = withAdvertiseInterface(this.#state, interfaces());
     return this.#saving.run(() => saveNodeState(stateDir, this.#state));
   }
 }

@@ -5,31 +5,31 @@
 import { join } from 'node:path';
 import { FakeEngine } from '../../agent/testing/fake-engine.js';
 import { SystemClock } from '../../lib/clock.js';
-import { dockerSocketOf, readOnlySocketOf } from '../../engine/address.js';
-import { createLog, fileDestination } from '../../lib/log.js';
+import { getDockerSocketPath, getReadOnlySocketPath } from '../../engine/address.js';
+import { createLog, createFileDestination } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
-import { interfaceAddresses } from '../address/interfaces.js';
+import { listInterfaceAddresses } from '../address/interfaces.js';
 import { Daemon } from '../daemon.js';
 
 const [dir = '', api, metrics] = process.argv.slice(2);
 const socketPath = join(dir, 'swarm.sock');
 const clock = new SystemClock();
-const log = createLog('info', fileDestination(2));
+const log = createLog('info', createFileDestination(2));
 const daemon = await Daemon.start({
   stateDir: join(dir, 'state'),
   tasksDir: join(dir, 'run'),
   socketPath,
   dockerApi: {
     engine: `unix://${dir}/no-engine.sock`,
-    socket: dockerSocketOf(socketPath),
-    readOnlySocket: readOnlySocketOf(socketPath),
+    socket: getDockerSocketPath(socketPath),
+    readOnlySocket: getReadOnlySocketPath(socketPath),
     at: { host: '127.0.0.1', port: Number(api) },
   },
   metricsAt: { host: '127.0.0.1', port: Number(metrics) },
   engine: new FakeEngine({ clock }),
   commands: { run: () => Promise.resolve({ code: 0, stdout: '', stderr: '' }) },
   allowed: [],
-  interfaces: interfaceAddresses,
+  interfaces: listInterfaceAddresses,
   version: 'test',
   clock,
   random: new SystemRandom(),

@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { freePort } from '../../lib/testing/free-port.js';
-import type { Credentials } from '../../model/access/credentials.js';
+import type { ClientCredentials } from '../../model/access/credentials.js';
 import type { Role } from '../../proto/rpc/caller.js';
-import { createRequest, generateKeys, privateKeyToPem } from '../../proto/x509.js';
+import { createNodeCsr, generateKeys, privateKeyToPem } from '../../proto/x509.js';
 import { Host, unary, until } from './hosts.js';
 
-export type Tls = Omit<Credentials, 'hosts'>;
+export type Tls = Omit<ClientCredentials, 'hosts'>;
 export const UPGRADE = { Connection: 'Upgrade', Upgrade: 'tcp' };
 
 /** `prepare` gets the host before its daemon starts. */
@@ -25,7 +25,7 @@ export async function managerForHolders(t: TestContext, prepare?: (host: Host) =
   const { control } = host;
   const certified = async (sign: (csr: Buffer) => Promise<{ certificate: Buffer; root: Buffer }>): Promise<Tls> => {
     const keys = await generateKeys();
-    const { certificate, root } = await sign(Buffer.from(await createRequest(keys)));
+    const { certificate, root } = await sign(Buffer.from(await createNodeCsr(keys)));
     return { ca: root.toString(), cert: certificate.toString(), key: await privateKeyToPem(keys.privateKey) };
   };
   const grant = (name: string, role: Role, lifetime = 0): Promise<Tls> => {

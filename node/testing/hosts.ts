@@ -9,12 +9,12 @@ import type { Client } from '@grpc/grpc-js';
 import { FakeEngine } from '../../agent/testing/fake-engine.js';
 import { must } from '../../lib/assert.js';
 import { SystemClock, type Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { freePort } from '../../lib/testing/free-port.js';
 import { StretchedClock } from '../../lib/testing/stretched-clock.js';
-import type { PageSettings } from '../../model/access/page-flags.js';
+import type { WebUiSettings } from '../../model/access/web-ui-flags.js';
 import type { BackupResponse } from '../../proto/gen/swarm/v1/BackupResponse.js';
 import type { RestoreResponse } from '../../proto/gen/swarm/v1/RestoreResponse.js';
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
@@ -23,8 +23,8 @@ import type { HostPort } from '../../proto/rpc/address.js';
 import {
   connect,
   unary as call,
-  type RequestOf,
-  type ResponseOf,
+  type RpcRequest,
+  type RpcResponse,
   type UnaryMethod,
   type UnaryOptions,
 } from '../../proto/rpc/client.js';
@@ -76,7 +76,7 @@ export class Host {
     dockerApi = false,
     apiAt,
     page,
-  }: { dockerApi?: boolean; apiAt?: HostPort; page?: PageSettings } = {}): Promise<this> {
+  }: { dockerApi?: boolean; apiAt?: HostPort; page?: WebUiSettings } = {}): Promise<this> {
     const sockets = {
       socket: this.dockerSocket,
       readOnlySocket: join(this.dir, 'read-only.sock'),
@@ -206,9 +206,9 @@ const PATIENCE: Millis = 300_000;
 export function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
-  request: RequestOf<C, M>,
+  request: RpcRequest<C, M>,
   options: UnaryOptions = {},
-): Promise<ResponseOf<C, M>> {
+): Promise<RpcResponse<C, M>> {
   return call(client, method, request, { timeoutMs: PATIENCE, ...options });
 }
 
@@ -218,7 +218,7 @@ export async function until(what: string, condition: () => Promise<boolean>): Pr
   for (;;) {
     const why = await condition().then(
       (holds) => (holds ? undefined : 'not so'),
-      (error: unknown) => messageOf(error),
+      (error: unknown) => getErrorMessage(error),
     );
     if (why === undefined) return;
     if (clock.monotonic() > deadline) throw new Error(`in vain: ${what}: ${why}`);

@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SwarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
-import { readSpec } from '../../manager/rules/specs/service-writes.js';
-import { hiddenSpec } from '../../model/access/hiding.js';
+import { toValidatedSpec } from '../../manager/rules/specs/service-writes.js';
+import { hideSpecValues } from '../../model/access/hiding.js';
 import { blanks } from '../../proto/gen/blanks.js';
-import { fieldsOf } from '../../proto/messages.js';
+import { getMessageFields } from '../../proto/messages.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 
@@ -17,7 +17,7 @@ const textWith = (marker: string): string => `/pin=${marker}?token=${marker}`;
 
 /** Returns a message with every field that leads to a text. A list has two texts, since a first word may be open. */
 function filled(message: string): object {
-  const fields = Object.entries(fieldsOf(message)).flatMap(([name, { type, rule, keyType }]) => {
+  const fields = Object.entries(getMessageFields(message)).flatMap(([name, { type, rule, keyType }]) => {
     const inner = [`${message}.${type}`, type].find((one) => one in blanks);
     if (type !== 'string' && inner === undefined) return [];
     const value = inner === undefined ? textWith('x') : filled(inner);
@@ -38,7 +38,7 @@ function changedTexts(whole: unknown, shown: unknown, path: Path = []): Path[] {
 }
 
 const everything = filled('ServiceSpec');
-const paths = changedTexts(makeServiceSpec(everything), hiddenSpec(makeServiceSpec(everything)));
+const paths = changedTexts(makeServiceSpec(everything), hideSpecValues(makeServiceSpec(everything)));
 
 /** Names the field, so that a leak tells where it comes from. */
 const markerAt = (marker: string, path: Path): string => [marker, ...path].join('.');
@@ -68,13 +68,13 @@ export function marked(
 ): ServiceSpec {
   const start = random.int(paths.length);
   const order = [...paths.slice(start), ...paths.slice(0, start)];
-  let spec = readSpec(base);
+  let spec = toValidatedSpec(base);
   // A field may need another one that comes later.
   for (const path of [...order, ...order]) {
     const next = withText(spec, path, textWith(markerAt(marker, path))) as object;
     if (JSON.stringify(next).includes('[null')) continue; // a second word without a first
     try {
-      if (fits(readSpec(next))) spec = readSpec(next);
+      if (fits(toValidatedSpec(next))) spec = toValidatedSpec(next);
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
     }

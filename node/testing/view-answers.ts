@@ -4,11 +4,11 @@ import type { Readable } from 'node:stream';
 import type { Client } from '@grpc/grpc-js';
 import * as v from 'valibot';
 import type { Millis } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { CLUSTER_CALLS, DOCKER_REQUESTS, NODE_CALLS } from '../../model/access/table.js';
-import { fieldsOf, methodsOf } from '../../proto/messages.js';
-import { rows } from '../../web/server/calls.js';
+import { CLUSTER_CALL_ROLES, DOCKER_REQUEST_ROLES, NODE_CALL_ROLES } from '../../model/access/table.js';
+import { getMessageFields, getServiceMethods } from '../../proto/messages.js';
+import { callHandlers } from '../../web/server/calls.js';
 import type { TestTab } from '../../web/server/testing/tab.js';
 import { unary } from './hosts.js';
 
@@ -44,7 +44,7 @@ async function askAll<Request>(call: string, requests: Request[], ask: (request:
   for (const request of new Map(requests.map((one) => [JSON.stringify(one), one])).values()) {
     const [result] = await Promise.allSettled([ask(request)]);
     isAnswered ||= result.status === 'fulfilled';
-    texts.add(result.status === 'fulfilled' ? asText(result.value) : messageOf(result.reason));
+    texts.add(result.status === 'fulfilled' ? asText(result.value) : getErrorMessage(result.reason));
   }
   assert.ok(isAnswered || UNANSWERED.includes(call), `${call} has only failed: ${[...texts].join('; ')}`);
   return [call, [...texts]] satisfies [string, string[]];
@@ -60,10 +60,10 @@ const KINDS = ['service', 'task', 'node', 'secret', 'config', 'network'];
 
 export async function controlAnswers(control: Client, local: Client, subjects: Subjects): Promise<Answers> {
   const answers: Answers = new Map();
-  for (const [method, { requestType, responseStream }] of Object.entries(methodsOf('Control'))) {
+  for (const [method, { requestType, responseStream }] of Object.entries(getServiceMethods('Control'))) {
     const name = method.replace(/^Stream/, 'List').replace(/^./, (first) => first.toLowerCase());
-    if (!forView(CLUSTER_CALLS).includes(name)) continue;
-    const fields = fieldsOf(requestType);
+    if (!forView(CLUSTER_CALL_ROLES).includes(name)) continue;
+    const fields = getMessageFields(requestType);
     const requests = refsFor(method, subjects).flatMap((ref) => {
       const options = { tail: -1, stdout: true, stderr: true };
       const since = new Date(0).toISOString();
@@ -86,7 +86,7 @@ export async function controlAnswers(control: Client, local: Client, subjects: S
     const ask = responseStream ? streamed : unaryCall;
     answers.set(...(await askAll(method, requests, (request) => ask(control, method, request))));
   }
-  for (const method of forView(NODE_CALLS))
+  for (const method of forView(NODE_CALL_ROLES))
     answers.set(...(await askAll(method, [{}], (request) => unaryCall(local, method, request))));
   return answers;
 }
@@ -111,7 +111,7 @@ type AskDocker = (line: string) => Promise<{ status: number | undefined; text: s
 export async function dockerAnswers(ask: AskDocker, subjects: Subjects): Promise<Answers> {
   const answers: Answers = new Map();
   // The control API is behind this one.
-  for (const row of forView(DOCKER_REQUESTS).filter((one) => one !== 'POST /swarm/control')) {
+  for (const row of forView(DOCKER_REQUEST_ROLES).filter((one) => one !== 'POST /swarm/control')) {
     const query = 'stdout=1&stderr=1&details=1&verbose=1&status=1&insertDefaults=1&stream=0';
     const filters = (ref: string): string => (row.endsWith('where') ? JSON.stringify({ ref: [ref] }) : '');
     const lines = refsFor(row, subjects).map(
@@ -135,7 +135,7 @@ export async function pageAnswers(tab: TestTab, subjects: Subjects): Promise<Ans
   const query = { source, of: 'output', pattern: '', ignoresCase: false, since: '', until: '' };
   const logs = { ...query, query, from: null, toward: 'earlier', known: [], searchedAt: 0 };
   const revisions = [0, 1].map((from) => ({ from, to: null, last: 100, revision: 1 }));
-  for (const [name, { role, request: shape }] of Object.entries(rows)) {
+  for (const [name, { role, request: shape }] of Object.entries(callHandlers)) {
     if (role !== 'view') continue;
     // A call takes the fields that it knows.
     const requests = refsFor(name, subjects)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { formatAddr, parseAddr, parseListenAddr, parseNames } from './address.js';
+import { formatAddr, parseAddr, parseListenAddr, parseServerNames } from './address.js';
 
 test('address: a server listens at one address, or with only a port at all of them', () => {
   for (const text of ['10.0.0.1:9323', '[fd00::1]:9323', 'localhost:9323', ':9323'])
@@ -22,7 +22,7 @@ test('address: a link-local address may have the name of any interface', () => {
 
 test('address: a name of a server has no port and no scheme', () => {
   const names = ['swarm.example.com', '203.0.113.7', 'fd00::1', 'h-1'];
-  assert.deepEqual(parseNames(names.join(), '--api-name'), names);
+  assert.deepEqual(parseServerNames(names.join(), '--api-name'), names);
   for (const text of ['', 'a,', 'a:2376', 'tcp://a', '*.example.com', 'a b'])
-    assert.throws(() => parseNames(text, '--api-name'), { code: 'INVALID_FIELD', message: /--api-name/ }, text);
+    assert.throws(() => parseServerNames(text, '--api-name'), { code: 'INVALID_FIELD', message: /--api-name/ }, text);
 });

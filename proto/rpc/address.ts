@@ -19,17 +19,17 @@ export function parseAddr(addr: string, field = 'address'): HostPort {
  * Parses the address at which a server listens: as `parseAddr`, or ":port" for all addresses of this host.
  * `examplePort` appears in the error. Throws INVALID_FIELD.
  */
-export function parseListenAddr(text: string, flag: string, usual: number): HostPort {
+export function parseListenAddr(text: string, flag: string, examplePort: number): HostPort {
   try {
     return text.startsWith(':') ? { ...parseAddr(`all${text}`), host: '' } : parseAddr(text);
   } catch {
-    const expected = `ADDRESS:PORT, such as 10.0.0.1:${usual}, or :${usual} for all addresses of this host`;
+    const expected = `ADDRESS:PORT, such as 10.0.0.1:${examplePort}, or :${examplePort} for all addresses of this host`;
     throw swarmError('INVALID_FIELD', { field: flag, value: text, expected });
   }
 }
 
 /** Parses names that clients use for a server, separated by commas. Throws INVALID_FIELD. */
-export function parseNames(text: string, flag: string): string[] {
+export function parseServerNames(text: string, flag: string): string[] {
   const names = text.split(',').map((name) => name.trim());
   const isName = (name: string): boolean => isIP(name) !== 0 || /^[a-z\d]([a-z\d.-]*[a-z\d])?$/i.test(name);
   if (names.every(isName)) return names;

@@ -6,29 +6,29 @@
  * tokens contain its digest. But a local copy can be edited: OpenSSL does not verify the signature of a trust anchor.
  */
 import { X509Certificate } from 'node:crypto';
-import { parseTime, rfc3339 } from '../../lib/clock.js';
-import { certificatesIn } from './roots.js';
+import { parseTime, formatRfc3339 } from '../../lib/clock.js';
+import { splitCertificates } from './roots.js';
 
 /** The tags of UTCTime and GeneralizedTime in DER, with their lengths. */
-const TIMES = [
+const DER_TIME_TYPES = [
   [0x17, 13],
   [0x18, 15],
 ] as const;
 
 /** Returns copies of the roots for the option `ca` of TLS. They are valid from 1970, and expire with the originals. */
-export const anchorsOf = (rootPem: string): string[] => certificatesIn(rootPem).map(backdated);
+export const toTrustAnchors = (rootPem: string): string[] => splitCertificates(rootPem).map(backdateRoot);
 
-function backdated(pem: string): string {
+function backdateRoot(pem: string): string {
   const root = new X509Certificate(pem);
   const der = Buffer.from(root.raw);
-  for (const [tag, length] of TIMES) {
-    const encoded = (time: number): Buffer => {
-      const digits = `${rfc3339(time).replace(/\D/g, '').slice(0, 14)}Z`;
+  for (const [tag, length] of DER_TIME_TYPES) {
+    const encodeTime = (time: number): Buffer => {
+      const digits = `${formatRfc3339(time).replace(/\D/g, '').slice(0, 14)}Z`;
       return Buffer.from([tag, length, ...Buffer.from(digits.slice(-length))]);
     };
-    const at = der.indexOf(encoded(parseTime(root.validFrom)));
-    if (at < 0) continue;
-    encoded(0).copy(der, at);
+    const offset = der.indexOf(encodeTime(parseTime(root.validFrom)));
+    if (offset < 0) continue;
+    encodeTime(0).copy(der, offset);
     return new X509Certificate(der).toString();
   }
   return pem;

@@ -2,31 +2,31 @@
  * The author of a change, for the history. A caller claims an author in a header of its calls. That claim is not
  * verified; only the name of an authenticated user is.
  */
-import { cut } from '../../lib/cut.js';
+import { truncateToBytes } from '../../lib/truncate.js';
 import { limits } from '../../lib/limits.js';
 import type { Caller } from './caller.js';
 
 export const AUTHOR_KEY = 'swarm-author';
 
 /** Returns any text as one short line, without characters that control a terminal or the text direction. */
-export const asAuthor = (text: string): string =>
-  cut(text.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\s]+/gu, ' ').trim(), limits.author_bytes_max);
+export const sanitizeAuthor = (text: string): string =>
+  truncateToBytes(text.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\s]+/gu, ' ').trim(), limits.author_bytes_max);
 
 /** Encodes as base64url, since a header holds only ASCII. */
-export const authorHeader = (author: string): string => Buffer.from(asAuthor(author)).toString('base64url');
+export const encodeAuthorHeader = (author: string): string => Buffer.from(sanitizeAuthor(author)).toString('base64url');
 
 /** Returns "" for a caller that names nobody. */
-export function authorIn(metadata: { get(key: string): unknown[] }): string {
+export function readAuthorHeader(metadata: { get(key: string): unknown[] }): string {
   const [header] = metadata.get(AUTHOR_KEY);
-  return typeof header === 'string' ? asAuthor(Buffer.from(header, 'base64url').toString()) : '';
+  return typeof header === 'string' ? sanitizeAuthor(Buffer.from(header, 'base64url').toString()) : '';
 }
 
 /**
  * An authenticated user's name comes first, so that no claim can impersonate that name or push it past the length
  * limit.
  */
-export function authorOf(caller: Caller, claim: string): string {
-  if (caller.kind !== 'user') return claim;
+export function resolveAuthor(caller: Caller, claimedAuthor: string): string {
+  if (caller.kind !== 'user') return claimedAuthor;
   const { name } = caller.holder;
-  return claim === '' || claim === name ? name : asAuthor(`${name} (${claim})`);
+  return claimedAuthor === '' || claimedAuthor === name ? name : sanitizeAuthor(`${name} (${claimedAuthor})`);
 }

@@ -3,14 +3,14 @@ import { ServerInterceptingCall, ServerListenerBuilder, type Metadata, type Serv
 import { must } from '../../lib/assert.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import type { Caller, Holder } from './caller.js';
-import { methodName, refusal } from './policy.js';
-import type { SeldomLog } from './strangers.js';
+import type { Caller, GrantHolder } from './caller.js';
+import { toMethodName, findPolicyError } from './policy.js';
+import type { RateLimitedLog } from './anonymous-limits.js';
 import type { TcpConnection } from './tcp-connection.js';
 import { toStatus } from './to-status.js';
 
 /** What is known about a call besides its messages. */
-export interface CallFacts {
+export interface AuthorizedCall {
   caller: Caller;
   /** "Control.GetNode" */
   method: string;
@@ -22,21 +22,21 @@ export interface CallFacts {
 }
 
 /** Keyed by the metadata object that the handler receives, so a client can neither send nor forge these values. */
-const factsByMetadata = new WeakMap<Metadata, CallFacts>();
+const authorizedCalls = new WeakMap<Metadata, AuthorizedCall>();
 
 interface Call {
   metadata: Metadata;
 }
 
-export function factsOf(call: Call): CallFacts {
-  return must(factsByMetadata.get(call.metadata), 'the caller of a call');
+export function getAuthorizedCall(call: Call): AuthorizedCall {
+  return must(authorizedCalls.get(call.metadata), 'the caller of a call');
 }
 
-export function callerOf(call: Call): Caller {
-  return factsOf(call).caller;
+export function getCaller(call: Call): Caller {
+  return getAuthorizedCall(call).caller;
 }
 
-export interface GateOptions {
+export interface AuthorizationOptions {
   caller: Caller;
   /** A removed node is rejected, whatever its permissions are. */
   isRemoved: (nodeId: string) => boolean;
@@ -45,19 +45,19 @@ export interface GateOptions {
   /** Whether this worker may read the swarm. Checked with each call. */
   isReader: (nodeId: string) => boolean;
   /** Returns why a user's role forbids a method, such as "LocalNode.Leave". If omitted, users may call no method. */
-  refusalByRole?: ((holder: Holder, method: string) => SwarmError | undefined) | undefined;
+  refusalByRole?: ((holder: GrantHolder, method: string) => SwarmError | undefined) | undefined;
   peer: string;
   connection?: TcpConnection | undefined;
   log: Log;
-  refusals: Pick<SeldomLog, 'info'>;
+  rejectionLog: Pick<RateLimitedLog, 'info'>;
 }
 
 /** Returns the interceptor that authorizes the calls of one connection. */
-export function gate(options: GateOptions): ServerInterceptor {
+export function createAuthInterceptor(options: AuthorizationOptions): ServerInterceptor {
   return (descriptor, call) => {
     const listener = new ServerListenerBuilder()
       .withOnReceiveMetadata((metadata, next) => {
-        const error = admit(descriptor.path, metadata, options);
+        const error = authorizeCall(descriptor.path, metadata, options);
         if (error) call.sendStatus(toStatus(error));
         else next(metadata);
       })
@@ -70,31 +70,33 @@ export function gate(options: GateOptions): ServerInterceptor {
  * Returns the error if the call is rejected. Otherwise records the call, so that its handler can use
  * `getAuthorizedCall`.
  */
-export function admit(path: string, metadata: Metadata, options: GateOptions): SwarmError | undefined {
+export function authorizeCall(path: string, metadata: Metadata, options: AuthorizationOptions): SwarmError | undefined {
   const { peer, log, connection } = options;
-  const caller = presently(options);
-  const error = whyRefused(path, caller, options);
-  if (error) options.refusals.info({ method: path, peer, code: error.code }, error.message);
-  else factsByMetadata.set(metadata, { caller, method: methodName(path), peer, connection, log });
+  const caller = getEffectiveCaller(options);
+  const error = findAuthError(path, caller, options);
+  if (error) options.rejectionLog.info({ method: path, peer, code: error.code }, error.message);
+  else authorizedCalls.set(metadata, { caller, method: toMethodName(path), peer, connection, log });
   return error;
 }
 
-const unavailable = (_: Holder, method: string): SwarmError =>
+const createUnavailableError = (_: GrantHolder, method: string): SwarmError =>
   swarmError('METHOD_REFUSED', { method, detail: 'is not available' });
 
-function whyRefused(path: string, caller: Caller, options: GateOptions): SwarmError | undefined {
-  const { isReader, isRemoved, refusalByRole = unavailable } = options;
-  if (caller.kind === 'user') return refusal(path, caller) ?? refusalByRole(caller.holder, methodName(path));
-  if (caller.kind !== 'node') return refusal(path, caller);
+function findAuthError(path: string, caller: Caller, options: AuthorizationOptions): SwarmError | undefined {
+  const { isReader, isRemoved, refusalByRole = createUnavailableError } = options;
+  if (caller.kind === 'user') return findPolicyError(path, caller) ?? refusalByRole(caller.holder, toMethodName(path));
+  if (caller.kind !== 'node') return findPolicyError(path, caller);
   const id = caller.nodeId;
-  return refusal(path, caller, isReader(id)) ?? (isRemoved(id) ? swarmError('NODE_REMOVED', { id }) : undefined);
+  return (
+    findPolicyError(path, caller, isReader(id)) ?? (isRemoved(id) ? swarmError('NODE_REMOVED', { id }) : undefined)
+  );
 }
 
 /**
  * Returns the caller with its current permissions. A former manager has those of a worker, whatever its certificate
  * says.
  */
-function presently({ caller, wasDemoted }: GateOptions): Caller {
+function getEffectiveCaller({ caller, wasDemoted }: AuthorizationOptions): Caller {
   if (caller.kind !== 'node' || caller.role !== 'manager' || !wasDemoted?.()) return caller;
   return { ...caller, role: 'worker' };
 }

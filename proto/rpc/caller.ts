@@ -7,7 +7,7 @@ export type { Role };
 /**
  * An authenticated user: the holder of a grant, which is the stored name and role behind a certificate or a sign-in.
  */
-export interface Holder {
+export interface GrantHolder {
   /** The grant's id. "" for a certificate from a version that did not store grants. */
   id: string;
   name: string;
@@ -23,7 +23,7 @@ export type Caller =
   /** Anyone who may open the local control socket. `isReader`: a client of the read-only socket instead. */
   | { kind: 'local'; isReader?: true }
   /** A client with a certificate for the API, or a browser that is signed in. */
-  | { kind: 'user'; holder: Holder }
+  | { kind: 'user'; holder: GrantHolder }
   /** A node of this cluster, by its certificate. */
   | { kind: 'node'; nodeId: string; clusterId: string; role: NodeRole }
   /**

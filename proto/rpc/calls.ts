@@ -3,27 +3,27 @@
  * and the CLI's client are all derived from it.
  */
 import type { ControlCalls } from '../gen/calls.js';
-import { methodsOf } from '../messages.js';
+import { getServiceMethods } from '../messages.js';
 import { LISTS, type ListMethod } from './lists.js';
 
 /**
  * The name of a call on the wire. The streaming variants of list calls, such as StreamNodes, do not count separately.
  */
-export type CallName = Exclude<keyof ControlCalls, (typeof LISTS)[ListMethod]['stream']>;
+export type ControlCallName = Exclude<keyof ControlCalls, (typeof LISTS)[ListMethod]['stream']>;
 
-export interface CallRow {
-  name: CallName;
+export interface ControlCallInfo {
+  name: ControlCallName;
   /** Its name in `ClusterApi`. */
-  method: Uncapitalize<CallName>;
+  method: Uncapitalize<ControlCallName>;
   responseType: string;
   isStream: boolean;
 }
 
 const listStreams = new Set<string>(Object.values(LISTS).map(({ stream }) => stream));
 
-export const CALLS: readonly CallRow[] = Object.entries(methodsOf('Control'))
+export const CONTROL_CALLS: readonly ControlCallInfo[] = Object.entries(getServiceMethods('Control'))
   .filter(([name]) => !listStreams.has(name))
   .map(([name, { responseType, responseStream: isStream = false }]) => {
     const method = name.charAt(0).toLowerCase() + name.slice(1);
-    return { name, method, responseType, isStream } as CallRow;
+    return { name, method, responseType, isStream } as ControlCallInfo;
   });

@@ -5,17 +5,17 @@
  */
 import type { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { NodeRole } from '../types.js';
-import { certificatesIn, isSignedBy, voucherOf, type Trust } from './roots.js';
+import { splitCertificates, isSignedBy, findIssuingRoot, type TrustedRoots } from './roots.js';
 
 export const ROLE_UNITS = { manager: 'swarm-manager', worker: 'swarm-worker' } as const satisfies Record<
   NodeRole,
   string
 >;
 
-export interface NodeCertificateFacts {
+export interface NodeCertificateInfo {
   nodeId: string;
   clusterId: string;
   role: NodeRole;
@@ -26,8 +26,8 @@ export interface NodeCertificateFacts {
 }
 
 /** Returns the cluster id in a node's certificate, or in a root that the managers have created. */
-function clusterIdOf(certificate: X509Certificate): string | undefined {
-  return subjectFields(certificate, ['O'])[0];
+function readClusterId(certificate: X509Certificate): string | undefined {
+  return readSubjectFields(certificate, ['O'])[0];
 }
 
 /**
@@ -36,35 +36,35 @@ function clusterIdOf(certificate: X509Certificate): string | undefined {
  */
 export function verifyNodeCertificate(
   certificate: X509Certificate,
-  trust: Trust,
+  trust: TrustedRoots,
   now: Millis,
-  between: readonly X509Certificate[] = [],
+  intermediates: readonly X509Certificate[] = [],
 ): ReturnType<typeof verifyOrigin> {
-  const facts = verifyOrigin(certificate, trust, now, between);
-  checkValidity(facts, now);
-  return facts;
+  const info = verifyOrigin(certificate, trust, now, intermediates);
+  checkValidity(info, now);
+  return info;
 }
 
 /** Like `verifyNodeCertificate`, but ignores the certificate's own validity period. */
 export function verifyOrigin(
   certificate: X509Certificate,
-  { rootPem, clusterId }: Trust,
+  { rootPem, clusterId }: TrustedRoots,
   now: Millis,
-  between: readonly X509Certificate[] = [],
-): NodeCertificateFacts & { /** The root that it chains to, PEM. */ root: string } {
-  const root = voucherOf(certificate, certificatesIn(rootPem), between, now);
-  if (root === undefined) throw refused(strangeness(certificate, clusterId));
-  const facts = readNodeCertificate(certificate);
-  if (clusterId !== undefined && facts.clusterId !== clusterId)
-    throw refused(`issued for another cluster, ${facts.clusterId}`);
-  return { ...facts, root };
+  intermediates: readonly X509Certificate[] = [],
+): NodeCertificateInfo & { /** The root that it chains to, PEM. */ root: string } {
+  const root = findIssuingRoot(certificate, splitCertificates(rootPem), intermediates, now);
+  if (root === undefined) throw createRefusedError(explainUntrusted(certificate, clusterId));
+  const info = readNodeCertificate(certificate);
+  if (clusterId !== undefined && info.clusterId !== clusterId)
+    throw createRefusedError(`issued for another cluster, ${info.clusterId}`);
+  return { ...info, root };
 }
 
 /** Parses a certificate without verifying it. Throws CERTIFICATE_REFUSED if it is not a node's. */
-export function readNodeCertificate(certificate: X509Certificate): NodeCertificateFacts {
-  const [nodeId, clusterId, unit] = subjectFields(certificate, ['CN', 'O', 'OU']);
+export function readNodeCertificate(certificate: X509Certificate): NodeCertificateInfo {
+  const [nodeId, clusterId, unit] = readSubjectFields(certificate, ['CN', 'O', 'OU']);
   const role = unit === ROLE_UNITS.manager ? 'manager' : unit === ROLE_UNITS.worker ? 'worker' : undefined;
-  if (!nodeId || !clusterId || !role) throw refused('it carries no node id, cluster id or role');
+  if (!nodeId || !clusterId || !role) throw createRefusedError('it carries no node id, cluster id or role');
   return {
     nodeId,
     clusterId,
@@ -76,23 +76,27 @@ export function readNodeCertificate(certificate: X509Certificate): NodeCertifica
 }
 
 /** Throws CERTIFICATE_REFUSED outside the validity period. */
-export function checkValidity(facts: { notBefore: Millis; notAfter: Millis }, now: Millis): void {
-  const clock = `the clock of ${hostname()} says ${rfc3339(now)}`;
-  if (now > facts.notAfter) throw refused(`expired at ${rfc3339(facts.notAfter)}, ${clock}`);
-  if (now < facts.notBefore) throw refused(`not valid before ${rfc3339(facts.notBefore)}, ${clock}`);
+export function checkValidity(info: { notBefore: Millis; notAfter: Millis }, now: Millis): void {
+  const clockText = `the clock of ${hostname()} says ${formatRfc3339(now)}`;
+  if (now > info.notAfter) throw createRefusedError(`expired at ${formatRfc3339(info.notAfter)}, ${clockText}`);
+  if (now < info.notBefore) throw createRefusedError(`not valid before ${formatRfc3339(info.notBefore)}, ${clockText}`);
 }
 
-function strangeness(certificate: X509Certificate, ours: string | undefined): string {
+function explainUntrusted(certificate: X509Certificate, ownClusterId: string | undefined): string {
   if (isSignedBy(certificate, certificate)) return 'it is self-signed';
-  const theirs = clusterIdOf(certificate);
-  if (theirs && ours !== undefined && theirs !== ours) return `issued by another cluster, ${theirs}`;
+  const issuerClusterId = readClusterId(certificate);
+  if (issuerClusterId && ownClusterId !== undefined && issuerClusterId !== ownClusterId)
+    return `issued by another cluster, ${issuerClusterId}`;
   return "not signed by this cluster's root";
 }
 
-function subjectFields(certificate: X509Certificate, names: readonly ('CN' | 'O' | 'OU')[]): (string | undefined)[] {
+function readSubjectFields(
+  certificate: X509Certificate,
+  names: readonly ('CN' | 'O' | 'OU')[],
+): (string | undefined)[] {
   // Undefined for an empty subject, and a list for a repeated field. Neither is in our certificates.
   const subject = certificate.toLegacyObject().subject as Partial<Record<string, unknown>> | undefined;
   return names.map((name) => subject?.[name]).map((value) => (typeof value === 'string' ? value : undefined));
 }
 
-const refused = (detail: string): SwarmError => swarmError('CERTIFICATE_REFUSED', { detail });
+const createRefusedError = (detail: string): SwarmError => swarmError('CERTIFICATE_REFUSED', { detail });

@@ -15,19 +15,19 @@ import type { Socket } from 'node:net';
 import { createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
 import { X509Certificate } from 'node:crypto';
 import { SystemClock, type Millis } from '../../lib/clock.js';
-import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
+import { getErrorMessage, swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import { anchorsOf } from './anchors.js';
-import { AUTHOR_KEY, authorHeader } from './author.js';
+import { toTrustAnchors } from './anchors.js';
+import { AUTHOR_KEY, encodeAuthorHeader } from './author.js';
 import { readNodeCertificate, ROLE_UNITS } from './certificate.js';
 import { LEVEL_KEY } from './feature-level.js';
-import { secureContext, type Identity, type LiveIdentity } from './identity.js';
-import { closeWhenHostIsGone, SILENCE_MAX, wrapSocket, type TcpConnection } from './tcp-connection.js';
+import { buildTlsOptions, type Identity, type LiveIdentity } from './identity.js';
+import { closeWhenHostIsGone, PEER_SILENCE_MAX, wrapSocket, type TcpConnection } from './tcp-connection.js';
 import { withSocketHook } from './tcp-hook.js';
 import { CODE_KEY, fromServiceError } from './wire-error.js';
 
-export type Target =
+export type RpcTarget =
   /** The daemon on this host. */
   | { unix: string }
   /** A manager. Both sides prove their identity. */
@@ -43,7 +43,7 @@ export interface ConnectOptions {
    * that a user waits for. `host`: detects only a host that is gone. `seldom`: for connections that every node has, and
    * that monitor their peer themselves.
    */
-  keepalive?: keyof typeof PINGS;
+  keepalive?: keyof typeof KEEPALIVE_PRESETS;
   /** Called when the peer's kernel has accepted a TCP connection, before the TLS handshake. */
   onConnection?: (connection: TcpConnection) => void;
   /**
@@ -54,17 +54,17 @@ export interface ConnectOptions {
 }
 
 const PING_PERIOD: Millis = 2_500;
-const pings = (every: Millis, timeout: Millis): ChannelOptions => ({
-  'grpc.keepalive_time_ms': every,
+const buildKeepaliveOptions = (interval: Millis, timeout: Millis): ChannelOptions => ({
+  'grpc.keepalive_time_ms': interval,
   'grpc.keepalive_timeout_ms': timeout,
   'grpc.keepalive_permit_without_calls': 1,
 });
-const PINGS = {
-  often: pings(PING_PERIOD, 6_000),
-  host: pings(PING_PERIOD, SILENCE_MAX),
-  seldom: pings(20_000, SILENCE_MAX),
+const KEEPALIVE_PRESETS = {
+  often: buildKeepaliveOptions(PING_PERIOD, 6_000),
+  host: buildKeepaliveOptions(PING_PERIOD, PEER_SILENCE_MAX),
+  seldom: buildKeepaliveOptions(20_000, PEER_SILENCE_MAX),
 };
-const ALWAYS: ChannelOptions = {
+const BASE_CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.max_receive_message_length': limits.message_bytes_max,
   'grpc.max_send_message_length': limits.message_bytes_max,
   // gRPC's defaults are 1 s to 2 min, which is too long for nodes that wait for a manager to return.
@@ -94,7 +94,7 @@ export type ClientConstructor<C extends Client> = new (
  */
 export function connect<C extends Client>(
   Service: ClientConstructor<C>,
-  target: Target,
+  target: RpcTarget,
   options: ConnectOptions = {},
 ): C {
   const address = 'unix' in target ? `unix:${target.unix}` : `dns:${target.addr}`;
@@ -103,10 +103,11 @@ export function connect<C extends Client>(
     if (options.keepalive === 'host') closeWhenHostIsGone(socket, connection, systemClock, PING_PERIOD);
     options.onConnection?.(connection);
   };
-  const credentials = 'unix' in target ? credentialsFor(target) : withSocketHook(credentialsFor(target), onSocket);
+  const credentials =
+    'unix' in target ? createCredentials(target) : withSocketHook(createCredentials(target), onSocket);
   return new Service(address, credentials, {
-    ...ALWAYS,
-    ...(options.keepalive && PINGS[options.keepalive]),
+    ...BASE_CHANNEL_OPTIONS,
+    ...(options.keepalive && KEEPALIVE_PRESETS[options.keepalive]),
     ...(options.unbuffered && { 'grpc.per_rpc_retry_buffer_size': 0 }),
   });
 }
@@ -116,8 +117,8 @@ type UnaryShape<Request, Response> = (argument: Request, callback: requestCallba
 export type UnaryMethod<C extends Client> = {
   [K in keyof C]: K extends Capitalize<string & K> ? (C[K] extends UnaryShape<never, object> ? K : never) : never;
 }[keyof C];
-export type RequestOf<C, M extends keyof C> = C[M] extends UnaryShape<infer Request, infer _> ? Request : never;
-export type ResponseOf<C, M extends keyof C> = C[M] extends UnaryShape<never, infer Response> ? Response : never;
+export type RpcRequest<C, M extends keyof C> = C[M] extends UnaryShape<infer Request, infer _> ? Request : never;
+export type RpcResponse<C, M extends keyof C> = C[M] extends UnaryShape<never, infer Response> ? Response : never;
 
 export interface UnaryOptions {
   /** Timeout of the call. Default: 10 s. */
@@ -128,7 +129,7 @@ export interface UnaryOptions {
 }
 
 /** The simulator's clients run in virtual time and cannot use the deadline, so they read the timeout instead. */
-export type TimedCall = CallOptions & { timeoutMs?: Millis };
+export type TimedCallOptions = CallOptions & { timeoutMs?: Millis };
 
 const TIMEOUT_MS = 10_000;
 const systemClock = new SystemClock(); // grpc-js expects a deadline in the system's time
@@ -140,27 +141,30 @@ const systemClock = new SystemClock(); // grpc-js expects a deadline in the syst
 export function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
-  request: RequestOf<C, M>,
+  request: RpcRequest<C, M>,
   { timeoutMs = TIMEOUT_MS, signal, author }: UnaryOptions = {},
-): Promise<ResponseOf<C, M>> {
+): Promise<RpcResponse<C, M>> {
   type Untyped = (
     request: unknown,
     metadata: Metadata,
-    options: TimedCall,
-    done: requestCallback<ResponseOf<C, M>>,
+    options: TimedCallOptions,
+    done: requestCallback<RpcResponse<C, M>>,
   ) => ClientUnaryCall;
   return new Promise((resolve, reject) => {
-    const cancelled = (): SwarmError =>
-      swarmError('CANCELLED', { why: messageOf(signal?.reason) }, { cause: signal?.reason });
-    if (signal?.aborted) return reject(cancelled());
-    const timed = { deadline: systemClock.now() + timeoutMs, timeoutMs };
+    const createCancelledError = (): SwarmError =>
+      swarmError('CANCELLED', { why: getErrorMessage(signal?.reason) }, { cause: signal?.reason });
+    if (signal?.aborted) return reject(createCancelledError());
+    const callOptions = { deadline: systemClock.now() + timeoutMs, timeoutMs };
     const metadata = new Metadata();
     metadata.set(LEVEL_KEY, String(FEATURE_LEVEL));
-    if (author) metadata.set(AUTHOR_KEY, authorHeader(author));
-    const call = (client[method] as Untyped).call(client, request, metadata, timed, (error, response) => {
+    if (author) metadata.set(AUTHOR_KEY, encodeAuthorHeader(author));
+    const call = (client[method] as Untyped).call(client, request, metadata, callOptions, (error, response) => {
       signal?.removeEventListener('abort', abort);
-      if (!error) resolve(response as ResponseOf<C, M>);
-      else reject(signal?.aborted ? cancelled() : asThrown(client, String(method), unlessCutOff(error)));
+      if (!error) resolve(response as RpcResponse<C, M>);
+      else
+        reject(
+          signal?.aborted ? createCancelledError() : toCallError(client, String(method), mapServerCancellation(error)),
+        );
     });
     const abort = (): void => call.cancel();
     signal?.addEventListener('abort', abort, { once: true });
@@ -171,7 +175,7 @@ export function unary<C extends Client, M extends UnaryMethod<C>>(
  * Passes the messages of a stream to `sink`, with backpressure. Resolves at the end of the stream. Rejects with the
  * error of the other side, and with CANCELLED if `signal` was aborted.
  */
-export function relay<Message>(
+export function relayStream<Message>(
   client: Client,
   method: string,
   stream: ClientReadableStream<Message>,
@@ -186,7 +190,7 @@ export function relay<Message>(
       sink.onDrain(() => stream.resume());
     });
     stream.on('end', resolve);
-    stream.on('error', (error: ServiceError) => reject(asThrown(client, method, error)));
+    stream.on('error', (error: ServiceError) => reject(toCallError(client, method, error)));
   });
   if (signal.aborted) cancel();
   signal.addEventListener('abort', cancel, { once: true });
@@ -197,13 +201,15 @@ export function relay<Message>(
  * Reports a call that the server has cancelled as UNAVAILABLE. A server that stops cancels its calls, and the caller
  * should try another server.
  */
-function unlessCutOff(error: ServiceError): ServiceError {
-  const isCutOff = error.code === status.CANCELLED && error.metadata.get(CODE_KEY).length === 0;
-  return isCutOff ? Object.assign(error, { code: status.UNAVAILABLE, details: 'the connection was ended' }) : error;
+function mapServerCancellation(error: ServiceError): ServiceError {
+  const isCancelledByServer = error.code === status.CANCELLED && error.metadata.get(CODE_KEY).length === 0;
+  return isCancelledByServer
+    ? Object.assign(error, { code: status.UNAVAILABLE, details: 'the connection was ended' })
+    : error;
 }
 
 /** Converts the error of a stream or a plain callback to a SwarmError, which names `method`. */
-export function asThrown(client: Client, method: string, error: ServiceError): SwarmError {
+export function toCallError(client: Client, method: string, error: ServiceError): SwarmError {
   const addr = client
     .getChannel()
     .getTarget()
@@ -211,24 +217,24 @@ export function asThrown(client: Client, method: string, error: ServiceError): S
   return fromServiceError(error, addr, method);
 }
 
-function credentialsFor(target: Target): ChannelCredentials {
+function createCredentials(target: RpcTarget): ChannelCredentials {
   if ('unix' in target) return ChannelCredentials.createInsecure();
   if ('identity' in target) {
     const { identity, nodeId } = target;
-    return ChannelCredentials.createFromSecureContext(liveContext(identity), {
-      checkServerIdentity: (_, certificate) => checkManager(certificate, identity.current.clusterId, nodeId),
+    return ChannelCredentials.createFromSecureContext(createLiveContext(identity), {
+      checkServerIdentity: (_, certificate) => checkManagerCertificate(certificate, identity.current.clusterId, nodeId),
     });
   }
   if ('rootPem' in target) {
     const { rootPem } = target;
     return ChannelCredentials.createFromSecureContext(
-      createSecureContext({ ca: anchorsOf(rootPem), minVersion: 'TLSv1.3' }),
+      createSecureContext({ ca: toTrustAnchors(rootPem), minVersion: 'TLSv1.3' }),
       {
-        checkServerIdentity: (_, certificate) => checkManager(certificate),
+        checkServerIdentity: (_, certificate) => checkManagerCertificate(certificate),
       },
     );
   }
-  const context = target.shows ? liveContext(target.shows) : createSecureContext({ minVersion: 'TLSv1.3' });
+  const context = target.shows ? createLiveContext(target.shows) : createSecureContext({ minVersion: 'TLSv1.3' });
   return ChannelCredentials.createFromSecureContext(context, { rejectUnauthorized: false });
 }
 
@@ -236,13 +242,17 @@ function credentialsFor(target: Target): ChannelCredentials {
  * Checks the certificate of a server, after TLS has verified that a trusted root signed it. The host name does not
  * matter, but it must be the certificate of a manager, and of the given cluster and node. Returns the error, if any.
  */
-export function checkManager(presented: PeerCertificate, clusterId?: string, nodeId?: string): Error | undefined {
+export function checkManagerCertificate(
+  presented: PeerCertificate,
+  clusterId?: string,
+  nodeId?: string,
+): Error | undefined {
   try {
-    const facts = readNodeCertificate(new X509Certificate(presented.raw));
-    if (clusterId !== undefined && facts.clusterId !== clusterId)
-      return new Error(`it is of another cluster, ${facts.clusterId}`);
-    if (facts.role !== 'manager') return new Error(`node ${facts.nodeId} is no manager`);
-    return nodeId === undefined || facts.nodeId === nodeId ? undefined : new Error(`it is node ${facts.nodeId}`);
+    const info = readNodeCertificate(new X509Certificate(presented.raw));
+    if (clusterId !== undefined && info.clusterId !== clusterId)
+      return new Error(`it is of another cluster, ${info.clusterId}`);
+    if (info.role !== 'manager') return new Error(`node ${info.nodeId} is no manager`);
+    return nodeId === undefined || info.nodeId === nodeId ? undefined : new Error(`it is node ${info.nodeId}`);
   } catch (error) {
     return error as Error;
   }
@@ -252,12 +262,12 @@ export function checkManager(presented: PeerCertificate, clusterId?: string, nod
  * Returns a TLS context that always reflects the current identity. It is cached, since creating one takes several
  * milliseconds, and grpc-js would do that for each connection attempt.
  */
-const liveContext = (identity: LiveIdentity): SecureContext => ({
+const createLiveContext = (identity: LiveIdentity): SecureContext => ({
   get context(): unknown {
     const { current } = identity;
-    const made = contexts.get(current) ?? createSecureContext(secureContext(current));
-    contexts.set(current, made);
-    return made.context as unknown;
+    const context = contextCache.get(current) ?? createSecureContext(buildTlsOptions(current));
+    contextCache.set(current, context);
+    return context.context as unknown;
   },
 });
-const contexts = new WeakMap<Identity, SecureContext>();
+const contextCache = new WeakMap<Identity, SecureContext>();

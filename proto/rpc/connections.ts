@@ -4,7 +4,7 @@
  * number of silent ones. Admitted connections have their own limit, and are never evicted.
  */
 import type { Server, Socket } from 'node:net';
-import { EvictingPool } from './strangers.js';
+import { EvictingPool } from './anonymous-limits.js';
 
 export interface ConnectionLimits {
   /** Omitted if only trusted clients can connect. Then each connection is admitted at once, or closed. */
@@ -12,11 +12,11 @@ export interface ConnectionLimits {
   admitted: number;
 }
 
-export class Connections {
+export class ConnectionLimiter {
   readonly #limits: ConnectionLimits;
   readonly #all = new Set<Socket>();
   /** TLS wraps a connection in another socket object. Only the addresses link it to the raw socket. */
-  readonly #byAddresses = new Map<string, Socket>();
+  readonly #byKey = new Map<string, Socket>();
   readonly #pending: EvictingPool<Socket>;
   readonly #admitted = new Set<Socket>();
 
@@ -28,24 +28,24 @@ export class Connections {
 
   /** Protects a connection from eviction. Returns false if the limit is reached, or if the connection is closed. */
   admit(socket: Socket): boolean {
-    const accepted = this.accepted(socket);
-    if (!accepted || accepted.destroyed) return false;
-    if (!this.#admitted.has(accepted) && this.#admitted.size >= this.#limits.admitted) return false;
-    this.#pending.delete(accepted);
-    this.#admitted.add(accepted);
+    const rawSocket = this.findRawSocket(socket);
+    if (!rawSocket || rawSocket.destroyed) return false;
+    if (!this.#admitted.has(rawSocket) && this.#admitted.size >= this.#limits.admitted) return false;
+    this.#pending.delete(rawSocket);
+    this.#admitted.add(rawSocket);
     return true;
   }
 
   /** Makes an admitted connection pending again, as the newest one. */
   release(socket: Socket): void {
-    const accepted = this.accepted(socket);
-    if (accepted && this.#admitted.delete(accepted) && !accepted.destroyed)
-      this.#pending.add(accepted, hostOf(accepted));
+    const rawSocket = this.findRawSocket(socket);
+    if (rawSocket && this.#admitted.delete(rawSocket) && !rawSocket.destroyed)
+      this.#pending.add(rawSocket, getRemoteHost(rawSocket));
   }
 
   /** Returns the socket that the server accepted: for a TLS socket, the underlying one. Undefined if it is closed. */
-  accepted(socket: Socket): Socket | undefined {
-    return this.#all.has(socket) ? socket : this.#byAddresses.get(addressesOf(socket));
+  findRawSocket(socket: Socket): Socket | undefined {
+    return this.#all.has(socket) ? socket : this.#byKey.get(getConnectionKey(socket));
   }
 
   /** Includes connections in a TLS handshake and upgraded ones, which their server does not track. */
@@ -55,21 +55,21 @@ export class Connections {
 
   #add(socket: Socket): void {
     if (this.#all.has(socket)) return; // an HTTP server gets a connection again after an upgrade that it declines
-    const addresses = addressesOf(socket);
+    const key = getConnectionKey(socket);
     this.#all.add(socket);
-    if (socket.remoteAddress !== undefined) this.#byAddresses.set(addresses, socket);
+    if (socket.remoteAddress !== undefined) this.#byKey.set(key, socket);
     socket.once('close', () => {
       this.#all.delete(socket);
-      if (this.#byAddresses.get(addresses) === socket) this.#byAddresses.delete(addresses);
+      if (this.#byKey.get(key) === socket) this.#byKey.delete(key);
       this.#pending.delete(socket);
       this.#admitted.delete(socket);
     });
-    if (this.#limits.pending !== undefined) this.#pending.add(socket, hostOf(socket));
+    if (this.#limits.pending !== undefined) this.#pending.add(socket, getRemoteHost(socket));
     else if (!this.admit(socket)) socket.destroy();
   }
 }
 
-const hostOf = (socket: Socket): string => socket.remoteAddress ?? 'local';
+const getRemoteHost = (socket: Socket): string => socket.remoteAddress ?? 'local';
 
-const addressesOf = ({ remoteAddress, remotePort, localAddress }: Socket): string =>
+const getConnectionKey = ({ remoteAddress, remotePort, localAddress }: Socket): string =>
   `${remoteAddress} ${remotePort} ${localAddress}`;

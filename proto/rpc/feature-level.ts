@@ -4,18 +4,18 @@ import { SwarmError, type ErrorCode } from '../../lib/errors.js';
 export const LEVEL_KEY = 'swarm-feature-level';
 
 /** Returns 0 for a caller that reports no level. */
-export function levelIn(metadata: { get(key: string): unknown[] }): number {
+export function readFeatureLevel(metadata: { get(key: string): unknown[] }): number {
   const [level] = metadata.get(LEVEL_KEY);
   return typeof level === 'string' && /^\d{1,9}$/.test(level) ? Number(level) : 0;
 }
 
-const ABOUT_LEVELS: readonly ErrorCode[] = ['FEATURE_UNAVAILABLE', 'MANAGER_TOO_OLD', 'CALLER_TOO_OLD'];
+const FEATURE_LEVEL_ERRORS: readonly ErrorCode[] = ['FEATURE_UNAVAILABLE', 'MANAGER_TOO_OLD', 'CALLER_TOO_OLD'];
 
 /**
  * Returns the error with a code that the caller knows. Callers of level 0 mistake an unknown code for a failed
  * connection, and would retry.
  */
-export function forLevel(level: number, error: SwarmError): SwarmError {
-  if (level > 0 || !ABOUT_LEVELS.includes(error.code)) return error;
+export function adaptErrorToLevel(level: number, error: SwarmError): SwarmError {
+  if (level > 0 || !FEATURE_LEVEL_ERRORS.includes(error.code)) return error;
   return new SwarmError('INVALID_SPEC', error.message, { cause: error });
 }

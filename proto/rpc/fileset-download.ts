@@ -2,14 +2,14 @@
 import type { FilesetRef } from '../gen/swarm/v1/FilesetRef.js';
 import type { FilesetsClient } from '../gen/swarm/v1/Filesets.js';
 import { Filesets } from '../load.js';
-import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { unary } from './client.js';
-import type { Dialer } from './transport.js';
+import type { ManagerDialer } from './transport.js';
 
 /** A chunk has a megabyte, and the link to a manager may be slow. */
 const CHUNK_TIMEOUT_MS = 60_000;
 
-export interface Download {
+export interface FilesetDownload {
   fileset: FilesetRef;
   /** Addresses of managers, best first. */
   from: readonly string[];
@@ -22,15 +22,18 @@ export interface Download {
  * Gets a fileset from the first manager that has it. Throws FILESET_MISSING if all have responded, FILESET_UNREACHABLE
  * if not, and the errors of the local disk.
  */
-export async function downloadFileset(dialer: Pick<Dialer, 'connect'>, download: Download): Promise<void> {
+export async function downloadFileset(
+  dialer: Pick<ManagerDialer, 'connect'>,
+  download: FilesetDownload,
+): Promise<void> {
   const failures: string[] = [];
   for (const addr of download.from) {
     const client = dialer.connect(Filesets, addr);
     try {
-      return await download.save(chunksOf(client, download));
+      return await download.save(fetchChunks(client, download));
     } catch (error) {
       if (!(error instanceof SwarmError) || hasCode(error, 'FILESET_NO_ROOM') || download.signal.aborted) throw error;
-      if (!hasCode(error, 'FILESET_MISSING')) failures.push(messageOf(error));
+      if (!hasCode(error, 'FILESET_MISSING')) failures.push(getErrorMessage(error));
     } finally {
       client.close();
     }
@@ -41,7 +44,7 @@ export async function downloadFileset(dialer: Pick<Dialer, 'connect'>, download:
     : swarmError('FILESET_UNREACHABLE', { detail });
 }
 
-async function* chunksOf(client: FilesetsClient, { fileset, signal }: Download): AsyncGenerator<Buffer> {
+async function* fetchChunks(client: FilesetsClient, { fileset, signal }: FilesetDownload): AsyncGenerator<Buffer> {
   for (let offset = 0, isLast = false; !isLast;) {
     const request = { fileset, offset };
     const { data, is_last } = await unary(client, 'Read', request, { signal, timeoutMs: CHUNK_TIMEOUT_MS });

@@ -2,15 +2,15 @@
 import type { handleUnaryCall, Metadata, StatusObject } from '@grpc/grpc-js';
 import { AssertionFailure } from '../../lib/assert.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
-import { authorIn, authorOf } from './author.js';
-import { factsOf, type CallFacts } from './authorize.js';
+import { readAuthorHeader, resolveAuthor } from './author.js';
+import { getAuthorizedCall, type AuthorizedCall } from './authorize.js';
 import type { Caller } from './caller.js';
-import { forLevel, levelIn } from './feature-level.js';
+import { adaptErrorToLevel, readFeatureLevel } from './feature-level.js';
 import { asSwarmError, toStatus } from './to-status.js';
 
-export { callerOf } from './authorize.js';
+export { getCaller as callerOf } from './authorize.js';
 
-export interface CallContext {
+export interface RpcCallContext {
   caller: Caller;
   /** Aborted when the caller gave up, its deadline passed, or its connection ended. */
   signal: AbortSignal;
@@ -31,25 +31,25 @@ interface AnyCall {
 
 /** Returns a gRPC handler that calls `handle`. If that throws, the call ends with the error. */
 export function unary<Request extends object, Response extends object>(
-  handle: (request: Request, context: CallContext) => Promise<Response> | Response,
+  handle: (request: Request, context: RpcCallContext) => Promise<Response> | Response,
 ): handleUnaryCall<Request, Response> {
   return (call, callback) => {
-    const run = async (): Promise<Response> => handle(call.request, contextOf(call));
+    const run = async (): Promise<Response> => handle(call.request, buildCallContext(call));
     run().then(
       (response) => callback(null, response),
-      (error: unknown) => callback(statusOf(call, error)),
+      (error: unknown) => callback(toCallStatus(call, error)),
     );
   };
 }
 
-export function contextOf(call: AnyCall): CallContext {
-  const { caller, peer } = factsOf(call);
+export function buildCallContext(call: AnyCall): RpcCallContext {
+  const { caller, peer } = getAuthorizedCall(call);
   return {
     caller,
     peer,
-    signal: signalOf(call),
-    featureLevel: levelIn(call.metadata),
-    author: authorOf(caller, authorIn(call.metadata)),
+    signal: createCancelSignal(call),
+    featureLevel: readFeatureLevel(call.metadata),
+    author: resolveAuthor(caller, readAuthorHeader(call.metadata)),
   };
 }
 
@@ -61,15 +61,15 @@ export function endWithError(
   call: AnyCall & { emit(event: 'error', status: StatusObject): unknown },
   error: unknown,
 ): void {
-  call.emit('error', statusOf(call, error)); // grpc-js takes the final status from this event
+  call.emit('error', toCallStatus(call, error)); // grpc-js takes the final status from this event
 }
 
 /** Returns what a client-streaming handler passes to its callback when it fails. */
-export function statusOf(call: { readonly metadata: Metadata }, error: unknown): StatusObject {
-  return toStatus(forLevel(levelIn(call.metadata), foreseen(error, factsOf(call))));
+export function toCallStatus(call: { readonly metadata: Metadata }, error: unknown): StatusObject {
+  return toStatus(adaptErrorToLevel(readFeatureLevel(call.metadata), toCallerError(error, getAuthorizedCall(call))));
 }
 
-function signalOf(call: AnyCall): AbortSignal {
+function createCancelSignal(call: AnyCall): AbortSignal {
   const controller = new AbortController();
   const abort = (): void => controller.abort(swarmError('CANCELLED', { why: 'the caller has gone' }));
   if (call.cancelled) abort();
@@ -81,7 +81,7 @@ function signalOf(call: AnyCall): AbortSignal {
  * Returns the error for the caller. Unexpected errors are logged. A failed assertion crashes the process, as
  * everywhere.
  */
-function foreseen(error: unknown, { method, peer, log }: CallFacts): SwarmError {
+function toCallerError(error: unknown, { method, peer, log }: AuthorizedCall): SwarmError {
   if (error instanceof SwarmError) return error;
   log.error({ err: error, method, peer }, 'a handler failed');
   if (error instanceof AssertionFailure) {

@@ -1,6 +1,6 @@
 /** Finds out whether a host is up, without any help from a process there: its kernel accepts or refuses a connection. */
 import { createConnection } from 'node:net';
-import { atEndOfTurn, type Clock, type Millis } from '../../lib/clock.js';
+import { runAtEndOfTurn, type Clock, type Millis } from '../../lib/clock.js';
 import { parseAddr } from './address.js';
 
 /**
@@ -26,7 +26,7 @@ export function probeHost(addr: string, clock: Clock): Promise<HostProbeResult> 
       resolve(result);
     };
     // A busy process runs its timers before it reads pending I/O, so wait for the end of the turn.
-    const cancelTimeout = clock.after(TIMEOUT, () => atEndOfTurn(() => settle('silent')));
+    const cancelTimeout = clock.after(TIMEOUT, () => runAtEndOfTurn(() => settle('silent')));
     socket.once('connect', () => settle('open'));
     socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => settle(RESULTS_BY_ERROR[code] ?? 'unknown'));
   });

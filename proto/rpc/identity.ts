@@ -1,7 +1,7 @@
 import type { SecureContextOptions } from 'node:tls';
 import type { Cancel } from '../../lib/clock.js';
 import type { NodeRole } from '../types.js';
-import { anchorsOf } from './anchors.js';
+import { toTrustAnchors } from './anchors.js';
 
 /** The certificate and key that prove a node's identity, and the roots that it trusts (roots.ts). All PEM. */
 export interface Identity {
@@ -37,11 +37,11 @@ export class LiveIdentity {
 }
 
 /** TLS settings of a node: its own certificate, and the roots that it trusts. */
-export function secureContext(identity: Identity): SecureContextOptions {
+export function buildTlsOptions(identity: Identity): SecureContextOptions {
   return {
     cert: identity.certificatePem,
     key: identity.keyPem,
-    ca: anchorsOf(identity.rootPem),
+    ca: toTrustAnchors(identity.rootPem),
     minVersion: 'TLSv1.3',
   };
 }

@@ -8,12 +8,12 @@ import { SimClock } from '../../lib/clock.js';
 import { parseAddr } from './address.js';
 import { verifyNodeCertificate } from './certificate.js';
 import { LiveIdentity } from './identity.js';
-import { listening, listenTls, type Connection } from './listener.js';
+import { startListening, listenTls, type AcceptedConnection } from './listener.js';
 import { TestRoot } from '../testing/rpc.js';
 
 test('listener: a connection that cannot be accepted does not end the program', async (t) => {
   const server = net.createServer((socket) => void socket.end('hello'));
-  await listening(server, { host: '127.0.0.1', port: 0 }, 'here');
+  await startListening(server, { host: '127.0.0.1', port: 0 }, 'here');
   t.after(() => server.close());
   server.emit('error', new Error('accept EMFILE')); // without a listener for it, this throws
   const client = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1');
@@ -24,8 +24,8 @@ test('listener: a node of the next root is trusted by the issuer that it present
   const clock = new SimClock(Date.now());
   const [root, next] = [await TestRoot.create(clock, 'c1'), await TestRoot.create(clock, 'c1')];
   const [own, other] = [await root.identity('n1'), await next.identity('n2')];
-  let accept = (_: Connection): void => undefined;
-  const accepted = new Promise<Connection>((resolve) => (accept = resolve));
+  let accept = (_: AcceptedConnection): void => undefined;
+  const accepted = new Promise<AcceptedConnection>((resolve) => (accept = resolve));
   const listener = await listenTls({ host: '127.0.0.1', port: 0 }, new LiveIdentity(own), accept, () => undefined);
   t.after(() => listener.close());
   const cert = `${other.certificatePem}\n${await root.crossSign(next)}`;

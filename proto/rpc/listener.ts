@@ -8,13 +8,13 @@ import net from 'node:net';
 import tls from 'node:tls';
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import { messageOf, swarmError } from '../../lib/errors.js';
-import { connectionsMax } from '../../lib/open-files.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import { getConnectionLimit } from '../../lib/open-files.js';
 import { formatAddr, type HostPort } from './address.js';
-import { Connections } from './connections.js';
+import { ConnectionLimiter } from './connections.js';
 import { HandshakeQueue } from './handshake-queue.js';
-import { secureContext, type LiveIdentity } from './identity.js';
-import { peerChain } from './peer-chain.js';
+import { buildTlsOptions, type LiveIdentity } from './identity.js';
+import { getPeerChain } from './peer-chain.js';
 
 /** Long, since either side may be overloaded. Silent clients cannot exhaust the port meanwhile: see connections.ts. */
 const HANDSHAKE_TIMEOUT_MS = 60_000;
@@ -26,7 +26,7 @@ const BACKLOG = 4096;
 /** The ALPN name (RFC 7301) of raw connections without gRPC: see tunnel.ts. */
 export const TUNNEL_PROTOCOL = 'swarm-tunnel';
 
-export interface Connection {
+export interface AcceptedConnection {
   socket: Duplex;
   /** The same socket, if the other side has requested a tunnel (tunnel.ts) and not gRPC. */
   tunnel?: tls.TLSSocket;
@@ -42,7 +42,7 @@ export interface Connection {
   between?: readonly X509Certificate[];
 }
 
-export interface Listener {
+export interface RpcListener {
   /** Where it listens, with the real port if 0 was requested. */
   addr: string;
   /** Stops listening. A handshake that has begun may still lead to an `accept`. */
@@ -53,15 +53,15 @@ export interface Listener {
 export async function listenUnix(
   path: string,
   mode: number,
-  accept: (connection: Connection) => void,
-): Promise<Listener> {
+  accept: (connection: AcceptedConnection) => void,
+): Promise<RpcListener> {
   await removeStaleSocket(path);
   const server = net.createServer();
-  new Connections(server, { admitted: connectionsMax('administrators') });
+  new ConnectionLimiter(server, { admitted: getConnectionLimit('administrators') });
   server.on('connection', (socket) => {
     if (!socket.destroyed) accept({ socket, peer: 'local', certificate: undefined });
   });
-  await listening(server, { path }, path);
+  await startListening(server, { path }, path);
   await chmod(path, mode);
   return { addr: path, close: () => server.close() };
 }
@@ -75,42 +75,48 @@ export async function listenUnix(
 export async function listenTls(
   at: HostPort,
   identity: LiveIdentity,
-  accept: (connection: Connection) => void,
-  onBroken: (peer: string, reason: string) => void,
-  isUrgent: (host: string) => boolean = () => false,
-): Promise<Listener> {
+  accept: (connection: AcceptedConnection) => void,
+  onHandshakeFailure: (peer: string, reason: string) => void,
+  hasPriority: (host: string) => boolean = () => false,
+): Promise<RpcListener> {
   const server = net.createServer();
-  const secure = tls.createServer({
-    ...secureContext(identity.current),
+  const tlsServer = tls.createServer({
+    ...buildTlsOptions(identity.current),
     requestCert: true,
     rejectUnauthorized: false,
     ALPNProtocols: ['h2', TUNNEL_PROTOCOL],
     handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
   });
-  const admitted = connectionsMax('nodes');
-  const connections = new Connections(server, { pending: connectionsMax('handshakes'), admitted });
-  const waiting = new Set<string>();
-  const begin = (socket: net.Socket): void => void secure.emit('connection', socket);
-  const queue = new HandshakeQueue(begin);
+  const admittedMax = getConnectionLimit('nodes');
+  const connections = new ConnectionLimiter(server, {
+    pending: getConnectionLimit('handshakes'),
+    admitted: admittedMax,
+  });
+  const handshakingPeers = new Set<string>();
+  const startHandshake = (socket: net.Socket): void => void tlsServer.emit('connection', socket);
+  const queue = new HandshakeQueue(startHandshake);
   server.on('connection', (socket) => {
-    const peer = peerOf(socket);
-    waiting.add(peer);
+    const peer = formatPeer(socket);
+    handshakingPeers.add(peer);
     socket.once('close', () => {
       // A client that sends nothing has only checked whether a server listens.
-      if (!waiting.delete(peer) || socket.bytesRead === 0) return;
-      onBroken(peer, 'it closed during the TLS handshake. The other side gave up, or does not trust this swarm');
+      if (!handshakingPeers.delete(peer) || socket.bytesRead === 0) return;
+      onHandshakeFailure(
+        peer,
+        'it closed during the TLS handshake. The other side gave up, or does not trust this swarm',
+      );
     });
-    if (isUrgent(socket.remoteAddress ?? '')) begin(socket);
+    if (hasPriority(socket.remoteAddress ?? '')) startHandshake(socket);
     else queue.add(socket);
   });
-  secure.on('secureConnection', (socket) => {
-    const peer = peerOf(socket);
+  tlsServer.on('secureConnection', (socket) => {
+    const peer = formatPeer(socket);
     if (!connections.admit(socket)) {
-      if (waiting.delete(peer)) onBroken(peer, `${admitted} connections are open already`);
+      if (handshakingPeers.delete(peer)) onHandshakeFailure(peer, `${admittedMax} connections are open already`);
       return void socket.destroy();
     }
-    waiting.delete(peer);
-    const [certificate, ...between] = peerChain(socket);
+    handshakingPeers.delete(peer);
+    const [certificate, ...between] = getPeerChain(socket);
     accept({
       socket,
       ...(socket.alpnProtocol === TUNNEL_PROTOCOL && { tunnel: socket }),
@@ -119,13 +125,13 @@ export async function listenTls(
       between,
     });
   });
-  secure.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
+  tlsServer.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
     // If the other side has ended the connection, its address is unknown here. The 'close' event reports it then.
-    if (waiting.delete(peerOf(socket)))
-      onBroken(peerOf(socket), `its TLS handshake failed: ${error.reason ?? error.message}`);
+    if (handshakingPeers.delete(formatPeer(socket)))
+      onHandshakeFailure(formatPeer(socket), `its TLS handshake failed: ${error.reason ?? error.message}`);
   });
-  const unwatch = identity.watch((next) => secure.setSecureContext(secureContext(next)));
-  await listening(server, { ...at, backlog: BACKLOG }, formatAddr(at));
+  const unwatch = identity.watch((next) => tlsServer.setSecureContext(buildTlsOptions(next)));
+  await startListening(server, { ...at, backlog: BACKLOG }, formatAddr(at));
   const { address, port } = server.address() as net.AddressInfo;
   return {
     addr: formatAddr({ host: address, port }),
@@ -139,14 +145,14 @@ export async function listenTls(
 /**
  * Throws ADDRESS_IN_USE. Later errors, such as too many open files, concern one connection, and its client sees them.
  */
-export function listening(server: net.Server, at: net.ListenOptions, addr: string): Promise<void> {
+export function startListening(server: net.Server, at: net.ListenOptions, addr: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const failed = (error: Error): void => {
+    const onError = (error: Error): void => {
       reject(swarmError('ADDRESS_IN_USE', { addr, detail: error.message }, { cause: error }));
     };
-    server.once('error', failed);
+    server.once('error', onError);
     server.listen(at, () => {
-      server.off('error', failed).on('error', () => undefined);
+      server.off('error', onError).on('error', () => undefined);
       resolve();
     });
   });
@@ -154,27 +160,28 @@ export function listening(server: net.Server, at: net.ListenOptions, addr: strin
 
 /** Removes a socket that a dead process has left. Throws ADDRESS_IN_USE if anything else is there. */
 export async function removeStaleSocket(path: string): Promise<void> {
-  const found = await lstat(path).catch((error: NodeJS.ErrnoException) => {
+  const stats = await lstat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined;
-    throw swarmError('ADDRESS_IN_USE', { addr: path, detail: messageOf(error) }, { cause: error });
+    throw swarmError('ADDRESS_IN_USE', { addr: path, detail: getErrorMessage(error) }, { cause: error });
   });
-  if (!found) return;
+  if (!stats) return;
   // An engine creates a folder there if it starts a container with this mount before there is a socket.
-  if (found.isDirectory() && (await isRemoved(path))) return;
-  if (!found.isSocket())
+  if (stats.isDirectory() && (await tryRemoveFolder(path))) return;
+  if (!stats.isSocket())
     throw swarmError('ADDRESS_IN_USE', { addr: path, detail: 'a file that is no socket is there' });
-  if (await answers(path)) throw swarmError('ADDRESS_IN_USE', { addr: path, detail: 'another daemon answers there' });
+  if (await hasListener(path))
+    throw swarmError('ADDRESS_IN_USE', { addr: path, detail: 'another daemon answers there' });
   await unlink(path);
 }
 
 /** Removes the folder if it is empty. */
-const isRemoved = (folder: string): Promise<boolean> =>
+const tryRemoveFolder = (folder: string): Promise<boolean> =>
   rmdir(folder).then(
     () => true,
     () => false,
   );
 
-function answers(path: string): Promise<boolean> {
+function hasListener(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const probe = net.connect({ path });
     probe.once('connect', () => {
@@ -186,6 +193,6 @@ function answers(path: string): Promise<boolean> {
   });
 }
 
-function peerOf(socket: net.Socket): string {
+function formatPeer(socket: net.Socket): string {
   return formatAddr({ host: socket.remoteAddress ?? 'unknown', port: socket.remotePort ?? 0 });
 }

@@ -14,8 +14,8 @@ export const LISTS = {
 
 export type ListMethod = keyof typeof LISTS;
 /** The field of a method's response that holds the items. */
-export type FieldOf<Method extends ListMethod> = (typeof LISTS)[Method]['field'];
+export type ListItemsField<Method extends ListMethod> = (typeof LISTS)[Method]['field'];
 /** A whole response, or a slice of one. */
-export type Slice<Method extends ListMethod, Item extends object = object> = Record<FieldOf<Method>, Item[]>;
+export type ListSlice<Method extends ListMethod, Item extends object = object> = Record<ListItemsField<Method>, Item[]>;
 
 export const isListMethod = (method: PropertyKey): method is ListMethod => Object.hasOwn(LISTS, method);

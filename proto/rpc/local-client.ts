@@ -1,34 +1,34 @@
 /**
  * A gRPC client for one daemon. `swarm` uses it in place of grpc-js, which takes longer to load than most commands take
- * to run. It gets its connections from a `Dialer`, and has no name resolution, load balancing, retries or TLS.
+ * to run. It gets its connections from a `DaemonDialer`, and has no name resolution, load balancing, retries or TLS.
  */
 import type { Client } from '@grpc/grpc-js';
 import { constants, type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
 import { connect as openSocket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { SystemClock, type Cancel, type Millis } from '../../lib/clock.js';
-import { isErrorCode, messageOf, SwarmError } from '../../lib/errors.js';
+import { isErrorCode, getErrorMessage, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { codec, methodPath, methodsOf, type Codec } from '../messages.js';
-import type { RequestOf, ResponseOf, UnaryMethod } from './client.js';
-import { isListMethod, LISTS, type ListMethod, type Slice } from './lists.js';
-import { Connection, type Dialer } from './local-connection.js';
-import { STATUS, type Ending } from './status.js';
+import { getCodec, formatMethodPath, getServiceMethods, type Codec } from '../messages.js';
+import type { RpcRequest, RpcResponse, UnaryMethod } from './client.js';
+import { isListMethod, LISTS, type ListMethod, type ListSlice } from './lists.js';
+import { DaemonConnection, type DaemonDialer } from './local-connection.js';
+import { GRPC_STATUS, type CallStatus } from './status.js';
 import { CODE_KEY, fromServiceError } from './wire-error.js';
 
 /** Each message begins with one byte for its compression (0: none) and four for its length. */
-const HEAD_BYTES = 5;
+const FRAME_HEADER_BYTES = 5;
 const systemClock = new SystemClock();
 
 /** Why a call failed. */
-export class CallError extends Error implements Ending {
+export class CallError extends Error implements CallStatus {
   readonly code: number;
   readonly details: string;
   /** False: the call certainly did not reach the other side. */
   readonly sent: boolean;
   readonly metadata: { get(key: string): string[] };
 
-  constructor({ code, details }: Ending, sent: boolean, headers: IncomingHttpHeaders = {}, cause?: unknown) {
+  constructor({ code, details }: CallStatus, sent: boolean, headers: IncomingHttpHeaders = {}, cause?: unknown) {
     super(details, { cause });
     this.code = code;
     this.details = details;
@@ -44,22 +44,22 @@ interface Method {
 }
 
 /** One call, as a stream of its requests and responses. */
-class Call extends Duplex {
-  readonly #connection: Connection;
+class ClientCall extends Duplex {
+  readonly #connection: DaemonConnection;
   readonly #method: Method;
   readonly #deadline: Millis | undefined;
   #cancelTimeout: Cancel = () => undefined;
-  #begin: (error?: Error) => void = () => undefined;
+  #finishConstruct: (error?: Error) => void = () => undefined;
   #stream: ClientHttp2Stream | undefined;
-  #ending: IncomingHttpHeaders | undefined;
-  #broken: unknown;
-  #isOver = false;
+  #statusHeaders: IncomingHttpHeaders | undefined;
+  #streamError: unknown;
+  #isFinished = false;
   /** The bytes of an incomplete message. */
-  #parts: Buffer[] = [];
-  #bytes = 0;
-  #wanted = HEAD_BYTES;
+  #pendingChunks: Buffer[] = [];
+  #pendingBytes = 0;
+  #neededBytes = FRAME_HEADER_BYTES;
 
-  constructor(connection: Connection, method: Method, deadline?: Millis) {
+  constructor(connection: DaemonConnection, method: Method, deadline?: Millis) {
     super({ objectMode: true });
     this.#connection = connection;
     this.#method = method;
@@ -67,29 +67,31 @@ class Call extends Duplex {
   }
 
   cancel(): void {
-    this.#fail(STATUS.CANCELLED, 'the call was cancelled');
+    this.#fail(GRPC_STATUS.CANCELLED, 'the call was cancelled');
   }
 
   /** Nothing is written before `done` is called. */
   override _construct(done: (error?: Error | null) => void): void {
-    this.#begin = (error) => {
-      this.#begin = () => undefined;
+    this.#finishConstruct = (error) => {
+      this.#finishConstruct = () => undefined;
       done(error);
     };
-    const late = (): void => this.#fail(STATUS.DEADLINE_EXCEEDED, 'no answer in time');
-    if (this.#deadline !== undefined) this.#cancelTimeout = systemClock.after(this.#left() ?? 0, late);
+    const onDeadline = (): void => this.#fail(GRPC_STATUS.DEADLINE_EXCEEDED, 'no answer in time');
+    if (this.#deadline !== undefined)
+      this.#cancelTimeout = systemClock.after(this.#getRemainingTime() ?? 0, onDeadline);
     this.#connection
       .ready()
       .then((session) => {
-        if (!this.#isOver) this.#stream = this.#open(session);
-        this.#begin();
+        if (!this.#isFinished) this.#stream = this.#open(session);
+        this.#finishConstruct();
       })
-      .catch((error: unknown) => this.#fail(STATUS.UNAVAILABLE, messageOf(error), error));
+      .catch((error: unknown) => this.#fail(GRPC_STATUS.UNAVAILABLE, getErrorMessage(error), error));
   }
   override _write(message: object, _: BufferEncoding, done: (error?: Error) => void): void {
     const body = this.#method.request.encode(message);
-    if (body.length > limits.message_bytes_max) return this.#fail(STATUS.RESOURCE_EXHAUSTED, 'a message is too large');
-    const head = Buffer.alloc(HEAD_BYTES);
+    if (body.length > limits.message_bytes_max)
+      return this.#fail(GRPC_STATUS.RESOURCE_EXHAUSTED, 'a message is too large');
+    const head = Buffer.alloc(FRAME_HEADER_BYTES);
     head.writeUInt32BE(body.length, 1);
     this.#stream?.write(Buffer.concat([head, body]), () => done());
   }
@@ -100,123 +102,135 @@ class Call extends Duplex {
     this.#stream?.resume();
   }
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    this.#isOver = true;
+    this.#isFinished = true;
     this.#cancelTimeout();
-    this.#stream?.close(this.#ending ? constants.NGHTTP2_NO_ERROR : constants.NGHTTP2_CANCEL);
+    this.#stream?.close(this.#statusHeaders ? constants.NGHTTP2_NO_ERROR : constants.NGHTTP2_CANCEL);
     done(error);
   }
 
-  #left(): Millis | undefined {
+  #getRemainingTime(): Millis | undefined {
     return this.#deadline === undefined ? undefined : Math.max(1, Math.ceil(this.#deadline - systemClock.now()));
   }
 
   #open(session: ClientHttp2Session): ClientHttp2Stream {
-    const left = this.#left();
+    const remaining = this.#getRemainingTime();
     const stream = session.request({
       ':method': 'POST',
       ':path': this.#method.path,
       'content-type': 'application/grpc',
       te: 'trailers',
       ...this.#connection.headers,
-      ...(left !== undefined && { 'grpc-timeout': `${left}m` }),
+      ...(remaining !== undefined && { 'grpc-timeout': `${remaining}m` }),
     });
-    const note = (headers: IncomingHttpHeaders): void => {
-      if (headers['grpc-status'] !== undefined) this.#ending = headers;
+    const recordStatus = (headers: IncomingHttpHeaders): void => {
+      if (headers['grpc-status'] !== undefined) this.#statusHeaders = headers;
     };
     return stream
-      .on('response', note) // a response without a message has no trailers
-      .on('trailers', note)
-      .on('data', (chunk: Buffer) => this.#take(chunk))
-      .on('error', (error: Error) => (this.#broken = error))
-      .on('end', () => this.#ending && this.#finish(session))
+      .on('response', recordStatus) // a response without a message has no trailers
+      .on('trailers', recordStatus)
+      .on('data', (chunk: Buffer) => this.#handleData(chunk))
+      .on('error', (error: Error) => (this.#streamError = error))
+      .on('end', () => this.#statusHeaders && this.#finish(session))
       .on('close', () => this.#finish(session));
   }
 
-  #take(chunk: Buffer): void {
-    this.#parts.push(chunk);
-    this.#bytes += chunk.length;
-    if (this.#bytes < this.#wanted) return;
-    let rest = Buffer.concat(this.#parts);
-    while (rest.length >= (this.#wanted = lengthOf(rest))) {
-      if (!this.push(this.#method.response.decode(rest.subarray(HEAD_BYTES, this.#wanted)))) this.#stream?.pause();
-      rest = rest.subarray(this.#wanted);
+  #handleData(chunk: Buffer): void {
+    this.#pendingChunks.push(chunk);
+    this.#pendingBytes += chunk.length;
+    if (this.#pendingBytes < this.#neededBytes) return;
+    let rest = Buffer.concat(this.#pendingChunks);
+    while (rest.length >= (this.#neededBytes = getFrameLength(rest))) {
+      if (!this.push(this.#method.response.decode(rest.subarray(FRAME_HEADER_BYTES, this.#neededBytes))))
+        this.#stream?.pause();
+      rest = rest.subarray(this.#neededBytes);
     }
-    if (this.#wanted > limits.message_bytes_max + HEAD_BYTES)
-      this.#fail(STATUS.RESOURCE_EXHAUSTED, 'a message is too large');
-    this.#parts = [rest];
-    this.#bytes = rest.length;
+    if (this.#neededBytes > limits.message_bytes_max + FRAME_HEADER_BYTES)
+      this.#fail(GRPC_STATUS.RESOURCE_EXHAUSTED, 'a message is too large');
+    this.#pendingChunks = [rest];
+    this.#pendingBytes = rest.length;
   }
 
   #finish(session: ClientHttp2Session): void {
-    if (this.#isOver) return;
-    const refusal = String(this.#ending?.[CODE_KEY]);
-    if (isErrorCode(refusal) && this.#connection.judge(session, refusal) === 'broken') this.#ending = undefined;
-    const code = this.#ending?.['grpc-status'];
-    if (code === String(STATUS.OK)) {
-      this.#isOver = true;
+    if (this.#isFinished) return;
+    const errorCode = String(this.#statusHeaders?.[CODE_KEY]);
+    if (isErrorCode(errorCode) && this.#connection.handleErrorCode(session, errorCode) === 'broken')
+      this.#statusHeaders = undefined;
+    const code = this.#statusHeaders?.['grpc-status'];
+    if (code === String(GRPC_STATUS.OK)) {
+      this.#isFinished = true;
       this.#cancelTimeout();
       this.push(null);
     } else if (code === undefined) {
-      this.#fail(STATUS.UNAVAILABLE, this.#broken === undefined ? 'the connection broke' : messageOf(this.#broken));
+      this.#fail(
+        GRPC_STATUS.UNAVAILABLE,
+        this.#streamError === undefined ? 'the connection broke' : getErrorMessage(this.#streamError),
+      );
     } else {
-      this.#fail(Number(code), decodeURI(String(this.#ending?.['grpc-message'] ?? '')));
+      this.#fail(Number(code), decodeURI(String(this.#statusHeaders?.['grpc-message'] ?? '')));
     }
   }
   #fail(code: number, details: string, cause?: unknown): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    const error = new CallError({ code, details }, this.#stream !== undefined, this.#ending, cause);
+    if (this.#isFinished) return;
+    this.#isFinished = true;
+    const error = new CallError({ code, details }, this.#stream !== undefined, this.#statusHeaders, cause);
     if (this.#stream) this.destroy(error);
-    else this.#begin(error);
+    else this.#finishConstruct(error);
   }
 }
 
 /** Returns the length of the first message in `bytes`, including its frame header. */
-const lengthOf = (bytes: Buffer): number =>
-  bytes.length < HEAD_BYTES ? HEAD_BYTES : HEAD_BYTES + bytes.readUInt32BE(1);
+const getFrameLength = (bytes: Buffer): number =>
+  bytes.length < FRAME_HEADER_BYTES ? FRAME_HEADER_BYTES : FRAME_HEADER_BYTES + bytes.readUInt32BE(1);
 
-interface Timed {
+interface DeadlineOptions {
   deadline?: Millis;
 }
-type Answered = (error: CallError | null, response?: object) => void;
+type ResponseCallback = (error: CallError | null, response?: object) => void;
 
 /** Arguments of a client's method. */
-type Words = [options: Timed, answered: Answered] | [request: object, options?: Timed, answered?: Answered];
+type MethodArguments =
+  | [options: DeadlineOptions, answered: ResponseCallback]
+  | [request: object, options?: DeadlineOptions, answered?: ResponseCallback];
 
-const connections = new WeakMap<object, Connection>();
+const connections = new WeakMap<object, DaemonConnection>();
 
 /** Whether the client was closed, so that no caller waits for its responses. */
-export const isClosed = (client: Client): boolean => connections.get(client)?.isClosed === true;
+export const isClientClosed = (client: Client): boolean => connections.get(client)?.isClosed === true;
 
 /**
  * Returns a client of `service`. `endpoint`: the path of a local socket, or a dialer. Its methods take the arguments of
  * those of grpc-js. Callers must `close()` it after use.
  */
-export function localClient<C extends Client>(service: string, to: string | Dialer, author = ''): C {
-  const dialer = typeof to === 'string' ? { addr: () => to, dial: () => Promise.resolve(openSocket(to)) } : to;
-  const connection = new Connection(dialer, author);
-  const methods = Object.entries(methodsOf(service)).map(([name, { requestStream, requestType, responseType }]) => {
-    const path = methodPath(service, name);
-    const ask = (...words: Words): Call => {
-      const method = { path, request: codec(requestType), response: codec(responseType) };
-      const [options, answered] = (requestStream ? words : words.slice(1)) as [Timed?, Answered?];
-      const call = new Call(connection, method, options?.deadline);
-      if (answered) hearAnswer(call, answered);
-      if (!requestStream) call.end(words[0]);
-      return call;
-    };
-    return [name, Object.assign(ask, { path })] as const;
-  });
+export function createLocalClient<C extends Client>(service: string, endpoint: string | DaemonDialer, author = ''): C {
+  const dialer =
+    typeof endpoint === 'string'
+      ? { addr: () => endpoint, dial: () => Promise.resolve(openSocket(endpoint)) }
+      : endpoint;
+  const connection = new DaemonConnection(dialer, author);
+  const methods = Object.entries(getServiceMethods(service)).map(
+    ([name, { requestStream, requestType, responseType }]) => {
+      const path = formatMethodPath(service, name);
+      const invoke = (...args: MethodArguments): ClientCall => {
+        const method = { path, request: getCodec(requestType), response: getCodec(responseType) };
+        const [options, callback] = (requestStream ? args : args.slice(1)) as [DeadlineOptions?, ResponseCallback?];
+        const call = new ClientCall(connection, method, options?.deadline);
+        if (callback) forwardToCallback(call, callback);
+        if (!requestStream) call.end(args[0]);
+        return call;
+      };
+      return [name, Object.assign(invoke, { path })] as const;
+    },
+  );
   const client = { ...Object.fromEntries(methods), close: () => connection.close() };
   connections.set(client, connection);
   return client as unknown as C;
 }
 
-function hearAnswer(call: Call, answered: Answered): void {
+function forwardToCallback(call: ClientCall, callback: ResponseCallback): void {
   let response: object | undefined;
   call.on('data', (message: object) => (response = message));
-  call.on('end', () => answered(null, response));
-  call.on('error', (error: CallError) => answered(error));
+  call.on('end', () => callback(null, response));
+  call.on('error', (error: CallError) => callback(error));
 }
 
 /**
@@ -226,17 +240,17 @@ function hearAnswer(call: Call, answered: Answered): void {
 export async function unary<C extends Client, M extends UnaryMethod<C>>(
   client: C,
   method: M,
-  request: RequestOf<C, M>,
+  request: RpcRequest<C, M>,
   { timeoutMs }: { timeoutMs: Millis },
-): Promise<ResponseOf<C, M>> {
-  const timed = { deadline: systemClock.now() + timeoutMs };
-  const list = isListMethod(method) ? await streamedList(client, method, request, timed) : undefined;
-  if (list) return list as ResponseOf<C, M>;
-  const ask = client[method] as (...words: [unknown, Timed, Answered]) => unknown;
+): Promise<RpcResponse<C, M>> {
+  const deadlineOptions = { deadline: systemClock.now() + timeoutMs };
+  const list = isListMethod(method) ? await fetchStreamedList(client, method, request, deadlineOptions) : undefined;
+  if (list) return list as RpcResponse<C, M>;
+  const invoke = client[method] as (...args: [unknown, DeadlineOptions, ResponseCallback]) => unknown;
   return new Promise((resolve, reject) => {
-    ask(request, timed, (error, response) => {
-      if (error) reject(asThrown(client, String(method), error));
-      else resolve(response as ResponseOf<C, M>);
+    invoke(request, deadlineOptions, (error, response) => {
+      if (error) reject(toCallError(client, String(method), error));
+      else resolve(response as RpcResponse<C, M>);
     });
   });
 }
@@ -244,40 +258,47 @@ export async function unary<C extends Client, M extends UnaryMethod<C>>(
 /**
  * Returns the response of `method`, joined from the slices of its stream. Undefined if the daemon lacks that stream.
  */
-function streamedList(client: Client, method: ListMethod, request: unknown, timed: Timed): Promise<object | undefined> {
+function fetchStreamedList(
+  client: Client,
+  method: ListMethod,
+  request: unknown,
+  deadlineOptions: DeadlineOptions,
+): Promise<object | undefined> {
   const { stream, field } = LISTS[method];
-  const open = (client as Client & Record<typeof stream, (request: unknown, options: Timed) => Call>)[stream];
+  const open = (client as Client & Record<typeof stream, (request: unknown, options: DeadlineOptions) => ClientCall>)[
+    stream
+  ];
   const slices: object[][] = [];
   return new Promise((resolve, reject) => {
-    open(request, timed)
-      .on('data', (slice: Slice<ListMethod>) => slices.push(slice[field]))
+    open(request, deadlineOptions)
+      .on('data', (slice: ListSlice<ListMethod>) => slices.push(slice[field]))
       .on('end', () => resolve({ [field]: slices.flat() }))
       .on('error', (error: CallError) => {
-        if (error.code === STATUS.UNIMPLEMENTED) resolve(undefined);
-        else reject(asThrown(client, method, error));
+        if (error.code === GRPC_STATUS.UNIMPLEMENTED) resolve(undefined);
+        else reject(toCallError(client, method, error));
       });
   });
 }
 
 /** Converts the error of a stream or a plain callback to a SwarmError, which names `method`. */
-export function asThrown(client: Client, method: string, error: Error & Ending): SwarmError {
+export function toCallError(client: Client, method: string, error: Error & CallStatus): SwarmError {
   return fromServiceError(error, connections.get(client)?.dialer.addr() ?? '', method);
 }
 
 /** How a call ended to which the other side did not respond. */
-export interface Silence {
+export interface UnansweredCall {
   /** False: the call certainly did not reach the other side. */
   sent: boolean;
   /** True: the call timed out. False: there was no connection, or it broke. */
-  late: boolean;
+  timedOut: boolean;
 }
 
 /**
  * Classifies an error from `toCallError`. Returns undefined if the other side did respond, and for unrelated errors.
  */
-export function silenceOf(error: unknown): Silence | undefined {
+export function classifyUnansweredCall(error: unknown): UnansweredCall | undefined {
   if (!(error instanceof SwarmError) || (error.code !== 'UNREACHABLE' && error.code !== 'CANCELLED')) return undefined;
   const { cause } = error;
   if (!(cause instanceof CallError) || cause.metadata.get(CODE_KEY).length > 0) return undefined;
-  return { sent: cause.sent, late: cause.code === STATUS.DEADLINE_EXCEEDED };
+  return { sent: cause.sent, timedOut: cause.code === GRPC_STATUS.DEADLINE_EXCEEDED };
 }

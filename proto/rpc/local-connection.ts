@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { SystemClock, type Millis } from '../../lib/clock.js';
 import type { ErrorCode } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import { AUTHOR_KEY, authorHeader } from './author.js';
+import { AUTHOR_KEY, encodeAuthorHeader } from './author.js';
 import { LEVEL_KEY } from './feature-level.js';
 
 const systemClock = new SystemClock();
@@ -14,35 +14,35 @@ const systemClock = new SystemClock();
  * "broken": like "leave", and the call also fails as if the connection had broken, so that its caller checks the
  * outcome elsewhere.
  */
-export type Verdict = 'stay' | 'leave' | 'broken';
+export type ConnectionAction = 'stay' | 'leave' | 'broken';
 
 /** How a client reaches a daemon. */
-export interface Dialer {
+export interface DaemonDialer {
   /** Names the daemon in errors. */
   addr(): string;
   /** `wasClosedGracefully`: the daemon ended the last connection with a clean GOAWAY, as it does with idle ones. */
-  dial(wasDismissed: boolean): Promise<Duplex>;
+  dial(wasClosedGracefully: boolean): Promise<Duplex>;
   /** The connection is closed if a ping gets no response within this time. Default: no pings. */
   silenceMs?: Millis;
   /** Decides what an error code means for the connection. Default: "stay". */
-  judge?(code: ErrorCode): Verdict;
+  judge?(code: ErrorCode): ConnectionAction;
 }
 
 /** Connects lazily: on the first call, and on the first call after the connection broke. */
-export class Connection {
+export class DaemonConnection {
   isClosed = false;
   /** The headers that identify the caller in each call. */
   readonly headers: Readonly<Record<string, string>>;
-  readonly dialer: Dialer;
+  readonly dialer: DaemonDialer;
   /** Includes abandoned sessions that still serve a stream. */
   readonly #sessions = new Set<ClientHttp2Session>();
   #ready: Promise<ClientHttp2Session> | undefined;
   /** The session of `#ready`, once the daemon has responded. */
   #session: ClientHttp2Session | undefined;
-  #wasDismissed = false;
+  #wasClosedGracefully = false;
 
-  constructor(dialer: Dialer, author: string) {
-    this.headers = { [LEVEL_KEY]: String(FEATURE_LEVEL), [AUTHOR_KEY]: authorHeader(author) };
+  constructor(dialer: DaemonDialer, author: string) {
+    this.headers = { [LEVEL_KEY]: String(FEATURE_LEVEL), [AUTHOR_KEY]: encodeAuthorHeader(author) };
     this.dialer = dialer;
   }
 
@@ -52,21 +52,21 @@ export class Connection {
    */
   ready(): Promise<ClientHttp2Session> {
     if (this.isClosed) return Promise.reject(new Error('the connection was closed'));
-    if (this.#session?.closed || this.#session?.destroyed) this.#forget();
+    if (this.#session?.closed || this.#session?.destroyed) this.#resetSession();
     return (this.#ready ??= this.#open().catch((error: unknown) => {
-      this.#forget();
+      this.#resetSession();
       throw error;
     }));
   }
 
   /** Handles an error that the daemon has sent on `session`, and abandons the session if the dialer says so. */
-  judge(session: ClientHttp2Session, code: ErrorCode): Verdict {
-    const verdict = this.dialer.judge?.(code) ?? 'stay';
-    if (verdict !== 'stay' && session === this.#session) {
-      this.#forget();
+  handleErrorCode(session: ClientHttp2Session, code: ErrorCode): ConnectionAction {
+    const action = this.dialer.judge?.(code) ?? 'stay';
+    if (action !== 'stay' && session === this.#session) {
+      this.#resetSession();
       systemClock.after(0, () => session.close());
     }
-    return verdict;
+    return action;
   }
 
   /**
@@ -78,14 +78,14 @@ export class Connection {
     systemClock.after(0, () => this.#sessions.forEach((session) => session.destroy()));
   }
 
-  #forget(): void {
+  #resetSession(): void {
     this.#ready = this.#session = undefined;
   }
 
   async #open(): Promise<ClientHttp2Session> {
-    const wasDismissed = this.#wasDismissed;
-    this.#wasDismissed = false;
-    const socket = await this.dialer.dial(wasDismissed);
+    const wasClosedGracefully = this.#wasClosedGracefully;
+    this.#wasClosedGracefully = false;
+    const socket = await this.dialer.dial(wasClosedGracefully);
     if (this.isClosed) {
       socket.destroy();
       throw new Error('the connection was closed');
@@ -94,9 +94,9 @@ export class Connection {
     this.#sessions.add(session);
     session.once('close', () => this.#sessions.delete(session));
     session.once('goaway', (code) => {
-      if (session === this.#session) this.#wasDismissed = code === constants.NGHTTP2_NO_ERROR;
+      if (session === this.#session) this.#wasClosedGracefully = code === constants.NGHTTP2_NO_ERROR;
     });
-    if (this.dialer.silenceMs !== undefined) endIfSilent(session, socket, this.dialer.silenceMs);
+    if (this.dialer.silenceMs !== undefined) startKeepalive(session, socket, this.dialer.silenceMs);
     await new Promise((resolve, reject) => {
       session.once('remoteSettings', resolve);
       session.on('error', reject);
@@ -106,17 +106,17 @@ export class Connection {
   }
 }
 
-function endIfSilent(session: ClientHttp2Session, socket: Duplex, silenceMs: Millis): void {
-  let isAwaited = false;
+function startKeepalive(session: ClientHttp2Session, socket: Duplex, silenceMs: Millis): void {
+  let isPingPending = false;
   const check = (): void => {
     if (session.destroyed) return;
-    if (isAwaited) {
+    if (isPingPending) {
       session.destroy(new Error(`no answer for ${silenceMs / 1000} s`));
       socket.destroy(); // the session would wait to flush its last frames
       return;
     }
-    isAwaited = true;
-    session.ping(() => (isAwaited = false));
+    isPingPending = true;
+    session.ping(() => (isPingPending = false));
     cancel = systemClock.after(silenceMs, check);
   };
   let cancel = systemClock.after(silenceMs, check);

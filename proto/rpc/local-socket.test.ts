@@ -18,11 +18,11 @@ import type { WatchEvent, WatchEventInput } from '../gen/swarm/v1/WatchEvent.js'
 import type { WatchRequest } from '../gen/swarm/v1/WatchRequest.js';
 import { Control, NodeCa } from '../load.js';
 import { makeConfig } from '../objects.js';
-import { asThrown, connect, unary, type RequestOf, type ResponseOf, type UnaryMethod } from './client.js';
+import { toCallError, connect, unary, type RpcRequest, type RpcResponse, type UnaryMethod } from './client.js';
 import * as local from './local-client.js';
-import { endWithError, unary as handler, type CallContext } from './handlers.js';
+import { endWithError, unary as handler, type RpcCallContext } from './handlers.js';
 import { RpcServer } from './server.js';
-import type { Ending } from './status.js';
+import type { CallStatus } from './status.js';
 
 /** Waits until everything that is in transit has arrived, as far as it can. */
 const nextTurns = async (): Promise<void> => {
@@ -30,7 +30,7 @@ const nextTurns = async (): Promise<void> => {
 };
 
 interface Given {
-  getNode?: (request: GetRequest, context: CallContext) => Promise<{ id: string }>;
+  getNode?: (request: GetRequest, context: RpcCallContext) => Promise<{ id: string }>;
   watch?: handleServerStreamingCall<WatchRequest, WatchEventInput>;
 }
 
@@ -45,7 +45,7 @@ async function start(t: TestContext, given: Given) {
   server.addService(Control.service, { GetNode: handler(given.getNode ?? refuse), Watch: given.watch ?? refuse });
   await server.listenUnix(path);
   const client = connect(Control, { unix: path });
-  const commands = local.localClient<typeof client>('Control', path);
+  const commands = local.createLocalClient<typeof client>('Control', path);
   t.after(async () => {
     client.close();
     commands.close();
@@ -63,9 +63,9 @@ interface Way {
   unary: <M extends UnaryMethod<ControlClient>>(
     client: ControlClient,
     method: M,
-    request: RequestOf<ControlClient, M>,
-  ) => Promise<ResponseOf<ControlClient, M>>;
-  asThrown: (client: ControlClient, method: string, error: Error & Ending) => Error;
+    request: RpcRequest<ControlClient, M>,
+  ) => Promise<RpcResponse<ControlClient, M>>;
+  asThrown: (client: ControlClient, method: string, error: Error & CallStatus) => Error;
 }
 /** Both clients must behave in the same way. */
 const CLIENTS: Record<string, Way> = {
@@ -73,20 +73,20 @@ const CLIENTS: Record<string, Way> = {
     of: ({ client }) => client,
     to: (path) => connect(Control, { unix: path }),
     unary,
-    asThrown: (client, method, error) => asThrown(client, method, error as ServiceError),
+    asThrown: (client, method, error) => toCallError(client, method, error as ServiceError),
   },
   'a command': {
     of: ({ commands }) => commands,
-    to: (path) => local.localClient('Control', path),
+    to: (path) => local.createLocalClient('Control', path),
     unary: (client, method, request) => local.unary(client, method, request, { timeoutMs: 10_000 }),
-    asThrown: local.asThrown,
+    asThrown: local.toCallError,
   },
 };
 
 test('a handler sees the author that a command names, as one short line', async (t) => {
   const { path, client } = await start(t, { getNode: async (_, { author }) => ({ id: author }) });
   const seen = async (author: string): Promise<string> => {
-    const command = local.localClient<ControlClient>('Control', path, author);
+    const command = local.createLocalClient<ControlClient>('Control', path, author);
     t.after(() => command.close());
     return (await local.unary(command, 'GetNode', {}, { timeoutMs: 10_000 })).id;
   };
@@ -98,7 +98,7 @@ test('a handler sees the author that a command names, as one short line', async 
 
 for (const [name, { of, to, unary, asThrown }] of Object.entries(CLIENTS)) {
   test(`${name}: a handler sees the local caller, and the client its answer`, async (t) => {
-    let seen: CallContext | undefined;
+    let seen: RpcCallContext | undefined;
     const client = of(
       await start(t, {
         getNode: async ({ ref }, context) => {
@@ -144,7 +144,7 @@ for (const [name, { of, to, unary, asThrown }] of Object.entries(CLIENTS)) {
     const stream = client.Watch({});
     const got: unknown[] = [];
     stream.on('data', (event) => got.push(event));
-    const [error] = (await once(stream, 'error')) as [Error & Ending];
+    const [error] = (await once(stream, 'error')) as [Error & CallStatus];
     assert.equal(got.length, 1);
     assert.ok(hasCode(asThrown(client, 'Watch', error), 'LIMIT_REACHED'));
   });
@@ -270,12 +270,12 @@ test('an error shows whether a call without an answer may have been executed', a
     },
   });
   const silence = (calls: ControlClient, ref: string, timeoutMs = 60_000): Promise<unknown> =>
-    local.unary(calls, 'GetNode', { ref }, { timeoutMs }).then(() => assert.fail(), local.silenceOf);
+    local.unary(calls, 'GetNode', { ref }, { timeoutMs }).then(() => assert.fail(), local.classifyUnansweredCall);
   assert.equal(await silence(commands, ''), undefined, 'an answer, though it says the same of somebody else');
   assert.deepEqual(await silence(commands, 'n1', 50), { sent: true, late: true });
 
   const mute = net.createServer().listen(join(dir, 'mute.sock'));
-  const other = local.localClient<ControlClient>('Control', join(dir, 'mute.sock'));
+  const other = local.createLocalClient<ControlClient>('Control', join(dir, 'mute.sock'));
   const sockets: net.Socket[] = [];
   mute.on('connection', (socket) => sockets.push(socket));
   t.after(() => {
@@ -342,8 +342,8 @@ test('close cuts off what is still open after the grace period', async (t) => {
   const failed = once(stream, 'error');
   await once(stream, 'data');
   await server.close({ graceMs: 20 });
-  const [error] = (await failed) as [Parameters<typeof asThrown>[2]];
-  assert.ok(['UNREACHABLE', 'CANCELLED'].includes(asThrown(client, 'Watch', error).code));
+  const [error] = (await failed) as [Parameters<typeof toCallError>[2]];
+  assert.ok(['UNREACHABLE', 'CANCELLED'].includes(toCallError(client, 'Watch', error).code));
 });
 
 test('a call that ends because the server stops may be tried elsewhere, unlike one that was cancelled', async (t) => {
@@ -382,8 +382,8 @@ test('a quiet stream notices that the other side is gone', async (t) => {
   const stream = client.Watch({});
   await once(stream, 'data');
   for (const socket of sockets) socket.unpipe().pause();
-  const [error] = (await once(stream, 'error')) as [Parameters<typeof asThrown>[2]];
-  assert.equal(asThrown(client, 'Watch', error).code, 'UNREACHABLE');
+  const [error] = (await once(stream, 'error')) as [Parameters<typeof toCallError>[2]];
+  assert.equal(toCallError(client, 'Watch', error).code, 'UNREACHABLE');
 });
 
 /** Creates a socket file whose process is gone. A server leaves one if its file got a second link before it closed. */

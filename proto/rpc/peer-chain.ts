@@ -6,11 +6,11 @@ import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
  * is no readable certificate. Use it in place of `getPeerX509Certificate`, which in Node.js 20 leaks the issuer: 5 kB
  * for each connection.
  */
-export function peerChain(socket: TLSSocket): X509Certificate[] {
+export function getPeerChain(socket: TLSSocket): X509Certificate[] {
   try {
-    const own = socket.getPeerCertificate(true);
-    const issuer = own.issuerCertificate as DetailedPeerCertificate | undefined;
-    return (issuer ? [own, issuer] : [own]).map(({ raw }) => new X509Certificate(raw));
+    const leaf = socket.getPeerCertificate(true);
+    const issuer = leaf.issuerCertificate as DetailedPeerCertificate | undefined;
+    return (issuer ? [leaf, issuer] : [leaf]).map(({ raw }) => new X509Certificate(raw));
   } catch {
     return [];
   }

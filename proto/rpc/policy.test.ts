@@ -2,14 +2,14 @@ import test from 'node:test';
 import assert from 'node:assert/strict';
 import * as services from '../load.js';
 import type { Caller } from './caller.js';
-import { policy, refusal } from './policy.js';
+import { policy, findPolicyError } from './policy.js';
 
 const worker: Caller = { kind: 'node', nodeId: 'n1', clusterId: 'c1', role: 'worker' };
 const manager: Caller = { kind: 'node', nodeId: 'n2', clusterId: 'c1', role: 'manager' };
 const local: Caller = { kind: 'local' };
 const anonymous: Caller = { kind: 'anonymous', refused: undefined };
 
-const code = (path: string, caller: Caller): string => refusal(`/swarm.v1.${path}`, caller)?.code ?? 'allowed';
+const code = (path: string, caller: Caller): string => findPolicyError(`/swarm.v1.${path}`, caller)?.code ?? 'allowed';
 
 test('every method of every service has a row, and every row a method', () => {
   const paths = Object.values(services)
@@ -61,7 +61,7 @@ test('any caller may request the root and a certificate', () => {
 
 test('a refusal names the method, the role it needs and the role found', () => {
   assert.equal(
-    refusal('/swarm.v1.Control/GetNode', worker)?.message,
+    findPolicyError('/swarm.v1.Control/GetNode', worker)?.message,
     'Control.GetNode is for manager nodes, and node n1 is a worker',
   );
 });

@@ -7,39 +7,39 @@ import { assertNever } from '../../lib/assert.js';
 import type { Caller } from './caller.js';
 
 /** `reader`: a worker that an administrator has allowed to read the swarm. */
-type Right = 'local' | 'manager' | 'worker' | 'reader' | 'anonymous';
+type CallerClass = 'local' | 'manager' | 'worker' | 'reader' | 'anonymous';
 
 /**
  * The effect of a call on stored objects, which tells a caller without a response what may have happened. Calls that
  * create an object by name, update it from a version or remove it are safe to retry, since they take effect at most
  * once. `acts` is any other change.
  */
-export type Effect = 'reads' | 'creates' | 'updates' | 'removes' | 'acts';
+export type CallEffect = 'reads' | 'creates' | 'updates' | 'removes' | 'acts';
 
-interface Row {
-  rights: readonly Right[];
-  effect: Effect;
+interface MethodPolicy {
+  allowedCallers: readonly CallerClass[];
+  effect: CallEffect;
 }
 
-const LOCAL: readonly Right[] = ['local'];
-const USERS: readonly Right[] = ['local', 'manager'];
-const READERS: readonly Right[] = [...USERS, 'reader'];
-const MANAGERS: readonly Right[] = ['manager'];
-const NODES: readonly Right[] = ['worker', 'manager'];
-const ANYONE: readonly Right[] = ['local', 'worker', 'manager', 'anonymous'];
+const LOCAL: readonly CallerClass[] = ['local'];
+const USERS: readonly CallerClass[] = ['local', 'manager'];
+const READERS: readonly CallerClass[] = [...USERS, 'reader'];
+const MANAGERS: readonly CallerClass[] = ['manager'];
+const NODES: readonly CallerClass[] = ['worker', 'manager'];
+const ANYONE: readonly CallerClass[] = ['local', 'worker', 'manager', 'anonymous'];
 
-const row =
-  (effect: Effect) =>
-  (rights: readonly Right[]): Row => ({ rights, effect });
+const withEffect =
+  (effect: CallEffect) =>
+  (allowedCallers: readonly CallerClass[]): MethodPolicy => ({ allowedCallers, effect });
 const [reads, creates, updates, removes, acts] = [
-  row('reads'),
-  row('creates'),
-  row('updates'),
-  row('removes'),
-  row('acts'),
+  withEffect('reads'),
+  withEffect('creates'),
+  withEffect('updates'),
+  withEffect('removes'),
+  withEffect('acts'),
 ];
 
-const table: Record<string, Record<string, Row>> = {
+const METHOD_POLICIES: Record<string, Record<string, MethodPolicy>> = {
   Control: {
     GetCluster: reads(READERS),
     UpdateCluster: updates(USERS),
@@ -214,23 +214,24 @@ const table: Record<string, Record<string, Row>> = {
 };
 
 /** The rows of the table by method path, as gRPC writes it: "/swarm.v1.Control/GetNode". */
-export const policy: ReadonlyMap<string, Row> = new Map(
-  Object.entries(table).flatMap(([service, methods]) =>
-    Object.entries(methods).map(([method, each]) => [`/swarm.v1.${service}/${method}`, each] as const),
+export const policy: ReadonlyMap<string, MethodPolicy> = new Map(
+  Object.entries(METHOD_POLICIES).flatMap(([service, methods]) =>
+    Object.entries(methods).map(([method, entry]) => [`/swarm.v1.${service}/${method}`, entry] as const),
   ),
 );
 
 /** Whether workers that may read the swarm may call this method of `Control`. */
-export const isForReaders = (method: string): boolean => table.Control?.[method]?.rights.includes('reader') ?? false;
+export const isAllowedForReaders = (method: string): boolean =>
+  METHOD_POLICIES.Control?.[method]?.allowedCallers.includes('reader') ?? false;
 
 /** Returns why `caller` may not call `path`, or undefined if it may. */
-export function refusal(path: string, caller: Caller, isReader = false): SwarmError | undefined {
-  const rights = policy.get(path)?.rights ?? [];
+export function findPolicyError(path: string, caller: Caller, isReader = false): SwarmError | undefined {
+  const allowedCallers = policy.get(path)?.allowedCallers ?? [];
   // Users on the network have the rights of the local socket, as far as their role allows (model/access/table.ts).
-  const right = caller.kind === 'node' ? caller.role : caller.kind === 'user' ? 'local' : caller.kind;
-  if (rights.includes(right) || (isReader && rights.includes('reader'))) return undefined;
-  const method = methodName(path);
-  if (rights.length === 0) return swarmError('METHOD_REFUSED', { method, detail: 'is not available' });
+  const callerClass = caller.kind === 'node' ? caller.role : caller.kind === 'user' ? 'local' : caller.kind;
+  if (allowedCallers.includes(callerClass) || (isReader && allowedCallers.includes('reader'))) return undefined;
+  const method = toMethodName(path);
+  if (allowedCallers.length === 0) return swarmError('METHOD_REFUSED', { method, detail: 'is not available' });
   switch (caller.kind) {
     case 'anonymous':
       return caller.refused ?? swarmError('CERTIFICATE_MISSING', { method });
@@ -238,9 +239,9 @@ export function refusal(path: string, caller: Caller, isReader = false): SwarmEr
     case 'user':
       return swarmError('METHOD_REFUSED', { method, detail: 'is for other nodes, not for the local socket' });
     case 'node': {
-      const needed = rights.filter((each) => each === 'manager' || each === 'worker').join(' and ');
-      if (needed === '') return swarmError('METHOD_REFUSED', { method, detail: 'is for the local socket only' });
-      return swarmError('ROLE_REFUSED', { method, needed_role: needed, id: caller.nodeId, role: caller.role });
+      const neededRoles = allowedCallers.filter((entry) => entry === 'manager' || entry === 'worker').join(' and ');
+      if (neededRoles === '') return swarmError('METHOD_REFUSED', { method, detail: 'is for the local socket only' });
+      return swarmError('ROLE_REFUSED', { method, needed_role: neededRoles, id: caller.nodeId, role: caller.role });
     }
     default:
       return assertNever(caller);
@@ -248,6 +249,6 @@ export function refusal(path: string, caller: Caller, isReader = false): SwarmEr
 }
 
 /** Returns "Control.GetNode" for "/swarm.v1.Control/GetNode". */
-export function methodName(path: string): string {
+export function toMethodName(path: string): string {
   return path.replace(/^\/(?:swarm\.v1\.)?/, '').replace('/', '.');
 }

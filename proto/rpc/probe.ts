@@ -2,12 +2,12 @@
 import type { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
 import type { Clock } from '../../lib/clock.js';
-import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { parseAddr } from './address.js';
-import { readNodeCertificate, ROLE_UNITS, type NodeCertificateFacts } from './certificate.js';
-import { checkManager } from './client.js';
-import { secureContext, type LiveIdentity } from './identity.js';
-import { peerChain } from './peer-chain.js';
+import { readNodeCertificate, ROLE_UNITS, type NodeCertificateInfo } from './certificate.js';
+import { checkManagerCertificate } from './client.js';
+import { buildTlsOptions, type LiveIdentity } from './identity.js';
+import { getPeerChain } from './peer-chain.js';
 
 /** Timeout of the handshake. A busy host takes much longer than a network round trip. */
 const TIMEOUT_MS = 3_000;
@@ -16,17 +16,22 @@ const TIMEOUT_MS = 3_000;
  * Resolves if the manager `nodeId` responds. Throws UNREACHABLE with the reason, and INVALID_FIELD for an invalid
  * address.
  */
-export function probe(options: { addr: string; identity: LiveIdentity; nodeId: string; clock: Clock }): Promise<void> {
+export function probeManager(options: {
+  addr: string;
+  identity: LiveIdentity;
+  nodeId: string;
+  clock: Clock;
+}): Promise<void> {
   const { addr, identity, nodeId, clock } = options;
   const { host, port } = parseAddr(addr);
   return new Promise((resolve, reject) => {
     const socket = connect({
       host,
       port,
-      ...secureContext(identity.current),
+      ...buildTlsOptions(identity.current),
       ALPNProtocols: ['h2'],
       servername: ROLE_UNITS.manager,
-      checkServerIdentity: (_, certificate) => checkManager(certificate, identity.current.clusterId, nodeId),
+      checkServerIdentity: (_, certificate) => checkManagerCertificate(certificate, identity.current.clusterId, nodeId),
     });
     const fail = (detail: string, cause?: unknown): void => {
       cancelTimeout();
@@ -34,7 +39,7 @@ export function probe(options: { addr: string; identity: LiveIdentity; nodeId: s
       reject(swarmError('UNREACHABLE', { addr, detail }, { cause }));
     };
     const cancelTimeout = clock.after(TIMEOUT_MS, () => fail(`no answer within ${TIMEOUT_MS / 1000} s`));
-    socket.once('error', (error) => fail(messageOf(error), error));
+    socket.once('error', (error) => fail(getErrorMessage(error), error));
     socket.once('secureConnect', () => {
       cancelTimeout();
       socket.end(); // a reset would look like a failed handshake to the other side
@@ -47,25 +52,25 @@ export function probe(options: { addr: string; identity: LiveIdentity; nodeId: s
  * Returns the content of the certificate at `addr`, or undefined if no manager responds there. The certificate is not
  * verified: it is good for messages to users, but proves nothing.
  */
-export function whoAnswers(addr: string, clock: Clock): Promise<NodeCertificateFacts | undefined> {
+export function fetchUnverifiedIdentity(addr: string, clock: Clock): Promise<NodeCertificateInfo | undefined> {
   const { host, port } = parseAddr(addr);
   return new Promise((resolve) => {
     const socket = connect({ host, port, ALPNProtocols: ['h2'], rejectUnauthorized: false });
-    const settle = (facts?: NodeCertificateFacts): void => {
+    const settle = (info?: NodeCertificateInfo): void => {
       cancelTimeout();
       socket.end();
-      resolve(facts);
+      resolve(info);
     };
     const cancelTimeout = clock.after(TIMEOUT_MS, () => {
       socket.destroy();
       settle();
     });
     socket.on('error', () => settle());
-    socket.once('secureConnect', () => settle(factsOf(peerChain(socket)[0])));
+    socket.once('secureConnect', () => settle(tryReadCertificate(getPeerChain(socket)[0])));
   });
 }
 
-function factsOf(certificate: X509Certificate | undefined): NodeCertificateFacts | undefined {
+function tryReadCertificate(certificate: X509Certificate | undefined): NodeCertificateInfo | undefined {
   try {
     return certificate && readNodeCertificate(certificate);
   } catch (error) {

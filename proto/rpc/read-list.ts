@@ -6,8 +6,8 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
 import type { ControlClient } from '../gen/swarm/v1/Control.js';
 import type { ListRequest } from '../gen/swarm/v1/ListRequest.js';
-import { asThrown, unary } from './client.js';
-import { LISTS, type ListMethod, type Slice } from './lists.js';
+import { toCallError, unary } from './client.js';
+import { LISTS, type ListMethod, type ListSlice } from './lists.js';
 
 export interface ReadListOptions {
   /** Timeout for each slice. The time that the caller spends between two slices does not count. */
@@ -29,16 +29,16 @@ export async function* readList(
 ): AsyncGenerator<object[], void> {
   const { field } = LISTS[method];
   try {
-    for await (const slice of streamed(client, method, request, options)) yield slice[field];
+    for await (const slice of streamSlices(client, method, request, options)) yield slice[field];
   } catch (error) {
     if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-    const whole: Partial<Slice<ListMethod>> = await unary(client, method, request, options);
-    yield whole[field] ?? [];
+    const response: Partial<ListSlice<ListMethod>> = await unary(client, method, request, options);
+    yield response[field] ?? [];
   }
 }
 
 /** A call that receives a message only on demand. By itself, grpc-js reads 16 messages ahead, whatever their size. */
-class OnDemand extends InterceptingCall {
+class OnDemandCall extends InterceptingCall {
   override startRead(): void {
     // does nothing: only `demand` reads
   }
@@ -47,18 +47,18 @@ class OnDemand extends InterceptingCall {
   }
 }
 
-async function* streamed(
+async function* streamSlices(
   client: ControlClient,
   method: ListMethod,
   request: ListRequest,
   { timeoutMs, signal, clock }: ReadListOptions,
-): AsyncGenerator<Slice<ListMethod>, void> {
-  let call: OnDemand | undefined;
-  const onDemand: Interceptor = (options, next) => (call = new OnDemand(next(options)));
+): AsyncGenerator<ListSlice<ListMethod>, void> {
+  let call: OnDemandCall | undefined;
+  const onDemand: Interceptor = (options, next) => (call = new OnDemandCall(next(options)));
   const stream = client[LISTS[method].stream](request, { interceptors: [onDemand] });
   stream.on('error', () => undefined); // the iterator throws it, unless the caller has stopped reading
-  const slices = stream[Symbol.asyncIterator]() as AsyncIterator<Slice<ListMethod>, void>;
-  const next = (): Promise<IteratorResult<Slice<ListMethod>, void>> => {
+  const slices = stream[Symbol.asyncIterator]() as AsyncIterator<ListSlice<ListMethod>, void>;
+  const next = (): Promise<IteratorResult<ListSlice<ListMethod>, void>> => {
     const stopTimer = clock.after(timeoutMs, () => call?.cancelWithStatus(status.DEADLINE_EXCEEDED, 'too late'));
     call?.demand();
     return slices.next().finally(stopTimer);
@@ -69,7 +69,7 @@ async function* streamed(
   try {
     for (let slice = await next(); !slice.done; slice = await next()) yield slice.value;
   } catch (error) {
-    throw asThrown(client, method, error as ServiceError);
+    throw toCallError(client, method, error as ServiceError);
   } finally {
     signal.removeEventListener('abort', cancel);
     cancel();

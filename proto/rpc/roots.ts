@@ -5,28 +5,28 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { rootDigest } from '../join-token.js';
+import { computeRootDigest } from '../join-token.js';
 
 /** What a node trusts. */
-export interface Trust {
+export interface TrustedRoots {
   /** PEM: the roots, beginning with the one that must sign this node's certificate. */
   rootPem: string;
   /** Undefined: any cluster that these roots sign for. */
   clusterId?: string;
 }
 
-const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----\n?/g;
+const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----\n?/g;
 
 /** Returns each certificate in a PEM text. */
-export function certificatesIn(pem: string): string[] {
-  return pem.match(CERTIFICATE) ?? [];
+export function splitCertificates(pem: string): string[] {
+  return pem.match(PEM_CERTIFICATE) ?? [];
 }
 
 /** Parsing a certificate costs more than verifying one, and each connection needs the same one or two roots. */
 const parsedRoots = new Map<string, X509Certificate>();
 const PARSED_ROOTS_MAX = 8;
 
-function parsedRoot(pem: string): X509Certificate {
+function getParsedRoot(pem: string): X509Certificate {
   const root = parsedRoots.get(pem) ?? new X509Certificate(pem);
   if (parsedRoots.size >= PARSED_ROOTS_MAX) parsedRoots.clear();
   parsedRoots.set(pem, root);
@@ -41,21 +41,24 @@ export function isSignedBy(certificate: X509Certificate, issuer: X509Certificate
  * Returns the root (PEM) that has signed the certificate, directly or through one of `intermediates`. Returns undefined
  * if the certificate is not trusted.
  */
-export function voucherOf(
+export function findIssuingRoot(
   certificate: X509Certificate,
   roots: readonly string[],
-  between: readonly X509Certificate[],
+  intermediates: readonly X509Certificate[],
   now: Millis,
 ): string | undefined {
-  const isIssuer = (each: X509Certificate): boolean =>
-    each.ca && parseTime(each.validFrom) <= now && now <= parseTime(each.validTo) && isSignedBy(certificate, each);
-  const signerOf = (each: X509Certificate): string | undefined =>
-    roots.find((root) => isSignedBy(each, parsedRoot(root)));
+  const isIssuer = (candidate: X509Certificate): boolean =>
+    candidate.ca &&
+    parseTime(candidate.validFrom) <= now &&
+    now <= parseTime(candidate.validTo) &&
+    isSignedBy(certificate, candidate);
+  const findSigningRoot = (candidate: X509Certificate): string | undefined =>
+    roots.find((root) => isSignedBy(candidate, getParsedRoot(root)));
   return (
-    signerOf(certificate) ??
-    between
+    findSigningRoot(certificate) ??
+    intermediates
       .filter(isIssuer)
-      .map(signerOf)
+      .map(findSigningRoot)
       .find((root) => root !== undefined)
   );
 }
@@ -64,12 +67,12 @@ export function voucherOf(
  * Returns digests of roots: the one that has signed a node's certificate ("" if the node does not trust it),
  * and those that the node trusts.
  */
-export function tlsInfoOf({ certificatePem, rootPem }: Trust & { certificatePem: string }): {
+export function computeTlsInfo({ certificatePem, rootPem }: TrustedRoots & { certificatePem: string }): {
   issuer: string;
   roots: string[];
 } {
   const certificate = new X509Certificate(certificatePem);
-  const roots = certificatesIn(rootPem);
-  const issuer = voucherOf(certificate, roots, [], 0);
-  return { issuer: issuer === undefined ? '' : rootDigest(issuer), roots: roots.map(rootDigest) };
+  const roots = splitCertificates(rootPem);
+  const issuer = findIssuingRoot(certificate, roots, [], 0);
+  return { issuer: issuer === undefined ? '' : computeRootDigest(issuer), roots: roots.map(computeRootDigest) };
 }

@@ -19,20 +19,20 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import { connectionsMax } from '../../lib/open-files.js';
+import { getConnectionLimit } from '../../lib/open-files.js';
 import { parseAddr } from './address.js';
-import { gate, type GateOptions } from './authorize.js';
+import { createAuthInterceptor, type AuthorizationOptions } from './authorize.js';
 import type { Caller } from './caller.js';
-import { verifyNodeCertificate, verifyOrigin, type NodeCertificateFacts } from './certificate.js';
+import { verifyNodeCertificate, verifyOrigin, type NodeCertificateInfo } from './certificate.js';
 import type { LiveIdentity } from './identity.js';
-import { listenTls, listenUnix, type Connection, type Listener } from './listener.js';
-import { EvictingPool, SeldomLog } from './strangers.js';
-import { closeWhenHostIsGone, SILENCE_MAX, wrapSocket, type TcpConnection } from './tcp-connection.js';
-import { tunnelId } from './tunnel.js';
+import { listenTls, listenUnix, type AcceptedConnection, type RpcListener } from './listener.js';
+import { EvictingPool, RateLimitedLog } from './anonymous-limits.js';
+import { closeWhenHostIsGone, PEER_SILENCE_MAX, wrapSocket, type TcpConnection } from './tcp-connection.js';
+import { readTunnelId } from './tunnel.js';
 
 const PING_EVERY_MS = 10_000;
 /** Authenticated callers keep their connections for as long as their hosts respond: see tcp-connection.ts. */
-const STRANGERS_PING_TIMEOUT_MS = 20_000;
+const ANONYMOUS_PING_TIMEOUT_MS = 20_000;
 /** A connection without calls ends after this time. A client that still needs one opens another with its next call. */
 const IDLE_MS = 30_000;
 /** How long streams may continue after their connection's certificate has expired, or its root is no longer trusted. */
@@ -43,26 +43,26 @@ const ANONYMOUS_LIFETIME_MS = 30_000;
 /**
  * How long a connection may take to close after its calls were cancelled, so that their callers get the cancellation.
  */
-const GOODBYE_MS = 100;
+const CLOSE_FLUSH_MS = 100;
 
 type Injector = Pick<ReturnType<Server['createConnectionInjector']>, 'drain' | 'destroy'>;
-interface Open {
+interface OpenConnection {
   injector: Injector;
   /** Whether the certificate with which it was opened is still trusted. Missing if it needs none. */
   isTrusted?: () => boolean;
 }
 
 /** Looks up in the cluster's state what a node with a valid certificate is still allowed to do. */
-export interface Standings {
+export interface NodeAuthState {
   /** Whether the node was removed from the cluster, and raft no longer needs its vote. */
   isRemoved: (nodeId: string) => boolean;
   /** Whether a node with a manager's certificate has become a worker since that was issued. */
-  wasDemoted: (facts: NodeCertificateFacts) => boolean;
+  wasDemoted: (certificate: NodeCertificateInfo) => boolean;
   /** Whether a worker may read the swarm. */
   isReader: (nodeId: string) => boolean;
 }
 
-interface Options extends Partial<Standings>, Pick<GateOptions, 'refusalByRole'> {
+interface RpcServerOptions extends Partial<NodeAuthState>, Pick<AuthorizationOptions, 'refusalByRole'> {
   clock: Clock;
   log: Log;
   idleMs?: Millis;
@@ -73,47 +73,47 @@ export class RpcServer {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #isRemoved: (nodeId: string) => boolean;
-  readonly #wasDemoted: (facts: NodeCertificateFacts) => boolean;
+  readonly #wasDemoted: (certificate: NodeCertificateInfo) => boolean;
   readonly #isReader: (nodeId: string) => boolean;
-  readonly #refusalByRole: GateOptions['refusalByRole'];
+  readonly #refusalByRole: AuthorizationOptions['refusalByRole'];
   readonly #grpc: Server;
   /** For callers without a valid certificate: the same services and checks, with lower limits. */
-  readonly #forStrangers: Server;
-  readonly #strangers: EvictingPool;
-  readonly #strangersLog: SeldomLog;
-  readonly #listeners: Listener[] = [];
-  readonly #connections = new Map<Duplex, Open>();
+  readonly #anonymousGrpc: Server;
+  readonly #anonymousPool: EvictingPool;
+  readonly #anonymousLog: RateLimitedLog;
+  readonly #listeners: RpcListener[] = [];
+  readonly #connections = new Map<Duplex, OpenConnection>();
   /**
    * By node id: the host from which each manager last connected. Connections from these hosts skip the handshake queue,
    * since no agent can be served without the links between managers.
    */
   readonly #managerHosts = new Map<string, string>();
   #closing = false;
-  #lastClosed: (() => void) | undefined;
+  #onLastClosed: (() => void) | undefined;
 
-  constructor(options: Options) {
+  constructor(options: RpcServerOptions) {
     this.#clock = options.clock;
     this.#log = options.log;
     this.#isRemoved = options.isRemoved ?? (() => false);
     this.#wasDemoted = options.wasDemoted ?? (() => false);
     this.#isReader = options.isReader ?? (() => false);
     this.#refusalByRole = options.refusalByRole;
-    const always = {
+    const baseOptions = {
       'grpc.max_send_message_length': limits.message_bytes_max,
       'grpc.keepalive_time_ms': PING_EVERY_MS,
-      'grpc.keepalive_timeout_ms': SILENCE_MAX,
+      'grpc.keepalive_timeout_ms': PEER_SILENCE_MAX,
       'grpc.max_connection_idle_ms': options.idleMs ?? IDLE_MS,
       'grpc.enable_channelz': 0,
     };
-    this.#grpc = new Server({ ...always, 'grpc.max_receive_message_length': limits.message_bytes_max });
-    this.#forStrangers = new Server({
-      ...always,
+    this.#grpc = new Server({ ...baseOptions, 'grpc.max_receive_message_length': limits.message_bytes_max });
+    this.#anonymousGrpc = new Server({
+      ...baseOptions,
       'grpc.max_receive_message_length': limits.stranger_message_bytes_max,
-      'grpc.keepalive_timeout_ms': STRANGERS_PING_TIMEOUT_MS,
+      'grpc.keepalive_timeout_ms': ANONYMOUS_PING_TIMEOUT_MS,
       'grpc.max_concurrent_streams': limits.stranger_calls_max,
     });
-    this.#strangers = new EvictingPool(options.strangersMax ?? connectionsMax('strangers'));
-    this.#strangersLog = new SeldomLog(options.clock, options.log);
+    this.#anonymousPool = new EvictingPool(options.strangersMax ?? getConnectionLimit('strangers'));
+    this.#anonymousLog = new RateLimitedLog(options.clock, options.log);
   }
 
   /**
@@ -124,10 +124,10 @@ export class RpcServer {
 
   /** May be called at any time, also while listening. */
   addService(definition: ServiceDefinition, handlers: UntypedServiceImplementation): void {
-    for (const server of [this.#grpc, this.#forStrangers]) server.addService(definition, handlers);
+    for (const server of [this.#grpc, this.#anonymousGrpc]) server.addService(definition, handlers);
   }
   removeService(definition: ServiceDefinition): void {
-    for (const server of [this.#grpc, this.#forStrangers]) server.removeService(definition);
+    for (const server of [this.#grpc, this.#anonymousGrpc]) server.removeService(definition);
   }
 
   /** Throws ADDRESS_IN_USE if another process listens at `path`. */
@@ -141,10 +141,10 @@ export class RpcServer {
       parseAddr(addr, 'listen address'),
       identity,
       (connection) => this.#acceptTls(connection, identity),
-      (peer, reason) => this.#strangersLog.info({ peer, reason }, 'a connection failed'),
+      (peer, reason) => this.#anonymousLog.info({ peer, reason }, 'a connection failed'),
       (host) => [...this.#managerHosts.values()].includes(host),
     );
-    const unwatch = identity.watch(() => this.#endUntrusted());
+    const unwatch = identity.watch(() => this.#drainUntrusted());
     const close = (): void => {
       unwatch();
       listener.close();
@@ -154,7 +154,7 @@ export class RpcServer {
   }
 
   /** Serves a connection whose caller another server has identified. */
-  serve(connection: Pick<Connection, 'socket' | 'peer'>, caller: Caller): void {
+  serve(connection: Pick<AcceptedConnection, 'socket' | 'peer'>, caller: Caller): void {
     this.#accept(connection, caller);
   }
 
@@ -164,31 +164,31 @@ export class RpcServer {
     for (const listener of this.#listeners) listener.close();
     for (const { injector } of this.#connections.values()) injector.drain(graceMs);
     // Node.js waits for the other side to close too, which a dead peer never does.
-    const cancel = this.#clock.after(graceMs + GOODBYE_MS, () => {
+    const cancel = this.#clock.after(graceMs + CLOSE_FLUSH_MS, () => {
       for (const socket of this.#connections.keys()) socket.destroy();
     });
-    if (this.#connections.size > 0) await new Promise<void>((resolve) => (this.#lastClosed = resolve));
+    if (this.#connections.size > 0) await new Promise<void>((resolve) => (this.#onLastClosed = resolve));
     cancel();
-    for (const server of [this.#grpc, this.#forStrangers]) server.forceShutdown();
+    for (const server of [this.#grpc, this.#anonymousGrpc]) server.forceShutdown();
   }
 
-  #acceptTls(connection: Connection, identity: LiveIdentity): void {
-    const anonymous = (refused: SwarmError | undefined, early?: NodeCertificateFacts): void =>
+  #acceptTls(connection: AcceptedConnection, identity: LiveIdentity): void {
+    const acceptAnonymous = (refused: SwarmError | undefined, early?: NodeCertificateInfo): void =>
       connection.tunnel
         ? void connection.tunnel.destroy()
         : this.#accept(connection, { kind: 'anonymous', refused, early }, this.#clock.now() + ANONYMOUS_LIFETIME_MS);
-    if (!connection.certificate) return anonymous(undefined);
-    const verified = this.#verified(connection.certificate, connection.between, identity);
+    if (!connection.certificate) return acceptAnonymous(undefined);
+    const verified = this.#tryVerify(connection.certificate, connection.between, identity);
     if (verified instanceof SwarmError) {
-      const ours = this.#verified(connection.certificate, connection.between, identity, verifyOrigin);
-      const isEarly = !(ours instanceof SwarmError) && this.#clock.now() < ours.notBefore;
-      return anonymous(verified, isEarly ? ours : undefined);
+      const ignoringDates = this.#tryVerify(connection.certificate, connection.between, identity, verifyOrigin);
+      const isNotYetValid = !(ignoringDates instanceof SwarmError) && this.#clock.now() < ignoringDates.notBefore;
+      return acceptAnonymous(verified, isNotYetValid ? ignoringDates : undefined);
     }
     const { nodeId, clusterId, role, notAfter } = verified;
     const { certificate, between, tunnel } = connection;
     const isTrusted = (): boolean =>
       identity.current.rootPem.includes(verified.root) ||
-      !(this.#verified(certificate, between, identity) instanceof SwarmError);
+      !(this.#tryVerify(certificate, between, identity) instanceof SwarmError);
     if (role === 'manager') this.#managerHosts.set(nodeId, parseAddr(connection.peer, 'peer').host);
     else this.#managerHosts.delete(nodeId);
     if (tunnel) return this.#acceptTunnel(tunnel, nodeId, notAfter, isTrusted);
@@ -198,17 +198,21 @@ export class RpcServer {
     });
   }
 
-  #acceptTunnel(socket: TLSSocket, nodeId: string, until: Millis, isTrusted: () => boolean): void {
+  #acceptTunnel(socket: TLSSocket, nodeId: string, expiresAt: Millis, isTrusted: () => boolean): void {
     if (this.#closing || this.#isRemoved(nodeId)) return void socket.destroy();
     const destroy = (): void => void socket.destroy();
-    this.#keep(socket, { injector: { drain: (ms) => void this.#clock.after(ms, destroy), destroy }, isTrusted }, until);
-    void tunnelId(socket).then((id) => (id === undefined ? destroy() : this.onTunnel(nodeId, id, socket)));
+    this.#track(
+      socket,
+      { injector: { drain: (ms) => void this.#clock.after(ms, destroy), destroy }, isTrusted },
+      expiresAt,
+    );
+    void readTunnelId(socket).then((id) => (id === undefined ? destroy() : this.onTunnel(nodeId, id, socket)));
   }
 
   /** Returns the certificate's content, or the error if it is invalid. */
-  #verified(
+  #tryVerify(
     certificate: X509Certificate,
-    between: Connection['between'],
+    between: AcceptedConnection['between'],
     identity: LiveIdentity,
     verify = verifyNodeCertificate,
   ): ReturnType<typeof verifyNodeCertificate> | SwarmError {
@@ -220,23 +224,23 @@ export class RpcServer {
     }
   }
 
-  #endUntrusted(): void {
+  #drainUntrusted(): void {
     for (const { injector, isTrusted } of this.#connections.values())
       if (isTrusted && !isTrusted()) injector.drain(EXPIRY_GRACE_MS);
   }
 
   #accept(
-    { socket, peer }: Pick<Connection, 'socket' | 'peer'>,
+    { socket, peer }: Pick<AcceptedConnection, 'socket' | 'peer'>,
     caller: Caller,
-    until?: Millis,
+    expiresAt?: Millis,
     { wasDemoted, isTrusted }: { wasDemoted?: () => boolean; isTrusted?: () => boolean } = {},
   ): void {
     if (this.#closing) return void socket.destroy();
-    const isStranger = caller.kind === 'anonymous';
-    const refusals = isStranger ? this.#strangersLog : this.#log;
+    const isAnonymous = caller.kind === 'anonymous';
+    const rejectionLog = isAnonymous ? this.#anonymousLog : this.#log;
     const connection = this.#watchHost(socket);
     const credentials = experimental.createServerCredentialsWithInterceptors(ServerCredentials.createInsecure(), [
-      gate({
+      createAuthInterceptor({
         caller,
         isRemoved: this.#isRemoved,
         ...(wasDemoted && { wasDemoted }),
@@ -245,13 +249,13 @@ export class RpcServer {
         peer,
         connection,
         log: this.#log,
-        refusals,
+        rejectionLog,
       }),
     ]);
-    const injector = (isStranger ? this.#forStrangers : this.#grpc).createConnectionInjector(credentials);
-    if (isStranger) this.#strangers.add(socket, parseAddr(peer, 'peer').host);
+    const injector = (isAnonymous ? this.#anonymousGrpc : this.#grpc).createConnectionInjector(credentials);
+    if (isAnonymous) this.#anonymousPool.add(socket, parseAddr(peer, 'peer').host);
     socket.on('error', (error: Error) => this.#log.debug({ peer, reason: error.message }, 'a connection broke'));
-    this.#keep(socket, { injector, ...(isTrusted && { isTrusted }) }, until);
+    this.#track(socket, { injector, ...(isTrusted && { isTrusted }) }, expiresAt);
     injector.injectConnection(socket);
   }
 
@@ -264,19 +268,19 @@ export class RpcServer {
   }
 
   /** Tracks the connection until it closes, and drains it when its certificate expires. */
-  #keep(socket: Duplex, open: Open, until: Millis | undefined): void {
+  #track(socket: Duplex, open: OpenConnection, expiresAt: Millis | undefined): void {
     const { injector } = open;
     const cancelExpiry =
-      until === undefined
+      expiresAt === undefined
         ? undefined
-        : this.#clock.after(until - this.#clock.now(), () => injector.drain(EXPIRY_GRACE_MS));
+        : this.#clock.after(expiresAt - this.#clock.now(), () => injector.drain(EXPIRY_GRACE_MS));
     this.#connections.set(socket, open);
     socket.once('close', () => {
       cancelExpiry?.();
       injector.destroy();
-      this.#strangers.delete(socket);
+      this.#anonymousPool.delete(socket);
       this.#connections.delete(socket);
-      if (this.#connections.size === 0) this.#lastClosed?.();
+      if (this.#connections.size === 0) this.#onLastClosed?.();
     });
   }
 }

@@ -1,5 +1,5 @@
 /** The gRPC status codes. They are defined here, since the CLI calls the daemon without grpc-js (local-client.ts). */
-export const STATUS = {
+export const GRPC_STATUS = {
   OK: 0,
   CANCELLED: 1,
   UNKNOWN: 2,
@@ -20,7 +20,7 @@ export const STATUS = {
 } as const;
 
 /** The final status of a call, as both grpc-js and local-client.ts report it. */
-export interface Ending {
+export interface CallStatus {
   code: number;
   details: string;
   metadata?: { get(key: string): unknown[] };

@@ -16,18 +16,18 @@ export interface TcpConnection {
 }
 
 /** A process that is silent for this long loses its connections, even if its host responds. */
-export const SILENCE_MAX: Millis = 300_000;
+export const PEER_SILENCE_MAX: Millis = 300_000;
 /** The kernel probes a connection that has been idle for this long, and closes it after ten unanswered probes. */
-const IDLE: Millis = 10_000;
+const KEEPALIVE_IDLE: Millis = 10_000;
 /** The errors that only a packet from the peer's host can cause. */
-const FROM_PEER = ['ECONNRESET', 'EPIPE'];
+const PEER_ERROR_CODES = ['ECONNRESET', 'EPIPE'];
 
 /** `socket` must be connected. */
 export function wrapSocket(socket: Socket): TcpConnection {
   const { localPort = 0, remoteAddress: host = '', remotePort: port = 0 } = socket;
   let hasTimedOut = false;
-  socket.setKeepAlive(true, IDLE);
-  socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => (hasTimedOut ||= !FROM_PEER.includes(code)));
+  socket.setKeepAlive(true, KEEPALIVE_IDLE);
+  socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => (hasTimedOut ||= !PEER_ERROR_CODES.includes(code)));
   return {
     hasTimedOut: () => hasTimedOut,
     isHostResponsive: () => isAcknowledging({ localPort, peer: { host, port } }),

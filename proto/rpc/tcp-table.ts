@@ -23,7 +23,7 @@ export interface ConnectionId {
 }
 
 /** The tables have a line for every connection, so concurrent callers share one read. */
-const reading = new SingleFlight(async () => {
+const sharedRead = new SingleFlight(async () => {
   const tables = await Promise.all(TABLES.map((path) => readFile(path, 'utf8').catch(() => '')));
   return parseRetransmissions(tables.join('\n'));
 });
@@ -33,7 +33,7 @@ const reading = new SingleFlight(async () => {
  * or if the kernel does not report this (not Linux).
  */
 export async function isAcknowledging(connection: ConnectionId): Promise<boolean> {
-  const retransmissions = (await reading.ask())(connection);
+  const retransmissions = (await sharedRead.request())(connection);
   return retransmissions !== undefined && retransmissions <= RETRANSMISSIONS_MAX;
 }
 
@@ -43,24 +43,25 @@ export async function isAcknowledging(connection: ConnectionId): Promise<boolean
  * is no route.
  */
 export function parseRetransmissions(table: string): (connection: ConnectionId) => number | undefined {
-  const open = table.split('\n').flatMap((line) => {
-    const [, local = '', remote = '', state, , , segments = '', , probes = ''] = line.trim().split(/\s+/, 9);
+  const established = table.split('\n').flatMap((line) => {
+    const [, local = '', remote = '', state, , , retransmits = '', , probes = ''] = line.trim().split(/\s+/, 9);
     if (state !== ESTABLISHED) return [];
     const [host = '', port = ''] = remote.split(':');
     const ports = `${parseInt(local.slice(-4), 16)} ${parseInt(port, 16)}`;
-    return { ports, host, count: Math.max(parseInt(segments, 16), parseInt(probes, 10)) };
+    return { ports, host, count: Math.max(parseInt(retransmits, 16), parseInt(probes, 10)) };
   });
-  const byPorts = groupBy(open, ({ ports }) => ports);
+  const byPorts = groupBy(established, ({ ports }) => ports);
   return ({ localPort, peer }) =>
-    byPorts.get(`${localPort} ${peer.port}`)?.find(({ host }) => hostOf(host) === plainHost(peer.host))?.count;
+    byPorts.get(`${localPort} ${peer.port}`)?.find(({ host }) => decodeHexAddress(host) === normalizeHost(peer.host))
+      ?.count;
 }
 
 /** Returns the addresses of the listening sockets in such a table. */
-export function listenersIn(table: string): HostPort[] {
+export function parseListeners(table: string): HostPort[] {
   return table.split('\n').flatMap((line) => {
     const [, local = '', , state] = line.trim().split(/\s+/, 4);
     const [host = '', port = ''] = local.split(':');
-    return state === LISTEN ? { host: hostOf(host), port: parseInt(port, 16) } : [];
+    return state === LISTEN ? { host: decodeHexAddress(host), port: parseInt(port, 16) } : [];
   });
 }
 
@@ -84,20 +85,20 @@ export function parseQueuedConnections(table: string): QueuedConnection[] {
 }
 
 /** The kernel prints an address as words of 32 bits, each in the byte order of this machine: little-endian. */
-function hostOf(hex: string): string {
+function decodeHexAddress(hex: string): string {
   const bytes = (hex.match(/.{8}/g) ?? []).flatMap((word) => [...Buffer.from(word, 'hex')].reverse());
   if (bytes.length === 4) return bytes.join('.');
   const groups = Array.from({ length: 8 }, (_, i) =>
     (((bytes[2 * i] ?? 0) << 8) | (bytes[2 * i + 1] ?? 0)).toString(16),
   );
-  return plainHost(groups.join(':'));
+  return normalizeHost(groups.join(':'));
 }
 
 /**
  * Returns one spelling for each address. An IPv4 address that an IPv6 socket shows becomes an
  * IPv4 address (RFC 4291, 2.5.5.2).
  */
-function plainHost(host: string): string {
+function normalizeHost(host: string): string {
   if (!host.includes(':')) return host;
   const { address } = new SocketAddress({ address: host, family: 'ipv6' });
   return address.replace(/^::ffff:(?=\d+\.)/i, '');

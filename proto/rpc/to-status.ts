@@ -3,15 +3,17 @@
  * address are in the trailing metadata.
  */
 import { Metadata, type StatusObject } from '@grpc/grpc-js';
-import { cut } from '../../lib/cut.js';
-import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { truncateToBytes } from '../../lib/truncate.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { STATUS } from './status.js';
+import { GRPC_STATUS } from './status.js';
 import { CODE_KEY, LEADER_KEY } from './wire-error.js';
 
 /** Converts anything that was thrown to a SwarmError. Unexpected errors become INTERNAL. */
 export function asSwarmError(error: unknown): SwarmError {
-  return error instanceof SwarmError ? error : swarmError('INTERNAL', { detail: messageOf(error) }, { cause: error });
+  return error instanceof SwarmError
+    ? error
+    : swarmError('INTERNAL', { detail: getErrorMessage(error) }, { cause: error });
 }
 
 /**
@@ -23,8 +25,8 @@ export function toStatus(error: SwarmError): StatusObject {
   metadata.set(CODE_KEY, error.code);
   if (error.leader !== undefined) metadata.set(LEADER_KEY, error.leader);
   return {
-    code: STATUS[error.grpcStatus],
-    details: Buffer.from(cut(error.message, limits.error_bytes_max)).toString(),
+    code: GRPC_STATUS[error.grpcStatus],
+    details: Buffer.from(truncateToBytes(error.message, limits.error_bytes_max)).toString(),
     metadata,
   };
 }

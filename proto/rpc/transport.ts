@@ -2,12 +2,12 @@
 import type { Client } from '@grpc/grpc-js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
-import type { NodeCertificateFacts } from './certificate.js';
+import type { NodeCertificateInfo } from './certificate.js';
 import { connect, type ClientConstructor, type ConnectOptions } from './client.js';
 import { probeHost, type HostProbeResult } from './host-probe.js';
 import type { LiveIdentity } from './identity.js';
-import { probe, whoAnswers } from './probe.js';
-import { RpcServer, type Standings } from './server.js';
+import { probeManager, fetchUnverifiedIdentity } from './probe.js';
+import { RpcServer, type NodeAuthState } from './server.js';
 
 export interface DialOptions extends ConnectOptions {
   /** The expected manager. Default: any. */
@@ -15,7 +15,7 @@ export interface DialOptions extends ConnectOptions {
 }
 
 /** Connects to managers by address (host:port), authenticating as one node. */
-export interface Dialer {
+export interface ManagerDialer {
   readonly identity: LiveIdentity;
   /** Returns a client that connects with its first call, and again when needed. Callers must `close()` it. */
   connect<C extends Client>(Service: ClientConstructor<C>, addr: string, options?: DialOptions): C;
@@ -24,7 +24,7 @@ export interface Dialer {
   /** Checks whether any host is up, with or without a manager, by a plain TCP connection attempt. */
   probeHost(addr: string): Promise<HostProbeResult>;
   /** Returns who the manager there claims to be, or undefined if none responds. */
-  whoAnswers(addr: string): Promise<NodeCertificateFacts | undefined>;
+  fetchUnverifiedIdentity(addr: string): Promise<NodeCertificateInfo | undefined>;
 }
 
 /** The server of a cluster port. It checks each call against policy.ts. */
@@ -33,21 +33,21 @@ export interface ClusterServer extends Pick<RpcServer, 'addService' | 'onTunnel'
   listen(): Promise<unknown>;
 }
 
-export interface ClusterTransport extends Dialer {
-  server(standings: Standings): ClusterServer;
+export interface ClusterTransport extends ManagerDialer {
+  createServer(authState: NodeAuthState): ClusterServer;
 }
 
-export const tlsDialer = (identity: LiveIdentity, clock: Clock): Dialer => ({
+export const createTlsDialer = (identity: LiveIdentity, clock: Clock): ManagerDialer => ({
   identity,
   connect: (Service, addr, { nodeId, ...options } = {}) =>
     connect(Service, { addr, identity, ...(nodeId !== undefined && { nodeId }) }, options),
-  probe: (addr, nodeId) => probe({ addr, identity, nodeId, clock }),
+  probe: (addr, nodeId) => probeManager({ addr, identity, nodeId, clock }),
   probeHost: (addr) => probeHost(addr, clock),
-  whoAnswers: (addr) => whoAnswers(addr, clock),
+  fetchUnverifiedIdentity: (addr) => fetchUnverifiedIdentity(addr, clock),
 });
 
 /** gRPC over mutual TLS. `listenAddr`: host:port. */
-export function tlsTransport(options: {
+export function createTlsTransport(options: {
   identity: LiveIdentity;
   listenAddr: string;
   clock: Clock;
@@ -55,9 +55,9 @@ export function tlsTransport(options: {
 }): ClusterTransport {
   const { identity, listenAddr, clock, log } = options;
   return {
-    ...tlsDialer(identity, clock),
-    server: (standings) => {
-      const server = new RpcServer({ clock, log, ...standings });
+    ...createTlsDialer(identity, clock),
+    createServer: (authState) => {
+      const server = new RpcServer({ clock, log, ...authState });
       return Object.assign(server, { listen: () => server.listenTls(listenAddr, identity) });
     },
   };

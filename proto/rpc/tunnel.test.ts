@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import test, { type TestContext } from 'node:test';
 import { SystemClock } from '../../lib/clock.js';
-import { newId } from '../../lib/id.js';
+import { generateId } from '../../lib/id.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { LiveIdentity } from './identity.js';
@@ -23,7 +23,7 @@ async function call(t: TestContext, { root, isRemoved = false }: { root?: TestRo
   });
   const addr = await server.listenTls('127.0.0.1:0', new LiveIdentity(await own.identity('manager')));
   const identity = { ...(await (root ?? own).identity('node', 'worker')), rootPem: own.pem };
-  const id = newId(new SystemRandom());
+  const id = generateId(new SystemRandom());
   const caller = openTunnel({ addr, identity: new LiveIdentity(identity), id }).on('error', () => undefined);
   t.after(async () => {
     caller.destroy();

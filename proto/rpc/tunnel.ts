@@ -7,12 +7,12 @@ import { connect, type TLSSocket } from 'node:tls';
 import type { Millis } from '../../lib/clock.js';
 import { parseAddr } from './address.js';
 import { ROLE_UNITS } from './certificate.js';
-import { checkManager } from './client.js';
-import { secureContext, type LiveIdentity } from './identity.js';
+import { checkManagerCertificate } from './client.js';
+import { buildTlsOptions, type LiveIdentity } from './identity.js';
 import { TUNNEL_PROTOCOL } from './listener.js';
 
 /** After this time without data, the kernel checks whether the other side is still there. */
-const SILENCE: Millis = 5_000;
+const KEEPALIVE_IDLE: Millis = 5_000;
 /** Length of an id from lib/id.ts, which is sent first. */
 const ID_BYTES = 25;
 
@@ -20,39 +20,39 @@ const ID_BYTES = 25;
 export function openTunnel({ addr, identity, id }: { addr: string; identity: LiveIdentity; id: string }): TLSSocket {
   const socket = connect({
     ...parseAddr(addr),
-    ...secureContext(identity.current),
+    ...buildTlsOptions(identity.current),
     ALPNProtocols: [TUNNEL_PROTOCOL],
     servername: ROLE_UNITS.manager,
-    checkServerIdentity: (_, certificate) => checkManager(certificate, identity.current.clusterId),
+    checkServerIdentity: (_, certificate) => checkManagerCertificate(certificate, identity.current.clusterId),
   });
-  tune(socket);
+  configureSocket(socket);
   socket.write(id);
   return socket;
 }
 
 /** The manager's end: resolves with the id that the node sends, or with undefined if the connection ends before. */
-export async function tunnelId(socket: TLSSocket): Promise<string | undefined> {
-  tune(socket);
-  const bytes = await firstBytes(socket, ID_BYTES);
+export async function readTunnelId(socket: TLSSocket): Promise<string | undefined> {
+  configureSocket(socket);
+  const bytes = await readFirstBytes(socket, ID_BYTES);
   return bytes?.toString('latin1');
 }
 
-function tune(socket: TLSSocket): void {
+function configureSocket(socket: TLSSocket): void {
   socket.allowHalfOpen = true; // each side closes its half separately
   socket.setNoDelay(true);
-  socket.setKeepAlive(true, SILENCE);
+  socket.setKeepAlive(true, KEEPALIVE_IDLE);
 }
 
-function firstBytes(stream: Duplex, length: number): Promise<Buffer | undefined> {
+function readFirstBytes(stream: Duplex, length: number): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
-    const look = (): void => {
+    const tryRead = (): void => {
       const bytes = stream.read(length) as Buffer | null;
       if (bytes || stream.readableEnded || stream.destroyed) settle(bytes ?? undefined);
     };
     const settle = (bytes: Buffer | undefined): void => {
-      stream.off('readable', look).off('end', look).off('close', look);
+      stream.off('readable', tryRead).off('end', tryRead).off('close', tryRead);
       resolve(bytes?.length === length ? bytes : undefined);
     };
-    stream.on('readable', look).on('end', look).on('close', look);
+    stream.on('readable', tryRead).on('end', tryRead).on('close', tryRead);
   });
 }

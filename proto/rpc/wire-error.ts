@@ -1,38 +1,38 @@
 /** Converts the final status of a gRPC call to a SwarmError, the reverse of to-status.ts. */
 import { isErrorCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { STATUS, type Ending } from './status.js';
+import { GRPC_STATUS, type CallStatus } from './status.js';
 
 /** Keys of the trailing metadata, for the values that a gRPC status has no field for. */
 export const CODE_KEY = 'swarm-error-code';
 export const LEADER_KEY = 'swarm-leader';
 
 /** `addr` and `method` describe the other side in the error if it did not respond. */
-export function fromServiceError(error: Error & Ending, addr: string, method: string): SwarmError {
+export function fromServiceError(error: Error & CallStatus, addr: string, method: string): SwarmError {
   const [code] = error.metadata?.get(CODE_KEY) ?? [];
   const [leader] = error.metadata?.get(LEADER_KEY) ?? [];
   if (typeof code === 'string' && isErrorCode(code)) {
     return new SwarmError(code, error.details, { cause: error, ...(typeof leader === 'string' && { leader }) });
   }
   switch (error.code) {
-    case STATUS.UNIMPLEMENTED:
+    case GRPC_STATUS.UNIMPLEMENTED:
       return swarmError('UNIMPLEMENTED', { addr, method }, { cause: error });
-    case STATUS.CANCELLED:
+    case GRPC_STATUS.CANCELLED:
       return swarmError('CANCELLED', { why: error.details }, { cause: error });
-    case STATUS.RESOURCE_EXHAUSTED:
+    case GRPC_STATUS.RESOURCE_EXHAUSTED:
       return swarmError(
         'LIMIT_REACHED',
         { what: `a message of ${method}`, limit: limits.message_bytes_max },
         { cause: error },
       );
-    case STATUS.DEADLINE_EXCEEDED:
+    case GRPC_STATUS.DEADLINE_EXCEEDED:
       return swarmError('UNREACHABLE', { addr, detail: `no answer to ${method} in time` }, { cause: error });
     default:
-      return swarmError('UNREACHABLE', { addr, detail: withoutFrame(error.details) }, { cause: error });
+      return swarmError('UNREACHABLE', { addr, detail: extractCause(error.details) }, { cause: error });
   }
 }
 
 /** Extracts WHY from the message of grpc-js: "No connection established. Last error: Error: WHY. Resolution note: ". */
-function withoutFrame(details: string): string {
+function extractCause(details: string): string {
   return /^No connection established\. Last error: (?:Error: )?(.+?)\. Resolution note: /.exec(details)?.[1] ?? details;
 }

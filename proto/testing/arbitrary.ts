@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { blanks } from '../gen/blanks.js';
-import { fieldsOf, wordsOf, type Field } from '../messages.js';
+import { getMessageFields, findEnumValues, type ProtoField } from '../messages.js';
 
 const text = fc.string({ maxLength: 8 });
 const whole = fc.integer({ min: 0, max: 2 ** 40 });
@@ -23,12 +23,12 @@ function anyValue(message: string, type: string): fc.Arbitrary<unknown> {
     case 'int64':
       return fc.oneof(whole, fc.constant(-1));
   }
-  const words = wordsOf(message, type);
+  const words = findEnumValues(message, type);
   const inner = `${message}.${type}`;
   return words ? fc.constantFrom(...words) : anyMessage(inner in blanks ? inner : type);
 }
 
-function anyField(message: string, { type, rule, keyType }: Field): fc.Arbitrary<unknown> {
+function anyField(message: string, { type, rule, keyType }: ProtoField): fc.Arbitrary<unknown> {
   const value = anyValue(message, type);
   if (keyType) return fc.dictionary(text, value, { maxKeys: 2, noNullPrototype: true });
   return rule === 'repeated' ? fc.array(value, { maxLength: 2 }) : value;
@@ -36,6 +36,8 @@ function anyField(message: string, { type, rule, keyType }: Field): fc.Arbitrary
 
 /** Any input that the .proto files allow for a message. */
 export function anyMessage(message: string): fc.Arbitrary<object> {
-  const fields = Object.entries(fieldsOf(message)).map(([name, field]) => [name, anyField(message, field)] as const);
+  const fields = Object.entries(getMessageFields(message)).map(
+    ([name, field]) => [name, anyField(message, field)] as const,
+  );
   return fc.record(Object.fromEntries(fields), { requiredKeys: [], noNullPrototype: true });
 }

@@ -1,8 +1,8 @@
-import { encodeBackup, type BackupFacts } from '../backup-file.js';
+import { encodeBackup, type BackupHeader } from '../backup-file.js';
 
 /** For tests: returns a backup in one buffer, as it is read from a file. */
 export async function backupFile(
-  facts: Omit<BackupFacts, 'sealed'>,
+  facts: Omit<BackupHeader, 'sealed'>,
   objects: Uint8Array,
   unlockKey?: Uint8Array,
 ): Promise<Buffer> {

@@ -7,7 +7,7 @@ import {
   privateKeyToPem,
   SIGNATURE_ALGORITHM,
   X509CertificateGenerator,
-  type KeyPair,
+  type WebCryptoKeyPair,
   type X509Certificate,
 } from '../x509.js';
 import { ROLE_UNITS } from '../rpc/certificate.js';
@@ -17,7 +17,7 @@ import type { Identity } from '../rpc/identity.js';
 export class TestRoot {
   readonly #clock: Clock;
   readonly #clusterId: string;
-  readonly #keys: KeyPair;
+  readonly #keys: WebCryptoKeyPair;
   readonly #certificate: X509Certificate;
   #serial = 1;
 
@@ -33,7 +33,7 @@ export class TestRoot {
     });
     return new TestRoot(clock, clusterId, keys, certificate);
   }
-  private constructor(clock: Clock, clusterId: string, keys: KeyPair, certificate: X509Certificate) {
+  private constructor(clock: Clock, clusterId: string, keys: WebCryptoKeyPair, certificate: X509Certificate) {
     this.#clock = clock;
     this.#clusterId = clusterId;
     this.#keys = keys;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { encodeMembership } from '../membership.js';
-import type { Entry, Message } from '../messages.js';
+import type { RaftLogEntry, PeerMessage } from '../messages.js';
 
 /** Generates objects with the usual prototype, since the assertions distinguish them from objects without one. */
 const record = <T>(
@@ -17,16 +17,16 @@ const data = fc.uint8Array({ maxLength: 300 });
 /** Sorted, as a configuration lists its members. */
 const ids = fc.uniqueArray(id, { maxLength: 5 }).map((all) => all.sort());
 const someIds = ids.filter((all) => all.length > 0);
-const kind = fc.constantFrom<Entry['kind']>('command', 'noop', 'members');
+const kind = fc.constantFrom<RaftLogEntry['kind']>('command', 'noop', 'members');
 const refusal = record({ code: fc.constantFrom('LIMIT_REACHED', 'RAFT_NOT_LEADER'), message: fc.string() });
 
-const entriesAfter = (prevIndex: number): fc.Arbitrary<Entry[]> =>
+const entriesAfter = (prevIndex: number): fc.Arbitrary<RaftLogEntry[]> =>
   fc
     .array(record({ term: number, kind, data }), { maxLength: 5 })
     .map((all) => all.map((entry, place) => ({ ...entry, index: prevIndex + 1 + place })));
 
 /** The fields of each kind besides the envelope. A missing kind is a compile error. */
-const bodies: { [K in Message['kind']]: fc.Arbitrary<object> } = {
+const bodies: { [K in PeerMessage['kind']]: fc.Arbitrary<object> } = {
   vote: record(
     { pre: fc.boolean(), transfer: fc.constant(true), lastIndex: number, lastTerm: number },
     { requiredKeys: ['pre', 'lastIndex', 'lastTerm'] },
@@ -66,7 +66,7 @@ const bodies: { [K in Message['kind']]: fc.Arbitrary<object> } = {
 /**
  * Makes a message valid (see message-check.ts): terms never decrease along a log, and a chunk is within its snapshot.
  */
-function sensible(message: Message): Message {
+function sensible(message: PeerMessage): PeerMessage {
   switch (message.kind) {
     case 'vote':
       return { ...message, term: Math.max(message.term, message.lastTerm) };
@@ -101,15 +101,15 @@ function sensible(message: Message): Message {
 }
 
 /** Generates any valid message from `from` to `to`. */
-export function arbitraryMessage(from: string, to: string): fc.Arbitrary<Message> {
+export function arbitraryMessage(from: string, to: string): fc.Arbitrary<PeerMessage> {
   const kinds = Object.entries(bodies).map(([kind, body]) =>
-    fc.tuple(number, body).map(([term, rest]) => sensible({ kind, from, to, term, ...rest } as Message)),
+    fc.tuple(number, body).map(([term, rest]) => sensible({ kind, from, to, term, ...rest } as PeerMessage)),
   );
   return fc.oneof(...kinds);
 }
 
 /** Copies a message with plain bytes, for comparisons. Received messages may contain Buffers. */
-export function plain(message: Message): Message {
+export function plain(message: PeerMessage): PeerMessage {
   const bytes = (value: Uint8Array): Uint8Array => Uint8Array.from(value);
   switch (message.kind) {
     case 'append':

@@ -1,8 +1,8 @@
 import { assert, must } from '../../lib/assert.js';
 import { SeededRandom } from '../../lib/random.js';
-import { RaftCore, type Ready, type Stored } from '../core.js';
+import { RaftCore, type Ready, type StoredRaftState } from '../core.js';
 import type { ConfirmedReads } from '../read-state.js';
-import type { Entry, Message, Snapshot } from '../messages.js';
+import type { RaftLogEntry, PeerMessage, RaftSnapshot } from '../messages.js';
 import type { CoreConfig } from '../state.js';
 
 /**
@@ -10,7 +10,7 @@ import type { CoreConfig } from '../state.js';
  */
 export interface Member {
   core: RaftCore;
-  disk: Stored;
+  disk: StoredRaftState;
   /** The state of the state machine: the applied commands. */
   lines: string[];
   applied: number;
@@ -22,7 +22,7 @@ const text = (data: Uint8Array): string => Buffer.from(data).toString();
 export class Group {
   readonly members = new Map<string, Member>();
   /** Messages that were sent and not yet delivered. */
-  network: Message[] = [];
+  network: PeerMessage[] = [];
   readsDone = 0;
   readonly #config: Omit<CoreConfig, 'id'>;
   readonly #chosen = new Map<number, string>();
@@ -43,7 +43,7 @@ export class Group {
     };
   }
   /** Adds a member of the group `ids` with the given stored state. */
-  add(id: string, ids: readonly string[], stored: Partial<Stored> = {}): void {
+  add(id: string, ids: readonly string[], stored: Partial<StoredRaftState> = {}): void {
     const snapshot = { index: 1, term: 1, members: ids, data: [Buffer.from('[]')] };
     const disk = { hardState: { term: 1, vote: '', commit: 1 }, snapshot, entries: [], ...stored };
     this.members.set(id, { disk, ...this.#boot(id, disk) });
@@ -62,7 +62,7 @@ export class Group {
     Object.assign(member, this.#boot(id, member.disk));
     this.#reads.delete(id);
   }
-  #boot(id: string, disk: Stored): Omit<Member, 'disk'> {
+  #boot(id: string, disk: StoredRaftState): Omit<Member, 'disk'> {
     const core = new RaftCore({ ...this.#config, id }, disk);
     return {
       core,
@@ -94,7 +94,7 @@ export class Group {
       if (entry.kind === 'command') member.lines.push(text(entry.data));
     }
   }
-  #check(entry: Entry): void {
+  #check(entry: RaftLogEntry): void {
     const found = `${entry.term} ${text(entry.data)}`;
     const chosen = this.#chosen.get(entry.index) ?? found;
     assert(chosen === found, `entry ${entry.index} is "${chosen}" on one member and "${found}" on another`);
@@ -147,7 +147,7 @@ export class Group {
       disk.entries.find((entry) => entry.index === applied),
       `entry ${applied}`,
     ).term;
-    const snapshot: Snapshot = {
+    const snapshot: RaftSnapshot = {
       index: applied,
       term,
       ...core.membershipAt(applied),

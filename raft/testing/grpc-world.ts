@@ -6,7 +6,7 @@ import { Raft } from '../../proto/load.js';
 import type { RaftHandlers } from '../../proto/gen/swarm/v1/Raft.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
 import { RpcServer } from '../../proto/rpc/server.js';
-import { tlsDialer } from '../../proto/rpc/transport.js';
+import { createTlsDialer } from '../../proto/rpc/transport.js';
 import { TestRoot } from '../../proto/testing/rpc.js';
 import { GrpcRaftTransport, type GrpcRaftTransportOptions } from '../transport-grpc.js';
 
@@ -63,9 +63,9 @@ export class GrpcWorld {
     const transport = new GrpcRaftTransport({
       id,
       group: () => 'g1',
-      dialer: tlsDialer(identity, clock),
+      dialer: createTlsDialer(identity, clock),
       advertiseAddr: addr,
-      addrOf: (peer) => this.addrs.get(peer),
+      findStoredAddress: (peer) => this.addrs.get(peer),
       clock,
       random: new SystemRandom(),
       log: silentLog,

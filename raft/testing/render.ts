@@ -1,24 +1,24 @@
 import type { Ready } from '../core.js';
-import type { Placement } from '../forward-state.js';
-import { decodeMembership, type Membership } from '../membership.js';
-import type { Entry, Message } from '../messages.js';
+import type { ForwardOutcome } from '../forward-state.js';
+import { decodeMembership, type RaftMembership } from '../membership.js';
+import type { RaftLogEntry, PeerMessage } from '../messages.js';
 
 /** Renders `{a,b,c}`, with the outgoing voters after `<` and the learners after `+`. */
-export function renderMembership({ members, outgoing, learners }: Membership): string {
+export function renderMembership({ members, outgoing, learners }: RaftMembership): string {
   return `{${members.join(',')}${outgoing ? `<${outgoing.join(',')}` : ''}${learners ? `+${learners.join(',')}` : ''}}`;
 }
 
-function renderData({ kind, data }: Entry): string {
+function renderData({ kind, data }: RaftLogEntry): string {
   if (kind === 'members') return renderMembership(decodeMembership(data));
   return data.length > 0 ? `:${Buffer.from(data).toString()}` : '';
 }
 
 /** Renders `index/term:command` for each entry. */
-export function renderEntries(entries: readonly Entry[]): string {
+export function renderEntries(entries: readonly RaftLogEntry[]): string {
   return entries.map((entry) => `${entry.index}/${entry.term}${renderData(entry)}`).join(' ') || 'none';
 }
 
-export function renderMessage(message: Message): string {
+export function renderMessage(message: PeerMessage): string {
   return `${message.from}->${message.to} term ${message.term} ${renderBody(message)}`;
 }
 
@@ -30,7 +30,7 @@ function renderRound({ round }: { readonly round?: number }): string {
   return round === undefined ? '' : ` ${round}`;
 }
 
-function renderBody(message: Message): string {
+function renderBody(message: PeerMessage): string {
   switch (message.kind) {
     case 'vote':
       return `${message.pre ? 'pre-vote' : 'vote'} last ${message.lastIndex}/${message.lastTerm}${message.transfer ? ' for a transfer' : ''}`;
@@ -63,7 +63,7 @@ function renderBody(message: Message): string {
   }
 }
 
-function renderPlacement(placement: Placement): string {
+function renderPlacement(placement: ForwardOutcome): string {
   const what = `proposal ${placement.number}`;
   if ('unknown' in placement) return `${what}: nobody knows`;
   return 'refused' in placement

@@ -7,7 +7,7 @@ import { SystemClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
-import { tlsDialer } from '../../proto/rpc/transport.js';
+import { createTlsDialer } from '../../proto/rpc/transport.js';
 import { GrpcRaftTransport } from '../transport-grpc.js';
 
 const told = once(process, 'message');
@@ -17,9 +17,9 @@ const clock = new SystemClock();
 const transport = new GrpcRaftTransport({
   id: identity.nodeId,
   group: () => 'g1',
-  dialer: tlsDialer(new LiveIdentity(identity), clock),
+  dialer: createTlsDialer(new LiveIdentity(identity), clock),
   advertiseAddr: '127.0.0.1:1',
-  addrOf: () => addr,
+  findStoredAddress: () => addr,
   clock,
   random: new SystemRandom(),
   log: silentLog,

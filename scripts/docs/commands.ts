@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { App } from '../../cli/app.js';
 import { TIMES_HELP } from '../../cli/flags/period.js';
-import { wholeProgram } from '../../cli/program.js';
+import { buildFullProgram } from '../../cli/program.js';
 import { FakeSwarm } from '../../cli/testing/fake-swarm.js';
 import { must } from '../../lib/assert.js';
 import { code, codeBlock, escaped, link, page, paragraph, table } from './markdown.js';
@@ -47,7 +47,7 @@ export async function commandPages(): Promise<[path: string, text: string][]> {
 async function loadProgram(): Promise<Command> {
   const swarm = await FakeSwarm.start();
   try {
-    return await wholeProgram(new App(swarm.io()));
+    return await buildFullProgram(new App(swarm.io()));
   } finally {
     await swarm.stop();
   }

@@ -1,6 +1,6 @@
 /** The arbiter's table as a page of the manual. */
 import { ACTIVITIES } from '../../model/volume/activity.js';
-import { DATA_REQUESTS, verdictOn, type DataRequest, type Verdict } from '../../model/volume/arbiter.js';
+import { DATA_REQUESTS, decideConflict, type DataRequest, type ConflictDecision } from '../../model/volume/arbiter.js';
 
 const REQUESTS: Record<DataRequest, string> = {
   backup: '`volume backup`, `stack backup`',
@@ -31,11 +31,11 @@ const REQUESTS: Record<DataRequest, string> = {
   'advance of the slot': "freeing WAL on the database's node",
   'removal of WAL': "removing any volume's expired WAL from its target",
 };
-const VERDICTS: readonly Verdict[] = ['allow', 'preempt', 'wait', 'refuse'];
+const VERDICTS: readonly ConflictDecision[] = ['allow', 'preempt', 'wait', 'refuse'];
 
 function rowOf(request: DataRequest): string {
   const lists = VERDICTS.map((verdict) =>
-    ACTIVITIES.flatMap(([name]) => (verdictOn(request, name) === verdict ? name : [])),
+    ACTIVITIES.flatMap(([name]) => (decideConflict(request, name) === verdict ? name : [])),
   );
   const longest = lists.reduce((a, b) => (b.length > a.length ? b : a));
   const rest = longest.length === ACTIVITIES.length ? 'all' : 'all others';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { Ajv } from 'ajv';
 import { parse } from 'yaml';
-import { choicesOf, type Form } from '../../stackfiles/schema/form.js';
+import { listAlternatives, type ValueForm } from '../../stackfiles/schema/form.js';
 import { StackFileError, type ProblemCode } from '../../stackfiles/problems.js';
 import { stackFileForm } from '../../stackfiles/schema/stack.js';
 import { loadFiles, web } from '../../stackfiles/testing/files.js';
@@ -95,9 +95,9 @@ const SAMPLES: readonly unknown[] = [...SCALARS, [], ['a'], [80], ['a:10.0.0.1']
 type Place = (value: unknown) => unknown;
 
 /** Enters a form that several keys share only once. */
-function placesIn(form: Form, place: Place, seen = new Set<Form>()): Place[] {
+function placesIn(form: ValueForm, place: Place, seen = new Set<ValueForm>()): Place[] {
   if (form.kind === 'refused') return [];
-  const inner = choicesOf(form).flatMap((choice) => {
+  const inner = listAlternatives(form).flatMap((choice) => {
     if (seen.has(choice)) return [];
     seen.add(choice);
     if (choice.kind === 'list') return placesIn(choice.item, (value) => place([value]), seen);

@@ -2,8 +2,8 @@
  * The JSON Schema of stack files, from the forms of their readers. It uses draft 7, which editors support best.
  * `doNotSuggest`, `errorMessage` and `patternErrorMessage` are for editors, and other validators ignore them.
  */
-import { choicesOf, either, empty, scalar } from '../../stackfiles/schema/form.js';
-import type { FieldForm, Form, RecordForm, ScalarForm } from '../../stackfiles/schema/form.js';
+import { listAlternatives, either, empty, scalar } from '../../stackfiles/schema/form.js';
+import type { FieldForm, ValueForm, RecordForm, ScalarForm } from '../../stackfiles/schema/form.js';
 import { sentence } from './stack-keys.js';
 
 type Schema = Record<string, unknown>;
@@ -32,8 +32,8 @@ export function jsonSchema(file: RecordForm): Schema {
 /**
  * The choices of a form differ in their types. So they fit into one schema, which gives clearer errors than `anyOf`.
  */
-function schemaOf(form: Form): Schema {
-  const choices = choicesOf(form);
+function schemaOf(form: ValueForm): Schema {
+  const choices = listAlternatives(form);
   const known = choices.filter(({ kind }) => kind === 'record');
   // Editors still suggest the keys of the record.
   if (choices.some(({ kind }) => kind === 'anything'))
@@ -75,7 +75,7 @@ function numberPart(scalars: readonly ScalarForm[]): Part | undefined {
   };
 }
 
-function otherPart(form: Form): Part | undefined {
+function otherPart(form: ValueForm): Part | undefined {
   if (form.kind === 'empty') return { types: ['null'] };
   if (form.kind === 'scalar' && form.booleans) return { types: ['boolean'] };
   if (form.kind === 'list') return { types: ['array'], keywords: { items: schemaOf(form.item) } };

@@ -4,7 +4,7 @@ import type { Metric } from '../../lib/metrics.js';
 import { BACKUP_METRICS } from '../../manager/metrics/backups.js';
 import { CERTIFICATE_METRICS } from '../../manager/metrics/certificates.js';
 import { COUNT_METRICS, DURATION_METRICS } from '../../manager/metrics/counts.js';
-import { LEADER_METRICS, NODE_USE_METRICS, SERVICE_USE_METRICS } from '../../manager/metrics/leader.js';
+import { LEADER_METRICS, NODE_USAGE_METRICS, SERVICE_USAGE_METRICS } from '../../manager/metrics/leader.js';
 import { PROPOSAL_DURATION, RAFT_METRICS } from '../../manager/metrics/raft.js';
 import { REQUEST_METRICS } from '../../manager/metrics/requests.js';
 import { STANDBY_METRICS } from '../../manager/metrics/standby.js';
@@ -35,7 +35,7 @@ series begins with 0. Prometheus misses what a new service does before its first
     title: 'What nodes and services use',
     text: `**Only the leader** serves these, from the samples that agents send every 10 seconds. So it is
 enough to scrape the managers. A service has the sum of its tasks. A silent node has no series.`,
-    metrics: [...NODE_USE_METRICS, ...SERVICE_USE_METRICS],
+    metrics: [...NODE_USAGE_METRICS, ...SERVICE_USAGE_METRICS],
   },
   {
     title: 'Requests',

@@ -1,5 +1,5 @@
 /** The reference of the keys of stack files, from the forms of their readers. */
-import { choicesOf, type FieldForm, type Form, type RecordForm } from '../../stackfiles/schema/form.js';
+import { listAlternatives, type FieldForm, type ValueForm, type RecordForm } from '../../stackfiles/schema/form.js';
 import { code, link, page, paragraph, table } from './markdown.js';
 
 const INTRODUCTION = `# Keys of stack files
@@ -130,18 +130,18 @@ function sectionsOf(file: RecordForm): Map<RecordForm, Section> {
 }
 
 /** Returns the outermost records in a form, with their paths. */
-function recordsIn(form: Form, path: string): [RecordForm, string][] {
-  return choicesOf(form).flatMap((choice): [RecordForm, string][] => {
+function recordsIn(form: ValueForm, path: string): [RecordForm, string][] {
+  return listAlternatives(form).flatMap((choice): [RecordForm, string][] => {
     if (choice.kind === 'list') return recordsIn(choice.item, `${path}[]`);
     if (choice.kind === 'map') return recordsIn(choice.value, `${path}.*`);
     return choice.kind === 'record' ? [[choice, path]] : [];
   });
 }
 
-function formInWords(form: Form, sections: ReadonlyMap<RecordForm, Section>): string {
-  const names = (outer: Form): string[] => [...new Set(choicesOf(outer).flatMap(namesOf))];
-  const inner = (outer: Form): string => anyOf(names(outer)).replace(/^.* or .*$/, '($&)');
-  const namesOf = (choice: Form): readonly string[] => {
+function formInWords(form: ValueForm, sections: ReadonlyMap<RecordForm, Section>): string {
+  const names = (outer: ValueForm): string[] => [...new Set(listAlternatives(outer).flatMap(namesOf))];
+  const inner = (outer: ValueForm): string => anyOf(names(outer)).replace(/^.* or .*$/, '($&)');
+  const namesOf = (choice: ValueForm): readonly string[] => {
     if (choice.kind === 'scalar') return typeof choice.shown === 'string' ? [choice.shown] : choice.shown.map(code);
     if (choice.kind === 'list') return [`list of ${inner(choice.item)}`];
     if (choice.kind === 'map') return [`mapping to ${inner(choice.value)}`];

@@ -6,7 +6,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { archivesAt, PLATFORMS } from '../../cli/hosts/runtime/archives.js';
+import { findArchives, PLATFORMS } from '../../cli/hosts/runtime/archives.js';
 import { folderFor, publish } from '../../cli/hosts/testing/fake-nodejs.js';
 import { writeRelease } from './archives.js';
 
@@ -31,7 +31,13 @@ async function laptop(t: TestContext) {
       const { name, data } = await publish('24.1.0', platform, node);
       writeFileSync(join(files, name), data);
     }
-    await writeRelease(files, { version, repository, files: new Map(), packages: [], runtimes: archivesAt(files, {}) });
+    await writeRelease(files, {
+      version,
+      repository,
+      files: new Map(),
+      packages: [],
+      runtimes: findArchives(files, {}),
+    });
     return readFileSync(join(files, 'install.sh'), 'utf8');
   };
   const options = { ...NOBODY, cwd: home, env: { HOME: home, PATH: '/usr/bin:/bin' } };

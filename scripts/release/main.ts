@@ -5,10 +5,10 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { filesOf } from '../../cli/hosts/archive.js';
-import { archivesAt } from '../../cli/hosts/runtime/archives.js';
-import { Mirror } from '../../cli/hosts/runtime/mirror.js';
-import { nodejsOrigin } from '../../cli/hosts/runtime/origin.js';
+import { readPackageFolder } from '../../cli/hosts/archive.js';
+import { findArchives } from '../../cli/hosts/runtime/archives.js';
+import { NodejsMirror } from '../../cli/hosts/runtime/mirror.js';
+import { getNodejsOrigin } from '../../cli/hosts/runtime/origin.js';
 import { PINNED } from '../../cli/hosts/runtime/pinned.js';
 import { VERSION } from '../../lib/version.js';
 import { ROOT } from '../tidy/project.js';
@@ -34,7 +34,7 @@ await runScript(async () => {
       repository: { type: 'string', default: '' },
       tag: { type: 'string', default: tagOf(VERSION) },
       out: { type: 'string' },
-      mirror: { type: 'string', default: nodejsOrigin(process.env) },
+      mirror: { type: 'string', default: getNodejsOrigin(process.env) },
     },
   });
   if (values.tag !== tagOf(VERSION)) throw new Error(`the tag is ${values.tag}, but this commit is ${tagOf(VERSION)}`);
@@ -42,15 +42,21 @@ await runScript(async () => {
   const notes = repository && notesOf(read('CHANGELOG.md'), VERSION, repository);
   const runtimes =
     positionals.length > 0
-      ? positionals.flatMap((path) => archivesAt(resolve(CWD, path), PINNED))
-      : new Mirror(values.mirror, IO).archives(PINNED);
+      ? positionals.flatMap((path) => findArchives(resolve(CWD, path), PINNED))
+      : new NodejsMirror(values.mirror, IO).listArchives(PINNED);
   if (runtimes.length === 0) throw new Error('no Node.js is pinned: run "npm run release:pin", or name its archives');
   for (const { name } of runtimes)
     if (!(name in PINNED)) IO.err(`Warning: ${name} is not pinned, and so not checked.\n`);
 
   if (values.out === undefined) rmSync(USUAL_OUT, { recursive: true, force: true });
   const out = resolve(CWD, values.out ?? USUAL_OUT);
-  const contents = { version: VERSION, repository, files: filesOf(ROOT), packages: bundledPackages(), runtimes };
+  const contents = {
+    version: VERSION,
+    repository,
+    files: readPackageFolder(ROOT),
+    packages: bundledPackages(),
+    runtimes,
+  };
   for (const name of await writeRelease(out, contents)) console.log(join(out, name));
   if (notes) writeFileSync(join(out, 'notes.md'), notes);
 });

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Checksums } from '../../cli/hosts/runtime/archives.js';
-import { parseChecksums, type Mirror } from '../../cli/hosts/runtime/mirror.js';
+import { parseChecksums, type NodejsMirror } from '../../cli/hosts/runtime/mirror.js';
 
 /** `list`: the path of a SHASUMS256.txt on the mirror. `keyring`: the absolute path of the keys that may have signed it. */
-export async function signedChecksums(mirror: Mirror, list: string, keyring: string): Promise<Checksums> {
+export async function signedChecksums(mirror: NodejsMirror, list: string, keyring: string): Promise<Checksums> {
   const [text, signature] = [await mirror.get(list), await mirror.get(`${list}.sig`)];
   const folder = mkdtempSync(join(tmpdir(), 'swarm-pin-'));
   try {

@@ -4,8 +4,8 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { PROGRAMS } from '../../cli/hosts/release.js';
-import { archivesAt } from '../../cli/hosts/runtime/archives.js';
-import { Mirror, NEWEST_LIST } from '../../cli/hosts/runtime/mirror.js';
+import { findArchives } from '../../cli/hosts/runtime/archives.js';
+import { NodejsMirror, LATEST_CHECKSUMS_PATH } from '../../cli/hosts/runtime/mirror.js';
 import { folderFor, listOf, publish, serveMirror } from '../../cli/hosts/testing/fake-nodejs.js';
 import { VERSION } from '../../lib/version.js';
 import { ROOT } from '../tidy/project.js';
@@ -24,7 +24,7 @@ test('a release has an archive for each platform that it is given, which runs an
     repository: '',
     packages: [{ name: '@grpc/grpc-js', version: '1.0.0', license: 'MIT' }],
     files: new Map([[PROGRAMS.swarm, Buffer.from('')]]),
-    runtimes: archivesAt(cwd, {}),
+    runtimes: findArchives(cwd, {}),
   };
   const top = 'swarm-ts-1.2.3-linux-x64';
   const names = [
@@ -74,10 +74,10 @@ test('checksums are pinned only from a list that a key of the keyring has signed
   execFileSync('gpgconf', ['--homedir', home, '--kill', 'gpg-agent']);
 
   const files = new Map<string, Buffer | string | undefined>();
-  const mirror = new Mirror((await serveMirror(t, files)).url, { ...IO, env: {} });
+  const mirror = new NodejsMirror((await serveMirror(t, files)).url, { ...IO, env: {} });
   const pin = (text: string, signature: Buffer | undefined) => {
-    files.set(NEWEST_LIST, text).set(`${NEWEST_LIST}.sig`, signature);
-    return signedChecksums(mirror, NEWEST_LIST, keyring);
+    files.set(LATEST_CHECKSUMS_PATH, text).set(`${LATEST_CHECKSUMS_PATH}.sig`, signature);
+    return signedChecksums(mirror, LATEST_CHECKSUMS_PATH, keyring);
   };
   await assert.rejects(pin(list, foreign), /does not accept the signature/);
   await assert.rejects(pin(list.replaceAll('24.1.0', '24.2.0'), good), /does not accept the signature/);

@@ -1,5 +1,5 @@
 /** The SBOM of a release, in CycloneDX. `npm sbom` cannot tell the bundled packages from the tools of development. */
-import { sha256, type NodeArchive } from '../../cli/hosts/runtime/archives.js';
+import { computeSha256, type NodejsArchive } from '../../cli/hosts/runtime/archives.js';
 
 export interface BundledPackage {
   name: string;
@@ -7,7 +7,11 @@ export interface BundledPackage {
   license: string;
 }
 
-export function sbomOf(version: string, packages: readonly BundledPackage[], runtimes: readonly NodeArchive[]): string {
+export function sbomOf(
+  version: string,
+  packages: readonly BundledPackage[],
+  runtimes: readonly NodejsArchive[],
+): string {
   const all = [...packages.map(library), ...runtimes.map(runtime)];
   const content = {
     metadata: { component: { type: 'application', name: 'swarm-ts', version } },
@@ -25,7 +29,7 @@ const library = ({ name, version, license }: BundledPackage) => ({
   licenses: [{ expression: license }],
 });
 
-const runtime = ({ version }: NodeArchive) => ({
+const runtime = ({ version }: NodejsArchive) => ({
   type: 'platform',
   name: 'node',
   version,
@@ -37,4 +41,4 @@ const runtime = ({ version }: NodeArchive) => ({
 
 /** Of version 8 (RFC 9562), since a random one would differ between two builds. */
 const uuidOf = (content: object): string =>
-  sha256(Buffer.from(JSON.stringify(content))).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5');
+  computeSha256(Buffer.from(JSON.stringify(content))).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5');

@@ -1,7 +1,7 @@
 /** What the scripts of a release have in common. */
 import type { MirrorIo } from '../../cli/hosts/runtime/mirror.js';
 import { SystemClock } from '../../lib/clock.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 
 /** Where the user has typed the command. npm runs it in the root of the project. */
 export const CWD = process.env['INIT_CWD'] ?? process.cwd();
@@ -16,7 +16,7 @@ export async function runScript(work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {
-    console.error(`Error: ${messageOf(error)}`);
+    console.error(`Error: ${getErrorMessage(error)}`);
     process.exitCode = 1;
   }
 }

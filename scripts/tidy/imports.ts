@@ -15,11 +15,12 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   raft: ['proto', 'lib'],
   host: ['engine', 'proto', 'lib'],
   stackfiles: ['model', 'proto', 'lib'],
+  client: ['stackfiles', 'model', 'proto', 'lib'],
   manager: ['raft', 'model', 'engine', 'proto', 'lib'],
   agent: ['host', 'model', 'engine', 'proto', 'lib'],
   api: ['model', 'engine', 'proto', 'lib'],
-  web: ['stackfiles', 'model', 'engine', 'proto', 'lib'],
-  cli: ['web', 'stackfiles', 'host', 'model', 'engine', 'proto', 'lib'],
+  web: ['client', 'stackfiles', 'model', 'engine', 'proto', 'lib'],
+  cli: ['web', 'client', 'stackfiles', 'host', 'model', 'engine', 'proto', 'lib'],
   node: ['web', 'manager', 'agent', 'api', 'host', 'raft', 'model', 'engine', 'proto', 'lib'],
 };
 

@@ -42,6 +42,11 @@ const FOREIGN = new Set([
   '/Too many open files/i',
   String.raw`/ at position (\d+)/`,
   '/^Corruption/',
+  // Commander, which parses the command line
+  String.raw`/unknown option '(--?[\w-]+)=(.*?)'/s`,
+  "/unknown command '([a-z-]+)'/",
+  '/too many arguments/',
+  "/unknown option '(--?[a-z][a-z-]*)/",
 ]);
 
 export function checkMessages(files: readonly ProjectFile[]): Finding[] {

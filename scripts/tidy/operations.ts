@@ -24,13 +24,13 @@ const READERS = {
     'manager/data/backups/set-',
     'manager/data/backups/loss.ts',
     'manager/data/backups/test-schedule.ts',
-    'manager/data/standby/notes.ts',
+    'manager/data/standby/status-notes.ts',
     'manager/data/standby/record.ts',
     'manager/data/standby/reconciliation.ts',
     'manager/services/backup-sets/set-loop.ts',
     'manager/services/backup-sets/stack-run.ts',
     'manager/services/backup-sets/restore.ts',
-    'manager/services/backup-sets/carry-out.ts',
+    'manager/services/backup-sets/execute-operation.ts',
     'model/volume/drain-moves.ts',
   ],
   'they keep what an operation uses, or look for what it has left': [
@@ -41,9 +41,9 @@ const READERS = {
   'they report it': [
     'manager/monitoring/',
     'manager/metrics/',
-    'model/health/under-way.ts',
+    'model/health/in-progress.ts',
     'model/stack/backup-health.ts',
-    'model/volume/operation-words.ts',
+    'model/volume/operation-text.ts',
     'model/volume/restore-tests.ts',
   ],
 };

@@ -61,11 +61,11 @@ test('imports: a cycle is reported once, with its path', () => {
 
 test('named files: those that a page names exist, and it need not name all', () => {
   const findings = checkNamedFiles([
-    file('lib/README.md', '| file | what |', '| `a.ts`, `gone.ts` | see `raft/core.ts` |'),
+    file('lib/README.md', '| file | what |', '| `a.ts`, `gone-addresses.ts` | see `raft/core.ts` |'),
     file('raft/README.md', 'No table.'),
     ...['lib/a.ts', 'lib/b.ts', 'lib/b.test.ts', 'lib/deeper/c.ts', 'raft/core.ts'].map((path) => file(path)),
   ]);
-  assert.deepEqual(lines(findings), ['lib/README.md:2: names gone.ts, which does not exist']);
+  assert.deepEqual(lines(findings), ['lib/README.md:2: names gone-addresses.ts, which does not exist']);
 });
 
 test('shape: length, depth, names', () => {

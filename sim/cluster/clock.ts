@@ -1,4 +1,4 @@
-import { atEndOfTurn, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
+import { runAtEndOfTurn, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import { EventQueue } from '../event-queue.js';
 
 const EPOCH: Millis = Date.UTC(2026, 0, 1);
@@ -46,11 +46,11 @@ export class ClusterClock implements Clock {
       // It runs after the promises that a timer has woken, so the next timer comes after their ends of turn.
       const next = (): void => {
         if (isIdle()) return resolve();
-        atEndOfTurn(fire);
-        atEndOfTurn(next);
+        runAtEndOfTurn(fire);
+        runAtEndOfTurn(next);
       };
       this.#hasFired = true;
-      atEndOfTurn(next);
+      runAtEndOfTurn(next);
     });
   }
 }

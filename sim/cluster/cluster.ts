@@ -2,10 +2,10 @@
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import { clusterWithIngress } from '../../manager/routes/allocator/ingress.js';
+import { planNewCluster } from '../../manager/routes/allocator/ingress.js';
 import type { Manager } from '../../manager/manager.js';
-import { roleOf } from '../../manager/rules/objects/role.js';
-import { foundRestoredIn } from '../../manager/cluster/recovery/offline.js';
+import { getEffectiveRole } from '../../manager/rules/objects/role.js';
+import { bootstrapFromBackupInStorage } from '../../manager/cluster/recovery/offline.js';
 import type { MemoryStore } from '../../manager/store/memory-store.js';
 import type { Commit, StoreView } from '../../manager/store/types.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';
@@ -106,7 +106,7 @@ export class Cluster {
       const object = makeNode({ id, spec: { role, availability: 'active' }, manager_status });
       return { action: 'create', kind: 'node', object } as const;
     });
-    const seed = [...clusterWithIngress(cluster, dice, { ipv6: false }), ...nodes];
+    const seed = [...planNewCluster(cluster, dice, { ipv6: false }), ...nodes];
     for (const host of this.hosts) {
       host.managers = [founder.addr];
       host.start(host === founder ? seed : undefined);
@@ -129,7 +129,11 @@ export class Cluster {
       host.become(host.id, host === survivor ? 'manager' : 'worker');
     }
     const folder = new RaftFolder();
-    await foundRestoredIn({ storage: folder.log, clock, random }, { nodeId, addr, certificatePem: '' }, kept);
+    await bootstrapFromBackupInStorage(
+      { storage: folder.log, clock, random },
+      { nodeId, addr, certificatePem: '' },
+      kept,
+    );
     survivor.raftFolder = folder;
     this.#latest = { view: kept.view, index: kept.view.index };
     for (const host of this.hosts) host.managers = [addr];
@@ -142,6 +146,6 @@ export class Cluster {
     if (!this.hosts.some(signs)) throw swarmError('UNREACHABLE', { addr: 'any manager', detail: 'none can sign' });
     const node = this.view.nodes.get(id);
     if (!node) throw swarmError('NODE_REMOVED', { id });
-    return roleOf(node);
+    return getEffectiveRole(node);
   }
 }

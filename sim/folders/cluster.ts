@@ -7,17 +7,17 @@ import { must } from '../../lib/assert.js';
 import { sleep, SystemClock, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import type { CallNode, CallOptions } from '../../manager/access/tunnels/node-calls.js';
-import { restoreProcedure } from '../../manager/data/backups/restore.js';
-import { setBackupProcedure } from '../../manager/data/backups/set-backup.js';
-import { setRestoreProcedure } from '../../manager/data/backups/set-restore.js';
+import type { CallNode, NodeCallOptions } from '../../manager/access/tunnels/node-calls.js';
+import { createRestoreProcedure } from '../../manager/data/backups/restore.js';
+import { createSetBackupProcedure } from '../../manager/data/backups/set-backup.js';
+import { createSetRestoreProcedure } from '../../manager/data/backups/set-restore.js';
 import { VAULT } from '../../manager/data/backups/testing/backup-world.js';
 import { FakeNodes } from '../../manager/data/backups/testing/fake-nodes.js';
-import { Filesets } from '../../manager/data/filesets/filesets.js';
-import { surveyNode, type AskNode } from '../../manager/data/volumes/ask-node.js';
-import { moveProcedure } from '../../manager/data/volumes/move.js';
+import { FilesetReplicator } from '../../manager/data/filesets/fileset-replicator.js';
+import { surveyNode, type SurveyNodeFunction } from '../../manager/data/volumes/ask-node.js';
+import { createMoveProcedure } from '../../manager/data/volumes/move.js';
 import { NodeSurveyor } from '../../manager/data/volumes/node-surveyor.js';
-import { VolumeOperations } from '../../manager/data/volumes/operations.js';
+import { VolumeOperationLoop } from '../../manager/data/volumes/operations.js';
 import { VolumeSurveyor } from '../../manager/data/volumes/surveyor.js';
 import { VolumeTracker } from '../../manager/data/volumes/tracker.js';
 import { Allocator } from '../../manager/routes/allocator/allocator.js';
@@ -33,10 +33,10 @@ import { apiWith } from '../../manager/testing/api.js';
 import { VolumeStore } from '../../manager/testing/volumes.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import type { MovedSeed } from '../../model/project/calls.js';
-import type { CallName, RequestOf } from '../../model/volume/calls/calls.js';
-import { isWanted } from '../../model/task/state.js';
+import type { NodeCallName, NodeCallRequest } from '../../model/volume/calls/calls.js';
+import { isDesiredToRun } from '../../model/task/state.js';
 import { makeBackupTarget, makeNode } from '../../proto/objects.js';
-import type { Dialer } from '../../proto/rpc/transport.js';
+import type { ManagerDialer } from '../../proto/rpc/transport.js';
 import { FolderNode } from './node.js';
 import { readTree, writeTree, type Tree } from './tree.js';
 
@@ -59,8 +59,8 @@ export class FolderCluster extends VolumeStore {
 
   constructor(t: TestContext, home: string, succeeds: (files: Tree) => boolean) {
     super();
-    const dialer = { identity: { current: { nodeId: 'h1' } } } as Dialer;
-    const filesets = new Filesets({
+    const dialer = { identity: { current: { nodeId: 'h1' } } } as ManagerDialer;
+    const filesets = new FilesetReplicator({
       ...this.options,
       folder: join(home, 'filesets'),
       dialer,
@@ -69,17 +69,17 @@ export class FolderCluster extends VolumeStore {
     const shared = { store: this.store, clock: this.clock, disk: filesets.disk, succeeds };
     this.#nodes = new Map(['h1', 'h2', 'h3'].map((id) => [id, new FolderNode(t, { ...shared, id })]));
     this.#target.before = (name, request) => {
-      if (name === 'backup-store') this.#snapshot(request as RequestOf<'backup-store'>);
+      if (name === 'backup-store') this.#snapshot(request as NodeCallRequest<'backup-store'>);
       return 1;
     };
     const callNode = this.#call as CallNode;
     const options = { ...this.options, callNode };
-    const ask: AskNode = (nodeId, question, signal) => surveyNode(options, nodeId, question, signal);
+    const ask: SurveyNodeFunction = (nodeId, question, signal) => surveyNode(options, nodeId, question, signal);
     const procedures = {
-      restore: restoreProcedure(options),
-      move: moveProcedure(callNode),
-      'set backup': setBackupProcedure(callNode),
-      'set restore': setRestoreProcedure(options),
+      restore: createRestoreProcedure(options),
+      move: createMoveProcedure(callNode),
+      'set backup': createSetBackupProcedure(callNode),
+      'set restore': createSetRestoreProcedure(options),
     };
     this.api = apiWith({ ...options, filesets: () => filesets });
     this.#loops = [
@@ -88,7 +88,7 @@ export class FolderCluster extends VolumeStore {
       ),
       new VolumeSurveyor({ ...options, ask, onSkipped: () => undefined }),
       new NodeSurveyor({ ...options, ask }),
-      new VolumeOperations({ ...options, procedures }),
+      new VolumeOperationLoop({ ...options, procedures }),
       new BackupSetLoop({ ...options, cache: { supply: { options: {} } } as ImageCache, filesets, nodeId: 'h1' }),
     ];
   }
@@ -116,7 +116,7 @@ export class FolderCluster extends VolumeStore {
   }
   async stop(): Promise<void> {
     await this.answer(Promise.all(this.#loops.map((loop) => loop.stop())));
-    for (const { staging } of this.#nodes.values()) await staging.swept;
+    for (const { staging } of this.#nodes.values()) await staging.pendingRemovals;
   }
 
   node(id: string): FolderNode {
@@ -145,7 +145,7 @@ export class FolderCluster extends VolumeStore {
   }
 
   get #state(): string {
-    const tasks = [...this.view.tasks.values()].filter(isWanted);
+    const tasks = [...this.view.tasks.values()].filter(isDesiredToRun);
     const lines = tasks.map(
       ({ service_name, node_id, status }) =>
         `${service_name} ${status.state} ${node_id} ${status.err || status.message}`,
@@ -154,7 +154,12 @@ export class FolderCluster extends VolumeStore {
     return [`revision ${number} ${state} after ${steps_done} steps`, ...lines, ...this.records()].join('; ');
   }
 
-  readonly #call = async (nodeId: string, name: CallName, request: never, options: CallOptions): Promise<unknown> => {
+  readonly #call = async (
+    nodeId: string,
+    name: NodeCallName,
+    request: never,
+    options: NodeCallOptions,
+  ): Promise<unknown> => {
     const { signal, upload = [], download = () => Promise.resolve() } = options;
     const handle = this.node(nodeId).calls[name];
     if (handle)
@@ -173,7 +178,7 @@ export class FolderCluster extends VolumeStore {
     return tracked;
   }
 
-  #snapshot({ source, node }: RequestOf<'backup-store'>): void {
+  #snapshot({ source, node }: NodeCallRequest<'backup-store'>): void {
     if (source.kind !== 'files') return;
     const Mountpoint = this.node(node).engine.folder(source.volume);
     const seed = exportSeed({ Name: source.volume, Driver: 'local', Mountpoint, Labels: null, Options: null });
@@ -182,7 +187,7 @@ export class FolderCluster extends VolumeStore {
       JSON.stringify({ files: readTree(Mountpoint), seed } satisfies Snapshot),
     );
   }
-  #stage(nodeId: string, names: RequestOf<'backup-restore'>): Promise<void> {
+  #stage(nodeId: string, names: NodeCallRequest<'backup-restore'>): Promise<void> {
     const { files, seed } = JSON.parse(this.#target.data.get(`${nodeId}:${names.staging}`) ?? '') as Snapshot;
     return this.node(nodeId).staging.fill(names, async (volume) => {
       writeTree(volume.Mountpoint, files);

@@ -1,22 +1,22 @@
 /** What users do with the stack "shop", by the command's own code. Each resolves when the cluster has finished. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { projectReader } from '../../cli/project/reader.js';
+import { createProjectReader } from '../../cli/project/reader.js';
 import { must } from '../../lib/assert.js';
 import { NEVER } from '../../manager/data/backups/testing/backup-world.js';
-import { isUnderWay } from '../../model/revision/stack-history.js';
+import { isRevisionInProgress } from '../../model/revision/stack-history.js';
 import { isJob } from '../../model/service/mode.js';
-import { isWanted } from '../../model/task/state.js';
+import { isDesiredToRun } from '../../model/task/state.js';
 import { makeBackupChoice } from '../../proto/blank.js';
 import type { RestoreStackRequest } from '../../proto/gen/swarm/v1/RestoreStackRequest.js';
-import { codec } from '../../proto/messages.js';
+import { getCodec } from '../../proto/messages.js';
 import type { StackBackup, StackRevision, Task, Volume } from '../../proto/types.js';
-import type { Context } from '../../stackfiles/deploy/context.js';
-import { sendFilesets } from '../../stackfiles/deploy/filesets.js';
-import { handOver, type DeployOptions } from '../../stackfiles/deploy/hand-over.js';
-import { makePlan, type Planned } from '../../stackfiles/deploy/make-plan.js';
-import { makeRollbackPlan } from '../../stackfiles/deploy/make-rollback.js';
-import { prepareObjects } from '../../stackfiles/deploy/objects.js';
+import type { DeployContext } from '../../client/context.js';
+import { sendFilesets } from '../../client/stack/filesets.js';
+import { submitRevision, type DeployOptions } from '../../client/stack/submit-revision.js';
+import { planDeploy, type PlannedDeploy } from '../../client/stack/make-plan.js';
+import { makeRollbackPlan } from '../../client/stack/make-rollback.js';
+import { prepareObjects } from '../../client/stack/objects.js';
 import { resolveProjectFiles } from '../../stackfiles/project-files/resolve.js';
 import { loadFiles } from '../../stackfiles/testing/files.js';
 import type { FolderCluster } from './cluster.js';
@@ -42,7 +42,7 @@ export interface Released {
 
 export class Commands {
   readonly #cluster: FolderCluster;
-  readonly #context: Context;
+  readonly #context: DeployContext;
 
   constructor(cluster: FolderCluster) {
     this.#cluster = cluster;
@@ -51,7 +51,7 @@ export class Commands {
 
   async deploy(checkout: string, { withTool, ...options }: DeployOptions & { withTool: boolean }): Promise<Released> {
     const { project } = loadFiles({ 'a.yml': stackFile(withTool) }, { workingDir: checkout, isRemote: true });
-    const reader = projectReader({ readFile: (path) => readFileSync(path, 'utf8') }, checkout);
+    const reader = createProjectReader({ readFile: (path) => readFileSync(path, 'utf8') }, checkout);
     const files = await resolveProjectFiles(
       { cluster: this.#cluster.api, call },
       { stack, project, reader, isRemote: true },
@@ -64,17 +64,17 @@ export class Commands {
       resolveImage: 'never',
       credentials,
     } as const;
-    return this.#release(await this.#cluster.answer(makePlan(this.#context, request, () => undefined)), options);
+    return this.#release(await this.#cluster.answer(planDeploy(this.#context, request, () => undefined)), options);
   }
   async rollBack(to: number): Promise<Released> {
     return this.#release(await makeRollbackPlan(this.#context, { stack, to, credentials }), {});
   }
-  async #release(planned: Planned, options: DeployOptions): Promise<Released> {
+  async #release(planned: PlannedDeploy, options: DeployOptions): Promise<Released> {
     const { plan, filesets = [] } = planned;
     await sendFilesets(this.#context, plan, filesets, () => undefined);
     const operations = await prepareObjects(this.#context, planned, () => undefined);
-    const { revision } = await handOver(this.#context, planned, operations, options);
-    await this.#cluster.until('the deploy has ended', () => !this.revisions.some(isUnderWay));
+    const { revision } = await submitRevision(this.#context, planned, operations, options);
+    await this.#cluster.until('the deploy has ended', () => !this.revisions.some(isRevisionInProgress));
     return {
       revision: this.revisions.find(({ id }) => id === revision?.id),
       warnings: (plan.warnings ?? []).join('\n'),
@@ -90,7 +90,11 @@ export class Commands {
     return (await this.#ended(() => this.#cluster.view.stackBackups.get(stack))).id;
   }
   async restore(set: string): Promise<void> {
-    const request = codec<object, RestoreStackRequest>('RestoreStackRequest').canonical({ stack, set, replace: true });
+    const request = getCodec<object, RestoreStackRequest>('RestoreStackRequest').canonical({
+      stack,
+      set,
+      replace: true,
+    });
     await this.#cluster.answer(this.#cluster.api.restoreStack(request, call));
     await this.#ended(() => this.#cluster.view.stackBackups.get(stack));
   }
@@ -129,7 +133,7 @@ export class Commands {
     const { view } = this.#cluster;
     const wanted = (): Task[] =>
       [...view.tasks.values()]
-        .filter((task) => task.job_iteration === null && isWanted(task))
+        .filter((task) => task.job_iteration === null && isDesiredToRun(task))
         .sort((a, b) => a.service_name.localeCompare(b.service_name));
     const services = [...view.services.values()].filter(({ spec }) => !isJob(spec));
     await this.#cluster.until(

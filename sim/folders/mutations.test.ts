@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { folderMutations } from '../mutations/folders.js';
 import { plant } from '../mutations/plant.js';
 import type * as story from './story.js';
@@ -19,7 +19,7 @@ test('project folders: planted mistakes', async (all) => {
   for (const mutation of folderMutations) {
     await all.test(`finds a cluster that ${mutation.title}`, async (t) => {
       for (let { seed } = mutation; seed < mutation.seed + SEEDS; seed++) {
-        const failure = await mutant(mutation).playFolder(t, seed).catch(messageOf);
+        const failure = await mutant(mutation).playFolder(t, seed).catch(getErrorMessage);
         if (!failure) continue;
         assert.match(failure, /rule \d/);
         await mutant().playFolder(t, seed);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { must } from '../../lib/assert.js';
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { SeededRandom, type Random } from '../../lib/random.js';
 import type { Task } from '../../proto/types.js';
 import { FolderCluster } from './cluster.js';
@@ -45,7 +45,7 @@ export async function playFolder(t: TestContext, seed: number, events = 30): Pro
   try {
     await story.play(events);
   } catch (cause) {
-    throw new Error(`seed ${seed}: ${messageOf(cause)}\nafter: ${story.log.join('; ')}`, { cause });
+    throw new Error(`seed ${seed}: ${getErrorMessage(cause)}\nafter: ${story.log.join('; ')}`, { cause });
   } finally {
     await cluster.stop();
   }

@@ -12,8 +12,8 @@ export const commitment: readonly Mutation[] = [
     title: 'commits with one acknowledgement too few',
     section: '5.3',
     file: 'raft/quorum.ts',
-    find: 'descending[majority(matches.length) - 1]',
-    replace: 'descending[Math.max(0, majority(matches.length) - 2)]',
+    find: 'descending[getMajoritySize(matches.length) - 1]',
+    replace: 'descending[Math.max(0, getMajoritySize(matches.length) - 2)]',
   },
   {
     title: 'takes an entry for stored that was replaced while it was being written',
@@ -26,8 +26,8 @@ export const commitment: readonly Mutation[] = [
     title: 'applies entries before they are committed',
     section: '5.3',
     file: 'raft/log.ts',
-    find: 'this.after(this.applied, bytes, this.committed)',
-    replace: 'this.after(this.applied, bytes, this.stable)',
+    find: 'this.getAfter(this.applied, bytes, this.committed)',
+    replace: 'this.getAfter(this.applied, bytes, this.stable)',
   },
   {
     title: 'sends before it has synced',

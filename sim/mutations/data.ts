@@ -3,7 +3,7 @@ import type { Change, ClusterMutation } from './cluster-mutation.js';
 
 const IGNORES_HISTORY: Change = {
   file: 'manager/data/standby/postgres/server.ts',
-  find: 'found.is_ahead || (known !== undefined && !continues(present, known, found.matches))',
+  find: 'raw.is_ahead || (known !== undefined && !continuesHistory(current, known, raw.matches))',
   replace: 'false',
 };
 
@@ -11,8 +11,8 @@ const mistakes: readonly ClusterMutation[] = [
   {
     title: 'keeps the standby in sync after `volume cp --replace`',
     file: 'manager/data/volumes/requests.ts',
-    find: "withNextGeneration(free, volume.missing === 'present' ? stale(now) : split('lost'), now)",
-    replace: 'free',
+    find: "withNextGeneration(cleared, volume.missing === 'present' ? markStale(now) : markSplit('lost'), now)",
+    replace: 'cleared',
     also: IGNORES_HISTORY,
     rules: ['confirmed writes stay'],
     seed: 48,
@@ -26,16 +26,16 @@ const mistakes: readonly ClusterMutation[] = [
   {
     title: 'does not offer a lagging standby',
     file: 'model/volume/fallbacks.ts',
-    find: 'standbyFallback(volume) ?? []',
-    replace: 'standbyFallback(volume)?.asOf === Infinity ? standbyFallback(volume) : []',
+    find: 'findStandbyFallback(volume) ?? []',
+    replace: 'findStandbyFallback(volume)?.asOf === Infinity ? findStandbyFallback(volume) : []',
     rules: ['status offers the standby'],
     seed: 34,
   },
   {
     title: "deletes the standby's volume when a user goes on without the lost primary",
     file: 'model/volume/copies.ts',
-    find: 'filledClones(volume)',
-    replace: "fate.state === 'split' ? [] : filledClones(volume)",
+    find: 'listClonesWithData(volume)',
+    replace: "disposition.state === 'split' ? [] : listClonesWithData(volume)",
     rules: ['no newer copy is deleted'],
     seed: 180,
   },
@@ -45,8 +45,8 @@ const mistakes: readonly ClusterMutation[] = [
     find: "best?.kind !== 'standby'",
     replace: 'true',
     also: {
-      file: 'manager/data/standby/facts.ts',
-      find: "admits(view, volume, 'failover')",
+      file: 'manager/data/standby/pair-input.ts',
+      find: "volumeAllows(view, volume, 'failover')",
       replace: "volume.operation?.kind !== 'restore'",
     },
     rules: ['confirmed writes stay'],

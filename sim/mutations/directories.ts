@@ -35,7 +35,7 @@ const mistakes: readonly ClusterMutation[] = [
   },
   {
     title: 'gives a directory to a waiting server between two tasks of its service',
-    file: 'manager/rules/placement/directory-terms.ts',
+    file: 'manager/rules/placement/directory-requirement.ts',
     find: 'this.#mayReturn(service, node)',
     replace: 'false',
     rules: ['the running server wins'],
@@ -61,7 +61,7 @@ const mistakes: readonly ClusterMutation[] = [
     title: 'rolls back across a renamed volume without asking',
     file: 'manager/rules/directories/older-data.ts',
     find: 'stored && hasSameDirectories(stored.spec, spec)',
-    replace: 'stored && (hasSameDirectories(stored.spec, spec) || !listDirectories(spec).some(isHostFolder))',
+    replace: 'stored && (hasSameDirectories(stored.spec, spec) || !listWritableDirectories(spec).some(isHostFolder))',
     rules: NO_OLDER_DATA,
     seed: 4,
   },

@@ -4,14 +4,14 @@ export const folderMutations: readonly ClusterMutation[] = [
   {
     title: "takes a fetched upload for the project's",
     file: 'model/project/merge.ts',
-    find: 'ofTasks.add(path)',
+    find: 'taskOwned.add(path)',
     replace: 'undefined',
     seed: 1,
   },
   {
     title: 'leaves the files of a failed release to running tasks',
-    file: 'agent/project/wanted-files.ts',
-    find: 'this.#folderFor(mount)?.is_due',
+    file: 'agent/project/desired-files.ts',
+    find: 'this.#findFolder(mount)?.is_due',
     replace: 'false',
     seed: 1,
   },
@@ -25,7 +25,7 @@ export const folderMutations: readonly ClusterMutation[] = [
   {
     title: "restores no folder that had only the project's files",
     file: 'manager/services/backup-sets/restore.ts',
-    find: 'foldersToReset(view, stack, services, restored)',
+    find: 'planFolderResets(view, stack, services, restored)',
     replace: '[]',
     seed: 1,
   },
@@ -38,7 +38,7 @@ export const folderMutations: readonly ClusterMutation[] = [
   },
   {
     title: 'merges the version of whichever task starts',
-    file: 'agent/project/wanted-files.ts',
+    file: 'agent/project/desired-files.ts',
     find: 'folder?.version ?? mount',
     replace: 'mount',
     seed: 1,
@@ -53,8 +53,8 @@ export const folderMutations: readonly ClusterMutation[] = [
   {
     title: 'restores a folder without its seed record',
     file: 'agent/volumes/staging.ts',
-    find: 'moved ?? exportSeed(filled)',
-    replace: 'moved',
+    find: 'movedSeed ?? exportSeed(filled)',
+    replace: 'movedSeed',
     seed: 1,
   },
 ];

@@ -12,8 +12,8 @@ export const membership: readonly Mutation[] = [
     title: 'counts members that were removed until their removal is committed',
     section: 'thesis, 4.1',
     file: 'raft/leader.ts',
-    find: 'agreedIndex(log.membership, ',
-    replace: 'agreedIndex(log.membershipAt(log.committed), ',
+    find: 'computeQuorumIndex(log.membership, ',
+    replace: 'computeQuorumIndex(log.membershipAt(log.committed), ',
   },
   {
     title: 'lets the new half of a joint group decide alone',
@@ -26,16 +26,16 @@ export const membership: readonly Mutation[] = [
     title: 'changes several voters at once without joint consensus',
     section: 'thesis, 4.3',
     file: 'raft/membership.ts',
-    find: 'gone + come > 1 ? from.members : []',
+    find: 'removedCount + addedCount > 1 ? current.members : []',
     replace: '[]',
   },
   {
     title: 'counts learners',
     section: 'thesis, 4.2.1',
     file: 'raft/quorum.ts',
-    find: 'function halves({ members, outgoing = [] }: Membership)',
+    find: 'function getVoterSets({ members, outgoing = [] }: RaftMembership)',
     replace:
-      'function halves({ members: voters, outgoing = [], learners = [], all: members = [...voters, ...learners] }: Membership)',
+      'function getVoterSets({ members: voters, outgoing = [], learners = [], all: members = [...voters, ...learners] }: RaftMembership)',
   },
   {
     title: 'keeps to a change of members whose entry was replaced',

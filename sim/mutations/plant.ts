@@ -17,6 +17,7 @@ const FOLDERS = [
   'node',
   'host',
   'stackfiles',
+  'client',
   'web',
   'cli',
   'sim',

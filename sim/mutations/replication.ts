@@ -54,11 +54,8 @@ export const replication: readonly Mutation[] = [
     title: 'takes chunks of two different snapshots as one',
     section: '7, figure 13',
     file: 'raft/follower.ts',
-    find: `if (!state.incoming || state.incoming.isBefore(message)) state.incoming = new SnapshotReceiving(message);
-  const { incoming } = state;
-  if (!incoming.isOf(message)) return undefined;`,
-    replace: `state.incoming ??= new SnapshotReceiving(message);
-  const { incoming } = state;`,
+    find: 'if (!state.incoming || state.incoming.isOlderThan(message)) state.incoming = new SnapshotReceiver(message);\n  const { incoming } = state;\n  if (!incoming.matches(message)) return undefined;',
+    replace: 'state.incoming ??= new SnapshotReceiver(message);\n  const { incoming } = state;',
   },
   {
     title: 'installs a snapshot before its last chunk is there',

@@ -9,7 +9,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
   {
     title: 'takes a stalled daemon for a dead host',
     file: SILENCE,
-    find: 'Math.max(HUNG_DAEMON.periods * period, HUNG_DAEMON.min)',
+    find: 'Math.max(HUNG_DAEMON_TIMEOUT.periods * configuredPeriod, HUNG_DAEMON_TIMEOUT.min, crowd, HUNG_IN_CROWD.periods * period)',
     replace: 'grace',
     rules: ['no live node is down'],
     seed: 7,
@@ -50,7 +50,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
   {
     title: 'takes the traffic from a stranded database',
     file: RECORDS,
-    find: 'isWilling(task) || awaitsReplacement(task, view)',
+    find: 'isReadyAndDesired(task) || awaitsReplacement(task, view)',
     replace: 'false',
     rules: ['a stranded task keeps its traffic'],
     world: 'data',

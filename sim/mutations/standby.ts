@@ -22,9 +22,9 @@ export const standbyMutations: readonly StandbyMutation[] = [
     invariant: 1,
     title: 'promotes a standby that is leaving',
     file: STEP,
-    find: 'return withReport(facts, () =>',
+    find: 'return requireReport(input, () =>',
     replace:
-      "return facts.primary === 'lost' && pair.standby ? whileInSync(pair, phase.rule, facts) : withReport(facts, () =>",
+      "return input.primary === 'lost' && pair.standby ? decideWhileInSync(pair, phase.rule, input) : requireReport(input, () =>",
     seed: 5,
   },
   {
@@ -97,7 +97,7 @@ export const standbyMutations: readonly StandbyMutation[] = [
     title: 'gives up a promotion when the primary returns',
     file: STEP,
     find: "return { call: { kind: 'promote'",
-    replace: "return typeof facts.primary === 'object' ? leave(pair, phase.rule) : { call: { kind: 'promote'",
+    replace: "return typeof input.primary === 'object' ? beginLeaving(pair, phase.rule) : { call: { kind: 'promote'",
     seed: 1960,
   },
   {

@@ -1,6 +1,6 @@
-/** A host with its copy of the database, its clone and its client. It keeps the contract of `Call`. */
-import type { Answer, Call, Pair } from '../../manager/data/standby/pair.js';
-import { orderFor } from '../../manager/data/standby/step.js';
+/** A host with its copy of the database, its clone and its client. It keeps the contract of `StandbyCall`. */
+import type { StandbyCallResult, StandbyCall, StandbyPair } from '../../manager/data/standby/pair.js';
+import { decideServerAction } from '../../manager/data/standby/step.js';
 import type { Dice } from '../dice.js';
 import { Database } from './database.js';
 import type { Ledger } from './ledger.js';
@@ -21,7 +21,7 @@ export class Host {
   copy: Database | undefined;
   clone: { name: string; standbyId: string; source: Database; wal: number[] } | undefined;
   /** The last record that has reached it. */
-  #known: Pair | undefined;
+  #known: StandbyPair | undefined;
   readonly #around: Surroundings;
 
   constructor(name: string, around: Surroundings) {
@@ -46,9 +46,9 @@ export class Host {
     if (this.copy) this.copy.isRunning = false;
   }
 
-  obey(pair: Pair): void {
+  obey(pair: StandbyPair): void {
     this.#known = pair;
-    const order = orderFor(pair, this.name);
+    const order = decideServerAction(pair, this.name);
     if (order === 'run') this.copy?.start();
     if (order === 'stop') this.stopServer();
     if (order !== 'keep' && this.clone?.standbyId !== pair.standby?.id) this.clone = undefined;
@@ -67,7 +67,7 @@ export class Host {
   }
 
   /** Undefined: it has failed. */
-  serve(call: Call): Answer | undefined {
+  serve(call: StandbyCall): StandbyCallResult | undefined {
     const { server, copy } = this;
     switch (call.kind) {
       case 'require':
@@ -87,7 +87,7 @@ export class Host {
     }
   }
 
-  #promote(origin: string, epoch: number): Answer | undefined {
+  #promote(origin: string, epoch: number): StandbyCallResult | undefined {
     const { copy, clone } = this;
     if (copy?.origin === origin) return 'done';
     if (clone?.name !== origin || (copy?.epoch ?? 0) >= epoch) return 'refused';

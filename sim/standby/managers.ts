@@ -1,7 +1,7 @@
 /** Raft as one register with a version check, and leaders that run the real decision on it. */
 import type { Millis } from '../../lib/clock.js';
-import type { Call, Facts, Pair } from '../../manager/data/standby/pair.js';
-import { afterAnswer, nextStep } from '../../manager/data/standby/step.js';
+import type { StandbyCall, StandbyPairInput, StandbyPair } from '../../manager/data/standby/pair.js';
+import { applyCallResult, decideStandbyStep } from '../../manager/data/standby/step.js';
 import type { EventQueue } from '../event-queue.js';
 import type { Host, Surroundings } from './host.js';
 
@@ -16,17 +16,17 @@ const LAG_MAX = 10;
 export const DELAY_MAX: Millis = 15_000;
 
 export class Managers {
-  pair: Pair;
-  desired: Facts['desired'] = 'standby';
+  pair: StandbyPair;
+  desired: StandbyPairInput['desired'] = 'standby';
   hasQuorum = true;
   /** Of a thousand calls and answers, so many are lost, and so many are delayed for long. */
   unreliability = 0;
-  readonly #backups: Pair[] = [];
+  readonly #backups: StandbyPair[] = [];
   readonly #heardAt = new Map<Host, Millis>();
   readonly #setting: Setting;
   #term = 0;
 
-  constructor(pair: Pair, setting: Setting) {
+  constructor(pair: StandbyPair, setting: Setting) {
     this.pair = pair;
     this.#setting = setting;
     this.#store(pair);
@@ -59,24 +59,24 @@ export class Managers {
     this.elect();
   }
 
-  #act(seen: Pair, term: number): void {
+  #act(seen: StandbyPair, term: number): void {
     const { events, dice } = this.#setting;
-    const propose = (next: Pair): void =>
+    const propose = (next: StandbyPair): void =>
       events.after(dice.span(1, 150), () => {
         if (this.hasQuorum && term === this.#term && this.pair === seen) this.#store(next);
       });
-    const step = nextStep(seen, this.#observe(seen));
+    const step = decideStandbyStep(seen, this.#observe(seen));
     if ('record' in step) propose(step.record);
     if ('call' in step) this.#send(() => this.#deliver(step.call, seen, propose));
   }
 
-  #deliver(call: Call, seen: Pair, propose: (next: Pair) => void): void {
+  #deliver(call: StandbyCall, seen: StandbyPair, propose: (next: StandbyPair) => void): void {
     const { events, dice, trace } = this.#setting;
     const host = this.#host(call.node);
     if (host?.faults.has('frozen')) return events.after(dice.span(50, 500), () => this.#deliver(call, seen, propose));
     const answer = host?.answersManagers ? host.serve(call) : undefined;
     trace?.('call', { ...call, answer });
-    if (answer) this.#send(() => propose(afterAnswer(seen, answer)));
+    if (answer) this.#send(() => propose(applyCallResult(seen, answer)));
   }
   #send(arrive: () => void): void {
     const { events, dice } = this.#setting;
@@ -84,14 +84,14 @@ export class Managers {
       events.after(dice.span(1, dice.chance(this.unreliability) ? DELAY_MAX : 100), arrive);
   }
 
-  #store(pair: Pair): void {
+  #store(pair: StandbyPair): void {
     if (pair.primary !== this.pair.primary && this.desired === 'switchover') this.desired = 'standby';
     this.pair = pair;
     this.#backups.push(pair);
     this.#setting.trace?.('record', pair);
   }
 
-  #observe(pair: Pair): Facts {
+  #observe(pair: StandbyPair): StandbyPairInput {
     const { hosts, dice } = this.#setting;
     const silence = this.#silenceOf(this.#host(pair.standby?.node));
     const free = hosts.filter((host) => host.name !== pair.primary && this.#silenceOf(host) < DOWN_AFTER);
@@ -104,12 +104,12 @@ export class Managers {
       unusedId: `id-${this.#setting.unique()}`,
     };
   }
-  #survey(): Facts['copies'] {
+  #survey(): StandbyPairInput['copies'] {
     return this.#setting.hosts.flatMap(({ name, copy, answersManagers }) =>
       copy && answersManagers ? { node: name, epoch: copy.epoch } : [],
     );
   }
-  #askPrimary({ primary, standby }: Pair): Facts['primary'] {
+  #askPrimary({ primary, standby }: StandbyPair): StandbyPairInput['primary'] {
     const [host, other] = [this.#host(primary), this.#host(standby?.node)];
     if (this.#silenceOf(host) >= DOWN_AFTER) return 'lost';
     if (!host?.answersManagers) return 'silent';
@@ -130,7 +130,7 @@ export class Managers {
 }
 
 /** Models manager/cluster/recovery/volumes.ts, which the simulation of whole clusters runs. */
-function afterRestore(pair: Pair): Pair {
+function afterRestore(pair: StandbyPair): StandbyPair {
   const epoch = pair.phase.is === 'reclaiming' ? pair.phase.found : pair.epoch;
   return { ...pair, epoch, phase: { is: 'in_doubt' } };
 }

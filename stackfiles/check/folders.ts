@@ -1,9 +1,9 @@
 import type { ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
-import { below, mountedPaths, projectPath } from '../project-files/paths.js';
+import { getSubpath, listMountedPaths, toProjectPath } from '../project-files/paths.js';
 
-interface Report {
-  problem: (code: ProblemCode, path: string, message: string) => void;
+interface ProblemReporter {
+  addProblem: (code: ProblemCode, path: string, message: string) => void;
   warn: (path: string, message: string) => void;
 }
 
@@ -11,16 +11,18 @@ interface Report {
  * Validates `x-folder`, which ties a volume's settings to a bind-mounted folder of the project. With a typo in its
  * path, the user would rely on backups that are never made.
  */
-export function checkFolders(project: Project, { problem, warn }: Report): void {
-  const named = new Map<string, string>();
+export function checkFolders(project: Project, { addProblem, warn }: ProblemReporter): void {
+  const keyByFolder = new Map<string, string>();
   for (const [key, { 'x-folder': folder }] of Object.entries(project.volumes)) {
     if (folder === undefined) continue;
-    const [place, other] = [`volumes.${key}.x-folder`, named.get(folder)];
-    named.set(folder, key);
-    if (other !== undefined) problem('VALUE', place, `volumes.${other} has the same path`);
+    const [path, otherKey] = [`volumes.${key}.x-folder`, keyByFolder.get(folder)];
+    keyByFolder.set(folder, key);
+    if (otherKey !== undefined) addProblem('VALUE', path, `volumes.${otherKey} has the same path`);
     else if (
-      !mountedPaths(project).some(({ source }) => (below(folder, source) ?? below(source, folder)) !== undefined)
+      !listMountedPaths(project).some(
+        ({ source }) => (getSubpath(folder, source) ?? getSubpath(source, folder)) !== undefined,
+      )
     )
-      warn(place, `it has no effect, since no service mounts ${projectPath(project, folder)} by a relative path`);
+      warn(path, `it has no effect, since no service mounts ${toProjectPath(project, folder)} by a relative path`);
   }
 }

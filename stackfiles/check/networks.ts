@@ -1,102 +1,113 @@
-import { contains, parseAddress, parseBlock } from '../../lib/ip.js';
-import { someOf } from '../../lib/some-of.js';
-import { suggestion } from '../../lib/suggestion.js';
-import { DEFAULT_NETWORK, meshlessNetwork, networkKeysOf } from '../convert/networks.js';
+import { blockContains, parseIpAddress, parseBlock } from '../../lib/ip.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { suggestWord } from '../../lib/suggestion.js';
+import { DEFAULT_NETWORK, findHostOrNoneNetwork, listNetworkKeys } from '../convert/networks.js';
 import { isEngineNetwork } from '../engine-networks.js';
-import type { Position, ProblemCode } from '../problems.js';
+import type { SourcePosition, ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
 import type { NetworkConfig } from '../schema/networks.js';
 
-interface Context {
+interface NetworkCheckContext {
   /** Whether a problem has already been reported for the value at this YAML path. */
   isRefused: (path: string) => boolean;
-  at: (path: string) => Position;
-  problem: (code: ProblemCode, at: Position, message: string) => void;
-  warn: (at: Position, message: string) => void;
+  locate: (path: string) => SourcePosition;
+  addProblem: (code: ProblemCode, position: SourcePosition, message: string) => void;
+  warn: (position: SourcePosition, message: string) => void;
 }
 
 /** Returns a hint for an undefined name: a similar name that is defined, or else the advice to define it. */
-export function defineIt(
+export function suggestDefinition(
   project: Project,
   section: 'networks' | 'volumes' | 'secrets' | 'configs',
   name: string,
 ): string {
-  return suggestion(name, Object.keys(project[section])) || `: define it under the top-level key "${section}"`;
+  return suggestWord(name, Object.keys(project[section])) || `: define it under the top-level key "${section}"`;
 }
 
 /** Checks the networks of services, and the networks that the stack creates for them. */
-export function checkNetworks(project: Project, { isRefused, at, problem, warn }: Context): void {
+export function checkNetworks(project: Project, { isRefused, locate, addProblem, warn }: NetworkCheckContext): void {
   const { services, networks } = project;
   const used = new Set<string>();
   for (const [name, service] of Object.entries(services)) {
     const path = `services.${name}.networks`;
     if (service.network_mode !== undefined && service.networks) {
-      const place = at(`services.${name}.network_mode`);
-      problem('VALUE', place, `services.${name}: "network_mode" and "networks" exclude each other`);
+      const position = locate(`services.${name}.network_mode`);
+      addProblem('VALUE', position, `services.${name}: "network_mode" and "networks" exclude each other`);
     }
-    const alone = meshlessNetwork(service, project);
-    if (alone !== undefined && service.ports?.some(({ mode }) => mode !== 'host')) {
-      const why =
-        alone === 'host'
+    const hostOrNone = findHostOrNoneNetwork(service, project);
+    if (hostOrNone !== undefined && service.ports?.some(({ mode }) => mode !== 'host')) {
+      const reason =
+        hostOrNone === 'host'
           ? 'in the network "host", processes listen on the ports of their node'
           : 'nothing reaches a task in the network "none"';
-      warn(at(`services.${name}.ports`), `services.${name}.ports has no effect: ${why}`);
+      warn(locate(`services.${name}.ports`), `services.${name}.ports has no effect: ${reason}`);
     }
-    for (const key of networkKeysOf(service)) {
+    for (const key of listNetworkKeys(service)) {
       used.add(key);
-      const place = at(`${path}.${key}`);
+      const position = locate(`${path}.${key}`);
       if (
         !Object.hasOwn(networks, key) &&
         key !== DEFAULT_NETWORK &&
         !['networks', `networks.${key}`].some(isRefused)
       ) {
-        problem('REFERENCE', place, `${path}: undefined network "${key}"${defineIt(project, 'networks', key)}`);
+        addProblem(
+          'REFERENCE',
+          position,
+          `${path}: undefined network "${key}"${suggestDefinition(project, 'networks', key)}`,
+        );
       }
       const network = networks[key];
-      const isEngines = network?.external === true && isEngineNetwork(network.name ?? key);
-      if (isEngines && service.networks?.[key]?.aliases) {
-        problem('VALUE', place, `${path}.${key}: in the network "${network.name}" of the engines there are no aliases`);
+      const isBuiltIn = network?.external === true && isEngineNetwork(network.name ?? key);
+      if (isBuiltIn && service.networks?.[key]?.aliases) {
+        addProblem(
+          'VALUE',
+          position,
+          `${path}.${key}: in the network "${network.name}" of the engines there are no aliases`,
+        );
       }
     }
   }
   for (const [key, { driver = 'overlay', ipam, external }] of Object.entries(networks)) {
     if (external || !used.has(key)) continue;
     const path = `networks.${key}`;
-    const why = 'networks of a stack span its nodes';
+    const reason = 'networks of a stack span its nodes';
     if (driver === 'bridge') {
-      warn(at(`${path}.driver`), `${path}.driver: "bridge" is treated as "overlay": ${why}`);
+      warn(locate(`${path}.driver`), `${path}.driver: "bridge" is treated as "overlay": ${reason}`);
     } else if (driver !== 'overlay') {
-      const message = `${path}.driver: "${driver}" is unsupported: ${why}: only "overlay"`;
-      problem('UNSUPPORTED', at(`${path}.driver`), message);
+      const message = `${path}.driver: "${driver}" is unsupported: ${reason}: only "overlay"`;
+      addProblem('UNSUPPORTED', locate(`${path}.driver`), message);
     }
     if (ipam?.driver !== undefined && ipam.driver !== 'default') {
-      const place = at(`${path}.ipam.driver`);
-      problem('UNSUPPORTED', place, `${path}.ipam.driver: "${ipam.driver}" is unsupported: only "default"`);
+      const position = locate(`${path}.ipam.driver`);
+      addProblem('UNSUPPORTED', position, `${path}.ipam.driver: "${ipam.driver}" is unsupported: only "default"`);
     }
-    const inConfig = `${path}.ipam.config`;
-    const isTried = ipam?.config?.some((_, index) => isRefused(`${inConfig}[${index}].subnet`));
-    const fault = subnetFault((ipam?.config ?? []).map(({ subnet }) => subnet));
-    if (fault !== undefined && !isTried) problem('VALUE', at(inConfig), `${inConfig}: ${fault}`);
-    const askers = Object.keys(services).filter((name) => services[name]?.dns?.some((ip) => isForTasks(ip, ipam)));
-    if (askers.length > 0)
+    const configPath = `${path}.ipam.config`;
+    const hasReportedProblem = ipam?.config?.some((_, index) => isRefused(`${configPath}[${index}].subnet`));
+    const subnetProblem = findSubnetProblem((ipam?.config ?? []).map(({ subnet }) => subnet));
+    if (subnetProblem !== undefined && !hasReportedProblem)
+      addProblem('VALUE', locate(configPath), `${configPath}: ${subnetProblem}`);
+    const servicesWithTaskDns = Object.keys(services).filter((name) =>
+      services[name]?.dns?.some((ip) => isTaskAddress(ip, ipam)),
+    );
+    if (servicesWithTaskDns.length > 0)
       warn(
-        at(`services.${askers[0]}.dns`),
-        `"dns" of ${someOf(askers)} has an address of the network ${key}, where no task has a fixed address. Lookups of outside names may fail: remove "dns", or name a server outside the stack`,
+        locate(`services.${servicesWithTaskDns[0]}.dns`),
+        `"dns" of ${formatShortList(servicesWithTaskDns)} has an address of the network ${key}, where no task has a fixed address. Lookups of outside names may fail: remove "dns", or name a server outside the stack`,
       );
   }
 }
 
 /** Whether the address is in a subnet of the network, and so may be given to any task. */
-function isForTasks(ip: string, ipam: NetworkConfig['ipam']): boolean {
-  const address = parseAddress(ip);
+function isTaskAddress(ip: string, ipam: NetworkConfig['ipam']): boolean {
+  const address = parseIpAddress(ip);
   return (ipam?.config ?? []).some(({ subnet = '', gateway }) => {
     const block = parseBlock(subnet);
-    return address && block && ip !== gateway && contains(block, address);
+    return address && block && ip !== gateway && blockContains(block, address);
   });
 }
 
 /** Finds invalid subnets. Managers would report them only after they have created the stack's earlier networks. */
-function subnetFault(subnets: readonly (string | undefined)[]): string | undefined {
+function findSubnetProblem(subnets: readonly (string | undefined)[]): string | undefined {
   const families = new Set<number>();
   for (const subnet of subnets) {
     if (subnet === undefined) return '"subnet" must be given';

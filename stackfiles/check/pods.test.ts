@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { convert } from '../convert/convert.js';
+import { convertProject } from '../convert/convert.js';
 import type { LoadedStack } from '../load.js';
 import { renderConfig } from '../render.js';
 import { loadFiles, refusal, serviceSpec } from '../testing/files.js';
@@ -32,7 +32,7 @@ test('network_mode: a chain leads to its last service, with the condition for th
   assert.equal(serviceSpec(stack, 'ui').task_template.network_owner, 'st_vpn');
   assert.deepEqual(dependenciesOf(stack, 'ui'), ['st_app started', 'st_vpn healthy']);
   const again = loadFiles({ 'a.yml': renderConfig(stack.project) });
-  assert.deepEqual(convert(again.project, 'st'), convert(stack.project, 'st'));
+  assert.deepEqual(convertProject(again.project, 'st'), convertProject(stack.project, 'st'));
 });
 
 test('network_mode: a global member runs only where its owner does', () => {

@@ -6,8 +6,8 @@ import { formatRoute } from '../../model/route/syntax.js';
 import { describeDifference } from '../../model/words/differences.js';
 import { makeSecret, makeService } from '../../proto/objects.js';
 import type { Secret, Service } from '../../proto/types.js';
-import { convert } from '../convert/convert.js';
-import { plan, withIds } from '../plan/plan.js';
+import { convertProject } from '../convert/convert.js';
+import { computePlan, withIds } from '../plan/plan.js';
 import { renderConfig } from '../render.js';
 import { loadFiles, refusal, serviceSpec, web, type Files } from '../testing/files.js';
 
@@ -80,10 +80,10 @@ test('x-route: a plan sees no difference in what the managers have stored, and a
   const secrets: Secret[] = [];
   let services: Service[] = [];
   const deployWith = (pem: string): string[] => {
-    const wanted = convert(load(text, { 'site.pem': pem }).project, 'st');
+    const wanted = convertProject(load(text, { 'site.pem': pem }).project, 'st');
     const sameSecrets = new Set(secrets.filter(({ spec }) => spec.data.toString() === pem).map(({ id }) => id));
     const none = { networks: [], configs: [], tasks: [], images: new Map(), prune: true };
-    const { operations } = plan({ stack: 'st', wanted, services, secrets, sameSecrets, ...none });
+    const { operations } = computePlan({ stack: 'st', wanted, services, secrets, sameSecrets, ...none });
     for (const one of operations) {
       if (one.kind === 'secret' && one.action === 'create') secrets.push(makeSecret({ id: one.name, spec: one.spec }));
       if (one.kind === 'service' && one.spec)

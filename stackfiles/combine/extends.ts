@@ -4,31 +4,31 @@
  */
 import { isAbsolute, join } from 'node:path';
 import { limits } from '../../lib/limits.js';
-import { remoteFile } from '../variables/env-files.js';
+import { findRemoteFileProblem } from '../variables/env-files.js';
 import { mergeServices } from './merge.js';
 import type { MapNode, StackNode } from '../yaml/parse.js';
-import type { Problems } from '../problems.js';
-import { missing, text, type ReadContext } from '../schema/read.js';
+import type { ProblemCollector } from '../problems.js';
+import { reportMissing, text, type ReadContext } from '../schema/read.js';
 import { extendsKeys } from '../schema/reuse.js';
 
 /** Returns the resolver for another file. If that cannot be read, reports a problem at `node` and returns undefined. */
-export type OpenServices = (path: string, node: StackNode) => Extender | undefined;
+export type OpenExtendedFile = (path: string, node: StackNode) => ExtendsResolver | undefined;
 
 /** Resolves `extends` for the services of one file. */
-export class Extender {
+export class ExtendsResolver {
   readonly #services: MapNode;
   readonly #file: string;
-  readonly #here: string;
-  readonly #open: OpenServices;
+  readonly #displayName: string;
+  readonly #openFile: OpenExtendedFile;
   readonly #context: ReadContext;
-  readonly #problems: Problems;
+  readonly #problems: ProblemCollector;
 
   /** `displayName`: what messages call the file or YAML document that defines `services`. */
-  constructor(services: MapNode, file: string, here: string, open: OpenServices, context: ReadContext) {
+  constructor(services: MapNode, file: string, displayName: string, openFile: OpenExtendedFile, context: ReadContext) {
     this.#services = services;
     this.#file = file;
-    this.#here = here;
-    this.#open = open;
+    this.#displayName = displayName;
+    this.#openFile = openFile;
     this.#context = context;
     this.#problems = context.problems;
   }
@@ -40,51 +40,53 @@ export class Extender {
   /**
    * Returns the service merged with everything that it extends. `chain`: the services that led here, to detect cycles.
    */
-  service(name: string, chain: readonly string[] = []): StackNode | undefined {
+  resolveService(name: string, chain: readonly string[] = []): StackNode | undefined {
     const node = this.#services.entries.get(name)?.value;
-    const written = node?.kind === 'map' ? node.entries.get('extends')?.value : undefined;
-    if (node?.kind !== 'map' || !written) return node;
+    const extendsNode = node?.kind === 'map' ? node.entries.get('extends')?.value : undefined;
+    if (node?.kind !== 'map' || !extendsNode) return node;
     const entries = new Map(node.entries);
     entries.delete('extends');
-    const own: MapNode = { ...node, entries };
-    const step = `${name} of ${this.#file}`;
-    if (chain.includes(step)) {
-      const round = [...chain.slice(chain.indexOf(step)), step].join(' > ');
-      this.#problems.add('CYCLE', written.at, `${written.path}: the service extends itself: ${round}`);
-      return own;
+    const ownKeys: MapNode = { ...node, entries };
+    const link = `${name} of ${this.#file}`;
+    if (chain.includes(link)) {
+      const cycle = [...chain.slice(chain.indexOf(link)), link].join(' > ');
+      this.#problems.add('CYCLE', extendsNode.at, `${extendsNode.path}: the service extends itself: ${cycle}`);
+      return ownKeys;
     }
     if (chain.length >= limits.stack_file_depth_max) {
       this.#problems.add(
         'LIMIT',
-        written.at,
-        `${written.path}: more than ${limits.stack_file_depth_max} services in a row`,
+        extendsNode.at,
+        `${extendsNode.path}: more than ${limits.stack_file_depth_max} services in a row`,
       );
-      return own;
+      return ownKeys;
     }
-    const base = written.tag === 'reset' ? undefined : this.#base(written, [...chain, step]);
-    return base ? mergeServices(base, own) : own;
+    const base = extendsNode.tag === 'reset' ? undefined : this.#resolveBase(extendsNode, [...chain, link]);
+    return base ? mergeServices(base, ownKeys) : ownKeys;
   }
 
-  #base(written: StackNode, chain: readonly string[]): MapNode | undefined {
+  #resolveBase(extendsNode: StackNode, chain: readonly string[]): MapNode | undefined {
     const { service, file } =
-      written.kind === 'map'
-        ? (extendsKeys(written, this.#context) ?? {})
-        : { service: text(written, this.#context), file: undefined };
+      extendsNode.kind === 'map'
+        ? (extendsKeys(extendsNode, this.#context) ?? {})
+        : { service: text(extendsNode, this.#context), file: undefined };
     if (service === undefined) {
-      return written.kind === 'map'
-        ? missing(written, this.#context, ['service'], '"service" must be given')
+      return extendsNode.kind === 'map'
+        ? reportMissing(extendsNode, this.#context, ['service'], '"service" must be given')
         : undefined;
     }
-    const remote = file === undefined ? undefined : remoteFile(file, written.origin.folder, this.#context);
-    if (remote !== undefined) return this.#problems.add('FILE', written.at, `${written.path}: ${remote}`);
-    const path = file === undefined || isAbsolute(file) ? file : join(written.origin.folder, file);
-    const services = path === undefined ? this : this.#open(path, written);
-    if (!services) return undefined;
-    if (!services.has(service)) {
-      const message = `${written.path}: there is no service "${service}" in ${file ?? this.#here}`;
-      return this.#problems.add('REFERENCE', written.at, message);
+    const remoteError =
+      file === undefined ? undefined : findRemoteFileProblem(file, extendsNode.origin.folder, this.#context);
+    if (remoteError !== undefined)
+      return this.#problems.add('FILE', extendsNode.at, `${extendsNode.path}: ${remoteError}`);
+    const path = file === undefined || isAbsolute(file) ? file : join(extendsNode.origin.folder, file);
+    const resolver = path === undefined ? this : this.#openFile(path, extendsNode);
+    if (!resolver) return undefined;
+    if (!resolver.has(service)) {
+      const message = `${extendsNode.path}: there is no service "${service}" in ${file ?? this.#displayName}`;
+      return this.#problems.add('REFERENCE', extendsNode.at, message);
     }
-    const base = services.service(service, chain);
+    const base = resolver.resolveService(service, chain);
     return base?.kind === 'map' ? base : undefined;
   }
 }

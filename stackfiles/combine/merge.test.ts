@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { convert } from '../convert/convert.js';
+import { convertProject } from '../convert/convert.js';
 import { StackFileError } from '../problems.js';
 import { loadFiles, refusal, web } from '../testing/files.js';
 
@@ -246,7 +246,7 @@ test('merge: property: merged files are either read or refused with a position',
     fc.property(file, file, file, (a, b, c) => {
       try {
         const loaded = loadFiles({ 'a.yml': a, 'b.yml': b, 'c.yml': c }, { names: ['a.yml', 'b.yml', 'c.yml'] });
-        convert(loaded.project, 'st').services.map(makeServiceSpec);
+        convertProject(loaded.project, 'st').services.map(makeServiceSpec);
       } catch (error) {
         assert.ok(error instanceof StackFileError, String(error));
         for (const { line, column } of error.problems) assert.ok(line > 0 && column > 0);

@@ -1,6 +1,6 @@
 /** Selects the parts of a stack that its active profiles need (Compose Specification, "profiles"). */
 import { hasCode } from '../../lib/errors.js';
-import { splitRoute } from '../../model/route/syntax.js';
+import { parseShortForm } from '../../model/route/syntax.js';
 import type { MapEntry, MapNode, StackNode } from '../yaml/parse.js';
 
 /**
@@ -8,29 +8,33 @@ import type { MapEntry, MapNode, StackNode } from '../yaml/parse.js';
  * parts may need files and keys that only `docker compose` supports.
  */
 export function withProfiles(tree: MapNode, active: ReadonlySet<string>): MapNode {
-  const services = [...entriesOf(tree, 'services')];
+  const services = [...getEntries(tree, 'services')];
   const inactive = new Set(services.filter(([, { value }]) => !isActive(value, active)).map(([key]) => key));
   if (inactive.size === 0) return tree;
-  const unneeded = (kind: 'secrets' | 'configs'): ReadonlySet<string> => {
-    const needed = new Set(services.flatMap(([key, { value }]) => (inactive.has(key) ? [] : granted(value, kind))));
-    const others = services.flatMap(([key, { value }]) => (inactive.has(key) ? granted(value, kind) : []));
-    return new Set(others.filter((name) => !needed.has(name)));
+  const findUnneeded = (kind: 'secrets' | 'configs'): ReadonlySet<string> => {
+    const needed = new Set(
+      services.flatMap(([key, { value }]) => (inactive.has(key) ? [] : listGrantedNames(value, kind))),
+    );
+    const usedByInactive = services.flatMap(([key, { value }]) =>
+      inactive.has(key) ? listGrantedNames(value, kind) : [],
+    );
+    return new Set(usedByInactive.filter((name) => !needed.has(name)));
   };
   const entries = new Map(tree.entries);
   for (const [section, names] of [
     ['services', inactive],
-    ['secrets', unneeded('secrets')],
-    ['configs', unneeded('configs')],
+    ['secrets', findUnneeded('secrets')],
+    ['configs', findUnneeded('configs')],
   ] as const) {
     const entry = entries.get(section);
     if (entry?.value.kind !== 'map') continue;
-    const rest = [...entry.value.entries].filter(([key]) => !names.has(key));
-    entries.set(section, { ...entry, value: { ...entry.value, entries: new Map(rest) } });
+    const remaining = [...entry.value.entries].filter(([key]) => !names.has(key));
+    entries.set(section, { ...entry, value: { ...entry.value, entries: new Map(remaining) } });
   }
   return { ...tree, entries };
 }
 
-function entriesOf(node: StackNode, key: string): ReadonlyMap<string, MapEntry> {
+function getEntries(node: StackNode, key: string): ReadonlyMap<string, MapEntry> {
   const value = node.kind === 'map' ? node.entries.get(key)?.value : undefined;
   return value?.kind === 'map' ? value.entries : new Map<string, MapEntry>();
 }
@@ -40,7 +44,7 @@ function entriesOf(node: StackNode, key: string): ReadonlyMap<string, MapEntry> 
  * may match any profile.
  */
 function isActive(service: StackNode, active: ReadonlySet<string>): boolean {
-  const profiles = itemsOf(service, 'profiles');
+  const profiles = getItems(service, 'profiles');
   if (profiles.length === 0 || active.has('*')) return true;
   // Items that are not text are refused later, when they are read.
   return profiles.some((item) => {
@@ -49,18 +53,18 @@ function isActive(service: StackNode, active: ReadonlySet<string>): boolean {
   });
 }
 
-function itemsOf(service: StackNode, key: string): readonly StackNode[] {
+function getItems(service: StackNode, key: string): readonly StackNode[] {
   const value = service.kind === 'map' ? service.entries.get(key)?.value : undefined;
   return value?.kind === 'list' ? value.items : [];
 }
 
 /** Returns the names of the secrets or configs that a service uses, in either form. */
-function granted(service: StackNode, kind: 'secrets' | 'configs'): string[] {
-  const mounted = itemsOf(service, kind).flatMap((item) => {
+function listGrantedNames(service: StackNode, kind: 'secrets' | 'configs'): string[] {
+  const mounted = getItems(service, kind).flatMap((item) => {
     const source = item.kind === 'map' ? item.entries.get('source')?.value : item;
     return source?.kind === 'scalar' ? [String(source.value)] : [];
   });
-  const routes = kind === 'secrets' ? entriesOf(service, 'deploy').get('x-route')?.value : undefined;
+  const routes = kind === 'secrets' ? getEntries(service, 'deploy').get('x-route')?.value : undefined;
   return routes ? [...mounted, ...listRouteSecrets(routes)] : mounted;
 }
 
@@ -72,7 +76,7 @@ function listRouteSecrets(node: StackNode): string[] {
     return values.flatMap((value) => (value?.kind === 'scalar' ? [String(value.value)] : []));
   }
   try {
-    const { certificate, users } = splitRoute(String(node.value));
+    const { certificate, users } = parseShortForm(String(node.value));
     return [certificate, users].flatMap((name) => name ?? []);
   } catch (error) {
     if (hasCode(error, 'INVALID_ROUTE')) return []; // reported later, when the route is read

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { convert } from '../convert/convert.js';
+import { convertProject } from '../convert/convert.js';
 import type { LoadedStack } from '../load.js';
 import { renderConfig } from '../render.js';
 import { loadFiles, refusal, serviceSpec } from '../testing/files.js';
@@ -52,7 +52,7 @@ test('volumes_from: an anonymous volume of the source gets a name, and stack con
   assert.deepEqual(mountsOf(stack, 'cron'), shared);
   assert.deepEqual(mountsOf(stack, 'web'), [':/cache', ...shared]);
   const again = loadFiles({ 'a.yml': renderConfig(stack.project) });
-  assert.deepEqual(convert(again.project, 'st'), convert(stack.project, 'st'));
+  assert.deepEqual(convertProject(again.project, 'st'), convertProject(stack.project, 'st'));
 });
 
 test('volumes_from: what cannot be shared is refused with its place', () => {

@@ -3,7 +3,7 @@
  * service gets these names as additional aliases, but only in the networks that its stack creates. In other networks,
  * another stack may use the same name.
  */
-import { isAlias } from '../../model/service/names-and-paths.js';
+import { isValidAlias } from '../../model/service/names-and-paths.js';
 import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
 
@@ -11,25 +11,25 @@ import type { ServiceConfig } from '../schema/service.js';
  * Returns the additional DNS names of each service, by service key. A name that another service has as its key or alias
  * is left to that service. A name that two services claim is given to neither.
  */
-export function otherNames({ services }: Project): ReadonlyMap<string, readonly string[]> {
-  const taken = new Set(Object.entries(services).flatMap(([key, service]) => [key, ...aliasesOf(service)]));
+export function computeExtraAliases({ services }: Project): ReadonlyMap<string, readonly string[]> {
+  const taken = new Set(Object.entries(services).flatMap(([key, service]) => [key, ...listAliases(service)]));
   const owners = new Map<string, Set<string>>();
-  const add = (name: unknown, key: string): void => {
-    if (typeof name === 'string' && isAlias(name) && !taken.has(name))
+  const claim = (name: unknown, key: string): void => {
+    if (typeof name === 'string' && isValidAlias(name) && !taken.has(name))
       owners.set(name, (owners.get(name) ?? new Set()).add(key));
   };
-  for (const [key, { container_name: name }] of Object.entries(services)) add(name, key);
+  for (const [key, { container_name: name }] of Object.entries(services)) claim(name, key);
   for (const { links } of Object.values(services)) {
     for (const link of Array.isArray(links) ? links : []) {
       const [key = '', alias] = String(link).split(':');
-      if (Object.hasOwn(services, key)) add(alias, key);
+      if (Object.hasOwn(services, key)) claim(alias, key);
     }
   }
   const names = new Map<string, string[]>();
-  for (const [name, [key = '', other]] of owners)
-    if (other === undefined) names.set(key, [...(names.get(key) ?? []), name]);
+  for (const [name, [key = '', secondOwner]] of owners)
+    if (secondOwner === undefined) names.set(key, [...(names.get(key) ?? []), name]);
   return names;
 }
 
-const aliasesOf = ({ networks = {} }: ServiceConfig): string[] =>
+const listAliases = ({ networks = {} }: ServiceConfig): string[] =>
   Object.values(networks).flatMap((network) => network?.aliases ?? []);

@@ -1,5 +1,5 @@
 /** Converts the container part of a service: what runs in each of its tasks. */
-import { capabilityName } from '../../model/service/capabilities.js';
+import { normalizeCapability } from '../../model/service/capabilities.js';
 import { withTag } from '../../model/image/reference.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { DeviceRequestInput } from '../../proto/gen/swarm/v1/DeviceRequest.js';
@@ -39,7 +39,7 @@ export function convertContainer(service: ServiceConfig, project: Project, stack
     ...(service.stop_grace_period !== undefined && { stop_grace_period: service.stop_grace_period }),
     healthcheck: convertHealthcheck(service.healthcheck),
     ...(service.init !== undefined && { init: service.init }),
-    hosts: (service.extra_hosts ?? []).map(hostsLine),
+    hosts: (service.extra_hosts ?? []).map(toHostsLine),
     dns_config: convertDns(service),
     secrets: convertSecretGrants(service.secrets ?? [], project, stack),
     configs: convertConfigGrants(service.configs ?? [], project, stack),
@@ -48,7 +48,7 @@ export function convertContainer(service: ServiceConfig, project: Project, stack
     ulimits: convertUlimits(service.ulimits),
     oom_score_adj: service.oom_score_adj ?? 0,
     privileges: convertPrivileges(service.security_opt, project),
-    ...convertReach(service),
+    ...convertRunOptions(service),
   };
 }
 
@@ -60,7 +60,7 @@ export const convertEntrypoint = ({ entrypoint }: ServiceConfig): string[] =>
   entrypoint?.length === 0 ? [''] : (entrypoint ?? []);
 
 /** Converts options of `docker run` that Docker's services do not have. */
-function convertReach(service: ServiceConfig): ContainerSpecInput {
+function convertRunOptions(service: ServiceConfig): ContainerSpecInput {
   return {
     privileged: service.privileged ?? false,
     devices: (service.devices ?? []).map((spec) => {
@@ -107,7 +107,7 @@ function convertHealthcheck(healthcheck: ServiceConfig['healthcheck']): HealthCo
 }
 
 /** Converts "host:address" to a line of hosts(5). */
-function hostsLine(pair: string): string {
+function toHostsLine(pair: string): string {
   const colon = pair.indexOf(':');
   return `${pair.slice(colon + 1)} ${pair.slice(0, colon)}`;
 }
@@ -122,14 +122,14 @@ function convertDns({ dns = [], dns_search = [], dns_opt = [] }: ServiceConfig):
  * EffectiveCapAddCapDrop).
  */
 function convertCapabilities({ cap_add = [], cap_drop = [] }: ServiceConfig) {
-  const effective = (names: readonly string[]): Set<string> => {
-    const all = new Set(names.map(capabilityName).filter((name) => name !== 'RESET'));
-    return all.has('ALL') ? new Set(['ALL']) : all;
+  const normalize = (names: readonly string[]): Set<string> => {
+    const normalized = new Set(names.map(normalizeCapability).filter((name) => name !== 'RESET'));
+    return normalized.has('ALL') ? new Set(['ALL']) : normalized;
   };
-  const added = effective(cap_add);
+  const added = normalize(cap_add);
   return {
     capability_add: [...added].sort(),
-    capability_drop: [...effective(cap_drop)].filter((name) => !added.has(name)).sort(),
+    capability_drop: [...normalize(cap_drop)].filter((name) => !added.has(name)).sort(),
   };
 }
 
@@ -142,10 +142,10 @@ function convertUlimits(ulimits: ServiceConfig['ulimits'] = {}): UlimitInput[] {
 function convertDeviceRequest(request: DeviceRequest): DeviceRequestInput {
   const { driver = '', count, device_ids = [], capabilities, options = {} } = request;
   // Without `count` and `device_ids`, the request means all matching devices (Compose Deploy Specification, devices).
-  const all = count === 'all' || (count === undefined && device_ids.length === 0);
+  const wantsAll = count === 'all' || (count === undefined && device_ids.length === 0);
   return {
     driver,
-    count: all ? -1 : Number(count ?? 0),
+    count: wantsAll ? -1 : Number(count ?? 0),
     device_ids,
     capabilities: [{ values: capabilities }],
     options,
@@ -155,8 +155,8 @@ function convertDeviceRequest(request: DeviceRequest): DeviceRequestInput {
 function convertPrivileges(options: readonly string[] = [], { source }: Project): PrivilegesInput | null {
   if (options.length === 0) return null;
   const privileges: PrivilegesInput = {};
-  for (const written of options) {
-    const option = parseSecurityOption(written);
+  for (const optionText of options) {
+    const option = parseSecurityOption(optionText);
     assert(!('error' in option), 'a project holds only security options that were read before');
     switch (option.kind) {
       case 'no-new-privileges':
@@ -172,7 +172,7 @@ function convertPrivileges(options: readonly string[] = [], { source }: Project)
         };
         break;
       case 'seccomp':
-        privileges.seccomp = convertSeccomp(option.profile, source.profiles);
+        privileges.seccomp = convertSeccomp(option.profile, source.seccompProfiles);
         break;
     }
   }

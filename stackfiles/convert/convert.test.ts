@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../../proto/objects.js';
-import { convert } from './convert.js';
+import { convertProject } from './convert.js';
 import { loadStack } from '../load.js';
 
 function specs(text: string) {
   const readFile = (path: string): string => assert.fail(`nothing was to be read: ${path}`);
   const { project } = loadStack({ files: [{ name: 's.yml', text }], env: {}, workingDir: '/w', readFile });
-  return convert(project, 'st').services.map(makeServiceSpec);
+  return convertProject(project, 'st').services.map(makeServiceSpec);
 }
 function spec(keys: string, top = '') {
   const [only] = specs(`services: {web: {image: b, ${keys}}}\n${top}`);

@@ -1,5 +1,5 @@
 /** Converts a project to specifications for the cluster, as docker/cli's cli/compose/convert does. */
-import { ROLLOUTS, type RolloutField } from '../../model/disruption/default-order.js';
+import { ROLLOUT_FIELDS, type RolloutField } from '../../model/disruption/default-order.js';
 import type { AutoscaleInput } from '../../proto/gen/swarm/v1/Autoscale.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
@@ -13,19 +13,19 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import type { UpdateConfigInput } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import { convertContainer } from './container.js';
-import { otherNames } from './container-names.js';
-import { convertAttachments, convertNetworks, meshlessNetwork, type ServiceNames } from './networks.js';
+import { computeExtraAliases } from './container-names.js';
+import { convertAttachments, convertNetworks, findHostOrNoneNetwork, type ServiceNames } from './networks.js';
 import { convertConfigs, convertSecrets } from './objects.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
 import type { Project } from '../project.js';
 import { convertReady } from './ready.js';
 import { convertRoutes } from './routes.js';
-import { ownerOfJob, withPreDeploy } from './pre-deploy.js';
-import { servicesThatRunOnce } from './runs-once.js';
-import { convertStackBackup, inferredBackups, withStackDefaults } from './stack-backup.js';
+import { findPreDeployOwner, withPreDeploy } from './pre-deploy.js';
+import { findRunOnceServices } from './runs-once.js';
+import { convertStackBackup, listInferredBackupVolumes, withStackDefaults } from './stack-backup.js';
 import { withStoredVariables } from './variables.js';
 import { convertVolumePolicies } from './volume-policies.js';
-import { networkOwnerOf } from '../schema/networks.js';
+import { getNetworkOwnerKey } from '../schema/networks.js';
 import type { ServiceConfig } from '../schema/service.js';
 import type { StackSpecs } from '../stack-specs.js';
 import { parseCpus } from '../../lib/units.js';
@@ -35,30 +35,30 @@ export { STACK_IMAGE_LABEL, STACK_LABEL };
 /**
  * Returns the specifications of the stack. Throws a StackFileError if the content of a secret or config cannot be read.
  */
-export function convert(written: Project, stack: string): StackSpecs {
-  const project = withStackDefaults(written);
-  const once = servicesThatRunOnce(project);
-  const names = otherNames(project);
-  const orders = chosenOrders(project, stack);
+export function convertProject(original: Project, stack: string): StackSpecs {
+  const project = withStackDefaults(original);
+  const runOnceKeys = findRunOnceServices(project);
+  const extraAliases = computeExtraAliases(project);
+  const explicitOrders = listExplicitOrders(project, stack);
   const [secrets, configs] = [convertSecrets(project, stack), convertConfigs(project, stack)];
   const { gaps } = project.source.uses;
   const plainValues = project.source.stored.listPlainValues();
-  const retried = [...once].filter((key) => project.services[key]?.restart === undefined);
+  const defaultRestartKeys = [...runOnceKeys].filter((key) => project.services[key]?.restart === undefined);
   return {
-    ...(retried.length > 0 && { retriedMigrations: retried.map((key) => `${stack}_${key}`) }),
+    ...(defaultRestartKeys.length > 0 && { retriedMigrations: defaultRestartKeys.map((key) => `${stack}_${key}`) }),
     services: Object.entries(project.services).flatMap(([key, service]) => {
-      const spec = convertService(service, { key, otherNames: names.get(key) }, project, stack);
-      const whole = once.has(key) ? runningOnce(spec, service) : spec;
-      const specs = service['x-pre-deploy'] ? withPreDeploy(whole, service['x-pre-deploy']) : [whole];
-      return specs.map((each) => withStoredVariables(each, key, project, [...secrets, ...configs]));
+      const spec = convertService(service, { key, extraAliases: extraAliases.get(key) }, project, stack);
+      const finalSpec = runOnceKeys.has(key) ? withRunOncePolicy(spec, service) : spec;
+      const specs = service['x-pre-deploy'] ? withPreDeploy(finalSpec, service['x-pre-deploy']) : [finalSpec];
+      return specs.map((serviceSpec) => withStoredVariables(serviceSpec, key, project, [...secrets, ...configs]));
     }),
     networks: convertNetworks(project, stack),
     secrets,
     configs,
     ...(plainValues.size > 0 && { plainValues }),
     ...(gaps.length > 0 && { gaps }),
-    ...(written.backup && { inferredBackups: inferredBackups(written, stack) }),
-    ...(orders.length > 0 && { chosenOrders: Object.fromEntries(orders) }),
+    ...(original.backup && { inferredBackups: listInferredBackupVolumes(original, stack) }),
+    ...(explicitOrders.length > 0 && { chosenOrders: Object.fromEntries(explicitOrders) }),
   };
 }
 
@@ -66,14 +66,14 @@ export function convert(written: Project, stack: string): StackSpecs {
  * Lists, by service name, which of `update_config` and `rollback_config` set an `order`. Defaults must not override
  * these.
  */
-function chosenOrders({ services }: Project, stack: string): [name: string, chosen: RolloutField[]][] {
+function listExplicitOrders({ services }: Project, stack: string): [name: string, chosen: RolloutField[]][] {
   return Object.entries(services).flatMap(([key, { deploy }]) => {
-    const chosen = ROLLOUTS.filter((which) => deploy?.[which]?.order !== undefined);
-    return chosen.length > 0 ? [[`${stack}_${key}`, chosen]] : [];
+    const explicit = ROLLOUT_FIELDS.filter((field) => deploy?.[field]?.order !== undefined);
+    return explicit.length > 0 ? [[`${stack}_${key}`, explicit]] : [];
   });
 }
 
-type Deploy = NonNullable<ServiceConfig['deploy']>;
+type DeployConfig = NonNullable<ServiceConfig['deploy']>;
 
 function convertService(
   service: ServiceConfig,
@@ -82,9 +82,9 @@ function convertService(
   stack: string,
 ): ServiceSpecInput {
   const deploy = service.deploy ?? {};
-  const owner = networkOwnerOf(service);
-  const isMeshless = meshlessNetwork(service, project) !== undefined;
-  const ports = service.ports?.filter(({ mode }) => !isMeshless || mode === 'host');
+  const owner = getNetworkOwnerKey(service);
+  const bypassesMesh = findHostOrNoneNetwork(service, project) !== undefined;
+  const ports = service.ports?.filter(({ mode }) => !bypassesMesh || mode === 'host');
   return {
     name: `${stack}_${names.key}`,
     labels: { ...deploy.labels, [STACK_LABEL]: stack, [STACK_IMAGE_LABEL]: service.image ?? '' },
@@ -94,7 +94,7 @@ function convertService(
       ...(owner !== undefined && { network_owner: `${stack}_${owner}` }),
     },
     mode: convertMode(deploy.mode, deploy.replicas ?? service.scale),
-    update_config: convertUpdate(deploy.update_config, isUnwatched(deploy)),
+    update_config: convertUpdate(deploy.update_config, isAutoUpdated(deploy)),
     rollback_config: convertUpdate(deploy.rollback_config),
     endpoint_spec: { mode: deploy.endpoint_mode ?? 'vip', ports: convertPorts(ports) },
     depends_on: convertDependencies(service, project, stack),
@@ -112,9 +112,9 @@ function convertService(
   };
 }
 
-function convertCanary(wanted: Deploy['x-canary']): CanaryInput | null {
-  if (!wanted) return null;
-  const { tasks = 1, traffic, promote = 'manual' } = wanted;
+function convertCanary(config: DeployConfig['x-canary']): CanaryInput | null {
+  if (!config) return null;
+  const { tasks = 1, traffic, promote = 'manual' } = config;
   return {
     tasks: tasks === 'all' ? 0 : tasks,
     ...(traffic !== undefined && { traffic }),
@@ -122,20 +122,20 @@ function convertCanary(wanted: Deploy['x-canary']): CanaryInput | null {
   };
 }
 
-function convertQuorum(wanted: Deploy['x-quorum']): QuorumInput | null {
-  if (wanted === undefined) return null;
-  return wanted === false ? { disabled: true } : { group: wanted };
+function convertQuorum(config: DeployConfig['x-quorum']): QuorumInput | null {
+  if (config === undefined) return null;
+  return config === false ? { disabled: true } : { group: config };
 }
 
-function convertAutoscale(wanted: Deploy['x-autoscale']): AutoscaleInput | null {
-  return wanted ? { min: wanted.min, max: wanted.max, cpu_percent: wanted.cpu } : null;
+function convertAutoscale(config: DeployConfig['x-autoscale']): AutoscaleInput | null {
+  return config ? { min: config.min, max: config.max, cpu_percent: config.cpu } : null;
 }
 
 /**
  * For a service that runs once, such as a migration: restarts its task only if it fails. `restart: "no"` prevents even
- * that, and so do the defaults of newer clusters (deploy/defaults.ts).
+ * that, and so do the defaults of newer clusters (client/stack/defaults.ts).
  */
-function runningOnce(spec: ServiceSpecInput, { restart }: ServiceConfig): ServiceSpecInput {
+function withRunOncePolicy(spec: ServiceSpecInput, { restart }: ServiceConfig): ServiceSpecInput {
   const restart_policy = { condition: restart === 'no' ? 'none' : 'on_failure' } as const;
   return { ...spec, task_template: { ...spec.task_template, restart_policy } };
 }
@@ -152,7 +152,7 @@ function convertPorts(ports: ServiceConfig['ports'] = []): PortConfigInput[] {
   return converted.sort((a, b) => a.published_port - b.published_port);
 }
 
-function convertTask(service: ServiceConfig, deploy: Deploy, project: Project, stack: string): TaskSpecInput {
+function convertTask(service: ServiceConfig, deploy: DeployConfig, project: Project, stack: string): TaskSpecInput {
   const { constraints = [], preferences = [], max_replicas_per_node = 0 } = deploy.placement ?? {};
   const [os = '', architecture = ''] = service.platform?.split('/') ?? [];
   return {
@@ -171,7 +171,7 @@ function convertTask(service: ServiceConfig, deploy: Deploy, project: Project, s
 }
 
 /** If the file sets no number of replicas, a service or job keeps its current scale (see `StackSpecs`). */
-function convertMode(mode: Deploy['mode'] = 'replicated', replicas: number | undefined): ServiceModeInput {
+function convertMode(mode: DeployConfig['mode'] = 'replicated', replicas: number | undefined): ServiceModeInput {
   switch (mode) {
     case 'replicated':
       return { replicated: replicas === undefined ? {} : { replicas } };
@@ -190,23 +190,23 @@ function convertMode(mode: Deploy['mode'] = 'replicated', replicas: number | und
  * Whether the service updates itself automatically. Nobody watches such an update, so by default it is rolled back if
  * it fails.
  */
-const isUnwatched = ({ mode, 'x-auto-update': schedule = '' }: Deploy): boolean =>
+const isAutoUpdated = ({ mode, 'x-auto-update': schedule = '' }: DeployConfig): boolean =>
   schedule !== '' && mode !== 'replicated-job' && mode !== 'global-job';
 
-function convertUpdate(given: Deploy['update_config'], isUnwatched = false): UpdateConfigInput | null {
-  const config = given ?? (isUnwatched ? {} : undefined);
+function convertUpdate(explicit: DeployConfig['update_config'], rollsBackByDefault = false): UpdateConfigInput | null {
+  const config = explicit ?? (rollsBackByDefault ? {} : undefined);
   if (!config) return null;
   return {
     parallelism: config.parallelism ?? 1,
     delay: config.delay ?? 0,
-    failure_action: config.failure_action ?? (isUnwatched ? 'rollback' : 'pause'),
+    failure_action: config.failure_action ?? (rollsBackByDefault ? 'rollback' : 'pause'),
     monitor: config.monitor ?? 0,
     max_failure_ratio: config.max_failure_ratio ?? 0,
     order: config.order === 'start-first' ? 'start_first' : 'stop_first',
   };
 }
 
-const conditions = {
+const DEPENDENCY_CONDITIONS = {
   service_started: 'started',
   service_healthy: 'healthy',
   service_completed_successfully: 'completed',
@@ -224,7 +224,8 @@ function convertDependencies(
   return Object.entries(depends_on)
     .map(([key, { condition, required }]) => ({
       service: `${stack}_${key}`,
-      condition: ownerOfJob(services, key) === undefined ? conditions[condition] : ('completed' as const),
+      condition:
+        findPreDeployOwner(services, key) === undefined ? DEPENDENCY_CONDITIONS[condition] : ('completed' as const),
       required,
     }))
     .sort((a, b) => (a.service < b.service ? -1 : 1));
@@ -235,18 +236,19 @@ function convertResources(service: ServiceConfig): ResourceRequirementsInput {
   const { limits, reservations } = service.deploy?.resources ?? {};
   const { memswap_limit: memoryAndSwap, mem_swappiness } = service;
   const memory = limits?.memory ?? service.mem_limit;
-  const limited = limits ?? ownKeys({ cpus: service.cpus, memory: service.mem_limit, pids: service.pids_limit });
-  const reserved = reservations ?? ownKeys({ memory: service.mem_reservation });
+  const hasLimits =
+    limits ?? unlessAllUndefined({ cpus: service.cpus, memory: service.mem_limit, pids: service.pids_limit });
+  const hasReservations = reservations ?? unlessAllUndefined({ memory: service.mem_reservation });
   return {
-    limits: limited
+    limits: hasLimits
       ? {
-          ...resources(limits?.cpus ?? service.cpus, memory),
+          ...toResources(limits?.cpus ?? service.cpus, memory),
           pids: limits?.pids ?? service.pids_limit ?? 0,
         }
       : null,
-    reservations: reserved
+    reservations: hasReservations
       ? {
-          ...resources(reservations?.cpus, reservations?.memory ?? service.mem_reservation),
+          ...toResources(reservations?.cpus, reservations?.memory ?? service.mem_reservation),
           generic_resources: (reservations?.generic_resources ?? []).map(({ discrete_resource_spec }) => ({
             discrete_resource_spec: {
               kind: discrete_resource_spec?.kind ?? '',
@@ -260,23 +262,23 @@ function convertResources(service: ServiceConfig): ResourceRequirementsInput {
   };
 }
 
-function ownKeys(keys: Record<string, unknown>): object | undefined {
+function unlessAllUndefined(keys: Record<string, unknown>): object | undefined {
   return Object.values(keys).some((value) => value !== undefined) ? keys : undefined;
 }
 
-function resources(cpus: string | undefined, memory = 0): ResourcesInput {
+function toResources(cpus: string | undefined, memory = 0): ResourcesInput {
   return { nano_cpus: cpus === undefined ? 0 : (parseCpus(cpus) ?? 0), memory_bytes: memory };
 }
 
 /** `restart` is the older key. It only applies without `deploy.restart_policy`. */
 function convertRestart(
   restart: string | undefined,
-  { restart_policy: policy, mode }: Deploy,
+  { restart_policy: policy, mode }: DeployConfig,
 ): RestartPolicyInput | null {
   if (policy) {
     const { condition, delay, max_attempts = 0, window } = policy;
-    const rest = { max_attempts, ...(window !== undefined && { window }), ...(delay !== undefined && { delay }) };
-    return { condition: condition === 'on-failure' ? 'on_failure' : (condition ?? 'any'), ...rest };
+    const common = { max_attempts, ...(window !== undefined && { window }), ...(delay !== undefined && { delay }) };
+    return { condition: condition === 'on-failure' ? 'on_failure' : (condition ?? 'any'), ...common };
   }
   if (restart === undefined) return null;
   // With "no", a task that exits with 0 is not restarted, like that of a job. A server that crashes is restarted

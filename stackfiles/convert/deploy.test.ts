@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { convert } from './convert.js';
+import { convertProject } from './convert.js';
 import { loadFiles, refusal, serviceSpec, web } from '../testing/files.js';
 
 const load = (keys: string, top = '') => loadFiles({ 'a.yml': web(keys, top) });
 const spec = (keys: string, top = '') => serviceSpec(load(keys, top));
 
 test('deploy: without replicas in the file, the specification has none', () => {
-  const mode = (keys: string) => convert(load(keys).project, 'st').services[0]?.mode;
+  const mode = (keys: string) => convertProject(load(keys).project, 'st').services[0]?.mode;
   assert.deepEqual(mode('user: a'), { replicated: {} });
   assert.deepEqual(mode('deploy: {replicas: 0}'), { replicated: { replicas: 0 } });
   assert.deepEqual(mode('scale: 3'), { replicated: { replicas: 3 } });

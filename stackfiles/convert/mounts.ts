@@ -18,7 +18,7 @@ export function convertMounts(
   return [...volumes.map((mount) => convertMount(mount, project, stack)), ...tmpfs.map(convertTmpfs)];
 }
 
-export const volumeName = (key: string, { volumes }: Project, stack: string): string =>
+export const getClusterVolumeName = (key: string, { volumes }: Project, stack: string): string =>
   volumes[key]?.name ?? `${stack}_${key}`;
 
 function convertMount(mount: MountConfig, project: Project, stack: string): MountInput {
@@ -29,13 +29,16 @@ function convertMount(mount: MountConfig, project: Project, stack: string): Moun
     const { size = 0, mode = 0 } = mount.tmpfs ?? {};
     return { ...common, tmpfs_options: mount.tmpfs ? { size_bytes: size, mode } : null };
   }
-  const own = volumeOptions(mount.volume);
-  if (source === '') return { ...common, volume_options: own };
+  const mountOptions = convertVolumeOptions(mount.volume);
+  if (source === '') return { ...common, volume_options: mountOptions };
   const volume = project.volumes[source] ?? {};
   return {
     ...common,
-    source: volumeName(source, project, stack),
-    volume_options: { ...own, ...(!volume.external && ownVolume(volume, own?.labels ?? {}, stack)) },
+    source: getClusterVolumeName(source, project, stack),
+    volume_options: {
+      ...mountOptions,
+      ...(!volume.external && convertManagedVolume(volume, mountOptions?.labels ?? {}, stack)),
+    },
   };
 }
 
@@ -50,18 +53,22 @@ function convertBind(bind: MountConfig['bind']): BindOptionsInput | null {
   };
 }
 
-function volumeOptions(volume: MountConfig['volume']): VolumeOptionsInput | null {
+function convertVolumeOptions(volume: MountConfig['volume']): VolumeOptionsInput | null {
   if (!volume) return null;
   return { no_copy: volume.nocopy ?? false, subpath: volume.subpath ?? '', labels: volume.labels ?? {} };
 }
 
 /** Returns the labels and the driver of a volume that the stack creates, as opposed to an external volume. */
-function ownVolume(volume: VolumeConfig, labels: Readonly<Record<string, string>>, stack: string): VolumeOptionsInput {
+function convertManagedVolume(
+  volume: VolumeConfig,
+  labels: Readonly<Record<string, string>>,
+  stack: string,
+): VolumeOptionsInput {
   const { driver, driver_opts } = volume;
-  const configured = driver !== undefined || driver_opts !== undefined;
+  const hasDriver = driver !== undefined || driver_opts !== undefined;
   return {
     labels: { ...labels, ...volume.labels, [STACK_LABEL]: stack },
-    driver_config: configured ? { name: driver ?? '', options: driver_opts ?? {} } : null,
+    driver_config: hasDriver ? { name: driver ?? '', options: driver_opts ?? {} } : null,
   };
 }
 
@@ -70,7 +77,7 @@ function convertTmpfs(spec: string): MountInput {
   const mount = parseTmpfs(spec);
   assert(!('error' in mount), 'a project holds only tmpfs mounts that were read before');
   const { target, size = 0, mode = 0, options } = mount;
-  const plain = size === 0 && mode === 0 && options.length === 0;
+  const hasNoOptions = size === 0 && mode === 0 && options.length === 0;
   const tmpfs_options = { size_bytes: size, mode, options: options.map((values) => ({ values })) };
-  return { type: 'tmpfs', target, tmpfs_options: plain ? null : tmpfs_options };
+  return { type: 'tmpfs', target, tmpfs_options: hasNoOptions ? null : tmpfs_options };
 }

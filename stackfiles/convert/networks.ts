@@ -5,7 +5,7 @@ import type { NetworkAttachmentConfigInput } from '../../proto/gen/swarm/v1/Netw
 import type { NetworkSpecInput } from '../../proto/gen/swarm/v1/NetworkSpec.js';
 import { isEngineNetwork } from '../engine-networks.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { networkOwnerOf, type NetworkConfig } from '../schema/networks.js';
+import { getNetworkOwnerKey, type NetworkConfig } from '../schema/networks.js';
 import type { Project } from '../project.js';
 import { compareText } from '../schema/read.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -15,7 +15,7 @@ import type { StackNetwork } from '../stack-specs.js';
 export const DEFAULT_NETWORK = 'default';
 
 /** Returns the keys of the networks that a service joins. */
-export function networkKeysOf({ networks = {}, network_mode }: ServiceConfig): string[] {
+export function listNetworkKeys({ networks = {}, network_mode }: ServiceConfig): string[] {
   const keys = Object.keys(networks);
   return keys.length > 0 || network_mode !== undefined ? keys : [DEFAULT_NETWORK];
 }
@@ -24,30 +24,34 @@ export function networkKeysOf({ networks = {}, network_mode }: ServiceConfig): s
  * Returns "host" or "none" if the service's tasks are in that network of their node. The routing mesh cannot reach
  * ports there.
  */
-export function meshlessNetwork(service: ServiceConfig, { networks }: Project): string | undefined {
-  const external = networkKeysOf(service).map((key) => networks[key]?.external && (networks[key].name ?? key));
+export function findHostOrNoneNetwork(service: ServiceConfig, { networks }: Project): string | undefined {
+  const external = listNetworkKeys(service).map((key) => networks[key]?.external && (networks[key].name ?? key));
   return [service.network_mode, ...external].find((name) => name === 'host' || name === 'none');
 }
 
 /** Returns the networks that services use, sorted by name. Like Docker, a stack does not create unused ones. */
 export function convertNetworks(project: Project, stack: string): StackNetwork[] {
-  const used = new Set(Object.values(project.services).flatMap(networkKeysOf));
+  const used = new Set(Object.values(project.services).flatMap(listNetworkKeys));
   return [...used]
-    .map((key) => ({ key, network: project.networks[key], name: networkName(project.networks[key], key, stack) }))
+    .map((key) => ({
+      key,
+      network: project.networks[key],
+      name: getClusterNetworkName(project.networks[key], key, stack),
+    }))
     .filter(({ network, name }) => !(network?.external && isEngineNetwork(name)))
     .map(({ key, network = {}, name }): StackNetwork => {
       const external = network.external === true;
-      return { key, name, external, spec: external ? { name } : networkSpec(network, name, stack) };
+      return { key, name, external, spec: external ? { name } : toNetworkSpec(network, name, stack) };
     })
     .sort((a, b) => compareText(a.name, b.name));
 }
 
 /** Returns the name that the network has in the cluster. */
-export function networkName(network: NetworkConfig | undefined, key: string, stack: string): string {
+export function getClusterNetworkName(network: NetworkConfig | undefined, key: string, stack: string): string {
   return network?.name ?? `${stack}_${key}`;
 }
 
-function networkSpec(network: NetworkConfig, name: string, stack: string): NetworkSpecInput {
+function toNetworkSpec(network: NetworkConfig, name: string, stack: string): NetworkSpecInput {
   const { driver = 'overlay', driver_opts = {}, ipam } = network;
   // IPv6 subnets are ignored without `enable_ipv6`, as in Compose, so that one variable can turn IPv6 off.
   const configs = (ipam?.config ?? []).filter(({ subnet }) => network.enable_ipv6 || !subnet?.includes(':'));
@@ -65,7 +69,7 @@ function networkSpec(network: NetworkConfig, name: string, stack: string): Netwo
 /** Names by which other services can reach a service. */
 export interface ServiceNames {
   key: string;
-  otherNames: readonly string[] | undefined;
+  extraAliases: readonly string[] | undefined;
 }
 
 /**
@@ -75,19 +79,19 @@ export interface ServiceNames {
  */
 export function convertAttachments(
   service: ServiceConfig,
-  { key, otherNames = [] }: ServiceNames,
+  { key, extraAliases = [] }: ServiceNames,
   project: Project,
   stack: string,
 ): NetworkAttachmentConfigInput[] {
   const { network_mode, networks = {} } = service;
-  if (networkOwnerOf(service) !== undefined) return [];
+  if (getNetworkOwnerKey(service) !== undefined) return [];
   if (network_mode !== undefined) return [{ target: network_mode }];
-  return networkKeysOf(service)
+  return listNetworkKeys(service)
     .map((network) => {
       const { aliases = [], driver_opts = {} } = networks[network] ?? {};
-      const target = networkName(project.networks[network], network, stack);
-      const more = project.networks[network]?.external ? [] : otherNames;
-      return { target, aliases: isEngineNetwork(target) ? aliases : [...aliases, key, ...more], driver_opts };
+      const target = getClusterNetworkName(project.networks[network], network, stack);
+      const additional = project.networks[network]?.external ? [] : extraAliases;
+      return { target, aliases: isEngineNetwork(target) ? aliases : [...aliases, key, ...additional], driver_opts };
     })
     .sort((a, b) => compareText(a.target, b.target));
 }

@@ -1,16 +1,16 @@
 /** Converts the secrets and configs of a project, with their content. */
-import { messageOf } from '../../lib/errors.js';
+import { getErrorMessage } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { checkTemplate } from '../../model/template/template.js';
+import { validateTemplate } from '../../model/template/template.js';
 import type { ConfigReferenceInput } from '../../proto/gen/swarm/v1/ConfigReference.js';
 import type { SecretReferenceInput } from '../../proto/gen/swarm/v1/SecretReference.js';
 import { STACK_LABEL, VARIABLES_LABEL } from '../../model/labels.js';
 import type { GrantConfig, ObjectConfig } from '../schema/objects.js';
-import { cannotRead, Problems, type ProblemCode } from '../problems.js';
+import { describeReadError, ProblemCollector, type ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
 import type { StackObject } from '../stack-specs.js';
 
-const bytesMax = { secret: limits.secret_bytes_max, config: limits.config_bytes_max };
+const BYTES_MAX = { secret: limits.secret_bytes_max, config: limits.config_bytes_max };
 
 export function convertSecrets(project: Project, stack: string): StackObject[] {
   return convertObjects('secret', project.secrets, project, stack);
@@ -20,10 +20,10 @@ export function convertConfigs(project: Project, stack: string): StackObject[] {
 }
 
 /** Reports every problem with the content of secrets and configs. */
-export function checkContents(project: Project, problems: Problems): void {
+export function checkContents(project: Project, problems: ProblemCollector): void {
   for (const kind of ['secret', 'config'] as const) {
     for (const [key, definition] of Object.entries(project[`${kind}s`])) {
-      if (!definition.external) content(kind, key, definition, project, problems);
+      if (!definition.external) readContent(kind, key, definition, project, problems);
     }
   }
 }
@@ -32,10 +32,10 @@ export function checkContents(project: Project, problems: Problems): void {
  * Returns an empty buffer for an external secret, or for a secret that cannot be read. `checkContents` reports the
  * latter.
  */
-export function secretData(project: Project, key: string): Buffer {
+export function readSecretData(project: Project, key: string): Buffer {
   const definition = project.secrets[key];
   return definition && !definition.external
-    ? content('secret', key, definition, project, new Problems())
+    ? readContent('secret', key, definition, project, new ProblemCollector())
     : Buffer.alloc(0);
 }
 
@@ -45,20 +45,22 @@ function convertObjects(
   project: Project,
   stack: string,
 ): StackObject[] {
-  const problems = new Problems();
+  const problems = new ProblemCollector();
   const objects = Object.entries(definitions).map(([key, definition]): StackObject => {
     const external = definition.external === true;
-    const data = external ? Buffer.alloc(0) : content(kind, key, definition, project, problems);
-    const names =
-      definition.file === undefined ? project.source.stored.namedBy(data.toString()).map(({ name }) => name) : [];
-    const variables = names.length > 0 && { [VARIABLES_LABEL]: [...new Set(names)].join() };
+    const data = external ? Buffer.alloc(0) : readContent(kind, key, definition, project, problems);
+    const variableNames =
+      definition.file === undefined
+        ? project.source.stored.listReferenced(data.toString()).map(({ name }) => name)
+        : [];
+    const variablesLabel = variableNames.length > 0 && { [VARIABLES_LABEL]: [...new Set(variableNames)].join() };
     return {
       kind,
       key,
-      name: objectName(definition, key, stack),
+      name: getClusterObjectName(definition, key, stack),
       external,
       data,
-      labels: external ? {} : { ...definition.labels, ...variables, [STACK_LABEL]: stack },
+      labels: external ? {} : { ...definition.labels, ...variablesLabel, [STACK_LABEL]: stack },
       templating: definition.template_driver === undefined ? null : { name: definition.template_driver, options: {} },
     };
   });
@@ -67,43 +69,43 @@ function convertObjects(
 }
 
 /** Returns the name that the secret or config has in the cluster. */
-export function objectName(definition: ObjectConfig | undefined, key: string, stack: string): string {
+export function getClusterObjectName(definition: ObjectConfig | undefined, key: string, stack: string): string {
   return definition?.name ?? `${stack}_${key}`;
 }
 
-function content(
+function readContent(
   kind: StackObject['kind'],
   key: string,
   definition: ObjectConfig,
   { source }: Project,
-  problems: Problems,
+  problems: ProblemCollector,
 ): Buffer {
-  const from =
-    (['file', 'environment', 'content'] as const).find((word) => definition[word] !== undefined) ?? 'content';
-  const path = `${kind}s.${key}.${from}`;
-  const problem = (code: ProblemCode, message: string): Buffer => {
-    problems.add(code, source.places.get(path) ?? { file: '', line: 1, column: 1 }, `${path}: ${message}`);
+  const sourceKey =
+    (['file', 'environment', 'content'] as const).find((candidate) => definition[candidate] !== undefined) ?? 'content';
+  const path = `${kind}s.${key}.${sourceKey}`;
+  const fail = (code: ProblemCode, message: string): Buffer => {
+    problems.add(code, source.positions.get(path) ?? { file: '', line: 1, column: 1 }, `${path}: ${message}`);
     return Buffer.alloc(0);
   };
   let data: Buffer;
   try {
-    if (from === 'file') data = Buffer.from(source.readData(definition.file ?? ''));
-    else if (from === 'environment') {
+    if (sourceKey === 'file') data = Buffer.from(source.readData(definition.file ?? ''));
+    else if (sourceKey === 'environment') {
       const value = source.variables.get(path);
-      if (value === undefined) return problem('VARIABLE', `the variable ${definition.environment} is not set`);
+      if (value === undefined) return fail('VARIABLE', `the variable ${definition.environment} is not set`);
       data = Buffer.from(value);
     } else data = Buffer.from(definition.content ?? '');
   } catch (error) {
-    return problem('FILE', cannotRead(definition.file ?? '', error));
+    return fail('FILE', describeReadError(definition.file ?? '', error));
   }
-  const max = bytesMax[kind];
+  const max = BYTES_MAX[kind];
   if (data.length === 0 || data.length >= max) {
-    return problem('LIMIT', `${kind} data must be larger than 0 and less than ${max} bytes`);
+    return fail('LIMIT', `${kind} data must be larger than 0 and less than ${max} bytes`);
   }
   try {
-    if (definition.template_driver !== undefined) checkTemplate(data.toString(), 'payload', key);
+    if (definition.template_driver !== undefined) validateTemplate(data.toString(), 'payload', key);
   } catch (error) {
-    return problem('VALUE', messageOf(error));
+    return fail('VALUE', getErrorMessage(error));
   }
   return data;
 }
@@ -119,11 +121,11 @@ export function convertSecretGrants(
 ): SecretReferenceInput[] {
   return grants
     .map((grant) => ({
-      file: fileTarget(grant),
+      file: toFileTarget(grant),
       secret_id: '',
-      secret_name: objectName(project.secrets[grant.source ?? ''], grant.source ?? '', stack),
+      secret_name: getClusterObjectName(project.secrets[grant.source ?? ''], grant.source ?? '', stack),
     }))
-    .sort((a, b) => byText(a.secret_name, b.secret_name));
+    .sort((a, b) => compareText(a.secret_name, b.secret_name));
 }
 export function convertConfigGrants(
   grants: readonly GrantConfig[],
@@ -132,17 +134,17 @@ export function convertConfigGrants(
 ): ConfigReferenceInput[] {
   return grants
     .map((grant) => ({
-      file: fileTarget(grant),
+      file: toFileTarget(grant),
       config_id: '',
-      config_name: objectName(project.configs[grant.source ?? ''], grant.source ?? '', stack),
+      config_name: getClusterObjectName(project.configs[grant.source ?? ''], grant.source ?? '', stack),
     }))
-    .sort((a, b) => byText(a.config_name, b.config_name));
+    .sort((a, b) => compareText(a.config_name, b.config_name));
 }
 
-function fileTarget({ source = '', target = source, uid = '0', gid = '0', mode = 0o444 }: GrantConfig) {
+function toFileTarget({ source = '', target = source, uid = '0', gid = '0', mode = 0o444 }: GrantConfig) {
   return { name: target, uid, gid, mode };
 }
 
-function byText(a: string, b: string): number {
+function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,16 +1,16 @@
 /** `x-pre-deploy` is short for a job with the settings of its service, and a `depends_on` that waits for the job. */
 import { EXEC_LABEL, PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../../model/labels.js';
-import { companionTemplate } from '../../model/service/companion.js';
+import { buildCompanionTemplate } from '../../model/service/companion.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Project } from '../project.js';
 
 const SUFFIX = '-pre-deploy';
 
 /** Returns the name of the service's job. `service` may be a key in the stack file, or a full name. */
-export const preDeployName = (service: string): string => `${service}${SUFFIX}`;
+export const getPreDeployJobName = (service: string): string => `${service}${SUFFIX}`;
 
 /** Returns the key of the service whose pre-deploy job has this name, or undefined if there is no such job. */
-export function ownerOfJob(services: Project['services'], name: string): string | undefined {
+export function findPreDeployOwner(services: Project['services'], name: string): string | undefined {
   const key = name.slice(0, -SUFFIX.length);
   return name.endsWith(SUFFIX) && services[key]?.['x-pre-deploy'] ? key : undefined;
 }
@@ -24,15 +24,17 @@ const SHARED_LABELS: readonly string[] = [STACK_LABEL, STACK_IMAGE_LABEL, EXEC_L
  */
 export function withPreDeploy(service: ServiceSpecInput, command: string[]): ServiceSpecInput[] {
   const { name = '', labels = {} } = service;
-  const depends_on = (service.depends_on ?? []).filter((dependency) => dependency.service !== preDeployName(name));
+  const depends_on = (service.depends_on ?? []).filter(
+    (dependency) => dependency.service !== getPreDeployJobName(name),
+  );
   const shared = Object.entries(labels).filter(([key]) => SHARED_LABELS.includes(key));
   const job = {
-    name: preDeployName(name),
+    name: getPreDeployJobName(name),
     labels: { ...Object.fromEntries(shared), [PRE_DEPLOY_LABEL]: name },
     mode: { replicated_job: {} },
     depends_on,
     stack_backup: service.stack_backup ?? null,
-    task_template: companionTemplate(service.task_template ?? {}, command),
+    task_template: buildCompanionTemplate(service.task_template ?? {}, command),
   } satisfies ServiceSpecInput;
   return [
     { ...service, depends_on: [...depends_on, { service: job.name, condition: 'completed', required: true }] },

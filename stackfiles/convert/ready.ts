@@ -1,9 +1,9 @@
 import { makeReadyCheck } from '../../proto/blank.js';
 import type { ReadyCheck } from '../../proto/types.js';
 import type { ReadyConfig } from '../schema/ready.js';
-import { wordsOf } from './volume-policies.js';
+import { toArgv } from './volume-policies.js';
 
 /** Converts `x-ready`, the readiness check of a service. */
 export function convertReady({ command, ...settings }: ReadyConfig): ReadyCheck {
-  return makeReadyCheck({ ...settings, command: wordsOf(command) });
+  return makeReadyCheck({ ...settings, command: toArgv(command) });
 }

@@ -5,7 +5,7 @@ import type { Project } from '../project.js';
  * their successful completion, and the file requests no restarts. If such a service were restarted after each success,
  * it would never be complete.
  */
-export function servicesThatRunOnce({ services }: Pick<Project, 'services'>): ReadonlySet<string> {
+export function findRunOnceServices({ services }: Pick<Project, 'services'>): ReadonlySet<string> {
   const awaited = Object.values(services).flatMap(({ depends_on = {} }) =>
     Object.entries(depends_on).filter(([, { condition }]) => condition === 'service_completed_successfully'),
   );

@@ -2,16 +2,16 @@
  * Applies the top-level `x-backup`, which backs up the whole stack as backup sets, to services and volumes. For volumes
  * that get no policy here, the managers choose the method `stop`.
  */
-import { setsToKeep } from '../../model/stack/backup.js';
+import { getSetRetention } from '../../model/stack/backup.js';
 import { makeBackupRetention } from '../../proto/blank.js';
 import type { StackBackupPolicyInput } from '../../proto/gen/swarm/v1/StackBackupPolicy.js';
 import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
-import { volumeName } from './mounts.js';
-import { postgresVolumes } from './postgres-volumes.js';
-import { volumeKeysOf } from './volume-policies.js';
+import { getClusterVolumeName } from './mounts.js';
+import { findPostgresVolumes } from './postgres-volumes.js';
+import { listVolumeKeys } from './volume-policies.js';
 
-const unlessNever = (schedule: string): string => (schedule.trim().toLowerCase() === '@never' ? '' : schedule);
+const normalizeSchedule = (schedule: string): string => (schedule.trim().toLowerCase() === '@never' ? '' : schedule);
 
 export function convertStackBackup(
   service: ServiceConfig,
@@ -20,15 +20,15 @@ export function convertStackBackup(
 ): StackBackupPolicyInput | null {
   if (!project.backup) return null;
   const { to = '', schedule = '@daily', test_schedule = '', keep = null, max_pause = 0, timeout = 0 } = project.backup;
-  const optedOut = volumeKeysOf(service).filter((key) => project.volumes[key]?.['x-backup'] === false);
+  const optedOut = listVolumeKeys(service).filter((key) => project.volumes[key]?.['x-backup'] === false);
   return {
     target: to,
-    schedule: unlessNever(schedule),
+    schedule: normalizeSchedule(schedule),
     keep,
     max_pause,
     timeout,
-    test_schedule: unlessNever(test_schedule),
-    excluded: [...new Set(optedOut.map((key) => volumeName(key, project, stack)))].sort(),
+    test_schedule: normalizeSchedule(test_schedule),
+    excluded: [...new Set(optedOut.map((key) => getClusterVolumeName(key, project, stack)))].sort(),
   };
 }
 
@@ -39,18 +39,23 @@ export function convertStackBackup(
 export function withStackDefaults(project: Project): Project {
   if (!project.backup) return project;
   const { to = '', keep, timeout = 0 } = project.backup;
-  const defaults = { to, schedule: '', keep: setsToKeep({ keep: keep ? makeBackupRetention(keep) : null }), timeout };
-  const databases = postgresVolumes(project);
+  const defaults = {
+    to,
+    schedule: '',
+    keep: getSetRetention({ keep: keep ? makeBackupRetention(keep) : null }),
+    timeout,
+  };
+  const databases = findPostgresVolumes(project);
   const volumes = Object.entries(project.volumes).map(([key, volume]) => {
     const service = databases.get(key);
-    const own = volume['x-backup'] ?? (service !== undefined && { method: 'postgres' as const, service });
-    return [key, own ? { ...volume, 'x-backup': { ...defaults, ...own } } : volume] as const;
+    const policy = volume['x-backup'] ?? (service !== undefined && { method: 'postgres' as const, service });
+    return [key, policy ? { ...volume, 'x-backup': { ...defaults, ...policy } } : volume] as const;
   });
   return { ...project, volumes: Object.fromEntries(volumes) };
 }
 
 /** Returns the names of the volumes that get the method `postgres` although the files do not ask for it. */
-export const inferredBackups = (project: Project, stack: string): string[] =>
-  [...postgresVolumes(project).keys()]
+export const listInferredBackupVolumes = (project: Project, stack: string): string[] =>
+  [...findPostgresVolumes(project).keys()]
     .filter((key) => project.volumes[key]?.['x-backup'] === undefined)
-    .map((key) => volumeName(key, project, stack));
+    .map((key) => getClusterVolumeName(key, project, stack));

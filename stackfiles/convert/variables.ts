@@ -4,7 +4,7 @@
  * value.
  */
 import { fillDecidingValues } from '../../model/variables/deciding-values.js';
-import { fillPlaceholders, variablesNamedBy, variablesOfPayload } from '../../model/variables/placeholders.js';
+import { fillPlaceholders, collectVariableNames, listPayloadVariables } from '../../model/variables/placeholders.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
@@ -14,7 +14,7 @@ import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
 import type { StackObject } from '../stack-specs.js';
 
-export const referenceTo = (
+export const toVariableReference = (
   { name, secret_id, secret_name }: StoredVariable,
   in_files: boolean,
 ): VariableReference => ({ name, secret_id, secret_name, in_files });
@@ -32,7 +32,7 @@ export function fillPlainValues(service: ServiceConfig, { source: { stored } }: 
   return {
     ...service,
     environment: Object.fromEntries(entries),
-    ...(command && { command: command.map((word) => stored.withPlainValues(word)) }),
+    ...(command && { command: command.map((arg) => stored.withPlainValues(arg)) }),
   };
 }
 
@@ -65,25 +65,27 @@ export function withStoredVariables(
   payloads: readonly StackObject[],
 ): ServiceSpecInput {
   if (source.stored.isEmpty) return spec;
-  const written = makeServiceSpec(spec).task_template.container_spec;
-  const plain = source.stored.listPlainValues();
-  const texts = fillDecidingValues(written, (name) => plain.get(name));
-  const granted = {
-    secret: written.secrets.map(({ secret_name }) => secret_name),
-    config: written.configs.map(({ config_name }) => config_name),
+  const container = makeServiceSpec(spec).task_template.container_spec;
+  const plainValues = source.stored.listPlainValues();
+  const inlinedFields = fillDecidingValues(container, (name) => plainValues.get(name));
+  const mountedNames = {
+    secret: container.secrets.map(({ secret_name }) => secret_name),
+    config: container.configs.map(({ config_name }) => config_name),
   };
-  const inFiles = payloads.filter(({ kind, name }) => granted[kind].includes(name)).flatMap(variablesOfPayload);
+  const namesInFiles = payloads
+    .filter(({ kind, name }) => mountedNames[kind].includes(name))
+    .flatMap(listPayloadVariables);
   // A variable keeps its reference even if its value is inlined, so that a rollback can restore it.
-  const variables = [...new Set([...variablesNamedBy(written), ...inFiles])]
+  const variables = [...new Set([...collectVariableNames(container), ...namesInFiles])]
     .sort()
     .flatMap((name) => source.stored.get(name) ?? [])
-    .map((variable) => referenceTo(variable, inFiles.includes(variable.name)));
+    .map((variable) => toVariableReference(variable, namesInFiles.includes(variable.name)));
   return {
     ...spec,
     environment_recipe: source.uses.recipes.get(key) ?? null,
     task_template: {
       ...spec.task_template,
-      container_spec: { ...spec.task_template?.container_spec, ...texts, variables },
+      container_spec: { ...spec.task_template?.container_spec, ...inlinedFields, variables },
     },
   };
 }

@@ -1,7 +1,7 @@
 /** Gives each service the `x-on-loss`, `x-backup`, `x-shared` and `x-standby` of the volumes that it mounts. */
-import { methodOf } from '../../model/volume/methods/table.js';
-import { lastingName } from '../../model/volume/names.js';
-import { firstTaskOf, UNTRACKED } from '../../model/volume/policy.js';
+import { getBackupMethod } from '../../model/volume/methods/table.js';
+import { resolveStableVolumeName } from '../../model/volume/names.js';
+import { buildFirstSlotTask, UNTRACKED_REASONS } from '../../model/volume/policy.js';
 import type { BackupPolicyInput } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js';
 import { makeServiceSpec } from '../../proto/objects.js';
@@ -9,22 +9,26 @@ import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
 import type { VolumeConfig } from '../schema/stack.js';
 import type { BackupConfig } from '../schema/volume-policy.js';
-import { volumeName } from './mounts.js';
-import { servicesThatRunOnce } from './runs-once.js';
+import { getClusterVolumeName } from './mounts.js';
+import { findRunOnceServices } from './runs-once.js';
 
 /** `key`: the service's key in the stack file. */
 export function convertVolumePolicies(key: string, project: Project, stack: string): VolumePolicyInput[] {
   const policies = new Map<string, VolumePolicyInput>();
-  for (const volumeKey of volumeKeysOf(project.services[key] ?? {}).sort()) {
+  for (const volumeKey of listVolumeKeys(project.services[key] ?? {}).sort()) {
     const { 'x-on-loss': on_loss, 'x-backup': backup, 'x-shared': isShared = false } = project.volumes[volumeKey] ?? {};
-    const standby = project.volumes[volumeKey]?.['x-standby'] === true && runnersOf(volumeKey, project).includes(key);
+    const standby =
+      project.volumes[volumeKey]?.['x-standby'] === true && listLongRunningUsers(volumeKey, project).includes(key);
     if (!on_loss && !backup && !isShared && !standby) continue;
-    const source = volumeName(volumeKey, project, stack);
-    const runner = backup && hasCommands(backup) ? (backup.service ?? runnersOf(volumeKey, project)[0] ?? key) : key;
+    const source = getClusterVolumeName(volumeKey, project, stack);
+    const commandService =
+      backup && hasBackupCommands(backup)
+        ? (backup.service ?? listLongRunningUsers(volumeKey, project)[0] ?? key)
+        : key;
     policies.set(source, {
       source,
       on_loss: on_loss ?? 'inherit',
-      backup: backup ? convertBackup(backup, runner === key ? '' : `${stack}_${runner}`) : null,
+      backup: backup ? convertBackup(backup, commandService === key ? '' : `${stack}_${commandService}`) : null,
       shared_by_tasks: isShared,
       standby,
     });
@@ -32,21 +36,21 @@ export function convertVolumePolicies(key: string, project: Project, stack: stri
   return [...policies.values()];
 }
 
-export const volumeKeysOf = ({ volumes = [] }: ServiceConfig): string[] =>
+export const listVolumeKeys = ({ volumes = [] }: ServiceConfig): string[] =>
   volumes.flatMap(({ type, source }) => (type === 'volume' && source !== undefined ? [source] : []));
 
-export const hasCommands = (backup: BackupConfig): boolean =>
-  methodOf(backup).runsInTask ?? (backup.before ?? backup.after) !== undefined;
+export const hasBackupCommands = (backup: BackupConfig): boolean =>
+  getBackupMethod(backup).runsInTask ?? (backup.before ?? backup.after) !== undefined;
 
 /**
  * Returns the keys of the services that mount the volume and keep running, so that a backup command can run in their
  * tasks.
  */
-export function runnersOf(volumeKey: string, project: Project): string[] {
-  const once = servicesThatRunOnce(project);
+export function listLongRunningUsers(volumeKey: string, project: Project): string[] {
+  const runOnceKeys = findRunOnceServices(project);
   return Object.entries(project.services).flatMap(([key, service]) => {
-    const ends = once.has(key) || service.deploy?.mode?.endsWith('-job');
-    return !ends && volumeKeysOf(service).includes(volumeKey) ? [key] : [];
+    const runsToCompletion = runOnceKeys.has(key) || service.deploy?.mode?.endsWith('-job');
+    return !runsToCompletion && listVolumeKeys(service).includes(volumeKey) ? [key] : [];
   });
 }
 
@@ -54,13 +58,15 @@ export function runnersOf(volumeKey: string, project: Project): string[] {
  * Returns why the cluster cannot track which node has the volume's data, as backups and standbys require. Returns
  * undefined if it can.
  */
-export function whyUntracked({ name = '', driver = 'local', driver_opts }: VolumeConfig): string | undefined {
-  if (driver !== 'local' || driver_opts) return UNTRACKED.driver;
-  return lastingName(name, firstTaskOf(makeServiceSpec({}))) === undefined ? UNTRACKED.name : undefined;
+export function explainUntrackedVolume({ name = '', driver = 'local', driver_opts }: VolumeConfig): string | undefined {
+  if (driver !== 'local' || driver_opts) return UNTRACKED_REASONS.driver;
+  return resolveStableVolumeName(name, buildFirstSlotTask(makeServiceSpec({}))) === undefined
+    ? UNTRACKED_REASONS.name
+    : undefined;
 }
 
 function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput {
-  const { defaults } = methodOf(backup);
+  const { defaults } = getBackupMethod(backup);
   const { to = '', schedule = defaults?.schedule ?? '', keep = defaults?.keep ?? null, method = 'unset' } = backup;
   const { max_pause = 0, max_log_size = 0, timeout = 0, test_schedule = '', test_query = '' } = backup;
   return {
@@ -69,13 +75,13 @@ function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput
     keep,
     method,
     service,
-    dump: wordsOf(backup.dump),
-    load: wordsOf(backup.load),
+    dump: toArgv(backup.dump),
+    load: toArgv(backup.load),
     load_offline: backup.load_offline ?? false,
     same_dump: backup.same_dump ?? false,
-    ready: wordsOf(backup.ready),
-    before: wordsOf(backup.before),
-    after: wordsOf(backup.after),
+    ready: toArgv(backup.ready),
+    before: toArgv(backup.before),
+    after: toArgv(backup.after),
     max_pause,
     max_log_size,
     timeout,
@@ -84,5 +90,5 @@ function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput
   };
 }
 
-export const wordsOf = (command: string | string[] = []): string[] =>
+export const toArgv = (command: string | string[] = []): string[] =>
   typeof command === 'string' ? ['sh', '-c', command] : command;

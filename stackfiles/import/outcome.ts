@@ -6,23 +6,23 @@ import { isDeepStrictEqual } from 'node:util';
 import { SwarmError } from '../../lib/errors.js';
 import { expandContainerSpec, expandPayload, type TemplateContext } from '../../model/template/template.js';
 import { describeDecisions } from '../../model/variables/deciding-values.js';
-import { fillPlaceholders, variablesOfPayload } from '../../model/variables/placeholders.js';
-import { serviceDifferences, type Difference } from '../../model/words/differences.js';
+import { fillPlaceholders, listPayloadVariables } from '../../model/variables/placeholders.js';
+import { diffServiceSpecs, type SettingDifference } from '../../model/words/differences.js';
 import { VARIABLES_LABEL } from '../../model/labels.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Cluster, ServiceSpec } from '../../proto/types.js';
-import { convert } from '../convert/convert.js';
+import { convertProject } from '../convert/convert.js';
 import { fillServiceTexts } from '../convert/variables.js';
-import { withDefaultOrders } from '../deploy/defaults.js';
+import { withDefaultOrders } from '../convert/default-orders.js';
 import { examineStack, type LoadInput } from '../load.js';
-import { StackFileError, type Problem } from '../problems.js';
+import { StackFileError, type StackFileProblem } from '../problems.js';
 import type { Project } from '../project.js';
 import type { StackObject } from '../stack-specs.js';
 
 export interface DeployOutcome {
   /** If there are problems, the other fields are empty. */
-  problems: readonly Problem[];
+  problems: readonly StackFileProblem[];
   services: ReadonlyMap<string, { spec: ServiceSpec; decisions: ReturnType<typeof describeDecisions> }>;
   /** Networks, secrets, configs and builds, by titles such as "secret key". */
   objects: ReadonlyMap<string, unknown>;
@@ -32,7 +32,7 @@ export interface OutcomeDifference {
   /** Where the outcomes differ, such as "command of shop_web". */
   place: string;
   /** Absent for settings that may contain the value of a sealed (secret) variable. */
-  values?: Pick<Difference, 'old' | 'new'>;
+  values?: Pick<SettingDifference, 'old' | 'new'>;
 }
 
 export interface OutcomeInput {
@@ -44,7 +44,7 @@ export interface OutcomeInput {
 }
 
 /** A dummy task for expanding templates. Its values do not matter, since both sides of a comparison use it. */
-const SOME_TASK: TemplateContext = {
+const DUMMY_TASK: TemplateContext = {
   Service: { ID: 'service', Name: 'service', Labels: {} },
   Node: { ID: 'node', Hostname: 'node', Platform: { Architecture: 'x86_64', OS: 'linux' } },
   Task: { ID: 'task', Name: 'task', Slot: '1' },
@@ -55,24 +55,28 @@ export async function predictOutcome(
   stored: VariableList,
 ): Promise<DeployOutcome> {
   const { project, builds, problems } = examineStack({ ...input, stored });
-  const refused = (found: readonly Problem[]) => ({ problems: found, services: new Map(), objects: new Map() });
-  if (problems.length > 0) return refused(problems);
+  const toFailedOutcome = (problems: readonly StackFileProblem[]) => ({
+    problems: problems,
+    services: new Map(),
+    objects: new Map(),
+  });
+  if (problems.length > 0) return toFailedOutcome(problems);
   const findValue = (name: string): string | undefined => {
     const variable = project.source.stored.get(name);
     return variable && (variable.is_plain ? variable.value : values.get(name));
   };
   try {
-    const specs = convert(project, stack);
+    const specs = convertProject(project, stack);
     const ordered = await withDefaultOrders(
       { ...specs, services: specs.services.map((spec) => dropProjectMounts(makeServiceSpec(spec), project)) },
       cluster,
       [],
     );
-    const services = specs.services.map((written, at) => {
-      const { update_config = null, rollback_config = null } = ordered[at] ?? {};
-      const spec = makeServiceSpec({ ...written, update_config, rollback_config, environment_recipe: null });
+    const services = specs.services.map((original, index) => {
+      const { update_config = null, rollback_config = null } = ordered[index] ?? {};
+      const spec = makeServiceSpec({ ...original, update_config, rollback_config, environment_recipe: null });
       const { container_spec: container } = spec.task_template;
-      const { env } = tryTemplate(container, () => expandContainerSpec(container, SOME_TASK));
+      const { env } = tryTemplate(container, () => expandContainerSpec(container, DUMMY_TASK));
       const task_template = { ...spec.task_template, container_spec: { ...container, env, variables: [] } };
       const filled = fillServiceTexts({ ...spec, task_template }, findValue);
       return [spec.name, { spec: filled, decisions: describeDecisions(container) }] as const;
@@ -80,13 +84,13 @@ export async function predictOutcome(
     const objects = new Map<string, unknown>([
       ...specs.networks.map((network) => [`network ${network.key}`, network] as const),
       ...[...specs.secrets, ...specs.configs].map(
-        (one) => [`${one.kind} ${one.key}`, fillPayload(one, findValue)] as const,
+        (item) => [`${item.kind} ${item.key}`, fillPayload(item, findValue)] as const,
       ),
       ...builds.map((build) => [`build of ${stack}_${build.service}`, build] as const),
     ]);
     return { problems, services: new Map(services), objects };
   } catch (error) {
-    if (error instanceof StackFileError) return refused(error.problems);
+    if (error instanceof StackFileError) return toFailedOutcome(error.problems);
     throw error;
   }
 }
@@ -102,21 +106,21 @@ function dropProjectMounts(spec: ServiceSpec, { source: { projectPaths } }: Proj
 }
 
 function fillPayload(payload: StackObject, findValue: (name: string) => string | undefined): object {
-  const written = payload.data.toString();
+  const original = payload.data.toString();
   const functions = { env: (name: string) => name, secret: (name: string) => name, config: (name: string) => name };
   const text = payload.templating
-    ? tryTemplate(written, () => expandPayload(written, SOME_TASK, functions, payload.key))
-    : written;
-  const data = variablesOfPayload(payload).length > 0 ? fillPlaceholders(text, findValue) : text;
+    ? tryTemplate(original, () => expandPayload(original, DUMMY_TASK, functions, payload.key))
+    : original;
+  const data = listPayloadVariables(payload).length > 0 ? fillPlaceholders(text, findValue) : text;
   return { ...payload, data, labels: { ...payload.labels, [VARIABLES_LABEL]: '' } };
 }
 
 /** Returns the unexpanded value if a template needs data that only a real task has. */
-function tryTemplate<Value>(written: Value, expand: () => Value): Value {
+function tryTemplate<Value>(original: Value, expand: () => Value): Value {
   try {
     return expand();
   } catch (error) {
-    if (error instanceof SwarmError) return written;
+    if (error instanceof SwarmError) return original;
     throw error;
   }
 }
@@ -125,25 +129,25 @@ function tryTemplate<Value>(written: Value, expand: () => Value): Value {
  * A changed backup method changes most keys of an `x-backup`. Only the method is reported, since the rest would hide
  * it.
  */
-function compareSettings(old: ServiceSpec, next: ServiceSpec): Difference[] {
-  const all = serviceDifferences(old, next);
-  const methods = all.filter(({ key }) => key.endsWith('.x-backup.method'));
+function compareSettings(old: ServiceSpec, next: ServiceSpec): SettingDifference[] {
+  const differences = diffServiceSpecs(old, next);
+  const methods = differences.filter(({ key }) => key.endsWith('.x-backup.method'));
   const inherited = next.stack_backup ? 'stop' : null;
   return [
-    ...methods.map((one) => ({ ...one, new: one.new ?? inherited })),
-    ...all.filter(({ key }) => !methods.some((one) => key.startsWith(one.key.replace(/method$/, '')))),
+    ...methods.map((item) => ({ ...item, new: item.new ?? inherited })),
+    ...differences.filter(({ key }) => !methods.some((item) => key.startsWith(item.key.replace(/method$/, '')))),
   ];
 }
 
 /** Matches the settings in which nodes fill in variables. Their values are not shown. */
-const FILLED_KEY = /^(environment|command|entrypoint|healthcheck\.test|task_template)\b/;
+const NODE_FILLED_KEY = /^(environment|command|entrypoint|healthcheck\.test|task_template)\b/;
 
 /** Returns the differences between two outcomes. `before` must have no problems. */
 export function compareOutcomes(before: DeployOutcome, after: DeployOutcome): OutcomeDifference[] {
   if (after.problems.length > 0)
     return after.problems.map(({ file, line }) => ({ place: `${file}:${line} (a deploy would refuse it)` }));
   const listKeys = (...maps: ReadonlyMap<string, unknown>[]) => [...new Set(maps.flatMap((map) => [...map.keys()]))];
-  const ofServices = listKeys(before.services, after.services).flatMap((name): OutcomeDifference[] => {
+  const serviceChanges = listKeys(before.services, after.services).flatMap((name): OutcomeDifference[] => {
     const [old, next] = [before.services.get(name), after.services.get(name)];
     if (!old || !next) return [{ place: `service ${name} (${old ? 'left out' : 'added'})` }];
     const settings = isDeepStrictEqual(old.spec, next.spec) ? [] : compareSettings(old.spec, next.spec);
@@ -151,13 +155,13 @@ export function compareOutcomes(before: DeployOutcome, after: DeployOutcome): Ou
     return [
       ...settings.map(({ key, ...values }) => ({
         place: `${key} of ${name}`,
-        ...(!FILLED_KEY.test(key) && { values }),
+        ...(!NODE_FILLED_KEY.test(key) && { values }),
       })),
       ...decisions.map((key) => ({ place: `the detected ${key} of ${name}` })),
     ];
   });
-  const ofObjects = listKeys(before.objects, after.objects)
+  const objectChanges = listKeys(before.objects, after.objects)
     .filter((title) => !isDeepStrictEqual(before.objects.get(title), after.objects.get(title)))
     .map((place) => ({ place }));
-  return [...ofServices, ...ofObjects];
+  return [...serviceChanges, ...objectChanges];
 }

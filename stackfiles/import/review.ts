@@ -5,14 +5,14 @@
  * that make a difference. Pure.
  */
 import { resolve } from 'node:path';
-import { someOf } from '../../lib/some-of.js';
-import { maskedSpec, maskedValue } from '../../model/access/passwords.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { maskSpec, maskValue } from '../../model/access/passwords.js';
 import { splitVariableName } from '../../model/variables/names.js';
-import { UNSET } from '../../model/words/rows.js';
+import { UNSET } from '../../model/words/formatters.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import type { Cluster } from '../../proto/types.js';
 import { examineStack, type LoadInput } from '../load.js';
-import { variable } from '../origin.js';
+import { getVariable } from '../origin.js';
 import { parseDotenv } from '../variables/dotenv.js';
 import { parseEnvFile } from '../variables/env-file.js';
 import {
@@ -47,22 +47,22 @@ export interface ImportReview {
 
 type Culprits = Map<string, OutcomeDifference[]>;
 
-export async function reviewImport(checkout: LoadInput, asked: EnvImport): Promise<ImportReview> {
-  const { file, values, after } = asked;
-  const given = { ...asked, input: supplyEnvFile(checkout, asked) };
+export async function reviewImport(checkout: LoadInput, envImport: EnvImport): Promise<ImportReview> {
+  const { file, values, after } = envImport;
+  const outcomeInput = { ...envImport, input: supplyEnvFile(checkout, envImport) };
   const names = [...values.keys()];
   /** Predicts a deploy that still reads the env file, with only these variables stored. */
   const predictPartial = (stored: readonly string[]): Promise<DeployOutcome> =>
-    predictOutcome(given, {
+    predictOutcome(outcomeInput, {
       ...after,
       variables: unseal(after, names, values).variables.filter(
         ({ name }) => !values.has(name) || stored.includes(name),
       ),
-      imported_files: after.imported_files.filter((one) => one !== file),
+      imported_files: after.imported_files.filter((item) => item !== file),
     });
   const predictSealed = (sealed: readonly string[]): Promise<DeployOutcome> =>
     predictOutcome(
-      given,
+      outcomeInput,
       unseal(
         after,
         names.filter((name) => !sealed.includes(name)),
@@ -84,27 +84,31 @@ export async function reviewImport(checkout: LoadInput, asked: EnvImport): Promi
     for (const name of names) {
       const differences = culprits.get(name);
       if (differences)
-        warnings.push(`${name} changes ${listPlaces(differences)}${explainValue(name, checkout, asked)}`);
+        warnings.push(
+          `${name} changes ${formatPlaces(differences)}${explainValueDifference(name, checkout, envImport)}`,
+        );
     }
-    const lastRead = await predictPartial(names);
-    const lost = lastRead.problems.length > 0 ? [] : compareOutcomes(lastRead, allPlain);
-    if (lost.length > 0) warnings.push(`deploys no longer read ${file}, which changes ${listPlaces(lost)}`);
+    const allStored = await predictPartial(names);
+    const lost = allStored.problems.length > 0 ? [] : compareOutcomes(allStored, allPlain);
+    if (lost.length > 0) warnings.push(`deploys no longer read ${file}, which changes ${formatPlaces(lost)}`);
   }
   if (allPlain.problems.length > 0) return { plain: [], warnings };
 
-  const { misplaced } = examineStack({ ...given.input, stored: after }).project.source.stored;
+  const { misplaced } = examineStack({ ...outcomeInput.input, stored: after }).project.source.stored;
   const sealed = after.variables
     .filter(({ name, is_plain }) => values.has(name) && !is_plain && !misplaced.has(name))
     .map(({ name }) => name);
-  const hasPasswordForm = (name: string): boolean => maskedValue(name, values.get(name) ?? '') !== values.get(name);
+  const looksLikePassword = (name: string): boolean => maskValue(name, values.get(name) ?? '') !== values.get(name);
   // If making either of two variables plain would suffice, the later one is chosen. So likely passwords come first.
-  const ordered = [...sealed.filter(hasPasswordForm), ...sealed.filter((name) => !hasPasswordForm(name))];
+  const ordered = [...sealed.filter(looksLikePassword), ...sealed.filter((name) => !looksLikePassword(name))];
   const plain: string[] = [];
   for (const [name, differences] of await findCulprits(ordered, allPlain, predictSealed)) {
-    const wasSealed = asked.before.variables.some((one) => one.name === name && !one.is_plain && one.shape !== 'empty');
-    if (wasSealed || hasPasswordForm(name) || (await isUsedAsPassword(name, given, after)))
+    const wasSealed = envImport.before.variables.some(
+      (item) => item.name === name && !item.is_plain && item.shape !== 'empty',
+    );
+    if (wasSealed || looksLikePassword(name) || (await isUsedAsPassword(name, outcomeInput, after)))
       warnings.push(
-        `${name} is sealed, which changes ${someOf(differences.map(describe), PLACES_MAX)}. ` +
+        `${name} is sealed, which changes ${formatShortList(differences.map(describeDifference), PLACES_MAX)}. ` +
           `To avoid that, import with --plain ${splitVariableName(name).key}, or move any password in it to a variable of its own`,
       );
     else plain.push(name);
@@ -120,7 +124,7 @@ function supplyEnvFile(input: LoadInput, { file, text }: EnvImport): LoadInput {
   const isImported = (path: string): boolean =>
     resolve(input.workingDir ?? '', path) === resolve(input.workingDir ?? '', file);
   const contents = new Map<string, Uint8Array>();
-  const readOrInvent = (path: string): Uint8Array => {
+  const readOrDummy = (path: string): Uint8Array => {
     try {
       return input.readData?.(path) ?? Buffer.from(input.readFile(path));
     } catch {
@@ -132,7 +136,7 @@ function supplyEnvFile(input: LoadInput, { file, text }: EnvImport): LoadInput {
     readFile: (path) => (isImported(path) ? text : input.readFile(path)),
     fileExists: (path) => isImported(path) || input.fileExists?.(path) === true,
     readData: (path) => {
-      const data = contents.get(path) ?? readOrInvent(path);
+      const data = contents.get(path) ?? readOrDummy(path);
       contents.set(path, data);
       return data;
     },
@@ -140,8 +144,8 @@ function supplyEnvFile(input: LoadInput, { file, text }: EnvImport): LoadInput {
 }
 
 function unseal(list: VariableList, names: readonly string[], values: EnvImport['values']): VariableList {
-  const variables = list.variables.map((one) =>
-    names.includes(one.name) ? { ...one, is_plain: true, value: values.get(one.name) ?? '' } : one,
+  const variables = list.variables.map((item) =>
+    names.includes(item.name) ? { ...item, is_plain: true, value: values.get(item.name) ?? '' } : item,
   );
   return { ...list, variables };
 }
@@ -173,34 +177,34 @@ async function findCulprits(
 }
 
 /** Whether the files pass the variable to a secret, or to a key or flag that is named like a password. */
-async function isUsedAsPassword(name: string, given: OutcomeInput, after: VariableList): Promise<boolean> {
+async function isUsedAsPassword(name: string, outcomeInput: OutcomeInput, after: VariableList): Promise<boolean> {
   const marker = 'marker0of0the0value';
-  const others = [...given.values.keys()].filter((one) => one !== name);
+  const others = [...outcomeInput.values.keys()].filter((item) => item !== name);
   const { services, objects } = await predictOutcome(
-    { ...given, values: new Map([[name, marker]]) },
-    unseal(after, others, given.values),
+    { ...outcomeInput, values: new Map([[name, marker]]) },
+    unseal(after, others, outcomeInput.values),
   );
-  const count = (value: unknown): number => JSON.stringify(value).split(marker).length - 1;
+  const countMarkers = (value: unknown): number => JSON.stringify(value).split(marker).length - 1;
   return (
-    [...services.values()].some(({ spec }) => count(maskedSpec(spec)) < count(spec)) ||
-    [...objects].some(([title, object]) => title.startsWith('secret ') && count(object) > 0)
+    [...services.values()].some(({ spec }) => countMarkers(maskSpec(spec)) < countMarkers(spec)) ||
+    [...objects].some(([title, object]) => title.startsWith('secret ') && countMarkers(object) > 0)
   );
 }
 
 const PLACES_MAX = 3;
 
-const listPlaces = (differences: readonly OutcomeDifference[]): string =>
-  someOf([...new Set(differences.map(({ place }) => place))], PLACES_MAX);
+const formatPlaces = (differences: readonly OutcomeDifference[]): string =>
+  formatShortList([...new Set(differences.map(({ place }) => place))], PLACES_MAX);
 
-const describe = ({ place, values }: OutcomeDifference): string =>
+const describeDifference = ({ place, values }: OutcomeDifference): string =>
   values ? `${place} (${values.old ?? UNSET} -> ${values.new ?? UNSET})` : place;
 
 /** Returns the likely reason why even a plain variable differs from its line in the file. */
-function explainValue(name: string, { env }: LoadInput, { text, values }: EnvImport): string {
+function explainValueDifference(name: string, { env }: LoadInput, { text, values }: EnvImport): string {
   const { key } = splitVariableName(name);
   const value = values.get(name) ?? '';
   const [raw, parsed] = [parseEnvFile(text, {}), parseDotenv(text, {})].map(({ variables }) => variables.get(key));
-  if ((variable(env, key) ?? value) !== value) return ': this shell has another value, and a stored one wins';
+  if ((getVariable(env, key) ?? value) !== value) return ': this shell has another value, and a stored one wins';
   if (value.includes('{{')) return ': a template in a stored value is not expanded. Write it in the stack file';
   if (parsed?.replace(/\r\n?/g, '\n') === value && parsed !== value) return ': the import drops its carriage returns';
   if (raw !== undefined && raw !== value)

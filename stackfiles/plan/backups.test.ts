@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeService } from '../../proto/objects.js';
 import type { Service } from '../../proto/types.js';
-import { convert } from '../convert/convert.js';
+import { convertProject } from '../convert/convert.js';
 import { loadFiles } from '../testing/files.js';
-import { backupOutlook } from './backups.js';
+import { describeBackupCoverage } from './backups.js';
 import { renderPlan } from './format.js';
-import { plan, type PlanInput } from './plan.js';
+import { computePlan, type PlanInput } from './plan.js';
 
 const STACK = `
 services:
@@ -15,7 +15,7 @@ services:
 volumes: {db: {}, files: {}}`;
 
 function planned(top: string, services: Service[] = [], stack = STACK) {
-  const wanted = convert(loadFiles({ 'a.yml': top + stack }).project, 'shop');
+  const wanted = convertProject(loadFiles({ 'a.yml': top + stack }).project, 'shop');
   const none = { networks: [], secrets: [], configs: [], tasks: [] };
   const input: PlanInput = {
     ...none,
@@ -26,9 +26,9 @@ function planned(top: string, services: Service[] = [], stack = STACK) {
     images: new Map(),
     prune: false,
   };
-  const made = plan(input);
+  const made = computePlan(input);
   return {
-    text: renderPlan(made, { services: new Map(), ...backupOutlook(made, services, []) }),
+    text: renderPlan(made, { services: new Map(), ...describeBackupCoverage(made, services, []) }),
     services: made.operations.flatMap((one) =>
       one.kind === 'service' && one.spec ? makeService({ id: one.name, spec: one.spec }) : [],
     ),

@@ -2,17 +2,17 @@
  * Formats plans as text and as JSON. Neither contains credentials or the data of secrets, because the operations do not
  * show them.
  */
-import { maskedDifferences } from '../../model/access/passwords.js';
-import { describeDowntime, encodeDowntimes } from '../../model/disruption/words.js';
+import { maskDifferences } from '../../model/access/passwords.js';
+import { describeDowntime, encodeDowntimes } from '../../model/disruption/format.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { ServiceDiff } from './compare.js';
-import { describeDifference, type Difference } from '../../model/words/differences.js';
-import { effectsOfOperation, type ServiceOutlook } from './effects.js';
-import { stepOf, type Action, type Operation, type Plan, type Step } from './operations.js';
+import { describeDifference, type SettingDifference } from '../../model/words/differences.js';
+import { listOperationEffects, type ServiceImpact } from './effects.js';
+import { toPlanStep, type PlanAction, type PlanOperation, type DeployPlan, type PlanStep } from './operations.js';
 
 /** The managers' prediction of a plan's effects, with warnings. */
-export interface Outlook {
-  services: ReadonlyMap<string, ServiceOutlook>;
+export interface PlanImpact {
+  services: ReadonlyMap<string, ServiceImpact>;
   warnings: readonly string[];
   downtimes?: readonly ServiceDowntime[];
   /**
@@ -23,34 +23,34 @@ export interface Outlook {
   notes?: readonly string[];
 }
 
-const SIGNS: Record<Action, string> = { create: '+', update: '~', unchanged: '=', remove: '-' };
-const DONE: Record<Action, string> = {
+const ACTION_SIGNS: Record<PlanAction, string> = { create: '+', update: '~', unchanged: '=', remove: '-' };
+const ACTION_LABELS: Record<PlanAction, string> = {
   create: 'to create',
   update: 'to update',
   remove: 'to remove',
   unchanged: 'unchanged',
 };
 
-export interface Detail {
+export interface PlanRenderOptions {
   /** Lists every setting of a new service, instead of a summary. */
   verbose?: boolean | undefined;
   showPasswords?: boolean | undefined;
 }
 
 /** Renders the whole plan as text: its operations in order, with every setting that changes. */
-export function renderPlan(plan: Plan, outlook: Outlook, detail: Detail = {}): string {
-  const { services, warnings, notes = [], downtimes = [] } = outlook;
+export function renderPlan(plan: DeployPlan, impact: PlanImpact, options: PlanRenderOptions = {}): string {
+  const { services, warnings, notes = [], downtimes = [] } = impact;
   const { stack, operations, restores, orphans, setVariables } = plan;
-  const counts = Object.entries(DONE).flatMap(([action, words]) => {
+  const counts = Object.entries(ACTION_LABELS).flatMap(([action, label]) => {
     const count = operations.filter((operation) => operation.action === action).length;
-    return count > 0 ? [`${count} ${words}`] : [];
+    return count > 0 ? [`${count} ${label}`] : [];
   });
-  const effectLines = (operation: Operation): string[] =>
-    effectsOfOperation(operation, plan, services).map(({ text }) => text);
-  return asLines([
+  const listEffectLines = (operation: PlanOperation): string[] =>
+    listOperationEffects(operation, plan, services).map(({ text }) => text);
+  return joinLines([
     `Stack ${stack}${restores === undefined ? '' : `, back to revision ${restores}`}: ${counts.join(', ') || 'nothing to do'}`,
-    ...operations.flatMap((operation) => describe(withoutStackKeys(operation), detail, effectLines(operation))),
-    ...stackKeyLines(operations, detail),
+    ...operations.flatMap((operation) => formatEntry(withoutStackKeys(operation), options, listEffectLines(operation))),
+    ...formatStackLevelChanges(operations, options),
     ...(orphans ? [`Note: ${describeOrphans(orphans)}`] : []),
     ...(setVariables ? [`Note: the deploy stores ${setVariables.join(', ')}`] : []),
     ...notes.map((note) => `Note: ${note}`),
@@ -65,63 +65,69 @@ export const describeOrphans = (names: readonly string[]): string =>
     : `${names.join(', ')} are not in the file, and stay. --prune removes them`;
 
 /** Escapes line breaks, since the key of a label could otherwise pose as a further operation. */
-const asLines = (lines: readonly string[]): string =>
+const joinLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.replaceAll('\n', '\\x0a')}\n`).join('');
 
-type Entry = Pick<Step, 'action' | 'kind' | 'name' | 'differences' | 'why' | 'files'>;
+type PlanEntry = Pick<PlanStep, 'action' | 'kind' | 'name' | 'differences' | 'why' | 'files'>;
 
 /** Every service has a copy of the top-level `x-backup`, but a plan shows its changes only once. */
-const isOfStack = ({ key }: Difference): boolean => /^x-backup\b(?!\.excluded)/.test(key);
+const isStackLevelKey = ({ key }: SettingDifference): boolean => /^x-backup\b(?!\.excluded)/.test(key);
 
-function withoutStackKeys(entry: Entry): Entry {
-  const differences = entry.differences.filter((one) => !isOfStack(one));
+function withoutStackKeys(entry: PlanEntry): PlanEntry {
+  const differences = entry.differences.filter((difference) => !isStackLevelKey(difference));
   const isOnlyChange = differences.length === 0 && entry.differences.length > 0;
   return { ...entry, differences, ...(isOnlyChange && { why: entry.why || 'x-backup' }) };
 }
 
-function stackKeyLines(entries: readonly Entry[], { verbose }: Detail): string[] {
+function formatStackLevelChanges(entries: readonly PlanEntry[], { verbose }: PlanRenderOptions): string[] {
   const shown = entries.filter(({ action }) => action === 'update' || (verbose && action === 'create'));
   const lines = shown.flatMap((entry) =>
-    settingLines({ ...entry, differences: entry.differences.filter(isOfStack) }, { verbose }),
+    formatSettings({ ...entry, differences: entry.differences.filter(isStackLevelKey) }, { verbose }),
   );
   return lines.length > 0 ? ['For the whole stack:', ...[...new Set(lines)].map((line) => `    ${line}`)] : [];
 }
 
-function describe(entry: Entry, detail: Detail, effects: readonly string[] = []): string[] {
+function formatEntry(entry: PlanEntry, options: PlanRenderOptions, effects: readonly string[] = []): string[] {
   const { action, kind, name, why, files = [] } = entry;
-  const lines = [...settingLines(entry, detail), ...files, ...effects];
-  return [`${SIGNS[action]} ${kind} ${name}${why ? ` (${why})` : ''}`, ...lines.map((line) => `    ${line}`)];
+  const lines = [...formatSettings(entry, options), ...files, ...effects];
+  return [`${ACTION_SIGNS[action]} ${kind} ${name}${why ? ` (${why})` : ''}`, ...lines.map((line) => `    ${line}`)];
 }
 
-function settingLines({ action, kind, differences: all }: Entry, { verbose, showPasswords }: Detail): string[] {
-  const differences = showPasswords ? all : maskedDifferences(all);
+function formatSettings(
+  { action, kind, differences: allDifferences }: PlanEntry,
+  { verbose, showPasswords }: PlanRenderOptions,
+): string[] {
+  const differences = showPasswords ? allDifferences : maskDifferences(allDifferences);
   if (action !== 'create') return differences.map(describeDifference);
-  return kind === 'service' && !verbose ? [summary(differences)] : differences.map(setting);
+  return kind === 'service' && !verbose ? [summarizeNewService(differences)] : differences.map(formatSetting);
 }
 
-const setting = ({ key, new: value }: Difference): string => `${key}: ${value}`;
+const formatSetting = ({ key, new: value }: SettingDifference): string => `${key}: ${value}`;
 
 const MAIN_KEYS = ['image', 'deploy.mode', 'deploy.replicas', 'ports'];
 
 /** Returns the main settings of a new service, and the names of its other sections. */
-function summary(all: readonly Difference[]): string {
-  const main = all.filter(({ key }) => MAIN_KEYS.includes(key) || key.startsWith('deploy.x-route'));
-  const sections = all.flatMap((one) =>
-    main.includes(one) ? [] : (/^(?:deploy\.)?([^.[]+)/.exec(one.key)?.[1] ?? []),
+function summarizeNewService(allDifferences: readonly SettingDifference[]): string {
+  const main = allDifferences.filter(({ key }) => MAIN_KEYS.includes(key) || key.startsWith('deploy.x-route'));
+  const sections = allDifferences.flatMap((difference) =>
+    main.includes(difference) ? [] : (/^(?:deploy\.)?([^.[]+)/.exec(difference.key)?.[1] ?? []),
   );
   const others = sections.length > 0 ? [`also ${[...new Set(sections)].join(', ')}`] : [];
-  return [...main.map(setting), ...others].join('; ');
+  return [...main.map(formatSetting), ...others].join('; ');
 }
 
 /** Returns the plan in its JSON form, for scripts. */
-export function planJson({ stack, restores, operations, orphans, setVariables }: Plan, outlook: Outlook): object {
-  const { services, warnings, downtimes = [] } = outlook;
+export function toPlanJson(
+  { stack, restores, operations, orphans, setVariables }: DeployPlan,
+  impact: PlanImpact,
+): object {
+  const { services, warnings, downtimes = [] } = impact;
   return {
     stack,
     ...(restores !== undefined && { restores }),
     operations: operations.map((operation) => {
-      const { action, kind, name, id, changes } = stepOf(operation);
-      return { action, kind, name, id, changes, ...extras(operation, services) };
+      const { action, kind, name, id, changes } = toPlanStep(operation);
+      return { action, kind, name, id, changes, ...getKindSpecificFields(operation, services) };
     }),
     ...(orphans && { orphans }),
     ...(setVariables && { set: setVariables }),
@@ -130,7 +136,7 @@ export function planJson({ stack, restores, operations, orphans, setVariables }:
   };
 }
 
-function extras(operation: Operation, services: Outlook['services']): object {
+function getKindSpecificFields(operation: PlanOperation, services: PlanImpact['services']): object {
   switch (operation.kind) {
     case 'service':
       return {
@@ -155,29 +161,37 @@ export interface StackDiff {
   services: readonly ServiceDiff[];
 }
 
-export function renderDiff({ stack, from, to, services }: StackDiff, detail: Detail = {}): string {
+export function renderDiff({ stack, from, to, services }: StackDiff, options: PlanRenderOptions = {}): string {
   const title = `Stack ${stack}, from revision ${from} to ${to === null ? 'now' : `revision ${to}`}`;
-  if (services.length === 0) return asLines([`${title}: no differences`]);
-  return asLines([`${title}:`, ...services.flatMap((service) => describe(service, detail))]);
+  if (services.length === 0) return joinLines([`${title}: no differences`]);
+  return joinLines([`${title}:`, ...services.flatMap((service) => formatEntry(service, options))]);
 }
 
-export const diffJson = ({ services, ...rest }: StackDiff): object => ({
+export const toDiffJson = ({ services, ...rest }: StackDiff): object => ({
   ...rest,
   services: services.map(({ action, name, changes }) => ({ action, name, changes })),
 });
 
 /** Returns a line of progress in Docker's wording, or undefined if there is nothing to report. */
-export function progressLine({ action, kind, name, id, differences, why = '', isRetry }: Step): string | undefined {
-  const withId = kind === 'service' && id !== null ? `${name} (id: ${id})` : name;
+export function formatStepProgress({
+  action,
+  kind,
+  name,
+  id,
+  differences,
+  why = '',
+  isRetry,
+}: PlanStep): string | undefined {
+  const displayName = kind === 'service' && id !== null ? `${name} (id: ${id})` : name;
   switch (action) {
     case 'create':
       return `Creating ${kind} ${name}`;
     case 'update':
-      if (isRetry) return `Retrying ${kind} ${withId}: ${why}`;
-      return `Updating ${kind} ${withId}: ${differences.map(({ key }) => key).join(', ') || why}`;
+      if (isRetry) return `Retrying ${kind} ${displayName}: ${why}`;
+      return `Updating ${kind} ${displayName}: ${differences.map(({ key }) => key).join(', ') || why}`;
     case 'unchanged':
-      return kind === 'service' ? `Unchanged ${kind} ${withId}` : undefined;
+      return kind === 'service' ? `Unchanged ${kind} ${displayName}` : undefined;
     case 'remove':
-      return `Removing ${kind} ${withId}`;
+      return `Removing ${kind} ${displayName}`;
   }
 }

@@ -3,12 +3,12 @@ import test from 'node:test';
 import type { NetworkSpecInput } from '../../proto/gen/swarm/v1/NetworkSpec.js';
 import { makeNetwork, makeService } from '../../proto/objects.js';
 import type { Network, Service } from '../../proto/types.js';
-import { convert } from '../convert/convert.js';
+import { convertProject } from '../convert/convert.js';
 import { loadFiles } from '../testing/files.js';
 import type { NetworkOperation } from './operations.js';
 import { renderPlan } from './format.js';
-import { planWarnings } from './warnings.js';
-import { plan, withIds } from './plan.js';
+import { listPlanWarnings } from './warnings.js';
+import { computePlan, withIds } from './plan.js';
 
 const namespace = 'com.docker.stack.namespace';
 const stored = (name: string, spec: NetworkSpecInput = {}, stack: string | null = 'st'): Network => {
@@ -19,9 +19,9 @@ const stored = (name: string, spec: NetworkSpecInput = {}, stack: string | null 
   });
 };
 function planned(text: string, networks: Network[] = [], services: Service[] = []) {
-  const wanted = convert(loadFiles({ 'a.yml': text }).project, 'st');
+  const wanted = convertProject(loadFiles({ 'a.yml': text }).project, 'st');
   const sameSecrets = new Set<string>();
-  return plan({
+  return computePlan({
     stack: 'st',
     wanted,
     networks,
@@ -90,18 +90,18 @@ test('plan: a network that differs from the file stays, and a warning names the 
     ],
   );
   assert.match(
-    planWarnings(planned(text, [network]), []).join('\n'),
+    listPlanWarnings(planned(text, [network]), []).join('\n'),
     /^network st_default already exists with different Attachable \(false, in the file true\), .*: it stays unchanged until you remove it$/,
   );
 });
 
 test('plan: warnings name options of a new network that have no effect', () => {
   const text = 'services: {web: {image: b}}\nnetworks: {default: {driver_opts: {encrypted: "", Encrypted: ""}}}';
-  const warnings = planWarnings(planned(text, []), []);
+  const warnings = listPlanWarnings(planned(text, []), []);
   assert.equal(warnings.length, 1);
   assert.match(warnings[0] ?? '', /^network st_default: the option "Encrypted" has no effect/);
   assert.deepEqual(
-    planWarnings(planned(text, [stored('st_default')]), []).filter((each) => /has no effect/.test(each)),
+    listPlanWarnings(planned(text, [stored('st_default')]), []).filter((each) => /has no effect/.test(each)),
     [],
   );
 });

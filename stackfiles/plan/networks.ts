@@ -2,17 +2,17 @@
  * Plans the networks of a stack. As in Docker, an existing network is never changed, because containers use it. If the
  * file differs from the network, the plan reports that.
  */
-import { mapTargets } from '../../model/network/targets.js';
+import { mapNetworkTargets } from '../../model/network/targets.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
-import { formatBlock, overlaps, parseBlock, type Block } from '../../lib/ip.js';
+import { formatBlock, blocksOverlap, parseBlock, type IpBlock } from '../../lib/ip.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { nameSuggestion } from '../../lib/suggestion.js';
-import { checkOwnNetwork } from '../../model/stack/network-owner.js';
+import { suggestName } from '../../lib/suggestion.js';
+import { ensureStackOwnsNetwork } from '../../model/stack/network-owner.js';
 import { makeNetwork } from '../../proto/objects.js';
 import type { Network, NetworkSpec, ServiceSpec } from '../../proto/types.js';
-import { changesBetween, type Change } from '../../model/words/field-changes.js';
-import { noChanges, type NetworkOperation } from './operations.js';
-import { networkDifferences } from '../../model/words/differences.js';
+import { diffFields, type FieldChange } from '../../model/words/field-changes.js';
+import { createEmptyChanges, type NetworkOperation } from './operations.js';
+import { diffNewNetwork } from '../../model/words/differences.js';
 import type { StackNetwork } from '../stack-specs.js';
 
 export class NetworkPlanner {
@@ -22,9 +22,9 @@ export class NetworkPlanner {
   readonly #wanted: readonly StackNetwork[];
   readonly stored: readonly Network[];
   /** Network ids by the names in the files. A network that is not created yet has no entry. */
-  readonly #present = new Map<string, string>();
+  readonly #idByName = new Map<string, string>();
   /** Subnets of existing networks, and those that new networks request. */
-  readonly #subnets: { block: Block; name: string }[];
+  readonly #subnets: { block: IpBlock; name: string }[];
 
   constructor(stack: string, wanted: readonly StackNetwork[], stored: readonly Network[]) {
     this.#stack = stack;
@@ -33,7 +33,7 @@ export class NetworkPlanner {
     this.stored = stored.filter((network) => !network.pending_delete);
     this.#subnets = this.stored.flatMap(({ spec, state }) => {
       const configs = state?.ipam.length ? state.ipam : (spec.ipam?.configs ?? []);
-      return configs.flatMap(({ subnet }) => blocksOf(subnet, spec.name));
+      return configs.flatMap(({ subnet }) => parseSubnetClaim(subnet, spec.name));
     });
   }
 
@@ -41,57 +41,60 @@ export class NetworkPlanner {
    * Returns the operations that create the desired networks, and throws if one cannot be created. Networks with an
    * explicit subnet come first, because that subnet could otherwise be allocated to another network.
    */
-  deploy(): NetworkOperation[] {
-    const asks = ({ spec }: StackNetwork): boolean => (spec.ipam?.configs ?? []).length > 0;
-    const ordered = [...this.#wanted.filter(asks), ...this.#wanted.filter((wanted) => !asks(wanted))];
-    return ordered.flatMap((wanted) => (wanted.external ? this.#external(wanted) : [this.#own(wanted)]));
+  planOperations(): NetworkOperation[] {
+    const hasExplicitSubnet = ({ spec }: StackNetwork): boolean => (spec.ipam?.configs ?? []).length > 0;
+    const ordered = [
+      ...this.#wanted.filter(hasExplicitSubnet),
+      ...this.#wanted.filter((wanted) => !hasExplicitSubnet(wanted)),
+    ];
+    return ordered.flatMap((wanted) => (wanted.external ? this.#resolveExternal(wanted) : [this.#planManaged(wanted)]));
   }
 
-  #external({ name }: StackNetwork): [] {
+  #resolveExternal({ name }: StackNetwork): [] {
     const found = this.stored.find(({ spec }) => spec.name === name) ?? this.stored.find(({ id }) => id === name);
     if (found) {
-      this.#present.set(name, found.id);
+      this.#idByName.set(name, found.id);
       return [];
     }
-    const near = nameSuggestion(
+    const hint = suggestName(
       name,
       this.stored.map(({ spec }) => spec.name),
     );
-    const why = `network "${name}" is declared as external, but could not be found${near || '.'} You need to create a swarm-scoped network before the stack is deployed: "swarm network create ${shellQuote(name)}"`;
+    const why = `network "${name}" is declared as external, but could not be found${hint || '.'} You need to create a swarm-scoped network before the stack is deployed: "swarm network create ${shellQuote(name)}"`;
     this.missing.push(swarmError('USAGE', { why }));
     return [];
   }
 
-  #own({ name, spec: input }: StackNetwork): NetworkOperation {
+  #planManaged({ name, spec: input }: StackNetwork): NetworkOperation {
     const { spec } = makeNetwork({ spec: input });
-    const current = this.stored.find((one) => one.spec.name === name);
+    const current = this.stored.find((network) => network.spec.name === name);
     if (!current) {
       this.#claimSubnets(spec);
       return {
         kind: 'network',
         action: 'create',
         name,
-        changes: contentOf(spec),
-        differences: networkDifferences(spec),
+        changes: listInitialFields(spec),
+        differences: diffNewNetwork(spec),
         kept: [],
         current: null,
         spec,
       };
     }
-    checkOwnNetwork(current, this.#stack);
-    this.#present.set(name, current.id);
-    const kept = changesBetween(comparable(current.spec, spec), comparable(spec, spec));
-    return { kind: 'network', action: 'unchanged', name, ...noChanges(), kept, current, spec };
+    ensureStackOwnsNetwork(current, this.#stack);
+    this.#idByName.set(name, current.id);
+    const ignoredChanges = diffFields(toComparable(current.spec, spec), toComparable(spec, spec));
+    return { kind: 'network', action: 'unchanged', name, ...createEmptyChanges(), kept: ignoredChanges, current, spec };
   }
 
   /**
    * Refuses overlapping subnets. Managers would refuse them too, but only after the earlier networks have been created.
    */
   #claimSubnets({ name, ipam }: NetworkSpec): void {
-    for (const claim of (ipam?.configs ?? []).flatMap(({ subnet }) => blocksOf(subnet, name))) {
-      const clash = this.#subnets.find(({ block }) => overlaps(block, claim.block));
-      if (clash) {
-        const taken = `${formatBlock(clash.block)} of network ${clash.name}`;
+    for (const claim of (ipam?.configs ?? []).flatMap(({ subnet }) => parseSubnetClaim(subnet, name))) {
+      const conflict = this.#subnets.find(({ block }) => blocksOverlap(block, claim.block));
+      if (conflict) {
+        const taken = `${formatBlock(conflict.block)} of network ${conflict.name}`;
         const why = `network ${name} cannot have the subnet ${formatBlock(claim.block)}: it overlaps with ${taken}`;
         throw swarmError('USAGE', { why });
       }
@@ -104,20 +107,20 @@ export class NetworkPlanner {
    * created.
    */
   withReferences(spec: ServiceSpec): ServiceSpec {
-    return mapTargets(spec, (name) => this.#present.get(name) ?? name);
+    return mapNetworkTargets(spec, (name) => this.#idByName.get(name) ?? name);
   }
 }
 
-function blocksOf(subnet: string, name: string): { block: Block; name: string }[] {
+function parseSubnetClaim(subnet: string, name: string): { block: IpBlock; name: string }[] {
   const block = parseBlock(subnet);
   return block ? [{ block, name }] : [];
 }
 
-const contentOf = (spec: NetworkSpec): Change[] =>
-  changesBetween(null, { ...spec, name: '' }).filter(({ new: value }) => value !== false);
+const listInitialFields = (spec: NetworkSpec): FieldChange[] =>
+  diffFields(null, { ...spec, name: '' }).filter(({ new: value }) => value !== false);
 
 /** Returns the fields that can be compared. Addresses are included only where the file sets them. */
-function comparable({ labels, driver_config, ipam, ...rest }: NetworkSpec, wanted: NetworkSpec): object {
+function toComparable({ labels, driver_config, ipam, ...rest }: NetworkSpec, wanted: NetworkSpec): object {
   const configs = (ipam?.configs ?? []).map((config, index) => {
     const { ip_range, gateway } = wanted.ipam?.configs[index] ?? {};
     return {

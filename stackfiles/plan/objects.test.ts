@@ -3,10 +3,10 @@ import test from 'node:test';
 import { limits } from '../../lib/limits.js';
 import { makeConfig, makeSecret, makeService, makeTask } from '../../proto/objects.js';
 import type { Config, Secret, Service, Task } from '../../proto/types.js';
-import type { Plan } from './operations.js';
-import { isVersionOf } from '../../model/stack/payload-versions.js';
-import { secretsToMatch } from './objects.js';
-import { plan } from './plan.js';
+import type { DeployPlan } from './operations.js';
+import { isVersionName } from '../../model/stack/payload-versions.js';
+import { listSecretsToMatch } from './objects.js';
+import { computePlan } from './plan.js';
 import type { StackObject, StackSpecs } from '../stack-specs.js';
 
 const namespace = { 'com.docker.stack.namespace': 'st' };
@@ -19,13 +19,13 @@ class World {
   tasks: Task[] = [];
   #ids = 0;
 
-  plan(wanted: StackSpecs, prune = false): Plan {
-    const same = secretsToMatch(wanted, 'st', this.secrets).filter(({ id, data }) => {
+  plan(wanted: StackSpecs, prune = false): DeployPlan {
+    const same = listSecretsToMatch(wanted, 'st', this.secrets).filter(({ id, data }) => {
       return this.secrets.some((secret) => secret.id === id && data.equals(secret.spec.data));
     });
     const sameSecrets = new Set(same.map(({ id }) => id));
     const { services, secrets, configs, tasks } = this;
-    return plan({
+    return computePlan({
       stack: 'st',
       wanted,
       services,
@@ -134,7 +134,7 @@ test('versions: a name of maximum length can have versions too', () => {
   const names = world.secrets.map(({ spec }) => spec.name);
   assert.deepEqual(names, [name, `${name.slice(0, -3)}.v2`]);
   assert.deepEqual(
-    names.map((one) => isVersionOf(one, name)),
+    names.map((one) => isVersionName(one, name)),
     [true, true],
   );
   assert.deepEqual(world.deploy(wanted('2')), [`unchanged secret ${names[1]}`, 'unchanged service st_web']);

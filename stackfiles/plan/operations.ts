@@ -11,13 +11,13 @@ import type {
   Service,
   ServiceSpec,
 } from '../../proto/types.js';
-import type { Difference } from '../../model/words/differences.js';
-import type { Change } from '../../model/words/field-changes.js';
+import type { SettingDifference } from '../../model/words/differences.js';
+import type { FieldChange } from '../../model/words/field-changes.js';
 
-export interface Plan {
+export interface DeployPlan {
   stack: string;
   /** In execution order. */
-  operations: Operation[];
+  operations: PlanOperation[];
   /** Set for a rollback: the number of the revision that it returns to. */
   restores?: number;
   /** The names of the jobs and migrations that get their new specification without running again. */
@@ -35,18 +35,18 @@ export interface Plan {
   /** Warnings about the plan as a whole. */
   warnings?: string[];
 }
-export type Operation = NetworkOperation | ServiceOperation | ObjectOperation<'secret'> | ObjectOperation<'config'>;
-export type Action = 'create' | 'update' | 'unchanged' | 'remove';
+export type PlanOperation = NetworkOperation | ServiceOperation | ObjectOperation<'secret'> | ObjectOperation<'config'>;
+export type PlanAction = 'create' | 'update' | 'unchanged' | 'remove';
 
-interface Described {
+interface ChangeDescription {
   /** The changed fields for scripts, named as in `inspect`. */
-  changes: Change[];
+  changes: FieldChange[];
   /** The same changes for people, named by their keys in the stack file. */
-  differences: Difference[];
+  differences: SettingDifference[];
 }
 
 /** A change of a service. `current` is the service as it was read. An update fails if the service has changed since. */
-export type ServiceOperation = Described & {
+export type ServiceOperation = ChangeDescription & {
   kind: 'service';
   name: string;
   /** An explanation for the user. */
@@ -62,37 +62,37 @@ export type ServiceOperation = Described & {
   );
 
 /** A network is created once and never changed. */
-export type NetworkOperation = Described & {
+export type NetworkOperation = ChangeDescription & {
   kind: 'network';
   name: string;
   /** Fields in which the existing network differs from the file. The old values stay. */
-  kept: Change[];
+  kept: FieldChange[];
 } & (
     | { action: 'create'; current: null; spec: NetworkSpec }
     | { action: 'unchanged'; current: Network; spec: NetworkSpec }
   );
 
-export type ObjectKind = keyof Objects;
-export interface Objects {
+export type ObjectKind = keyof PayloadTypes;
+export interface PayloadTypes {
   secret: { stored: Secret; spec: SecretSpec };
   config: { stored: Config; spec: ConfigSpec };
 }
 
 /** A change of one version of a secret or config. */
-export type ObjectOperation<K extends ObjectKind> = Described & {
+export type ObjectOperation<K extends ObjectKind> = ChangeDescription & {
   kind: K;
   /** The name of this version in the cluster. */
   name: string;
   /** An explanation for the user. Empty if none is needed. */
   why: string;
 } & (
-    | { action: 'create'; current: null; spec: Objects[K]['spec'] }
-    | { action: 'update' | 'unchanged'; current: Objects[K]['stored']; spec: Objects[K]['spec'] }
-    | { action: 'remove'; current: Objects[K]['stored']; spec: null }
+    | { action: 'create'; current: null; spec: PayloadTypes[K]['spec'] }
+    | { action: 'update' | 'unchanged'; current: PayloadTypes[K]['stored']; spec: PayloadTypes[K]['spec'] }
+    | { action: 'remove'; current: PayloadTypes[K]['stored']; spec: null }
   );
 
 /** An operation without its specification, which may contain the data of a secret. */
-export interface Step extends Described, Pick<Operation, 'action' | 'kind' | 'name'> {
+export interface PlanStep extends ChangeDescription, Pick<PlanOperation, 'action' | 'kind' | 'name'> {
   /** Null for an object that does not exist yet. */
   id: string | null;
   /** An explanation for the user. */
@@ -101,7 +101,15 @@ export interface Step extends Described, Pick<Operation, 'action' | 'kind' | 'na
   files?: string[];
 }
 
-export const stepOf = ({ action, kind, name, current, changes, differences, ...rest }: Operation): Step => ({
+export const toPlanStep = ({
+  action,
+  kind,
+  name,
+  current,
+  changes,
+  differences,
+  ...rest
+}: PlanOperation): PlanStep => ({
   action,
   kind,
   name,
@@ -114,4 +122,4 @@ export const stepOf = ({ action, kind, name, current, changes, differences, ...r
 });
 
 /** For an operation that changes no field. */
-export const noChanges = (): Described => ({ changes: [], differences: [] });
+export const createEmptyChanges = (): ChangeDescription => ({ changes: [], differences: [] });

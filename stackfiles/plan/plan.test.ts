@@ -4,18 +4,18 @@ import test from 'node:test';
 import type { NetworkSpecInput } from '../../proto/gen/swarm/v1/NetworkSpec.js';
 import { makeNetwork, makeSecret, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { Network, Service } from '../../proto/types.js';
-import { convert } from '../convert/convert.js';
+import { convertProject } from '../convert/convert.js';
 import { loadStack } from '../load.js';
-import { stepOf, type Operation, type Plan, type ServiceOperation } from './operations.js';
-import { planWarnings } from './warnings.js';
-import { progressLine } from './format.js';
-import { plan, type PlanInput } from './plan.js';
+import { toPlanStep, type PlanOperation, type DeployPlan, type ServiceOperation } from './operations.js';
+import { listPlanWarnings } from './warnings.js';
+import { formatStepProgress } from './format.js';
+import { computePlan, type PlanInput } from './plan.js';
 import type { StackSpecs } from '../stack-specs.js';
 
 function wanted(text: string): StackSpecs {
   const readFile = (path: string): string => assert.fail(`nothing was to be read: ${path}`);
   const { project } = loadStack({ files: [{ name: 's.yml', text }], env: {}, workingDir: '/w', readFile });
-  return convert(project, 'st');
+  return convertProject(project, 'st');
 }
 /** Returns a network of the stack as a manager would store it. */
 function stored(spec: NetworkSpecInput & { name: string }): Network {
@@ -29,8 +29,8 @@ function deployed(text: string): Service[] {
     makeService({ id: `id${index}`, version: { index: 5 }, spec: spec ?? {} }),
   );
 }
-function planned(services: Service[], after: string, more: Partial<PlanInput> = {}): Plan {
-  return plan({
+function planned(services: Service[], after: string, more: Partial<PlanInput> = {}): DeployPlan {
+  return computePlan({
     stack: 'st',
     wanted: wanted(after),
     services,
@@ -45,7 +45,7 @@ function planned(services: Service[], after: string, more: Partial<PlanInput> = 
   });
 }
 const lines = (services: Service[], after: string, more: Partial<PlanInput> = {}): string[] =>
-  planned(services, after, more).operations.flatMap((operation) => progressLine(stepOf(operation)) ?? []);
+  planned(services, after, more).operations.flatMap((operation) => formatStepProgress(toPlanStep(operation)) ?? []);
 const only = (services: Service[], after: string, more: Partial<PlanInput> = {}) => {
   const { operations } = planned(services, after, more);
   const [operation, ...others] = operations.flatMap((one) => (one.kind === 'service' ? [one] : []));
@@ -228,7 +228,7 @@ test('warnings: services that keep the earlier version of a secret, and until wh
     'swarm-ts.stack.version': '2',
   };
   const { spec } = makeSecret({ spec: { name: 'pw.v2', labels } });
-  const created: Operation = {
+  const created: PlanOperation = {
     kind: 'secret',
     action: 'create',
     name: 'pw.v2',
@@ -239,15 +239,19 @@ test('warnings: services that keep the earlier version of a secret, and until wh
     spec,
   };
   const all = [service('st_a', 'st'), service('other_b', 'other'), service('alone')];
-  assert.deepEqual(planWarnings({ stack: 'st', operations: [created] }, all), [
+  assert.deepEqual(listPlanWarnings({ stack: 'st', operations: [created] }, all), [
     'other_b: it keeps its version of secret pw until you deploy stack other',
     'alone: it keeps its version of secret pw until you update it',
   ]);
   const current = makeSecret({ spec });
   const later = makeSecret({ spec: { name: 'pw.v2', labels: { ...labels, 'swarm-ts.stack.version': '4' } } });
-  const again: Operation = { ...created, action: 'update', current, spec: later.spec };
-  assert.equal(planWarnings({ stack: 'st', operations: [again] }, all).length, 2, 'its content is what it was before');
-  assert.deepEqual(planWarnings({ stack: 'st', operations: [{ ...again, spec }] }, all), []);
+  const again: PlanOperation = { ...created, action: 'update', current, spec: later.spec };
+  assert.equal(
+    listPlanWarnings({ stack: 'st', operations: [again] }, all).length,
+    2,
+    'its content is what it was before',
+  );
+  assert.deepEqual(listPlanWarnings({ stack: 'st', operations: [{ ...again, spec }] }, all), []);
 });
 
 test('plan: a change of the mode is refused before anything is done', () => {

@@ -6,12 +6,12 @@ import { must } from '../../lib/assert.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import type { Config, Network, Secret, Service, ServiceSpec, Task } from '../../proto/types.js';
-import type { Operation, Plan, ServiceOperation } from './operations.js';
-import { mapTargets } from '../../model/network/targets.js';
-import { mapSecrets, secretsOf } from '../../model/route/secrets.js';
+import type { PlanOperation, DeployPlan, ServiceOperation } from './operations.js';
+import { mapNetworkTargets } from '../../model/network/targets.js';
+import { mapSecrets, listSecretRefs } from '../../model/route/secrets.js';
 import { NetworkPlanner } from './networks.js';
 import { ObjectPlanner } from './objects.js';
-import { preDeployOf } from './pre-deploy.js';
+import { getPreDeployTarget } from './pre-deploy.js';
 import { planServices, type ResolvedImages } from './services.js';
 import type { StackSpecs } from '../stack-specs.js';
 
@@ -45,26 +45,26 @@ export interface PlanInput {
  * Throws SECRET_NOT_FOUND, CONFIG_NOT_FOUND, STACK_NAME_TAKEN, MODE_CHANGE, and USAGE for an invalid network. The
  * caller must then change nothing.
  */
-export function plan(input: PlanInput): Plan {
+export function computePlan(input: PlanInput): DeployPlan {
   const { stack, wanted, prune } = input;
   const secrets = new ObjectPlanner('secret', stack, wanted.secrets, input.secrets);
   const configs = new ObjectPlanner('config', stack, wanted.configs, input.configs);
   const networks = new NetworkPlanner(stack, wanted.networks, input.networks);
-  const objects: Operation[] = [
-    ...networks.deploy(),
-    ...secrets.deploy(({ id }) => input.sameSecrets.has(id)),
-    ...configs.deploy(({ spec }, { data }) => data.equals(spec.data)),
+  const objectOperations: PlanOperation[] = [
+    ...networks.planOperations(),
+    ...secrets.planOperations(({ id }) => input.sameSecrets.has(id)),
+    ...configs.planOperations(({ spec }, { data }) => data.equals(spec.data)),
   ];
   const services = planServices({ ...input, networks, secrets, configs });
   throwAll([...networks.missing, ...secrets.missing, ...configs.missing]);
   const isRemoval = ({ action }: ServiceOperation): boolean => action === 'remove';
-  const used = usedAfter(input, services);
-  const operations: Operation[] = [
-    ...objects,
+  const used = collectUsedPayloadIds(input, services);
+  const operations: PlanOperation[] = [
+    ...objectOperations,
     ...services.filter(isRemoval),
     ...services.filter((operation) => !isRemoval(operation)),
-    ...secrets.surplus(used, prune),
-    ...configs.surplus(used, prune),
+    ...secrets.planRemovals(used, prune),
+    ...configs.planRemovals(used, prune),
   ];
   const orphans = findOrphans(input, services);
   return { stack, operations, ...(orphans.length > 0 && { orphans }) };
@@ -77,7 +77,9 @@ export function plan(input: PlanInput): Plan {
 function findOrphans({ stack, services }: PlanInput, operations: readonly ServiceOperation[]): string[] {
   const planned = new Set(operations.map(({ name }) => name));
   return services
-    .filter(({ spec, stopped }) => spec.labels[STACK_LABEL] === stack && !stopped && preDeployOf(spec) === undefined)
+    .filter(
+      ({ spec, stopped }) => spec.labels[STACK_LABEL] === stack && !stopped && getPreDeployTarget(spec) === undefined,
+    )
     .map(({ spec }) => spec.name)
     .filter((name) => !planned.has(name))
     .sort();
@@ -94,7 +96,7 @@ function throwAll(errors: readonly SwarmError[]): void {
  * Returns the ids of secrets and configs that are in use after the operations: by specifications, by the previous
  * specifications that a rollback would need, by stored revisions, or by tasks.
  */
-function usedAfter(
+function collectUsedPayloadIds(
   { services, tasks, ofRevisions }: PlanInput,
   operations: readonly ServiceOperation[],
 ): ReadonlySet<string> {
@@ -107,17 +109,17 @@ function usedAfter(
     // An update normally replaces `previous_spec` by the current specification. After an unfinished or failed update,
     // the managers keep the old `previous_spec` for rollbacks instead.
     const { state } = service.update_status ?? { state: 'none' };
-    const isSound = state === 'none' || state === 'completed' || state === 'rollback_completed';
-    const before = operation?.action === 'update' && isSound ? null : service.previous_spec;
-    return [operation?.spec, service.spec, before];
+    const isUpdateSettled = state === 'none' || state === 'completed' || state === 'rollback_completed';
+    const previous = operation?.action === 'update' && isUpdateSettled ? null : service.previous_spec;
+    return [operation?.spec, service.spec, previous];
   });
   specs.push(...operations.map(({ spec }) => spec));
-  const users = [...specs.flatMap((spec) => spec ?? []), ...tasks.map(({ spec }) => ({ task_template: spec }))];
+  const consumers = [...specs.flatMap((spec) => spec ?? []), ...tasks.map(({ spec }) => ({ task_template: spec }))];
   return new Set([
     ...(ofRevisions ?? []),
-    ...users.flatMap((user) => [
-      ...secretsOf(user).map(({ secret_id }) => secret_id),
-      ...user.task_template.container_spec.configs.map(({ config_id }) => config_id),
+    ...consumers.flatMap((consumer) => [
+      ...listSecretRefs(consumer).map(({ secret_id }) => secret_id),
+      ...consumer.task_template.container_spec.configs.map(({ config_id }) => config_id),
     ]),
   ]);
 }
@@ -128,18 +130,18 @@ function usedAfter(
  */
 export function withIds(
   spec: ServiceSpec,
-  idOf: (kind: 'network' | 'secret' | 'config', name: string) => string | undefined,
+  findId: (kind: 'network' | 'secret' | 'config', name: string) => string | undefined,
 ): ServiceSpec {
   const container = spec.task_template.container_spec;
   const container_spec = {
     ...container,
     configs: container.configs.map((ref) => ({
       ...ref,
-      config_id: ref.config_id || must(idOf('config', ref.config_name), ref.config_name),
+      config_id: ref.config_id || must(findId('config', ref.config_name), ref.config_name),
     })),
   };
-  const named = mapSecrets({ ...spec, task_template: { ...spec.task_template, container_spec } }, (ref) => ({
-    secret_id: ref.secret_id || must(idOf('secret', ref.secret_name), ref.secret_name),
+  const withSecretIds = mapSecrets({ ...spec, task_template: { ...spec.task_template, container_spec } }, (ref) => ({
+    secret_id: ref.secret_id || must(findId('secret', ref.secret_name), ref.secret_name),
   }));
-  return mapTargets(named, (target) => idOf('network', target) ?? target);
+  return mapNetworkTargets(withSecretIds, (target) => findId('network', target) ?? target);
 }

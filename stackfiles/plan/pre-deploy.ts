@@ -7,15 +7,15 @@ import { makePlacement } from '../../proto/blank.js';
 import type { ServiceSpec } from '../../proto/types.js';
 
 /** Returns the name of the service that a pre-deploy job belongs to, or undefined if this is no such job. */
-export const preDeployOf = ({ labels }: ServiceSpec): string | undefined => labels[PRE_DEPLOY_LABEL];
+export const getPreDeployTarget = ({ labels }: ServiceSpec): string | undefined => labels[PRE_DEPLOY_LABEL];
 
 /** Gives the job exactly the image of its service, which may be pinned to a digest that the tag no longer points to. */
-export function jobFor({ task_template: ofService }: ServiceSpec, job: ServiceSpec): ServiceSpec {
+export function withServiceImage({ task_template: serviceTemplate }: ServiceSpec, job: ServiceSpec): ServiceSpec {
   const { container_spec, placement } = job.task_template;
   const task_template = {
     ...job.task_template,
-    container_spec: { ...container_spec, image: ofService.container_spec.image },
-    placement: makePlacement({ ...placement, platforms: ofService.placement?.platforms ?? [] }),
+    container_spec: { ...container_spec, image: serviceTemplate.container_spec.image },
+    placement: makePlacement({ ...placement, platforms: serviceTemplate.placement?.platforms ?? [] }),
   };
   return { ...job, task_template };
 }

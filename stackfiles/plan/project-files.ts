@@ -6,7 +6,7 @@
 import { posix } from 'node:path';
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import { isJob } from '../../model/service/mode.js';
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import type { PreviewFilesetResponse } from '../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
@@ -20,7 +20,7 @@ const NAMES_MAX = 10;
  * Describes what a new mount becomes, or which files of an existing mount change. `before`: the service's current
  * mount.
  */
-export function fileLine(
+export function describeMountChange(
   { path, file, digest, volume, is_data }: ProjectMount,
   before: ProjectMount | undefined,
   preview: PreviewFilesetResponse | undefined,
@@ -29,9 +29,9 @@ export function fileLine(
     return `${path}: ${digest === '' ? 'an empty folder' : 'copied to the nodes of its tasks'}`;
   if (!before || (before.is_data && !is_data))
     return `${path}: in the volume ${volume}${is_data ? '' : ", with the project's files"}`;
-  const changes = (['changed', 'added', 'removed'] as const).flatMap((how) => {
-    const paths = (preview?.[how] ?? []).map((one) => one || '.');
-    return paths.length > 0 ? `${how} ${someOf(paths, NAMES_MAX)}` : [];
+  const changes = (['changed', 'added', 'removed'] as const).flatMap((changeKind) => {
+    const paths = (preview?.[changeKind] ?? []).map((changedPath) => changedPath || '.');
+    return paths.length > 0 ? `${changeKind} ${formatShortList(paths, NAMES_MAX)}` : [];
   });
   // An equal digest is not enough: after a failed release, the folder has other files than the services' digest says.
   if (before.digest === digest && changes.length === 0) return undefined;
@@ -39,19 +39,19 @@ export function fileLine(
 }
 
 /** Describes the service's new mounts that stay bind mounts of host paths, and are not uploaded. */
-export function hostLines(
+export function describeHostMounts(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
   onHosts: ProjectFiles['onHosts'],
 ): string[] {
-  const mounts = (one: ServiceSpec | undefined, path: string): boolean =>
-    one?.task_template.container_spec.mounts.some(({ source }) => source === path) ?? false;
+  const hasMount = (version: ServiceSpec | undefined, path: string): boolean =>
+    version?.task_template.container_spec.mounts.some(({ source }) => source === path) ?? false;
   return [...onHosts]
-    .filter(([hostPath]) => mounts(spec, hostPath) && !mounts(before, hostPath))
-    .map(([hostPath, { path, nodes }]) => `${path}: stays ${hostPath} on ${someOf(nodes) || 'the hosts'}`);
+    .filter(([hostPath]) => hasMount(spec, hostPath) && !hasMount(before, hostPath))
+    .map(([hostPath, { path, nodes }]) => `${path}: stays ${hostPath} on ${formatShortList(nodes) || 'the hosts'}`);
 }
 
-const CAUSES: Record<MergeConflict['cause'], string> = {
+const CONFLICT_CAUSES: Record<MergeConflict['cause'], string> = {
   written: 'a task has written its own version',
   deleted: 'a task has deleted what was there',
   data: 'tasks keep binary files in the same folder',
@@ -59,50 +59,53 @@ const CAUSES: Record<MergeConflict['cause'], string> = {
 };
 
 /** Explains why changed project files will not reach the tasks, and how the user can force them. */
-export function conflictWarnings(
+export function listConflictWarnings(
   specs: readonly ServiceSpec[],
   mount: ProjectMount,
   before: ProjectMount | undefined,
   { conflicts, removed, unanswered_nodes }: PreviewFilesetResponse,
 ): string[] {
-  const local = ({ path }: MergeConflict): string => (mount.file === '' ? `${mount.path}/${path}` : mount.path);
-  const serving = specs.filter((spec) => !isJob(spec));
-  const warnings = [...groupBy(conflicts, ({ cause }) => cause)].map(([cause, some]) => {
-    const first = cause === 'irreversible' ? undefined : some.find(({ path }) => !removed.includes(path));
-    const command = first && serving.map((spec) => copyCommand(spec, mount, first.path, local(first))).find(Boolean);
-    const way = command ? ` To use the project's version, deploy, then run "${command}", and restart the service` : '';
-    return `the project's change of ${someOf(some.map(local), NAMES_MAX)} is not applied, since ${CAUSES[cause]}.${way}`;
+  const toLocalPath = ({ path }: MergeConflict): string => (mount.file === '' ? `${mount.path}/${path}` : mount.path);
+  const longRunning = specs.filter((spec) => !isJob(spec));
+  const warnings = [...groupBy(conflicts, ({ cause }) => cause)].map(([cause, group]) => {
+    const first = cause === 'irreversible' ? undefined : group.find(({ path }) => !removed.includes(path));
+    const command =
+      first && longRunning.map((spec) => buildCopyCommand(spec, mount, first.path, toLocalPath(first))).find(Boolean);
+    const advice = command
+      ? ` To use the project's version, deploy, then run "${command}", and restart the service`
+      : '';
+    return `the project's change of ${formatShortList(group.map(toLocalPath), NAMES_MAX)} is not applied, since ${CONFLICT_CAUSES[cause]}.${advice}`;
   });
   if (unanswered_nodes.length === 0 || before?.digest === mount.digest) return warnings;
-  const doubt = `${someOf(unanswered_nodes)} has not answered, so it is unknown whether all changes of ${mount.path} arrive`;
-  return [...warnings, `${doubt}. What tasks have written there stays`];
+  const uncertainty = `${formatShortList(unanswered_nodes)} has not answered, so it is unknown whether all changes of ${mount.path} arrive`;
+  return [...warnings, `${uncertainty}. What tasks have written there stays`];
 }
 
 /** Warns about deletions from a folder that tasks write to. A project file there may be the only copy of an upload. */
-export function deletionWarnings(
+export function listDeletionWarnings(
   stack: string,
   { path }: ProjectMount,
   { deletions }: PreviewFilesetResponse,
 ): string[] {
   if (deletions.length === 0) return [];
   const undo = `"swarm stack rollback ${shellQuote(stack)}" undoes that`;
-  return [`this deletes ${someOf(deletions, NAMES_MAX)} from ${path}, a folder that tasks write to. ${undo}`];
+  return [`this deletes ${formatShortList(deletions, NAMES_MAX)} from ${path}, a folder that tasks write to. ${undo}`];
 }
 
 /**
  * Returns a shell command that overwrites the file in a task. `swarm cp` would make root the owner, and cannot replace
  * a file that is itself a mount.
  */
-function copyCommand(
+function buildCopyCommand(
   { name, task_template }: ServiceSpec,
   { volume }: ProjectMount,
   path: string,
-  local: string,
+  localPath: string,
 ): string {
   for (const { source, target, read_only, volume_options: options } of task_template.container_spec.mounts) {
-    const way = posix.relative(`/${options?.subpath ?? ''}`, `/${path}`);
-    if (source !== volume || read_only || way.startsWith('..')) continue;
-    return `swarm exec -i ${name} tee ${shellQuote(posix.join(target, way))} < ${shellQuote(local)} >/dev/null`;
+    const relativePath = posix.relative(`/${options?.subpath ?? ''}`, `/${path}`);
+    if (source !== volume || read_only || relativePath.startsWith('..')) continue;
+    return `swarm exec -i ${name} tee ${shellQuote(posix.join(target, relativePath))} < ${shellQuote(localPath)} >/dev/null`;
   }
   return '';
 }

@@ -5,22 +5,22 @@
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { storedNetworks } from '../../model/network/needs.js';
-import { keptPolicyWarnings } from '../../model/revision/kept-policies.js';
-import { hasProvedItself, hasVersion, removalAfter } from '../../model/revision/stack-history.js';
-import { objectIdsOf } from '../../model/revision/successors.js';
-import { restoredSpec } from '../../model/revision/version.js';
-import { secretsOf } from '../../model/route/secrets.js';
-import { isSkippable } from '../../model/service/migration.js';
-import { isOneOffJob, modeOf } from '../../model/service/mode.js';
-import { inDeployOrder } from '../../model/stack/deploy-order.js';
-import { valueNameOf } from '../../model/variables/names.js';
+import { listClusterNetworks } from '../../model/network/needs.js';
+import { listKeptPolicyWarnings } from '../../model/revision/kept-policies.js';
+import { hasVersionSucceeded, hasVersion, findRemovalAfter } from '../../model/revision/stack-history.js';
+import { collectReferencedIds } from '../../model/revision/successors.js';
+import { buildRollbackSpec } from '../../model/revision/version.js';
+import { listSecretRefs } from '../../model/route/secrets.js';
+import { canSkipOnRollback } from '../../model/service/migration.js';
+import { isOneOffJob, getServiceMode } from '../../model/service/mode.js';
+import { sortForDeploy } from '../../model/stack/deploy-order.js';
+import { parseVariableSecretName } from '../../model/variables/names.js';
 import type { ObjectName } from '../../proto/gen/swarm/v1/ObjectName.js';
 import { makeNetwork } from '../../proto/objects.js';
 import type { Config, Network, Secret, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
-import type { Plan, ServiceOperation } from './operations.js';
-import { rollbackWarnings, staleVolumeWarnings } from './rollback-warnings.js';
-import { changeTo, removal } from './services.js';
+import type { DeployPlan, ServiceOperation } from './operations.js';
+import { listRollbackWarnings, listStaleVolumeWarnings } from './rollback-warnings.js';
+import { planServiceChange, planServiceRemovals } from './services.js';
 
 export interface RollbackInput {
   target: StackRevision;
@@ -41,77 +41,86 @@ export interface RollbackInput {
  * Changes only services. Networks, secrets, configs and volumes stay, so that the rollback can be undone. Throws
  * REVISION_UNRESTORABLE with all reasons; the caller must then change nothing.
  */
-export function planRollback(input: RollbackInput): Plan {
+export function planRollback(input: RollbackInput): DeployPlan {
   const { target, revisions, services, recoverable = [], level = FEATURE_LEVEL } = input;
   const { stack, number } = target;
-  const needed = objectIdsOf(target.services);
-  const recovered = recoverable.filter(({ id }) => needed.has(id));
+  const neededIds = collectReferencedIds(target.services);
+  const recovered = recoverable.filter(({ id }) => neededIds.has(id));
   const networks = [
     ...input.networks,
     ...recovered.flatMap(({ kind, id, name }) => (kind === 'network' ? makeNetwork({ id, spec: { name } }) : [])),
   ];
-  const { replicas = {}, target: served } = removalAfter(revisions, number)?.removal ?? {};
+  const { replicas = {}, target: numberBeforeRemoval } = findRemovalAfter(revisions, number)?.removal ?? {};
   const byName = new Map(services.map((service) => [service.spec.name, service]));
   const pairs = target.services.map((spec) => ({ current: byName.get(spec.name) ?? null, spec }));
   const reasons = pairs.flatMap(({ current, spec }) =>
-    obstacles(current, spec, input).map((why) => `\n  ${spec.name}: ${why}`),
+    listRollbackBlockers(current, spec, input).map((reason) => `\n  ${spec.name}: ${reason}`),
   );
   if (reasons.length > 0) throw swarmError('REVISION_UNRESTORABLE', { stack, number, reasons: reasons.join('') });
-  const added = services.filter(
+  const addedSinceTarget = services.filter(
     ({ spec }) => spec.labels[STACK_LABEL] === stack && !target.services.some(({ name }) => name === spec.name),
   );
   const restored = pairs.map(({ current, spec }) => ({
     current,
-    spec: current ? restoredSpec(spec, current.spec) : scaled(spec, replicas[spec.name]),
+    spec: current ? buildRollbackSpec(spec, current.spec) : withReplicas(spec, replicas[spec.name]),
   }));
   const operations = [
-    ...removal(added),
-    ...inDeployOrder(restored).map(({ current, spec }) => changeTo(current, spec, networks)),
+    ...planServiceRemovals(addedSinceTarget),
+    ...sortForDeploy(restored).map(({ current, spec }) => planServiceChange(current, spec, networks)),
   ];
-  const live = services.map(({ spec }) => spec);
+  const liveSpecs = services.map(({ spec }) => spec);
   const skipped = target.services.filter(
-    (spec) => isSkippable(target.services, spec, level) && hasProvedItself(spec, target, revisions),
+    (spec) => canSkipOnRollback(target.services, spec, level) && hasVersionSucceeded(spec, target, revisions),
   );
-  const stale = skipped.filter((spec) => (byName.has(spec.name) ? !hasVersion(live, spec) : served !== number));
+  const stale = skipped.filter((spec) =>
+    byName.has(spec.name) ? !hasVersion(liveSpecs, spec) : numberBeforeRemoval !== number,
+  );
   return {
     stack,
     restores: number,
     ...(recovered.length > 0 && { recovered }),
     skipped: skipped.map(({ name }) => name),
     warnings: [
-      ...rollbackWarnings(target, revisions),
-      ...keptPolicyWarnings(target.services, live),
-      ...stale.flatMap((spec) => staleVolumeWarnings(spec, target)),
+      ...listRollbackWarnings(target, revisions),
+      ...listKeptPolicyWarnings(target.services, liveSpecs),
+      ...stale.flatMap((spec) => listStaleVolumeWarnings(spec, target)),
     ],
-    operations: operations.map((operation) => ({ ...operation, why: otherChange(operation, revisions) })),
+    operations: operations.map((operation) => ({ ...operation, why: describeOutOfBandChange(operation, revisions) })),
   };
 }
 
-const scaled = (spec: ServiceSpec, replicas: number | undefined): ServiceSpec =>
+const withReplicas = (spec: ServiceSpec, replicas: number | undefined): ServiceSpec =>
   spec.mode.replicated && replicas !== undefined ? { ...spec, mode: { ...spec.mode, replicated: { replicas } } } : spec;
 
-function obstacles(current: Service | null, spec: ServiceSpec, input: RollbackInput): string[] {
+function listRollbackBlockers(current: Service | null, spec: ServiceSpec, input: RollbackInput): string[] {
   if (current && current.spec.labels[STACK_LABEL] !== input.target.stack)
     return ['a service outside the stack has this name now'];
-  if (current && modeOf(current.spec) !== modeOf(spec))
-    return [`it was ${modeOf(spec).replace('_', '-')}, and the mode of a service cannot change: remove it first`];
+  if (current && getServiceMode(current.spec) !== getServiceMode(spec))
+    return [
+      `it was ${getServiceMode(spec).replace('_', '-')}, and the mode of a service cannot change: remove it first`,
+    ];
   if (current && hasVersion([current.spec], spec)) return [];
-  return [...missingObjects(spec, input), ...(mayNeverHaveRun(spec, input) ? [UNFINISHED_JOB] : [])];
+  return [...listMissingObjects(spec, input), ...(mayNeverHaveRun(spec, input) ? [UNFINISHED_JOB] : [])];
 }
 
 /** Compares ids: another object with the same name does not count, since it may have other content. */
-function missingObjects(spec: ServiceSpec, { secrets, configs, networks, recoverable = [] }: RollbackInput): string[] {
+function listMissingObjects(
+  spec: ServiceSpec,
+  { secrets, configs, networks, recoverable = [] }: RollbackInput,
+): string[] {
   const { task_template: task } = spec;
-  const lacks = (stored: readonly { id: string }[], wanted: string): boolean =>
-    ![...stored, ...recoverable].some(({ id }) => id === wanted);
+  const isMissing = (stored: readonly { id: string }[], wantedId: string): boolean =>
+    ![...stored, ...recoverable].some(({ id }) => id === wantedId);
   const usable = networks.filter(({ pending_delete }) => !pending_delete);
   return [
     // The secrets that hold stored variables are never listed, and exist as long as the revision does.
-    ...secretsOf(spec)
-      .filter((ref) => !valueNameOf(ref.secret_name))
-      .flatMap((ref) => (lacks(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),
-    ...task.container_spec.configs.flatMap((ref) => (lacks(configs, ref.config_id) ? `config ${ref.config_name}` : [])),
-    ...storedNetworks(task).flatMap(({ target }) => (lacks(usable, target) ? `network ${target}` : [])),
+    ...listSecretRefs(spec)
+      .filter((ref) => !parseVariableSecretName(ref.secret_name))
+      .flatMap((ref) => (isMissing(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),
+    ...task.container_spec.configs.flatMap((ref) =>
+      isMissing(configs, ref.config_id) ? `config ${ref.config_name}` : [],
+    ),
+    ...listClusterNetworks(task).flatMap(({ target }) => (isMissing(usable, target) ? `network ${target}` : [])),
   ].map((what) => `${what} has been removed`);
 }
 
@@ -123,25 +132,28 @@ const UNFINISHED_JOB = 'no deploy has succeeded with this version of the job, an
  */
 function mayNeverHaveRun(spec: ServiceSpec, { target, revisions }: RollbackInput): boolean {
   // A removed stack may have no better revision to return to. The job is then run.
-  if (removalAfter(revisions, target.number)?.removal?.target === target.number) return false;
-  return isOneOffJob(spec) && !hasProvedItself(spec, target, revisions);
+  if (findRemovalAfter(revisions, target.number)?.removal?.target === target.number) return false;
+  return isOneOffJob(spec) && !hasVersionSucceeded(spec, target, revisions);
 }
 
 /**
  * Returns a note if the operation also undoes a change that no revision has made: a manual change, `docker stack
  * deploy`, or an automatic update. Otherwise returns "".
  */
-function otherChange({ action, name, current }: ServiceOperation, revisions: readonly StackRevision[]): string {
-  const last = revisions.at(-1);
-  if (!last || action === 'unchanged') return '';
+function describeOutOfBandChange(
+  { action, name, current }: ServiceOperation,
+  revisions: readonly StackRevision[],
+): string {
+  const latest = revisions.at(-1);
+  if (!latest || action === 'unchanged') return '';
   // A deploy that has not succeeded may have left a service as it was before.
-  const since = revisions.findLastIndex(({ state }) => state === 'succeeded');
-  const possible = revisions.slice(Math.max(since, 0));
-  const has = ({ services }: StackRevision): boolean => services.some((spec) => spec.name === name);
-  const isExpected = possible.some((revision) =>
-    current ? hasVersion(revision.services, current.spec) : !has(revision),
+  const lastSuccessIndex = revisions.findLastIndex(({ state }) => state === 'succeeded');
+  const candidates = revisions.slice(Math.max(lastSuccessIndex, 0));
+  const hasService = ({ services }: StackRevision): boolean => services.some((spec) => spec.name === name);
+  const isExpected = candidates.some((revision) =>
+    current ? hasVersion(revision.services, current.spec) : !hasService(revision),
   );
   if (isExpected) return '';
-  const what = !current ? 'removed' : possible.some(has) ? 'changed' : 'created';
-  return `${what} since revision ${last.number}, and not by "swarm stack deploy"`;
+  const what = !current ? 'removed' : candidates.some(hasService) ? 'changed' : 'created';
+  return `${what} since revision ${latest.number}, and not by "swarm stack deploy"`;
 }

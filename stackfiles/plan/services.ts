@@ -1,25 +1,25 @@
 /** Plans the changes of a stack's services. */
 import { swarmError } from '../../lib/errors.js';
-import { isSameTask } from '../../model/revision/version.js';
-import { valueNameOf } from '../../model/variables/names.js';
+import { isSameTaskTemplate } from '../../model/revision/version.js';
+import { parseVariableSecretName } from '../../model/variables/names.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { isImageOf } from '../../model/image/reference.js';
-import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
+import { matchesImageReference } from '../../model/image/reference.js';
+import { makeServiceSpec, isSameMessage } from '../../proto/objects.js';
 import { mapSecrets } from '../../model/route/secrets.js';
-import { modeOf } from '../../model/service/mode.js';
-import { meaningOf } from '../../model/task/meaning.js';
+import { getServiceMode } from '../../model/service/mode.js';
+import { normalizeTaskSpec } from '../../model/task/normalize-spec.js';
 import type { Network, Platform, Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
-import { dependentsFirst } from '../../model/stack/dependency-order.js';
-import { changesBetween, type Change } from '../../model/words/field-changes.js';
-import { noChanges, type ServiceOperation } from './operations.js';
-import { serviceDifferences } from '../../model/words/differences.js';
+import { sortDependentsFirst } from '../../model/stack/dependency-order.js';
+import { diffFields, type FieldChange } from '../../model/words/field-changes.js';
+import { createEmptyChanges, type ServiceOperation } from './operations.js';
+import { diffServiceSpecs } from '../../model/words/differences.js';
 import { FORCED_RESTARTS_KEY } from '../../model/words/service.js';
 import { withNetworkNames } from '../../model/network/targets.js';
 import { type NetworkPlanner } from './networks.js';
-import { jobFor, preDeployOf } from './pre-deploy.js';
+import { withServiceImage, getPreDeployTarget } from './pre-deploy.js';
 import type { ObjectPlanner } from './objects.js';
-import { inDeployOrder } from '../../model/stack/deploy-order.js';
+import { sortForDeploy } from '../../model/stack/deploy-order.js';
 
 /**
  * The digest and platforms of each image that was looked up, by its name in the specifications. A value is undefined if
@@ -27,7 +27,7 @@ import { inDeployOrder } from '../../model/stack/deploy-order.js';
  */
 export type ResolvedImages = ReadonlyMap<string, { image: string; platforms: Platform[] } | undefined>;
 
-interface Input {
+interface ServicePlanInput {
   stack: string;
   wanted: { services: ServiceSpecInput[]; retriedMigrations?: string[] };
   services: readonly Service[];
@@ -43,34 +43,35 @@ interface Input {
  * Returns the removals first, with dependents before their dependencies. The other services follow, each after its
  * dependencies. Throws for any problem, before anything is changed.
  */
-export function planServices(input: Input): ServiceOperation[] {
+export function planServices(input: ServicePlanInput): ServiceOperation[] {
   const { stack, wanted, services, networks, secrets, configs, images, failedJobs = new Set(), prune } = input;
-  const own = services.filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
-  const byName = new Map(own.map((service) => [service.spec.name, service]));
+  const stackServices = services.filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
+  const byName = new Map(stackServices.map((service) => [service.spec.name, service]));
   const specs = wanted.services.map((service) => {
     const current = byName.get(service.name ?? '') ?? null;
-    const spec = keepLive(makeServiceSpec(keepScale(service, current)), current, images);
-    return { current, spec: networks.withReferences(withReferences(spec, secrets, configs)) };
+    const spec = keepLiveSettings(makeServiceSpec(keepScale(service, current)), current, images);
+    return { current, spec: networks.withReferences(resolvePayloadReferences(spec, secrets, configs)) };
   });
   const planned = new Map(specs.map(({ spec }) => [spec.name, spec]));
-  const serviceOf = (job: ServiceSpec): ServiceSpec | undefined => planned.get(preDeployOf(job) ?? '');
+  const findOwner = (job: ServiceSpec): ServiceSpec | undefined => planned.get(getPreDeployTarget(job) ?? '');
   const pairs = specs.map(({ current, spec }) => {
-    const service = serviceOf(spec);
-    const whole = service ? jobFor(service, spec) : spec;
-    if (failedJobs.has(spec.name)) return { current, spec: forced(whole) };
+    const owner = findOwner(spec);
+    const finalSpec = owner ? withServiceImage(owner, spec) : spec;
+    if (failedJobs.has(spec.name)) return { current, spec: withForcedRun(finalSpec) };
     return {
       current,
-      spec: current && wanted.retriedMigrations?.includes(spec.name) ? keepRestartPolicy(whole, current) : whole,
+      spec:
+        current && wanted.retriedMigrations?.includes(spec.name) ? keepRestartPolicy(finalSpec, current) : finalSpec,
     };
   });
   // A pre-deploy job is removed when its `x-pre-deploy` key is, even without `prune`, like any other setting of a
   // service.
-  const surplus = own.filter(({ spec }) => !planned.has(spec.name) && (prune || serviceOf(spec)));
-  const changes = inDeployOrder(pairs).map(({ current, spec }) => {
-    const change = { why: whyOf(spec, failedJobs), ...changeTo(current, spec, networks.stored) };
+  const surplus = stackServices.filter(({ spec }) => !planned.has(spec.name) && (prune || findOwner(spec)));
+  const changes = sortForDeploy(pairs).map(({ current, spec }) => {
+    const change = { why: explainJobChange(spec, failedJobs), ...planServiceChange(current, spec, networks.stored) };
     return failedJobs.has(spec.name) ? describeAsRetry(change) : change;
   });
-  return [...removal(surplus), ...changes.map(takingUpAgain)];
+  return [...planServiceRemovals(surplus), ...changes.map(resumeStoppedUpdate)];
 }
 
 /**
@@ -80,11 +81,11 @@ export function planServices(input: Input): ServiceOperation[] {
 function keepRestartPolicy(wanted: ServiceSpec, { spec: { task_template: live } }: Service): ServiceSpec {
   const task_template = { ...wanted.task_template, restart_policy: live.restart_policy };
   const runsOnce = (live.restart_policy?.condition ?? 'any') !== 'any';
-  return runsOnce && isSameTask(task_template, live) ? { ...wanted, task_template } : wanted;
+  return runsOnce && isSameTaskTemplate(task_template, live) ? { ...wanted, task_template } : wanted;
 }
 
 /** Makes a failed migration run again, since its dependents would otherwise wait forever. */
-const forced = ({ task_template: task, ...spec }: ServiceSpec): ServiceSpec => ({
+const withForcedRun = ({ task_template: task, ...spec }: ServiceSpec): ServiceSpec => ({
   ...spec,
   task_template: { ...task, force_update: task.force_update + 1 },
 });
@@ -95,42 +96,55 @@ function describeAsRetry(operation: ServiceOperation): ServiceOperation {
   return { ...operation, differences, ...(differences.length === 0 && { isRetry: true }) };
 }
 
-function whyOf(spec: ServiceSpec, failedJobs: ReadonlySet<string>): string {
-  const service = preDeployOf(spec);
+function explainJobChange(spec: ServiceSpec, failedJobs: ReadonlySet<string>): string {
+  const service = getPreDeployTarget(spec);
   if (service === undefined) return failedJobs.has(spec.name) ? 'its last run has failed' : '';
   return `x-pre-deploy of ${service}${failedJobs.has(spec.name) ? ', whose last run has failed' : ''}`;
 }
 
-export const removal = (services: readonly Service[]): ServiceOperation[] =>
-  dependentsFirst(services).map((current) => {
-    return { kind: 'service', action: 'remove', name: current.spec.name, ...noChanges(), current, spec: null };
+export const planServiceRemovals = (services: readonly Service[]): ServiceOperation[] =>
+  sortDependentsFirst(services).map((current) => {
+    return { kind: 'service', action: 'remove', name: current.spec.name, ...createEmptyChanges(), current, spec: null };
   });
 
 /** Returns the operation that gives a service this specification. `networks` supply the names for its description. */
-export function changeTo(current: Service | null, spec: ServiceSpec, networks: readonly Network[]): ServiceOperation {
+export function planServiceChange(
+  current: Service | null,
+  spec: ServiceSpec,
+  networks: readonly Network[],
+): ServiceOperation {
   const { name } = spec;
-  const after = meaningful(spec);
-  const shown = withNetworkNames(after, networks);
-  const differences = serviceDifferences(current && withNetworkNames(current.spec, networks), shown);
+  const after = normalizeSpec(spec);
+  const displayed = withNetworkNames(after, networks);
+  const differences = diffServiceSpecs(current && withNetworkNames(current.spec, networks), displayed);
   if (!current)
-    return { kind: 'service', action: 'create', name, changes: contentOf(shown), differences, current, spec };
-  const before = meaningful(current.spec);
-  if (modeOf(before) !== modeOf(spec)) {
-    throw swarmError('MODE_CHANGE', { name, mode: modeOf(before).replaceAll('_', '-') });
+    return {
+      kind: 'service',
+      action: 'create',
+      name,
+      changes: listInitialFields(displayed),
+      differences,
+      current,
+      spec,
+    };
+  const before = normalizeSpec(current.spec);
+  if (getServiceMode(before) !== getServiceMode(spec)) {
+    throw swarmError('MODE_CHANGE', { name, mode: getServiceMode(before).replaceAll('_', '-') });
   }
-  const changes = changesBetween(withNetworkNames(before, networks), shown).filter(isKnown);
-  const action = sameMessage(before, after) ? 'unchanged' : 'update';
+  const changes = diffFields(withNetworkNames(before, networks), displayed).filter(isRealChange);
+  const action = isSameMessage(before, after) ? 'unchanged' : 'update';
   return { kind: 'service', action, name, changes, differences, current, spec };
 }
 
 /** The id of a secret or config that is not created yet is unknown, which is not a change. */
-const isKnown = ({ field, new: value }: Change): boolean => value !== null || !/\.(Secret|Config)ID$/.test(field);
+const isRealChange = ({ field, new: value }: FieldChange): boolean =>
+  value !== null || !/\.(Secret|Config)ID$/.test(field);
 
 /**
  * Deploying a service whose update was paused or rolled back resumes the update, even with an unchanged specification.
  * `service update` does the same.
  */
-export function takingUpAgain(operation: ServiceOperation): ServiceOperation {
+export function resumeStoppedUpdate(operation: ServiceOperation): ServiceOperation {
   if (operation.action === 'create' || operation.action === 'remove') return operation;
   const state = operation.current.update_status?.state;
   if (state !== 'paused' && state !== 'rollback_paused' && state !== 'rollback_completed') return operation;
@@ -143,8 +157,8 @@ export function takingUpAgain(operation: ServiceOperation): ServiceOperation {
 }
 
 /** Returns the fields of a new service that have a value. */
-const contentOf = (spec: ServiceSpec): Change[] =>
-  changesBetween(null, { ...spec, name: '' }).filter(({ new: value }) => value !== 0 && value !== false);
+const listInitialFields = (spec: ServiceSpec): FieldChange[] =>
+  diffFields(null, { ...spec, name: '' }).filter(({ new: value }) => value !== 0 && value !== false);
 
 /**
  * If the file has no `replicas`, a service keeps its current scale, because a user has chosen it. A job would also run
@@ -156,8 +170,8 @@ function keepScale(wanted: ServiceSpecInput, current: Service | null): ServiceSp
   if (replicated && replicated.replicas === undefined) {
     return { ...wanted, mode: { replicated: { replicas: live?.replicated?.replicas ?? 1 } } };
   }
-  const isOpen = job && job.total_completions === undefined;
-  return isOpen && live?.replicated_job ? { ...wanted, mode: { replicated_job: live.replicated_job } } : wanted;
+  const hasNoJobScale = job && job.total_completions === undefined;
+  return hasNoJobScale && live?.replicated_job ? { ...wanted, mode: { replicated_job: live.replicated_job } } : wanted;
 }
 
 /**
@@ -166,30 +180,30 @@ function keepScale(wanted: ServiceSpecInput, current: Service | null): ServiceSp
  * restarts. As in Docker, a manually changed image stays only if no registry was asked. Platforms in the file take
  * precedence over those of the image.
  */
-function keepLive(wanted: ServiceSpec, current: Service | null, images: ResolvedImages): ServiceSpec {
+function keepLiveSettings(wanted: ServiceSpec, current: Service | null, images: ResolvedImages): ServiceSpec {
   const { container_spec, placement, ...task } = wanted.task_template;
   const before = current?.spec.task_template;
-  const isSame = current?.spec.labels[STACK_IMAGE_LABEL] === wanted.labels[STACK_IMAGE_LABEL];
-  const isAsked = images.has(container_spec.image);
-  const kept =
-    isSame && before && (!isAsked || isImageOf(before.container_spec.image, container_spec.image))
+  const hasSameImage = current?.spec.labels[STACK_IMAGE_LABEL] === wanted.labels[STACK_IMAGE_LABEL];
+  const wasLookedUp = images.has(container_spec.image);
+  const pinned =
+    hasSameImage && before && (!wasLookedUp || matchesImageReference(before.container_spec.image, container_spec.image))
       ? { image: before.container_spec.image, platforms: before.placement?.platforms ?? [] }
       : undefined;
   const { image, platforms } = images.get(container_spec.image) ??
-    kept ?? { image: container_spec.image, platforms: [] };
-  const placed = placement ?? { constraints: [], preferences: [], max_replicas: 0, platforms: [] };
+    pinned ?? { image: container_spec.image, platforms: [] };
+  const basePlacement = placement ?? { constraints: [], preferences: [], max_replicas: 0, platforms: [] };
   return {
     ...wanted,
     task_template: {
       ...task,
       force_update: before?.force_update ?? task.force_update,
       container_spec: { ...container_spec, image },
-      placement: placed.platforms.length > 0 ? placed : { ...placed, platforms },
+      placement: basePlacement.platforms.length > 0 ? basePlacement : { ...basePlacement, platforms },
     },
   };
 }
 
-function withReferences(
+function resolvePayloadReferences(
   spec: ServiceSpec,
   secrets: ObjectPlanner<'secret'>,
   configs: ObjectPlanner<'config'>,
@@ -198,13 +212,13 @@ function withReferences(
   const container_spec = {
     ...container,
     configs: container.configs.map((ref) => {
-      const { name, id } = configs.present(ref.config_name);
+      const { name, id } = configs.resolveName(ref.config_name);
       return { ...ref, config_name: name, config_id: id };
     }),
   };
   return mapSecrets({ ...spec, task_template: { ...spec.task_template, container_spec } }, ({ secret_name }) => {
-    if (valueNameOf(secret_name)) return {};
-    const { name, id } = secrets.present(secret_name);
+    if (parseVariableSecretName(secret_name)) return {};
+    const { name, id } = secrets.resolveName(secret_name);
     return { secret_name: name, secret_id: id };
   });
 }
@@ -213,4 +227,7 @@ function withReferences(
  * Removes differences that have no effect. Managers do not return credentials and files do not contain them, so a
  * service keeps its credentials until new ones are sent. The docker command also stores empty sections.
  */
-const meaningful = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task_template: meaningOf(spec.task_template) });
+const normalizeSpec = (spec: ServiceSpec): ServiceSpec => ({
+  ...spec,
+  task_template: normalizeTaskSpec(spec.task_template),
+});

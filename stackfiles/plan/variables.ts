@@ -9,21 +9,21 @@
 import { isDeepStrictEqual } from 'node:util';
 import { swarmError } from '../../lib/errors.js';
 import { fillDecidingValues, isDecidingInCommand } from '../../model/variables/deciding-values.js';
-import { splitVariableName, variableName } from '../../model/variables/names.js';
+import { splitVariableName, formatVariableName } from '../../model/variables/names.js';
 import {
   fillPlaceholders,
-  placeholderOf,
-  placeholdersIn,
-  usedReferences,
-  variablesNamedBy,
+  formatPlaceholder,
+  listPlaceholderNames,
+  filterUsedReferences,
+  collectVariableNames,
 } from '../../model/variables/placeholders.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import { convertEnvironment } from '../convert/container.js';
-import { referenceTo } from '../convert/variables.js';
-import { interpolate, variablesIn } from '../variables/interpolate.js';
-import { textOfVariable } from '../variables/stored.js';
+import { toVariableReference } from '../convert/variables.js';
+import { interpolate, listTemplateVariables } from '../variables/interpolate.js';
+import { getPlaceholderText } from '../variables/stored.js';
 
 export interface VariableChange {
   stack: string;
@@ -35,9 +35,9 @@ export interface VariableChange {
   before: readonly StoredVariable[];
 }
 
-type Entries = Map<string, string | null>;
+type EnvEntries = Map<string, string | null>;
 
-function entriesOf({ env }: ContainerSpec): Entries {
+function parseEnvEntries({ env }: ContainerSpec): EnvEntries {
   return new Map(
     env.map((entry) => {
       const equals = entry.indexOf('=');
@@ -47,12 +47,14 @@ function entriesOf({ env }: ContainerSpec): Entries {
 }
 
 /** Keeps the existing list if the entries are unchanged, since a different order alone would restart the tasks. */
-const envOf = (entries: Entries, container: ContainerSpec): string[] =>
-  isDeepStrictEqual(entries, entriesOf(container)) ? container.env : convertEnvironment(Object.fromEntries(entries));
+const toEnvList = (entries: EnvEntries, container: ContainerSpec): string[] =>
+  isDeepStrictEqual(entries, parseEnvEntries(container))
+    ? container.env
+    : convertEnvironment(Object.fromEntries(entries));
 
 /** Returns the references whose values are inlined, so that the container has no placeholder for them. */
 function listInlinedReferences(container: ContainerSpec): VariableReference[] {
-  const used = usedReferences(container, container.variables);
+  const used = filterUsedReferences(container, container.variables);
   return container.variables.filter((reference) => !used.includes(reference));
 }
 
@@ -63,16 +65,16 @@ function listInlinedReferences(container: ContainerSpec): VariableReference[] {
 function listDeferredReferences(spec: ServiceSpec, { names, before }: VariableChange): VariableReference[] {
   const { container_spec: container } = spec.task_template;
   const { env, command, args } = container;
-  const [named, inlined] = [variablesNamedBy({ env, command, args }), listInlinedReferences(container)];
+  const [named, inlined] = [collectVariableNames({ env, command, args }), listInlinedReferences(container)];
   return container.variables.filter((reference) => {
     if (!names.includes(reference.name) || named.has(reference.name)) return false;
     // Undefined if the service uses an older version of the variable than the store has.
     const value = before.find(({ secret_id, is_plain }) => is_plain && secret_id === reference.secret_id)?.value;
     if (inlined.includes(reference))
-      return !spec.environment_recipe || [...command, ...args].some((word) => word.includes(value ?? ''));
+      return !spec.environment_recipe || [...command, ...args].some((arg) => arg.includes(value ?? ''));
     if (value !== undefined) return value !== '' && isDecidingInCommand(container, value);
     const isPlain = before.some(({ name, is_plain }) => is_plain && name === reference.name);
-    return isPlain && [...command, ...args].slice(1).some((word) => isDecidingInCommand(container, word));
+    return isPlain && [...command, ...args].slice(1).some((arg) => isDecidingInCommand(container, arg));
   });
 }
 
@@ -107,40 +109,42 @@ const withReferences = (spec: ServiceSpec, variables: VariableReference[]): Serv
 function applyRecipe(spec: ServiceSpec, change: VariableChange): ServiceSpec {
   const { container_spec: container } = spec.task_template;
   const { environment_recipe: recipe } = spec;
-  if (!recipe) return withTexts(spec, {}, change);
-  const entries = entriesOf(container);
-  const textOf = (name: string): string | undefined => {
+  if (!recipe) return withContainerFields(spec, {}, change);
+  const entries = parseEnvEntries(container);
+  const findVariableText = (name: string): string | undefined => {
     const variable = change.stored.get(name);
-    return variable && textOfVariable(variable);
+    return variable && getPlaceholderText(variable);
   };
   const local_variables = recipe.local_variables.filter((name) => !change.names.includes(name));
   for (const [key, template] of Object.entries(recipe.templates)) {
-    const [name] = variablesIn(template).filter((one) => change.names.includes(one));
-    if (name === undefined || variablesIn(template).some((one) => local_variables.includes(one))) continue;
-    const result = interpolate(template, (one) => (one === 'COMPOSE_PROJECT_NAME' ? change.stack : textOf(one)));
-    const lacking = 'error' in result ? name : result.unset.find((one) => change.names.includes(one));
-    if ('error' in result || lacking !== undefined)
-      throw swarmError('VARIABLE_IN_USE', { service: spec.name, name: lacking ?? name });
+    const [name] = listTemplateVariables(template).filter((item) => change.names.includes(item));
+    if (name === undefined || listTemplateVariables(template).some((item) => local_variables.includes(item))) continue;
+    const result = interpolate(template, (item) =>
+      item === 'COMPOSE_PROJECT_NAME' ? change.stack : findVariableText(item),
+    );
+    const missingName = 'error' in result ? name : result.unset.find((item) => change.names.includes(item));
+    if ('error' in result || missingName !== undefined)
+      throw swarmError('VARIABLE_IN_USE', { service: spec.name, name: missingName ?? name });
     entries.set(key, result.text);
   }
-  for (const key of recipe.inherited) if (change.names.includes(key)) entries.set(key, textOf(key) ?? null);
+  for (const key of recipe.inherited) if (change.names.includes(key)) entries.set(key, findVariableText(key) ?? null);
   const localKeys = new Map(Object.entries(recipe.local_keys));
   for (const { file, key } of change.names.map(splitVariableName)) {
     const files = recipe.env_files.slice(Math.max(0, recipe.env_files.indexOf(localKeys.get(key) ?? '')));
     if (!files.includes(file)) continue;
-    const text = files.flatMap((one) => textOf(variableName(one, key)) ?? []).at(-1);
+    const text = files.flatMap((item) => findVariableText(formatVariableName(item, key)) ?? []).at(-1);
     if (text !== undefined && localKeys.get(key) === file) localKeys.delete(key);
     if (Object.hasOwn(recipe.templates, key) || recipe.inherited.includes(key)) continue;
     if (text !== undefined) entries.set(key, text);
-    else if (placeholdersIn(entries.get(key) ?? '').length > 0 || entries.get(key) === '' || !localKeys.has(key))
+    else if (listPlaceholderNames(entries.get(key) ?? '').length > 0 || entries.get(key) === '' || !localKeys.has(key))
       entries.delete(key);
   }
   const environment_recipe = { ...recipe, local_variables, local_keys: Object.fromEntries(localKeys) };
-  return withTexts({ ...spec, environment_recipe }, { env: envOf(entries, container) }, change);
+  return withContainerFields({ ...spec, environment_recipe }, { env: toEnvList(entries, container) }, change);
 }
 
 /** The services as the local stack files define them, and the values that are being imported. */
-export interface Checkout {
+export interface LocalCheckout {
   services: readonly ServiceSpec[];
   values: ReadonlyMap<string, string>;
 }
@@ -151,36 +155,36 @@ export interface Checkout {
  */
 export function withAdoptedValues(
   spec: ServiceSpec,
-  { services, values }: Checkout,
+  { services, values }: LocalCheckout,
   change: VariableChange,
 ): ServiceSpec {
-  const written = services.find(({ name }) => name === spec.name);
-  if (!written) return spec;
-  const [live, wanted] = [spec.task_template.container_spec, written.task_template.container_spec];
-  const adopted = (texts: string[], candidates: readonly string[]): string[] =>
-    texts.map((text) => candidates.find((one) => fillPlaceholders(one, (name) => values.get(name)) === text) ?? text);
-  const byPlace = (texts: string[], candidates: readonly string[] = []): string[] =>
-    texts.flatMap((text, at) => adopted([text], candidates.slice(at, at + 1)));
+  const local = services.find(({ name }) => name === spec.name);
+  if (!local) return spec;
+  const [live, wanted] = [spec.task_template.container_spec, local.task_template.container_spec];
+  const adoptTexts = (texts: string[], candidates: readonly string[]): string[] =>
+    texts.map((text) => candidates.find((item) => fillPlaceholders(item, (name) => values.get(name)) === text) ?? text);
+  const adoptByIndex = (texts: string[], candidates: readonly string[] = []): string[] =>
+    texts.flatMap((text, index) => adoptTexts([text], candidates.slice(index, index + 1)));
   const texts = {
-    env: adopted(live.env, wanted.env),
-    command: byPlace(live.command, wanted.command),
-    args: byPlace(live.args, wanted.args),
+    env: adoptTexts(live.env, wanted.env),
+    command: adoptByIndex(live.command, wanted.command),
+    args: adoptByIndex(live.args, wanted.args),
     healthcheck: live.healthcheck && {
       ...live.healthcheck,
-      test: byPlace(live.healthcheck.test, wanted.healthcheck?.test),
+      test: adoptByIndex(live.healthcheck.test, wanted.healthcheck?.test),
     },
   };
-  const { environment_recipe } = isDeepStrictEqual(texts.env, wanted.env) ? written : spec;
+  const { environment_recipe } = isDeepStrictEqual(texts.env, wanted.env) ? local : spec;
   const hasText = (text: string): boolean => [...texts.env, ...texts.command, ...texts.args].includes(text);
   const inlined = listInlinedReferences(wanted).flatMap(({ name }) => {
     const [value, variable] = [values.get(name), change.stored.get(name)];
-    if (value === undefined || !variable || live.variables.some((one) => one.name === name)) return [];
-    const places = [...wanted.env, ...wanted.command, ...wanted.args].filter((text) => text.includes(value));
-    return places.every(hasText) ? referenceTo(variable, false) : [];
+    if (value === undefined || !variable || live.variables.some((item) => item.name === name)) return [];
+    const occurrences = [...wanted.env, ...wanted.command, ...wanted.args].filter((text) => text.includes(value));
+    return occurrences.every(hasText) ? toVariableReference(variable, false) : [];
   });
   const deferred = listDeferredReferences(spec, change).map(({ name }) => name);
   const names = change.names.filter((name) => !deferred.includes(name));
-  return withTexts(withReferences({ ...spec, environment_recipe }, [...live.variables, ...inlined]), texts, {
+  return withContainerFields(withReferences({ ...spec, environment_recipe }, [...live.variables, ...inlined]), texts, {
     ...change,
     names,
   });
@@ -191,21 +195,21 @@ export function withAdoptedValues(
  * stored. `later`: versions of the service that show where the variables are used. If there are none, environment
  * variables of the same name are compared.
  */
-export function displacedBy(
+export function findDisplacingVariables(
   values: ReadonlyMap<string, string>,
   live: ServiceSpec,
   later: readonly ServiceSpec[],
 ): string[] {
-  const running = entriesOf(live.task_template.container_spec);
+  const running = parseEnvEntries(live.task_template.container_spec);
   const fill = (text: string): string => fillPlaceholders(text, (name) => values.get(name));
-  const places =
+  const uses =
     later.length > 0
-      ? later.flatMap(({ task_template }) => [...entriesOf(task_template.container_spec)])
-      : [...values.keys()].map((name) => [name, placeholderOf(name)] as const);
-  return places.flatMap(([key, text]) => {
+      ? later.flatMap(({ task_template }) => [...parseEnvEntries(task_template.container_spec)])
+      : [...values.keys()].map((name) => [name, formatPlaceholder(name)] as const);
+  return uses.flatMap(([key, text]) => {
     const value = running.get(key);
     if (!value || !text || fill(value) === fill(text)) return [];
-    return placeholdersIn(text).filter((name) => values.has(name) && !placeholdersIn(value).includes(name));
+    return listPlaceholderNames(text).filter((name) => values.has(name) && !listPlaceholderNames(value).includes(name));
   });
 }
 
@@ -213,42 +217,50 @@ export function displacedBy(
  * Warns about environment variables that the cluster cannot recompute, because part of their value came from the
  * machine that deployed.
  */
-export function unreachedWarnings(specs: readonly ServiceSpec[], names: readonly string[]): string[] {
+export function listUnappliedVariableWarnings(specs: readonly ServiceSpec[], names: readonly string[]): string[] {
   return specs.flatMap(({ name: service, environment_recipe: recipe, task_template }) =>
     Object.entries(recipe?.templates ?? {}).flatMap(([key, template]) => {
-      const local = variablesIn(template).find((name) => recipe?.local_variables.includes(name));
+      const local = listTemplateVariables(template).find((name) => recipe?.local_variables.includes(name));
       if (local === undefined) return [];
-      const has = placeholdersIn(entriesOf(task_template.container_spec).get(key) ?? '');
-      const isMissed = variablesIn(template).some((name) => names.includes(name) && !has.includes(name));
+      const placeholders = listPlaceholderNames(parseEnvEntries(task_template.container_spec).get(key) ?? '');
+      const isMissed = listTemplateVariables(template).some(
+        (name) => names.includes(name) && !placeholders.includes(name),
+      );
       return isMissed ? `${service}: ${key} changes only with the next deploy, since ${local} is not stored` : [];
     }),
   );
 }
 
 /** Returns the specification with these container fields, and with the variable references that they need. */
-function withTexts(spec: ServiceSpec, texts: Partial<ContainerSpec>, { names, stored }: VariableChange): ServiceSpec {
-  const written = { ...spec.task_template.container_spec, ...texts };
+function withContainerFields(
+  spec: ServiceSpec,
+  texts: Partial<ContainerSpec>,
+  { names, stored }: VariableChange,
+): ServiceSpec {
+  const updated = { ...spec.task_template.container_spec, ...texts };
   const findPlainValue = (name: string): string | undefined =>
     names.includes(name) && stored.get(name)?.is_plain ? stored.get(name)?.value : undefined;
-  const container = { ...written, ...fillDecidingValues(written, findPlainValue) };
+  const container = { ...updated, ...fillDecidingValues(updated, findPlainValue) };
   const kept = [
     ...listInlinedReferences(spec.task_template.container_spec),
-    ...usedReferences(written, written.variables),
+    ...filterUsedReferences(updated, updated.variables),
   ];
-  const held = new Map(kept.map((reference) => [reference.name, reference]));
-  const variables = [...new Set([...held.keys(), ...variablesNamedBy(written)])].sort().flatMap((name) => {
-    const [reference, variable] = [held.get(name), stored.get(name)];
-    if (reference && !names.includes(name)) return reference;
-    if (reference && !variable) throw swarmError('VARIABLE_IN_USE', { service: spec.name, name });
-    return variable ? referenceTo(variable, reference?.in_files ?? false) : [];
-  });
+  const referenceByName = new Map(kept.map((reference) => [reference.name, reference]));
+  const variables = [...new Set([...referenceByName.keys(), ...collectVariableNames(updated)])]
+    .sort()
+    .flatMap((name) => {
+      const [reference, variable] = [referenceByName.get(name), stored.get(name)];
+      if (reference && !names.includes(name)) return reference;
+      if (reference && !variable) throw swarmError('VARIABLE_IN_USE', { service: spec.name, name });
+      return variable ? toVariableReference(variable, reference?.in_files ?? false) : [];
+    });
   return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, variables } } };
 }
 
 /**
  * Warns if a value with spaces is a single argument of a command. Compose would have split it into several arguments.
  */
-export function splitWarnings(specs: readonly ServiceSpec[], stored: readonly StoredVariable[]): string[] {
+export function listWordSplitWarnings(specs: readonly ServiceSpec[], stored: readonly StoredVariable[]): string[] {
   return stored
     .filter(({ shape }) => shape === 'words')
     .flatMap(({ name }) =>
@@ -258,7 +270,7 @@ export function splitWarnings(specs: readonly ServiceSpec[], stored: readonly St
             task_template: {
               container_spec: { command, args },
             },
-          }) => [...command, ...args].includes(placeholderOf(name)),
+          }) => [...command, ...args].includes(formatPlaceholder(name)),
         )
         .map(
           (spec) =>

@@ -1,30 +1,32 @@
 /** Warnings that only a plan can give. The general warnings about services are in model/warnings/rules.ts. */
-import { optionWarnings } from '../../model/network/options.js';
-import { secretsOf } from '../../model/route/secrets.js';
-import { joinsStoppedStack, stoppedNote } from '../../model/service/stopped.js';
+import { listNetworkOptionWarnings } from '../../model/network/options.js';
+import { listSecretRefs } from '../../model/route/secrets.js';
+import { joinsStoppedStack, describeStoppedServices } from '../../model/service/stopped.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../convert/convert.js';
-import type { NetworkOperation, Operation, Plan } from './operations.js';
-import { isVersionOf } from '../../model/stack/payload-versions.js';
-import { baseOf, versionOf } from './objects.js';
+import type { NetworkOperation, PlanOperation, DeployPlan } from './operations.js';
+import { isVersionName } from '../../model/stack/payload-versions.js';
+import { getBaseName, getObjectVersion } from './objects.js';
 
 /** `services`: all current services of the cluster. */
-export function planWarnings(plan: Plan, services: readonly Service[]): string[] {
+export function listPlanWarnings(plan: DeployPlan, services: readonly Service[]): string[] {
   const { operations } = plan;
-  const ofNetworks = operations.flatMap((one) => (one.kind === 'network' ? networkWarnings(one) : []));
-  const ofVersions = operations.flatMap((one) => versionWarnings(one, services));
-  return [...(plan.warnings ?? []), ...stopWarnings(plan, services), ...ofNetworks, ...ofVersions];
+  const aboutNetworks = operations.flatMap((operation) =>
+    operation.kind === 'network' ? listNetworkOperationWarnings(operation) : [],
+  );
+  const aboutVersions = operations.flatMap((operation) => listOldVersionWarnings(operation, services));
+  return [...(plan.warnings ?? []), ...listStoppedWarnings(plan, services), ...aboutNetworks, ...aboutVersions];
 }
 
 /** Warns that the deploy does not start services that a user has stopped. */
-function stopWarnings({ stack, operations }: Plan, services: readonly Service[]): string[] {
-  const wanted = operations.flatMap((one) => (one.kind === 'service' && one.spec ? [one] : []));
+function listStoppedWarnings({ stack, operations }: DeployPlan, services: readonly Service[]): string[] {
+  const wanted = operations.flatMap((operation) => (operation.kind === 'service' && operation.spec ? [operation] : []));
   const stopped = wanted.filter(({ current, spec }) => current?.stopped ?? joinsStoppedStack(spec, services));
   if (stopped.length === 0) return [];
   const note =
     stopped.length === wanted.length
       ? `stack ${stack} is stopped. Use "swarm stack start ${stack}" to start it`
-      : stoppedNote(stopped.map(({ name }) => name));
+      : describeStoppedServices(stopped.map(({ name }) => name));
   return [`${note}. A deploy only stores the changes`];
 }
 
@@ -32,30 +34,34 @@ function stopWarnings({ stack, operations }: Plan, services: readonly Service[])
  * Warns about services outside the stack that use an earlier version of a secret or config. This deploy does not update
  * them.
  */
-function versionWarnings(operation: Operation, services: readonly Service[]): string[] {
+function listOldVersionWarnings(operation: PlanOperation, services: readonly Service[]): string[] {
   const { kind, name, current, spec } = operation;
   if ((kind !== 'secret' && kind !== 'config') || !spec) return [];
-  if (current && versionOf(current) === versionOf({ spec })) return [];
-  const base = baseOf({ spec });
-  const users = services.filter(({ spec: user }) => {
-    const { configs } = user.task_template.container_spec;
+  if (current && getObjectVersion(current) === getObjectVersion({ spec })) return [];
+  const baseName = getBaseName({ spec });
+  const consumers = services.filter(({ spec: consumer }) => {
+    const { configs } = consumer.task_template.container_spec;
     const names =
-      kind === 'secret' ? secretsOf(user).map((ref) => ref.secret_name) : configs.map((ref) => ref.config_name);
-    const isOther = user.labels[STACK_LABEL] !== spec.labels[STACK_LABEL];
-    return isOther && names.some((one) => one !== name && isVersionOf(one, base));
+      kind === 'secret'
+        ? listSecretRefs(consumer).map((ref) => ref.secret_name)
+        : configs.map((ref) => ref.config_name);
+    const isOutsideStack = consumer.labels[STACK_LABEL] !== spec.labels[STACK_LABEL];
+    return isOutsideStack && names.some((usedName) => usedName !== name && isVersionName(usedName, baseName));
   });
-  return users.map(({ spec: { name: user, labels } }) => {
+  return consumers.map(({ spec: { name: consumer, labels } }) => {
     const stack = labels[STACK_LABEL];
     const next = stack === undefined ? 'you update it' : `you deploy stack ${stack}`;
-    return `${user}: it keeps its version of ${kind} ${base} until ${next}`;
+    return `${consumer}: it keeps its version of ${kind} ${baseName} until ${next}`;
   });
 }
 
-const shown = (value: unknown): string => (value === null ? 'none' : JSON.stringify(value));
+const formatValue = (value: unknown): string => (value === null ? 'none' : JSON.stringify(value));
 
-function networkWarnings({ name, action, spec, kept }: NetworkOperation): string[] {
-  if (action === 'create') return optionWarnings(name, { driver: spec.driver_config?.options ?? {} });
+function listNetworkOperationWarnings({ name, action, spec, kept }: NetworkOperation): string[] {
+  if (action === 'create') return listNetworkOptionWarnings(name, { driver: spec.driver_config?.options ?? {} });
   if (kept.length === 0) return [];
-  const fields = kept.map(({ field, old, new: value }) => `${field} (${shown(old)}, in the file ${shown(value)})`);
+  const fields = kept.map(
+    ({ field, old, new: value }) => `${field} (${formatValue(old)}, in the file ${formatValue(value)})`,
+  );
   return [`network ${name} already exists with different ${fields.join(', ')}: it stays unchanged until you remove it`];
 }

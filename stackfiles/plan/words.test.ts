@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { typeOf } from '../../model/features/features.js';
-import { fieldsOf, wordsOf } from '../../proto/messages.js';
+import { resolveTypeName } from '../../model/features/features.js';
+import { getMessageFields, findEnumValues } from '../../proto/messages.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { loadFiles, serviceSpec } from '../testing/files.js';
-import { describeDifference, serviceDifferences } from '../../model/words/differences.js';
+import { describeDifference, diffServiceSpecs } from '../../model/words/differences.js';
 
 const load = (text: string) => loadFiles({ 'a.yml': text });
 const lines = (old: ServiceSpec | null, next: ServiceSpec): string[] =>
-  serviceDifferences(old, next).map(describeDifference);
+  diffServiceSpecs(old, next).map(describeDifference);
 const web = (keys: string): ServiceSpec =>
   serviceSpec(
     load(`services: {web: {image: a, ${keys}}, db: {image: a}}\nvolumes: {data: }\nsecrets: {key: {external: true}}`),
@@ -93,7 +93,7 @@ test('a change without words shows under the names of inspect, if nothing else e
 
 /** Returns, for each field at any depth, two inputs of the message that differ only in that field. */
 function pairsOf(message: string): [path: string, one: object, other: object][] {
-  return Object.entries(fieldsOf(message)).flatMap(([field, { type, rule, keyType }]) => {
+  return Object.entries(getMessageFields(message)).flatMap(([field, { type, rule, keyType }]) => {
     const wrap = (value: unknown): object => ({
       [field]: keyType ? { key: value } : rule === 'repeated' ? [value] : value,
     });
@@ -102,9 +102,10 @@ function pairsOf(message: string): [path: string, one: object, other: object][] 
       bool: [false, true],
       bytes: [Buffer.from('a'), Buffer.from('b')],
     };
-    const values = wordsOf(message, type) ?? scalars[type] ?? (/^(u?int\d+|double)$/.test(type) ? [1, 2] : undefined);
+    const values =
+      findEnumValues(message, type) ?? scalars[type] ?? (/^(u?int\d+|double)$/.test(type) ? [1, 2] : undefined);
     if (values) return values.slice(1).map((value): [string, object, object] => [field, wrap(values[0]), wrap(value)]);
-    const inner = pairsOf(typeOf(message, type));
+    const inner = pairsOf(resolveTypeName(message, type));
     if (inner.length === 0) return [[field, {}, wrap({})]];
     return inner.map(([path, one, other]): [string, object, object] => [`${field}.${path}`, wrap(one), wrap(other)]);
   });
@@ -114,7 +115,7 @@ test('a change of any field of a specification shows in words', () => {
   const pairs = pairsOf('ServiceSpec');
   assert.ok(pairs.length > 150);
   const silent = pairs.filter(([, one, other]) => {
-    const found = serviceDifferences(makeServiceSpec(one), makeServiceSpec(other));
+    const found = diffServiceSpecs(makeServiceSpec(one), makeServiceSpec(other));
     return !found.some(({ key, old, new: next }) => /^[a-z]/.test(key) && old !== next);
   });
   assert.deepEqual(

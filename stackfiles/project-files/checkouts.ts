@@ -6,26 +6,26 @@
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { someOf } from '../../lib/some-of.js';
+import { formatShortList } from '../../lib/short-list.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
 import {
-  digestOf,
+  computeManifestDigest,
   isEnvFile,
   isLeaf,
-  isPlaceholder,
-  manifestText,
-  parentOf,
+  isPlaceholderFile,
+  serializeManifest,
+  getParentPath,
   parseManifest,
-  sameContent,
-  type Entry,
-  type Manifest,
+  hasSameContent,
+  type ManifestEntry,
+  type FilesetManifest,
 } from '../../model/project/manifest.js';
-import type { Content, ContentInput } from './content.js';
-import type { Listing } from './reader.js';
+import type { MountContent, MountContentInput } from './content.js';
+import type { MountListing } from './reader.js';
 
 const NAMES_MAX = 5;
 
-interface Folder extends ContentInput {
+interface MountedFolder extends MountContentInput {
   stack: string;
   isWritable: boolean;
 }
@@ -36,9 +36,9 @@ interface Folder extends ContentInput {
  */
 export async function withKeptFiles(
   { cluster, call }: ClusterAccess<'previewFileset'>,
-  folder: Folder,
-  content: Content,
-): Promise<Content> {
+  folder: MountedFolder,
+  content: MountContent,
+): Promise<MountContent> {
   const { stack, path, listing, deployed } = folder;
   const { fileset } = content;
   if (!fileset || typeof listing !== 'object' || listing.file !== '' || fileset.digest === deployed?.digest)
@@ -51,53 +51,67 @@ export async function withKeptFiles(
     deployed_digest: '',
     volume: '',
   };
-  const text = digest === '' ? '' : (await cluster.previewFileset(request, call)).manifest.toString();
-  const [own, before] = [parseManifest(fileset.manifest), text === '' ? new Map<string, Entry>() : parseManifest(text)];
-  const kept = keptEntries(listing, own, before, folder.isWritable);
-  const uploaded = leavesOf(own).filter((one) => !sameContent(own.get(one), before.get(one)));
+  const deployedText = digest === '' ? '' : (await cluster.previewFileset(request, call)).manifest.toString();
+  const [local, deployedManifest] = [
+    parseManifest(fileset.manifest),
+    deployedText === '' ? new Map<string, ManifestEntry>() : parseManifest(deployedText),
+  ];
+  const kept = selectKeptEntries(listing, local, deployedManifest, folder.isWritable);
+  const uploaded = listFilePaths(local).filter(
+    (filePath) => !hasSameContent(local.get(filePath), deployedManifest.get(filePath)),
+  );
   const warnings = [
     ...content.warnings,
-    ...privateWarnings(path, listing, uploaded),
-    ...keptWarnings(path, listing, leavesOf(kept)),
+    ...listPrivateFileWarnings(path, listing, uploaded),
+    ...listKeptFileWarnings(path, listing, listFilePaths(kept)),
   ];
   if (kept.size === 0) return { ...content, warnings };
-  const manifest = checkedText(path, new Map([...kept, ...own]));
-  const whole = {
+  const manifest = serializeWithinLimits(path, new Map([...kept, ...local]));
+  const combined = {
     ...fileset,
-    digest: digestOf(manifest),
+    digest: computeManifestDigest(manifest),
     manifest,
     parts: { packed: fileset.digest, deployed: digest },
   };
-  return { ...content, digest: whole.digest, fileset: whole, warnings };
+  return { ...content, digest: combined.digest, fileset: combined, warnings };
 }
 
-const leavesOf = (manifest: Manifest): string[] =>
-  [...manifest].flatMap(([path, entry]) => (isLeaf(entry) && !isPlaceholder(path) ? path : []));
+const listFilePaths = (manifest: FilesetManifest): string[] =>
+  [...manifest].flatMap(([path, entry]) => (isLeaf(entry) && !isPlaceholderFile(path) ? path : []));
 
-const foldersAbove = (path: string): string[] => (path === '' ? [] : [parentOf(path), ...foldersAbove(parentOf(path))]);
+const listAncestors = (path: string): string[] =>
+  path === '' ? [] : [getParentPath(path), ...listAncestors(getParentPath(path))];
 
 /**
  * Returns the deployed entries to keep. A read-only mount holds no data: an ignored folder there that this checkout has
  * filled is build output, whose old files must be deleted.
  */
-function keptEntries(listing: Listing, own: Manifest, before: Manifest, isWritable: boolean): Manifest {
-  const filled = new Set(leavesOf(own).flatMap(foldersAbove));
-  const stays = (path: string, entry: Entry): boolean => {
-    const place = foldersAbove(path).find((folder) => own.has(folder)) ?? '';
-    if (own.has(path) || isLeaf(own.get(place))) return false;
-    const tracking = listing.trackingOf(path, !isLeaf(entry));
+function selectKeptEntries(
+  listing: MountListing,
+  local: FilesetManifest,
+  deployedManifest: FilesetManifest,
+  isWritable: boolean,
+): FilesetManifest {
+  const nonEmptyFolders = new Set(listFilePaths(local).flatMap(listAncestors));
+  const shouldKeep = (path: string, entry: ManifestEntry): boolean => {
+    const nearestLocalFolder = listAncestors(path).find((folder) => local.has(folder)) ?? '';
+    if (local.has(path) || isLeaf(local.get(nearestLocalFolder))) return false;
+    const tracking = listing.getTracking(path, !isLeaf(entry));
     if (!isWritable)
-      return tracking === 'private' && !(filled.has(place) && listing.trackingOf(place, true) === 'private');
-    return tracking === 'tracked' ? !filled.has(place) : tracking !== 'included';
+      return (
+        tracking === 'private' &&
+        !(nonEmptyFolders.has(nearestLocalFolder) && listing.getTracking(nearestLocalFolder, true) === 'private')
+      );
+    return tracking === 'tracked' ? !nonEmptyFolders.has(nearestLocalFolder) : tracking !== 'included';
   };
   const paths = new Set(
-    [...before].flatMap(([path, entry]) => (stays(path, entry) ? [path, ...foldersAbove(path)] : [])),
+    [...deployedManifest].flatMap(([path, entry]) => (shouldKeep(path, entry) ? [path, ...listAncestors(path)] : [])),
   );
-  return new Map([...before].filter(([path]) => paths.has(path)));
+  return new Map([...deployedManifest].filter(([path]) => paths.has(path)));
 }
 
-function checkedText(path: string, manifest: Manifest): string {
-  const text = manifestText(manifest);
+function serializeWithinLimits(path: string, manifest: FilesetManifest): string {
+  const text = serializeManifest(manifest);
   const bytes = [...manifest.values()].reduce((sum, entry) => sum + (entry.kind === 'file' ? entry.size : 0), 0);
   const fits = manifest.size <= limits.fileset_entries_max && bytes <= limits.fileset_bytes_max;
   if (fits && Buffer.byteLength(text) < limits.fileset_manifest_bytes_max) return text;
@@ -105,34 +119,34 @@ function checkedText(path: string, manifest: Manifest): string {
 }
 
 /** Returns the `.swarmignore` pattern for a file, or for the whole ignored folder that contains it. */
-function patternOf(folder: string, listing: Listing, path: string): string {
-  const top = foldersAbove(path).findLast((above) => listing.trackingOf(above, true) === 'private') ?? path;
+function toIgnorePattern(folder: string, listing: MountListing, path: string): string {
+  const top = listAncestors(path).findLast((ancestor) => listing.getTracking(ancestor, true) === 'private') ?? path;
   return `/${posix
     .join(folder, top)
     .replace(/^(\.\.\/)+/, '')
     .replace(/[*?[\\]/g, '\\$&')}`;
 }
 
-function privateWarnings(folder: string, listing: Listing, uploaded: readonly string[]): string[] {
+function listPrivateFileWarnings(folder: string, listing: MountListing, uploaded: readonly string[]): string[] {
   // Only a few paths are listed. Shallow paths come first, since they are more likely to be keys than build output.
   const paths = uploaded
-    .filter((path) => listing.trackingOf(path, false) === 'private')
-    .sort((a, b) => foldersAbove(a).length - foldersAbove(b).length);
+    .filter((path) => listing.getTracking(path, false) === 'private')
+    .sort((a, b) => listAncestors(a).length - listAncestors(b).length);
   const [first] = paths;
   if (first === undefined) return [];
-  const pattern = patternOf(folder, listing, first);
+  const pattern = toIgnorePattern(folder, listing, first);
   return [
-    `the upload of ${folder} has env files or files that git ignores, and nodes store it unencrypted: ${someOf(paths, NAMES_MAX)}. ` +
+    `the upload of ${folder} has env files or files that git ignores, and nodes store it unencrypted: ${formatShortList(paths, NAMES_MAX)}. ` +
       `If tasks do not need them, put a line like "${pattern}" into .swarmignore`,
   ];
 }
 
-function keptWarnings(folder: string, listing: Listing, kept: readonly string[]): string[] {
-  const paths = kept.filter((path) => listing.trackingOf(path, false) !== 'left out' || isEnvFile(path));
+function listKeptFileWarnings(folder: string, listing: MountListing, kept: readonly string[]): string[] {
+  const paths = kept.filter((path) => listing.getTracking(path, false) !== 'left out' || isEnvFile(path));
   const [first] = paths;
   if (first === undefined) return [];
   return [
-    `${folder} keeps deployed files that this upload lacks, since they are ignored or their folder is empty here: ${someOf(paths, NAMES_MAX)}. ` +
-      `To delete them, deploy from a checkout without them, with a line like "!${patternOf(folder, listing, first)}" in .swarmignore`,
+    `${folder} keeps deployed files that this upload lacks, since they are ignored or their folder is empty here: ${formatShortList(paths, NAMES_MAX)}. ` +
+      `To delete them, deploy from a checkout without them, with a line like "!${toIgnorePattern(folder, listing, first)}" in .swarmignore`,
   ];
 }

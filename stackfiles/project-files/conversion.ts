@@ -7,45 +7,45 @@ import { posix } from 'node:path';
 import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { formatBytes } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
-import { someOf } from '../../lib/some-of.js';
-import { checkRoomForCopy } from '../../model/host-paths/conversion.js';
-import { nodeName } from '../../model/node/name.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { checkSpaceForCopy } from '../../model/host-paths/conversion.js';
+import { getNodeName } from '../../model/node/name.js';
 import type { HostFolder } from '../../proto/gen/swarm/v1/HostFolder.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { Node } from '../../proto/types.js';
 import type { Project } from '../project.js';
-import { volumeContent, type Content, type ContentInput } from './content.js';
+import { resolveVolumeContent, type MountContent, type MountContentInput } from './content.js';
 import {
   isNewRoot,
-  nodesOpenTo,
+  listEligibleNodes,
   planLayout,
-  type Deployed,
-  type HostFacts,
-  type Layout,
+  type DeployedStack,
+  type HostPathInfo,
+  type MountLayout,
   type VolumeRoot,
 } from './layout.js';
-import { below, innermost, mountedPaths, projectPath } from './paths.js';
+import { getSubpath, findInnermost, listMountedPaths, toProjectPath } from './paths.js';
 import type { ProjectReader } from './reader.js';
 import { holdsOnlySettings } from './settings.js';
 
 /** The host folder whose data is copied into a new volume. */
-export interface Origin extends HostFolder {
+export interface ConversionSource extends HostFolder {
   /** The folder's path on its host. */
   path: string;
 }
 
-export interface Conversion {
-  layout: Layout;
+export interface FolderConversionPlan {
+  layout: MountLayout;
   /** The host folder that fills each new volume, by volume name. */
-  origins: ReadonlyMap<string, Origin>;
+  origins: ReadonlyMap<string, ConversionSource>;
   warnings: string[];
 }
 
-interface Facts {
+interface ConversionContext {
   project: Project;
   reader: ProjectReader;
-  deployed: Deployed;
-  hosts: HostFacts;
+  deployed: DeployedStack;
+  hosts: HostPathInfo;
   measure: (path: string) => Promise<HostFolder>;
 }
 
@@ -53,87 +53,100 @@ interface Facts {
  * Throws FOLDER_NO_SPACE, and FOLDER_NOT_CONVERTIBLE if the path of an `x-folder` cannot be converted. Any other path
  * that cannot be converted stays a bind mount, with a warning.
  */
-export async function planConversion(present: Layout, facts: Facts): Promise<Conversion> {
-  const { project, deployed, hosts, measure } = facts;
-  const sources = [...present.onHosts.keys()];
-  const wanted = planLayout(project, deployed, hosts, new Set(sources));
-  const origins = new Map<string, Origin>();
+export async function planConversion(
+  currentLayout: MountLayout,
+  context: ConversionContext,
+): Promise<FolderConversionPlan> {
+  const { project, deployed, hosts, measure } = context;
+  const sources = [...currentLayout.onHosts.keys()];
+  const fullyConverted = planLayout(project, deployed, hosts, new Set(sources));
+  const origins = new Map<string, ConversionSource>();
   const obstacles = new Map<string, string>();
-  for (const root of wanted.roots.filter((one) => isNewRoot(one, deployed))) {
-    const path = originOf(root, present);
+  for (const root of fullyConverted.roots.filter((item) => isNewRoot(item, deployed))) {
+    const path = findHostPath(root, currentLayout);
     if (path === undefined) continue;
     const folder = await measure(path);
-    const why = folder.obstacle || (whySpread(root, facts) ?? whyOnlySockets(root, facts));
-    if (why && root.key !== undefined) throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });
-    if (why) obstacles.set(root.source, why);
+    const reason = folder.obstacle || (findReplicaProblem(root, context) ?? findSocketProblem(root, context));
+    if (reason && root.key !== undefined) throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why: reason });
+    if (reason) obstacles.set(root.source, reason);
     else if (folder.node_id !== '') origins.set(root.volume, { ...folder, path });
   }
-  for (const source of sources.filter((one) => !innermost(wanted.roots, one))) {
-    const why = whyUnsendable(source, wanted, facts);
-    if (why) obstacles.set(source, why);
+  for (const source of sources.filter((item) => !findInnermost(fullyConverted.roots, item))) {
+    const reason = findUploadProblem(source, fullyConverted, context);
+    if (reason) obstacles.set(source, reason);
   }
 
   // Tasks that mount a folder must see what other tasks write within it. So nested paths are converted together, or not
   // at all.
-  const topOf = (source: string): string => sources.find((top) => below(top, source) !== undefined) ?? source;
-  const staying = new Set([...obstacles.keys()].map(topOf));
-  const layout = planLayout(project, deployed, hosts, new Set(sources.filter((one) => !staying.has(topOf(one)))));
-  for (const { source, volume } of wanted.roots) if (staying.has(topOf(source))) origins.delete(volume);
-  for (const some of groupBy(origins.values(), ({ node_id }) => node_id).values()) {
-    const bytes = some.reduce((sum, one) => sum + one.bytes, 0);
-    checkRoomForCopy(
-      some.map(({ path }) => path),
+  const findTopmost = (source: string): string =>
+    sources.find((top) => getSubpath(top, source) !== undefined) ?? source;
+  const unconverted = new Set([...obstacles.keys()].map(findTopmost));
+  const layout = planLayout(
+    project,
+    deployed,
+    hosts,
+    new Set(sources.filter((item) => !unconverted.has(findTopmost(item)))),
+  );
+  for (const { source, volume } of fullyConverted.roots)
+    if (unconverted.has(findTopmost(source))) origins.delete(volume);
+  for (const folders of groupBy(origins.values(), ({ node_id }) => node_id).values()) {
+    const bytes = folders.reduce((sum, item) => sum + item.bytes, 0);
+    checkSpaceForCopy(
+      folders.map(({ path }) => path),
       bytes,
-      some[0]?.free_bytes ?? 0,
+      folders[0]?.free_bytes ?? 0,
     );
   }
-  const warnings = [...obstacles].map(([source, why]) => {
-    const [path, top] = [projectPath(project, source), projectPath(project, topOf(source))];
-    return `${top} stays on its host, without backups${path === top ? '' : `, because of ${path}`}: ${why}`;
+  const warnings = [...obstacles].map(([source, reason]) => {
+    const [path, top] = [toProjectPath(project, source), toProjectPath(project, findTopmost(source))];
+    return `${top} stays on its host, without backups${path === top ? '' : `, because of ${path}`}: ${reason}`;
   });
-  const sent = sources.filter((one) => !layout.onHosts.has(one) && !innermost(layout.roots, one));
-  const frozen = `only deploys will change ${someOf(sent.map((one) => projectPath(project, one)))} from now on. If another program writes there, as for certificates, mount that by its absolute path`;
-  return { layout, origins, warnings: sent.length > 0 ? [...warnings, frozen] : warnings };
+  const uploaded = sources.filter((item) => !layout.onHosts.has(item) && !findInnermost(layout.roots, item));
+  const uploadWarning = `only deploys will change ${formatShortList(uploaded.map((item) => toProjectPath(project, item)))} from now on. If another program writes there, as for certificates, mount that by its absolute path`;
+  return { layout, origins, warnings: uploaded.length > 0 ? [...warnings, uploadWarning] : warnings };
 }
 
 /** Returns the host path that holds the root's data, if tasks would use that path without a conversion. */
-function originOf({ source: own, volume }: VolumeRoot, { onHosts, leavingHosts }: Layout): string | undefined {
-  const near =
+function findHostPath(
+  { source: rootSource, volume }: VolumeRoot,
+  { onHosts, leavingHosts }: MountLayout,
+): string | undefined {
+  const related =
     leavingHosts.find(({ root }) => root.volume === volume) ??
-    innermost(
+    findInnermost(
       [...onHosts].map(([source, hostPath]) => ({ source, hostPath })),
-      own,
+      rootSource,
     ) ??
-    [...onHosts].flatMap(([source, hostPath]) => (below(own, source) ? { source, hostPath } : []))[0];
-  return near && posix.resolve(near.hostPath, posix.relative(near.source, own));
+    [...onHosts].flatMap(([source, hostPath]) => (getSubpath(rootSource, source) ? { source, hostPath } : []))[0];
+  return related && posix.resolve(related.hostPath, posix.relative(related.source, rootSource));
 }
 
 /**
  * Returns why replicas on several nodes prevent the conversion. A bind mount keeps all tasks on the node that has the
  * path, but a volume does so only with `x-shared`.
  */
-function whySpread({ source, key }: VolumeRoot, { project, hosts }: Facts): string | undefined {
+function findReplicaProblem({ source, key }: VolumeRoot, { project, hosts }: ConversionContext): string | undefined {
   if (key !== undefined && project.volumes[key]?.['x-shared']) return undefined;
-  const uses = mountedPaths(project)
-    .filter((one) => (below(source, one.source) ?? below(one.source, source)) !== undefined)
-    .flatMap((one) => one.uses);
-  const spread = uses.find(({ service }) => {
+  const uses = listMountedPaths(project)
+    .filter((item) => (getSubpath(source, item.source) ?? getSubpath(item.source, source)) !== undefined)
+    .flatMap((item) => item.uses);
+  const spreadUse = uses.find(({ service }) => {
     const { deploy = {}, scale = 1 } = project.services[service] ?? {};
     const { mode = '', replicas = scale, 'x-autoscale': autoscale } = deploy;
-    const isSeveral = mode.startsWith('global') || replicas > 1 || autoscale !== undefined;
-    return isSeveral && nodesOpenTo(project, service, hosts.nodes).length > 1;
+    const hasSeveralTasks = mode.startsWith('global') || replicas > 1 || autoscale !== undefined;
+    return hasSeveralTasks && listEligibleNodes(project, service, hosts.nodes).length > 1;
   });
   return (
-    spread &&
-    `the tasks of ${spread.service} on other nodes would start without its data. Name it in "x-folder" of a volume with "x-shared: true"`
+    spreadUse &&
+    `the tasks of ${spreadUse.service} on other nodes would start without its data. Name it in "x-folder" of a volume with "x-shared: true"`
   );
 }
 
-function whyOnlySockets({ source }: VolumeRoot, { project, reader }: Facts): string | undefined {
+function findSocketProblem({ source }: VolumeRoot, { project, reader }: ConversionContext): string | undefined {
   try {
-    const listing = reader.list(projectPath(project, source), { isWritable: true, without: [] });
+    const listing = reader.list(toProjectPath(project, source), { isWritable: true, without: [] });
     if (typeof listing !== 'object' || listing.hasFiles || listing.localData.length > 0) return undefined;
-    return listing.special.length > 0 ? `programs of the host may use ${someOf(listing.special)}` : undefined;
+    return listing.special.length > 0 ? `programs of the host may use ${formatShortList(listing.special)}` : undefined;
   } catch (error) {
     if (error instanceof SwarmError) return undefined; // the node copies what this user cannot read
     throw error;
@@ -141,13 +154,17 @@ function whyOnlySockets({ source }: VolumeRoot, { project, reader }: Facts): str
 }
 
 /** Returns why a read-only path cannot be uploaded by future deploys, or undefined if it can. */
-function whyUnsendable(source: string, { roots }: Layout, { project, reader }: Facts): string | undefined {
-  const without = roots.flatMap((inner) => below(source, inner.source) || []);
+function findUploadProblem(
+  source: string,
+  { roots }: MountLayout,
+  { project, reader }: ConversionContext,
+): string | undefined {
+  const without = roots.flatMap((inner) => getSubpath(source, inner.source) || []);
   try {
-    const listing = reader.list(projectPath(project, source), { isWritable: false, without });
+    const listing = reader.list(toProjectPath(project, source), { isWritable: false, without });
     if (listing === 'missing') return 'it is read-only, and this machine does not have it';
     if (listing === 'ignored') return 'it is read-only, and .swarmignore lists it';
-    if (listing.special.length > 0) return `${someOf(listing.special)} is a socket, a pipe or a device`;
+    if (listing.special.length > 0) return `${formatShortList(listing.special)} is a socket, a pipe or a device`;
     if (!listing.hasFiles) return 'it is read-only, and empty on this machine';
     listing.read();
     return undefined;
@@ -161,19 +178,25 @@ function whyUnsendable(source: string, { roots }: Layout, { project, reader }: F
  * Returns the content for a volume that already has its data. The project's files are uploaded only if the path is
  * `--editable` or holds only settings.
  */
-export function convertedContent(input: ContentInput, volume: string, isFile: boolean, isEditable: boolean): Content {
+export function resolveConvertedContent(
+  input: MountContentInput,
+  volume: string,
+  isFile: boolean,
+  isEditable: boolean,
+): MountContent {
   const { path, listing } = input;
   const file = isFile ? posix.basename(path) : '';
-  const found = { name: volume, has_data: true, is_seeded: true };
+  const volumeState = { name: volume, has_data: true, is_seeded: true };
   if (isEditable && (typeof listing !== 'object' || listing.file !== file))
     throw swarmError('USAGE', {
       why: `--editable ${path}: it is missing or unreadable here, or listed in .swarmignore`,
     });
-  if (isEditable || isSettings(input, file)) return volumeContent({ ...input, deployed: undefined }, volume, found);
-  return { ...volumeContent({ ...input, listing: 'ignored' }, volume, found), file };
+  if (isEditable || isSettings(input, file))
+    return resolveVolumeContent({ ...input, deployed: undefined }, volume, volumeState);
+  return { ...resolveVolumeContent({ ...input, listing: 'ignored' }, volume, volumeState), file };
 }
 
-function isSettings({ path, listing }: ContentInput, file: string): boolean {
+function isSettings({ path, listing }: MountContentInput, file: string): boolean {
   try {
     return typeof listing === 'object' && listing.file === file && holdsOnlySettings(path, listing);
   } catch (error) {
@@ -183,8 +206,8 @@ function isSettings({ path, listing }: ContentInput, file: string): boolean {
 }
 
 /** Describes what the conversion does, and which folders no longer get local edits. `mounts`: by volume name. */
-export function conversionWarnings(
-  { origins }: Conversion,
+export function listConversionWarnings(
+  { origins }: FolderConversionPlan,
   mounts: ReadonlyMap<string, ProjectMount>,
   nodes: readonly Node[],
 ): string[] {
@@ -192,20 +215,20 @@ export function conversionWarnings(
     const mount = mounts.get(volume);
     return mount ? { ...origin, ...mount } : [];
   });
-  const copies = [...groupBy(converted, ({ node_id }) => node_id)].map(([id, some]) => {
-    const [node = id] = nodes.filter((one) => one.id === id).map(nodeName);
-    const paths = some.map(({ path, bytes }) => `${path} (${formatBytes(bytes)})`).join(', ');
+  const warnings = [...groupBy(converted, ({ node_id }) => node_id)].map(([id, folders]) => {
+    const [node = id] = nodes.filter((item) => item.id === id).map(getNodeName);
+    const paths = folders.map(({ path, bytes }) => `${path} (${formatBytes(bytes)})`).join(', ');
     return `${node} copies ${paths} into volumes, with a short pause of their services. The originals stay, and no rollback returns to them`;
   });
-  const edited = converted.flatMap(({ is_data, path }) => (is_data ? [] : path));
-  if (edited.length > 0)
-    copies.push(
-      `the files in ${edited.join(', ')} count as the project's. Commit what tasks have written there, or another checkout replaces it`,
+  const editablePaths = converted.flatMap(({ is_data, path }) => (is_data ? [] : path));
+  if (editablePaths.length > 0)
+    warnings.push(
+      `the files in ${editablePaths.join(', ')} count as the project's. Commit what tasks have written there, or another checkout replaces it`,
     );
-  const data = converted.flatMap(({ is_data, path }) => (is_data ? path : []));
-  if (data.length === 0) return copies;
+  const dataPaths = converted.flatMap(({ is_data, path }) => (is_data ? path : []));
+  if (dataPaths.length === 0) return warnings;
   return [
-    ...copies,
-    `deploys will send nothing to the data in ${data.join(', ')}. If you edit code or settings there, add "--editable PATH"`,
+    ...warnings,
+    `deploys will send nothing to the data in ${dataPaths.join(', ')}. If you edit code or settings there, add "--editable PATH"`,
   ];
 }

@@ -5,22 +5,25 @@
  */
 import { swarmError } from '../../lib/errors.js';
 import type { Project } from '../project.js';
-import { deployedMounts, type Deployed, type Layout, type VolumeRoot } from './layout.js';
-import { below, innermost, mountedPaths, projectPath } from './paths.js';
+import { listDeployedMounts, type DeployedStack, type MountLayout, type VolumeRoot } from './layout.js';
+import { getSubpath, findInnermost, listMountedPaths, toProjectPath } from './paths.js';
 
-const declaredRoots = ({ roots }: Layout): VolumeRoot[] => roots.filter(({ key }) => key !== undefined);
+const listDeclaredRoots = ({ roots }: MountLayout): VolumeRoot[] => roots.filter(({ key }) => key !== undefined);
 
-const outerRoot = ({ roots }: Layout, root: VolumeRoot): VolumeRoot | undefined =>
-  innermost(
+const findOuterRoot = ({ roots }: MountLayout, root: VolumeRoot): VolumeRoot | undefined =>
+  findInnermost(
     roots.filter((other) => other !== root),
     root.source,
   );
 
 /** Returns the new volumes that would hide a subfolder of an existing volume with data. */
-export function coveringRoots(layout: Layout, deployed: Deployed): { root: VolumeRoot; outer: VolumeRoot }[] {
-  return declaredRoots(layout).flatMap((root) => {
-    const outer = outerRoot(layout, root);
-    const isNew = !deployedMounts(deployed).some(({ volume }) => volume === root.volume);
+export function findShadowingRoots(
+  layout: MountLayout,
+  deployed: DeployedStack,
+): { root: VolumeRoot; outer: VolumeRoot }[] {
+  return listDeclaredRoots(layout).flatMap((root) => {
+    const outer = findOuterRoot(layout, root);
+    const isNew = !listDeployedMounts(deployed).some(({ volume }) => volume === root.volume);
     return outer && isNew && deployed.records.has(outer.volume) ? { root, outer } : [];
   });
 }
@@ -29,38 +32,39 @@ export function coveringRoots(layout: Layout, deployed: Deployed): { root: Volum
  * Throws PROJECT_FOLDER_IN_VOLUME if a new volume would hide data, unless the user has already filled it. `existing`:
  * the volumes that the nodes have.
  */
-export function checkCovering(
+export function checkNoDataShadowed(
   project: Project,
-  layout: Layout,
-  deployed: Deployed,
+  layout: MountLayout,
+  deployed: DeployedStack,
   existing: ReadonlyMap<string, unknown>,
 ): void {
-  for (const { root, outer } of coveringRoots(layout, deployed)) {
+  for (const { root, outer } of findShadowingRoots(layout, deployed)) {
     if (existing.has(root.volume)) continue;
     throw swarmError('PROJECT_FOLDER_IN_VOLUME', {
-      path: projectPath(project, root.source),
+      path: toProjectPath(project, root.source),
       volume: root.volume,
-      parent: projectPath(project, outer.source),
+      parent: toProjectPath(project, outer.source),
       holder: outer.volume,
     });
   }
 }
 
 /** Warns about data at or within an `x-folder` path that is not stored in that volume. */
-export function uncoveredWarnings(project: Project, layout: Layout): string[] {
-  const mounted = mountedPaths(project);
-  const isMounted = ({ source }: VolumeRoot): boolean => mounted.some((one) => below(source, one.source) !== undefined);
+export function listUncoveredDataWarnings(project: Project, layout: MountLayout): string[] {
+  const mounted = listMountedPaths(project);
+  const isMounted = ({ source }: VolumeRoot): boolean =>
+    mounted.some((mountedPath) => getSubpath(source, mountedPath.source) !== undefined);
   const onHosts = mounted.filter(({ source }) => layout.onHosts.has(source));
   return layout.roots.flatMap((root) => {
-    const path = projectPath(project, root.source);
+    const path = toProjectPath(project, root.source);
     if (root.key === undefined) {
-      const key = outerRoot(layout, root)?.key;
+      const key = findOuterRoot(layout, root)?.key;
       if (key === undefined || !isMounted(root)) return [];
       return `${path} stays the volume ${root.volume}, so the keys of volumes.${key} do not apply to it. Give it an "x-folder" of its own`;
     }
-    const outer = innermost(onHosts, root.source);
+    const outer = findInnermost(onHosts, root.source);
     if (!outer) return [];
-    const parent = projectPath(project, outer.source);
+    const parent = toProjectPath(project, outer.source);
     return `tasks that mount ${parent} keep using the host's ${path}, to which the keys of volumes.${root.key} do not apply. Name ${parent} in "x-folder" instead`;
   });
 }

@@ -4,26 +4,27 @@
  * Pure.
  */
 import type { Project } from '../project.js';
-import type { Deployed, HostFacts } from './layout.js';
+import type { DeployedStack, HostPathInfo } from './layout.js';
 
 export function withCreatedHomeFolders(
   project: Project,
-  { stack, specs }: Deployed,
-  { holders, isInDoubt }: Pick<HostFacts, 'holders' | 'isInDoubt'>,
+  { stack, specs }: DeployedStack,
+  { holders, isInDoubt }: Pick<HostPathInfo, 'holders' | 'isInDoubt'>,
 ): Project {
   const isMissing = (path: string): boolean => !isInDoubt && holders.get(path)?.length === 0;
   const services = Object.entries(project.services).map(([key, service]) => {
-    const deployed = specs.find(({ name }) => name === `${stack}_${key}`)?.task_template.container_spec.mounts ?? [];
+    const deployedMounts =
+      specs.find(({ name }) => name === `${stack}_${key}`)?.task_template.container_spec.mounts ?? [];
     // A service keeps the option once the folder exists, or the next deploy would restart its tasks.
     const wasCreated = (path: string): boolean =>
-      deployed.some(({ source, bind_options }) => source === path && bind_options?.create_mountpoint);
+      deployedMounts.some(({ source, bind_options }) => source === path && bind_options?.create_mountpoint);
     const volumes = service.volumes?.map((mount) => {
       const { source = '', bind } = mount;
       // A colleague who deploys has another $HOME. The service must not get an empty folder in place of its data.
-      const hasOtherData = deployed.some((one) => one.target === mount.target && one.source !== source);
-      const creates =
+      const hasOtherData = deployedMounts.some((other) => other.target === mount.target && other.source !== source);
+      const shouldCreate =
         project.source.homePaths.has(source) && (wasCreated(source) || (isMissing(source) && !hasOtherData));
-      return creates ? { ...mount, bind: { create_host_path: true, ...bind } } : mount;
+      return shouldCreate ? { ...mount, bind: { create_host_path: true, ...bind } } : mount;
     });
     return [key, { ...service, ...(volumes && { volumes }) }] as const;
   });

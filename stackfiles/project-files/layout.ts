@@ -3,23 +3,23 @@
  * volume (a "root"). All other paths are uploaded as read-only copies. Pure.
  */
 import { posix } from 'node:path';
-import { projectVolumeName } from '../../model/project/volume-name.js';
-import { matches, parseConstraint } from '../../model/service/constraint.js';
+import { formatProjectVolumeName } from '../../model/project/volume-name.js';
+import { matchesConstraints, parseConstraint } from '../../model/service/constraint.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
 import type { Project } from '../project.js';
 import {
-  absolutePath,
-  below,
-  declaredFolders,
-  innermost,
-  mountedPaths,
-  projectPath,
+  resolveProjectPath,
+  getSubpath,
+  getDeclaredFolders,
+  findInnermost,
+  listMountedPaths,
+  toProjectPath,
   type MountedPath,
 } from './paths.js';
 
 /** The stack as it is deployed now. */
-export interface Deployed {
+export interface DeployedStack {
   stack: string;
   /** The stack's services. */
   specs: readonly ServiceSpec[];
@@ -28,7 +28,7 @@ export interface Deployed {
 }
 
 /** What the nodes have reported about the paths from `listHostPathCandidates`. */
-export interface HostFacts {
+export interface HostPathInfo {
   nodes: readonly Node[];
   /** The ids of the nodes that have a path, by that path. */
   holders: ReadonlyMap<string, readonly string[]>;
@@ -50,7 +50,7 @@ export interface VolumeRoot {
   key?: string | undefined;
 }
 
-export interface Layout {
+export interface MountLayout {
   /** The paths that stay bind mounts: the path on the hosts, by the path on this machine. */
   onHosts: ReadonlyMap<string, string>;
   roots: readonly VolumeRoot[];
@@ -61,56 +61,63 @@ export interface Layout {
   leavingHosts: readonly { root: VolumeRoot; source: string; hostPath: string }[];
 }
 
-export const deployedMounts = ({ specs }: Pick<Deployed, 'specs'>): ProjectMount[] =>
+export const listDeployedMounts = ({ specs }: Pick<DeployedStack, 'specs'>): ProjectMount[] =>
   specs.flatMap(({ task_template }) => task_template.container_spec.project_mounts);
 
 /**
  * Returns the host paths that each mounted path may stand for, the most likely first. The list is empty if the path is
  * already deployed as a volume or a copy.
  */
-export function hostCandidates(project: Project, deployed: Deployed): Map<string, string[]> {
-  const known = knownRoots(project, deployed);
-  const sent = new Set(deployedMounts(deployed).map(({ path }) => absolutePath(project, path)));
+export function listHostPathCandidates(project: Project, deployed: DeployedStack): Map<string, string[]> {
+  const existingRoots = listExistingRoots(project, deployed);
+  const uploaded = new Set(listDeployedMounts(deployed).map(({ path }) => resolveProjectPath(project, path)));
   return new Map(
-    mountedPaths(project).map((mounted) => {
+    listMountedPaths(project).map((mounted) => {
       const { source } = mounted;
-      const isSettled = sent.has(source) || innermost(known, source) !== undefined;
-      return [source, isSettled ? [] : [...new Set([source, ...deployedSources(project, mounted, deployed)])]];
+      const isDecided = uploaded.has(source) || findInnermost(existingRoots, source) !== undefined;
+      return [source, isDecided ? [] : [...new Set([source, ...listDeployedSources(project, mounted, deployed)])]];
     }),
   );
 }
 
-export const isNewRoot = ({ volume }: VolumeRoot, deployed: Deployed): boolean =>
-  !deployed.records.has(volume) && !deployedMounts(deployed).some((mount) => mount.volume === volume);
+export const isNewRoot = ({ volume }: VolumeRoot, deployed: DeployedStack): boolean =>
+  !deployed.records.has(volume) && !listDeployedMounts(deployed).some((mount) => mount.volume === volume);
 
 /** Returns the nodes that meet the service's placement constraints. */
-export function nodesOpenTo(project: Project, service: string, nodes: readonly Node[]): Node[] {
+export function listEligibleNodes(project: Project, service: string, nodes: readonly Node[]): Node[] {
   const constraints = project.services[service]?.deploy?.placement?.constraints ?? [];
-  return nodes.filter((node) => matches(constraints.map(parseConstraint), node));
+  return nodes.filter((node) => matchesConstraints(constraints.map(parseConstraint), node));
 }
 
 /** `converted`: the paths that stop being bind mounts of host paths (`--convert-folders`). */
 export function planLayout(
   project: Project,
-  deployed: Deployed,
-  hosts: HostFacts,
+  deployed: DeployedStack,
+  hosts: HostPathInfo,
   converted: ReadonlySet<string> = new Set(),
-): Layout {
-  const candidates = hostCandidates(project, deployed);
-  const known = knownRoots(project, deployed);
-  const declared = [...declaredFolders(project)].map(([source, key]): VolumeRoot => {
-    const kept = known.find((root) => root.source === source)?.volume;
-    return { source, key, volume: project.volumes[key]?.name ?? kept ?? derivedName(project, deployed, source) };
+): MountLayout {
+  const candidates = listHostPathCandidates(project, deployed);
+  const existingRoots = listExistingRoots(project, deployed);
+  const declared = [...getDeclaredFolders(project)].map(([source, key]): VolumeRoot => {
+    const existingName = existingRoots.find((root) => root.source === source)?.volume;
+    return {
+      source,
+      key,
+      volume: project.volumes[key]?.name ?? existingName ?? deriveVolumeName(project, deployed, source),
+    };
   });
-  const roots = [...declared, ...known.filter(({ source }) => !declared.some((root) => root.source === source))];
+  const roots = [
+    ...declared,
+    ...existingRoots.filter(({ source }) => !declared.some((root) => root.source === source)),
+  ];
   const onHosts = new Map<string, string>();
-  const leavingHosts: Layout['leavingHosts'][number][] = [];
-  for (const mounted of mountedPaths(project)) {
+  const leavingHosts: MountLayout['leavingHosts'][number][] = [];
+  for (const mounted of listMountedPaths(project)) {
     const { source, uses } = mounted;
     const isWritable = uses.some((use) => use.isWritable);
-    const root = innermost(roots, source);
-    const hostPath = hostPathOf(project, mounted, candidates.get(source) ?? [], deployed, hosts);
-    const parent = innermost(
+    const root = findInnermost(roots, source);
+    const hostPath = chooseHostPath(project, mounted, candidates.get(source) ?? [], deployed, hosts);
+    const parent = findInnermost(
       [...onHosts].map(([source, path]) => ({ source, path })),
       source,
     );
@@ -119,84 +126,91 @@ export function planLayout(
     } else if (hostPath !== undefined && !converted.has(source)) onHosts.set(source, hostPath);
     else if (root) continue;
     else if (parent && candidates.get(source)?.length)
-      onHosts.set(source, posix.join(parent.path, below(parent.source, source) ?? ''));
-    else if (isWritable) roots.push({ source, volume: derivedName(project, deployed, source) });
+      onHosts.set(source, posix.join(parent.path, getSubpath(parent.source, source) ?? ''));
+    else if (isWritable) roots.push({ source, volume: deriveVolumeName(project, deployed, source) });
   }
   return { onHosts, roots, leavingHosts };
 }
 
-const derivedName = (project: Project, { stack }: Deployed, source: string): string =>
-  projectVolumeName(stack, projectPath(project, source));
+const deriveVolumeName = (project: Project, { stack }: DeployedStack, source: string): string =>
+  formatProjectVolumeName(stack, toProjectPath(project, source));
 
 /**
  * Returns the paths that are volumes already. Such a path stays that volume, whatever is mounted above or below it
  * later, or its data would be hidden. It becomes a copy again only if nothing has written to it, and no mount of it is
  * writable.
  */
-function knownRoots(project: Project, deployed: Deployed): VolumeRoot[] {
-  const mounted = mountedPaths(project);
-  const ofServices = deployedMounts(deployed).flatMap(({ path, volume }) =>
-    volume === '' ? [] : { source: absolutePath(project, path), volume },
+function listExistingRoots(project: Project, deployed: DeployedStack): VolumeRoot[] {
+  const mounted = listMountedPaths(project);
+  const fromServices = listDeployedMounts(deployed).flatMap(({ path, volume }) =>
+    volume === '' ? [] : { source: resolveProjectPath(project, path), volume },
   );
-  const ofRecords = mounted
-    .flatMap(({ source }) => ancestorsOf(source))
-    .map((source) => ({ source, volume: derivedName(project, deployed, source) }));
+  const fromRecords = mounted
+    .flatMap(({ source }) => listPathAndAncestors(source))
+    .map((source) => ({ source, volume: deriveVolumeName(project, deployed, source) }));
   const isWritable = (root: VolumeRoot): boolean =>
-    mounted.some(({ source, uses }) => below(root.source, source) !== undefined && uses.some((use) => use.isWritable));
+    mounted.some(
+      ({ source, uses }) => getSubpath(root.source, source) !== undefined && uses.some((use) => use.isWritable),
+    );
   const roots = [
-    ...ofRecords.filter(({ volume }) => deployed.records.has(volume)),
-    ...ofServices.filter((root) => deployed.records.has(root.volume) || isWritable(root)),
+    ...fromRecords.filter(({ volume }) => deployed.records.has(volume)),
+    ...fromServices.filter((root) => deployed.records.has(root.volume) || isWritable(root)),
   ];
   return [...new Map(roots.map((root) => [root.source, root])).values()];
 }
 
-const ancestorsOf = (path: string): string[] => (path === '/' ? [] : [path, ...ancestorsOf(posix.dirname(path))]);
+const listPathAndAncestors = (path: string): string[] =>
+  path === '/' ? [] : [path, ...listPathAndAncestors(posix.dirname(path))];
 
 /**
  * Returns the host paths that the services now bind-mount at the same targets, if they look like this path in some
  * checkout of the project.
  */
-function deployedSources(project: Project, { source, uses }: MountedPath, { stack, specs }: Deployed): string[] {
-  const ending = projectPath(project, source).replace(/^(\.\.?(\/|$))+/, '');
+function listDeployedSources(
+  project: Project,
+  { source, uses }: MountedPath,
+  { stack, specs }: DeployedStack,
+): string[] {
+  const suffix = toProjectPath(project, source).replace(/^(\.\.?(\/|$))+/, '');
   return uses.flatMap(({ service, target }) => {
     const { mounts = [] } =
       specs.find(({ name }) => name === `${stack}_${service}`)?.task_template.container_spec ?? {};
-    const present = mounts.find((mount) => mount.type === 'bind' && mount.target === target)?.source;
-    return present !== undefined && (ending === '' || present.endsWith(`/${ending}`)) ? present : [];
+    const currentSource = mounts.find((mount) => mount.type === 'bind' && mount.target === target)?.source;
+    return currentSource !== undefined && (suffix === '' || currentSource.endsWith(`/${suffix}`)) ? currentSource : [];
   });
 }
 
 /** Returns the host path to bind-mount for a path of the project, or undefined if it becomes a volume or a copy. */
-function hostPathOf(
+function chooseHostPath(
   project: Project,
   mounted: MountedPath,
   candidates: readonly string[],
-  deployed: Deployed,
-  { nodes, holders, isInDoubt, isHere }: HostFacts,
+  deployed: DeployedStack,
+  { nodes, holders, isInDoubt, isHere }: HostPathInfo,
 ): string | undefined {
-  const present = deployedSources(project, mounted, deployed);
+  const currentSources = listDeployedSources(project, mounted, deployed);
   const found = candidates.find((path) => holders.get(path)?.length);
   if (found === undefined) {
     if (!isInDoubt || candidates.length === 0) return undefined;
-    return present[0] ?? (isHere(mounted.source) ? mounted.source : undefined);
+    return currentSources[0] ?? (isHere(mounted.source) ? mounted.source : undefined);
   }
-  const openTo = ({ service }: MountedPath['uses'][number]): Node[] => nodesOpenTo(project, service, nodes);
-  const has =
+  const listNodes = ({ service }: MountedPath['uses'][number]): Node[] => listEligibleNodes(project, service, nodes);
+  const hasPath =
     (path: string) =>
     ({ id }: Node): boolean =>
       holders.get(path)?.includes(id) ?? false;
-  const [kept] = present;
-  if (kept !== undefined) {
+  const [deployedPath] = currentSources;
+  if (deployedPath !== undefined) {
     // Another checkout replaces the deployed path only if it is on the same hosts. A checkout on another host has none
     // of the data.
-    const homes = mounted.uses.flatMap(openTo).filter(has(kept));
-    return (homes.length > 0 ? homes.every(has(found)) : !isInDoubt) ? found : kept;
+    const dataNodes = mounted.uses.flatMap(listNodes).filter(hasPath(deployedPath));
+    return (dataNodes.length > 0 ? dataNodes.every(hasPath(found)) : !isInDoubt) ? found : deployedPath;
   }
   if (mounted.uses.some(({ isWritable }) => isWritable)) return found;
   // A read-only path is copied instead, if a service's tasks could not run on the nodes that have the path.
-  const isServed = (use: MountedPath['uses'][number]): boolean =>
+  const canReachPath = (use: MountedPath['uses'][number]): boolean =>
     project.services[use.service]?.deploy?.mode?.startsWith('global')
-      ? openTo(use).every(has(found))
-      : openTo(use).some(has(found));
-  return mounted.uses.every(isServed) ? found : undefined;
+      ? listNodes(use).every(hasPath(found))
+      : listNodes(use).some(hasPath(found));
+  return mounted.uses.every(canReachPath) ? found : undefined;
 }

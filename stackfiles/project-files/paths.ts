@@ -8,20 +8,21 @@ import type { MountConfig } from '../schema/mounts.js';
  * Converts an absolute path to a project path such as "./conf", "../shared" or ".", which is the same in every
  * checkout.
  */
-export function projectPath({ source: { folder } }: Project, absolute: string): string {
+export function toProjectPath({ source: { folder } }: Project, absolute: string): string {
   const path = posix.relative(folder, absolute);
   return path === '' ? '.' : path === '..' || path.startsWith('../') ? path : `./${path}`;
 }
-export const absolutePath = ({ source: { folder } }: Project, path: string): string => posix.resolve(folder, path);
+export const resolveProjectPath = ({ source: { folder } }: Project, path: string): string =>
+  posix.resolve(folder, path);
 
 /** Returns `path` relative to `folder`: "" for the folder itself, and undefined if the path is outside it. */
-export function below(folder: string, path: string): string | undefined {
-  const way = posix.relative(folder, path);
-  return way === '..' || way.startsWith('../') ? undefined : way;
+export function getSubpath(folder: string, path: string): string | undefined {
+  const relativePath = posix.relative(folder, path);
+  return relativePath === '..' || relativePath.startsWith('../') ? undefined : relativePath;
 }
 
 /** Returns the absolute source of a mount, if it is a bind mount of a project path. */
-export const projectSourceOf = (
+export const getProjectSource = (
   { source: { projectPaths } }: Project,
   { type, source = '' }: MountConfig,
 ): string | undefined => (type === 'bind' && projectPaths.has(source) ? source : undefined);
@@ -33,29 +34,29 @@ export interface MountedPath {
 }
 
 /** Lists the project paths that services mount. Each folder comes before the paths in it. */
-export function mountedPaths(project: Project): MountedPath[] {
+export function listMountedPaths(project: Project): MountedPath[] {
   const uses = Object.entries(project.services).flatMap(([service, { volumes = [] }]) =>
     volumes.flatMap((mount) => {
-      const source = projectSourceOf(project, mount);
+      const source = getProjectSource(project, mount);
       return source === undefined ? [] : { source, service, target: mount.target ?? '', isWritable: !mount.read_only };
     }),
   );
   return [...groupBy(uses, ({ source }) => source)]
-    .map(([source, own]) => ({ source, uses: own }))
+    .map(([source, pathUses]) => ({ source, uses: pathUses }))
     .sort((a, b) => (a.source < b.source ? -1 : 1));
 }
 
 /** Returns the keys of the volumes with `x-folder`, by their absolute paths. */
-export const declaredFolders = ({ volumes }: Project): Map<string, string> =>
+export const getDeclaredFolders = ({ volumes }: Project): Map<string, string> =>
   new Map(
     Object.entries(volumes).flatMap(([key, { 'x-folder': source }]) => (source === undefined ? [] : [[source, key]])),
   );
 
 /** Returns the deepest of `folders` that contains the path, or is that path. */
-export function innermost<Folder extends { source: string }>(
+export function findInnermost<Folder extends { source: string }>(
   folders: readonly Folder[],
   path: string,
 ): Folder | undefined {
-  const above = folders.filter(({ source }) => below(source, path) !== undefined);
-  return above.toSorted((a, b) => b.source.length - a.source.length)[0];
+  const containing = folders.filter(({ source }) => getSubpath(source, path) !== undefined);
+  return containing.toSorted((a, b) => b.source.length - a.source.length)[0];
 }

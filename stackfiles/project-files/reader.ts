@@ -11,7 +11,10 @@ export interface ProjectReader {
    * Lists a mounted file or folder. `without`: subpaths to skip, since their content is mounted from elsewhere. Throws
    * PROJECT_LINK_LEAVES and FILE_UNREADABLE.
    */
-  list(path: string, options: { isWritable: boolean; without: readonly string[] }): Listing | 'missing' | 'ignored';
+  list(
+    path: string,
+    options: { isWritable: boolean; without: readonly string[] },
+  ): MountListing | 'missing' | 'ignored';
 }
 
 /**
@@ -21,9 +24,9 @@ export interface ProjectReader {
  * - `left out`: not uploaded, because `.swarmignore` lists it or it is local data.
  * - `included`: `.swarmignore` names it with "!".
  */
-export type Tracking = 'tracked' | 'private' | 'left out' | 'included';
+export type FileTracking = 'tracked' | 'private' | 'left out' | 'included';
 
-export interface Listing {
+export interface MountListing {
   /** The name of the mounted path if it is a file, and "" for a folder. */
   file: string;
   /** Whether the mount contains more than empty folders and placeholders such as ".gitkeep". */
@@ -33,7 +36,7 @@ export interface Listing {
   /** Paths of sockets, pipes and devices, which cannot be uploaded. */
   special: string[];
   /** Classifies a path within the folder. The path need not exist. */
-  trackingOf(path: string, isFolder: boolean): Tracking;
+  getTracking(path: string, isFolder: boolean): FileTracking;
   /** Reads the files. Throws PROJECT_FILES_TOO_LARGE. */
   read(): LocalFileset;
 }

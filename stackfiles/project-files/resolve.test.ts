@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { projectReader } from '../../cli/project/reader.js';
+import { createProjectReader } from '../../cli/project/reader.js';
 import { decodeText } from '../../lib/decode-text.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -13,7 +13,7 @@ import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 import { makeCluster, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { hostLines } from '../plan/project-files.js';
+import { describeHostMounts } from '../plan/project-files.js';
 import { loadFiles, refusal } from '../testing/files.js';
 import { resolveProjectFiles } from './resolve.js';
 
@@ -77,7 +77,7 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
       .map(([key, keys]) => `  ${key}: {image: b, ${keys}}\n`)
       .join('')}${top}`;
     const { project } = loadFiles({ 'a.yml': text }, { workingDir: folder, isRemote, env: { PWD: folder } });
-    const reader = projectReader(
+    const reader = createProjectReader(
       { readFile: (path) => (decodeText(fs.readFileSync(path)) as { text: string }).text },
       folder,
     );
@@ -93,7 +93,7 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
     state.specs = resolved.convert(project).services.map(makeServiceSpec);
     return {
       restarts: JSON.stringify(before) !== JSON.stringify(state.specs),
-      staying: state.specs.flatMap((spec, i) => hostLines(spec, before[i], resolved.onHosts)),
+      staying: state.specs.flatMap((spec, i) => describeHostMounts(spec, before[i], resolved.onHosts)),
       warnings: resolved.warnings.join('\n'),
       mounts: state.specs.flatMap(mountLines).map((line) => line.replace(folder, '$PWD')),
       sent: resolved.filesets.flatMap(({ manifest }) => [...parseManifest(manifest).keys()].filter(Boolean)),

@@ -7,54 +7,54 @@ import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Project } from '../project.js';
 import type { MountConfig } from '../schema/mounts.js';
-import type { Layout, VolumeRoot } from './layout.js';
-import { below, declaredFolders, innermost, projectSourceOf } from './paths.js';
+import type { MountLayout, VolumeRoot } from './layout.js';
+import { getSubpath, getDeclaredFolders, findInnermost, getProjectSource } from './paths.js';
 
 /** Returns the root's key under `volumes`. A path cannot collide with a real key, since keys contain no slash. */
-export const keyOfRoot = ({ key, source }: Pick<VolumeRoot, 'key' | 'source'>): string => key ?? source;
+export const getRootKey = ({ key, source }: Pick<VolumeRoot, 'key' | 'source'>): string => key ?? source;
 
 /**
  * Returns the project with volume mounts in place of the bind mounts of roots. `getFileName` returns the name of a root
  * that is a single file, and "" for a folder.
  */
-export function withVolumes(
+export function withRootVolumes(
   project: Project,
-  { onHosts, roots }: Pick<Layout, 'onHosts' | 'roots'>,
-  fileOf: (root: VolumeRoot) => string,
+  { onHosts, roots }: Pick<MountLayout, 'onHosts' | 'roots'>,
+  getFileName: (root: VolumeRoot) => string,
 ): Project {
-  const volumeMount = (root: VolumeRoot, subpath: string, { target, read_only }: MountConfig): MountConfig => ({
+  const createVolumeMount = (root: VolumeRoot, subpath: string, { target, read_only }: MountConfig): MountConfig => ({
     type: 'volume',
-    source: keyOfRoot(root),
+    source: getRootKey(root),
     ...(target !== undefined && { target }),
     ...(read_only && { read_only }),
     // Like a bind mount, the volume hides the image's files at the target.
-    volume: { nocopy: true, ...((subpath || fileOf(root)) && { subpath: subpath || fileOf(root) }) },
+    volume: { nocopy: true, ...((subpath || getFileName(root)) && { subpath: subpath || getFileName(root) }) },
   });
-  const rewritten = (mount: MountConfig, all: readonly MountConfig[]): MountConfig[] => {
-    const source = projectSourceOf(project, mount);
+  const rewriteMount = (mount: MountConfig, allMounts: readonly MountConfig[]): MountConfig[] => {
+    const source = getProjectSource(project, mount);
     if (source === undefined) return [mount];
     const hostPath = onHosts.get(source);
     if (hostPath !== undefined) return [{ ...mount, source: hostPath }];
-    const root = innermost(roots, source);
+    const root = findInnermost(roots, source);
     // A task that mounts a folder also gets the volumes within that folder, unless it mounts something else there.
     const nested = roots.flatMap((inner) => {
-      const way = below(source, inner.source);
-      const target = posix.join(mount.target ?? '', way ?? '');
-      const covers = ({ target: other = '' }: MountConfig): boolean =>
-        Boolean(below(mount.target ?? '', other)) && below(other, target) !== undefined;
-      return way && !all.some(covers) ? volumeMount(inner, '', { ...mount, target }) : [];
+      const subpath = getSubpath(source, inner.source);
+      const target = posix.join(mount.target ?? '', subpath ?? '');
+      const hidesTarget = ({ target: other = '' }: MountConfig): boolean =>
+        Boolean(getSubpath(mount.target ?? '', other)) && getSubpath(other, target) !== undefined;
+      return subpath && !allMounts.some(hidesTarget) ? createVolumeMount(inner, '', { ...mount, target }) : [];
     });
-    return [root ? volumeMount(root, below(root.source, source) ?? '', mount) : mount, ...nested];
+    return [root ? createVolumeMount(root, getSubpath(root.source, source) ?? '', mount) : mount, ...nested];
   };
   const services = Object.entries(project.services).map(([key, service]) => {
     const { volumes } = service;
     return [
       key,
-      volumes ? { ...service, volumes: volumes.flatMap((mount) => rewritten(mount, volumes)) } : service,
+      volumes ? { ...service, volumes: volumes.flatMap((mount) => rewriteMount(mount, volumes)) } : service,
     ] as const;
   });
   const volumes = roots.map(
-    (root) => [keyOfRoot(root), { ...project.volumes[keyOfRoot(root)], name: root.volume }] as const,
+    (root) => [getRootKey(root), { ...project.volumes[getRootKey(root)], name: root.volume }] as const,
   );
   return {
     ...project,
@@ -65,15 +65,15 @@ export function withVolumes(
 
 /** Returns the project as the checks of volume policies must see it: its services mount the `x-folder` volumes. */
 export function withDeclaredVolumes(project: Project): Project {
-  const roots = [...declaredFolders(project)].map(([source, key]) => ({
+  const roots = [...getDeclaredFolders(project)].map(([source, key]) => ({
     source,
     key,
     volume: project.volumes[key]?.name ?? key,
   }));
-  return roots.length === 0 ? project : withVolumes(project, { onHosts: new Map(), roots }, () => '');
+  return roots.length === 0 ? project : withRootVolumes(project, { onHosts: new Map(), roots }, () => '');
 }
 
-export interface ProjectMounts {
+export interface ResolvedProjectMounts {
   /** By the name of the volume. */
   volumes: ReadonlyMap<string, ProjectMount>;
   /** By absolute path. These mounts have no target yet. */
@@ -84,19 +84,22 @@ export interface ProjectMounts {
  * Adds `project_mounts`, which tells nodes which files the service's volumes and copies get. Removes the bind mounts
  * that become copies.
  */
-export function withProjectMounts(spec: ServiceSpecInput, { volumes, copies }: ProjectMounts): ServiceSpecInput {
+export function withProjectMounts(
+  spec: ServiceSpecInput,
+  { volumes, copies }: ResolvedProjectMounts,
+): ServiceSpecInput {
   const container = spec.task_template?.container_spec;
-  const all = container?.mounts ?? [];
-  const copyOf = ({ type, source = '' }: (typeof all)[number]): ProjectMount | undefined =>
+  const allMounts = container?.mounts ?? [];
+  const findCopy = ({ type, source = '' }: (typeof allMounts)[number]): ProjectMount | undefined =>
     type === 'bind' ? copies.get(source) : undefined;
   const project_mounts = [
-    ...new Set(all.flatMap(({ type, source = '' }) => (type === 'volume' && volumes.get(source)) || [])),
-    ...all.flatMap((mount) => {
-      const copy = copyOf(mount);
+    ...new Set(allMounts.flatMap(({ type, source = '' }) => (type === 'volume' && volumes.get(source)) || [])),
+    ...allMounts.flatMap((mount) => {
+      const copy = findCopy(mount);
       return copy ? { ...copy, target: mount.target ?? '' } : [];
     }),
   ];
   if (project_mounts.length === 0) return spec;
-  const container_spec = { ...container, mounts: all.filter((mount) => !copyOf(mount)), project_mounts };
+  const container_spec = { ...container, mounts: allMounts.filter((mount) => !findCopy(mount)), project_mounts };
   return { ...spec, task_template: { ...spec.task_template, container_spec } };
 }

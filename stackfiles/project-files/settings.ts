@@ -3,25 +3,29 @@
  * folder counts as data: files that count as the project's would be replaced or deleted by a deploy from another
  * checkout. Pure.
  */
-import { isPlaceholder, parseManifest } from '../../model/project/manifest.js';
-import type { Listing } from './reader.js';
+import { isPlaceholderFile, parseManifest } from '../../model/project/manifest.js';
+import type { MountListing } from './reader.js';
 
 const SETTINGS_FILE = /(\.(conf|cnf|cfg|ini|toml|env|properties)|\/Caddyfile)$/i;
 const SETTINGS_WORD = /(^|[^a-z])(conf|configs?|configuration|settings|etc)([^a-z]|$)/i;
 /** Programs also keep their data in these formats, but hardly in a file that is mounted by itself. */
-const SINGLE_FILE = /\.(ya?ml|xml|php|py|js|sh)$/i;
+const SETTINGS_IF_SINGLE_FILE = /\.(ya?ml|xml|php|py|js|sh)$/i;
 /** Programs generate these files beside their settings. */
-const GENERATED = /(\.(pem|key|crt|log|pid)|\/acme\.json)$/i;
+const GENERATED_FILE = /(\.(pem|key|crt|log|pid)|\/acme\.json)$/i;
 /** Programs keep their state in these formats, also in a folder that is named like settings. */
-const STATE = /\.(json|csv|db|dat)$/i;
+const STATE_FILE = /\.(json|csv|db|dat)$/i;
 
 /** Throws the errors of `listing.read`. */
-export function holdsOnlySettings(path: string, listing: Listing): boolean {
+export function holdsOnlySettings(path: string, listing: MountListing): boolean {
   if (!listing.hasFiles || listing.localData.length > 0) return false;
-  return [...parseManifest(listing.read().manifest)].every(([inner, entry]) => {
-    if (entry.kind !== 'file' || isPlaceholder(inner)) return true;
-    const name = listing.file === '' ? `${path}/${inner}` : path;
-    if (entry.isBinary || GENERATED.test(name) || (listing.file === '' && STATE.test(name))) return false;
-    return SETTINGS_FILE.test(name) || SETTINGS_WORD.test(path) || (listing.file !== '' && SINGLE_FILE.test(name));
+  return [...parseManifest(listing.read().manifest)].every(([relativePath, entry]) => {
+    if (entry.kind !== 'file' || isPlaceholderFile(relativePath)) return true;
+    const name = listing.file === '' ? `${path}/${relativePath}` : path;
+    if (entry.isBinary || GENERATED_FILE.test(name) || (listing.file === '' && STATE_FILE.test(name))) return false;
+    return (
+      SETTINGS_FILE.test(name) ||
+      SETTINGS_WORD.test(path) ||
+      (listing.file !== '' && SETTINGS_IF_SINGLE_FILE.test(name))
+    );
   });
 }

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { projectReader } from '../../cli/project/reader.js';
+import { createProjectReader } from '../../cli/project/reader.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { makeCluster, makeServiceSpec, makeStackRevision, makeVolume } from '../../proto/objects.js';
 import type { StackRevision } from '../../proto/types.js';
@@ -28,7 +28,7 @@ test('project files: an ignored file stays a file without a service, also in a c
   const deploy = async (): Promise<string | undefined> => {
     const text = 'services: {web: {image: b, volumes: [./notes.txt:/n]}}';
     const { project } = loadFiles({ 'a.yml': text }, { workingDir: folder, isRemote: true });
-    const reader = projectReader({ readFile: (file) => readFileSync(file, 'utf8') }, folder);
+    const reader = createProjectReader({ readFile: (file) => readFileSync(file, 'utf8') }, folder);
     const input = { stack: 'shop', project, reader, isRemote: true };
     const resolved = await resolveProjectFiles({ cluster, call: {} } as never, input);
     const services = resolved.convert(project).services.map(makeServiceSpec);

@@ -1,9 +1,20 @@
 /** `depends_on`: a list of services, or a mapping from services to the conditions that must hold. */
 import { either, empty } from './form.js';
-import { accepting, field, flag, ignored, isEmptyScalar, mapOf, oneOf, record, uniqueNames, withZero } from './read.js';
-import type { Reader } from './read.js';
+import {
+  defineReader,
+  field,
+  flag,
+  ignored,
+  isEmptyScalar,
+  mapOf,
+  oneOf,
+  record,
+  uniqueNames,
+  withZero,
+} from './read.js';
+import type { ValueReader } from './read.js';
 
-export interface Dependency {
+export interface DependsOnConfig {
   condition: 'service_started' | 'service_healthy' | 'service_completed_successfully';
   /** If false, the dependency is ignored when the service does not exist. */
   required: boolean;
@@ -11,7 +22,7 @@ export interface Dependency {
   restart: boolean;
 }
 
-const keys = record({
+const dependencyKeys = record({
   condition: field(
     oneOf('service_started', 'service_healthy', 'service_completed_successfully'),
     'What the other service must have reached. Default: `service_started`.',
@@ -19,26 +30,26 @@ const keys = record({
   required: field(withZero(flag), 'If false, the other service may be missing from the stack. Default: true.'),
   restart: ignored(flag, 'A service of a stack restarts only when it changes itself.'),
 });
-const byDefault: Dependency = { condition: 'service_started', required: true, restart: false };
+const DEFAULT_DEPENDENCY: DependsOnConfig = { condition: 'service_started', required: true, restart: false };
 
-const dependency: Reader<Dependency> = accepting(either(keys.form, empty), (node, context) => {
-  const read = isEmptyScalar(node) ? {} : keys(node, context);
-  return read && { ...byDefault, ...read };
+const dependency: ValueReader<DependsOnConfig> = defineReader(either(dependencyKeys.form, empty), (node, context) => {
+  const value = isEmptyScalar(node) ? {} : dependencyKeys(node, context);
+  return value && { ...DEFAULT_DEPENDENCY, ...value };
 });
-const long = mapOf(dependency);
+const longForm = mapOf(dependency);
 
-export const dependsOn: Reader<Record<string, Dependency>> = accepting(
-  either(uniqueNames.form, long.form),
+export const dependsOn: ValueReader<Record<string, DependsOnConfig>> = defineReader(
+  either(uniqueNames.form, longForm.form),
   (node, context) => {
-    if (node.kind === 'map') return long(node, context);
+    if (node.kind === 'map') return longForm(node, context);
     const names = uniqueNames(node, context);
-    return names && Object.fromEntries(names.map((name) => [name, byDefault]));
+    return names && Object.fromEntries(names.map((name) => [name, DEFAULT_DEPENDENCY]));
   },
 );
 
 /** Whether the short form can express these dependencies. */
-export function isShort(dependencies: Readonly<Record<string, Dependency>>): boolean {
+export function fitsShortForm(dependencies: Readonly<Record<string, DependsOnConfig>>): boolean {
   return Object.values(dependencies).every(
-    (one) => one.condition === 'service_started' && one.required && !one.restart,
+    (entry) => entry.condition === 'service_started' && entry.required && !entry.restart,
   );
 }

@@ -1,34 +1,34 @@
 /** The `deploy` section of a service. The keys are in the order in which `stack config` prints them. */
-import { GROUP_NAME_FORM, isGroupName } from '../../model/disruption/members.js';
-import { either, numeric, scalar, words } from './form.js';
+import { GROUP_NAME_DESCRIPTION, isGroupName } from '../../model/disruption/members.js';
+import { either, numeric, scalar, keywords } from './form.js';
 import {
-  accepting,
+  defineReader,
   decimal,
-  entry,
+  findChild,
   field,
   flag,
-  invalid,
+  reportInvalid,
   isNo,
-  isTried,
+  hasReportedProblem,
   isYes,
   list,
   mapOrPairs,
-  missing,
+  reportMissing,
   oneOf,
   record,
   required,
   text,
   textOrNumber,
   unsupported,
-  whole,
+  wholeNumber,
   withZero,
   warnAt,
 } from './read.js';
-import type { Reader } from './read.js';
+import type { ValueReader } from './read.js';
 import { deviceRequest } from './devices.js';
 import { routes } from './routes.js';
-import { messageOf } from '../../lib/errors.js';
-import { nextTime } from '../../model/service/schedule.js';
+import { getErrorMessage } from '../../lib/errors.js';
+import { computeNextScheduledTime } from '../../model/service/schedule.js';
 import { formatDuration, parseBytes, parseCpus, parseDuration } from '../../lib/units.js';
 
 const durationForm = scalar('duration', {
@@ -41,10 +41,11 @@ const cpusForm = scalar('number', { pattern: /^[\d.]+$/, numbers: { minimum: 0 }
 const percentageForm = scalar('percentage', { pattern: /^\d+\s*%?$/, numbers: { whole: true, minimum: 0 } });
 
 /** Reads a duration such as "1m30s". Returns nanoseconds. */
-export const duration: Reader<number> = accepting(durationForm, (node, context) => {
+export const duration: ValueReader<number> = defineReader(durationForm, (node, context) => {
   const value = textOrNumber(node, context);
   if (value === undefined) return undefined;
-  if (/^[1-9]\d*$/.test(value)) return invalid(node, context, `${value} has no unit: write ${value}s for seconds`);
+  if (/^[1-9]\d*$/.test(value))
+    return reportInvalid(node, context, `${value} has no unit: write ${value}s for seconds`);
   const parsed = parseDuration(value);
   if (parsed === undefined) {
     return context.problems.add(
@@ -58,7 +59,7 @@ export const duration: Reader<number> = accepting(durationForm, (node, context) 
 });
 
 /** Reads a number of bytes, or a size with a unit. Returns bytes. */
-export const bytes: Reader<number> = accepting(sizeForm, (node, context) => {
+export const bytes: ValueReader<number> = defineReader(sizeForm, (node, context) => {
   const value = textOrNumber(node, context);
   if (value === undefined) return undefined;
   const parsed = parseBytes(value);
@@ -67,34 +68,34 @@ export const bytes: Reader<number> = accepting(sizeForm, (node, context) => {
 });
 
 /** Maximum number of processes in a container. As in `docker run`, both -1 and 0 mean no limit. */
-export const processes: Reader<number> = accepting(either(whole.form, minusOne), (node, context) =>
-  node.kind === 'scalar' && String(node.value) === '-1' ? 0 : whole(node, context),
+export const pidsLimit: ValueReader<number> = defineReader(either(wholeNumber.form, minusOne), (node, context) =>
+  node.kind === 'scalar' && String(node.value) === '-1' ? 0 : wholeNumber(node, context),
 );
 
 /**
  * Limit of a container's memory and swap together, in bytes. As in `docker run`, -1 means unlimited swap, and 0 means
  * that nothing is set.
  */
-export const memoryAndSwap: Reader<number> = accepting(either(sizeForm, minusOne), (node, context) =>
+export const memoryAndSwap: ValueReader<number> = defineReader(either(sizeForm, minusOne), (node, context) =>
   node.kind === 'scalar' && String(node.value) === '-1' ? -1 : bytes(node, context),
 );
 
-export const swappiness: Reader<number> = withZero(
-  accepting(numeric('0 to 100', { whole: true, minimum: 0, maximum: 100 }), (node, context) => {
-    const value = whole(node, context);
+export const swappiness: ValueReader<number> = withZero(
+  defineReader(numeric('0 to 100', { whole: true, minimum: 0, maximum: 100 }), (node, context) => {
+    const value = wholeNumber(node, context);
     if (value === undefined || value <= 100) return value;
-    return invalid(node, context, `${value} is not a whole number from 0 to 100`);
+    return reportInvalid(node, context, `${value} is not a whole number from 0 to 100`);
   }),
 );
 
 /** Returns the CPUs as they were written, because `stack config` prints them that way. */
-export const cpus: Reader<string> = accepting(cpusForm, (node, context) => {
+export const cpus: ValueReader<string> = defineReader(cpusForm, (node, context) => {
   const value = textOrNumber(node, context);
   if (value === undefined || parseCpus(value) !== undefined) return value;
   return context.problems.add('VALUE', node.at, `${node.path}: "${value}" is not a number of CPUs such as 0.5`);
 });
 
-const ratio: Reader<number> = accepting(numeric('0 to 1', { minimum: 0, maximum: 1 }), (node, context) => {
+const ratio: ValueReader<number> = defineReader(numeric('0 to 1', { minimum: 0, maximum: 1 }), (node, context) => {
   const value = decimal(node, context);
   if (value === undefined || (value >= 0 && value <= 1)) return value;
   return context.problems.add('VALUE', node.at, `${node.path}: ${value} is not a ratio between 0 and 1`);
@@ -102,7 +103,7 @@ const ratio: Reader<number> = accepting(numeric('0 to 1', { minimum: 0, maximum:
 
 const updateConfig = withZero(
   record({
-    parallelism: field(withZero(whole), 'How many tasks are replaced at a time. 0 means all. Default: 1.'),
+    parallelism: field(withZero(wholeNumber), 'How many tasks are replaced at a time. 0 means all. Default: 1.'),
     delay: field(duration, 'How long to wait between two groups of tasks.'),
     failure_action: field(
       oneOf('pause', 'continue', 'rollback'),
@@ -123,7 +124,7 @@ const updateConfig = withZero(
 
 const constraintPattern = /^\s*[\w.-]+\s*(==|!=)\s*\S/;
 const constraintForm = scalar('`KEY==VALUE` or `KEY!=VALUE`', { pattern: constraintPattern });
-const constraint: Reader<string> = accepting(constraintForm, (node, context) => {
+const constraint: ValueReader<string> = defineReader(constraintForm, (node, context) => {
   const value = text(node, context);
   if (value === undefined || constraintPattern.test(value)) return value;
   const expected = 'expected KEY==VALUE or KEY!=VALUE, such as node.labels.zone==a';
@@ -134,97 +135,104 @@ const resourceKeys = record({
   discrete_resource_spec: required(
     record({
       kind: required(text, 'The name under which nodes offer it.'),
-      value: required(whole, 'How many each task needs.'),
+      value: required(wholeNumber, 'How many each task needs.'),
     }),
     'A resource that is counted.',
   ),
 });
 
 /** Generic resources are reserved by count. A task gets specific units when it is scheduled. */
-const genericResource: Reader<NonNullable<ReturnType<typeof resourceKeys>>> = accepting(
+const genericResource: ValueReader<NonNullable<ReturnType<typeof resourceKeys>>> = defineReader(
   resourceKeys.form,
   (node, context) => {
     const value = resourceKeys(node, context);
     if (!value || (value.discrete_resource_spec?.kind && value.discrete_resource_spec.value)) return value;
-    const spec = entry(node, 'discrete_resource_spec');
-    if (spec && ['kind', 'value'].some((key) => isTried(spec, key, context))) return undefined;
+    const spec = findChild(node, 'discrete_resource_spec');
+    if (spec && ['kind', 'value'].some((key) => hasReportedProblem(spec, key, context))) return undefined;
     const message = '"discrete_resource_spec" with a kind and a value from 1 up must be given';
-    return missing(node, context, ['discrete_resource_spec'], message);
+    return reportMissing(node, context, ['discrete_resource_spec'], message);
   },
 );
 
 /** Values of `restart` that people also write in `restart_policy.condition`, with their equivalents. */
-const conditions = new Map([
+const CONDITION_ALIASES = new Map([
   ['always', 'any'],
   ['unless-stopped', 'any'],
   ['no', 'none'],
 ]);
-const ownConditions = ['any', 'none', 'on-failure'] as const;
-const conditionForm = { ...words(...ownConditions, ...conditions.keys()), shown: ownConditions };
-const condition: Reader<'any' | 'none' | 'on-failure'> = accepting(conditionForm, (node, context) => {
-  const meant = node.kind === 'scalar' ? conditions.get(String(node.value)) : undefined;
-  if (node.kind !== 'scalar' || meant === undefined) return oneOf(...ownConditions)(node, context);
-  warnAt(node.at, context, `${node.path}: "${String(node.value)}" is treated as "${meant}"`);
-  return oneOf('any', 'none')({ ...node, value: meant }, context);
+const CONDITIONS = ['any', 'none', 'on-failure'] as const;
+const conditionForm = { ...keywords(...CONDITIONS, ...CONDITION_ALIASES.keys()), shown: CONDITIONS };
+const condition: ValueReader<'any' | 'none' | 'on-failure'> = defineReader(conditionForm, (node, context) => {
+  const equivalent = node.kind === 'scalar' ? CONDITION_ALIASES.get(String(node.value)) : undefined;
+  if (node.kind !== 'scalar' || equivalent === undefined) return oneOf(...CONDITIONS)(node, context);
+  warnAt(node.at, context, `${node.path}: "${String(node.value)}" is treated as "${equivalent}"`);
+  return oneOf('any', 'none')({ ...node, value: equivalent }, context);
 });
 
-export const schedule: Reader<string> = accepting(scalar('schedule'), (node, context) => {
+export const schedule: ValueReader<string> = defineReader(scalar('schedule'), (node, context) => {
   const value = text(node, context);
   try {
-    if (value) nextTime(value, 0);
+    if (value) computeNextScheduledTime(value, 0);
     return value;
   } catch (error) {
-    return invalid(node, context, messageOf(error));
+    return reportInvalid(node, context, getErrorMessage(error));
   }
 });
 
-const percentage: Reader<number> = accepting(percentageForm, (node, context) => {
+const percentage: ValueReader<number> = defineReader(percentageForm, (node, context) => {
   const value = textOrNumber(node, context);
   if (value === undefined) return undefined;
   const [, number] = /^(\d{1,5})\s*%?$/.exec(value) ?? [];
-  return number === undefined ? invalid(node, context, `"${value}" is not a percentage such as 70%`) : Number(number);
+  return number === undefined
+    ? reportInvalid(node, context, `"${value}" is not a percentage such as 70%`)
+    : Number(number);
 });
 
 const autoscaleKeys = record({
-  min: field(whole, 'The lowest number of tasks. Default: 1.'),
-  max: field(whole, 'The highest number of tasks. It must be given.'),
+  min: field(wholeNumber, 'The lowest number of tasks. Default: 1.'),
+  max: field(wholeNumber, 'The highest number of tasks. It must be given.'),
   cpu: field(
     percentage,
     'How much of its CPU limit each task should use, or of one CPU if it has no limit. It must be given.',
   ),
 });
-const autoscale: Reader<{ min: number; max: number; cpu: number }> = accepting(autoscaleKeys.form, (node, context) => {
-  const { min = 1, max, cpu } = autoscaleKeys(node, context) ?? {};
-  if (max !== undefined && cpu !== undefined) return { min, max, cpu };
-  if (node.kind !== 'map') return undefined;
-  return missing(node, context, ['max', 'cpu'], '"max" and "cpu" must be given, as in {max: 10, cpu: 70%}');
-});
+const autoscale: ValueReader<{ min: number; max: number; cpu: number }> = defineReader(
+  autoscaleKeys.form,
+  (node, context) => {
+    const { min = 1, max, cpu } = autoscaleKeys(node, context) ?? {};
+    if (max !== undefined && cpu !== undefined) return { min, max, cpu };
+    if (node.kind !== 'map') return undefined;
+    return reportMissing(node, context, ['max', 'cpu'], '"max" and "cpu" must be given, as in {max: 10, cpu: 70%}');
+  },
+);
 
 const quorumForm = either(scalar('name'), scalar(['false'], { booleans: true }));
-const quorum = accepting<string | false>(quorumForm, (node, context) => {
+const quorum = defineReader<string | false>(quorumForm, (node, context) => {
   const isFlag = node.kind === 'scalar' && typeof node.value === 'boolean';
   const value = isFlag ? String(node.value) : text(node, context);
   if (value === undefined) return undefined;
   if (isNo(value)) return false;
-  if (isYes(value)) return invalid(node, context, 'give the group a name, the same in all its services');
-  return isGroupName(value) ? value : invalid(node, context, `"${value}" is neither false nor ${GROUP_NAME_FORM}`);
+  if (isYes(value)) return reportInvalid(node, context, 'give the group a name, the same in all its services');
+  return isGroupName(value)
+    ? value
+    : reportInvalid(node, context, `"${value}" is neither false nor ${GROUP_NAME_DESCRIPTION}`);
 });
 
 /** Returns a reader for a value above 0, or for the keyword `word` instead. */
-function aboveZeroOr<const Word extends string>(word: Word, reader: Reader<number>, expected: string) {
-  return accepting<number | Word>(either(reader.form, words(word)), (node, context) => {
-    const written = node.kind === 'scalar' ? String(node.value) : '';
-    if (written.toLowerCase() === word) return word;
-    const refusal = `"${written}" is neither "${word}" nor ${expected}`;
-    if (/^[a-z]+$/i.test(written)) return invalid(node, context, refusal);
+function aboveZeroOr<const Word extends string>(word: Word, reader: ValueReader<number>, expected: string) {
+  return defineReader<number | Word>(either(reader.form, keywords(word)), (node, context) => {
+    const raw = node.kind === 'scalar' ? String(node.value) : '';
+    if (raw.toLowerCase() === word) return word;
+    const message = `"${raw}" is neither "${word}" nor ${expected}`;
+    if (/^[a-z]+$/i.test(raw)) return reportInvalid(node, context, message);
     const value = reader(node, context);
-    return value === 0 ? invalid(node, context, refusal) : value;
+    return value === 0 ? reportInvalid(node, context, message) : value;
   });
 }
 
 const canary = record({
   tasks: field(
-    aboveZeroOr('all', whole, 'a number from 1 up'),
+    aboveZeroOr('all', wholeNumber, 'a number from 1 up'),
     'How many tasks of a new version start beside the old ones. With `all`, the promotion switches all connections at once. Default: 1.',
   ),
   traffic: field(
@@ -240,7 +248,7 @@ const canary = record({
 const limits = record({
   cpus: field(cpus, 'How many CPUs a task may use, such as 0.5.'),
   memory: field(bytes, 'How much memory a task may use.'),
-  pids: field(processes, 'How many processes a task may have. 0 and -1 mean no limit.'),
+  pids: field(pidsLimit, 'How many processes a task may have. 0 and -1 mean no limit.'),
 });
 const reservations = record({
   cpus: field(cpus, 'How many CPUs of its node are counted for a task.'),
@@ -256,7 +264,7 @@ const resources = record({
 const restartPolicy = record({
   condition: field(condition, 'After which kind of end a task is replaced. Default: `any`.'),
   delay: field(withZero(duration), 'How long to wait before the new task starts. Default: 5s.'),
-  max_attempts: field(withZero(whole), 'How many restarts are tried. Default: 0, which means no limit.'),
+  max_attempts: field(withZero(wholeNumber), 'How many restarts are tried. Default: 0, which means no limit.'),
   window: field(withZero(duration), 'The time within which restarts count for `max_attempts`. Default: no limit.'),
 });
 
@@ -266,7 +274,7 @@ const preference = record({
 const placement = record({
   constraints: field(list(constraint), 'Conditions that a node must all meet, such as `node.role==worker`.'),
   preferences: field(list(preference), 'How the tasks are spread over those nodes. Earlier items count more.'),
-  max_replicas_per_node: field(whole, 'How many tasks may run on one node. Default: no limit.'),
+  max_replicas_per_node: field(wholeNumber, 'How many tasks may run on one node. Default: no limit.'),
 });
 
 const deployKeys = record({
@@ -275,7 +283,7 @@ const deployKeys = record({
     'Whether there is a number of tasks or one on each node, and whether they run until they complete. Default: `replicated`.',
   ),
   replicas: field(
-    withZero(whole),
+    withZero(wholeNumber),
     'The number of tasks. Without it, a new service gets 1 and an existing one keeps its number.',
   ),
   labels: field(mapOrPairs(''), 'Labels of the service, not of its containers.'),
@@ -318,6 +326,7 @@ const deployKeys = record({
 });
 
 /** An empty `deploy:` is the same as no `deploy`. */
-export const deploy: Reader<NonNullable<ReturnType<typeof deployKeys>>> = accepting(deployKeys.form, (node, context) =>
-  node.kind === 'scalar' && node.value === null ? {} : deployKeys(node, context),
+export const deploy: ValueReader<NonNullable<ReturnType<typeof deployKeys>>> = defineReader(
+  deployKeys.form,
+  (node, context) => (node.kind === 'scalar' && node.value === null ? {} : deployKeys(node, context)),
 );

@@ -1,21 +1,21 @@
 /** Devices of a service: devices of the node by path, and devices that a driver provides (such as GPUs). */
-import { either, scalar, words } from './form.js';
+import { either, scalar, keywords } from './form.js';
 import {
-  accepting,
+  defineReader,
   field,
-  invalid,
-  isTried,
+  reportInvalid,
+  hasReportedProblem,
   list,
   mapOrPairs,
-  missing,
+  reportMissing,
   record,
   required,
   text,
   textOrNumber,
-  texts,
-  wrong,
+  textList,
+  reportWrongType,
 } from './read.js';
-import type { Reader } from './read.js';
+import type { ValueReader } from './read.js';
 
 export interface DevicePath {
   source: string;
@@ -34,8 +34,8 @@ export function parseDevice(spec: string): DevicePath | { error: string } {
   }
   const [source = '', ...rest] = spec.split(':');
   const permissions = rest.length > 0 && devicePermissions.test(rest.at(-1) ?? '') ? (rest.pop() ?? '') : 'rwm';
-  const [target = source, ...more] = rest;
-  if (more.length > 0 || !source.startsWith('/') || !target.startsWith('/')) {
+  const [target = source, ...extra] = rest;
+  if (extra.length > 0 || !source.startsWith('/') || !target.startsWith('/')) {
     return { error: `"${spec}" is not PATH_ON_NODE[:PATH_IN_CONTAINER[:PERMISSIONS]], with permissions out of "rwm"` };
   }
   return { source, target, permissions };
@@ -48,28 +48,32 @@ const deviceKeys = record({
 });
 
 /** Returns the short form, which can express everything that the long form can. */
-export const device: Reader<string> = accepting(
+export const device: ValueReader<string> = defineReader(
   either(scalar('`SOURCE[:TARGET[:PERMISSIONS]]`'), deviceKeys.form),
   (node, context) => {
-    const long = node.kind === 'map' ? deviceKeys(node, context) : undefined;
-    if (node.kind === 'map' && (!long || isTried(node, 'source', context))) return undefined;
-    const spec = long
-      ? [long.source ?? '', long.target ?? long.source, ...(long.permissions ? [long.permissions] : [])].join(':')
+    const longForm = node.kind === 'map' ? deviceKeys(node, context) : undefined;
+    if (node.kind === 'map' && (!longForm || hasReportedProblem(node, 'source', context))) return undefined;
+    const spec = longForm
+      ? [
+          longForm.source ?? '',
+          longForm.target ?? longForm.source,
+          ...(longForm.permissions ? [longForm.permissions] : []),
+        ].join(':')
       : text(node, context);
     if (spec === undefined) return undefined;
     const parsed = parseDevice(spec);
-    return 'error' in parsed ? invalid(node, context, parsed.error) : spec;
+    return 'error' in parsed ? reportInvalid(node, context, parsed.error) : spec;
   },
 );
 
 const requestKeys = record({
   capabilities: field(
-    texts,
+    textList,
     'What the devices must be able to do, such as `gpu`. It must be given, except under `gpus`.',
   ),
   driver: field(text, 'The driver that provides them, such as `nvidia`.'),
   count: field(textOrNumber, 'How many devices a task gets, or `all`, which is the default.'),
-  device_ids: field(texts, 'The devices that a task gets, instead of `count`.'),
+  device_ids: field(textList, 'The devices that a task gets, instead of `count`.'),
   options: field(mapOrPairs(''), 'Options for the driver.'),
 });
 
@@ -82,30 +86,39 @@ export interface DeviceRequest {
   options?: Record<string, string>;
 }
 
-function request(needed: readonly string[]): Reader<DeviceRequest> {
-  return accepting(requestKeys.form, (node, context) => {
+function createRequestReader(impliedCapabilities: readonly string[]): ValueReader<DeviceRequest> {
+  return defineReader(requestKeys.form, (node, context) => {
     const value = requestKeys(node, context);
     if (!value) return undefined;
-    const { capabilities = [], count: written, device_ids, ...rest } = value;
-    const count = written === '-1' ? 'all' : written; // as `docker compose config` writes it
+    const { capabilities = [], count: rawCount, device_ids, ...rest } = value;
+    const count = rawCount === '-1' ? 'all' : rawCount; // as `docker compose config` writes it
     if (count !== undefined && device_ids) {
-      return invalid(node, context, '"count" and "device_ids" exclude each other');
+      return reportInvalid(node, context, '"count" and "device_ids" exclude each other');
     }
     if (count !== undefined && count !== 'all' && !/^[1-9]\d{0,8}$/.test(count)) {
-      return invalid(node, context, `count "${count}" is not "all" or a whole number from 1 up`);
+      return reportInvalid(node, context, `count "${count}" is not "all" or a whole number from 1 up`);
     }
-    const all = [...new Set([...needed, ...capabilities])];
-    if (all.length === 0) return missing(node, context, ['capabilities'], '"capabilities" must be given');
-    return { ...rest, ...(count !== undefined && { count }), ...(device_ids && { device_ids }), capabilities: all };
+    const allCapabilities = [...new Set([...impliedCapabilities, ...capabilities])];
+    if (allCapabilities.length === 0)
+      return reportMissing(node, context, ['capabilities'], '"capabilities" must be given');
+    return {
+      ...rest,
+      ...(count !== undefined && { count }),
+      ...(device_ids && { device_ids }),
+      capabilities: allCapabilities,
+    };
   });
 }
 
-export const deviceRequest = request([]);
-const gpuRequests = list(request(['gpu']));
+export const deviceRequest = createRequestReader([]);
+const gpuRequests = list(createRequestReader(['gpu']));
 
 /** Reads "all" or a list of requests. Each request asks for GPUs, even if its capabilities do not say so. */
-export const gpus: Reader<DeviceRequest[]> = accepting(either(words('all'), gpuRequests.form), (node, context) => {
-  if (node.kind === 'list') return gpuRequests(node, context);
-  if (node.kind === 'scalar' && node.value === 'all') return [{ capabilities: ['gpu'], count: 'all' }];
-  return wrong(node, context, '"all" or a list of devices');
-});
+export const gpus: ValueReader<DeviceRequest[]> = defineReader(
+  either(keywords('all'), gpuRequests.form),
+  (node, context) => {
+    if (node.kind === 'list') return gpuRequests(node, context);
+    if (node.kind === 'scalar' && node.value === 'all') return [{ capabilities: ['gpu'], count: 'all' }];
+    return reportWrongType(node, context, '"all" or a list of devices');
+  },
+);

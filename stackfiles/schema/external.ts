@@ -1,21 +1,21 @@
 import { either } from './form.js';
-import { accepting, field, flag, record, text } from './read.js';
-import type { Reader } from './read.js';
+import { defineReader, field, flag, record, text } from './read.js';
+import type { ValueReader } from './read.js';
 
-const olderForm = record({ name: field(text, 'The older way to write `name`.') });
+const legacyForm = record({ name: field(text, 'The older way to write `name`.') });
 
 /**
  * Reads `external`: whether the object is managed outside the stack. The legacy form, `external: {name: …}`, also
  * contains the object's name.
  */
-export const externalOrOwn: Reader<{ external: true; name?: string } | { external: false }> = accepting(
-  either(flag.form, olderForm.form),
+export const externalOption: ValueReader<{ external: true; name?: string } | { external: false }> = defineReader(
+  either(flag.form, legacyForm.form),
   (node, context) => {
     if (node.kind !== 'map') {
       const value = flag(node, context);
       return value === undefined ? undefined : value ? { external: true } : { external: false };
     }
-    const named = olderForm(node, context);
-    return named && { external: true, ...named };
+    const legacy = legacyForm(node, context);
+    return legacy && { external: true, ...legacy };
   },
 );

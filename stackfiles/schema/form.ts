@@ -4,14 +4,14 @@
  * actual validation, but never less.
  */
 
-export type Form =
+export type ValueForm =
   | ScalarForm
   | RecordForm
-  | { kind: 'list'; item: Form }
+  | { kind: 'list'; item: ValueForm }
   /** A mapping whose keys the user chooses. */
-  | { kind: 'map'; value: Form; keys?: RegExp }
+  | { kind: 'map'; value: ValueForm; keys?: RegExp }
   /** At most one of the forms is a list, and at most one is a mapping or a record. */
-  | { kind: 'either'; forms: readonly Form[] }
+  | { kind: 'either'; forms: readonly ValueForm[] }
   | { kind: 'empty' | 'anything' | 'refused' };
 
 export interface ScalarForm {
@@ -21,11 +21,11 @@ export interface ScalarForm {
   /** The strings that are accepted. Default: all. The pattern must have no flags, since JSON Schema has none. */
   pattern?: RegExp;
   /** The numbers that are accepted. Default: none. */
-  numbers?: Numbers;
+  numbers?: NumberRange;
   booleans?: true;
 }
 
-export interface Numbers {
+export interface NumberRange {
   whole?: true;
   minimum?: number;
   maximum?: number;
@@ -38,7 +38,7 @@ export interface RecordForm {
 }
 
 export interface FieldForm {
-  form: Form;
+  form: ValueForm;
   /** What the key does, or why it is ignored or refused. */
   about: string;
   isRequired?: true;
@@ -49,32 +49,32 @@ export function scalar(shown: ScalarForm['shown'], accepts: Omit<ScalarForm, 'ki
   return { kind: 'scalar', shown, ...accepts };
 }
 
-export const words = (...allowed: readonly string[]): ScalarForm =>
+export const keywords = (...allowed: readonly string[]): ScalarForm =>
   scalar(allowed, { pattern: new RegExp(`^(${allowed.join('|')})$`) });
 
 /** Returns a case-insensitive pattern for these words, without using a flag. */
-export function inAnyCase(allowed: readonly string[]): RegExp {
+export function toCaseInsensitivePattern(allowed: readonly string[]): RegExp {
   const choices = allowed.join('|').replace(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`);
   return new RegExp(`^(${choices})$`);
 }
 
-const numberAsText = /^\s*([-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?|0[xXoObB][\da-fA-F]+)\s*$/;
+const NUMBER_PATTERN = /^\s*([-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?|0[xXoObB][\da-fA-F]+)\s*$/;
 
 /** Accepts numbers, also in quotes. */
-export const numeric = (shown: string, numbers: Numbers = {}): ScalarForm =>
-  scalar(shown, { pattern: numberAsText, numbers });
+export const numeric = (shown: string, numbers: NumberRange = {}): ScalarForm =>
+  scalar(shown, { pattern: NUMBER_PATTERN, numbers });
 
-export const either = (...forms: readonly Form[]): Form => ({ kind: 'either', forms });
-export const listOf = (item: Form): Form => ({ kind: 'list', item });
-export const empty: Form = { kind: 'empty' };
-export const anything: Form = { kind: 'anything' };
+export const either = (...forms: readonly ValueForm[]): ValueForm => ({ kind: 'either', forms });
+export const listOf = (item: ValueForm): ValueForm => ({ kind: 'list', item });
+export const empty: ValueForm = { kind: 'empty' };
+export const anything: ValueForm = { kind: 'anything' };
 
 /** Adds keys that are resolved and removed before the record is read. */
-export function withFields(record: RecordForm, more: RecordForm['fields']): RecordForm {
-  return { kind: 'record', fields: { ...record.fields, ...more } };
+export function withFields(record: RecordForm, extraFields: RecordForm['fields']): RecordForm {
+  return { kind: 'record', fields: { ...record.fields, ...extraFields } };
 }
 
 /** Flattens nested `either` forms into the list of their alternatives. */
-export function choicesOf(form: Form): Exclude<Form, { kind: 'either' }>[] {
-  return form.kind === 'either' ? form.forms.flatMap(choicesOf) : [form];
+export function listAlternatives(form: ValueForm): Exclude<ValueForm, { kind: 'either' }>[] {
+  return form.kind === 'either' ? form.forms.flatMap(listAlternatives) : [form];
 }

@@ -2,38 +2,38 @@
 import { isAbsolute, resolve } from 'node:path';
 import { bytes } from './deploy.js';
 import { fileMode } from './objects.js';
-import { variable } from '../origin.js';
+import { getVariable } from '../origin.js';
 import type { StackNode } from '../yaml/parse.js';
-import { either, scalar, words } from './form.js';
+import { either, scalar, keywords } from './form.js';
 import {
-  accepting,
+  defineReader,
   field,
   flag,
   ignored,
-  invalid,
+  reportInvalid,
   mapOrPairs,
-  missing,
-  mountedPath,
+  reportMissing,
+  toMountPath,
   oneOf,
-  placed,
+  defineLocatedReader,
   record,
   required,
-  saysNothing,
+  isBlankScalar,
   text,
-  textOrTexts,
+  textOrList,
   unsupported,
   withZero,
 } from './read.js';
-import type { Read, ReadContext, Reader } from './read.js';
-import { parseTmpfs, parseVolume, propagations, windowsPath } from './short-forms.js';
+import type { ReadFunction, ReadContext, ValueReader } from './read.js';
+import { parseTmpfs, parseVolume, propagations, findWindowsPathProblem } from './short-forms.js';
 
-function warnOfSelinux(context: ReadContext): undefined {
+function warnAboutSelinux(context: ReadContext): undefined {
   context.warnings.add(
     'The options "z" and "Z" of volumes have no effect in a stack: folders of the nodes keep their SELinux labels.',
   );
 }
-const selinux = accepting<never>(words('z', 'Z'), (node, context) =>
-  oneOf('z', 'Z')(node, context) === undefined ? undefined : warnOfSelinux(context),
+const selinux = defineReader<never>(keywords('z', 'Z'), (node, context) =>
+  oneOf('z', 'Z')(node, context) === undefined ? undefined : warnAboutSelinux(context),
 );
 
 const bindKeys = record({
@@ -81,7 +81,7 @@ const mountKeys = record({
 });
 export type MountConfig = NonNullable<ReturnType<typeof mountKeys>>;
 
-const unsupportedTypes = new Map([
+const UNSUPPORTED_TYPES = new Map([
   ['npipe', 'it is for Windows: use "bind" for a socket'],
   ['cluster', 'use a volume whose driver reaches the same data from every node'],
   ['image', 'copy the files into the image of the service ("COPY --from=IMAGE" in its Dockerfile)'],
@@ -89,39 +89,39 @@ const unsupportedTypes = new Map([
 
 const mountForm = either(scalar('`[SOURCE:]TARGET[:OPTIONS]`'), mountKeys.form);
 
-export const mount: Reader<MountConfig> = placed(mountForm, (node, context) => {
-  const value = node.kind === 'map' ? longMount(node, context) : shortMount(node, context);
+export const mount: ValueReader<MountConfig> = defineLocatedReader(mountForm, (node, context) => {
+  const value = node.kind === 'map' ? readLongMount(node, context) : readShortMount(node, context);
   return value?.type === 'bind' ? resolveBind(value, node, context) : value;
 });
 
-const shortMount: Read<MountConfig> = (node, context) => {
+const readShortMount: ReadFunction<MountConfig> = (node, context) => {
   const spec = text(node, context);
   if (spec === undefined) return undefined;
   const volume = parseVolume(spec);
-  if ('error' in volume) return invalid(node, context, volume.error);
+  if ('error' in volume) return reportInvalid(node, context, volume.error);
   const { selinux: label, ...mount } = volume;
-  if (label) warnOfSelinux(context);
+  if (label) warnAboutSelinux(context);
   return mount;
 };
 
-const longMount: Read<MountConfig> = (node, context) => {
+const readLongMount: ReadFunction<MountConfig> = (node, context) => {
   const type = node.kind === 'map' ? node.entries.get('type')?.value : undefined;
   const name = type?.kind === 'scalar' ? String(type.value) : '';
-  const instead = unsupportedTypes.get(name);
-  if (type && instead !== undefined) {
-    return unsupported(`services have no mounts of type ${name}: ${instead}`)(type, context);
+  const remedy = UNSUPPORTED_TYPES.get(name);
+  if (type && remedy !== undefined) {
+    return unsupported(`services have no mounts of type ${name}: ${remedy}`)(type, context);
   }
   const value = mountKeys(node, context);
   if (!value) return undefined;
-  const lacks = (key: string): undefined => missing(node, context, [key], `"${key}" must be given`);
-  if (!type || saysNothing(type)) return lacks('type');
+  const reportMissingKey = (key: string): undefined => reportMissing(node, context, [key], `"${key}" must be given`);
+  if (!type || isBlankScalar(type)) return reportMissingKey('type');
   if (!value.type) return undefined;
-  if (!value.target) lacks('target');
-  if (value.type === 'bind' && !value.source) return lacks('source');
-  if (value.type === 'tmpfs' && value.source) return invalid(node, context, 'a tmpfs mount has no source');
+  if (!value.target) reportMissingKey('target');
+  if (value.type === 'bind' && !value.source) return reportMissingKey('source');
+  if (value.type === 'tmpfs' && value.source) return reportInvalid(node, context, 'a tmpfs mount has no source');
   for (const options of ['volume', 'bind', 'tmpfs'] as const) {
     if (options !== value.type && value[options]) {
-      return invalid(node, context, `${options} options are incompatible with type ${value.type}`);
+      return reportInvalid(node, context, `${options} options are incompatible with type ${value.type}`);
     }
   }
   return value;
@@ -130,16 +130,17 @@ const longMount: Read<MountConfig> = (node, context) => {
 /** Makes the source absolute. A relative source starts at the folder of the stack file, and ~ is $HOME. */
 function resolveBind(value: MountConfig, node: StackNode, context: ReadContext): MountConfig | undefined {
   const { source = '' } = value;
-  const refusal = windowsPath(source);
-  if (refusal) return invalid(node, context, refusal);
-  if (source.startsWith('~') && variable(node.origin.env, 'HOME') === undefined) {
-    return invalid(node, context, `cannot expand "${source}": HOME is not set`);
+  const windowsProblem = findWindowsPathProblem(source);
+  if (windowsProblem) return reportInvalid(node, context, windowsProblem);
+  if (source.startsWith('~') && getVariable(node.origin.env, 'HOME') === undefined) {
+    return reportInvalid(node, context, `cannot expand "${source}": HOME is not set`);
   }
-  if (/^~[^/]/.test(source)) return invalid(node, context, `"${source}": write the whole path of that home folder`);
-  const isOfProject = namesProject(source, node, context);
-  const path = mountedPath(source, node, context, isOfProject);
+  if (/^~[^/]/.test(source))
+    return reportInvalid(node, context, `"${source}": write the whole path of that home folder`);
+  const isInProject = isProjectPath(source, node, context);
+  const path = toMountPath(source, node, context, isInProject);
   if (path === undefined) return undefined;
-  if (isOfProject) context.projectPaths.add(path);
+  if (isInProject) context.projectPaths.add(path);
   if (source.startsWith('~') && node.kind !== 'map') context.homePaths.add(path);
   return { ...value, source: path };
 }
@@ -148,7 +149,7 @@ function resolveBind(value: MountConfig, node: StackNode, context: ReadContext):
  * Whether the source is a path of the project, which a deploy may upload. On a machine that is not a node,
  * `${PWD}/conf` can only mean the same as `./conf`. A source with a Go template is a path on each node.
  */
-function namesProject(source: string, { origin }: StackNode, { isRemote }: ReadContext): boolean {
+function isProjectPath(source: string, { origin }: StackNode, { isRemote }: ReadContext): boolean {
   if (source.includes('{{') || source.startsWith('~')) return false;
   return (
     !isAbsolute(source) || (isRemote && source === resolve(source) && `${source}/`.startsWith(`${origin.folder}/`))
@@ -156,11 +157,11 @@ function namesProject(source: string, { origin }: StackNode, { isRemote }: ReadC
 }
 
 /** Validates the items, and returns them unchanged, because `tmpfs` has only a short form. */
-export const tmpfs: Reader<string[]> = accepting(textOrTexts.form, (node, context) => {
-  const specs = textOrTexts(node, context);
+export const tmpfs: ValueReader<string[]> = defineReader(textOrList.form, (node, context) => {
+  const specs = textOrList(node, context);
   for (const spec of specs ?? []) {
     const parsed = parseTmpfs(spec);
-    if ('error' in parsed) return invalid(node, context, parsed.error);
+    if ('error' in parsed) return reportInvalid(node, context, parsed.error);
   }
   return specs;
 });

@@ -1,44 +1,44 @@
 /** Published ports of a service, in short and long form. */
-import { numberText } from '../yaml/plain-scalar.js';
+import { formatNumberLikeGo } from '../yaml/plain-scalar.js';
 import type { StackNode } from '../yaml/parse.js';
-import { either, inAnyCase, scalar } from './form.js';
+import { either, toCaseInsensitivePattern, scalar } from './form.js';
 import {
-  accepting,
+  defineReader,
   field,
   ignored,
-  invalid,
+  reportInvalid,
   list,
-  missing,
+  reportMissing,
   record,
   required,
   text,
   textAs,
-  whole,
+  wholeNumber,
   withZero,
-  wrong,
+  reportWrongType,
 } from './read.js';
-import type { ReadContext, Reader } from './read.js';
-import { hostAddress, parsePort, parseRange } from './short-forms.js';
+import type { ReadContext, ValueReader } from './read.js';
+import { parseHostAddress, parsePort, parseRange } from './short-forms.js';
 
 const PORT_MAX = 65_535;
 
-const numbers = { whole: true, minimum: 0, maximum: PORT_MAX } as const;
-const portForm = scalar('port', { pattern: /^\d{1,5}$/, numbers });
+const PORT_NUMBERS = { whole: true, minimum: 0, maximum: PORT_MAX } as const;
+const portForm = scalar('port', { pattern: /^\d{1,5}$/, numbers: PORT_NUMBERS });
 const rangeForm = scalar('range such as 8000-8002', { pattern: /^\d+-\d+$/ });
-const shortForm = scalar('`[[IP:]PUBLISHED:]TARGET[/PROTOCOL]`', { numbers });
+const shortForm = scalar('`[[IP:]PUBLISHED:]TARGET[/PROTOCOL]`', { numbers: PORT_NUMBERS });
 
 /** Reads a port, as a number or as text. */
-const portNumber: Reader<number> = accepting(portForm, (node, context) => {
-  if (node.kind !== 'scalar' || typeof node.value !== 'string') return whole(node, context);
+const portNumber: ValueReader<number> = defineReader(portForm, (node, context) => {
+  if (node.kind !== 'scalar' || typeof node.value !== 'string') return wholeNumber(node, context);
   if (/^\d{1,5}$/.test(node.value)) return Number(node.value);
-  return invalid(node, context, `"${node.value}" is not a port from 0 to ${PORT_MAX}`);
+  return reportInvalid(node, context, `"${node.value}" is not a port from 0 to ${PORT_MAX}`);
 });
 
 /**
  * Reads a port, or a range as a string. `docker compose config` writes the long form of "8000-8002:80" with such a
  * range.
  */
-const publishedPorts: Reader<number[]> = accepting(either(portForm, rangeForm), (node, context) => {
+const publishedPorts: ValueReader<number[]> = defineReader(either(portForm, rangeForm), (node, context) => {
   const isRange = node.kind === 'scalar' && typeof node.value === 'string' && node.value.includes('-');
   const range = isRange ? parseRange(String(node.value)) : undefined;
   if (range) return range;
@@ -47,37 +47,37 @@ const publishedPorts: Reader<number[]> = accepting(either(portForm, rangeForm), 
 });
 
 /** Reads one of the allowed words. Ignores case, as the engine does. */
-const word = <const T extends string>(...allowed: T[]): Reader<T> =>
+const keywordInAnyCase = <const T extends string>(...allowed: T[]): ValueReader<T> =>
   textAs(
     `one of ${allowed.join(', ')}`,
     (value) => allowed.find((known) => known === value.toLowerCase()),
-    scalar(allowed, { pattern: inAnyCase(allowed) }),
+    scalar(allowed, { pattern: toCaseInsensitivePattern(allowed) }),
   );
 
 const portKeys = record({
   mode: field(
-    word('ingress', 'host'),
+    keywordInAnyCase('ingress', 'host'),
     'Whether every node accepts connections, or only those that run a task. Default: `ingress`.',
   ),
   host_ip: field(
-    textAs('an IP address', (value) => hostAddress(value.replace(/^\[(.*)\]$/, '$1'))),
+    textAs('an IP address', (value) => parseHostAddress(value.replace(/^\[(.*)\]$/, '$1'))),
     'The address on which nodes listen. Default: all.',
   ),
   target: required(withZero(portNumber), 'The port in the container.'),
   published: field(publishedPorts, 'The port on the nodes. Default: a free one.'),
-  protocol: field(word('tcp', 'udp', 'sctp'), 'The protocol of the port. Default: `tcp`.'),
+  protocol: field(keywordInAnyCase('tcp', 'udp', 'sctp'), 'The protocol of the port. Default: `tcp`.'),
   name: field(text, 'A name for people to read.'),
   app_protocol: ignored(text, 'It is only a hint about what the port serves.'),
 });
 export type PortConfig = Omit<NonNullable<ReturnType<typeof portKeys>>, 'published'> & { published?: number };
 
-const port: Reader<PortConfig[]> = accepting(either(shortForm, portKeys.form), (node, context) =>
-  node.kind === 'map' ? longPort(node, context) : shortPorts(node, context),
+const port: ValueReader<PortConfig[]> = defineReader(either(shortForm, portKeys.form), (node, context) =>
+  node.kind === 'map' ? readLongPort(node, context) : readShortPorts(node, context),
 );
 const portLists = list(port);
 
 /** Each port of a range in the short form becomes a port of its own. Duplicates are removed. */
-export const ports: Reader<PortConfig[]> = accepting(portLists.form, (node, context) => {
+export const ports: ValueReader<PortConfig[]> = defineReader(portLists.form, (node, context) => {
   const seen = new Set<string>();
   return portLists(node, context)
     ?.flat()
@@ -86,27 +86,27 @@ export const ports: Reader<PortConfig[]> = accepting(portLists.form, (node, cont
     });
 });
 
-function shortPorts(node: StackNode, context: ReadContext): PortConfig[] {
+function readShortPorts(node: StackNode, context: ReadContext): PortConfig[] {
   if (node.kind !== 'scalar' || (typeof node.value !== 'string' && typeof node.value !== 'number')) {
-    wrong(node, context, 'a port or a mapping with target, published, protocol and mode');
+    reportWrongType(node, context, 'a port or a mapping with target, published, protocol and mode');
     return [];
   }
-  const found = parsePort(typeof node.value === 'number' ? numberText(node.value) : node.value);
-  if (!('error' in found)) return found.map((port) => ({ mode: 'ingress', ...port }));
-  invalid(node, context, found.error);
+  const parsed = parsePort(typeof node.value === 'number' ? formatNumberLikeGo(node.value) : node.value);
+  if (!('error' in parsed)) return parsed.map((port) => ({ mode: 'ingress', ...port }));
+  reportInvalid(node, context, parsed.error);
   return [];
 }
 
-function longPort(node: StackNode, context: ReadContext): PortConfig[] {
+function readLongPort(node: StackNode, context: ReadContext): PortConfig[] {
   const value = portKeys(node, context);
   if (!value) return [];
   const { published, ...unpublished } = value;
   const highest = { target: value.target, published: published?.at(-1) };
   for (const [key, port = 0] of Object.entries(highest)) {
-    if (port > PORT_MAX) invalid(node, context, `${key} ${port} is not a port: the highest is ${PORT_MAX}`);
+    if (port > PORT_MAX) reportInvalid(node, context, `${key} ${port} is not a port: the highest is ${PORT_MAX}`);
   }
   const hasTarget = node.kind === 'map' && node.entries.has('target');
-  if (!hasTarget) missing(node, context, ['target'], '"target" must be given');
-  else if (value.target === 0) invalid(node, context, `target must be a port from 1 to ${PORT_MAX}`);
+  if (!hasTarget) reportMissing(node, context, ['target'], '"target" must be given');
+  else if (value.target === 0) reportInvalid(node, context, `target must be a port from 1 to ${PORT_MAX}`);
   return published ? published.map((port) => ({ ...value, published: port })) : [unpublished];
 }

@@ -3,12 +3,12 @@
  * remove these keys before the rest of a file is read.
  */
 import { either, listOf, scalar, type FieldForm } from './form.js';
-import { field, record, required, text, textOrTexts } from './read.js';
+import { field, record, required, text, textOrList } from './read.js';
 
 export const includeKeys = record({
-  path: required(textOrTexts, 'The file to include. Later files of a list override earlier ones.'),
+  path: required(textOrList, 'The file to include. Later files of a list override earlier ones.'),
   project_directory: field(text, 'The folder where its relative paths start. Default: the folder of the file.'),
-  env_file: field(textOrTexts, 'Files with values for its variables. Default: `.env` in that folder.'),
+  env_file: field(textOrList, 'Files with values for its variables. Default: `.env` in that folder.'),
 });
 
 export const includeField: FieldForm = {

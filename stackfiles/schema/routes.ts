@@ -2,22 +2,52 @@
  * The key `x-route`: the HTTP routes of a service. Whether the routes fit their service and each other is checked later
  * (check/routes.ts).
  */
-import { messageOf } from '../../lib/errors.js';
-import { PROTOCOLS, TLS_WORDS } from '../../model/route/check.js';
-import { emptyGuard, GUARD_KEYS, routeOf, splitRoute, type WrittenRoute } from '../../model/route/syntax.js';
+import { getErrorMessage } from '../../lib/errors.js';
+import { PROTOCOLS, TLS_MODES } from '../../model/route/check.js';
+import {
+  describeEmptyGuard,
+  GUARD_KEYS,
+  normalizeRoute,
+  parseShortForm,
+  type RouteDefinition,
+} from '../../model/route/syntax.js';
 import { either, listOf, scalar } from './form.js';
-import { accepting, field, flag, invalid, list, missing, oneOf, placed, record, required } from './read.js';
-import { entry, saysNothing, text, textOrNumber, textOrTexts, whole, withZero, wrong, type Reader } from './read.js';
+import {
+  defineReader,
+  field,
+  flag,
+  reportInvalid,
+  list,
+  reportMissing,
+  oneOf,
+  defineLocatedReader,
+  record,
+  required,
+} from './read.js';
+import {
+  findChild,
+  isBlankScalar,
+  text,
+  textOrNumber,
+  textOrList,
+  wholeNumber,
+  withZero,
+  reportWrongType,
+  type ValueReader,
+} from './read.js';
 
-const keys = record({
+const routeKeys = record({
   host: required(text, 'The name that visitors use, or a wildcard such as `*.example.com`.'),
   path: field(text, 'Only requests for this path and those below it. Default: all.'),
-  port: field(withZero(whole), 'The port at which the tasks listen. Default: the only one that the service names.'),
+  port: field(
+    withZero(wholeNumber),
+    'The port at which the tasks listen. Default: the only one that the service names.',
+  ),
   protocol: field(oneOf(...PROTOCOLS), 'What the tasks speak. gRPC needs `h2c`. Default: `http`.'),
   redirect: field(text, 'Sends visitors to this URL, with the path and the query that they asked for.'),
   certificate: field(text, 'The secret with your own certificate, its chain and its key, as PEM.'),
   tls: field(
-    oneOf(...TLS_WORDS),
+    oneOf(...TLS_MODES),
     'Where the certificate comes from. `none` serves plain HTTP. Default: `acme`, but `internal` for private names.',
   ),
   timeout: field(
@@ -25,7 +55,7 @@ const keys = record({
     'How long a request or a WebSocket may be idle, such as `15m`. Default: 5 minutes for an answer, and an hour for WebSockets and `h2c`.',
   ),
   log: field(flag, 'Keeps an access log, without query strings, with the logs of the service. Default: false.'),
-  allow: field(textOrTexts, 'The IP allowlist: networks or addresses, such as `10.1.0.0/16`. Default: all.'),
+  allow: field(textOrList, 'The IP allowlist: networks or addresses, such as `10.1.0.0/16`. Default: all.'),
   users: field(
     text,
     'For basic authentication: the secret with a line `NAME:PASSWORD` or `NAME:HASH` for each user. Default: no password is needed.',
@@ -38,37 +68,37 @@ const keys = record({
 
 const shortForm = scalar('`HOST[:PORT][/PATH][,KEY=VALUE…]`');
 
-const route = placed<WrittenRoute>(either(shortForm, keys.form), (node, context) => {
-  const checked = (read: () => WrittenRoute, shown?: string): WrittenRoute | undefined => {
+const route = defineLocatedReader<RouteDefinition>(either(shortForm, routeKeys.form), (node, context) => {
+  const validate = (read: () => RouteDefinition, displayText?: string): RouteDefinition | undefined => {
     try {
-      const written = read();
-      routeOf(written, shown);
-      return written;
+      const parsed = read();
+      normalizeRoute(parsed, displayText);
+      return parsed;
     } catch (error) {
-      return invalid(node, context, messageOf(error));
+      return reportInvalid(node, context, getErrorMessage(error));
     }
   };
   if (node.kind === 'scalar' && node.value === '') return undefined; // an optional host's empty variable
   if (node.kind === 'scalar' && typeof node.value === 'string') {
     const short = node.value;
-    return checked(() => splitRoute(short), short);
+    return validate(() => parseShortForm(short), short);
   }
-  if (node.kind !== 'map') return wrong(node, context, 'a route such as shop.example.com:8080, or a mapping');
+  if (node.kind !== 'map') return reportWrongType(node, context, 'a route such as shop.example.com:8080, or a mapping');
   for (const key of context.skipInterpolation ? [] : GUARD_KEYS) {
-    const value = entry(node, key);
-    const isEmpty = value && (saysNothing(value) || (value.kind === 'list' && value.items.length === 0));
-    if (isEmpty) return invalid(value, context, emptyGuard(key));
+    const value = findChild(node, key);
+    const isEmpty = value && (isBlankScalar(value) || (value.kind === 'list' && value.items.length === 0));
+    if (isEmpty) return reportInvalid(value, context, describeEmptyGuard(key));
   }
-  const { host, ...rest } = keys(node, context) ?? {};
-  if (host === undefined) return missing(node, context, ['host'], '"host" must be given');
-  return context.skipInterpolation ? { host, ...rest } : checked(() => ({ host, ...rest }));
+  const { host, ...rest } = routeKeys(node, context) ?? {};
+  if (host === undefined) return reportMissing(node, context, ['host'], '"host" must be given');
+  return context.skipInterpolation ? { host, ...rest } : validate(() => ({ host, ...rest }));
 });
 
-export const routes: Reader<WrittenRoute[]> = accepting(
-  either(shortForm, keys.form, listOf(route.form)),
+export const routes: ValueReader<RouteDefinition[]> = defineReader(
+  either(shortForm, routeKeys.form, listOf(route.form)),
   (node, context) => {
     if (node.kind === 'list') return list(route)(node, context);
-    const only = route(node, context);
-    return only && [only];
+    const single = route(node, context);
+    return single && [single];
   },
 );

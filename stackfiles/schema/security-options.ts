@@ -20,9 +20,9 @@ export function parseSecurityOption(option: string): SecurityOption | { error: s
       return { error: `"${option}": services know no AppArmor profiles but "unconfined" and "docker-default"` };
     case 'label': {
       if (value === 'disable') return { kind: name, key: value, value: '' };
-      const [, key, inner] = /^(user|role|type|level)[:=](.+)$/.exec(value) ?? [];
-      const known = (['user', 'role', 'type', 'level'] as const).find((word) => word === key);
-      if (known && inner !== undefined) return { kind: name, key: known, value: inner };
+      const [, key, labelValue] = /^(user|role|type|level)[:=](.+)$/.exec(value) ?? [];
+      const labelKey = (['user', 'role', 'type', 'level'] as const).find((word) => word === key);
+      if (labelKey && labelValue !== undefined) return { kind: name, key: labelKey, value: labelValue };
       break;
     }
   }

@@ -18,7 +18,7 @@ import {
   ulimits,
 } from './container.js';
 import { dependsOn } from './depends-on.js';
-import { bytes, cpus, deploy, duration, memoryAndSwap, processes, swappiness } from './deploy.js';
+import { bytes, cpus, deploy, duration, memoryAndSwap, pidsLimit, swappiness } from './deploy.js';
 import { device, gpus } from './devices.js';
 import {
   envFile,
@@ -31,14 +31,14 @@ import {
 import { mount, tmpfs } from './mounts.js';
 import { networkMode, serviceNetworks } from './networks.js';
 import { grant } from './objects.js';
-import { withOwnKeysTwice } from './own-keys.js';
+import { withExtensionKeysAtBothLevels } from './extension-keys.js';
 import { ready } from './ready.js';
-import { plainValue } from '../yaml/parse.js';
+import { toPlainValue } from '../yaml/parse.js';
 import { preDeploy } from './pre-deploy.js';
 import { ports } from './ports.js';
-import { anything, scalar, withFields, words } from './form.js';
+import { anything, scalar, withFields, keywords } from './form.js';
 import {
-  accepting,
+  defineReader,
   compareText,
   distinct,
   extensible,
@@ -55,13 +55,13 @@ import {
   textAs,
   textOrEmpty,
   textOrNumber,
-  textOrTexts,
-  texts,
+  textOrList,
+  textList,
   unsupported,
-  whole,
+  wholeNumber,
   withZero,
 } from './read.js';
-import type { Field, Reader } from './read.js';
+import type { FieldReader, ValueReader } from './read.js';
 import { extendsField } from './reuse.js';
 import { volumesFrom } from './volumes-from.js';
 
@@ -82,33 +82,36 @@ export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns the value as it was written, for `stack config`. */
-const asWritten: Reader<unknown> = accepting(anything, (node) => plainValue(node));
-const expose: Reader<unknown> = accepting(anything, (node, context) =>
-  node.kind === 'list' ? list(textOrNumber)(node, context) : plainValue(node),
+const asWritten: ValueReader<unknown> = defineReader(anything, (node) => toPlainValue(node));
+const expose: ValueReader<unknown> = defineReader(anything, (node, context) =>
+  node.kind === 'list' ? list(textOrNumber)(node, context) : toPlainValue(node),
 );
 
-function forbidden(instead: string): Field<never> {
-  return refuse('FORBIDDEN', 'cannot be used in a stack', instead);
+function forbidden(remedy: string): FieldReader<never> {
+  return refuse('FORBIDDEN', 'cannot be used in a stack', remedy);
 }
-const inResources = forbidden('set resource limits under deploy.resources');
-const noPart = 'services support neither CPU shares nor CPU pinning: set "cpus"';
-const tuning = unsupported(
+const movedToResources = forbidden('set resource limits under deploy.resources');
+const NO_CPU_SHARES = 'services support neither CPU shares nor CPU pinning: set "cpus"';
+const unsupportedTuning = unsupported(
   'services have limits and reservations of CPUs, memory and processes: remove it, and set those (deploy.resources)',
 );
-const hooks = (instead: string): Field<never> =>
-  unsupported(`services run nothing beside the command of their tasks: ${instead}`);
+const unsupportedHook = (remedy: string): FieldReader<never> =>
+  unsupported(`services run nothing beside the command of their tasks: ${remedy}`);
 /** `models`: Compose would start an AI model beside the containers, and pass them its address. */
 export const models = unsupported(
   'a stack starts no models: run a model server as a service, and name its address and model under "environment"',
 );
 
-const restartValues = /^(no|always|unless-stopped|on-failure(:\d+)?)$/;
+const RESTART_PATTERN = /^(no|always|unless-stopped|on-failure(:\d+)?)$/;
 const restartText = textAs('no, always, unless-stopped or on-failure[:COUNT]', (value) =>
-  restartValues.test(value) ? value : undefined,
+  RESTART_PATTERN.test(value) ? value : undefined,
 );
 /** Tools for YAML 1.1 rewrite an unquoted `no` as `false`. */
-const restart: Reader<string> = accepting(
-  scalar(['no', 'always', 'unless-stopped', 'on-failure', 'on-failure:3'], { pattern: restartValues, booleans: true }),
+const restart: ValueReader<string> = defineReader(
+  scalar(['no', 'always', 'unless-stopped', 'on-failure', 'on-failure:3'], {
+    pattern: RESTART_PATTERN,
+    booleans: true,
+  }),
   (node, context) => (node.kind === 'scalar' && node.value === false ? 'no' : restartText(node, context)),
 );
 
@@ -116,21 +119,24 @@ const restart: Reader<string> = accepting(
  * Except with "never", nodes ask the registry before each task, and fall back to their local image if it does not
  * answer. That behaviour satisfies all of these policies.
  */
-const pullPolicies = /^(always|never|missing|if_not_present|build|refresh|daily|weekly|every_(\d+[wdhms])+)$/;
-const usualPolicies = ['always', 'never', 'missing', 'build', 'daily', 'weekly', 'every_12h'];
-const pullPolicy: Reader<string> = accepting(scalar(usualPolicies, { pattern: pullPolicies }), (node, context) => {
-  const value = text(node, context);
-  if (value === undefined || pullPolicies.test(value)) return value;
-  const known = 'always, never, missing, build, daily, weekly and every_12h';
-  return context.problems.add('UNSUPPORTED', node.at, `${node.path}: "${value}" is unknown: use one of ${known}`);
-});
+const PULL_POLICY_PATTERN = /^(always|never|missing|if_not_present|build|refresh|daily|weekly|every_(\d+[wdhms])+)$/;
+const USUAL_PULL_POLICIES = ['always', 'never', 'missing', 'build', 'daily', 'weekly', 'every_12h'];
+const pullPolicy: ValueReader<string> = defineReader(
+  scalar(USUAL_PULL_POLICIES, { pattern: PULL_POLICY_PATTERN }),
+  (node, context) => {
+    const value = text(node, context);
+    if (value === undefined || PULL_POLICY_PATTERN.test(value)) return value;
+    const known = 'always, never, missing, build, daily, weekly and every_12h';
+    return context.problems.add('UNSUPPORTED', node.at, `${node.path}: "${value}" is unknown: use one of ${known}`);
+  },
+);
 
 /** Reads `host`, or one of `privateModes`: the values that give the container a namespace of its own. */
-function namespace(...own: string[]): Reader<string> {
-  return accepting(words('host', ...own), (node, context) => {
+function namespace(...privateModes: string[]): ValueReader<string> {
+  return defineReader(keywords('host', ...privateModes), (node, context) => {
     const value = text(node, context);
-    if (value === undefined || value === '' || value === 'host' || own.includes(value)) return value;
-    const known = ['host', ...own].map((word) => `"${word}"`).join(', ');
+    if (value === undefined || value === '' || value === 'host' || privateModes.includes(value)) return value;
+    const known = ['host', ...privateModes].map((word) => `"${word}"`).join(', ');
     const message = `${node.path}: "${value}" is unsupported: a task's namespace can be ${known} and no other task's`;
     return context.problems.add('UNSUPPORTED', node.at, message);
   });
@@ -140,7 +146,7 @@ const healthcheck = record({
   test: field(healthTest, 'A line for the shell, or a list that starts with `CMD`, `CMD-SHELL` or `NONE`.'),
   timeout: field(withZero(duration), 'How long one check may take.'),
   interval: field(withZero(duration), 'The time between two checks.'),
-  retries: field(withZero(whole), 'How many checks in a row must fail before the task is unhealthy.'),
+  retries: field(withZero(wholeNumber), 'How many checks in a row must fail before the task is unhealthy.'),
   start_period: field(withZero(duration), 'How long after the start failed checks do not count.'),
   start_interval: field(withZero(duration), 'The time between two checks during `start_period`.'),
   disable: field(flag, 'Turns off the check of the image.'),
@@ -154,8 +160,8 @@ const logging = record({
 
 const serviceFields = {
   build: field(withZero(build), 'How `swarm stack deploy --build` builds the image. Without that flag, it is ignored.'),
-  cap_add: field(texts, 'Linux capabilities to add, or `ALL`.'),
-  cap_drop: field(texts, 'Linux capabilities to remove, or `ALL`.'),
+  cap_add: field(textList, 'Linux capabilities to add, or `ALL`.'),
+  cap_drop: field(textList, 'Linux capabilities to remove, or `ALL`.'),
   cgroupns_mode: field(oneOf('host', 'private'), 'Another name for `cgroup`.'),
   cgroup_parent: field(text, 'The control group below which the containers run.'),
   command: field(command, 'Replaces the command of the image. Text is split into words, but no shell runs it.'),
@@ -169,7 +175,7 @@ const serviceFields = {
   deploy: field(deploy, 'How many tasks run, where they run, and how they are updated.'),
   devices: field(list(device), 'Devices of the node that the container may use.'),
   dns: field(nameservers, 'The addresses of DNS servers for names outside the cluster.'),
-  dns_search: field(textOrTexts, 'Domains in which short names are looked up.'),
+  dns_search: field(textOrList, 'Domains in which short names are looked up.'),
   domainname: field(text, 'The domain name of the container.'),
   entrypoint: field(entrypoint, 'Replaces the entry point of the image. `[]` turns it off.'),
   environment: field(
@@ -228,7 +234,7 @@ const serviceFields = {
   cpus: field(cpus, 'The same as `deploy.resources.limits.cpus`.'),
   develop: ignored(asWritten, 'It is only for `docker compose watch`.'),
   device_cgroup_rules: field(list(deviceRule), 'Devices that the container may use, by type and number.'),
-  dns_opt: field(texts, 'Options for `/etc/resolv.conf`.'),
+  dns_opt: field(textList, 'Options for `/etc/resolv.conf`.'),
   gpus: field(gpus, 'The GPUs that each task gets.'),
   group_add: field(list(textOrNumber), 'More groups for the user of the container.'),
   label_file: field(labelFile, 'Files with labels of the containers. `labels` takes precedence.'),
@@ -236,15 +242,15 @@ const serviceFields = {
   mem_reservation: field(bytes, 'The same as `deploy.resources.reservations.memory`.'),
   mem_swappiness: field(swappiness, 'How readily the kernel swaps out memory of the container.'),
   memswap_limit: field(memoryAndSwap, 'The limit of memory and swap together. -1 means unlimited swap.'),
-  pids_limit: field(processes, 'The same as `deploy.resources.limits.pids`.'),
+  pids_limit: field(pidsLimit, 'The same as `deploy.resources.limits.pids`.'),
   platform: field(platform, 'Runs tasks only on nodes with this system and architecture.'),
-  profiles: field(texts, 'Leaves the service out unless one of these profiles is active.'),
+  profiles: field(textList, 'Leaves the service out unless one of these profiles is active.'),
   pull_policy: field(
     pullPolicy,
     'With `never`, nodes use only images that they have. With any other value, they ask the registry before each task.',
   ),
   runtime: field(text, 'The container runtime, by the name that the engine has for it.'),
-  scale: field(withZero(whole), 'The same as `deploy.replicas`.'),
+  scale: field(withZero(wholeNumber), 'The same as `deploy.replicas`.'),
   storage_opt: field(mapOf(textOrNumber), 'Options of the storage driver for the container, such as `size`.'),
   volumes_from: field(
     volumesFrom,
@@ -256,20 +262,20 @@ const serviceFields = {
   ),
   'x-ready': field(ready, 'How to tell whether a task may get connections. One that is not ready is not replaced.'),
 
-  blkio_config: tuning,
-  cpu_count: inResources,
-  cpu_percent: inResources,
+  blkio_config: unsupportedTuning,
+  cpu_count: movedToResources,
+  cpu_percent: movedToResources,
   cpu_period: forbidden('set "cpus" to the quota divided by the period'),
   cpu_quota: forbidden('set "cpus" to the quota divided by the period, which is 100000 unless given'),
-  cpu_rt_period: tuning,
-  cpu_rt_runtime: tuning,
-  cpu_shares: forbidden(noPart),
-  cpuset: forbidden(noPart),
+  cpu_rt_period: unsupportedTuning,
+  cpu_rt_runtime: unsupportedTuning,
+  cpu_shares: forbidden(NO_CPU_SHARES),
+  cpuset: forbidden(NO_CPU_SHARES),
   models,
-  oom_kill_disable: tuning,
-  post_start: hooks('let that command do it, or run it with "swarm exec" after the deploy'),
+  oom_kill_disable: unsupportedTuning,
+  post_start: unsupportedHook('let that command do it, or run it with "swarm exec" after the deploy'),
   pre_start: unsupported('make it a service of its own, and wait for that with "depends_on"'),
-  pre_stop: hooks('let its program do it when it gets the stop signal'),
+  pre_stop: unsupportedHook('let its program do it when it gets the stop signal'),
   provider: unsupported(
     'a stack is made of services that run images: start what it provides yourself, and name its address under "environment"',
   ),
@@ -288,22 +294,22 @@ export type ServiceConfig = NonNullable<ReturnType<typeof serviceKeys>>;
 const keyOrder = new Map(Object.keys(serviceFields).map((key, index) => [key, index]));
 
 /** Sorts the service's keys in the order of `stack config`, with extension fields last. */
-export function inOrder(service: ServiceConfig): ServiceConfig {
+export function sortServiceKeys(service: ServiceConfig): ServiceConfig {
   const rank = (key: string): number => keyOrder.get(key) ?? keyOrder.size;
   const pairs = Object.entries(service).sort(([a], [b]) => rank(a) - rank(b) || compareText(a, b));
   return Object.fromEntries(pairs);
 }
 
-const serviceForm = withOwnKeysTwice(withFields(serviceKeys.form, { extends: extendsField }));
+const serviceForm = withExtensionKeysAtBothLevels(withFields(serviceKeys.form, { extends: extendsField }));
 
-export const service: Reader<ServiceConfig> = accepting(serviceForm, (node, context) => {
-  const read = serviceKeys(node, context);
-  if (!read) return undefined;
-  const environment = resolveEnvironment(node, read, context);
-  const labels = resolveLabels(node, read, context);
-  const { env_file, label_file } = read;
+export const service: ValueReader<ServiceConfig> = defineReader(serviceForm, (node, context) => {
+  const value = serviceKeys(node, context);
+  if (!value) return undefined;
+  const environment = resolveEnvironment(node, value, context);
+  const labels = resolveLabels(node, value, context);
+  const { env_file, label_file } = value;
   return {
-    ...read,
+    ...value,
     ...(env_file && { env_file: resolveEnvFiles(env_file, node, context) }),
     ...(label_file && { label_file: resolveLabelFiles(label_file, node, context) }),
     ...(Object.keys(environment).length > 0 && { environment }),

@@ -2,15 +2,15 @@
  * Splits a command as a shell would: at white space, with single and double quotes, backslashes and comments, but
  * without expansion. Follows the rules of google/shlex, which Docker uses for `command` and `entrypoint`.
  */
-export function shellWords(text: string): { words: string[] } | { error: string } {
+export function splitShellWords(text: string): { words: string[] } | { error: string } {
   const words: string[] = [];
   let word: string | undefined;
   let quote = '';
-  for (let at = 0; at < text.length; at++) {
-    const char = text.charAt(at);
+  for (let index = 0; index < text.length; index++) {
+    const char = text.charAt(index);
     if (char === '\\' && quote !== "'") {
-      if (++at >= text.length) return { error: 'a backslash at the end has nothing to escape' };
-      word = (word ?? '') + text.charAt(at);
+      if (++index >= text.length) return { error: 'a backslash at the end has nothing to escape' };
+      word = (word ?? '') + text.charAt(index);
     } else if (quote !== '') {
       if (char === quote) quote = '';
       else word = (word ?? '') + char;
@@ -21,8 +21,8 @@ export function shellWords(text: string): { words: string[] } | { error: string 
       if (word !== undefined) words.push(word);
       word = undefined;
     } else if (char === '#' && word === undefined) {
-      const end = text.indexOf('\n', at);
-      at = end === -1 ? text.length : end;
+      const end = text.indexOf('\n', index);
+      index = end === -1 ? text.length : end;
     } else {
       word = (word ?? '') + char;
     }

@@ -3,11 +3,11 @@ import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { parseBytes } from '../../lib/units.js';
 
-export type Protocol = 'tcp' | 'udp' | 'sctp';
-export interface Port {
+export type PortProtocol = 'tcp' | 'udp' | 'sctp';
+export interface ParsedPort {
   target: number;
   published?: number;
-  protocol: Protocol;
+  protocol: PortProtocol;
   /** The host address on which the port is published. Default: all addresses. */
   host_ip?: string;
 }
@@ -16,7 +16,7 @@ export interface Port {
  * Parses "[[IP:][PUBLISHED]:]TARGET[/PROTOCOL]". Both ports may be ranges (docker/go-connections nat.ParsePortSpec). An
  * address that means all addresses is left out. So is a published port of 0, because the cluster then chooses one.
  */
-export function parsePort(spec: string): Port[] | { error: string } {
+export function parsePort(spec: string): ParsedPort[] | { error: string } {
   const [, host = '', published = '', target = '', protocolText = 'tcp'] =
     /^(?:(?:(.*):)?([\d-]*):)?([\d-]+)(?:\/(\w+))?$/.exec(spec) ?? [];
   const protocol = (['tcp', 'udp', 'sctp'] as const).find((known) => known === protocolText.toLowerCase());
@@ -24,25 +24,26 @@ export function parsePort(spec: string): Port[] | { error: string } {
   if (!targets || !protocol || targets[0] === 0) {
     return { error: `"${spec}" is not a port: expected [[IP:][PUBLISHED]:]TARGET[/tcp|udp|sctp]` };
   }
-  const host_ip = hostAddress(host.replace(/^\[(.*)\]$/, '$1'));
+  const host_ip = parseHostAddress(host.replace(/^\[(.*)\]$/, '$1'));
   if (host_ip === undefined) return { error: `"${host}" is not an IP address` };
   const common = { protocol, ...(host_ip !== '' && { host_ip }) };
   if (published === '' || published === '0') return targets.map((port) => ({ target: port, ...common }));
-  const publishes = parseRange(published);
-  if (!publishes) return { error: `"${published}" is not a port or a range of ports` };
-  const [only] = targets;
-  if (targets.length === 1 && only !== undefined) {
-    return publishes.map((port) => ({ target: only, published: port, ...common }));
+  const publishedPorts = parseRange(published);
+  if (!publishedPorts) return { error: `"${published}" is not a port or a range of ports` };
+  const [singleTarget] = targets;
+  if (targets.length === 1 && singleTarget !== undefined) {
+    return publishedPorts.map((port) => ({ target: singleTarget, published: port, ...common }));
   }
-  if (targets.length !== publishes.length) return { error: `the ranges ${published} and ${target} differ in length` };
-  return targets.map((port, index) => ({ target: port, published: publishes[index] ?? 0, ...common }));
+  if (targets.length !== publishedPorts.length)
+    return { error: `the ranges ${published} and ${target} differ in length` };
+  return targets.map((port, index) => ({ target: port, published: publishedPorts[index] ?? 0, ...common }));
 }
 
 /**
  * Returns the host address on which a port is published: "" for all addresses, or undefined if the text is not an
  * address.
  */
-export function hostAddress(text: string): string | undefined {
+export function parseHostAddress(text: string): string | undefined {
   if (text === '' || text === '0.0.0.0' || text === '::') return '';
   return isIP(text) > 0 ? text : undefined;
 }
@@ -59,7 +60,7 @@ export const propagations = ['rprivate', 'private', 'rshared', 'shared', 'rslave
 
 const consistencies = ['consistent', 'cached', 'delegated'] as const;
 
-export interface VolumeShort {
+export interface ParsedVolume {
   type: 'bind' | 'volume';
   source?: string;
   target: string;
@@ -72,26 +73,26 @@ export interface VolumeShort {
 }
 
 /** Returns why a Windows path cannot be mounted, or undefined for any other path. */
-export function windowsPath(path: string): string | undefined {
+export function findWindowsPathProblem(path: string): string | undefined {
   if (!/^([a-zA-Z]:[\\/]|[.~]{0,2}\\)/.test(path)) return undefined;
   return `"${path}" is a path of Windows, and nodes run Linux: write a folder of theirs, with "/", or a volume`;
 }
 
 /** Parses "[SOURCE:]TARGET[:OPTION,…]". A source that starts like a path is a bind mount. */
-export function parseVolume(spec: string): VolumeShort | { error: string } {
+export function parseVolume(spec: string): ParsedVolume | { error: string } {
   const [windows = ''] = /^(?:[a-zA-Z]:[\\/]|[.~]{0,2}\\)[^:]*(?=:\/)/.exec(spec) ?? [];
-  const refusal = windowsPath(windows);
-  if (refusal) return { error: refusal };
+  const windowsProblem = findWindowsPathProblem(windows);
+  if (windowsProblem) return { error: windowsProblem };
   const parts = spec.split(':');
   if (spec === '' || parts.includes('')) return { error: `"${spec}" has an empty part` };
   if (parts.length > 3) return { error: `"${spec}" has too many colons: expected [SOURCE:]TARGET[:OPTIONS]` };
   const [first = '', target, options = ''] = parts;
   if (target === undefined) return { type: 'volume', target: first };
-  const volume: VolumeShort = { type: /^[./~]/.test(first) ? 'bind' : 'volume', source: first, target };
+  const volume: ParsedVolume = { type: /^[./~]/.test(first) ? 'bind' : 'volume', source: first, target };
   // Some published Compose files have "roz" instead of "ro,z". Docker ignores that option, which leaves the mount
   // writable.
-  const words = options.replace(/^(r[ow])([zZ])$/, '$1,$2');
-  for (const option of words === '' ? [] : words.split(',')) {
+  const optionList = options.replace(/^(r[ow])([zZ])$/, '$1,$2');
+  for (const option of optionList === '' ? [] : optionList.split(',')) {
     const propagation = propagations.find((known) => known === option);
     const consistency = consistencies.find((known) => known === option);
     if (option === 'ro') volume.read_only = true;
@@ -106,9 +107,9 @@ export function parseVolume(spec: string): VolumeShort | { error: string } {
 }
 
 /** Normalizes a path in the container, as the engine compares it: "/data/" is "/data". */
-export const cleanTarget = (target: string): string => posix.normalize(target).replace(/(.)\/$/, '$1');
+export const normalizeTarget = (target: string): string => posix.normalize(target).replace(/(.)\/$/, '$1');
 
-export interface TmpfsShort {
+export interface ParsedTmpfs {
   target: string;
   size?: number;
   mode?: number;
@@ -117,10 +118,10 @@ export interface TmpfsShort {
 }
 
 /** Parses "TARGET[:OPTION,…]", with size=BYTES, mode=OCTAL and the mount options of tmpfs(5). */
-export function parseTmpfs(spec: string): TmpfsShort | { error: string } {
-  const [target = '', options, more] = spec.split(':');
-  if (!target.startsWith('/') || more !== undefined) return { error: `"${spec}" is not TARGET[:OPTION,…]` };
-  const tmpfs: TmpfsShort = { target, options: [] };
+export function parseTmpfs(spec: string): ParsedTmpfs | { error: string } {
+  const [target = '', options, extra] = spec.split(':');
+  if (!target.startsWith('/') || extra !== undefined) return { error: `"${spec}" is not TARGET[:OPTION,…]` };
+  const tmpfs: ParsedTmpfs = { target, options: [] };
   for (const option of options === undefined ? [] : options.split(',')) {
     const [name = '', value, ...rest] = option.split('=');
     const size = name === 'size' ? parseBytes(value ?? '') : undefined;

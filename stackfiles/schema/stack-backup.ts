@@ -3,55 +3,55 @@
  * their volumes' policies, or for purposes of their own. Such values stay extension fields, with a warning wherever the
  * user may expect backups from them.
  */
-import { nearest } from '../../lib/suggestion.js';
+import { findNearestWords } from '../../lib/suggestion.js';
 import type { StackNode } from '../yaml/parse.js';
 import { duration, schedule } from './deploy.js';
 import { anything, either, type FieldForm } from './form.js';
-import { entry, field, isYes, missing, record, text, withZero, type Read } from './read.js';
-import { keep, NEEDS_TARGET } from './volume-policy.js';
+import { findChild, field, isYes, reportMissing, record, text, withZero, type ReadFunction } from './read.js';
+import { retention, NEEDS_TARGET } from './volume-policy.js';
 
-const keys = record({
+const policyKeys = record({
   to: field(text, 'The name of a target with a recovery key, from `swarm volume target create`. It must be given.'),
   schedule: field(schedule, 'When backup sets are made. `@never`: only on request. Default: `@daily`.'),
   keep: field(
-    withZero(keep),
+    withZero(retention),
     'Which sets stay. A set stays if any of these keys keeps it. Default: `{last: 3, daily: 7, weekly: 4}`.',
   ),
   max_pause: field(duration, 'The longest time for which the tasks that write to volumes are stopped. Default: 2m.'),
   timeout: field(duration, 'The longest time for one backup. Default: 6h.'),
   test_schedule: field(schedule, 'When the last set is restored as a copy, to test it. Default: only on request.'),
 });
-export type StackBackupConfig = NonNullable<ReturnType<typeof keys>>;
+export type StackBackupConfig = NonNullable<ReturnType<typeof policyKeys>>;
 
 export const stackBackupField: FieldForm = {
-  form: either(keys.form, anything),
+  form: either(policyKeys.form, anything),
   about:
     'Backs up the whole stack: its volumes, project folders, services, secrets and built images. With a YAML anchor or with `method`, it is only a template for volumes.',
 };
 
-export const stackBackup: Read<StackBackupConfig> = (node, context) => {
-  const read = keys(node, context);
-  if (read && !read.to) missing(node, context, ['to'], NEEDS_TARGET);
-  return read;
+export const stackBackup: ReadFunction<StackBackupConfig> = (node, context) => {
+  const policy = policyKeys(node, context);
+  if (policy && !policy.to) reportMissing(node, context, ['to'], NEEDS_TARGET);
+  return policy;
 };
 
 export const isAnchored = (node: StackNode): boolean => node.kind === 'map' && node.isAnchored === true;
 
 export const isStackPolicy = (node: StackNode): boolean =>
-  entry(node, 'to') !== undefined && whyNoStackPolicy(node) === undefined;
+  findChild(node, 'to') !== undefined && explainNotStackPolicy(node) === undefined;
 
 /** If a value resembles a stack's backup policy but is none, returns the reason. */
-export function whyNoStackPolicy(node: StackNode): string | undefined {
+export function explainNotStackPolicy(node: StackNode): string | undefined {
   const example = 'to back up the stack, write "x-backup: {to: TARGET}"';
   if (node.kind === 'scalar') return node.value === null || isYes(String(node.value)) ? example : undefined;
   if (node.kind !== 'map') return undefined;
-  const target = entry(node, 'to');
-  const foreign = [...node.entries.keys()].find(isForeign);
+  const target = findChild(node, 'to');
+  const unrelatedKey = [...node.entries.keys()].find(isUnrelatedKey);
   if (node.entries.has('method'))
     return 'only a volume has a "method". To back up the whole stack, write it without "method" and without an anchor';
-  if (!target) return foreign === undefined && !node.isAnchored ? NEEDS_TARGET : undefined;
+  if (!target) return unrelatedKey === undefined && !node.isAnchored ? NEEDS_TARGET : undefined;
   if (node.isAnchored) return 'its anchor makes it a template. To back up the whole stack, remove the anchor';
-  if (foreign !== undefined) return `the backups of a stack have no key "${foreign}"`;
+  if (unrelatedKey !== undefined) return `the backups of a stack have no key "${unrelatedKey}"`;
   const isAddress = target.kind === 'scalar' && /^[^$]*[/:@]/.test(String(target.value));
   return isAddress ? NEEDS_TARGET : undefined;
 }
@@ -60,5 +60,5 @@ export function whyNoStackPolicy(node: StackNode): string | undefined {
  * Whether the key is unrelated to a backup policy. A misspelled key is related, and so is "target", which people write
  * for "to".
  */
-const isForeign = (key: string): boolean =>
-  !key.startsWith('x-') && nearest(key, [...Object.keys(keys.form.fields), 'target']).length === 0;
+const isUnrelatedKey = (key: string): boolean =>
+  !key.startsWith('x-') && findNearestWords(key, [...Object.keys(policyKeys.form.fields), 'target']).length === 0;

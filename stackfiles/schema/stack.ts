@@ -2,44 +2,44 @@
  * The top level of a stack file. Docker reference: Compose file version 3 (3.13 has the most keys); Compose
  * Specification.
  */
-import { externalOrOwn } from './external.js';
+import { externalOption } from './external.js';
 import { network } from './networks.js';
-import { config, secret, type Definition } from './objects.js';
-import { either, empty, withFields, type Form } from './form.js';
+import { config, secret, type ObjectDefinitionSchema } from './objects.js';
+import { either, empty, withFields, type ValueForm } from './form.js';
 import {
-  accepting,
-  entry,
+  defineReader,
+  findChild,
   extensible,
   field,
   flag,
   ignored,
-  invalid,
+  reportInvalid,
   isEmptyScalar,
-  isTried,
+  hasReportedProblem,
   mapOf,
-  mountedPath,
+  toMountPath,
   mapOrPairs,
-  sortedEntries,
+  getSortedEntries,
   text,
   textOrNumber,
   unsupported,
   withEmpty,
-  wrong,
+  reportWrongType,
 } from './read.js';
 import type { MapEntry, StackNode } from '../yaml/parse.js';
-import type { Read, ReadContext, Reader } from './read.js';
+import type { ReadFunction, ReadContext, ValueReader } from './read.js';
 import { includeField } from './reuse.js';
 import { models, service, type ServiceConfig } from './service.js';
 import { isStackPolicy, stackBackup, stackBackupField, type StackBackupConfig } from './stack-backup.js';
 import { checkStrayPolicies } from './stray-policies.js';
 import { backup, onLoss } from './volume-policy.js';
 
-const projectFolder: Reader<string> = accepting(text.form, (node, context) => {
+const projectFolder: ValueReader<string> = defineReader(text.form, (node, context) => {
   const path = text(node, context);
   if (path === undefined) return undefined;
   if (path === '' || path.startsWith('~'))
-    return invalid(node, context, 'write the path as the services do, such as "./data"');
-  return mountedPath(path, node, context, true);
+    return reportInvalid(node, context, 'write the path as the services do, such as "./data"');
+  return toMountPath(path, node, context, true);
 });
 
 const volumeKeys = extensible({
@@ -49,7 +49,7 @@ const volumeKeys = extensible({
   ),
   driver: field(text, 'The volume driver of the engine. Default: `local`.'),
   driver_opts: field(mapOf(textOrNumber), 'Options of the driver.'),
-  external: field(externalOrOwn, 'Uses a volume by its own name, without settings from the stack.'),
+  external: field(externalOption, 'Uses a volume by its own name, without settings from the stack.'),
   labels: field(mapOrPairs(''), 'Labels of the volume.'),
   'x-backup': field(
     backup,
@@ -77,51 +77,52 @@ type VolumeKeys = NonNullable<ReturnType<typeof volumeKeys>>;
 export type VolumeConfig = Omit<VolumeKeys, 'external'> &
   Pick<VolumeKeys, 'x-backup' | 'x-folder' | 'x-on-loss' | 'x-shared' | 'x-standby'> & { external?: true };
 
-const volume: Reader<VolumeConfig> = accepting(either(volumeKeys.form, empty), (node, context) => {
+const volume: ValueReader<VolumeConfig> = defineReader(either(volumeKeys.form, empty), (node, context) => {
   if (isEmptyScalar(node)) return {};
-  const read = volumeKeys(node, context);
-  if (!read) return undefined;
-  const { external: outside, name, ...own } = read;
-  if (own['x-folder'] !== undefined && (own.driver ?? own.driver_opts ?? name?.includes('{{')))
-    return invalid(node, context, 'a volume with "x-folder" has no driver, and no template in its name');
-  if (!outside?.external) return withDevice({ ...(name !== undefined && { name }), ...own }, node, context);
+  const parsed = volumeKeys(node, context);
+  if (!parsed) return undefined;
+  const { external: externalInfo, name, ...settings } = parsed;
+  if (settings['x-folder'] !== undefined && (settings.driver ?? settings.driver_opts ?? name?.includes('{{')))
+    return reportInvalid(node, context, 'a volume with "x-folder" has no driver, and no template in its name');
+  if (!externalInfo?.external)
+    return withAbsoluteDevice({ ...(name !== undefined && { name }), ...settings }, node, context);
   for (const key of ['driver', 'driver_opts', 'labels'] as const) {
-    if (own[key])
-      return invalid(
+    if (settings[key])
+      return reportInvalid(
         node,
         context,
         `"external" and "${key}" exclude each other: the stack does not manage an external volume`,
       );
   }
-  if (outside.name !== undefined && name !== undefined) {
-    return invalid(node, context, '"external.name" and "name" exclude each other: use "name"');
+  if (externalInfo.name !== undefined && name !== undefined) {
+    return reportInvalid(node, context, '"external.name" and "name" exclude each other: use "name"');
   }
   const key = node.path.slice('volumes.'.length);
-  return { name: name ?? outside.name ?? key, external: true, ...own };
+  return { name: name ?? externalInfo.name ?? key, external: true, ...settings };
 });
 
 /**
  * A local volume may bind a folder of its node through `driver_opts.device`. As for a bind mount, a relative path there
  * starts at the folder of the stack file. It is made absolute, since the engine accepts only absolute paths.
  */
-function withDevice(volume: VolumeConfig, node: StackNode, context: ReadContext): VolumeConfig {
+function withAbsoluteDevice(volume: VolumeConfig, node: StackNode, context: ReadContext): VolumeConfig {
   const { driver = 'local', driver_opts = {} } = volume;
   const { device, o = '' } = driver_opts;
   const isFolder = driver === 'local' && device !== undefined && /(^|,)r?bind(,|$)/.test(o);
   if (!isFolder) return volume;
-  const written = entry(entry(node, 'driver_opts'), 'device') ?? node;
-  return { ...volume, driver_opts: { ...driver_opts, device: mountedPath(device, written, context) ?? device } };
+  const deviceNode = findChild(findChild(node, 'driver_opts'), 'device') ?? node;
+  return { ...volume, driver_opts: { ...driver_opts, device: toMountPath(device, deviceNode, context) ?? device } };
 }
 
-const name = /^[a-zA-Z0-9._-]+$/;
+const NAME_PATTERN = /^[a-zA-Z0-9._-]+$/;
 
-const namedForm = (value: Form): Form => ({ kind: 'map', value, keys: name });
+const namedForm = (value: ValueForm): ValueForm => ({ kind: 'map', value, keys: NAME_PATTERN });
 
-function named<T>(value: Reader<T>): Reader<Record<string, T>> {
-  return accepting(namedForm(value.form), (node, context) => {
-    if (node.kind !== 'map') return wrong(node, context, 'a mapping');
-    for (const { key, keyAt } of sortedEntries(node)) {
-      if (name.test(key)) continue;
+function mapOfNamed<T>(value: ValueReader<T>): ValueReader<Record<string, T>> {
+  return defineReader(namedForm(value.form), (node, context) => {
+    if (node.kind !== 'map') return reportWrongType(node, context, 'a mapping');
+    for (const { key, keyAt } of getSortedEntries(node)) {
+      if (NAME_PATTERN.test(key)) continue;
       context.problems.add(
         'VALUE',
         keyAt,
@@ -136,27 +137,27 @@ function named<T>(value: Reader<T>): Reader<Record<string, T>> {
  * Values that a service inherits with `extends` have the YAML path of the extended service. So an invalid `image` or
  * `build` is also recorded under the service's own path.
  */
-const services: Reader<Record<string, ServiceConfig>> = accepting(namedForm(service.form), (node, context) => {
-  const read = named(service)(node, context);
+const services: ValueReader<Record<string, ServiceConfig>> = defineReader(namedForm(service.form), (node, context) => {
+  const parsed = mapOfNamed(service)(node, context);
   for (const { key, value } of node.kind === 'map' ? node.entries.values() : []) {
-    for (const made of ['image', 'build'])
-      if (isTried(value, made, context)) context.refused.add(`${node.path}.${key}.${made}`);
+    for (const imageKey of ['image', 'build'])
+      if (hasReportedProblem(value, imageKey, context)) context.refused.add(`${node.path}.${key}.${imageKey}`);
   }
-  return read;
+  return parsed;
 });
 
 /**
  * The version has no effect, so any is accepted. If Docker would refuse it, the newest version that Docker reads
  * replaces it.
  */
-const version: Reader<string> = accepting(textOrNumber.form, (node, context) => {
+const version: ValueReader<string> = defineReader(textOrNumber.form, (node, context) => {
   const value = textOrNumber(node, context);
   return value === undefined || /^3\.(\d|1[0-3])$/.test(value) ? value : '3.13';
 });
 
-function definitions(kind: Definition) {
-  return accepting(namedForm(kind.form), (node, context) =>
-    named(accepting(kind.form, kind.within(node)))(node, context),
+function definitions(kind: ObjectDefinitionSchema) {
+  return defineReader(namedForm(kind.form), (node, context) =>
+    mapOfNamed(defineReader(kind.form, kind.within(node)))(node, context),
   );
 }
 
@@ -164,40 +165,40 @@ const fields = {
   version: ignored(version, 'There is only one format, so any version is accepted.'),
   name: field(text, 'The name of the stack, unless the command or `$COMPOSE_PROJECT_NAME` gives one.'),
   services: field(withEmpty(services), 'The services, by name.'),
-  networks: field(named(network), 'The networks that services can join.'),
+  networks: field(mapOfNamed(network), 'The networks that services can join.'),
   volumes: field(
-    named(volume),
+    mapOfNamed(volume),
     'The named volumes that services can mount. The data of a local volume is on one node.',
   ),
   models,
   secrets: field(definitions(secret), 'Confidential files that services can get.'),
   configs: field(definitions(config), 'Other files that services can get.'),
 };
-const topKeys = extensible(fields);
+const topLevelKeys = extensible(fields);
 
-export const stackFileForm = withFields(topKeys.form, { include: includeField, 'x-backup': stackBackupField });
+export const stackFileForm = withFields(topLevelKeys.form, { include: includeField, 'x-backup': stackBackupField });
 
 /** Reads a whole stack file. */
-export const stackFile: Read<NonNullable<ReturnType<typeof topKeys>> & { backup?: StackBackupConfig }> = (
+export const stackFile: ReadFunction<NonNullable<ReturnType<typeof topLevelKeys>> & { backup?: StackBackupConfig }> = (
   node,
   context,
 ) => {
-  if (node.kind !== 'map') return topKeys(node, context);
+  if (node.kind !== 'map') return topLevelKeys(node, context);
   checkStrayPolicies(node, context);
   // The first Compose files had their services at the top level. In newer files, services end up there if their
   // indentation is missing.
-  const isStray = ({ key, value }: MapEntry): boolean =>
+  const isStrayService = ({ key, value }: MapEntry): boolean =>
     !Object.hasOwn(fields, key) &&
     !key.startsWith('x-') &&
     value.kind === 'map' &&
     (value.entries.has('image') || value.entries.has('build'));
-  const entries = [...node.entries].filter(([, entry]) => !isStray(entry));
-  for (const { key, keyAt } of [...node.entries.values()].filter(isStray)) {
-    const where = 'write it under the top-level key "services", and indented';
-    context.problems.add('UNKNOWN_KEY', keyAt, `"${key}" looks like a service: ${where}`);
+  const entries = [...node.entries].filter(([, entry]) => !isStrayService(entry));
+  for (const { key, keyAt } of [...node.entries.values()].filter(isStrayService)) {
+    const remedy = 'write it under the top-level key "services", and indented';
+    context.problems.add('UNKNOWN_KEY', keyAt, `"${key}" looks like a service: ${remedy}`);
   }
   const policy = entries.find(([key, { value }]) => key === 'x-backup' && isStackPolicy(value));
-  const read = topKeys({ ...node, entries: new Map(entries.filter((one) => one !== policy)) }, context);
-  const whole = policy && stackBackup(policy[1].value, context);
-  return read && { ...read, ...(whole && { backup: whole }) };
+  const parsed = topLevelKeys({ ...node, entries: new Map(entries.filter((item) => item !== policy)) }, context);
+  const backupPolicy = policy && stackBackup(policy[1].value, context);
+  return parsed && { ...parsed, ...(backupPolicy && { backup: backupPolicy }) };
 };

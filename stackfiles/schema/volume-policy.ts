@@ -1,27 +1,33 @@
 /** The keys `x-on-loss` and `x-backup` of a volume. */
-import type { MethodName } from '../../model/volume/methods/method.js';
-import { commandsOf, uselessKeys, METHOD_NAMES, methodOf, METHODS_TEXT } from '../../model/volume/methods/table.js';
+import type { BackupMethodName } from '../../model/volume/methods/method.js';
+import {
+  listMethodCommands,
+  listUnusableKeys,
+  METHOD_NAMES,
+  getBackupMethod,
+  METHODS_TEXT,
+} from '../../model/volume/methods/table.js';
 import { shellCommand } from './container.js';
 import { bytes, duration, schedule } from './deploy.js';
-import { either, words } from './form.js';
+import { either, keywords } from './form.js';
 import {
-  accepting,
-  entry,
+  defineReader,
+  findChild,
   field,
   flag,
   flagForm,
-  invalid,
+  reportInvalid,
   isNo,
   isYes,
-  missing,
+  reportMissing,
   oneOf,
   record,
   text,
-  whole,
+  wholeNumber,
   withZero,
-  wrong,
+  reportWrongType,
 } from './read.js';
-import type { Reader } from './read.js';
+import type { ValueReader } from './read.js';
 
 export const ON_LOSS = ['wait', 'restore', 'empty'] as const;
 export const onLoss = oneOf(...ON_LOSS);
@@ -29,9 +35,9 @@ export const onLoss = oneOf(...ON_LOSS);
 export const NEEDS_TARGET = '"to" must name a target, from "swarm volume target create"';
 
 const COUNT_MAX = 1_000_000;
-const count: Reader<number> = accepting(whole.form, (node, context) => {
-  const value = whole(node, context);
-  return value === undefined || value <= COUNT_MAX ? value : invalid(node, context, `the most is ${COUNT_MAX}`);
+const count: ValueReader<number> = defineReader(wholeNumber.form, (node, context) => {
+  const value = wholeNumber(node, context);
+  return value === undefined || value <= COUNT_MAX ? value : reportInvalid(node, context, `the most is ${COUNT_MAX}`);
 });
 
 const keepKeys = record({
@@ -42,19 +48,27 @@ const keepKeys = record({
   monthly: field(count, 'Keeps the last backup of this many months.'),
   yearly: field(count, 'Keeps the last backup of this many years.'),
 });
-export const keep: Reader<NonNullable<ReturnType<typeof keepKeys>>> = accepting(keepKeys.form, (node, context) => {
-  if (node.kind !== 'map') return wrong(node, context, 'a mapping such as {daily: 7, weekly: 4}');
-  const read = keepKeys(node, context);
-  if (Object.keys(read ?? {}).length > 0) return read;
-  return missing(node, context, Object.keys(keepKeys.form.fields), 'it would keep no backup: write {daily: 7} or more');
-});
+export const retention: ValueReader<NonNullable<ReturnType<typeof keepKeys>>> = defineReader(
+  keepKeys.form,
+  (node, context) => {
+    if (node.kind !== 'map') return reportWrongType(node, context, 'a mapping such as {daily: 7, weekly: 4}');
+    const parsed = keepKeys(node, context);
+    if (Object.keys(parsed ?? {}).length > 0) return parsed;
+    return reportMissing(
+      node,
+      context,
+      Object.keys(keepKeys.form.fields),
+      'it would keep no backup: write {daily: 7} or more',
+    );
+  },
+);
 
-const method: Reader<MethodName> = accepting(words(...METHOD_NAMES), (node, context) => {
+const method: ValueReader<BackupMethodName> = defineReader(keywords(...METHOD_NAMES), (node, context) => {
   const value = text(node, context);
   if (value === undefined) return undefined;
   return (
     METHOD_NAMES.find((known) => known === value) ??
-    invalid(node, context, `"${value}" is not a method: ${METHODS_TEXT}`)
+    reportInvalid(node, context, `"${value}" is not a method: ${METHODS_TEXT}`)
   );
 });
 
@@ -68,7 +82,7 @@ const backupKeys = record({
     'When backups are made. Default: with the sets of the top-level `x-backup`. Without that, only on request, or `@daily` with the method `postgres`.',
   ),
   keep: field(
-    withZero(keep),
+    withZero(retention),
     'Which backups stay. A backup stays if any of these keys keeps it. Default: as the top-level `x-backup`. Without that, `{last: 3, daily: 7, weekly: 4, monthly: 6}`, or `{last: 3, daily: 7}` with the method `postgres`.',
   ),
   method: field(
@@ -106,28 +120,28 @@ const backupKeys = record({
 });
 export type BackupConfig = NonNullable<ReturnType<typeof backupKeys>>;
 
-export const backup: Reader<BackupConfig | false> = withZero(
-  accepting(either(backupKeys.form, { ...flagForm, shown: ['false'] }), (node, context) => {
+export const backup: ValueReader<BackupConfig | false> = withZero(
+  defineReader(either(backupKeys.form, { ...flagForm, shown: ['false'] }), (node, context) => {
     if (node.kind === 'scalar' && isNo(String(node.value))) return false;
     if (node.kind === 'scalar' && isYes(String(node.value)))
-      return invalid(
+      return reportInvalid(
         node,
         context,
         'remove it, and write "x-backup: {to: TARGET}" at the top level, which covers all volumes',
       );
-    const read = backupKeys(node, context);
-    if (!read) return undefined;
-    if (!read.method) missing(node, context, ['method'], `"method" must be given: ${METHODS_TEXT}`);
-    for (const [key, job] of commandsOf(methodOf(read)))
-      if (!read[key])
-        missing(node, context, [key], `the method "${read.method}" needs "${key}", a command that ${job}`);
-    for (const { key, owner } of read.method ? uselessKeys(read.method) : [])
-      if (read[key])
-        invalid(
-          entry(node, key) ?? node,
+    const parsed = backupKeys(node, context);
+    if (!parsed) return undefined;
+    if (!parsed.method) reportMissing(node, context, ['method'], `"method" must be given: ${METHODS_TEXT}`);
+    for (const [key, purpose] of listMethodCommands(getBackupMethod(parsed)))
+      if (!parsed[key])
+        reportMissing(node, context, [key], `the method "${parsed.method}" needs "${key}", a command that ${purpose}`);
+    for (const { key, owner } of parsed.method ? listUnusableKeys(parsed.method) : [])
+      if (parsed[key])
+        reportInvalid(
+          findChild(node, key) ?? node,
           context,
-          `the method "${read.method}" has no use for it: write "method: ${owner}"`,
+          `the method "${parsed.method}" has no use for it: write "method: ${owner}"`,
         );
-    return read;
+    return parsed;
   }),
 );

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { convert } from '../convert/convert.js';
+import { convertProject } from '../convert/convert.js';
 import { loadStack, type LoadedStack, type LoadInput } from '../load.js';
 import { StackFileError } from '../problems.js';
 
@@ -44,7 +44,7 @@ export function refusal(load: () => unknown): string {
 export const web = (keys: string, top = ''): string => `services:\n web: {image: b, ${keys}}\n${top}\n`;
 
 export function serviceSpec({ project }: LoadedStack, key = 'web'): ServiceSpec {
-  const spec = convert(project, 'st').services.find(({ name }) => name === `st_${key}`);
+  const spec = convertProject(project, 'st').services.find(({ name }) => name === `st_${key}`);
   assert.ok(spec, `there is no service ${key}`);
   return makeServiceSpec(spec);
 }

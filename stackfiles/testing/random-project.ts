@@ -1,9 +1,9 @@
 /** For tests: valid Compose projects that have variables of their .env in any key of the schema. */
 import { must } from '../../lib/assert.js';
 import type { Random } from '../../lib/random.js';
-import { convert } from '../convert/convert.js';
+import { convertProject } from '../convert/convert.js';
 import { StackFileError } from '../problems.js';
-import { choicesOf, type Form, type ScalarForm } from '../schema/form.js';
+import { listAlternatives, type ValueForm, type ScalarForm } from '../schema/form.js';
 import { stackFileForm } from '../schema/stack.js';
 import { loadFiles } from './files.js';
 
@@ -112,8 +112,8 @@ const CHOSEN: Record<string, string> = {
   ulimits: 'nofile',
 };
 
-function listSlots(form: Form, keys: readonly string[], place: (inner: Tree) => Tree): VariableSlot[] {
-  return choicesOf(form).flatMap((choice): VariableSlot[] => {
+function listSlots(form: ValueForm, keys: readonly string[], place: (inner: Tree) => Tree): VariableSlot[] {
+  return listAlternatives(form).flatMap((choice): VariableSlot[] => {
     if (choice.kind === 'scalar') return [{ name: keys.join('.'), place, values: listSamples(choice, keys.join('.')) }];
     if (choice.kind === 'list') return listSlots(choice.item, [...keys, '[]'], (item) => place([item]));
     const chosen = CHOSEN[keys.at(-1) ?? ''] ?? 'A';
@@ -182,7 +182,7 @@ export const writeDotenv = (lines: Iterable<{ line: string }>): string =>
 function isValid(tree: Tree, lines: RandomProject['lines']): boolean {
   const files = { ...OTHER_FILES, 'a.yml': JSON.stringify(tree), '.env': writeDotenv(lines.values()) };
   try {
-    convert(loadFiles(files, { name: 'shop', toDeploy: true, toBuild: true }).project, 'shop');
+    convertProject(loadFiles(files, { name: 'shop', toDeploy: true, toBuild: true }).project, 'shop');
     return true;
   } catch (error) {
     if (error instanceof StackFileError) return false;

@@ -3,17 +3,17 @@
  * comment may follow them. Unless they are in single quotes, they may contain variables from the environment and from
  * earlier lines.
  */
-import { describeUndecodable, EXPANSION_EXCEEDED, ExpansionBudget } from '../../model/variables/values.js';
+import { describeUndecodableValue, EXPANSION_EXCEEDED_MESSAGE, ExpansionBudget } from '../../model/variables/values.js';
 import type { EnvFile } from './env-file.js';
 import { interpolate } from './interpolate.js';
-import { variable, type Environment } from '../origin.js';
+import { getVariable, type Environment } from '../origin.js';
 
-const statement = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t]*([=:]|(?=\r?\n|$|#))/uy;
-const spaces = /[ \t]*/y;
-const quoted = { "'": /'([^'\\]*(?:\\[^][^'\\]*)*)'/y, '"': /"([^"\\]*(?:\\[^][^"\\]*)*)"/y };
-const blank = /(?:[ \t\r\n]+|#[^\n]*)*/y;
+const ASSIGNMENT = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t]*([=:]|(?=\r?\n|$|#))/uy;
+const SPACES = /[ \t]*/y;
+const QUOTED = { "'": /'([^'\\]*(?:\\[^][^'\\]*)*)'/y, '"': /"([^"\\]*(?:\\[^][^"\\]*)*)"/y };
+const BLANK_OR_COMMENT = /(?:[ \t\r\n]+|#[^\n]*)*/y;
 
-interface ReadLine {
+interface ParsedLine {
   line: number;
   name: string;
   /** The names of the variables that the line's value refers to. */
@@ -28,30 +28,30 @@ export function parseDotenv(
   text: string,
   env: Environment,
   earlier: ReadonlyMap<string, string> = new Map(),
-  onRead?: (line: ReadLine) => void,
+  onRead?: (line: ParsedLine) => void,
 ): EnvFile {
   const file: EnvFile = { variables: new Map(), errors: [], warnings: [] };
-  const source = new Source(text);
+  const scanner = new Scanner(text);
   const budget = new ExpansionBudget();
 
-  for (source.take(blank); !source.ended; source.take(blank)) {
-    const line = source.line;
-    const [, name, sign] = source.take(statement) ?? [];
+  for (scanner.take(BLANK_OR_COMMENT); !scanner.isAtEnd; scanner.take(BLANK_OR_COMMENT)) {
+    const line = scanner.line;
+    const [, name, separator] = scanner.take(ASSIGNMENT) ?? [];
     if (name === undefined) {
-      file.errors.push({ line, message: `"${source.takeLine()}" is not NAME=value` });
+      file.errors.push({ line, message: `"${scanner.takeLine()}" is not NAME=value` });
       continue;
     }
     let undecodable: string | undefined;
     const expanded: string[] = [];
     const lookup = (other: string): string | undefined => {
       expanded.push(other);
-      const own = file.variables.get(other);
-      const found = variable(env, other) ?? own ?? earlier.get(other);
-      if (found !== own) undecodable ??= describeUndecodable(other, found);
+      const ownValue = file.variables.get(other);
+      const found = getVariable(env, other) ?? ownValue ?? earlier.get(other);
+      if (found !== ownValue) undecodable ??= describeUndecodableValue(other, found);
       return found;
     };
-    if (sign === '' && variable(env, name) === undefined) continue;
-    const value = sign === '' ? { literal: lookup(name) ?? '' } : readValue(source);
+    if (separator === '' && getVariable(env, name) === undefined) continue;
+    const value = separator === '' ? { literal: lookup(name) ?? '' } : readValue(scanner);
     const result =
       'literal' in value
         ? { text: value.literal, unset: [] }
@@ -59,7 +59,7 @@ export function parseDotenv(
           ? value
           : interpolate(value.template, lookup, budget);
     if (budget.isExceeded) {
-      file.errors.push({ line, name, message: `${name}: ${EXPANSION_EXCEEDED}`, cause: 'limit' });
+      file.errors.push({ line, name, message: `${name}: ${EXPANSION_EXCEEDED_MESSAGE}`, cause: 'limit' });
       break;
     }
     if (undecodable !== undefined) {
@@ -75,7 +75,7 @@ export function parseDotenv(
     file.variables.set(name, result.text);
     onRead?.({ line, name, expanded });
     if (result.unset.length > 0) {
-      const unset = result.unset.map((one) => `"${one}"`).join(', ');
+      const unset = result.unset.map((other) => `"${other}"`).join(', ');
       const message = `${name}: the value names ${unset}, not set: write $$ for a dollar sign`;
       file.warnings.push({ line, name, message, unset: result.unset });
     }
@@ -90,7 +90,7 @@ export function findDerivations(
 ): Map<string, { line: number; sources: string[] }> {
   const found = new Map<string, { line: number; sources: string[] }>();
   parseDotenv(text, {}, earlier, ({ line, name, expanded }) => {
-    const sources = new Set([...new Set(expanded)].flatMap((one) => [one, ...(found.get(one)?.sources ?? [])]));
+    const sources = new Set([...new Set(expanded)].flatMap((other) => [other, ...(found.get(other)?.sources ?? [])]));
     sources.delete(name);
     if (sources.size > 0) found.set(name, { line, sources: [...sources].sort() });
     else found.delete(name);
@@ -98,71 +98,71 @@ export function findDerivations(
   return found;
 }
 
-type Value = { literal: string } | { template: string } | { error: string };
+type RawValue = { literal: string } | { template: string } | { error: string };
 
-function readValue(source: Source): Value {
-  const gap = source.take(spaces)?.[0] ?? '';
-  const quote = source.next;
+function readValue(scanner: Scanner): RawValue {
+  const gap = scanner.take(SPACES)?.[0] ?? '';
+  const quote = scanner.next;
   if (quote !== "'" && quote !== '"') {
     // A comment must follow a space: "#alerts" directly after the "=" is a value.
-    return { template: `${gap}${source.takeLine()}`.replace(/[ \t]#.*$/, '').trim() };
+    return { template: `${gap}${scanner.takeLine()}`.replace(/[ \t]#.*$/, '').trim() };
   }
-  const inside = source.takeQuoted(quote);
-  const behind = source.takeLine().trim();
+  const inside = scanner.takeQuoted(quote);
+  const trailing = scanner.takeLine().trim();
   if (inside === undefined) return { error: `the closing ${quote} is missing` };
-  if (behind !== '' && !behind.startsWith('#')) return { error: `"${behind}" follows the closing quote` };
+  if (trailing !== '' && !trailing.startsWith('#')) return { error: `"${trailing}" follows the closing quote` };
   return quote === "'" ? { literal: inside.replaceAll("\\'", "'") } : { template: unescape(inside) };
 }
 
 /** A cursor over the text of a file. Each character is examined a few times at most. */
-class Source {
+class Scanner {
   readonly #text: string;
-  #at = 0;
+  #offset = 0;
   #line = 1;
-  #lineKnownTo = 0;
+  #countedUpTo = 0;
   /**
    * Kinds of quotes that are not closed before the end of the file. A later quote of that kind is not closed either.
    */
-  readonly #open = new Set<string>();
+  readonly #unclosedQuotes = new Set<string>();
 
   constructor(text: string) {
     this.#text = text;
   }
-  get ended(): boolean {
-    return this.#at >= this.#text.length;
+  get isAtEnd(): boolean {
+    return this.#offset >= this.#text.length;
   }
   get next(): string {
-    return this.#text.charAt(this.#at);
+    return this.#text.charAt(this.#offset);
   }
   get line(): number {
-    for (; this.#lineKnownTo < this.#at; this.#lineKnownTo++) {
-      if (this.#text[this.#lineKnownTo] === '\n') this.#line++;
+    for (; this.#countedUpTo < this.#offset; this.#countedUpTo++) {
+      if (this.#text[this.#countedUpTo] === '\n') this.#line++;
     }
     return this.#line;
   }
 
   take(pattern: RegExp): RegExpExecArray | undefined {
-    pattern.lastIndex = this.#at;
+    pattern.lastIndex = this.#offset;
     const match = pattern.exec(this.#text);
-    if (match) this.#at = pattern.lastIndex;
+    if (match) this.#offset = pattern.lastIndex;
     return match ?? undefined;
   }
 
   takeLine(): string {
-    const end = this.#text.indexOf('\n', this.#at);
-    const line = this.#text.slice(this.#at, end === -1 ? undefined : end);
-    this.#at += line.length;
+    const end = this.#text.indexOf('\n', this.#offset);
+    const line = this.#text.slice(this.#offset, end === -1 ? undefined : end);
+    this.#offset += line.length;
     return line.replace(/\r$/, '');
   }
 
   takeQuoted(quote: '"' | "'"): string | undefined {
-    const inside = this.#open.has(quote) ? undefined : this.take(quoted[quote])?.[1];
-    if (inside === undefined) this.#open.add(quote);
+    const inside = this.#unclosedQuotes.has(quote) ? undefined : this.take(QUOTED[quote])?.[1];
+    if (inside === undefined) this.#unclosedQuotes.add(quote);
     return inside;
   }
 }
 
-const escapes = new Map([
+const ESCAPES = new Map([
   ['n', '\n'],
   ['r', '\r'],
   ['t', '\t'],
@@ -172,5 +172,5 @@ const escapes = new Map([
 ]);
 
 function unescape(text: string): string {
-  return text.replace(/\\([^])/g, (written, char: string) => escapes.get(char) ?? written);
+  return text.replace(/\\([^])/g, (sequence, char: string) => ESCAPES.get(char) ?? sequence);
 }

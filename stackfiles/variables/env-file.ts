@@ -1,5 +1,5 @@
-import { describeUndecodable } from '../../model/variables/values.js';
-import { variable, type Environment } from '../origin.js';
+import { describeUndecodableValue } from '../../model/variables/values.js';
+import { getVariable, type Environment } from '../origin.js';
 
 /** A mistake in an env file. Lines count from 1. */
 export interface EnvFileError {
@@ -53,8 +53,8 @@ export function parseEnvFile(text: string, env: Environment): EnvFile {
     const failure = name === '' ? `no variable name on line "${line}"` : `variable "${name}" contains white space`;
     if (name === '' || /[ \t]/.test(name)) file.errors.push({ line: index + 1, message: failure });
     else {
-      const value = equals === -1 ? variable(env, name) : line.slice(equals + 1);
-      const message = equals === -1 ? describeUndecodable(name, value) : undefined;
+      const value = equals === -1 ? getVariable(env, name) : line.slice(equals + 1);
+      const message = equals === -1 ? describeUndecodableValue(name, value) : undefined;
       if (message !== undefined) file.errors.push({ line: index + 1, name, message, cause: 'encoding' });
       else if (value !== undefined) file.variables.set(name, value);
     }

@@ -1,69 +1,70 @@
 /** Loads the env files, such as `.env`, whose variables stack files may refer to. */
 import { join, relative } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
-import { plural } from '../../lib/format.js';
+import { pluralize } from '../../lib/format.js';
 import { parseDotenv } from './dotenv.js';
-import type { Remark, Variables } from '../origin.js';
+import type { VariableDiagnostic, VariableScope } from '../origin.js';
 import type { StackFile } from '../problems.js';
 
 /** How many line numbers a warning lists. Further lines are only counted. */
-const LINES_NAMED = 5;
+const LINES_LISTED_MAX = 5;
 
 /**
  * Returns `base` with the variables of the files. A variable of `base` takes precedence over the files, and a later
  * file over an earlier one. A mistake in these files stops a stack only if the stack refers to that variable. Returns
  * `base` itself if the files add nothing. Throws FILE_UNREADABLE for a file that cannot be read to its end.
  */
-export function addEnvFiles(base: Variables, files: readonly StackFile[], warnings: Set<string>): Variables {
-  const found = new Map<string, string>();
-  const remarks = new Map<string, Remark>();
+export function addEnvFiles(base: VariableScope, files: readonly StackFile[], warnings: Set<string>): VariableScope {
+  const values = new Map<string, string>();
+  const diagnostics = new Map<string, VariableDiagnostic>();
   for (const { name: path, text } of files) {
-    const { variables, errors, warnings: doubts } = parseDotenv(text, base.env, found);
-    const excess = errors.find(({ cause }) => cause === 'limit');
-    if (excess) throw swarmError('FILE_UNREADABLE', { path, detail: `line ${excess.line}: ${excess.message}` });
+    const { variables, errors, warnings: lineWarnings } = parseDotenv(text, base.env, values);
+    const limitError = errors.find(({ cause }) => cause === 'limit');
+    if (limitError)
+      throw swarmError('FILE_UNREADABLE', { path, detail: `line ${limitError.line}: ${limitError.message}` });
     for (const [name, value] of variables) {
-      found.set(name, value);
-      remarks.delete(name);
+      values.set(name, value);
+      diagnostics.delete(name);
     }
-    for (const { line, name, message } of doubts) {
-      if (variables.has(name)) remarks.set(name, { message: `${path}:${line}: ${message}`, unreadable: false });
+    for (const { line, name, message } of lineWarnings) {
+      if (variables.has(name)) diagnostics.set(name, { message: `${path}:${line}: ${message}`, unreadable: false });
     }
     for (const { line, name, message } of errors) {
       if (name === undefined || variables.has(name)) continue;
-      found.delete(name);
-      remarks.set(name, { message: `${path}:${line}: ${message}`, unreadable: true });
+      values.delete(name);
+      diagnostics.set(name, { message: `${path}:${line}: ${message}`, unreadable: true });
       warnings.add(`${path}:${line}: ${message}: ${name} is left out`);
     }
     const lines = errors.filter(({ name }) => name === undefined).map(({ line }) => line);
-    if (lines.length > 0) warnings.add(`${path}: left out what is not NAME=value: ${linesText(lines)}`);
+    if (lines.length > 0) warnings.add(`${path}: left out what is not NAME=value: ${formatLineNumbers(lines)}`);
   }
-  for (const known of [found, remarks]) {
-    for (const name of known.keys()) if (Object.hasOwn(base.env, name)) known.delete(name);
+  for (const map of [values, diagnostics]) {
+    for (const name of map.keys()) if (Object.hasOwn(base.env, name)) map.delete(name);
   }
-  if (found.size + remarks.size === 0) return base;
+  if (values.size + diagnostics.size === 0) return base;
   return {
-    env: { ...Object.fromEntries(found), ...base.env },
-    remarks: remarks.size === 0 ? base.remarks : new Map([...remarks, ...base.remarks]),
+    env: { ...Object.fromEntries(values), ...base.env },
+    diagnostics: diagnostics.size === 0 ? base.diagnostics : new Map([...diagnostics, ...base.diagnostics]),
   };
 }
 
-function linesText(lines: readonly number[]): string {
-  const named = lines.slice(0, LINES_NAMED).join(', ');
-  const more = lines.length - LINES_NAMED;
-  return `${plural(lines.length, 'line')} ${named}${more > 0 ? ` and ${more} more` : ''}`;
+function formatLineNumbers(lines: readonly number[]): string {
+  const listed = lines.slice(0, LINES_LISTED_MAX).join(', ');
+  const more = lines.length - LINES_LISTED_MAX;
+  return `${pluralize(lines.length, 'line')} ${listed}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
 /** Returns a file's path for messages: a relative path if the file is in the current folder. */
-export function shownPath(path: string): string {
-  const shown = relative('', path);
-  return shown.startsWith('..') ? path : shown;
+export function toDisplayPath(path: string): string {
+  const relativePath = relative('', path);
+  return relativePath.startsWith('..') ? path : relativePath;
 }
 
 /**
  * Returns an error message if the path is a URL, which only `docker compose` could fetch. Returns undefined for other
  * paths, and if such a file exists in `folder`.
  */
-export function remoteFile(
+export function findRemoteFileProblem(
   path: string,
   folder: string,
   { fileExists }: { fileExists: (path: string) => boolean },

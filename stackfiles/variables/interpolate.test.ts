@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { interpolate as interpolateWith, type Interpolation } from './interpolate.js';
-import { variable, type Environment } from '../origin.js';
+import { interpolate as interpolateWith, type InterpolationResult } from './interpolate.js';
+import { getVariable, type Environment } from '../origin.js';
 
 const env = { SET: 'value', EMPTY: '', OTHER: 'other', UNDEFINED: undefined };
 
-const interpolate = (text: string, values: Environment): Interpolation =>
-  interpolateWith(text, (name) => variable(values, name));
+const interpolate = (text: string, values: Environment): InterpolationResult =>
+  interpolateWith(text, (name) => getVariable(values, name));
 
 const values: [template: string, expected: string][] = [
   ['no variables', 'no variables'],

@@ -3,8 +3,8 @@
  * stores for the stack take precedence. An imported env file is one whose variables were copied into the cluster.
  */
 import { join, resolve } from 'node:path';
-import { DEFAULT_ENV_FILE, variableName } from '../../model/variables/names.js';
-import { variable, type Environment } from '../origin.js';
+import { DEFAULT_ENV_FILE, formatVariableName } from '../../model/variables/names.js';
+import { getVariable, type Environment } from '../origin.js';
 import type { Project } from '../project.js';
 import { findDerivations, parseDotenv } from './dotenv.js';
 import { parseEnvFile } from './env-file.js';
@@ -30,7 +30,7 @@ const LOGIN_VARIABLE =
   /^(USER|USERNAME|LOGNAME|NAME|HOST|HOSTNAME|HOME|PWD|OLDPWD|PATH|SHELL|SHLVL|TERM|LANG|LANGUAGE|LC_\w+|TMPDIR|MAIL|EDITOR|PAGER|DISPLAY|CI)$/;
 
 /** The fields of `LoadInput` that this file needs. */
-interface Input {
+interface LocalValueInput {
   env: Environment;
   settings?: Environment;
   envFiles?: readonly string[];
@@ -46,59 +46,68 @@ const listServiceEnvFiles = ({ source }: Project): string[] => [
 export function listDerivedVariables(project: Project): { name: string; sources: string[] }[] {
   const { stored, usedVariables } = project.source;
   const names = listServiceEnvFiles(project).flatMap((file) =>
-    [...stored.of(file).keys()].map((key) => variableName(file, key)),
+    [...stored.getPlaceholders(file).keys()].map((key) => formatVariableName(file, key)),
   );
   return [...new Set([...usedVariables, ...names])]
     .map((name) => ({ name, sources: stored.get(name)?.derived_from ?? [] }))
     .filter(({ sources }) => sources.length > 0);
 }
 
-export function findLocalValues(input: Input, project: Project): LocalValue[] {
+export function findLocalValues(input: LocalValueInput, project: Project): LocalValue[] {
   const { stored, folder, usedVariables } = project.source;
   if (stored.isEmpty) return [];
   const { settings = {} } = input;
   const env = { ...input.env, ...settings };
-  const isSet = (name: string): boolean => variable(settings, name) !== undefined;
+  const isSet = (name: string): boolean => getVariable(settings, name) !== undefined;
   // The stack's name and this machine's home folder take precedence over stored values.
   const isUsed = (key: string): boolean => usedVariables.has(key) && key !== 'COMPOSE_PROJECT_NAME' && key !== 'HOME';
   const derived = listDerivedVariables(project).filter(({ name }) => !isSet(name));
-  const names = new Set([...stored.of(DEFAULT_ENV_FILE).keys(), ...derived.flatMap(({ sources }) => sources)]);
-  const ofShell = [...names].flatMap((name): LocalValue[] => {
-    const value = variable(env, name);
+  const names = new Set([
+    ...stored.getPlaceholders(DEFAULT_ENV_FILE).keys(),
+    ...derived.flatMap(({ sources }) => sources),
+  ]);
+  const fromShell = [...names].flatMap((name): LocalValue[] => {
+    const value = getVariable(env, name);
     if (value === undefined) return [];
     const local = { name, readings: [value], isUsed: isUsed(name) && stored.get(name) !== undefined && !isSet(name) };
     if (LOGIN_VARIABLE.test(name) && !isSet(name)) return local.isUsed ? [{ ...local, origin: 'login' }] : [];
-    const dependents = derived.filter(({ sources }) => sources.includes(name)).map((one) => one.name);
+    const dependents = derived.filter(({ sources }) => sources.includes(name)).map((item) => item.name);
     return local.isUsed || dependents.length > 0 ? [{ ...local, origin: 'shell', dependents }] : [];
   });
-  const read = (path: string, storedAs: string, counts: (key: string) => boolean): LocalValue[] => {
-    const file = stored.fileAt(path);
-    const isImported = stored.replaces(path) && file === storedAs;
-    if (!isImported && stored.of(storedAs).size === 0) return [];
+  const readLocalFile = (path: string, storedAs: string, isRelevant: (key: string) => boolean): LocalValue[] => {
+    const file = stored.toProjectFile(path);
+    const isImported = stored.isImported(path) && file === storedAs;
+    if (!isImported && stored.getPlaceholders(storedAs).size === 0) return [];
     const text = readIfPresent(input, path);
     const derivations = findDerivations(text, new Map(Object.entries(env).map(([name, value = '']) => [name, value])));
     const listShellSources = (key: string): string[] =>
       (derivations.get(key)?.sources ?? [key]).filter(
-        (one) => variable(env, one) !== undefined && !LOGIN_VARIABLE.test(one),
+        (item) => getVariable(env, item) !== undefined && !LOGIN_VARIABLE.test(item),
       );
     return readEnvFileValues(text, env).flatMap(({ key, ...readings }): LocalValue[] => {
-      const name = variableName(storedAs, key);
-      if (!counts(key) || isSet(name) || !(isImported || stored.get(name))) return [];
+      const name = formatVariableName(storedAs, key);
+      if (!isRelevant(key) || isSet(name) || !(isImported || stored.get(name))) return [];
       if (isImported && readings.ofShell && stored.get(name))
         return [{ name, readings: readings.ofShell, origin: 'derived', file, sources: listShellSources(key) }];
       return readings.ofFile ? [{ name, readings: readings.ofFile, origin: 'file', file, isImported }] : [];
     });
   };
-  const ofInterpolation = (input.envFiles ?? [join(folder, DEFAULT_ENV_FILE)]).flatMap((path) =>
-    read(resolve(folder, path), DEFAULT_ENV_FILE, (key) => isUsed(key) && variable(env, key) === undefined),
+  const fromInterpolationFiles = (input.envFiles ?? [join(folder, DEFAULT_ENV_FILE)]).flatMap((path) =>
+    readLocalFile(resolve(folder, path), DEFAULT_ENV_FILE, (key) => isUsed(key) && getVariable(env, key) === undefined),
   );
-  const ofServices = listServiceEnvFiles(project).flatMap((file) => read(resolve(folder, file), file, () => true));
+  const fromServiceFiles = listServiceEnvFiles(project).flatMap((file) =>
+    readLocalFile(resolve(folder, file), file, () => true),
+  );
   // For each name the last value wins, which gives the precedence of Compose.
-  return [...new Map([...ofServices, ...ofInterpolation, ...ofShell].map((one) => [one.name, one])).values()];
+  return [
+    ...new Map(
+      [...fromServiceFiles, ...fromInterpolationFiles, ...fromShell].map((item) => [item.name, item]),
+    ).values(),
+  ];
 }
 
 /** A deploy does not need an imported file, so it may be unreadable. */
-function readIfPresent({ readFile, fileExists }: Input, path: string): string {
+function readIfPresent({ readFile, fileExists }: LocalValueInput, path: string): string {
   try {
     return fileExists?.(path) ? readFile(path) : '';
   } catch {
@@ -117,15 +126,18 @@ function readEnvFileValues(text: string, env: Environment): { key: string; ofShe
     for (const { name } of warnings) variables.delete(name);
     return variables;
   };
-  const [alone, withShell] = [parse({}), parse(Object.fromEntries(entries.filter(([name]) => !login.has(name))))];
+  const [withoutShell, withShell] = [
+    parse({}),
+    parse(Object.fromEntries(entries.filter(([name]) => !login.has(name)))),
+  ];
   const raw = parseEnvFile(text, {}).variables;
-  return [...new Set([...alone.keys(), ...withShell.keys()])].map((key) => {
-    const [own, changed] = [alone.get(key), withShell.get(key)];
-    const orRaw = (value: string): string[] => [...new Set([value, raw.get(key) ?? value])];
+  return [...new Set([...withoutShell.keys(), ...withShell.keys()])].map((key) => {
+    const [fileValue, shellValue] = [withoutShell.get(key), withShell.get(key)];
+    const withRawValue = (value: string): string[] => [...new Set([value, raw.get(key) ?? value])];
     return {
       key,
-      ...(own !== undefined && { ofFile: orRaw(own) }),
-      ...(changed !== undefined && changed !== own && { ofShell: orRaw(changed) }),
+      ...(fileValue !== undefined && { ofFile: withRawValue(fileValue) }),
+      ...(shellValue !== undefined && shellValue !== fileValue && { ofShell: withRawValue(shellValue) }),
     };
   });
 }

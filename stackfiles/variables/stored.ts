@@ -5,41 +5,41 @@
  */
 import { relative, resolve } from 'node:path';
 import { splitVariableName } from '../../model/variables/names.js';
-import { fillPlaceholders, placeholderOf, placeholdersIn } from '../../model/variables/placeholders.js';
+import { fillPlaceholders, formatPlaceholder, listPlaceholderNames } from '../../model/variables/placeholders.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
-import type { Problems } from '../problems.js';
-import { withValues, type StackNode } from '../yaml/parse.js';
+import type { ProblemCollector } from '../problems.js';
+import { mapChildren, type StackNode } from '../yaml/parse.js';
 
 /** The path to a value in a stack file. Numbers are list indexes. */
-export type Keys = readonly (string | number)[];
+export type KeyPath = readonly (string | number)[];
 
 export const NO_VARIABLES: VariableList = { variables: [], imported_files: [], removed_names: [] };
 
-const COMMANDS: readonly unknown[] = ['command', 'entrypoint', 'x-pre-deploy'];
+const COMMAND_KEYS: readonly unknown[] = ['command', 'entrypoint', 'x-pre-deploy'];
 
 /** An empty value has no placeholder, so that `${NAME:-default}` sees that it is empty. */
-export const textOfVariable = ({ name, shape }: StoredVariable): string =>
-  shape === 'empty' ? '' : placeholderOf(name);
+export const getPlaceholderText = ({ name, shape }: StoredVariable): string =>
+  shape === 'empty' ? '' : formatPlaceholder(name);
 
 /** Whether nodes fill in the placeholders in the value at this path. */
-function isFilledByNodes([section, , key, inner, place]: Keys, text: string): boolean {
+function isFilledByNodes([section, , key, childKey, index]: KeyPath, text: string): boolean {
   if (section !== 'services') return false;
-  if (key === 'environment') return typeof inner === 'string' || /^[^$=]+=/.test(text);
+  if (key === 'environment') return typeof childKey === 'string' || /^[^$=]+=/.test(text);
   // The first item of a health check's `test` (CMD, CMD-SHELL) says how the test runs.
-  return COMMANDS.includes(key) || (key === 'healthcheck' && inner === 'test' && place !== 0);
+  return COMMAND_KEYS.includes(key) || (key === 'healthcheck' && childKey === 'test' && index !== 0);
 }
 
 export class StoredVariables {
   /** The names of the sealed variables that the files use where only a plain variable is allowed. */
   readonly misplaced = new Set<string>();
   readonly #byName: ReadonlyMap<string, StoredVariable>;
-  readonly #imported: readonly string[];
+  readonly #importedFiles: readonly string[];
   readonly #folder: string;
 
   constructor({ variables, imported_files }: VariableList, projectFolder: string) {
     this.#byName = new Map(variables.map((variable) => [variable.name, variable]));
-    this.#imported = imported_files;
+    this.#importedFiles = imported_files;
     this.#folder = projectFolder;
   }
 
@@ -54,35 +54,35 @@ export class StoredVariables {
       [...this.#byName.values()].flatMap(({ name, is_plain, value }) => (is_plain ? [[name, value]] : [])),
     );
   }
-  namedBy(text: string): StoredVariable[] {
-    return placeholdersIn(text).flatMap((name) => this.get(name) ?? []);
+  listReferenced(text: string): StoredVariable[] {
+    return listPlaceholderNames(text).flatMap((name) => this.get(name) ?? []);
   }
 
   /** Returns an env file's path relative to the project, which is the same in all checkouts. */
-  fileAt(path: string): string {
+  toProjectFile(path: string): string {
     return relative(this.#folder, resolve(this.#folder, path));
   }
   /**
    * Whether the env file has been imported. Such a file is not read, since a developer's own copy has settings that
    * must not reach the cluster.
    */
-  replaces(path: string): boolean {
-    return this.#imported.includes(this.fileAt(path));
+  isImported(path: string): boolean {
+    return this.#importedFiles.includes(this.toProjectFile(path));
   }
   /** Returns the placeholders of an env file's stored variables, by their keys. */
-  of(file: string): Map<string, string> {
+  getPlaceholders(file: string): Map<string, string> {
     return new Map(
       [...this.#byName.values()].flatMap((variable) => {
-        const { file: own, key } = splitVariableName(variable.name);
-        return own === file ? [[key, textOfVariable(variable)] as const] : [];
+        const { file: variableFile, key } = splitVariableName(variable.name);
+        return variableFile === file ? [[key, getPlaceholderText(variable)] as const] : [];
       }),
     );
   }
 
-  withPlainValues(text: string, isWanted: (variable: StoredVariable) => boolean = () => true): string {
+  withPlainValues(text: string, shouldInline: (variable: StoredVariable) => boolean = () => true): string {
     return fillPlaceholders(text, (name) => {
       const variable = this.get(name);
-      return variable?.is_plain && isWanted(variable) ? variable.value : undefined;
+      return variable?.is_plain && shouldInline(variable) ? variable.value : undefined;
     });
   }
 
@@ -90,7 +90,7 @@ export class StoredVariables {
    * Inlines the plain values that the value at this path needs now. Where nodes fill in values, plain variables stay
    * placeholders too, so that they can change without the files.
    */
-  textAt(keys: Keys, text: string): string {
+  inlineAt(keys: KeyPath, text: string): string {
     if (!isFilledByNodes(keys, text)) return this.withPlainValues(text);
     const isSplitIntoWords = keys.length === 3;
     return this.withPlainValues(text, ({ shape }) => isSplitIntoWords && shape === 'words');
@@ -100,9 +100,9 @@ export class StoredVariables {
    * Inlines all plain values, for a setting that nodes do not fill in. Reports a problem if the text has a sealed
    * variable.
    */
-  literal(text: string, { at, path }: Pick<StackNode, 'at' | 'path'>, problems: Problems): string {
+  resolveLiteral(text: string, { at, path }: Pick<StackNode, 'at' | 'path'>, problems: ProblemCollector): string {
     const filled = this.withPlainValues(text);
-    for (const { name } of this.namedBy(filled)) {
+    for (const { name } of this.listReferenced(filled)) {
       this.misplaced.add(name);
       problems.add(
         'VARIABLE',
@@ -116,15 +116,23 @@ export class StoredVariables {
   /**
    * Reports each value of the tree that has a sealed variable where nodes do not fill it in, and marks it as refused.
    */
-  checked<Node extends StackNode>(node: Node, options: { problems: Problems; toBuild: boolean }, keys?: Keys): Node;
-  checked(node: StackNode, options: { problems: Problems; toBuild: boolean }, keys: Keys = []): StackNode {
+  checkSealedUses<Node extends StackNode>(
+    node: Node,
+    options: { problems: ProblemCollector; toBuild: boolean },
+    keys?: KeyPath,
+  ): Node;
+  checkSealedUses(
+    node: StackNode,
+    options: { problems: ProblemCollector; toBuild: boolean },
+    keys: KeyPath = [],
+  ): StackNode {
     const [section = '', , key] = keys;
     const hasNoEffect = /^x-(?!backup$)/.test(String(section)) || (key === 'build' && !options.toBuild);
     if (this.isEmpty || hasNoEffect || key === 'content') return node;
     if (node.kind !== 'scalar')
-      return withValues(node, (child, inner) => this.checked(child, options, [...keys, inner]));
+      return mapChildren(node, (child, childKey) => this.checkSealedUses(child, options, [...keys, childKey]));
     const text = String(node.value);
-    if (this.namedBy(text).length === 0 || isFilledByNodes(keys, text)) return node;
-    return { ...node, value: this.literal(text, node, options.problems), refused: true };
+    if (this.listReferenced(text).length === 0 || isFilledByNodes(keys, text)) return node;
+    return { ...node, value: this.resolveLiteral(text, node, options.problems), refused: true };
   }
 }

@@ -4,11 +4,11 @@
  * can change without the files.
  */
 import type { EnvironmentRecipe } from '../../proto/gen/swarm/v1/EnvironmentRecipe.js';
-import { variable } from '../origin.js';
-import { entry, type ReadContext } from '../schema/read.js';
+import { getVariable } from '../origin.js';
+import { findChild, type ReadContext } from '../schema/read.js';
 import type { ScalarNode, StackNode } from '../yaml/parse.js';
 import type { EnvFileUse } from './env-file.js';
-import { interpolate, variablesIn } from './interpolate.js';
+import { interpolate, listTemplateVariables } from './interpolate.js';
 
 /** A setting that would have had another value if a missing variable or env file had been there. */
 export interface VariableGap {
@@ -29,35 +29,37 @@ export interface VariableUses {
   recipes: Map<string, EnvironmentRecipe>;
 }
 
-type Context = Pick<ReadContext, 'stored' | 'envFiles'>;
+type UsesContext = Pick<ReadContext, 'stored' | 'envFiles'>;
 
 /** These keys may be written as lists of NAME=value. */
-const PAIRS: readonly unknown[] = ['environment', 'labels', 'annotations', 'sysctls'];
+const PAIR_LIST_KEYS: readonly unknown[] = ['environment', 'labels', 'annotations', 'sysctls'];
 
-function* scalarsOf(node: StackNode, keys: string[]): Generator<[keys: string[], node: ScalarNode]> {
+function* walkScalars(node: StackNode, keys: string[]): Generator<[keys: string[], node: ScalarNode]> {
   if (node.kind === 'scalar') yield [keys, node];
-  else if (node.kind === 'map') for (const [key, { value }] of node.entries) yield* scalarsOf(value, [...keys, key]);
+  else if (node.kind === 'map') for (const [key, { value }] of node.entries) yield* walkScalars(value, [...keys, key]);
   else
     for (const item of node.items) {
       const pair =
-        item.kind === 'scalar' && PAIRS.includes(keys.at(-1)) && /^([^=]*)(?:=(.*))?$/s.exec(String(item.value));
+        item.kind === 'scalar' &&
+        PAIR_LIST_KEYS.includes(keys.at(-1)) &&
+        /^([^=]*)(?:=(.*))?$/s.exec(String(item.value));
       if (pair) yield [[...keys, pair[1] ?? ''], { ...item, value: pair[2] ?? null }];
-      else for (const [, scalar] of scalarsOf(item, keys)) yield [keys, scalar];
+      else for (const [, scalar] of walkScalars(item, keys)) yield [keys, scalar];
     }
 }
 
-export function variableUsesOf(tree: StackNode | undefined, context: Context): VariableUses {
+export function collectVariableUses(tree: StackNode | undefined, context: UsesContext): VariableUses {
   const uses: VariableUses = { gaps: [], recipes: new Map() };
-  for (const [keys, { value, template: written, origin }] of tree ? scalarsOf(tree, []) : []) {
+  for (const [keys, { value, template: explicitTemplate, origin }] of tree ? walkScalars(tree, []) : []) {
     const isInherited = value === null && keys.length === 4 && keys[2] === 'environment';
-    const template = written ?? (isInherited ? `\${${keys[3]}}` : undefined);
+    const template = explicitTemplate ?? (isInherited ? `\${${keys[3]}}` : undefined);
     if (template === undefined) continue;
     const absent = new Set<string>();
-    const result = interpolate(template, (name) => variable(origin.env, name) ?? void absent.add(name));
+    const result = interpolate(template, (name) => getVariable(origin.env, name) ?? void absent.add(name));
     for (const source of absent)
       uses.gaps.push({ kind: 'unset' in result && result.unset.includes(source) ? 'unset' : 'default', source, keys });
   }
-  const services = entry(tree, 'services');
+  const services = findChild(tree, 'services');
   for (const [name, { value: service }] of services?.kind === 'map' ? services.entries : []) {
     const files = context.envFiles.get(service) ?? [];
     const keys = ['services', name, 'environment'];
@@ -65,19 +67,19 @@ export function variableUsesOf(tree: StackNode | undefined, context: Context): V
       if (gap) uses.gaps.push({ kind: gap, source: file, keys });
       for (const [key, source] of unset) uses.gaps.push({ kind: 'unset', source, keys: [...keys, key] });
     }
-    const recipe = context.stored.isEmpty ? undefined : recipeOf(entry(service, 'environment'), files, context);
+    const recipe = context.stored.isEmpty ? undefined : buildRecipe(findChild(service, 'environment'), files, context);
     if (recipe) uses.recipes.set(name, recipe);
   }
   return uses;
 }
 
 /** Returns undefined if no stored variable could change the environment. */
-function recipeOf(
+function buildRecipe(
   environment: StackNode | undefined,
   files: readonly EnvFileUse[],
-  context: Context,
+  context: UsesContext,
 ): EnvironmentRecipe | undefined {
-  const entries = [...(environment ? scalarsOf(environment, ['environment']) : [])].flatMap(([[, key], node]) =>
+  const entries = [...(environment ? walkScalars(environment, ['environment']) : [])].flatMap(([[, key], node]) =>
     key === undefined ? [] : { key, node },
   );
   const inherited = entries
@@ -86,13 +88,15 @@ function recipeOf(
     .sort();
   const templates = entries
     .filter(({ node }) => node.value !== null)
-    .map(({ key, node }) => [key, templateOf(key, node)] as const);
+    .map(({ key, node }) => [key, getValueTemplate(key, node)] as const);
   if (files.length + inherited.length === 0 && templates.every(([, template]) => template === '')) return undefined;
-  const local = entries.flatMap(({ node: { template = '', origin } }) =>
-    settableIn(template).filter((name) => !context.stored.get(name) && variable(origin.env, name) !== undefined),
+  const localNames = entries.flatMap(({ node: { template = '', origin } }) =>
+    listSettableVariables(template).filter(
+      (name) => !context.stored.get(name) && getVariable(origin.env, name) !== undefined,
+    ),
   );
   return {
-    local_variables: [...new Set(local)].sort(),
+    local_variables: [...new Set(localNames)].sort(),
     templates: Object.fromEntries(templates),
     inherited,
     env_files: files.map(({ file }) => file),
@@ -100,14 +104,14 @@ function recipeOf(
   };
 }
 
-const settableIn = (template: string): string[] =>
-  variablesIn(template).filter((name) => name !== 'COMPOSE_PROJECT_NAME');
+const listSettableVariables = (template: string): string[] =>
+  listTemplateVariables(template).filter((name) => name !== 'COMPOSE_PROJECT_NAME');
 
 /**
  * Returns the template of an environment variable's value. Returns "" if the value has no variable, or if its name has
  * one.
  */
-function templateOf(key: string, { template = '', path }: ScalarNode): string {
+function getValueTemplate(key: string, { template = '', path }: ScalarNode): string {
   const prefix = /\[\d+\]$/.test(path) ? `${key}=` : '';
-  return template.startsWith(prefix) && settableIn(template).length > 0 ? template.slice(prefix.length) : '';
+  return template.startsWith(prefix) && listSettableVariables(template).length > 0 ? template.slice(prefix.length) : '';
 }

@@ -2,15 +2,15 @@
 import { Composer, isAlias, isCollection, isPair, isScalar, LineCounter } from 'yaml';
 import type { Alias, CST, Document, Node, Tags, YAMLError } from 'yaml';
 import { limits } from '../../lib/limits.js';
-import type { Position, Problems, StackFile } from '../problems.js';
-import { unusualSpace } from '../visible.js';
-import { Excess, tokensOf } from './tokens.js';
+import type { SourcePosition, ProblemCollector, StackFile } from '../problems.js';
+import { findUnusualSpace } from '../visible.js';
+import { YamlLimitError, tokenizeYaml } from './tokens.js';
 
 export interface YamlFile {
   text: string;
   /** The contents of the documents, which "---" separates. */
   contents: readonly unknown[];
-  at: (offset: number) => Position;
+  getPosition: (offset: number) => SourcePosition;
   /** The node that each alias stands for. An alias is missing if there is no such anchor before it. */
   anchored: ReadonlyMap<Alias, Node>;
 }
@@ -26,41 +26,43 @@ const customTags: Tags = mergeTags.flatMap((name) => [
 ]);
 
 /** Returns undefined if the file is not valid YAML, and adds the reasons to `problems`. */
-export function readYaml({ name, text }: StackFile, problems: Problems): YamlFile | undefined {
+export function readYaml({ name, text }: StackFile, problems: ProblemCollector): YamlFile | undefined {
   const lines = new LineCounter();
-  const at = (offset: number): Position => {
+  const getPosition = (offset: number): SourcePosition => {
     const { line, col } = lines.linePos(offset);
     return { file: name, line: Math.max(line, 1), column: Math.max(col, 1) };
   };
   let tokens: CST.Token[];
   try {
-    tokens = tokensOf(text, lines);
+    tokens = tokenizeYaml(text, lines);
   } catch (error) {
-    if (!(error instanceof Excess)) throw error;
-    return problems.add('LIMIT', at(error.offset), error.message);
+    if (!(error instanceof YamlLimitError)) throw error;
+    return problems.add('LIMIT', getPosition(error.offset), error.message);
   }
-  const deep = tooDeep(tokens);
+  const deep = findTooDeepToken(tokens);
   // The next steps are recursive, so a deeply nested file would exhaust the call stack.
-  if (deep) return problems.add('LIMIT', at(deep.offset), `nested deeper than ${limits.stack_file_depth_max}`);
+  if (deep) return problems.add('LIMIT', getPosition(deep.offset), `nested deeper than ${limits.stack_file_depth_max}`);
 
   // Duplicate keys are detected later, in parse.ts. The library would compare each key with all others, which is
   // slower.
   const composer = new Composer({ customTags, prettyErrors: false, uniqueKeys: false });
   const documents = [...composer.compose(tokens, true, text.length)] as Document.Parsed[];
-  const found = documents.flatMap(({ errors, warnings }) => [...errors, ...warnings]);
+  const yamlErrors = documents.flatMap(({ errors, warnings }) => [...errors, ...warnings]);
   // Tabs as indentation, or a copied Markdown fence, cause all the other errors. So only that cause is reported.
-  const cause = found.find(({ code, pos }) => code === 'TAB_AS_INDENT' || isFence(lineAt(text, pos[0]).line));
-  for (const error of cause ? [cause] : found) {
-    const { offset, message } = explain(error, text);
-    problems.add('YAML', at(offset), message);
+  const rootCause = yamlErrors.find(
+    ({ code, pos }) => code === 'TAB_AS_INDENT' || isFence(getLineAt(text, pos[0]).line),
+  );
+  for (const error of rootCause ? [rootCause] : yamlErrors) {
+    const { offset, message } = explainSyntaxError(error, text);
+    problems.add('YAML', getPosition(offset), message);
   }
-  if (found.length > 0) return undefined;
+  if (yamlErrors.length > 0) return undefined;
   const contents = documents.map((document) => document.contents);
-  return { text, contents, at, anchored: resolveAliases(contents) };
+  return { text, contents, getPosition, anchored: resolveAliases(contents) };
 }
 
 /** Returns the first value that is nested too deeply. */
-function tooDeep(tokens: readonly CST.Token[]): CST.Token | undefined {
+function findTooDeepToken(tokens: readonly CST.Token[]): CST.Token | undefined {
   const find = (token: CST.Token | null | undefined, depth: number): CST.Token | undefined => {
     if (!token || depth > limits.stack_file_depth_max) return token ?? undefined;
     if (token.type === 'document') return find(token.value, depth);
@@ -100,7 +102,7 @@ function resolveAliases(contents: readonly unknown[]): Map<Alias, Node> {
   return anchored;
 }
 
-function lineAt(text: string, offset: number): { start: number; line: string } {
+function getLineAt(text: string, offset: number): { start: number; line: string } {
   const start = offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1;
   const end = text.indexOf('\n', offset);
   return { start, line: text.slice(start, end === -1 ? undefined : end) };
@@ -109,12 +111,12 @@ function lineAt(text: string, offset: number): { start: number; line: string } {
 const isFence = (line: string): boolean => /^[ \t]*```/.test(line);
 
 /** The library often reports a consequence of the mistake. If the line shows the cause, reports that instead. */
-function explain({ pos: [offset], message }: YAMLError, text: string): { offset: number; message: string } {
-  const { start, line } = lineAt(text, offset);
+function explainSyntaxError({ pos: [offset], message }: YAMLError, text: string): { offset: number; message: string } {
+  const { start, line } = getLineAt(text, offset);
   if (isFence(line)) {
     return { offset: start, message: '"```" marks code in Markdown, and is no part of the file: remove such lines' };
   }
-  const space = unusualSpace(line);
+  const space = findUnusualSpace(line);
   if (space) {
     return {
       offset: start + space.index,
@@ -125,8 +127,8 @@ function explain({ pos: [offset], message }: YAMLError, text: string): { offset:
   if (before !== undefined && key !== undefined) {
     return { offset: start + before.length, message: `a space is required between "${key}:" and its value` };
   }
-  const [, ahead = '', mark] = /^([ \t]*(?:- +)*(?:[\w.-]+: +)?)([@`]|\*(?=\S*[ \t]+[^\s#]))/.exec(line) ?? [];
-  if (mark !== undefined)
-    return { offset: start + ahead.length, message: `a value that begins with "${mark}" needs quotes` };
+  const [, prefix = '', indicator] = /^([ \t]*(?:- +)*(?:[\w.-]+: +)?)([@`]|\*(?=\S*[ \t]+[^\s#]))/.exec(line) ?? [];
+  if (indicator !== undefined)
+    return { offset: start + prefix.length, message: `a value that begins with "${indicator}" needs quotes` };
   return { offset, message: message.split('\n')[0] ?? message };
 }

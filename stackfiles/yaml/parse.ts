@@ -5,21 +5,21 @@
 import { isAlias, isMap, isScalar, isSeq, Scalar as YamlScalar } from 'yaml';
 import type { Alias, Pair, YAMLMap } from 'yaml';
 import { limits } from '../../lib/limits.js';
-import type { Origin } from '../origin.js';
-import { plainScalar, type ScalarValue } from './plain-scalar.js';
-import type { Position, ProblemCode, Problems, StackFile } from '../problems.js';
+import type { FileOrigin } from '../origin.js';
+import { parsePlainScalar, type ScalarValue } from './plain-scalar.js';
+import type { SourcePosition, ProblemCode, ProblemCollector, StackFile } from '../problems.js';
 import { mergeTags, readYaml, type MergeTag, type YamlFile } from './file.js';
 import { TOO_MANY_VALUES } from './tokens.js';
 
-interface Place {
-  at: Position;
+interface NodeBase {
+  at: SourcePosition;
   /** The path for messages, such as "services.web.ports[0]". */
   path: string;
-  origin: Origin;
+  origin: FileOrigin;
   /** How the value changes that of an earlier file: `!reset` removes it, `!override` replaces it. */
   tag?: MergeTag;
 }
-export interface ScalarNode extends Place {
+export interface ScalarNode extends NodeBase {
   kind: 'scalar';
   value: ScalarValue;
   /** The value was interpolated, so it is a string even if it looks like a number or a boolean. */
@@ -32,18 +32,18 @@ export interface ScalarNode extends Place {
    */
   refused?: true;
   /** The positions of the `$` signs in a string, in order. */
-  dollars: Position[];
+  dollars: SourcePosition[];
 }
-export interface ListNode extends Place {
+export interface ListNode extends NodeBase {
   kind: 'list';
   items: StackNode[];
 }
 export interface MapEntry {
   key: string;
-  keyAt: Position;
+  keyAt: SourcePosition;
   value: StackNode;
 }
-export interface MapNode extends Place {
+export interface MapNode extends NodeBase {
   kind: 'map';
   entries: Map<string, MapEntry>;
   /** The mapping defines a YAML anchor. This is not set on an alias of it. */
@@ -55,28 +55,28 @@ export type StackNode = ScalarNode | ListNode | MapNode;
  * Returns the top-level mapping of each non-empty document. If the file cannot be read, adds the reasons to `problems`
  * and returns an empty list.
  */
-export function parseStackFile(file: StackFile, origin: Origin, problems: Problems): MapNode[] {
+export function parseStackFile(file: StackFile, origin: FileOrigin, problems: ProblemCollector): MapNode[] {
   const yaml = readYaml(file, problems);
   if (!yaml) return [];
   try {
     const builder = new TreeBuilder(yaml, origin, problems);
-    const roots = yaml.contents.map((document) => builder.build(document, '', yaml.at(0), 0));
-    const filled = roots.length > 1 ? roots.filter((root) => !isEmpty(root)) : roots;
-    const [wrong] = filled.length === 0 ? roots : filled.filter(({ kind }) => kind !== 'map');
-    if (wrong) problems.add('TYPE', wrong.at, 'a stack file must be a mapping with the key "services"');
-    return wrong ? [] : filled.filter((root) => root.kind === 'map');
+    const roots = yaml.contents.map((document) => builder.build(document, '', yaml.getPosition(0), 0));
+    const nonEmpty = roots.length > 1 ? roots.filter((root) => !isEmpty(root)) : roots;
+    const [invalidRoot] = nonEmpty.length === 0 ? roots : nonEmpty.filter(({ kind }) => kind !== 'map');
+    if (invalidRoot) problems.add('TYPE', invalidRoot.at, 'a stack file must be a mapping with the key "services"');
+    return invalidRoot ? [] : nonEmpty.filter((root) => root.kind === 'map');
   } catch (error) {
-    if (!(error instanceof Unreadable)) throw error;
+    if (!(error instanceof TreeBuildError)) throw error;
     problems.add(error.code, error.at, error.message);
     return [];
   }
 }
 
 /** Stops the construction of a tree that is too large, or that cannot be completed. */
-class Unreadable extends Error {
+class TreeBuildError extends Error {
   readonly code: ProblemCode;
-  readonly at: Position;
-  constructor(code: ProblemCode, at: Position, message: string) {
+  readonly at: SourcePosition;
+  constructor(code: ProblemCode, at: SourcePosition, message: string) {
     super(message);
     this.code = code;
     this.at = at;
@@ -85,90 +85,91 @@ class Unreadable extends Error {
 
 class TreeBuilder {
   readonly #file: YamlFile;
-  readonly #at: (offset: number) => Position;
-  readonly #origin: Origin;
-  readonly #problems: Problems;
-  #nodes = 0;
+  readonly #getPosition: (offset: number) => SourcePosition;
+  readonly #origin: FileOrigin;
+  readonly #problems: ProblemCollector;
+  #nodeCount = 0;
 
-  constructor(file: YamlFile, origin: Origin, problems: Problems) {
+  constructor(file: YamlFile, origin: FileOrigin, problems: ProblemCollector) {
     this.#file = file;
-    this.#at = file.at;
+    this.#getPosition = file.getPosition;
     this.#origin = origin;
     this.#problems = problems;
   }
 
-  build(node: unknown, path: string, fallback: Position, depth: number): StackNode {
-    const at = this.#place(node) ?? fallback;
-    if (++this.#nodes > limits.stack_file_nodes_max) {
-      throw new Unreadable('LIMIT', at, TOO_MANY_VALUES);
+  build(node: unknown, path: string, fallback: SourcePosition, depth: number): StackNode {
+    const at = this.#findPosition(node) ?? fallback;
+    if (++this.#nodeCount > limits.stack_file_nodes_max) {
+      throw new TreeBuildError('LIMIT', at, TOO_MANY_VALUES);
     }
     if (depth > limits.stack_file_depth_max) {
-      throw new Unreadable(
+      throw new TreeBuildError(
         'LIMIT',
         at,
         `nested deeper than ${limits.stack_file_depth_max}: does an alias contain itself?`,
       );
     }
     if (isAlias(node)) {
-      return this.build(this.#anchored(node, at), path, at, depth + 1);
+      return this.build(this.#resolveAlias(node, at), path, at, depth + 1);
     }
-    const place = { at, path, origin: this.#origin, ...mergeTagOf(node) };
-    if (isMap(node)) return { kind: 'map', ...place, entries: this.#entries(node, path, depth) };
+    const base = { at, path, origin: this.#origin, ...getMergeTag(node) };
+    if (isMap(node)) return { kind: 'map', ...base, entries: this.#buildEntries(node, path, depth) };
     if (isSeq(node)) {
       const items = node.items.map((item, index) => this.build(item, `${path}[${index}]`, at, depth + 1));
-      return { kind: 'list', ...place, items };
+      return { kind: 'list', ...base, items };
     }
-    return this.#scalar(node, place);
+    return this.#buildScalar(node, base);
   }
 
-  #anchored(alias: Alias, at: Position): unknown {
+  #resolveAlias(alias: Alias, at: SourcePosition): unknown {
     const node = this.#file.anchored.get(alias);
-    if (!node) throw new Unreadable('YAML', at, `there is no anchor "${alias.source}" before this alias`);
+    if (!node) throw new TreeBuildError('YAML', at, `there is no anchor "${alias.source}" before this alias`);
     return node;
   }
 
-  #scalar(node: unknown, place: Place): ScalarNode {
-    const { at } = place;
-    if (!isScalar(node)) return { kind: 'scalar', ...place, value: null, dollars: [] };
-    const untagged = node.type === YamlScalar.PLAIN && (node.tag === undefined || place.tag !== undefined);
-    const value = untagged ? plainScalar(node.source ?? '') : (node.value ?? null);
+  #buildScalar(node: unknown, base: NodeBase): ScalarNode {
+    const { at } = base;
+    if (!isScalar(node)) return { kind: 'scalar', ...base, value: null, dollars: [] };
+    const untagged = node.type === YamlScalar.PLAIN && (node.tag === undefined || base.tag !== undefined);
+    const value = untagged ? parsePlainScalar(node.source ?? '') : (node.value ?? null);
     if (!isScalarValue(value))
-      throw new Unreadable('TYPE', at, `a value of type ${node.tag} has no place in a stack file`);
+      throw new TreeBuildError('TYPE', at, `a value of type ${node.tag} has no place in a stack file`);
     return {
       kind: 'scalar',
-      ...place,
-      at: value === null ? at : (this.#place(node) ?? at),
+      ...base,
+      at: value === null ? at : (this.#findPosition(node) ?? at),
       value,
-      dollars: this.#dollars(node),
+      dollars: this.#findDollarSigns(node),
     };
   }
 
-  #dollars(node: YamlScalar): Position[] {
+  #findDollarSigns(node: YamlScalar): SourcePosition[] {
     const [start, end] = node.range ?? [0, 0];
     const source = this.#file.text.slice(start, end);
-    const found: Position[] = [];
-    for (let at = source.indexOf('$'); at !== -1; at = source.indexOf('$', at + 1)) found.push(this.#at(start + at));
-    return found;
+    const positions: SourcePosition[] = [];
+    for (let index = source.indexOf('$'); index !== -1; index = source.indexOf('$', index + 1))
+      positions.push(this.#getPosition(start + index));
+    return positions;
   }
 
   /**
    * The mapping's own keys take precedence over merged ones. If several mappings are merged, the first one takes
    * precedence (YAML 1.1, type/merge).
    */
-  #entries(map: YAMLMap, path: string, depth: number): Map<string, MapEntry> {
-    const own = new Map<string, MapEntry>();
+  #buildEntries(map: YAMLMap, path: string, depth: number): Map<string, MapEntry> {
+    const entries = new Map<string, MapEntry>();
     const merged: MapEntry[] = [];
     let merges = 0;
     for (const pair of map.items) {
-      const key = this.#key(pair);
-      const keyAt = this.#place(pair.key) ?? this.#place(map) ?? this.#at(0);
+      const key = this.#readKey(pair);
+      const keyAt = this.#findPosition(pair.key) ?? this.#findPosition(map) ?? this.#getPosition(0);
       const isMerge = key === '<<' && isScalar(pair.key) && pair.key.type === YamlScalar.PLAIN;
-      if (key !== undefined && (isMerge ? merges++ > 0 : own.has(key))) {
+      if (key !== undefined && (isMerge ? merges++ > 0 : entries.has(key))) {
         const hint = isMerge ? ': write "<<: [*a, *b]" to merge several mappings' : ': keys must be unique';
         this.#problems.add('DUPLICATE_KEY', keyAt, `this key is already in the mapping${hint}`);
       }
       if (isMerge) {
-        for (const entry of this.#merged(pair.value, path, keyAt, depth)) merged.push(entry);
+        for (const entry of this.#buildMergedEntries(pair.value, path, keyAt, depth)) merged.push(entry);
         continue;
       }
       if (key === undefined || key === '__proto__') {
@@ -177,13 +178,13 @@ class TreeBuilder {
       }
       const value = this.build(pair.value, path === '' ? key : `${path}.${key}`, keyAt, depth + 1);
       if (value.kind === 'map' && isMap(pair.value) && pair.value.anchor) value.isAnchored = true;
-      own.set(key, { key, keyAt, value: isEmpty(value) ? { ...value, at: keyAt } : value });
+      entries.set(key, { key, keyAt, value: isEmpty(value) ? { ...value, at: keyAt } : value });
     }
-    for (const entry of merged) if (!own.has(entry.key)) own.set(entry.key, entry);
-    return own;
+    for (const entry of merged) if (!entries.has(entry.key)) entries.set(entry.key, entry);
+    return entries;
   }
 
-  #merged(value: unknown, path: string, keyAt: Position, depth: number): MapEntry[] {
+  #buildMergedEntries(value: unknown, path: string, keyAt: SourcePosition, depth: number): MapEntry[] {
     const node = this.build(value, path, keyAt, depth + 1);
     const sources = node.kind === 'list' ? node.items : [node];
     return sources.flatMap((source) => {
@@ -208,21 +209,21 @@ class TreeBuilder {
     return [...source.entries.values()].map((entry) => ({ ...entry, value: move(entry.value) }));
   }
 
-  #key({ key }: Pair): string | undefined {
+  #readKey({ key }: Pair): string | undefined {
     const node = isAlias(key) ? this.#file.anchored.get(key) : key;
     if (!isScalar(node)) return undefined;
     return node.type === YamlScalar.PLAIN ? node.source : String(node.value);
   }
 
-  #place(node: unknown): Position | undefined {
+  #findPosition(node: unknown): SourcePosition | undefined {
     const range = isMap(node) || isSeq(node) || isScalar(node) || isAlias(node) ? node.range : undefined;
-    return range ? this.#at(range[0]) : undefined;
+    return range ? this.#getPosition(range[0]) : undefined;
   }
 }
 
-function mergeTagOf(node: unknown): { tag?: MergeTag } {
-  const written = isMap(node) || isSeq(node) || isScalar(node) ? node.tag : undefined;
-  const tag = mergeTags.find((name) => written === `!${name}`);
+function getMergeTag(node: unknown): { tag?: MergeTag } {
+  const tagText = isMap(node) || isSeq(node) || isScalar(node) ? node.tag : undefined;
+  const tag = mergeTags.find((name) => tagText === `!${name}`);
   return tag ? { tag } : {};
 }
 
@@ -230,7 +231,7 @@ function mergeTagOf(node: unknown): { tag?: MergeTag } {
  * Replaces each value in the node by the result of `change`, or removes it if that is undefined. Returns the node
  * itself if nothing changes, as in most trees: copying every node would double the time for thousands of keys.
  */
-export function withValues(
+export function mapChildren(
   node: MapNode | ListNode,
   change: (value: StackNode, key: string | number) => StackNode | undefined,
 ): MapNode | ListNode {
@@ -259,8 +260,8 @@ function isScalarValue(value: unknown): value is ScalarValue {
 }
 
 /** Converts the tree to plain values, for extension fields. */
-export function plainValue(node: StackNode): unknown {
+export function toPlainValue(node: StackNode): unknown {
   if (node.kind === 'scalar') return node.value;
-  if (node.kind === 'list') return node.items.map(plainValue);
-  return Object.fromEntries([...node.entries.values()].map(({ key, value }) => [key, plainValue(value)]));
+  if (node.kind === 'list') return node.items.map(toPlainValue);
+  return Object.fromEntries([...node.entries.values()].map(({ key, value }) => [key, toPlainValue(value)]));
 }

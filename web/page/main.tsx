@@ -2,17 +2,17 @@
 import './style/tokens.css';
 import './style/base.css';
 import { render } from 'preact';
-import { followLinks } from './address.js';
-import { follow } from './link/calls.js';
-import { applyChange } from './link/cluster.js';
-import { start } from './link/connection.js';
+import { interceptLinks } from './router.js';
+import { followCall } from './link/calls.js';
+import { applySummaryUpdate } from './link/cluster.js';
+import { startConnection } from './link/connection.js';
 import { startTicking } from './link/time.js';
 import { App } from './shell/app.js';
 import { applyTheme } from './style/theme.js';
 
 applyTheme();
-start();
+startConnection();
 startTicking();
-follow('picture', () => ({}), { onItem: applyChange, onEnd: () => undefined });
-followLinks();
+followCall('picture', () => ({}), { onItem: applySummaryUpdate, onEnd: () => undefined });
+interceptLinks();
 render(<App />, document.body);

@@ -1,8 +1,8 @@
 /** The data of the Access view, which lists who may use the web UI. */
-import type { Call, Nothing, Role } from './messages.js';
+import type { CallSignature, EmptyRequest, Role } from './messages.js';
 
 /** A user who is signed in, or who has an unused sign-in link or a client certificate. */
-export interface Holder {
+export interface AccessEntry {
   id: string;
   name: string;
   role: Role;
@@ -21,8 +21,8 @@ export interface Holder {
   isOwn: boolean;
 }
 
-export interface Access {
-  holders: Holder[];
+export interface AccessOverview {
+  holders: AccessEntry[];
   /** Why the sign-ins that the managers store could not be listed. Null if they are included. */
   teamFailure: string | null;
   /** The URLs at which the managers serve the web UI, such as "https://10.0.0.1:2443". */
@@ -32,5 +32,5 @@ export interface Access {
 }
 
 export interface AccessCalls {
-  access: Call<Nothing, Access>;
+  access: CallSignature<EmptyRequest, AccessOverview>;
 }

@@ -2,13 +2,13 @@
  * The changes that the web UI can make to the cluster. An action takes two calls: the server first returns a plan for
  * the user to review, and runs the action only on the second call.
  */
-import type { Difference } from '../../model/words/differences.js';
-import type { Effect } from '../../stackfiles/plan/effects.js';
-import type { ChannelKind } from './alerts.js';
-import type { Call } from './messages.js';
+import type { SettingDifference } from '../../model/words/differences.js';
+import type { PlannedTaskEffect } from '../../stackfiles/plan/effects.js';
+import type { AlertReceiverKind } from './alerts.js';
+import type { CallSignature } from './messages.js';
 
 /** Services, stacks, nodes, volumes and channels are given by name. */
-export type Action =
+export type WebUiAction =
   | { kind: 'scale'; service: string; replicas: number }
   | { kind: 'set-image'; service: string; image: string }
   | { kind: 'restart'; service: string }
@@ -47,17 +47,17 @@ export type Action =
   | { kind: 'silence'; target: string; duration: string; comment: string }
   | { kind: 'end-silence'; target: string }
   /** Without `receiver`, the kind of channel is detected from the URL. No response contains any part of the URL. */
-  | { kind: 'add-channel'; url: string; name: string; receiver?: ChannelKind | undefined }
+  | { kind: 'add-channel'; url: string; name: string; receiver?: AlertReceiverKind | undefined }
   | { kind: 'test-channel'; channel: string }
   | { kind: 'remove-channel'; channel: string }
   | { kind: 'end-sign-in'; id: string };
 
-export type ActionOf<Kind extends Action['kind']> = Extract<Action, { kind: Kind }>;
+export type ActionByKind<Kind extends WebUiAction['kind']> = Extract<WebUiAction, { kind: Kind }>;
 
-export interface Plan {
+export interface ActionPlan {
   /** The equivalent `swarm` command. "" if there is none. */
   command: string;
-  changes: Change[];
+  changes: PlannedChange[];
   /** Sentences about the action as a whole. */
   notes: string[];
   warnings: string[];
@@ -67,19 +67,19 @@ export interface Plan {
   basis: string;
 }
 
-export interface Change {
+export interface PlannedChange {
   verb: 'create' | 'update' | 'remove';
   /** The kind of object, such as "service", "secret" or "node". */
   kind: string;
   name: string;
   /** The reason for the change, or a short remark. May be "". */
   why: string;
-  differences: Difference[];
+  differences: SettingDifference[];
   /** Which tasks start, stop or move, and which cannot be placed. */
-  effects: Effect[];
+  effects: PlannedTaskEffect[];
 }
 
-export interface Outcome {
+export interface ActionResult {
   /** A sentence that describes the stored change. */
   text: string;
   /** The signing secret of a new webhook. It is never shown again. */
@@ -87,10 +87,10 @@ export interface Outcome {
 }
 
 export interface ActionCalls {
-  'action.plan': Call<Action, Plan>;
+  'action.plan': CallSignature<WebUiAction, ActionPlan>;
   /**
    * Responds when the cluster has stored the change, which the cluster then carries out by itself. Cancelling the call
    * does not stop the action.
    */
-  'action.run': Call<{ action: Action; basis: string }, Outcome>;
+  'action.run': CallSignature<{ action: WebUiAction; basis: string }, ActionResult>;
 }

@@ -1,14 +1,14 @@
 /** Alert channels and alert rules. Current problems and silences are part of the cluster summary in picture.ts. */
 import type { DescribedRule } from '../../model/health/catalog.js';
 import type { AlertChannelSpec } from '../../proto/gen/swarm/v1/AlertChannelSpec.js';
-import type { Call, Nothing } from './messages.js';
+import type { CallSignature, EmptyRequest } from './messages.js';
 
-export type ChannelKind = AlertChannelSpec['kind'];
+export type AlertReceiverKind = AlertChannelSpec['kind'];
 
 /** Contains no part of the channel's URL, whatever the user's role. */
 export interface AlertChannelSummary {
   name: string;
-  kind: ChannelKind;
+  kind: AlertReceiverKind;
   /** `stopped`: the channel gets no messages until a test succeeds. */
   state: 'ok' | 'failing' | 'stopped';
   deliveredAt: string;
@@ -27,6 +27,6 @@ export interface AlertRules {
 }
 
 export interface AlertCalls {
-  'alerts.channels': Call<Nothing, AlertChannelSummary[]>;
-  'alerts.rules': Call<Nothing, AlertRules>;
+  'alerts.channels': CallSignature<EmptyRequest, AlertChannelSummary[]>;
+  'alerts.rules': CallSignature<EmptyRequest, AlertRules>;
 }

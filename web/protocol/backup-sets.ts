@@ -1,7 +1,7 @@
 /** The data about backup sets. A backup set is a backup of a whole stack at one moment. */
 import type { BackupSet, StackOperation } from '../../proto/types.js';
-import type { Call } from './messages.js';
-import type { Operation } from './volumes.js';
+import type { CallSignature } from './messages.js';
+import type { DataOperationSummary } from './volumes.js';
 
 /** A stack with a top-level `x-backup`. A time or a schedule is "" if there is none. */
 export interface ProtectedStack {
@@ -16,7 +16,7 @@ export interface ProtectedStack {
   problemCount: number;
 }
 
-export interface SetOperation extends Operation {
+export interface BackupSetOperation extends DataOperationSummary {
   kind: StackOperation['kind'];
   /** The stack that the operation works on. For a copy or a restore test, it differs from `source`. */
   stack: string;
@@ -25,14 +25,14 @@ export interface SetOperation extends Operation {
   isCancellable: boolean;
 }
 
-export interface SetsStatus {
+export interface BackupSetsStatus {
   stacks: ProtectedStack[];
-  underWay: SetOperation[];
+  underWay: BackupSetOperation[];
   /** The newest first. */
-  history: SetOperation[];
+  history: BackupSetOperation[];
 }
 
-export interface StoredSet extends Pick<
+export interface StoredBackupSet extends Pick<
   BackupSet,
   'id' | 'stack' | 'target' | 'time' | 'revision' | 'release' | 'bytes' | 'suspect'
 > {
@@ -43,11 +43,11 @@ export interface StoredSet extends Pick<
 }
 
 /** "" selects all stacks. */
-type OfStack = { stack: string };
+type StackFilter = { stack: string };
 
 export interface BackupSetCalls {
   /** The operations of a stack include those on its copies. */
-  'sets.status': Call<OfStack, SetsStatus>;
+  'sets.status': CallSignature<StackFilter, BackupSetsStatus>;
   /** Slow, since a node must read the backup target. Returns the newest set first. */
-  'sets.stored': Call<OfStack, { sets: StoredSet[]; errors: string[] }>;
+  'sets.stored': CallSignature<StackFilter, { sets: StoredBackupSet[]; errors: string[] }>;
 }

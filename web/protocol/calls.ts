@@ -9,18 +9,18 @@ import type { BackupSetCalls } from './backup-sets.js';
 import type { DeployCalls } from './deploy.js';
 import type { LogCalls } from './logs.js';
 import type { NetworkCalls } from './networks.js';
-import type { NodeCalls } from './nodes.js';
+import type { NodeViewCalls } from './nodes.js';
 import type { PictureCalls } from './picture.js';
-import type { RouteCalls } from './routes.js';
+import type { RouteViewCalls } from './routes.js';
 import type { ServiceCalls } from './services.js';
 import type { StackCalls } from './stacks.js';
 import type { TaskCalls } from './tasks.js';
 import type { TerminalCalls } from './terminal.js';
-import type { TimelineCalls } from './timeline.js';
+import type { TimelineViewCalls } from './timeline.js';
 import type { VolumeCalls } from './volumes.js';
 
 // prettier-ignore
-export type Calls =
+export type WebUiCalls =
   & AccessCalls
   & ActionCalls
   & AlertCalls
@@ -28,17 +28,17 @@ export type Calls =
   & DeployCalls
   & LogCalls
   & NetworkCalls
-  & NodeCalls
+  & NodeViewCalls
   & PictureCalls
-  & RouteCalls
+  & RouteViewCalls
   & ServiceCalls
   & StackCalls
   & TaskCalls
   & TerminalCalls
-  & TimelineCalls
+  & TimelineViewCalls
   & VolumeCalls;
 
-export type CallName = keyof Calls;
-export type RequestOf<Name extends CallName> = Calls[Name]['request'];
-export type ItemOf<Name extends CallName> = Calls[Name]['item'];
-export type InputOf<Name extends CallName> = Calls[Name]['input'];
+export type WebUiCallName = keyof WebUiCalls;
+export type CallRequest<Name extends WebUiCallName> = WebUiCalls[Name]['request'];
+export type CallItem<Name extends WebUiCallName> = WebUiCalls[Name]['item'];
+export type CallInput<Name extends WebUiCallName> = WebUiCalls[Name]['input'];

@@ -1,10 +1,10 @@
 /** The calls that deploy a stack from files that the browser uploads. The server keeps no files between calls. */
-import type { Line } from '../../stackfiles/deploy/progress-lines.js';
-import type { Plan } from './actions.js';
-import type { Call } from './messages.js';
+import type { DeployProgressLine } from '../../client/stack/progress-lines.js';
+import type { ActionPlan } from './actions.js';
+import type { CallSignature } from './messages.js';
 
 /** Everything that the stack's files can refer to. Nothing is read from the server's disk or environment. */
-export interface Upload {
+export interface StackUpload {
   /** `path` is relative to the folder in which `swarm stack deploy` would run. `data` is the content in base64. */
   files: { path: string; data: string }[];
   /** The paths of the Compose files. Later ones override earlier ones. */
@@ -16,28 +16,28 @@ export interface Upload {
 }
 
 /** A position in an uploaded file. Lines and columns count from 1. */
-export interface Place {
+export interface UploadLocation {
   path: string;
   line: number;
   column: number;
 }
 
-export interface Remark {
+export interface UploadDiagnostic {
   severity: 'error' | 'warning';
   text: string;
-  place?: Place;
+  place?: UploadLocation;
   /** Set if the diagnostic is about a variable that has no value. */
   variable?: string;
 }
 
-export interface Checked {
+export interface UploadCheckResult {
   /** The stack's name. "" if it is missing or invalid, in which case `nameProblem` says why. */
   name: string;
   nameProblem: string;
   /** The number of services. */
   services: number;
   /** Errors first, then warnings. */
-  remarks: Remark[];
+  remarks: UploadDiagnostic[];
   /** The number of diagnostics that were left out of `remarks`. */
   more: number;
   /** The paths of the uploaded files that were read. */
@@ -46,26 +46,26 @@ export interface Checked {
   wanted: { path: string; isRequired: boolean }[];
 }
 
-export interface Deployment {
-  upload: Upload;
+export interface UploadDeployRequest {
+  upload: StackUpload;
   prune: boolean;
   rollbackOnFailure: boolean;
 }
 
-export interface Stored {
+export interface SubmittedDeploy {
   stack: string;
   /** The revision to follow with `stack.progress`. 0 if the cluster created none. */
   revision: number;
 }
 
-export type DeployNews = { line: Line } | { stored: Stored };
+export type DeployRunItem = { line: DeployProgressLine } | { stored: SubmittedDeploy };
 
 export interface DeployCalls {
-  'deploy.check': Call<Upload, Checked>;
-  'deploy.plan': Call<Deployment, Plan>;
+  'deploy.check': CallSignature<StackUpload, UploadCheckResult>;
+  'deploy.plan': CallSignature<UploadDeployRequest, ActionPlan>;
   /**
    * Ends when the cluster has stored all changes of the plan. Cancelling the call does not stop the deploy. `basis` is
    * the hash from the plan that the user has seen.
    */
-  'deploy.run': Call<Deployment & { basis: string }, DeployNews>;
+  'deploy.run': CallSignature<UploadDeployRequest & { basis: string }, DeployRunItem>;
 }

@@ -1,7 +1,7 @@
 /** The data of the log view: the log lines of tasks, interleaved with timeline events. */
 import type { Millis } from '../../lib/clock.js';
-import type { Tone } from '../../model/timeline/sentences.js';
-import type { Call, Nothing } from './messages.js';
+import type { EntryTone } from '../../model/timeline/sentences.js';
+import type { CallSignature, EmptyRequest } from './messages.js';
 
 export interface LogSource {
   kind: 'service' | 'stack' | 'task';
@@ -28,18 +28,18 @@ export const isSearch = ({ of, pattern }: LogQuery): boolean => pattern !== '' |
  * Identifies an entry. It begins with a UTC time with nine fractional digits, and positions sort as text. An entry has
  * the same position on every read, so readers use positions to resume and to drop duplicates.
  */
-export type Position = string;
+export type LogEntryPosition = string;
 
-export const POSITION = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z/;
+export const POSITION_PATTERN = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z/;
 
-export const timeOf = (position: Position): string => position.slice(0, 30);
+export const getPositionTime = (position: LogEntryPosition): string => position.slice(0, 30);
 
-export const byPosition = (a: { at: Position }, b: { at: Position }): number =>
+export const compareByPosition = (a: { at: LogEntryPosition }, b: { at: LogEntryPosition }): number =>
   a.at < b.at ? -1 : a.at > b.at ? 1 : 0;
 
 export interface LogLine {
   is: 'stdout' | 'stderr' | 'request';
-  at: Position;
+  at: LogEntryPosition;
   /** The task's id. */
   task: string;
   text: string;
@@ -50,16 +50,16 @@ export interface LogLine {
 /** A timeline event, or a notice that lines are missing (a gap). */
 export interface LogEvent {
   is: 'event';
-  at: Position;
+  at: LogEntryPosition;
   text: string;
-  tone: Tone | 'gap';
+  tone: EntryTone | 'gap';
   /** For a gap in the stored logs: the time range whose lines are missing. */
-  span?: Span;
+  span?: LogViewTimeRange;
   /** The last lines of a task as the managers have saved them, if the task's own log cannot be read. */
   lastLines?: string[];
 }
 
-export interface Span {
+export interface LogViewTimeRange {
   from: Millis;
   to: Millis;
 }
@@ -76,7 +76,7 @@ export interface LogTask {
   node: string;
 }
 
-export interface LogPart {
+export interface LogChunk {
   /** Sorted by position. */
   entries: LogEntry[];
   /** The tasks that wrote the lines in `entries`. */
@@ -102,26 +102,26 @@ export interface LogSubject {
   command: string;
 }
 
-export type Direction = 'earlier' | 'later';
+export type PageDirection = 'earlier' | 'later';
 
 export interface LogPageRequest {
   query: LogQuery;
-  toward: Direction;
+  toward: PageDirection;
   /** Null: the end of the query's range. An entry at exactly this position belongs to the later page. */
-  from: Position | null;
+  from: LogEntryPosition | null;
 }
 
 /** All entries between the request's `from` and `edge`. */
-export interface LogPage extends LogPart {
+export interface LogPage extends LogChunk {
   subject: LogSubject;
   /** Where the next page begins. Null if there is no further page. */
-  edge: Position | null;
+  edge: LogEntryPosition | null;
 }
 
 export interface LogFollowRequest {
   query: LogQuery;
   /** Null: the beginning of the log. */
-  from: Position | null;
+  from: LogEntryPosition | null;
   /** For each task, the position of the last line that the tab already has. */
   known: Pick<LogLine, 'task' | 'at'>[];
   /** The last `searchedAt` that the tab has received. */
@@ -132,10 +132,10 @@ export interface LogFollowRequest {
  * The number of matches in each of several equal time buckets. If the query has no bounds, the range is from the first
  * match until now.
  */
-export interface LogCounts extends Span {
+export interface LogCounts extends LogViewTimeRange {
   /** Empty if nothing matches. */
   counts: number[];
-  gaps: Span[];
+  gaps: LogViewTimeRange[];
   /** False while the nodes are still counting. */
   isComplete: boolean;
 }
@@ -147,10 +147,10 @@ export interface RemovedService {
 }
 
 export interface LogCalls {
-  logPage: Call<LogPageRequest, LogPage>;
+  logPage: CallSignature<LogPageRequest, LogPage>;
   /** Streams the entries that the tab is missing, and then new entries. Events may be sent more than once. */
-  logFollow: Call<LogFollowRequest, LogPart>;
-  logCounts: Call<LogQuery, LogCounts>;
+  logFollow: CallSignature<LogFollowRequest, LogChunk>;
+  logCounts: CallSignature<LogQuery, LogCounts>;
   /** The removed services whose logs may still be retained, the most recently removed first. */
-  logRemoved: Call<Nothing, RemovedService[]>;
+  logRemoved: CallSignature<EmptyRequest, RemovedService[]>;
 }

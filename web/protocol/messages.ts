@@ -13,13 +13,13 @@ export const TOKEN_PREFIX = 'token.';
  * The types of one call: the tab sends a request, and then the server streams any number of items, while the tab may
  * send inputs.
  */
-export interface Call<Request, Item, Input = never> {
+export interface CallSignature<Request, Item, Input = never> {
   request: Request;
   item: Item;
   input: Input;
 }
 
-export type Nothing = Record<string, never>;
+export type EmptyRequest = Record<string, never>;
 
 /** The tab chooses the `id` of each call. */
 export type TabMessage =
@@ -28,16 +28,16 @@ export type TabMessage =
   | { type: 'cancel'; id: number };
 
 export type ServerMessage =
-  | ({ type: 'hello' } & Hello)
+  | ({ type: 'hello' } & ServerHello)
   /** Sent every HEARTBEAT_MS, since scripts in a browser cannot see WebSocket pings. */
   | { type: 'heartbeat'; time: number }
   | { type: 'item'; id: number; item: unknown }
-  | { type: 'end'; id: number; failure?: Failure };
+  | { type: 'end'; id: number; failure?: WebUiCallFailure };
 
 export const HEARTBEAT_MS = 2_000;
 
 /** The server's first message. `name` and `role` are those of the signed-in user. */
-export interface Hello {
+export interface ServerHello {
   name: string;
   role: Role;
   /** The stacks that a user with the role `deploy` may change. */
@@ -51,7 +51,7 @@ export interface Hello {
   time: number;
 }
 
-export interface Failure {
+export interface WebUiCallFailure {
   /** An error code from lib/errors/. */
   code: string;
   message: string;
@@ -66,6 +66,6 @@ export interface Failure {
  */
 export const SIGN_IN_PATH = '/sign-in';
 
-export interface SignedIn {
+export interface SignInResponse {
   token: string;
 }

@@ -1,6 +1,6 @@
 /** The data of the network views. */
 import type { NetworkMember } from '../../proto/gen/swarm/v1/NetworkMember.js';
-import type { Call, Nothing } from './messages.js';
+import type { CallSignature, EmptyRequest } from './messages.js';
 
 export type NetworkFlag = 'ingress' | 'encrypted' | 'internal' | 'attachable';
 
@@ -21,13 +21,13 @@ export interface NetworkSummary {
 }
 
 /** Counts the addresses of the IPv4 subnet. */
-export interface Addresses {
+export interface AddressCounts {
   used: number;
   total: number;
 }
 
 /** A task, service or other object that holds addresses in a network. */
-export interface Holder {
+export interface NetworkAddressHolder {
   kind: NetworkMember['kind'];
   id: string;
   name: string;
@@ -36,7 +36,7 @@ export interface Holder {
   addresses: string[];
 }
 
-export interface NetworkDetail extends NetworkSummary, Addresses {
+export interface NetworkDetail extends NetworkSummary, AddressCounts {
   createdAt: string;
   gateways: string[];
   /** The VXLAN network identifier. 0 if none is assigned yet. */
@@ -47,12 +47,12 @@ export interface NetworkDetail extends NetworkSummary, Addresses {
    */
   users: { service: string; address: string; aliases: string[] }[];
   /** Everything that holds an address, sorted by address. */
-  holders: Holder[];
+  holders: NetworkAddressHolder[];
 }
 
 export interface NetworkCalls {
-  networks: Call<Nothing, NetworkSummary[]>;
+  networks: CallSignature<EmptyRequest, NetworkSummary[]>;
   /** More expensive for the manager than `networks`, so it is refreshed less often. */
-  'networks.addresses': Call<Nothing, (Addresses & { id: string })[]>;
-  network: Call<{ name: string }, NetworkDetail>;
+  'networks.addresses': CallSignature<EmptyRequest, (AddressCounts & { id: string })[]>;
+  network: CallSignature<{ name: string }, NetworkDetail>;
 }

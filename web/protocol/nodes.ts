@@ -1,19 +1,19 @@
 /** The data about nodes that the cluster summary (picture.ts) does not contain. */
-import type { Call, Nothing } from './messages.js';
+import type { CallSignature, EmptyRequest } from './messages.js';
 
-export interface Fill {
+export interface ResourceFill {
   used: number;
   total: number;
 }
 
 /** The averages of the latest minute in the usage history. A resource is omitted if it was not measured. */
-export interface NodeUse {
+export interface NodeUsageSummary {
   id: string;
   /** In CPUs. */
-  cpu?: Fill;
-  memory?: Fill;
+  cpu?: ResourceFill;
+  memory?: ResourceFill;
   /** The fuller of two disks: the one with the engine's data, and the one with swarmd's state. */
-  disk?: Fill;
+  disk?: ResourceFill;
 }
 
 /** Unknown values are "". */
@@ -35,10 +35,10 @@ export interface NodeDetails {
   /** The requirements that the host does not meet, as `swarm check` reports them there. */
   shortcomings: string[];
   /** Null unless the node's availability is `drain`. */
-  drain: Drain | null;
+  drain: DrainProgress | null;
 }
 
-export interface Drain {
+export interface DrainProgress {
   /** When the tasks that cannot run elsewhere are stopped. "" means immediately. */
   deadline: string;
   /** The tasks that are still on the node. `reason` is "" for a task that is only waiting for its turn. */
@@ -46,7 +46,7 @@ export interface Drain {
 }
 
 /** A local volume that has a copy on the node. */
-export interface NodeVolume {
+export interface NodeVolumeCopy {
   id: string;
   /** `true`: the authoritative copy, which tasks use. The other states are as in `swarm volume ls`. */
   copy: 'true' | 'stale' | 'split' | 'copied';
@@ -54,18 +54,18 @@ export interface NodeVolume {
 }
 
 /** A task's current usage, as its engine reports it. */
-export interface TaskUse {
+export interface TaskUsageSummary {
   id: string;
   /** In CPUs. */
   cpu: number;
   memory: number;
 }
 
-export interface NodeCalls {
+export interface NodeViewCalls {
   /** Covers only the nodes that are up. */
-  'nodes.use': Call<Nothing, NodeUse[]>;
-  'node.details': Call<{ id: string }, NodeDetails>;
+  'nodes.use': CallSignature<EmptyRequest, NodeUsageSummary[]>;
+  'node.details': CallSignature<{ id: string }, NodeDetails>;
   /** Tasks that could not be measured are left out. */
-  'node.tasks.use': Call<{ id: string }, TaskUse[]>;
-  'node.volumes': Call<{ id: string }, NodeVolume[]>;
+  'node.tasks.use': CallSignature<{ id: string }, TaskUsageSummary[]>;
+  'node.volumes': CallSignature<{ id: string }, NodeVolumeCopy[]>;
 }

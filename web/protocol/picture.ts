@@ -3,7 +3,7 @@
  * streams it. Views fetch details with other calls.
  */
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
-import type { Call, Nothing } from './messages.js';
+import type { CallSignature, EmptyRequest } from './messages.js';
 
 export interface NodeSummary {
   id: string;
@@ -53,7 +53,7 @@ export interface TaskSummary {
   nodeId: string;
   /** 0 for a task of a global service. */
   slot: number;
-  phase: Phase;
+  phase: TaskDisplayPhase;
   /** `old`: the task runs an earlier version than its service specifies. */
   version: 'current' | 'old' | 'canary';
   /** The CPUs and the memory that are currently reserved for the task on its node. */
@@ -64,14 +64,14 @@ export interface TaskSummary {
 }
 
 /** `waiting`: for a node, other services, data, or the end of a restart delay. `lost`: the task's node is down. */
-export type Phase = 'waiting' | 'starting' | 'running' | 'unready' | 'stopping' | 'lost' | 'failed' | 'done';
+export type TaskDisplayPhase = 'waiting' | 'starting' | 'running' | 'unready' | 'stopping' | 'lost' | 'failed' | 'done';
 
 export interface TableChange<Row> {
   put: Row[];
   remove: string[];
 }
 
-export interface PictureChange {
+export interface ClusterSummaryUpdate {
   /** If set, this update replaces all nodes, services and tasks that the tab has. */
   isWhole?: true;
   nodes?: TableChange<NodeSummary>;
@@ -81,16 +81,16 @@ export interface PictureChange {
   /** Separate from `health`, since traffic changes with each sample, and nearly every view reads `health`. */
   traffic?: Health['traffic'];
   /** Null means that the summary is current again. */
-  outage?: Outage | null;
+  outage?: SummaryOutage | null;
 }
 
 /** Reports that the server cannot confirm that its copy of the cluster state is current. */
-export interface Outage {
+export interface SummaryOutage {
   /** When the state was last confirmed. Null if it has not been since the server started. */
   since: number | null;
   why: string;
 }
 
 export interface PictureCalls {
-  picture: Call<Nothing, PictureChange>;
+  picture: CallSignature<EmptyRequest, ClusterSummaryUpdate>;
 }

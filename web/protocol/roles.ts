@@ -3,23 +3,23 @@
  * model/access/table.ts.
  */
 import { coversStack } from '../../lib/stack-patterns.js';
-import type { Holder } from '../../proto/rpc/caller.js';
-import type { Action } from './actions.js';
+import type { GrantHolder } from '../../proto/rpc/caller.js';
+import type { WebUiAction } from './actions.js';
 
 /** The stack actions that the role `deploy` may run on its own stacks. All others, such as a restore, need an admin. */
-const OWN_STACK_ACTIONS: readonly Action['kind'][] = [
+const OWN_STACK_ACTIONS: readonly WebUiAction['kind'][] = [
   'roll-back-stack',
   'promote-stack',
   'set-variable',
   'remove-variable',
 ];
 
-export function mayAct(
-  { role, stacks }: Pick<Holder, 'role' | 'stacks'>,
-  action: Action,
-  stackOf: (service: string) => string,
+export function canRunAction(
+  { role, stacks }: Pick<GrantHolder, 'role' | 'stacks'>,
+  action: WebUiAction,
+  getServiceStack: (service: string) => string,
 ): boolean {
   if (role !== 'deploy') return role === 'admin';
   if ('stack' in action) return OWN_STACK_ACTIONS.includes(action.kind) && coversStack(stacks, action.stack);
-  return 'service' in action && coversStack(stacks, stackOf(action.service));
+  return 'service' in action && coversStack(stacks, getServiceStack(action.service));
 }

@@ -1,7 +1,7 @@
 /** The data about the HTTP routes of services, and the proxies that serve them. */
 import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
-import type { Call } from './messages.js';
+import type { CallSignature } from './messages.js';
 
 export interface RouteSummary {
   /** The host and the path, such as "shop.example.com/api". */
@@ -9,9 +9,9 @@ export interface RouteSummary {
   /** The URL at which a browser reaches the route. "" if the host has a wildcard. */
   url: string;
   service: string;
-  target: Tasks | Redirect;
+  target: RouteTaskTarget | RouteRedirectTarget;
   /** Null if the route is served only over plain HTTP. */
-  certificate: Certificate | null;
+  certificate: RouteCertificateSummary | null;
   /** The route's rules, written as options of the short syntax, such as "rate=10/s". */
   rules: string[];
   isInMaintenance: boolean;
@@ -23,17 +23,17 @@ export interface RouteSummary {
   closedOn: string[];
 }
 
-export interface Tasks {
+export interface RouteTaskTarget {
   port: number;
   serving: number;
   wanted: number;
 }
 
-export interface Redirect {
+export interface RouteRedirectTarget {
   redirect: string;
 }
 
-export interface Certificate extends Pick<CertificateReport, 'state' | 'issuer' | 'problem'> {
+export interface RouteCertificateSummary extends Pick<CertificateReport, 'state' | 'issuer' | 'problem'> {
   /** "" if no certificate has been issued yet. */
   expiresAt: string;
   /** The next attempt to obtain a certificate. "" if none is planned. */
@@ -53,13 +53,13 @@ export interface ProxySummary {
   image: string;
 }
 
-export interface Routes {
+export interface RoutesOverview {
   /** Sorted by host and path. */
   routes: RouteSummary[];
   proxies: ProxySummary[];
 }
 
-export interface RouteCalls {
+export interface RouteViewCalls {
   /** Returns the routes of `service`, or of all services if it is "". */
-  routes: Call<{ service: string }, Routes>;
+  routes: CallSignature<{ service: string }, RoutesOverview>;
 }

@@ -1,6 +1,6 @@
 /** The data of a service's view, beyond what the cluster summary (picture.ts) contains. */
-import type { Difference } from '../../model/words/differences.js';
-import type { Call } from './messages.js';
+import type { SettingDifference } from '../../model/words/differences.js';
+import type { CallSignature } from './messages.js';
 
 export interface ServiceDetails {
   createdAt: string;
@@ -12,33 +12,33 @@ export interface ServiceDetails {
   notes: string[];
   /** When the last run of a job began. "" if it has never run. */
   lastRun: string;
-  schedule: Schedule | null;
-  autoUpdate: Schedule | null;
-  autoscale: Autoscale | null;
-  ports: Port[];
-  networks: Reference[];
-  mounts: Mount[];
+  schedule: CronScheduleSummary | null;
+  autoUpdate: CronScheduleSummary | null;
+  autoscale: AutoscaleSummary | null;
+  ports: PortSummary[];
+  networks: LinkableObject[];
+  mounts: MountSummary[];
   secrets: string[];
   configs: string[];
-  dependsOn: Reference[];
+  dependsOn: LinkableObject[];
   /** The settings, under the keys that a stack file uses. */
-  settings: Setting[];
+  settings: ServiceSetting[];
 }
 
-export interface Schedule {
+export interface CronScheduleSummary {
   /** A cron expression, such as "0 3 * * *". */
   times: string;
   next: number | null;
 }
 
-export interface Autoscale {
+export interface AutoscaleSummary {
   min: number;
   max: number;
   cpuPercent: number;
   last: { at: string; from: number; to: number } | null;
 }
 
-export interface Port {
+export interface PortSummary {
   /** Such as "8080" or "127.0.0.1:8080". "" if each task gets its own port number. */
   published: string;
   /** Such as "80" or "53/udp". */
@@ -47,7 +47,7 @@ export interface Port {
   isOnHost: boolean;
 }
 
-export interface Reference {
+export interface LinkableObject {
   name: string;
   /**
    * Whether the web UI has a view to link to. It has none for an engine's local network, or for a service that does not
@@ -57,11 +57,11 @@ export interface Reference {
 }
 
 /** `name` is a volume's name, a path on the node, or a word such as "tmpfs". */
-export interface Mount extends Reference {
+export interface MountSummary extends LinkableObject {
   target: string;
 }
 
-export interface Setting {
+export interface ServiceSetting {
   key: string;
   /** Null if the user's role may not see the value. */
   value: string | null;
@@ -69,7 +69,7 @@ export interface Setting {
   masked?: string;
 }
 
-export interface ServiceTasks {
+export interface ServiceTaskDetails {
   /** A note for each task in the cluster summary, by task id. */
   present: Record<string, TaskNote>;
   /** The images of the tasks that run an earlier version. */
@@ -78,7 +78,7 @@ export interface ServiceTasks {
   ended: EndedTask[];
   /** The number of further terminated tasks that the managers keep. */
   moreEnded: number;
-  progress: Progress | null;
+  progress: ServiceRolloutProgress | null;
 }
 
 export interface TaskNote {
@@ -109,7 +109,7 @@ export interface EndedTask {
 }
 
 /** The progress of an update that is running, paused or recently completed, or of the last run of a job. */
-export interface Progress {
+export interface ServiceRolloutProgress {
   of: 'update' | 'rollback' | 'run';
   /**
    * `holding`: the canaries are up, and wait to be promoted. `failed`: the update or run does not continue by itself.
@@ -125,34 +125,34 @@ export interface Progress {
   /** The time at which the waterfall's bars end. Null while they still grow. */
   until: number | null;
   /** One bar for each task, the oldest first. If there are too many, only the failed and the newest tasks have one. */
-  bars: Bar[];
+  bars: WaterfallBar[];
   moreBars: number;
   /** The average time that a task spent in each stage, including the tasks without a bar. */
-  means: { stage: Stage; span: number }[];
+  means: { stage: TaskStage; span: number }[];
 }
 
 /**
  * `queued`: the container exists, and waits for its turn to start. `starting` lasts until the task is healthy and
  * ready. `unknown`: any of the stages before `running`, if the server did not observe them.
  */
-export type Stage = 'waiting' | 'placed' | 'pulling' | 'queued' | 'starting' | 'unknown' | 'running';
+export type TaskStage = 'waiting' | 'placed' | 'pulling' | 'queued' | 'starting' | 'unknown' | 'running';
 
-export interface Span {
-  stage: Stage;
+export interface StageSpan {
+  stage: TaskStage;
   from: number;
   /** Null while the task is still in this stage. */
   to: number | null;
 }
 
-export interface Bar {
+export interface WaterfallBar {
   id: string;
   label: string;
-  spans: Span[];
+  spans: StageSpan[];
   /** Null if the task has not terminated. */
   end: EndedTask['end'] | null;
 }
 
-export interface Revision {
+export interface ServiceRevisionSummary {
   number: number;
   createdAt: string;
   /** "" if the managers made the change, or the author is unknown. */
@@ -170,12 +170,12 @@ export interface Revision {
   isInForce: boolean;
   image: string;
   /** The differences from the previous revision. Null if that revision is no longer kept. */
-  differences: Difference[] | null;
+  differences: SettingDifference[] | null;
 }
 
 export interface ServiceCalls {
-  'service.details': Call<{ service: string }, ServiceDetails>;
-  'service.tasks': Call<{ service: string }, ServiceTasks>;
+  'service.details': CallSignature<{ service: string }, ServiceDetails>;
+  'service.tasks': CallSignature<{ service: string }, ServiceTaskDetails>;
   /** The newest first. Unlike the other calls, this one needs a quorum of the managers. */
-  'service.revisions': Call<{ service: string }, Revision[]>;
+  'service.revisions': CallSignature<{ service: string }, ServiceRevisionSummary[]>;
 }

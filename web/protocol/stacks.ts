@@ -1,11 +1,11 @@
 /** The data about stacks and their revisions. The status of their services is in the cluster summary (picture.ts). */
-import type { VariableStanding } from '../../model/variables/standing.js';
-import type { Difference } from '../../model/words/differences.js';
+import type { VariableUsage } from '../../model/variables/usage.js';
+import type { SettingDifference } from '../../model/words/differences.js';
 import type { StackRevision } from '../../proto/types.js';
-import type { Call, Nothing } from './messages.js';
+import type { CallSignature, EmptyRequest } from './messages.js';
 
 /** A service of a stack, with its dependencies and the objects that it uses. */
-export interface Member {
+export interface StackMemberSummary {
   name: string;
   waitsFor: { service: string; condition: 'started' | 'healthy' | 'completed' }[];
   /** Network ids. The call `networks` has their names, but needs a quorum of the managers. */
@@ -18,7 +18,7 @@ export interface Member {
   configs: string[];
 }
 
-export interface Revision extends Pick<StackRevision, 'number' | 'name' | 'restores' | 'author'> {
+export interface StackRevisionSummary extends Pick<StackRevision, 'number' | 'name' | 'restores' | 'author'> {
   cause: StackRevision['cause'] | 'removed';
   /** `faulty`: the revision succeeded, but went wrong later. */
   state: StackRevision['state'] | 'faulty';
@@ -30,13 +30,13 @@ export interface Revision extends Pick<StackRevision, 'number' | 'name' | 'resto
   isUnderWay: boolean;
 }
 
-export interface ServiceChange {
+export interface StackServiceChange {
   verb: 'create' | 'update' | 'remove';
   name: string;
 }
 
-export interface Progress {
-  revision: Revision;
+export interface StackDeployProgress {
+  revision: StackRevisionSummary;
   /** The services that the revision changes. Empty once a later revision has changed them again. */
   services: ServiceProgress[];
   /** The number of the revision that rolls this one back after a failure. 0 if there is none. */
@@ -57,20 +57,23 @@ export interface ServiceProgress {
   remarks: string[];
 }
 
-type OfStack = { stack: string };
+type StackRef = { stack: string };
 
 export interface StackCalls {
   /** The last revision of each stack that has one. */
-  'stacks.last': Call<Nothing, (OfStack & Revision)[]>;
+  'stacks.last': CallSignature<EmptyRequest, (StackRef & StackRevisionSummary)[]>;
   /** The services in tiers: each service depends only on services of earlier tiers. */
-  'stack.tiers': Call<OfStack, Member[][]>;
-  'stack.variables': Call<OfStack, VariableStanding[]>;
+  'stack.tiers': CallSignature<StackRef, StackMemberSummary[][]>;
+  'stack.variables': CallSignature<StackRef, VariableUsage[]>;
   /** The newest first. `unavailable` says why the cluster keeps no revisions, if that is the case. */
-  'stack.revisions': Call<OfStack, { revisions: Revision[]; unavailable: string }>;
+  'stack.revisions': CallSignature<StackRef, { revisions: StackRevisionSummary[]; unavailable: string }>;
   /** What each revision up to `last` has changed. A revision is omitted if its predecessor is no longer kept. */
-  'stack.changes': Call<OfStack & { last: number }, { number: number; changes: ServiceChange[] }[]>;
+  'stack.changes': CallSignature<StackRef & { last: number }, { number: number; changes: StackServiceChange[] }[]>;
   /** Compares two revisions. `from` 0 means an empty stack, and `to` null means the current services. */
-  'stack.diff': Call<OfStack & { from: number; to: number | null }, (ServiceChange & { differences: Difference[] })[]>;
+  'stack.diff': CallSignature<
+    StackRef & { from: number; to: number | null },
+    (StackServiceChange & { differences: SettingDifference[] })[]
+  >;
   /** Ends when the revision has ended. */
-  'stack.progress': Call<OfStack & { revision: number }, Progress>;
+  'stack.progress': CallSignature<StackRef & { revision: number }, StackDeployProgress>;
 }

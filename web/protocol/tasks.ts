@@ -1,9 +1,9 @@
 /** The details of one task, which may have terminated. */
-import type { Call } from './messages.js';
+import type { CallSignature } from './messages.js';
 import type { TaskSummary } from './picture.js';
 
 /** 0 means not set. */
-export interface Amounts {
+export interface ResourceAmounts {
   cpus: number;
   memory: number;
 }
@@ -32,14 +32,14 @@ export interface TaskDetails {
   addresses: { network: string; addresses: string[] }[];
   /** The ports that the task publishes on its node, such as "8080:80/tcp". */
   ports: string[];
-  reservations: Amounts;
-  limits: Amounts;
+  reservations: ResourceAmounts;
+  limits: ResourceAmounts;
   /** The other tasks of the same slot that the managers still keep, the newest first. */
   others: { summary: TaskSummary; createdAt: string }[];
 }
 
 /** Explains a task's placement, as `swarm task why` does. */
-export interface Explanation {
+export interface TaskPlacementReport {
   summary: string;
   /**
    * Nodes with the same reasons (`says`) share an entry. The task's own node comes first, then the nodes that could run
@@ -49,6 +49,6 @@ export interface Explanation {
 }
 
 export interface TaskCalls {
-  'task.details': Call<{ id: string }, TaskDetails>;
-  'task.why': Call<{ id: string }, Explanation>;
+  'task.details': CallSignature<{ id: string }, TaskDetails>;
+  'task.why': CallSignature<{ id: string }, TaskPlacementReport>;
 }

@@ -2,9 +2,9 @@
  * The protocol for a shell in a task. Bytes are sent in base64, so a multi-byte character may be split between two
  * messages.
  */
-import type { Call } from './messages.js';
+import type { CallSignature } from './messages.js';
 
-export interface Size {
+export interface ShellSize {
   rows: number;
   columns: number;
 }
@@ -26,9 +26,9 @@ export type TerminalItem =
 export type TerminalInput =
   | { is: 'keys'; data: string }
   | { is: 'confirmation'; bytes: number }
-  | { is: 'size'; size: Size };
+  | { is: 'size'; size: ShellSize };
 
 export interface TerminalCalls {
   /** `task` is a task id. The shell is terminated when the call ends. */
-  terminal: Call<{ task: string; size: Size }, TerminalItem, TerminalInput>;
+  terminal: CallSignature<{ task: string; size: ShellSize }, TerminalItem, TerminalInput>;
 }

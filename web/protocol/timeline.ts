@@ -2,22 +2,22 @@
  * The data of the timeline (the cluster's event history) and of the usage charts. `since` and `until` are written as
  * for `swarm timeline`: times, or durations such as "6h".
  */
-import type { Relation } from '../../model/timeline/before.js';
-import type { Kind } from '../../model/timeline/kinds.js';
-import type { Tone } from '../../model/timeline/sentences.js';
+import type { FailureRelation } from '../../model/timeline/preceding-changes.js';
+import type { TimelineEntryKind } from '../../model/timeline/kinds.js';
+import type { EntryTone } from '../../model/timeline/sentences.js';
 import type { SeriesKind } from '../../model/usage/history.js';
-import type { Difference } from '../../model/words/differences.js';
-import type { Call } from './messages.js';
+import type { SettingDifference } from '../../model/words/differences.js';
+import type { CallSignature } from './messages.js';
 import type { TableChange } from './picture.js';
 
-export type { Kind, Relation };
+export type { TimelineEntryKind as Kind, FailureRelation as Relation };
 
 /** One row of the timeline. Consecutive identical events are merged into one. */
-export interface Happening {
+export interface TimelineEvent {
   /** Ids sort as text, in chronological order. */
   id: string;
-  kind: Kind | 'gap';
-  tone: Tone;
+  kind: TimelineEntryKind | 'gap';
+  tone: EntryTone;
   text: string;
   /** A short addition to the text: what was changed, or how a deploy ended. */
   note: string;
@@ -29,21 +29,21 @@ export interface Happening {
   stack: string;
   node: string;
   volume: string;
-  differences: Difference[];
+  differences: SettingDifference[];
   logLines: string[];
   /** The sub-events of a deploy. */
-  parts: Happening[];
+  parts: TimelineEvent[];
   /** The number of differences or sub-events that were omitted. */
   leftOut: number;
   /** Set if the event begins or ends a lasting condition, such as a node being down. Both events have the same `of`. */
   edge?: { of: string; is: 'begin' | 'end' };
 }
 
-export interface StoryRequest {
+export interface TimelineEventsRequest {
   /** The name of a service, stack or node. "" for the whole cluster. */
   subject: string;
   /** "" selects all kinds. `edits` selects changes, without routine work such as backups. */
-  kind: Kind | 'edits' | '';
+  kind: TimelineEntryKind | 'edits' | '';
   /** "" selects all events of the last day, and only changes before that. */
   since: string;
   /** If "", the call keeps streaming new events. */
@@ -52,7 +52,7 @@ export interface StoryRequest {
   most: number;
 }
 
-export interface StoryChange extends TableChange<Happening> {
+export interface TimelineEventsUpdate extends TableChange<TimelineEvent> {
   /** Whether this update replaces all events that the tab has. */
   isWhole: boolean;
   /** Some events before this time were omitted, since there were too many. Null if none were. */
@@ -62,37 +62,37 @@ export interface StoryChange extends TableChange<Happening> {
 }
 
 /** A change that preceded a failure, and how it is related to the object that failed. */
-export interface Suspect {
-  relation: Relation;
-  change: Happening;
+export interface PrecedingChangeEvent {
+  relation: FailureRelation;
+  change: TimelineEvent;
 }
 
 /** A missing data point is null. */
-export type Values = (number | null)[];
+export type ChartValues = (number | null)[];
 
-export interface Line {
+export interface ChartLine {
   name: string;
-  means: Values;
+  means: ChartValues;
   /** Empty in a chart that compares several lines. */
-  peaks: Values;
+  peaks: ChartValues;
   mean: number;
   peak: number;
 }
 
-export interface Chart {
+export interface UsageChart {
   title: string;
   unit: 'cpus' | 'bytes' | 'bytes/s' | 'requests/s' | 'seconds';
-  lines: Line[];
+  lines: ChartLine[];
   /** The sum of the tasks' limits, or a node's capacity. */
-  limit?: { name: string; values: Values };
+  limit?: { name: string; values: ChartValues };
 }
 
-export interface Charts {
+export interface UsageChartSet {
   /** The start time of the first data point, and the duration of each. */
   start: number;
   step: number;
   /** CPU and memory come first, even without data. The other charts are included only if they have data. */
-  charts: Chart[];
+  charts: UsageChart[];
 }
 
 export interface ChartsRequest {
@@ -104,8 +104,11 @@ export interface ChartsRequest {
   until: string;
 }
 
-export interface TimelineCalls {
-  'timeline.story': Call<StoryRequest, StoryChange>;
-  'timeline.before': Call<Pick<Happening, 'id' | 'time' | 'service' | 'stack' | 'node'>, Suspect[]>;
-  'timeline.charts': Call<ChartsRequest, Charts>;
+export interface TimelineViewCalls {
+  'timeline.story': CallSignature<TimelineEventsRequest, TimelineEventsUpdate>;
+  'timeline.before': CallSignature<
+    Pick<TimelineEvent, 'id' | 'time' | 'service' | 'stack' | 'node'>,
+    PrecedingChangeEvent[]
+  >;
+  'timeline.charts': CallSignature<ChartsRequest, UsageChartSet>;
 }

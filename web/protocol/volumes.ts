@@ -3,13 +3,13 @@
  * tasks use.
  */
 import type { BackupPolicy, VolumeCopy, VolumeOperation } from '../../proto/types.js';
-import type { Call, Nothing } from './messages.js';
+import type { CallSignature, EmptyRequest } from './messages.js';
 
 export interface VolumeSummary {
   /** The volume's name, followed by "@…" if several volumes have that name. Health problems and URLs use this id. */
   id: string;
   /** The node with the true copy. Null if the next task will choose the node. */
-  home: Place | null;
+  home: VolumeNodeLocation | null;
   /** Whether the true copy has disappeared from its node. */
   isMissing: boolean;
   /** Whether the volume has a driver or options, so that every node may reach its data. */
@@ -17,21 +17,21 @@ export interface VolumeSummary {
   isInUse: boolean;
   /** The services that are bound to the true copy, or that have a task using it. */
   services: string[];
-  copies: (Place & { state: VolumeCopy['state']; since: string; setAsideAs: string })[];
+  copies: (VolumeNodeLocation & { state: VolumeCopy['state']; since: string; setAsideAs: string })[];
   /** The operation in progress. */
-  operation: Operation | null;
+  operation: DataOperationSummary | null;
   hasBackups: boolean;
   /** "" if there is no backup. */
   lastBackupAt: string;
 }
 
-export interface Place {
+export interface VolumeNodeLocation {
   /** The node's name, or its id if it was removed. */
   node: string;
   standing: 'up' | 'down' | 'removed';
 }
 
-export interface Operation extends Pick<VolumeOperation, 'id' | 'automatic'> {
+export interface DataOperationSummary extends Pick<VolumeOperation, 'id' | 'automatic'> {
   kind: VolumeOperation['kind'] | 'switchover' | 'failover';
   /** `suspect`: the operation stored a backup that was empty or had shrunk, and so does not count as good. */
   state: VolumeOperation['state'] | 'suspect';
@@ -43,7 +43,7 @@ export interface Operation extends Pick<VolumeOperation, 'id' | 'automatic'> {
 }
 
 /** A time range in which any moment can be restored. */
-export interface Span {
+export interface RestorableTimeRange {
   from: string;
   until: string;
 }
@@ -65,16 +65,16 @@ export interface VolumeDetail extends VolumeSummary {
   /** The schedule of restore tests. Null if there is none. */
   tests: { schedule: string; nextAt: string } | null;
   /** The state of WAL archiving. Null if the backup method has none. `span` is null until there is a base backup. */
-  log: { span: Span | null; receivedUntil: string } | null;
+  log: { span: RestorableTimeRange | null; receivedUntil: string } | null;
   /** Null if the volume has no `x-standby`. */
-  standby: Standby | null;
+  standby: StandbySummary | null;
   /** The operations that have ended, the newest first. */
-  history: Operation[];
+  history: DataOperationSummary[];
 }
 
-export interface Standby {
+export interface StandbySummary {
   /** The standby's node. Null if there is currently no standby. */
-  place: Place | null;
+  place: VolumeNodeLocation | null;
   state: string;
   /** "" if unknown. */
   lag: string;
@@ -82,7 +82,7 @@ export interface Standby {
   switchovers: number;
 }
 
-export interface Backup {
+export interface VolumeBackupSummary {
   id: string;
   time: string;
   kind: string;
@@ -93,8 +93,11 @@ export interface Backup {
 }
 
 export interface VolumeCalls {
-  volumes: Call<Nothing, VolumeSummary[]>;
-  volume: Call<{ name: string }, VolumeDetail>;
+  volumes: CallSignature<EmptyRequest, VolumeSummary[]>;
+  volume: CallSignature<{ name: string }, VolumeDetail>;
   /** Slow, since a node must read the backup repository. Returns the newest backup first. */
-  'volume.backups': Call<{ id: string }, { backups: Backup[]; spans: Span[]; errors: string[] }>;
+  'volume.backups': CallSignature<
+    { id: string },
+    { backups: VolumeBackupSummary[]; spans: RestorableTimeRange[]; errors: string[] }
+  >;
 }

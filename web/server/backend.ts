@@ -4,11 +4,11 @@ import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
-import type { DeployMethod } from '../../stackfiles/deploy/context.js';
-import type { LocalSignIns } from './access/local-sign-ins.js';
+import type { DeployMethod } from '../../client/context.js';
+import type { LocalSignInRegistry } from './access/local-sign-ins.js';
 
 /** The methods of `ClusterApi` that the web UI calls. None of them returns a key or the data of a secret. */
-export type PageMethod =
+export type WebUiMethod =
   | DeployMethod
   | 'getHealth'
   | 'getNetwork'
@@ -38,16 +38,16 @@ export type PageMethod =
   | 'listAlertChannels'
   | `${'set' | 'end'}Silence`;
 
-export interface Backend {
+export interface WebUiBackend {
   /** A manager in this process, or a client of a manager. It must forward the `author` of each call. */
-  cluster: Pick<ClusterApi, PageMethod>;
+  cluster: Pick<ClusterApi, WebUiMethod>;
   /**
    * The Docker API of this host's swarmd, at `dockerSocketOf(controlSocket)`. That API allows everything, so send it
    * only the server's own fixed requests, and never a request that a browser has written.
    */
   docker: Pick<EngineClient, 'addr' | 'get' | 'post' | 'stream' | 'upgrade'>;
   /** Only `swarm ui` has sign-ins of its own. */
-  localSignIns?: Pick<LocalSignIns, 'list' | 'end'>;
+  localSignIns?: Pick<LocalSignInRegistry, 'list' | 'end'>;
   clock: Clock;
   random: Random;
   log: Log;

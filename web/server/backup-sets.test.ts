@@ -6,7 +6,7 @@ import type { RestoreStackRequest } from '../../proto/gen/swarm/v1/RestoreStackR
 import type { StackBackupInput } from '../../proto/gen/swarm/v1/StackBackup.js';
 import { makeBackupTarget } from '../../proto/objects.js';
 import { makeBackupSet, makeStackBackup } from '../../proto/stack-backup-objects.js';
-import type { Action, ActionOf } from '../protocol/actions.js';
+import type { WebUiAction, ActionByKind } from '../protocol/actions.js';
 import type { TestTab } from './testing/tab.js';
 import { apiOf, pageOn } from './testing/twins.js';
 
@@ -17,8 +17,8 @@ const SET = makeBackupSet({
   cluster_id: 'old',
   time: '2026-01-02T03:04:05Z',
 });
-const BACK_UP: Action = { kind: 'back-up-stack', stack: 'shop', accept: false };
-const RESTORE: ActionOf<'restore-stack'> = {
+const BACK_UP: WebUiAction = { kind: 'back-up-stack', stack: 'shop', accept: false };
+const RESTORE: ActionByKind<'restore-stack'> = {
   kind: 'restore-stack',
   stack: 'shop',
   set: { id: 'a1', cluster: 'old', target: 'vault' },
@@ -28,7 +28,7 @@ const RESTORE: ActionOf<'restore-stack'> = {
   dropConstraints: false,
 };
 const SERVICE = { labels: { [STACK_LABEL]: 'shop' }, stack_backup: { target: 'vault', schedule: '0 3 * * *' } };
-const cancelOf = (operation: string): Action => ({ kind: 'cancel-stack-operation', stack: 'shop', operation });
+const cancelOf = (operation: string): WebUiAction => ({ kind: 'cancel-stack-operation', stack: 'shop', operation });
 
 async function shopWith(...records: StackBackupInput[]): Promise<VolumeCluster> {
   const world = await VolumeCluster.start();
@@ -40,7 +40,7 @@ async function shopWith(...records: StackBackupInput[]): Promise<VolumeCluster> 
   return world;
 }
 
-async function act(tab: TestTab, action: Action) {
+async function act(tab: TestTab, action: WebUiAction) {
   const plan = await tab.ask('action.plan', action);
   await tab.ask('action.run', { action, basis: plan.basis });
   return plan;

@@ -3,60 +3,71 @@
  */
 import * as v from 'valibot';
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { naturalOrder } from '../../lib/human.js';
-import { nextTime } from '../../model/service/schedule.js';
-import { stackBackupProblems } from '../../model/stack/backup-health.js';
-import { stackOperationDoing, stackOperationEnding } from '../../model/stack/backup-words.js';
-import { setsToKeep, stackPolicyOf } from '../../model/stack/backup.js';
-import { retentionText } from '../../model/volume/policy.js';
+import { compareNaturally } from '../../lib/human.js';
+import { computeNextScheduledTime } from '../../model/service/schedule.js';
+import { listStackBackupProblems } from '../../model/stack/backup-health.js';
+import { describeStackOperationProgress, describeStackOperationOutcome } from '../../model/stack/operation-text.js';
+import { getSetRetention, findStackBackupPolicy } from '../../model/stack/backup.js';
+import { formatRetention } from '../../model/volume/policy.js';
 import type { Service, StackBackup, StackOperation } from '../../proto/types.js';
-import type { BackupSetCalls, ProtectedStack, SetOperation, SetsStatus } from '../protocol/backup-sets.js';
-import { asUser, type Context } from './context.js';
-import { live, name, query, type Rows } from './row.js';
-import { servicesOf } from './stacks/services.js';
-import { OPERATION_PACE, shareOf, timeOf } from './volumes.js';
+import type { BackupSetCalls, ProtectedStack, BackupSetOperation, BackupSetsStatus } from '../protocol/backup-sets.js';
+import { createUserCall, type WebUiCallContext } from './context.js';
+import { defineLiveQuery, nameSchema, defineQuery, type CallHandlerMap } from './call-handler.js';
+import { listMirroredStackServices } from './stacks/services.js';
+import { OPERATION_INTERVAL, computeProgressFraction, formatOptionalTime } from './volumes.js';
 
-const ofStack = v.object({ stack: v.union([v.literal(''), name]) });
+const stackFilterSchema = v.object({ stack: v.union([v.literal(''), nameSchema]) });
 
-export const backupSetRows: Rows<BackupSetCalls> = {
-  'sets.status': live('view', ofStack, ({ stack }, context) => statusOf(stack, context), OPERATION_PACE),
-  'sets.stored': query('view', ofStack, async (asked, context) => {
+export const backupSetHandlers: CallHandlerMap<BackupSetCalls> = {
+  'sets.status': defineLiveQuery(
+    'view',
+    stackFilterSchema,
+    ({ stack }, context) => fetchBackupSetsStatus(stack, context),
+    OPERATION_INTERVAL,
+  ),
+  'sets.stored': defineQuery('view', stackFilterSchema, async (request, context) => {
     const { cluster, call } = context;
-    const [{ sets, warnings }, own] = await Promise.all([
-      cluster.listBackupSets({ ...asked, target: '' }, asUser(context)),
+    const [{ sets, warnings }, ownCluster] = await Promise.all([
+      cluster.listBackupSets({ ...request, target: '' }, createUserCall(context)),
       cluster.getCluster({}, call),
     ]);
     return {
       sets: sets.toReversed().map(({ id, stack, target, time, revision, release, bytes, suspect, cluster_id }) => ({
         ...{ id, stack, target, time, revision, release, bytes, suspect },
         cluster: cluster_id,
-        isForeign: cluster_id !== own.id,
+        isForeign: cluster_id !== ownCluster.id,
       })),
       errors: warnings,
     };
   }),
 };
 
-async function statusOf(wanted: string, context: Context): Promise<SetsStatus> {
+async function fetchBackupSetsStatus(stackFilter: string, context: WebUiCallContext): Promise<BackupSetsStatus> {
   const { cluster, clock, mirror } = context;
-  const { stacks: records } = await cluster.listStackBackups({}, asUser(context));
-  const isWanted = (...names: string[]): boolean => wanted === '' || names.includes(wanted);
-  const shown = (operations: SetOperation[]): SetOperation[] =>
+  const { stacks: records } = await cluster.listStackBackups({}, createUserCall(context));
+  const matchesFilter = (...names: string[]): boolean => stackFilter === '' || names.includes(stackFilter);
+  const filterAndSort = (operations: BackupSetOperation[]): BackupSetOperation[] =>
     operations
-      .filter(({ stack, source }) => isWanted(stack, source))
+      .filter(({ stack, source }) => matchesFilter(stack, source))
       .sort((a, b) => parseTime(b.requestedAt) - parseTime(a.requestedAt));
   return {
     stacks: records
-      .filter(({ id }) => isWanted(id))
-      .flatMap((record) => protectionOf(record, servicesOf(record.id, mirror.state), clock.now()) ?? [])
-      .sort((a, b) => naturalOrder(a.name, b.name)),
-    underWay: shown(records.flatMap(({ id, operation }) => (operation ? running(id, operation) : []))),
-    history: shown(records.flatMap(({ id, history }) => history.map((operation) => ended(id, operation)))),
+      .filter(({ id }) => matchesFilter(id))
+      .flatMap(
+        (record) => toProtectedStack(record, listMirroredStackServices(record.id, mirror.state), clock.now()) ?? [],
+      )
+      .sort((a, b) => compareNaturally(a.name, b.name)),
+    underWay: filterAndSort(
+      records.flatMap(({ id, operation }) => (operation ? toRunningOperation(id, operation) : [])),
+    ),
+    history: filterAndSort(
+      records.flatMap(({ id, history }) => history.map((operation) => toEndedOperation(id, operation))),
+    ),
   };
 }
 
-function protectionOf(record: StackBackup, services: readonly Service[], now: Millis): ProtectedStack | undefined {
-  const policy = stackPolicyOf(services);
+function toProtectedStack(record: StackBackup, services: readonly Service[], now: Millis): ProtectedStack | undefined {
+  const policy = findStackBackupPolicy(services);
   if (!policy) return undefined;
   const { id, status } = record;
   const isScheduled = policy.schedule !== '' && !services.every(({ stopped }) => stopped);
@@ -65,8 +76,8 @@ function protectionOf(record: StackBackup, services: readonly Service[], now: Mi
     policy: {
       target: policy.target,
       schedule: policy.schedule,
-      nextAt: isScheduled ? timeOf(nextTime(policy.schedule, now)) : '',
-      keep: retentionText(setsToKeep(policy)),
+      nextAt: isScheduled ? formatOptionalTime(computeNextScheduledTime(policy.schedule, now)) : '',
+      keep: formatRetention(getSetRetention(policy)),
       testSchedule: policy.test_schedule,
       excluded: [...new Set(services.flatMap(({ spec }) => spec.stack_backup?.excluded ?? []))],
     },
@@ -77,32 +88,32 @@ function protectionOf(record: StackBackup, services: readonly Service[], now: Mi
     suspectAt: status.suspect?.began_at ?? '',
     testedAt: status.tested_at,
     hasFailedTest: status.test_failure !== '',
-    problemCount: stackBackupProblems(record, services, now).length,
+    problemCount: listStackBackupProblems(record, services, now).length,
   };
 }
 
-const identityOf = (stack: string, { id, kind, automatic, requested_at, set }: StackOperation) => ({
+const getCommonFields = (stack: string, { id, kind, automatic, requested_at, set }: StackOperation) => ({
   ...{ id, kind, automatic, stack },
   source: set.stack || stack,
   requestedAt: requested_at,
 });
 
-const running = (stack: string, operation: StackOperation): SetOperation => ({
-  ...identityOf(stack, operation),
+const toRunningOperation = (stack: string, operation: StackOperation): BackupSetOperation => ({
+  ...getCommonFields(stack, operation),
   state: 'running',
-  text: stackOperationDoing(operation),
-  share: shareOf(operation),
+  text: describeStackOperationProgress(operation),
+  share: computeProgressFraction(operation),
   isCancellable: !operation.cancelled && operation.phase !== 'replacing' && operation.phase !== 'removing',
 });
 
-function ended(stack: string, operation: StackOperation): SetOperation {
-  const identity = identityOf(stack, operation);
+function toEndedOperation(stack: string, operation: StackOperation): BackupSetOperation {
+  const common = getCommonFields(stack, operation);
   const { kind, state, suspect, warnings } = operation;
-  const ending = stackOperationEnding(`stack ${kind === 'test' ? identity.source : stack}`, operation);
+  const resultText = describeStackOperationOutcome(`stack ${kind === 'test' ? common.source : stack}`, operation);
   return {
-    ...identity,
+    ...common,
     state: state === 'succeeded' && suspect ? 'suspect' : state,
-    text: [ending, ...warnings].join('. Warning: '),
+    text: [resultText, ...warnings].join('. Warning: '),
     share: null,
     isCancellable: false,
   };

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Role } from '../protocol/messages.js';
-import { rows } from './calls.js';
+import { callHandlers } from './calls.js';
 import { testFront } from './testing/front.js';
 import { testPage } from './testing/page.js';
 
 /**
  * The least role for each call. It repeats the rows on purpose, so that no role is set or changed in passing. A call for
- * `view` must change nothing, and send nothing that model/access/open-keys.ts would remove.
+ * `view` must change nothing, and send nothing that model/access/visible-keys.ts would remove.
  */
 const ROLES: Readonly<Record<string, Role>> = {
   access: 'admin',
@@ -55,7 +55,7 @@ const ROLES: Readonly<Record<string, Role>> = {
 };
 
 test('calls: each has the role that this test states, and none works without a sign-in', async (t) => {
-  assert.deepEqual(Object.keys(rows).sort(), Object.keys(ROLES).sort(), 'state the role of each call in ROLES');
+  assert.deepEqual(Object.keys(callHandlers).sort(), Object.keys(ROLES).sort(), 'state the role of each call in ROLES');
   const { backend, openTab } = await testPage(t);
   const { visitor, invite } = await testFront(t, backend);
 

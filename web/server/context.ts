@@ -1,23 +1,23 @@
 /** The context that each call handler of the web UI gets. */
-import type { Call } from '../../model/cluster-api.js';
-import type { Holder } from '../../proto/rpc/caller.js';
-import type { Backend } from './backend.js';
-import type { Mirror } from './mirror.js';
-import type { Picture } from './picture/picture.js';
+import type { ClusterCall } from '../../model/cluster-api.js';
+import type { GrantHolder } from '../../proto/rpc/caller.js';
+import type { WebUiBackend } from './backend.js';
+import type { ClusterMirror } from './mirror.js';
+import type { ClusterSummaryPublisher } from './picture/publisher.js';
 
-export interface Context extends Backend {
+export interface WebUiCallContext extends WebUiBackend {
   /** The signed-in user. */
-  user: Holder;
+  user: GrantHolder;
   /** The options for calls to the manager. Its signal is aborted when the tab cancels the call or disconnects. */
-  call: Call;
+  call: ClusterCall;
   /** The server's cached copy of the cluster state, which all tabs share. */
-  mirror: Mirror;
+  mirror: ClusterMirror;
   /** Publishes the cluster summary that every tab keeps. */
-  picture: Picture;
+  picture: ClusterSummaryPublisher;
 }
 
 /** Returns a context whose signal is never aborted, for work that must not be left half done when a tab disconnects. */
-export const lasting = (context: Context): Context => ({
+export const withoutCancellation = (context: WebUiCallContext): WebUiCallContext => ({
   ...context,
   call: { ...context.call, signal: new AbortController().signal },
 });
@@ -26,4 +26,7 @@ export const lasting = (context: Context): Context => ({
  * Returns call options with the user's own role, for responses that only a manager can redact. For example, the error
  * of a backup may quote the address of its target.
  */
-export const asUser = ({ call, user }: Context): Call => ({ ...call, caller: { kind: 'user', holder: user } });
+export const createUserCall = ({ call, user }: WebUiCallContext): ClusterCall => ({
+  ...call,
+  caller: { kind: 'user', holder: user },
+});

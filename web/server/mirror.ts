@@ -5,15 +5,15 @@
 import { Backoff } from '../../lib/backoff.js';
 import { sleep, type Cancel } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { nameSuggestion } from '../../lib/suggestion.js';
-import { nodeName } from '../../model/node/name.js';
+import { suggestName } from '../../lib/suggestion.js';
+import { getNodeName } from '../../model/node/name.js';
 import type { WatchEvent, WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
-import { makeNetwork, storedNode, storedService, storedTask } from '../../proto/objects.js';
+import { makeNetwork, asStoredNode, asStoredService, asStoredTask } from '../../proto/objects.js';
 import type { Network, Node, Service, Task } from '../../proto/types.js';
-import type { Backend } from './backend.js';
+import type { WebUiBackend } from './backend.js';
 import { StageLog } from './services/stage-log.js';
 
-export class TaskTable {
+export class MirrorTaskTable {
   readonly #all = new Map<string, Task>();
   readonly #byService = new Map<string, Map<string, Task>>();
   readonly #byNode = new Map<string, Map<string, Task>>();
@@ -33,19 +33,19 @@ export class TaskTable {
   set(id: string, task: Task): void {
     this.delete(id);
     this.#all.set(id, task);
-    for (const [index, key] of this.#placesOf(task))
+    for (const [index, key] of this.#listIndexKeys(task))
       index.set(key, (index.get(key) ?? new Map<string, Task>()).set(id, task));
   }
   delete(id: string): void {
     const task = this.#all.get(id);
     if (!task) return;
     this.#all.delete(id);
-    for (const [index, key] of this.#placesOf(task)) {
+    for (const [index, key] of this.#listIndexKeys(task)) {
       const tasks = index.get(key);
       if (tasks?.delete(id) && tasks.size === 0) index.delete(key);
     }
   }
-  #placesOf(task: Task) {
+  #listIndexKeys(task: Task) {
     return [
       [this.#byService, task.service_id],
       [this.#byNode, task.node_id],
@@ -53,60 +53,60 @@ export class TaskTable {
   }
 }
 
-export class State {
+export class MirrorState {
   readonly nodes = new Map<string, Node>();
   readonly services = new Map<string, Service>();
   readonly networks = new Map<string, Network>();
-  readonly tasks = new TaskTable();
+  readonly tasks = new MirrorTaskTable();
   readonly stages = new StageLog();
 
   /** Throws NOT_FOUND. */
-  serviceNamed(name: string): Service {
-    return named('service', this.services, name, ({ spec }) => spec.name);
+  requireService(name: string): Service {
+    return requireByName('service', this.services, name, ({ spec }) => spec.name);
   }
   /** Also accepts an id, since two nodes may have the same name. Throws NOT_FOUND. */
-  nodeNamed(name: string): Node {
-    return this.nodes.get(name) ?? named('node', this.nodes, name, nodeName);
+  requireNode(name: string): Node {
+    return this.nodes.get(name) ?? requireByName('node', this.nodes, name, getNodeName);
   }
   /** Returns the id itself if the node is unknown, and so "" for "". */
-  nameOfNode(id: string): string {
+  getNodeName(id: string): string {
     const node = this.nodes.get(id);
-    return node ? nodeName(node) : id;
+    return node ? getNodeName(node) : id;
   }
 
   apply({ action, node, network, service, task }: WatchEvent): void {
-    const change = <T extends { id: string }>(table: Table<T>, object: T): unknown =>
+    const applyTo = <T extends { id: string }>(table: WritableTable<T>, object: T): unknown =>
       action === 'remove' ? table.delete(object.id) : table.set(object.id, object);
-    if (node) change(this.nodes, storedNode(node));
-    if (service) change(this.services, storedService(service));
-    if (network) change(this.networks, makeNetwork(network));
-    if (task) for (const table of [this.tasks, this.stages]) change(table, storedTask(task));
+    if (node) applyTo(this.nodes, asStoredNode(node));
+    if (service) applyTo(this.services, asStoredService(service));
+    if (network) applyTo(this.networks, makeNetwork(network));
+    if (task) for (const table of [this.tasks, this.stages]) applyTo(table, asStoredTask(task));
   }
 }
 
-interface Table<T> {
+interface WritableTable<T> {
   set(id: string, object: T): unknown;
   delete(id: string): unknown;
 }
 
-function named<T>(kind: string, table: ReadonlyMap<string, T>, ref: string, nameOf: (object: T) => string): T {
-  for (const object of table.values()) if (nameOf(object) === ref) return object;
-  throw swarmError('NOT_FOUND', { kind, ref }, { suggestion: nameSuggestion(ref, [...table.values()].map(nameOf)) });
+function requireByName<T>(kind: string, table: ReadonlyMap<string, T>, ref: string, getName: (object: T) => string): T {
+  for (const object of table.values()) if (getName(object) === ref) return object;
+  throw swarmError('NOT_FOUND', { kind, ref }, { suggestion: suggestName(ref, [...table.values()].map(getName)) });
 }
 
 /** Called without an event when the whole state has been replaced. */
-export type Listener = (event?: WatchEvent) => void;
+export type MirrorListener = (event?: WatchEvent) => void;
 
 /** Reads the manager's own copy of the store, so that the web UI has something to show while there is no quorum. */
-const REQUEST = { service_ids: [], nodes: true, kinds: ['node', 'network', 'service', 'task'], own_copy: true };
+const WATCH_REQUEST = { service_ids: [], nodes: true, kinds: ['node', 'network', 'service', 'task'], own_copy: true };
 
-export class Mirror {
+export class ClusterMirror {
   /** Empty until it is loaded. While the watch is broken, the last state is kept. */
-  state = new State();
-  changes = 0;
+  state = new MirrorState();
+  changeCount = 0;
   #isLoaded = false;
   #failure: Error | undefined;
-  readonly #listeners = new Set<Listener>();
+  readonly #listeners = new Set<MirrorListener>();
 
   /** The error that broke the watch, until a new watch has synced. */
   get failure(): Error | undefined {
@@ -117,22 +117,22 @@ export class Mirror {
   }
 
   /** Watches the manager, and reconnects with backoff. Rejects when `signal` is aborted. */
-  async run({ cluster, clock, random }: Backend, signal: AbortSignal): Promise<never> {
+  async run({ cluster, clock, random }: WebUiBackend, signal: AbortSignal): Promise<never> {
     const backoff = new Backoff({ first: 100, most: 2_000, random });
     for (;;) {
-      const next = new State();
+      const next = new MirrorState();
       const write = (input: WatchEventInput): boolean => {
         const event = input as WatchEvent; // managers send complete objects
         next.apply(event);
         if (event.synced) {
           backoff.reset();
           [this.state, this.#isLoaded, this.#failure] = [next, true, undefined];
-          this.#tell();
-        } else if (this.state === next) this.#tell(event);
+          this.#notifyListeners();
+        } else if (this.state === next) this.#notifyListeners(event);
         return true;
       };
       this.#failure = await cluster
-        .watch(REQUEST, { caller: { kind: 'local' }, signal }, { write, onDrain: (listener) => listener() })
+        .watch(WATCH_REQUEST, { caller: { kind: 'local' }, signal }, { write, onDrain: (listener) => listener() })
         .then(
           () => swarmError('WATCH_RENEWED', { why: 'the manager has ended it' }),
           (error: Error) => error,
@@ -141,29 +141,29 @@ export class Mirror {
     }
   }
 
-  onChange(listener: Listener): Cancel {
+  onChange(listener: MirrorListener): Cancel {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
   /** Resolves as soon as `state` has been complete once. Rejects if `signal` is aborted before. */
-  loaded(signal: AbortSignal): Promise<void> {
+  waitUntilLoaded(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#isLoaded) return resolve();
-      const end = (): void => {
+      const settle = (): void => {
         unsubscribe();
-        signal.removeEventListener('abort', end);
+        signal.removeEventListener('abort', settle);
         if (signal.aborted) reject(signal.reason as Error);
         else resolve();
       };
-      const unsubscribe = this.onChange(end);
-      signal.addEventListener('abort', end);
-      if (signal.aborted) end();
+      const unsubscribe = this.onChange(settle);
+      signal.addEventListener('abort', settle);
+      if (signal.aborted) settle();
     });
   }
 
-  #tell(event?: WatchEvent): void {
-    this.changes++;
+  #notifyListeners(event?: WatchEvent): void {
+    this.changeCount++;
     for (const listener of this.#listeners) listener(event);
   }
 }

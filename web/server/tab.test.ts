@@ -7,27 +7,31 @@ import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
 import { HEARTBEAT_MS, type Role } from '../protocol/messages.js';
-import type { Context } from './context.js';
-import { drained, name, nothing, query } from './row.js';
-import { Tab, type AnyRow } from './tab.js';
+import type { WebUiCallContext } from './context.js';
+import { waitForDrain, nameSchema, emptySchema, defineQuery } from './call-handler.js';
+import { TabConnection, type AnyCallHandler } from './tab.js';
 import { socketPair, TestTab } from './testing/tab.js';
 
-async function tabWith(t: TestContext, role: Role, rows: Record<string, AnyRow>) {
+async function tabWith(t: TestContext, role: Role, rows: Record<string, AnyCallHandler>) {
   const { client, server } = await socketPair();
   t.after(() => client.terminate());
   const clock = new SimClock();
-  const context = { user: { name: 'ana', role }, clock, log: silentLog } as unknown as Omit<Context, 'call'>;
+  const context = { user: { name: 'ana', role }, clock, log: silentLog } as unknown as Omit<WebUiCallContext, 'call'>;
   const tab = new TestTab(client);
-  new Tab(server, context, new Map(Object.entries(rows))).start({ host: 'h1', version: 'test', build: 'test' });
+  new TabConnection(server, context, new Map(Object.entries(rows))).start({
+    host: 'h1',
+    version: 'test',
+    build: 'test',
+  });
   return { tab, server, clock };
 }
 
 /** A row whose calls last until they are cancelled. */
 function lasting() {
   const signals: AbortSignal[] = [];
-  const row: AnyRow = {
+  const row: AnyCallHandler = {
     role: 'view',
-    request: nothing,
+    request: emptySchema,
     input: v.string(),
     async serve(_, { call }, channel) {
       signals.push(call.signal);
@@ -43,9 +47,9 @@ function lasting() {
 test('tab: a call needs a row, its role and its shape', async (t) => {
   const served: string[] = [];
   const greet = (role: Role) =>
-    query(
+    defineQuery(
       role,
-      v.object({ name }),
+      v.object({ name: nameSchema }),
       (request, { call }) => (served.push(role), `${call.author} greets ${request.name}`),
     );
   const { tab } = await tabWith(t, 'view', { look: greet('view'), act: greet('admin') });
@@ -59,7 +63,7 @@ test('tab: a call needs a row, its role and its shape', async (t) => {
 });
 
 test('tab: a failure tells whether it is passing', async (t) => {
-  const failing = (error: Error) => query('view', nothing, () => Promise.reject(error));
+  const failing = (error: Error) => defineQuery('view', emptySchema, () => Promise.reject(error));
   const { tab } = await tabWith(t, 'view', {
     away: failing(swarmError('UNREACHABLE', { addr: 'h2', detail: 'no route' })),
     fault: failing(new TypeError('x is undefined')),
@@ -101,14 +105,14 @@ test('tab: a stream waits for a tab that does not read, and loses nothing', asyn
   let onBehind = (_: number): void => undefined;
   const behind = new Promise<number>((resolve) => (onBehind = resolve));
   const COUNT = 400;
-  const flood: AnyRow = {
+  const flood: AnyCallHandler = {
     role: 'view',
-    request: nothing,
+    request: emptySchema,
     async serve(_, __, channel) {
       for (let sent = 1; sent <= COUNT; sent++) {
         if (channel.write('x'.repeat(100_000))) continue;
         onBehind(sent);
-        await drained(channel);
+        await waitForDrain(channel);
       }
     },
   };

@@ -5,19 +5,24 @@
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import type { Cancel } from '../../lib/clock.js';
-import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { allows } from '../../lib/roles.js';
+import { roleIncludes } from '../../lib/roles.js';
 import type { Caller } from '../../proto/rpc/caller.js';
-import { HEARTBEAT_MS, type Failure, type Hello, type ServerMessage } from '../protocol/messages.js';
-import type { Context } from './context.js';
-import { checked, type Row } from './row.js';
+import { HEARTBEAT_MS, type WebUiCallFailure, type ServerHello, type ServerMessage } from '../protocol/messages.js';
+import type { WebUiCallContext } from './context.js';
+import { parseInput, type WebUiCallHandler } from './call-handler.js';
 
-const id = v.pipe(v.number(), v.safeInteger());
-const TAB_MESSAGE = v.variant('type', [
-  v.object({ type: v.literal('call'), id, name: v.pipe(v.string(), v.maxLength(100)), request: v.unknown() }),
-  v.object({ type: v.literal('input'), id, input: v.unknown() }),
-  v.object({ type: v.literal('cancel'), id }),
+const callIdSchema = v.pipe(v.number(), v.safeInteger());
+const TAB_MESSAGE_SCHEMA = v.variant('type', [
+  v.object({
+    type: v.literal('call'),
+    id: callIdSchema,
+    name: v.pipe(v.string(), v.maxLength(100)),
+    request: v.unknown(),
+  }),
+  v.object({ type: v.literal('input'), id: callIdSchema, input: v.unknown() }),
+  v.object({ type: v.literal('cancel'), id: callIdSchema }),
 ]);
 
 /** Backpressure applies while the socket has more than this many unsent bytes. */
@@ -29,135 +34,146 @@ const PINGS_MAX = 30;
 /** The WebSocket close code from RFC 6455, section 7.4.1. */
 const POLICY_VIOLATION = 1008;
 
-export type AnyRow = Row<unknown, unknown, unknown>;
+export type AnyCallHandler = WebUiCallHandler<unknown, unknown, unknown>;
 
-interface Running {
+interface RunningCall {
   stop: AbortController;
-  take?: (input: unknown) => void;
+  onInput?: (input: unknown) => void;
 }
 
-export class Tab {
+export class TabConnection {
   readonly #socket: WebSocket;
-  readonly #context: Omit<Context, 'call'>;
-  readonly #rows: ReadonlyMap<string, AnyRow>;
-  readonly #running = new Map<number, Running>();
-  #awaitingDrain: (() => void)[] = [];
-  #pings = 0;
+  readonly #context: Omit<WebUiCallContext, 'call'>;
+  readonly #handlers: ReadonlyMap<string, AnyCallHandler>;
+  readonly #running = new Map<number, RunningCall>();
+  #drainListeners: (() => void)[] = [];
+  #unansweredPings = 0;
   #cancelHeartbeat: Cancel | undefined;
 
-  constructor(socket: WebSocket, context: Omit<Context, 'call'>, rows: ReadonlyMap<string, AnyRow>) {
+  constructor(
+    socket: WebSocket,
+    context: Omit<WebUiCallContext, 'call'>,
+    handlers: ReadonlyMap<string, AnyCallHandler>,
+  ) {
     this.#socket = socket;
     this.#context = context;
-    this.#rows = rows;
+    this.#handlers = handlers;
   }
 
-  start(about: Pick<Hello, 'host' | 'version' | 'build'>): void {
+  start(serverInfo: Pick<ServerHello, 'host' | 'version' | 'build'>): void {
     const { user, clock, log } = this.#context;
-    this.#socket.on('message', (data: Buffer) => this.#receive(data.toString()));
-    this.#socket.on('pong', () => (this.#pings = 0));
+    this.#socket.on('message', (data: Buffer) => this.#handleMessage(data.toString()));
+    this.#socket.on('pong', () => (this.#unansweredPings = 0));
     this.#socket.on('error', (error) => log.debug({ err: error }, 'the connection of a tab has failed'));
-    this.#socket.on('close', () => this.#end());
-    this.#send({ type: 'hello', name: user.name, role: user.role, stacks: user.stacks, ...about, time: clock.now() });
-    this.#beat();
+    this.#socket.on('close', () => this.#handleClose());
+    this.#send({
+      type: 'hello',
+      name: user.name,
+      role: user.role,
+      stacks: user.stacks,
+      ...serverInfo,
+      time: clock.now(),
+    });
+    this.#scheduleHeartbeat();
   }
 
-  #beat(): void {
+  #scheduleHeartbeat(): void {
     const { clock } = this.#context;
     this.#cancelHeartbeat = clock.after(HEARTBEAT_MS, () => {
-      if (++this.#pings > PINGS_MAX) return this.#socket.terminate();
+      if (++this.#unansweredPings > PINGS_MAX) return this.#socket.terminate();
       this.#socket.ping();
       this.#send({ type: 'heartbeat', time: clock.now() });
-      this.#beat();
+      this.#scheduleHeartbeat();
     });
   }
 
-  #receive(text: string): void {
+  #handleMessage(text: string): void {
     // A socket that is being closed, as after the end of a sign-in, still delivers messages.
     if (this.#socket.readyState !== this.#socket.OPEN) return;
     try {
-      const message = checked(TAB_MESSAGE, JSON.parse(text));
+      const message = parseInput(TAB_MESSAGE_SCHEMA, JSON.parse(text));
       const running = this.#running.get(message.id);
       if (message.type === 'cancel') running?.stop.abort();
-      else if (message.type === 'input') running?.take?.(message.input);
+      else if (message.type === 'input') running?.onInput?.(message.input);
       else if (running) throw new Error('the id of a call is in use');
-      else void this.#call(message.id, message.name, message.request);
+      else void this.#runCall(message.id, message.name, message.request);
     } catch (error) {
       this.#context.log.debug({ err: error }, 'a tab has sent an invalid message');
       this.#socket.close(POLICY_VIOLATION, 'invalid message');
     }
   }
 
-  async #call(id: number, name: string, request: unknown): Promise<void> {
-    const running: Running = { stop: new AbortController() };
+  async #runCall(id: number, name: string, request: unknown): Promise<void> {
+    const running: RunningCall = { stop: new AbortController() };
     const { signal } = running.stop;
     this.#running.set(id, running);
     try {
-      const row = this.#allowedRow(name);
+      const handler = this.#authorizeCall(name);
       const { user } = this.#context;
       // Read-only handlers call the manager with full rights, and hide values themselves after comparing them. That way
       // they can show which hidden value has changed.
-      const caller: Caller = row.role === 'view' ? { kind: 'local' } : { kind: 'user', holder: user };
+      const caller: Caller = handler.role === 'view' ? { kind: 'local' } : { kind: 'user', holder: user };
       const call = { caller, signal, author: user.name };
-      await row.serve(
-        checked(row.request, request),
+      await handler.serve(
+        parseInput(handler.request, request),
         { ...this.#context, call },
         {
           write: (item) => signal.aborted || this.#send({ type: 'item', id, item }),
           onDrain: (listener) => this.#onDrain(listener),
-          onInput: (listener) => (running.take = (input) => listener(checked(row.input ?? v.never(), input))),
+          onInput: (listener) => (running.onInput = (input) => listener(parseInput(handler.input ?? v.never(), input))),
         },
       );
       if (!signal.aborted) this.#send({ type: 'end', id });
     } catch (error) {
-      if (!signal.aborted) this.#send({ type: 'end', id, failure: this.#failureOf(name, error) });
+      if (!signal.aborted) this.#send({ type: 'end', id, failure: this.#toFailure(name, error) });
     } finally {
       running.stop.abort();
       this.#running.delete(id);
     }
   }
 
-  #allowedRow(name: string): AnyRow {
-    const row = this.#rows.get(name);
-    if (!row) throw swarmError('METHOD_REFUSED', { method: name, detail: 'is not available' });
+  #authorizeCall(name: string): AnyCallHandler {
+    const handler = this.#handlers.get(name);
+    if (!handler) throw swarmError('METHOD_REFUSED', { method: name, detail: 'is not available' });
     const { role } = this.#context.user;
-    if (!allows(role, row.role)) throw swarmError('PAGE_ROLE_REFUSED', { needed: row.role, role });
+    if (!roleIncludes(role, handler.role)) throw swarmError('PAGE_ROLE_REFUSED', { needed: handler.role, role });
     if (this.#running.size > limits.page_calls_max)
       throw swarmError('LIMIT_REACHED', { what: 'the number of calls of one tab', limit: limits.page_calls_max });
-    return row;
+    return handler;
   }
 
-  #failureOf(name: string, error: unknown): Failure {
+  #toFailure(name: string, error: unknown): WebUiCallFailure {
     if (error instanceof SwarmError) return { code: error.code, message: error.message, isPassing: error.retryable };
     this.#context.log.error({ err: error, call: name }, 'a call of the web UI has failed');
-    return this.#failureOf(name, swarmError('INTERNAL', { detail: messageOf(error) }));
+    return this.#toFailure(name, swarmError('INTERNAL', { detail: getErrorMessage(error) }));
   }
 
   /** Returns false under backpressure. */
   #send(message: ServerMessage): boolean {
     this.#socket.send(JSON.stringify(message), () => {
-      if (!this.#isBehind) this.#drain();
+      if (!this.#isBackpressured) this.#notifyDrained();
     });
-    return !this.#isBehind;
+    return !this.#isBackpressured;
   }
 
-  get #isBehind(): boolean {
+  get #isBackpressured(): boolean {
     return this.#socket.readyState === this.#socket.OPEN && this.#socket.bufferedAmount > UNSENT_BYTES_MAX;
   }
 
   #onDrain(listener: () => void): void {
-    if (this.#isBehind) this.#awaitingDrain.push(listener);
+    if (this.#isBackpressured) this.#drainListeners.push(listener);
     else queueMicrotask(listener);
   }
 
-  #drain(): void {
-    const listeners = this.#awaitingDrain;
-    this.#awaitingDrain = [];
+  #notifyDrained(): void {
+    const listeners = this.#drainListeners;
+    this.#drainListeners = [];
     for (const listener of listeners) listener();
   }
 
-  #end(): void {
+  #handleClose(): void {
     this.#cancelHeartbeat?.();
     for (const { stop } of this.#running.values()) stop.abort();
-    this.#drain();
+    this.#notifyDrained();
   }
 }

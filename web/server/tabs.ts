@@ -4,35 +4,35 @@
  */
 import type { WebSocket } from 'ws';
 import type { Cancel, Millis } from '../../lib/clock.js';
-import type { Holder } from '../../proto/rpc/caller.js';
-import type { Hello } from '../protocol/messages.js';
-import type { Backend } from './backend.js';
-import { rows } from './calls.js';
-import { Mirror } from './mirror.js';
-import { Picture } from './picture/picture.js';
-import { Tab, type AnyRow } from './tab.js';
+import type { GrantHolder } from '../../proto/rpc/caller.js';
+import type { ServerHello } from '../protocol/messages.js';
+import type { WebUiBackend } from './backend.js';
+import { callHandlers } from './calls.js';
+import { ClusterMirror } from './mirror.js';
+import { ClusterSummaryPublisher } from './picture/publisher.js';
+import { TabConnection, type AnyCallHandler } from './tab.js';
 
 /** The cache is kept for this long after the last tab has closed, since that tab may only be reloading. */
-const LINGER: Millis = 30_000;
+const LINGER_MS: Millis = 30_000;
 
-const ROWS: ReadonlyMap<string, AnyRow> = new Map(Object.entries(rows));
+const HANDLERS: ReadonlyMap<string, AnyCallHandler> = new Map(Object.entries(callHandlers));
 
-interface Shared {
-  mirror: Mirror;
-  picture: Picture;
+interface SharedCache {
+  mirror: ClusterMirror;
+  picture: ClusterSummaryPublisher;
   stop: AbortController;
 }
 
-export class Tabs {
-  readonly #backend: Backend;
-  readonly #about: Pick<Hello, 'host' | 'version' | 'build'>;
+export class TabRegistry {
+  readonly #backend: WebUiBackend;
+  readonly #serverInfo: Pick<ServerHello, 'host' | 'version' | 'build'>;
   readonly #sockets = new Set<WebSocket>();
-  #shared: Shared | undefined;
+  #cache: SharedCache | undefined;
   #cancelLinger: Cancel | undefined;
 
-  constructor(backend: Backend, about: Pick<Hello, 'host' | 'version' | 'build'>) {
+  constructor(backend: WebUiBackend, serverInfo: Pick<ServerHello, 'host' | 'version' | 'build'>) {
     this.#backend = backend;
-    this.#about = about;
+    this.#serverInfo = serverInfo;
   }
 
   get size(): number {
@@ -40,27 +40,27 @@ export class Tabs {
   }
 
   /** Serves the socket of a user who is signed in, until it closes. */
-  serve(socket: WebSocket, user: Holder): void {
+  serve(socket: WebSocket, user: GrantHolder): void {
     this.#cancelLinger?.();
-    const { mirror, picture } = (this.#shared ??= this.#follow());
+    const { mirror, picture } = (this.#cache ??= this.#startCache());
     this.#sockets.add(socket);
     socket.on('close', () => {
       if (this.#sockets.delete(socket) && this.size === 0)
-        this.#cancelLinger = this.#backend.clock.after(LINGER, () => this.#forget());
+        this.#cancelLinger = this.#backend.clock.after(LINGER_MS, () => this.#stopCache());
     });
-    new Tab(socket, { ...this.#backend, user, mirror, picture }, ROWS).start(this.#about);
+    new TabConnection(socket, { ...this.#backend, user, mirror, picture }, HANDLERS).start(this.#serverInfo);
   }
 
   close(): void {
     for (const socket of this.#sockets) socket.terminate();
     this.#sockets.clear();
     this.#cancelLinger?.();
-    this.#forget();
+    this.#stopCache();
   }
 
-  #follow(): Shared {
-    const mirror = new Mirror();
-    const picture = new Picture(this.#backend, mirror);
+  #startCache(): SharedCache {
+    const mirror = new ClusterMirror();
+    const picture = new ClusterSummaryPublisher(this.#backend, mirror);
     const stop = new AbortController();
     for (const loop of [picture.run(stop.signal), mirror.run(this.#backend, stop.signal)]) {
       loop.catch((error: unknown) => {
@@ -70,8 +70,8 @@ export class Tabs {
     return { mirror, picture, stop };
   }
 
-  #forget(): void {
-    this.#shared?.stop.abort();
-    this.#shared = undefined;
+  #stopCache(): void {
+    this.#cache?.stop.abort();
+    this.#cache = undefined;
   }
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { BackupWorld } from '../../manager/data/backups/testing/backup-world.js';
 import { VolumeCluster } from '../../manager/testing/volume-cluster.js';
-import { updated } from '../../manager/rules/volumes/operation.js';
+import { buildVolumeUpdate } from '../../manager/rules/volumes/operation.js';
 import { apiOf, pageOn } from './testing/twins.js';
 
 test('volume: its copies and tasks follow a move, and no command of its backups is sent', async (t) => {
@@ -63,6 +63,6 @@ test('volume: a suspect backup is no success, and lost data is no true copy', as
   const tab = await pageOn(t, cluster)('view');
   const { history, isMissing } = await tab.ask('volume', { name: 'data' });
   assert.deepEqual([history.map(({ state }) => state), isMissing], [['suspect', 'succeeded'], false]);
-  await cluster.write(updated({ ...cluster.volume(), missing: 'gone' }));
+  await cluster.write(buildVolumeUpdate({ ...cluster.volume(), missing: 'gone' }));
   assert.equal((await tab.ask('volume', { name: 'data' })).isMissing, true);
 });

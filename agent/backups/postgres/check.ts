@@ -1,19 +1,19 @@
 /** Tests a recovered database: starts it, reads all its tables, and runs the user's query. */
 import { swarmError } from '../../../lib/errors.js';
-import { counted } from '../../../lib/format.js';
+import { formatCount } from '../../../lib/format.js';
 import { keepText } from '../../../model/variables/redact.js';
-import type { Restoring } from '../restorer.js';
-import { SERVER } from './recover-scripts.js';
-import { runScript, type Place } from './run-script.js';
+import type { RestoreJob } from '../restorer.js';
+import { SERVER_FUNCTIONS } from './recover-scripts.js';
+import { runScript, type ScriptLocation } from './run-script.js';
 
 /** Settings for a test server that runs beside the production server, which may use most of the node's memory. */
-export const MODEST = ['-c', 'shared_buffers=128MB', '-c', 'huge_pages=off'];
+export const LOW_MEMORY_SETTINGS = ['-c', 'shared_buffers=128MB', '-c', 'huge_pages=off'];
 
 /**
  * Prints the superuser and the database name, as the official image chooses them. The files that contain them may be
  * readable only by the container's initial user.
  */
-const NAMES = `
+const PRINT_NAMES = `
 user=\${POSTGRES_USER:-$(cat "\${POSTGRES_USER_FILE:-/dev/null}")}
 database=\${POSTGRES_DB:-$(cat "\${POSTGRES_DB_FILE:-/dev/null}")}
 printf '%s\\n' "\${user:=postgres}" "\${database:-$user}"`;
@@ -23,7 +23,7 @@ SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) FROM pg_class
   WHERE relkind = 'r' AND relpersistence = 'p'
   AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema') \\gexec`;
 
-const LIBRARIES = `SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 AND probin <> ''`;
+const LIST_LIBRARIES = `SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 AND probin <> ''`;
 
 /**
  * Restarts the server to preload each extension library that cannot be loaded later, such as VectorChord. The service
@@ -32,7 +32,7 @@ const LIBRARIES = `SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 AND pr
  */
 const PRELOAD = `
 preloaded=$(sql -c 'SHOW shared_preload_libraries')
-while IFS= read -r name; do PGDATABASE=$name sql -c "${LIBRARIES}"; done <test.databases | sort -u >test.libraries
+while IFS= read -r name; do PGDATABASE=$name sql -c "${LIST_LIBRARIES}"; done <test.databases | sort -u >test.libraries
 while IFS= read -r library <&3; do
   ! echo "LOAD :'library'" | sql -v library="$library" 2>/dev/null || continue
   stop
@@ -46,12 +46,12 @@ done 3<test.libraries >&2`;
  * row, or "failed" and its error. Trust authentication is safe here: no other client can reach the server, and its data
  * folder is discarded.
  */
-const CHECK = `${SERVER}
+const CHECK = `${SERVER_FUNCTIONS}
 export PGUSER="$1" PGHOST=127.0.0.1 PGHOSTADDR=127.0.0.1 PGPORT=5432 PGSSLMODE=disable PGDATABASE=template1
 export PGOPTIONS='-c statement_timeout=0 -c enable_indexonlyscan=off'
 sql() { psql -XqAt -v ON_ERROR_STOP=1 -v VERBOSITY=terse "$@"; }
 echo 'host all all 127.0.0.1/32 trust' >test.hba
-serve() { start -p 5432 -c hba_file="$PWD/test.hba" ${MODEST.join(' ')} -c synchronous_standby_names= "$@" >&2; }
+serve() { start -p 5432 -c hba_file="$PWD/test.hba" ${LOW_MEMORY_SETTINGS.join(' ')} -c synchronous_standby_names= "$@" >&2; }
 serve
 sql -c 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2' >test.databases
 ${PRELOAD}
@@ -71,13 +71,13 @@ stop >&2`;
  * Returns a summary of the test for users. Throws RESTORE_TEST_QUERY, or BACKUP_NOT_LOADED if the server does not start
  * or a table cannot be read.
  */
-export async function checkDatabase(restoring: Restoring, database: Place, query: string): Promise<string> {
+export async function checkDatabase(job: RestoreJob, database: ScriptLocation, query: string): Promise<string> {
   const { containerId } = database;
-  const [user = '', name = ''] = (await runScript(restoring, { containerId, folder: '/' }, { script: NAMES })).split(
+  const [user = '', name = ''] = (await runScript(job, { containerId, folder: '/' }, { script: PRINT_NAMES })).split(
     '\n',
   );
-  const output = await runScript(restoring, database, { script: CHECK, args: [user, name, query] });
-  return parseCheckOutput(output, restoring.deps.findRedactor(containerId));
+  const output = await runScript(job, database, { script: CHECK, args: [user, name, query] });
+  return parseCheckOutput(output, job.deps.findRedactor(containerId));
 }
 
 /**
@@ -87,13 +87,13 @@ export async function checkDatabase(restoring: Restoring, database: Place, query
 export function parseCheckOutput(output: string, redact = keepText): string {
   const [counts = '', outcome = '', line = ''] = output.split('\n');
   const [tables = 0, rows = 0] = counts.split(' ').map(Number);
-  const read = `PostgreSQL has started, and has read ${counted(rows, 'row')} in ${counted(tables, 'table')}`;
-  if (outcome === '') return read;
+  const summary = `PostgreSQL has started, and has read ${formatCount(rows, 'row')} in ${formatCount(tables, 'table')}`;
+  if (outcome === '') return summary;
   if (outcome === 'failed')
     throw swarmError('RESTORE_TEST_QUERY', { how: `has failed: ${redact(line.replace(/^ERROR: +/, ''))}` });
   const [value = ''] = line.split('|');
   if (value === '') throw swarmError('RESTORE_TEST_QUERY', { how: 'has returned no value' });
   if (value === 'f' || Number(value) === 0)
     throw swarmError('RESTORE_TEST_QUERY', { how: `has returned ${value === 'f' ? 'false' : '0'}` });
-  return `${read}. Its "test_query" has passed`;
+  return `${summary}. Its "test_query" has passed`;
 }

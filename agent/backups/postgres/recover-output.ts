@@ -1,5 +1,5 @@
 /** Parses the output of the scripts that recover a PostgreSQL database from a base backup and its WAL. Pure. */
-import { parseTime, rfc3339 } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 
 /**
  * The name of a WAL segment consists of the timeline, and the position as two numbers. The first number counts in steps
@@ -8,26 +8,27 @@ import { parseTime, rfc3339 } from '../../../lib/clock.js';
 const SEGMENT = /^[0-9A-F]{24}$/;
 
 /** Returns the first segment that is missing between other segments, or "". */
-export function missingSegment(files: readonly string[], size: number): string {
+export function findMissingSegment(files: readonly string[], segmentSize: number): string {
   const segments = files.filter((name) => SEGMENT.test(name)).sort();
-  const expected = segments.slice(0, -1).map((name) => nextSegment(name, size));
-  return expected.find((name, at) => name !== segments[at + 1]) ?? '';
+  const expected = segments.slice(0, -1).map((name) => getNextSegment(name, segmentSize));
+  return expected.find((name, index) => name !== segments[index + 1]) ?? '';
 }
 
-function nextSegment(name: string, size: number): string {
-  const hex = (number: number): string => number.toString(16).toUpperCase().padStart(8, '0');
+function getNextSegment(name: string, segmentSize: number): string {
+  const toHex = (number: number): string => number.toString(16).toUpperCase().padStart(8, '0');
   const [high, low] = [parseInt(name.slice(8, 16), 16), parseInt(name.slice(16), 16) + 1];
-  return name.slice(0, 8) + (low * size < 2 ** 32 ? hex(high) + hex(low) : hex(high + 1) + hex(0));
+  return name.slice(0, 8) + (low * segmentSize < 2 ** 32 ? toHex(high) + toHex(low) : toHex(high + 1) + toHex(0));
 }
 
 /**
  * Formats a time as pg_waldump prints it in UTC, so that times can be compared as strings. Rounds up to the end of the
  * millisecond.
  */
-export const logTime = (time: string): string => rfc3339(parseTime(time)).replace('T', ' ').replace('Z', '999');
+export const formatWaldumpTime = (time: string): string =>
+  formatRfc3339(parseTime(time)).replace('T', ' ').replace('Z', '999');
 
 /** Where a WAL replay stops. If `settings` is empty, the replay runs to the end of the WAL. */
-export interface Stop {
+export interface RecoveryTarget {
   settings: string[];
   /** The time of the last commit to replay, in RFC 3339, or "". */
   lastCommit: string;
@@ -36,28 +37,28 @@ export interface Stop {
 }
 
 /** Parses the output of the FIND_STOP script: "LSN DAY TIME", "immediate", or nothing. */
-export function stopIn(output: string): Stop {
+export function parseRecoveryTarget(output: string): RecoveryTarget {
   const [position = '', day, time] = output.trim().split(' ');
   if (position === '') return { settings: [], lastCommit: '', position };
   if (!day) return { settings: ['-c', `recovery_target=${position}`], lastCommit: '', position: '' };
   return {
     settings: ['-c', `recovery_target_lsn=${position}`],
-    lastCommit: rfc3339(parseTime(`${day}T${time}Z`)),
+    lastCommit: formatRfc3339(parseTime(`${day}T${time}Z`)),
     position,
   };
 }
 
 /** Returns the LSN from a record as pg_waldump prints it, or "". */
-export const positionIn = (record: string): string => /lsn: ([\dA-F]+\/[\dA-F]+)/.exec(record)?.[1] ?? '';
+export const parseRecordPosition = (record: string): string => /lsn: ([\dA-F]+\/[\dA-F]+)/.exec(record)?.[1] ?? '';
 
 /** Returns the time of the last replayed commit in RFC 3339, if this line of the server's log reports it. */
-export function lastCommitIn(line: string): string | undefined {
+export function parseLastCommitTime(line: string): string | undefined {
   const [, day, time] = /^LOG: +last completed transaction was at log time (\S+) ([\d:.]+)\+00/.exec(line) ?? [];
-  return day && rfc3339(parseTime(`${day}T${time}Z`));
+  return day && formatRfc3339(parseTime(`${day}T${time}Z`));
 }
 
 /** Whether this line of the server's log says why the server exits. */
 export const isFatal = (line: string): boolean => /^(FATAL|PANIC):/.test(line);
 
 /** `text` looks like "postgres (PostgreSQL) 15.4 (Debian 15.4-1)". */
-export const majorVersionIn = (text: string): string => /\) (\d+)/.exec(text)?.[1] ?? text;
+export const parseMajorVersion = (text: string): string => /\) (\d+)/.exec(text)?.[1] ?? text;

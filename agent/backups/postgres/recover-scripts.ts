@@ -2,7 +2,7 @@
  * Shell scripts that recover a PostgreSQL database from a base backup and its archived WAL. They work with any `sh`,
  * and with GNU tools or BusyBox. Each script runs in the database's data folder.
  */
-import { CLEAR_RECOVERY } from '../../../model/volume/methods/postgres.js';
+import { CLEAR_RECOVERY_OPTIONS } from '../../../model/volume/methods/postgres.js';
 import { STANDBY_ROLE } from '../../../model/volume/standby.js';
 
 /**
@@ -15,7 +15,7 @@ owner=$(stat -c %u:%g PG_VERSION)
 chown "$owner" . backup_manifest && chmod 700 .
 echo "$owner"`;
 
-const SEGMENTS = `grep -E '^[0-9A-F]{24}$'`;
+const FILTER_SEGMENTS = `grep -E '^[0-9A-F]{24}$'`;
 
 /** Unpacks a part of the WAL archive (a tar file of segments) from standard input. */
 export const UNPACK_PART = `
@@ -30,7 +30,7 @@ tar -x -C pg_wal/archived && cat >/dev/null`;
 export const JOIN_WAL = `
 cd pg_wal
 mkdir -p archived
-own=$(ls | ${SEGMENTS} | tail -n 1)
+own=$(ls | ${FILTER_SEGMENTS} | tail -n 1)
 for file in $(ls archived | grep -E '^[0-9A-F]{24}([.]partial)?$' | awk -v own="x$own" '("x" substr($0, 1, 24)) > own'); do
   [ ! -s "archived/$file" ] || [ -e "\${file%.partial}" ] || mv "archived/$file" "\${file%.partial}"
 done
@@ -43,8 +43,8 @@ ls`;
  * Prints the last record of the last segment that has records. The script reads that segment on its own, so it also
  * finds records after a break in the WAL, which the server would mistake for the end.
  */
-export const LAST_RECORD = `
-for segment in $(ls -r pg_wal | ${SEGMENTS}); do
+export const PRINT_LAST_RECORD = `
+for segment in $(ls -r pg_wal | ${FILTER_SEGMENTS}); do
   pg_waldump --path pg_wal "$segment" 2>/dev/null | grep '^rmgr' | tail -n 1 | cut -c 1-200 | grep . && break
 done || :`;
 
@@ -72,7 +72,7 @@ pg_waldump --path pg_wal --timeline "$timeline" --start "$start" --rmgr Transact
  * its own arguments, and returns when the server accepts connections. The settings override everything that depends on
  * the service's files, network or command line.
  */
-export const SERVER = `
+export const SERVER_FUNCTIONS = `
 recorded() { pg_controldata . | sed -n "s/^$1 setting: *//p"; }
 start() {
   postgres -D "$PWD" -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c ssl=off \\
@@ -93,14 +93,14 @@ stop() { kill -INT $server && wait $server; }`;
  * Replays pg_wal, and leaves a database that is promoted and shut down. The arguments are further server settings.
  * Prints the position at which the replay ended, which is where the new timeline begins.
  */
-export const RECOVER = `${SERVER}
+export const RECOVER = `${SERVER_FUNCTIONS}
 rm -f backup_manifest standby.signal
 # Its commits would wait for the standby of the original.
 [ ! -e postgresql.auto.conf ] || sed -i '/^synchronous_standby_names.*${STANDBY_ROLE}_/d' postgresql.auto.conf
 : >recovery.signal
 start -c hot_standby=off -c restore_command=false -c recovery_target_timeline=current \\
   -c recovery_target_action=promote -c recovery_target_inclusive=on -c recovery_min_apply_delay=0 \\
-  ${CLEAR_RECOVERY} "$@" >&2
+  ${CLEAR_RECOVERY_OPTIONS} "$@" >&2
 stop >&2
 timeline=$(pg_controldata . | sed -n "s/^Latest checkpoint's TimeLineID: *//p")
 awk 'NF { end = $2 } END { print end }' "pg_wal/$(printf %08X "$timeline").history"`;

@@ -1,33 +1,33 @@
 /** Runs a shell script in the data folder of a database that is being restored. */
 import { text } from 'node:stream/consumers';
-import { execute, type Exec } from '../../exec/exec.js';
-import { notLoaded, type Restoring } from '../restorer.js';
+import { streamExec, type ExecRequest } from '../../exec/exec.js';
+import { createNotLoadedError, type RestoreJob } from '../restorer.js';
 import { isFatal } from './recover-output.js';
 
 /** The container, the user and the data folder in which a script runs. */
-export interface Place extends Pick<Exec, 'containerId' | 'user'> {
+export interface ScriptLocation extends Pick<ExecRequest, 'containerId' | 'user'> {
   folder: string;
 }
 
-interface Script extends Pick<Exec, 'input' | 'onError'> {
+interface ScriptOptions extends Pick<ExecRequest, 'input' | 'onError'> {
   script: string;
   args?: string[];
 }
 
 /** Returns the script's output. Throws BACKUP_NOT_LOADED, with the server's reason if it has logged one. */
 export function runScript(
-  { deps, context }: Restoring,
-  { folder, ...place }: Place,
-  { script, args = [], input, onError }: Script,
+  { deps, context }: RestoreJob,
+  { folder, ...location }: ScriptLocation,
+  { script, args = [], input, onError }: ScriptOptions,
 ): Promise<string> {
-  const exec: Exec = {
-    ...place,
+  const exec: ExecRequest = {
+    ...location,
     command: ['sh', '-ec', `export LC_ALL=C TZ=UTC; cd "$0"; ${script}`, folder, ...args],
     name: 'recovery',
     input,
     ...(onError && { onError }),
-    isReason: isFatal,
-    failure: (code, said) => notLoaded(`its recovery ended with exit code ${code}: ${said}`),
+    isFailureReason: isFatal,
+    failure: (code, stderr) => createNotLoadedError(`its recovery ended with exit code ${code}: ${stderr}`),
   };
-  return text(execute(deps, exec, context.signal));
+  return text(streamExec(deps, exec, context.signal));
 }

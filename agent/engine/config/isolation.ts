@@ -3,9 +3,9 @@
  * /etc/hosts entries.
  */
 import type Docker from 'dockerode';
-import { readHostEntry } from '../../../model/service/host-entry.js';
+import { parseHostEntry } from '../../../model/service/host-entry.js';
 import type { ContainerSpec } from '../../../proto/types.js';
-import { given } from './given.js';
+import { omitEmpty } from './omit-empty.js';
 
 /** A part of HostConfig, with two options that dockerode's types lack. */
 export type IsolationOptions = Pick<
@@ -24,12 +24,12 @@ export type IsolationOptions = Pick<
   | 'ExtraHosts'
 > & { CgroupnsMode?: string; Annotations?: Record<string, string> };
 
-export function isolation(spec: ContainerSpec): IsolationOptions {
+export function buildIsolationOptions(spec: ContainerSpec): IsolationOptions {
   return {
     Privileged: spec.privileged,
     CapAdd: spec.capability_add,
     CapDrop: spec.capability_drop,
-    SecurityOpt: securityOptions(spec),
+    SecurityOpt: buildSecurityOptions(spec),
     Devices: spec.devices.map((device) => ({
       PathOnHost: device.path_on_host,
       PathInContainer: device.path_in_container || device.path_on_host,
@@ -37,7 +37,7 @@ export function isolation(spec: ContainerSpec): IsolationOptions {
     })),
     DeviceCgroupRules: spec.device_cgroup_rules,
     DeviceRequests: spec.device_requests.map((request) => ({
-      ...given({
+      ...omitEmpty({
         Driver: request.driver,
         Count: request.count,
         DeviceIDs: request.device_ids,
@@ -51,27 +51,27 @@ export function isolation(spec: ContainerSpec): IsolationOptions {
     CgroupnsMode: spec.cgroupns_mode,
     Runtime: spec.runtime,
     Annotations: spec.annotations,
-    ExtraHosts: spec.hosts.flatMap(extraHosts),
+    ExtraHosts: spec.hosts.flatMap(toExtraHosts),
   };
 }
 
 /** Converts a hosts entry to the engine's "name:IP" form, with one item for each name. */
-function extraHosts(entry: string): string[] {
-  const { ip, names } = readHostEntry(entry);
+function toExtraHosts(entry: string): string[] {
+  const { ip, names } = parseHostEntry(entry);
   return names.map((name) => `${name}:${ip}`);
 }
 
 /** Returns the options in the form of `docker run --security-opt`. */
-function securityOptions({ privileges }: ContainerSpec): string[] {
+function buildSecurityOptions({ privileges }: ContainerSpec): string[] {
   if (!privileges) return [];
-  const { se_linux_context: label, seccomp, app_armor: appArmor, no_new_privileges: noNew } = privileges;
-  const labels = given({ user: label?.user, role: label?.role, type: label?.type, level: label?.level });
+  const { se_linux_context: label, seccomp, app_armor: appArmor, no_new_privileges: noNewPrivileges } = privileges;
+  const labels = omitEmpty({ user: label?.user, role: label?.role, type: label?.type, level: label?.level });
   return [
     ...(label?.disable ? ['label=disable'] : []),
     ...Object.entries(labels).map(([key, value]) => `label=${key}:${value}`),
     ...(seccomp?.mode === 'seccomp_unconfined' ? ['seccomp=unconfined'] : []),
     ...(seccomp?.mode === 'seccomp_custom' ? [`seccomp=${seccomp.profile.toString()}`] : []),
     ...(appArmor?.mode === 'apparmor_disabled' ? ['apparmor=unconfined'] : []),
-    ...(noNew ? ['no-new-privileges=true'] : []),
+    ...(noNewPrivileges ? ['no-new-privileges=true'] : []),
   ];
 }

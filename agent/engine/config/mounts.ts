@@ -3,11 +3,11 @@
  * string "source:target:options" in `Binds`.
  */
 import type Docker from 'dockerode';
-import { planSockets, type SocketPlan } from '../../../engine/docker-socket.js';
+import { planSocketAccess, type SocketPlan } from '../../../engine/docker-socket.js';
 import { makeMount } from '../../../proto/blank.js';
 import type { ContainerSpec, Mount } from '../../../proto/types.js';
-import { isAtLeast } from '../../../engine/versions.js';
-import { given } from './given.js';
+import { isVersionAtLeast } from '../../../engine/versions.js';
+import { omitEmpty } from './omit-empty.js';
 
 /** A file on this host that a container can read at `target`. */
 export interface FileMount {
@@ -16,7 +16,7 @@ export interface FileMount {
 }
 
 /** Unlike dockerode's type, this type includes newer options. They are optional, since the engine has defaults. */
-interface MountBody {
+interface EngineMount {
   Type: string;
   Source?: string;
   Target: string;
@@ -42,25 +42,25 @@ interface MountBody {
  * Before API 1.42, engines create a missing host folder only for legacy binds. That form separates its parts with
  * colons, and has no option for non-recursive binds.
  */
-const CREATES_ANY = '1.42';
-export const hasOlderForm = ({ source, target, bind_options: bind }: Mount): boolean =>
+const CREATE_MOUNTPOINT_SINCE = '1.42';
+export const fitsLegacyBind = ({ source, target, bind_options: bind }: Mount): boolean =>
   !`${source}${target}`.includes(':') && !bind?.non_recursive;
 
 /**
  * Plans how a task that mounts Docker's socket reaches swarmd's Docker API instead. `socket` is undefined if this host
  * does not serve that API.
  */
-export function dockerSockets(
+export function planDockerSockets(
   { read_only: isReadOnly, mounts }: ContainerSpec,
   socket: string | undefined,
 ): SocketPlan {
   if (socket === undefined) return { links: [], folders: [] };
-  const seen = mounts.map(({ type, source, target, read_only }) => ({
+  const containerMounts = mounts.map(({ type, source, target, read_only }) => ({
     source,
     target,
     isMemory: type === 'tmpfs' && !read_only,
   }));
-  return planSockets({ isReadOnly, mounts: seen }, socket);
+  return planSocketAccess({ isReadOnly, mounts: containerMounts }, socket);
 }
 
 /**
@@ -68,7 +68,7 @@ export function dockerSockets(
  * dropped where a symlink into such a folder takes its place.
  */
 export function withDockerApi(spec: ContainerSpec, socket: string | undefined): readonly Mount[] {
-  const { links, folders } = dockerSockets(spec, socket);
+  const { links, folders } = planDockerSockets(spec, socket);
   const kept = spec.mounts.filter(({ target }) => !links.some(({ path }) => path === target));
   return [
     ...kept,
@@ -81,24 +81,31 @@ export function withDockerApi(spec: ContainerSpec, socket: string | undefined): 
  * read a host file only after the engine has given the file the container's label. Only a legacy bind can request that
  * ("Z").
  */
-export function mounts(
+export function buildMountOptions(
   specs: readonly Mount[],
   files: readonly FileMount[],
   { selinux, apiVersion }: { selinux: boolean; apiVersion: string },
 ): { Mounts: Docker.MountSettings[]; Binds: string[]; Tmpfs: Record<string, string> } {
-  const isOlder = (spec: Mount): boolean =>
-    !!spec.bind_options?.create_mountpoint && !isAtLeast(apiVersion, CREATES_ANY) && hasOlderForm(spec);
-  const ofFiles = files.map(({ source, target }) => ({ Type: 'bind', Source: source, Target: target, ReadOnly: true }));
+  const needsLegacyBind = (spec: Mount): boolean =>
+    !!spec.bind_options?.create_mountpoint &&
+    !isVersionAtLeast(apiVersion, CREATE_MOUNTPOINT_SINCE) &&
+    fitsLegacyBind(spec);
+  const fileMounts = files.map(({ source, target }) => ({
+    Type: 'bind',
+    Source: source,
+    Target: target,
+    ReadOnly: true,
+  }));
   return {
     Mounts: [
-      ...specs.filter((spec) => !isOlder(spec) && !hasOptions(spec)).map(mount),
-      ...(selinux ? [] : ofFiles),
+      ...specs.filter((spec) => !needsLegacyBind(spec) && !hasTmpfsOptions(spec)).map(toEngineMount),
+      ...(selinux ? [] : fileMounts),
     ] as Docker.MountSettings[],
     Binds: [
-      ...specs.filter(isOlder).map(olderForm),
+      ...specs.filter(needsLegacyBind).map(formatLegacyBind),
       ...(selinux ? files.map(({ source, target }) => `${source}:${target}:ro,Z`) : []),
     ],
-    Tmpfs: Object.fromEntries(specs.filter(hasOptions).map((spec) => [spec.target, tmpfsText(spec)])),
+    Tmpfs: Object.fromEntries(specs.filter(hasTmpfsOptions).map((spec) => [spec.target, formatTmpfsOptions(spec)])),
   };
 }
 
@@ -106,9 +113,9 @@ export function mounts(
  * `Mounts` accepts no tmpfs options before API 1.46, and only "exec" and "noexec" since then. In the text form (`docker
  * run --tmpfs`), all options of mount(8) work.
  */
-const hasOptions = ({ tmpfs_options: tmpfs }: Mount): boolean => (tmpfs?.options.length ?? 0) > 0;
+const hasTmpfsOptions = ({ tmpfs_options: tmpfs }: Mount): boolean => (tmpfs?.options.length ?? 0) > 0;
 
-function tmpfsText({ read_only, tmpfs_options: tmpfs }: Mount): string {
+function formatTmpfsOptions({ read_only, tmpfs_options: tmpfs }: Mount): string {
   const { options = [], size_bytes: size = 0, mode = 0 } = tmpfs ?? {};
   return [
     ...(read_only ? ['ro'] : []),
@@ -119,20 +126,20 @@ function tmpfsText({ read_only, tmpfs_options: tmpfs }: Mount): string {
 }
 
 /** Leaves out the consistency: it has no effect on Linux, and this form does not support "default". */
-function olderForm({ source, target, read_only, bind_options: bind }: Mount): string {
+function formatLegacyBind({ source, target, read_only, bind_options: bind }: Mount): string {
   const options = [read_only ? 'ro' : 'rw', bind?.propagation].filter(Boolean);
   return `${source}:${target}:${options.join(',')}`;
 }
 
-function mount(spec: Mount): MountBody {
+function toEngineMount(spec: Mount): EngineMount {
   const { bind_options: bind, volume_options: volume, tmpfs_options: tmpfs } = spec;
   return {
     Type: spec.type,
     Target: spec.target,
     ReadOnly: spec.read_only,
-    ...given({ Source: spec.source, Consistency: spec.consistency }),
+    ...omitEmpty({ Source: spec.source, Consistency: spec.consistency }),
     ...(bind && {
-      BindOptions: given({
+      BindOptions: omitEmpty({
         Propagation: bind.propagation,
         NonRecursive: bind.non_recursive,
         CreateMountpoint: bind.create_mountpoint,
@@ -142,14 +149,14 @@ function mount(spec: Mount): MountBody {
     }),
     ...(volume && {
       VolumeOptions: {
-        ...given({ NoCopy: volume.no_copy, Labels: volume.labels, Subpath: volume.subpath }),
+        ...omitEmpty({ NoCopy: volume.no_copy, Labels: volume.labels, Subpath: volume.subpath }),
         ...(volume.driver_config && {
           DriverConfig: { Name: volume.driver_config.name, Options: volume.driver_config.options },
         }),
       },
     }),
     ...(tmpfs && {
-      TmpfsOptions: given({ SizeBytes: tmpfs.size_bytes, Mode: tmpfs.mode }),
+      TmpfsOptions: omitEmpty({ SizeBytes: tmpfs.size_bytes, Mode: tmpfs.mode }),
     }),
   };
 }

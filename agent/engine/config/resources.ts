@@ -2,7 +2,7 @@
 import type Docker from 'dockerode';
 import type { ContainerSpec, GenericResource, ResourceRequirements } from '../../../proto/types.js';
 
-export function resourceLimits(
+export function buildResourceLimits(
   spec: ContainerSpec,
   resources: ResourceRequirements | null,
   cpus: number,
@@ -25,7 +25,7 @@ export function resourceLimits(
 }
 
 /** Leaves out unset values, so that the engine chooses them. Zero is a valid value, and does not mean unset. */
-export function swapLimits(
+export function buildSwapLimits(
   resources: ResourceRequirements | null,
 ): Pick<Docker.HostConfig, 'MemorySwap' | 'MemorySwappiness'> {
   const { limits, swap_bytes: swap, memory_swappiness: swappiness = -1 } = resources ?? {};
@@ -37,11 +37,11 @@ export function swapLimits(
 }
 
 /** Returns DOCKER_RESOURCE_<KIND>=value,value, as Docker does: the names of the assigned resources, or their number. */
-export function resourceEnv(assigned: readonly GenericResource[]): string[] {
+export function buildResourceEnv(assigned: readonly GenericResource[]): string[] {
   const values = new Map<string, string[]>();
   for (const { named_resource_spec: named, discrete_resource_spec: discrete } of assigned) {
     const { kind, value } = named ?? discrete ?? {};
     if (kind !== undefined) values.set(kind, [...(values.get(kind) ?? []), String(value)]);
   }
-  return [...values].map(([kind, of]) => `DOCKER_RESOURCE_${kind.toUpperCase()}=${of.join(',')}`);
+  return [...values].map(([kind, kindValues]) => `DOCKER_RESOURCE_${kind.toUpperCase()}=${kindValues.join(',')}`);
 }

@@ -1,5 +1,5 @@
 /** Kernel settings of a container and of its first network interface. */
-import { isAtLeast } from '../../../engine/versions.js';
+import { isVersionAtLeast } from '../../../engine/versions.js';
 import type { EngineEndpoint } from '../engine.js';
 import type { TaskNetworking } from './networking.js';
 
@@ -8,11 +8,11 @@ import type { TaskNetworking } from './networking.js';
  * first interface by themselves. Later engines reject them, and accept them only as an option of the interface's
  * network endpoint.
  */
-const IN_NETWORK_SINCE = '1.48';
-const OPTION = 'com.docker.network.endpoint.sysctls';
+const ENDPOINT_SYSCTLS_SINCE = '1.48';
+const SYSCTLS_OPTION = 'com.docker.network.endpoint.sysctls';
 /** Matches names like "net.ipv4.conf.eth0.rp_filter". */
-const OF_FIRST_CARD = /^(net\.[^.]+\.[^.]+)\.eth0\./;
-const NO_CARD = new Set(['host', 'none']);
+const ETH0_SYSCTL = /^(net\.[^.]+\.[^.]+)\.eth0\./;
+const MODES_WITHOUT_INTERFACE = new Set(['host', 'none']);
 
 /** Moves the sysctls of the first interface to its network endpoint, if an engine with `apiVersion` requires that. */
 export function placeSysctls(
@@ -21,8 +21,12 @@ export function placeSysctls(
   apiVersion: string,
 ): { sysctls: Readonly<Record<string, string>>; networking: TaskNetworking } {
   const all = Object.entries(sysctls);
-  const ofCard = all.filter(([name]) => OF_FIRST_CARD.test(name));
-  if (ofCard.length === 0 || NO_CARD.has(networking.mode) || !isAtLeast(apiVersion, IN_NETWORK_SINCE))
+  const interfaceSysctls = all.filter(([name]) => ETH0_SYSCTL.test(name));
+  if (
+    interfaceSysctls.length === 0 ||
+    MODES_WITHOUT_INTERFACE.has(networking.mode) ||
+    !isVersionAtLeast(apiVersion, ENDPOINT_SYSCTLS_SINCE)
+  )
     return { sysctls, networking };
   const mode = networking.mode || 'default'; // the engine's default network has this name
   const endpoint: EngineEndpoint = networking.endpoints.find(({ network }) => network === mode)?.endpoint ?? {
@@ -30,12 +34,12 @@ export function placeSysctls(
     mac: '',
     options: {},
   };
-  const texts = ofCard.map(([name, value]) => `${name.replace(OF_FIRST_CARD, '$1.IFNAME.')}=${value}`);
-  const { [OPTION]: given } = endpoint.options;
-  const options = { ...endpoint.options, [OPTION]: [...texts, ...(given ? [given] : [])].join() };
+  const settings = interfaceSysctls.map(([name, value]) => `${name.replace(ETH0_SYSCTL, '$1.IFNAME.')}=${value}`);
+  const { [SYSCTLS_OPTION]: existing } = endpoint.options;
+  const options = { ...endpoint.options, [SYSCTLS_OPTION]: [...settings, ...(existing ? [existing] : [])].join() };
   const others = networking.endpoints.filter(({ network }) => network !== mode);
   return {
-    sysctls: Object.fromEntries(all.filter(([name]) => !OF_FIRST_CARD.test(name))),
+    sysctls: Object.fromEntries(all.filter(([name]) => !ETH0_SYSCTL.test(name))),
     networking: { ...networking, mode, endpoints: [{ network: mode, endpoint: { ...endpoint, options } }, ...others] },
   };
 }

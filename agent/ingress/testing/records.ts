@@ -2,11 +2,11 @@ import { parseRoute } from '../../../model/route/syntax.js';
 import type { NetworkChanges, NetworkChangesInput } from '../../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { RoutedServiceInput } from '../../../proto/gen/swarm/v1/RoutedService.js';
 import type { RouteTargetInput } from '../../../proto/gen/swarm/v1/RouteTarget.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import { ProxyRecords } from '../records.js';
 
 export const changesOf = (input: NetworkChangesInput): NetworkChanges =>
-  codec<NetworkChangesInput, NetworkChanges>('NetworkChanges').canonical(input);
+  getCodec<NetworkChangesInput, NetworkChanges>('NetworkChanges').canonical(input);
 
 export function recordsOf(input: NetworkChangesInput): ProxyRecords {
   const records = new ProxyRecords({ now: () => 0 });

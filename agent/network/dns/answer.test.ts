@@ -3,8 +3,8 @@ import test from 'node:test';
 import { decode } from 'dns-packet';
 import fc from 'fast-check';
 import { SeededRandom } from '../../../lib/random.js';
-import { decide } from './answer.js';
-import { cutShort, fitsMessage, readQuery, repliesTo, withId } from './message.js';
+import { resolveQuery } from './answer.js';
+import { buildTruncatedReply, fitsMessage, parseQuery, isReplyTo, withId } from './message.js';
 import { NameTable } from './names.js';
 import { answering, endpoint, network, question, records, service, told, withRoom } from '../../testing/dns.js';
 
@@ -38,10 +38,10 @@ const fromWeb = { source: '10.0.1.5', gateway: '10.0.1.1', overTcp: false };
 
 /** Returns the reply, "forward", or "silence". */
 function said(message: Buffer, asked = fromWeb): Buffer | 'forward' | 'silence' {
-  const query = readQuery(message);
+  const query = parseQuery(message);
   if (!query) return 'silence';
   if ('reply' in query) return query.reply;
-  const decision = decide(query, { table, asked, random });
+  const decision = resolveQuery(query, { table, asked, random });
   return 'reply' in decision ? decision.reply : 'forward';
 }
 const text = (message: Buffer, asked = fromWeb): string => {
@@ -184,7 +184,7 @@ test('answer: any bytes get a valid answer or silence', () => {
 });
 
 test('message: which replies are accepted, and how one is truncated', () => {
-  const query = readQuery(question('Example.com'));
+  const query = parseQuery(question('Example.com'));
   assert.ok(query && !('reply' in query));
   const reply = withId(answering(query.bytes, ['192.0.2.1']), 7);
   const otherCase = Buffer.from(reply.toString('latin1').replace('Example', 'eXAMPLE'), 'latin1');
@@ -198,9 +198,9 @@ test('message: which replies are accepted, and how one is truncated', () => {
     ['a question', withId(query.bytes, 7), false],
     ['nothing', Buffer.alloc(0), false],
   ];
-  for (const [what, bytes, expected] of cases) assert.equal(repliesTo(query, 7, bytes), expected, what);
-  assert.equal(told(cutShort(query, reply)), 'NOERROR TC');
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => void repliesTo(query, 7, Buffer.from(bytes))));
+  for (const [what, bytes, expected] of cases) assert.equal(isReplyTo(query, 7, bytes), expected, what);
+  assert.equal(told(buildTruncatedReply(query, reply)), 'NOERROR TC');
+  fc.assert(fc.property(fc.uint8Array(), (bytes) => void isReplyTo(query, 7, Buffer.from(bytes))));
 });
 
 test('message: names that it can contain', () => {
@@ -230,9 +230,9 @@ test('answer: a task that does not serve reaches itself by its service’s names
       ),
       'self',
     );
-    const query = readQuery(question(name));
+    const query = parseQuery(question(name));
     assert.ok(query && !('reply' in query));
-    const decision = decide(query, { table: starting, asked: { ...fromWeb, source }, random });
+    const decision = resolveQuery(query, { table: starting, asked: { ...fromWeb, source }, random });
     return 'reply' in decision ? told(decision.reply) : 'forward';
   };
   for (const name of ['api', 'rest', 'api.front']) {

@@ -4,10 +4,10 @@
  */
 import { isIPv6 } from 'node:net';
 import type { Random } from '../../../lib/random.js';
-import { type Query, type Rcode, rcodes, replyOf, type ResourceRecord } from './message.js';
-import { type Asker, addressAskedBy, type NameTable } from './names.js';
+import { type DnsQuery, type Rcode, rcodes, buildReply, type ResourceRecord } from './message.js';
+import { type DnsClient, parseReverseName, type NameTable } from './names.js';
 
-export interface Asked {
+export interface QuerySource {
   /** The address of the container that sent the query. */
   source: string;
   /** Our address that received the query. */
@@ -15,48 +15,48 @@ export interface Asked {
   overTcp: boolean;
 }
 
-export type Decision = { reply: Buffer } | { forwardFor: Asker };
+export type DnsDecision = { reply: Buffer } | { forwardFor: DnsClient };
 
-export function decide(
-  query: Query,
-  { table, asked, random }: { table: NameTable; asked: Asked; random: Random },
-): Decision {
-  const reply = (rcode: Rcode, records: readonly ResourceRecord[] = []): Decision => ({
-    reply: replyOf(query, rcode, records, { overTcp: asked.overTcp }),
+export function resolveQuery(
+  query: DnsQuery,
+  { table, asked, random }: { table: NameTable; asked: QuerySource; random: Random },
+): DnsDecision {
+  const reply = (rcode: Rcode, records: readonly ResourceRecord[] = []): DnsDecision => ({
+    reply: buildReply(query, rcode, records, { overTcp: asked.overTcp }),
   });
-  const asker = table.asker(asked.source, asked.gateway);
-  if (!asker) return reply(rcodes.REFUSED);
-  const known = recordsOf(query.name, asker, table);
-  if (known) {
+  const client = table.findClient(asked.source, asked.gateway);
+  if (!client) return reply(rcodes.REFUSED);
+  const localRecords = findRecords(query.name, client, table);
+  if (localRecords) {
     // As with Docker, the name of a service without serving tasks does not exist. The name is ours, so the query is not
     // forwarded.
-    if (known.length === 0) return reply(rcodes.NXDOMAIN);
-    return reply(rcodes.NOERROR, shuffled(wanted(query, known), random));
+    if (localRecords.length === 0) return reply(rcodes.NXDOMAIN);
+    return reply(rcodes.NOERROR, shuffle(filterByQueryType(query, localRecords), random));
   }
-  return { forwardFor: asker };
+  return { forwardFor: client };
 }
 
-export const hasWayOut = ({ networks }: Asker): boolean => networks.some(({ internal }) => !internal);
+export const canReachOutside = ({ networks }: DnsClient): boolean => networks.some(({ internal }) => !internal);
 
-export const wanted = (query: Query, records: readonly ResourceRecord[]): ResourceRecord[] =>
+export const filterByQueryType = (query: DnsQuery, records: readonly ResourceRecord[]): ResourceRecord[] =>
   records.filter(({ type }) => query.type === type || query.type === 'ANY');
 
-export const addressRecord = (data: string): ResourceRecord => ({ type: isIPv6(data) ? 'AAAA' : 'A', data });
+export const toAddressRecord = (data: string): ResourceRecord => ({ type: isIPv6(data) ? 'AAAA' : 'A', data });
 
 /** Returns all records of a name, or undefined if the name is not ours. */
-function recordsOf(name: string, asker: Asker, table: NameTable): ResourceRecord[] | undefined {
-  const address = addressAskedBy(name);
+function findRecords(name: string, client: DnsClient, table: NameTable): ResourceRecord[] | undefined {
+  const address = parseReverseName(name);
   if (address !== undefined)
-    return table.namesOfAddress(asker.networks, address)?.map((data) => ({ type: 'PTR' as const, data }));
-  return (table.ownAddresses(asker, name) ?? table.addressesOf(asker, name))?.map(addressRecord);
+    return table.findNamesByAddress(client.networks, address)?.map((data) => ({ type: 'PTR' as const, data }));
+  return (table.findOwnAddresses(client, name) ?? table.findAddresses(client, name))?.map(toAddressRecord);
 }
 
 /** Fisher-Yates shuffle, because many clients use only the first address. */
-function shuffled<T>(items: readonly T[], random: Random): T[] {
-  const mixed = [...items];
-  for (let i = mixed.length - 1; i > 0; i--) {
+function shuffle<T>(items: readonly T[], random: Random): T[] {
+  const result = [...items];
+  for (let i = result.length - 1; i > 0; i--) {
     const j = random.int(i + 1);
-    [mixed[i], mixed[j]] = [mixed[j] as T, mixed[i] as T];
+    [result[i], result[j]] = [result[j] as T, result[i] as T];
   }
-  return mixed;
+  return result;
 }

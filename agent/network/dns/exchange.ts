@@ -4,11 +4,11 @@
  */
 import { createSocket } from 'node:dgram';
 import { connect, isIPv6 } from 'node:net';
-import { Frames, framed } from './frames.js';
+import { DnsFrameDecoder, encodeFrame } from './frames.js';
 
-export type Outcome = { reply: Buffer } | { err: string };
+export type DnsExchangeResult = { reply: Buffer } | { err: string };
 
-export interface Exchange {
+export interface DnsExchange {
   address: string;
   port: number;
   message: Buffer;
@@ -18,59 +18,62 @@ export interface Exchange {
   signal: AbortSignal;
 }
 
-const LONGEST = 0xffff;
+const MESSAGE_BYTES_MAX = 0xffff;
 
 /** Fails at once if the other host reports by ICMP that nothing listens there, because the socket is connected. */
-export function askUdp({ address, port, message, isReply, signal }: Exchange): Promise<Outcome> {
+export function queryOverUdp({ address, port, message, isReply, signal }: DnsExchange): Promise<DnsExchangeResult> {
   return new Promise((resolve) => {
     const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4');
-    const end = once(signal, (outcome) => {
+    const settle = createSettler(signal, (result) => {
       socket.close();
-      resolve(outcome);
+      resolve(result);
     });
-    socket.on('error', ({ message }) => end({ err: message }));
+    socket.on('error', ({ message }) => settle({ err: message }));
     socket.on('message', (bytes) => {
-      if (isReply(bytes)) end({ reply: bytes });
+      if (isReply(bytes)) settle({ reply: bytes });
     });
     socket.once('connect', () => {
       socket.send(message, (error) => {
-        if (error) end({ err: error.message });
+        if (error) settle({ err: error.message });
       });
     });
     socket.connect(port, address);
   });
 }
 
-export function askTcp({ address, port, message, isReply, signal }: Exchange): Promise<Outcome> {
+export function queryOverTcp({ address, port, message, isReply, signal }: DnsExchange): Promise<DnsExchangeResult> {
   return new Promise((resolve) => {
     const socket = connect({ host: address, port, noDelay: true });
-    const frames = new Frames(LONGEST);
-    const end = once(signal, (outcome) => {
+    const decoder = new DnsFrameDecoder(MESSAGE_BYTES_MAX);
+    const settle = createSettler(signal, (result) => {
       socket.destroy();
-      resolve(outcome);
+      resolve(result);
     });
-    socket.on('error', ({ message }) => end({ err: message }));
-    socket.on('close', () => end({ err: 'closed the connection' }));
+    socket.on('error', ({ message }) => settle({ err: message }));
+    socket.on('close', () => settle({ err: 'closed the connection' }));
     socket.on('data', (chunk) => {
-      const reply = frames.push(chunk)?.find(isReply);
-      if (reply) end({ reply });
+      const reply = decoder.push(chunk)?.find(isReply);
+      if (reply) settle({ reply });
     });
-    socket.once('connect', () => socket.write(framed(message)));
+    socket.once('connect', () => socket.write(encodeFrame(message)));
   });
 }
 
 /**
  * Returns a function that calls `finish` with the first result that it gets. An abort of `signal` counts as a timeout.
  */
-function once(signal: AbortSignal, finish: (outcome: Outcome) => void): (outcome: Outcome) => void {
-  let ended = false;
-  const onAbort = (): void => end({ err: 'no answer in time' });
-  const end = (outcome: Outcome): void => {
-    if (ended) return;
-    ended = true;
+function createSettler(
+  signal: AbortSignal,
+  finish: (result: DnsExchangeResult) => void,
+): (result: DnsExchangeResult) => void {
+  let isSettled = false;
+  const onAbort = (): void => settle({ err: 'no answer in time' });
+  const settle = (result: DnsExchangeResult): void => {
+    if (isSettled) return;
+    isSettled = true;
     signal.removeEventListener('abort', onAbort);
-    finish(outcome);
+    finish(result);
   };
   signal.addEventListener('abort', onAbort);
-  return end;
+  return settle;
 }

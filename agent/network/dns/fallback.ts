@@ -8,55 +8,59 @@
  * kernel that lacks `dup` or `socket`.
  */
 import type { Log } from '../../../lib/log.js';
-import { degraded, type Faults } from '../../faults.js';
-import { attempt, output, outputIfAny, type Commands } from '../commands.js';
-import { Complaint } from '../complaint.js';
-import { FALLBACK_REMOVAL, FALLBACK_TABLE, FALLBACK_TEXT } from '../../../host/network/fallback-table.js';
+import { createDegradedFault, type FaultTracker } from '../../faults.js';
+import { collectError, runForOutput, runIfInstalled, type CommandRunner } from '../commands.js';
+import { DedupedWarning } from '../deduped-warning.js';
+import {
+  FALLBACK_REMOVAL_SCRIPT,
+  FALLBACK_TABLE,
+  FALLBACK_TABLE_SCRIPT,
+} from '../../../host/network/fallback-table.js';
 import { OPTIONAL_PARTS } from '../../../host/network/optional-parts.js';
 
-export class Fallback {
-  readonly #faults: Faults;
-  readonly #commands: Commands;
-  readonly #refused: Complaint;
+export class DnsFallback {
+  readonly #faults: FaultTracker;
+  readonly #commands: CommandRunner;
+  readonly #warning: DedupedWarning;
   /** The table as the kernel listed it after this process had created it. */
-  #created: string | undefined;
+  #createdListing: string | undefined;
   /** Whether the table may exist, for example from an earlier process. */
   #mayExist = true;
-  #isRefused = false;
+  #hasFailed = false;
 
-  constructor({ commands, faults, log }: { commands: Commands; faults: Faults; log: Log }) {
+  constructor({ commands, faults, log }: { commands: CommandRunner; faults: FaultTracker; log: Log }) {
     this.#faults = faults;
     this.#commands = commands;
-    this.#refused = new Complaint(log, OPTIONAL_PARTS.names.loss);
+    this.#warning = new DedupedWarning(log, OPTIONAL_PARTS.names.loss);
   }
 
   /**
    * Creates or repairs the table, which empties its sets. Removes the table if there are no gateways. Call it when the
    * name server listens. A failure is only reported.
    */
-  async keep(gateways: readonly string[]): Promise<void> {
+  async reconcile(gateways: readonly string[]): Promise<void> {
     const errors: string[] = [];
-    await attempt(errors, () => (gateways.length > 0 ? this.#create(gateways) : this.#remove()));
-    this.#isRefused = errors.length > 0;
-    this.#refused.about(errors.join());
-    this.#faults.noteError(degraded('names', this.#commands.packaging), errors.join());
+    await collectError(errors, () => (gateways.length > 0 ? this.#ensureTable(gateways) : this.#removeTable()));
+    this.#hasFailed = errors.length > 0;
+    this.#warning.update(errors.join());
+    this.#faults.reportError(createDegradedFault('names', this.#commands.packaging), errors.join());
   }
 
-  async #create(gateways: readonly string[]): Promise<void> {
+  async #ensureTable(gateways: readonly string[]): Promise<void> {
     this.#mayExist = true;
-    const found = await this.#list();
-    if (found !== undefined && found === this.#created) return;
-    if (found === undefined && !this.#isRefused) await this.#forgetUnredirected(gateways);
-    await output(this.#commands, ['nft', '-f', '-'], FALLBACK_TEXT);
-    this.#created = await this.#list();
+    const found = await this.#listTable();
+    if (found !== undefined && found === this.#createdListing) return;
+    if (found === undefined && !this.#hasFailed) await this.#deleteUnredirectedFlows(gateways);
+    await runForOutput(this.#commands, ['nft', '-f', '-'], FALLBACK_TABLE_SCRIPT);
+    this.#createdListing = await this.#listTable();
   }
-  async #remove(): Promise<void> {
-    if (this.#mayExist && (await this.#list()) !== undefined)
-      await output(this.#commands, ['nft', '-f', '-'], FALLBACK_REMOVAL);
+  async #removeTable(): Promise<void> {
+    if (this.#mayExist && (await this.#listTable()) !== undefined)
+      await runForOutput(this.#commands, ['nft', '-f', '-'], FALLBACK_REMOVAL_SCRIPT);
     this.#mayExist = false;
   }
   /** Returns undefined if the table does not exist. */
-  async #list(): Promise<string | undefined> {
+  async #listTable(): Promise<string | undefined> {
     const { code, stdout } = await this.#commands.run(['nft', 'list', 'table', ...FALLBACK_TABLE.split(' ')]);
     return code === 0 ? stdout : undefined;
   }
@@ -64,10 +68,10 @@ export class Fallback {
    * If the table is missing, so were the rules that redirect queries: somebody has flushed all rules, or an earlier
    * version ran here. The kernel would keep sending the flows of that time to port 53, for as long as clients use them.
    */
-  async #forgetUnredirected(gateways: readonly string[]): Promise<void> {
-    const flows = ['-p', 'udp', '--dport', '53', '--reply-port-src', '53'];
-    const listing = (await outputIfAny(this.#commands, ['conntrack', '-L', ...flows])) ?? '';
+  async #deleteUnredirectedFlows(gateways: readonly string[]): Promise<void> {
+    const flowFilter = ['-p', 'udp', '--dport', '53', '--reply-port-src', '53'];
+    const listing = (await runIfInstalled(this.#commands, ['conntrack', '-L', ...flowFilter])) ?? '';
     for (const gateway of gateways.filter((address) => listing.includes(` dst=${address} `)))
-      await this.#commands.run(['conntrack', '-D', ...flows, '-d', gateway]); // fails if they have just ended
+      await this.#commands.run(['conntrack', '-D', ...flowFilter, '-d', gateway]); // fails if they have just ended
   }
 }

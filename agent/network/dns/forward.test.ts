@@ -3,18 +3,18 @@ import test, { type TestContext } from 'node:test';
 import { decode } from 'dns-packet';
 import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { connectionsMax } from '../../../lib/open-files.js';
+import { getConnectionLimit } from '../../../lib/open-files.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { Forwarder } from './forward.js';
-import { type Query, readQuery } from './message.js';
+import { DnsForwarder } from './forward.js';
+import { type DnsQuery, parseQuery } from './message.js';
 import { answering, local, PORT, question, told, Upstream, withRoom } from '../../testing/dns.js';
 
 const TRUNCATED = 0x0200;
 const SERVFAIL = 2;
 const REFUSED = 5;
 
-function queryOf(message: Buffer): Query {
-  const query = readQuery(message);
+function queryOf(message: Buffer): DnsQuery {
+  const query = parseQuery(message);
   assert.ok(query && !('reply' in query));
   return query;
 }
@@ -24,7 +24,7 @@ const addresses = (count: number): string[] => Array.from({ length: count }, (_,
 
 function setUp(t: TestContext) {
   const clock = new SimClock();
-  const forwarder = new Forwarder({ clock, random: new SeededRandom(1), port: PORT });
+  const forwarder = new DnsForwarder({ clock, random: new SeededRandom(1), port: PORT });
   t.after(() => forwarder.close());
   const upstream = async (last: number, answer: (query: Buffer, overTcp: boolean) => Buffer | undefined) => {
     const made = await new Upstream(answer).open(local(last));
@@ -32,7 +32,7 @@ function setUp(t: TestContext) {
     return made;
   };
   const ask = async (nameservers: number[], query = example, overTcp = false, asker = 'a'): Promise<string> => {
-    const outcome = await forwarder.ask(query, { asker, nameservers: nameservers.map(local), overTcp });
+    const outcome = await forwarder.forward(query, { asker, nameservers: nameservers.map(local), overTcp });
     if ('err' in outcome) return outcome.err;
     assert.equal(decode(outcome.reply).id, 0xbeef);
     return told(outcome.reply);
@@ -120,7 +120,7 @@ test('forward: limits the open queries of each client', async (t) => {
   const mute = await upstream(211, (query) =>
     decode(query).questions?.[0]?.name === 'b' ? answering(query, []) : undefined,
   );
-  const most = Math.min(limits.name_forwards_per_asker_max, Math.ceil(connectionsMax('nameForwards') / 2));
+  const most = Math.min(limits.name_forwards_per_asker_max, Math.ceil(getConnectionLimit('nameForwards') / 2));
   const waiting = Array.from({ length: most }, () => ask([211]));
   await mute.until(most);
   assert.equal(await ask([211]), `too many open DNS queries: ${most} from this container, ${most} in all`);

@@ -4,13 +4,22 @@
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { connectionsMax } from '../../../lib/open-files.js';
+import { getConnectionLimit } from '../../../lib/open-files.js';
 import type { Random } from '../../../lib/random.js';
-import { askTcp, askUdp, type Outcome } from './exchange.js';
-import { cutShort, idOf, isTruncated, type Query, rcodeOf, rcodes, repliesTo, withId } from './message.js';
+import { queryOverTcp, queryOverUdp, type DnsExchangeResult } from './exchange.js';
+import {
+  buildTruncatedReply,
+  readMessageId,
+  isTruncated,
+  type DnsQuery,
+  readRcode,
+  rcodes,
+  isReplyTo,
+  withId,
+} from './message.js';
 
 /** Timeout for each name server. The client's C library gives up after 5 s, which is enough for two of them. */
-const PATIENCE: Millis = 2_000;
+const UPSTREAM_TIMEOUT: Millis = 2_000;
 
 export interface ForwardContext {
   /** The id of the container that sent the query. Each container may have only a share of the open queries. */
@@ -19,13 +28,13 @@ export interface ForwardContext {
   overTcp: boolean;
 }
 
-export class Forwarder {
+export class DnsForwarder {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #port: number;
-  readonly #underWay = new Set<AbortController>();
-  readonly #ofAsker = new Map<string, number>();
-  #count = 0;
+  readonly #inFlight = new Set<AbortController>();
+  readonly #openByClient = new Map<string, number>();
+  #openCount = 0;
   #closed = false;
 
   /** `port` is the port of all upstream servers. */
@@ -36,67 +45,72 @@ export class Forwarder {
   }
 
   /** Resolves with `err` if no server has answered, which clients see as SERVFAIL. */
-  async ask(query: Query, errand: ForwardContext): Promise<Outcome> {
-    const { asker, nameservers, overTcp } = errand;
-    const own = this.#ofAsker.get(asker) ?? 0;
-    const most = connectionsMax('nameForwards');
-    if (own >= Math.min(limits.name_forwards_per_asker_max, most / 2) || this.#count >= most)
-      return { err: `too many open DNS queries: ${own} from this container, ${this.#count} in all` };
-    this.#count++;
-    this.#ofAsker.set(asker, own + 1);
+  async forward(query: DnsQuery, context: ForwardContext): Promise<DnsExchangeResult> {
+    const { asker, nameservers, overTcp } = context;
+    const clientCount = this.#openByClient.get(asker) ?? 0;
+    const totalMax = getConnectionLimit('nameForwards');
+    if (clientCount >= Math.min(limits.name_forwards_per_asker_max, totalMax / 2) || this.#openCount >= totalMax)
+      return { err: `too many open DNS queries: ${clientCount} from this container, ${this.#openCount} in all` };
+    this.#openCount++;
+    this.#openByClient.set(asker, clientCount + 1);
     try {
-      const outcome = await this.#askInTurn(query, nameservers, overTcp);
-      if (!('reply' in outcome)) return outcome;
-      const reply = withId(outcome.reply, idOf(query.bytes));
-      return { reply: overTcp || reply.length <= query.udpBytes ? reply : cutShort(query, reply) };
+      const result = await this.#tryServersInOrder(query, nameservers, overTcp);
+      if (!('reply' in result)) return result;
+      const reply = withId(result.reply, readMessageId(query.bytes));
+      return { reply: overTcp || reply.length <= query.udpBytes ? reply : buildTruncatedReply(query, reply) };
     } finally {
-      this.#count--;
-      const left = (this.#ofAsker.get(asker) ?? 1) - 1;
-      if (left === 0) this.#ofAsker.delete(asker);
-      else this.#ofAsker.set(asker, left);
+      this.#openCount--;
+      const remaining = (this.#openByClient.get(asker) ?? 1) - 1;
+      if (remaining === 0) this.#openByClient.delete(asker);
+      else this.#openByClient.set(asker, remaining);
     }
   }
   close(): void {
     this.#closed = true;
-    for (const attempt of this.#underWay) attempt.abort();
+    for (const attempt of this.#inFlight) attempt.abort();
   }
 
-  async #askInTurn(query: Query, nameservers: readonly string[], overTcp: boolean): Promise<Outcome> {
+  async #tryServersInOrder(
+    query: DnsQuery,
+    nameservers: readonly string[],
+    overTcp: boolean,
+  ): Promise<DnsExchangeResult> {
     const problems: string[] = [];
     for (const address of nameservers) {
       if (this.#closed) break;
-      const outcome = await this.#askOne(query, address, overTcp);
-      if ('err' in outcome) problems.push(`${address}: ${outcome.err}`);
-      else if (isRefusal(outcome.reply)) problems.push(`${address}: answers with code ${rcodeOf(outcome.reply)}`);
-      else return outcome;
+      const result = await this.#queryServer(query, address, overTcp);
+      if ('err' in result) problems.push(`${address}: ${result.err}`);
+      else if (isRefusal(result.reply)) problems.push(`${address}: answers with code ${readRcode(result.reply)}`);
+      else return result;
     }
     return { err: problems.length === 0 ? 'there is no name server to ask' : problems.join('; ') };
   }
-  async #askOne(query: Query, address: string, overTcp: boolean): Promise<Outcome> {
+  async #queryServer(query: DnsQuery, address: string, overTcp: boolean): Promise<DnsExchangeResult> {
     const id = this.#random.int(0x10000);
     const attempt = new AbortController();
-    const cancel = this.#clock.after(PATIENCE, () => attempt.abort());
-    this.#underWay.add(attempt);
+    const cancel = this.#clock.after(UPSTREAM_TIMEOUT, () => attempt.abort());
+    this.#inFlight.add(attempt);
     const exchange = {
       address,
       port: this.#port,
       message: withId(query.bytes, id),
-      isReply: (bytes: Buffer) => repliesTo(query, id, bytes),
+      isReply: (bytes: Buffer) => isReplyTo(query, id, bytes),
       signal: attempt.signal,
     };
     try {
-      if (overTcp) return await askTcp(exchange);
-      const short = await askUdp(exchange);
-      if ('err' in short || !isTruncated(short.reply)) return short;
+      if (overTcp) return await queryOverTcp(exchange);
+      const udpResult = await queryOverUdp(exchange);
+      if ('err' in udpResult || !isTruncated(udpResult.reply)) return udpResult;
       // The full reply may still fit, because the server's limit for UDP can be lower than the client's.
-      const whole = await askTcp(exchange);
-      return 'reply' in whole && whole.reply.length <= query.udpBytes ? whole : short;
+      const tcpResult = await queryOverTcp(exchange);
+      return 'reply' in tcpResult && tcpResult.reply.length <= query.udpBytes ? tcpResult : udpResult;
     } finally {
       cancel();
-      this.#underWay.delete(attempt);
+      this.#inFlight.delete(attempt);
     }
   }
 }
 
 /** Whether the server has failed or refused. Another server may answer. */
-const isRefusal = (reply: Buffer): boolean => ([rcodes.SERVFAIL, rcodes.REFUSED] as number[]).includes(rcodeOf(reply));
+const isRefusal = (reply: Buffer): boolean =>
+  ([rcodes.SERVFAIL, rcodes.REFUSED] as number[]).includes(readRcode(reply));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { namesOf } from '../../../model/network/facts.js';
+import { buildNameTables } from '../../../model/network/facts.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
-import { addressAskedBy, NameTable } from './names.js';
+import { parseReverseName, NameTable } from './names.js';
 import { endpoint, network, records, service } from '../../testing/dns.js';
 
 const front = network('front', { '10.0.1.0/24': '10.0.1.1', 'fd00:1::/64': 'fd00:1::1' });
@@ -50,7 +50,7 @@ test('names: finds the asker by its address, only on this node; the network of t
     ['10.0.1.1', '10.0.1.1', undefined], // the host itself
   ];
   for (const [source, gateway, expected] of cases) {
-    const asker = table.asker(source, gateway);
+    const asker = table.findClient(source, gateway);
     const got = asker && `${asker.id}: ${asker.networks.map(({ name }) => name).join(' ')}`;
     assert.equal(got, expected, source);
   }
@@ -77,16 +77,16 @@ test('names: services, tasks, containers and aliases, also with the name of thei
     ['', undefined],
   ];
   for (const [name, expected] of cases)
-    assert.deepEqual(table.addressesOf(within(front, back, mesh), name), expected, name);
-  assert.deepEqual(table.addressesOf(within(back, front), 'web'), ['10.0.2.2']);
-  assert.deepEqual(table.addressesOf(within(apart), 'h'), ['10.0.3.9']);
+    assert.deepEqual(table.findAddresses(within(front, back, mesh), name), expected, name);
+  assert.deepEqual(table.findAddresses(within(back, front), 'web'), ['10.0.2.2']);
+  assert.deepEqual(table.findAddresses(within(apart), 'h'), ['10.0.3.9']);
 });
 
 test('names: lasting names belong to a task from its start, then only to a serving one; a service’s name takes precedence', () => {
   const at = (task: string, address: string, lasting_names: string[], serving = true) =>
     endpoint(task, { in: 'back', addresses: [address], lasting_names, serving });
   const hand = { in: 'back', task_id: '', key: 'tool/id-back', aliases: ['db-3'] };
-  const names = namesOf(
+  const names = buildNameTables(
     records(
       [back],
       [
@@ -150,10 +150,10 @@ test('names: ended addresses disappear at once, new ones wait for the kernel, an
   const arriving = new Set(['10.0.2.13', '10.0.2.15', '10.0.2.17', '10.0.2.19', '10.0.2.2']);
   const isArriving = (networkId: string, address: string): boolean => networkId === back.id && arriving.has(address);
   const between = new NameTable(now, 'self', { isArriving, before: () => before });
-  for (const [name, expected] of cases) assert.deepEqual(between.addressesOf(within(back), name), expected, name);
+  for (const [name, expected] of cases) assert.deepEqual(between.findAddresses(within(back), name), expected, name);
   arriving.clear();
-  assert.deepEqual(between.addressesOf(within(back), 'db'), ['10.0.2.12', '10.0.2.13']);
-  assert.deepEqual(between.addressesOf(within(back), 'young'), ['10.0.2.2']);
+  assert.deepEqual(between.findAddresses(within(back), 'db'), ['10.0.2.12', '10.0.2.13']);
+  assert.deepEqual(between.findAddresses(within(back), 'young'), ['10.0.2.2']);
 });
 
 test('names: reverse look-ups; other addresses of these subnets have no names, and the rest is not ours', () => {
@@ -168,7 +168,7 @@ test('names: reverse look-ups; other addresses of these subnets have no names, a
     ['192.0.2.1', undefined],
   ];
   for (const [address, expected] of cases)
-    assert.deepEqual(table.namesOfAddress([front, back, mesh], address), expected, address);
+    assert.deepEqual(table.findNamesByAddress([front, back, mesh], address), expected, address);
 });
 
 test('names: reads the address in the name of a reverse look-up', () => {
@@ -181,11 +181,11 @@ test('names: reads the address in the name of a reverse look-up', () => {
     [`${digits.slice(2)}.ip6.arpa`, undefined],
     ['web', undefined],
   ];
-  for (const [name, expected] of cases) assert.equal(addressAskedBy(name), expected, name);
+  for (const [name, expected] of cases) assert.equal(parseReverseName(name), expected, name);
 });
 
 test('names: a network gets the same names whether they are computed alone or with all networks', () => {
-  const all = namesOf(some);
-  for (const { id } of some.networks.values()) assert.deepEqual(namesOf(some, id).get(id), all.get(id));
+  const all = buildNameTables(some);
+  for (const { id } of some.networks.values()) assert.deepEqual(buildNameTables(some, id).get(id), all.get(id));
   assert.equal(all.size, 3);
 });

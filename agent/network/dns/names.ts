@@ -13,14 +13,14 @@ import type { NetworkRecords } from '../../../model/network/facts.js';
 import {
   findStack,
   mapServicesToStacks,
-  mayNameTask,
+  mayBeTaskName,
   searchOwnStackFirst,
   selectStack,
 } from '../../../model/network/short-names.js';
 import { fitsMessage } from './message.js';
-import { NameScope, type ChangesUnderWay } from './scope.js';
+import { NameScope, type PendingNameChanges } from './scope.js';
 
-export interface Asker {
+export interface DnsClient {
   /** The id of the task, or of a standalone container (`docker run`). */
   id: string;
   /** "" if the client belongs to no stack. */
@@ -28,7 +28,7 @@ export interface Asker {
   /** First the network whose gateway received the query, then the others, sorted by name. */
   networks: readonly NodeNetwork[];
   /** A standalone container may also be in networks that only its engine knows. */
-  isByHand: boolean;
+  isStandalone: boolean;
   /**
    * Set if the task's service was removed. The records then no longer show which short names ("db" for "shop_db") its
    * stack had.
@@ -38,42 +38,45 @@ export interface Asker {
 
 export class NameTable {
   readonly #records: NetworkRecords;
-  readonly #self: string;
+  readonly #nodeId: string;
   readonly #subnets = new Map<string, BlockList>();
-  readonly #changes: ChangesUnderWay | undefined;
+  readonly #pendingChanges: PendingNameChanges | undefined;
   /** By stack. The key undefined stands for the names of all stacks. */
   readonly #scopes = new Map<string | undefined, NameScope>();
   #stacks: ReadonlyMap<string, string> | undefined;
-  #endpoints: Index | undefined;
+  #endpointIndex: EndpointIndex | undefined;
   #virtualIps: ReadonlySet<string> | undefined;
 
-  constructor(records: NetworkRecords, self: string, changes?: ChangesUnderWay) {
+  constructor(records: NetworkRecords, nodeId: string, changes?: PendingNameChanges) {
     this.#records = records;
-    this.#self = self;
-    this.#changes = changes;
+    this.#nodeId = nodeId;
+    this.#pendingChanges = changes;
   }
 
   /**
    * Finds the container that sent a query from `address`. Returns undefined if no container of this node has the
    * address.
    */
-  asker(address: string, gateway: string): Asker | undefined {
-    const { byAddress, byOwner } = this.#index();
-    const own = byAddress.get(canonical(address))?.find(({ node_id }) => node_id === this.#self);
-    if (!own) return this.#newcomer(address);
-    const id = ownerOf(own);
+  findClient(address: string, gateway: string): DnsClient | undefined {
+    const { byAddress, byOwner } = this.#getIndex();
+    const localEndpoint = byAddress.get(normalizeAddress(address))?.find(({ node_id }) => node_id === this.#nodeId);
+    if (!localEndpoint) return this.#findUnrecordedClient(address);
+    const id = getOwnerId(localEndpoint);
     const ids = new Set((byOwner.get(id) ?? []).map(({ network_id }) => network_id));
     const networks = [...ids].flatMap((networkId) => this.#records.networks.get(networkId) ?? []);
-    const isAsked = ({ ipam }: NodeNetwork): boolean => ipam.some((config) => config.gateway === gateway);
-    networks.sort((a, b) => Number(isAsked(b)) - Number(isAsked(a)) || (a.name < b.name ? -1 : 1));
-    const stacks = this.#stacksByService();
+    const hasGateway = ({ ipam }: NodeNetwork): boolean => ipam.some((config) => config.gateway === gateway);
+    networks.sort((a, b) => Number(hasGateway(b)) - Number(hasGateway(a)) || (a.name < b.name ? -1 : 1));
+    const stacks = this.#getStacksByService();
     // A task of `swarm run` is its own service.
-    const isRemoved = own.stack !== '' && own.service_id !== own.task_id && !stacks.has(own.service_id);
+    const isRemoved =
+      localEndpoint.stack !== '' &&
+      localEndpoint.service_id !== localEndpoint.task_id &&
+      !stacks.has(localEndpoint.service_id);
     return {
       id,
-      stack: findStack(own, stacks),
+      stack: findStack(localEndpoint, stacks),
       networks,
-      isByHand: own.task_id === '',
+      isStandalone: localEndpoint.task_id === '',
       ...(isRemoved && { isRemoved }),
     };
   }
@@ -82,9 +85,9 @@ export class NameTable {
    * Finds a standalone container that has just started, and has no record yet. Its address is in this node's range of a
    * network.
    */
-  #newcomer(address: string): Asker | undefined {
-    const network = [...this.#records.networks.values()].find(({ range }) => isWithin(address, range));
-    return network && { id: address, stack: '', networks: [network], isByHand: true };
+  #findUnrecordedClient(address: string): DnsClient | undefined {
+    const network = [...this.#records.networks.values()].find(({ range }) => isInRange(address, range));
+    return network && { id: address, stack: '', networks: [network], isStandalone: true };
   }
 
   /**
@@ -92,21 +95,24 @@ export class NameTable {
    * from the first network that has any, so that both IP families lead to the same service. The result is empty if the
    * name exists but no task serves, and undefined if these networks do not have the name.
    */
-  addressesOf(asker: Pick<Asker, 'stack' | 'networks' | 'isRemoved'>, name: string): readonly string[] | undefined {
-    const { stack, networks, isRemoved } = asker;
-    return searchOwnStackFirst(stack, (only) => {
-      const scope = this.#scope(only);
-      let known: readonly string[] | undefined;
-      for (const [unqualified, within] of readings(name, networks)) {
-        for (const { id } of within) {
+  findAddresses(
+    client: Pick<DnsClient, 'stack' | 'networks' | 'isRemoved'>,
+    name: string,
+  ): readonly string[] | undefined {
+    const { stack, networks, isRemoved } = client;
+    return searchOwnStackFirst(stack, (onlyStack) => {
+      const scope = this.#getScope(onlyStack);
+      let emptyResult: readonly string[] | undefined;
+      for (const [unqualified, candidateNetworks] of listNameInterpretations(name, networks)) {
+        for (const { id } of candidateNetworks) {
           const addresses = scope.lookUp(id, unqualified);
-          if (addresses === undefined || addresses.length === 0) known ??= addresses;
-          else if (only !== undefined) return addresses;
+          if (addresses === undefined || addresses.length === 0) emptyResult ??= addresses;
+          else if (onlyStack !== undefined) return addresses;
           else if (isRemoved && this.#isShortName(id, unqualified)) return [];
-          else return this.#isReserved(stack, within, unqualified, addresses) ? [] : addresses;
+          else return this.#isReserved(stack, candidateNetworks, unqualified, addresses) ? [] : addresses;
         }
       }
-      return known;
+      return emptyResult;
     });
   }
 
@@ -133,10 +139,12 @@ export class NameTable {
     [address = '']: readonly string[],
   ): boolean {
     if (stack === '') return false;
-    const endpoints = this.#index().byAddress.get(address) ?? this.#index().byAddress.get(canonical(address)) ?? [];
-    if (!endpoints.some(({ lasting_names }) => lasting_names.some((each) => each.toLowerCase() === name))) return false;
-    return [...this.#scope(stack).records.services.values()].some(
-      (service) => networks.some(({ id }) => id === service.network_id) && mayNameTask(service, name),
+    const endpoints =
+      this.#getIndex().byAddress.get(address) ?? this.#getIndex().byAddress.get(normalizeAddress(address)) ?? [];
+    if (!endpoints.some(({ lasting_names }) => lasting_names.some((stableName) => stableName.toLowerCase() === name)))
+      return false;
+    return [...this.#getScope(stack).records.services.values()].some(
+      (service) => networks.some(({ id }) => id === service.network_id) && mayBeTaskName(service, name),
     );
   }
 
@@ -146,23 +154,24 @@ export class NameTable {
    * because of another task. Without such a check, the name leads to the serving tasks as long as there are any: a new
    * task may want to join them.
    */
-  ownAddresses({ id, stack, networks }: Asker, name: string): readonly string[] | undefined {
-    const endpoints = this.#index().byOwner.get(id) ?? [];
+  findOwnAddresses({ id, stack, networks }: DnsClient, name: string): readonly string[] | undefined {
+    const endpoints = this.#getIndex().byOwner.get(id) ?? [];
     if (endpoints.every(({ serving }) => serving)) return undefined;
     // If the client's service has the name, then the client's stack has it too.
-    const scope = this.#scope(stack === '' ? undefined : stack);
-    for (const [unqualified, within] of readings(name, networks)) {
-      for (const network of within) {
-        const own = this.#records.endpoints.get(`${id}/${network.id}`);
-        const service = own && this.#records.services.get(`${own.service_id}/${network.id}`);
-        const hasName = service && [service.name, ...service.aliases].some((one) => one.toLowerCase() === unqualified);
-        if (!own || !hasName) {
+    const scope = this.#getScope(stack === '' ? undefined : stack);
+    for (const [unqualified, candidateNetworks] of listNameInterpretations(name, networks)) {
+      for (const network of candidateNetworks) {
+        const clientEndpoint = this.#records.endpoints.get(`${id}/${network.id}`);
+        const service = clientEndpoint && this.#records.services.get(`${clientEndpoint.service_id}/${network.id}`);
+        const hasName =
+          service && [service.name, ...service.aliases].some((alias) => alias.toLowerCase() === unqualified);
+        if (!clientEndpoint || !hasName) {
           if (scope.lookUp(network.id, unqualified)?.length) return undefined; // another service has the name first
           continue;
         }
-        if (own.serving) return undefined;
+        if (clientEndpoint.serving) return undefined;
         const isAlone = !scope.lookUp(network.id, `tasks.${unqualified}`)?.length;
-        return service.checked_by_name || isAlone ? own.addresses : undefined;
+        return service.checked_by_name || isAlone ? clientEndpoint.addresses : undefined;
       }
     }
     return undefined;
@@ -172,8 +181,8 @@ export class NameTable {
    * Returns the names of the containers with an address. The result is empty if the address is in these networks but
    * has no name, and undefined if it is not in these networks.
    */
-  namesOfAddress(networks: readonly NodeNetwork[], address: string): readonly string[] | undefined {
-    const endpoints = this.#index().byAddress.get(address) ?? [];
+  findNamesByAddress(networks: readonly NodeNetwork[], address: string): readonly string[] | undefined {
+    const endpoints = this.#getIndex().byAddress.get(address) ?? [];
     const names = networks.flatMap((network) =>
       endpoints
         .filter(({ network_id }) => network_id === network.id && !network.ingress)
@@ -181,34 +190,34 @@ export class NameTable {
     );
     if (names.length > 0) return names.filter(fitsMessage);
     const family = isIPv6(address) ? 'ipv6' : 'ipv4';
-    return networks.some((network) => this.#subnetsOf(network).check(address, family)) ? [] : undefined;
+    return networks.some((network) => this.#getSubnets(network).check(address, family)) ? [] : undefined;
   }
 
-  #scope(stack: string | undefined): NameScope {
+  #getScope(stack: string | undefined): NameScope {
     let scope = this.#scopes.get(stack);
     if (!scope) {
-      const [records, changes] = [this.#records, this.#changes];
+      const [records, changes] = [this.#records, this.#pendingChanges];
       const isAssigned = (address: string): boolean => this.#isAssigned(address);
       if (stack === undefined) scope = new NameScope(records, isAssigned, changes);
       else {
-        const own = changes && {
+        const stackChanges = changes && {
           isArriving: changes.isArriving.bind(changes),
           before: () => selectStack(changes.before(), stack),
         };
-        scope = new NameScope(selectStack(records, stack, this.#stacksByService()), isAssigned, own);
+        scope = new NameScope(selectStack(records, stack, this.#getStacksByService()), isAssigned, stackChanges);
       }
       this.#scopes.set(stack, scope);
     }
     return scope;
   }
-  #stacksByService(): ReadonlyMap<string, string> {
+  #getStacksByService(): ReadonlyMap<string, string> {
     return (this.#stacks ??= mapServicesToStacks(this.#records));
   }
   #isAssigned(address: string): boolean {
     this.#virtualIps ??= new Set([...this.#records.services.values()].map(({ virtual_ip }) => virtual_ip));
-    return this.#virtualIps.has(address) || this.#index().byAddress.has(canonical(address));
+    return this.#virtualIps.has(address) || this.#getIndex().byAddress.has(normalizeAddress(address));
   }
-  #subnetsOf({ id, ipam }: NodeNetwork): BlockList {
+  #getSubnets({ id, ipam }: NodeNetwork): BlockList {
     let subnets = this.#subnets.get(id);
     if (!subnets) {
       subnets = new BlockList();
@@ -220,13 +229,13 @@ export class NameTable {
     }
     return subnets;
   }
-  #index(): Index {
-    this.#endpoints ??= indexed(this.#records.endpoints.values(), this.#self);
-    return this.#endpoints;
+  #getIndex(): EndpointIndex {
+    this.#endpointIndex ??= buildEndpointIndex(this.#records.endpoints.values(), this.#nodeId);
+    return this.#endpointIndex;
   }
 }
 
-function isWithin(address: string, range: string): boolean {
+function isInRange(address: string, range: string): boolean {
   const [first = '', bits] = range.split('/');
   if (range === '' || isIPv6(address)) return false;
   const block = new BlockList();
@@ -235,7 +244,7 @@ function isWithin(address: string, range: string): boolean {
 }
 
 /** Returns the address in a name under in-addr.arpa or ip6.arpa, or undefined if the name contains none. */
-export function addressAskedBy(name: string): string | undefined {
+export function parseReverseName(name: string): string | undefined {
   const [, ipv4] = /^((?:\d{1,3}\.){4})in-addr\.arpa$/.exec(name) ?? [];
   if (ipv4 !== undefined) {
     const parts = ipv4.split('.').slice(0, 4).map(Number).reverse();
@@ -244,16 +253,16 @@ export function addressAskedBy(name: string): string | undefined {
   const [, ipv6] = /^((?:[0-9a-f]\.){32})ip6\.arpa$/.exec(name) ?? [];
   if (ipv6 === undefined) return undefined;
   const digits = ipv6.replaceAll('.', '').split('').reverse().join('');
-  return canonical((digits.match(/.{4}/g) ?? []).join(':'));
+  return normalizeAddress((digits.match(/.{4}/g) ?? []).join(':'));
 }
 
-interface Index {
+interface EndpointIndex {
   byAddress: ReadonlyMap<string, readonly NetworkEndpoint[]>;
   /** Endpoints of this node only, by task or container. */
   byOwner: ReadonlyMap<string, readonly NetworkEndpoint[]>;
 }
 
-function indexed(endpoints: Iterable<NetworkEndpoint>, self: string): Index {
+function buildEndpointIndex(endpoints: Iterable<NetworkEndpoint>, nodeId: string): EndpointIndex {
   const byAddress = new Map<string, NetworkEndpoint[]>();
   const byOwner = new Map<string, NetworkEndpoint[]>();
   const add = (map: Map<string, NetworkEndpoint[]>, key: string, endpoint: NetworkEndpoint): void => {
@@ -262,27 +271,30 @@ function indexed(endpoints: Iterable<NetworkEndpoint>, self: string): Index {
     else map.set(key, [endpoint]);
   };
   for (const endpoint of endpoints) {
-    for (const address of endpoint.addresses) add(byAddress, canonical(address), endpoint);
-    if (endpoint.node_id === self) add(byOwner, ownerOf(endpoint), endpoint);
+    for (const address of endpoint.addresses) add(byAddress, normalizeAddress(address), endpoint);
+    if (endpoint.node_id === nodeId) add(byOwner, getOwnerId(endpoint), endpoint);
   }
   return { byAddress, byOwner };
 }
 
 /** The key is "<task or container>/<network>". */
-const ownerOf = ({ key }: NetworkEndpoint): string => key.slice(0, key.lastIndexOf('/'));
+const getOwnerId = ({ key }: NetworkEndpoint): string => key.slice(0, key.lastIndexOf('/'));
 
 /** The same IPv6 address has several notations. */
-const canonical = (address: string): string =>
+const normalizeAddress = (address: string): string =>
   isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
 
 /**
  * Yields all ways to interpret a name: first as a whole, in all networks; then split at each dot, in the network whose
  * name is the second part. Both parts may contain dots.
  */
-function* readings(name: string, networks: readonly NodeNetwork[]): Generator<[string, readonly NodeNetwork[]]> {
+function* listNameInterpretations(
+  name: string,
+  networks: readonly NodeNetwork[],
+): Generator<[string, readonly NodeNetwork[]]> {
   yield [name, networks];
   for (let dot = name.lastIndexOf('.'); dot > 0; dot = name.lastIndexOf('.', dot - 1)) {
-    const within = networks.filter((network) => network.name.toLowerCase() === name.slice(dot + 1));
-    if (within.length > 0) yield [name.slice(0, dot), within];
+    const candidateNetworks = networks.filter((network) => network.name.toLowerCase() === name.slice(dot + 1));
+    if (candidateNetworks.length > 0) yield [name.slice(0, dot), candidateNetworks];
   }
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
-import { parseResolvConf, ResolvConf } from './resolv-conf.js';
+import { parseResolvConf, HostResolvConf } from './resolv-conf.js';
 
 test('resolv.conf: reads at most three name servers', () => {
   const cases: [string, string[]][] = [
@@ -29,18 +29,18 @@ test('resolv.conf: is checked once a second, and read again when it has changed'
     await rename(`${path}.new`, path);
   };
   const clock = new SimClock();
-  const conf = new ResolvConf({ path, clock, log: silentLog });
-  assert.deepEqual(await conf.nameservers(), []);
+  const conf = new HostResolvConf({ path, clock, log: silentLog });
+  assert.deepEqual(await conf.getNameservers(), []);
   await write('192.0.2.1');
-  assert.deepEqual(await conf.nameservers(), []);
+  assert.deepEqual(await conf.getNameservers(), []);
   await clock.advance(1000);
-  assert.deepEqual(await conf.nameservers(), ['192.0.2.1']);
+  assert.deepEqual(await conf.getNameservers(), ['192.0.2.1']);
   await write('192.0.2.2');
   await clock.advance(999);
-  assert.deepEqual(await conf.nameservers(), ['192.0.2.1']);
+  assert.deepEqual(await conf.getNameservers(), ['192.0.2.1']);
   await clock.advance(1);
-  assert.deepEqual(await conf.nameservers(), ['192.0.2.2']);
+  assert.deepEqual(await conf.getNameservers(), ['192.0.2.2']);
   await rm(path);
   await clock.advance(1000);
-  assert.deepEqual(await conf.nameservers(), []);
+  assert.deepEqual(await conf.getNameservers(), []);
 });

@@ -2,12 +2,12 @@
 import { readFile, stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import type { Clock, Millis } from '../../../lib/clock.js';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 
 /** As many as the C library uses (MAXNS). */
 const NAMESERVERS_MAX = 3;
-const LOOK_EVERY: Millis = 1_000;
+const RECHECK_INTERVAL: Millis = 1_000;
 
 /** Returns the addresses in order. Ignores all lines except `nameserver` with an IP address. Pure. */
 export function parseResolvConf(text: string): string[] {
@@ -18,13 +18,13 @@ export function parseResolvConf(text: string): string[] {
     .slice(0, NAMESERVERS_MAX);
 }
 
-export class ResolvConf {
+export class HostResolvConf {
   readonly #path: string;
   readonly #clock: Clock;
   readonly #log: Log;
-  #lookedAt: Millis = -Infinity;
-  #looking: Promise<readonly string[]> = Promise.resolve([]);
-  #read: { version: string; nameservers: readonly string[] } = { version: '', nameservers: [] };
+  #checkedAt: Millis = -Infinity;
+  #lastCheck: Promise<readonly string[]> = Promise.resolve([]);
+  #cached: { version: string; nameservers: readonly string[] } = { version: '', nameservers: [] };
 
   constructor(options: { path: string; clock: Clock; log: Log }) {
     this.#path = options.path;
@@ -33,29 +33,29 @@ export class ResolvConf {
   }
 
   /** Never rejects. If the file cannot be read, the list is empty and a warning is logged. */
-  nameservers(): Promise<readonly string[]> {
+  getNameservers(): Promise<readonly string[]> {
     const now = this.#clock.monotonic();
-    if (now - this.#lookedAt >= LOOK_EVERY) {
-      this.#lookedAt = now;
-      this.#looking = this.#look();
+    if (now - this.#checkedAt >= RECHECK_INTERVAL) {
+      this.#checkedAt = now;
+      this.#lastCheck = this.#refresh();
     }
-    return this.#looking;
+    return this.#lastCheck;
   }
 
-  async #look(): Promise<readonly string[]> {
-    const read = await this.#newest().catch((error: unknown) => {
-      const problem = messageOf(error);
-      if (this.#read.version !== problem)
+  async #refresh(): Promise<readonly string[]> {
+    const current = await this.#readIfChanged().catch((error: unknown) => {
+      const problem = getErrorMessage(error);
+      if (this.#cached.version !== problem)
         this.#log.warn({ err: problem }, 'the name servers of the host are not known');
       return { version: problem, nameservers: [] };
     });
-    this.#read = read;
-    return read.nameservers;
+    this.#cached = current;
+    return current.nameservers;
   }
-  async #newest(): Promise<{ version: string; nameservers: readonly string[] }> {
+  async #readIfChanged(): Promise<{ version: string; nameservers: readonly string[] }> {
     const { ino, mtimeNs, size } = await stat(this.#path, { bigint: true });
     const version = `${ino} ${mtimeNs} ${size}`;
-    if (version === this.#read.version) return this.#read;
+    if (version === this.#cached.version) return this.#cached;
     return { version, nameservers: parseResolvConf(await readFile(this.#path, 'utf8')) };
   }
 }

@@ -2,36 +2,36 @@
  * The DNS names that follow from a set of network records: those of one stack, or of all stacks. The names of each
  * network are computed at its first query.
  */
-import { namesOf, type NetworkRecords } from '../../../model/network/facts.js';
+import { buildNameTables, type NetworkRecords } from '../../../model/network/facts.js';
 
 /**
  * Describes the records that are not applied in the kernel yet. Removed addresses disappear from the names at once, and
  * new addresses are added when packets can reach them. If a name has only new addresses, it keeps its old addresses
  * that still exist. So clients are not refused while one task replaces another.
  */
-export interface ChangesUnderWay {
+export interface PendingNameChanges {
   /** Whether the address is new, and packets cannot reach it yet. */
   isArriving(networkId: string, address: string): boolean;
   /** Returns the records without the pending changes. */
   before(): NetworkRecords;
 }
 
-type Names = ReadonlyMap<string, readonly string[]>;
+type AddressesByName = ReadonlyMap<string, readonly string[]>;
 
 const NUMBERED_TASK = /^\d+\.(?=tasks\.)/;
 
 export class NameScope {
   readonly records: NetworkRecords;
   readonly #isAssigned: (address: string) => boolean;
-  readonly #changes: ChangesUnderWay | undefined;
-  readonly #names = new Map<string, Names>();
-  readonly #namesBefore = new Map<string, Names>();
+  readonly #pendingChanges: PendingNameChanges | undefined;
+  readonly #names = new Map<string, AddressesByName>();
+  readonly #appliedNames = new Map<string, AddressesByName>();
 
   /** `isAssigned` tells whether an address still belongs to a task or a service. */
-  constructor(records: NetworkRecords, isAssigned: (address: string) => boolean, changes?: ChangesUnderWay) {
+  constructor(records: NetworkRecords, isAssigned: (address: string) => boolean, changes?: PendingNameChanges) {
     this.records = records;
     this.#isAssigned = isAssigned;
-    this.#changes = changes;
+    this.#pendingChanges = changes;
   }
 
   /**
@@ -39,8 +39,8 @@ export class NameScope {
    * undefined if the name does not exist.
    */
   lookUp(networkId: string, name: string): readonly string[] | undefined {
-    const changes = this.#changes;
-    const names = this.#names.get(networkId) ?? computeNames(this.#names, this.records, networkId);
+    const changes = this.#pendingChanges;
+    const names = this.#names.get(networkId) ?? computeAndCacheNames(this.#names, this.records, networkId);
     const addresses = names.get(name);
     // "3.tasks.db" is a name of db, also while no task has that slot.
     if (addresses === undefined)
@@ -48,13 +48,18 @@ export class NameScope {
     if (!changes || addresses.length === 0) return addresses;
     const reachable = addresses.filter((address) => !changes.isArriving(networkId, address));
     if (reachable.length > 0) return reachable;
-    const before = this.#namesBefore.get(networkId) ?? computeNames(this.#namesBefore, changes.before(), networkId);
-    return (before.get(name) ?? []).filter(this.#isAssigned);
+    const appliedNames =
+      this.#appliedNames.get(networkId) ?? computeAndCacheNames(this.#appliedNames, changes.before(), networkId);
+    return (appliedNames.get(name) ?? []).filter(this.#isAssigned);
   }
 }
 
-function computeNames(cache: Map<string, Names>, records: NetworkRecords, networkId: string): Names {
-  const names = namesOf(records, networkId).get(networkId) ?? new Map<string, string[]>();
+function computeAndCacheNames(
+  cache: Map<string, AddressesByName>,
+  records: NetworkRecords,
+  networkId: string,
+): AddressesByName {
+  const names = buildNameTables(records, networkId).get(networkId) ?? new Map<string, string[]>();
   cache.set(networkId, names);
   return names;
 }

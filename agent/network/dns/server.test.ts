@@ -9,8 +9,8 @@ import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { limits } from '../../../lib/limits.js';
-import { connectionsMax } from '../../../lib/open-files.js';
-import { framed } from './frames.js';
+import { getConnectionLimit } from '../../../lib/open-files.js';
+import { encodeFrame } from './frames.js';
 import { NameServer } from './server.js';
 import {
   answering,
@@ -27,7 +27,7 @@ import {
   told,
   Upstream,
 } from '../../testing/dns.js';
-import type { TaskServers } from './upstreams.js';
+import type { TaskNameServers } from './upstreams.js';
 
 const FRONT = local(1);
 const BACK = local(2);
@@ -60,7 +60,7 @@ async function setUp(t: TestContext) {
   const clock = new SimClock();
   const own = new Map<string, string[]>();
   const ofContainer = new Map<string, string[]>();
-  const servers: TaskServers = {
+  const servers: TaskNameServers = {
     specified: (id) => own.get(id) ?? [],
     ofContainer: (id) => Promise.resolve(ofContainer.get(id) ?? [FRONT]),
   };
@@ -195,12 +195,12 @@ test('name server: reports where it cannot listen, listens elsewhere, and retrie
 test('name server: reads several queries of one connection, in pieces or together, even after its client has ended it', async (t) => {
   await setUp(t);
   const client = new TcpClient(WEB, FRONT);
-  const bytes = framed(question('web.1.x'));
+  const bytes = encodeFrame(question('web.1.x'));
   await once(client.socket, 'connect');
   for (const byte of bytes.subarray(0, 5)) client.socket.write(Buffer.from([byte]));
   client.socket.write(bytes.subarray(5));
   await client.until(1);
-  client.socket.end(Buffer.concat(Array.from({ length: 500 }, () => framed(question('big')))));
+  client.socket.end(Buffer.concat(Array.from({ length: 500 }, () => encodeFrame(question('big')))));
   await client.closed;
   assert.equal(client.replies.length, 501);
 });
@@ -208,7 +208,7 @@ test('name server: reads several queries of one connection, in pieces or togethe
 test('name server: closes a connection that is idle, sends other data, or a query that is too long', async (t) => {
   const { clock } = await setUp(t);
   const idle = new TcpClient(WEB, FRONT);
-  idle.socket.write(framed(question('web')));
+  idle.socket.write(encodeFrame(question('web')));
   await idle.until(1);
   await clock.advance(9_999);
   assert.equal(idle.socket.readyState, 'open');
@@ -216,7 +216,7 @@ test('name server: closes a connection that is idle, sends other data, or a quer
   await idle.closed;
   const tooLong = Buffer.alloc(limits.name_query_bytes_max + 3);
   tooLong.writeUInt16BE(limits.name_query_bytes_max + 1, 0);
-  for (const junk of [tooLong, framed(Buffer.from('hello'))]) {
+  for (const junk of [tooLong, encodeFrame(Buffer.from('hello'))]) {
     const client = new TcpClient(WEB, FRONT);
     client.socket.write(junk);
     await client.closed;
@@ -227,10 +227,10 @@ test('name server: closes a connection that is idle, sends other data, or a quer
 test('name server: a new connection displaces the oldest when there are too many', async (t) => {
   await setUp(t);
   const clients: TcpClient[] = [];
-  while (clients.length <= connectionsMax('nameConnections')) {
+  while (clients.length <= getConnectionLimit('nameConnections')) {
     const client = new TcpClient(WEB, FRONT);
     clients.push(client);
-    client.socket.write(framed(question('web')));
+    client.socket.write(encodeFrame(question('web')));
     await client.until(1);
   }
   await clients[0]?.closed;

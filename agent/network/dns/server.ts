@@ -3,25 +3,25 @@
  * resolver forwards the names that it does not know.
  */
 import type { Clock } from '../../../lib/clock.js';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
 import type { NetworkRecords } from '../../../model/network/facts.js';
-import { addressRecord, type Asked, decide, hasWayOut, wanted } from './answer.js';
-import { Forwarder } from './forward.js';
-import { Listeners } from './listeners.js';
-import { type Query, rcodes, readQuery, replyOf } from './message.js';
-import { type Asker, NameTable } from './names.js';
-import type { ChangesUnderWay } from './scope.js';
-import { ResolvConf } from './resolv-conf.js';
+import { toAddressRecord, type QuerySource, resolveQuery, canReachOutside, filterByQueryType } from './answer.js';
+import { DnsForwarder } from './forward.js';
+import { DnsListenerSet } from './listeners.js';
+import { type DnsQuery, rcodes, parseQuery, buildReply } from './message.js';
+import { type DnsClient, NameTable } from './names.js';
+import type { PendingNameChanges } from './scope.js';
+import { HostResolvConf } from './resolv-conf.js';
 import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
-import { type TaskServers, TaskUpstreams } from './upstreams.js';
+import { type TaskNameServers, TaskUpstreamCache } from './upstreams.js';
 
 const DNS_PORT = 53;
 
-const NO_SERVERS: TaskServers = { specified: () => [], ofContainer: () => Promise.resolve([]) };
+const NO_SERVERS: TaskNameServers = { specified: () => [], ofContainer: () => Promise.resolve([]) };
 
-const nothing: NetworkRecords = {
+const NO_RECORDS: NetworkRecords = {
   networks: new Map(),
   endpoints: new Map(),
   services: new Map(),
@@ -32,20 +32,20 @@ const nothing: NetworkRecords = {
 /**
  * Returns the addresses of a name in networks that only the engine has, for the container with the address `source`.
  */
-type Besides = (source: string, name: string) => Promise<readonly string[]>;
+type EngineNameLookup = (source: string, name: string) => Promise<readonly string[]>;
 
 export class NameServer {
   readonly #random: Random;
   readonly #log: Log;
-  readonly #listeners: Listeners;
-  readonly #forwarder: Forwarder;
-  readonly #resolvConf: ResolvConf;
-  readonly #upstreams: TaskUpstreams;
-  readonly #besides: Besides;
+  readonly #listeners: DnsListenerSet;
+  readonly #forwarder: DnsForwarder;
+  readonly #resolvConf: HostResolvConf;
+  readonly #upstreams: TaskUpstreamCache;
+  readonly #lookUpEngineName: EngineNameLookup;
   /** For each query that is being forwarded, a function that abandons it. */
-  readonly #open = new Set<() => void>();
+  readonly #pendingForwards = new Set<() => void>();
   #isClosed = false;
-  #table = new NameTable(nothing, '');
+  #table = new NameTable(NO_RECORDS, '');
 
   /**
    * - `servers` finds the upstream servers of tasks, for names that are not ours. The host's servers are the default.
@@ -56,24 +56,24 @@ export class NameServer {
     clock: Clock;
     random: Random;
     log: Log;
-    servers?: TaskServers;
-    besides?: Besides;
+    servers?: TaskNameServers;
+    besides?: EngineNameLookup;
     resolvConf?: string;
     port?: number;
   }) {
-    this.#besides = options.besides ?? (() => Promise.resolve([]));
+    this.#lookUpEngineName = options.besides ?? (() => Promise.resolve([]));
     const { clock, random, log, servers = NO_SERVERS, resolvConf = '/etc/resolv.conf', port } = options;
     this.#random = random;
     this.#log = log;
-    this.#listeners = new Listeners({
+    this.#listeners = new DnsListenerSet({
       port: port ?? NAME_SERVER_PORT,
       clock,
       log,
-      serve: (message, asked) => this.#serve(message, asked),
+      serve: (message, querySource) => this.#handleQuery(message, querySource),
     });
-    this.#upstreams = new TaskUpstreams(servers, log);
-    this.#forwarder = new Forwarder({ clock, random, port: port ?? DNS_PORT });
-    this.#resolvConf = new ResolvConf({ path: resolvConf, clock, log });
+    this.#upstreams = new TaskUpstreamCache(servers, log);
+    this.#forwarder = new DnsForwarder({ clock, random, port: port ?? DNS_PORT });
+    this.#resolvConf = new HostResolvConf({ path: resolvConf, clock, log });
   }
 
   /**
@@ -87,51 +87,54 @@ export class NameServer {
    * Replaces the network records from which names are resolved. This is cheap, because names are computed at the first
    * query.
    */
-  update(records: NetworkRecords, self: string, changes?: ChangesUnderWay): void {
-    this.#table = new NameTable(records, self, changes);
+  update(records: NetworkRecords, nodeId: string, changes?: PendingNameChanges): void {
+    this.#table = new NameTable(records, nodeId, changes);
   }
   /** Open queries get no reply, so that their clients repeat them for the next swarmd process. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const giveUp of this.#open) giveUp();
+    for (const abandon of this.#pendingForwards) abandon();
     this.#forwarder.close();
     await this.#listeners.listen([]);
   }
 
-  async #serve(message: Buffer, asked: Asked): Promise<Buffer | undefined> {
+  async #handleQuery(message: Buffer, querySource: QuerySource): Promise<Buffer | undefined> {
     try {
-      const query = readQuery(message);
+      const query = parseQuery(message);
       if (!query || 'reply' in query) return query?.reply;
-      const decision = decide(query, { table: this.#table, asked, random: this.#random });
+      const decision = resolveQuery(query, { table: this.#table, asked: querySource, random: this.#random });
       if ('reply' in decision) return decision.reply;
-      return await this.#untilClosed(this.#forward(query, decision.forwardFor, asked));
+      return await this.#raceWithClose(this.#forward(query, decision.forwardFor, querySource));
     } catch (error) {
-      this.#log.error({ ...asked, err: messageOf(error) }, 'the name server could not answer a question');
+      this.#log.error({ ...querySource, err: getErrorMessage(error) }, 'the name server could not answer a question');
       return undefined;
     }
   }
   /** Resolves with undefined as soon as the server closes. */
-  #untilClosed(reply: Promise<Buffer>): Promise<Buffer | undefined> {
+  #raceWithClose(reply: Promise<Buffer>): Promise<Buffer | undefined> {
     return new Promise((resolve, reject) => {
-      const giveUp = (): void => resolve(undefined);
-      if (this.#isClosed) giveUp();
-      this.#open.add(giveUp);
-      void reply.then(resolve, reject).finally(() => this.#open.delete(giveUp));
+      const abandon = (): void => resolve(undefined);
+      if (this.#isClosed) abandon();
+      this.#pendingForwards.add(abandon);
+      void reply.then(resolve, reject).finally(() => this.#pendingForwards.delete(abandon));
     });
   }
-  async #forward(query: Query, asker: Asker, { source, overTcp }: Asked): Promise<Buffer> {
-    const { id, isByHand } = asker;
-    const beside = isByHand ? await this.#besides(source, query.name) : [];
-    if (beside.length > 0) return replyOf(query, rcodes.NOERROR, wanted(query, beside.map(addressRecord)), { overTcp });
-    const { byNode, byEngine } = await this.#upstreams.of(id, asker.networks);
+  async #forward(query: DnsQuery, client: DnsClient, { source, overTcp }: QuerySource): Promise<Buffer> {
+    const { id, isStandalone } = client;
+    const engineAddresses = isStandalone ? await this.#lookUpEngineName(source, query.name) : [];
+    if (engineAddresses.length > 0)
+      return buildReply(query, rcodes.NOERROR, filterByQueryType(query, engineAddresses.map(toAddressRecord)), {
+        overTcp,
+      });
+    const { byNode, byEngine } = await this.#upstreams.getUpstreams(id, client.networks);
     // After SERVFAIL, the engine's resolver asks its next server.
-    if (!hasWayOut(asker)) return replyOf(query, byEngine.length > 0 ? rcodes.SERVFAIL : rcodes.NXDOMAIN);
-    if (byNode.length === 0 && byEngine.length > 0) return replyOf(query, rcodes.SERVFAIL);
-    const candidates = byNode.length > 0 ? byNode : await this.#resolvConf.nameservers();
+    if (!canReachOutside(client)) return buildReply(query, byEngine.length > 0 ? rcodes.SERVFAIL : rcodes.NXDOMAIN);
+    if (byNode.length === 0 && byEngine.length > 0) return buildReply(query, rcodes.SERVFAIL);
+    const candidates = byNode.length > 0 ? byNode : await this.#resolvConf.getNameservers();
     const nameservers = candidates.filter((address) => !this.#listeners.has(address));
-    const outcome = await this.#forwarder.ask(query, { asker: id, nameservers, overTcp });
-    if ('reply' in outcome) return outcome.reply;
-    this.#log.debug({ asker: id, name: query.name, err: outcome.err }, 'no name server answered a question');
-    return replyOf(query, rcodes.SERVFAIL);
+    const result = await this.#forwarder.forward(query, { asker: id, nameservers, overTcp });
+    if ('reply' in result) return result.reply;
+    this.#log.debug({ asker: id, name: query.name, err: result.err }, 'no name server answered a question');
+    return buildReply(query, rcodes.SERVFAIL);
   }
 }

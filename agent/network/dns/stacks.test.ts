@@ -4,18 +4,18 @@ import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { recordsFor } from '../../../manager/cluster/sessions/networks/node-networks.js';
+import { computeNodeRecords } from '../../../manager/cluster/sessions/networks/node-networks.js';
 import { NetworkProjection } from '../../../manager/cluster/sessions/networks/projection.js';
 import type { StoreChange } from '../../../manager/store/types.js';
 import { localStore } from '../../../manager/testing/store.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { factsOf, type NetworkRecords } from '../../../model/network/facts.js';
+import { computeNetworkFacts, type NetworkRecords } from '../../../model/network/facts.js';
 import { makeNetwork, makeNode, makeService, makeServiceSpec, makeTask } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import { convertSharing } from '../../../stackfiles/testing/shared-network.js';
 import { question, told } from '../../testing/dns.js';
-import { decide } from './answer.js';
-import { readQuery } from './message.js';
+import { resolveQuery } from './answer.js';
+import { parseQuery } from './message.js';
 import { NameTable } from './names.js';
 
 /** Runs the services on one node. `edit` changes their tasks. */
@@ -56,17 +56,17 @@ async function runServices(specs: ServiceSpec[], edit = (task: Task): Task => ta
   const store = localStore(new SimClock());
   for (const [kind, list] of Object.entries(objects))
     await store.update(() => list.map((object) => ({ action: 'create', kind, object }) as StoreChange));
-  const records = recordsFor(new NetworkProjection(store.view), 'n1');
+  const records = computeNodeRecords(new NetworkProjection(store.view), 'n1');
 
   /** Returns the owners of the addresses in the answer. It must be the same at each gateway of the task. */
   const ask = (task: string, name: string, table = new NameTable(records, 'n1')): string => {
-    const query = readQuery(question(name));
+    const query = parseQuery(question(name));
     assert.ok(query && !('reply' in query));
     const answers = [...owners.keys()]
       .filter((address) => owners.get(address) === task)
       .map((source) => {
         const asked = { source, gateway: source.replace(/\d+$/, '1'), overTcp: false };
-        const decision = decide(query, { table, asked, random: new SeededRandom(1) });
+        const decision = resolveQuery(query, { table, asked, random: new SeededRandom(1) });
         if (!('reply' in decision)) return 'forwarded';
         const [code = '', ...addresses] = told(decision.reply).split(' ');
         const found = addresses.map((address) => owners.get(address)).sort();
@@ -213,5 +213,5 @@ test('stacks: the records of an older manager give the names of all stacks, and 
   const { ask, records } = await runServices(['shop', 'pr-3'].flatMap((stack) => convertSharing(stack, SHARED)));
   const older = editRecords(records, (record) => [{ ...record, stack: '', slot_hostname: '' }]);
   assert.equal(ask('shop_web.1', 'api.proxy', new NameTable(older, 'n1')), 'pr-3_api shop_api');
-  assert.deepEqual(factsOf(older, 'n1'), factsOf(records, 'n1'));
+  assert.deepEqual(computeNetworkFacts(older, 'n1'), computeNetworkFacts(records, 'n1'));
 });

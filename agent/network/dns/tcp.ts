@@ -3,21 +3,25 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import type { EvictingPool } from '../../../proto/rpc/strangers.js';
-import { Frames, framed } from './frames.js';
-import type { Transport, TransportOptions } from './transport.js';
+import type { EvictingPool } from '../../../proto/rpc/anonymous-limits.js';
+import { DnsFrameDecoder, encodeFrame } from './frames.js';
+import type { DnsListener, DnsListenerOptions } from './transport.js';
 
 /** Timeout of a connection without queries and answers. */
-const IDLE: Millis = 10_000;
+const IDLE_TIMEOUT: Millis = 10_000;
 /**
  * Limits of one connection: queries that are answered at the same time, and bytes of answers that the client has not
  * read yet. Beyond these, no further query is processed.
  */
-const AT_ONCE = 16;
-const UNREAD_BYTES = 64 * 1024;
+const CONCURRENT_QUERIES_MAX = 16;
+const UNREAD_BYTES_MAX = 64 * 1024;
 
 /** `pool` limits the connections of all addresses together. Rejects if it cannot listen at the address. */
-export async function openTcp(gateway: string, options: TransportOptions, pool: EvictingPool): Promise<Transport> {
+export async function listenTcp(
+  gateway: string,
+  options: DnsListenerOptions,
+  pool: EvictingPool,
+): Promise<DnsListener> {
   const connections = new Set<Socket>();
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     connections.add(socket);
@@ -26,7 +30,7 @@ export async function openTcp(gateway: string, options: TransportOptions, pool: 
       connections.delete(socket);
       pool.delete(socket);
     });
-    new Conversation(socket, gateway, options).begin();
+    new DnsConnection(socket, gateway, options).start();
   });
   const listening = once(server, 'listening');
   server.listen({ port: options.port, host: gateway, ipv6Only: true, exclusive: true });
@@ -43,72 +47,72 @@ export async function openTcp(gateway: string, options: TransportOptions, pool: 
   };
 }
 
-class Conversation {
+class DnsConnection {
   readonly #socket: Socket;
   readonly #gateway: string;
-  readonly #options: TransportOptions;
-  readonly #frames = new Frames(limits.name_query_bytes_max);
-  #waiting: Buffer[] = [];
-  #underWay = 0;
-  #ended = false;
+  readonly #options: DnsListenerOptions;
+  readonly #decoder = new DnsFrameDecoder(limits.name_query_bytes_max);
+  #queued: Buffer[] = [];
+  #inFlight = 0;
+  #hasClientEnded = false;
   #cancelIdle: Cancel = () => undefined;
 
-  constructor(socket: Socket, gateway: string, options: TransportOptions) {
+  constructor(socket: Socket, gateway: string, options: DnsListenerOptions) {
     this.#socket = socket;
     this.#gateway = gateway;
     this.#options = options;
   }
 
-  begin(): void {
+  start(): void {
     const socket = this.#socket;
-    this.#stir();
+    this.#resetIdleTimer();
     socket.on('data', (chunk) => {
-      this.#stir();
-      const messages = this.#frames.push(chunk);
+      this.#resetIdleTimer();
+      const messages = this.#decoder.push(chunk);
       if (!messages) return void socket.destroy();
-      this.#waiting.push(...messages);
-      this.#proceed();
+      this.#queued.push(...messages);
+      this.#processQueue();
     });
-    socket.on('drain', () => this.#proceed());
+    socket.on('drain', () => this.#processQueue());
     socket.on('end', () => {
-      this.#ended = true;
-      this.#proceed();
+      this.#hasClientEnded = true;
+      this.#processQueue();
     });
     socket.on('error', ({ message }) =>
       this.#options.log.debug({ gateway: this.#gateway, err: message }, 'a connection to the name server broke'),
     );
     socket.on('close', () => {
       this.#cancelIdle();
-      this.#waiting = [];
+      this.#queued = [];
     });
   }
 
-  #proceed(): void {
+  #processQueue(): void {
     const socket = this.#socket;
-    while (this.#underWay < AT_ONCE && socket.writableLength < UNREAD_BYTES) {
-      const message = this.#waiting.shift();
+    while (this.#inFlight < CONCURRENT_QUERIES_MAX && socket.writableLength < UNREAD_BYTES_MAX) {
+      const message = this.#queued.shift();
       if (!message) break;
       this.#answer(message);
     }
-    if (this.#waiting.length > 0) socket.pause();
+    if (this.#queued.length > 0) socket.pause();
     else socket.resume();
-    if (this.#ended && this.#waiting.length === 0 && this.#underWay === 0) socket.end();
+    if (this.#hasClientEnded && this.#queued.length === 0 && this.#inFlight === 0) socket.end();
   }
   #answer(message: Buffer): void {
     const socket = this.#socket;
     const { serve } = this.#options;
-    this.#underWay++;
+    this.#inFlight++;
     void serve(message, { source: socket.remoteAddress ?? '', gateway: this.#gateway, overTcp: true }).then((reply) => {
-      this.#underWay--;
+      this.#inFlight--;
       if (socket.destroyed) return;
       if (!reply) return void socket.destroy(); // not a query, or the server is closing
-      this.#stir();
-      socket.write(framed(reply));
-      this.#proceed();
+      this.#resetIdleTimer();
+      socket.write(encodeFrame(reply));
+      this.#processQueue();
     });
   }
-  #stir(): void {
+  #resetIdleTimer(): void {
     this.#cancelIdle();
-    this.#cancelIdle = this.#options.clock.after(IDLE, () => this.#socket.destroy());
+    this.#cancelIdle = this.#options.clock.after(IDLE_TIMEOUT, () => this.#socket.destroy());
   }
 }

@@ -2,17 +2,17 @@
 import { createSocket, type RemoteInfo } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
-import type { Transport, TransportOptions } from './transport.js';
+import type { DnsListener, DnsListenerOptions } from './transport.js';
 
 /** Rejects if it cannot listen at the address. */
-export async function openUdp(gateway: string, { port, serve, log }: TransportOptions): Promise<Transport> {
+export async function listenUdp(gateway: string, { port, serve, log }: DnsListenerOptions): Promise<DnsListener> {
   const socket = createSocket(isIPv6(gateway) ? { type: 'udp6', ipv6Only: true } : { type: 'udp4' });
-  let open = true;
+  let isOpen = true;
   /** Queries whose replies have not been sent yet. */
   const pending = new Set<Promise<void>>();
   const answer = async (bytes: Buffer, { address: source, port: sourcePort }: RemoteInfo): Promise<void> => {
     const reply = await serve(bytes, { source, gateway, overTcp: false });
-    if (!reply || !open) return;
+    if (!reply || !isOpen) return;
     const error = await new Promise<Error | null>((resolve) => socket.send(reply, sourcePort, source, resolve));
     if (error) log.debug({ gateway, source, err: error.message }, 'the name server could not send an answer');
   };
@@ -33,7 +33,7 @@ export async function openUdp(gateway: string, { port, serve, log }: TransportOp
   return {
     close: async () => {
       await Promise.all(pending);
-      open = false;
+      isOpen = false;
       await new Promise<void>((resolve) => socket.close(resolve));
     },
   };

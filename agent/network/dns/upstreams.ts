@@ -3,7 +3,7 @@
  * task's networks or in its container. The engine's resolver can, because it sends from within the container. So the
  * container lists those servers after our gateway, and the engine's resolver moves on to them when we answer SERVFAIL.
  */
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { containsAddress } from '../../../lib/ip.js';
 import type { Log } from '../../../lib/log.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
@@ -12,7 +12,7 @@ const ENGINE_RESOLVER = '127.0.0.11';
 /** This address stands for the host's resolver, because containers do not run systemd-resolved. */
 const SYSTEMD_RESOLVED = '127.0.0.53';
 
-export interface Upstreams {
+export interface SplitUpstreams {
   /** Our DNS server queries these first. */
   byNode: readonly string[];
   /** The engine's resolver queries these afterwards. */
@@ -23,22 +23,22 @@ export interface Upstreams {
  * Splits the servers at the first one that only the container can reach, which preserves their order. Omits servers
  * that would send the query back to us. Pure.
  */
-export function divide(specified: readonly string[], networks: readonly NodeNetwork[]): Upstreams {
+export function splitUpstreams(specified: readonly string[], networks: readonly NodeNetwork[]): SplitUpstreams {
   const ipam = networks.flatMap((network) => network.ipam);
   const servers = specified.filter(
     (address) => address !== ENGINE_RESOLVER && !ipam.some(({ gateway }) => gateway === address),
   );
-  const first = servers.findIndex(
+  const firstContainerOnly = servers.findIndex(
     (address) => isInContainer(address) || ipam.some(({ subnet }) => containsAddress(subnet, address)),
   );
-  if (first < 0) return { byNode: servers, byEngine: [] };
-  return { byNode: servers.slice(0, first), byEngine: servers.slice(first) };
+  if (firstContainerOnly < 0) return { byNode: servers, byEngine: [] };
+  return { byNode: servers.slice(0, firstContainerOnly), byEngine: servers.slice(firstContainerOnly) };
 }
 
 const isInContainer = (address: string): boolean =>
   address !== SYSTEMD_RESOLVED && ['127.0.0.0/8', '::1/128'].some((subnet) => containsAddress(subnet, address));
 
-export interface TaskServers {
+export interface TaskNameServers {
   /** Returns the name servers in a task's specification. Empty for unknown tasks. */
   specified(taskId: string): readonly string[];
   /** Returns the name servers with which the task's container was created. */
@@ -49,35 +49,37 @@ export interface TaskServers {
  * Finds the upstream servers of running tasks. Containers that earlier versions of swarmd have created list only our
  * gateway, so we query all their servers ourselves.
  */
-export class TaskUpstreams {
-  readonly #servers: TaskServers;
+export class TaskUpstreamCache {
+  readonly #servers: TaskNameServers;
   readonly #log: Log;
   /** By task: whether its container has servers besides our gateway. That never changes. */
-  readonly #hasOwn = new Map<string, Promise<boolean>>();
+  readonly #hasExtraServers = new Map<string, Promise<boolean>>();
 
-  constructor(servers: TaskServers, log: Log) {
+  constructor(servers: TaskNameServers, log: Log) {
     this.#servers = servers;
     this.#log = log;
   }
 
   /** Never rejects. */
-  async of(taskId: string, networks: readonly NodeNetwork[]): Promise<Upstreams> {
-    const divided = divide(this.#servers.specified(taskId), networks);
-    if (divided.byEngine.length === 0 || (await (this.#hasOwn.get(taskId) ?? this.#inspect(taskId)))) return divided;
-    return { byNode: [...divided.byNode, ...divided.byEngine], byEngine: [] };
+  async getUpstreams(taskId: string, networks: readonly NodeNetwork[]): Promise<SplitUpstreams> {
+    const split = splitUpstreams(this.#servers.specified(taskId), networks);
+    if (split.byEngine.length === 0 || (await (this.#hasExtraServers.get(taskId) ?? this.#inspect(taskId))))
+      return split;
+    return { byNode: [...split.byNode, ...split.byEngine], byEngine: [] };
   }
 
   #inspect(taskId: string): Promise<boolean> {
-    for (const id of this.#hasOwn.keys()) if (this.#servers.specified(id).length === 0) this.#hasOwn.delete(id);
-    const hasOwn = this.#servers.ofContainer(taskId).then(
+    for (const id of this.#hasExtraServers.keys())
+      if (this.#servers.specified(id).length === 0) this.#hasExtraServers.delete(id);
+    const hasExtraServers = this.#servers.ofContainer(taskId).then(
       (servers) => servers.length > 1,
       (error: unknown) => {
-        this.#log.debug({ task: taskId, err: messageOf(error) }, 'cannot read the name servers of a container');
-        this.#hasOwn.delete(taskId);
+        this.#log.debug({ task: taskId, err: getErrorMessage(error) }, 'cannot read the name servers of a container');
+        this.#hasExtraServers.delete(taskId);
         return true;
       },
     );
-    this.#hasOwn.set(taskId, hasOwn);
-    return hasOwn;
+    this.#hasExtraServers.set(taskId, hasExtraServers);
+    return hasExtraServers;
   }
 }

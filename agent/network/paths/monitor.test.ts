@@ -6,10 +6,10 @@ import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { changesOf } from '../../testing/network.js';
 import { PathMonitor } from './monitor.js';
-import { isNeeded, type Path } from './plan.js';
-import type { Probe, ProbeResult } from './probe.js';
+import { isPathNeeded, type PeerPath } from './plan.js';
+import type { PathProbe, PathProbeResult } from './probe.js';
 
-function pathTo(id: string, more: Partial<Path> = {}): Path {
+function pathTo(id: string, more: Partial<PeerPath> = {}): PeerPath {
   const [peer] = changesOf({ update_peers: [{ node_id: id, addr: '192.0.2.1', ingress_address: id }] }).update_peers;
   return {
     key: id,
@@ -26,16 +26,16 @@ function pathTo(id: string, more: Partial<Path> = {}): Path {
 }
 
 /** Each peer answers one probe a second, as Linux does. */
-function monitorOf(paths: Path[], peers = paths.length) {
+function monitorOf(paths: PeerPath[], peers = paths.length) {
   const clock = new SimClock();
   const world = {
     paths,
-    passes: (_: Probe): boolean => true,
-    result: 'answered' as ProbeResult,
+    passes: (_: PathProbe): boolean => true,
+    result: 'answered' as PathProbeResult,
     delay: 1,
     /** By how much the monitor's timers are late. */
     stall: 0,
-    sent: [] as Probe[],
+    sent: [] as PathProbe[],
     avoided: [] as string[],
     reports: 0,
   };
@@ -47,7 +47,7 @@ function monitorOf(paths: Path[], peers = paths.length) {
   };
   const monitor = new PathMonitor({
     plan: () => world.paths,
-    peers: () => peers,
+    countPeers: () => peers,
     send: (probe, onResult) => {
       world.sent.push(probe);
       if (!world.passes(probe) || clock.now() - (answeredAt.get(probe.to) ?? -Infinity) < 1_000) return () => undefined;
@@ -60,7 +60,7 @@ function monitorOf(paths: Path[], peers = paths.length) {
     random: new SeededRandom(1),
     log: silentLog,
   });
-  monitor.changed();
+  monitor.invalidate();
   const broken = () => monitor.status?.broken.map(({ node_id, carried }) => `${node_id} ${carried}`) ?? [];
   return { monitor, clock, world, broken };
 }
@@ -70,7 +70,7 @@ test('paths: a change of encryption does not make a broken path look healthy', a
   world.passes = () => false;
   await clock.advance(MINUTE);
   world.paths = [pathTo('a', { key: 'a with a key', encrypted: true })];
-  monitor.changed();
+  monitor.invalidate();
   await clock.advance(5_000);
   assert.deepEqual(broken(), ['a 0']);
   world.passes = () => true;
@@ -126,7 +126,7 @@ test('paths: a new peer has 20 s to set up its end, and one that is gone is forg
   await clock.advance(8_000);
   assert.deepEqual([broken(), monitor.status?.reaches_nobody], [['a 0'], true]);
   world.paths = [];
-  monitor.changed();
+  monitor.invalidate();
   await clock.advance(2_000);
   assert.deepEqual([monitor.status, world.avoided], [undefined, []]);
 });
@@ -159,7 +159,7 @@ test('paths: a node that 1,000 others need gets as few probes as it sends', asyn
 test('paths: a test ends at once if all answer, and else within 14 s', async () => {
   const { monitor, clock, world } = monitorOf([pathTo('a'), pathTo('b'), pathTo('c')]);
   const resultAfter = async (ms: number): Promise<string[]> => {
-    const tested = monitor.test(isNeeded);
+    const tested = monitor.test(isPathNeeded);
     await clock.advance(ms);
     return (await tested).map(({ result }) => `${result.node_id} ${result.carried}`).sort();
   };

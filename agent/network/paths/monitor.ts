@@ -9,24 +9,24 @@ import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import type { PathStatus } from '../../../proto/gen/swarm/v1/PathStatus.js';
-import { sameMessage } from '../../../proto/objects.js';
-import { isNeeded, type Path } from './plan.js';
+import { isSameMessage } from '../../../proto/objects.js';
+import { isPathNeeded, type PeerPath } from './plan.js';
 import type { SendProbe } from './probe.js';
-import { isSuspect, resultOf, ROUNDS_TO_FAIL } from './state.js';
+import { isSuspect, getWorkingSize, ROUNDS_TO_FAIL } from './state.js';
 import { WatchedPath } from './watched-path.js';
 
 /** Longer than a second, since a kernel sends only one ICMP error per second to each sender. */
-const ROUND: Millis = 1_250;
+const ROUND_INTERVAL: Millis = 1_250;
 /** Paths that are not suspect are probed in rotation, a few in every fourth round. */
 const ROUNDS_PER_TURN = 4;
 
 export interface PathMonitorOptions {
   send: SendProbe;
-  plan: () => Path[];
+  plan: () => PeerPath[];
   /** Returns the number of other nodes. */
-  peers: () => number;
+  countPeers: () => number;
   /** Called with all paths that new connections should avoid, when these have changed. */
-  onAvoid: (paths: readonly Path[]) => void;
+  onAvoid: (paths: readonly PeerPath[]) => void;
   /** Called when `status` has changed. */
   onStatus: () => void;
   clock: Clock;
@@ -35,11 +35,11 @@ export interface PathMonitorOptions {
 }
 
 export interface TestedPath {
-  path: Path;
+  path: PeerPath;
   result: NetworkPath;
 }
 
-interface Test {
+interface PendingTest {
   paths: readonly WatchedPath[];
   lastRound: number;
   end: () => void;
@@ -54,9 +54,9 @@ export class PathMonitor {
    * The position in the rotation. Nodes begin at random positions, so that no peer gets the probes of all nodes at
    * once.
    */
-  #turn: number;
-  readonly #tests = new Set<Test>();
-  #avoided: readonly Path[] = [];
+  #nextPathIndex: number;
+  readonly #tests = new Set<PendingTest>();
+  #avoided: readonly PeerPath[] = [];
   #status: PathStatus | undefined;
   #reportedAt = -Infinity;
   #cancelRound: Cancel | undefined;
@@ -64,7 +64,7 @@ export class PathMonitor {
 
   constructor(options: PathMonitorOptions) {
     this.#options = options;
-    this.#turn = options.random.int(2 ** 16);
+    this.#nextPathIndex = options.random.int(2 ** 16);
   }
 
   /** Undefined if no path is broken. */
@@ -73,7 +73,7 @@ export class PathMonitor {
   }
 
   /** Call it when the records or the devices may have changed. */
-  changed(): void {
+  invalidate(): void {
     this.#isStale = true;
     this.#schedule();
   }
@@ -81,24 +81,27 @@ export class PathMonitor {
   /**
    * Probes some paths now, broken paths first. Resolves at once if the probes are answered, and otherwise within 14 s.
    */
-  async test(isWanted: (path: Path) => boolean): Promise<TestedPath[]> {
+  async test(isSelected: (path: PeerPath) => boolean): Promise<TestedPath[]> {
     if (this.#isStopped) return [];
     this.#replan();
-    const wanted = this.#paths.filter(({ path }) => isWanted(path));
-    const paths = firstThose(rotated(wanted, this.#turn), isBroken).slice(0, limits.network_paths_probed_max);
+    const selected = this.#paths.filter(({ path }) => isSelected(path));
+    const paths = moveToFront(rotate(selected, this.#nextPathIndex), isBroken).slice(
+      0,
+      limits.network_paths_probed_max,
+    );
     for (const path of paths) {
-      path.suspect();
+      path.markSuspect();
       path.probe();
     }
     await new Promise<void>((end) => {
       this.#tests.add({ paths, lastRound: this.#round + ROUNDS_TO_FAIL + 1, end });
-      this.#endTests();
+      this.#finishTests();
       this.#schedule();
     });
-    this.#tellAvoided();
+    this.#reportAvoided();
     return paths.flatMap((watched) => {
-      const carried = resultOf(watched.state, watched.path.mtu);
-      return carried === undefined ? [] : { path: watched.path, result: watched.report(carried) };
+      const workingSize = getWorkingSize(watched.state, watched.path.mtu);
+      return workingSize === undefined ? [] : { path: watched.path, result: watched.toReport(workingSize) };
     });
   }
 
@@ -110,78 +113,80 @@ export class PathMonitor {
   }
 
   #schedule(): void {
-    if (!this.#isStopped) this.#cancelRound ??= this.#options.clock.after(ROUND, () => this.#nextRound());
+    if (!this.#isStopped) this.#cancelRound ??= this.#options.clock.after(ROUND_INTERVAL, () => this.#runRound());
   }
-  #nextRound(): void {
+  #runRound(): void {
     this.#cancelRound = undefined;
     this.#round++;
     if (this.#isStale) this.#replan();
     for (const path of this.#paths) path.endRound();
-    this.#endTests();
-    this.#tellAvoided();
-    this.#tellStatus();
-    for (const path of this.#suspects()) path.probe();
-    if (this.#round % ROUNDS_PER_TURN === 1) for (const path of this.#takeTurn()) path.probe();
+    this.#finishTests();
+    this.#reportAvoided();
+    this.#reportStatus();
+    for (const path of this.#selectSuspects()) path.probe();
+    if (this.#round % ROUNDS_PER_TURN === 1) for (const path of this.#selectRoutinePaths()) path.probe();
     if (this.#paths.length > 0 || this.#status || this.#tests.size > 0) this.#schedule();
   }
   #replan(): void {
     this.#isStale = false;
-    const before = new Map(this.#paths.map((watched) => [watched.path.key, watched]));
+    const previous = new Map(this.#paths.map((watched) => [watched.path.key, watched]));
     const planned = this.#options.plan();
     const keys = new Set(planned.map(({ key }) => key));
     const replaced = this.#paths.filter((watched) => isBroken(watched) && !keys.has(watched.path.key));
     // A broken path keeps its state when the peer gets a new key or address. Only answered probes prove a repair.
-    const predecessorOf = (path: Path): WatchedPath | undefined =>
-      replaced.find((old) => isNeeded(path) && old.path.peer.node_id === path.peer.node_id && before.has(old.path.key));
+    const findPredecessor = (path: PeerPath): WatchedPath | undefined =>
+      replaced.find(
+        (old) => isPathNeeded(path) && old.path.peer.node_id === path.peer.node_id && previous.has(old.path.key),
+      );
     this.#paths = planned.map((path) => {
       const watched =
-        before.get(path.key) ??
-        predecessorOf(path) ??
-        new WatchedPath(path, this.#options.send, () => this.#endTests());
-      before.delete(watched.path.key);
+        previous.get(path.key) ??
+        findPredecessor(path) ??
+        new WatchedPath(path, this.#options.send, () => this.#finishTests());
+      previous.delete(watched.path.key);
       watched.path = path;
       return watched;
     });
-    for (const gone of before.values()) gone.cancel();
+    for (const gone of previous.values()) gone.cancel();
   }
 
-  #suspects(): WatchedPath[] {
+  #selectSuspects(): WatchedPath[] {
     const suspects = this.#paths.filter(({ state }) => isSuspect(state));
     if (suspects.length <= limits.network_paths_probed_max) return suspects;
     const tested = new Set([...this.#tests].flatMap(({ paths }) => paths));
-    const byNeed = firstThose(suspects, ({ path }) => isNeeded(path));
-    return firstThose(byNeed, (path) => tested.has(path)).slice(0, limits.network_paths_probed_max);
+    const byNeed = moveToFront(suspects, ({ path }) => isPathNeeded(path));
+    return moveToFront(byNeed, (path) => tested.has(path)).slice(0, limits.network_paths_probed_max);
   }
   /**
    * Peers without a path use up a slot of the rotation too. So a node that all others need gets no more probes than it
    * sends.
    */
-  #takeTurn(): WatchedPath[] {
-    const places = Math.max(this.#paths.length, this.#options.peers());
-    const count = Math.min(places, limits.network_paths_per_turn);
-    return Array.from({ length: count }).flatMap(() => this.#paths[this.#turn++ % places] ?? []);
+  #selectRoutinePaths(): WatchedPath[] {
+    const slots = Math.max(this.#paths.length, this.#options.countPeers());
+    const count = Math.min(slots, limits.network_paths_per_turn);
+    return Array.from({ length: count }).flatMap(() => this.#paths[this.#nextPathIndex++ % slots] ?? []);
   }
 
-  #endTests(): void {
+  #finishTests(): void {
     for (const test of this.#tests) {
-      const isOpen = ({ state, path }: WatchedPath): boolean =>
-        isSuspect(state) && resultOf(state, path.mtu) === undefined;
-      if (this.#round < test.lastRound && test.paths.some(isOpen)) continue;
+      const isUndecided = ({ state, path }: WatchedPath): boolean =>
+        isSuspect(state) && getWorkingSize(state, path.mtu) === undefined;
+      if (this.#round < test.lastRound && test.paths.some(isUndecided)) continue;
       this.#tests.delete(test);
       test.end();
     }
   }
-  #tellAvoided(): void {
-    const avoided = this.#paths.filter((one) => isBroken(one) && one.isConclusive).map(({ path }) => path);
-    if (sameMessage(avoided, this.#avoided)) return;
+  #reportAvoided(): void {
+    const avoided = this.#paths.filter((watched) => isBroken(watched) && watched.isConclusive).map(({ path }) => path);
+    if (isSameMessage(avoided, this.#avoided)) return;
     this.#avoided = avoided;
     this.#options.onAvoid(avoided);
   }
-  #tellStatus(): void {
-    const { clock, log, peers, onStatus } = this.#options;
-    const status = statusOf(this.#paths);
-    if (sameMessage(status, this.#status)) return;
-    if (clock.monotonic() - this.#reportedAt < (1_000 * peers()) / limits.network_path_reports_per_second) return;
+  #reportStatus(): void {
+    const { clock, log, countPeers, onStatus } = this.#options;
+    const status = computePathStatus(this.#paths);
+    if (isSameMessage(status, this.#status)) return;
+    if (clock.monotonic() - this.#reportedAt < (1_000 * countPeers()) / limits.network_path_reports_per_second) return;
     if (status?.broken.length) log.warn({ paths: status.broken }, 'paths to other nodes are broken');
     else if (this.#status?.broken.length) log.info('no path to another node is broken any more');
     this.#reportedAt = clock.monotonic();
@@ -190,22 +195,23 @@ export class PathMonitor {
   }
 }
 
-const isBroken = ({ state, path }: WatchedPath): boolean => state.verdict === 'broken' && isNeeded(path);
+const isBroken = ({ state, path }: WatchedPath): boolean => state.verdict === 'broken' && isPathNeeded(path);
 
-function statusOf(paths: readonly WatchedPath[]): PathStatus | undefined {
+function computePathStatus(paths: readonly WatchedPath[]): PathStatus | undefined {
   const broken = paths.filter(isBroken).slice(0, limits.network_paths_reported_max);
   const isDead = ({ state, isConclusive }: WatchedPath): boolean =>
     state.verdict === 'broken' && state.carried === 0 && isConclusive;
-  const reaches_nobody = paths.some(isDead) && paths.every((one) => isDead(one) || one.state.verdict === 'unknown');
+  const reaches_nobody =
+    paths.some(isDead) && paths.every((watched) => isDead(watched) || watched.state.verdict === 'unknown');
   return broken.length > 0 || reaches_nobody
-    ? { broken: broken.map((one) => one.report()), reaches_nobody }
+    ? { broken: broken.map((watched) => watched.toReport()), reaches_nobody }
     : undefined;
 }
 
-const firstThose = <T>(items: readonly T[], isFirst: (item: T) => boolean): T[] =>
+const moveToFront = <T>(items: readonly T[], isFirst: (item: T) => boolean): T[] =>
   items.toSorted((a, b) => Number(isFirst(b)) - Number(isFirst(a)));
 
-const rotated = <T>(items: readonly T[], by: number): T[] => [
-  ...items.slice(by % items.length),
-  ...items.slice(0, by % items.length),
+const rotate = <T>(items: readonly T[], offset: number): T[] => [
+  ...items.slice(offset % items.length),
+  ...items.slice(0, offset % items.length),
 ];

@@ -2,21 +2,21 @@
  * Derives from the network records which paths this node has to other nodes, and how to probe each. The "mesh" is the
  * ingress network with its extensions. Pure.
  */
-import { addressPart, canonicalAddress } from '../../../lib/ip.js';
-import { isEncrypted, tunnelAddressOf, usesTunnel, wireguardPortOf } from '../../../model/network/encryption.js';
+import { stripPrefixLength, canonicalizeAddress } from '../../../lib/ip.js';
+import { isEncrypted, computeTunnelAddress, usesTunnel, getWireguardPort } from '../../../model/network/encryption.js';
 import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
-import { MTU_LEAST_OF_IPV6 } from '../../../host/network/device-lines.js';
-import { bridgeOf, vxlanOf, WIREGUARD } from '../../../host/network/names-of-devices.js';
-import { underlayOf, unfragmentedInTunnel, VXLAN_BYTES, WIREGUARD_BYTES, type Underlay } from '../mtu.js';
-import type { Device } from '../readback.js';
-import type { Records } from '../records.js';
-import type { Probe } from './probe.js';
+import { IPV6_MIN_MTU } from '../../../host/network/device-lines.js';
+import { getBridgeName, getVxlanName, WIREGUARD_DEVICE } from '../../../host/network/device-names.js';
+import { findUnderlay, computeTunnelPacketMax, VXLAN_BYTES, WIREGUARD_BYTES, type Underlay } from '../mtu.js';
+import type { HostDevice } from '../readback.js';
+import type { NetworkRecordIndex } from '../records.js';
+import type { PathProbe } from './probe.js';
 
 /** The connection to one peer node over one transport: plain VXLAN, or the WireGuard tunnel. */
-export interface Path {
+export interface PeerPath {
   /** Changes when earlier results no longer apply. */
   key: string;
   peer: NetworkPeer;
@@ -40,28 +40,29 @@ export interface Path {
   from: string;
 }
 
-export const isNeeded = ({ networkIds }: Path): boolean => networkIds.length > 0;
+export const isPathNeeded = ({ networkIds }: PeerPath): boolean => networkIds.length > 0;
 
 /** Omits networks that this node has not set up. `local` is this node's VTEP address. */
-export function planPaths(records: Records, devices: readonly Device[], local: string): Path[] {
+export function planPaths(records: NetworkRecordIndex, devices: readonly HostDevice[], local: string): PeerPath[] {
   const mtus = new Map(devices.map(({ name, mtu, isUp }) => [name, isUp ? mtu : 0]));
-  const mtuOf = ({ vni }: NodeNetwork): number => Math.min(mtus.get(bridgeOf(vni)) ?? 0, mtus.get(vxlanOf(vni)) ?? 0);
-  const ownInMesh = addressPart(records.mesh[0]?.node_address ?? '');
-  const hasMesh = ownInMesh !== '' && records.mesh.every((network) => mtuOf(network) > 0);
-  const underlay = underlayOf(devices, local);
-  const servedBy = servedNetworks(records);
+  const getNetworkMtu = ({ vni }: NodeNetwork): number =>
+    Math.min(mtus.get(getBridgeName(vni)) ?? 0, mtus.get(getVxlanName(vni)) ?? 0);
+  const ownIngressAddress = stripPrefixLength(records.mesh[0]?.node_address ?? '');
+  const hasMesh = ownIngressAddress !== '' && records.mesh.every((network) => getNetworkMtu(network) > 0);
+  const underlay = findUnderlay(devices, local);
+  const networksByPeer = groupServingNetworksByNode(records);
   return [...records.peers.values()].flatMap((peer) => {
-    const served = [...(servedBy.get(peer.node_id) ?? [])].filter((network) => mtuOf(network) > 0);
+    const served = [...(networksByPeer.get(peer.node_id) ?? [])].filter((network) => getNetworkMtu(network) > 0);
     const mesh = hasMesh && peer.ingress_address !== '' ? records.mesh : [];
-    const hasTunnel = records.transportTo(peer.node_id) === 'tunnel';
+    const hasTunnel = records.getTransport(peer.node_id) === 'tunnel';
     const byTransport = groupBy([...served, ...mesh], (network) => hasTunnel || isEncrypted(network));
-    return [...byTransport].map(([encrypted, shared]): Path => {
+    return [...byTransport].map(([encrypted, shared]): PeerPath => {
       const needed = served.filter((network) => shared.includes(network));
       const port = shared[0]?.data_path_port ?? 0;
       // A tunnel has its own addresses, so its probes rely on the peer's ingress network only if tasks do.
       const isInMesh = (encrypted && needed.length > 0 ? needed : shared).some((network) => mesh.includes(network));
       const sizes = (needed.length > 0 ? needed : shared).map((network) =>
-        Math.min(mtuOf(network), largestOfTcp(network, underlay, peer)),
+        Math.min(getNetworkMtu(network), computeTcpPacketMax(network, underlay, peer)),
       );
       return {
         // The key survives a change of the two nodes' transport, so that a fallback does not hide a broken path for a
@@ -70,36 +71,42 @@ export function planPaths(records: Records, devices: readonly Device[], local: s
         peer,
         encrypted,
         isFallback: !encrypted && records.encryption === 'on' && peer.encryption === 'ready',
-        port: encrypted ? wireguardPortOf(port) : port,
+        port: encrypted ? getWireguardPort(port) : port,
         mtu: Math.max(...sizes),
         networkIds: needed.map(({ id }) => id),
         via: isInMesh ? 'overlay' : encrypted ? 'tunnel' : 'underlay',
-        from: isInMesh ? ownInMesh : local,
+        from: isInMesh ? ownIngressAddress : local,
       };
     });
   });
 }
 
 /** TCP adapts to the smaller MTU of the two hosts. A peer that reports no MTU may have the smallest that we support. */
-function largestOfTcp(network: NodeNetwork, own: Underlay, peer: NetworkPeer): number {
-  const mtu = Math.min(own.mtu, Math.max(peer.mtu, MTU_LEAST_OF_IPV6));
-  if (usesTunnel(network)) return unfragmentedInTunnel(mtu) - VXLAN_BYTES.ipv6;
-  return mtu - VXLAN_BYTES[own.isIpv6 ? 'ipv6' : 'ipv4'];
+function computeTcpPacketMax(network: NodeNetwork, ownUnderlay: Underlay, peer: NetworkPeer): number {
+  const mtu = Math.min(ownUnderlay.mtu, Math.max(peer.mtu, IPV6_MIN_MTU));
+  if (usesTunnel(network)) return computeTunnelPacketMax(mtu) - VXLAN_BYTES.ipv6;
+  return mtu - VXLAN_BYTES[ownUnderlay.isIpv6 ? 'ipv6' : 'ipv4'];
 }
 
 /**
  * Returns the MTU that TCP connections to this node assume for its host. Without a tunnel, nothing clamps their MSS,
  * and containers keep their MTU when that of the host shrinks.
  */
-export function assumedMtu({ networks }: Records, devices: readonly Device[], local: string): number {
-  const { mtu, isIpv6 } = underlayOf(devices, local);
-  const plain = new Set([...networks.values()].flatMap((network) => (usesTunnel(network) ? [] : vxlanOf(network.vni))));
-  const added = VXLAN_BYTES[isIpv6 ? 'ipv6' : 'ipv4'];
-  return Math.max(mtu, ...devices.flatMap((device) => (plain.has(device.name) ? device.mtu + added : [])));
+export function computeAssumedMtu(
+  { networks }: NetworkRecordIndex,
+  devices: readonly HostDevice[],
+  local: string,
+): number {
+  const { mtu, isIpv6 } = findUnderlay(devices, local);
+  const plain = new Set(
+    [...networks.values()].flatMap((network) => (usesTunnel(network) ? [] : getVxlanName(network.vni))),
+  );
+  const overhead = VXLAN_BYTES[isIpv6 ? 'ipv6' : 'ipv4'];
+  return Math.max(mtu, ...devices.flatMap((device) => (plain.has(device.name) ? device.mtu + overhead : [])));
 }
 
 /** Returns the networks in which each node has serving endpoints. The endpoints of a node that is down do not serve. */
-function servedNetworks({ endpoints, networks }: Records): Map<string, Set<NodeNetwork>> {
+function groupServingNetworksByNode({ endpoints, networks }: NetworkRecordIndex): Map<string, Set<NodeNetwork>> {
   const served = new Map<string, Set<NodeNetwork>>();
   for (const { serving, node_id, network_id } of endpoints.values()) {
     const network = networks.get(network_id);
@@ -112,7 +119,7 @@ function servedNetworks({ endpoints, networks }: Records): Map<string, Set<NodeN
 const DISCARD_PORT = 9;
 
 /** Returns the probe that is as large between the hosts as a container's packet of `size` bytes. */
-export function probeOf(path: Path, size: number): Probe {
+export function buildProbe(path: PeerPath, size: number): PathProbe {
   const { via, from, peer, port } = path;
   switch (via) {
     // Every node opens this port in its host's firewall, and listens on it only at the gateways.
@@ -120,18 +127,18 @@ export function probeOf(path: Path, size: number): Probe {
       return { from, to: peer.ingress_address, port: NAME_SERVER_PORT, size };
     case 'tunnel':
       return {
-        to: `${tunnelAddressOf(peer.wireguard_key)}%${WIREGUARD}`,
+        to: `${computeTunnelAddress(peer.wireguard_key)}%${WIREGUARD_DEVICE}`,
         port: DISCARD_PORT,
         size: size + VXLAN_BYTES.ipv6,
       };
     // The last resort, because the reply does not return by VXLAN. See the chain `probed` in host/network/table.ts.
     case 'underlay':
-      return { from, to: canonicalAddress(peer.addr), port, size: size + bytesAdded(path) };
+      return { from, to: canonicalizeAddress(peer.addr), port, size: size + computeOverheadBytes(path) };
   }
 }
 
 /** Returns the bytes that encapsulation adds to a container's packet between the hosts. */
-export function bytesAdded({ peer, encrypted }: Path): number {
+export function computeOverheadBytes({ peer, encrypted }: PeerPath): number {
   const family = peer.addr.includes(':') ? 'ipv6' : 'ipv4';
   return encrypted ? VXLAN_BYTES.ipv6 + WIREGUARD_BYTES[family] : VXLAN_BYTES[family];
 }

@@ -5,7 +5,7 @@
 import { createSocket } from 'node:dgram';
 import type { Cancel } from '../../../lib/clock.js';
 
-export interface Probe {
+export interface PathProbe {
   /** The source address. If undefined, the kernel chooses. */
   from?: string;
   to: string;
@@ -15,15 +15,15 @@ export interface Probe {
 }
 
 /** `unsent`: this host could not send the probe, for a reason that says nothing about the packets of containers. */
-export type ProbeResult = 'answered' | 'unsent';
+export type PathProbeResult = 'answered' | 'unsent';
 
 /** Calls `onResult` later, at most once, and never for a lost probe. */
-export type SendProbe = (probe: Probe, onResult: (result: ProbeResult) => void) => Cancel;
+export type SendProbe = (probe: PathProbe, onResult: (result: PathProbeResult) => void) => Cancel;
 
 /** The IP and UDP headers together. */
 const HEADER_BYTES = { udp4: 28, udp6: 48 };
 /** The host's firewall restricts the traffic of programs, or the process lacks resources. */
-const UNSENT = new Set(['EPERM', 'EMFILE', 'ENFILE', 'ENOMEM']);
+const LOCAL_ERROR_CODES = new Set(['EPERM', 'EMFILE', 'ENFILE', 'ENOMEM']);
 const ZEROS = Buffer.alloc(65_535);
 
 /** Each probe has its own socket, because an error does not tell which datagram has caused it. */
@@ -39,7 +39,7 @@ export const sendProbe: SendProbe = ({ from, to, port, size }, onResult) => {
     if (!error || !isOpen) return;
     close();
     if (error.code === 'ECONNREFUSED') onResult('answered');
-    else if (UNSENT.has(error.code ?? '')) onResult('unsent');
+    else if (LOCAL_ERROR_CODES.has(error.code ?? '')) onResult('unsent');
   };
   socket.on('error', onError);
   socket.once('connect', () => {

@@ -11,7 +11,7 @@ const ROUNDS_TO_FAIL_NEW = 18;
 const ANSWERS_TO_HEAL = 3;
 /** After so many rounds without any answer, earlier answers to smaller probes no longer count. */
 const ROUNDS_OF_SILENCE = 4;
-export const SMALL_BYTES = 60;
+export const SMALL_PROBE_BYTES = 60;
 const PRECISION_BYTES = 10;
 
 export interface PathState {
@@ -20,39 +20,39 @@ export interface PathState {
   carried: number;
   /** For a broken path, the number of consecutive answers to full-size probes. */
   answers: number;
-  search?: Search;
+  search?: SizeSearch;
 }
 
 /** A binary search for the largest size that arrives. Any answer to a full-size probe ends the search. */
-interface Search {
+interface SizeSearch {
   rounds: number;
   silentRounds: number;
-  arrives: number;
-  lost: number;
+  largestAnswered: number;
+  smallestLost: number;
 }
 
-export const UNKNOWN: PathState = { verdict: 'unknown', carried: 0, answers: 0 };
-const HEALTHY: PathState = { ...UNKNOWN, verdict: 'healthy' };
+export const UNKNOWN_PATH_STATE: PathState = { verdict: 'unknown', carried: 0, answers: 0 };
+const HEALTHY: PathState = { ...UNKNOWN_PATH_STATE, verdict: 'healthy' };
 
 /** Whether the verdict may be about to change. Such a path is probed in every round. */
 export const isSuspect = ({ search, answers }: PathState): boolean => search !== undefined || answers > 0;
 
-export const suspected = (state: PathState, mtu: number): Required<PathState> => ({
+export const markSuspect = (state: PathState, mtu: number): Required<PathState> => ({
   ...state,
-  search: state.search ?? { rounds: 0, silentRounds: 0, arrives: 0, lost: mtu },
+  search: state.search ?? { rounds: 0, silentRounds: 0, largestAnswered: 0, smallestLost: mtu },
 });
 
 /** The largest size comes first, because a kernel answers about one datagram a second (net.ipv4.icmp_ratelimit). */
-export function sizesToProbe({ verdict, search }: PathState, mtu: number): number[] {
-  if (search && search.arrives > 0) return [mtu, middleOf(search), SMALL_BYTES];
-  return verdict === 'broken' || search?.rounds ? [mtu, SMALL_BYTES] : [mtu];
+export function listProbeSizes({ verdict, search }: PathState, mtu: number): number[] {
+  if (search && search.largestAnswered > 0) return [mtu, computeMidpoint(search), SMALL_PROBE_BYTES];
+  return verdict === 'broken' || search?.rounds ? [mtu, SMALL_PROBE_BYTES] : [mtu];
 }
 
-const middleOf = ({ arrives, lost }: Search): number =>
-  Math.floor((arrives + lost) / 2 / PRECISION_BYTES) * PRECISION_BYTES;
+const computeMidpoint = ({ largestAnswered, smallestLost }: SizeSearch): number =>
+  Math.floor((largestAnswered + smallestLost) / 2 / PRECISION_BYTES) * PRECISION_BYTES;
 
 /** Returns the state after a full-size probe was answered. */
-export function answered({ verdict, carried, answers }: PathState): PathState {
+export function recordAnswer({ verdict, carried, answers }: PathState): PathState {
   return verdict === 'broken' && answers + 1 < ANSWERS_TO_HEAL ? { verdict, carried, answers: answers + 1 } : HEALTHY;
 }
 
@@ -60,29 +60,29 @@ export function answered({ verdict, carried, answers }: PathState): PathState {
  * Returns the state after a round in which no full-size probe was answered. `largest` is the largest size that was
  * answered in the round, or 0.
  */
-export function missed(state: PathState, largest: number, mtu: number): PathState {
-  const isAsBefore = state.verdict === 'broken' && (largest === 0) === (state.carried === 0);
-  if (isAsBefore && !state.search) return { ...state, answers: 0 };
-  const search = narrowed(suspected(state, mtu).search, largest);
-  const patience = state.verdict === 'unknown' ? ROUNDS_TO_FAIL_NEW : ROUNDS_TO_FAIL;
-  if (search.rounds < patience) return { ...state, answers: 0, search };
-  return { verdict: 'broken', carried: search.arrives, answers: 0 };
+export function recordMiss(state: PathState, largest: number, mtu: number): PathState {
+  const isUnchanged = state.verdict === 'broken' && (largest === 0) === (state.carried === 0);
+  if (isUnchanged && !state.search) return { ...state, answers: 0 };
+  const search = narrowSearch(markSuspect(state, mtu).search, largest);
+  const roundsToFail = state.verdict === 'unknown' ? ROUNDS_TO_FAIL_NEW : ROUNDS_TO_FAIL;
+  if (search.rounds < roundsToFail) return { ...state, answers: 0, search };
+  return { verdict: 'broken', carried: search.largestAnswered, answers: 0 };
 }
 
-function narrowed(search: Search, largest: number): Search {
+function narrowSearch(search: SizeSearch, largest: number): SizeSearch {
   const silentRounds = largest === 0 ? search.silentRounds + 1 : 0;
-  const isMiddleLost = search.arrives > 0 && largest > 0 && largest < middleOf(search);
+  const isMiddleLost = search.largestAnswered > 0 && largest > 0 && largest < computeMidpoint(search);
   return {
     rounds: search.rounds + 1,
     silentRounds,
-    arrives: silentRounds < ROUNDS_OF_SILENCE ? Math.max(search.arrives, largest) : 0,
-    lost: isMiddleLost ? middleOf(search) : search.lost,
+    largestAnswered: silentRounds < ROUNDS_OF_SILENCE ? Math.max(search.largestAnswered, largest) : 0,
+    smallestLost: isMiddleLost ? computeMidpoint(search) : search.smallestLost,
   };
 }
 
 /** Returns the largest packet size that gets through, as the result of a test. Undefined if it is too early to say. */
-export function resultOf(state: PathState, mtu: number): number | undefined {
-  if (state.search) return state.search.rounds < ROUNDS_TO_FAIL ? undefined : state.search.arrives;
+export function getWorkingSize(state: PathState, mtu: number): number | undefined {
+  if (state.search) return state.search.rounds < ROUNDS_TO_FAIL ? undefined : state.search.largestAnswered;
   if (state.answers > 0 || state.verdict === 'unknown') return undefined;
   return state.verdict === 'healthy' ? mtu : state.carried;
 }

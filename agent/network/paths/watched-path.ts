@@ -1,24 +1,24 @@
 /** Sends the probes of one path to another node, and feeds their results into the path's state (state.ts). */
 import type { Cancel } from '../../../lib/clock.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
-import { probeOf, type Path } from './plan.js';
-import type { ProbeResult, SendProbe } from './probe.js';
-import { answered, missed, sizesToProbe, suspected, UNKNOWN, type PathState } from './state.js';
+import { buildProbe, type PeerPath } from './plan.js';
+import type { PathProbeResult, SendProbe } from './probe.js';
+import { recordAnswer, recordMiss, listProbeSizes, markSuspect, UNKNOWN_PATH_STATE, type PathState } from './state.js';
 
 /** For how many rounds a late answer still counts. A congested path is slow, not broken. */
 const ROUNDS_TO_ANSWER = 4;
 
 export class WatchedPath {
-  path: Path;
+  path: PeerPath;
   readonly #send: SendProbe;
   readonly #onAnswer: () => void;
-  #state = UNKNOWN;
+  #state = UNKNOWN_PATH_STATE;
   #hasAnswered = false;
   /** The largest answered size of this round. Undefined if no probe of this round is open. */
-  #largest: number | undefined;
-  #open: { cancel: Cancel; rounds: number }[] = [];
+  #largestAnswered: number | undefined;
+  #openProbes: { cancel: Cancel; rounds: number }[] = [];
 
-  constructor(path: Path, send: SendProbe, onAnswer: () => void) {
+  constructor(path: PeerPath, send: SendProbe, onAnswer: () => void) {
     this.path = path;
     this.#send = send;
     this.#onAnswer = onAnswer;
@@ -37,45 +37,46 @@ export class WatchedPath {
   get isConclusive(): boolean {
     return !this.#mayLackIcmp || this.path.isFallback;
   }
-  report(carried = this.#state.carried): NetworkPath {
+  toReport(carried = this.#state.carried): NetworkPath {
     const { peer, port, encrypted, mtu } = this.path;
     return { node_id: peer.node_id, port, encrypted, mtu, carried, may_lack_icmp: this.#mayLackIcmp };
   }
 
-  suspect(): void {
-    this.#state = suspected(this.#state, this.path.mtu);
+  markSuspect(): void {
+    this.#state = markSuspect(this.#state, this.path.mtu);
   }
   /** Does nothing while probes of this round are open. */
   probe(): void {
-    if (this.#largest !== undefined) return;
-    this.#largest = 0;
-    for (const size of sizesToProbe(this.#state, this.path.mtu)) {
-      const cancel = this.#send(probeOf(this.path, size), (result) => this.#note(size, result));
-      this.#open.push({ cancel, rounds: 0 });
+    if (this.#largestAnswered !== undefined) return;
+    this.#largestAnswered = 0;
+    for (const size of listProbeSizes(this.#state, this.path.mtu)) {
+      const cancel = this.#send(buildProbe(this.path, size), (result) => this.#handleResult(size, result));
+      this.#openProbes.push({ cancel, rounds: 0 });
     }
   }
   endRound(): void {
-    if (this.#largest !== undefined) this.#state = missed(this.#state, this.#largest, this.path.mtu);
-    this.#largest = undefined;
-    for (const probe of this.#open) probe.rounds++;
-    while (this.#open[0]?.rounds === ROUNDS_TO_ANSWER) this.#open.shift()?.cancel();
+    if (this.#largestAnswered !== undefined)
+      this.#state = recordMiss(this.#state, this.#largestAnswered, this.path.mtu);
+    this.#largestAnswered = undefined;
+    for (const probe of this.#openProbes) probe.rounds++;
+    while (this.#openProbes[0]?.rounds === ROUNDS_TO_ANSWER) this.#openProbes.shift()?.cancel();
   }
   cancel(): void {
-    for (const { cancel } of this.#open.splice(0)) cancel();
-    this.#largest = undefined;
+    for (const { cancel } of this.#openProbes.splice(0)) cancel();
+    this.#largestAnswered = undefined;
   }
 
-  #note(size: number, result: ProbeResult): void {
+  #handleResult(size: number, result: PathProbeResult): void {
     if (result === 'unsent') {
       // In the underlay, probes use the port of VXLAN, so a firewall treats both alike.
-      if (this.path.via !== 'underlay') this.#settle(UNKNOWN);
+      if (this.path.via !== 'underlay') this.#finishRound(UNKNOWN_PATH_STATE);
       return;
     }
     this.#hasAnswered = true;
-    if (size >= this.path.mtu) this.#settle(answered(this.#state));
-    else if (this.#largest !== undefined) this.#largest = Math.max(this.#largest, size);
+    if (size >= this.path.mtu) this.#finishRound(recordAnswer(this.#state));
+    else if (this.#largestAnswered !== undefined) this.#largestAnswered = Math.max(this.#largestAnswered, size);
   }
-  #settle(state: PathState): void {
+  #finishRound(state: PathState): void {
     this.#state = state;
     this.cancel();
     this.#onAnswer();

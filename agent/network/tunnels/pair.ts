@@ -18,7 +18,7 @@ export type PairStage = (typeof PAIR_STAGES)[number];
 
 export const hasHadTunnel = (stage: PairStage): boolean => stage === 'switching' || stage === 'encrypted';
 
-export interface PairFacts {
+export interface PairStageInput {
   mode: Exclude<EncryptionMode, 'off'>;
   states: readonly [own: EncryptionState, peer: EncryptionState];
   /** Whether the peer responds in the tunnel. */
@@ -27,7 +27,7 @@ export interface PairFacts {
   age: Millis;
 }
 
-export function nextStage(stage: PairStage, { mode, states, isConnected, age }: PairFacts): PairStage {
+export function computeNextStage(stage: PairStage, { mode, states, isConnected, age }: PairStageInput): PairStage {
   if (stage === 'encrypted') return stage;
   if (stage === 'switching') return age >= limits.tunnel_switch_ms ? 'encrypted' : stage;
   const areReady = states.every((state) => state === 'ready');

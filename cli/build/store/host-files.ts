@@ -3,7 +3,7 @@
  * mounted read-only in a container that never starts, and the engine sends them as it does for `docker cp`.
  */
 import { randomBytes } from 'node:crypto';
-import { tarEntries, type TarEntry } from '../../../engine/archives/tar-entries.js';
+import { readTarEntries, type TarEntry } from '../../../engine/archives/tar-entries.js';
 import type { EngineClient } from '../../../engine/client.js';
 import { createPlaceholder, removePlaceholder } from '../../../engine/placeholders.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -12,13 +12,13 @@ import { swarmError } from '../../../lib/errors.js';
  * Each path begins with the name of a mounted folder. Read one response at a time: the engine locks the container for
  * each.
  */
-export interface HostFiles {
-  file(path: string): AsyncIterable<Buffer>;
+export interface EngineHostFiles {
+  readFile(path: string): AsyncIterable<Buffer>;
   /** Yields all entries in the folder, recursively. Each entry's name begins with the folder's name. */
-  tree(folder: string): AsyncGenerator<TarEntry>;
+  readTree(folder: string): AsyncGenerator<TarEntry>;
 }
 
-const MOUNTS = '/.swarm-layers';
+const MOUNT_ROOT = '/.swarm-layers';
 
 /**
  * `folders` maps a name of the caller's choice to a path on the host. The engine rejects a missing path, and does not
@@ -27,12 +27,12 @@ const MOUNTS = '/.swarm-layers';
 export async function withHostFiles<Result>(
   engine: EngineClient,
   { image, folders }: { image: string; folders: Readonly<Record<string, string>> },
-  use: (files: HostFiles) => Promise<Result>,
+  use: (files: EngineHostFiles) => Promise<Result>,
 ): Promise<Result> {
   const Mounts = Object.entries(folders).map(([name, Source]) => ({
     Type: 'bind',
     Source,
-    Target: `${MOUNTS}/${name}`,
+    Target: `${MOUNT_ROOT}/${name}`,
     ReadOnly: true,
   }));
   const id = await createPlaceholder(engine, {
@@ -42,13 +42,13 @@ export async function withHostFiles<Result>(
     HostConfig: { NetworkMode: 'none', Mounts },
   });
   if (id === undefined) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'the engine makes no container of it' });
-  async function* tree(path: string): AsyncGenerator<TarEntry> {
-    yield* tarEntries(
-      await engine.stream('GET', `/containers/${id}/archive`, { query: { path: `${MOUNTS}/${path}` } }),
+  async function* readTree(path: string): AsyncGenerator<TarEntry> {
+    yield* readTarEntries(
+      await engine.stream('GET', `/containers/${id}/archive`, { query: { path: `${MOUNT_ROOT}/${path}` } }),
     );
   }
-  async function* file(path: string): AsyncGenerator<Buffer> {
-    for await (const { content } of tree(path)) yield* content;
+  async function* readFile(path: string): AsyncGenerator<Buffer> {
+    for await (const { content } of readTree(path)) yield* content;
   }
-  return use({ file, tree }).finally(() => removePlaceholder(engine, id));
+  return use({ readFile, readTree }).finally(() => removePlaceholder(engine, id));
 }

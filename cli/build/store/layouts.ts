@@ -5,11 +5,11 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { buffer, json } from 'node:stream/consumers';
-import { gunzipped } from '../../../engine/images/layer-digests.js';
+import { gunzipLayer } from '../../../engine/images/layer-digests.js';
 import { swarmError } from '../../../lib/errors.js';
-import type { Inspected } from '../../containers/node-images.js';
-import type { HostFiles } from './host-files.js';
-import { reassembled } from './tar-split.js';
+import type { ImageInspectResponse } from '../../containers/node-images.js';
+import type { EngineHostFiles } from './host-files.js';
+import { reassembleLayer } from './tar-split.js';
 
 /** The relevant fields of `GET /info`. */
 export interface StoreInfo {
@@ -22,44 +22,55 @@ export interface StoreInfo {
  * Streams with the same bytes as in an export. A stream whose digest does not match fails at its end with
  * ARCHIVE_UNREADABLE.
  */
-export interface Parts {
+export interface StoredImageParts {
   config: AsyncIterable<Buffer>;
-  layer(index: number): AsyncIterable<Buffer>;
+  readLayer(index: number): AsyncIterable<Buffer>;
 }
 
-export interface Layout {
+export interface ImageStoreLayout {
   folders: Record<string, string>;
-  open(files: HostFiles): Parts | Promise<Parts>;
+  open(files: EngineHostFiles): StoredImageParts | Promise<StoredImageParts>;
 }
 
 /** Returns the layouts that the engine may have. `layerIndexes` are the layers that will be read. */
-export function layoutsOf(info: StoreInfo, image: Inspected, wanted: readonly number[]): Layout[] {
+export function listCandidateLayouts(
+  info: StoreInfo,
+  image: ImageInspectResponse,
+  layerIndexes: readonly number[],
+): ImageStoreLayout[] {
   const { DockerRootDir: root, Driver, DriverStatus } = info;
   if (root === undefined) return [];
   if (DriverStatus?.flat().includes('io.containerd.snapshotter.v1')) {
     // The API does not say which containerd the engine uses: its own, the system's, or Docker Desktop's.
     const roots = [`${root}/containerd/daemon`, '/var/lib/containerd', '/var/lib/desktop-containerd/daemon'];
-    return roots.map((one) => containerd(one, image));
+    return roots.map((containerdRoot) => createContainerdLayout(containerdRoot, image));
   }
-  return Driver === 'overlay2' ? [overlay2(root, image, wanted)] : [];
+  return Driver === 'overlay2' ? [createOverlay2Layout(root, image, layerIndexes)] : [];
 }
 
-function overlay2(root: string, { Id, RootFS, GraphDriver }: Inspected, wanted: readonly number[]): Layout {
+function createOverlay2Layout(
+  root: string,
+  { Id, RootFS, GraphDriver }: ImageInspectResponse,
+  layerIndexes: readonly number[],
+): ImageStoreLayout {
   const ids = RootFS?.Layers ?? [];
   const { UpperDir, LowerDir } = GraphDriver?.Data ?? {};
-  const unpacked = [UpperDir, ...(LowerDir?.split(':') ?? [])].reverse();
+  const layerFolders = [UpperDir, ...(LowerDir?.split(':') ?? [])].reverse();
   return {
     folders: {
       db: `${root}/image/overlay2`,
-      ...Object.fromEntries(wanted.map((index) => [index, unpacked[index] ?? ''])),
+      ...Object.fromEntries(layerIndexes.map((index) => [index, layerFolders[index] ?? ''])),
     },
     open: (files) => ({
-      config: verified(Id, files.file(`db/imagedb/content/${pathOf(Id)}`)),
-      async *layer(index) {
-        const split = await buffer(
-          files.file(`db/layerdb/${pathOf(chainId(ids.slice(0, index + 1)))}/tar-split.json.gz`),
+      config: verifyDigest(Id, files.readFile(`db/imagedb/content/${toDigestPath(Id)}`)),
+      async *readLayer(index) {
+        const tarSplit = await buffer(
+          files.readFile(`db/layerdb/${toDigestPath(computeChainId(ids.slice(0, index + 1)))}/tar-split.json.gz`),
         );
-        yield* verified(ids[index] ?? '', reassembled(gunzipped(Readable.from(split)), files.tree(String(index))));
+        yield* verifyDigest(
+          ids[index] ?? '',
+          reassembleLayer(gunzipLayer(Readable.from(tarSplit)), files.readTree(String(index))),
+        );
       },
     }),
   };
@@ -71,33 +82,37 @@ interface Descriptor {
 }
 type Manifest = { manifests: Descriptor[] } | { config: Descriptor; layers: Descriptor[] };
 
-function containerd(root: string, { Id, Architecture }: Inspected): Layout {
-  async function open(files: HostFiles, id = Id): Promise<Parts> {
-    const blob = (digest = ''): AsyncIterable<Buffer> => verified(digest, files.file(`blobs/${pathOf(digest)}`));
-    const manifest = (await json(blob(id))) as Manifest;
+function createContainerdLayout(root: string, { Id, Architecture }: ImageInspectResponse): ImageStoreLayout {
+  async function open(files: EngineHostFiles, id = Id): Promise<StoredImageParts> {
+    const readBlob = (digest = ''): AsyncIterable<Buffer> =>
+      verifyDigest(digest, files.readFile(`blobs/${toDigestPath(digest)}`));
+    const manifest = (await json(readBlob(id))) as Manifest;
     if ('config' in manifest)
-      return { config: blob(manifest.config.digest), layer: (index) => blob(manifest.layers[index]?.digest) };
-    const [only, ...more] = manifest.manifests.filter(
+      return {
+        config: readBlob(manifest.config.digest),
+        readLayer: (index) => readBlob(manifest.layers[index]?.digest),
+      };
+    const [only, ...others] = manifest.manifests.filter(
       ({ platform }) => !platform || platform.architecture === Architecture,
     );
-    if (!only || more.length > 0)
+    if (!only || others.length > 0)
       throw swarmError('ARCHIVE_UNREADABLE', { why: 'it is unclear which platform is meant' });
     return open(files, only.digest);
   }
   return { folders: { blobs: `${root}/io.containerd.content.v1.content/blobs` }, open };
 }
 
-const pathOf = (digest: string): string => digest.replace(':', '/');
+const toDigestPath = (digest: string): string => digest.replace(':', '/');
 
 /** The chain id of a layer and the layers below it, as the OCI image specification defines it. */
-const chainId = (ids: readonly string[]): string =>
+const computeChainId = (ids: readonly string[]): string =>
   ids.reduce((below, id) => `sha256:${createHash('sha256').update(`${below} ${id}`).digest('hex')}`);
 
-async function* verified(digest: string, content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+async function* verifyDigest(digest: string, content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const hash = createHash('sha256');
-  for await (const piece of content) {
-    hash.update(piece);
-    yield piece;
+  for await (const chunk of content) {
+    hash.update(chunk);
+    yield chunk;
   }
   if (`sha256:${hash.digest('hex')}` !== digest)
     throw swarmError('ARCHIVE_UNREADABLE', { why: `the image store has other bytes for ${digest}` });

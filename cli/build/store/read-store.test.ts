@@ -9,7 +9,7 @@ import test, { type TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { EngineClient } from '../../../engine/client.js';
 import { tarOf, type Packed } from '../../../engine/testing/archives.js';
-import { Spool } from '../spool.js';
+import { FileSpool } from '../spool.js';
 import { readStore } from './read-store.js';
 
 const idOf = (bytes: string): string => `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
@@ -44,7 +44,7 @@ async function read(t: TestContext, info: object, Id: string, disk: Record<strin
       .then((body) => response.writeHead(body === undefined ? 400 : 200).end(body));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const spool = new Spool();
+  const spool = new FileSpool();
   t.after(() => server.close().closeAllConnections());
   t.after(() => spool.close());
   const engine = new EngineClient(`tcp://127.0.0.1:${(server.address() as AddressInfo).port}`);

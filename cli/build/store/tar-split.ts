@@ -3,51 +3,51 @@
  * bytes of the tar file in the format of github.com/vbatts/tar-split.
  */
 import { posix } from 'node:path';
-import { TYPES, type TarEntry } from '../../../engine/archives/tar-entries.js';
-import { jsonLines } from '../../../engine/streams/lines.js';
+import { ENTRY_TYPES, type TarEntry } from '../../../engine/archives/tar-entries.js';
+import { readJsonLines } from '../../../engine/streams/lines.js';
 import { swarmError } from '../../../lib/errors.js';
-import { Spool, type Spooled } from '../spool.js';
+import { FileSpool, type SpooledFile } from '../spool.js';
 
 const [FILE, SEGMENT] = [1, 2] as const;
 
 /** `payload` and `name_raw` are in base64. The latter is for names that are not UTF-8. */
-type Line =
+type TarSplitEntry =
   | { type: typeof FILE; name?: string; name_raw?: string; size?: number }
   | { type: typeof SEGMENT; payload: string | null };
 
-const inLayer = (name: string): string => posix.join('/', name);
-const withoutFolder = (name: string): string => inLayer(name.slice(name.indexOf('/') + 1));
+const toLayerPath = (name: string): string => posix.join('/', name);
+const stripTopFolder = (name: string): string => toLayerPath(name.slice(name.indexOf('/') + 1));
 
 /** `tree` yields the layer's unpacked files, in any order. Throws ARCHIVE_UNREADABLE if a file is missing. */
-export async function* reassembled(
+export async function* reassembleLayer(
   split: AsyncIterable<Buffer>,
   tree: AsyncGenerator<TarEntry>,
 ): AsyncGenerator<Buffer> {
-  const spool = new Spool();
+  const spool = new FileSpool();
   /**
    * Files that arrived before they were needed. There are few: builders write a layer in nearly the order in which
    * engines read a folder.
    */
-  const early = new Map<string, Spooled | undefined>();
-  async function contentOf(wanted: string): Promise<AsyncIterable<Buffer>> {
+  const readAhead = new Map<string, SpooledFile | undefined>();
+  async function readContent(wantedPath: string): Promise<AsyncIterable<Buffer>> {
     for (;;) {
-      const kept = early.get(wanted);
-      if (kept) return kept.read();
+      const spooled = readAhead.get(wantedPath);
+      if (spooled) return spooled.read();
       const next = await tree.next();
-      if (next.done) throw swarmError('ARCHIVE_UNREADABLE', { why: `the folder of a layer lacks ${wanted}` });
+      if (next.done) throw swarmError('ARCHIVE_UNREADABLE', { why: `the folder of a layer lacks ${wantedPath}` });
       const { name, type, link, size, content } = next.value;
-      const path = withoutFolder(name);
-      if (type === TYPES.hardLink) early.set(path, early.get(withoutFolder(link)));
-      else if (path === wanted) return content;
-      else if (size > 0) early.set(path, await spool.add(content));
+      const path = stripTopFolder(name);
+      if (type === ENTRY_TYPES.hardLink) readAhead.set(path, readAhead.get(stripTopFolder(link)));
+      else if (path === wantedPath) return content;
+      else if (size > 0) readAhead.set(path, await spool.add(content));
     }
   }
   try {
-    for await (const line of jsonLines(split) as AsyncIterable<Line>) {
+    for await (const line of readJsonLines(split) as AsyncIterable<TarSplitEntry>) {
       if (line.type === SEGMENT) yield Buffer.from(line.payload ?? '', 'base64');
       else if (line.size) {
         const name = line.name_raw ? Buffer.from(line.name_raw, 'base64') : Buffer.from(line.name ?? '');
-        yield* await contentOf(inLayer(name.toString('latin1')));
+        yield* await readContent(toLayerPath(name.toString('latin1')));
       }
     }
     while (!(await tree.next()).done); // drains the response, so the connection is reusable

@@ -3,14 +3,14 @@ import { resolve } from 'node:path';
 import { millisToNanos } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { encodeCredentials } from '../../../model/access/credentials.js';
-import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
-import { parseSpan } from '../../flags/units.js';
-import { exact } from '../../render/visible.js';
+import { createNodeCsr, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
+import { parseLongDuration } from '../../flags/units.js';
+import { toRawOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
-import { dockerContextCommand, writeCertificate } from './certificate-files.js';
-import { SHOWN_BY } from './ls.js';
-import { inWords, isRoot, rightsOf, ROLE_HELP, withStackFlags, type RightsOptions } from './rights.js';
-import { whereServed } from './served.js';
+import { formatDockerContextCommand, writeCertificate } from './certificate-files.js';
+import { ACCESS_CALL_OPTIONS } from './ls.js';
+import { describeRights, isAdmin, parseRights, ROLE_HELP, addStackFlags, type RightsOptions } from './rights.js';
+import { findDockerApiAddresses } from './api-addresses.js';
 
 interface Options extends RightsOptions {
   expires: string;
@@ -19,7 +19,7 @@ interface Options extends RightsOptions {
 
 /** The private key is generated locally. The managers only sign the certificate request. */
 export const addCommand: AddCommand = (command, app) => {
-  withStackFlags(command)
+  addStackFlags(command)
     .argument('<name>', 'who uses it, such as "ci". The timeline shows this name')
     .requiredOption('--role <role>', ROLE_HELP)
     .option('--expires <duration>', 'How long it is valid, such as 12h or 90d', '365d')
@@ -37,12 +37,14 @@ Examples:
     .action(
       app.action<Options>(async ([name = ''], options) => {
         const { io, cluster } = app;
-        const rights = rightsOf(options);
-        const lifetime = millisToNanos(parseSpan('--expires', options.expires));
-        const { addresses, warning } = await whereServed(app);
+        const rights = parseRights(options);
+        const lifetime = millisToNanos(parseLongDuration('--expires', options.expires));
+        const { addresses, warning } = await findDockerApiAddresses(app);
         const keys = await generateKeys();
-        const request = { grant: { name, ...rights, lifetime }, csr: Buffer.from(await createRequest(keys)) };
-        const { grant, certificate, root } = await cluster.addCertificate(request, SHOWN_BY).catch(tooOld);
+        const request = { grant: { name, ...rights, lifetime }, csr: Buffer.from(await createNodeCsr(keys)) };
+        const { grant, certificate, root } = await cluster
+          .addCertificate(request, ACCESS_CALL_OPTIONS)
+          .catch(rethrowWithUpgradeHint);
         const files = {
           ca: root.toString(),
           cert: certificate.toString(),
@@ -51,22 +53,24 @@ Examples:
         const folder = options.out === undefined ? undefined : resolve(io.cwd, options.out);
         if (folder !== undefined)
           await writeCertificate(folder, files).catch(async (error: unknown) => {
-            await cluster.revokeGrants({ ref: grant.id, with_certificates: true }, SHOWN_BY);
+            await cluster.revokeGrants({ ref: grant.id, with_certificates: true }, ACCESS_CALL_OPTIONS);
             throw error;
           });
         const hosts = addresses.map((address) => `tcp://${address}`);
-        io.out(exact(`${folder ?? encodeCredentials({ ...files, hosts })}\n`));
-        const use =
+        io.out(toRawOutput(`${folder ?? encodeCredentials({ ...files, hosts })}\n`));
+        const usageHint =
           folder === undefined
             ? 'Keep the line secret, and give it to "swarm" as $SWARM_CREDENTIALS. Nothing shows it again.\n'
-            : `Keep the files secret. Beside their folder, this lets the docker command use them:\n    ${dockerContextCommand(name, addresses[0], folder)}\n`;
-        const caution = isRoot(rights) ? ' That role is root on every node.' : '';
-        io.err(`${name} has ${inWords(rights)} until ${grant?.until.slice(0, 10)}.${caution}\n${use}${warning}`);
+            : `Keep the files secret. Beside their folder, this lets the docker command use them:\n    ${formatDockerContextCommand(name, addresses[0], folder)}\n`;
+        const caution = isAdmin(rights) ? ' That role is root on every node.' : '';
+        io.err(
+          `${name} has ${describeRights(rights)} until ${grant?.until.slice(0, 10)}.${caution}\n${usageHint}${warning}`,
+        );
       }),
     );
 };
 
-function tooOld(error: unknown): never {
+function rethrowWithUpgradeHint(error: unknown): never {
   const why = 'this manager knows no roles yet: run "swarm upgrade". Until then, "swarm api cert" gives full access';
   throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('USAGE', { why }, { cause: error }) : error;
 }

@@ -5,20 +5,20 @@ import { basename, join } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';
 import { ensureFolder } from '../../../lib/files.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import type { Credentials } from '../../../model/access/credentials.js';
+import type { ClientCredentials } from '../../../model/access/credentials.js';
 import { writePrivateFile } from '../../private-file.js';
 
 const FILES = { 'ca.pem': 'ca', 'cert.pem': 'cert', 'key.pem': 'key' } as const;
 
 /** Throws FILE_UNWRITABLE. */
-export async function writeCertificate(folder: string, files: Omit<Credentials, 'hosts'>): Promise<void> {
+export async function writeCertificate(folder: string, files: Omit<ClientCredentials, 'hosts'>): Promise<void> {
   ensureFolder(folder);
-  refuseForeign(folder, files.ca);
+  ensureNoForeignFiles(folder, files.ca);
   for (const [file, part] of Object.entries(FILES)) await writePrivateFile(join(folder, file), files[part]);
 }
 
 /** Returns the docker command that creates a Docker context from the files in `folder`. `manager` is "host:port". */
-export function dockerContextCommand(name: string, manager: string, folder: string): string {
+export function formatDockerContextCommand(name: string, manager: string, folder: string): string {
   const paths = Object.entries(FILES).map(([file, part]) => `${part}=${basename(folder)}/${file}`);
   // The docker command parses the value as a CSV line.
   const line = [`host=tcp://${manager}`, ...paths]
@@ -29,11 +29,11 @@ export function dockerContextCommand(name: string, manager: string, folder: stri
 }
 
 /** Refuses to replace files of another swarm: they may be the user's only access to it. */
-function refuseForeign(folder: string, root: string): void {
-  const there = Object.keys(FILES).filter((file) => existsSync(join(folder, file)));
-  const owner = there.includes('ca.pem') ? swarmOf(readFileSync(join(folder, 'ca.pem'))) : undefined;
-  if (there.length === 0 || owner === swarmOf(root)) return;
-  const detail = `${there.join(', ')} in it ${there.length === 1 ? 'is' : 'are'} not of this swarm. Remove what you no longer need, or choose another folder with --out`;
+function ensureNoForeignFiles(folder: string, rootCertificate: string): void {
+  const existing = Object.keys(FILES).filter((file) => existsSync(join(folder, file)));
+  const existingSwarm = existing.includes('ca.pem') ? getSwarmSubject(readFileSync(join(folder, 'ca.pem'))) : undefined;
+  if (existing.length === 0 || existingSwarm === getSwarmSubject(rootCertificate)) return;
+  const detail = `${existing.join(', ')} in it ${existing.length === 1 ? 'is' : 'are'} not of this swarm. Remove what you no longer need, or choose another folder with --out`;
   throw swarmError('FILE_UNWRITABLE', { path: folder, detail });
 }
 
@@ -41,9 +41,9 @@ function refuseForeign(folder: string, root: string): void {
  * Returns the subject of a root certificate, which contains the swarm's id and is not changed by "swarm api revoke".
  * Returns undefined if the input is not a certificate.
  */
-function swarmOf(root: Uint8Array | string): string | undefined {
+function getSwarmSubject(rootCertificate: Uint8Array | string): string | undefined {
   try {
-    return new X509Certificate(root).subject;
+    return new X509Certificate(rootCertificate).subject;
   } catch {
     return undefined;
   }

@@ -1,5 +1,5 @@
-import { forEach, type AddCommand } from '../shared.js';
-import { KINDS, SHOWN_BY } from './ls.js';
+import { runForEach, type AddCommand } from '../shared.js';
+import { CREDENTIAL_LABELS, ACCESS_CALL_OPTIONS } from './ls.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -10,10 +10,10 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.action((refs) =>
-        forEach(app, refs, async (ref) => {
-          const { grants } = await app.cluster.revokeGrants({ ref, with_certificates: true }, SHOWN_BY);
+        runForEach(app, refs, async (ref) => {
+          const { grants } = await app.cluster.revokeGrants({ ref, with_certificates: true }, ACCESS_CALL_OPTIONS);
           for (const { id, name, credential } of grants)
-            app.io.out(`The ${KINDS[credential]} ${id} of ${name} has ended.\n`);
+            app.io.out(`The ${CREDENTIAL_LABELS[credential]} ${id} of ${name} has ended.\n`);
         }),
       ),
     );

@@ -1,13 +1,13 @@
 /** The flags that set what the holder of a certificate or sign-in may do: --role, --stack and --share. */
 import type { Command } from 'commander';
 import { ROLES } from '../../../lib/roles.js';
-import { checkRights } from '../../../model/access/grants.js';
-import { roleOf } from '../../../model/access/roles.js';
+import { validateGrantScope } from '../../../model/access/grants.js';
+import { normalizeRole } from '../../../model/access/roles.js';
 import type { Grant } from '../../../proto/types.js';
-import { collect } from '../../flags/define.js';
-import { parseWord } from '../../flags/units.js';
+import { collectValues } from '../../flags/define.js';
+import { parseChoice } from '../../flags/units.js';
 
-export type Rights = Pick<Grant, 'role' | 'stacks' | 'shared'>;
+export type GrantRights = Pick<Grant, 'role' | 'stacks' | 'shared'>;
 
 export interface RightsOptions {
   role: string;
@@ -18,33 +18,33 @@ export interface RightsOptions {
 export const ROLE_HELP = '"view" reads. "deploy" also changes the stacks of --stack. "admin" is root on every node';
 
 /** Adds --stack and --share. Each command adds --role itself, because its default differs between commands. */
-export const withStackFlags = (command: Command): Command =>
+export const addStackFlags = (command: Command): Command =>
   command
     .option(
       '--stack <name>',
       'A stack that the role deploy may change, or a pattern such as "pr-*". May be given several times',
-      collect,
+      collectValues,
     )
     .option(
       '--share <kind:name>',
       'Something of others that these stacks may use, such as network:proxy. May be given several times',
-      collect,
+      collectValues,
     );
 
 /** Throws INVALID_FIELD, USAGE. */
-export function rightsOf({ role: word, stack = [], share = [] }: RightsOptions): Rights {
-  const role = word.toLowerCase() === 'operate' ? 'operate' : parseWord('--role', word, ROLES);
-  const rights = { role, stacks: namesIn(stack), shared: namesIn(share) } as const;
-  checkRights(rights);
+export function parseRights({ role: roleName, stack = [], share = [] }: RightsOptions): GrantRights {
+  const role = roleName.toLowerCase() === 'operate' ? 'operate' : parseChoice('--role', roleName, ROLES);
+  const rights = { role, stacks: splitNames(stack), shared: splitNames(share) } as const;
+  validateGrantScope(rights);
   return rights;
 }
 
-const namesIn = (values: readonly string[]): string[] => [
+const splitNames = (values: readonly string[]): string[] => [
   ...new Set(values.flatMap((value) => value.split(',')).map((name) => name.trim())),
 ];
 
 /** Returns text such as "the role deploy for shop". */
-export const inWords = ({ role, stacks }: Rights): string =>
+export const describeRights = ({ role, stacks }: GrantRights): string =>
   `the role ${role}${stacks.length > 0 ? ` for ${stacks.join(', ')}` : ''}`;
 
-export const isRoot = ({ role }: Rights): boolean => roleOf(role) === 'admin';
+export const isAdmin = ({ role }: GrantRights): boolean => normalizeRole(role) === 'admin';

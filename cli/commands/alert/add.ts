@@ -39,39 +39,39 @@ Examples:
   swarm alert add --kind deadman https://checks.example.com/ping/TOKEN`,
     )
     .action(
-      app.action<Options>(async ([given], { name = '', kind = '', urlFile, secretFile, caFile }) => {
+      app.action<Options>(async ([urlArgument], { name = '', kind = '', urlFile, secretFile, caFile }) => {
         const { io } = app;
-        const url = await urlOf(io, given, urlFile);
-        const [signing_secret, ca_certificate] = [textOf(io, secretFile), textOf(io, caFile)];
+        const url = await readChannelUrl(io, urlArgument, urlFile);
+        const [signing_secret, ca_certificate] = [readOptionalFile(io, secretFile), readOptionalFile(io, caFile)];
         const request = { url, name, kind, signing_secret, ca_certificate };
-        const answer = await app.cluster.addAlertChannel(request);
-        const { spec } = makeAlertChannel(answer.channel ?? {});
+        const response = await app.cluster.addAlertChannel(request);
+        const { spec } = makeAlertChannel(response.channel ?? {});
         io.out(`${spec.name}\n`);
         io.err(
           spec.kind === 'deadman'
             ? 'The first ping was delivered. The leader now sends one every minute.\n'
             : `A test message was delivered (${spec.kind}). Alerts now go to this channel.\n`,
         );
-        if (answer.signing_secret === '') return;
+        if (response.signing_secret === '') return;
         io.err('The receiver can check the signatures with this secret. It is not shown again:\n');
-        io.out(`${answer.signing_secret}\n`);
+        io.out(`${response.signing_secret}\n`);
       }),
     );
 };
 
-async function urlOf(io: Io, given: string | undefined, file: string | undefined): Promise<string> {
-  if (given !== undefined && file !== undefined) throw usage('give either a URL or --url-file');
-  const isAsked = (given ?? file ?? '-') === '-';
-  const url = isAsked ? await io.readSecret('URL of the channel: ') : (given ?? textOf(io, file));
-  if (url.trim() === '') throw usage('the URL is empty. "swarm alert add --help" has examples');
+async function readChannelUrl(io: Io, urlArgument: string | undefined, file: string | undefined): Promise<string> {
+  if (urlArgument !== undefined && file !== undefined) throw usageError('give either a URL or --url-file');
+  const shouldPrompt = (urlArgument ?? file ?? '-') === '-';
+  const url = shouldPrompt ? await io.readSecret('URL of the channel: ') : (urlArgument ?? readOptionalFile(io, file));
+  if (url.trim() === '') throw usageError('the URL is empty. "swarm alert add --help" has examples');
   return url;
 }
 
-function textOf(io: Io, file: string | undefined): string {
+function readOptionalFile(io: Io, file: string | undefined): string {
   if (file === undefined) return '';
   const text = io.readFile(file);
-  if (text.trim() === '') throw usage(`${file} is empty`);
+  if (text.trim() === '') throw usageError(`${file} is empty`);
   return text;
 }
 
-const usage = (why: string): Error => swarmError('USAGE', { why });
+const usageError = (why: string): Error => swarmError('USAGE', { why });

@@ -1,6 +1,6 @@
 import type { AlertChannel } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { naturalOrder } from '../../../lib/human.js';
+import { compareNaturally } from '../../../lib/human.js';
 
 /** An alert channel, with the number of messages that wait for delivery. */
 export type ListedChannel = AlertChannel & { waiting: number };
@@ -9,5 +9,5 @@ export async function listChannels({ cluster }: App): Promise<ListedChannel[]> {
   const { channels, waiting } = await cluster.listAlertChannels({});
   return channels
     .map((channel) => ({ ...channel, waiting: waiting[channel.id] ?? 0 }))
-    .sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+    .sort((a, b) => compareNaturally(a.spec.name, b.spec.name));
 }

@@ -1,29 +1,30 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
-import { humanDuration } from '../../../lib/human.js';
-import { channelState } from '../../../model/health/channel-state.js';
-import { renderList, type Column } from '../../render/list.js';
-import { exact } from '../../render/visible.js';
-import { isForPeople, listFormat, type AddCommand, type ListOptions } from '../shared.js';
+import { formatHumanDuration } from '../../../lib/human.js';
+import { getChannelState } from '../../../model/health/channel-state.js';
+import { renderList, type ListColumn } from '../../render/list.js';
+import { toRawOutput } from '../../render/escape.js';
+import { isHumanOutput, getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 import { listChannels, type ListedChannel } from './channels.js';
 
-function columnsAt(now: Millis): Column<ListedChannel>[] {
-  const ago = (time: string): string => `${humanDuration(now - parseTime(time))} ago`;
-  const lastDelivery = ({ spec, status }: ListedChannel): string => {
-    if (spec.kind !== 'deadman') return ago(status.delivered_at);
+function createColumns(now: Millis): ListColumn<ListedChannel>[] {
+  const formatAge = (time: string): string => `${formatHumanDuration(now - parseTime(time))} ago`;
+  const formatLastDelivery = ({ spec, status }: ListedChannel): string => {
+    if (spec.kind !== 'deadman') return formatAge(status.delivered_at);
     return status.failure === '' ? 'every minute' : '';
   };
   return [
     { key: 'ID', header: 'ID', value: ({ id }) => id, extra: true },
     { key: 'Name', header: 'NAME', value: ({ spec }) => spec.name },
     { key: 'Kind', header: 'KIND', value: ({ spec }) => spec.kind },
-    { key: 'State', header: 'STATE', value: ({ status }) => channelState(status) },
-    { key: 'LastDelivery', header: 'LAST DELIVERY', value: lastDelivery },
+    { key: 'State', header: 'STATE', value: ({ status }) => getChannelState(status) },
+    { key: 'LastDelivery', header: 'LAST DELIVERY', value: formatLastDelivery },
     { key: 'Waiting', header: 'WAITING', value: ({ waiting }) => String(waiting) },
     { key: 'Lost', header: 'LOST', value: ({ status }) => String(status.lost) },
     {
       key: 'Error',
       header: 'ERROR',
-      value: ({ status }) => status.failure && `since ${ago(status.failing_since).toLowerCase()}: ${status.failure}`,
+      value: ({ status }) =>
+        status.failure && `since ${formatAge(status.failing_since).toLowerCase()}: ${status.failure}`,
     },
   ];
 }
@@ -36,8 +37,8 @@ export const addCommand: AddCommand = (command, app) => {
       app.action<ListOptions>(async (_, options) => {
         const { io } = app;
         const channels = await listChannels(app);
-        io.out(exact(renderList(channels, columnsAt(io.clock.now()), listFormat(options))));
-        if (!isForPeople(options)) return;
+        io.out(toRawOutput(renderList(channels, createColumns(io.clock.now()), getListFormat(options))));
+        if (!isHumanOutput(options)) return;
         if (channels.length === 0) io.err('Nobody gets alerts. Add a channel with "swarm alert add URL".\n');
         for (const { spec } of channels.filter(({ status }) => status.stopped))
           io.err(`${spec.name} gets no messages until "swarm alert test ${spec.name}" succeeds.\n`);

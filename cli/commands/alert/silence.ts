@@ -1,5 +1,5 @@
 import { swarmError } from '../../../lib/errors.js';
-import { silencedText } from '../../../model/health/muting.js';
+import { describeSilenceScope } from '../../../model/health/muting.js';
 import { parseDuration } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 
@@ -7,7 +7,7 @@ import type { AddCommand } from '../shared.js';
  * Returns "" for the whole cluster. Rejects an empty operand, which is more likely an unset shell variable than a
  * request to silence everything.
  */
-export function targetOf([target]: readonly string[]): string {
+export function parseSilenceTarget([target]: readonly string[]): string {
   if (target?.trim() === '')
     throw swarmError('MISSING_FIELD', { field: 'name', expected: 'a service, stack or node, or no operand at all' });
   return target?.trim() ?? '';
@@ -29,11 +29,11 @@ Example:
   swarm alert silence worker-2 --for 2h --comment "new disk"`,
     )
     .action(
-      app.action<{ for: string; comment?: string }>(async (operands, { for: span, comment = '' }) => {
-        const duration = parseDuration('--for', span);
-        const request = { target: targetOf(operands), duration, comment: comment.trim() };
+      app.action<{ for: string; comment?: string }>(async (operands, { for: durationText, comment = '' }) => {
+        const duration = parseDuration('--for', durationText);
+        const request = { target: parseSilenceTarget(operands), duration, comment: comment.trim() };
         const silence = await app.cluster.setSilence(request);
-        app.io.out(`No alerts about ${silencedText(silence)} until ${silence.until}.\n`);
+        app.io.out(`No alerts about ${describeSilenceScope(silence)} until ${silence.until}.\n`);
       }),
     );
 };

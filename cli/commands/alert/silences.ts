@@ -1,15 +1,15 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Silence } from '../../../proto/gen/swarm/v1/Silence.js';
-import { humanDuration, naturalOrder } from '../../../lib/human.js';
-import { renderList, type Column } from '../../render/list.js';
-import { exact } from '../../render/visible.js';
-import { listFormat, type AddCommand, type ListOptions } from '../shared.js';
+import { formatHumanDuration, compareNaturally } from '../../../lib/human.js';
+import { renderList, type ListColumn } from '../../render/list.js';
+import { toRawOutput } from '../../render/escape.js';
+import { getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 
-const columnsAt = (now: Millis): Column<Silence>[] => [
+const createColumns = (now: Millis): ListColumn<Silence>[] => [
   { key: 'ID', header: 'ID', value: ({ id }) => id, extra: true },
   { key: 'Scope', header: 'SCOPE', value: ({ scope }) => scope },
   { key: 'Name', header: 'NAME', value: ({ name }) => name },
-  { key: 'EndsIn', header: 'ENDS IN', value: ({ until }) => humanDuration(parseTime(until) - now) },
+  { key: 'EndsIn', header: 'ENDS IN', value: ({ until }) => formatHumanDuration(parseTime(until) - now) },
   { key: 'Until', header: 'UNTIL', value: ({ until }) => until, extra: true },
   { key: 'Author', header: 'AUTHOR', value: ({ author }) => author },
   { key: 'Comment', header: 'COMMENT', value: ({ comment }) => comment },
@@ -22,8 +22,8 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action<ListOptions>(async (_, options) => {
         const { silences } = await app.cluster.listSilences({});
-        silences.sort((a, b) => naturalOrder(a.id, b.id));
-        app.io.out(exact(renderList(silences, columnsAt(app.io.clock.now()), listFormat(options))));
+        silences.sort((a, b) => compareNaturally(a.id, b.id));
+        app.io.out(toRawOutput(renderList(silences, createColumns(app.io.clock.now()), getListFormat(options))));
       }),
     );
 };

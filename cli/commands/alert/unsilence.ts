@@ -1,6 +1,6 @@
-import { silencedText } from '../../../model/health/muting.js';
+import { describeSilenceScope } from '../../../model/health/muting.js';
 import type { AddCommand } from '../shared.js';
-import { targetOf } from './silence.js';
+import { parseSilenceTarget } from './silence.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -8,8 +8,8 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', '\nWithout a name, it ends the silence of the whole cluster. Other silences stay.')
     .action(
       app.action(async (operands) => {
-        const silence = await app.cluster.endSilence({ target: targetOf(operands) });
-        app.io.out(`The silence of ${silencedText(silence)} has ended.\n`);
+        const silence = await app.cluster.endSilence({ target: parseSilenceTarget(operands) });
+        app.io.out(`The silence of ${describeSilenceScope(silence)} has ended.\n`);
       }),
     );
 };

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
-import { DAY, rfc3339 } from '../../../lib/clock.js';
-import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
+import { DAY, formatRfc3339 } from '../../../lib/clock.js';
+import { createNodeCsr, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
 import { parseCount } from '../../flags/units.js';
-import { exact } from '../../render/visible.js';
-import { dockerContextCommand, writeCertificate } from '../access/certificate-files.js';
-import { whereServed } from '../access/served.js';
+import { toRawOutput } from '../../render/escape.js';
+import { formatDockerContextCommand, writeCertificate } from '../access/certificate-files.js';
+import { findDockerApiAddresses } from '../access/api-addresses.js';
 import type { AddCommand } from '../shared.js';
 
 interface Options {
@@ -25,22 +25,22 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.action<Options>(async ([name = ''], { out = name, days }) => {
-        const lifetime = parseCount('--days', days);
+        const lifetimeDays = parseCount('--days', days);
         const keys = await generateKeys();
         const { certificate, root } = await app.cluster.issueApiCertificate(
-          { name, csr: Buffer.from(await createRequest(keys)), days: lifetime },
-          { shownBy: 'swarm api cert' },
+          { name, csr: Buffer.from(await createNodeCsr(keys)), days: lifetimeDays },
+          { checkCommand: 'swarm api cert' },
         );
         const folder = resolve(app.io.cwd, out);
         const key = await privateKeyToPem(keys.privateKey);
         await writeCertificate(folder, { ca: root.toString(), cert: certificate.toString(), key });
-        const end = rfc3339(app.io.clock.now() + lifetime * DAY).slice(0, 10);
-        const { addresses, warning } = await whereServed(app);
-        app.io.out(exact(`${folder}\n`));
+        const expiryDate = formatRfc3339(app.io.clock.now() + lifetimeDays * DAY).slice(0, 10);
+        const { addresses, warning } = await findDockerApiAddresses(app);
+        app.io.out(toRawOutput(`${folder}\n`));
         app.io.err(
-          `These files give root on every node: keep them secret. They are valid until ${end}.\n${warning}` +
+          `These files give root on every node: keep them secret. They are valid until ${expiryDate}.\n${warning}` +
             'To use the files on another machine, copy the folder to it, and run this beside the folder:\n' +
-            `    ${dockerContextCommand(name, addresses[0], folder)}\n`,
+            `    ${formatDockerContextCommand(name, addresses[0], folder)}\n`,
         );
       }),
     );

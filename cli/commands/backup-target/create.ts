@@ -1,16 +1,16 @@
 import { swarmError } from '../../../lib/errors.js';
-import { parseAddress } from '../../../model/volume/repository.js';
+import { parseTargetAddress } from '../../../model/volume/repository.js';
 import type { Io } from '../../app.js';
 import type { AddCommand } from '../shared.js';
 import {
   addTargetOptions,
-  credentialsOf,
-  environmentFor,
+  readTargetCredentials,
+  getTargetEnvironment,
   printWarnings,
-  recoveryKeyOf,
-  settingsOf,
-  THROUGH_NODE,
-  type TargetOptions,
+  readRecoveryKey,
+  parseTargetSettings,
+  RESTIC_CALL_OPTIONS,
+  type BackupTargetFlags,
 } from './options.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -32,30 +32,30 @@ Examples:
     nas sftp:backup@nas.example.com:/srv/backups`,
     )
     .action(
-      app.action<TargetOptions>(async ([name = '', given = ''], options) => {
+      app.action<BackupTargetFlags>(async ([name = '', addressArgument = ''], options) => {
         const { io } = app;
-        const { text: address } = parseAddress(given);
-        const settings = settingsOf(io, options);
-        const credentials = await credentialsOf(io, options, environmentFor(io, address));
-        credentials.password ||= await askPassword(io);
-        const recovery_key = await recoveryKeyOf(app, options);
+        const { text: address } = parseTargetAddress(addressArgument);
+        const settings = parseTargetSettings(io, options);
+        const credentials = await readTargetCredentials(io, options, getTargetEnvironment(io, address));
+        credentials.password ||= await promptForPassword(io);
+        const recovery_key = await readRecoveryKey(app, options);
         const request = { spec: { ...settings, name, address, credentials }, node: options.node ?? '', recovery_key };
-        const shownBy = 'swarm volume target ls';
-        printWarnings(io, await app.cluster.createBackupTarget(request, { ...THROUGH_NODE, shownBy }));
+        const checkCommand = 'swarm volume target ls';
+        printWarnings(io, await app.cluster.createBackupTarget(request, { ...RESTIC_CALL_OPTIONS, checkCommand }));
         io.out(`${name}\n`);
-        const needed = recovery_key === '' ? ' and the password' : ', the password and the recovery key';
-        io.err(`Keep the address${needed} outside this swarm. Without them, nobody can read the backups.\n`);
+        const secretsToKeep = recovery_key === '' ? ' and the password' : ', the password and the recovery key';
+        io.err(`Keep the address${secretsToKeep} outside this swarm. Without them, nobody can read the backups.\n`);
       }),
     );
 };
 
-async function askPassword(io: Io): Promise<string> {
+async function promptForPassword(io: Io): Promise<string> {
   const password = (await io.readSecret('Password that encrypts the backups: ')).trim();
   if (password === '')
     throw swarmError('USAGE', { why: 'a target needs a password: use --password-file, or set RESTIC_PASSWORD' });
   // Ask twice, because a typo would be noticed only when the swarm is lost.
-  const { isTyped } = await io.terminal();
-  if (isTyped && (await io.readSecret('The same again: ')).trim() !== password)
+  const { isInputTty } = await io.terminal();
+  if (isInputTty && (await io.readSecret('The same again: ')).trim() !== password)
     throw swarmError('USAGE', { why: 'the two passwords differ' });
   return password;
 }

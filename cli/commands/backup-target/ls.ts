@@ -1,11 +1,11 @@
 import type { BackupTarget } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { naturalOrder } from '../../../lib/human.js';
-import { renderList, type Column } from '../../render/list.js';
-import { exact } from '../../render/visible.js';
-import { listFormat, type AddCommand, type ListOptions } from '../shared.js';
+import { compareNaturally } from '../../../lib/human.js';
+import { renderList, type ListColumn } from '../../render/list.js';
+import { toRawOutput } from '../../render/escape.js';
+import { getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 
-const columns: Column<BackupTarget>[] = [
+const columns: ListColumn<BackupTarget>[] = [
   { key: 'ID', header: 'ID', value: ({ id }) => id, extra: true },
   { key: 'Name', header: 'NAME', value: ({ spec }) => spec.name },
   { key: 'Address', header: 'ADDRESS', value: ({ spec }) => spec.address },
@@ -18,12 +18,12 @@ export const addCommand: AddCommand = (command, app) => {
     .option('-q, --quiet', 'Only display IDs')
     .action(
       app.action<ListOptions>(async (_, options) => {
-        app.io.out(exact(renderList(await listTargets(app), columns, listFormat(options))));
+        app.io.out(toRawOutput(renderList(await listTargets(app), columns, getListFormat(options))));
       }),
     );
 };
 
 export async function listTargets({ cluster }: App): Promise<BackupTarget[]> {
   const { targets } = await cluster.listBackupTargets({});
-  return targets.sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+  return targets.sort((a, b) => compareNaturally(a.spec.name, b.spec.name));
 }

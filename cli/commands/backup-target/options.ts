@@ -6,14 +6,14 @@ import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
-import { checkLevel } from '../../../model/route/available.js';
+import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
 import type { BackupCredentials } from '../../../proto/gen/swarm/v1/BackupCredentials.js';
 import type { BackupTargetResponse } from '../../../proto/gen/swarm/v1/BackupTargetResponse.js';
 import type { BackupRetention, BackupTargetSpec } from '../../../proto/types.js';
 import type { App, Io } from '../../app.js';
 
-export interface TargetOptions {
+export interface BackupTargetFlags {
   passwordFile?: string;
   recoveryKeyFile?: string;
   accessKeyIdFile?: string;
@@ -29,7 +29,10 @@ export interface TargetOptions {
 }
 
 /** For calls that are slow because a node runs restic against the target. */
-export const THROUGH_NODE = { timeoutMs: limits.backup_answer_ms, notice: 'Waiting for a node to reach the target.' };
+export const RESTIC_CALL_OPTIONS = {
+  timeoutMs: limits.backup_answer_ms,
+  notice: 'Waiting for a node to reach the target.',
+};
 
 export const addNodeOption = (command: Command): Command =>
   command.option('--node <node>', 'Test the target from this node (default: a manager)');
@@ -55,33 +58,37 @@ export const addTargetOptions = (command: Command): Command =>
     .option('--managers-keep <list>', 'Retention of these backups, such as "daily=7,weekly=4"');
 
 /** Returns the fields of the specification that the flags set. An empty file name clears its field. */
-export function settingsOf(io: Io, options: TargetOptions): Partial<BackupTargetSpec> {
+export function parseTargetSettings(io: Io, options: BackupTargetFlags): Partial<BackupTargetSpec> {
   const { knownHostsFile, caFile, region, image, managersSchedule, managersKeep } = options;
-  const textOf = (file: string): string => (file === '' ? '' : io.readFile(file));
+  const readOptionalFile = (file: string): string => (file === '' ? '' : io.readFile(file));
   return {
-    ...(knownHostsFile !== undefined && { known_hosts: textOf(knownHostsFile) }),
-    ...(caFile !== undefined && { ca_certificate: textOf(caFile) }),
+    ...(knownHostsFile !== undefined && { known_hosts: readOptionalFile(knownHostsFile) }),
+    ...(caFile !== undefined && { ca_certificate: readOptionalFile(caFile) }),
     ...(region !== undefined && { region: region.trim() }),
     ...(image !== undefined && { image: image.trim() }),
     ...(managersSchedule !== undefined && { managers_schedule: managersSchedule.trim() }),
-    ...(managersKeep !== undefined && { managers_keep: parseKeep(managersKeep) }),
+    ...(managersKeep !== undefined && { managers_keep: parseRetention(managersKeep) }),
   };
 }
 
-function parseKeep(text: string): BackupRetention | null {
+function parseRetention(text: string): BackupRetention | null {
   if (text.trim() === '') return null;
   const periods = Object.keys(makeBackupRetention());
   const counts = text.split(',').map((pair) => {
     const [, period = '', count] = /^\s*(\w+)\s*[=:]\s*(\d{1,6})\s*$/.exec(pair.toLowerCase()) ?? [];
     if (periods.includes(period)) return [period, Number(count)] as const;
-    throw usage(`invalid --managers-keep "${text}": write pairs such as daily=7, for ${periods.join(', ')}`);
+    throw usageError(`invalid --managers-keep "${text}": write pairs such as daily=7, for ${periods.join(', ')}`);
   });
-  if (counts.every(([, count]) => count === 0)) throw usage(`--managers-keep "${text}" would keep no backup`);
+  if (counts.every(([, count]) => count === 0)) throw usageError(`--managers-keep "${text}" would keep no backup`);
   return makeBackupRetention(Object.fromEntries(counts));
 }
 
 /** Reads each credential from its file, or else from `env`. A credential that is in neither is "". */
-export async function credentialsOf(io: Io, options: TargetOptions, env: Io['env']): Promise<BackupCredentials> {
+export async function readTargetCredentials(
+  io: Io,
+  options: BackupTargetFlags,
+  env: Io['env'],
+): Promise<BackupCredentials> {
   const { accessKeyIdFile, secretAccessKeyFile, sshKeyFile } = options;
   const passwordFile = options.passwordFile ?? (env['RESTIC_PASSWORD_FILE'] || undefined);
   if (
@@ -89,14 +96,14 @@ export async function credentialsOf(io: Io, options: TargetOptions, env: Io['env
       (file) => file === '-',
     ).length > 1
   )
-    throw usage('only one secret can come from stdin');
-  const read = async (file: string | undefined, variable = ''): Promise<string> =>
+    throw usageError('only one secret can come from stdin');
+  const readFileOrVariable = async (file: string | undefined, variable = ''): Promise<string> =>
     file === undefined ? (env[variable] ?? '') : readSecret(io, file);
-  const sshKey = await read(sshKeyFile);
+  const sshKey = await readFileOrVariable(sshKeyFile);
   return {
-    password: await read(passwordFile, 'RESTIC_PASSWORD'),
-    access_key_id: (await read(accessKeyIdFile, 'AWS_ACCESS_KEY_ID')).trim(),
-    secret_access_key: (await read(secretAccessKeyFile, 'AWS_SECRET_ACCESS_KEY')).trim(),
+    password: await readFileOrVariable(passwordFile, 'RESTIC_PASSWORD'),
+    access_key_id: (await readFileOrVariable(accessKeyIdFile, 'AWS_ACCESS_KEY_ID')).trim(),
+    secret_access_key: (await readFileOrVariable(secretAccessKeyFile, 'AWS_SECRET_ACCESS_KEY')).trim(),
     ssh_key: sshKey && `${sshKey.replaceAll('\r\n', '\n')}\n`,
   };
 }
@@ -104,20 +111,23 @@ export async function credentialsOf(io: Io, options: TargetOptions, env: Io['env
 /** Trims white space, as restic does with a password file. */
 async function readSecret(io: Io, file: string): Promise<string> {
   const secret = (file === '-' ? await io.readStdin() : io.readFile(file)).trim();
-  if (secret === '') throw usage(`${file === '-' ? 'stdin' : file} is empty`);
+  if (secret === '') throw usageError(`${file === '-' ? 'stdin' : file} is empty`);
   return secret;
 }
 
 /** Returns "" if --recovery-key-file is not given. */
-export async function recoveryKeyOf({ io, cluster }: App, { recoveryKeyFile: file }: TargetOptions): Promise<string> {
+export async function readRecoveryKey(
+  { io, cluster }: App,
+  { recoveryKeyFile: file }: BackupTargetFlags,
+): Promise<string> {
   if (file === undefined) return '';
   // An older manager would silently ignore the key.
-  checkLevel(await cluster.getCluster({}), { name: '--recovery-key-file', level: BACKUP_SETS_LEVEL });
+  ensureFeatureLevel(await cluster.getCluster({}), { name: '--recovery-key-file', level: BACKUP_SETS_LEVEL });
   return readSecret(io, file);
 }
 
 /** Returns the environment without the AWS keys, unless the target is S3: the keys may be set for another purpose. */
-export function environmentFor({ env }: Io, address: string): Io['env'] {
+export function getTargetEnvironment({ env }: Io, address: string): Io['env'] {
   return /^\s*s3:/i.test(address) ? env : { ...env, AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '' };
 }
 
@@ -125,4 +135,4 @@ export function printWarnings(io: Io, { warnings }: BackupTargetResponse): void 
   for (const warning of warnings) io.err(`Warning: ${warning}\n`);
 }
 
-const usage = (why: string): Error => swarmError('USAGE', { why });
+const usageError = (why: string): Error => swarmError('USAGE', { why });

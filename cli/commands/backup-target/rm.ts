@@ -1,4 +1,4 @@
-import { forEach, type AddCommand } from '../shared.js';
+import { runForEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -6,8 +6,8 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', '\nThe swarm forgets the address and the credentials. The backups stay where they are.')
     .action(
       app.action((refs) =>
-        forEach(app, refs, async (ref) => {
-          await app.cluster.removeBackupTarget({ ref }, { shownBy: 'swarm volume target ls' });
+        runForEach(app, refs, async (ref) => {
+          await app.cluster.removeBackupTarget({ ref }, { checkCommand: 'swarm volume target ls' });
           app.io.out(`${ref}\n`);
         }),
       ),

@@ -1,17 +1,17 @@
-import { parseAddress } from '../../../model/volume/repository.js';
+import { parseTargetAddress } from '../../../model/volume/repository.js';
 import type { AddCommand } from '../shared.js';
 import {
   addTargetOptions,
-  credentialsOf,
-  environmentFor,
+  readTargetCredentials,
+  getTargetEnvironment,
   printWarnings,
-  recoveryKeyOf,
-  settingsOf,
-  THROUGH_NODE,
-  type TargetOptions,
+  readRecoveryKey,
+  parseTargetSettings,
+  RESTIC_CALL_OPTIONS,
+  type BackupTargetFlags,
 } from './options.js';
 
-interface Options extends TargetOptions {
+interface Options extends BackupTargetFlags {
   address?: string;
   fromEnv?: boolean;
 }
@@ -30,14 +30,18 @@ them with "restic key add". A new recovery key seals the next backup sets, and t
     .action(
       app.action<Options>(async ([ref = ''], options) => {
         const { io, cluster } = app;
-        const { id, version, spec: old } = await cluster.getBackupTarget({ ref });
-        const address = options.address === undefined ? old.address : parseAddress(options.address).text;
-        const credentials = await credentialsOf(io, options, options.fromEnv ? environmentFor(io, address) : {});
-        const spec = { ...old, ...settingsOf(io, options), address, credentials };
-        const recovery_key = await recoveryKeyOf(app, options);
+        const { id, version, spec: oldSpec } = await cluster.getBackupTarget({ ref });
+        const address = options.address === undefined ? oldSpec.address : parseTargetAddress(options.address).text;
+        const credentials = await readTargetCredentials(
+          io,
+          options,
+          options.fromEnv ? getTargetEnvironment(io, address) : {},
+        );
+        const spec = { ...oldSpec, ...parseTargetSettings(io, options), address, credentials };
+        const recovery_key = await readRecoveryKey(app, options);
         const request = { ref: id, version: version.index, spec, node: options.node ?? '', recovery_key };
-        const shownBy = `swarm volume target inspect ${old.name}`;
-        printWarnings(io, await cluster.updateBackupTarget(request, { ...THROUGH_NODE, shownBy }));
+        const checkCommand = `swarm volume target inspect ${oldSpec.name}`;
+        printWarnings(io, await cluster.updateBackupTarget(request, { ...RESTIC_CALL_OPTIONS, checkCommand }));
         io.out(`${ref}\n`);
       }),
     );

@@ -1,17 +1,17 @@
 import { swarmError } from '../../../lib/errors.js';
-import { NodeEngine } from '../../containers/engine.js';
-import { detached, joinStreams } from '../../containers/join.js';
-import { findPlace } from '../../containers/place.js';
-import { exitCodes, programCode, type ExitCode } from '../../exit-codes.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import { reportDetached, attachStreams } from '../../containers/attach-streams.js';
+import { findContainer } from '../../containers/find-containers.js';
+import { exitCodes, toProgramExitCode, type ExitCode } from '../../exit-codes.js';
 import type { AddCommand } from '../shared.js';
-import { DETACH_KEYS, type Session } from './exec.js';
+import { DETACH_KEYS, type ContainerSession } from './exec.js';
 
 interface Options {
   detachKeys: string;
   stdin: boolean;
 }
 
-interface Inspected {
+interface ContainerInspectResponse {
   Config: { Tty: boolean; OpenStdin: boolean };
   State: { Running: boolean; ExitCode: number };
 }
@@ -27,40 +27,40 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.direct<Options>(async ([ref = ''], options) => {
-        const engine = new NodeEngine(app);
-        return attach({ app, engine, place: await findPlace(app, engine, ref) }, options);
+        const engine = new NodeEngineClient(app);
+        return attach({ app, engine, container: await findContainer(app, engine, ref) }, options);
       }),
     );
 };
 
-async function attach({ app, engine, place }: Session, { detachKeys, stdin }: Options): Promise<ExitCode> {
+async function attach({ app, engine, container }: ContainerSession, { detachKeys, stdin }: Options): Promise<ExitCode> {
   const terminal = await app.io.terminal();
-  const { Config } = await engine.get<Inspected>(place, 'json');
+  const { Config } = await engine.get<ContainerInspectResponse>(container, 'json');
   const takesInput = stdin && Config.OpenStdin;
   const query = { stream: 1, stdin: takesInput ? 1 : 0, stdout: 1, stderr: 1, detachKeys };
-  const stream = await engine.upgrade(place, 'attach', { query });
+  const stream = await engine.upgrade(container, 'attach', { query });
   let interrupted = false;
   const interrupt = (): void => {
     interrupted = true;
     stream.destroy();
   };
-  const forget = Config.Tty ? undefined : app.io.onInterrupt(interrupt);
-  const ended = await joinStreams(terminal, stream, {
+  const removeListener = Config.Tty ? undefined : app.io.onInterrupt(interrupt);
+  const endReason = await attachStreams(terminal, stream, {
     tty: Config.Tty,
     takesInput,
     detachKeys,
-    onSize: ({ rows: h, columns: w }) => engine.post(place, 'resize', { query: { h, w } }),
+    onResize: ({ rows: h, columns: w }) => engine.post(container, 'resize', { query: { h, w } }),
     clock: app.io.clock,
   });
-  forget?.();
+  removeListener?.();
   if (interrupted) return exitCodes.interrupted;
-  if (ended === 'detached') return detached(app);
-  const { task, node } = place;
-  const lost = (cause?: unknown): Error =>
+  if (endReason === 'detached') return reportDetached(app);
+  const { task, node } = container;
+  const createConnectionLostError = (cause?: unknown): Error =>
     swarmError('CONNECTION_LOST', { task, node, what: 'the task may still be running' }, { cause });
-  const { State } = await engine.get<Inspected>(place, 'json').catch((error: unknown) => {
-    throw lost(error);
+  const { State } = await engine.get<ContainerInspectResponse>(container, 'json').catch((error: unknown) => {
+    throw createConnectionLostError(error);
   });
-  if (State.Running) throw lost();
-  return programCode(State.ExitCode);
+  if (State.Running) throw createConnectionLostError();
+  return toProgramExitCode(State.ExitCode);
 }

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { PassThrough, type Duplex } from 'node:stream';
 import test, { afterEach, beforeEach } from 'node:test';
-import type { Place } from '../../../engine/places.js';
+import type { ContainerLocation } from '../../../engine/container-location.js';
 import { SystemClock, type Cancel, type Millis } from '../../../lib/clock.js';
 import type { Terminal } from '../../terminal.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
@@ -13,13 +13,28 @@ let fake: FakeSwarm;
 let docker: Server;
 /** Answers of the daemon, by "GET /path" without the query. Every other request gets 404. */
 let answers: Record<string, unknown>;
-const place = (task: string, nodeId: string): Place => ({ id: `c-${task}`, task, taskId: task, nodeId, node: nodeId });
+const place = (task: string, nodeId: string): ContainerLocation => ({
+  id: `c-${task}`,
+  task,
+  taskId: task,
+  nodeId,
+  node: nodeId,
+});
 
 /** The streams of a command whose output is not a terminal, except for `more`. */
 function terminal(more: Partial<Terminal> = {}): Terminal {
   const [input, output, errors] = [new PassThrough(), new PassThrough(), new PassThrough()];
   const nothing = () => undefined;
-  return { input, output, errors, isTyped: false, size: nothing, onResize: () => nothing, raw: () => nothing, ...more };
+  return {
+    input,
+    output,
+    errors,
+    isInputTty: false,
+    size: nothing,
+    onResize: () => nothing,
+    enterRawMode: () => nothing,
+    ...more,
+  };
 }
 
 /** Fires timers at once, and advances by a minute at each reading. */
@@ -170,7 +185,7 @@ test('exec and attach: the detach keys end the command as in Docker', async () =
       shown += bytes.toString();
       if (shown === '$ ') input.write('ls\x10\x11');
     });
-    const typed = terminal({ input, output, isTyped: true });
+    const typed = terminal({ input, output, isInputTty: true });
     const ended = await fake.swarm(command, { terminal: () => Promise.resolve(typed) });
     assert.deepEqual([ended, shown], [{ code: 1, out: '', err: 'read escape sequence\n' }, '$ ']);
   }

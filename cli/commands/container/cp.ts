@@ -1,14 +1,14 @@
 import { setDefaultHighWaterMark } from 'node:stream';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { Copied } from '../../containers/copied.js';
-import { copyIn, upload } from '../../containers/copy-in.js';
-import { copyOut, download } from '../../containers/copy-out.js';
-import { NodeEngine } from '../../containers/engine.js';
-import type { Inside } from '../../containers/paths.js';
-import { findPlace } from '../../containers/place.js';
+import { CopyProgress } from '../../containers/copy-progress.js';
+import { copyToContainer, uploadArchive } from '../../containers/copy-in.js';
+import { copyFromContainer, downloadArchive } from '../../containers/copy-out.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import type { ContainerPath } from '../../containers/paths.js';
+import { findContainer } from '../../containers/find-containers.js';
 import { exitCodes } from '../../exit-codes.js';
-import { bytesSize } from '../../../lib/human.js';
+import { formatDockerBytes } from '../../../lib/human.js';
 import type { AddCommand } from '../shared.js';
 
 interface Options {
@@ -29,17 +29,17 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.direct<Options>(async ([source = '', destination = ''], { followLink: follow = false, quiet = false }) => {
         setDefaultHighWaterMark(false, limits.stream_buffer_bytes);
-        const [from, to] = [spotOf(source), spotOf(destination)];
-        const engine = new NodeEngine(app);
-        const inside = async ({ task, path }: Inner): Promise<Inside> => ({
+        const [from, to] = [parseCopyOperand(source), parseCopyOperand(destination)];
+        const engine = new NodeEngineClient(app);
+        const resolveTaskPath = async ({ task, path }: TaskPath): Promise<ContainerPath> => ({
           engine,
-          place: await findPlace(app, engine, task),
+          place: await findContainer(app, engine, task),
           path,
         });
-        const copied = new Copied(app.io, { quiet });
-        const tell = (bytes: number): void => {
-          copied.end();
-          if (!quiet) app.io.err(`Successfully copied ${bytesSize(bytes)} to ${destination}\n`);
+        const progress = new CopyProgress(app.io, { quiet });
+        const reportSuccess = (bytes: number): void => {
+          progress.end();
+          if (!quiet) app.io.err(`Successfully copied ${formatDockerBytes(bytes)} to ${destination}\n`);
         };
         if ('task' in from === 'task' in to)
           throw swarmError('USAGE', { why: 'one side must be a path in a task, such as web.1:/etc/hosts' });
@@ -48,14 +48,22 @@ export const addCommand: AddCommand = (command, app) => {
         const { signal } = interrupt;
         const copy = async (): Promise<void> => {
           if ('task' in from) {
-            if (to.path === '-') return download(await inside(from), terminal.output, signal);
-            return tell(await copyOut(await inside(from), to.path, { follow, clock: app.io.clock, signal, copied }));
+            if (to.path === '-') return downloadArchive(await resolveTaskPath(from), terminal.output, signal);
+            return reportSuccess(
+              await copyFromContainer(await resolveTaskPath(from), to.path, {
+                follow,
+                clock: app.io.clock,
+                signal,
+                progress,
+              }),
+            );
           }
           if (!('task' in to)) return;
-          if (from.path === '-') return tell(await upload(await inside(to), terminal.input, { signal, copied }));
-          tell(await copyIn(from.path, await inside(to), { follow, signal, copied }));
+          if (from.path === '-')
+            return reportSuccess(await uploadArchive(await resolveTaskPath(to), terminal.input, { signal, progress }));
+          reportSuccess(await copyToContainer(from.path, await resolveTaskPath(to), { follow, signal, progress }));
         };
-        const forget = app.io.onStop(() => interrupt.abort());
+        const removeListener = app.io.onStop(() => interrupt.abort());
         try {
           await copy();
           return exitCodes.done;
@@ -63,20 +71,22 @@ export const addCommand: AddCommand = (command, app) => {
           if (!signal.aborted) throw error;
           return exitCodes.interrupted;
         } finally {
-          copied.end();
-          forget();
+          progress.end();
+          removeListener();
         }
       }),
     );
 };
 
-interface Inner {
+interface TaskPath {
   task: string;
   path: string;
 }
 
 /** Parses TASK:PATH or a local path. As in Docker, an operand that begins with "/" or "." is always a local path. */
-function spotOf(text: string): Inner | { path: string } {
-  const at = text.indexOf(':');
-  return at < 1 || /^[./]/.test(text) ? { path: text } : { task: text.slice(0, at), path: text.slice(at + 1) || '/' };
+function parseCopyOperand(text: string): TaskPath | { path: string } {
+  const colon = text.indexOf(':');
+  return colon < 1 || /^[./]/.test(text)
+    ? { path: text }
+    : { task: text.slice(0, colon), path: text.slice(colon + 1) || '/' };
 }

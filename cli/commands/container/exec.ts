@@ -1,11 +1,11 @@
-import { exitCodeOf, type ExecState, type Place } from '../../../engine/places.js';
+import { getExecExitCode, type ExecState, type ContainerLocation } from '../../../engine/container-location.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
-import { detached, joinStreams } from '../../containers/join.js';
-import { NodeEngine } from '../../containers/engine.js';
-import { findPlace } from '../../containers/place.js';
-import { exitCodes, programCode, type ExitCode } from '../../exit-codes.js';
-import { collect } from '../../flags/define.js';
+import { reportDetached, attachStreams } from '../../containers/attach-streams.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import { findContainer } from '../../containers/find-containers.js';
+import { exitCodes, toProgramExitCode, type ExitCode } from '../../exit-codes.js';
+import { collectValues } from '../../flags/define.js';
 import { addEnv, readEnvFile } from '../../flags/pairs.js';
 import type { AddCommand } from '../shared.js';
 
@@ -31,8 +31,8 @@ export const addCommand: AddCommand = (command, app) => {
     .passThroughOptions()
     .option('-d, --detach', 'Detached mode: run command in the background')
     .option('--detach-keys <keys>', 'Override the key sequence for detaching a container', DETACH_KEYS)
-    .option('-e, --env <list>', 'Set environment variables', collect)
-    .option('--env-file <list>', 'Read in a file of environment variables', collect)
+    .option('-e, --env <list>', 'Set environment variables', collectValues)
+    .option('--env-file <list>', 'Read in a file of environment variables', collectValues)
     .option('-i, --interactive', 'Keep STDIN open even if not attached')
     .option('--privileged', 'Give extended privileges to the command')
     .option('-t, --tty', 'Allocate a pseudo-TTY')
@@ -43,37 +43,37 @@ export const addCommand: AddCommand = (command, app) => {
       '\nThis works for tasks on every node. For a service, the command runs in one of its tasks.\nThe exit code is that of the command, or 125 if the connection breaks.\n\nExamples:\n  swarm exec -it web sh\n  swarm exec db.1 pg_dump shop > shop.sql',
     )
     .action(
-      app.direct<Options>(async ([ref = '', ...words], options) => {
+      app.direct<Options>(async ([ref = '', ...commandLine], options) => {
         const terminal = await app.io.terminal();
-        if (options.tty && options.interactive && !terminal.isTyped)
+        if (options.tty && options.interactive && !terminal.isInputTty)
           throw swarmError('USAGE', { why: 'the input device is not a TTY' });
-        const engine = new NodeEngine(app);
-        return execute({ app, engine, place: await findPlace(app, engine, ref) }, words, options);
+        const engine = new NodeEngineClient(app);
+        return execute({ app, engine, container: await findContainer(app, engine, ref) }, commandLine, options);
       }),
     );
 };
 
 /** A running container, and the client that reaches the engine of its node. */
-export interface Session {
+export interface ContainerSession {
   app: App;
-  engine: NodeEngine;
-  place: Place;
+  engine: NodeEngineClient;
+  container: ContainerLocation;
 }
 
-async function execute(session: Session, words: readonly string[], options: Options): Promise<ExitCode> {
-  const { app, engine, place } = session;
+async function execute(session: ContainerSession, commandLine: readonly string[], options: Options): Promise<ExitCode> {
+  const { app, engine, container } = session;
   const { tty = false, interactive = false, detach = false, detachKeys } = options;
   const terminal = await app.io.terminal();
   const size = tty ? terminal.size() : undefined;
   const ConsoleSize = size && [size.rows, size.columns];
-  const { Id: id } = await engine.post<{ Id: string }>(place, 'exec', {
+  const { Id: id } = await engine.post<{ Id: string }>(container, 'exec', {
     body: {
       AttachStdin: interactive && !detach,
       AttachStdout: !detach,
       AttachStderr: !detach,
-      Cmd: words,
+      Cmd: commandLine,
       DetachKeys: detachKeys,
-      Env: environmentOf(app, options),
+      Env: buildEnvironment(app, options),
       Privileged: options.privileged === true,
       Tty: tty,
       User: options.user ?? '',
@@ -81,32 +81,32 @@ async function execute(session: Session, words: readonly string[], options: Opti
       ...(ConsoleSize && { ConsoleSize }),
     },
   });
-  const start = { body: { Detach: detach, Tty: tty, ...(ConsoleSize && { ConsoleSize }) } };
+  const startRequest = { body: { Detach: detach, Tty: tty, ...(ConsoleSize && { ConsoleSize }) } };
   if (detach) {
-    await engine.post(place, `/exec/${id}/start`, start);
+    await engine.post(container, `/exec/${id}/start`, startRequest);
     return exitCodes.done;
   }
-  const stream = await engine.upgrade(place, `/exec/${id}/start`, start);
+  const stream = await engine.upgrade(container, `/exec/${id}/start`, startRequest);
   let interrupted = false;
   const interrupt = (): void => {
     interrupted = true;
     stream.destroy();
   };
-  const forget = tty ? undefined : app.io.onInterrupt(interrupt);
-  const ended = await joinStreams(terminal, stream, {
+  const removeListener = tty ? undefined : app.io.onInterrupt(interrupt);
+  const endReason = await attachStreams(terminal, stream, {
     tty,
     takesInput: interactive,
     detachKeys,
-    onSize: ({ rows: h, columns: w }) => engine.post(place, `/exec/${id}/resize`, { query: { h, w } }),
+    onResize: ({ rows: h, columns: w }) => engine.post(container, `/exec/${id}/resize`, { query: { h, w } }),
     clock: app.io.clock,
   });
-  forget?.();
+  removeListener?.();
   if (interrupted) return exitCodes.interrupted;
-  if (ended === 'detached') return detached(app);
-  return programCode(await exitCodeOf(place, engine.get<ExecState>(place, `/exec/${id}/json`)));
+  if (endReason === 'detached') return reportDetached(app);
+  return toProgramExitCode(await getExecExitCode(container, engine.get<ExecState>(container, `/exec/${id}/json`)));
 }
 
-export function environmentOf({ io }: App, { env = [], envFile = [] }: Pick<Options, 'env' | 'envFile'>): string[] {
+export function buildEnvironment({ io }: App, { env = [], envFile = [] }: Pick<Options, 'env' | 'envFile'>): string[] {
   const fromFiles = envFile.flatMap((path) => readEnvFile(path, io.readFile(path), io.env));
   return addEnv('--env', fromFiles, env, io.env);
 }

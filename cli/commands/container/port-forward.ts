@@ -1,24 +1,24 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
-import type { Place } from '../../../engine/places.js';
+import type { ContainerLocation } from '../../../engine/container-location.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
-import { NodeEngine } from '../../containers/engine.js';
-import { findPlaces } from '../../containers/place.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import { findContainers } from '../../containers/find-containers.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import type { AddCommand } from '../shared.js';
 
-interface Forwarded {
+interface PortMapping {
   /** Port on this host. 0 means any free port. */
-  here: number;
+  localPort: number;
   /** Port in the container. */
-  there: number;
+  containerPort: number;
 }
 
 /** Together these limit how long a new connection waits for a replacement after the task has exited. */
-const TRIES = 40;
-const PAUSE: Millis = 500;
+const CONNECT_ATTEMPTS_MAX = 40;
+const RETRY_DELAY: Millis = 500;
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -31,41 +31,47 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.direct<{ address: string }>(async ([ref = '', ...ports], { address }) =>
-        forward(app, new Target(app, ref), ports.map(parsePorts), address),
+        forward(app, new ForwardingTarget(app, ref), ports.map(parsePortMapping), address),
       ),
     );
 };
 
-function parsePorts(text: string): Forwarded {
-  const [, here, there] = /^(?:(\d{0,5}):)?(\d{1,5})$/.exec(text) ?? [];
-  const port = Number(there ?? 0);
-  const own = here === undefined ? port : Number(here);
-  if (port >= 1 && port <= 65_535 && own <= 65_535) return { here: own, there: port };
+function parsePortMapping(text: string): PortMapping {
+  const [, localText, containerText] = /^(?:(\d{0,5}):)?(\d{1,5})$/.exec(text) ?? [];
+  const containerPort = Number(containerText ?? 0);
+  const localPort = localText === undefined ? containerPort : Number(localText);
+  if (containerPort >= 1 && containerPort <= 65_535 && localPort <= 65_535)
+    return { localPort: localPort, containerPort: containerPort };
   throw swarmError('INVALID_FIELD', { field: 'port', value: text, expected: 'HERE:THERE, such as 8080:80' });
 }
 
-async function forward(app: App, target: Target, ports: readonly Forwarded[], host: string): Promise<ExitCode> {
-  const { task, node, closed } = await target.place();
+async function forward(
+  app: App,
+  target: ForwardingTarget,
+  ports: readonly PortMapping[],
+  host: string,
+): Promise<ExitCode> {
+  const { task, node, closed } = await target.resolveContainer();
   if (closed !== undefined) throw swarmError('CONTAINER_CLOSED', { task, why: closed });
-  const servers = ports.map(({ here, there }) => {
+  const servers = ports.map(({ localPort, containerPort }) => {
     const server = createServer({ allowHalfOpen: true }, (socket) => {
       socket.on('error', () => undefined); // the client has closed the connection
-      target.connect(socket, there).catch((error: unknown) => {
-        app.io.err(`${messageOf(error)}\n`);
+      target.connect(socket, containerPort).catch((error: unknown) => {
+        app.io.err(`${getErrorMessage(error)}\n`);
         socket.destroy();
       });
     });
     // Subscribe right after `listen`, because one server may fail while the next one starts.
-    return { server, there, begun: once(server.listen({ host, port: here }), 'listening') };
+    return { server, there: containerPort, begun: once(server.listen({ host, port: localPort }), 'listening') };
   });
   const [failed] = (await Promise.allSettled(servers.map(({ begun }) => begun))).filter(isRejected);
   if (failed) {
     for (const { server } of servers) server.close(); // an open server would keep this process running
-    throw swarmError('ADDRESS_IN_USE', { addr: host, detail: messageOf(failed.reason) });
+    throw swarmError('ADDRESS_IN_USE', { addr: host, detail: getErrorMessage(failed.reason) });
   }
-  for (const { server, there } of servers) {
+  for (const { server, there: containerPort } of servers) {
     const { port } = server.address() as AddressInfo;
-    app.io.out(`Forwarding from ${host}:${port} to port ${there} of ${task} on ${node}\n`);
+    app.io.out(`Forwarding from ${host}:${port} to port ${containerPort} of ${task} on ${node}\n`);
   }
   await new Promise<void>((resolve) => app.io.onInterrupt(resolve));
   target.close();
@@ -73,39 +79,42 @@ async function forward(app: App, target: Target, ports: readonly Forwarded[], ho
   return exitCodes.interrupted;
 }
 
-const isRejected = (one: PromiseSettledResult<unknown>): one is PromiseRejectedResult => one.status === 'rejected';
+const isRejected = (result: PromiseSettledResult<unknown>): result is PromiseRejectedResult =>
+  result.status === 'rejected';
 
 /** Tracks the task that new connections go to, and switches to its replacement. */
-class Target {
+class ForwardingTarget {
   readonly #app: App;
   readonly #ref: string;
-  readonly #engine: NodeEngine;
+  readonly #engine: NodeEngineClient;
   readonly #sockets = new Set<Socket>();
-  #place: Place | undefined;
+  #container: ContainerLocation | undefined;
 
   constructor(app: App, ref: string) {
     this.#app = app;
     this.#ref = ref;
-    this.#engine = new NodeEngine(app);
+    this.#engine = new NodeEngineClient(app);
   }
 
-  async place(): Promise<Place> {
-    if (this.#place) return this.#place;
-    const [place] = await findPlaces(this.#engine, [this.#ref]);
-    if (!place) throw swarmError('NO_CONTAINER', { ref: this.#ref });
-    return (this.#place = place);
+  async resolveContainer(): Promise<ContainerLocation> {
+    if (this.#container) return this.#container;
+    const [container] = await findContainers(this.#engine, [this.#ref]);
+    if (!container) throw swarmError('NO_CONTAINER', { ref: this.#ref });
+    return (this.#container = container);
   }
 
   async connect(socket: Socket, port: number): Promise<void> {
     this.#sockets.add(socket);
     socket.on('close', () => this.#sockets.delete(socket));
-    const before = this.#place;
-    for (let tries = 1; ; tries++) {
+    const previous = this.#container;
+    for (let attempt = 1; ; attempt++) {
       try {
-        const place = await this.place();
-        const stream = await this.#engine.upgrade(place, `port/${port}`);
-        if (before && place.taskId !== before.taskId)
-          this.#app.io.err(`${before.task} was replaced: connections go to ${place.task} on ${place.node} now\n`);
+        const container = await this.resolveContainer();
+        const stream = await this.#engine.upgrade(container, `port/${port}`);
+        if (previous && container.taskId !== previous.taskId)
+          this.#app.io.err(
+            `${previous.task} was replaced: connections go to ${container.task} on ${container.node} now\n`,
+          );
         stream.on('error', () => socket.destroy());
         stream.on('close', () => socket.destroy());
         socket.on('close', () => stream.destroy());
@@ -115,8 +124,8 @@ class Target {
         return;
       } catch (error) {
         const isGone = await this.#isReplaced(error);
-        if (!isGone || tries === TRIES || socket.destroyed) throw error;
-        await sleep(this.#app.io.clock, PAUSE);
+        if (!isGone || attempt === CONNECT_ATTEMPTS_MAX || socket.destroyed) throw error;
+        await sleep(this.#app.io.clock, RETRY_DELAY);
       }
     }
   }
@@ -130,10 +139,10 @@ class Target {
    * update.
    */
   async #isReplaced(error: unknown): Promise<boolean> {
-    const last = this.#place;
-    this.#place = undefined;
+    const previous = this.#container;
+    this.#container = undefined;
     if (hasCode(error, 'NO_CONTAINER')) return true;
-    const places = await findPlaces(this.#engine, [this.#ref]);
-    return !places.some(({ taskId }) => taskId === last?.taskId);
+    const containers = await findContainers(this.#engine, [this.#ref]);
+    return !containers.some(({ taskId }) => taskId === previous?.taskId);
   }
 }

@@ -2,20 +2,20 @@
 import { Option } from 'commander';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { taskName } from '../../../model/task/name.js';
-import { isTerminal, isWanted } from '../../../model/task/state.js';
+import { formatTaskName } from '../../../model/task/name.js';
+import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import type { PrepareRunRequestInput } from '../../../proto/gen/swarm/v1/PrepareRunRequest.js';
 import type { Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { NodeEngine } from '../../containers/engine.js';
-import { joinStreams } from '../../containers/join.js';
-import { findPlace } from '../../containers/place.js';
-import { Run } from '../../containers/run.js';
-import { exitCodes, programCode, type ExitCode } from '../../exit-codes.js';
-import { collect } from '../../flags/define.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import { attachStreams } from '../../containers/attach-streams.js';
+import { findContainer } from '../../containers/find-containers.js';
+import { RunFollower } from '../../containers/run.js';
+import { exitCodes, toProgramExitCode, type ExitCode } from '../../exit-codes.js';
+import { collectValues } from '../../flags/define.js';
 import type { Terminal } from '../../terminal.js';
 import type { AddCommand } from '../shared.js';
-import { environmentOf } from './exec.js';
+import { buildEnvironment } from './exec.js';
 
 interface Options {
   entrypoint?: string;
@@ -53,8 +53,8 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('[arg...]')
     .passThroughOptions()
     .option('--entrypoint <command>', 'Overwrite the entrypoint of the service ("" for none)')
-    .option('-e, --env <list>', 'Set environment variables', collect)
-    .option('--env-file <list>', 'Read in a file of environment variables', collect)
+    .option('-e, --env <list>', 'Set environment variables', collectValues)
+    .option('--env-file <list>', 'Read in a file of environment variables', collectValues)
     .option('-t, --tty', 'Allocate a pseudo-TTY (default: if input and output are a terminal)')
     .option('-T, --no-tty', 'Allocate no pseudo-TTY')
     .option('-u, --user <user>', 'Username or UID (format: "<name|uid>[:<group|gid>]")')
@@ -70,21 +70,21 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', HELP)
     .action(
       app.action<Options>(async ([ref = '', ...words], options) => {
-        const args = commandIn(words, command.options);
+        const args = parseCommandLine(words, command.options);
         const terminal = await app.io.terminal();
         const { entrypoint, user = '', workdir: dir = '', volumes } = options;
-        const { tty = terminal.isTyped && terminal.size() !== undefined } = options;
-        if (tty && !terminal.isTyped) throw swarmError('USAGE', { why: 'the input device is not a TTY' });
-        const task = await create(app, {
-          ...{ ref, args, user, dir, tty, env: environmentOf(app, options), volumes: `volumes_${volumes}` },
+        const { tty = terminal.isInputTty && terminal.size() !== undefined } = options;
+        if (tty && !terminal.isInputTty) throw swarmError('USAGE', { why: 'the input device is not a TTY' });
+        const task = await createRunTask(app, {
+          ...{ ref, args, user, dir, tty, env: buildEnvironment(app, options), volumes: `volumes_${volumes}` },
           entrypoint: entrypoint === undefined ? [] : [entrypoint],
         });
-        const run = new Run(app, task);
-        const forget = app.io.onStop(() => run.interrupt());
+        const run = new RunFollower(app, task);
+        const removeListener = app.io.onStop(() => run.interrupt());
         try {
-          return await attend(app, run, terminal);
+          return await attachAndRun(app, run, terminal);
         } finally {
-          forget();
+          removeListener();
           await run.close();
         }
       }),
@@ -95,18 +95,18 @@ export const addCommand: AddCommand = (command, app) => {
  * Everything after the service is the command, which may begin with a flag for the entrypoint. A flag of `swarm run` in
  * that position is certainly a mistake, and is rejected.
  */
-function commandIn(words: string[], flags: readonly Option[]): string[] {
-  const [first = '', ...rest] = words;
-  if (first === '--') return rest;
+function parseCommandLine(words: string[], flags: readonly Option[]): string[] {
+  const [first = '', ...remaining] = words;
+  if (first === '--') return remaining;
   const [name] = first.split('=');
   if (!flags.some(({ long, short }) => name === long || name === short)) return words;
   throw swarmError('USAGE', { why: `put ${name} before the service. To give it to the entrypoint, put -- before it` });
 }
 
-async function create(app: App, request: PrepareRunRequestInput): Promise<Task> {
+async function createRunTask(app: App, request: PrepareRunRequestInput): Promise<Task> {
   // If the response is lost, the prepared task never starts, so the call is safe to repeat.
   const { task, read_only, writers, is_earlier_version } = await app.cluster
-    .prepareRun(request, { readsOnly: true })
+    .prepareRun(request, { isIdempotent: true })
     .catch((error: unknown) => {
       throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('RUN_TOO_NEW', {}, { cause: error }) : error;
     });
@@ -120,65 +120,65 @@ async function create(app: App, request: PrepareRunRequestInput): Promise<Task> 
   return task;
 }
 
-const isOver = (task: Task): boolean => isTerminal(task.status.state) || !isWanted(task);
+const hasFinished = (task: Task): boolean => isTerminal(task.status.state) || !isDesiredToRun(task);
 
-async function attend(app: App, run: Run, terminal: Terminal): Promise<ExitCode> {
-  const prepared = await run.until((task) => task.status.state === 'ready' || isOver(task));
+async function attachAndRun(app: App, run: RunFollower, terminal: Terminal): Promise<ExitCode> {
+  const prepared = await run.waitUntil((task) => task.status.state === 'ready' || hasFinished(task));
   if (run.isInterrupted) return exitCodes.interrupted;
-  if (isOver(prepared)) throw failure('did not start', prepared);
+  if (hasFinished(prepared)) throw createRunError('did not start', prepared);
 
-  const engine = new NodeEngine(app);
-  const place = await findPlace(app, engine, prepared.id);
+  const engine = new NodeEngineClient(app);
+  const container = await findContainer(app, engine, prepared.id);
   const query = { stream: 1, stdin: 1, stdout: 1, stderr: 1, detachKeys: ESCAPE_KEYS };
-  const stream = await engine.upgrade(place, 'attach', { query });
+  const stream = await engine.upgrade(container, 'attach', { query });
   run.start();
-  const joined = joinStreams(terminal, stream, {
+  const streaming = attachStreams(terminal, stream, {
     tty: prepared.spec.container_spec.tty,
     takesInput: true,
     detachKeys: ESCAPE_KEYS,
     // A container has no terminal to resize until it has started.
-    onSize: async ({ rows: h, columns: w }) => {
-      await run.until((task) => task.status.state === 'running' || isOver(task));
-      await engine.post(place, 'resize', { query: { h, w } });
+    onResize: async ({ rows: h, columns: w }) => {
+      await run.waitUntil((task) => task.status.state === 'running' || hasFinished(task));
+      await engine.post(container, 'resize', { query: { h, w } });
     },
     clock: app.io.clock,
   });
   // The stream would never end by itself if the container never starts, or if its node is lost.
-  void run.until(isCutOff).then(
+  void run.waitUntil(isAborted).then(
     () => stream.destroy(),
     () => stream.destroy(),
   );
-  if ((await joined) === 'detached') run.interrupt();
+  if ((await streaming) === 'detached') run.interrupt();
 
-  const lost = (cause?: unknown): Error =>
+  const createConnectionLostError = (cause?: unknown): Error =>
     swarmError(
       'CONNECTION_LOST',
-      { task: taskName(prepared), node: place.node, what: 'it is being stopped' },
+      { task: formatTaskName(prepared), node: container.node, what: 'it is being stopped' },
       { cause },
     );
-  if (!run.isInterrupted && !isOver(run.task)) {
+  if (!run.isInterrupted && !hasFinished(run.task)) {
     // A broken connection also ends the stream, so check that the container has really exited.
-    const { State } = await engine.get<{ State: { Running: boolean } }>(place, 'json').catch((error: unknown) => {
-      throw lost(error);
+    const { State } = await engine.get<{ State: { Running: boolean } }>(container, 'json').catch((error: unknown) => {
+      throw createConnectionLostError(error);
     });
-    if (State.Running) throw lost();
+    if (State.Running) throw createConnectionLostError();
   }
-  const ended = await run.until((task) => isTerminal(task.status.state) || isCutOff(task));
+  const finalTask = await run.waitUntil((task) => isTerminal(task.status.state) || isAborted(task));
   if (run.isInterrupted) return exitCodes.interrupted;
-  if (ended.status.reason_code === 'start_failed') throw failure('did not start', ended);
-  const code = ended.status.container_status?.exit_code ?? 0;
-  if (ended.status.state !== 'complete' && (code === 0 || !isWanted(ended) || ended.status.unheard))
-    throw failure('was stopped', ended);
-  if (ended.status.reason_code === 'out_of_memory') app.io.err('The command ran out of memory.\n');
-  return programCode(code);
+  if (finalTask.status.reason_code === 'start_failed') throw createRunError('did not start', finalTask);
+  const code = finalTask.status.container_status?.exit_code ?? 0;
+  if (finalTask.status.state !== 'complete' && (code === 0 || !isDesiredToRun(finalTask) || finalTask.status.unheard))
+    throw createRunError('was stopped', finalTask);
+  if (finalTask.status.reason_code === 'out_of_memory') app.io.err('The command ran out of memory.\n');
+  return toProgramExitCode(code);
 }
 
 /** Whether the task was stopped or could not start, so that no more output is worth waiting for. */
-const isCutOff = ({ status, desired_state }: Task): boolean =>
+const isAborted = ({ status, desired_state }: Task): boolean =>
   desired_state === 'shutdown' ||
   status.state === 'shutdown' ||
   status.state === 'rejected' ||
   status.reason_code === 'start_failed';
 
-const failure = (what: string, { run, status }: Task): Error =>
+const createRunError = (what: string, { run, status }: Task): Error =>
   swarmError('RUN_FAILED', { what, why: run?.end_reason || status.err || status.message });

@@ -2,14 +2,14 @@
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
-import { parsePeriod, zoneOf } from '../../flags/period.js';
-import { parseWord } from '../../flags/units.js';
-import { chartPoints } from '../../render/usage/chart.js';
-import { SUMMARY_MEASURES, summaryPoints } from '../../render/usage/summary.js';
-import { renderCharts, renderSummary, usageJson } from '../../render/usage/usage.js';
-import { exact } from '../../render/visible.js';
+import { parsePeriod, getTimeZone } from '../../flags/period.js';
+import { parseChoice } from '../../flags/units.js';
+import { countChartPoints } from '../../render/usage/chart.js';
+import { SUMMARY_MEASURES, countSummaryPoints } from '../../render/usage/summary.js';
+import { renderCharts, renderSummary, renderUsageJson } from '../../render/usage/usage.js';
+import { toRawOutput } from '../../render/escape.js';
 
-export interface HistoryOptions {
+export interface StatsHistoryOptions {
   since?: string;
   until?: string;
   format?: string;
@@ -20,26 +20,26 @@ const WIDTH_DEFAULT = 80;
 /** One point for each minute of a day, plus a margin because the start time is rounded. */
 const JSON_POINTS = 1_500;
 
-export async function showHistory(app: App, refs: readonly string[], options: HistoryOptions): Promise<void> {
+export async function showUsageHistory(app: App, refs: readonly string[], options: StatsHistoryOptions): Promise<void> {
   const { io } = app;
-  const format = parseWord('--format', options.format || 'table', ['table', 'json']);
-  const request = { ref: refOf(refs, options), ...timesOf(app, options) };
+  const format = parseChoice('--format', options.format || 'table', ['table', 'json']);
+  const request = { ref: parseHistoryTarget(refs, options), ...parseTimeRange(app, options) };
   if (format === 'json')
-    return io.out(exact(usageJson(await app.cluster.getUsage({ ...request, points: JSON_POINTS }))));
+    return io.out(toRawOutput(renderUsageJson(await app.cluster.getUsage({ ...request, points: JSON_POINTS }))));
 
   const size = io.terminalSize && (await io.terminal()).size();
   const screen = {
     width: size?.columns || WIDTH_DEFAULT,
-    zone: zoneOf(io),
+    zone: getTimeZone(io),
   };
   if (request.ref === '') {
-    const summary = { ...request, points: summaryPoints(screen.width), measures: [...SUMMARY_MEASURES] };
+    const summary = { ...request, points: countSummaryPoints(screen.width), measures: [...SUMMARY_MEASURES] };
     return io.out(renderSummary(await app.cluster.getUsage(summary), screen));
   }
-  io.out(renderCharts(await app.cluster.getUsage({ ...request, points: chartPoints(screen.width) }), screen));
+  io.out(renderCharts(await app.cluster.getUsage({ ...request, points: countChartPoints(screen.width) }), screen));
 }
 
-function refOf(refs: readonly string[], { node }: HistoryOptions): string {
+function parseHistoryTarget(refs: readonly string[], { node }: StatsHistoryOptions): string {
   if (node !== undefined) {
     const instead = 'name the node without the flag. The history has no single tasks';
     throw swarmError('FLAG_OUT_OF_PLACE', { flag: '--node', other: '--since', instead });
@@ -49,7 +49,7 @@ function refOf(refs: readonly string[], { node }: HistoryOptions): string {
   return refs[0] ?? '';
 }
 
-function timesOf({ io }: App, options: HistoryOptions): { since: string; until: string } {
+function parseTimeRange({ io }: App, options: StatsHistoryOptions): { since: string; until: string } {
   if (options.since === undefined) throw swarmError('FLAG_ALONE', { flag: '--until', other: '--since' });
   const { since, until } = parsePeriod(io, options);
   if (until !== '' && parseTime(since) >= parseTime(until))

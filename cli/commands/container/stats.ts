@@ -1,55 +1,60 @@
 import { setMaxListeners } from 'node:events';
 import { json } from 'node:stream/consumers';
-import type { Place } from '../../../engine/places.js';
-import { linesOf } from '../../../engine/streams/lines.js';
+import type { ContainerLocation } from '../../../engine/container-location.js';
+import { readLines } from '../../../engine/streams/lines.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import type { App } from '../../app.js';
-import { NodeEngine } from '../../containers/engine.js';
-import { findPlaces } from '../../containers/place.js';
-import type { StatsAnswer } from '../../../engine/stats.js';
-import { usageOf, type Usage } from '../../../engine/usage.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import { findContainers } from '../../containers/find-containers.js';
+import type { StatsResponse } from '../../../engine/stats.js';
+import { computeContainerUsage, type ContainerUsage } from '../../../engine/usage.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { TerminalDisplay } from '../../progress/display.js';
-import { bytesSize, shortId } from '../../../lib/human.js';
-import { renderList, type Column } from '../../render/list.js';
-import { exact } from '../../render/visible.js';
+import { formatDockerBytes, shortenId } from '../../../lib/human.js';
+import { renderList, type ListColumn } from '../../render/list.js';
+import { toRawOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
-import type { HistoryOptions } from './stats-history.js';
+import type { StatsHistoryOptions } from './stats-history.js';
 
-interface Options extends HistoryOptions {
+interface Options extends StatsHistoryOptions {
   stream: boolean;
 }
 
-interface Row {
-  place: Place;
+interface StatsRow {
+  container: ContainerLocation;
   /** Undefined if the node has not responded yet, or the container has exited. */
-  usage: Usage | undefined;
+  usage: ContainerUsage | undefined;
 }
 
-const REDRAW: Millis = 1_000;
+const REDRAW_INTERVAL: Millis = 1_000;
 /** How often to list the tasks again. */
-const RELIST: Millis = 5_000;
+const RELIST_INTERVAL: Millis = 5_000;
 /** The stats request never returns for a container that its engine cannot reach, for example because its disk hangs. */
-const SILENCE_MAX: Millis = 20_000;
+const SAMPLE_TIMEOUT: Millis = 20_000;
 
-const shown = (show: (usage: Usage) => string) => (row: Row) => (row.usage ? show(row.usage) : '--');
-const percent = (value: number): string => `${value.toFixed(2)}%`;
-const pair = (a: number, b: number): string => `${bytesSize(a)} / ${bytesSize(b)}`;
+const usageCell = (format: (usage: ContainerUsage) => string) => (row: StatsRow) =>
+  row.usage ? format(row.usage) : '--';
+const formatPercent = (value: number): string => `${value.toFixed(2)}%`;
+const formatBytePair = (a: number, b: number): string => `${formatDockerBytes(a)} / ${formatDockerBytes(b)}`;
 
-const columns: readonly Column<Row>[] = [
-  { key: 'ID', header: 'CONTAINER ID', value: ({ place }) => shortId(place.id), extra: true },
-  { key: 'Name', header: 'NAME', value: ({ place }) => place.task },
-  { key: 'Node', header: 'NODE', value: ({ place }) => place.node },
-  { key: 'CPUPerc', header: 'CPU %', value: shown(({ cpuPercent }) => percent(cpuPercent)) },
-  { key: 'MemUsage', header: 'MEM USAGE / LIMIT', value: shown((usage) => pair(usage.memory, usage.memoryLimit)) },
+const columns: readonly ListColumn<StatsRow>[] = [
+  { key: 'ID', header: 'CONTAINER ID', value: ({ container }) => shortenId(container.id), extra: true },
+  { key: 'Name', header: 'NAME', value: ({ container }) => container.task },
+  { key: 'Node', header: 'NODE', value: ({ container }) => container.node },
+  { key: 'CPUPerc', header: 'CPU %', value: usageCell(({ cpuPercent }) => formatPercent(cpuPercent)) },
+  {
+    key: 'MemUsage',
+    header: 'MEM USAGE / LIMIT',
+    value: usageCell((usage) => formatBytePair(usage.memory, usage.memoryLimit)),
+  },
   {
     key: 'MemPerc',
     header: 'MEM %',
-    value: shown(({ memory, memoryLimit: limit }) => percent(limit > 0 ? (memory / limit) * 100 : 0)),
+    value: usageCell(({ memory, memoryLimit: limit }) => formatPercent(limit > 0 ? (memory / limit) * 100 : 0)),
   },
-  { key: 'NetIO', header: 'NET I/O', value: shown(({ received, sent }) => pair(received, sent)) },
-  { key: 'BlockIO', header: 'BLOCK I/O', value: shown(({ read, written }) => pair(read, written)) },
-  { key: 'PIDs', header: 'PIDS', value: shown(({ processes }) => String(processes)) },
+  { key: 'NetIO', header: 'NET I/O', value: usageCell(({ received, sent }) => formatBytePair(received, sent)) },
+  { key: 'BlockIO', header: 'BLOCK I/O', value: usageCell(({ read, written }) => formatBytePair(read, written)) },
+  { key: 'PIDs', header: 'PIDS', value: usageCell(({ processes }) => String(processes)) },
 ];
 
 const HISTORY_HELP = `
@@ -61,9 +66,11 @@ Examples:
   swarm stats --since 7d --until 6d shop_web`;
 
 export const addCommand: AddCommand = (command, app) => {
-  const present = app.direct<Options>((refs, options) => (options.stream ? follow : once)(app, refs, options));
-  const past = app.action<Options>(async (refs, options) =>
-    (await import('./stats-history.js')).showHistory(app, refs, options),
+  const showLive = app.direct<Options>((refs, options) =>
+    (options.stream ? streamStats : printSnapshot)(app, refs, options),
+  );
+  const showPast = app.action<Options>(async (refs, options) =>
+    (await import('./stats-history.js')).showUsageHistory(app, refs, options),
   );
   command
     .argument('[task...]', 'services, tasks or containers (default: all running tasks)')
@@ -75,89 +82,97 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', HISTORY_HELP)
     .action((...args: unknown[]) => {
       const { since, until } = command.opts<Options>();
-      return (since === undefined && until === undefined ? present : past)(...args);
+      return (since === undefined && until === undefined ? showLive : showPast)(...args);
     });
 };
 
 /** Returns a function that lists the containers to show. Throws for an unknown node. */
-async function finder(engine: NodeEngine, refs: readonly string[], { node }: Options): Promise<() => Promise<Place[]>> {
-  if (node === undefined) return () => findPlaces(engine, refs);
-  const { ID: id } = await engine.ofSwarm<{ ID: string }>(`/nodes/${encodeURIComponent(node)}`);
-  return async () => (await findPlaces(engine, refs)).filter(({ nodeId }) => nodeId === id);
+async function createContainerLister(
+  engine: NodeEngineClient,
+  refs: readonly string[],
+  { node }: Options,
+): Promise<() => Promise<ContainerLocation[]>> {
+  if (node === undefined) return () => findContainers(engine, refs);
+  const { ID: id } = await engine.getFromDaemon<{ ID: string }>(`/nodes/${encodeURIComponent(node)}`);
+  return async () => (await findContainers(engine, refs)).filter(({ nodeId }) => nodeId === id);
 }
 
 /**
  * Prints one sample of each container. This takes each engine a second, because usage is the difference of two
  * readings.
  */
-async function once(app: App, refs: readonly string[], options: Options): Promise<void> {
-  const engine = new NodeEngine(app);
-  const find = await finder(engine, refs, options);
-  const places = await find();
-  const silence = new AbortController();
-  setMaxListeners(0, silence.signal); // one listener for each task
-  const cancel = app.io.clock.after(SILENCE_MAX, () => silence.abort());
-  const look = async (place: Place): Promise<Usage> => {
-    const answer = await engine.stream('GET', place, 'stats', { query: { stream: 0 }, signal: silence.signal });
-    return usageOf((await json(answer)) as StatsAnswer);
+async function printSnapshot(app: App, refs: readonly string[], options: Options): Promise<void> {
+  const engine = new NodeEngineClient(app);
+  const listContainers = await createContainerLister(engine, refs, options);
+  const containers = await listContainers();
+  const timeout = new AbortController();
+  setMaxListeners(0, timeout.signal); // one listener for each task
+  const cancel = app.io.clock.after(SAMPLE_TIMEOUT, () => timeout.abort());
+  const fetchUsage = async (container: ContainerLocation): Promise<ContainerUsage> => {
+    const response = await engine.stream('GET', container, 'stats', { query: { stream: 0 }, signal: timeout.signal });
+    return computeContainerUsage((await json(response)) as StatsResponse);
   };
-  const rows = places.map(async (place): Promise<Row> => ({ place, usage: await look(place).catch(unknown) }));
-  const looked = await Promise.all(rows).finally(cancel);
-  app.io.out(exact(draw(looked, options)));
+  const rows = containers.map(async (container): Promise<StatsRow> => ({
+    container,
+    usage: await fetchUsage(container).catch(noUsage),
+  }));
+  const sampledRows = await Promise.all(rows).finally(cancel);
+  app.io.out(toRawOutput(renderStats(sampledRows, options)));
 }
 
 /** Used if the container has exited or does not respond, or its node is unreachable. The row then shows "--". */
-const unknown = (): undefined => undefined;
+const noUsage = (): undefined => undefined;
 
-async function follow(app: App, refs: readonly string[], options: Options): Promise<ExitCode> {
+async function streamStats(app: App, refs: readonly string[], options: Options): Promise<ExitCode> {
   const { clock, terminalSize } = app.io;
-  const engine = new NodeEngine(app);
-  const find = await finder(engine, refs, options);
+  const engine = new NodeEngineClient(app);
+  const listContainers = await createContainerLister(engine, refs, options);
   const stop = new AbortController();
-  const forget = app.io.onInterrupt(() => stop.abort());
-  const rows = new Map<string, Watched>();
+  const removeListener = app.io.onInterrupt(() => stop.abort());
+  const rows = new Map<string, StreamedRow>();
   const isRedrawn = terminalSize !== undefined && (await app.io.terminal()).size() !== undefined;
-  const display = isRedrawn && new TerminalDisplay((text) => app.io.out(exact(text)), terminalSize);
-  let looked = -Infinity;
+  const display = isRedrawn && new TerminalDisplay((text) => app.io.out(toRawOutput(text)), terminalSize);
+  let listedAt = -Infinity;
   try {
     while (!stop.signal.aborted) {
-      if (clock.monotonic() - looked >= RELIST) {
-        looked = clock.monotonic();
-        const places = new Map((await find()).map((place) => [place.taskId, place]));
-        for (const [id, { end }] of [...rows]) if (!places.has(id) && rows.delete(id)) end();
-        for (const [id, place] of places) if (rows.get(id)?.isOpen !== true) rows.set(id, watch(engine, place));
+      if (clock.monotonic() - listedAt >= RELIST_INTERVAL) {
+        listedAt = clock.monotonic();
+        const containers = new Map((await listContainers()).map((container) => [container.taskId, container]));
+        for (const [id, { close }] of [...rows]) if (!containers.has(id) && rows.delete(id)) close();
+        for (const [id, container] of containers)
+          if (rows.get(id)?.isOpen !== true) rows.set(id, watchContainer(engine, container));
       }
-      await sleep(clock, REDRAW);
-      const text = draw([...rows.values()], options);
+      await sleep(clock, REDRAW_INTERVAL);
+      const text = renderStats([...rows.values()], options);
       if (display) display.show(text.trimEnd().split('\n'));
-      else app.io.out(exact(text));
+      else app.io.out(toRawOutput(text));
     }
     return exitCodes.done; // as in Docker: Ctrl-C is the normal way to exit
   } finally {
-    forget();
-    for (const { end } of rows.values()) end(); // an open stream would keep this process running
+    removeListener();
+    for (const { close } of rows.values()) close(); // an open stream would keep this process running
   }
 }
 
-interface Watched extends Row {
+interface StreamedRow extends StatsRow {
   /** False after the stream of samples has ended, for example because its node's swarmd restarts. */
   isOpen: boolean;
-  end: () => void;
+  close: () => void;
 }
 
-function watch(engine: NodeEngine, place: Place): Watched {
+function watchContainer(engine: NodeEngineClient, container: ContainerLocation): StreamedRow {
   const stop = new AbortController();
-  const row: Watched = { place, usage: undefined, isOpen: true, end: () => stop.abort() };
+  const row: StreamedRow = { container, usage: undefined, isOpen: true, close: () => stop.abort() };
   const read = async (): Promise<void> => {
-    const answer = await engine.stream('GET', place, 'stats', { query: { stream: 1 }, signal: stop.signal });
-    for await (const line of linesOf(answer))
-      if (line.trim() !== '') row.usage = usageOf(JSON.parse(line) as StatsAnswer);
+    const response = await engine.stream('GET', container, 'stats', { query: { stream: 1 }, signal: stop.signal });
+    for await (const line of readLines(response))
+      if (line.trim() !== '') row.usage = computeContainerUsage(JSON.parse(line) as StatsResponse);
   };
   void read()
-    .then(unknown, unknown)
+    .then(noUsage, noUsage)
     .then((usage) => Object.assign(row, { usage, isOpen: false }));
   return row;
 }
 
-const draw = (rows: readonly Row[], { format = '' }: Options): string =>
+const renderStats = (rows: readonly StatsRow[], { format = '' }: Options): string =>
   renderList(rows, columns, { format, quiet: false });

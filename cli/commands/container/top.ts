@@ -1,5 +1,5 @@
-import { NodeEngine } from '../../containers/engine.js';
-import { findPlace } from '../../containers/place.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import { findContainer } from '../../containers/find-containers.js';
 import { renderTable } from '../../render/table.js';
 import type { AddCommand } from '../shared.js';
 
@@ -10,12 +10,12 @@ export const addCommand: AddCommand = (command, app) => {
     .passThroughOptions()
     .allowUnknownOption()
     .action(
-      app.direct(async ([ref = '', ...ps]) => {
-        const engine = new NodeEngine(app);
-        const place = await findPlace(app, engine, ref);
-        const query = ps.length > 0 ? { ps_args: ps.join(' ') } : {};
-        const answer = await engine.get<{ Titles: string[]; Processes: string[][] | null }>(place, 'top', query);
-        app.io.out(renderTable(answer.Titles, answer.Processes ?? []));
+      app.direct(async ([ref = '', ...psArgs]) => {
+        const engine = new NodeEngineClient(app);
+        const container = await findContainer(app, engine, ref);
+        const query = psArgs.length > 0 ? { ps_args: psArgs.join(' ') } : {};
+        const response = await engine.get<{ Titles: string[]; Processes: string[][] | null }>(container, 'top', query);
+        app.io.out(renderTable(response.Titles, response.Processes ?? []));
       }),
     );
 };

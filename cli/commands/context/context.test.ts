@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
-import { fileError } from '../../../lib/files.js';
+import { toFileError } from '../../../lib/files.js';
 import { encodeCredentials } from '../../../model/access/credentials.js';
-import { targetOf, type TargetFlags } from '../../endpoint/target.js';
+import { resolveTarget, type TargetFlags } from '../../endpoint/target.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 let fake: FakeSwarm;
@@ -18,7 +18,7 @@ function isFolder(path: string): boolean {
   try {
     return statSync(path).isDirectory();
   } catch (error) {
-    throw fileError('FILE_UNREADABLE', path, error);
+    throw toFileError('FILE_UNREADABLE', path, error);
   }
 }
 const ioWith = (env: Record<string, string> = {}) => ({
@@ -48,7 +48,7 @@ test('context: its credentials are in a private file, and no command shows them'
   await swarm('context create prod --credentials -');
   await swarm('context update prod --description Shop');
   assert.equal(statSync(fileOf('prod')).mode & 0o777, 0o600);
-  assert.equal(targetOf({ context: 'prod' }, ioWith()).credentials().key, PEMS.key);
+  assert.equal(resolveTarget({ context: 'prod' }, ioWith()).getCredentials().key, PEMS.key);
   const { out } = await swarm('context inspect prod');
   assert.match(out, /tcp:\/\/m2:2376[^]*"HasCredentials": true/);
   assert.doesNotMatch(out, /SWMCRT/);
@@ -74,7 +74,7 @@ test('context: wrong names and addresses are refused, and a damaged one can be r
 
 test('context: flags come first, then variables, then the current context; an empty variable does not count', async () => {
   for (const name of ['flag', 'variable', 'current']) await swarm(`context create ${name} ssh://${name}`);
-  const chosen = (flags: TargetFlags): string | undefined => targetOf(flags, ioWith(env)).addresses[0]?.text;
+  const chosen = (flags: TargetFlags): string | undefined => resolveTarget(flags, ioWith(env)).addresses[0]?.text;
   const env = { SWARM_HOST: 'ssh://host', SWARM_CONTEXT: 'variable', SWARM_CREDENTIALS: LINE };
   await swarm('context use current');
   assert.deepEqual([chosen({ host: 'ssh://given' }), chosen({ context: 'flag' })], ['ssh://given', 'ssh://flag']);
@@ -90,7 +90,7 @@ test('context: flags come first, then variables, then the current context; an em
 
 test('$SWARM_CREDENTIALS: the line, a file with it, or a folder; an error does not show its value', () => {
   const read = (SWARM_CREDENTIALS: string) =>
-    targetOf({ host: 'tcp://m' }, ioWith({ SWARM_CREDENTIALS })).credentials();
+    resolveTarget({ host: 'tcp://m' }, ioWith({ SWARM_CREDENTIALS })).getCredentials();
   writeFileSync(join(fake.dir, 'line'), `${LINE}\r\n`);
   mkdirSync(join(fake.dir, 'ana'));
   for (const [name, text] of Object.entries(PEMS)) writeFileSync(join(fake.dir, 'ana', `${name}.pem`), text);

@@ -1,9 +1,9 @@
-import { Contexts } from '../../endpoint/contexts.js';
+import { ContextStore } from '../../endpoint/contexts.js';
 import type { AddCommand } from '../shared.js';
-import { addSettings, withSettings, type Settings } from './settings.js';
+import { addContextOptions, applyContextFlags, type ContextFlags } from './settings.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  addSettings(command.argument('<name>'))
+  addContextOptions(command.argument('<name>'))
     .addHelpText(
       'after',
       `
@@ -14,10 +14,10 @@ Examples:
   swarm context create prod --credentials ana.txt`,
     )
     .action(
-      app.direct<Settings>(async ([name = '', ...addresses], settings) => {
+      app.direct<ContextFlags>(async ([name = '', ...addresses], settings) => {
         const { io } = app;
-        const context = await withSettings(io, { description: '', hosts: [] }, addresses, settings);
-        await new Contexts(io.env).create(name, context);
+        const context = await applyContextFlags(io, { description: '', hosts: [] }, addresses, settings);
+        await new ContextStore(io.env).create(name, context);
         io.out(`${name}\n`);
         io.err(`Use it with "swarm --context ${name} …", or for all commands with "swarm context use ${name}".\n`);
       }),

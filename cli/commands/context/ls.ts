@@ -1,14 +1,14 @@
-import { Contexts, LOCAL_CONTEXT } from '../../endpoint/contexts.js';
-import { renderList, type Column } from '../../render/list.js';
-import { exact, onOneLine } from '../../render/visible.js';
-import { forEach, listFormat, type AddCommand, type ListOptions } from '../shared.js';
-import { shown, type Shown } from './shown.js';
+import { ContextStore, LOCAL_CONTEXT } from '../../endpoint/contexts.js';
+import { renderList, type ListColumn } from '../../render/list.js';
+import { toRawOutput, escapeToOneLine } from '../../render/escape.js';
+import { runForEach, getListFormat, type AddCommand, type ListOptions } from '../shared.js';
+import { getContextSummary, type ContextSummary } from './summary.js';
 
-const COLUMNS: readonly Column<Shown>[] = [
+const COLUMNS: readonly ListColumn<ContextSummary>[] = [
   { key: 'ID', header: 'ID', value: ({ Name }) => Name, extra: true },
   { key: 'Name', header: 'NAME', value: ({ Name }) => Name, cell: (row) => (row.Current ? `${row.Name} *` : row.Name) },
   { key: 'Current', header: 'CURRENT', value: ({ Current }) => Current, extra: true },
-  { key: 'Description', header: 'DESCRIPTION', value: ({ Description }) => onOneLine(Description) },
+  { key: 'Description', header: 'DESCRIPTION', value: ({ Description }) => escapeToOneLine(Description) },
   { key: 'Hosts', header: 'HOSTS', value: ({ Hosts }) => Hosts.join() },
 ];
 
@@ -18,10 +18,12 @@ export const addCommand: AddCommand = (command, app) => {
     .option('-q, --quiet', 'Only display names')
     .action(
       app.direct<ListOptions>(async (_, options) => {
-        const rows: Shown[] = [];
-        const names = [LOCAL_CONTEXT, ...new Contexts(app.io.env).names()];
-        const code = await forEach(app, names, (name) => Promise.resolve(void rows.push(shown(app, name))));
-        app.io.out(exact(renderList(rows, COLUMNS, listFormat(options))));
+        const rows: ContextSummary[] = [];
+        const names = [LOCAL_CONTEXT, ...new ContextStore(app.io.env).listNames()];
+        const code = await runForEach(app, names, (name) =>
+          Promise.resolve(void rows.push(getContextSummary(app, name))),
+        );
+        app.io.out(toRawOutput(renderList(rows, COLUMNS, getListFormat(options))));
         return code;
       }),
     );

@@ -1,5 +1,5 @@
-import { Contexts, LOCAL_CONTEXT } from '../../endpoint/contexts.js';
-import { forEach, type AddCommand } from '../shared.js';
+import { ContextStore, LOCAL_CONTEXT } from '../../endpoint/contexts.js';
+import { runForEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -7,9 +7,9 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', '\nThe credentials stay valid. "swarm access revoke" ends them.')
     .action(
       app.direct((names) =>
-        forEach(app, names, async (name) => {
-          const contexts = new Contexts(app.io.env);
-          const wasCurrent = contexts.current() === name;
+        runForEach(app, names, async (name) => {
+          const contexts = new ContextStore(app.io.env);
+          const wasCurrent = contexts.getCurrentName() === name;
           await contexts.remove(name);
           app.io.out(`${name}\n`);
           if (wasCurrent) app.io.err(`The current context is now "${LOCAL_CONTEXT}": the daemon on this host.\n`);

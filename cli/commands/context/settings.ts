@@ -4,18 +4,18 @@
  */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
-import { decodeCredentials, encodeCredentials, type Credentials } from '../../../model/access/credentials.js';
+import { decodeCredentials, encodeCredentials, type ClientCredentials } from '../../../model/access/credentials.js';
 import type { Io } from '../../app.js';
 import { parseAddresses } from '../../endpoint/address.js';
-import type { Context } from '../../endpoint/contexts.js';
+import type { ConnectionContext } from '../../endpoint/contexts.js';
 import { readCredentials } from '../../endpoint/credentials.js';
 
-export interface Settings {
+export interface ContextFlags {
   credentials?: string;
   description?: string;
 }
 
-export const addSettings = (command: Command): Command =>
+export const addContextOptions = (command: Command): Command =>
   command
     .argument(
       '[address...]',
@@ -31,22 +31,22 @@ export const addSettings = (command: Command): Command =>
  * Returns `current` with the given addresses and flags applied. If there is no address at all, uses the addresses in
  * the credentials.
  */
-export async function withSettings(
+export async function applyContextFlags(
   io: Io,
-  before: Context,
+  current: ConnectionContext,
   addresses: readonly string[],
-  { credentials: path, description = before.description }: Settings,
-): Promise<Context> {
-  const credentials = path === undefined ? undefined : await credentialsAt(io, path);
-  const list = [addresses, before.hosts, credentials?.hosts ?? []].find(({ length }) => length > 0);
+  { credentials: path, description = current.description }: ContextFlags,
+): Promise<ConnectionContext> {
+  const credentials = path === undefined ? undefined : await loadCredentials(io, path);
+  const list = [addresses, current.hosts, credentials?.hosts ?? []].find(({ length }) => length > 0);
   if (!list && credentials)
     throw swarmError('CREDENTIALS_NO_HOST', { source: '--credentials', how: 'give an address after the name' });
   if (!list) throw swarmError('MISSING_FIELD', { field: 'an address', expected: 'such as ssh://root@10.0.0.1' });
-  const hosts = list.flatMap((each) => parseAddresses(each, 'address')).map(({ text }) => text);
-  return { ...before, description, hosts, ...(credentials && { credentials: encodeCredentials(credentials) }) };
+  const hosts = list.flatMap((address) => parseAddresses(address, 'address')).map(({ text }) => text);
+  return { ...current, description, hosts, ...(credentials && { credentials: encodeCredentials(credentials) }) };
 }
 
-async function credentialsAt(io: Io, path: string): Promise<Credentials> {
+async function loadCredentials(io: Io, path: string): Promise<ClientCredentials> {
   if (path !== '-') return readCredentials(path, '--credentials', io);
   return decodeCredentials(await io.readSecret('Please enter the credentials: '), 'standard input');
 }

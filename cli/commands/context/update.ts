@@ -1,14 +1,14 @@
-import { Contexts } from '../../endpoint/contexts.js';
+import { ContextStore } from '../../endpoint/contexts.js';
 import type { AddCommand } from '../shared.js';
-import { addSettings, withSettings, type Settings } from './settings.js';
+import { addContextOptions, applyContextFlags, type ContextFlags } from './settings.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  addSettings(command.argument('<context>'))
+  addContextOptions(command.argument('<context>'))
     .addHelpText('after', '\nAddresses replace all earlier ones. What is not given stays.')
     .action(
-      app.direct<Settings>(async ([name = '', ...addresses], settings) => {
-        const contexts = new Contexts(app.io.env);
-        await contexts.replace(name, await withSettings(app.io, contexts.get(name), addresses, settings));
+      app.direct<ContextFlags>(async ([name = '', ...addresses], settings) => {
+        const contexts = new ContextStore(app.io.env);
+        await contexts.replace(name, await applyContextFlags(app.io, contexts.get(name), addresses, settings));
         app.io.out(`${name}\n`);
       }),
     );

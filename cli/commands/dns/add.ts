@@ -1,21 +1,21 @@
 import { swarmError } from '../../../lib/errors.js';
-import { zoneOf } from '../../../model/dns/names.js';
+import { findDnsZone } from '../../../model/dns/names.js';
 import { makeDnsZone } from '../../../proto/dns-objects.js';
 import type { DnsZone } from '../../../proto/types.js';
 import { addFlags, applyFlags } from '../../flags/define.js';
-import { zoneNotes } from '../../render/dns.js';
+import { listZoneNotes } from '../../render/dns.js';
 import type { AddCommand } from '../shared.js';
-import { adding, readCredential, ZONE_FLAGS, type Draft } from './options.js';
-import { zonesWhen } from './zones.js';
+import { defineAddFlag, readCredential, ZONE_FLAGS, type DnsZoneDraft } from './options.js';
+import { waitForZones } from './zones.js';
 
 const FLAGS = [
   ...ZONE_FLAGS,
-  adding(
+  defineAddFlag(
     '--name <list>',
     'Manage this name, as a CNAME target for sites. Then the default of --keep is names',
     'names',
   ),
-  adding(
+  defineAddFlag(
     '--allow-deploy <list>',
     'Let the role deploy take a name, or all below one: *.test.example.com',
     'deploy_names',
@@ -40,7 +40,7 @@ Examples:
       app.action<{ provider?: string; name?: string[] }>(async ([name = ''], options) => {
         const { io } = app;
         if (!options.provider) throw swarmError('USAGE', { why: 'give --provider cloudflare, rfc2136 or webhook' });
-        const draft: Draft = {
+        const draft: DnsZoneDraft = {
           io,
           spec: makeDnsZone({ spec: { name, keeps: options.name ? 'names' : 'routes' } }).spec,
         };
@@ -52,11 +52,17 @@ Examples:
 
         const { routes } = await app.cluster.listRoutes({});
         const hosts = [...spec.names, ...(spec.keeps === 'routes' ? routes.map(({ route }) => route.host) : [])];
-        const isAwaited = ({ status, ...zone }: DnsZone, all: DnsZone[]): boolean =>
-          zone.id === id && !status.failure && !status.names.length && hosts.some((one) => zoneOf(one, all)?.id === id);
-        const { zones, nodes } = await zonesWhen(app, ({ zones: all }) => !all.some((one) => isAwaited(one, all)));
-        const added = zones.filter((zone) => zone.id === id);
-        for (const note of zoneNotes({ zones: added, nodes }, io.clock.now())) io.err(`${note}\n`);
+        const isPending = ({ status, ...zone }: DnsZone, allZones: DnsZone[]): boolean =>
+          zone.id === id &&
+          !status.failure &&
+          !status.names.length &&
+          hosts.some((one) => findDnsZone(one, allZones)?.id === id);
+        const { zones, nodes } = await waitForZones(
+          app,
+          ({ zones: allZones }) => !allZones.some((one) => isPending(one, allZones)),
+        );
+        const addedZones = zones.filter((zone) => zone.id === id);
+        for (const note of listZoneNotes({ zones: addedZones, nodes }, io.clock.now())) io.err(`${note}\n`);
       }),
     );
 };

@@ -1,7 +1,7 @@
-import { nameColumns, nameRows, zoneNotes } from '../../render/dns.js';
+import { dnsNameColumns, toDnsNameRows, listZoneNotes } from '../../render/dns.js';
 import { renderList } from '../../render/list.js';
-import { exact } from '../../render/visible.js';
-import { isForPeople, listFormat, type AddCommand, type ListOptions } from '../shared.js';
+import { toRawOutput } from '../../render/escape.js';
+import { isHumanOutput, getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -10,11 +10,11 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action<ListOptions>(async (_, options) => {
         const { io } = app;
-        const listed = await app.cluster.listDnsZones({});
-        io.out(exact(renderList(nameRows(listed.zones), nameColumns, listFormat(options))));
-        if (!isForPeople(options)) return;
-        if (listed.zones.length === 0) io.err('The swarm has no zone. Add one with "swarm dns add".\n');
-        for (const note of zoneNotes(listed, io.clock.now())) io.err(`${note}\n`);
+        const response = await app.cluster.listDnsZones({});
+        io.out(toRawOutput(renderList(toDnsNameRows(response.zones), dnsNameColumns, getListFormat(options))));
+        if (!isHumanOutput(options)) return;
+        if (response.zones.length === 0) io.err('The swarm has no zone. Add one with "swarm dns add".\n');
+        for (const note of listZoneNotes(response, io.clock.now())) io.err(`${note}\n`);
       }),
     );
 };

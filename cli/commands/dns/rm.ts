@@ -1,9 +1,9 @@
-import { forEach, type AddCommand } from '../shared.js';
+import { runForEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<zone...>').action(
     app.action((refs) =>
-      forEach(app, refs, async (ref) => {
+      runForEach(app, refs, async (ref) => {
         await app.cluster.removeDnsZone({ ref });
         app.io.out(`${ref}\n`);
         app.io.err('Its records stay as they are, also when a node dies.\n');

@@ -3,12 +3,12 @@
  * replace.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { zoneOf } from '../../../model/dns/names.js';
-import { normalHost } from '../../../model/route/syntax.js';
+import { findDnsZone } from '../../../model/dns/names.js';
+import { normalizeHost } from '../../../model/route/syntax.js';
 import type { App } from '../../app.js';
-import { takeoverPlan } from '../../render/dns.js';
-import { confirm, forEach, type AddCommand } from '../shared.js';
-import { zonesWhen, type Zones } from './zones.js';
+import { renderTakeoverPlan } from '../../render/dns.js';
+import { confirm, runForEach, type AddCommand } from '../shared.js';
+import { waitForZones, type DnsZoneList } from './zones.js';
 
 interface Options {
   dryRun?: boolean;
@@ -27,27 +27,31 @@ The leader replaces exactly the records in the plan, and keeps the name from the
 stay. This also allows a name that only the role deploy asks for.`,
     )
     .action(
-      app.action<Options>((names, options) => forEach(app, names, (name) => take(app, normalHost(name), options))),
+      app.action<Options>((names, options) =>
+        runForEach(app, names, (name) => takeOverName(app, normalizeHost(name), options)),
+      ),
     );
 };
 
-async function take(app: App, name: string, { dryRun, yes }: Options): Promise<void> {
+async function takeOverName(app: App, name: string, { dryRun, yes }: Options): Promise<void> {
   const { io } = app;
-  const planned = await app.cluster.takeDnsName({ name, plan: '' });
-  if (planned.remove.length + planned.add.length === 0) return io.err(`The swarm already manages ${name}.\n`);
-  io.out(takeoverPlan(planned));
+  const preview = await app.cluster.takeDnsName({ name, plan: '' });
+  if (preview.remove.length + preview.add.length === 0) return io.err(`The swarm already manages ${name}.\n`);
+  io.out(renderTakeoverPlan(preview));
   if (dryRun) return;
   if (!yes && !(await confirm(app, `Take over ${name}?`)))
     throw swarmError('DNS_NOT_TAKEN', { name, why: 'it was not confirmed. Answer "y", or give --yes' });
-  await app.cluster.takeDnsName({ name, plan: planned.plan });
+  await app.cluster.takeDnsName({ name, plan: preview.plan });
 
-  const stateIn = ({ zones }: Zones) => {
-    const zone = zoneOf(name, zones);
+  const getTakeoverStatus = ({ zones }: DnsZoneList) => {
+    const zone = findDnsZone(name, zones);
     const { state, detail = '' } = zone?.status.names.find((one) => one.name === name) ?? {};
     const isOpen = zone?.takeovers.some((one) => one.name === name);
     return { isOpen, state, problem: zone?.status.failure || (state === 'failed' ? detail : '') };
   };
-  const { isOpen, state, problem } = stateIn(await zonesWhen(app, (listed) => !stateIn(listed).isOpen));
+  const { isOpen, state, problem } = getTakeoverStatus(
+    await waitForZones(app, (response) => !getTakeoverStatus(response).isOpen),
+  );
   if (!isOpen && state === 'kept') return io.err(`The swarm now manages ${name}.\n`);
   const why = isOpen
     ? `${problem || 'the provider is slow'}. The leader goes on trying: see "swarm dns ls"`

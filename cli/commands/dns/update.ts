@@ -1,23 +1,23 @@
 import { swarmError } from '../../../lib/errors.js';
-import { addFlags, applyFlags, isAnyGiven } from '../../flags/define.js';
+import { addFlags, applyFlags, isAnyFlagGiven } from '../../flags/define.js';
 import type { AddCommand } from '../shared.js';
-import { adding, readCredential, removing, ZONE_FLAGS, type Draft } from './options.js';
+import { defineAddFlag, readCredential, defineRemoveFlag, ZONE_FLAGS, type DnsZoneDraft } from './options.js';
 
 const FLAGS = [
   ...ZONE_FLAGS,
-  removing('--name-rm <list>', 'Stop managing this name. Its records are removed', 'names'),
-  adding('--name-add <list>', 'Manage this name, as a CNAME target for sites', 'names'),
-  removing('--allow-deploy-rm <list>', 'Undo --allow-deploy-add. Names that were taken stay', 'deploy_names'),
-  adding('--allow-deploy-add <list>', 'Let the role deploy take a name, or all below one', 'deploy_names'),
+  defineRemoveFlag('--name-rm <list>', 'Stop managing this name. Its records are removed', 'names'),
+  defineAddFlag('--name-add <list>', 'Manage this name, as a CNAME target for sites', 'names'),
+  defineRemoveFlag('--allow-deploy-rm <list>', 'Undo --allow-deploy-add. Names that were taken stay', 'deploy_names'),
+  defineAddFlag('--allow-deploy-add <list>', 'Let the role deploy take a name, or all below one', 'deploy_names'),
 ];
 
 export const addCommand: AddCommand = (command, app) => {
   addFlags(command.argument('<zone>'), FLAGS).action(
     app.action(async ([ref = '']) => {
       const { io } = app;
-      if (!isAnyGiven(command, FLAGS)) throw swarmError('USAGE', { why: 'give a flag that says what to change' });
+      if (!isAnyFlagGiven(command, FLAGS)) throw swarmError('USAGE', { why: 'give a flag that says what to change' });
       const { id, version, spec } = await app.cluster.getDnsZone({ ref });
-      const draft: Draft = { io, spec };
+      const draft: DnsZoneDraft = { io, spec };
       applyFlags(command, FLAGS, draft);
       if (draft.credentialFile !== undefined) spec.access.secret = await readCredential(draft);
       await app.cluster.updateDnsZone({ ref: id, version: version.index, spec });

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
 import { imageArchive } from '../../../engine/testing/archives.js';
-import { copyName } from '../../../model/image/pulled.js';
+import { toImageCopyName } from '../../../model/image/pulled.js';
 import { makeNode, makeService } from '../../../proto/objects.js';
 import { installDocker } from '../../testing/fake-docker.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
@@ -208,7 +208,7 @@ test('image push: a node of an older version may have an emulator, so it is not 
 
 test("image prune: another node's copy of a revision's image stays too", async () => {
   ofRevisions = ['web:6@sha256:6'];
-  answers[`GET /node/n1/images/${encodeURIComponent(copyName('web@sha256:6'))}/json`] = '{"Id":"sha256:0123"}';
+  answers[`GET /node/n1/images/${encodeURIComponent(toImageCopyName('web@sha256:6'))}/json`] = '{"Id":"sha256:0123"}';
   answers['POST /node/n1/images/prune'] = '{"SpaceReclaimed":0}';
   const kept: string[] = [];
   docker.on('request', ({ url = '' }) => kept.push(...new URL(url, 'http://x').searchParams.getAll('keep')));

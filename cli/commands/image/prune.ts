@@ -1,18 +1,18 @@
 import { Option } from 'commander';
-import type { Spot } from '../../../engine/places.js';
+import type { ContainerAddress } from '../../../engine/container-location.js';
 import { swarmError } from '../../../lib/errors.js';
 import { BUILT_LABEL } from '../../../model/image/built.js';
-import { copyName } from '../../../model/image/pulled.js';
-import { digestOf } from '../../../model/image/reference.js';
+import { toImageCopyName } from '../../../model/image/pulled.js';
+import { getImageDigest } from '../../../model/image/reference.js';
 import type { App } from '../../app.js';
-import { readRevisionNeeds } from '../../../stackfiles/deploy/history.js';
-import { contextOf } from '../../cluster-client.js';
-import { isAbsent, NodeEngine } from '../../containers/engine.js';
-import { findNodes, onEach } from '../../containers/node-engines.js';
-import { collect } from '../../flags/define.js';
+import { fetchRevisionNeeds } from '../../../client/history.js';
+import { createClusterContext } from '../../cluster-client.js';
+import { isNotFound, NodeEngineClient } from '../../containers/engine.js';
+import { findReadyNodes, forEachNode } from '../../containers/node-engines.js';
+import { collectValues } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
-import { bytesSize, shortId } from '../../../lib/human.js';
-import { sameAs } from '../../flags/scripting.js';
+import { formatDockerBytes, shortenId } from '../../../lib/human.js';
+import { createAliasOption } from '../../flags/scripting.js';
 import { confirm, type AddCommand } from '../shared.js';
 
 interface Options {
@@ -23,17 +23,17 @@ interface Options {
   node?: string[];
 }
 
-const warning = (what: string): string =>
+const formatWarning = (what: string): string =>
   `WARNING! This will remove all ${what} from every node.\nAre you sure you want to continue?`;
 
 export const addCommand: AddCommand = (command, app) => {
   command
-    .option('--filter <filter>', 'Provide filter values (e.g. "until=168h")', collect)
-    .option('--node <node>', 'Only on this node. May be given several times', collect);
+    .option('--filter <filter>', 'Provide filter values (e.g. "until=168h")', collectValues)
+    .option('--node <node>', 'Only on this node. May be given several times', collectValues);
   command.addOption(new Option('-a, --all', 'Remove all unused images, not just dangling ones'));
   command
     .addOption(new Option('-f, --force', 'Do not prompt for confirmation'))
-    .addOption(sameAs('-y, --yes', 'force'));
+    .addOption(createAliasOption('-y, --yes', 'force'));
   command.addOption(new Option('--revisions', 'Also remove images that a rollback to a kept revision would use'));
   command.addHelpText(
     'after',
@@ -54,26 +54,26 @@ Example: remove images without a container that were created more than a week ag
       const what = all
         ? 'images without at least one container associated to them'
         : 'dangling images and unused images of "stack deploy --build"';
-      if (!force && !(await confirm(app, warning(what))))
+      if (!force && !(await confirm(app, formatWarning(what))))
         throw swarmError('USAGE', { why: 'image prune has been cancelled' });
-      const engine = new NodeEngine(app);
-      const given = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);
-      const passes = passesOf(all, Object.fromEntries(given), await unpulled(app));
-      const { images } = revisions ? { images: [] } : await readRevisionNeeds(contextOf(app));
-      const copies = images.filter((image) => digestOf(image) !== '').map(copyName);
+      const engine = new NodeEngineClient(app);
+      const userFilters = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);
+      const passes = planPrunePasses(all, Object.fromEntries(userFilters), await listNeverPulledImages(app));
+      const { images } = revisions ? { images: [] } : await fetchRevisionNeeds(createClusterContext(app));
+      const copies = images.filter((image) => getImageDigest(image) !== '').map(toImageCopyName);
       let reclaimed = 0;
-      const code = await onEach(app, await findNodes(app, names), async (node) => {
-        const ofRevisions = await idsOn(engine, node, [...images, ...copies]);
-        const before = reclaimed;
+      const code = await forEachNode(app, await findReadyNodes(app, names), async (node) => {
+        const revisionImageIds = await listImageIds(engine, node, [...images, ...copies]);
+        const reclaimedBefore = reclaimed;
         for (const { filters, keep } of passes) {
           const query = new URLSearchParams({ filters: JSON.stringify(filters) });
-          for (const image of [...keep, ...ofRevisions]) query.append('keep', image);
-          const answer = await engine.post<{ SpaceReclaimed: number }>(node, `/images/prune?${query.toString()}`);
-          reclaimed += answer.SpaceReclaimed;
+          for (const image of [...keep, ...revisionImageIds]) query.append('keep', image);
+          const response = await engine.post<{ SpaceReclaimed: number }>(node, `/images/prune?${query.toString()}`);
+          reclaimed += response.SpaceReclaimed;
         }
-        app.io.out(`${node.name}: reclaimed ${bytesSize(reclaimed - before)}\n`);
+        app.io.out(`${node.name}: reclaimed ${formatDockerBytes(reclaimed - reclaimedBefore)}\n`);
       });
-      app.io.out(`Total reclaimed space: ${bytesSize(reclaimed)}\n`);
+      app.io.out(`Total reclaimed space: ${formatDockerBytes(reclaimed)}\n`);
       return code;
     }),
   );
@@ -85,35 +85,39 @@ type Filters = Readonly<Record<string, string[]>>;
  * Returns the prune requests to send to each node. Built images need a second pass: their earlier versions keep their
  * tags, so engines do not count them as dangling.
  */
-function passesOf(
+function planPrunePasses(
   all: boolean,
-  given: Filters,
-  needed: Iterable<string>,
+  userFilters: Filters,
+  protectedImages: Iterable<string>,
 ): { filters: Filters; keep: Iterable<string> }[] {
-  if (all) return [{ filters: { dangling: ['false'], ...given }, keep: needed }];
-  const label = [...(given['label'] ?? []), BUILT_LABEL];
+  if (all) return [{ filters: { dangling: ['false'], ...userFilters }, keep: protectedImages }];
+  const label = [...(userFilters['label'] ?? []), BUILT_LABEL];
   return [
-    { filters: { dangling: ['true'], ...given }, keep: [] },
-    { filters: { dangling: ['false'], ...given, label }, keep: needed },
+    { filters: { dangling: ['true'], ...userFilters }, keep: [] },
+    { filters: { dangling: ['false'], ...userFilters, label }, keep: protectedImages },
   ];
 }
 
 /** Returns the short ids of the `images` that the node has. A few hundred full names would not fit into a request. */
-async function idsOn(engine: NodeEngine, node: Spot, images: readonly string[]): Promise<string[]> {
+async function listImageIds(
+  engine: NodeEngineClient,
+  node: ContainerAddress,
+  images: readonly string[],
+): Promise<string[]> {
   const ids = new Set<string>();
   for (const image of images) {
     try {
       const { Id } = await engine.get<{ Id: string }>(node, `/images/${encodeURIComponent(image)}/json`);
-      ids.add(shortId(Id.replace('sha256:', '')));
+      ids.add(shortenId(Id.replace('sha256:', '')));
     } catch (error) {
-      if (!isAbsent(error)) throw error;
+      if (!isNotFound(error)) throw error;
     }
   }
   return [...ids];
 }
 
 /** Returns the images that no node can pull again: the current and previous images of services with "--pull never". */
-async function unpulled({ cluster }: App): Promise<Set<string>> {
+async function listNeverPulledImages({ cluster }: App): Promise<Set<string>> {
   const { services } = await cluster.listServices({});
   const specs = services.flatMap(({ service }) => [service?.spec, service?.previous_spec]);
   const containers = specs.flatMap((spec) => spec?.task_template?.container_spec ?? []);

@@ -1,9 +1,9 @@
 import { withExportTools } from '../../build/exported-image.js';
 import { pushImage } from '../../build/push-image.js';
-import { Sender } from '../../build/sender.js';
-import { findNodes } from '../../containers/node-engines.js';
+import { ImageSender } from '../../build/sender.js';
+import { findReadyNodes } from '../../containers/node-engines.js';
 import { exitCodes } from '../../exit-codes.js';
-import { collect } from '../../flags/define.js';
+import { collectValues } from '../../flags/define.js';
 import type { AddCommand } from '../shared.js';
 
 interface Options {
@@ -14,7 +14,7 @@ interface Options {
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<image...>', 'names of images in the engine that the docker command uses here')
-    .option('--node <node>', 'Copy to this node only. May be given several times', collect)
+    .option('--node <node>', 'Copy to this node only. May be given several times', collectValues)
     .option('-q, --quiet', 'Suppress progress output')
     .addHelpText(
       'after',
@@ -31,8 +31,8 @@ Example:
     )
     .action(
       app.action<Options>(async (images, { node: names, quiet = false }) => {
-        const nodes = await findNodes(app, names);
-        const sender = new Sender(app, { quiet });
+        const nodes = await findReadyNodes(app, names);
+        const sender = new ImageSender(app, { quiet });
         let failed = false;
         for (const image of images)
           if (!(await withExportTools(app.io.env, (tools) => pushImage(app, { ...tools, sender }, image, nodes))))

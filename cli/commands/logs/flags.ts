@@ -1,12 +1,12 @@
 /** The flags that `logs`, `service logs` and `stack logs` share. */
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
-import { compilePattern, type Pattern } from '../../../model/logs/pattern.js';
+import { compilePattern, type LogLineMatcher } from '../../../model/logs/pattern.js';
 import type { LogFilter } from '../../../proto/gen/swarm/v1/LogFilter.js';
 import type { Io } from '../../app.js';
-import { collect } from '../../flags/define.js';
+import { collectValues } from '../../flags/define.js';
 import { parsePeriod, TIMES_HELP } from '../../flags/period.js';
-import { formatOption, sameAs } from '../../flags/scripting.js';
+import { createFormatOption, createAliasOption } from '../../flags/scripting.js';
 import { parseCount } from '../../flags/units.js';
 
 export interface LogFlags {
@@ -33,7 +33,11 @@ export function addLogOptions(command: Command): Command {
     .option('-n, --tail <lines>', 'Number of lines to show from the end of the logs', 'all')
     .option('--since <time>', 'Show logs since a time (e.g. "22:00", "yesterday") or a while ago (e.g. "42m", "3d")')
     .option('--until <time>', 'Show logs before a time, or a while ago')
-    .option('--grep <pattern>', 'Only lines that match a regular expression (RE2). Repeat it for alternatives', collect)
+    .option(
+      '--grep <pattern>',
+      'Only lines that match a regular expression (RE2). Repeat it for alternatives',
+      collectValues,
+    )
     .option('-i, --ignore-case', 'Ignore letter case in --grep')
     .option('--requests', 'Show the access logs of routes, instead of the output of tasks')
     .option('-t, --timestamps', 'Show timestamps')
@@ -41,10 +45,10 @@ export function addLogOptions(command: Command): Command {
     .option('--no-task-ids', 'Do not include task IDs in output')
     .option('--no-resolve', 'Do not map IDs to Names in output')
     .option('--raw', 'Print log lines as they are')
-    .addOption(formatOption('Format of each line').conflicts(['raw', 'purge']))
+    .addOption(createFormatOption('Format of each line').conflicts(['raw', 'purge']))
     .option('--purge', 'Delete the lines that the nodes keep, as after a leaked password')
     .option('--force', 'Do not ask before --purge')
-    .addOption(sameAs('-y, --yes', 'force'));
+    .addOption(createAliasOption('-y, --yes', 'force'));
 }
 
 export const LOGS_HELP = `--since, --until and --grep search the lines that the nodes keep, also those of removed tasks and services. Without
@@ -55,37 +59,43 @@ ${TIMES_HELP}
 --tail counts the matching lines of each task; of tasks that start later, --follow shows all lines. Without --follow, the
 lines are sorted by time, and the exit code is 1 if some could not be read.`;
 
-export interface LogQuery {
+export interface ParsedLogQuery {
   follow: boolean;
   /** -1 means all lines. */
   tail: number;
   filter: LogFilter;
-  matches: Pattern;
+  matches: LogLineMatcher;
   /**
    * Whether the query reads the logs that the nodes store, which include removed tasks, rather than the containers' own
    * logs.
    */
-  isKept: boolean;
+  searchesStoredLogs: boolean;
 }
 
 /** Flags that filter lines, by their names in `LogFlags`. */
-const CHOOSING = ['since', 'until', 'grep', 'requests'] as const;
+const FILTER_FLAGS = ['since', 'until', 'grep', 'requests'] as const;
 
 /** Throws INVALID_FIELD, LOG_PATTERN_INVALID, and errors for conflicting flags. */
-export async function parseLogQuery(io: Io, flags: LogFlags): Promise<LogQuery> {
+export async function parseLogQuery(io: Io, flags: LogFlags): Promise<ParsedLogQuery> {
   const { grep = [], follow = false, ignoreCase = false, requests = false, purge = false } = flags;
   if (ignoreCase && grep.length === 0) throw swarmError('FLAG_ALONE', { flag: '--ignore-case', other: '--grep' });
   if (flags.force && !purge) throw swarmError('FLAG_ALONE', { flag: '--force', other: '--purge' });
-  const choice = CHOOSING.find((name) => flags[name] !== undefined);
-  const other = choice ?? (follow ? 'follow' : flags.tail === 'all' ? undefined : 'tail');
-  if (purge && other !== undefined) {
+  const filterFlag = FILTER_FLAGS.find((name) => flags[name] !== undefined);
+  const conflictingFlag = filterFlag ?? (follow ? 'follow' : flags.tail === 'all' ? undefined : 'tail');
+  if (purge && conflictingFlag !== undefined) {
     const instead = 'a purge deletes all lines of a service up to now';
-    throw swarmError('FLAG_OUT_OF_PLACE', { flag: `--${other}`, other: '--purge', instead });
+    throw swarmError('FLAG_OUT_OF_PLACE', { flag: `--${conflictingFlag}`, other: '--purge', instead });
   }
   // Validate each pattern separately first, since "(a" and "b)" would be valid once joined.
   for (const pattern of grep.length > 1 ? grep : []) await compilePattern({ pattern, ignore_case: false });
-  const pattern = grep.length > 1 ? grep.map((each) => `(?:${each})`).join('|') : (grep[0] ?? '');
+  const pattern = grep.length > 1 ? grep.map((alternative) => `(?:${alternative})`).join('|') : (grep[0] ?? '');
   const filter = { ...parsePeriod(io, flags), pattern, ignore_case: ignoreCase, stdout: true, stderr: true, requests };
   const tail = flags.tail === 'all' ? -1 : parseCount('--tail', flags.tail);
-  return { follow, tail, filter, matches: await compilePattern(filter), isKept: purge || choice !== undefined };
+  return {
+    follow,
+    tail,
+    filter,
+    matches: await compilePattern(filter),
+    searchesStoredLogs: purge || filterFlag !== undefined,
+  };
 }

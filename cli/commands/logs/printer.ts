@@ -6,14 +6,20 @@ import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
 import type { ServiceLogsRequestInput } from '../../../proto/gen/swarm/v1/ServiceLogsRequest.js';
 import type { Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { waitingFor } from '../../progress/waiting.js';
-import { logLineJson, renderLogLine, type LineOrigin, type LogFormat, type Marker } from '../../render/log-line.js';
-import { asLines } from '../../render/visible.js';
-import { nodeNames } from '../shared.js';
+import { describeTransientError } from '../../progress/waiting.js';
+import {
+  renderLogLineJson,
+  renderLogLine,
+  type LineOrigin,
+  type LogLineFormat,
+  type LogPrefixer,
+} from '../../render/log-line.js';
+import { joinLines } from '../../render/escape.js';
+import { fetchNodeNames } from '../shared.js';
 import type { LogFlags } from './flags.js';
 
 /** The stack, service or task whose logs a command shows. */
-export interface LogSource {
+export interface LogTarget {
   scope: LogScope;
   /** Undefined if the target has been removed. */
   live:
@@ -26,69 +32,77 @@ export interface LogSource {
         listTasks: () => Promise<Task[]>;
       };
   /** Creates the function that formats the prefix of each line, which names the line's task and node. */
-  marker: (format: LogFormat, known: readonly LineOrigin[]) => Marker;
+  createMarker: (format: LogLineFormat, initialTasks: readonly LineOrigin[]) => LogPrefixer;
 }
 
-export interface Printer {
+export interface LogPrinter {
   /** Prints lines. A task that started after the command is looked up when its first line arrives. */
   print(lines: readonly LogLine[]): Promise<void>;
   /** Records the names of tasks that the cluster may already have removed. */
-  learn(origins: readonly LogOrigin[]): void;
+  addOrigins(origins: readonly LogOrigin[]): void;
   /** Prints why some lines are missing. */
-  lack(reason: string): void;
-  nodeName(id: string): string;
+  reportMissing(reason: string): void;
+  getNodeName(id: string): string;
   /** False once `reportMissing` has been called. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
-const LOOK_PAUSE: Millis = 10_000;
+const LOOKUP_RETRY_DELAY: Millis = 10_000;
 
-export async function printerFor(app: App, { live, marker: markerFor }: LogSource, flags: LogFlags): Promise<Printer> {
+export async function createLogPrinter(
+  app: App,
+  { live, createMarker: createMarker }: LogTarget,
+  flags: LogFlags,
+): Promise<LogPrinter> {
   const { io } = app;
-  const nodes = await nodeNames(app, flags.resolve);
-  const nodeName = (id: string): string => nodes.get(id) ?? id;
-  const known = live?.tasks ?? [];
-  const tasks = new Map<string, LineOrigin['task']>(known.map((task) => [task.id, task]));
+  const nodes = await fetchNodeNames(app, flags.resolve);
+  const getNodeName = (id: string): string => nodes.get(id) ?? id;
+  const initialTasks = live?.tasks ?? [];
+  const tasks = new Map<string, LineOrigin['task']>(initialTasks.map((task) => [task.id, task]));
   const { timestamps = false, raw = false, trunc } = flags;
   // The access log lines of a node's proxy belong to no task.
-  const format: LogFormat = { timestamps, raw, trunc, taskIds: flags.taskIds && !flags.requests };
-  const originOf = (id: string, nodeId: string): LineOrigin => ({ id, task: tasks.get(id), node: nodeName(nodeId) });
-  const marker = markerFor(
+  const format: LogLineFormat = { timestamps, raw, trunc, taskIds: flags.taskIds && !flags.requests };
+  const getOrigin = (id: string, nodeId: string): LineOrigin => ({
+    id,
+    task: tasks.get(id),
+    node: getNodeName(nodeId),
+  });
+  const marker = createMarker(
     format,
-    known.map(({ id, node_id }) => originOf(id, node_id)),
+    initialTasks.map(({ id, node_id }) => getOrigin(id, node_id)),
   );
-  let lookFrom = -Infinity;
+  let nextLookupAt = -Infinity;
   /** If the lookup fails, lines show their task's id instead of its name. */
-  const lookUp = async (): Promise<void> => {
-    if (!live || io.clock.monotonic() < lookFrom) return;
+  const refreshTasks = async (): Promise<void> => {
+    if (!live || io.clock.monotonic() < nextLookupAt) return;
     try {
       for (const task of await live.listTasks()) tasks.set(task.id, task);
     } catch (error) {
-      if (waitingFor(error) === undefined) throw error;
-      lookFrom = io.clock.monotonic() + LOOK_PAUSE;
+      if (describeTransientError(error) === undefined) throw error;
+      nextLookupAt = io.clock.monotonic() + LOOKUP_RETRY_DELAY;
     }
   };
-  let isWhole = true;
+  let isComplete = true;
   return {
     async print(lines) {
       for (const line of lines) {
-        if (!raw && !tasks.has(line.task_id)) await lookUp();
-        const origin = originOf(line.task_id, line.node_id);
-        if (flags.format === 'json') io.out(logLineJson(line, origin));
+        if (!raw && !tasks.has(line.task_id)) await refreshTasks();
+        const origin = getOrigin(line.task_id, line.node_id);
+        if (flags.format === 'json') io.out(renderLogLineJson(line, origin));
         else io[line.stream === 'stderr' ? 'err' : 'out'](renderLogLine(line, origin, marker, format));
       }
       await io.drained();
     },
-    learn(origins) {
+    addOrigins(origins) {
       for (const origin of origins) if (!tasks.has(origin.task_id)) tasks.set(origin.task_id, origin);
     },
-    lack(reason) {
-      io.err(asLines([reason]));
-      isWhole = false;
+    reportMissing(reason) {
+      io.err(joinLines([reason]));
+      isComplete = false;
     },
-    nodeName,
-    get isWhole() {
-      return isWhole;
+    getNodeName,
+    get isComplete() {
+      return isComplete;
     },
   };
 }

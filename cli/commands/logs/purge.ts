@@ -1,12 +1,12 @@
 /** `logs --purge`: deletes the log lines that the nodes store for services, and explains which copies remain. */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { someOf } from '../../../lib/some-of.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import { SERVICE_NAME_LABEL } from '../../../engine/labels.js';
 import type { Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { asLines } from '../../render/visible.js';
+import { joinLines } from '../../render/escape.js';
 import { confirm } from '../shared.js';
 
 /** `tasks` are the tasks that the services still have. */
@@ -15,10 +15,10 @@ export async function purgeLogs(
   { names, tasks, force }: { names: string[]; tasks: readonly Task[]; force: boolean },
 ): Promise<ExitCode> {
   const { io } = app;
-  const whose = someOf(names, 10);
+  const serviceList = formatShortList(names, 10);
   if (
     !force &&
-    !(await confirm(app, `This deletes all lines and requests that the nodes keep of ${whose}. Continue?`))
+    !(await confirm(app, `This deletes all lines and requests that the nodes keep of ${serviceList}. Continue?`))
   ) {
     io.err('Nothing was purged. In a script, add --force.\n');
     return exitCodes.failed;
@@ -27,19 +27,21 @@ export async function purgeLogs(
   const { pending } = await app.cluster.purgeLogs({ service_names: names }, { timeoutMs }).catch((error: unknown) => {
     throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('NO_KEPT_LOGS', { what: '--purge' }) : error;
   });
-  const withContainers = new Set(tasks.filter((task) => task.status.container_status).map((task) => task.service_name));
+  const servicesWithContainers = new Set(
+    tasks.filter((task) => task.status.container_status).map((task) => task.service_name),
+  );
   io.out(
-    asLines([
-      `Purged the logs of ${whose} on ${pending.length === 0 ? 'all nodes' : 'the nodes that have answered'}.`,
+    joinLines([
+      `Purged the logs of ${serviceList} on ${pending.length === 0 ? 'all nodes' : 'the nodes that have answered'}.`,
       "The timeline hides the last lines of failed tasks from now on. The managers' disks have them until they expire.",
-      ...[...withContainers].sort().flatMap(howToRemove),
+      ...[...servicesWithContainers].sort().flatMap(describeContainerLogRemoval),
     ]),
   );
-  for (const { message } of pending) io.err(asLines([`Warning: ${message}. It purges its lines when it is back.`]));
+  for (const { message } of pending) io.err(joinLines([`Warning: ${message}. It purges its lines when it is back.`]));
   return pending.length === 0 ? exitCodes.done : exitCodes.failed;
 }
 
-const howToRemove = (name: string): string[] => [
+const describeContainerLogRemoval = (name: string): string[] => [
   `The containers of ${name} still have their own logs, which "swarm logs ${name}" shows. To remove these too, run:`,
   `  swarm service update --force ${name}`,
   `  docker container prune --force --filter label=${SERVICE_NAME_LABEL}=${name}    # on each node`,

@@ -7,62 +7,66 @@ import { hasCode } from '../../../lib/errors.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
 import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
 import type { App } from '../../app.js';
-import { zoneOf } from '../../flags/period.js';
-import { localTime } from '../../render/timeline.js';
-import { asLines } from '../../render/visible.js';
+import { getTimeZone } from '../../flags/period.js';
+import { formatLocalTime } from '../../render/timeline.js';
+import { joinLines } from '../../render/escape.js';
 
-export interface RemovedService {
+export interface ServiceRemoval {
   id: string;
   name: string;
   stack: string;
   time: string;
 }
 
-export const scopeOf = (some: Partial<LogScope>): LogScope => ({
+export const createLogScope = (fields: Partial<LogScope>): LogScope => ({
   ...{ stack: '', service_names: [], task_ids: [], slot: 0 },
-  ...some,
+  ...fields,
 });
 
 const REMOVED_MAX = 1000;
 /** A worker is not allowed to read the timeline, and a manager may have no timeline. */
-const NO_TIMELINE = ['UNIMPLEMENTED', 'ROLE_REFUSED', 'NOT_A_MANAGER', 'HISTORY_UNAVAILABLE'] as const;
+const TIMELINE_UNAVAILABLE_CODES = ['UNIMPLEMENTED', 'ROLE_REFUSED', 'NOT_A_MANAGER', 'HISTORY_UNAVAILABLE'] as const;
 
 /** Returns the most recent removal first. */
-export async function removedServices({ cluster }: App): Promise<RemovedService[]> {
-  const found: RemovedService[] = [];
+export async function listServiceRemovals({ cluster }: App): Promise<ServiceRemoval[]> {
+  const removals: ServiceRemoval[] = [];
   try {
     for await (const { entries } of cluster.stream('Timeline', { types: ['service.removed'], limit: REMOVED_MAX }))
       for (const { subject, service, stack, time } of entries)
-        if (subject) found.push({ id: subject.id, name: service, stack, time }); // gap entries have no subject
+        if (subject) removals.push({ id: subject.id, name: service, stack, time }); // gap entries have no subject
   } catch (error) {
-    if (!NO_TIMELINE.some((code) => hasCode(error, code))) throw error;
+    if (!TIMELINE_UNAVAILABLE_CODES.some((code) => hasCode(error, code))) throw error;
   }
-  return found.reverse();
+  return removals.reverse();
 }
 
 /**
  * Returns any task in `scope` for which a node stores a log line. If there is no such task, prints which nodes did not
  * respond.
  */
-export async function anyOrigin(app: App, scope: LogScope): Promise<LogOrigin | undefined> {
+export async function findLogOrigin(app: App, scope: LogScope): Promise<LogOrigin | undefined> {
   const request = { scope, filter: { stdout: true, stderr: true }, newest_first: true, limit: 1 };
   const origins: LogOrigin[] = [];
-  const lacking: string[] = [];
+  const missingNodeMessages: string[] = [];
   try {
     for await (const response of app.cluster.stream('SearchLogs', request)) {
       origins.push(...response.origins);
-      lacking.push(...response.missing.map(({ message }) => message));
+      missingNodeMessages.push(...response.missing.map(({ message }) => message));
     }
   } catch (error) {
     if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
   }
-  if (origins.length === 0 && lacking.length > 0) app.io.err(asLines(lacking));
+  if (origins.length === 0 && missingNodeMessages.length > 0) app.io.err(joinLines(missingNodeMessages));
   return origins[0];
 }
 
 /** Returns a suffix for an error message. `buildCommand` returns the command to suggest, given its `--since` flag. */
-export function removedHint({ io }: App, { time }: RemovedService, command: (flag: string) => string): string {
-  const at = parseTime(time);
-  const days = Math.max(0, Math.round((io.clock.now() - at) / DAY)) + 1;
-  return `: it was removed at ${localTime(at, zoneOf(io))}. For the lines that it has left, run "${command(`--since ${days}d`)}"`;
+export function formatRemovalHint(
+  { io }: App,
+  { time }: ServiceRemoval,
+  buildCommand: (flag: string) => string,
+): string {
+  const removedAt = parseTime(time);
+  const days = Math.max(0, Math.round((io.clock.now() - removedAt) / DAY)) + 1;
+  return `: it was removed at ${formatLocalTime(removedAt, getTimeZone(io))}. For the lines that it has left, run "${buildCommand(`--since ${days}d`)}"`;
 }

@@ -1,17 +1,17 @@
 import { resolve } from 'node:path';
-import { DEFAULT_ENGINE, engineOf } from '../../../engine/address.js';
+import { DEFAULT_ENGINE, findEngineInEnv } from '../../../engine/address.js';
 import { EngineClient, EngineFailure } from '../../../engine/client.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
-import { counted } from '../../../lib/format.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { formatCount } from '../../../lib/format.js';
 import type { App, Io } from '../../app.js';
-import { socketPath } from '../../connect.js';
+import { parseSocketPath } from '../../connect.js';
 import { exitCodes } from '../../exit-codes.js';
 import { encodeSwarm, type DockerPayload, type DockerSwarm } from '../../migrate/docker-swarm.js';
-import { readSwarm, type Reading } from '../../migrate/read.js';
-import { isReader, readSecretData } from '../../migrate/secret-data.js';
+import { fetchDockerSwarm, type DockerSwarmSnapshot } from '../../migrate/read.js';
+import { isSecretReader, readSecretData } from '../../migrate/secret-data.js';
 import { tryLoad } from '../../migrate/trial.js';
 import { writePrivateFile } from '../../private-file.js';
-import { exact } from '../../render/visible.js';
+import { toRawOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
 
 interface Options {
@@ -51,10 +51,10 @@ Example:
             instead,
           });
         }
-        const addr = options.engine ?? engineOf(io.env, socketPath(app.host)) ?? DEFAULT_ENGINE;
-        const { swarm, setup } = await read(app, addr, options.image);
+        const addr = options.engine ?? findEngineInEnv(io.env, parseSocketPath(app.host)) ?? DEFAULT_ENGINE;
+        const { swarm, setup } = await readDockerSwarm(app, addr, options.image);
         const text = encodeSwarm(swarm);
-        if (file === '-') io.out(exact(text));
+        if (file === '-') io.out(toRawOutput(text));
         else await writePrivateFile(resolve(io.cwd, file), text, '"swarm migrate save -" writes to standard output');
         for (const { Spec } of swarm.secrets)
           if (Spec.Data === undefined)
@@ -64,15 +64,17 @@ Example:
             io.err(
               `Warning: the last update of service ${Spec.Name} is not finished (${State}). In the new swarm, all its tasks start with the new settings\n`,
             );
-        io.err(`Saved: ${contents(swarm)}.\nThe file contains the secrets in plain text. Delete it after the move.\n`);
+        io.err(
+          `Saved: ${summarizeContents(swarm)}.\nThe file contains the secrets in plain text. Delete it after the move.\n`,
+        );
         if (swarm.init !== '') io.err(`To create the new swarm with the same settings: ${swarm.init}\n`);
-        return (await wouldLoad(io, { swarm, setup })) ? exitCodes.done : exitCodes.failed;
+        return (await runTrialLoad(io, { swarm, setup })) ? exitCodes.done : exitCodes.failed;
       }),
     );
 };
 
 /** Loads the saved data into a temporary in-memory swarm, and prints the result. Returns whether the trial passed. */
-async function wouldLoad(io: Io, { swarm, setup }: Reading): Promise<boolean> {
+async function runTrialLoad(io: Io, { swarm, setup }: DockerSwarmSnapshot): Promise<boolean> {
   try {
     const { passed, report } = await tryLoad(io, swarm, setup);
     if (report !== '') io.err(`A trial of "swarm migrate load" reports:\n${report.replace(/^(?=.)/gm, '  ')}`);
@@ -81,44 +83,44 @@ async function wouldLoad(io: Io, { swarm, setup }: Reading): Promise<boolean> {
     return passed;
   } catch (error) {
     io.err(
-      `Error: the file is not checked, because the trial of "swarm migrate load" did not start: ${messageOf(error)}\n`,
+      `Error: the file is not checked, because the trial of "swarm migrate load" did not start: ${getErrorMessage(error)}\n`,
     );
     return false;
   }
 }
 
-async function read(app: App, addr: string, image: string): Promise<Reading> {
+async function readDockerSwarm(app: App, addr: string, image: string): Promise<DockerSwarmSnapshot> {
   const { clock, random } = app.io;
   const interrupt = new AbortController();
-  const forget = app.io.onStop(() => interrupt.abort(swarmError('CANCELLED', { why: 'interrupted' })));
+  const removeListener = app.io.onStop(() => interrupt.abort(swarmError('CANCELLED', { why: 'interrupted' })));
   const engine = new EngineClient(addr);
   try {
-    const { swarm, setup } = await readSwarm(engine);
-    for (const { ID } of swarm.services.filter(isReader)) await engine.delete(`/services/${ID}`);
-    swarm.services = swarm.services.filter((service) => !isReader(service));
-    const readable = swarm.secrets.filter(isReadable);
+    const { swarm, setup } = await fetchDockerSwarm(engine);
+    for (const { ID } of swarm.services.filter(isSecretReader)) await engine.delete(`/services/${ID}`);
+    swarm.services = swarm.services.filter((service) => !isSecretReader(service));
+    const readable = swarm.secrets.filter(isSecretReadable);
     if (readable.length === 0) return { swarm, setup };
     const data = await readSecretData(engine, readable, { clock, random, image, signal: interrupt.signal });
     for (const { ID, Spec } of readable) Spec.Data = data.get(ID)?.toString('base64') ?? '';
     return { swarm, setup };
   } catch (error) {
     if (error instanceof EngineFailure || !(error instanceof Error && 'syscall' in error)) throw error;
-    throw swarmError('ENGINE_UNREACHABLE', { addr, detail: messageOf(error) }, { cause: error });
+    throw swarmError('ENGINE_UNREACHABLE', { addr, detail: getErrorMessage(error) }, { cause: error });
   } finally {
-    forget();
+    removeListener();
   }
 }
 
 /** For a secret with a template or a driver, tasks see only the resulting value, not the stored data. */
-const isReadable = ({ Spec }: DockerPayload): boolean => !Spec.Templating && !Spec.Driver;
+const isSecretReadable = ({ Spec }: DockerPayload): boolean => !Spec.Templating && !Spec.Driver;
 
-function contents({ services, networks, secrets, configs, nodes }: DockerSwarm): string {
-  const own = networks.filter(({ Ingress, Driver }) => !Ingress && Driver === 'overlay');
+function summarizeContents({ services, networks, secrets, configs, nodes }: DockerSwarm): string {
+  const overlays = networks.filter(({ Ingress, Driver }) => !Ingress && Driver === 'overlay');
   const parts = [
-    counted(services.length, 'service'),
-    counted(own.length, 'network'),
-    counted(secrets.length, 'secret'),
-    counted(configs.length, 'config'),
+    formatCount(services.length, 'service'),
+    formatCount(overlays.length, 'network'),
+    formatCount(secrets.length, 'secret'),
+    formatCount(configs.length, 'config'),
   ];
-  return `${parts.join(', ')}, and the labels of ${counted(nodes.length, 'node')}`;
+  return `${parts.join(', ')}, and the labels of ${formatCount(nodes.length, 'node')}`;
 }

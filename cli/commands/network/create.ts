@@ -1,16 +1,16 @@
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import type { NetworkSpecInput } from '../../../proto/gen/swarm/v1/NetworkSpec.js';
-import { optionWarnings } from '../../../model/network/options.js';
-import { encryptionWarnings } from '../../../model/warnings/encryption.js';
+import { listNetworkOptionWarnings } from '../../../model/network/options.js';
+import { listEncryptionWarnings } from '../../../model/warnings/encryption.js';
 import { makeNetwork } from '../../../proto/objects.js';
-import { createNetwork } from '../../../stackfiles/deploy/create-network.js';
-import { contextOf } from '../../cluster-client.js';
-import { collect } from '../../flags/define.js';
-import { ipamConfigs } from '../../flags/ipam.js';
-import { addLeftOut } from '../../flags/left-out.js';
+import { createNetwork } from '../../../client/create-network.js';
+import { createClusterContext } from '../../cluster-client.js';
+import { collectValues } from '../../flags/define.js';
+import { buildIpamConfigs } from '../../flags/ipam.js';
+import { addUnsupportedFlags } from '../../flags/unsupported.js';
 import { parsePairs } from '../../flags/pairs.js';
-import { printProgress } from '../../progress/deploy.js';
+import { createProgressPrinter } from '../../progress/deploy.js';
 import type { AddCommand } from '../shared.js';
 
 interface Options {
@@ -34,23 +34,23 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<network>', 'name of the network')
     .option('-d, --driver <string>', 'Driver to manage the Network', 'overlay')
-    .option('--gateway <strings>', 'IPv4 or IPv6 Gateway for the master subnet', collectCommas)
-    .option('--ip-range <strings>', 'Allocate container ip from a sub-range', collectCommas)
+    .option('--gateway <strings>', 'IPv4 or IPv6 Gateway for the master subnet', collectCommaSeparated)
+    .option('--ip-range <strings>', 'Allocate container ip from a sub-range', collectCommaSeparated)
     .option('--ipam-driver <string>', 'IP Address Management Driver', 'default')
-    .option('--ipam-opt <map>', 'Set IPAM driver specific options', collect)
-    .option('--label <list>', 'Set metadata on a network', collect)
-    .option('-o, --opt <map>', 'Set driver specific options', collect)
+    .option('--ipam-opt <map>', 'Set IPAM driver specific options', collectValues)
+    .option('--label <list>', 'Set metadata on a network', collectValues)
+    .option('-o, --opt <map>', 'Set driver specific options', collectValues)
     .option('--scope <string>', "Control the network's scope")
-    .option('--subnet <strings>', 'Subnet in CIDR format that represents a network segment', collectCommas);
+    .option('--subnet <strings>', 'Subnet in CIDR format that represents a network segment', collectCommaSeparated);
   const switches: [string, string][] = [
     ['--attachable', 'Enable manual container attachment'],
     ['--ingress', 'Create swarm routing-mesh network'],
     ['--internal', 'Restrict external access to the network'],
     ['--ipv6', 'Enable or disable IPv6 address assignment'],
   ];
-  for (const [flag, says] of switches) command.addOption(new Option(flag, says));
+  for (const [flag, description] of switches) command.addOption(new Option(flag, description));
   command.addOption(new Option('--ipv4', 'Enable or disable IPv4 address assignment').default(true));
-  addLeftOut(command, ['aux-address', 'config-from', 'config-only']);
+  addUnsupportedFlags(command, ['aux-address', 'config-from', 'config-only']);
   command.addHelpText(
     'after',
     `
@@ -64,19 +64,22 @@ Examples:
   );
   command.action(
     app.action<Options>(async ([name = ''], options) => {
-      const { spec } = makeNetwork({ spec: networkSpec(name, options) });
-      const context = contextOf(app);
-      const id = await createNetwork(context, spec, printProgress(app));
+      const { spec } = makeNetwork({ spec: buildNetworkSpec(name, options) });
+      const context = createClusterContext(app);
+      const id = await createNetwork(context, spec, createProgressPrinter(app));
       const { driver_config: driver, ipam } = spec;
-      const ofOptions = optionWarnings(name, { driver: driver?.options ?? {}, ipam: ipam?.driver?.options ?? {} });
-      for (const warning of [...ofOptions, ...(await encryptionWarnings({ networks: [spec] }, context))])
+      const warnings = listNetworkOptionWarnings(name, {
+        driver: driver?.options ?? {},
+        ipam: ipam?.driver?.options ?? {},
+      });
+      for (const warning of [...warnings, ...(await listEncryptionWarnings({ networks: [spec] }, context))])
         app.io.err(`Warning: ${warning}\n`);
       app.io.out(`${id}\n`);
     }),
   );
 };
 
-function networkSpec(name: string, options: Options): NetworkSpecInput {
+function buildNetworkSpec(name: string, options: Options): NetworkSpecInput {
   const { scope = 'swarm', ipv4 } = options;
   if (scope !== 'swarm') {
     const expected = 'it must be swarm. For a network of a single node, use `docker network create` there';
@@ -94,7 +97,7 @@ function networkSpec(name: string, options: Options): NetworkSpecInput {
     ingress: options.ingress === true,
     ipam: {
       driver: { name: options.ipamDriver, options: parsePairs('--ipam-opt', options.ipamOpt ?? []) },
-      configs: ipamConfigs({
+      configs: buildIpamConfigs({
         subnets: options.subnet ?? [],
         ranges: options.ipRange ?? [],
         gateways: options.gateway ?? [],
@@ -104,6 +107,6 @@ function networkSpec(name: string, options: Options): NetworkSpecInput {
 }
 
 /** Collects the values of a flag that may be repeated, and whose value may be a comma-separated list. */
-function collectCommas(value: string, before: string[] | undefined): string[] {
-  return [...(before ?? []), ...value.split(',')];
+function collectCommaSeparated(value: string, previous: string[] | undefined): string[] {
+  return [...(previous ?? []), ...value.split(',')];
 }

@@ -1,6 +1,6 @@
 import { swarmError } from '../../../lib/errors.js';
-import { collect } from '../../flags/define.js';
-import { ipamConfigs } from '../../flags/ipam.js';
+import { collectValues } from '../../flags/define.js';
+import { buildIpamConfigs } from '../../flags/ipam.js';
 import { getNetwork, listNetworks, type AddCommand } from '../shared.js';
 
 const HELP = `
@@ -15,22 +15,22 @@ Examples:
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<network>', 'name or id of the ingress network')
-    .option('--subnet <strings>', 'Subnet to add, in CIDR format', collect)
+    .option('--subnet <strings>', 'Subnet to add, in CIDR format', collectValues)
     .addHelpText('after', HELP);
   command.action(
     app.action<{ subnet?: string[] }>(async ([ref = ''], { subnet: subnets = [] }) => {
-      const ipam = { configs: ipamConfigs({ subnets, ranges: [], gateways: [] }) };
+      const ipam = { configs: buildIpamConfigs({ subnets, ranges: [], gateways: [] }) };
       const { spec } = await getNetwork(app, ref);
       if (!spec.ingress) throw swarmError('CANNOT_GROW', { name: spec.name });
       const networks = await listNetworks(app);
-      const name = freeName(new Set(networks.map((network) => network.spec.name.toLowerCase())));
+      const name = findFreeName(new Set(networks.map((network) => network.spec.name.toLowerCase())));
       await app.cluster.createNetwork({ spec: { name, ingress: true, extension: true, ipam } });
       app.io.out(`${name}\n`);
     }),
   );
 };
 
-function freeName(taken: ReadonlySet<string>): string {
+function findFreeName(taken: ReadonlySet<string>): string {
   let number = 2;
   while (taken.has(`ingress-${number}`)) number++;
   return `ingress-${number}`;

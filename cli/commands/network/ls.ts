@@ -1,8 +1,8 @@
-import { naturalOrder } from '../../../lib/human.js';
+import { compareNaturally } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
-import { networkColumns } from '../../render/network.js';
-import { exact } from '../../render/visible.js';
-import { addListOptions, listFormat, listRequest, type AddCommand, type ListOptions } from '../shared.js';
+import { buildNetworkColumns } from '../../render/network.js';
+import { toRawOutput } from '../../render/escape.js';
+import { addListOptions, getListFormat, buildListRequest, type AddCommand, type ListOptions } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   addListOptions(command, {
@@ -12,10 +12,12 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--no-trunc', 'Do not truncate the output')
     .action(
       app.action<ListOptions & { trunc: boolean }>(async (_, options) => {
-        const { networks } = await app.cluster.listNetworks(listRequest(options));
-        const rows = networks.sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+        const { networks } = await app.cluster.listNetworks(buildListRequest(options));
+        const rows = networks.sort((a, b) => compareNaturally(a.spec.name, b.spec.name));
         app.io.out(
-          exact(renderList(rows, networkColumns(options.trunc), listFormat(options), ({ spec }) => spec.labels)),
+          toRawOutput(
+            renderList(rows, buildNetworkColumns(options.trunc), getListFormat(options), ({ spec }) => spec.labels),
+          ),
         );
       }),
     );

@@ -4,28 +4,30 @@ import { hasCode, swarmError } from '../../../lib/errors.js';
 import { parseWrittenTime } from '../../../lib/moment.js';
 import type { Network } from '../../../proto/types.js';
 import { parseDuration } from '../../../lib/units.js';
-import { collect } from '../../flags/define.js';
+import { collectValues } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
-import { naturalOrder } from '../../../lib/human.js';
-import { sameAs } from '../../flags/scripting.js';
+import { compareNaturally } from '../../../lib/human.js';
+import { createAliasOption } from '../../flags/scripting.js';
 import { confirm, listNetworks, type AddCommand } from '../shared.js';
 
 const WARNING =
   'WARNING! This will remove all networks of the cluster not used by at least one service or container.\nAre you sure you want to continue?';
 
 export const addCommand: AddCommand = (command, app) => {
-  command.option('--filter <filter>', 'Provide filter values (e.g. "until=<timestamp>")', collect);
+  command.option('--filter <filter>', 'Provide filter values (e.g. "until=<timestamp>")', collectValues);
   command
     .addOption(new Option('-f, --force', 'Do not prompt for confirmation'))
-    .addOption(sameAs('-y, --yes', 'force'))
+    .addOption(createAliasOption('-y, --yes', 'force'))
     .action(
       app.action<{ filter?: string[]; force?: boolean }>(async (_, { filter = [], force }) => {
-        const isMeant = parsePruneFilters(filter, app.io.clock.now());
+        const matchesFilters = parsePruneFilters(filter, app.io.clock.now());
         if (!force && !(await confirm(app, WARNING)))
           throw swarmError('USAGE', { why: 'network prune has been cancelled' });
         const removed: string[] = [];
-        const meant = (await listNetworks(app)).filter(isMeant).sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
-        for (const { id, spec } of meant) {
+        const candidates = (await listNetworks(app))
+          .filter(matchesFilters)
+          .sort((a, b) => compareNaturally(a.spec.name, b.spec.name));
+        for (const { id, spec } of candidates) {
           if (await removeUnused(id)) removed.push(spec.name);
         }
         if (removed.length > 0) app.io.out(`Deleted Networks:\n${removed.map((name) => `${name}\n`).join('')}\n`);
@@ -48,22 +50,22 @@ export const addCommand: AddCommand = (command, app) => {
  * Converts Docker's filters `until`, `label` and `label!` into a predicate, which never matches the ingress network.
  */
 function parsePruneFilters(texts: readonly string[], now: Millis): (network: Network) => boolean {
-  const { until, label, 'label!': without, ...others } = parseFilters(texts);
+  const { until, label, 'label!': excludedLabel, ...others } = parseFilters(texts);
   const [unknown] = Object.keys(others);
   if (unknown !== undefined) {
     const expected = 'until=<timestamp or duration>, label=<label> or label!=<label>';
     throw swarmError('INVALID_FIELD', { field: '--filter', value: unknown, expected });
   }
-  const before = Math.min(...(until?.values ?? []).map((value) => parseUntil(value, now)));
-  const has = ({ spec: { labels } }: Network, wanted: string): boolean => {
-    const [, key = wanted, value] = /^([^=]*)=(.*)$/s.exec(wanted) ?? [];
+  const createdBefore = Math.min(...(until?.values ?? []).map((value) => parseUntil(value, now)));
+  const hasLabel = ({ spec: { labels } }: Network, selector: string): boolean => {
+    const [, key = selector, value] = /^([^=]*)=(.*)$/s.exec(selector) ?? [];
     return Object.hasOwn(labels, key) && (value === undefined || labels[key] === value);
   };
   return (network) =>
     !network.spec.ingress &&
-    parseTime(network.created_at) < before &&
-    (label?.values ?? []).every((wanted) => has(network, wanted)) &&
-    !(without?.values ?? []).some((wanted) => has(network, wanted));
+    parseTime(network.created_at) < createdBefore &&
+    (label?.values ?? []).every((selector) => hasLabel(network, selector)) &&
+    !(excludedLabel?.values ?? []).some((selector) => hasLabel(network, selector));
 }
 
 /** Parses a timestamp, Unix seconds, or a duration before now. */

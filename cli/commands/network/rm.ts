@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { hasCode } from '../../../lib/errors.js';
-import { confirm, forEach, getNetwork, type AddCommand } from '../shared.js';
+import { confirm, runForEach, getNetwork, type AddCommand } from '../shared.js';
 
 const INGRESS_WARNING =
   'WARNING! Without the routing-mesh network, ports published on all nodes do not work until you create another one.\nAre you sure you want to continue?';
@@ -12,7 +12,7 @@ export const addCommand: AddCommand = (command, app) => {
   command.option('-y, --yes', 'Do not ask before removing the ingress network');
   command.addOption(new Option('-f, --force', 'Do not error if the network does not exist')).action(
     app.action<{ force?: boolean; yes?: boolean }>(async (refs, { force, yes }) =>
-      forEach(app, refs, async (ref) => {
+      runForEach(app, refs, async (ref) => {
         try {
           const { id, spec } = await getNetwork(app, ref);
           if (spec.ingress && !spec.extension && !yes && !(await confirm(app, INGRESS_WARNING))) return;

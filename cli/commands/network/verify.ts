@@ -1,7 +1,7 @@
 import { exitCodes } from '../../exit-codes.js';
-import { naturalOrder } from '../../../lib/human.js';
-import { isAsItShouldBe, renderVerdicts } from '../../render/network-verify.js';
-import { asAsked } from '../../render/visible.js';
+import { compareNaturally } from '../../../lib/human.js';
+import { isNetworkStateCorrect, renderNetworkVerification } from '../../render/network-verify.js';
+import { toFormatOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -18,9 +18,9 @@ does not answer.`,
     .action(
       app.action<{ format?: string }>(async (_, { format }) => {
         const { nodes } = await app.cluster.verifyNetworks({});
-        nodes.sort((a, b) => naturalOrder(a.hostname, b.hostname));
-        app.io.out(asAsked(renderVerdicts(nodes, format ?? ''), format));
-        return nodes.every(isAsItShouldBe) ? exitCodes.done : exitCodes.failed;
+        nodes.sort((a, b) => compareNaturally(a.hostname, b.hostname));
+        app.io.out(toFormatOutput(renderNetworkVerification(nodes, format ?? ''), format));
+        return nodes.every(isNetworkStateCorrect) ? exitCodes.done : exitCodes.failed;
       }),
     );
 };

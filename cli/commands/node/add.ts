@@ -3,24 +3,37 @@ import { isIP } from 'node:net';
 import { Command, Option } from 'commander';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
-import { nodeName } from '../../../model/node/name.js';
+import { getNodeName } from '../../../model/node/name.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import type { Node, NodeRole } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { addNode, buildOf, installOn, nodeOn, packageOf, untilReady } from '../../hosts/add-node.js';
-import type { Host } from '../../hosts/host.js';
-import { Hosts } from '../../hosts/hosts.js';
+import {
+  addNode,
+  getNewestManagerBuild,
+  installPackage,
+  findExistingNode,
+  fetchPackage,
+  waitUntilReady,
+} from '../../hosts/add-node.js';
+import type { ManagedHost } from '../../hosts/host.js';
+import { HostPool } from '../../hosts/host-pool.js';
 import { readPackage } from '../../hosts/packages.js';
-import { portsBetween } from '../../hosts/prepare/peers.js';
-import { prepare } from '../../hosts/prepare/prepare.js';
+import { listNodePorts } from '../../hosts/prepare/peers.js';
+import { prepareHosts } from '../../hosts/prepare/prepare.js';
 import { offerProxyPorts } from '../../hosts/prepare/proxy-ports.js';
-import { planGrowth } from '../../hosts/prepare/survey.js';
-import { testPaths } from '../../hosts/test-paths.js';
-import { managersOf, viewOf } from '../../hosts/view.js';
+import { planJoin } from '../../hosts/prepare/survey.js';
+import { testNetworkPaths } from '../../hosts/test-paths.js';
+import { listManagers, fetchSwarmView } from '../../hosts/view.js';
 import { parseSshAddress } from '../../remote/ssh.js';
 import type { AddCommand } from '../shared.js';
-import { addAddressOptions, addDaemonOptions, addressesOf, addYes, type AddressFlags } from '../swarm/options.js';
-import { joinTokenOf } from '../swarm/token.js';
+import {
+  addAddressOptions,
+  addDaemonOptions,
+  toAddressFields,
+  addYesOption,
+  type AddressFlags,
+} from '../swarm/options.js';
+import { getJoinToken } from '../swarm/token.js';
 
 interface Options extends AddressFlags {
   role: NodeRole;
@@ -42,98 +55,109 @@ Examples:
   swarm node add --role manager --advertise-addr eth1 ssh://ubuntu@host-2:2222`;
 
 export const addCommand: AddCommand = (command, app) => {
-  addYes(command)
+  addYesOption(command)
     .argument('<host...>', 'ssh://[USER@]HOST[:PORT]')
     .addOption(new Option('--role <string>', 'Role of the nodes').choices(['worker', 'manager']).default('worker'))
     .option('--package <file>', 'Install this file of "npm pack", instead of the version that the managers run')
     .addHelpText('after', HELP);
-  const ofJoin = addDaemonOptions(addAddressOptions(new Command())).options.filter(({ long }) => long !== '--host');
-  for (const option of ofJoin) command.addOption(option);
+  const joinOptions = addDaemonOptions(addAddressOptions(new Command())).options.filter(
+    ({ long }) => long !== '--host',
+  );
+  for (const option of joinOptions) command.addOption(option);
   command.action(
     app.action<Options>(async (addresses, options) => {
       checkAddresses(options, addresses.length);
       addresses.forEach(parseSshAddress);
-      await Hosts.during(app, (hosts) => add(app, hosts, [...new Set(addresses)], options, wordsOf(command, ofJoin)));
+      await HostPool.use(app, (hosts) =>
+        addHosts(app, hosts, [...new Set(addresses)], options, toCommandLineArgs(command, joinOptions)),
+      );
     }),
   );
 };
 
-async function add(app: App, hosts: Hosts, addresses: string[], options: Options, flags: string[]): Promise<void> {
+async function addHosts(
+  app: App,
+  hosts: HostPool,
+  addresses: string[],
+  options: Options,
+  flags: string[],
+): Promise<void> {
   const { io } = app;
-  const given = options.package === undefined ? undefined : await readPackage(io, options.package);
+  const customPackage = options.package === undefined ? undefined : await readPackage(io, options.package);
   const cluster = await app.cluster.getCluster({});
-  const view = await viewOf(app.cluster);
-  const strangers: Host[] = [];
+  const view = await fetchSwarmView(app.cluster);
+  const newHosts: ManagedHost[] = [];
   const members: Node[] = [];
   // Check all hosts before changing any, because stopping halfway could leave two managers, which is worse than one or
   // three. The checks are sequential, since ssh may prompt at each login.
-  for (const host of addresses.map((address) => hosts.at(address))) {
-    const node = await nodeOn(host, view, cluster.id);
+  for (const host of addresses.map((address) => hosts.openAddress(address))) {
+    const node = await findExistingNode(host, view, cluster.id);
     if (!node) {
-      strangers.push(host);
+      newHosts.push(host);
       continue;
     }
-    const member = await untilReady(app, host, node.id);
+    const member = await waitUntilReady(app, host, node.id);
     members.push(member);
-    io.out(`${host.name} is already the ${node.spec.role} ${nodeName(member)}.\n`);
+    io.out(`${host.name} is already the ${node.spec.role} ${getNodeName(member)}.\n`);
   }
-  if (strangers.length < addresses.length && flags.length > 0)
+  if (newHosts.length < addresses.length && flags.length > 0)
     io.err(`Warning: members keep their settings, so ${flags.join(' ')} had no effect there.\n`);
-  if (strangers.length === 0) return testPaths(app, members);
+  if (newHosts.length === 0) return testNetworkPaths(app, members);
 
   const { role } = options;
-  const build = buildOf(view);
-  const archive = given?.archive ?? (await packageOf(app, build, view, hosts));
-  const self = managersOf(view).find(({ id }) => id === hosts.entry);
-  const manager = must(self?.manager_status, 'the manager that has answered').addr;
-  const choice = addressesOf(options);
-  const { ofNewcomers, ofNodes } = await planGrowth(app, hosts, {
+  const managerVersion = getNewestManagerBuild(view);
+  const archive = customPackage?.archive ?? (await fetchPackage(app, managerVersion, view, hosts));
+  const connectedManager = listManagers(view).find(({ id }) => id === hosts.connectedNodeId);
+  const manager = must(connectedManager?.manager_status, 'the manager that has answered').addr;
+  const addressChoice = toAddressFields(options);
+  const { joiningPlans: ofNewcomers, nodePlans: ofNodes } = await planJoin(app, hosts, {
     nodes: view.nodes,
-    newcomers: strangers,
+    joiningHosts: newHosts,
     manager: parseAddr(manager).host,
-    ports: portsBetween(view.nodes, cluster.data_path_port, choice),
-    choice,
+    ports: listNodePorts(view.nodes, cluster.data_path_port, addressChoice),
+    addressFlags: addressChoice,
     hasOwnEngine: options.engine !== undefined,
   });
-  const bins = new Map<Host, string>();
+  const binPaths = new Map<ManagedHost, string>();
   const jobs = ofNewcomers.map((plan) => ({
     ...plan,
-    install: async () => void bins.set(plan.host, await installOn(plan.host, archive)),
+    install: async () => void binPaths.set(plan.host, await installPackage(plan.host, archive)),
   }));
-  await prepare(app, [...jobs, ...ofNodes], options.yes === true);
-  await offerProxyPorts(app, strangers, options.yes === true);
+  await prepareHosts(app, [...jobs, ...ofNodes], options.yes === true);
+  await offerProxyPorts(app, newHosts, options.yes === true);
 
   // Join sequentially, because raft changes its membership one node at a time.
-  for (const host of strangers) {
-    const bin = must(bins.get(host), 'a host that is prepared');
-    const joining = { role, token: joinTokenOf(cluster, role), manager, flags, bin };
-    const node = await addNode(app, host, joining);
+  for (const host of newHosts) {
+    const bin = must(binPaths.get(host), 'a host that is prepared');
+    const joinSettings = { role, token: getJoinToken(cluster, role), manager, flags, bin };
+    const node = await addNode(app, host, joinSettings);
     members.push(node);
-    io.out(`${host.name} has joined as the ${role} ${nodeName(node)}, and is ready.\n`);
-    const runs = node.description?.swarm_version ?? '';
-    if (runs !== build) io.err(`Warning: it runs ${runs}, while the managers run ${build}.\n`);
+    io.out(`${host.name} has joined as the ${role} ${getNodeName(node)}, and is ready.\n`);
+    const nodeVersion = node.description?.swarm_version ?? '';
+    if (nodeVersion !== managerVersion)
+      io.err(`Warning: it runs ${nodeVersion}, while the managers run ${managerVersion}.\n`);
   }
-  await testPaths(app, members);
+  await testNetworkPaths(app, members);
 }
 
 /**
  * Rejects addresses that are invalid on any host, and a literal IP address if there are several hosts, since only one
  * host can have it.
  */
-function checkAddresses(options: Options, hosts: number): void {
-  const { advertise_addr, data_path_addr } = addressesOf(options);
+function checkAddresses(options: Options, hostCount: number): void {
+  const { advertise_addr, data_path_addr } = toAddressFields(options);
   for (const [flag, value] of Object.entries({
     '--advertise-addr': advertise_addr,
     '--data-path-addr': data_path_addr,
   })) {
-    if (hosts === 1 || !(isIP(value) || /^(\[|[\d.]+:\d+$)/.test(value))) continue;
+    if (hostCount === 1 || !(isIP(value) || /^(\[|[\d.]+:\d+$)/.test(value))) continue;
     const instead = 'name an interface, or add the hosts one by one';
     throw swarmError('FLAG_OUT_OF_PLACE', { flag: `${flag} ${value}`, other: 'several hosts', instead });
   }
 }
 
 /** Returns the `options` that the user has given, as command-line arguments. */
-function wordsOf(command: Command, options: readonly Option[]): string[] {
+function toCommandLineArgs(command: Command, options: readonly Option[]): string[] {
   return options.flatMap((option) => {
     const name = option.attributeName();
     if (command.getOptionValueSource(name) !== 'cli') return [];

@@ -1,11 +1,11 @@
-import { CLEAR_LOGS, type ClearedLogs } from '../../../engine/log-files.js';
+import { CLEAR_LOGS_PATH, type ClearedLogs } from '../../../engine/log-files.js';
 import { swarmError } from '../../../lib/errors.js';
-import { bytesSize } from '../../../lib/human.js';
+import { formatDockerBytes } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
-import { NodeEngine } from '../../containers/engine.js';
-import { spotOf } from '../../containers/node-engines.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import { toNodeTarget } from '../../containers/node-engines.js';
 import { exitCodes } from '../../exit-codes.js';
-import { sameAs } from '../../flags/scripting.js';
+import { createAliasOption } from '../../flags/scripting.js';
 import { confirm, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -13,7 +13,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('<node>', 'A node, or "self"')
     .argument('[service...]', 'Default: all services')
     .option('-f, --force', 'Do not prompt for confirmation')
-    .addOption(sameAs('-y, --yes', 'force'))
+    .addOption(createAliasOption('-y, --yes', 'force'))
     .addHelpText(
       'after',
       `
@@ -28,23 +28,24 @@ Example: swarm node clear-logs worker-2 shop_web`,
     )
     .action(
       app.action<{ force?: boolean }>(async ([ref = '', ...services], { force = false }) => {
-        const node = ref === 'self' ? undefined : spotOf(await app.cluster.getNode({ ref }));
-        const where = node?.name ?? 'this node';
-        const whose = services.length > 0 ? services.join(', ') : 'all services';
-        const warning = `WARNING! This will empty the logs of ${whose} on ${where}.\nAre you sure you want to continue?`;
+        const node = ref === 'self' ? undefined : toNodeTarget(await app.cluster.getNode({ ref }));
+        const nodeLabel = node?.name ?? 'this node';
+        const serviceList = services.length > 0 ? services.join(', ') : 'all services';
+        const warning = `WARNING! This will empty the logs of ${serviceList} on ${nodeLabel}.\nAre you sure you want to continue?`;
         if (!force && !(await confirm(app, warning)))
           throw swarmError('USAGE', { why: 'node clear-logs has been cancelled' });
-        const path = `${CLEAR_LOGS}?${services.map((name) => `service=${encodeURIComponent(name)}`).join('&')}`;
-        const engine = new NodeEngine(app);
-        const cleared = await (node ? engine.post<ClearedLogs>(node, path) : engine.postHere<ClearedLogs>(path));
-        app.io.out(`Total reclaimed space: ${bytesSize(cleared.SpaceReclaimed)}\n`);
+        const path = `${CLEAR_LOGS_PATH}?${services.map((name) => `service=${encodeURIComponent(name)}`).join('&')}`;
+        const engine = new NodeEngineClient(app);
+        const cleared = await (node ? engine.post<ClearedLogs>(node, path) : engine.postToDaemon<ClearedLogs>(path));
+        app.io.out(`Total reclaimed space: ${formatDockerBytes(cleared.SpaceReclaimed)}\n`);
         for (const name of cleared.Unlimited)
           app.io.err(
             `Warning: the log of ${name} has no limit. Use "swarm service update --force ${name}" to give it one\n`,
           );
-        const absent = services.filter((name) => !cleared.Services.includes(name));
-        for (const name of absent) app.io.err(`Error: ${where} has no container of a service named ${name}\n`);
-        return absent.length > 0 ? exitCodes.failed : exitCodes.done;
+        const missingServices = services.filter((name) => !cleared.Services.includes(name));
+        for (const name of missingServices)
+          app.io.err(`Error: ${nodeLabel} has no container of a service named ${name}\n`);
+        return missingServices.length > 0 ? exitCodes.failed : exitCodes.done;
       }),
     );
 };

@@ -4,7 +4,7 @@ import { SystemClock, type Cancel, type Millis } from '../../../lib/clock.js';
 import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
 import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeNode, makeTask } from '../../../proto/objects.js';
-import { drainLines } from '../../../model/convergence/drain.js';
+import { formatDrainProgress } from '../../../model/convergence/drain.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 /** Fires timers at once, and advances by ten seconds each time. */
@@ -180,14 +180,14 @@ test('--wait ends with Ctrl-C, when the node is made active again, and when it g
 test('the progress of a drain explains why a task has not left', () => {
   const node = (drain_deadline = '') => makeNode({ id: 'n2', spec: { availability: 'drain', drain_deadline } });
   const lines = (next: TaskInput, deadline = '') =>
-    drainLines(
+    formatDrainProgress(
       node(deadline),
       [task('t1'), task('t2', { node_id: '', replaces: 't1', ...next })],
       (id) => `host of ${id}`,
     );
   const reason = (next: TaskInput, deadline = '') => lines(next, deadline)[1];
   assert.deepEqual(
-    drainLines(node(), [task('t1'), task('t2', { slot: 2 })], (id) => id),
+    formatDrainProgress(node(), [task('t1'), task('t2', { slot: 2 })], (id) => id),
     ['web: 2 tasks left'],
   );
   const refused = { status: { state: 'pending', err: 'no suitable node' } } as const;
@@ -211,7 +211,7 @@ test('the progress of a drain explains why a task has not left', () => {
   );
   const stopping = [task('t1', { desired_state: 'shutdown' }), task('t2', { node_id: 'n1', replaces: 't1' })];
   assert.deepEqual(
-    drainLines(node(), stopping, (id) => id),
+    formatDrainProgress(node(), stopping, (id) => id),
     ['web: 1 task left', '  web.1: is being stopped'],
   );
 });

@@ -1,23 +1,23 @@
 /** The flags of `node update --availability drain`, and the wait until the drained node's tasks run on other nodes. */
 import type { Command } from 'commander';
-import { nanosToMillis, parseTime, rfc3339, type Millis, type Nanos } from '../../../lib/clock.js';
+import { nanosToMillis, parseTime, formatRfc3339, type Millis, type Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { stopTimeOf } from '../../../model/route/drain.js';
+import { computeMaxStopTime } from '../../../model/route/drain.js';
 import type { NodeSpec, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
-import { drainLines, leftOn } from '../../../model/convergence/drain.js';
-import { drainAdvice } from '../../../model/convergence/drain-obstacles.js';
-import { DrainWatch } from '../../../model/convergence/drain-watch.js';
-import { taskName } from '../../../model/task/name.js';
+import { formatDrainProgress, listRemainingTasks } from '../../../model/convergence/drain.js';
+import { adviseOnBlockedDrain } from '../../../model/convergence/drain-obstacles.js';
+import { DrainMonitor } from '../../../model/convergence/drain-watch.js';
+import { formatTaskName } from '../../../model/task/name.js';
 import { poll, type PollResult } from '../../progress/poll.js';
-import { tasksOf } from '../tasks-of.js';
+import { listTasksOfServices } from '../service-tasks.js';
 import { chooseDisplay } from '../await-services.js';
-import { listTasks, nodeNames } from '../shared.js';
+import { listTasks, fetchNodeNames } from '../shared.js';
 
-export interface DrainOptions {
+export interface DrainFlags {
   wait?: boolean;
   deadline?: string;
   moveVolumes?: boolean;
@@ -27,7 +27,7 @@ export interface DrainOptions {
  * Extra time to wait after the deadline (when the remaining tasks are told to stop) and the tasks' grace period.
  * Managers wait for a stopping task until a minute after its grace period.
  */
-const STOP_MS: Millis = 90_000;
+const STOP_MARGIN_MS: Millis = 90_000;
 
 export function addDrainOptions(command: Command): Command {
   return command
@@ -45,10 +45,10 @@ export function addDrainOptions(command: Command): Command {
  * Returns the duration of --deadline, if given, which the managers count on their own clock. The absolute deadline in
  * `spec` is for managers that cannot do so.
  */
-export function applyDrain(
+export function applyDrainFlags(
   spec: NodeSpec,
-  { wait, deadline, moveVolumes }: DrainOptions,
-  isAsked: boolean,
+  { wait, deadline, moveVolumes }: DrainFlags,
+  setsAvailability: boolean,
   now: Millis,
 ): Nanos | undefined {
   if (spec.availability !== 'drain') {
@@ -57,65 +57,75 @@ export function applyDrain(
     if (flag) throw swarmError('USAGE', { why: `${flag} works only if the node's availability is drain` });
     spec.drain_deadline = '';
   } else if (deadline !== undefined) {
-    const time = parseDuration('--deadline', deadline);
-    spec.drain_deadline = rfc3339(now + nanosToMillis(time));
-    return time;
-  } else if (isAsked) spec.drain_deadline = '';
+    const drainTime = parseDuration('--deadline', deadline);
+    spec.drain_deadline = formatRfc3339(now + nanosToMillis(drainTime));
+    return drainTime;
+  } else if (setsAvailability) spec.drain_deadline = '';
   return undefined;
 }
 
-export const tasksLeftOn = async (app: App, id: string): Promise<Task[]> =>
-  leftOn(id, await listTasks(app, { filters: { node: { values: [id] } } }));
+export const fetchRemainingTasks = async (app: App, id: string): Promise<Task[]> =>
+  listRemainingTasks(id, await listTasks(app, { filters: { node: { values: [id] } } }));
 
-interface Drain {
+interface DrainWaitOptions {
   ref: string;
   id: string;
   /** Time until the drain's deadline, if this command has set a deadline. */
-  time: Nanos | undefined;
+  drainTime: Nanos | undefined;
   /** The node's tasks before the drain. */
-  before: readonly Task[];
+  initialTasks: readonly Task[];
 }
 
 /**
  * Shows the remaining tasks until all run on other nodes. Throws DRAIN_BLOCKED if some tasks cannot move, and
  * DRAIN_ENDED if the node is no longer drained or goes down, or if the deadline has long passed.
  */
-export async function awaitDrain(app: App, { ref, id, time, before }: Drain): Promise<ExitCode> {
+export async function waitForDrain(
+  app: App,
+  { ref, id, drainTime, initialTasks }: DrainWaitOptions,
+): Promise<ExitCode> {
   const { clock } = app.io;
-  const names = await nodeNames(app, true);
-  const until = parseTime((await app.cluster.getNode({ ref: id })).spec.drain_deadline);
-  const rest = time === undefined ? until - clock.now() : nanosToMillis(time);
-  const watch = new DrainWatch(before);
-  let left = before;
-  const grace = stopTimeOf(left);
-  const deadline = Number.isNaN(rest) ? Infinity : clock.monotonic() + Math.max(0, rest) + grace + STOP_MS;
-  const look = async (): Promise<PollResult> => {
+  const names = await fetchNodeNames(app, true);
+  const storedDeadline = parseTime((await app.cluster.getNode({ ref: id })).spec.drain_deadline);
+  const remainingMs = drainTime === undefined ? storedDeadline - clock.now() : nanosToMillis(drainTime);
+  const watch = new DrainMonitor(initialTasks);
+  let remainingTasks = initialTasks;
+  const grace = computeMaxStopTime(remainingTasks);
+  const deadline = Number.isNaN(remainingMs)
+    ? Infinity
+    : clock.monotonic() + Math.max(0, remainingMs) + grace + STOP_MARGIN_MS;
+  const check = async (): Promise<PollResult> => {
     const node = await app.cluster.getNode({ ref: id });
-    left = await tasksLeftOn(app, id);
+    remainingTasks = await fetchRemainingTasks(app, id);
     if (node.spec.availability !== 'drain')
-      throw swarmError('DRAIN_ENDED', { ref, why: 'it is no longer drained', left: left.length });
-    if (node.status.state === 'down') throw swarmError('DRAIN_ENDED', { ref, why: 'it is down', left: left.length });
-    const tasks = await tasksOf(app, [...watch.serviceIds, ...left.map(({ service_id }) => service_id)]);
+      throw swarmError('DRAIN_ENDED', { ref, why: 'it is no longer drained', left: remainingTasks.length });
+    if (node.status.state === 'down')
+      throw swarmError('DRAIN_ENDED', { ref, why: 'it is down', left: remainingTasks.length });
+    const tasks = await listTasksOfServices(app, [
+      ...watch.serviceIds,
+      ...remainingTasks.map(({ service_id }) => service_id),
+    ]);
     const needsImages = tasks.some(({ spec, status }) => spec.container_spec.never_pull && status.state === 'pending');
     const nodes = needsImages ? (await app.cluster.listNodes({})).nodes : [];
-    const verdict = watch.judge(node, tasks, nodes, clock.monotonic());
+    const verdict = watch.evaluate(node, tasks, nodes, clock.monotonic());
     if (verdict.is === 'blocked')
       throw swarmError('DRAIN_BLOCKED', {
         ref,
         reasons: verdict.reasons.join('. '),
-        advice: drainAdvice(shellQuote(ref)),
+        advice: adviseOnBlockedDrain(shellQuote(ref)),
       });
-    if (verdict.is === 'done' && left.length === 0) return { done: true, lines: [`${ref}: no task is left`] };
+    if (verdict.is === 'done' && remainingTasks.length === 0) return { done: true, lines: [`${ref}: no task is left`] };
     const unreplaced = verdict.is === 'moving' ? verdict.unreplaced : [];
     const lines = [
-      ...drainLines(node, tasks, (nodeId) => names.get(nodeId) ?? nodeId),
-      ...unreplaced.map((task) => `${taskName(task)}: has stopped; waiting until its replacement is healthy`),
+      ...formatDrainProgress(node, tasks, (nodeId) => names.get(nodeId) ?? nodeId),
+      ...unreplaced.map((task) => `${formatTaskName(task)}: has stopped; waiting until its replacement is healthy`),
     ];
     return { done: false, lines };
   };
-  const end = await poll(app, chooseDisplay(app, {}), look, { deadline });
-  if (end === 'done') return exitCodes.done;
-  if (end === 'late') throw swarmError('DRAIN_ENDED', { ref, why: 'its deadline has passed', left: left.length });
+  const outcome = await poll(app, chooseDisplay(app, {}), check, { deadline });
+  if (outcome === 'done') return exitCodes.done;
+  if (outcome === 'late')
+    throw swarmError('DRAIN_ENDED', { ref, why: 'its deadline has passed', left: remainingTasks.length });
   app.io.err(`Operation continuing in background.\nUse \`swarm node ps ${shellQuote(ref)}\` to check progress.\n`);
   return exitCodes.interrupted;
 }

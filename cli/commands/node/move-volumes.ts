@@ -3,32 +3,32 @@
  * drained node while its volume moves.
  */
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { movableVolumes } from '../../../model/volume/drain-moves.js';
-import { exactRef } from '../../../model/volume/names.js';
-import { boundTo } from '../../../model/warnings/volume-facts.js';
-import { warningsAboutMoves } from '../../../model/warnings/volume-move.js';
+import { fetchMovableVolumes } from '../../../model/volume/drain-moves.js';
+import { formatExactVolumeRef } from '../../../model/volume/names.js';
+import { listBoundVolumesOnNode } from '../../../model/warnings/volume-context.js';
+import { fetchMoveWarnings } from '../../../model/warnings/volume-move.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { follow, type FollowFlags, type Started } from '../volume/follow.js';
+import { followVolumeOperations, type FollowFlags, type StartedVolumeOperation } from '../volume/follow.js';
 
 /** Warns about the data that tasks will leave behind when they follow the node's volumes. */
-export async function warnOfMoves(app: App, node: Node): Promise<void> {
-  const context = contextOf(app);
-  const volumes = boundTo(node, (await movableVolumes(context)).volumes);
-  const requests = volumes.map((volume) => ({ ref: exactRef(volume), node: '', max_pause: 0 }));
-  for (const warning of await warningsAboutMoves(context, requests)) app.io.err(`Warning: ${warning}\n`);
+export async function warnAboutMoves(app: App, node: Node): Promise<void> {
+  const context = createClusterContext(app);
+  const volumes = listBoundVolumesOnNode(node, (await fetchMovableVolumes(context)).volumes);
+  const requests = volumes.map((volume) => ({ ref: formatExactVolumeRef(volume), node: '', max_pause: 0 }));
+  for (const warning of await fetchMoveWarnings(context, requests)) app.io.err(`Warning: ${warning}\n`);
 }
 
-export async function followMoves(
+export async function waitForVolumeMoves(
   app: App,
   ref: string,
-  moves: readonly Started[],
+  moves: readonly StartedVolumeOperation[],
   flags: FollowFlags,
 ): Promise<ExitCode> {
   if (moves.length === 0) return exitCodes.done;
-  const code = await follow(app, moves, flags);
+  const code = await followVolumeOperations(app, moves, flags);
   if (code === exitCodes.failed)
     app.io.err(
       `${ref} is drained, and tasks whose volumes have not moved cannot leave it. Run this command again, ` +

@@ -1,5 +1,5 @@
 import { addPsOptions, printTasks, type PsOptions } from '../service/ps.js';
-import { forEach, listRequest, listTasks, type AddCommand } from '../shared.js';
+import { runForEach, buildListRequest, listTasks, type AddCommand } from '../shared.js';
 import { findNode } from './self.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -7,10 +7,11 @@ export const addCommand: AddCommand = (command, app) => {
   addPsOptions(command).action(
     app.action<PsOptions>(async (refs, options) => {
       const ids: string[] = [];
-      const code = await forEach(app, refs.length > 0 ? refs : ['self'], async (ref) => {
+      const code = await runForEach(app, refs.length > 0 ? refs : ['self'], async (ref) => {
         ids.push((await findNode(app, ref)).id);
       });
-      if (ids.length > 0) await printTasks(app, await listTasks(app, listRequest(options, { node: ids })), options);
+      if (ids.length > 0)
+        await printTasks(app, await listTasks(app, buildListRequest(options, { node: ids })), options);
       return code;
     }),
   );

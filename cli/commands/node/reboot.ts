@@ -1,21 +1,21 @@
 /** `swarm node reboot`: reboots hosts over SSH, one at a time, moving each host's tasks away first. */
 import { millisToNanos, nanosToMillis, type Millis } from '../../../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
-import { capital } from '../../../lib/human.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { capitalize } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
-import { someOf } from '../../../lib/some-of.js';
-import { nodeName } from '../../../model/node/name.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { getNodeName } from '../../../model/node/name.js';
 import type { PlanRebootRequest } from '../../../proto/gen/swarm/v1/PlanRebootRequest.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { collect } from '../../flags/define.js';
+import { collectValues } from '../../flags/define.js';
 import { parseDuration } from '../../flags/units.js';
-import { Hosts } from '../../hosts/hosts.js';
-import { carryOut, MARGIN_MS, type Reboots } from '../../hosts/reboot/carry-out.js';
-import { rebootable, surveyOf } from '../../hosts/reboot/on-host.js';
-import { planReboots, renderPlan } from '../../hosts/reboot/plan.js';
-import type { NodeStep } from '../../hosts/rolling/plan.js';
-import { firstView, idsOf, visitNodes } from '../../hosts/rolling/visit.js';
+import { HostPool } from '../../hosts/host-pool.js';
+import { runReboots, MANAGER_TIMEOUT_MARGIN_MS, type RebootContext } from '../../hosts/reboot/run-reboots.js';
+import { toRebootableHost, surveyBootSetup } from '../../hosts/reboot/on-host.js';
+import { planReboots, renderRebootPlan } from '../../hosts/reboot/plan.js';
+import type { RollingStep } from '../../hosts/rolling/plan.js';
+import { fetchInitialView, resolveNodeIds, inspectHosts } from '../../hosts/rolling/inspect-hosts.js';
 import { confirm, type AddCommand } from '../shared.js';
 
 interface Options {
@@ -42,7 +42,7 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .argument('[node...]', 'names, ids or beginnings of ids')
     .option('--all', 'Reboot all nodes')
-    .option('--skip <node>', 'Leave this node as it is', collect)
+    .option('--skip <node>', 'Leave this node as it is', collectValues)
     .option('-y, --yes', 'Do not ask before the reboots')
     .option('--force', 'Stop a member of a clustered store even while another one is down or not ready')
     .option('--dry-run', 'Check the hosts and show the plan, and do not reboot')
@@ -59,73 +59,84 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
   const { io } = app;
   if (refs.length > 0 === (options.all === true))
     throw swarmError('USAGE', { why: `name the nodes to reboot, or use --all${options.all ? ', but not both' : ''}` });
-  const timeout = timeoutOf(options.timeout);
-  const first = await firstView(app, options);
-  const [named, skipped] = [await idsOf(app, refs), await idsOf(app, options.skip)];
-  const nodes = first.nodes.filter(({ id }) => (options.all === true || named.includes(id)) && !skipped.includes(id));
+  const timeout = parseTimeout(options.timeout);
+  const initialView = await fetchInitialView(app, options);
+  const [namedIds, skippedIds] = [await resolveNodeIds(app, refs), await resolveNodeIds(app, options.skip)];
+  const nodes = initialView.nodes.filter(
+    ({ id }) => (options.all === true || namedIds.includes(id)) && !skippedIds.includes(id),
+  );
   if (nodes.length === 0) throw swarmError('USAGE', { why: '--skip leaves no node to reboot' });
   const force = options.force ? { force: true } : {};
-  const ask = (request: Partial<PlanRebootRequest>) => app.cluster.planReboot(request, { readsOnly: true });
+  const callPlanReboot = (request: Partial<PlanRebootRequest>) =>
+    app.cluster.planReboot(request, { isIdempotent: true });
 
-  return Hosts.during(app, async (pool) => {
-    const { hosts, visits, view } = await visitNodes(app, pool, nodes, surveyOf);
+  return HostPool.use(app, async (pool) => {
+    const { hosts, inspections: visits, fetchView: view } = await inspectHosts(app, pool, nodes, surveyBootSetup);
     const { unlock_key: unlockKey } = await app.cluster.getUnlockKey({});
-    const plan = planReboots({ view: await view(), visits, own: pool.own, hasAutolock: unlockKey !== '' });
+    const plan = planReboots({
+      view: await view(),
+      inspections: visits,
+      localNodeId: pool.localNodeId,
+      hasAutolock: unlockKey !== '',
+    });
     if (plan.obstacles.length > 0)
-      throw swarmError('REBOOT_REFUSED', { lines: plan.obstacles.map((each) => `\n${each}`).join('') });
+      throw swarmError('REBOOT_REFUSED', { lines: plan.obstacles.map((obstacle) => `\n${obstacle}`).join('') });
     const interruptions: string[] = [];
     for (const { node } of plan.steps)
-      interruptions.push(...(await ask({ ref: node.id, action: 'preview', ...force })).warnings);
-    io.out(renderPlan(plan, (id) => hosts.get(id)?.name ?? '', interruptions));
+      interruptions.push(...(await callPlanReboot({ ref: node.id, action: 'preview', ...force })).warnings);
+    io.out(renderRebootPlan(plan, (id) => hosts.get(id)?.name ?? '', interruptions));
     if (options.dryRun) return exitCodes.done;
     if (!options.yes && !(await confirm(app, 'Reboot?'))) {
       io.err('Nothing was changed. To reboot without the question, add --yes.\n');
       return exitCodes.failed;
     }
-    return interruptibly(app, plan.steps, {
-      hosts: new Map([...hosts].map(([id, host]) => [id, rebootable(host)])),
-      begin: (ref, time) => ask({ ref, action: 'begin', time: millisToNanos(time), ...force }),
-      cancel: (ref) => ask({ ref, action: 'cancel' }),
-      say: (line) => io.err(`${line}\n`),
+    return runInterruptibly(app, plan.steps, {
+      hosts: new Map([...hosts].map(([id, host]) => [id, toRebootableHost(host)])),
+      begin: (ref, time) => callPlanReboot({ ref, action: 'begin', time: millisToNanos(time), ...force }),
+      cancel: (ref) => callPlanReboot({ ref, action: 'cancel' }),
+      report: (line) => io.err(`${line}\n`),
       clock: io.clock,
-      view,
+      fetchView: view,
       unlockKey,
       timeout,
     });
   });
 }
 
-function timeoutOf(text: string): Millis {
-  const [timeout, most] = [nanosToMillis(parseDuration('--timeout', text)), limits.reboot_ms_max - MARGIN_MS];
-  if (timeout > 0 && timeout <= most) return timeout;
-  throw swarmError('INVALID_FIELD', { field: '--timeout', value: text, expected: `1s to ${most / 60_000}m` });
+function parseTimeout(text: string): Millis {
+  const [timeout, maxTimeout] = [
+    nanosToMillis(parseDuration('--timeout', text)),
+    limits.reboot_ms_max - MANAGER_TIMEOUT_MARGIN_MS,
+  ];
+  if (timeout > 0 && timeout <= maxTimeout) return timeout;
+  throw swarmError('INVALID_FIELD', { field: '--timeout', value: text, expected: `1s to ${maxTimeout / 60_000}m` });
 }
 
 /**
  * Runs the reboots. The first Ctrl-C cancels a reboot that is only prepared, and the command reports which nodes
  * remain. A second Ctrl-C exits at once.
  */
-async function interruptibly(
+async function runInterruptibly(
   { io }: App,
-  steps: readonly NodeStep[],
-  reboots: Omit<Reboots, 'signal'>,
+  steps: readonly RollingStep[],
+  reboots: Omit<RebootContext, 'signal'>,
 ): Promise<ExitCode> {
   const stop = new AbortController();
-  const release = io.onStop(() => {
-    release();
+  const removeListener = io.onStop(() => {
+    removeListener();
     stop.abort();
   });
   try {
-    await carryOut({ ...reboots, signal: stop.signal }, steps);
+    await runReboots({ ...reboots, signal: stop.signal }, steps);
   } catch (error) {
     if (!stop.signal.aborted || !hasCode(error, 'REBOOT_STOPPED')) throw error;
-    io.err(`${capital(messageOf(error))}\n`);
+    io.err(`${capitalize(getErrorMessage(error))}\n`);
     return exitCodes.interrupted;
   } finally {
-    release();
+    removeListener();
   }
-  const done = steps.filter(({ endsCommand }) => !endsCommand).map(({ node }) => nodeName(node));
-  if (done.length > 0) io.out(`Rebooted and healthy: ${someOf(done)}.\n`);
-  if (done.length < steps.length) io.out('This host reboots now.\n');
+  const rebooted = steps.filter(({ endsCommand }) => !endsCommand).map(({ node }) => getNodeName(node));
+  if (rebooted.length > 0) io.out(`Rebooted and healthy: ${formatShortList(rebooted)}.\n`);
+  if (rebooted.length < steps.length) io.out('This host reboots now.\n');
   return exitCodes.done;
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test, { afterEach, beforeEach } from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
-import { stageOf } from '../../progress/wait-role.js';
+import { describePendingRoleStep } from '../../progress/wait-role.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 let fake: FakeSwarm;
@@ -165,16 +165,16 @@ test('node promote of a node that is down says what it waits for', async () => {
 test('the step that a change of role waits for', () => {
   const node = (more: Parameters<typeof makeNode>[0]) => makeNode({ id: 'n', status: { state: 'ready' }, ...more });
   const certified = { role: 'manager' } as const;
-  assert.match(stageOf(node({ status: { state: 'down' } }), 'manager') ?? '', /which is down/);
-  assert.match(stageOf(node({}), 'manager') ?? '', /certificate/);
-  assert.match(stageOf(node({ certificate: certified }), 'manager') ?? '', /join the others/);
+  assert.match(describePendingRoleStep(node({ status: { state: 'down' } }), 'manager') ?? '', /which is down/);
+  assert.match(describePendingRoleStep(node({}), 'manager') ?? '', /certificate/);
+  assert.match(describePendingRoleStep(node({ certificate: certified }), 'manager') ?? '', /join the others/);
   assert.match(
-    stageOf(node({ manager_status: { reachability: 'unknown' } }), 'manager') ?? '',
+    describePendingRoleStep(node({ manager_status: { reachability: 'unknown' } }), 'manager') ?? '',
     /still copying the state/,
   );
-  assert.equal(stageOf(node({ manager_status: { leader: true } }), 'manager'), undefined);
-  assert.match(stageOf(node({ manager_status: { leader: true } }), 'worker') ?? '', /have removed it/);
-  assert.equal(stageOf(node({}), 'worker'), undefined);
+  assert.equal(describePendingRoleStep(node({ manager_status: { leader: true } }), 'manager'), undefined);
+  assert.match(describePendingRoleStep(node({ manager_status: { leader: true } }), 'worker') ?? '', /have removed it/);
+  assert.equal(describePendingRoleStep(node({}), 'worker'), undefined);
 });
 
 test('join on a member of the cluster, leave of one of several managers, info', async () => {

@@ -3,19 +3,19 @@ import { Option, type Command } from 'commander';
 import type { Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { forecastDrain } from '../../../model/disruption/forecasts.js';
-import { dataLeftBehind } from '../../../model/warnings/data-left.js';
+import { listDataLeftWarnings } from '../../../model/warnings/data-left.js';
 import type { Node, NodeRole, NodeSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
-import { contextOf } from '../../cluster-client.js';
-import { sameSpec } from '../../outcome.js';
+import { callUnary } from '../../call.js';
+import { createClusterContext } from '../../cluster-client.js';
+import { isSameSpec } from '../../outcome.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { waitForRole } from '../../progress/wait-role.js';
 import { announceDowntimes } from '../downtime.js';
-import { forEach, type AddCommand } from '../shared.js';
+import { runForEach, type AddCommand } from '../shared.js';
 import { findNode } from './self.js';
 
-export interface RoleOptions {
+export interface RoleChangeFlags {
   force?: boolean;
   detach?: boolean;
 }
@@ -39,14 +39,19 @@ export async function updateNode(
   { force = false, drainTime }: { force?: boolean; drainTime?: Nanos | undefined },
 ): Promise<void> {
   // Forecast before the update, because tasks start to move as soon as the update is stored.
-  if (spec.availability === 'drain') announceDowntimes(app, await forecastDrain(contextOf(app), node, drainTime));
-  for (const warning of await dataLeftBehind(contextOf(app), node, spec)) app.io.err(`Warning: ${warning}\n`);
+  if (spec.availability === 'drain')
+    announceDowntimes(app, await forecastDrain(createClusterContext(app), node, drainTime));
+  for (const warning of await listDataLeftWarnings(createClusterContext(app), node, spec))
+    app.io.err(`Warning: ${warning}\n`);
   const request = { ref: node.id, version: node.version.index, spec, force };
   if (drainTime === undefined) await app.cluster.updateNode(request);
   else
     await app.cluster.updateNode(
       { ...request, drain_time: drainTime },
-      { isMade: (now) => sameSpec('UpdateNode', { ...spec, drain_deadline: now.spec.drain_deadline }, now.spec) },
+      {
+        isApplied: (current) =>
+          isSameSpec('UpdateNode', { ...spec, drain_deadline: current.spec.drain_deadline }, current.spec),
+      },
     );
 }
 
@@ -54,14 +59,14 @@ export async function updateNode(
  * Waits until the node has its new role. The exit code is 1 after a timeout, and 130 after Ctrl-C. The role change
  * continues in both cases.
  */
-export async function awaitRole(
+export async function waitForRoleChange(
   app: App,
   { ref, id, role, detach = false }: { ref: string; id: string; role: NodeRole; detach?: boolean },
 ): Promise<ExitCode> {
   if (detach) return exitCodes.done;
-  const end = await waitForRole(app, ref, id, role);
-  if (end === 'done') return exitCodes.done;
-  if (end === 'late') {
+  const outcome = await waitForRole(app, ref, id, role);
+  if (outcome === 'done') return exitCodes.done;
+  if (outcome === 'late') {
     // The node's state matters only for a promotion: the other managers can complete a demotion without the node.
     const { state } = role === 'manager' ? (await app.cluster.getNode({ ref: id })).status : { state: 'ready' };
     throw state === 'ready'
@@ -76,28 +81,28 @@ export async function awaitRole(
  * Adds `node promote` or `node demote`, which are `node update --role` for several nodes. If any name is not found, no
  * node is changed: ending up with two managers instead of three is worse than having one, because neither may fail.
  */
-function addRoleCommand(command: Command, app: App, role: NodeRole, said: (ref: string) => string): void {
+function addRoleCommand(command: Command, app: App, role: NodeRole, formatSuccess: (ref: string) => string): void {
   command.argument('<node...>', '"self", host names, ids or beginnings of ids');
   addRoleOptions(command).action(
-    app.action<RoleOptions>(async (refs, options) => {
-      let code: ExitCode = exitCodes.done;
+    app.action<RoleChangeFlags>(async (refs, options) => {
+      let waitCode: ExitCode = exitCodes.done;
       const ids = new Map<string, string>();
-      const unknown = await forEach(app, refs, async (ref) => void ids.set(ref, (await findNode(app, ref)).id));
-      if (unknown !== exitCodes.done) {
+      const lookupCode = await runForEach(app, refs, async (ref) => void ids.set(ref, (await findNode(app, ref)).id));
+      if (lookupCode !== exitCodes.done) {
         if (ids.size > 0) app.io.err('No node was changed.\n');
-        return unknown;
+        return lookupCode;
       }
-      const inTurn = role === 'worker' && ids.size > 1 ? await withSelfLast(app, ids) : [...ids.keys()];
-      const failed = await forEach(app, inTurn, async (ref) => {
-        if (code === exitCodes.interrupted) return;
+      const orderedRefs = role === 'worker' && ids.size > 1 ? await orderSelfLast(app, ids) : [...ids.keys()];
+      const changeCode = await runForEach(app, orderedRefs, async (ref) => {
+        if (waitCode === exitCodes.interrupted) return;
         const node = await app.cluster.getNode({ ref: ids.get(ref) ?? ref });
         const { spec } = node;
         if (spec.role === role && !spec.former_manager) return app.io.out(`Node ${ref} is already a ${role}.\n`);
         await updateNode(app, node, { ...spec, role, former_manager: false }, options);
-        app.io.out(said(ref));
-        code = await awaitRole(app, { ...options, ref, id: node.id, role });
+        app.io.out(formatSuccess(ref));
+        waitCode = await waitForRoleChange(app, { ...options, ref, id: node.id, role });
       });
-      return code === exitCodes.done ? failed : code;
+      return waitCode === exitCodes.done ? changeCode : waitCode;
     }),
   );
 }
@@ -106,8 +111,8 @@ function addRoleCommand(command: Command, app: App, role: NodeRole, said: (ref: 
  * Returns the names with the connected node last, because it can no longer demote other nodes once it is a worker.
  * `ids` maps the names that the user gave to node ids.
  */
-async function withSelfLast(app: App, ids: ReadonlyMap<string, string>): Promise<string[]> {
-  const { node_id: self } = await unary(app.local, 'GetStatus', {});
+async function orderSelfLast(app: App, ids: ReadonlyMap<string, string>): Promise<string[]> {
+  const { node_id: self } = await callUnary(app.local, 'GetStatus', {});
   const refs = [...ids.keys()];
   return [...refs.filter((ref) => ids.get(ref) !== self), ...refs.filter((ref) => ids.get(ref) === self)];
 }

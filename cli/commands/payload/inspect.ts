@@ -1,23 +1,23 @@
 /** `secret inspect` and `config inspect`. "Payload" is the common term for a secret and a config. */
 import { renderInspect } from '../../render/inspect.js';
 import { renderPayloadPretty } from '../../render/payload.js';
-import { exact } from '../../render/visible.js';
-import { addInspectOptions, forEach, type AddCommand } from '../shared.js';
-import type { Payload, PayloadKind } from './kind.js';
+import { toRawOutput } from '../../render/escape.js';
+import { addInspectOptions, runForEach, type AddCommand } from '../shared.js';
+import type { SecretOrConfig, PayloadClient } from './kind.js';
 
-export function addPayloadInspect(kind: PayloadKind): AddCommand {
+export function addPayloadInspect(kind: PayloadClient): AddCommand {
   return (command, app) => {
-    command.argument(`<${kind.word}...>`, 'names, ids or beginnings of ids');
+    command.argument(`<${kind.noun}...>`, 'names, ids or beginnings of ids');
     addInspectOptions(command).action(
       app.action<{ format?: string; pretty?: boolean }>(async (refs, { format, pretty }) => {
-        const found: Payload[] = [];
-        const code = await forEach(app, refs, async (ref) => {
-          found.push(await kind.get(app, ref));
+        const payloads: SecretOrConfig[] = [];
+        const code = await runForEach(app, refs, async (ref) => {
+          payloads.push(await kind.get(app, ref));
         });
         app.io.out(
           pretty
-            ? found.map((one) => renderPayloadPretty(kind.word, one)).join('\n')
-            : exact(renderInspect(found, format ?? '')),
+            ? payloads.map((payload) => renderPayloadPretty(kind.noun, payload)).join('\n')
+            : toRawOutput(renderInspect(payloads, format ?? '')),
         );
         return code;
       }),

@@ -1,12 +1,12 @@
 /** Secrets and configs ("payloads") share their commands, because both are immutable data under a name. */
 import type { Config, Secret } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import type { listRequest } from '../shared.js';
+import type { buildListRequest } from '../shared.js';
 
-export type Payload = Secret | Config;
+export type SecretOrConfig = Secret | Config;
 
 /** The specification that `create` sends. */
-export interface PayloadSpec {
+export interface PayloadCreateSpec {
   name: string;
   labels: Record<string, string>;
   data: Buffer;
@@ -14,28 +14,28 @@ export interface PayloadSpec {
 }
 
 /** The cluster calls for one kind of payload. */
-export interface PayloadKind {
-  word: 'secret' | 'config';
-  create: (app: App, spec: PayloadSpec) => Promise<Payload>;
-  list: (app: App, request: ReturnType<typeof listRequest>) => Promise<Payload[]>;
-  get: (app: App, ref: string) => Promise<Payload>;
+export interface PayloadClient {
+  noun: 'secret' | 'config';
+  create: (app: App, spec: PayloadCreateSpec) => Promise<SecretOrConfig>;
+  list: (app: App, request: ReturnType<typeof buildListRequest>) => Promise<SecretOrConfig[]>;
+  get: (app: App, ref: string) => Promise<SecretOrConfig>;
   remove: (app: App, ref: string) => Promise<unknown>;
 }
 
-const secretKind: PayloadKind = {
-  word: 'secret',
+const secretClient: PayloadClient = {
+  noun: 'secret',
   create: ({ cluster }, spec) => cluster.createSecret({ spec }),
   list: async ({ cluster }, request) => (await cluster.listSecrets(request)).secrets,
   get: ({ cluster }, ref) => cluster.getSecret({ ref }),
   remove: ({ cluster }, ref) => cluster.removeSecret({ ref }),
 };
 
-const configKind: PayloadKind = {
-  word: 'config',
+const configClient: PayloadClient = {
+  noun: 'config',
   create: ({ cluster }, spec) => cluster.createConfig({ spec }),
   list: async ({ cluster }, request) => (await cluster.listConfigs(request)).configs,
   get: ({ cluster }, ref) => cluster.getConfig({ ref }),
   remove: ({ cluster }, ref) => cluster.removeConfig({ ref }),
 };
 
-export const payloadKinds = { secret: secretKind, config: configKind } as const;
+export const payloadClients = { secret: secretClient, config: configClient } as const;

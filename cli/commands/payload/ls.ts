@@ -1,23 +1,23 @@
 /** `secret ls` and `config ls`. "Payload" is the common term for a secret and a config. */
-import { naturalOrder } from '../../../lib/human.js';
+import { compareNaturally } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
-import { payloadColumns } from '../../render/payload.js';
-import { exact } from '../../render/visible.js';
-import { addListOptions, listFormat, listRequest, type AddCommand, type ListOptions } from '../shared.js';
-import type { PayloadKind } from './kind.js';
+import { buildPayloadColumns } from '../../render/payload.js';
+import { toRawOutput } from '../../render/escape.js';
+import { addListOptions, getListFormat, buildListRequest, type AddCommand, type ListOptions } from '../shared.js';
+import type { PayloadClient } from './kind.js';
 
-export function addPayloadLs(kind: PayloadKind): AddCommand {
+export function addPayloadLs(kind: PayloadClient): AddCommand {
   return (command, app) => {
     addListOptions(command).action(
       app.action<ListOptions>(async (_, options) => {
-        const rows = await kind.list(app, listRequest(options));
-        rows.sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+        const rows = await kind.list(app, buildListRequest(options));
+        rows.sort((a, b) => compareNaturally(a.spec.name, b.spec.name));
         app.io.out(
-          exact(
+          toRawOutput(
             renderList(
               rows,
-              payloadColumns(kind.word, app.io.clock.now()),
-              listFormat(options),
+              buildPayloadColumns(kind.noun, app.io.clock.now()),
+              getListFormat(options),
               ({ spec }) => spec.labels,
             ),
           ),

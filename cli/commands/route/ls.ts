@@ -1,7 +1,7 @@
 import { renderList } from '../../render/list.js';
-import { closedNotes, maintenanceNotes, proxyNotes, routeColumns } from '../../render/route.js';
-import { exact } from '../../render/visible.js';
-import { isForPeople, listFormat, type AddCommand, type ListOptions } from '../shared.js';
+import { listClosedRouteNotes, listMaintenanceNotes, listProxyNotes, buildRouteColumns } from '../../render/route.js';
+import { toRawOutput } from '../../render/escape.js';
+import { isHumanOutput, getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -13,10 +13,14 @@ export const addCommand: AddCommand = (command, app) => {
         const list = await app.cluster.listRoutes({});
         const { routes, proxies, maintenance } = list;
         const now = io.clock.now();
-        io.out(exact(renderList(routes, routeColumns(list, now), listFormat(options))));
-        if (!isForPeople(options)) return;
+        io.out(toRawOutput(renderList(routes, buildRouteColumns(list, now), getListFormat(options))));
+        if (!isHumanOutput(options)) return;
         if (routes.length === 0) io.err('No service has a route. Add one with "x-route" or --route.\n');
-        for (const note of [...maintenanceNotes(maintenance, now), ...closedNotes(routes), ...proxyNotes(proxies)])
+        for (const note of [
+          ...listMaintenanceNotes(maintenance, now),
+          ...listClosedRouteNotes(routes),
+          ...listProxyNotes(proxies),
+        ])
           io.err(`${note}\n`);
       }),
     );

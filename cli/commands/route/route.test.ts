@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { ROUTE_RULES_LEVEL, ROUTES_LEVEL } from '../../../model/features/table.js';
 import { formatRoute, parseRoute } from '../../../model/route/syntax.js';
 import type { ListRoutesResponseInput } from '../../../proto/gen/swarm/v1/ListRoutesResponse.js';
@@ -8,7 +8,7 @@ import type { UpdateClusterRequest } from '../../../proto/gen/swarm/v1/UpdateClu
 import { FakeSwarm, NOW } from '../../testing/fake-swarm.js';
 import { runStack } from '../../testing/stack-files.js';
 
-const valid = { state: 'valid', not_after: rfc3339(NOW + 10 * 86_400_000) } as const;
+const valid = { state: 'valid', not_after: formatRfc3339(NOW + 10 * 86_400_000) } as const;
 const owner = { service_name: 'shop_web', tasks_serving: 2, tasks_wanted: 3 };
 const LISTED: ListRoutesResponseInput = {
   routes: [
@@ -138,7 +138,7 @@ test('route ls: shows rules, maintenance, a closed route and the nodes that are 
       { route: parseRoute(`a.example:80,${rules}`), ...owner, closed: 'no users', closed_on: ['n2'] },
       { route: parseRoute('b.example:80'), ...owner },
     ],
-    maintenance: [{ host: 'b.example', since: rfc3339(NOW - 3 * 3_600_000) }],
+    maintenance: [{ host: 'b.example', since: formatRfc3339(NOW - 3 * 3_600_000) }],
   });
   const { out, err } = await swarm('route ls');
   assert.deepEqual(

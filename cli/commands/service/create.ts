@@ -1,37 +1,37 @@
 import { swarmError } from '../../../lib/errors.js';
-import { nameFromImage, withTag } from '../../../model/image/reference.js';
-import { checkAutoscaled } from '../../../model/service/scaling.js';
+import { deriveServiceName, withTag } from '../../../model/image/reference.js';
+import { validateAutoscaledReplicas } from '../../../model/service/scaling.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
-import { createWithDefaultName, defaultName } from '../../../model/service/default-name.js';
+import { createWithDefaultName, pickDefaultName } from '../../../model/service/default-name.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { encodeConsent, type DataConsent } from '../../../stackfiles/deploy/consent.js';
+import { encodeConsent, type DataConsent } from '../../../client/consent.js';
 import type { Io } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
-import { settleFailureAction } from '../../flags/auto-update.js';
+import { createClusterContext } from '../../cluster-client.js';
+import { applyAutoUpdateFailureAction } from '../../flags/auto-update.js';
 import { checkReadyFlags } from '../../flags/ready-flags.js';
-import { settleCapabilities } from '../../flags/capabilities.js';
+import { applyCapabilityFlags } from '../../flags/capabilities.js';
 import { checkHealthFlags } from '../../flags/container-flags.js';
-import { addFlags, applyFlags, collect, isGiven } from '../../flags/define.js';
-import { startDraft } from '../../flags/draft.js';
-import { addLeftOut } from '../../flags/left-out.js';
-import { readMode, type ModeFlags } from '../../flags/mode.js';
+import { addFlags, applyFlags, collectValues, isFlagGiven } from '../../flags/define.js';
+import { createServiceDraft } from '../../flags/draft.js';
+import { addUnsupportedFlags } from '../../flags/unsupported.js';
+import { parseServiceMode, type ModeFlags } from '../../flags/mode.js';
 import { readEnvFile } from '../../flags/pairs.js';
-import { createLists } from '../../flags/service-edits.js';
+import { createListFlags } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';
 import { addTimeoutOption, addWaitOptions, type WaitFlags } from '../await-services.js';
 import { createOlderDataOption } from '../older-data.js';
 import type { AddCommand } from '../shared.js';
-import { settleOrder } from './order.js';
+import { applyDefaultOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
-import { submit } from './submit.js';
+import { submitService } from './submit.js';
 
 interface Options extends WaitFlags, ModeFlags, ImageFlags, DataConsent {
   name?: string;
   envFile?: string[];
 }
 
-const createFlags = [...createLists, ...commonFlags];
+const createFlags = [...createListFlags, ...commonFlags];
 const MODES = '"replicated", "global", "replicated-job", "global-job"';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -43,10 +43,10 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--mode <string>', `Service mode (${MODES}) (default "replicated")`)
     .option('--replicas <uint>', 'Number of tasks')
     .option('--max-concurrent <uint>', 'Number of job tasks to run concurrently (default equal to --replicas)')
-    .option('--env-file <list>', 'Read in a file of environment variables', collect)
+    .option('--env-file <list>', 'Read in a file of environment variables', collectValues)
     .addOption(createOlderDataOption());
   addTimeoutOption(addWaitOptions(addImageOptions(addFlags(command, createFlags))));
-  addLeftOut(command, ['credential-spec', 'isolation']);
+  addUnsupportedFlags(command, ['credential-spec', 'isolation']);
   command.addHelpText(
     'after',
     `
@@ -63,36 +63,36 @@ Examples:
   command.action(
     app.action<Options>(async (operands, options) => {
       const [image = '', ...args] = operands;
-      checkHealthFlags((flag) => isGiven(command, flag));
-      checkReadyFlags((flag) => isGiven(command, flag));
-      const draft = startDraft(emptySpec(image, args, options, app.io), app.io);
+      checkHealthFlags((flag) => isFlagGiven(command, flag));
+      checkReadyFlags((flag) => isFlagGiven(command, flag));
+      const draft = createServiceDraft(createBaseSpec(image, args, options, app.io), app.io);
       applyFlags(command, createFlags, draft);
-      settleCapabilities(draft);
-      settleFailureAction(draft, command);
+      applyCapabilityFlags(draft);
+      applyAutoUpdateFailureAction(draft, command);
       const { spec } = draft;
-      if (options.replicas !== undefined) checkAutoscaled(spec);
+      if (options.replicas !== undefined) validateAutoscaledReplicas(spec);
       if (isJob(spec) && (spec.update_config ?? spec.rollback_config)) {
         throw swarmError('USAGE', { why: 'update and rollback configuration is not supported for jobs' });
       }
-      await settleOrder(app, draft, command);
-      const context = contextOf(app);
+      await applyDefaultOrder(app, draft, command);
+      const context = createClusterContext(app);
       const isNamed = options.name !== undefined;
-      if (!isNamed) spec.name = await defaultName(context, image); // warnings need the name before the service exists
+      if (!isNamed) spec.name = await pickDefaultName(context, image); // warnings need the name before the service exists
       const send = (_: ServiceSpec, consent: DataConsent): Promise<Service> =>
         isNamed
           ? app.cluster.createService({ spec, ...encodeConsent(consent) })
           : createWithDefaultName(context, spec, encodeConsent(consent));
-      return submit(app, { draft, send }, options);
+      return submitService(app, { draft, send }, options);
     }),
   );
 };
 
-function emptySpec(image: string, args: string[], options: Options, io: Io): ServiceSpec {
-  const files = (options.envFile ?? []).flatMap((path) => readEnvFile(path, io.readFile(path), io.env));
+function createBaseSpec(image: string, args: string[], options: Options, io: Io): ServiceSpec {
+  const envFromFiles = (options.envFile ?? []).flatMap((path) => readEnvFile(path, io.readFile(path), io.env));
   return makeServiceSpec({
-    name: options.name ?? nameFromImage(image),
-    mode: readMode(options),
+    name: options.name ?? deriveServiceName(image),
+    mode: parseServiceMode(options),
     // `docker service create` also sends --init=false. The engines' own default applies only to `docker run`.
-    task_template: { container_spec: { image: withTag(image), args, env: files, init: false } },
+    task_template: { container_spec: { image: withTag(image), args, env: envFromFiles, init: false } },
   });
 }

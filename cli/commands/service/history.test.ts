@@ -22,7 +22,7 @@ async function setUp(t: TestContext, spec: ServiceSpecInput = {}, { revisions = 
   server.addService(Control.service, {
     GetService: unary(({ ref }: GetRequest) => api.get(ref)),
     UpdateService: unary((request: UpdateServiceRequest, { author }) => api.update(request, author)),
-    ...(!isOld && { ListServiceRevisions: unary(({ ref }: GetRequest) => ({ revisions: api.revisions(ref) })) }),
+    ...(!isOld && { ListServiceRevisions: unary(({ ref }: GetRequest) => ({ revisions: api.listRevisions(ref) })) }),
     ListServices: unary(() => ({ services: [...api.list({ filters: {} })] })),
     ListTasks: unary(() => ({ tasks: [...store.view.tasks.values()] })),
     ListNetworks: unary(() => ({ networks: [] })),

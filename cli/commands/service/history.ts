@@ -1,10 +1,10 @@
 import type { ServiceRevision } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { showPasswordsOption } from '../../flags/scripting.js';
+import { createShowPasswordsOption } from '../../flags/scripting.js';
 import { renderList } from '../../render/list.js';
-import { revisionColumns } from '../../render/service-history.js';
-import { exact } from '../../render/visible.js';
-import { listFormat, listNetworks, listRequest, listTasks, type AddCommand } from '../shared.js';
+import { buildRevisionColumns } from '../../render/service-history.js';
+import { toRawOutput } from '../../render/escape.js';
+import { getListFormat, listNetworks, buildListRequest, listTasks, type AddCommand } from '../shared.js';
 
 interface Options {
   format?: string;
@@ -20,7 +20,7 @@ export const addCommand: AddCommand = (command, app) => {
       "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.Revision}}'",
     )
     .option('--no-trunc', 'Do not truncate output')
-    .addOption(showPasswordsOption());
+    .addOption(createShowPasswordsOption());
   command.addHelpText(
     'after',
     `
@@ -37,8 +37,8 @@ Examples:
   command.action(
     app.action<Options>(async ([ref = ''], options) => {
       const [history, networks] = await Promise.all([listRevisions(app, ref), listNetworks(app)]);
-      const tasks = await listTasks(app, listRequest({}, { service: [history[0]?.service_id ?? ref] }));
-      const columns = revisionColumns({
+      const tasks = await listTasks(app, buildListRequest({}, { service: [history[0]?.service_id ?? ref] }));
+      const columns = buildRevisionColumns({
         history,
         networks,
         tasks,
@@ -46,7 +46,7 @@ Examples:
         trunc: options.trunc,
         showPasswords: options.showPasswords,
       });
-      app.io.out(exact(renderList(history, columns, listFormat(options))));
+      app.io.out(toRawOutput(renderList(history, columns, getListFormat(options))));
     }),
   );
 };

@@ -1,19 +1,19 @@
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
-import { hasSuggestion, nameSuggestion } from '../../../lib/suggestion.js';
-import { jobSize } from '../../../model/service/mode.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { hasSuggestion, suggestName } from '../../../lib/suggestion.js';
+import { getJobSize } from '../../../model/service/mode.js';
 import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { serviceMarker } from '../../render/log-line.js';
+import { createServicePrefixer } from '../../render/log-line.js';
 import { addLogOptions, LOGS_HELP, parseLogQuery, type LogFlags } from '../logs/flags.js';
 import { printLogs } from '../logs/print.js';
-import type { LogSource } from '../logs/printer.js';
+import type { LogTarget } from '../logs/printer.js';
 import { purgeLogs } from '../logs/purge.js';
-import { anyOrigin, removedHint, removedServices, scopeOf } from '../logs/removed.js';
-import { listRequest, listTasks, type AddCommand } from '../shared.js';
+import { findLogOrigin, formatRemovalHint, listServiceRemovals, createLogScope } from '../logs/removed.js';
+import { buildListRequest, listTasks, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  const called = command.parent?.name() === 'service' ? 'swarm service logs' : 'swarm logs';
+  const commandName = command.parent?.name() === 'service' ? 'swarm service logs' : 'swarm logs';
   addLogOptions(command.argument('<service|task>', 'name, id or the beginning of an id'))
     .addHelpText(
       'after',
@@ -21,16 +21,19 @@ export const addCommand: AddCommand = (command, app) => {
 ${LOGS_HELP}
 
 Examples:
-  ${called} -f --tail 20 web
-  ${called} --since 10m --raw web
-  ${called} --since "yesterday 22:00" --until 06:00 -i --grep "error|timeout" web`,
+  ${commandName} -f --tail 20 web
+  ${commandName} --since 10m --raw web
+  ${commandName} --since "yesterday 22:00" --until 06:00 -i --grep "error|timeout" web`,
     )
     .action(
       app.action<LogFlags>(async ([ref = ''], flags) => {
         const query = await parseLogQuery(app.io, flags);
-        const { scope, live, tty, slotMax } = await findTarget(app, ref, { isKept: query.isKept, called });
-        const isOfTask = scope.task_ids.length > 0 || scope.slot > 0;
-        if (isOfTask && (flags.purge || flags.requests)) {
+        const { scope, live, tty, slotMax } = await findTarget(app, ref, {
+          searchesStoredLogs: query.searchesStoredLogs,
+          commandName,
+        });
+        const isTaskScope = scope.task_ids.length > 0 || scope.slot > 0;
+        if (isTaskScope && (flags.purge || flags.requests)) {
           const flag = flags.purge ? '--purge' : '--requests';
           throw swarmError('USAGE', { why: `${flag} is for whole services: name ${scope.service_names.join()}` });
         }
@@ -38,52 +41,57 @@ Examples:
           return purgeLogs(app, { names: scope.service_names, tasks: live?.tasks ?? [], force: flags.force === true });
         if (tty && !flags.raw && !flags.requests)
           throw swarmError('USAGE', {
-            why: `tty service logs only supported with --raw: run "${called} --raw ${ref}"`,
+            why: `tty service logs only supported with --raw: run "${commandName} --raw ${ref}"`,
           });
-        return printLogs(app, { scope, live, marker: (format) => serviceMarker(slotMax, format) }, query, flags);
+        return printLogs(
+          app,
+          { scope, live, createMarker: (format) => createServicePrefixer(slotMax, format) },
+          query,
+          flags,
+        );
       }),
     );
 };
 
-interface Target extends Omit<LogSource, 'marker'> {
+interface ServiceLogTarget extends Omit<LogTarget, 'createMarker'> {
   tty: boolean;
   slotMax: number;
 }
 
-interface Asked {
-  isKept: boolean;
+interface LookupOptions {
+  searchesStoredLogs: boolean;
   /** "swarm logs" or "swarm service logs", for hints. */
-  called: string;
+  commandName: string;
 }
 
-async function findTarget(app: App, ref: string, asked: Asked): Promise<Target> {
+async function findTarget(app: App, ref: string, options: LookupOptions): Promise<ServiceLogTarget> {
   const errors: unknown[] = [];
-  const absent = (error: unknown): undefined => {
+  const recordNotFound = (error: unknown): undefined => {
     if (!hasCode(error, 'NOT_FOUND')) throw error;
     errors.push(error);
   };
-  const service = await app.cluster.getService({ ref }).catch(absent);
-  if (service) return ofService(app, service);
-  const task = await app.cluster.getTask({ ref }).catch(absent);
-  return task ? ofTask(task, ref) : findRemoved(app, ref, asked, errors);
+  const service = await app.cluster.getService({ ref }).catch(recordNotFound);
+  if (service) return createServiceTarget(app, service);
+  const task = await app.cluster.getTask({ ref }).catch(recordNotFound);
+  return task ? createTaskTarget(task, ref) : findRemovedTarget(app, ref, options, errors);
 }
 
-async function ofService(app: App, { id, spec }: Service): Promise<Target> {
-  const list = (): Promise<Task[]> => listTasks(app, listRequest({}, { service: [id] }));
+async function createServiceTarget(app: App, { id, spec }: Service): Promise<ServiceLogTarget> {
+  const list = (): Promise<Task[]> => listTasks(app, buildListRequest({}, { service: [id] }));
   return {
-    scope: scopeOf({ service_names: [spec.name] }),
+    scope: createLogScope({ service_names: [spec.name] }),
     live: { selector: { ref: id }, tasks: await list(), listTasks: list },
     tty: spec.task_template.container_spec.tty,
-    slotMax: slotMaxOf(spec),
+    slotMax: getHighestSlot(spec),
   };
 }
 
 /** A search by a name such as "web.2" also covers the earlier tasks of that slot. */
-function ofTask(task: Task, ref: string): Target {
+function createTaskTarget(task: Task, ref: string): ServiceLogTarget {
   const { id, service_name, slot } = task;
-  const which = slot > 0 && ref === `${service_name}.${slot}` ? { slot } : { task_ids: [id] };
+  const taskFilter = slot > 0 && ref === `${service_name}.${slot}` ? { slot } : { task_ids: [id] };
   return {
-    scope: scopeOf({ service_names: [service_name], ...which }),
+    scope: createLogScope({ service_names: [service_name], ...taskFilter }),
     live: { selector: { ref: id }, tasks: [task], listTasks: () => Promise.resolve([task]) },
     tty: task.spec.container_spec.tty,
     slotMax: slot,
@@ -94,40 +102,48 @@ function ofTask(task: Task, ref: string): Target {
  * Looks for a service or task that has been removed. `errors` are the NOT_FOUND errors of the lookups as a service and
  * as a task. Throws NOT_FOUND.
  */
-async function findRemoved(app: App, ref: string, { isKept, called }: Asked, errors: unknown[]): Promise<Target> {
-  const removed = await removedServices(app);
-  const [name = '', ...rest] = ref.split('.');
-  const known =
-    removed.find((each) => each.name === name) ?? removed.find(({ id }) => ID.test(ref) && id.startsWith(ref));
-  const notFound = (suggestion: string): Error =>
+async function findRemovedTarget(
+  app: App,
+  ref: string,
+  { searchesStoredLogs, commandName }: LookupOptions,
+  errors: unknown[],
+): Promise<ServiceLogTarget> {
+  const removals = await listServiceRemovals(app);
+  const [name = '', ...suffixes] = ref.split('.');
+  const removal =
+    removals.find((entry) => entry.name === name) ??
+    removals.find(({ id }) => ID_PATTERN.test(ref) && id.startsWith(ref));
+  const createNotFoundError = (suggestion: string): Error =>
     swarmError('NOT_FOUND', { kind: 'task or service', ref }, { suggestion });
-  if (known && !isKept) throw notFound(removedHint(app, known, (flag) => `${called} ${flag} ${ref}`));
-  const target = (scope: LogScope): Target => ({ scope, live: undefined, tty: false, slotMax: 1 });
-  if (known && rest.length === 0) return target(scopeOf({ service_names: [known.name] }));
-  for (const scope of isKept ? meaningsOf(ref) : []) {
-    const origin = await anyOrigin(app, scope);
-    if (origin) return target({ ...scope, service_names: [origin.service_name] });
+  if (removal && !searchesStoredLogs)
+    throw createNotFoundError(formatRemovalHint(app, removal, (flag) => `${commandName} ${flag} ${ref}`));
+  const createTarget = (scope: LogScope): ServiceLogTarget => ({ scope, live: undefined, tty: false, slotMax: 1 });
+  if (removal && suffixes.length === 0) return createTarget(createLogScope({ service_names: [removal.name] }));
+  for (const scope of searchesStoredLogs ? listPossibleScopes(ref) : []) {
+    const origin = await findLogOrigin(app, scope);
+    if (origin) return createTarget({ ...scope, service_names: [origin.service_name] });
   }
-  for (const missing of errors) if (hasSuggestion(messageOf(missing))) throw missing;
-  const others = removed.map((each) => each.name).filter((other) => other !== name);
-  throw notFound(nameSuggestion(name, others));
+  for (const error of errors) if (hasSuggestion(getErrorMessage(error))) throw error;
+  const others = removals.map((entry) => entry.name).filter((other) => other !== name);
+  throw createNotFoundError(suggestName(name, others));
 }
 
 /** Matches a full id, or the shortened id that commands print. */
-const ID = /^[0-9a-z]{12,25}$/;
+const ID_PATTERN = /^[0-9a-z]{12,25}$/;
 
 /**
  * Returns the scopes that `ref` could mean. It may be "web", "web.2", "web.2.q1w2e3r4t5y6" (the prefix of log lines),
  * or a task id.
  */
-function meaningsOf(ref: string): LogScope[] {
+function listPossibleScopes(ref: string): LogScope[] {
   const [name = '', slot, task] = ref.split('.');
   const service_names = [name];
-  if (task) return [scopeOf({ service_names, task_ids: [task] })];
-  if (slot !== undefined) return /^[1-9]\d{0,8}$/.test(slot) ? [scopeOf({ service_names, slot: Number(slot) })] : [];
-  return [scopeOf({ service_names }), ...(ID.test(ref) ? [scopeOf({ task_ids: [ref] })] : [])];
+  if (task) return [createLogScope({ service_names, task_ids: [task] })];
+  if (slot !== undefined)
+    return /^[1-9]\d{0,8}$/.test(slot) ? [createLogScope({ service_names, slot: Number(slot) })] : [];
+  return [createLogScope({ service_names }), ...(ID_PATTERN.test(ref) ? [createLogScope({ task_ids: [ref] })] : [])];
 }
 
-function slotMaxOf(spec: ServiceSpec): number {
-  return spec.mode.replicated_job ? jobSize(spec).completions : (spec.mode.replicated?.replicas ?? 1);
+function getHighestSlot(spec: ServiceSpec): number {
+  return spec.mode.replicated_job ? getJobSize(spec).completions : (spec.mode.replicated?.replicas ?? 1);
 }

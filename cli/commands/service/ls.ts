@@ -1,18 +1,18 @@
-import { localVolumes } from '../../../model/service/local-volumes.js';
-import { isPutOff, isUpdatePaused } from '../../../model/service/update-state.js';
-import { isWanted } from '../../../model/task/state.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { isUpdateDeferred, isUpdatePaused } from '../../../model/service/update-state.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { App } from '../../app.js';
-import { naturalOrder } from '../../../lib/human.js';
+import { compareNaturally } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
-import { runningImageLines, serviceColumns, type ServiceRow } from '../../render/service.js';
-import { asLines, exact } from '../../render/visible.js';
+import { listRunningImageNotes, serviceColumns, type ServiceRow } from '../../render/service.js';
+import { joinLines, toRawOutput } from '../../render/escape.js';
 import {
   addListOptions,
-  isForPeople,
-  listFormat,
-  listRequest,
+  isHumanOutput,
+  getListFormat,
+  buildListRequest,
   listTasks,
-  noteProblems,
+  printUpdateProblems,
   type AddCommand,
   type ListOptions,
 } from '../shared.js';
@@ -20,24 +20,25 @@ import {
 export const addCommand: AddCommand = (command, app) => {
   addListOptions(command).action(
     app.action<ListOptions>(async (_, options) => {
-      const rows = await serviceRows(app, listRequest(options));
-      app.io.out(exact(renderList(rows, serviceColumns, listFormat(options))));
-      await noteServices(app, rows, options);
+      const rows = await listServiceRows(app, buildListRequest(options));
+      app.io.out(toRawOutput(renderList(rows, serviceColumns, getListFormat(options))));
+      await printServiceNotes(app, rows, options);
     }),
   );
 };
 
 /** Prints notes on stderr about what the table does not show. */
-export async function noteServices(app: App, rows: readonly ServiceRow[], options: ListOptions): Promise<void> {
+export async function printServiceNotes(app: App, rows: readonly ServiceRow[], options: ListOptions): Promise<void> {
   const services = rows.map(({ service }) => service);
-  noteProblems(app, services, options);
-  if (isForPeople(options)) app.io.err(asLines(runningImageLines(rows)));
-  const withData = rows.filter(({ service }) => localVolumes(service.spec.task_template).length > 0);
-  if (withData.length > 0) await (await import('../volume/notes.js')).noteVolumes(app, withData, options);
+  printUpdateProblems(app, services, options);
+  if (isHumanOutput(options)) app.io.err(joinLines(listRunningImageNotes(rows)));
+  const rowsWithVolumes = rows.filter(({ service }) => listLocalVolumes(service.spec.task_template).length > 0);
+  if (rowsWithVolumes.length > 0)
+    await (await import('../volume/notes.js')).printVolumeNotes(app, rowsWithVolumes, options);
 }
 
 /** Returns services with their task counts, sorted by name. */
-export async function serviceRows(app: App, request: ReturnType<typeof listRequest>): Promise<ServiceRow[]> {
+export async function listServiceRows(app: App, request: ReturnType<typeof buildListRequest>): Promise<ServiceRow[]> {
   const { services } = await app.cluster.listServices(request);
   const rows = services.map(({ service, running_tasks, desired_tasks, completed_tasks }) => ({
     service,
@@ -45,19 +46,19 @@ export async function serviceRows(app: App, request: ReturnType<typeof listReque
     desired: desired_tasks,
     completed: completed_tasks,
   }));
-  rows.sort((a, b) => naturalOrder(a.service.spec.name, b.service.spec.name));
-  return withRunningImages(app, rows);
+  rows.sort((a, b) => compareNaturally(a.service.spec.name, b.service.spec.name));
+  return addRunningImages(app, rows);
 }
 
 /**
  * For services whose update is deferred or paused: adds the image that their tasks actually run, if no task runs the
  * specified image.
  */
-async function withRunningImages(app: App, rows: ServiceRow[]): Promise<ServiceRow[]> {
-  const blocked = rows.filter(({ service }) => isPutOff(service) || isUpdatePaused(service));
+async function addRunningImages(app: App, rows: ServiceRow[]): Promise<ServiceRow[]> {
+  const blocked = rows.filter(({ service }) => isUpdateDeferred(service) || isUpdatePaused(service));
   if (blocked.length === 0) return rows;
-  const tasks = await listTasks(app, listRequest({}, { service: blocked.map(({ service }) => service.id) }));
-  const running = tasks.filter((task) => isWanted(task) && task.status.state === 'running');
+  const tasks = await listTasks(app, buildListRequest({}, { service: blocked.map(({ service }) => service.id) }));
+  const running = tasks.filter((task) => isDesiredToRun(task) && task.status.state === 'running');
   return rows.map((row) => {
     const { id, spec } = row.service;
     const images = running.filter((task) => task.service_id === id).map((task) => task.spec.container_spec.image);

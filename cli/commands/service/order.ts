@@ -2,42 +2,55 @@
 import type { Command } from 'commander';
 import {
   canOverlap,
-  completeOrders,
-  ROLLOUTS,
-  suitsStartFirst,
+  computeDefaultOrders,
+  ROLLOUT_FIELDS,
+  shouldDefaultToStartFirst,
   type RolloutField,
 } from '../../../model/disruption/default-order.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { rollout, type Draft } from '../../flags/draft.js';
+import { ensureRolloutConfig, type ServiceDraft } from '../../flags/draft.js';
 
-const PREFIXES = { update_config: 'update', rollback_config: 'rollback' } as const;
+const FLAG_PREFIXES = { update_config: 'update', rollback_config: 'rollback' } as const;
 
 /**
  * `previous` is the specification before this command. Its orders count as explicitly chosen, unless `order_unset` is
  * true.
  */
-export async function settleOrder(app: App, draft: Draft, command: Command, before?: ServiceSpec): Promise<void> {
+export async function applyDefaultOrder(
+  app: App,
+  draft: ServiceDraft,
+  command: Command,
+  previous?: ServiceSpec,
+): Promise<void> {
   const { spec } = draft;
   const cluster = await app.cluster.getCluster({});
-  const isGiven = (which: RolloutField): boolean => command.getOptionValueSource(`${PREFIXES[which]}Order`) === 'cli';
-  const chosen = ROLLOUTS.filter((which) => isGiven(which) || before?.[which]?.order_unset === false);
-  const completed = completeOrders(spec, chosen, { cluster });
-  for (const which of ROLLOUTS) {
-    const config = completed[which];
+  const isGiven = (field: RolloutField): boolean =>
+    command.getOptionValueSource(`${FLAG_PREFIXES[field]}Order`) === 'cli';
+  const explicitFields = ROLLOUT_FIELDS.filter((field) => isGiven(field) || previous?.[field]?.order_unset === false);
+  const completed = computeDefaultOrders(spec, explicitFields, { cluster });
+  for (const field of ROLLOUT_FIELDS) {
+    const config = completed[field];
     if (config)
-      Object.assign(rollout(draft, PREFIXES[which]), { order: config.order, order_unset: config.order_unset });
+      Object.assign(ensureRolloutConfig(draft, FLAG_PREFIXES[field]), {
+        order: config.order,
+        order_unset: config.order_unset,
+      });
   }
 
   // The start-first default no longer applies once the user chooses stop-first for updates, or once the service has
   // data.
-  if (!before || !suitsStartFirst(before, { cluster })) return;
-  const isApart = isGiven('update_config') ? spec.update_config?.order === 'stop_first' : !canOverlap(spec, cluster);
-  if (!isApart) return;
-  for (const which of ROLLOUTS.filter((each) => !isGiven(each) && spec[each]?.order === 'start_first')) {
-    rollout(draft, PREFIXES[which]).order = 'stop_first';
+  if (!previous || !shouldDefaultToStartFirst(previous, { cluster })) return;
+  const mustStopFirst = isGiven('update_config')
+    ? spec.update_config?.order === 'stop_first'
+    : !canOverlap(spec, cluster);
+  if (!mustStopFirst) return;
+  for (const field of ROLLOUT_FIELDS.filter(
+    (candidate) => !isGiven(candidate) && spec[candidate]?.order === 'start_first',
+  )) {
+    ensureRolloutConfig(draft, FLAG_PREFIXES[field]).order = 'stop_first';
     draft.warnings.push(
-      `${spec.name}: its ${PREFIXES[which]}s now stop the old task first. If two tasks may run at once, use --${PREFIXES[which]}-order start-first`,
+      `${spec.name}: its ${FLAG_PREFIXES[field]}s now stop the old task first. If two tasks may run at once, use --${FLAG_PREFIXES[field]}-order start-first`,
     );
   }
 }

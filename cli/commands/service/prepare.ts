@@ -1,15 +1,15 @@
 /** Completes a specification: ids of secrets and configs, credentials, and the digest of the image. */
 import { Option, type Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
-import { nameSuggestion } from '../../../lib/suggestion.js';
-import { secretsOf } from '../../../model/route/secrets.js';
+import { suggestName } from '../../../lib/suggestion.js';
+import { listSecretRefs } from '../../../model/route/secrets.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { pinImage } from '../../../stackfiles/deploy/pin-image.js';
+import { pinImage } from '../../../client/pin-image.js';
 import type { App } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
-import { registryAuth } from '../../registry-auth.js';
-import { payloadKinds } from '../payload/kind.js';
-import { listRequest } from '../shared.js';
+import { createClusterContext } from '../../cluster-client.js';
+import { findRegistryAuth } from '../../registry-auth.js';
+import { payloadClients } from '../payload/kind.js';
+import { buildListRequest } from '../shared.js';
 
 export interface ImageFlags {
   resolveImage: boolean;
@@ -18,8 +18,8 @@ export interface ImageFlags {
 
 export function addImageOptions(command: Command): Command {
   command.option('--no-resolve-image', 'Do not query the registry to resolve image digest and supported platforms');
-  const says = 'Send registry authentication details to the nodes';
-  return command.addOption(new Option('--with-registry-auth', says));
+  const description = 'Send registry authentication details to the nodes';
+  return command.addOption(new Option('--with-registry-auth', description));
 }
 
 /**
@@ -28,27 +28,29 @@ export function addImageOptions(command: Command): Command {
  */
 export async function resolveReferences(app: App, spec: ServiceSpec): Promise<void> {
   const { configs } = spec.task_template.container_spec;
-  const newSecrets = secretsOf(spec).filter(({ secret_id: id }) => id === '');
-  const secretIds = await idsOf(app, 'secret', new Set(newSecrets.map(({ secret_name: name }) => name)));
+  const newSecrets = listSecretRefs(spec).filter(({ secret_id: id }) => id === '');
+  const secretIds = await lookUpIds(app, 'secret', new Set(newSecrets.map(({ secret_name: name }) => name)));
   for (const reference of newSecrets) reference.secret_id = secretIds.get(reference.secret_name) ?? '';
   const newConfigs = configs.filter(({ config_id: id }) => id === '');
-  const configIds = await idsOf(app, 'config', new Set(newConfigs.map(({ config_name: name }) => name)));
+  const configIds = await lookUpIds(app, 'config', new Set(newConfigs.map(({ config_name: name }) => name)));
   for (const reference of newConfigs) reference.config_id = configIds.get(reference.config_name) ?? '';
 }
 
 /** Returns ids by name. Throws SECRET_NOT_FOUND or CONFIG_NOT_FOUND if one is missing. */
-async function idsOf(
+async function lookUpIds(
   app: App,
   kind: 'secret' | 'config',
   names: ReadonlySet<string>,
 ): Promise<ReadonlyMap<string, string>> {
   if (names.size === 0) return new Map();
   const list = async (filter: Record<string, string[]>) =>
-    new Map((await payloadKinds[kind].list(app, listRequest({}, filter))).map(({ id, spec }) => [spec.name, id]));
+    new Map(
+      (await payloadClients[kind].list(app, buildListRequest({}, filter))).map(({ id, spec }) => [spec.name, id]),
+    );
   const ids = await list({ name: [...names] });
   for (const name of names) {
     if (ids.has(name)) continue;
-    const suggestion = nameSuggestion(name, (await list({})).keys());
+    const suggestion = suggestName(name, (await list({})).keys());
     throw swarmError(kind === 'secret' ? 'SECRET_NOT_FOUND' : 'CONFIG_NOT_FOUND', { name }, { suggestion });
   }
   return ids;
@@ -65,7 +67,7 @@ export async function prepareImage(
   { resolveImage, withRegistryAuth = false }: ImageFlags,
 ): Promise<string[]> {
   const { container_spec: container } = spec.task_template;
-  const auth = withRegistryAuth ? await registryAuth(app.io, container.image) : '';
+  const auth = withRegistryAuth ? await findRegistryAuth(app.io, container.image) : '';
   if (auth !== '') container.pull_options = { registry_auth: auth };
-  return resolveImage ? pinImage(contextOf(app), spec, auth) : [];
+  return resolveImage ? pinImage(createClusterContext(app), spec, auth) : [];
 }

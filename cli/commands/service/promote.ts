@@ -2,19 +2,23 @@ import type { Promotion } from '../../../proto/gen/swarm/v1/Promotion.js';
 import type { Service } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { parseCount } from '../../flags/units.js';
-import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
+import { addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
 
-type Meant = Pick<Promotion, 'revision' | 'stack_revision'>;
+type ExpectedRevision = Pick<Promotion, 'revision' | 'stack_revision'>;
 
 /**
  * Atomically promotes the canaries (trial tasks of a new version) of all `services`, so that their updates continue.
  * Without `expected`, the promotion applies only to the given versions of the services.
  */
-export async function promote(app: App, services: readonly Service[], meant: Meant | undefined): Promise<void> {
-  const promotions = services.map(({ id, version }) => ({ ref: id, ...(meant ?? { version: version.index }) }));
-  const shownBy = `swarm service ps ${services.map(({ spec }) => spec.name).join(' ')}`;
-  await app.cluster.promote({ promotions }, { shownBy });
+export async function promoteCanaries(
+  app: App,
+  services: readonly Service[],
+  expected: ExpectedRevision | undefined,
+): Promise<void> {
+  const promotions = services.map(({ id, version }) => ({ ref: id, ...(expected ?? { version: version.index }) }));
+  const checkCommand = `swarm service ps ${services.map(({ spec }) => spec.name).join(' ')}`;
+  await app.cluster.promote({ promotions }, { checkCommand });
 }
 
 export const addCommand: AddCommand = (command, app) => {
@@ -33,12 +37,17 @@ Examples:
   );
   command.action(
     app.action<WaitFlags & { revision?: string }>(async ([ref = ''], flags) => {
-      const meant = flags.revision === undefined ? undefined : { revision: parseCount('--revision', flags.revision) };
+      const expected =
+        flags.revision === undefined ? undefined : { revision: parseCount('--revision', flags.revision) };
       const service = await app.cluster.getService({ ref });
-      await promote(app, [service], meant);
+      await promoteCanaries(app, [service], expected);
       app.io.out(`${ref}\n`);
       const { id, spec } = service;
-      return converge(app, { services: [{ id, name: spec.name }], hint: `swarm service ps ${spec.name}` }, flags);
+      return waitForConvergence(
+        app,
+        { services: [{ id, name: spec.name }], hint: `swarm service ps ${spec.name}` },
+        flags,
+      );
     }),
   );
 };

@@ -1,20 +1,20 @@
 import type { Command } from 'commander';
-import { stoppedNote } from '../../../model/service/stopped.js';
-import { engineWarnings } from '../../../model/warnings/engine.js';
-import { readinessWarnings } from '../../../model/warnings/readiness.js';
+import { describeStoppedServices } from '../../../model/service/stopped.js';
+import { listEngineWarnings } from '../../../model/warnings/engine.js';
+import { listReadinessWarnings } from '../../../model/warnings/readiness.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { renderList } from '../../render/list.js';
-import { taskColumns, taskRows } from '../../render/task.js';
-import { asLines, exact } from '../../render/visible.js';
+import { buildTaskColumns, toTaskRows } from '../../render/task.js';
+import { joinLines, toRawOutput } from '../../render/escape.js';
 import {
   addListOptions,
-  forEach,
-  listFormat,
-  listRequest,
+  runForEach,
+  getListFormat,
+  buildListRequest,
   listTasks,
-  nodeNames,
-  noteProblems,
+  fetchNodeNames,
+  printUpdateProblems,
   type AddCommand,
   type ListOptions,
 } from '../shared.js';
@@ -25,8 +25,8 @@ export interface PsOptions extends ListOptions {
 }
 
 export function addPsOptions(command: Command): Command {
-  const says = { format: 'Pretty-print tasks using a Go template', quiet: 'Only display task IDs' };
-  return addListOptions(command, says)
+  const descriptions = { format: 'Pretty-print tasks using a Go template', quiet: 'Only display task IDs' };
+  return addListOptions(command, descriptions)
     .option('--no-resolve', 'Do not map IDs to Names')
     .option('--no-trunc', 'Do not truncate output');
 }
@@ -36,11 +36,11 @@ export const addCommand: AddCommand = (command, app) => {
   addPsOptions(command).action(
     app.action<PsOptions>(async (refs, options) => {
       const services: Service[] = [];
-      const code = await forEach(app, refs, async (ref) => {
+      const code = await runForEach(app, refs, async (ref) => {
         services.push(await app.cluster.getService({ ref }));
       });
       if (services.length > 0) {
-        await printTasksOf(app, services, options);
+        await printServiceTasks(app, services, options);
       }
       return code;
     }),
@@ -48,21 +48,35 @@ export const addCommand: AddCommand = (command, app) => {
 };
 
 /** Prints the tasks of the services, followed by notes about the services that the table does not show. */
-export async function printTasksOf(app: App, services: readonly Service[], options: PsOptions): Promise<void> {
-  const service = services.map(({ id }) => id);
-  await printTasks(app, await listTasks(app, listRequest(options, { service })), options, !options.filter?.length);
-  noteProblems(app, services, options);
+export async function printServiceTasks(app: App, services: readonly Service[], options: PsOptions): Promise<void> {
+  const serviceIds = services.map(({ id }) => id);
+  await printTasks(
+    app,
+    await listTasks(app, buildListRequest(options, { service: serviceIds })),
+    options,
+    !options.filter?.length,
+  );
+  printUpdateProblems(app, services, options);
   const stopped = services.filter(({ stopped }) => stopped).map(({ spec }) => spec.name);
-  if (stopped.length > 0 && options.format === undefined && !options.quiet) app.io.err(`${stoppedNote(stopped)}.\n`);
+  if (stopped.length > 0 && options.format === undefined && !options.quiet)
+    app.io.err(`${describeStoppedServices(stopped)}.\n`);
 }
 
 /** `hasAllTasks`: whether `tasks` contains every task of their services, rather than a filtered subset. */
-export async function printTasks(app: App, tasks: readonly Task[], options: PsOptions, isAll = false): Promise<void> {
-  const nodes = await nodeNames(app, options.resolve);
-  const rows = taskRows(tasks, { resolve: options.resolve, nodes });
-  const columns = taskColumns({ now: app.io.clock.now(), trunc: options.trunc && !options.quiet });
-  app.io.out(exact(renderList(rows, columns, listFormat(options))));
+export async function printTasks(
+  app: App,
+  tasks: readonly Task[],
+  options: PsOptions,
+  hasAllTasks = false,
+): Promise<void> {
+  const nodes = await fetchNodeNames(app, options.resolve);
+  const rows = toTaskRows(tasks, { resolve: options.resolve, nodes });
+  const columns = buildTaskColumns({ now: app.io.clock.now(), trunc: options.trunc && !options.quiet });
+  app.io.out(toRawOutput(renderList(rows, columns, getListFormat(options))));
   if (options.format !== undefined || options.quiet) return;
-  const warnings = [...engineWarnings(tasks, (id) => nodes.get(id) ?? id), ...readinessWarnings(tasks, isAll)];
-  app.io.err(asLines(warnings.map((line) => `Warning: ${line}`)));
+  const warnings = [
+    ...listEngineWarnings(tasks, (id) => nodes.get(id) ?? id),
+    ...listReadinessWarnings(tasks, hasAllTasks),
+  ];
+  app.io.err(joinLines(warnings.map((line) => `Warning: ${line}`)));
 }

@@ -3,15 +3,15 @@ import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import { isUpdating } from '../../../model/service/update-state.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { sameAs } from '../../flags/scripting.js';
+import { createAliasOption } from '../../flags/scripting.js';
 import { poll } from '../../progress/poll.js';
-import { seeMoves, type MovesSeen } from '../../../model/convergence/moves.js';
-import { renderList, type Column } from '../../render/list.js';
-import { exact } from '../../render/visible.js';
+import { classifyMoves, type MovesByOutcome } from '../../../model/convergence/moves.js';
+import { renderList, type ListColumn } from '../../render/list.js';
+import { toRawOutput } from '../../render/escape.js';
 import { announceDowntimes } from '../downtime.js';
-import { tasksOf } from '../tasks-of.js';
+import { listTasksOfServices } from '../service-tasks.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
-import { nodeNames, type AddCommand } from '../shared.js';
+import { fetchNodeNames, type AddCommand } from '../shared.js';
 
 interface Options extends WaitFlags {
   plan?: boolean;
@@ -22,7 +22,7 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .argument('[service...]', 'names, ids or beginnings of ids (default: all replicated services)')
     .option('--plan', 'Show which tasks would move, and move none')
-    .addOption(sameAs('--dry-run', 'plan'))
+    .addOption(createAliasOption('--dry-run', 'plan'))
     .option(
       '--format <string>',
       "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.Name}}'",
@@ -33,17 +33,20 @@ export const addCommand: AddCommand = (command, app) => {
   command.action(
     app.action<Options>(async (services, options) => {
       const plan_only = options.plan === true;
-      const shownBy = `swarm service ps ${services.join(' ') || 'SERVICE'}`;
+      const checkCommand = `swarm service ps ${services.join(' ') || 'SERVICE'}`;
       const { moves, downtimes } = await app.cluster.rebalance(
         { services, plan_only },
-        { readsOnly: plan_only, shownBy },
+        { isIdempotent: plan_only, checkCommand },
       );
       announceDowntimes(app, downtimes);
-      const names = await nodeNames(app, true);
-      if (moves.length === 0) app.io.err(`Nothing to move: ${await whyNothing(app, services)}.\n`);
-      else app.io.out(exact(renderList(moves, columnsOf(names), { format: options.format ?? '', quiet: false })));
+      const names = await fetchNodeNames(app, true);
+      if (moves.length === 0) app.io.err(`Nothing to move: ${await explainNoMoves(app, services)}.\n`);
+      else
+        app.io.out(
+          toRawOutput(renderList(moves, createColumns(names), { format: options.format ?? '', quiet: false })),
+        );
       if (plan_only || options.detach || moves.length === 0) return exitCodes.done;
-      return awaitMoves(app, moves, options);
+      return waitForMoves(app, moves, options);
     }),
   );
 };
@@ -51,7 +54,7 @@ export const addCommand: AddCommand = (command, app) => {
 /**
  * Returns why no task moves. Tasks that an update is about to replace are not moved, however unevenly they are spread.
  */
-async function whyNothing(app: App, refs: readonly string[]): Promise<string> {
+async function explainNoMoves(app: App, refs: readonly string[]): Promise<string> {
   const services =
     refs.length > 0
       ? await Promise.all(refs.map((ref) => app.cluster.getService({ ref })))
@@ -62,9 +65,9 @@ async function whyNothing(app: App, refs: readonly string[]): Promise<string> {
   return `the update of ${names} is running and places its tasks again: run this command when it is complete`;
 }
 
-function columnsOf(names: ReadonlyMap<string, string>): Column<TaskMove>[] {
+function createColumns(names: ReadonlyMap<string, string>): ListColumn<TaskMove>[] {
   return [
-    { key: 'Name', header: 'TASK', value: nameOf },
+    { key: 'Name', header: 'TASK', value: formatTaskName },
     { key: 'From', header: 'FROM', value: (move) => names.get(move.from_node_id) ?? move.from_node_id },
     { key: 'To', header: 'TO', value: (move) => names.get(move.to_node_id) ?? move.to_node_id },
     { key: 'ID', header: 'ID', value: (move) => move.task_id, extra: true },
@@ -72,21 +75,22 @@ function columnsOf(names: ReadonlyMap<string, string>): Column<TaskMove>[] {
 }
 
 /** Waits until the tasks have moved. The exit code is 1 if a task could not be moved. */
-async function awaitMoves(app: App, moves: readonly TaskMove[], flags: WaitFlags): Promise<ExitCode> {
+async function waitForMoves(app: App, moves: readonly TaskMove[], flags: WaitFlags): Promise<ExitCode> {
   const services = moves.map(({ service_id }) => service_id);
-  let seen: MovesSeen = { moved: [], stayed: [], waiting: [] };
-  const end = await poll(app, chooseDisplay(app, flags), async () => {
-    seen = seeMoves(moves, await tasksOf(app, services));
-    const done = seen.waiting.length === 0;
-    const text = `${seen.moved.length} out of ${moves.length} tasks moved`;
+  let progress: MovesByOutcome = { moved: [], stayed: [], waiting: [] };
+  const outcome = await poll(app, chooseDisplay(app, flags), async () => {
+    progress = classifyMoves(moves, await listTasksOfServices(app, services));
+    const done = progress.waiting.length === 0;
+    const text = `${progress.moved.length} out of ${moves.length} tasks moved`;
     return { done, lines: [{ key: 'moved', text, isFinal: done }] };
   });
-  if (end !== 'done') {
+  if (outcome !== 'done') {
     app.io.err('Operation continuing in background.\nUse `swarm service ps` to check progress.\n');
     return exitCodes.interrupted;
   }
-  for (const move of seen.stayed) app.io.err(`Error: ${nameOf(move)} was not moved: its new node could not run it\n`);
-  return seen.stayed.length === 0 ? exitCodes.done : exitCodes.failed;
+  for (const move of progress.stayed)
+    app.io.err(`Error: ${formatTaskName(move)} was not moved: its new node could not run it\n`);
+  return progress.stayed.length === 0 ? exitCodes.done : exitCodes.failed;
 }
 
-const nameOf = ({ service_name, slot }: TaskMove): string => `${service_name}.${slot}`;
+const formatTaskName = ({ service_name, slot }: TaskMove): string => `${service_name}.${slot}`;

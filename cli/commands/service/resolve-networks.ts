@@ -1,28 +1,28 @@
 /** Resolves the network names that users give to the ids that specifications contain. */
 import { swarmError } from '../../../lib/errors.js';
-import { idSuggestion, nameSuggestion } from '../../../lib/suggestion.js';
+import { suggestIds, suggestName } from '../../../lib/suggestion.js';
 import { isEngineNetwork } from '../../../stackfiles/engine-networks.js';
 import type { Network } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import type { Draft } from '../../flags/draft.js';
-import { missedWarning } from '../../flags/edit.js';
+import type { ServiceDraft } from '../../flags/draft.js';
+import { formatUnmatchedWarning } from '../../flags/edit.js';
 import { listNetworks } from '../shared.js';
 
 /**
  * Applies the network flags to the specification, in Docker's order. Throws NOT_FOUND, with Docker's message, if a
  * network does not exist.
  */
-export async function resolveNetworks(app: App, { spec, networks, warnings }: Draft): Promise<void> {
+export async function resolveNetworks(app: App, { spec, networks, warnings }: ServiceDraft): Promise<void> {
   if (!networks) return;
-  const known = await listNetworks(app);
-  const removed = new Map(networks.remove.map((ref) => [idOf(ref, known), ref]));
+  const allNetworks = await listNetworks(app);
+  const removed = new Map(networks.remove.map((ref) => [resolveNetworkId(ref, allNetworks), ref]));
   for (const [id, ref] of removed) {
     if (spec.task_template.networks.some(({ target }) => target === id)) continue;
-    warnings.push(missedWarning('--network-rm', ref));
+    warnings.push(formatUnmatchedWarning('--network-rm', ref));
   }
   const attached = spec.task_template.networks.filter(({ target }) => !removed.has(target));
   for (const network of networks.add) {
-    const target = idOf(network.target, known);
+    const target = resolveNetworkId(network.target, allNetworks);
     if (attached.some((other) => other.target === target)) {
       throw swarmError('USAGE', { why: `service is already attached to network ${network.target}` });
     }
@@ -32,18 +32,18 @@ export async function resolveNetworks(app: App, { spec, networks, warnings }: Dr
 }
 
 /** Returns the id for a name, an id, or an id prefix. The engine's built-in networks are referenced by name instead. */
-function idOf(ref: string, known: readonly Network[]): string {
-  const exact = known.find(({ id }) => id === ref) ?? known.find(({ spec }) => spec.name === ref);
+function resolveNetworkId(ref: string, allNetworks: readonly Network[]): string {
+  const exact = allNetworks.find(({ id }) => id === ref) ?? allNetworks.find(({ spec }) => spec.name === ref);
   if (exact) return exact.id;
   if (isEngineNetwork(ref)) return ref;
-  const matches = ref === '' ? [] : known.filter(({ id }) => id.startsWith(ref));
+  const matches = ref === '' ? [] : allNetworks.filter(({ id }) => id.startsWith(ref));
   const [found] = matches;
   if (!found) {
-    const names = known.map(({ spec }) => spec.name);
-    throw swarmError('NOT_FOUND', { kind: 'network', ref }, { suggestion: nameSuggestion(ref, names) });
+    const names = allNetworks.map(({ spec }) => spec.name);
+    throw swarmError('NOT_FOUND', { kind: 'network', ref }, { suggestion: suggestName(ref, names) });
   }
   if (matches.length > 1) {
-    const suggestion = idSuggestion(
+    const suggestion = suggestIds(
       ref,
       matches.map(({ id, spec }) => ({ id, name: spec.name })),
     );

@@ -1,20 +1,16 @@
 import { swarmError } from '../../../lib/errors.js';
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
-import { dataDirectoryWarnings } from '../../../model/warnings/data-directories.js';
-import { droppedRuleWarnings } from '../../../model/warnings/route-rules.js';
-import type { DataConsent } from '../../../stackfiles/deploy/consent.js';
-import {
-  historyForRollback,
-  planServiceRollback,
-  rollBackService,
-} from '../../../stackfiles/deploy/service-rollback.js';
+import { listDataDirectoryWarnings } from '../../../model/warnings/data-directories.js';
+import { listDroppedRuleWarnings } from '../../../model/warnings/route-rules.js';
+import type { DataConsent } from '../../../client/consent.js';
+import { fetchRollbackHistory, planServiceRollback, rollBackService } from '../../../client/service-rollback.js';
 import type { App } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { rollbackLines } from '../../render/service-history.js';
-import { asLines } from '../../render/visible.js';
-import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
-import { reportingDisruptions } from '../disruptions.js';
+import { describeRollback } from '../../render/service-history.js';
+import { joinLines } from '../../render/escape.js';
+import { addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
+import { runAndReportDisruptions } from '../disruptions.js';
 import { announceDowntimes } from '../downtime.js';
 import { createOlderDataOption, runWithConsent } from '../older-data.js';
 import { listNetworks, type AddCommand } from '../shared.js';
@@ -43,34 +39,34 @@ Examples:
 
 /** Restores an earlier specification, and waits until its tasks run. Throws NO_PREVIOUS_SPEC. */
 export async function rollBack(app: App, ref: string, options: Options): Promise<ExitCode> {
-  const number = options.to === undefined ? undefined : revisionNumber(options.to);
+  const revision = options.to === undefined ? undefined : parseRevisionNumber(options.to);
   const service = await app.cluster.getService({ ref });
   const { id, spec } = service;
-  const context = contextOf(app);
-  const history = await historyForRollback(context, service, number);
+  const context = createClusterContext(app);
+  const history = await fetchRollbackHistory(context, service, revision);
   const networks = await listNetworks(app);
-  const rollback = planServiceRollback(service, history, number);
-  app.io.err(asLines(rollback.warnings.map((text) => `Warning: ${text}`)));
+  const rollback = planServiceRollback(service, history, revision);
+  app.io.err(joinLines(rollback.warnings.map((text) => `Warning: ${text}`)));
   if (rollback.isNeedless) {
     app.io.out(`${ref}\n`);
     if (!options.quiet)
-      app.io.err(`${spec.name} already has the version of revision ${number}. Nothing was changed.\n`);
+      app.io.err(`${spec.name} already has the version of revision ${revision}. Nothing was changed.\n`);
     return exitCodes.done;
   }
   const change = { spec: rollback.target, before: spec };
   announceDowntimes(app, await forecastServiceChange(context, { ...change, isRollback: true }));
-  app.warn(await dataDirectoryWarnings({ services: [change] }, context));
+  app.warn(await listDataDirectoryWarnings({ services: [change] }, context));
   const stored = await runWithConsent(app, options, (consent) => rollBackService(context, rollback, consent));
   app.io.out(`${ref}\n`);
-  if (!options.quiet) app.io.err(asLines(rollbackLines({ from: spec, to: stored.spec, history, networks })));
-  for (const text of droppedRuleWarnings({ services: [{ spec: stored.spec, before: spec }] }))
+  if (!options.quiet) app.io.err(joinLines(describeRollback({ from: spec, to: stored.spec, history, networks })));
+  for (const text of listDroppedRuleWarnings({ services: [{ spec: stored.spec, before: spec }] }))
     app.io.err(`Warning: ${text}\n`);
   const hint = `swarm service ps ${spec.name}`;
-  const waiting = { services: [{ id, name: spec.name }], hint, rollback: true };
-  return reportingDisruptions(app, [service], options, () => converge(app, waiting, options));
+  const waitOptions = { services: [{ id, name: spec.name }], hint, rollback: true };
+  return runAndReportDisruptions(app, [service], options, () => waitForConvergence(app, waitOptions, options));
 }
 
-function revisionNumber(value: string): number {
+function parseRevisionNumber(value: string): number {
   if (/^[1-9]\d{0,14}$/.test(value.trim())) return Number(value);
   throw swarmError('INVALID_FIELD', { field: '--to', value, expected: 'a number that "swarm service history" lists' });
 }

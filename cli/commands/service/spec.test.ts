@@ -7,7 +7,7 @@ import test, { afterEach, beforeEach } from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
 import { makeService, makeServiceSpec } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { updateLists } from '../../flags/service-edits.js';
+import { updateListFlags } from '../../flags/service-edits.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 let fake: FakeSwarm;
@@ -124,7 +124,7 @@ test('a removal that finds nothing is a warning, and the rest of the update is m
     sysctl: 'net.core.somaxconn',
     ulimit: 'nofile',
   };
-  const all = updateLists.map(({ option }) => option.name()).filter((name) => name.endsWith('-rm'));
+  const all = updateListFlags.map(({ option }) => option.name()).filter((name) => name.endsWith('-rm'));
   const refused = ['generic-resource-rm']; // Docker refuses it too
   const tried = Object.keys(removals).map((name) => `${name}-rm`);
   assert.deepEqual([...tried, ...refused].sort(), all.sort(), 'every removal is tried');

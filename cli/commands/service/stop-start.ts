@@ -1,9 +1,9 @@
 import { addWaitOptions, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
-import { startServices, stopServices, type Switch } from '../stop-start.js';
+import { startServices, stopServices, type StopStartAction } from '../stop-start.js';
 
-const commandFor =
-  (change: Switch, help: string): AddCommand =>
+const createStopStartCommand =
+  (change: StopStartAction, help: string): AddCommand =>
   (command, app) => {
     command.argument('<service...>', 'names, ids or beginnings of ids').addHelpText('after', help);
     addWaitOptions(command).action(
@@ -15,7 +15,7 @@ const commandFor =
     );
   };
 
-export const addServiceStop = commandFor(
+export const addServiceStop = createStopStartCommand(
   stopServices,
   `
 Ends all tasks, also of global services and jobs. The specification, the number of replicas, the history and the data stay.
@@ -25,7 +25,7 @@ Example:
   swarm service stop shop_worker`,
 );
 
-export const addServiceStart = commandFor(
+export const addServiceStart = createStopStartCommand(
   startServices,
   `
 Starts the tasks again, when the services that they depend on run. A job does only the work that it had not completed, and

@@ -3,27 +3,27 @@
  * specification.
  */
 import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
-import { checkRoutesAvailable } from '../../../model/route/available.js';
+import { ensureRoutesSupported } from '../../../model/route/available.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
-import { warningsAbout } from '../../../model/warnings/rules.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { collectWarnings } from '../../../model/warnings/rules.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import type { DataConsent } from '../../../stackfiles/deploy/consent.js';
+import type { DataConsent } from '../../../client/consent.js';
 import type { App } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import type { Draft } from '../../flags/draft.js';
-import { converge, type WaitFlags } from '../await-services.js';
+import type { ServiceDraft } from '../../flags/draft.js';
+import { waitForConvergence, type WaitFlags } from '../await-services.js';
 import { announceDowntimes } from '../downtime.js';
 import { runWithConsent } from '../older-data.js';
-import { tellWhereServed } from '../route/served.js';
+import { printRouteStatus } from '../route/print-status.js';
 import { prepareImage, resolveReferences, type ImageFlags } from './prepare.js';
 import { resolveNetworks } from './resolve-networks.js';
 
 interface Submission {
-  draft: Draft;
+  draft: ServiceDraft;
   /** The service to update. Undefined if the command creates a service. */
-  before?: Service;
+  current?: Service;
   /** Sends the specification, and returns the stored service. */
   send: (spec: ServiceSpec, consent: DataConsent) => Promise<Service>;
   /** The name to print instead of the service's id. */
@@ -34,32 +34,32 @@ interface Submission {
  * Resolves the references in the draft, prints warnings, sends the specification, and waits until the service has
  * converged.
  */
-export async function submit(
+export async function submitService(
   app: App,
-  { draft, before, send, ref }: Submission,
+  { draft, current, send, ref }: Submission,
   flags: WaitFlags & ImageFlags & DataConsent,
 ): Promise<ExitCode> {
   const { spec } = draft;
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
   spec.routes = withAllRoutes(spec).routes;
-  const context = contextOf(app);
-  if (spec.routes.length > 0) checkRoutesAvailable(await app.cluster.getCluster({}), spec.routes);
+  const context = createClusterContext(app);
+  if (spec.routes.length > 0) ensureRoutesSupported(await app.cluster.getCluster({}), spec.routes);
   await resolveReferences(app, spec);
   await resolveNetworks(app, draft);
-  const unresolved = await prepareImage(app, spec, flags);
-  const change = { spec, before: before?.spec ?? null };
-  const warnings = await warningsAbout({ services: [change] }, context);
+  const imageWarnings = await prepareImage(app, spec, flags);
+  const change = { spec, before: current?.spec ?? null };
+  const warnings = await collectWarnings({ services: [change] }, context);
   announceDowntimes(app, await forecastServiceChange(context, change));
   // Port warnings are printed only after the service is stored, since a rejected service takes no port from another
   // program.
-  const ofPorts = warnings.filter(({ topic }) => topic === 'ports').map(({ text }) => text);
+  const portWarnings = warnings.filter(({ topic }) => topic === 'ports').map(({ text }) => text);
   warn(warnings.filter(({ topic }) => topic !== 'ports').map(({ text }) => text));
   const stored = await runWithConsent(app, flags, (consent) => send(spec, consent));
-  warn([...ofPorts, ...draft.warnings, ...unresolved]);
+  warn([...portWarnings, ...draft.warnings, ...imageWarnings]);
   const [id, name] = [stored.id, stored.spec.name];
   app.io.out(`${ref ?? id}\n`);
-  const code = await converge(app, { services: [{ id, name }], hint: `swarm service ps ${name}` }, flags);
-  const hasNewRoutes = !sameMessage(stored.spec.routes, before?.spec.routes ?? []);
-  if (code === exitCodes.done && hasNewRoutes && !flags.quiet) await tellWhereServed(app, [stored.spec]);
+  const code = await waitForConvergence(app, { services: [{ id, name }], hint: `swarm service ps ${name}` }, flags);
+  const hasNewRoutes = !isSameMessage(stored.spec.routes, current?.spec.routes ?? []);
+  if (code === exitCodes.done && hasNewRoutes && !flags.quiet) await printRouteStatus(app, [stored.spec]);
   return code;
 }

@@ -5,24 +5,24 @@
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { stackWayBack, withWayBack } from '../../../model/health/way-back.js';
-import { keptPolicyWarnings } from '../../../model/revision/kept-policies.js';
-import { concernsServices, isUnderWay } from '../../../model/revision/stack-history.js';
+import { findStackRollback, appendRollbackAdvice } from '../../../model/health/rollback-advice.js';
+import { listKeptPolicyWarnings } from '../../../model/revision/kept-policies.js';
+import { isRevisionInEffect, isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { followRevision, type FollowProgress } from '../../../stackfiles/deploy/follow.js';
-import { readHistory } from '../../../stackfiles/deploy/history.js';
-import { readObjects } from '../../../stackfiles/deploy/make-plan.js';
+import { followRevision, type FollowProgress } from '../../../client/follow.js';
+import { fetchStackHistory } from '../../../client/history.js';
+import { fetchClusterObjects } from '../../../client/stack/make-plan.js';
 import type { App } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { VerdictView } from '../../progress/verdicts.js';
+import { ConvergenceView } from '../../progress/verdicts.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
-import { showLastLines } from './last-lines.js';
+import { printFailedTaskLogs } from './last-lines.js';
 
-const WATCHING = 'Checking the responses of the routes, for up to a minute';
+const WATCHING_ROUTES_NOTE = 'Checking the responses of the routes, for up to a minute';
 
 /** `deployed` are the desired specifications of the revision, or empty if they are unknown. */
-export async function awaitRevision(
+export async function waitForRevision(
   app: App,
   started: StackRevision,
   deployed: readonly ServiceSpec[],
@@ -30,28 +30,28 @@ export async function awaitRevision(
 ): Promise<ExitCode> {
   const { io } = app;
   const { stack, number } = started;
-  const view = new VerdictView(io, chooseDisplay(app, flags), {
+  const view = new ConvergenceView(io, chooseDisplay(app, flags), {
     ...flags,
     hint: `swarm stack ps ${shellQuote(stack)}`,
   });
   const report = (progress: FollowProgress): void => {
     if (progress.type === 'reconnecting') return view.showObstacle(progress.obstacle);
     const { revision } = progress;
-    if (!revision || !concernsServices(revision)) return;
-    view.show(progress, notesOn(revision));
+    if (!revision || !isRevisionInEffect(revision)) return;
+    view.show(progress, getProgressNotes(revision));
   };
-  const following = { revision: started, until: 'ended', deployed } as const;
-  const end = await followRevision(contextOf(app), following, report).catch((error: unknown) => {
-    view.leave();
+  const followOptions = { revision: started, until: 'ended', deployed } as const;
+  const outcome = await followRevision(createClusterContext(app), followOptions, report).catch((error: unknown) => {
+    view.printContinuesInBackground();
     throw error;
   });
-  if (end.interrupted) {
-    view.leave(end);
+  if (outcome.interrupted) {
+    view.printContinuesInBackground(outcome);
     return exitCodes.interrupted;
   }
-  const { revision, rollback } = end;
+  const { revision, rollback } = outcome;
   const name = `revision ${number} of stack ${stack}`;
-  const fail = (text: string): ExitCode => {
+  const printError = (text: string): ExitCode => {
     io.err(`Error: ${text}\n`);
     return exitCodes.failed;
   };
@@ -63,47 +63,49 @@ export async function awaitRevision(
     return app.fail(swarmError('DEPLOY_SUPERSEDED', { what: name, how: `superseded: ${revision.message}` }));
   if (rollback || revision.state === 'failed')
     app.result.addError(swarmError('DEPLOY_FAILED', { what: name, why: revision.message }));
-  const failure = { since: parseTime(started.created_at), blamed: revision.fault?.service };
+  const failure = { since: parseTime(started.created_at), faultyService: revision.fault?.service };
   if (rollback) {
-    fail(`${name} has failed: ${revision.message}`);
-    await showLastLines(app, deployed, failure);
+    printError(`${name} has failed: ${revision.message}`);
+    await printFailedTaskLogs(app, deployed, failure);
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
-    await warnOfKeptPolicies(app, rollback);
-    const code = await awaitRevision(app, rollback, [], flags);
+    await warnAboutRetainedPolicies(app, rollback);
+    const code = await waitForRevision(app, rollback, [], flags);
     return code === exitCodes.interrupted ? code : exitCodes.failed;
   }
-  const code = view.conclude(end);
-  if (isUnderWay(revision)) return exitCodes.awaitsPromotion;
+  const code = view.conclude(outcome);
+  if (isRevisionInProgress(revision)) return exitCodes.awaitsPromotion;
   if (revision.state === 'failed') {
-    await showLastLines(app, deployed, failure);
+    await printFailedTaskLogs(app, deployed, failure);
     if (revision.timeout > 0 && revision.cause === 'deployed')
-      io.err(`Nothing is rolled back, and this release may still start. ${await howToEnd(app, stack)}\n`);
+      io.err(
+        `Nothing is rolled back, and this release may still start. ${await suggestRollbackOrRemoval(app, stack)}\n`,
+      );
     // If the view has printed errors of services, these say more than the revision's message.
-    return fail(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
+    return printError(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
   }
-  if (!flags.quiet || revision.request_id === '') io.err(`${successOf(revision)}\n`);
+  if (!flags.quiet || revision.request_id === '') io.err(`${formatSuccess(revision)}\n`);
   if (!flags.quiet && revision.watched_services.length > 0)
     io.err(
       `The leader still watches ${revision.watched_services.join(', ')}. If a task fails, "swarm status" will say so\n`,
     );
-  await warnOfFault(app, revision);
+  await warnAboutFault(app, revision);
   return exitCodes.done;
 }
 
-function notesOn(revision: StackRevision): string[] {
-  if (!isUnderWay(revision)) return [];
-  if (revision.settled_at !== '') return [WATCHING];
+function getProgressNotes(revision: StackRevision): string[] {
+  if (!isRevisionInProgress(revision)) return [];
+  if (revision.settled_at !== '') return [WATCHING_ROUTES_NOTE];
   return revision.cause === 'deployed' && revision.message !== '' ? [`The deploy is ${revision.message}`] : [];
 }
 
 /**
  * Warns if the revision has a fault, such as crashes or error responses after its start, and so does not count as good.
  */
-export async function warnOfFault(app: App, { stack, fault }: StackRevision): Promise<void> {
+export async function warnAboutFault(app: App, { stack, fault }: StackRevision): Promise<void> {
   if (!fault) return;
-  const back = stackWayBack((await readHistory(contextOf(app), stack)).revisions);
-  const advice = withWayBack(`Use "swarm service logs ${fault.service}" to see why`, back);
+  const rollbackSuggestion = findStackRollback((await fetchStackHistory(createClusterContext(app), stack)).revisions);
+  const advice = appendRollbackAdvice(`Use "swarm service logs ${fault.service}" to see why`, rollbackSuggestion);
   app.result.add({ fault: { kind: fault.kind, service: fault.service } });
   app.warn([`${fault.text}. ${advice}`]);
 }
@@ -112,22 +114,22 @@ export async function warnOfFault(app: App, { stack, fault }: StackRevision): Pr
  * Warns about the policies of the failed deploy that stay in effect. An automatic rollback prints no plan that would
  * show them.
  */
-async function warnOfKeptPolicies(app: App, { stack, restores }: StackRevision): Promise<void> {
-  const context = contextOf(app);
-  const target = (await readHistory(context, stack)).revisions.find(({ number }) => number === restores);
+async function warnAboutRetainedPolicies(app: App, { stack, restores }: StackRevision): Promise<void> {
+  const context = createClusterContext(app);
+  const target = (await fetchStackHistory(context, stack)).revisions.find(({ number }) => number === restores);
   if (!target) return;
-  const live = (await readObjects(context)).services.map(({ spec }) => spec);
-  app.warn(keptPolicyWarnings(target.services, live));
+  const currentSpecs = (await fetchClusterObjects(context)).services.map(({ spec }) => spec);
+  app.warn(listKeptPolicyWarnings(target.services, currentSpecs));
 }
 
-async function howToEnd(app: App, stack: string): Promise<string> {
-  const back = stackWayBack((await readHistory(contextOf(app), stack)).revisions);
-  return back
-    ? `To end it: swarm stack rollback ${shellQuote(stack)} ${back.revision}`
+async function suggestRollbackOrRemoval(app: App, stack: string): Promise<string> {
+  const rollbackSuggestion = findStackRollback((await fetchStackHistory(createClusterContext(app), stack)).revisions);
+  return rollbackSuggestion
+    ? `To end it: swarm stack rollback ${shellQuote(stack)} ${rollbackSuggestion.revision}`
     : `No earlier release was good. To remove the stack: swarm stack rm ${shellQuote(stack)}`;
 }
 
-function successOf({ stack, number, cause, restores }: StackRevision): string {
+function formatSuccess({ stack, number, cause, restores }: StackRevision): string {
   if (cause !== 'rolled_back') return `Stack ${stack} is deployed as revision ${number}`;
   const state = restores === 0 ? 'has no services again' : `is back at revision ${restores}`;
   return `Stack ${stack} ${state} (stored as revision ${number})`;

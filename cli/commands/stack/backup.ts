@@ -1,11 +1,11 @@
 import { must } from '../../../lib/assert.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
-import { checkStackName } from '../../../model/stack/name.js';
+import { validateStackName } from '../../../model/stack/name.js';
 import { renderBackupPreview } from '../../render/previews.js';
 import { announceDowntimes } from '../downtime.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, showPreview, type FollowFlags } from '../volume/follow.js';
-import { followOperation } from './follow-operation.js';
+import { followStackOperation } from './follow-operation.js';
 
 export const addCommand: AddCommand = (command, app) => {
   addFollowOptions(command, app)
@@ -23,7 +23,7 @@ Example:
     )
     .action(
       app.action<FollowFlags & { accept?: boolean }>(async ([operand = ''], flags) => {
-        const stack = checkStackName(operand);
+        const stack = validateStackName(operand);
         if (flags.dryRun) {
           const { downtimes, ...preview } = await app.cluster.previewStackBackup({ stack });
           announceDowntimes(app, downtimes);
@@ -32,9 +32,9 @@ Example:
         announceDowntimes(app, await awaitDowntimes(app.cluster.previewStackBackup({ stack })));
         const { operation, history } = await app.cluster.backupStack(
           { stack, accept: flags.accept ?? false },
-          { shownBy: 'swarm stack backups' },
+          { checkCommand: 'swarm stack backups' },
         );
-        return followOperation(
+        return followStackOperation(
           app,
           stack,
           must(operation ?? history.at(-1), 'the operation that was requested').id,

@@ -4,16 +4,16 @@
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { stackBackupProblems } from '../../../model/stack/backup-health.js';
-import { stackOperationDoing, stackOperationEnding } from '../../../model/stack/backup-words.js';
-import { checkStackName } from '../../../model/stack/name.js';
-import { toSecond } from '../../../model/volume/spans.js';
+import { listStackBackupProblems } from '../../../model/stack/backup-health.js';
+import { describeStackOperationProgress, describeStackOperationOutcome } from '../../../model/stack/operation-text.js';
+import { validateStackName } from '../../../model/stack/name.js';
+import { truncateToSecond } from '../../../model/volume/spans.js';
 import type { App } from '../../app.js';
 import { exitCodes } from '../../exit-codes.js';
-import { renderSets } from '../../render/stack-backups.js';
-import { asLines, exact } from '../../render/visible.js';
-import { problemLine } from '../../render/volume-backups.js';
-import { THROUGH_NODE } from '../backup-target/options.js';
+import { renderBackupSets } from '../../render/stack-backups.js';
+import { joinLines, toRawOutput } from '../../render/escape.js';
+import { formatBackupProblem } from '../../render/volume-backups.js';
+import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import type { AddCommand } from '../shared.js';
 import { deleteBackups } from './backups-delete.js';
 
@@ -53,48 +53,58 @@ Lists the sets of all clusters, oldest first. Problems and operations under way 
     .action(
       app.action<Options>(async ([operand], options) => {
         const { io, cluster } = app;
-        const { target = '', cluster: maker = '', format = '', volume: volumes = [] } = options;
-        const stack = operand === undefined ? '' : checkStackName(operand);
+        const { target = '', cluster: clusterId = '', format = '', volume: volumes = [] } = options;
+        const stack = operand === undefined ? '' : validateStackName(operand);
         checkOptions(stack, options);
-        if (options.delete) return deleteBackups(app, { stack, target, cluster_id: maker, volumes }, options);
+        if (options.delete) return deleteBackups(app, { stack, target, cluster_id: clusterId, volumes }, options);
         // Print the status before reading the target, since the target may be the problem.
-        if (format === '') io.err(asLines(await stateLines(app, stack)));
-        const { sets: all, warnings } = await cluster.listBackupSets({ stack, target }, THROUGH_NODE);
-        const sets = all.filter(({ cluster_id }) => cluster_id.startsWith(maker));
-        io.out(exact(renderSets(sets, { format, ownCluster: (await cluster.getCluster({})).id }, io.clock.now())));
+        if (format === '') io.err(joinLines(await describeBackupStatus(app, stack)));
+        const { sets: all, warnings } = await cluster.listBackupSets({ stack, target }, RESTIC_CALL_OPTIONS);
+        const sets = all.filter(({ cluster_id }) => cluster_id.startsWith(clusterId));
+        io.out(
+          toRawOutput(
+            renderBackupSets(sets, { format, ownCluster: (await cluster.getCluster({})).id }, io.clock.now()),
+          ),
+        );
         if (format === '' && stack !== '' && all.length + warnings.length === 0)
           io.err(`There is no backup set of a stack named ${stack}.\n`);
-        io.err(asLines(warnings.map((warning) => `Error: ${warning}`)));
+        io.err(joinLines(warnings.map((warning) => `Error: ${warning}`)));
         return warnings.length > 0 ? exitCodes.failed : exitCodes.done;
       }),
     );
 };
 
 function checkOptions(stack: string, options: Options): void {
-  const usage = (why: string): Error => swarmError('USAGE', { why });
+  const usageError = (why: string): Error => swarmError('USAGE', { why });
   if (!options.delete) {
     if (options.volume !== undefined || options.dryRun === true || options.yes === true)
-      throw usage('--volume, --dry-run and --yes need --delete');
+      throw usageError('--volume, --dry-run and --yes need --delete');
     return;
   }
-  if (stack === '') throw usage('--delete needs the name of a stack');
+  if (stack === '') throw usageError('--delete needs the name of a stack');
   // An unset shell variable in a script must not select the default, which is this cluster or all targets.
-  for (const flag of ['cluster', 'target'] as const) if (options[flag] === '') throw usage(`--${flag} is empty`);
+  for (const flag of ['cluster', 'target'] as const) if (options[flag] === '') throw usageError(`--${flag} is empty`);
 }
 
-async function stateLines({ cluster, io }: App, stack: string): Promise<string[]> {
+async function describeBackupStatus({ cluster, io }: App, stack: string): Promise<string[]> {
   const [{ stacks }, { services }] = await Promise.all([cluster.listStackBackups({}), cluster.listServices({})]);
   return stacks
     .filter(({ id, operation }) => ['', id, operation?.set.stack].includes(stack))
     .flatMap((record) => {
       const { id, operation, status, history } = record;
-      const own = services.map(({ service }) => service).filter(({ spec }) => spec.labels[STACK_LABEL] === id);
-      const last = operation ? undefined : history.at(-1);
+      const stackServices = services
+        .map(({ service }) => service)
+        .filter(({ spec }) => spec.labels[STACK_LABEL] === id);
+      const lastOperation = operation ? undefined : history.at(-1);
       return [
-        ...(operation ? [`${id}: a ${operation.kind} is under way: ${stackOperationDoing(operation)}`] : []),
-        ...(last?.kind === 'restore' ? [stackOperationEnding(id, last)] : []),
-        ...(status.tested_at === '' ? [] : [`${id}: a restore last passed its test at ${toSecond(status.tested_at)}`]),
-        ...stackBackupProblems(record, own, io.clock.now()).map((problem) => `Warning: ${id}: ${problemLine(problem)}`),
+        ...(operation ? [`${id}: a ${operation.kind} is under way: ${describeStackOperationProgress(operation)}`] : []),
+        ...(lastOperation?.kind === 'restore' ? [describeStackOperationOutcome(id, lastOperation)] : []),
+        ...(status.tested_at === ''
+          ? []
+          : [`${id}: a restore last passed its test at ${truncateToSecond(status.tested_at)}`]),
+        ...listStackBackupProblems(record, stackServices, io.clock.now()).map(
+          (problem) => `Warning: ${id}: ${formatBackupProblem(problem)}`,
+        ),
       ];
     });
 }

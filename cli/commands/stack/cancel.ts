@@ -1,5 +1,5 @@
-import { checkStackName } from '../../../model/stack/name.js';
-import { forEach, type AddCommand } from '../shared.js';
+import { validateStackName } from '../../../model/stack/name.js';
+import { runForEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -10,8 +10,11 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.action((names) =>
-        forEach(app, names, async (name) => {
-          await app.cluster.cancelStackOperation({ ref: checkStackName(name) }, { shownBy: 'swarm stack backups' });
+        runForEach(app, names, async (name) => {
+          await app.cluster.cancelStackOperation(
+            { ref: validateStackName(name) },
+            { checkCommand: 'swarm stack backups' },
+          );
           app.io.out(`${name}\n`);
         }),
       ),

@@ -1,27 +1,27 @@
 import { Option } from 'commander';
-import { checkRollbackWithin } from '../../../model/revision/rollback-within.js';
-import { routeUrl } from '../../../model/route/hosts.js';
-import { makePlan } from '../../../stackfiles/deploy/make-plan.js';
+import { validateRollbackWithin } from '../../../model/revision/rollback-within.js';
+import { formatRouteUrl } from '../../../model/route/hosts.js';
+import { planDeploy } from '../../../client/stack/make-plan.js';
 import type { Io } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import { parseDuration } from '../../flags/units.js';
-import { printProgress } from '../../progress/deploy.js';
+import { createProgressPrinter } from '../../progress/deploy.js';
 import { createOlderDataOption } from '../older-data.js';
-import { tellWhereServed } from '../route/served.js';
+import { printRouteStatus } from '../route/print-status.js';
 import type { AddCommand } from '../shared.js';
-import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
-import { STACK_OPERAND } from './load.js';
-import { addPlanOptions, addDetailOptions, type PlanOptions } from './options.js';
+import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.js';
+import { STACK_OPERAND_HELP } from './load.js';
+import { addPlanOptions, addDetailOptions, type StackPlanFlags } from './options.js';
 import { printPlan } from './plan.js';
-import { readRequest } from './request.js';
+import { buildDeployRequest } from './request.js';
 
 /** A deploy must not hang on a slow or unusual git repository. */
-const GIT_MS = 5_000;
+const GIT_TIMEOUT_MS = 5_000;
 
 export const addCommand: AddCommand = (command, app) => {
-  command.argument('[stack]', STACK_OPERAND);
+  command.argument('[stack]', STACK_OPERAND_HELP);
   addPlanOptions(command, {
     build: 'Build the images of services with "build" on this machine, and send them to the nodes',
     prune: 'Prune services that are no longer referenced (secrets and configs too)',
@@ -34,7 +34,7 @@ export const addCommand: AddCommand = (command, app) => {
   command.option(
     '--rollback-within <duration>',
     'The same, also for a failure in this time after the deploy, such as 10m',
-    (text) => checkRollbackWithin(parseDuration('--rollback-within', text)),
+    (text) => validateRollbackWithin(parseDuration('--rollback-within', text)),
   );
   command.option('-m, --message <text>', 'Name of the release (default: the git commit of the stack file)');
   command.addHelpText(
@@ -63,15 +63,17 @@ Examples:
   swarm stack deploy --dry-run -c shop.yml shop`,
   );
   command.action(
-    app.action<PlanOptions & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
-      const request = await readRequest(app, operand, options);
-      const planned = await makePlan(contextOf(app), request, printProgress(app));
+    app.action<StackPlanFlags & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
+      const request = await buildDeployRequest(app, operand, options);
+      const planned = await planDeploy(createClusterContext(app), request, createProgressPrinter(app));
       if (options.dryRun) return printPlan(app, planned, options);
-      const message = options.message ?? (await commitOf(app.io, request.workingDir));
-      const code = await carryOut(app, planned, { ...options, message });
-      const specs = planned.plan.operations.flatMap((one) => (one.kind === 'service' && one.spec ? [one.spec] : []));
-      app.result.add({ routes: [...new Set(specs.flatMap(({ routes }) => routes.map(routeUrl)))] });
-      if (code === exitCodes.done && !options.quiet) await tellWhereServed(app, specs);
+      const message = options.message ?? (await describeGitCommit(app.io, request.workingDir));
+      const code = await executePlan(app, planned, { ...options, message });
+      const specs = planned.plan.operations.flatMap((operation) =>
+        operation.kind === 'service' && operation.spec ? [operation.spec] : [],
+      );
+      app.result.add({ routes: [...new Set(specs.flatMap(({ routes }) => routes.map(formatRouteUrl)))] });
+      if (code === exitCodes.done && !options.quiet) await printRouteStatus(app, specs);
       return code;
     }),
   );
@@ -81,12 +83,17 @@ Examples:
  * Returns text such as "a1b2c3d Fix the basket" for the commit that is checked out in `folder`, with "+" after the hash
  * if tracked files are modified. Returns "" if there is no repository, or git is not installed.
  */
-async function commitOf(io: Io, folder: string): Promise<string> {
+async function describeGitCommit(io: Io, folder: string): Promise<string> {
   const git = (...args: string[]) =>
-    io.runHelper('git', ['-C', folder, '--no-optional-locks', '-c', 'core.fsmonitor=false', ...args], '', GIT_MS);
+    io.runHelper(
+      'git',
+      ['-C', folder, '--no-optional-locks', '-c', 'core.fsmonitor=false', ...args],
+      '',
+      GIT_TIMEOUT_MS,
+    );
   const commit = await git('log', '-1', '--no-show-signature', '--encoding=UTF-8', '--format=%h %s');
   if (commit.code !== 0) return '';
   const changes = await git('status', '--porcelain', '--untracked-files=no');
-  const isChanged = changes.code === 0 && changes.output !== '';
-  return commit.output.replace(' ', isChanged ? '+ ' : ' ').trim();
+  const isDirty = changes.code === 0 && changes.output !== '';
+  return commit.output.replace(' ', isDirty ? '+ ' : ' ').trim();
 }

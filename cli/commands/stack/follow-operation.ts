@@ -1,33 +1,40 @@
 /** Follows a backup or restore of a stack, which the leader runs. */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { stackOperationDoing, stackOperationEnding, suspectSetAdvice } from '../../../model/stack/backup-words.js';
+import {
+  describeStackOperationProgress,
+  describeStackOperationOutcome,
+  formatSuspectSetAdvice,
+} from '../../../model/stack/operation-text.js';
 import type { StackOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { renderOperation } from '../../progress/operation.js';
 import { poll, type PollResult } from '../../progress/poll.js';
 import { chooseDisplay } from '../await-services.js';
-import { operationError, operationFields, type FollowFlags } from '../volume/follow.js';
+import { createOperationError, toOperationFields, type FollowFlags } from '../volume/follow.js';
 
 /**
  * Shows progress until the operation has finished, and then its result. After Ctrl-C, the operation continues in the
  * background.
  */
-export async function followOperation(app: App, stack: string, id: string, flags: FollowFlags): Promise<ExitCode> {
+export async function followStackOperation(app: App, stack: string, id: string, flags: FollowFlags): Promise<ExitCode> {
   const { io } = app;
-  const seen: { result?: StackOperation | undefined } = {};
-  const look = async (): Promise<PollResult> => {
-    const record = (await app.cluster.listStackBackups({})).stacks.find((each) => each.id === stack);
-    seen.result = record?.history.find((each) => each.id === id);
-    if (seen.result) return { done: true, lines: [] };
+  const latest: { result?: StackOperation | undefined } = {};
+  const check = async (): Promise<PollResult> => {
+    const record = (await app.cluster.listStackBackups({})).stacks.find((entry) => entry.id === stack);
+    latest.result = record?.history.find((entry) => entry.id === id);
+    if (latest.result) return { done: true, lines: [] };
     if (record?.operation?.id !== id) throw swarmError('STACK_IDLE', { stack });
     const { operation } = record;
-    return { done: false, lines: renderOperation(io, stack, (amount) => stackOperationDoing(operation, amount)) };
+    return {
+      done: false,
+      lines: renderOperation(io, stack, (amount) => describeStackOperationProgress(operation, amount)),
+    };
   };
-  if (!flags.detach) await poll(app, chooseDisplay(app, flags), look, { pause: 250 });
-  const { result } = seen;
-  app.result.add({ stack, ...(result ? operationFields(result) : { status: 'running', operation: id }) });
+  if (!flags.detach) await poll(app, chooseDisplay(app, flags), check, { pause: 250 });
+  const { result } = latest;
+  app.result.add({ stack, ...(result ? toOperationFields(result) : { status: 'running', operation: id }) });
   if (!result) {
     const name = shellQuote(stack);
     if (!flags.quiet || !flags.detach)
@@ -36,12 +43,12 @@ export async function followOperation(app: App, stack: string, id: string, flags
       );
     return flags.detach ? exitCodes.done : exitCodes.interrupted;
   }
-  const ending = stackOperationEnding(result.kind === 'test' ? result.set.stack : stack, result);
+  const summary = describeStackOperationOutcome(result.kind === 'test' ? result.set.stack : stack, result);
   app.warn(result.warnings);
-  if (result.state !== 'succeeded') return app.fail(operationError(result, ending));
+  if (result.state !== 'succeeded') return app.fail(createOperationError(result, summary));
   if (result.kind === 'backup') app.result.add({ set: id });
   if (result.suspect)
-    return app.fail(swarmError('BACKUP_STORED_SUSPECT', { why: `${ending}\n${suspectSetAdvice(stack)}.` }));
-  if (!flags.quiet) io.out(`${ending}\n`);
+    return app.fail(swarmError('BACKUP_STORED_SUSPECT', { why: `${summary}\n${formatSuspectSetAdvice(stack)}.` }));
+  if (!flags.quiet) io.out(`${summary}\n`);
   return exitCodes.done;
 }

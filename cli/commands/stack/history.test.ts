@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { afterEach, beforeEach } from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { makeService, makeServiceSpec, makeStackRevision } from '../../../proto/objects.js';
 import type { StackRevision } from '../../../proto/types.js';
@@ -23,7 +23,7 @@ beforeEach(async () => {
   });
   const common = {
     stack: 'shop',
-    created_at: rfc3339(fake.io().clock.now()),
+    created_at: formatRfc3339(fake.io().clock.now()),
     author: 'ann@pc',
     cause: 'deployed',
   } as const;

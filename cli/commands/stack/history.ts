@@ -1,15 +1,15 @@
-import { keptRevisions } from '../../../stackfiles/deploy/history.js';
-import { contextOf } from '../../cluster-client.js';
+import { fetchRequiredRevisions } from '../../../client/history.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { renderList } from '../../render/list.js';
-import { stackRevisionColumns, stackRevisionRows } from '../../render/stack-history.js';
-import { exact } from '../../render/visible.js';
+import { buildStackRevisionColumns, toStackRevisionRows } from '../../render/stack-history.js';
+import { toRawOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
-import { PROJECT_STACK, stackOrProject } from './project-name.js';
-import { ofExistingStack } from './revisions.js';
+import { PROJECT_STACK_HELP, resolveStackName } from './project-name.js';
+import { withStackExistenceCheck } from './revisions.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
-    .argument('[stack]', PROJECT_STACK)
+    .argument('[stack]', PROJECT_STACK_HELP)
     .option(
       '--format <string>',
       "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.Revision}}'",
@@ -27,10 +27,14 @@ Example:
     )
     .action(
       app.action<{ format?: string; trunc: boolean }>(async ([operand], { format = '', trunc }) => {
-        const stack = stackOrProject(app.io, operand);
-        const revisions = await ofExistingStack(app, stack, keptRevisions(contextOf(app), stack));
-        const columns = stackRevisionColumns(app.io.clock.now(), trunc);
-        app.io.out(exact(renderList(stackRevisionRows(revisions), columns, { format, quiet: false })));
+        const stack = resolveStackName(app.io, operand);
+        const revisions = await withStackExistenceCheck(
+          app,
+          stack,
+          fetchRequiredRevisions(createClusterContext(app), stack),
+        );
+        const columns = buildStackRevisionColumns(app.io.clock.now(), trunc);
+        app.io.out(toRawOutput(renderList(toStackRevisionRows(revisions), columns, { format, quiet: false })));
       }),
     );
 };

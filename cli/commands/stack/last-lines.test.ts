@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339, SystemClock } from '../../../lib/clock.js';
+import { formatRfc3339, SystemClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
@@ -26,7 +26,7 @@ test('a deploy shows the last lines of a service whose task has crashed', async 
   t.after(() => fake.stop());
   const clock = new SystemClock();
   const status = { state: 'failed', err: 'exit 1', final: true, container_status: {} } as const;
-  fake.runs = () => ({ status, updated_at: rfc3339(clock.now()) });
+  fake.runs = () => ({ status, updated_at: formatRfc3339(clock.now()) });
   fake.logs = [{ lines: [{ data: Buffer.from('no queue') }] }];
   const readFile = (): string => 'services: {worker: {image: a}}';
   const { err } = await fake.swarm(['stack', 'deploy', '-c', 'shop.yml', 'shop'], { readFile, clock });
@@ -37,7 +37,7 @@ test('a deploy shows the last lines of a task that is not ready in time, and tho
   const fake = await FakeSwarm.start();
   t.after(() => fake.stop());
   const clock = new SystemClock();
-  fake.runs = () => ({ status: { state: 'starting', container_status: {} }, created_at: rfc3339(clock.now()) });
+  fake.runs = () => ({ status: { state: 'starting', container_status: {} }, created_at: formatRfc3339(clock.now()) });
   fake.logs = [{ lines: [{ data: Buffer.from('waiting for db') }] }];
   const deploy = (image: string) =>
     fake.swarm(['stack', 'deploy', '--timeout', '1s', '-c', 'shop.yml', 'shop'], {

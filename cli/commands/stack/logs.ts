@@ -1,21 +1,27 @@
 import { swarmError } from '../../../lib/errors.js';
-import { suggestion } from '../../../lib/suggestion.js';
-import { shortName } from '../../../model/labels.js';
+import { suggestWord } from '../../../lib/suggestion.js';
+import { stripStackPrefix } from '../../../model/labels.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { stackMarker } from '../../render/log-line.js';
+import { createStackPrefixer } from '../../render/log-line.js';
 import { addLogOptions, LOGS_HELP, parseLogQuery, type LogFlags } from '../logs/flags.js';
 import { printLogs } from '../logs/print.js';
-import type { LogSource } from '../logs/printer.js';
+import type { LogTarget } from '../logs/printer.js';
 import { purgeLogs } from '../logs/purge.js';
-import { anyOrigin, removedHint, removedServices, scopeOf, type RemovedService } from '../logs/removed.js';
-import { listRequest, listTasks, type AddCommand } from '../shared.js';
-import { stackServices, stackSuggestion } from './load.js';
-import { PROJECT_STACK, stackOrProject } from './project-name.js';
+import {
+  findLogOrigin,
+  formatRemovalHint,
+  listServiceRemovals,
+  createLogScope,
+  type ServiceRemoval,
+} from '../logs/removed.js';
+import { buildListRequest, listTasks, type AddCommand } from '../shared.js';
+import { fetchStackServices, suggestSimilarStack } from './load.js';
+import { PROJECT_STACK_HELP, resolveStackName } from './project-name.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
-    .argument('[stack]', PROJECT_STACK)
+    .argument('[stack]', PROJECT_STACK_HELP)
     .argument('[service...]', 'only these, named as in the stack file or in full');
   addLogOptions(command)
     .addHelpText(
@@ -30,30 +36,30 @@ Examples:
   swarm stack logs --since yesterday --grep "order 4711" shop`,
     )
     .action(
-      app.action<LogFlags>(async ([operand, ...asked], flags) => {
+      app.action<LogFlags>(async ([operand, ...serviceOperands], flags) => {
         const query = await parseLogQuery(app.io, flags);
         if (flags.purge && operand === undefined)
           throw swarmError('USAGE', { why: '--purge needs the name of the stack' });
-        const stack = stackOrProject(app.io, operand);
-        const services = await stackServices(app, stack);
-        const members = new Members(app, stack, services, query.isKept);
-        if (services.length === 0) await members.checkRemoved();
+        const stack = resolveStackName(app.io, operand);
+        const services = await fetchStackServices(app, stack);
+        const resolver = new StackServiceResolver(app, stack, services, query.searchesStoredLogs);
+        if (services.length === 0) await resolver.ensureStoredLogsExist();
         const names: string[] = [];
-        for (const name of asked) names.push(await members.fullName(name));
-        const tasks = await tasksOf(app, services, names);
+        for (const name of serviceOperands) names.push(await resolver.resolveFullName(name));
+        const tasks = await listSelectedTasks(app, services, names);
         if (flags.purge) {
-          const all = names.length > 0 ? names : await members.all();
+          const all = names.length > 0 ? names : await resolver.listAllNames();
           return purgeLogs(app, { names: all, tasks, force: flags.force === true });
         }
         const live = {
           selector: { stack: { name: stack, service_names: names } },
           tasks,
-          listTasks: async () => tasksOf(app, await stackServices(app, stack), names),
+          listTasks: async () => listSelectedTasks(app, await fetchStackServices(app, stack), names),
         };
-        const source: LogSource = {
-          scope: scopeOf({ stack, service_names: names }),
+        const source: LogTarget = {
+          scope: createLogScope({ stack, service_names: names }),
           live: services.length > 0 ? live : undefined,
-          marker: (format, known) => stackMarker(stack, known, format, app.io.hasColours === true),
+          createMarker: (format, origins) => createStackPrefixer(stack, origins, format, app.io.hasColours === true),
         };
         return printLogs(app, source, query, flags);
       }),
@@ -63,66 +69,67 @@ Examples:
 /**
  * Resolves the names of a stack's current and removed services. Fetches the removed services only when they are needed.
  */
-class Members {
+class StackServiceResolver {
   readonly #app: App;
   readonly #stack: string;
-  readonly #present: readonly string[];
+  readonly #currentNames: readonly string[];
   /** Whether the query searches stored logs, which also cover removed services. */
-  readonly #isKept: boolean;
-  #removed: Promise<RemovedService[]> | undefined;
+  readonly #searchesStoredLogs: boolean;
+  #removals: Promise<ServiceRemoval[]> | undefined;
 
-  constructor(app: App, stack: string, services: readonly Service[], isKept: boolean) {
+  constructor(app: App, stack: string, services: readonly Service[], searchesStoredLogs: boolean) {
     this.#app = app;
     this.#stack = stack;
-    this.#present = services.map(({ spec }) => spec.name);
-    this.#isKept = isKept;
+    this.#currentNames = services.map(({ spec }) => spec.name);
+    this.#searchesStoredLogs = searchesStoredLogs;
   }
 
-  async all(): Promise<string[]> {
-    return [...new Set([...this.#present, ...(await this.#former()).map(({ name }) => name)])].sort();
+  async listAllNames(): Promise<string[]> {
+    return [...new Set([...this.#currentNames, ...(await this.#listStackRemovals()).map(({ name }) => name)])].sort();
   }
 
   /** For a stack without services: throws USAGE, unless the stack once existed and the query searches stored logs. */
-  async checkRemoved(): Promise<void> {
+  async ensureStoredLogsExist(): Promise<void> {
     const [app, stack] = [this.#app, this.#stack];
-    const [last] = await this.#former();
-    if (this.#isKept && (last ?? (await anyOrigin(app, scopeOf({ stack }))))) return;
-    const formerStacks = (await this.#allRemoved()).map((each) => each.stack);
-    const hint = last
-      ? removedHint(app, last, (flag) => `swarm stack logs ${flag} ${stack}`)
-      : (await stackSuggestion(app, stack)) || suggestion(stack, formerStacks);
+    const [lastRemoval] = await this.#listStackRemovals();
+    if (this.#searchesStoredLogs && (lastRemoval ?? (await findLogOrigin(app, createLogScope({ stack }))))) return;
+    const formerStacks = (await this.#listAllRemovals()).map((entry) => entry.stack);
+    const hint = lastRemoval
+      ? formatRemovalHint(app, lastRemoval, (flag) => `swarm stack logs ${flag} ${stack}`)
+      : (await suggestSimilarStack(app, stack)) || suggestWord(stack, formerStacks);
     throw swarmError('USAGE', { why: `nothing found in stack: ${stack}` }, { suggestion: hint });
   }
 
   /** Accepts a service's name with or without the stack's prefix. Throws NOT_FOUND. */
-  async fullName(asked: string): Promise<string> {
+  async resolveFullName(operand: string): Promise<string> {
     const [app, stack] = [this.#app, this.#stack];
-    const meanings = [`${stack}_${asked}`, asked];
-    const present = meanings.find((name) => this.#present.includes(name));
-    if (present !== undefined) return present;
-    const former = (await this.#former()).find(({ name }) => meanings.includes(name));
-    if (this.#isKept) {
-      const name = former?.name ?? (await anyOrigin(app, scopeOf({ stack, service_names: meanings })))?.service_name;
+    const candidates = [`${stack}_${operand}`, operand];
+    const current = candidates.find((name) => this.#currentNames.includes(name));
+    if (current !== undefined) return current;
+    const removal = (await this.#listStackRemovals()).find(({ name }) => candidates.includes(name));
+    if (this.#searchesStoredLogs) {
+      const name =
+        removal?.name ?? (await findLogOrigin(app, createLogScope({ stack, service_names: candidates })))?.service_name;
       if (name !== undefined) return name;
     }
-    const short = shortName(stack, asked);
-    const known = (await this.all()).map((name) => shortName(stack, name));
-    const hint = former
-      ? removedHint(app, former, (flag) => `swarm stack logs ${flag} ${stack} ${short}`)
-      : suggestion(short, known);
+    const short = stripStackPrefix(stack, operand);
+    const knownNames = (await this.listAllNames()).map((name) => stripStackPrefix(stack, name));
+    const hint = removal
+      ? formatRemovalHint(app, removal, (flag) => `swarm stack logs ${flag} ${stack} ${short}`)
+      : suggestWord(short, knownNames);
     throw swarmError('NOT_FOUND', { kind: 'service', ref: `${stack}_${short}` }, { suggestion: hint });
   }
 
-  async #former(): Promise<RemovedService[]> {
-    return (await this.#allRemoved()).filter(({ stack }) => stack === this.#stack);
+  async #listStackRemovals(): Promise<ServiceRemoval[]> {
+    return (await this.#listAllRemovals()).filter(({ stack }) => stack === this.#stack);
   }
 
-  #allRemoved(): Promise<RemovedService[]> {
-    return (this.#removed ??= removedServices(this.#app));
+  #listAllRemovals(): Promise<ServiceRemoval[]> {
+    return (this.#removals ??= listServiceRemovals(this.#app));
   }
 }
 
-async function tasksOf(app: App, services: readonly Service[], names: readonly string[]): Promise<Task[]> {
-  const service = services.filter(({ spec }) => names.length === 0 || names.includes(spec.name)).map(({ id }) => id);
-  return service.length === 0 ? [] : listTasks(app, listRequest({}, { service }));
+async function listSelectedTasks(app: App, services: readonly Service[], names: readonly string[]): Promise<Task[]> {
+  const serviceIds = services.filter(({ spec }) => names.length === 0 || names.includes(spec.name)).map(({ id }) => id);
+  return serviceIds.length === 0 ? [] : listTasks(app, buildListRequest({}, { service: serviceIds }));
 }

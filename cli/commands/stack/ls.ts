@@ -1,9 +1,9 @@
 import { renderList } from '../../render/list.js';
-import { countStacks, stackColumns } from '../../render/stack.js';
+import { toStackRows, stackColumns } from '../../render/stack.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { exact } from '../../render/visible.js';
-import { serviceRows } from '../service/ls.js';
-import { listRequest, type AddCommand } from '../shared.js';
+import { toRawOutput } from '../../render/escape.js';
+import { listServiceRows } from '../service/ls.js';
+import { buildListRequest, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -13,10 +13,10 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.action<{ format?: string }>(async (_, { format }) => {
-        const rows = await serviceRows(app, listRequest({}, { label: [STACK_LABEL] }));
+        const rows = await listServiceRows(app, buildListRequest({}, { label: [STACK_LABEL] }));
         app.io.out(
-          exact(
-            renderList(countStacks(rows.map(({ service }) => service)), stackColumns, {
+          toRawOutput(
+            renderList(toStackRows(rows.map(({ service }) => service)), stackColumns, {
               format: format ?? '',
               quiet: false,
             }),

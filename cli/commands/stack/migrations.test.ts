@@ -2,9 +2,9 @@
 /** A release of a Compose project with a migration service, from the command to the tasks. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { routeRecords } from '../../../manager/cluster/sessions/networks/route-records.js';
+import { buildRouteRecords } from '../../../manager/cluster/sessions/networks/route-records.js';
 import { collectObjects } from '../../../manager/services/backup-sets/contents.js';
-import { chooseServices } from '../../../manager/services/backup-sets/serving.js';
+import { chooseSetServices } from '../../../manager/services/backup-sets/service-versions.js';
 import { prepareRun } from '../../../manager/services/runs/requests.js';
 import { serviceOf, whole } from '../../../manager/testing/roles.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
@@ -41,7 +41,7 @@ async function start(t: TestContext, defaults = '0.18') {
   };
   const hosts = (): string[] =>
     [...view.services.values()]
-      .flatMap((service) => routeRecords(service, view))
+      .flatMap((service) => buildRouteRecords(service, view))
       .flatMap((record) =>
         record.kind === 'routes'
           ? record.value.routes.map(({ host }) => `${host.split('.')[0]} ${record.value.name}`)
@@ -176,7 +176,7 @@ test('neither new defaults nor a backup set repeat a migration', async (t) => {
   assert.equal((await run('swarm update --defaults 0.18')).code, 0);
   await deploy(file('1', '1'));
   const listSkipped = () =>
-    chooseServices(world.store.view, 'shop', []).services.flatMap(({ spec, run_skipped }) =>
+    chooseSetServices(world.store.view, 'shop', []).services.flatMap(({ spec, run_skipped }) =>
       run_skipped ? spec.task_template.container_spec.image : [],
     );
   assert.deepEqual(listSkipped(), ['migrate:1']);
@@ -193,7 +193,7 @@ test('a backup set after a failed release has the routes and the variables with 
   assert.equal((await deploy(release('1', 'shop'))).code, 0);
   await run('swarm stack env set --stage shop A=new');
   assert.equal((await deploy(release('bad', 'moved'))).code, 1);
-  const { services, secrets, variables } = collectObjects(view, 'shop', chooseServices(view, 'shop', []).services);
+  const { services, secrets, variables } = collectObjects(view, 'shop', chooseSetServices(view, 'shop', []).services);
   const readValues = (ids: string[] = []) => ids.map((id) => String(secrets.find((one) => one.id === id)?.spec.data));
   const { routes, task_template } = services.find(({ spec }) => spec.name === 'shop_web')!.spec;
   assert.deepEqual(

@@ -1,17 +1,17 @@
-import { makePlan, type Planned } from '../../../stackfiles/deploy/make-plan.js';
-import { outlookOf } from '../../../stackfiles/deploy/outlook.js';
-import { planJson, renderPlan } from '../../../stackfiles/plan/format.js';
+import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
+import { predictPlanImpact } from '../../../client/stack/impact.js';
+import { toPlanJson, renderPlan } from '../../../stackfiles/plan/format.js';
 import type { App } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { addResultFormat } from '../../flags/scripting.js';
-import { printProgress } from '../../progress/deploy.js';
+import { createProgressPrinter } from '../../progress/deploy.js';
 import type { AddCommand } from '../shared.js';
-import { STACK_OPERAND } from './load.js';
-import { addPlanOptions, addDetailOptions, type PlanFormat, type PlanOptions } from './options.js';
-import { readRequest } from './request.js';
+import { STACK_OPERAND_HELP } from './load.js';
+import { addPlanOptions, addDetailOptions, type PlanFormatFlags, type StackPlanFlags } from './options.js';
+import { buildDeployRequest } from './request.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  command.argument('[stack]', STACK_OPERAND);
+  command.argument('[stack]', STACK_OPERAND_HELP);
   addPlanOptions(command, {
     build: 'Build the images of services with "build" on this machine, but do not send them',
     prune: 'Also show what a deploy with --prune would remove',
@@ -22,15 +22,19 @@ export const addCommand: AddCommand = (command, app) => {
     '\nExample: what would a deploy do, and which tasks would it restart?\n  swarm stack plan -c shop.yml shop',
   );
   command.action(
-    app.action<PlanOptions>(async ([operand], options) => {
-      const request = await readRequest(app, operand, { ...options, dryRun: true });
-      await printPlan(app, await makePlan(contextOf(app), request, printProgress(app)), options);
+    app.action<StackPlanFlags>(async ([operand], options) => {
+      const request = await buildDeployRequest(app, operand, { ...options, dryRun: true });
+      await printPlan(app, await planDeploy(createClusterContext(app), request, createProgressPrinter(app)), options);
     }),
   );
 };
 
-export async function printPlan(app: App, planned: Planned, { format, ...detail }: PlanFormat): Promise<void> {
-  const outlook = await outlookOf(contextOf(app), planned);
-  if (format === 'json') app.result.add({ status: 'planned', ...planJson(planned.plan, outlook) });
+export async function printPlan(
+  app: App,
+  planned: PlannedDeploy,
+  { format, ...detail }: PlanFormatFlags,
+): Promise<void> {
+  const outlook = await predictPlanImpact(createClusterContext(app), planned);
+  if (format === 'json') app.result.add({ status: 'planned', ...toPlanJson(planned.plan, outlook) });
   else app.io.out(renderPlan(planned.plan, outlook, detail));
 }

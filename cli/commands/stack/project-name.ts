@@ -4,47 +4,51 @@
  */
 import { dirname, resolve } from 'node:path';
 import { hasCode, swarmError } from '../../../lib/errors.js';
-import { checkStackName } from '../../../model/stack/name.js';
+import { validateStackName } from '../../../model/stack/name.js';
 import { examineStack } from '../../../stackfiles/load.js';
-import { variable } from '../../../stackfiles/origin.js';
+import { getVariable } from '../../../stackfiles/origin.js';
 import { StackFileError } from '../../../stackfiles/problems.js';
 import type { App, Io } from '../../app.js';
-import { findFiles } from './find-files.js';
-import { defaultNameIn, envFilesOf, fileExists, stackServices } from './load.js';
+import { findStackFiles } from './find-files.js';
+import { getDefaultStackName, parseComposeEnvFiles, fileExists, fetchStackServices } from './load.js';
 
-export const PROJECT_STACK = 'name of the stack (default: that of the project in this folder)';
+export const PROJECT_STACK_HELP = 'name of the stack (default: that of the project in this folder)';
 
 /**
  * Returns `operand`, or else the project's name. Ignores other problems in the stack files, since a fresh clone may
  * lack their variables. Throws USAGE.
  */
-export function stackOrProject(io: Io, operand: string | undefined): string {
-  const name = operand ?? (variable(io.env, 'COMPOSE_PROJECT_NAME') || projectName(io));
-  if (name !== undefined) return checkStackName(name);
+export function resolveStackName(io: Io, operand: string | undefined): string {
+  const name = operand ?? (getVariable(io.env, 'COMPOSE_PROJECT_NAME') || findProjectName(io));
+  if (name !== undefined) return validateStackName(name);
   throw swarmError('USAGE', {
     why: 'name the stack, or run the command in the folder of its project. "swarm stack ls" lists the stacks',
   });
 }
 
-function projectName(io: Io): string | undefined {
-  const absolute = (path: string): string => resolve(io.cwd, path);
-  const exists = (path: string): boolean => fileExists(io, absolute(path));
-  const named = envFilesOf(io.env);
+function findProjectName(io: Io): string | undefined {
+  const toAbsolute = (path: string): string => resolve(io.cwd, path);
+  const exists = (path: string): boolean => fileExists(io, toAbsolute(path));
+  const explicitEnvFiles = parseComposeEnvFiles(io.env);
   try {
-    const { files, envFile = named } = findFiles({ ...io, err: () => undefined }, named, exists);
-    const workingDir = dirname(absolute(files[0] ?? '-'));
+    const { files, envFile = explicitEnvFiles } = findStackFiles(
+      { ...io, err: () => undefined },
+      explicitEnvFiles,
+      exists,
+    );
+    const workingDir = dirname(toAbsolute(files[0] ?? '-'));
     const { name, problems, project } = examineStack({
       files: files.map((path) => ({ name: path, text: io.readFile(path) })),
       workingDir,
-      defaultName: defaultNameIn(workingDir),
+      defaultName: getDefaultStackName(workingDir),
       env: io.env,
-      readFile: (path) => io.readFile(absolute(path)),
+      readFile: (path) => io.readFile(toAbsolute(path)),
       fileExists: exists,
-      ...(envFile && { envFiles: envFile.map(absolute) }),
+      ...(envFile && { envFiles: envFile.map(toAbsolute) }),
     });
     // A file that cannot be parsed may set a different name, so the name cannot be trusted.
-    const unparsed = problems.filter(({ code }) => code === 'YAML');
-    if (unparsed.length > 0) throw new StackFileError(unparsed, project.source.files, []);
+    const syntaxErrors = problems.filter(({ code }) => code === 'YAML');
+    if (syntaxErrors.length > 0) throw new StackFileError(syntaxErrors, project.source.files, []);
     return name;
   } catch (error) {
     if (hasCode(error, 'USAGE')) return undefined;
@@ -56,11 +60,11 @@ function projectName(io: Io): string | undefined {
  * For `[stack] <from> [to]`: returns the operands with the stack's name first, inserting the default if it was omitted.
  * Of two numbers, the first counts as a stack's name if such a stack exists. Throws USAGE.
  */
-export async function withStackFirst(app: App, operands: readonly string[]): Promise<string[]> {
+export async function withStackOperand(app: App, operands: readonly string[]): Promise<string[]> {
   const [first = '', ...rest] = operands;
-  const isNamed =
-    !/^\d+$/.test(first) || rest.length > 1 || (rest.length === 1 && (await stackServices(app, first)).length > 0);
-  if (!isNamed) return [stackOrProject(app.io, undefined), ...operands];
+  const hasStackOperand =
+    !/^\d+$/.test(first) || rest.length > 1 || (rest.length === 1 && (await fetchStackServices(app, first)).length > 0);
+  if (!hasStackOperand) return [resolveStackName(app.io, undefined), ...operands];
   if (rest.length === 0) throw swarmError('USAGE', { why: 'name a revision, as "swarm stack history" lists it' });
-  return [checkStackName(first), ...rest];
+  return [validateStackName(first), ...rest];
 }

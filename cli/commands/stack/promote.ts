@@ -1,17 +1,17 @@
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { isUnderWay } from '../../../model/revision/stack-history.js';
-import { awaitsPromotion } from '../../../model/service/canary.js';
+import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
+import { isAwaitingPromotion } from '../../../model/service/canary.js';
 import { isUpdating } from '../../../model/service/update-state.js';
-import { readHistory } from '../../../stackfiles/deploy/history.js';
-import { contextOf } from '../../cluster-client.js';
+import { fetchStackHistory } from '../../../client/history.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { parseCount } from '../../flags/units.js';
-import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
-import { promote } from '../service/promote.js';
+import { addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
+import { promoteCanaries } from '../service/promote.js';
 import type { AddCommand } from '../shared.js';
-import { awaitRevision } from './await-revision.js';
-import { checkStackName } from '../../../model/stack/name.js';
-import { existingStack } from './load.js';
+import { waitForRevision } from './await-revision.js';
+import { validateStackName } from '../../../model/stack/name.js';
+import { requireStackServices } from './load.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<stack>');
@@ -30,19 +30,21 @@ Examples:
   command.action(
     app.action<WaitFlags & { revision?: string }>(async ([operand = ''], flags) => {
       const { revision } = flags;
-      const meant = revision === undefined ? undefined : { stack_revision: parseCount('--revision', revision) };
-      const stack = checkStackName(operand);
-      const all = await existingStack(app, stack);
-      const waiting = all.filter(awaitsPromotion);
+      const expected = revision === undefined ? undefined : { stack_revision: parseCount('--revision', revision) };
+      const stack = validateStackName(operand);
+      const allServices = await requireStackServices(app, stack);
+      const waiting = allServices.filter(isAwaitingPromotion);
       if (waiting.length === 0) throw swarmError('NO_CANARIES', { what: `stack ${stack}` });
-      const deploy = (await readHistory(contextOf(app), stack)).revisions.findLast(isUnderWay);
-      await promote(app, waiting, meant);
+      const activeRevision = (await fetchStackHistory(createClusterContext(app), stack)).revisions.findLast(
+        isRevisionInProgress,
+      );
+      await promoteCanaries(app, waiting, expected);
       for (const { spec } of waiting) app.io.out(`Promoting service ${spec.name}\n`);
-      if (deploy && !flags.detach) return awaitRevision(app, deploy, deploy.services, flags);
+      if (activeRevision && !flags.detach) return waitForRevision(app, activeRevision, activeRevision.services, flags);
       // Without a deploy in progress, the services were updated individually, or by the docker command. Services that
       // waited for the promoted ones continue now, so wait for all that are updating.
-      const services = all.filter(isUpdating).map(({ id, spec }) => ({ id, name: spec.name }));
-      return converge(app, { services, hint: `swarm stack ps ${shellQuote(stack)}` }, flags);
+      const services = allServices.filter(isUpdating).map(({ id, spec }) => ({ id, name: spec.name }));
+      return waitForConvergence(app, { services, hint: `swarm stack ps ${shellQuote(stack)}` }, flags);
     }),
   );
 };

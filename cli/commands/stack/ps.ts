@@ -1,13 +1,13 @@
-import { addPsOptions, printTasksOf, type PsOptions } from '../service/ps.js';
+import { addPsOptions, printServiceTasks, type PsOptions } from '../service/ps.js';
 import type { AddCommand } from '../shared.js';
-import { existingStack } from './load.js';
-import { PROJECT_STACK, stackOrProject } from './project-name.js';
+import { requireStackServices } from './load.js';
+import { PROJECT_STACK_HELP, resolveStackName } from './project-name.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  command.argument('[stack]', PROJECT_STACK);
+  command.argument('[stack]', PROJECT_STACK_HELP);
   addPsOptions(command).action(
     app.action<PsOptions>(async ([operand], options) =>
-      printTasksOf(app, await existingStack(app, stackOrProject(app.io, operand)), options),
+      printServiceTasks(app, await requireStackServices(app, resolveStackName(app.io, operand)), options),
     ),
   );
 };

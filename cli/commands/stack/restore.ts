@@ -1,22 +1,22 @@
 /** `swarm stack restore`: restores a stack from a backup set (the backup of a whole stack as of one moment). */
 import { Option } from 'commander';
 import { must } from '../../../lib/assert.js';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { checkStackName } from '../../../model/stack/name.js';
+import { validateStackName } from '../../../model/stack/name.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
-import { encodeConsent, type DataConsent } from '../../../stackfiles/deploy/consent.js';
+import { encodeConsent, type DataConsent } from '../../../client/consent.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { parseMoment, TIMES_HELP } from '../../flags/period.js';
-import { sameAs } from '../../flags/scripting.js';
+import { parseTimeFlag, TIMES_HELP } from '../../flags/period.js';
+import { createAliasOption } from '../../flags/scripting.js';
 import { renderRestorePlan } from '../../render/stack-backups.js';
-import { THROUGH_NODE } from '../backup-target/options.js';
+import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 import { announceDowntimes } from '../downtime.js';
 import { createOlderDataOption, runWithConsent } from '../older-data.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
-import { followOperation } from './follow-operation.js';
+import { followStackOperation } from './follow-operation.js';
 
 interface Options extends FollowFlags, DataConsent {
   set?: string;
@@ -42,7 +42,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--allow-egress', 'Let the copy open connections to the outside, such as to send mail')
     .option('--drop-constraints', 'Drop the placement constraints that no node meets')
     .option('--replace', 'Do not ask before replacing services and data')
-    .addOption(sameAs('-y, --yes', 'replace'))
+    .addOption(createAliasOption('-y, --yes', 'replace'))
     .addOption(createOlderDataOption())
     .addHelpText(
       'after',
@@ -60,7 +60,7 @@ Examples:
     )
     .action(
       app.action<Options>(([stack = ''], options) => {
-        const request = requestOf(app, stack, options);
+        const request = buildRestoreRequest(app, stack, options);
         return runWithConsent(app, options, (consent) =>
           restore(app, { ...request, ...encodeConsent(consent) }, options),
         );
@@ -68,18 +68,18 @@ Examples:
     );
 };
 
-function requestOf({ io }: App, stack: string, options: Options): RestoreStackRequest {
+function buildRestoreRequest({ io }: App, stack: string, options: Options): RestoreStackRequest {
   const { set = '', cluster = '', target = '', at, as, test = false, replace = false } = options;
   // An unset shell variable in a script must not select the default, such as the latest set.
   for (const flag of ['set', 'cluster', 'at', 'as'] as const)
     if (options[flag]?.trim() === '') throw swarmError('USAGE', { why: `--${flag} is empty` });
   return {
     ...{ target, test, replace },
-    stack: checkStackName(stack),
+    stack: validateStackName(stack),
     set: set.trim(),
     cluster_id: cluster.trim(),
-    at: at === undefined ? '' : rfc3339(parseMoment(io, '--at', at, io.clock.now())),
-    copy_name: as === undefined ? '' : checkStackName(as),
+    at: at === undefined ? '' : formatRfc3339(parseTimeFlag(io, '--at', at, io.clock.now())),
+    copy_name: as === undefined ? '' : validateStackName(as),
     allow_egress: options.allowEgress ?? false,
     drop_constraints: options.dropConstraints ?? false,
     dry_run: options.dryRun ?? false,
@@ -88,8 +88,8 @@ function requestOf({ io }: App, stack: string, options: Options): RestoreStackRe
 
 async function restore(app: App, request: RestoreStackRequest, flags: FollowFlags): Promise<ExitCode> {
   const { io } = app;
-  const call = { ...THROUGH_NODE, shownBy: 'swarm stack backups' };
-  const plan = await app.cluster.restoreStack(request, call);
+  const callOptions = { ...RESTIC_CALL_OPTIONS, checkCommand: 'swarm stack backups' };
+  const plan = await app.cluster.restoreStack(request, callOptions);
   const set = must(plan.set, 'the set of a plan');
   if (!flags.quiet || plan.operation_id === '') io.out(renderRestorePlan(plan, set, io.clock.now()));
   app.warn(plan.warnings);
@@ -104,10 +104,22 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
     ...(request.dry_run && { status: 'planned' }),
   });
   if (request.dry_run) return exitCodes.done;
-  if (plan.operation_id !== '') return followOperation(app, plan.stack, plan.operation_id, flags);
+  if (plan.operation_id !== '') return followStackOperation(app, plan.stack, plan.operation_id, flags);
   if (!(await confirm(app, `This replaces the services and the data of ${plan.stack}. Continue?`)))
     throw swarmError('RESTORE_UNCONFIRMED', {});
   // Pin the set that the user confirmed, since a newer set may have been created in the meantime.
-  const agreed = { ...request, set: set.id, cluster_id: set.cluster_id, target: set.target, at: '', replace: true };
-  return followOperation(app, plan.stack, (await app.cluster.restoreStack(agreed, call)).operation_id, flags);
+  const confirmedRequest = {
+    ...request,
+    set: set.id,
+    cluster_id: set.cluster_id,
+    target: set.target,
+    at: '',
+    replace: true,
+  };
+  return followStackOperation(
+    app,
+    plan.stack,
+    (await app.cluster.restoreStack(confirmedRequest, callOptions)).operation_id,
+    flags,
+  );
 }

@@ -1,7 +1,7 @@
 /** Helpers for the commands that work with a stack's revision history. */
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
-import { existingStack } from './load.js';
+import { requireStackServices } from './load.js';
 
 export function parseRevision(text: string): number {
   if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
@@ -16,11 +16,15 @@ export function parseRevision(text: string): number {
  * Awaits `pending`. If that fails with NO_HISTORY and the stack does not exist at all, throws the clearer "nothing
  * found in stack" instead.
  */
-export async function ofExistingStack<Answer>(app: App, stack: string, answer: Promise<Answer>): Promise<Answer> {
+export async function withStackExistenceCheck<Result>(
+  app: App,
+  stack: string,
+  pending: Promise<Result>,
+): Promise<Result> {
   try {
-    return await answer;
+    return await pending;
   } catch (error) {
-    if (hasCode(error, 'NO_HISTORY')) await existingStack(app, stack);
+    if (hasCode(error, 'NO_HISTORY')) await requireStackServices(app, stack);
     throw error;
   }
 }

@@ -4,32 +4,40 @@ import { sleep } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { ownVolumes, type OwnVolumes, type VolumeAt } from '../../../model/stack/own-volumes.js';
+import {
+  planStackVolumeRemoval,
+  type StackVolumeRemovalPlan,
+  type VolumeLocation,
+} from '../../../model/stack/own-volumes.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { readObjects } from '../../../stackfiles/deploy/make-plan.js';
+import { fetchClusterObjects } from '../../../client/stack/make-plan.js';
 import type { App } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
-import { NodeEngine } from '../../containers/engine.js';
-import { askEach, findNodes } from '../../containers/node-engines.js';
+import { createClusterContext } from '../../cluster-client.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import { mapNodesConcurrently, findReadyNodes } from '../../containers/node-engines.js';
 import type { ExitCode } from '../../exit-codes.js';
-import { forEach, nodeNames } from '../shared.js';
+import { runForEach, fetchNodeNames } from '../shared.js';
 import { listVolumes } from '../volume/records.js';
 
-const RETRY_MS = 500;
+const RETRY_DELAY_MS = 500;
 
 /**
  * `specs` are the stack's current and past service specifications. On a node that is down, only the volumes that the
  * managers have recorded are found.
  */
-export async function findStackVolumes(app: App, stack: string, specs: readonly ServiceSpec[]): Promise<OwnVolumes> {
-  const engine = new NodeEngine(app);
+export async function findStackVolumes(
+  app: App,
+  stack: string,
+  specs: readonly ServiceSpec[],
+): Promise<StackVolumeRemovalPlan> {
+  const engine = new NodeEngineClient(app);
   const [nodes, records, { services }, { held_volumes }] = await Promise.all([
-    findNodes(app),
+    findReadyNodes(app),
     listVolumes(app),
-    readObjects(contextOf(app)),
-    app.cluster.purgeStack({ stack, dry_run: true }, { readsOnly: true }),
+    fetchClusterObjects(createClusterContext(app)),
+    app.cluster.purgeStack({ stack, dry_run: true }, { isIdempotent: true }),
   ]);
-  const found = await askEach(nodes, async (node) => {
+  const engineVolumes = await mapNodesConcurrently(nodes, async (node) => {
     const { Volumes: volumes } = await engine.get<{ Volumes: EngineVolume[] | null }>(node, '/volumes');
     return (volumes ?? []).map(({ Name, Labels }) => ({
       nodeId: node.nodeId,
@@ -37,27 +45,27 @@ export async function findStackVolumes(app: App, stack: string, specs: readonly 
       stack: Labels?.[STACK_LABEL],
     }));
   });
-  return ownVolumes(stack, {
+  return planStackVolumeRemoval(stack, {
     specs,
     records,
     held: new Map(Object.entries(held_volumes)),
     live: services.map(({ spec }) => spec),
-    found: found.flat(),
+    found: engineVolumes.flat(),
   });
 }
 
-export async function removeCopies(app: App, copies: readonly VolumeAt[]): Promise<ExitCode> {
+export async function removeVolumeCopies(app: App, copies: readonly VolumeLocation[]): Promise<ExitCode> {
   const { cluster, io } = app;
-  const names = await nodeNames(app, copies.length > 0);
-  const options = { shownBy: 'swarm volume ls', timeoutMs: limits.volume_removal_ms };
+  const nodeNamesById = await fetchNodeNames(app, copies.length > 0);
+  const options = { checkCommand: 'swarm volume ls', timeoutMs: limits.volume_removal_ms };
   // Retry while a volume is busy: containers, such as that of a standby database, may still be stopping.
   const deadline = io.clock.monotonic() + limits.stop_wait_ms;
-  return forEach(
+  return runForEach(
     app,
-    copies.filter(({ nodeId }) => names.has(nodeId)),
+    copies.filter(({ nodeId }) => nodeNamesById.has(nodeId)),
     async ({ nodeId: node, name }) => {
-      io.out(`Removing volume ${names.get(node) ?? node}:${name}\n`);
-      for (; ; await sleep(io.clock, RETRY_MS)) {
+      io.out(`Removing volume ${nodeNamesById.get(node) ?? node}:${name}\n`);
+      for (; ; await sleep(io.clock, RETRY_DELAY_MS)) {
         try {
           return void (await cluster.removeVolumeCopy({ copy: { node, name }, force: true }, options));
         } catch (error) {

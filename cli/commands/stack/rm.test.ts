@@ -4,14 +4,14 @@ import test, { type TestContext } from 'node:test';
 import { HOUR, SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
-import { loginOf } from '../../../manager/services/deploys/stack.js';
+import { getRegistryLogin } from '../../../manager/services/deploys/stack.js';
 import { RemovalExpirer } from '../../../manager/services/removals/expirer.js';
-import { heldVolumes } from '../../../manager/services/removals/requests.js';
-import { revisionNeeds } from '../../../manager/services/revisions/needs.js';
+import { listHeldVolumes } from '../../../manager/services/removals/requests.js';
+import { collectRevisionNeeds } from '../../../manager/services/revisions/needs.js';
 import type { DeployWorld } from '../../../manager/testing/deploys.js';
 import { callAs, serviceOf, twoStacks } from '../../../manager/testing/roles.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { secretsOf } from '../../../model/route/secrets.js';
+import { listSecretRefs } from '../../../model/route/secrets.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
 import { withFiles } from '../../testing/stack-files.js';
 
@@ -26,7 +26,8 @@ async function start(t: TestContext) {
   const { view } = swarm.world.store;
   const deploy = (tag: string, key = 'first', flags = '') =>
     swarm.deploy('', flags, withFiles({ 'shop.yml': file(tag), key }));
-  const key = () => view.secrets.get(secretsOf(swarm.world.named('shop_web').spec)[0]!.secret_id)?.spec.data.toString();
+  const key = () =>
+    view.secrets.get(listSecretRefs(swarm.world.named('shop_web').spec)[0]!.secret_id)?.spec.data.toString();
   const succeed = async (line: string) => {
     const result = await swarm.run(`swarm ${line}`);
     assert.equal(result.code, 0, result.err);
@@ -98,7 +99,7 @@ test('a removal expires after 48 hours, and not by a jump of the clock', async (
   const { world, view, succeed } = await start(t);
   await succeed('stack rm shop');
   await passHours(world, 47);
-  assert.deepEqual([view.removedObjects.size, revisionNeeds(view).images.sort()], [3, ['cron:1', 'web:1']]);
+  assert.deepEqual([view.removedObjects.size, collectRevisionNeeds(view).images.sort()], [3, ['cron:1', 'web:1']]);
   await passHours(world, 2);
   assert.deepEqual([view.removedObjects.size, world.history], [0, []]);
 });
@@ -129,7 +130,7 @@ test('a stack without a history returns with its login, but without what was pru
   await Promise.all(['shop_web', 'shop_db'].map((ref) => world.services.remove({ ref })));
   await world.pass(5_000);
   assert.equal((await run('swarm stack rollback shop')).code, 0);
-  assert.deepEqual([world.serving.length, loginOf(world.named('shop_web').spec)], [2, 'e30=']);
+  assert.deepEqual([world.serving.length, getRegistryLogin(world.named('shop_web').spec)], [2, 'e30=']);
 });
 
 test('the role deploy recovers its own stack, and purges none', async () => {
@@ -199,7 +200,7 @@ test('a removed stack holds its volumes, and joins no network of another stack',
   const { view, run, succeed } = await start(t);
   await succeed('service update --mount-add source=bank_data,target=/data shop_web');
   await succeed('stack rm shop');
-  assert.deepEqual([heldVolumes(view, 'bank'), heldVolumes(view, 'shop')], [{ bank_data: 'shop' }, {}]);
+  assert.deepEqual([listHeldVolumes(view, 'bank'), listHeldVolumes(view, 'shop')], [{ bank_data: 'shop' }, {}]);
   await succeed(`network create --label ${STACK_LABEL}=bank shop_default`);
   assert.match((await run('swarm stack rollback shop')).err, /shop_default.* bank/);
   assert.equal(view.services.size, 0);

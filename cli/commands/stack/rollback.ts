@@ -1,25 +1,25 @@
 import { Option } from 'commander';
 import { limits } from '../../../lib/limits.js';
-import type { Planned } from '../../../stackfiles/deploy/make-plan.js';
-import { makeRollbackPlan } from '../../../stackfiles/deploy/make-rollback.js';
-import { outlookOf } from '../../../stackfiles/deploy/outlook.js';
+import type { PlannedDeploy } from '../../../client/stack/make-plan.js';
+import { makeRollbackPlan } from '../../../client/stack/make-rollback.js';
+import { predictPlanImpact } from '../../../client/stack/impact.js';
 import { renderPlan } from '../../../stackfiles/plan/format.js';
-import { undoneWarning } from '../../../stackfiles/plan/rollback-warnings.js';
+import { describeUndoneRollback } from '../../../stackfiles/plan/rollback-warnings.js';
 import type { App } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import { createOlderDataOption } from '../older-data.js';
 import { confirm, type AddCommand } from '../shared.js';
-import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
-import { checkStackName } from '../../../model/stack/name.js';
-import { addDetailOptions, type PlanFormat } from './options.js';
+import { addDeployOptions, executePlan, type DeployFlags } from './execute-plan.js';
+import { validateStackName } from '../../../model/stack/name.js';
+import { addDetailOptions, type PlanFormatFlags } from './options.js';
 import { printPlan } from './plan.js';
-import { credentialsOf } from './request.js';
-import { ofExistingStack, parseRevision } from './revisions.js';
-import { tellTarget } from './target.js';
+import { createCredentialsLookup } from './request.js';
+import { withStackExistenceCheck, parseRevision } from './revisions.js';
+import { printDeployTarget } from './target.js';
 
-type Options = DeployFlags & PlanFormat & { dryRun?: boolean; yes?: boolean; withRegistryAuth?: boolean };
+type Options = DeployFlags & PlanFormatFlags & { dryRun?: boolean; yes?: boolean; withRegistryAuth?: boolean };
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -44,19 +44,23 @@ Examples:
   );
   command.action(
     app.action<Options>(async ([operand = '', revision], options) => {
-      const stack = checkStackName(operand);
+      const stack = validateStackName(operand);
       const to = revision === undefined ? undefined : parseRevision(revision);
-      const context = contextOf(app);
-      const request = { stack, to, credentials: credentialsOf(app.io, options) };
-      const planned = await ofExistingStack(app, stack, makeRollbackPlan(context, request));
-      tellTarget(app, { stack }, options);
+      const context = createClusterContext(app);
+      const request = { stack, to, credentials: createCredentialsLookup(app.io, options) };
+      const planned = await withStackExistenceCheck(app, stack, makeRollbackPlan(context, request));
+      printDeployTarget(app, { stack }, options);
       if (options.dryRun) return printPlan(app, planned, options);
       // Leave out warnings and downtimes here, since they are printed with the progress.
       app.io.out(
-        renderPlan(planned.plan, { ...(await outlookOf(context, planned)), warnings: [], downtimes: [] }, options),
+        renderPlan(
+          planned.plan,
+          { ...(await predictPlanImpact(context, planned)), warnings: [], downtimes: [] },
+          options,
+        ),
       );
-      if (to === undefined && !options.yes && !(await isMeant(app, planned))) return exitCodes.failed;
-      return carryOut(app, planned, options);
+      if (to === undefined && !options.yes && !(await confirmRolledBackTarget(app, planned))) return exitCodes.failed;
+      return executePlan(app, planned, options);
     }),
   );
 };
@@ -65,10 +69,10 @@ Examples:
  * On a terminal, asks before returning to a release that somebody has already rolled back. Scripts only get the plan's
  * warning.
  */
-async function isMeant(app: App, { plan, history: { revisions } }: Planned): Promise<boolean> {
+async function confirmRolledBackTarget(app: App, { plan, history: { revisions } }: PlannedDeploy): Promise<boolean> {
   const target = revisions.find(({ number }) => number === plan.restores);
-  const warning = target && undoneWarning(target, revisions);
-  if (warning === undefined || !app.io.terminalSize || app.result.isAsked) return true;
+  const warning = target && describeUndoneRollback(target, revisions);
+  if (warning === undefined || !app.io.terminalSize || app.result.isJsonRequested) return true;
   app.io.err(`Warning: ${warning}\n`);
   if (await confirm(app, `Return to revision ${plan.restores}?`)) return true;
   app.io.err('Nothing was changed.\n');

@@ -1,38 +1,38 @@
 /** The flag --set-env of `stack plan` and `stack deploy`, which sets a stored variable as part of a deploy. */
 import { swarmError } from '../../../lib/errors.js';
-import { nameSuggestion } from '../../../lib/suggestion.js';
-import { SET_ENV } from '../../../model/features/table.js';
-import { checkLevel } from '../../../model/route/available.js';
+import { suggestName } from '../../../lib/suggestion.js';
+import { SET_ENV_FEATURE } from '../../../model/features/table.js';
+import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { splitVariableName } from '../../../model/variables/names.js';
 import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSetting.js';
 import type { LoadInput } from '../../../stackfiles/load.js';
-import { variable, type Environment } from '../../../stackfiles/origin.js';
+import { getVariable, type Environment } from '../../../stackfiles/origin.js';
 import type { Project } from '../../../stackfiles/project.js';
 import { listDerivedVariables } from '../../../stackfiles/variables/local-values.js';
 import type { App } from '../../app.js';
 import { parseAssignment } from './env/assignment.js';
-import { fittedTo } from './env/checkout.js';
+import { unsealWhereRequired } from './env/checkout.js';
 
 /**
  * A bare NAME takes its value from the shell. An empty value there is rejected, because in a CI pipeline it more likely
  * means a failed step. Throws USAGE.
  */
-export function parseSetEnv(words: readonly string[], env: Environment): VariableSetting[] {
-  const settings = words.map((word): VariableSetting => {
-    const { name, value: given } = parseAssignment(word);
-    const inherited = variable(env, name);
-    if (given === undefined && !inherited)
+export function parseSetEnv(assignments: readonly string[], env: Environment): VariableSetting[] {
+  const settings = assignments.map((assignment): VariableSetting => {
+    const { name, value: givenValue } = parseAssignment(assignment);
+    const inherited = getVariable(env, name);
+    if (givenValue === undefined && !inherited)
       throw swarmError('USAGE', {
         why: `${name} is ${inherited === undefined ? 'not set' : 'empty'} in the shell. Write --set-env ${name}=VALUE`,
       });
-    const { value = '' } = parseAssignment(`${name}=${given ?? inherited}`);
+    const { value = '' } = parseAssignment(`${name}=${givenValue ?? inherited}`);
     return { name, value, generate: false, visibility: 'as_before', derived_from: [] };
   });
   return [...new Map(settings.map((setting) => [setting.name, setting])).values()];
 }
 
 /** Decides which variables are plain rather than sealed, as `stack env set` does. Throws FEATURE_UNAVAILABLE. */
-export async function fitSettings(
+export async function resolveSetEnvVisibility(
   app: App,
   stack: string,
   input: LoadInput,
@@ -40,10 +40,10 @@ export async function fitSettings(
 ): Promise<VariableSetting[]> {
   if (set.length === 0) return set;
   // An older manager would deploy the specifications, but silently drop the values.
-  checkLevel(await app.cluster.getCluster({}), SET_ENV);
+  ensureFeatureLevel(await app.cluster.getCluster({}), SET_ENV_FEATURE);
   // Do not read the contents of secrets here: they may come from a pipe, which the deploy still has to read.
-  const files = { ...input, name: stack, toDeploy: false };
-  return (await fittedTo(app, files, { stack, set, remove: [], imported_file: '' })).set;
+  const stackInput = { ...input, name: stack, toDeploy: false };
+  return (await unsealWhereRequired(app, stackInput, { stack, set, remove: [], imported_file: '' })).set;
 }
 
 /**
@@ -59,6 +59,6 @@ export function checkSettingsUsed(settings: readonly VariableSetting[], project:
       throw swarmError(
         'USAGE',
         { why: `the stack files do not use ${name}. To store it anyway, use "swarm stack env set"` },
-        { suggestion: nameSuggestion(name, [...source.usedVariables]) },
+        { suggestion: suggestName(name, [...source.usedVariables]) },
       );
 }

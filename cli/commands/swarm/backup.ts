@@ -4,7 +4,7 @@ import { decodeBackup } from '../../../proto/backup-file.js';
 import { fetchBackup } from '../../backup-files.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import { writePrivateFile } from '../../private-file.js';
-import { describeBackup, secrecyOf } from '../../render/backup.js';
+import { describeBackup, describeSecrecy } from '../../render/backup.js';
 import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -22,7 +22,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action(async ([file = '']) => {
         const { io } = app;
-        if (file === '-' && app.result.isAsked)
+        if (file === '-' && app.result.isJsonRequested)
           throw swarmError('USAGE', { why: '--format json needs standard output: name a file for the backup' });
         const bytes = await fetchBackup(app.local);
         const backup = decodeBackup(bytes, file); // verifies that the backup is complete
@@ -34,7 +34,7 @@ export const addCommand: AddCommand = (command, app) => {
           app.result.add({ file, bytes: bytes.length, sealed: backup.facts.sealed });
           io.out(describeBackup(backup, `Backup written to ${file}`));
         }
-        io.err(`${secrecyOf(backup)}\n`);
+        io.err(`${describeSecrecy(backup)}\n`);
       }),
     );
 };

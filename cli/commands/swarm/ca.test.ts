@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { afterEach, beforeEach } from 'node:test';
-import { rootDigest } from '../../../proto/join-token.js';
+import { computeRootDigest } from '../../../proto/join-token.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
@@ -11,7 +11,7 @@ beforeEach(async () => {
 afterEach(() => fake.stop());
 
 const [OLD, NEW] = ['old root\n', 'new root\n'];
-const [old, next] = [rootDigest(OLD), rootDigest(NEW)];
+const [old, next] = [computeRootDigest(OLD), computeRootDigest(NEW)];
 
 /** Sets the cluster to its state before, during or after a rotation. */
 function at(stage: 'before' | 'during' | 'after'): void {

@@ -3,11 +3,11 @@ import { swarmError } from '../../../lib/errors.js';
 import type { Cluster } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { collect } from '../../flags/define.js';
+import { collectValues } from '../../flags/define.js';
 import { EXTERNAL_CA, parseExternalCa } from '../../flags/external-ca.js';
 import { parseDuration } from '../../flags/units.js';
 import { poll, type PollResult } from '../../progress/poll.js';
-import { rotationLook } from '../../progress/rotation.js';
+import { describeRotationProgress } from '../../progress/rotation.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
 import { CERT_EXPIRY } from './options.js';
@@ -26,16 +26,16 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--ca-cert <pem-file>', 'Path to the PEM-formatted certificate of the new root CA')
     .option('--ca-key <pem-file>', 'Path to the PEM-formatted key of the new root CA')
     .option(...CERT_EXPIRY)
-    .option(...EXTERNAL_CA, collect);
+    .option(...EXTERNAL_CA, collectValues);
   command.addOption(
     new Option('-d, --detach', 'Exit immediately instead of waiting for the root rotation to converge'),
   );
   command.option('-q, --quiet', 'Suppress progress output').action(
     app.action<CaFlags>(async (_, flags) => {
       checkFlags(flags);
-      if (!flags.rotate) return show(app);
-      await rotate(app, flags);
-      return flags.detach ? exitCodes.done : converge(app, flags);
+      if (!flags.rotate) return printRootCa(app);
+      await startRotation(app, flags);
+      return flags.detach ? exitCodes.done : waitForRotation(app, flags);
     }),
   );
 };
@@ -43,23 +43,23 @@ export const addCommand: AddCommand = (command, app) => {
 /** Checks the combination of flags as Docker does. Throws FLAG_ALONE. */
 function checkFlags({ rotate, caCert, caKey, certExpiry, externalCa }: CaFlags): void {
   const given = { '--ca-cert': caCert, '--ca-key': caKey, '--cert-expiry': certExpiry, '--external-ca': externalCa };
-  const needs = (flag: keyof typeof given, other: string, isThere: boolean): void => {
-    if (given[flag] !== undefined && !isThere) throw swarmError('FLAG_ALONE', { flag, other });
+  const requireOtherFlag = (flag: keyof typeof given, other: string, isOtherGiven: boolean): void => {
+    if (given[flag] !== undefined && !isOtherGiven) throw swarmError('FLAG_ALONE', { flag, other });
   };
-  for (const flag of Object.keys(given) as (keyof typeof given)[]) needs(flag, '--rotate', rotate === true);
-  needs('--external-ca', '--ca-cert', caCert !== undefined);
-  needs('--ca-cert', '--ca-key or --external-ca', (caKey ?? externalCa) !== undefined);
-  needs('--ca-key', '--ca-cert', caCert !== undefined);
+  for (const flag of Object.keys(given) as (keyof typeof given)[]) requireOtherFlag(flag, '--rotate', rotate === true);
+  requireOtherFlag('--external-ca', '--ca-cert', caCert !== undefined);
+  requireOtherFlag('--ca-cert', '--ca-key or --external-ca', (caKey ?? externalCa) !== undefined);
+  requireOtherFlag('--ca-key', '--ca-cert', caCert !== undefined);
 }
 
 /** Prints the root certificate that the join tokens refer to, and on stderr the progress of any rotation. */
-async function show(app: App): Promise<void> {
+async function printRootCa(app: App): Promise<void> {
   const cluster = await app.cluster.getCluster({});
   app.io.out(cluster.root_ca.certificate);
-  if (cluster.root_ca.rotation) app.io.err(`${(await look(app)).lines.join('\n')}\n`);
+  if (cluster.root_ca.rotation) app.io.err(`${(await checkRotation(app)).lines.join('\n')}\n`);
 }
 
-async function rotate({ io, cluster }: App, { caCert, caKey, certExpiry, externalCa }: CaFlags): Promise<void> {
+async function startRotation({ io, cluster }: App, { caCert, caKey, certExpiry, externalCa }: CaFlags): Promise<void> {
   const read = (path: string | undefined): Buffer => Buffer.from(path === undefined ? '' : io.readFile(path));
   const rotate_root = { certificate: read(caCert), key: read(caKey) };
   const { version, spec, root_ca } = await cluster.getCluster({});
@@ -69,18 +69,18 @@ async function rotate({ io, cluster }: App, { caCert, caKey, certExpiry, externa
     const readFile = (path: string): string => io.readFile(path);
     spec.external_cas = externalCa.map((line) => parseExternalCa(line, { root, readFile }));
   }
-  const targetOf = (cluster: Pick<Cluster, 'root_ca'>): string =>
+  const getTargetRoot = (cluster: Pick<Cluster, 'root_ca'>): string =>
     (cluster.root_ca.rotation ?? cluster.root_ca).certificate.toString('base64');
-  const before = targetOf({ root_ca });
+  const previousRoot = getTargetRoot({ root_ca });
   await cluster.updateCluster(
     { version: version.index, spec, rotate_root },
-    { isMade: (now) => targetOf(now) !== before, shownBy: 'swarm ca' },
+    { isApplied: (current) => getTargetRoot(current) !== previousRoot, checkCommand: 'swarm ca' },
   );
 }
 
-async function converge(app: App, flags: WaitFlags): Promise<ExitCode> {
-  const end = await poll(app, chooseDisplay(app, flags), () => look(app));
-  if (end === 'interrupted') {
+async function waitForRotation(app: App, flags: WaitFlags): Promise<ExitCode> {
+  const outcome = await poll(app, chooseDisplay(app, flags), () => checkRotation(app));
+  if (outcome === 'interrupted') {
     app.io.err('Operation continuing in background.\nUse `swarm ca` to check progress.\n');
     return exitCodes.interrupted;
   }
@@ -93,7 +93,7 @@ async function converge(app: App, flags: WaitFlags): Promise<ExitCode> {
   return exitCodes.done;
 }
 
-async function look(app: App): Promise<PollResult<string>> {
+async function checkRotation(app: App): Promise<PollResult<string>> {
   const { nodes } = await app.cluster.listNodes({});
-  return rotationLook(await app.cluster.getCluster({}), nodes);
+  return describeRotationProgress(await app.cluster.getCluster({}), nodes);
 }

@@ -1,25 +1,25 @@
 /** `swarm check`: diagnoses this host, its daemon, its connections to other nodes and, on a manager, the backups. */
-import { DEFAULT_ENGINE, engineOf } from '../../../engine/address.js';
-import { hasCode, messageOf } from '../../../lib/errors.js';
+import { DEFAULT_ENGINE, findEngineInEnv } from '../../../engine/address.js';
+import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
-import { encryptionStateOf, isBehindNat, isEncrypted, wireguardPortOf } from '../../../model/network/encryption.js';
-import { doubtLine } from '../../../model/volume/doubts.js';
-import { unary } from '../../call.js';
+import { getEncryptionState, isBehindNat, isEncrypted, getWireguardPort } from '../../../model/network/encryption.js';
+import { formatDoubt } from '../../../model/volume/doubts.js';
+import { callUnary } from '../../call.js';
 import type { App } from '../../app.js';
 import { isProblem, type Finding } from '../../../host/check.js';
-import { checkPeers, reachOver, type NetworksThere, type Peer } from '../../check/peers.js';
-import { answers, socketPath } from '../../connect.js';
+import { checkPeers, createNetworkProber, type PeerNetworkState, type PeerNode } from '../../check/peers.js';
+import { isSocketListening, parseSocketPath } from '../../connect.js';
 import { canRestartDaemon, DEFAULT_STATE_DIR } from '../../daemon.js';
 import { exitCodes } from '../../exit-codes.js';
-import { formatOption } from '../../flags/scripting.js';
-import { swarmThere } from '../../remote/swarm-there.js';
+import { createFormatOption } from '../../flags/scripting.js';
+import { runRemoteSwarm } from '../../remote/remote-swarm.js';
 import { renderFindings } from '../../render/findings.js';
-import { asLines, exact } from '../../render/visible.js';
-import { problemLine } from '../../render/volume-backups.js';
+import { joinLines, toRawOutput } from '../../render/escape.js';
+import { formatBackupProblem } from '../../render/volume-backups.js';
 import type { AddCommand } from '../shared.js';
 import { readBackupStates } from '../volume/backups.js';
-import { machineFor } from './machine.js';
-import { nodeName } from '../../../model/node/name.js';
+import { resolveTargetMachine } from './machine.js';
+import { getNodeName } from '../../../model/node/name.js';
 
 interface Options {
   engine?: string;
@@ -27,13 +27,13 @@ interface Options {
   format?: string;
 }
 
-const DATA_PORT = 4789;
+const DEFAULT_DATA_PATH_PORT = 4789;
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .option('--engine <addr>', `Address of the container engine (default $DOCKER_HOST, else ${DEFAULT_ENGINE})`)
     .option('--state-dir <dir>', 'Where swarmd keeps its state', DEFAULT_STATE_DIR)
-    .addOption(formatOption('Format of the findings'))
+    .addOption(createFormatOption('Format of the findings'))
     .addHelpText(
       'after',
       '\nChecks this host. On a node of a swarm, also checks whether the other nodes answer. Changes nothing.' +
@@ -42,20 +42,22 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.action<Options>(async (_, { engine, stateDir, format }) => {
-        const { socket, ssh } = await machineFor(app, 'check');
+        const { socket, ssh } = await resolveTargetMachine(app, 'check');
         const flags = ['--state-dir', stateDir, ...(engine === undefined ? [] : ['--engine', engine])];
         if (format === 'json') flags.push('--format', format);
-        if (ssh) return swarmThere(app.io, ssh, socket, ['check', ...flags]);
-        const addr = engine ?? engineOf(app.io.env, socketPath(socket)) ?? DEFAULT_ENGINE;
+        if (ssh) return runRemoteSwarm(app.io, ssh, socket, ['check', ...flags]);
+        const addr = engine ?? findEngineInEnv(app.io.env, parseSocketPath(socket)) ?? DEFAULT_ENGINE;
         const findings = await app.io.checkHost(addr, stateDir);
-        const status = await statusOf(app).catch((error: unknown) => {
+        const status = await fetchLocalStatus(app).catch((error: unknown) => {
           if (!hasCode(error, 'UNREACHABLE')) throw error;
-          findings.push({ subject: 'swarmd', level: 'unknown', found: messageOf(error) });
+          findings.push({ subject: 'swarmd', level: 'unknown', found: getErrorMessage(error) });
         });
         if (status) findings.push(...(await checkDaemon(app, status)));
         if (status?.manager?.quorum) findings.push(...(await checkBackups(app)));
         app.io.out(
-          format === 'json' ? exact(asLines(findings.map((one) => JSON.stringify(one)))) : renderFindings(findings),
+          format === 'json'
+            ? toRawOutput(joinLines(findings.map((finding) => JSON.stringify(finding))))
+            : renderFindings(findings),
         );
         return findings.some(isProblem) ? exitCodes.failed : exitCodes.done;
       }),
@@ -63,26 +65,26 @@ export const addCommand: AddCommand = (command, app) => {
 };
 
 /** Returns undefined if no daemon runs yet. Throws UNREACHABLE if this user may not access the daemon. */
-async function statusOf(app: App): Promise<LocalStatus | undefined> {
-  return (await answers(socketPath(app.host))) ? unary(app.local, 'GetStatus', {}) : undefined;
+async function fetchLocalStatus(app: App): Promise<LocalStatus | undefined> {
+  return (await isSocketListening(parseSocketPath(app.host))) ? callUnary(app.local, 'GetStatus', {}) : undefined;
 }
 
 /** Checks the daemon of this host, and whether the other nodes answer. */
 export async function checkDaemon(app: App, status: LocalStatus): Promise<Finding[]> {
-  const peers = status.state === 'active' ? await peersOf(app, status) : [];
-  const reached = await checkPeers(reachOver(app.io.clock), peers);
-  return [checkVersion(status.version, app), ...checkMember(status), ...reached];
+  const peers = status.state === 'active' ? await listPeers(app, status) : [];
+  const peerFindings = await checkPeers(createNetworkProber(app.io.clock), peers);
+  return [checkVersion(status.version, app), ...checkMembership(status), ...peerFindings];
 }
 
 /** A new version takes effect only when the daemon restarts. */
-function checkVersion(runs: string, { io, host }: App): Finding {
+function checkVersion(runningVersion: string, { io, host }: App): Finding {
   const subject = 'swarmd';
   const installed = io.version;
-  if (runs === installed) return { subject, level: 'good', found: runs };
+  if (runningVersion === installed) return { subject, level: 'good', found: runningVersion };
   return {
     subject,
     level: 'poor',
-    found: `runs ${runs}, while ${installed} is installed`,
+    found: `runs ${runningVersion}, while ${installed} is installed`,
     fix: canRestartDaemon(io, host)
       ? 'swarm restart-daemon'
       : 'restart your own service, or end swarmd and start it again with the same flags',
@@ -90,7 +92,7 @@ function checkVersion(runs: string, { io, host }: App): Finding {
 }
 
 /** Returns the problems of this node that "swarm info" also shows. */
-function checkMember({ error, manager }: LocalStatus): Finding[] {
+function checkMembership({ error, manager }: LocalStatus): Finding[] {
   const subject = 'node';
   if (error !== '') return [{ subject, level: 'poor', found: error }];
   if (!manager || manager.quorum) return [];
@@ -103,9 +105,13 @@ async function checkBackups(app: App): Promise<Finding[]> {
   try {
     const { states, doubts } = await readBackupStates(app);
     const findings = [
-      ...doubts.map((doubt): Finding => ({ subject: 'volumes', level: 'poor', found: doubtLine(doubt) })),
+      ...doubts.map((doubt): Finding => ({ subject: 'volumes', level: 'poor', found: formatDoubt(doubt) })),
       ...states.flatMap(({ name, problems }) =>
-        problems.map((each): Finding => ({ subject, level: 'poor', found: `${name}: ${problemLine(each)}` })),
+        problems.map((problem): Finding => ({
+          subject,
+          level: 'poor',
+          found: `${name}: ${formatBackupProblem(problem)}`,
+        })),
       ),
     ];
     if (findings.length > 0 || states.length === 0) return findings;
@@ -117,7 +123,7 @@ async function checkBackups(app: App): Promise<Finding[]> {
 }
 
 /** Returns all other nodes if this host's manager has a quorum, and the other managers otherwise. */
-async function peersOf(app: App, status: LocalStatus): Promise<Peer[]> {
+async function listPeers(app: App, status: LocalStatus): Promise<PeerNode[]> {
   if (!status.manager?.quorum) {
     const others = status.managers.filter((addr) => addr !== status.advertise_addr);
     return others.map((manager) => ({ name: manager, manager }));
@@ -125,22 +131,22 @@ async function peersOf(app: App, status: LocalStatus): Promise<Peer[]> {
   const [{ nodes }, cluster, inUse] = await Promise.all([
     app.cluster.listNodes({}),
     app.cluster.getCluster({}),
-    nodesInUse(app),
+    findNodesByEncryption(app),
   ]);
-  const port = cluster.data_path_port || DATA_PORT;
-  const networksOf = networksFinder(app);
+  const port = cluster.data_path_port || DEFAULT_DATA_PATH_PORT;
+  const getNetworkState = createNetworkStateLookup(app);
   const others = nodes.filter(({ id }) => id !== status.node_id);
   return others.map((node) => {
     const host = node.description?.data_path_addr || node.status.addr;
-    const isInTunnel = encryptionStateOf(node) === 'ready';
+    const isInTunnel = getEncryptionState(node) === 'ready';
     // A node behind NAT initiates its WireGuard tunnels itself, so it needs no open port.
     const hasOpenPort = isInTunnel ? !isBehindNat(node) : inUse?.encrypted.has(node.id);
     return {
-      name: nodeName(node),
-      networks: () => networksOf(node.id),
+      name: getNodeName(node),
+      networks: () => getNetworkState(node.id),
       ...(node.manager_status && { manager: node.manager_status.addr }),
       ...(host !== '' && { data: { host, port } }),
-      ...(host !== '' && hasOpenPort && { encrypted: { host, port: wireguardPortOf(port) } }),
+      ...(host !== '' && hasOpenPort && { encrypted: { host, port: getWireguardPort(port) } }),
       lacksOpenNetworks: inUse?.open.has(node.id) === false,
     };
   });
@@ -150,36 +156,38 @@ async function peersOf(app: App, status: LocalStatus): Promise<Peer[]> {
  * Returns the ids of the nodes that run tasks in encrypted networks, and of those that run tasks in unencrypted
  * (`open`) networks. Returns undefined if no network is encrypted.
  */
-async function nodesInUse({ cluster }: App): Promise<{ encrypted: Set<string>; open: Set<string> } | undefined> {
+async function findNodesByEncryption({
+  cluster,
+}: App): Promise<{ encrypted: Set<string>; open: Set<string> } | undefined> {
   const { networks } = await cluster.listNetworks({});
   const encrypted = networks.filter(({ spec }) => isEncrypted({ options: spec?.driver_config?.options ?? {} }));
   if (encrypted.length === 0) return undefined;
   const ids = new Set(encrypted.map(({ id }) => id));
   const { tasks } = await cluster.listTasks({});
   const running = tasks.filter(({ status }) => status.state === 'running');
-  const nodesOf = (isMeant: (networkId: string) => boolean): Set<string> =>
+  const findNodesUsing = (matchesNetwork: (networkId: string) => boolean): Set<string> =>
     new Set(
       running
-        .filter((task) => task.networks.some(({ network_id }) => isMeant(network_id)))
+        .filter((task) => task.networks.some(({ network_id }) => matchesNetwork(network_id)))
         .map(({ node_id }) => node_id),
     );
-  return { encrypted: nodesOf((id) => ids.has(id)), open: nodesOf((id) => !ids.has(id)) };
+  return { encrypted: findNodesUsing((id) => ids.has(id)), open: findNodesUsing((id) => !ids.has(id)) };
 }
 
 /**
  * Returns a lazy lookup of each node's network state: the managers are asked once for all nodes, and only if a check
  * needs the result.
  */
-function networksFinder({ cluster }: App): (nodeId: string) => Promise<NetworksThere> {
-  let asked: Promise<(nodeId: string) => NetworksThere> | undefined;
-  const unknown = (err: string): NetworksThere => ({ facts: 0, missing: [], err });
-  const ask = async (): Promise<(nodeId: string) => NetworksThere> => {
+function createNetworkStateLookup({ cluster }: App): (nodeId: string) => Promise<PeerNetworkState> {
+  let cached: Promise<(nodeId: string) => PeerNetworkState> | undefined;
+  const createUnknownState = (err: string): PeerNetworkState => ({ facts: 0, missing: [], err });
+  const fetchStates = async (): Promise<(nodeId: string) => PeerNetworkState> => {
     try {
       const { nodes } = await cluster.verifyNetworks({});
-      return (id) => nodes.find(({ node_id }) => node_id === id) ?? unknown('it has just joined or left');
+      return (id) => nodes.find(({ node_id }) => node_id === id) ?? createUnknownState('it has just joined or left');
     } catch (error) {
-      return () => unknown(messageOf(error));
+      return () => createUnknownState(getErrorMessage(error));
     }
   };
-  return async (nodeId) => (await (asked ??= ask()))(nodeId);
+  return async (nodeId) => (await (cached ??= fetchStates()))(nodeId);
 }

@@ -1,22 +1,22 @@
-import { defaultsOf } from '../../../model/defaults.js';
+import { getDefaultsVersion } from '../../../model/defaults.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import { toTemplateValue } from '../../../proto/api-json.js';
 import type { OnLoss } from '../../../proto/types.js';
-import { unary } from '../../call.js';
+import { callUnary } from '../../call.js';
 import { parseTemplate } from '../../render/template.js';
-import { poolsOf } from '../../../model/network/pools.js';
+import { getAddressPools } from '../../../model/network/pools.js';
 import type { App } from '../../app.js';
-import { asAsked, asLines } from '../../render/visible.js';
+import { toFormatOutput, joinLines } from '../../render/escape.js';
 import { formatSpan } from '../../../lib/format.js';
 import { formatSize } from '../../../lib/units.js';
 import { KEPT_LOGS_LEVEL } from '../../../model/features/table.js';
-import { retentionOf } from '../../../model/logs/retention.js';
+import { resolveLogRetention } from '../../../model/logs/retention.js';
 import type { LogRetention } from '../../../proto/gen/swarm/v1/LogRetention.js';
 import type { AddCommand } from '../shared.js';
-import { warnOfUnchosen } from '../volume/notes.js';
-import { modeOf, type EncryptionMode } from '../../../model/network/encryption.js';
+import { warnAboutUnsetOnLoss } from '../volume/notes.js';
+import { toEncryptionMode, type EncryptionMode } from '../../../model/network/encryption.js';
 
 /** Default of a cluster that stores no value (proto/cluster.proto). */
 const DEFAULT_DATA_PATH_PORT = 4789;
@@ -24,18 +24,18 @@ const DEFAULT_DATA_PATH_PORT = 4789;
 export const addCommand: AddCommand = (command, app) => {
   command.option('-f, --format <string>', "Format output: 'json' or a Go template such as '{{.NodeID}}'").action(
     app.action<{ format?: string }>(async (_, { format }) => {
-      const status = await unary(app.local, 'GetStatus', {});
-      const facts = await factsOf(app, status);
-      app.io.out(asAsked(renderStatus(status, facts, format ?? ''), format));
-      if (format === undefined && facts?.on_loss === 'inherit') await warnOfUnchosen(app);
+      const status = await callUnary(app.local, 'GetStatus', {});
+      const settings = await fetchClusterSettings(app, status);
+      app.io.out(toFormatOutput(renderStatus(status, settings, format ?? ''), format));
+      if (format === undefined && settings?.on_loss === 'inherit') await warnAboutUnsetOnLoss(app);
     }),
   );
 };
 
-export const infoText = async (app: App, status: LocalStatus): Promise<string> =>
-  renderStatus(status, await factsOf(app, status), '');
+export const renderInfo = async (app: App, status: LocalStatus): Promise<string> =>
+  renderStatus(status, await fetchClusterSettings(app, status), '');
 
-interface ClusterFacts {
+interface ClusterSettings {
   default_addr_pool: string[];
   subnet_size: number;
   data_path_port: number;
@@ -50,21 +50,21 @@ interface ClusterFacts {
  * Returns the settings that only managers know. Returns undefined if there is no quorum, which the output line "Quorum"
  * reports.
  */
-async function factsOf(app: App, { manager }: LocalStatus): Promise<ClusterFacts | undefined> {
+async function fetchClusterSettings(app: App, { manager }: LocalStatus): Promise<ClusterSettings | undefined> {
   if (!manager?.quorum) return undefined;
   try {
     const cluster = await app.cluster.getCluster({});
-    const { pools, prefix } = poolsOf(cluster);
+    const { pools, prefix } = getAddressPools(cluster);
     const { data_path_port, feature_level } = cluster;
     return {
       default_addr_pool: pools,
       subnet_size: prefix,
       data_path_port: data_path_port || DEFAULT_DATA_PATH_PORT,
       feature_level,
-      encryption: modeOf(cluster.spec.network_encryption),
-      defaults: defaultsOf(cluster),
+      encryption: toEncryptionMode(cluster.spec.network_encryption),
+      defaults: getDefaultsVersion(cluster),
       on_loss: cluster.spec.on_loss ?? 'inherit',
-      keep_logs: keptText(cluster.spec.log_retention, feature_level),
+      keep_logs: formatLogRetention(cluster.spec.log_retention, feature_level),
     };
   } catch (error) {
     // The quorum was lost between the two requests. The node's own status is still shown.
@@ -73,15 +73,15 @@ async function factsOf(app: App, { manager }: LocalStatus): Promise<ClusterFacts
   }
 }
 
-function keptText(setting: LogRetention | null | undefined, level: number): string {
+function formatLogRetention(setting: LogRetention | null | undefined, level: number): string {
   if (setting?.off || level < KEPT_LOGS_LEVEL) return 'off';
-  const { age, bytes } = retentionOf(setting);
+  const { age, bytes } = resolveLogRetention(setting);
   return `${formatSpan(age)}, up to ${formatSize(bytes)} on each node`;
 }
 
-function renderStatus(status: LocalStatus, facts: ClusterFacts | undefined, format: string): string {
-  const own = isMember(status) ? status : { ...status, role: '' };
-  const value = { ...toTemplateValue(own), Swarm: toTemplateValue(inDockersWords(status, facts)) };
+function renderStatus(status: LocalStatus, settings: ClusterSettings | undefined, format: string): string {
+  const shownStatus = isMember(status) ? status : { ...status, role: '' };
+  const value = { ...toTemplateValue(shownStatus), Swarm: toTemplateValue(toDockerSwarmInfo(status, settings)) };
   if (format === 'json') return `${JSON.stringify(value)}\n`;
   if (format !== '') return `${parseTemplate(format)(value)}\n`;
   const lines = [`Swarm: ${status.state}`];
@@ -93,21 +93,21 @@ function renderStatus(status: LocalStatus, facts: ClusterFacts | undefined, form
       ` NodeID: ${status.node_id}`,
       ` Is Manager: ${status.role === 'manager'}`,
       ` ClusterID: ${status.cluster_id}`,
-      ...managerLines(status),
-      ...factLines(facts),
+      ...formatManagerLines(status),
+      ...formatSettingLines(settings),
       ` Node Address: ${status.advertise_addr}`,
       ' Manager Addresses:',
       ...status.managers.map((addr) => `  ${addr}`),
     );
   }
-  return asLines([...lines, `Server Version: ${status.version}`]);
+  return joinLines([...lines, `Server Version: ${status.version}`]);
 }
 
 /** Whether this host is in a swarm, and knows its role there. */
 const isMember = ({ state }: LocalStatus): boolean => !['inactive', 'locked', 'error'].includes(state);
 
 /** Returns the fields that `docker info` has below "Swarm", for scripts that use `{{.Swarm.LocalNodeState}}`. */
-function inDockersWords(status: LocalStatus, facts: ClusterFacts | undefined): object {
+function toDockerSwarmInfo(status: LocalStatus, settings: ClusterSettings | undefined): object {
   const { state, error, node_id, cluster_id, advertise_addr, managers, manager } = status;
   return {
     node_id,
@@ -117,25 +117,25 @@ function inDockersWords(status: LocalStatus, facts: ClusterFacts | undefined): o
     error,
     remote_managers: managers.map((addr) => ({ addr })),
     managers: manager?.managers ?? 0,
-    cluster: cluster_id ? { id: cluster_id, ...facts } : null,
+    cluster: cluster_id ? { id: cluster_id, ...settings } : null,
   };
 }
 
-function factLines(facts: ClusterFacts | undefined): string[] {
-  if (!facts) return [];
+function formatSettingLines(settings: ClusterSettings | undefined): string[] {
+  if (!settings) return [];
   return [
-    ` Feature Level: ${facts.feature_level}`,
-    ` On Loss: ${facts.on_loss === 'inherit' ? 'empty (not chosen: see --on-loss of "swarm update")' : facts.on_loss}`,
-    ` Keep Logs: ${facts.keep_logs}`,
-    ` Encryption: ${facts.encryption}`,
-    ` Defaults: ${facts.defaults}`,
-    ` Default Address Pool: ${facts.default_addr_pool.join('  ')}`,
-    ` SubnetSize: ${facts.subnet_size}`,
-    ` Data Path Port: ${facts.data_path_port}`,
+    ` Feature Level: ${settings.feature_level}`,
+    ` On Loss: ${settings.on_loss === 'inherit' ? 'empty (not chosen: see --on-loss of "swarm update")' : settings.on_loss}`,
+    ` Keep Logs: ${settings.keep_logs}`,
+    ` Encryption: ${settings.encryption}`,
+    ` Defaults: ${settings.defaults}`,
+    ` Default Address Pool: ${settings.default_addr_pool.join('  ')}`,
+    ` SubnetSize: ${settings.subnet_size}`,
+    ` Data Path Port: ${settings.data_path_port}`,
   ];
 }
 
-function managerLines({ role, manager }: LocalStatus): string[] {
+function formatManagerLines({ role, manager }: LocalStatus): string[] {
   if (!manager) return role === 'manager' ? [' Manager: not running'] : [];
   return [
     ` Managers: ${manager.managers}`,

@@ -1,60 +1,60 @@
 import { Option, type Command } from 'commander';
 import type { Millis } from '../../../lib/clock.js';
-import { dockerSocketOf } from '../../../engine/address.js';
+import { getDockerSocketPath } from '../../../engine/address.js';
 import { EngineClient, EngineFailure } from '../../../engine/client.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
-import { socketPath } from '../../connect.js';
+import { callUnary } from '../../call.js';
+import { parseSocketPath } from '../../connect.js';
 import { addFlags, applyFlags } from '../../flags/define.js';
-import { natWarnings } from '../../hosts/cloud-nat.js';
-import { formerManagers } from '../../render/backup.js';
+import { listNatWarnings } from '../../hosts/cloud-nat.js';
+import { describeFormerManagers } from '../../render/backup.js';
 import type { AddCommand } from '../shared.js';
 import {
   addAddressOptions,
   addDaemonOptions,
-  addDataPathPort,
+  addDataPathPortOption,
   addPoolOptions,
-  addressesOf,
-  addYes,
-  clusterFlags,
-  ENTER_TIMEOUT_MS,
-  joinInstructions,
+  toAddressFields,
+  addYesOption,
+  defineClusterFlags,
+  JOIN_TIMEOUT_MS,
+  formatJoinInstructions,
   parseDataPathPort,
   parseMaskLength,
-  startDaemon,
-  warnOfSnapshots,
+  startDaemonIfNeeded,
+  warnAboutMaxSnapshots,
   type AddressFlags,
   type DaemonFlags,
-  type PoolOptions,
+  type AddressPoolFlags,
 } from './options.js';
-import { unlockInstructions } from './unlock-key.js';
+import { formatUnlockInstructions } from './unlock-key.js';
 
-interface Options extends DaemonFlags, AddressFlags, PoolOptions {
+interface Options extends DaemonFlags, AddressFlags, AddressPoolFlags {
   dataPathPort?: string;
   forceNewCluster?: boolean;
   ipv6?: boolean;
 }
 
-const PROBE_MS: Millis = 5_000;
+const PROBE_TIMEOUT_MS: Millis = 5_000;
 /**
  * Error codes with which another program on the Docker API socket responds when asked for this node. An engine sends no
  * code.
  */
-const NOT_OURS: readonly (string | undefined)[] = [undefined, 'NOT_FOUND', 'NO_MANAGER', 'NOT_A_MANAGER'];
+const FOREIGN_SERVER_CODES: readonly (string | undefined)[] = [undefined, 'NOT_FOUND', 'NO_MANAGER', 'NOT_A_MANAGER'];
 
-const flags = clusterFlags('Enable manager autolocking (requiring an unlock key to start a stopped manager)');
+const flags = defineClusterFlags('Enable manager autolocking (requiring an unlock key to start a stopped manager)');
 
 export const addCommand: AddCommand = (command, app) => {
-  addPoolOptions(addDataPathPort(addAddressOptions(command)));
+  addPoolOptions(addDataPathPortOption(addAddressOptions(command)));
   command.option(
     '--force-new-cluster',
     'Rebuild the swarm now, with this host as its only manager. Use it only when most managers are lost for good',
   );
   command.addOption(new Option('--ipv6', 'Also accept clients of published ports over IPv6'));
-  addYes(addDaemonOptions(addFlags(command, flags)));
+  addYesOption(addDaemonOptions(addFlags(command, flags)));
   command.addHelpText(
     'after',
     '\nExamples:\n  swarm init\n  swarm -H ssh://root@10.0.0.1 init\n  swarm init --advertise-addr 10.0.0.1\n  swarm init --default-addr-pool 10.64.0.0/12 --default-addr-pool-mask-length 26',
@@ -62,12 +62,12 @@ export const addCommand: AddCommand = (command, app) => {
   command.action(
     app.action<Options>(async (_, options) => {
       const force = options.forceNewCluster === true;
-      if (force) refuseWithForce(command);
+      if (force) rejectFlagsWithForce(command);
       const { spec } = makeCluster({});
       applyFlags(command, flags, spec);
-      warnOfSnapshots(app, spec);
+      warnAboutMaxSnapshots(app, spec);
       const request = {
-        ...addressesOf(options),
+        ...toAddressFields(options),
         data_path_port: parseDataPathPort(options.dataPathPort),
         spec,
         force_new_cluster: force,
@@ -75,31 +75,31 @@ export const addCommand: AddCommand = (command, app) => {
         default_addr_pool_mask_length: parseMaskLength(options.defaultAddrPoolMaskLength),
         ipv6: options.ipv6 === true,
       };
-      const { socket, ssh } = await startDaemon(app, 'init', options);
-      const response = await unary(app.local, 'Init', request, { timeoutMs: ENTER_TIMEOUT_MS });
+      const { socket, ssh } = await startDaemonIfNeeded(app, 'init', options);
+      const response = await callUnary(app.local, 'Init', request, { timeoutMs: JOIN_TIMEOUT_MS });
       const { node_id, worker_join_token, advertise_addr, former_managers } = response;
       app.io.out(
         (force
           ? `Swarm rebuilt: current node (${node_id}) is its only manager now, at ${advertise_addr}.\n\n`
           : `Swarm initialized: current node (${node_id}) is now a manager.\n\n`) +
-          joinInstructions('worker', worker_join_token, advertise_addr) +
+          formatJoinInstructions('worker', worker_join_token, advertise_addr) +
           `To add a manager to this swarm, run 'swarm join-token manager' and follow the instructions.\n\n`,
       );
-      if (response.unlock_key) app.io.out(unlockInstructions(response.unlock_key));
-      if (ssh) await (await import('../../hosts/label.js')).rememberAddress(app, node_id, ssh.address.text);
-      app.io.err(formerManagers(former_managers, former_managers.length + 1));
-      const isChosen = force || request.advertise_addr !== '';
+      if (response.unlock_key) app.io.out(formatUnlockInstructions(response.unlock_key));
+      if (ssh) await (await import('../../hosts/label.js')).storeSshAddress(app, node_id, ssh.address.text);
+      app.io.err(describeFormerManagers(former_managers, former_managers.length + 1));
+      const isAddressExplicit = force || request.advertise_addr !== '';
       const manager = { advertised: advertise_addr, dataPathPort: request.data_path_port, ssh, env: app.io.env };
-      const ofNat = isChosen ? [] : await natWarnings(manager);
-      for (const warning of [...response.warnings, ...ofNat]) app.io.err(`Warning: ${warning}\n`);
+      const addressWarnings = isAddressExplicit ? [] : await listNatWarnings(manager);
+      for (const warning of [...response.warnings, ...addressWarnings]) app.io.err(`Warning: ${warning}\n`);
       if (ssh)
         app.io.err(`To prepare and add a host by SSH: swarm -H ${shellQuote(app.host)} node add ssh://USER@HOST\n`);
-      app.io.err(`${ssh ? contextAdvice(app) : await dockerAdvice(socket, node_id)}\n`);
+      app.io.err(`${ssh ? formatContextAdvice(app) : await buildDockerAdvice(socket, node_id)}\n`);
     }),
   );
 };
 
-const contextAdvice = ({ target, host }: App): string =>
+const formatContextAdvice = ({ target, host }: App): string =>
   target.context === undefined
     ? `To keep this swarm under a name: swarm context create NAME ${shellQuote(host)}`
     : `The context ${target.context} leads to this swarm.`;
@@ -108,9 +108,9 @@ const contextAdvice = ({ target, host }: App): string =>
  * Tells the user the socket of the Docker API, or warns if another program listens there: an engine, or the daemon of
  * another swarm.
  */
-async function dockerAdvice(host: string, nodeId: string): Promise<string> {
-  const addr = `unix://${dockerSocketOf(socketPath(host))}`;
-  if (await deniesNode(addr, nodeId))
+async function buildDockerAdvice(host: string, nodeId: string): Promise<string> {
+  const addr = `unix://${getDockerSocketPath(parseSocketPath(host))}`;
+  if (await isForeignServer(addr, nodeId))
     return `Warning: another program answers at ${addr}, so swarmd cannot serve the Docker API there. The docker command, "swarm exec", "swarm events" and others need it. Start swarmd with a --host in a folder of its own.`;
   return `The docker command works with this swarm too: DOCKER_HOST=${shellQuote(addr)} docker node ls`;
 }
@@ -119,12 +119,12 @@ async function dockerAdvice(host: string, nodeId: string): Promise<string> {
  * Whether the server at `addr` denies knowing this node. Other failures are ignored: the swarm exists by now, so they
  * must not fail the command.
  */
-async function deniesNode(addr: string, nodeId: string): Promise<boolean> {
+async function isForeignServer(addr: string, nodeId: string): Promise<boolean> {
   try {
-    await new EngineClient(addr, { timeout: PROBE_MS, keepAlive: false }).get(`/nodes/${nodeId}`);
+    await new EngineClient(addr, { timeout: PROBE_TIMEOUT_MS, keepAlive: false }).get(`/nodes/${nodeId}`);
     return false;
   } catch (error) {
-    return error instanceof EngineFailure && NOT_OURS.includes(error.swarmCode);
+    return error instanceof EngineFailure && FOREIGN_SERVER_CODES.includes(error.swarmCode);
   }
 }
 
@@ -132,17 +132,17 @@ async function deniesNode(addr: string, nodeId: string): Promise<boolean> {
  * Throws FLAG_OUT_OF_PLACE for flags that have no effect with --force-new-cluster, which keeps the swarm's settings and
  * this node unchanged.
  */
-function refuseWithForce(command: Command): void {
-  const update = 'use "swarm update" afterwards';
-  const places: Record<string, string> = {
+function rejectFlagsWithForce(command: Command): void {
+  const useUpdate = 'use "swarm update" afterwards';
+  const alternatives: Record<string, string> = {
     availability: 'use "swarm node update" afterwards',
-    defaultAddrPool: update,
-    defaultAddrPoolMaskLength: update,
+    defaultAddrPool: useUpdate,
+    defaultAddrPoolMaskLength: useUpdate,
     ipv6: 'use "swarm network rm ingress" and "swarm network create --ingress --ipv6 ingress" afterwards',
   };
-  for (const { option } of flags) places[option.attributeName()] = update;
+  for (const { option } of flags) alternatives[option.attributeName()] = useUpdate;
   for (const option of command.options) {
-    const instead = places[option.attributeName()];
+    const instead = alternatives[option.attributeName()];
     if (instead === undefined || command.getOptionValueSource(option.attributeName()) !== 'cli') continue;
     throw swarmError('FLAG_OUT_OF_PLACE', { flag: `--${option.name()}`, other: '--force-new-cluster', instead });
   }

@@ -1,8 +1,8 @@
 import { Argument } from 'commander';
 import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
-import { joinInstructions } from './options.js';
-import { joinTokenOf } from './token.js';
+import { formatJoinInstructions } from './options.js';
+import { getJoinToken } from './token.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -14,22 +14,23 @@ export const addCommand: AddCommand = (command, app) => {
         const role = operand === 'manager' ? 'manager' : 'worker';
         let cluster = await app.cluster.getCluster({});
         if (rotate) {
-          const { version, spec, root_ca: before } = cluster;
+          const { version, spec, root_ca: previous } = cluster;
           const request = { version: version.index, spec, [`rotate_${role}_token`]: true };
           const key = `${role}_join_token` as const;
           const options = {
-            isMade: (now: { root_ca: { [key in typeof key]: string } | null }) => now.root_ca?.[key] !== before[key],
-            shownBy: `swarm join-token ${role}`,
+            isApplied: (current: { root_ca: { [key in typeof key]: string } | null }) =>
+              current.root_ca?.[key] !== previous[key],
+            checkCommand: `swarm join-token ${role}`,
           };
           cluster = await app.cluster.updateCluster(request, options);
           if (!quiet) app.io.out(`Successfully rotated ${role} join token.\n\n`);
         }
-        const token = joinTokenOf(cluster, role);
+        const token = getJoinToken(cluster, role);
         if (quiet) {
           app.io.out(`${token}\n`);
         } else {
           const self = await findNode(app, 'self');
-          app.io.out(joinInstructions(role, token, self.manager_status?.addr ?? ''));
+          app.io.out(formatJoinInstructions(role, token, self.manager_status?.addr ?? ''));
         }
       }),
     );

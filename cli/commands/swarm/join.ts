@@ -1,13 +1,13 @@
 import { swarmError } from '../../../lib/errors.js';
-import { unary } from '../../call.js';
+import { callUnary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
 import {
   addAddressOptions,
   addDaemonOptions,
-  addressesOf,
-  addYes,
-  ENTER_TIMEOUT_MS,
-  startDaemon,
+  toAddressFields,
+  addYesOption,
+  JOIN_TIMEOUT_MS,
+  startDaemonIfNeeded,
   type AddressFlags,
   type DaemonFlags,
 } from './options.js';
@@ -18,7 +18,7 @@ interface Options extends DaemonFlags, AddressFlags {
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<host:port>', 'address of a manager').option('--token <string>', 'Token for entry into the swarm');
-  addYes(addDaemonOptions(addAddressOptions(command)));
+  addYesOption(addDaemonOptions(addAddressOptions(command)));
   command.addHelpText(
     'after',
     '\nWith "--token -", it reads the token from standard input, so that no list of processes shows it.\n\nExample:\n  swarm join --token SWMTKN-1-... 10.0.0.1:2377',
@@ -35,10 +35,12 @@ export const addCommand: AddCommand = (command, app) => {
         remote_addr: remote,
         token:
           options.token === '-' ? (await app.io.readSecret('Please enter the join token: ')).trim() : options.token,
-        ...addressesOf(options),
+        ...toAddressFields(options),
       };
-      await startDaemon(app, 'join', options);
-      const { node_id, role, known_already } = await unary(app.local, 'Join', request, { timeoutMs: ENTER_TIMEOUT_MS });
+      await startDaemonIfNeeded(app, 'join', options);
+      const { node_id, role, known_already } = await callUnary(app.local, 'Join', request, {
+        timeoutMs: JOIN_TIMEOUT_MS,
+      });
       app.io.out(
         known_already
           ? `This node is already part of this swarm, as a ${role}. It now knows the manager at ${remote} as well.\n` +

@@ -6,31 +6,31 @@ import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { spanOf } from '../../../lib/moment.js';
-import { PAGE_FLAGS, pageSettingsOf, type PageFlags } from '../../../model/access/page-flags.js';
+import { parseTimeSpan } from '../../../lib/moment.js';
+import { WEB_UI_FLAGS, parseWebUiFlags, type WebUiFlags } from '../../../model/access/web-ui-flags.js';
 import { parseDefaults } from '../../../model/defaults.js';
-import { checkRetention } from '../../../model/logs/retention.js';
-import { ALLOW_HELP, parseAllow, type OptIn } from '../../../model/service/opt-ins.js';
-import { CLUSTER_ON_LOSS } from '../../../model/volume/policy.js';
+import { validateLogRetention } from '../../../model/logs/retention.js';
+import { ALLOW_HELP, parseAllowFlag, type OptIn } from '../../../model/service/opt-ins.js';
+import { CLUSTER_ON_LOSS_CHOICES } from '../../../model/volume/policy.js';
 import { makeRaftConfig } from '../../../proto/blank.js';
 import type { LogRetention } from '../../../proto/gen/swarm/v1/LogRetention.js';
-import { checkApiName, parseListenAddr, parseNames } from '../../../proto/rpc/address.js';
+import { checkApiName, parseListenAddr, parseServerNames } from '../../../proto/rpc/address.js';
 import type { ClusterSpec } from '../../../proto/types.js';
 import type { App, Io } from '../../app.js';
 import { DEFAULT_STATE_DIR, ensureDaemon } from '../../daemon.js';
-import { bool, text, type Flag } from '../../flags/define.js';
+import { boolFlag, textFlag, type FlagDefinition } from '../../flags/define.js';
 import { parseSubnet } from '../../flags/ipam.js';
-import { parseBytes, parseCount, parseDuration, parseWord } from '../../flags/units.js';
+import { parseBytes, parseCount, parseDuration, parseChoice } from '../../flags/units.js';
 
 /** Timeout of calls such as Init and Join, which generate keys and wait for other machines. */
-export const ENTER_TIMEOUT_MS = 120_000;
+export const JOIN_TIMEOUT_MS = 120_000;
 
 const MASK_LENGTH_MAX = 29; // Docker's limit
 import type { Machine } from '../../endpoint/route.js';
-import { machineFor } from './machine.js';
+import { resolveTargetMachine } from './machine.js';
 import { ENCRYPTION_MODES } from '../../../model/network/encryption.js';
 
-export interface DaemonFlags extends PageFlags {
+export interface DaemonFlags extends WebUiFlags {
   stateDir: string;
   engine?: string;
   allow?: OptIn[];
@@ -57,45 +57,45 @@ export function addAddressOptions(command: Command): Command {
 }
 
 /** Converts the address options into fields of a request. */
-export const addressesOf = (flags: AddressFlags) => ({
+export const toAddressFields = (flags: AddressFlags) => ({
   listen_addr: flags.listenAddr ?? '',
   advertise_addr: flags.advertiseAddr ?? '',
   data_path_addr: flags.dataPathAddr ?? '',
-  availability: parseWord('--availability', flags.availability, ['active', 'pause', 'drain']),
+  availability: parseChoice('--availability', flags.availability, ['active', 'pause', 'drain']),
 });
 
 /** Adds the options for swarmd, for commands that start the daemon if it is not running. */
 export function addDaemonOptions(command: Command): Command {
-  for (const { flag, value, says } of Object.values(PAGE_FLAGS))
+  for (const { flag, value, says } of Object.values(WEB_UI_FLAGS))
     command.option(`${flag} <${value}>`, `If this command starts swarmd: ${says}`);
   return command
     .option('--state-dir <dir>', 'If this command starts swarmd: folder for its state', DEFAULT_STATE_DIR)
     .option('--engine <addr>', 'If this command starts swarmd: address of the container engine')
-    .addOption(new Option('--allow <list>', `If this command starts swarmd: ${ALLOW_HELP}`).argParser(parseAllow))
+    .addOption(new Option('--allow <list>', `If this command starts swarmd: ${ALLOW_HELP}`).argParser(parseAllowFlag))
     .addOption(
       new Option(
         '--api <addr>',
         'If this command starts swarmd: also serve the Docker API at this address, such as 0.0.0.0:2376',
-      ).argParser(checkedApi),
+      ).argParser(validateApiAddress),
     )
     .addOption(
       new Option(
         '--api-name <list>',
         'If this command starts swarmd: names and addresses that clients of --api use for this host, such as swarm.example.com',
-      ).argParser(checkedApiName),
+      ).argParser(validateApiName),
     )
     .addOption(
       new Option(
         '--metrics <addr>',
         'If this command starts swarmd: serve metrics for Prometheus at this address, such as 10.0.0.1:9323',
-      ).argParser(checked((text) => parseListenAddr(text, '--metrics', 9323))),
+      ).argParser(createValidator((text) => parseListenAddr(text, '--metrics', 9323))),
     )
     .option('--no-service', 'If this command starts swarmd: run it in the background, and not as a systemd service')
     .option('-H, --host <addr>', 'ssh://[USER@]HOST, or the control socket of swarmd, which is started if needed');
 }
 
 /** For commands that may prepare a host, by installing programs or opening ports. */
-export const addYes = (command: Command): Command =>
+export const addYesOption = (command: Command): Command =>
   command.option(
     '-y, --yes',
     'Do not ask before opening ports 80 and 443 in ufw or firewalld. By SSH: nor before installing what a host lacks, and opening ports between nodes',
@@ -105,17 +105,19 @@ export const addYes = (command: Command): Command =>
  * Returns an argument parser that validates a value and keeps it as text, so that the error comes before swarmd is
  * started with the value.
  */
-const checked =
+const createValidator =
   (parse: (text: string) => unknown) =>
   (text: string): string => {
     parse(text);
     return text;
   };
 
-export const checkedApi = checked((text) => parseListenAddr(text.replace(/^tcp:\/\//, ''), '--api', 2376));
-export const checkedApiName = checked((text) => parseNames(text, '--api-name'));
+export const validateApiAddress = createValidator((text) =>
+  parseListenAddr(text.replace(/^tcp:\/\//, ''), '--api', 2376),
+);
+export const validateApiName = createValidator((text) => parseServerNames(text, '--api-name'));
 
-export function addDataPathPort(command: Command): Command {
+export function addDataPathPortOption(command: Command): Command {
   return command.option(
     '--data-path-port <uint32>',
     'Port number to use for data path traffic (1024 - 49151). If it is not set, or is 0, the default port (4789) is used.',
@@ -132,14 +134,14 @@ export function parseDataPathPort(text = '0'): number {
   throw swarmError('INVALID_FIELD', { field: '--data-path-port', value: text, expected: '0, or 1024 to 49151' });
 }
 
-export interface PoolOptions {
+export interface AddressPoolFlags {
   defaultAddrPool?: string[];
   defaultAddrPoolMaskLength?: string;
 }
 
 export function addPoolOptions(command: Command): Command {
-  const collectPools = (value: string, before: string[] | undefined): string[] => [
-    ...(before ?? []),
+  const collectPools = (value: string, previous: string[] | undefined): string[] => [
+    ...(previous ?? []),
     ...value.split(',').map((pool) => parseSubnet('--default-addr-pool', pool)),
   ];
   return command
@@ -156,20 +158,23 @@ export function parseMaskLength(text = '0'): number {
 }
 
 /** Starts swarmd on the host that `command` acts on, unless swarmd is already running. Returns that host. */
-export async function startDaemon(app: App, command: string, flags: DaemonFlags): Promise<Machine> {
+export async function startDaemonIfNeeded(app: App, command: string, flags: DaemonFlags): Promise<Machine> {
   const { io } = app;
   checkApiName(flags.apiName, flags.api !== undefined);
-  const { tls } = pageSettingsOf(flags) ?? {};
-  const machine = await machineFor(app, command);
+  const { tls } = parseWebUiFlags(flags) ?? {};
+  const machine = await resolveTargetMachine(app, command);
   const options = { allow: [], ...flags, host: machine.socket };
   if (machine.ssh) {
     await (
-      await import('../../remote/start-there.js')
-    ).ensureDaemonThere(app, machine.ssh, options, flags.yes === true);
+      await import('../../remote/remote-daemon.js')
+    ).ensureRemoteDaemon(app, machine.ssh, options, flags.yes === true);
   } else {
-    const files = tls?.by === 'files' && { uiCert: readablePath(io, tls.cert), uiKey: readablePath(io, tls.key) };
+    const files = tls?.by === 'files' && {
+      uiCert: resolveReadablePath(io, tls.cert),
+      uiKey: resolveReadablePath(io, tls.key),
+    };
     if (await ensureDaemon(io, { ...options, ...files }))
-      await (await import('../../hosts/prepare/proxy-ports.js')).offerOwnProxyPorts(app, flags.yes === true);
+      await (await import('../../hosts/prepare/proxy-ports.js')).offerLocalProxyPorts(app, flags.yes === true);
   }
   return machine;
 }
@@ -178,7 +183,7 @@ export async function startDaemon(app: App, command: string, flags: DaemonFlags)
  * Returns an absolute path, because swarmd runs in another folder. Checks the file here, because swarmd would only log
  * a wrong path. Throws FILE_UNREADABLE.
  */
-function readablePath(io: Io, path: string): string {
+function resolveReadablePath(io: Io, path: string): string {
   io.readBytes(path, 1);
   return resolve(io.cwd, path);
 }
@@ -192,42 +197,42 @@ export const CERT_EXPIRY = [
  * Returns the flags for the swarm's settings. `autolockHelp` is the help text of --autolock, which differs between
  * commands.
  */
-export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[] => [
-  text(...CERT_EXPIRY, (spec, value, flag) => {
+export const defineClusterFlags = (autolockHelp: string): readonly FlagDefinition<ClusterSpec>[] => [
+  textFlag(...CERT_EXPIRY, (spec, value, flag) => {
     spec.node_cert_expiry = parseDuration(flag, value);
   }),
-  text(
+  textFlag(
     '--dispatcher-heartbeat <duration>',
     'Dispatcher heartbeat period (ns|us|ms|s|m|h) (default 1s)',
     (spec, value, flag) => {
       spec.heartbeat_period = parseDuration(flag, value);
     },
   ),
-  bool('--autolock', autolockSays, (spec, value) => {
+  boolFlag('--autolock', autolockHelp, (spec, value) => {
     spec.encryption_config = { auto_lock_managers: value };
   }),
-  text(
+  textFlag(
     '--on-loss <wait|empty>',
     'Whether a task waits if the node with its volume is lost, or starts on another node without its data (default wait)',
     (spec, value, flag) => {
       const word = value.toLowerCase();
       if (word !== 'wait' && word !== 'empty')
-        throw swarmError('INVALID_FIELD', { field: flag, value, expected: CLUSTER_ON_LOSS });
+        throw swarmError('INVALID_FIELD', { field: flag, value, expected: CLUSTER_ON_LOSS_CHOICES });
       spec.on_loss = word;
     },
   ),
-  text(
+  textFlag(
     '--keep-logs <duration|off>',
     'How long nodes keep the log lines of their tasks. "off" also removes those that they have (default 14d)',
     (spec, value, flag) => {
       if (/^(off|false)$/i.test(value)) return setRetention(spec, { off: true });
-      const age = spanOf(value);
+      const age = parseTimeSpan(value);
       if (!age)
         throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'a duration such as 12h or 14d, or off' });
       setRetention(spec, { off: false, max_age: millisToNanos(age) });
     },
   ),
-  text(
+  textFlag(
     '--keep-logs-size <bytes>',
     'How much of these lines each node keeps, compressed. The service with the most loses its oldest (default 1GiB)',
     (spec, value, flag) => {
@@ -237,33 +242,33 @@ export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[]
       setRetention(spec, { max_bytes });
     },
   ),
-  text(
+  textFlag(
     '--encryption <on|required|off>',
     'Encrypt all traffic between nodes with WireGuard. With "on", two nodes that have never had a tunnel may use plain VXLAN, which "required" forbids (default on)',
     (spec, value, flag) => {
-      const mode = ENCRYPTION_MODES.find((each) => each === value.toLowerCase());
+      const mode = ENCRYPTION_MODES.find((candidate) => candidate === value.toLowerCase());
       if (!mode) throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'on, required or off' });
       spec.network_encryption = mode;
     },
   ),
-  text(
+  textFlag(
     '--defaults <version>',
     'Take the defaults of this release, or "latest". Each service gets them with its next deploy (default latest in a new swarm)',
     (spec, value, flag) => {
       spec.defaults = parseDefaults(flag, value);
     },
   ),
-  text(
+  textFlag(
     '--snapshot-interval <uint>',
     'Number of log entries between Raft snapshots (default 10000)',
     (spec, value, flag) => {
       spec.raft = makeRaftConfig({ ...spec.raft, snapshot_interval: parseCount(flag, value) });
     },
   ),
-  text('--max-snapshots <uint>', 'Number of additional Raft snapshots to retain', (spec, value, flag) => {
+  textFlag('--max-snapshots <uint>', 'Number of additional Raft snapshots to retain', (spec, value, flag) => {
     spec.raft = makeRaftConfig({ ...spec.raft, keep_old_snapshots: parseCount(flag, value) });
   }),
-  text(
+  textFlag(
     '--task-history-limit <int>',
     'Number of old tasks to keep for each replica (default 5)',
     (spec, value, flag) => {
@@ -274,20 +279,20 @@ export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[]
 
 function setRetention(spec: ClusterSpec, change: Partial<LogRetention>): void {
   spec.log_retention = { max_age: 0, max_bytes: 0, off: false, ...spec.log_retention, ...change };
-  checkRetention(spec.log_retention);
+  validateLogRetention(spec.log_retention);
 }
 
 /**
  * Warns that --max-snapshots has no effect. A manager's only snapshot is complete, so older snapshots would be useless.
  * The flag is still accepted for scripts that set it.
  */
-export function warnOfSnapshots({ io }: App, { raft }: ClusterSpec): void {
+export function warnAboutMaxSnapshots({ io }: App, { raft }: ClusterSpec): void {
   if (!raft?.keep_old_snapshots) return;
   io.err(
     'Warning: --max-snapshots has no effect: managers keep one snapshot. To save the state, use "swarm backup".\n',
   );
 }
 
-export function joinInstructions(role: 'worker' | 'manager', token: string, addr: string): string {
+export function formatJoinInstructions(role: 'worker' | 'manager', token: string, addr: string): string {
   return `To add a ${role} to this swarm, run the following command:\n\n    swarm join --token ${token} ${addr}\n\n`;
 }

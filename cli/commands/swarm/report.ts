@@ -5,18 +5,18 @@ import type { App } from '../../app.js';
 import { DEFAULT_STATE_DIR } from '../../daemon.js';
 import type { Machine } from '../../endpoint/route.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { swarmThere } from '../../remote/swarm-there.js';
+import { runRemoteSwarm } from '../../remote/remote-swarm.js';
 import {
-  printHost,
+  printHostSections,
   printSection,
-  printSwarm,
-  programText,
-  unavailable,
+  printSwarmSections,
+  describeProgram,
+  formatUnavailable,
   type ReportOptions,
 } from '../../report/sections.js';
 import type { AddCommand } from '../shared.js';
 
-const CONTENTS = `The report contains host names, IP addresses, paths, and the names of users, services, images and
+const PRIVACY_NOTICE = `The report contains host names, IP addresses, paths, and the names of users, services, images and
 other objects. It leaves out tokens, keys, passwords, environment values, commands, the URLs of alert
 channels, and what tasks printed. Nothing is uploaded. Read it before you share it.`;
 
@@ -32,27 +32,27 @@ Prints versions, "info", "status", the checks of one host and the end of its dae
 root on the host that has the problem, or by ssh. A part that is not available says why, and the exit
 code is still 0.
 
-${CONTENTS}
+${PRIVACY_NOTICE}
 
 Example:
   swarm -H ssh://root@host-2 report >report.txt`,
     )
-    .action(app.action<ReportOptions>((_, options) => report(app, options)));
+    .action(app.action<ReportOptions>((_, options) => printReport(app, options)));
 };
 
-async function report(app: App, options: ReportOptions): Promise<ExitCode> {
+async function printReport(app: App, options: ReportOptions): Promise<ExitCode> {
   const { io } = app;
-  await printSection(io, 'Command', () => programText(io));
+  await printSection(io, 'Command', () => describeProgram(io));
   try {
-    const { socket, ssh } = await machineOf(app);
+    const { socket, ssh } = await chooseMachine(app);
     // The remote host redacts its own log, since only its version knows which log fields are safe.
-    if (ssh) return await swarmThere(io, ssh, socket, ['report', ...flagsOf(options)]);
-    await printHost(app, socket, await printSwarm(app), options);
+    if (ssh) return await runRemoteSwarm(io, ssh, socket, ['report', ...toRemoteFlags(options)]);
+    await printHostSections(app, socket, await printSwarmSections(app), options);
   } catch (error) {
-    await printSwarm(app);
-    await printSection(io, 'Checks and log of the host', () => unavailable(error));
+    await printSwarmSections(app);
+    await printSection(io, 'Checks and log of the host', () => formatUnavailable(error));
   }
-  await printSection(io, 'Before you share this', () => CONTENTS);
+  await printSection(io, 'Before you share this', () => PRIVACY_NOTICE);
   return exitCodes.done;
 }
 
@@ -60,19 +60,19 @@ async function report(app: App, options: ReportOptions): Promise<ExitCode> {
  * If the target lists several managers, chooses the manager that other commands would use. Throws HOST_NOT_ONE or
  * HOST_NEEDS_SSH if no single host can be reached locally or by SSH.
  */
-async function machineOf({ endpoint }: App): Promise<Machine> {
-  const chosen = endpoint.hasOthers && (await endpoint.answers()) ? endpoint.machineInUse : undefined;
-  return chosen ?? endpoint.machine('report');
+async function chooseMachine({ endpoint }: App): Promise<Machine> {
+  const chosen = endpoint.canFailOver && (await endpoint.isReachable()) ? endpoint.machineInUse : undefined;
+  return chosen ?? endpoint.getMachine('report');
 }
 
-const flagsOf = ({ engine, stateDir, tail }: ReportOptions): string[] => [
+const toRemoteFlags = ({ engine, stateDir, tail }: ReportOptions): string[] => [
   `--tail=${tail}`,
   ...(engine === undefined ? [] : [`--engine=${engine}`]),
   ...(stateDir === undefined ? [] : [`--state-dir=${stateDir}`]),
 ];
 
 function parseTail(value: string): number {
-  const most = limits.report_log_lines_max;
-  if (/^[1-9]\d*$/.test(value) && Number(value) <= most) return Number(value);
-  throw swarmError('INVALID_FIELD', { field: '--tail', value, expected: `expected a number from 1 to ${most}` });
+  const max = limits.report_log_lines_max;
+  if (/^[1-9]\d*$/.test(value) && Number(value) <= max) return Number(value);
+  throw swarmError('INVALID_FIELD', { field: '--tail', value, expected: `expected a number from 1 to ${max}` });
 }

@@ -1,16 +1,20 @@
-import { unary } from '../../call.js';
+import { callUnary } from '../../call.js';
 import { restartDaemon } from '../../daemon.js';
 import { exitCodes } from '../../exit-codes.js';
-import { swarmThere } from '../../remote/swarm-there.js';
+import { runRemoteSwarm } from '../../remote/remote-swarm.js';
 import type { AddCommand } from '../shared.js';
-import { machineFor } from './machine.js';
+import { resolveTargetMachine } from './machine.js';
 import { checkApiName } from '../../../proto/rpc/address.js';
-import { checkedApi, checkedApiName } from './options.js';
+import { validateApiAddress, validateApiName } from './options.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
-    .option('--api <addr>', 'From now on, serve the API over the network here, such as 0.0.0.0:2376', checkedApi)
-    .option('--api-name <list>', 'With --api: names and addresses that clients use for this host', checkedApiName)
+    .option(
+      '--api <addr>',
+      'From now on, serve the API over the network here, such as 0.0.0.0:2376',
+      validateApiAddress,
+    )
+    .option('--api-name <list>', 'With --api: names and addresses that clients use for this host', validateApiName)
     .addHelpText('after', '\nContainers keep running. Use it after you have installed another version of swarm-ts.')
     .action(
       app.action<{ api?: string; apiName?: string }>(async (_, { api, apiName }) => {
@@ -19,10 +23,10 @@ export const addCommand: AddCommand = (command, app) => {
         const changed = Object.entries({ '--api': api, '--api-name': apiName }).flatMap(([flag, value]) =>
           value === undefined ? [] : [[flag, value] as const],
         );
-        const { socket, ssh } = await machineFor(app, 'restart-daemon');
-        if (ssh) return swarmThere(io, ssh, socket, ['restart-daemon', ...changed.flat()]);
+        const { socket, ssh } = await resolveTargetMachine(app, 'restart-daemon');
+        if (ssh) return runRemoteSwarm(io, ssh, socket, ['restart-daemon', ...changed.flat()]);
         await restartDaemon(io, socket, { changed });
-        const { version, state, error } = await unary(local, 'GetStatus', {});
+        const { version, state, error } = await callUnary(local, 'GetStatus', {});
         io.out(`swarmd ${version} runs.\n`);
         if (state === 'locked') io.err('Warning: its manager is locked: run "swarm unlock".\n');
         if (state === 'error') io.err(`Warning: ${error}\n`);

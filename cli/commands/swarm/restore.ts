@@ -1,20 +1,20 @@
 import { resolve } from 'node:path';
 import { swarmError } from '../../../lib/errors.js';
-import { decodeBackup, objectsIn, type Backup } from '../../../proto/backup-file.js';
+import { decodeBackup, readBackupObjects, type ClusterBackupFile } from '../../../proto/backup-file.js';
 import type { RestoreResponse } from '../../../proto/gen/swarm/v1/RestoreResponse.js';
 import { parseUnlockKey } from '../../../proto/unlock-key.js';
 import { readBackup, sendBackup } from '../../backup-files.js';
-import { sameAs } from '../../flags/scripting.js';
-import { describeBackup, formerManagersOfBackup, sealLine } from '../../render/backup.js';
+import { createAliasOption } from '../../flags/scripting.js';
+import { describeBackup, describeFormerManagersOfBackup, formatSealLine } from '../../render/backup.js';
 import type { AddCommand } from '../shared.js';
 import {
   addAddressOptions,
   addDaemonOptions,
-  addDataPathPort,
-  addressesOf,
-  addYes,
+  addDataPathPortOption,
+  toAddressFields,
+  addYesOption,
   parseDataPathPort,
-  startDaemon,
+  startDaemonIfNeeded,
   type AddressFlags,
   type DaemonFlags,
 } from './options.js';
@@ -29,10 +29,10 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<file>', 'a file from "swarm backup"')
     .option('--verify', 'Only check the file, and show what is in it')
-    .addOption(sameAs('--dry-run', 'verify'))
+    .addOption(createAliasOption('--dry-run', 'verify'))
     .option('--check-key', 'With --verify: ask for the unlock key of a sealed file, and check that it opens the file');
-  addDataPathPort(addAddressOptions(command));
-  addYes(addDaemonOptions(command)).addHelpText(
+  addDataPathPortOption(addAddressOptions(command));
+  addYesOption(addDaemonOptions(command)).addHelpText(
     'after',
     '\nThis host must not be in a swarm, unless the files of its manager are damaged. First stop swarmd on all managers of the old swarm.\n' +
       'A sealed file needs its unlock key: type the key when asked, or pass it on standard input.\n' +
@@ -46,20 +46,20 @@ export const addCommand: AddCommand = (command, app) => {
       const bytes = await readBackup(resolve(io.cwd, file));
       const backup = decodeBackup(bytes, file); // validates the file before a daemon starts
       if (options.verify) {
-        const isOpened = backup.facts.sealed && options.checkKey === true;
-        if (isOpened) await askForKey(backup, file);
-        io.out(describeBackup(backup, `${file} is a complete backup`, sealLine(backup, isOpened)));
+        const checksKey = backup.facts.sealed && options.checkKey === true;
+        if (checksKey) await promptForUnlockKey(backup, file);
+        io.out(describeBackup(backup, `${file} is a complete backup`, formatSealLine(backup, checksKey)));
         return;
       }
       const request = {
         file,
-        unlock_key: backup.facts.sealed ? await askForKey(backup, file) : '',
-        ...addressesOf(options),
+        unlock_key: backup.facts.sealed ? await promptForUnlockKey(backup, file) : '',
+        ...toAddressFields(options),
         data_path_port: parseDataPathPort(options.dataPathPort),
       };
-      await startDaemon(app, 'restore', options);
+      await startDaemonIfNeeded(app, 'restore', options);
       const response = await sendBackup(app.local, request, bytes);
-      io.out(`${describeBackup(backup, `Swarm restored from ${file}`)}\n${whatNow(response)}`);
+      io.out(`${describeBackup(backup, `Swarm restored from ${file}`)}\n${formatNextSteps(response)}`);
       for (const warning of response.warnings) io.err(`Warning: ${warning}\n`);
       if (response.set_aside)
         io.err(
@@ -72,23 +72,29 @@ export const addCommand: AddCommand = (command, app) => {
    * Asks for the unlock key and checks it. Throws BACKUP_SEALED if the user gives none, UNLOCK_KEY_FORMAT, or
    * BACKUP_KEY_WRONG.
    */
-  async function askForKey(backup: Backup, file: string): Promise<string> {
+  async function promptForUnlockKey(backup: ClusterBackupFile, file: string): Promise<string> {
     const answer = await app.io.readSecret('The backup is sealed. Please enter the unlock key of its swarm: ');
     const key = answer.trim();
-    objectsIn(backup, file, key === '' ? undefined : parseUnlockKey(key));
+    readBackupObjects(backup, file, key === '' ? undefined : parseUnlockKey(key));
     return key;
   }
 };
 
-function whatNow({ node_id, advertise_addr, same_node, former_managers, known_addrs }: RestoreResponse): string {
-  const self = same_node
+function formatNextSteps({
+  node_id,
+  advertise_addr,
+  same_node,
+  former_managers,
+  known_addrs,
+}: RestoreResponse): string {
+  const nodeText = same_node
     ? `This host runs containers of node ${node_id} and is that node again`
     : `This host is a new node (${node_id})`;
-  const reachable = known_addrs.includes(advertise_addr);
-  const workers = reachable
+  const isAddressKnown = known_addrs.includes(advertise_addr);
+  const workerAdvice = isAddressKnown
     ? 'The nodes know that address and reconnect by themselves. If one does not, the managers have changed since the ' +
       'backup: run on it the command that "swarm join-token worker" prints here.\n'
     : `The nodes only know the managers at ${known_addrs.join(', ')}. On each node, run the command that ` +
       '"swarm join-token worker" prints here.\n';
-  return `${self}, the swarm's only manager, at ${advertise_addr}.\n${workers}${formerManagersOfBackup(former_managers, known_addrs.length)}`;
+  return `${nodeText}, the swarm's only manager, at ${advertise_addr}.\n${workerAdvice}${describeFormerManagersOfBackup(former_managers, known_addrs.length)}`;
 }

@@ -1,8 +1,10 @@
 import type { AddCommand } from '../shared.js';
-import { addDaemonOptions, startDaemon, type DaemonFlags } from './options.js';
+import { addDaemonOptions, startDaemonIfNeeded, type DaemonFlags } from './options.js';
 
 export const addCommand: AddCommand = (command, app) => {
   addDaemonOptions(command)
     .addHelpText('after', '\n"swarm init", "swarm join" and "swarm restore" do this by themselves.')
-    .action(app.direct<DaemonFlags>(async (_, options) => void (await startDaemon(app, 'start-daemon', options))));
+    .action(
+      app.direct<DaemonFlags>(async (_, options) => void (await startDaemonIfNeeded(app, 'start-daemon', options))),
+    );
 };

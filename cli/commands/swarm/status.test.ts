@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import type { HealthInput } from '../../../proto/gen/swarm/v1/Health.js';
 import { FakeSwarm, NOW } from '../../testing/fake-swarm.js';
 
 const counts = { nodes: 3, nodes_up: 3, managers: 1, managers_up: 1, services: 2, tasks: 4, tasks_up: 4 };
 
 async function answering(t: TestContext, health: HealthInput): Promise<FakeSwarm> {
-  const fake = await FakeSwarm.start({ GetHealth: () => ({ time: rfc3339(NOW), counts, ...health }) });
+  const fake = await FakeSwarm.start({ GetHealth: () => ({ time: formatRfc3339(NOW), counts, ...health }) });
   t.after(() => fake.stop());
   return fake;
 }
@@ -40,12 +40,18 @@ test('status: prints several steps as a list, and as one text in JSON', async (t
 
 test('status: says what is wrong, since when, and what to do', async (t) => {
   const problems = [{ text: 'web runs 0 of 3 tasks', detail: 'one\ntwo' }, { text: 'the update of web is paused' }];
-  const trouble = { title: 'web is down', since: rfc3339(NOW - 300_000), problems, before: 'A change', advice: 'Look' };
+  const trouble = {
+    title: 'web is down',
+    since: formatRfc3339(NOW - 300_000),
+    problems,
+    before: 'A change',
+    advice: 'Look',
+  };
   const fake = await answering(t, {
     troubles: [{ ...trouble, severity: 'critical' }],
     counts: { ...counts, tasks_up: 1 },
     under_way: ['node a is being drained: 1 task left'],
-    silences: [{ scope: 'node', name: 'a', until: rfc3339(NOW + 7_200_000), author: 'ana', comment: 'new disk' }],
+    silences: [{ scope: 'node', name: 'a', until: formatRfc3339(NOW + 7_200_000), author: 'ana', comment: 'new disk' }],
   });
   const { code, out } = await fake.swarm(['status']);
   assert.equal(code, 1);

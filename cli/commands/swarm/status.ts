@@ -1,16 +1,16 @@
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
-import { loneTrouble } from '../../../model/health/lone-trouble.js';
+import { buildStandaloneProblem } from '../../../model/health/standalone-problem.js';
 import { toTemplateValue } from '../../../proto/api-json.js';
 import type { Health } from '../../../proto/gen/swarm/v1/Health.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Trouble } from '../../../proto/gen/swarm/v1/Trouble.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
+import { callUnary } from '../../call.js';
 import { exitCodes } from '../../exit-codes.js';
 import { renderStatus } from '../../render/status.js';
 import { parseTemplate } from '../../render/template.js';
-import { exact } from '../../render/visible.js';
+import { toRawOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -26,22 +26,22 @@ The exit code is 0 if the swarm is healthy, and 1 otherwise. A worker knows only
     .action(
       app.action<{ format?: string; trunc: boolean }>(async (_, { format = '', trunc }) => {
         const template = format === 'json' ? JSON.stringify : format && parseTemplate(format);
-        const health = await healthOf(app);
+        const health = await fetchHealth(app);
         const is_well = health.troubles.length === 0;
-        if (template) app.io.out(exact(`${template(toTemplateValue({ is_well, ...health }))}\n`));
+        if (template) app.io.out(toRawOutput(`${template(toTemplateValue({ is_well, ...health }))}\n`));
         else app.io.out(renderStatus(health, trunc));
         return is_well ? exitCodes.done : exitCodes.failed;
       }),
     );
 };
 
-export async function healthOf(app: App): Promise<Health> {
-  const local = await unary(app.local, 'GetStatus', {});
-  if (local.state === 'inactive') throw swarmError('NO_MANAGER', {});
-  const own = troubleOf(local);
-  const troubles = own ? [own] : [];
-  const alone = (note: string): Health => ({
-    time: rfc3339(app.io.clock.now()),
+export async function fetchHealth(app: App): Promise<Health> {
+  const localStatus = await callUnary(app.local, 'GetStatus', {});
+  if (localStatus.state === 'inactive') throw swarmError('NO_MANAGER', {});
+  const localProblem = findLocalProblem(localStatus);
+  const troubles = localProblem ? [localProblem] : [];
+  const createLocalHealth = (note: string): Health => ({
+    time: formatRfc3339(app.io.clock.now()),
     troubles,
     counts: null,
     under_way: [],
@@ -52,9 +52,11 @@ export async function healthOf(app: App): Promise<Health> {
     notes: [note],
     leader_id: '',
   });
-  if (!local.manager) {
-    const where = local.managers.length > 0 ? `: ${local.managers.join(', ')}` : '';
-    return alone(`No manager runs here. To see the whole cluster, run "swarm status" on a manager${where}`);
+  if (!localStatus.manager) {
+    const managerList = localStatus.managers.length > 0 ? `: ${localStatus.managers.join(', ')}` : '';
+    return createLocalHealth(
+      `No manager runs here. To see the whole cluster, run "swarm status" on a manager${managerList}`,
+    );
   }
   try {
     const health = await app.cluster.getHealth({});
@@ -63,23 +65,30 @@ export async function healthOf(app: App): Promise<Health> {
   } catch (error) {
     if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
     const advice = 'Use "swarm restart-daemon" to start the installed version';
-    troubles.push(loneTrouble('daemon_too_old', `swarmd ${local.version} cannot report the cluster's health`, advice));
-    return alone('Until then, use "swarm node ls" and "swarm service ls"');
+    troubles.push(
+      buildStandaloneProblem(
+        'daemon_too_old',
+        `swarmd ${localStatus.version} cannot report the cluster's health`,
+        advice,
+      ),
+    );
+    return createLocalHealth('Until then, use "swarm node ls" and "swarm service ls"');
   }
 }
 
 /** Returns the problem that the daemon reports about its own node, if there is one. */
-function troubleOf({ state, error, role, manager }: LocalStatus): Trouble | undefined {
+function findLocalProblem({ state, error, role, manager }: LocalStatus): Trouble | undefined {
   const advice = 'Use "swarm check" here, and read the log of swarmd';
   if (state === 'locked')
-    return loneTrouble(
+    return buildStandaloneProblem(
       'locked',
       'this manager is locked',
       'Run "swarm unlock" here. Until then, nothing on this host is started or stopped',
     );
-  if (state === 'pending') return loneTrouble('this_node', 'this node is joining or leaving', 'Wait a moment');
-  if (error !== '') return loneTrouble('this_node', 'this node does not work as it should', advice, error);
+  if (state === 'pending')
+    return buildStandaloneProblem('this_node', 'this node is joining or leaving', 'Wait a moment');
+  if (error !== '') return buildStandaloneProblem('this_node', 'this node does not work as it should', advice, error);
   return role === 'manager' && !manager
-    ? loneTrouble('this_node', 'the manager of this node does not run', advice)
+    ? buildStandaloneProblem('this_node', 'the manager of this node does not run', advice)
     : undefined;
 }

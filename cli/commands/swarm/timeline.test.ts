@@ -1,17 +1,20 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { makeEntry } from '../../../manager/monitoring/timeline/entry.js';
-import { matches, queryOf } from '../../../manager/monitoring/timeline/query.js';
-import type { Note } from '../../../model/timeline/types.js';
+import { makeTimelineEntry } from '../../../manager/monitoring/timeline/entry.js';
+import { matchesQuery, parseTimelineQuery } from '../../../manager/monitoring/timeline/query.js';
+import type { TimelineNote } from '../../../model/timeline/types.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 
 const NIGHT = ['--since', '2026-01-30T00:00:00Z', '--until', '2026-02-01T00:00:00Z'];
 
-async function swarmWith(t: TestContext, notes: Note[], { level = 3, no_majority = false } = {}) {
-  const all = notes.map((note, i) => makeEntry({ ...note, key: String(100 + i) }));
+async function swarmWith(t: TestContext, notes: TimelineNote[], { level = 3, no_majority = false } = {}) {
+  const all = notes.map((note, i) => makeTimelineEntry({ ...note, key: String(100 + i) }));
   const fake = await FakeSwarm.start();
   fake.cluster.feature_level = level;
-  fake.timeline = (request) => ({ entries: all.filter((entry) => matches(queryOf(request), entry)), no_majority });
+  fake.timeline = (request) => ({
+    entries: all.filter((entry) => matchesQuery(parseTimelineQuery(request), entry)),
+    no_majority,
+  });
   t.after(() => fake.stop());
   return (...args: string[]) =>
     fake.swarm(['timeline', ...args], { env: { SWARM_HOST: fake.host, TZ: 'Europe/Berlin' } });
@@ -25,7 +28,7 @@ const crash = { ...task, type: 'task.failed', facts: { error: 'task: non-zero ex
 const h2 = { subject: { kind: 'node', name: 'h2' }, node: 'h2' };
 const limit = { key: 'deploy.resources.limits.memory', old: '512M', new: '128M' };
 
-const night: Note[] = [
+const night: TimelineNote[] = [
   { ...at('21:00'), ...web, type: 'service.created', facts: { image: 'web:1@sha256:ab' }, differences: [limit] },
   { ...at('22:00'), ...shop, type: 'deploy.started' },
   { ...at('22:00'), ...shop, ...web, type: 'service.updated', revision: 7, differences: [limit] },
@@ -127,7 +130,7 @@ test('timeline: --problems leaves out what went well, and an outage has its span
 test('timeline: the lines of a crash begin with the error above its stack trace', async (t) => {
   const frames = Array.from({ length: 8 }, (_, line) => `    at start (/app/main.js:${line}:1)`);
   const shown = async (log_lines: string[]): Promise<string> => {
-    const lines: Note = { ...at('22:01'), ...task, type: 'task.last_lines', log_lines };
+    const lines: TimelineNote = { ...at('22:01'), ...task, type: 'task.last_lines', log_lines };
     return (await (await swarmWith(t, [{ ...at('22:01'), ...crash }, lines]))(...NIGHT)).out;
   };
   assert.match(

@@ -1,25 +1,25 @@
 /** `swarm timeline`: prints the cluster's event history and audit log. */
-import { DAY, parseTime, rfc3339 } from '../../../lib/clock.js';
+import { DAY, parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
-import { nameSuggestion } from '../../../lib/suggestion.js';
-import { maskedEntry } from '../../../model/access/passwords.js';
+import { suggestName } from '../../../lib/suggestion.js';
+import { maskTimelineEntry } from '../../../model/access/passwords.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { KINDS, typesOf } from '../../../model/timeline/kinds.js';
-import { isOfProblem } from '../../../model/timeline/problems.js';
-import { Story } from '../../../model/timeline/story.js';
+import { ENTRY_KINDS, listEntryTypes } from '../../../model/timeline/kinds.js';
+import { isProblemEntry } from '../../../model/timeline/problems.js';
+import { TimelineGrouper } from '../../../model/timeline/grouping.js';
 import type { EntryType, TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
 import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
 import type { App, Io } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { parsePeriod, TIMES_HELP, zoneOf } from '../../flags/period.js';
-import { showPasswordsOption } from '../../flags/scripting.js';
-import { parseWord } from '../../flags/units.js';
+import { parsePeriod, TIMES_HELP, getTimeZone } from '../../flags/period.js';
+import { createShowPasswordsOption } from '../../flags/scripting.js';
+import { parseChoice } from '../../flags/units.js';
 import { parseTemplate } from '../../render/template.js';
-import { localTime, timelineRow, TimelineText } from '../../render/timeline.js';
-import { asLines, exact } from '../../render/visible.js';
-import { listRequest, nodeNames, type AddCommand } from '../shared.js';
+import { formatLocalTime, toTimelineRow, TimelineRenderer } from '../../render/timeline.js';
+import { joinLines, toRawOutput } from '../../render/escape.js';
+import { buildListRequest, fetchNodeNames, type AddCommand } from '../shared.js';
 
 interface Options {
   since?: string;
@@ -39,11 +39,11 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('[name...]')
     .option('--since <time>', 'Begin at a time (e.g. "22:00", "yesterday") or a while ago (e.g. "12h", "7d")')
     .option('--until <time>', 'End at a time, or a while ago')
-    .option('--kind <kind>', `Only one kind of entries: ${KINDS.join(', ')}`)
+    .option('--kind <kind>', `Only one kind of entries: ${ENTRY_KINDS.join(', ')}`)
     .option('--problems', 'Only what went wrong, and when it was over')
     .option('-f, --follow', 'Go on with new entries as they happen')
     .option('--details', 'Show all settings, differences and log lines in full')
-    .addOption(showPasswordsOption())
+    .addOption(createShowPasswordsOption())
     .option('--format <string>', "Format each entry: 'json' or a Go template such as '{{.Time}} {{.Text}}'")
     .addHelpText(
       'after',
@@ -58,46 +58,50 @@ Examples:
   swarm timeline --problems --since 7d
   swarm timeline shop_web --since 7d --details`,
     )
-    .action(app.action<Options>((names, options) => tell(app, names, options)));
+    .action(app.action<Options>((names, options) => printTimeline(app, names, options)));
 };
 
-async function tell(app: App, subjects: string[], options: Options): Promise<ExitCode> {
+async function printTimeline(app: App, subjects: string[], options: Options): Promise<ExitCode> {
   const { io } = app;
-  const types = options.kind === undefined ? [] : typesOf(parseWord('--kind', options.kind, KINDS));
+  const types = options.kind === undefined ? [] : listEntryTypes(parseChoice('--kind', options.kind, ENTRY_KINDS));
   const problems = options.problems === true;
-  const request = { ...periodOf(io, options), subjects, types, problems, follow: options.follow === true };
-  const printer = options.format ? forPrograms(io, options.format) : forPeople(io, options);
+  const request = { ...resolvePeriod(io, options), subjects, types, problems, follow: options.follow === true };
+  const printer = options.format ? createFormatPrinter(io, options.format) : createTextPrinter(io, options);
   const interrupted = new AbortController();
-  const forget = io.onInterrupt(() => interrupted.abort());
-  const seen = new Set<string>();
-  let isPast = true;
+  const removeListener = io.onInterrupt(() => interrupted.abort());
+  const seenNames = new Set<string>();
+  let isBacklog = true;
   try {
-    for await (const { entries, synced, no_majority } of read(app, request, interrupted.signal)) {
+    for await (const { entries, synced, no_majority } of streamTimeline(app, request, interrupted.signal)) {
       for (const entry of entries) {
         // An older manager ignores the filter, and sends all entries.
-        if (problems && !isOfProblem(entry)) continue;
-        if (isPast) for (const name of namesIn(entry)) seen.add(name);
+        if (problems && !isProblemEntry(entry)) continue;
+        if (isBacklog) for (const name of listEntryNames(entry)) seenNames.add(name);
         printer.add(entry);
       }
-      if (synced || !isPast) printer.flush();
+      if (synced || !isBacklog) printer.flush();
       await io.drained();
       if (!synced) continue;
-      isPast = false;
-      await remark(app, { ...request, seen, hasMajority: !no_majority });
+      isBacklog = false;
+      await explainMissingEntries(app, { ...request, seenNames, hasMajority: !no_majority });
     }
   } finally {
-    forget();
+    removeListener();
   }
   return interrupted.signal.aborted ? exitCodes.interrupted : exitCodes.done;
 }
 
-function periodOf(io: Io, options: Options): { since: string; until: string } {
+function resolvePeriod(io: Io, options: Options): { since: string; until: string } {
   const { since, until } = parsePeriod(io, options);
-  return { since: since || rfc3339(Math.min(io.clock.now(), until ? parseTime(until) : Infinity) - DAY), until };
+  return { since: since || formatRfc3339(Math.min(io.clock.now(), until ? parseTime(until) : Infinity) - DAY), until };
 }
 
 /** Ends without an error when `signal` is aborted. */
-async function* read({ cluster }: App, request: Request, signal?: AbortSignal): AsyncGenerator<TimelineResponse> {
+async function* streamTimeline(
+  { cluster }: App,
+  request: Request,
+  signal?: AbortSignal,
+): AsyncGenerator<TimelineResponse> {
   try {
     yield* cluster.stream('Timeline', request, signal);
   } catch (cause) {
@@ -105,90 +109,94 @@ async function* read({ cluster }: App, request: Request, signal?: AbortSignal): 
   }
 }
 
-interface Printer {
+interface EntryPrinter {
   add(entry: TimelineEntry): void;
   /** Prints the entries that were buffered in order to group them with later entries. */
   flush(): void;
 }
 
-function forPeople(io: Io, { details = false, showPasswords }: Options): Printer {
-  const text = new TimelineText({ zone: zoneOf(io), details, hasColours: io.hasColours === true });
-  let story = new Story();
+function createTextPrinter(io: Io, { details = false, showPasswords }: Options): EntryPrinter {
+  const renderer = new TimelineRenderer({ zone: getTimeZone(io), details, hasColours: io.hasColours === true });
+  let grouper = new TimelineGrouper();
   return {
-    add: (entry) => story.add(showPasswords ? entry : maskedEntry(entry)),
+    add: (entry) => grouper.add(showPasswords ? entry : maskTimelineEntry(entry)),
     flush: () => {
-      for (const item of story.items) io.out(exact(text.of(item)));
-      story = new Story();
+      for (const item of grouper.items) io.out(toRawOutput(renderer.render(item)));
+      grouper = new TimelineGrouper();
     },
   };
 }
 
-function forPrograms(io: Io, format: string): Printer {
-  const show = format === 'json' ? JSON.stringify : parseTemplate(format);
-  return { add: (entry) => io.out(exact(`${show(timelineRow(entry))}\n`)), flush: () => undefined };
+function createFormatPrinter(io: Io, format: string): EntryPrinter {
+  const formatRow = format === 'json' ? JSON.stringify : parseTemplate(format);
+  return { add: (entry) => io.out(toRawOutput(`${formatRow(toTimelineRow(entry))}\n`)), flush: () => undefined };
 }
 
 /** Returns the names that an entry refers to. An entry that marks a gap has no names. */
-const namesIn = ({ stack, service, node, subject, affected }: TimelineEntry): string[] =>
+const listEntryNames = ({ stack, service, node, subject, affected }: TimelineEntry): string[] =>
   [stack, service, node, subject?.name ?? '', subject?.id ?? '', ...affected].filter((name) => name !== '');
 
-interface Shown {
+interface TimelineQuerySummary {
   subjects: readonly string[];
   types: string[];
   problems: boolean;
   since: string;
   until: string;
   /** The names that the printed entries refer to. */
-  seen: ReadonlySet<string>;
+  seenNames: ReadonlySet<string>;
   hasMajority: boolean;
 }
 
 /** Prints why entries may be missing, or why there are none. Throws NOT_FOUND for an unknown name. */
-async function remark(app: App, shown: Shown): Promise<void> {
-  const { subjects, types, problems, since, until, seen, hasMajority } = shown;
-  const say = (line: string): void => app.io.err(asLines([line]));
-  const local = (time: string): string => localTime(parseTime(time), zoneOf(app.io));
+async function explainMissingEntries(app: App, summary: TimelineQuerySummary): Promise<void> {
+  const { subjects, types, problems, since, until, seenNames, hasMajority } = summary;
+  const printNote = (line: string): void => app.io.err(joinLines([line]));
+  const formatTime = (time: string): string => formatLocalTime(parseTime(time), getTimeZone(app.io));
   if (!hasMajority) {
-    say('Warning: this manager has no contact with a majority of the managers. Its copy may lack the latest entries.');
+    printNote(
+      'Warning: this manager has no contact with a majority of the managers. Its copy may lack the latest entries.',
+    );
   } else {
     const { feature_level: level = 0 } = await app.cluster.getCluster({});
     if (level < MONITORING_LEVEL)
-      say(
+      printNote(
         `Warning: the swarm has feature level ${level}, so the timeline has no authors, deploys, last log lines or exec. Upgrade swarm-ts on all managers, which "swarm node ls" lists.`,
       );
   }
-  const period = until === '' ? `since ${local(since)}` : `from ${local(since)} to ${local(until)}`;
-  const none = `no ${problems ? 'problems' : 'entries'}${types.length > 0 ? ' of this kind' : ''} ${period}`;
-  if (subjects.length === 0 && seen.size === 0) say(`The timeline has ${none}.`);
-  for (const name of subjects.filter((each) => !seen.has(each))) {
-    const last = await lastEntry(app, name, types);
-    if (!last) await checkExists(app, name, hasMajority);
-    say(`${name} has ${none}.${last && !problems ? ` Its latest is from ${local(last.time)}.` : ''}`);
+  const period = until === '' ? `since ${formatTime(since)}` : `from ${formatTime(since)} to ${formatTime(until)}`;
+  const noEntriesText = `no ${problems ? 'problems' : 'entries'}${types.length > 0 ? ' of this kind' : ''} ${period}`;
+  if (subjects.length === 0 && seenNames.size === 0) printNote(`The timeline has ${noEntriesText}.`);
+  for (const name of subjects.filter((subject) => !seenNames.has(subject))) {
+    const last = await findLastEntry(app, name, types);
+    if (!last) await ensureNameExists(app, name, hasMajority);
+    printNote(
+      `${name} has ${noEntriesText}.${last && !problems ? ` Its latest is from ${formatTime(last.time)}.` : ''}`,
+    );
   }
 }
 
-async function lastEntry(app: App, name: string, types: string[]): Promise<TimelineEntry | undefined> {
+async function findLastEntry(app: App, name: string, types: string[]): Promise<TimelineEntry | undefined> {
   let last: TimelineEntry | undefined;
   // Gap entries match every name, so the very last entry may not be about this name.
-  for await (const { entries } of read(app, { subjects: [name], types, limit: 20 }))
+  for await (const { entries } of streamTimeline(app, { subjects: [name], types, limit: 20 }))
     last = entries.findLast(({ type }) => type !== 'gap') ?? last;
   return last;
 }
 
 /** Entries of these types are few, and contain all names that a user may mean. */
-const NAMING: EntryType[] = ['service.created', 'service.removed', 'node.joined', 'node.removed'];
+const NAME_SOURCE_TYPES: EntryType[] = ['service.created', 'service.removed', 'node.joined', 'node.removed'];
 
-async function checkExists(app: App, ref: string, hasMajority: boolean): Promise<void> {
+async function ensureNameExists(app: App, ref: string, hasMajority: boolean): Promise<void> {
   const names = new Set<string>();
-  for await (const { entries } of read(app, { types: NAMING }))
+  for await (const { entries } of streamTimeline(app, { types: NAME_SOURCE_TYPES }))
     for (const { stack, service, node } of entries) names.add(stack).add(service).add(node);
   if (hasMajority) {
-    const { services } = await app.cluster.listServices(listRequest({}));
+    const { services } = await app.cluster.listServices(buildListRequest({}));
     for (const { service } of services)
       names.add(service?.spec?.name ?? '').add(service?.spec?.labels[STACK_LABEL] ?? '');
-    for (const name of (await nodeNames(app, true)).values()) names.add(name);
+    for (const name of (await fetchNodeNames(app, true)).values()) names.add(name);
   }
   names.delete('');
   if (names.has(ref)) return;
-  throw swarmError('NOT_FOUND', { kind: 'service, stack or node', ref }, { suggestion: nameSuggestion(ref, names) });
+  throw swarmError('NOT_FOUND', { kind: 'service, stack or node', ref }, { suggestion: suggestName(ref, names) });
 }

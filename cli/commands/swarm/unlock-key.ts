@@ -12,18 +12,18 @@ export const addCommand: AddCommand = (command, app) => {
           const request = { version: version.index, spec, rotate_unlock_key: true };
           // The cluster object does not contain the key, so after a lost response only the user can tell whether the
           // key has changed.
-          await app.cluster.updateCluster(request, { isMade: () => false, shownBy: 'swarm unlock-key' });
+          await app.cluster.updateCluster(request, { isApplied: () => false, checkCommand: 'swarm unlock-key' });
           if (!quiet) app.io.out('Successfully rotated manager unlock key.\n\n');
         }
         const { unlock_key: key } = await app.cluster.getUnlockKey({});
         if (key === '') throw swarmError('NO_UNLOCK_KEY', {});
-        app.io.out(quiet ? `${key}\n` : unlockInstructions(key));
+        app.io.out(quiet ? `${key}\n` : formatUnlockInstructions(key));
       }),
     );
 };
 
 /** The text is the same as Docker's. */
-export function unlockInstructions(key: string): string {
+export function formatUnlockInstructions(key: string): string {
   return (
     'To unlock a swarm manager after it restarts, run the `swarm unlock`\n' +
     `command and provide the following key:\n\n    ${key}\n\n` +

@@ -1,39 +1,52 @@
 import { swarmError } from '../../../lib/errors.js';
-import { someOf } from '../../../lib/some-of.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import { knownFeatures } from '../../../model/features/features.js';
-import { unableNodes } from '../../../model/health/encryption.js';
-import { checkAlertDelay } from '../../../model/health/times.js';
+import { describeNodesUnableToEncrypt } from '../../../model/health/encryption.js';
+import { validateAlertDelay } from '../../../model/health/times.js';
 import { LAST_LINES_LABEL } from '../../../model/labels.js';
-import { checkLevel, checkRoutesAvailable } from '../../../model/route/available.js';
+import { ensureFeatureLevel, ensureRoutesSupported } from '../../../model/route/available.js';
 import { runsCommands } from '../../../model/volume/methods/table.js';
 import type { Cluster, ClusterSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { addFlags, applyFlags, collect, isAnyGiven, text, withoutDefaults } from '../../flags/define.js';
+import {
+  addFlags,
+  applyFlags,
+  collectValues,
+  isAnyFlagGiven,
+  textFlag,
+  hideDefaultsInHelp,
+} from '../../flags/define.js';
 import { EXTERNAL_CA, parseExternalCa } from '../../flags/external-ca.js';
 import { routeSettingFlags } from '../../flags/route-settings.js';
 import { parseDuration } from '../../flags/units.js';
-import { asLines } from '../../render/visible.js';
+import { joinLines } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
 import { listVolumes } from '../volume/records.js';
-import { addPoolOptions, clusterFlags, parseMaskLength, warnOfSnapshots, type PoolOptions } from './options.js';
-import { unlockInstructions } from './unlock-key.js';
+import {
+  addPoolOptions,
+  defineClusterFlags,
+  parseMaskLength,
+  warnAboutMaxSnapshots,
+  type AddressPoolFlags,
+} from './options.js';
+import { formatUnlockInstructions } from './unlock-key.js';
 
 const flags = [
-  ...clusterFlags('Change manager autolocking setting (--autolock=true or --autolock=false)'),
-  text<ClusterSpec>(
+  ...defineClusterFlags('Change manager autolocking setting (--autolock=true or --autolock=false)'),
+  textFlag<ClusterSpec>(
     '--exec <on|off>',
     'Allow or forbid "swarm exec", attach, cp and port-forward in the whole swarm',
     (spec, value, flag) => (spec.exec_off = isOff(flag, value)),
   ),
-  text<ClusterSpec>(
+  textFlag<ClusterSpec>(
     '--alert-delay <duration>',
     'How long a node or service may be down before an alert. All other times of alerts change with it (default 30s)',
     (spec, value, flag) => {
       spec.alert_delay = parseDuration(flag, value);
-      checkAlertDelay(spec.alert_delay);
+      validateAlertDelay(spec.alert_delay);
     },
   ),
-  text<ClusterSpec>(
+  textFlag<ClusterSpec>(
     '--last-lines <on|off>',
     'Keep the last log lines of failed tasks in the timeline, or keep none in the whole swarm',
     (spec, value, flag) => {
@@ -50,7 +63,7 @@ function isOff(flag: string, value: string): boolean {
 }
 
 export const addCommand: AddCommand = (command, app) => {
-  withoutDefaults(addFlags(command, flags).option(...EXTERNAL_CA, collect));
+  hideDefaultsInHelp(addFlags(command, flags).option(...EXTERNAL_CA, collectValues));
   addPoolOptions(command);
   addFlags(command, routeSettingFlags);
   command.addHelpText(
@@ -58,64 +71,65 @@ export const addCommand: AddCommand = (command, app) => {
     '\nSettings that you do not name stay as they are.\n--default-addr-pool replaces all pools. Existing networks keep their subnets.',
   );
   command.action(
-    app.action<PoolOptions & { externalCa?: string[]; acmeEabKey?: string }>(async (_, options) => {
-      const { externalCa, acmeEabKey, defaultAddrPool: pools, defaultAddrPoolMaskLength: size } = options;
-      const isOfPools = pools !== undefined || size !== undefined;
-      const isOfRoutes = isAnyGiven(command, routeSettingFlags);
+    app.action<AddressPoolFlags & { externalCa?: string[]; acmeEabKey?: string }>(async (_, options) => {
+      const { externalCa, acmeEabKey, defaultAddrPool: pools, defaultAddrPoolMaskLength: maskLength } = options;
+      const changesPools = pools !== undefined || maskLength !== undefined;
+      const changesRoutes = isAnyFlagGiven(command, routeSettingFlags);
       // Without any setting, print the help, as Docker does.
-      if (!externalCa && !isOfRoutes && !isOfPools && !isAnyGiven(command, flags))
+      if (!externalCa && !changesRoutes && !changesPools && !isAnyFlagGiven(command, flags))
         return app.io.out(command.helpInformation());
-      const typed = acmeEabKey === '-' ? await app.io.readSecret('Key of the external account: ') : undefined;
-      const readFile = (path: string): string => (path === '-' && typed !== undefined ? typed : app.io.readFile(path));
+      const eabKeyFromStdin = acmeEabKey === '-' ? await app.io.readSecret('Key of the external account: ') : undefined;
+      const readFile = (path: string): string =>
+        path === '-' && eabKeyFromStdin !== undefined ? eabKeyFromStdin : app.io.readFile(path);
       const cluster = await app.cluster.getCluster({});
-      if (isOfRoutes) checkRoutesAvailable(cluster);
-      const locked = cluster.spec.encryption_config?.auto_lock_managers === true;
-      const wasOff = cluster.spec.exec_off;
+      if (changesRoutes) ensureRoutesSupported(cluster);
+      const wasLocked = cluster.spec.encryption_config?.auto_lock_managers === true;
+      const wasExecOff = cluster.spec.exec_off;
       applyFlags(command, flags, cluster.spec);
       applyFlags(command, routeSettingFlags, { spec: cluster.spec, readFile });
       // An older manager would silently drop a setting that it does not know.
-      for (const feature of knownFeatures.above(cluster.feature_level, 'ClusterSpec', cluster.spec))
-        checkLevel(cluster, feature);
-      warnOfSnapshots(app, cluster.spec);
+      for (const feature of knownFeatures.findUsedAbove(cluster.feature_level, 'ClusterSpec', cluster.spec))
+        ensureFeatureLevel(cluster, feature);
+      warnAboutMaxSnapshots(app, cluster.spec);
       if (externalCa) {
         const root = cluster.root_ca.certificate;
         cluster.spec.external_cas = externalCa.map((line) => parseExternalCa(line, { root, readFile }));
       }
       const address_pools = {
         default_addr_pool: pools ?? cluster.default_addr_pool,
-        subnet_size: size === undefined ? cluster.subnet_size : parseMaskLength(size),
+        subnet_size: maskLength === undefined ? cluster.subnet_size : parseMaskLength(maskLength),
       };
       await app.cluster.updateCluster({
         version: cluster.version.index,
         spec: cluster.spec,
-        ...(isOfPools && { address_pools }),
+        ...(changesPools && { address_pools }),
       });
       app.io.out('Swarm updated.\n');
-      if (isOfRoutes) warnOfMissingContact(app, cluster.spec);
-      if (command.getOptionValueSource('encryption') === 'cli') await warnOfUnableNodes(app, cluster);
-      if (cluster.spec.exec_off && !wasOff) await warnOfBackups(app);
-      if (locked || cluster.spec.encryption_config?.auto_lock_managers !== true) return;
+      if (changesRoutes) warnAboutMissingAcmeEmail(app, cluster.spec);
+      if (command.getOptionValueSource('encryption') === 'cli') await warnAboutNodesWithoutEncryption(app, cluster);
+      if (cluster.spec.exec_off && !wasExecOff) await warnAboutFailingBackups(app);
+      if (wasLocked || cluster.spec.encryption_config?.auto_lock_managers !== true) return;
       const { unlock_key: key } = await app.cluster.getUnlockKey({});
-      app.io.out(unlockInstructions(key));
+      app.io.out(formatUnlockInstructions(key));
     }),
   );
 };
 
-function warnOfMissingContact(app: App, { acme }: ClusterSpec): void {
+function warnAboutMissingAcmeEmail(app: App, { acme }: ClusterSpec): void {
   if (!acme?.eab_id || acme.email !== '') return;
   app.io.err('Warning: some authorities, such as Google, refuse an external account without --acme-email\n');
 }
 
-async function warnOfUnableNodes(app: App, cluster: Cluster): Promise<void> {
+async function warnAboutNodesWithoutEncryption(app: App, cluster: Cluster): Promise<void> {
   const { nodes } = await app.cluster.listNodes({});
-  app.io.err(asLines(unableNodes(cluster, nodes).map((text) => `Warning: ${text}`)));
+  app.io.err(joinLines(describeNodesUnableToEncrypt(cluster, nodes).map((text) => `Warning: ${text}`)));
 }
 
-async function warnOfBackups(app: App): Promise<void> {
+async function warnAboutFailingBackups(app: App): Promise<void> {
   const failing = (await listVolumes(app)).filter(
     ({ in_use, policy: { backup } }) => in_use && backup && runsCommands(backup),
   );
   if (failing.length === 0) return;
-  const names = someOf(failing.map(({ id }) => id));
+  const names = formatShortList(failing.map(({ id }) => id));
   app.io.err(`Warning: the backups of ${names} will fail, since --exec=off forbids the commands of x-backup\n`);
 }

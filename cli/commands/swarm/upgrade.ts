@@ -1,23 +1,23 @@
 /** `swarm upgrade`: a rolling upgrade of swarm-ts on all nodes over SSH, after a backup of the managers' state. */
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { nanosToMillis, rfc3339 } from '../../../lib/clock.js';
+import { nanosToMillis, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { ensureFolder } from '../../../lib/files.js';
 import { decodeBackup } from '../../../proto/backup-file.js';
 import type { App, Io } from '../../app.js';
 import { fetchBackup } from '../../backup-files.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { collect } from '../../flags/define.js';
+import { collectValues } from '../../flags/define.js';
 import { parseDuration } from '../../flags/units.js';
-import { Hosts } from '../../hosts/hosts.js';
-import { ownPackage, readPackage } from '../../hosts/packages.js';
-import { firstView, idsOf, visitNodes } from '../../hosts/rolling/visit.js';
-import { carryOut } from '../../hosts/upgrade/carry-out.js';
-import { olderThanSwarm, planUpgrade } from '../../hosts/upgrade/plan.js';
-import { renderPlan } from '../../hosts/upgrade/render.js';
+import { HostPool } from '../../hosts/host-pool.js';
+import { readOwnPackage, readPackage } from '../../hosts/packages.js';
+import { fetchInitialView, resolveNodeIds, inspectHosts } from '../../hosts/rolling/inspect-hosts.js';
+import { runUpgrade } from '../../hosts/upgrade/run-upgrade.js';
+import { findDowngradeProblem, planUpgrade } from '../../hosts/upgrade/plan.js';
+import { renderUpgradePlan } from '../../hosts/upgrade/render.js';
 import { writePrivateFile } from '../../private-file.js';
-import { secrecyOf } from '../../render/backup.js';
+import { describeSecrecy } from '../../render/backup.js';
 import { confirm, type AddCommand } from '../shared.js';
 
 interface Options {
@@ -47,7 +47,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('-y, --yes', 'Do not ask before the upgrade')
     .option('--dry-run', 'Check the hosts and show the plan, and do not upgrade')
     .option('--backup <file>', 'Where to write the backup (default: a new file in ~/.local/state/swarm/backups)')
-    .option('--skip <node>', 'Leave this node as it is', collect)
+    .option('--skip <node>', 'Leave this node as it is', collectValues)
     .option('--timeout <duration>', 'How long a node may take to become healthy after its restart', '1m')
     .addHelpText('after', HELP)
     .action(app.action<Options>(([file], options) => upgrade(app, file, options)));
@@ -56,25 +56,30 @@ export const addCommand: AddCommand = (command, app) => {
 async function upgrade(app: App, file: string | undefined, options: Options): Promise<ExitCode> {
   const { io } = app;
   const timeout = nanosToMillis(parseDuration('--timeout', options.timeout));
-  const { archive, bytes, release: target } = await (file === undefined ? ownPackage(io) : readPackage(io, file));
-  if (!target) throw refused([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
-  const first = await firstView(app, options);
-  const older = olderThanSwarm(target, first);
-  if (older !== undefined) throw refused([older]);
+  const { archive, bytes, release: target } = await (file === undefined ? readOwnPackage(io) : readPackage(io, file));
+  if (!target)
+    throw createRefusedError([`${file ?? ''} is a version before 0.7.0, which this command does not install.`]);
+  const initialView = await fetchInitialView(app, options);
+  const downgradeObstacle = findDowngradeProblem(target, initialView);
+  if (downgradeObstacle !== undefined) throw createRefusedError([downgradeObstacle]);
 
-  return Hosts.during(app, async (pool) => {
-    const skipped = await idsOf(app, options.skip);
-    const nodes = first.nodes.filter(({ id }) => !skipped.includes(id));
-    const isDone = nodes.every(({ description }) => description?.swarm_version === target.build);
-    const { hosts, visits, view } = await visitNodes(app, pool, nodes, async (host) => ({
+  return HostPool.use(app, async (pool) => {
+    const skipped = await resolveNodeIds(app, options.skip);
+    const nodes = initialView.nodes.filter(({ id }) => !skipped.includes(id));
+    const isUpToDate = nodes.every(({ description }) => description?.swarm_version === target.build);
+    const {
+      hosts,
+      inspections: visits,
+      fetchView: view,
+    } = await inspectHosts(app, pool, nodes, async (host) => ({
       ...(await host.survey()),
-      runtime: isDone ? undefined : (await host.runtimeNeeded())?.words,
+      runtime: isUpToDate ? undefined : (await host.findNeededRuntime())?.description,
     }));
-    const plan = planUpgrade({ view: await view(), visits, target, bytes });
-    if (plan.obstacles.length > 0) throw refused(plan.obstacles);
+    const plan = planUpgrade({ view: await view(), inspections: visits, target, packageBytes: bytes });
+    if (plan.obstacles.length > 0) throw createRefusedError(plan.obstacles);
     if (plan.steps.length > 0) {
-      const backup = backupFile(io, options.backup);
-      io.out(renderPlan(plan, (id) => hosts.get(id)?.name ?? '', backup));
+      const backup = chooseBackupPath(io, options.backup);
+      io.out(renderUpgradePlan(plan, (id) => hosts.get(id)?.name ?? '', backup));
       if (options.dryRun) return exitCodes.done;
       if (!options.yes && !(await confirm(app, 'Upgrade?'))) {
         io.err('Nothing was changed. To upgrade without the question, add --yes.\n');
@@ -83,24 +88,28 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
       const { unlock_key: unlockKey } = await app.cluster.getUnlockKey({});
       await saveBackup(app, backup);
       const say = (line: string): void => io.err(`${line}\n`);
-      await carryOut({ plan, archive, hosts, view, unlockKey, timeout, clock: io.clock, say });
+      await runUpgrade({ plan, archive, hosts, fetchView: view, unlockKey, timeout, clock: io.clock, report: say });
     }
     io.out(`${options.skip ? 'All other nodes' : 'All nodes'} run ${target.build}.\n`);
     return exitCodes.done;
   });
 }
 
-const refused = (obstacles: readonly string[]): SwarmError =>
-  swarmError('UPGRADE_REFUSED', { lines: obstacles.map((each) => `\n${each}`).join('') });
+const createRefusedError = (obstacles: readonly string[]): SwarmError =>
+  swarmError('UPGRADE_REFUSED', { lines: obstacles.map((obstacle) => `\n${obstacle}`).join('') });
 
 /**
  * The default is outside the working folder, which may be a git checkout, because the backup contains all secrets. If
  * the requested path exists, a timestamp is appended: a run that resumes an upgrade must not overwrite the backup from
  * before the upgrade.
  */
-function backupFile({ env: { XDG_STATE_HOME: state = '', HOME: home }, clock, cwd }: Io, given?: string): string {
-  const time = rfc3339(clock.now()).slice(0, 19).replaceAll(':', '');
-  if (given !== undefined) return resolve(cwd, existsSync(resolve(cwd, given)) ? `${given}-${time}` : given);
+function chooseBackupPath(
+  { env: { XDG_STATE_HOME: state = '', HOME: home }, clock, cwd }: Io,
+  requestedPath?: string,
+): string {
+  const time = formatRfc3339(clock.now()).slice(0, 19).replaceAll(':', '');
+  if (requestedPath !== undefined)
+    return resolve(cwd, existsSync(resolve(cwd, requestedPath)) ? `${requestedPath}-${time}` : requestedPath);
   const folder = isAbsolute(state) ? state : home && join(home, '.local/state');
   if (!folder) throw swarmError('MISSING_FIELD', { field: '--backup', expected: 'a file, because $HOME is not set' });
   return join(folder, 'swarm/backups', `upgrade-${time}`);
@@ -111,5 +120,5 @@ async function saveBackup({ io, local }: App, file: string): Promise<void> {
   const backup = decodeBackup(bytes, file); // verifies that the backup is complete
   ensureFolder(dirname(file));
   await writePrivateFile(file, bytes);
-  io.err(`Backup written to ${file}. ${secrecyOf(backup)}\n`);
+  io.err(`Backup written to ${file}. ${describeSecrecy(backup)}\n`);
 }

@@ -1,4 +1,4 @@
-import { unary } from '../../call.js';
+import { callUnary } from '../../call.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import type { AddCommand } from '../shared.js';
 
@@ -7,10 +7,10 @@ export const addCommand: AddCommand = (command, app) => {
     app.action(async () => {
       const { io, result } = app;
       result.add({ client: io.version });
-      if (!result.isAsked) io.out(`Client:\n Version:  ${io.version}\n`);
-      const { version } = await unary(app.local, 'GetStatus', {});
+      if (!result.isJsonRequested) io.out(`Client:\n Version:  ${io.version}\n`);
+      const { version } = await callUnary(app.local, 'GetStatus', {});
       result.add({ server: version });
-      if (!result.isAsked) io.out(`\nServer:\n Version:  ${version}\n`);
+      if (!result.isJsonRequested) io.out(`\nServer:\n Version:  ${version}\n`);
     }),
   );
 };

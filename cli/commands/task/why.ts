@@ -1,7 +1,7 @@
 import { makeTask } from '../../../proto/objects.js';
-import { asAsked } from '../../render/visible.js';
-import { renderWhy } from '../../render/why.js';
-import { nodeNames, type AddCommand } from '../shared.js';
+import { toFormatOutput } from '../../render/escape.js';
+import { renderPlacementExplanation } from '../../render/why.js';
+import { fetchNodeNames, type AddCommand } from '../shared.js';
 
 interface Options {
   format?: string;
@@ -19,10 +19,10 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', '\nExample:\n  swarm task why web.1')
     .action(
       app.action<Options>(async ([ref = ''], { format, resolve }) => {
-        const answer = await app.cluster.explainTask({ ref });
-        const task = makeTask(answer.task ?? {});
-        const nodes = await nodeNames(app, resolve);
-        app.io.out(asAsked(renderWhy({ ...answer, task }, nodes, format ?? ''), format));
+        const response = await app.cluster.explainTask({ ref });
+        const task = makeTask(response.task ?? {});
+        const nodes = await fetchNodeNames(app, resolve);
+        app.io.out(toFormatOutput(renderPlacementExplanation({ ...response, task }, nodes, format ?? ''), format));
       }),
     );
 };

@@ -4,8 +4,8 @@ import { trySystemCall } from '../../../lib/system-errors.js';
 import type { Terminal } from '../../terminal.js';
 
 /** Calls `listener` whenever the user presses Enter. If the input ends or fails, the calls simply stop. */
-export function onEnter({ input, isTyped }: Pick<Terminal, 'input' | 'isTyped'>, listener: () => void): Cancel {
-  if (isTyped && isInBackground()) return () => undefined;
+export function onEnter({ input, isInputTty }: Pick<Terminal, 'input' | 'isInputTty'>, listener: () => void): Cancel {
+  if (isInputTty && isInBackground()) return () => undefined;
   input.on('data', (chunk: Buffer) => chunk.includes('\n') && listener());
   input.on('error', () => undefined);
   return () => void input.destroy(); // open input would keep the process alive

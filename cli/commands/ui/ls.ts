@@ -1,21 +1,25 @@
 /** `swarm ui ls`: lists the grants of the web UI, which are its sign-ins and unused sign-in links. */
 import { parseTime, type Millis } from '../../../lib/clock.js';
-import { humanDuration, naturalOrder } from '../../../lib/human.js';
+import { formatHumanDuration, compareNaturally } from '../../../lib/human.js';
 import type { Grant } from '../../../proto/gen/swarm/v1/Grant.js';
-import { renderList, type Column } from '../../render/list.js';
-import { exact } from '../../render/visible.js';
-import { listFormat, type AddCommand, type ListOptions } from '../shared.js';
+import { renderList, type ListColumn } from '../../render/list.js';
+import { toRawOutput } from '../../render/escape.js';
+import { getListFormat, type AddCommand, type ListOptions } from '../shared.js';
 
 /** For calls that change grants: names the command to run if a call's outcome is unknown. */
-export const SHOWN_BY = { shownBy: 'swarm ui ls' };
+export const UI_CALL_OPTIONS = { checkCommand: 'swarm ui ls' };
 
-const columnsAt = (now: Millis): Column<Grant>[] => [
+const createColumns = (now: Millis): ListColumn<Grant>[] => [
   { key: 'ID', header: 'ID', value: ({ id }) => id },
   { key: 'Name', header: 'NAME', value: ({ name }) => name },
   { key: 'Role', header: 'ROLE', value: ({ role }) => role },
   { key: 'State', header: 'STATE', value: ({ credential }) => (credential === 'link' ? 'Invited' : 'Signed in') },
-  { key: 'Since', header: 'SINCE', value: ({ updated_at }) => `${humanDuration(now - parseTime(updated_at))} ago` },
-  { key: 'EndsIn', header: 'ENDS IN', value: ({ until }) => humanDuration(parseTime(until) - now) },
+  {
+    key: 'Since',
+    header: 'SINCE',
+    value: ({ updated_at }) => `${formatHumanDuration(now - parseTime(updated_at))} ago`,
+  },
+  { key: 'EndsIn', header: 'ENDS IN', value: ({ until }) => formatHumanDuration(parseTime(until) - now) },
   { key: 'Until', header: 'UNTIL', value: ({ until }) => until, extra: true },
   { key: 'Author', header: 'INVITED BY', value: ({ author }) => author },
 ];
@@ -28,8 +32,8 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action<ListOptions>(async (_, options) => {
         const { grants } = await app.cluster.listGrants({});
-        grants.sort((a, b) => naturalOrder(a.name, b.name) || parseTime(a.created_at) - parseTime(b.created_at));
-        app.io.out(exact(renderList(grants, columnsAt(app.io.clock.now()), listFormat(options))));
+        grants.sort((a, b) => compareNaturally(a.name, b.name) || parseTime(a.created_at) - parseTime(b.created_at));
+        app.io.out(toRawOutput(renderList(grants, createColumns(app.io.clock.now()), getListFormat(options))));
       }),
     );
 };

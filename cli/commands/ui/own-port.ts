@@ -5,35 +5,35 @@
 import { once } from 'node:events';
 import { connect, type AddressInfo, type Server, type Socket } from 'node:net';
 import type { Cancel, Clock } from '../../../lib/clock.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 
-export const ADDRESS = '127.0.0.1';
-const TAKEN = 'its connections do not arrive here. A service or a container may publish it';
+export const LOOPBACK_ADDRESS = '127.0.0.1';
+const PORT_TAKEN_DETAIL = 'its connections do not arrive here. A service or a container may publish it';
 
 /**
  * Listens on the first port that is free and whose connections reach `server`, and returns that port. Throws
  * PAGE_PORT_REFUSED.
  */
-export async function listen(
+export async function listenOnVerifiedPort(
   server: Server,
-  [wanted = 0, ...others]: readonly number[],
+  [preferred = 0, ...others]: readonly number[],
   clock: Clock,
 ): Promise<number> {
   try {
-    await once(server.listen(wanted, ADDRESS), 'listening');
+    await once(server.listen(preferred, LOOPBACK_ADDRESS), 'listening');
     const { port } = server.address() as AddressInfo;
-    if (await leadsTo(server, port, clock)) return port;
+    if (await reachesServer(server, port, clock)) return port;
     server.close();
-    throw new Error(TAKEN);
+    throw new Error(PORT_TAKEN_DETAIL);
   } catch (error) {
-    if (others.length > 0) return listen(server, others, clock);
-    throw swarmError('PAGE_PORT_REFUSED', { port: wanted, detail: messageOf(error) }, { cause: error });
+    if (others.length > 0) return listenOnVerifiedPort(server, others, clock);
+    throw swarmError('PAGE_PORT_REFUSED', { port: preferred, detail: getErrorMessage(error) }, { cause: error });
   }
 }
 
 /** Probes the port periodically, to detect a service that publishes it later. */
-export class PortWatch {
+export class PortOwnershipMonitor {
   /** Rejects with PAGE_PORT_REFUSED when connections no longer reach the server. */
   readonly lost: Promise<never>;
   readonly #check: () => Promise<boolean>;
@@ -41,20 +41,21 @@ export class PortWatch {
   #isClosed = false;
 
   constructor(server: Server, port: number, clock: Clock) {
-    let lose: (error: Error) => void;
-    this.lost = new Promise((_, reject) => (lose = reject));
+    let rejectLost: (error: Error) => void;
+    this.lost = new Promise((_, reject) => (rejectLost = reject));
     this.#check = async () => {
-      const isOwn = await leadsTo(server, port, clock);
-      if (!isOwn) lose(swarmError('PAGE_PORT_REFUSED', { port, detail: TAKEN }));
+      const isOwn = await reachesServer(server, port, clock);
+      if (!isOwn) rejectLost(swarmError('PAGE_PORT_REFUSED', { port, detail: PORT_TAKEN_DETAIL }));
       return isOwn;
     };
-    const later = (): void => void (this.#cancel = clock.after(limits.page_probe_ms, () => this.ifOwn(later)));
-    later();
+    const scheduleCheck = (): void =>
+      void (this.#cancel = clock.after(limits.page_probe_ms, () => this.runIfOwned(scheduleCheck)));
+    scheduleCheck();
   }
 
   /** Probes the port, and calls `action` if connections still reach the server. */
-  ifOwn(use: () => void): void {
-    void this.#check().then((isOwn) => isOwn && !this.#isClosed && use());
+  runIfOwned(action: () => void): void {
+    void this.#check().then((isOwn) => isOwn && !this.#isClosed && action());
   }
 
   close(): void {
@@ -66,25 +67,25 @@ export class PortWatch {
 /**
  * Whether a connection to the port arrives at `server`. The probe sends no data, since another program may receive it.
  */
-function leadsTo(server: Server, port: number, clock: Clock): Promise<boolean> {
+function reachesServer(server: Server, port: number, clock: Clock): Promise<boolean> {
   return new Promise((resolve) => {
-    const probe = connect(port, ADDRESS);
-    const end = (isOwn: boolean): void => {
+    const probe = connect(port, LOOPBACK_ADDRESS);
+    const finish = (isOwn: boolean): void => {
       cancel();
-      server.off('connection', arrived);
+      server.off('connection', onConnection);
       probe.destroy();
       resolve(isOwn);
     };
-    const arrived = ({ remotePort }: Socket): void => {
-      if (remotePort === probe.localPort) end(true);
+    const onConnection = ({ remotePort }: Socket): void => {
+      if (remotePort === probe.localPort) finish(true);
     };
     // The timeout has two halves, because a process that was suspended runs its expired timers before it accepts
     // connections.
     const half = limits.page_probe_ms / 2;
-    let cancel = clock.after(half, () => (cancel = clock.after(half, () => end(false))));
-    server.prependListener('connection', arrived);
+    let cancel = clock.after(half, () => (cancel = clock.after(half, () => finish(false))));
+    server.prependListener('connection', onConnection);
     probe.on('error', () => undefined); // 'close' follows
-    probe.once('close', () => end(false));
+    probe.once('close', () => finish(false));
     probe.resume().end();
   });
 }

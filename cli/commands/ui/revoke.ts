@@ -1,5 +1,5 @@
-import { forEach, type AddCommand } from '../shared.js';
-import { SHOWN_BY } from './ls.js';
+import { runForEach, type AddCommand } from '../shared.js';
+import { UI_CALL_OPTIONS } from './ls.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -7,8 +7,8 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', '\nA name means all of its sign-ins and links. Their open tabs and terminals close at once.')
     .action(
       app.action((refs) =>
-        forEach(app, refs, async (ref) => {
-          const { grants } = await app.cluster.revokeGrants({ ref }, SHOWN_BY);
+        runForEach(app, refs, async (ref) => {
+          const { grants } = await app.cluster.revokeGrants({ ref }, UI_CALL_OPTIONS);
           for (const { id, name, credential } of grants)
             app.io.out(`The ${credential === 'link' ? 'link' : 'sign-in'} ${id} of ${name} has ended.\n`);
         }),

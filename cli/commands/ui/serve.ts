@@ -1,13 +1,13 @@
 import { swarmError } from '../../../lib/errors.js';
-import { LOCAL_PAGE_PORT } from '../../../model/node/listeners.js';
-import { parseCount, parseWord } from '../../flags/units.js';
+import { LOCAL_WEB_UI_PORT } from '../../../model/node/listeners.js';
+import { parseCount, parseChoice } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 
 const PORT_MAX = 65_535;
 
 export const addCommand: AddCommand = (command, app) => {
   command
-    .option('--port <port>', `Port on 127.0.0.1, or 0 for any free one (default: ${LOCAL_PAGE_PORT} if it is free)`)
+    .option('--port <port>', `Port on 127.0.0.1, or 0 for any free one (default: ${LOCAL_WEB_UI_PORT} if it is free)`)
     .option('--role <role>', 'What its links allow: "view" or "admin"', 'admin')
     .allowExcessArguments()
     .addHelpText(
@@ -21,15 +21,15 @@ Example:
   swarm ui --role view`,
     )
     .action(
-      app.action<{ port?: string; role: string }>(async ([unknown], { port, role }) => {
-        if (unknown !== undefined) command.error(`error: unknown command '${unknown}'`);
-        const ports = port === undefined ? [LOCAL_PAGE_PORT, 0] : [parsePort(port)];
+      app.action<{ port?: string; role: string }>(async ([unknownCommand], { port, role }) => {
+        if (unknownCommand !== undefined) command.error(`error: unknown command '${unknownCommand}'`);
+        const ports = port === undefined ? [LOCAL_WEB_UI_PORT, 0] : [parsePort(port)];
         const settings = {
           ports,
-          role: parseWord('--role', role.replace(/^operate$/i, 'admin'), ['view', 'admin'] as const),
+          role: parseChoice('--role', role.replace(/^operate$/i, 'admin'), ['view', 'admin'] as const),
         };
         // Imported lazily, because `swarm ui ls` and shell completion load this file too.
-        await (await import('./local-page.js')).serveLocally(app, settings);
+        await (await import('./local-server.js')).serveLocally(app, settings);
       }),
     );
 };

@@ -1,16 +1,23 @@
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { linkTo, pageOrigins } from '../../../model/access/page-address.js';
-import { USUAL_PAGE_FLAG } from '../../../model/access/page-flags.js';
+import { buildSignInLink, listWebUiOrigins } from '../../../model/access/web-ui-address.js';
+import { DEFAULT_WEB_UI_FLAG } from '../../../model/access/web-ui-flags.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
-import { howToAddFlag } from '../../daemon.js';
-import { parseSpan } from '../../flags/units.js';
-import { qrCode } from '../../render/qr-code.js';
-import { exact } from '../../render/visible.js';
-import { inWords, isRoot, rightsOf, ROLE_HELP, withStackFlags, type RightsOptions } from '../access/rights.js';
+import { callUnary } from '../../call.js';
+import { explainHowToAddFlag } from '../../daemon.js';
+import { parseLongDuration } from '../../flags/units.js';
+import { renderQrCode } from '../../render/qr-code.js';
+import { toRawOutput } from '../../render/escape.js';
+import {
+  describeRights,
+  isAdmin,
+  parseRights,
+  ROLE_HELP,
+  addStackFlags,
+  type RightsOptions,
+} from '../access/rights.js';
 import type { AddCommand } from '../shared.js';
-import { SHOWN_BY } from './ls.js';
+import { UI_CALL_OPTIONS } from './ls.js';
 
 interface Options extends RightsOptions {
   expires: string;
@@ -18,7 +25,7 @@ interface Options extends RightsOptions {
 }
 
 export const addCommand: AddCommand = (command, app) => {
-  withStackFlags(command)
+  addStackFlags(command)
     .argument('<name>', 'who signs in with it, such as "ana". The timeline shows this name')
     .requiredOption('--role <role>', ROLE_HELP)
     .option('--expires <duration>', 'How long the sign-in lasts, such as 12h or 7d, and 90d at most', '30d')
@@ -35,27 +42,28 @@ Example:
     .action(
       app.action<Options>(async ([name = ''], options) => {
         const { io, cluster } = app;
-        const rights = rightsOf(options);
-        const lifetime = millisToNanos(parseSpan('--expires', options.expires));
-        const origin = options.url === undefined ? await servedOrigin(app) : parseOrigin(options.url);
-        const { token } = await cluster.addGrant({ name, ...rights, lifetime }, SHOWN_BY);
-        const link = linkTo(origin, token);
-        if (io.hasColours) io.err(exact(`${qrCode(link)}\n`));
+        const rights = parseRights(options);
+        const lifetime = millisToNanos(parseLongDuration('--expires', options.expires));
+        const origin = options.url === undefined ? await findWebUiOrigin(app) : parseOrigin(options.url);
+        const { token } = await cluster.addGrant({ name, ...rights, lifetime }, UI_CALL_OPTIONS);
+        const link = buildSignInLink(origin, token);
+        if (io.hasColours) io.err(toRawOutput(`${renderQrCode(link)}\n`));
         io.out(`${link}\n`);
         io.err(
-          `This link works once, within 10 minutes. It signs in ${name} for ${options.expires}, with ${inWords(rights)}.\n` +
-            (isRoot(rights) ? 'That role is root on every node: send the link to nobody else.\n' : ''),
+          `This link works once, within 10 minutes. It signs in ${name} for ${options.expires}, with ${describeRights(rights)}.\n` +
+            (isAdmin(rights) ? 'That role is root on every node: send the link to nobody else.\n' : ''),
         );
       }),
     );
 };
 
 /** Returns an origin at which a manager serves the web UI, preferring the connected manager. Throws PAGE_NOT_SERVED. */
-async function servedOrigin({ cluster, local, io, host }: App): Promise<string> {
+async function findWebUiOrigin({ cluster, local, io, host }: App): Promise<string> {
   const { nodes } = await cluster.listNodes({});
-  const { node_id: here } = await unary(local, 'GetStatus', {});
-  const [origin] = pageOrigins(nodes, here);
-  if (origin === undefined) throw swarmError('PAGE_NOT_SERVED', { remedy: howToAddFlag(io, host, USUAL_PAGE_FLAG) });
+  const { node_id: connectedNodeId } = await callUnary(local, 'GetStatus', {});
+  const [origin] = listWebUiOrigins(nodes, connectedNodeId);
+  if (origin === undefined)
+    throw swarmError('PAGE_NOT_SERVED', { remedy: explainHowToAddFlag(io, host, DEFAULT_WEB_UI_FLAG) });
   return origin;
 }
 

@@ -3,7 +3,7 @@ import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { renderBackupPreview } from '../../render/previews.js';
 import { announceDowntimes } from '../downtime.js';
 import type { AddCommand } from '../shared.js';
-import { addFollowOptions, follow, showPreview, type FollowFlags } from './follow.js';
+import { addFollowOptions, followVolumeOperations, showPreview, type FollowFlags } from './follow.js';
 
 export const addCommand: AddCommand = (command, app) => {
   addFollowOptions(command, app)
@@ -27,10 +27,10 @@ A backup that is empty, or below a quarter of the last good one, is stored as su
           return showPreview(app, renderBackupPreview(ref, preview), { volume: ref, ...preview });
         }
         announceDowntimes(app, await awaitDowntimes(app.cluster.previewVolumeBackup({ ref, accept })));
-        const volume = await app.cluster.backupVolume({ ref, accept }, { shownBy: 'swarm volume backups' });
+        const volume = await app.cluster.backupVolume({ ref, accept }, { checkCommand: 'swarm volume backups' });
         if (accept && !(volume.operation ?? volume.history.at(-1))?.accept)
           throw swarmError('BACKUP_NOT_ACCEPTED', { name: ref });
-        return follow(app, [{ volume, ref }], flags);
+        return followVolumeOperations(app, [{ volume, ref }], flags);
       }),
     );
 };

@@ -6,7 +6,7 @@ import { HOUR, SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { BackupWorld, NEVER } from '../../../manager/data/backups/testing/backup-world.js';
 import { resolveVolume } from '../../../manager/rules/volumes/find.js';
-import { MOMENTS_LEVEL } from '../../../model/features/table.js';
+import { POINT_IN_TIME_LEVEL } from '../../../model/features/table.js';
 import type { BackupVolumeRequest } from '../../../proto/gen/swarm/v1/BackupVolumeRequest.js';
 import type { GetRequest } from '../../../proto/gen/swarm/v1/GetRequest.js';
 import { Control } from '../../../proto/load.js';
@@ -149,7 +149,7 @@ test('volume restore: --at says how it has understood the time, and refuses what
 });
 
 test('volume restore: a manager that would ignore the moment is not asked', async (t) => {
-  const swarm = await commandsFor(t, await BackupWorld.open(MOMENTS_LEVEL - 1));
+  const swarm = await commandsFor(t, await BackupWorld.open(POINT_IN_TIME_LEVEL - 1));
   for (const flags of ['--at 1h', '--before-revision 2'])
     assert.match((await swarm(`volume restore ${flags} data`)).err, /point-in-time recovery.*Upgrade/);
 });

@@ -1,21 +1,21 @@
 /** `swarm volume backups`: shows the backup status of all volumes, or lists the backups that a target stores. */
-import { nodeName } from '../../../model/node/name.js';
-import { doubtLine, type Doubt } from '../../../model/volume/doubts.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { formatDoubt, type VolumeDoubt } from '../../../model/volume/doubts.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import {
-  backupStates,
-  problemLine,
+  toBackupStateRows,
+  formatBackupProblem,
   renderBackupStates,
   renderSnapshots,
-  spanLines,
-  type BackupState,
+  formatRestorableSpans,
+  type BackupStateRow,
 } from '../../render/volume-backups.js';
-import { asLines, exact } from '../../render/visible.js';
+import { joinLines, toRawOutput } from '../../render/escape.js';
 import type { AddCommand } from '../shared.js';
 import { listTargets } from '../backup-target/ls.js';
-import { THROUGH_NODE } from '../backup-target/options.js';
-import { doubtsAbout } from './records.js';
+import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
+import { fetchVolumeDoubts } from './records.js';
 
 interface Options {
   target?: string;
@@ -32,7 +32,9 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', '\nWithout a volume or a target, shows the state of the backups of all volumes.')
     .action(
       app.action<Options>(([ref = ''], { target = '', cluster = '', format = '' }) =>
-        ref + target + cluster === '' ? showStates(app, format) : showStored(app, { ref, target, cluster, format }),
+        ref + target + cluster === ''
+          ? showBackupStates(app, format)
+          : showStoredBackups(app, { ref, target, cluster, format }),
       ),
     );
 };
@@ -41,30 +43,35 @@ export const addCommand: AddCommand = (command, app) => {
  * Also returns `doubts` for all volumes, including those without backups: warnings that a volume's data is uncertain,
  * for example missing or split between copies.
  */
-export async function readBackupStates(app: App): Promise<{ states: BackupState[]; doubts: Doubt[] }> {
-  const [{ volumes: all }, targets] = await Promise.all([app.cluster.listVolumes({}), listTargets(app)]);
+export async function readBackupStates(app: App): Promise<{ states: BackupStateRow[]; doubts: VolumeDoubt[] }> {
+  const [{ volumes: volumes }, targets] = await Promise.all([app.cluster.listVolumes({}), listTargets(app)]);
   // Node names are needed only in the advice for a suspect backup.
-  const needsNames = all.some(({ backup_status }) => backup_status.suspect);
+  const needsNames = volumes.some(({ backup_status }) => backup_status.suspect);
   const nodes = needsNames ? (await app.cluster.listNodes({})).nodes : [];
-  const names = new Map(nodes.map((node) => [node.id, nodeName(node)]));
-  return { states: backupStates(all, targets, names, app.io.clock.now()), doubts: await doubtsAbout(app, all, all) };
+  const names = new Map(nodes.map((node) => [node.id, getNodeName(node)]));
+  return {
+    states: toBackupStateRows(volumes, targets, names, app.io.clock.now()),
+    doubts: await fetchVolumeDoubts(app, volumes, volumes),
+  };
 }
 
-async function showStates(app: App, format: string): Promise<void> {
+async function showBackupStates(app: App, format: string): Promise<void> {
   const { states, doubts } = await readBackupStates(app);
-  app.io.out(exact(renderBackupStates(states, format, app.io.clock.now())));
+  app.io.out(toRawOutput(renderBackupStates(states, format, app.io.clock.now())));
   if (format !== '') return;
-  const problems = states.flatMap(({ name, problems }) => problems.map((each) => `${name}: ${problemLine(each)}`));
-  app.io.err(asLines([...doubts.map(doubtLine), ...problems].map((line) => `Warning: ${line}`)));
+  const problems = states.flatMap(({ name, problems }) =>
+    problems.map((problem) => `${name}: ${formatBackupProblem(problem)}`),
+  );
+  app.io.err(joinLines([...doubts.map(formatDoubt), ...problems].map((line) => `Warning: ${line}`)));
 }
 
-async function showStored(app: App, options: Required<Options> & { ref: string }): Promise<ExitCode> {
+async function showStoredBackups(app: App, options: Required<Options> & { ref: string }): Promise<ExitCode> {
   const { ref, target, cluster: cluster_id, format } = options;
-  const { repositories } = await app.cluster.listBackups({ ref, target, cluster_id }, THROUGH_NODE);
-  const isOwn = ref !== '' && target + cluster_id === '' && repositories.length === 1;
-  app.io.out(exact(renderSnapshots(repositories, { format, withOrigin: !isOwn }, app.io.clock.now())));
-  if (format === '') app.io.out(asLines(spanLines(repositories, !isOwn)));
-  const unread = repositories.filter(({ err }) => err !== '');
-  app.io.err(asLines(unread.map(({ address, err }) => `Error: cannot read ${address}: ${err}`)));
-  return unread.length > 0 ? exitCodes.failed : exitCodes.done;
+  const { repositories } = await app.cluster.listBackups({ ref, target, cluster_id }, RESTIC_CALL_OPTIONS);
+  const hasSingleOrigin = ref !== '' && target + cluster_id === '' && repositories.length === 1;
+  app.io.out(toRawOutput(renderSnapshots(repositories, { format, withOrigin: !hasSingleOrigin }, app.io.clock.now())));
+  if (format === '') app.io.out(joinLines(formatRestorableSpans(repositories, !hasSingleOrigin)));
+  const unreadable = repositories.filter(({ err }) => err !== '');
+  app.io.err(joinLines(unreadable.map(({ address, err }) => `Error: cannot read ${address}: ${err}`)));
+  return unreadable.length > 0 ? exitCodes.failed : exitCodes.done;
 }

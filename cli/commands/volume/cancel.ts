@@ -1,4 +1,4 @@
-import { forEach, type AddCommand } from '../shared.js';
+import { runForEach, type AddCommand } from '../shared.js';
 
 export const addVolumeCancel: AddCommand = (command, app) => {
   command
@@ -6,8 +6,8 @@ export const addVolumeCancel: AddCommand = (command, app) => {
     .addHelpText('after', '\nTasks that were stopped for it start again, on the data that they had.')
     .action(
       app.action((refs) =>
-        forEach(app, refs, async (ref) => {
-          await app.cluster.cancelVolumeOperation({ ref }, { shownBy: 'swarm volume ls' });
+        runForEach(app, refs, async (ref) => {
+          await app.cluster.cancelVolumeOperation({ ref }, { checkCommand: 'swarm volume ls' });
           app.io.out(`${ref}\n`);
         }),
       ),

@@ -1,8 +1,8 @@
 import { setDefaultHighWaterMark } from 'node:stream';
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { VolumeCopy, type Side } from '../../containers/volume-copy.js';
-import { ARCHIVE } from '../../containers/volume.js';
+import { VolumeCopy, type VolumeCopySide } from '../../containers/volume-copy.js';
+import { ARCHIVE_FILE_NAME } from '../../containers/volume.js';
 import { exitCodes } from '../../exit-codes.js';
 import type { AddCommand } from '../shared.js';
 
@@ -42,49 +42,53 @@ Save a volume, and restore it while the service is stopped:
   command.action(
     app.action<Options>(async ([source = '', destination = ''], { live = false, replace = false, quiet = false }) => {
       setDefaultHighWaterMark(false, limits.stream_buffer_bytes);
-      const sides = [sideOf(source), sideOf(destination)] as const;
+      const endpoints = [parseEndpoint(source), parseEndpoint(destination)] as const;
       const terminal = await app.io.terminal();
-      check(sides, terminal.size() !== undefined);
+      validateEndpoints(endpoints, terminal.size() !== undefined);
       const interrupt = new AbortController();
       const { signal } = interrupt;
-      const copy = new VolumeCopy(app, sides, { live, replace, quiet, signal, ...terminal });
-      const forget = app.io.onStop(() => interrupt.abort());
+      const copy = new VolumeCopy(app, endpoints, { live, replace, quiet, signal, ...terminal });
+      const removeListener = app.io.onStop(() => interrupt.abort());
       try {
         const warnings = await copy.run();
-        const [from, to] = sides;
+        const [from, to] = endpoints;
         const name = 'node' in to && to.name === '' && 'node' in from ? from.name : '';
         if (!quiet) app.io.err(`Copied ${copy.size} to ${destination}${name}\n`);
         for (const warning of warnings) app.io.err(`Warning: ${warning}\n`);
         return exitCodes.done;
       } catch (error) {
         if (signal.aborted) {
-          app.io.err(`Stopped. ${copy.leftAfter(error)}\n`);
+          app.io.err(`Stopped. ${copy.describeDestinationAfter(error)}\n`);
           return exitCodes.interrupted;
         }
         if (!copy.hasBegun) throw error;
-        throw swarmError('COPY_FAILED', { why: messageOf(error), left: copy.leftAfter(error) }, { cause: error });
+        throw swarmError(
+          'COPY_FAILED',
+          { why: getErrorMessage(error), left: copy.describeDestinationAfter(error) },
+          { cause: error },
+        );
       } finally {
-        forget();
+        removeListener();
       }
     }),
   );
 };
 
-function check([from, to]: readonly [Side, Side], isTerminal: boolean): void {
-  const refuse = (why: string): never => {
+function validateEndpoints([from, to]: readonly [VolumeCopySide, VolumeCopySide], isTerminal: boolean): void {
+  const throwUsageError = (why: string): never => {
     throw swarmError('USAGE', { why });
   };
   if ('node' in to) return;
-  if (!('node' in from)) refuse('one side must be a volume of a node, such as host-1:shop_db');
-  if (to.path !== '-') return ARCHIVE.test(to.path) ? undefined : refuse(NAMES);
-  if (isTerminal) refuse('cannot write an archive to a terminal: name a file, or redirect the output');
+  if (!('node' in from)) throwUsageError('one side must be a volume of a node, such as host-1:shop_db');
+  if (to.path !== '-') return ARCHIVE_FILE_NAME.test(to.path) ? undefined : throwUsageError(INVALID_NAME_MESSAGE);
+  if (isTerminal) throwUsageError('cannot write an archive to a terminal: name a file, or redirect the output');
 }
-const NAMES = 'the name of a file must end with .tar or .tar.gz, and that of a node with ":"';
+const INVALID_NAME_MESSAGE = 'the name of a file must end with .tar or .tar.gz, and that of a node with ":"';
 
 /**
  * Parses NODE:VOLUME or a local path. As in `swarm cp`, an operand that begins with "/" or "." is always a local path.
  */
-function sideOf(text: string): Side {
-  const at = text.indexOf(':');
-  return at < 1 || /^[./]/.test(text) ? { path: text } : { node: text.slice(0, at), name: text.slice(at + 1) };
+function parseEndpoint(text: string): VolumeCopySide {
+  const colon = text.indexOf(':');
+  return colon < 1 || /^[./]/.test(text) ? { path: text } : { node: text.slice(0, colon), name: text.slice(colon + 1) };
 }

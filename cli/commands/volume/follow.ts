@@ -4,15 +4,15 @@ import { must } from '../../../lib/assert.js';
 import { nanosToMillis } from '../../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { exactRef } from '../../../model/volume/names.js';
-import { suspectAdvice } from '../../../model/volume/suspect.js';
+import { formatExactVolumeRef } from '../../../model/volume/names.js';
+import { formatSuspectBackupAdvice } from '../../../model/volume/suspect.js';
 import type { BackupStatus, StackOperation, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import { renderOperation } from '../../progress/operation.js';
 import { poll, type PollResult } from '../../progress/poll.js';
-import { operationDoing, operationEnding } from '../../../model/volume/operation-words.js';
+import { describeOperationProgress, describeOperationOutcome } from '../../../model/volume/operation-text.js';
 import { chooseDisplay } from '../await-services.js';
 
 export interface FollowFlags {
@@ -21,7 +21,7 @@ export interface FollowFlags {
   dryRun?: boolean;
 }
 
-export interface Started {
+export interface StartedVolumeOperation {
   /** The volume as returned by the request that started the operation. */
   volume: Volume;
   /** The user's name for the volume. */
@@ -37,57 +37,64 @@ export const addFollowOptions = (command: Command, app: App): Command =>
 /** Prints the outcome of a dry run: `text` for people, or `fields` with `--format json`. */
 export function showPreview({ io, result }: App, text: string, fields: object): ExitCode {
   result.add({ status: 'planned', ...fields });
-  if (!result.isAsked) io.out(text);
+  if (!result.isJsonRequested) io.out(text);
   return exitCodes.done;
 }
 
 /** Returns the fields of the JSON result that all operations on volumes and stacks have. */
-export const operationFields = ({ id, state, message, paused }: VolumeOperation | StackOperation) =>
+export const toOperationFields = ({ id, state, message, paused }: VolumeOperation | StackOperation) =>
   state === 'running'
     ? { status: state, operation: id }
     : { operation: id, message, pausedMs: Math.round(nanosToMillis(paused)) };
 
-export const operationError = ({ state }: VolumeOperation | StackOperation, why: string): SwarmError =>
-  swarmError(state === 'cancelled' ? 'OPERATION_CANCELLED' : 'OPERATION_FAILED', { why });
+export const createOperationError = ({ state }: VolumeOperation | StackOperation, reason: string): SwarmError =>
+  swarmError(state === 'cancelled' ? 'OPERATION_CANCELLED' : 'OPERATION_FAILED', { why: reason });
 
 /**
  * Shows progress until the operations have finished, and then their results. After Ctrl-C, the operations continue in
  * the background.
  */
-export async function follow(app: App, started: readonly Started[], flags: FollowFlags): Promise<ExitCode> {
+export async function followVolumeOperations(
+  app: App,
+  started: readonly StartedVolumeOperation[],
+  flags: FollowFlags,
+): Promise<ExitCode> {
   const { io } = app;
-  const followed = started.map(({ volume, ref }) => new Followed(volume, ref));
-  const look = async (): Promise<PollResult> => {
-    for (const one of followed) await one.refresh(app);
-    const running = followed.filter(({ isRunning }) => isRunning);
+  const trackers = started.map(({ volume, ref }) => new OperationTracker(volume, ref));
+  const check = async (): Promise<PollResult> => {
+    for (const tracker of trackers) await tracker.refresh(app);
+    const running = trackers.filter(({ isRunning }) => isRunning);
     const lines = running.flatMap(({ ref, operation }) =>
-      renderOperation(io, ref, (amount) => operationDoing(operation, amount)),
+      renderOperation(io, ref, (amount) => describeOperationProgress(operation, amount)),
     );
     return { done: running.length === 0, lines };
   };
-  const end = flags.detach ? 'done' : await poll(app, chooseDisplay(app, flags), look, { pause: 250 });
+  const outcome = flags.detach ? 'done' : await poll(app, chooseDisplay(app, flags), check, { pause: 250 });
   let code: ExitCode = exitCodes.done;
-  for (const { ref, operation, backups, isRunning } of followed) {
-    app.result.add({ volume: ref, ...operationFields(operation), ...placeOfData(operation, backups) });
+  for (const { ref, operation, backups, isRunning } of trackers) {
+    app.result.add({ volume: ref, ...toOperationFields(operation), ...getDataLocationFields(operation, backups) });
     app.result.addWarnings(operation.warnings);
     if (isRunning) {
-      if (!flags.quiet || end === 'interrupted') io.err(continues(ref, operation));
+      if (!flags.quiet || outcome === 'interrupted') io.err(formatContinuesInBackground(ref, operation));
     } else if (operation.state !== 'succeeded') {
-      code = app.fail(operationError(operation, operationEnding(ref, operation)));
+      code = app.fail(createOperationError(operation, describeOperationOutcome(ref, operation)));
     } else if (operation.kind === 'backup' && backups.suspect) {
-      const why = `${operationEnding(ref, operation)}\n${suspectAdvice(backups, ref)}.`;
-      code = app.fail(swarmError('BACKUP_STORED_SUSPECT', { why }));
-    } else if (!flags.quiet) io.out(`${operationEnding(ref, operation)}\n`);
+      const reason = `${describeOperationOutcome(ref, operation)}\n${formatSuspectBackupAdvice(backups, ref)}.`;
+      code = app.fail(swarmError('BACKUP_STORED_SUSPECT', { why: reason }));
+    } else if (!flags.quiet) io.out(`${describeOperationOutcome(ref, operation)}\n`);
   }
-  return end === 'interrupted' ? exitCodes.interrupted : code;
+  return outcome === 'interrupted' ? exitCodes.interrupted : code;
 }
 
-function placeOfData({ kind, state, node_id }: VolumeOperation, { suspect, last_snapshot }: BackupStatus): object {
+function getDataLocationFields(
+  { kind, state, node_id }: VolumeOperation,
+  { suspect, last_snapshot }: BackupStatus,
+): object {
   if (state !== 'succeeded') return {};
   return kind === 'backup' ? { snapshot: suspect?.snapshot ?? last_snapshot } : { nodeId: node_id };
 }
 
-class Followed {
+class OperationTracker {
   readonly ref: string;
   operation: VolumeOperation;
   backups: BackupStatus;
@@ -107,14 +114,16 @@ class Followed {
 
   async refresh(app: App): Promise<void> {
     if (!this.isRunning) return;
-    const { operation, history, backup_status } = await app.cluster.getVolume({ ref: exactRef(this.#volume) });
-    const found = [operation, ...history].find((each) => each?.id === this.operation.id);
+    const { operation, history, backup_status } = await app.cluster.getVolume({
+      ref: formatExactVolumeRef(this.#volume),
+    });
+    const found = [operation, ...history].find((entry) => entry?.id === this.operation.id);
     if (!found) throw swarmError('VOLUME_RESULT_GONE', { kind: this.operation.kind, name: this.ref });
     this.operation = found;
     this.backups = backup_status;
   }
 }
 
-const continues = (ref: string, { kind }: VolumeOperation): string =>
+const formatContinuesInBackground = (ref: string, { kind }: VolumeOperation): string =>
   `The ${kind} of ${ref} continues in the background.\n` +
   `Use \`swarm volume inspect ${shellQuote(ref)}\` to check progress, or \`swarm volume cancel ${shellQuote(ref)}\` to stop it.\n`;

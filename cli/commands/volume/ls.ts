@@ -3,21 +3,21 @@ import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { App } from '../../app.js';
-import { NodeEngine } from '../../containers/engine.js';
-import { findNodes, onEach } from '../../containers/node-engines.js';
+import { NodeEngineClient } from '../../containers/engine.js';
+import { findReadyNodes, forEachNode } from '../../containers/node-engines.js';
 import type { ExitCode } from '../../exit-codes.js';
-import { collect } from '../../flags/define.js';
+import { collectValues } from '../../flags/define.js';
 import { renderList } from '../../render/list.js';
-import { asLines, exact } from '../../render/visible.js';
-import { volumeColumns, volumeRows, type Listing, type NodeVolumes } from '../../render/volume-list.js';
+import { joinLines, toRawOutput } from '../../render/escape.js';
+import { buildVolumeColumns, toVolumeRows, type VolumeListInput, type NodeVolumes } from '../../render/volume-list.js';
 import { isAnonymousName } from '../../../model/volume/anonymous.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
-import { doubtLine } from '../../../model/volume/doubts.js';
-import { backupLines } from '../../render/volume-records.js';
+import { formatDoubt } from '../../../model/volume/doubts.js';
+import { listBackupProblemLines } from '../../render/volume-records.js';
 import { findNode } from '../node/self.js';
 import { listTasks, type AddCommand } from '../shared.js';
-import { warnOfUnchosen } from './notes.js';
-import { doubtsAbout, listVolumes } from './records.js';
+import { warnAboutUnsetOnLoss } from './notes.js';
+import { fetchVolumeDoubts, listVolumes } from './records.js';
 
 interface Options {
   node?: string[];
@@ -27,7 +27,7 @@ interface Options {
 
 export const addVolumeLs: AddCommand = (command, app) => {
   command
-    .option('--node <node>', 'Only on this node. May be given several times', collect)
+    .option('--node <node>', 'Only on this node. May be given several times', collectValues)
     .option('-a, --all', 'Also show the anonymous volumes that no task has written to')
     .option('--format <format>', 'Format output: "table", "json", or a Go template')
     .addHelpText(
@@ -45,29 +45,32 @@ States of an anonymous volume, with its path in the container:
 
 A size is missing if the node cannot measure it within a few seconds.`,
     )
-    .action(app.action<Options>((_, options) => list(app, options)));
+    .action(app.action<Options>((_, options) => printVolumes(app, options)));
 };
 
-async function list(app: App, { node: refs = [], all, format = '' }: Options): Promise<ExitCode> {
+async function printVolumes(app: App, { node: refs = [], all, format = '' }: Options): Promise<ExitCode> {
   const isTable = format === '' || format === 'table';
-  const stored = await readStored(app);
-  const { code, ...answered } = await askNodes(app, refs, isTable || /json|Size|\{\{\s*\.\s*\}\}/.test(format));
-  const chosen = new Set((await Promise.all(refs.map((ref) => findNode(app, ref)))).map(({ id }) => id));
-  const rows = volumeRows({ ...stored, ...answered }).filter(
+  const clusterState = await readClusterState(app);
+  const { code, ...nodeResults } = await queryNodes(app, refs, isTable || /json|Size|\{\{\s*\.\s*\}\}/.test(format));
+  const selectedNodeIds = new Set((await Promise.all(refs.map((ref) => findNode(app, ref)))).map(({ id }) => id));
+  const rows = toVolumeRows({ ...clusterState, ...nodeResults }).filter(
     ({ nodeId, Name, anonymous }) =>
-      (chosen.size === 0 || chosen.has(nodeId)) && (all || !isAnonymousName(Name) || anonymous?.is_written),
+      (selectedNodeIds.size === 0 || selectedNodeIds.has(nodeId)) &&
+      (all || !isAnonymousName(Name) || anonymous?.is_written),
   );
-  const columns = volumeColumns(app.io.clock.now(), app.io.isOnTerminal ? 'true copy' : 'true');
-  app.io.out(exact(renderList(rows, columns, { format, quiet: false }, ({ Labels }) => Labels ?? {})));
-  if (!isTable || stored.records.length === 0) return code;
-  const shown = [...new Set(rows.flatMap(({ copy }) => copy?.volume ?? []))];
-  const doubts = (await doubtsAbout(app, chosen.size > 0 ? shown : stored.records, stored.records)).map(doubtLine);
-  app.io.err(asLines([...doubts, ...backupLines(shown, app.io.clock.now())]));
-  await warnOfUnchosen(app);
+  const columns = buildVolumeColumns(app.io.clock.now(), app.io.isOnTerminal ? 'true copy' : 'true');
+  app.io.out(toRawOutput(renderList(rows, columns, { format, quiet: false }, ({ Labels }) => Labels ?? {})));
+  if (!isTable || clusterState.records.length === 0) return code;
+  const shownVolumes = [...new Set(rows.flatMap(({ copy }) => copy?.volume ?? []))];
+  const doubts = (
+    await fetchVolumeDoubts(app, selectedNodeIds.size > 0 ? shownVolumes : clusterState.records, clusterState.records)
+  ).map(formatDoubt);
+  app.io.err(joinLines([...doubts, ...listBackupProblemLines(shownVolumes, app.io.clock.now())]));
+  await warnAboutUnsetOnLoss(app);
   return code;
 }
 
-async function readStored(app: App): Promise<Omit<Listing, 'answers' | 'anonymous'>> {
+async function readClusterState(app: App): Promise<Omit<VolumeListInput, 'volumesByNode' | 'anonymous'>> {
   const [tasks, { nodes }, { services }, records] = await Promise.all([
     listTasks(app, { filters: { 'desired-state': { values: ['running'] } } }),
     app.cluster.listNodes({}),
@@ -83,25 +86,25 @@ async function readStored(app: App): Promise<Omit<Listing, 'answers' | 'anonymou
 }
 
 /** Measuring sizes is slow, so all nodes are queried concurrently. */
-async function askNodes(app: App, refs: readonly string[], withSizes: boolean) {
-  const engine = new NodeEngine(app);
-  const nodes = await findNodes(app, refs);
+async function queryNodes(app: App, refs: readonly string[], withSizes: boolean) {
+  const engine = new NodeEngineClient(app);
+  const nodes = await findReadyNodes(app, refs);
   const ids = nodes.map(({ nodeId }) => nodeId);
   const [measured, anonymous] = await Promise.all([
-    Promise.all((withSizes ? ids : []).map((id) => measure(app, id))),
-    anonymousVolumes(app, ids),
+    Promise.all((withSizes ? ids : []).map((id) => fetchVolumeSizes(app, id))),
+    fetchAnonymousVolumes(app, ids),
   ]);
   const sizes = new Map(measured);
   const answers = new Map<string, NodeVolumes>();
-  const code = await onEach(app, nodes, async (node) => {
+  const code = await forEachNode(app, nodes, async (node) => {
     const { Volumes: volumes } = await engine.get<{ Volumes: EngineVolume[] | null }>(node, '/volumes');
     answers.set(node.nodeId, { volumes: volumes ?? [], bytes: sizes.get(node.nodeId) ?? new Map() });
   });
-  return { answers, anonymous, code };
+  return { volumesByNode: answers, anonymous, code };
 }
 
 /** Returns no sizes for a node that is too old or too slow, since the list is useful without them. */
-async function measure({ cluster }: App, nodeId: string): Promise<[string, NodeVolumes['bytes']]> {
+async function fetchVolumeSizes({ cluster }: App, nodeId: string): Promise<[string, NodeVolumes['bytes']]> {
   try {
     const { bytes } = await cluster.measureVolumes({ ref: nodeId }, { timeoutMs: limits.volume_survey_ms });
     return [nodeId, new Map(Object.entries(bytes))];
@@ -112,7 +115,7 @@ async function measure({ cluster }: App, nodeId: string): Promise<[string, NodeV
 }
 
 /** Returns an empty list on errors, because an older manager does not track anonymous volumes. */
-async function anonymousVolumes({ cluster }: App, node_ids: string[]): Promise<AnonymousVolume[]> {
+async function fetchAnonymousVolumes({ cluster }: App, node_ids: string[]): Promise<AnonymousVolume[]> {
   try {
     return (await cluster.listAnonymousVolumes({ node_ids })).volumes;
   } catch (error) {

@@ -1,14 +1,14 @@
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
-import { warningsAboutMoves } from '../../../model/warnings/volume-move.js';
-import { contextOf } from '../../cluster-client.js';
+import { fetchMoveWarnings } from '../../../model/warnings/volume-move.js';
+import { createClusterContext } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
 import { renderMovePreview } from '../../render/previews.js';
 import { announceDowntimes } from '../downtime.js';
 import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
-import { addFollowOptions, follow, showPreview, type FollowFlags } from './follow.js';
+import { addFollowOptions, followVolumeOperations, showPreview, type FollowFlags } from './follow.js';
 
 export const addVolumeMove: AddCommand = (command, app) => {
   command
@@ -49,13 +49,13 @@ Example:
           return showPreview(app, renderMovePreview(preview), { node: to_node, volumes, tasks });
         }
         announceDowntimes(app, await awaitDowntimes(app.cluster.previewMove(request)));
-        app.warn(await warningsAboutMoves(contextOf(app), [request]));
+        app.warn(await fetchMoveWarnings(createClusterContext(app), [request]));
         const volume = await app.cluster.moveVolume(request);
-        return await follow(app, [{ volume, ref }], flags);
+        return await followVolumeOperations(app, [{ volume, ref }], flags);
       } catch (error) {
         if (!hasCode(error, 'MOVE_NEEDLESS')) throw error;
-        app.result.add({ operation: null, message: messageOf(error) });
-        app.io.err(`Nothing to do: ${messageOf(error)}.\n`);
+        app.result.add({ operation: null, message: getErrorMessage(error) });
+        app.io.err(`Nothing to do: ${getErrorMessage(error)}.\n`);
         return exitCodes.done;
       }
     }),

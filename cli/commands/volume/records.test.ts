@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { afterEach, beforeEach } from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
@@ -37,7 +37,7 @@ const swarm = (line: string, more = {}) => fake.swarm(line.split(' '), more);
 const cells = (table: string): string[] => table.split('\n').map((line) => line.trim().replace(/ {2,}/g, '|'));
 
 test('volume ls: shows size, state, users and the last backup, and the copies of a node that is down', async () => {
-  const backup_status = { last_good_at: rfc3339(NOW - 3 * 3600_000), failure: 'the target is full' };
+  const backup_status = { last_good_at: formatRfc3339(NOW - 3 * 3600_000), failure: 'the target is full' };
   record({ ...on('n2', 'split'), backup_status, policy: { backup: {} }, operation: { kind: 'backup' } });
   volumes.bytes = { data: 2048 };
   const { code, out, err } = await swarm('volume ls');

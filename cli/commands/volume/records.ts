@@ -1,21 +1,25 @@
 /** Reads the managers' records of volumes. */
 import { hasCode } from '../../../lib/errors.js';
-import { doubtKinds, doubtsOf, doubtView, type Doubt } from '../../../model/volume/doubts.js';
+import { listDoubtKinds, listVolumeDoubts, createDoubtView, type VolumeDoubt } from '../../../model/volume/doubts.js';
 import type { Service, Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 
-export const VOLUME_REF = 'its name, or NODE:VOLUME if several nodes have separate data under the name';
+export const VOLUME_OPERAND_HELP = 'its name, or NODE:VOLUME if several nodes have separate data under the name';
 
 /**
  * Returns the "doubts" about these volumes: warnings that their data is uncertain, for example missing or split between
  * copies. Pass `allVolumes` if the cluster's records are already fetched.
  */
-export async function doubtsAbout(app: App, volumes: readonly Volume[], all?: readonly Volume[]): Promise<Doubt[]> {
-  if (volumes.every((volume) => doubtKinds(volume).length === 0)) return [];
+export async function fetchVolumeDoubts(
+  app: App,
+  volumes: readonly Volume[],
+  allVolumes?: readonly Volume[],
+): Promise<VolumeDoubt[]> {
+  if (volumes.every((volume) => listDoubtKinds(volume).length === 0)) return [];
   const { nodes } = await app.cluster.listNodes({});
   const cluster = await app.cluster.getCluster({});
-  const view = doubtView(all ?? (await listVolumes(app)), nodes, await listAllServices(app), cluster);
-  return volumes.flatMap((volume) => doubtsOf(volume, view));
+  const view = createDoubtView(allVolumes ?? (await listVolumes(app)), nodes, await listAllServices(app), cluster);
+  return volumes.flatMap((volume) => listVolumeDoubts(volume, view));
 }
 
 export async function listAllServices({ cluster }: App): Promise<Service[]> {

@@ -1,20 +1,20 @@
 import { Option } from 'commander';
-import { rfc3339, type Millis } from '../../../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { offsetText } from '../../../lib/time-zone.js';
-import { MOMENTS_LEVEL, VERIFIED_LEVEL } from '../../../model/features/table.js';
-import { checkLevel } from '../../../model/route/available.js';
+import { formatUtcOffset } from '../../../lib/time-zone.js';
+import { POINT_IN_TIME_LEVEL, WAL_VERIFICATION_LEVEL } from '../../../model/features/table.js';
+import { ensureFeatureLevel } from '../../../model/route/available.js';
 import type { Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { parseMoment, TIMES_HELP, zoneOf } from '../../flags/period.js';
-import { sameAs } from '../../flags/scripting.js';
+import { parseTimeFlag, TIMES_HELP, getTimeZone } from '../../flags/period.js';
+import { createAliasOption } from '../../flags/scripting.js';
 import { renderRestorePreview } from '../../render/previews.js';
-import { localTime } from '../../render/timeline.js';
+import { formatLocalTime } from '../../render/timeline.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { parseRevision } from '../stack/revisions.js';
-import { addFollowOptions, follow, showPreview, type FollowFlags } from './follow.js';
-import { THROUGH_NODE } from '../backup-target/options.js';
+import { addFollowOptions, followVolumeOperations, showPreview, type FollowFlags } from './follow.js';
+import { RESTIC_CALL_OPTIONS } from '../backup-target/options.js';
 
 interface Options extends FollowFlags {
   node?: string;
@@ -47,7 +47,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--from <volume>', 'The volume of which it was made (default: the same one)')
     .option('--test', 'Restore beside the volume, and discard the result. No task is stopped')
     .option('--replace', 'Do not ask before replacing the data of a volume whose node is up')
-    .addOption(sameAs('-y, --yes', 'replace'))
+    .addOption(createAliasOption('-y, --yes', 'replace'))
     .option('--alone', 'Restore one member of a clustered store without the others, which may break the store')
     .addOption(
       new Option('--allow-partial', 'If the WAL cannot be replayed up to the moment, accept what there is').conflicts(
@@ -74,55 +74,61 @@ Examples:
     .action(
       app.action<Options>(async ([ref = ''], options) => {
         const { node = '', snapshot = '', target = '', cluster = '', from = '', test = false } = options;
-        const { at, before_revision } = await momentFor(app, options);
+        const { at, before_revision } = await resolveRestorePoint(app, options);
         const { allowPartial: allow_partial = false, alone = false } = options;
         if (allow_partial)
-          checkLevel(await app.cluster.getCluster({}), { name: '--allow-partial', level: VERIFIED_LEVEL });
+          ensureFeatureLevel(await app.cluster.getCluster({}), {
+            name: '--allow-partial',
+            level: WAL_VERIFICATION_LEVEL,
+          });
         const backup = { target, snapshot, cluster_id: cluster, volume_id: from, at, allow_partial };
         if (options.dryRun) {
           const preview = await app.cluster.previewVolumeRestore(
             { ref, node, backup, test, alone, before_revision },
-            THROUGH_NODE,
+            RESTIC_CALL_OPTIONS,
           );
           return showPreview(app, renderRestorePreview(test ? `a test copy of ${ref}` : ref, preview), {
             volume: ref,
             ...preview,
           });
         }
-        const call = { ...THROUGH_NODE, shownBy: `swarm volume inspect ${shellQuote(ref)}` };
-        const request = (replace: boolean): Promise<Volume> =>
-          app.cluster.restoreVolume({ ref, node, backup, test, replace, alone, before_revision }, call);
-        const volume = await request(options.replace ?? false).catch(async (error: unknown) => {
+        const callOptions = { ...RESTIC_CALL_OPTIONS, checkCommand: `swarm volume inspect ${shellQuote(ref)}` };
+        const requestRestore = (replace: boolean): Promise<Volume> =>
+          app.cluster.restoreVolume({ ref, node, backup, test, replace, alone, before_revision }, callOptions);
+        const volume = await requestRestore(options.replace ?? false).catch(async (error: unknown) => {
           if (!hasCode(error, 'RESTORE_REPLACES')) throw error;
-          if (await confirm(app, `Warning: ${messageOf(error)}. Continue?`)) return request(true);
+          if (await confirm(app, `Warning: ${getErrorMessage(error)}. Continue?`)) return requestRestore(true);
           throw swarmError('RESTORE_UNCONFIRMED', {});
         });
-        return follow(app, [{ volume, ref }], options);
+        return followVolumeOperations(app, [{ volume, ref }], options);
       }),
     );
 };
 
 /** Returns the request's fields for a point-in-time recovery, and prints how the time of --at was interpreted. */
-async function momentFor(app: App, options: Options): Promise<{ at: string; before_revision: number }> {
+async function resolveRestorePoint(app: App, options: Options): Promise<{ at: string; before_revision: number }> {
   const { io } = app;
   const before_revision = options.beforeRevision === undefined ? 0 : parseRevision(options.beforeRevision);
-  const at = options.at === undefined ? undefined : pastMoment(app, options.at);
+  const at = options.at === undefined ? undefined : parsePastTime(app, options.at);
   // An older manager would ignore both fields, and restore the last backup.
   if (at !== undefined || before_revision > 0)
-    checkLevel(await app.cluster.getCluster({}), { name: 'point-in-time recovery', level: MOMENTS_LEVEL });
+    ensureFeatureLevel(await app.cluster.getCluster({}), {
+      name: 'point-in-time recovery',
+      level: POINT_IN_TIME_LEVEL,
+    });
   if (at === undefined) return { at: '', before_revision };
-  if (!options.quiet) io.err(`Going back to ${withZone(app, at)}.\n`);
-  return { at: rfc3339(at), before_revision };
+  if (!options.quiet) io.err(`Going back to ${formatWithZone(app, at)}.\n`);
+  return { at: formatRfc3339(at), before_revision };
 }
 
-function pastMoment(app: App, value: string): Millis {
+function parsePastTime(app: App, value: string): Millis {
   const now = app.io.clock.now();
-  const at = parseMoment(app.io, '--at', value, now);
+  const at = parseTimeFlag(app.io, '--at', value, now);
   if (at <= now) return at;
-  throw swarmError('INVALID_FIELD', { field: '--at', value, expected: `${withZone(app, at)} is in the future` });
+  throw swarmError('INVALID_FIELD', { field: '--at', value, expected: `${formatWithZone(app, at)} is in the future` });
 }
 
-function withZone({ io }: App, at: Millis): string {
-  const zone = zoneOf(io);
-  return `${localTime(at, zone)} UTC${offsetText(zone(at))}`;
+function formatWithZone({ io }: App, at: Millis): string {
+  const zone = getTimeZone(io);
+  return `${formatLocalTime(at, zone)} UTC${formatUtcOffset(zone(at))}`;
 }

@@ -7,11 +7,11 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { App } from '../../app.js';
 import type { ExitCode } from '../../exit-codes.js';
-import { asLines } from '../../render/visible.js';
-import { copiesOf, copyRef } from '../../../model/volume/refs.js';
+import { joinLines } from '../../render/escape.js';
+import { listKnownCopies, formatCopyRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
-import { forEach, nodeNames, type AddCommand } from '../shared.js';
-import { doubtsAbout, listVolumes } from './records.js';
+import { runForEach, fetchNodeNames, type AddCommand } from '../shared.js';
+import { fetchVolumeDoubts, listVolumes } from './records.js';
 
 interface Options {
   stale?: boolean;
@@ -19,10 +19,10 @@ interface Options {
 }
 
 /** `label` is NODE:VOLUME, for output. */
-interface Target {
+interface CopyToRemove {
   node: string;
   name: string;
-  shown: string;
+  label: string;
 }
 
 export const addVolumeRm: AddCommand = (command, app) => {
@@ -43,39 +43,40 @@ Examples:
     )
     .action(
       app.action<Options>(async (refs, { stale, force = false }) => {
-        if (stale && force) throw usage('--force needs each copy by name, as NODE:VOLUME, and not --stale');
-        if (!stale && refs.length === 0) throw usage('name a copy as NODE:VOLUME, or use --stale');
-        return remove(app, stale ? await staleCopies(app, refs) : refs.map(targetOf), force);
+        if (stale && force) throw usageError('--force needs each copy by name, as NODE:VOLUME, and not --stale');
+        if (!stale && refs.length === 0) throw usageError('name a copy as NODE:VOLUME, or use --stale');
+        return removeCopies(app, stale ? await listStaleCopies(app, refs) : refs.map(parseCopyRef), force);
       }),
     );
 };
 
-const usage = (why: string): Error => swarmError('USAGE', { why });
+const usageError = (why: string): Error => swarmError('USAGE', { why });
 
-function targetOf(ref: string): Target {
-  const at = ref.indexOf(':');
-  if (at < 1) throw usage(`name the node too, as in NODE:${ref.slice(at + 1)}, or use --stale for the stale copies`);
-  if (at === ref.length - 1) throw usage(`name the volume too, as in ${ref}shop_db`);
-  checkVolumeName(ref.slice(at + 1));
-  return { node: ref.slice(0, at), name: ref.slice(at + 1), shown: ref };
+function parseCopyRef(ref: string): CopyToRemove {
+  const colon = ref.indexOf(':');
+  if (colon < 1)
+    throw usageError(`name the node too, as in NODE:${ref.slice(colon + 1)}, or use --stale for the stale copies`);
+  if (colon === ref.length - 1) throw usageError(`name the volume too, as in ${ref}shop_db`);
+  checkVolumeName(ref.slice(colon + 1));
+  return { node: ref.slice(0, colon), name: ref.slice(colon + 1), label: ref };
 }
 
-async function staleCopies(app: App, refs: readonly string[]): Promise<Target[]> {
+async function listStaleCopies(app: App, refs: readonly string[]): Promise<CopyToRemove[]> {
   const volumes =
     refs.length > 0 ? await Promise.all(refs.map((ref) => app.cluster.getVolume({ ref }))) : await listVolumes(app);
-  const stale = volumes.flatMap(copiesOf).filter(({ state }) => state === 'stale');
+  const stale = volumes.flatMap(listKnownCopies).filter(({ state }) => state === 'stale');
   if (stale.length === 0) app.io.err('There is no stale copy.\n');
-  const split = (await doubtsAbout(app, volumes)).filter(({ kind }) => kind === 'split');
-  app.io.err(asLines(split.map(({ text }) => `Kept: ${text}. "swarm status" says what to do.`)));
-  const names = await nodeNames(app, stale.length > 0);
-  return stale.map((copy) => ({ node: copy.nodeId, name: copy.name, shown: copyRef(copy, names) }));
+  const split = (await fetchVolumeDoubts(app, volumes)).filter(({ kind }) => kind === 'split');
+  app.io.err(joinLines(split.map(({ text }) => `Kept: ${text}. "swarm status" says what to do.`)));
+  const names = await fetchNodeNames(app, stale.length > 0);
+  return stale.map((copy) => ({ node: copy.nodeId, name: copy.name, label: formatCopyRef(copy, names) }));
 }
 
-function remove(app: App, targets: readonly Target[], force: boolean): Promise<ExitCode> {
-  const options = { shownBy: 'swarm volume ls', timeoutMs: limits.volume_removal_ms };
-  return forEach(app, targets, async ({ node, name, shown }) => {
+function removeCopies(app: App, targets: readonly CopyToRemove[], force: boolean): Promise<ExitCode> {
+  const options = { checkCommand: 'swarm volume ls', timeoutMs: limits.volume_removal_ms };
+  return runForEach(app, targets, async ({ node, name, label }) => {
     const copy = { node: (await findNode(app, node)).id, name };
     await app.cluster.removeVolumeCopy({ copy, force }, options);
-    app.io.out(asLines([shown]));
+    app.io.out(joinLines([label]));
   });
 }

@@ -4,16 +4,16 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { someOf } from '../../../lib/some-of.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
-import { sameAs } from '../../flags/scripting.js';
-import { asLines } from '../../render/visible.js';
-import { copiesOf, copyRef } from '../../../model/volume/refs.js';
+import { createAliasOption } from '../../flags/scripting.js';
+import { joinLines } from '../../render/escape.js';
+import { listKnownCopies, formatCopyRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
-import { confirm, nodeNames, type AddCommand } from '../shared.js';
-import { follow } from './follow.js';
-import { VOLUME_REF } from './records.js';
+import { confirm, fetchNodeNames, type AddCommand } from '../shared.js';
+import { followVolumeOperations } from './follow.js';
+import { VOLUME_OPERAND_HELP } from './records.js';
 
 interface Options {
   empty?: boolean;
@@ -23,7 +23,7 @@ interface Options {
 
 export const addVolumeUse: AddCommand = (command, app) => {
   command
-    .argument('<volume>', VOLUME_REF)
+    .argument('<volume>', VOLUME_OPERAND_HELP)
     .argument('[node]', 'the node whose copy becomes the true one')
     .option(
       '--standby',
@@ -31,7 +31,7 @@ export const addVolumeUse: AddCommand = (command, app) => {
     )
     .option('--empty', 'Give up the data, and start with an empty volume on a node that has no copy')
     .option('-f, --force', 'Do not ask for confirmation')
-    .addOption(sameAs('-y, --yes', 'force'))
+    .addOption(createAliasOption('-y, --yes', 'force'))
     .addHelpText(
       'after',
       `
@@ -46,18 +46,18 @@ Examples:
   swarm volume use --standby shop_db
   swarm volume use --empty shop_cache`,
     )
-    .action(app.action<Options>(([ref = '', node], options) => use(app, ref, node, options)));
+    .action(app.action<Options>(([ref = '', node], options) => useVolume(app, ref, node, options)));
 };
 
-const spreadNote = (services: readonly string[]): string =>
-  `Replicas of ${someOf(services)} on other nodes go on with their own copies, until the volume has "x-shared: true".`;
+const formatSpreadServicesNote = (services: readonly string[]): string =>
+  `Replicas of ${formatShortList(services)} on other nodes go on with their own copies, until the volume has "x-shared: true".`;
 
-async function agreesToEmpty(app: App, ref: string): Promise<boolean> {
+async function confirmEmptyVolume(app: App, ref: string): Promise<boolean> {
   const { name } = await app.cluster.getVolume({ ref });
   return confirm(app, `The services of ${name} will start without their data. Continue?`);
 }
 
-async function use(
+async function useVolume(
   app: App,
   ref: string,
   node: string | undefined,
@@ -65,29 +65,29 @@ async function use(
 ): Promise<ExitCode> {
   if ([node !== undefined, empty, standby].filter(Boolean).length !== 1)
     throw swarmError('USAGE', { why: 'name either the node whose copy to use, or --empty, or --standby' });
-  if (standby) return follow(app, [{ volume: await app.cluster.promoteStandby({ ref }), ref }], {});
+  if (standby) return followVolumeOperations(app, [{ volume: await app.cluster.promoteStandby({ ref }), ref }], {});
   const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
-  if (empty && !force && !(await agreesToEmpty(app, ref))) {
+  if (empty && !force && !(await confirmEmptyVolume(app, ref))) {
     app.io.err('Nothing has changed. In a script, add --force.\n');
     return exitCodes.failed;
   }
-  const volume = await app.cluster.useVolume({ ref, node: nodeId }, { shownBy: 'swarm volume ls' });
+  const volume = await app.cluster.useVolume({ ref, node: nodeId }, { checkCommand: 'swarm volume ls' });
   const { name, spread_services: spread } = volume;
-  const names = await nodeNames(app, true);
-  const stale = copiesOf(volume).flatMap((copy) => (copy.state === 'stale' ? [copyRef(copy, names)] : []));
-  const remove = `swarm volume rm --stale ${shellQuote(ref)}`;
+  const names = await fetchNodeNames(app, true);
+  const stale = listKnownCopies(volume).flatMap((copy) => (copy.state === 'stale' ? [formatCopyRef(copy, names)] : []));
+  const removeCommand = `swarm volume rm --stale ${shellQuote(ref)}`;
   app.io.out(
-    asLines([
+    joinLines([
       empty
         ? `The next task gets an empty volume ${name}, on a node that has no copy of it.`
         : `The true copy of ${name} is on ${names.get(nodeId) ?? nodeId}.`,
-      ...(stale.length > 0 ? [`Stale: ${stale.join(', ')}. Their data stays until "${remove}".`] : []),
-      ...copiesOf(volume).flatMap((copy) =>
+      ...(stale.length > 0 ? [`Stale: ${stale.join(', ')}. Their data stays until "${removeCommand}".`] : []),
+      ...listKnownCopies(volume).flatMap((copy) =>
         copy.state === 'split'
-          ? `The standby's data may be newer. It stays in ${copyRef(copy, names)}, as a split copy.`
+          ? `The standby's data may be newer. It stays in ${formatCopyRef(copy, names)}, as a split copy.`
           : [],
       ),
-      ...(spread.length > 0 ? [spreadNote(spread)] : []),
+      ...(spread.length > 0 ? [formatSpreadServicesNote(spread)] : []),
     ]),
   );
   return exitCodes.done;

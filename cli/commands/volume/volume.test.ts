@@ -3,8 +3,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { existsSync, lstatSync, readdirSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
-import { endWithReason } from '../../../engine/archives/volume-root.js';
-import { CODE_HEADER, swarmError } from '../../../lib/errors.js';
+import { createFailureBlock } from '../../../engine/archives/volume-root.js';
+import { ERROR_CODE_HEADER, swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { makeService, makeServiceSpec, makeTask } from '../../../proto/objects.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
@@ -45,7 +45,7 @@ test('volume cp: if the new data did not get into its volume, the error names th
   const file = join(fake.dir, 'db.tar');
   writeFileSync(file, Buffer.alloc(1024));
   const { code, message } = swarmError('VOLUME_NOT_FILLED', { name: 'db', why: 'it has gone', from: '4f5e' });
-  answer = [500, JSON.stringify({ message }), { [CODE_HEADER]: code }];
+  answer = [500, JSON.stringify({ message }), { [ERROR_CODE_HEADER]: code }];
   const { err } = await fake.swarm(['volume', 'cp', file, 'n1:db'], { terminal });
   assert.match(err, /is in the volume 4f5e\. Copy that volume to its place with "swarm volume cp"\n$/);
 });
@@ -131,7 +131,7 @@ test('volume: for a node that does not know the request, the error says to updat
 test('volume cp: an incomplete archive does not become a file, and its end gives the reason', async () => {
   const file = join(fake.dir, 'db.tar');
   const copy = () => fake.swarm(['volume', 'cp', 'n1:db', file], { terminal });
-  answer = [200, Buffer.concat([Buffer.alloc(1024), endWithReason('./table: Input/output error')])];
+  answer = [200, Buffer.concat([Buffer.alloc(1024), createFailureBlock('./table: Input/output error')])];
   assert.equal((await copy()).err, 'Error: node host-1: ./table: Input/output error. No file was written\n');
   assert.deepEqual([existsSync(file), readdirSync(fake.dir).filter((name) => name.endsWith('.part'))], [false, []]);
   answer = [200, Buffer.alloc(1024)];

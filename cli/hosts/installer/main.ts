@@ -7,20 +7,20 @@ import { existsSync } from 'node:fs';
 import { json } from 'node:stream/consumers';
 import { runHelper } from '../../../host/run-program.js';
 import { SystemClock } from '../../../lib/clock.js';
-import { messageOf, SwarmError } from '../../../lib/errors.js';
+import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import type { ControlClient } from '../../../proto/gen/swarm/v1/Control.js';
 import type { LocalNodeClient } from '../../../proto/gen/swarm/v1/LocalNode.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { Control, LocalNode } from '../../../proto/load.js';
 import { connect, unary } from '../../../proto/rpc/client.js';
-import { socketPath } from '../../connect.js';
-import { ANSWER_MS, viewOf, type SwarmView } from '../view.js';
-import { HostInstaller, type Place } from './installer.js';
-import type { Answer, Request, Restart } from './requests.js';
+import { parseSocketPath } from '../../connect.js';
+import { RESPONSE_TIMEOUT_MS, fetchSwarmView, type SwarmView } from '../view.js';
+import { HostInstaller, type InstallerEnvironment } from './installer.js';
+import type { InstallerResponse, InstallerRequest, RestartRequest } from './requests.js';
 
-const NOTE_FILE = '/var/lib/swarm-ts/upgrade.json';
+const UPGRADE_RECORD_FILE = '/var/lib/swarm-ts/upgrade.json';
 
-const io: Place['io'] = {
+const io: InstallerEnvironment['io'] = {
   clock: new SystemClock(),
   err: (text) => void process.stderr.write(text),
   onStop: () => () => undefined,
@@ -28,18 +28,18 @@ const io: Place['io'] = {
   ...(existsSync('/run/systemd/system') && { unitFolder: '/etc/systemd/system' }),
 };
 
-async function serve({ socket, runtime, method, argument }: Request): Promise<unknown> {
-  if (method === 'status') return status(socket);
-  if (method === 'view') return view(socket);
-  if (method === 'unlock') return unlock(socket, argument as Restart);
-  const installer = await HostInstaller.open({ io, socket, runtime, noteFile: NOTE_FILE });
+async function handleRequest({ socket, runtime, method, argument }: InstallerRequest): Promise<unknown> {
+  if (method === 'status') return fetchStatus(socket);
+  if (method === 'view') return fetchView(socket);
+  if (method === 'unlock') return unlock(socket, argument as RestartRequest);
+  const installer = await HostInstaller.open({ io, socket, runtime, recordFile: UPGRADE_RECORD_FILE });
   return installer[method](argument as never);
 }
 
-async function status(socket: string): Promise<LocalStatus | undefined> {
-  const client = connect<LocalNodeClient>(LocalNode, { unix: socketPath(socket) });
+async function fetchStatus(socket: string): Promise<LocalStatus | undefined> {
+  const client = connect<LocalNodeClient>(LocalNode, { unix: parseSocketPath(socket) });
   try {
-    return await unary(client, 'GetStatus', {}, { timeoutMs: ANSWER_MS });
+    return await unary(client, 'GetStatus', {}, { timeoutMs: RESPONSE_TIMEOUT_MS });
   } catch (error) {
     if (error instanceof SwarmError) return undefined;
     throw error;
@@ -48,14 +48,16 @@ async function status(socket: string): Promise<LocalStatus | undefined> {
   }
 }
 
-async function unlock(socket: string, { unlockKey }: Restart): Promise<void> {
-  const client = connect<LocalNodeClient>(LocalNode, { unix: socketPath(socket) });
-  await unary(client, 'Unlock', { unlock_key: unlockKey }, { timeoutMs: ANSWER_MS }).finally(() => client.close());
+async function unlock(socket: string, { unlockKey }: RestartRequest): Promise<void> {
+  const client = connect<LocalNodeClient>(LocalNode, { unix: parseSocketPath(socket) });
+  await unary(client, 'Unlock', { unlock_key: unlockKey }, { timeoutMs: RESPONSE_TIMEOUT_MS }).finally(() =>
+    client.close(),
+  );
 }
 
-function view(socket: string): Promise<SwarmView> {
-  const client = connect<ControlClient>(Control, { unix: socketPath(socket) });
-  return viewOf({
+function fetchView(socket: string): Promise<SwarmView> {
+  const client = connect<ControlClient>(Control, { unix: parseSocketPath(socket) });
+  return fetchSwarmView({
     listNodes: (...call) => unary(client, 'ListNodes', ...call),
     getCluster: (...call) => unary(client, 'GetCluster', ...call),
   }).finally(() => client.close());
@@ -67,9 +69,9 @@ for (const stream of [process.stdout, process.stderr]) stream.on('error', () => 
 process.umask(0o022); // users other than root run `swarm` too
 
 void json(process.stdin)
-  .then((request) => serve(request as Request))
+  .then((request) => handleRequest(request as InstallerRequest))
   .then(
-    (value): Answer => ({ value }),
-    (error: unknown): Answer => ({ error: messageOf(error) }),
+    (value): InstallerResponse => ({ value }),
+    (error: unknown): InstallerResponse => ({ error: getErrorMessage(error) }),
   )
-  .then((answer) => process.stdout.write(JSON.stringify(answer)));
+  .then((response) => process.stdout.write(JSON.stringify(response)));

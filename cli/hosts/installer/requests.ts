@@ -6,7 +6,7 @@ import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Release } from '../release.js';
 import type { SwarmView } from '../view.js';
 
-export interface Survey {
+export interface InstallationSurvey {
   /** The builds whose files are on the host. */
   builds: string[];
   /** Whether the state directory belongs to a node of some swarm. */
@@ -19,7 +19,7 @@ export interface Survey {
   upgradingFrom?: Release;
 }
 
-export interface Restart {
+export interface RestartRequest {
   /**
    * With autolock, the installer unlocks a manager right after its start, even if the command has lost its connection
    * by then. Otherwise "".
@@ -27,7 +27,7 @@ export interface Restart {
   unlockKey: string;
 }
 
-export interface Switch extends Restart {
+export interface SwitchBuildRequest extends RestartRequest {
   from: Release;
   to: string;
   /** Whether to roll back to `from` at once if the build `to` does not start. */
@@ -40,9 +40,9 @@ export interface Installer {
   /** Returns the swarm as the host's manager sees it. */
   view(): Promise<SwarmView>;
   /** Unlocks the host's manager. */
-  unlock(request: Restart): Promise<void>;
+  unlock(request: RestartRequest): Promise<void>;
   /** Describes the host's installation. Changes nothing. */
-  survey(): Promise<Survey>;
+  survey(): Promise<InstallationSurvey>;
   /** Returns the package of a build that the host has. */
   pack(build: string): Promise<string>;
   /** Unpacks a package next to the existing builds, and checks that its programs start. Returns the package's build. */
@@ -51,16 +51,16 @@ export interface Installer {
    * Restarts the daemon with another build. The host's `swarm` command is not changed. Returns the error message, or ""
    * on success.
    */
-  switchTo(request: Switch): Promise<string>;
+  switchTo(request: SwitchBuildRequest): Promise<string>;
   /** Undoes `switchTo`. */
-  goBack(request: Restart): Promise<void>;
+  goBack(request: RestartRequest): Promise<void>;
   /** Makes a build the host's `swarm` and `swarmd` commands. Returns the folder that contains both. */
   adopt(build: string): Promise<string>;
   /** Deletes the record of what ran before `switchTo`, which ends the upgrade. */
   finish(): Promise<void>;
 }
 
-export interface Request {
+export interface InstallerRequest {
   /** The control socket of the host's daemon. */
   socket: string;
   /**
@@ -72,4 +72,4 @@ export interface Request {
   argument: unknown;
 }
 
-export type Answer = { value: unknown } | { error: string };
+export type InstallerResponse = { value: unknown } | { error: string };

@@ -14,13 +14,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { DaemonIo } from '../../system-service.js';
-import { archiveOf, filesIn, filesOf, type Files } from '../archive.js';
+import { packPackage, unpackPackage, readPackageFolder, type PackageFiles } from '../archive.js';
 import { PROGRAMS } from '../release.js';
 import { fakeNode } from '../testing/fake-nodejs.js';
-import { prefixOf, InstalledVersions } from './versions.js';
+import { findInstallPrefix, InstalledVersions } from './versions.js';
 
 /** Each program of these packages consists of what it prints. */
-const packageOf = (build: string): Files =>
+const packageOf = (build: string): PackageFiles =>
   new Map([
     ['package.json', Buffer.from('{"files":["dist/bundle"]}')],
     ...Object.values(PROGRAMS).map((main) => [main, Buffer.from(build)] as const),
@@ -47,7 +47,7 @@ test('a version lies beside the installed one until it is installed, and the one
   await versions.install('0.3.0+abc');
   assert.equal(installed(), '0.3.0+abc');
   assert.deepEqual(kept(), ['0.2.0', '0.3.0+abc']);
-  assert.equal(prefixOf(join(versions.root, '0.2.0', PROGRAMS.swarmd)), prefix);
+  assert.equal(findInstallPrefix(join(versions.root, '0.2.0', PROGRAMS.swarmd)), prefix);
 });
 
 test('the folder that npm has installed becomes the version before', async (t) => {
@@ -55,11 +55,14 @@ test('the folder that npm has installed becomes the version before', async (t) =
   const ofNpm = join(prefix, 'lib/node_modules/swarm-ts');
   mkdirSync(join(ofNpm, '..'), { recursive: true });
   renameSync(join(versions.root, await versions.add(packageOf('0.1.0'))), ofNpm);
-  assert.deepEqual([...(await versions.folders())], [['0.1.0', ofNpm]]);
+  assert.deepEqual([...(await versions.listFolders())], [['0.1.0', ofNpm]]);
   await versions.install(await versions.add(packageOf('0.7.0')));
   assert.equal(installed(), '0.7.0');
   assert.deepEqual(kept(), ['0.1.0', '0.7.0']);
-  assert.deepEqual(await filesIn(await archiveOf(filesOf(join(versions.root, '0.1.0'))), ''), packageOf('0.1.0'));
+  assert.deepEqual(
+    await unpackPackage(await packPackage(readPackageFolder(join(versions.root, '0.1.0'))), ''),
+    packageOf('0.1.0'),
+  );
 });
 
 test('a package that does not start, or whose version is a path, leaves nothing behind', async (t) => {
@@ -81,11 +84,17 @@ test('another program of the same name is not replaced', async (t) => {
 test('an archive is refused if it is cut off, is another package, or leads out of its folder', async () => {
   const files = packageOf('0.7.0');
   await assert.rejects(
-    filesIn((await archiveOf(files)).subarray(0, -20), 'a.tgz'),
+    unpackPackage((await packPackage(files)).subarray(0, -20), 'a.tgz'),
     /a.tgz is not a valid .* does not unpack/,
   );
-  await assert.rejects(filesIn(await archiveOf(new Map([...files].slice(0, 1))), ''), /it lacks dist\/bundle\/cli/);
-  await assert.rejects(filesIn(await archiveOf(new Map([...files, ['../x', Buffer.alloc(1)]])), ''), /leads out/);
+  await assert.rejects(
+    unpackPackage(await packPackage(new Map([...files].slice(0, 1))), ''),
+    /it lacks dist\/bundle\/cli/,
+  );
+  await assert.rejects(
+    unpackPackage(await packPackage(new Map([...files, ['../x', Buffer.alloc(1)]])), ''),
+    /leads out/,
+  );
 });
 
 test('each version keeps the Node.js that it came with, and its programs start with that', async (t) => {
@@ -104,5 +113,9 @@ test('each version keeps the Node.js that it came with, and its programs start w
   assert.equal(nodes(), 'v24.0.0\nv24.0.0\n');
   await versions.install('0.1.0');
   assert.equal(nodes(), 'v22.0.0\nv22.0.0\n');
-  assert.deepEqual(filesOf(join(versions.root, '0.1.0')), packageOf('0.1.0'), 'other hosts get only the package');
+  assert.deepEqual(
+    readPackageFolder(join(versions.root, '0.1.0')),
+    packageOf('0.1.0'),
+    'other hosts get only the package',
+  );
 });

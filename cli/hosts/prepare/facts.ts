@@ -3,20 +3,26 @@
  * `parseHostFacts` parses its output.
  */
 import { isIP } from 'node:net';
-import { familyOf, PACKAGE_MANAGERS, TOOLS, type Family, type Tool } from '../../../host/distributions.js';
-import { FIREWALLS, type Firewall } from './firewalls.js';
+import {
+  findDistributionFamily,
+  PACKAGE_MANAGERS,
+  TOOLS,
+  type DistributionFamily,
+  type Tool,
+} from '../../../host/distributions.js';
+import { FIREWALLS, type FirewallDriver } from './firewalls.js';
 
 export type EngineState =
   | { kind: 'missing' }
   | { kind: 'snap' }
   | { kind: 'installed'; version: string; runs: boolean };
 
-export interface Facts {
+export interface HostPreparationFacts {
   /** As uname prints it. */
   system: string;
   /** The name for display, such as "Debian GNU/Linux 12 (bookworm)". */
   distribution: string;
-  family: Family;
+  family: DistributionFamily;
   hasSystemd: boolean;
   engine: EngineState;
   missingTools: Tool[];
@@ -24,20 +30,21 @@ export interface Facts {
   /** The running kernel's release, if that kernel lacks a module that networks or the engine need. */
   incompleteKernel: string | undefined;
   /** Packages whose installation was interrupted. */
-  unfinished: string[];
+  unfinishedPackages: string[];
   /** The active firewall, with its rules as its list command prints them. */
-  firewall: { kind: Firewall; rules: string[] } | undefined;
+  firewall: { kind: FirewallDriver; rules: string[] } | undefined;
   /** The host's addresses. `interface` is "" if the host cannot report the interface's name. */
   addresses: { address: string; interface: string }[];
   /** The address from which the host reaches the manager. */
-  source: string | undefined;
+  sourceAddress: string | undefined;
 }
 
 /** The last two modules are for iptables rules. */
-const MODULES = ['br_netfilter', 'vxlan', 'nft_compat', 'xt_conntrack'];
+const KERNEL_MODULES = ['br_netfilter', 'vxlan', 'nft_compat', 'xt_conntrack'];
 
-const OF_FIREWALLS = FIREWALLS.map(
-  ({ name, isActive, list }) => `if ${isActive}; then echo firewall=${name}; ${list} | sed 's/^/rule=/'; fi`,
+const FIREWALL_PROBES = FIREWALLS.map(
+  ({ name, isActiveScript, listScript }) =>
+    `if ${isActiveScript}; then echo firewall=${name}; ${listScript} | sed 's/^/rule=/'; fi`,
 );
 
 /**
@@ -50,7 +57,7 @@ echo "system=$(uname -s)"
 [ -d /run/systemd/system ] && echo systemd=yes
 for program in ${[...TOOLS, ...PACKAGE_MANAGERS, 'docker'].join(' ')}; do command -v $program >/dev/null && echo program=$program; done
 { [ -d /sys/module/wireguard ] || modprobe --dry-run wireguard; } && echo wireguard=kernel
-command -v modprobe >/dev/null && for module in ${MODULES.join(' ')}; do
+command -v modprobe >/dev/null && for module in ${KERNEL_MODULES.join(' ')}; do
   [ -d /sys/module/$module ] || modprobe --dry-run $module || echo "incomplete=$(uname -r)"
 done
 libraries=$(PATH=$PATH:/sbin ldconfig -p) && case $libraries in *libatomic.so.1*) ;; *) echo libatomic=missing ;; esac
@@ -59,7 +66,7 @@ echo "dockerd=$(dockerd --version)"
 engine=$(docker version --format '{{.Server.Version}}') && echo "engine=$engine"
 [ -S /var/run/docker.sock ] && echo socket=yes
 dpkg-query -W -f '\${db:Status-Abbrev}\${Package}\\n' | sed -n 's/^i[HUF]./unfinished=/p'
-${OF_FIREWALLS.join('\n')}
+${FIREWALL_PROBES.join('\n')}
 if command -v ip >/dev/null; then
   ip -o address show scope global | sed 's/^[0-9]*: \\([^ ]*\\) *inet6* \\([^ /]*\\).*/address=\\2 \\1/'
   [ -z "$1" ] || ip route get "$1" | sed -n 's/.* src \\([^ ]*\\).*/source=\\1/p'
@@ -69,34 +76,36 @@ fi
 true`;
 
 /** Reads the output of FACTS_SCRIPT. */
-export function factsOf(output: string): Facts {
+export function parseHostFacts(output: string): HostPreparationFacts {
   const lines = output.split('\n');
-  const all = (name: string): string[] =>
+  const getAll = (name: string): string[] =>
     lines.filter((line) => line.startsWith(`${name}=`)).map((line) => line.slice(name.length + 1).trim());
-  const one = (name: string): string => all(name)[0] ?? '';
-  const programs = new Set(all('program'));
-  const firewall = FIREWALLS.find(({ name }) => name === one('firewall'));
+  const getFirst = (name: string): string => getAll(name)[0] ?? '';
+  const programs = new Set(getAll('program'));
+  const firewall = FIREWALLS.find(({ name }) => name === getFirst('firewall'));
   return {
-    system: one('system'),
-    distribution: one('distribution') || one('system'),
-    family: familyOf(one('ids').split(' '), programs),
-    hasSystemd: one('systemd') !== '',
-    engine: engineOf(one, programs.has('docker')),
-    missingTools: TOOLS.filter((tool) => !programs.has(tool) && (tool !== 'wireguard-go' || one('wireguard') === '')),
-    lacksLibatomic: one('libatomic') === 'missing',
-    incompleteKernel: all('incomplete')[0],
-    unfinished: all('unfinished'),
-    firewall: firewall && { kind: firewall, rules: all('rule') },
-    addresses: all('address')
+    system: getFirst('system'),
+    distribution: getFirst('distribution') || getFirst('system'),
+    family: findDistributionFamily(getFirst('ids').split(' '), programs),
+    hasSystemd: getFirst('systemd') !== '',
+    engine: parseEngineState(getFirst, programs.has('docker')),
+    missingTools: TOOLS.filter(
+      (tool) => !programs.has(tool) && (tool !== 'wireguard-go' || getFirst('wireguard') === ''),
+    ),
+    lacksLibatomic: getFirst('libatomic') === 'missing',
+    incompleteKernel: getAll('incomplete')[0],
+    unfinishedPackages: getAll('unfinished'),
+    firewall: firewall && { kind: firewall, rules: getAll('rule') },
+    addresses: getAll('address')
       .map((line) => line.split(' '))
       .flatMap(([address = '', name = '']) => (isIP(address) ? [{ address, interface: name }] : [])),
-    source: all('source').find((address) => isIP(address)),
+    sourceAddress: getAll('source').find((address) => isIP(address)),
   };
 }
 
-function engineOf(fact: (name: string) => string, hasClient: boolean): EngineState {
-  if (fact('snap') !== '' && fact('dockerd') === '') return { kind: 'snap' };
-  const version = /\d+\.\d+[.\d]*/.exec(fact('engine') || fact('dockerd'))?.[0];
+function parseEngineState(getFact: (name: string) => string, hasClient: boolean): EngineState {
+  if (getFact('snap') !== '' && getFact('dockerd') === '') return { kind: 'snap' };
+  const version = /\d+\.\d+[.\d]*/.exec(getFact('engine') || getFact('dockerd'))?.[0];
   if (version === undefined) return { kind: 'missing' };
-  return { kind: 'installed', version, runs: fact(hasClient ? 'engine' : 'socket') !== '' };
+  return { kind: 'installed', version, runs: getFact(hasClient ? 'engine' : 'socket') !== '' };
 }

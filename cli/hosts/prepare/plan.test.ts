@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNode } from '../../../proto/objects.js';
-import { factsOf, type Facts } from './facts.js';
-import { addressesOfNewcomer, addressesOfNode, needsNat, portsBetween } from './peers.js';
-import { inWords, isNeeded, planFor, type PlanOptions } from './plan.js';
+import { parseHostFacts, type HostPreparationFacts } from './facts.js';
+import { listJoiningHostAddresses, listNodeAddresses, needsNat, listNodePorts } from './peers.js';
+import { describeStep, isRequiredStep, planPreparation, type PreparationOptions } from './plan.js';
 
 type Lines = Record<string, string | string[]>;
 
@@ -18,23 +18,23 @@ const FIT = {
 };
 const BARE = { engine: '', program: ['apt', 'dnf', 'ip', 'tc', 'sysctl'] };
 const NO_CHOICE = { listen_addr: '', advertise_addr: '', data_path_addr: '' };
-const PORTS = portsBetween([], 0, NO_CHOICE);
-const OPTIONS: PlanOptions = {
+const PORTS = listNodePorts([], 0, NO_CHOICE);
+const OPTIONS: PreparationOptions = {
   hasOwnEngine: false,
   runtime: undefined,
   peers: { addresses: ['10.0.0.1'], ports: PORTS },
 };
 
-const factsWith = (lines: Lines): Facts =>
-  factsOf(
+const factsWith = (lines: Lines): HostPreparationFacts =>
+  parseHostFacts(
     Object.entries({ ...FIT, ...lines })
       .flatMap(([name, values]) => [values].flat().map((value) => `${name}=${value}`))
       .join('\n'),
   );
 
-function plan(lines: Lines, options: Partial<PlanOptions> = {}): string {
-  const { steps, obstacles } = planFor(factsWith(lines), { ...OPTIONS, ...options });
-  return (obstacles.length > 0 ? obstacles.map((obstacle) => `No: ${obstacle}`) : steps.map(inWords)).join('\n');
+function plan(lines: Lines, options: Partial<PreparationOptions> = {}): string {
+  const { steps, obstacles } = planPreparation(factsWith(lines), { ...OPTIONS, ...options });
+  return (obstacles.length > 0 ? obstacles.map((obstacle) => `No: ${obstacle}`) : steps.map(describeStep)).join('\n');
 }
 
 test('a host that has everything gets nothing, also with the oldest engine', () => {
@@ -90,7 +90,7 @@ test('a firewall gets the rules that it lacks', () => {
 });
 
 test('libatomic is installed before a Node.js that needs it, where it is missing', () => {
-  const runtime = { words: 'Node.js 26.1.0', needsLibatomic: true };
+  const runtime = { description: 'Node.js 26.1.0', needsLibatomic: true };
   const libatomic = 'missing';
   assert.match(plan({ libatomic }, { runtime }), /^Install with apt: libatomic1\n.*Node.js 26/);
   const fedora = { libatomic, ids: 'fedora', program: [...TOOLS, 'dnf', 'docker'] };
@@ -114,17 +114,17 @@ test('a node behind NAT is let in from anywhere, but not at the port of plain VX
 });
 
 test('a host that could join before needs no step now', () => {
-  const needs = (lines: Lines, runtime?: PlanOptions['runtime']) =>
-    planFor(factsWith(lines), { ...OPTIONS, runtime }).steps.some(isNeeded);
+  const needs = (lines: Lines, runtime?: PreparationOptions['runtime']) =>
+    planPreparation(factsWith(lines), { ...OPTIONS, runtime }).steps.some(isRequiredStep);
   assert.ok(!needs({ program: ['apt', 'docker'], firewall: 'firewalld' }));
   assert.ok(needs(BARE));
-  assert.ok(needs({}, { words: 'Node.js 24.1.0', needsLibatomic: false }));
+  assert.ok(needs({}, { description: 'Node.js 24.1.0', needsLibatomic: false }));
 });
 
 test("a newcomer is let in at the address of its route, and at those of the user's flags", () => {
   const address = ['203.0.113.5 eth0', '10.0.0.5 eth1', '172.17.0.1 docker0', '2001:db8::5 eth0'];
   const of = (lines: Lines, choice = {}) =>
-    addressesOfNewcomer(factsWith(lines), '10.0.0.1', { ...NO_CHOICE, ...choice });
+    listJoiningHostAddresses(factsWith(lines), '10.0.0.1', { ...NO_CHOICE, ...choice });
   const routed = { address, source: '10.0.0.5' };
   assert.deepEqual(of(routed, { listen_addr: '0.0.0.0:2377' }), ['10.0.0.5']);
   assert.deepEqual(of(routed, { data_path_addr: 'eth0' }), ['10.0.0.5', '203.0.113.5']);
@@ -138,8 +138,8 @@ test("the ports and the nodes' addresses are those of the swarm", () => {
     manager_status: { addr: '10.0.0.1:3000' },
     description: { data_path_addr: '10.1.0.1' },
   });
-  assert.deepEqual(addressesOfNode(node), ['10.0.0.1', '10.1.0.1']);
-  assert.deepEqual(portsBetween([node], 7000, { ...NO_CHOICE, listen_addr: 'eth1:3000' }), [
+  assert.deepEqual(listNodeAddresses(node), ['10.0.0.1', '10.1.0.1']);
+  assert.deepEqual(listNodePorts([node], 7000, { ...NO_CHOICE, listen_addr: 'eth1:3000' }), [
     { protocol: 'tcp', first: 3000, last: 3000 },
     { protocol: 'udp', first: 7000, last: 7001 },
   ]);

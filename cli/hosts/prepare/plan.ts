@@ -1,119 +1,130 @@
 /** Plans the steps that prepare a host to be a node, from the host's facts. No I/O. */
-import { someOf } from '../../../lib/some-of.js';
-import { isOlder } from '../release.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { isOlderVersion } from '../release.js';
 import type { NeededRuntime } from '../runtime/on-host.js';
 import {
   adviseModules,
-  fromDocker,
+  adviseDockerDocs,
   START_ENGINE,
   type EnginePackages,
   type PackageManager,
 } from '../../../host/distributions.js';
-import type { Facts } from './facts.js';
-import { ANYWHERE, rangeOf, type Firewall, type Ports, type Rule } from './firewalls.js';
-import { authenticatedAmong } from './peers.js';
+import type { HostPreparationFacts } from './facts.js';
+import { ANYWHERE, formatPortRange, type FirewallDriver, type FirewallPorts, type FirewallRule } from './firewalls.js';
+import { selectAuthenticatedPorts } from './peers.js';
 
 export const OLDEST_ENGINE = '20.10';
 
-export type Step =
+export type PreparationStep =
   /** `modules` names the package with the running kernel's modules, including its version. */
   | { kind: 'install'; manager: PackageManager; engine: EnginePackages | undefined; tools: string[]; modules: string[] }
   /** `advice` is a sentence about the likely cause, shown if the start fails. */
   | { kind: 'start'; advice?: string }
-  | { kind: 'open'; firewall: Firewall; rules: Rule[] }
+  | { kind: 'open'; firewall: FirewallDriver; rules: FirewallRule[] }
   /** `description` says which Node.js is installed, and from where. */
-  | { kind: 'runtime'; words: string };
+  | { kind: 'runtime'; description: string };
 
-export interface Plan {
-  steps: Step[];
+export interface PreparationPlan {
+  steps: PreparationStep[];
   /** Problems that only the user can fix, as sentences. */
   obstacles: string[];
 }
 
 /** The nodes that a host's firewall must allow. */
-export interface Peers {
+export interface FirewallPeers {
   addresses: readonly string[];
-  ports: readonly Ports[];
+  ports: readonly FirewallPorts[];
   /** Whether some of the nodes are behind NAT, so that their addresses are unknown and may change. */
   areBehindNat?: boolean;
 }
 
-export interface PlanOptions {
+export interface PreparationOptions {
   /** The user has named an engine, which swarmd checks itself. */
   hasOwnEngine: boolean;
   /** The Node.js that comes with swarm-ts, if the host has no suitable one. */
   runtime: NeededRuntime | undefined;
-  peers: Peers;
+  peers: FirewallPeers;
 }
 
 /** Returns the plan for a host that is to become a node. */
-export function planFor(facts: Facts, { hasOwnEngine, runtime, peers }: PlanOptions): Plan {
+export function planPreparation(
+  facts: HostPreparationFacts,
+  { hasOwnEngine, runtime, peers }: PreparationOptions,
+): PreparationPlan {
   if (facts.system !== 'Linux') return { steps: [], obstacles: [`It runs ${facts.system}, and a node needs Linux.`] };
-  const need = hasOwnEngine ? {} : engineNeedOf(facts);
+  const enginePlan = hasOwnEngine ? {} : planEngine(facts);
   const needsLibatomic = runtime?.needsLibatomic === true && facts.lacksLibatomic;
-  const plan: Plan = {
-    steps: installing(facts, need.packages, needsLibatomic),
-    obstacles: need.obstacle ? [need.obstacle] : [],
+  const plan: PreparationPlan = {
+    steps: planInstall(facts, enginePlan.packages, needsLibatomic),
+    obstacles: enginePlan.obstacle ? [enginePlan.obstacle] : [],
   };
   if (needsLibatomic && !facts.family.manager)
-    plan.obstacles.push(`${runtime.words} needs libatomic.so.1. Install the package libatomic1 or libatomic`);
-  if (need.start) plan.steps.push(planStart(facts));
-  plan.steps.push(...opening(facts, peers));
-  if (runtime !== undefined) plan.steps.push({ kind: 'runtime', words: runtime.words });
+    plan.obstacles.push(`${runtime.description} needs libatomic.so.1. Install the package libatomic1 or libatomic`);
+  if (enginePlan.start) plan.steps.push(planStart(facts));
+  plan.steps.push(...planFirewallRules(facts, peers));
+  if (runtime !== undefined) plan.steps.push({ kind: 'runtime', description: runtime.description });
   return plan;
 }
 
-function planStart({ incompleteKernel, family }: Facts): Step {
+function planStart({ incompleteKernel, family }: HostPreparationFacts): PreparationStep {
   if (!incompleteKernel) return { kind: 'start' };
   const fix = adviseModules(family.manager ?? family.packaging);
   return { kind: 'start', advice: `Before these steps, its kernel lacked modules. If it still does: ${fix}` };
 }
 
-interface EngineNeed {
+interface EnginePlan {
   packages?: EnginePackages;
   start?: boolean;
   obstacle?: string;
 }
 
-function engineNeedOf({ engine, family, hasSystemd, unfinished }: Facts): EngineNeed {
+function planEngine({ engine, family, hasSystemd, unfinishedPackages }: HostPreparationFacts): EnginePlan {
   if (engine.kind === 'snap') {
     const why = 'Its Docker Engine is a snap, which cannot mount the secrets and folders of tasks';
     return { obstacle: `${why}. Remove it with "snap remove docker", which also removes its containers and volumes` };
   }
-  if (engine.kind === 'missing' || (family.engine && unfinished.includes(family.engine.main))) {
+  if (engine.kind === 'missing' || (family.engine && unfinishedPackages.includes(family.engine.main))) {
     if (family.engine && hasSystemd) return { packages: family.engine, start: true };
     return { obstacle: `Docker Engine is missing. To install it, ${family.advice}` };
   }
-  if (isOlder(engine.version, OLDEST_ENGINE)) return { obstacle: tooOld(`Docker Engine ${engine.version}`) };
+  if (isOlderVersion(engine.version, OLDEST_ENGINE))
+    return { obstacle: formatTooOld(`Docker Engine ${engine.version}`) };
   if (engine.runs) return {};
   return hasSystemd ? { start: true } : { obstacle: 'Docker Engine does not run. Start it, also at each boot' };
 }
 
-export const tooOld = (engine: string): string =>
-  `${engine} is too old: ${OLDEST_ENGINE} is needed. For a newer one, ${fromDocker()}`;
+export const formatTooOld = (engine: string): string =>
+  `${engine} is too old: ${OLDEST_ENGINE} is needed. For a newer one, ${adviseDockerDocs()}`;
 
 /** Plans nothing if the package manager is unknown. swarmd then reports the missing tools. */
-function installing(
-  { family: { manager }, missingTools, unfinished, incompleteKernel }: Facts,
+function planInstall(
+  { family: { manager }, missingTools, unfinishedPackages, incompleteKernel }: HostPreparationFacts,
   engine: EnginePackages | undefined,
   needsLibatomic: boolean,
-): Step[] {
+): PreparationStep[] {
   if (!manager) return [];
   const missing = missingTools.map((tool) => manager.tools[tool]);
   const packages = [...new Set(Object.values(manager.tools))];
-  const tools = packages.filter((name) => missing.includes(name) || unfinished.includes(name));
+  const tools = packages.filter((name) => missing.includes(name) || unfinishedPackages.includes(name));
   if (needsLibatomic) tools.push(manager.libatomic);
   const modules = manager.modules && incompleteKernel ? [`${manager.modules}-${incompleteKernel}`] : [];
   return engine || tools.length + modules.length > 0 ? [{ kind: 'install', manager, engine, tools, modules }] : [];
 }
 
 /** Plans the missing firewall rules. These are also the only steps for an existing node when other hosts join. */
-export function opening({ firewall }: Facts, { addresses, ports, areBehindNat }: Peers): Step[] {
+export function planFirewallRules(
+  { firewall }: HostPreparationFacts,
+  { addresses, ports, areBehindNat }: FirewallPeers,
+): PreparationStep[] {
   if (!firewall) return [];
-  const named = addresses.flatMap((from) => ports.map((each) => ({ ...each, from })));
-  const unnamed = areBehindNat ? authenticatedAmong(ports).map((each) => ({ ...each, from: ANYWHERE })) : [];
-  return [named, unnamed].flatMap((wanted): Step[] => {
-    const rules = wanted.filter((rule) => !firewall.rules.some((line) => line.includes(firewall.kind.spelled(rule))));
+  const perAddressRules = addresses.flatMap((from) => ports.map((range) => ({ ...range, from })));
+  const openToAllRules = areBehindNat
+    ? selectAuthenticatedPorts(ports).map((range) => ({ ...range, from: ANYWHERE }))
+    : [];
+  return [perAddressRules, openToAllRules].flatMap((desiredRules): PreparationStep[] => {
+    const rules = desiredRules.filter(
+      (rule) => !firewall.rules.some((line) => line.includes(firewall.kind.formatRule(rule))),
+    );
     return rules.length > 0 ? [{ kind: 'open', firewall: firewall.kind, rules }] : [];
   });
 }
@@ -122,9 +133,9 @@ export function opening({ firewall }: Facts, { addresses, ports, areBehindNat }:
  * Whether a node cannot start without this step. Other steps are optional: tools are needed only by some tasks, and the
  * user may have opened the ports already.
  */
-export const isNeeded = (step: Step): boolean => step.kind === 'start' || step.kind === 'runtime';
+export const isRequiredStep = (step: PreparationStep): boolean => step.kind === 'start' || step.kind === 'runtime';
 
-export function inWords(step: Step): string {
+export function describeStep(step: PreparationStep): string {
   switch (step.kind) {
     case 'install': {
       const { manager, engine, tools, modules } = step;
@@ -134,14 +145,14 @@ export function inWords(step: Step): string {
     case 'start':
       return `Start Docker Engine: ${START_ENGINE}`;
     case 'open': {
-      const ports = new Set(step.rules.map((rule) => `${rangeOf(rule)}/${rule.protocol}`));
+      const ports = new Set(step.rules.map((rule) => `${formatPortRange(rule)}/${rule.protocol}`));
       const addresses = new Set(step.rules.map(({ from }) => from));
-      const whom = addresses.has(ANYWHERE)
+      const sources = addresses.has(ANYWHERE)
         ? 'for all addresses, since a node is behind NAT'
-        : `only for ${someOf([...addresses])}`;
-      return `Open in ${step.firewall.name}: ${[...ports].join(', ')}, ${whom}`;
+        : `only for ${formatShortList([...addresses])}`;
+      return `Open in ${step.firewall.name}: ${[...ports].join(', ')}, ${sources}`;
     }
     case 'runtime':
-      return `Install for swarm-ts alone: ${step.words}`;
+      return `Install for swarm-ts alone: ${step.description}`;
   }
 }

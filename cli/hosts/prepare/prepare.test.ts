@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { App } from '../../app.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 import { noTerminal } from '../../testing/no-terminal.js';
 import { FIREWALLS } from './firewalls.js';
-import type { Plan, Step } from './plan.js';
-import { prepare, type Job } from './prepare.js';
+import type { PreparationPlan, PreparationStep } from './plan.js';
+import { prepareHosts, type PreparationJob } from './prepare.js';
 
 const fake = await FakeSwarm.start();
 after(() => fake.stop());
 
-const START: Step[] = [{ kind: 'start' }];
-const OPEN = FIREWALLS.slice(0, 1).map((firewall): Step => ({ kind: 'open', firewall, rules: [] }));
+const START: PreparationStep[] = [{ kind: 'start' }];
+const OPEN = FIREWALLS.slice(0, 1).map((firewall): PreparationStep => ({ kind: 'open', firewall, rules: [] }));
 
 /** The scripts of a host named "broken" fail. Without `typed`, there is no terminal. */
-async function run(plans: Record<string, Partial<Plan>>, { yes = false, typed = '' } = {}) {
+async function run(plans: Record<string, Partial<PreparationPlan>>, { yes = false, typed = '' } = {}) {
   const done: string[] = [];
   let said = '';
-  const jobs = Object.entries(plans).map(([name, plan]): Job => {
+  const jobs = Object.entries(plans).map(([name, plan]): PreparationJob => {
     const note = (what: string) => Promise.resolve(void done.push(`${what} ${name}`));
     const result = { code: name === 'broken' ? 1 : 0, stdout: 'its words', stderr: '' };
     const host = { name, shell: { run: () => note('step').then(() => result) } };
@@ -26,10 +26,10 @@ async function run(plans: Record<string, Partial<Plan>>, { yes = false, typed = 
   });
   const io = fake.io({
     err: (text) => void (said += text.toString()),
-    terminal: async () => ({ ...(await noTerminal()), isTyped: typed !== '' }),
+    terminal: async () => ({ ...(await noTerminal()), isInputTty: typed !== '' }),
     readLine: () => Promise.resolve(typed || 'y'),
   });
-  const error = await prepare(new App(io), jobs, yes).then(() => '', messageOf);
+  const error = await prepareHosts(new App(io), jobs, yes).then(() => '', getErrorMessage);
   return { done, said, error };
 }
 

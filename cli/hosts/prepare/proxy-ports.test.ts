@@ -6,7 +6,7 @@ import { limits } from '../../../lib/limits.js';
 import { App, type Io } from '../../app.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 import { noTerminal } from '../../testing/no-terminal.js';
-import { offerOwnProxyPorts } from './proxy-ports.js';
+import { offerLocalProxyPorts } from './proxy-ports.js';
 
 const fake = await FakeSwarm.start();
 after(() => fake.stop());
@@ -21,7 +21,7 @@ async function offer({ yes = false, more = '', code = 0 }, given: Partial<Io> = 
   const io = fake.io({
     err: (text) => void (said += text.toString()),
     isOnTerminal: true,
-    terminal: async () => ({ ...(await noTerminal()), isTyped: given.readLine !== undefined }),
+    terminal: async () => ({ ...(await noTerminal()), isInputTty: given.readLine !== undefined }),
     clock: new SimClock(),
     readLine: () => assert.fail('it asks'),
     runHelper: (_, [, script = '']) => {
@@ -32,7 +32,7 @@ async function offer({ yes = false, more = '', code = 0 }, given: Partial<Io> = 
     },
     ...given,
   });
-  await offerOwnProxyPorts(new App(io), yes);
+  await offerLocalProxyPorts(new App(io), yes);
   return { ran, said };
 }
 

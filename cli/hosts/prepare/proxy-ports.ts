@@ -15,16 +15,16 @@ import {
 } from '../../../model/firewall/blocked-ports.js';
 import type { App, Io } from '../../app.js';
 import { confirm } from '../../commands/shared.js';
-import { asLines } from '../../render/visible.js';
-import type { Reached } from './survey.js';
+import { joinLines } from '../../render/escape.js';
+import type { HostShell } from './survey.js';
 
-interface HostBlock {
-  host: Reached;
+interface BlockedHost {
+  host: HostShell;
   blocked: BlockedPorts;
 }
 
 const COMMANDS = { ...LISTING_COMMANDS, listeners: ['ss', '-Hltn'] };
-const SURVEY = `exec 2>/dev/null
+const LISTING_SCRIPT = `exec 2>/dev/null
 ${Object.entries(COMMANDS)
   .map(([name, argv]) => `echo '== ${name}'; ${argv.join(' ')}`)
   .join('\n')}
@@ -35,21 +35,21 @@ true`;
  * Ports that an administrator has opened to some addresses only are not opened by `yes`: that needs an interactive
  * confirmation.
  */
-export async function offerProxyPorts(app: App, hosts: readonly Reached[], yes: boolean): Promise<BlockedPorts[]> {
-  const found = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlocks)).flat();
-  const isAgreed = !yes && found.length > 0 && (await askToOpen(app, found));
-  const settle = async (each: HostBlock): Promise<BlockedPorts[]> =>
-    isAgreed || (yes && !each.blocked.isPartlyOpen) ? openPorts(app.io, each) : [each.blocked];
-  return (await mapConcurrently(found, limits.hosts_at_once_max, settle)).flat();
+export async function offerProxyPorts(app: App, hosts: readonly HostShell[], yes: boolean): Promise<BlockedPorts[]> {
+  const blockedHosts = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlocks)).flat();
+  const isConfirmed = !yes && blockedHosts.length > 0 && (await askToOpen(app, blockedHosts));
+  const openIfAllowed = async (blockedHost: BlockedHost): Promise<BlockedPorts[]> =>
+    isConfirmed || (yes && !blockedHost.blocked.isPartlyOpen) ? openPorts(app.io, blockedHost) : [blockedHost.blocked];
+  return (await mapConcurrently(blockedHosts, limits.hosts_at_once_max, openIfAllowed)).flat();
 }
 
 /**
  * Like `offerProxyPorts` for this host, with a warning about the ports that stay blocked. The warning also reaches a
  * user who runs the command through SSH.
  */
-export async function offerOwnProxyPorts(app: App, yes: boolean): Promise<void> {
+export async function offerLocalProxyPorts(app: App, yes: boolean): Promise<void> {
   const { io } = app;
-  const run: Reached['shell']['run'] = async (script) => {
+  const run: HostShell['shell']['run'] = async (script) => {
     const { code = 1, output } = await io.runHelper('sh', ['-c', `PATH=$PATH:/usr/sbin:/sbin; ${script}`], '');
     return { code, stdout: output, stderr: '' };
   };
@@ -57,7 +57,9 @@ export async function offerOwnProxyPorts(app: App, yes: boolean): Promise<void> 
     const advice = blocked.isPartlyOpen
       ? '. If that keeps visitors from routes, run'
       : ', so visitors cannot reach routes here. To let them in, run';
-    io.err(asLines([`Warning: ${describeBlockedPorts(blocked)}${advice} on this host: ${formatOpenCommand(blocked)}`]));
+    io.err(
+      joinLines([`Warning: ${describeBlockedPorts(blocked)}${advice} on this host: ${formatOpenCommand(blocked)}`]),
+    );
   }
 }
 
@@ -65,47 +67,47 @@ export async function offerOwnProxyPorts(app: App, yes: boolean): Promise<void> 
  * Omits ports that are explicitly denied, and ports on which another program listens, since opening them would make
  * that program public.
  */
-async function findBlocks(host: Reached): Promise<HostBlock[]> {
-  const { code, stdout } = await runScript(host, SURVEY);
+async function findBlocks(host: HostShell): Promise<BlockedHost[]> {
+  const { code, stdout } = await runScript(host, LISTING_SCRIPT);
   if (code !== 0) return [];
   const sections = stdout.split(/^== /m);
-  const read = (name: keyof typeof COMMANDS): string =>
+  const readSection = (name: keyof typeof COMMANDS): string =>
     sections.find((section) => section.startsWith(`${name}\n`))?.slice(name.length + 1) ?? '';
   const listings = {
-    nft: read('nft'),
-    iptables: read('iptables'),
-    addresses: read('addresses'),
-    routes: read('routes'),
+    nft: readSection('nft'),
+    iptables: readSection('iptables'),
+    addresses: readSection('addresses'),
+    routes: readSection('routes'),
   };
   return findBlockedPorts(listings).flatMap((blocked) => {
-    const ports = blocked.ports.filter((port) => !read('listeners').includes(`:${port} `));
+    const ports = blocked.ports.filter((port) => !readSection('listeners').includes(`:${port} `));
     return blocked.isDenied || ports.length === 0 ? [] : [{ host, blocked: { ...blocked, ports } }];
   });
 }
 
-async function askToOpen(app: App, found: readonly HostBlock[]): Promise<boolean> {
+async function askToOpen(app: App, blockedHosts: readonly BlockedHost[]): Promise<boolean> {
   const { io } = app;
-  if (!io.isOnTerminal || !(await io.terminal()).isTyped) return false;
-  io.err(asLines(found.map(({ host, blocked }) => `On ${host.name}, ${describeBlockedPorts(blocked)}.`)));
-  const unanswered = new AbortController();
-  const cancel = io.clock.after(limits.optional_question_ms, () => unanswered.abort());
+  if (!io.isOnTerminal || !(await io.terminal()).isInputTty) return false;
+  io.err(joinLines(blockedHosts.map(({ host, blocked }) => `On ${host.name}, ${describeBlockedPorts(blocked)}.`)));
+  const timeout = new AbortController();
+  const cancel = io.clock.after(limits.optional_question_ms, () => timeout.abort());
   const question = 'Open these ports to everybody? Only routes (websites) need them.';
-  return confirm(app, question, unanswered.signal).finally(cancel);
+  return confirm(app, question, timeout.signal).finally(cancel);
 }
 
 /** Returns the ports if they stay blocked. */
-async function openPorts(io: Io, { host, blocked }: HostBlock): Promise<BlockedPorts[]> {
+async function openPorts(io: Io, { host, blocked }: BlockedHost): Promise<BlockedPorts[]> {
   const command = formatOpenCommand(blocked);
   const { code, stdout } = await runScript(host, `exec 2>&1; ${command}`);
   const line =
     code === 0
       ? `On ${host.name}, opened TCP ${blocked.ports.join(' and ')} to everybody: ${command}`
       : `Warning: on ${host.name}, "${command}" has failed: ${stdout.trim().split('\n').at(-1) ?? ''}`;
-  io.err(asLines([line]));
+  io.err(joinLines([line]));
   return code === 0 ? [] : [blocked];
 }
 
-async function runScript({ shell }: Reached, script: string): Promise<{ code: number; stdout: string }> {
+async function runScript({ shell }: HostShell, script: string): Promise<{ code: number; stdout: string }> {
   try {
     return await shell.run(script);
   } catch (error) {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { TOOLS } from '../../../host/distributions.js';
 import { SimClock } from '../../../lib/clock.js';
-import { factsOf } from './facts.js';
-import { planFor } from './plan.js';
-import { carryOut } from './steps.js';
+import { parseHostFacts } from './facts.js';
+import { planPreparation } from './plan.js';
+import { runStep } from './steps.js';
 
-const BARE = factsOf('system=Linux\nids=debian\nsystemd=yes\nprogram=apt');
+const BARE = parseHostFacts('system=Linux\nids=debian\nsystemd=yes\nprogram=apt');
 const OPTIONS = { hasOwnEngine: false, runtime: undefined, peers: { addresses: [], ports: [] } };
 
 /** `answers`: the exit code and output of each script that contains a word. Returns the scripts that have run. */
@@ -17,10 +17,10 @@ async function install(answers: Record<string, [number, string]>, ran: string[] 
     const [code, stdout] = Object.entries(answers).find(([word]) => args[0]?.includes(word))?.[1] ?? [0, ''];
     return Promise.resolve({ code, stdout, stderr: '' });
   };
-  const [step] = planFor(facts, OPTIONS).steps;
+  const [step] = planPreparation(facts, OPTIONS).steps;
   assert.ok(step);
-  const done = carryOut(
-    { host: { name: 'h1', shell: { run } }, clock, say: () => undefined, warn: () => undefined },
+  const done = runStep(
+    { host: { name: 'h1', shell: { run } }, clock, showProgress: () => undefined, warn: () => undefined },
     step,
   );
   await Promise.all([done, clock.advance(3_600_000)]);
@@ -58,20 +58,20 @@ test("Red Hat's family gets the modules of the running kernel, if a module is mi
   const kernel = '6.12.0-55.12.1.el10_0.x86_64';
   const survey = (ids: string, more: string) => {
     const programs = ['dnf', 'apt', 'docker', ...TOOLS].map((name) => `program=${name}\n`).join('');
-    return factsOf(`system=Linux\nids=${ids}\nengine=29.1.3\n${programs}${more}`);
+    return parseHostFacts(`system=Linux\nids=${ids}\nengine=29.1.3\n${programs}${more}`);
   };
   const rocky = survey('rocky rhel centos fedora', `incomplete=${kernel}`);
   const ran = await install({ repoquery: [0, 'kernel-modules-extra 6.12.0\n'] }, [], rocky);
   assert.equal(ran.at(-1), `dnf -q -y install "$@" kernel-modules-extra-${kernel}`);
   assert.doesNotMatch((await install({}, [], rocky)).join(), /-y install/);
   for (const facts of [survey('rocky rhel', ''), survey('debian', `incomplete=${kernel}`)])
-    assert.deepEqual(planFor(facts, OPTIONS).steps, []);
+    assert.deepEqual(planPreparation(facts, OPTIONS).steps, []);
 });
 
 test('modules that have left the repository are named, also when the engine then does not start', async () => {
   const programs = ['dnf', 'docker', ...TOOLS].map((name) => `program=${name}\n`).join('');
   const prepare = async (more: string) => {
-    const facts = factsOf(
+    const facts = parseHostFacts(
       `system=Linux\nids=rocky rhel\nsystemd=yes\ndockerd=Docker version 29.1.3\n${programs}${more}`,
     );
     const run = (_: string, { args = [] }: { args?: readonly string[] } = {}) => {
@@ -80,9 +80,9 @@ test('modules that have left the repository are named, also when the engine then
     };
     const warnings: string[] = [];
     const warn = (text: string): void => void warnings.push(text);
-    const site = { host: { name: 'h1', shell: { run } }, clock: new SimClock(), say: () => undefined, warn };
+    const site = { host: { name: 'h1', shell: { run } }, clock: new SimClock(), showProgress: () => undefined, warn };
     try {
-      for (const step of planFor(facts, OPTIONS).steps) await carryOut(site, step);
+      for (const step of planPreparation(facts, OPTIONS).steps) await runStep(site, step);
     } catch (error) {
       return { warnings, failure: String(error) };
     }

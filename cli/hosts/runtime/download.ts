@@ -5,22 +5,22 @@ import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { isIP, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import type { Io } from '../../app.js';
-import { hostOf, portOf, proxyFor, type HttpProxy } from './proxy.js';
+import { getUrlHost, getUrlPort, selectProxy, type HttpProxy } from './proxy.js';
 
-const REDIRECTS = [301, 302, 303, 307, 308];
+const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const REDIRECTS_MAX = 10;
 
 /** Returns the body as a stream. `signal` closes all connections. */
-export async function download(from: string, env: Io['env'], signal: AbortSignal): Promise<AsyncIterable<Buffer>> {
-  let url = new URL(from);
+export async function download(startUrl: string, env: Io['env'], signal: AbortSignal): Promise<AsyncIterable<Buffer>> {
+  let url = new URL(startUrl);
   for (let count = 0; count <= REDIRECTS_MAX; count++) {
-    const response = await get(url, proxyFor(url, env), signal);
+    const response = await get(url, selectProxy(url, env), signal);
     const { statusCode = 0, headers } = response;
     if (statusCode === 200) return response;
     response.destroy();
-    if (!REDIRECTS.includes(statusCode) || !headers.location)
+    if (!REDIRECT_STATUSES.includes(statusCode) || !headers.location)
       throw new Error(`the server answers with status ${statusCode}`);
     const next = new URL(headers.location, url);
     // Redirects must not downgrade from HTTPS, since only TLS protects the list of checksums.
@@ -33,22 +33,29 @@ export async function download(from: string, env: Io['env'], signal: AbortSignal
 
 async function get(url: URL, proxy: HttpProxy | undefined, signal: AbortSignal): Promise<IncomingMessage> {
   try {
-    const request = proxy ? await sendThrough(proxy, url, signal) : send(url, { signal, agent: false });
+    const request = proxy ? await sendThroughProxy(proxy, url, signal) : send(url, { signal, agent: false });
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     return response;
   } catch (error) {
-    const way = proxy ? ` (through the proxy ${proxy.url.host} of $${proxy.variable})` : '';
-    throw new Error(`${reasonOf(error)}${way}`, { cause: error });
+    const viaProxy = proxy ? ` (through the proxy ${proxy.url.host} of $${proxy.variable})` : '';
+    throw new Error(`${describeFailure(error)}${viaProxy}`, { cause: error });
   }
 }
 
-async function sendThrough(proxy: HttpProxy, url: URL, signal: AbortSignal): Promise<ClientRequest> {
-  const toProxy = (method: string, path: string, Host: string): ClientRequest =>
-    send(proxy.url, { method, path, headers: { ...proxy.headers, Host }, signal, agent: false, ...peerOf(proxy.url) });
-  if (url.protocol === 'http:') return toProxy('GET', url.href, url.host);
+async function sendThroughProxy(proxy: HttpProxy, url: URL, signal: AbortSignal): Promise<ClientRequest> {
+  const sendToProxy = (method: string, path: string, Host: string): ClientRequest =>
+    send(proxy.url, {
+      method,
+      path,
+      headers: { ...proxy.headers, Host },
+      signal,
+      agent: false,
+      ...getTlsPeer(proxy.url),
+    });
+  if (url.protocol === 'http:') return sendToProxy('GET', url.href, url.host);
 
-  const authority = `${url.hostname}:${portOf(url)}`;
-  const tunnel = toProxy('CONNECT', authority, authority);
+  const authority = `${url.hostname}:${getUrlPort(url)}`;
+  const tunnel = sendToProxy('CONNECT', authority, authority);
   const [{ statusCode }, socket] = (await once(tunnel, 'connect')) as [IncomingMessage, Socket];
   if (statusCode !== 200) {
     socket.destroy();
@@ -60,12 +67,12 @@ async function sendThrough(proxy: HttpProxy, url: URL, signal: AbortSignal): Pro
   return send(url, {
     signal,
     headers: { Host: url.host },
-    createConnection: () => connect({ socket: stream, ...peerOf(url) }),
+    createConnection: () => connect({ socket: stream, ...getTlsPeer(url) }),
   });
 }
 
 /** The host whose certificate TLS expects. SNI cannot carry an IP address. */
-const peerOf = (url: URL) => ({ host: hostOf(url), servername: isIP(hostOf(url)) ? '' : url.hostname });
+const getTlsPeer = (url: URL) => ({ host: getUrlHost(url), servername: isIP(getUrlHost(url)) ? '' : url.hostname });
 
 function send(url: URL, options: RequestOptions): ClientRequest {
   const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options);
@@ -73,10 +80,10 @@ function send(url: URL, options: RequestOptions): ClientRequest {
   return request.on('error', () => undefined).end();
 }
 
-function reasonOf(error: unknown): string {
+function describeFailure(error: unknown): string {
   // For a host with several addresses, only the errors of the single attempts have messages.
-  if (error instanceof AggregateError) return reasonOf(error.errors[0]);
+  if (error instanceof AggregateError) return describeFailure(error.errors[0]);
   const { code = '' } = error as NodeJS.ErrnoException;
   const isUnknownCa = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/.test(code);
-  return `${messageOf(error)}${isUnknownCa ? '; $NODE_EXTRA_CA_CERTS can name the file of a private CA' : ''}`;
+  return `${getErrorMessage(error)}${isUnknownCa ? '; $NODE_EXTRA_CA_CERTS can name the file of a private CA' : ''}`;
 }

@@ -9,20 +9,20 @@ import { DAEMON_FLAGS } from '../../../host/daemon-flags.js';
 import { RUNTIME_FILE } from '../../../host/runtime-file.js';
 import { PROGRAMS } from '../release.js';
 
-const launcher = (main: string, flags: readonly string[]): string => `#!/bin/sh
+const buildLauncherScript = (main: string, flags: readonly string[]): string => `#!/bin/sh
 self=$(readlink -f "$0") || exit
 exec "\${self%/bin/*}/${RUNTIME_FILE}" ${flags.join(' ')} "\${self%/bin/*}/${main}" "$@"
 `;
 
 /** The text of each script, by its path. */
 export const LAUNCHERS: Readonly<Record<string, string>> = {
-  'bin/swarm': launcher(PROGRAMS.swarm, ['--']),
-  'bin/swarmd': launcher(PROGRAMS.swarmd, DAEMON_FLAGS),
+  'bin/swarm': buildLauncherScript(PROGRAMS.swarm, ['--']),
+  'bin/swarmd': buildLauncherScript(PROGRAMS.swarmd, DAEMON_FLAGS),
 };
 
 /**
  * A shell snippet that sets `$ours` to the path of the Node.js bundled with the installed `swarm`. That file does not
  * exist if `swarm` uses the host's Node.js.
  */
-export const FIND_RUNTIME = `ours=$(readlink -f "$(command -v swarm || echo /usr/local/bin/swarm)" 2>/dev/null)
+export const FIND_RUNTIME_SCRIPT = `ours=$(readlink -f "$(command -v swarm || echo /usr/local/bin/swarm)" 2>/dev/null)
 ours=\${ours%/bin/swarm}/${RUNTIME_FILE}`;

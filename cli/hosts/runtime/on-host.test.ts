@@ -7,8 +7,8 @@ import test, { type TestContext } from 'node:test';
 import { RUNTIME_FILE } from '../../../host/runtime-file.js';
 import { SimClock } from '../../../lib/clock.js';
 import { fakeNode, folderFor, publish } from '../testing/fake-nodejs.js';
-import { HostRuntime, type Run } from './on-host.js';
-import { Supply } from './supply.js';
+import { HostRuntime, type RootScriptRunner } from './on-host.js';
+import { NodejsProvider } from './supply.js';
 
 const TOOLS = ['readlink', 'head', 'mkdir', 'rm', 'gzip', 'sha256sum', 'chmod', 'sync', 'mv'];
 
@@ -27,7 +27,7 @@ function setUp(t: TestContext) {
   for (const tool of TOOLS) symlinkSync(execFileSync('which', [tool], { encoding: 'utf8' }).trim(), join(bin, tool));
 
   const link = { uploads: 0, cutAfter: Infinity };
-  const run: Run = (script, input, args) => {
+  const run: RootScriptRunner = (script, input, args) => {
     if (input.length > 0) link.uploads++;
     const options = { input: input.slice(0, link.cutAfter), env: { PATH: bin }, encoding: 'utf8' } as const;
     const { status, stdout, stderr } = spawnSync('/bin/sh', ['-c', script, 'sh', ...args], options);
@@ -37,7 +37,7 @@ function setUp(t: TestContext) {
   const command = (version: string, SWARM_NODEJS = '', program = fakeNode(version)): HostRuntime => {
     const own = { version, platform: 'linux-x64', path: put('laptop/node', program) };
     const io = { clock: new SimClock(), cwd: root, env: { SWARM_NODEJS }, err: () => undefined };
-    return new HostRuntime('h1', run, new Supply(io, { pinned: {}, origin: 'off', own }), sent);
+    return new HostRuntime('h1', run, new NodejsProvider(io, { pinned: {}, origin: 'off', local: own }), sent);
   };
   return { sent, put, says, link, command };
 }
@@ -47,35 +47,35 @@ test('a host keeps to its own Node.js from 20.19 on, and one that is older stays
   const own = put('bin/node', fakeNode('20.19.0'));
   const first = command('24.1.0');
   assert.deepEqual(
-    [await first.needed(), await first.forNewVersion(), await first.forInstaller()],
+    [await first.findNeeded(), await first.provideForNewVersion(), await first.provideForInstaller()],
     [undefined, undefined, own],
   );
 
   put('bin/node', fakeNode('20.9.0'));
   const second = command('24.1.0');
-  assert.equal((await second.needed())?.words, 'Node.js 24.1.0 (from this machine)');
+  assert.equal((await second.findNeeded())?.description, 'Node.js 24.1.0 (from this machine)');
   assert.ok(!existsSync(dirname(sent)), 'the plan changes nothing');
-  assert.equal(await second.forInstaller(), sent);
+  assert.equal(await second.provideForInstaller(), sent);
   assert.deepEqual([readFileSync(sent), readFileSync(own)], [fakeNode('24.1.0'), fakeNode('20.9.0')]);
 });
 
 test('an upload that breaks leaves nothing, and one that has arrived is not repeated', async (t) => {
   const { sent, link, command } = setUp(t);
   for (link.cutAfter of [0, 30]) {
-    await assert.rejects(command('24.1.0').forNewVersion(), /has not arrived whole/);
+    await assert.rejects(command('24.1.0').provideForNewVersion(), /has not arrived whole/);
     assert.deepEqual(readdirSync(dirname(sent)), []);
   }
   Object.assign(link, { cutAfter: Infinity, uploads: 0 });
-  for (let runs = 0; runs < 2; runs++) assert.equal(await command('24.1.0').forNewVersion(), sent);
+  for (let runs = 0; runs < 2; runs++) assert.equal(await command('24.1.0').provideForNewVersion(), sent);
   assert.equal(link.uploads, 1);
 });
 
 test('a Node.js that does not run on the host says why, and replaces none', async (t) => {
   const { sent, command } = setUp(t);
-  await command('24.1.0').forNewVersion();
+  await command('24.1.0').provideForNewVersion();
   const broken = Buffer.from('#!/bin/sh\necho libatomic.so.1 is missing >&2; exit 127');
   await assert.rejects(
-    command('26.1.0', '', broken).forNewVersion(),
+    command('26.1.0', '', broken).provideForNewVersion(),
     /26.1.0 does not run here: libatomic.so.1.*Install the package/,
   );
   assert.deepEqual(readFileSync(sent), fakeNode('24.1.0'));
@@ -85,19 +85,22 @@ test('ours is replaced by a newer one or a named one, while the installer runs w
   const { sent, put, says, command } = setUp(t);
   const ours = put(`version/${RUNTIME_FILE}`, fakeNode('24.2.0'));
   put('bin/node', fakeNode('26.0.0'));
-  for (const version of ['22.2.0', '24.2.0']) assert.equal(await command(version).forNewVersion(), ours);
+  for (const version of ['22.2.0', '24.2.0']) assert.equal(await command(version).provideForNewVersion(), ours);
   const newer = command('24.10.0');
-  assert.deepEqual([await newer.forNewVersion(), await newer.forInstaller()], [sent, ours]);
+  assert.deepEqual([await newer.provideForNewVersion(), await newer.provideForInstaller()], [sent, ours]);
   const { name, data } = await publish('22.2.0', 'linux-x64');
-  assert.match((await command('24.10.0', put(name, data)).needed())?.words ?? '', /^Node.js 22.2.0 \(from .*tar.gz\)$/);
+  assert.match(
+    (await command('24.10.0', put(name, data)).findNeeded())?.description ?? '',
+    /^Node.js 22.2.0 \(from .*tar.gz\)$/,
+  );
   says('uname', 'Linux aarch64');
-  assert.equal(await command('24.10.0').forNewVersion(), ours);
+  assert.equal(await command('24.10.0').provideForNewVersion(), ours);
 });
 
 test('a host for which there is none is told what to do', async (t) => {
   const { says, put, command } = setUp(t);
   const refused = (why: RegExp): Promise<void> =>
-    assert.rejects(command('24.1.0').needed(), { code: 'NO_RUNTIME', message: why });
+    assert.rejects(command('24.1.0').findNeeded(), { code: 'NO_RUNTIME', message: why });
   says('getconf', 'glibc 2.17');
   await refused(/none for glibc 2.17. Install Node.js 20.19 or later from its distribution/);
   put('bin/getconf', '#!/bin/sh\nexit 1');

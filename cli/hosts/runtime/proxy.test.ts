@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { proxyFor } from './proxy.js';
+import { selectProxy } from './proxy.js';
 
 const chosen = (env: Record<string, string>, url = 'https://dist.example.com/x'): string | undefined =>
-  proxyFor(new URL(url), env)?.url.origin;
+  selectProxy(new URL(url), env)?.url.origin;
 
 test('proxy: the variable of the scheme comes first, in lower case first, and an empty one does not count', () => {
   assert.equal(chosen({ https_proxy: 'a:1', HTTPS_PROXY: 'b:1', all_proxy: 'c:1' }), 'http://a:1');

@@ -12,22 +12,22 @@ export interface HttpProxy {
 }
 
 /** Returns the host name, without the brackets of an IPv6 address. */
-export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
-export const portOf = ({ port, protocol }: URL): string => port || (protocol === 'https:' ? '443' : '80');
+export const getUrlHost = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
+export const getUrlPort = ({ port, protocol }: URL): string => port || (protocol === 'https:' ? '443' : '80');
 
 /** Returns undefined if no proxy applies. Throws if the variable's value is not an HTTP proxy. */
-export function proxyFor(target: URL, env: Io['env']): HttpProxy | undefined {
-  const firstSet = (...names: string[]) =>
+export function selectProxy(target: URL, env: Io['env']): HttpProxy | undefined {
+  const findFirstSet = (...names: string[]) =>
     names
       .flatMap((name) => [name, name.toUpperCase()])
       .map((variable) => ({ variable, value: env[variable]?.trim() ?? '' }))
       .find(({ value }) => value !== '');
-  const setting = firstSet(target.protocol.replace(':', '_proxy'), 'all_proxy');
+  const setting = findFirstSet(target.protocol.replace(':', '_proxy'), 'all_proxy');
   const exceptions =
-    firstSet('no_proxy')
+    findFirstSet('no_proxy')
       ?.value.toLowerCase()
       .match(/[^\s,]+/g) ?? [];
-  if (!setting || exceptions.some((entry) => covers(entry, target))) return undefined;
+  if (!setting || exceptions.some((entry) => matchesNoProxyEntry(entry, target))) return undefined;
 
   const { variable, value } = setting;
   const text = value.includes('://') ? value : `http://${value}`;
@@ -39,12 +39,12 @@ export function proxyFor(target: URL, env: Io['env']): HttpProxy | undefined {
 }
 
 /** An entry of no_proxy is "*", a subnet, or a host with its subdomains and perhaps a port. */
-function covers(entry: string, target: URL): boolean {
-  const host = hostOf(target);
+function matchesNoProxyEntry(entry: string, target: URL): boolean {
+  const host = getUrlHost(target);
   const [, network, prefix] = /^(.+)\/(\d+)$/.exec(entry) ?? [];
   if (network !== undefined) return isInSubnet(host, network, Number(prefix));
   const suffix = entry.replace(/^\*?\.?/, '.');
-  const names = [host, target.hostname, `${target.hostname}:${portOf(target)}`];
+  const names = [host, target.hostname, `${target.hostname}:${getUrlPort(target)}`];
   return entry === '*' || names.some((name) => `.${name}`.endsWith(suffix));
 }
 

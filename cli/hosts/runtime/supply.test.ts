@@ -7,9 +7,9 @@ import test, { type TestContext } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { SimClock } from '../../../lib/clock.js';
 import { fakeNode, folderFor, listOf, publish, serveMirror } from '../testing/fake-nodejs.js';
-import type { Platform } from './archives.js';
-import { NEWEST_LIST } from './mirror.js';
-import { Supply, type Sources } from './supply.js';
+import type { NodejsPlatform } from './archives.js';
+import { LATEST_CHECKSUMS_PATH } from './mirror.js';
+import { NodejsProvider, type NodejsSources } from './supply.js';
 
 const [X64, ARM] = [await publish('24.1.0', 'linux-x64'), await publish('24.1.0', 'linux-arm64', Buffer.from('arm'))];
 const PINS = { [X64.name]: X64.sum, [ARM.name]: ARM.sum };
@@ -22,16 +22,16 @@ async function setUp(t: TestContext) {
   const said: string[] = [];
   const own = { version: '26.2.0', platform: 'linux-x64', path: join(home, 'node') };
   writeFileSync(own.path, 'own');
-  const supply = (sources: Partial<Sources>, SWARM_NODEJS = ''): Supply =>
-    new Supply(
+  const supply = (sources: Partial<NodejsSources>, SWARM_NODEJS = ''): NodejsProvider =>
+    new NodejsProvider(
       { clock, cwd: home, env: { HOME: home, SWARM_NODEJS }, err: (text) => void said.push(String(text)) },
-      { pinned: {}, origin: mirror.url, own: undefined, ...sources },
+      { pinned: {}, origin: mirror.url, local: undefined, ...sources },
     );
   return { ...mirror, home, files, clock, supply, said, own };
 }
 
-async function programOf(supply: Supply, platform: Platform): Promise<string> {
-  return gunzipSync((await supply.offerFor(platform)).gzipped).toString();
+async function programOf(supply: NodejsProvider, platform: NodejsPlatform): Promise<string> {
+  return gunzipSync((await supply.provide(platform)).gzipped).toString();
 }
 
 test('a pinned archive is downloaded once for all hosts and commands, and again if its copy is damaged', async (t) => {
@@ -48,7 +48,7 @@ test('a pinned archive is downloaded once for all hosts and commands, and again 
 test('an archive that differs from its pin is refused from every source, whatever the mirror lists', async (t) => {
   const { supply, files, url, home } = await setUp(t);
   const other = await publish('24.1.0', 'linux-x64', Buffer.from('changed'));
-  files.set(X64.path, other.data).set(NEWEST_LIST, listOf([other]));
+  files.set(X64.path, other.data).set(LATEST_CHECKSUMS_PATH, listOf([other]));
   writeFileSync(join(home, X64.name), other.data);
   for (const named of ['', url, X64.name])
     await assert.rejects(programOf(supply({ pinned: PINS }, named), 'linux-x64'), new RegExp(`must be ${X64.sum}`));
@@ -57,36 +57,36 @@ test('an archive that differs from its pin is refused from every source, whateve
 
 test('without pins, hosts get the newest Node.js 24, whatever runs the command', async (t) => {
   const { supply, files, asked, own } = await setUp(t);
-  files.set(NEWEST_LIST, listOf([X64, ARM]));
+  files.set(LATEST_CHECKSUMS_PATH, listOf([X64, ARM]));
   const ofMac = supply({});
   assert.equal(await programOf(ofMac, 'linux-arm64'), 'arm');
-  for (const each of [ofMac, supply({ own })])
+  for (const each of [ofMac, supply({ local: own })])
     assert.equal(await programOf(each, 'linux-x64'), fakeNode('24.1.0').toString());
-  assert.deepEqual(asked, [NEWEST_LIST, ARM.path, X64.path, NEWEST_LIST]);
+  assert.deepEqual(asked, [LATEST_CHECKSUMS_PATH, ARM.path, X64.path, LATEST_CHECKSUMS_PATH]);
 });
 
 test('nothing is downloaded if the pinned release runs the command, or if downloads are off', async (t) => {
   const { supply, asked, said, own } = await setUp(t);
-  assert.equal(await programOf(supply({ own: { ...own, version: '24.1.0' }, pinned: PINS }), 'linux-x64'), 'own');
-  assert.equal(await programOf(supply({ own, origin: 'OFF' }), 'linux-x64'), 'own');
+  assert.equal(await programOf(supply({ local: { ...own, version: '24.1.0' }, pinned: PINS }), 'linux-x64'), 'own');
+  assert.equal(await programOf(supply({ local: own, origin: 'OFF' }), 'linux-x64'), 'own');
   assert.deepEqual([asked, said], [[], []]);
 });
 
 test("after a failed download, this machine's Node.js serves its own platform, with one warning", async (t) => {
   const { supply, files, said, own, server, url } = await setUp(t);
   const fallsBack = async (why: RegExp): Promise<void> => {
-    const command = supply({ own });
+    const command = supply({ local: own });
     for (let host = 0; host < 2; host++) assert.equal(await programOf(command, 'linux-x64'), 'own');
     const [warning = '', ...more] = said.splice(0).filter((line) => line.startsWith('Warning'));
     assert.match(warning, why);
     assert.deepEqual(more, []);
     await assert.rejects(programOf(command, 'linux-arm64'), why);
-    await assert.rejects(programOf(supply({ own }, url), 'linux-x64'), why, 'a named source has no fallback');
+    await assert.rejects(programOf(supply({ local: own }, url), 'linux-x64'), why, 'a named source has no fallback');
   };
-  files.set(NEWEST_LIST, '<h1>Log in to the Wi-Fi</h1>');
+  files.set(LATEST_CHECKSUMS_PATH, '<h1>Log in to the Wi-Fi</h1>');
   await fallsBack(/it has none for linux/);
   files
-    .set(NEWEST_LIST, listOf([X64, ARM]))
+    .set(LATEST_CHECKSUMS_PATH, listOf([X64, ARM]))
     .set(X64.path, 'changed')
     .set(ARM.path, 'changed');
   await fallsBack(/its SHA-256 is/);
@@ -96,10 +96,10 @@ test("after a failed download, this machine's Node.js serves its own platform, w
 
 test('an upgrade downloads only a newer release, and without a download keeps the major version', async (t) => {
   const { supply, files, asked, said, own } = await setUp(t);
-  const after = async (installed: string) => (await supply({ own }).updateFor('linux-x64', installed))?.version;
+  const after = async (installed: string) => (await supply({ local: own }).findUpdate('linux-x64', installed))?.version;
   assert.deepEqual([await after('24.0.0'), await after('26.1.0')], [undefined, '26.2.0']);
   assert.match(said.join(), /^Warning: going on without the newest Node.js: .*404/);
-  files.set(NEWEST_LIST, listOf([X64]));
+  files.set(LATEST_CHECKSUMS_PATH, listOf([X64]));
   assert.equal(await after('24.1.0'), undefined);
   assert.ok(!asked.includes(X64.path));
   assert.deepEqual([await after('22.9.0'), await after('26.1.0')], ['24.1.0', '26.2.0']);
@@ -108,7 +108,7 @@ test('an upgrade downloads only a newer release, and without a download keeps th
 test('without pins, a mirror that the user names is checked against its own list', async (t) => {
   const { supply, files, url } = await setUp(t);
   await assert.rejects(programOf(supply({}, url), 'linux-arm64'), /SHASUMS256.txt: the server answers with status 404/);
-  files.set(NEWEST_LIST, listOf([X64, ARM]).replaceAll('\n', '\r\n')).set(X64.path, X64.data.subarray(0, -9));
+  files.set(LATEST_CHECKSUMS_PATH, listOf([X64, ARM]).replaceAll('\n', '\r\n')).set(X64.path, X64.data.subarray(0, -9));
   assert.equal(await programOf(supply({}, ` ${url}/ `), 'linux-arm64'), 'arm');
   await assert.rejects(programOf(supply({}, url), 'linux-x64'), /its SHA-256 is/);
 });
@@ -132,7 +132,7 @@ test('a folder gives its newest archive for each platform, also one of xz', asyn
   for (const { name, data } of [X64, await publish('24.10.0', 'linux-x64'), await publish('24.9.0', 'linux-x64')])
     writeFileSync(join(home, name), data);
   writeFileSync(join(home, ARM.name.replace(/gz$/, 'xz')), execFileSync('xz', { input: gunzipSync(ARM.data) }));
-  assert.equal((await supply({}, '.').offerFor('linux-x64')).version, '24.10.0');
+  assert.equal((await supply({}, '.').provide('linux-x64')).version, '24.10.0');
   assert.equal(await programOf(supply({}, home), 'linux-arm64'), 'arm');
 });
 

@@ -5,10 +5,10 @@ import { swarmError } from '../../../lib/errors.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
-import type { Installer, Survey, Switch } from '../installer/requests.js';
+import type { Installer, InstallationSurvey, SwitchBuildRequest } from '../installer/requests.js';
 import type { Release } from '../release.js';
-import { carryOut } from '../upgrade/carry-out.js';
-import { planUpgrade, type Plan, type Visit } from '../upgrade/plan.js';
+import { runUpgrade } from '../upgrade/run-upgrade.js';
+import { planUpgrade, type UpgradePlan, type UpgradeInspection } from '../upgrade/plan.js';
 import type { SwarmView } from '../view.js';
 
 export const OLD: Release = { build: '0.1.0', level: 0 };
@@ -86,7 +86,7 @@ export class FakeHost implements Installer {
   view = () => this.#fleet.view();
   unlock = () => this.#fleet.call(() => undefined);
   survey = () =>
-    this.#fleet.call((): Survey => {
+    this.#fleet.call((): InstallationSurvey => {
       const place = { folder: '/usr', bytes: this.freeBytes };
       const room = { programs: place, state: place };
       return { builds: [...this.builds], hasIdentity: true, room, ...(this.note && { upgradingFrom: this.note }) };
@@ -100,7 +100,7 @@ export class FakeHost implements Installer {
       this.builds.add(build);
       return build;
     });
-  switchTo = ({ from, mayGoBack }: Switch) =>
+  switchTo = ({ from, mayGoBack }: SwitchBuildRequest) =>
     this.#fleet.call(() => {
       this.note = from;
       this.#start(this.fault === 'no-start' ? undefined : NEW);
@@ -174,18 +174,18 @@ export class FakeFleet {
     this.onRestart(host);
   }
 
-  async plan(skip: readonly string[] = []): Promise<Plan> {
-    const visits = new Map<string, Visit>();
+  async plan(skip: readonly string[] = []): Promise<UpgradePlan> {
+    const visits = new Map<string, UpgradeInspection>();
     for (const host of this.hosts.filter(({ name }) => !skip.includes(name)))
       visits.set(host.name, { survey: await host.survey(), status: await host.status() });
-    return planUpgrade({ view: await this.view(), visits, target: NEW, bytes: 10e6 });
+    return planUpgrade({ view: await this.view(), inspections: visits, target: NEW, packageBytes: 10e6 });
   }
 
   async upgrade(): Promise<void> {
     const plan = await this.plan();
     if (plan.obstacles.length > 0) throw new Error(plan.obstacles.join('\n'));
     const hosts = new Map(this.hosts.map((host) => [host.name, host]));
-    const rest = { unlockKey: '', timeout: 2_000, clock: new RushingClock(), say: () => undefined };
-    await carryOut({ plan, archive: NEW.build, hosts, view: () => this.view(), ...rest });
+    const rest = { unlockKey: '', timeout: 2_000, clock: new RushingClock(), report: () => undefined };
+    await runUpgrade({ plan, archive: NEW.build, hosts, fetchView: () => this.view(), ...rest });
   }
 }

@@ -6,8 +6,8 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { archiveOf } from '../archive.js';
-import { sha256, type Platform } from '../runtime/archives.js';
+import { packPackage } from '../archive.js';
+import { computeSha256, type NodejsPlatform } from '../runtime/archives.js';
 
 export interface Published {
   name: string;
@@ -20,14 +20,14 @@ export interface Published {
 /** A `node` that only tells its version. */
 export const fakeNode = (version: string): Buffer => Buffer.from(`#!/bin/sh\necho v${version}\n`);
 
-export async function publish(version: string, platform: Platform, node = fakeNode(version)): Promise<Published> {
+export async function publish(version: string, platform: NodejsPlatform, node = fakeNode(version)): Promise<Published> {
   const top = `node-v${version}-${platform}`;
   const files = new Map([
     ['LICENSE', Buffer.from('the licence of Node.js')],
     ['bin/node', node],
   ]);
-  const data = await archiveOf(files, top);
-  return { name: `${top}.tar.gz`, path: `v${version}/${top}.tar.gz`, data, sum: sha256(data) };
+  const data = await packPackage(files, top);
+  return { name: `${top}.tar.gz`, path: `v${version}/${top}.tar.gz`, data, sum: computeSha256(data) };
 }
 
 export const listOf = (archives: readonly Published[]): string =>

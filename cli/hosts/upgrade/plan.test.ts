@@ -1,20 +1,22 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { sshAddressOf } from '../address.js';
+import { getSshAddress } from '../address.js';
 import { FakeFleet, NEW } from '../testing/fake-fleet.js';
-import { olderThanSwarm, planUpgrade, type Visit } from './plan.js';
-import { renderPlan } from './render.js';
+import { findDowngradeProblem, planUpgrade, type UpgradeInspection } from './plan.js';
+import { renderUpgradePlan } from './render.js';
 
-async function obstaclesOf(visit: (fleet: FakeFleet) => Promise<Visit>): Promise<string> {
+async function obstaclesOf(visit: (fleet: FakeFleet) => Promise<UpgradeInspection>): Promise<string> {
   const fleet = new FakeFleet('m1 w1');
   const visits = new Map([['w1', await visit(fleet)]]);
-  return planUpgrade({ view: await fleet.view(), visits, target: NEW, bytes: 1 }).obstacles.join('\n');
+  return planUpgrade({ view: await fleet.view(), inspections: visits, target: NEW, packageBytes: 1 }).obstacles.join(
+    '\n',
+  );
 }
 
 test('the plan names the nodes in their order, the backup, and the level that rises', async () => {
   const plan = await new FakeFleet('w10 w2 m1 m2 m3').plan();
   assert.equal(
-    renderPlan(plan, (id) => `ssh://${id}`, '/b'),
+    renderUpgradePlan(plan, (id) => `ssh://${id}`, '/b'),
     `Upgrade to 0.7.0+abc, one node after the other:
 
 NODE      ROLE      FROM      HOST
@@ -74,7 +76,7 @@ test('a host that cannot be reached, is another node, or has a service of its ow
     await obstaclesOf(() => Promise.resolve({ failure: 'no route' })),
     /^w1: no route\n.*--label-add swarm-ts.ssh=/,
   );
-  const visit = async (fleet: FakeFleet, name: string, more = {}): Promise<Visit> => ({
+  const visit = async (fleet: FakeFleet, name: string, more = {}): Promise<UpgradeInspection> => ({
     survey: { ...(await fleet.host(name).survey()), ...more },
     status: await fleet.host(name).status(),
   });
@@ -92,16 +94,16 @@ test('an older version is refused, and another commit of the same version is not
   const fleet = new FakeFleet('m1');
   await fleet.upgrade();
   const view = await fleet.view();
-  assert.match(olderThanSwarm({ build: '0.6.10', level: 6 }, view) ?? '', /older version: m1 runs 0.7.0\+abc/);
-  assert.match(olderThanSwarm({ build: '0.7.0+000', level: 5 }, view) ?? '', /feature level 6/);
-  for (const build of ['0.7.0+000', '0.10.0']) assert.equal(olderThanSwarm({ build, level: 6 }, view), undefined);
+  assert.match(findDowngradeProblem({ build: '0.6.10', level: 6 }, view) ?? '', /older version: m1 runs 0.7.0\+abc/);
+  assert.match(findDowngradeProblem({ build: '0.7.0+000', level: 5 }, view) ?? '', /feature level 6/);
+  for (const build of ['0.7.0+000', '0.10.0']) assert.equal(findDowngradeProblem({ build, level: 6 }, view), undefined);
 });
 
 test('a node is reached by its label, or else like the manager', () => {
   const { node } = new FakeFleet('w1').host('w1');
   node.status.addr = 'fd00::1';
-  assert.equal(sshAddressOf(node), 'ssh://root@[fd00::1]');
-  assert.equal(sshAddressOf(node, { user: 'ana', port: 2222 }), 'ssh://ana@[fd00::1]:2222');
+  assert.equal(getSshAddress(node), 'ssh://root@[fd00::1]');
+  assert.equal(getSshAddress(node, { user: 'ana', port: 2222 }), 'ssh://ana@[fd00::1]:2222');
   node.spec.labels['swarm-ts.ssh'] = 'ssh://w1';
-  assert.equal(sshAddressOf(node, { user: 'ana' }), 'ssh://w1');
+  assert.equal(getSshAddress(node, { user: 'ana' }), 'ssh://w1');
 });

@@ -1,24 +1,24 @@
-import { nodeName } from '../../../model/node/name.js';
+import { getNodeName } from '../../../model/node/name.js';
 import { renderTable } from '../../render/table.js';
-import { roleOf } from '../rolling/plan.js';
-import type { Plan } from './plan.js';
+import { formatStepRole } from '../rolling/plan.js';
+import type { UpgradePlan } from './plan.js';
 
 /** `getAddress` returns the address of a node's host. `backupFile` is written before the upgrade begins. */
-export function renderPlan(
-  { target, steps, warnings }: Plan,
-  addressOf: (id: string) => string,
-  backup: string,
+export function renderUpgradePlan(
+  { target, steps, warnings }: UpgradePlan,
+  getAddress: (id: string) => string,
+  backupFile: string,
 ): string {
   const rows = steps.map((step) => [
-    nodeName(step.node),
-    roleOf(step),
+    getNodeName(step.node),
+    formatStepRole(step),
     step.from.build + (step.isBegun ? ' (begun)' : ''),
-    addressOf(step.node.id),
+    getAddress(step.node.id),
   ]);
   return [
     `Upgrade to ${target.build}, one node after the other:\n`,
     renderTable(['NODE', 'ROLE', 'FROM', 'HOST'], rows),
-    `First, a backup is written to ${backup}.`,
+    `First, a backup is written to ${backupFile}.`,
     ...warnings,
     '',
   ].join('\n');

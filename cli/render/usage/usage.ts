@@ -1,44 +1,46 @@
 /** The output of `swarm stats --since`. */
-import type { Zone } from '../../../lib/time-zone.js';
-import { KEPT_MEASURES, type Usage, type UsageSeries } from '../../../model/usage/history.js';
-import { capital } from '../../../lib/human.js';
-import { asLines } from '../visible.js';
-import { chart, LEGEND } from './chart.js';
-import { summaryPoints, summaryTables } from './summary.js';
-import { HOLE, spanInWords, STYLES } from './words.js';
+import type { TimeZone } from '../../../lib/time-zone.js';
+import { STORED_MEASURES, type Usage, type UsageSeries } from '../../../model/usage/history.js';
+import { capitalize } from '../../../lib/human.js';
+import { joinLines } from '../escape.js';
+import { renderChart, LEGEND } from './chart.js';
+import { countSummaryPoints, renderSummaryTables } from './summary.js';
+import { NO_DATA_SYMBOL, describeUsageRange, MEASURE_STYLES } from './format.js';
 
-export interface Screen {
+export interface UsageDisplayOptions {
   width: number;
-  zone: Zone;
+  zone: TimeZone;
 }
 
-const paragraphs = (all: readonly (readonly string[])[]): string => all.map(asLines).join('\n');
+const joinParagraphs = (blocks: readonly (readonly string[])[]): string => blocks.map(joinLines).join('\n');
 
-export function renderSummary(usage: Usage, { width, zone }: Screen): string {
-  const span = spanInWords(usage, zone);
-  if (usage.series.length === 0) return paragraphs([[span], [NOTHING]]);
-  const legend = `Each chart shows means, from 0 to its highest.   ${HOLE} not measured`;
-  return paragraphs([[span, legend], ...summaryTables(usage.series, summaryPoints(width))]);
+export function renderSummary(usage: Usage, { width, zone }: UsageDisplayOptions): string {
+  const span = describeUsageRange(usage, zone);
+  if (usage.series.length === 0) return joinParagraphs([[span], [NO_DATA_TEXT]]);
+  const legend = `Each chart shows means, from 0 to its highest.   ${NO_DATA_SYMBOL} not measured`;
+  return joinParagraphs([[span, legend], ...renderSummaryTables(usage.series, countSummaryPoints(width))]);
 }
 
 /** A stack's services are shown as a table below the stack's charts. */
-export function renderCharts(usage: Usage, screen: Screen): string {
+export function renderCharts(usage: Usage, display: UsageDisplayOptions): string {
   const stack = usage.series.find(({ kind }) => kind === 'stack')?.name;
   const members = usage.series.filter((series) => series.stack === stack);
-  const charts = ({ kind, name, lines }: UsageSeries): string[][] => [
-    [`${capital(kind)} ${name}`, spanInWords(usage, screen.zone), lines.length > 0 ? LEGEND : NOTHING],
-    ...KEPT_MEASURES.flatMap((measure) =>
-      lines.filter((line) => line.measure === measure).map((line) => chart(usage, line, STYLES[measure], screen)),
+  const renderSeries = ({ kind, name, lines }: UsageSeries): string[][] => [
+    [`${capitalize(kind)} ${name}`, describeUsageRange(usage, display.zone), lines.length > 0 ? LEGEND : NO_DATA_TEXT],
+    ...STORED_MEASURES.flatMap((measure) =>
+      lines
+        .filter((line) => line.measure === measure)
+        .map((line) => renderChart(usage, line, MEASURE_STYLES[measure], display)),
     ),
-    ...(kind === 'stack' && lines.length > 0 ? summaryTables(members, summaryPoints(screen.width)) : []),
+    ...(kind === 'stack' && lines.length > 0 ? renderSummaryTables(members, countSummaryPoints(display.width)) : []),
   ];
-  return paragraphs(usage.series.filter((series) => !members.includes(series)).flatMap(charts));
+  return joinParagraphs(usage.series.filter((series) => !members.includes(series)).flatMap(renderSeries));
 }
 
-const NOTHING = 'Nothing was measured in this time. A minute shows 15 seconds after its end.';
+const NO_DATA_TEXT = 'Nothing was measured in this time. A minute shows 15 seconds after its end.';
 
 /** A point without a measurement becomes null. Numbers are rounded to the precision that the history stores. */
-export const usageJson = (usage: Usage): string =>
+export const renderUsageJson = (usage: Usage): string =>
   `${JSON.stringify(usage, (_, value: unknown) =>
     typeof value === 'number' ? (value >= 1000 ? Math.round(value) : Number(value.toPrecision(4))) : value,
   )}\n`;

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import type { Lab } from '../../lab/lab.js';
 import { Site } from '../site.js';
 import { WINDOWS, type Look, type Tab } from '../tab.js';
@@ -52,7 +52,7 @@ export async function takePictures(browser: Browser, lab: Lab, shoot: Shoot): Pr
           pictures.push({ view, look, file });
         }
       } catch (error) {
-        onFault(`${path}: ${messageOf(error)}`);
+        onFault(`${path}: ${getErrorMessage(error)}`);
       }
     }
     await tab.close();

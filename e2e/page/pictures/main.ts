@@ -2,7 +2,7 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Browser } from 'playwright-core';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { Lab } from '../../lab/lab.js';
 import { CHECKOUT } from '../../lab/programs.js';
 import { launchBrowser } from '../browser.js';
@@ -76,6 +76,6 @@ try {
     await browser.close();
   }
 } catch (error) {
-  console.error(messageOf(error));
+  console.error(getErrorMessage(error));
   process.exitCode = 1;
 }

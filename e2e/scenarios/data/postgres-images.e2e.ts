@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
 import { alpineImage, immichImage, OUTSIDE_SETTINGS, supabaseImage } from '../../images/postgres-variants.js';
 import { postgresFolders, postgresImage } from '../../images/postgres.js';
 import { until } from '../../lab/run.js';
@@ -67,7 +67,7 @@ test('postgres: images and settings that users bring', async (t) => {
       const volume = await shop.volume(name);
       const { stdout, stderr } = await cluster.trySwarm('service', 'logs', `swarm-standby-${volume.standby?.id}`);
       assert.doesNotMatch(stdout + stderr, /wrong ownership|could not access the server configuration/);
-      return isInSync(volume);
+      return isStandbyInSync(volume);
     };
     await until('the standby is in sync', isProtected, { everyMs: 2000 });
     const { node_id: nodeId } = must((await shop.volume(name)).standby, 'the standby');

@@ -3,10 +3,10 @@ import type { TestContext } from 'node:test';
 import { limits } from '../../../lib/limits.js';
 import {
   admitStandby,
-  examine,
-  standbyProgram,
-  type Examination,
-  type Exec,
+  examinePrimary,
+  buildStandbyProgram,
+  type PrimaryExamination,
+  type PrimaryExec,
 } from '../../../manager/data/standby/postgres/server.js';
 import { makeTask } from '../../../proto/objects.js';
 import { loadImage } from '../../images/load.js';
@@ -51,7 +51,7 @@ export class PostgresPair {
   }
 
   /** As a node, it returns only the end of the output. */
-  readonly exec: Exec = async (command, input) => {
+  readonly exec: PrimaryExec = async (command, input) => {
     const { code, stdout, stderr } = await this.#lab.exec('h1', ['docker', 'exec', '-i', 'primary', ...command], {
       input,
     });
@@ -62,8 +62,8 @@ export class PostgresPair {
     return this.docker('exec', 'primary', ...psql('postgres', statements));
   }
 
-  examine(known = ''): Promise<Examination> {
-    return examine(this.exec, ID, known);
+  examine(known = ''): Promise<PrimaryExamination> {
+    return examinePrimary(this.exec, ID, known);
   }
 
   async start(): Promise<void> {
@@ -99,7 +99,7 @@ export class PostgresPair {
     await admitStandby(this.exec, ID, 'follow');
     await this.#lab.must('h1', ['sh', '-c', 'echo follow >/run/password']);
     const plan = { id: ID, host: '127.0.0.1', port: 5432, passwordFile: '/password' };
-    const { command, args } = standbyProgram(makeTask({}).spec.container_spec, plan);
+    const { command, args } = buildStandbyProgram(makeTask({}).spec.container_spec, plan);
     await this.docker(
       'run',
       '--detach',

@@ -1,14 +1,18 @@
 // Tier: rest
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { execute } from '../../../agent/exec/exec.js';
+import { streamExec } from '../../../agent/exec/exec.js';
 import { EngineClient } from '../../../engine/client.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import type { BackupSource, Loader, Repository } from '../../../model/volume/calls/backup.js';
+import type { BackupSource, RestoreLoader, ResticRepository } from '../../../model/volume/calls/backup.js';
 import { keepText } from '../../../model/variables/redact.js';
-import { MANAGERS, repositoryAddress, repositoryFolder } from '../../../model/volume/repository.js';
-import { isEmpty } from '../../../model/volume/suspect.js';
+import {
+  MANAGERS_VOLUME_ID,
+  formatRepositoryAddress,
+  formatRepositoryFolder,
+} from '../../../model/volume/repository.js';
+import { isEmptyBackup } from '../../../model/volume/suspect.js';
 import { makeSecret, makeTask } from '../../../proto/objects.js';
 import type { BackupTargetSpec } from '../../../proto/types.js';
 import { BackupNode, KEEP_ALL } from '../../backups/node.js';
@@ -28,7 +32,7 @@ import { available } from '../available.js';
 
 const CREATE = { create: true };
 const files = (volume: string, atRest = false): BackupSource => ({ kind: 'files', volume, atRest });
-const repositoryIn = (target: BackupTargetSpec, volumeId: string): Repository => ({
+const repositoryIn = (target: BackupTargetSpec, volumeId: string): ResticRepository => ({
   target,
   clusterId: 'c1',
   volumeId,
@@ -56,16 +60,17 @@ test('restic on a node', async (t) => {
   const ours = (): Promise<string> =>
     node.docker('ps', '--all', '--quiet', '--filter', 'label=com.docker.swarm.backup');
   const untilNoneLeft = () => until('no container of a backup is left', async () => (await ours()) === '');
-  const pathOf = (repository: Repository, store: FolderStore = folder): string =>
-    `${store.folder}/${repositoryFolder(repository)}`;
-  const locksOf = (repository: Repository, store: FolderStore = folder) =>
+  const pathOf = (repository: ResticRepository, store: FolderStore = folder): string =>
+    `${store.folder}/${formatRepositoryFolder(repository)}`;
+  const locksOf = (repository: ResticRepository, store: FolderStore = folder) =>
     node.shell('ls "$1/locks" | grep -v tmp || true', pathOf(repository, store));
   const restic = await resticProgram();
-  const plainRestic = (repository: Repository): string[] => {
-    const address = repositoryAddress(repository.target.address, repository);
+  const plainRestic = (repository: ResticRepository): string[] => {
+    const address = formatRepositoryAddress(repository.target.address, repository);
     return ['env', `RESTIC_PASSWORD=${BACKUP_PASSWORD}`, restic, '--no-cache', '--repo', address];
   };
-  const plain = (repository: Repository, ...args: string[]) => lab.must('h1', [...plainRestic(repository), ...args]);
+  const plain = (repository: ResticRepository, ...args: string[]) =>
+    lab.must('h1', [...plainRestic(repository), ...args]);
   await inVolume('odd', MAKE_ODD_FILES);
   await inVolume('small', 'echo data >/v/file');
   const odd = await inVolume('odd', DESCRIBE_FILES);
@@ -92,7 +97,7 @@ test('restic on a node', async (t) => {
     await node.store(repository, files('small'));
     await plain(repository, 'restore', 'latest', '--host', 'confirmed', '--sparse', '--target', '/var/lib/by-hand');
     assert.equal(await inVolume('/var/lib/by-hand/data', DESCRIBE_FILES), odd);
-    const managers = repositoryIn(folder.target(), MANAGERS);
+    const managers = repositoryIn(folder.target(), MANAGERS_VOLUME_ID);
     const { snapshot } = await node.store(managers, { kind: 'upload' }, CREATE, { upload: 'the\nstate' });
     await node.call('backup-confirm', { repository: managers, snapshot, keep: KEEP_ALL });
     assert.equal(await plain(managers, 'dump', '--host', 'confirmed', 'latest', '/managers.backup'), 'the\nstate');
@@ -118,7 +123,7 @@ test('restic on a node', async (t) => {
     const keep = { ...KEEP_ALL, last: 1 };
     const suspect = async (source: BackupSource) => {
       const { snapshot, bytes } = await node.store(repository, source);
-      assert.ok(isEmpty({ kind: source.kind, bytes }));
+      assert.ok(isEmptyBackup({ kind: source.kind, bytes }));
       return (await node.call('backup-confirm', { repository, snapshot, keep, suspect: true })).backup;
     };
     const listed = async () => (await node.call('backup-list', { repository, withSuspect: true })).backups;
@@ -169,7 +174,7 @@ test('restic on a node', async (t) => {
         failure: () => new Error('head has failed'),
       };
       let length = 0;
-      for await (const data of execute(deps, exec, new AbortController().signal)) {
+      for await (const data of streamExec(deps, exec, new AbortController().signal)) {
         if (length === 0) await pause(4000); // longer than the engine waits for a reader
         length += data.length;
       }
@@ -282,7 +287,7 @@ test('restic on a node', async (t) => {
   });
 
   /** Begins a backup whose dump never ends, and waits until restic has its lock. */
-  const hanging = async (repository: Repository, store: FolderStore, more = {}, signal?: AbortSignal) => {
+  const hanging = async (repository: ResticRepository, store: FolderStore, more = {}, signal?: AbortSignal) => {
     await node.docker('exec', task, 'rm', '-f', '/tmp/hangs');
     const source = dump('head -c 5000000 /dev/urandom; touch /tmp/hangs; sleep 12345; true');
     const ended = assert.rejects(node.store(repository, source, { ...CREATE, ...more }, { ...(signal && { signal }) }));
@@ -428,7 +433,7 @@ test('restic on a node', async (t) => {
       ],
       healthcheck: { test: ['CMD-SHELL', 'pg_isready -h 127.0.0.1'] },
     };
-    const loader: Loader = {
+    const loader: RestoreLoader = {
       task: makeTask({ id: 't1', service_name: 'db', slot: 1, spec: { container_spec } }),
       secrets: [{ secret: makeSecret({ id: 's1' }), data: Buffer.from('secret').toString('base64') }],
       configs: [],

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import test from 'node:test';
 import { RECEIVERS_LABEL } from '../../../model/labels.js';
-import { nextSecond } from '../../../model/volume/spans.js';
+import { roundUpToSecond } from '../../../model/volume/spans.js';
 import { loadImage } from '../../images/load.js';
 import { postgresFolders, postgresImage, type PostgresVersion } from '../../images/postgres.js';
 import { resticImage } from '../../images/restic.js';
@@ -106,7 +106,7 @@ const tour: Tour = async (stage) => {
         );
         const { RestorableFrom: from = '', RestorableUntil: last = '' } = await shown(name);
         assert.ok(Date.parse(from) < Date.parse(last));
-        const spans = new RegExp(`^Restorable from ${nextSecond(from)} to 20\\S+Z$`, 'm');
+        const spans = new RegExp(`^Restorable from ${roundUpToSecond(from)} to 20\\S+Z$`, 'm');
         assert.match(await cluster.swarm('volume', 'backups', name), spans);
 
         await tab.seesNo('Test failed');

@@ -8,8 +8,8 @@ import { parse } from 'yaml';
 import { must } from '../../../lib/assert.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { SystemRandom } from '../../../lib/random.js';
-import { createRoot, issueForApi } from '../../../manager/access/ca/issue.js';
-import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
+import { createRoot, issueApiTlsCertificate } from '../../../manager/access/ca/issue.js';
+import { createNodeCsr, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
 import { loadImage } from '../../images/load.js';
 import { caddyImage, etcdImage, pebbleImage, prometheusImage, traefikImage } from '../../images/servers.js';
 import { CHECKOUT } from '../../lab/programs.js';
@@ -200,8 +200,8 @@ async function certificateFor(host: string): Promise<{ root: string; certificate
   const [now, random] = [new SystemClock().now(), new SystemRandom()];
   const root = await createRoot('tests', now, random);
   const keys = await generateKeys();
-  const csr = Buffer.from(await createRequest(keys));
+  const csr = Buffer.from(await createNodeCsr(keys));
   const validity = { now, lifetime: 3_600_000 };
-  const certificate = await issueForApi(root, csr, { name: host, hosts: [host] }, validity, random);
+  const certificate = await issueApiTlsCertificate(root, csr, { name: host, hosts: [host] }, validity, random);
   return { root: root.certificatePem, certificate, key: await privateKeyToPem(keys.privateKey) };
 }

@@ -13,11 +13,11 @@ import { HOUR, parseTime, SystemClock, type Millis } from '../../../lib/clock.js
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
 import { freePort } from '../../../lib/testing/free-port.js';
-import { connectByAcme } from '../../../manager/routes/certificates/acme/connect.js';
+import { createAcmeConnector } from '../../../manager/routes/certificates/acme/connect.js';
 import { CertificateLoop } from '../../../manager/routes/certificates/certificate-loop.js';
-import { NetworkProbe } from '../../../manager/routes/certificates/probe.js';
+import { HttpChallengeProbe } from '../../../manager/routes/certificates/probe.js';
 import { Sites } from '../../../manager/routes/certificates/testing/sites.js';
-import { acmeAccountOf } from '../../../model/route/settings.js';
+import { findAcmeAccount } from '../../../model/route/settings.js';
 import { until } from '../../lab/run.js';
 import { available } from '../available.js';
 import { pebbleOf, startAuthority } from '../../routes/authority.js';
@@ -44,11 +44,11 @@ async function stage(t: TestContext, program: string, config: object = {}) {
   const proxy = createServer(({ url = '' }, answer) => {
     const { view } = sites.store;
     answer.end(
-      `${url.split('/').at(-1) ?? ''}.${acmeAccountOf(view.cluster(), view.issuers.values())?.thumbprint ?? ''}`,
+      `${url.split('/').at(-1) ?? ''}.${findAcmeAccount(view.cluster(), view.issuers.values())?.thumbprint ?? ''}`,
     );
   });
   await once(proxy.listen(ports.http, HERE), 'listening');
-  const probe = new NetworkProbe(clock, { port: ports.http, nameServer: `${HERE}:${ports.dns}` });
+  const probe = new HttpChallengeProbe(clock, { port: ports.http, nameServer: `${HERE}:${ports.dns}` });
   const basics = { store: sites.store, clock, random: new SystemRandom(), log: silentLog, onFatal: assert.ifError };
   const noZone = (): never => assert.fail('the swarm has no zone');
   let loop: CertificateLoop | undefined;
@@ -56,7 +56,7 @@ async function stage(t: TestContext, program: string, config: object = {}) {
     await loop?.stop();
     loop = new CertificateLoop({
       ...basics,
-      connect: connectByAcme(clock),
+      connect: createAcmeConnector(clock),
       probe,
       connectDns: noZone,
       nameServers: noZone,

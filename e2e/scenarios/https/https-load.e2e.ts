@@ -2,7 +2,7 @@
 /** Visitors at every node, through all that happens to a website. Its tasks end at SIGTERM, whatever they are doing. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { PROXY_IMAGE } from '../../../model/route/settings.js';
+import { DEFAULT_PROXY_IMAGE } from '../../../model/route/settings.js';
 import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
 import { until } from '../../lab/run.js';
@@ -13,7 +13,7 @@ import { chapters } from '../chapters.js';
 const REQUESTS = 100_000;
 /** Seconds. It is renewed after half of them. */
 const LIFETIME = 360;
-const NEXT_IMAGE = `${PROXY_IMAGE}-next`;
+const NEXT_IMAGE = `${DEFAULT_PROXY_IMAGE}-next`;
 
 test('https under load: no request fails', async (t) => {
   const site = await Site.prepare(t, { certificateValidityPeriod: LIFETIME });

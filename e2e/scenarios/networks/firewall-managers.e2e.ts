@@ -39,7 +39,11 @@ test('firewall managers: encrypted traffic and visitors pass ufw and firewalld',
   await lab.startEngine('h2');
   async function admitPeer(host: string, peer: string): Promise<void> {
     for (const firewall of FIREWALLS.filter(({ name }) => (name === 'ufw') === (host === 'h1')))
-      await shell(host, firewall.add, ...PORTS.map((ports) => firewall.spelled({ ...ports, from: lab.address(peer) })));
+      await shell(
+        host,
+        firewall.addScript,
+        ...PORTS.map((ports) => firewall.formatRule({ ...ports, from: lab.address(peer) })),
+      );
   }
   await Promise.all([admitPeer('h1', 'h2'), admitPeer('h2', 'h1')]);
   await cluster.form(2, 1, ['--encryption', 'required']);

@@ -1,11 +1,11 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { toBatches } from '../../../agent/network/batches.js';
-import { FALLBACK_TEXT } from '../../../host/network/fallback-table.js';
-import { entry } from '../../../agent/network/program.js';
-import { resetsText, TICKLE_FLAGS } from '../../../host/network/resets-table.js';
-import { tableText } from '../../../host/network/table.js';
+import { toCommandBatches } from '../../../agent/network/batches.js';
+import { FALLBACK_TABLE_SCRIPT } from '../../../host/network/fallback-table.js';
+import { entryKey } from '../../../agent/network/kernel-entries.js';
+import { buildResetsScript, TICKLE_FLAGS } from '../../../host/network/resets-table.js';
+import { buildTableScript } from '../../../host/network/table.js';
 import { Lab } from '../../lab/lab.js';
 import { foldersOf, INSTALLED } from '../../lab/software.js';
 import { available } from '../available.js';
@@ -18,7 +18,7 @@ test('networks: the oldest supported nft accepts our tables, also from a saved r
   assert.match(await lab.must('h1', ['nft', '--version']), / v0\.9\.8 /);
   const chains = ['n2_10.0.1.2', 'p2_tcp_80', 'a2_127.0.0.1_udp_53', 'N2', 'P2', 'A2', 'from_c9', 'mtu_1338'].map(
     (name) => ({
-      key: entry.chain(name),
+      key: entryKey.chain(name),
       have: undefined,
       want: '',
     }),
@@ -30,9 +30,13 @@ test('networks: the oldest supported nft accepts our tables, also from a saved r
     peerPort: '2',
     responder: at,
   }));
-  const input = [tableText(), ...toBatches(chains).nft, FALLBACK_TEXT, resetsText(sockets, TICKLE_FLAGS.ack), ''].join(
-    '\n',
-  );
+  const input = [
+    buildTableScript(),
+    ...toCommandBatches(chains).nft,
+    FALLBACK_TABLE_SCRIPT,
+    buildResetsScript(sockets, TICKLE_FLAGS.ack),
+    '',
+  ].join('\n');
   await lab.must('h1', ['sh', '-c', 'cat | nft -f -'], { input }); // nft reads files and pipes, but not sockets
   await lab.must('h1', ['sh', '-c', 'nft list ruleset >/run/saved && unshare --net nft -f /run/saved']);
   const { stdout } = await lab.exec('h1', ['swarm', 'check']);

@@ -9,10 +9,10 @@ import { buffer } from 'node:stream/consumers';
 import test from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { readImageArchive } from '../../../engine/images/archive.js';
-import { contentDigest } from '../../../engine/images/content-digest.js';
+import { computeContentDigest } from '../../../engine/images/content-digest.js';
 import { imageArchive, inPieces, tarOf } from '../../../engine/testing/archives.js';
-import { contentTag } from '../../../model/image/built.js';
-import type { NodeLoaded } from '../../../model/image/layers.js';
+import { toContentTag } from '../../../model/image/built.js';
+import type { NodeLoadResult } from '../../../model/image/layers.js';
 import { containerdOn } from '../../lab/software.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
@@ -25,9 +25,9 @@ const idOf = (layer: Buffer): string => `sha256:${createHash('sha256').update(la
 const layerOf = (name: string, content: string | Buffer): Promise<Buffer> => tarOf([{ name, content }]);
 
 async function imageOf(stack: string, layers: Buffer[]) {
-  const digest = await contentDigest(inPieces(await imageArchive('any:1', SETTINGS, layers), MB));
+  const digest = await computeContentDigest(inPieces(await imageArchive('any:1', SETTINGS, layers), MB));
   const config = JSON.stringify({ ...SETTINGS, rootfs: { type: 'layers', diff_ids: layers.map(idOf) } });
-  return { name: `swarm.internal/${stack}/web:${contentTag(digest)}`, config, layers };
+  return { name: `swarm.internal/${stack}/web:${toContentTag(digest)}`, config, layers };
 }
 type Image = Awaited<ReturnType<typeof imageOf>>;
 
@@ -71,7 +71,7 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
       assert.deepEqual(await missing(image), { missing: lacking.map(idOf) });
       for (const layer of lacking) assert.equal((await send(image, layer)).trim(), '{}');
       const ends = (await load(image)).split('\n').filter(Boolean);
-      const unfailed = ends.map((line) => JSON.parse(line) as NodeLoaded).map(({ error }) => error);
+      const unfailed = ends.map((line) => JSON.parse(line) as NodeLoadResult).map(({ error }) => error);
       assert.deepEqual(unfailed, [undefined, undefined], ends.join());
     };
     return { ask, missing, send, preload, load, push };
@@ -161,7 +161,7 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
           content: JSON.stringify([{ Config, RepoTags: [name], Layers: bank.layers.map(() => file) }]),
         },
       ]);
-    const name = `swarm.internal/shop/web:${contentTag(await contentDigest(inPieces(await archiveOf('any:1'))))}`;
+    const name = `swarm.internal/shop/web:${toContentTag(await computeContentDigest(inPieces(await archiveOf('any:1'))))}`;
     assert.match(await ci.ask('POST', '/images/load', await archiveOf(name)), /cannot be checked/);
     assert.deepEqual([await has('h1', borrowed), await has('h1', { ...bank, name })], [false, false]);
   });

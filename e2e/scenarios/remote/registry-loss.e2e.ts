@@ -1,7 +1,7 @@
 // Tier: rest
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { copyName } from '../../../model/image/pulled.js';
+import { toImageCopyName } from '../../../model/image/pulled.js';
 import { Registry } from '../../lab/registry.js';
 import { until } from '../../lab/run.js';
 import { containerdOn } from '../../lab/software.js';
@@ -68,6 +68,8 @@ test('registry loss: a private image survives its host without the registry, and
   assert.equal(await versionOnH3('shop_web'), '1');
 
   await assertRefused('late', /connection refused/);
-  const byCopy = await deploy('late', { web: { ...service(copyName(imageOf('shop_web'))), pull_policy: 'never' } });
+  const byCopy = await deploy('late', {
+    web: { ...service(toImageCopyName(imageOf('shop_web'))), pull_policy: 'never' },
+  });
   assert.match(byCopy.stderr, /is a node's copy/);
 });

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import test from 'node:test';
-import { contentDigest } from '../../../engine/images/content-digest.js';
-import { contentTag } from '../../../model/image/built.js';
+import { computeContentDigest } from '../../../engine/images/content-digest.js';
+import { toContentTag } from '../../../model/image/built.js';
 import { containerdOn } from '../../lab/software.js';
 import { trafficDuring, type Traffic } from '../../lab/traffic.js';
 import { chapters } from '../chapters.js';
@@ -97,7 +97,7 @@ test('uploads: only layers that are missing travel, compressed and once', async 
     assert.equal(await exportsSince(since), 0);
     const [name, tag] = /swarm\.internal\S+:([0-9a-f]{20})/.exec(plan) ?? assert.fail(plan);
     const archive = Buffer.from(await laptop.type(`docker save ${name} | base64`), 'base64');
-    assert.equal(contentTag(await contentDigest(Readable.from(archive))), tag);
+    assert.equal(toContentTag(await computeContentDigest(Readable.from(archive))), tag);
   });
 
   await chapter('a Dockerfile outside the context gives the same image each time', async () => {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { filesOf } from '../../../cli/hosts/archive.js';
+import { readPackageFolder } from '../../../cli/hosts/archive.js';
 import { PROGRAMS } from '../../../cli/hosts/release.js';
 import { VERSION } from '../../../lib/version.js';
 import { CHECKOUT } from '../../lab/programs.js';
@@ -59,14 +59,14 @@ function install(t: TestContext) {
 
 test('code cache: concurrent starts fill it once, no package has it, and old variants go', AS_ROOT, async (t) => {
   const { top, cache, version, writeTimes } = install(t);
-  const packed = filesOf(top);
+  const packed = readPackageFolder(top);
   const daemon = () => node([join(top, PROGRAMS.swarmd), '--version']);
   assert.equal(new Set(await Promise.all([daemon(), version(), version(), version(), version()])).size, 1);
   assert.equal(below(cache).length, 2);
   const written = writeTimes();
   await Promise.all([daemon(), version()]);
   assert.deepEqual(writeTimes(), written);
-  assert.deepEqual(filesOf(top), packed);
+  assert.deepEqual(readPackageFolder(top), packed);
 
   for (const mib of [100, 200, 300, 400]) await version(0, [`--max-old-space-size=${mib}`]);
   assert.deepEqual(

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { isPromoting } from '../../../model/volume/activity.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
 import { postgresFolders, postgresImage, type PostgresVersion } from '../../images/postgres.js';
 import { asSoonAs, until } from '../../lab/run.js';
@@ -88,7 +88,10 @@ export class Bank extends PostgresStack {
   async isProtected(): Promise<Roles> {
     for (const host of HOSTS) await this.confirms(host);
     await this.cluster.agreed(HOSTS);
-    const volume = await this.until('the standby is in sync', (volume) => isInSync(volume) && !isPromoting(volume));
+    const volume = await this.until(
+      'the standby is in sync',
+      (volume) => isStandbyInSync(volume) && !isPromoting(volume),
+    );
     return { primary: hostOf(this.cluster, volume), standby: hostOf(this.cluster, must(volume.standby, 'a standby')) };
   }
 

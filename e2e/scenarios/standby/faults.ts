@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
 import type { PostgresVersion } from '../../images/postgres.js';
 import { until } from '../../lab/run.js';
 import { chapters } from '../chapters.js';
@@ -73,7 +73,7 @@ export async function suffersFaults(t: TestContext, version: PostgresVersion): P
           'the phase has come',
           (volume) => {
             isHit = volume.standby?.phase === phase;
-            return isHit || (isInSync(volume) && volume.generation > generation);
+            return isHit || (isStandbyInSync(volume) && volume.generation > generation);
           },
           10,
         );
@@ -104,7 +104,7 @@ export async function suffersFaults(t: TestContext, version: PostgresVersion): P
     await bank.waitsFor(/the managers were restored/);
     await lab.startSwarmd(standby);
     await until('the former primary has stopped', async () => !(await bank.serves(primary)), { everyMs: 200 });
-    await bank.until('it has a standby again', isInSync);
+    await bank.until('it has a standby again', isStandbyInSync);
     await bank.hasAllRows();
   });
 }

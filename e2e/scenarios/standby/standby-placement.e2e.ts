@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { Bank } from './bank.js';
@@ -29,7 +29,7 @@ test('standby: it leaves a node where the database could not run', async (t) => 
   const movesTo = (host: string) =>
     bank.until(
       `${host} has a standby in sync`,
-      (volume) => isInSync(volume) && volume.standby?.node_id === cluster.node(host).id,
+      (volume) => isStandbyInSync(volume) && volume.standby?.node_id === cluster.node(host).id,
     );
 
   await chapter('a switchover to a paused node is refused, and the primary runs on', async () => {

@@ -9,7 +9,7 @@ import type { ApiCa } from '../../../proto/gen/swarm/v1/ApiCa.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type { Cluster } from '../../../proto/types.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { createRoot, issueForApi } from './issue.js';
+import { createRoot, issueApiTlsCertificate } from './issue.js';
 
 const ROOT_NAME = 'swarm-api-ca';
 
@@ -23,17 +23,17 @@ interface Options {
  * Returns the API's root CA, and creates it if there is none. With `shouldReplace`, a new root replaces the stored one,
  * which revokes all certificates.
  */
-export async function apiRoot({ store, clock, random }: Options, isReplaced = false): Promise<ApiCa> {
-  const stored = clusterIn(store.view);
-  if (stored.api_ca && !isReplaced) return stored.api_ca;
+export async function ensureApiRoot({ store, clock, random }: Options, shouldReplace = false): Promise<ApiCa> {
+  const stored = requireCluster(store.view);
+  if (stored.api_ca && !shouldReplace) return stored.api_ca;
   const root = await createRoot(stored.id, clock.now(), random, ROOT_NAME);
   const api_ca = { certificate: Buffer.from(root.certificatePem), key: Buffer.from(root.keyPem) };
   await store.update((view) => {
-    const cluster = clusterIn(view);
-    if (cluster.api_ca && !isReplaced) return []; // another manager created it first
+    const cluster = requireCluster(view);
+    if (cluster.api_ca && !shouldReplace) return []; // another manager created it first
     return [{ action: 'update', kind: 'cluster', object: makeCluster({ ...cluster, api_ca }) }];
   });
-  return clusterIn(store.view).api_ca ?? api_ca;
+  return requireCluster(store.view).api_ca ?? api_ca;
 }
 
 /**
@@ -42,18 +42,18 @@ export async function apiRoot({ store, clock, random }: Options, isReplaced = fa
  * this one is signed by a throwaway key. The issuer still has the root's name, because Docker's clients only present
  * certificates of an issuer that the server has named.
  */
-export async function issueUnvouched(
+export async function issueGrantCertificate(
   view: StoreView,
   csr: Uint8Array,
   name: string,
   validity: { now: Millis; lifetime: Millis },
   random: Random,
 ): Promise<string> {
-  const issuer = await createRoot(clusterIn(view).id, validity.now, random, ROOT_NAME);
-  return issueForApi(issuer, csr, { name, hosts: [] }, validity, random);
+  const issuer = await createRoot(requireCluster(view).id, validity.now, random, ROOT_NAME);
+  return issueApiTlsCertificate(issuer, csr, { name, hosts: [] }, validity, random);
 }
 
-function clusterIn(view: StoreView): Cluster {
+function requireCluster(view: StoreView): Cluster {
   const cluster = view.cluster();
   if (!cluster) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
   return cluster;

@@ -3,18 +3,18 @@
  * are two roots: the current one, and the new one that will replace it.
  */
 import { nanosToMillis, type Millis, type Nanos } from '../../../lib/clock.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
-import { rootDigest } from '../../../proto/join-token.js';
+import { computeRootDigest } from '../../../proto/join-token.js';
 import { makeCluster } from '../../../proto/objects.js';
-import { certificatesIn } from '../../../proto/rpc/roots.js';
+import { splitCertificates } from '../../../proto/rpc/roots.js';
 import type { Cluster } from '../../../proto/types.js';
-import { createRoot, type Root } from './issue.js';
+import { createRoot, type RootCaKeyPair } from './issue.js';
 import { rotateJoinToken } from './tokens.js';
-import { locksManagers, newUnlockKey } from './unlock-key.js';
+import { isAutolockEnabled, generateUnlockKey } from './unlock-key.js';
 
 // Docker's defaults (docker swarm update --help), except for the heartbeat: with Docker's 5 s, a lost node's tasks
 // would wait for 15 s. One message a second from each of a hundred nodes is a negligible load for a manager.
@@ -34,9 +34,9 @@ export async function createCluster(options: {
 }): Promise<Cluster> {
   const { spec, now, random, addressing } = options;
   const { network_encryption: encryption = 'unset' } = spec;
-  const id = newId(random);
+  const id = generateId(random);
   const root = await createRoot(id, now, random);
-  const digest = rootDigest(root.certificatePem);
+  const digest = computeRootDigest(root.certificatePem);
   return makeCluster({
     id,
     spec: {
@@ -56,18 +56,18 @@ export async function createCluster(options: {
       worker_join_token: rotateJoinToken(digest, random),
       manager_join_token: rotateJoinToken(digest, random),
     },
-    unlock_key: locksManagers(spec) ? newUnlockKey(random) : Buffer.alloc(0),
+    unlock_key: isAutolockEnabled(spec) ? generateUnlockKey(random) : Buffer.alloc(0),
     feature_level: FEATURE_LEVEL,
     ...addressing,
   });
 }
 
 /** Returns the current root, whose digest is in the join tokens. */
-export function rootOf({ root_ca }: Cluster): Root {
+export function getClusterRoot({ root_ca }: Cluster): RootCaKeyPair {
   return { certificatePem: root_ca.certificate.toString('utf8'), keyPem: root_ca.key.toString('utf8') };
 }
 
-export interface Signer extends Root {
+export interface CertificateSigner extends RootCaKeyPair {
   /** The cross-signed certificate that is sent along with each issued certificate. Empty except during a rotation. */
   chainPem: string;
   /**
@@ -78,34 +78,36 @@ export interface Signer extends Root {
 }
 
 /** Returns the signer of the current root, even during a rotation. Nodes that support only one root need it. */
-export function presentSigner(cluster: Cluster): Signer {
-  const root = rootOf(cluster);
-  return { ...root, chainPem: '', urls: externalFor(cluster, root.certificatePem) };
+export function getCurrentRootSigner(cluster: Cluster): CertificateSigner {
+  const root = getClusterRoot(cluster);
+  return { ...root, chainPem: '', urls: listExternalCaUrls(cluster, root.certificatePem) };
 }
 
 /** Returns the signer of node certificates: the new root during a rotation, else the current root. */
-export function signerOf(cluster: Cluster): Signer {
+export function getActiveSigner(cluster: Cluster): CertificateSigner {
   const { rotation } = cluster.root_ca;
-  if (!rotation) return presentSigner(cluster);
+  if (!rotation) return getCurrentRootSigner(cluster);
   const [certificatePem, keyPem] = [rotation.certificate.toString('utf8'), rotation.key.toString('utf8')];
   const chainPem = rotation.cross_signed.toString('utf8');
-  return { certificatePem, keyPem, chainPem, urls: externalFor(cluster, certificatePem) };
+  return { certificatePem, keyPem, chainPem, urls: listExternalCaUrls(cluster, certificatePem) };
 }
 
 /** Returns the URLs of the external CAs that sign with this root. */
-export function externalFor({ spec }: Pick<Cluster, 'spec'>, rootPem: string): string[] {
-  const root = onOneLine(rootPem);
-  return spec.external_cas.filter(({ ca_cert }) => onOneLine(ca_cert.toString('utf8')) === root).map(({ url }) => url);
+export function listExternalCaUrls({ spec }: Pick<Cluster, 'spec'>, rootPem: string): string[] {
+  const root = normalizePem(rootPem);
+  return spec.external_cas
+    .filter(({ ca_cert }) => normalizePem(ca_cert.toString('utf8')) === root)
+    .map(({ url }) => url);
 }
 /** Removes whitespace and the text that openssl writes around a certificate. */
-const onOneLine = (pem: string): string => certificatesIn(pem).join('').replace(/\s/g, '');
+const normalizePem = (pem: string): string => splitCertificates(pem).join('').replace(/\s/g, '');
 
 /** Returns the roots that nodes must trust, in PEM, the signing one first. */
-export function rootsOf(cluster: Cluster): string {
-  return [...new Set([signerOf(cluster).certificatePem, rootOf(cluster).certificatePem])].join('');
+export function getTrustedRootsPem(cluster: Cluster): string {
+  return [...new Set([getActiveSigner(cluster).certificatePem, getClusterRoot(cluster).certificatePem])].join('');
 }
 
 /** Returns the validity of a certificate that is issued in this cluster at `now`. */
-export function validityIn({ spec }: Cluster, now: Millis): { now: Millis; lifetime: Millis } {
+export function getCertificateValidity({ spec }: Cluster, now: Millis): { now: Millis; lifetime: Millis } {
   return { now, lifetime: nanosToMillis(spec.node_cert_expiry || CERT_EXPIRY) };
 }

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
-import { readNodeCertificate, type NodeCertificateFacts } from '../../../proto/rpc/certificate.js';
+import { readNodeCertificate, type NodeCertificateInfo } from '../../../proto/rpc/certificate.js';
 import type { Node } from '../../../proto/types.js';
-import { roleOf } from '../../rules/objects/role.js';
+import { getEffectiveRole } from '../../rules/objects/role.js';
 
 /**
  * Whether a node that presents a manager certificate has been demoted: the store has it as a worker, and has this
@@ -10,9 +10,9 @@ import { roleOf } from '../../rules/objects/role.js';
  */
 export function wasDemoted(
   node: Node | undefined,
-  { role, serial, notBefore }: Pick<NodeCertificateFacts, 'role' | 'serial' | 'notBefore'>,
+  { role, serial, notBefore }: Pick<NodeCertificateInfo, 'role' | 'serial' | 'notBefore'>,
 ): boolean {
-  if (role !== 'manager' || !node || roleOf(node) === 'manager' || node.certificate.certificate.length === 0)
+  if (role !== 'manager' || !node || getEffectiveRole(node) === 'manager' || node.certificate.certificate.length === 0)
     return false;
   const latest = readNodeCertificate(new X509Certificate(node.certificate.certificate));
   return latest.serial === serial || latest.notBefore > notBefore;

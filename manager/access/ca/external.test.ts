@@ -7,11 +7,11 @@ import { SystemClock } from '../../../lib/clock.js';
 import { SystemRandom } from '../../../lib/random.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type { Cluster } from '../../../proto/types.js';
-import { createRequest, generateKeys } from '../../../proto/x509.js';
+import { createNodeCsr, generateKeys } from '../../../proto/x509.js';
 import { startCfssl } from '../../testing/ca.js';
-import { createCluster, rootOf, signerOf } from './cluster.js';
+import { createCluster, getClusterRoot, getActiveSigner } from './cluster.js';
 import { createRoot } from './issue.js';
-import { issueForSelf, sign, signNextRoot } from './sign.js';
+import { issueForSelf, signNodeCertificate, signNextRoot } from './sign.js';
 
 const random = new SystemRandom();
 const now = new SystemClock().now();
@@ -27,15 +27,15 @@ function signedAt(cluster: Cluster, ...urls: string[]): Cluster {
 test('external CA: the first answer counts; its certificate must be of the root and for the requested node', async (t) => {
   const own = await createCluster({ spec: {}, now, random });
   const identity = await issueForSelf({ cluster: own, nodeId: 'm1', now, random });
-  const right = await startCfssl(rootOf(own), identity.rootPem);
+  const right = await startCfssl(getClusterRoot(own), identity.rootPem);
   const foreign = await createRoot('other', now, random);
   const wrong = await startCfssl(foreign, identity.rootPem);
-  const careless = await startCfssl(rootOf(own), identity.rootPem, 'n2');
+  const careless = await startCfssl(getClusterRoot(own), identity.rootPem, 'n2');
   t.after(() => [right, wrong, careless].forEach(({ close }) => close()));
-  const csr = Buffer.from(await createRequest(await generateKeys()));
+  const csr = Buffer.from(await createNodeCsr(await generateKeys()));
   const ask = (...urls: string[]): Promise<string> => {
     const cluster = signedAt(own, ...urls);
-    return sign(cluster, signerOf(cluster), csr, subject, { now, random, identity });
+    return signNodeCertificate(cluster, getActiveSigner(cluster), csr, subject, { now, random, identity });
   };
   assert.match(await ask('https://localhost:1/', right.url), /^-----BEGIN CERTIFICATE-----/);
   assert.deepEqual(right.asked, ['node by m1']);
@@ -45,9 +45,15 @@ test('external CA: the first answer counts; its certificate must be of the root 
   await refused(/self-signed certificate|unable to (get|verify)/, wrong.url);
   await refused(/for another node/, careless.url);
   await assert.rejects(
-    sign(signedAt(own, right.url), signerOf(signedAt(own, right.url)), Buffer.from('hello'), subject, {
-      ...{ now, random, identity },
-    }),
+    signNodeCertificate(
+      signedAt(own, right.url),
+      getActiveSigner(signedAt(own, right.url)),
+      Buffer.from('hello'),
+      subject,
+      {
+        ...{ now, random, identity },
+      },
+    ),
     { code: 'CSR_INVALID' },
   );
   assert.equal(right.asked.length, 1, 'what is no request is not sent on');
@@ -56,7 +62,7 @@ test('external CA: the first answer counts; its certificate must be of the root 
 test('external CA: one that answers is not delayed by several silent ones', async (t) => {
   const own = await createCluster({ spec: {}, now, random });
   const identity = await issueForSelf({ cluster: own, nodeId: 'm1', now, random });
-  const right = await startCfssl(rootOf(own), identity.rootPem);
+  const right = await startCfssl(getClusterRoot(own), identity.rootPem);
   const happened: string[] = [];
   const ends: Promise<unknown>[] = [];
   const silent = createServer((socket) => {
@@ -67,8 +73,8 @@ test('external CA: one that answers is not delayed by several silent ones', asyn
   t.after(() => [right, silent].forEach((each) => each.close()));
   const url = `https://127.0.0.1:${(silent.address() as AddressInfo).port}/`;
   const cluster = signedAt(own, url, url, right.url);
-  const csr = Buffer.from(await createRequest(await generateKeys()));
-  await sign(cluster, signerOf(cluster), csr, subject, { now, random, identity });
+  const csr = Buffer.from(await createNodeCsr(await generateKeys()));
+  await signNodeCertificate(cluster, getActiveSigner(cluster), csr, subject, { now, random, identity });
   happened.push('signed');
   await Promise.all(ends);
   assert.deepEqual(happened, ['signed', 'given up', 'given up']);
@@ -90,5 +96,5 @@ test('external CA: text that openssl writes around its certificate does not matt
   const [external] = cluster.spec.external_cas;
   assert.ok(external);
   external.ca_cert = Buffer.from(`Certificate:\n    Data:\n        Version: 3 (0x2)\n${external.ca_cert.toString()}`);
-  assert.deepEqual(signerOf(cluster).urls, ['https://localhost:1/']);
+  assert.deepEqual(getActiveSigner(cluster).urls, ['https://localhost:1/']);
 });

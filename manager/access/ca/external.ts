@@ -6,17 +6,17 @@
 import { request as httpsRequest } from 'node:https';
 import { must } from '../../../lib/assert.js';
 import { SystemClock, type Cancel, type Millis } from '../../../lib/clock.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Identity } from '../../../proto/rpc/identity.js';
 
 /** Shorter than the time that a node waits for its certificate. */
 const TIMEOUT_MS: Millis = 4_000;
 /** If no CA responds, the requests are staggered so that all CAs have been tried within this time. */
-const PATIENCE_MS: Millis = 1_500;
+const ALL_TRIED_WITHIN_MS: Millis = 1_500;
 const systemClock = new SystemClock();
 
-export interface SignRequest {
+export interface CfsslSignRequest {
   /** PKCS #10, PEM. */
   certificate_request: string;
   hosts?: string[];
@@ -26,7 +26,7 @@ export interface SignRequest {
   profile?: string;
 }
 
-export interface ExternalOptions {
+export interface ExternalCaOptions {
   /** Roots, in PEM, that may have signed the server's certificate. */
   roots: string;
   /** Undefined if this host has no certificate yet. */
@@ -40,42 +40,42 @@ export interface ExternalOptions {
  */
 export async function signExternally(
   urls: readonly string[],
-  request: SignRequest,
-  options: ExternalOptions,
+  request: CfsslSignRequest,
+  options: ExternalCaOptions,
 ): Promise<string> {
   const body = JSON.stringify(request);
-  const over = new AbortController();
-  const signal = AbortSignal.any([over.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  const finished = new AbortController();
+  const signal = AbortSignal.any([finished.signal, AbortSignal.timeout(TIMEOUT_MS)]);
   const failures: Error[] = [];
-  let asked = 0;
-  let failed = 0;
+  let nextIndex = 0;
+  let failedCount = 0;
   let cancel: Cancel = () => undefined;
-  const signed = new Promise<string>((resolve, reject) => {
-    const askNext = (): void => {
+  const firstCertificate = new Promise<string>((resolve, reject) => {
+    const tryNextUrl = (): void => {
       cancel();
-      const at = asked++;
-      const url = urls[at];
-      if (url === undefined || over.signal.aborted) return;
-      cancel = systemClock.after(PATIENCE_MS / urls.length, askNext);
+      const index = nextIndex++;
+      const url = urls[index];
+      if (url === undefined || finished.signal.aborted) return;
+      cancel = systemClock.after(ALL_TRIED_WITHIN_MS / urls.length, tryNextUrl);
       post(url, body, options, signal)
-        .then((answer) => resolve(certificateIn(answer)))
+        .then((responseBody) => resolve(parseSignResponse(responseBody)))
         .catch((error: unknown) => {
-          failures[at] = swarmError('EXTERNAL_CA', { url, detail: messageOf(error) }, { cause: error });
-          if (++failed === urls.length) reject(must(failures.at(-1), 'a failure'));
-          else askNext();
+          failures[index] = swarmError('EXTERNAL_CA', { url, detail: getErrorMessage(error) }, { cause: error });
+          if (++failedCount === urls.length) reject(must(failures.at(-1), 'a failure'));
+          else tryNextUrl();
         });
     };
-    askNext();
+    tryNextUrl();
   });
   try {
-    return await signed;
+    return await firstCertificate;
   } finally {
     cancel();
-    over.abort();
+    finished.abort();
   }
 }
 
-function post(url: string, body: string, { roots, identity }: ExternalOptions, signal: AbortSignal): Promise<string> {
+function post(url: string, body: string, { roots, identity }: ExternalCaOptions, signal: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
     const request = httpsRequest(url, {
       method: 'POST',
@@ -89,16 +89,16 @@ function post(url: string, body: string, { roots, identity }: ExternalOptions, s
       reject(error.name === 'AbortError' ? new Error(`no answer within ${TIMEOUT_MS / 1000} s`) : error);
     request.once('error', fail);
     request.once('response', (response) => {
-      const parts: Buffer[] = [];
+      const chunks: Buffer[] = [];
       let bytes = 0;
       response.once('error', fail);
-      response.on('data', (part: Buffer) => {
-        bytes += part.length;
-        if (bytes <= limits.external_ca_answer_bytes_max) return void parts.push(part);
+      response.on('data', (chunk: Buffer) => {
+        bytes += chunk.length;
+        if (bytes <= limits.external_ca_answer_bytes_max) return void chunks.push(chunk);
         response.destroy(new Error(`its answer is over ${limits.external_ca_answer_bytes_max} bytes`));
       });
       response.once('end', () => {
-        const text = Buffer.concat(parts).toString('utf8');
+        const text = Buffer.concat(chunks).toString('utf8');
         if (response.statusCode === 200) resolve(text);
         else reject(new Error(`status ${response.statusCode ?? 0}: ${text.trim().slice(0, 200)}`));
       });
@@ -108,8 +108,8 @@ function post(url: string, body: string, { roots, identity }: ExternalOptions, s
 }
 
 /** cfssl: { success, result: { certificate }, errors: [{ code, message }] } */
-function certificateIn(answer: string): string {
-  const { success, result, errors } = JSON.parse(answer) as {
+function parseSignResponse(responseBody: string): string {
+  const { success, result, errors } = JSON.parse(responseBody) as {
     success?: unknown;
     result?: { certificate?: unknown } | null;
     errors?: { message?: unknown }[] | null;

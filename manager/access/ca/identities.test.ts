@@ -10,8 +10,8 @@ import { swarmError } from '../../../lib/errors.js';
 import { SystemRandom } from '../../../lib/random.js';
 import * as proto from '../../../proto/load.js';
 import { makeNode } from '../../../proto/objects.js';
-import { asThrown, connect, type Target } from '../../../proto/rpc/client.js';
-import { endWithError, statusOf } from '../../../proto/rpc/handlers.js';
+import { toCallError, connect, type RpcTarget } from '../../../proto/rpc/client.js';
+import { endWithError, toCallStatus } from '../../../proto/rpc/handlers.js';
 import { LiveIdentity, type Identity } from '../../../proto/rpc/identity.js';
 import type { NodeRole } from '../../../proto/types.js';
 import { forge, startCa } from '../../testing/ca.js';
@@ -92,7 +92,7 @@ test('every RPC is refused to every identity that may not call it', async (t) =>
         heard.push(path);
         const error = swarmError('UNIMPLEMENTED', { addr: 'it', method: name });
         if (responseStream) endWithError(call, error);
-        else callback?.(statusOf(call, error));
+        else callback?.(toCallStatus(call, error));
       };
       return [name, handler] as const;
     });
@@ -122,7 +122,7 @@ test('every RPC is refused to every identity that may not call it', async (t) =>
 
   const rootPem = ca.root.certificatePem;
   for (const who of IDENTITIES) {
-    const target: Target =
+    const target: RpcTarget =
       who === 'none'
         ? { addr: ca.addr, rootPem }
         : { addr: ca.addr, identity: new LiveIdentity({ ...identities[who], clusterId: ca.cluster.id, rootPem }) };
@@ -134,7 +134,7 @@ test('every RPC is refused to every identity that may not call it', async (t) =>
           client.makeUnaryRequest(path, raw, raw, Buffer.alloc(0), new Metadata(), (error) => resolve(error));
         });
         assert.ok(failure, path);
-        const { code } = asThrown(client, path, failure);
+        const { code } = toCallError(client, path, failure);
         const row = EXPECTED[FOR_NODES.test(path) ? 'Dispatcher' : name];
         const expected = who === 'reader' && FOR_READERS.test(path) ? 'heard' : row?.[who];
         assert.equal(heard.pop() === path ? 'heard' : code, expected, `${path} by ${who}`);

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { createPrivateKey, webcrypto, X509Certificate } from 'node:crypto';
 import { SystemClock } from '../../../lib/clock.js';
 import { SystemRandom } from '../../../lib/random.js';
-import { rootDigest } from '../../../proto/join-token.js';
+import { computeRootDigest } from '../../../proto/join-token.js';
 import { readNodeCertificate, verifyNodeCertificate } from '../../../proto/rpc/certificate.js';
-import { createRequest, generateKeys } from '../../../proto/x509.js';
-import { createCluster, rootOf, validityIn } from './cluster.js';
-import { createRoot, issue } from './issue.js';
+import { createNodeCsr, generateKeys } from '../../../proto/x509.js';
+import { createCluster, getClusterRoot, getCertificateValidity } from './cluster.js';
+import { createRoot, issueNodeCertificate } from './issue.js';
 import { issueForSelf } from './sign.js';
-import { roleOfToken, rotateJoinToken } from './tokens.js';
+import { findTokenRole, rotateJoinToken } from './tokens.js';
 
 const random = new SystemRandom();
 const HOUR = 3_600_000;
@@ -27,8 +27,10 @@ test('a root is a CA for 20 years and carries the cluster id', async () => {
 
 test('a certificate names the node that the cluster chose, whatever the request contains, and is backdated by an hour', async () => {
   const root = await createRoot('c1', now, random);
-  const csr = Buffer.from(await createRequest(await generateKeys()));
-  const certificate = new X509Certificate(await issue(root, csr, subject, { now, lifetime: 90 * DAY }, random));
+  const csr = Buffer.from(await createNodeCsr(await generateKeys()));
+  const certificate = new X509Certificate(
+    await issueNodeCertificate(root, csr, subject, { now, lifetime: 90 * DAY }, random),
+  );
   const { serial, root: voucher, ...facts } = verifyNodeCertificate(certificate, { rootPem: root.certificatePem }, now);
   assert.equal(serial, certificate.serialNumber);
   assert.equal(voucher, root.certificatePem);
@@ -44,13 +46,16 @@ test('a certificate names the node that the cluster chose, whatever the request 
 test('a malformed request, one with another kind of key, and one that its key did not sign are refused', async () => {
   const root = await createRoot('c1', now, random);
   const refused = (csr: Uint8Array, message: RegExp) =>
-    assert.rejects(issue(root, csr, subject, { now, lifetime: DAY }, random), { code: 'CSR_INVALID', message });
+    assert.rejects(issueNodeCertificate(root, csr, subject, { now, lifetime: DAY }, random), {
+      code: 'CSR_INVALID',
+      message,
+    });
   await refused(Buffer.from('hello'), /not a PKCS #10 request/);
   await refused(Buffer.alloc(0), /not a PKCS #10 request/);
   await refused(Buffer.alloc(20_000, 'a'), /over the limit/);
   const longer = await webcrypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-384' }, true, ['sign', 'verify']);
-  await refused(Buffer.from(await createRequest(longer)), /expected a key on P-256, not P-384/);
-  const pem = await createRequest(await generateKeys());
+  await refused(Buffer.from(await createNodeCsr(longer)), /expected a key on P-256, not P-384/);
+  const pem = await createNodeCsr(await generateKeys());
   const der = Buffer.from(pem.replace(/-----[^-]+-----/g, ''), 'base64');
   der[der.length - 1] = (der.at(-1) ?? 0) ^ 1; // the last octet of the signature
   const tampered = `-----BEGIN CERTIFICATE REQUEST-----\n${der.toString('base64')}\n-----END CERTIFICATE REQUEST-----\n`;
@@ -70,9 +75,9 @@ test('a new cluster has its defaults, and tokens that contain the digest of its 
   const cluster = await createCluster({ spec: { node_cert_expiry: 2 * HOUR * 1e6 }, now, random });
   assert.equal(cluster.spec.heartbeat_period, 1e9);
   assert.equal(cluster.spec.task_history_retention_limit, 5);
-  assert.equal(validityIn(cluster, now).lifetime, 2 * HOUR);
+  assert.equal(getCertificateValidity(cluster, now).lifetime, 2 * HOUR);
   const { digest, worker_join_token, manager_join_token } = cluster.root_ca;
-  assert.equal(digest, rootDigest(rootOf(cluster).certificatePem));
+  assert.equal(digest, computeRootDigest(getClusterRoot(cluster).certificatePem));
   assert.match(worker_join_token, new RegExp(`^SWMTKN-1-${digest}-[0-9a-z]{25}$`));
   assert.notEqual(worker_join_token, manager_join_token);
 });
@@ -80,11 +85,11 @@ test('a new cluster has its defaults, and tokens that contain the digest of its 
 test('a token gives its role; a rotated, a foreign and a malformed one give none', async () => {
   const cluster = await createCluster({ spec: {}, now, random });
   const { worker_join_token, manager_join_token, digest } = cluster.root_ca;
-  assert.equal(roleOfToken(worker_join_token, cluster), 'worker');
-  assert.equal(roleOfToken(manager_join_token, cluster), 'manager');
+  assert.equal(findTokenRole(worker_join_token, cluster), 'worker');
+  assert.equal(findTokenRole(manager_join_token, cluster), 'manager');
   const rotated = { ...cluster, root_ca: { ...cluster.root_ca, worker_join_token: rotateJoinToken(digest, random) } };
-  assert.equal(roleOfToken(worker_join_token, rotated), undefined);
-  assert.throws(() => roleOfToken('SWMTKN-1-short-x', cluster), { code: 'TOKEN_FORMAT' });
+  assert.equal(findTokenRole(worker_join_token, rotated), undefined);
+  assert.throws(() => findTokenRole('SWMTKN-1-short-x', cluster), { code: 'TOKEN_FORMAT' });
 });
 
 test('a certificate that is not for a node is refused with that reason', async () => {

@@ -5,7 +5,7 @@
 import type { webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import { HOUR, type Millis } from '../../../lib/clock.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { ROLE_UNITS } from '../../../proto/rpc/certificate.js';
@@ -22,7 +22,7 @@ import {
   Pkcs10CertificateRequest,
   privateKeyToPem,
   SIGNATURE_ALGORITHM,
-  signerFromPem,
+  importSigningKey,
   SubjectAlternativeNameExtension,
   SubjectKeyIdentifierExtension,
   X509Certificate,
@@ -34,7 +34,7 @@ const ROOT_LIFETIME: Millis = 20 * 365 * 24 * HOUR; // as in swarmkit
  * A root must stay valid even if the clock was wrong at its creation. So it is valid from 1970, and its lifetime is
  * counted from this date at the earliest.
  */
-const ROOT_AGES_FROM: Millis = Date.UTC(2026, 0);
+const ROOT_LIFETIME_START_MIN: Millis = Date.UTC(2026, 0);
 /**
  * Certificates become valid before they are created, so that a node whose clock is behind can use a new certificate at
  * once.
@@ -42,25 +42,30 @@ const ROOT_AGES_FROM: Millis = Date.UTC(2026, 0);
 const BACKDATE: Millis = HOUR;
 
 /** A root CA's certificate, which every node trusts, and its private key, which only managers have. Both in PEM. */
-export interface Root {
+export interface RootCaKeyPair {
   certificatePem: string;
   keyPem: string;
 }
 
-export interface Subject {
+export interface NodeCertificateSubject {
   nodeId: string;
   clusterId: string;
   role: NodeRole;
 }
 
 /** Creates a self-signed root that contains the cluster's id. */
-export async function createRoot(clusterId: string, now: Millis, random: Random, name = 'swarm-ca'): Promise<Root> {
+export async function createRoot(
+  clusterId: string,
+  now: Millis,
+  random: Random,
+  name = 'swarm-ca',
+): Promise<RootCaKeyPair> {
   const keys = await generateKeys();
   const certificate = await X509CertificateGenerator.createSelfSigned({
-    serialNumber: newSerial(random),
+    serialNumber: generateSerial(random),
     name: [{ O: [clusterId] }, { CN: [name] }],
     notBefore: new Date(0),
-    notAfter: new Date(Math.max(now, ROOT_AGES_FROM) + ROOT_LIFETIME),
+    notAfter: new Date(Math.max(now, ROOT_LIFETIME_START_MIN) + ROOT_LIFETIME),
     signingAlgorithm: SIGNATURE_ALGORITHM,
     keys,
     extensions: [
@@ -69,22 +74,22 @@ export async function createRoot(clusterId: string, now: Millis, random: Random,
       await SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });
-  return { certificatePem: certificatePem(certificate), keyPem: await privateKeyToPem(keys.privateKey) };
+  return { certificatePem: toPem(certificate), keyPem: await privateKeyToPem(keys.privateKey) };
 }
 
 /**
  * Issues a node certificate for the public key in a certificate signing request (CSR). Ignores everything else in the
  * CSR, since the cluster decides the node's identity. Throws CSR_INVALID.
  */
-export async function issue(
-  root: Root,
+export async function issueNodeCertificate(
+  root: RootCaKeyPair,
   csr: Uint8Array,
-  subject: Subject,
+  subject: NodeCertificateSubject,
   validity: { now: Millis; lifetime: Millis },
   random: Random,
 ): Promise<string> {
   const unit = ROLE_UNITS[subject.role];
-  return certify(root, await checkRequest(csr), validity, random, {
+  return signCertificate(root, await verifyCsr(csr), validity, random, {
     name: [{ O: [subject.clusterId] }, { OU: [unit] }, { CN: [subject.nodeId] }],
     usages: [ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth],
     names: [
@@ -98,15 +103,15 @@ export async function issue(
  * Issues a client certificate for the Docker API over the network. With `hosts`, issues a server certificate for a
  * manager that serves the API. Throws CSR_INVALID.
  */
-export async function issueForApi(
-  root: Root,
+export async function issueApiTlsCertificate(
+  root: RootCaKeyPair,
   csr: Uint8Array,
   { name, hosts }: { name: string; hosts: readonly string[] },
   validity: { now: Millis; lifetime: Millis },
   random: Random,
 ): Promise<string> {
   const isServer = hosts.length > 0;
-  return certify(root, await checkRequest(csr), validity, random, {
+  return signCertificate(root, await verifyCsr(csr), validity, random, {
     name: [{ CN: [name] }],
     usages: [isServer ? ExtendedKeyUsage.serverAuth : ExtendedKeyUsage.clientAuth],
     names: isServer
@@ -115,22 +120,22 @@ export async function issueForApi(
   });
 }
 
-interface Certified {
+interface CertificateFields {
   name: Record<string, string[]>[];
   usages: ExtendedKeyUsage[];
   names: { type: 'dns' | 'ip'; value: string }[];
 }
 
-async function certify(
-  root: Root,
+async function signCertificate(
+  root: RootCaKeyPair,
   publicKey: Pkcs10CertificateRequest['publicKey'],
   { now, lifetime }: { now: Millis; lifetime: Millis },
   random: Random,
-  { name, usages, names }: Certified,
+  { name, usages, names }: CertificateFields,
 ): Promise<string> {
-  const { issuerName, signer, keyIdExtension } = await issuerOf(root);
+  const { issuerName, signer, keyIdExtension } = await getCachedIssuer(root);
   const certificate = await X509CertificateGenerator.create({
-    serialNumber: newSerial(random),
+    serialNumber: generateSerial(random),
     subject: name,
     issuer: issuerName,
     notBefore: new Date(now - BACKDATE),
@@ -147,88 +152,88 @@ async function certify(
       keyIdExtension,
     ],
   });
-  return certificatePem(certificate);
+  return toPem(certificate);
 }
 
 /**
  * Parsing a root costs as much as signing with it, and all nodes of a cluster use the same root. So the last one is
  * cached.
  */
-let lastIssuer: (Root & { issuer: ReturnType<typeof readIssuer> }) | undefined;
+let cachedIssuer: (RootCaKeyPair & { issuer: ReturnType<typeof readIssuer> }) | undefined;
 
-function issuerOf(root: Root): ReturnType<typeof readIssuer> {
-  if (lastIssuer?.certificatePem !== root.certificatePem || lastIssuer.keyPem !== root.keyPem)
-    lastIssuer = { ...root, issuer: readIssuer(root) };
-  return lastIssuer.issuer;
+function getCachedIssuer(root: RootCaKeyPair): ReturnType<typeof readIssuer> {
+  if (cachedIssuer?.certificatePem !== root.certificatePem || cachedIssuer.keyPem !== root.keyPem)
+    cachedIssuer = { ...root, issuer: readIssuer(root) };
+  return cachedIssuer.issuer;
 }
-async function readIssuer({ certificatePem, keyPem }: Root) {
+async function readIssuer({ certificatePem, keyPem }: RootCaKeyPair) {
   const certificate = new X509Certificate(certificatePem);
-  const keyIdExtension = new AuthorityKeyIdentifierExtension(await keyIdOf(certificate));
-  return { issuerName: certificate.subjectName, signer: await signerFromPem(keyPem), keyIdExtension };
+  const keyIdExtension = new AuthorityKeyIdentifierExtension(await getKeyId(certificate));
+  return { issuerName: certificate.subjectName, signer: await importSigningKey(keyPem), keyIdExtension };
 }
 
 /**
  * Returns a certificate with the name and key of `next`, signed by `root`. With it, nodes that know only `root` trust
  * what `next` has signed.
  */
-export async function crossSign(next: string, root: Root, random: Random): Promise<string> {
+export async function crossSign(next: string, root: RootCaKeyPair, random: Random): Promise<string> {
   const [nextCertificate, rootCertificate] = [new X509Certificate(next), new X509Certificate(root.certificatePem)];
-  const signer = await signerFromPem(root.keyPem);
-  const earlier = (a: Date, b: Date): Date => (a < b ? a : b);
+  const signer = await importSigningKey(root.keyPem);
+  const minDate = (a: Date, b: Date): Date => (a < b ? a : b);
   const certificate = await X509CertificateGenerator.create({
-    serialNumber: newSerial(random),
+    serialNumber: generateSerial(random),
     subject: nextCertificate.subjectName,
     issuer: rootCertificate.subjectName,
     notBefore: nextCertificate.notBefore,
-    notAfter: earlier(nextCertificate.notAfter, rootCertificate.notAfter),
+    notAfter: minDate(nextCertificate.notAfter, rootCertificate.notAfter),
     signingAlgorithm: signer.algorithm,
     signingKey: signer.key,
     publicKey: nextCertificate.publicKey,
     extensions: [
       new BasicConstraintsExtension(true, undefined, true),
       new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
-      new SubjectKeyIdentifierExtension(await keyIdOf(nextCertificate)),
-      new AuthorityKeyIdentifierExtension(await keyIdOf(rootCertificate)),
+      new SubjectKeyIdentifierExtension(await getKeyId(nextCertificate)),
+      new AuthorityKeyIdentifierExtension(await getKeyId(rootCertificate)),
     ],
   });
-  return certificatePem(certificate);
+  return toPem(certificate);
 }
 
 /** Returns the key id from the issuer's certificate, whose creator may have hashed the key in another way. */
-async function keyIdOf(issuer: X509Certificate): Promise<string> {
-  const own = issuer.getExtension(SubjectKeyIdentifierExtension);
-  return (own ?? (await SubjectKeyIdentifierExtension.create(issuer.publicKey))).keyId;
+async function getKeyId(issuer: X509Certificate): Promise<string> {
+  const extension = issuer.getExtension(SubjectKeyIdentifierExtension);
+  return (extension ?? (await SubjectKeyIdentifierExtension.create(issuer.publicKey))).keyId;
 }
 
-const invalid = (detail: string, cause?: unknown) => swarmError('CSR_INVALID', { detail }, { cause });
+const createCsrError = (detail: string, cause?: unknown) => swarmError('CSR_INVALID', { detail }, { cause });
 
 /** Throws CSR_INVALID. */
 export function checkCsrSize({ byteLength }: Uint8Array): void {
   if (byteLength > limits.csr_bytes_max)
-    throw invalid(`${byteLength} bytes are over the limit of ${limits.csr_bytes_max}`);
+    throw createCsrError(`${byteLength} bytes are over the limit of ${limits.csr_bytes_max}`);
 }
 
 /**
  * Returns the public key in a CSR, after the CSR's signature has proved that the sender has the private key. Throws
  * CSR_INVALID.
  */
-export async function checkRequest(csr: Uint8Array): Promise<Pkcs10CertificateRequest['publicKey']> {
+export async function verifyCsr(csr: Uint8Array): Promise<Pkcs10CertificateRequest['publicKey']> {
   checkCsrSize(csr);
   let request: Pkcs10CertificateRequest;
   try {
     request = new Pkcs10CertificateRequest(Buffer.from(csr).toString('utf8'));
   } catch (error) {
-    throw invalid(`not a PKCS #10 request in PEM: ${messageOf(error)}`, error);
+    throw createCsrError(`not a PKCS #10 request in PEM: ${getErrorMessage(error)}`, error);
   }
   const { name, namedCurve } = request.publicKey.algorithm as Partial<webcrypto.EcKeyAlgorithm>;
   if (name !== KEY_ALGORITHM.name || namedCurve !== KEY_ALGORITHM.namedCurve) {
-    throw invalid(`expected a key on P-256, not ${namedCurve ?? name ?? 'unknown'}`);
+    throw createCsrError(`expected a key on P-256, not ${namedCurve ?? name ?? 'unknown'}`);
   }
-  if (!(await request.verify())) throw invalid('its signature is not that of its key');
+  if (!(await request.verify())) throw createCsrError('its signature is not that of its key');
   return request.publicKey;
 }
 
-function certificatePem(certificate: X509Certificate): string {
+function toPem(certificate: X509Certificate): string {
   return `${certificate.toString('pem')}\n`;
 }
 
@@ -236,7 +241,7 @@ function certificatePem(certificate: X509Certificate): string {
  * Returns a serial number of 127 random bits: positive, as RFC 5280, section 4.1.2.2 requires, and without a leading
  * zero octet.
  */
-function newSerial(random: Random): string {
+function generateSerial(random: Random): string {
   const bytes = Buffer.from(random.bytes(16));
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;
   return bytes.toString('hex');

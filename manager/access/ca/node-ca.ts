@@ -4,9 +4,9 @@
  * role: it issues certificates for the role that the store has (objects/role.ts).
  */
 import { X509Certificate } from 'node:crypto';
-import { parseTime, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
@@ -19,17 +19,17 @@ import { parseJoinToken } from '../../../proto/join-token.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Caller } from '../../../proto/rpc/caller.js';
 import { readNodeCertificate } from '../../../proto/rpc/certificate.js';
-import { unary, type CallContext } from '../../../proto/rpc/handlers.js';
+import { unary, type RpcCallContext } from '../../../proto/rpc/handlers.js';
 import type { LiveIdentity } from '../../../proto/rpc/identity.js';
 import type { Cluster, Node, NodeRole } from '../../../proto/types.js';
-import { checkMayManage } from '../../rules/objects/levels.js';
-import { checkManagersMax, roleOf } from '../../rules/objects/role.js';
+import { checkMayBecomeManager } from '../../rules/objects/levels.js';
+import { checkManagersMax, getEffectiveRole } from '../../rules/objects/role.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { presentSigner, rootsOf, signerOf } from './cluster.js';
+import { getCurrentRootSigner, getTrustedRootsPem, getActiveSigner } from './cluster.js';
 import { checkCsrSize } from './issue.js';
-import type { NodeClocks } from './node-clocks.js';
-import { sign } from './sign.js';
-import { roleOfToken } from './tokens.js';
+import type { NodeClockTracker } from './node-clocks.js';
+import { signNodeCertificate } from './sign.js';
+import { findTokenRole } from './tokens.js';
 
 interface Dependencies {
   store: Store;
@@ -42,29 +42,31 @@ interface Dependencies {
   barrier: () => Promise<void>;
 }
 
-export function nodeCaHandlers(dependencies: Dependencies, clocks?: NodeClocks): NodeCaHandlers {
+export function createNodeCaHandlers(dependencies: Dependencies, clocks?: NodeClockTracker): NodeCaHandlers {
   const { store, clock, barrier } = dependencies;
-  const joiners = new SingleFlight(barrier);
+  const sharedBarrier = new SingleFlight(barrier);
   return {
     GetRootCaCertificate: unary(async () => {
       if (!store.view.cluster()) await barrier(); // this manager has just joined
-      return { certificate: clusterIn(store.view).root_ca.certificate };
+      return { certificate: requireCluster(store.view).root_ca.certificate };
     }),
     CompareClocks: unary(({ time }, { caller }) => {
-      const nodeId = caller.kind === 'node' ? caller.nodeId : earlyOf(caller, store.view)?.nodeId;
-      if (nodeId !== undefined && store.view.nodes.get(nodeId)) clocks?.note(nodeId, time);
+      const nodeId = caller.kind === 'node' ? caller.nodeId : findNotYetValidCertificate(caller, store.view)?.nodeId;
+      if (nodeId !== undefined && store.view.nodes.get(nodeId)) clocks?.record(nodeId, time);
       return { time: clock.now() };
     }),
     IssueNodeCertificate: unary(async (request, call) => {
       if (request.token === '') {
-        const early = earlyOf(call.caller, store.view);
-        const nodeId = early?.nodeId ?? nodeToRenew(call.caller);
+        const notYetValid = findNotYetValidCertificate(call.caller, store.view);
+        const nodeId = notYetValid?.nodeId ?? requireCallerNodeId(call.caller);
         await barrier();
-        return early ? backdate(dependencies, early, request) : renewCertificate(dependencies, nodeId, request);
+        return notYetValid
+          ? backdate(dependencies, notYetValid, request)
+          : renewCertificate(dependencies, nodeId, request);
       }
-      checkCheaply(request, store.view);
+      prevalidateJoinRequest(request, store.view);
       // All waiting callers share a barrier, so requests with wrong tokens cost the other managers almost nothing.
-      await joiners.ask();
+      await sharedBarrier.request();
       return join(dependencies, request, call);
     }),
   };
@@ -74,7 +76,7 @@ export function nodeCaHandlers(dependencies: Dependencies, clocks?: NodeClocks):
  * Runs the checks that need no barrier: rejects a CSR that is too long, and a token that never belonged to this
  * cluster. Throws TOKEN_FORMAT, TOKEN_INVALID, CSR_INVALID.
  */
-function checkCheaply({ token, csr }: IssueNodeCertificateRequest, view: StoreView): void {
+function prevalidateJoinRequest({ token, csr }: IssueNodeCertificateRequest, view: StoreView): void {
   const { digest } = parseJoinToken(token);
   checkCsrSize(csr);
   const cluster = view.cluster();
@@ -88,17 +90,17 @@ function checkCheaply({ token, csr }: IssueNodeCertificateRequest, view: StoreVi
 async function join(
   dependencies: Dependencies,
   request: IssueNodeCertificateRequest,
-  { signal, featureLevel }: CallContext,
+  { signal, featureLevel }: RpcCallContext,
 ): Promise<IssuedCertificate> {
   const { store, random } = dependencies;
-  const role = roleByToken(request.token, store.view);
-  const nodeId = newId(random);
-  const { certificate, answer } = await certify(dependencies, request, nodeId, role);
+  const role = requireTokenRole(request.token, store.view);
+  const nodeId = generateId(random);
+  const { certificate, answer } = await signForNode(dependencies, request, nodeId, role);
   signal.throwIfAborted(); // a caller that gave up will join again as a new node
   await store.update((view) => {
-    roleByToken(request.token, view); // the token may have been rotated while the certificate was created
+    requireTokenRole(request.token, view); // the token may have been rotated while the certificate was created
     if (role === 'manager') {
-      checkMayManage(view, featureLevel);
+      checkMayBecomeManager(view, featureLevel);
       checkManagersMax(view);
     }
     if (view.nodes.size >= limits.nodes_max)
@@ -126,8 +128,8 @@ export async function renewOwnCertificate(
   } catch (error) {
     if (!(error instanceof SwarmError) || error.grpcStatus !== 'UNAVAILABLE') throw error;
     log.warn({ reason: error.message }, "renewed this manager's own certificate without storing it in the cluster");
-    const role = roleOf(nodeIn(store.view, nodeId));
-    return (await certify(dependencies, { csr, takes_chain: true }, nodeId, role)).answer;
+    const role = getEffectiveRole(requireNode(store.view, nodeId));
+    return (await signForNode(dependencies, { csr, takes_chain: true }, nodeId, role)).answer;
   }
 }
 
@@ -138,14 +140,19 @@ async function renewCertificate(
   request: SigningRequest,
 ): Promise<IssuedCertificate> {
   const { store } = dependencies;
-  const { certificate, answer } = await certify(dependencies, request, nodeId, roleOf(nodeIn(store.view, nodeId)));
+  const { certificate, answer } = await signForNode(
+    dependencies,
+    request,
+    nodeId,
+    getEffectiveRole(requireNode(store.view, nodeId)),
+  );
   await store.update((view) => [
-    { action: 'update', kind: 'node', object: makeNode({ ...nodeIn(view, nodeId), certificate }) },
+    { action: 'update', kind: 'node', object: makeNode({ ...requireNode(view, nodeId), certificate }) },
   ]);
   return answer;
 }
 
-interface Early {
+interface NotYetValidCertificate {
   nodeId: string;
   notAfter: Millis;
 }
@@ -155,11 +162,11 @@ interface Early {
  * can look the same. So the certificate must also expire after the last update of the cluster, of each node and of each
  * service.
  */
-function earlyOf(caller: Caller, view: StoreView): Early | undefined {
-  const early = caller.kind === 'anonymous' ? caller.early : undefined;
-  if (!early) return undefined;
-  const stored = [clusterIn(view), ...view.nodes.values(), ...view.services.values()];
-  return stored.some(({ updated_at }) => parseTime(updated_at) > early.notAfter) ? undefined : early;
+function findNotYetValidCertificate(caller: Caller, view: StoreView): NotYetValidCertificate | undefined {
+  const notYetValid = caller.kind === 'anonymous' ? caller.early : undefined;
+  if (!notYetValid) return undefined;
+  const stored = [requireCluster(view), ...view.nodes.values(), ...view.services.values()];
+  return stored.some(({ updated_at }) => parseTime(updated_at) > notYetValid.notAfter) ? undefined : notYetValid;
 }
 
 /**
@@ -169,14 +176,14 @@ function earlyOf(caller: Caller, view: StoreView): Early | undefined {
  */
 async function backdate(
   dependencies: Dependencies,
-  { nodeId, notAfter }: Early,
+  { nodeId, notAfter }: NotYetValidCertificate,
   request: SigningRequest,
 ): Promise<IssuedCertificate> {
-  const role = roleOf(nodeIn(dependencies.store.view, nodeId));
-  return (await certify(dependencies, request, nodeId, role, notAfter)).answer;
+  const role = getEffectiveRole(requireNode(dependencies.store.view, nodeId));
+  return (await signForNode(dependencies, request, nodeId, role, notAfter)).answer;
 }
 
-function nodeToRenew(caller: Caller): string {
+function requireCallerNodeId(caller: Caller): string {
   if (caller.kind === 'node') return caller.nodeId;
   throw (caller.kind === 'anonymous' ? caller.refused : undefined) ?? swarmError('TOKEN_INVALID', {});
 }
@@ -184,41 +191,41 @@ function nodeToRenew(caller: Caller): string {
 type SigningRequest = Pick<IssueNodeCertificateRequest, 'csr' | 'takes_chain'>;
 
 /** Signs a certificate. Returns the record to store in the node object, and the response for the node. */
-async function certify(
+async function signForNode(
   { store, clock, random, identity }: Dependencies,
   { csr, takes_chain }: SigningRequest,
   nodeId: string,
   role: NodeRole,
-  end?: Millis,
+  notAfterOverride?: Millis,
 ): Promise<{ certificate: NodeCertificateInput; answer: IssuedCertificate }> {
-  const cluster = clusterIn(store.view);
+  const cluster = requireCluster(store.view);
   const subject = { nodeId, clusterId: cluster.id, role };
-  const signer = takes_chain ? signerOf(cluster) : presentSigner(cluster);
-  const roots = takes_chain ? rootsOf(cluster) : signer.certificatePem;
-  const options = { now: clock.now(), notAfter: end, random, identity: identity?.current };
-  const pem = await sign(cluster, signer, csr, subject, options);
+  const signer = takes_chain ? getActiveSigner(cluster) : getCurrentRootSigner(cluster);
+  const roots = takes_chain ? getTrustedRootsPem(cluster) : signer.certificatePem;
+  const options = { now: clock.now(), notAfter: notAfterOverride, random, identity: identity?.current };
+  const pem = await signNodeCertificate(cluster, signer, csr, subject, options);
   const { notAfter } = readNodeCertificate(new X509Certificate(pem));
   const answer = {
     ...{ node_id: nodeId, role, cluster_id: cluster.id },
     certificate: Buffer.from(pem + signer.chainPem),
     root_certificate: Buffer.from(roots),
   };
-  return { certificate: { role, certificate: Buffer.from(pem), not_after: rfc3339(notAfter) }, answer };
+  return { certificate: { role, certificate: Buffer.from(pem), not_after: formatRfc3339(notAfter) }, answer };
 }
 
-function roleByToken(token: string, view: StoreView): NodeRole {
-  const role = roleOfToken(token, clusterIn(view));
+function requireTokenRole(token: string, view: StoreView): NodeRole {
+  const role = findTokenRole(token, requireCluster(view));
   if (!role) throw swarmError('TOKEN_INVALID', {});
   return role;
 }
 
-function nodeIn(view: StoreView, id: string): Node {
+function requireNode(view: StoreView, id: string): Node {
   const node = view.nodes.get(id);
   if (!node) throw swarmError('NODE_REMOVED', { id });
   return node;
 }
 
-function clusterIn(view: StoreView): Cluster {
+function requireCluster(view: StoreView): Cluster {
   const cluster = view.cluster();
   if (!cluster) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
   return cluster;

@@ -3,13 +3,13 @@
  * only kept in memory.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
-import type { Clocks } from '../../../model/health/problem.js';
+import type { NodeClockReadings } from '../../../model/health/problem.js';
 
 /** Nodes report every 10 or 15 seconds. */
-const FRESH: Millis = 40_000;
+const READING_MAX_AGE: Millis = 40_000;
 const TIME_MAX: Millis = Date.UTC(9999, 0);
 
-export class NodeClocks implements Clocks {
+export class NodeClockTracker implements NodeClockReadings {
   readonly ownId: string;
   readonly #clock: Clock;
   /**
@@ -24,21 +24,21 @@ export class NodeClocks implements Clocks {
   }
 
   /** Records a node's time. Ignores implausible values, such as the 0 that nodes of older versions send. */
-  note(nodeId: string, time: Millis): void {
+  record(nodeId: string, time: Millis): void {
     if (!(time > 0 && time < TIME_MAX)) return;
     const now = this.#clock.monotonic();
     this.#readings.delete(nodeId);
     this.#readings.set(nodeId, { time, at: now });
     for (const [id, { at }] of this.#readings) {
-      if (now - at <= FRESH) break;
+      if (now - at <= READING_MAX_AGE) break;
       this.#readings.delete(id);
     }
   }
 
-  timeOf(nodeId: string): Millis | undefined {
+  getNodeTime(nodeId: string): Millis | undefined {
     if (nodeId === this.ownId) return this.#clock.now();
     const reading = this.#readings.get(nodeId);
     const age = reading ? this.#clock.monotonic() - reading.at : Infinity;
-    return reading && age <= FRESH ? reading.time + age : undefined;
+    return reading && age <= READING_MAX_AGE ? reading.time + age : undefined;
   }
 }

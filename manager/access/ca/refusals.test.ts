@@ -3,15 +3,15 @@ import test, { type TestContext } from 'node:test';
 import assert from 'node:assert/strict';
 import { Client, Metadata } from '@grpc/grpc-js';
 import { SystemClock } from '../../../lib/clock.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import { SystemRandom } from '../../../lib/random.js';
-import { rootDigest } from '../../../proto/join-token.js';
+import { computeRootDigest } from '../../../proto/join-token.js';
 import { Control, Dispatcher, NodeCa } from '../../../proto/load.js';
 import { makeCluster } from '../../../proto/objects.js';
-import { asThrown, connect, unary, type Target } from '../../../proto/rpc/client.js';
+import { toCallError, connect, unary, type RpcTarget } from '../../../proto/rpc/client.js';
 import { unary as handler } from '../../../proto/rpc/handlers.js';
 import { LiveIdentity, type Identity } from '../../../proto/rpc/identity.js';
-import { createRequest, generateKeys } from '../../../proto/x509.js';
+import { createNodeCsr, generateKeys } from '../../../proto/x509.js';
 import { forge, startCa, type TestCa } from '../../testing/ca.js';
 import { createRoot } from './issue.js';
 import { rotateJoinToken } from './tokens.js';
@@ -29,7 +29,7 @@ async function start(t: TestContext): Promise<TestCa> {
 }
 
 /** Calls GetNode at the manager, which only managers may call. */
-async function getNode(target: Target): Promise<string> {
+async function getNode(target: RpcTarget): Promise<string> {
   const client = connect(Control, target);
   try {
     return (await unary(client, 'GetNode', { ref: 'seen' })).id;
@@ -43,7 +43,7 @@ async function askToJoin(ca: TestCa, token: string, csr?: string): Promise<unkno
   try {
     return await unary(client, 'IssueNodeCertificate', {
       token,
-      csr: Buffer.from(csr ?? (await createRequest(await generateKeys()))),
+      csr: Buffer.from(csr ?? (await createNodeCsr(await generateKeys()))),
     });
   } finally {
     client.close();
@@ -51,7 +51,7 @@ async function askToJoin(ca: TestCa, token: string, csr?: string): Promise<unkno
 }
 
 /** Returns the target of a caller that presents `identity` and trusts the real root. */
-const as = (ca: TestCa, identity: Identity): Target => ({
+const as = (ca: TestCa, identity: Identity): RpcTarget => ({
   addr: ca.addr,
   identity: new LiveIdentity({ ...identity, clusterId: ca.cluster.id, rootPem: ca.root.certificatePem }),
 });
@@ -79,7 +79,7 @@ test('no certificate', async (t) => {
   ca.server.addService(Dispatcher.service, { Session: () => assert.fail('the handler ran') });
   const stream = client.Session();
   const error = await new Promise<unknown>((resolve) => stream.once('error', resolve));
-  assert.equal(asThrown(client, 'Session', error as Parameters<typeof asThrown>[2]).code, 'CERTIFICATE_MISSING');
+  assert.equal(toCallError(client, 'Session', error as Parameters<typeof toCallError>[2]).code, 'CERTIFICATE_MISSING');
 });
 
 test('an expired certificate, and one that is not valid yet', async (t) => {
@@ -96,7 +96,7 @@ test('an expired certificate, and one that is not valid yet', async (t) => {
 
 test("another cluster's certificate", async (t) => {
   const ca = await start(t);
-  const foreignId = newId(random);
+  const foreignId = generateId(random);
   const foreignRoot = await createRoot(foreignId, clock.now(), random);
   const foreign = await forge(foreignRoot, { nodeId: 'm1', clusterId: foreignId, role: 'manager' }, valid());
   await assert.rejects(getNode(as(ca, foreign)), {
@@ -149,7 +149,7 @@ test('a method that is not in the policy is refused before its handler', async (
   const error = await new Promise<unknown>((resolve) => {
     client.makeUnaryRequest(path, raw, raw, Buffer.alloc(0), new Metadata(), (failure) => resolve(failure));
   });
-  const thrown = asThrown(client, 'Shutdown', error as Parameters<typeof asThrown>[2]);
+  const thrown = toCallError(client, 'Shutdown', error as Parameters<typeof toCallError>[2]);
   assert.equal(thrown.message, 'Control.Shutdown is not available');
 });
 
@@ -162,7 +162,7 @@ test('a client refuses a server that is not a manager, or has another root', asy
   await assert.rejects(askAnything({ addr: ca.addr, rootPem: certificatePem }), { code: 'UNREACHABLE' });
 });
 
-async function askAnything(target: Target): Promise<void> {
+async function askAnything(target: RpcTarget): Promise<void> {
   const client = connect(NodeCa, target);
   try {
     await unary(client, 'GetRootCaCertificate', {});
@@ -177,7 +177,7 @@ test('join: a wrong, a rotated and a malformed token, a bad request; nothing is 
   const invalid = { code: 'TOKEN_INVALID', message: 'A valid join token is necessary to join this cluster' };
   await assert.rejects(askToJoin(ca, rotateJoinToken(digest, random)), invalid);
   const other = await createRoot('other', clock.now(), random);
-  await assert.rejects(askToJoin(ca, rotateJoinToken(rootDigest(other.certificatePem), random)), invalid);
+  await assert.rejects(askToJoin(ca, rotateJoinToken(computeRootDigest(other.certificatePem), random)), invalid);
   await ca.store.update((view) => {
     const cluster = view.cluster();
     assert.ok(cluster);
@@ -194,7 +194,7 @@ test('renewal: an expired certificate is refused with that reason', async (t) =>
   const expired = await forge(ca.root, subject, { now: clock.now() - 2 * DAY, lifetime: DAY });
   const client = connect(NodeCa, as(ca, expired));
   t.after(() => client.close());
-  const csr = Buffer.from(await createRequest(await generateKeys()));
+  const csr = Buffer.from(await createNodeCsr(await generateKeys()));
   await assert.rejects(unary(client, 'IssueNodeCertificate', { csr }), {
     code: 'CERTIFICATE_REFUSED',
     message: /expired at/,

@@ -7,7 +7,7 @@
  */
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { endRotation } from './rotation.js';
+import { completeRotation } from './rotation.js';
 
 const KEY = 'root';
 
@@ -29,7 +29,7 @@ export class RootRotationLoop extends KeyedLoop {
     let digest: string | undefined;
     await store.update((view) => {
       const cluster = view.cluster();
-      const object = cluster && endRotation(cluster, view.nodes.values(), random);
+      const object = cluster && completeRotation(cluster, view.nodes.values(), random);
       digest = object?.root_ca.digest;
       return object ? [{ action: 'update', kind: 'cluster', object }] : [];
     });

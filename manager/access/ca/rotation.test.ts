@@ -4,17 +4,17 @@ import { webcrypto, X509Certificate } from 'node:crypto';
 import test from 'node:test';
 import { SystemClock } from '../../../lib/clock.js';
 import { SystemRandom } from '../../../lib/random.js';
-import { rootDigest } from '../../../proto/join-token.js';
+import { computeRootDigest } from '../../../proto/join-token.js';
 import { NodeCa } from '../../../proto/load.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import { verifyNodeCertificate } from '../../../proto/rpc/certificate.js';
 import { connect, unary } from '../../../proto/rpc/client.js';
 import { LiveIdentity } from '../../../proto/rpc/identity.js';
-import { certificatesIn } from '../../../proto/rpc/roots.js';
+import { splitCertificates } from '../../../proto/rpc/roots.js';
 import type { Cluster, Node } from '../../../proto/types.js';
 import {
   BasicConstraintsExtension,
-  createRequest,
+  createNodeCsr,
   generateKeys,
   Name,
   privateKeyToPem,
@@ -22,8 +22,8 @@ import {
   X509CertificateGenerator,
 } from '../../../proto/x509.js';
 import { forge, startCa } from '../../testing/ca.js';
-import { createCluster, rootOf, rootsOf } from './cluster.js';
-import { beginRotation, checkManagersRotate, endRotation } from './rotation.js';
+import { createCluster, getClusterRoot, getTrustedRootsPem } from './cluster.js';
+import { beginRotation, checkManagersSupportRotation, completeRotation } from './rotation.js';
 import { issueForSelf } from './sign.js';
 
 const random = new SystemRandom();
@@ -44,12 +44,12 @@ const certified = (id: string, issuer: string, roots: string[] = []): Node =>
 test('rotation: nodes that know only the old root, or only the new one, trust the new certificates', async () => {
   const { before, cluster } = await rotating();
   const identity = await issueForSelf({ cluster, nodeId: 'm1', now, random });
-  const [own = '', cross = ''] = certificatesIn(identity.certificatePem);
+  const [own = '', cross = ''] = splitCertificates(identity.certificatePem);
   const between = [new X509Certificate(cross)];
   const check = (rootPem: string, way = between) =>
     verifyNodeCertificate(new X509Certificate(own), { rootPem }, now, way);
-  const [next = '', old = ''] = certificatesIn(identity.rootPem);
-  assert.equal(old, rootOf(before).certificatePem);
+  const [next = '', old = ''] = splitCertificates(identity.rootPem);
+  assert.equal(old, getClusterRoot(before).certificatePem);
   assert.equal(check(old).nodeId, 'm1');
   assert.equal(check(next, []).nodeId, 'm1');
   assert.throws(() => check(old, []), { code: 'CERTIFICATE_REFUSED' });
@@ -68,15 +68,15 @@ test('rotation: nodes that know only the old root, or only the new one, trust th
 
 test('rotation: it ends when each node uses a certificate of the new root; tokens are new, the old root is removed', async () => {
   const { before, cluster } = await rotating();
-  const digest = rootDigest(certificatesIn(rootsOf(cluster))[0] ?? '');
+  const digest = computeRootDigest(splitCertificates(getTrustedRootsPem(cluster))[0] ?? '');
   const old = before.root_ca.digest;
-  assert.equal(endRotation(before, [certified('a', old)], random), undefined, 'there is none');
-  assert.equal(endRotation(cluster, [certified('a', digest), certified('b', old)], random), undefined);
-  assert.equal(endRotation(cluster, [certified('a', digest), makeNode({ id: 'never heard' })], random), undefined);
-  const after = endRotation(cluster, [certified('a', digest), certified('b', digest)], random);
+  assert.equal(completeRotation(before, [certified('a', old)], random), undefined, 'there is none');
+  assert.equal(completeRotation(cluster, [certified('a', digest), certified('b', old)], random), undefined);
+  assert.equal(completeRotation(cluster, [certified('a', digest), makeNode({ id: 'never heard' })], random), undefined);
+  const after = completeRotation(cluster, [certified('a', digest), certified('b', digest)], random);
   assert.equal(after?.root_ca.digest, digest);
   assert.equal(after.root_ca.rotation, null);
-  assert.equal(rootsOf(after), cluster.root_ca.rotation?.certificate.toString());
+  assert.equal(getTrustedRootsPem(after), cluster.root_ca.rotation?.certificate.toString());
   for (const token of [after.root_ca.worker_join_token, after.root_ca.manager_join_token]) {
     assert.ok(token.startsWith(`SWMTKN-1-${digest}-`));
   }
@@ -85,8 +85,8 @@ test('rotation: it ends when each node uses a certificate of the new root; token
 test('rotation: a manager whose version knows only one root is named in the error, and no rotation begins', () => {
   const old = makeNode({ id: 'b', spec: { role: 'manager' }, description: { hostname: 'host-b' } });
   const worker = makeNode({ id: 'c', description: { hostname: 'host-c' } });
-  checkManagersRotate([certified('a', 'x'), worker]);
-  assert.throws(() => checkManagersRotate([certified('a', 'x'), old, worker]), {
+  checkManagersSupportRotation([certified('a', 'x'), worker]);
+  assert.throws(() => checkManagersSupportRotation([certified('a', 'x'), old, worker]), {
     code: 'ROTATION_TOO_EARLY',
     message: /too old, or have not reported yet: host-b\. /,
   });
@@ -105,14 +105,14 @@ test('rotation: a node of such a version gets a certificate of the root that it 
   });
   const client = connect(NodeCa, { addr: ca.addr, identity: new LiveIdentity(ca.identity.current) });
   t.after(() => client.close());
-  const csr = Buffer.from(await createRequest(await generateKeys()));
+  const csr = Buffer.from(await createNodeCsr(await generateKeys()));
   const plain = await unary(client, 'IssueNodeCertificate', { csr });
   assert.equal(plain.root_certificate.toString(), ca.root.certificatePem);
-  assert.equal(certificatesIn(plain.certificate.toString()).length, 1);
+  assert.equal(splitCertificates(plain.certificate.toString()).length, 1);
   verifyNodeCertificate(new X509Certificate(plain.certificate), { rootPem: ca.root.certificatePem }, clock.now());
   const chained = await unary(client, 'IssueNodeCertificate', { csr, takes_chain: true });
-  assert.equal(certificatesIn(chained.root_certificate.toString()).length, 2);
-  assert.equal(certificatesIn(chained.certificate.toString()).length, 2);
+  assert.equal(splitCertificates(chained.root_certificate.toString()).length, 2);
+  assert.equal(splitCertificates(chained.certificate.toString()).length, 2);
 });
 
 const KINDS = {
@@ -147,8 +147,8 @@ test("rotation: to a user's own root with another key type and name, and back to
     const before = await createCluster({ spec: {}, now, random });
     const rotation = await beginRotation(before, await company(kind), { now, random, identity: undefined });
     const during = makeCluster({ ...before, root_ca: { ...before.root_ca, rotation } });
-    const digest = rootDigest(rotation.certificate.toString());
-    const after = endRotation(during, [certified('a', digest)], random);
+    const digest = computeRootDigest(rotation.certificate.toString());
+    const after = completeRotation(during, [certified('a', digest)], random);
     assert.ok(after);
     const again = await beginRotation(after, NONE, { now, random, identity: undefined });
     const last = makeCluster({ ...after, root_ca: { ...after.root_ca, rotation: again } });
@@ -157,14 +157,14 @@ test("rotation: to a user's own root with another key type and name, and back to
       [last, after],
     ] as const) {
       const { certificatePem } = await issueForSelf({ cluster, nodeId: 'm1', now, random });
-      const [own = '', cross = ''] = certificatesIn(certificatePem);
-      const trust = { rootPem: rootOf(known).certificatePem, clusterId: cluster.id };
+      const [own = '', cross = ''] = splitCertificates(certificatePem);
+      const trust = { rootPem: getClusterRoot(known).certificatePem, clusterId: cluster.id };
       const facts = verifyNodeCertificate(new X509Certificate(own), trust, now, [new X509Certificate(cross)]);
       assert.equal(facts.clusterId, before.id);
       // Go programs compare the issuer's name byte for byte.
       const names = [new ParsedCertificate(own).issuerName, new ParsedCertificate(cross).subjectName];
       const wanted = Buffer.from(
-        new ParsedCertificate(certificatesIn(rootsOf(cluster))[0] ?? '').subjectName.toArrayBuffer(),
+        new ParsedCertificate(splitCertificates(getTrustedRootsPem(cluster))[0] ?? '').subjectName.toArrayBuffer(),
       );
       for (const name of names) assert.ok(wanted.equals(Buffer.from(name.toArrayBuffer())));
     }

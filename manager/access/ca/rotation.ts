@@ -5,21 +5,25 @@
  * the new root. The functions are pure, except for the creation of keys.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { DAY, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
-import { messageOf, swarmError, type SwarmError } from '../../../lib/errors.js';
+import { DAY, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { getErrorMessage, swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { rotationProgress } from '../../../model/node/root-rotation.js';
+import { computeRotationProgress } from '../../../model/node/root-rotation.js';
 import type { NewRoot } from '../../../proto/gen/swarm/v1/NewRoot.js';
 import type { RootRotation } from '../../../proto/gen/swarm/v1/RootRotation.js';
 import { makeCluster } from '../../../proto/objects.js';
-import { certificatesIn, isSignedBy } from '../../../proto/rpc/roots.js';
+import { splitCertificates, isSignedBy } from '../../../proto/rpc/roots.js';
 import type { Cluster, Node } from '../../../proto/types.js';
-import { BasicConstraintsExtension, signerFromPem, X509Certificate as ParsedCertificate } from '../../../proto/x509.js';
-import { roleOf } from '../../rules/objects/role.js';
-import { externalFor } from './cluster.js';
-import { createRoot, type Root } from './issue.js';
-import { signNextRoot, type SignOptions } from './sign.js';
+import {
+  BasicConstraintsExtension,
+  importSigningKey,
+  X509Certificate as ParsedCertificate,
+} from '../../../proto/x509.js';
+import { getEffectiveRole } from '../../rules/objects/role.js';
+import { listExternalCaUrls } from './cluster.js';
+import { createRoot, type RootCaKeyPair } from './issue.js';
+import { signNextRoot, type CertificateSigningOptions } from './sign.js';
 import { rotateJoinToken } from './tokens.js';
 
 /**
@@ -32,10 +36,14 @@ const LIFETIME_MIN: Millis = 365 * DAY;
  * Returns a rotation to the requested root. `cluster` must already have its new specification. Throws ROOT_INVALID,
  * EXTERNAL_CA.
  */
-export async function beginRotation(cluster: Cluster, newRoot: NewRoot, options: SignOptions): Promise<RootRotation> {
+export async function beginRotation(
+  cluster: Cluster,
+  newRoot: NewRoot,
+  options: CertificateSigningOptions,
+): Promise<RootRotation> {
   const { now, random } = options;
-  const isGiven = newRoot.certificate.length > 0 || newRoot.key.length > 0;
-  const next = isGiven ? await givenRoot(cluster, newRoot, now) : await createRoot(cluster.id, now, random);
+  const isUserSupplied = newRoot.certificate.length > 0 || newRoot.key.length > 0;
+  const next = isUserSupplied ? await parseUserRoot(cluster, newRoot, now) : await createRoot(cluster.id, now, random);
   const crossSigned = await signNextRoot(cluster, next, options);
   return {
     certificate: Buffer.from(next.certificatePem),
@@ -48,9 +56,9 @@ export async function beginRotation(cluster: Cluster, newRoot: NewRoot, options:
  * Throws ROTATION_TOO_EARLY if a manager's version supports only one root, since that manager would lose the other
  * root.
  */
-export function checkManagersRotate(nodes: Iterable<Node>): void {
-  const old = [...nodes].filter((node) => roleOf(node) === 'manager' && !node.description?.tls_info);
-  const names = old.map(({ id, description }) => description?.hostname ?? id);
+export function checkManagersSupportRotation(nodes: Iterable<Node>): void {
+  const outdated = [...nodes].filter((node) => getEffectiveRole(node) === 'manager' && !node.description?.tls_info);
+  const names = outdated.map(({ id, description }) => description?.hostname ?? id);
   if (names.length > 0) throw swarmError('ROTATION_TOO_EARLY', { managers: names.join(', ') });
 }
 
@@ -58,10 +66,10 @@ export function checkManagersRotate(nodes: Iterable<Node>): void {
  * Returns the cluster after its rotation. Undefined if there is no rotation, or if some nodes still need the current
  * root.
  */
-export function endRotation(cluster: Cluster, nodes: Iterable<Node>, random: Random): Cluster | undefined {
+export function completeRotation(cluster: Cluster, nodes: Iterable<Node>, random: Random): Cluster | undefined {
   const { rotation } = cluster.root_ca;
   if (!rotation) return undefined;
-  const { digest, uncertified } = rotationProgress(cluster, nodes);
+  const { digest, uncertified } = computeRotationProgress(cluster, nodes);
   if (uncertified.length > 0) return undefined;
   const { certificate, key } = rotation;
   const tokens = {
@@ -71,41 +79,42 @@ export function endRotation(cluster: Cluster, nodes: Iterable<Node>, random: Ran
   return makeCluster({ ...cluster, root_ca: { certificate, key, digest, ...tokens, rotation: null } });
 }
 
-const invalid = (detail: string, cause?: unknown): SwarmError => swarmError('ROOT_INVALID', { detail }, { cause });
+const createRootError = (detail: string, cause?: unknown): SwarmError =>
+  swarmError('ROOT_INVALID', { detail }, { cause });
 
 /** Validates a root that a user has supplied, and returns it in the format of generated roots. Throws ROOT_INVALID. */
-async function givenRoot(cluster: Cluster, { certificate, key }: NewRoot, now: Millis): Promise<Root> {
-  if (certificate.length === 0) throw invalid('its certificate is missing');
+async function parseUserRoot(cluster: Cluster, { certificate, key }: NewRoot, now: Millis): Promise<RootCaKeyPair> {
+  if (certificate.length === 0) throw createRootError('its certificate is missing');
   if (certificate.length + key.length > limits.root_bytes_max)
-    throw invalid(`certificate and key are over the limit of ${limits.root_bytes_max} bytes`);
-  const [pem = '', ...more] = certificatesIn(certificate.toString('utf8'));
-  if (pem === '' || more.length > 0) throw invalid('expected one certificate in PEM');
+    throw createRootError(`certificate and key are over the limit of ${limits.root_bytes_max} bytes`);
+  const [pem = '', ...extraPems] = splitCertificates(certificate.toString('utf8'));
+  if (pem === '' || extraPems.length > 0) throw createRootError('expected one certificate in PEM');
   let parsed: X509Certificate;
   try {
     parsed = new X509Certificate(pem);
   } catch (error) {
-    throw invalid(`its certificate cannot be read: ${messageOf(error)}`, error);
+    throw createRootError(`its certificate cannot be read: ${getErrorMessage(error)}`, error);
   }
-  const flaw = flawOf(parsed, now);
-  if (flaw !== undefined) throw invalid(flaw);
+  const problem = findRootProblem(parsed, now);
+  if (problem !== undefined) throw createRootError(problem);
   const certificatePem = parsed.toString();
   if (key.length === 0) {
-    if (externalFor(cluster, certificatePem).length > 0) return { certificatePem, keyPem: '' };
-    throw invalid('its key is missing, and no external CA signs with it');
+    if (listExternalCaUrls(cluster, certificatePem).length > 0) return { certificatePem, keyPem: '' };
+    throw createRootError('its key is missing, and no external CA signs with it');
   }
   const keyPem = key.toString('utf8');
-  await signerFromPem(keyPem);
+  await importSigningKey(keyPem);
   const privateKey = createPrivateKey(keyPem);
-  if (!parsed.checkPrivateKey(privateKey)) throw invalid('the key is not that of the certificate');
+  if (!parsed.checkPrivateKey(privateKey)) throw createRootError('the key is not that of the certificate');
   return { certificatePem, keyPem: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
 }
 
-function flawOf(root: X509Certificate, now: Millis): string | undefined {
+function findRootProblem(root: X509Certificate, now: Millis): string | undefined {
   if (!root.ca) return 'it may not sign certificates';
   if (!isSignedBy(root, root)) return 'it is not signed by itself';
-  if (now < parseTime(root.validFrom)) return `it is not valid before ${rfc3339(parseTime(root.validFrom))}`;
+  if (now < parseTime(root.validFrom)) return `it is not valid before ${formatRfc3339(parseTime(root.validFrom))}`;
   if (parseTime(root.validTo) < now + LIFETIME_MIN)
-    return `it ends at ${rfc3339(parseTime(root.validTo))}, within a year`;
+    return `it ends at ${formatRfc3339(parseTime(root.validTo))}, within a year`;
   // The next rotation needs an intermediate certificate between this root and the nodes' certificates.
   const constraints = new ParsedCertificate(root.raw).getExtension(BasicConstraintsExtension);
   return constraints?.pathLength === 0 ? 'it allows no issuer below it (pathlen:0)' : undefined;

@@ -7,14 +7,26 @@ import { swarmError } from '../../../lib/errors.js';
 import type { Random } from '../../../lib/random.js';
 import { ROLE_UNITS, verifyNodeCertificate } from '../../../proto/rpc/certificate.js';
 import type { Identity } from '../../../proto/rpc/identity.js';
-import { certificatesIn, voucherOf } from '../../../proto/rpc/roots.js';
+import { splitCertificates, findIssuingRoot } from '../../../proto/rpc/roots.js';
 import type { Cluster } from '../../../proto/types.js';
-import { createRequest, generateKeys, privateKeyToPem, requestAnother } from '../../../proto/x509.js';
-import { presentSigner, rootsOf, signerOf, validityIn, type Signer } from './cluster.js';
+import { createNodeCsr, generateKeys, privateKeyToPem, createReissueCsr } from '../../../proto/x509.js';
+import {
+  getCurrentRootSigner,
+  getTrustedRootsPem,
+  getActiveSigner,
+  getCertificateValidity,
+  type CertificateSigner,
+} from './cluster.js';
 import { signExternally } from './external.js';
-import { checkRequest, crossSign, issue, type Root, type Subject } from './issue.js';
+import {
+  verifyCsr,
+  crossSign,
+  issueNodeCertificate,
+  type RootCaKeyPair,
+  type NodeCertificateSubject,
+} from './issue.js';
 
-export interface SignOptions {
+export interface CertificateSigningOptions {
   now: Millis;
   /** Expiry of the certificate, which overrides the cluster's certificate lifetime. An external CA ignores it. */
   notAfter?: Millis | undefined;
@@ -24,32 +36,35 @@ export interface SignOptions {
 }
 
 /** Returns the certificate in PEM, without its chain. Throws CSR_INVALID, EXTERNAL_CA. */
-export async function sign(
+export async function signNodeCertificate(
   cluster: Cluster,
-  signer: Signer,
+  signer: CertificateSigner,
   csr: Uint8Array,
-  subject: Subject,
-  { now, notAfter, random, identity }: SignOptions,
+  subject: NodeCertificateSubject,
+  { now, notAfter, random, identity }: CertificateSigningOptions,
 ): Promise<string> {
   const { urls } = signer;
-  const validity = notAfter === undefined ? validityIn(cluster, now) : { now, lifetime: notAfter - now };
-  if (urls.length === 0) return issue(signer, csr, subject, validity, random);
-  const key = await checkRequest(csr);
+  const validity = notAfter === undefined ? getCertificateValidity(cluster, now) : { now, lifetime: notAfter - now };
+  if (urls.length === 0) return issueNodeCertificate(signer, csr, subject, validity, random);
+  const key = await verifyCsr(csr);
   const unit = ROLE_UNITS[subject.role];
   const request = {
     certificate_request: Buffer.from(csr).toString('utf8'),
     hosts: [unit, subject.nodeId],
     subject: { CN: subject.nodeId, names: [{ O: subject.clusterId, OU: unit }] },
   };
-  const roots = rootsOf(cluster);
-  const [pem = ''] = certificatesIn(await signExternally(urls, request, { roots, identity }));
-  const wrong = (detail: string) => swarmError('EXTERNAL_CA', { url: urls.join(', '), detail });
-  if (pem === '') throw wrong('its answer holds no certificate');
+  const roots = getTrustedRootsPem(cluster);
+  const [pem = ''] = splitCertificates(await signExternally(urls, request, { roots, identity }));
+  const createExternalCaError = (detail: string) => swarmError('EXTERNAL_CA', { url: urls.join(', '), detail });
+  if (pem === '') throw createExternalCaError('its answer holds no certificate');
   const certificate = new X509Certificate(pem);
   const trust = { rootPem: signer.certificatePem, clusterId: subject.clusterId };
   const { nodeId, role } = verifyNodeCertificate(certificate, trust, now, []);
-  const isFor = certificate.publicKey.export({ type: 'spki', format: 'der' }).equals(Buffer.from(key.rawData));
-  if (nodeId !== subject.nodeId || role !== subject.role || !isFor) throw wrong('its certificate is for another node');
+  const hasRequestedKey = certificate.publicKey
+    .export({ type: 'spki', format: 'der' })
+    .equals(Buffer.from(key.rawData));
+  if (nodeId !== subject.nodeId || role !== subject.role || !hasRequestedKey)
+    throw createExternalCaError('its certificate is for another node');
   return certificate.toString();
 }
 
@@ -59,27 +74,27 @@ export async function sign(
  */
 export async function signNextRoot(
   cluster: Cluster,
-  next: Root,
-  { now, random, identity }: SignOptions,
+  next: RootCaKeyPair,
+  { now, random, identity }: CertificateSigningOptions,
 ): Promise<string> {
-  const { urls, ...present } = presentSigner(cluster);
-  if (present.keyPem !== '') return crossSign(next.certificatePem, present, random);
+  const { urls, ...current } = getCurrentRootSigner(cluster);
+  if (current.keyPem !== '') return crossSign(next.certificatePem, current, random);
   if (next.keyPem === '')
     throw swarmError('ROOT_INVALID', {
       detail: 'one external CA cannot follow another: rotate to a root with its key in between',
     });
   if (urls.length === 0)
     throw swarmError('ROOT_INVALID', { detail: 'no remaining external CA signs with the current root' });
-  const certificate_request = await requestAnother(next.certificatePem, next.keyPem);
+  const certificate_request = await createReissueCsr(next.certificatePem, next.keyPem);
   const answer = await signExternally(
     urls,
     { certificate_request, profile: 'CA' },
-    { roots: rootsOf(cluster), identity },
+    { roots: getTrustedRootsPem(cluster), identity },
   );
-  const [pem = ''] = certificatesIn(answer);
+  const [pem = ''] = splitCertificates(answer);
   const signed = pem === '' ? undefined : new X509Certificate(pem);
-  const isOfNext = signed?.publicKey.equals(new X509Certificate(next.certificatePem).publicKey);
-  if (!signed?.ca || !isOfNext || voucherOf(signed, [present.certificatePem], [], now) === undefined) {
+  const hasNextRootKey = signed?.publicKey.equals(new X509Certificate(next.certificatePem).publicKey);
+  if (!signed?.ca || !hasNextRootKey || findIssuingRoot(signed, [current.certificatePem], [], now) === undefined) {
     const detail = 'its profile "CA" gives no certificate for the new root that may sign others';
     throw swarmError('EXTERNAL_CA', { url: urls.join(', '), detail });
   }
@@ -97,10 +112,15 @@ export async function issueForSelf(options: {
 }): Promise<Identity> {
   const { cluster, nodeId, now, random } = options;
   const keys = await generateKeys();
-  const csr = Buffer.from(await createRequest(keys));
+  const csr = Buffer.from(await createNodeCsr(keys));
   const subject = { nodeId, clusterId: cluster.id, role: 'manager' } as const;
-  const signer = signerOf(cluster);
-  const own = await sign(cluster, signer, csr, subject, { now, random, identity: undefined });
-  const certificatePem = own + signer.chainPem;
-  return { ...subject, certificatePem, keyPem: await privateKeyToPem(keys.privateKey), rootPem: rootsOf(cluster) };
+  const signer = getActiveSigner(cluster);
+  const leafPem = await signNodeCertificate(cluster, signer, csr, subject, { now, random, identity: undefined });
+  const certificatePem = leafPem + signer.chainPem;
+  return {
+    ...subject,
+    certificatePem,
+    keyPem: await privateKeyToPem(keys.privateKey),
+    rootPem: getTrustedRootsPem(cluster),
+  };
 }

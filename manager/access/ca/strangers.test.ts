@@ -11,12 +11,12 @@ import { NodeCa } from '../../../proto/load.js';
 import { makeNode } from '../../../proto/objects.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import { connect, unary } from '../../../proto/rpc/client.js';
-import { createRequest, generateKeys } from '../../../proto/x509.js';
+import { createNodeCsr, generateKeys } from '../../../proto/x509.js';
 import { startCa } from '../../testing/ca.js';
 import { rotateJoinToken } from './tokens.js';
 
 const clock = new SystemClock();
-const csr = async (): Promise<Buffer> => Buffer.from(await createRequest(await generateKeys()));
+const csr = async (): Promise<Buffer> => Buffer.from(await createNodeCsr(await generateKeys()));
 
 test('strangers: the number of their connections is limited, a new one still finds room, and nodes keep theirs', async (t) => {
   const MOST = 6;

@@ -4,11 +4,11 @@ import { SEAL_KEY_BYTES } from '../../../lib/seal.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { ClusterSpec } from '../../../proto/types.js';
 
-export function locksManagers(spec: Pick<ClusterSpecInput, 'encryption_config'>): boolean {
+export function isAutolockEnabled(spec: Pick<ClusterSpecInput, 'encryption_config'>): boolean {
   return spec.encryption_config?.auto_lock_managers === true;
 }
 
-export function newUnlockKey(random: Random): Buffer {
+export function generateUnlockKey(random: Random): Buffer {
   return Buffer.from(random.bytes(SEAL_KEY_BYTES));
 }
 
@@ -16,13 +16,13 @@ export function newUnlockKey(random: Random): Buffer {
  * Returns the cluster's unlock key after an update to `spec`. It is empty without autolock. With autolock it is
  * `currentKey`, or a new key if there was none or `rotate` is set. Throws AUTOLOCK_OFF for `rotate` without autolock.
  */
-export function nextUnlockKey(
-  before: Buffer,
+export function computeNextUnlockKey(
+  currentKey: Buffer,
   { spec, rotate, random }: { spec: ClusterSpec; rotate: boolean; random: Random },
 ): Buffer {
-  if (!locksManagers(spec)) {
+  if (!isAutolockEnabled(spec)) {
     if (rotate) throw swarmError('AUTOLOCK_OFF', {});
     return Buffer.alloc(0);
   }
-  return rotate || before.length === 0 ? newUnlockKey(random) : before;
+  return rotate || currentKey.length === 0 ? generateUnlockKey(random) : currentKey;
 }

@@ -5,7 +5,7 @@ import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { makeCluster } from '../../../proto/objects.js';
-import { createRequest, generateKeys } from '../../../proto/x509.js';
+import { createNodeCsr, generateKeys } from '../../../proto/x509.js';
 import { storeWith } from '../../testing/store.js';
 import { issueApiCertificate } from './api-certificates.js';
 
@@ -13,7 +13,7 @@ test('certificates for the Docker API: a request that is refused revokes nothing
   const clock = new SimClock();
   const store = await storeWith(clock, [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c1' }) }]);
   const options = { store, clock, random: new SeededRandom(1), log: silentLog };
-  const csr = Buffer.from(await createRequest(await generateKeys()));
+  const csr = Buffer.from(await createNodeCsr(await generateKeys()));
   const request = { name: 'laptop', csr, days: 365, hosts: [], revoke: true };
   const { root } = await issueApiCertificate(options, { ...request, revoke: false });
   const refused = [

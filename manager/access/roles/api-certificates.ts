@@ -3,13 +3,13 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
-import { checkHolder } from '../../../model/access/grants.js';
+import { validateHolderName } from '../../../model/access/grants.js';
 import { ROLES_LEVEL } from '../../../model/features/table.js';
 import type { IssueApiCertificateRequest } from '../../../proto/gen/swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponse } from '../../../proto/gen/swarm/v1/IssueApiCertificateResponse.js';
 import type { Store } from '../../store/types.js';
-import { apiRoot } from '../ca/api-root.js';
-import { checkRequest, issueForApi } from '../ca/issue.js';
+import { ensureApiRoot } from '../ca/api-root.js';
+import { verifyCsr, issueApiTlsCertificate } from '../ca/issue.js';
 import { GrantApi } from './grants.js';
 
 const DAYS_MAX = limits.certificate_ms_max / DAY;
@@ -33,8 +33,8 @@ export async function issueApiCertificate(
 ): Promise<IssueApiCertificateResponse> {
   const { store, clock, random, log } = options;
   const { name, csr, days, hosts, revoke } = request;
-  if (csr.length > 0) await check(request); // an invalid request must not revoke anything
-  const ca = await apiRoot(options, revoke);
+  if (csr.length > 0) await validateRequest(request); // an invalid request must not revoke anything
+  const ca = await ensureApiRoot(options, revoke);
   if (revoke) log.warn({}, 'revoked all certificates for the Docker API');
   if (csr.length === 0) return { certificate: Buffer.alloc(0), root: ca.certificate };
   const lifetime = days * DAY;
@@ -44,16 +44,16 @@ export async function issueApiCertificate(
     return { certificate, root };
   }
   const root = { certificatePem: ca.certificate.toString(), keyPem: ca.key.toString() };
-  const certificate = await issueForApi(root, csr, { name, hosts }, { now: clock.now(), lifetime }, random);
+  const certificate = await issueApiTlsCertificate(root, csr, { name, hosts }, { now: clock.now(), lifetime }, random);
   if (hosts.length === 0) log.info({ name }, 'a certificate for the Docker API was issued');
   return { certificate: Buffer.from(certificate), root: ca.certificate };
 }
 
-async function check({ name, csr, days, hosts }: IssueApiCertificateRequest): Promise<void> {
-  checkHolder(name);
+async function validateRequest({ name, csr, days, hosts }: IssueApiCertificateRequest): Promise<void> {
+  validateHolderName(name);
   if (days < 1 || days > DAYS_MAX)
     throw swarmError('INVALID_FIELD', { field: 'days', value: days, expected: `1 to ${DAYS_MAX}` });
   if (hosts.length > limits.api_hosts_max)
     throw swarmError('LIMIT_REACHED', { what: 'the number of names of a server', limit: limits.api_hosts_max });
-  await checkRequest(csr);
+  await verifyCsr(csr);
 }

@@ -3,26 +3,32 @@
  * credential: a client certificate, a sign-in link, or a sign-in to the web UI.
  */
 import { X509Certificate } from 'node:crypto';
-import { DAY, millisToNanos, nanosToMillis, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
+import { DAY, millisToNanos, nanosToMillis, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { isStackPattern } from '../../../lib/stack-patterns.js';
 import { formatDuration } from '../../../lib/units.js';
-import { checkHolder, checkRights, epochIn, hashOf, validGrants } from '../../../model/access/grants.js';
-import { newToken } from '../../../model/access/sign-ins.js';
+import {
+  validateHolderName,
+  validateGrantScope,
+  computeGrantEpoch,
+  hashCredential,
+  listValidGrants,
+} from '../../../model/access/grants.js';
+import { generateToken } from '../../../model/access/sign-ins.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { STACK_PATTERNS } from '../../../model/features/table.js';
-import { checkLevel } from '../../../model/route/available.js';
+import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { makeGrant } from '../../../proto/access-objects.js';
 import type { AddGrantRequest } from '../../../proto/gen/swarm/v1/AddGrantRequest.js';
 import type { Grant } from '../../../proto/types.js';
-import { checkAvailable, clusterLevel } from '../../rules/objects/levels.js';
-import { shownGrant } from '../../rules/objects/redact.js';
+import { checkFeaturesAvailable, getClusterLevel } from '../../rules/objects/levels.js';
+import { redactGrant } from '../../rules/objects/redact.js';
 import { resolveGrants } from '../../rules/objects/resolve.js';
 import type { Store } from '../../store/types.js';
-import { apiRoot, issueUnvouched } from '../ca/api-root.js';
+import { ensureApiRoot, issueGrantCertificate } from '../ca/api-root.js';
 
 interface Options {
   store: Store;
@@ -31,7 +37,7 @@ interface Options {
 }
 
 /** Older clients do not set `with_certificates`, and so neither list nor revoke certificate grants. */
-interface Selection {
+interface GrantSelection {
   with_certificates?: boolean | undefined;
 }
 
@@ -42,20 +48,27 @@ export class GrantApi {
     this.#options = options;
   }
 
-  list({ with_certificates }: Selection = {}): Grant[] {
+  list({ with_certificates }: GrantSelection = {}): Grant[] {
     const { store, clock } = this.#options;
-    return validGrants(store.view, clock.now())
+    return listValidGrants(store.view, clock.now())
       .filter(({ credential }) => with_certificates === true || credential !== 'certificate')
-      .map(shownGrant);
+      .map(redactGrant);
   }
 
   async addLink(request: AddGrantRequest, author = ''): Promise<{ grant: Grant; token: string }> {
     const { store, clock, random } = this.#options;
-    const asked = checked(request, limits.sign_in_ms, limits.sign_in_ms_max);
-    const token = newToken(random);
-    const until = rfc3339(clock.now() + limits.page_link_ms);
-    const epoch = epochIn(store.view, 'link');
-    const grant = await this.#add({ ...asked, credential: 'link', hash: hashOf(token), until, epoch, author });
+    const validated = validateGrantRequest(request, limits.sign_in_ms, limits.sign_in_ms_max);
+    const token = generateToken(random);
+    const until = formatRfc3339(clock.now() + limits.page_link_ms);
+    const epoch = computeGrantEpoch(store.view, 'link');
+    const grant = await this.#add({
+      ...validated,
+      credential: 'link',
+      hash: hashCredential(token),
+      until,
+      epoch,
+      author,
+    });
     return { grant, token };
   }
 
@@ -66,23 +79,23 @@ export class GrantApi {
   ): Promise<{ grant: Grant; certificate: Buffer; root: Buffer }> {
     const { store, clock, random } = this.#options;
     if (!request) throw swarmError('MISSING_FIELD', { field: 'grant', expected: 'a name and a role' });
-    const asked = checked(request, limits.certificate_ms, limits.certificate_ms_max);
-    checkAvailable(knownFeatures, store.view, 'Grant', { credential: 'certificate' });
-    const validity = { now: clock.now(), lifetime: nanosToMillis(asked.lifetime) };
-    const certificate = await issueUnvouched(store.view, csr, asked.name, validity, random);
-    const { certificate: root } = await apiRoot(this.#options);
+    const validated = validateGrantRequest(request, limits.certificate_ms, limits.certificate_ms_max);
+    checkFeaturesAvailable(knownFeatures, store.view, 'Grant', { credential: 'certificate' });
+    const validity = { now: clock.now(), lifetime: nanosToMillis(validated.lifetime) };
+    const certificate = await issueGrantCertificate(store.view, csr, validated.name, validity, random);
+    const { certificate: root } = await ensureApiRoot(this.#options);
     const grant = await this.#add({
-      ...asked,
+      ...validated,
       credential: 'certificate',
-      hash: hashOf(new X509Certificate(certificate).raw),
-      until: rfc3339(validity.now + validity.lifetime),
-      epoch: hashOf(root),
+      hash: hashCredential(new X509Certificate(certificate).raw),
+      until: formatRfc3339(validity.now + validity.lifetime),
+      epoch: hashCredential(root),
       author,
     });
     return { grant, certificate: Buffer.from(certificate), root };
   }
 
-  async revoke(request: Selection & { ref: string }): Promise<Grant[]> {
+  async revoke(request: GrantSelection & { ref: string }): Promise<Grant[]> {
     const revoked = resolveGrants(this.list(request), request.ref, request.with_certificates ? 'holder' : 'sign-in');
     // One transaction for each grant, since a name may have more grants than fit into one.
     for (const { id } of revoked) {
@@ -96,23 +109,24 @@ export class GrantApi {
 
   async #add(fields: Partial<Grant>): Promise<Grant> {
     const { store, random } = this.#options;
-    const object = makeGrant({ ...fields, id: newId(random) });
-    if (object.stacks.some(isStackPattern)) checkLevel({ feature_level: clusterLevel(store.view) }, STACK_PATTERNS);
+    const object = makeGrant({ ...fields, id: generateId(random) });
+    if (object.stacks.some(isStackPattern))
+      ensureFeatureLevel({ feature_level: getClusterLevel(store.view) }, STACK_PATTERNS);
     await store.update(({ grants }) => {
       if (grants.size < limits.grants_max) return [{ action: 'create', kind: 'grant', object }];
       const what = 'the number of certificates, sign-ins and links';
       throw swarmError('LIMIT_REACHED', { what, limit: limits.grants_max });
     });
-    return shownGrant(store.view.grants.get(object.id) ?? object);
+    return redactGrant(store.view.grants.get(object.id) ?? object);
   }
 }
 
 /** Returns the request with its lifetime filled in. Throws INVALID_FIELD, USAGE, LIMIT_REACHED. */
-function checked(request: AddGrantRequest, usual: Millis, most: Millis): AddGrantRequest {
-  checkHolder(request.name);
-  checkRights(request);
-  const lifetime = request.lifetime || millisToNanos(usual);
-  if (lifetime >= 1e9 && nanosToMillis(lifetime) <= most) return { ...request, lifetime };
-  const expected = `1s to ${most / DAY}d`;
+function validateGrantRequest(request: AddGrantRequest, defaultLifetime: Millis, maxLifetime: Millis): AddGrantRequest {
+  validateHolderName(request.name);
+  validateGrantScope(request);
+  const lifetime = request.lifetime || millisToNanos(defaultLifetime);
+  if (lifetime >= 1e9 && nanosToMillis(lifetime) <= maxLifetime) return { ...request, lifetime };
+  const expected = `1s to ${maxLifetime / DAY}d`;
   throw swarmError('INVALID_FIELD', { field: '--expires', value: formatDuration(lifetime), expected });
 }

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { inspect } from 'node:util';
 import { hasCode } from '../../../lib/errors.js';
-import { collect, type Listing } from '../../../lib/listing.js';
-import { CLUSTER_CALLS } from '../../../model/access/table.js';
-import type { Call } from '../../../model/cluster-api.js';
+import { collectItems, type LazyList } from '../../../lib/listing.js';
+import { CLUSTER_CALL_ROLES } from '../../../model/access/table.js';
+import type { ClusterCall } from '../../../model/cluster-api.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { revisionDifferences } from '../../../model/revision/changes.js';
+import { diffServiceRevision } from '../../../model/revision/changes.js';
 import { describeDifference } from '../../../model/words/differences.js';
-import { methodsOf } from '../../../proto/messages.js';
+import { getServiceMethods } from '../../../proto/messages.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Role } from '../../../proto/rpc/caller.js';
 import type { Service, ServiceRevision, StackRevision } from '../../../proto/types.js';
@@ -27,12 +27,12 @@ const FOR_DEPLOY =
   findListeners setMaintenance prepareRun followRun endRun findImageVolumes
   commitFilesets uploadFileset previewFileset findProjectVolumes setStackVariables`.split(/\s+/);
 
-const METHODS = Object.keys(methodsOf('Control'))
+const METHODS = Object.keys(getServiceMethods('Control'))
   .filter((name) => !name.startsWith('Stream'))
   .map((name) => name.charAt(0).toLowerCase() + name.slice(1));
 
 test('roles: every call, with every role', async () => {
-  assert.deepEqual(Object.keys(CLUSTER_CALLS).sort(), [...METHODS].sort());
+  assert.deepEqual(Object.keys(CLUSTER_CALL_ROLES).sort(), [...METHODS].sort());
   const allowed = { view: FOR_VIEW, deploy: [...FOR_VIEW, ...FOR_DEPLOY], admin: METHODS };
   for (const role of ['view', 'deploy', 'admin'] as const) {
     const { ask } = await twoStacks();
@@ -52,7 +52,9 @@ test('roles: every call, with every role', async () => {
 async function asText(answer: unknown): Promise<string> {
   const isLazy = (value: unknown) => Symbol.asyncIterator in Object(value) || Symbol.iterator in Object(value);
   const parts = Object.values(answer as object).map((value: unknown) =>
-    typeof value === 'object' && isLazy(value) && !Buffer.isBuffer(value) ? collect(value as Listing<unknown>) : value,
+    typeof value === 'object' && isLazy(value) && !Buffer.isBuffer(value)
+      ? collectItems(value as LazyList<unknown>)
+      : value,
   );
   const text = inspect(await Promise.all(parts), { depth: null });
   return text.replace(/<Buffer ([\da-f ]+)>/g, (_, hex: string) =>
@@ -68,7 +70,7 @@ test('roles: no answer shows a password of another stack, or a join token', asyn
   await asAdmin('updateService', { ref: 'bank_db', version: version.index, spec: { ...db, sticky: true } });
   await asAdmin('deployStack', { stack: 'bank', id: 'r1', services: [{ spec: db }] });
 
-  const watched = async (call: Call): Promise<object> => {
+  const watched = async (call: ClusterCall): Promise<object> => {
     const [events, done] = [[] as object[], new AbortController()];
     const request = { kinds: ['service', 'task', 'secret', 'config', 'network'] };
     const write = (event: { synced?: unknown }) => (events.push(event), event.synced && done.abort(), true);
@@ -108,7 +110,7 @@ test('roles: a filter by a label confirms no guess', async () => {
   await store.update(() => [{ action: 'create', kind: 'task', object: task }]);
   const count = async (role: Role, method: string, ...values: string[]): Promise<number> => {
     const answer = await ask(callAs(role), method, { filters: { label: { values } } });
-    return (await collect(Object.values(answer as object)[0] as Listing<unknown>)).length;
+    return (await collectItems(Object.values(answer as object)[0] as LazyList<unknown>)).length;
   };
   for (const method of ['listServices', 'listTasks', 'listSecrets', 'listConfigs', 'listNetworks'])
     for (const role of ['view', 'deploy', 'admin'] as const) {
@@ -148,7 +150,7 @@ test('roles: a history shows which hidden values have changed, and nothing that 
     });
     const deployed = stack.revisions.at(-1)?.services.filter(({ name }) => name === 'bank_api') ?? [];
     return {
-      history: revisions.slice(1).map((one) => revisionDifferences(one, revisions, [])?.map(({ key }) => key)),
+      history: revisions.slice(1).map((one) => diffServiceRevision(one, revisions, [])?.map(({ key }) => key)),
       sinceDeploy: compareStacks(deployed, [now.spec], []).flatMap(({ differences }) =>
         differences.map(describeDifference),
       ),

@@ -1,9 +1,9 @@
 /** Which ports the role `deploy` may publish unless an administrator shares more. */
-import { wireguardPortOf } from '../../../model/network/encryption.js';
-import { LOCAL_PAGE_PORT } from '../../../model/node/listeners.js';
+import { getWireguardPort } from '../../../model/network/encryption.js';
+import { LOCAL_WEB_UI_PORT } from '../../../model/node/listeners.js';
 import { parseListenAddr } from '../../../proto/rpc/address.js';
 import type { Node } from '../../../proto/types.js';
-import { dataPathPortOf, reservedPorts } from '../../rules/networks/reserved-ports.js';
+import { getDataPathPort, listReservedPorts } from '../../rules/networks/reserved-ports.js';
 import type { StoreView } from '../../store/types.js';
 
 /** A published port takes the connections of any program that listens there on a node, such as its SSH server. */
@@ -15,15 +15,20 @@ export const isSystemPort = (port: number): boolean => port < 1024 && port !== 8
  */
 export function isOpenPort(view: StoreView, port: number): boolean {
   if (isSystemPort(port)) return false;
-  const dataPath = dataPathPortOf(view);
-  const own = [LOCAL_PAGE_PORT, dataPath, wireguardPortOf(dataPath), ...[...view.nodes.values()].flatMap(portsOfOlder)];
-  return !own.includes(port) && !reservedPorts(view).has(`tcp/${port}`);
+  const dataPath = getDataPathPort(view);
+  const swarmPorts = [
+    LOCAL_WEB_UI_PORT,
+    dataPath,
+    getWireguardPort(dataPath),
+    ...[...view.nodes.values()].flatMap(listLegacyManagerPorts),
+  ];
+  return !swarmPorts.includes(port) && !listReservedPorts(view).has(`tcp/${port}`);
 }
 
 /** A manager of an older version reports no listeners, only the addresses at which clients reach it. */
-function portsOfOlder({ manager_status: manager, description }: Node): number[] {
+function listLegacyManagerPorts({ manager_status: manager, description }: Node): number[] {
   if (!manager || !description || description.listeners.length > 0) return [];
-  return [description.docker_api, description.page].flatMap((at) =>
-    at ? parseListenAddr(at, 'address', 443).port : [],
+  return [description.docker_api, description.page].flatMap((address) =>
+    address ? parseListenAddr(address, 'address', 443).port : [],
   );
 }

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { checkRights } from '../../../model/access/grants.js';
-import { builtRepository } from '../../../model/image/built.js';
-import { partialName } from '../../../model/image/partial.js';
-import { copyName } from '../../../model/image/pulled.js';
+import { validateGrantScope } from '../../../model/access/grants.js';
+import { formatBuiltRepository } from '../../../model/image/built.js';
+import { formatPartialImageName } from '../../../model/image/partial.js';
+import { toImageCopyName } from '../../../model/image/pulled.js';
 import { callAs, labelsOf, serviceOf, twoStacks } from '../../testing/roles.js';
-import { OwnStacks } from './own-stacks.js';
+import { StackAuthorizer } from './stack-authorizer.js';
 
 const holder = { id: 'g', name: 'previews', role: 'deploy' as const, stacks: ['pr-*'], shared: [] };
 const call = { ...callAs('deploy'), caller: { kind: 'user' as const, holder } };
 
 test('a pattern is the beginning of a name, and has no "_"', () => {
-  checkRights(holder);
+  validateGrantScope(holder);
   for (const bad of ['*', '*-pr', 'pr-*-x', 'pr-**', 'shop_*'])
-    assert.throws(() => checkRights({ ...holder, stacks: [bad] }), { code: 'INVALID_FIELD' }, bad);
+    assert.throws(() => validateGrantScope({ ...holder, stacks: [bad] }), { code: 'INVALID_FIELD' }, bad);
 });
 
 test('a pattern gives new stacks with their volumes, and nothing of other stacks', async () => {
@@ -32,15 +32,15 @@ test('a pattern gives new stacks with their volumes, and nothing of other stacks
 });
 
 test('a pattern gives the built images of its stacks', async () => {
-  const own = new OwnStacks((await twoStacks()).store.view, holder);
-  const send = (stack: string) => own.checkImageName(`${builtRepository(stack, 'web')}:1`);
+  const own = new StackAuthorizer((await twoStacks()).store.view, holder);
+  const send = (stack: string) => own.checkImageName(`${formatBuiltRepository(stack, 'web')}:1`);
   send('pr-12');
   for (const stack of ['shop', 'PR-12', 'pr-*']) assert.throws(() => send(stack), { code: 'STACK_REFUSED' }, stack);
 });
 
 test("only a stack's name in upper case gets the advice to change it", async () => {
-  const own = new OwnStacks((await twoStacks()).store.view, holder);
-  assert.throws(() => own.checkImageName(`${builtRepository('PR-12', 'web')}:1`), /needs a name in lower case/);
-  for (const image of [copyName(`web@sha256:${'0'.repeat(64)}`), partialName('1')])
+  const own = new StackAuthorizer((await twoStacks()).store.view, holder);
+  assert.throws(() => own.checkImageName(`${formatBuiltRepository('PR-12', 'web')}:1`), /needs a name in lower case/);
+  for (const image of [toImageCopyName(`web@sha256:${'0'.repeat(64)}`), formatPartialImageName('1')])
     assert.throws(() => own.checkImageName(image), /It may send images only with "stack deploy --build"$/);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parseRoutes } from '../../../model/route/syntax.js';
-import { warningsAbout } from '../../../model/warnings/rules.js';
+import { collectWarnings } from '../../../model/warnings/rules.js';
 import { makeNetwork, makeService } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { callAs, serviceOf, twoStacks } from '../../testing/roles.js';
@@ -52,7 +52,7 @@ test('an administrator takes a reserved route, and the plan warns that this bloc
   const { api, asAdmin } = await setUp();
   const cluster = { ...api, findListeners: () => Promise.resolve({ listeners: [] }) };
   const plan = async (spec: ServiceSpec): Promise<string> =>
-    (await warningsAbout({ services: [{ spec, before: null }] }, { cluster, call: ADMIN }))
+    (await collectWarnings({ services: [{ spec, before: null }] }, { cluster, call: ADMIN }))
       .map(({ text }) => text)
       .join();
   const spec = makeSite('shop', 'www.bank.lan:80');

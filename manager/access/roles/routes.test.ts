@@ -3,13 +3,13 @@ import test from 'node:test';
 import { mayUseZone } from '../../../model/dns/names.js';
 import { ROUTE_LABEL } from '../../../model/labels.js';
 import { parseRoutes } from '../../../model/route/syntax.js';
-import { warningsAbout } from '../../../model/warnings/rules.js';
+import { collectWarnings } from '../../../model/warnings/rules.js';
 import { makeDnsZone } from '../../../proto/dns-objects.js';
 import { makeNetwork, makeService } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { callAs, labelsOf, serviceOf, twoStacks } from '../../testing/roles.js';
 import { siteFiles } from '../../testing/site-pem.js';
-import { OwnStacks } from './own-stacks.js';
+import { StackAuthorizer } from './stack-authorizer.js';
 
 const CI = callAs('deploy');
 
@@ -83,7 +83,7 @@ test('an administrator is warned of a path that the role deploy has routed in ad
   const { api, ask } = await setUp();
   await ask(CI, 'createService', { spec: site('shop', 'new.lan:80/login') });
   const services = [{ spec: site('bank', 'new.lan:80'), before: site('bank', 'www.bank.lan:80') }];
-  const warnings = await warningsAbout({ services }, { cluster: api, call: callAs('admin') });
+  const warnings = await collectWarnings({ services }, { cluster: api, call: callAs('admin') });
   assert.match(warnings.map(({ text }) => text).join(), /^bank_site: .*new\.lan\/login \(service shop_site\)$/);
 });
 
@@ -101,14 +101,14 @@ test('role deploy: on a host of others, it keeps the path that it was given', as
 
 test('role deploy: no automatic rollback brings back a host that another stack serves by now', async () => {
   const { store } = await setUp();
-  const own = new OwnStacks(store.view, { id: 'g', name: 'ci', role: 'deploy', stacks: ['shop'], shared: [] });
+  const own = new StackAuthorizer(store.view, { id: 'g', name: 'ci', role: 'deploy', stacks: ['shop'], shared: [] });
   const service = (failure_action: 'pause' | 'rollback') =>
     makeService({
       spec: { ...site('shop', ''), update_config: { failure_action } },
       previous_spec: site('shop', 'www.bank.lan:80/login'),
     });
-  own.checkWayBack(service('pause'));
-  assert.throws(() => own.checkWayBack(service('rollback')), { code: 'UNCONFINED', message: /would return to/ });
+  own.checkRollbackTarget(service('pause'));
+  assert.throws(() => own.checkRollbackTarget(service('rollback')), { code: 'UNCONFINED', message: /would return to/ });
 });
 
 test('role deploy: maintenance is only for hosts whose routes are all its own', async () => {
@@ -129,7 +129,7 @@ test('role deploy: the plan of the next stack on a host warns of the maintenance
   const plan = async (stack: string): Promise<string> => {
     const services = [{ spec: { ...site(stack, 'left.lan:80/next'), name: `${stack}_next` }, before: null }];
     const cluster = { ...api, findListeners: () => Promise.resolve({ listeners: [] }) };
-    return (await warningsAbout({ services }, { cluster, call: callAs('admin') })).map(({ text }) => text).join();
+    return (await collectWarnings({ services }, { cluster, call: callAs('admin') })).map(({ text }) => text).join();
   };
   await ask(CI, 'createService', { spec: site('shop', 'left.lan:80') });
   await ask(CI, 'setMaintenance', { hosts: ['left.lan'], on: true, page: 'mine' });

@@ -5,54 +5,54 @@
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { hashOf, timeLeft } from '../../../model/access/grants.js';
-import { holderOf } from '../../../model/access/roles.js';
-import type { Holders } from '../../../model/cluster-api.js';
-import type { Holder } from '../../../proto/rpc/caller.js';
+import { hashCredential, computeGrantTimeLeft } from '../../../model/access/grants.js';
+import { toHolder } from '../../../model/access/roles.js';
+import type { AccessChecker } from '../../../model/cluster-api.js';
+import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Grant } from '../../../proto/types.js';
 import type { Store } from '../../store/types.js';
-import { OwnStacks } from './own-stacks.js';
+import { StackAuthorizer } from './stack-authorizer.js';
 
 /**
  * Expiry is rechecked this often, since a timer does not notice when the host's clock is set or the host is suspended.
  */
-const LOOK_EVERY: Millis = 60_000;
+const EXPIRY_CHECK_INTERVAL: Millis = 60_000;
 
-export interface GrantOptions {
+export interface GrantAuthenticatorOptions {
   store: Store;
   clock: Clock;
   /** Resolves when this manager's store has everything that is committed. */
   barrier: () => Promise<void>;
 }
 
-export class StoredGrants implements Holders {
-  readonly #options: GrantOptions;
-  #running: Promise<unknown> = Promise.resolve();
-  #next: Promise<void> | undefined;
+export class GrantAuthenticator implements AccessChecker {
+  readonly #options: GrantAuthenticatorOptions;
+  #runningBarrier: Promise<unknown> = Promise.resolve();
+  #nextBarrier: Promise<void> | undefined;
 
-  constructor(options: GrantOptions) {
+  constructor(options: GrantAuthenticatorOptions) {
     this.#options = options;
   }
 
   /** Returns the credential's grant from the local store, if it is valid now. Does not catch up with the leader. */
   get(credential: Grant['credential'], value: string | Uint8Array): Grant | undefined {
     const { store, clock } = this.#options;
-    const hash = hashOf(value);
+    const hash = hashCredential(value);
     const grant = [...store.view.grants.values()].find((one) => one.hash === hash && one.credential === credential);
-    return grant && timeLeft(store.view, grant, clock.now()) > 0 ? grant : undefined;
+    return grant && computeGrantTimeLeft(store.view, grant, clock.now()) > 0 ? grant : undefined;
   }
 
   /**
    * Returns the holder of the credential's grant. Catches up with the leader before it denies a credential. Without a
    * quorum, an unknown credential therefore gets the error that says so.
    */
-  async find(credential: Grant['credential'], value: string | Uint8Array): Promise<Holder | undefined> {
+  async find(credential: Grant['credential'], value: string | Uint8Array): Promise<GrantHolder | undefined> {
     if (!this.get(credential, value)) await this.catchUp();
     const grant = this.get(credential, value);
-    return grant && holderOf(grant);
+    return grant && toHolder(grant);
   }
 
-  ofCertificate(certificate: Uint8Array): Promise<Holder | undefined> {
+  findByCertificate(certificate: Uint8Array): Promise<GrantHolder | undefined> {
     return this.find('certificate', certificate);
   }
 
@@ -63,30 +63,31 @@ export class StoredGrants implements Holders {
       cancelTimer?.();
       unwatch();
     };
-    const look = (): void => {
+    const checkValidity = (): void => {
       cancelTimer?.();
       const grant = store.view.grants.get(id);
-      const left = grant ? timeLeft(store.view, grant, clock.now()) : 0;
-      if (left > 0) return void (cancelTimer = clock.after(Math.min(left, LOOK_EVERY), look));
+      const remaining = grant ? computeGrantTimeLeft(store.view, grant, clock.now()) : 0;
+      if (remaining > 0)
+        return void (cancelTimer = clock.after(Math.min(remaining, EXPIRY_CHECK_INTERVAL), checkValidity));
       cancel();
       listener();
     };
     const unwatch = store.watch(({ events }) => {
-      if (!store.view.grants.get(id) || events.some(({ kind }) => kind === 'cluster')) look();
+      if (!store.view.grants.get(id) || events.some(({ kind }) => kind === 'cluster')) checkValidity();
     });
-    look();
+    checkValidity();
     return cancel;
   }
 
-  checkTask(holder: Holder, taskId: string): void {
+  checkTask(holder: GrantHolder, taskId: string): void {
     const { view } = this.#options.store;
     const task = view.tasks.get(taskId);
     if (!task) throw swarmError('NOT_FOUND', { kind: 'task', ref: taskId });
-    new OwnStacks(view, holder).checkTask(task);
+    new StackAuthorizer(view, holder).checkTask(task);
   }
 
-  checkImageName(holder: Holder, image: string): void {
-    new OwnStacks(this.#options.store.view, holder).checkImageName(image);
+  checkImageName(holder: GrantHolder, image: string): void {
+    new StackAuthorizer(this.#options.store.view, holder).checkImageName(image);
   }
 
   /**
@@ -94,12 +95,12 @@ export class StoredGrants implements Holders {
    * barrier runs at a time, and all callers that arrive meanwhile share the next one.
    */
   catchUp(): Promise<void> {
-    if (this.#next) return this.#next;
-    const next = this.#running.then(() => {
-      this.#next = undefined;
+    if (this.#nextBarrier) return this.#nextBarrier;
+    const next = this.#runningBarrier.then(() => {
+      this.#nextBarrier = undefined;
       return this.#options.barrier();
     });
-    this.#running = Promise.allSettled([next]);
-    return (this.#next = next);
+    this.#runningBarrier = Promise.allSettled([next]);
+    return (this.#nextBarrier = next);
   }
 }

@@ -9,7 +9,7 @@ import { makeCluster } from '../../../proto/objects.js';
 import { GrantRemover } from '../../services/cleanup/grant-remover.js';
 import { bytesOf, storeWith } from '../../testing/store.js';
 import { GrantApi } from './grants.js';
-import { StoredSignIns } from './stored-sign-ins.js';
+import { ClusterSignInStore } from './stored-sign-ins.js';
 
 const REFUSED = { code: 'SIGN_IN_REFUSED' };
 
@@ -20,14 +20,14 @@ async function setUp() {
   const grants = new GrantApi(options);
   const invite = async (name: string, lifetime = 0): Promise<string> =>
     (await grants.addLink({ name, role: 'view', stacks: [], shared: [], lifetime: millisToNanos(lifetime) })).token;
-  return { ...options, options, grants, invite, signIns: new StoredSignIns(options) };
+  return { ...options, options, grants, invite, signIns: new ClusterSignInStore(options) };
 }
 
 test('sign-ins: of two managers that redeem a link at once, one succeeds, and no token is stored or listed', async () => {
   const { options, store, signIns, grants, invite } = await setUp();
   const link = await invite('ana');
   await assert.rejects(signIns.find(link), REFUSED);
-  const [first, second] = [signIns.redeem(link), new StoredSignIns(options).redeem(link)];
+  const [first, second] = [signIns.redeem(link), new ClusterSignInStore(options).redeem(link)];
   await assert.rejects(second, REFUSED);
   const token = await first;
   assert.equal((await signIns.find(token)).name, 'ana');
@@ -80,7 +80,7 @@ test('sign-ins: without a majority a known token works, and unknown ones share o
   const [token, link] = [await signIns.redeem(await invite('ana')), await invite('bob')];
   let barriers = 0;
   const barrier = (): Promise<void> => (barriers++, Promise.reject(swarmError('NOT_A_MANAGER', {})));
-  const alone = new StoredSignIns({ ...options, barrier });
+  const alone = new ClusterSignInStore({ ...options, barrier });
   assert.equal((await alone.find(token)).name, 'ana');
   const asked = [alone.find('a'), alone.find('b'), alone.redeem(link)];
   await Promise.all(asked.map((each) => assert.rejects(each, { code: 'NOT_A_MANAGER' })));

@@ -2,25 +2,30 @@
  * Sign-ins to the web UI that are valid on every manager, since they are grants in the store. Redeeming a one-time link
  * turns the link's grant into a sign-in with a new token.
  */
-import { nanosToMillis, rfc3339, type Cancel } from '../../../lib/clock.js';
+import { nanosToMillis, formatRfc3339, type Cancel } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
-import { hashOf } from '../../../model/access/grants.js';
-import { linkRefused, newToken, signInRefused, type SignIns } from '../../../model/access/sign-ins.js';
-import type { Holder } from '../../../proto/rpc/caller.js';
+import { hashCredential } from '../../../model/access/grants.js';
+import {
+  linkRefusedError,
+  generateToken,
+  signInRefusedError,
+  type SignInService,
+} from '../../../model/access/sign-ins.js';
+import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { Grant } from '../../../proto/types.js';
-import { StoredGrants, type GrantOptions } from './stored-grants.js';
+import { GrantAuthenticator, type GrantAuthenticatorOptions } from './stored-grants.js';
 
-interface Options extends GrantOptions {
+interface Options extends GrantAuthenticatorOptions {
   random: Random;
 }
 
-export class StoredSignIns implements SignIns {
+export class ClusterSignInStore implements SignInService {
   readonly #options: Options;
-  readonly #grants: StoredGrants;
+  readonly #grants: GrantAuthenticator;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#grants = new StoredGrants(options);
+    this.#grants = new GrantAuthenticator(options);
   }
 
   /**
@@ -30,27 +35,27 @@ export class StoredSignIns implements SignIns {
   async redeem(linkToken: string): Promise<string> {
     const { store, clock, random } = this.#options;
     await this.#grants.catchUp();
-    const token = newToken(random);
-    const linkOf = (): Grant => {
+    const token = generateToken(random);
+    const requireLink = (): Grant => {
       const link = this.#grants.get('link', linkToken);
-      if (!link) throw linkRefused();
+      if (!link) throw linkRefusedError();
       return link;
     };
     await store.update(
       () => {
-        const link = linkOf();
-        const until = rfc3339(clock.now() + nanosToMillis(link.lifetime));
-        const object: Grant = { ...link, credential: 'sign_in', hash: hashOf(token), until };
+        const link = requireLink();
+        const until = formatRfc3339(clock.now() + nanosToMillis(link.lifetime));
+        const object: Grant = { ...link, credential: 'sign_in', hash: hashCredential(token), until };
         return [{ action: 'update', kind: 'grant', object }];
       },
-      { author: linkOf().name },
+      { author: requireLink().name },
     );
     return token;
   }
 
-  async find(token: string): Promise<Holder> {
+  async find(token: string): Promise<GrantHolder> {
     const holder = await this.#grants.find('sign_in', token);
-    if (!holder) throw signInRefused();
+    if (!holder) throw signInRefusedError();
     return holder;
   }
 

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { warningsAbout } from '../../../model/warnings/rules.js';
+import { collectWarnings } from '../../../model/warnings/rules.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeTask, makeVolume } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
@@ -138,7 +138,7 @@ test("an administrator is warned once if a stack's volume is the data of another
   const spec = makeApp('shop_db');
   const cluster = { ...api, findComposeProjects: () => Promise.resolve({ projects: [], existing_volumes: [] }) };
   const plan = async (before: ServiceSpec | null): Promise<string> => {
-    const warnings = await warningsAbout({ services: [{ spec, before }] }, { cluster, call: callAs('admin') });
+    const warnings = await collectWarnings({ services: [{ spec, before }] }, { cluster, call: callAs('admin') });
     return warnings.map(({ text }) => text).join();
   };
   assert.match(await plan(null), /volume shop_db_data belongs to the stack shop, which has created it/);

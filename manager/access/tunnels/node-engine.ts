@@ -1,23 +1,23 @@
 import type { Duplex } from 'node:stream';
 import { EngineClient } from '../../../engine/client.js';
-import { throughTunnel } from '../../../engine/dialing-agent.js';
-import { VersionChoice } from '../../../engine/version-choice.js';
+import { createTunnelTransport } from '../../../engine/dialing-agent.js';
+import { VersionNegotiator } from '../../../engine/version-choice.js';
 import { swarmError } from '../../../lib/errors.js';
 
 /**
  * Returns a client for a node's Docker Engine, through a tunnel to its agent. The agent decides which requests managers
  * may make. `close` ends the connection.
  */
-export function nodeEngine(dial: () => Promise<Duplex>): { engine: EngineClient; close: () => void } {
+export function createNodeEngineClient(dial: () => Promise<Duplex>): { engine: EngineClient; close: () => void } {
   let isClosed = false;
   // A ping may still be waiting for its tunnel when the client is closed.
-  const whileOpen = (stream: Duplex): Duplex => {
+  const rejectIfClosed = (stream: Duplex): Duplex => {
     if (!isClosed) return stream;
     stream.destroy();
     throw swarmError('CANCELLED', { why: 'the connection to the node is no longer needed' });
   };
-  const transport = { addr: 'the node', ...throughTunnel(() => dial().then(whileOpen)) };
-  const engine = new EngineClient(transport, { version: VersionChoice.forTunnel() });
+  const transport = { addr: 'the node', ...createTunnelTransport(() => dial().then(rejectIfClosed)) };
+  const engine = new EngineClient(transport, { version: VersionNegotiator.forTunnel() });
   const close = (): void => {
     isClosed = true;
     transport.agent.destroy();
@@ -30,4 +30,4 @@ export function nodeEngine(dial: () => Promise<Duplex>): { engine: EngineClient;
  * to their engine.
  */
 export const pingNode = (engine: EngineClient, signal: AbortSignal): Promise<unknown> =>
-  engine.ask('OPTIONS', '/_ping', { signal });
+  engine.fetch('OPTIONS', '/_ping', { signal });

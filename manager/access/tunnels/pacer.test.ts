@@ -4,19 +4,19 @@ import { buffer } from 'node:stream/consumers';
 import test from 'node:test';
 import { SimClock, sleep } from '../../../lib/clock.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
-import { Pacer } from './pacer.js';
+import { TransferPacer } from './pacer.js';
 
 const PIECE = Buffer.alloc(250_000);
 
 /** Copies of different sizes share a link with an endless queue, four at a time. */
 async function relay(mbit: number, roundTrip: number, copies: number) {
   const clock = new SimClock(0);
-  const pacer = new Pacer(clock);
+  const pacer = new TransferPacer(clock);
   let [freeAt, busy, longestWait] = [0, 0, 0];
   const wait = (): number => Math.max(0, freeAt - clock.monotonic());
   const done = mapConcurrently([...Array(copies).keys()], 4, async (index) => {
     const data = Array<Buffer>(Math.round((mbit * (30 + 5 * index)) / copies)).fill(PIECE);
-    for await (const { length } of pacer.paced(data, () => sleep(clock, wait() + roundTrip))) {
+    for await (const { length } of pacer.pace(data, () => sleep(clock, wait() + roundTrip))) {
       const time = length / (mbit * 125);
       freeAt = clock.monotonic() + wait() + time;
       busy += time;
@@ -42,11 +42,11 @@ for (const [mbit, roundTrip, copies] of [
   });
 
 test('pacer: all bytes arrive, whenever pings begin to fail, and a few bytes cost none', async () => {
-  const pacer = new Pacer(new SimClock());
+  const pacer = new TransferPacer(new SimClock());
   const data = [randomBytes(700_000), Buffer.alloc(0), randomBytes(3)];
   for (let left of [0, 2, 5, Infinity]) {
     const ping = () => (left-- > 0 ? Promise.resolve() : Promise.reject(new Error('no tunnel')));
-    assert.ok(Buffer.concat(data).equals(await buffer(pacer.paced(data, ping))));
+    assert.ok(Buffer.concat(data).equals(await buffer(pacer.pace(data, ping))));
   }
-  await buffer(pacer.paced([randomBytes(10_000)], () => assert.fail('a ping')));
+  await buffer(pacer.pace([randomBytes(10_000)], () => assert.fail('a ping')));
 });

@@ -6,25 +6,25 @@
  */
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { resolvesWithin } from '../../../lib/within.js';
+import { resolvesWithin } from '../../../lib/timeout.js';
 
 /** A round trip to the receiver. */
-export type Ping = () => Promise<unknown>;
+export type RoundTripPing = () => Promise<unknown>;
 
-const BETWEEN_PARTS: Millis = 25;
+const PART_INTERVAL: Millis = 25;
 
 /** `windowDuration`: how long the last window took. `idleRoundTrip`: how long a ping takes on an idle link. */
-function nextWindow(bytes: number, took: Millis, idle: Millis): number {
-  const factor = Math.min(Math.max((idle + limits.bulk_delay_ms) / Math.max(took, 1), 0.25), 2);
+function computeNextWindow(bytes: number, windowDuration: Millis, idleRoundTrip: Millis): number {
+  const factor = Math.min(Math.max((idleRoundTrip + limits.bulk_delay_ms) / Math.max(windowDuration, 1), 0.25), 2);
   // A change only affects the ping after the next, so applying the whole factor would overshoot.
   const next = Math.round(bytes * Math.sqrt(factor));
   return Math.min(Math.max(next, limits.bulk_window_bytes_min), limits.bulk_window_bytes_max);
 }
 
 /** All transfers of a manager share one pacer. */
-export class Pacer {
+export class TransferPacer {
   readonly #clock: Clock;
-  #pause: Promise<unknown> | undefined;
+  #measurementPause: Promise<unknown> | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -33,34 +33,34 @@ export class Pacer {
   /**
    * Yields the bytes of `data` at the rate that the link allows. Data that fits into the smallest window needs no ping.
    */
-  async *paced(data: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, ping: Ping): AsyncGenerator<Uint8Array> {
-    const windows = this.#windows(ping);
-    let room = 0;
-    for await (let rest of data)
-      while (rest.length > 0) {
-        if (room === 0) room = (await windows.next()).value;
-        const piece = rest.subarray(0, room);
-        rest = rest.subarray(piece.length);
-        room -= piece.length;
-        yield piece;
+  async *pace(data: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, ping: RoundTripPing): AsyncGenerator<Uint8Array> {
+    const windows = this.#generateWindows(ping);
+    let windowBytesLeft = 0;
+    for await (let remaining of data)
+      while (remaining.length > 0) {
+        if (windowBytesLeft === 0) windowBytesLeft = (await windows.next()).value;
+        const chunk = remaining.subarray(0, windowBytesLeft);
+        remaining = remaining.subarray(chunk.length);
+        windowBytesLeft -= chunk.length;
+        yield chunk;
       }
   }
 
   /** Yields the size of each window when it may be sent. Two windows are in flight, so that the link is never idle. */
-  async *#windows(ping: Ping): AsyncGenerator<number, never> {
+  async *#generateWindows(ping: RoundTripPing): AsyncGenerator<number, never> {
     let bytes: number = limits.bulk_window_bytes_min;
     yield bytes;
-    let idle = await this.#idleRoundTrip(ping);
-    while (idle !== undefined) {
-      await this.#pause;
-      const began = this.#clock.monotonic();
-      const answer = this.#roundTrip(ping);
-      yield* this.#spread(bytes, idle);
-      const roundTrip = await answer;
+    let idleRoundTrip = await this.#measureIdleRoundTrip(ping);
+    while (idleRoundTrip !== undefined) {
+      await this.#measurementPause;
+      const startedAt = this.#clock.monotonic();
+      const pendingRoundTrip = this.#measureRoundTrip(ping);
+      yield* this.#spreadWindow(bytes, idleRoundTrip);
+      const roundTrip = await pendingRoundTrip;
       if (roundTrip === undefined) break;
-      idle = Math.min(idle, roundTrip); // a stall may have delayed the first ping
+      idleRoundTrip = Math.min(idleRoundTrip, roundTrip); // a stall may have delayed the first ping
       // The time of the writes counts too, or the window would grow without bounds behind a slow reader.
-      bytes = nextWindow(bytes, this.#clock.monotonic() - began, idle);
+      bytes = computeNextWindow(bytes, this.#clock.monotonic() - startedAt, idleRoundTrip);
     }
     for (;;) yield Infinity; // pings fail: send without pacing
   }
@@ -69,10 +69,10 @@ export class Pacer {
    * Splits a window over the round trip. The window for a distant node is large, and would fill the queue if it were
    * sent at once.
    */
-  async *#spread(bytes: number, roundTrip: Millis): AsyncGenerator<number> {
-    const parts = 1 + Math.floor(roundTrip / BETWEEN_PARTS);
+  async *#spreadWindow(bytes: number, roundTrip: Millis): AsyncGenerator<number> {
+    const parts = 1 + Math.floor(roundTrip / PART_INTERVAL);
     for (let part = 0; part < parts; part++) {
-      if (part > 0) await sleep(this.#clock, BETWEEN_PARTS);
+      if (part > 0) await sleep(this.#clock, PART_INTERVAL);
       yield Math.ceil(bytes / parts);
     }
   }
@@ -81,17 +81,17 @@ export class Pacer {
    * The other transfers pause during the measurement. Otherwise each new transfer would mistake their queueing delay
    * for network latency, and add its own.
    */
-  async #idleRoundTrip(ping: Ping): Promise<Millis | undefined> {
-    if ((await this.#roundTrip(ping)) === undefined) return undefined; // the first ping opens the connection
-    const measured = this.#roundTrip(ping).then(() => this.#roundTrip(ping));
-    this.#pause = resolvesWithin(this.#clock, limits.bulk_pause_ms_max, measured);
+  async #measureIdleRoundTrip(ping: RoundTripPing): Promise<Millis | undefined> {
+    if ((await this.#measureRoundTrip(ping)) === undefined) return undefined; // the first ping opens the connection
+    const measured = this.#measureRoundTrip(ping).then(() => this.#measureRoundTrip(ping));
+    this.#measurementPause = resolvesWithin(this.#clock, limits.bulk_pause_ms_max, measured);
     return measured;
   }
 
-  #roundTrip(ping: Ping): Promise<Millis | undefined> {
-    const began = this.#clock.monotonic();
+  #measureRoundTrip(ping: RoundTripPing): Promise<Millis | undefined> {
+    const startedAt = this.#clock.monotonic();
     return ping().then(
-      () => this.#clock.monotonic() - began,
+      () => this.#clock.monotonic() - startedAt,
       () => undefined,
     );
   }

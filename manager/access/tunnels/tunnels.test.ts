@@ -6,10 +6,10 @@ import { SimClock, sleep } from '../../../lib/clock.js';
 import { SeededRandom } from '../../../lib/random.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import { makeNode } from '../../../proto/objects.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import type { NodeStatus } from '../../../proto/types.js';
 import { storeWith } from '../../testing/store.js';
-import { Tunnels } from './tunnels.js';
+import { TunnelBroker } from './tunnels.js';
 
 /** A manager that leads, with one node. */
 async function leader({ state = 'ready' }: { state?: NodeStatus['state'] } = {}) {
@@ -27,10 +27,10 @@ async function leader({ state = 'ready' }: { state?: NodeStatus['state'] } = {})
     },
   };
   const group = { barrier: () => Promise.resolve() };
-  const tunnels = new Tunnels({
+  const tunnels = new TunnelBroker({
     ...{ store, clock, agents, random: new SeededRandom(1), leaderAddr: () => undefined },
     barrier: () => group.barrier(),
-    ...{ advertiseAddr: '10.0.0.1:2377', dialer: undefined as unknown as Dialer },
+    ...{ advertiseAddr: '10.0.0.1:2377', dialer: undefined as unknown as ManagerDialer },
   });
   const stop = new AbortController();
   const outcome = { said: '' };
@@ -58,8 +58,8 @@ test('tunnels: a request that was lost with its session is sent again, and the f
   await clock.advance(3_000);
   assert.equal(sent.length, 2);
   const [first, second] = [new PassThrough(), new PassThrough()];
-  tunnels.opened('n1', agents.lastId, first);
-  tunnels.opened('n1', agents.lastId, second);
+  tunnels.accept('n1', agents.lastId, first);
+  tunnels.accept('n1', agents.lastId, second);
   await clock.advance(0);
   assert.deepEqual([outcome.said, first.destroyed, second.destroyed], ['opened', false, true]);
   assert.equal(clock.next(), undefined, 'nothing goes on');
@@ -94,7 +94,7 @@ test('tunnels: when a node is removed, its connections end, and new ones are ref
   await clock.advance(0);
   const stream = new PassThrough();
   const ended = new Promise<Error>((resolve) => stream.on('error', resolve));
-  tunnels.opened('n1', agents.lastId, stream);
+  tunnels.accept('n1', agents.lastId, stream);
   await store.update((view) => [{ action: 'remove', kind: 'node', object: must(view.nodes.get('n1'), 'the node') }]);
   const reason = 'cannot reach node n1: it was removed from the swarm';
   assert.equal((await ended).message, reason);

@@ -10,7 +10,7 @@
 import type { Duplex } from 'node:stream';
 import { sleep, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import type { TunnelRequest } from '../../../proto/gen/swarm/v1/TunnelRequest.js';
@@ -18,14 +18,14 @@ import type { TunnelsHandlers } from '../../../proto/gen/swarm/v1/Tunnels.js';
 import { Tunnels as TunnelsService } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/client.js';
 import { unary as handler } from '../../../proto/rpc/handlers.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
-import { notLeader } from '../../loops/not-leader.js';
-import { nodeName } from '../../rules/objects/resolve.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
+import { createNotLeaderError } from '../../loops/not-leader.js';
+import { getNodeName } from '../../rules/objects/resolve.js';
 import type { Store } from '../../store/types.js';
 
 interface Options {
   store: Store;
-  dialer: Dialer;
+  dialer: ManagerDialer;
   clock: Clock;
   random: Random;
   /** host:port at which agents reach this manager. */
@@ -38,27 +38,27 @@ interface Options {
   agents: { sendTo(nodeId: string, message: ManagerMessageInput): boolean };
 }
 
-interface Awaited {
+interface PendingTunnel {
   nodeId: string;
-  opened: (stream: Duplex) => void;
+  onOpen: (stream: Duplex) => void;
 }
 
 /** An election and an agent's reconnect take about a second, or several on a busy host. */
-const OPEN_WITHIN: Millis = 15_000;
-const ASK_AGAIN: Millis = 100;
+const OPEN_TIMEOUT: Millis = 15_000;
+const RETRY_DELAY: Millis = 100;
 /**
  * An agent connects as soon as it gets the request. If it does not, the request may have been lost with the agent's
  * session.
  */
-const SEND_AGAIN: Millis = 2_000;
-const ANSWER_MS: Millis = 3_000;
+const RESEND_INTERVAL: Millis = 2_000;
+const LEADER_TIMEOUT_MS: Millis = 3_000;
 
 type LeaderClient = InstanceType<typeof TunnelsService>;
 
-export class Tunnels {
+export class TunnelBroker {
   readonly #options: Options;
-  readonly #awaited = new Map<string, Awaited>();
-  readonly #open = new Map<Duplex, string>();
+  readonly #pending = new Map<string, PendingTunnel>();
+  readonly #nodeByStream = new Map<Duplex, string>();
   readonly #unwatch: Cancel;
   /** The connection to the last known leader. */
   #leader: { addr: string; client: LeaderClient } | undefined;
@@ -68,62 +68,63 @@ export class Tunnels {
     this.#unwatch = options.store.watch(({ events }) => {
       for (const event of events)
         if (event.kind === 'node' && (event.action === 'remove' || event.object.status.state === 'down'))
-          this.#hangUp(event.object.id);
+          this.#closeNodeTunnels(event.object.id);
     });
   }
 
   readonly handlers: Pick<TunnelsHandlers, 'RequestTunnel'> = {
     RequestTunnel: handler((request) => {
-      this.#order(request);
+      this.#sendOverSession(request);
       return {};
     }),
   };
 
   /** Accepts a connection that an agent has opened. Closes it if no request with this id is pending. */
-  opened(nodeId: string, id: string, stream: Duplex): void {
-    const awaited = this.#awaited.get(id);
-    if (awaited?.nodeId !== nodeId) return void stream.destroy();
-    this.#open.set(stream, nodeId);
-    stream.once('close', () => this.#open.delete(stream));
-    awaited.opened(stream);
+  accept(nodeId: string, id: string, stream: Duplex): void {
+    const pending = this.#pending.get(id);
+    if (pending?.nodeId !== nodeId) return void stream.destroy();
+    this.#nodeByStream.set(stream, nodeId);
+    stream.once('close', () => this.#nodeByStream.delete(stream));
+    pending.onOpen(stream);
   }
 
   /**
    * Ends the connections to a node that is down or was removed. They would otherwise wait until TCP gives up, which
    * takes a quarter of an hour if there is data to send.
    */
-  #hangUp(nodeId: string): void {
-    for (const [stream, to] of this.#open) if (to === nodeId) stream.destroy(this.#isDown(nodeId));
+  #closeNodeTunnels(nodeId: string): void {
+    for (const [stream, streamNodeId] of this.#nodeByStream)
+      if (streamNodeId === nodeId) stream.destroy(this.#createDownError(nodeId));
   }
 
   /** Opens a connection to the node. Throws NODE_AWAY, the errors of `barrier`, and the signal's reason. */
   dial(nodeId: string, signal: AbortSignal): Promise<Duplex> {
     const { clock, random, advertiseAddr } = this.#options;
     return new Promise((resolve, reject) => {
-      const id = newId(random);
+      const id = generateId(random);
       const settled = new AbortController();
       const settle = (finish: () => void): void => {
-        if (!this.#awaited.delete(id)) return;
+        if (!this.#pending.delete(id)) return;
         cancel();
         settled.abort();
         finish();
       };
-      let last = this.#away(nodeId, 'it has not answered in time. Run "swarm status" on that host');
+      let lastError = this.#createAwayError(nodeId, 'it has not answered in time. Run "swarm status" on that host');
       const fail = (error: Error): void => settle(() => reject(error));
-      const cancel = clock.after(OPEN_WITHIN, () => fail(last));
+      const cancel = clock.after(OPEN_TIMEOUT, () => fail(lastError));
       signal.addEventListener('abort', () => fail(signal.reason as Error), { once: true, signal: settled.signal });
-      this.#awaited.set(id, { nodeId, opened: (stream) => settle(() => resolve(stream)) });
+      this.#pending.set(id, { nodeId, onOpen: (stream) => settle(() => resolve(stream)) });
       if (signal.aborted) return fail(signal.reason as Error);
       const request = { id, node_id: nodeId, manager_addr: advertiseAddr };
-      this.#ask(request, settled.signal, (error) => (last = error)).catch(fail);
+      this.#requestUntilOpen(request, settled.signal, (error) => (lastError = error)).catch(fail);
     });
   }
 
   close(): void {
     this.#unwatch();
-    this.#forgetLeader();
+    this.#closeLeaderClient();
   }
-  #forgetLeader(): void {
+  #closeLeaderClient(): void {
     this.#leader?.client.close();
     this.#leader = undefined;
   }
@@ -132,56 +133,60 @@ export class Tunnels {
    * Repeats the request until the agent has connected. Retries soon while there is no leader, or while the node has no
    * session.
    */
-  async #ask(request: TunnelRequest, signal: AbortSignal, note: (error: SwarmError) => void): Promise<void> {
+  async #requestUntilOpen(
+    request: TunnelRequest,
+    signal: AbortSignal,
+    onRetryableError: (error: SwarmError) => void,
+  ): Promise<void> {
     while (!signal.aborted) {
       const node = this.#options.store.view.nodes.get(request.node_id);
-      if (!node || node.status.state === 'down') throw this.#isDown(request.node_id);
-      let pause = SEND_AGAIN;
+      if (!node || node.status.state === 'down') throw this.#createDownError(request.node_id);
+      let delay = RESEND_INTERVAL;
       try {
-        await this.#askAgent(request);
+        await this.#sendRequest(request);
       } catch (error) {
         if (!(error instanceof SwarmError && error.retryable)) throw error;
-        note(error);
+        onRetryableError(error);
         await this.#options.barrier();
-        pause = ASK_AGAIN;
+        delay = RETRY_DELAY;
       }
-      await sleep(this.#options.clock, pause, signal);
+      await sleep(this.#options.clock, delay, signal);
     }
   }
 
-  async #askAgent(request: TunnelRequest): Promise<void> {
+  async #sendRequest(request: TunnelRequest): Promise<void> {
     const { leaderAddr, dialer, agents } = this.#options;
     const addr = leaderAddr();
-    if (addr === undefined) return this.#order(request);
+    if (addr === undefined) return this.#sendOverSession(request);
     if (agents.sendTo(request.node_id, { tunnel_request: request })) return;
     if (this.#leader?.addr !== addr) {
-      this.#forgetLeader();
+      this.#closeLeaderClient();
       this.#leader = { addr, client: dialer.connect(TunnelsService, addr) };
     }
-    await unary(this.#leader.client, 'RequestTunnel', request, { timeoutMs: ANSWER_MS });
+    await unary(this.#leader.client, 'RequestTunnel', request, { timeoutMs: LEADER_TIMEOUT_MS });
   }
 
   /** Sends the request over the agent's session. Throws RAFT_NOT_LEADER, NODE_AWAY. */
-  #order(request: TunnelRequest): void {
+  #sendOverSession(request: TunnelRequest): void {
     const { agents, leaderAddr } = this.#options;
     if (agents.sendTo(request.node_id, { tunnel_request: request })) return;
     const leader = leaderAddr();
-    if (leader !== undefined) throw notLeader(leader);
-    throw this.#away(request.node_id, 'it has no connection to the managers at this moment');
+    if (leader !== undefined) throw createNotLeaderError(leader);
+    throw this.#createAwayError(request.node_id, 'it has no connection to the managers at this moment');
   }
 
-  #away(nodeId: string, why: string): SwarmError {
-    return swarmError('NODE_AWAY', { node: this.#nameOf(nodeId), why });
+  #createAwayError(nodeId: string, why: string): SwarmError {
+    return swarmError('NODE_AWAY', { node: this.#getNodeName(nodeId), why });
   }
   /** Includes the node's status message, which says what is wrong if the node's host is up. */
-  #isDown(nodeId: string): SwarmError {
+  #createDownError(nodeId: string): SwarmError {
     const node = this.#options.store.view.nodes.get(nodeId);
-    if (!node) return this.#away(nodeId, 'it was removed from the swarm');
+    if (!node) return this.#createAwayError(nodeId, 'it was removed from the swarm');
     const { message } = node.status;
-    return this.#away(nodeId, `it is down${message && ` (${message})`}`);
+    return this.#createAwayError(nodeId, `it is down${message && ` (${message})`}`);
   }
-  #nameOf(nodeId: string): string {
+  #getNodeName(nodeId: string): string {
     const node = this.#options.store.view.nodes.get(nodeId);
-    return (node && nodeName(node)) || nodeId;
+    return (node && getNodeName(node)) || nodeId;
   }
 }

@@ -123,7 +123,7 @@ test('dispatcher: a node is down after five heartbeats if its host is gone, and 
   const { clock, stateOf, join, keepAlive } = await cluster(newNode('n3'), newNode('n4'));
   await keepAlive('n3', 'n4');
   const [one, two] = [await join('n1'), await join('n2')];
-  two.session.closed(); // a firewall drops the probes, but only a host that is up closes a connection
+  two.session.onClose(); // a firewall drops the probes, but only a host that is up closes a connection
   await clock.advance(2_549); // 2.5 s, and the time to read what has arrived
   assert.deepEqual([stateOf('n1'), stateOf('n2')], ['ready', 'ready']);
   await clock.advance(1);
@@ -142,7 +142,7 @@ test('dispatcher: a connection that has timed out is no sign that its host is up
   await keepAlive('n2');
   const agent = await join('n1');
   agent.hasTimedOut = true; // with a long heartbeat period, that comes before the end of the grace period
-  agent.session.closed();
+  agent.session.onClose();
   await clock.advance(2_500);
   assert.equal(stateOf('n1'), 'down');
 });
@@ -205,7 +205,7 @@ test('dispatcher: a node that leaves is down at once, and stays down unless it c
   await clock.advance(0);
   const { status } = must(store.view.nodes.get('n1'), 'n1');
   assert.deepEqual([status.state, status.message, status.has_left], ['down', 'it has left the swarm', true]);
-  agent.session.closed();
+  agent.session.onClose();
   await clock.advance(10_000);
   assert.equal(store.view.nodes.get('n1')?.status.down_since, status.down_since);
   await join('n1'); // its containers could not be removed
@@ -222,7 +222,7 @@ test('dispatcher: a node whose daemon restarts has more time to return, but not 
     agent.session.receive({
       farewell: { why: 'its daemon was stopped', returns: true, leaves: false, keeps_containers: false },
     });
-    agent.session.closed();
+    agent.session.onClose();
   };
   await leaves();
   await clock.advance(15_000);
@@ -241,7 +241,7 @@ test('dispatcher: a leader whose daemon restarts gets that time too, from the ne
   agent.session.receive({
     farewell: { why: 'its daemon was stopped', returns: true, leaves: false, keeps_containers: false },
   });
-  agent.session.closed();
+  agent.session.onClose();
   await clock.advance(100);
   await dispatcher.stop();
   dispatcher.start();
@@ -257,7 +257,7 @@ test('dispatcher: a farewell to an earlier leader does not explain why a node is
   agent.session.receive({
     farewell: { why: 'its container engine does not answer', returns: false, leaves: false, keeps_containers: false },
   });
-  agent.session.closed();
+  agent.session.onClose();
   await clock.advance(0);
   await dispatcher.stop(); // meanwhile, the node may have connected to another leader
   dispatcher.start();
@@ -308,7 +308,7 @@ test('dispatcher: the second session of a node ends the first, whose end then ha
   const first = await join('n1');
   const second = await join('n1');
   assert.ok(hasCode(first.ended, 'SESSION_REPLACED'));
-  first.session.closed();
+  first.session.onClose();
   await change(store, 'a', { desired_state: 'shutdown' });
   assert.deepEqual(second.assignments, ['full 1 +a:running', 'increment 2 +a:shutdown']);
   assert.deepEqual(first.assignments, ['full 1 +a:running']);
@@ -340,7 +340,7 @@ test('dispatcher: changes for an agent that does not read replace each other, an
   await change(store, 'a', { desired_state: 'shutdown' });
   await change(store, 'a', { desired_state: 'remove' });
   assert.deepEqual(agent.assignments, ['full 1 +a:running']);
-  agent.session.drained();
+  agent.session.onDrain();
   assert.deepEqual(agent.assignments.slice(1), ['increment 2 +a:remove']);
   for (let i = 0; i <= limits.session_queue_max; i++) sessions.sendTo('n1', { log_cancel: { subscription_id: 'x' } });
   assert.ok(hasCode(agent.ended, 'LIMIT_REACHED'));

@@ -12,13 +12,13 @@
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
-import { notLeader } from '../../loops/not-leader.js';
+import { createNotLeaderError } from '../../loops/not-leader.js';
 import type { LeaderLoop } from '../../store/types.js';
-import type { Link, LinkEvents } from '../sessions/link.js';
-import type { NetworkChecks } from './network-checks.js';
-import { Term, type RelayCaller, type TermOptions } from './term.js';
+import type { RelayLink, RelayLinkEvents } from '../sessions/link.js';
+import type { NetworkChecker } from './network-checks.js';
+import { DispatcherTerm, type RelayCaller, type DispatcherTermOptions } from './term.js';
 
-export interface DispatcherOptions extends TermOptions {
+export interface DispatcherOptions extends DispatcherTermOptions {
   /** Returns host:port of the leader. Undefined if there is none, or if it is this manager. */
   leaderAddr: () => string | undefined;
   /** Called when the dispatcher begins to accept links. */
@@ -28,7 +28,7 @@ export interface DispatcherOptions extends TermOptions {
 export class Dispatcher implements LeaderLoop {
   readonly name = 'dispatcher';
   readonly #options: DispatcherOptions;
-  #term: Term | undefined;
+  #term: DispatcherTerm | undefined;
   #sessionsOpened = 0;
 
   constructor(options: DispatcherOptions) {
@@ -36,22 +36,22 @@ export class Dispatcher implements LeaderLoop {
   }
 
   start(): void {
-    this.#term = new Term(this.#options, () => this.#sessionsOpened++);
+    this.#term = new DispatcherTerm(this.#options, () => this.#sessionsOpened++);
     this.#options.onStart();
   }
   async stop(): Promise<void> {
     const term = this.#term;
     this.#term = undefined;
-    await term?.stop(notLeader(this.#options.leaderAddr()));
+    await term?.stop(createNotLeaderError(this.#options.leaderAddr()));
   }
   get isRunning(): boolean {
     return this.#term !== undefined;
   }
 
   /** Accepts a manager's link, or closes it with RAFT_NOT_LEADER or ROLE_REFUSED. */
-  accept(caller: RelayCaller, link: Link<FromLeader>): LinkEvents<ToLeader> {
+  accept(caller: RelayCaller, link: RelayLink<FromLeader>): RelayLinkEvents<ToLeader> {
     const events = this.#term?.accept(caller, link);
-    if (!this.#term) link.close(notLeader(this.#options.leaderAddr()));
+    if (!this.#term) link.close(createNotLeaderError(this.#options.leaderAddr()));
     return events ?? { onMessage: () => undefined, onEnd: () => undefined };
   }
   /** How many sessions all managers have, and how many this manager has admitted as the leader. */
@@ -67,8 +67,8 @@ export class Dispatcher implements LeaderLoop {
   /**
    * Returns the object that queries nodes about their networks. Throws RAFT_NOT_LEADER if this manager does not lead.
    */
-  get checks(): NetworkChecks {
-    if (!this.#term) throw notLeader(this.#options.leaderAddr());
+  get checks(): NetworkChecker {
+    if (!this.#term) throw createNotLeaderError(this.#options.leaderAddr());
     return this.#term.checks;
   }
 }

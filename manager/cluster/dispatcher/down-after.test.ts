@@ -45,6 +45,6 @@ test('down-after: a node that says that its engine has stopped is not waited for
   agent.session.receive({
     farewell: { why: 'its container engine does not answer', returns: false, leaves: false, keeps_containers: false },
   });
-  agent.session.closed();
+  agent.session.onClose();
   assert.equal(await after(4), 'down farewell');
 });

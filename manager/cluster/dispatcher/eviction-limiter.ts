@@ -4,7 +4,7 @@
  * twice, and add to the load.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { isMostSilent } from '../../../model/node/suspicion.js';
+import { isMajoritySilent } from '../../../model/node/suspicion.js';
 
 /** Counts only nodes that are not down. */
 export interface SilenceCounts {
@@ -22,29 +22,29 @@ export interface EvictionRequest extends SilenceCounts {
  * "Many" nodes are silent if they exceed this share, and are at least this number. One manager of five serves a fifth
  * of the nodes.
  */
-const MANY = { share: 0.15, nodes: 5 };
+const MANY_SILENT_THRESHOLD = { share: 0.15, nodes: 5 };
 /** If many are silent, each gets this much more time to return. */
-const MANY_WAIT: Millis = 10_000;
+const MANY_SILENT_EXTRA_WAIT: Millis = 10_000;
 /** The share of the nodes that is evicted in a second, if their hosts do not answer. */
-const RATE = { many: 0.02, most: 0.002 };
+const EVICTION_RATES = { many: 0.02, most: 0.002 };
 /** The longest time between two evictions, and the time between those of hosts that answer. */
 const INTERVAL_MAX: Millis = 10_000;
 
 const areManySilent = ({ nodes, silent }: SilenceCounts): boolean =>
-  silent >= MANY.nodes && silent > MANY.share * nodes;
+  silent >= MANY_SILENT_THRESHOLD.nodes && silent > MANY_SILENT_THRESHOLD.share * nodes;
 
 /** Returns the time that must have passed since the last eviction of this kind. Infinity: the node is not evicted. */
 export function computeEvictionInterval(counts: SilenceCounts, isHostUp: boolean): Millis {
-  const isMost = isMostSilent(counts);
+  const isMost = isMajoritySilent(counts);
   if (isHostUp) return isMost ? Infinity : INTERVAL_MAX;
   if (!isMost && !areManySilent(counts)) return 0;
-  return Math.min(INTERVAL_MAX, 1_000 / (counts.nodes * RATE[isMost ? 'most' : 'many']));
+  return Math.min(INTERVAL_MAX, 1_000 / (counts.nodes * EVICTION_RATES[isMost ? 'most' : 'many']));
 }
 
 export class EvictionLimiter {
   readonly #tick: Millis;
   /** Separate for hosts that answer and dead hosts, so that a hung daemon never delays the eviction of a dead host. */
-  readonly #lastAt = { answering: -Infinity, dead: -Infinity };
+  readonly #lastEvictionAt = { answering: -Infinity, dead: -Infinity };
 
   /**
    * `tick`: the interval at which the caller calls `tryEvict`. The rate is kept even if a call is late by up to that
@@ -56,12 +56,12 @@ export class EvictionLimiter {
 
   /** Returns whether the node may be evicted now, and if so, counts it as evicted. */
   tryEvict(request: EvictionRequest, now: Millis): boolean {
-    if (areManySilent(request) && request.overdue < MANY_WAIT) return false;
+    if (areManySilent(request) && request.overdue < MANY_SILENT_EXTRA_WAIT) return false;
     const kind = request.isHostUp ? 'answering' : 'dead';
     const interval = computeEvictionInterval(request, request.isHostUp);
-    const due = this.#lastAt[kind] + interval;
+    const due = this.#lastEvictionAt[kind] + interval;
     if (interval === Infinity || due > now) return false;
-    this.#lastAt[kind] = now - due < this.#tick ? due : now;
+    this.#lastEvictionAt[kind] = now - due < this.#tick ? due : now;
     return true;
   }
 }

@@ -32,7 +32,7 @@ const newManager = (id: string): StoreChange => ({
 
 test('fail-over: no agent gets a full set before the lead is confirmed, and it then gets the latest state', async () => {
   const { clock, store, raft, join } = await cluster(newTask('a', 'n1', 'running'));
-  (await join('n1')).session.closed();
+  (await join('n1')).session.onClose();
   let confirm = (): void => assert.fail('the barrier was not asked for');
   raft.barrier = () => new Promise((resolve) => (confirm = resolve));
   const agent = await join('n1'); // unchanged: nothing to store
@@ -80,7 +80,7 @@ test('fail-over: an agent that connects during an election is answered at its en
   const { clock, sessions, dispatcher } = await cluster();
   const outcome = (): { over: boolean } => {
     const wait = { over: false };
-    void sessions.ready(new AbortController().signal).then(() => (wait.over = true));
+    void sessions.waitUntilReady(new AbortController().signal).then(() => (wait.over = true));
     return wait;
   };
   const atOnce = outcome();
@@ -110,10 +110,10 @@ test('fail-over: nothing waits for an agent that has left during an election', a
   await dispatcher.stop();
   await clock.advance(0);
   const gone = new AbortController();
-  const over = sessions.ready(gone.signal);
+  const over = sessions.waitUntilReady(gone.signal);
   gone.abort();
   await over;
-  await sessions.ready(gone.signal);
+  await sessions.waitUntilReady(gone.signal);
 });
 
 test('fail-over: agents receive all managers and their role, and again when one of these changes', async () => {
@@ -159,7 +159,7 @@ test('fail-over: under a new leader, an unchanged node and repeated reports chan
   const before = await join('n1');
   before.session.receive(report(1, ['a', 'running']));
   await clock.advance(0);
-  before.session.closed();
+  before.session.onClose();
   await dispatcher.stop();
   const { index } = store.view;
   dispatcher.start();
@@ -232,7 +232,7 @@ test('fail-over: a new leader notices when the host of a node that is down stops
   const status = () => must(store.view.nodes.get('n1'), 'n1').status;
   await keepAlive('n2');
   probes.set('10.0.0.1:2377', 'closed');
-  (await join('n1')).session.closed();
+  (await join('n1')).session.onClose();
   await clock.advance(20_000);
   await dispatcher.stop();
   dispatcher.start();

@@ -3,18 +3,18 @@ import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
-import { emptyTables } from '../../store/kinds.js';
-import { heartbeatPeriod } from '../sessions/timing.js';
+import { createEmptyTables } from '../../store/kinds.js';
+import { computeHeartbeatPeriod } from '../sessions/timing.js';
 import { FailureDetector, type SilenceReport } from './failure-detector.js';
 
 /** Nodes n0, n1, …, of which n0 is a manager. */
 function setUp(count: number, { delay = 0, probe = 'silent' }: { delay?: number; probe?: HostProbeResult } = {}) {
-  const [clock, view] = [new SimClock(0), emptyTables()];
+  const [clock, view] = [new SimClock(0), createEmptyTables()];
   const hosts = { probe, probes: 0 };
   const put = (i: number, more: Parameters<typeof makeNode>[0] = {}): void => {
     const manager_status = i === 0 ? { addr: '10.0.0.1:2377' } : null;
     view
-      .of('node')
+      .getWritableTable('node')
       .put(makeNode({ id: `n${i}`, status: { state: 'ready', addr: '10.0.0.2' }, manager_status, ...more }));
   };
   for (let i = 0; i < count; i++) put(i);
@@ -27,7 +27,7 @@ function setUp(count: number, { delay = 0, probe = 'silent' }: { delay?: number;
     port: 2377,
     probeHost: () => (hosts.probes++, Promise.resolve(hosts.probe)),
     delay: () => delay,
-    period: () => heartbeatPeriod(view),
+    period: () => computeHeartbeatPeriod(view),
     countLateSessions: () => 0,
     onSuspect: (id, reason) => suspicions.push(`${id} ${reason} ${clock.monotonic()}`),
     onFailed: () => undefined,

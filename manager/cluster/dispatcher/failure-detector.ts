@@ -97,10 +97,10 @@ export class FailureDetector {
 
   /** Starts to track a silent node. A further report about the same silence only adds evidence. */
   reportSilence(nodeId: string, { cause, host, duration = 0, isConnected = false }: SilenceReport): void {
-    const known = this.#nodes.get(nodeId);
-    if (known) {
-      known.isConnected = isConnected;
-      if (host) known.evidence.state = host;
+    const existing = this.#nodes.get(nodeId);
+    if (existing) {
+      existing.isConnected = isConnected;
+      if (host) existing.evidence.state = host;
     } else {
       const evidence = new HostEvidence(this.#options, host ?? 'unknown');
       const durations = { duration, weightedDuration: duration, countedAt: this.#now };
@@ -242,5 +242,5 @@ const getSuspicionReason = ({ evidence }: SilentNode): SuspicionReason =>
 function needsProbe(node: Node, silent: SilentNode, timeouts: SilenceTimeouts): boolean {
   if (silent.isConnected) return false;
   if (silent.cause !== 'reconnecting' || node.manager_status) return true;
-  return silent.duration >= timeouts.notice - PROBE_LEAD;
+  return silent.duration >= timeouts.detection - PROBE_LEAD;
 }

@@ -7,19 +7,19 @@ import { silentLog } from '../../../lib/log.js';
 import { HEARTBEAT_BUDGET_LEVEL } from '../../../model/features/table.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import { commitBatches } from '../../loops/commit-batches.js';
-import { emptyTables } from '../../store/kinds.js';
+import { createEmptyTables } from '../../store/kinds.js';
 import { newNode, type Agent } from '../../testing/dispatcher.js';
 import { sessionGroup } from '../../testing/session-group.js';
-import { patienceFor, Withdrawals } from '../sessions/networks/withdrawals.js';
-import { heartbeatPeriod } from '../sessions/timing.js';
+import { computeWithdrawalTimeout, WithdrawalTracker } from '../sessions/networks/withdrawals.js';
+import { computeHeartbeatPeriod } from '../sessions/timing.js';
 import { computeTimeouts } from './silence.js';
 
 const createCluster = (feature_level = HEARTBEAT_BUDGET_LEVEL, heartbeat_period = 1e9) =>
   makeCluster({ id: 'c', feature_level, spec: { heartbeat_period } });
 
 function createView(...args: Parameters<typeof createCluster>) {
-  const view = emptyTables();
-  view.of('cluster').put(createCluster(...args));
+  const view = createEmptyTables();
+  view.getWritableTable('cluster').put(createCluster(...args));
   return view;
 }
 
@@ -48,22 +48,22 @@ async function createLargeGroup() {
 test('heartbeat budget: up to 100 nodes keep their period, and more get at most 250 heartbeats a second', () => {
   const view = createView();
   assert.deepEqual(
-    [1, 100, 300, 1_000, 2_000, 5_000].map((nodes) => heartbeatPeriod(view, nodes)),
+    [1, 100, 300, 1_000, 2_000, 5_000].map((nodes) => computeHeartbeatPeriod(view, nodes)),
     [1_000, 1_000, 3_000, 10_000, 20_000, 20_000],
   );
   for (let nodes = 1; nodes <= 2_000; nodes++) {
-    const [before, period] = [heartbeatPeriod(view, nodes - 1), heartbeatPeriod(view, nodes)];
+    const [before, period] = [computeHeartbeatPeriod(view, nodes - 1), computeHeartbeatPeriod(view, nodes)];
     assert.ok(period >= before && period <= 1.25 * before, `the step at ${nodes} nodes`);
     assert.ok((2 * nodes) / (period / 1_000) <= 250, `the rate of ${nodes} nodes`);
   }
-  assert.equal(heartbeatPeriod(createView(HEARTBEAT_BUDGET_LEVEL, 2e8), 100), 200);
-  assert.equal(heartbeatPeriod(createView(HEARTBEAT_BUDGET_LEVEL, 5e9), 300), 5_000);
+  assert.equal(computeHeartbeatPeriod(createView(HEARTBEAT_BUDGET_LEVEL, 2e8), 100), 200);
+  assert.equal(computeHeartbeatPeriod(createView(HEARTBEAT_BUDGET_LEVEL, 5e9), 300), 5_000);
 });
 
 test('heartbeat budget: while an older manager may take the lead, agents get the period that it expects', () => {
   const view = createView(HEARTBEAT_BUDGET_LEVEL - 1);
   assert.deepEqual(
-    [399, 400, 1_000, 5_000].map((nodes) => heartbeatPeriod(view, nodes)),
+    [399, 400, 1_000, 5_000].map((nodes) => computeHeartbeatPeriod(view, nodes)),
     [1_000, 2_000, 5_000, 10_000],
   );
 });
@@ -101,28 +101,31 @@ test('heartbeat budget: the longer period is forgotten', async () => {
 test('heartbeat budget: a stop waits until nodes can have noticed the loss of their manager', async () => {
   const { store, shrink } = await createLargeGroup();
   const question = { task_ids: [], drain: 0 };
-  assert.equal(patienceFor(question, store().view), 30_000);
+  assert.equal(computeWithdrawalTimeout(question, store().view), 30_000);
   await shrink();
-  assert.equal(patienceFor(question, store().view), 15_000);
+  assert.equal(computeWithdrawalTimeout(question, store().view), 15_000);
 });
 
 test('heartbeat budget: at every size, a withdrawal ends well before the waits for a stopping task', async () => {
   const view = createView();
   for (const nodes of [1, 600, 1_000, 2_000, 5_000]) {
-    while (view.nodes.size < nodes) view.of('node').put(makeNode({ id: `n${view.nodes.size}` }));
+    while (view.nodes.size < nodes) view.getWritableTable('node').put(makeNode({ id: `n${view.nodes.size}` }));
     for (const routedIds of [[], ['t']]) {
-      const patience = patienceFor({ task_ids: routedIds, drain: 0 }, view);
+      const patience = computeWithdrawalTimeout({ task_ids: routedIds, drain: 0 }, view);
       // A task that has drained its requests has no queue left to read.
       const margin = routedIds.length > 0 ? 10_000 : limits.backlog_wait_ms_max;
       for (const answerAfter of [patience / 2, patience - 1, patience]) {
         const clock = new SimClock();
-        const withdrawals = new Withdrawals({ clock, log: silentLog, ask: () => undefined });
+        const withdrawals = new WithdrawalTracker({ clock, log: silentLog, sendQuestion: () => undefined });
         let stops = 0;
         const onOut = (): void => void stops++;
         const linger = limits.endpoint_linger_ms;
-        withdrawals.begin([{ id: 't', networkIds: [], routedIds, drain: 0, linger, patience, onOut }], 1);
+        withdrawals.begin(
+          [{ id: 't', networkIds: [], routedIds, drain: 0, linger, timeout: patience, onWithdrawn: onOut }],
+          1,
+        );
         await clock.advance(answerAfter);
-        withdrawals.answered(1);
+        withdrawals.handleAnswer(1);
         await clock.advance(Math.max(0, limits.stop_wait_ms - margin - answerAfter));
         assert.ok(stops === 1 && answerAfter < limits.stop_wait_ms - margin, `${nodes} nodes, ${answerAfter} ms`);
       }
@@ -132,6 +135,6 @@ test('heartbeat budget: at every size, a withdrawal ends well before the waits f
 
 test('heartbeat budget: a hung daemon is given 75 s among 1,000 nodes, and not 15 of their periods', async () => {
   const { view } = (await createLargeGroup()).store();
-  const { grace, reconnect, hungDaemon } = computeTimeouts(view, heartbeatPeriod(view), 0);
+  const { grace, reconnect, hungDaemon } = computeTimeouts(view, computeHeartbeatPeriod(view), 0);
   assert.deepEqual([grace, reconnect, hungDaemon], [25_000, 39_000, 75_000]);
 });

@@ -3,7 +3,7 @@ import type { Millis } from '../../../lib/clock.js';
 import { isBehindNat } from '../../../model/network/encryption.js';
 import { formatAddr } from '../../../proto/rpc/address.js';
 import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
-import { SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
+import { PEER_SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
 import type { Node } from '../../../proto/types.js';
 
 /**
@@ -37,9 +37,9 @@ export class HostEvidence {
   readonly #options: HostProbeOptions;
   #hasAnswered = false;
   /** The probes that were sent, and those that were lost, since the last answer. */
-  #sent = 0;
-  #missed = 0;
-  #sentAt = -Infinity;
+  #probesSent = 0;
+  #probesMissed = 0;
+  #lastSentAt = -Infinity;
   #firstSentAt = Infinity;
 
   constructor(options: HostProbeOptions, state: HostState) {
@@ -49,11 +49,11 @@ export class HostEvidence {
 
   /** Sends a probe if one is due. `interval`: the time between two probes, while the state is not in doubt. */
   probe(node: Node, now: Millis, interval: Millis): void {
-    const isInDoubt = this.#sent > 0 && this.#sent < MISSES_MIN;
-    if (now - this.#sentAt < (isInDoubt ? RETRY_INTERVAL : interval)) return;
-    this.#sentAt = now;
+    const isInDoubt = this.#probesSent > 0 && this.#probesSent < MISSES_MIN;
+    if (now - this.#lastSentAt < (isInDoubt ? RETRY_INTERVAL : interval)) return;
+    this.#lastSentAt = now;
     this.#firstSentAt = Math.min(this.#firstSentAt, now);
-    this.#sent++;
+    this.#probesSent++;
     const isManager = Boolean(node.manager_status?.addr);
     const addr = this.#findAddr(node);
     if (addr === undefined) this.#record('silent', isManager);
@@ -71,12 +71,13 @@ export class HostEvidence {
     if (result === 'unknown') return;
     if (result !== 'silent') {
       this.#hasAnswered = true;
-      this.#sent = this.#missed = 0;
+      this.#probesSent = this.#probesMissed = 0;
       this.state = isManager && result === 'closed' ? 'no_daemon' : 'up';
-    } else if (++this.#missed >= MISSES_MIN) {
+    } else if (++this.#probesMissed >= MISSES_MIN) {
       if (isManager || this.#hasAnswered) this.state = 'gone';
       // The evidence that the host was up when its connection ended expires after SILENCE_MAX.
-      else if (this.state === 'unknown' || this.#sentAt - this.#firstSentAt > SILENCE_MAX) this.state = 'no_answer';
+      else if (this.state === 'unknown' || this.#lastSentAt - this.#firstSentAt > PEER_SILENCE_MAX)
+        this.state = 'no_answer';
     }
   }
 }

@@ -4,18 +4,23 @@
  * configuration.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
-import { canonicalAddress } from '../../../lib/ip.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { generateId } from '../../../lib/id.js';
+import { canonicalizeAddress } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { CODED_FACTS_LEVEL } from '../../../model/features/table.js';
 import { describeNetworkFact } from '../../../model/network/fact-text.js';
-import { facts, factsOf, getNetworkFactKey, type NetworkRecords } from '../../../model/network/facts.js';
+import {
+  formatFact,
+  computeNetworkFacts,
+  getNetworkFactKey,
+  type NetworkRecords,
+} from '../../../model/network/facts.js';
 import { toLegacyFactLine } from '../../../model/network/legacy-fact-lines.js';
-import { brokenPathsOf } from '../../../model/network/paths.js';
-import { isOfHost } from '../../../model/network/reach.js';
-import { shown } from '../../../proto/check.js';
+import { listBrokenPaths } from '../../../model/network/paths.js';
+import { isValidHostAddress } from '../../../model/network/reach.js';
+import { formatForDisplay } from '../../../proto/check.js';
 import type { CheckedNetworks } from '../../../proto/gen/swarm/v1/CheckedNetworks.js';
 import type { FindListenersRequest } from '../../../proto/gen/swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponse } from '../../../proto/gen/swarm/v1/FindListenersResponse.js';
@@ -26,27 +31,27 @@ import type { NodeNetworks } from '../../../proto/gen/swarm/v1/NodeNetworks.js';
 import type { PortListener } from '../../../proto/gen/swarm/v1/PortListener.js';
 import type { VerifyNetworksResponse } from '../../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
 import type { Node } from '../../../proto/types.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import { nodeName } from '../../rules/objects/resolve.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { getNodeName } from '../../rules/objects/resolve.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { recordsFor } from '../sessions/networks/node-networks.js';
+import { computeNodeRecords } from '../sessions/networks/node-networks.js';
 import type { NetworkProjection } from '../sessions/networks/projection.js';
-import { dataPathOf } from '../sessions/networks/records.js';
-import { PathTests } from './path-tests.js';
+import { getDataPathAddr } from '../sessions/networks/records.js';
+import { NetworkPathTester } from './path-tests.js';
 
 /**
  * A node reads its kernel's state, which takes some hundredths of a second for each thousand facts. It waits up to 14 s
  * for peers that do not answer its probes.
  */
-const ANSWER_TIMEOUT: Millis = 20_000;
+const RESPONSE_TIMEOUT: Millis = 20_000;
 const LISTENERS_TIMEOUT: Millis = 2_000;
 /** While services change, the expected state has often changed when the answer arrives. */
-const ATTEMPTS = 5;
+const ATTEMPTS_MAX = 5;
 
 /** Each answer may have some hundred kilobytes, and passes through the link of a manager. */
-const NODES_AT_ONCE = 100;
+const NODE_CONCURRENCY = 100;
 
-export interface ChecksOptions {
+export interface NetworkCheckerOptions {
   store: Store;
   view: StoreView;
   clock: Clock;
@@ -55,7 +60,7 @@ export interface ChecksOptions {
   projection: () => NetworkProjection;
 }
 
-interface Answer {
+interface CheckResponse {
   report: NetworkReport;
   /** The node had applied all network changes up to this store index when it ran the check. 0: unknown. */
   index: number;
@@ -69,74 +74,75 @@ interface ReportedFacts {
   sentences: ReadonlyMap<string, () => string>;
 }
 
-export class NetworkChecks {
-  readonly paths: PathTests;
-  readonly #options: ChecksOptions;
-  readonly #asked = new Map<string, (answer: Answer | Error) => void>();
+export class NetworkChecker {
+  readonly paths: NetworkPathTester;
+  readonly #options: NetworkCheckerOptions;
+  readonly #pendingChecks = new Map<string, (response: CheckResponse | Error) => void>();
 
-  constructor(options: ChecksOptions) {
+  constructor(options: NetworkCheckerOptions) {
     this.#options = options;
-    this.paths = new PathTests({
+    this.paths = new NetworkPathTester({
       ...options,
-      probe: async (nodeId, peer_ids) => (await this.#ask(nodeId, { peer_ids })).report.paths,
+      probe: async (nodeId, peer_ids) => (await this.#queryNode(nodeId, { peer_ids })).report.paths,
     });
   }
 
-  answered({ report, index }: CheckedNetworks): void {
-    if (report) this.#asked.get(report.check_id)?.({ report, index });
+  handleResponse({ report, index }: CheckedNetworks): void {
+    if (report) this.#pendingChecks.get(report.check_id)?.({ report, index });
   }
   /** Fails all pending checks. Called when this manager stops leading. */
   stop(error: Error): void {
-    for (const settle of this.#asked.values()) settle(error);
+    for (const settle of this.#pendingChecks.values()) settle(error);
   }
 
   /** Compares each node's applied network state with the desired state. Sorts the results by hostname. */
   async verifyAll(): Promise<VerifyNetworksResponse> {
-    const rest = [...this.#options.view.nodes.values()];
+    const queue = [...this.#options.view.nodes.values()];
     const nodes: NodeNetworks[] = [];
-    const verifyRest = async (): Promise<void> => {
-      for (let node = rest.pop(); node; node = rest.pop()) nodes.push(await this.#verify(node));
+    const drainQueue = async (): Promise<void> => {
+      for (let node = queue.pop(); node; node = queue.pop()) nodes.push(await this.#verify(node));
     };
-    await Promise.all(Array.from({ length: NODES_AT_ONCE }, verifyRest));
+    await Promise.all(Array.from({ length: NODE_CONCURRENCY }, drainQueue));
     return { nodes: nodes.sort((a, b) => (a.hostname < b.hostname ? -1 : a.hostname > b.hostname ? 1 : 0)) };
   }
   /** Returns the programs that listen on the ports of the nodes' hosts, without the containers of tasks. */
   async findListeners({ ports }: FindListenersRequest): Promise<FindListenersResponse> {
     const { view } = this.#options;
-    const found = await Promise.all(
+    const listenersByNode = await Promise.all(
       [...view.nodes.values()].map(async (node) => {
-        const own = [...view.tasks.byNode(node.id)].flatMap(({ status }) => status.port_status);
-        const isOwn = (port: string): boolean =>
-          own.some(({ protocol, published_port }) => port === `${protocol}/${published_port}`);
-        const listeners = (await this.#listeners(node, ports)).filter(({ port }) => !isOwn(port));
-        return listeners.map((listener) => ({ ...listener, hostname: nodeName(node) }));
+        const taskPorts = [...view.tasks.byNode(node.id)].flatMap(({ status }) => status.port_status);
+        const isTaskPort = (port: string): boolean =>
+          taskPorts.some(({ protocol, published_port }) => port === `${protocol}/${published_port}`);
+        const listeners = (await this.#queryListeners(node, ports)).filter(({ port }) => !isTaskPort(port));
+        return listeners.map((listener) => ({ ...listener, hostname: getNodeName(node) }));
       }),
     );
-    return { listeners: found.flat() };
+    return { listeners: listenersByNode.flat() };
   }
 
   async #verify(node: Node): Promise<NodeNetworks> {
     const { id, description } = node;
     const hostname = description?.hostname ?? '';
-    const found = { node_id: id, hostname, facts: 0, missing: [], surplus: [], notes: [], err: '' };
-    const addr = dataPathOf(node);
-    if (addr !== '' && !isOfHost(addr)) return { ...found, err: `no other node can reach it at ${shown(addr)}` };
+    const emptyResult = { node_id: id, hostname, facts: 0, missing: [], surplus: [], notes: [], err: '' };
+    const addr = getDataPathAddr(node);
+    if (addr !== '' && !isValidHostAddress(addr))
+      return { ...emptyResult, err: `no other node can reach it at ${formatForDisplay(addr)}` };
     try {
       for (let attempt = 1; ; attempt++) {
-        const { report, index } = await this.#ask(id);
+        const { report, index } = await this.#queryNode(id);
         const projection = this.#options.projection();
-        const hasChanged = (group: string): boolean => (projection.logOf(group)?.changedAt ?? 0) > index;
-        if ((index === 0 || [...projection.groupsOf(id)].some(hasChanged)) && attempt < ATTEMPTS) continue;
+        const hasChanged = (group: string): boolean => (projection.findLog(group)?.changedAt ?? 0) > index;
+        if ((index === 0 || [...projection.computeNodeGroups(id)].some(hasChanged)) && attempt < ATTEMPTS_MAX) continue;
         const reported = readReportedFacts(report);
-        const expected = factsFor(reported, recordsFor(projection, id), id);
-        const lists = shortened({
-          ...differences(expected, this.#withoutGuesses(node, reported)),
+        const expected = computeExpectedFacts(reported, computeNodeRecords(projection, id), id);
+        const lists = truncateLists({
+          ...diffFacts(expected, this.#dropFirewallGuesses(node, reported)),
           notes: report.notes,
         });
-        return { ...found, facts: expected.length, ...lists, err: report.err };
+        return { ...emptyResult, facts: expected.length, ...lists, err: report.err };
       }
     } catch (error) {
-      return { ...found, err: messageOf(error) };
+      return { ...emptyResult, err: getErrorMessage(error) };
     }
   }
 
@@ -144,10 +150,12 @@ export class NetworkChecks {
    * A node blames a firewall for a peer that does not answer. Drops these facts if the node or the peer has reported
    * the real cause, a routing problem.
    */
-  #withoutGuesses(node: Node, { getKey, sentences }: ReportedFacts): ReportedFacts {
-    const guesses = brokenPathsOf(node, this.#options.view.nodes)
+  #dropFirewallGuesses(node: Node, { getKey, sentences }: ReportedFacts): ReportedFacts {
+    const guesses = listBrokenPaths(node, this.#options.view.nodes)
       .filter(({ cause }) => cause === 'routing')
-      .map(({ to, path }) => getKey(facts.silent(canonicalAddress(dataPathOf(to)), path.port, path.encrypted)));
+      .map(({ to, path }) =>
+        getKey(formatFact.silent(canonicalizeAddress(getDataPathAddr(to)), path.port, path.encrypted)),
+      );
     return { getKey, sentences: new Map([...sentences].filter(([key]) => !guesses.includes(key))) };
   }
 
@@ -155,38 +163,38 @@ export class NetworkChecks {
    * Returns the programs on the node's host that listen on the ports. Returns none if the node does not answer soon: a
    * service must not wait for a warning.
    */
-  async #listeners({ id }: Node, ports: readonly string[]): Promise<readonly PortListener[]> {
+  async #queryListeners({ id }: Node, ports: readonly string[]): Promise<readonly PortListener[]> {
     try {
-      return (await this.#ask(id, { ports, timeout: LISTENERS_TIMEOUT })).report.listeners;
+      return (await this.#queryNode(id, { ports, timeout: LISTENERS_TIMEOUT })).report.listeners;
     } catch (error) {
       if (hasCode(error, 'UNREACHABLE')) return [];
       throw error;
     }
   }
 
-  async #ask(
+  async #queryNode(
     nodeId: string,
     {
       ports = [],
       peer_ids = [],
-      timeout = ANSWER_TIMEOUT,
+      timeout = RESPONSE_TIMEOUT,
     }: { ports?: readonly string[]; peer_ids?: string[]; timeout?: Millis } = {},
-  ): Promise<Answer> {
+  ): Promise<CheckResponse> {
     const { clock, random, sendTo, view } = this.#options;
-    const wants_coded_facts = clusterLevel(view) >= CODED_FACTS_LEVEL;
-    const check_id = newId(random);
+    const wants_coded_facts = getClusterLevel(view) >= CODED_FACTS_LEVEL;
+    const check_id = generateId(random);
     let cancel = (): void => {};
-    const answer = await new Promise<Answer | Error>((resolve) => {
-      this.#asked.set(check_id, resolve);
-      const silent = `no answer within ${timeout / 1000} s`;
-      cancel = clock.after(timeout, () => resolve(swarmError('UNREACHABLE', { addr: 'it', detail: silent })));
+    const response = await new Promise<CheckResponse | Error>((resolve) => {
+      this.#pendingChecks.set(check_id, resolve);
+      const timeoutDetail = `no answer within ${timeout / 1000} s`;
+      cancel = clock.after(timeout, () => resolve(swarmError('UNREACHABLE', { addr: 'it', detail: timeoutDetail })));
       if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports], peer_ids, wants_coded_facts } }))
         resolve(swarmError('UNREACHABLE', { addr: 'it', detail: 'it is not connected to a manager' }));
     });
     cancel();
-    this.#asked.delete(check_id);
-    if (answer instanceof Error) throw answer;
-    return answer;
+    this.#pendingChecks.delete(check_id);
+    if (response instanceof Error) throw response;
+    return response;
   }
 }
 
@@ -202,40 +210,44 @@ function readReportedFacts({ coded_facts: coded, facts: lines }: NetworkReport):
  * Returns the facts that the node's version should have. While a swarm is updated, some nodes have an older version
  * without the endpoints' `lasting_names`, which is not an error.
  */
-function factsFor({ getKey, sentences }: ReportedFacts, records: NetworkRecords, nodeId: string): NetworkFact[] {
-  const current = factsOf(records, nodeId);
+function computeExpectedFacts(
+  { getKey, sentences }: ReportedFacts,
+  records: NetworkRecords,
+  nodeId: string,
+): NetworkFact[] {
+  const current = computeNetworkFacts(records, nodeId);
   const keys = current.map(getKey);
   if (keys.every((key) => sentences.has(key))) return current;
-  const earlier = factsOf(withoutLastingNames(records), nodeId);
-  const known = new Set(earlier.map(getKey));
-  return keys.some((key) => !known.has(key) && sentences.has(key)) ? current : earlier;
+  const legacyFacts = computeNetworkFacts(withoutLastingNames(records), nodeId);
+  const legacySet = new Set(legacyFacts.map(getKey));
+  return keys.some((key) => !legacySet.has(key) && sentences.has(key)) ? current : legacyFacts;
 }
 
 function withoutLastingNames(records: NetworkRecords): NetworkRecords {
-  const endpoints = [...records.endpoints.values()].map((each) => ({ ...each, lasting_names: [] }));
-  return { ...records, endpoints: new Map(endpoints.map((each) => [each.key, each])) };
+  const endpoints = [...records.endpoints.values()].map((endpoint) => ({ ...endpoint, lasting_names: [] }));
+  return { ...records, endpoints: new Map(endpoints.map((endpoint) => [endpoint.key, endpoint])) };
 }
 
 /**
  * Limits the size of the lists: a node may report anything, and the response must hold the differences of all nodes.
  */
-function shortened({ missing, surplus, notes }: Lists): Lists {
-  let left = limits.network_differences_bytes_max;
-  const shorten = (lines: readonly string[]): string[] => {
-    const fits = lines.findIndex((line) => (left -= Buffer.byteLength(line)) < 0);
-    return fits < 0 ? [...lines] : [...lines.slice(0, fits), `and ${lines.length - fits} more`];
+function truncateLists({ missing, surplus, notes }: ResultLists): ResultLists {
+  let bytesLeft = limits.network_differences_bytes_max;
+  const truncate = (lines: readonly string[]): string[] => {
+    const fitCount = lines.findIndex((line) => (bytesLeft -= Buffer.byteLength(line)) < 0);
+    return fitCount < 0 ? [...lines] : [...lines.slice(0, fitCount), `and ${lines.length - fitCount} more`];
   };
-  return { missing: shorten(missing), surplus: shorten(surplus), notes: shorten(notes) };
+  return { missing: truncate(missing), surplus: truncate(surplus), notes: truncate(notes) };
 }
 
-type Lists = Differences & { notes: string[] };
-interface Differences {
+type ResultLists = FactDiff & { notes: string[] };
+interface FactDiff {
   missing: string[];
   surplus: string[];
 }
 
 /** Compares the facts by their keys, and returns the sorted sentences of those that differ. */
-function differences(expected: readonly NetworkFact[], { getKey, sentences }: ReportedFacts): Differences {
+function diffFacts(expected: readonly NetworkFact[], { getKey, sentences }: ReportedFacts): FactDiff {
   const expectedKeys = new Set(expected.map(getKey));
   return {
     missing: expected

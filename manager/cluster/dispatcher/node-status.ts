@@ -1,16 +1,16 @@
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { HOST_REACHABLE_LEVEL } from '../../../model/features/table.js';
-import { NO_MESSAGE, nodeReason, type NodeMessage } from '../../../model/reasons.js';
+import { NO_MESSAGE, getNodeReason, type NodeMessage } from '../../../model/reasons.js';
 import type { Farewell } from '../../../proto/gen/swarm/v1/Farewell.js';
 import type { NodeStatus } from '../../../proto/types.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import type { Arrival } from '../sessions/sessions.js';
-import { graceOf } from '../sessions/timing.js';
-import { Clones } from './clones.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import type { ConnectingNode } from '../sessions/sessions.js';
+import { computeGracePeriod } from '../sessions/timing.js';
+import { CloneDetector } from './clone-detector.js';
 import { FailureDetector, type FailureDetectorOptions, type SilenceReport } from './failure-detector.js';
-import { Refusals } from './refusals.js';
+import { NodeDenylist } from './node-denylist.js';
 import type { StatusWriter } from './status-writer.js';
 
 /**
@@ -18,14 +18,17 @@ import type { StatusWriter } from './status-writer.js';
  * itself.
  */
 const RESTARTING: NodeMessage = { message: 'its daemon restarts', reason_code: 'restarting' };
-const SUSPECT = {
+const SUSPECT_MESSAGES = {
   busy: { message: 'busy: its host answers, but its daemon is late', reason_code: 'busy' },
   unreachable: { message: 'unreachable, but it keeps its tasks', reason_code: 'unreachable' },
 } as const satisfies Record<string, NodeMessage>;
 const NO_HEARTBEAT: NodeMessage = { message: 'heartbeat failure', reason_code: 'no_heartbeat' };
-const farewell = (why: string): NodeMessage => ({ message: why, reason_code: 'farewell' });
-const refusal = ({ message }: Error): NodeMessage => ({ message: `refused: ${message}`, reason_code: 'refused' });
-const copiedTo = (addr: string): NodeMessage => ({
+const toShutdownMessage = (why: string): NodeMessage => ({ message: why, reason_code: 'farewell' });
+const toRefusalMessage = ({ message }: Error): NodeMessage => ({
+  message: `refused: ${message}`,
+  reason_code: 'refused',
+});
+const toCloneMessage = (addr: string): NodeMessage => ({
   message: `not alone: another machine, at ${addr}, also runs as this node, and is refused: run "swarm leave" there, then join it again`,
   reason_code: 'copied',
 });
@@ -35,7 +38,7 @@ type DetectorInputs = 'delay' | 'period' | 'probeHost' | 'port' | 'countLateSess
 export interface NodeStatusOptions extends LoopOptions, Pick<FailureDetectorOptions, DetectorInputs> {
   writer: StatusWriter;
   /** Returns how long a manager has been silent in raft, and 0 for other nodes. */
-  silenceOf: (nodeId: string) => Millis;
+  getRaftSilence: (nodeId: string) => Millis;
   hasSession: (nodeId: string) => boolean;
   /** Ends the node's session, if it has one. */
   endSession: (nodeId: string, error: SwarmError) => void;
@@ -48,24 +51,27 @@ export interface NodeStatusOptions extends LoopOptions, Pick<FailureDetectorOpti
 export class NodeStatusTracker {
   readonly #options: NodeStatusOptions;
   readonly #detector: FailureDetector;
-  readonly #refusals: Refusals;
-  readonly #clones: Clones;
+  readonly #refusals: NodeDenylist;
+  readonly #cloneDetector: CloneDetector;
   /** The shutdown notice that each node sent before its last session ended. */
-  readonly #farewells = new Map<string, Farewell>();
+  readonly #shutdownNotices = new Map<string, Farewell>();
   #isStopped = false;
 
   constructor(options: NodeStatusOptions) {
     const { store, clock, log } = options;
     this.#options = options;
-    this.#refusals = new Refusals(clock);
-    this.#clones = new Clones({ clock, onCopy: (nodeId, addr) => this.#storeCopy(nodeId, addr) });
+    this.#refusals = new NodeDenylist(clock);
+    this.#cloneDetector = new CloneDetector({
+      clock,
+      onClone: (nodeId, addr) => this.#storeCloneMessage(nodeId, addr),
+    });
     this.#detector = new FailureDetector({
       ...options,
       view: store.view,
       onSuspect: (nodeId, reason) => {
         if (store.view.nodes.get(nodeId)?.status.state !== 'ready') return;
-        log.warn({ node: nodeId }, SUSPECT[reason].message);
-        this.#storeMessage(nodeId, SUSPECT[reason]);
+        log.warn({ node: nodeId }, SUSPECT_MESSAGES[reason].message);
+        this.#storeMessage(nodeId, SUSPECT_MESSAGES[reason]);
       },
       onEvict: (nodeId, { isHostUp }) => this.#evict(nodeId, isHostUp),
       onHostGone: (nodeId) => this.#storeHostGone(nodeId),
@@ -77,18 +83,18 @@ export class NodeStatusTracker {
    * for a while.
    */
   start(): void {
-    const { store, silenceOf } = this.#options;
-    this.#clones.begin();
+    const { store, getRaftSilence } = this.#options;
+    this.#cloneDetector.reset();
     for (const { id, status } of store.view.nodes.values()) {
-      const cause = nodeReason(status) === 'restarting' ? 'restarting' : 'reconnecting';
-      if (status.state !== 'down') this.#detector.reportSilence(id, { cause, duration: silenceOf(id) });
+      const cause = getNodeReason(status) === 'restarting' ? 'restarting' : 'reconnecting';
+      if (status.state !== 'down') this.#detector.reportSilence(id, { cause, duration: getRaftSilence(id) });
       else if (status.host_reachable) this.#detector.watchEvicted(id);
     }
   }
   stop(): void {
     this.#isStopped = true;
     this.#detector.stop();
-    this.#clones.begin();
+    this.#cloneDetector.reset();
   }
   /** See FailureDetector.reconnecting. */
   get reconnecting(): ReadonlySet<string> {
@@ -96,13 +102,13 @@ export class NodeStatusTracker {
   }
 
   /** Throws NODE_COPIED, or the error for which the node was recently refused. */
-  checkAdmission(node: Arrival, lastAddr: string): void {
+  checkAdmission(node: ConnectingNode, lastAddr: string): void {
     this.#refusals.checkAdmission(node.id);
-    this.#clones.checkAdmission(node, lastAddr);
+    this.#cloneDetector.checkAdmission(node, lastAddr);
   }
   sessionStarted(nodeId: string): void {
-    this.#clones.sessionStarted(nodeId);
-    this.#farewells.delete(nodeId);
+    this.#cloneDetector.sessionStarted(nodeId);
+    this.#shutdownNotices.delete(nodeId);
     this.#detector.reportHeartbeat(nodeId);
   }
   /**
@@ -110,7 +116,7 @@ export class NodeStatusTracker {
    * ended the session.
    */
   sessionEnded(nodeId: string, host?: 'up' | 'gone'): void {
-    const duration = host === 'gone' ? this.#grace : 0;
+    const duration = host === 'gone' ? this.#gracePeriod : 0;
     this.#reportDisconnect(nodeId, { cause: 'unexplained', duration, ...(host && { host }) });
   }
   /** Called when the manager that had the node's session is lost, so that the node has to find another. */
@@ -122,9 +128,9 @@ export class NodeStatusTracker {
    * period.
    */
   setSilent(nodeId: string, isSilent: boolean): void {
-    const report = { cause: 'unexplained', host: 'up', duration: this.#grace, isConnected: true } as const;
+    const report = { cause: 'unexplained', host: 'up', duration: this.#gracePeriod, isConnected: true } as const;
     if (isSilent) return this.#detector.reportSilence(nodeId, report);
-    this.#clones.sessionStarted(nodeId);
+    this.#cloneDetector.sessionStarted(nodeId);
     if (!this.#detector.reportHeartbeat(nodeId)) return;
     this.#options.log.info({ node: nodeId }, "the node's heartbeats arrive on time again");
     this.#storeMessage(nodeId, NO_MESSAGE);
@@ -132,8 +138,8 @@ export class NodeStatusTracker {
   /** Called when the node was removed. */
   forget(nodeId: string): void {
     this.#refusals.forget(nodeId);
-    this.#clones.forget(nodeId);
-    this.#farewells.delete(nodeId);
+    this.#cloneDetector.forget(nodeId);
+    this.#shutdownNotices.delete(nodeId);
     this.#detector.forget(nodeId);
   }
 
@@ -141,79 +147,85 @@ export class NodeStatusTracker {
   refuse(nodeId: string, error: SwarmError): void {
     this.#refusals.refuse(nodeId, error);
     this.#detector.forget(nodeId);
-    this.#storeDown(nodeId, refusal(error));
+    this.#storeDown(nodeId, toRefusalMessage(error));
   }
-  recordFarewell(nodeId: string, said: Farewell): void {
-    this.#farewells.set(nodeId, said);
-    if (said.leaves) this.#storeDown(nodeId, farewell(said.why), { has_left: true });
-    else if (said.returns) this.#storeMessage(nodeId, RESTARTING);
+  recordShutdownNotice(nodeId: string, notice: Farewell): void {
+    this.#shutdownNotices.set(nodeId, notice);
+    if (notice.leaves) this.#storeDown(nodeId, toShutdownMessage(notice.why), { has_left: true });
+    else if (notice.returns) this.#storeMessage(nodeId, RESTARTING);
   }
 
-  get #grace(): Millis {
+  get #gracePeriod(): Millis {
     const { period, delay } = this.#options;
-    return graceOf(period(), delay());
+    return computeGracePeriod(period(), delay());
   }
   /** The node's own shutdown notice takes precedence over `report`. */
   #reportDisconnect(nodeId: string, report: SilenceReport): void {
     const node = this.#options.store.view.nodes.get(nodeId);
-    const said = this.#farewells.get(nodeId);
-    this.#clones.sessionEnded(nodeId);
-    if (!node || (node.status.has_left && said?.leaves)) return;
-    if (!said) return this.#detector.reportSilence(nodeId, report);
-    if (said.returns) return this.#detector.reportSilence(nodeId, { ...report, cause: 'restarting' });
-    const host = said.keeps_containers && report.host !== 'gone' ? 'up' : 'gone';
+    const notice = this.#shutdownNotices.get(nodeId);
+    this.#cloneDetector.sessionEnded(nodeId);
+    if (!node || (node.status.has_left && notice?.leaves)) return;
+    if (!notice) return this.#detector.reportSilence(nodeId, report);
+    if (notice.returns) return this.#detector.reportSilence(nodeId, { ...report, cause: 'restarting' });
+    const host = notice.keeps_containers && report.host !== 'gone' ? 'up' : 'gone';
     this.#detector.reportSilence(nodeId, { ...report, cause: 'stopped', host });
   }
 
   /** Stores that another machine, at `addr`, also runs as the node. With `addr` undefined, clears that message. */
-  #storeCopy(nodeId: string, addr: string | undefined): void {
-    const note = addr === undefined ? NO_MESSAGE : copiedTo(addr);
+  #storeCloneMessage(nodeId: string, addr: string | undefined): void {
+    const nodeMessage = addr === undefined ? NO_MESSAGE : toCloneMessage(addr);
     const stored = this.#options.store.view.nodes.get(nodeId)?.status ?? NO_MESSAGE;
     // A message that was stored since, such as why the node is down, stays.
-    if (addr === undefined ? nodeReason(stored) !== 'copied' : stored.message === note.message) return;
-    this.#options.log.warn({ node: nodeId }, note.message || 'the copy of the node is gone');
-    this.#storeMessage(nodeId, note);
+    if (addr === undefined ? getNodeReason(stored) !== 'copied' : stored.message === nodeMessage.message) return;
+    this.#options.log.warn({ node: nodeId }, nodeMessage.message || 'the copy of the node is gone');
+    this.#storeMessage(nodeId, nodeMessage);
   }
   /** Stores a message that `node ls` shows. The node's state does not change. */
-  #storeMessage(nodeId: string, note: NodeMessage): void {
-    this.#store(nodeId, note, (error) => {
+  #storeMessage(nodeId: string, nodeMessage: NodeMessage): void {
+    this.#storeStatus(nodeId, nodeMessage, (error) => {
       // If a message could not be cleared, ends the session: the agent's next hello clears it.
-      if (note === NO_MESSAGE) this.#options.endSession(nodeId, error);
+      if (nodeMessage === NO_MESSAGE) this.#options.endSession(nodeId, error);
     });
   }
 
   #evict(nodeId: string, isHostUp: boolean): void {
-    const host_reachable = isHostUp && clusterLevel(this.#options.store.view) >= HOST_REACHABLE_LEVEL;
-    const refused = this.#refusals.of(nodeId);
-    if (refused) return this.#storeDown(nodeId, refusal(refused));
+    const host_reachable = isHostUp && getClusterLevel(this.#options.store.view) >= HOST_REACHABLE_LEVEL;
+    const refusalError = this.#refusals.findError(nodeId);
+    if (refusalError) return this.#storeDown(nodeId, toRefusalMessage(refusalError));
     this.#options.log.warn({ node: nodeId, host_reachable }, 'node is down: no heartbeat');
-    const said = this.#farewells.get(nodeId);
-    this.#storeDown(nodeId, said ? farewell(said.why) : NO_HEARTBEAT, { host_reachable });
+    const notice = this.#shutdownNotices.get(nodeId);
+    this.#storeDown(nodeId, notice ? toShutdownMessage(notice.why) : NO_HEARTBEAT, { host_reachable });
   }
   #storeDown(
     nodeId: string,
-    why: NodeMessage,
-    more: Partial<Pick<NodeStatus, 'has_left' | 'host_reachable'>> = {},
+    reason: NodeMessage,
+    extraFields: Partial<Pick<NodeStatus, 'has_left' | 'host_reachable'>> = {},
   ): void {
     const { period, clock, hasSession } = this.#options;
-    const status = { state: 'down', ...why, down_since: rfc3339(clock.now()), host_reachable: false, ...more } as const;
-    this.#store(nodeId, status, () => {
+    const status = {
+      state: 'down',
+      ...reason,
+      down_since: formatRfc3339(clock.now()),
+      host_reachable: false,
+      ...extraFields,
+    } as const;
+    this.#storeStatus(nodeId, status, () => {
       if (hasSession(nodeId)) return;
-      const duration = this.#grace - period();
+      const duration = this.#gracePeriod - period();
       this.#detector.forget(nodeId);
       this.#detector.reportSilence(nodeId, { cause: 'stopped', host: status.host_reachable ? 'up' : 'gone', duration });
     });
   }
   #storeHostGone(nodeId: string): void {
     this.#options.log.warn({ node: nodeId }, 'the host of a node that is down no longer answers');
-    this.#store(nodeId, { host_reachable: false }, () => {
+    this.#storeStatus(nodeId, { host_reachable: false }, () => {
       if (!this.#options.hasSession(nodeId)) this.#detector.watchEvicted(nodeId);
     });
   }
   /** `onFailure` is not called once the term is over. */
-  #store(nodeId: string, status: Partial<NodeStatus>, onFailure: (error: SwarmError) => void): void {
+  #storeStatus(nodeId: string, status: Partial<NodeStatus>, onFailure: (error: SwarmError) => void): void {
     const { writer, log, onFatal } = this.#options;
-    writer.node(nodeId, { status }).catch((error: unknown) => {
+    writer.writeNodePatch(nodeId, { status }).catch((error: unknown) => {
       if (!(error instanceof SwarmError)) return onFatal(error);
       log.warn({ node: nodeId, err: error }, 'cannot store the status of a node yet');
       if (!this.#isStopped) onFailure(error);

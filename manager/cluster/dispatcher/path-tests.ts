@@ -7,51 +7,51 @@ import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import type { TestPathsRequest } from '../../../proto/gen/swarm/v1/TestPathsRequest.js';
 import type { TestPathsResponse } from '../../../proto/gen/swarm/v1/TestPathsResponse.js';
 import type { Node } from '../../../proto/types.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { Store } from '../../store/types.js';
-import { ingressOf } from '../sessions/networks/records.js';
+import { findIngressNetwork } from '../sessions/networks/records.js';
 
 /**
  * A failed test is retried for this long, since nodes first have to create their ingress network and try the endpoints
  * of their WireGuard tunnels.
  */
-const PATIENCE: Millis = 38_000;
-const PAUSE: Millis = 250;
+const TEST_TIMEOUT: Millis = 38_000;
+const RETRY_DELAY: Millis = 250;
 
-export interface PathTestsOptions {
+export interface NetworkPathTesterOptions {
   store: Store;
   clock: Clock;
   /** Asks a node to probe these peers. Throws UNREACHABLE. */
   probe: (nodeId: string, peerIds: string[]) => Promise<NetworkPath[]>;
 }
 
-export class PathTests {
-  readonly #options: PathTestsOptions;
-  #running = 0;
+export class NetworkPathTester {
+  readonly #options: NetworkPathTesterOptions;
+  #runningTests = 0;
 
-  constructor(options: PathTestsOptions) {
+  constructor(options: NetworkPathTesterOptions) {
     this.#options = options;
   }
 
   async test({ node_id: nodeId }: TestPathsRequest): Promise<TestPathsResponse> {
     const { view } = this.#options.store;
     const node = view.nodes.get(nodeId);
-    const untested = (why: string): TestPathsResponse => ({ paths: [], untested: why });
-    if (!node) return untested('it is not a node of this swarm');
-    if (Math.min(clusterLevel(view), node.description?.feature_level ?? 0) < PATHS_LEVEL)
-      return untested('it or a manager runs an older version');
-    if (!ingressOf(view)) return untested('the swarm has no ingress network');
-    if (!canAnswer(node)) return untested(node.description?.network_problem || 'it does not answer the managers');
-    const others = [...view.nodes.values()].filter((other) => other !== node && canAnswer(other));
+    const skipTest = (why: string): TestPathsResponse => ({ paths: [], untested: why });
+    if (!node) return skipTest('it is not a node of this swarm');
+    if (Math.min(getClusterLevel(view), node.description?.feature_level ?? 0) < PATHS_LEVEL)
+      return skipTest('it or a manager runs an older version');
+    if (!findIngressNetwork(view)) return skipTest('the swarm has no ingress network');
+    if (!canAnswerProbes(node)) return skipTest(node.description?.network_problem || 'it does not answer the managers');
+    const others = [...view.nodes.values()].filter((other) => other !== node && canAnswerProbes(other));
     const peerIds = others.slice(0, limits.network_paths_per_turn).map(({ id }) => id);
-    if (peerIds.length === 0) return untested('no other node can use overlay networks now');
-    this.#running++;
+    if (peerIds.length === 0) return skipTest('no other node can use overlay networks now');
+    this.#runningTests++;
     try {
       await this.storeState();
-      const paths = await this.#probe(nodeId, peerIds);
-      return paths.length > 0 ? { paths, untested: '' } : untested('it has sent no probes: see "swarm network verify"');
+      const paths = await this.#probeUntilPassing(nodeId, peerIds);
+      return paths.length > 0 ? { paths, untested: '' } : skipTest('it has sent no probes: see "swarm network verify"');
     } finally {
-      this.#running--;
+      this.#runningTests--;
       await this.storeState();
     }
   }
@@ -62,22 +62,22 @@ export class PathTests {
    */
   storeState(): Promise<void> {
     return this.#options.store.update((view) => {
-      const [cluster, tests_paths] = [view.cluster(), this.#running > 0];
+      const [cluster, tests_paths] = [view.cluster(), this.#runningTests > 0];
       if (!cluster || cluster.tests_paths === tests_paths) return [];
       return [{ action: 'update', kind: 'cluster', object: { ...cluster, tests_paths } }];
     });
   }
 
-  async #probe(nodeId: string, peerIds: string[]): Promise<NetworkPath[]> {
+  async #probeUntilPassing(nodeId: string, peerIds: string[]): Promise<NetworkPath[]> {
     const { clock, probe } = this.#options;
-    const deadline = clock.monotonic() + PATIENCE;
+    const deadline = clock.monotonic() + TEST_TIMEOUT;
     for (;;) {
       const paths = await probe(nodeId, peerIds);
       const isComplete = peerIds.every((id) => paths.some(({ node_id }) => node_id === id));
       if (clock.monotonic() >= deadline || (isComplete && paths.every(({ carried }) => carried > 0))) return paths;
-      await sleep(clock, PAUSE);
+      await sleep(clock, RETRY_DELAY);
     }
   }
 }
 
-const canAnswer = (node: Node): boolean => isResponsive(node) && !node.description?.network_problem;
+const canAnswerProbes = (node: Node): boolean => isResponsive(node) && !node.description?.network_problem;

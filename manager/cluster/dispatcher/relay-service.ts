@@ -9,34 +9,39 @@ import type { FromLeader, FromLeaderInput } from '../../../proto/gen/swarm/v1/Fr
 import type { RelayHandlers } from '../../../proto/gen/swarm/v1/Relay.js';
 import type { ToLeader, ToLeaderInput } from '../../../proto/gen/swarm/v1/ToLeader.js';
 import { Relay } from '../../../proto/load.js';
-import { codec } from '../../../proto/messages.js';
-import { factsOf } from '../../../proto/rpc/authorize.js';
-import { asThrown } from '../../../proto/rpc/client.js';
-import { contextOf, endWithError } from '../../../proto/rpc/handlers.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
+import { getCodec } from '../../../proto/messages.js';
+import { getAuthorizedCall } from '../../../proto/rpc/authorize.js';
+import { toCallError } from '../../../proto/rpc/client.js';
+import { buildCallContext, endWithError } from '../../../proto/rpc/handlers.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import { StreamLink } from '../sessions/link-grpc.js';
-import type { Dial } from '../sessions/link.js';
+import type { RelayLinkDialer } from '../sessions/link.js';
 import type { Dispatcher } from './dispatcher.js';
 
-const up = codec<ToLeaderInput, ToLeader>('ToLeader');
-const down = codec<FromLeaderInput, FromLeader>('FromLeader');
+const toLeaderCodec = getCodec<ToLeaderInput, ToLeader>('ToLeader');
+const fromLeaderCodec = getCodec<FromLeaderInput, FromLeader>('FromLeader');
 
-export function relayHandlers(dispatcher: Dispatcher): RelayHandlers {
+export function createRelayHandlers(dispatcher: Dispatcher): RelayHandlers {
   return {
     Connect: (call) => {
-      const { caller, signal } = contextOf(call);
+      const { caller, signal } = buildCallContext(call);
       assert(caller.kind === 'node', 'only managers relay sessions'); // proto/rpc/policy.ts
       const hangUp = (error: Error): void => endWithError(call, error);
-      const link = new StreamLink<FromLeader, ToLeader>({ stream: call, sent: down, received: up, hangUp });
-      const { connection } = factsOf(call);
+      const link = new StreamLink<FromLeader, ToLeader>({
+        stream: call,
+        encoder: fromLeaderCodec,
+        decoder: toLeaderCodec,
+        endStream: hangUp,
+      });
+      const { connection } = getAuthorizedCall(call);
       link.listen(dispatcher.accept({ managerId: caller.nodeId, connection }, link));
-      signal.addEventListener('abort', () => link.ended(signal.reason as Error));
+      signal.addEventListener('abort', () => link.handleStreamEnd(signal.reason as Error));
     },
   };
 }
 
 /** Each link has a connection of its own, so that raft's messages never wait behind it. */
-export function dialLeader(dialer: Dialer, addr: string): Dial {
+export function dialLeader(dialer: ManagerDialer, addr: string): RelayLinkDialer {
   return (events) => {
     const client = dialer.connect(Relay, addr, { unbuffered: true });
     const call = client.Connect();
@@ -44,13 +49,18 @@ export function dialLeader(dialer: Dialer, addr: string): Dial {
       call.cancel();
       client.close();
     };
-    const link = new StreamLink<ToLeader, FromLeader>({ stream: call, sent: up, received: down, hangUp });
+    const link = new StreamLink<ToLeader, FromLeader>({
+      stream: call,
+      encoder: toLeaderCodec,
+      decoder: fromLeaderCodec,
+      endStream: hangUp,
+    });
     const end = (error: Error): void => {
-      link.ended(error);
+      link.handleStreamEnd(error);
       client.close();
     };
     link.listen(events);
-    call.on('error', (error: ServiceError) => end(asThrown(client, 'Connect', error)));
+    call.on('error', (error: ServiceError) => end(toCallError(client, 'Connect', error)));
     call.on('end', () => end(swarmError('UNREACHABLE', { addr, detail: 'the leader ended the link' })));
     return link;
   };

@@ -57,7 +57,7 @@ test('relays: a farewell reaches the next leader too', async () => {
     farewell: { why: 'its daemon was stopped', returns: true, leaves: false, keeps_containers: false },
   });
   await lead('m2');
-  agent.session.closed();
+  agent.session.onClose();
   await pass(15_000);
   assert.deepEqual(down(), []);
 });
@@ -153,7 +153,7 @@ test('relays: under a leader of an earlier version, followers send all agents th
   faults.old.add('m3');
   await lead('m3');
   assert.equal(sentTo(agent), addrOf('m3'));
-  await member('m2').sessions.ready(new AbortController().signal);
+  await member('m2').sessions.waitUntilReady(new AbortController().signal);
   assert.throws(() => new Agent(member('m2').sessions, 'n1'), { leader: addrOf('m3') });
 });
 
@@ -292,7 +292,7 @@ test('relays: another manager continues the network records from the position of
     const { networks, resumes_networks } = must((await join('n2', 'm1', offered)).got.at(-1)?.assignments, 'a set');
     return [resumes_networks, networks?.update_endpoints.map(({ key }) => key), networks?.remove_endpoints];
   };
-  two.agent.session.closed();
+  two.agent.session.onClose();
   await store().update(({ tasks }) => [
     { action: 'remove', kind: 'task', object: must(tasks.get('a'), 'a') },
     inNetwork('c', 'n1', 'running', ['10.0.7.4']),

@@ -15,9 +15,9 @@ import type { StatusReport } from '../../../proto/gen/swarm/v1/StatusReport.js';
 import { makeNodeDescription } from '../../../proto/objects.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import { isTransient, type LoopOptions } from '../../loops/keyed-loop.js';
-import { notLeader } from '../../loops/not-leader.js';
-import { refusalFor } from '../sessions/agent-check.js';
-import { claimFault } from './claims.js';
+import { createNotLeaderError } from '../../loops/not-leader.js';
+import { toInvalidFieldError } from '../sessions/agent-check.js';
+import { findImplausibleClaim } from './claims.js';
 import type { NodeStatusTracker } from './node-status.js';
 import { sendToSession, sendSessionEnd, type RegisteredSession, type SessionRegistry } from './session-registry.js';
 import type { StatusWriter } from './status-writer.js';
@@ -26,7 +26,7 @@ import type { StatusWriter } from './status-writer.js';
  * After a transient write error, the session is ended only after this time. If the leader changes meanwhile, the
  * session continues, and the agent repeats the write.
  */
-const NEXT_LEADER: Millis = 1_000;
+const LEADER_CHANGE_GRACE: Millis = 1_000;
 
 export interface SessionHandlerOptions extends LoopOptions {
   /** This manager: its node, and the host:port at which others reach it. */
@@ -37,16 +37,16 @@ export interface SessionHandlerOptions extends LoopOptions {
   onSample: (nodeId: string, sample: Sample) => void;
 }
 
-interface Parts {
+interface SessionHandlerDependencies {
   registry: SessionRegistry;
   nodes: NodeStatusTracker;
   writer: StatusWriter;
 }
 
 export class SessionHandler {
-  readonly #options: SessionHandlerOptions & Parts;
+  readonly #options: SessionHandlerOptions & SessionHandlerDependencies;
 
-  constructor(options: SessionHandlerOptions & Parts) {
+  constructor(options: SessionHandlerOptions & SessionHandlerDependencies) {
     this.#options = options;
   }
 
@@ -64,7 +64,7 @@ export class SessionHandler {
     this.end(nodeId, swarmError('SESSION_REPLACED', { id: nodeId }));
     registry.add(session);
     nodes.sessionStarted(nodeId);
-    if (!this.#isCredible(session, { description: arrival.description })) return false;
+    if (!this.#verifyClaims(session, { description: arrival.description })) return false;
     this.#endOnError(session, this.#admit(session, arrival));
     return true;
   }
@@ -72,13 +72,13 @@ export class SessionHandler {
     const { writer, nodes, onSample } = this.#options;
     const { nodeId } = session;
     const { status_report, sample, farewell, description, attached } = message;
-    if (!this.#isCredible(session, message)) return;
-    if (status_report) this.#endOnError(session, this.#report(session, status_report));
+    if (!this.#verifyClaims(session, message)) return;
+    if (status_report) this.#endOnError(session, this.#storeStatusReport(session, status_report));
     else if (sample) onSample(nodeId, sample);
-    else if (farewell) nodes.recordFarewell(nodeId, farewell);
-    else if (attached) this.#endOnError(session, writer.node(nodeId, { attached: attached.containers }));
+    else if (farewell) nodes.recordShutdownNotice(nodeId, farewell);
+    else if (attached) this.#endOnError(session, writer.writeNodePatch(nodeId, { attached: attached.containers }));
     else if (description)
-      this.#endOnError(session, writer.node(nodeId, { description: makeNodeDescription(description) }));
+      this.#endOnError(session, writer.writeNodePatch(nodeId, { description: makeNodeDescription(description) }));
   }
   /**
    * Handles a manager's report that a session has ended. `session` is undefined if the session was never admitted, or
@@ -117,13 +117,13 @@ export class SessionHandler {
     if (!stored) throw swarmError('NODE_REMOVED', { id });
     // An agent without support for tunnels sends its logs to the manager of its session, and only the leader can
     // request them.
-    if (!description?.tunnels && relay.managerId !== self.nodeId) throw notLeader(self.addr);
-    const other = registry.get(id);
-    if (continues && other) {
+    if (!description?.tunnels && relay.managerId !== self.nodeId) throw createNotLeaderError(self.addr);
+    const existing = registry.get(id);
+    if (continues && existing) {
       // The agent has abandoned one of the two sessions. If both predate this leader's links, it could be either, so
       // both are ended and the agent must reconnect.
       const error = swarmError('SESSION_REPLACED', { id });
-      if (other.continues) this.end(id, error);
+      if (existing.continues) this.end(id, error);
       throw error;
     }
     nodes.checkAdmission({ id, addr, start: start || undefined, isCopy: is_copy }, stored.status.addr);
@@ -138,30 +138,35 @@ export class SessionHandler {
     const { store, writer, registry, barrier, log } = this.#options;
     const { nodeId, addr, relay, continues } = session;
     const status = { state: 'ready', ...NO_MESSAGE, addr, down_since: '' } as const;
-    await writer.node(nodeId, description ? { status, description: makeNodeDescription(description) } : { status });
+    await writer.writeNodePatch(
+      nodeId,
+      description ? { status, description: makeNodeDescription(description) } : { status },
+    );
     if (!continues) await barrier();
     if (!registry.isCurrent(session)) return;
     sendToSession(session, { admitted: { index: store.view.index } });
     if (!continues) log.info({ node: nodeId, addr, manager: relay.managerId }, 'session started');
   }
-  async #report(session: RegisteredSession, { sequence, updates }: StatusReport): Promise<void> {
+  async #storeStatusReport(session: RegisteredSession, { sequence, updates }: StatusReport): Promise<void> {
     const { store, writer, registry, barrier } = this.#options;
     // A follower may have applied an assignment, and its agent carried it out, before this busy leader has applied it.
     if (updates.some(({ task_id }) => !store.view.tasks.get(task_id)?.node_id)) await barrier();
     if (!registry.isCurrent(session)) return;
     await Promise.all(
-      updates.flatMap(({ task_id, status }) => (status ? [writer.task(session.nodeId, task_id, status)] : [])),
+      updates.flatMap(({ task_id, status }) =>
+        status ? [writer.writeTaskStatus(session.nodeId, task_id, status)] : [],
+      ),
     );
     if (registry.isCurrent(session)) sendToSession(session, { stored: { sequence } });
   }
 
   /** Returns whether the message is plausible. If it is not, refuses the node. */
-  #isCredible({ nodeId, addr }: RegisteredSession, message: AgentMessage): boolean {
+  #verifyClaims({ nodeId, addr }: RegisteredSession, message: AgentMessage): boolean {
     const { store, self } = this.#options;
     const node = must(store.view.nodes.get(nodeId), 'a node with a session');
-    const isHere = (): boolean => isLoopback(addr) || addr === parseAddr(self.addr).host;
-    const fault = claimFault(message, { node, isHere, view: store.view });
-    if (fault) this.#refuse(nodeId, refusalFor(fault));
+    const isOnLeaderHost = (): boolean => isLoopback(addr) || addr === parseAddr(self.addr).host;
+    const fault = findImplausibleClaim(message, { node, isOnLeaderHost, view: store.view });
+    if (fault) this.#refuse(nodeId, toInvalidFieldError(fault));
     return !fault;
   }
   #refuse(nodeId: string, error: SwarmError): void {
@@ -173,7 +178,7 @@ export class SessionHandler {
     work.catch((error: unknown) => {
       if (!(error instanceof SwarmError)) return onFatal(error);
       const end = (): void => void (registry.isCurrent(session) && this.end(session.nodeId, error));
-      if (isTransient(error) && registry.isCurrent(session)) clock.after(NEXT_LEADER, end);
+      if (isTransient(error) && registry.isCurrent(session)) clock.after(LEADER_CHANGE_GRACE, end);
       else end();
     });
   }

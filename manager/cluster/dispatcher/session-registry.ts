@@ -3,7 +3,7 @@ import type { Millis } from '../../../lib/clock.js';
 import type { SwarmError } from '../../../lib/errors.js';
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { TcpConnection } from '../../../proto/rpc/tcp-connection.js';
-import { fromLeader, type Link } from '../sessions/link.js';
+import { buildFromLeaderMessage, type RelayLink } from '../sessions/link.js';
 
 /**
  * A manager that relays its agents' sessions to the leader. An instance lasts as long as the manager's link (its stream
@@ -11,13 +11,13 @@ import { fromLeader, type Link } from '../sessions/link.js';
  */
 export interface SessionRelay {
   readonly managerId: string;
-  readonly link: Link<FromLeader>;
+  readonly link: RelayLink<FromLeader>;
   readonly since: Millis;
   /** Missing for the leader's link to itself. */
   readonly connection?: TcpConnection | undefined;
   readonly sessions: Set<RegisteredSession>;
   /** How many of its sessions have missed heartbeats. */
-  late: number;
+  lateSessionCount: number;
 }
 
 /** A session, as the leader knows it. */
@@ -57,7 +57,7 @@ export class SessionRegistry {
 }
 
 export function sendToSession({ relay, sessionId }: RegisteredSession, message: Partial<FromLeader>): void {
-  relay.link.send(fromLeader({ session_id: sessionId, ...message }));
+  relay.link.send(buildFromLeaderMessage({ session_id: sessionId, ...message }));
 }
 /** Makes the manager end the session with this error. */
 export function sendSessionEnd(session: RegisteredSession, { code, message, leader = '' }: SwarmError): void {

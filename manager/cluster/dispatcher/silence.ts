@@ -3,7 +3,12 @@
  */
 import type { Millis } from '../../../lib/clock.js';
 import type { StoreView } from '../../store/types.js';
-import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../sessions/timing.js';
+import {
+  computeConnectTimeout,
+  computeGracePeriod,
+  computeHeartbeatPeriod,
+  MANAGER_LOSS_PERIODS,
+} from '../sessions/timing.js';
 import { isHostUp, type HostState } from './host-evidence.js';
 
 /**
@@ -26,37 +31,37 @@ export interface NodeSilence {
 export interface SilenceTimeouts {
   grace: Millis;
   /** How long an agent may take to detect the loss of its manager. */
-  notice: Millis;
+  detection: Millis;
   /** How long an agent may take to detect that loss and connect to another manager. */
   reconnect: Millis;
   restart: Millis;
   hungDaemon: Millis;
 }
 
-const NOTICE_MIN: Millis = 4_000;
+const DETECTION_MIN: Millis = 4_000;
 /** An agent may try this many dead managers first. If more than three of seven are gone, there is no leader anyway. */
-const MANAGERS_GONE = 3;
+const FAILED_MANAGERS_MAX = 3;
 /** Time that a daemon may take to restart on a small or busy host. Its containers keep running meanwhile. */
-const RESTART: Millis = 15_000;
+const RESTART_TIMEOUT: Millis = 15_000;
 /** A daemon may hang for ever, and then its tasks must run elsewhere. */
-const HUNG_DAEMON = { periods: 15, min: 15_000 };
+const HUNG_DAEMON_TIMEOUT = { periods: 15, min: 15_000 };
 /** In a large cluster, it may only be waiting in line, or have yet to notice the loss of its manager. */
 const HUNG_IN_CROWD = { periods: 6, perNode: 75, max: 150_000 };
 
 /** `delay`: how late the managers' timers are. */
 export function computeTimeouts(view: StoreView, period: Millis, delay: Millis): SilenceTimeouts {
-  const grace = graceOf(period, delay);
-  const notice = Math.max(SEARCH_PERIODS * period, NOTICE_MIN) + 2 * delay;
-  const configuredPeriod = heartbeatPeriod(view, 0);
+  const grace = computeGracePeriod(period, delay);
+  const detection = Math.max(MANAGER_LOSS_PERIODS * period, DETECTION_MIN) + 2 * delay;
+  const configuredPeriod = computeHeartbeatPeriod(view, 0);
   const crowd = Math.min(view.nodes.size * HUNG_IN_CROWD.perNode, HUNG_IN_CROWD.max);
   return {
     grace,
-    notice,
-    reconnect: notice + MANAGERS_GONE * connectPatience(view),
-    restart: RESTART + grace,
+    detection,
+    reconnect: detection + FAILED_MANAGERS_MAX * computeConnectTimeout(view),
+    restart: RESTART_TIMEOUT + grace,
     hungDaemon: Math.max(
-      HUNG_DAEMON.periods * configuredPeriod,
-      HUNG_DAEMON.min,
+      HUNG_DAEMON_TIMEOUT.periods * configuredPeriod,
+      HUNG_DAEMON_TIMEOUT.min,
       crowd,
       HUNG_IN_CROWD.periods * period,
     ),
@@ -66,7 +71,7 @@ export function computeTimeouts(view: StoreView, period: Millis, delay: Millis):
 /** Returns the duration after which the node gets no new tasks. */
 export function getSuspicionTime({ cause, host }: NodeSilence, timeouts: SilenceTimeouts): Millis {
   if (cause === 'restarting' && (host === 'unknown' || isHostUp(host))) return timeouts.restart;
-  return cause === 'reconnecting' ? timeouts.notice : timeouts.grace;
+  return cause === 'reconnecting' ? timeouts.detection : timeouts.grace;
 }
 
 /** Whether slow managers cannot be the cause of the silence. */

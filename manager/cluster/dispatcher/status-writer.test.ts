@@ -27,7 +27,7 @@ test('status writer: reports of attached containers that share a transaction rea
   await Promise.all(
     ids.map((id, at) => {
       const own = { container_id: id, mac: `0a:00:00:00:00:0${at}`, addresses: [`fd00::${at}`] };
-      return writer.node(id, { attached: [{ ...container, ...own }] });
+      return writer.writeNodePatch(id, { attached: [{ ...container, ...own }] });
     }),
   );
   assert.deepEqual(

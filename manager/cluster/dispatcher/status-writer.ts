@@ -1,12 +1,12 @@
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import { isAtLeast, isOwnEnd } from '../../../model/task/state.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { isAtLeast, isSelfTerminated } from '../../../model/task/state.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import type { AttachedContainer, NodeDescription, NodeStatus, Task, TaskStatus } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
-import { AttachedFilter } from '../../rules/networks/attached.js';
+import { AttachedContainerFilter } from '../../rules/networks/attached-containers.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 
 export interface NodePatch {
@@ -15,12 +15,12 @@ export interface NodePatch {
   attached?: AttachedContainer[];
 }
 
-type Wanted =
+type StatusUpdate =
   | { kind: 'task'; nodeId: string; taskId: string; status: TaskStatus }
   | { kind: 'node'; nodeId: string; patch: NodePatch };
 
-interface Entry {
-  wanted: Wanted;
+interface QueueEntry {
+  update: StatusUpdate;
   stored: Promise<void>;
   resolve: () => void;
   reject: (error: unknown) => void;
@@ -33,7 +33,7 @@ interface Entry {
 export class StatusWriter {
   readonly #store: Store;
   readonly #log: Log;
-  readonly #queue = new Map<string, Entry>();
+  readonly #queue = new Map<string, QueueEntry>();
   #flushing: Promise<void> | undefined;
   #stopped = false;
 
@@ -45,19 +45,19 @@ export class StatusWriter {
    * Resolves when the status, or a later one of the same task, is stored or was dropped by the checks in
    * `#buildChange`.
    */
-  task(nodeId: string, taskId: string, status: TaskStatus): Promise<void> {
+  writeTaskStatus(nodeId: string, taskId: string, status: TaskStatus): Promise<void> {
     const key = `task ${taskId} of ${nodeId}`;
-    const queued = this.#queue.get(key)?.wanted;
-    if (queued?.kind === 'task' && !isAtLeast(status.state, queued.status.state)) return this.#put(key, queued);
-    return this.#put(key, { kind: 'task', nodeId, taskId, status });
+    const queued = this.#queue.get(key)?.update;
+    if (queued?.kind === 'task' && !isAtLeast(status.state, queued.status.state)) return this.#enqueue(key, queued);
+    return this.#enqueue(key, { kind: 'task', nodeId, taskId, status });
   }
   /** Resolves when the patch is stored, or the node no longer exists. */
-  node(nodeId: string, patch: NodePatch): Promise<void> {
+  writeNodePatch(nodeId: string, patch: NodePatch): Promise<void> {
     const key = `node ${nodeId}`;
-    const queued = this.#queue.get(key)?.wanted;
+    const queued = this.#queue.get(key)?.update;
     const before = queued?.kind === 'node' ? queued.patch : {};
     const status = { ...before.status, ...patch.status };
-    return this.#put(key, { kind: 'node', nodeId, patch: { ...before, ...patch, status } });
+    return this.#enqueue(key, { kind: 'node', nodeId, patch: { ...before, ...patch, status } });
   }
   /** Rejects what is still queued, and resolves when no write is running. */
   async stop(): Promise<void> {
@@ -67,11 +67,11 @@ export class StatusWriter {
     this.#queue.clear();
     await this.#flushing;
   }
-  #put(key: string, wanted: Wanted): Promise<void> {
+  #enqueue(key: string, update: StatusUpdate): Promise<void> {
     if (this.#stopped) return Promise.reject(swarmError('RAFT_NOT_LEADER', { hint: '' }));
     const queued = this.#queue.get(key);
-    if (queued) queued.wanted = wanted;
-    const entry = queued ?? newEntry(wanted);
+    if (queued) queued.update = update;
+    const entry = queued ?? createQueueEntry(update);
     this.#queue.set(key, entry);
     this.#flushing ??= this.#flush();
     return entry.stored;
@@ -83,7 +83,7 @@ export class StatusWriter {
       for (const [key] of batch) this.#queue.delete(key);
       const entries = batch.map(([, entry]) => entry);
       try {
-        await commitBatches(this.#store, entries, (view, some) => this.#changes(view, some));
+        await commitBatches(this.#store, entries, (view, slice) => this.#buildChanges(view, slice));
         for (const entry of entries) entry.resolve();
       } catch (error) {
         for (const entry of entries) entry.reject(error);
@@ -91,34 +91,34 @@ export class StatusWriter {
     }
     this.#flushing = undefined;
   }
-  #changes(view: StoreView, entries: readonly Entry[]): StoreChange[] {
-    const filter = new AttachedFilter(view);
-    return entries.flatMap(({ wanted }) => this.#change(view, wanted, filter) ?? []);
+  #buildChanges(view: StoreView, entries: readonly QueueEntry[]): StoreChange[] {
+    const filter = new AttachedContainerFilter(view);
+    return entries.flatMap(({ update }) => this.#buildChange(view, update, filter) ?? []);
   }
-  #change(view: StoreView, wanted: Wanted, filter: AttachedFilter): StoreChange | undefined {
-    if (wanted.kind === 'node') return nodeChange(view, wanted.nodeId, wanted.patch, filter);
-    const task = view.tasks.get(wanted.taskId);
-    if (task && task.node_id !== wanted.nodeId) {
+  #buildChange(view: StoreView, update: StatusUpdate, filter: AttachedContainerFilter): StoreChange | undefined {
+    if (update.kind === 'node') return buildNodeChange(view, update.nodeId, update.patch, filter);
+    const task = view.tasks.get(update.taskId);
+    if (task && task.node_id !== update.nodeId) {
       this.#log.warn(
-        { node: wanted.nodeId, task: task.id, owner: task.node_id },
+        { node: update.nodeId, task: task.id, owner: task.node_id },
         "a node reported the status of another node's task",
       );
       return undefined;
     }
     // Agents may repeat reports. So a report about a removed task, or one that is older than what is stored, is not an
     // error.
-    if (!task || !isAtLeast(wanted.status.state, task.status.state)) return undefined;
+    if (!task || !isAtLeast(update.status.state, task.status.state)) return undefined;
     // The managers' reason for stopping a task stays until its node reports one.
     const isStopping = isAtLeast(task.desired_state, 'shutdown');
-    const { err, reason_code } = isStopping && wanted.status.err === '' ? task.status : wanted.status;
+    const { err, reason_code } = isStopping && update.status.err === '' ? task.status : update.status;
     // `unheard` marks a task whose node or engine was down. It stays set if the task exited meanwhile, since the task
     // was lost with the node. Any other state shows that the node reports again.
-    const hasEnded = isOwnEnd(wanted.status.state);
-    const unheard = hasEnded
-      ? task.status.unheard || wanted.status.unheard
-      : task.status.unheard && wanted.status.withdrawn;
-    const status = { ...asStopped(task, wanted.status), err, reason_code, unheard, awaited_services: [] };
-    if (sameMessage(task.status, status)) return undefined;
+    const hasExited = isSelfTerminated(update.status.state);
+    const unheard = hasExited
+      ? task.status.unheard || update.status.unheard
+      : task.status.unheard && update.status.withdrawn;
+    const status = { ...toShutdownIfRequested(task, update.status), err, reason_code, unheard, awaited_services: [] };
+    if (isSameMessage(task.status, status)) return undefined;
     const oom_killed_at = status.oom_kills > task.status.oom_kills ? '' : task.oom_killed_at; // the store sets the time
     return { action: 'update', kind: 'task', object: { ...task, status, oom_killed_at } };
   }
@@ -130,18 +130,18 @@ export class StatusWriter {
  * for the restart policy. A job's task that has completed its work still counts as complete. A task that is prepared
  * ahead cannot fail either: its slot gets a new task when its turn comes.
  */
-function asStopped(task: Task, reported: TaskStatus): TaskStatus {
-  const wasAsked = isAtLeast(task.desired_state, 'shutdown') && !isOwnEnd(task.status.state);
-  if (!(wasAsked || task.prepared_ahead) || !isOwnEnd(reported.state)) return reported;
+function toShutdownIfRequested(task: Task, reported: TaskStatus): TaskStatus {
+  const wasStopRequested = isAtLeast(task.desired_state, 'shutdown') && !isSelfTerminated(task.status.state);
+  if (!(wasStopRequested || task.prepared_ahead) || !isSelfTerminated(reported.state)) return reported;
   if (task.job_iteration !== null && reported.state === 'complete') return reported;
   return { ...reported, state: 'shutdown', message: 'shutdown' };
 }
 
-function nodeChange(
+function buildNodeChange(
   view: StoreView,
   nodeId: string,
   patch: NodePatch,
-  filter: AttachedFilter,
+  filter: AttachedContainerFilter,
 ): StoreChange | undefined {
   const node = view.nodes.get(nodeId);
   if (!node) return undefined;
@@ -152,19 +152,21 @@ function nodeChange(
   if (status.state !== 'down') status.has_left = false; // it failed to leave, so it stays a member
   const description = patch.description ?? node.description;
   const attached = patch.attached ? filter.accept(node, patch.attached) : node.attached;
-  const isSame =
-    sameMessage(status, node.status) &&
-    sameMessage(description, node.description) &&
-    sameMessage(attached, node.attached);
-  return isSame ? undefined : { action: 'update', kind: 'node', object: { ...node, status, description, attached } };
+  const isUnchanged =
+    isSameMessage(status, node.status) &&
+    isSameMessage(description, node.description) &&
+    isSameMessage(attached, node.attached);
+  return isUnchanged
+    ? undefined
+    : { action: 'update', kind: 'node', object: { ...node, status, description, attached } };
 }
 
-function newEntry(wanted: Wanted): Entry {
+function createQueueEntry(update: StatusUpdate): QueueEntry {
   let resolve: () => void = () => {};
   let reject: (error: unknown) => void = () => {};
   const stored = new Promise<void>((onStored, onError) => {
     resolve = onStored;
     reject = onError;
   });
-  return { wanted, stored, resolve, reject };
+  return { update, stored, resolve, reject };
 }

@@ -5,27 +5,27 @@
  */
 import { must } from '../../../lib/assert.js';
 import type { Cancel } from '../../../lib/clock.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import type { Commit } from '../../store/types.js';
-import { fromLeader, type Link, type LinkEvents } from '../sessions/link.js';
+import { buildFromLeaderMessage, type RelayLink, type RelayLinkEvents } from '../sessions/link.js';
 import { HeartbeatMonitor } from '../sessions/heartbeat-monitor.js';
 import type { NetworkProjection } from '../sessions/networks/projection.js';
-import { managerMessages } from '../sessions/session.js';
+import { managerMessageCodec } from '../sessions/session.js';
 import { RELAY_GRACE } from '../sessions/timing.js';
-import { Balance } from './balance.js';
-import { NetworkChecks } from './network-checks.js';
+import { SessionBalancer } from './session-balancer.js';
+import { NetworkChecker } from './network-checks.js';
 import { NodeStatusTracker, type NodeStatusOptions } from './node-status.js';
 import { SessionHandler, type SessionHandlerOptions } from './session-handler.js';
 import { SessionRegistry, sendToSession, sendSessionEnd, type SessionRelay } from './session-registry.js';
 import { StatusWriter } from './status-writer.js';
-import { WithdrawalRounds } from './withdrawal-rounds.js';
+import { WithdrawalCoordinator } from './withdrawal-rounds.js';
 
-export interface TermOptions
-  extends SessionHandlerOptions, Pick<NodeStatusOptions, 'delay' | 'period' | 'silenceOf' | 'probeHost'> {
+export interface DispatcherTermOptions
+  extends SessionHandlerOptions, Pick<NodeStatusOptions, 'delay' | 'period' | 'getRaftSilence' | 'probeHost'> {
   /** Returns the network records that nodes need, derived from this manager's store. */
   projection: () => NetworkProjection;
 }
@@ -33,70 +33,72 @@ export interface TermOptions
 /** A manager that opens a link to the leader. */
 export type RelayCaller = Pick<SessionRelay, 'managerId' | 'connection'>;
 
-export class Term {
-  readonly checks: NetworkChecks;
-  readonly #options: TermOptions;
+export class DispatcherTerm {
+  readonly checks: NetworkChecker;
+  readonly #options: DispatcherTermOptions;
   readonly #registry = new SessionRegistry();
   readonly #writer: StatusWriter;
   readonly #nodes: NodeStatusTracker;
   readonly #handler: SessionHandler;
-  readonly #rounds: WithdrawalRounds;
-  readonly #balance: Balance;
+  readonly #withdrawalRounds: WithdrawalCoordinator;
+  readonly #balancer: SessionBalancer;
   /** Watches the heartbeats of the managers' links. */
-  readonly #monitor: HeartbeatMonitor;
-  readonly #onOpened: () => void;
+  readonly #relayMonitor: HeartbeatMonitor;
+  readonly #onSessionOpened: () => void;
   readonly #unwatch: Cancel;
 
-  constructor(options: TermOptions, onOpened: () => void) {
+  constructor(options: DispatcherTermOptions, onSessionOpened: () => void) {
     const { store, clock, log, projection } = options;
     const { view } = store;
     const registry = this.#registry;
     const { relays } = registry;
     const writer = new StatusWriter(store, log);
     this.#options = options;
-    this.#onOpened = onOpened;
+    this.#onSessionOpened = onSessionOpened;
     this.#writer = writer;
     this.#nodes = new NodeStatusTracker({
       ...options,
       writer,
       port: parseAddr(options.self.addr).port,
-      countLateSessions: () => [...relays.values()].reduce((sum, { late }) => sum + late, 0),
+      countLateSessions: () => [...relays.values()].reduce((sum, { lateSessionCount: late }) => sum + late, 0),
       hasSession: (nodeId) => registry.get(nodeId) !== undefined,
       endSession: (nodeId, error) => this.#handler.end(nodeId, error),
-      onFailed: (nodeId) => this.#disconnect(nodeId),
-      onReconnectEnd: (nodeId) => this.#rounds.endWaitFor(nodeId),
+      onFailed: (nodeId) => this.#disconnectFailedNode(nodeId),
+      onReconnectEnd: (nodeId) => this.#withdrawalRounds.stopWaitingForNode(nodeId),
     });
     this.#handler = new SessionHandler({ ...options, registry, writer, nodes: this.#nodes });
     const findReconnecting = (networkIds: readonly string[]): string[] =>
-      [...this.#nodes.reconnecting].filter((nodeId) => projection().takesPart(nodeId, networkIds));
-    this.#rounds = new WithdrawalRounds({ view, clock, relays, findReconnecting });
-    this.#balance = new Balance(view, clock);
-    this.checks = new NetworkChecks({ ...options, view, sendTo: (nodeId, message) => this.sendTo(nodeId, message) });
+      [...this.#nodes.reconnecting].filter((nodeId) => projection().isNodeInNetworks(nodeId, networkIds));
+    this.#withdrawalRounds = new WithdrawalCoordinator({ view, clock, relays, findReconnecting });
+    this.#balancer = new SessionBalancer(view, clock);
+    this.checks = new NetworkChecker({ ...options, view, sendTo: (nodeId, message) => this.sendTo(nodeId, message) });
     const relay = (managerId: string): SessionRelay => must(relays.get(managerId), 'a manager that is watched');
-    this.#monitor = new HeartbeatMonitor({
+    this.#relayMonitor = new HeartbeatMonitor({
       clock,
-      ping: (id) => this.#answerBeat(relay(id)),
+      ping: (id) => this.#sendHeartbeat(relay(id)),
       isHostResponsive: async (id) => (await relay(id).connection?.isHostResponsive()) === true,
       onSilent: (id) => this.#handleSilentRelay(relay(id)),
       onRecovered: (id) => this.#handleRecoveredRelay(relay(id)),
-      onLost: (id, { isHostGone }) => this.#lose(relay(id), noBeat(), isHostGone),
+      onLost: (id, { isHostGone }) => this.#handleLostRelay(relay(id), createHeartbeatTimeoutError(), isHostGone),
     });
     this.#nodes.start();
     if (view.cluster()?.tests_paths)
       this.checks.paths
         .storeState()
-        .catch((error: unknown) => log.warn({ err: messageOf(error) }, 'cannot end the path test of the last leader'));
+        .catch((error: unknown) =>
+          log.warn({ err: getErrorMessage(error) }, 'cannot end the path test of the last leader'),
+        );
     this.#unwatch = store.watch((commit) => this.#handleCommit(commit));
   }
 
   /** Closes the managers' links with `error`. The managers keep their sessions for the next leader. */
   async stop(error: Error): Promise<void> {
     this.#unwatch();
-    this.#monitor.clear();
+    this.#relayMonitor.clear();
     this.#nodes.stop();
-    this.#rounds.clear();
+    this.#withdrawalRounds.clear();
     this.checks.stop(error);
-    for (const relay of [...this.#registry.relays.values()]) this.#close(relay, error);
+    for (const relay of [...this.#registry.relays.values()]) this.#closeRelay(relay, error);
     await this.#writer.stop();
   }
 
@@ -106,7 +108,7 @@ export class Term {
   /** Returns false if the node has no session. */
   sendTo(nodeId: string, message: ManagerMessageInput): boolean {
     const session = this.#registry.get(nodeId);
-    if (session) sendToSession(session, { manager_message: managerMessages.encode(message) });
+    if (session) sendToSession(session, { manager_message: managerMessageCodec.encode(message) });
     return session !== undefined;
   }
 
@@ -114,57 +116,57 @@ export class Term {
    * Accepts a manager's link, and ends that manager's earlier link. If the caller is not a manager, closes the link and
    * returns undefined.
    */
-  accept(caller: RelayCaller, link: Link<FromLeader>): LinkEvents<ToLeader> | undefined {
+  accept(caller: RelayCaller, link: RelayLink<FromLeader>): RelayLinkEvents<ToLeader> | undefined {
     const { clock } = this.#options;
     const { relays } = this.#registry;
     const { managerId } = caller;
-    if (!this.#isManager(managerId)) return void link.close(noManager(managerId));
-    const before = relays.get(managerId);
-    if (before) this.#lose(before, swarmError('CANCELLED', { why: 'the manager has a newer link' }));
-    const relay: SessionRelay = { ...caller, link, since: clock.monotonic(), sessions: new Set(), late: 0 };
+    if (!this.#isManager(managerId)) return void link.close(createNotManagerError(managerId));
+    const previous = relays.get(managerId);
+    if (previous) this.#handleLostRelay(previous, swarmError('CANCELLED', { why: 'the manager has a newer link' }));
+    const relay: SessionRelay = { ...caller, link, since: clock.monotonic(), sessions: new Set(), lateSessionCount: 0 };
     relays.set(managerId, relay);
-    this.#watch(relay);
-    this.#rounds.restart();
+    this.#watchRelay(relay);
+    this.#withdrawalRounds.restart();
     const isCurrent = (): boolean => relays.get(managerId) === relay;
     return {
       onMessage: (message) => void (isCurrent() && this.#receive(relay, message)),
-      onEnd: (error) => void (isCurrent() && this.#lose(relay, error)),
+      onEnd: (error) => void (isCurrent() && this.#handleLostRelay(relay, error)),
     };
   }
 
   #receive(relay: SessionRelay, message: ToLeader): void {
     const { node_id: nodeId, session_id: sessionId, beat, question, answer, arrival, departure } = message;
-    this.#monitor.recordHeartbeat(relay.managerId);
+    this.#relayMonitor.recordHeartbeat(relay.managerId);
     if (beat) {
-      relay.late = beat.late_sessions;
-      this.#watch(relay);
-      this.#answerBeat(relay);
+      relay.lateSessionCount = beat.late_sessions;
+      this.#watchRelay(relay);
+      this.#sendHeartbeat(relay);
       return this.#rebalance();
     }
-    if (question) return this.#rounds.asked(relay, question);
-    if (answer) return this.#rounds.answered(relay, answer.id);
+    if (question) return this.#withdrawalRounds.handleQuestion(relay, question);
+    if (answer) return this.#withdrawalRounds.handleAnswer(relay, answer.id);
     if (arrival) {
       const { addr, continues } = arrival;
       if (this.#handler.register({ nodeId, sessionId, relay, addr, continues }, arrival) && !continues)
-        this.#onOpened();
+        this.#onSessionOpened();
       return;
     }
-    const found = this.#registry.get(nodeId);
-    const session = found?.relay === relay && found.sessionId === sessionId ? found : undefined;
+    const registered = this.#registry.get(nodeId);
+    const session = registered?.relay === relay && registered.sessionId === sessionId ? registered : undefined;
     if (departure) return this.#handler.handleDeparture(nodeId, session, departure);
     if (!session) return;
     if (message.agent_message) this.#handler.handleMessage(session, message.agent_message);
-    else if (message.checked) this.checks.answered(message.checked);
+    else if (message.checked) this.checks.handleResponse(message.checked);
     else if (message.busy) {
       session.isSilent = message.busy.is_busy;
       this.#nodes.setSilent(nodeId, session.isSilent);
     }
   }
-  #watch({ managerId }: SessionRelay): void {
-    this.#monitor.watch(managerId, RELAY_GRACE + 2 * this.#options.delay());
+  #watchRelay({ managerId }: SessionRelay): void {
+    this.#relayMonitor.watch(managerId, RELAY_GRACE + 2 * this.#options.delay());
   }
-  #answerBeat({ link }: SessionRelay): void {
-    link.send(fromLeader({ beat: { index: this.#options.store.view.index } }));
+  #sendHeartbeat({ link }: SessionRelay): void {
+    link.send(buildFromLeaderMessage({ beat: { index: this.#options.store.view.index } }));
   }
   /**
    * The link stays open. The manager's own agent counts as silent, like the manager. The other agents will look for
@@ -175,16 +177,16 @@ export class Term {
       if (nodeId === managerId) this.#nodes.setSilent(nodeId, true);
       else this.#nodes.managerLost(nodeId);
     }
-    this.#rounds.restart();
+    this.#withdrawalRounds.restart();
   }
   #handleRecoveredRelay({ sessions }: SessionRelay): void {
     for (const { nodeId, isSilent = false } of sessions) this.#nodes.setSilent(nodeId, isSilent);
   }
   /** Ends the connections of a node that has failed, so that no stop of a task waits for the node's confirmation. */
-  #disconnect(nodeId: string): void {
+  #disconnectFailedNode(nodeId: string): void {
     this.#handler.end(nodeId, swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }));
     const relay = this.#registry.relays.get(nodeId);
-    if (relay && this.#monitor.isSilent(nodeId)) this.#lose(relay, noBeat());
+    if (relay && this.#relayMonitor.isSilent(nodeId)) this.#handleLostRelay(relay, createHeartbeatTimeoutError());
   }
   /**
    * Moves sessions between managers. Does nothing while nodes are still reconnecting, or while the managers are too
@@ -192,13 +194,13 @@ export class Term {
    */
   #rebalance(): void {
     if (this.#nodes.reconnecting.size > 0 || this.#options.delay() > 0) return;
-    const moves = this.#balance.next(this.#registry.relays.values());
+    const moves = this.#balancer.planMoves(this.#registry.relays.values());
     for (const { session, to } of moves) {
       this.#registry.delete(session);
       sendSessionEnd(session, swarmError('SESSION_RENEWED', { why: `${to} has fewer sessions` }, { leader: to }));
       this.#nodes.managerLost(session.nodeId);
     }
-    if (moves.length > 0) this.#rounds.restart();
+    if (moves.length > 0) this.#withdrawalRounds.restart();
   }
 
   #handleCommit({ events }: Commit): void {
@@ -212,7 +214,7 @@ export class Term {
       // A former manager's store gets no more commits, so its agents, including its own, would not learn of its
       // removal.
       const relay = this.#registry.relays.get(id);
-      if (relay && !this.#isManager(id)) this.#lose(relay, noManager(id));
+      if (relay && !this.#isManager(id)) this.#handleLostRelay(relay, createNotManagerError(id));
     }
   }
   #isManager(nodeId: string): boolean {
@@ -220,28 +222,28 @@ export class Term {
     return nodeId === self.nodeId || Boolean(store.view.nodes.get(nodeId)?.manager_status);
   }
 
-  #lose(relay: SessionRelay, error: Error, isHostGone = false): void {
+  #handleLostRelay(relay: SessionRelay, error: Error, isHostGone = false): void {
     const { managerId: manager } = relay;
     const nodeIds = [...relay.sessions].map(({ nodeId }) => nodeId);
     this.#options.log.info(
-      { manager, sessions: nodeIds.length, why: messageOf(error) },
+      { manager, sessions: nodeIds.length, why: getErrorMessage(error) },
       'the link of a manager has ended',
     );
-    this.#close(relay, error);
+    this.#closeRelay(relay, error);
     for (const nodeId of nodeIds) {
       if (isHostGone && nodeId === manager) this.#nodes.sessionEnded(nodeId, 'gone');
       else this.#nodes.managerLost(nodeId);
     }
-    this.#rounds.restart();
+    this.#withdrawalRounds.restart();
   }
-  #close(relay: SessionRelay, error: Error): void {
+  #closeRelay(relay: SessionRelay, error: Error): void {
     this.#registry.relays.delete(relay.managerId);
-    this.#monitor.forget(relay.managerId);
+    this.#relayMonitor.forget(relay.managerId);
     for (const session of [...relay.sessions]) this.#registry.delete(session);
     relay.link.close(error);
   }
 }
 
-const noBeat = (): Error => swarmError('CANCELLED', { why: 'no heartbeat came in time' });
-const noManager = (id: string): Error =>
+const createHeartbeatTimeoutError = (): Error => swarmError('CANCELLED', { why: 'no heartbeat came in time' });
+const createNotManagerError = (id: string): Error =>
   swarmError('ROLE_REFUSED', { method: 'serving agents', needed_role: 'manager', id, role: 'worker' });

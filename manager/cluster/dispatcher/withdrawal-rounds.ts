@@ -9,11 +9,11 @@
 import type { Cancel, Clock } from '../../../lib/clock.js';
 import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';
 import type { StoreView } from '../../store/types.js';
-import { fromLeader } from '../sessions/link.js';
-import { patienceFor } from '../sessions/networks/withdrawals.js';
+import { buildFromLeaderMessage } from '../sessions/link.js';
+import { computeWithdrawalTimeout } from '../sessions/networks/withdrawals.js';
 import type { SessionRelay } from './session-registry.js';
 
-export interface RoundsOptions {
+export interface WithdrawalRoundsOptions {
   view: StoreView;
   clock: Clock;
   relays: ReadonlyMap<string, SessionRelay>;
@@ -22,21 +22,21 @@ export interface RoundsOptions {
 }
 
 interface Round {
-  asker: SessionRelay;
+  requester: SessionRelay;
   question: InForceQuestion;
-  nodes: Set<string>;
+  pendingNodes: Set<string>;
   /** The managers that have yet to answer. Filled once `pendingNodes` is empty. */
-  relays: Set<SessionRelay>;
-  cancel: Cancel;
+  pendingRelays: Set<SessionRelay>;
+  cancelTimeout: Cancel;
 }
 
-export class WithdrawalRounds {
-  readonly #options: RoundsOptions;
+export class WithdrawalCoordinator {
+  readonly #options: WithdrawalRoundsOptions;
   /** By round id, which is the id of the question that the leader sends to the managers. */
   readonly #rounds = new Map<number, Round>();
-  #begun = 0;
+  #lastRoundId = 0;
 
-  constructor(options: RoundsOptions) {
+  constructor(options: WithdrawalRoundsOptions) {
     this.#options = options;
   }
 
@@ -44,46 +44,47 @@ export class WithdrawalRounds {
    * Begins a round. The requester's store may still lack a status that it knows to be committed, so the leader's index
    * counts too.
    */
-  asked(asker: SessionRelay, question: InForceQuestion): void {
+  handleQuestion(requester: SessionRelay, question: InForceQuestion): void {
     const { view, clock, findReconnecting } = this.#options;
-    const id = ++this.#begun;
+    const id = ++this.#lastRoundId;
     const round: Round = {
-      asker,
+      requester,
       question: { ...question, index: Math.max(question.index, view.index) },
-      nodes: new Set(findReconnecting(question.network_ids)),
-      relays: new Set(),
-      cancel: clock.after(patienceFor(question, view), () => this.#rounds.delete(id)),
+      pendingNodes: new Set(findReconnecting(question.network_ids)),
+      pendingRelays: new Set(),
+      cancelTimeout: clock.after(computeWithdrawalTimeout(question, view), () => this.#rounds.delete(id)),
     };
     this.#rounds.set(id, round);
-    if (round.nodes.size === 0) this.#askAll(id, round);
+    if (round.pendingNodes.size === 0) this.#queryRelays(id, round);
   }
-  answered(relay: SessionRelay, id: number): void {
+  handleAnswer(relay: SessionRelay, id: number): void {
     const round = this.#rounds.get(id);
-    if (!round?.relays.delete(relay) || round.relays.size > 0) return;
+    if (!round?.pendingRelays.delete(relay) || round.pendingRelays.size > 0) return;
     this.#drop(id);
-    round.asker.link.send(fromLeader({ answer: { id: round.question.id } }));
+    round.requester.link.send(buildFromLeaderMessage({ answer: { id: round.question.id } }));
   }
-  endWaitFor(nodeId: string): void {
+  stopWaitingForNode(nodeId: string): void {
     for (const [id, round] of this.#rounds)
-      if (round.nodes.delete(nodeId) && round.nodes.size === 0) this.#askAll(id, round);
+      if (round.pendingNodes.delete(nodeId) && round.pendingNodes.size === 0) this.#queryRelays(id, round);
   }
   /** Begins all rounds again, because more nodes are looking for a manager, or a manager is gone. */
   restart(): void {
-    for (const [id, { asker, question }] of [...this.#rounds]) {
+    for (const [id, { requester, question }] of [...this.#rounds]) {
       this.#drop(id);
-      if (this.#options.relays.get(asker.managerId) === asker) this.asked(asker, question);
+      if (this.#options.relays.get(requester.managerId) === requester) this.handleQuestion(requester, question);
     }
   }
   clear(): void {
     for (const id of [...this.#rounds.keys()]) this.#drop(id);
   }
 
-  #askAll(id: number, round: Round): void {
-    round.relays = new Set(this.#options.relays.values());
-    for (const { link } of round.relays) link.send(fromLeader({ question: { ...round.question, id } }));
+  #queryRelays(id: number, round: Round): void {
+    round.pendingRelays = new Set(this.#options.relays.values());
+    for (const { link } of round.pendingRelays)
+      link.send(buildFromLeaderMessage({ question: { ...round.question, id } }));
   }
   #drop(id: number): void {
-    this.#rounds.get(id)?.cancel();
+    this.#rounds.get(id)?.cancelTimeout();
     this.#rounds.delete(id);
   }
 }

@@ -6,31 +6,31 @@ import { SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { Features } from '../../../model/features/features.js';
-import { NOTHING_MEASURED } from '../../../model/health/problem.js';
+import { FeatureDetector } from '../../../model/features/features.js';
+import { NO_SAMPLES } from '../../../model/health/problem.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import { Control, NodeCa } from '../../../proto/load.js';
-import { methodsOf } from '../../../proto/messages.js';
+import { getServiceMethods } from '../../../proto/messages.js';
 import { makeConfig, makeNode } from '../../../proto/objects.js';
-import { asThrown, connect, unary } from '../../../proto/rpc/client.js';
+import { toCallError, connect, unary } from '../../../proto/rpc/client.js';
 import { LiveIdentity } from '../../../proto/rpc/identity.js';
 import { RpcServer } from '../../../proto/rpc/server.js';
-import { tlsDialer } from '../../../proto/rpc/transport.js';
-import { createRequest, generateKeys } from '../../../proto/x509.js';
+import { createTlsDialer } from '../../../proto/rpc/transport.js';
+import { createNodeCsr, generateKeys } from '../../../proto/x509.js';
 import { createCluster } from '../../access/ca/cluster.js';
-import { nodeCaHandlers } from '../../access/ca/node-ca.js';
+import { createNodeCaHandlers } from '../../access/ca/node-ca.js';
 import { issueForSelf } from '../../access/ca/sign.js';
-import { clusterApi } from '../../control/api.js';
-import { controlHandlers } from '../../control/grpc.js';
+import { createClusterApi } from '../../control/api.js';
+import { createControlHandlers } from '../../control/grpc.js';
 import { LeaderLink } from '../../control/leader-link.js';
-import { MergedLogs } from '../../monitoring/logs/merged-logs.js';
+import { LogBroker } from '../../monitoring/logs/merged-logs.js';
 import { MemoryStore } from '../../store/memory-store.js';
-import { backupOf, openBackup } from '../recovery/backup.js';
-import { REPLACED, writeCheck } from './guards.js';
+import { createManagerBackup, openBackup } from '../recovery/backup.js';
+import { REPLACED_SPECS, createWriteCheck } from './guards.js';
 
 const clock = new SystemClock();
 const random = new SystemRandom();
-const features = new Features([
+const features = new FeatureDetector([
   { name: 'x-sticky', level: 1, indicators: ['ServiceSpec.sticky'] },
   { name: 'configs', level: 1, indicators: ['Change.config'] },
   { name: '--plan', level: 1, indicators: ['RebalanceRequest.plan_only'] },
@@ -49,7 +49,7 @@ const node = (id: string, role: 'manager' | 'worker', feature_level: number, sta
 async function managerAt(t: TestContext, feature_level: number, others: readonly NodeInput[] = []) {
   const cluster = { ...(await createCluster({ spec: {}, now: clock.now(), random })), feature_level };
   const identity = new LiveIdentity(await issueForSelf({ cluster, nodeId: 'a', now: clock.now(), random }));
-  const store = new MemoryStore({ clock, check: writeCheck(features) });
+  const store = new MemoryStore({ clock, check: createWriteCheck(features) });
   let commit = 0;
   store.attach({ propose: (data) => Promise.resolve(store.apply(++commit, data)) });
   await store.update(() => [{ action: 'create', kind: 'cluster', object: cluster }]);
@@ -57,32 +57,32 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     await store.update(() => [{ action: 'create', kind: 'node', object: makeNode(each) }]);
   const barrier = (): Promise<void> => Promise.resolve();
   const parts = { store, clock, random, log: silentLog, identity, barrier };
-  const dialer = tlsDialer(identity, clock);
-  const api = clusterApi({
+  const dialer = createTlsDialer(identity, clock);
+  const api = createClusterApi({
     dialer,
     leaderLink: new LeaderLink(dialer),
     ...parts,
     features,
     leaderAddr: () => undefined,
-    measured: NOTHING_MEASURED,
+    measured: NO_SAMPLES,
     group: {
       status: () => ({ id: 'a', role: 'leader', leader: 'a', commit, membership: { members: ['a'] } }),
       readBarrier: barrier,
     },
     registry: { distribution: unused },
-    logs: new MergedLogs({ store, clock, lines: { read: unused }, callNode: unused }),
+    logs: new LogBroker({ store, clock, lines: { read: unused }, callNode: unused }),
     dial: unused,
     timeline: unused,
     getUsage: unused,
     callNode: unused,
-    uploads: { missing: unused, receive: unused, preload: unused, load: unused },
-    visits: { announce: unused, onAuditEvent: unused, noteLoad: unused },
+    uploads: { listMissing: unused, receive: unused, preload: unused, load: unused },
+    visits: { publishAuditEvent: unused, onAuditEvent: unused, recordImageLoad: unused },
     filesets: unused,
     questions: { verifyNetworks: unused, testPaths: unused, findListeners: unused },
   });
   const server = new RpcServer(parts);
-  server.addService(Control.service, controlHandlers(api));
-  server.addService(NodeCa.service, nodeCaHandlers(parts));
+  server.addService(Control.service, createControlHandlers(api));
+  server.addService(NodeCa.service, createNodeCaHandlers(parts));
   const target = { addr: await server.listenTls('127.0.0.1:0', identity), identity };
   const [control, ca] = [connect(Control, target), connect(NodeCa, target)];
   t.after(() => {
@@ -118,7 +118,7 @@ test('levels: a caller that reports no level cannot strip an option, and one tha
   const asOldCaller = (rollback = false) =>
     new Promise((resolve, reject) => {
       control.UpdateService({ ...request(), rollback }, (error, answer) =>
-        error ? reject(asThrown(control, 'UpdateService', error)) : resolve(answer),
+        error ? reject(toCallError(control, 'UpdateService', error)) : resolve(answer),
       );
     });
   await unary(control, 'CreateService', { spec: sticky });
@@ -132,9 +132,9 @@ test('levels: a caller that reports no level cannot strip an option, and one tha
 });
 
 test('levels: every method that updates an object says which specification it replaces', () => {
-  const updates = Object.keys(methodsOf('Control')).filter((method) => method.startsWith('Update'));
+  const updates = Object.keys(getServiceMethods('Control')).filter((method) => method.startsWith('Update'));
   assert.deepEqual(
-    updates.filter((method) => !REPLACED[method]),
+    updates.filter((method) => !REPLACED_SPECS[method]),
     [],
   );
 });
@@ -153,7 +153,7 @@ test('levels: a node below the level cannot be promoted or join as a manager, bu
     });
   await assert.rejects(promote('w'), { code: 'MANAGER_TOO_OLD', message: /^node host-w cannot become a manager/ });
   await promote('v');
-  const csr = Buffer.from(await createRequest(await generateKeys()));
+  const csr = Buffer.from(await createNodeCsr(await generateKeys()));
   const join = (token: string) => unary(ca, 'IssueNodeCertificate', { token, csr });
   await assert.rejects(join(cluster.root_ca.manager_join_token), { code: 'MANAGER_TOO_OLD' });
   assert.equal(store.view.nodes.size, 3);
@@ -162,7 +162,10 @@ test('levels: a node below the level cannot be promoted or join as a manager, bu
 
 test('levels: a backup above the level of this version is refused', async (t) => {
   const { store } = await managerAt(t, FEATURE_LEVEL + 1);
-  await assert.rejects(openBackup(Buffer.concat(await backupOf(store, 'a', clock)), { path: 'file', clock }), {
-    code: 'STATE_TOO_NEW',
-  });
+  await assert.rejects(
+    openBackup(Buffer.concat(await createManagerBackup(store, 'a', clock)), { path: 'file', clock }),
+    {
+      code: 'STATE_TOO_NEW',
+    },
+  );
 });

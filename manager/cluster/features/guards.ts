@@ -4,10 +4,15 @@
  * levels.ts.
  */
 import { must } from '../../../lib/assert.js';
-import type { Call } from '../../../model/cluster-api.js';
-import type { Features } from '../../../model/features/features.js';
-import { methodsOf } from '../../../proto/messages.js';
-import { checkAvailable, checkCallerKnows, nameOf, type StoredSpec } from '../../rules/objects/levels.js';
+import type { ClusterCall } from '../../../model/cluster-api.js';
+import type { FeatureDetector } from '../../../model/features/features.js';
+import { getServiceMethods } from '../../../proto/messages.js';
+import {
+  checkFeaturesAvailable,
+  checkCallerLevel,
+  getNodeDisplayName,
+  type StoredSpec,
+} from '../../rules/objects/levels.js';
 import {
   resolveBackupTarget,
   resolveConfig,
@@ -23,15 +28,15 @@ import type { StoreView } from '../../store/types.js';
  * Keeps everything above the cluster's level out of the raft log, whoever writes it. An older manager would stop at a
  * kind of object that it does not know, and drop a field that it does not know.
  */
-export const writeCheck =
-  (features: Features): WriteCheck =>
+export const createWriteCheck =
+  (features: FeatureDetector): WriteCheck =>
   (view, { kind, object }) => {
     // The first transaction creates the cluster object, and with it the level.
-    if (view.cluster()) checkAvailable(features, view, 'Change', { [kind]: object });
+    if (view.cluster()) checkFeaturesAvailable(features, view, 'Change', { [kind]: object });
   };
 
 /** The fields of requests that identify the specifications to replace. */
-interface Replacing {
+interface ReplacingRequest {
   ref?: string;
   spec?: object | null;
   rollback?: boolean;
@@ -41,54 +46,57 @@ interface Replacing {
   services?: readonly { spec?: { name: string } | null }[];
 }
 
-const named = (kind: string, type: string, { spec }: { spec: { name: string } }): StoredSpec => ({
+const toStoredSpec = (kind: string, type: string, { spec }: { spec: { name: string } }): StoredSpec => ({
   what: `${kind} ${spec.name}`,
   type,
   spec,
 });
 
-const storedSpecs = (view: StoreView, specs: readonly { name: string }[]): StoredSpec[] =>
-  specs.flatMap(({ name }) => view.services.byName(name) ?? []).map((each) => named('service', 'ServiceSpec', each));
+const listStoredServiceSpecs = (view: StoreView, specs: readonly { name: string }[]): StoredSpec[] =>
+  specs
+    .flatMap(({ name }) => view.services.byName(name) ?? [])
+    .map((service) => toStoredSpec('service', 'ServiceSpec', service));
 
 /** The stored specifications that a method of `Control` replaces by those in its request. */
-export const REPLACED: Readonly<Record<string, (view: StoreView, request: Replacing) => StoredSpec[]>> = {
+export const REPLACED_SPECS: Readonly<Record<string, (view: StoreView, request: ReplacingRequest) => StoredSpec[]>> = {
   UpdateService: (view, { ref = '', rollback }) =>
-    rollback ? [] : [named('service', 'ServiceSpec', resolveService(view, ref))],
+    rollback ? [] : [toStoredSpec('service', 'ServiceSpec', resolveService(view, ref))],
   // A deploy begins with a preview, so an outdated client is refused before its first step.
-  Preview: (view, { specs = [] }) => storedSpecs(view, specs),
+  Preview: (view, { specs = [] }) => listStoredServiceSpecs(view, specs),
   DeployStack: (view, { services = [], stack = '', restores }) => [
-    ...storedSpecs(
+    ...listStoredServiceSpecs(
       view,
       services.flatMap(({ spec }) => spec ?? []),
     ),
     // A rollback sends the caller's copy of that revision.
     ...(view.stackRevisions.byStack(stack).find(({ number }) => number === restores)?.services ?? []).map((spec) =>
-      named('the earlier version of service', 'ServiceSpec', { spec }),
+      toStoredSpec('the earlier version of service', 'ServiceSpec', { spec }),
     ),
   ],
-  UpdateSecret: (view, { ref = '' }) => [named('secret', 'SecretSpec', resolveSecret(view, ref))],
-  UpdateConfig: (view, { ref = '' }) => [named('config', 'ConfigSpec', resolveConfig(view, ref))],
+  UpdateSecret: (view, { ref = '' }) => [toStoredSpec('secret', 'SecretSpec', resolveSecret(view, ref))],
+  UpdateConfig: (view, { ref = '' }) => [toStoredSpec('config', 'ConfigSpec', resolveConfig(view, ref))],
   UpdateBackupTarget: (view, { ref = '' }) => [
-    named('backup target', 'BackupTargetSpec', resolveBackupTarget(view, ref)),
+    toStoredSpec('backup target', 'BackupTargetSpec', resolveBackupTarget(view, ref)),
   ],
-  UpdateDnsZone: (view, { ref = '' }) => [named('DNS zone', 'DnsZoneSpec', resolveDnsZone(view, ref))],
+  UpdateDnsZone: (view, { ref = '' }) => [toStoredSpec('DNS zone', 'DnsZoneSpec', resolveDnsZone(view, ref))],
   UpdateNode: (view, { ref = '' }) => {
     const node = resolveNode(view, ref);
-    return [{ what: `node ${nameOf(node)}`, type: 'NodeSpec', spec: node.spec }];
+    return [{ what: `node ${getNodeDisplayName(node)}`, type: 'NodeSpec', spec: node.spec }];
   },
   UpdateCluster: (view, { spec }) =>
     spec ? [{ what: 'the swarm', type: 'ClusterSpec', spec: view.cluster()?.spec ?? {} }] : [],
 };
 
 /** Returns the check for the requests of a method of `Control`. It throws FEATURE_UNAVAILABLE and CALLER_TOO_OLD. */
-export function requestCheck(
-  features: Features,
+export function createRequestCheck(
+  features: FeatureDetector,
   method: string,
-): (view: StoreView, request: object, call: Call) => void {
-  const { requestType } = must(methodsOf('Control')[method], `the method ${method}`);
+): (view: StoreView, request: object, call: ClusterCall) => void {
+  const { requestType } = must(getServiceMethods('Control')[method], `the method ${method}`);
   return (view, request, { featureLevel }) => {
-    checkAvailable(features, view, requestType, request);
-    if (featureLevel === undefined || !features.existAbove(featureLevel)) return;
-    for (const stored of REPLACED[method]?.(view, request) ?? []) checkCallerKnows(features, featureLevel, stored);
+    checkFeaturesAvailable(features, view, requestType, request);
+    if (featureLevel === undefined || !features.hasFeaturesAbove(featureLevel)) return;
+    for (const stored of REPLACED_SPECS[method]?.(view, request) ?? [])
+      checkCallerLevel(features, featureLevel, stored);
   };
 }

@@ -6,10 +6,10 @@ import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
-import { clusterLevel, nodeLevel } from '../../rules/objects/levels.js';
+import { getClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import { LevelLoop } from './level-loop.js';
+import { FeatureLevelLoop } from './level-loop.js';
 
 const at = (feature_level: number, swarm_version = `v${feature_level}`): NodeInput => ({
   description: { feature_level, swarm_version },
@@ -28,7 +28,13 @@ async function running(t: TestContext) {
     node('b', 'manager'),
     node('w', 'worker'),
   ]);
-  const loop = new LevelLoop({ store, clock, random: new SystemRandom(), log: silentLog, onFatal: assert.ifError });
+  const loop = new FeatureLevelLoop({
+    store,
+    clock,
+    random: new SystemRandom(),
+    log: silentLog,
+    onFatal: assert.ifError,
+  });
   loop.start();
   t.after(() => loop.stop());
   const stored = (id: string) => must(store.view.nodes.get(id), id);
@@ -37,7 +43,7 @@ async function running(t: TestContext) {
     const object = makeNode({ ...stored(id), ...fields });
     await store.update(() => [{ action: fields ? 'update' : 'remove', kind: 'node', object }]);
     await clock.advance(1_000);
-    return clusterLevel(store.view);
+    return getClusterLevel(store.view);
   };
   return { change, stored };
 }
@@ -71,7 +77,7 @@ test('level loop: a level that an older manager has dropped returns, but not aft
   const { change, stored } = await running(t);
   await change('w', at(1));
   await change('w', at(0, 'v1'));
-  assert.equal(nodeLevel(stored('w')), 1);
+  assert.equal(getNodeLevel(stored('w')), 1);
   await change('w', at(0));
-  assert.equal(nodeLevel(stored('w')), 0);
+  assert.equal(getNodeLevel(stored('w')), 0);
 });

@@ -8,67 +8,68 @@
  */
 import type { Node, NodeDescription } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { clusterLevel, nextLevel, nodeLevel } from '../../rules/objects/levels.js';
-import { roleOf } from '../../rules/objects/role.js';
+import { getClusterLevel, computeNextClusterLevel, getNodeLevel } from '../../rules/objects/levels.js';
+import { getEffectiveRole } from '../../rules/objects/role.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 
-const CLUSTER = 'cluster';
+const CLUSTER_KEY = 'cluster';
 
-export class LevelLoop extends KeyedLoop {
+export class FeatureLevelLoop extends KeyedLoop {
   readonly name = 'feature-level';
   /**
    * The descriptions that nodes had before their level was dropped, by node id. A manager of level 0 does not know the
    * field, and drops it from each node that it writes. The node would only report it again in its next session.
    */
-  readonly #dropped = new Map<string, NodeDescription>();
+  readonly #descriptionsBeforeDrop = new Map<string, NodeDescription>();
 
   protected enqueueAll(): void {
-    this.#dropped.clear(); // every node reports to a new leader
-    this.enqueue(CLUSTER);
+    this.#descriptionsBeforeDrop.clear(); // every node reports to a new leader
+    this.enqueue(CLUSTER_KEY);
   }
   protected readonly watches: Watches = {
-    cluster: () => this.enqueue(CLUSTER),
+    cluster: () => this.enqueue(CLUSTER_KEY),
     node: (event) => {
       const old = event.action === 'update' ? event.old : event.object;
-      if (roleOf(old) === 'manager' || roleOf(event.object) === 'manager') this.enqueue(CLUSTER);
-      if (!old.description || !lacksLevel(event.object, old.description)) return;
-      this.#dropped.set(old.id, old.description);
+      if (getEffectiveRole(old) === 'manager' || getEffectiveRole(event.object) === 'manager')
+        this.enqueue(CLUSTER_KEY);
+      if (!old.description || !wasLevelDropped(event.object, old.description)) return;
+      this.#descriptionsBeforeDrop.set(old.id, old.description);
       this.enqueue(old.id);
     },
   };
   protected async reconcile(key: string): Promise<void> {
     const { store, log } = this.options;
-    if (key !== CLUSTER) return this.#restore(key);
-    const before = clusterLevel(store.view);
-    await store.update(raised);
-    const level = clusterLevel(store.view);
+    if (key !== CLUSTER_KEY) return this.#restoreNodeLevel(key);
+    const before = getClusterLevel(store.view);
+    await store.update(planLevelRaise);
+    const level = getClusterLevel(store.view);
     if (level > before) log.info({ loop: this.name, feature_level: level }, 'the feature level has risen');
   }
 
-  async #restore(id: string): Promise<void> {
-    const reported = this.#dropped.get(id);
+  async #restoreNodeLevel(id: string): Promise<void> {
+    const reported = this.#descriptionsBeforeDrop.get(id);
     if (!reported) return;
     await this.options.store.update((view) => {
       const node = view.nodes.get(id);
-      if (!node?.description || !lacksLevel(node, reported)) return [];
+      if (!node?.description || !wasLevelDropped(node, reported)) return [];
       const description = { ...node.description, feature_level: reported.feature_level };
       return [{ action: 'update', kind: 'node', object: { ...node, description } }];
     });
-    if (this.#dropped.get(id) === reported) this.#dropped.delete(id);
+    if (this.#descriptionsBeforeDrop.get(id) === reported) this.#descriptionsBeforeDrop.delete(id);
   }
 }
 
 /** A node that really went back to level 0 also reports a different version. */
-const lacksLevel = (node: Node, reported: NodeDescription): boolean =>
-  nodeLevel(node) === 0 && reported.feature_level > 0 && node.description?.swarm_version === reported.swarm_version;
+const wasLevelDropped = (node: Node, reported: NodeDescription): boolean =>
+  getNodeLevel(node) === 0 && reported.feature_level > 0 && node.description?.swarm_version === reported.swarm_version;
 
 /**
  * The promotion of a node also writes the cluster object. So if a promotion races with this write, the later one
  * conflicts and is retried.
  */
-function raised(view: StoreView): StoreChange[] {
-  const [cluster, feature_level] = [view.cluster(), nextLevel(view)];
+function planLevelRaise(view: StoreView): StoreChange[] {
+  const [cluster, feature_level] = [view.cluster(), computeNextClusterLevel(view)];
   if (!cluster || feature_level === cluster.feature_level) return [];
   return [{ action: 'update', kind: 'cluster', object: { ...cluster, feature_level } }];
 }

@@ -6,7 +6,7 @@ import { makeCluster } from '../../../proto/objects.js';
 import { testCipher } from '../../../raft/testing/cipher.js';
 import type { MemoryStore } from '../../store/memory-store.js';
 import { localStore } from '../../testing/store.js';
-import { Autolock } from './autolock.js';
+import { AutolockReconciler } from './autolock.js';
 import type { ManagerKeys } from './keys.js';
 
 const key = (byte: number): Buffer => Buffer.alloc(32, byte);
@@ -25,7 +25,13 @@ function start(store: MemoryStore, fail?: Error) {
     },
   };
   const reseal = (): Promise<void> => Promise.resolve(void calls.push('reseal'));
-  const autolock = new Autolock({ store, keys, reseal, log: silentLog, onFatal: (error) => fatal.push(error) });
+  const autolock = new AutolockReconciler({
+    store,
+    keys,
+    reseal,
+    log: silentLog,
+    onFatal: (error) => fatal.push(error),
+  });
   autolock.start();
   return { calls, fatal, autolock };
 }

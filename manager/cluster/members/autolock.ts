@@ -27,11 +27,11 @@ interface Options {
   onFatal: (error: unknown) => void;
 }
 
-export class Autolock {
+export class AutolockReconciler {
   readonly #options: Options;
   #unwatch: Cancel = () => undefined;
   #running: Promise<void> | undefined;
-  #again = false;
+  #isDirty = false;
   #stopped = false;
 
   constructor(options: Options) {
@@ -39,9 +39,9 @@ export class Autolock {
   }
   start(): void {
     this.#unwatch = this.#options.store.watch(({ events, reset }) => {
-      if (reset || events.some(({ kind }) => kind === 'cluster')) this.#look();
+      if (reset || events.some(({ kind }) => kind === 'cluster')) this.#trigger();
     });
-    this.#look();
+    this.#trigger();
   }
   /** Resolves when no write is running. */
   async stop(): Promise<void> {
@@ -50,22 +50,22 @@ export class Autolock {
     await this.#running;
   }
 
-  #look(): void {
-    this.#again = true;
+  #trigger(): void {
+    this.#isDirty = true;
     this.#running ??= this.#run();
   }
   async #run(): Promise<void> {
     try {
-      while (this.#again && !this.#stopped) {
-        this.#again = false;
-        await this.#follow();
+      while (this.#isDirty && !this.#stopped) {
+        this.#isDirty = false;
+        await this.#reconcile();
       }
     } catch (error) {
       this.#options.onFatal(error);
     }
     this.#running = undefined;
   }
-  async #follow(): Promise<void> {
+  async #reconcile(): Promise<void> {
     const { store, keys, reseal, log } = this.#options;
     const cluster = store.view.cluster();
     if (cluster) {

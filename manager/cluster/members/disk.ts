@@ -24,10 +24,10 @@ export interface ManagerDisk {
   filesetsFolder: string;
 }
 
-export const layersFolderIn = (dir: string): string => join(dir, 'layers');
+export const getLayersFolder = (dir: string): string => join(dir, 'layers');
 
 /** Keeps the raft log and the histories as encrypted LevelDBs in one folder, so that they are removed together. */
-export const levelDisk = (options: {
+export const createLevelDisk = (options: {
   dir: string;
   filesetsFolder: string;
   cipher: Cipher;
@@ -36,7 +36,7 @@ export const levelDisk = (options: {
 }): ManagerDisk => ({
   raftLog: () => new LevelStorage(join(options.dir, 'log'), { cipher: options.cipher }),
   history: (name, onLost) => new SealedDb({ ...options, dir: join(options.dir, name), onLost }),
-  layersFolder: layersFolderIn(options.dir),
+  layersFolder: getLayersFolder(options.dir),
   catalogFolder: join(options.dir, 'images'),
   filesetsFolder: options.filesetsFolder,
 });

@@ -1,5 +1,5 @@
 import type { Cancel } from '../../../lib/clock.js';
-import type { MemberChange, Membership } from '../../../raft/membership.js';
+import type { MemberChange, RaftMembership } from '../../../raft/membership.js';
 import type { RaftStatus } from '../../../raft/node-options.js';
 
 /**
@@ -17,5 +17,5 @@ export interface GroupLeader extends GroupMember {
   readonly group: string;
   changeMembers(changes: readonly MemberChange[]): Promise<void>;
   transferLeadership(to: string): Promise<void>;
-  onMembership(listener: (membership: Membership) => void): Cancel;
+  onMembership(listener: (membership: RaftMembership) => void): Cancel;
 }

@@ -9,12 +9,12 @@ import { formatAddr, parseAddr } from '../../../proto/rpc/address.js';
 import { connect, unary } from '../../../proto/rpc/client.js';
 import { LiveIdentity } from '../../../proto/rpc/identity.js';
 import { RpcServer } from '../../../proto/rpc/server.js';
-import { tlsDialer } from '../../../proto/rpc/transport.js';
+import { createTlsDialer } from '../../../proto/rpc/transport.js';
 import { TestRoot } from '../../../proto/testing/rpc.js';
-import { changeMembership, type Membership as Group } from '../../../raft/membership.js';
+import { changeMembership, type RaftMembership as Group } from '../../../raft/membership.js';
 import { storeWith } from '../../testing/store.js';
 import type { GroupLeader } from './group.js';
-import { membershipHandlers } from './join-service.js';
+import { createMembershipHandlers } from './join-service.js';
 
 const clock = new SystemClock();
 
@@ -64,7 +64,13 @@ async function joinOf(
   const hangUp = (id: string): void => void steps.push(`hangs up on ${id}`);
   server.addService(
     Membership.service,
-    membershipHandlers({ store, group: leader, dialer: tlsDialer(a, clock), log: silentLog, hangUp }),
+    createMembershipHandlers({
+      store,
+      group: leader,
+      dialer: createTlsDialer(a, clock),
+      log: silentLog,
+      closeConnections: hangUp,
+    }),
   );
   const client = connect(Membership, { addr: await server.listenTls('127.0.0.1:0', a), identity: c });
   t.after(() => client.close());

@@ -11,37 +11,37 @@
  * previous incarnation must not count as new ones either: docs/internals/raft.md, "Members that come back empty".
  */
 import { assert } from '../../../lib/assert.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { JoinGroupRequest } from '../../../proto/gen/swarm/v1/JoinGroupRequest.js';
 import type { JoinGroupResponseInput } from '../../../proto/gen/swarm/v1/JoinGroupResponse.js';
 import type { MembershipHandlers } from '../../../proto/gen/swarm/v1/Membership.js';
 import { makeNode } from '../../../proto/objects.js';
-import { unary, type CallContext } from '../../../proto/rpc/handlers.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
+import { unary, type RpcCallContext } from '../../../proto/rpc/handlers.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
 import type { ManagerStatus, Node } from '../../../proto/types.js';
-import { everybodyIn } from '../../../raft/membership.js';
-import { notLeader } from '../../loops/not-leader.js';
-import { checkMayManage } from '../../rules/objects/levels.js';
-import { roleOf } from '../../rules/objects/role.js';
+import { getAllMembers } from '../../../raft/membership.js';
+import { createNotLeaderError } from '../../loops/not-leader.js';
+import { checkMayBecomeManager } from '../../rules/objects/levels.js';
+import { getEffectiveRole } from '../../rules/objects/role.js';
 import type { Store } from '../../store/types.js';
-import { isSameAddr, managerAddr } from './addresses.js';
+import { isSameAddr, findManagerAddr } from './addresses.js';
 import type { GroupLeader } from './group.js';
-import { isSilent, withManager } from './plan.js';
-import { isStillNeeded } from './quorum.js';
+import { isSilent, withManagerStatus } from './plan.js';
+import { isRemovedVoterNeeded } from './quorum.js';
 
 interface Dependencies {
   /** Writes only while this manager leads. */
   store: Store;
   group: GroupLeader;
-  dialer: Dialer;
+  dialer: ManagerDialer;
   log: Log;
   /** Closes raft's incoming connections from this member. See GrpcRaftTransport. */
-  hangUp: (id: string) => void;
+  closeConnections: (id: string) => void;
 }
 
-export function membershipHandlers(dependencies: Dependencies): MembershipHandlers {
+export function createMembershipHandlers(dependencies: Dependencies): MembershipHandlers {
   return {
     Join: unary((request, call) => {
       const { caller } = call;
@@ -59,48 +59,48 @@ async function join(
   dependencies: Dependencies,
   id: string,
   { addr, empty }: JoinGroupRequest,
-  { signal, featureLevel }: CallContext,
+  { signal, featureLevel }: RpcCallContext,
 ): Promise<JoinGroupResponseInput> {
   const { group, store } = dependencies;
   const { role, leader } = group.status();
-  if (role !== 'leader') throw notLeader(managerAddr(store.view, leader));
+  if (role !== 'leader') throw createNotLeaderError(findManagerAddr(store.view, leader));
   await group.readBarrier(); // now the store is up to date, and no other manager leads
-  const isGone = (nodeId: string): boolean => !store.view.nodes.get(nodeId);
+  const isRemoved = (nodeId: string): boolean => !store.view.nodes.get(nodeId);
   // NODE_REMOVED would make the caller delete its log, and the group would lose its vote.
-  if (isGone(id) && isStillNeeded(id, group.status().membership, isGone))
+  if (isRemoved(id) && isRemovedVoterNeeded(id, group.status().membership, isRemoved))
     throw swarmError('RAFT_MEMBERS_BUSY', { why: `manager ${id} is still being removed` });
-  const node = nodeToJoin(store, id);
-  const isMember = everybodyIn(group.status().membership).has(id);
-  if (empty) checkMayManage(store.view, featureLevel, node);
-  if (empty) await admit(dependencies, node, addr, signal);
-  else if (isMember) await noteAddress(dependencies, node, addr);
+  const node = requireManagerNode(store, id);
+  const isMember = getAllMembers(group.status().membership).has(id);
+  if (empty) checkMayBecomeManager(store.view, featureLevel, node);
+  if (empty) await addLearner(dependencies, node, addr, signal);
+  else if (isMember) await updateAddress(dependencies, node, addr);
   else await expel(dependencies, id);
-  return welcome(dependencies);
+  return buildJoinResponse(dependencies);
 }
 
-function nodeToJoin(store: Store, id: string): Node {
+function requireManagerNode(store: Store, id: string): Node {
   const node = store.view.nodes.get(id);
   if (!node) throw swarmError('NODE_REMOVED', { id });
-  if (roleOf(node) === 'manager') return node;
+  if (getEffectiveRole(node) === 'manager') return node;
   throw swarmError('ROLE_REFUSED', { method: 'Membership.Join', needed_role: 'manager', id, role: 'worker' });
 }
 
-async function admit(dependencies: Dependencies, node: Node, addr: string, signal: AbortSignal): Promise<void> {
-  const { group, hangUp } = dependencies;
+async function addLearner(dependencies: Dependencies, node: Node, addr: string, signal: AbortSignal): Promise<void> {
+  const { group, closeConnections } = dependencies;
   const { id } = node;
-  const members = (): Set<string> => everybodyIn(group.status().membership);
+  const getMemberIds = (): Set<string> => getAllMembers(group.status().membership);
   if (node.spec.role !== 'manager') {
     throw swarmError('ROLE_REFUSED', { method: 'Membership.Join', needed_role: 'manager', id, role: node.spec.role });
   }
-  await callBack(dependencies, id, addr);
+  await verifyReachable(dependencies, id, addr);
   signal.throwIfAborted(); // a caller that gave up will retry
-  await dismissPredecessors(dependencies, id, addr);
-  if (members().has(id)) await group.changeMembers([{ kind: 'remove', id }]);
-  if (members().size >= limits.managers_max) {
+  await removeManagersAtAddr(dependencies, id, addr);
+  if (getMemberIds().has(id)) await group.changeMembers([{ kind: 'remove', id }]);
+  if (getMemberIds().size >= limits.managers_max) {
     throw swarmError('LIMIT_REACHED', { what: 'the number of managers', limit: limits.managers_max });
   }
-  await writeStatus(dependencies, id, { leader: false, reachability: 'unknown', addr });
-  hangUp(id); // same tick as the change, so no message of its previous incarnation slips in
+  await writeManagerStatus(dependencies, id, { leader: false, reachability: 'unknown', addr });
+  closeConnections(id); // same tick as the change, so no message of its previous incarnation slips in
   await group.changeMembers([{ kind: 'learner', id }]);
 }
 
@@ -110,32 +110,35 @@ async function admit(dependencies: Dependencies, node: Node, addr: string, signa
  * are still a majority. Throws RAFT_MEMBERS_BUSY while the other manager is not silent: that manager has moved, and
  * will soon report its new address.
  */
-async function dismissPredecessors({ store, group, log }: Dependencies, id: string, addr: string): Promise<void> {
-  const before = [...store.view.nodes.values()].filter(
-    ({ id: other, manager_status: status }) => other !== id && status?.addr && isSameAddr(status.addr, addr),
+async function removeManagersAtAddr({ store, group, log }: Dependencies, id: string, addr: string): Promise<void> {
+  const predecessors = [...store.view.nodes.values()].filter(
+    ({ id: otherId, manager_status: status }) => otherId !== id && status?.addr && isSameAddr(status.addr, addr),
   );
-  for (const { id: gone } of before) {
+  for (const { id: predecessorId } of predecessors) {
     const { id: self, membership, peers } = group.status();
-    const peer = peers?.get(gone);
-    if (gone === self || (peer && !isSilent(peer))) {
-      throw swarmError('RAFT_MEMBERS_BUSY', { why: `manager ${gone}, which was at ${addr}, answered a moment ago` });
+    const peer = peers?.get(predecessorId);
+    if (predecessorId === self || (peer && !isSilent(peer))) {
+      throw swarmError('RAFT_MEMBERS_BUSY', {
+        why: `manager ${predecessorId}, which was at ${addr}, answered a moment ago`,
+      });
     }
-    log.warn({ node: gone, addr, by: id }, 'a new manager has replaced a lost one');
+    log.warn({ node: predecessorId, addr, by: id }, 'a new manager has replaced a lost one');
     await store.update((view) => {
-      const node = view.nodes.get(gone);
+      const node = view.nodes.get(predecessorId);
       if (!node) return [];
       const spec = { ...node.spec, role: 'worker' } as const;
       return [{ action: 'update', kind: 'node', object: makeNode({ ...node, spec, manager_status: null }) }];
     });
-    if (everybodyIn(membership).has(gone)) await group.changeMembers([{ kind: 'remove', id: gone }]);
+    if (getAllMembers(membership).has(predecessorId))
+      await group.changeMembers([{ kind: 'remove', id: predecessorId }]);
   }
 }
 
 /** Stores the address of a manager that is already a member, if it has changed. */
-async function noteAddress(dependencies: Dependencies, { id, manager_status }: Node, addr: string): Promise<void> {
+async function updateAddress(dependencies: Dependencies, { id, manager_status }: Node, addr: string): Promise<void> {
   if (manager_status?.addr === addr) return;
-  await callBack(dependencies, id, addr);
-  await writeStatus(dependencies, id, { leader: false, reachability: 'unknown', addr });
+  await verifyReachable(dependencies, id, addr);
+  await writeManagerStatus(dependencies, id, { leader: false, reachability: 'unknown', addr });
 }
 
 /**
@@ -143,29 +146,33 @@ async function noteAddress(dependencies: Dependencies, { id, manager_status }: N
  * the removal in the log. So once it is stored, the removal is committed, and the caller may delete its log.
  */
 async function expel(dependencies: Dependencies, id: string): Promise<never> {
-  await writeStatus(dependencies, id, null);
+  await writeManagerStatus(dependencies, id, null);
   throw swarmError('MANAGER_EXPELLED', { id });
 }
 
-async function callBack({ dialer, group }: Dependencies, id: string, addr: string): Promise<void> {
+async function verifyReachable({ dialer, group }: Dependencies, id: string, addr: string): Promise<void> {
   if (id === group.status().id) return;
   try {
     await dialer.probe(addr, id);
   } catch (error) {
-    throw swarmError('MANAGER_UNREACHABLE', { addr, detail: messageOf(error) }, { cause: error });
+    throw swarmError('MANAGER_UNREACHABLE', { addr, detail: getErrorMessage(error) }, { cause: error });
   }
 }
 
-async function writeStatus({ store }: Dependencies, id: string, manager_status: ManagerStatus | null): Promise<void> {
+async function writeManagerStatus(
+  { store }: Dependencies,
+  id: string,
+  manager_status: ManagerStatus | null,
+): Promise<void> {
   await store.update((view) => {
     const node = view.nodes.get(id);
     if (!node) throw swarmError('NODE_REMOVED', { id });
     if (!node.manager_status && !manager_status) return [];
-    return [{ action: 'update', kind: 'node', object: withManager(node, manager_status) }];
+    return [{ action: 'update', kind: 'node', object: withManagerStatus(node, manager_status) }];
   });
 }
 
-function welcome({ store, group }: Dependencies): JoinGroupResponseInput {
+function buildJoinResponse({ store, group }: Dependencies): JoinGroupResponseInput {
   const managers = [...store.view.nodes.values()].flatMap(({ id, manager_status }) =>
     manager_status?.addr ? [{ node_id: id, addr: manager_status.addr }] : [],
   );

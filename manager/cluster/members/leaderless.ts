@@ -3,7 +3,7 @@
  * commands would report the outage.
  */
 import type { Cancel } from '../../../lib/clock.js';
-import { hasCode, messageOf } from '../../../lib/errors.js';
+import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 
 interface Options {
@@ -14,29 +14,29 @@ interface Options {
   log: Log;
 }
 
-export function tellOutages({ group, barrier, log }: Options): Cancel {
+export function logLeaderOutages({ group, barrier, log }: Options): Cancel {
   let leader: string | undefined;
-  let isAsking = false;
-  let isTold = false;
-  const ask = async (): Promise<void> => {
+  let isChecking = false;
+  let isOutageLogged = false;
+  const checkForOutage = async (): Promise<void> => {
     try {
       await barrier();
     } catch (error) {
       const isOutage = hasCode(error, 'QUORUM_LOST') || hasCode(error, 'RAFT_NO_QUORUM');
       // A manager that is stopped or no longer a member reports that itself.
       if (!isOutage || leader !== undefined) return;
-      isTold = true;
-      log.error({}, messageOf(error));
+      isOutageLogged = true;
+      log.error({}, getErrorMessage(error));
     }
   };
-  return group.onLeader((now) => {
-    leader = now;
-    if (now !== undefined) {
-      if (isTold) log.info({ leader: now }, 'the swarm has a leader again');
-      isTold = false;
-    } else if (!isAsking && !isTold) {
-      isAsking = true;
-      void ask().finally(() => (isAsking = false));
+  return group.onLeader((newLeader) => {
+    leader = newLeader;
+    if (newLeader !== undefined) {
+      if (isOutageLogged) log.info({ leader: newLeader }, 'the swarm has a leader again');
+      isOutageLogged = false;
+    } else if (!isChecking && !isOutageLogged) {
+      isChecking = true;
+      void checkForOutage().finally(() => (isChecking = false));
     }
   });
 }

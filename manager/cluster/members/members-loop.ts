@@ -11,29 +11,29 @@
  * `manager_status` of a node that ceases to be a manager is cleared only after its removal from the group. That write
  * comes later in the log, so a manager that has applied it knows that the removal was committed.
  */
-import { onBeat } from '../../../lib/beats.js';
+import { alignToTick } from '../../../lib/timer-alignment.js';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { LeaderTerm } from '../../loops/leadership.js';
 import type { Store } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import type { GroupLeader } from './group.js';
-import { isCalm, nextStep, statusChanges, type MembersFacts } from './plan.js';
+import { areAllPeersCaughtUp, planMembershipStep, planManagerStatusChanges, type RaftGroupState } from './plan.js';
 
 const KEY = 'members';
 /** The loop polls, since the silence of a member causes no event that could be watched. */
-const LOOK_EVERY: Millis = 250;
+const CHECK_INTERVAL: Millis = 250;
 /** The interval while all members answer. It is shorter than the silence after which a member is unreachable. */
-const CALM_LOOK_EVERY: Millis = 1_000;
+const STABLE_CHECK_INTERVAL: Millis = 1_000;
 
 /** Where `readRaftGroupState` reads from. */
-export interface MembersSource {
+export interface RaftGroupSource {
   group: GroupLeader;
   store: Store;
   /** Returns host:port of a member, as the member itself reports it. */
-  addressOf: (id: string) => string | undefined;
+  findAddress: (id: string) => string | undefined;
 }
-type Options = LoopOptions & MembersSource & { term: LeaderTerm };
+type Options = LoopOptions & RaftGroupSource & { term: LeaderTerm };
 
 export class MembersLoop extends KeyedLoop<Options> {
   readonly name = 'members';
@@ -54,11 +54,15 @@ export class MembersLoop extends KeyedLoop<Options> {
   protected readonly watches: Watches = { node: () => this.enqueue(KEY) };
   protected async reconcile(): Promise<void> {
     const { store, group, log, term } = this.options;
-    await store.update(() => statusChanges(membersFacts(this.options)));
+    await store.update(() => planManagerStatusChanges(readRaftGroupState(this.options)));
     term.assertCurrent(); // the write took some time
-    const facts = membersFacts(this.options);
-    const step = nextStep(facts);
-    if (!step) return this.enqueueAfter(KEY, isCalm(facts) ? onBeat(this.options.clock, CALM_LOOK_EVERY) : LOOK_EVERY);
+    const state = readRaftGroupState(this.options);
+    const step = planMembershipStep(state);
+    if (!step)
+      return this.enqueueAfter(
+        KEY,
+        areAllPeersCaughtUp(state) ? alignToTick(this.options.clock, STABLE_CHECK_INTERVAL) : CHECK_INTERVAL,
+      );
     log.info({ loop: this.name, ...step }, 'changing the raft members or leader');
     if (step.kind === 'change') await group.changeMembers([step.change]);
     else await group.transferLeadership(step.to);
@@ -66,7 +70,7 @@ export class MembersLoop extends KeyedLoop<Options> {
   }
 }
 
-export function membersFacts({ group, store, addressOf }: MembersSource): MembersFacts {
+export function readRaftGroupState({ group, store, findAddress }: RaftGroupSource): RaftGroupState {
   const { id, membership, peers = new Map() } = group.status();
-  return { self: id, membership, peers, view: store.view, addressOf };
+  return { self: id, membership, peers, view: store.view, findAddress };
 }

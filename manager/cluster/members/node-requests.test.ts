@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339, SimClock } from '../../../lib/clock.js';
+import { formatRfc3339, SimClock } from '../../../lib/clock.js';
 import { makeCluster, makeNode, makeService, makeServiceSpec, makeTask } from '../../../proto/objects.js';
 import type { NodeSpec } from '../../../proto/types.js';
 import { TaskApi } from '../../services/requests/tasks.js';
@@ -83,7 +83,7 @@ test("node update: the manager computes the deadline of a drain, whatever the ca
   const drain = { ...spec, availability: 'drain', drain_deadline: '2001-01-01T00:00:00.000Z' } as const;
   const request = { ref: 'w1', version: version.index, spec: drain, force: false, drain_time: 60e9 };
   const drained = await nodes.update(request);
-  assert.equal(drained.spec.drain_deadline, rfc3339(clock.now() + 60_000));
+  assert.equal(drained.spec.drain_deadline, formatRfc3339(clock.now() + 60_000));
   await assert.rejects(
     nodes.update({ ...request, spec: { ...spec, availability: 'active' } }),
     /none without the avail/,

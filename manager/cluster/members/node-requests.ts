@@ -1,15 +1,15 @@
-import { nanosToMillis, rfc3339, type Clock } from '../../../lib/clock.js';
+import { nanosToMillis, formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
 import type { RemoveNodeRequest } from '../../../proto/gen/swarm/v1/RemoveNodeRequest.js';
 import type { UpdateNodeRequest } from '../../../proto/gen/swarm/v1/UpdateNodeRequest.js';
-import { makeNode, sameMessage } from '../../../proto/objects.js';
+import { makeNode, isSameMessage } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
-import { everybodyIn } from '../../../raft/membership.js';
+import { getAllMembers } from '../../../raft/membership.js';
 import { filterNodes } from '../../rules/objects/filters.js';
-import { checkMayManage, nodeLevel } from '../../rules/objects/levels.js';
+import { checkMayBecomeManager, getNodeLevel } from '../../rules/objects/levels.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
-import { checkManagersMax, roleOf } from '../../rules/objects/role.js';
+import { checkManagersMax, getEffectiveRole } from '../../rules/objects/role.js';
 import { assertVersion } from '../../rules/objects/versions.js';
 import { validateNodeSpec } from '../../rules/validate/node-spec.js';
 import { fitTransaction } from '../../store/transaction.js';
@@ -33,11 +33,11 @@ export class NodeApi {
   }
 
   get(ref: string): Node {
-    return this.#shown(resolveNode(this.#store.view, ref));
+    return this.#withLeaderFlag(resolveNode(this.#store.view, ref));
   }
 
   list(request: ListRequest): Node[] {
-    return filterNodes(this.#store.view.nodes.values(), request).map((node) => this.#shown(node));
+    return filterNodes(this.#store.view.nodes.values(), request).map((node) => this.#withLeaderFlag(node));
   }
 
   /**
@@ -45,32 +45,33 @@ export class NodeApi {
    * MANAGER_LAST and, without `force`, QUORUM_AT_RISK.
    */
   async update(request: UpdateNodeRequest): Promise<Node> {
-    const { spec: asked, force, drain_time: time } = request;
-    if (!asked) throw swarmError('MISSING_FIELD', { field: 'spec', expected: 'the specification of a node' });
-    const until = time === undefined ? asked.drain_deadline : rfc3339(this.#clock.now() + nanosToMillis(time));
-    const dated = { ...asked, drain_deadline: until };
-    validateNodeSpec(dated);
-    const wanted = asked.role === 'manager' ? { ...dated, former_manager: false } : dated;
+    const { spec: requested, force, drain_time: drainTime } = request;
+    if (!requested) throw swarmError('MISSING_FIELD', { field: 'spec', expected: 'the specification of a node' });
+    const drainDeadline =
+      drainTime === undefined ? requested.drain_deadline : formatRfc3339(this.#clock.now() + nanosToMillis(drainTime));
+    const withDeadline = { ...requested, drain_deadline: drainDeadline };
+    validateNodeSpec(withDeadline);
+    const desired = requested.role === 'manager' ? { ...withDeadline, former_manager: false } : withDeadline;
     const { id } = this.get(request.ref);
     await this.#store.update((view) => {
       const stored = resolveNode(view, id);
       assertVersion(stored, request.version, 'node');
       // Docker's clients and older versions of the CLI do not know this setting, and must not reset it.
-      const down_after = wanted.down_after ?? stored.spec.down_after;
-      const spec = down_after === undefined ? wanted : { ...wanted, down_after };
-      const retries = retriesOfMoves(view, id);
-      if (sameMessage(spec, stored.spec)) return fitTransaction(retries);
+      const down_after = desired.down_after ?? stored.spec.down_after;
+      const spec = down_after === undefined ? desired : { ...desired, down_after };
+      const retries = resetFailedMoves(view, id);
+      if (isSameMessage(spec, stored.spec)) return fitTransaction(retries);
       const update = { action: 'update', kind: 'node', object: makeNode({ ...stored, spec }) } as const;
       if (spec.role === stored.spec.role) return fitTransaction([update, ...retries]);
       if (spec.role === 'worker') {
         const remedy = 'Bring a manager back or promote a node first, or use --force.';
         checkMajorityWithout(view, this.#group, stored, { what: 'demote', force, remedy });
-      } else if (roleOf(stored) === 'worker') {
+      } else if (getEffectiveRole(stored) === 'worker') {
         // A node that has not described itself yet is checked when it asks to join the managers.
-        if (stored.description) checkMayManage(view, nodeLevel(stored), stored);
+        if (stored.description) checkMayBecomeManager(view, getNodeLevel(stored), stored);
         checkManagersMax(view);
       }
-      return [update, ...oneRoleAtATime(view)];
+      return [update, ...touchCluster(view)];
     });
     return this.get(id);
   }
@@ -88,7 +89,7 @@ export class NodeApi {
     await this.#store.update((view) => {
       const node = resolveNode(view, id);
       // A node whose host died while it joined as a manager is not a member, and never will be.
-      const isMember = node.manager_status !== null || everybodyIn(this.#group.status().membership).has(node.id);
+      const isMember = node.manager_status !== null || getAllMembers(this.#group.status().membership).has(node.id);
       const isManager = node.spec.role === 'manager' && isMember;
       if (isManager && !request.force) throw swarmError('NODE_IS_MANAGER', { id });
       if (!request.force && node.status.state === 'ready') throw swarmError('NODE_NOT_DOWN', { id });
@@ -96,12 +97,12 @@ export class NodeApi {
       if (!isManager) return [removal];
       const remedy = 'Bring a manager back or promote a node first.';
       checkMajorityWithout(view, this.#group, node, { what: 'remove', force: false, remedy });
-      return [removal, ...oneRoleAtATime(view)];
+      return [removal, ...touchCluster(view)];
     });
   }
 
   /** Adds whether the node leads. This is not stored, because a stored value would be outdated. */
-  #shown(node: Node): Node {
+  #withLeaderFlag(node: Node): Node {
     if (!node.manager_status) return node;
     return { ...node, manager_status: { ...node.manager_status, leader: node.id === this.#group.status().leader } };
   }
@@ -111,13 +112,13 @@ export class NodeApi {
  * Serializes role changes. Two that are each allowed could together cost the quorum, so each also writes the cluster
  * object. The second then fails its version check, and is checked again after the first.
  */
-function oneRoleAtATime(view: StoreView): StoreChange[] {
+function touchCluster(view: StoreView): StoreChange[] {
   const cluster = view.cluster();
   return cluster ? [{ action: 'update', kind: 'cluster', object: cluster }] : [];
 }
 
 /** Clears `move_failure` on the node's running tasks, so that a drain retries the moves that it has given up. */
-const retriesOfMoves = (view: StoreView, nodeId: string): StoreChange[] =>
+const resetFailedMoves = (view: StoreView, nodeId: string): StoreChange[] =>
   [...view.tasks.byNode(nodeId)]
     .filter(({ move_failure, status }) => move_failure !== '' && status.state === 'running')
     .map((task) => ({ action: 'update', kind: 'task', object: { ...task, move_failure: '' } }));

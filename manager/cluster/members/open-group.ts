@@ -1,26 +1,26 @@
 import type { Clock } from '../../../lib/clock.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
-import { everybodyIn } from '../../../raft/membership.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
+import { getAllMembers } from '../../../raft/membership.js';
 import { RaftNode } from '../../../raft/node.js';
 import { GrpcRaftTransport } from '../../../raft/transport-grpc.js';
 import type { MemoryStore } from '../../store/memory-store.js';
 import type { ApplyResult } from '../../store/types.js';
-import { managerAddr } from './addresses.js';
-import type { Admission } from './admission.js';
+import { findManagerAddr } from './addresses.js';
+import type { RaftJoinClient } from './join-client.js';
 import type { LogStorage, ManagerDisk } from './disk.js';
 
 interface Options {
   disk: ManagerDisk;
   store: MemoryStore;
-  dialer: Dialer;
+  dialer: ManagerDialer;
   advertiseAddr: string;
   /** Whether to create a new group with this manager as its only member. */
-  found: boolean;
+  bootstrap: boolean;
   /** Gets this manager into an existing group. */
-  admission: Admission;
+  joinClient: RaftJoinClient;
   /** Starts to listen at this manager's address: the leader calls back before it admits a manager. */
   listen: () => Promise<void>;
   clock: Clock;
@@ -41,16 +41,16 @@ export interface OpenedGroup {
  * `RaftJoinClient.joinWithRetry`.
  */
 export async function openGroup(options: Options): Promise<OpenedGroup> {
-  const { store, dialer, admission, clock, random, onFatal } = options;
+  const { store, dialer, joinClient, clock, random, onFatal } = options;
   const id = dialer.identity.current.nodeId;
   const log = options.log.child({ component: 'raft' });
   /** Addresses of the other managers, until this store has them. */
-  const contacts = new Map<string, string>();
+  const initialPeerAddrs = new Map<string, string>();
   let group: string | undefined;
-  const enter = async (): Promise<string> => {
+  const joinGroup = async (): Promise<string> => {
     await options.listen();
-    const admitted = await admission.enter();
-    for (const { node_id, addr } of admitted.managers) contacts.set(node_id, addr);
+    const admitted = await joinClient.joinWithRetry();
+    for (const { node_id, addr } of admitted.managers) initialPeerAddrs.set(node_id, addr);
     group = admitted.group; // the leader may call before the log exists
     return admitted.group;
   };
@@ -59,13 +59,13 @@ export async function openGroup(options: Options): Promise<OpenedGroup> {
     group: () => group ?? '',
     dialer,
     advertiseAddr: options.advertiseAddr,
-    addrOf: (member) => managerAddr(store.view, member) ?? contacts.get(member),
+    findStoredAddress: (member) => findManagerAddr(store.view, member) ?? initialPeerAddrs.get(member),
     clock,
     random,
     log,
     onRefused: (peer, error) => log.warn({ peer, code: error.code }, error.message),
   });
-  const start = options.found ? { bootstrap: [id], group: newId(random) } : { join: true, group: enter };
+  const start = options.bootstrap ? { bootstrap: [id], group: generateId(random) } : { join: true, group: joinGroup };
   const storage = options.disk.raftLog();
   try {
     const raft = await RaftNode.open({
@@ -81,7 +81,7 @@ export async function openGroup(options: Options): Promise<OpenedGroup> {
       onGroup: (id) => (group = id),
       ...start,
     });
-    raft.onMembership((membership) => transport.members(everybodyIn(membership)));
+    raft.onMembership((membership) => transport.setMembers(getAllMembers(membership)));
     return { raft, raftTransport: transport, storage };
   } catch (error) {
     await transport.close();

@@ -5,9 +5,9 @@ import { hasCode, swarmError, type ErrorCode, type SwarmError } from '../../../l
 import { silentLog } from '../../../lib/log.js';
 import { makeCluster } from '../../../proto/objects.js';
 import { localStore } from '../../testing/store.js';
-import { barrier } from './outage.js';
+import { readBarrierWithDiagnosis } from './outage.js';
 
-type Surroundings = Parameters<typeof barrier>[0];
+type Surroundings = Parameters<typeof readBarrierWithDiagnosis>[0];
 
 /**
  * Returns the error of a call at manager `a`, whose log has `members` in the group, when the leader gives it `answer`.
@@ -28,7 +28,7 @@ async function refusal(
     admission: { ask: () => Promise.reject(answer) },
     log: silentLog,
   } as unknown as Surroundings;
-  return barrier(surroundings).catch((error: unknown) => error);
+  return readBarrierWithDiagnosis(surroundings).catch((error: unknown) => error);
 }
 
 test('managers that do not answer may be locked', async () => {

@@ -1,19 +1,19 @@
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
-import { locksManagers } from '../../access/ca/unlock-key.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
+import { isAutolockEnabled } from '../../access/ca/unlock-key.js';
 import type { StoreView } from '../../store/types.js';
-import { managerAddr } from './addresses.js';
-import type { Admission } from './admission.js';
+import { findManagerAddr } from './addresses.js';
+import type { RaftJoinClient } from './join-client.js';
 import type { GroupLeader, GroupMember } from './group.js';
-import { majorityOf } from './quorum.js';
-import { isOut, whyExpelled } from './standing.js';
+import { computeMajority } from './quorum.js';
+import { isRemovedInLocalLog, fetchExpulsionReason } from './expulsion.js';
 
-interface Surroundings {
+interface BarrierDependencies {
   group: GroupMember & Pick<GroupLeader, 'group'>;
   view: StoreView;
-  dialer: Dialer;
-  admission: Pick<Admission, 'ask'>;
+  dialer: ManagerDialer;
+  joinClient: Pick<RaftJoinClient, 'requestJoin'>;
   log: Log;
 }
 
@@ -23,22 +23,23 @@ interface Surroundings {
  * with the number of managers that answer, if they are too few. If enough of them answer, there will soon be a leader,
  * and the error stays RAFT_NO_QUORUM.
  */
-export async function barrier(surroundings: Surroundings): Promise<void> {
-  const { group, view } = surroundings;
+export async function readBarrierWithDiagnosis(dependencies: BarrierDependencies): Promise<void> {
+  const { group, view } = dependencies;
   try {
-    if (isOut(group)) throw swarmError('NOT_A_MANAGER', {}); // no leader would answer
+    if (isRemovedInLocalLog(group)) throw swarmError('NOT_A_MANAGER', {}); // no leader would answer
     await group.readBarrier();
   } catch (error) {
     if (!hasCode(error, 'RAFT_NO_QUORUM')) throw error;
     const { membership } = group.status();
-    const answering = await Promise.all(membership.members.map((member) => answers(surroundings, member)));
-    const missing = membership.members.filter((_, at) => !answering[at]);
+    const reachable = await Promise.all(membership.members.map((member) => isManagerReachable(dependencies, member)));
+    const missing = membership.members.filter((_, index) => !reachable[index]);
     const total = membership.members.length;
-    const needed = majorityOf(total);
+    const needed = computeMajority(total);
     const cluster = view.cluster();
-    const isLocking = cluster !== undefined && locksManagers(cluster.spec);
+    const isAutolockOn = cluster !== undefined && isAutolockEnabled(cluster.spec);
     if (total - missing.length >= needed) {
-      if (isOut(group) || (await whyExpelled(surroundings)) !== undefined) throw swarmError('NOT_A_MANAGER', {});
+      if (isRemovedInLocalLog(group) || (await fetchExpulsionReason(dependencies)) !== undefined)
+        throw swarmError('NOT_A_MANAGER', {});
       throw error;
     }
     throw swarmError(
@@ -47,18 +48,18 @@ export async function barrier(surroundings: Surroundings): Promise<void> {
         answering: total - missing.length,
         total,
         needed,
-        missing: missing.map((each) => nameOf(view, each)).join(', '),
+        missing: missing.map((id) => getNameOrId(view, id)).join(', '),
         // A locked manager runs, but does not answer.
-        unlock: isLocking ? ' and run "swarm unlock" on each of them (autolock is on)' : '',
+        unlock: isAutolockOn ? ' and run "swarm unlock" on each of them (autolock is on)' : '',
       },
       { cause: error },
     );
   }
 }
 
-async function answers({ view, dialer }: Surroundings, nodeId: string): Promise<boolean> {
+async function isManagerReachable({ view, dialer }: BarrierDependencies, nodeId: string): Promise<boolean> {
   if (nodeId === dialer.identity.current.nodeId) return true;
-  const addr = managerAddr(view, nodeId);
+  const addr = findManagerAddr(view, nodeId);
   if (addr === undefined) return false;
   try {
     await dialer.probe(addr, nodeId);
@@ -68,7 +69,7 @@ async function answers({ view, dialer }: Surroundings, nodeId: string): Promise<
   }
 }
 
-function nameOf(view: StoreView, id: string): string {
+function getNameOrId(view: StoreView, id: string): string {
   const node = view.nodes.get(id);
   return (node?.spec.name || node?.description?.hostname) ?? id;
 }

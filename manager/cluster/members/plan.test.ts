@@ -3,10 +3,10 @@ import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import { makeNode } from '../../../proto/objects.js';
-import type { Membership } from '../../../raft/membership.js';
+import type { RaftMembership } from '../../../raft/membership.js';
 import type { PeerStatus } from '../../../raft/progress.js';
 import { storeWith } from '../../testing/store.js';
-import { nextStep, statusChanges, successor, type MembersFacts } from './plan.js';
+import { planMembershipStep, planManagerStatusChanges, pickSuccessor, type RaftGroupState } from './plan.js';
 
 const HEARD: PeerStatus = { match: 90, isNear: true, silentTicks: 1 };
 const SILENT: PeerStatus = { match: 90, isNear: true, silentTicks: 100 };
@@ -26,27 +26,27 @@ const worker = (id: string, wasManager = false): NodeInput => ({
 /** `a` leads. */
 async function factsOf(
   nodes: readonly NodeInput[],
-  membership: Membership,
+  membership: RaftMembership,
   peers: Record<string, PeerStatus>,
   addrs: Record<string, string> = {},
-): Promise<MembersFacts> {
+): Promise<RaftGroupState> {
   const changes = nodes.map((node) => ({ action: 'create', kind: 'node', object: makeNode(node) }) as const);
   const { view } = await storeWith(new SimClock(), changes);
   const addressOf = (id: string): string | undefined => addrs[id];
-  return { self: 'a', membership, peers: new Map(Object.entries(peers)), view, addressOf };
+  return { self: 'a', membership, peers: new Map(Object.entries(peers)), view, findAddress: addressOf };
 }
 const remove = (id: string): object => ({ kind: 'change', change: { kind: 'remove', id } });
 
 test('members: nothing to do when the group consists of exactly the managers', async () => {
   const nodes = [manager('a'), manager('b'), worker('w')];
   const facts = await factsOf(nodes, { members: ['a', 'b'] }, { b: HEARD });
-  assert.equal(nextStep(facts), undefined);
-  assert.deepEqual(statusChanges(facts), []);
+  assert.equal(planMembershipStep(facts), undefined);
+  assert.deepEqual(planManagerStatusChanges(facts), []);
 });
 
 test('members: a learner that has caught up and answers becomes a voter', async () => {
   const step = async (peer: PeerStatus) =>
-    nextStep(await factsOf([manager('a'), manager('b')], { members: ['a'], learners: ['b'] }, { b: peer }));
+    planMembershipStep(await factsOf([manager('a'), manager('b')], { members: ['a'], learners: ['b'] }, { b: peer }));
   assert.deepEqual(await step(HEARD), { kind: 'change', change: { kind: 'voter', id: 'b' } });
   assert.equal(await step(SILENT), undefined);
   assert.equal(await step(UNPROVEN), undefined);
@@ -56,9 +56,13 @@ test('members: a learner that has caught up and answers becomes a voter', async 
 test('members: demoted and removed nodes leave one at a time, first those that do not answer', async () => {
   const nodes = [manager('a'), worker('b', true), manager('d')];
   const facts = await factsOf(nodes, { members: ['a', 'b', 'c', 'd'] }, { b: HEARD, c: SILENT, d: HEARD });
-  assert.deepEqual(nextStep(facts), remove('c'));
-  assert.deepEqual(nextStep({ ...facts, membership: { members: ['a', 'b', 'd'] } }), remove('b'));
-  assert.equal(nextStep({ ...facts, membership: { members: ['a'], outgoing: ['a', 'b'] } }), undefined, 'still joint');
+  assert.deepEqual(planMembershipStep(facts), remove('c'));
+  assert.deepEqual(planMembershipStep({ ...facts, membership: { members: ['a', 'b', 'd'] } }), remove('b'));
+  assert.equal(
+    planMembershipStep({ ...facts, membership: { members: ['a'], outgoing: ['a', 'b'] } }),
+    undefined,
+    'still joint',
+  );
 });
 
 test('members: a leader that must leave hands over to the voter that answers and has most of the log', async () => {
@@ -69,25 +73,29 @@ test('members: a leader that must leave hands over to the voter that answers and
     d: { match: 100, isNear: true, silentTicks: 60 },
   };
   const facts = await factsOf(nodes, { members: ['a', 'b', 'c', 'd'] }, peers);
-  assert.deepEqual(nextStep(facts), { kind: 'hand-over', to: 'c' });
-  assert.equal(successor(facts), 'c');
+  assert.deepEqual(planMembershipStep(facts), { kind: 'hand-over', to: 'c' });
+  assert.equal(pickSuccessor(facts), 'c');
 });
 
 test('members: a leader stays while no other can follow it, and the last voter stays forever', async () => {
   const alone = await factsOf([worker('a', true)], { members: ['a'] }, {});
-  assert.equal(nextStep(alone), undefined);
+  assert.equal(planMembershipStep(alone), undefined);
   const lonely = await factsOf([worker('a', true), manager('b')], { members: ['a', 'b'] }, { b: SILENT });
-  assert.equal(nextStep(lonely), undefined);
+  assert.equal(planMembershipStep(lonely), undefined);
   const learner = { members: ['a'], learners: ['b'] };
   const follower = await factsOf([worker('a', true), manager('b')], learner, { b: HEARD });
-  assert.deepEqual(nextStep(follower), { kind: 'change', change: { kind: 'voter', id: 'b' } }, 'first it gets a vote');
+  assert.deepEqual(
+    planMembershipStep(follower),
+    { kind: 'change', change: { kind: 'voter', id: 'b' } },
+    'first it gets a vote',
+  );
 });
 
 /** Returns what is stored about `b`, a manager that was last seen as `before`. */
 async function reachabilityOf(before: 'unknown' | 'unreachable' | 'reachable', peer?: PeerStatus): Promise<unknown> {
   const nodes = [manager('a'), manager('b', { reachability: before })];
   const facts = await factsOf(nodes, { members: ['a', 'b'] }, peer ? { b: peer } : {});
-  const [change] = statusChanges(facts);
+  const [change] = planManagerStatusChanges(facts);
   return change?.kind === 'node' ? change.object.manager_status?.reachability : before;
 }
 
@@ -109,7 +117,7 @@ test('status: cleared when a worker has left the group, written for a member, wi
   const nodes = [manager('a'), worker('b', true), worker('c', true), { ...manager('d'), manager_status: null }];
   const peers = { b: HEARD, d: HEARD };
   const facts = await factsOf(nodes, { members: ['a', 'b', 'd'] }, peers, { a: 'a:2', d: 'd:7' });
-  const changed = statusChanges(facts).map(({ object }) => object as ReturnType<typeof makeNode>);
+  const changed = planManagerStatusChanges(facts).map(({ object }) => object as ReturnType<typeof makeNode>);
   assert.deepEqual(
     changed.map(({ id, status, manager_status }) => [
       ...[id, status.addr],

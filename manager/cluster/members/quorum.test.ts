@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { isStillNeeded, quorumLoss } from './quorum.js';
+import { isRemovedVoterNeeded, computeQuorumLoss } from './quorum.js';
 
 // Voters as letters, with capital letters for reachable ones; the voter that is left out; of the rest, how many answer,
 // how many there are, and how many are needed.
@@ -23,7 +23,7 @@ const table: [voters: string, without: string, loss: string][] = [
 for (const [letters, without, expected] of table) {
   test(`quorum: ${letters} without ${without}: ${expected}`, () => {
     const voters = [...letters].map((id) => ({ id, reachable: id === id.toUpperCase() }));
-    const loss = quorumLoss(voters, without);
+    const loss = computeQuorumLoss(voters, without);
     assert.equal(loss ? `${loss.left} of ${loss.remaining}, ${loss.needed} needed` : 'none', expected);
     if (loss) assert.equal(loss.total, letters.length);
   });
@@ -32,7 +32,7 @@ for (const [letters, without, expected] of table) {
 test('a removed voter is needed only while the others are no majority without it', () => {
   const needed = (members: string, removed: string, outgoing = '') =>
     [...removed].filter((id) =>
-      isStillNeeded(id, { members: [...members], outgoing: [...outgoing] }, (voter) => removed.includes(voter)),
+      isRemovedVoterNeeded(id, { members: [...members], outgoing: [...outgoing] }, (voter) => removed.includes(voter)),
     );
   assert.deepEqual(needed('ab', 'a'), ['a']);
   assert.deepEqual(needed('b', 'a'), []);

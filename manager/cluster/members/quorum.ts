@@ -1,7 +1,7 @@
 /** Checks whether the managers keep their quorum if one of them is demoted or removed. */
 import { swarmError } from '../../../lib/errors.js';
 import type { Node } from '../../../proto/types.js';
-import type { Membership } from '../../../raft/membership.js';
+import type { RaftMembership } from '../../../raft/membership.js';
 import type { StoreView } from '../../store/types.js';
 import type { GroupMember } from './group.js';
 
@@ -20,17 +20,17 @@ export interface QuorumLoss {
   readonly needed: number;
 }
 
-export function quorumLoss(voters: readonly Voter[], without: string): QuorumLoss | undefined {
-  const others = voters.filter(({ id }) => id !== without);
+export function computeQuorumLoss(voters: readonly Voter[], removedId: string): QuorumLoss | undefined {
+  const others = voters.filter(({ id }) => id !== removedId);
   if (others.length === voters.length) return undefined; // not a voter, so the quorum is unaffected
   const left = others.filter(({ reachable }) => reachable).length;
-  const needed = majorityOf(others.length);
+  const needed = computeMajority(others.length);
   if (left >= needed) return undefined;
   const unreachable = voters.filter(({ reachable }) => !reachable).length;
   return { total: voters.length, unreachable, remaining: others.length, left, needed };
 }
 
-export function majorityOf(voters: number): number {
+export function computeMajority(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
@@ -38,9 +38,10 @@ export function majorityOf(voters: number): number {
  * Whether the group needs this voter, although its node was removed. That is so if the voters that stay are not a
  * majority by themselves, such as one of two. They could not even commit this voter's removal.
  */
-export function isStillNeeded(id: string, group: Membership, isRemoved: (id: string) => boolean): boolean {
+export function isRemovedVoterNeeded(id: string, group: RaftMembership, isRemoved: (id: string) => boolean): boolean {
   return [group.members, group.outgoing ?? []].some(
-    (voters) => voters.includes(id) && voters.filter((voter) => !isRemoved(voter)).length < majorityOf(voters.length),
+    (voters) =>
+      voters.includes(id) && voters.filter((voter) => !isRemoved(voter)).length < computeMajority(voters.length),
   );
 }
 
@@ -55,14 +56,14 @@ export function checkMajorityWithout(
   node: Node,
   { what, force, remedy }: { what: 'demote' | 'remove'; force: boolean; remedy: string },
 ): void {
-  const voters = stayingVoters(view, group);
+  const voters = listStayingVoters(view, group);
   if (voters.length > 0 && voters.every(({ id }) => id === node.id)) throw swarmError('MANAGER_LAST', { what });
-  const loss = force ? undefined : quorumLoss(voters, node.id);
+  const loss = force ? undefined : computeQuorumLoss(voters, node.id);
   if (loss) throw swarmError('QUORUM_AT_RISK', { ...loss, id: node.id, remedy });
 }
 
 /** Returns the voters, except those that are already being removed. */
-function stayingVoters(view: StoreView, group: GroupMember): Voter[] {
+function listStayingVoters(view: StoreView, group: GroupMember): Voter[] {
   const { membership, leader } = group.status();
   return membership.members.flatMap((id) => {
     const node = view.nodes.get(id);

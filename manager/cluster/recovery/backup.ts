@@ -1,19 +1,19 @@
 /** Converts between the managers' store and a backup, the file of proto/backup-file.ts. */
 import { must } from '../../../lib/assert.js';
-import { rfc3339, type Clock } from '../../../lib/clock.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
-import { gathered, type Pieces } from '../../../lib/pieces.js';
+import { formatRfc3339, type Clock } from '../../../lib/clock.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { collectPieces, type Pieces } from '../../../lib/pieces.js';
 import { BUILD } from '../../../lib/version.js';
-import { decodeBackup, encodeBackup, objectsIn, type Backup } from '../../../proto/backup-file.js';
+import { decodeBackup, encodeBackup, readBackupObjects, type ClusterBackupFile } from '../../../proto/backup-file.js';
 import type { Cluster } from '../../../proto/types.js';
-import { checkReadable } from '../../rules/objects/levels.js';
+import { checkStateReadable } from '../../rules/objects/levels.js';
 import { MemoryStore } from '../../store/memory-store.js';
 
 /**
  * Returns the backup file, with the state at the time of the call. It is encrypted with the unlock key while autolock
  * is on. Otherwise the file would reveal what autolock protects on the managers' disks.
  */
-export async function backupOf(store: MemoryStore, nodeId: string, clock: Clock): Promise<Pieces> {
+export async function createManagerBackup(store: MemoryStore, nodeId: string, clock: Clock): Promise<Pieces> {
   const { index, nodes, services, tasks, secrets, configs } = store.view;
   const cluster = must(store.view.cluster(), 'the cluster');
   const contents = {
@@ -23,12 +23,19 @@ export async function backupOf(store: MemoryStore, nodeId: string, clock: Clock)
     secrets: secrets.size,
     configs: configs.size,
   };
-  const facts = { cluster: cluster.id, version: BUILD, created: rfc3339(clock.now()), index, node: nodeId, contents };
-  return encodeBackup(facts, await gathered(store.snapshot()), unlockKeyOf(cluster));
+  const facts = {
+    cluster: cluster.id,
+    version: BUILD,
+    created: formatRfc3339(clock.now()),
+    index,
+    node: nodeId,
+    contents,
+  };
+  return encodeBackup(facts, await collectPieces(store.snapshot()), getUnlockKey(cluster));
 }
 
 /** The content of a backup, completely checked before anything is created from it. */
-export interface OpenedBackup extends Backup {
+export interface OpenedBackup extends ClusterBackupFile {
   store: MemoryStore;
   cluster: Cluster;
   /** The cluster's unlock key, if autolock is on. */
@@ -41,19 +48,19 @@ export async function openBackup(
   { path, unlockKey, clock }: { path: string; unlockKey?: Uint8Array; clock: Clock },
 ): Promise<OpenedBackup> {
   const backup = decodeBackup(file, path);
-  const objects = objectsIn(backup, path, unlockKey);
+  const objects = readBackupObjects(backup, path, unlockKey);
   const store = new MemoryStore({ clock });
   try {
     await store.restore(backup.facts.index, [objects]);
   } catch (error) {
-    throw swarmError('BACKUP_FOREIGN', { path, detail: `its objects cannot be read: ${messageOf(error)}` });
+    throw swarmError('BACKUP_FOREIGN', { path, detail: `its objects cannot be read: ${getErrorMessage(error)}` });
   }
   const cluster = store.view.cluster();
   if (!cluster) throw swarmError('BACKUP_FOREIGN', { path, detail: 'there is no cluster in it' });
-  checkReadable(cluster);
-  return { ...backup, store, cluster, unlockKey: unlockKeyOf(cluster) };
+  checkStateReadable(cluster);
+  return { ...backup, store, cluster, unlockKey: getUnlockKey(cluster) };
 }
 
-function unlockKeyOf({ unlock_key: key }: Cluster): Uint8Array | undefined {
+function getUnlockKey({ unlock_key: key }: Cluster): Uint8Array | undefined {
   return key.length > 0 ? key : undefined;
 }

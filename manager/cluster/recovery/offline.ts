@@ -5,25 +5,25 @@
  */
 import { join } from 'node:path';
 import { assert, must } from '../../../lib/assert.js';
-import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
-import { gathered } from '../../../lib/pieces.js';
+import { generateId } from '../../../lib/id.js';
+import { collectPieces } from '../../../lib/pieces.js';
 import type { Random } from '../../../lib/random.js';
 import type { Cluster } from '../../../proto/types.js';
-import type { Stored } from '../../../raft/core.js';
-import { foundFrom, restartAlone } from '../../../raft/recover.js';
+import type { StoredRaftState } from '../../../raft/core.js';
+import { createGroupFromState, forceSingleMember } from '../../../raft/recover.js';
 import { LevelStorage } from '../../../raft/storage-level.js';
 import type { RaftStorage } from '../../../raft/storage.js';
 import { MemoryStore } from '../../store/memory-store.js';
-import { keepsOrigins, newEpoch } from '../../store/origin.js';
+import { supportsOrigins, planNewEpoch } from '../../store/origin.js';
 import { encodeTransaction, fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
 import type { ManagerKeys } from '../members/keys.js';
-import { managerName, otherManagers, soleManager, type Survivor } from './sole-manager.js';
-import { doubtVolumes, withUnsurveyedNodes } from './volumes.js';
+import { formatManagerName, listOtherManagers, planSoleManager, type SurvivingManager } from './sole-manager.js';
+import { planVolumeRecheck, withUnsurveyedNodes } from './volumes.js';
 
-export interface OfflineOptions {
+export interface OfflineRecoveryOptions {
   /** The manager's data folder (ManagerOptions.dir). No other process may have it open. */
   dir: string;
   keys: ManagerKeys;
@@ -36,19 +36,23 @@ export interface OfflineOptions {
  * names of the former managers for display. Throws RECOVERY_NO_STATE, and the errors of the storage.
  */
 export async function forceNewCluster(
-  options: OfflineOptions,
-  survivor: Survivor,
+  options: OfflineRecoveryOptions,
+  survivor: SurvivingManager,
 ): Promise<{ cluster: Cluster; former: string[] }> {
   const { clock, random } = options;
   const store = new MemoryStore({ clock });
   let former: string[] = [];
   try {
-    await restartAlone(storageIn(options), { id: survivor.nodeId, group: newId(random) }, async (stored) => {
-      await replay(stored, store);
-      if (!store.view.cluster()) throw swarmError('RECOVERY_NO_STATE', {});
-      former = otherManagers(store.view, survivor.nodeId).map(managerName);
-      return closing(store, survivor, clock);
-    });
+    await forceSingleMember(
+      openLogStorage(options),
+      { id: survivor.nodeId, group: generateId(random) },
+      async (stored) => {
+        await replay(stored, store);
+        if (!store.view.cluster()) throw swarmError('RECOVERY_NO_STATE', {});
+        former = listOtherManagers(store.view, survivor.nodeId).map(formatManagerName);
+        return applyRecoveryTransaction(store, survivor, clock);
+      },
+    );
   } catch (error) {
     if (hasCode(error, 'RAFT_GROUP_MISSING')) throw swarmError('RECOVERY_NO_STATE', {}, { cause: error });
     throw error;
@@ -60,32 +64,39 @@ export async function forceNewCluster(
  * Creates the raft group of a restored cluster. `restored`: a store with the content of the backup. Throws
  * RAFT_GROUP_EXISTS.
  */
-export const foundRestored = (options: OfflineOptions, survivor: Survivor, kept: MemoryStore): Promise<void> =>
-  foundRestoredIn({ ...options, storage: storageIn(options) }, survivor, kept);
+export const bootstrapFromBackup = (
+  options: OfflineRecoveryOptions,
+  survivor: SurvivingManager,
+  restored: MemoryStore,
+): Promise<void> => bootstrapFromBackupInStorage({ ...options, storage: openLogStorage(options) }, survivor, restored);
 
 /** Like `bootstrapFromBackup`, for any raft storage. */
-export async function foundRestoredIn(
-  { storage, clock, random }: Pick<OfflineOptions, 'clock' | 'random'> & { storage: RaftStorage },
-  survivor: Survivor,
-  kept: MemoryStore,
+export async function bootstrapFromBackupInStorage(
+  { storage, clock, random }: Pick<OfflineRecoveryOptions, 'clock' | 'random'> & { storage: RaftStorage },
+  survivor: SurvivingManager,
+  restored: MemoryStore,
 ): Promise<void> {
   // Marks the volumes in batches first, since there may be more than fit into the recovery transaction.
-  for (let rest = doubtVolumes(kept.view, clock.now()); rest.length > 0; rest = doubtVolumes(kept.view, clock.now()))
-    applied(kept, fitTransaction(rest), clock);
-  const { index } = kept.view;
-  const data = await gathered(kept.snapshot());
-  const command = closing(kept, survivor, clock);
-  await foundFrom(storage, { id: survivor.nodeId, group: newId(random) }, { index, data, command });
+  for (
+    let pending = planVolumeRecheck(restored.view, clock.now());
+    pending.length > 0;
+    pending = planVolumeRecheck(restored.view, clock.now())
+  )
+    applyOffline(restored, fitTransaction(pending), clock);
+  const { index } = restored.view;
+  const data = await collectPieces(restored.snapshot());
+  const command = applyRecoveryTransaction(restored, survivor, clock);
+  await createGroupFromState(storage, { id: survivor.nodeId, group: generateId(random) }, { index, data, command });
 }
 
-const storageIn = ({ dir, keys }: OfflineOptions): LevelStorage =>
+const openLogStorage = ({ dir, keys }: OfflineRecoveryOptions): LevelStorage =>
   new LevelStorage(join(dir, 'log'), { cipher: keys.cipher });
 
 /**
  * Builds the state that the state machine will have when the whole log is applied, committed or not: a single member
  * commits everything it has.
  */
-async function replay({ snapshot, entries }: Stored, store: MemoryStore): Promise<void> {
+async function replay({ snapshot, entries }: StoredRaftState, store: MemoryStore): Promise<void> {
   await store.restore(snapshot.index, snapshot.data);
   for (const { kind, index, data } of entries) if (kind === 'command') store.apply(index, data);
 }
@@ -94,26 +105,29 @@ async function replay({ snapshot, entries }: Stored, store: MemoryStore): Promis
  * Applies and returns the transaction that makes `survivor` the only manager. In the log, it must follow exactly the
  * state that the store had before.
  */
-function closing(store: MemoryStore, survivor: Survivor, clock: Clock): Uint8Array {
+function applyRecoveryTransaction(store: MemoryStore, survivor: SurvivingManager, clock: Clock): Uint8Array {
   const { view } = store;
-  return applied(
+  return applyOffline(
     store,
     fitTransaction([
-      ...newEpoch(view, clock.now()).map((change) => ({ ...change, object: withUnsurveyedNodes(change.object, view) })),
-      ...soleManager(view, survivor),
-      ...doubtVolumes(view, clock.now()),
+      ...planNewEpoch(view, clock.now()).map((change) => ({
+        ...change,
+        object: withUnsurveyedNodes(change.object, view),
+      })),
+      ...planSoleManager(view, survivor),
+      ...planVolumeRecheck(view, clock.now()),
     ]),
     clock,
   );
 }
 
 /** Applies the changes to a store without a log, and returns their transaction. */
-function applied(store: MemoryStore, changes: readonly StoreChange[], clock: Clock): Uint8Array {
+function applyOffline(store: MemoryStore, changes: readonly StoreChange[], clock: Clock): Uint8Array {
   const command = encodeTransaction(
     changes,
-    rfc3339(clock.now()),
+    formatRfc3339(clock.now()),
     undefined,
-    keepsOrigins(store.view) ? {} : undefined,
+    supportsOrigins(store.view) ? {} : undefined,
   );
   assert(store.apply(store.view.index + 1, command).applied, 'what was decided on this state applies to it');
   return command;

@@ -10,7 +10,7 @@ import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import { backupFile } from '../../../proto/testing/backup-file.js';
 import type { Cluster, Node } from '../../../proto/types.js';
 import { encodeMembership } from '../../../raft/membership.js';
-import type { Entry } from '../../../raft/messages.js';
+import type { RaftLogEntry } from '../../../raft/messages.js';
 import { RaftNode } from '../../../raft/node.js';
 import { LevelStorage } from '../../../raft/storage-level.js';
 import { testCipher } from '../../../raft/testing/cipher.js';
@@ -19,9 +19,9 @@ import { MemoryStore } from '../../store/memory-store.js';
 import { encodeTransaction } from '../../store/transaction.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import { backupOf, openBackup } from './backup.js';
-import { forceNewCluster, foundRestored, type OfflineOptions } from './offline.js';
-import { soleManager } from './sole-manager.js';
+import { createManagerBackup, openBackup } from './backup.js';
+import { forceNewCluster, bootstrapFromBackup, type OfflineRecoveryOptions } from './offline.js';
+import { planSoleManager } from './sole-manager.js';
 
 const clock = new SimClock();
 const NOW = '2026-01-01T00:00:00.000Z';
@@ -51,17 +51,19 @@ async function clusterOf(more: Partial<Cluster> = {}): Promise<MemoryStore> {
   ]);
 }
 
-async function options(t: TestContext): Promise<OfflineOptions> {
+async function options(t: TestContext): Promise<OfflineRecoveryOptions> {
   const dir = await mkdtemp(join(tmpdir(), 'recovery-'));
   t.after(() => rm(dir, { recursive: true }));
   const keys = { cipher: testCipher(), lockWith: () => Promise.resolve(false) };
   return { dir, keys, clock, random: new SeededRandom(1) };
 }
 
-const storageIn = ({ dir, keys }: OfflineOptions): LevelStorage => new LevelStorage(join(dir, 'log'), keys);
+const storageIn = ({ dir, keys }: OfflineRecoveryOptions): LevelStorage => new LevelStorage(join(dir, 'log'), keys);
 
 /** Starts m1's raft member from what is stored, and returns its state. */
-async function started(offline: OfflineOptions): Promise<{ store: MemoryStore; group: string; members: unknown }> {
+async function started(
+  offline: OfflineRecoveryOptions,
+): Promise<{ store: MemoryStore; group: string; members: unknown }> {
   const store = new MemoryStore({ clock });
   const rest = { stateMachine: store, clock, random: new SeededRandom(2), log: silentLog };
   const raft = await RaftNode.open({ id: 'm1', storage: storageIn(offline), ...rest });
@@ -72,12 +74,17 @@ async function started(offline: OfflineOptions): Promise<{ store: MemoryStore; g
 }
 
 /** Writes the log of m1, which was one of three members: a snapshot, and a service that may not be committed. */
-async function writeLog(offline: OfflineOptions, kept: MemoryStore): Promise<void> {
+async function writeLog(offline: OfflineRecoveryOptions, kept: MemoryStore): Promise<void> {
   const storage = storageIn(offline);
   await storage.load();
   const members = ['m1', 'm2', 'm3'];
   const { index } = kept.view;
-  const entry = (place: number, data: Uint8Array): Entry => ({ index: index + place, term: 3, kind: 'command', data });
+  const entry = (place: number, data: Uint8Array): RaftLogEntry => ({
+    index: index + place,
+    term: 3,
+    kind: 'command',
+    data,
+  });
   await storage.save({
     hardState: { term: 3, vote: 'm2', commit: index + 1, owner: 'm1', group: 'old' },
     snapshot: { index, term: 2, members, data: [...kept.snapshot()] },
@@ -142,7 +149,7 @@ test('recovery: a second run is harmless, and finds no other managers', async (t
 
 test('recovery: a survivor that the others had removed from the cluster becomes a node again', async () => {
   const store = await storeWith(clock, [create(manager('m2', '10.0.0.2:2377'))]);
-  await store.update((view) => soleManager(view, { ...survivor, availability: 'drain' }));
+  await store.update((view) => planSoleManager(view, { ...survivor, availability: 'drain' }));
   const { spec, certificate } = store.view.nodes.get('m1')!;
   assert.deepEqual([spec.role, spec.availability], ['manager', 'drain']);
   assert.equal(certificate.certificate.toString(), 'PEM of m1');
@@ -153,7 +160,7 @@ test('recovery: a node that was becoming or ceasing to be a manager is a worker 
   const joining = makeNode({ id: 'm5', spec: { role: 'manager' } });
   const leaving = { ...manager('m6', '10.0.0.6:2377'), spec: { ...manager('m6', '').spec, role: 'worker' as const } };
   const store = await storeWith(clock, [create(joining), create(leaving)]);
-  await store.update((view) => soleManager(view, survivor));
+  await store.update((view) => planSoleManager(view, survivor));
   for (const id of ['m5', 'm6']) {
     assert.deepEqual(
       [store.view.nodes.get(id)?.spec.role, store.view.nodes.get(id)?.manager_status],
@@ -173,12 +180,12 @@ test('recovery: refused without a state to continue from', async (t) => {
 
 test("recovery: a backup's content is restored, with this manager alone; versions continue from there", async (t) => {
   const kept = await clusterOf();
-  const opened = await openBackup(Buffer.concat(await backupOf(kept, 'm3', clock)), { path: 'FILE', clock });
+  const opened = await openBackup(Buffer.concat(await createManagerBackup(kept, 'm3', clock)), { path: 'FILE', clock });
   const { node, index, contents, sealed } = opened.facts;
   assert.deepEqual([node, index, sealed], ['m3', kept.view.index, false]);
   assert.deepEqual(contents, { nodes: 4, services: 1, tasks: 1, secrets: 0, configs: 0 });
   const offline = await options(t);
-  await foundRestored(offline, survivor, opened.store);
+  await bootstrapFromBackup(offline, survivor, opened.store);
   const { store, members } = await started(offline);
   assert.deepEqual(members, { members: ['m1'] });
   assertRecovered(store.view, kept.view);
@@ -191,12 +198,12 @@ test("recovery: a backup's content is restored, with this manager alone; version
     'm3 worker',
     'w1 worker',
   ]);
-  await assert.rejects(foundRestored(offline, survivor, kept), { code: 'RAFT_GROUP_EXISTS' });
+  await assert.rejects(bootstrapFromBackup(offline, survivor, kept), { code: 'RAFT_GROUP_EXISTS' });
 });
 
 test('recovery: with autolock, a backup opens only with the unlock key', async () => {
   const key = Buffer.alloc(32, 5);
-  const file = Buffer.concat(await backupOf(await clusterOf({ unlock_key: key }), 'm1', clock));
+  const file = Buffer.concat(await createManagerBackup(await clusterOf({ unlock_key: key }), 'm1', clock));
   await assert.rejects(openBackup(file, { path: 'FILE', clock }), { code: 'BACKUP_SEALED' });
   const { unlockKey, cluster } = await openBackup(file, { path: 'FILE', clock, unlockKey: key });
   assert.deepEqual(unlockKey, key);
@@ -204,7 +211,7 @@ test('recovery: with autolock, a backup opens only with the unlock key', async (
 });
 
 test('recovery: a backup without a cluster is refused', async () => {
-  const file = Buffer.concat(await backupOf(await clusterOf(), 'm1', clock));
+  const file = Buffer.concat(await createManagerBackup(await clusterOf(), 'm1', clock));
   const { facts } = await openBackup(file, { path: 'FILE', clock });
 
   const empty = await backupFile(facts, new Uint8Array());

@@ -3,7 +3,7 @@ import type { Availability, Node } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 /** The only manager with which a cluster continues after a recovery. */
-export interface Survivor {
+export interface SurvivingManager {
   nodeId: string;
   /** host:port of its cluster port, at which others reach it. */
   addr: string;
@@ -19,7 +19,7 @@ function isManager(node: Node): boolean {
 }
 
 /** Returns the managers besides `self`. */
-export function otherManagers(view: StoreView, self: string): Node[] {
+export function listOtherManagers(view: StoreView, self: string): Node[] {
   return [...view.nodes.values()].filter((node) => node.id !== self && isManager(node));
 }
 
@@ -27,18 +27,18 @@ export function otherManagers(view: StoreView, self: string): Node[] {
  * Returns the changes that make `survivor` the cluster's only manager: the others become workers. Nothing else about
  * them changes. They keep their tasks, even those that are bound to managers, until they prove to be down.
  */
-export function soleManager(view: StoreView, survivor: Survivor): StoreChange[] {
+export function planSoleManager(view: StoreView, survivor: SurvivingManager): StoreChange[] {
   const { nodeId: id, addr, certificatePem, availability = 'active' } = survivor;
-  const known = view.nodes.get(id);
+  const existing = view.nodes.get(id);
   const manager = makeNode({
-    ...(known ?? { id, spec: { availability } }),
-    spec: { ...(known?.spec ?? { availability }), role: 'manager', former_manager: false },
+    ...(existing ?? { id, spec: { availability } }),
+    spec: { ...(existing?.spec ?? { availability }), role: 'manager', former_manager: false },
     manager_status: { leader: true, reachability: 'reachable', addr },
-    certificate: known?.certificate.certificate.length
-      ? known.certificate
+    certificate: existing?.certificate.certificate.length
+      ? existing.certificate
       : { role: 'manager', certificate: Buffer.from(certificatePem) },
   });
-  const workers = otherManagers(view, id).map((node) =>
+  const workers = listOtherManagers(view, id).map((node) =>
     makeNode({
       ...node,
       spec: { ...node.spec, role: 'worker', former_manager: node.spec.role === 'manager' },
@@ -46,13 +46,13 @@ export function soleManager(view: StoreView, survivor: Survivor): StoreChange[] 
     }),
   );
   return [
-    { action: known ? 'update' : 'create', kind: 'node', object: manager },
+    { action: existing ? 'update' : 'create', kind: 'node', object: manager },
     ...workers.map((object): StoreChange => ({ action: 'update', kind: 'node', object })),
   ];
 }
 
 /** Returns a node's name for display: its host name, and the address that its manager had. */
-export function managerName(node: Node): string {
+export function formatManagerName(node: Node): string {
   const name = node.spec.name || node.description?.hostname || node.id;
   const addr = node.manager_status?.addr;
   return addr ? `${name} (${addr})` : name;

@@ -3,13 +3,13 @@
  * again which copies of volumes they have (a "survey").
  */
 import type { Millis } from '../../../lib/clock.js';
-import { isAtLeast, isWanted } from '../../../model/task/state.js';
-import { activityOf } from '../../../model/volume/activity.js';
-import { stackAdmits } from '../../../model/volume/arbiter.js';
-import { tracksVolumes, volumesUsedBy } from '../../../model/volume/binding.js';
-import { epochOf } from '../../../model/volume/marks.js';
+import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
+import { getVolumeActivity } from '../../../model/volume/activity.js';
+import { stackAllows } from '../../../model/volume/arbiter.js';
+import { tracksVolumes, listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { parseMarkEpoch } from '../../../model/volume/marks.js';
 import type { Cluster, StackBackup, Task, Volume } from '../../../proto/types.js';
-import { clearedFor, updated } from '../../rules/volumes/operation.js';
+import { withPreemption, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 const RECOVERY = 'recovery of the managers';
@@ -19,29 +19,33 @@ const RECOVERY = 'recovery of the managers';
  * since an operation that had in fact finished would overwrite newer data. Tasks that have a node but do not run yet
  * are replaced.
  */
-export function doubtVolumes(view: StoreView, now: Millis): StoreChange[] {
-  const isBusy = (volume: Volume): boolean => activityOf(volume, view) !== undefined;
+export function planVolumeRecheck(view: StoreView, now: Millis): StoreChange[] {
+  const isBusy = (volume: Volume): boolean => getVolumeActivity(volume, view) !== undefined;
   const volumes = [...view.volumes.values()]
     .filter((volume) => isBusy(volume) || volume.survey !== 'after_recovery')
     .sort((a, b) => Number(isBusy(b)) - Number(isBusy(a)))
     .map((volume) =>
-      updated({ ...clearedFor({ view, now }, volume, RECOVERY), survey: 'after_recovery', standby: inDoubt(volume) }),
+      buildVolumeUpdate({
+        ...withPreemption({ view, now }, volume, RECOVERY),
+        survey: 'after_recovery',
+        standby: markStandbyInDoubt(volume),
+      }),
     );
   const isAboutToStart = (task: Task): boolean =>
-    isWanted(task) && isAtLeast(task.status.state, 'assigned') && !isAtLeast(task.status.state, 'running');
+    isDesiredToRun(task) && isAtLeast(task.status.state, 'assigned') && !isAtLeast(task.status.state, 'running');
   const tasks = [...view.tasks.values()]
-    .filter((task) => isAboutToStart(task) && (task.run !== null || volumesUsedBy(task, view).length > 0))
+    .filter((task) => isAboutToStart(task) && (task.run !== null || listVolumesUsedByTask(task, view).length > 0))
     .map((task): StoreChange => ({ action: 'update', kind: 'task', object: { ...task, desired_state: 'shutdown' } }));
-  return [...[...view.stackBackups.values()].flatMap(cancellation), ...volumes, ...tasks];
+  return [...[...view.stackBackups.values()].flatMap(planBackupCancellation), ...volumes, ...tasks];
 }
 
 /**
  * Cancels a stack's backup operation. The leader then ends the operation, and removes the copy that a restore test has
  * made.
  */
-function cancellation(record: StackBackup): StoreChange[] {
+function planBackupCancellation(record: StackBackup): StoreChange[] {
   const { operation } = record;
-  if (!operation || operation.cancelled || !stackAdmits(record, RECOVERY)) return [];
+  if (!operation || operation.cancelled || !stackAllows(record, RECOVERY)) return [];
   return [
     { action: 'update', kind: 'stack_backup', object: { ...record, operation: { ...operation, cancelled: true } } },
   ];
@@ -55,5 +59,5 @@ export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster 
  * The standby may have left, or have been promoted. The epoch is reset to that of the volume's mark, since an epoch
  * counts only once a disk has it.
  */
-const inDoubt = ({ standby, mark }: Volume): Volume['standby'] =>
-  standby && { ...standby, phase: 'in_doubt', epoch: epochOf(mark) };
+const markStandbyInDoubt = ({ standby, mark }: Volume): Volume['standby'] =>
+  standby && { ...standby, phase: 'in_doubt', epoch: parseMarkEpoch(mark) };

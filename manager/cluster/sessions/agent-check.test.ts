@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { AgentMessage, AgentMessageInput } from '../../../proto/gen/swarm/v1/AgentMessage.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import { makeNetwork, makeNode } from '../../../proto/objects.js';
 import type { StoreChange } from '../../store/types.js';
 import { ADDR, cluster, newTask } from '../../testing/dispatcher.js';
 import { forgedMessages, reported } from '../../testing/forged-messages.js';
 
-const messages = codec<AgentMessageInput, AgentMessage>('AgentMessage');
+const messages = getCodec<AgentMessageInput, AgentMessage>('AgentMessage');
 /** Returns the message as it arrives over the wire. */
 const said = (input: AgentMessageInput): AgentMessage => messages.canonical(input);
 
@@ -50,7 +50,7 @@ test('dispatcher: a node that sends something impossible is refused with the nam
     liar.session.receive(said(lie));
     await clock.advance(0);
     assert.ok(hasCode(liar.ended, 'INVALID_FIELD'), `${field}: ${String(liar.ended)}`);
-    const told = messageOf(liar.ended);
+    const told = getErrorMessage(liar.ended);
     assert.match(told, new RegExp(`^invalid (?:hello\\.|description\\.)?${field} "`));
     assert.doesNotMatch(told, /\p{Cc}/u);
     const { status, description, attached } = nodeOf('n1');

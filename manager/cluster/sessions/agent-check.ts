@@ -4,14 +4,14 @@
  * long error. The leader also compares the values with the store (dispatcher/claims.ts). Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
-import { cut } from '../../../lib/cut.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { TASK_STATE_ORDER } from '../../../model/task/state.js';
 import {
   address,
   anything,
-  bytes,
+  textUpTo,
   fields,
   hardwareAddress,
   id,
@@ -21,12 +21,12 @@ import {
   orEmpty,
   plainText,
   rule,
-  shown,
+  formatForDisplay,
   subnet,
-  whole,
+  integerBetween,
   wireguardKey,
-  type Check,
-  type Fault,
+  type FieldCheck,
+  type FieldViolation,
 } from '../../../proto/check.js';
 import type { AgentHello } from '../../../proto/gen/swarm/v1/AgentHello.js';
 import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
@@ -65,14 +65,14 @@ import type { TlsInfo } from '../../../proto/gen/swarm/v1/TlsInfo.js';
 import type { TunnelDetour } from '../../../proto/gen/swarm/v1/TunnelDetour.js';
 import type { WriteRecord } from '../../../proto/gen/swarm/v1/WriteRecord.js';
 import { parseListenAddr } from '../../../proto/rpc/address.js';
-import { sample } from './sample-check.js';
+import { usageSampleRules } from './sample-check.js';
 
 /** Limit of a short name, such as that of a platform or a plugin. */
-const WORD_BYTES = 255;
-const SENTENCE_BYTES = 1024;
-const word = plainText(WORD_BYTES);
-const amount = rule('zero or more', (n: number) => Number.isFinite(n) && n >= 0);
-const port = whole(0, 65_535);
+const NAME_BYTES_MAX = 255;
+const TEXT_BYTES_MAX = 1024;
+const shortName = plainText(NAME_BYTES_MAX);
+const nonNegative = rule('zero or more', (n: number) => Number.isFinite(n) && n >= 0);
+const port = integerBetween(0, 65_535);
 
 const time = rule('a time, as in RFC 3339', (text: string) => text.length <= 64 && !Number.isNaN(parseTime(text)));
 
@@ -80,16 +80,16 @@ const time = rule('a time, as in RFC 3339', (text: string) => text.length <= 64 
 const AGENT_STATES = Object.keys(TASK_STATE_ORDER).filter((state) => !['new', 'pending', 'orphaned'].includes(state));
 
 const genericResource = fields<GenericResource>({
-  named_resource_spec: optional(fields<NamedGenericResource>({ kind: word, value: word })),
-  discrete_resource_spec: optional(fields<DiscreteGenericResource>({ kind: word, value: amount })),
+  named_resource_spec: optional(fields<NamedGenericResource>({ kind: shortName, value: shortName })),
+  discrete_resource_spec: optional(fields<DiscreteGenericResource>({ kind: shortName, value: nonNegative })),
 });
-const size = rule(
+const descriptionSize = rule(
   `${limits.node_description_bytes_max} bytes at most in all`,
   (value: object) => Buffer.byteLength(JSON.stringify(value)) <= limits.node_description_bytes_max,
 );
 
 const digest = rule('a digest, as in join tokens', (text: string) => /^[0-9a-z]{50}$/.test(text));
-const sentence = bytes(limits.status_text_bytes_max);
+const statusText = textUpTo(limits.status_text_bytes_max);
 
 /** Accepts what `swarmd --api` accepts: a node must not be refused for a flag. */
 const listenAddr = rule('an address with a port', (text: string) => {
@@ -104,13 +104,13 @@ const path = fields<NetworkPath>({
   node_id: id,
   port,
   encrypted: anything,
-  mtu: amount,
-  carried: amount,
+  mtu: nonNegative,
+  carried: nonNegative,
   may_lack_icmp: anything,
 });
 
-const faultText = bytes(SENTENCE_BYTES);
-const fault = fields<NodeFault>({ code: word, text: faultText, detail: faultText, advice: faultText });
+const faultText = textUpTo(TEXT_BYTES_MAX);
+const fault = fields<NodeFault>({ code: shortName, text: faultText, detail: faultText, advice: faultText });
 
 const writeRecord = fields<WriteRecord>({
   service: anything,
@@ -119,67 +119,67 @@ const writeRecord = fields<WriteRecord>({
   volume: anything,
   path: anything,
   is_project_folder: anything,
-  epoch: whole(0, limits.data_epoch_max),
+  epoch: integerBetween(0, limits.data_epoch_max),
   last_write: time,
   in_use: anything,
 });
 
 const description = fields<NodeDescription>({
-  write_records: all(size, list(writeRecord, limits.write_records_max)),
-  hostname: word,
-  platform: optional(fields<Platform>({ architecture: word, os: word })),
+  write_records: all(descriptionSize, list(writeRecord, limits.write_records_max)),
+  hostname: shortName,
+  platform: optional(fields<Platform>({ architecture: shortName, os: shortName })),
   resources: optional(
     fields<Resources>({
-      nano_cpus: amount,
-      memory_bytes: amount,
-      pids: amount,
-      generic_resources: all(size, list(genericResource, Infinity)),
+      nano_cpus: nonNegative,
+      memory_bytes: nonNegative,
+      pids: nonNegative,
+      generic_resources: all(descriptionSize, list(genericResource, Infinity)),
     }),
   ),
   engine: optional(
     fields<EngineDescription>({
-      engine_version: word,
-      labels: size,
-      plugins: all(size, list(fields<PluginDescription>({ type: word, name: word }), Infinity)),
+      engine_version: shortName,
+      labels: descriptionSize,
+      plugins: all(descriptionSize, list(fields<PluginDescription>({ type: shortName, name: shortName }), Infinity)),
     }),
   ),
-  emulation: optional(fields<Emulation>({ architectures: all(size, list(word, Infinity)) })),
-  allowed: list(word, limits.node_allowed_max),
+  emulation: optional(fields<Emulation>({ architectures: all(descriptionSize, list(shortName, Infinity)) })),
+  allowed: list(shortName, limits.node_allowed_max),
   data_path_addr: orEmpty(address),
-  host_subnets: list(fields<HostSubnet>({ subnet, device: word, kind: anything }), limits.node_subnets_max),
-  shortcomings: list(bytes(SENTENCE_BYTES), limits.node_shortcomings_max),
+  host_subnets: list(fields<HostSubnet>({ subnet, device: shortName, kind: anything }), limits.node_subnets_max),
+  shortcomings: list(textUpTo(TEXT_BYTES_MAX), limits.node_shortcomings_max),
   faults: list(fault, limits.node_faults_max),
   tls_info: optional(fields<TlsInfo>({ issuer: orEmpty(digest), roots: list(digest, limits.node_roots_max) })),
-  notice: sentence,
+  notice: statusText,
   tunnels: anything,
   wireguard_key: orEmpty(wireguardKey),
-  swarm_version: word,
-  boot_id: word,
+  swarm_version: shortName,
+  boot_id: shortName,
   feature_level: anything,
-  network_problem: sentence,
-  encryption_problem: sentence,
+  network_problem: statusText,
+  encryption_problem: statusText,
   encryption: optional(
     fields<EncryptionStatus>({
       state: oneOf(['unable', 'idle', 'ready']),
-      problem: sentence,
+      problem: statusText,
       addresses: list(address, limits.tunnel_addresses_max),
       plain_peers: list(id, limits.plain_peers_reported_max),
       detours: list(fields<TunnelDetour>({ node_id: id, addr: address }), limits.tunnel_detours_reported_max),
     }),
   ),
-  docker_api: all(word, orEmpty(listenAddr)),
-  page: all(word, orEmpty(listenAddr)),
-  listeners: all(size, list(fields<OwnListener>({ flag: word, address: word, port }), Infinity)),
-  data_path_mtu: amount,
+  docker_api: all(shortName, orEmpty(listenAddr)),
+  page: all(shortName, orEmpty(listenAddr)),
+  listeners: all(descriptionSize, list(fields<OwnListener>({ flag: shortName, address: shortName, port }), Infinity)),
+  data_path_mtu: nonNegative,
   paths: optional(
     fields<PathStatus>({ broken: list(path, limits.network_paths_reported_max), reaches_nobody: anything }),
   ),
   proxy: optional(
     fields<ProxyStatus>({
       state: anything,
-      problem: sentence,
-      image: bytes(SENTENCE_BYTES),
-      obstacle: optional(fields<ProxyObstacle>({ cause: sentence, advice: sentence, may_be_intended: anything })),
+      problem: statusText,
+      image: textUpTo(TEXT_BYTES_MAX),
+      obstacle: optional(fields<ProxyObstacle>({ cause: statusText, advice: statusText, may_be_intended: anything })),
     }),
   ),
 });
@@ -189,15 +189,19 @@ const status = fields<TaskStatus>({
   state: oneOf(AGENT_STATES),
   message: anything,
   err: anything,
-  reason_code: word, // a newer agent may know more codes
+  reason_code: shortName, // a newer agent may know more codes
   awaited_services: anything, // dropped by `truncateAgentTexts`
   warning: anything,
   container_status: optional(
-    fields<ContainerStatus>({ container_id: orEmpty(id), pid: amount, exit_code: rule('a number', Number.isFinite) }),
+    fields<ContainerStatus>({
+      container_id: orEmpty(id),
+      pid: nonNegative,
+      exit_code: rule('a number', Number.isFinite),
+    }),
   ),
   port_status: list(
     fields<PortConfig>({
-      name: word,
+      name: shortName,
       protocol: oneOf(['tcp', 'udp', 'sctp']),
       target_port: port,
       published_port: port,
@@ -209,13 +213,13 @@ const status = fields<TaskStatus>({
   withdrawn: anything,
   not_ready: anything,
   awaits_port: anything,
-  driver_volumes: list(sentence, limits.task_driver_volumes_max),
-  written_volumes: list(sentence, limits.project_mounts_max),
-  start_overrun: amount,
+  driver_volumes: list(statusText, limits.task_driver_volumes_max),
+  written_volumes: list(statusText, limits.project_mounts_max),
+  start_overrun: nonNegative,
   unconfirmed: anything,
-  head_start: amount,
+  head_start: nonNegative,
   passed_quick_checks: anything,
-  oom_kills: amount,
+  oom_kills: nonNegative,
   unheard: anything,
   final: anything,
 });
@@ -223,17 +227,18 @@ const status = fields<TaskStatus>({
 const containers = all(
   rule(
     `${limits.node_attached_bytes_max} bytes at most in all`,
-    (some: readonly AttachedContainer[]) => Buffer.byteLength(JSON.stringify(some)) <= limits.node_attached_bytes_max,
+    (attached: readonly AttachedContainer[]) =>
+      Buffer.byteLength(JSON.stringify(attached)) <= limits.node_attached_bytes_max,
   ),
   list(
     fields<AttachedContainer>({
       network_id: id,
       container_id: id,
-      name: word,
+      name: shortName,
       addresses: list(address, 2),
       mac: orEmpty(hardwareAddress),
       // Engines accept any alias. Only valid names are used.
-      aliases: list(bytes(limits.node_attached_bytes_max), Infinity),
+      aliases: list(textUpTo(limits.node_attached_bytes_max), Infinity),
     }),
     Infinity,
   ),
@@ -243,7 +248,12 @@ const containers = all(
  * The position from which the agent wants to resume its network records. A manager trusts it only as far as it agrees
  * with the store: see networks/node-networks.ts.
  */
-const position = fields<NetworkPosition>({ source: word, index: amount, groups: anything, network_ids: anything });
+const position = fields<NetworkPosition>({
+  source: shortName,
+  index: nonNegative,
+  groups: anything,
+  network_ids: anything,
+});
 
 const reportSize = rule(
   `${limits.network_report_bytes_max} bytes at most in all`,
@@ -261,25 +271,25 @@ const message = fields<AgentMessage>({
   heartbeat: anything,
   status_report: optional(
     fields<StatusReport>({
-      sequence: amount,
+      sequence: nonNegative,
       updates: list(fields<TaskStatusUpdate>({ task_id: id, status: optional(status) }), limits.status_batch_max),
     }),
   ),
   description: optional(description),
-  network_ack: optional(fields<NetworkAck>({ sequence: amount, err: anything })),
+  network_ack: optional(fields<NetworkAck>({ sequence: nonNegative, err: anything })),
   attached: optional(fields<AttachedContainers>({ containers })),
   network_report: optional(
     all(
       reportSize,
       fields<NetworkReport>({
         check_id: id,
-        sequence: amount,
+        sequence: nonNegative,
         facts: anything,
-        coded_facts: list(fields<NetworkFact>({ code: word, values: anything }), Infinity),
+        coded_facts: list(fields<NetworkFact>({ code: shortName, values: anything }), Infinity),
         notes: anything,
         paths: list(path, limits.network_paths_probed_max),
         err: anything,
-        listeners: list(fields<PortListener>({ port: word, program: bytes(WORD_BYTES) }), Infinity),
+        listeners: list(fields<PortListener>({ port: shortName, program: textUpTo(NAME_BYTES_MAX) }), Infinity),
       }),
     ),
   ),
@@ -287,11 +297,11 @@ const message = fields<AgentMessage>({
     fields<Farewell>({ why: anything, returns: anything, leaves: anything, keeps_containers: anything }),
   ),
   withdrawal_request: anything,
-  sample: optional(sample),
+  sample: optional(usageSampleRules),
   open_requests: optional(fields<OpenRequests>({ task_ids: list(id, limits.session_queue_max) })),
 });
 
-function all<T>(...checks: Check<T>[]): Check<T> {
+function all<T>(...checks: FieldCheck<T>[]): FieldCheck<T> {
   return (value, field) => {
     for (const check of checks) {
       const fault = check(value, field);
@@ -302,36 +312,45 @@ function all<T>(...checks: Check<T>[]): Check<T> {
 }
 
 /** Returns the first field with an invalid value, or undefined. */
-export const agentFault = (said: AgentMessage): Fault | undefined => message(said, '');
+export const findInvalidAgentField = (agentMessage: AgentMessage): FieldViolation | undefined =>
+  message(agentMessage, '');
 
 /** Returns the error that ends the node's session. */
-export const refusalFor = ({ field, value, expected }: Fault): SwarmError =>
-  swarmError('INVALID_FIELD', { field, value: shown(value), expected });
+export const toInvalidFieldError = ({ field, value, expected }: FieldViolation): SwarmError =>
+  swarmError('INVALID_FIELD', { field, value: formatForDisplay(value), expected });
 
 /** Returns the message with its human-readable texts truncated. */
-export function bounded(said: AgentMessage): AgentMessage {
-  const text = (long: string): string => cut(long, limits.status_text_bytes_max);
-  if (said.status_report) {
-    const updates = said.status_report.updates.map((update) => {
+export function truncateAgentTexts(agentMessage: AgentMessage): AgentMessage {
+  const truncate = (text: string): string => truncateToBytes(text, limits.status_text_bytes_max);
+  if (agentMessage.status_report) {
+    const updates = agentMessage.status_report.updates.map((update) => {
       const { status } = update;
       return status
         ? {
             ...update,
             status: {
               ...status,
-              message: text(status.message),
-              err: text(status.err),
-              warning: text(status.warning),
+              message: truncate(status.message),
+              err: truncate(status.err),
+              warning: truncate(status.warning),
               awaited_services: [],
             },
           }
         : update;
     });
-    return { ...said, status_report: { ...said.status_report, updates } };
+    return { ...agentMessage, status_report: { ...agentMessage.status_report, updates } };
   }
-  if (said.network_ack) return { ...said, network_ack: { ...said.network_ack, err: text(said.network_ack.err) } };
-  if (said.farewell) return { ...said, farewell: { ...said.farewell, why: text(said.farewell.why) } };
-  if (said.network_report)
-    return { ...said, network_report: { ...said.network_report, err: text(said.network_report.err) } };
-  return said;
+  if (agentMessage.network_ack)
+    return {
+      ...agentMessage,
+      network_ack: { ...agentMessage.network_ack, err: truncate(agentMessage.network_ack.err) },
+    };
+  if (agentMessage.farewell)
+    return { ...agentMessage, farewell: { ...agentMessage.farewell, why: truncate(agentMessage.farewell.why) } };
+  if (agentMessage.network_report)
+    return {
+      ...agentMessage,
+      network_report: { ...agentMessage.network_report, err: truncate(agentMessage.network_report.err) },
+    };
+  return agentMessage;
 }

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { decoded } from '../../testing/dispatcher.js';
-import { encodeAssignments, messagesOf } from './assignment-messages.js';
-import { networkChanges } from './networks/record-log.js';
+import { encodeAssignments, splitAssignments } from './assignment-messages.js';
+import { networkChangesCodec } from './networks/record-log.js';
 
 const position = { source: 's', index: 9, groups: ['7'], network_ids: ['7'] };
 
 /** Returns what an agent reads of so many records, which have 100 bytes each. */
 function sent(kind: 'full' | 'increment', records: number) {
   const keys = Array.from({ length: records }, (_, i) => `${i}`.padStart(98, '0'));
-  const fields = keys.map((key) => networkChanges.encode({ remove_endpoints: [key] }));
+  const fields = keys.map((key) => networkChangesCodec.encode({ remove_endpoints: [key] }));
   const assigned = {
     ...{
       update_tasks: [],
@@ -18,7 +18,7 @@ function sent(kind: 'full' | 'increment', records: number) {
     },
     ...{ update_secrets: [], remove_secret_ids: [], update_configs: [], remove_config_ids: [] },
   };
-  const read = messagesOf(kind, assigned, 1_000).flatMap(
+  const read = splitAssignments(kind, assigned, 1_000).flatMap(
     (one, at) => decoded(encodeAssignments(one, at)).assignments ?? [],
   );
   assert.deepEqual(

@@ -3,28 +3,28 @@ import { limits } from '../../../lib/limits.js';
 import type { AssignmentsInput } from '../../../proto/gen/swarm/v1/Assignments.js';
 import type { NetworkPosition } from '../../../proto/gen/swarm/v1/NetworkPosition.js';
 import type { TaskSpecInput } from '../../../proto/gen/swarm/v1/TaskSpec.js';
-import { codec, withField } from '../../../proto/messages.js';
+import { getCodec, wrapInField } from '../../../proto/messages.js';
 import type { Config, Secret, Task, TaskSpec } from '../../../proto/types.js';
 import type { DependencyChanges } from './dependencies.js';
-import type { NetworkNews } from './networks/node-networks.js';
+import type { NetworkDelta } from './networks/node-networks.js';
 
-const specCodec = codec<TaskSpecInput, TaskSpec>('TaskSpec');
-const assignmentsCodec = codec<AssignmentsInput, object>('Assignments');
+const specCodec = getCodec<TaskSpecInput, TaskSpec>('TaskSpec');
+const assignmentsCodec = getCodec<AssignmentsInput, object>('Assignments');
 /** The estimated size of an object besides its measured part: names, labels, times, a status. */
-const OTHER_BYTES = 2048;
+const OBJECT_OVERHEAD_BYTES = 2048;
 
-interface Objects extends DependencyChanges {
+interface ObjectChanges extends DependencyChanges {
   update_tasks: Task[];
   remove_task_ids: string[];
 }
-export interface Assigned extends Objects {
-  networks: NetworkNews | undefined;
+export interface NodeAssignments extends ObjectChanges {
+  networks: NetworkDelta | undefined;
 }
 /**
  * An `Assignments` message before it is encoded. `networks` holds already encoded fields of NetworkChanges, and
  * `packed_records` the encoded items to concatenate.
  */
-export interface Message extends Objects {
+export interface AssignmentsMessage extends ObjectChanges {
   kind: 'full' | 'increment' | 'part';
   networks?: Uint8Array[];
   packed_records?: Uint8Array[];
@@ -38,27 +38,27 @@ export interface Message extends Objects {
  * message. All messages of a full set except the last are of kind `part`. An increment that is too large becomes
  * several increments, and an empty increment becomes no message.
  */
-export function messagesOf(
+export function splitAssignments(
   kind: 'full' | 'increment',
-  assigned: Assigned,
+  assignments: NodeAssignments,
   bytesMax: number = limits.assignments_bytes_max,
-): Message[] {
-  const messages: Message[] = [];
-  let room = 0;
-  const into = (bytes: number): Message => {
-    if (messages.length === 0 || bytes > room) {
-      messages.push(empty(kind === 'full' ? 'part' : kind));
-      room = bytesMax;
+): AssignmentsMessage[] {
+  const messages: AssignmentsMessage[] = [];
+  let bytesLeft = 0;
+  const reserve = (bytes: number): AssignmentsMessage => {
+    if (messages.length === 0 || bytes > bytesLeft) {
+      messages.push(createEmptyMessage(kind === 'full' ? 'part' : kind));
+      bytesLeft = bytesMax;
     }
-    room -= bytes;
-    return messages.at(-1) as Message;
+    bytesLeft -= bytes;
+    return messages.at(-1) as AssignmentsMessage;
   };
-  const { networks, remove_task_ids, remove_secret_ids, remove_config_ids } = assigned;
+  const { networks, remove_task_ids, remove_secret_ids, remove_config_ids } = assignments;
   // A full set always mentions networks, even if there are none: the agent confirms them.
-  if (kind === 'full') into(0).networks = [];
-  for (const field of networks?.fields ?? []) (into(field.length).networks ??= []).push(field);
+  if (kind === 'full') reserve(0).networks = [];
+  for (const field of networks?.fields ?? []) (reserve(field.length).networks ??= []).push(field);
   for (const item of networks?.packed ?? []) {
-    const message = into(item.length);
+    const message = reserve(item.length);
     message.networks ??= [];
     (message.packed_records ??= []).push(item);
   }
@@ -66,41 +66,45 @@ export function messagesOf(
   if (networks && lastWithNetworks) {
     // The last message with networks must carry the position: an agent forgets its position with each message that has
     // networks but no position.
-    const isKnown = networks.keepsScope && messages.length === 1;
-    lastWithNetworks.network_position = isKnown ? { index: networks.position.index } : networks.position;
+    const isScopeKnown = networks.keepsScope && messages.length === 1;
+    lastWithNetworks.network_position = isScopeKnown ? { index: networks.position.index } : networks.position;
     lastWithNetworks.needs_no_ack = kind === 'increment' && networks.onlyAdds;
   }
 
-  if (assigned.project_versions) into(OTHER_BYTES).project_versions = assigned.project_versions;
-  for (const secret of assigned.update_secrets) into(payloadBytes(secret)).update_secrets.push(secret);
-  for (const config of assigned.update_configs) into(payloadBytes(config)).update_configs.push(config);
-  for (const task of assigned.update_tasks) into(specBytes(task.spec) + OTHER_BYTES).update_tasks.push(task);
+  if (assignments.project_versions) reserve(OBJECT_OVERHEAD_BYTES).project_versions = assignments.project_versions;
+  for (const secret of assignments.update_secrets) reserve(estimatePayloadBytes(secret)).update_secrets.push(secret);
+  for (const config of assignments.update_configs) reserve(estimatePayloadBytes(config)).update_configs.push(config);
+  for (const task of assignments.update_tasks)
+    reserve(getSpecBytes(task.spec) + OBJECT_OVERHEAD_BYTES).update_tasks.push(task);
   if (remove_task_ids.length + remove_secret_ids.length + remove_config_ids.length > 0)
-    Object.assign(into(0), { remove_task_ids, remove_secret_ids, remove_config_ids });
-  if (kind === 'full') Object.assign(into(0), { kind, resumes_networks: networks?.resumes ?? false });
+    Object.assign(reserve(0), { remove_task_ids, remove_secret_ids, remove_config_ids });
+  if (kind === 'full') Object.assign(reserve(0), { kind, resumes_networks: networks?.resumes ?? false });
   return messages;
 }
 
 /** Returns the encoded ManagerMessage. */
-export function encodeAssignments({ networks, packed_records, ...others }: Message, sequence: number): Buffer {
+export function encodeAssignments(
+  { networks, packed_records, ...others }: AssignmentsMessage,
+  sequence: number,
+): Buffer {
   const packed = packed_records && { packed_records: Buffer.concat(packed_records) };
-  const own = assignmentsCodec.encode({ ...others, ...packed, sequence });
-  const fields = networks ? [own, ...withField('Assignments', 'networks', networks)] : [own];
-  return Buffer.concat(withField('ManagerMessage', 'assignments', fields));
+  const encodedFields = assignmentsCodec.encode({ ...others, ...packed, sequence });
+  const fields = networks ? [encodedFields, ...wrapInField('Assignments', 'networks', networks)] : [encodedFields];
+  return Buffer.concat(wrapInField('ManagerMessage', 'assignments', fields));
 }
 
 /** The tasks of one version of a service share a spec object. */
-const measured = new WeakMap<TaskSpec, number>();
-function specBytes(spec: TaskSpec): number {
-  const bytes = measured.get(spec) ?? specCodec.encode(spec).length;
-  measured.set(spec, bytes);
+const specSizeCache = new WeakMap<TaskSpec, number>();
+function getSpecBytes(spec: TaskSpec): number {
+  const bytes = specSizeCache.get(spec) ?? specCodec.encode(spec).length;
+  specSizeCache.set(spec, bytes);
   return bytes;
 }
 
 /** Labels are not counted: they have a limit, most objects have none, and the message has room to spare. */
-const payloadBytes = ({ spec }: Secret | Config): number => spec.data.length + OTHER_BYTES;
+const estimatePayloadBytes = ({ spec }: Secret | Config): number => spec.data.length + OBJECT_OVERHEAD_BYTES;
 
-const empty = (kind: Message['kind']): Message => ({
+const createEmptyMessage = (kind: AssignmentsMessage['kind']): AssignmentsMessage => ({
   kind,
   update_tasks: [],
   remove_task_ids: [],

@@ -8,11 +8,11 @@ import type { TaskState } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { decoded } from '../../testing/dispatcher.js';
 import { storeWith } from '../../testing/store.js';
-import { assignmentChanges, isAssigned } from './assignments.js';
-import { NodeDependencies } from './dependencies.js';
-import { NodeNetworks } from './networks/node-networks.js';
+import { listAssignmentChanges, isAssigned } from './assignments.js';
+import { NodeDependencyTracker } from './dependencies.js';
+import { NodeNetworkCursor } from './networks/node-networks.js';
 import { NetworkProjection } from './networks/projection.js';
-import { Session } from './session.js';
+import { SessionOutbox } from './session.js';
 
 const STATES: TaskState[] = ['pending', 'assigned', 'running', 'failed'];
 const pick = <T>(random: Random, values: readonly T[]): T => values[random.int(values.length)] as T;
@@ -62,17 +62,18 @@ test('dispatcher: increments, even late and combined ones, lead to the same stat
       return takesMore;
     };
     const wire = { send, close: () => assert.fail('the session goes on') };
-    const dependencies = new NodeDependencies(store.view, 'n1');
-    const networks = new NodeNetworks(new NetworkProjection(store.view), 'n1', 'test');
-    const session = new Session({ id: 's', nodeId: 'n1', wire, dependencies, networks });
+    const dependencies = new NodeDependencyTracker(store.view, 'n1');
+    const networks = new NodeNetworkCursor(new NetworkProjection(store.view), 'n1', 'test');
+    const session = new SessionOutbox({ id: 's', nodeId: 'n1', stream: wire, dependencies, networks });
     session.start([]);
     store.watch(({ events }) => {
-      for (const change of events.flatMap(assignmentChanges)) if (change.nodeId === 'n1') session.note(change);
+      for (const change of events.flatMap(listAssignmentChanges))
+        if (change.nodeId === 'n1') session.recordChange(change);
       session.flush();
     });
     for (let step = 0; step < 60; step++) {
       takesMore = random.int(5) === 0;
-      if (takesMore) session.drained();
+      if (takesMore) session.handleDrain();
       await store.update((view) => [anyChange(view, random)]);
       if (!takesMore) continue;
       const wanted = [...store.view.tasks.byNode('n1')].filter(isAssigned).map((t) => [t.id, t.desired_state] as const);

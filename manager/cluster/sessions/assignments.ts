@@ -1,5 +1,5 @@
 import { isAtLeast } from '../../../model/task/state.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
 import type { StoreEvent } from '../../store/types.js';
 
@@ -13,7 +13,7 @@ export const isAssigned = (task: Task): boolean => task.node_id !== '' && isAtLe
  * Returns the changes that agents must receive after an event. A change of the status alone is not sent: it came from
  * the agent, and what managers write into a status is only for display.
  */
-export function assignmentChanges(event: StoreEvent): AssignmentChange[] {
+export function listAssignmentChanges(event: StoreEvent): AssignmentChange[] {
   if (event.kind !== 'task') return [];
   const task = event.object;
   if (event.action === 'remove') return isAssigned(task) ? [{ nodeId: task.node_id, remove: task.id }] : [];
@@ -22,13 +22,14 @@ export function assignmentChanges(event: StoreEvent): AssignmentChange[] {
   if (old && (old.node_id !== task.node_id || !isAssigned(task))) {
     changes.push({ nodeId: old.node_id, remove: task.id });
   }
-  const isNews = !old || old.node_id !== task.node_id || !sameMessage(lasting(old), lasting(task));
-  if (isAssigned(task) && isNews) changes.push({ nodeId: task.node_id, update: task });
+  const hasChanged =
+    !old || old.node_id !== task.node_id || !isSameMessage(withoutManagerFields(old), withoutManagerFields(task));
+  if (isAssigned(task) && hasChanged) changes.push({ nodeId: task.node_id, update: task });
   return changes;
 }
 
 /** Returns the task without the fields that only managers read. */
-function lasting(task: Task): object {
+function withoutManagerFields(task: Task): object {
   return {
     ...task,
     status: null,

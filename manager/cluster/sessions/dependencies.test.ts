@@ -8,7 +8,7 @@ import { makeConfig, makeSecret, makeTask } from '../../../proto/objects.js';
 import type { Task, TaskState } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { ADDR, change, cluster, decoded, hello, newNode, type Agent } from '../../testing/dispatcher.js';
-import { messagesOf } from './assignment-messages.js';
+import { splitAssignments } from './assignment-messages.js';
 import { isAssigned } from './assignments.js';
 
 const secret = (id: string): StoreChange => ({
@@ -170,7 +170,7 @@ test('dispatcher: a node always has exactly the secrets and configs that its tas
     for (let step = 0; step < 60; step++) {
       for (const { flow, session } of agents) {
         flow.takesMore = random.int(3) > 0;
-        if (flow.takesMore) session.drained();
+        if (flow.takesMore) session.onDrain();
       }
       await store.update((view) => [anyChange(view, random)]);
       for (const { holder, flow } of agents) {
@@ -195,7 +195,7 @@ test('dispatcher: a set that is too large for one message is split in order: par
     networks: undefined,
   };
   const shape = (kind: 'full' | 'increment', bytesMax: number) =>
-    messagesOf(kind, assigned, bytesMax).map((part) => [
+    splitAssignments(kind, assigned, bytesMax).map((part) => [
       part.kind,
       [...part.update_secrets, ...part.update_tasks].map(({ id }) => id).join(),
       [...part.remove_task_ids, ...part.remove_secret_ids].join(),

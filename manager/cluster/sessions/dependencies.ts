@@ -2,13 +2,13 @@
  * The secrets, configs and versions of project files that a node gets: only those that its unfinished tasks use. Others
  * are removed from the node, so that an intruder there finds as few as possible.
  */
-import { foldersOf } from '../../../model/project/folder-versions.js';
-import { folderMountsOf } from '../../../model/project/mounts.js';
+import { getFolderVersions } from '../../../model/project/folder-versions.js';
+import { listFolderMounts } from '../../../model/project/mounts.js';
 import { isTerminal } from '../../../model/task/state.js';
 import type { ProjectVersions } from '../../../proto/gen/swarm/v1/ProjectVersions.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Config, Secret, Task } from '../../../proto/types.js';
-import { projectVersionsFor } from '../../rules/objects/folder-versions.js';
+import { computeProjectVersions } from '../../rules/objects/folder-versions.js';
 import type { StoreEvent, StoreView, Table } from '../../store/types.js';
 import { isAssigned } from './assignments.js';
 
@@ -21,12 +21,12 @@ export interface DependencyChanges {
 }
 
 /** Tracks which version of each secret and config one agent has been sent. Reads the store only in `takeChanges`. */
-export class NodeDependencies {
+export class NodeDependencyTracker {
   readonly #view: StoreView;
   readonly #nodeId: string;
-  readonly #secrets = new Map<string, number>();
-  readonly #configs = new Map<string, number>();
-  #versions: ProjectVersions = { folders: [], copies: [] };
+  readonly #sentSecrets = new Map<string, number>();
+  readonly #sentConfigs = new Map<string, number>();
+  #sentProjectVersions: ProjectVersions = { folders: [], copies: [] };
 
   constructor(view: StoreView, nodeId: string) {
     this.#view = view;
@@ -34,7 +34,7 @@ export class NodeDependencies {
   }
 
   /** Returns what the agent must receive to have what its tasks need. Counts it as sent. */
-  next(): DependencyChanges {
+  takeChanges(): DependencyChanges {
     const secretIds = new Set<string>();
     const configIds = new Set<string>();
     const tasks = [...this.#view.tasks.byNode(this.#nodeId)].filter(needsDependencies);
@@ -43,11 +43,11 @@ export class NodeDependencies {
       for (const { secret_id: id } of [...secrets, ...variables]) secretIds.add(id);
       for (const { config_id: id } of configs) configIds.add(id);
     }
-    const [update_secrets, remove_secret_ids] = changes(this.#secrets, secretIds, this.#view.secrets);
-    const [update_configs, remove_config_ids] = changes(this.#configs, configIds, this.#view.configs);
-    const sent = this.#versions;
-    this.#versions = projectVersionsFor(this.#view, tasks);
-    const versions = !sameMessage(sent, this.#versions) && { project_versions: this.#versions };
+    const [update_secrets, remove_secret_ids] = diffAgainstSent(this.#sentSecrets, secretIds, this.#view.secrets);
+    const [update_configs, remove_config_ids] = diffAgainstSent(this.#sentConfigs, configIds, this.#view.configs);
+    const sent = this.#sentProjectVersions;
+    this.#sentProjectVersions = computeProjectVersions(this.#view, tasks);
+    const versions = !isSameMessage(sent, this.#sentProjectVersions) && { project_versions: this.#sentProjectVersions };
     return { update_secrets, remove_secret_ids, update_configs, remove_config_ids, ...versions };
   }
 }
@@ -56,15 +56,15 @@ export class NodeDependencies {
  * Returns the differences, and updates `sent`. An object that is no longer stored stays with a task that still uses it:
  * as in Docker, a secret can be removed while only old tasks use it.
  */
-function changes<T extends Secret | Config>(
+function diffAgainstSent<T extends Secret | Config>(
   sent: Map<string, number>,
-  wanted: ReadonlySet<string>,
+  neededIds: ReadonlySet<string>,
   stored: Table<T>,
 ): [updates: T[], removes: string[]] {
-  const removes = [...sent.keys()].filter((id) => !wanted.has(id));
+  const removes = [...sent.keys()].filter((id) => !neededIds.has(id));
   for (const id of removes) sent.delete(id);
   const updates: T[] = [];
-  for (const id of wanted) {
+  for (const id of neededIds) {
     const object = stored.get(id);
     if (!object || sent.get(id) === object.version.index) continue;
     sent.set(id, object.version.index);
@@ -75,25 +75,31 @@ function changes<T extends Secret | Config>(
 
 const needsDependencies = (task: Task): boolean => isAssigned(task) && !isTerminal(task.status.state);
 
-const uses = ({ spec: { container_spec: spec } }: Task): boolean =>
+const usesSecretsOrConfigs = ({ spec: { container_spec: spec } }: Task): boolean =>
   spec.secrets.length + spec.variables.length + spec.configs.length > 0;
 
 /**
  * Returns the nodes whose needs the event may have changed. That is 'all' for a secret, a config or a folder, since
  * the event does not show which nodes have it.
  */
-export function nodesConcerned(event: StoreEvent): readonly string[] | 'all' {
+export function listAffectedNodes(event: StoreEvent): readonly string[] | 'all' {
   if (event.kind === 'secret' || event.kind === 'config') return event.action === 'update' ? 'all' : [];
-  if (event.kind === 'stack_revision') return foldersOf(event.object).length > 0 ? 'all' : [];
-  if (event.kind === 'service_revision') return folderMountsOf(event.object.spec.task_template).length > 0 ? 'all' : [];
+  if (event.kind === 'stack_revision') return getFolderVersions(event.object).length > 0 ? 'all' : [];
+  if (event.kind === 'service_revision')
+    return listFolderMounts(event.object.spec.task_template).length > 0 ? 'all' : [];
   if (event.kind !== 'task') return [];
   const { object: task } = event;
   const old = event.action === 'update' ? event.old : undefined;
-  const isSame = old?.node_id === task.node_id && old.spec === task.spec;
-  if (isSame && needsDependencies(old) === needsDependencies(task)) return [];
+  const hasSameNodeAndSpec = old?.node_id === task.node_id && old.spec === task.spec;
+  if (hasSameNodeAndSpec && needsDependencies(old) === needsDependencies(task)) return [];
   // When a task that mounts project folders exits, such as a migration, that may decide which version of the files the
   // folders should have.
-  if (old && task.status.state !== 'shutdown' && isTerminal(task.status.state) && folderMountsOf(task.spec).length > 0)
+  if (
+    old &&
+    task.status.state !== 'shutdown' &&
+    isTerminal(task.status.state) &&
+    listFolderMounts(task.spec).length > 0
+  )
     return 'all';
-  return [task, ...(old ? [old] : [])].filter(uses).map(({ node_id }) => node_id);
+  return [task, ...(old ? [old] : [])].filter(usesSecretsOrConfigs).map(({ node_id }) => node_id);
 }

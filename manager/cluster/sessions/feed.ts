@@ -5,157 +5,170 @@
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { LogRules } from '../../../proto/gen/swarm/v1/LogRules.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
-import { rootsOf } from '../../access/ca/cluster.js';
+import { getTrustedRootsPem } from '../../access/ca/cluster.js';
 import type { Commit, StoreEvent, StoreView } from '../../store/types.js';
-import { assignmentChanges, isAssigned } from './assignments.js';
-import { Deliveries } from './deliveries.js';
-import { nodesConcerned } from './dependencies.js';
-import { changesList, managerList, welcome } from './greetings.js';
-import type { SessionNetworks } from './networks/session-networks.js';
-import type { Session } from './session.js';
-import { heartbeatPeriod } from './timing.js';
+import { listAssignmentChanges, isAssigned } from './assignments.js';
+import { DeliveryScheduler } from './delivery-scheduler.js';
+import { listAffectedNodes } from './dependencies.js';
+import { affectsManagerList, buildManagerListMessage, buildWelcomeMessage } from './greetings.js';
+import type { NetworkDistributor } from './networks/session-networks.js';
+import type { SessionOutbox } from './session.js';
+import { computeHeartbeatPeriod } from './timing.js';
 
 /** Without backoff, rounds of network records during a large deploy would take most of a manager's time. */
-const SHARED_STRETCH = 8;
+const NETWORK_BACKOFF_FACTOR_MAX = 8;
 
-export interface FeedOptions {
+export interface AssignmentFeedOptions {
   view: StoreView;
   clock: Clock;
-  networks: SessionNetworks;
+  networks: NetworkDistributor;
   /** Returns the managers' addresses (host:port), the leader first. */
-  managers: () => string[];
-  /** Called when an agent is sent a `welcome`, which begins its heartbeats with this period. */
-  onWelcome: (session: Session, period: Millis) => void;
+  getManagerAddrs: () => string[];
+  /** Called when an agent is sent a `buildWelcomeMessage`, which begins its heartbeats with this period. */
+  onWelcome: (session: SessionOutbox, period: Millis) => void;
 }
 
-export class Feed {
-  readonly #options: FeedOptions;
+export class AssignmentFeed {
+  readonly #options: AssignmentFeedOptions;
   /** By the id of the node. */
-  readonly #sessions = new Map<string, Session>();
+  readonly #sessions = new Map<string, SessionOutbox>();
   /**
    * One scheduler is for sessions with changes of their own node. The other is for sessions with only network records,
    * which all nodes share.
    */
-  readonly #own: Deliveries<Session>;
-  readonly #shared: Deliveries<Session>;
-  /** Sessions that get a `welcome`, the list of managers, or the rules for logs, with their next delivery. */
-  readonly #toWelcome = new Set<Session>();
-  readonly #toList = new Set<Session>();
-  readonly #toRule = new Set<Session>();
+  readonly #nodeDeliveries: DeliveryScheduler<SessionOutbox>;
+  readonly #networkDeliveries: DeliveryScheduler<SessionOutbox>;
+  /**
+   * Sessions that get a `buildWelcomeMessage`, the list of managers, or the rules for logs, with their next delivery.
+   */
+  readonly #needWelcome = new Set<SessionOutbox>();
+  readonly #needManagerList = new Set<SessionOutbox>();
+  readonly #needLogRules = new Set<SessionOutbox>();
   #logRules: { value?: LogRules; isStale: boolean } = { isStale: true };
-  #period: Millis;
-  #managers: string[] = [];
+  #heartbeatPeriod: Millis;
+  #managerAddrs: string[] = [];
 
-  constructor(options: FeedOptions) {
+  constructor(options: AssignmentFeedOptions) {
     this.#options = options;
-    this.#period = heartbeatPeriod(options.view);
-    this.#own = new Deliveries(options.clock, (session) => this.#deliver(session));
-    this.#shared = new Deliveries(options.clock, (session) => session.flush(), SHARED_STRETCH);
+    this.#heartbeatPeriod = computeHeartbeatPeriod(options.view);
+    this.#nodeDeliveries = new DeliveryScheduler(options.clock, (session) => this.#deliver(session));
+    this.#networkDeliveries = new DeliveryScheduler(
+      options.clock,
+      (session) => session.flush(),
+      NETWORK_BACKOFF_FACTOR_MAX,
+    );
   }
 
-  sessionOf(nodeId: string): Session | undefined {
+  findSession(nodeId: string): SessionOutbox | undefined {
     return this.#sessions.get(nodeId);
   }
   /** Welcomes a new session, or one that a new leader has admitted. */
-  admit(session: Session): void {
+  admit(session: SessionOutbox): void {
     const { nodeId } = session;
     if (!this.#options.view.nodes.get(nodeId)) return session.end(swarmError('NODE_REMOVED', { id: nodeId }));
-    const before = this.#sessions.get(nodeId);
-    if (before !== session) before?.end(swarmError('SESSION_REPLACED', { id: nodeId }));
-    this.#followManagers();
+    const previous = this.#sessions.get(nodeId);
+    if (previous !== session) previous?.end(swarmError('SESSION_REPLACED', { id: nodeId }));
+    this.#refreshManagerAddrs();
     this.#sessions.set(nodeId, session);
-    if (!session.isStarted) for (const due of [this.#toList, this.#toRule]) due.add(session);
-    this.#mark(session, this.#toWelcome);
-    this.#own.begin();
+    if (!session.isStarted)
+      for (const pendingSet of [this.#needManagerList, this.#needLogRules]) pendingSet.add(session);
+    this.#enqueue(session, this.#needWelcome);
+    this.#nodeDeliveries.startRound();
   }
-  forget(session: Session): void {
+  forget(session: SessionOutbox): void {
     if (this.#sessions.get(session.nodeId) === session) this.#sessions.delete(session.nodeId);
-    this.#toWelcome.delete(session);
-    this.#toList.delete(session);
-    this.#toRule.delete(session);
+    this.#needWelcome.delete(session);
+    this.#needManagerList.delete(session);
+    this.#needLogRules.delete(session);
   }
   /** Schedules the delivery of the session's pending changes. */
-  send(session: Session): void {
-    this.#own.mark(session);
-    this.#own.begin();
+  scheduleFlush(session: SessionOutbox): void {
+    this.#nodeDeliveries.enqueue(session);
+    this.#nodeDeliveries.startRound();
   }
   stop(): void {
-    this.#own.clear();
-    this.#shared.clear();
+    this.#nodeDeliveries.clear();
+    this.#networkDeliveries.clear();
   }
 
-  note(commit: Commit): void {
-    for (const session of this.#options.networks.note(commit)) this.#shared.mark(session);
+  handleCommit(commit: Commit): void {
+    for (const session of this.#options.networks.handleCommit(commit)) this.#networkDeliveries.enqueue(session);
     for (const event of commit.events) {
-      for (const change of assignmentChanges(event)) {
+      for (const change of listAssignmentChanges(event)) {
         const session = this.#sessions.get(change.nodeId);
         if (!session) continue;
-        session.note(change);
-        this.#mark(session);
+        session.recordChange(change);
+        this.#enqueue(session);
       }
-      for (const session of this.#sessionsOf(nodesConcerned(event))) {
-        session.noteDependencies();
-        this.#mark(session);
+      for (const session of this.#listSessions(listAffectedNodes(event))) {
+        session.markDependenciesStale();
+        this.#enqueue(session);
       }
-      if (event.kind === 'node') this.#noteNode(event);
-      if (event.kind === 'cluster' && (event.action !== 'update' || rootsOf(event.old) !== rootsOf(event.object)))
-        this.#markAll(this.#toList);
+      if (event.kind === 'node') this.#handleNodeEvent(event);
+      if (
+        event.kind === 'cluster' &&
+        (event.action !== 'update' || getTrustedRootsPem(event.old) !== getTrustedRootsPem(event.object))
+      )
+        this.#enqueueAll(this.#needManagerList);
     }
     if (commit.events.some(changesLogRules)) {
       this.#logRules.isStale = true;
-      this.#markAll(this.#toRule);
+      this.#enqueueAll(this.#needLogRules);
     }
-    const period = heartbeatPeriod(this.#options.view);
-    if (period !== this.#period) this.#markAll(this.#toWelcome);
-    this.#period = period;
-    this.#own.begin();
-    this.#shared.begin();
+    const period = computeHeartbeatPeriod(this.#options.view);
+    if (period !== this.#heartbeatPeriod) this.#enqueueAll(this.#needWelcome);
+    this.#heartbeatPeriod = period;
+    this.#nodeDeliveries.startRound();
+    this.#networkDeliveries.startRound();
   }
 
-  #noteNode(event: StoreEvent & { kind: 'node' }): void {
+  #handleNodeEvent(event: StoreEvent & { kind: 'node' }): void {
     const { object: node } = event;
-    const before = event.action === 'update' ? event.old : undefined;
-    if (!sameMessage(before?.manager_status ?? null, node.manager_status)) this.#followManagers();
+    const previous = event.action === 'update' ? event.old : undefined;
+    if (!isSameMessage(previous?.manager_status ?? null, node.manager_status)) this.#refreshManagerAddrs();
     const session = this.#sessions.get(node.id);
     if (!session) return;
     if (event.action === 'remove') session.end(swarmError('NODE_REMOVED', { id: node.id }));
-    else if (before && wentDown(before, node)) session.end(swarmError('SESSION_RENEWED', { why: 'it counts as down' }));
-    else if (before && changesList(before, node)) this.#mark(session, this.#toList);
+    else if (previous && wentDown(previous, node))
+      session.end(swarmError('SESSION_RENEWED', { why: 'it counts as down' }));
+    else if (previous && affectsManagerList(previous, node)) this.#enqueue(session, this.#needManagerList);
   }
-  #followManagers(): void {
-    const managers = this.#options.managers();
-    if (managers.join() === this.#managers.join()) return;
-    this.#managers = managers;
-    this.#markAll(this.#toList);
+  #refreshManagerAddrs(): void {
+    const managers = this.#options.getManagerAddrs();
+    if (managers.join() === this.#managerAddrs.join()) return;
+    this.#managerAddrs = managers;
+    this.#enqueueAll(this.#needManagerList);
   }
 
-  #sessionsOf(nodes: readonly string[] | 'all'): Iterable<Session> {
+  #listSessions(nodes: readonly string[] | 'all'): Iterable<SessionOutbox> {
     return nodes === 'all' ? this.#sessions.values() : nodes.flatMap((id) => this.#sessions.get(id) ?? []);
   }
-  #mark(session: Session, due?: Set<Session>): void {
-    due?.add(session);
-    this.#own.mark(session);
+  #enqueue(session: SessionOutbox, pendingSet?: Set<SessionOutbox>): void {
+    pendingSet?.add(session);
+    this.#nodeDeliveries.enqueue(session);
   }
-  #markAll(due: Set<Session>): void {
-    for (const session of this.#sessions.values()) this.#mark(session, due);
+  #enqueueAll(pendingSet: Set<SessionOutbox>): void {
+    for (const session of this.#sessions.values()) this.#enqueue(session, pendingSet);
   }
 
-  #deliver(session: Session): void {
-    if (session.isOver) return;
+  #deliver(session: SessionOutbox): void {
+    if (session.isClosed) return;
     const { view, networks, onWelcome } = this.#options;
-    if (this.#toWelcome.delete(session)) {
-      onWelcome(session, this.#period);
-      session.send(welcome(session.id, view));
+    if (this.#needWelcome.delete(session)) {
+      onWelcome(session, this.#heartbeatPeriod);
+      session.send(buildWelcomeMessage(session.id, view));
     }
-    if (this.#toList.delete(session)) session.send(managerList(session.nodeId, this.#managers, view));
-    if (this.#toRule.delete(session)) {
-      if (this.#logRules.isStale) this.#logRules = { value: logRules(view, this.#logRules.value), isStale: false };
+    if (this.#needManagerList.delete(session))
+      session.send(buildManagerListMessage(session.nodeId, this.#managerAddrs, view));
+    if (this.#needLogRules.delete(session)) {
+      if (this.#logRules.isStale)
+        this.#logRules = { value: computeLogRules(view, this.#logRules.value), isStale: false };
       session.send({ log_rules: this.#logRules.value ?? null });
     }
     if (session.isStarted) session.flush();
-    else session.start(networks.fullSet(session, [...view.tasks.byNode(session.nodeId)].filter(isAssigned)));
+    else session.start(networks.prepareFullSet(session, [...view.tasks.byNode(session.nodeId)].filter(isAssigned)));
   }
 }
 
@@ -163,20 +176,21 @@ export class Feed {
  * Whether a leader has marked the node down without knowing of this session. Only a new hello makes the node ready
  * again, which a node that is leaving must not send.
  */
-const wentDown = (before: Node, { status }: Node): boolean =>
-  before.status.state !== 'down' && status.state === 'down' && !status.has_left;
+const wentDown = (previous: Node, { status }: Node): boolean =>
+  previous.status.state !== 'down' && status.state === 'down' && !status.has_left;
 
 /**
  * `previous`: the last result. A removed service stays in `unkept_service_ids` while it has tasks, so that their last
  * lines are not kept.
  */
-function logRules(view: StoreView, before: LogRules | undefined): LogRules {
+function computeLogRules(view: StoreView, previous: LogRules | undefined): LogRules {
   const cluster = view.cluster();
-  const off = [...view.services.values()].filter(({ spec }) => spec.keep_logs_off).map(({ id }) => id);
-  const isLeaving = (id: string): boolean => !view.services.get(id) && [...view.tasks.byService(id)].length > 0;
+  const disabledIds = [...view.services.values()].filter(({ spec }) => spec.keep_logs_off).map(({ id }) => id);
+  const isRemovedWithTasks = (id: string): boolean =>
+    !view.services.get(id) && [...view.tasks.byService(id)].length > 0;
   return {
     retention: cluster?.spec.log_retention ?? null,
-    unkept_service_ids: [...off, ...(before?.unkept_service_ids.filter(isLeaving) ?? [])],
+    unkept_service_ids: [...disabledIds, ...(previous?.unkept_service_ids.filter(isRemovedWithTasks) ?? [])],
     purges: cluster?.log_purges ?? [],
   };
 }
@@ -188,6 +202,7 @@ function changesLogRules(event: StoreEvent): boolean {
   if (event.action !== 'update') return true;
   const { old, object } = event;
   return (
-    !sameMessage(old.spec.log_retention, object.spec.log_retention) || !sameMessage(old.log_purges, object.log_purges)
+    !isSameMessage(old.spec.log_retention, object.spec.log_retention) ||
+    !isSameMessage(old.log_purges, object.log_purges)
   );
 }

@@ -1,5 +1,5 @@
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
-import { SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
+import { PEER_SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
 
 export interface HeartbeatMonitorOptions {
   clock: Clock;
@@ -18,7 +18,7 @@ export interface HeartbeatMonitorOptions {
 interface Peer {
   grace: Millis;
   /** In the future during an `extra` time of `watch`. */
-  heardAt: Millis;
+  lastHeartbeatAt: Millis;
   /** The `extra` time that a silent peer gets when it is heard again. */
   deferredExtra: Millis;
   state: 'heard' | 'pinged' | 'silent';
@@ -55,16 +55,16 @@ export class HeartbeatMonitor {
       known.deferredExtra += extra;
       return;
     }
-    const heardAt = Math.max(this.#now, known?.heardAt ?? -Infinity) + extra;
+    const lastHeartbeatAt = Math.max(this.#now, known?.lastHeartbeatAt ?? -Infinity) + extra;
     this.forget(id);
-    const peer: Peer = { grace, heardAt, deferredExtra: 0, state: 'heard', cancel: () => {} };
+    const peer: Peer = { grace, lastHeartbeatAt, deferredExtra: 0, state: 'heard', cancel: () => {} };
     this.#peers.set(id, peer);
     this.#schedule(id, peer);
   }
   recordHeartbeat(id: string): void {
     const peer = this.#peers.get(id);
     if (!peer) return;
-    peer.heardAt = Math.max(peer.heardAt, this.#now + peer.deferredExtra);
+    peer.lastHeartbeatAt = Math.max(peer.lastHeartbeatAt, this.#now + peer.deferredExtra);
     peer.deferredExtra = 0;
     const wasSilent = peer.state === 'silent';
     peer.state = 'heard';
@@ -84,33 +84,33 @@ export class HeartbeatMonitor {
   /** Counts the peers that have used up half of their grace period, and are not reported as silent yet. */
   countLate(): number {
     const now = this.#now;
-    let late = 0;
-    for (const { heardAt, grace, state } of this.#peers.values())
-      if (state !== 'silent' && now - heardAt > grace / 2) late++;
-    return late;
+    let count = 0;
+    for (const { lastHeartbeatAt, grace, state } of this.#peers.values())
+      if (state !== 'silent' && now - lastHeartbeatAt > grace / 2) count++;
+    return count;
   }
 
   get #now(): Millis {
     return this.#options.clock.monotonic();
   }
   #schedule(id: string, peer: Peer): void {
-    const { heardAt, grace, state } = peer;
+    const { lastHeartbeatAt, grace, state } = peer;
     const due = {
-      heard: heardAt + computePingTime(grace),
-      pinged: heardAt + grace + READ_TIME,
+      heard: lastHeartbeatAt + computePingTime(grace),
+      pinged: lastHeartbeatAt + grace + READ_TIME,
       silent: this.#now + grace / CHECKS_PER_GRACE,
     }[state];
     peer.cancel = this.#options.clock.after(due - this.#now, () => {
-      const late = this.#now - due;
-      peer.heardAt = late > STALL_MIN ? this.#now : peer.heardAt + late;
-      if (late > STALL_MIN && peer.state === 'pinged') peer.state = 'heard';
+      const lateness = this.#now - due;
+      peer.lastHeartbeatAt = lateness > STALL_MIN ? this.#now : peer.lastHeartbeatAt + lateness;
+      if (lateness > STALL_MIN && peer.state === 'pinged') peer.state = 'heard';
       void this.#check(id, peer);
     });
   }
   async #check(id: string, peer: Peer): Promise<void> {
     const { ping, isHostResponsive, onSilent, onLost } = this.#options;
-    const { grace, heardAt, state } = peer;
-    const silence = this.#now - heardAt;
+    const { grace, lastHeartbeatAt, state } = peer;
+    const silence = this.#now - lastHeartbeatAt;
     if (state === 'heard' && silence >= computePingTime(grace)) {
       peer.state = 'pinged';
       ping(id);
@@ -118,7 +118,7 @@ export class HeartbeatMonitor {
       const isHostGone = !(await isHostResponsive(id));
       if (this.#peers.get(id) !== peer) return;
       if (peer.state === 'heard') return this.#schedule(id, peer);
-      if (isHostGone || silence > SILENCE_MAX) {
+      if (isHostGone || silence > PEER_SILENCE_MAX) {
         this.#peers.delete(id);
         return onLost(id, { isHostGone });
       }

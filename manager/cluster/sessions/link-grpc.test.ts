@@ -11,9 +11,9 @@ test('link: all that comes during a write goes into the next one, or out before 
       write: ({ messages }, written) => writes.push({ text: messages.join(''), written }),
       on: () => undefined,
     },
-    sent: { encode: (bytes) => bytes },
-    received: { decode: (bytes) => bytes },
-    hangUp: () => undefined,
+    encoder: { encode: (bytes) => bytes },
+    decoder: { decode: (bytes) => bytes },
+    endStream: () => undefined,
   });
   for (const text of 'abcd') {
     link.send(Buffer.from(text));
@@ -29,9 +29,9 @@ test('link: a queue of several batches is written before the link ends', () => {
   const events: string[] = [];
   const link = new StreamLink<Buffer, object>({
     stream: { write: ({ messages }) => events.push(messages.join('').charAt(0)), on: () => undefined },
-    sent: { encode: (bytes) => bytes },
-    received: { decode: (bytes) => bytes },
-    hangUp: () => void events.push('end'),
+    encoder: { encode: (bytes) => bytes },
+    decoder: { decode: (bytes) => bytes },
+    endStream: () => void events.push('end'),
   });
   for (const letter of 'abc') link.send(Buffer.alloc(limits.relay_batch_bytes_max, letter));
   link.close(new Error('over'));

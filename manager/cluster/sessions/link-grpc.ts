@@ -3,12 +3,12 @@
  * of the event loop are sent as one batch, and so are all that come during a write. gRPC needs a turn for each write,
  * so many small writes would delay a busy manager's heartbeats.
  */
-import { atEndOfTurn } from '../../../lib/clock.js';
+import { runAtEndOfTurn } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { RelayBatch } from '../../../proto/gen/swarm/v1/RelayBatch.js';
 import type { Codec } from '../../../proto/messages.js';
-import type { Link, LinkEvents } from './link.js';
+import type { RelayLink, RelayLinkEvents } from './link.js';
 
 /** The methods that the client and the server end of the stream have in common. */
 export interface BatchStream {
@@ -18,63 +18,63 @@ export interface BatchStream {
 
 interface Options<Out extends object, In extends object> {
   stream: BatchStream;
-  sent: Pick<Codec<Out, object>, 'encode'>;
-  received: Pick<Codec<object, In>, 'decode'>;
+  encoder: Pick<Codec<Out, object>, 'encode'>;
+  decoder: Pick<Codec<object, In>, 'decode'>;
   /** Ends the stream from this side. */
-  hangUp: (error: Error) => void;
+  endStream: (error: Error) => void;
 }
 
-export class StreamLink<Out extends object, In extends object> implements Link<Out> {
+export class StreamLink<Out extends object, In extends object> implements RelayLink<Out> {
   readonly #options: Options<Out, In>;
-  #events: LinkEvents<In> | undefined;
+  #events: RelayLinkEvents<In> | undefined;
   #queue: Buffer[] = [];
   #queuedBytes = 0;
   #isWriting = false;
-  #isOver = false;
+  #isClosed = false;
 
   constructor(options: Options<Out, In>) {
     this.#options = options;
   }
 
   /** Starts to pass the stream's messages to `events`. */
-  listen(events: LinkEvents<In>): void {
-    const { stream, received } = this.#options;
+  listen(events: RelayLinkEvents<In>): void {
+    const { stream, decoder } = this.#options;
     this.#events = events;
     stream.on('data', ({ messages }) => {
-      for (const bytes of messages) if (!this.#isOver) events.onMessage(received.decode(bytes));
+      for (const bytes of messages) if (!this.#isClosed) events.onMessage(decoder.decode(bytes));
     });
   }
   /** Must be called when the stream has ended. */
-  ended(error: Error): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+  handleStreamEnd(error: Error): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.#events?.onEnd(error);
   }
 
   send(message: Out): void {
-    if (this.#isOver) return;
-    const bytes = this.#options.sent.encode(message);
+    if (this.#isClosed) return;
+    const bytes = this.#options.encoder.encode(message);
     this.#queuedBytes += bytes.length;
-    if (this.#queue.push(bytes) === 1 || this.#isFull) atEndOfTurn(() => this.#flush());
+    if (this.#queue.push(bytes) === 1 || this.#isFull) runAtEndOfTurn(() => this.#flush());
   }
   close(error: Error): void {
-    if (this.#isOver) return;
+    if (this.#isClosed) return;
     while (this.#queue.length > 0) this.#writeBatch();
-    this.#isOver = true;
-    this.#options.hangUp(error);
+    this.#isClosed = true;
+    this.#options.endStream(error);
   }
 
   get #isFull(): boolean {
     return this.#queuedBytes > limits.relay_queue_bytes_max;
   }
   #flush(): void {
-    if (this.#isOver) return;
+    if (this.#isClosed) return;
     if (!this.#isWriting) this.#writeBatch();
     if (!this.#isFull) return;
     const what = 'the queue of messages between two managers';
     const error = swarmError('LIMIT_REACHED', { what, limit: limits.relay_queue_bytes_max });
-    this.ended(error);
-    this.#options.hangUp(error);
+    this.handleStreamEnd(error);
+    this.#options.endStream(error);
   }
   #writeBatch(): void {
     if (this.#queue.length === 0) return;
@@ -85,9 +85,9 @@ export class StreamLink<Out extends object, In extends object> implements Link<O
     });
   }
   #takeBatch(): Buffer[] {
-    let room: number = limits.relay_batch_bytes_max;
-    const fits = this.#queue.findIndex(({ length }, at) => (room -= length) < 0 && at > 0);
-    const batch = this.#queue.splice(0, fits < 0 ? Infinity : fits);
+    let bytesLeft: number = limits.relay_batch_bytes_max;
+    const fitCount = this.#queue.findIndex(({ length }, index) => (bytesLeft -= length) < 0 && index > 0);
+    const batch = this.#queue.splice(0, fitCount < 0 ? Infinity : fitCount);
     for (const { length } of batch) this.#queuedBytes -= length;
     return batch;
   }

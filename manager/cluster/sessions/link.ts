@@ -6,7 +6,7 @@ import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
 
 /** One end of a link. Messages arrive in order, and never during the call that sends them. */
-export interface Link<Message> {
+export interface RelayLink<Message> {
   send(message: Message): void;
   /**
    * If the leader closes the link, the other end learns the error after the messages that were sent before. A manager
@@ -15,39 +15,43 @@ export interface Link<Message> {
   close(error: Error): void;
 }
 
-export interface LinkEvents<Message> {
+export interface RelayLinkEvents<Message> {
   onMessage(message: Message): void;
   /** Called once, unless this end has closed the link. No other call follows. */
   onEnd(error: Error): void;
 }
 
 /** Opens a link to the leader. */
-export type Dial = (events: LinkEvents<FromLeader>) => Link<ToLeader>;
+export type RelayLinkDialer = (events: RelayLinkEvents<FromLeader>) => RelayLink<ToLeader>;
 /** The leader's side: accepts a new link. */
-export type Accept = (link: Link<FromLeader>) => LinkEvents<ToLeader>;
+export type RelayLinkAcceptor = (link: RelayLink<FromLeader>) => RelayLinkEvents<ToLeader>;
 
 /** Fills in the default values, as if the message had been decoded. */
-export const toLeader = (message: Partial<ToLeader>): ToLeader => ({ node_id: '', session_id: '', ...message });
-export const fromLeader = (message: Partial<FromLeader>): FromLeader => ({ session_id: '', ...message });
+export const buildToLeaderMessage = (message: Partial<ToLeader>): ToLeader => ({
+  node_id: '',
+  session_id: '',
+  ...message,
+});
+export const buildFromLeaderMessage = (message: Partial<FromLeader>): FromLeader => ({ session_id: '', ...message });
 
 /** Returns a dialer for a link whose two ends are in this process. */
-export function dialHere(accept: Accept): Dial {
+export function createInProcessDialer(accept: RelayLinkAcceptor): RelayLinkDialer {
   return (near) => {
     const closed = { near: false, far: false };
-    const end = <Message>(own: 'near' | 'far', events: () => LinkEvents<Message>): Link<Message> => {
-      const other = own === 'near' ? 'far' : 'near';
+    const createEnd = <Message>(side: 'near' | 'far', events: () => RelayLinkEvents<Message>): RelayLink<Message> => {
+      const other = side === 'near' ? 'far' : 'near';
       const deliver = (call: () => void): void => {
-        if (!closed[own]) queueMicrotask(() => void (closed[other] || call()));
+        if (!closed[side]) queueMicrotask(() => void (closed[other] || call()));
       };
       return {
         send: (message) => deliver(() => events().onMessage(message)),
         close: (error) => {
           deliver(() => events().onEnd(error));
-          closed[own] = true;
+          closed[side] = true;
         },
       };
     };
-    const far = accept(end('far', () => near));
-    return end('near', () => far);
+    const far = accept(createEnd('far', () => near));
+    return createEnd('near', () => far);
   };
 }

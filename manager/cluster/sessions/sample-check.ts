@@ -15,9 +15,16 @@ import type { WrittenVolumes } from '../../../proto/gen/swarm/v1/WrittenVolumes.
 const PATH_MAX = 4096;
 /** Above any size that a kernel reports, and low enough that sums stay finite in 32 bits. */
 const amount = rule('a number from 0 to 10^30', (n: number) => n >= 0 && n <= 1e30);
-const measure = optional(amount);
-const use = optional(
-  fields<Use>({ cpu: measure, memory: measure, received: measure, sent: measure, read: measure, written: measure }),
+const optionalAmount = optional(amount);
+const resourceUse = optional(
+  fields<Use>({
+    cpu: optionalAmount,
+    memory: optionalAmount,
+    received: optionalAmount,
+    sent: optionalAmount,
+    read: optionalAmount,
+    written: optionalAmount,
+  }),
 );
 const name = rule('a short name', (text: string) => text.length <= limits.status_text_bytes_max);
 const filler = fields<DiskFiller>({ kind: name, name, service: name, bytes: amount, is_unlimited: anything });
@@ -36,13 +43,20 @@ const volume = fields<AnonymousVolume>({
 });
 const anonymous = optional(fields<WrittenVolumes>({ volumes: list(volume, limits.sample_anonymous_volumes_max) }));
 
-export const sample = fields<Sample>({
+export const usageSampleRules = fields<Sample>({
   age: anything,
   sent_at: anything,
   host: optional(
-    fields<HostSample>({ use, load: measure, memory_total: measure, engine_disk: disk, state_disk: disk, anonymous }),
+    fields<HostSample>({
+      use: resourceUse,
+      load: optionalAmount,
+      memory_total: optionalAmount,
+      engine_disk: disk,
+      state_disk: disk,
+      anonymous,
+    }),
   ),
-  tasks: list(fields<TaskSample>({ task_id: id, use }), limits.sample_tasks_max),
+  tasks: list(fields<TaskSample>({ task_id: id, use: resourceUse }), limits.sample_tasks_max),
   requests: list(
     fields<RequestSample>({
       service_id: id,
@@ -50,7 +64,7 @@ export const sample = fields<Sample>({
       seconds: amount,
       requests: amount,
       errors: amount,
-      latency: measure,
+      latency: optionalAmount,
     }),
     2 * limits.routes_max,
   ),

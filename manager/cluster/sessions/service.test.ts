@@ -12,13 +12,13 @@ import type { ManagerMessage } from '../../../proto/gen/swarm/v1/ManagerMessage.
 import type { ServiceLogsResponseInput } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import { Dispatcher as DispatcherClient } from '../../../proto/load.js';
 import { makeConfig, makeNode, makeService, makeTask } from '../../../proto/objects.js';
-import { gate } from '../../../proto/rpc/authorize.js';
-import { agentLinks } from '../../agent-links.js';
-import { MergedLogs } from '../../monitoring/logs/merged-logs.js';
-import { PublishedLines } from '../../monitoring/logs/published-lines.js';
-import { publishLogsHandler } from '../../monitoring/logs/service.js';
+import { createAuthInterceptor } from '../../../proto/rpc/authorize.js';
+import { createAgentLinks } from '../../agent-links.js';
+import { LogBroker } from '../../monitoring/logs/merged-logs.js';
+import { PublishedLineReader } from '../../monitoring/logs/published-lines.js';
+import { createPublishLogsHandler } from '../../monitoring/logs/service.js';
 import { storeWith } from '../../testing/store.js';
-import { sessionHandler } from './service.js';
+import { createSessionRpcHandler } from './service.js';
 
 /** A dispatcher behind a real gRPC server that treats every caller as the node n1, and a client of it. */
 async function served(t: TestContext) {
@@ -30,42 +30,42 @@ async function served(t: TestContext) {
     { action: 'create', kind: 'node', object: makeNode({ id: 'n1' }) },
     { action: 'create', kind: 'task', object: task },
   ]);
-  const agents = agentLinks({
+  const agents = createAgentLinks({
     self: { nodeId: 'm', addr: '10.0.0.9:2377' },
     source: 'test',
     store,
     clock,
     random,
     log: silentLog,
-    managers: () => ['10.0.0.9:2377'],
+    getManagerAddrs: () => ['10.0.0.9:2377'],
     leaderAddr: () => undefined,
     dialLeader: () => assert.fail('there is no other manager'),
     delay: () => 0,
-    silenceOf: () => 0,
+    getRaftSilence: () => 0,
     probeHost: () => Promise.resolve('silent'),
     onSample: () => {},
     barrier: () => Promise.resolve(),
     onFatal: (error) => assert.ifError(error),
   });
   const { sessions, dispatcher } = agents;
-  const lines = new PublishedLines({ store, agents, random });
-  const logs = new MergedLogs({ store, clock, lines, callNode: () => assert.fail('no search') });
+  const lines = new PublishedLineReader({ store, agents, random });
+  const logs = new LogBroker({ store, clock, lines, callNode: () => assert.fail('no search') });
   sessions.start();
   dispatcher.start();
 
   const caller = { kind: 'node', nodeId: 'n1', clusterId: 'c', role: 'worker' } as const;
-  const interceptor = gate({
+  const interceptor = createAuthInterceptor({
     caller,
     isRemoved: () => false,
     isReader: () => false,
     peer: '[::ffff:10.0.0.1]:4711',
     log: silentLog,
-    refusals: silentLog,
+    rejectionLog: silentLog,
   });
   const server = new Server();
   server.addService(DispatcherClient.service, {
-    Session: sessionHandler(sessions),
-    PublishLogs: publishLogsHandler(lines),
+    Session: createSessionRpcHandler(sessions),
+    PublishLogs: createPublishLogsHandler(lines),
   });
   const insecure = experimental.createServerCredentialsWithInterceptors(ServerCredentials.createInsecure(), [
     interceptor,
@@ -143,8 +143,8 @@ test('dispatcher: over gRPC: a hello during an election is handled at its end', 
   const { sessions, dispatcher, client } = await served(t);
   await dispatcher.stop();
   const waits = new Promise<void>((resolve) => {
-    const ready = sessions.ready.bind(sessions);
-    sessions.ready = (signal) => {
+    const ready = sessions.waitUntilReady.bind(sessions);
+    sessions.waitUntilReady = (signal) => {
       resolve();
       return ready(signal);
     };
@@ -179,7 +179,7 @@ test('logs: over gRPC: an agent of an earlier version gets a request in its sess
   const got: ServiceLogsResponseInput[] = [];
   const reader = { write: (message: ServiceLogsResponseInput) => got.push(message) > 0, onDrain: () => assert.fail() };
   const options = { follow: false, tail: -1, since: '', stdout: true, stderr: true };
-  const ended = logs.send({ serviceId: 'web' }, options, reader, new AbortController().signal);
+  const ended = logs.stream({ serviceId: 'web' }, options, reader, new AbortController().signal);
   const { subscription_id, task_ids } = await next(messages, (m) => m.log_request);
   assert.deepEqual(task_ids, ['a']);
   const publication = client.PublishLogs((error) => publication.emit('answered', error));

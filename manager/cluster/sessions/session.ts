@@ -2,18 +2,18 @@ import { assert } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import type { TcpConnection } from '../../../proto/rpc/tcp-connection.js';
 import type { Task } from '../../../proto/types.js';
-import { encodeAssignments, messagesOf } from './assignment-messages.js';
+import { encodeAssignments, splitAssignments } from './assignment-messages.js';
 import type { AssignmentChange } from './assignments.js';
-import type { NodeDependencies } from './dependencies.js';
-import { NetworkProgress } from './network-progress.js';
-import type { NodeNetworks } from './networks/node-networks.js';
+import type { NodeDependencyTracker } from './dependencies.js';
+import { NetworkAckTracker } from './network-progress.js';
+import type { NodeNetworkCursor } from './networks/node-networks.js';
 
-export const managerMessages = codec<ManagerMessageInput, object>('ManagerMessage');
+export const managerMessageCodec = getCodec<ManagerMessageInput, object>('ManagerMessage');
 
-export interface Wire {
+export interface AgentStream {
   /** Takes an encoded ManagerMessage. Returns false when the stream's buffer is full, until `handleDrain` is called. */
   send: (message: Buffer) => boolean;
   close: (error?: Error) => void;
@@ -23,9 +23,9 @@ export interface Wire {
 interface Options {
   id: string;
   nodeId: string;
-  wire: Wire;
-  dependencies: NodeDependencies;
-  networks: NodeNetworks;
+  stream: AgentStream;
+  dependencies: NodeDependencyTracker;
+  networks: NodeNetworkCursor;
 }
 
 /**
@@ -33,38 +33,38 @@ interface Options {
  * While the agent does not read, changes wait here, and a later change of a task replaces an earlier one. If too many
  * wait, the session ends, and the agent reconnects and gets a new full set.
  */
-export class Session {
+export class SessionOutbox {
   readonly id: string;
   readonly nodeId: string;
-  readonly networks: NodeNetworks;
+  readonly networks: NodeNetworkCursor;
   /** Tracks which network changes the agent has applied. */
-  readonly progress = new NetworkProgress();
-  readonly #wire: Wire;
-  readonly #dependencies: NodeDependencies;
+  readonly networkAcks = new NetworkAckTracker();
+  readonly #stream: AgentStream;
+  readonly #dependencies: NodeDependencyTracker;
   /** Whether the agent may lack secrets or configs that the node's tasks need, or have unneeded ones. */
   #areDependenciesStale = false;
   /** Tasks about which the agent must not receive anything yet. */
   readonly #withheld = new Set<string>();
   readonly #updates = new Map<string, Task>();
   readonly #removes = new Set<string>();
-  #waiting: Buffer[] = [];
+  #sendQueue: Buffer[] = [];
   #sequence = 0;
   #isDrained = true;
-  #isOver = false;
+  #isClosed = false;
 
   constructor(options: Options) {
     this.id = options.id;
     this.nodeId = options.nodeId;
     this.networks = options.networks;
-    this.#wire = options.wire;
+    this.#stream = options.stream;
     this.#dependencies = options.dependencies;
   }
   /** Whether the full set has been sent. */
   get isStarted(): boolean {
     return this.#sequence > 0;
   }
-  get isOver(): boolean {
-    return this.#isOver;
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
   /** Sends the full set. */
   start(tasks: Task[]): void {
@@ -72,7 +72,7 @@ export class Session {
     this.#sendAssignments('full', tasks, []);
   }
   /** Records a change for the next `flush`. Does nothing before the full set. */
-  note(change: AssignmentChange): void {
+  recordChange(change: AssignmentChange): void {
     if (!this.isStarted) return;
     if ('update' in change) {
       if (this.#withheld.has(change.update.id)) return;
@@ -85,7 +85,7 @@ export class Session {
     }
   }
   /** Records that secrets or configs may have changed. `flush` finds out which. */
-  noteDependencies(): void {
+  markDependenciesStale(): void {
     this.#areDependenciesStale = this.isStarted;
   }
   /** Sends nothing about the task until `release`, not even changes that were already recorded. */
@@ -95,59 +95,61 @@ export class Session {
   }
   /** Records the task for the next `flush`. `task`: its current value. */
   release(task: Task): void {
-    if (this.#withheld.delete(task.id)) this.note({ nodeId: this.nodeId, update: task });
+    if (this.#withheld.delete(task.id)) this.recordChange({ nodeId: this.nodeId, update: task });
   }
   async isHostResponsive(): Promise<boolean> {
-    return (await this.#wire.connection?.isHostResponsive()) === true;
+    return (await this.#stream.connection?.isHostResponsive()) === true;
   }
 
   /** Sends a message, ahead of the recorded changes that are not flushed yet. */
   send(message: ManagerMessageInput | Buffer): void {
-    if (this.#isOver) return;
-    const bytes = Buffer.isBuffer(message) ? message : managerMessages.encode(message);
-    if (this.#isDrained) this.#isDrained = this.#wire.send(bytes);
-    else if (this.#waiting.push(bytes) > limits.session_queue_max) this.#overflow();
+    if (this.#isClosed) return;
+    const bytes = Buffer.isBuffer(message) ? message : managerMessageCodec.encode(message);
+    if (this.#isDrained) this.#isDrained = this.#stream.send(bytes);
+    else if (this.#sendQueue.push(bytes) > limits.session_queue_max) this.#endWithOverflow();
   }
-  drained(): void {
+  handleDrain(): void {
     this.#isDrained = true;
-    for (const bytes of this.#waiting.splice(0)) this.send(bytes);
+    for (const bytes of this.#sendQueue.splice(0)) this.send(bytes);
     this.flush();
   }
   /** Sends the recorded changes, unless the stream's buffer is full. */
   flush(): void {
-    if (this.#isOver || !this.isStarted) return;
+    if (this.#isClosed || !this.isStarted) return;
     const changes = this.#updates.size + this.#removes.size;
-    if (this.networks.isLeftBehind || (!this.#isDrained && changes > limits.session_queue_max)) return this.#overflow();
-    if (!this.#isDrained || !(changes > 0 || this.#areDependenciesStale || this.progress.hasNoted)) return;
+    if (this.networks.hasFallenBehind || (!this.#isDrained && changes > limits.session_queue_max))
+      return this.#endWithOverflow();
+    if (!this.#isDrained || !(changes > 0 || this.#areDependenciesStale || this.networkAcks.hasUnsentChanges)) return;
     const [updates, removes] = [[...this.#updates.values()], [...this.#removes]];
     this.#updates.clear();
     this.#removes.clear();
     this.#sendAssignments('increment', updates, removes);
   }
   end(error?: Error): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    this.#waiting = [];
-    this.#wire.close(error);
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#sendQueue = [];
+    this.#stream.close(error);
   }
 
-  #overflow(): void {
+  #endWithOverflow(): void {
     const what = `the queue of messages for node ${this.nodeId}`;
     this.end(swarmError('LIMIT_REACHED', { what, limit: limits.session_queue_max }));
   }
   #sendAssignments(kind: 'full' | 'increment', update_tasks: Task[], remove_task_ids: string[]): void {
-    const needsLook = kind === 'full' || this.#areDependenciesStale || update_tasks.length + remove_task_ids.length > 0;
+    const mayNeedDependencies =
+      kind === 'full' || this.#areDependenciesStale || update_tasks.length + remove_task_ids.length > 0;
     this.#areDependenciesStale = false;
-    const dependencies = needsLook ? this.#dependencies.next() : NO_DEPENDENCIES;
-    const networks = this.progress.hasNoted ? this.networks.next() : undefined;
-    const messages = messagesOf(kind, { update_tasks, remove_task_ids, ...dependencies, networks });
+    const dependencies = mayNeedDependencies ? this.#dependencies.takeChanges() : NO_DEPENDENCIES;
+    const networks = this.networkAcks.hasUnsentChanges ? this.networks.takeDelta() : undefined;
+    const messages = splitAssignments(kind, { update_tasks, remove_task_ids, ...dependencies, networks });
     let withNetworks: { sequence: number; needsAck: boolean } | undefined;
     const encoded = messages.map((message) => {
       const sequence = ++this.#sequence;
       if (message.networks) withNetworks = { sequence, needsAck: !message.needs_no_ack };
       return encodeAssignments(message, sequence);
     });
-    this.progress.sent(withNetworks);
+    this.networkAcks.recordSent(withNetworks);
     for (const bytes of encoded) this.send(bytes);
   }
 }

@@ -9,8 +9,8 @@
  */
 import { must } from '../../../lib/assert.js';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
-import { isErrorCode, messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { isErrorCode, getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
@@ -25,30 +25,30 @@ import type { SessionDeparture } from '../../../proto/gen/swarm/v1/SessionDepart
 import type { SessionEnd } from '../../../proto/gen/swarm/v1/SessionEnd.js';
 import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
 import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
-import { notLeader } from '../../loops/not-leader.js';
+import { createNotLeaderError } from '../../loops/not-leader.js';
 import type { Commit, Store } from '../../store/types.js';
-import { agentFault, bounded, refusalFor } from './agent-check.js';
-import { NodeDependencies } from './dependencies.js';
-import { Feed } from './feed.js';
+import { findInvalidAgentField, truncateAgentTexts, toInvalidFieldError } from './agent-check.js';
+import { NodeDependencyTracker } from './dependencies.js';
+import { AssignmentFeed } from './feed.js';
 import { HeartbeatMonitor } from './heartbeat-monitor.js';
-import { IndexWaiters } from './index-waiters.js';
+import { AppliedIndexNotifier } from './index-waiters.js';
 import type { NetworkProjection } from './networks/projection.js';
-import { SessionNetworks } from './networks/session-networks.js';
-import { managerMessages, Session, type Wire } from './session.js';
-import { connectPatience, graceOf, heartbeatPeriod } from './timing.js';
+import { NetworkDistributor } from './networks/session-networks.js';
+import { managerMessageCodec, SessionOutbox, type AgentStream } from './session.js';
+import { computeConnectTimeout, computeGracePeriod, computeHeartbeatPeriod } from './timing.js';
 import { Uplink, type LeaderRoute } from './uplink.js';
 
-const PUNCTUAL_HEARTBEAT = managerMessages.encode({ heartbeat: {} });
+const ON_TIME_HEARTBEAT = managerMessageCodec.encode({ heartbeat: {} });
 /** By then, an agent that its manager could not tell of a shorter period has found another manager. */
 const PERIOD_REMEMBERED: Millis = 120_000;
 
-export interface SessionsOptions {
+export interface SessionServerOptions {
   store: Pick<Store, 'view' | 'watch'>;
   clock: Clock;
   random: Random;
   log: Log;
   /** Returns the managers' addresses (host:port), the leader first. */
-  managers: () => string[];
+  getManagerAddrs: () => string[];
   /** Returns undefined while there is no leader. */
   leader: () => LeaderRoute | undefined;
   /** Returns host:port of the leader. Undefined if there is none, or if it is this manager. */
@@ -63,7 +63,7 @@ export interface SessionsOptions {
 }
 
 /** A node that asks for a session. */
-export interface Arrival {
+export interface ConnectingNode {
   id: string;
   addr: string;
   /**
@@ -75,43 +75,43 @@ export interface Arrival {
 }
 
 /** The callbacks that the transport calls for one agent's stream. */
-export interface AgentSession {
+export interface AgentStreamEvents {
   receive(message: AgentMessage): void;
   /** The stream accepts messages again, after a `send` that returned false. */
-  drained(): void;
+  onDrain(): void;
   /** The stream has ended. */
-  closed(): void;
+  onClose(): void;
 }
 
 /** A session, with what each new leader must learn about it. */
 interface SessionEntry {
-  session: Session;
-  node: Arrival;
+  session: SessionOutbox;
+  node: ConnectingNode;
   /** What the leader is told about the session's start. Undefined before the agent's hello. */
   arrival?: SessionArrival;
-  farewell?: Farewell;
+  shutdownNotice?: Farewell;
   /** The heartbeat period of its last welcome. */
   period?: Millis;
   /** What the leader is told when the session ends. */
   departure: SessionDeparture;
 }
 
-export class Sessions {
-  readonly #options: SessionsOptions;
+export class SessionServer {
+  readonly #options: SessionServerOptions;
   readonly #log: Log;
   /** By the id of the session. A node has two while the leader decides between them. */
   readonly #entries = new Map<string, SessionEntry>();
-  readonly #applied = new IndexWaiters();
+  readonly #applied = new AppliedIndexNotifier();
   readonly #uplink: Uplink;
   readonly #monitor: HeartbeatMonitor;
-  readonly #networks: SessionNetworks;
-  readonly #feed: Feed;
+  readonly #networks: NetworkDistributor;
+  readonly #feed: AssignmentFeed;
   /** Earlier numbers of nodes, and the number at the last commit. */
   readonly #recentSizes: RecentMax;
   #size = 0;
   #unwatch: Cancel | undefined;
 
-  constructor(options: SessionsOptions) {
+  constructor(options: SessionServerOptions) {
     const { store, clock, delay } = options;
     const log = options.log.child({ component: 'sessions' });
     const shared = { ...options, view: store.view, applied: this.#applied, log };
@@ -120,24 +120,24 @@ export class Sessions {
     this.#recentSizes = new RecentMax(clock, PERIOD_REMEMBERED);
     this.#uplink = new Uplink({
       ...shared,
-      period: () => heartbeatPeriod(store.view),
-      arrivalWait: () => connectPatience(store.view) + 2 * delay(),
+      getHeartbeatPeriod: () => computeHeartbeatPeriod(store.view),
+      getAgentWaitTimeout: () => computeConnectTimeout(store.view) + 2 * delay(),
       probeQuorum: async () => {
-        const results = await Promise.all(options.managers().map((addr) => options.probeHost(addr)));
+        const results = await Promise.all(options.getManagerAddrs().map((addr) => options.probeHost(addr)));
         return results.filter((result) => result === 'open').length > results.length / 2;
       },
-      lateSessions: () => this.#monitor.countLate(),
+      countLateSessions: () => this.#monitor.countLate(),
       onLinked: () => this.#announceAll(),
       onMessage: (message) => this.#handleLeaderMessage(message),
-      onLost: () => this.#endAll(noLink(options.leaderAddr())),
+      onLost: () => this.#endAll(createNoLinkError(options.leaderAddr())),
     });
-    this.#networks = new SessionNetworks({
+    this.#networks = new NetworkDistributor({
       ...shared,
-      toLeader: (message) => this.#uplink.send(message),
-      sessionOf: (nodeId) => this.#feed.sessionOf(nodeId),
-      send: (session) => this.#feed.send(session),
+      sendToLeader: (message) => this.#uplink.send(message),
+      findSession: (nodeId) => this.#feed.findSession(nodeId),
+      scheduleFlush: (session) => this.#feed.scheduleFlush(session),
     });
-    this.#feed = new Feed({
+    this.#feed = new AssignmentFeed({
       ...shared,
       networks: this.#networks,
       onWelcome: ({ id }, period) => this.#watchWelcomed(getEntry(id), period),
@@ -149,7 +149,7 @@ export class Sessions {
       isHostResponsive: (id) => getEntry(id).session.isHostResponsive(),
       onSilent: (id) => this.#sendToLeader(getEntry(id), { busy: { is_busy: true } }),
       onRecovered: (id) => this.#sendToLeader(getEntry(id), { busy: { is_busy: false } }),
-      onLost: (id, { isHostGone }) => this.#endSilent(getEntry(id), isHostGone),
+      onLost: (id, { isHostGone }) => this.#endSilentSession(getEntry(id), isHostGone),
     });
   }
 
@@ -157,7 +157,7 @@ export class Sessions {
     const { store } = this.#options;
     this.#networks.rebuild();
     this.#size = store.view.nodes.size;
-    this.#applied.reached(store.view.index);
+    this.#applied.advanceTo(store.view.index);
     this.#unwatch = store.watch((commit) => this.#handleCommit(commit));
     this.#uplink.start();
   }
@@ -169,8 +169,8 @@ export class Sessions {
     this.#feed.stop();
     this.#networks.stop();
   }
-  leaderChanged(): void {
-    this.#uplink.leaderChanged();
+  handleLeaderChange(): void {
+    this.#uplink.handleLeaderChange();
   }
   /** The network records that nodes need, derived from this manager's store. */
   get projection(): NetworkProjection {
@@ -180,39 +180,39 @@ export class Sessions {
   /** The longest heartbeat period that an agent of any manager may have, also if the cluster has just shrunk. */
   get longestPeriod(): Millis {
     const { view } = this.#options.store;
-    return heartbeatPeriod(view, Math.max(view.nodes.size, this.#recentSizes.value));
+    return computeHeartbeatPeriod(view, Math.max(view.nodes.size, this.#recentSizes.value));
   }
 
   /** Resolves when `open` need not wait any longer for a leader. */
-  ready(signal: AbortSignal): Promise<void> {
-    return this.#uplink.settled(signal);
+  waitUntilReady(signal: AbortSignal): Promise<void> {
+    return this.#uplink.waitUntilSettled(signal);
   }
   /** Accepts an agent's stream. Throws LIMIT_REACHED, and RAFT_NOT_LEADER without a link to the leader. */
-  open(node: Arrival, wire: Wire): AgentSession {
+  open(node: ConnectingNode, stream: AgentStream): AgentStreamEvents {
     const { store, random, delay, leaderAddr } = this.#options;
-    if (!this.#uplink.works) throw noLink(leaderAddr());
+    if (!this.#uplink.isEstablished) throw createNoLinkError(leaderAddr());
     if (this.#entries.size >= limits.sessions_max)
       throw swarmError('LIMIT_REACHED', { what: 'the number of sessions', limit: limits.sessions_max });
     const close = (error?: Error): void => {
-      this.#forget(entry, error);
-      wire.close(error);
+      this.#removeSession(entry, error);
+      stream.close(error);
     };
-    const session = new Session({
-      id: newId(random),
+    const session = new SessionOutbox({
+      id: generateId(random),
       nodeId: node.id,
-      wire: { ...wire, close },
-      dependencies: new NodeDependencies(store.view, node.id),
-      networks: this.#networks.forNode(node.id),
+      stream: { ...stream, close },
+      dependencies: new NodeDependencyTracker(store.view, node.id),
+      networks: this.#networks.createCursor(node.id),
     });
     const entry: SessionEntry = { session, node, departure: { cause: 'closed', detail: '', closed_by_host: false } };
     this.#entries.set(session.id, entry);
-    this.#monitor.watch(session.id, graceOf(heartbeatPeriod(store.view), delay()));
+    this.#monitor.watch(session.id, computeGracePeriod(computeHeartbeatPeriod(store.view), delay()));
     return {
       receive: (message) => this.#receive(entry, message),
-      drained: () => session.drained(),
-      closed: () => {
-        if (session.isOver) return;
-        entry.departure.closed_by_host = wire.connection?.hasTimedOut() !== true;
+      onDrain: () => session.handleDrain(),
+      onClose: () => {
+        if (session.isClosed) return;
+        entry.departure.closed_by_host = stream.connection?.hasTimedOut() !== true;
         session.end();
       },
     };
@@ -222,51 +222,51 @@ export class Sessions {
    * Sends a message to a node, after its pending changes. Returns false if the node has no session with this manager.
    */
   sendTo(nodeId: string, message: ManagerMessageInput): boolean {
-    const session = this.#feed.sessionOf(nodeId);
+    const session = this.#feed.findSession(nodeId);
     if (!session?.isStarted) return false;
     session.flush();
     session.send(message);
-    return !session.isOver;
+    return !session.isClosed;
   }
 
   #receive(entry: SessionEntry, received: AgentMessage): void {
     const { session, arrival } = entry;
-    if (session.isOver) return;
+    if (session.isClosed) return;
     this.#monitor.recordHeartbeat(session.id);
     if (Boolean(arrival) === Boolean(received.hello)) {
       const expected = 'hello as the first message, once';
       return session.end(swarmError('INVALID_FIELD', { field: 'message', value: 'other', expected }));
     }
     if (received.heartbeat) return this.#sendHeartbeat(session);
-    const fault = agentFault(received);
+    const fault = findInvalidAgentField(received);
     if (fault) {
-      const error = refusalFor(fault);
+      const error = toInvalidFieldError(fault);
       entry.departure = { cause: 'invalid', detail: error.message, closed_by_host: false };
       return session.end(error);
     }
-    const message = bounded(received);
+    const message = truncateAgentTexts(received);
     if (message.hello) return this.#handleHello(entry, message.hello);
-    if (message.network_ack) return this.#networks.acknowledged(session, message.network_ack);
-    if (message.open_requests) return session.progress.openRequests(message.open_requests.task_ids);
+    if (message.network_ack) return this.#networks.handleAck(session, message.network_ack);
+    if (message.open_requests) return session.networkAcks.setOpenRequests(message.open_requests.task_ids);
     if (message.withdrawal_request) return this.#networks.withdrawNode(session);
     if (message.network_report) {
       const report = message.network_report;
-      const index = session.progress.hasAll(report.sequence) ? this.projection.index : 0;
+      const index = session.networkAcks.hasAllChanges(report.sequence) ? this.projection.index : 0;
       return this.#sendToLeader(entry, { checked: { report, index } });
     }
     if (message.description && arrival) arrival.description = message.description;
-    if (message.farewell) entry.farewell = message.farewell;
+    if (message.farewell) entry.shutdownNotice = message.farewell;
     this.#sendToLeader(entry, { agent_message: message });
   }
   /** The agent keeps its earlier period until the welcome arrives, which may wait behind other messages. */
   #watchWelcomed(entry: SessionEntry, period: Millis): void {
-    const extra = graceOf(Math.max(0, (entry.period ?? 0) - period), 0);
+    const extra = computeGracePeriod(Math.max(0, (entry.period ?? 0) - period), 0);
     entry.period = period;
-    this.#monitor.watch(entry.session.id, graceOf(period, this.#options.delay()), extra);
+    this.#monitor.watch(entry.session.id, computeGracePeriod(period, this.#options.delay()), extra);
   }
-  #sendHeartbeat(session: Session): void {
+  #sendHeartbeat(session: SessionOutbox): void {
     const delay = Math.round(this.#options.delay());
-    session.send(delay === 0 ? PUNCTUAL_HEARTBEAT : { heartbeat: { delay } });
+    session.send(delay === 0 ? ON_TIME_HEARTBEAT : { heartbeat: { delay } });
   }
   /**
    * The node's heartbeats are not watched until the leader has answered, since that delay says nothing about the node.
@@ -276,18 +276,18 @@ export class Sessions {
     const { addr, start = '', isCopy = false } = node;
     entry.arrival = { addr, start, is_copy: isCopy, description: hello.description, continues: false };
     this.#monitor.forget(session.id);
-    this.#networks.expect(session, hello);
+    this.#networks.handleHello(session, hello);
     this.#announce(entry);
   }
 
   #announceAll(): void {
     for (const entry of this.#entries.values()) this.#announce(entry);
-    this.#networks.linked();
+    this.#networks.handleNewLink();
   }
   #announce(entry: SessionEntry): void {
-    const { session, arrival, farewell } = entry;
+    const { session, arrival, shutdownNotice } = entry;
     if (arrival) this.#sendToLeader(entry, { arrival: { ...arrival, continues: session.isStarted } });
-    if (farewell) this.#sendToLeader(entry, { agent_message: { farewell } });
+    if (shutdownNotice) this.#sendToLeader(entry, { agent_message: { farewell: shutdownNotice } });
     if (this.#monitor.isSilent(session.id)) this.#sendToLeader(entry, { busy: { is_busy: true } });
   }
   /** If the link does not work, the message is lost. The agent repeats what matters after the next `welcome`. */
@@ -296,13 +296,14 @@ export class Sessions {
   }
 
   #handleLeaderMessage(message: FromLeader): void {
-    if (message.question) return this.#networks.asked(message.question);
-    if (message.answer) return this.#networks.answered(message.answer);
+    if (message.question) return this.#networks.handleQuestion(message.question);
+    if (message.answer) return this.#networks.handleAnswer(message.answer);
     const session = this.#entries.get(message.session_id)?.session;
     if (!session) return;
-    if (message.admitted) this.#applied.when(message.admitted.index, () => session.isOver || this.#feed.admit(session));
+    if (message.admitted)
+      this.#applied.onApplied(message.admitted.index, () => session.isClosed || this.#feed.admit(session));
     else if (message.stored) session.send({ status_ack: message.stored });
-    else if (message.end) session.end(errorOf(message.end));
+    else if (message.end) session.end(toSessionEndError(message.end));
     else if (message.manager_message) {
       session.flush();
       session.send(message.manager_message);
@@ -310,43 +311,43 @@ export class Sessions {
   }
 
   #handleCommit(commit: Commit): void {
-    this.#recentSizes.note(this.#size);
+    this.#recentSizes.record(this.#size);
     this.#size = this.#options.store.view.nodes.size;
     if (commit.reset) {
       this.#endAll(swarmError('SESSION_RENEWED', { why: 'its manager has fallen behind the others' }));
       this.#networks.rebuild();
     }
-    this.#feed.note(commit);
-    this.#applied.reached(commit.index);
+    this.#feed.handleCommit(commit);
+    this.#applied.advanceTo(commit.index);
   }
 
   /** The leader first learns how many other sessions are late: if many are, the fault may be with the managers. */
-  #endSilent(entry: SessionEntry, isHostGone: boolean): void {
-    this.#uplink.beat();
+  #endSilentSession(entry: SessionEntry, isHostGone: boolean): void {
+    this.#uplink.sendHeartbeat();
     if (isHostGone) entry.departure = { cause: 'silent', detail: '', closed_by_host: false };
     entry.session.end(swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }));
   }
   #endAll(error: Error): void {
     for (const { session } of [...this.#entries.values()]) session.end(error);
   }
-  #forget(entry: SessionEntry, error: Error | undefined): void {
+  #removeSession(entry: SessionEntry, error: Error | undefined): void {
     const { session, departure } = entry;
-    this.#log.info({ node: session.nodeId, why: error ? messageOf(error) : 'the agent left' }, 'session ended');
+    this.#log.info({ node: session.nodeId, why: error ? getErrorMessage(error) : 'the agent left' }, 'session ended');
     this.#entries.delete(session.id);
     this.#monitor.forget(session.id);
     this.#feed.forget(session);
     this.#sendToLeader(entry, { departure });
-    this.#networks.ended(session);
+    this.#networks.handleSessionEnd(session);
   }
 }
 
 /** Agents of every version understand this code, and try the leader next. */
-function noLink(leader: string | undefined): SwarmError {
-  if (leader === undefined) return notLeader(leader);
+function createNoLinkError(leader: string | undefined): SwarmError {
+  if (leader === undefined) return createNotLeaderError(leader);
   return swarmError('RAFT_NOT_LEADER', { hint: `, and has no link to the leader at ${leader}` }, { leader });
 }
 
 /** A leader of a later version may name a code that this version does not know. */
-function errorOf({ code, text, manager }: SessionEnd): SwarmError {
+function toSessionEndError({ code, text, manager }: SessionEnd): SwarmError {
   return new SwarmError(isErrorCode(code) ? code : 'SESSION_RENEWED', text, manager === '' ? {} : { leader: manager });
 }

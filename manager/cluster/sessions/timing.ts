@@ -4,7 +4,7 @@
  */
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { HEARTBEAT_BUDGET_LEVEL } from '../../../model/features/table.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 
 const PERIOD_DEFAULT: Millis = 1_000;
@@ -28,9 +28,9 @@ const GRACE_PERIODS = 2.5;
 const NODES_PER_SECOND = 500;
 
 /** The agents of a lost manager spread their reconnects over this much time per node of the cluster. */
-const RETURN_PER_NODE: Millis = 2.5;
+const STAGGER_PER_NODE: Millis = 2.5;
 /** In a smaller cluster, they all reconnect at once. */
-const CROWD = 50;
+const STAGGER_NODES_MIN = 50;
 
 /**
  * For each `delay` ms that the managers are late, a timeout grows by its normal length, up to `max` times that length.
@@ -38,15 +38,15 @@ const CROWD = 50;
 const SLOWDOWN = { delay: 100, max: 20 };
 
 /** The time between two heartbeats from a manager to the leader. */
-export const RELAY_BEAT: Millis = 500;
+export const RELAY_HEARTBEAT_INTERVAL: Millis = 500;
 /** The agents of a manager that is silent for this long must find another. */
 export const RELAY_GRACE: Millis = 2_500;
-const RELAY_PATIENCE_MIN: Millis = 3_000;
+const LEADERLESS_TIMEOUT_MIN: Millis = 3_000;
 /** The leader waits for this many periods until nodes have noticed that their manager is lost. */
-export const SEARCH_PERIODS = 3;
+export const MANAGER_LOSS_PERIODS = 3;
 
 /** `nodes`: the size of the cluster, if not its present one. */
-export function heartbeatPeriod(view: StoreView, nodes = view.nodes.size): Millis {
+export function computeHeartbeatPeriod(view: StoreView, nodes = view.nodes.size): Millis {
   const stored = nanosToMillis(view.cluster()?.spec.heartbeat_period ?? 0) || PERIOD_DEFAULT;
   const scaled = computeMinPeriod(view, nodes);
   return scaled > PERIOD_DEFAULT ? Math.max(stored, scaled) : stored;
@@ -55,7 +55,7 @@ export function heartbeatPeriod(view: StoreView, nodes = view.nodes.size): Milli
 /** Returns the period that the size of the cluster demands. */
 export function computeMinPeriod(view: StoreView, nodes = view.nodes.size): Millis {
   // An older manager that takes the lead would suspect agents that have a longer period than its own.
-  return clusterLevel(view) >= HEARTBEAT_BUDGET_LEVEL ? scalePeriod(nodes) : scaleLegacyPeriod(nodes);
+  return getClusterLevel(view) >= HEARTBEAT_BUDGET_LEVEL ? scalePeriod(nodes) : scaleLegacyPeriod(nodes);
 }
 
 /** Rounds down, by less than a fifth: to 1, 1.25, 1.5, 1.75, 2, 2.5, 3, 3.5, 4, 5, 6, 7, 8, 10, … seconds. */
@@ -69,15 +69,15 @@ const scaleLegacyPeriod = (nodes: number): Millis =>
   Math.min(Math.floor(nodes / LEGACY_SCALING.nodes) * PERIOD_DEFAULT, LEGACY_SCALING.max);
 
 /** How long an agent waits for a connection to a manager, before it tries the next one. */
-export const connectPatience = (view: StoreView): Millis =>
+export const computeConnectTimeout = (view: StoreView): Millis =>
   1_000 * (1 + Math.floor(view.nodes.size / NODES_PER_SECOND));
 
 /**
  * The time over which the agents of a lost manager spread their new connections. All at once, their handshakes would
  * hold up the election and the first writes. The window leaves a node most of its grace period.
  */
-export const returnWithin = (view: StoreView): Millis =>
-  view.nodes.size < CROWD ? 0 : Math.min(view.nodes.size * RETURN_PER_NODE, heartbeatPeriod(view));
+export const computeReconnectWindow = (view: StoreView): Millis =>
+  view.nodes.size < STAGGER_NODES_MIN ? 0 : Math.min(view.nodes.size * STAGGER_PER_NODE, computeHeartbeatPeriod(view));
 
 /**
  * Returns the factor by which a timeout grows while the managers are late by `delay`. As in Lifeguard (Dadgar, Phillips
@@ -88,10 +88,11 @@ export const computeSlowdown = (delay: Millis): number => Math.min(SLOWDOWN.max,
 /**
  * How long a node may be silent. `delay`: how late the managers are, which counts since nodes have to wait for them.
  */
-export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;
+export const computeGracePeriod = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;
 
 /**
  * A manager that has no leader for this long, or whose store does not advance, sends its agents to the others. In a
  * large cluster, the cause is usually a busy leader, and their new connections would slow it down further.
  */
-export const relayPatience = (period: Millis): Millis => Math.max(RELAY_PATIENCE_MIN, SEARCH_PERIODS * period);
+export const computeLeaderlessTimeout = (period: Millis): Millis =>
+  Math.max(LEADERLESS_TIMEOUT_MIN, MANAGER_LOSS_PERIODS * period);

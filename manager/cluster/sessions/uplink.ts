@@ -5,49 +5,49 @@
  * would serve the agents better.
  */
 import { Backoff } from '../../../lib/backoff.js';
-import { onBeat } from '../../../lib/beats.js';
+import { alignToTick } from '../../../lib/timer-alignment.js';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
-import { WRITES_FIRST } from '../../loops/leadership.js';
-import type { IndexWaiters } from './index-waiters.js';
-import { toLeader, type Dial, type Link } from './link.js';
-import { computeSlowdown, RELAY_BEAT, relayPatience } from './timing.js';
+import { POST_ELECTION_DELAY } from '../../loops/leadership.js';
+import type { AppliedIndexNotifier } from './index-waiters.js';
+import { buildToLeaderMessage, type RelayLinkDialer, type RelayLink } from './link.js';
+import { computeSlowdown, RELAY_HEARTBEAT_INTERVAL, computeLeaderlessTimeout } from './timing.js';
 
-const BEATS_PER_PROBE = 4;
+const HEARTBEATS_PER_PROBE = 4;
 /** A new leader accepts links only once it has applied its log, which follows the election within milliseconds. */
-const REDIAL = { first: 20, most: 2_000 };
+const REDIAL_BACKOFF = { first: 20, most: 2_000 };
 
 /** How this manager reaches a leader. */
 export interface LeaderRoute {
   /** Identifies the leader. */
   name: string;
-  isHere: boolean;
-  dial: Dial;
+  isSelf: boolean;
+  dial: RelayLinkDialer;
 }
 
 export interface UplinkOptions {
   clock: Clock;
   random: Random;
   log: Log;
-  applied: IndexWaiters;
+  applied: AppliedIndexNotifier;
   /** Returns undefined while there is no leader. */
   leader: () => LeaderRoute | undefined;
   /** Returns how late the managers' timers currently are, beyond the usual delay. */
   delay: () => Millis;
   /** Returns the heartbeat period that agents are given. */
-  period: () => Millis;
+  getHeartbeatPeriod: () => Millis;
   /**
    * Returns the longest time that a new agent waits for a link. An election takes less, and a manager that is cut off
    * from the others must not hold an agent for longer than a dead manager would.
    */
-  arrivalWait: () => Millis;
+  getAgentWaitTimeout: () => Millis;
   /** Returns whether the hosts of a majority of the managers, this one included, have their cluster ports open. */
   probeQuorum: () => Promise<boolean>;
-  lateSessions: () => number;
+  countLateSessions: () => number;
   /** Called when a link is established. The leader then knows nothing of this manager's sessions. */
   onLinked: () => void;
   onMessage: (message: FromLeader) => void;
@@ -55,93 +55,93 @@ export interface UplinkOptions {
   onLost: () => void;
 }
 
-interface Current {
+interface CurrentLink {
   leader: string;
-  link: Link<ToLeader>;
-  works: boolean;
+  link: RelayLink<ToLeader>;
+  isEstablished: boolean;
   /** Cancels the wait for the store index that the leader named in its last heartbeat. */
-  stopWaiting: Cancel | undefined;
+  cancelIndexWait: Cancel | undefined;
 }
 
 export class Uplink {
   readonly #options: UplinkOptions;
   readonly #backoff: Backoff;
-  readonly #arrivals = new Set<() => void>();
-  #current: Current | undefined;
+  readonly #waitingAgents = new Set<() => void>();
+  #current: CurrentLink | undefined;
   #lastDialled: string | undefined;
   /** Time is counted in heartbeats, so a manager that was stalled itself does not blame the leader. */
-  #unanswered = 0;
+  #unansweredHeartbeats = 0;
   /** The leader is of a version that serves all agents itself, or does not count this manager as a manager. */
   #isRefused = false;
   /** Whether the last probe reached no majority of the managers. Only set while there is no leader. */
   #isCutOff = false;
   #isStarted = false;
-  #stopBeating: Cancel = () => undefined;
-  #stopRedial: Cancel = () => undefined;
+  #cancelHeartbeat: Cancel = () => undefined;
+  #cancelRedial: Cancel = () => undefined;
 
   constructor(options: UplinkOptions) {
     this.#options = options;
-    this.#backoff = new Backoff({ ...REDIAL, random: options.random });
+    this.#backoff = new Backoff({ ...REDIAL_BACKOFF, random: options.random });
   }
 
   start(): void {
     this.#isStarted = true;
-    this.#keepBeating();
-    this.leaderChanged();
+    this.#scheduleHeartbeat();
+    this.handleLeaderChange();
   }
   stop(): void {
     this.#isStarted = false;
-    this.#stopBeating();
+    this.#cancelHeartbeat();
     this.#close('the manager stops');
-    this.#answerArrivals();
+    this.#releaseWaitingAgents();
   }
 
-  get works(): boolean {
-    return this.#current?.works ?? false;
+  get isEstablished(): boolean {
+    return this.#current?.isEstablished ?? false;
   }
   /** The message is dropped unless the link is established. */
   send(message: Partial<ToLeader>): void {
-    if (this.#current?.works) this.#current.link.send(toLeader(message));
+    if (this.#current?.isEstablished) this.#current.link.send(buildToLeaderMessage(message));
   }
   /** Sends a heartbeat, which also tells the leader how many sessions are late. */
-  beat(): void {
-    this.#current?.link.send(toLeader({ beat: { late_sessions: this.#options.lateSessions() } }));
+  sendHeartbeat(): void {
+    this.#current?.link.send(buildToLeaderMessage({ beat: { late_sessions: this.#options.countLateSessions() } }));
   }
 
   /** The link is kept while no leader is known: this manager may only have missed raft's heartbeats. */
-  leaderChanged(): void {
+  handleLeaderChange(): void {
     const leader = this.#isStarted ? this.#options.leader() : undefined;
     if (!leader || leader.name === this.#current?.leader) return;
     this.#isRefused = false;
-    this.#unanswered = 0; // a new leader restarts all timeouts
+    this.#unansweredHeartbeats = 0; // a new leader restarts all timeouts
     this.#backoff.reset();
-    const isElected = this.#lastDialled !== undefined && this.#lastDialled !== leader.name;
-    if (!isElected || leader.isHere) return this.#dial();
+    const hasLeaderChanged = this.#lastDialled !== undefined && this.#lastDialled !== leader.name;
+    if (!hasLeaderChanged || leader.isSelf) return this.#dial();
     this.#close('the cluster has another leader');
-    this.#stopRedial = this.#options.clock.after(WRITES_FIRST, () => this.#dial());
+    this.#cancelRedial = this.#options.clock.after(POST_ELECTION_DELAY, () => this.#dial());
   }
 
   /**
    * Resolves when the link is established, when it will not be soon, or when `signal` is aborted. Holding an agent
    * until the end of an election costs less than retries, each over a new connection.
    */
-  async settled(signal: AbortSignal): Promise<void> {
-    if (this.works || this.#isRefused || signal.aborted) return;
+  async waitUntilSettled(signal: AbortSignal): Promise<void> {
+    if (this.isEstablished || this.#isRefused || signal.aborted) return;
     await new Promise<void>((resolve) => {
-      const end = (): void => {
-        this.#arrivals.delete(end);
+      const release = (): void => {
+        this.#waitingAgents.delete(release);
         cancel();
-        signal.removeEventListener('abort', end);
+        signal.removeEventListener('abort', release);
         resolve();
       };
       const wait = (): Cancel =>
-        this.#options.clock.after(this.#options.arrivalWait(), () => {
+        this.#options.clock.after(this.#options.getAgentWaitTimeout(), () => {
           if (this.#slowdown > 1) cancel = wait();
-          else end();
+          else release();
         });
       let cancel = wait();
-      this.#arrivals.add(end);
-      signal.addEventListener('abort', end);
+      this.#waitingAgents.add(release);
+      signal.addEventListener('abort', release);
     });
   }
 
@@ -152,30 +152,30 @@ export class Uplink {
     this.#lastDialled = leader.name;
     const link = leader.dial({
       onMessage: (message) => {
-        if (message.beat) this.#answered(current, message.beat.index);
+        if (message.beat) this.#handleHeartbeatResponse(current, message.beat.index);
         else this.#options.onMessage(message);
       },
-      onEnd: (error) => this.#ended(error),
+      onEnd: (error) => this.#handleLinkEnd(error),
     });
-    const current: Current = { leader: leader.name, link, works: false, stopWaiting: undefined };
+    const current: CurrentLink = { leader: leader.name, link, isEstablished: false, cancelIndexWait: undefined };
     this.#current = current;
-    this.beat();
+    this.sendHeartbeat();
   }
-  #close(why: string): void {
-    this.#stopRedial();
-    this.#current?.stopWaiting?.();
-    this.#current?.link.close(swarmError('CANCELLED', { why }));
+  #close(reason: string): void {
+    this.#cancelRedial();
+    this.#current?.cancelIndexWait?.();
+    this.#current?.link.close(swarmError('CANCELLED', { why: reason }));
     this.#current = undefined;
   }
-  #ended(error: Error): void {
+  #handleLinkEnd(error: Error): void {
     const { clock, log, onLost } = this.#options;
-    log[this.works ? 'info' : 'debug']({ why: messageOf(error) }, 'the link to the leader has ended');
+    log[this.isEstablished ? 'info' : 'debug']({ why: getErrorMessage(error) }, 'the link to the leader has ended');
     this.#close('the link has ended');
-    this.#stopRedial = clock.after(this.#backoff.next(), () => this.#dial());
+    this.#cancelRedial = clock.after(this.#backoff.next(), () => this.#dial());
     this.#isRefused = hasCode(error, 'UNIMPLEMENTED') || hasCode(error, 'ROLE_REFUSED');
     if (!this.#isRefused) return;
     onLost();
-    this.#answerArrivals();
+    this.#releaseWaitingAgents();
   }
 
   /**
@@ -183,36 +183,40 @@ export class Uplink {
    * its agents would get nothing new. A manager that is only slow keeps its agents, since their new connections would
    * slow down the other managers too.
    */
-  #answered(current: Current, index: number): void {
-    if (current.stopWaiting) return;
+  #handleHeartbeatResponse(current: CurrentLink, index: number): void {
+    if (current.cancelIndexWait) return;
     const waiting = { isOver: false };
     const { applied } = this.#options;
-    const cancel = applied.when(Math.min(index, applied.index + 1), () => {
+    const cancel = applied.onApplied(Math.min(index, applied.index + 1), () => {
       waiting.isOver = true;
-      current.stopWaiting = undefined;
-      this.#unanswered = 0;
-      if (!current.works) this.#linked(current);
+      current.cancelIndexWait = undefined;
+      this.#unansweredHeartbeats = 0;
+      if (!current.isEstablished) this.#markEstablished(current);
     });
-    if (!waiting.isOver) current.stopWaiting = cancel;
+    if (!waiting.isOver) current.cancelIndexWait = cancel;
   }
-  #linked(current: Current): void {
+  #markEstablished(current: CurrentLink): void {
     this.#options.log.info({ leader: current.leader }, 'linked to the leader');
-    current.works = true;
+    current.isEstablished = true;
     this.#isRefused = false;
     this.#backoff.reset();
     this.#options.onLinked();
-    this.#answerArrivals();
+    this.#releaseWaitingAgents();
   }
-  #keepBeating(): void {
+  #scheduleHeartbeat(): void {
     const { clock, delay, onLost } = this.#options;
-    this.#stopBeating = clock.after(onBeat(clock, RELAY_BEAT), () => {
-      this.#keepBeating();
+    this.#cancelHeartbeat = clock.after(alignToTick(clock, RELAY_HEARTBEAT_INTERVAL), () => {
+      this.#scheduleHeartbeat();
       this.#checkQuorum();
-      if (++this.#unanswered * RELAY_BEAT <= this.#patience * this.#slowdown + 2 * delay()) return this.beat();
-      this.#unanswered = 0;
+      if (
+        ++this.#unansweredHeartbeats * RELAY_HEARTBEAT_INTERVAL <=
+        this.#leaderlessTimeout * this.#slowdown + 2 * delay()
+      )
+        return this.sendHeartbeat();
+      this.#unansweredHeartbeats = 0;
       this.#dial();
       onLost();
-      this.#answerArrivals();
+      this.#releaseWaitingAgents();
     });
   }
   /**
@@ -222,7 +226,7 @@ export class Uplink {
   #checkQuorum(): void {
     const { leader, delay, probeQuorum } = this.#options;
     if (leader()) this.#isCutOff = false;
-    else if (delay() > 0 && this.#unanswered % BEATS_PER_PROBE === 1)
+    else if (delay() > 0 && this.#unansweredHeartbeats % HEARTBEATS_PER_PROBE === 1)
       void probeQuorum().then((isReachable) => (this.#isCutOff = !isReachable));
   }
   /**
@@ -232,10 +236,10 @@ export class Uplink {
   get #slowdown(): number {
     return this.#isCutOff ? 1 : computeSlowdown(this.#options.delay());
   }
-  get #patience(): Millis {
-    return relayPatience(this.#options.period());
+  get #leaderlessTimeout(): Millis {
+    return computeLeaderlessTimeout(this.#options.getHeartbeatPeriod());
   }
-  #answerArrivals(): void {
-    for (const end of [...this.#arrivals]) end();
+  #releaseWaitingAgents(): void {
+    for (const release of [...this.#waitingAgents]) release();
   }
 }

@@ -6,15 +6,15 @@
  * - Writes: these fields; the request for a backup or a test; the cancellation of a test that blocks a backup.
  * - Never: has a timer for a volume without a schedule; runs a backup, which volumes/operations.ts does.
  */
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { updated } from '../../rules/volumes/operation.js';
+import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Watches } from '../../store/watches.js';
-import { followSchedule, isScheduled } from './schedule.js';
-import { followTests, hasTests } from './test-schedule.js';
+import { decideScheduledBackup, hasBackupSchedule } from './schedule.js';
+import { decideScheduledTest, hasTestSchedule } from './test-schedule.js';
 
-const isFollowed = (volume: Volume): boolean => isScheduled(volume) || hasTests(volume);
+const hasAnySchedule = (volume: Volume): boolean => hasBackupSchedule(volume) || hasTestSchedule(volume);
 
 /** The loop's keys are volume ids. */
 export class BackupScheduler extends KeyedLoop {
@@ -25,12 +25,12 @@ export class BackupScheduler extends KeyedLoop {
     await store.update((view) => {
       const volume = view.volumes.get(id);
       if (!volume) return [];
-      const context = { view, now: clock.now(), newId: () => newId(random) };
-      const backup = followSchedule(context, volume);
-      const { next, wait = Infinity } = backup.next ? backup : followTests(context, volume);
+      const context = { view, now: clock.now(), newId: () => generateId(random) };
+      const backup = decideScheduledBackup(context, volume);
+      const { next, wait = Infinity } = backup.next ? backup : decideScheduledTest(context, volume);
       const soonest = Math.min(wait, backup.wait ?? Infinity);
       if (soonest !== Infinity) this.enqueueAfter(id, soonest);
-      return next ? [updated(next)] : [];
+      return next ? [buildVolumeUpdate(next)] : [];
     });
   }
   protected enqueueAll(): void {
@@ -38,7 +38,7 @@ export class BackupScheduler extends KeyedLoop {
   }
   protected readonly watches: Watches = {
     volume: (event) => {
-      if (isFollowed(event.object) || (event.action === 'update' && isFollowed(event.old)))
+      if (hasAnySchedule(event.object) || (event.action === 'update' && hasAnySchedule(event.old)))
         this.enqueue(event.object.id);
     },
     node: (event) => {
@@ -46,8 +46,8 @@ export class BackupScheduler extends KeyedLoop {
         this.#enqueueWhere(({ node_id }) => node_id === event.object.id);
     },
   };
-  #enqueueWhere(isMeant: (volume: Volume) => boolean): void {
+  #enqueueWhere(matches: (volume: Volume) => boolean): void {
     for (const volume of this.options.store.view.volumes.values())
-      if (isFollowed(volume) && isMeant(volume)) this.enqueue(volume.id);
+      if (hasAnySchedule(volume) && matches(volume)) this.enqueue(volume.id);
   }
 }

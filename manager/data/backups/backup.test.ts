@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DAY, HOUR, MINUTE, rfc3339 } from '../../../lib/clock.js';
-import { metricsText, printers } from '../../../lib/metrics.js';
-import { volumeBackupProblems } from '../../../model/volume/backup-health.js';
+import { DAY, HOUR, MINUTE, formatRfc3339 } from '../../../lib/clock.js';
+import { renderMetrics, createMetricPrinters } from '../../../lib/metrics.js';
+import { listVolumeBackupProblems } from '../../../model/volume/backup-health.js';
 import { BACKUP_METRICS } from '../../metrics/backups.js';
 import { SERVICE_STOPPED } from '../../rules/tasks/plan.js';
 import { setStopped } from '../../services/requests/stop-start.js';
@@ -36,10 +36,10 @@ test('backup: a target that is down stops no task, and its failures never apply 
   world.nodes.fail('backup-store');
   await world.pass(DAY);
   assert.deepEqual([world.holds, world.nodes.requests('backup-confirm').length], [1, 1]);
-  const [problem] = volumeBackupProblems(world.cluster.volume(), world.cluster.clock.now());
+  const [problem] = listVolumeBackupProblems(world.cluster.volume(), world.cluster.clock.now());
   assert.equal(problem?.text, 'the last backup has failed: cannot reach vault: the target is down');
   assert.match(
-    await metricsText(printers(BACKUP_METRICS, world.cluster.view)),
+    await renderMetrics(createMetricPrinters(BACKUP_METRICS, world.cluster.view)),
     /^swarm_backup_failed{volume="data",target="vault"} 1$/m,
   );
 });
@@ -133,7 +133,7 @@ test('backup: commands run in the task, unless exec is off', async () => {
 test('backup: data that may not be the true one is refused, with the reason', async () => {
   const world = await BackupWorld.withDatabase();
   await world.backUp();
-  const since = rfc3339(world.cluster.clock.now());
+  const since = formatRfc3339(world.cluster.clock.now());
   await world.cluster.putVolume({ copies: [{ node_id: 'h2', state: 'split', since }] });
   await assert.rejects(world.backUp(), /it was split after its last backup, and h2 may have the better data/);
   await world.cluster.putVolume({ copies: [], has_driver: true });
@@ -151,7 +151,7 @@ test('backup: the repository is checked once a week; damage shows, and leaves th
   assert.doesNotMatch(await world.backUp(), /Warning/);
   await world.pass(DAY);
   assert.match(await world.backUp(), /^succeeded: .*Warning: the repository is damaged: pack 12ab is broken$/);
-  const problems = volumeBackupProblems(world.cluster.volume(), world.cluster.clock.now());
+  const problems = listVolumeBackupProblems(world.cluster.volume(), world.cluster.clock.now());
   assert.deepEqual([problems.map(({ kind }) => kind), world.nodes.good().length], [['damaged'], 3]);
 
   await world.pass(7 * DAY);
@@ -183,7 +183,7 @@ test('schedule: each scheduled time gives one backup, and so do all times that w
 test('schedule: a run waits for a node that is down, and shows as overdue', async () => {
   const world = await BackupWorld.withDatabase({ schedule: '0 3 * * *' });
   const problems = () =>
-    volumeBackupProblems(world.cluster.volume(), world.cluster.clock.now()).map(({ kind }) => kind);
+    listVolumeBackupProblems(world.cluster.volume(), world.cluster.clock.now()).map(({ kind }) => kind);
   await world.cluster.setNode('h1', 'down');
   await world.pass(3.5 * HOUR);
   assert.deepEqual(problems(), []);

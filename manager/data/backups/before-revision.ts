@@ -8,24 +8,24 @@ import type { StoreView } from '../../store/types.js';
  * Returns when the revision was stored, which is before its first deploy step, and so before its migration. `number`
  * refers to the stack of the volume's services, or to its only service if that has no stack. Throws RESTORE_IMPOSSIBLE.
  */
-export function beforeRevision(view: StoreView, volume: Volume, number: number): string {
-  const impossible = (why: string): Error =>
+export function resolveTimeBeforeRevision(view: StoreView, volume: Volume, number: number): string {
+  const createError = (why: string): Error =>
     swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: `${why}. Name a time with --at` });
-  const histories = historiesOf(view, volume);
+  const histories = collectHistories(view, volume);
   const [only, ...others] = histories;
-  if (!only) throw impossible('no service uses it, so it has no revisions');
-  if (others.length > 0) throw impossible(`it is used by ${[...histories.keys()].join(' and ')}`);
+  if (!only) throw createError('no service uses it, so it has no revisions');
+  if (others.length > 0) throw createError(`it is used by ${[...histories.keys()].join(' and ')}`);
   const [owner, revisions] = only;
   const revision = revisions.find((each) => each.number === number);
-  const kept = revisions.map((each) => each.number).join(', ') || 'none';
-  if (!revision) throw impossible(`${owner} has no revision ${number}. Available revisions: ${kept}`);
+  const keptNumbers = revisions.map((each) => each.number).join(', ') || 'none';
+  if (!revision) throw createError(`${owner} has no revision ${number}. Available revisions: ${keptNumbers}`);
   if (revision.cause === 'found')
-    throw impossible(`no deploy has made revision ${number} of ${owner}, so its time is unknown`);
+    throw createError(`no deploy has made revision ${number} of ${owner}, so its time is unknown`);
   return revision.created_at;
 }
 
 /** Returns the revision histories of the volume's users, keyed by a description such as "the stack shop". */
-function historiesOf(view: StoreView, volume: Volume): Map<string, (StackRevision | ServiceRevision)[]> {
+function collectHistories(view: StoreView, volume: Volume): Map<string, (StackRevision | ServiceRevision)[]> {
   const histories = new Map<string, (StackRevision | ServiceRevision)[]>();
   const services = [...volume.services, ...volume.spread_services].flatMap((name) => view.services.byName(name) ?? []);
   for (const { id, spec } of services) {

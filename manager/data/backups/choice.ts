@@ -4,23 +4,23 @@
  */
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { bytesSize } from '../../../lib/human.js';
+import { formatDockerBytes } from '../../../lib/human.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { someOf } from '../../../lib/some-of.js';
-import type { Repository, StoredBackup } from '../../../model/volume/calls/backup.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { RepositoryName } from '../../../model/volume/repository.js';
-import { toSecond } from '../../../model/volume/spans.js';
-import { shortSnapshot } from '../../../model/volume/suspect.js';
+import { truncateToSecond } from '../../../model/volume/spans.js';
+import { shortenSnapshotId } from '../../../model/volume/suspect.js';
 import type { BackupChoice, BackupTarget, Volume, VolumeOperation } from '../../../proto/types.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
-import { refOf, shownNode } from '../../rules/volumes/find.js';
+import { formatStoredVolumeRef, formatNodeName } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
-import { clusterIdOf, isNew } from './repository.js';
+import { getClusterId, isNewRepository } from './repository.js';
 
 /** Returns the named target, or else that of the volume's policy, or else the only one. */
-export function targetFor(view: StoreView, volume: Volume | undefined, ref: string): BackupTarget {
-  const meant = ref || volume?.policy.backup?.target;
-  if (meant) return resolveBackupTarget(view, meant);
+export function resolveTarget(view: StoreView, volume: Volume | undefined, ref: string): BackupTarget {
+  const name = ref || volume?.policy.backup?.target;
+  if (name) return resolveBackupTarget(view, name);
   const [only, ...others] = view.backupTargets.values();
   if (only && others.length === 0) return only;
   const expected = only ? 'name one with --target' : 'create one with "swarm volume target create"';
@@ -28,25 +28,28 @@ export function targetFor(view: StoreView, volume: Volume | undefined, ref: stri
 }
 
 /** Returns the name of the only target with a schedule for the managers' backups, or "". */
-export function targetOfManagers({ backupTargets }: StoreView): string {
+export function findManagersTargetName({ backupTargets }: StoreView): string {
   const [only, ...others] = [...backupTargets.values()].filter(({ spec }) => spec.managers_schedule !== '');
   return only && others.length === 0 ? only.spec.name : '';
 }
 
 /** Returns the record of the volume that the backup was made from, if the store has one. */
-export const originOf = (view: StoreView, volume: Volume, { volume_id: id }: BackupChoice): Volume | undefined =>
-  id === '' || id === volume.id ? volume : view.volumes.get(id);
+export const findBackupOrigin = (
+  view: StoreView,
+  volume: Volume,
+  { volume_id: id }: BackupChoice,
+): Volume | undefined => (id === '' || id === volume.id ? volume : view.volumes.get(id));
 
 /**
  * Returns the record whose x-backup applies. A volume without one, such as a new copy, uses that of the backup's
  * origin.
  */
-export const withPolicyFor = (view: StoreView, volume: Volume, choice: BackupChoice): Volume =>
-  volume.policy.backup ? volume : (originOf(view, volume, choice) ?? volume);
+export const findPolicyVolume = (view: StoreView, volume: Volume, choice: BackupChoice): Volume =>
+  volume.policy.backup ? volume : (findBackupOrigin(view, volume, choice) ?? volume);
 
-export const repositoryOf = (view: StoreView, volume: Volume, choice: BackupChoice): Repository => ({
-  target: targetFor(view, withPolicyFor(view, volume, choice), choice.target).spec,
-  clusterId: choice.cluster_id || clusterIdOf(view),
+export const resolveRepository = (view: StoreView, volume: Volume, choice: BackupChoice): ResticRepository => ({
+  target: resolveTarget(view, findPolicyVolume(view, volume, choice), choice.target).spec,
+  clusterId: choice.cluster_id || getClusterId(view),
   volumeId: choice.volume_id || volume.id,
 });
 
@@ -54,28 +57,32 @@ export const repositoryOf = (view: StoreView, volume: Volume, choice: BackupChoi
  * Finds a repository among those of a target. `requested.clusterId` may be an id prefix. Data of another cluster is
  * never used unless the user names that cluster. Throws BACKUP_NONE, which says what the target has instead.
  */
-export function findRepository(target: string, all: readonly RepositoryName[], wanted: RepositoryName): RepositoryName {
-  const ofVolume = all.filter(({ volumeId }) => volumeId === wanted.volumeId);
-  const found = ofVolume.filter(({ clusterId }) => clusterId.startsWith(wanted.clusterId));
+export function findRepository(
+  target: string,
+  all: readonly RepositoryName[],
+  requested: RepositoryName,
+): RepositoryName {
+  const volumeRepositories = all.filter(({ volumeId }) => volumeId === requested.volumeId);
+  const found = volumeRepositories.filter(({ clusterId }) => clusterId.startsWith(requested.clusterId));
   if (found[0] && found.length === 1) return found[0];
-  if (found.length > 1) throw ambiguous('cluster', wanted.clusterId, found.length);
+  if (found.length > 1) throw createAmbiguousError('cluster', requested.clusterId, found.length);
   const suggestion =
-    ofVolume.length > 0
-      ? `. It has some from other clusters: use ${someOf(ofVolume.map(({ clusterId }) => `--cluster ${clusterId}`))}`
+    volumeRepositories.length > 0
+      ? `. It has some from other clusters: use ${formatShortList(volumeRepositories.map(({ clusterId }) => `--cluster ${clusterId}`))}`
       : `. "swarm volume backups --target ${target}" shows what it has`;
-  const what = `backup of ${wanted.volumeId} from the cluster ${wanted.clusterId}`;
+  const what = `backup of ${requested.volumeId} from the cluster ${requested.clusterId}`;
   throw swarmError('BACKUP_NONE', { target, what }, { suggestion });
 }
 
 /** The parameters of a restore or a restore test. */
 export type RestoreRequest = Pick<VolumeOperation, 'kind' | 'automatic' | 'node_id'> & { backup: BackupChoice };
 
-export interface Chosen {
+export interface ChosenBackup {
   backup: StoredBackup;
   /** A later backup that an automatic restore has skipped because it is suspect. */
-  passedOver?: Suspect;
+  passedOver?: SuspectBackupSummary;
 }
-type Suspect = Pick<StoredBackup, 'snapshot' | 'bytes'>;
+type SuspectBackupSummary = Pick<StoredBackup, 'snapshot' | 'bytes'>;
 
 /**
  * `backups` are sorted oldest first, and include suspect ones. If the last backup is suspect, only a user can know
@@ -87,45 +94,50 @@ export function chooseBackup(
   volume: Volume,
   request: RestoreRequest,
   backups: readonly StoredBackup[],
-): Chosen {
-  const repository = repositoryOf(view, volume, request.backup);
+): ChosenBackup {
+  const repository = resolveRepository(view, volume, request.backup);
   const { snapshot, at } = request.backup;
   if (snapshot !== '') return { backup: findBackup(repository, backups, snapshot) };
   const good = backups.filter(({ suspect }) => !suspect);
-  if (at !== '') return { backup: lastBefore(repository, good, at) };
+  if (at !== '') return { backup: findLastBackupBefore(repository, good, at) };
   const last = backups.at(-1);
   // The volume's record takes precedence: an older node lists no suspect backups, and clock skew between nodes may sort
   // one before a good backup.
-  const recorded = isNew(volume.backup_status, repository) ? null : volume.backup_status.suspect;
+  const recorded = isNewRepository(volume.backup_status, repository) ? null : volume.backup_status.suspect;
   const suspect = recorded ?? (last?.suspect ? last : undefined);
-  const [full, listed] = [good.at(-1), backups.find((each) => each.snapshot === suspect?.snapshot)];
+  const [lastGood, listedSuspect] = [good.at(-1), backups.find((each) => each.snapshot === suspect?.snapshot)];
   // If both are base backups of the same WAL history (chain), replaying the WAL leads to the same data.
-  if (!suspect || (full?.base && full.base.chain === listed?.base?.chain))
+  if (!suspect || (lastGood?.base && lastGood.base.chain === listedSuspect?.base?.chain))
     return { backup: findBackup(repository, good, '') };
   if (request.automatic) return { backup: findBackup(repository, good, ''), passedOver: suspect };
-  const command = (backup: StoredBackup): string => restoreCommand(view, volume, request, backup);
+  const formatCommand = (backup: StoredBackup): string => formatRestoreCommand(view, volume, request, backup);
   const choices = [
-    full
-      ? `For the last good one, with ${bytesSize(full.bytes)} from ${toSecond(full.time)}, use ${command(full)}`
+    lastGood
+      ? `For the last good one, with ${formatDockerBytes(lastGood.bytes)} from ${truncateToSecond(lastGood.time)}, use ${formatCommand(lastGood)}`
       : 'There is no good one',
-    ...(full?.base ? ['For that one and its WAL, give a time with --at instead'] : []),
-    ...(listed ? [`For the suspect one, use ${command(listed)}`] : []),
+    ...(lastGood?.base ? ['For that one and its WAL, give a time with --at instead'] : []),
+    ...(listedSuspect ? [`For the suspect one, use ${formatCommand(listedSuspect)}`] : []),
   ].join('. ');
-  throw swarmError('BACKUP_SUSPECT', { name: repository.volumeId, size: bytesSize(suspect.bytes), choices });
+  throw swarmError('BACKUP_SUSPECT', { name: repository.volumeId, size: formatDockerBytes(suspect.bytes), choices });
 }
 
 /** Returns the command line that repeats `request` with this backup. */
-function restoreCommand(view: StoreView, volume: Volume, request: RestoreRequest, { snapshot }: StoredBackup): string {
-  const { target, clusterId, volumeId } = repositoryOf(view, volume, request.backup);
-  const words = [
+function formatRestoreCommand(
+  view: StoreView,
+  volume: Volume,
+  request: RestoreRequest,
+  { snapshot }: StoredBackup,
+): string {
+  const { target, clusterId, volumeId } = resolveRepository(view, volume, request.backup);
+  const args = [
     ...(request.kind === 'test' ? ['--test'] : []),
-    ...(request.node_id === volume.node_id ? [] : ['--node', shownNode(view, request.node_id)]),
+    ...(request.node_id === volume.node_id ? [] : ['--node', formatNodeName(view, request.node_id)]),
     ...(target.name === volume.policy.backup?.target ? [] : ['--target', target.name]),
-    ...(clusterId === clusterIdOf(view) ? [] : ['--cluster', clusterId]),
+    ...(clusterId === getClusterId(view) ? [] : ['--cluster', clusterId]),
     ...(volumeId === volume.id ? [] : ['--from', volumeId]),
-    ...['--snapshot', shortSnapshot(snapshot), refOf(view, volume)],
+    ...['--snapshot', shortenSnapshotId(snapshot), formatStoredVolumeRef(view, volume)],
   ];
-  return `"swarm volume restore ${words.map(shellQuote).join(' ')}"`;
+  return `"swarm volume restore ${args.map(shellQuote).join(' ')}"`;
 }
 
 /**
@@ -133,12 +145,12 @@ function restoreCommand(view: StoreView, volume: Volume, request: RestoreRequest
  * BACKUP_NONE.
  */
 function findBackup(
-  { target, volumeId }: Repository,
+  { target, volumeId }: ResticRepository,
   backups: readonly StoredBackup[],
   snapshot: string,
 ): StoredBackup {
   const found = backups.filter((backup) => backup.snapshot.startsWith(snapshot));
-  if (snapshot !== '' && found.length > 1) throw ambiguous('backup', snapshot, found.length);
+  if (snapshot !== '' && found.length > 1) throw createAmbiguousError('backup', snapshot, found.length);
   const backup = found.at(-1);
   if (backup) return backup;
   const what = snapshot === '' ? `complete backup of ${volumeId}` : `backup ${snapshot} of ${volumeId}`;
@@ -149,14 +161,19 @@ function findBackup(
  * Returns the last backup that ended before `at`. If there is none, returns the first base backup, so that the WAL
  * search can report which times are restorable. Throws BACKUP_NONE.
  */
-function lastBefore({ target, volumeId }: Repository, backups: readonly StoredBackup[], at: string): StoredBackup {
+function findLastBackupBefore(
+  { target, volumeId }: ResticRepository,
+  backups: readonly StoredBackup[],
+  at: string,
+): StoredBackup {
   const backup =
     backups.findLast(({ time, base }) => parseTime(base?.ended ?? time) <= parseTime(at)) ??
     backups.find(({ base }) => base);
   if (backup) return backup;
-  const what = `complete backup of ${volumeId} from before ${toSecond(at)}`;
-  const suggestion = backups[0] ? `. The first one is from ${toSecond(backups[0].time)}` : '';
+  const what = `complete backup of ${volumeId} from before ${truncateToSecond(at)}`;
+  const suggestion = backups[0] ? `. The first one is from ${truncateToSecond(backups[0].time)}` : '';
   throw swarmError('BACKUP_NONE', { target: target.name, what }, { suggestion });
 }
 
-const ambiguous = (kind: string, ref: string, count: number): Error => swarmError('AMBIGUOUS', { kind, ref, count });
+const createAmbiguousError = (kind: string, ref: string, count: number): Error =>
+  swarmError('AMBIGUOUS', { kind, ref, count });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { ReplayEnd, StoredBackup } from '../../../model/volume/calls/backup.js';
-import { completenessOf } from './completeness.js';
-import type { FoundLog } from './search.js';
+import type { WalReplayEnd, StoredBackup } from '../../../model/volume/calls/backup.js';
+import { checkReplayCompleteness } from './completeness.js';
+import type { FoundWal } from './search.js';
 
 const at = (hour: number): string => `2025-12-01T0${hour}:00:00.000Z`;
 const BACKUP: StoredBackup = { snapshot: 'a', time: at(1), kind: 'base', bytes: 9, node: 'h1', generation: 1 };
-const LOG: FoundLog = {
+const LOG: FoundWal = {
   replay: { parts: [], at: '' },
   until: at(5),
   position: '1/A0',
@@ -14,12 +14,12 @@ const LOG: FoundLog = {
   unflushed: '',
   leftAt: '',
 };
-const END: ReplayEnd = { reached: '1/A0', lastRecord: '1/00000080', isPastMoment: false };
-const to = (hour: number): Partial<FoundLog> => ({ replay: { parts: [], at: at(hour) } });
+const END: WalReplayEnd = { reached: '1/A0', lastRecord: '1/00000080', isPastMoment: false };
+const to = (hour: number): Partial<FoundWal> => ({ replay: { parts: [], at: at(hour) } });
 const STOPPED = { reached: '0/40', lastRecord: '0/20', isPastMoment: true };
 
 /** The last commit that was replayed is from 3 o'clock. */
-const CASES: [string, Partial<FoundLog>, Partial<ReplayEnd>, number, RegExp][] = [
+const CASES: [string, Partial<FoundWal>, Partial<WalReplayEnd>, number, RegExp][] = [
   ['all is replayed', {}, {}, 5, /^$/],
   [
     'it ends before the recorded position',
@@ -42,7 +42,7 @@ const CASES: [string, Partial<FoundLog>, Partial<ReplayEnd>, number, RegExp][] =
 
 for (const [name, log, end, hour, shortfall] of CASES)
   test(`completeness: ${name}`, () => {
-    const found = completenessOf(
+    const found = checkReplayCompleteness(
       BACKUP,
       { ...LOG, ...log },
       { lastCommit: at(3), missing: '', end: { ...END, ...end } },
@@ -52,6 +52,10 @@ for (const [name, log, end, hour, shortfall] of CASES)
   });
 
 test('completeness: the end of a chain says nothing about a replay without commits', () => {
-  const found = completenessOf(BACKUP, { ...LOG, until: '', leftAt: at(2) }, { lastCommit: '', missing: '', end: END });
+  const found = checkReplayCompleteness(
+    BACKUP,
+    { ...LOG, until: '', leftAt: at(2) },
+    { lastCommit: '', missing: '', end: END },
+  );
   assert.equal(found.moment, at(1));
 });

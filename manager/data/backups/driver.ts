@@ -3,51 +3,51 @@
  * `WalArchiver` also archives a database's write-ahead log (WAL), which a "receiver" service streams to another node. A
  * "chain" is one unbroken history of WAL, and a "fingerprint" is a checksum that proves that history.
  */
-import type { BackupSource, ContainerCommand } from '../../../model/volume/calls/backup.js';
-import type { ResultOf } from '../../../model/volume/calls/calls.js';
+import type { BackupSource, ContainerExecRequest } from '../../../model/volume/calls/backup.js';
+import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
 import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
 
-export interface Occasion {
+export interface BackupSourceContext {
   volume: Volume;
   policy: BackupPolicy;
   /** Wraps a command so that it runs in the task of the policy's service. Throws BACKUP_IMPOSSIBLE. */
-  inTask: (command: string[]) => ContainerCommand;
+  inTask: (command: string[]) => ContainerExecRequest;
   /** Returns the status of the WAL archive for the database in that task. Throws BACKUP_IMPOSSIBLE. */
   archive: () => ArchiveStatus;
   /** The password with which the WAL receiver logs in to the database, or "". */
   password: string;
 }
 
-export interface MethodDriver {
+export interface BackupMethodDriver {
   /** The text that a backup shows as its progress. */
   step: string;
   /** Returns what a backup stores. Throws BACKUP_IMPOSSIBLE. */
-  source(occasion: Occasion): BackupSource;
+  getSource(context: BackupSourceContext): BackupSource;
   /** Set only for methods that archive the WAL of a database. */
-  archiver?: Archiver;
+  archiver?: WalArchiver;
 }
 
 /** The archiving steps that depend on the kind of database. Each is idempotent, and may throw ARCHIVE_FAILED. */
-export interface Archiver {
+export interface WalArchiver {
   /**
    * Reports the state of the database's WAL, or what it is still waiting for. With `settings`, first configures the
    * database to accept the receiver and to keep WAL for it.
    */
-  examine(database: Database, settings?: ReplicationSettings): Promise<Report | { awaits: string }>;
+  examine(database: ArchivedDatabase, settings?: ReplicationSettings): Promise<DatabaseReport | { awaits: string }>;
   /** Undoes the configuration that `examine` has made. */
-  release(database: Database): Promise<void>;
+  release(database: ArchivedDatabase): Promise<void>;
   /** Returns the command of a task that writes the WAL into `folder`, for as long as it runs. */
-  receiver(plan: ReceiverPlan): string[];
+  buildReceiverCommand(plan: ReceiverPlan): string[];
 }
 
-export interface Database {
+export interface ArchivedDatabase {
   task: Task;
   volume: Volume;
   /** The session name of the current receiver, which distinguishes it from earlier ones. */
   receiver: string;
   /** The fingerprint of the WAL that the chain is known to have, or "". */
   fingerprint: string;
-  run(command: string[], input: string): Promise<ResultOf<'archive-command'>>;
+  run(command: string[], input: string): Promise<NodeCallResult<'archive-command'>>;
 }
 
 export interface ReplicationSettings {
@@ -58,7 +58,7 @@ export interface ReplicationSettings {
   keepFrom: string;
 }
 
-export interface Report {
+export interface DatabaseReport {
   /** Identifies the database. A database with another identity cannot continue the chain. */
   identity: string;
   /** Values for the tags of base backups. `system` stays the same until the database is recreated. */
@@ -85,7 +85,7 @@ export interface Report {
   segmentBytes: number;
 }
 
-export interface ReceiverPlan extends Pick<Report, 'port' | 'logBytes' | 'segmentBytes'> {
+export interface ReceiverPlan extends Pick<DatabaseReport, 'port' | 'logBytes' | 'segmentBytes'> {
   /** The receiver's session name, as in `ArchivedDatabase.receiver`. */
   name: string;
   host: string;

@@ -9,22 +9,29 @@
  *   cut, nodes would otherwise seem to have been down for hours.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
-import { activityOf } from '../../../model/volume/activity.js';
-import { admits } from '../../../model/volume/arbiter.js';
-import { standbyFallback } from '../../../model/volume/fallbacks.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { getVolumeActivity } from '../../../model/volume/activity.js';
+import { volumeAllows } from '../../../model/volume/arbiter.js';
+import { findStandbyFallback } from '../../../model/volume/fallbacks.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { ended, updated } from '../../rules/volumes/operation.js';
+import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Watches } from '../../store/watches.js';
-import { answerToLoss, isLeftBehind, mayStillServe, nextTryAt, whyNoRestore, withAnswerToLoss } from './loss.js';
-import { isGone } from './nodes.js';
-import { withStatus } from './repository.js';
+import {
+  chooseLossAction,
+  isLeftBehind,
+  mayStillServe,
+  computeNextAttemptTime,
+  explainRestoreCancellation,
+  withLossOperation,
+} from './loss.js';
+import { isNodeGone } from './nodes.js';
+import { withBackupStatus } from './repository.js';
 
 /** Nodes, tasks, targets and other volumes can all block a restore, so the loop polls instead of watching them. */
-const LOOK_AGAIN: Millis = 30_000;
+const RECHECK_INTERVAL: Millis = 30_000;
 
 /** The loop's keys are volume ids. */
 export class LossRestorer extends KeyedLoop {
@@ -41,58 +48,61 @@ export class LossRestorer extends KeyedLoop {
     await this.options.store.update((view) => {
       const volume = view.volumes.get(id);
       const next = volume && this.#decide(volume);
-      return next && !sameMessage(volume, next) ? [updated(next)] : [];
+      return next && !isSameMessage(volume, next) ? [buildVolumeUpdate(next)] : [];
     });
   }
   protected enqueueAll(): void {
-    for (const volume of this.options.store.view.volumes.values()) this.#enqueueFor(volume);
+    for (const volume of this.options.store.view.volumes.values()) this.#enqueueVolume(volume);
   }
   protected readonly watches: Watches = {
-    volume: ({ action, object }) => action !== 'remove' && this.#enqueueFor(object),
+    volume: ({ action, object }) => action !== 'remove' && this.#enqueueVolume(object),
     node: (event) => {
       if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
       const { view } = this.options.store;
-      if (!isGone(view, event.object.id)) this.#goneSince.delete(event.object.id);
+      if (!isNodeGone(view, event.object.id)) this.#goneSince.delete(event.object.id);
       for (const volume of view.volumes.values())
-        if ([volume.node_id, standbyFallback(volume)?.nodeId].includes(event.object.id)) this.#enqueueFor(volume);
+        if ([volume.node_id, findStandbyFallback(volume)?.nodeId].includes(event.object.id))
+          this.#enqueueVolume(volume);
     },
   };
-  #enqueueFor({ id, policy, backup_status }: Volume): void {
+  #enqueueVolume({ id, policy, backup_status }: Volume): void {
     if (policy.on_loss === 'restore' || backup_status.restore_failure !== '') this.enqueue(id);
   }
 
   #decide(stored: Volume): Volume {
     const { store, clock, random } = this.options;
     const { view } = store;
-    const answer = answerToLoss(view, stored);
-    const volume = this.#givenUp(stored);
-    if (answer === undefined || answer === 'failover') return withStatus(volume, { restore_failure: '' });
+    const action = chooseLossAction(view, stored);
+    const volume = this.#cancelIfUnneeded(stored);
+    if (action === undefined || action === 'failover') return withBackupStatus(volume, { restore_failure: '' });
     const now = clock.now();
-    const patience = isLeftBehind(view, volume) ? 0 : this.#patienceWith(volume.node_id);
-    if (!admits(view, volume, answer)) return volume;
-    const wait = Math.max(patience, nextTryAt(volume, answer, now) - now);
-    this.enqueueAfter(volume.id, wait > 0 ? wait : LOOK_AGAIN);
+    const remainingGrace = isLeftBehind(view, volume) ? 0 : this.#computeRemainingGrace(volume.node_id);
+    if (!volumeAllows(view, volume, action)) return volume;
+    const wait = Math.max(remainingGrace, computeNextAttemptTime(volume, action, now) - now);
+    this.enqueueAfter(volume.id, wait > 0 ? wait : RECHECK_INTERVAL);
     if (wait > 0 || volume.survey !== 'done') return volume;
-    return withAnswerToLoss({ view, now, newId: () => newId(random) }, volume);
+    return withLossOperation({ view, now, newId: () => generateId(random) }, volume);
   }
 
   /**
    * Cancels an automatic restore that is no longer needed. Once the restore has stopped the tasks (`hold`), its
    * procedure cancels itself instead, since only that knows what it has left on the other node.
    */
-  #givenUp(volume: Volume): Volume {
+  #cancelIfUnneeded(volume: Volume): Volume {
     const { store, clock } = this.options;
-    if (activityOf(volume, store.view) !== 'automatic restore' || volume.hold) return volume;
-    const why = whyNoRestore(store.view, volume);
-    return why === undefined ? volume : ended(volume, { state: 'cancelled', message: why }, clock.now());
+    if (getVolumeActivity(volume, store.view) !== 'automatic restore' || volume.hold) return volume;
+    const reason = explainRestoreCancellation(store.view, volume);
+    return reason === undefined
+      ? volume
+      : withOperationEnded(volume, { state: 'cancelled', message: reason }, clock.now());
   }
 
   /** Returns how much longer to wait for the node before restoring its volumes. */
-  #patienceWith(nodeId: string): Millis {
+  #computeRemainingGrace(nodeId: string): Millis {
     const { store, clock } = this.options;
     if (store.view.nodes.get(nodeId)?.reboot || mayStillServe(store.view, nodeId)) {
       this.#goneSince.delete(nodeId);
-      return LOOK_AGAIN;
+      return RECHECK_INTERVAL;
     }
     const now = clock.monotonic();
     const since = this.#goneSince.get(nodeId) ?? now;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { HOUR, MINUTE } from '../../../lib/clock.js';
-import { stale, withTrueCopy } from '../../../model/volume/copies.js';
+import { markStale, withTrueCopy } from '../../../model/volume/copies.js';
 import type { RebootInput } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { VolumePolicyInput } from '../../../proto/gen/swarm/v1/VolumePolicy.js';
 import { makeNode, makeTask } from '../../../proto/objects.js';
-import { awaitsVolume } from '../../rules/volumes/waits.js';
+import { createNodeDownError } from '../../rules/volumes/waits.js';
 import { BackupWorld } from './testing/backup-world.js';
 
 const RESTORE: VolumePolicyInput = { on_loss: 'restore', backup: { target: 'vault', method: 'live' } };
@@ -108,7 +108,7 @@ test('loss: without a good backup the task waits, and the record has the reason'
   await world.pass(11 * MINUTE);
   assert.deepEqual([failureOf(world), world.runsOn], ['cannot restore the volume data: it has no good backup', '']);
   assert.match(
-    awaitsVolume(world.cluster.view, world.cluster.volume()).err,
+    createNodeDownError(world.cluster.view, world.cluster.volume()).err,
     /not restored automatically .*no good backup/,
   );
   await world.cluster.setNode('h1', 'ready');
@@ -168,7 +168,9 @@ test('loss: a user can go back to the old copies one by one, and none is restore
   const world = await lost({ data: RESTORE, logs: RESTORE });
   await world.pass(11 * MINUTE);
   await world.cluster.setNode('h1', 'ready');
-  await world.cluster.putVolume(withTrueCopy(world.cluster.volume(), { nodeId: 'h1', leaves: stale(''), now: '' }));
+  await world.cluster.putVolume(
+    withTrueCopy(world.cluster.volume(), { nodeId: 'h1', oldCopy: markStale(''), now: '' }),
+  );
   await world.pass(HOUR);
   assert.deepEqual(world.cluster.records(), ['data on h1 for db; stale on h2', 'logs on h2 for db; split on h1']);
 });

@@ -6,18 +6,18 @@ import { parseTime, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { FORCED_FAILOVER_LEVEL } from '../../../model/features/table.js';
-import { onLossOf } from '../../../model/volume/binding.js';
-import { copyOn } from '../../../model/volume/copies.js';
-import { fallbacksOf } from '../../../model/volume/fallbacks.js';
+import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
+import { findCopyOnNode } from '../../../model/volume/copies.js';
+import { listFallbacks } from '../../../model/volume/fallbacks.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import { withForcedFailover } from '../../rules/placement/takeover.js';
-import type { Context } from '../../rules/tasks/plan.js';
-import { waitsUntil } from '../../rules/tasks/wait.js';
-import { shownNode } from '../../rules/volumes/find.js';
+import type { ReconcileContext } from '../../rules/tasks/plan.js';
+import { computeWaitEnd } from '../../rules/tasks/wait.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
 import { withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
-import { claimsOn, companionsOf, isGone, nodeForRestore } from './nodes.js';
+import { listVolumeClaims, listCompanionVolumes, isNodeGone, chooseRestoreTargetNode } from './nodes.js';
 
 const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => kind === 'restore' && automatic;
 
@@ -25,15 +25,18 @@ const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => ki
  * Returns how the lost authoritative copy is replaced, or undefined if the volume does not ask for restores or is not
  * lost. An old copy is never chosen automatically, since it may have data that was abandoned.
  */
-export function answerToLoss(
+export function chooseLossAction(
   view: StoreView,
   volume: Volume,
 ): 'failover' | 'forced failover' | 'automatic restore' | undefined {
   const { in_use, has_data, has_driver, services, node_id } = volume;
   if (!in_use || !has_data || has_driver || services.length === 0) return undefined;
-  if (onLossOf(volume, view.cluster()) !== 'restore' || !(isGone(view, node_id) || isLeftBehind(view, volume)))
+  if (
+    resolveOnLossPolicy(volume, view.cluster()) !== 'restore' ||
+    !(isNodeGone(view, node_id) || isLeftBehind(view, volume))
+  )
     return undefined;
-  const best = fallbacksOf(volume, view).find(
+  const best = listFallbacks(volume, view).find(
     ({ kind, asOf }) => kind === 'standby' || kind === 'backup' || asOf === Infinity,
   );
   if (best?.kind !== 'standby') return 'automatic restore';
@@ -41,7 +44,7 @@ export function answerToLoss(
   const hasFailed = volume.history.some(
     ({ forced, state, ended_at }) => forced && state === 'failed' && parseTime(ended_at) > best.asOf,
   );
-  return hasFailed || clusterLevel(view) < FORCED_FAILOVER_LEVEL ? 'automatic restore' : 'forced failover';
+  return hasFailed || getClusterLevel(view) < FORCED_FAILOVER_LEVEL ? 'automatic restore' : 'forced failover';
 }
 
 /** Whether the tasks of a node that is down may still have clients. Their data must not be replaced by older data. */
@@ -51,13 +54,13 @@ export function mayStillServe(view: StoreView, nodeId: string): boolean {
 }
 
 /** Returns why an automatic restore in progress must not replace the data, or undefined if it may. */
-export function whyNoRestore(view: StoreView, volume: Volume): string | undefined {
-  const answer = answerToLoss(view, volume);
-  if (answer === 'automatic restore') return isLeftBehind(view, volume) ? undefined : whyRejoined(view, volume);
-  if (answer) return 'its standby has newer data than the backup';
-  return isGone(view, volume.node_id)
+export function explainRestoreCancellation(view: StoreView, volume: Volume): string | undefined {
+  const action = chooseLossAction(view, volume);
+  if (action === 'automatic restore') return isLeftBehind(view, volume) ? undefined : explainRejoinedCopy(view, volume);
+  if (action) return 'its standby has newer data than the backup';
+  return isNodeGone(view, volume.node_id)
     ? 'it is no longer wanted'
-    : `${shownNode(view, volume.node_id)} is back with the data`;
+    : `${formatNodeName(view, volume.node_id)} is back with the data`;
 }
 
 /**
@@ -65,37 +68,48 @@ export function whyNoRestore(view: StoreView, volume: Volume): string | undefine
  * follow its companion, even if its node is back.
  */
 export function isLeftBehind(view: StoreView, volume: Volume): boolean {
-  const own = volume.operation ?? lastRelocation(volume);
-  if (!own || !isAutomaticRestore(own) || (own.state !== 'running' && own.state !== 'failed')) return false;
-  return companionsOf(view, volume).some((other) => {
-    const last = lastRelocation(other);
-    return last?.state === 'succeeded' && isAutomaticRestore(last) && copyOn(other, volume.node_id) !== undefined;
+  const relocation = volume.operation ?? findLastRelocation(volume);
+  if (
+    !relocation ||
+    !isAutomaticRestore(relocation) ||
+    (relocation.state !== 'running' && relocation.state !== 'failed')
+  )
+    return false;
+  return listCompanionVolumes(view, volume).some((other) => {
+    const last = findLastRelocation(other);
+    return (
+      last?.state === 'succeeded' && isAutomaticRestore(last) && findCopyOnNode(other, volume.node_id) !== undefined
+    );
   });
 }
 
-const lastRelocation = ({ history }: Volume): VolumeOperation | undefined =>
+const findLastRelocation = ({ history }: Volume): VolumeOperation | undefined =>
   history.findLast(({ kind }) => kind === 'restore' || kind === 'move');
 
 /** Returns when the next attempt of `action` may begin, with a backoff after failed attempts. */
-export function nextTryAt({ history }: Volume, answer: 'forced failover' | 'automatic restore', now: Millis): Millis {
+export function computeNextAttemptTime(
+  { history }: Volume,
+  action: 'forced failover' | 'automatic restore',
+  now: Millis,
+): Millis {
   const failures = history.slice(history.findLastIndex((past) => past.state === 'succeeded') + 1);
-  const tries = failures.filter((past) => (answer === 'forced failover' ? past.forced : isAutomaticRestore(past)));
-  const last = tries.at(-1);
-  const pauses = limits.restore_retry_ms;
+  const attempts = failures.filter((past) => (action === 'forced failover' ? past.forced : isAutomaticRestore(past)));
+  const last = attempts.at(-1);
+  const backoffs = limits.restore_retry_ms;
   // After a user has cancelled an attempt, the longest backoff gives them time to do something else.
-  const pause = (last?.state === 'cancelled' ? undefined : pauses[tries.length - 1]) ?? Math.max(...pauses);
-  return last ? waitsUntil(parseTime(last.ended_at), pause, now) : now;
+  const backoff = (last?.state === 'cancelled' ? undefined : backoffs[attempts.length - 1]) ?? Math.max(...backoffs);
+  return last ? computeWaitEnd(parseTime(last.ended_at), backoff, now) : now;
 }
 
 /** Returns the volume with the operation that recovers from its loss, or with the reason why none can begin. */
-export function withAnswerToLoss({ view, now, newId }: Context, volume: Volume): Volume {
+export function withLossOperation({ view, now, newId }: ReconcileContext, volume: Volume): Volume {
   // If no task waits for the volume, keep waiting for the node to return.
-  if (claimsOn(view, volume).length === 0) return volume;
+  if (listVolumeClaims(view, volume).length === 0) return volume;
   try {
-    if (answerToLoss(view, volume) === 'forced failover')
+    if (chooseLossAction(view, volume) === 'forced failover')
       return withForcedFailover({ view, now }, volume, { id: newId(), automatic: true });
     checkRestorable(view, volume);
-    const { id: node_id } = nodeForRestore(view, volume);
+    const { id: node_id } = chooseRestoreTargetNode(view, volume);
     const backup = volume.backup_status.restored;
     return withOperation({ view, now }, volume, 'automatic restore', {
       id: newId(),
@@ -115,14 +129,14 @@ export function withAnswerToLoss({ view, now, newId }: Context, volume: Volume):
  * start the task, and would keep it from starting when the node returns.
  */
 function checkRestorable(view: StoreView, volume: Volume): void {
-  const lost = companionsOf(view, volume).filter((other) => other.has_data && isGone(view, other.node_id));
+  const lost = listCompanionVolumes(view, volume).filter((other) => other.has_data && isNodeGone(view, other.node_id));
   const reasons = [
-    whyRejoined(view, volume),
-    whyNoBackup(view, volume, 'it'),
+    explainRejoinedCopy(view, volume),
+    explainMissingBackup(view, volume, 'it'),
     ...lost.map((other) => {
       const subject = `its tasks also need ${other.name}, which`;
-      const onLoss = onLossOf(other, view.cluster());
-      if (onLoss === 'restore') return whyNoBackup(view, other, subject);
+      const onLoss = resolveOnLossPolicy(other, view.cluster());
+      if (onLoss === 'restore') return explainMissingBackup(view, other, subject);
       return onLoss === 'wait' ? `${subject} has "x-on-loss: wait"` : undefined;
     }),
   ];
@@ -130,14 +144,18 @@ function checkRestorable(view: StoreView, volume: Volume): void {
   if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
 }
 
-function whyRejoined(view: StoreView, volume: Volume): string | undefined {
-  const [best] = fallbacksOf(volume, view);
+function explainRejoinedCopy(view: StoreView, volume: Volume): string | undefined {
+  const [best] = listFallbacks(volume, view);
   return best?.kind === 'copy' && best.asOf === Infinity
-    ? `${shownNode(view, best.nodeId)} has joined with its data`
+    ? `${formatNodeName(view, best.nodeId)} has joined with its data`
     : undefined;
 }
 
-function whyNoBackup(view: StoreView, { policy, backup_status: status }: Volume, subject: string): string | undefined {
+function explainMissingBackup(
+  view: StoreView,
+  { policy, backup_status: status }: Volume,
+  subject: string,
+): string | undefined {
   const target = status.restored?.target ?? policy.backup?.target;
   if (target === undefined) return `${subject} has no x-backup`;
   if (!view.backupTargets.byName(target)) return `${subject} has its backups in ${target}, and there is no such target`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DAY, MINUTE } from '../../../lib/clock.js';
-import { managersBackupProblems } from '../../../model/volume/backup-health.js';
+import { listManagersBackupProblems } from '../../../model/volume/backup-health.js';
 import { makeBackupTarget } from '../../../proto/objects.js';
 import { BackupWorld } from './testing/backup-world.js';
 
@@ -15,7 +15,7 @@ async function scheduled(prepare?: (world: BackupWorld) => void): Promise<Backup
   return world;
 }
 const problemsOf = ({ targets, cluster }: BackupWorld): string[] =>
-  managersBackupProblems(targets.get('vault'), cluster.clock.now()).map(({ kind }) => kind);
+  listManagersBackupProblems(targets.get('vault'), cluster.clock.now()).map(({ kind }) => kind);
 
 test("managers' backup: it is made at once and then at each scheduled time, only on the leader's node", async () => {
   const world = await scheduled();

@@ -6,33 +6,33 @@
  * - Writes: that field; `password_known_to`, where an older version has not recorded it.
  * - Never: sends the state to a node other than the leader's own, since the state contains all secrets.
  */
-import { rfc3339, type Millis } from '../../../lib/clock.js';
-import { messageOf } from '../../../lib/errors.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Pieces } from '../../../lib/pieces.js';
-import { inTime } from '../../../lib/within.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
 import { PASSWORDS_LEVEL } from '../../../model/features/table.js';
-import type { Repository } from '../../../model/volume/calls/backup.js';
-import { MANAGERS } from '../../../model/volume/repository.js';
-import { passwordKnownTo } from '../../../model/volume/target-passwords.js';
+import type { ResticRepository } from '../../../model/volume/calls/backup.js';
+import { MANAGERS_VOLUME_ID } from '../../../model/volume/repository.js';
+import { getPasswordExposure } from '../../../model/volume/target-passwords.js';
 import type { BackupStatus, BackupTarget } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import { shownNode } from '../../rules/volumes/find.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
 import type { Watches } from '../../store/watches.js';
-import { withPool } from './pool.js';
+import { withResticPool } from './pool.js';
 import {
   checkRepository,
   isCheckDue,
-  isNew,
-  keepOf,
-  ownRepository,
-  timeLimit,
+  isNewRepository,
+  getRetention,
+  getOwnRepository,
+  createBackupTimeLimit,
   withGoodBackup,
   withRepository,
 } from './repository.js';
-import { nextRunAt, waitFor } from './schedule.js';
+import { computeNextRunTime, computeWaitDuration } from './schedule.js';
 
 export interface ManagersBackupOptions extends LoopOptions {
   callNode: CallNode;
@@ -41,10 +41,10 @@ export interface ManagersBackupOptions extends LoopOptions {
 }
 
 /** The agent of a new leader needs a moment to connect to it. */
-const SETTLE: Millis = 15_000;
+const STARTUP_DELAY: Millis = 15_000;
 
 /** The loop's keys are target ids. */
-export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
+export class ManagersBackupLoop extends KeyedLoop<ManagersBackupOptions> {
   readonly name = 'managers-backup';
   /**
    * The failures of the last scheduled run and the time of the next retry, by target id. A new leader does not retry,
@@ -63,69 +63,80 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
     if (!target?.spec.managers_schedule) return void this.#retries.delete(id);
     const now = clock.now();
     // The first backup is made at once, since it disturbs nothing.
-    const runAt = nextRunAt(target.spec.managers_schedule, target.managers_status.last_turn, now) ?? now;
+    const runAt = computeNextRunTime(target.spec.managers_schedule, target.managers_status.last_turn, now) ?? now;
     if (runAt <= now) this.#retries.delete(id);
-    const { failures = 0, at: retry = Infinity } = this.#retries.get(id) ?? {};
-    const wait = waitFor(Math.min(runAt, retry), now);
+    const { failures = 0, at: retryAt = Infinity } = this.#retries.get(id) ?? {};
+    const wait = computeWaitDuration(Math.min(runAt, retryAt), now);
     if (wait === undefined) return;
     if (wait > 0) return this.enqueueAfter(id, wait);
     try {
-      await withPool(this.options, `managers ${id}`, ({ callNode }) => this.#backUp(callNode, target, now));
+      await withResticPool(this.options, `managers ${id}`, ({ callNode }) => this.#backUp(callNode, target, now));
       this.#retries.delete(id);
     } catch (error) {
       this.jobs.signal.throwIfAborted();
-      const failure = messageOf(error);
+      const failure = getErrorMessage(error);
       log.warn({ loop: this.name, target: target.spec.name, reason: failure }, 'the backup of the managers has failed');
       this.#retries.set(id, {
         failures: failures + 1,
         at: clock.now() + (limits.backup_retry_ms[failures] ?? Infinity),
       });
-      await this.#note(id, (status) => ({ ...status, failure, last_turn: rfc3339(now) }));
+      await this.#updateStatus(id, (status) => ({ ...status, failure, last_turn: formatRfc3339(now) }));
     }
   }
   protected enqueueAll(): void {
     for (const { id, spec } of this.options.store.view.backupTargets.values())
-      if (spec.managers_schedule !== '') this.enqueueAfter(id, SETTLE);
+      if (spec.managers_schedule !== '') this.enqueueAfter(id, STARTUP_DELAY);
   }
   protected readonly watches: Watches = { backup_target: ({ object }) => this.enqueue(object.id) };
 
   async #backUp(callNode: CallNode, target: BackupTarget, began: Millis): Promise<void> {
     const { store, clock, log, own } = this.options;
-    const { id, spec, managers_status: before } = target;
-    const repository = ownRepository(store.view, target, MANAGERS);
+    const { id, spec, managers_status: previousStatus } = target;
+    const repository = getOwnRepository(store.view, target, MANAGERS_VOLUME_ID);
     const caller = { callNode, clock, nodeId: own.nodeId, signal: this.jobs.signal };
-    const limit = timeLimit('backup', limits.backup_timeout_default_ms, caller.signal);
-    const { backup, warnings } = await inTime(clock, limit, async (signal) => {
-      const snapshot = await this.#store(callNode, repository, isNew(before, repository), signal);
-      const request = { repository, snapshot, keep: keepOf(spec.managers_keep) };
+    const limit = createBackupTimeLimit('backup', limits.backup_timeout_default_ms, caller.signal);
+    const { backup, warnings } = await runWithTimeout(clock, limit, async (signal) => {
+      const snapshot = await this.#uploadState(
+        callNode,
+        repository,
+        isNewRepository(previousStatus, repository),
+        signal,
+      );
+      const request = { repository, snapshot, keep: getRetention(spec.managers_keep) };
       return callNode(own.nodeId, 'backup-confirm', request, { signal });
     });
-    await this.#note(id, (status) => ({
+    await this.#updateStatus(id, (status) => ({
       ...withGoodBackup(withRepository(status, repository), backup, began),
-      last_turn: rfc3339(began),
+      last_turn: formatRfc3339(began),
     }));
-    if (isCheckDue(withRepository(before, repository), clock.now())) {
-      const check = await checkRepository(caller, repository, before);
+    if (isCheckDue(withRepository(previousStatus, repository), clock.now())) {
+      const check = await checkRepository(caller, repository, previousStatus);
       warnings.push(...check.warnings);
-      await this.#note(id, (status) => ({ ...status, ...check.found }));
+      await this.#updateStatus(id, (status) => ({ ...status, ...check.found }));
     }
     log.info({ loop: this.name, target: spec.name, warnings }, 'the managers were backed up');
   }
 
-  async #store(callNode: CallNode, repository: Repository, create: boolean, signal: AbortSignal): Promise<string> {
+  async #uploadState(
+    callNode: CallNode,
+    repository: ResticRepository,
+    create: boolean,
+    signal: AbortSignal,
+  ): Promise<string> {
     const { store, own } = this.options;
-    const node = shownNode(store.view, own.nodeId);
+    const node = formatNodeName(store.view, own.nodeId);
     const request = { repository, create, source: { kind: 'upload' } as const, node, generation: 0 };
     return (await callNode(own.nodeId, 'backup-store', request, { signal, upload: await own.backup() })).snapshot;
   }
 
-  #note(id: string, change: (status: BackupStatus) => BackupStatus): Promise<void> {
+  #updateStatus(id: string, change: (status: BackupStatus) => BackupStatus): Promise<void> {
     return this.options.store.update((view) => {
       const target = view.backupTargets.get(id);
       if (!target) return [];
       // For a target from an older version, who knows its password is inferred from the volumes that use it. Record it
       // now, since those volumes may change.
-      const password_known_to = clusterLevel(view) < PASSWORDS_LEVEL ? 'unrecorded' : passwordKnownTo(view, target);
+      const password_known_to =
+        getClusterLevel(view) < PASSWORDS_LEVEL ? 'unrecorded' : getPasswordExposure(view, target);
       const object = { ...target, managers_status: change(target.managers_status), password_known_to };
       return [{ action: 'update', kind: 'backup_target', object }];
     });

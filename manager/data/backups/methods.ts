@@ -1,24 +1,29 @@
 /** The leader's driver for each backup method. model/volume/methods/ has the user-facing side of each method. */
 import { must } from '../../../lib/assert.js';
-import type { MethodName } from '../../../model/volume/methods/method.js';
+import type { BackupMethodName } from '../../../model/volume/methods/method.js';
 import type { BackupPolicy } from '../../../proto/types.js';
-import type { Archiver, MethodDriver } from './driver.js';
-import { postgres } from './postgres/source.js';
+import type { WalArchiver, BackupMethodDriver } from './driver.js';
+import { POSTGRES_DRIVER } from './postgres/driver.js';
 
-const files: MethodDriver = {
+const FILES_DRIVER: BackupMethodDriver = {
   step: 'storing the files',
-  source: ({ volume: { name, mark } }) => ({ kind: 'files', volume: name, atRest: false, mark }),
+  getSource: ({ volume: { name, mark } }) => ({ kind: 'files', volume: name, atRest: false, mark }),
 };
 
-const dump: MethodDriver = {
+const DUMP_DRIVER: BackupMethodDriver = {
   step: 'storing the dump',
-  source: ({ policy, inTask }) => ({ kind: 'dump', ...inTask(policy.dump) }),
+  getSource: ({ policy, inTask }) => ({ kind: 'dump', ...inTask(policy.dump) }),
 };
 
-const DRIVERS: Record<MethodName, MethodDriver> = { stop: files, live: files, dump, postgres };
+const DRIVERS: Record<BackupMethodName, BackupMethodDriver> = {
+  stop: FILES_DRIVER,
+  live: FILES_DRIVER,
+  dump: DUMP_DRIVER,
+  postgres: POSTGRES_DRIVER,
+};
 
-export const driverOf = ({ method }: Pick<BackupPolicy, 'method'>): MethodDriver =>
-  method === 'unset' ? files : DRIVERS[method];
+export const getMethodDriver = ({ method }: Pick<BackupPolicy, 'method'>): BackupMethodDriver =>
+  method === 'unset' ? FILES_DRIVER : DRIVERS[method];
 
-export const archiverOf = (policy: Pick<BackupPolicy, 'method'>): Archiver =>
-  must(driverOf(policy).archiver, 'the archiver of a method that keeps a WAL');
+export const getArchiver = (policy: Pick<BackupPolicy, 'method'>): WalArchiver =>
+  must(getMethodDriver(policy).archiver, 'the archiver of a method that keeps a WAL');

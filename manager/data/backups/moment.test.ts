@@ -1,7 +1,7 @@
 /** Restores to a moment, of methods that keep no log. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { HOUR, rfc3339 } from '../../../lib/clock.js';
+import { HOUR, formatRfc3339 } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { makeService, makeStackRevision } from '../../../proto/objects.js';
 import type { StackRevision } from '../../../proto/types.js';
@@ -12,7 +12,7 @@ async function backUp(world: BackupWorld, text: string): Promise<string> {
   world.nodes.data.set('h1:data', text);
   await world.backUp();
   await world.pass(HOUR);
-  return rfc3339(world.cluster.clock.now());
+  return formatRfc3339(world.cluster.clock.now());
 }
 
 async function release({ cluster }: BackupWorld, number: number, cause: StackRevision['cause']): Promise<void> {

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DAY, HOUR, MINUTE } from '../../../lib/clock.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { MARKS_LEVEL } from '../../../model/features/table.js';
-import { NOTHING_MEASURED } from '../../../model/health/problem.js';
-import { survey } from '../../../model/health/rules.js';
-import { timesOf } from '../../../model/health/times.js';
+import { NO_SAMPLES } from '../../../model/health/problem.js';
+import { runHealthRules } from '../../../model/health/rules.js';
+import { computeAlertTimes } from '../../../model/health/times.js';
 import type { BackupTargetInput } from '../../../proto/gen/swarm/v1/BackupTarget.js';
 import type { BackupTargetSpecInput } from '../../../proto/gen/swarm/v1/BackupTargetSpec.js';
 import { makeBackupTarget, makeNode, makeServiceSpec } from '../../../proto/objects.js';
@@ -58,8 +58,8 @@ const whoGot = ({ nodes }: BackupWorld, password: string): string[] =>
 
 /** Returns what `swarm status` says about passwords. */
 function reported({ cluster: { view, clock } }: BackupWorld): string {
-  const facts = { view, now: clock.now(), times: timesOf(view.cluster()), measured: NOTHING_MEASURED };
-  const found = atOnce(survey(facts)).problems.filter(({ rule }) => rule.topic === 'password');
+  const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured: NO_SAMPLES };
+  const found = runToCompletion(runHealthRules(facts)).problems.filter(({ rule }) => rule.topic === 'password');
   return found.map(({ title, advice }) => `${title}. ${advice}`).join('\n');
 }
 

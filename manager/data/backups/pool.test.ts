@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE, SimClock } from '../../../lib/clock.js';
 import { makeBackupTarget } from '../../../proto/objects.js';
-import { withPool } from './pool.js';
+import { withResticPool } from './pool.js';
 import { NEVER } from './testing/backup-world.js';
 import { FakeNodes } from './testing/fake-nodes.js';
 
@@ -16,7 +16,7 @@ for (const status of ['fulfilled', 'rejected'])
     });
     nodes.before = (name) => (name === 'backup-close-pool' ? 60 * MINUTE : undefined);
     const ended = Promise.allSettled([
-      withPool({ callNode: nodes.call, clock }, 'p', async ({ callNode }) => {
+      withResticPool({ callNode: nodes.call, clock }, 'p', async ({ callNode }) => {
         for (const node of ['old', 'new', 'new'])
           await callNode(node, 'target-list', { target: makeBackupTarget({}).spec }, { signal: NEVER });
         if (status === 'rejected') throw new Error('the target is full');

@@ -1,11 +1,11 @@
 /** Lets the node calls of one piece of work reuse their restic containers (see agent/backups/pool.ts). */
 import type { Clock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { inTime } from '../../../lib/within.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 
 /** Runs `work` with calls that name the pool, and then closes the pool on all nodes that have kept a container. */
-export async function withPool<Caller extends { callNode: CallNode; clock: Clock }, Result>(
+export async function withResticPool<Caller extends { callNode: CallNode; clock: Clock }, Result>(
   caller: Caller,
   pool: string,
   work: (caller: Caller) => Promise<Result>,
@@ -17,12 +17,12 @@ export async function withPool<Caller extends { callNode: CallNode; clock: Clock
     if ('pooled' in result) nodeIds.add(nodeId);
     return result;
   };
-  const closeOn = (nodeId: string): Promise<object> =>
-    inTime(caller.clock, { ms: limits.restic_pool_close_ms }, (signal) =>
+  const closeOnNode = (nodeId: string): Promise<object> =>
+    runWithTimeout(caller.clock, { ms: limits.restic_pool_close_ms }, (signal) =>
       caller.callNode(nodeId, 'backup-close-pool', { pool }, { signal }),
     );
   // A node that cannot be reached removes its idle containers by itself.
-  const close = (): Promise<unknown> => Promise.allSettled([...nodeIds].map(closeOn));
+  const close = (): Promise<unknown> => Promise.allSettled([...nodeIds].map(closeOnNode));
   const result = await work({ ...caller, callNode }).catch((error: unknown) => {
     void close(); // not awaited: stopped tasks must not wait for a failing node
     throw error;

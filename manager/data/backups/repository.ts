@@ -1,51 +1,52 @@
 /** Helpers for restic repositories and backup statuses, shared by the backups of volumes and of the managers. */
 import { must } from '../../../lib/assert.js';
-import { parseTime, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { parseTime, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { formatMillis } from '../../../lib/units.js';
-import { inTime, type TimeLimit } from '../../../lib/within.js';
-import type { Repository, StoredBackup } from '../../../model/volume/calls/backup.js';
-import { repositoryAddress } from '../../../model/volume/repository.js';
+import { runWithTimeout, type TimeLimit } from '../../../lib/timeout.js';
+import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
+import { formatRepositoryAddress } from '../../../model/volume/repository.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
 import type { BackupRetention, BackupStatus, BackupTarget, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreView } from '../../store/types.js';
 
-const DEFAULT_KEEP = makeBackupRetention({ last: 3, daily: 7, weekly: 4, monthly: 6 });
+const DEFAULT_RETENTION = makeBackupRetention({ last: 3, daily: 7, weekly: 4, monthly: 6 });
 
-export const keepOf = (keep: BackupRetention | null): BackupRetention =>
-  keep && Object.values(keep).some((count) => count > 0) ? keep : DEFAULT_KEEP;
+export const getRetention = (keep: BackupRetention | null): BackupRetention =>
+  keep && Object.values(keep).some((count) => count > 0) ? keep : DEFAULT_RETENTION;
 
-export const clusterIdOf = (view: StoreView): string => must(view.cluster(), 'the cluster').id;
+export const getClusterId = (view: StoreView): string => must(view.cluster(), 'the cluster').id;
 
 /** Returns the repository in which this cluster stores the backups of a volume. */
-export const ownRepository = (view: StoreView, { spec }: BackupTarget, volumeId: string): Repository => ({
+export const getOwnRepository = (view: StoreView, { spec }: BackupTarget, volumeId: string): ResticRepository => ({
   target: spec,
-  clusterId: clusterIdOf(view),
+  clusterId: getClusterId(view),
   volumeId,
 });
 
-export const addressOf = (repository: Repository): string => repositoryAddress(repository.target.address, repository);
+export const getRepositoryAddress = (repository: ResticRepository): string =>
+  formatRepositoryAddress(repository.target.address, repository);
 
 /**
  * Whether no run has used this repository yet. Only the first run may create it: later, a missing repository may mean
  * an unmounted folder.
  */
-export const isNew = (status: BackupStatus, repository: Repository): boolean =>
-  status.repository !== addressOf(repository);
+export const isNewRepository = (status: BackupStatus, repository: ResticRepository): boolean =>
+  status.repository !== getRepositoryAddress(repository);
 
 /** Returns the status after a run has stored something in the repository. */
-export const withRepository = (status: BackupStatus, repository: Repository): BackupStatus =>
-  isNew(status, repository)
-    ? { ...status, repository: addressOf(repository), last_snapshot: '', checked_at: '', damage: '' }
+export const withRepository = (status: BackupStatus, repository: ResticRepository): BackupStatus =>
+  isNewRepository(status, repository)
+    ? { ...status, repository: getRepositoryAddress(repository), last_snapshot: '', checked_at: '', damage: '' }
     : status;
 
-type Stored = Pick<StoredBackup, 'snapshot' | 'bytes'>;
+type BackupSummary = Pick<StoredBackup, 'snapshot' | 'bytes'>;
 
-export const withGoodBackup = (status: BackupStatus, backup: Stored, began: Millis): BackupStatus => ({
+export const withGoodBackup = (status: BackupStatus, backup: BackupSummary, began: Millis): BackupStatus => ({
   ...status,
-  last_good_at: rfc3339(began),
+  last_good_at: formatRfc3339(began),
   last_snapshot: backup.snapshot,
   last_bytes: backup.bytes,
   failure: '',
@@ -54,23 +55,27 @@ export const withGoodBackup = (status: BackupStatus, backup: Stored, began: Mill
 });
 
 /** Records a suspect backup (one that is empty or much smaller). The fields about the last good backup are kept. */
-export const withSuspectBackup = (status: BackupStatus, { snapshot, bytes }: Stored, began: Millis): BackupStatus => ({
+export const withSuspectBackup = (
+  status: BackupStatus,
+  { snapshot, bytes }: BackupSummary,
+  began: Millis,
+): BackupStatus => ({
   ...status,
-  suspect: { snapshot, bytes, began_at: rfc3339(began) },
+  suspect: { snapshot, bytes, began_at: formatRfc3339(began) },
   failure: '',
 });
 
-export interface Caller {
+export interface RepositoryCaller {
   callNode: CallNode;
   clock: Clock;
   nodeId: string;
   signal: AbortSignal;
 }
 
-export const timeLimit = (work: string, ms: Millis, signal: AbortSignal): TimeLimit => ({
+export const createBackupTimeLimit = (work: string, ms: Millis, signal: AbortSignal): TimeLimit => ({
   ms,
   signal,
-  late: () => swarmError('BACKUP_OVERTIME', { work, limit: formatMillis(ms) }),
+  createTimeoutError: () => swarmError('BACKUP_OVERTIME', { work, limit: formatMillis(ms) }),
 });
 
 export const isCheckDue = ({ checked_at: last }: BackupStatus, now: Millis): boolean =>
@@ -78,27 +83,27 @@ export const isCheckDue = ({ checked_at: last }: BackupStatus, now: Millis): boo
 
 /** Prunes and checks the repository. If that fails, the next backup tries again, and the current backup stays good. */
 export async function checkRepository(
-  caller: Caller,
-  repository: Repository,
+  caller: RepositoryCaller,
+  repository: ResticRepository,
   before: BackupStatus,
 ): Promise<{ found: Partial<BackupStatus>; warnings: string[] }> {
   const { callNode, clock, nodeId } = caller;
   // After damage was found, check all data: a sample of other data would say nothing about that damage.
   const whole = before.damage !== '';
   try {
-    const limit = timeLimit('check', limits.backup_timeout_default_ms, caller.signal);
-    const { damage } = await inTime(clock, limit, (signal) =>
+    const limit = createBackupTimeLimit('check', limits.backup_timeout_default_ms, caller.signal);
+    const { damage } = await runWithTimeout(clock, limit, (signal) =>
       callNode(nodeId, 'backup-check', { repository, whole }, { signal }),
     );
     const warnings = damage === '' ? [] : [`the repository is damaged: ${damage}`];
-    return { found: { checked_at: rfc3339(clock.now()), damage }, warnings };
+    return { found: { checked_at: formatRfc3339(clock.now()), damage }, warnings };
   } catch (error) {
     caller.signal.throwIfAborted();
-    return { found: {}, warnings: [`the repository was not checked: ${messageOf(error)}`] };
+    return { found: {}, warnings: [`the repository was not checked: ${getErrorMessage(error)}`] };
   }
 }
 
-export const withStatus = (volume: Volume, status: Partial<BackupStatus>): Volume => ({
+export const withBackupStatus = (volume: Volume, status: Partial<BackupStatus>): Volume => ({
   ...volume,
   backup_status: { ...volume.backup_status, ...status },
 });

@@ -1,16 +1,16 @@
-import { parseTime, rfc3339, type Clock } from '../../../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { parseTime, formatRfc3339, type Clock } from '../../../lib/clock.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { stackOfRepository } from '../../../model/stack/backup.js';
-import { checkAdmits } from '../../../model/volume/arbiter.js';
-import { archiveOf } from '../../../model/volume/archive.js';
+import { parseSetsRepositoryId } from '../../../model/stack/backup.js';
+import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
+import { toArchiveRepository } from '../../../model/volume/archive.js';
 import type { ArchivePart } from '../../../model/volume/calls/archive.js';
-import type { Repository } from '../../../model/volume/calls/backup.js';
-import { MANAGERS, type RepositoryName } from '../../../model/volume/repository.js';
-import { spansOf, withStoredUntil } from '../../../model/volume/spans.js';
-import { reservedFor } from '../../../model/volume/target-passwords.js';
+import type { ResticRepository } from '../../../model/volume/calls/backup.js';
+import { MANAGERS_VOLUME_ID, type RepositoryName } from '../../../model/volume/repository.js';
+import { listRestorableSpans, withStoredUntil } from '../../../model/volume/spans.js';
+import { findReservingTarget } from '../../../model/volume/target-passwords.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
 import type { BackupRepository } from '../../../proto/gen/swarm/v1/BackupRepository.js';
@@ -22,20 +22,33 @@ import { makeVolume } from '../../../proto/objects.js';
 import type { BackupChoice, BackupTargetSpec, Node, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
-import { formerRecordOf, resolveVolume, shownNode } from '../../rules/volumes/find.js';
+import { findFormerRecord, resolveVolume, formatNodeName } from '../../rules/volumes/find.js';
 import { checkLoneRestore } from '../../rules/volumes/lone-restore.js';
-import { updated, withOperation } from '../../rules/volumes/operation.js';
+import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import { withIdleServices } from '../../rules/volumes/records.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { planBackup, previewBackupTo } from './backup-plan.js';
-import { beforeRevision } from './before-revision.js';
-import { findRepository, originOf, repositoryOf, targetFor, targetOfManagers } from './choice.js';
-import { isGone, isUp, nodeForRestore, nodeForTarget, whyUnfit, whyUnusable } from './nodes.js';
-import { withPool } from './pool.js';
-import { addressOf, clusterIdOf, isNew } from './repository.js';
+import { planBackup, buildBackupPreview } from './backup-plan.js';
+import { resolveTimeBeforeRevision } from './before-revision.js';
+import {
+  findRepository,
+  findBackupOrigin,
+  resolveRepository,
+  resolveTarget,
+  findManagersTargetName,
+} from './choice.js';
+import {
+  isNodeGone,
+  isNodeUp,
+  chooseRestoreTargetNode,
+  chooseNodeToReadTarget,
+  explainUnfitRestoreNode,
+  explainUnusableNode,
+} from './nodes.js';
+import { withResticPool } from './pool.js';
+import { getRepositoryAddress, getClusterId, isNewRepository } from './repository.js';
 import { searchBackup } from './search.js';
 
-interface Options {
+interface BackupApiOptions {
   store: Store;
   clock: Clock;
   random: Random;
@@ -47,27 +60,31 @@ const VOLUME_ID = /^(?<name>[a-zA-Z0-9][\w.-]{1,254})(@.+)?$/;
 
 /** Serves the users' requests to make, list and restore backups of volumes. */
 export class BackupApi {
-  readonly #options: Options;
+  readonly #options: BackupApiOptions;
 
-  constructor(options: Options) {
+  constructor(options: BackupApiOptions) {
     this.#options = options;
   }
 
   backUp(ref: string, accept = false): Promise<Volume> {
     const { clock, random } = this.#options;
-    return this.#write((view) => {
+    return this.#writeVolume((view) => {
       const volume = resolveVolume(view, ref);
-      checkAdmits(view, volume, 'backup');
+      ensureVolumeAllows(view, volume, 'backup');
       planBackup(view, volume);
-      return withOperation({ view, now: clock.now() }, volume, 'backup', { id: newId(random), kind: 'backup', accept });
+      return withOperation({ view, now: clock.now() }, volume, 'backup', {
+        id: generateId(random),
+        kind: 'backup',
+        accept,
+      });
     });
   }
 
   previewBackup(ref: string): BackupPreview {
     const { view } = this.#options.store;
     const volume = resolveVolume(view, ref);
-    checkAdmits(view, volume, 'backup');
-    return previewBackupTo(view, planBackup(view, volume).policy.target, [volume]);
+    ensureVolumeAllows(view, volume, 'backup');
+    return buildBackupPreview(view, planBackup(view, volume).policy.target, [volume]);
   }
 
   async previewRestore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<RestorePreview> {
@@ -76,11 +93,11 @@ export class BackupApi {
       clock,
       callNode,
     } = this.#options;
-    const volume = recordOf(view, request.ref);
+    const volume = resolveOrCreateRecord(view, request.ref);
     const { id: node_id } = chooseRestoreNode(view, volume, request);
-    const choice = await this.#choice(volume, requestedBackup(view, volume, request), node_id, signal);
+    const choice = await this.#completeChoice(volume, parseBackupChoice(view, volume, request), node_id, signal);
     const restore = { kind: request.test ? 'test' : 'restore', automatic: false, node_id, backup: choice } as const;
-    const { backup, log } = await withPool({ view, callNode, clock, signal }, `search ${request.ref}`, (pooled) =>
+    const { backup, log } = await withResticPool({ view, callNode, clock, signal }, `search ${request.ref}`, (pooled) =>
       searchBackup(pooled, volume, restore),
     );
     return {
@@ -88,7 +105,7 @@ export class BackupApi {
       snapshot: backup.snapshot,
       time: backup.time,
       until: log ? choice.at || log.until : '',
-      node: shownNode(view, node_id),
+      node: formatNodeName(view, node_id),
       replaces: needsConsent(view, volume, { ...request, replace: false }),
     };
   }
@@ -96,29 +113,34 @@ export class BackupApi {
   async restore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<Volume> {
     const { store, clock, random, callNode } = this.#options;
     const { ref, test, replace, alone } = request;
-    const known = recordOf(store.view, ref);
+    const initial = resolveOrCreateRecord(store.view, ref);
     // Reject the request before asking whether to replace data, and before the slow query of the target.
-    const node = chooseRestoreNode(store.view, known, request);
-    const backup = await this.#choice(known, requestedBackup(store.view, known, request), node.id, signal);
+    const node = chooseRestoreNode(store.view, initial, request);
+    const backup = await this.#completeChoice(
+      initial,
+      parseBackupChoice(store.view, initial, request),
+      node.id,
+      signal,
+    );
     const kind = test ? 'test' : 'restore';
     // Search for the backup now if that may fail. The restore would fail in the same way, but only after the user has
     // confirmed it.
     const mayFail =
       backup.at !== ''
-        ? needsConsent(store.view, known, request)
-        : known.backup_status.suspect && backup.snapshot === '';
+        ? needsConsent(store.view, initial, request)
+        : initial.backup_status.suspect && backup.snapshot === '';
     const restore = { kind, automatic: false, node_id: node.id, backup } as const;
     if (mayFail)
-      await withPool({ view: store.view, callNode, clock, signal }, `search ${ref}`, (pooled) =>
-        searchBackup(pooled, known, restore),
+      await withResticPool({ view: store.view, callNode, clock, signal }, `search ${ref}`, (pooled) =>
+        searchBackup(pooled, initial, restore),
       );
-    return this.#write((view) => {
-      const volume = recordOf(view, ref);
+    return this.#writeVolume((view) => {
+      const volume = resolveOrCreateRecord(view, ref);
       const { id: node_id } = chooseRestoreNode(view, volume, request);
       if (needsConsent(view, volume, request))
-        throw swarmError('RESTORE_REPLACES', { name: volume.name, node: shownNode(view, volume.node_id) });
+        throw swarmError('RESTORE_REPLACES', { name: volume.name, node: formatNodeName(view, volume.node_id) });
       return withOperation({ view, now: clock.now() }, volume, kind, {
-        id: newId(random),
+        id: generateId(random),
         kind,
         node_id,
         backup,
@@ -128,14 +150,22 @@ export class BackupApi {
     });
   }
   /** Completes a user's choice of backup. Queries the target unless this cluster has created the repository. */
-  async #choice(volume: Volume, requested: BackupChoice, nodeId: string, signal: AbortSignal): Promise<BackupChoice> {
+  async #completeChoice(
+    volume: Volume,
+    requested: BackupChoice,
+    nodeId: string,
+    signal: AbortSignal,
+  ): Promise<BackupChoice> {
     const { view } = this.#options.store;
-    const repository = repositoryOf(view, volume, requested);
+    const repository = resolveRepository(view, volume, requested);
     const { name } = repository.target;
-    if (repository.volumeId === MANAGERS)
-      throw impossible(volume, 'the backups of the managers are for "swarm restore"');
-    const { clusterId, volumeId } = isNew((originOf(view, volume, requested) ?? volume).backup_status, repository)
-      ? findRepository(name, await this.#repositoriesOf(repository.target, nodeId, signal), repository)
+    if (repository.volumeId === MANAGERS_VOLUME_ID)
+      throw createImpossibleError(volume, 'the backups of the managers are for "swarm restore"');
+    const { clusterId, volumeId } = isNewRepository(
+      (findBackupOrigin(view, volume, requested) ?? volume).backup_status,
+      repository,
+    )
+      ? findRepository(name, await this.#listRepositories(repository.target, nodeId, signal), repository)
       : repository;
     return {
       ...requested,
@@ -147,38 +177,54 @@ export class BackupApi {
   }
 
   list(request: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
-    return withPool(this.#options, `list ${request.ref}`, (pooled) => new BackupApi(pooled).#list(request, signal));
+    return withResticPool(this.#options, `list ${request.ref}`, (pooled) =>
+      new BackupApi(pooled).#list(request, signal),
+    );
   }
   async #list(request: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
     const { view } = this.#options.store;
     const volume = request.ref === '' ? undefined : findVolume(view, request.ref);
     const volumeId = volume?.id ?? request.ref;
-    const target = targetFor(view, volume, request.target || (volumeId === MANAGERS ? targetOfManagers(view) : ''));
+    const target = resolveTarget(
+      view,
+      volume,
+      request.target || (volumeId === MANAGERS_VOLUME_ID ? findManagersTargetName(view) : ''),
+    );
     // Anyone may list backups, so only use a worker that needs the target's keys anyway. The volume's own node is
     // preferred, since no manager may be able to reach its target.
-    const isItsOwn = volume?.in_use && volume.policy.backup?.target === target.spec.name && !reservedFor(view, target);
-    const { id: nodeId } = nodeForTarget(view, isItsOwn ? volume.node_id : '');
-    const cluster = request.cluster_id || (volume && request.target === '' ? clusterIdOf(view) : '');
-    const own = { target: target.spec, clusterId: cluster, volumeId };
-    const isKnown = volume !== undefined && cluster !== '' && !isNew(volume.backup_status, own);
-    const all = isKnown ? [own] : await this.#repositoriesOf(target.spec, nodeId, signal);
-    const waiting = all.filter(
+    const isVolumesTarget =
+      volume?.in_use && volume.policy.backup?.target === target.spec.name && !findReservingTarget(view, target);
+    const { id: nodeId } = chooseNodeToReadTarget(view, isVolumesTarget ? volume.node_id : '');
+    const cluster = request.cluster_id || (volume && request.target === '' ? getClusterId(view) : '');
+    const ownName = { target: target.spec, clusterId: cluster, volumeId };
+    const isKnown = volume !== undefined && cluster !== '' && !isNewRepository(volume.backup_status, ownName);
+    const all = isKnown ? [ownName] : await this.#listRepositories(target.spec, nodeId, signal);
+    const queue = all.filter(
       (each) => each.clusterId.startsWith(cluster) && (volumeId === '' || each.volumeId === volumeId),
     );
-    if (volume && request.target + request.cluster_id === '') waiting.push(...ofFormerCopies(view, volume, own));
-    if (waiting.length === 0 && volumeId !== '')
-      findRepository(target.spec.name, all, { clusterId: cluster || clusterIdOf(view), volumeId });
+    if (volume && request.target + request.cluster_id === '')
+      queue.push(...listFormerCopyRepositories(view, volume, ownName));
+    if (queue.length === 0 && volumeId !== '')
+      findRepository(target.spec.name, all, { clusterId: cluster || getClusterId(view), volumeId });
     const repositories: BackupRepository[] = [];
-    const readSome = async (): Promise<void> => {
-      for (let name = waiting.shift(); name; name = waiting.shift())
-        repositories.push(...(await this.#read({ ...name, target: target.spec }, nodeId, signal)));
+    const drainQueue = async (): Promise<void> => {
+      for (let name = queue.shift(); name; name = queue.shift())
+        repositories.push(...(await this.#readRepository({ ...name, target: target.spec }, nodeId, signal)));
     };
-    await Promise.all(Array.from({ length: limits.backup_lists_max }, readSome));
+    await Promise.all(Array.from({ length: limits.backup_lists_max }, drainQueue));
     return { repositories };
   }
   /** One repository that cannot be read must not hide the others. */
-  async #read(repository: Repository, nodeId: string, signal: AbortSignal): Promise<BackupRepository[]> {
-    const place = { cluster_id: repository.clusterId, volume_id: repository.volumeId, address: addressOf(repository) };
+  async #readRepository(
+    repository: ResticRepository,
+    nodeId: string,
+    signal: AbortSignal,
+  ): Promise<BackupRepository[]> {
+    const location = {
+      cluster_id: repository.clusterId,
+      volume_id: repository.volumeId,
+      address: getRepositoryAddress(repository),
+    };
     try {
       const found = await this.#options.callNode(nodeId, 'backup-list', { repository, withSuspect: true }, { signal });
       const backups = found.backups.map(({ snapshot: id, time, kind, bytes, node, suspect = false }) => ({
@@ -189,39 +235,44 @@ export class BackupApi {
         node,
         suspect,
       }));
-      if (!found.backups.some(({ base }) => base)) return [{ ...place, backups, spans: [], err: '' }];
+      if (!found.backups.some(({ base }) => base)) return [{ ...location, backups, spans: [], err: '' }];
       // The backups are worth showing, even if their WAL archive cannot be read.
-      const log = await this.#partsOf(repository, nodeId, signal).then(
+      const log = await this.#listArchiveParts(repository, nodeId, signal).then(
         (parts) => ({ parts, err: '' }),
-        (error: unknown) => ({ parts: [], err: `its WAL: ${messageOf(error)}` }),
+        (error: unknown) => ({ parts: [], err: `its WAL: ${getErrorMessage(error)}` }),
       );
-      return [{ ...place, backups, spans: spansOf(found.backups, log.parts), err: log.err }];
+      return [{ ...location, backups, spans: listRestorableSpans(found.backups, log.parts), err: log.err }];
     } catch (error) {
       signal.throwIfAborted();
       // The target's index still lists the managers' backups after a user has deleted them to free the target for
       // volumes.
-      const isEnded = repository.volumeId === MANAGERS && repository.target.managers_schedule === '';
-      if (isEnded && hasCode(error, 'REPOSITORY_MISSING')) return [];
-      return [{ ...place, backups: [], spans: [], err: messageOf(error) }];
+      const isDiscontinued = repository.volumeId === MANAGERS_VOLUME_ID && repository.target.managers_schedule === '';
+      if (isDiscontinued && hasCode(error, 'REPOSITORY_MISSING')) return [];
+      return [{ ...location, backups: [], spans: [], err: getErrorMessage(error) }];
     }
   }
 
-  async #partsOf(repository: Repository, nodeId: string, signal: AbortSignal): Promise<ArchivePart[]> {
+  async #listArchiveParts(repository: ResticRepository, nodeId: string, signal: AbortSignal): Promise<ArchivePart[]> {
     const { store, callNode } = this.#options;
-    const { parts } = await callNode(nodeId, 'archive-list', { repository: archiveOf(repository) }, { signal });
+    const { parts } = await callNode(
+      nodeId,
+      'archive-list',
+      { repository: toArchiveRepository(repository) },
+      { signal },
+    );
     return withStoredUntil(parts, store.view.volumes.get(repository.volumeId)?.backup_status.archive);
   }
 
-  async #repositoriesOf(target: BackupTargetSpec, nodeId: string, signal: AbortSignal): Promise<RepositoryName[]> {
+  async #listRepositories(target: BackupTargetSpec, nodeId: string, signal: AbortSignal): Promise<RepositoryName[]> {
     const { repositories } = await this.#options.callNode(nodeId, 'target-list', { target }, { signal });
-    return repositories.filter(({ volumeId }) => stackOfRepository(volumeId) === undefined);
+    return repositories.filter(({ volumeId }) => parseSetsRepositoryId(volumeId) === undefined);
   }
 
-  async #write(decide: (view: StoreView) => Volume): Promise<Volume> {
+  async #writeVolume(decide: (view: StoreView) => Volume): Promise<Volume> {
     let object = makeVolume({});
     await this.#options.store.update((view) => {
       object = decide(view);
-      return [view.volumes.get(object.id) ? updated(object) : { action: 'create', kind: 'volume', object }];
+      return [view.volumes.get(object.id) ? buildVolumeUpdate(object) : { action: 'create', kind: 'volume', object }];
     });
     return object;
   }
@@ -232,29 +283,35 @@ function findVolume(view: StoreView, ref: string): Volume | undefined {
   try {
     return resolveVolume(view, ref);
   } catch (error) {
-    if (hasCode(error, 'NOT_FOUND') && (ref === MANAGERS || VOLUME_ID.test(ref))) return undefined;
+    if (hasCode(error, 'NOT_FOUND') && (ref === MANAGERS_VOLUME_ID || VOLUME_ID.test(ref))) return undefined;
     throw error;
   }
 }
 
 /** Returns the stored record, or a new one: a new cluster may restore a volume before any service mounts it. */
-const recordOf = (view: StoreView, ref: string): Volume =>
+const resolveOrCreateRecord = (view: StoreView, ref: string): Volume =>
   withIdleServices(
     view,
     findVolume(view, ref) ?? makeVolume({ id: ref, name: VOLUME_ID.exec(ref)?.groups?.['name'] ?? ref }),
   );
 
 const needsConsent = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
-  !test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id);
+  !test && !replace && volume.has_data && volume.missing !== 'gone' && !isNodeGone(view, volume.node_id);
 
 /**
  * Returns the repositories of records that replicas once had, and whose data has become secondary copies of this
  * volume.
  */
-function ofFormerCopies(view: StoreView, { id, name }: Volume, own: Repository): Repository[] {
+function listFormerCopyRepositories(
+  view: StoreView,
+  { id, name }: Volume,
+  ownName: ResticRepository,
+): ResticRepository[] {
   return [...view.volumes.byName(name)].flatMap((other) => {
-    const repository = { ...own, volumeId: other.id };
-    return other.id === id || other.node_id !== '' || isNew(other.backup_status, repository) ? [] : [repository];
+    const repository = { ...ownName, volumeId: other.id };
+    return other.id === id || other.node_id !== '' || isNewRepository(other.backup_status, repository)
+      ? []
+      : [repository];
   });
 }
 
@@ -262,8 +319,8 @@ function ofFormerCopies(view: StoreView, { id, name }: Volume, own: Repository):
  * Defaults the backup's origin. After a user has chosen another copy, its last backup is stored under its former
  * record, until the volume has a later one.
  */
-function withUsualOrigin(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
-  const former = formerRecordOf(view, volume);
+function withDefaultOrigin(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
+  const former = findFormerRecord(view, volume);
   const mayMeanOwn = requested.snapshot + requested.at !== '' && volume.backup_status.last_good_at !== '';
   return former && requested.volume_id + requested.cluster_id === '' && !mayMeanOwn
     ? { ...requested, volume_id: former.id }
@@ -278,7 +335,7 @@ function withUsualOrigin(view: StoreView, volume: Volume, requested: BackupChoic
 function withLastChoice(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const { restored, suspect } = volume.backup_status;
   const { target, cluster_id, volume_id, snapshot, at, allow_partial } = requested;
-  const isLost = volume.missing !== 'present' || isGone(view, volume.node_id);
+  const isLost = volume.missing !== 'present' || isNodeGone(view, volume.node_id);
   if (!restored || suspect || !isLost || target + cluster_id + volume_id + snapshot + at !== '') return requested;
   return { ...restored, allow_partial: allow_partial || restored.allow_partial };
 }
@@ -287,16 +344,19 @@ function withLastChoice(view: StoreView, volume: Volume, requested: BackupChoice
  * Returns the user's choice of backup, with a revision converted to a time. Throws INVALID_FIELD, USAGE and
  * RESTORE_IMPOSSIBLE.
  */
-function requestedBackup(
+function parseBackupChoice(
   view: StoreView,
   volume: Volume,
   { backup, before_revision }: RestoreVolumeRequest,
 ): BackupChoice {
-  const requested = withUsualOrigin(view, volume, backup ?? makeBackupChoice());
+  const requested = withDefaultOrigin(view, volume, backup ?? makeBackupChoice());
   if ([requested.snapshot, requested.at, before_revision].filter(Boolean).length > 1)
     throw swarmError('USAGE', { why: 'give only one of a snapshot, a time and a revision' });
   if (before_revision > 0)
-    return { ...requested, at: beforeRevision(view, originOf(view, volume, requested) ?? volume, before_revision) };
+    return {
+      ...requested,
+      at: resolveTimeBeforeRevision(view, findBackupOrigin(view, volume, requested) ?? volume, before_revision),
+    };
   if (requested.at === '') return withLastChoice(view, volume, requested);
   const at = parseTime(requested.at);
   if (Number.isNaN(at))
@@ -305,22 +365,26 @@ function requestedBackup(
       value: requested.at,
       expected: 'a time such as 2026-01-02T15:04:05Z',
     });
-  return { ...requested, at: rfc3339(at) };
+  return { ...requested, at: formatRfc3339(at) };
 }
 
 /** Returns the node for the restore. Throws VOLUME_BUSY, RESTORE_LONE_MEMBER and RESTORE_IMPOSSIBLE. */
 function chooseRestoreNode(view: StoreView, volume: Volume, { node: ref, test, alone }: RestoreVolumeRequest): Node {
-  checkAdmits(view, volume, test ? 'test' : 'restore');
+  ensureVolumeAllows(view, volume, test ? 'test' : 'restore');
   if (!test && !alone) checkLoneRestore(view, volume, { isAutomatic: false });
   if (volume.has_driver && !test)
-    throw impossible(volume, 'it was created with a driver or options, so its data is not in a folder of a node');
-  const nodeRef = ref || (test && isUp(view, volume.node_id) ? volume.node_id : '');
-  if (nodeRef === '') return nodeForRestore(view, volume);
+    throw createImpossibleError(
+      volume,
+      'it was created with a driver or options, so its data is not in a folder of a node',
+    );
+  const nodeRef = ref || (test && isNodeUp(view, volume.node_id) ? volume.node_id : '');
+  if (nodeRef === '') return chooseRestoreTargetNode(view, volume);
   const node = resolveNode(view, nodeRef);
   // A test replaces no data, so any working node is as good as the volume's own.
-  const why = test ? whyUnusable(node) : whyUnfit(view, volume, node);
-  if (why !== undefined) throw impossible(volume, why);
+  const reason = test ? explainUnusableNode(node) : explainUnfitRestoreNode(view, volume, node);
+  if (reason !== undefined) throw createImpossibleError(volume, reason);
   return node;
 }
 
-const impossible = ({ name }: Volume, why: string): Error => swarmError('RESTORE_IMPOSSIBLE', { name, why });
+const createImpossibleError = ({ name }: Volume, reason: string): Error =>
+  swarmError('RESTORE_IMPOSSIBLE', { name, why: reason });

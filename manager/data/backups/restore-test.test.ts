@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
-import { volumeBackupProblems } from '../../../model/volume/backup-health.js';
+import { listVolumeBackupProblems } from '../../../model/volume/backup-health.js';
 import { BackupWorld } from './testing/backup-world.js';
 
 const HOUR = 60 * MINUTE;
@@ -12,7 +12,9 @@ const tests = (world: BackupWorld, id = 'data'): string[] =>
     .history.filter(({ kind }) => kind === 'test')
     .map(({ state }) => state);
 const problems = (world: BackupWorld): string[] =>
-  volumeBackupProblems(world.cluster.volume(), world.cluster.clock.now()).map(({ kind, text }) => `${kind}: ${text}`);
+  listVolumeBackupProblems(world.cluster.volume(), world.cluster.clock.now()).map(
+    ({ kind, text }) => `${kind}: ${text}`,
+  );
 const takes = (world: BackupWorld, ms: number): void => {
   world.nodes.before = (name) => (name === 'backup-restore' ? ms : undefined);
 };

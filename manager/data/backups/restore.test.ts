@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DAY, HOUR, parseTime, rfc3339 } from '../../../lib/clock.js';
+import { DAY, HOUR, parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { copyOn, stale, withCopy } from '../../../model/volume/copies.js';
+import { findCopyOnNode, markStale, withCopy } from '../../../model/volume/copies.js';
 import { makeSecret, makeService } from '../../../proto/objects.js';
 import { BackupWorld, NEVER } from './testing/backup-world.js';
 
@@ -169,11 +169,11 @@ test('restore: in place of a lost true copy, it splits a stale copy only if that
   ] as const) {
     const world = await backedUp();
     const volume = world.cluster.volume();
-    const since = rfc3339(parseTime(volume.backup_status.last_good_at) + shift);
+    const since = formatRfc3339(parseTime(volume.backup_status.last_good_at) + shift);
     await world.pass(2 * HOUR);
-    await world.cluster.putVolume(withCopy(world.cluster.volume(), { node_id: 'h3', since, ...stale(since) }));
+    await world.cluster.putVolume(withCopy(world.cluster.volume(), { node_id: 'h3', since, ...markStale(since) }));
     await world.cluster.setNode('h1', 'down');
     assert.match(await world.restore({ node: 'h2' }), /^succeeded/);
-    assert.equal(copyOn(world.cluster.volume(), 'h3')?.state, state);
+    assert.equal(findCopyOnNode(world.cluster.volume(), 'h3')?.state, state);
   }
 });

@@ -4,103 +4,120 @@
  * copy, and the old copy becomes stale (replaced) or split (it may have data that the true copy lacks).
  */
 import { must } from '../../../lib/assert.js';
-import { parseTime, rfc3339 } from '../../../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { futureNodeOf } from '../../../model/volume/activity.js';
-import { copyOn, split, stale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
-import { lastingName } from '../../../model/volume/names.js';
-import { firstTaskOf } from '../../../model/volume/policy.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { getFutureNodeId } from '../../../model/volume/activity.js';
+import { findCopyOnNode, markSplit, markStale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
+import { resolveStableVolumeName } from '../../../model/volume/names.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { BackupChoice, Volume, VolumeCopy } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
-import { boundServices, refOf, shownNode } from '../../rules/volumes/find.js';
-import { markOf } from '../../rules/volumes/operation.js';
+import { listBoundServices, formatStoredVolumeRef, formatNodeName } from '../../rules/volumes/find.js';
+import { getAttemptMark } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
-import type { Outcome, Procedure, Run, VolumeChange, VolumeRun } from '../volumes/run.js';
-import type { Adopted } from '../volumes/transfer.js';
+import type {
+  ProcedureResult,
+  VolumeProcedure,
+  VolumeOperationRun,
+  VolumeChange,
+  SingleVolumeRun,
+} from '../volumes/run.js';
+import type { AdoptionResult } from '../volumes/transfer.js';
 import { flushArchive } from './archive/flush.js';
-import { whyNoRestore } from './loss.js';
-import { companionsOf, isGone, isUp, whyUnfit } from './nodes.js';
-import { withStatus } from './repository.js';
-import { described, discard, reservations, stage, type Staged, type StageOptions } from './stage.js';
+import { explainRestoreCancellation } from './loss.js';
+import { listCompanionVolumes, isNodeGone, isNodeUp, explainUnfitRestoreNode } from './nodes.js';
+import { withBackupStatus } from './repository.js';
+import {
+  describeStagedBackup,
+  discardStagingVolume,
+  listRestoreCaveats,
+  stageBackup,
+  type StagedBackup,
+  type StageOptions,
+} from './stage.js';
 
-export const ADOPTING = 'putting the data in place';
+export const ADOPTING_STEP = 'putting the data in place';
 
-export const restoreProcedure = (options: StageOptions): Procedure => ({
+export const createRestoreProcedure = (options: StageOptions): VolumeProcedure => ({
   run: (run) => restore(run, options),
-  failed: afterFailure,
-  cleanUp: (run, signal) => discard(run, options, signal),
+  onFailure: withRestoreFailure,
+  cleanUp: (run, signal) => discardStagingVolume(run, options, signal),
   keepsHold: true,
 });
 
-async function restore(run: Run, options: StageOptions): Promise<Outcome> {
+async function restore(run: VolumeOperationRun, options: StageOptions): Promise<ProcedureResult> {
   const { volume, operation, view, clock, signal } = run;
   const { node_id: nodeId } = operation;
   // A stack that is deployed meanwhile must not start on an empty volume.
   if (!volume.has_data) await run.hold(limits.restore_timeout_ms);
-  if (operation.attempts > 1) await discard(run, options, signal);
-  const staged = await stage(run, options);
-  await keepLastCommits(run, options);
-  checkNeeded(view, view.volumes.get(volume.id) ?? volume);
-  checkFit(view, volume, nodeId);
+  if (operation.attempts > 1) await discardStagingVolume(run, options, signal);
+  const staged = await stageBackup(run, options);
+  await archiveLastCommits(run, options);
+  checkStillNeeded(view, view.volumes.get(volume.id) ?? volume);
+  checkNodeStillFits(view, volume, nodeId);
   run.report({ step: 'stopping the tasks' });
   await run.hold(limits.restore_pause_ms);
-  await run.enter('adopting', ADOPTING);
-  const { setAside, mark } = await adopt(run, staged.staging, options);
-  const done = `restored on ${shownNode(view, nodeId)} from ${described(staged, clock.now())}`;
-  const earlier = volume.hold && setAside !== '' ? [`An earlier attempt was cut off: ${mayHaveReplaced(run)}`] : [];
+  await run.enterPhase('adopting', ADOPTING_STEP);
+  const { setAside, mark } = await adoptStagingVolume(run, staged.staging, options);
+  const summary = `restored on ${formatNodeName(view, nodeId)} from ${describeStagedBackup(staged, clock.now())}`;
+  const interruptedNote =
+    volume.hold && setAside !== '' ? [`An earlier attempt was cut off: ${describePossibleReplacement(run)}`] : [];
   const { restored } = volume.backup_status;
-  const isRepeated = restored !== null && sameMessage(restored, staged.choice);
+  const isRepeated = restored !== null && isSameMessage(restored, staged.choice);
   const notes = [
     ...(isRepeated ? ['That repeats the last restore, since no backup has followed it'] : []),
-    ...reservations(staged, operation.backup?.at ?? ''),
-    ...oldData(view, volume, nodeId, setAside),
-    ...earlier,
-    ...stillMissing(view, volume, nodeId),
+    ...listRestoreCaveats(staged, operation.backup?.at ?? ''),
+    ...describeOldData(view, volume, nodeId, setAside),
+    ...interruptedNote,
+    ...describeMissingCompanions(view, volume, nodeId),
   ];
   return {
-    message: [done, ...notes].join('. '),
+    message: [summary, ...notes].join('. '),
     change: (stored, view) => {
-      checkNeeded(view, stored);
+      checkStillNeeded(view, stored);
       return withRestoredData(run, staged, { setAside, mark })(stored, view);
     },
   };
 }
 
-export type StagedData = Pick<Staged, 'staging' | 'moment'> & { choice: BackupChoice | null };
+export type StagedData = Pick<StagedBackup, 'staging' | 'moment'> & { choice: BackupChoice | null };
 
 export const withRestoredData =
-  ({ operation, clock }: VolumeRun, staged: StagedData, { setAside, mark }: Adopted): VolumeChange =>
+  ({ operation, clock }: SingleVolumeRun, staged: StagedData, { setAside, mark }: AdoptionResult): VolumeChange =>
   (stored, view) => {
-    const now = rfc3339(clock.now());
+    const now = formatRfc3339(clock.now());
     // A lost node has what was written since the backup, and its task may still be writing. Even if it has returned
     // meanwhile, nobody has agreed to give that up, so its copy is split.
-    const leaves = operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost');
+    const leaves = operation.replace && !isNodeGone(view, stored.node_id) ? markStale(now) : markSplit('lost');
     const filled = withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
       nodeId: operation.node_id,
       mark,
       setAside,
-      leaves,
-      clones: stored.missing === 'present' ? leaves : split('lost'),
+      oldCopy: leaves,
+      clones: stored.missing === 'present' ? leaves : markSplit('lost'),
       now,
     });
-    return withStatus(withChainEnded(filled, 'it was restored'), { restored: staged.choice, restore_failure: '' });
+    return withBackupStatus(withChainEnded(filled, 'it was restored'), {
+      restored: staged.choice,
+      restore_failure: '',
+    });
   };
 
 /**
  * Archives the WAL of the data that is about to be replaced, so that its last commits can be restored too. Failures are
  * ignored.
  */
-export async function keepLastCommits(
-  { volume, view, clock, signal }: VolumeRun,
+export async function archiveLastCommits(
+  { volume, view, clock, signal }: SingleVolumeRun,
   { callNode }: StageOptions,
 ): Promise<void> {
   const stored = view.volumes.get(volume.id);
-  if (stored?.backup_status.archive && isUp(view, stored.node_id))
+  if (stored?.backup_status.archive && isNodeUp(view, stored.node_id))
     await Promise.allSettled([flushArchive({ view, callNode, clock, signal }, stored)]);
 }
 
@@ -109,99 +126,109 @@ export async function keepLastCommits(
  * the true copy is lost, an older backup may lack them.
  */
 function withNewerCopiesSplit(view: StoreView, volume: Volume, time: string): Volume {
-  if (volume.missing === 'present' && !isGone(view, volume.node_id)) return volume;
+  if (volume.missing === 'present' && !isNodeGone(view, volume.node_id)) return volume;
   const isNewer = ({ state, settled_at, since }: VolumeCopy): boolean =>
     state !== 'split' && parseTime(settled_at || since) > parseTime(time);
-  return { ...volume, copies: volume.copies.map((copy) => (isNewer(copy) ? { ...copy, ...split('lost') } : copy)) };
+  return { ...volume, copies: volume.copies.map((copy) => (isNewer(copy) ? { ...copy, ...markSplit('lost') } : copy)) };
 }
 
-export async function adopt(run: VolumeRun, staging: string, { callNode }: StageOptions): Promise<Adopted> {
+export async function adoptStagingVolume(
+  run: SingleVolumeRun,
+  staging: string,
+  { callNode }: StageOptions,
+): Promise<AdoptionResult> {
   const { volume, operation, view, signal } = run;
   // On the same node, keep the mark (the id that identifies the true copy), so that the record still recognizes the
   // copy if the commit fails.
   const mark = (operation.node_id === volume.node_id && volume.mark) || run.mark;
-  const request = { volume: volume.name, staging, labels: labelsOf(view, volume), mark };
+  const request = { volume: volume.name, staging, labels: computeVolumeLabels(view, volume), mark };
   try {
     const result = await callNode(operation.node_id, 'staging-adopt', request, { signal });
     return { setAside: result.setAside, mark: result.mark === mark ? mark : '' };
   } catch (error) {
     if (!hasCode(error, 'NODE_CALL_BROKEN') || operation.node_id !== volume.node_id) throw error;
-    throw swarmError('RESTORE_UNCLEAR', { why: messageOf(error), left: mayHaveReplaced(run) }, { cause: error });
+    throw swarmError(
+      'RESTORE_UNCLEAR',
+      { why: getErrorMessage(error), left: describePossibleReplacement(run) },
+      { cause: error },
+    );
   }
 }
 
-const mayHaveReplaced = ({ volume: { name } }: VolumeRun): string =>
+const describePossibleReplacement = ({ volume: { name } }: SingleVolumeRun): string =>
   `if it has replaced the data, "swarm volume ls" shows the old data in a volume whose name begins with ${name}.old-`;
 
 /** A restore may take hours, in which somebody may have drained the node or changed a constraint. */
-function checkFit(view: StoreView, volume: Volume, nodeId: string): void {
-  const why = whyUnfit(view, volume, resolveNode(view, nodeId));
-  if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
+function checkNodeStillFits(view: StoreView, volume: Volume, nodeId: string): void {
+  const reason = explainUnfitRestoreNode(view, volume, resolveNode(view, nodeId));
+  if (reason !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: reason });
 }
 
 /** Cancels an automatic restore if the node or a standby has returned with newer data than the backup's. */
-function checkNeeded(view: StoreView, volume: Volume): void {
-  const why = volume.operation?.automatic ? whyNoRestore(view, volume) : undefined;
-  if (why !== undefined) throw swarmError('CANCELLED', { why });
+function checkStillNeeded(view: StoreView, volume: Volume): void {
+  const reason = volume.operation?.automatic ? explainRestoreCancellation(view, volume) : undefined;
+  if (reason !== undefined) throw swarmError('CANCELLED', { why: reason });
 }
 
 /**
  * Returns the record after a failed restore. If the adoption has begun, the node may have the restored data under the
  * volume's name. That copy is recorded as stale, so that no task starts on it.
  */
-export function afterFailure(volume: Volume, message: string): Volume {
+export function withRestoreFailure(volume: Volume, message: string): Volume {
   const operation = must(volume.operation, 'the operation that fails');
   const { automatic, node_id, progress, requested_at: since } = operation;
-  const mayHaveCopy = progress?.phase === 'adopting' && node_id !== volume.node_id && !copyOn(volume, node_id);
+  const mayHaveCopy = progress?.phase === 'adopting' && node_id !== volume.node_id && !findCopyOnNode(volume, node_id);
   const next = mayHaveCopy
-    ? withCopy(volume, { node_id, state: 'stale', since, mark: markOf(operation), undated: true })
+    ? withCopy(volume, { node_id, state: 'stale', since, mark: getAttemptMark(operation), undated: true })
     : volume;
-  return withStatus(next, automatic ? { restore_failure: message } : {});
+  return withBackupStatus(next, automatic ? { restore_failure: message } : {});
 }
 
 /** Returns the labels with which a task would create the volume, and the label of the stack that it belongs to. */
-function labelsOf(view: StoreView, volume: Volume): Record<string, string> {
+function computeVolumeLabels(view: StoreView, volume: Volume): Record<string, string> {
   const { name, creator } = volume;
-  const future = boundServices(view, volume).map(({ spec }) => firstTaskOf(spec));
-  const mounts = [...future, ...view.tasks.byVolume(name)].flatMap((task) =>
+  const futureTasks = listBoundServices(view, volume).map(({ spec }) => buildFirstSlotTask(spec));
+  const mounts = [...futureTasks, ...view.tasks.byVolume(name)].flatMap((task) =>
     task.spec.container_spec.mounts.filter(
-      ({ type, source }) => type === 'volume' && lastingName(source, task) === name,
+      ({ type, source }) => type === 'volume' && resolveStableVolumeName(source, task) === name,
     ),
   );
   return { ...mounts.at(-1)?.volume_options?.labels, ...(creator !== '' && { [STACK_LABEL]: creator }) };
 }
 
 /** Returns the locations (NODE:VOLUME) of the data that the restore has replaced. */
-export function oldPlaces(
+export function listOldDataLocations(
   view: StoreView,
-  { name, node_id: old, has_data, missing }: Volume,
+  { name, node_id: oldNodeId, has_data, missing }: Volume,
   nodeId: string,
   setAside: string,
 ): string[] {
-  const places = setAside === '' ? [] : [`${shownNode(view, nodeId)}:${setAside}`];
-  if (has_data && missing !== 'gone' && old !== nodeId && view.nodes.get(old))
-    places.unshift(`${shownNode(view, old)}:${name}`);
-  return places;
+  const locations = setAside === '' ? [] : [`${formatNodeName(view, nodeId)}:${setAside}`];
+  if (has_data && missing !== 'gone' && oldNodeId !== nodeId && view.nodes.get(oldNodeId))
+    locations.unshift(`${formatNodeName(view, oldNodeId)}:${name}`);
+  return locations;
 }
 
-function oldData(view: StoreView, volume: Volume, nodeId: string, setAside: string): string[] {
-  const { node_id: old, has_data } = volume;
-  const places = oldPlaces(view, volume, nodeId, setAside);
-  if (places.length === 0) return [];
-  const isAway = has_data && old !== nodeId && view.nodes.get(old)?.status.state === 'down';
+function describeOldData(view: StoreView, volume: Volume, nodeId: string, setAside: string): string[] {
+  const { node_id: oldNodeId, has_data } = volume;
+  const locations = listOldDataLocations(view, volume, nodeId, setAside);
+  if (locations.length === 0) return [];
+  const isOldNodeDown = has_data && oldNodeId !== nodeId && view.nodes.get(oldNodeId)?.status.state === 'down';
   return [
-    `The old data stays in ${places.join(' and ')} until you remove it`,
-    ...(isAway ? [`A task may still write to it on ${shownNode(view, old)}, so the volume is split`] : []),
+    `The old data stays in ${locations.join(' and ')} until you remove it`,
+    ...(isOldNodeDown
+      ? [`A task may still write to it on ${formatNodeName(view, oldNodeId)}, so the volume is split`]
+      : []),
   ];
 }
 
 /** Describes the other volumes that the tasks still lack on the node. */
-function stillMissing(view: StoreView, volume: Volume, nodeId: string): string[] {
-  return companionsOf(view, volume)
-    .filter((other) => other.has_data && futureNodeOf(other) !== nodeId)
+function describeMissingCompanions(view: StoreView, volume: Volume, nodeId: string): string[] {
+  return listCompanionVolumes(view, volume)
+    .filter((other) => other.has_data && getFutureNodeId(other) !== nodeId)
     .map((other) => {
-      const [ref, node] = [refOf(view, other), shownNode(view, nodeId)].map(shellQuote);
-      const command = isGone(view, other.node_id) ? `restore ${ref} --node ${node}` : `move ${ref} ${node}`;
+      const [ref, node] = [formatStoredVolumeRef(view, other), formatNodeName(view, nodeId)].map(shellQuote);
+      const command = isNodeGone(view, other.node_id) ? `restore ${ref} --node ${node}` : `move ${ref} ${node}`;
       return `Its tasks also need ${other.name} there: use "swarm volume ${command}"`;
     });
 }

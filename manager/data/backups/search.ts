@@ -4,36 +4,43 @@
  * WAL.
  */
 import { parseTime } from '../../../lib/clock.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
-import { archiveOf, partsFor, partsSince } from '../../../model/volume/archive.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { toArchiveRepository, listReplayableParts, listPartsSinceBase } from '../../../model/volume/archive.js';
 import type { ArchivePart } from '../../../model/volume/calls/archive.js';
-import type { Base, Replay, Repository, StoredBackup } from '../../../model/volume/calls/backup.js';
+import type { BaseBackup, WalReplay, ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import {
-  archivedUntil,
-  covers,
-  earlier,
-  spanOf,
-  spansOf,
-  spansText,
-  toSecond,
+  computeArchivedUntil,
+  spanCovers,
+  pickEarlierTime,
+  computeRestorableSpan,
+  listRestorableSpans,
+  formatSpans,
+  truncateToSecond,
   withStoredUntil,
 } from '../../../model/volume/spans.js';
-import { furtherOf } from '../../../model/volume/wal.js';
+import { pickFurtherPosition } from '../../../model/volume/wal.js';
 import type { Volume } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
-import { shownNode } from '../../rules/volumes/find.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
 import { flushArchive, type ArchiveCaller } from './archive/flush.js';
-import { chooseBackup, originOf, repositoryOf, withPolicyFor, type Chosen, type RestoreRequest } from './choice.js';
-import { isUp, whyUnreadable } from './nodes.js';
-import { isNew } from './repository.js';
+import {
+  chooseBackup,
+  findBackupOrigin,
+  resolveRepository,
+  findPolicyVolume,
+  type ChosenBackup,
+  type RestoreRequest,
+} from './choice.js';
+import { isNodeUp, explainUnsupportedMethod } from './nodes.js';
+import { isNewRepository } from './repository.js';
 
-export interface Found extends Chosen {
-  repository: Repository;
-  log?: FoundLog;
+export interface FoundBackup extends ChosenBackup {
+  repository: ResticRepository;
+  log?: FoundWal;
 }
 
-export interface FoundLog {
-  replay: Replay;
+export interface FoundWal {
+  replay: WalReplay;
   /** An RFC 3339 time up to which the parts have all commits, or "" if unknown. */
   until: string;
   /** The WAL position that the archive has recorded for the parts, or "" if an older version wrote them. */
@@ -47,87 +54,98 @@ export interface FoundLog {
 }
 
 /** Throws BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, RESTORE_IMPOSSIBLE, and the errors of the target. */
-export async function searchBackup(caller: ArchiveCaller, volume: Volume, request: RestoreRequest): Promise<Found> {
+export async function searchBackup(
+  caller: ArchiveCaller,
+  volume: Volume,
+  request: RestoreRequest,
+): Promise<FoundBackup> {
   const { view, callNode, signal } = caller;
-  const repository = repositoryOf(view, volume, request.backup);
-  const why = whyUnreadable(withPolicyFor(view, volume, request.backup), resolveNode(view, request.node_id));
-  if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
+  const repository = resolveRepository(view, volume, request.backup);
+  const reason = explainUnsupportedMethod(
+    findPolicyVolume(view, volume, request.backup),
+    resolveNode(view, request.node_id),
+  );
+  if (reason !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: reason });
   const { backups } = await callNode(request.node_id, 'backup-list', { repository, withSuspect: true }, { signal });
   const found = { ...chooseBackup(view, volume, request, backups), repository };
   const { base } = found.backup;
   // Naming a snapshot means that backup without WAL. Only a backup set (the backup of a stack) names both a snapshot
   // and a time.
   if (!base || (request.backup.snapshot !== '' && request.backup.at === '')) return found;
-  return { ...found, log: await new LogSearch(caller, { volume, request, repository, backups, base }).run() };
+  return { ...found, log: await new WalSearch(caller, { volume, request, repository, backups, base }).run() };
 }
 
-interface Sought {
+interface WalSearchQuery {
   volume: Volume;
   request: RestoreRequest;
-  repository: Repository;
+  repository: ResticRepository;
   backups: readonly StoredBackup[];
-  base: Base;
+  base: BaseBackup;
 }
 
-class LogSearch {
+class WalSearch {
   readonly #caller: ArchiveCaller;
-  readonly #sought: Sought;
+  readonly #query: WalSearchQuery;
   /** The record whose receiver writes to this repository. */
   readonly #origin: Volume | undefined;
 
-  constructor(caller: ArchiveCaller, sought: Sought) {
+  constructor(caller: ArchiveCaller, query: WalSearchQuery) {
     this.#caller = caller;
-    this.#sought = sought;
-    const origin = originOf(caller.view, sought.volume, sought.request.backup);
-    this.#origin = origin && !isNew(origin.backup_status, sought.repository) ? origin : undefined;
+    this.#query = query;
+    const origin = findBackupOrigin(caller.view, query.volume, query.request.backup);
+    this.#origin = origin && !isNewRepository(origin.backup_status, query.repository) ? origin : undefined;
   }
 
-  async run(): Promise<FoundLog> {
-    const { volume, request, backups, base } = this.#sought;
+  async run(): Promise<FoundWal> {
+    const { volume, request, backups, base } = this.#query;
     const { at, allow_partial } = request.backup;
-    const stored = at === '' ? [] : await this.#parts();
-    if (at !== '' && covers(spanOf(base, stored), at)) return this.#logOf(stored, '');
-    const unflushed = await this.#flush();
-    const parts = await this.#parts();
-    const span = spanOf(base, parts);
+    const stored = at === '' ? [] : await this.#listParts();
+    if (at !== '' && spanCovers(computeRestorableSpan(base, stored), at)) return this.#buildResult(stored, '');
+    const unflushed = await this.#flushReceiver();
+    const parts = await this.#listParts();
+    const span = computeRestorableSpan(base, parts);
     const isAfterSpan = parseTime(at) > parseTime(span.until);
-    if (at !== '' && !covers(span, at) && !(isAfterSpan && allow_partial)) {
-      const values = { name: volume.name, at: toSecond(at), spans: spansText(spansOf(backups, parts)) };
+    if (at !== '' && !spanCovers(span, at) && !(isAfterSpan && allow_partial)) {
+      const values = {
+        name: volume.name,
+        at: truncateToSecond(at),
+        spans: formatSpans(listRestorableSpans(backups, parts)),
+      };
       const advice = isAfterSpan ? '. For all that they have from before that moment, add --allow-partial' : '';
       throw swarmError('RESTORE_NO_MOMENT', values, { suggestion: (unflushed && `. ${unflushed}`) + advice });
     }
     if (at === '' && unflushed !== '' && !allow_partial && this.#isWorthWaiting()) {
-      const why = `${unflushed}. Try again, or give that up with --allow-partial`;
-      throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
+      const reason = `${unflushed}. Try again, or give that up with --allow-partial`;
+      throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: reason });
     }
-    return this.#logOf(parts, unflushed);
+    return this.#buildResult(parts, unflushed);
   }
 
-  async #parts(): Promise<ArchivePart[]> {
+  async #listParts(): Promise<ArchivePart[]> {
     const { callNode, signal } = this.#caller;
-    const { request, repository } = this.#sought;
+    const { request, repository } = this.#query;
     const { parts } = await callNode(
       request.node_id,
       'archive-list',
-      { repository: archiveOf(repository) },
+      { repository: toArchiveRepository(repository) },
       { signal },
     );
     return withStoredUntil(parts, this.#origin?.backup_status.archive);
   }
 
   /** Has the receiver store its WAL. Returns the text for `FoundWal.unflushed`. */
-  async #flush(): Promise<string> {
+  async #flushReceiver(): Promise<string> {
     const { view, signal } = this.#caller;
     const nodeId = this.#origin?.backup_status.archive?.node_id;
     if (!this.#origin || !nodeId) return '';
-    const lacks = `The receiver on ${shownNode(view, nodeId)} may have later commits`;
-    if (!isUp(view, nodeId)) return `${lacks}, but its node is down`;
+    const warning = `The receiver on ${formatNodeName(view, nodeId)} may have later commits`;
+    if (!isNodeUp(view, nodeId)) return `${warning}, but its node is down`;
     try {
       await flushArchive(this.#caller, this.#origin);
       return '';
     } catch (error) {
       signal.throwIfAborted();
-      return `${lacks}, but cannot store them: ${messageOf(error)}`;
+      return `${warning}, but cannot store them: ${getErrorMessage(error)}`;
     }
   }
 
@@ -136,32 +154,34 @@ class LogSearch {
    * restore gives them up on its second attempt.
    */
   #isWorthWaiting(): boolean {
-    const { volume, request } = this.#sought;
-    const isRepeated = request.automatic && volume.backup_status.restore_failure !== '';
+    const { volume, request } = this.#query;
+    const isRetry = request.automatic && volume.backup_status.restore_failure !== '';
     const nodeId = this.#origin?.backup_status.archive?.node_id ?? '';
-    return request.kind === 'restore' && !isRepeated && isUp(this.#caller.view, nodeId);
+    return request.kind === 'restore' && !isRetry && isNodeUp(this.#caller.view, nodeId);
   }
 
-  #logOf(all: readonly ArchivePart[], unflushed: string): FoundLog {
-    const { request, base } = this.#sought;
+  #buildResult(allParts: readonly ArchivePart[], unflushed: string): FoundWal {
+    const { request, base } = this.#query;
     const { at } = request.backup;
     const { archive } = this.#origin?.backup_status ?? {};
-    const parts = partsFor(base, all);
-    const enough = parts.findIndex(({ until }) => parseTime(until) >= parseTime(at));
-    const needed = enough < 0 ? parts : parts.slice(0, enough + 1);
-    const isPresent = archive?.chain === base.chain;
+    const parts = listReplayableParts(base, allParts);
+    const lastNeededIndex = parts.findIndex(({ until }) => parseTime(until) >= parseTime(at));
+    const needed = lastNeededIndex < 0 ? parts : parts.slice(0, lastNeededIndex + 1);
+    const isCurrentChain = archive?.chain === base.chain;
     const recorded = [
-      ...all.filter(({ chain }) => chain === base.chain),
-      { position: isPresent ? archive.stored_position : '' },
+      ...allParts.filter(({ chain }) => chain === base.chain),
+      { position: isCurrentChain ? archive.stored_position : '' },
     ];
-    const hasHole = enough < 0 && partsSince(base, all).length > parts.length;
+    const hasHole = lastNeededIndex < 0 && listPartsSinceBase(base, allParts).length > parts.length;
     return {
       replay: { parts: needed.map(({ snapshot }) => snapshot), at },
-      until: archivedUntil(base, all),
-      position: (enough < 0 ? recorded : needed).map(({ position = '' }) => position).reduce(furtherOf, ''),
+      until: computeArchivedUntil(base, allParts),
+      position: (lastNeededIndex < 0 ? recorded : needed)
+        .map(({ position = '' }) => position)
+        .reduce(pickFurtherPosition, ''),
       holeAfter: hasHole ? (parts.at(-1)?.last ?? base.first) : '',
       unflushed,
-      leftAt: this.#leftAt(),
+      leftAt: this.#findChainEndTime(),
     };
   }
 
@@ -169,16 +189,16 @@ class LogSearch {
    * Returns the time for `FoundWal.leftAt`. A promotion counts if it is earlier, because a promoted standby confirms
    * commits before the leader has begun its chain.
    */
-  #leftAt(): string {
-    const [origin, { base }] = [this.#origin, this.#sought];
+  #findChainEndTime(): string {
+    const [origin, { base }] = [this.#origin, this.#query];
     const archive = origin?.backup_status.archive;
     if (!origin || !archive) return '';
-    const isPresent = archive.chain === base.chain;
-    if (isPresent ? archive.generation === origin.generation : archive.has_base) return '';
+    const isCurrentChain = archive.chain === base.chain;
+    if (isCurrentChain ? archive.generation === origin.generation : archive.has_base) return '';
     const promoted = origin.history.find(
       ({ promotion, state, ended_at }) =>
         promotion !== 'none' && state === 'succeeded' && parseTime(ended_at) > parseTime(base.ended),
     );
-    return earlier(promoted?.ended_at ?? '', isPresent ? '' : archive.began_at);
+    return pickEarlierTime(promoted?.ended_at ?? '', isCurrentChain ? '' : archive.began_at);
   }
 }

@@ -3,48 +3,60 @@
  * with its own result.
  */
 import { must } from '../../../lib/assert.js';
-import { parseTime, rfc3339, sleep } from '../../../lib/clock.js';
-import { hasCode, messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { parseTime, formatRfc3339, sleep } from '../../../lib/clock.js';
+import { hasCode, getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
-import { inTime } from '../../../lib/within.js';
-import { stackPolicyOf } from '../../../model/stack/backup.js';
-import { archiveOf } from '../../../model/volume/archive.js';
-import type { Base } from '../../../model/volume/calls/backup.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
+import { findStackBackupPolicy } from '../../../model/stack/backup.js';
+import { toArchiveRepository } from '../../../model/volume/archive.js';
+import type { BaseBackup } from '../../../model/volume/calls/backup.js';
 import { getStoreName } from '../../../model/volume/membership.js';
-import { methodOf } from '../../../model/volume/methods/table.js';
-import { covers, spanOf } from '../../../model/volume/spans.js';
+import { getBackupMethod } from '../../../model/volume/methods/table.js';
+import { spanCovers, computeRestorableSpan } from '../../../model/volume/spans.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { BackupPolicy, BackupStatus, StackBackupPolicy, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreView } from '../../store/types.js';
-import type { Outcome, Procedure, Run, VolumeChange } from '../volumes/run.js';
+import type { ProcedureResult, VolumeProcedure, VolumeOperationRun, VolumeChange } from '../volumes/run.js';
 import { flushArchive } from './archive/flush.js';
-import { asPartOfSet, canBackUp, checkStoppable, maxPauseOf, planBackup, timeoutOf } from './backup-plan.js';
-import { cued } from './cues.js';
-import { driverOf } from './methods.js';
-import { withPool } from './pool.js';
-import { timeLimit, withStatus } from './repository.js';
+import {
+  toBackupSetPart,
+  canBackUp,
+  checkStoppable,
+  getMaxPause,
+  planBackup,
+  getBackupTimeout,
+} from './backup-plan.js';
+import { prepareBackup } from './backup-barrier.js';
+import { getMethodDriver } from './methods.js';
+import { withResticPool } from './pool.js';
+import { createBackupTimeLimit, withBackupStatus } from './repository.js';
 import { VolumeBackup } from './volume-backup.js';
 
-export const setBackupProcedure = (callNode: CallNode): Procedure => ({
+export const createSetBackupProcedure = (callNode: CallNode): VolumeProcedure => ({
   run: async (run) => {
-    const policy = stackPolicyOf(run.view.services.byStack(run.operation.stack));
+    const policy = findStackBackupPolicy(run.view.services.byStack(run.operation.stack));
     if (!policy) throw swarmError('CANCELLED', { why: 'the stack no longer has x-backup' });
-    return inTime(run.clock, timeLimit('backup', timeoutOf(policy), run.signal), (signal) =>
-      withPool({ callNode, clock: run.clock }, run.operation.id, (pooled) =>
-        new SetBackup(run, pooled.callNode, signal).carryOut(policy),
+    return runWithTimeout(run.clock, createBackupTimeLimit('backup', getBackupTimeout(policy), run.signal), (signal) =>
+      withResticPool({ callNode, clock: run.clock }, run.operation.id, (pooled) =>
+        new SetBackup(run, pooled.callNode, signal).execute(policy),
       ),
     );
   },
 });
 
-const NAMING_ERRORS = ['BACKUP_IMPOSSIBLE', 'RESTORE_IMPOSSIBLE', 'RESTORE_NO_MOMENT', 'VOLUME_MISSING'] as const;
+const ERRORS_NAMING_VOLUME = [
+  'BACKUP_IMPOSSIBLE',
+  'RESTORE_IMPOSSIBLE',
+  'RESTORE_NO_MOMENT',
+  'VOLUME_MISSING',
+] as const;
 
 /** Adds the name of the volume to a failure, since all volumes of a set share the message. */
-export const about = <Result>({ name }: Volume, work: Promise<Result>): Promise<Result> =>
+export const withVolumeContext = <Result>({ name }: Volume, work: Promise<Result>): Promise<Result> =>
   work.catch((error: unknown) => {
-    if (!(error instanceof SwarmError) || NAMING_ERRORS.some((code) => hasCode(error, code))) throw error;
+    if (!(error instanceof SwarmError) || ERRORS_NAMING_VOLUME.some((code) => hasCode(error, code))) throw error;
     throw swarmError('STACK_OPERATION_FAILED', { why: `volume ${name}: ${error.message}` }, { cause: error });
   });
 
@@ -61,7 +73,7 @@ interface StoredPart {
  * use one dump, since members that start from different dumps disagree without noticing. A stopped member has stored
  * its files instead, which suit no other member.
  */
-function chooseSource(view: StoreView, part: StoredPart, parts: readonly StoredPart[]): StoredPart {
+function chooseSourcePart(view: StoreView, part: StoredPart, parts: readonly StoredPart[]): StoredPart {
   const findStore = ({ policy }: StoredPart): string | undefined => {
     const service = policy.same_dump ? view.services.byName(policy.service) : undefined;
     return service && getStoreName(service.spec);
@@ -74,18 +86,18 @@ function chooseSource(view: StoreView, part: StoredPart, parts: readonly StoredP
 const recordPart =
   ({ found, result }: StoredPart, { result: { backup, bytes } }: StoredPart): VolumeChange =>
   (stored) => ({
-    ...withStatus(stored, found),
+    ...withBackupStatus(stored, found),
     operation: stored.operation && { ...stored.operation, ...result, backup, bytes },
   });
 
 class SetBackup {
-  readonly #run: Run;
+  readonly #run: VolumeOperationRun;
   readonly #callNode: CallNode;
   readonly #signal: AbortSignal;
   /** The set's moment by the clock of each database's node, which timestamps its commits. */
   readonly #replayUntil = new Map<VolumeBackup, string>();
 
-  constructor(run: Run, callNode: CallNode, signal: AbortSignal) {
+  constructor(run: VolumeOperationRun, callNode: CallNode, signal: AbortSignal) {
     this.#run = run;
     this.#callNode = callNode;
     this.#signal = signal;
@@ -95,20 +107,20 @@ class SetBackup {
    * Takes dumps before the set's moment, and live files after it. So every file that a database row refers to is in the
    * set, even with these methods.
    */
-  async carryOut(policy: StackBackupPolicy): Promise<Outcome> {
+  async execute(policy: StackBackupPolicy): Promise<ProcedureResult> {
     const run = this.#run;
-    const isLive = (volume: Volume): boolean => asPartOfSet(run.view, volume).policy.backup?.method === 'live';
+    const isLive = (volume: Volume): boolean => toBackupSetPart(run.view, volume).policy.backup?.method === 'live';
     const live = run.volumes.filter(isLive);
     const others = run.volumes.filter((volume) => !live.includes(volume));
-    const early = await this.#firstPasses('storing the volumes while their tasks run', others);
-    const moment = await this.#pause(early, policy);
-    const backups = [...early, ...(await this.#firstPasses('storing the live files', live))];
+    const firstBackups = await this.#runFirstPasses('storing the volumes while their tasks run', others);
+    const moment = await this.#runStoppedPasses(firstBackups, policy);
+    const backups = [...firstBackups, ...(await this.#runFirstPasses('storing the live files', live))];
     run.report({ step: 'confirming the backups' });
     const parts = await mapConcurrently(backups, limits.set_copies_max, (backup) =>
-      about(backup.run.volume, this.#complete(backup, moment)),
+      withVolumeContext(backup.run.volume, this.#confirmPart(backup, moment)),
     );
     const changes = parts.map(
-      (part) => [part.volumeId, recordPart(part, chooseSource(run.view, part, parts))] as const,
+      (part) => [part.volumeId, recordPart(part, chooseSourcePart(run.view, part, parts))] as const,
     );
     return {
       message: `stored its part of the backup set ${run.operation.id}`,
@@ -117,34 +129,41 @@ class SetBackup {
     };
   }
 
-  #firstPasses(step: string, volumes: readonly Volume[]): Promise<VolumeBackup[]> {
+  #runFirstPasses(step: string, volumes: readonly Volume[]): Promise<VolumeBackup[]> {
     const run = this.#run;
     if (volumes.length > 0) run.beginParts(step, volumes);
     return mapConcurrently(volumes, limits.set_copies_max, async (each) => {
       // After a pause or a leader change, the volume's task or node may need a moment to become ready.
-      await run.until(() => canBackUp(run.view, asPartOfSet(run.view, this.#stored(each))), limits.archive_patience_ms);
-      const volume = asPartOfSet(run.view, this.#stored(each));
-      const backup = new VolumeBackup(run.partFor(volume), planBackup(run.view, volume), this.#callNode);
-      await about(volume, backup.firstPass(this.#signal));
+      await run.waitUntil(
+        () => canBackUp(run.view, toBackupSetPart(run.view, this.#getLatestRecord(each))),
+        limits.archive_patience_ms,
+      );
+      const volume = toBackupSetPart(run.view, this.#getLatestRecord(each));
+      const backup = new VolumeBackup(run.forVolume(volume), planBackup(run.view, volume), this.#callNode);
+      await withVolumeContext(volume, backup.runFirstPass(this.#signal));
       run.finishPart(volume);
       return backup;
     });
   }
 
   /** Stops all tasks that write files at once, and stores what they have changed. Returns the moment of the set. */
-  async #pause(backups: readonly VolumeBackup[], policy: StackBackupPolicy): Promise<string> {
+  async #runStoppedPasses(backups: readonly VolumeBackup[], policy: StackBackupPolicy): Promise<string> {
     const [run, signal] = [this.#run, this.#signal];
-    const stopping = backups.filter(({ plan }) => methodOf(plan.policy).stopsTasks);
-    const databases = backups.filter(({ plan }) => driverOf(plan.policy).archiver);
+    const stopping = backups.filter(({ plan }) => getBackupMethod(plan.policy).stopsTasks);
+    const databases = backups.filter(({ plan }) => getMethodDriver(plan.policy).archiver);
     const held = stopping.map((backup) => backup.run.volume);
     const passes = await Promise.all(
-      stopping.map((backup) => cued(run.clock, (cues) => about(backup.run.volume, backup.secondPass(signal, cues)))),
+      stopping.map((backup) =>
+        prepareBackup(run.clock, (barrier) =>
+          withVolumeContext(backup.run.volume, backup.runSecondPass(signal, barrier)),
+        ),
+      ),
     );
     for (const volume of held) checkStoppable(run.view, volume);
     if (held.length > 0) run.beginParts('storing what has changed, while the writers are stopped', held);
     const limit = Math.max(...[policy, ...stopping.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause));
-    await run.hold(maxPauseOf({ max_pause: limit }), held);
-    const moment = rfc3339(run.clock.now());
+    await run.hold(getMaxPause({ max_pause: limit }), held);
+    const moment = formatRfc3339(run.clock.now());
     await Promise.all([
       ...passes.map((pass) => pass.start()),
       ...databases.map(async (backup) => {
@@ -158,16 +177,16 @@ class SetBackup {
     return moment;
   }
 
-  async #complete(backup: VolumeBackup, moment: string): Promise<StoredPart> {
+  async #confirmPart(backup: VolumeBackup, moment: string): Promise<StoredPart> {
     const { view, volume, operation } = backup.run;
     const { id, stack, accept } = operation;
-    const kept = view.stackBackups.get(stack)?.operation;
-    if (kept?.id !== id) throw swarmError('CANCELLED', { why: 'the operation has ended' });
-    const confirmed = await backup.confirm(this.#signal, { stack, ids: [...kept.kept_sets, id] });
-    await backup.run.update((stored) => backup.recorded(stored, confirmed));
+    const stackOperation = view.stackBackups.get(stack)?.operation;
+    if (stackOperation?.id !== id) throw swarmError('CANCELLED', { why: 'the operation has ended' });
+    const confirmed = await backup.confirm(this.#signal, { stack, ids: [...stackOperation.kept_sets, id] });
+    await backup.run.update((stored) => backup.withResult(stored, confirmed));
     const at = this.#replayUntil.get(backup) ?? '';
     if (confirmed.base) await this.#awaitWal(backup, confirmed.base, at);
-    const found = await backup.check();
+    const checkResult = await backup.checkRepositoryIfDue();
     const { target, clusterId: cluster_id, volumeId: volume_id } = backup.plan.repository;
     const result = {
       backup: makeBackupChoice({ target: target.name, cluster_id, volume_id, snapshot: confirmed.snapshot, at }),
@@ -175,27 +194,27 @@ class SetBackup {
       bytes: confirmed.bytes,
       moment,
     };
-    return { volumeId: volume.id, policy: backup.plan.policy, found, result };
+    return { volumeId: volume.id, policy: backup.plan.policy, found: checkResult, result };
   }
 
   /**
    * Resolves when the backup target alone can restore the database to `at`, which is all that a new cluster would have.
    */
-  async #awaitWal({ run, plan }: VolumeBackup, base: Base, at: string): Promise<void> {
+  async #awaitWal({ run, plan }: VolumeBackup, base: BaseBackup, at: string): Promise<void> {
     const { view, clock, volume } = run;
     const [callNode, signal] = [this.#callNode, this.#signal];
-    const repository = archiveOf(plan.repository);
+    const repository = toArchiveRepository(plan.repository);
     for (const deadline = clock.monotonic() + limits.archive_patience_ms; ;) {
       const [flushed] = await Promise.allSettled([
-        flushArchive({ view, callNode, clock, signal }, this.#stored(volume)),
+        flushArchive({ view, callNode, clock, signal }, this.#getLatestRecord(volume)),
       ]);
       const { parts } = await callNode(volume.node_id, 'archive-list', { repository }, { signal });
-      if (covers(spanOf(base, parts), at)) return;
+      if (spanCovers(computeRestorableSpan(base, parts), at)) return;
       if (clock.monotonic() > deadline) {
         const cause =
           flushed.status === 'rejected'
-            ? messageOf(flushed.reason)
-            : this.#stored(volume).backup_status.archive?.failure ||
+            ? getErrorMessage(flushed.reason)
+            : this.#getLatestRecord(volume).backup_status.archive?.failure ||
               (parseTime(at) > clock.now() ? "its node's clock is ahead" : 'its WAL receiver is behind');
         const why = `the target lacks its WAL up to the moment of the set: ${cause}`;
         throw swarmError('BACKUP_IMPOSSIBLE', { name: volume.name, why });
@@ -204,7 +223,7 @@ class SetBackup {
     }
   }
 
-  #stored(volume: Volume): Volume {
+  #getLatestRecord(volume: Volume): Volume {
     return this.#run.view.volumes.get(volume.id) ?? volume;
   }
 }

@@ -2,27 +2,27 @@
 import { MINUTE, parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatSpan } from '../../../lib/format.js';
-import { bytesSize } from '../../../lib/human.js';
-import { newId } from '../../../lib/id.js';
+import { formatDockerBytes } from '../../../lib/human.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { inTime } from '../../../lib/within.js';
-import type { Replayed, StoredBackup } from '../../../model/volume/calls/backup.js';
-import { stagingName } from '../../../model/volume/calls/staging.js';
-import { toSecond } from '../../../model/volume/spans.js';
-import { shortSnapshot } from '../../../model/volume/suspect.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
+import type { WalReplayResult, StoredBackup } from '../../../model/volume/calls/backup.js';
+import { formatStagingVolumeName } from '../../../model/volume/calls/staging.js';
+import { truncateToSecond } from '../../../model/volume/spans.js';
+import { shortenSnapshotId } from '../../../model/volume/suspect.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { BackupChoice, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { PullOrCopy } from '../../rules/tasks/pulled-image.js';
-import { progressOf, type VolumeRun } from '../volumes/run.js';
+import { createProgressListener, type SingleVolumeRun } from '../volumes/run.js';
 import type { RestoreRequest } from './choice.js';
-import { completenessOf, type Completeness } from './completeness.js';
-import { loaderOfBase, loaderOfDump, type LoaderOf } from './loader.js';
-import { withPool } from './pool.js';
-import { timeLimit } from './repository.js';
-import { searchBackup, type Found } from './search.js';
+import { checkReplayCompleteness, type ReplayCompleteness } from './completeness.js';
+import { buildBaseBackupLoader, buildDumpLoader, type LoaderBuilder } from './loader.js';
+import { withResticPool } from './pool.js';
+import { createBackupTimeLimit } from './repository.js';
+import { searchBackup, type FoundBackup } from './search.js';
 
 export interface StageOptions {
   callNode: CallNode;
@@ -30,67 +30,84 @@ export interface StageOptions {
   pullOrCopy?: PullOrCopy;
 }
 
-export interface Staged extends Found, Completeness {
+export interface StagedBackup extends FoundBackup, ReplayCompleteness {
   staging: string;
   /** A choice that restores the same data again, even after later backups have failed. */
   choice: BackupChoice;
-  replayed: Replayed | undefined;
+  replayed: WalReplayResult | undefined;
   checked: string | undefined;
 }
 
-const FILES = { step: 'restoring the files' };
-const KINDS: Record<StoredBackup['kind'], { step: string; loaderOf?: LoaderOf }> = {
-  files: FILES,
-  dump: { step: 'loading the dump', loaderOf: loaderOfDump },
-  base: { step: 'restoring the database from its backup and its WAL', loaderOf: loaderOfBase },
+const FILES_RESTORE = { step: 'restoring the files' };
+const RESTORE_BY_KIND: Record<StoredBackup['kind'], { step: string; loaderOf?: LoaderBuilder }> = {
+  files: FILES_RESTORE,
+  dump: { step: 'loading the dump', loaderOf: buildDumpLoader },
+  base: { step: 'restoring the database from its backup and its WAL', loaderOf: buildBaseBackupLoader },
   // The node rejects these two kinds.
-  upload: FILES,
-  set: FILES,
+  upload: FILES_RESTORE,
+  set: FILES_RESTORE,
 };
 
-export const stage = (run: VolumeRun, options: StageOptions): Promise<Staged> =>
-  withPool({ ...options, clock: run.clock }, run.operation.id, (pooled) => stageInPool(run, pooled));
+export const stageBackup = (run: SingleVolumeRun, options: StageOptions): Promise<StagedBackup> =>
+  withResticPool({ ...options, clock: run.clock }, run.operation.id, (pooled) => stageBackupInPool(run, pooled));
 
 /** Like `stageBackup`, for a caller that shares one pool of restic containers among several volumes. */
-export function stageInPool(run: VolumeRun, { callNode, random, pullOrCopy }: StageOptions): Promise<Staged> {
+export function stageBackupInPool(
+  run: SingleVolumeRun,
+  { callNode, random, pullOrCopy }: StageOptions,
+): Promise<StagedBackup> {
   const { volume, operation, view, clock } = run;
   const restore = { ...operation, backup: operation.backup ?? makeBackupChoice() };
-  return inTime(run.clock, timeLimit('restore', limits.restore_timeout_ms, run.signal), async (signal) => {
-    run.report({ phase: 'searching', step: 'looking for the backup' });
-    const found = await searchBackup({ view, callNode, clock, signal }, volume, restore);
-    const { repository, backup, log } = found;
-    const { step, loaderOf } = KINDS[backup.kind];
-    const loader = loaderOf?.({ view, now: clock.now(), newId: () => newId(random) }, volume, restore);
-    const staging = stagingName(volume.name, operation);
-    run.report({ step });
-    if (loader) await pullOrCopy?.(loader.task, restore.node_id, signal);
-    const request = {
-      repository,
-      backup,
-      volume: volume.name,
-      staging,
-      ...(loader && { loader }),
-      ...(log && { replay: log.replay }),
-      ...(operation.kind === 'test' && { test: { query: volume.policy.backup?.test_query ?? '' } }),
-    };
-    const { replayed, checked } = await callNode(restore.node_id, 'backup-restore', request, {
-      signal,
-      onProgress: progressOf(run),
-    });
-    const completeness = judged(volume, restore, found, replayed);
-    return { ...found, ...completeness, staging, replayed, checked, choice: choiceOf(found, restore.backup) };
-  });
+  return runWithTimeout(
+    run.clock,
+    createBackupTimeLimit('restore', limits.restore_timeout_ms, run.signal),
+    async (signal) => {
+      run.report({ phase: 'searching', step: 'looking for the backup' });
+      const found = await searchBackup({ view, callNode, clock, signal }, volume, restore);
+      const { repository, backup, log } = found;
+      const { step, loaderOf } = RESTORE_BY_KIND[backup.kind];
+      const loader = loaderOf?.({ view, now: clock.now(), newId: () => generateId(random) }, volume, restore);
+      const staging = formatStagingVolumeName(volume.name, operation);
+      run.report({ step });
+      if (loader) await pullOrCopy?.(loader.task, restore.node_id, signal);
+      const request = {
+        repository,
+        backup,
+        volume: volume.name,
+        staging,
+        ...(loader && { loader }),
+        ...(log && { replay: log.replay }),
+        ...(operation.kind === 'test' && { test: { query: volume.policy.backup?.test_query ?? '' } }),
+      };
+      const { replayed, checked } = await callNode(restore.node_id, 'backup-restore', request, {
+        signal,
+        onProgress: createProgressListener(run),
+      });
+      const completeness = requireCompleteness(volume, restore, found, replayed);
+      return {
+        ...found,
+        ...completeness,
+        staging,
+        replayed,
+        checked,
+        choice: toRepeatableChoice(found, restore.backup),
+      };
+    },
+  );
 }
 
-export async function discard(
-  { volume, operation }: VolumeRun,
+export async function discardStagingVolume(
+  { volume, operation }: SingleVolumeRun,
   { callNode }: StageOptions,
   signal: AbortSignal,
 ): Promise<void> {
   await callNode(operation.node_id, 'staging-discard', { volume: volume.name }, { signal });
 }
 
-const choiceOf = ({ repository, backup, log }: Found, { allow_partial }: BackupChoice): BackupChoice => ({
+const toRepeatableChoice = (
+  { repository, backup, log }: FoundBackup,
+  { allow_partial }: BackupChoice,
+): BackupChoice => ({
   target: repository.target.name,
   cluster_id: repository.clusterId,
   volume_id: repository.volumeId,
@@ -103,37 +120,37 @@ const choiceOf = ({ repository, backup, log }: Found, { allow_partial }: BackupC
  * Returns how complete the restored data is. Throws RESTORE_INCOMPLETE if commits are missing, unless the user has
  * accepted that.
  */
-function judged(
+function requireCompleteness(
   { name }: Volume,
   { kind, backup: choice }: RestoreRequest,
-  found: Found,
-  replayed?: Replayed,
-): Completeness {
+  found: FoundBackup,
+  replayed?: WalReplayResult,
+): ReplayCompleteness {
   const { backup, log } = found;
   if (!log || !replayed) return { moment: backup.time, shortfall: '' };
-  const { moment, shortfall } = completenessOf(backup, log, replayed);
+  const { moment, shortfall } = checkReplayCompleteness(backup, log, replayed);
   if (shortfall === '' || choice.allow_partial) return { moment, shortfall };
   const advice =
     kind === 'test'
       ? `Make a new base backup with "swarm volume backup ${shellQuote(name)}"`
       : 'Nothing was changed. To accept that loss, restore with --allow-partial';
-  throw swarmError('RESTORE_INCOMPLETE', { name, moment: toSecond(moment), shortfall, advice });
+  throw swarmError('RESTORE_INCOMPLETE', { name, moment: truncateToSecond(moment), shortfall, advice });
 }
 
 /** Describes what was staged, as a phrase that can follow "restored from". */
-export function described({ backup, log, moment }: Staged, now: Millis): string {
-  const name = `the ${backup.suspect ? 'suspect ' : ''}backup ${shortSnapshot(backup.snapshot)}`;
+export function describeStagedBackup({ backup, log, moment }: StagedBackup, now: Millis): string {
+  const name = `the ${backup.suspect ? 'suspect ' : ''}backup ${shortenSnapshotId(backup.snapshot)}`;
   const ms = now - parseTime(moment);
-  if (log) return `${name} and its WAL, up to ${toSecond(moment)} (${formatSpan(Math.max(0, ms))} ago)`;
-  return `${name} of ${toSecond(moment)} (${ms < 2 * MINUTE ? 'about a minute' : formatSpan(ms)} old)`;
+  if (log) return `${name} and its WAL, up to ${truncateToSecond(moment)} (${formatSpan(Math.max(0, ms))} ago)`;
+  return `${name} of ${truncateToSecond(moment)} (${ms < 2 * MINUTE ? 'about a minute' : formatSpan(ms)} old)`;
 }
 
 /** Returns sentences about what the restored data may lack. `at` is the requested time, or "". */
-export function reservations({ passedOver, log, replayed, shortfall }: Staged, at: string): string[] {
+export function listRestoreCaveats({ passedOver, log, replayed, shortfall }: StagedBackup, at: string): string[] {
   return [
-    at !== '' && !log && `That is the last one before ${toSecond(at)}`,
+    at !== '' && !log && `That is the last one before ${truncateToSecond(at)}`,
     passedOver &&
-      `That is the last good one: the later backup ${shortSnapshot(passedOver.snapshot)} is suspect, with only ${bytesSize(passedOver.bytes)}`,
+      `That is the last good one: the later backup ${shortenSnapshotId(passedOver.snapshot)} is suspect, with only ${formatDockerBytes(passedOver.bytes)}`,
     replayed?.lastCommit && `Its last commit is from ${replayed.lastCommit}`,
     shortfall && `It is partial: ${shortfall}`,
     log &&
@@ -141,7 +158,7 @@ export function reservations({ passedOver, log, replayed, shortfall }: Staged, a
       'That node runs an older version of swarm-ts, which does not check that the replay is complete',
     at === '' &&
       log?.leftAt &&
-      `What was committed since ${toSecond(log.leftAt)} is missing: it had no base backup yet`,
+      `What was committed since ${truncateToSecond(log.leftAt)} is missing: it had no base backup yet`,
     log?.unflushed,
     replayed?.warning,
   ].flatMap((sentence) => sentence || []);

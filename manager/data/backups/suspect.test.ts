@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DAY, HOUR, MINUTE } from '../../../lib/clock.js';
-import { metricsText, printers } from '../../../lib/metrics.js';
+import { renderMetrics, createMetricPrinters } from '../../../lib/metrics.js';
 import { MARKS_LEVEL } from '../../../model/features/table.js';
-import { volumeBackupProblems } from '../../../model/volume/backup-health.js';
+import { listVolumeBackupProblems } from '../../../model/volume/backup-health.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { VolumePolicyInput } from '../../../proto/gen/swarm/v1/VolumePolicy.js';
 import { makeBackupTarget, makeNode, makeService } from '../../../proto/objects.js';
@@ -16,7 +16,7 @@ const GOOD = /^succeeded: stored the backup \w+ in \w+$/;
 const SUSPECT = /^succeeded: stored the backup \w+ in \w+, but it is suspect/;
 
 const problemsIn = ({ cluster }: BackupWorld): string[] =>
-  volumeBackupProblems(cluster.volume(), cluster.clock.now()).map(({ kind }) => kind);
+  listVolumeBackupProblems(cluster.volume(), cluster.clock.now()).map(({ kind }) => kind);
 
 function backUpWith(world: BackupWorld, data: string, options: { accept?: boolean } = {}): Promise<string> {
   world.nodes.data.set('h1:data', data);
@@ -55,7 +55,7 @@ test('suspect: empty backups are stored and reported, and push out only each oth
   assert.deepEqual([world.nodes.good(), problemsIn(world)], [[FULL], ['suspect']]);
   assert.deepEqual({ ...world.cluster.volume().backup_status, suspect: null }, before);
   assert.match(
-    await metricsText(printers(BACKUP_METRICS, world.cluster.view)),
+    await renderMetrics(createMetricPrinters(BACKUP_METRICS, world.cluster.view)),
     /^swarm_backup_suspect{volume="data".* 1$/m,
   );
 });
@@ -117,7 +117,7 @@ test('suspect: another method or target begins with a measure of its own', async
   await changePolicy(world, { target: 'nas' });
   world.nodes.repositories.clear();
   assert.match(await backUpWith(world, 'z'.repeat(20)), SUSPECT);
-  const [problem] = volumeBackupProblems(world.cluster.volume(), world.cluster.clock.now());
+  const [problem] = listVolumeBackupProblems(world.cluster.volume(), world.cluster.clock.now());
   assert.doesNotMatch(problem!.advice!, /--snapshot/, 'the last good backup is not in this target');
   assert.match(await backUpWith(world, FULL.slice(0, 100)), GOOD);
 });

@@ -1,33 +1,33 @@
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
-import { plural } from '../../../lib/format.js';
-import { newId } from '../../../lib/id.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { pluralize } from '../../../lib/format.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { someOf } from '../../../lib/some-of.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import { knownFeatures } from '../../../model/features/features.js';
-import { nextTime } from '../../../model/service/schedule.js';
-import { stackPolicyOf, usesTarget } from '../../../model/stack/backup.js';
-import { checkedAddress, MANAGERS } from '../../../model/volume/repository.js';
-import { hasStore, holdsManagers } from '../../../model/volume/target-passwords.js';
+import { computeNextScheduledTime } from '../../../model/service/schedule.js';
+import { findStackBackupPolicy, specUsesBackupTarget } from '../../../model/stack/backup.js';
+import { validateTargetSpec, MANAGERS_VOLUME_ID } from '../../../model/volume/repository.js';
+import { isOrBecomesManager, holdsManagersBackups } from '../../../model/volume/target-passwords.js';
 import type { BackupTargetResponse } from '../../../proto/gen/swarm/v1/BackupTargetResponse.js';
 import type { CheckBackupTargetRequest } from '../../../proto/gen/swarm/v1/CheckBackupTargetRequest.js';
 import type { CreateBackupTargetRequest } from '../../../proto/gen/swarm/v1/CreateBackupTargetRequest.js';
 import type { UpdateBackupTargetRequest } from '../../../proto/gen/swarm/v1/UpdateBackupTargetRequest.js';
-import { makeBackupTarget, sameMessage } from '../../../proto/objects.js';
+import { makeBackupTarget, isSameMessage } from '../../../proto/objects.js';
 import type { BackupTarget, BackupTargetSpec } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { checkAvailable } from '../../rules/objects/levels.js';
-import { shownTarget } from '../../rules/objects/redact.js';
-import { nodeName, resolveBackupTarget, resolveNode } from '../../rules/objects/resolve.js';
+import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
+import { redactBackupTarget } from '../../rules/objects/redact.js';
+import { getNodeName, resolveBackupTarget, resolveNode } from '../../rules/objects/resolve.js';
 import { assertVersion } from '../../rules/objects/versions.js';
-import { checkCount, invalid, isServiceName, problem } from '../../rules/validate/problem.js';
+import { checkCount, fieldError, isServiceName, specError } from '../../rules/validate/errors.js';
 import { withPasswordChecked } from '../../rules/validate/target-password.js';
-import { updated } from '../../rules/volumes/operation.js';
+import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
-import { nodeForTarget } from './nodes.js';
-import { addressOf, ownRepository, withStatus } from './repository.js';
+import { chooseNodeToReadTarget } from './nodes.js';
+import { getRepositoryAddress, getOwnRepository, withBackupStatus } from './repository.js';
 
-type Tested = Omit<BackupTargetResponse, 'target'> & { onWorker: boolean };
+type TargetTestResult = Omit<BackupTargetResponse, 'target'> & { onWorker: boolean };
 
 /** Serves the users' requests about backup targets. Credentials are stored only after a node has used them. */
 export class BackupTargetApi {
@@ -42,10 +42,10 @@ export class BackupTargetApi {
   }
 
   list(): BackupTarget[] {
-    return [...this.#store.view.backupTargets.values()].map(shownTarget);
+    return [...this.#store.view.backupTargets.values()].map(redactBackupTarget);
   }
   get(ref: string): BackupTarget {
-    return shownTarget(resolveBackupTarget(this.#store.view, ref));
+    return redactBackupTarget(resolveBackupTarget(this.#store.view, ref));
   }
 
   async create(
@@ -53,15 +53,15 @@ export class BackupTargetApi {
     signal: AbortSignal,
   ): Promise<BackupTargetResponse> {
     const { view } = this.#store;
-    const object = withRecoveryKey(makeBackupTarget({ id: newId(this.#random), spec }), recovery_key);
+    const object = withRecoveryKey(makeBackupTarget({ id: generateId(this.#random), spec }), recovery_key);
     const { name } = object.spec;
     // These checks come before the test, which takes time and writes to the target.
-    checkAvailable(knownFeatures, view, 'Change', { backup_target: object });
+    checkFeaturesAvailable(knownFeatures, view, 'Change', { backup_target: object });
     checkBackupTarget(object.spec);
     checkCount('backup targets', [...view.backupTargets.values(), object], limits.backup_targets_max);
     if (view.backupTargets.byName(name)) throw swarmError('NAME_CONFLICT', { kind: 'backup target', name });
     withPasswordChecked(view, object);
-    const { onWorker, ...tested } = await this.#test(object.spec, { node, create: true }, signal);
+    const { onWorker, ...tested } = await this.#testTarget(object.spec, { node, create: true }, signal);
     await this.#store.update((view) => [
       { action: 'create', kind: 'backup_target', object: withPasswordChecked(view, object, onWorker) },
     ]);
@@ -71,17 +71,21 @@ export class BackupTargetApi {
   async update(request: UpdateBackupTargetRequest, signal: AbortSignal): Promise<BackupTargetResponse> {
     const old = resolveBackupTarget(this.#store.view, request.ref);
     assertVersion(old, request.version, 'backup_target');
-    const spec = withCredentials(makeBackupTarget({ spec: request.spec }).spec, old.spec);
-    if (spec.name !== old.spec.name) throw invalid('name of a backup target', spec.name, 'it cannot be changed');
+    const spec = withMergedCredentials(makeBackupTarget({ spec: request.spec }).spec, old.spec);
+    if (spec.name !== old.spec.name) throw fieldError('name of a backup target', spec.name, 'it cannot be changed');
     checkBackupTarget(spec);
     withPasswordChecked(this.#store.view, withRecoveryKey({ ...old, spec }, request.recovery_key));
-    const { onWorker, ...tested } = sameMessage(accessOf(spec), accessOf(old.spec))
+    const { onWorker, ...tested } = isSameMessage(pickAccessFields(spec), pickAccessFields(old.spec))
       ? { warnings: [], node: '', onWorker: false }
-      : await this.#test(spec, { node: request.node, create: spec.address !== old.spec.address }, signal);
+      : await this.#testTarget(spec, { node: request.node, create: spec.address !== old.spec.address }, signal);
     await this.#store.update((view) => {
       const stored = resolveBackupTarget(view, old.id);
-      if (!sameMessage(stored.spec, old.spec)) assertVersion(stored, request.version, 'backup_target');
-      return [changed(withPasswordChecked(view, withRecoveryKey({ ...stored, spec }, request.recovery_key), onWorker))];
+      if (!isSameMessage(stored.spec, old.spec)) assertVersion(stored, request.version, 'backup_target');
+      return [
+        buildTargetUpdate(
+          withPasswordChecked(view, withRecoveryKey({ ...stored, spec }, request.recovery_key), onWorker),
+        ),
+      ];
     });
     return { ...tested, target: this.get(old.id) };
   }
@@ -89,30 +93,33 @@ export class BackupTargetApi {
   async check({ ref, node, init }: CheckBackupTargetRequest, signal: AbortSignal): Promise<BackupTargetResponse> {
     const target = resolveBackupTarget(this.#store.view, ref);
     const { id, spec } = target;
-    const tested = await this.#test(spec, { node, create: init }, signal);
-    const left = !tested.onWorker && spec.managers_schedule === '' && holdsManagers(target);
-    const warnings = [...tested.warnings, ...(left ? await this.#forgetManagers(target, signal) : [])];
+    const tested = await this.#testTarget(spec, { node, create: init }, signal);
+    const hasLeftoverBackups = !tested.onWorker && spec.managers_schedule === '' && holdsManagersBackups(target);
+    const warnings = [
+      ...tested.warnings,
+      ...(hasLeftoverBackups ? await this.#forgetManagersBackups(target, signal) : []),
+    ];
     if (init) await this.#forgetRepositories(id);
     return { warnings, node: tested.node, target: this.get(id) };
   }
   /**
    * Frees the target's password for use by volumes, if the user has deleted the managers' backups. Returns warnings.
    */
-  async #forgetManagers(target: BackupTarget, signal: AbortSignal): Promise<string[]> {
+  async #forgetManagersBackups(target: BackupTarget, signal: AbortSignal): Promise<string[]> {
     const { view } = this.#store;
-    const repository = ownRepository(view, target, MANAGERS);
+    const repository = getOwnRepository(view, target, MANAGERS_VOLUME_ID);
     try {
-      await this.#callNode(nodeForTarget(view).id, 'backup-list', { repository }, { signal });
-      return [`old backups of the managers are still in ${addressOf(repository)}`];
+      await this.#callNode(chooseNodeToReadTarget(view).id, 'backup-list', { repository }, { signal });
+      return [`old backups of the managers are still in ${getRepositoryAddress(repository)}`];
     } catch (error) {
       signal.throwIfAborted();
       if (!hasCode(error, 'REPOSITORY_MISSING'))
-        return [`cannot look for backups of the managers: ${messageOf(error)}`];
+        return [`cannot look for backups of the managers: ${getErrorMessage(error)}`];
     }
     await this.#store.update((view) => {
       const stored = resolveBackupTarget(view, target.id);
-      return sameMessage(stored.spec, target.spec)
-        ? [changed(makeBackupTarget({ ...stored, managers_status: {} }))]
+      return isSameMessage(stored.spec, target.spec)
+        ? [buildTargetUpdate(makeBackupTarget({ ...stored, managers_status: {} }))]
         : [];
     });
     return [];
@@ -125,20 +132,20 @@ export class BackupTargetApi {
     for (const user of users) {
       await this.#store.update(({ volumes }) => {
         const volume = volumes.get(user.id);
-        return volume ? [updated(withStatus(volume, { repository: '' }))] : [];
+        return volume ? [buildVolumeUpdate(withBackupStatus(volume, { repository: '' }))] : [];
       });
     }
     for (const { id: stack } of [...view.stackBackups.values()]) {
       await this.#store.update(({ stackBackups, services }) => {
         const record = stackBackups.get(stack);
-        if (!record || stackPolicyOf(services.byStack(stack))?.target !== name) return [];
+        if (!record || findStackBackupPolicy(services.byStack(stack))?.target !== name) return [];
         const object = { ...record, status: { ...record.status, repository: '' } };
         return [{ action: 'update', kind: 'stack_backup', object }];
       });
     }
     await this.#store.update((view) => {
       const target = resolveBackupTarget(view, id);
-      return [changed({ ...target, managers_status: { ...target.managers_status, repository: '' } })];
+      return [buildTargetUpdate({ ...target, managers_status: { ...target.managers_status, repository: '' } })];
     });
   }
 
@@ -146,28 +153,28 @@ export class BackupTargetApi {
     return this.#store.update((view) => {
       const object = resolveBackupTarget(view, ref);
       const { name } = object.spec;
-      const users = usersOf(view, name);
+      const users = describeTargetUsers(view, name);
       if (users !== undefined) throw swarmError('IN_USE', { kind: 'backup target', name, users });
       return [{ action: 'remove', kind: 'backup_target', object }];
     });
   }
 
-  async #test(
+  async #testTarget(
     target: BackupTargetSpec,
     { node: ref, create }: { node: string; create: boolean },
     signal: AbortSignal,
-  ): Promise<Tested> {
+  ): Promise<TargetTestResult> {
     const { view } = this.#store;
-    const node = ref === '' ? nodeForTarget(view) : resolveNode(view, ref);
+    const node = ref === '' ? chooseNodeToReadTarget(view) : resolveNode(view, ref);
     const { warnings } = await this.#callNode(node.id, 'target-check', { target, create }, { signal });
-    return { warnings, node: nodeName(node), onWorker: !hasStore(node) };
+    return { warnings, node: getNodeName(node), onWorker: !isOrBecomesManager(node) };
   }
 }
 
-const changed = (object: BackupTarget): StoreChange => ({ action: 'update', kind: 'backup_target', object });
+const buildTargetUpdate = (object: BackupTarget): StoreChange => ({ action: 'update', kind: 'backup_target', object });
 
 /** Responses never show credentials, so a client sends only those that change. */
-function withCredentials(spec: BackupTargetSpec, { credentials: old }: BackupTargetSpec): BackupTargetSpec {
+function withMergedCredentials(spec: BackupTargetSpec, { credentials: old }: BackupTargetSpec): BackupTargetSpec {
   const given = Object.entries(spec.credentials ?? {}).filter(([, value]) => value !== '');
   return { ...spec, credentials: old && { ...old, ...Object.fromEntries(given) } };
 }
@@ -178,34 +185,32 @@ function withCredentials(spec: BackupTargetSpec, { credentials: old }: BackupTar
  */
 function withRecoveryKey(target: BackupTarget, given = ''): BackupTarget {
   const key = given.trim();
-  const [least, most] = [limits.recovery_key_length_min, limits.recovery_key_length_max];
-  if (given !== '' && (key.length < least || key.length > most))
-    throw problem(
-      `a recovery key has ${least} to ${most} characters. Make one with "head -c 24 /dev/urandom | base64"`,
-    );
+  const [min, max] = [limits.recovery_key_length_min, limits.recovery_key_length_max];
+  if (given !== '' && (key.length < min || key.length > max))
+    throw specError(`a recovery key has ${min} to ${max} characters. Make one with "head -c 24 /dev/urandom | base64"`);
   const recovery_keys = [...new Set([key, ...target.recovery_keys])].filter(Boolean).slice(0, limits.recovery_keys_max);
   if (Object.values<string>({ ...target.spec.credentials }).some((secret) => recovery_keys.includes(secret.trim())))
-    throw problem("the recovery key must differ from the target's password and keys, since workers get those");
+    throw specError("the recovery key must differ from the target's password and keys, since workers get those");
   return { ...target, recovery_keys };
 }
 
 /** Returns the fields that decide whether a node can use the target. */
-const accessOf = (spec: BackupTargetSpec): BackupTargetSpec => ({
+const pickAccessFields = (spec: BackupTargetSpec): BackupTargetSpec => ({
   ...spec,
   managers_schedule: '',
   managers_keep: null,
 });
 
-function usersOf(view: StoreView, target: string): string | undefined {
-  const listed = (kind: string, names: string[]): string | undefined =>
-    names.length === 0 ? undefined : `${plural(names.length, kind)}: ${someOf(names.sort())}`;
+function describeTargetUsers(view: StoreView, target: string): string | undefined {
+  const formatList = (kind: string, names: string[]): string | undefined =>
+    names.length === 0 ? undefined : `${pluralize(names.length, kind)}: ${formatShortList(names.sort())}`;
   const services = [...view.services.values()]
-    .filter(({ spec }) => usesTarget(spec, target))
+    .filter(({ spec }) => specUsesBackupTarget(spec, target))
     .map(({ spec }) => spec.name);
   const restoring = [...view.volumes.values()].filter(({ operation }) => operation?.backup?.target === target);
   return (
-    listed('service', services) ??
-    listed(
+    formatList('service', services) ??
+    formatList(
       'restore',
       restoring.map(({ id }) => id),
     )
@@ -215,7 +220,7 @@ function usersOf(view: StoreView, target: string): string | undefined {
 /** No error message contains a credential. */
 function checkBackupTarget(spec: BackupTargetSpec): void {
   if (!isServiceName(spec.name))
-    throw invalid(
+    throw fieldError(
       'name of a backup target',
       spec.name,
       `use at most ${limits.name_length_max} letters, digits, - and _`,
@@ -223,6 +228,6 @@ function checkBackupTarget(spec: BackupTargetSpec): void {
   const limit = limits.backup_target_bytes_max;
   if (Buffer.byteLength(JSON.stringify(spec)) > limit)
     throw swarmError('LIMIT_REACHED', { what: 'the size of a backup target in bytes', limit });
-  checkedAddress(spec);
-  if (spec.managers_schedule !== '') nextTime(spec.managers_schedule, 0);
+  validateTargetSpec(spec);
+  if (spec.managers_schedule !== '') computeNextScheduledTime(spec.managers_schedule, 0);
 }

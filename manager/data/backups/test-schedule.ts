@@ -1,45 +1,50 @@
 /** Decides when a scheduled restore test begins, and when it is cancelled in favor of a backup. Pure. */
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { formatWait } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { isBeingBackedUp } from '../../../model/volume/activity.js';
-import { admits, preemptedBy } from '../../../model/volume/arbiter.js';
+import { volumeAllows, buildPreemptedResult } from '../../../model/volume/arbiter.js';
 import { isScheduledTest } from '../../../model/volume/restore-tests.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
-import type { Context } from '../../rules/tasks/plan.js';
-import { waitsUntil } from '../../rules/tasks/wait.js';
-import { ended, withOperation } from '../../rules/volumes/operation.js';
+import type { ReconcileContext } from '../../rules/tasks/plan.js';
+import { computeWaitEnd } from '../../rules/tasks/wait.js';
+import { withOperationEnded, withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
-import { repositoryOf } from './choice.js';
-import { isUp } from './nodes.js';
-import { isNew, withStatus } from './repository.js';
-import { followSchedule, LOOK_SOON, nextRunAt, waitFor } from './schedule.js';
+import { resolveRepository } from './choice.js';
+import { isNodeUp } from './nodes.js';
+import { isNewRepository, withBackupStatus } from './repository.js';
+import { decideScheduledBackup, BLOCKED_POLL_INTERVAL, computeNextRunTime, computeWaitDuration } from './schedule.js';
 
-type Step = ReturnType<typeof followSchedule>;
+type ScheduleDecision = ReturnType<typeof decideScheduledBackup>;
 
-export const hasTests = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.test_schedule);
+export const hasTestSchedule = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.test_schedule);
 
 /**
  * Like `decideScheduledBackup`, for the tests of a volume that has no backup due. The first test follows the first good
  * backup.
  */
-export function followTests(context: Context, volume: Volume): Step {
+export function decideScheduledTest(context: ReconcileContext, volume: Volume): ScheduleDecision {
   const { view, now, newId } = context;
   const { operation, policy, node_id, backup_status: status } = volume;
-  if (operation && isScheduledTest(operation)) return giveWay(context, volume, operation);
-  if (!admits(view, volume, 'scheduled test')) return {};
-  if (!policy.backup || !hasTests(volume) || !hasGoodBackup(view, volume)) return {};
-  const runAt = nextRunAt(policy.backup.test_schedule, status.test_turn, now) ?? now;
-  const due = Math.min(runAt, retryAt(volume, now));
-  if (due > now) return { wait: waitFor(due, now) };
+  if (operation && isScheduledTest(operation)) return cancelTestForBackup(context, volume, operation);
+  if (!volumeAllows(view, volume, 'scheduled test')) return {};
+  if (!policy.backup || !hasTestSchedule(volume) || !hasGoodBackup(view, volume)) return {};
+  const runAt = computeNextRunTime(policy.backup.test_schedule, status.test_turn, now) ?? now;
+  const due = Math.min(runAt, computeTestRetryTime(volume, now));
+  if (due > now) return { wait: computeWaitDuration(due, now) };
   // The run stays due until the node is back.
-  if (!isUp(view, node_id) || volume.survey !== 'done') return {};
-  if (!hasRoom(view, node_id)) return { wait: LOOK_SOON };
-  const test_turn = runAt <= now ? rfc3339(now) : status.test_turn;
-  const handled = withStatus(volume, { test_turn, untested_since: status.untested_since || test_turn });
+  if (!isNodeUp(view, node_id) || volume.survey !== 'done') return {};
+  if (!hasTestCapacity(view, node_id)) return { wait: BLOCKED_POLL_INTERVAL };
+  const test_turn = runAt <= now ? formatRfc3339(now) : status.test_turn;
+  const withRunHandled = withBackupStatus(volume, { test_turn, untested_since: status.untested_since || test_turn });
   return {
-    next: withOperation(context, handled, 'scheduled test', { id: newId(), kind: 'test', automatic: true, node_id }),
+    next: withOperation(context, withRunHandled, 'scheduled test', {
+      id: newId(),
+      kind: 'test',
+      automatic: true,
+      node_id,
+    }),
   };
 }
 
@@ -48,33 +53,39 @@ function hasGoodBackup(view: StoreView, volume: Volume): boolean {
   const { policy, backup_status: status } = volume;
   if (status.archive?.has_base === false) return false;
   if (status.last_snapshot === '' || !view.backupTargets.byName(policy.backup?.target ?? '')) return false;
-  return !isNew(status, repositoryOf(view, volume, makeBackupChoice()));
+  return !isNewRepository(status, resolveRepository(view, volume, makeBackupChoice()));
 }
 
 /** Returns when to retry the test of the last scheduled run, or Infinity for never. */
-function retryAt({ history, backup_status: status }: Volume, now: Millis): Millis {
-  const tries = history.filter((past) => isScheduledTest(past) && past.requested_at >= status.test_turn);
-  const last = tries.at(-1);
-  const pause = limits.restore_test_retry_ms[tries.length - 1];
-  if (!last || status.untested_since === '' || pause === undefined) return Infinity;
-  return waitsUntil(parseTime(last.ended_at), pause, now);
+function computeTestRetryTime({ history, backup_status: status }: Volume, now: Millis): Millis {
+  const attempts = history.filter((past) => isScheduledTest(past) && past.requested_at >= status.test_turn);
+  const last = attempts.at(-1);
+  const backoff = limits.restore_test_retry_ms[attempts.length - 1];
+  if (!last || status.untested_since === '' || backoff === undefined) return Infinity;
+  return computeWaitEnd(parseTime(last.ended_at), backoff, now);
 }
 
 /** A node runs one test at a time, since each takes as much disk and memory as the service does. */
-function hasRoom(view: StoreView, nodeId: string): boolean {
+function hasTestCapacity(view: StoreView, nodeId: string): boolean {
   const running = [...view.volumes.values()].flatMap(({ operation }) =>
     operation && isScheduledTest(operation) ? [operation.node_id] : [],
   );
   return running.length < limits.volume_operations_max && !running.includes(nodeId);
 }
 
-function giveWay(context: Context, volume: Volume, { requested_at }: VolumeOperation): Step {
+function cancelTestForBackup(
+  context: ReconcileContext,
+  volume: Volume,
+  { requested_at }: VolumeOperation,
+): ScheduleDecision {
   const { now } = context;
   const ms = limits.restore_test_undisturbed_ms;
-  const until = waitsUntil(parseTime(requested_at), ms, now);
-  if (until > now) return { wait: waitFor(until, now) };
-  const { next, wait } = followSchedule(context, volume, 'urgent backup');
+  const until = computeWaitEnd(parseTime(requested_at), ms, now);
+  if (until > now) return { wait: computeWaitDuration(until, now) };
+  const { next, wait } = decideScheduledBackup(context, volume, 'urgent backup');
   if (!next || !isBeingBackedUp(next)) return { wait };
-  const { state, message } = preemptedBy('urgent backup');
-  return { next: ended(volume, { state, message: `${message}, since it took more than ${formatWait(ms)}` }, now) };
+  const { state, message } = buildPreemptedResult('urgent backup');
+  return {
+    next: withOperationEnded(volume, { state, message: `${message}, since it took more than ${formatWait(ms)}` }, now),
+  };
 }

@@ -6,44 +6,44 @@
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { MARKS_LEVEL } from '../../../model/features/table.js';
-import type { KeptSets, StoredBackup } from '../../../model/volume/calls/backup.js';
-import type { ResultOf } from '../../../model/volume/calls/calls.js';
-import { isEmpty, isSuspect, isSuspectInSet } from '../../../model/volume/suspect.js';
+import type { RetainedBackupSets, StoredBackup } from '../../../model/volume/calls/backup.js';
+import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
+import { isEmptyBackup, isSuspectBackup, isSuspectInSet } from '../../../model/volume/suspect.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
 import type { BackupStatus, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { nodeLevel } from '../../rules/objects/levels.js';
-import { withBase, withDatabaseAccepted } from '../../rules/volumes/archive-status.js';
-import { shownNode } from '../../rules/volumes/find.js';
-import { progressOf, type VolumeRun } from '../volumes/run.js';
+import { getNodeLevel } from '../../rules/objects/levels.js';
+import { withBaseBackup, withDatabaseAccepted } from '../../rules/volumes/archive-status.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
+import { createProgressListener, type SingleVolumeRun } from '../volumes/run.js';
 import type { BackupPlan } from './backup-plan.js';
-import type { CueOptions } from './cues.js';
+import type { BarrierCallOptions } from './backup-barrier.js';
 import { checkDataLocation } from './data-location.js';
-import { driverOf } from './methods.js';
+import { getMethodDriver } from './methods.js';
 import {
   checkRepository,
   isCheckDue,
-  isNew,
-  keepOf,
+  isNewRepository,
+  getRetention,
   withGoodBackup,
   withRepository,
-  withStatus,
+  withBackupStatus,
   withSuspectBackup,
 } from './repository.js';
 
 export type ConfirmedBackup = Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes' | 'suspect' | 'base'>;
 
 export class VolumeBackup {
-  readonly run: VolumeRun;
+  readonly run: SingleVolumeRun;
   readonly plan: BackupPlan;
   readonly warnings: string[] = [];
   readonly #callNode: CallNode;
   readonly #began: Millis;
-  #stored: ResultOf<'backup-store'> | undefined;
+  #lastPassResult: NodeCallResult<'backup-store'> | undefined;
   /** The good backups that the repository had before this one. */
-  #good: StoredBackup[] = [];
+  #earlierGoodBackups: StoredBackup[] = [];
 
-  constructor(run: VolumeRun, plan: BackupPlan, callNode: CallNode) {
+  constructor(run: SingleVolumeRun, plan: BackupPlan, callNode: CallNode) {
     this.run = run;
     this.plan = plan;
     this.#callNode = callNode;
@@ -54,46 +54,47 @@ export class VolumeBackup {
    * Stores the data while the tasks run. With the method `stop`, this also verifies the image, the password and the
    * target before any task is stopped.
    */
-  async firstPass(signal: AbortSignal): Promise<void> {
+  async runFirstPass(signal: AbortSignal): Promise<void> {
     const { run } = this;
     const { policy, repository, pass } = this.plan;
     await checkDataLocation(run, pass.source, this.#callNode, signal);
-    const create = isNew(run.volume.backup_status, repository);
-    const { backups } = await this.#store(driverOf(policy).step, { ...pass, create }, signal);
-    if (create) await run.update((volume) => withStatus(volume, withRepository(volume.backup_status, repository)));
+    const create = isNewRepository(run.volume.backup_status, repository);
+    const { backups } = await this.#storeSnapshot(getMethodDriver(policy).step, { ...pass, create }, signal);
+    if (create)
+      await run.update((volume) => withBackupStatus(volume, withRepository(volume.backup_status, repository)));
     // Compare with the repository, not the volume's record, which may be from a backup of the managers, or about
     // another target or method.
-    this.#good =
+    this.#earlierGoodBackups =
       backups ?? (await this.#callNode(run.volume.node_id, 'backup-list', { repository }, { signal })).backups;
   }
 
   /** Stores what has changed since the first pass. Fails if a task uses the volume. */
-  async secondPass(signal: AbortSignal, cues?: CueOptions): Promise<void> {
+  async runSecondPass(signal: AbortSignal, barrier?: BarrierCallOptions): Promise<void> {
     const { name, mark } = this.run.volume;
     const source = { kind: 'files', volume: name, atRest: true, mark } as const;
-    await this.#store('storing what has changed', { source, create: false }, signal, cues);
+    await this.#storeSnapshot('storing what has changed', { source, create: false }, signal, barrier);
   }
 
   /** Confirms the snapshot of the last pass, and removes the backups that have expired. */
-  async confirm(signal: AbortSignal, keptSets?: KeptSets): Promise<ConfirmedBackup> {
+  async confirm(signal: AbortSignal, keptSets?: RetainedBackupSets): Promise<ConfirmedBackup> {
     const { volume, operation, view } = this.run;
     const { policy, repository, pass } = this.plan;
-    const { snapshot, bytes, warnings } = must(this.#stored, 'the pass that is confirmed');
+    const { snapshot, bytes, warnings } = must(this.#lastPassResult, 'the pass that is confirmed');
     this.warnings.push(...warnings);
     const size = { kind: pass.source.kind, bytes };
     const hasShrunk = keptSets
-      ? isSuspectInSet(size, this.#good, policy)
-      : isSuspect(size, this.#good, volume.backup_status.empty_accepted);
+      ? isSuspectInSet(size, this.#earlierGoodBackups, policy)
+      : isSuspectBackup(size, this.#earlierGoodBackups, volume.backup_status.empty_accepted);
     const suspect = hasShrunk && !operation.accept;
     const node = view.nodes.get(volume.node_id);
     // An older node would confirm a suspect backup as a good one, and expire others for it.
-    if (suspect && (!node || nodeLevel(node) < MARKS_LEVEL)) {
+    if (suspect && (!node || getNodeLevel(node) < MARKS_LEVEL)) {
       this.warnings.push(
-        `${shownNode(view, volume.node_id)} runs an older version of swarm-ts, so only restic itself can list and restore it`,
+        `${formatNodeName(view, volume.node_id)} runs an older version of swarm-ts, so only restic itself can list and restore it`,
       );
       return { ...size, snapshot, suspect };
     }
-    const keep = mayExpireOthers(this.run) ? keepOf(policy.keep) : makeBackupRetention();
+    const keep = mayExpireOthers(this.run) ? getRetention(policy.keep) : makeBackupRetention();
     const request = { repository, snapshot, keep, suspect, ...(keptSets && { keptSets }) };
     const confirmed = await this.#callNode(volume.node_id, 'backup-confirm', request, { signal });
     this.warnings.push(...confirmed.warnings);
@@ -101,16 +102,16 @@ export class VolumeBackup {
   }
 
   /** Returns the volume's record with the result of the backup. */
-  recorded(volume: Volume, backup: ConfirmedBackup): Volume {
+  withResult(volume: Volume, backup: ConfirmedBackup): Volume {
     const status = backup.suspect
       ? withSuspectBackup(volume.backup_status, backup, this.#began)
-      : { ...withGoodBackup(volume.backup_status, backup, this.#began), empty_accepted: isEmpty(backup) };
-    const next = withBase(withStatus(volume, status), backup.base);
+      : { ...withGoodBackup(volume.backup_status, backup, this.#began), empty_accepted: isEmptyBackup(backup) };
+    const next = withBaseBackup(withBackupStatus(volume, status), backup.base);
     return this.run.operation.accept ? withDatabaseAccepted(next) : next;
   }
 
   /** Prunes and checks the repository if that is due, and returns what it has found. */
-  async check(): Promise<Partial<BackupStatus>> {
+  async checkRepositoryIfDue(): Promise<Partial<BackupStatus>> {
     const { volume, clock, signal } = this.run;
     const { repository } = this.plan;
     if (!isCheckDue(withRepository(volume.backup_status, repository), clock.now())) return {};
@@ -121,24 +122,24 @@ export class VolumeBackup {
     return found;
   }
 
-  async #store(
+  async #storeSnapshot(
     step: string,
     pass: BackupPlan['pass'] & { create: boolean },
     signal: AbortSignal,
-    cues?: CueOptions,
-  ): Promise<ResultOf<'backup-store'>> {
+    barrier?: BarrierCallOptions,
+  ): Promise<NodeCallResult<'backup-store'>> {
     const { run } = this;
     const { node_id: nodeId, generation } = run.volume;
     const { id, stack } = run.operation;
     run.report({ step });
-    const tags = { generation, node: shownNode(run.view, nodeId), ...(stack !== '' && { set: { id, stack } }) };
-    const request = { ...pass, ...tags, repository: this.plan.repository, ...(cues && { onCue: true }) };
-    this.#stored = await this.#callNode(nodeId, 'backup-store', request, {
-      ...cues,
+    const tags = { generation, node: formatNodeName(run.view, nodeId), ...(stack !== '' && { set: { id, stack } }) };
+    const request = { ...pass, ...tags, repository: this.plan.repository, ...(barrier && { onCue: true }) };
+    this.#lastPassResult = await this.#callNode(nodeId, 'backup-store', request, {
+      ...barrier,
       signal,
-      onProgress: progressOf(run),
+      onProgress: createProgressListener(run),
     });
-    return this.#stored;
+    return this.#lastPassResult;
   }
 }
 
@@ -147,7 +148,7 @@ export class VolumeBackup {
  * it, and after a restore the user may want to try another time. Nor may the backups of a database that has replaced
  * another by accident.
  */
-function mayExpireOthers({ volume, operation }: VolumeRun): boolean {
+function mayExpireOthers({ volume, operation }: SingleVolumeRun): boolean {
   const { archive } = volume.backup_status;
   return !archive || (archive.has_base && (archive.replaced_at === '' || operation.accept));
 }

@@ -10,18 +10,23 @@ import { createReadStream, existsSync, readdirSync } from 'node:fs';
 import { appendFile, mkdir, open, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock, Millis } from '../../../lib/clock.js';
-import { diskSpace, isDiskFull } from '../../../lib/disk.js';
+import { readDiskSpace, isDiskFull } from '../../../lib/disk.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { assembleFileset, readFileset, verifyFileset, type Fileset } from '../../../model/project/fileset.js';
-import { digestOf, damaged, isDigest, type Manifest } from '../../../model/project/manifest.js';
+import {
+  computeManifestDigest,
+  createFilesetDamagedError,
+  isDigest,
+  type FilesetManifest,
+} from '../../../model/project/manifest.js';
 import type { FilesetChunk } from '../../../proto/gen/swarm/v1/FilesetChunk.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
 
-const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32);
+const computeShortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32);
 /** Returns the name of the fileset's file. */
-export const keyOf = ({ stack, digest }: FilesetRef): string =>
-  `${shortHash(stack)}.${isDigest(digest) ? digest : shortHash(digest)}`;
+export const getFilesetKey = ({ stack, digest }: FilesetRef): string =>
+  `${computeShortHash(stack)}.${isDigest(digest) ? digest : computeShortHash(digest)}`;
 
 /** Content that cannot be compressed grows a little when it is packed. */
 const PACKED_BYTES_MAX = 1.01 * (limits.fileset_bytes_max + limits.fileset_manifest_bytes_max);
@@ -36,7 +41,7 @@ export class FilesetStore {
   constructor(folder: string, clock: Clock) {
     this.#folder = folder;
     this.#clock = clock;
-    for (const name of existsSync(folder) ? readdirSync(folder) : []) this.#use(name);
+    for (const name of existsSync(folder) ? readdirSync(folder) : []) this.#touch(name);
   }
 
   get isEmpty(): boolean {
@@ -46,17 +51,17 @@ export class FilesetStore {
    * Whether the fileset is stored. This counts as a use. Checks the disk, since somebody may have emptied the folder.
    */
   has(fileset: FilesetRef): boolean {
-    const key = keyOf(fileset);
-    if (!this.#usedAt.has(key) || !existsSync(this.#pathOf(key))) return false;
-    this.#use(key);
+    const key = getFilesetKey(fileset);
+    if (!this.#usedAt.has(key) || !existsSync(this.#getPath(key))) return false;
+    this.#touch(key);
     return true;
   }
 
   /** Throws FILESET_MISSING. */
   async read(fileset: FilesetRef, offset: number): Promise<FilesetChunk> {
-    if (offset === 0) await this.#checked(fileset, verifyFileset);
+    if (offset === 0) await this.#readVerified(fileset, verifyFileset);
     if (!this.has(fileset)) throw swarmError('FILESET_MISSING', { stack: fileset.stack });
-    const file = await open(this.#pathOf(keyOf(fileset)));
+    const file = await open(this.#getPath(getFilesetKey(fileset)));
     try {
       const { size } = await file.stat();
       const buffer = Buffer.alloc(Math.max(0, Math.min(limits.fileset_chunk_bytes, size - offset)));
@@ -67,32 +72,32 @@ export class FilesetStore {
     }
   }
   /** Verifies the packed file, and opens it for reading. Throws FILESET_MISSING. */
-  async packed(fileset: FilesetRef): Promise<{ size: number; content: AsyncIterable<Buffer> }> {
-    await this.#checked(fileset, verifyFileset);
-    const path = this.#pathOf(keyOf(fileset));
+  async openPacked(fileset: FilesetRef): Promise<{ size: number; content: AsyncIterable<Buffer> }> {
+    await this.#readVerified(fileset, verifyFileset);
+    const path = this.#getPath(getFilesetKey(fileset));
     return { size: (await stat(path)).size, content: createReadStream(path) };
   }
   /** Throws FILESET_MISSING. */
-  manifest(fileset: FilesetRef): Promise<Manifest> {
-    return this.#checked(fileset, (packed, digest) => readFileset(packed, digest, ({ manifest }) => manifest));
+  readManifest(fileset: FilesetRef): Promise<FilesetManifest> {
+    return this.#readVerified(fileset, (packed, digest) => readFileset(packed, digest, ({ manifest }) => manifest));
   }
 
   /** Adds a chunk of an upload. A repeated chunk is not an error. Throws FILESET_DAMAGED and FILESET_NO_ROOM. */
   async append(fileset: FilesetRef, upload: string, offset: number, { data, is_last }: FilesetChunk): Promise<void> {
     if (this.has(fileset)) return;
-    const draft = `${keyOf(fileset)}.draft-${shortHash(upload)}`;
-    const path = this.#pathOf(draft);
+    const draft = `${getFilesetKey(fileset)}.draft-${computeShortHash(upload)}`;
+    const path = this.#getPath(draft);
     try {
       await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-      if (offset + data.length > PACKED_BYTES_MAX) throw damaged('they are too large');
-      if (diskSpace(this.#folder).free - data.length < limits.fileset_free_bytes)
+      if (offset + data.length > PACKED_BYTES_MAX) throw createFilesetDamagedError('they are too large');
+      if (readDiskSpace(this.#folder).free - data.length < limits.fileset_free_bytes)
         throw swarmError('FILESET_NO_ROOM', {});
-      this.#use(draft);
+      this.#touch(draft);
       if (offset === 0) await writeFile(path, '', { mode: 0o600 });
       const size = existsSync(path) ? (await stat(path)).size : 0;
-      if (size < offset) throw damaged('a part of the upload is missing. Deploy again');
+      if (size < offset) throw createFilesetDamagedError('a part of the upload is missing. Deploy again');
       await appendFile(path, data.subarray(size - offset), { flush: is_last });
-      if (is_last) await this.#adopt(fileset, draft);
+      if (is_last) await this.#commitDraft(fileset, draft);
     } catch (error) {
       await this.#remove(draft);
       throw isDiskFull(error) ? swarmError('FILESET_NO_ROOM', {}, { cause: error }) : error;
@@ -114,55 +119,56 @@ export class FilesetStore {
    * FILESET_MISSING, and the errors of `append`.
    */
   async assemble(stack: string, text: string, parts: readonly string[]): Promise<FilesetRef> {
-    const made = { stack, digest: digestOf(text) };
-    const from = async (opened: readonly Fileset[]): Promise<void> => {
+    const assembled = { stack, digest: computeManifestDigest(text) };
+    const assembleFrom = async (opened: readonly Fileset[]): Promise<void> => {
       const digest = parts[opened.length];
-      if (digest === undefined) return this.save(made, assembleFileset(text, opened));
-      const { content } = await this.packed({ stack, digest });
-      return readFileset(content, digest, (part) => from([...opened, part]));
+      if (digest === undefined) return this.save(assembled, assembleFileset(text, opened));
+      const { content } = await this.openPacked({ stack, digest });
+      return readFileset(content, digest, (part) => assembleFrom([...opened, part]));
     };
-    if (parts.length > limits.fileset_parts_max) throw damaged('they have too many parts');
-    await from([]);
-    return made;
+    if (parts.length > limits.fileset_parts_max) throw createFilesetDamagedError('they have too many parts');
+    await assembleFrom([]);
+    return assembled;
   }
 
   /** Removes the files that have not been used for some time. */
   async sweep(): Promise<void> {
-    const before = this.#clock.monotonic() - limits.fileset_keep_ms;
-    for (const [name, usedAt] of this.#usedAt) if (usedAt < before) await this.#remove(name);
+    const cutoff = this.#clock.monotonic() - limits.fileset_keep_ms;
+    for (const [name, usedAt] of this.#usedAt) if (usedAt < cutoff) await this.#remove(name);
   }
 
-  async #adopt(fileset: FilesetRef, draft: string): Promise<void> {
-    await verifyFileset(createReadStream(this.#pathOf(draft)), fileset.digest);
-    await rename(this.#pathOf(draft), this.#pathOf(keyOf(fileset)));
+  async #commitDraft(fileset: FilesetRef, draft: string): Promise<void> {
+    await verifyFileset(createReadStream(this.#getPath(draft)), fileset.digest);
+    await rename(this.#getPath(draft), this.#getPath(getFilesetKey(fileset)));
     const folder = await open(this.#folder);
     await folder.sync().finally(() => folder.close());
     this.#usedAt.delete(draft);
-    this.#use(keyOf(fileset));
+    this.#touch(getFilesetKey(fileset));
   }
   /** Reads a fileset with `read`. A damaged file is removed, so that another manager's copy replaces it. */
-  async #checked<Result>(
+  async #readVerified<Result>(
     fileset: FilesetRef,
     read: (packed: AsyncIterable<Buffer>, digest: string) => Promise<Result>,
   ): Promise<Result> {
-    const missing = (cause?: unknown): Error => swarmError('FILESET_MISSING', { stack: fileset.stack }, { cause });
-    if (!this.has(fileset)) throw missing();
+    const createMissingError = (cause?: unknown): Error =>
+      swarmError('FILESET_MISSING', { stack: fileset.stack }, { cause });
+    if (!this.has(fileset)) throw createMissingError();
     try {
-      return await read(createReadStream(this.#pathOf(keyOf(fileset))), fileset.digest);
+      return await read(createReadStream(this.#getPath(getFilesetKey(fileset))), fileset.digest);
     } catch (error) {
       if (!hasCode(error, 'FILESET_DAMAGED')) throw error;
-      await this.#remove(keyOf(fileset));
-      throw missing(error);
+      await this.#remove(getFilesetKey(fileset));
+      throw createMissingError(error);
     }
   }
-  #use(name: string): void {
+  #touch(name: string): void {
     this.#usedAt.set(name, this.#clock.monotonic());
   }
   async #remove(name: string): Promise<void> {
     this.#usedAt.delete(name);
-    await rm(this.#pathOf(name), { force: true });
+    await rm(this.#getPath(name), { force: true });
   }
-  #pathOf(name: string): string {
+  #getPath(name: string): string {
     return join(this.#folder, name);
   }
 }

@@ -2,45 +2,45 @@
  * Decides which filesets (uploaded files and folders of users' projects) the managers must keep, and which of them a
  * node may read.
  */
-import { foldersOf } from '../../../model/project/folder-versions.js';
-import { filesetsOf } from '../../../model/project/mounts.js';
+import { getFolderVersions } from '../../../model/project/folder-versions.js';
+import { listFilesetRefs } from '../../../model/project/mounts.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
 import type { ServiceSpec, StackBackup, StackRevision } from '../../../proto/types.js';
-import { projectVersionsFor } from '../../rules/objects/folder-versions.js';
+import { computeProjectVersions } from '../../rules/objects/folder-versions.js';
 import type { StoreView } from '../../store/types.js';
 
 /**
  * Returns the filesets that a task, a service or a rollback may need, without duplicates. Those of services come first.
  */
-export function neededFilesets(view: StoreView): FilesetRef[] {
+export function listNeededFilesets(view: StoreView): FilesetRef[] {
   const specs = [
     ...[...view.services.values()].flatMap(({ spec, previous_spec }) => (previous_spec ? [spec, previous_spec] : spec)),
     ...[...view.stackRevisions.values()].flatMap(({ services }) => services),
     ...[...view.serviceRevisions.values()].map(({ spec }) => spec),
-    ...[...view.stackBackups.values()].flatMap(restoredSpecs),
+    ...[...view.stackBackups.values()].flatMap(listRestoredSpecs),
   ];
   const all = [
-    ...specs.flatMap(({ labels, task_template }) => filesetsOf(labels, task_template)),
-    ...[...view.stackRevisions.values()].flatMap((revision) => folderFilesets(revision)),
-    ...[...view.tasks.values()].flatMap(({ service_labels, spec }) => filesetsOf(service_labels, spec)),
+    ...specs.flatMap(({ labels, task_template }) => listFilesetRefs(labels, task_template)),
+    ...[...view.stackRevisions.values()].flatMap((revision) => listFolderFilesets(revision)),
+    ...[...view.tasks.values()].flatMap(({ service_labels, spec }) => listFilesetRefs(service_labels, spec)),
   ];
   return [...new Map(all.map((one) => [`${one.digest} ${one.stack}`, one])).values()];
 }
 
-const folderFilesets = (revision: StackRevision, volume?: string): FilesetRef[] =>
-  foldersOf(revision)
+const listFolderFilesets = (revision: StackRevision, volume?: string): FilesetRef[] =>
+  getFolderVersions(revision)
     .filter((folder) => folder.volume === (volume ?? folder.volume))
     .flatMap(({ digest, former_digest }) => [digest, former_digest].filter(Boolean))
     .map((digest) => ({ stack: revision.stack, digest }));
 
-const restoredSpecs = (record: StackBackup | undefined): ServiceSpec[] =>
+const listRestoredSpecs = (record: StackBackup | undefined): ServiceSpec[] =>
   record?.operation?.services.map(({ spec }) => spec) ?? [];
 
 /**
  * Whether the node needs the fileset: one of its tasks mounts it or another version of the same folder, or the
  * container in which the node restores a backup mounts it.
  */
-export function mayRead(view: StoreView, nodeId: string, { stack, digest }: FilesetRef): boolean {
+export function mayReadFileset(view: StoreView, nodeId: string, { stack, digest }: FilesetRef): boolean {
   const restoring = [...view.volumes.values()].filter(
     ({ operation }) => operation?.node_id === nodeId && (operation.kind === 'restore' || operation.kind === 'test'),
   );
@@ -48,20 +48,22 @@ export function mayRead(view: StoreView, nodeId: string, { stack, digest }: File
     .flatMap((volume) => [volume, view.volumes.get(volume.operation?.backup?.volume_id ?? '')])
     .flatMap((volume) => (volume ? [volume.policy.backup?.service ?? '', ...volume.services] : []))
     .flatMap((name) => view.services.byName(name)?.spec ?? []);
-  const ofSets = restoring.flatMap(({ id, operation }) => {
+  const setLoaders = restoring.flatMap(({ id, operation }) => {
     const record = view.stackBackups.get(operation?.stack ?? '');
     const loader = record?.operation?.volumes.find((volume) => volume.id === id)?.policy.backup?.service;
-    return restoredSpecs(record).filter(({ name }) => name === loader);
+    return listRestoredSpecs(record).filter(({ name }) => name === loader);
   });
   const tasks = [...view.tasks.byNode(nodeId)];
   // All versions of a folder count, since its desired version may have changed again since the node was told.
-  const ofFolders = projectVersionsFor(view, tasks).folders.flatMap((folder) => [
+  const folderVersions = computeProjectVersions(view, tasks).folders.flatMap((folder) => [
     { stack: folder.stack, digest: folder.version.digest },
-    ...view.stackRevisions.byStack(folder.stack).flatMap((revision) => folderFilesets(revision, folder.version.volume)),
+    ...view.stackRevisions
+      .byStack(folder.stack)
+      .flatMap((revision) => listFolderFilesets(revision, folder.version.volume)),
   ]);
   return [
-    ...ofFolders,
-    ...tasks.flatMap(({ service_labels, spec }) => filesetsOf(service_labels, spec)),
-    ...[...loaders, ...ofSets].flatMap(({ labels, task_template }) => filesetsOf(labels, task_template)),
+    ...folderVersions,
+    ...tasks.flatMap(({ service_labels, spec }) => listFilesetRefs(service_labels, spec)),
+    ...[...loaders, ...setLoaders].flatMap(({ labels, task_template }) => listFilesetRefs(labels, task_template)),
   ].some((one) => one.stack === stack && one.digest === digest);
 }

@@ -1,14 +1,14 @@
 /** The surveyor, the scheduler and the orchestrator together. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { HOST_PATHS_LEVEL } from '../../../model/features/table.js';
 import { SHARED_PATHS_LABEL } from '../../../model/labels.js';
 import { previewDrain } from '../../services/scheduler/drain-preview.js';
 import { explainTask } from '../../services/scheduler/explain.js';
-import { preview } from '../../services/scheduler/preview.js';
+import { simulateChanges } from '../../services/scheduler/preview.js';
 import { Hosts, mounting } from '../../testing/host-path-cluster.js';
 import { JOB, specOf } from '../../testing/volume-cluster.js';
 import { planMove } from '../../rules/placement/move-plan.js';
@@ -69,11 +69,11 @@ for (const mount of ['/d', '/d:create']) {
     await c.deploy('db', mounting([mount], { image: 'app:2' }));
     assert.equal(c.shown('db'), 'running on h2');
 
-    const [fate] = atOnce(previewDrain(c.view, c.view.nodes.get('h2')!, 0)).tasks;
-    await c.setSpec('h2', { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
+    const [fate] = runToCompletion(previewDrain(c.view, c.view.nodes.get('h2')!, 0)).tasks;
+    await c.setSpec('h2', { availability: 'drain', drain_deadline: formatRfc3339(c.clock.now()) });
     assert.equal(c.shown('db'), 'pending: awaits_volume');
     assert.deepEqual([fate?.fate, fate?.reason], ['awaits_volume', c.task('db').status.err]);
-    const { nodes } = atOnce(explainTask(c.view, c.task('db'), 0));
+    const { nodes } = runToCompletion(explainTask(c.view, c.task('db'), 0));
     assert.deepEqual(nodes[0]?.refusals, ['the data in /d is on h2']);
     await c.setSpec('h2', {});
 
@@ -101,7 +101,7 @@ test('host paths: a constraint moves a writer only to a copy, which is its home 
   const { hosts, c } = await withData();
   const spec = specOf('db', mounting(['/d'], on('h3')));
   const fresh = await withFreshPaths(hosts.options, c.view, [spec], signal);
-  const [planned] = atOnce(preview(fresh, { specs: [spec], remove_services: [] }, 0)).services;
+  const [planned] = runToCompletion(simulateChanges(fresh, { specs: [spec], remove_services: [] }, 0)).services;
   await c.deploy('db', mounting(['/d'], on('h3')));
   assert.equal(c.shown('db'), 'running on h2, pending: awaits_path');
   assert.match(c.task('db').status.err, /^the data in \/d is on h2, and not on h3\. .*copy \/d to h3/);

@@ -3,18 +3,23 @@
  * nodes' answers. Pure.
  */
 import { limits } from '../../../lib/limits.js';
-import { bindsOf, followsData } from '../../../model/host-paths/binds.js';
-import { UNKNOWN, type PathFinding } from '../../../model/host-paths/calls.js';
-import { askedAfterFor, entryOf, isBare, isSettled } from '../../../model/host-paths/entries.js';
-import { taskReason } from '../../../model/reasons.js';
-import { isTerminal, isWanted } from '../../../model/task/state.js';
+import { listHostBinds, mustFollowData } from '../../../model/host-paths/binds.js';
+import { UNKNOWN_PATH_STATE, type HostPathState } from '../../../model/host-paths/calls.js';
+import {
+  computeMinQueryVersion,
+  findHostPathEntry,
+  isMissingOrEmpty,
+  isSettled,
+} from '../../../model/host-paths/entries.js';
+import { getTaskReason } from '../../../model/reasons.js';
+import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import type { HostPath, Node, Task } from '../../../proto/types.js';
 import { hasStarted } from '../../rules/volumes/find.js';
-import { lastWriter } from '../../rules/volumes/host-path-homes.js';
-import { causeOf } from '../../rules/volumes/host-path-terms.js';
+import { findLastWriter } from '../../rules/volumes/host-path-homes.js';
+import { getTriggeringVersion } from '../../rules/volumes/host-path-placement.js';
 import type { StoreView } from '../../store/types.js';
 
-export interface Need {
+export interface HostPathNeed {
   /** The store version of the latest change that led to a task that mounts the path. Answers must be newer. */
   specVersion: number;
   /** Whether one of those tasks is waiting for its paths. */
@@ -22,20 +27,20 @@ export interface Need {
 }
 
 /** Records that a task has written to a path. If `service` is set, the data there belongs to that service. */
-interface Write {
+interface PathWrite {
   path: string;
   service: string | undefined;
 }
 
 /** Collects which host paths the stored tasks mount and have written to. */
-export class Usage {
+export class HostPathUsage {
   readonly #view: StoreView;
   /** Keyed by the id of the only node that matters (or "" for all nodes), and then by path. */
-  readonly #needs = new Map<string, Map<string, Need>>();
+  readonly #needs = new Map<string, Map<string, HostPathNeed>>();
   /** Keyed by node id. */
-  readonly #writes = new Map<string, Write[]>();
+  readonly #writes = new Map<string, PathWrite[]>();
   /** The node with the data, by path and then by service name, for services that have their data on one node. */
-  readonly #homes = new Map<string, Map<string, string>>();
+  readonly #dataNodes = new Map<string, Map<string, string>>();
 
   constructor(view: StoreView) {
     this.#view = view;
@@ -43,42 +48,42 @@ export class Usage {
 
   add(task: Task): void {
     const service = this.#view.services.get(task.service_id);
-    for (const bind of bindsOf(task)) {
+    for (const bind of listHostBinds(task)) {
       const { path } = bind;
-      if (isWanted(task)) this.#need(task, path);
+      if (isDesiredToRun(task)) this.#addNeed(task, path);
       if (!bind.writes || !hasStarted(task)) continue;
-      const isBound = service !== undefined && followsData(service.spec, bind, task);
+      const isBound = service !== undefined && mustFollowData(service.spec, bind, task);
       // An older task must not bring back a record that was dropped.
-      const counts = isBound ? lastWriter(this.#view, service, path) === task : !isTerminal(task.status.state);
-      if (!counts) continue;
-      const name = isBound || isWanted(task) ? service?.spec.name : undefined;
-      inner(this.#writes, task.node_id, () => []).push({ path, service: name });
-      if (isBound) inner(this.#homes, path, () => new Map()).set(task.service_name, task.node_id);
+      const isRelevant = isBound ? findLastWriter(this.#view, service, path) === task : !isTerminal(task.status.state);
+      if (!isRelevant) continue;
+      const name = isBound || isDesiredToRun(task) ? service?.spec.name : undefined;
+      getOrCreate(this.#writes, task.node_id, () => []).push({ path, service: name });
+      if (isBound) getOrCreate(this.#dataNodes, path, () => new Map()).set(task.service_name, task.node_id);
     }
   }
 
   /** Returns the paths that the node must be asked about. */
-  needsOf({ id }: Node): Map<string, Need> {
+  getNeeds({ id }: Node): Map<string, HostPathNeed> {
     const needs = new Map(this.#needs.get(''));
-    for (const [path, need] of this.#needs.get(id) ?? []) needs.set(path, merged(need, needs.get(path)));
+    for (const [path, need] of this.#needs.get(id) ?? []) needs.set(path, mergeNeeds(need, needs.get(path)));
     return needs;
   }
 
   /** Returns the node's new entries. `answers` are what it has just reported, if it was asked. */
-  entriesOf(node: Node, answers: ReadonlyMap<string, PathFinding> = new Map()): HostPath[] {
-    const needs = this.needsOf(node);
+  computeEntries(node: Node, answers: ReadonlyMap<string, HostPathState> = new Map()): HostPath[] {
+    const needs = this.getNeeds(node);
     const entries = new Map(node.host_paths.map((entry) => [entry.path, entry]));
     for (const [path, answer] of answers)
-      entries.set(path, answered(node, path, answer, needs.get(path)?.specVersion ?? 0));
+      entries.set(path, applyAnswer(node, path, answer, needs.get(path)?.specVersion ?? 0));
     for (const { path, service } of this.#writes.get(node.id) ?? []) {
-      const entry = entries.get(path) ?? blank(path);
+      const entry = entries.get(path) ?? createBlankEntry(path);
       const isNew = service !== undefined && !entry.services.includes(service);
       entries.set(path, { ...entry, written: true, services: isNew ? [...entry.services, service] : entry.services });
     }
-    const all = [...entries.values()].map((entry) => ({ ...entry, services: this.#servicesOf(node, entry) }));
+    const all = [...entries.values()].map((entry) => ({ ...entry, services: this.#listPathServices(node, entry) }));
     const hasService = ({ services }: HostPath): boolean => services.some((name) => this.#view.services.byName(name));
     const unused = all.filter(
-      (entry) => !needs.has(entry.path) && entry.written && (!isBare(entry) || hasService(entry)),
+      (entry) => !needs.has(entry.path) && entry.written && (!isMissingOrEmpty(entry) || hasService(entry)),
     );
     unused.sort((a, b) => Number(hasService(b)) - Number(hasService(a)));
     return [...all.filter(({ path }) => needs.has(path)), ...unused.slice(0, limits.host_paths_unused_max)].sort(
@@ -86,22 +91,22 @@ export class Usage {
     );
   }
 
-  #need(task: Task, path: string): void {
-    const reason = taskReason(task.status);
+  #addNeed(task: Task, path: string): void {
+    const reason = getTaskReason(task.status);
     const need = {
-      specVersion: causeOf(task, this.#view),
+      specVersion: getTriggeringVersion(task, this.#view),
       isAwaited: reason === 'awaits_path' || reason === 'awaits_volume',
     };
-    const needs = inner(this.#needs, task.slot === 0 ? task.node_id : '', () => new Map<string, Need>());
-    needs.set(path, merged(need, needs.get(path)));
+    const needs = getOrCreate(this.#needs, task.slot === 0 ? task.node_id : '', () => new Map<string, HostPathNeed>());
+    needs.set(path, mergeNeeds(need, needs.get(path)));
   }
 
   /**
    * Returns the services with data at the path, without those that have moved to another node, and without the oldest
    * removed ones.
    */
-  #servicesOf({ id }: Node, { path, services }: HostPath): string[] {
-    const here = services.filter((name) => (this.#homes.get(path)?.get(name) ?? id) === id);
+  #listPathServices({ id }: Node, { path, services }: HostPath): string[] {
+    const here = services.filter((name) => (this.#dataNodes.get(path)?.get(name) ?? id) === id);
     const forgotten = here
       .filter((name) => !this.#view.services.byName(name))
       .slice(0, -limits.volume_former_services_max);
@@ -109,20 +114,20 @@ export class Usage {
   }
 }
 
-function inner<Value>(map: Map<string, Value>, key: string, make: () => Value): Value {
+function getOrCreate<Value>(map: Map<string, Value>, key: string, make: () => Value): Value {
   const value = map.get(key) ?? make();
   map.set(key, value);
   return value;
 }
 
-const merged = (one: Need, other: Need | undefined): Need => ({
-  specVersion: Math.max(one.specVersion, other?.specVersion ?? 0),
-  isAwaited: one.isAwaited || (other?.isAwaited ?? false),
+const mergeNeeds = (need: HostPathNeed, other: HostPathNeed | undefined): HostPathNeed => ({
+  specVersion: Math.max(need.specVersion, other?.specVersion ?? 0),
+  isAwaited: need.isAwaited || (other?.isAwaited ?? false),
 });
 
-const blank = (path: string): HostPath => ({
+const createBlankEntry = (path: string): HostPath => ({
   path,
-  ...UNKNOWN,
+  ...UNKNOWN_PATH_STATE,
   real_path: '',
   written: false,
   services: [],
@@ -133,10 +138,10 @@ const blank = (path: string): HostPath => ({
  * Returns the node's entry for the path after an answer. For an `unknown` answer the last one is kept, except that an
  * empty folder that a task writes to is assumed to have files by now.
  */
-export function answered(node: Node, path: string, answer: PathFinding, specVersion: number): HostPath {
-  const last = entryOf(node, path) ?? blank(path);
-  const kept: Partial<PathFinding> = last.written && isBare(last) ? { content: 'files' } : {};
-  const entry = { ...last, ...(answer.content === 'unknown' ? kept : answer) };
-  const asked_after = isSettled(entry) ? 0 : Math.max(last.asked_after, askedAfterFor(node, specVersion));
+export function applyAnswer(node: Node, path: string, answer: HostPathState, specVersion: number): HostPath {
+  const last = findHostPathEntry(node, path) ?? createBlankEntry(path);
+  const assumed: Partial<HostPathState> = last.written && isMissingOrEmpty(last) ? { content: 'files' } : {};
+  const entry = { ...last, ...(answer.content === 'unknown' ? assumed : answer) };
+  const asked_after = isSettled(entry) ? 0 : Math.max(last.asked_after, computeMinQueryVersion(node, specVersion));
   return { ...entry, asked_after };
 }

@@ -2,24 +2,30 @@
  * Tracks the "clones" of a database, and decides when one may be deleted. A clone is the copy of the primary's data in
  * a standby's volume. The "true copy" is the primary's volume. Pure.
  */
-import { rfc3339 } from '../../../lib/clock.js';
-import { cloneAsCopy, split, stale, withCopy, withNextGeneration } from '../../../model/volume/copies.js';
-import { filledClones, standbyName, wantsStandby } from '../../../model/volume/standby.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
+import {
+  convertCloneToCopy,
+  markSplit,
+  markStale,
+  withCopy,
+  withNextGeneration,
+} from '../../../model/volume/copies.js';
+import { listClonesWithData, formatStandbyName, shouldHaveStandby } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
-import type { Moment } from '../../rules/tasks/plan.js';
-import { hasEnded } from '../../rules/tasks/task.js';
-import { clearedFor } from '../../rules/volumes/operation.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
+import { hasTerminated } from '../../rules/tasks/task.js';
+import { withPreemption } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/kinds.js';
-import { isUp } from '../backups/nodes.js';
-import { primaryTask } from './placement.js';
-import { standbyOf, withStandby } from './record.js';
-import { standbyTasks } from './service.js';
+import { isNodeUp } from '../backups/nodes.js';
+import { findPrimaryTask } from './placement.js';
+import { getStandbyStatus, withStandby } from './record.js';
+import { listStandbyTasks } from './service.js';
 
 /** Records a clone that streams for the first time. It has at least the commits from before its standby was created. */
 export function withClone(view: StoreView, volume: Volume, name: string | undefined): Volume {
-  const { id, node_id, last_clone } = standbyOf(volume);
+  const { id, node_id, last_clone } = getStandbyStatus(volume);
   if (name === undefined || name === last_clone?.name) return volume;
-  const complete_until = view.secrets.byName(standbyName(id))?.created_at ?? '';
+  const complete_until = view.secrets.byName(formatStandbyName(id))?.created_at ?? '';
   return withStandby(volume, { last_clone: { id, node_id, name, complete_until } });
 }
 
@@ -28,46 +34,50 @@ export function withClone(view: StoreView, volume: Volume, name: string | undefi
  * history only up to the previous examination. A restarted primary may have lost later commits, for example by
  * reverting to a disk snapshot. Only a standby that streams again shows that it has not.
  */
-export function withProof(view: StoreView, volume: Volume, streams: boolean): Volume {
-  const { id, followed_task, unproven } = standbyOf(volume);
-  const task = primaryTask(view, volume);
+export function withStreamingProof(view: StoreView, volume: Volume, isStreaming: boolean): Volume {
+  const { id, followed_task, unproven } = getStandbyStatus(volume);
+  const task = findPrimaryTask(view, volume);
   if (!task) return volume;
   const others = unproven.filter((other) => other !== id);
-  if (streams || id === '') return withStandby(volume, { followed_task: task.id, unproven: others });
+  if (isStreaming || id === '') return withStandby(volume, { followed_task: task.id, unproven: others });
   return task.id === followed_task ? volume : withStandby(volume, { unproven: [...others, id] });
 }
 
 export const isUnproven = (volume: Volume, id: string): boolean =>
-  standbyOf(volume).unproven.includes(id) && filledClones(volume).some(([filled]) => filled === id);
+  getStandbyStatus(volume).unproven.includes(id) && listClonesWithData(volume).some(([filled]) => filled === id);
 
 /** Records the clone as a stale copy of the volume, which only a user deletes. */
-export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now }: Moment): Volume =>
-  withCopy(withoutClone(volume, id), cloneAsCopy(id, nodeId, stale(rfc3339(now)), rfc3339(now)));
+export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now }: StoreMoment): Volume =>
+  withCopy(withoutClone(volume, id), convertCloneToCopy(id, nodeId, markStale(formatRfc3339(now)), formatRfc3339(now)));
 
 /**
  * Returns the record after the primary has gone back in time, or has other data. Its clones are kept, since they may
  * have the only copy of confirmed commits.
  */
-export const withDivergence = (volume: Volume, moment: Moment): Volume =>
-  withNextGeneration(clearedFor(moment, volume, 'replacement of the data'), split('lost'), rfc3339(moment.now));
+export const withDivergence = (volume: Volume, moment: StoreMoment): Volume =>
+  withNextGeneration(
+    withPreemption(moment, volume, 'replacement of the data'),
+    markSplit('lost'),
+    formatRfc3339(moment.now),
+  );
 
 /** Returns a former standby whose volume can be deleted now. */
-export function needlessClone(view: StoreView, volume: Volume): [id: string, nodeId: string] | undefined {
+export function findRemovableClone(view: StoreView, volume: Volume): [id: string, nodeId: string] | undefined {
   // Without the true copy, a former standby may be the best data that is left.
-  if (!isUp(view, volume.node_id) || volume.missing !== 'present' || volume.survey !== 'done') return undefined;
-  const { left, last_clone, node_id: present } = standbyOf(volume);
+  if (!isNodeUp(view, volume.node_id) || volume.missing !== 'present' || volume.survey !== 'done') return undefined;
+  const { left, last_clone, node_id: currentNodeId } = getStandbyStatus(volume);
   return Object.entries(left).find(([id, nodeId]) => {
     const node = view.nodes.get(nodeId);
     if (!node) return true;
     // The last clone is kept until its successor is complete, unless the successor may need its disk space.
-    const isInTheWay = present === nodeId || (present === '' && node.spec.availability === 'active');
-    if (id === last_clone?.id && wantsStandby(volume) && !isInTheWay) return false;
-    return isUp(view, nodeId) && standbyTasks(view, id, nodeId).every(hasEnded);
+    const isInTheWay = currentNodeId === nodeId || (currentNodeId === '' && node.spec.availability === 'active');
+    if (id === last_clone?.id && shouldHaveStandby(volume) && !isInTheWay) return false;
+    return isNodeUp(view, nodeId) && listStandbyTasks(view, id, nodeId).every(hasTerminated);
   });
 }
 
 export function withoutClone(volume: Volume, id: string): Volume {
-  const { left, last_clone, unproven } = standbyOf(volume);
+  const { left, last_clone, unproven } = getStandbyStatus(volume);
   const { [id]: _, ...others } = left;
   return withStandby(volume, {
     left: others,

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { split, withCopy } from '../../../model/volume/copies.js';
-import { epochOf } from '../../../model/volume/marks.js';
-import { standbyName, isInSync } from '../../../model/volume/standby.js';
-import { updated } from '../../rules/volumes/operation.js';
+import { markSplit, withCopy } from '../../../model/volume/copies.js';
+import { parseMarkEpoch } from '../../../model/volume/marks.js';
+import { formatStandbyName, isStandbyInSync } from '../../../model/volume/standby.js';
+import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import { StandbyWorld } from './testing/standby-world.js';
 
 /** The database has a dump, and `x-on-loss: restore`. */
@@ -99,17 +99,17 @@ for (const isForced of [false, true])
     assert.match(world.problem('failover_blocked'), /the server has crashed/);
     await world.pass(2 * MINUTE);
     assert.deepEqual(
-      [cluster.shown('db'), isInSync(cluster.volume()), world.stateOf(clone)],
+      [cluster.shown('db'), isStandbyInSync(cluster.volume()), world.stateOf(clone)],
       [`running on ${primary}`, true, 'split'],
     );
-    assert.ok(epochOf(cluster.volume().mark) > epochOf(nodes.requests('standby-promote')[0]?.mark));
+    assert.ok(parseMarkEpoch(cluster.volume().mark) > parseMarkEpoch(nodes.requests('standby-promote')[0]?.mark));
   });
 
 test('standby: one in sync whose service is missing is started again, and takes over', async () => {
   const world = await StandbyWorld.inSync();
   const { cluster, standby } = world;
   await world.loseBoth();
-  await cluster.remove(standbyName(cluster.volume().standby!.id));
+  await cluster.remove(formatStandbyName(cluster.volume().standby!.id));
   await cluster.setUp(standby);
   await world.pass(10_000);
   assert.equal(cluster.shown('db'), `running on ${standby}`);
@@ -120,7 +120,9 @@ test("standby: a lagging one is not promoted automatically when the primary's ho
   const { cluster, spare, primary } = world;
   await world.doubleFault();
   await cluster.change(
-    updated(withCopy(cluster.volume(), { node_id: spare, mark: cluster.volume().mark, ...split('found') })),
+    buildVolumeUpdate(
+      withCopy(cluster.volume(), { node_id: spare, mark: cluster.volume().mark, ...markSplit('found') }),
+    ),
   );
   await world.pass(11 * MINUTE);
   assert.equal(cluster.volume().node_id, primary);

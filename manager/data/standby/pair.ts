@@ -7,7 +7,7 @@
 /** A position in the write-ahead log (WAL). */
 export type Lsn = bigint;
 
-export interface Pair {
+export interface StandbyPair {
   /**
    * Rises with each new primary. The primary's node stores it beside the data, where a restore of the managers cannot
    * undo it.
@@ -17,10 +17,10 @@ export interface Pair {
   primary: string;
   /** The standby's node keeps a clone of the primary while this is set, and clones it again if the clone gets lost. */
   standby: { id: string; node: string } | undefined;
-  phase: Phase;
+  phase: StandbyPhase;
 }
 
-export type Phase =
+export type StandbyPhase =
   /** The primary confirms commits without waiting for a standby. */
   | { is: 'async' }
   /** The standby is becoming synchronous. All commits after the position `barrier` have waited for it. */
@@ -59,7 +59,7 @@ export interface PrimaryReport {
  * What the leader observes. Any of it may be out of date, and `lost` and `down` may be wrong. That can cost time, but
  * never a commit.
  */
-export interface Facts {
+export interface StandbyPairInput {
   desired: 'standby' | 'switchover' | 'no standby';
   /** `lost`: the primary's node is down. `silent`: the primary should be running, but has not answered. */
   primary: PrimaryReport | 'silent' | 'stopped' | 'lost';
@@ -87,7 +87,7 @@ export interface Facts {
 /**
  * A call to a node. Each is atomic on its node, and may arrive twice, or long after the leader that sent it is gone.
  */
-export type Call =
+export type StandbyCall =
   /** Sets the rule unless another is set, waits until it is in effect, and then returns the end of the WAL. */
   | { kind: 'require'; node: string; rule: SyncRule }
   /** Removes this rule, and no other. */
@@ -98,9 +98,9 @@ export type Call =
   | { kind: 'reclaim'; node: string; found: number; epoch: number };
 
 /** `refused` means that the call's precondition does not hold. Any other failure gives no result at all. */
-export type Answer = 'done' | 'refused' | { barrier: Lsn };
+export type StandbyCallResult = 'done' | 'refused' | { barrier: Lsn };
 
-export type Wait =
+export type StandbyWaitReason =
   | 'protected'
   | 'not wanted'
   | 'no free node'
@@ -116,4 +116,4 @@ export type Wait =
  * The next step: store a new record, make a call, or wait. A record is only stored if the record from which it was
  * decided has not changed.
  */
-export type Step = { record: Pair } | { call: Call } | { wait: Wait };
+export type StandbyStep = { record: StandbyPair } | { call: StandbyCall } | { wait: StandbyWaitReason };

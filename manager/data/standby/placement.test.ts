@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
-import { isInSync } from '../../../model/volume/standby.js';
-import { standbyTask } from './placement.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
+import { findStandbyTask } from './placement.js';
 import { StandbyWorld } from './testing/standby-world.js';
 
 const nodeOfStandby = ({ cluster }: StandbyWorld) => cluster.volume().standby?.node_id;
@@ -11,7 +11,7 @@ test('standby: it leaves a paused node', async () => {
   const world = await StandbyWorld.inSync();
   await world.cluster.setSpec(world.standby, { availability: 'pause' });
   await world.pass(10_000);
-  assert.deepEqual([nodeOfStandby(world), isInSync(world.cluster.volume())], [world.spare, true]);
+  assert.deepEqual([nodeOfStandby(world), isStandbyInSync(world.cluster.volume())], [world.spare, true]);
 });
 
 test('standby: without a free node it stays in sync on a paused one, and takes over only after the pause', async () => {
@@ -36,7 +36,7 @@ test('standby: one that keeps failing tries each other node once, and status has
   const clones = new Set<string>();
   for (let round = 0; round < 30; round++) {
     clones.add(world.clone);
-    const task = standbyTask(cluster.view, cluster.volume());
+    const task = findStandbyTask(cluster.view, cluster.volume());
     if (task)
       await cluster.change({
         action: 'update',

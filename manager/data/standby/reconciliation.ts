@@ -3,76 +3,82 @@
  * decides. The "true copy" is the primary's volume, and a "clone" is a standby's. A "mark" is an id beside a copy's
  * files, with an epoch that rises with each new primary.
  */
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { randomBase36 } from '../../../lib/id.js';
+import { generateBase36 } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { inTime } from '../../../lib/within.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
 import { isForcingFailover, isPromoting } from '../../../model/volume/activity.js';
-import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
-import { stale, withoutStandby } from '../../../model/volume/copies.js';
+import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
+import { markStale, withoutStandby } from '../../../model/volume/copies.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { isSameCopy, withEpoch } from '../../../model/volume/marks.js';
-import { cloneVolume, filledClones, standbyName, isInSync, wantsStandby } from '../../../model/volume/standby.js';
-import { sameMessage } from '../../../proto/objects.js';
+import {
+  formatCloneVolumeName,
+  listClonesWithData,
+  formatStandbyName,
+  isStandbyInSync,
+  shouldHaveStandby,
+} from '../../../model/volume/standby.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { whyVolumeClosed } from '../../rules/objects/containers.js';
-import { lastPrimaryTask, primaryService } from '../../rules/placement/takeover.js';
-import { serves } from '../../rules/tasks/task.js';
-import { shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { ended, updated } from '../../rules/volumes/operation.js';
+import { explainVolumeCopyDenial } from '../../rules/objects/containers.js';
+import { findLastPrimaryTask, findPrimaryService } from '../../rules/placement/takeover.js';
+import { isRunningAsDesired } from '../../rules/tasks/task.js';
+import { formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
+import { withOperationEnded, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
-import { containerOf } from '../backups/backup-plan.js';
-import { isUp } from '../backups/nodes.js';
-import { isUnproven, needlessClone, withCloneKept, withDivergence, withoutClone } from './clones.js';
-import { factsOf, needsSwitchover } from './facts.js';
-import { serviceUpkeep, passwordOf } from './service.js';
-import { noteOn, withNote, withObservation } from './notes.js';
-import type { ObserverOptions, PairObserver } from './observer.js';
-import type { Answer, Call, Wait } from './pair.js';
+import { getTaskContainerId } from '../backups/backup-plan.js';
+import { isNodeUp } from '../backups/nodes.js';
+import { isUnproven, findRemovableClone, withCloneKept, withDivergence, withoutClone } from './clones.js';
+import { gatherPairInput, needsSwitchover } from './pair-input.js';
+import { buildStandbyServiceChanges, findStandbyPassword } from './service.js';
+import { describeStandbyWait, withNote, withObservation } from './status-notes.js';
+import type { StandbyObserverOptions, StandbyObserver } from './observer.js';
+import type { StandbyCallResult, StandbyCall, StandbyWaitReason } from './pair.js';
 import * as server from './postgres/server.js';
-import { primaryTask, standbyTask, type Observation } from './placement.js';
+import { findPrimaryTask, findStandbyTask, type StandbyObservation } from './placement.js';
 import {
-  pairOf,
-  promotedMark,
-  standbyOf,
+  toStandbyPair,
+  getPromotedMark,
+  getStandbyStatus,
   withNewData,
-  withoutHopelessPromotion,
+  abandonFailingPromotion,
   withPair,
   withPromotion,
   withStandby,
   withSyncTime,
-  type Context,
+  type StandbyContext,
 } from './record.js';
-import { afterAnswer, nextStep } from './step.js';
+import { applyCallResult, decideStandbyStep } from './step.js';
 
-export type ReconcileOptions = ObserverOptions & { callNode: CallNode };
+export type StandbyReconcileOptions = StandbyObserverOptions & { callNode: CallNode };
 
 /** When the next reconciliation is due. */
-type Next = Millis | 'on change';
+type NextRun = Millis | 'on change';
 
 const DEFAULT_PORT = 5432;
 
-const failed = (why: string): SwarmError => swarmError('STANDBY_FAILED', { why });
+const createStandbyError = (reason: string): SwarmError => swarmError('STANDBY_FAILED', { why: reason });
 
 /** The fields of the record that a decision depends on. */
-const basisOf = ({ generation, standby, survey, operation }: Volume) => ({
+const pickDecisionFields = ({ generation, standby, survey, operation }: Volume) => ({
   generation,
   standby,
   survey,
   operation: operation?.id,
 });
 
-export class Reconciliation {
-  readonly #options: ReconcileOptions;
+export class StandbyReconciliation {
+  readonly #options: StandbyReconcileOptions;
   readonly #volume: Volume;
   readonly #view: StoreView;
   readonly #signal: AbortSignal;
-  readonly #observer: PairObserver;
+  readonly #observer: StandbyObserver;
 
-  constructor(options: ReconcileOptions, volume: Volume, observer: PairObserver, signal: AbortSignal) {
+  constructor(options: StandbyReconcileOptions, volume: Volume, observer: StandbyObserver, signal: AbortSignal) {
     this.#observer = observer;
     this.#options = options;
     this.#volume = volume;
@@ -80,63 +86,68 @@ export class Reconciliation {
     this.#signal = signal;
   }
 
-  async run(): Promise<Next> {
+  async run(): Promise<NextRun> {
     try {
       return await this.#step();
     } catch (error) {
       if (this.#signal.aborted) return 0;
       if (!(error instanceof SwarmError)) throw error;
       const note = { trouble: 'error', waits_for: error.message || 'a command in its container has failed' } as const;
-      await this.#commit((volume, context) => withoutHopelessPromotion(withNote(volume, note, context.now), context));
+      await this.#commit((volume, context) => abandonFailingPromotion(withNote(volume, note, context.now), context));
       return limits.standby_look_ms;
     }
   }
 
-  async #step(): Promise<Next> {
+  async #step(): Promise<NextRun> {
     const [volume, view] = [this.#volume, this.#view];
-    const [status, pair, task] = [standbyOf(volume), pairOf(volume), primaryTask(view, volume)];
+    const [status, pair, task] = [getStandbyStatus(volume), toStandbyPair(volume), findPrimaryTask(view, volume)];
     if (!volume.in_use && !isPromoting(volume)) return this.#retire();
     // A task that is about to start expects the current mark, so only change it once a task runs.
     if (status.generation !== volume.generation)
-      return tasksOn(view, volume).some((each) => serves(each, view)) && volume.survey === 'done'
+      return listTasksOnTrueCopy(view, volume).some((each) => isRunningAsDesired(each, view)) &&
+        volume.survey === 'done'
         ? this.#commit(withNewData)
         : 'on change';
-    if (task && wantsStandby(volume) && status.service !== task.service_name)
+    if (task && shouldHaveStandby(volume) && status.service !== task.service_name)
       return this.#commit((stored) => withStandby(stored, { service: task.service_name }));
 
     if (isForcingFailover(volume) && !volume.hold && !isTrueCopyLost(volume, view))
       return this.#commit((stored, { now }) =>
-        ended(stored, { state: 'cancelled', message: 'its primary is back' }, now),
+        withOperationEnded(stored, { state: 'cancelled', message: 'its primary is back' }, now),
       );
-    const isAsked = task && !['stopping', 'promoting', 'in_doubt', 'reclaiming'].includes(status.phase);
-    const found = await this.#examine(Boolean(isAsked));
-    if (found?.hasDiverged) return this.#commit(withDivergence);
-    const seen = await this.#observer.observe(volume, found, this.#signal);
-    const facts = factsOf(volume, seen, this.#context());
-    const step = nextStep(pair, facts);
+    const shouldExamine = task && !['stopping', 'promoting', 'in_doubt', 'reclaiming'].includes(status.phase);
+    const examination = await this.#examine(Boolean(shouldExamine));
+    if (examination?.hasDiverged) return this.#commit(withDivergence);
+    const observation = await this.#observer.observe(volume, examination, this.#signal);
+    const input = gatherPairInput(volume, observation, this.#createContext());
+    const step = decideStandbyStep(pair, input);
     if ('record' in step)
-      return this.#commit((stored, context) => withPair(withObservation(view, stored, seen), step.record, context));
-    if (needsSwitchover(view, volume, facts))
+      return this.#commit((stored, context) =>
+        withPair(withObservation(view, stored, observation), step.record, context),
+      );
+    if (needsSwitchover(view, volume, input))
       return this.#commit((stored, context) => withPromotion(stored, 'switchover', context));
-    if ('wait' in step) return (await this.#upkeep(found)) ?? (await this.#rest(step.wait, seen));
-    const { answer, setAside } = await this.#perform(step.call);
-    return this.#commit((stored, context) => withPair(stored, afterAnswer(pair, answer), context, setAside));
+    if ('wait' in step)
+      return (await this.#maintainStandby(examination)) ?? (await this.#recordWait(step.wait, observation));
+    const { answer, setAside } = await this.#performCall(step.call);
+    return this.#commit((stored, context) => withPair(stored, applyCallResult(pair, answer), context, setAside));
   }
 
-  async #examine(isAsked: boolean): Promise<server.Examination | undefined> {
+  async #examine(shouldExamine: boolean): Promise<server.PrimaryExamination | undefined> {
     const observer = this.#observer;
-    let found: server.Examination | undefined;
+    let examination: server.PrimaryExamination | undefined;
     try {
-      if (isAsked)
-        found = await server.examine(
-          this.#exec(limits.archive_command_ms),
-          standbyOf(this.#volume).id,
+      if (shouldExamine)
+        examination = await server.examinePrimary(
+          this.#createExec(limits.archive_command_ms),
+          getStandbyStatus(this.#volume).id,
           observer.history,
         );
-      return found;
+      return examination;
     } finally {
       // A primary that stops because its service was removed has not failed.
-      if (primaryService(this.#view, this.#volume)) observer.isProven = Boolean(found?.history) && !found?.hasDiverged;
+      if (findPrimaryService(this.#view, this.#volume))
+        observer.isProven = Boolean(examination?.history) && !examination?.hasDiverged;
     }
   }
 
@@ -144,31 +155,34 @@ export class Reconciliation {
    * Removes the standby of a volume that is no longer used, since the database's service and networks are being
    * removed. A later primary stops waiting for the standby as it would for any lost one.
    */
-  async #retire(): Promise<Next> {
-    const [volume, pair] = [this.#volume, pairOf(this.#volume)];
+  async #retire(): Promise<NextRun> {
+    const [volume, pair] = [this.#volume, toStandbyPair(this.#volume)];
     if (pair.standby)
       return this.#commit((stored, context) =>
         withPair(stored, { ...pair, standby: undefined, phase: { is: 'async' } }, context),
       );
     if (isTrueCopyLost(volume, this.#view) || volume.survey !== 'done') return 'on change';
     // Keep the clones: a user may remove a stack because its database is broken.
-    if (!this.#observer.isProven && filledClones(volume).length > 0)
-      return this.#commit((stored, { now }) => withoutStandby(stored, stale(rfc3339(now)), rfc3339(now)));
+    if (!this.#observer.isProven && listClonesWithData(volume).length > 0)
+      return this.#commit((stored, { now }) =>
+        withoutStandby(stored, markStale(formatRfc3339(now)), formatRfc3339(now)),
+      );
     return (await this.#removeClone()) ?? 'on change';
   }
 
   /** Does the maintenance that no database commit waits for. Returns undefined if there is none. */
-  async #upkeep(found: server.Examination | undefined): Promise<Next | undefined> {
+  async #maintainStandby(examination: server.PrimaryExamination | undefined): Promise<NextRun | undefined> {
     const [volume, view] = [this.#volume, this.#view];
-    if (isForcingFailover(volume) || (isInSync(volume) && isTrueCopyLost(volume, view))) return this.#restartStandby();
-    const primary = primaryTask(view, volume);
-    if (!found || !primary) return undefined;
-    const { id } = standbyOf(volume);
-    const password = found.replica ? undefined : passwordOf(view, id);
-    if (password) await server.admitStandby(this.#exec(limits.archive_command_ms), id, password);
-    if (await this.#runStandby(primary, found.port)) return 0;
-    if (wantsStandby(volume)) return undefined;
-    await server.dismissStandby(this.#exec(limits.archive_command_ms));
+    if (isForcingFailover(volume) || (isStandbyInSync(volume) && isTrueCopyLost(volume, view)))
+      return this.#restartStandby();
+    const primary = findPrimaryTask(view, volume);
+    if (!examination || !primary) return undefined;
+    const { id } = getStandbyStatus(volume);
+    const password = examination.replica ? undefined : findStandbyPassword(view, id);
+    if (password) await server.admitStandby(this.#createExec(limits.archive_command_ms), id, password);
+    if (await this.#ensureStandbyService(primary, examination.port)) return 0;
+    if (shouldHaveStandby(volume)) return undefined;
+    await server.dismissStandby(this.#createExec(limits.archive_command_ms));
     this.#observer.history = '';
     return this.#commit((stored) =>
       withStandby(stored, { service: '', waits_for: '', history: '', logical_slots: [] }),
@@ -176,47 +190,52 @@ export class Reconciliation {
   }
 
   /** Only a running server can be promoted, but an update or a long absence may have removed the standby's service. */
-  async #restartStandby(): Promise<Next | undefined> {
-    const primary = lastPrimaryTask(this.#view, this.#volume);
-    if (!primary || this.#view.services.byName(standbyName(standbyOf(this.#volume).id))) return undefined;
-    return (await this.#runStandby(primary, DEFAULT_PORT)) ? 0 : undefined;
+  async #restartStandby(): Promise<NextRun | undefined> {
+    const primary = findLastPrimaryTask(this.#view, this.#volume);
+    if (!primary || this.#view.services.byName(formatStandbyName(getStandbyStatus(this.#volume).id))) return undefined;
+    return (await this.#ensureStandbyService(primary, DEFAULT_PORT)) ? 0 : undefined;
   }
 
   /** Returns whether anything was changed. */
-  async #runStandby(primary: Task, port: number): Promise<boolean> {
+  async #ensureStandbyService(primary: Task, port: number): Promise<boolean> {
     const { store, clock, random } = this.#options;
     const changes = (view: StoreView) =>
-      serviceUpkeep(view, { volume: this.#volume, primary, port }, clock.now(), random);
+      buildStandbyServiceChanges(view, { volume: this.#volume, primary, port }, clock.now(), random);
     return changes(this.#view).length > 0 && store.update(changes).then(() => true);
   }
 
-  async #rest(wait: Wait, seen: Observation): Promise<Next> {
-    const [volume, view, { found }] = [this.#volume, this.#view, seen];
+  async #recordWait(wait: StandbyWaitReason, observation: StandbyObservation): Promise<NextRun> {
+    const [volume, view, { found }] = [this.#volume, this.#view, observation];
     // A primary that has not proven its WAL history may have gone back in time, behind a former standby.
 
-    const isProven = this.#observer.isProven || standbyOf(volume).service === '';
+    const isProven = this.#observer.isProven || getStandbyStatus(volume).service === '';
     const removed = isProven && !isPromoting(volume) ? await this.#removeClone() : undefined;
     if (removed !== undefined) return removed;
-    const note = noteOn(view, volume, wait, seen);
-    const history = this.#observer.historyToStore(standbyOf(volume), seen);
+    const note = describeStandbyWait(view, volume, wait, observation);
+    const history = this.#observer.chooseHistoryToStore(getStandbyStatus(volume), observation);
     await this.#commit((stored, { now }) => {
-      const observed = withObservation(view, stored, seen);
-      const dated =
-        history === standbyOf(stored).history ? observed : withSyncTime(withStandby(observed, { history }), now);
-      return withNote(dated, note, now);
+      const observed = withObservation(view, stored, observation);
+      const withHistory =
+        history === getStandbyStatus(stored).history ? observed : withSyncTime(withStandby(observed, { history }), now);
+      return withNote(withHistory, note, now);
     });
     if (wait === 'standby catches up' || isPromoting(volume)) return limits.standby_look_ms;
     return found || note.trouble === 'cannot_take_over' ? limits.standby_interval_ms : 'on change';
   }
 
-  async #removeClone(): Promise<Next | undefined> {
-    const [id, nodeId] = needlessClone(this.#view, this.#volume) ?? [];
+  async #removeClone(): Promise<NextRun | undefined> {
+    const [id, nodeId] = findRemovableClone(this.#view, this.#volume) ?? [];
     if (id === undefined || nodeId === undefined) return undefined;
     if (this.#view.nodes.get(nodeId)) {
       if (!(await this.#hasTrueCopy())) return undefined;
       if (isUnproven(this.#volume, id))
         return this.#commit((stored, context) => withCloneKept(stored, id, nodeId, context));
-      await this.#call(nodeId, 'volume-remove', { name: cloneVolume(id, nodeId) }, limits.standby_interval_ms);
+      await this.#call(
+        nodeId,
+        'volume-remove',
+        { name: formatCloneVolumeName(id, nodeId) },
+        limits.standby_interval_ms,
+      );
     }
     return this.#commit((stored) => withoutClone(stored, id));
   }
@@ -239,14 +258,14 @@ export class Reconciliation {
     );
   }
 
-  async #perform(call: Call): Promise<{ answer: Answer; setAside?: string }> {
+  async #performCall(call: StandbyCall): Promise<{ answer: StandbyCallResult; setAside?: string }> {
     const { name, mark } = this.#volume;
     switch (call.kind) {
       case 'require':
         await this.#checkMarks();
-        return { answer: await server.requireStandby(this.#exec(limits.standby_call_ms), call.rule) };
+        return { answer: await server.requireStandby(this.#createExec(limits.standby_call_ms), call.rule) };
       case 'release':
-        return { answer: await server.releaseStandby(this.#exec(limits.archive_command_ms), call.rule) };
+        return { answer: await server.releaseStandby(this.#createExec(limits.archive_command_ms), call.rule) };
       case 'promote':
         return this.#promote(call);
       case 'reclaim': {
@@ -262,67 +281,81 @@ export class Reconciliation {
    * folder.
    */
   async #checkMarks(): Promise<void> {
-    const { id, node_id: nodeId } = standbyOf(this.#volume);
-    const names = [cloneVolume(id, nodeId)];
+    const { id, node_id: nodeId } = getStandbyStatus(this.#volume);
+    const names = [formatCloneVolumeName(id, nodeId)];
     const { found } = await this.#call(nodeId, 'volume-survey', { names, unread: names }, limits.standby_interval_ms);
     if (found[0]?.[1].mark === undefined)
-      throw failed(`swarmd on ${shownNode(this.#view, nodeId)} cannot reach the folder of the standby's volume`);
+      throw createStandbyError(
+        `swarmd on ${formatNodeName(this.#view, nodeId)} cannot reach the folder of the standby's volume`,
+      );
   }
 
-  async #promote({ node, clone, epoch }: Call & { kind: 'promote' }): Promise<{ answer: Answer; setAside?: string }> {
+  async #promote({
+    node,
+    clone,
+    epoch,
+  }: StandbyCall & { kind: 'promote' }): Promise<{ answer: StandbyCallResult; setAside?: string }> {
     const [volume, view] = [this.#volume, this.#view];
     // The node was removed, so no task has run on its copy, and none will.
     if (!view.nodes.get(node)) return { answer: 'refused' };
-    const name = shellQuote(shownNode(view, node));
-    if (!isUp(view, node))
-      throw failed(
+    const name = shellQuote(formatNodeName(view, node));
+    if (!isNodeUp(view, node))
+      throw createStandbyError(
         `the standby's node went down during its promotion. Bring it back, or keep the former primary with "swarm node rm --force ${name}"`,
       );
-    const [{ id }, task] = [standbyOf(volume), standbyTask(view, volume)];
-    const { mounts = [] } = primaryService(view, volume)?.spec.task_template.container_spec ?? {};
+    const [{ id }, task] = [getStandbyStatus(volume), findStandbyTask(view, volume)];
+    const { mounts = [] } = findPrimaryService(view, volume)?.spec.task_template.container_spec ?? {};
     const request = {
       volume: volume.name,
       labels: mounts.find(({ source }) => source === volume.name)?.volume_options?.labels ?? {},
-      clone: cloneVolume(id, node),
-      mark: promotedMark(volume, epoch),
-      promotion: { containerId: task ? containerOf(task) : '', command: server.promotionCommand(id, clone) },
+      clone: formatCloneVolumeName(id, node),
+      mark: getPromotedMark(volume, epoch),
+      promotion: {
+        containerId: task ? getTaskContainerId(task) : '',
+        command: server.buildPromotionCommand(id, clone),
+      },
     };
     const result = await this.#call(node, 'standby-promote', request, limits.standby_call_ms);
     return 'refused' in result ? { answer: 'refused' } : { answer: 'done', setAside: String(result.setAside) };
   }
 
-  #exec(ms: Millis): server.Exec {
-    const [task, closed] = [primaryTask(this.#view, this.#volume), whyVolumeClosed(this.#view, this.#volume.name)];
-    if (closed) throw failed(`a standby needs commands in a container, but ${closed}`);
-    if (!task) throw failed('its primary does not run');
+  #createExec(ms: Millis): server.PrimaryExec {
+    const [task, denial] = [
+      findPrimaryTask(this.#view, this.#volume),
+      explainVolumeCopyDenial(this.#view, this.#volume.name),
+    ];
+    if (denial) throw createStandbyError(`a standby needs commands in a container, but ${denial}`);
+    if (!task) throw createStandbyError('its primary does not run');
     return (command, input) =>
-      this.#call(task.node_id, 'archive-command', { containerId: containerOf(task), command, input }, ms);
+      this.#call(task.node_id, 'archive-command', { containerId: getTaskContainerId(task), command, input }, ms);
   }
 
-  #call<Name extends CallName>(
+  #call<Name extends NodeCallName>(
     nodeId: string,
     name: Name,
-    request: RequestOf<Name>,
+    request: NodeCallRequest<Name>,
     ms: Millis,
-  ): Promise<ResultOf<Name>> {
+  ): Promise<NodeCallResult<Name>> {
     const { clock, callNode } = this.#options;
-    const late = (): SwarmError => failed('a node has not answered in time');
-    return inTime(clock, { ms, late, signal: this.#signal }, (signal) => callNode(nodeId, name, request, { signal }));
+    const late = (): SwarmError => createStandbyError('a node has not answered in time');
+    return runWithTimeout(clock, { ms, createTimeoutError: late, signal: this.#signal }, (signal) =>
+      callNode(nodeId, name, request, { signal }),
+    );
   }
 
   /** Writes nothing if the record has changed since the reconciliation began. The next one then decides again. */
-  async #commit(change: (stored: Volume, context: Context) => Volume): Promise<Next> {
+  async #commit(change: (stored: Volume, context: StandbyContext) => Volume): Promise<NextRun> {
     await this.#options.store.update((view) => {
       const stored = view.volumes.get(this.#volume.id);
-      if (!stored || !sameMessage(basisOf(stored), basisOf(this.#volume))) return [];
-      const next = change(stored, { ...this.#context(), view });
-      return sameMessage(stored, next) ? [] : [updated(next)];
+      if (!stored || !isSameMessage(pickDecisionFields(stored), pickDecisionFields(this.#volume))) return [];
+      const next = change(stored, { ...this.#createContext(), view });
+      return isSameMessage(stored, next) ? [] : [buildVolumeUpdate(next)];
     });
     return 0;
   }
 
-  #context(): Context {
+  #createContext(): StandbyContext {
     const { clock, random } = this.#options;
-    return { view: this.#view, now: clock.now(), unusedId: randomBase36(random, 12) };
+    return { view: this.#view, now: clock.now(), unusedId: generateBase36(random, 12) };
   }
 }

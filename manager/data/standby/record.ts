@@ -3,56 +3,56 @@
  * changes of the record. The "true copy" is the primary's volume, and a "clone" is a standby's. A "mark" is an id
  * beside a copy's files, with an epoch that rises with each new primary. Pure.
  */
-import { millisToNanos, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { millisToNanos, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { isForcingFailover, isPromoting } from '../../../model/volume/activity.js';
 import {
-  split,
-  stale,
+  markSplit,
+  markStale,
   withFilledCopy,
   withNextGeneration,
   withoutStandby,
-  type CloneFate,
+  type CloneDisposition,
 } from '../../../model/volume/copies.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
-import { epochOf, withEpoch } from '../../../model/volume/marks.js';
-import { toSecond } from '../../../model/volume/spans.js';
-import { clonesOf, isInSync } from '../../../model/volume/standby.js';
+import { parseMarkEpoch, withEpoch } from '../../../model/volume/marks.js';
+import { truncateToSecond } from '../../../model/volume/spans.js';
+import { listClones, isStandbyInSync } from '../../../model/volume/standby.js';
 import { makeStandbyStatus, makeVolumeOperation } from '../../../proto/blank.js';
 import type { StandbyStatus, Volume } from '../../../proto/types.js';
-import { serves } from '../../rules/tasks/task.js';
-import { waitsUntil } from '../../rules/tasks/wait.js';
-import { shownNode } from '../../rules/volumes/find.js';
-import { ended, withOperation } from '../../rules/volumes/operation.js';
+import { isRunningAsDesired } from '../../rules/tasks/task.js';
+import { computeWaitEnd } from '../../rules/tasks/wait.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
+import { withOperationEnded, withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
-import { isUp } from '../backups/nodes.js';
-import type { Pair, Phase } from './pair.js';
-import { orderFor } from './step.js';
+import { isNodeUp } from '../backups/nodes.js';
+import type { StandbyPair, StandbyPhase } from './pair.js';
+import { decideServerAction } from './step.js';
 
-export const standbyOf = ({ standby, generation, mark }: Volume): StandbyStatus =>
-  standby ?? makeStandbyStatus({ generation, epoch: epochOf(mark) });
+export const getStandbyStatus = ({ standby, generation, mark }: Volume): StandbyStatus =>
+  standby ?? makeStandbyStatus({ generation, epoch: parseMarkEpoch(mark) });
 
 export const withStandby = (volume: Volume, change: Partial<StandbyStatus>): Volume => ({
   ...volume,
-  standby: { ...standbyOf(volume), ...change },
+  standby: { ...getStandbyStatus(volume), ...change },
 });
 
-export function pairOf(volume: Volume): Pair {
-  const status = standbyOf(volume);
+export function toStandbyPair(volume: Volume): StandbyPair {
+  const status = getStandbyStatus(volume);
   const { epoch, id, node_id: node } = status;
-  return { epoch, primary: volume.node_id, standby: id === '' ? undefined : { id, node }, phase: phaseOf(status) };
+  return { epoch, primary: volume.node_id, standby: id === '' ? undefined : { id, node }, phase: toPhase(status) };
 }
 
-function phaseOf({ phase: is, clone, token, barrier, found_epoch: found }: StandbyStatus): Phase {
+function toPhase({ phase: is, clone, token, barrier, found_epoch: found }: StandbyStatus): StandbyPhase {
   if (is === 'async' || is === 'in_doubt') return { is };
   if (is === 'reclaiming') return { is, found };
   const rule = { clone, token };
   return is === 'joining' && barrier !== '' ? { is, rule, barrier: BigInt(barrier) } : { is, rule };
 }
 
-function withFields(volume: Volume, { epoch, standby, phase }: Pair): Volume {
-  const { id, node_id, left: earlier, failed_nodes } = standbyOf(volume);
-  const { [standby?.id ?? '']: _, ...left } = id === '' ? earlier : { ...earlier, [id]: node_id };
+function withPairFields(volume: Volume, { epoch, standby, phase }: StandbyPair): Volume {
+  const { id, node_id, left: formerStandbys, failed_nodes } = getStandbyStatus(volume);
+  const { [standby?.id ?? '']: _, ...left } = id === '' ? formerStandbys : { ...formerStandbys, [id]: node_id };
   return withStandby(volume, {
     generation: volume.generation,
     epoch,
@@ -74,29 +74,35 @@ function withFields(volume: Volume, { epoch, standby, phase }: Pair): Volume {
  * Resets the pair after a restore, a move or a user's choice of a copy. The new true copy gets a higher epoch than any
  * that the pair has had.
  */
-export function withNewData(stored: Volume, { now }: Context): Volume {
+export function withNewData(stored: Volume, { now }: StandbyContext): Volume {
   // A leader before 0.16.0 leaves the standby in the record.
-  const volume = standbyOf(stored).id === '' ? stored : withoutStandby(stored, split('lost'), rfc3339(now));
-  const found = epochOf(volume.mark);
-  const epoch = Math.max(found, standbyOf(volume).epoch) + 2;
-  return withFields(volume, { epoch, primary: volume.node_id, standby: undefined, phase: { is: 'reclaiming', found } });
+  const volume =
+    getStandbyStatus(stored).id === '' ? stored : withoutStandby(stored, markSplit('lost'), formatRfc3339(now));
+  const foundEpoch = parseMarkEpoch(volume.mark);
+  const epoch = Math.max(foundEpoch, getStandbyStatus(volume).epoch) + 2;
+  return withPairFields(volume, {
+    epoch,
+    primary: volume.node_id,
+    standby: undefined,
+    phase: { is: 'reclaiming', found: foundEpoch },
+  });
 }
 
 /** Returns the mark that the standby's copy gets when it is promoted. */
-export const promotedMark = (volume: Volume, epoch: number): string => withEpoch(standbyOf(volume).id, epoch);
+export const getPromotedMark = (volume: Volume, epoch: number): string => withEpoch(getStandbyStatus(volume).id, epoch);
 
-export interface Context {
+export interface StandbyContext {
   view: StoreView;
   now: Millis;
   unusedId: string;
 }
 
-export function withPromotion(volume: Volume, promotion: 'switchover' | 'failover', context: Context): Volume {
+export function withPromotion(volume: Volume, promotion: 'switchover' | 'failover', context: StandbyContext): Volume {
   const input = {
     id: context.unusedId,
     kind: 'move',
     promotion,
-    node_id: standbyOf(volume).node_id,
+    node_id: getStandbyStatus(volume).node_id,
     automatic: true,
   } as const;
   return withOperation(context, volume, promotion === 'failover' ? 'failover' : 'drain', input);
@@ -106,21 +112,25 @@ export function withPromotion(volume: Volume, promotion: 'switchover' | 'failove
  * Returns the record with the new state of the pair. A promotion is shown to users as an operation, whose hold stops
  * the primary's task.
  */
-export function withPair(stored: Volume, pair: Pair, context: Context, setAside = ''): Volume {
-  if (pair.primary !== stored.node_id) return withFields(promoted(stored, pair, context, setAside), pair);
-  const { phase: before } = standbyOf(stored);
-  if (before === 'in_doubt' && pair.phase.is === 'reclaiming')
-    return withFields(afterDoubt(context.view, stored), pair);
-  const isReclaimed = before === 'reclaiming' && pair.phase.is === 'async';
-  const isRefused = before === 'promoting' && pair.phase.is === 'leaving';
-  const noted = isRefused ? withStandby(stored, { last_clone: null }) : withSyncTime(stored, context.now);
-  const volume = withFields(isReclaimed ? { ...noted, mark: withEpoch(stored.mark, pair.epoch) } : noted, pair);
-  if (orderFor(pair, pair.primary) === 'stop') return held(volume, context);
+export function withPair(stored: Volume, pair: StandbyPair, context: StandbyContext, setAside = ''): Volume {
+  if (pair.primary !== stored.node_id)
+    return withPairFields(withPromotedStandby(stored, pair, context, setAside), pair);
+  const { phase: previousPhase } = getStandbyStatus(stored);
+  if (previousPhase === 'in_doubt' && pair.phase.is === 'reclaiming')
+    return withPairFields(withDoubtResolved(context.view, stored), pair);
+  const isReclaimed = previousPhase === 'reclaiming' && pair.phase.is === 'async';
+  const isRefused = previousPhase === 'promoting' && pair.phase.is === 'leaving';
+  const updatedVolume = isRefused ? withStandby(stored, { last_clone: null }) : withSyncTime(stored, context.now);
+  const volume = withPairFields(
+    isReclaimed ? { ...updatedVolume, mark: withEpoch(stored.mark, pair.epoch) } : updatedVolume,
+    pair,
+  );
+  if (decideServerAction(pair, pair.primary) === 'stop') return withPromotionHold(volume, context);
   if (!isPromoting(volume) || (isForcingFailover(volume) && !isRefused)) return volume;
   const message = isRefused
     ? 'its standby no longer has the copy that the managers knew'
     : 'its standby is no longer in sync, so the primary stays';
-  return ended(volume, { state: 'failed', message }, context.now);
+  return withOperationEnded(volume, { state: 'failed', message }, context.now);
 }
 
 /**
@@ -128,61 +138,66 @@ export function withPair(stored: Volume, pair: Pair, context: Context, setAside 
  * higher now, or if the primary has restarted since. Its clones may then have more data, so they are marked as
  * unproven.
  */
-function afterDoubt(view: StoreView, volume: Volume): Volume {
-  const { epoch, history, followed_task } = standbyOf(volume);
+function withDoubtResolved(view: StoreView, volume: Volume): Volume {
+  const { epoch, history, followed_task } = getStandbyStatus(volume);
   const followed = view.tasks.get(followed_task);
-  const hasRestarted = !followed || !serves(followed, view);
-  if (epochOf(volume.mark) === epoch && history !== '' && !hasRestarted) return volume;
-  return withStandby(volume, { unproven: clonesOf(volume).map(([id]) => id) });
+  const hasRestarted = !followed || !isRunningAsDesired(followed, view);
+  if (parseMarkEpoch(volume.mark) === epoch && history !== '' && !hasRestarted) return volume;
+  return withStandby(volume, { unproven: listClones(volume).map(([id]) => id) });
 }
 
 /** Records that a standby in sync has all commits up to now. */
 export function withSyncTime(volume: Volume, now: Millis): Volume {
-  const { id, node_id, clone: name } = standbyOf(volume);
-  return isInSync(volume)
-    ? withStandby(volume, { last_clone: { id, node_id, name, complete_until: rfc3339(now) } })
+  const { id, node_id, clone: name } = getStandbyStatus(volume);
+  return isStandbyInSync(volume)
+    ? withStandby(volume, { last_clone: { id, node_id, name, complete_until: formatRfc3339(now) } })
     : volume;
 }
 
-export const withStep = ({ operation, ...volume }: Volume, step: string): Volume => ({
+export const withProgressStep = ({ operation, ...volume }: Volume, step: string): Volume => ({
   ...volume,
   operation: operation && makeVolumeOperation({ ...operation, progress: { step } }),
 });
 
-function held(stored: Volume, context: Context): Volume {
+function withPromotionHold(stored: Volume, context: StandbyContext): Volume {
   const volume = isPromoting(stored) ? stored : withPromotion(stored, 'failover', context);
-  const step = standbyOf(stored).phase === 'stopping' ? 'stopping the primary' : 'promoting the standby';
+  const step = getStandbyStatus(stored).phase === 'stopping' ? 'stopping the primary' : 'promoting the standby';
   return {
-    ...withStep(volume, step),
-    hold: volume.hold ?? { since: rfc3339(context.now), max: millisToNanos(limits.standby_call_ms) },
+    ...withProgressStep(volume, step),
+    hold: volume.hold ?? { since: formatRfc3339(context.now), max: millisToNanos(limits.standby_call_ms) },
   };
 }
 
-function promoted(stored: Volume, { primary, epoch }: Pair, { view, now }: Context, setAside: string): Volume {
-  const isPlanned = stored.operation?.promotion === 'switchover' && isUp(view, stored.node_id);
-  const { id, node_id, last_clone } = standbyOf(stored);
+function withPromotedStandby(
+  stored: Volume,
+  { primary, epoch }: StandbyPair,
+  { view, now }: StandbyContext,
+  setAside: string,
+): Volume {
+  const isPlanned = stored.operation?.promotion === 'switchover' && isNodeUp(view, stored.node_id);
+  const { id, node_id, last_clone } = getStandbyStatus(stored);
   const isForced = isForcingFailover(stored);
-  const leaves = isPlanned ? stale(rfc3339(now)) : split(isForced ? 'ahead' : 'failed_over');
+  const leaves = isPlanned ? markStale(formatRfc3339(now)) : markSplit(isForced ? 'ahead' : 'failed_over');
   // Another clone may be further ahead than the lagging one that was promoted.
-  const clones: CloneFate = isForced ? split('lost') : 'redundant';
+  const clones: CloneDisposition = isForced ? markSplit('lost') : 'redundant';
   const succession = {
     nodeId: primary,
-    mark: promotedMark(stored, epoch),
-    leaves,
+    mark: getPromotedMark(stored, epoch),
+    oldCopy: leaves,
     clones,
     setAside,
-    now: rfc3339(now),
+    now: formatRfc3339(now),
   };
   const filled = withFilledCopy(withStandby(stored, { id: '' }), succession);
   // The promotion has emptied the standby's volume.
-  const left = { ...standbyOf(filled).left, [id]: node_id };
+  const left = { ...getStandbyStatus(filled).left, [id]: node_id };
   const loss =
-    isForced && last_clone ? `, which may lack the commits after ${toSecond(last_clone.complete_until)}` : '';
-  const [from, to] = [shownNode(view, stored.node_id), shownNode(view, primary)];
+    isForced && last_clone ? `, which may lack the commits after ${truncateToSecond(last_clone.complete_until)}` : '';
+  const [from, to] = [formatNodeName(view, stored.node_id), formatNodeName(view, primary)];
   const message = `${isPlanned ? 'switched' : 'failed'} over to the standby on ${to}${loss}. The copy on ${from} is ${leaves.state}`;
   const counter = isPlanned ? 'switchovers' : 'failovers';
-  const volume = withStandby(filled, { left, history: '', [counter]: standbyOf(stored)[counter] + 1 });
-  return isPromoting(volume) ? ended(volume, { state: 'succeeded', message }, now) : volume;
+  const volume = withStandby(filled, { left, history: '', [counter]: getStandbyStatus(stored)[counter] + 1 });
+  return isPromoting(volume) ? withOperationEnded(volume, { state: 'succeeded', message }, now) : volume;
 }
 
 /**
@@ -190,10 +205,10 @@ function promoted(stored: Volume, { primary, epoch }: Pair, { view, now }: Conte
  * that copy, so the primary lacks nothing. With the next generation, the primary gets an epoch that outranks a
  * promotion that succeeds late.
  */
-export function withoutHopelessPromotion(volume: Volume, { view, now }: Context): Volume {
-  const { phase, trouble_since, waits_for } = standbyOf(volume);
+export function abandonFailingPromotion(volume: Volume, { view, now }: StandbyContext): Volume {
+  const { phase, trouble_since, waits_for } = getStandbyStatus(volume);
   if (phase !== 'promoting' || (isTrueCopyLost(volume, view) && !isForcingFailover(volume))) return volume;
-  if (waitsUntil(parseTime(trouble_since), limits.promotion_retry_ms, now) > now) return volume;
-  const end = { state: 'failed', message: `its standby cannot be promoted: ${waits_for}` } as const;
-  return withNextGeneration(ended(volume, end, now), split('lost'), rfc3339(now));
+  if (computeWaitEnd(parseTime(trouble_since), limits.promotion_retry_ms, now) > now) return volume;
+  const result = { state: 'failed', message: `its standby cannot be promoted: ${waits_for}` } as const;
+  return withNextGeneration(withOperationEnded(volume, result, now), markSplit('lost'), formatRfc3339(now));
 }

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
 import { withEpoch } from '../../../model/volume/marks.js';
-import { isInSync } from '../../../model/volume/standby.js';
-import { doubtVolumes } from '../../cluster/recovery/volumes.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
+import { planVolumeRecheck } from '../../cluster/recovery/volumes.js';
 import { NEVER } from '../backups/testing/backup-world.js';
 import { withStandby } from './record.js';
 import { StandbyWorld } from './testing/standby-world.js';
@@ -13,7 +13,7 @@ test('standby: files that are copied into the primary get a new standby', async 
   const { cluster, clone, primary } = world;
   await world.after(world.volumes.noteCopy({ name: 'data', node: primary }, NEVER));
   assert.notEqual(world.clone, clone);
-  assert.ok(isInSync(cluster.volume()));
+  assert.ok(isStandbyInSync(cluster.volume()));
   assert.deepEqual([world.stateOf(clone), world.removed], ['stale', []]);
 });
 
@@ -31,7 +31,7 @@ for (const [name, choose] of Object.entries(WAYS))
     await world.doubleFault();
     await world.after(choose(world));
     await world.pass(MINUTE);
-    assert.ok(isInSync(cluster.volume()), 'the new primary has a standby');
+    assert.ok(isStandbyInSync(cluster.volume()), 'the new primary has a standby');
     assert.deepEqual([world.stateOf(clone), world.removed], ['split', []]);
   });
 
@@ -45,7 +45,7 @@ for (const [name, answers] of Object.entries({
     world.answers = answers;
     cluster.store.watch(() => world.clone !== clone && (world.answers = {}));
     await world.pass(MINUTE);
-    assert.deepEqual([world.stateOf(clone), world.removed, isInSync(cluster.volume())], ['split', [], true]);
+    assert.deepEqual([world.stateOf(clone), world.removed, isStandbyInSync(cluster.volume())], ['split', [], true]);
     assert.match(world.problem('volume_split'), /it was the standby/);
   });
 
@@ -121,7 +121,7 @@ test('standby: recovered managers keep its volume if the data was replaced, or t
     const world = await StandbyWorld.inSync();
     const { cluster, clone } = world;
     const epoch = since === 'replaced' ? 2 : 0;
-    const [doubt] = doubtVolumes(cluster.view, cluster.clock.now());
+    const [doubt] = planVolumeRecheck(cluster.view, cluster.clock.now());
     assert.equal(doubt?.kind, 'volume');
     const known = since === 'restarted' ? withStandby(doubt.object, { followed_task: 'ended' }) : doubt.object;
     // As the survey finds the primary's copy.

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { MINUTE, rfc3339 } from '../../../lib/clock.js';
-import { isInSync } from '../../../model/volume/standby.js';
-import { doubtVolumes } from '../../cluster/recovery/volumes.js';
+import { MINUTE, formatRfc3339 } from '../../../lib/clock.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
+import { planVolumeRecheck } from '../../cluster/recovery/volumes.js';
 import { checkExecForStandby } from '../../rules/validate/standby.js';
 import { StandbyWorld } from './testing/standby-world.js';
 
@@ -12,7 +12,7 @@ const LOSSES: Record<string, [copy: string, (world: StandbyWorld) => Promise<unk
   'is drained at once': [
     'stale',
     ({ cluster, primary }) =>
-      cluster.setSpec(primary, { availability: 'drain', drain_deadline: rfc3339(cluster.clock.now()) }),
+      cluster.setSpec(primary, { availability: 'drain', drain_deadline: formatRfc3339(cluster.clock.now()) }),
   ],
   reboots: ['stale', (world) => world.reboot(world.primary)],
 };
@@ -25,7 +25,7 @@ for (const [name, [copy, lose]] of Object.entries(LOSSES))
     assert.equal(cluster.shown('db'), `running on ${standby}`);
     assert.equal(cluster.task('db').quick_checks, 'from_start', 'it waits for no interval of a health check');
     assert.deepEqual(cluster.records(), [`data on ${standby} for db; ${copy} on ${primary}`]);
-    assert.ok(isInSync(cluster.volume()));
+    assert.ok(isStandbyInSync(cluster.volume()));
     assert.notEqual(cluster.volume().standby?.node_id, primary);
   });
 
@@ -117,7 +117,7 @@ test('standby: status names logical slots, and the copies that switchovers have 
 test('standby: none is promoted by a record that a recovery of the managers has put back', async () => {
   const world = await StandbyWorld.inSync();
   const { cluster, nodes, primary } = world;
-  await cluster.change(...doubtVolumes(cluster.view, cluster.clock.now()), {
+  await cluster.change(...planVolumeRecheck(cluster.view, cluster.clock.now()), {
     action: 'remove',
     kind: 'node',
     object: cluster.view.nodes.get(primary)!,

@@ -10,26 +10,27 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
-import { volumesUsedBy } from '../../../model/volume/binding.js';
-import { wantsStandby } from '../../../model/volume/standby.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { shouldHaveStandby } from '../../../model/volume/standby.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Node, Secret, Service, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { PairObserver } from './observer.js';
-import { Reconciliation, type ReconcileOptions } from './reconciliation.js';
+import { StandbyObserver } from './observer.js';
+import { StandbyReconciliation, type StandbyReconcileOptions } from './reconciliation.js';
 import { withStandby } from './record.js';
-import { serviceRemoval, ownerOf } from './service.js';
+import { buildStandbyRemoval, findStandbyVolumeId } from './service.js';
 
-const isConcerned = (volume: Volume): boolean => volume.standby !== null || (wantsStandby(volume) && volume.has_data);
+const needsReconciliation = (volume: Volume): boolean =>
+  volume.standby !== null || (shouldHaveStandby(volume) && volume.has_data);
 
 /** The loop's keys are volume ids. */
-export class StandbyLoop extends KeyedLoop<ReconcileOptions> {
+export class StandbyLoop extends KeyedLoop<StandbyReconcileOptions> {
   readonly name = 'standby';
   /** A failover must never wait for a call to another database. */
   protected override readonly concurrency = Infinity;
   /** The state of each volume's last reconciliation, by volume id. */
-  readonly #reconciliations = new Map<string, { controller: AbortController; observer: PairObserver }>();
+  readonly #reconciliations = new Map<string, { controller: AbortController; observer: StandbyObserver }>();
 
   override async stop(): Promise<void> {
     await super.stop();
@@ -38,36 +39,37 @@ export class StandbyLoop extends KeyedLoop<ReconcileOptions> {
 
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
-    while (serviceRemoval(store.view, id).length > 0) await store.update((view) => serviceRemoval(view, id));
+    while (buildStandbyRemoval(store.view, id).length > 0) await store.update((view) => buildStandbyRemoval(view, id));
     const volume = store.view.volumes.get(id);
-    if (!volume || !isConcerned(volume)) return void this.#reconciliations.delete(id);
+    if (!volume || !needsReconciliation(volume)) return void this.#reconciliations.delete(id);
     const controller = new AbortController();
     const last = this.#reconciliations.get(id)?.observer;
-    const observer = last?.generation === volume.generation ? last : new PairObserver(this.options, volume);
+    const observer = last?.generation === volume.generation ? last : new StandbyObserver(this.options, volume);
     this.#reconciliations.set(id, { controller, observer });
     const next = await this.jobs.run(
-      (signal) => new Reconciliation(this.options, volume, observer, signal).run(),
+      (signal) => new StandbyReconciliation(this.options, volume, observer, signal).run(),
       controller,
     );
     if (next !== 'on change') this.enqueueAfter(id, next);
   }
   protected enqueueAll(): void {
     const { volumes, services, secrets } = this.options.store.view;
-    for (const volume of volumes.values()) if (isConcerned(volume)) this.enqueue(volume.id);
+    for (const volume of volumes.values()) if (needsReconciliation(volume)) this.enqueue(volume.id);
     this.enqueueEach([...services.values(), ...secrets.values()], (object) => this.#enqueueOwner(object));
   }
   protected readonly watches: Watches = {
     volume: (event) => {
-      if (!isConcerned(event.object)) return;
+      if (!needsReconciliation(event.object)) return;
       // The loop's own status updates need no reconciliation.
-      const isNote = event.action === 'update' && sameMessage(withoutNotes(event.old), withoutNotes(event.object));
-      if (!isNote) this.enqueue(event.object.id);
+      const isStatusOnly =
+        event.action === 'update' && isSameMessage(withoutStatusFields(event.old), withoutStatusFields(event.object));
+      if (!isStatusOnly) this.enqueue(event.object.id);
     },
     service: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object),
     node: (event) => {
       const { object: node } = event;
       const old = event.action === 'update' ? event.old : undefined;
-      if (old && sameMessage(standingOf(old), standingOf(node))) return;
+      if (old && isSameMessage(pickNodeFields(old), pickNodeFields(node))) return;
       for (const [id, reconciliation] of this.#reconciliations) {
         const volume = this.options.store.view.volumes.get(id);
         // A call to a host without power would hang until its timeout.
@@ -78,20 +80,24 @@ export class StandbyLoop extends KeyedLoop<ReconcileOptions> {
     },
     task: ({ object: task }) => {
       if (this.#reconciliations.size === 0) return;
-      const used = volumesUsedBy(task, this.options.store.view).map(({ id }) => id);
+      const used = listVolumesUsedByTask(task, this.options.store.view).map(({ id }) => id);
       for (const id of [...used, task.service_labels[STANDBY_LABEL] ?? ''])
         if (this.#reconciliations.has(id)) this.enqueue(id);
     },
   };
 
   #enqueueOwner(object: Service | Secret): void {
-    const id = ownerOf(object);
+    const id = findStandbyVolumeId(object);
     if (id !== undefined) this.enqueue(id);
   }
 }
 
-const standingOf = ({ status, spec, reboot }: Node): object => ({ state: status.state, spec, reboot: reboot?.state });
-const withoutNotes = (volume: Volume): object => ({
+const pickNodeFields = ({ status, spec, reboot }: Node): object => ({
+  state: status.state,
+  spec,
+  reboot: reboot?.state,
+});
+const withoutStatusFields = (volume: Volume): object => ({
   ...withStandby(volume, { waits_for: '', lag_bytes: 0, history: '', last_clone: null }),
   version: null,
   updated_at: '',

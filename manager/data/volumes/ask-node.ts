@@ -5,20 +5,24 @@ import { hasDriver, type EngineVolume } from '../../../engine/archives/volume-fo
 import type { Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { inTime } from '../../../lib/within.js';
-import type { TaskContainers } from '../../../model/cluster-api.js';
-import type { RequestOf } from '../../../model/volume/calls/calls.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
+import type { TaskContainerAccess } from '../../../model/cluster-api.js';
+import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { nodeEngine } from '../../access/tunnels/node-engine.js';
-import type { Answer } from './answer.js';
+import { createNodeEngineClient } from '../../access/tunnels/node-engine.js';
+import type { VolumeSurveyAnswer } from './survey-answer.js';
 
-export type Question = RequestOf<'volume-survey'> & { names: string[] };
+export type VolumeSurveyQuery = NodeCallRequest<'volume-survey'> & { names: string[] };
 
 /** Rejects if the node does not answer in time. */
-export type AskNode = (nodeId: string, question: Question, signal: AbortSignal) => Promise<Answer>;
+export type SurveyNodeFunction = (
+  nodeId: string,
+  query: VolumeSurveyQuery,
+  signal: AbortSignal,
+) => Promise<VolumeSurveyAnswer>;
 
-interface Options {
+interface SurveyOptions {
   callNode: CallNode;
   clock: Clock;
 }
@@ -27,10 +31,13 @@ interface Options {
  * Surveys the node, and converts its file times to this manager's clock. Throws NODE_TOO_OLD, and the errors of the
  * call.
  */
-export async function surveyNode({ callNode, clock }: Options, ...call: Parameters<AskNode>): Promise<Answer> {
-  const [nodeId, question, signal] = call;
+export async function surveyNode(
+  { callNode, clock }: SurveyOptions,
+  ...call: Parameters<SurveyNodeFunction>
+): Promise<VolumeSurveyAnswer> {
+  const [nodeId, query, signal] = call;
   const began = clock.now();
-  const { found, now = began } = await callNode(nodeId, 'volume-survey', question, { signal });
+  const { found, now = began } = await callNode(nodeId, 'volume-survey', query, { signal });
   const corrected = found.map(([name, finding]): [string, VolumeFinding] => [
     name,
     { ...finding, modified: finding.modified && finding.modified + began - now },
@@ -38,11 +45,13 @@ export async function surveyNode({ callNode, clock }: Options, ...call: Paramete
   return { nodeId, found: new Map(corrected) };
 }
 
-export function askNode(options: Options & { dial: TaskContainers['dial'] }): AskNode {
+export function createSurveyFunction(
+  options: SurveyOptions & { dial: TaskContainerAccess['dial'] },
+): SurveyNodeFunction {
   const { clock, dial } = options;
   /** The engine tells which volumes exist, but not what is in them. */
-  const askEngine: AskNode = async (nodeId, { names }, signal) => {
-    const { engine, close } = nodeEngine(() => dial(nodeId, signal));
+  const surveyEngine: SurveyNodeFunction = async (nodeId, { names }, signal) => {
+    const { engine, close } = createNodeEngineClient(() => dial(nodeId, signal));
     const found = new Map<string, VolumeFinding>();
     try {
       for (const name of names) {
@@ -55,10 +64,10 @@ export function askNode(options: Options & { dial: TaskContainers['dial'] }): As
     return { nodeId, found };
   };
   const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
-  return (nodeId, question, callers) =>
-    inTime(clock, { ms: limits.volume_survey_ms, late, signal: callers }, (signal) =>
-      surveyNode(options, nodeId, question, signal).catch((error: unknown) => {
-        if (hasCode(error, 'NODE_TOO_OLD')) return askEngine(nodeId, question, signal);
+  return (nodeId, query, callerSignal) =>
+    runWithTimeout(clock, { ms: limits.volume_survey_ms, createTimeoutError: late, signal: callerSignal }, (signal) =>
+      surveyNode(options, nodeId, query, signal).catch((error: unknown) => {
+        if (hasCode(error, 'NODE_TOO_OLD')) return surveyEngine(nodeId, query, signal);
         throw error;
       }),
     );

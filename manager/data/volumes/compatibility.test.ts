@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { doubtKinds } from '../../../model/volume/doubts.js';
+import { listDoubtKinds } from '../../../model/volume/doubts.js';
 import { Orchestrator } from '../../services/orchestrator/orchestrator.js';
 import { Scheduler } from '../../services/scheduler/scheduler.js';
 import { VolumeDisks } from '../../testing/volume-disks.js';
@@ -31,5 +31,5 @@ test('records from before marks: true copies get one, and no task or copy change
   ]);
   assert.match(world.volume().mark, /^\w{25}$/);
   assert.deepEqual([disks.get('h2:data')?.mark, disks.get('h1:data')?.mark], [world.volume().mark, '']);
-  assert.deepEqual([...world.view.volumes.values()].flatMap(doubtKinds), ['split']);
+  assert.deepEqual([...world.view.volumes.values()].flatMap(listDoubtKinds), ['split']);
 });

@@ -1,11 +1,11 @@
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
-import { taskName } from '../../../model/task/name.js';
-import { futureNodeOf, isBeingMoved } from '../../../model/volume/activity.js';
-import { slotWarnings } from '../../../model/volume/standby-words.js';
-import { moveWarnings } from '../../../model/warnings/volume-move.js';
+import { formatTaskName } from '../../../model/task/name.js';
+import { getFutureNodeId, isBeingMoved } from '../../../model/volume/activity.js';
+import { listLogicalSlotWarnings } from '../../../model/volume/standby-text.js';
+import { listMoveWarnings } from '../../../model/warnings/volume-move.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Volume } from '../../../proto/types.js';
@@ -14,9 +14,14 @@ import { decideRequestedMove, findMoveObstacle } from '../../rules/placement/mov
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { findStandbyNode, type MoveDecision } from '../../rules/placement/move-decision.js';
 import { planMove } from '../../rules/placement/move-plan.js';
-import type { Moment } from '../../rules/tasks/plan.js';
-import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { forceMove, sharingOperation, updated, withOperation } from '../../rules/volumes/operation.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
+import { resolveVolume, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
+import {
+  buildForcedMove,
+  listOperationVolumes,
+  buildVolumeUpdate,
+  withOperation,
+} from '../../rules/volumes/operation.js';
 import type { Store, StoreView } from '../../store/types.js';
 
 /**
@@ -29,21 +34,26 @@ export async function moveVolume(
 ): Promise<Volume> {
   if (max_pause < 0)
     throw swarmError('INVALID_FIELD', { field: 'max_pause', value: max_pause, expected: 'it must not be negative' });
-  let answer = resolveVolume(store.view, ref);
+  let result = resolveVolume(store.view, ref);
   await store.update((view) => {
-    answer = resolveVolume(view, ref);
+    result = resolveVolume(view, ref);
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
-    if (isMovingTo(answer, nodeId)) return force ? sharingOperation(view, answer).map(forceMove) : [];
+    if (isMovingTo(result, nodeId)) return force ? listOperationVolumes(view, result).map(buildForcedMove) : [];
     const moment = { view, now: clock.now() };
-    const decision = decideRequestedMove(moment, answer, nodeId);
+    const decision = decideRequestedMove(moment, result, nodeId);
     if (decision.kind === 'switchover') {
-      const input = { id: newId(random), kind: 'move', promotion: 'switchover', node_id: decision.nodeId } as const;
-      answer = withOperation(moment, answer, 'move', input);
-      return [updated(answer)];
+      const input = {
+        id: generateId(random),
+        kind: 'move',
+        promotion: 'switchover',
+        node_id: decision.nodeId,
+      } as const;
+      result = withOperation(moment, result, 'move', input);
+      return [buildVolumeUpdate(result)];
     }
     const { volumes, nodeId: node_id } = decision;
     const input = {
-      id: newId(random),
+      id: generateId(random),
       kind: 'move' as const,
       node_id,
       max_pause,
@@ -51,37 +61,39 @@ export async function moveVolume(
       volumes: volumes.map(({ id }) => id),
     };
     const moving = volumes.map((volume) => withOperation(moment, volume, 'move', input));
-    answer = moving[0] ?? answer;
-    return moving.map(updated);
+    result = moving[0] ?? result;
+    return moving.map(buildVolumeUpdate);
   });
-  return answer;
+  return result;
 }
 
 /** Returns what `moveVolume` would move, to where, and what would stay behind. */
-export function previewMove(moment: Moment, { ref, node, force }: MoveVolumeRequest): MovePreview {
+export function previewMove(moment: StoreMoment, { ref, node, force }: MoveVolumeRequest): MovePreview {
   const { view } = moment;
   const volume = resolveVolume(view, ref);
-  const asked = node === '' ? '' : resolveNode(view, node).id;
-  const isUnderWay = isMovingTo(volume, asked);
-  const decision = isUnderWay ? describeRunningMove(view, volume, asked) : decideRequestedMove(moment, volume, asked);
+  const requestedNodeId = node === '' ? '' : resolveNode(view, node).id;
+  const isUnderWay = isMovingTo(volume, requestedNodeId);
+  const decision = isUnderWay
+    ? describeRunningMove(view, volume, requestedNodeId)
+    : decideRequestedMove(moment, volume, requestedNodeId);
   if (decision.kind === 'switchover')
     return {
-      to_node: shownNode(view, decision.nodeId),
+      to_node: formatNodeName(view, decision.nodeId),
       volumes: [volume.name],
-      tasks: tasksOn(view, volume).map(taskName),
-      warnings: slotWarnings(volume),
+      tasks: listTasksOnTrueCopy(view, volume).map(formatTaskName),
+      warnings: listLogicalSlotWarnings(volume),
       downtimes: predictVolumeDowntimes(view, 'volume_move', [volume]),
       obstacle: '',
     };
   const { nodeId, volumes, slots } = decision;
-  const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
+  const [from, to] = [view.nodes.get(volume.node_id), formatNodeName(view, nodeId)];
   const tasks = slots.map(({ task }) => task);
-  const move = { to: asked || isUnderWay ? to : undefined, tasks, moving: volumes, volumes: view.volumes };
+  const move = { to: requestedNodeId || isUnderWay ? to : undefined, tasks, moving: volumes, volumes: view.volumes };
   return {
     to_node: to,
     volumes: volumes.map(({ name }) => name),
-    tasks: slots.filter(({ isActive }) => isActive).map(({ task }) => taskName(task)),
-    warnings: from ? moveWarnings({ ...move, from }) : [],
+    tasks: slots.filter(({ isActive }) => isActive).map(({ task }) => formatTaskName(task)),
+    warnings: from ? listMoveWarnings({ ...move, from }) : [],
     downtimes: predictVolumeDowntimes(view, 'volume_move', volumes, force),
     obstacle: findMoveObstacle(moment, volumes) ?? '',
   };
@@ -89,9 +101,9 @@ export function previewMove(moment: Moment, { ref, node, force }: MoveVolumeRequ
 
 /** An empty `nodeId` matches any destination. */
 const isMovingTo = (volume: Volume, nodeId: string): boolean =>
-  isBeingMoved(volume) && [futureNodeOf(volume), ''].includes(nodeId);
+  isBeingMoved(volume) && [getFutureNodeId(volume), ''].includes(nodeId);
 
-function describeRunningMove(view: StoreView, volume: Volume, asked: string): MoveDecision {
-  const nodeId = findStandbyNode(view, volume, asked);
-  return nodeId ? { kind: 'switchover', nodeId } : { kind: 'copy', ...planMove(view, volume, futureNodeOf(volume)) };
+function describeRunningMove(view: StoreView, volume: Volume, requestedNodeId: string): MoveDecision {
+  const nodeId = findStandbyNode(view, volume, requestedNodeId);
+  return nodeId ? { kind: 'switchover', nodeId } : { kind: 'copy', ...planMove(view, volume, getFutureNodeId(volume)) };
 }

@@ -11,8 +11,8 @@ import { makeNode, makeService } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { moveVolume } from './move-requests.js';
-import { moveProcedure } from './move.js';
-import { VolumeOperations } from './operations.js';
+import { createMoveProcedure } from './move.js';
+import { VolumeOperationLoop } from './operations.js';
 import { VolumeApi } from './requests.js';
 
 const MIB = 2 ** 20;
@@ -29,12 +29,12 @@ class World {
   answers: Record<string, object> = {};
   /** Runs before each call. */
   before: (call: string) => Promise<void> | void = () => undefined;
-  readonly loop: VolumeOperations;
+  readonly loop: VolumeOperationLoop;
   #found = 0;
 
   private constructor(store: VolumeStore) {
     this.store = store;
-    this.loop = new VolumeOperations({ ...store.options, procedures: { move: moveProcedure(this.#call) } });
+    this.loop = new VolumeOperationLoop({ ...store.options, procedures: { move: createMoveProcedure(this.#call) } });
     this.loop.start();
   }
   static async open(volumes = ['data'], template: TaskSpecInput = {}): Promise<World> {

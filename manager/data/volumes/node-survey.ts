@@ -5,21 +5,32 @@
  */
 import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { isRelocating } from '../../../model/volume/activity.js';
-import { admits } from '../../../model/volume/arbiter.js';
-import type { RequestOf } from '../../../model/volume/calls/calls.js';
-import { copyOn, isFollowed, isReturned } from '../../../model/volume/copies.js';
-import { makeVolume, sameMessage } from '../../../proto/objects.js';
+import { volumeAllows } from '../../../model/volume/arbiter.js';
+import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
+import { findCopyOnNode, hasBoundServices, isReturnedTrueCopy } from '../../../model/volume/copies.js';
+import { makeVolume, isSameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import { freeId, shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { updated } from '../../rules/volumes/operation.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { findFreeId, formatNodeName, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
+import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { isAsAsked, isUnclaimed, namesOn, suits, withAnswer, type Answer } from './answer.js';
-import type { Question } from './ask-node.js';
+import {
+  isUnchangedSinceQuery,
+  isUnclaimed,
+  listNamesOnNode,
+  suitsAnyService,
+  applySurveyAnswer,
+  type VolumeSurveyAnswer,
+} from './survey-answer.js';
+import type { VolumeSurveyQuery } from './ask-node.js';
 
 /** With `reads`, the node scans its stale copies for late writes, which may take seconds. */
-export function questionFor(volumes: readonly Volume[], nodeId: string, { reads }: { reads: boolean }): Question {
-  const names = [...new Set(volumes.flatMap((volume) => namesOn(volume, nodeId)))];
+export function buildSurveyQuery(
+  volumes: readonly Volume[],
+  nodeId: string,
+  { reads }: { reads: boolean },
+): VolumeSurveyQuery {
+  const names = [...new Set(volumes.flatMap((volume) => listNamesOnNode(volume, nodeId)))];
   const stale = volumes.flatMap(({ name, copies }) =>
     copies.flatMap((copy) => (copy.node_id === nodeId && copy.state === 'stale' ? copy.name || name : [])),
   );
@@ -27,45 +38,49 @@ export function questionFor(volumes: readonly Volume[], nodeId: string, { reads 
 }
 
 /** Whether the node has a true copy that a service needs, but that no running task has mounted. */
-export const isAtRestOn = (view: StoreView, volume: Volume, nodeId: string): boolean =>
+export const isIdleTrueCopyOn = (view: StoreView, volume: Volume, nodeId: string): boolean =>
   volume.node_id === nodeId &&
   volume.in_use &&
   volume.has_data &&
-  isFollowed(volume) &&
-  !tasksOn(view, volume).some(({ status }) => status.state === 'running');
+  hasBoundServices(volume) &&
+  !listTasksOnTrueCopy(view, volume).some(({ status }) => status.state === 'running');
 
 /**
  * Returns the copies whose marks must be removed. A store that is restored from an earlier backup would take one of
  * them for the true copy, and must be able to see that it is not. A copy that a survey has discovered keeps its mark
  * until a user has decided.
  */
-export function outdatedMarks(volume: Volume): VolumeCopy[] {
+export function listCopiesToUnmark(volume: Volume): VolumeCopy[] {
   if (volume.survey !== 'done' || isRelocating(volume)) return [];
   const isReplaced = ({ state, cause }: VolumeCopy): boolean =>
     state === 'stale' || (state === 'split' && cause !== 'found' && cause !== 'written');
-  return volume.copies.filter((copy) => copy.mark !== '' && isReplaced(copy) && !isReturned(volume, copy));
+  return volume.copies.filter((copy) => copy.mark !== '' && isReplaced(copy) && !isReturnedTrueCopy(volume, copy));
 }
 
-export type Marking = RequestOf<'volume-mark'>;
+export type MarkRequest = NodeCallRequest<'volume-mark'>;
 
 /**
  * Returns the marks to set or remove on the node. Each request names the mark that it replaces, so a delayed request
  * cannot undo a user's choice.
  */
-export function markingsOn(volumes: readonly Volume[], { nodeId, found }: Answer, newMark: () => string): Marking[] {
-  return volumes.flatMap((volume): Marking[] => {
+export function listMarkRequests(
+  volumes: readonly Volume[],
+  { nodeId, found }: VolumeSurveyAnswer,
+  newMark: () => string,
+): MarkRequest[] {
+  return volumes.flatMap((volume): MarkRequest[] => {
     const { name, node_id, mark, has_data, missing, survey } = volume;
-    const present = found.get(name)?.mark;
-    if (outdatedMarks(volume).some((copy) => copy.node_id === nodeId && copy.mark === present) && present)
-      return [{ name, mark: '', replaces: present }];
-    const isSettled = has_data && missing === 'present' && survey === 'done' && isFollowed(volume);
-    const lacksMark = node_id === nodeId && mark === '' && present === '';
+    const currentMark = found.get(name)?.mark;
+    if (listCopiesToUnmark(volume).some((copy) => copy.node_id === nodeId && copy.mark === currentMark) && currentMark)
+      return [{ name, mark: '', replaces: currentMark }];
+    const isSettled = has_data && missing === 'present' && survey === 'done' && hasBoundServices(volume);
+    const lacksMark = node_id === nodeId && mark === '' && currentMark === '';
     return isSettled && lacksMark ? [{ name, mark: newMark(), replaces: '' }] : [];
   });
 }
 
-interface Taken {
-  answer: Answer;
+interface AnswerContext {
+  answer: VolumeSurveyAnswer;
   /** The records as they were when the node was asked, by id. */
   asked: ReadonlyMap<string, Volume>;
   /** An RFC 3339 time. */
@@ -76,35 +91,46 @@ interface Taken {
  * Returns the changes for the records of a name, or undefined if they have changed since the query, so that the node
  * must be asked again.
  */
-export function takeAnswer(view: StoreView, name: string, { answer, asked, now }: Taken): StoreChange[] | undefined {
+export function buildAnswerWrites(
+  view: StoreView,
+  name: string,
+  { answer, asked, now }: AnswerContext,
+): StoreChange[] | undefined {
   const { nodeId, found } = answer;
   const records = [...view.volumes.byName(name)];
   // The volume surveyor asks all nodes itself.
   if (records.some(({ survey, awaited_nodes }) => survey === 'after_recovery' || awaited_nodes.length > 0)) return [];
-  const isKnownThere = (volume: Volume): boolean =>
+  const isKnownOnNode = (volume: Volume): boolean =>
     volume.node_id === nodeId || volume.copies.some(({ node_id }) => node_id === nodeId);
-  const concerned = records.filter((volume) => isKnownThere(volume) || found.has(name));
+  const concerned = records.filter((volume) => isKnownOnNode(volume) || found.has(name));
   const isCurrent = (volume: Volume): boolean =>
-    volume.survey === 'done' && admits(view, volume, 'survey') && isAsAsked(volume, asked.get(volume.id), nodeId);
+    volume.survey === 'done' &&
+    volumeAllows(view, volume, 'survey') &&
+    isUnchangedSinceQuery(volume, asked.get(volume.id), nodeId);
   if (!concerned.every(isCurrent)) return undefined;
   const mark = found.get(name)?.mark ?? '';
-  const owner = ownerOf(view, records, nodeId, mark);
+  const owner = findOwningRecord(view, records, nodeId, mark);
   const changes = concerned.flatMap((volume) => {
-    if (!isKnownThere(volume) && volume !== owner) return [];
-    const next = withAnswer(view, volume, answer, now);
+    if (!isKnownOnNode(volume) && volume !== owner) return [];
+    const next = applySurveyAnswer(view, volume, answer, now);
     // Only a survey of all nodes may give a record its first true copy, so request one.
-    const isFirst = volume.node_id === '' && !copyOn(volume, nodeId) && copyOn(next, nodeId);
-    return sameMessage(volume, next) ? [] : [updated(isFirst ? { ...volume, survey: 'due' } : next)];
+    const isFirst = volume.node_id === '' && !findCopyOnNode(volume, nodeId) && findCopyOnNode(next, nodeId);
+    return isSameMessage(volume, next) ? [] : [buildVolumeUpdate(isFirst ? { ...volume, survey: 'due' } : next)];
   });
-  return owner || mark === '' ? changes : [...changes, ...recordFor(view, name, answer)];
+  return owner || mark === '' ? changes : [...changes, ...createRecordForCopy(view, name, answer)];
 }
 
 /** Returns the record to which a copy on the node belongs, for a copy that no record lists yet. */
-function ownerOf(view: StoreView, records: readonly Volume[], nodeId: string, mark: string): Volume | undefined {
-  const followed = records.filter(isFollowed);
+function findOwningRecord(
+  view: StoreView,
+  records: readonly Volume[],
+  nodeId: string,
+  mark: string,
+): Volume | undefined {
+  const followed = records.filter(hasBoundServices);
   return (
     followed.find((volume) => mark !== '' && volume.mark === mark) ??
-    followed.find((volume) => suits(view, volume, nodeId)) ??
+    followed.find((volume) => suitsAnyService(view, volume, nodeId)) ??
     followed[0]
   );
 }
@@ -113,12 +139,12 @@ function ownerOf(view: StoreView, records: readonly Volume[], nodeId: string, ma
  * Creates a record for a marked volume. A service that is deployed again must find the data that it had, even if the
  * store was restored from a backup that predates the volume.
  */
-function recordFor(view: StoreView, name: string, { nodeId, found }: Answer): StoreChange[] {
+function createRecordForCopy(view: StoreView, name: string, { nodeId, found }: VolumeSurveyAnswer): StoreChange[] {
   const { mark = '', empty = true, stack = '' } = found.get(name) ?? {};
   const isTaken = (id: string): boolean => view.volumes.get(id) !== undefined;
-  const id = isTaken(name) ? freeId(`${name}@${shownNode(view, nodeId)}`, isTaken) : name;
+  const id = isTaken(name) ? findFreeId(`${name}@${formatNodeName(view, nodeId)}`, isTaken) : name;
   if (empty || !isUnclaimed(view, makeVolume({ id, name }), nodeId)) return [];
-  const creator = clusterLevel(view) < OWNERS_LEVEL ? '' : stack;
+  const creator = getClusterLevel(view) < OWNERS_LEVEL ? '' : stack;
   const object = makeVolume({ id, name, node_id: nodeId, generation: 1, has_data: true, mark, creator });
   return [{ action: 'create', kind: 'volume', object }];
 }

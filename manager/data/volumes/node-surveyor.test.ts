@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { doubtKinds, doubtLine, doubtsOf } from '../../../model/volume/doubts.js';
+import { listDoubtKinds, formatDoubt, listVolumeDoubts } from '../../../model/volume/doubts.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import { makeNode } from '../../../proto/objects.js';
-import { doubtVolumes, withUnsurveyedNodes } from '../../cluster/recovery/volumes.js';
+import { planVolumeRecheck, withUnsurveyedNodes } from '../../cluster/recovery/volumes.js';
 import { VolumeDisks } from '../../testing/volume-disks.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { VolumeTracker } from './tracker.js';
@@ -36,16 +36,19 @@ async function setUp(volume: VolumeInput = {}, mark = volume.mark ?? 'a') {
     world,
     disks,
     pass: (ms = MINUTE) => world.clock.advance(ms),
-    doubts: () => doubtKinds(world.volume()),
-    said: () => doubtsOf(world.volume(), world.view).map(doubtLine).join('\n'),
+    doubts: () => listDoubtKinds(world.volume()),
+    said: () => listVolumeDoubts(world.volume(), world.view).map(formatDoubt).join('\n'),
     use: (node: string) => disks.api.use({ ref: 'data', node }, signal).then(() => world.clock.advance(1)),
     remove: (node: string) => disks.api.removeCopy({ copy: { node, name: 'data' }, force: false }, signal),
     returns: (node: string) => world.setNode(node, 'down').then(() => world.setNode(node, 'ready')),
     removeNode: (id: string) => world.write({ action: 'remove', kind: 'node', object: world.view.nodes.get(id)! }),
     recover: () => {
-      const cluster = { ...world.view.cluster()!, recovered_at: rfc3339(world.clock.now()) };
+      const cluster = { ...world.view.cluster()!, recovered_at: formatRfc3339(world.clock.now()) };
       const object = withUnsurveyedNodes(cluster, world.view);
-      return world.write({ action: 'update', kind: 'cluster', object }, ...doubtVolumes(world.view, world.clock.now()));
+      return world.write(
+        { action: 'update', kind: 'cluster', object },
+        ...planVolumeRecheck(world.view, world.clock.now()),
+      );
     },
   };
 }
@@ -167,7 +170,7 @@ test('nodes: one that returns is asked, and its unknown data is split', async ()
 });
 
 test('nodes: a host that joins again is named before the backup, by its id if the name has two nodes', async () => {
-  const { world, disks, said, use } = await setUp({ backup_status: { last_good_at: rfc3339(0) } });
+  const { world, disks, said, use } = await setUp({ backup_status: { last_good_at: formatRfc3339(0) } });
   await world.setNode('h1', 'down');
   disks.make('again:data', { mark: 'a' });
   const object = makeNode({ id: 'again', status: { state: 'ready' }, description: { hostname: 'h1', tunnels: true } });

@@ -8,33 +8,40 @@
  * - Writes: these fields; copies that are gone, newly found or written to; records for marked volumes that have none.
  * - Never: makes another copy the true copy; changes the files of a volume.
  */
-import { rfc3339, type Millis } from '../../../lib/clock.js';
-import { hasCode, messageOf, SwarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { hasCode, getErrorMessage, SwarmError } from '../../../lib/errors.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import { mayBeReproducible } from '../../../model/project/mounts.js';
 import { isTerminal } from '../../../model/task/state.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
-import { isFollowed } from '../../../model/volume/copies.js';
-import { volumeNamesOf } from '../../../model/volume/names.js';
+import { hasBoundServices } from '../../../model/volume/copies.js';
+import { listStableVolumeNames } from '../../../model/volume/names.js';
 import { isClone } from '../../../model/volume/standby.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { nodeLevel } from '../../rules/objects/levels.js';
+import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
-import type { Answer } from './answer.js';
-import type { AskNode } from './ask-node.js';
-import { isAtRestOn, markingsOn, outdatedMarks, questionFor, takeAnswer, type Marking } from './node-survey.js';
-import { canBeAsked } from './survey.js';
+import type { VolumeSurveyAnswer } from './survey-answer.js';
+import type { SurveyNodeFunction } from './ask-node.js';
+import {
+  isIdleTrueCopyOn,
+  listMarkRequests,
+  listCopiesToUnmark,
+  buildSurveyQuery,
+  buildAnswerWrites,
+  type MarkRequest,
+} from './node-survey.js';
+import { canBeSurveyed } from './survey.js';
 
 /** By then, the agents of a dead manager have reconnected to another one. */
 const AFTER_ELECTION_MS: Millis = 5000;
-const ASK_AGAIN_MS: Millis = 5000;
+const RETRY_DELAY_MS: Millis = 5000;
 
 /** The loop's keys are node ids. */
-export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNode: CallNode }> {
+export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: SurveyNodeFunction; callNode: CallNode }> {
   readonly name = 'node-surveyor';
   protected override readonly concurrency = 8;
   /**
@@ -57,75 +64,76 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
   protected async reconcile(nodeId: string): Promise<void> {
     const { store, clock, log } = this.options;
     const node = store.view.nodes.get(nodeId);
-    if (!node || !canBeAsked(node) || !isNeeded(store.view)) return void this.#readAt.delete(nodeId);
+    if (!node || !canBeSurveyed(node) || !isSurveyNeeded(store.view)) return void this.#readAt.delete(nodeId);
     const reads = clock.monotonic() - (this.#readAt.get(nodeId) ?? -Infinity) >= limits.volume_recheck_ms;
     if (reads) this.#readAt.set(nodeId, clock.monotonic());
     try {
-      if (!(await this.#compare(nodeId, reads))) this.#askAgain(nodeId);
+      if (!(await this.#surveyAndApply(nodeId, reads))) this.#retryLater(nodeId);
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
       if (this.jobs.signal.aborted) return;
-      log.debug({ loop: this.name, node: nodeId, reason: messageOf(error) }, 'a node has not told its volumes');
-      this.#askAgain(nodeId);
+      log.debug({ loop: this.name, node: nodeId, reason: getErrorMessage(error) }, 'a node has not told its volumes');
+      this.#retryLater(nodeId);
     }
     // Check idle true copies more often: no container keeps anybody from removing them, and no task would notice.
-    const isWatched = [...store.view.volumes.values()].some((volume) => isAtRestOn(store.view, volume, nodeId));
+    const isWatched = [...store.view.volumes.values()].some((volume) => isIdleTrueCopyOn(store.view, volume, nodeId));
     this.enqueueAfter(nodeId, isWatched ? limits.volume_watch_ms : limits.volume_recheck_ms);
   }
-  #askAgain(nodeId: string): void {
+  #retryLater(nodeId: string): void {
     this.#readAt.delete(nodeId);
-    this.enqueueAfter(nodeId, ASK_AGAIN_MS);
+    this.enqueueAfter(nodeId, RETRY_DELAY_MS);
   }
 
   /** Returns false if a record has changed meanwhile, so that the answer says nothing about it. */
-  async #compare(nodeId: string, reads: boolean): Promise<boolean> {
+  async #surveyAndApply(nodeId: string, reads: boolean): Promise<boolean> {
     const { store, clock, ask } = this.options;
-    const asked = new Map([...store.view.volumes.values()].map((volume) => [volume.id, volume]));
-    const question = questionFor([...asked.values()], nodeId, { reads });
-    const answer = await this.#withMarks(await ask(nodeId, question, this.jobs.signal), [...asked.values()]);
+    const queried = new Map([...store.view.volumes.values()].map((volume) => [volume.id, volume]));
+    const query = buildSurveyQuery([...queried.values()], nodeId, { reads });
+    const answer = await this.#updateMarks(await ask(nodeId, query, this.jobs.signal), [...queried.values()]);
     const outdated = new Set<string>();
-    for (const name of new Set([...[...asked.values()].map((volume) => volume.name), ...answer.found.keys()])) {
-      const take = (view: StoreView) => takeAnswer(view, name, { answer, asked, now: rfc3339(clock.now()) });
-      if (take(store.view)?.length === 0) continue;
+    for (const name of new Set([...[...queried.values()].map((volume) => volume.name), ...answer.found.keys()])) {
+      const buildWrites = (view: StoreView) =>
+        buildAnswerWrites(view, name, { answer, asked: queried, now: formatRfc3339(clock.now()) });
+      if (buildWrites(store.view)?.length === 0) continue;
       await store.update((view) => {
-        const changes = take(view);
+        const changes = buildWrites(view);
         if (!changes) outdated.add(name);
         return changes ?? [];
       });
     }
-    const isWhole = outdated.size === 0;
-    if (isWhole && store.view.cluster()?.unsurveyed_nodes.includes(nodeId))
-      await store.update((view) => noteSurveyed(view, nodeId));
-    return isWhole;
+    const isComplete = outdated.size === 0;
+    if (isComplete && store.view.cluster()?.unsurveyed_nodes.includes(nodeId))
+      await store.update((view) => buildSurveyedWrite(view, nodeId));
+    return isComplete;
   }
 
   /**
    * Marks true copies that have no mark, and removes the mark from replaced copies. Returns the answer with the new
    * marks.
    */
-  async #withMarks(answer: Answer, volumes: readonly Volume[]): Promise<Answer> {
+  async #updateMarks(answer: VolumeSurveyAnswer, volumes: readonly Volume[]): Promise<VolumeSurveyAnswer> {
     const found = new Map(answer.found);
-    for (const marking of markingsOn(volumes, answer, () => newId(this.options.random))) {
-      const finding = found.get(marking.name);
-      if (finding) found.set(marking.name, { ...finding, ...(await this.#mark(answer.nodeId, marking)) });
+    for (const request of listMarkRequests(volumes, answer, () => generateId(this.options.random))) {
+      const finding = found.get(request.name);
+      if (finding) found.set(request.name, { ...finding, ...(await this.#setMark(answer.nodeId, request)) });
     }
     return { ...answer, found };
   }
-  async #mark(nodeId: string, marking: Marking): Promise<{ mark?: string }> {
+  async #setMark(nodeId: string, request: MarkRequest): Promise<{ mark?: string }> {
     const { callNode, log } = this.options;
     try {
-      return await callNode(nodeId, 'volume-mark', marking, { signal: this.jobs.signal });
+      return await callNode(nodeId, 'volume-mark', request, { signal: this.jobs.signal });
     } catch (error) {
       // The node's answer about its other volumes still counts if its disk is full.
       if (!hasCode(error, 'FILE_UNWRITABLE')) throw error;
-      log.warn({ node: nodeId, volume: marking.name, reason: messageOf(error) }, 'cannot mark a volume');
+      log.warn({ node: nodeId, volume: request.name, reason: getErrorMessage(error) }, 'cannot mark a volume');
       return {};
     }
   }
 
   protected enqueueAll(): void {
     const { view } = this.options.store;
-    if (isNeeded(view)) for (const { id } of view.nodes.values()) this.enqueueAfter(id, AFTER_ELECTION_MS);
+    if (isSurveyNeeded(view)) for (const { id } of view.nodes.values()) this.enqueueAfter(id, AFTER_ELECTION_MS);
   }
   protected readonly watches: Watches = {
     node: (event) => {
@@ -135,32 +143,34 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     task: (event) => {
       if (event.action !== 'update') return;
       const [{ status, node_id }, before] = [event.object, event.old.status];
-      if (before.state !== status.state) this.#noteTask(event.object);
+      if (before.state !== status.state) this.#handleTaskChange(event.object);
       // The task's service may be gone, and then only a survey gives the volume a record.
       if (before.written_volumes.length < status.written_volumes.length) this.enqueue(node_id);
     },
-    volume: (event) => event.action === 'update' && this.#noteVolume(event.object, event.old),
+    volume: (event) => event.action === 'update' && this.#handleVolumeChange(event.object, event.old),
   };
 
   /** A task that terminates may have found its volume missing, or have written to a copy other than the true copy. */
-  #noteTask(task: Task): void {
+  #handleTaskChange(task: Task): void {
     const { view } = this.options.store;
     const { node_id: nodeId, status } = task;
-    const volumes = volumeNamesOf(task).flatMap((name) => [...view.volumes.byName(name)].filter(isFollowed));
-    const own = volumes.filter(({ node_id }) => node_id === nodeId);
+    const volumes = listStableVolumeNames(task).flatMap((name) =>
+      [...view.volumes.byName(name)].filter(hasBoundServices),
+    );
+    const onTaskNode = volumes.filter(({ node_id }) => node_id === nodeId);
     if (nodeId === '' || volumes.length === 0) return;
     if (!isTerminal(status.state))
-      return void (own.some(({ missing }) => missing !== 'present') && this.enqueue(nodeId));
-    if (own.length < volumes.length) this.survey(nodeId);
+      return void (onTaskNode.some(({ missing }) => missing !== 'present') && this.enqueue(nodeId));
+    if (onTaskNode.length < volumes.length) this.survey(nodeId);
     else if (task.running_since === '') this.enqueue(nodeId);
     else this.enqueueAfter(nodeId, limits.volume_watch_ms);
   }
 
-  #noteVolume(volume: Volume, old: Volume): void {
+  #handleVolumeChange(volume: Volume, old: Volume): void {
     const { view } = this.options.store;
     const { node_id, survey, operation, history } = volume;
     const lacksMark = (each: Volume): boolean =>
-      each.mark === '' && each.has_data && isFollowed(each) && each.survey === 'done';
+      each.mark === '' && each.has_data && hasBoundServices(each) && each.survey === 'done';
     // A user has ended the survey, so some nodes may never have been asked.
     if (old.awaited_nodes.length > 0 && survey === 'done') for (const { id } of view.nodes.values()) this.survey(id);
     if (old.node_id !== node_id && old.node_id !== '') this.survey(old.node_id);
@@ -170,13 +180,13 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     // A standby may have stopped before its volume had any data.
     for (const copy of volume.copies.filter(isClone))
       if (!old.copies.some(({ name }) => name === copy.name)) this.survey(copy.node_id);
-    const before = outdatedMarks(old).map((copy) => copy.mark);
-    for (const copy of outdatedMarks(volume)) if (!before.includes(copy.mark)) this.enqueue(copy.node_id);
+    const before = listCopiesToUnmark(old).map((copy) => copy.mark);
+    for (const copy of listCopiesToUnmark(volume)) if (!before.includes(copy.mark)) this.enqueue(copy.node_id);
   }
 }
 
 /** A cluster without volumes needs no surveys. */
-function isNeeded(view: StoreView): boolean {
+function isSurveyNeeded(view: StoreView): boolean {
   if (!tracksVolumes(view.cluster())) return false;
   if (view.volumes.size > 0 || (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0) return true;
   return [...view.tasks.values()].some(({ spec }) => spec.container_spec.project_mounts.some(mayBeReproducible));
@@ -184,9 +194,9 @@ function isNeeded(view: StoreView): boolean {
 
 /** Whether the node can be surveyed again, or was upgraded, so that it may now support marks. */
 const hasReturned = (node: Node, old: Node | undefined): boolean =>
-  canBeAsked(node) && (!old || !canBeAsked(old) || nodeLevel(old) !== nodeLevel(node));
+  canBeSurveyed(node) && (!old || !canBeSurveyed(old) || getNodeLevel(old) !== getNodeLevel(node));
 
-function noteSurveyed(view: StoreView, nodeId: string): StoreChange[] {
+function buildSurveyedWrite(view: StoreView, nodeId: string): StoreChange[] {
   const cluster = view.cluster();
   if (!cluster?.unsurveyed_nodes.includes(nodeId)) return [];
   const unsurveyed_nodes = cluster.unsurveyed_nodes.filter((id) => id !== nodeId && view.nodes.get(id));

@@ -4,34 +4,34 @@ import { sleep } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { assertEvery } from '../../../lib/testing/every.js';
-import { stale, withFilledCopy } from '../../../model/volume/copies.js';
-import { ended, updated, withOperation } from '../../rules/volumes/operation.js';
+import { markStale, withFilledCopy } from '../../../model/volume/copies.js';
+import { withOperationEnded, buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import { VolumeStore } from '../../testing/volumes.js';
-import { VolumeOperations } from './operations.js';
-import type { Procedure } from './run.js';
+import { VolumeOperationLoop } from './operations.js';
+import type { VolumeProcedure } from './run.js';
 
 /** Stops the tasks for a minute at most, works for `ms`, and ends with the data on h2. It ignores its signal. */
-const moving = (ms: number, more: Partial<Procedure> = {}): Procedure => ({
+const moving = (ms: number, more: Partial<VolumeProcedure> = {}): VolumeProcedure => ({
   async run(run) {
     await run.hold(60_000);
     await sleep(run.clock, ms);
     return {
       message: 'moved',
-      change: (volume) => withFilledCopy(volume, { nodeId: 'h2', leaves: stale(''), now: '' }),
+      change: (volume) => withFilledCopy(volume, { nodeId: 'h2', oldCopy: markStale(''), now: '' }),
     };
   },
   ...more,
 });
 
-async function requested(procedure: Procedure, prepare?: (world: VolumeStore) => Promise<unknown>) {
+async function requested(procedure: VolumeProcedure, prepare?: (world: VolumeStore) => Promise<unknown>) {
   const world = await VolumeStore.open();
   await world.putService('db');
   await world.putVolume({ services: ['db'], node_id: 'h1', has_data: true });
   await prepare?.(world);
-  const loop = new VolumeOperations({ ...world.options, procedures: { move: procedure } });
+  const loop = new VolumeOperationLoop({ ...world.options, procedures: { move: procedure } });
   loop.start();
   await world.write(
-    updated(
+    buildVolumeUpdate(
       withOperation({ view: world.view, now: world.clock.now() }, world.volume(), 'move', { id: 'o', kind: 'move' }),
     ),
   );
@@ -75,7 +75,9 @@ test('operations: a hold ends at its limit, and a late result changes nothing', 
 
 test('operations: one that is cancelled, or whose volume has another true copy by now, changes nothing', async () => {
   const cancelled = await requested(moving(1000));
-  await cancelled.world.write(updated(ended(cancelled.world.volume(), { state: 'cancelled', message: '' }, 0)));
+  await cancelled.world.write(
+    buildVolumeUpdate(withOperationEnded(cancelled.world.volume(), { state: 'cancelled', message: '' }, 0)),
+  );
   await cancelled.world.clock.advance(2000);
   assert.deepEqual([cancelled.result(), cancelled.world.volume().node_id], ['cancelled: ', 'h1']);
 
@@ -104,7 +106,9 @@ test('operations: a job may finish first, and nothing is stopped for one that do
 
 test('operations: a new leader frees the tasks and begins again, but only a few times', async () => {
   const hadHold: boolean[] = [];
-  const procedure: Procedure = { run: (run) => (hadHold.push(run.volume.hold !== null), moving(30_000).run(run)) };
+  const procedure: VolumeProcedure = {
+    run: (run) => (hadHold.push(run.volume.hold !== null), moving(30_000).run(run)),
+  };
   const { world, result, changeLeader } = await requested(procedure);
   for (let leader = 0; leader < limits.volume_attempts_max; leader++) await changeLeader();
   assert.deepEqual(hadHold, [false, false, false]);

@@ -6,26 +6,31 @@
  * - Writes: these fields, and what a procedure commits with them.
  * - Never: lets a hold outlast its limit; stops or starts a task, which the orchestrator does for a hold.
  */
-import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { unlessAborted } from '../../../lib/within.js';
+import { raceWithAbort } from '../../../lib/timeout.js';
 import { isPromoting } from '../../../model/volume/activity.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { ended, released, sharingOperation, updated } from '../../rules/volumes/operation.js';
+import {
+  withOperationEnded,
+  withHoldReleased,
+  listOperationVolumes,
+  buildVolumeUpdate,
+} from '../../rules/volumes/operation.js';
 import type { StoreChange } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
-import { Run, type Procedure } from './run.js';
+import { VolumeOperationRun, type VolumeProcedure } from './run.js';
 
 /**
  * The procedure for each kind of operation. Keys that begin with "set" are for backup sets, which cover whole stacks.
  */
-export type Procedures = Partial<Record<`${'' | 'set '}${VolumeOperation['kind']}`, Procedure>>;
+export type VolumeProcedures = Partial<Record<`${'' | 'set '}${VolumeOperation['kind']}`, VolumeProcedure>>;
 
-export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Procedures }> {
+export class VolumeOperationLoop extends KeyedLoop<LoopOptions & { procedures: VolumeProcedures }> {
   readonly name = 'volume-operations';
   /** The runs in progress, by volume id. */
-  readonly #runs = new Map<string, Run>();
+  readonly #runs = new Map<string, VolumeOperationRun>();
   readonly #queued = new Set<string>();
 
   override async stop(): Promise<void> {
@@ -35,22 +40,22 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
 
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
-    if (this.#orphansOf(id).length > 0) await store.update(() => this.#orphansOf(id));
+    if (this.#endPreemptedOperation(id).length > 0) await store.update(() => this.#endPreemptedOperation(id));
     const stored = store.view.volumes.get(id);
     const operation = stored?.operation;
-    const present = this.#runs.get(id);
-    if (present) {
-      if (present.operation.id !== operation?.id)
-        present.abort(swarmError('CANCELLED', { why: 'the operation has ended' }));
+    const currentRun = this.#runs.get(id);
+    if (currentRun) {
+      if (currentRun.operation.id !== operation?.id)
+        currentRun.abort(swarmError('CANCELLED', { why: 'the operation has ended' }));
       return;
     }
     const procedure = operation && this.options.procedures[`${operation.stack === '' ? '' : 'set '}${operation.kind}`];
     if (stored && isPromoting(stored)) return; // the standby loop runs promotions
     // One run serves all records of an operation.
-    if (!procedure || sharingOperation(store.view, stored)[0]?.id !== id) return;
-    if (!this.#hasRoomFor(operation)) return void this.#queued.add(id);
+    if (!procedure || listOperationVolumes(store.view, stored)[0]?.id !== id) return;
+    if (!this.#hasCapacity(operation)) return void this.#queued.add(id);
     await store.update((view) =>
-      sharingOperation(view, stored).map((volume) => updated(this.#begun(volume, procedure))),
+      listOperationVolumes(view, stored).map((volume) => buildVolumeUpdate(this.#withNewAttempt(volume, procedure))),
     );
     const volume = store.view.volumes.get(id);
     if (volume?.operation?.id === operation.id) this.#start(volume, procedure);
@@ -68,43 +73,47 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
   };
 
   /** Returns the writes that end an operation on all its volumes after it was preempted on one of them. */
-  #orphansOf(id: string): StoreChange[] {
+  #endPreemptedOperation(id: string): StoreChange[] {
     const {
       store: { view },
       clock,
     } = this.options;
     const volume = view.volumes.get(id);
     const operation = volume?.operation;
-    const end = operation?.volumes
+    const endedOperation = operation?.volumes
       .flatMap((each) => view.volumes.get(each)?.history ?? [])
       .find((past) => past.id === operation.id);
-    return volume && end ? sharingOperation(view, volume).map((each) => updated(ended(each, end, clock.now()))) : [];
+    return volume && endedOperation
+      ? listOperationVolumes(view, volume).map((each) =>
+          buildVolumeUpdate(withOperationEnded(each, endedOperation, clock.now())),
+        )
+      : [];
   }
 
   /**
    * Scheduled backups and tests each have their own queue, so that no restore waits for them. An operation that has
    * already begun never waits, since it may have stopped tasks.
    */
-  #hasRoomFor(operation: VolumeOperation): boolean {
-    const alike = [...this.#runs.values()].filter((run) => queueOf(run.operation) === queueOf(operation));
-    return operation.attempts > 0 || alike.length < limits.volume_operations_max;
+  #hasCapacity(operation: VolumeOperation): boolean {
+    const sameQueue = [...this.#runs.values()].filter((run) => getQueueName(run.operation) === getQueueName(operation));
+    return operation.attempts > 0 || sameQueue.length < limits.volume_operations_max;
   }
 
-  #begun(stored: Volume, { keepsHold = false }: Procedure): Volume {
-    const volume = keepsHold ? stored : released(stored, this.options.clock.now());
+  #withNewAttempt(stored: Volume, { keepsHold = false }: VolumeProcedure): Volume {
+    const volume = keepsHold ? stored : withHoldReleased(stored, this.options.clock.now());
     return {
       ...volume,
       operation: volume.operation && { ...volume.operation, attempts: volume.operation.attempts + 1 },
     };
   }
 
-  #start(volume: Volume, procedure: Procedure): void {
+  #start(volume: Volume, procedure: VolumeProcedure): void {
     const { id } = volume;
     const work = (stopping: AbortSignal): Promise<void> => {
-      const run = new Run(volume, this.options);
+      const run = new VolumeOperationRun(volume, this.options);
       this.#runs.set(id, run);
       stopping.addEventListener('abort', () => run.abort(stopping.reason as Error));
-      return this.#carryOut(run, procedure, stopping);
+      return this.#execute(run, procedure, stopping);
     };
     this.jobs.start(id, work, () => {
       this.#runs.delete(id);
@@ -113,30 +122,31 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
     });
   }
 
-  async #carryOut(run: Run, procedure: Procedure, stopping: AbortSignal): Promise<void> {
+  async #execute(run: VolumeOperationRun, procedure: VolumeProcedure, stopping: AbortSignal): Promise<void> {
     const { log } = this.options;
-    const facts = { loop: this.name, volume: run.volume.id, kind: run.operation.kind };
+    const logFields = { loop: this.name, volume: run.volume.id, kind: run.operation.kind };
     try {
       if (run.operation.attempts > limits.volume_attempts_max)
         throw swarmError('CANCELLED', { why: `the leader has changed ${limits.volume_attempts_max} times meanwhile` });
       // A procedure that is slow to notice the abort must not keep the tasks stopped.
-      const outcome = await unlessAborted(procedure.run(run), run.signal);
-      await run.succeed(outcome);
-      log.info({ ...facts, result: outcome.message }, 'an operation on a volume has succeeded');
+      const result = await raceWithAbort(procedure.run(run), run.signal);
+      await run.succeed(result);
+      log.info({ ...logFields, result: result.message }, 'an operation on a volume has succeeded');
     } catch (error) {
       run.abort(error as Error);
       if (stopping.aborted) return; // the next leader begins it again
       const cause = error instanceof SwarmError ? { reason: error.message } : { err: error };
-      log.warn({ ...facts, ...cause }, 'an operation on a volume has failed');
-      await this.jobs.retry(() => run.fail(messageOf(error), procedure)); // tasks may wait for this write
+      log.warn({ ...logFields, ...cause }, 'an operation on a volume has failed');
+      await this.jobs.retry(() => run.fail(getErrorMessage(error), procedure)); // tasks may wait for this write
     }
     run.abort(swarmError('CANCELLED', { why: 'the operation has ended' }));
     await procedure
       .cleanUp?.(run, stopping)
       .catch((error: unknown) =>
-        log.warn({ ...facts, reason: messageOf(error) }, 'cannot remove what an operation has left'),
+        log.warn({ ...logFields, reason: getErrorMessage(error) }, 'cannot remove what an operation has left'),
       );
   }
 }
 
-const queueOf = ({ kind, automatic }: VolumeOperation): string => (automatic && kind !== 'restore' ? kind : 'urgent');
+const getQueueName = ({ kind, automatic }: VolumeOperation): string =>
+  automatic && kind !== 'restore' ? kind : 'urgent';

@@ -2,14 +2,14 @@
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { inTime } from '../../../lib/within.js';
-import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
+import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
 import type { Node } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { Store } from '../../store/types.js';
-import { canBeAsked } from './survey.js';
+import { canBeSurveyed } from './survey.js';
 
-export interface PollOptions {
+export interface NodePollOptions {
   store: Pick<Store, 'view'>;
   callNode: CallNode;
   clock: Clock;
@@ -19,22 +19,22 @@ export interface PollOptions {
  * `among` restricts the call to these node ids. The oldest nodes are asked first, since a swarm begins on the server
  * that ran Compose.
  */
-export async function pollNodes<Name extends CallName>(
-  { store, callNode, clock }: PollOptions,
+export async function pollNodes<Name extends NodeCallName>(
+  { store, callNode, clock }: NodePollOptions,
   name: Name,
-  request: RequestOf<Name>,
+  request: NodeCallRequest<Name>,
   { among, ms = limits.findings_ms, signal }: { among?: ReadonlySet<string>; ms?: Millis; signal: AbortSignal },
-): Promise<(ResultOf<Name> & { node: Node })[]> {
+): Promise<(NodeCallResult<Name> & { node: Node })[]> {
   const nodes = [...store.view.nodes.values()]
-    .filter((node) => canBeAsked(node) && (among?.has(node.id) ?? true))
+    .filter((node) => canBeSurveyed(node) && (among?.has(node.id) ?? true))
     .sort((a, b) => a.created_at.localeCompare(b.created_at))
     .slice(0, limits.findings_nodes_max);
   const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
-  const answers = await inTime(clock, { ms, late, signal }, (over) =>
+  const answers = await runWithTimeout(clock, { ms, createTimeoutError: late, signal }, (deadlineSignal) =>
     Promise.all(
       nodes.map(async (node) => {
         try {
-          return [{ ...(await callNode(node.id, name, request, { signal: over })), node }];
+          return [{ ...(await callNode(node.id, name, request, { signal: deadlineSignal })), node }];
         } catch (error) {
           if (error instanceof SwarmError) return [];
           throw error;
@@ -42,5 +42,5 @@ export async function pollNodes<Name extends CallName>(
       }),
     ),
   );
-  return answers.flatMap((some) => some);
+  return answers.flatMap((nodeAnswers) => nodeAnswers);
 }

@@ -5,11 +5,11 @@ import { ProgressSum } from './progress-sum.js';
 test('the progress of several volumes has no total until that cannot grow, and never goes back', () => {
   const sum = new ProgressSum(['files', 'late', 'dump']);
   const steps = [
-    () => sum.note('files', { bytes: 9, total_bytes: 10 }),
-    () => sum.note('late', { bytes: 1, total_bytes: 100 }),
-    () => sum.note('dump', { bytes: 5 }),
+    () => sum.update('files', { bytes: 9, total_bytes: 10 }),
+    () => sum.update('late', { bytes: 1, total_bytes: 100 }),
+    () => sum.update('dump', { bytes: 5 }),
     () => sum.finish('dump'),
-    () => sum.note('files', {}),
+    () => sum.update('files', {}),
     () => sum.finish('files'),
   ];
   const seen = steps.map((step) => {

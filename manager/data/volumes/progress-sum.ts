@@ -1,27 +1,27 @@
 /** Adds up the progress of several volumes in one step. */
 import type { VolumeProgress } from '../../../proto/types.js';
 
-type Amount = Pick<VolumeProgress, 'bytes' | 'total_bytes'>;
+type ByteProgress = Pick<VolumeProgress, 'bytes' | 'total_bytes'>;
 
 /**
  * The sum has a total only when each volume has one or is done. Otherwise the total would grow, and the percentage
  * would fall.
  */
 export class ProgressSum {
-  readonly #parts: Map<string, Amount & { isDone: boolean }>;
+  readonly #parts: Map<string, ByteProgress & { isDone: boolean }>;
 
   constructor(volumeIds: readonly string[]) {
     this.#parts = new Map(volumeIds.map((id) => [id, { bytes: 0, total_bytes: 0, isDone: false }]));
   }
 
-  get amount(): Amount {
+  get amount(): ByteProgress {
     const parts = [...this.#parts.values()];
-    const add = (key: keyof Amount): number => parts.reduce((sum, part) => sum + part[key], 0);
+    const sumField = (key: keyof ByteProgress): number => parts.reduce((sum, part) => sum + part[key], 0);
     const isKnown = parts.every(({ total_bytes, isDone }) => isDone || total_bytes > 0);
-    return { bytes: add('bytes'), total_bytes: isKnown ? add('total_bytes') : 0 };
+    return { bytes: sumField('bytes'), total_bytes: isKnown ? sumField('total_bytes') : 0 };
   }
 
-  note(volumeId: string, { bytes = 0, total_bytes = 0 }: Partial<Amount>): void {
+  update(volumeId: string, { bytes = 0, total_bytes = 0 }: Partial<ByteProgress>): void {
     const part = this.#parts.get(volumeId);
     if (!part) return;
     part.bytes = Math.max(part.bytes, bytes);

@@ -1,16 +1,16 @@
 /** Replicas under one volume name: what plans and commands say, and whether the leader then does that. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
-import { atOnce } from '../../../lib/slices.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { checkAllFollow } from '../../../model/volume/drain-moves.js';
-import type { RuleAccess } from '../../../model/warnings/proposal.js';
-import { warningsAbout } from '../../../model/warnings/rules.js';
+import { ensureReplicasFollowMoves } from '../../../model/volume/drain-moves.js';
+import type { WarningRuleAccess } from '../../../model/warnings/proposal.js';
+import { collectWarnings } from '../../../model/warnings/rules.js';
 import { plainEngines } from '../../../model/warnings/testing/cluster.js';
 import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { preview } from '../../services/scheduler/preview.js';
+import { simulateChanges } from '../../services/scheduler/preview.js';
 import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { planMove } from '../../rules/placement/move-plan.js';
 import { VolumeApi } from './requests.js';
@@ -32,7 +32,7 @@ async function start(byService: Record<string, SpecOverrides> = {}): Promise<Vol
   return c;
 }
 
-function accessTo({ view, clock }: VolumeCluster): RuleAccess {
+function accessTo({ view, clock }: VolumeCluster): WarningRuleAccess {
   const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
   const counts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
   const services = [...view.services.values()].map((service) => ({ ...counts, service }));
@@ -48,7 +48,7 @@ function accessTo({ view, clock }: VolumeCluster): RuleAccess {
       preview: ({ specs, remove_services }) => {
         const input = { specs: specs.map(makeServiceSpec), remove_services };
         return Promise.resolve({
-          ...atOnce(preview(view, input, clock.now())),
+          ...runToCompletion(simulateChanges(view, input, clock.now())),
           ingress_addresses_missing: 0,
           data_problems: [],
         });
@@ -64,7 +64,7 @@ async function plan(c: VolumeCluster, byService: Record<string, SpecOverrides>):
     spec: specOf(name, overrides),
     before: c.view.services.byName(name)?.spec ?? null,
   }));
-  return (await warningsAbout({ services }, accessTo(c))).map(({ text }) => text).join('\n');
+  return (await collectWarnings({ services }, accessTo(c))).map(({ text }) => text).join('\n');
 }
 
 /** Each node has the volume. */
@@ -104,7 +104,7 @@ test('plan: the first one warns of replicas that read what another service write
 
 test('plan: replicas that wait for a drained node would start empty without their pin', async () => {
   const c = await start({ web: { ...TWO, ...on('h3') } });
-  await c.setSpec('h3', { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
+  await c.setSpec('h3', { availability: 'drain', drain_deadline: formatRfc3339(c.clock.now()) });
   await c.settle(60_000);
   assert.doesNotMatch(c.shown('web'), /running/);
   const said = await plan(c, { web: TWO });
@@ -151,7 +151,7 @@ test('plan: x-shared that cannot hold, or changes nothing', async () => {
 
 test('drain --move-volumes: it is refused if no replica of a service would have its data', async () => {
   const check = (c: VolumeCluster): Promise<void> =>
-    checkAllFollow(accessTo(c), c.view.nodes.get('h1')!, [...c.view.volumes.values()]);
+    ensureReplicasFollowMoves(accessTo(c), c.view.nodes.get('h1')!, [...c.view.volumes.values()]);
   const refusal = { code: 'DRAIN_WITHOUT_MOVE', message: /replicas of web .* on h1, .*"x-shared: true"/ };
   const c = await start({ web: { ...TWO, ...on('h1') } });
   await assert.rejects(check(c), refusal);

@@ -3,30 +3,30 @@
  * (authoritative) one. Other copies with data become "split" (diverged). A "recovery" is the restore of the managers
  * from a backup. Pure.
  */
-import { onLossOf } from '../../../model/volume/binding.js';
+import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
-import { isFollowed, split, withTrueCopy } from '../../../model/volume/copies.js';
-import { epochOf } from '../../../model/volume/marks.js';
+import { hasBoundServices, markSplit, withTrueCopy } from '../../../model/volume/copies.js';
+import { parseMarkEpoch } from '../../../model/volume/marks.js';
 import type { Node, Volume, VolumeCopy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { isUnclaimed, suits, withAnswer, type Answer } from './answer.js';
+import { isUnclaimed, suitsAnyService, applySurveyAnswer, type VolumeSurveyAnswer } from './survey-answer.js';
 
-export const canBeAsked = ({ status, description }: Node): boolean =>
+export const canBeSurveyed = ({ status, description }: Node): boolean =>
   status.state === 'ready' && description?.tunnels === true;
 
 /**
  * Returns the nodes to ask: those with a known copy, or all nodes if one may have data that the store does not know.
  */
-export function nodesToAsk(view: StoreView, volume: Volume): string[] {
-  const isOpen = volume.survey === 'after_recovery' || (volume.survey === 'due' && volume.services.length > 0);
+export function listNodesToSurvey(view: StoreView, volume: Volume): string[] {
+  const mayBeAnywhere = volume.survey === 'after_recovery' || (volume.survey === 'due' && volume.services.length > 0);
   const known = [volume.node_id, ...volume.copies.map(({ node_id }) => node_id)];
   return [...view.nodes.values()]
-    .filter((node) => canBeAsked(node) && (isOpen || known.includes(node.id)))
+    .filter((node) => canBeSurveyed(node) && (mayBeAnywhere || known.includes(node.id)))
     .map(({ id }) => id);
 }
 
-export interface Round {
-  answers: readonly Answer[];
+export interface SurveyRound {
+  answers: readonly VolumeSurveyAnswer[];
   /** An RFC 3339 time. */
   now: string;
   /** Whether nodes have had enough time to reconnect to the manager after a recovery. */
@@ -34,53 +34,59 @@ export interface Round {
 }
 
 /** Returns the record after a round of the survey. The survey is still open if the record has `awaited_nodes`. */
-export function surveyed(view: StoreView, stored: Volume, round: Round): Volume {
+export function applySurveyRound(view: StoreView, stored: Volume, round: SurveyRound): Volume {
   const { answers, now } = round;
   // The volume has never had data. Its record was only kept for the result of a restore or a test.
   if (stored.generation === 0 && !stored.in_use && stored.survey === 'done') return { ...stored, history: [] };
-  const volume = answers.reduce((each, answer) => withAnswer(view, each, answer, now), stored);
+  const volume = answers.reduce((each, answer) => applySurveyAnswer(view, each, answer, now), stored);
   const recoveredAt = view.cluster()?.recovered_at ?? '';
-  const isWaited = stored.survey === 'after_recovery' || stored.awaited_nodes.length > 0;
-  const news = volume.copies.filter((copy) => isNews(copy, isWaited ? recoveredAt : now));
-  const awaited_nodes = awaitedNodes(view, volume, news, round);
+  const hasWaited = stored.survey === 'after_recovery' || stored.awaited_nodes.length > 0;
+  const newCopies = volume.copies.filter((copy) => isNewlyFound(copy, hasWaited ? recoveredAt : now));
+  const awaited_nodes = listAwaitedNodes(view, volume, newCopies, round);
   if (awaited_nodes.length > 0) return { ...volume, awaited_nodes };
   const done: Volume = { ...volume, survey: 'done', awaited_nodes };
-  const findingOn = (id: string) => answers.find(({ nodeId }) => nodeId === id)?.found.get(volume.name);
-  const rivals = news.flatMap(({ node_id: nodeId }) => {
-    const finding = findingOn(nodeId);
+  const getFinding = (id: string) => answers.find(({ nodeId }) => nodeId === id)?.found.get(volume.name);
+  const candidates = newCopies.flatMap(({ node_id: nodeId }) => {
+    const finding = getFinding(nodeId);
     return finding ? [{ ...finding, nodeId }] : [];
   });
   if (volume.node_id === '') {
-    const isUsable = ({ nodeId }: Pick<Answer, 'nodeId'>): boolean => suits(view, volume, nodeId);
+    const isUsable = ({ nodeId }: Pick<VolumeSurveyAnswer, 'nodeId'>): boolean => suitsAnyService(view, volume, nodeId);
     const has_driver = answers.some(
-      (answer) => findingOn(answer.nodeId)?.shared && isUsable(answer) && isUnclaimed(view, volume, answer.nodeId),
+      (answer) => getFinding(answer.nodeId)?.shared && isUsable(answer) && isUnclaimed(view, volume, answer.nodeId),
     );
-    const usable = rivals.filter((rival) => isUsable(rival) || stored.survey === 'after_recovery');
-    return has_driver ? { ...done, has_driver } : withNewest({ ...done, has_driver }, usable, now);
+    const usable = candidates.filter((candidate) => isUsable(candidate) || stored.survey === 'after_recovery');
+    return has_driver ? { ...done, has_driver } : withNewestAsTrueCopy({ ...done, has_driver }, usable, now);
   }
   const hasAnswered = answers.some(({ nodeId }) => nodeId === volume.node_id) || !view.nodes.get(volume.node_id);
   if (stored.survey !== 'after_recovery' || !hasAnswered) return done;
   // A copy loses its mark (an id stored beside its files) when it is replaced. Among the marked copies, the true one
   // has the highest epoch, or else has changed last.
-  const ownTime = (volume.missing === 'present' ? findingOn(volume.node_id)?.modified : undefined) ?? -1;
-  const isLater = ({ mark, modified }: Rival): boolean =>
-    (mark !== '' || volume.mark === '') && (epochOf(mark) - epochOf(volume.mark) || modified - ownTime) > 0;
-  return withNewest(done, rivals.filter(isLater), now);
+  const trueCopyModified = (volume.missing === 'present' ? getFinding(volume.node_id)?.modified : undefined) ?? -1;
+  const isLater = ({ mark, modified }: CandidateCopy): boolean =>
+    (mark !== '' || volume.mark === '') &&
+    (parseMarkEpoch(mark) - parseMarkEpoch(volume.mark) || modified - trueCopyModified) > 0;
+  return withNewestAsTrueCopy(done, candidates.filter(isLater), now);
 }
 
 /** Whether a survey since `time` has discovered the copy, or has found that it was written to. */
-const isNews = ({ state, cause, name, since }: VolumeCopy, time: string): boolean =>
+const isNewlyFound = ({ state, cause, name, since }: VolumeCopy, time: string): boolean =>
   state === 'split' && (cause === 'found' || cause === 'written') && name === '' && since >= time;
 
 /**
  * Returns the nodes whose answers are still needed. A store that was restored from a backup lacks later moves, restores
  * and volumes. Any node may then have the data, so the survey waits for each, however long it is down.
  */
-function awaitedNodes(view: StoreView, volume: Volume, news: readonly VolumeCopy[], round: Round): string[] {
-  const isStrict = isFollowed(volume) && onLossOf(volume, view.cluster()) !== 'empty';
+function listAwaitedNodes(
+  view: StoreView,
+  volume: Volume,
+  newCopies: readonly VolumeCopy[],
+  round: SurveyRound,
+): string[] {
+  const isStrict = hasBoundServices(volume) && resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
   // The node surveyor removes a node from the cluster's list, but leaves waiting records to this survey.
   const listed = [...(view.cluster()?.unsurveyed_nodes ?? []), ...volume.awaited_nodes];
-  const unsurveyed = [...listed, ...news.map(({ node_id }) => node_id)];
+  const unsurveyed = [...listed, ...newCopies.map(({ node_id }) => node_id)];
   const isNeeded = ({ id, status, description }: Node): boolean => {
     if (description?.tunnels === false && status.state === 'ready') return false; // too old to answer
     if (volume.survey !== 'after_recovery') return isStrict && volume.node_id === '' && unsurveyed.includes(id);
@@ -91,11 +97,13 @@ function awaitedNodes(view: StoreView, volume: Volume, news: readonly VolumeCopy
   return [...view.nodes.values()].flatMap((node) => (!answered.has(node.id) && isNeeded(node) ? node.id : [])).sort();
 }
 
-type Rival = VolumeFinding & { nodeId: string };
+type CandidateCopy = VolumeFinding & { nodeId: string };
 
 /** Makes the copy that has changed last the true copy. That is a guess, so the others stay split. */
-function withNewest(volume: Volume, rivals: readonly Rival[], now: string): Volume {
-  const [newest] = rivals.toSorted((a, b) => epochOf(b.mark) - epochOf(a.mark) || b.modified - a.modified);
-  const leaves = split(epochOf(newest?.mark) > epochOf(volume.mark) ? 'failed_over' : 'guessed');
-  return newest ? withTrueCopy(volume, { nodeId: newest.nodeId, leaves, now }) : volume;
+function withNewestAsTrueCopy(volume: Volume, candidates: readonly CandidateCopy[], now: string): Volume {
+  const [newest] = candidates.toSorted(
+    (a, b) => parseMarkEpoch(b.mark) - parseMarkEpoch(a.mark) || b.modified - a.modified,
+  );
+  const leaves = markSplit(parseMarkEpoch(newest?.mark) > parseMarkEpoch(volume.mark) ? 'failed_over' : 'guessed');
+  return newest ? withTrueCopy(volume, { nodeId: newest.nodeId, oldCopy: leaves, now }) : volume;
 }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
-import type { CallNode, CallOptions } from '../../access/tunnels/node-calls.js';
-import { doubtVolumes } from '../../cluster/recovery/volumes.js';
+import type { CallNode, NodeCallOptions } from '../../access/tunnels/node-calls.js';
+import { planVolumeRecheck } from '../../cluster/recovery/volumes.js';
 import { VolumeStore } from '../../testing/volumes.js';
-import { askNode } from './ask-node.js';
+import { createSurveyFunction } from './ask-node.js';
 import { VolumeSurveyor } from './surveyor.js';
 
 type Disks = Record<string, Partial<VolumeFinding> | 'silent'>;
@@ -15,13 +15,17 @@ type Disks = Record<string, Partial<VolumeFinding> | 'silent'>;
 /** `disks`: what each node has under the name "data". */
 async function surveying(disks: Disks, volume: VolumeInput, service: { on?: string } = {}): Promise<VolumeStore> {
   const world = await VolumeStore.open();
-  const callNode = (nodeId: string, _: string, __: object, { signal }: CallOptions) => {
+  const callNode = (nodeId: string, _: string, __: object, { signal }: NodeCallOptions) => {
     const disk = disks[nodeId];
     if (disk === 'silent')
       return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
     return Promise.resolve({ found: disk ? [['data', { shared: false, empty: false, modified: 1, ...disk }]] : [] });
   };
-  const ask = askNode({ ...world.options, callNode: callNode as CallNode, dial: () => assert.fail('no tunnel') });
+  const ask = createSurveyFunction({
+    ...world.options,
+    callNode: callNode as CallNode,
+    dial: () => assert.fail('no tunnel'),
+  });
   await world.putService('db', service);
   new VolumeSurveyor({ ...world.options, ask, onSkipped: () => undefined }).start();
   await world.putVolume({ services: ['db'], in_use: true, survey: 'due', ...volume });
@@ -58,7 +62,7 @@ test('survey: a volume that was removed by hand is forgotten, and a stale copy d
 });
 
 test('survey: a volume with backups is not forgotten, so that no task starts without its data', async () => {
-  const world = await surveying({}, { ...ON_H1, backup_status: { last_good_at: rfc3339(0) } });
+  const world = await surveying({}, { ...ON_H1, backup_status: { last_good_at: formatRfc3339(0) } });
   assert.deepEqual([world.volume().has_data, world.records()], [true, ['data on h1 for db']]);
 });
 
@@ -75,9 +79,9 @@ test('survey: after a recovery, it waits for the nodes, and finds a move that th
     ...ON_H1,
     survey: 'done',
     operation: { id: 'o', kind: 'move' },
-    hold: { since: rfc3339(0) },
+    hold: { since: formatRfc3339(0) },
   });
-  await world.write(...doubtVolumes(world.view, world.clock.now()));
+  await world.write(...planVolumeRecheck(world.view, world.clock.now()));
   assert.deepEqual([world.volume().operation, world.volume().hold], [null, null]);
   await world.clock.advance(30_000);
   assert.equal(world.volume().survey, 'after_recovery');
@@ -87,7 +91,7 @@ test('survey: after a recovery, it waits for the nodes, and finds a move that th
 });
 
 test('survey: after a recovery, a copy that a restore of older data has replaced stays stale', async () => {
-  const copies = [{ node_id: 'h2', since: rfc3339(10) }];
+  const copies = [{ node_id: 'h2', since: formatRfc3339(10) }];
   const world = await surveying(
     { h1: { modified: 5 }, h2: { modified: 9 }, h3: 'silent' },
     { ...ON_H1, copies, survey: 'after_recovery' },

@@ -8,37 +8,37 @@
  *   that has none, or after the managers were restored from a backup (a "recovery").
  * - Never: changes a node's volumes; lets a task wait for a node without saying so in the record.
  */
-import { rfc3339, type Millis } from '../../../lib/clock.js';
-import { messageOf } from '../../../lib/errors.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
-import { admits } from '../../../model/volume/arbiter.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { volumeAllows } from '../../../model/volume/arbiter.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { updated } from '../../rules/volumes/operation.js';
+import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { EventOf } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
-import { isAsAsked, namesOn, type Answer } from './answer.js';
-import type { AskNode } from './ask-node.js';
-import { canBeAsked, nodesToAsk, surveyed } from './survey.js';
+import { isUnchangedSinceQuery, listNamesOnNode, type VolumeSurveyAnswer } from './survey-answer.js';
+import type { SurveyNodeFunction } from './ask-node.js';
+import { canBeSurveyed, listNodesToSurvey, applySurveyRound } from './survey.js';
 
 /**
  * The loop has only two keys. Each stands for all volumes in that state, so that a node is asked once for a whole
  * stack.
  */
-const DUE = 'due';
-const UNUSED = 'unused';
-const ASK_AGAIN_MS = 2000;
+const DUE_KEY = 'due';
+const UNUSED_KEY = 'unused';
+const RETRY_DELAY_MS = 2000;
 
-export interface SurveyorOptions extends LoopOptions {
-  ask: AskNode;
+export interface VolumeSurveyorOptions extends LoopOptions {
+  ask: SurveyNodeFunction;
   /** Called for each node whose answer a completed survey did not wait for. */
   onSkipped: (nodeId: string) => void;
 }
 
-export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
+export class VolumeSurveyor extends KeyedLoop<VolumeSurveyorOptions> {
   readonly name = 'volume-surveyor';
   /** When this leader first noticed a recovery, by the monotonic clock. */
   #recoveredAt: Millis | undefined;
@@ -50,62 +50,78 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
 
   protected async reconcile(key: string): Promise<void> {
     const { store, clock, onSkipped } = this.options;
-    const volumes = [...store.view.volumes.values()].filter((volume) => keyOf(this.options.store.view, volume) === key);
+    const volumes = [...store.view.volumes.values()].filter(
+      (volume) => getQueueKey(this.options.store.view, volume) === key,
+    );
     if (volumes.length === 0) return;
     if (volumes.some(({ survey }) => survey === 'after_recovery')) this.#recoveredAt ??= clock.monotonic();
-    const answersFor = await this.jobs.run((signal) => this.#ask(volumes, signal));
+    const getAnswers = await this.jobs.run((signal) => this.#queryNodes(volumes, signal));
     // Each volume gets its own transaction, because a copy that one record claims is not a candidate for the next.
-    for (const asked of volumes) {
-      const answers = answersFor(asked);
+    for (const queried of volumes) {
+      const answers = getAnswers(queried);
       await store.update((view) => {
-        const volume = view.volumes.get(asked.id);
-        if (!volume || !answers.every(({ nodeId }) => isAsAsked(volume, asked, nodeId))) return [];
-        if (volume.survey !== asked.survey) return [];
-        const next = surveyed(view, volume, { answers, now: rfc3339(clock.now()), isLate: this.#patience <= 0 });
-        return sameMessage(volume, next) ? [] : [updated(next)];
+        const volume = view.volumes.get(queried.id);
+        if (!volume || !answers.every(({ nodeId }) => isUnchangedSinceQuery(volume, queried, nodeId))) return [];
+        if (volume.survey !== queried.survey) return [];
+        const next = applySurveyRound(view, volume, {
+          answers,
+          now: formatRfc3339(clock.now()),
+          isLate: this.#recoveryGraceLeft <= 0,
+        });
+        return isSameMessage(volume, next) ? [] : [buildVolumeUpdate(next)];
       });
-      const volume = store.view.volumes.get(asked.id);
+      const volume = store.view.volumes.get(queried.id);
       if (!volume) continue;
-      const silent = nodesToAsk(store.view, { ...volume, survey: asked.survey }).filter(
+      const unanswered = listNodesToSurvey(store.view, { ...volume, survey: queried.survey }).filter(
         (id) => !answers.some(({ nodeId }) => nodeId === id),
       );
-      if (volume.survey === 'done') silent.forEach(onSkipped);
-      else if (silent.length > 0) this.enqueueAfter(DUE, ASK_AGAIN_MS);
-      else if (this.#patience > 0) this.enqueueAfter(DUE, this.#patience);
+      if (volume.survey === 'done') unanswered.forEach(onSkipped);
+      else if (unanswered.length > 0) this.enqueueAfter(DUE_KEY, RETRY_DELAY_MS);
+      else if (this.#recoveryGraceLeft > 0) this.enqueueAfter(DUE_KEY, this.#recoveryGraceLeft);
     }
-    if (key === UNUSED) this.enqueueAfter(UNUSED, limits.volume_recheck_ms);
+    if (key === UNUSED_KEY) this.enqueueAfter(UNUSED_KEY, limits.volume_recheck_ms);
   }
   protected enqueueAll(): void {
-    for (const volume of this.options.store.view.volumes.values()) this.#enqueueFor(volume);
+    for (const volume of this.options.store.view.volumes.values()) this.#enqueueVolume(volume);
   }
   protected readonly watches: Watches = {
-    volume: ({ action, object }) => action !== 'remove' && this.#enqueueFor(object),
-    cluster: () => this.enqueue(DUE),
-    node: (event) => hasComeOrGone(event) && this.enqueue(DUE),
+    volume: ({ action, object }) => action !== 'remove' && this.#enqueueVolume(object),
+    cluster: () => this.enqueue(DUE_KEY),
+    node: (event) => hasAvailabilityChanged(event) && this.enqueue(DUE_KEY),
   };
-  #enqueueFor(volume: Volume): void {
-    const key = keyOf(this.options.store.view, volume);
-    if (key === DUE) this.enqueue(DUE);
-    else if (key === UNUSED) this.enqueueAfter(UNUSED, limits.volume_recheck_ms);
+  #enqueueVolume(volume: Volume): void {
+    const key = getQueueKey(this.options.store.view, volume);
+    if (key === DUE_KEY) this.enqueue(DUE_KEY);
+    else if (key === UNUSED_KEY) this.enqueueAfter(UNUSED_KEY, limits.volume_recheck_ms);
   }
 
   /** How much longer nodes may take to reconnect to the manager after a recovery. */
-  get #patience(): Millis {
+  get #recoveryGraceLeft(): Millis {
     return (this.#recoveredAt ?? -Infinity) + limits.volume_recovery_ms - this.options.clock.monotonic();
   }
 
   /** Queries the nodes, and returns a function that gives the answers that concern one volume. */
-  async #ask(volumes: readonly Volume[], signal: AbortSignal): Promise<(volume: Volume) => Answer[]> {
+  async #queryNodes(
+    volumes: readonly Volume[],
+    signal: AbortSignal,
+  ): Promise<(volume: Volume) => VolumeSurveyAnswer[]> {
     const { store, log, ask } = this.options;
-    const nodes = new Map(volumes.map((volume) => [volume, nodesToAsk(store.view, volume)]));
+    const nodes = new Map(volumes.map((volume) => [volume, listNodesToSurvey(store.view, volume)]));
     const questions = [...nodes].flatMap(([volume, ids]) => ids.map((nodeId) => ({ nodeId, volume })));
-    const answers = new Map<string, Answer>();
+    const answers = new Map<string, VolumeSurveyAnswer>();
     await Promise.all(
-      [...groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, own]) =>
-        ask(nodeId, { names: [...new Set(own.flatMap(({ volume }) => namesOn(volume, nodeId)))] }, signal).then(
+      [...groupBy(questions, ({ nodeId }) => nodeId)].map(([nodeId, nodeQuestions]) =>
+        ask(
+          nodeId,
+          { names: [...new Set(nodeQuestions.flatMap(({ volume }) => listNamesOnNode(volume, nodeId)))] },
+          signal,
+        ).then(
           (answer) => answers.set(nodeId, answer),
           (error: unknown) =>
-            log.info({ loop: this.name, node: nodeId, reason: messageOf(error) }, 'a node has not told its volumes'),
+            log.info(
+              { loop: this.name, node: nodeId, reason: getErrorMessage(error) },
+              'a node has not told its volumes',
+            ),
         ),
       ),
     );
@@ -114,12 +130,12 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
   }
 }
 
-const hasComeOrGone = (event: EventOf<'node'>): boolean =>
+const hasAvailabilityChanged = (event: EventOf<'node'>): boolean =>
   event.action !== 'update' ||
   event.old.status.state !== event.object.status.state ||
-  canBeAsked(event.old) !== canBeAsked(event.object);
+  canBeSurveyed(event.old) !== canBeSurveyed(event.object);
 
-function keyOf(view: StoreView, volume: Volume): string | undefined {
-  if (volume.survey !== 'done') return DUE;
-  return volume.in_use || !admits(view, volume, 'change of records') ? undefined : UNUSED;
+function getQueueKey(view: StoreView, volume: Volume): string | undefined {
+  if (volume.survey !== 'done') return DUE_KEY;
+  return volume.in_use || !volumeAllows(view, volume, 'change of records') ? undefined : UNUSED_KEY;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { bindingsOf } from '../../../model/volume/binding.js';
+import { listVolumeBindings } from '../../../model/volume/binding.js';
 import { VolumeStore } from '../../testing/volumes.js';
 import { VolumeTracker } from './tracker.js';
 
@@ -14,7 +14,7 @@ const replicas = (count: number) => ({ mode: { replicated: { replicas: count } }
 /** Returns the ids of the records that the task is bound to. */
 function boundTo({ view }: VolumeStore, id: string) {
   const task = view.tasks.get(id)!;
-  return bindingsOf(task, view.services.get(task.service_id)!.spec, view).map(({ volume }) => volume?.id);
+  return listVolumeBindings(task, view.services.get(task.service_id)!.spec, view).map(({ volume }) => volume?.id);
 }
 
 test('volume records: a new service gets one without a node, and its task waits for a survey', async () => {

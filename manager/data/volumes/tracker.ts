@@ -7,12 +7,12 @@
  * - Writes: volumes.
  * - Never: changes which copy is authoritative for a service that is bound to a record.
  */
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
-import { volumeNamesOf } from '../../../model/volume/names.js';
+import { listStableVolumeNames } from '../../../model/volume/names.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
-import { trackVolume } from '../../rules/volumes/records.js';
+import { reconcileVolumeRecords } from '../../rules/volumes/records.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Watches } from '../../store/watches.js';
 
@@ -23,16 +23,18 @@ export class VolumeTracker extends KeyedLoop {
 
   protected async reconcile(name: string): Promise<void> {
     await this.options.store.update((view) =>
-      tracksVolumes(view.cluster()) ? fitTransaction(trackVolume(view, name, rfc3339(this.options.clock.now()))) : [],
+      tracksVolumes(view.cluster())
+        ? fitTransaction(reconcileVolumeRecords(view, name, formatRfc3339(this.options.clock.now())))
+        : [],
     );
   }
   protected enqueueAll(): void {
     const { tasks, volumes } = this.options.store.view;
-    this.enqueueEach(tasks.values(), (task) => this.#enqueueFor(task));
+    this.enqueueEach(tasks.values(), (task) => this.#enqueueTaskVolumes(task));
     for (const { name } of volumes.values()) this.enqueue(name);
   }
   protected readonly watches: Watches = {
-    task: ({ object }) => this.#enqueueFor(object),
+    task: ({ object }) => this.#enqueueTaskVolumes(object),
     volume: ({ object }) => this.enqueue(object.name),
     service: (event) => this.#enqueueService(event.object, event.action === 'update' ? event.old : undefined),
     cluster: (event) => {
@@ -40,20 +42,20 @@ export class VolumeTracker extends KeyedLoop {
     },
     node: (event) => {
       if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
-      const isThere = ({ node_id }: { node_id: string }): boolean => node_id === event.object.id;
+      const isOnNode = ({ node_id }: { node_id: string }): boolean => node_id === event.object.id;
       for (const volume of this.options.store.view.volumes.values())
-        if (isThere(volume) || volume.copies.some(isThere)) this.enqueue(volume.name);
+        if (isOnNode(volume) || volume.copies.some(isOnNode)) this.enqueue(volume.name);
     },
   };
-  #enqueueFor(task: Task): void {
-    for (const name of volumeNamesOf(task)) this.enqueue(name);
+  #enqueueTaskVolumes(task: Task): void {
+    for (const name of listStableVolumeNames(task)) this.enqueue(name);
   }
   /** Also enqueues the records that name the service, since it may have no task, for example if it is scaled to 0. */
   #enqueueService({ id, spec, spec_version }: Service, old: Service | undefined): void {
     const hasMounts = [spec, old?.spec].some((each) => each?.task_template.container_spec.mounts.length);
     if (!hasMounts || old?.spec_version.index === spec_version.index) return;
     const { tasks, volumes } = this.options.store.view;
-    for (const task of tasks.byService(id)) this.#enqueueFor(task);
+    for (const task of tasks.byService(id)) this.#enqueueTaskVolumes(task);
     for (const { name, services, spread_services } of volumes.values())
       if (services.includes(spec.name) || spread_services.includes(spec.name)) this.enqueue(name);
   }

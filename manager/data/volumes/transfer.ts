@@ -5,65 +5,65 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { noteSpent } from '../../../lib/spent-buffers.js';
-import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
-import { stagingName } from '../../../model/volume/calls/staging.js';
-import type { Changes, Root, Transfer } from '../../../model/volume/calls/transfer.js';
-import type { Succession } from '../../../model/volume/copies.js';
+import { trackSpentBuffer } from '../../../lib/spent-buffers.js';
+import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
+import { formatStagingVolumeName } from '../../../model/volume/calls/staging.js';
+import type { TransferChanges, ContainerRootIds, TransferRef } from '../../../model/volume/calls/transfer.js';
+import type { TrueCopyChange } from '../../../model/volume/copies.js';
 import type { Volume } from '../../../proto/types.js';
-import type { CallNode, CallOptions } from '../../access/tunnels/node-calls.js';
-import { shownNode } from '../../rules/volumes/find.js';
-import type { Run } from './run.js';
+import type { CallNode, NodeCallOptions } from '../../access/tunnels/node-calls.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
+import type { VolumeOperationRun } from './run.js';
 
-const OWN_LABELS = 'com.docker.swarm.';
+const RESERVED_LABEL_PREFIX = 'com.docker.swarm.';
 
 /** A node may report anything, and these numbers go into the store and to the other node. */
-const counted = (number: number): number => (Number.isSafeInteger(number) && number > 0 ? number : 0);
+const sanitizeCount = (number: number): number => (Number.isSafeInteger(number) && number > 0 ? number : 0);
 
-export type Adopted = Required<Pick<Succession, 'setAside' | 'mark'>>;
+export type AdoptionResult = Required<Pick<TrueCopyChange, 'setAside' | 'mark'>>;
 
 export class VolumeTransfer {
   readonly volume: Volume;
-  readonly #run: Run;
+  readonly #run: VolumeOperationRun;
   readonly #callNode: CallNode;
-  readonly #names: Transfer;
-  readonly #to: string;
-  #root: Root = { uid: 0, gid: 0 };
+  readonly #names: TransferRef;
+  readonly #destinationId: string;
+  #root: ContainerRootIds = { uid: 0, gid: 0 };
   #labels: Record<string, string> = {};
-  #seed: ResultOf<'transfer-send'>['seed'];
+  #seed: NodeCallResult<'transfer-send'>['seed'];
 
-  constructor(volume: Volume, run: Run, callNode: CallNode) {
+  constructor(volume: Volume, run: VolumeOperationRun, callNode: CallNode) {
     this.volume = volume;
     this.#run = run;
     this.#callNode = callNode;
-    this.#names = { volume: volume.name, staging: stagingName(volume.name, run.operation) };
-    this.#to = run.operation.node_id;
+    this.#names = { volume: volume.name, staging: formatStagingVolumeName(volume.name, run.operation) };
+    this.#destinationId = run.operation.node_id;
   }
 
   /** Returns the free space on the new node, in bytes. */
   async open(): Promise<number> {
-    const { root, freeBytes } = await this.#call(this.#to, 'transfer-open', this.#names);
-    this.#root = { uid: counted(root.uid), gid: counted(root.gid) };
+    const { root, freeBytes } = await this.#call(this.#destinationId, 'transfer-open', this.#names);
+    this.#root = { uid: sanitizeCount(root.uid), gid: sanitizeCount(root.gid) };
     return freeBytes;
   }
 
-  async scan(last: boolean): Promise<Changes> {
+  async scan(last: boolean): Promise<TransferChanges> {
     const request = { ...this.#names, last, mark: this.volume.mark };
     const { bytes, files, others } = await this.#call(this.volume.node_id, 'transfer-scan', request);
-    return { bytes: counted(bytes), files: counted(files), others: counted(others) };
+    return { bytes: sanitizeCount(bytes), files: sanitizeCount(files), others: sanitizeCount(others) };
   }
 
   /** Copies what `scan` has found. Throws MOVE_DIFFERS if the last pass leaves two different trees. */
   async copy(last: boolean, onBytes: (count: number) => void): Promise<void> {
-    const over = new AbortController();
-    const signal = AbortSignal.any([this.#run.signal, over.signal]);
+    const passEnded = new AbortController();
+    const signal = AbortSignal.any([this.#run.signal, passEnded.signal]);
     // No buffering: chunks that wait or are concatenated survive a minor garbage collection, and then take up memory
     // until a major one.
     const upload = new PassThrough({ objectMode: true, highWaterMark: 1 });
-    const download = async (piece: Buffer): Promise<void> => {
-      noteSpent(piece);
-      onBytes(piece.length);
-      if (!upload.write(piece)) await once(upload, 'drain', { signal });
+    const download = async (chunk: Buffer): Promise<void> => {
+      trackSpentBuffer(chunk);
+      onBytes(chunk.length);
+      if (!upload.write(chunk)) await once(upload, 'drain', { signal });
     };
     const request = { ...this.#names, root: this.#root };
     try {
@@ -74,7 +74,7 @@ export class VolumeTransfer {
           return result;
         }),
         this.#call(
-          this.#to,
+          this.#destinationId,
           'transfer-receive',
           { ...this.#names, last },
           { signal, upload: upload.iterator({ destroyOnReturn: false }) },
@@ -82,10 +82,12 @@ export class VolumeTransfer {
       ]);
       if (last && sent.digest !== received.digest) throw swarmError('MOVE_DIFFERS', { name: this.volume.name });
       // Reserved labels would make the new node treat the volume as one of the swarm's internal volumes.
-      this.#labels = Object.fromEntries(Object.entries(sent.labels).filter(([key]) => !key.startsWith(OWN_LABELS)));
+      this.#labels = Object.fromEntries(
+        Object.entries(sent.labels).filter(([key]) => !key.startsWith(RESERVED_LABEL_PREFIX)),
+      );
       this.#seed = sent.seed;
     } finally {
-      over.abort(swarmError('CANCELLED', { why: 'the pass has ended' }));
+      passEnded.abort(swarmError('CANCELLED', { why: 'the pass has ended' }));
       upload.destroy();
     }
   }
@@ -94,32 +96,32 @@ export class VolumeTransfer {
    * Puts the staging volume in place. Returns the name under which the new node has set aside its existing volume (or
    * ""), and the mark (the id beside the files) that it has stored.
    */
-  async adopt(mark: string): Promise<Adopted> {
+  async adopt(mark: string): Promise<AdoptionResult> {
     const request = { ...this.#names, labels: this.#labels, mark, ...(this.#seed && { seed: this.#seed }) };
-    const result = await this.#call(this.#to, 'staging-adopt', request);
+    const result = await this.#call(this.#destinationId, 'staging-adopt', request);
     return { setAside: String(result.setAside), mark: result.mark === mark ? mark : '' };
   }
 
   /** Removes what the transfer has left on both nodes. */
   async close(signal: AbortSignal): Promise<void> {
     await Promise.all([
-      this.#call(this.#to, 'staging-discard', { volume: this.volume.name }, { signal }),
+      this.#call(this.#destinationId, 'staging-discard', { volume: this.volume.name }, { signal }),
       this.#call(this.volume.node_id, 'transfer-close', this.#names, { signal }),
     ]);
   }
 
-  #call<Name extends CallName>(
+  #call<Name extends NodeCallName>(
     nodeId: string,
     name: Name,
-    request: RequestOf<Name>,
-    options: CallOptions = { signal: this.#run.signal },
-  ): Promise<ResultOf<Name>> {
-    return onNode(shownNode(this.#run.view, nodeId), this.#callNode(nodeId, name, request, options));
+    request: NodeCallRequest<Name>,
+    options: NodeCallOptions = { signal: this.#run.signal },
+  ): Promise<NodeCallResult<Name>> {
+    return withNodeContext(formatNodeName(this.#run.view, nodeId), this.#callNode(nodeId, name, request, options));
   }
 }
 
 /** Error codes whose messages already name the node, or do not concern it. */
-const CLEAR = new Set([
+const UNPREFIXED_ERROR_CODES = new Set([
   'NODE_AWAY',
   'NODE_TOO_OLD',
   'NODE_CALL_BROKEN',
@@ -129,9 +131,9 @@ const CLEAR = new Set([
 ]);
 
 /** Adds the node's name to the error of a call, since a move has two nodes. */
-export function onNode<Result>(node: string, call: Promise<Result>): Promise<Result> {
+export function withNodeContext<Result>(node: string, call: Promise<Result>): Promise<Result> {
   return call.catch((error: unknown) => {
-    if (!(error instanceof SwarmError) || CLEAR.has(error.code)) throw error;
+    if (!(error instanceof SwarmError) || UNPREFIXED_ERROR_CODES.has(error.code)) throw error;
     throw new SwarmError(error.code, `node ${node}: ${error.message}`);
   });
 }

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { atOnce } from '../../../lib/slices.js';
-import { withOwnFields } from '../../../model/json/service-spec.js';
-import { serviceJson } from '../../../model/json/service.js';
+import { runToCompletion } from '../../../lib/slices.js';
+import { withStoredExtensions } from '../../../model/json/service-spec.js';
+import { toServiceJson } from '../../../model/json/service.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeBackupTarget, makeService, makeServiceSpec } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { previewOf } from '../../services/requests/preview.js';
+import { previewServiceChanges } from '../../services/requests/preview.js';
 import { ServiceApi } from '../../services/requests/services.js';
 import { storeWith } from '../../testing/store.js';
 
@@ -63,9 +63,12 @@ test('a policy that could not be carried out is refused, by a preview too', asyn
   ];
   for (const [spec, message] of cases) {
     await assert.rejects(api.create({ spec }), { message });
-    assert.throws(() => atOnce(previewOf(store.view, { specs: [spec], networks: [], remove_services: [] }, 0)), {
-      message,
-    });
+    assert.throws(
+      () => runToCompletion(previewServiceChanges(store.view, { specs: [spec], networks: [], remove_services: [] }, 0)),
+      {
+        message,
+      },
+    );
   }
   const bySlot = 'data-{{.Task.Slot}}';
   await api.create({ spec: db(backedUp(dump, bySlot), { mounts: [mount(bySlot)] }) });
@@ -95,11 +98,11 @@ test('a rollback takes no policy to a version without its mount', async () => {
 });
 
 test("Docker's clients see nothing new without a policy, and their updates keep one while its volume is mounted", () => {
-  const shown = (spec: ServiceSpec): string => JSON.stringify(serviceJson(makeService({ spec }), { api: 44 }));
+  const shown = (spec: ServiceSpec): string => JSON.stringify(toServiceJson(makeService({ spec }), { api: 44 }));
   assert.doesNotMatch(shown(db()), /Volumes/);
   assert.doesNotMatch(shown(db(backedUp())), /OnLoss/);
   const stored = db(backedUp());
   const sent = (source: string) => ({ task_template: { container_spec: { mounts: [mount(source)] } } });
-  assert.deepEqual(withOwnFields(sent('data'), stored).volumes, stored.volumes);
-  assert.deepEqual(withOwnFields(sent('other'), stored).volumes, []);
+  assert.deepEqual(withStoredExtensions(sent('data'), stored).volumes, stored.volumes);
+  assert.deepEqual(withStoredExtensions(sent('other'), stored).volumes, []);
 });

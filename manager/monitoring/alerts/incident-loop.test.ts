@@ -1,7 +1,7 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -330,7 +330,7 @@ test('services of one stack that are broken by hand after its deploy give a mess
 test('a planned reboot gives no message, also while its services start, unless it is given up', async () => {
   const world = await fiveOnOneNode();
   const services = Object.fromEntries([...world.store.view.services.values()].map(({ id }) => [id, 1]));
-  const reboot = { state: 'prepared', until: rfc3339(world.clock.now() + 60 * MINUTE), services } as const;
+  const reboot = { state: 'prepared', until: formatRfc3339(world.clock.now() + 60 * MINUTE), services } as const;
   await world.setNode('n1', { reboot });
   await world.lose('n1');
   await world.pass(10 * MINUTE);

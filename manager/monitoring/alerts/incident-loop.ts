@@ -12,38 +12,38 @@
  */
 import type { Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
-import { inSlices, type Steps } from '../../../lib/slices.js';
+import { generateId } from '../../../lib/id.js';
+import { runInSlices, type PausableWork } from '../../../lib/slices.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
-import { isExplained } from '../../../model/health/blame.js';
-import { trace, troublesOf, type Traced } from '../../../model/health/causes.js';
-import { changeKeyOf } from '../../../model/health/occasions.js';
-import { keyOf, type Facts } from '../../../model/health/problem.js';
-import { survey } from '../../../model/health/rules.js';
-import { timesOf } from '../../../model/health/times.js';
+import { hasLastingExternalCause } from '../../../model/health/diagnosis.js';
+import { traceProblems, groupProblemsByCause, type TracedProblem } from '../../../model/health/causes.js';
+import { getChangeKey } from '../../../model/health/change-keys.js';
+import { toSubjectKey, type HealthContext } from '../../../model/health/problem.js';
+import { runHealthRules } from '../../../model/health/rules.js';
+import { computeAlertTimes } from '../../../model/health/times.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import { explainUnmovable } from '../../rules/placement/move-obstacles.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
-import { decide } from './incidents.js';
-import type { Sightings } from './sightings.js';
+import { planIncidentChanges } from './incidents.js';
+import type { ProblemTracker } from './problem-tracker.js';
 
 const KEY = 'cluster';
-const LOOKS_PER_DELAY = 6;
-const PAUSE = { least: 500, most: 5_000 };
+const CHECKS_PER_DELAY = 6;
+const CHECK_INTERVAL = { least: 500, most: 5_000 };
 
-export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'> & { seen: Sightings }> {
+export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<HealthContext, 'measured'> & { seen: ProblemTracker }> {
   readonly name = 'incidents';
-  #leadsSince: Millis = 0;
+  #leaderSince: Millis = 0;
 
   override start(): void {
-    this.#leadsSince = this.options.clock.monotonic();
+    this.#leaderSince = this.options.clock.monotonic();
     super.start();
   }
   override async stop(): Promise<void> {
     await super.stop();
-    this.options.seen.forget();
+    this.options.seen.reset();
   }
   protected enqueueAll(): void {
     this.enqueue(KEY);
@@ -52,21 +52,21 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
 
   protected async reconcile(): Promise<void> {
     const { store, clock, measured, seen } = this.options;
-    if (clusterLevel(store.view) < MONITORING_LEVEL) return;
-    const times = timesOf(store.view.cluster());
+    if (getClusterLevel(store.view) < MONITORING_LEVEL) return;
+    const times = computeAlertTimes(store.view.cluster());
     const { settle, delay } = times;
-    const early = this.#leadsSince + settle - clock.monotonic();
+    const timeUntilSettled = this.#leaderSince + settle - clock.monotonic();
     // Until a new leader has settled, it only checks whether open incidents have ended.
-    if (early > 0 && store.view.incidents.size === 0) return this.enqueueAfter(KEY, early);
-    seen.countFrom(this.#leadsSince + settle);
-    this.enqueueAfter(KEY, Math.min(Math.max(delay / LOOKS_PER_DELAY, PAUSE.least), PAUSE.most));
-    const { sinceOf, wasExplained } = seen;
-    const facts: Facts = {
-      ...{ view: store.view, now: clock.now(), times, measured, sinceOf, wasExplained },
+    if (timeUntilSettled > 0 && store.view.incidents.size === 0) return this.enqueueAfter(KEY, timeUntilSettled);
+    seen.countFrom(this.#leaderSince + settle);
+    this.enqueueAfter(KEY, Math.min(Math.max(delay / CHECKS_PER_DELAY, CHECK_INTERVAL.least), CHECK_INTERVAL.most));
+    const { findSince: sinceOf, wasExplained } = seen;
+    const facts: HealthContext = {
+      ...{ view: store.view, now: clock.now(), times, measured, findSince: sinceOf, wasExplained },
       explainUnmovable: (volume) => explainUnmovable({ view: store.view, now: clock.now() }, volume),
     };
     try {
-      const traced = await inSlices(this.#look(facts), clock);
+      const traced = await runInSlices(this.#findProblems(facts), clock);
       await store.update((view) => this.#decide(traced, { ...facts, view }));
     } catch (error) {
       if (error instanceof SwarmError && isTransient(error)) throw error;
@@ -75,21 +75,27 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
     }
   }
 
-  *#look(facts: Facts): Steps<Traced[]> {
-    const found = yield* survey(facts);
+  *#findProblems(facts: HealthContext): PausableWork<TracedProblem[]> {
+    const found = yield* runHealthRules(facts);
     // A service has not recovered until its new tasks run.
     const starting = [...found.services.values()]
       .filter(({ slots }) => slots.some(({ state }) => state === 'starting'))
-      .map(({ service: { id } }) => keyOf({ kind: 'service', id }, 'tasks'));
-    const kept = [...facts.view.incidents.values()].flatMap(({ problems }) => problems);
-    this.options.seen.note(this.options.clock.monotonic(), found.problems, kept, new Set(starting));
-    const traced = yield* trace(found, facts);
-    this.options.seen.noteExplained(traced.filter(isExplained).map(({ subject }) => changeKeyOf(subject, facts)));
+      .map(({ service: { id } }) => toSubjectKey({ kind: 'service', id }, 'tasks'));
+    const incidentKeys = [...facts.view.incidents.values()].flatMap(({ problems }) => problems);
+    this.options.seen.record(this.options.clock.monotonic(), found.problems, incidentKeys, new Set(starting));
+    const traced = yield* traceProblems(found, facts);
+    this.options.seen.recordExplained(
+      traced.filter(hasLastingExternalCause).map(({ subject }) => getChangeKey(subject, facts)),
+    );
     return traced;
   }
 
-  #decide(traced: readonly Traced[], facts: Facts & { view: StoreView }): StoreChange[] {
+  #decide(traced: readonly TracedProblem[], facts: HealthContext & { view: StoreView }): StoreChange[] {
     const { random, seen } = this.options;
-    return decide(troublesOf(traced, facts), { ...facts, seen, newId: () => newId(random) });
+    return planIncidentChanges(groupProblemsByCause(traced, facts), {
+      ...facts,
+      seen,
+      newId: () => generateId(random),
+    });
   }
 }

@@ -3,46 +3,51 @@
  * lasting problems of one cause. A notice is a stored message for the channels: "firing", or the all-clear, "resolved".
  * Pure.
  */
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
-import { cut } from '../../../lib/cut.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
-import type { Traced, Trouble } from '../../../model/health/causes.js';
-import { alertSettingsOf } from '../../../model/health/labels.js';
-import { activeSilences, isSilenced, isTurnedOff, ownersOf } from '../../../model/health/muting.js';
-import type { Facts, Problem } from '../../../model/health/problem.js';
+import type { TracedProblem, ProblemGroup } from '../../../model/health/causes.js';
+import { parseAlertSettings } from '../../../model/health/labels.js';
 import {
-  afterwardsOf,
-  allClearOf,
-  beginningOf,
-  endOf,
-  labelsOf,
-  storyOf,
-  textOf,
-  type Story,
-} from '../../../model/health/story.js';
+  listActiveSilences,
+  isSilenced,
+  areAlertsDisabled,
+  listProblemServices,
+} from '../../../model/health/muting.js';
+import type { HealthContext, HealthProblem } from '../../../model/health/problem.js';
+import {
+  findResolutionNote,
+  formatAllClear,
+  findSummaryStart,
+  findProblemsEnd,
+  buildSubjectLabels,
+  summarizeProblems,
+  formatAlertText,
+  type ProblemSummary,
+} from '../../../model/health/summary.js';
 import { makeIncident, makeNotice } from '../../../proto/alert-objects.js';
 import type { Incident, Notice } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { takesMessages } from '../channels/queue.js';
-import type { Sightings } from './sightings.js';
+import { acceptsNotices } from '../channels/queue.js';
+import type { ProblemTracker } from './problem-tracker.js';
 
-export interface Occasion extends Facts {
+export interface IncidentContext extends HealthContext {
   view: StoreView;
-  seen: Pick<Sightings, 'presentFor' | 'goneFor' | 'isUnsettled'>;
+  seen: Pick<ProblemTracker, 'getActiveDuration' | 'getAbsentDuration' | 'isUnsettled'>;
   newId: () => string;
 }
 
 /** Returns the changes for one transaction. A notice is in the same transaction as the change of its incident. */
-export function decide(troubles: readonly Trouble[], occasion: Occasion): StoreChange[] {
-  const { view, now } = occasion;
+export function planIncidentChanges(groups: readonly ProblemGroup[], context: IncidentContext): StoreChange[] {
+  const { view, now } = context;
   const steps: StoreChange[][] = [];
-  let room = limits.incidents_max - view.incidents.size;
-  for (const trouble of troubles) {
-    if (steps.length === limits.incident_changes_max || (!trouble.incident && room <= 0)) break;
-    const step = stepOf(trouble, occasion);
+  let capacityLeft = limits.incidents_max - view.incidents.size;
+  for (const group of groups) {
+    if (steps.length === limits.incident_changes_max || (!group.incident && capacityLeft <= 0)) break;
+    const step = planIncident(group, context);
     if (step.length === 0) continue;
     steps.push(step);
-    if (!trouble.incident) room--;
+    if (!group.incident) capacityLeft--;
   }
   const changes = steps.flat();
   const surplus = view.notices.size + changes.filter(({ kind }) => kind === 'notice').length - limits.notices_max;
@@ -55,60 +60,62 @@ export function decide(troubles: readonly Trouble[], occasion: Occasion): StoreC
   ];
 }
 
-function stepOf({ incident: old, problems: all }: Trouble, occasion: Occasion): StoreChange[] {
-  const { seen, times } = occasion;
-  const problems = all.filter((problem) => !isTurnedOff(problem, occasion));
-  const due = problems.filter((problem) => seen.presentFor(problem) >= waitOf(problem, occasion));
+function planIncident({ incident: old, problems: allProblems }: ProblemGroup, context: IncidentContext): StoreChange[] {
+  const { seen, times } = context;
+  const problems = allProblems.filter((problem) => !areAlertsDisabled(problem, context));
+  const due = problems.filter((problem) => seen.getActiveDuration(problem) >= getAlertDelay(problem, context));
   if (!old && due.length === 0) return [];
-  const kept = (old?.problems ?? []).filter((key) => seen.goneFor(key) < times.calm);
+  const recentKeys = (old?.problems ?? []).filter((key) => seen.getAbsentDuration(key) < times.calm);
   const keys = union(
-    kept,
+    recentKeys,
     problems.map(({ key }) => key),
   ).slice(0, limits.incident_problems_max);
-  if (old && keys.length === 0) return ending(old, occasion);
+  if (old && keys.length === 0) return resolveIncident(old, context);
 
-  const silences = activeSilences(occasion);
-  const isHeard = (problem: Traced): boolean => !isSilenced(problem, silences, occasion);
-  const loud = due.filter(isHeard);
+  const silences = listActiveSilences(context);
+  const isUnsilenced = (problem: TracedProblem): boolean => !isSilenced(problem, silences, context);
+  const alertable = due.filter(isUnsilenced);
   // Somebody who has ignored a warning must learn that it has become critical.
-  const isWorse = old?.severity === 'warning' && loud.some(({ rule }) => rule.severity === 'critical');
-  const told = old?.channel_ids ?? [];
-  const untold = channelsFor(loud, occasion).filter((id) => isWorse || !told.includes(id));
-  const afterwards = afterwardsOf(problems) ?? old?.afterwards ?? '';
-  const isNews = !old || isWorse || untold.length > 0;
-  if (!isNews) {
-    const isSame = afterwards === old.afterwards && keys.join() === old.problems.join();
-    if (isSame && untilOf(old, problems, occasion) === old.until) return [];
+  const isWorse = old?.severity === 'warning' && alertable.some(({ rule }) => rule.severity === 'critical');
+  const notifiedIds = old?.channel_ids ?? [];
+  const idsToNotify = selectChannels(alertable, context).filter((id) => isWorse || !notifiedIds.includes(id));
+  const afterwards = findResolutionNote(problems) ?? old?.afterwards ?? '';
+  const needsNotice = !old || isWorse || idsToNotify.length > 0;
+  if (!needsNotice) {
+    const isUnchanged = afterwards === old.afterwards && keys.join() === old.problems.join();
+    if (isUnchanged && computeEndTime(old, problems, context) === old.until) return [];
   }
 
-  const story = isNews ? storyOf(loud.length > 0 ? problems.filter(isHeard) : problems, occasion) : undefined;
+  const story = needsNotice
+    ? summarizeProblems(alertable.length > 0 ? problems.filter(isUnsilenced) : problems, context)
+    : undefined;
   const changed = makeIncident({
-    ...(old ?? { id: occasion.newId() }),
-    ...(story && described(story, old, occasion)),
+    ...(old ?? { id: context.newId() }),
+    ...(story && describeIncident(story, old, context)),
     // Later problems add no cause. Otherwise a long-lasting incident would hide everything else that happens to their
     // services.
     causes: old?.causes ?? union(problems.map(({ cause }) => cause)),
     problems: keys,
-    channel_ids: union(told, untold),
+    channel_ids: union(notifiedIds, idsToNotify),
     afterwards,
   });
-  const incident = { ...changed, until: untilOf(changed, problems, occasion) };
+  const incident = { ...changed, until: computeEndTime(changed, problems, context) };
   return [
     { action: old ? 'update' : 'create', kind: 'incident', object: incident },
-    ...notices({ ...incident, kind: 'firing' }, untold, occasion),
+    ...createNotices({ ...incident, kind: 'firing' }, idsToNotify, context),
   ];
 }
 
-function described(story: Story, old: Incident | undefined, facts: Facts): Partial<Incident> {
+function describeIncident(story: ProblemSummary, old: Incident | undefined, facts: HealthContext): Partial<Incident> {
   const { lead, severity, title, titled } = story;
   return {
     rule: lead.rule.code,
-    labels: labelsOf(lead.subject, facts),
+    labels: buildSubjectLabels(lead.subject, facts),
     titled: union(titled.map(({ key }) => key)).slice(0, limits.incident_problems_max),
     severity: old?.severity === 'critical' ? 'critical' : severity,
-    since: rfc3339(beginningOf(story, old)),
-    title: cut(title, limits.notice_title_bytes_max),
-    text: textOf(story),
+    since: formatRfc3339(findSummaryStart(story, old)),
+    title: truncateToBytes(title, limits.notice_title_bytes_max),
+    text: formatAlertText(story),
   };
 }
 
@@ -116,29 +123,38 @@ function described(story: Story, old: Incident | undefined, facts: Facts): Parti
  * Returns when the problems in the incident's title ended, or "" if they have not. The time is stored, since another
  * leader may send the all-clear.
  */
-function untilOf(incident: Incident, problems: readonly Problem[], { seen, now }: Occasion): string {
+function computeEndTime(
+  incident: Incident,
+  problems: readonly HealthProblem[],
+  { seen, now }: IncidentContext,
+): string {
   // A leader of an older version does not store `titled`, the keys of the problems in the title.
   const keys = incident.titled.length > 0 ? incident.titled : incident.problems;
-  const present = problems.filter(({ key }) => keys.includes(key));
-  if (present.length === 0) return incident.until || (keys.some((key) => seen.isUnsettled(key)) ? '' : rfc3339(now));
-  const end = endOf(present);
-  return end === undefined ? '' : rfc3339(end);
+  const active = problems.filter(({ key }) => keys.includes(key));
+  if (active.length === 0)
+    return incident.until || (keys.some((key) => seen.isUnsettled(key)) ? '' : formatRfc3339(now));
+  const end = findProblemsEnd(active);
+  return end === undefined ? '' : formatRfc3339(end);
 }
 
-function ending(incident: Incident, occasion: Occasion): StoreChange[] {
-  const { view, now, times } = occasion;
+function resolveIncident(incident: Incident, context: IncidentContext): StoreChange[] {
+  const { view, now, times } = context;
   const until = incident.until === '' ? now - times.calm : parseTime(incident.until);
-  const words = allClearOf(incident, until - parseTime(incident.since));
-  const told = incident.channel_ids.filter((id) => view.alertChannels.get(id));
+  const allClear = formatAllClear(incident, until - parseTime(incident.since));
+  const notifiedIds = incident.channel_ids.filter((id) => view.alertChannels.get(id));
   return [
     { action: 'remove', kind: 'incident', object: incident },
-    ...notices({ ...incident, ...words, kind: 'resolved' }, told, occasion),
+    ...createNotices({ ...incident, ...allClear, kind: 'resolved' }, notifiedIds, context),
   ];
 }
 
-function notices(about: Incident & Pick<Notice, 'kind'>, channel_ids: string[], { newId }: Occasion): StoreChange[] {
+function createNotices(
+  incident: Incident & Pick<Notice, 'kind'>,
+  channel_ids: string[],
+  { newId }: IncidentContext,
+): StoreChange[] {
   if (channel_ids.length === 0) return [];
-  const { id: incident_id, kind, rule, severity, labels, since, title, text } = about;
+  const { id: incident_id, kind, rule, severity, labels, since, title, text } = incident;
   const object = makeNotice({
     id: newId(),
     incident_id,
@@ -154,24 +170,30 @@ function notices(about: Incident & Pick<Notice, 'kind'>, channel_ids: string[], 
   return [{ action: 'create', kind: 'notice', object }];
 }
 
-function waitOf(problem: Problem, facts: Facts): Millis {
-  const usual = problem.rule.waits * facts.times.delay;
-  const asked = ownersOf(problem, facts).map(({ spec }) => alertSettingsOf(spec).after ?? usual);
-  return asked.length > 0 ? Math.min(...asked) : usual;
+function getAlertDelay(problem: HealthProblem, facts: HealthContext): Millis {
+  const defaultDelay = problem.rule.waits * facts.times.delay;
+  const serviceDelays = listProblemServices(problem, facts).map(
+    ({ spec }) => parseAlertSettings(spec).after ?? defaultDelay,
+  );
+  return serviceDelays.length > 0 ? Math.min(...serviceDelays) : defaultDelay;
 }
 
 /**
  * Returns the ids of the channels that the services' labels name. Falls back to all channels, so that a label that
  * names no working channel cannot swallow a message.
  */
-function channelsFor(problems: readonly Problem[], occasion: Occasion): string[] {
-  const channels = [...occasion.view.alertChannels.values()].filter(takesMessages);
+function selectChannels(problems: readonly HealthProblem[], context: IncidentContext): string[] {
+  const channels = [...context.view.alertChannels.values()].filter(acceptsNotices);
   const orAll = (ids: string[]): string[] => (ids.length > 0 ? ids : channels.map(({ id }) => id));
-  const idsOf = (names: readonly string[] = []): string[] =>
+  const toChannelIds = (names: readonly string[] = []): string[] =>
     channels.filter(({ spec }) => names.includes(spec.name)).map(({ id }) => id);
   return union(
     problems.flatMap((problem) =>
-      orAll(ownersOf(problem, occasion).flatMap(({ spec }) => orAll(idsOf(alertSettingsOf(spec).channels)))),
+      orAll(
+        listProblemServices(problem, context).flatMap(({ spec }) =>
+          orAll(toChannelIds(parseAlertSettings(spec).channels)),
+        ),
+      ),
     ),
   );
 }

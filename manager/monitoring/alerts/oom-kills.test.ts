@@ -12,7 +12,7 @@ test('OOM kills that a task survives give one alert, which ends when they do', a
   const { id, node_id, status } = world.wanted('web')[0]!;
   const writer = new StatusWriter(world.store, silentLog);
   for (let oom_kills = 1; oom_kills <= 5; oom_kills++) {
-    await writer.task(node_id, id, { ...status, oom_kills });
+    await writer.writeTaskStatus(node_id, id, { ...status, oom_kills });
     await world.pass(3 * MINUTE);
     assert.deepEqual(world.messages, ['firing: processes of web run out of memory']);
   }

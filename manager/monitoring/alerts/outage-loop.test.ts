@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import type { HistoryDb } from '../../../lib/history/sealed-db.js';
 import { silentLog } from '../../../lib/log.js';
 import { makeNotice } from '../../../proto/alert-objects.js';
 import { AlertWorld } from '../../testing/alerts.js';
 import { localCall } from '../../testing/timeline.js';
-import { ofCluster } from '../timeline/derive/cluster.js';
-import { Contact } from './contact.js';
+import { deriveClusterEntries } from '../timeline/derive/cluster.js';
+import { LeaderContactTracker } from './leader-contact.js';
 import { OutageLoop } from './outage-loop.js';
 
 const MINUTE = 60_000;
@@ -20,7 +20,7 @@ async function start() {
   const spans: Millis[] = [];
   store.watch(({ events }) => {
     for (const event of events.filter((one) => one.kind === 'cluster'))
-      for (const { type, facts = {} } of ofCluster(event, { events, view: store.view }))
+      for (const { type, facts = {} } of deriveClusterEntries(event, { events, view: store.view }))
         if (type === 'cluster.outage') spans.push(Date.parse(String(facts['to'])) - Date.parse(String(facts['from'])));
   });
   let record: Uint8Array | undefined;
@@ -34,7 +34,7 @@ async function start() {
     };
     const onLeader = (listener: typeof tell) => ((tell = listener)(undefined), () => undefined);
     const group = { status: () => ({ id: 'n1' }), onLeader };
-    const contact = new Contact({ openDb: () => db as HistoryDb, group, clock, onFatal });
+    const contact = new LeaderContactTracker({ openDb: () => db as HistoryDb, group, clock, onFatal });
     const loop = new OutageLoop({ store, clock, random, log: silentLog, onFatal, contact });
     contact.start();
     const follow = async (leader: string | undefined, ms: Millis): Promise<void> => {
@@ -95,7 +95,7 @@ test('outage: an election, a quick restart and the absence of one manager are no
 test('outage: a lost majority is not told again to a channel that has got its all-clear', async () => {
   const { world, spans, first } = await start();
   await world.addChannel('other');
-  const since = rfc3339(world.clock.now());
+  const since = formatRfc3339(world.clock.now());
   await first.follow(undefined, 3 * MINUTE);
   await first.follow('n1', 5_000);
   const object = makeNotice({ id: 'over', rule: 'no_leader', kind: 'resolved', since, channel_ids: ['ops'] });
@@ -119,7 +119,7 @@ test('outage: under a silence of the whole swarm, it is only recorded', async ()
 
 test('the planned reboot of the only manager is recorded, and not told', async () => {
   const { world, spans, boot, first } = await start();
-  const reboot = { state: 'prepared', until: rfc3339(world.clock.now() + 15 * MINUTE) } as const;
+  const reboot = { state: 'prepared', until: formatRfc3339(world.clock.now() + 15 * MINUTE) } as const;
   await world.setNode('n1', { reboot, manager_status: { addr: 'n1:2377' } });
   await first.cutPower(10 * MINUTE);
   await boot().follow('n1', MINUTE);

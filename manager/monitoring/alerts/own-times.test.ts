@@ -2,16 +2,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Millis } from '../../../lib/clock.js';
-import { sentenceOf } from '../../../model/timeline/sentences.js';
-import { NO_REQUESTS, type Period } from '../../../model/usage/requests.js';
-import { SAMPLE_EVERY } from '../../../model/usage/use.js';
+import { describeEntry } from '../../../model/timeline/sentences.js';
+import { NO_REQUESTS, type RequestPeriod } from '../../../model/usage/requests.js';
+import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import type { HostSample } from '../../../proto/gen/swarm/v1/HostSample.js';
 import { AlertWorld } from '../../testing/alerts.js';
 import { shop } from '../../testing/deploys.js';
 import { ROUTED } from '../../testing/requests.js';
 import { localCall } from '../../testing/timeline.js';
-import { entriesOf } from '../timeline/derive/commit.js';
-import { positionAfter } from '../timeline/keys.js';
+import { deriveCommitEntries } from '../timeline/derive/commit.js';
+import { getPositionAfterCommit } from '../timeline/keys.js';
 
 const MINUTE = 60_000;
 
@@ -27,8 +27,8 @@ async function lasting(world: AlertWorld, title: RegExp): Promise<Millis> {
 function failRequests(world: AlertWorld, span: Millis): void {
   const start = world.clock.now();
   world.requestsOf = () =>
-    Array.from({ length: 36 }, (_, i): Period => {
-      const at = (Math.floor(world.clock.now() / SAMPLE_EVERY) - 35 + i) * SAMPLE_EVERY;
+    Array.from({ length: 36 }, (_, i): RequestPeriod => {
+      const at = (Math.floor(world.clock.now() / SAMPLE_INTERVAL) - 35 + i) * SAMPLE_INTERVAL;
       const errors = at > start && at <= start + span ? 100 : 0;
       return { at, stable: { ...NO_REQUESTS, requests: 100, timed: 100, errors }, canary: NO_REQUESTS };
     });
@@ -96,8 +96,8 @@ for (const when of ['before', 'after']) {
     const world = await AlertWorld.start();
     const told: string[] = [];
     world.store.watch((commit) => {
-      const moment = { view: world.store.view, position: positionAfter(commit.index, undefined), now: 0 };
-      told.push(...entriesOf(commit, moment).map(sentenceOf));
+      const moment = { view: world.store.view, position: getPositionAfterCommit(commit.index, undefined), now: 0 };
+      told.push(...deriveCommitEntries(commit, moment).map(describeEntry));
     });
     await world.lose('n1');
     await world.clock.advance(170_000);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339, type Millis } from '../../../lib/clock.js';
-import { NO_REQUESTS, type Period } from '../../../model/usage/requests.js';
-import { SAMPLE_EVERY } from '../../../model/usage/use.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { NO_REQUESTS, type RequestPeriod } from '../../../model/usage/requests.js';
+import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import type { ProxyStatus } from '../../../proto/gen/swarm/v1/ProxyStatus.js';
 import { makeVolume } from '../../../proto/objects.js';
 import { AlertWorld } from '../../testing/alerts.js';
@@ -19,8 +19,8 @@ async function serving(requests: number, errors: (time: Millis) => number, timed
   await world.deploy([shop('web', 'web:1', ROUTED)]);
   const start = world.clock.now();
   world.requestsOf = () =>
-    Array.from({ length: 36 }, (_, i): Period => {
-      const at = (Math.floor(world.clock.now() / SAMPLE_EVERY) - 35 + i) * SAMPLE_EVERY;
+    Array.from({ length: 36 }, (_, i): RequestPeriod => {
+      const at = (Math.floor(world.clock.now() / SAMPLE_INTERVAL) - 35 + i) * SAMPLE_INTERVAL;
       const stable = { ...NO_REQUESTS, requests, timed, errors: at < start ? 0 : errors(at - start) };
       return { at, stable, canary: NO_REQUESTS };
     });
@@ -55,8 +55,8 @@ test('a deploy after the first errors is not told as the change before them', as
 test('errors that begin with a switchover are not blamed on the last release, unlike earlier ones', async () => {
   const toldWith = async (errorsBefore: number) => {
     const world = await serving(100, (time) => (time < 2 * MINUTE ? errorsBefore : 100));
-    await world.pass(2 * MINUTE - SAMPLE_EVERY);
-    const now = rfc3339(world.clock.now());
+    await world.pass(2 * MINUTE - SAMPLE_INTERVAL);
+    const now = formatRfc3339(world.clock.now());
     const move = {
       kind: 'move',
       promotion: 'switchover',
@@ -128,7 +128,7 @@ test('the errors of a planned restart are no problem, unless they go on after it
   };
   await release('web:1');
   await release('web:2');
-  for (let looks = 0; looks < 8; looks++, await world.pass(SAMPLE_EVERY)) assert.equal(await advice(), '');
+  for (let looks = 0; looks < 8; looks++, await world.pass(SAMPLE_INTERVAL)) assert.equal(await advice(), '');
   await release('web:500');
   await world.pass(MINUTE);
   assert.match(await advice(), /swarm stack rollback shop 2/);

@@ -2,13 +2,13 @@
  * Handles the API requests for silences, which suppress alerts for some time. Each service, stack and node has at most
  * one, and so has the cluster.
  */
-import { nanosToMillis, rfc3339, type Clock } from '../../../lib/clock.js';
+import { nanosToMillis, formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { nameSuggestion } from '../../../lib/suggestion.js';
-import { activeSilences, checkSilence } from '../../../model/health/muting.js';
+import { suggestName } from '../../../lib/suggestion.js';
+import { listActiveSilences, validateSilence } from '../../../model/health/muting.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { nodeName } from '../../../model/node/name.js';
+import { getNodeName } from '../../../model/node/name.js';
 import { makeSilence } from '../../../proto/alert-objects.js';
 import type { SetSilenceRequest } from '../../../proto/gen/swarm/v1/SetSilenceRequest.js';
 import type { Silence } from '../../../proto/types.js';
@@ -17,7 +17,7 @@ import type { Store, StoreView } from '../../store/types.js';
 type Target = Pick<Silence, 'scope' | 'name'>;
 
 const CLUSTER: Target = { scope: 'cluster', name: '' };
-const idOf = ({ scope, name }: Target): string => (scope === 'cluster' ? scope : `${scope}/${name}`);
+const getSilenceId = ({ scope, name }: Target): string => (scope === 'cluster' ? scope : `${scope}/${name}`);
 
 export class SilenceApi {
   readonly #store: Store;
@@ -29,14 +29,15 @@ export class SilenceApi {
   }
 
   list(): Silence[] {
-    return activeSilences({ view: this.#store.view, now: this.#clock.now() });
+    return listActiveSilences({ view: this.#store.view, now: this.#clock.now() });
   }
 
   async set({ target: ref, duration, comment }: SetSilenceRequest, author = ''): Promise<Silence> {
-    checkSilence(duration, comment);
-    const target = ref === '' ? CLUSTER : find('service, stack or node', ref, targetsIn(this.#store.view));
-    const until = rfc3339(this.#clock.now() + nanosToMillis(duration));
-    const silence = makeSilence({ id: idOf(target), ...target, until, comment, author });
+    validateSilence(duration, comment);
+    const target =
+      ref === '' ? CLUSTER : resolveTarget('service, stack or node', ref, listSilenceTargets(this.#store.view));
+    const until = formatRfc3339(this.#clock.now() + nanosToMillis(duration));
+    const silence = makeSilence({ id: getSilenceId(target), ...target, until, comment, author });
     await this.#store.update(
       ({ silences }) => {
         const old = silences.get(silence.id);
@@ -52,7 +53,7 @@ export class SilenceApi {
 
   /** Looks `ref` up among the silences, since the silenced object may be gone by now. */
   async end(ref: string, author = ''): Promise<Silence> {
-    const ended = find('silence of', ref || idOf(CLUSTER), this.list());
+    const ended = resolveTarget('silence of', ref || getSilenceId(CLUSTER), this.list());
     await this.#store.update(
       ({ silences }) => {
         const object = silences.get(ended.id);
@@ -64,38 +65,38 @@ export class SilenceApi {
   }
 }
 
-function targetsIn(view: StoreView): Target[] {
+function listSilenceTargets(view: StoreView): Target[] {
   const specs = [...view.services.values()].map(({ spec }) => spec);
-  const all = (scope: Target['scope'], names: string[]): Target[] =>
+  const toTargets = (scope: Target['scope'], names: string[]): Target[] =>
     [...new Set(names)].map((name) => ({ scope, name }));
   return [
-    ...all(
+    ...toTargets(
       'service',
       specs.map(({ name }) => name),
     ),
-    ...all(
+    ...toTargets(
       'stack',
       specs.flatMap(({ labels }) => labels[STACK_LABEL] ?? []),
     ),
-    ...all('node', [...view.nodes.values()].map(nodeName)),
+    ...toTargets('node', [...view.nodes.values()].map(getNodeName)),
   ];
 }
 
-function find<T extends Target>(kind: string, ref: string, all: readonly T[]): T {
-  const exact = all.find((target) => idOf(target) === ref);
-  const [match, ...more] = exact ? [exact] : all.filter(({ name }) => name === ref);
+function resolveTarget<T extends Target>(kind: string, ref: string, targets: readonly T[]): T {
+  const exact = targets.find((target) => getSilenceId(target) === ref);
+  const [match, ...otherMatches] = exact ? [exact] : targets.filter(({ name }) => name === ref);
   if (!match)
     throw swarmError(
       'NOT_FOUND',
       { kind, ref },
       {
-        suggestion: nameSuggestion(
+        suggestion: suggestName(
           ref,
-          all.map(({ name }) => name),
+          targets.map(({ name }) => name),
         ),
       },
     );
-  if (more.length === 0) return match;
-  const suggestion = `: write ${[match, ...more].map(idOf).join(' or ')}`;
-  throw swarmError('AMBIGUOUS', { kind: 'name', ref, count: more.length + 1 }, { suggestion });
+  if (otherMatches.length === 0) return match;
+  const suggestion = `: write ${[match, ...otherMatches].map(getSilenceId).join(' or ')}`;
+  throw swarmError('AMBIGUOUS', { kind: 'name', ref, count: otherMatches.length + 1 }, { suggestion });
 }

@@ -9,21 +9,21 @@ import { BlockList, type LookupFunction } from 'node:net';
 type Resolve = (host: string) => Promise<LookupAddress[]>;
 
 /** Returns the URL's host without the brackets of an IPv6 address. */
-export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[(.*)\]$/, '$1');
+export const getUrlHost = ({ hostname }: URL): string => hostname.replace(/^\[(.*)\]$/, '$1');
 
 /**
  * Returns undefined if an address of the URL's host is link-local. Otherwise, returns a lookup with the addresses that
  * were checked, since a name server might answer differently the next time.
  */
-export async function checkedLookup(
+export async function createCheckedLookup(
   url: URL,
   resolve: Resolve = (host) => lookup(host, { all: true }),
 ): Promise<LookupFunction | undefined> {
-  const addresses = await resolve(hostOf(url));
+  const addresses = await resolve(getUrlHost(url));
   const [first] = addresses;
   if (!first || addresses.some(isLinkLocal)) return undefined;
-  return (_, { all }, found) =>
-    process.nextTick(() => (all ? found(null, addresses) : found(null, first.address, first.family)));
+  return (_, { all }, callback) =>
+    process.nextTick(() => (all ? callback(null, addresses) : callback(null, first.address, first.family)));
 }
 
 export function isLinkLocal({ address, family }: LookupAddress): boolean {

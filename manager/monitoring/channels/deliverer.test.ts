@@ -4,11 +4,11 @@ import test from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
 import { makeIncident } from '../../../proto/alert-objects.js';
 import { ChannelWorld } from './testing/world.js';
-import type { Outcome, Send } from './types.js';
+import type { DeliveryResult, ChannelSender } from './types.js';
 
 const [MINUTE, HOUR] = [60_000, 3_600_000];
-const DOWN: Outcome = { result: 'failed', why: 'down' };
-const silent: Send = (_, __, signal) => once(signal, 'abort').then(() => DOWN);
+const DOWN: DeliveryResult = { result: 'failed', why: 'down' };
+const silent: ChannelSender = (_, __, signal) => once(signal, 'abort').then(() => DOWN);
 
 async function worldWith(...names: string[]): Promise<ChannelWorld> {
   const world = new ChannelWorld();

@@ -7,35 +7,35 @@
  * Never: waits for a receiver inside the loop; records a message as sent before the receiver has accepted it.
  */
 import type { Millis } from '../../../lib/clock.js';
-import type { Note } from '../../../model/timeline/types.js';
+import type { TimelineNote } from '../../../model/timeline/types.js';
 import type { AlertChannel, Notice } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { KINDS } from './kinds/table.js';
-import { messageOfNotice, testMessage } from './messages.js';
-import { Pace, REGULAR_MS } from './pace.js';
-import { afterAttempt, expiryOf, nextNotice, sweep, takesMessages } from './queue.js';
-import type { Message, Outcome, Send } from './types.js';
+import { CHANNEL_KINDS } from './kinds/table.js';
+import { toChannelMessage, buildTestMessage } from './messages.js';
+import { ChannelBackoff, PERIODIC_INTERVAL_MS } from './channel-backoff.js';
+import { planAttemptResult, getNoticeExpiry, findNextNotice, planNoticeSweep, acceptsNotices } from './queue.js';
+import type { ChannelMessage, DeliveryResult, ChannelSender } from './types.js';
 
 interface Options extends LoopOptions {
-  send: Send;
+  send: ChannelSender;
   /** Resolves once a majority has confirmed that this manager leads. */
   confirmLead: () => Promise<void>;
 }
 
 /** What this leader knows of one channel beyond the store. Times are monotonic. */
 interface ChannelState {
-  pace: Pace;
+  backoff: ChannelBackoff;
   notBefore: Millis;
-  regularAt: Millis;
+  nextPeriodicAt: Millis;
   /** The last attempt, until it is stored. `notice` is missing for pings and repeats. */
-  unrecorded?: { outcome: Outcome; notice: Notice | undefined; now: Millis } | undefined;
+  unrecorded?: { outcome: DeliveryResult; notice: Notice | undefined; now: Millis } | undefined;
 }
 
 /** The loop's key for dropping undeliverable notices. The other keys are ids of channels. */
-const SWEEP = 'sweep';
+const SWEEP_KEY = 'sweep';
 
-export class Deliverer extends KeyedLoop<Options> {
+export class AlertDeliveryLoop extends KeyedLoop<Options> {
   readonly name = 'deliverer';
   readonly #states = new Map<string, ChannelState>();
 
@@ -45,7 +45,7 @@ export class Deliverer extends KeyedLoop<Options> {
   }
 
   protected enqueueAll(): void {
-    this.enqueue(SWEEP);
+    this.enqueue(SWEEP_KEY);
     for (const id of this.#states.keys()) this.enqueue(id);
     for (const { id } of this.options.store.view.alertChannels.values()) this.enqueue(id);
   }
@@ -57,81 +57,83 @@ export class Deliverer extends KeyedLoop<Options> {
   };
 
   protected async reconcile(key: string): Promise<void> {
-    if (key === SWEEP) return this.#sweep();
+    if (key === SWEEP_KEY) return this.#sweep();
     const { store, clock } = this.options;
-    await this.#record(key);
+    await this.#storeAttempt(key);
     const channel = store.view.alertChannels.get(key);
     if (!channel) {
       this.#states.delete(key);
       return this.jobs.cancel(key);
     }
-    const state = this.#stateOf(channel);
+    const state = this.#ensureState(channel);
     if (this.jobs.has(key) || state.unrecorded || channel.status.stopped) return;
     if (state.notBefore > clock.monotonic()) return this.enqueueAfter(key, state.notBefore - clock.monotonic());
-    const notice = takesMessages(channel) ? nextNotice(store.view, channel) : undefined;
-    if (notice) return this.#send(channel, state, [messageOfNotice(store.view, notice)], notice);
-    const regular = this.#regularMessages(channel);
-    if (regular.length === 0) return;
-    if (state.regularAt > clock.monotonic()) return this.enqueueAfter(key, state.regularAt - clock.monotonic());
+    const notice = acceptsNotices(channel) ? findNextNotice(store.view, channel) : undefined;
+    if (notice) return this.#send(channel, state, [toChannelMessage(store.view, notice)], notice);
+    const periodic = this.#listPeriodicMessages(channel);
+    if (periodic.length === 0) return;
+    if (state.nextPeriodicAt > clock.monotonic())
+      return this.enqueueAfter(key, state.nextPeriodicAt - clock.monotonic());
     await this.options.confirmLead();
-    this.#send(channel, state, regular);
+    this.#send(channel, state, periodic);
   }
 
   async #sweep(): Promise<void> {
     const { store, clock } = this.options;
-    await store.update((view) => sweep(view, clock.now()), { loop: this.name });
-    for (const notice of store.view.notices.values()) this.enqueueAfter(SWEEP, expiryOf(notice) - clock.now());
+    await store.update((view) => planNoticeSweep(view, clock.now()), { loop: this.name });
+    for (const notice of store.view.notices.values())
+      this.enqueueAfter(SWEEP_KEY, getNoticeExpiry(notice) - clock.now());
   }
 
-  #regularMessages({ spec, status }: AlertChannel): Message[] {
+  #listPeriodicMessages({ spec, status }: AlertChannel): ChannelMessage[] {
     const { store, clock } = this.options;
-    if (KINDS[spec.kind].regularly === 'ping') return [testMessage(store.view, 'ping', clock.now())];
-    return status.firing.map((notice) => messageOfNotice(store.view, notice as Notice));
+    if (CHANNEL_KINDS[spec.kind].periodic === 'ping') return [buildTestMessage(store.view, 'ping', clock.now())];
+    return status.firing.map((notice) => toChannelMessage(store.view, notice as Notice));
   }
 
-  #send({ id, spec }: AlertChannel, state: ChannelState, messages: readonly Message[], notice?: Notice): void {
+  #send({ id, spec }: AlertChannel, state: ChannelState, messages: readonly ChannelMessage[], notice?: Notice): void {
     const { clock, send } = this.options;
-    const began = clock.monotonic();
+    const startedAt = clock.monotonic();
     const sendAll = async (signal: AbortSignal): Promise<void> => {
-      let outcome: Outcome = { result: 'sent' };
+      let outcome: DeliveryResult = { result: 'sent' };
       for (const message of messages) {
         outcome = await send(spec, message, signal);
         if (outcome.result === 'failed') break;
       }
       if (signal.aborted) return;
-      if (!notice && outcome.result !== 'failed') state.regularAt = began + REGULAR_MS;
-      state.notBefore = clock.monotonic() + state.pace.after(outcome);
+      if (!notice && outcome.result !== 'failed') state.nextPeriodicAt = startedAt + PERIODIC_INTERVAL_MS;
+      state.notBefore = clock.monotonic() + state.backoff.nextDelay(outcome);
       state.unrecorded = { outcome, notice, now: clock.now() };
     };
     this.jobs.start(id, sendAll, () => this.enqueue(id));
   }
 
-  async #record(id: string): Promise<void> {
+  async #storeAttempt(id: string): Promise<void> {
     const { store, log } = this.options;
     const [state, channel] = [this.#states.get(id), store.view.alertChannels.get(id)];
     const attempt = state?.unrecorded;
     if (!attempt || !channel) return;
     const { outcome, notice } = attempt;
-    const notes = notice && outcome.result === 'sent' ? [sentNote(channel, notice)] : [];
-    await store.update((view) => afterAttempt(view, id, attempt), { loop: this.name, notes });
+    const notes = notice && outcome.result === 'sent' ? [buildSentNote(channel, notice)] : [];
+    await store.update((view) => planAttemptResult(view, id, attempt), { loop: this.name, notes });
     state.unrecorded = undefined;
     if (outcome.result !== 'sent' && outcome.why !== channel.status.failure)
       log.warn({ channel: channel.spec.name, reason: outcome.why }, 'an alert channel fails');
   }
 
-  #stateOf({ id, spec }: AlertChannel): ChannelState {
+  #ensureState({ id, spec }: AlertChannel): ChannelState {
     const { random } = this.options;
     const state = this.#states.get(id) ?? {
-      pace: new Pace(spec, random),
+      backoff: new ChannelBackoff(spec, random),
       notBefore: 0,
-      regularAt: 0,
+      nextPeriodicAt: 0,
     };
     this.#states.set(id, state);
     return state;
   }
 }
 
-const sentNote = ({ id, spec }: AlertChannel, { kind, title, labels }: Notice): Note => ({
+const buildSentNote = ({ id, spec }: AlertChannel, { kind, title, labels }: Notice): TimelineNote => ({
   type: 'alert.sent',
   subject: { kind: 'alert_channel', id, name: spec.name },
   stack: labels['stack'] ?? '',

@@ -1,24 +1,27 @@
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import type { Notice } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import type { Message } from './types.js';
+import type { ChannelMessage } from './types.js';
 
-const swarmOf = (view: StoreView): string => view.cluster()?.id ?? '';
+const getClusterId = (view: StoreView): string => view.cluster()?.id ?? '';
 
-export const messageOfNotice = (view: StoreView, notice: Notice): Message => ({ ...notice, swarm: swarmOf(view) });
+export const toChannelMessage = (view: StoreView, notice: Notice): ChannelMessage => ({
+  ...notice,
+  swarm: getClusterId(view),
+});
 
 /** Also serves as the ping to a dead man's switch, which ignores the content. */
-export const testMessage = (view: StoreView, id: string, now: Millis): Message => ({
+export const buildTestMessage = (view: StoreView, id: string, now: Millis): ChannelMessage => ({
   id,
   kind: 'test',
-  swarm: swarmOf(view),
+  swarm: getClusterId(view),
   incident_id: id,
   rule: 'test',
   severity: 'warning',
   labels: {},
-  since: rfc3339(now),
+  since: formatRfc3339(now),
   title: 'Test message from your swarm',
   text: 'This is a test. Your swarm will send one message here when something breaks, and one when it is over.',
 });
 
-export const oneLine = (text: string): string => text.replace(/[\s\p{Cc}]+/gu, ' ').trim();
+export const toSingleLine = (text: string): string => text.replace(/[\s\p{Cc}]+/gu, ' ').trim();

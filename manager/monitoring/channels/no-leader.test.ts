@@ -1,27 +1,28 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { OUTAGES_LEVEL } from '../../../model/features/table.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import type { Cluster } from '../../../proto/types.js';
-import { Announced } from '../../../raft/announced.js';
-import { NoLeaderAlert } from './no-leader.js';
+import { ObservableValue } from '../../../raft/observable.js';
+import { NoLeaderAlerter } from './no-leader.js';
 import { ChannelWorld } from './testing/world.js';
 
 /** Five managers, a to e, of which these have just lost their leader. `cut`: those that reach no other. */
 async function outage(alive: string, cut = '', world = new ChannelWorld()) {
   await world.add('ops');
   await world.add('ping', 'deadman');
-  const leader = new Announced<string | undefined>(undefined);
-  const alerts = new Map<string, Pick<NoLeaderAlert, 'state'>>();
+  const leader = new ObservableValue<string | undefined>(undefined);
+  const alerts = new Map<string, Pick<NoLeaderAlerter, 'state'>>();
   for (const id of alive) {
-    const alert = new NoLeaderAlert({
+    const alert = new NoLeaderAlerter({
       ...world.options,
       group: {
         status: () => ({ id, membership: { members: [...'edcba'] } }),
-        onLeader: (listener) => leader.follow(listener),
+        onLeader: (listener) => leader.subscribe(listener),
       },
-      ask: (other) => Promise.resolve(cut.includes(id) || cut.includes(other) ? undefined : alerts.get(other)?.state),
+      queryManager: (other) =>
+        Promise.resolve(cut.includes(id) || cut.includes(other) ? undefined : alerts.get(other)?.state),
     });
     alerts.set(id, alert);
     alert.start();
@@ -107,19 +108,19 @@ test('no leader: the all-clear has the span that the new leader has recorded', a
       return [{ action: stored ? 'update' : 'create', kind: 'cluster', object }];
     });
   await store({ feature_level: OUTAGES_LEVEL });
-  const from = rfc3339(world.clock.now() - 600_000);
+  const from = formatRfc3339(world.clock.now() - 600_000);
   await world.pass(120_000);
   leader.set('a');
   world.lead();
   await world.pass(1_000);
-  await store({ last_outage: { from, to: rfc3339(world.clock.now()), is_told: false } });
+  await store({ last_outage: { from, to: formatRfc3339(world.clock.now()), is_told: false } });
   await world.pass(10_000);
   assert.match(world.attemptsAt('ops').at(-1)?.message.text ?? '', /again\. The swarm was down from .* 12 minutes\.$/);
 });
 
 test('no leader: the planned reboot of one of two managers is told only when its time is over', async () => {
   const planned = new ChannelWorld();
-  const reboot = { state: 'prepared', until: rfc3339(planned.clock.now() + 900_000) } as const;
+  const reboot = { state: 'prepared', until: formatRfc3339(planned.clock.now() + 900_000) } as const;
   const object = makeNode({ id: 'b', manager_status: { addr: 'b:2377' }, reboot });
   await planned.store.update(() => [{ action: 'create', kind: 'node', object }]);
   const { world, sent } = await outage('a', '', planned);

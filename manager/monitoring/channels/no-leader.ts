@@ -4,51 +4,51 @@
  * that cannot reach each other both send: a duplicate is better than a lost alert.
  */
 import { once } from 'node:events';
-import { rfc3339, sleep, type Cancel, type Millis } from '../../../lib/clock.js';
+import { formatRfc3339, sleep, type Cancel, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
-import { capital } from '../../../lib/human.js';
+import { capitalize } from '../../../lib/human.js';
 import { OUTAGES_LEVEL } from '../../../model/features/table.js';
-import { outageText } from '../../../model/health/outage.js';
-import { nodeName } from '../../../model/node/name.js';
-import { leaderlessUntil } from '../../../model/node/reboot.js';
+import { describeOutage } from '../../../model/health/outage.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { findPlannedLeaderOutageEnd } from '../../../model/node/reboot.js';
 import { makeNotice } from '../../../proto/alert-objects.js';
 import type { GetOutageResponse } from '../../../proto/gen/swarm/v1/GetOutageResponse.js';
 import type { AlertChannel, Notice } from '../../../proto/types.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import { KINDS } from './kinds/table.js';
-import { messageOfNotice } from './messages.js';
-import { Pace, REGULAR_MS } from './pace.js';
-import { takesMessages } from './queue.js';
-import type { Send } from './types.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { CHANNEL_KINDS } from './kinds/table.js';
+import { toChannelMessage } from './messages.js';
+import { ChannelBackoff, PERIODIC_INTERVAL_MS } from './channel-backoff.js';
+import { acceptsNotices } from './queue.js';
+import type { ChannelSender } from './types.js';
 
-const WAIT_MS = 60_000;
+const ALERT_DELAY_MS = 60_000;
 /**
  * The delay between managers. It is as long as one attempt may take, so that the previous manager has finished its
  * first.
  */
-const TURN_MS = 15_000;
-const STORE_AGAIN_MS = 5_000;
+const STAGGER_MS = 15_000;
+const STORE_RETRY_MS = 5_000;
 
 export interface NoLeaderOptions extends LoopOptions {
-  send: Send;
+  send: ChannelSender;
   group: {
     status(): { id: string; membership: { members: readonly string[] } };
     /** Calls `listener` at once too. */
     onLeader(listener: (leader: string | undefined) => void): Cancel;
   };
   /** Asks another manager for its view of the outage. Returns undefined if it does not answer. */
-  ask: (nodeId: string) => Promise<GetOutageResponse | undefined>;
+  queryManager: (nodeId: string) => Promise<GetOutageResponse | undefined>;
 }
 
 interface Outage {
   since: Millis;
-  over: AbortController;
+  ended: AbortController;
   /** Ids of the channels that have the message, or are being sent it. */
-  told: Set<string>;
+  notifiedIds: Set<string>;
 }
 
-export class NoLeaderAlert {
+export class NoLeaderAlerter {
   readonly #options: NoLeaderOptions;
   readonly #stopping = new AbortController();
   #outage: Outage | undefined;
@@ -62,10 +62,10 @@ export class NoLeaderAlert {
     const { group, clock, onFatal } = this.#options;
     this.#unwatch = group.onLeader((leader) => {
       if (leader !== undefined) {
-        this.#outage?.over.abort();
+        this.#outage?.ended.abort();
         this.#outage = undefined;
       } else if (!this.#outage) {
-        this.#outage = { since: clock.now(), over: new AbortController(), told: new Set() };
+        this.#outage = { since: clock.now(), ended: new AbortController(), notifiedIds: new Set() };
         this.#report(this.#outage).catch(onFatal);
       }
     });
@@ -74,103 +74,108 @@ export class NoLeaderAlert {
   stop(): void {
     this.#unwatch?.();
     this.#stopping.abort();
-    this.#outage?.over.abort();
+    this.#outage?.ended.abort();
   }
 
   /** The response to other managers' `GetOutage` calls. */
   get state(): GetOutageResponse {
-    return { has_leader: !this.#outage, told_channel_ids: [...(this.#outage?.told ?? [])] };
+    return { has_leader: !this.#outage, told_channel_ids: [...(this.#outage?.notifiedIds ?? [])] };
   }
 
   async #report(outage: Outage): Promise<void> {
     const { store, group } = this.#options;
-    const { signal } = outage.over;
-    const planned = (leaderlessUntil(store.view) ?? 0) - outage.since;
-    if (!(await this.#waits(Math.max(WAIT_MS, planned), signal))) return;
+    const { signal } = outage.ended;
+    const plannedDowntime = (findPlannedLeaderOutageEnd(store.view) ?? 0) - outage.since;
+    if (!(await this.#sleep(Math.max(ALERT_DELAY_MS, plannedDowntime), signal))) return;
     const { id: self, membership } = group.status();
     const rank = [...membership.members].sort().indexOf(self);
-    const channels = [...store.view.alertChannels.values()].filter(takesMessages);
-    if (rank < 0 || channels.length === 0 || !(await this.#waits(rank * TURN_MS, signal))) return;
+    const channels = [...store.view.alertChannels.values()].filter(acceptsNotices);
+    if (rank < 0 || channels.length === 0 || !(await this.#sleep(rank * STAGGER_MS, signal))) return;
     const others = membership.members.filter((id) => id !== self);
-    const answers = await Promise.all(others.map(this.#options.ask));
-    const notice = this.#notice(
+    const responses = await Promise.all(others.map(this.#options.queryManager));
+    const notice = this.#buildNotice(
       outage,
-      others.filter((_, at) => !answers[at]),
+      others.filter((_, index) => !responses[index]),
     );
-    await Promise.all(channels.map((channel) => this.#tell(channel, notice, outage, others)));
-    if (outage.told.size === 0) return;
+    await Promise.all(channels.map((channel) => this.#notifyChannel(channel, notice, outage, others)));
+    if (outage.notifiedIds.size === 0) return;
     if (!signal.aborted) await once(signal, 'abort');
     await this.#storeAllClear(notice, outage);
   }
 
   /** Returns when the channel needs nothing more from this manager, or the outage is over. */
-  async #tell({ id, spec }: AlertChannel, notice: Notice, outage: Outage, others: readonly string[]): Promise<void> {
-    const { store, send, ask, random, log } = this.#options;
-    const { told, over } = outage;
-    const pace = new Pace(spec, random);
-    for (let pause = 0; await this.#waits(pause, over.signal);) {
-      const isRepeat = told.has(id);
-      const answers = isRepeat ? [] : await Promise.all(others.map(ask));
-      pause = REGULAR_MS;
+  async #notifyChannel(
+    { id, spec }: AlertChannel,
+    notice: Notice,
+    outage: Outage,
+    others: readonly string[],
+  ): Promise<void> {
+    const { store, send, queryManager, random, log } = this.#options;
+    const { notifiedIds, ended } = outage;
+    const backoff = new ChannelBackoff(spec, random);
+    for (let delay = 0; await this.#sleep(delay, ended.signal);) {
+      const isRepeat = notifiedIds.has(id);
+      const responses = isRepeat ? [] : await Promise.all(others.map(queryManager));
+      delay = PERIODIC_INTERVAL_MS;
       // If another manager has a leader, that leader reports that this manager is cut off.
-      if (over.signal.aborted || answers.some((each) => each?.has_leader)) continue;
-      if (answers.some((each) => each?.told_channel_ids.includes(id)))
+      if (ended.signal.aborted || responses.some((response) => response?.has_leader)) continue;
+      if (responses.some((response) => response?.told_channel_ids.includes(id)))
         return log.info({ channel: spec.name }, 'another manager has sent the alert that there is no leader');
-      told.add(id);
+      notifiedIds.add(id);
       // An attempt is finished even if the outage ends, so that it is known whether an all-clear is due.
-      const outcome = await send(spec, messageOfNotice(store.view, notice), this.#stopping.signal);
+      const outcome = await send(spec, toChannelMessage(store.view, notice), this.#stopping.signal);
       if (outcome.result === 'sent') {
-        if (KINDS[spec.kind].regularly === 'repeat') continue;
+        if (CHANNEL_KINDS[spec.kind].periodic === 'repeat') continue;
         return;
       }
-      if (!isRepeat) told.delete(id);
+      if (!isRepeat) notifiedIds.delete(id);
       log.warn({ channel: spec.name, reason: outcome.why }, 'cannot send the alert that there is no leader');
       if (outcome.result !== 'failed') return;
-      pause = pace.after(outcome);
+      delay = backoff.nextDelay(outcome);
     }
   }
 
-  #notice({ since }: Outage, silent: readonly string[]): Notice {
+  #buildNotice({ since }: Outage, silent: readonly string[]): Notice {
     const { store, group } = this.#options;
-    const nameOf = (id: string): string => {
+    const getNameOrId = (id: string): string => {
       const node = store.view.nodes.get(id);
-      return node ? nodeName(node) : id;
+      return node ? getNodeName(node) : id;
     };
-    const self = nameOf(group.status().id);
+    const self = getNameOrId(group.status().id);
     const id = `no-leader-${store.view.index}`; // the same on managers that have the same state
     const text = [
-      `The manager ${self} has had no leader since ${rfc3339(since).slice(11, 19)} UTC.`,
-      ...(silent.length > 0 ? [`It gets no answer from ${silent.map(nameOf).sort().join(', ')}.`] : []),
+      `The manager ${self} has had no leader since ${formatRfc3339(since).slice(11, 19)} UTC.`,
+      ...(silent.length > 0 ? [`It gets no answer from ${silent.map(getNameOrId).sort().join(', ')}.`] : []),
       'Without a leader, containers keep running, but no task is replaced and nothing can be changed.',
       `Run "swarm node ls" on ${self} to see what to do.`,
     ].join(' ');
-    const about = { rule: 'no_leader', severity: 'critical', since: rfc3339(since) } as const;
-    return makeNotice({ ...about, id, incident_id: id, kind: 'firing', title: 'The swarm has no leader', text });
+    const fields = { rule: 'no_leader', severity: 'critical', since: formatRfc3339(since) } as const;
+    return makeNotice({ ...fields, id, incident_id: id, kind: 'firing', title: 'The swarm has no leader', text });
   }
 
   /** The new leader delivers the all-clear like any other notice. */
-  async #storeAllClear(notice: Notice, { since, told }: Outage): Promise<void> {
+  async #storeAllClear(notice: Notice, { since, notifiedIds }: Outage): Promise<void> {
     const { store, clock } = this.#options;
     const minutes = Math.round((clock.now() - since) / 60_000);
     // Waits for the new leader to record the outage, which may have begun before this manager was started.
-    if (clusterLevel(store.view) >= OUTAGES_LEVEL) await this.#waits(STORE_AGAIN_MS, this.#stopping.signal);
+    if (getClusterLevel(store.view) >= OUTAGES_LEVEL) await this.#sleep(STORE_RETRY_MS, this.#stopping.signal);
     const outage = store.view.cluster()?.last_outage;
     const span =
-      outage && outage.to > notice.since ? `. ${capital(outageText(outage))}` : `, after about ${minutes} min`;
+      outage && outage.to > notice.since ? `. ${capitalize(describeOutage(outage))}` : `, after about ${minutes} min`;
     const object = makeNotice({
       ...notice,
       id: `${notice.id}-over`,
       kind: 'resolved',
       title: `Over: ${notice.title}`,
       text: `The swarm has a leader again${span}.`,
-      channel_ids: [...told],
+      channel_ids: [...notifiedIds],
     });
-    for (let pause = 0; await this.#waits(pause, this.#stopping.signal); pause = STORE_AGAIN_MS) {
+    for (let delay = 0; await this.#sleep(delay, this.#stopping.signal); delay = STORE_RETRY_MS) {
       try {
         return await store.update((view) => {
           const stored = view.notices.get(object.id); // another manager may have stored it
           if (!stored) return [{ action: 'create', kind: 'notice', object }];
-          const channel_ids = [...new Set([...stored.channel_ids, ...told])];
+          const channel_ids = [...new Set([...stored.channel_ids, ...notifiedIds])];
           return [{ action: 'update', kind: 'notice', object: { ...stored, channel_ids } }];
         });
       } catch (error) {
@@ -180,7 +185,7 @@ export class NoLeaderAlert {
   }
 
   /** Returns false as soon as `signal` is aborted. */
-  #waits(ms: Millis, signal: AbortSignal): Promise<boolean> {
+  #sleep(ms: Millis, signal: AbortSignal): Promise<boolean> {
     return sleep(this.#options.clock, ms, signal).then(
       () => true,
       () => false,

@@ -7,21 +7,21 @@ import type { OutagesHandlers } from '../../../proto/gen/swarm/v1/Outages.js';
 import { Outages } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/client.js';
 import { unary as handler } from '../../../proto/rpc/handlers.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
-import { managerAddr } from '../../cluster/members/addresses.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
+import { findManagerAddr } from '../../cluster/members/addresses.js';
 import type { StoreView } from '../../store/types.js';
-import type { NoLeaderAlert, NoLeaderOptions } from './no-leader.js';
+import type { NoLeaderAlerter, NoLeaderOptions } from './no-leader.js';
 
 const TIMEOUT_MS = 3_000;
 
-export const outageHandlers = (alert: NoLeaderAlert): OutagesHandlers => ({
-  GetOutage: handler(() => Promise.resolve(alert.state)),
+export const createOutageHandlers = (alerter: NoLeaderAlerter): OutagesHandlers => ({
+  GetOutage: handler(() => Promise.resolve(alerter.state)),
 });
 
-export const askOutage =
-  (view: StoreView, dialer: Dialer): NoLeaderOptions['ask'] =>
+export const createOutageQuery =
+  (view: StoreView, dialer: ManagerDialer): NoLeaderOptions['queryManager'] =>
   async (nodeId) => {
-    const addr = managerAddr(view, nodeId);
+    const addr = findManagerAddr(view, nodeId);
     if (addr === undefined) return undefined;
     const client = dialer.connect(Outages, addr);
     try {

@@ -5,17 +5,17 @@ import test from 'node:test';
 import { Webhook } from 'standardwebhooks';
 import { SimClock, SystemClock, type Clock } from '../../../lib/clock.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { newSigningSecret } from './kinds/webhook.js';
-import { sender } from './send.js';
+import { generateSigningSecret } from './kinds/webhook.js';
+import { createChannelSender } from './send.js';
 import { serverCertificate } from './testing/certificate.js';
 import { HTTP_KINDS, mailStandIn, standIn } from './testing/stand-ins.js';
 import { ChannelWorld } from './testing/world.js';
-import type { ChannelSpec, Message, Outcome } from './types.js';
+import type { AlertChannelSpec, ChannelMessage, DeliveryResult } from './types.js';
 import { parseChannelUrl } from './url.js';
 
-const SECRET = newSigningSecret(new SeededRandom(1));
+const SECRET = generateSigningSecret(new SeededRandom(1));
 const TEXT = 'shop_web *fails* <!channel> & @everyone\n# [a](b) by ana@host';
-const MESSAGE: Message = {
+const MESSAGE: ChannelMessage = {
   ...{ id: 'n1', incident_id: 'i1', swarm: 's1', kind: 'firing', rule: 'crash_loop', severity: 'critical' },
   ...{ labels: { service: 'shop_web' }, since: '2026-01-01T00:00:00.000Z', title: 'down\r\nBcc: x@example.com' },
   text: TEXT,
@@ -23,14 +23,15 @@ const MESSAGE: Message = {
 const SENT = { result: 'sent' };
 
 function send(
-  kind: ChannelSpec['kind'],
+  kind: AlertChannelSpec['kind'],
   url: string,
   { clock = new SimClock(), text = TEXT, ca = '' }: { clock?: Clock; text?: string; ca?: string } = {},
-): Promise<Outcome> {
+): Promise<DeliveryResult> {
   const channel = { ...parseChannelUrl(url, kind), name: kind, signing_secret: SECRET, ca_certificate: ca };
-  return sender(clock)(channel, { ...MESSAGE, text }, new AbortController().signal);
+  return createChannelSender(clock)(channel, { ...MESSAGE, text }, new AbortController().signal);
 }
-const whyOf = (outcome: Outcome): string => (outcome.result === 'sent' ? 'sent' : `${outcome.result}: ${outcome.why}`);
+const whyOf = (outcome: DeliveryResult): string =>
+  outcome.result === 'sent' ? 'sent' : `${outcome.result}: ${outcome.why}`;
 
 test("send: users' text stays text", async (t) => {
   const bodyAt = async (kind: (typeof HTTP_KINDS)[number]): Promise<unknown> => {
@@ -64,17 +65,17 @@ test("send: a webhook's signature passes the standard's own library", async (t) 
   const verify = (secret: string) => new Webhook(secret).verify(body, headers as Record<string, string>);
   assert.match(JSON.stringify(verify(SECRET)), /"type":"alert.firing".*"service":"shop_web".*"text":"größer"/);
   assert.equal(headers['webhook-id'], 'n1');
-  assert.throws(() => verify(newSigningSecret(new SeededRandom(2))), /signature/);
+  assert.throws(() => verify(generateSigningSecret(new SeededRandom(2))), /signature/);
 });
 
 test('send: a burst of the longest messages breaks no limit of any receiver', async (t) => {
   const world = new ChannelWorld();
-  const running: Promise<Outcome>[] = [];
+  const running: Promise<DeliveryResult>[] = [];
   const receivers = await Promise.all(HTTP_KINDS.map((kind) => standIn(t, kind, world.clock)));
   for (const [at, kind] of HTTP_KINDS.entries()) {
     await world.add(kind, kind, receivers[at]?.url);
     world.receivers.set(kind, (...call) => {
-      const attempt = sender(world.clock)(...call);
+      const attempt = createChannelSender(world.clock)(...call);
       running.push(attempt);
       return attempt;
     });
@@ -96,7 +97,7 @@ test('send: a burst of the longest messages breaks no limit of any receiver', as
 
 test('send: an answer decides whether and when to try again, and its words are never passed on', async (t) => {
   const [receiver, other] = [await standIn(t, 'slack', new SimClock()), await standIn(t, 'slack', new SimClock())];
-  const cases: [ChannelSpec['kind'], number, OutgoingHttpHeaders, string, string, number?][] = [
+  const cases: [AlertChannelSpec['kind'], number, OutgoingHttpHeaders, string, string, number?][] = [
     ['webhook', 503, {}, 's3cret', 'failed'],
     ['webhook', 503, { 'retry-after': 'Thu, 01 Jan 2026 00:02:00 GMT' }, '', 'failed', 120_000],
     ['slack', 429, { 'retry-after': '30' }, '', 'failed', 30_000],

@@ -2,11 +2,14 @@
 import { once } from 'node:events';
 import type { Clock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { checkedLookup } from './addresses.js';
-import { KINDS } from './kinds/table.js';
-import type { ChannelSpec, Message, Outcome, Send } from './types.js';
+import { createCheckedLookup } from './addresses.js';
+import { CHANNEL_KINDS } from './kinds/table.js';
+import type { AlertChannelSpec, ChannelMessage, DeliveryResult, ChannelSender } from './types.js';
 
-const SILENT: Outcome = { result: 'failed', why: `no answer within ${limits.channel_attempt_ms / 1000} seconds` };
+const TIMED_OUT: DeliveryResult = {
+  result: 'failed',
+  why: `no answer within ${limits.channel_attempt_ms / 1000} seconds`,
+};
 
 const PRIVATE_CA = "the receiver's certificate is not from a known authority. Name a private one with --ca-file";
 const CAUSES: Readonly<Record<string, string>> = {
@@ -25,37 +28,42 @@ const CAUSES: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: PRIVATE_CA,
 };
 
-export const sender =
-  (clock: Clock): Send =>
+export const createChannelSender =
+  (clock: Clock): ChannelSender =>
   async (channel, message, stop) => {
-    const over = new AbortController();
-    const end = (): void => over.abort();
-    const late = once(over.signal, 'abort').then(() => SILENT); // the lookup of a name cannot be aborted
-    const cancel = clock.after(limits.channel_attempt_ms, end);
-    stop.addEventListener('abort', end);
-    if (stop.aborted) end();
+    const abort = new AbortController();
+    const abortAttempt = (): void => abort.abort();
+    const timeout = once(abort.signal, 'abort').then(() => TIMED_OUT); // the lookup of a name cannot be aborted
+    const cancel = clock.after(limits.channel_attempt_ms, abortAttempt);
+    stop.addEventListener('abort', abortAttempt);
+    if (stop.aborted) abortAttempt();
     try {
-      return await Promise.race([late, attempt(channel, message, clock, over.signal)]);
+      return await Promise.race([timeout, sendOnce(channel, message, clock, abort.signal)]);
     } catch (error) {
-      return over.signal.aborted ? SILENT : { result: 'failed', why: causeOf(error) };
+      return abort.signal.aborted ? TIMED_OUT : { result: 'failed', why: describeConnectionError(error) };
     } finally {
       cancel();
-      stop.removeEventListener('abort', end);
-      end(); // closes the connection
+      stop.removeEventListener('abort', abortAttempt);
+      abortAttempt(); // closes the connection
     }
   };
 
-async function attempt(channel: ChannelSpec, message: Message, clock: Clock, signal: AbortSignal): Promise<Outcome> {
+async function sendOnce(
+  channel: AlertChannelSpec,
+  message: ChannelMessage,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<DeliveryResult> {
   const url = new URL(channel.url);
-  const lookup = await checkedLookup(url);
+  const lookup = await createCheckedLookup(url);
   if (!lookup) return { result: 'refused', why: 'the host has a link-local address, and nothing is sent to those' };
   signal.throwIfAborted();
   const connection = { lookup, signal, ca: channel.ca_certificate || undefined };
-  return KINDS[channel.kind].send({ url, channel, message, now: clock.now(), connection });
+  return CHANNEL_KINDS[channel.kind].send({ url, channel, message, now: clock.now(), connection });
 }
 
 /** Says why a connection has failed, without its address. */
-export function causeOf(error: unknown): string {
+export function describeConnectionError(error: unknown): string {
   const { code = 'unknown cause' } = error as NodeJS.ErrnoException;
   return CAUSES[code] ?? `the connection has failed (${code})`;
 }

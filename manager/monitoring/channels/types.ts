@@ -2,13 +2,13 @@ import type { LookupFunction } from 'node:net';
 import type { Millis } from '../../../lib/clock.js';
 import type { AlertChannel, Notice } from '../../../proto/types.js';
 
-export type ChannelSpec = AlertChannel['spec'];
+export type AlertChannelSpec = AlertChannel['spec'];
 
 /**
  * What is sent to an alert channel: a notice, a test or a ping. The text is complete without the title, which not every
  * kind has.
  */
-export interface Message extends Pick<
+export interface ChannelMessage extends Pick<
   Notice,
   'id' | 'incident_id' | 'rule' | 'severity' | 'labels' | 'since' | 'title' | 'text'
 > {
@@ -21,38 +21,42 @@ export interface Message extends Pick<
  * `why` contains only our own text and error codes. Text from the receiver or from a library might contain the URL,
  * which is secret.
  */
-export type Failure =
+export type DeliveryFailure =
   /** A later attempt may succeed. `after`: the delay that the receiver asks for. */
   | { result: 'failed'; why: string; after?: Millis }
   /** `refused`: this message would be refused again. `gone`: every message would. */
   | { result: 'refused' | 'gone'; why: string };
-export type Outcome = { result: 'sent' } | Failure;
+export type DeliveryResult = { result: 'sent' } | DeliveryFailure;
 
 /** Makes one attempt, with a timeout. Never rejects. */
-export type Send = (channel: ChannelSpec, message: Message, signal: AbortSignal) => Promise<Outcome>;
+export type ChannelSender = (
+  channel: AlertChannelSpec,
+  message: ChannelMessage,
+  signal: AbortSignal,
+) => Promise<DeliveryResult>;
 
 /** Everything that a driver needs for one attempt to send a message. */
-export interface Attempt {
+export interface DeliveryAttempt {
   url: URL;
-  channel: ChannelSpec;
-  message: Message;
+  channel: AlertChannelSpec;
+  message: ChannelMessage;
   now: Millis;
   /** Options for the connection. `lookup` returns only addresses that have been checked. */
   connection: { lookup: LookupFunction; signal: AbortSignal; ca: string | undefined };
 }
 
 /** Implements one kind of alert channel, such as Slack or e-mail. */
-export interface ChannelKind {
+export interface ChannelDriver {
   /** Such as "https:". */
   protocols: readonly string[];
   /** Whether the URL shows that it is of this kind. */
   recognizes(url: URL): boolean;
   /** Returns what is wrong with the URL, without quoting it. */
-  problem?(url: URL): string | undefined;
+  findUrlProblem?(url: URL): string | undefined;
   /** The minimum time between two messages, by the receiver's rate limits. */
-  gap: Millis;
+  minInterval: Millis;
   /** What the receiver is sent every minute: its open incidents again, or a ping in place of all messages. */
-  regularly?: 'repeat' | 'ping';
+  periodic?: 'repeat' | 'ping';
   /** May reject with an error of the connection. */
-  send(attempt: Attempt): Promise<Outcome>;
+  send(attempt: DeliveryAttempt): Promise<DeliveryResult>;
 }

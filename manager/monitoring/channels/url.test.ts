@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { isIP } from 'node:net';
 import test from 'node:test';
-import { checkedLookup } from './addresses.js';
+import { createCheckedLookup } from './addresses.js';
 import { parseChannelUrl } from './url.js';
 
 const MAIL = 'localhost?from=a@example.com&to=b+c@example.com,d@example.com';
@@ -48,7 +48,7 @@ test('url: a refusal names the cause, and no part of the URL', () => {
 test('addresses: private ones are allowed, and a name with any link-local one is not', async () => {
   const isAllowed = async (...addresses: string[]): Promise<boolean> => {
     const resolved = addresses.map((address) => ({ address, family: isIP(address) }));
-    return (await checkedLookup(new URL('http://localhost'), () => Promise.resolve(resolved))) !== undefined;
+    return (await createCheckedLookup(new URL('http://localhost'), () => Promise.resolve(resolved))) !== undefined;
   };
   assert.ok(await isAllowed('10.0.0.1', '127.0.0.1', '169.253.0.1', 'fd00::1', '::ffff:10.0.0.1'));
   for (const address of ['169.254.0.7', 'fe80::7', 'febf::7%eth0', '::ffff:169.254.0.7', '::ffff:a9fe:7'])

@@ -5,7 +5,7 @@ import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { connectionsMax } from '../../../lib/open-files.js';
+import { getConnectionLimit } from '../../../lib/open-files.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { LogOptions } from '../../../proto/gen/swarm/v1/LogOptions.js';
@@ -14,10 +14,10 @@ import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { Task, TaskState } from '../../../proto/types.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import { MergedLogs } from './merged-logs.js';
-import type { LogClients } from './readers.js';
+import { LogBroker } from './merged-logs.js';
+import type { LogClientClass } from './readers.js';
 import type { LogSelector } from './selector.js';
-import type { TaskLines } from './task-lines.js';
+import type { TaskLogReader } from './task-lines.js';
 
 const web = { serviceId: 'web' };
 const once = { follow: false, tail: -1, since: '', stdout: true, stderr: true };
@@ -27,7 +27,7 @@ const follow = { ...once, follow: true };
 type Word = string | Error;
 
 /** The nodes' answers about their tasks, fed by a test. */
-class Nodes implements TaskLines {
+class Nodes implements TaskLogReader {
   readonly asked: string[] = [];
   taken = 0;
   readonly #tasks = new Map<string, { said: Word[]; wake: () => void }>();
@@ -87,9 +87,9 @@ async function cluster(...tasks: StoreChange[]) {
     ...tasks,
   ]);
   const nodes = new Nodes();
-  const logs = new MergedLogs({ store, clock, lines: nodes, callNode: () => assert.fail('no search') });
+  const logs = new LogBroker({ store, clock, lines: nodes, callNode: () => assert.fail('no search') });
   /** Starts a reader. `takes`: whether it accepts more after a message. */
-  const read = (selector: LogSelector, options: LogOptions, clients?: LogClients) => {
+  const read = (selector: LogSelector, options: LogOptions, clients?: LogClientClass) => {
     const stop = new AbortController();
     const reader = {
       got: [] as string[],
@@ -104,7 +104,7 @@ async function cluster(...tasks: StoreChange[]) {
       return reader.takes;
     };
     const sink = { write, onDrain: (listener: () => void) => void (reader.drain = listener) };
-    logs.send(selector, options, sink, stop.signal, clients).then(
+    logs.stream(selector, options, sink, stop.signal, clients).then(
       () => (reader.outcome = 'ended'),
       (error: unknown) => (reader.outcome = error),
     );
@@ -300,7 +300,7 @@ test('logs: read-only clients have their own number of requests', async () => {
 test('logs: read-only clients have a limited number of connections to tasks, and get them back', async () => {
   const TASKS = 60;
   const { read, settle } = await cluster(...Array.from({ length: TASKS }, (_, i) => newTask(`t${i}`, 'n1', 'running')));
-  const fitting = Math.floor(connectionsMax('readerTaskLogs') / TASKS);
+  const fitting = Math.floor(getConnectionLimit('readerTaskLogs') / TASKS);
   const readers = Array.from({ length: fitting }, () => read(web, follow, 'readers'));
   const [refused, admin] = [read(web, follow, 'readers'), read(web, follow)];
   await settle();

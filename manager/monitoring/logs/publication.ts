@@ -1,7 +1,17 @@
 /** Validates the log lines that an agent of an earlier version sends with `PublishLogs`. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { anything, fields, id, list, oneOf, plainText, rule, shown, type Check } from '../../../proto/check.js';
+import {
+  anything,
+  fields,
+  id,
+  list,
+  oneOf,
+  plainText,
+  rule,
+  formatForDisplay,
+  type FieldCheck,
+} from '../../../proto/check.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { LogPublication } from '../../../proto/gen/swarm/v1/LogPublication.js';
 
@@ -16,7 +26,7 @@ const line = fields<LogLine>({
     ({ length }) => length <= limits.log_published_line_bytes_max,
   ),
 });
-const size: Check<LogPublication['lines']> = rule(
+const size: FieldCheck<LogPublication['lines']> = rule(
   `${limits.log_publication_bytes_max} bytes at most`,
   (lines) => lines.reduce((sum, { data }) => sum + data.length, 0) <= limits.log_publication_bytes_max,
 );
@@ -30,5 +40,5 @@ const publication = fields<LogPublication>({
 /** Throws INVALID_FIELD. */
 export function checkPublication(published: LogPublication): void {
   const fault = publication(published, '');
-  if (fault) throw swarmError('INVALID_FIELD', { ...fault, value: shown(fault.value) });
+  if (fault) throw swarmError('INVALID_FIELD', { ...fault, value: formatForDisplay(fault.value) });
 }

@@ -7,12 +7,16 @@ import type { LogPublication } from '../../../proto/gen/swarm/v1/LogPublication.
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import { makeTask } from '../../../proto/objects.js';
 import { storeWith } from '../../testing/store.js';
-import { PublishedLines } from './published-lines.js';
+import { PublishedLineReader } from './published-lines.js';
 
 test('published lines: an agent that answers at the moment at which the reader leaves gets an answer too', async () => {
   const sent: ManagerMessageInput[] = [];
   const agents = { sendTo: (_: string, message: ManagerMessageInput) => sent.push(message) > 0 };
-  const lines = new PublishedLines({ store: await storeWith(new SimClock(), []), random: new SeededRandom(1), agents });
+  const lines = new PublishedLineReader({
+    store: await storeWith(new SimClock(), []),
+    random: new SeededRandom(1),
+    agents,
+  });
   const options = { follow: true, tail: -1, since: '', stdout: true, stderr: true };
   const reader = new AbortController();
   const gone = new Error('the reader has left');

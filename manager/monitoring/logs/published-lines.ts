@@ -4,19 +4,19 @@
  * reads the lines.
  */
 import type { EngineLogLine } from '../../../engine/streams/logs.js';
-import { cut } from '../../../lib/cut.js';
-import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { unlessAborted } from '../../../lib/within.js';
+import { raceWithAbort } from '../../../lib/timeout.js';
 import type { LogOptions } from '../../../proto/gen/swarm/v1/LogOptions.js';
 import type { LogPublication } from '../../../proto/gen/swarm/v1/LogPublication.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import type { Task } from '../../../proto/types.js';
 import type { Store } from '../../store/types.js';
 import { checkPublication } from './publication.js';
-import { away, type TaskLines } from './task-lines.js';
+import { createNodeAwayError, type TaskLogReader } from './task-lines.js';
 
 interface Options {
   store: Store;
@@ -25,23 +25,23 @@ interface Options {
 }
 
 /** An agent's `PublishLogs` stream, whose first message has already been read. */
-interface Answer {
+interface PublishStream {
   publications: AsyncIterator<LogPublication>;
   first: LogPublication;
-  over: (error?: Error) => void;
+  endCall: (error?: Error) => void;
 }
 
 const ERR_BYTES = limits.status_text_bytes_max;
 
-interface Request {
+interface PendingRequest {
   nodeId: string;
-  answered: (answer: Answer) => void;
+  onStream: (agentStream: PublishStream) => void;
 }
 
-export class PublishedLines implements TaskLines {
+export class PublishedLineReader implements TaskLogReader {
   readonly #options: Options;
   /** Requests that no agent has answered yet. */
-  readonly #requests = new Map<string, Request>();
+  readonly #requests = new Map<string, PendingRequest>();
 
   constructor(options: Options) {
     this.#options = options;
@@ -50,43 +50,49 @@ export class PublishedLines implements TaskLines {
   async *read(task: Task, options: LogOptions, signal: AbortSignal): AsyncGenerator<EngineLogLine[]> {
     const { agents, random, store } = this.#options;
     const { id: taskId, node_id: nodeId } = task;
-    const id = newId(random);
-    const lost = new AbortController();
+    const id = generateId(random);
+    const nodeLost = new AbortController();
     const unwatch = store.watch(({ events }) => {
       for (const { action, kind, object } of events) {
         if (kind !== 'node' || object.id !== nodeId) continue;
-        if (action === 'remove') lost.abort(away(store.view, nodeId, 'it was removed from the swarm'));
-        else if (object.status.state === 'down') lost.abort(away(store.view, nodeId, 'it is down'));
+        if (action === 'remove')
+          nodeLost.abort(createNodeAwayError(store.view, nodeId, 'it was removed from the swarm'));
+        else if (object.status.state === 'down') nodeLost.abort(createNodeAwayError(store.view, nodeId, 'it is down'));
       }
     });
-    const either = AbortSignal.any([signal, lost.signal]);
-    const answered = new Promise<Answer>((resolve) => {
-      this.#requests.set(id, { nodeId, answered: resolve });
+    const combinedSignal = AbortSignal.any([signal, nodeLost.signal]);
+    const pendingStream = new Promise<PublishStream>((resolve) => {
+      this.#requests.set(id, { nodeId, onStream: resolve });
     });
     // Also ends the call of an agent that answers at the moment at which the reader leaves.
-    const end = (error?: Error): void => void answered.then(({ over }) => over(error));
-    let isWhole = false;
+    const end = (error?: Error): void => void pendingStream.then(({ endCall }) => endCall(error));
+    let isComplete = false;
     try {
       if (!agents.sendTo(nodeId, { log_request: { subscription_id: id, task_ids: [taskId], options } }))
-        throw away(store.view, nodeId, 'it runs an older version, and has no connection to this manager');
-      const answer = await unlessAborted(answered, either);
+        throw createNodeAwayError(
+          store.view,
+          nodeId,
+          'it runs an older version, and has no connection to this manager',
+        );
+      const agentStream = await raceWithAbort(pendingStream, combinedSignal);
       yield [];
-      let next: IteratorResult<LogPublication> = { value: answer.first };
-      for (; !next.done; next = await unlessAborted(answer.publications.next(), either)) {
-        const { lines, err, ended_task_ids: ended } = checked(next.value, taskId);
+      let next: IteratorResult<LogPublication> = { value: agentStream.first };
+      for (; !next.done; next = await raceWithAbort(agentStream.publications.next(), combinedSignal)) {
+        const { lines, err, ended_task_ids: ended } = validatePublication(next.value, taskId);
         if (lines.length > 0) yield lines;
-        if (err !== '') throw swarmError('ENGINE_REFUSED', { action: 'its node says', detail: cut(err, ERR_BYTES) });
-        isWhole = ended.includes(taskId);
-        if (isWhole) return;
+        if (err !== '')
+          throw swarmError('ENGINE_REFUSED', { action: 'its node says', detail: truncateToBytes(err, ERR_BYTES) });
+        isComplete = ended.includes(taskId);
+        if (isComplete) return;
       }
-      throw away(store.view, nodeId, 'its log stream ended early');
+      throw createNodeAwayError(store.view, nodeId, 'its log stream ended early');
     } catch (error) {
       end(error as Error);
-      throw error instanceof SwarmError ? error : away(store.view, nodeId, messageOf(error));
+      throw error instanceof SwarmError ? error : createNodeAwayError(store.view, nodeId, getErrorMessage(error));
     } finally {
       unwatch();
       this.#requests.delete(id);
-      if (!isWhole) agents.sendTo(nodeId, { log_cancel: { subscription_id: id } });
+      if (!isComplete) agents.sendTo(nodeId, { log_cancel: { subscription_id: id } });
       end();
     }
   }
@@ -104,19 +110,19 @@ export class PublishedLines implements TaskLines {
     if (request?.nodeId !== nodeId) throw swarmError('CANCELLED', { why: 'nobody waits for these lines' });
     this.#requests.delete(id);
     await new Promise<void>((resolve, reject) => {
-      const over = (error?: Error): void => (error ? reject(error) : resolve());
-      request.answered({ publications, first: first.value, over });
+      const endCall = (error?: Error): void => (error ? reject(error) : resolve());
+      request.onStream({ publications, first: first.value, endCall });
     });
   }
 }
 
-function checked(publication: LogPublication, taskId: string): LogPublication {
+function validatePublication(publication: LogPublication, taskId: string): LogPublication {
   checkPublication(publication);
-  const other = publication.lines.find(({ task_id }) => task_id !== taskId);
-  if (!other) return publication;
+  const foreignLine = publication.lines.find(({ task_id }) => task_id !== taskId);
+  if (!foreignLine) return publication;
   throw swarmError('INVALID_FIELD', {
     field: 'task_id',
-    value: other.task_id,
+    value: foreignLine.task_id,
     expected: 'the task that was asked for',
   });
 }

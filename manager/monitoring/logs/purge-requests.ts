@@ -3,11 +3,11 @@
  * that are reachable now.
  */
 import type { Clock } from '../../../lib/clock.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { inTime } from '../../../lib/within.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
 import { KEPT_LOGS_LEVEL } from '../../../model/features/table.js';
-import { nodeName } from '../../../model/node/name.js';
+import { getNodeName } from '../../../model/node/name.js';
 import { name as anyName } from '../../../proto/check.js';
 import type { LogPurge } from '../../../proto/gen/swarm/v1/LogPurge.js';
 import type { MissingLogs } from '../../../proto/gen/swarm/v1/MissingLogs.js';
@@ -15,10 +15,10 @@ import type { PurgeLogsRequest } from '../../../proto/gen/swarm/v1/PurgeLogsRequ
 import type { PurgeLogsResponse } from '../../../proto/gen/swarm/v1/PurgeLogsResponse.js';
 import type { Node } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { nodeLevel } from '../../rules/objects/levels.js';
+import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { Store } from '../../store/types.js';
-import { withPurges } from './purges.js';
-import { away, namesNode, whyAway } from './task-lines.js';
+import { addPurgeRecords } from './purges.js';
+import { createNodeAwayError, isErrorNamingNode, findNodeAwayError } from './task-lines.js';
 
 interface Options {
   store: Store;
@@ -35,35 +35,42 @@ export async function purgeLogs(
   const { store, clock } = options;
   const field = 'service_names';
   if (names.length === 0) throw swarmError('MISSING_FIELD', { field, expected: 'the services whose logs must go' });
-  const wrong = names.find((name) => anyName(name, field));
-  if (wrong !== undefined) throw swarmError('INVALID_FIELD', { field, value: wrong, expected: 'names of services' });
+  const invalidName = names.find((name) => anyName(name, field));
+  if (invalidName !== undefined)
+    throw swarmError('INVALID_FIELD', { field, value: invalidName, expected: 'names of services' });
   await store.update((view) => {
     const cluster = view.cluster();
     if (!cluster) return [];
-    const object = { ...cluster, log_purges: withPurges(cluster, names, clock.now()) };
+    const object = { ...cluster, log_purges: addPurgeRecords(cluster, names, clock.now()) };
     return [{ action: 'update', kind: 'cluster', object }];
   });
   const purges = store.view.cluster()?.log_purges.filter(({ service_name }) => names.includes(service_name)) ?? [];
-  const nodes = [...store.view.nodes.values()].filter((node) => nodeLevel(node) >= KEPT_LOGS_LEVEL);
-  const pending = await Promise.all(nodes.map((node) => purgeOn(options, node, purges, signal)));
+  const nodes = [...store.view.nodes.values()].filter((node) => getNodeLevel(node) >= KEPT_LOGS_LEVEL);
+  const pending = await Promise.all(nodes.map((node) => purgeOnNode(options, node, purges, signal)));
   return { pending: pending.flat() };
 }
 
 /** Returns an empty list if the node has confirmed the purge, else the reason why not. */
-async function purgeOn(
+async function purgeOnNode(
   { store, clock, callNode }: Options,
   node: Node,
   purges: LogPurge[],
   signal: AbortSignal,
 ): Promise<MissingLogs[]> {
-  const limit = { signal, ms: limits.log_purge_wait_ms, late: () => away(store.view, node.id, 'no answer') };
+  const limit = {
+    signal,
+    ms: limits.log_purge_wait_ms,
+    createTimeoutError: () => createNodeAwayError(store.view, node.id, 'no answer'),
+  };
   try {
-    const lost = whyAway(store.view, node.id);
-    if (lost) throw lost;
-    await inTime(clock, limit, (over) => callNode(node.id, 'logs-purge', { purges }, { signal: over }));
+    const unreachableError = findNodeAwayError(store.view, node.id);
+    if (unreachableError) throw unreachableError;
+    await runWithTimeout(clock, limit, (callSignal) =>
+      callNode(node.id, 'logs-purge', { purges }, { signal: callSignal }),
+    );
     return [];
   } catch (error) {
-    const subject = namesNode(error) ? '' : `${nodeName(node)}: `;
-    return [{ node_id: node.id, message: subject + messageOf(error) }];
+    const subject = isErrorNamingNode(error) ? '' : `${getNodeName(node)}: `;
+    return [{ node_id: node.id, message: subject + getErrorMessage(error) }];
   }
 }

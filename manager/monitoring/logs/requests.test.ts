@@ -5,7 +5,7 @@ import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeService, makeTask } from '../../../proto/objects.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import type { MergedLogs } from './merged-logs.js';
+import type { LogBroker } from './merged-logs.js';
 import { serveLogs } from './requests.js';
 import type { LogSelector } from './selector.js';
 
@@ -23,11 +23,11 @@ test('service logs: a task’s name refers to the task with log lines, even whil
   const old = task('old', { node_id: 'n1', status: { state: 'running', container_status: { container_id: 'c1' } } });
   const store = await storeWith(new SimClock(), [service, old, task('new', { status: { state: 'pending' } })]);
   const asked: LogSelector[] = [];
-  const send: MergedLogs['send'] = (selector) => Promise.resolve(void asked.push(selector));
+  const send: LogBroker['stream'] = (selector) => Promise.resolve(void asked.push(selector));
   const options = { follow: false, tail: -1, since: '', stdout: true, stderr: true };
   for (const ref of ['web.1', 'new', 'web'])
     await serveLogs(
-      { store, logs: { send } },
+      { store, logs: { stream: send } },
       { ref, stack: null, options },
       { write: () => true, onDrain: () => undefined },
       new AbortController().signal,

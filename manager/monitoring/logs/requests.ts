@@ -1,45 +1,52 @@
 /** Handles the API request for the logs of a stack, a service or a task. */
 import { Metadata } from '@grpc/grpc-js';
 import { swarmError } from '../../../lib/errors.js';
-import { limitedHolder } from '../../../model/access/roles.js';
-import type { Sink } from '../../../model/cluster-api.js';
+import { findRestrictedHolder } from '../../../model/access/roles.js';
+import type { StreamSink } from '../../../model/cluster-api.js';
 import type { ServiceLogsRequest } from '../../../proto/gen/swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import { Control } from '../../../proto/load.js';
 import type { Caller } from '../../../proto/rpc/caller.js';
-import { relay } from '../../../proto/rpc/client.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
-import { whyRefused } from '../../rules/objects/callers.js';
+import { relayStream } from '../../../proto/rpc/client.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
+import { findCallerRejection } from '../../rules/objects/callers.js';
 import { findContainer } from '../../rules/objects/containers.js';
 import { resolveService, resolveTask } from '../../rules/objects/resolve.js';
 import type { Store, StoreView } from '../../store/types.js';
-import type { MergedLogs } from './merged-logs.js';
-import type { LogClients } from './readers.js';
+import type { LogBroker } from './merged-logs.js';
+import type { LogClientClass } from './readers.js';
 
 /** Marks a call that a manager forwards for its caller. */
-const FORWARDED = 'swarm-forwarded';
+const FORWARDED_HEADER = 'swarm-forwarded';
 
-type Reader = Sink<ServiceLogsResponseInput>;
+type LogSink = StreamSink<ServiceLogsResponseInput>;
 
 /** Rejects like LogBroker.stream, and with NOT_FOUND. */
 export function serveLogs(
-  { store, logs }: { store: Store; logs: Pick<MergedLogs, 'send'> },
+  { store, logs }: { store: Store; logs: Pick<LogBroker, 'stream'> },
   { ref, stack, options }: ServiceLogsRequest,
-  reader: Reader,
+  sink: LogSink,
   signal: AbortSignal,
   caller: Caller,
 ): Promise<void> {
   if (!options) throw swarmError('MISSING_FIELD', { field: 'options', expected: 'which lines are wanted' });
-  return logs.send(stack ? { stack } : logSelector(store, ref), options, reader, signal, clientsOf(store.view, caller));
+  return logs.stream(
+    stack ? { stack } : resolveLogSelector(store, ref),
+    options,
+    sink,
+    signal,
+    getLogClientClass(store.view, caller),
+  );
 }
 
 /**
  * Returns the quota that the caller's request counts against. A manager that forwards a request counts as an
  * administrator.
  */
-export function clientsOf(view: StoreView, caller: Caller): LogClients {
-  if (caller.kind === 'user') return limitedHolder(caller) ? 'readers' : 'administrators';
-  const isReader = caller.kind === 'local' ? caller.isReader : whyRefused(view, caller, 'managers') !== undefined;
+export function getLogClientClass(view: StoreView, caller: Caller): LogClientClass {
+  if (caller.kind === 'user') return findRestrictedHolder(caller) ? 'readers' : 'administrators';
+  const isReader =
+    caller.kind === 'local' ? caller.isReader : findCallerRejection(view, caller, 'managers') !== undefined;
   return isReader ? 'readers' : 'administrators';
 }
 
@@ -49,24 +56,24 @@ export const hasOlderAgents = (view: StoreView): boolean =>
 
 /** Forwards the merged lines of the leader at `addr`, no faster than the caller reads them. */
 export function forwardLogs(
-  { addr, dialer }: { addr: string; dialer: Dialer },
+  { addr, dialer }: { addr: string; dialer: ManagerDialer },
   request: ServiceLogsRequest,
-  reader: Reader,
+  sink: LogSink,
   signal: AbortSignal,
 ): Promise<void> {
   const client = dialer.connect(Control, addr, { keepalive: 'often' });
   const metadata = new Metadata();
-  metadata.set(FORWARDED, 'yes');
+  metadata.set(FORWARDED_HEADER, 'yes');
   const lines = client.ServiceLogs(request, metadata);
-  return relay(client, 'ServiceLogs', lines, reader, signal).finally(() => client.close());
+  return relayStream(client, 'ServiceLogs', lines, sink, signal).finally(() => client.close());
 }
 
 export function isForwarded(metadata: Metadata): boolean {
-  return metadata.get(FORWARDED).length > 0;
+  return metadata.get(FORWARDED_HEADER).length > 0;
 }
 
 /** `ref`: the name or id of a service or, if there is none, of a task. */
-function logSelector(store: Store, ref: string): { serviceId: string } | { taskId: string } {
+function resolveLogSelector(store: Store, ref: string): { serviceId: string } | { taskId: string } {
   try {
     return { serviceId: resolveService(store.view, ref).id };
   } catch (notAService) {
@@ -74,8 +81,8 @@ function logSelector(store: Store, ref: string): { serviceId: string } | { taskI
       const { id, status } = resolveTask(store.view, ref);
       // The new task of an update may still wait for a node. Until it has one, the old task of the same name has the
       // lines.
-      const other = status.container_status ? undefined : findContainer(store.view, ref);
-      return { taskId: other?.taskId ?? id };
+      const containerTask = status.container_status ? undefined : findContainer(store.view, ref);
+      return { taskId: containerTask?.taskId ?? id };
     } catch {
       throw notAService; // users usually mean a service
     }

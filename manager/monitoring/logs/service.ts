@@ -2,11 +2,11 @@ import { assert } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { DispatcherHandlers } from '../../../proto/gen/swarm/v1/Dispatcher.js';
 import type { LogPublication } from '../../../proto/gen/swarm/v1/LogPublication.js';
-import { callerOf, statusOf } from '../../../proto/rpc/handlers.js';
-import type { PublishedLines } from './published-lines.js';
+import { callerOf, toCallStatus } from '../../../proto/rpc/handlers.js';
+import type { PublishedLineReader } from './published-lines.js';
 
 /** Binds `PublishedLineReader` to the call with which an agent of an earlier version publishes lines. */
-export function publishLogsHandler(lines: PublishedLines): DispatcherHandlers['PublishLogs'] {
+export function createPublishLogsHandler(lines: PublishedLineReader): DispatcherHandlers['PublishLogs'] {
   return (call, callback) => {
     const caller = callerOf(call);
     assert(caller.kind === 'node', 'only nodes publish logs'); // proto/rpc/policy.ts
@@ -16,7 +16,7 @@ export function publishLogsHandler(lines: PublishedLines): DispatcherHandlers['P
       (error: unknown) => {
         // If the agent cancels, the stream's own error says nothing useful.
         const reason = call.cancelled ? swarmError('CANCELLED', { why: 'the agent has gone' }) : error;
-        callback(statusOf(call, reason));
+        callback(toCallStatus(call, reason));
       },
     );
   };

@@ -6,7 +6,7 @@ import { SimClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import { storeWith } from '../../testing/store.js';
-import { EngineLines } from './task-lines.js';
+import { EngineLogReader } from './task-lines.js';
 
 const TIME = '2026-01-02T03:04:05.123456789Z';
 
@@ -33,7 +33,7 @@ async function read(
   const options = { follow: false, tail: 5, since: TIME, stdout: true, stderr: false };
   const got: string[] = [];
   try {
-    for await (const lines of new EngineLines(store, dial).read(task, options, new AbortController().signal))
+    for await (const lines of new EngineLogReader(store, dial).read(task, options, new AbortController().signal))
       got.push(lines.map(({ timestamp, data }) => `${timestamp} ${String(data)}`).join());
   } catch (error) {
     got.push(String(error));

@@ -6,39 +6,42 @@
  * Never: waits for a response, or retries.
  */
 import type { Cancel, Millis } from '../../../lib/clock.js';
-import { cut } from '../../../lib/cut.js';
-import { messageOf } from '../../../lib/errors.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import type { ImageLoad, TaskContainers } from '../../../model/cluster-api.js';
-import { builtStackOf } from '../../../model/image/built.js';
-import { nodeName } from '../../../model/node/name.js';
-import type { Note } from '../../../model/timeline/types.js';
+import type { ImageLoad, TaskContainerAccess } from '../../../model/cluster-api.js';
+import { parseBuiltImageStack } from '../../../model/image/built.js';
+import { getNodeName } from '../../../model/node/name.js';
+import type { TimelineNote } from '../../../model/timeline/types.js';
 import type { TunnelsHandlers } from '../../../proto/gen/swarm/v1/Tunnels.js';
 import type { Visit } from '../../../proto/gen/swarm/v1/Visit.js';
 import { Tunnels } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/client.js';
 import { unary as handler } from '../../../proto/rpc/handlers.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
-import { managerAddrs } from '../../cluster/members/addresses.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
+import { listManagerAddrs } from '../../cluster/members/addresses.js';
 import { findContainer } from '../../rules/objects/containers.js';
 import { writeNotes } from '../../store/origin.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { aboutTask } from './derive/told.js';
+import { getTaskSubjectFields } from './derive/entry-draft.js';
 
 interface Options {
   store: Store;
-  dialer: Dialer;
+  dialer: ManagerDialer;
   /** host:port at which others reach this manager. */
   advertiseAddr: string;
   log: Log;
 }
 
-const ANSWER: Millis = 3_000;
+const RPC_TIMEOUT: Millis = 3_000;
 
 type Client = InstanceType<typeof Tunnels>;
 
-export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEvent' | 'noteLoad'> {
+export class AuditEventBroadcaster implements Pick<
+  TaskContainerAccess,
+  'publishAuditEvent' | 'onAuditEvent' | 'recordImageLoad'
+> {
   readonly #options: Options;
   readonly #listeners = new Set<(visit: Visit) => void>();
   readonly #clients = new Map<string, Client>();
@@ -54,24 +57,24 @@ export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEv
     }),
   };
 
-  announce(visit: Visit): void {
+  publishAuditEvent(visit: Visit): void {
     const { store, advertiseAddr, log } = this.#options;
-    writeNotes(store, noteOf(store.view, visit)).catch((error: unknown) =>
-      log.warn({ reason: messageOf(error) }, 'cannot add to the timeline who works in a container'),
+    writeNotes(store, toVisitNote(store.view, visit)).catch((error: unknown) =>
+      log.warn({ reason: getErrorMessage(error) }, 'cannot add to the timeline who works in a container'),
     );
-    const others = managerAddrs(store.view, undefined).filter((addr) => addr !== advertiseAddr);
+    const others = listManagerAddrs(store.view, undefined).filter((addr) => addr !== advertiseAddr);
     for (const addr of others) {
-      unary(this.#client(addr), 'NoteVisit', visit, { timeoutMs: ANSWER }).catch((error: unknown) =>
-        log.debug({ addr, reason: messageOf(error) }, 'cannot tell a manager who works in a container'),
+      unary(this.#ensureClient(addr), 'NoteVisit', visit, { timeoutMs: RPC_TIMEOUT }).catch((error: unknown) =>
+        log.debug({ addr, reason: getErrorMessage(error) }, 'cannot tell a manager who works in a container'),
       );
     }
-    for (const addr of this.#clients.keys()) if (!others.includes(addr)) this.#forget(addr);
+    for (const addr of this.#clients.keys()) if (!others.includes(addr)) this.#closeClient(addr);
   }
 
-  noteLoad(load: ImageLoad): void {
+  recordImageLoad(load: ImageLoad): void {
     const { store, log } = this.#options;
-    writeNotes(store, loadNote(store.view, load)).catch((error: unknown) =>
-      log.warn({ reason: messageOf(error) }, 'cannot add to the timeline who loads an image'),
+    writeNotes(store, toImageLoadNote(store.view, load)).catch((error: unknown) =>
+      log.warn({ reason: getErrorMessage(error) }, 'cannot add to the timeline who loads an image'),
     );
   }
 
@@ -81,28 +84,28 @@ export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEv
   }
 
   close(): void {
-    for (const addr of this.#clients.keys()) this.#forget(addr);
+    for (const addr of this.#clients.keys()) this.#closeClient(addr);
   }
 
-  #client(addr: string): Client {
+  #ensureClient(addr: string): Client {
     const client = this.#clients.get(addr) ?? this.#options.dialer.connect(Tunnels, addr);
     this.#clients.set(addr, client);
     return client;
   }
-  #forget(addr: string): void {
+  #closeClient(addr: string): void {
     this.#clients.get(addr)?.close();
     this.#clients.delete(addr);
   }
 }
 
-function noteOf(view: StoreView, { action, container_id: id, attributes, time }: Visit): Note {
+function toVisitNote(view: StoreView, { action, container_id: id, attributes, time }: Visit): TimelineNote {
   const { user: author = '', task: name = '', node = '', command } = attributes;
   const task = view.tasks.get(findContainer(view, id)?.taskId ?? '');
   return {
     // The task of `swarm run` has entries of its own, and the CLI attaches to it before its start. So that visit gets
     // the hidden type `touched`.
     type: task?.run && task.desired_state === 'ready' ? 'touched' : 'task.visited',
-    ...(task ? aboutTask(view, task) : { subject: { kind: 'task', name }, node }),
+    ...(task ? getTaskSubjectFields(view, task) : { subject: { kind: 'task', name }, node }),
     time,
     author,
     facts: { action, ...(command && { command }) },
@@ -111,15 +114,15 @@ function noteOf(view: StoreView, { action, container_id: id, attributes, time }:
 }
 
 /** Returns one entry, since an image archive may have any number of names. */
-function loadNote(view: StoreView, { images, nodeId, author }: ImageLoad): Note {
+function toImageLoadNote(view: StoreView, { images, nodeId, author }: ImageLoad): TimelineNote {
   const [name = '', ...others] = images;
   const node = view.nodes.get(nodeId);
   return {
     type: 'image.sent',
-    subject: { kind: 'image', name: cut(name, limits.status_text_bytes_max) },
-    stack: builtStackOf(name) ?? '',
-    node: node ? nodeName(node) : nodeId,
+    subject: { kind: 'image', name: truncateToBytes(name, limits.status_text_bytes_max) },
+    stack: parseBuiltImageStack(name) ?? '',
+    node: node ? getNodeName(node) : nodeId,
     author,
-    facts: others.length > 0 ? { others: cut(others.join(', '), limits.status_text_bytes_max) } : {},
+    facts: others.length > 0 ? { others: truncateToBytes(others.join(', '), limits.status_text_bytes_max) } : {},
   };
 }

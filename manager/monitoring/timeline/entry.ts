@@ -1,15 +1,15 @@
 import { limits } from '../../../lib/limits.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineEntryInput } from '../../../proto/gen/swarm/v1/TimelineEntry.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 
-const entryCodec = codec<TimelineEntryInput, TimelineEntry>('TimelineEntry');
+const entryCodec = getCodec<TimelineEntryInput, TimelineEntry>('TimelineEntry');
 
 /** Returns the entry with every field present, as if it had been read from the disk. */
-export const makeEntry = (input: TimelineEntryInput): TimelineEntry => entryCodec.canonical(input);
+export const makeTimelineEntry = (input: TimelineEntryInput): TimelineEntry => entryCodec.canonical(input);
 
 /** Splits entries so that each part fits into a message. */
-export function* chunksOf(entries: readonly TimelineEntry[]): Generator<TimelineEntry[]> {
+export function* splitIntoChunks(entries: readonly TimelineEntry[]): Generator<TimelineEntry[]> {
   let chunk: TimelineEntry[] = [];
   let bytes = 0;
   for (const entry of entries) {

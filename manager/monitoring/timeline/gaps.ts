@@ -5,28 +5,31 @@
  * Never: calls a manager while there is no gap; fetches beyond the commits that this manager has applied.
  */
 import { MINUTE, SECOND } from '../../../lib/clock.js';
-import type { Fetcher } from '../../../lib/history/catch-up.js';
+import type { HistoryFetcher } from '../../../lib/history/catch-up.js';
 import { Mutex } from '../../../lib/mutex.js';
-import type { Budget } from '../../../model/timeline/types.js';
-import type { Archive } from './archive.js';
-import { BEGINNING, type Position } from './keys.js';
-import type { Run } from './partition.js';
-import { missing, type Span } from './spans.js';
+import type { RetentionBudget } from '../../../model/timeline/types.js';
+import type { TimelineArchive } from './archive.js';
+import { TIMELINE_START, type TimelinePosition } from './keys.js';
+import type { TimelineRun } from './partition.js';
+import { findMissingSpans, type CommitSpan } from './spans.js';
 
 /** The calls that one manager makes to another. */
-export interface TimelineCalls {
+export interface TimelinePeerCalls {
   /** Returns the first part of the span that the peer knows, if any. */
-  fetch(budget: Budget, span: Span, signal: AbortSignal): Promise<Run | undefined>;
+  fetch(budget: RetentionBudget, span: CommitSpan, signal: AbortSignal): Promise<TimelineRun | undefined>;
 }
 
-export function gapFetcher(archive: Archive, position: () => Position): Fetcher<TimelineCalls> {
-  const gaps = async (): Promise<{ budget: Budget; span: Span }[]> => {
-    const whole = { after: BEGINNING, through: position() };
-    const all = await archive.contents();
-    return all.flatMap(({ budget, known }) => missing(known, whole).map((span) => ({ budget, span })));
+export function createGapFetcher(
+  archive: TimelineArchive,
+  getPosition: () => TimelinePosition,
+): HistoryFetcher<TimelinePeerCalls> {
+  const listGaps = async (): Promise<{ budget: RetentionBudget; span: CommitSpan }[]> => {
+    const whole = { after: TIMELINE_START, through: getPosition() };
+    const snapshots = await archive.snapshot();
+    return snapshots.flatMap(({ budget, known }) => findMissingSpans(known, whole).map((span) => ({ budget, span })));
   };
-  const fillFrom = async (peer: TimelineCalls, signal: AbortSignal): Promise<void> => {
-    for (const { budget, span } of await gaps()) {
+  const fillFrom = async (peer: TimelinePeerCalls, signal: AbortSignal): Promise<void> => {
+    for (const { budget, span } of await listGaps()) {
       for (let { after } = span; after < span.through && archive.hasRoom && !signal.aborted;) {
         const run = await peer.fetch(budget, { after, through: span.through }, signal);
         if (!run) break;
@@ -37,14 +40,14 @@ export function gapFetcher(archive: Archive, position: () => Position): Fetcher<
   };
   return {
     history: 'the timeline',
-    pause: { first: SECOND, most: 5 * MINUTE },
+    backoff: { first: SECOND, most: 5 * MINUTE },
     async fetch(catchUp) {
-      if ((await gaps()).length === 0) return true;
+      if ((await listGaps()).length === 0) return true;
       // One peer after the other, so that each gap is fetched once.
       const mutex = new Mutex();
       await catchUp.withPeers((peer, signal) => mutex.run(() => fillFrom(peer, signal)));
       await archive.write();
-      return (await gaps()).length === 0;
+      return (await listGaps()).length === 0;
     },
   };
 }

@@ -10,8 +10,8 @@ import { LAST_LINES_LABEL } from '../../../model/labels.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import { makeCluster, makeService, makeTask } from '../../../proto/objects.js';
 import { storeWith } from '../../testing/store.js';
-import type { TaskLines } from '../logs/task-lines.js';
-import { LastLines } from './last-lines.js';
+import type { TaskLogReader } from '../logs/task-lines.js';
+import { LastLinesLoop } from './last-lines.js';
 
 const OFF = { [LAST_LINES_LABEL]: 'Off' };
 
@@ -27,7 +27,7 @@ async function world(t: TestContext, clusterLabels = {}) {
     ...services.map((object) => ({ action: 'create', kind: 'service', object }) as const),
   ]);
   const asked: string[] = [];
-  const lines: TaskLines = {
+  const lines: TaskLogReader = {
     async *read({ id, service_id }, _, signal) {
       asked.push(id);
       if (service_id === 'silent') await sleep(clock, 1e9, signal);
@@ -38,7 +38,7 @@ async function world(t: TestContext, clusterLabels = {}) {
   const notes: TimelineEntry[] = [];
   store.watch((commit) => void notes.push(...(commit.notes ?? [])));
   const onFatal = (error: unknown): void => assert.ifError(error);
-  const loop = new LastLines({ store, clock, lines, random: new SeededRandom(1), log: silentLog, onFatal });
+  const loop = new LastLinesLoop({ store, clock, lines, random: new SeededRandom(1), log: silentLog, onFatal });
   loop.start();
   t.after(() => loop.stop());
   const fail = async (id: string, service: string): Promise<void> => {

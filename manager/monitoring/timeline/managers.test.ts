@@ -9,7 +9,7 @@ test('timeline: it is the same on all managers after each has restarted and one 
   const [a, b, c, d] = (await startCluster(t, ['a', 'b', 'c', 'd'])) as [TestHost, TestHost, TestHost, TestHost];
   const join = async (host: TestHost): Promise<void> => {
     await host.start();
-    await host.manager.voting();
+    await host.manager.waitUntilVoter();
   };
   const create = ({ manager }: TestHost, name: string) =>
     manager.api.createService(

@@ -5,9 +5,9 @@
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { writeNotes } from '../../store/origin.js';
 import type { Watches } from '../../store/watches.js';
-import { nodeNamed } from './derive/told.js';
+import { getNodeNameOrId } from './derive/entry-draft.js';
 
-export class NewLeader extends KeyedLoop<LoopOptions & { nodeId: string }> {
+export class NewLeaderLoop extends KeyedLoop<LoopOptions & { nodeId: string }> {
   readonly name = 'new-leader';
 
   protected enqueueAll(): void {
@@ -23,7 +23,7 @@ export class NewLeader extends KeyedLoop<LoopOptions & { nodeId: string }> {
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
     if (!store.view.nodes.get(id)?.description) return;
-    const name = nodeNamed(store.view, id);
+    const name = getNodeNameOrId(store.view, id);
     await writeNotes(store, { type: 'leader.elected', subject: { kind: 'node', id, name }, node: name });
   }
 }

@@ -9,32 +9,35 @@ import { limits } from '../../../lib/limits.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelinePage } from '../../../proto/gen/swarm/v1/TimelinePage.js';
 import type { TimelinePageHead } from '../../../proto/gen/swarm/v1/TimelinePageHead.js';
-import { codec } from '../../../proto/messages.js';
-import { positionOf } from './keys.js';
+import { getCodec } from '../../../proto/messages.js';
+import { getPositionAfterKey } from './keys.js';
 
-export type Head = TimelinePageHead;
+export type PageHeader = TimelinePageHead;
 
 /** `content`: an encoded TimelinePage. */
-export interface Page {
-  head: Head;
+export interface EncodedTimelinePage {
+  head: PageHeader;
   content: Buffer;
 }
 
 /** Entries expire by the page, so a page does not collect them for longer than this. */
-const PAGE_MS = 24 * 3_600_000;
+const PAGE_SPAN_MAX_MS = 24 * 3_600_000;
 
-const pageCodec = codec<TimelinePage, TimelinePage>('TimelinePage');
+const pageCodec = getCodec<TimelinePage, TimelinePage>('TimelinePage');
 
-export const entriesOf = (content: Buffer): TimelineEntry[] => pageCodec.decode(content).entries;
+export const decodePageEntries = (content: Buffer): TimelineEntry[] => pageCodec.decode(content).entries;
 
-export const hasRoom = ({ content_bytes, earliest }: Head, { time }: TimelineEntry): boolean =>
-  content_bytes < limits.timeline_page_bytes && parseTime(time) - parseTime(earliest) < PAGE_MS;
+export const hasPageRoom = ({ content_bytes, earliest }: PageHeader, { time }: TimelineEntry): boolean =>
+  content_bytes < limits.timeline_page_bytes && parseTime(time) - parseTime(earliest) < PAGE_SPAN_MAX_MS;
 
 /**
  * Adds entries from the beginning of the list to `page`, or to a new one, and returns how many. A page ends only
  * between two commits.
  */
-export function fill(page: Page | undefined, entries: readonly TimelineEntry[]): { page: Page; taken: number } {
+export function fillPage(
+  page: EncodedTimelinePage | undefined,
+  entries: readonly TimelineEntry[],
+): { page: EncodedTimelinePage; taken: number } {
   const { key, time } = must(entries[0], 'an entry for a page');
   const head = {
     first: key,
@@ -47,7 +50,7 @@ export function fill(page: Page | undefined, entries: readonly TimelineEntry[]):
   };
   const added: Buffer[] = [];
   for (const entry of entries) {
-    if (!hasRoom(head, entry) && positionOf(entry.key) !== positionOf(head.last)) break;
+    if (!hasPageRoom(head, entry) && getPositionAfterKey(entry.key) !== getPositionAfterKey(head.last)) break;
     // Concatenating encoded protobuf messages concatenates their repeated fields.
     const bytes = pageCodec.encode({ entries: [entry] });
     added.push(bytes);

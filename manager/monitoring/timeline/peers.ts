@@ -1,22 +1,22 @@
 /** Client and server of the calls with which managers copy the timeline from each other. */
-import type { Peer } from '../../../lib/history/catch-up.js';
+import type { HistoryPeer } from '../../../lib/history/catch-up.js';
 import type { TimelineCopiesHandlers } from '../../../proto/gen/swarm/v1/TimelineCopies.js';
 import { TimelineCopies } from '../../../proto/load.js';
 import { unary } from '../../../proto/rpc/client.js';
 import { unary as handler } from '../../../proto/rpc/handlers.js';
-import type { Dialer } from '../../../proto/rpc/transport.js';
-import { peerAddrs } from '../../cluster/members/addresses.js';
+import type { ManagerDialer } from '../../../proto/rpc/transport.js';
+import { listPeerAddrs } from '../../cluster/members/addresses.js';
 import type { StoreView } from '../../store/types.js';
-import type { TimelineCalls } from './gaps.js';
+import type { TimelinePeerCalls } from './gaps.js';
 import type { Timeline } from './timeline.js';
 
-export function peersOf(view: StoreView, dialer: Dialer): Peer<TimelineCalls>[] {
-  return peerAddrs(view, dialer.identity.current.nodeId).map((addr) => {
+export function connectTimelinePeers(view: StoreView, dialer: ManagerDialer): HistoryPeer<TimelinePeerCalls>[] {
+  return listPeerAddrs(view, dialer.identity.current.nodeId).map((addr) => {
     const client = dialer.connect(TimelineCopies, addr);
     return {
       addr,
-      fetch: async (budget, wanted, signal) => {
-        const { span, entries } = await unary(client, 'Fetch', { budget, span: wanted }, { signal });
+      fetch: async (budget, requested, signal) => {
+        const { span, entries } = await unary(client, 'Fetch', { budget, span: requested }, { signal });
         return span ? { span, entries } : undefined;
       },
       close: () => client.close(),
@@ -24,6 +24,6 @@ export function peersOf(view: StoreView, dialer: Dialer): Peer<TimelineCalls>[] 
   });
 }
 
-export const copyHandlers = (timeline: Timeline): TimelineCopiesHandlers => ({
-  Fetch: handler(async ({ budget, span }) => (span && (await timeline.firstRun(budget, span))) ?? {}),
+export const createTimelineCopyHandlers = (timeline: Timeline): TimelineCopiesHandlers => ({
+  Fetch: handler(async ({ budget, span }) => (span && (await timeline.readFirstRun(budget, span))) ?? {}),
 });

@@ -2,49 +2,50 @@
  * Filters timeline entries by a request, and by what its caller may see. The type `touched` marks entries that only
  * carry a Docker event. Pure.
  */
-import { parseTime, rfc3339 } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { isOfProblem } from '../../../model/timeline/problems.js';
+import { isProblemEntry } from '../../../model/timeline/problems.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
-import { codec } from '../../../proto/messages.js';
-import { makeEntry } from './entry.js';
-import type { Head } from './pages.js';
+import { getCodec } from '../../../proto/messages.js';
+import { makeTimelineEntry } from './entry.js';
+import type { PageHeader } from './pages.js';
 
 /** A request whose times are normalized, so that they sort as text. */
-export type Query = TimelineRequest;
+export type TimelineQuery = TimelineRequest;
 
-const requestCodec = codec<Partial<TimelineRequest>, TimelineRequest>('TimelineRequest');
+const requestCodec = getCodec<Partial<TimelineRequest>, TimelineRequest>('TimelineRequest');
 
 /** Throws USAGE. */
-export function queryOf(input: Partial<TimelineRequest>): Query {
+export function parseTimelineQuery(input: Partial<TimelineRequest>): TimelineQuery {
   const request = requestCodec.canonical(input);
-  return { ...request, since: timeOf('since', request.since), until: timeOf('until', request.until) };
+  return { ...request, since: normalizeTime('since', request.since), until: normalizeTime('until', request.until) };
 }
 
-function timeOf(field: string, text: string): string {
+function normalizeTime(field: string, text: string): string {
   if (text === '') return '';
   const time = parseTime(text);
   if (Number.isNaN(time)) throw swarmError('USAGE', { why: `"${field}" must be a time such as 2026-01-31T22:00:00Z` });
-  return rfc3339(Math.min(time, LAST_TIME));
+  return formatRfc3339(Math.min(time, LAST_TIME));
 }
 
 /** Later years have a sign, and would sort first. */
 const LAST_TIME = parseTime('9999-12-31T23:59:59.999Z');
 
-const overlaps = ({ since, until }: Query, from: string, to: string): boolean =>
+const overlaps = ({ since, until }: TimelineQuery, from: string, to: string): boolean =>
   to >= since && (until === '' || from <= until);
 
-export const mayMatch = (query: Query, { last, earliest, latest }: Head): boolean =>
+export const mayPageMatch = (query: TimelineQuery, { last, earliest, latest }: PageHeader): boolean =>
   last > query.after && overlaps(query, earliest, latest);
 
-export function matches(query: Query, entry: TimelineEntry): boolean {
+export function matchesQuery(query: TimelineQuery, entry: TimelineEntry): boolean {
   const { after, events, types, subjects } = query;
   const { key, type, time, subject } = entry;
   if (key <= after || !overlaps(query, time, entry.last_time || time)) return false;
   if (events ? !entry.event : type === 'touched') return false;
-  if (query.problems && !isOfProblem(entry)) return false;
-  if (types.length > 0 && !types.some((wanted) => type === wanted || type.startsWith(`${wanted}.`))) return false;
+  if (query.problems && !isProblemEntry(entry)) return false;
+  if (types.length > 0 && !types.some((queryType) => type === queryType || type.startsWith(`${queryType}.`)))
+    return false;
   if (subjects.length === 0 || type === 'gap') return true;
   return [entry.stack, entry.service, entry.node, subject?.name, subject?.id, ...entry.affected].some(
     (name) => name && subjects.includes(name),
@@ -52,6 +53,6 @@ export function matches(query: Query, entry: TimelineEntry): boolean {
 }
 
 /** Returns the part of an entry that a worker with read access could also learn by watching the cluster. */
-export function forReader({ key, time, subject, event }: TimelineEntry): TimelineEntry[] {
-  return event && event.type !== 'task' ? [makeEntry({ key, time, type: 'touched', subject, event })] : [];
+export function redactForWorker({ key, time, subject, event }: TimelineEntry): TimelineEntry[] {
+  return event && event.type !== 'task' ? [makeTimelineEntry({ key, time, type: 'touched', subject, event })] : [];
 }

@@ -4,38 +4,38 @@
  */
 import type { TimelineSpan } from '../../../proto/gen/swarm/v1/TimelineSpan.js';
 
-export type Span = TimelineSpan;
+export type CommitSpan = TimelineSpan;
 
-export const contains = ({ after, through }: Span, key: string): boolean => after < key && key <= through;
+export const spanContains = ({ after, through }: CommitSpan, key: string): boolean => after < key && key <= through;
 
-const isEmpty = ({ after, through }: Span): boolean => through <= after;
+const isEmpty = ({ after, through }: CommitSpan): boolean => through <= after;
 const min = (a: string, b: string): string => (a < b ? a : b);
 const max = (a: string, b: string): string => (a > b ? a : b);
 
 /** Returns the parts of `known` that are in `span`. */
-export const within = (known: readonly Span[], span: Span): Span[] =>
+export const intersectSpans = (known: readonly CommitSpan[], span: CommitSpan): CommitSpan[] =>
   known
     .map(({ after, through }) => ({ after: max(after, span.after), through: min(through, span.through) }))
     .filter((part) => !isEmpty(part));
 
 /** Returns the parts of `span` that are not known. */
-export function missing(known: readonly Span[], span: Span): Span[] {
-  const parts = within(known, span);
+export function findMissingSpans(known: readonly CommitSpan[], span: CommitSpan): CommitSpan[] {
+  const parts = intersectSpans(known, span);
   const starts = [span.after, ...parts.map(({ through }) => through)];
   return starts
     .map((after, i) => ({ after, through: parts[i]?.after ?? span.through }))
     .filter((part) => !isEmpty(part));
 }
 
-export function including(known: readonly Span[], span: Span): Span[] {
+export function addSpan(known: readonly CommitSpan[], span: CommitSpan): CommitSpan[] {
   const before = known.filter(({ through }) => through < span.after);
   const later = known.filter(({ after }) => after > span.through);
   const joined = known
     .slice(before.length, known.length - later.length)
-    .reduce((all, one) => ({ after: min(all.after, one.after), through: max(all.through, one.through) }), span);
+    .reduce((all, next) => ({ after: min(all.after, next.after), through: max(all.through, next.through) }), span);
   return [...before, { after: joined.after, through: joined.through }, ...later];
 }
 
 /** Returns what is known after `position`. */
-export const since = (known: readonly Span[], position: string): Span[] =>
-  within(known, { after: position, through: known.at(-1)?.through ?? position });
+export const trimSpansBefore = (known: readonly CommitSpan[], position: string): CommitSpan[] =>
+  intersectSpans(known, { after: position, through: known.at(-1)?.through ?? position });

@@ -5,17 +5,17 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { sizeOf } from '../../../lib/history/sealed-db.js';
+import { measureFolderSize } from '../../../lib/history/sealed-db.js';
 import { limits } from '../../../lib/limits.js';
 import { READER_LABEL, READER_VALUE } from '../../../model/node/readers.js';
-import type { Note, TimelineEntry } from '../../../model/timeline/types.js';
+import type { TimelineNote, TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
 import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Caller } from '../../../proto/rpc/caller.js';
-import { newEpoch, writeNotes } from '../../store/origin.js';
+import { planNewEpoch, writeNotes } from '../../store/origin.js';
 import { until } from '../../testing/managers.js';
 import { localCall, TimelineWorld, type Copy } from '../../testing/timeline.js';
 
@@ -28,15 +28,15 @@ async function setUp(t: TestContext): Promise<TimelineWorld> {
   return world;
 }
 
-const change = (service: string): Note => ({ type: 'service.updated', service });
-const failure = (service: string, exit_code = '1', node = 'n1'): Note => ({
+const change = (service: string): TimelineNote => ({ type: 'service.updated', service });
+const failure = (service: string, exit_code = '1', node = 'n1'): TimelineNote => ({
   type: 'task.failed',
   service,
   node,
   facts: { exit_code },
 });
 /** Half of its text compresses. */
-const bulky = (bytes: number): Note => ({
+const bulky = (bytes: number): TimelineNote => ({
   type: 'task.last_lines',
   service: 'noisy',
   log_lines: [randomBytes(bytes).toString('hex')],
@@ -62,7 +62,7 @@ test('timeline: entries of both budgets come in order, from the disk and from me
   await writeNotes(world.store, change('web'), failure('web'), { type: 'touched', event: { type: 'node' } });
   await a.flush();
   await world.clock.advance(MINUTE);
-  const since = rfc3339(world.clock.now());
+  const since = formatRfc3339(world.clock.now());
   await writeNotes(world.store, failure('db', '1', 'n2'), change('webs'));
 
   const all = await a.read();
@@ -177,7 +177,7 @@ test('timeline: a month of crashes stays within the bound on the disk, and pushe
     world.clock.adjust(DAY);
     await writeNotes(world.store, change(`day${day}`), bulky(100_000), bulky(100_000));
     await a.flush();
-    most = Math.max(most, await sizeOf(join(world.dir, 'a')));
+    most = Math.max(most, await measureFolderSize(join(world.dir, 'a')));
   }
   assert.ok(most < 2 * 2 ** 20, `6 MB were written, and ${most} bytes were on the disk`);
   const all = await a.read();
@@ -193,11 +193,11 @@ test('timeline: it shrinks on a disk that gets full, and fetches the rest again 
   await writeNotes(world.store, change('web'));
   for (let i = 0; i < 10; i++) await writeNotes(world.store, bulky(300_000));
   await a.flush();
-  const before = await sizeOf(join(world.dir, 'a'));
+  const before = await measureFolderSize(join(world.dir, 'a'));
 
   free = limits.history_leaves_free_bytes / 2;
   await a.flush();
-  assert.ok((await sizeOf(join(world.dir, 'a'))) < before - 1e6);
+  assert.ok((await measureFolderSize(join(world.dir, 'a'))) < before - 1e6);
   const left = await a.read();
   assert.deepEqual(brief(left.slice(0, 3)), ['gap', 'cluster.created', 'service.updated web']);
   assert.equal(left[0]?.facts['only'], 'activity');
@@ -225,7 +225,10 @@ test('timeline: a subscriber gets each entry once, and resumes at its position',
   ]);
 
   await writeNotes(world.store, change('later'));
-  const second = follow(b, { after: first.got.at(-1)?.position ?? '', until: rfc3339(world.clock.now() + MINUTE) });
+  const second = follow(b, {
+    after: first.got.at(-1)?.position ?? '',
+    until: formatRfc3339(world.clock.now() + MINUTE),
+  });
   await second.synced;
   await world.clock.advance(MINUTE);
   await second.done;
@@ -252,7 +255,10 @@ test('timeline: a stream ends with the reason if it would miss entries', async (
 test('timeline: it answers without a majority, and says so', async (t) => {
   const a = await (await setUp(t)).start('a');
   const alone = follow(
-    { ...a, stream: a.timeline.stream(() => Promise.reject(swarmError('RAFT_NO_QUORUM', { seconds: 4 }))) },
+    {
+      ...a,
+      stream: a.timeline.createStreamHandler(() => Promise.reject(swarmError('RAFT_NO_QUORUM', { seconds: 4 }))),
+    },
     {},
   );
   await alone.synced;
@@ -287,7 +293,7 @@ test('timeline: keys of a restored cluster follow all earlier ones, although its
   for (let i = 0; i < 5; i++) await writeNotes(lost.store, change('lost'));
   const after = (await (await lost.start('a')).read()).at(-1)?.key ?? '';
   restored.compact();
-  await restored.store.update((view) => newEpoch(view, restored.clock.now()));
+  await restored.store.update((view) => planNewEpoch(view, restored.clock.now()));
   const a = await restored.start('a');
   assert.deepEqual(brief(await a.read({ after })), ['cluster.recovered']);
   assert.deepEqual((await a.read())[0]?.facts, { beginning: 'true' });

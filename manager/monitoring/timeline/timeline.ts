@@ -8,75 +8,77 @@
  */
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { swarmError, SwarmError } from '../../../lib/errors.js';
-import { CatchUp, type CatchUpOptions } from '../../../lib/history/catch-up.js';
-import { resolvesWithin } from '../../../lib/within.js';
-import type { Call, ClusterApi } from '../../../model/cluster-api.js';
+import { HistoryCatchUp, type CatchUpOptions } from '../../../lib/history/catch-up.js';
+import { resolvesWithin } from '../../../lib/timeout.js';
+import type { ClusterCall, ClusterApi } from '../../../model/cluster-api.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
-import { whileAllowed, whyRefused } from '../../rules/objects/callers.js';
+import { serveWhileAuthorized, findCallerRejection } from '../../rules/objects/callers.js';
 import type { Commit, Store } from '../../store/types.js';
 import { isPurged } from '../logs/purges.js';
-import { Archive, type ArchiveOptions } from './archive.js';
-import { entriesOf } from './derive/commit.js';
-import { gapFetcher, type TimelineCalls } from './gaps.js';
-import { BEGINNING, positionAfter, type Position } from './keys.js';
-import type { Run } from './partition.js';
-import { forReader, queryOf } from './query.js';
-import { serve, type Subscriber } from './serve.js';
-import type { Span } from './spans.js';
+import { TimelineArchive, type TimelineArchiveOptions } from './archive.js';
+import { deriveCommitEntries } from './derive/commit.js';
+import { createGapFetcher, type TimelinePeerCalls } from './gaps.js';
+import { TIMELINE_START, getPositionAfterCommit, type TimelinePosition } from './keys.js';
+import type { TimelineRun } from './partition.js';
+import { redactForWorker, parseTimelineQuery } from './query.js';
+import { serveTimeline, type TimelineSubscriber } from './serve.js';
+import type { CommitSpan } from './spans.js';
 
-export interface TimelineOptions extends Omit<ArchiveOptions, 'onLost'>, CatchUpOptions<TimelineCalls> {
+export interface TimelineOptions extends Omit<TimelineArchiveOptions, 'onLost'>, CatchUpOptions<TimelinePeerCalls> {
   store: Store;
 }
 
 /** How long a reader waits for the latest commits, and then for gaps that are being filled. */
-const PATIENCE: Millis = 2_000;
+const READ_WAIT_MAX: Millis = 2_000;
 
 export class Timeline {
   readonly #options: TimelineOptions;
-  readonly #archive: Archive;
-  readonly #catchUp: CatchUp<TimelineCalls>;
-  readonly #subscribers = new Set<Subscriber>();
+  readonly #archive: TimelineArchive;
+  readonly #catchUp: HistoryCatchUp<TimelinePeerCalls>;
+  readonly #subscribers = new Set<TimelineSubscriber>();
   readonly #unwatch: Cancel;
-  #position: Position = BEGINNING;
+  #position: TimelinePosition = TIMELINE_START;
 
   /** Must be created before the store gets its first commit. */
   constructor(options: TimelineOptions) {
     this.#options = options;
-    this.#archive = new Archive({ ...options, onLost: () => void this.#catchUp.wake() });
-    this.#catchUp = new CatchUp(
+    this.#archive = new TimelineArchive({ ...options, onLost: () => void this.#catchUp.wake() });
+    this.#catchUp = new HistoryCatchUp(
       options,
-      gapFetcher(this.#archive, () => this.#position),
+      createGapFetcher(this.#archive, () => this.#position),
     );
-    this.#unwatch = options.store.watch((commit) => this.#take(commit));
+    this.#unwatch = options.store.watch((commit) => this.#handleCommit(commit));
   }
 
   /**
    * Returns the `timeline` method of the control API. `barrier`: resolves when the store has everything that is
    * committed.
    */
-  stream(barrier: () => Promise<void>): ClusterApi['timeline'] {
+  createStreamHandler(barrier: () => Promise<void>): ClusterApi['timeline'] {
     const { store, clock } = this.#options;
     const source = {
       archive: this.#archive,
       clock,
       position: () => this.#position,
-      follow: (subscriber: Subscriber): Cancel => {
+      subscribe: (subscriber: TimelineSubscriber): Cancel => {
         this.#subscribers.add(subscriber);
         return () => void this.#subscribers.delete(subscriber);
       },
     };
     return async (request, call, sink) => {
-      const query = queryOf(request);
-      const hasMajority = await this.#isConfirmed(barrier());
-      if (!query.only_new) await resolvesWithin(clock, PATIENCE, this.#catchUp.settled());
-      const shown = this.#viewOf(call, query.events);
-      await whileAllowed(store, call, (signal) => serve(source, { query, sink, signal, shown, hasMajority }));
+      const query = parseTimelineQuery(request);
+      const hasMajority = await this.#hasQuorum(barrier());
+      if (!query.only_new) await resolvesWithin(clock, READ_WAIT_MAX, this.#catchUp.settled());
+      const redact = this.#getRedactor(call, query.events);
+      await serveWhileAuthorized(store, call, (signal) =>
+        serveTimeline(source, { query, sink, signal, redact, hasMajority }),
+      );
     };
   }
 
   /** Serves another manager's fetch. Throws HISTORY_UNAVAILABLE. */
-  firstRun(budget: string, span: Span): Promise<Run | undefined> {
-    return this.#archive.firstRun(budget, span);
+  readFirstRun(budget: string, span: CommitSpan): Promise<TimelineRun | undefined> {
+    return this.#archive.readFirstRun(budget, span);
   }
 
   async close(): Promise<void> {
@@ -86,8 +88,11 @@ export class Timeline {
     await this.#archive.close();
   }
 
-  #take(commit: Commit): void {
-    const span = { after: this.#position, through: positionAfter(commit.index, this.#options.store.view.cluster()) };
+  #handleCommit(commit: Commit): void {
+    const span = {
+      after: this.#position,
+      through: getPositionAfterCommit(commit.index, this.#options.store.view.cluster()),
+    };
     this.#position = span.through;
     if (commit.reset) {
       this.#failSubscribers(
@@ -99,7 +104,7 @@ export class Timeline {
     if (!entries) return void this.#catchUp.wake();
     this.#archive.append({ span, entries });
     if (entries.length === 0) return;
-    for (const subscriber of this.#subscribers) subscriber.take(entries);
+    for (const subscriber of this.#subscribers) subscriber.onEntries(entries);
     if (entries.some(({ type }) => type === 'manager.reachable')) void this.#catchUp.wake();
   }
 
@@ -107,19 +112,19 @@ export class Timeline {
    * Catches all errors, and leaves a gap instead: a bug here would otherwise crash every manager at the same commit, at
    * each start.
    */
-  #derive(commit: Commit, position: Position): TimelineEntry[] | undefined {
+  #derive(commit: Commit, position: TimelinePosition): TimelineEntry[] | undefined {
     const { store, clock, log } = this.#options;
     try {
-      return entriesOf(commit, { view: store.view, position, now: clock.now() });
+      return deriveCommitEntries(commit, { view: store.view, position, now: clock.now() });
     } catch (error) {
       log.error({ err: error, index: commit.index }, 'cannot add a change to the timeline');
       return undefined;
     }
   }
 
-  async #isConfirmed(barrier: Promise<void>): Promise<boolean> {
+  async #hasQuorum(barrier: Promise<void>): Promise<boolean> {
     try {
-      return await resolvesWithin(this.#options.clock, PATIENCE, barrier);
+      return await resolvesWithin(this.#options.clock, READ_WAIT_MAX, barrier);
     } catch (error) {
       if (error instanceof SwarmError) return false;
       throw error;
@@ -127,14 +132,16 @@ export class Timeline {
   }
 
   /** Returns a function that reduces an entry to what the caller may see. Throws if the caller may not read. */
-  #viewOf({ caller }: Call, onlyEvents: boolean): (entry: TimelineEntry) => TimelineEntry[] {
+  #getRedactor({ caller }: ClusterCall, onlyEvents: boolean): (entry: TimelineEntry) => TimelineEntry[] {
     const { view } = this.#options.store;
-    const refusal = whyRefused(view, caller, onlyEvents ? 'readers' : 'managers');
+    const refusal = findCallerRejection(view, caller, onlyEvents ? 'readers' : 'managers');
     if (refusal) throw refusal;
-    return whyRefused(view, caller, 'managers') ? forReader : (entry) => (isPurged(view, entry) ? [] : [entry]);
+    return findCallerRejection(view, caller, 'managers')
+      ? redactForWorker
+      : (entry) => (isPurged(view, entry) ? [] : [entry]);
   }
 
   #failSubscribers(error: Error): void {
-    for (const subscriber of this.#subscribers) subscriber.fail(error);
+    for (const subscriber of this.#subscribers) subscriber.onError(error);
   }
 }

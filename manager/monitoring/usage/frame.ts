@@ -1,50 +1,51 @@
 /** One resource usage sample of a node, in the compact form in which the leader keeps it: 24 bytes per task. */
-import { addUse, MEASURES, type Use } from '../../../model/usage/use.js';
+import { addUsage, MEASURES, type Use } from '../../../model/usage/use.js';
 import type { HostSample } from '../../../proto/gen/swarm/v1/HostSample.js';
 import type { Task } from '../../../proto/types.js';
 
 /** The tasks of a frame. They seldom change, so a node's frames share one list. */
-type Roster = readonly { id: string; service_id: string }[];
+type TaskList = readonly { id: string; service_id: string }[];
 
-export class Frame {
+export class UsageFrame {
   /** The number of the sampling period, counted from the Unix epoch. */
   readonly slot: number;
   readonly host: HostSample | null;
-  readonly #roster: Roster;
+  readonly #tasks: TaskList;
   /** A row of MEASURES for each task. NaN: not measured. */
   readonly #values: Float32Array;
 
   /** `previous`: the node's last frame. */
-  constructor(slot: number, host: HostSample | null, uses: ReadonlyMap<Task, Use>, before: Frame | undefined) {
+  constructor(slot: number, host: HostSample | null, uses: ReadonlyMap<Task, Use>, previous: UsageFrame | undefined) {
     this.slot = slot;
     this.host = host;
     const tasks = [...uses.keys()];
-    const known = before ? before.#roster : [];
-    const isSame = known.length === tasks.length && tasks.every(({ id }, i) => id === known[i]?.id);
-    this.#roster = isSame ? known : tasks.map(({ id, service_id }) => ({ id, service_id }));
+    const previousTasks = previous ? previous.#tasks : [];
+    const hasSameTasks =
+      previousTasks.length === tasks.length && tasks.every(({ id }, i) => id === previousTasks[i]?.id);
+    this.#tasks = hasSameTasks ? previousTasks : tasks.map(({ id, service_id }) => ({ id, service_id }));
     this.#values = new Float32Array(tasks.length * MEASURES.length);
-    let at = 0;
-    for (const use of uses.values()) for (const measure of MEASURES) this.#values[at++] = use[measure] ?? NaN;
+    let offset = 0;
+    for (const use of uses.values()) for (const measure of MEASURES) this.#values[offset++] = use[measure] ?? NaN;
   }
 
-  ofTask(taskId: string): Use | undefined {
-    const row = this.#roster.findIndex(({ id }) => id === taskId);
-    return row < 0 ? undefined : this.#useIn(row);
+  findTaskUsage(taskId: string): Use | undefined {
+    const row = this.#tasks.findIndex(({ id }) => id === taskId);
+    return row < 0 ? undefined : this.#readRow(row);
   }
 
   /** Adds each task's usage to the sum of its service. */
   addTo(services: Map<string, Use>): Map<string, Use> {
-    this.#roster.forEach(({ service_id }, row) =>
-      services.set(service_id, addUse(services.get(service_id) ?? {}, this.#useIn(row))),
+    this.#tasks.forEach(({ service_id }, row) =>
+      services.set(service_id, addUsage(services.get(service_id) ?? {}, this.#readRow(row))),
     );
     return services;
   }
 
-  #useIn(row: number): Use {
+  #readRow(row: number): Use {
     const use: Use = {};
-    let at = row * MEASURES.length;
+    let offset = row * MEASURES.length;
     for (const measure of MEASURES) {
-      const value = this.#values[at++] ?? NaN;
+      const value = this.#values[offset++] ?? NaN;
       if (!Number.isNaN(value)) use[measure] = value;
     }
     return use;

@@ -1,9 +1,15 @@
 /** Sums up the resource usage samples of one minute. Pure. */
 import type { Millis } from '../../../lib/clock.js';
-import { bothSides, scaled, sumOfSides, type Sides, type Tally } from '../../../model/usage/requests.js';
-import { addUse, meanOf, peakOf, SAMPLE_EVERY, type Use } from '../../../model/usage/use.js';
+import {
+  combineVersions,
+  scaleTally,
+  sumByVersion,
+  type TalliesByVersion,
+  type RequestTally,
+} from '../../../model/usage/requests.js';
+import { addUsage, computeMeanUsage, computePeakUsage, SAMPLE_INTERVAL, type Use } from '../../../model/usage/use.js';
 import type { HostSample } from '../../../proto/gen/swarm/v1/HostSample.js';
-import type { Frame } from './frame.js';
+import type { UsageFrame } from './frame.js';
 
 export interface MeanAndPeak {
   mean: Use;
@@ -16,16 +22,16 @@ export interface NodeMinute extends MeanAndPeak {
 }
 /** The requests of a service, per second. */
 export interface RequestMinute {
-  mean: Tally;
+  mean: RequestTally;
   /** The rates of each sampling period that was measured. */
-  periods: readonly Tally[];
+  periods: readonly RequestTally[];
 }
 
 /**
  * One minute's usage of the nodes that report to this manager. A node or service without a sample in that minute has no
  * entry. Minutes of managers with different nodes can be added up: the means exactly, the peaks to an upper bound.
  */
-export interface Minute {
+export interface MinuteUsage {
   /** The minute's start, by this manager's clock: a multiple of 60,000. */
   at: Millis;
   nodes: ReadonlyMap<string, NodeMinute>;
@@ -35,46 +41,47 @@ export interface Minute {
   requests: ReadonlyMap<string, RequestMinute>;
 }
 
-export class MinuteSums {
+export class MinuteAggregator {
   readonly #nodes = new Map<string, NodeMinute>();
   /** By service. */
   readonly #means = new Map<string, Use>();
   /** By slot (the number of a sampling period), then by service. */
-  readonly #sums = new Map<number, Map<string, Use>>();
+  readonly #sumsBySlot = new Map<number, Map<string, Use>>();
   readonly #requests = new Map<string, RequestMinute>();
 
   /** A node's share of a mean is taken over the samples that it has sent, so a lost sample does not count as 0. */
-  add(nodeId: string, frames: readonly Frame[]): void {
+  add(nodeId: string, frames: readonly UsageFrame[]): void {
     const hosts = frames.flatMap(({ host }) => host ?? []);
     const uses = hosts.flatMap(({ use }) => use ?? []);
     const last = hosts.at(-1);
-    if (last) this.#nodes.set(nodeId, { mean: meanOf(uses), peak: peakOf(uses), last });
+    if (last) this.#nodes.set(nodeId, { mean: computeMeanUsage(uses), peak: computePeakUsage(uses), last });
 
     const shares = frames.map((frame) => {
       const share = frame.addTo(new Map());
-      const sums = this.#sums.get(frame.slot) ?? new Map<string, Use>();
-      this.#sums.set(frame.slot, sums);
-      for (const [id, use] of share) sums.set(id, addUse(sums.get(id) ?? {}, use));
+      const sums = this.#sumsBySlot.get(frame.slot) ?? new Map<string, Use>();
+      this.#sumsBySlot.set(frame.slot, sums);
+      for (const [id, use] of share) sums.set(id, addUsage(sums.get(id) ?? {}, use));
       return share;
     });
     for (const id of new Set(shares.flatMap((share) => [...share.keys()]))) {
-      const mean = meanOf(shares.flatMap((share) => share.get(id) ?? []));
-      this.#means.set(id, addUse(this.#means.get(id) ?? {}, mean));
+      const mean = computeMeanUsage(shares.flatMap((share) => share.get(id) ?? []));
+      this.#means.set(id, addUsage(this.#means.get(id) ?? {}, mean));
     }
   }
 
-  addRequests(serviceId: string, periods: readonly Sides[]): void {
-    const rates = (sides: Sides, count: number): Tally => scaled(bothSides(sides), 1000 / (count * SAMPLE_EVERY));
-    const mean = rates(sumOfSides(periods), periods.length);
-    this.#requests.set(serviceId, { mean, periods: periods.map((period) => rates(period, 1)) });
+  addRequests(serviceId: string, periods: readonly TalliesByVersion[]): void {
+    const toRates = (sides: TalliesByVersion, count: number): RequestTally =>
+      scaleTally(combineVersions(sides), 1000 / (count * SAMPLE_INTERVAL));
+    const mean = toRates(sumByVersion(periods), periods.length);
+    this.#requests.set(serviceId, { mean, periods: periods.map((period) => toRates(period, 1)) });
   }
 
-  result(at: Millis): Minute {
+  build(at: Millis): MinuteUsage {
     const services = new Map<string, MeanAndPeak>();
     for (const [id, mean] of this.#means) {
-      const sums = [...this.#sums.values()].flatMap((slot) => slot.get(id) ?? []);
+      const sums = [...this.#sumsBySlot.values()].flatMap((slot) => slot.get(id) ?? []);
       // If each slot lacks the sample of some node, all their sums may be below the mean.
-      services.set(id, { mean, peak: peakOf([mean, ...sums]) });
+      services.set(id, { mean, peak: computePeakUsage([mean, ...sums]) });
     }
     return { at, nodes: this.#nodes, services, requests: this.#requests };
   }

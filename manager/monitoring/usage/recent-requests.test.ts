@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { bothSides, latencyOf, sumOfSides } from '../../../model/usage/requests.js';
-import { SAMPLE_EVERY } from '../../../model/usage/use.js';
+import { combineVersions, computeMeanLatency, sumByVersion } from '../../../model/usage/requests.js';
+import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import { World } from '../../testing/orchestrator.js';
 import { requestSample, ROUTED, WITH_PROXY } from '../../testing/requests.js';
-import type { Minute } from './minute.js';
-import { RecentUse } from './recent-use.js';
+import type { MinuteUsage } from './minute.js';
+import { RecentUsage } from './recent-usage.js';
 
 async function setUp() {
   const w = new World();
@@ -15,49 +15,49 @@ async function setUp() {
   await w.addNetwork('ingress');
   await w.addService('web', ROUTED);
   await w.addService('db', {});
-  const recent = new RecentUse({ view: w.store.view, clock: w.clock });
+  const recent = new RecentUsage({ view: w.store.view, clock: w.clock });
   recent.start();
-  const counts = (): number[] => recent.requestsOf('web').map((period) => bothSides(period).requests);
+  const counts = (): number[] => recent.listRequestPeriods('web').map((period) => combineVersions(period).requests);
   return { w, recent, counts };
 }
 
 test('recent requests: nodes add up, with latency by requests, and each minute is told in rates', async () => {
   const { w, recent } = await setUp();
-  const minutes: Minute[] = [];
+  const minutes: MinuteUsage[] = [];
   recent.onMinute((minute) => minutes.push(minute));
   for (let period = 0; period < 6; period++) {
-    recent.take(
+    recent.addSample(
       'n1',
       requestSample([
         { requests: 80, latency: 0.25 },
         { canary: true, requests: 10, errors: 10 },
       ]),
     );
-    recent.take('n2', requestSample([{ requests: 20, latency: 1.5 }]));
-    await w.clock.advance(SAMPLE_EVERY);
+    recent.addSample('n2', requestSample([{ requests: 20, latency: 1.5 }]));
+    await w.clock.advance(SAMPLE_INTERVAL);
   }
-  const sum = sumOfSides(recent.requestsOf('web'));
-  assert.deepEqual([sum.stable.requests, sum.canary.errors, latencyOf(bothSides(sum))], [600, 60, 0.5]);
-  assert.deepEqual(recent.requests.totalOf('web'), sum);
+  const sum = sumByVersion(recent.listRequestPeriods('web'));
+  assert.deepEqual([sum.stable.requests, sum.canary.errors, computeMeanLatency(combineVersions(sum))], [600, 60, 0.5]);
+  assert.deepEqual(recent.requests.findTotal('web'), sum);
   await w.clock.advance(20_000);
   assert.deepEqual(minutes[0]?.requests.get('web')?.mean, { requests: 11, errors: 1, timed: 10, waited: 5 });
   await w.clock.advance(10 * 60_000);
-  assert.deepEqual([recent.requestsOf('web'), recent.requests.totalOf('web')], [[], undefined]);
+  assert.deepEqual([recent.listRequestPeriods('web'), recent.requests.findTotal('web')], [[], undefined]);
 });
 
 test('recent requests: a period spans the time of its requests, wherever in it the nodes measure', async () => {
   const { w, recent } = await setUp();
-  await w.clock.advance(SAMPLE_EVERY - (w.clock.now() % SAMPLE_EVERY));
+  await w.clock.advance(SAMPLE_INTERVAL - (w.clock.now() % SAMPLE_INTERVAL));
   const begin = w.clock.now();
   for (const requests of [0, 5]) {
     await w.clock.advance(1_000);
-    recent.take('n1', requestSample([{ requests }]));
+    recent.addSample('n1', requestSample([{ requests }]));
     await w.clock.advance(8_000);
-    recent.take('n2', requestSample([{ requests: 5 }]));
+    recent.addSample('n2', requestSample([{ requests: 5 }]));
     await w.clock.advance(1_000);
   }
   assert.deepEqual(
-    recent.requests.ofService('web').map(({ from, until }) => [from - begin, until - begin]),
+    recent.requests.listPeriods('web').map(({ from, until }) => [from - begin, until - begin]),
     [
       [-1_000, 9_000],
       [1_000, 19_000],
@@ -67,14 +67,14 @@ test('recent requests: a period spans the time of its requests, wherever in it t
 
 test('recent requests: only nodes with a proxy are believed, about services with routes', async () => {
   const { recent, counts } = await setUp();
-  recent.take('old', requestSample([{ requests: 5 }]));
-  recent.take('n1', requestSample(['db', 'gone'].map((service_id) => ({ service_id, requests: 5 }))));
-  assert.deepEqual([counts(), recent.requestsOf('db'), recent.requestsOf('gone')], [[], [], []]);
+  recent.addSample('old', requestSample([{ requests: 5 }]));
+  recent.addSample('n1', requestSample(['db', 'gone'].map((service_id) => ({ service_id, requests: 5 }))));
+  assert.deepEqual([counts(), recent.listRequestPeriods('db'), recent.listRequestPeriods('gone')], [[], [], []]);
 });
 
 test('recent requests: a late measurement is no peak', async () => {
   const { recent, counts } = await setUp();
-  recent.take('n1', requestSample([{ requests: 300, seconds: 30 }]));
+  recent.addSample('n1', requestSample([{ requests: 300, seconds: 30 }]));
   assert.deepEqual(counts(), [100, 100, 100]);
 });
 
@@ -82,6 +82,6 @@ test('recent requests: a new leader knows repeated samples once, and leaves them
   const { w, recent, counts } = await setUp();
   await w.clock.advance(5_000);
   for (let round = 0; round < 2; round++)
-    for (const age of [20_000, 10_000, 0]) recent.take('n1', requestSample([{ requests: 7 }], age));
-  assert.deepEqual([counts(), recent.requests.totalOf('web')?.stable.requests], [[7, 7, 7], 7]);
+    for (const age of [20_000, 10_000, 0]) recent.addSample('n1', requestSample([{ requests: 7 }], age));
+  assert.deepEqual([counts(), recent.requests.findTotal('web')?.stable.requests], [[7, 7, 7], 7]);
 });

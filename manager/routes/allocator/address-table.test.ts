@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { makeNetwork, makeService, makeTask } from '../../../proto/objects.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
@@ -33,7 +33,7 @@ test('address table: commits count once, at whichever step of the loading they a
       { action: 'remove', kind: 'task', object: must(view.tasks.get('t3'), 't3') },
       task(5),
     ]);
-    atOnce(table.loading);
-    assert.deepEqual([...must(table.poolsOf('n')[0], 'a pool').free()], [6, 3, 4], `after ${steps} steps`);
+    runToCompletion(table.loading);
+    assert.deepEqual([...must(table.getPools('n')[0], 'a pool').listFreeOffsets()], [6, 3, 4], `after ${steps} steps`);
   }
 });

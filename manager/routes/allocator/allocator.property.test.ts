@@ -6,10 +6,18 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { SimClock } from '../../../lib/clock.js';
-import { blockOf, contains, overlaps, parseAddress, parseBlock, parseCidr, type Block } from '../../../lib/ip.js';
+import {
+  toIpBlock,
+  blockContains,
+  blocksOverlap,
+  parseIpAddress,
+  parseBlock,
+  parseCidr,
+  type IpBlock,
+} from '../../../lib/ip.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { hasAddresses, holdsAddresses, isUsable, needsAddresses } from '../../../model/network/needs.js';
+import { hasAddresses, holdsAddresses, isNetworkUsable, needsAddresses } from '../../../model/network/needs.js';
 import { makeCluster, makeNetwork, makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { MemoryStore } from '../../store/memory-store.js';
@@ -158,20 +166,20 @@ function taskOf(service: Service, id: string): Task {
  * its network.
  */
 function checkUnique(view: StoreView): void {
-  const holdings: [string, Block][] = [];
+  const holdings: [string, IpBlock][] = [];
   const hold = (networkId: string, address: string): void => {
     const network = view.networks.get(networkId);
     if (!network) return; // removed together with its addresses, which are unused
     const parsed = parseCidr(address)!;
-    const ipam = network.state!.ipam.find(({ subnet }) => contains(parseBlock(subnet)!, parsed.address))!;
+    const ipam = network.state!.ipam.find(({ subnet }) => blockContains(parseBlock(subnet)!, parsed.address))!;
     assert.ok(ipam, `${address} is of network ${networkId}`);
     const subnet = parseBlock(ipam.subnet)!;
     const isSingle = parsed.prefix === subnet.prefix;
     const block = isSingle
       ? { ...parsed.address, base: parsed.address.value, prefix: subnet.family === 4 ? 32 : 128 }
-      : blockOf(parsed);
+      : toIpBlock(parsed);
     holdings.push([networkId, { family: subnet.family, base: block.base, prefix: block.prefix }]);
-    if (isSingle) assert.notDeepEqual(parsed.address, parseAddress(ipam.gateway), 'the gateway is nobody’s');
+    if (isSingle) assert.notDeepEqual(parsed.address, parseIpAddress(ipam.gateway), 'the gateway is nobody’s');
   };
   for (const task of view.tasks.values())
     if (holdsAddresses(task))
@@ -182,12 +190,12 @@ function checkUnique(view: StoreView): void {
     for (const { network_id, addresses } of attachments) for (const each of addresses) hold(network_id, each);
   for (const [at, [network, block]] of holdings.entries())
     for (const [other, taken] of holdings.slice(at + 1))
-      assert.ok(network !== other || !overlaps(block, taken), `${network} gives ${block.base} twice`);
-  const states = [...view.networks.values()].filter(isUsable).map((network) => network.state!);
+      assert.ok(network !== other || !blocksOverlap(block, taken), `${network} gives ${block.base} twice`);
+  const states = [...view.networks.values()].filter(isNetworkUsable).map((network) => network.state!);
   assert.equal(new Set(states.map(({ vni }) => vni)).size, states.length, 'identifiers');
   const subnets = states.flatMap(({ ipam }) => ipam.map(({ subnet }) => parseBlock(subnet)!));
   for (const [at, block] of subnets.entries())
-    for (const other of subnets.slice(at + 1)) assert.ok(!overlaps(block, other), 'subnets');
+    for (const other of subnets.slice(at + 1)) assert.ok(!blocksOverlap(block, other), 'subnets');
   const ports = [...view.services.values()]
     .flatMap(({ endpoint }) => endpoint?.ports ?? [])
     .map((port) => port.published_port);
@@ -203,7 +211,7 @@ function checkServed(view: StoreView): void {
     if (!view.services.get(task.service_id)) continue;
     const { err } = task.status;
     const full = /^network (\w+): (\d+) of \2 addresses in use\./.exec(err);
-    const pools = full && addresses.poolsOf(view.networks.byName(full[1]!)!.id);
+    const pools = full && addresses.getPools(view.networks.byName(full[1]!)!.id);
     if (pools)
       assert.ok(
         pools.some((pool) => pool.used === pool.total),
@@ -258,7 +266,7 @@ test('nothing is assigned twice, what is freed is assigned again, and the loop c
           ]);
       await quiet(clock, store);
       for (const network of store.view.networks.values())
-        for (const pool of tableOf(store.view).poolsOf(network.id)) assert.equal(pool.used, 0);
+        for (const pool of tableOf(store.view).getPools(network.id)) assert.equal(pool.used, 0);
       await loop.stop();
     }),
     { numRuns: 150, seed: 21 },

@@ -14,9 +14,9 @@ test('tasks get their addresses and can then be placed, and another leader assig
   const [a, b, c] = await startCluster(t, ['a', 'b', 'c']);
   assert.ok(a && b && c);
   await b.start();
-  await b.manager.voting();
+  await b.manager.waitUntilVoter();
   await c.start();
-  await c.manager.voting();
+  await c.manager.waitUntilVoter();
   await until('the mesh is made', async () => (await unary(a.control, 'ListNetworks', {})).networks.length === 1);
   await unary(a.control, 'CreateNetwork', { spec: { name: 'front' } });
   const create = (host: TestHost, name: string): Promise<unknown> => {

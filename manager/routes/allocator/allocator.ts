@@ -14,29 +14,29 @@
  * that a new leader assigns nothing twice.
  */
 import { SwarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
-import { inSlices } from '../../../lib/slices.js';
-import { holdsAddresses, isUsable, usesMesh } from '../../../model/network/needs.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { generateId } from '../../../lib/id.js';
+import { runInSlices } from '../../../lib/slices.js';
+import { holdsAddresses, isNetworkUsable, usesMesh } from '../../../model/network/needs.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { commitFirstBatch } from '../../loops/commit-batches.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { EventOf, StoreEvent } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { AddressTable } from './address-table.js';
-import { Agenda, halvesOf } from './agenda.js';
-import { allocate, KINDS, type Due } from './decide.js';
-import { Draft } from './draft.js';
-import { knowsExtensions } from './nodes.js';
-import { isWaiting } from './tasks.js';
-import { A_CHANGE, addressesIn, MESH, PORTS, SUBNETS } from './waiting.js';
+import { AllocationQueue, splitBatch } from './allocation-queue.js';
+import { allocate, ALLOCATION_KINDS, type AllocationBatch } from './decide.js';
+import { AddressDraft } from './draft.js';
+import { supportsExtensions } from './nodes.js';
+import { needsAddresses } from './tasks.js';
+import { ANY_CHANGE, getAddressResource, MESH_ADDRESSES, FREE_PORT, FREE_SUBNET } from './wait-list.js';
 
-const EVERYTHING = 'what is due';
+const KEY = 'what is due';
 
 export class Allocator extends KeyedLoop {
   readonly name = 'allocator';
   #table: AddressTable;
-  #agenda = new Agenda();
+  #queue = new AllocationQueue();
 
   constructor(options: LoopOptions) {
     super(options);
@@ -46,18 +46,19 @@ export class Allocator extends KeyedLoop {
   /** Allocates for one batch of objects. */
   protected async reconcile(): Promise<void> {
     const { store, clock } = this.options;
-    while (!this.#table.isLoaded) await inSlices(this.#table.loading, clock);
-    this.#agenda.offerFreed(new Draft(this.#table), () => idsOf(store.view.nodes.values()));
-    const due = this.#agenda.next();
+    while (!this.#table.isLoaded) await runInSlices(this.#table.loading, clock);
+    this.#queue.wakeForFreed(new AddressDraft(this.#table), () => toIds(store.view.nodes.values()));
+    const batch = this.#queue.takeBatch();
     const stillWaits = (id: string): boolean => {
       const task = store.view.tasks.get(id);
-      return task !== undefined && isWaiting(task);
+      return task !== undefined && needsAddresses(task);
     };
     try {
       // Level-triggered: another run finds what did not fit, or what depends on the values that were just assigned.
-      if ((await this.#give(due)) > 0) this.#agenda.addAll({ ...due, tasks: due.tasks.filter(stillWaits) });
+      if ((await this.#allocateBatch(batch)) > 0)
+        this.#queue.addAll({ ...batch, tasks: batch.tasks.filter(stillWaits) });
     } catch (error) {
-      this.#agenda.addAll(due); // the loop retries after a delay
+      this.#queue.addAll(batch); // the loop retries after a delay
       throw error;
     }
     this.#enqueueIfDue();
@@ -66,27 +67,27 @@ export class Allocator extends KeyedLoop {
    * Returns how many changes were written. If the store refuses them, retries them in halves, so that one object does
    * not block the others.
    */
-  async #give(due: Due): Promise<number> {
+  async #allocateBatch(batch: AllocationBatch): Promise<number> {
     const { store, clock, random, log } = this.options;
     let written = 0;
     try {
       await commitFirstBatch(store, (view) => {
         // The whole store was replaced meanwhile, and everything is due again.
         if (!this.#table.isLoaded) return [];
-        const decided = allocate({ view, now: clock.now(), newId: () => newId(random) }, this.#table, due);
-        written = decided.changes.length;
+        const result = allocate({ view, now: clock.now(), newId: () => generateId(random) }, this.#table, batch);
+        written = result.changes.length;
         // Synchronously with the decision, so that everything freed from here on is noticed.
-        if (written === 0) this.#agenda.settle(decided);
-        return decided.changes;
+        if (written === 0) this.#queue.recordShortages(result);
+        return result.changes;
       });
       return written;
     } catch (error) {
       if (!(error instanceof SwarmError) || isTransient(error)) throw error;
-      const halves = halvesOf(due);
-      if (halves) return (await this.#give(halves[0])) + (await this.#give(halves[1]));
-      for (const kind of KINDS) for (const id of due[kind]) this.#agenda.wait(kind, id, [A_CHANGE]);
+      const halves = splitBatch(batch);
+      if (halves) return (await this.#allocateBatch(halves[0])) + (await this.#allocateBatch(halves[1]));
+      for (const kind of ALLOCATION_KINDS) for (const id of batch[kind]) this.#queue.setAwaited(kind, id, [ANY_CHANGE]);
       log.error(
-        { loop: this.name, ids: KINDS.flatMap((kind) => due[kind]), err: error },
+        { loop: this.name, ids: ALLOCATION_KINDS.flatMap((kind) => batch[kind]), err: error },
         'addresses refused; waits for the next change',
       );
       return 0;
@@ -96,96 +97,97 @@ export class Allocator extends KeyedLoop {
   protected enqueueAll(): void {
     const { view } = this.options.store;
     this.#table = new AddressTable(view);
-    this.#agenda = new Agenda();
-    this.#agenda.addAll({
-      networks: idsOf([...view.networks.values()].filter((network) => !isUsable(network))),
-      nodes: idsOf(view.nodes.values()),
-      services: idsOf(view.services.values()),
-      tasks: idsOf([...view.tasks.values()].filter(isWaiting)),
+    this.#queue = new AllocationQueue();
+    this.#queue.addAll({
+      networks: toIds([...view.networks.values()].filter((network) => !isNetworkUsable(network))),
+      nodes: toIds(view.nodes.values()),
+      services: toIds(view.services.values()),
+      tasks: toIds([...view.tasks.values()].filter(needsAddresses)),
     });
-    this.enqueue(EVERYTHING);
+    this.enqueue(KEY);
   }
   #enqueueIfDue(): void {
-    if (!this.#agenda.isEmpty) this.enqueue(EVERYTHING);
+    if (!this.#queue.isEmpty) this.enqueue(KEY);
   }
 
   protected readonly watches: Watches = {
     cluster: () => {
-      this.#agenda.wake(SUBNETS); // its address pools may have changed
-      this.enqueue(EVERYTHING); // it may lack the ingress network
+      this.#queue.wake(FREE_SUBNET); // its address pools may have changed
+      this.enqueue(KEY); // it may lack the ingress network
     },
-    network: (event) => this.#take(event, () => this.#noteNetwork(event)),
-    node: (event) => this.#take(event, () => this.#noteNode(event)),
-    service: (event) => this.#take(event, () => this.#noteService(event)),
-    task: (event) => this.#take(event, () => this.#noteTask(event)),
+    network: (event) => this.#handleEvent(event, () => this.#handleNetworkEvent(event)),
+    node: (event) => this.#handleEvent(event, () => this.#handleNodeEvent(event)),
+    service: (event) => this.#handleEvent(event, () => this.#handleServiceEvent(event)),
+    task: (event) => this.#handleEvent(event, () => this.#handleTaskEvent(event)),
   };
-  #take(event: StoreEvent, note: () => void): void {
+  #handleEvent(event: StoreEvent, handle: () => void): void {
     for (const id of this.#table.apply(event)) {
-      this.#agenda.free(id);
-      if (this.#table.mesh.has(id)) this.#agenda.free(MESH);
+      this.#queue.markFreed(id);
+      if (this.#table.mesh.has(id)) this.#queue.markFreed(MESH_ADDRESSES);
     }
-    note();
+    handle();
     this.#enqueueIfDue();
   }
-  #noteNetwork({ action, object: network }: EventOf<'network'>): void {
+  #handleNetworkEvent({ action, object: network }: EventOf<'network'>): void {
     const { view } = this.options.store;
-    const agenda = this.#agenda;
+    const queue = this.#queue;
     const { id, spec } = network;
-    for (const what of [addressesIn(network), A_CHANGE]) agenda.wake(what);
+    for (const resource of [getAddressResource(network), ANY_CHANGE]) queue.wake(resource);
     if (action === 'remove') {
-      agenda.forget(id);
-      agenda.wake(SUBNETS);
-    } else if (!isUsable(network)) return agenda.add('networks', [id]);
-    agenda.add('services', idsOf(view.services.byNetwork(id)));
+      queue.forgetNetwork(id);
+      queue.wake(FREE_SUBNET);
+    } else if (!isNetworkUsable(network)) return queue.add('networks', [id]);
+    queue.add('services', toIds(view.services.byNetwork(id)));
     // A service that publishes ports has an address in the ingress network without naming that network.
-    if (spec.ingress) agenda.add('services', idsOf([...view.services.values()].filter((one) => usesMesh(one.spec))));
-    if (spec.ingress || spec.attachable) agenda.add('nodes', idsOf(view.nodes.values()));
+    if (spec.ingress)
+      queue.add('services', toIds([...view.services.values()].filter((service) => usesMesh(service.spec))));
+    if (spec.ingress || spec.attachable) queue.add('nodes', toIds(view.nodes.values()));
   }
-  #noteNode(event: EventOf<'node'>): void {
+  #handleNodeEvent(event: EventOf<'node'>): void {
     const { object: node } = event;
     if (event.action === 'remove') {
-      this.#agenda.wait('nodes', node.id, []);
-      this.#agenda.wake(SUBNETS); // its address may have blocked a subnet
+      this.#queue.setAwaited('nodes', node.id, []);
+      this.#queue.wake(FREE_SUBNET); // its address may have blocked a subnet
     } else if (
       event.action === 'create' ||
-      isDetached(event.old, node) ||
-      knowsExtensions(event.old) !== knowsExtensions(node)
+      hasLostAttachment(event.old, node) ||
+      supportsExtensions(event.old) !== supportsExtensions(node)
     )
-      this.#agenda.add('nodes', [node.id]);
+      this.#queue.add('nodes', [node.id]);
   }
-  #noteService(event: EventOf<'service'>): void {
+  #handleServiceEvent(event: EventOf<'service'>): void {
     const { id } = event.object;
-    for (const what of [PORTS, A_CHANGE]) this.#agenda.wake(what); // it may have given up a port
+    for (const resource of [FREE_PORT, ANY_CHANGE]) this.#queue.wake(resource); // it may have given up a port
     if (event.action === 'update' && !changesEndpoint(event.old, event.object)) return;
-    this.#agenda.add('services', [id]);
-    this.#agenda.wake(id); // its waiting tasks
+    this.#queue.add('services', [id]);
+    this.#queue.wake(id); // its waiting tasks
   }
-  #noteTask(event: EventOf<'task'>): void {
+  #handleTaskEvent(event: EventOf<'task'>): void {
     const { object: task } = event;
-    if (event.action !== 'remove' && isWaiting(task)) this.#agenda.add('tasks', [task.id]);
-    else this.#agenda.wait('tasks', task.id, []);
+    if (event.action !== 'remove' && needsAddresses(task)) this.#queue.add('tasks', [task.id]);
+    else this.#queue.setAwaited('tasks', task.id, []);
     const earlier = event.action === 'update' ? event.old : task;
-    const hasLeft = holdsAddresses(earlier) && (event.action === 'remove' || !holdsAddresses(task));
-    const service = hasLeft ? this.options.store.view.services.get(task.service_id) : undefined;
-    if (service && isLeftBehind(task, service)) this.#agenda.add('services', [service.id]);
+    const hasFreedAddresses = holdsAddresses(earlier) && (event.action === 'remove' || !holdsAddresses(task));
+    const service = hasFreedAddresses ? this.options.store.view.services.get(task.service_id) : undefined;
+    if (service && isInFormerNetwork(task, service)) this.#queue.add('services', [service.id]);
   }
 }
 
-const idsOf = (objects: Iterable<{ id: string }>): string[] => Array.from(objects, ({ id }) => id);
+const toIds = (objects: Iterable<{ id: string }>): string[] => Array.from(objects, ({ id }) => id);
 
 const changesEndpoint = (old: Service, service: Service): boolean =>
   old.spec_version.index !== service.spec_version.index ||
   old.update_status?.state !== service.update_status?.state ||
-  !sameMessage(old.endpoint, service.endpoint);
+  !isSameMessage(old.endpoint, service.endpoint);
 
-const isDetached = (old: { attachments: unknown[] }, node: { attachments: unknown[] }): boolean =>
+const hasLostAttachment = (old: { attachments: unknown[] }, node: { attachments: unknown[] }): boolean =>
   node.attachments.length < old.attachments.length;
 
 /**
  * Whether the task is in a network that its service's specification has left. With the last such task, the service's
  * virtual address there is removed.
  */
-function isLeftBehind(task: Task, { spec, endpoint }: Service): boolean {
+function isInFormerNetwork(task: Task, { spec, endpoint }: Service): boolean {
   const ids = spec.task_template.networks.map(({ target }) => target);
   return (
     endpoint?.virtual_ips.some(

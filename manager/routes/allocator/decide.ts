@@ -3,103 +3,107 @@
  * the objects to check.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { hostSubnetsOf } from '../../../model/network/host-subnets.js';
-import { isUsable } from '../../../model/network/needs.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { listHostSubnets } from '../../../model/network/host-subnets.js';
+import { isNetworkUsable } from '../../../model/network/needs.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Endpoint, Service } from '../../../proto/types.js';
-import { stateOf, takenBy, twinsOf } from '../../rules/networks/network-state.js';
-import type { Context } from '../../rules/tasks/plan.js';
+import { allocateNetworkState, getAllocatedClaim, computeLookalikeClaim } from '../../rules/networks/network-state.js';
+import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { cutSubnet, type AddressTable } from './address-table.js';
-import { Draft } from './draft.js';
-import { ingressChanges } from './ingress.js';
-import { NodeShares } from './nodes.js';
+import { findPoolSubnet, type AddressTable } from './address-table.js';
+import { AddressDraft } from './draft.js';
+import { planIngressCreation } from './ingress.js';
+import { NodeAttachmentAllocator } from './nodes.js';
 import { PortSearch } from './port-search.js';
-import { endpointOf, isReady } from './services.js';
-import { allocated, isWaiting } from './tasks.js';
-import { SUBNETS, type Awaited } from './waiting.js';
+import { allocateEndpoint, isEndpointAllocated } from './services.js';
+import { allocateTask, needsAddresses } from './tasks.js';
+import { FREE_SUBNET, type AwaitedResource } from './wait-list.js';
 
 /** In the order of a pass. Each kind uses what the kinds before it were given in earlier passes. */
-export const KINDS = ['networks', 'nodes', 'services', 'tasks'] as const;
-export type DueKind = (typeof KINDS)[number];
+export const ALLOCATION_KINDS = ['networks', 'nodes', 'services', 'tasks'] as const;
+export type AllocationKind = (typeof ALLOCATION_KINDS)[number];
 /** Ids of the objects to check. */
-export type Due = Readonly<Record<DueKind, readonly string[]>>;
+export type AllocationBatch = Readonly<Record<AllocationKind, readonly string[]>>;
 
-export interface Allocations {
+export interface AllocationResult {
   changes: StoreChange[];
   /** Objects that did not get everything they need. */
-  short: { kind: DueKind; id: string; awaited: Awaited[] }[];
+  blocked: { kind: AllocationKind; id: string; awaited: AwaitedResource[] }[];
   /**
    * Attachable networks that have no address range left for another node. The waiting nodes are not listed in
    * `blocked`, since there may be too many.
    */
-  crowded: string[];
+  outOfRanges: string[];
 }
 
-export function allocate({ view, now, newId }: Context, table: AddressTable, due: Due): Allocations {
-  const decision = new Decision(view, table);
-  decision.changes.push(...ingressChanges(view, newId));
-  decision.checkNetworks(due.networks);
-  decision.checkNodes(due.nodes);
-  decision.checkServices(due.services);
-  decision.checkTasks(due.tasks, now);
-  return decision;
+export function allocate(
+  { view, now, newId }: ReconcileContext,
+  table: AddressTable,
+  batch: AllocationBatch,
+): AllocationResult {
+  const pass = new AllocationPass(view, table);
+  pass.changes.push(...planIngressCreation(view, newId));
+  pass.checkNetworks(batch.networks);
+  pass.checkNodes(batch.nodes);
+  pass.checkServices(batch.services);
+  pass.checkTasks(batch.tasks, now);
+  return pass;
 }
 
-class Decision implements Allocations {
-  readonly changes: Allocations['changes'] = [];
-  readonly short: Allocations['short'] = [];
-  crowded: string[] = [];
+class AllocationPass implements AllocationResult {
+  readonly changes: AllocationResult['changes'] = [];
+  readonly blocked: AllocationResult['blocked'] = [];
+  outOfRanges: string[] = [];
   readonly #view: StoreView;
   readonly #table: AddressTable;
-  readonly #draft: Draft;
+  readonly #draft: AddressDraft;
   /** The first shortage of each service that was checked; "" for none. */
   readonly #shortages = new Map<string, string>();
 
   constructor(view: StoreView, table: AddressTable) {
     this.#view = view;
     this.#table = table;
-    this.#draft = new Draft(table);
+    this.#draft = new AddressDraft(table);
   }
 
   checkNetworks(ids: readonly string[]): void {
     const [view, table] = [this.#view, this.#table];
-    const open = ids.flatMap((id) => view.networks.get(id) ?? []).filter((network) => !isUsable(network));
-    if (open.length === 0) return;
+    const unallocated = ids.flatMap((id) => view.networks.get(id) ?? []).filter((network) => !isNetworkUsable(network));
+    if (unallocated.length === 0) return;
     const taken = [...table.taken.values()];
     const hosts = [...table.hosts.values()].flat();
-    const routed = hostSubnetsOf(view.nodes.values()).map(({ block }) => block);
+    const routed = listHostSubnets(view.nodes.values()).map(({ block }) => block);
     const mesh = [...table.mesh.values()];
     let cursor = { lastVni: table.lastVni, lastSubnet: table.lastSubnet };
-    for (const network of open) {
-      const ofOthers = [...table.requested].flatMap(([id, request]) => (id === network.id ? [] : [request]));
-      const requested = network.spec.extension ? [...ofOthers, ...mesh.map(twinsOf)] : ofOthers;
+    for (const network of unallocated) {
+      const otherRequests = [...table.requested].flatMap(([id, request]) => (id === network.id ? [] : [request]));
+      const requested = network.spec.extension ? [...otherRequests, ...mesh.map(computeLookalikeClaim)] : otherRequests;
       const object = {
         ...network,
-        state: stateOf(network, view.cluster(), { taken, requested, hosts, routed }, cursor),
+        state: allocateNetworkState(network, view.cluster(), { taken, requested, hosts, routed }, cursor),
       };
-      if (!sameMessage(object.state, network.state)) this.changes.push({ action: 'update', kind: 'network', object });
-      if (!isUsable(object)) {
-        this.short.push({ kind: 'networks', id: network.id, awaited: [SUBNETS] });
+      if (!isSameMessage(object.state, network.state)) this.changes.push({ action: 'update', kind: 'network', object });
+      if (!isNetworkUsable(object)) {
+        this.blocked.push({ kind: 'networks', id: network.id, awaited: [FREE_SUBNET] });
         continue;
       }
-      taken.push(takenBy(object));
+      taken.push(getAllocatedClaim(object));
       if (object.spec.ingress) mesh.push(object);
-      cursor = { lastVni: object.state.vni, lastSubnet: cutSubnet(object) ?? cursor.lastSubnet };
+      cursor = { lastVni: object.state.vni, lastSubnet: findPoolSubnet(object) ?? cursor.lastSubnet };
     }
   }
 
   /** Nodes get their ranges in the order of their ids. */
   checkNodes(ids: readonly string[]): void {
     if (ids.length === 0) return;
-    const shares = new NodeShares(this.#view, this.#table, this.#draft);
+    const nodeAllocator = new NodeAttachmentAllocator(this.#view, this.#table, this.#draft);
     for (const node of ids.toSorted().flatMap((id) => this.#view.nodes.get(id) ?? [])) {
-      const { attachments, awaited } = shares.attachmentsFor(node);
-      if (awaited.length > 0) this.short.push({ kind: 'nodes', id: node.id, awaited });
-      if (!sameMessage(attachments, node.attachments))
+      const { attachments, awaited } = nodeAllocator.allocate(node);
+      if (awaited.length > 0) this.blocked.push({ kind: 'nodes', id: node.id, awaited });
+      if (!isSameMessage(attachments, node.attachments))
         this.changes.push({ action: 'update', kind: 'node', object: { ...node, attachments } });
     }
-    this.crowded = shares.crowded;
+    this.outOfRanges = nodeAllocator.outOfRanges;
   }
 
   /**
@@ -110,38 +114,41 @@ class Decision implements Allocations {
     const search = new PortSearch(this.#view);
     const others: StoreChange[] = [];
     for (const service of ids.flatMap((id) => this.#view.services.get(id) ?? [])) {
-      const { endpoint, shortages } = endpointOf(service, this.#view, this.#draft, search);
+      const { endpoint, shortages } = allocateEndpoint(service, this.#view, this.#draft, search);
       this.#shortages.set(service.id, shortages[0]?.message ?? '');
       if (shortages.length > 0)
-        this.short.push({ kind: 'services', id: service.id, awaited: shortages.map(({ of }) => of) });
-      if (sameMessage(endpoint, service.endpoint)) continue;
-      const changes = loses(service.endpoint, endpoint) ? this.changes : others;
+        this.blocked.push({ kind: 'services', id: service.id, awaited: shortages.map(({ resource: of }) => of) });
+      if (isSameMessage(endpoint, service.endpoint)) continue;
+      const changes = releasesResources(service.endpoint, endpoint) ? this.changes : others;
       changes.push({ action: 'update', kind: 'service', object: { ...service, endpoint } });
     }
     this.changes.push(...others);
   }
 
   checkTasks(ids: readonly string[], now: Millis): void {
-    const stateOfService = (service: Service): { isReady: boolean; shortage: string } =>
-      isReady(service) ? { isReady: true, shortage: '' } : { isReady: false, shortage: this.#shortageOf(service) };
-    for (const stored of ids.flatMap((id) => this.#view.tasks.get(id) ?? []).filter(isWaiting)) {
-      const { task, awaited } = allocated(stored, { view: this.#view, now }, this.#draft, stateOfService);
+    const getServiceState = (service: Service): { isReady: boolean; shortage: string } =>
+      isEndpointAllocated(service)
+        ? { isReady: true, shortage: '' }
+        : { isReady: false, shortage: this.#getShortage(service) };
+    for (const stored of ids.flatMap((id) => this.#view.tasks.get(id) ?? []).filter(needsAddresses)) {
+      const { task, awaited } = allocateTask(stored, { view: this.#view, now }, this.#draft, getServiceState);
       if (task) this.changes.push({ action: 'update', kind: 'task', object: task });
-      if (awaited.length > 0) this.short.push({ kind: 'tasks', id: stored.id, awaited });
+      if (awaited.length > 0) this.blocked.push({ kind: 'tasks', id: stored.id, awaited });
     }
   }
 
-  #shortageOf(service: Service): string {
-    const tried = (): string =>
-      endpointOf(service, this.#view, new Draft(this.#table), new PortSearch(this.#view)).shortages[0]?.message ?? '';
-    const shortage = this.#shortages.get(service.id) ?? tried();
+  #getShortage(service: Service): string {
+    const computeShortage = (): string =>
+      allocateEndpoint(service, this.#view, new AddressDraft(this.#table), new PortSearch(this.#view)).shortages[0]
+        ?.message ?? '';
+    const shortage = this.#shortages.get(service.id) ?? computeShortage();
     this.#shortages.set(service.id, shortage);
     return shortage;
   }
 }
 
-function loses(before: Endpoint | null, after: Endpoint | null): boolean {
-  const lostPort = before?.ports.some((port) => !after?.ports.some((other) => sameMessage(port, other)));
+function releasesResources(before: Endpoint | null, after: Endpoint | null): boolean {
+  const lostPort = before?.ports.some((port) => !after?.ports.some((other) => isSameMessage(port, other)));
   const lostIp = before?.virtual_ips.some(({ addr }) => !after?.virtual_ips.some((other) => other.addr === addr));
   return (lostPort ?? false) || (lostIp ?? false);
 }

@@ -5,12 +5,12 @@ import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { EXTENSIONS_LEVEL } from '../../../model/features/table.js';
-import { networkUses } from '../../../model/health/networks.js';
+import { computeAddressUsage } from '../../../model/health/networks.js';
 import type { NetworkSpecInput } from '../../../proto/gen/swarm/v1/NetworkSpec.js';
 import { makeNetwork, makeNode, makeService, makeTask } from '../../../proto/objects.js';
-import { Demands } from '../../rules/placement/demands.js';
+import { TaskRequirements } from '../../rules/placement/task-requirements.js';
 import { NetworkRemover } from '../../services/cleanup/network-remover.js';
 import type { StoreChange } from '../../store/types.js';
 import { localStore } from '../../testing/store.js';
@@ -76,7 +76,11 @@ async function fullSwarm(t: TestContext, ingress: NetworkSpecInput = {}) {
 test('extension: waiting nodes and tasks get addresses in it, and the others keep theirs', async (t) => {
   const swarm = await fullSwarm(t);
   const uses = () =>
-    atOnce(networkUses(swarm.view)).map(({ network, used, total }) => [network.spec.name, used, total]);
+    runToCompletion(computeAddressUsage(swarm.view)).map(({ network, used, total }) => [
+      network.spec.name,
+      used,
+      total,
+    ]);
   await swarm.node('n2');
   await swarm.task('t4');
   assert.equal(
@@ -120,7 +124,8 @@ test('extension: an older node prevents it, and one that joins later takes no pa
   await swarm.node('n1');
   await swarm.grow('more');
   await swarm.task('t4');
-  const demandsOf = (id: string): string => new Demands(must(swarm.view.tasks.get(id), id), swarm.view.networks).key;
+  const demandsOf = (id: string): string =>
+    new TaskRequirements(must(swarm.view.tasks.get(id), id), swarm.view.networks).key;
   assert.deepEqual(
     ['t1', 't4'].map((id) => demandsOf(id).includes('extension')),
     [false, true],

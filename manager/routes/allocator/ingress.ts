@@ -1,44 +1,44 @@
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { makeNetwork } from '../../../proto/objects.js';
 import type { Cluster, Network } from '../../../proto/types.js';
-import { stateOf, type Others } from '../../rules/networks/network-state.js';
-import { ingressOf } from '../../store/references.js';
+import { allocateNetworkState, type NetworkExclusions } from '../../rules/networks/network-state.js';
+import { findIngress } from '../../store/references.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 const INGRESS_NAME = 'ingress'; // as in Docker
 
-function ingressNetwork(id: string, ipv6_enabled: boolean): Network {
+function buildIngressNetwork(id: string, ipv6_enabled: boolean): Network {
   const spec = { name: INGRESS_NAME, driver_config: { name: 'overlay' }, ingress: true, ipv6_enabled };
   return makeNetwork({ id, spec });
 }
-const created = (object: Network): StoreChange => ({ action: 'create', kind: 'network', object });
+const toCreateChange = (object: Network): StoreChange => ({ action: 'create', kind: 'network', object });
 
 /**
  * Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. `founder` has
  * the addresses that the first host uses. If it is given, the network's subnet is chosen here, since the allocator
  * would run before that node has reported them.
  */
-export function clusterWithIngress(
+export function planNewCluster(
   cluster: Cluster,
   random: Random,
-  { ipv6, founder }: { ipv6: boolean; founder?: Pick<Others, 'hosts' | 'routed'> },
+  { ipv6, founder }: { ipv6: boolean; founder?: Pick<NetworkExclusions, 'hosts' | 'routed'> },
 ): StoreChange[] {
   const object: Cluster = { ...cluster, ingress_made: true };
-  const network = ingressNetwork(newId(random), ipv6);
+  const network = buildIngressNetwork(generateId(random), ipv6);
   const others = founder && { taken: [], requested: [], ...founder };
-  const state = others ? stateOf(network, cluster, others, { lastVni: 0, lastSubnet: '' }) : null;
-  return [{ action: 'create', kind: 'cluster', object }, created({ ...network, state })];
+  const state = others ? allocateNetworkState(network, cluster, others, { lastVni: 0, lastSubnet: '' }) : null;
+  return [{ action: 'create', kind: 'cluster', object }, toCreateChange({ ...network, state })];
 }
 
 /**
  * Creates the ingress network, once, in a cluster from a version without the routing mesh. If a user removes the
  * network, it is not created again.
  */
-export function ingressChanges(view: StoreView, newNetworkId: () => string): StoreChange[] {
+export function planIngressCreation(view: StoreView, newNetworkId: () => string): StoreChange[] {
   const cluster = view.cluster();
   if (!cluster || cluster.ingress_made) return [];
-  const isThere = ingressOf(view.networks.values()) !== undefined || view.networks.byName(INGRESS_NAME) !== undefined;
-  const noted: StoreChange = { action: 'update', kind: 'cluster', object: { ...cluster, ingress_made: true } };
-  return isThere ? [noted] : [noted, created(ingressNetwork(newNetworkId(), false))];
+  const exists = findIngress(view.networks.values()) !== undefined || view.networks.byName(INGRESS_NAME) !== undefined;
+  const markCreated: StoreChange = { action: 'update', kind: 'cluster', object: { ...cluster, ingress_made: true } };
+  return exists ? [markCreated] : [markCreated, toCreateChange(buildIngressNetwork(newNetworkId(), false))];
 }

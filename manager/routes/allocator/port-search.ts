@@ -1,15 +1,15 @@
 /** Chooses the published port where a specification names none. */
 import type { PortConfig } from '../../../proto/types.js';
-import { reservedPorts } from '../../rules/networks/reserved-ports.js';
-import { portKey } from '../../store/ports.js';
+import { listReservedPorts } from '../../rules/networks/reserved-ports.js';
+import { getPortKey } from '../../store/ports.js';
 import type { StoreView } from '../../store/types.js';
-import { PORTS, type Shortage } from './waiting.js';
+import { FREE_PORT, type AllocationShortage } from './wait-list.js';
 
 // As in Docker (swarmkit's portallocator): below the ports that clients use for outgoing connections.
 const PORT_FIRST = 30_000;
 const PORT_LAST = 32_767;
-export const NO_PORT_LEFT: Shortage = {
-  of: PORTS,
+export const NO_PORT_LEFT: AllocationShortage = {
+  resource: FREE_PORT,
   message: `published ports ${PORT_FIRST} to ${PORT_LAST} are all in use`,
 };
 
@@ -17,19 +17,19 @@ export const NO_PORT_LEFT: Shortage = {
 export class PortSearch {
   readonly #view: StoreView;
   /** By protocol: the port at which the search continues. */
-  readonly #next = new Map<string, number>();
+  readonly #nextPort = new Map<string, number>();
   #reserved: ReadonlyMap<string, string> | undefined;
 
   constructor(view: StoreView) {
     this.#view = view;
   }
   /** Returns `requested` with the lowest free port, or undefined if there is none. */
-  take(wanted: PortConfig): PortConfig | undefined {
-    this.#reserved ??= reservedPorts(this.#view);
-    for (let number = this.#next.get(wanted.protocol) ?? PORT_FIRST; number <= PORT_LAST; number++) {
-      this.#next.set(wanted.protocol, number + 1);
-      const port = { ...wanted, published_port: number };
-      const key = portKey(port);
+  take(requested: PortConfig): PortConfig | undefined {
+    this.#reserved ??= listReservedPorts(this.#view);
+    for (let number = this.#nextPort.get(requested.protocol) ?? PORT_FIRST; number <= PORT_LAST; number++) {
+      this.#nextPort.set(requested.protocol, number + 1);
+      const port = { ...requested, published_port: number };
+      const key = getPortKey(port);
       const [holder] = this.#view.services.byPort(key);
       if (!holder && !this.#reserved.has(key)) return port;
     }

@@ -3,56 +3,56 @@ import type { Millis } from '../../../lib/clock.js';
 import type { AcmeSettings } from '../../../proto/gen/swarm/v1/AcmeSettings.js';
 import type { Issuer } from '../../../proto/types.js';
 
-export type Account = Pick<Issuer, 'key' | 'account_url'>;
+export type AcmeAccount = Pick<Issuer, 'key' | 'account_url'>;
 
 export type ChallengeType = 'http-01' | 'dns-01';
 
 /** `url` is where the next request goes. */
-export type OrderState =
+export type AcmeOrderState =
   | { is: 'challenged'; url: string; token: string }
   | { is: 'ready'; url: string }
   | { is: 'valid'; url: string }
   | { is: 'busy'; pollAt: Millis | undefined }
   | { is: 'invalid'; problem: string };
 
-export interface Advice {
+export interface RenewalAdvice {
   /** The window in which the authority suggests a renewal (RFC 9773). */
   start: Millis;
   end: Millis;
-  askAt: Millis | undefined;
+  recheckAt: Millis | undefined;
 }
 
 /** Every method throws AuthorityFailure. */
-export interface Authority {
+export interface AcmeAuthority {
   /** Registers the key, or updates its account. Returns the account's URL. */
-  register(account: Account): Promise<string>;
+  register(account: AcmeAccount): Promise<string>;
   /** Returns the URL of a new order. */
-  place(account: Account, order: { host: string; profile: string; replaces: string }): Promise<string>;
-  read(account: Account, url: string, type: ChallengeType): Promise<OrderState>;
+  placeOrder(account: AcmeAccount, order: { host: string; profile: string; replaces: string }): Promise<string>;
+  readOrder(account: AcmeAccount, url: string, type: ChallengeType): Promise<AcmeOrderState>;
   /** Like `finalize`, returns the time before which the order must not be polled. */
-  validate(account: Account, url: string): Promise<Millis | undefined>;
-  finalize(account: Account, url: string, csr: Uint8Array): Promise<Millis | undefined>;
+  validate(account: AcmeAccount, url: string): Promise<Millis | undefined>;
+  finalize(account: AcmeAccount, url: string, csr: Uint8Array): Promise<Millis | undefined>;
   /** Returns the chain as PEM. */
-  download(account: Account, url: string): Promise<string>;
+  download(account: AcmeAccount, url: string): Promise<string>;
   /** Returns undefined if this authority gives no advice. */
-  advise(renewalId: string): Promise<Advice | undefined>;
+  fetchRenewalAdvice(renewalId: string): Promise<RenewalAdvice | undefined>;
 }
 
-export type Connect = (settings: AcmeSettings, signal: AbortSignal) => Promise<Authority>;
+export type AcmeConnector = (settings: AcmeSettings, signal: AbortSignal) => Promise<AcmeAuthority>;
 
 /**
  * - `unavailable`, `no_account`: no name can get a certificate now.
  * - `postponed`: a rate limit, or a fault of the authority. The same request may succeed later.
  * - `refused`: the same request would fail again.
  */
-export type FailureKind = 'unavailable' | 'no_account' | 'postponed' | 'refused';
+export type AuthorityFailureKind = 'unavailable' | 'no_account' | 'postponed' | 'refused';
 
 export class AuthorityFailure extends Error {
-  readonly kind: FailureKind;
+  readonly kind: AuthorityFailureKind;
   /** From the header Retry-After. */
   readonly retryAt: Millis | undefined;
 
-  constructor(kind: FailureKind, message: string, retryAt?: Millis) {
+  constructor(kind: AuthorityFailureKind, message: string, retryAt?: Millis) {
     super(message);
     this.kind = kind;
     this.retryAt = retryAt;

@@ -11,43 +11,50 @@
 import { isDeepStrictEqual } from 'node:util';
 import { HOUR, parseTime, type Millis } from '../../../lib/clock.js';
 import { Mutex } from '../../../lib/mutex.js';
-import { issuerAt } from '../../../model/route/certificate-report.js';
-import { formerSite } from '../../../model/route/former-certificate.js';
-import { servedRoutes } from '../../../model/route/hosts.js';
+import { findIssuer } from '../../../model/route/certificate-report.js';
+import { findFormerSitePem } from '../../../model/route/former-certificate.js';
+import { getServedRoutes } from '../../../model/route/hosts.js';
 import { makeIssuer, makeSiteCertificate } from '../../../proto/objects.js';
 import type { Issuer, Service, SiteCertificate } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { AuthorityFailure, type Authority, type Connect } from './authority.js';
-import { Proofs, type ProofOptions } from './dns/proofs.js';
-import { askingAgain, withAdvice, withIssued } from './issued.js';
-import { issuerConfigFor, type IssuerConfig } from './issuer-config.js';
-import { keysOfIssuer, newKey, signOwn } from './issuers.js';
-import { nextStep, type Job, type Step } from './next-step.js';
-import { OrderRun, withNewOrder } from './order.js';
-import { lastOutage, pauseAfter, pauseOfIssuer, retryAtOf, setbackAfter, withOrderPaid } from './pace.js';
-import type { Probe } from './probe.js';
-import { SelfChecks } from './self-checks.js';
-import { write, type Writes } from './write.js';
+import { AuthorityFailure, type AcmeAuthority, type AcmeConnector } from './authority.js';
+import { DnsChallengeSolver, type DnsChallengeOptions } from './dns/dns-challenges.js';
+import { withNextAdviceTime, withAdvice, withIssued } from './issued.js';
+import { findIssuerConfig, type IssuerConfig } from './issuer-config.js';
+import { generateIssuerKeys, generateKeyPem, signWithInternalIssuer } from './issuers.js';
+import { planCertificateStep, type IssuanceContext, type CertificateStep } from './next-step.js';
+import { OrderDriver, withNewOrder } from './order.js';
+import {
+  findOngoingOutage,
+  computePollDelay,
+  computeIssuerBackoff,
+  getRetryTime,
+  recordSetback,
+  withOrderCounted,
+} from './rate-limits.js';
+import type { ChallengeProbe } from './probe.js';
+import { SelfChecker } from './self-checker.js';
+import { storeCertificateWrites, type CertificateWrites } from './write.js';
 
-interface Options extends LoopOptions, ProofOptions {
-  connect: Connect;
-  probe: Probe;
+interface Options extends LoopOptions, DnsChallengeOptions {
+  connect: AcmeConnector;
+  probe: ChallengeProbe;
 }
 
-type StepOf<Name extends Step['do']> = Step & { do: Name };
-type Work = Exclude<Step, { do: 'rest' | 'wait' }>;
-type Outcome = Writes & { pause?: Millis };
+type NamedStep<Name extends CertificateStep['do']> = CertificateStep & { do: Name };
+type WorkStep = Exclude<CertificateStep, { do: 'rest' | 'wait' }>;
+type StepResult = CertificateWrites & { delay?: Millis };
 
 export class CertificateLoop extends KeyedLoop<Options> {
   readonly name = 'certificates';
   /** Most hosts only wait for the network. The client sends one request at a time to the authority. */
   protected override readonly concurrency = 64;
-  readonly #proofs = new Proofs(this.options);
-  readonly #selfChecks = new SelfChecks(this.options, this.#proofs);
+  readonly #dnsChallenges = new DnsChallengeSolver(this.options);
+  readonly #selfChecker = new SelfChecker(this.options, this.#dnsChallenges);
   /** One for each issuer, by the URL of its ACME directory. */
   readonly #mutexes = new Map<string, Mutex>();
-  #authority: { digest: string; client: Promise<Authority> } | undefined;
+  #authority: { digest: string; client: Promise<AcmeAuthority> } | undefined;
 
   override async stop(): Promise<void> {
     await super.stop();
@@ -67,7 +74,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
     },
     service: (event) => {
       if (event.action === 'update') {
-        if (isDeepStrictEqual(servedRoutes(event.old), servedRoutes(event.object))) return;
+        if (isDeepStrictEqual(getServedRoutes(event.old), getServedRoutes(event.object))) return;
         this.#enqueueHosts(event.old);
       }
       this.#enqueueHosts(event.object);
@@ -75,7 +82,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
   };
 
   #enqueueHosts(service: Service): void {
-    for (const { host } of servedRoutes(service)) this.enqueue(host);
+    for (const { host } of getServedRoutes(service)) this.enqueue(host);
   }
 
   protected async reconcile(host: string): Promise<void> {
@@ -84,46 +91,53 @@ export class CertificateLoop extends KeyedLoop<Options> {
       if (step.do === 'rest') return;
       // Checks at least hourly, since timers do not follow a wall clock that is set, or a machine that sleeps.
       if (step.do === 'wait') return this.enqueueAfter(host, Math.min(step.until - this.options.clock.now(), HOUR));
-      const pause = await this.#exclusively(host, step);
-      if (pause !== undefined) return this.enqueueAfter(host, pause);
+      const delay = await this.#runStep(host, step);
+      if (delay !== undefined) return this.enqueueAfter(host, delay);
     }
   }
 
-  #decide(host: string): Step {
+  #decide(host: string): CertificateStep {
     this.jobs.signal.throwIfAborted();
     const { store, clock } = this.options;
     const record = store.view.certificates.byHost(host) ?? makeSiteCertificate({ host });
-    const config = issuerConfigFor(host, store.view);
-    if (!config) this.#selfChecks.forget(host);
-    const issuer = config && issuerAt(config.directory, store.view);
-    const former = config && !record.issued ? formerSite(host, store.view) : undefined;
-    return nextStep({ record, config, issuer, former, seen: this.#selfChecks.seen(host), now: clock.now() });
+    const config = findIssuerConfig(host, store.view);
+    if (!config) this.#selfChecker.forget(host);
+    const issuer = config && findIssuer(config.directory, store.view);
+    const former = config && !record.issued ? findFormerSitePem(host, store.view) : undefined;
+    return planCertificateStep({
+      record,
+      config,
+      issuer,
+      former,
+      observations: this.#selfChecker.getObservations(host),
+      now: clock.now(),
+    });
   }
 
   /**
    * Steps that change an issuer, or need much CPU, run one at a time. Such a step is decided again once it has the
    * lock, since it may no longer be needed.
    */
-  #exclusively(host: string, step: Work): Promise<Millis | undefined> {
+  #runStep(host: string, step: WorkStep): Promise<Millis | undefined> {
     if (step.do !== 'create_issuer' && step.do !== 'register' && step.do !== 'begin' && step.do !== 'sign')
-      return this.#carryOut(step);
+      return this.#executeAndStore(step);
     const mutex = this.#mutexes.get(step.config.directory) ?? new Mutex();
     this.#mutexes.set(step.config.directory, mutex);
     return mutex.run(async () => {
-      const present = this.#decide(host);
-      return present.do === step.do ? this.#carryOut(present) : undefined;
+      const currentStep = this.#decide(host);
+      return currentStep.do === step.do ? this.#executeAndStore(currentStep) : undefined;
     });
   }
 
   /** Returns a delay if the next step must not follow at once. */
-  async #carryOut(step: Work): Promise<Millis | undefined> {
-    const { pause, ...writes } = await this.#outcomeOf(step);
+  async #executeAndStore(step: WorkStep): Promise<Millis | undefined> {
+    const { delay, ...writes } = await this.#execute(step);
     this.jobs.signal.throwIfAborted();
-    await write(this.options, writes);
-    return pause;
+    await storeCertificateWrites(this.options, writes);
+    return delay;
   }
 
-  async #outcomeOf(step: Work): Promise<Outcome> {
+  async #execute(step: WorkStep): Promise<StepResult> {
     const { store, clock, random } = this.options;
     const { signal } = this.jobs;
     switch (step.do) {
@@ -132,52 +146,57 @@ export class CertificateLoop extends KeyedLoop<Options> {
       case 'remove':
         return { removed: step.record };
       case 'remove_proof':
-        return { record: await this.#withoutProof(step) };
+        return { record: await this.#removeChallengeRecord(step) };
       case 'resolve':
-        return { record: await this.#selfChecks.resolve(step.record, signal) };
+        return { record: await this.#selfChecker.resolve(step.record, signal) };
       case 'look':
-        await this.#selfChecks.look(step.record, step.issuer.thumbprint, signal);
+        await this.#selfChecker.check(step.record, step.issuer.thumbprint, signal);
         return {};
       case 'create_issuer': {
-        const keys = await keysOfIssuer(step.config, store.view.cluster()?.id ?? '', clock.now(), random);
+        const keys = await generateIssuerKeys(step.config, store.view.cluster()?.id ?? '', clock.now(), random);
         return { issuer: { ...(step.issuer ?? makeIssuer({ directory: step.config.directory })), ...keys } };
       }
       case 'sign': {
-        const issued = await signOwn(step.issuer, step.record.host, clock.now(), random);
+        const issued = await signWithInternalIssuer(step.issuer, step.record.host, clock.now(), random);
         return { record: withIssued({ ...step.record, node_addresses: [] }, issued, clock.now()) };
       }
       case 'begin': {
-        const record = withNewOrder(step, await newKey(), step.check, clock.now());
+        const record = withNewOrder(step, await generateKeyPem(), step.check, clock.now());
         const isRenewal = step.record.issued?.issuer_id === step.issuer.id;
-        return isRenewal ? { record } : { record, issuer: withOrderPaid(step.issuer, clock.now()) };
+        return isRenewal ? { record } : { record, issuer: withOrderCounted(step.issuer, clock.now()) };
       }
       case 'register':
-        return this.#register(step).catch((error: unknown) => this.#afterOutage(step, error));
+        return this.#register(step).catch((error: unknown) => this.#recordOutage(step, error));
       case 'continue':
-        return this.#continue(step).catch((error: unknown) => this.#afterOutage(step, error));
+        return this.#continueOrder(step).catch((error: unknown) => this.#recordOutage(step, error));
       case 'ask_advice':
-        return { record: await this.#advised(step) };
+        return { record: await this.#refreshAdvice(step) };
     }
   }
 
-  async #register({ config, issuer }: Job): Promise<Writes> {
-    const authority = await this.#authorityOf(config);
+  async #register({ config, issuer }: IssuanceContext): Promise<CertificateWrites> {
+    const authority = await this.#getAuthority(config);
     const account_url = await authority.register(issuer);
     const past_setback = issuer.setback ?? issuer.past_setback;
     return { issuer: { ...issuer, account_url, settings: config.digest, setback: null, past_setback } };
   }
 
-  async #continue(step: StepOf<'continue'>): Promise<Outcome> {
+  async #continueOrder(step: NamedStep<'continue'>): Promise<StepResult> {
     const { clock } = this.options;
     const { signal } = this.jobs;
-    const authority = await this.#authorityOf(step.config);
-    const record = await new OrderRun(step, step.order, { authority, proofs: this.#proofs, clock, signal }).advance();
-    return record ? { record } : { pause: pauseAfter(clock.now() - parseTime(step.order.since)) };
+    const authority = await this.#getAuthority(step.config);
+    const record = await new OrderDriver(step, step.order, {
+      authority,
+      dnsChallenges: this.#dnsChallenges,
+      clock,
+      signal,
+    }).advance();
+    return record ? { record } : { delay: computePollDelay(clock.now() - parseTime(step.order.since)) };
   }
 
   /** A TXT record that cannot be removed does no harm, so a failure blocks nothing. */
-  async #withoutProof({ record, proof }: StepOf<'remove_proof'>): Promise<SiteCertificate> {
-    const failure = await this.#proofs.remove(proof, this.jobs.signal);
+  async #removeChallengeRecord({ record, proof }: NamedStep<'remove_proof'>): Promise<SiteCertificate> {
+    const failure = await this.#dnsChallenges.remove(proof, this.jobs.signal);
     if (failure && proof.is_written)
       this.options.log.warn(
         { name: proof.name, reason: failure.message },
@@ -190,22 +209,22 @@ export class CertificateLoop extends KeyedLoop<Options> {
   }
 
   /** Of the hosts that run into the same outage of the authority, only the first records it. */
-  #afterOutage({ config, issuer: used }: Job, error: unknown): Writes {
+  #recordOutage({ config, issuer: usedIssuer }: IssuanceContext, error: unknown): CertificateWrites {
     if (!(error instanceof AuthorityFailure)) throw error;
     const now = this.options.clock.now();
-    const issuer: Issuer = this.options.store.view.issuers.get(used.id) ?? used;
-    if (now < retryAtOf(issuer.setback, config.digest)) return {};
+    const issuer: Issuer = this.options.store.view.issuers.get(usedIssuer.id) ?? usedIssuer;
+    if (now < getRetryTime(issuer.setback, config.digest)) return {};
     const failure = { problem: error.message, retryAt: error.retryAt, settings: config.digest };
-    const setback = setbackAfter(lastOutage(issuer, now), failure, pauseOfIssuer, now);
+    const setback = recordSetback(findOngoingOutage(issuer, now), failure, computeIssuerBackoff, now);
     return { issuer: { ...issuer, setback, ...(error.kind === 'no_account' && { account_url: '' }) } };
   }
 
   /** Asks the authority when to renew. Without advice, the certificate is renewed as planned. */
-  async #advised({ record, config, issued }: StepOf<'ask_advice'>): Promise<SiteCertificate> {
+  async #refreshAdvice({ record, config, issued }: NamedStep<'ask_advice'>): Promise<SiteCertificate> {
     const { clock, random, log } = this.options;
     try {
-      const authority = await this.#authorityOf(config);
-      const advice = await authority.advise(issued.renewal_id);
+      const authority = await this.#getAuthority(config);
+      const advice = await authority.fetchRenewalAdvice(issued.renewal_id);
       return {
         ...record,
         issued: advice ? withAdvice(issued, advice, clock.now(), random) : { ...issued, advice_at: '' },
@@ -213,11 +232,11 @@ export class CertificateLoop extends KeyedLoop<Options> {
     } catch (error) {
       if (!(error instanceof AuthorityFailure)) throw error;
       log.debug({ host: record.host, reason: error.message }, 'got no advice on the renewal of a certificate');
-      return { ...record, issued: askingAgain(issued, error.retryAt, clock.now()) };
+      return { ...record, issued: withNextAdviceTime(issued, error.retryAt, clock.now()) };
     }
   }
 
-  #authorityOf(config: IssuerConfig): Promise<Authority> {
+  #getAuthority(config: IssuerConfig): Promise<AcmeAuthority> {
     if (this.#authority?.digest !== config.digest)
       this.#authority = { digest: config.digest, client: this.options.connect(config, this.jobs.signal) };
     return this.#authority.client;

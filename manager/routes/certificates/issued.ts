@@ -2,23 +2,23 @@
  * Builds the stored form of an issued certificate, and plans its renewal. "Advice" is the renewal window that an ACME
  * authority suggests (RFC 9773).
  */
-import { DAY, HOUR, MINUTE, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { DAY, HOUR, MINUTE, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
 import type { SitePem } from '../../../model/route/certificate-pem.js';
-import { lifetimeOf, renewalByLifetime, validityOf } from '../../../model/route/certificate-times.js';
+import { getLifetime, computeRenewalTime, parseValidity } from '../../../model/route/certificate-times.js';
 import type { IssuedCertificate, SiteCertificate } from '../../../proto/types.js';
 import { AuthorityKeyIdentifierExtension, X509Certificate } from '../../../proto/x509.js';
-import type { Advice } from './authority.js';
-import { withExpense } from './pace.js';
+import type { RenewalAdvice } from './authority.js';
+import { withExpense } from './rate-limits.js';
 
-const ADVICE_EVERY: Millis = 12 * HOUR;
+const ADVICE_INTERVAL: Millis = 12 * HOUR;
 
-export function issuedFrom(
+export function toIssuedCertificate(
   site: SitePem,
   { key, issuer_id, profile }: Pick<IssuedCertificate, 'key' | 'issuer_id' | 'profile'>,
 ): IssuedCertificate {
-  const times = { not_before: rfc3339(site.notBefore), not_after: rfc3339(site.notAfter) };
-  const renew_at = rfc3339(renewalByLifetime(site));
+  const times = { not_before: formatRfc3339(site.notBefore), not_after: formatRfc3339(site.notAfter) };
+  const renew_at = formatRfc3339(computeRenewalTime(site));
   return {
     chain: site.chain,
     key,
@@ -36,19 +36,19 @@ export function issuedFrom(
  * Keeps a user's own certificate after its route has switched to an issuer. No issuer has signed it, so it is due for
  * renewal at once.
  */
-export const inherited = (site: SitePem): IssuedCertificate =>
-  issuedFrom(site, { key: site.pem.slice(site.chain.length), issuer_id: '', profile: '' });
+export const adoptUserCertificate = (site: SitePem): IssuedCertificate =>
+  toIssuedCertificate(site, { key: site.pem.slice(site.chain.length), issuer_id: '', profile: '' });
 
 /**
  * Adds the id by which advice is requested (RFC 9773, section 4.1): the id of the issuer's key, and the serial number
  * as in DER.
  */
-export function expectingAdvice(issued: IssuedCertificate, { leaf }: SitePem, now: Millis): IssuedCertificate {
+export function withRenewalId(issued: IssuedCertificate, { leaf }: SitePem, now: Millis): IssuedCertificate {
   const keyId = new X509Certificate(leaf.raw).getExtension(AuthorityKeyIdentifierExtension)?.keyId;
   if (keyId === undefined) return issued;
   const serial = /^[89A-F]/i.test(leaf.serialNumber) ? `00${leaf.serialNumber}` : leaf.serialNumber;
   const renewal_id = [keyId, serial].map((hex) => Buffer.from(hex, 'hex').toString('base64url')).join('.');
-  return { ...issued, renewal_id, advice_at: rfc3339(now + HOUR) };
+  return { ...issued, renewal_id, advice_at: formatRfc3339(now + HOUR) };
 }
 
 export const withIssued = (record: SiteCertificate, issued: IssuedCertificate, now: Millis): SiteCertificate => ({
@@ -60,22 +60,31 @@ export const withIssued = (record: SiteCertificate, issued: IssuedCertificate, n
   issuances: withExpense(record.issuances, issued.issuer_id, now),
 });
 
-export const askingAgain = (issued: IssuedCertificate, askAt: Millis | undefined, now: Millis): IssuedCertificate => ({
+export const withNextAdviceTime = (
+  issued: IssuedCertificate,
+  recheckAt: Millis | undefined,
+  now: Millis,
+): IssuedCertificate => ({
   ...issued,
-  advice_at: rfc3339(Math.min(Math.max(askAt ?? now + ADVICE_EVERY, now + MINUTE), now + DAY)),
+  advice_at: formatRfc3339(Math.min(Math.max(recheckAt ?? now + ADVICE_INTERVAL, now + MINUTE), now + DAY)),
 });
 
 /**
  * Picks a random renewal time in the suggested window, unless the planned time lies there already. The time is capped,
  * so that no advice can let the certificate expire.
  */
-export function withAdvice(issued: IssuedCertificate, advice: Advice, now: Millis, random: Random): IssuedCertificate {
-  const { start, end, askAt } = advice;
-  const asked = askingAgain(issued, askAt, now);
+export function withAdvice(
+  issued: IssuedCertificate,
+  advice: RenewalAdvice,
+  now: Millis,
+  random: Random,
+): IssuedCertificate {
+  const { start, end, recheckAt } = advice;
+  const updated = withNextAdviceTime(issued, recheckAt, now);
   const planned = parseTime(issued.renew_at);
-  if (end <= start || (planned >= start && planned <= end)) return asked;
-  const validity = validityOf(issued);
-  const drawn = start + ((end - start) * random.int(1_000)) / 1_000;
-  const latest = validity.notAfter - lifetimeOf(validity) / 10;
-  return { ...asked, renew_at: rfc3339(Math.max(now, Math.min(drawn, latest))) };
+  if (end <= start || (planned >= start && planned <= end)) return updated;
+  const validity = parseValidity(issued);
+  const randomTime = start + ((end - start) * random.int(1_000)) / 1_000;
+  const latest = validity.notAfter - getLifetime(validity) / 10;
+  return { ...updated, renew_at: formatRfc3339(Math.max(now, Math.min(randomTime, latest))) };
 }

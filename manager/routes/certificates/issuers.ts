@@ -4,43 +4,48 @@ import { DAY, type Millis } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
 import { readSitePem } from '../../../model/route/certificate-pem.js';
 import type { IssuedCertificate, Issuer } from '../../../proto/types.js';
-import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
-import { createRoot, issueForApi } from '../../access/ca/issue.js';
-import { thumbprintOf } from './acme/jws.js';
-import { issuedFrom } from './issued.js';
-import { isInternal, type IssuerConfig } from './issuer-config.js';
+import { createNodeCsr, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
+import { createRoot, issueApiTlsCertificate } from '../../access/ca/issue.js';
+import { computeThumbprint } from './acme/jws.js';
+import { toIssuedCertificate } from './issued.js';
+import { isInternalIssuer, type IssuerConfig } from './issuer-config.js';
 
-const OWN_LIFETIME: Millis = 90 * DAY;
+const INTERNAL_LIFETIME: Millis = 90 * DAY;
 /** RFC 5280 */
 const COMMON_NAME_MAX = 64;
 
-export const newKey = async (): Promise<string> => privateKeyToPem((await generateKeys()).privateKey);
+export const generateKeyPem = async (): Promise<string> => privateKeyToPem((await generateKeys()).privateKey);
 
 /**
  * The internal root for sites is separate from that of the nodes, so that trusting it for websites has no effect on the
  * cluster.
  */
-export async function keysOfIssuer(
+export async function generateIssuerKeys(
   config: IssuerConfig,
   clusterId: string,
   now: Millis,
   random: Random,
 ): Promise<Partial<Issuer>> {
-  if (isInternal(config)) {
+  if (isInternalIssuer(config)) {
     const { certificatePem: root, keyPem: key } = await createRoot(clusterId, now, random, 'swarm-ts sites');
     return { key, root };
   }
-  const key = await newKey();
-  return { key, thumbprint: thumbprintOf(key), eab_id: config.eab_id, account_url: '' };
+  const key = await generateKeyPem();
+  return { key, thumbprint: computeThumbprint(key), eab_id: config.eab_id, account_url: '' };
 }
 
-export async function signOwn(issuer: Issuer, host: string, now: Millis, random: Random): Promise<IssuedCertificate> {
+export async function signWithInternalIssuer(
+  issuer: Issuer,
+  host: string,
+  now: Millis,
+  random: Random,
+): Promise<IssuedCertificate> {
   const keys = await generateKeys();
-  const [csr, key] = [Buffer.from(await createRequest(keys)), await privateKeyToPem(keys.privateKey)];
+  const [csr, key] = [Buffer.from(await createNodeCsr(keys)), await privateKeyToPem(keys.privateKey)];
   const root = { certificatePem: issuer.root, keyPem: issuer.key };
   const names = { name: host.slice(0, COMMON_NAME_MAX), hosts: [host] };
-  const chain = await issueForApi(root, csr, names, { now, lifetime: OWN_LIFETIME }, random);
+  const chain = await issueApiTlsCertificate(root, csr, names, { now, lifetime: INTERNAL_LIFETIME }, random);
   const site = readSitePem(Buffer.from(chain + key));
   assert(!('fault' in site), 'the cluster can read its own certificate');
-  return issuedFrom(site, { key, issuer_id: issuer.id, profile: '' });
+  return toIssuedCertificate(site, { key, issuer_id: issuer.id, profile: '' });
 }

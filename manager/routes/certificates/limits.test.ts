@@ -9,16 +9,16 @@ const SHOP = 'shop.example.com';
 test('limits: 300 new names are ordered at once, and then one in 36 seconds, by any leader', async () => {
   const w = await World.create();
   w.authority.intercept = (call) => {
-    if (call === 'place') throw new AuthorityFailure('postponed', 'later', w.clock.now() + DAY);
+    if (call === 'placeOrder') throw new AuthorityFailure('postponed', 'later', w.clock.now() + DAY);
   };
   const hosts = Array.from({ length: 310 }, (_, at) => `site${at}.example.com`);
   await w.route(...hosts);
   await w.pass(35 * SECOND);
-  assert.equal(w.authority.count('place'), 300);
+  assert.equal(w.authority.count('placeOrder'), 300);
   assert.equal(hosts.filter((host) => w.report(host).problem.includes('300 new orders in 3 hours')).length, 10);
   await w.changeLeader();
   await w.pass(38 * SECOND);
-  assert.equal(w.authority.count('place'), 302);
+  assert.equal(w.authority.count('placeOrder'), 302);
 });
 
 test('limits: 1,000 names that wait for DNS are written once each, and looked up at a bounded rate', async () => {

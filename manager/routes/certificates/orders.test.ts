@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { DAY, HOUR, MINUTE, rfc3339, SECOND } from '../../../lib/clock.js';
-import { checkSitePem } from '../../../model/route/certificate-pem.js';
+import { DAY, HOUR, MINUTE, formatRfc3339, SECOND } from '../../../lib/clock.js';
+import { validateSitePem } from '../../../model/route/certificate-pem.js';
 import { makeSecret } from '../../../proto/objects.js';
 import { AuthorityFailure } from './authority.js';
 import { ownCertificate } from './testing/own-certificate.js';
@@ -26,7 +26,7 @@ test('orders: a name is ordered once, whatever happens to its routes, and is kep
   await w.route(SHOP, { host: SHOP, path: '/api' });
   await w.pass(2 * SECOND);
   const { chain, key } = must(w.record(SHOP)?.issued, 'a certificate');
-  assert.ok('pem' in checkSitePem(Buffer.from(chain + key), SHOP, w.clock.now()));
+  assert.ok('pem' in validateSitePem(Buffer.from(chain + key), SHOP, w.clock.now()));
   assert.match(w.logged, /got the certificate of a site/);
   assert.doesNotMatch(w.logged, /PRIVATE KEY/);
   await w.route();
@@ -52,7 +52,7 @@ test('orders: a name without a certificate is forgotten with its route', async (
   assert.deepEqual([w.record(SHOP), w.clock.next()], [undefined, undefined]);
 });
 
-for (const call of ['register', 'place', 'read', 'validate', 'finalize', 'download'] as const) {
+for (const call of ['register', 'placeOrder', 'readOrder', 'validate', 'finalize', 'download'] as const) {
   for (const moment of ['before', 'after'] as const) {
     test(`orders: the leader dies ${moment} "${call}", and there is one certificate with the stored key`, async () => {
       const w = await World.create();
@@ -68,7 +68,7 @@ for (const call of ['register', 'place', 'read', 'validate', 'finalize', 'downlo
       await w.pass(5 * SECOND);
       const states = w.authority.orders.map(({ state }) => state);
       // Only the answer names the new order. Without it, that order stays unused.
-      assert.deepEqual(states, call === 'place' && moment === 'after' ? ['challenged', 'valid'] : ['valid']);
+      assert.deepEqual(states, call === 'placeOrder' && moment === 'after' ? ['challenged', 'valid'] : ['valid']);
       assert.equal(w.report(SHOP).state, 'valid');
       if (call !== 'register') assert.equal(w.record(SHOP)?.issued?.key, stored);
     });
@@ -78,15 +78,15 @@ for (const call of ['register', 'place', 'read', 'validate', 'finalize', 'downlo
 test('orders: a limit of one name is kept by the next leader, and holds up no other name', async () => {
   const w = await World.create();
   const until = w.clock.now() + 5 * HOUR;
-  w.authority.failOnce('place', new AuthorityFailure('postponed', 'too many certificates', until));
+  w.authority.failOnce('placeOrder', new AuthorityFailure('postponed', 'too many certificates', until));
   await w.route(SHOP);
   await w.pass(MINUTE);
   await w.changeLeader();
   await w.route(SHOP, 'blog.example.org');
   await w.pass(4 * HOUR);
   const { state, problem, next_attempt } = w.report(SHOP);
-  assert.deepEqual([state, problem, next_attempt], ['pending', 'too many certificates', rfc3339(until)]);
-  assert.deepEqual([w.report('blog.example.org').state, w.authority.count('place')], ['valid', 2]);
+  assert.deepEqual([state, problem, next_attempt], ['pending', 'too many certificates', formatRfc3339(until)]);
+  assert.deepEqual([w.report('blog.example.org').state, w.authority.count('placeOrder')], ['valid', 2]);
   await w.pass(HOUR);
   assert.deepEqual([w.report(SHOP).state, w.report(SHOP).problem], ['valid', '']);
 });
@@ -133,11 +133,11 @@ test('orders: while the authority is down, one request at a time tries it for al
 
 test('orders: other settings end a wait, and an account that is gone is registered again', async () => {
   const w = await World.create();
-  w.authority.failOnce('place', new AuthorityFailure('refused', 'no such profile', w.clock.now() + DAY));
+  w.authority.failOnce('placeOrder', new AuthorityFailure('refused', 'no such profile', w.clock.now() + DAY));
   await w.set({ profile: 'tlsservr' });
   await w.route(SHOP);
   await w.pass(MINUTE);
-  w.authority.failOnce('place', new AuthorityFailure('no_account', 'no such account'));
+  w.authority.failOnce('placeOrder', new AuthorityFailure('no_account', 'no such account'));
   await w.set({ profile: 'tlsserver' });
   await w.pass(SECOND);
   assert.deepEqual(
@@ -166,7 +166,7 @@ test('orders: another directory or tls gets a new certificate, and the old one s
   await w.set({ directory: 'https://other.test/dir' });
   await w.pass(MINUTE);
   assert.equal(w.report(SHOP).issuer, 'other.test');
-  const placed = w.authority.calls.filter(({ call }) => call === 'place').map(({ directory }) => directory);
+  const placed = w.authority.calls.filter(({ call }) => call === 'placeOrder').map(({ directory }) => directory);
   assert.deepEqual(placed, [DIRECTORY, 'https://other.test/dir']);
   assert.deepEqual(
     w.authority.orders.map(({ replaces }) => replaces),
@@ -189,11 +189,11 @@ test('orders: a slow validation is requested once, and a pause of a day does not
 test('orders: the waits grow while the authority knows the account but takes no order', async () => {
   const w = await World.create();
   w.authority.intercept = (call) => {
-    if (call === 'place') throw new AuthorityFailure('unavailable', 'it answers 503');
+    if (call === 'placeOrder') throw new AuthorityFailure('unavailable', 'it answers 503');
   };
   await w.route(SHOP);
   await w.pass(10 * MINUTE);
-  assert.equal(w.authority.count('place'), 6);
+  assert.equal(w.authority.count('placeOrder'), 6);
 });
 
 test('orders: a staging area replaces no certificate of another authority', async () => {
@@ -208,7 +208,7 @@ test('orders: a staging area replaces no certificate of another authority', asyn
   assert.match(w.report(SHOP).problem, /not renewed while/);
   await w.set({ directory: DIRECTORY });
   await w.pass(MINUTE);
-  assert.deepEqual([w.authority.count('place'), w.report('trial.example.com').issuer], [3, 'ca.test']);
+  assert.deepEqual([w.authority.count('placeOrder'), w.report('trial.example.com').issuer], [3, 'ca.test']);
 });
 
 test("orders: neither does Google's, which has another word in its name", async () => {
@@ -233,7 +233,7 @@ test("orders: a user's former certificate is kept until there is another, whatev
   await w.route(SHOP);
   await w.pass(MINUTE);
   const kept = must(w.record(SHOP)?.issued, 'a certificate');
-  assert.ok('pem' in checkSitePem(Buffer.from(kept.chain + kept.key), SHOP, w.clock.now()));
+  assert.ok('pem' in validateSitePem(Buffer.from(kept.chain + kept.key), SHOP, w.clock.now()));
   assert.equal(w.report(SHOP).issuer, 'a former secret');
   w.dns.delete(SHOP);
   await w.pass(MINUTE);

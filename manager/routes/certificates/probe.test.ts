@@ -6,14 +6,14 @@ import { serveNames } from '../../../e2e/routes/name-server.js';
 import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { freePort } from '../../../lib/testing/free-port.js';
-import { NetworkProbe } from './probe.js';
+import { HttpChallengeProbe } from './probe.js';
 
 const HERE = '127.0.0.1';
 const { signal } = new AbortController();
 
 test('probe: tells a name without addresses from a name server that fails', async () => {
   const port = await freePort();
-  const probe = new NetworkProbe(new SimClock(), { nameServer: `${HERE}:${port}` });
+  const probe = new HttpChallengeProbe(new SimClock(), { nameServer: `${HERE}:${port}` });
   const own = new Map([['shop.test', ['2001:db8::1', '192.0.2.2', '192.0.2.1']]]);
   const stop = await serveNames(
     { own },
@@ -33,8 +33,8 @@ test('probe: tells a name without addresses from a name server that fails', asyn
 
 test('probe: only the token with the thumbprint is right, and no answer takes long or much memory', async (t) => {
   const [port, clock] = [await freePort(), new SimClock()];
-  const probe = new NetworkProbe(clock, { port });
-  const ask = (host: string, thumbprint = 'ours') => probe.ask(HERE, { host, thumbprint }, signal);
+  const probe = new HttpChallengeProbe(clock, { port });
+  const ask = (host: string, thumbprint = 'ours') => probe.requestChallenge(HERE, { host, thumbprint }, signal);
   assert.deepEqual(await ask('shop.test'), { is: 'silent', how: 'refuses connections on port 80' });
   const server = createServer(({ url = '', headers: { host } }, answer) => {
     if (host === 'shop.test') answer.end(`${url.replace('/.well-known/acme-challenge/', '')}.ours\n`);

@@ -7,20 +7,24 @@ import { isIP, isIPv6 } from 'node:net';
 import type { Clock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { isLinkLocal } from '../../monitoring/channels/addresses.js';
-import { codeOf, exchange } from '../outbound/http.js';
+import { getSystemErrorCode, sendOutboundRequest } from '../outbound/http.js';
 
 /** `how` continues a sentence that begins with the address. */
-export type Answer = { is: 'right' } | { is: 'wrong' | 'silent'; how: string };
+export type ChallengeProbeResult = { is: 'right' } | { is: 'wrong' | 'silent'; how: string };
 
-export interface Probe {
+export interface ChallengeProbe {
   /** Returns the sorted addresses, or the code of the name server's failure. */
   resolve(host: string, signal: AbortSignal): Promise<string[] | { failure: string }>;
-  ask(address: string, challenge: { host: string; thumbprint: string }, signal: AbortSignal): Promise<Answer>;
+  requestChallenge(
+    address: string,
+    challenge: { host: string; thumbprint: string },
+    signal: AbortSignal,
+  ): Promise<ChallengeProbeResult>;
 }
 
 const TOKEN = 'swarm-ts-checks-this-name-before-it-orders';
 
-export class NetworkProbe implements Probe {
+export class HttpChallengeProbe implements ChallengeProbe {
   readonly #clock: Clock;
   readonly #port: number;
   readonly #nameServer: string | undefined;
@@ -42,26 +46,32 @@ export class NetworkProbe implements Probe {
     signal.removeEventListener('abort', cancel);
     signal.throwIfAborted();
     const addresses = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
-    const codes = results.flatMap((result) => (result.status === 'rejected' ? [codeOf(result.reason)] : []));
+    const codes = results.flatMap((result) =>
+      result.status === 'rejected' ? [getSystemErrorCode(result.reason)] : [],
+    );
     const failure = codes.find((code) => code !== 'ENOTFOUND' && code !== 'ENODATA');
     return addresses.length === 0 && failure !== undefined ? { failure } : addresses.sort();
   }
 
-  async ask(address: string, challenge: { host: string; thumbprint: string }, signal: AbortSignal): Promise<Answer> {
+  async requestChallenge(
+    address: string,
+    challenge: { host: string; thumbprint: string },
+    signal: AbortSignal,
+  ): Promise<ChallengeProbeResult> {
     if (isLinkLocal({ address, family: isIP(address) })) return { is: 'wrong', how: 'is a link-local address' };
-    const url = new URL(`http://${inUrl(address)}:${this.#port}/.well-known/acme-challenge/${TOKEN}`);
-    const request = { headers: { host: inUrl(challenge.host) }, agent: false, signal };
+    const url = new URL(`http://${toUrlHost(address)}:${this.#port}/.well-known/acme-challenge/${TOKEN}`);
+    const request = { headers: { host: toUrlHost(challenge.host) }, agent: false, signal };
     try {
       const bounds = { timeout: limits.name_check_ms, bytesMax: 1024 };
-      const { status, text } = await exchange(this.#clock, url, { ...request, ...bounds });
+      const { status, text } = await sendOutboundRequest(this.#clock, url, { ...request, ...bounds });
       if (status === 200 && text.trimEnd() === `${TOKEN}.${challenge.thumbprint}`) return { is: 'right' };
       return { is: 'wrong', how: `answers on port 80, but not as a proxy of this cluster (status ${status})` };
     } catch (error) {
       signal.throwIfAborted();
-      const how = codeOf(error) === 'ECONNREFUSED' ? 'refuses connections' : 'does not answer the leader';
+      const how = getSystemErrorCode(error) === 'ECONNREFUSED' ? 'refuses connections' : 'does not answer the leader';
       return { is: 'silent', how: `${how} on port 80` };
     }
   }
 }
 
-const inUrl = (host: string): string => (isIPv6(host) ? `[${host}]` : host);
+const toUrlHost = (host: string): string => (isIPv6(host) ? `[${host}]` : host);

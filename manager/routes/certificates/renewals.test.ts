@@ -3,8 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { DAY, HOUR, MINUTE, parseTime, SECOND } from '../../../lib/clock.js';
-import { covers } from '../../../model/route/certificate-pem.js';
-import { issuerAt } from '../../../model/route/certificate-report.js';
+import { certificateCoversHost } from '../../../model/route/certificate-pem.js';
+import { findIssuer } from '../../../model/route/certificate-report.js';
 import { AuthorityFailure } from './authority.js';
 import { World } from './testing/world.js';
 
@@ -45,7 +45,7 @@ test('renewals: certificates for a day are renewed more than 5 times in a week',
 
 test('renewals: a window in the past renews at once, but not more than 5 times in a week', async () => {
   const w = await withCertificate();
-  w.authority.advice = { start: w.clock.now() - 2 * HOUR, end: w.clock.now() - HOUR, askAt: undefined };
+  w.authority.advice = { start: w.clock.now() - 2 * HOUR, end: w.clock.now() - HOUR, recheckAt: undefined };
   await w.pass(HOUR + MINUTE);
   assert.equal(w.authority.orders.length, 2);
   await w.pass(8 * HOUR);
@@ -58,22 +58,22 @@ test('renewals: a window in the past renews at once, but not more than 5 times i
 test('renewals: the time is drawn once from the window, and advice is asked when the authority wants', async () => {
   const w = await withCertificate();
   const now = w.clock.now();
-  w.authority.advice = { start: now + 2 * DAY, end: now + 3 * DAY, askAt: now + 7 * HOUR };
+  w.authority.advice = { start: now + 2 * DAY, end: now + 3 * DAY, recheckAt: now + 7 * HOUR };
   await w.pass(2 * HOUR);
   const planned = parseTime(issuedOf(w).renew_at);
   assert.ok(planned >= now + 2 * DAY && planned <= now + 3 * DAY);
-  w.authority.advice.askAt = undefined;
+  w.authority.advice.recheckAt = undefined;
   await w.changeLeader();
   await w.pass(4 * HOUR);
-  assert.equal(w.authority.count('advise'), 1);
+  assert.equal(w.authority.count('fetchRenewalAdvice'), 1);
   await w.pass(2 * HOUR);
-  assert.deepEqual([w.authority.count('advise'), parseTime(issuedOf(w).renew_at)], [2, planned]);
+  assert.deepEqual([w.authority.count('fetchRenewalAdvice'), parseTime(issuedOf(w).renew_at)], [2, planned]);
 });
 
 test('renewals: no advice lets a certificate expire, and none that fails is a problem', async () => {
   const w = await withCertificate(10 * DAY);
-  w.authority.failOnce('advise', new AuthorityFailure('postponed', 'later'));
-  w.authority.advice = { start: w.clock.now() + 20 * DAY, end: w.clock.now() + 21 * DAY, askAt: undefined };
+  w.authority.failOnce('fetchRenewalAdvice', new AuthorityFailure('postponed', 'later'));
+  w.authority.advice = { start: w.clock.now() + 20 * DAY, end: w.clock.now() + 21 * DAY, recheckAt: undefined };
   await w.pass(2 * HOUR);
   assert.equal(w.report(SHOP).problem, '');
   await w.pass(12 * HOUR);
@@ -82,7 +82,7 @@ test('renewals: no advice lets a certificate expire, and none that fails is a pr
 
 test('renewals: an order is placed without "replaces" if the authority refuses that', async () => {
   const w = await withCertificate();
-  w.authority.failOnce('place', new AuthorityFailure('refused', 'it is replaced already'));
+  w.authority.failOnce('placeOrder', new AuthorityFailure('refused', 'it is replaced already'));
   await w.changeLeader(61 * DAY);
   await w.pass(2 * SECOND);
   assert.deepEqual(
@@ -123,10 +123,10 @@ test("renewals: the cluster's own authority signs names and wildcards with one r
   await w.changeLeader(60 * DAY);
   await w.pass();
   assert.notEqual(issuedOf(w, 'wiki.lan').chain, first.chain);
-  const root = new X509Certificate(must(issuerAt('', w.store.view), 'an issuer').root);
+  const root = new X509Certificate(must(findIssuer('', w.store.view), 'an issuer').root);
   for (const host of hosts) {
     const leaf = new X509Certificate(issuedOf(w, host).chain);
-    assert.ok(covers(leaf, host) && leaf.checkIssued(root) && leaf.verify(root.publicKey), host);
+    assert.ok(certificateCoversHost(leaf, host) && leaf.checkIssued(root) && leaf.verify(root.publicKey), host);
   }
   assert.equal(w.store.view.issuers.size, 1);
 });

@@ -2,18 +2,18 @@
  * The self-check: before the leader uses up one of the ACME authority's rate-limited validations, it checks whether the
  * host name leads to this cluster's proxies.
  */
-import { someOf } from '../../../lib/some-of.js';
-import { addressesOf } from '../../../model/dns/addresses.js';
-import { nodeName } from '../../../model/node/name.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { listPublicAddresses } from '../../../model/dns/addresses.js';
+import { getNodeName } from '../../../model/node/name.js';
 import { runsProxy } from '../../../model/route/settings.js';
 import type { NodeAddress } from '../../../proto/gen/swarm/v1/NodeAddress.js';
 import type { Node } from '../../../proto/types.js';
-import { digestOf } from '../outbound/digest.js';
-import type { Answer, Probe } from './probe.js';
+import { computeShortDigest } from '../outbound/digest.js';
+import type { ChallengeProbeResult, ChallengeProbe } from './probe.js';
 
 /** How many addresses of a name are probed, and how many proxies. */
-const ASKED_MAX = 8;
-export const CLEAR = 'clear';
+const PROBED_MAX = 8;
+export const CLEAR_DIGEST = 'clear';
 
 export interface SelfCheck {
   /**
@@ -31,7 +31,7 @@ export interface SelfCheck {
   proofName?: string;
 }
 
-export interface Question {
+export interface SelfCheckRequest {
   host: string;
   thumbprint: string;
   nodes: readonly Node[];
@@ -39,87 +39,102 @@ export interface Question {
   awaitsAll: boolean;
 }
 
-interface Finding {
+interface AddressResult {
   address: string;
   node: Node | undefined;
-  answer: Answer;
+  answer: ChallengeProbeResult;
 }
 
 const isUp = ({ status }: Node): boolean => status.state !== 'down';
-const serves = (node: Node): boolean => runsProxy(node) && node.description?.proxy?.state === 'serving';
-const isRight = ({ answer }: Finding): boolean => answer.is === 'right';
-const nodeAt = (address: string, nodes: readonly Node[]): Node | undefined => {
+const hasServingProxy = (node: Node): boolean => runsProxy(node) && node.description?.proxy?.state === 'serving';
+const hasRightAnswer = ({ answer }: AddressResult): boolean => answer.is === 'right';
+const findNodeByAddress = (address: string, nodes: readonly Node[]): Node | undefined => {
   // A host that has joined again is also listed as the node that it was before.
   const found = nodes.filter((node) =>
-    [node.status.addr, node.description?.data_path_addr, ...addressesOf(node)].includes(address),
+    [node.status.addr, node.description?.data_path_addr, ...listPublicAddresses(node)].includes(address),
   );
   return found.find(isUp) ?? found[0];
 };
 
-export const nodeAddressesAmong = (addresses: readonly string[], nodes: readonly Node[]): NodeAddress[] =>
+export const matchNodeAddresses = (addresses: readonly string[], nodes: readonly Node[]): NodeAddress[] =>
   addresses.flatMap((address) => {
-    const node = nodeAt(address, nodes);
+    const node = findNodeByAddress(address, nodes);
     return node ? [{ address, node_id: node.id }] : [];
   });
 
-export async function look(probe: Probe, question: Question, signal: AbortSignal): Promise<SelfCheck> {
-  const { host, nodes } = question;
+export async function runSelfCheck(
+  probe: ChallengeProbe,
+  request: SelfCheckRequest,
+  signal: AbortSignal,
+): Promise<SelfCheck> {
+  const { host, nodes } = request;
   const resolved = await probe.resolve(host, signal);
   const addresses = Array.isArray(resolved) ? resolved : [];
-  const result = (verdict: SelfCheck['verdict'], obstacle: string): SelfCheck => ({
+  const toSelfCheck = (verdict: SelfCheck['verdict'], obstacle: string): SelfCheck => ({
     verdict,
     obstacle,
-    digest: verdict === 'clear' ? CLEAR : digestOf([verdict, obstacle]),
-    nodeAddresses: nodeAddressesAmong(addresses, nodes),
+    digest: verdict === 'clear' ? CLEAR_DIGEST : computeShortDigest([verdict, obstacle]),
+    nodeAddresses: matchNodeAddresses(addresses, nodes),
   });
   if (Array.isArray(resolved) && addresses.length === 0)
-    return result('blocked', `${host} has no address in DNS: add an A or AAAA record that leads to your nodes`);
-  const serving = nodes.filter((node) => isUp(node) && serves(node));
-  if (serving.length === 0) return result('blocked', 'no proxy serves yet');
+    return toSelfCheck('blocked', `${host} has no address in DNS: add an A or AAAA record that leads to your nodes`);
+  const serving = nodes.filter((node) => isUp(node) && hasServingProxy(node));
+  if (serving.length === 0) return toSelfCheck('blocked', 'no proxy serves yet');
 
-  const ask = (all: readonly string[]): Promise<Finding[]> =>
+  const probeAll = (targets: readonly string[]): Promise<AddressResult[]> =>
     Promise.all(
-      all.slice(0, ASKED_MAX).map(async (address) => {
-        return { address, node: nodeAt(address, nodes), answer: await probe.ask(address, question, signal) };
+      targets.slice(0, PROBED_MAX).map(async (address) => {
+        return {
+          address,
+          node: findNodeByAddress(address, nodes),
+          answer: await probe.requestChallenge(address, request, signal),
+        };
       }),
     );
-  const findings = await ask(addresses);
-  const isDirect = findings.length > 0 && findings.every((finding) => finding.node && isRight(finding));
+  const results = await probeAll(addresses);
+  const isDirect = results.length > 0 && results.every((probed) => probed.node && hasRightAnswer(probed));
   // Behind a balancer or NAT, the authority's request may arrive at any proxy.
-  const lag = isDirect ? undefined : lagOfProxies(await ask(serving.map(({ status }) => status.addr)), question);
-  if (lag !== undefined) return result('blocked', lag);
+  const proxyProblem = isDirect
+    ? undefined
+    : findProxyProblem(await probeAll(serving.map(({ status }) => status.addr)), request);
+  if (proxyProblem !== undefined) return toSelfCheck('blocked', proxyProblem);
   if (!Array.isArray(resolved))
-    return result('doubtful', `the leader cannot look up ${host} in DNS (${resolved.failure})`);
-  return result(verdictOn(findings), obstacleIn(findings));
+    return toSelfCheck('doubtful', `the leader cannot look up ${host} in DNS (${resolved.failure})`);
+  return toSelfCheck(computeVerdict(results), describeObstacle(results));
 }
 
-function lagOfProxies(asked: readonly Finding[], { nodes, awaitsAll }: Question): string | undefined {
-  const wrong = asked.flatMap(({ node, answer }) => (node && answer.is === 'wrong' ? [node] : []));
+function findProxyProblem(
+  results: readonly AddressResult[],
+  { nodes, awaitsAll }: SelfCheckRequest,
+): string | undefined {
+  const wrong = results.flatMap(({ node, answer }) => (node && answer.is === 'wrong' ? [node] : []));
   const starting = nodes.filter((node) => {
     return isUp(node) && runsProxy(node) && (node.description?.proxy?.state ?? 'starting') === 'starting';
   });
-  const isAnyRight = asked.some(isRight);
+  const isAnyRight = results.some(hasRightAnswer);
   if (awaitsAll)
     return isAnyRight && wrong.length + starting.length === 0 ? undefined : 'the proxies are not ready yet';
   if (isAnyRight || wrong.length === 0) return undefined;
-  return `port 80 of ${someOf(wrong.map(nodeName).sort())} does not answer the challenge for this name`;
+  return `port 80 of ${formatShortList(wrong.map(getNodeName).sort())} does not answer the challenge for this name`;
 }
 
-function verdictOn(findings: readonly Finding[]): SelfCheck['verdict'] {
-  const failed = findings.filter((finding) => !isRight(finding));
+function computeVerdict(results: readonly AddressResult[]): SelfCheck['verdict'] {
+  const failed = results.filter((probed) => !hasRightAnswer(probed));
   if (failed.length === 0) return 'clear';
-  const isAstray = ({ node, answer }: Finding): boolean =>
-    answer.is === 'wrong' || (!!node && isUp(node) && !serves(node));
-  const isDead = (finding: Finding): boolean => !isRight(finding) && !!finding.node && !isUp(finding.node);
+  const isMisdirected = ({ node, answer }: AddressResult): boolean =>
+    answer.is === 'wrong' || (!!node && isUp(node) && !hasServingProxy(node));
+  const isDead = (probed: AddressResult): boolean => !hasRightAnswer(probed) && !!probed.node && !isUp(probed.node);
   // With one dead address among good ones, the authority may pick a good one.
-  return failed.some(isAstray) || findings.every(isDead) ? 'doubtful' : 'unproven';
+  return failed.some(isMisdirected) || results.every(isDead) ? 'doubtful' : 'unproven';
 }
 
-function obstacleIn(findings: readonly Finding[]): string {
-  const clauses = findings.flatMap(({ address, node, answer }) => {
+function describeObstacle(results: readonly AddressResult[]): string {
+  const clauses = results.flatMap(({ address, node, answer }) => {
     if (answer.is === 'right') return [];
-    const lacksProxy = node && isUp(node) && !serves(node);
-    return [lacksProxy ? `${address}, where node ${nodeName(node)} runs no proxy` : `${address}, which ${answer.how}`];
+    const lacksProxy = node && isUp(node) && !hasServingProxy(node);
+    return [
+      lacksProxy ? `${address}, where node ${getNodeName(node)} runs no proxy` : `${address}, which ${answer.how}`,
+    ];
   });
   return clauses.length === 0 ? '' : `DNS leads to ${clauses.join(', and to ')}`;
 }

@@ -2,17 +2,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DAY, HOUR, MINUTE, SECOND } from '../../../lib/clock.js';
-import { metricsText, printers } from '../../../lib/metrics.js';
-import { atOnce } from '../../../lib/slices.js';
-import { NOTHING_MEASURED } from '../../../model/health/problem.js';
-import { healthOf } from '../../../model/health/report.js';
-import { timesOf } from '../../../model/health/times.js';
-import { sentenceOf } from '../../../model/timeline/sentences.js';
+import { renderMetrics, createMetricPrinters } from '../../../lib/metrics.js';
+import { runToCompletion } from '../../../lib/slices.js';
+import { NO_SAMPLES } from '../../../model/health/problem.js';
+import { buildHealthReport } from '../../../model/health/report.js';
+import { computeAlertTimes } from '../../../model/health/times.js';
+import { describeEntry } from '../../../model/timeline/sentences.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import { makeSecret, makeService } from '../../../proto/objects.js';
 import { CERTIFICATE_METRICS } from '../../metrics/certificates.js';
-import { entriesOf } from '../../monitoring/timeline/derive/commit.js';
-import { positionAfter } from '../../monitoring/timeline/keys.js';
+import { deriveCommitEntries } from '../../monitoring/timeline/derive/commit.js';
+import { getPositionAfterCommit } from '../../monitoring/timeline/keys.js';
 import { AuthorityFailure } from './authority.js';
 import { ownCertificate } from './testing/own-certificate.js';
 import { World } from './testing/world.js';
@@ -21,8 +21,8 @@ const SHOP = 'shop.example.com';
 
 /** Returns the lines of each trouble. */
 function troublesIn({ store: { view }, clock }: World): string[][] {
-  const { troubles } = atOnce(
-    healthOf({ view, now: clock.now(), times: timesOf(undefined), measured: NOTHING_MEASURED }),
+  const { troubles } = runToCompletion(
+    buildHealthReport({ view, now: clock.now(), times: computeAlertTimes(undefined), measured: NO_SAMPLES }),
   );
   return troubles
     .map(({ problems }) => problems.filter(({ rule }) => rule.startsWith('site_')))
@@ -31,7 +31,7 @@ function troublesIn({ store: { view }, clock }: World): string[][] {
 }
 
 async function metricsIn({ store: { view }, clock }: World): Promise<number[]> {
-  const text = await metricsText(printers(CERTIFICATE_METRICS, { view, now: clock.now() }));
+  const text = await renderMetrics(createMetricPrinters(CERTIFICATE_METRICS, { view, now: clock.now() }));
   return Array.from(text.matchAll(/^swarm_site.*host="shop.example.com".* (\d+)$/gm), ([, value]) => Number(value));
 }
 
@@ -40,14 +40,18 @@ test('warnings: a renewal that fails is overdue long before the end, and all of 
   const entries: TimelineEntry[] = [];
   w.store.watch((commit) => {
     entries.push(
-      ...entriesOf(commit, { view: w.store.view, position: positionAfter(commit.index, undefined), now: 0 }),
+      ...deriveCommitEntries(commit, {
+        view: w.store.view,
+        position: getPositionAfterCommit(commit.index, undefined),
+        now: 0,
+      }),
     );
   });
   await w.route(SHOP);
   await w.pass(2 * SECOND);
   const end = Date.parse(w.report(SHOP).not_after) / 1000;
   w.authority.intercept = (call) => {
-    if (call === 'place') throw new AuthorityFailure('postponed', 'not now');
+    if (call === 'placeOrder') throw new AuthorityFailure('postponed', 'not now');
   };
   await w.changeLeader(62 * DAY);
   await w.pass();
@@ -57,10 +61,10 @@ test('warnings: a renewal that fails is overdue long before the end, and all of 
   assert.deepEqual(await metricsIn(w), [end, 1]);
   w.clock.adjust(27 * DAY);
   assert.deepEqual(troublesIn(w), [[`the certificate of ${SHOP} has expired. Browsers refuse the site (not now)`]]);
-  w.authority.failOnce('place', new AuthorityFailure('unavailable', 'it is down'));
+  w.authority.failOnce('placeOrder', new AuthorityFailure('unavailable', 'it is down'));
   await w.pass(2 * MINUTE);
   assert.deepEqual(troublesIn(w), []);
-  assert.deepEqual(entries.filter(({ type }) => /^(certificate|issuer)/.test(type)).map(sentenceOf), [
+  assert.deepEqual(entries.filter(({ type }) => /^(certificate|issuer)/.test(type)).map(describeEntry), [
     `${SHOP} got a certificate from ca.test, valid until 2026-03-31`,
     `the order of a certificate for ${SHOP} failed: not now`,
     'no certificate could be ordered from ca.test: it is down',

@@ -3,46 +3,47 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Log } from '../../../lib/log.js';
-import { issuerAt } from '../../../model/route/certificate-report.js';
+import { findIssuer } from '../../../model/route/certificate-report.js';
 import type { Issuer, SiteCertificate } from '../../../proto/types.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { digestOf } from '../outbound/digest.js';
+import { computeShortDigest } from '../outbound/digest.js';
 
 /** An object without an id is new. */
-export interface Writes {
+export interface CertificateWrites {
   record?: SiteCertificate;
   issuer?: Issuer;
   removed?: SiteCertificate;
 }
 
 /** Writes nothing if an object has changed since the step began. The loop then decides again. */
-export async function write({ store, log }: LoopOptions, writes: Writes): Promise<void> {
+export async function storeCertificateWrites({ store, log }: LoopOptions, writes: CertificateWrites): Promise<void> {
   const old = writes.record && store.view.certificates.get(writes.record.id);
-  await store.update((view) => changesOf(view, writes));
-  if (writes.record) tell(log, writes.record, old);
+  await store.update((view) => toStoreChanges(view, writes));
+  if (writes.record) logChanges(log, writes.record, old);
   const { directory, setback } = writes.issuer ?? {};
   if (setback?.count === 1) log.warn({ directory, reason: setback.problem }, 'cannot use the ACME authority');
 }
 
-function changesOf(view: StoreView, { record, issuer, removed }: Writes): StoreChange[] {
+function toStoreChanges(view: StoreView, { record, issuer, removed }: CertificateWrites): StoreChange[] {
   const changes: StoreChange[] = [];
   if (removed && view.certificates.get(removed.id) === removed)
     changes.push({ action: 'remove', kind: 'certificate', object: removed });
   if (record) {
     const stored = view.certificates.byHost(record.host);
     if (!isBasedOn(record, stored)) return [];
-    if (!stored) changes.push({ action: 'create', kind: 'certificate', object: { ...record, id: idOf(record.host) } });
+    if (!stored)
+      changes.push({ action: 'create', kind: 'certificate', object: { ...record, id: deriveId(record.host) } });
     else if (!isDeepStrictEqual(record, stored))
       changes.push({ action: 'update', kind: 'certificate', object: record });
   }
   if (issuer) {
-    const stored = issuerAt(issuer.directory, view);
+    const stored = findIssuer(issuer.directory, view);
     if (!isBasedOn(issuer, stored)) return [];
     changes.push({
       action: stored ? 'update' : 'create',
       kind: 'issuer',
-      object: { ...issuer, id: issuer.id || idOf(issuer.directory) },
+      object: { ...issuer, id: issuer.id || deriveId(issuer.directory) },
     });
   }
   return changes;
@@ -52,12 +53,12 @@ function changesOf(view: StoreView, { record, issuer, removed }: Writes): StoreC
  * Ids are deterministic, since a write with an unknown outcome may still be committed. With the same id, the store
  * rejects the second one.
  */
-const idOf = (name: string): string => digestOf([name]);
+const deriveId = (name: string): string => computeShortDigest([name]);
 
 const isBasedOn = <T extends Issuer | SiteCertificate>(changed: T, stored: T | undefined): boolean =>
   stored ? stored.version.index === changed.version.index : changed.id === '';
 
-function tell(log: Log, { host, issued, setback }: SiteCertificate, old: SiteCertificate | undefined): void {
+function logChanges(log: Log, { host, issued, setback }: SiteCertificate, old: SiteCertificate | undefined): void {
   if (issued?.issuer_id && issued.chain !== old?.issued?.chain)
     log.info({ host, not_after: issued.not_after }, 'got the certificate of a site');
   if (setback && setback.at !== old?.setback?.at)

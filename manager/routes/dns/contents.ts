@@ -5,11 +5,11 @@
 import { groupBy } from '../../../lib/group-by.js';
 import { isInZone } from '../../../model/dns/names.js';
 import { isAddressRecord } from '../../../model/dns/records.js';
-import { markOf, type Mark } from './marks.js';
+import { parseMark, type OwnershipMark } from './marks.js';
 import type { DnsRecord } from './provider.js';
 
 /** The records that decide where one name leads. */
-export interface Holdings {
+export interface NameRecords {
   own: DnsRecord[];
   ownMarks: DnsRecord[];
   /** The addresses and the CNAME of others, and the marks of other swarms. */
@@ -20,11 +20,11 @@ export interface Holdings {
   delegation: string | undefined;
 }
 
-export class Contents {
+export class ZoneContents {
   readonly #zone: string;
   readonly #owner: string;
   readonly #records: Map<string, DnsRecord[]>;
-  readonly #marks: Map<string, Mark[]>;
+  readonly #marks: Map<string, OwnershipMark[]>;
 
   /** `owner`: the id of this cluster. */
   constructor(zone: string, owner: string, records: readonly DnsRecord[]) {
@@ -32,40 +32,42 @@ export class Contents {
     this.#owner = owner;
     this.#records = groupBy(records, ({ name }) => name);
     this.#marks = groupBy(
-      records.flatMap((record) => markOf(record) ?? []),
+      records.flatMap((record) => parseMark(record) ?? []),
       ({ name }) => name,
     );
   }
 
   /** Returns the names that have a mark of this cluster. */
-  marked(): string[] {
+  listMarkedNames(): string[] {
     return [...this.#marks].flatMap(([name, marks]) =>
       marks.some(({ owner }) => owner === this.#owner) ? [name] : [],
     );
   }
 
-  of(name: string): Holdings {
-    const here = this.#at(name);
-    const upwards = name
+  getNameRecords(name: string): NameRecords {
+    const exact = this.#classifyRecords(name);
+    const ancestors = name
       .split('.')
       .map((_, index, labels) => labels.slice(index).join('.'))
-      .filter((one) => isInZone(one, this.#zone));
-    const wildcard = upwards.slice(1).find((parent) => this.#records.has(`*.${parent}`));
-    const isCovered = wildcard !== undefined && here.own.length + here.foreign.length === 0;
+      .filter((item) => isInZone(item, this.#zone));
+    const wildcard = ancestors.slice(1).find((parent) => this.#records.has(`*.${parent}`));
+    const isCovered = wildcard !== undefined && exact.own.length + exact.foreign.length === 0;
     return {
-      ...here,
-      hidden: isCovered ? this.#at(`*.${wildcard}`).foreign.filter(({ type }) => type !== 'TXT') : [],
-      delegation: upwards.slice(0, -1).find((one) => this.#records.get(one)?.some(({ type }) => type === 'NS')),
+      ...exact,
+      hidden: isCovered ? this.#classifyRecords(`*.${wildcard}`).foreign.filter(({ type }) => type !== 'TXT') : [],
+      delegation: ancestors.slice(0, -1).find((item) => this.#records.get(item)?.some(({ type }) => type === 'NS')),
     };
   }
 
-  #at(name: string): Pick<Holdings, 'own' | 'ownMarks' | 'foreign'> {
+  #classifyRecords(name: string): Pick<NameRecords, 'own' | 'ownMarks' | 'foreign'> {
     const marks = this.#marks.get(name) ?? [];
     const ownMarks = marks.filter(({ owner }) => owner === this.#owner);
-    const leading = (this.#records.get(name) ?? []).filter((one) => isAddressRecord(one) || one.type === 'CNAME');
-    const own = leading.filter(({ value }) => ownMarks.some(({ addresses }) => addresses.includes(value)));
+    const addressRecords = (this.#records.get(name) ?? []).filter(
+      (item) => isAddressRecord(item) || item.type === 'CNAME',
+    );
+    const own = addressRecords.filter(({ value }) => ownMarks.some(({ addresses }) => addresses.includes(value)));
     const otherMarks = marks.filter((mark) => !ownMarks.includes(mark)).map(({ record }) => record);
-    const foreign = [...leading.filter((one) => !own.includes(one)), ...otherMarks];
+    const foreign = [...addressRecords.filter((item) => !own.includes(item)), ...otherMarks];
     return { own, ownMarks: ownMarks.map(({ record }) => record), foreign };
   }
 }

@@ -1,6 +1,6 @@
 /** Computes the desired state of each name in a DNS zone, from the routes and the zone's settings. Pure. */
-import { isInZone, mayUseZone, zoneOf } from '../../../model/dns/names.js';
-import { servedRoutes } from '../../../model/route/hosts.js';
+import { isInZone, mayUseZone, findDnsZone } from '../../../model/dns/names.js';
+import { getServedRoutes } from '../../../model/route/hosts.js';
 import type { DnsZone } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -9,22 +9,22 @@ import type { StoreView } from '../../store/types.js';
  * - `forbidden`: a route asks for the name, but it was set by the role `deploy`, which may not use this name.
  * - `unmanaged`: a route has the name, but this zone does not manage its records.
  */
-export type DesiredState = 'wanted' | 'forbidden' | 'unmanaged';
+export type DesiredNameState = 'wanted' | 'forbidden' | 'unmanaged';
 
-export function desiredStatesOf(
+export function computeDesiredNameStates(
   view: Pick<StoreView, 'services' | 'dnsZones'>,
   zone: DnsZone,
-): Map<string, DesiredState> {
+): Map<string, DesiredNameState> {
   const { name, keeps, names } = zone.spec;
   const zones = [...view.dnsZones.values()].filter(({ spec }) => isInZone(spec.name, name));
-  const isOwn = (host: string): boolean => zoneOf(host, zones)?.id === zone.id;
-  const desiredStates = new Map<string, DesiredState>();
+  const belongsToZone = (host: string): boolean => findDnsZone(host, zones)?.id === zone.id;
+  const desiredStates = new Map<string, DesiredNameState>();
   for (const service of view.services.values())
-    for (const { host } of servedRoutes(service)) {
+    for (const { host } of getServedRoutes(service)) {
       if (desiredStates.has(host) || !isInZone(host, name)) continue;
-      if (keeps !== 'routes' || !isOwn(host)) desiredStates.set(host, 'unmanaged');
+      if (keeps !== 'routes' || !belongsToZone(host)) desiredStates.set(host, 'unmanaged');
       else desiredStates.set(host, mayUseZone(host, zone, view.services) ? 'wanted' : 'forbidden');
     }
-  for (const host of names) desiredStates.set(host, isOwn(host) ? 'wanted' : 'unmanaged');
+  for (const host of names) desiredStates.set(host, belongsToZone(host) ? 'wanted' : 'unmanaged');
   return desiredStates;
 }

@@ -2,14 +2,14 @@
  * A mark is the TXT record that says which addresses of a name belong to a swarm. It changes in one request with them.
  * It has a name of its own, so that it conflicts with no CNAME and no SPF record.
  */
-import { txt, type DnsRecord } from './provider.js';
+import { buildTxtRecord, type DnsRecord } from './provider.js';
 
 const PREFIX = '_swarm-ts.';
 /** An asterisk may only begin a name. */
 const WILDCARD_PREFIX = '_swarm-ts-wildcard.';
-const VALUE = /^swarm=(\S+) addresses=(\S*)$/;
+const VALUE_PATTERN = /^swarm=(\S+) addresses=(\S*)$/;
 
-export interface Mark {
+export interface OwnershipMark {
   /** The name whose addresses the mark lists. */
   name: string;
   /** The id of the cluster. */
@@ -18,15 +18,15 @@ export interface Mark {
   record: DnsRecord;
 }
 
-export const markRecord = (name: string, owner: string, addresses: readonly string[]): DnsRecord =>
-  txt(
+export const buildMarkRecord = (name: string, owner: string, addresses: readonly string[]): DnsRecord =>
+  buildTxtRecord(
     name.startsWith('*.') ? WILDCARD_PREFIX + name.slice(2) : PREFIX + name,
     `swarm=${owner} addresses=${addresses.join(',')}`,
   );
 
-export function markOf(record: DnsRecord): Mark | undefined {
+export function parseMark(record: DnsRecord): OwnershipMark | undefined {
   const prefix = [PREFIX, WILDCARD_PREFIX].find((one) => record.name.startsWith(one));
-  const [, owner, addresses = ''] = (prefix && record.type === 'TXT' && VALUE.exec(record.value)) || [];
+  const [, owner, addresses = ''] = (prefix && record.type === 'TXT' && VALUE_PATTERN.exec(record.value)) || [];
   if (!prefix || owner === undefined) return undefined;
   const name = (prefix === PREFIX ? '' : '*.') + record.name.slice(prefix.length);
   return { name, owner, addresses: addresses.split(','), record };

@@ -2,24 +2,24 @@
  * Decides for each name of a DNS zone which records to remove and add. A mark is the TXT record that lists the
  * addresses that this swarm owns at a name. A takeover is a user's consent to replace the records of others. Pure.
  */
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { someOf } from '../../../lib/some-of.js';
-import { publishedIn } from '../../../model/dns/addresses.js';
-import { isAddressRecord, recordKey } from '../../../model/dns/records.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { listPublishedAddresses } from '../../../model/dns/addresses.js';
+import { isAddressRecord, toDnsRecordKey } from '../../../model/dns/records.js';
 import type { DnsName } from '../../../proto/gen/swarm/v1/DnsName.js';
 import type { DnsZone } from '../../../proto/types.js';
-import type { Contents, Holdings } from './contents.js';
-import type { DesiredState } from './desired-states.js';
-import { markRecord } from './marks.js';
+import type { ZoneContents, NameRecords } from './contents.js';
+import type { DesiredNameState } from './desired-states.js';
+import { buildMarkRecord } from './marks.js';
 import type { DnsRecord, RecordChange } from './provider.js';
 
-export interface Situation {
+export interface ZonePlanInput {
   zone: DnsZone;
   /** The id of the cluster. */
   owner: string;
-  desiredStates: ReadonlyMap<string, DesiredState>;
-  contents: Contents;
+  desiredStates: ReadonlyMap<string, DesiredNameState>;
+  contents: ZoneContents;
   now: Millis;
 }
 
@@ -29,101 +29,122 @@ export interface NamePlan extends RecordChange {
   outcome: DnsName | undefined;
 }
 
-const NOTHING: RecordChange = { remove: [], add: [] };
-const UNCOVERED =
+const NO_CHANGE: RecordChange = { remove: [], add: [] };
+const UNCOVERED_WARNING =
   "Cloudflare's free certificate covers only one level of subdomains, so HTTPS needs an advanced certificate there, or the proxy turned off";
 
 /**
  * Names that the swarm owns come first, and then those that it may take. So no flood of other names can push them past
  * the limit.
  */
-export function namesOf({ desiredStates, contents }: Situation): string[] {
-  const namesWith = (desired: DesiredState): string[] =>
+export function listNamesToPlan({ desiredStates, contents }: ZonePlanInput): string[] {
+  const listNamesInState = (desired: DesiredNameState): string[] =>
     [...desiredStates.keys()].filter((name) => desiredStates.get(name) === desired).sort();
-  return [...new Set([...contents.marked().sort(), ...namesWith('wanted'), ...namesWith('forbidden')])];
+  return [
+    ...new Set([...contents.listMarkedNames().sort(), ...listNamesInState('wanted'), ...listNamesInState('forbidden')]),
+  ];
 }
 
-export function planName(situation: Situation, name: string): NamePlan {
-  const { zone, desiredStates, contents } = situation;
-  const found = contents.of(name);
+export function planName(input: ZonePlanInput, name: string): NamePlan {
+  const { zone, desiredStates, contents } = input;
+  const found = contents.getNameRecords(name);
   const desired = desiredStates.get(name);
-  if (desired === undefined || desired === 'unmanaged') return planUnwanted(situation, name, found, desired);
-  const is = (state: DnsName['state'], detail: string, change = NOTHING): NamePlan => ({
+  if (desired === undefined || desired === 'unmanaged') return planUnwanted(input, name, found, desired);
+  const toPlan = (state: DnsName['state'], detail: string, change = NO_CHANGE): NamePlan => ({
     name,
     outcome: { name, state, detail, unused_since: '' },
     ...change,
   });
-  if (found.delegation !== undefined) return is('failed', `other name servers answer for ${found.delegation}`);
-  const inTheWay = [...found.foreign, ...found.hidden];
-  const isTaken = zone.takeovers.some((one) => one.name === name && sameKeys(one.records, inTheWay));
+  if (found.delegation !== undefined) return toPlan('failed', `other name servers answer for ${found.delegation}`);
+  const conflicting = [...found.foreign, ...found.hidden];
+  const isTakenOver = zone.takeovers.some((item) => item.name === name && haveSameKeys(item.records, conflicting));
   const isOurs = found.own.length > 0 || (found.ownMarks.length > 0 && found.foreign.length === 0);
-  if (!isTaken && !isOurs) {
+  if (!isTakenOver && !isOurs) {
     // Whoever has replaced all of our records has taken the name back.
-    if (inTheWay.length > 0) return is('foreign', inWords(inTheWay, name), { remove: found.ownMarks, add: [] });
-    if (desired === 'forbidden') return is('forbidden', 'only the role deploy asks for it');
+    if (conflicting.length > 0)
+      return toPlan('foreign', describeForeignRecords(conflicting, name), { remove: found.ownMarks, add: [] });
+    if (desired === 'forbidden') return toPlan('forbidden', 'only the role deploy asks for it');
   }
-  if (publishedIn(zone.status.addresses).length === 0) return is('waiting', 'no proxy serves yet');
-  const others = isTaken || found.foreign.length === 0 ? '' : `it also has ${inWords(found.foreign, name)}`;
-  const uncovered = isProxied(zone, found) && depthIn(zone, name) > 1 ? UNCOVERED : '';
-  return is('kept', [others, uncovered].filter(Boolean).join('; '), changeTo(situation, name, found, isTaken));
+  if (listPublishedAddresses(zone.status.addresses).length === 0) return toPlan('waiting', 'no proxy serves yet');
+  const others =
+    isTakenOver || found.foreign.length === 0 ? '' : `it also has ${describeForeignRecords(found.foreign, name)}`;
+  const uncovered = isProxied(zone, found) && getDepthInZone(zone, name) > 1 ? UNCOVERED_WARNING : '';
+  return toPlan(
+    'kept',
+    [others, uncovered].filter(Boolean).join('; '),
+    buildRecordChange(input, name, found, isTakenOver),
+  );
 }
 
 function planUnwanted(
-  situation: Situation,
+  input: ZonePlanInput,
   name: string,
-  found: Holdings,
-  desired: DesiredState | undefined,
+  found: NameRecords,
+  desired: DesiredNameState | undefined,
 ): NamePlan {
-  const { zone, now } = situation;
-  const letGo = (remove: DnsRecord[]): NamePlan => ({ name, outcome: undefined, remove, add: [] });
+  const { zone, now } = input;
+  const release = (remove: DnsRecord[]): NamePlan => ({ name, outcome: undefined, remove, add: [] });
   // A change of the settings must not take a site offline.
-  if (desired === 'unmanaged' || zone.spec.keeps === 'nothing' || found.own.length === 0) return letGo(found.ownMarks);
-  const unused_since = zone.status.names.find((one) => one.name === name)?.unused_since || rfc3339(now);
-  if (now >= parseTime(unused_since) + limits.dns_unused_ms) return letGo([...found.own, ...found.ownMarks]);
+  if (desired === 'unmanaged' || zone.spec.keeps === 'nothing' || found.own.length === 0)
+    return release(found.ownMarks);
+  const unused_since = zone.status.names.find((item) => item.name === name)?.unused_since || formatRfc3339(now);
+  if (now >= parseTime(unused_since) + limits.dns_unused_ms) return release([...found.own, ...found.ownMarks]);
   const outcome: DnsName = { name, state: 'unused', detail: 'no route has it, so its records go soon', unused_since };
-  const change = publishedIn(zone.status.addresses).length > 0 ? changeTo(situation, name, found, false) : NOTHING;
+  const change =
+    listPublishedAddresses(zone.status.addresses).length > 0 ? buildRecordChange(input, name, found, false) : NO_CHANGE;
   return { name, outcome, ...change };
 }
 
 /** A name stays behind Cloudflare's proxy, or outside it, as its owner has chosen there. */
-function isProxied(zone: DnsZone, { own, foreign, hidden }: Holdings): boolean {
-  const present = [...own, ...foreign, ...hidden];
-  return present.length > 0 ? present.some((one) => one.proxied) : zone.spec.proxied;
+function isProxied(zone: DnsZone, { own, foreign, hidden }: NameRecords): boolean {
+  const existing = [...own, ...foreign, ...hidden];
+  return existing.length > 0 ? existing.some((item) => item.proxied) : zone.spec.proxied;
 }
 
-const depthIn = (zone: DnsZone, name: string): number => name.split('.').length - zone.spec.name.split('.').length;
+const getDepthInZone = (zone: DnsZone, name: string): number =>
+  name.split('.').length - zone.spec.name.split('.').length;
 
 /** Returns the change that points the name to the published addresses. */
-function changeTo({ zone, owner }: Situation, name: string, found: Holdings, isTaken: boolean): RecordChange {
+function buildRecordChange(
+  { zone, owner }: ZonePlanInput,
+  name: string,
+  found: NameRecords,
+  isTakenOver: boolean,
+): RecordChange {
   const proxied = isProxied(zone, found);
-  const staying = isTaken ? [] : found.foreign.filter(isAddressRecord).map(({ value }) => value);
-  const addresses = publishedIn(zone.status.addresses).filter((address) => !staying.includes(address));
+  const staying = isTakenOver ? [] : found.foreign.filter(isAddressRecord).map(({ value }) => value);
+  const addresses = listPublishedAddresses(zone.status.addresses).filter((address) => !staying.includes(address));
   const { ttl } = zone.spec;
   const records = addresses.map((value) => ({ name, type: value.includes(':') ? 'AAAA' : 'A', value, ttl, proxied }));
-  const [had, wanted] = [
+  const [current, desired] = [
     [...found.own, ...found.ownMarks],
-    [...records, markRecord(name, owner, addresses)],
+    [...records, buildMarkRecord(name, owner, addresses)],
   ];
-  return { remove: [...(isTaken ? found.foreign : []), ...without(had, wanted)], add: without(wanted, had) };
+  return {
+    remove: [...(isTakenOver ? found.foreign : []), ...subtractRecords(current, desired)],
+    add: subtractRecords(desired, current),
+  };
 }
 
 /** The TTL of a mark does not matter, and that of a proxied record is Cloudflare's. */
-const isSame = (a: DnsRecord, b: DnsRecord): boolean =>
-  recordKey(a) === recordKey(b) && a.proxied === b.proxied && (a.ttl === b.ttl || a.proxied || a.type === 'TXT');
+const isSameRecord = (a: DnsRecord, b: DnsRecord): boolean =>
+  toDnsRecordKey(a) === toDnsRecordKey(b) &&
+  a.proxied === b.proxied &&
+  (a.ttl === b.ttl || a.proxied || a.type === 'TXT');
 
-const without = (all: readonly DnsRecord[], others: readonly DnsRecord[]): DnsRecord[] =>
-  all.filter((one) => !others.some((other) => isSame(one, other)));
+const subtractRecords = (all: readonly DnsRecord[], others: readonly DnsRecord[]): DnsRecord[] =>
+  all.filter((item) => !others.some((other) => isSameRecord(item, other)));
 
-const sameKeys = (a: readonly DnsRecord[], b: readonly DnsRecord[]): boolean =>
-  a.map(recordKey).sort().join('\n') === b.map(recordKey).sort().join('\n');
+const haveSameKeys = (a: readonly DnsRecord[], b: readonly DnsRecord[]): boolean =>
+  a.map(toDnsRecordKey).sort().join('\n') === b.map(toDnsRecordKey).sort().join('\n');
 
 /**
  * Names only the types, since every role sees this text but may not see the zone. Behind Cloudflare's proxy, even an
  * address is a secret.
  */
-function inWords(records: readonly DnsRecord[], name: string): string {
+function describeForeignRecords(records: readonly DnsRecord[], name: string): string {
   if (records.some(({ type }) => type === 'TXT')) return 'records of another swarm';
-  const types = someOf([...new Set(records.map(({ type }) => type))].sort());
+  const types = formatShortList([...new Set(records.map(({ type }) => type))].sort());
   const [{ name: holder } = { name }] = records;
   return `records of others (${types}${holder === name ? '' : ` of ${holder}`})`;
 }

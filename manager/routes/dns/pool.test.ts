@@ -4,7 +4,7 @@ import test, { type TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { HOUR, MINUTE, SECOND } from '../../../lib/clock.js';
 import { ADDRESS_LABEL } from '../../../model/dns/addresses.js';
-import { dnsWait } from '../../../model/dns/withdrawal.js';
+import { describeDnsWait } from '../../../model/dns/withdrawal.js';
 import { DnsFailure } from './provider.js';
 import { DnsWorld } from './testing/world.js';
 
@@ -15,7 +15,7 @@ async function start(t: TestContext) {
   await world.route('web', SHOP);
   assert.equal(world.at(SHOP), '1 2 3');
   const { view } = world.store;
-  const waitOf = (id: string) => dnsWait(view, must(view.nodes.get(id), id), world.clock.now());
+  const waitOf = (id: string) => describeDnsWait(view, must(view.nodes.get(id), id), world.clock.now());
   const label = (number: number, value: string) =>
     world.setNode(number, 'serving', { spec: { labels: { [ADDRESS_LABEL]: value } } });
   return { world, waitOf, label };

@@ -3,63 +3,79 @@
  * grace period. Each such withdrawal is a "lapse", and repeated lapses keep the address out for longer, which damps
  * flapping. Pure: all state is in the store.
  */
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { holdEnd, type Standing } from '../../../model/dns/addresses.js';
+import { computeRepublishTime, type AddressHealth } from '../../../model/dns/addresses.js';
 import type { DnsAddress } from '../../../proto/gen/swarm/v1/DnsAddress.js';
 
 type Pool = readonly DnsAddress[];
 
-const timeOf = (text: string): Millis => (text === '' ? -Infinity : parseTime(text));
-const graceEnd = ({ failing_since }: DnsAddress): Millis => timeOf(failing_since) + limits.dns_grace_ms;
-const quietAt = ({ lapsed_at }: DnsAddress): Millis => timeOf(lapsed_at) + limits.dns_quiet_ms;
+const parseOptionalTime = (text: string): Millis => (text === '' ? -Infinity : parseTime(text));
+const getGraceEnd = ({ failing_since }: DnsAddress): Millis => parseOptionalTime(failing_since) + limits.dns_grace_ms;
+const getLapseExpiry = ({ lapsed_at }: DnsAddress): Millis => parseOptionalTime(lapsed_at) + limits.dns_quiet_ms;
 
-const BLANK = { is_published: false, failing_since: '', lapses: 0, lapsed_at: '', cached_until: '' };
+const NEW_ADDRESS = { is_published: false, failing_since: '', lapses: 0, lapsed_at: '', cached_until: '' };
 
 /**
  * An address is withdrawn only while a working one can take its traffic. If all look dead, the fault may be the
  * leader's.
  */
-export function nextPool(before: Pool, standings: ReadonlyMap<string, Standing>, now: Millis): DnsAddress[] {
-  const works = ({ address }: DnsAddress): boolean => standings.get(address) === 'working';
-  const canLeave = [...standings.values()].includes('working');
-  const pool = new Map(before.map((one) => [one.address, afterLook(one, standings.get(one.address), canLeave, now)]));
-  const published = [...pool.values()].filter((one) => one.is_published);
-  const out = [...standings.keys()]
-    .map((address) => pool.get(address) ?? { ...BLANK, address })
-    .filter((one) => works(one) && !one.is_published);
-  const rested = out.filter((one) => holdEnd(one) <= now);
+export function computeNextPool(previous: Pool, health: ReadonlyMap<string, AddressHealth>, now: Millis): DnsAddress[] {
+  const isWorking = ({ address }: DnsAddress): boolean => health.get(address) === 'working';
+  const canWithdraw = [...health.values()].includes('working');
+  const pool = new Map(
+    previous.map((entry) => [entry.address, applyHealth(entry, health.get(entry.address), canWithdraw, now)]),
+  );
+  const published = [...pool.values()].filter((entry) => entry.is_published);
+  const unpublished = [...health.keys()]
+    .map((address) => pool.get(address) ?? { ...NEW_ADDRESS, address })
+    .filter((entry) => isWorking(entry) && !entry.is_published);
+  const eligible = unpublished.filter((entry) => computeRepublishTime(entry) <= now);
   // An address that flaps is better than none.
-  for (const one of rested.length > 0 || published.some(works) ? rested : out) {
-    const family = published.filter(({ address }) => address.includes(':') === one.address.includes(':'));
+  for (const entry of eligible.length > 0 || published.some(isWorking) ? eligible : unpublished) {
+    const family = published.filter(({ address }) => address.includes(':') === entry.address.includes(':'));
     if (family.length >= limits.dns_addresses_max) continue;
-    published.push(one);
-    pool.set(one.address, { ...one, is_published: true, cached_until: '' });
+    published.push(entry);
+    pool.set(entry.address, { ...entry, is_published: true, cached_until: '' });
   }
-  const matters = (one: DnsAddress): boolean =>
-    one.cached_until === '' || now < Math.max(timeOf(one.cached_until), quietAt(one));
-  return [...pool.values()].filter(matters).sort((a, b) => (a.address < b.address ? -1 : 1));
+  const shouldKeep = (entry: DnsAddress): boolean =>
+    entry.cached_until === '' || now < Math.max(parseOptionalTime(entry.cached_until), getLapseExpiry(entry));
+  return [...pool.values()].filter(shouldKeep).sort((a, b) => (a.address < b.address ? -1 : 1));
 }
 
-function afterLook(one: DnsAddress, standing: Standing | undefined, canLeave: boolean, now: Millis): DnsAddress {
-  if (!one.is_published) return one;
-  const calm = { ...one, failing_since: '' };
-  if (standing !== 'failing') return { ...calm, is_published: standing === 'working' || !canLeave };
-  const failing = { ...one, failing_since: one.failing_since || rfc3339(now) };
-  if (!canLeave || now < graceEnd(failing)) return failing;
-  return { ...calm, is_published: false, lapses: now < quietAt(one) ? one.lapses + 1 : 1, lapsed_at: rfc3339(now) };
+function applyHealth(
+  entry: DnsAddress,
+  state: AddressHealth | undefined,
+  canWithdraw: boolean,
+  now: Millis,
+): DnsAddress {
+  if (!entry.is_published) return entry;
+  const notFailing = { ...entry, failing_since: '' };
+  if (state !== 'failing') return { ...notFailing, is_published: state === 'working' || !canWithdraw };
+  const failing = { ...entry, failing_since: entry.failing_since || formatRfc3339(now) };
+  if (!canWithdraw || now < getGraceEnd(failing)) return failing;
+  return {
+    ...notFailing,
+    is_published: false,
+    lapses: now < getLapseExpiry(entry) ? entry.lapses + 1 : 1,
+    lapsed_at: formatRfc3339(now),
+  };
 }
 
 /** Returns when the pool may change although no node does. */
-export const nextLook = (pool: Pool, now: Millis): Millis =>
-  Math.min(...pool.map((one) => (one.is_published ? graceEnd(one) : holdEnd(one))).filter((at) => at > now));
+export const getNextPoolCheckTime = (pool: Pool, now: Millis): Millis =>
+  Math.min(
+    ...pool
+      .map((entry) => (entry.is_published ? getGraceEnd(entry) : computeRepublishTime(entry)))
+      .filter((at) => at > now),
+  );
 
 /**
  * For each withdrawn address that the provider no longer lists, records `until` as the time when DNS caches forget it.
  */
 export const withCacheTimes = (pool: Pool, listed: ReadonlySet<string>, until: Millis): DnsAddress[] =>
-  pool.map((one) =>
-    one.is_published || one.cached_until !== '' || listed.has(one.address)
-      ? one
-      : { ...one, cached_until: rfc3339(until) },
+  pool.map((entry) =>
+    entry.is_published || entry.cached_until !== '' || listed.has(entry.address)
+      ? entry
+      : { ...entry, cached_until: formatRfc3339(until) },
   );

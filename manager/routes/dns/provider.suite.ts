@@ -3,18 +3,18 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { SystemClock } from '../../../lib/clock.js';
 import { freePort } from '../../../lib/testing/free-port.js';
-import { recordKey } from '../../../model/dns/records.js';
+import { toDnsRecordKey } from '../../../model/dns/records.js';
 import { makeDnsZone } from '../../../proto/dns-objects.js';
 import type { DnsAccessInput } from '../../../proto/gen/swarm/v1/DnsAccess.js';
-import { connectDns } from './connect.js';
-import { txt, type DnsProvider } from './provider.js';
+import { createDnsConnector } from './connect.js';
+import { buildTxtRecord, type DnsProvider } from './provider.js';
 import { record } from './testing/fake-provider.js';
 
 export const ZONE = 'example.com';
 export const { signal } = new AbortController();
 
 export const providerAt = (access: DnsAccessInput, name = ZONE): Promise<DnsProvider> =>
-  connectDns(new SystemClock())(makeDnsZone({ spec: { name, access } }).spec);
+  createDnsConnector(new SystemClock())(makeDnsZone({ spec: { name, access } }).spec);
 
 export interface Served {
   access: Required<Pick<DnsAccessInput, 'provider' | 'server' | 'secret'>>;
@@ -29,7 +29,7 @@ export function providerSuite(name: string, serve: (t: TestContext) => Promise<S
     const { access, lookUp } = await serve(t);
     const provider = await providerAt(access);
     const challenge = `_acme-challenge.${ZONE}`;
-    const [one, two] = [txt(challenge, 'one'), txt(challenge, 'two')];
+    const [one, two] = [buildTxtRecord(challenge, 'one'), buildTxtRecord(challenge, 'two')];
     for (const value of [one, two, two]) await provider.change({ remove: [], add: [value] }, signal);
     assert.deepEqual(await lookUp(challenge, 'TXT'), ['one', 'two']);
     for (const value of [one, one]) await provider.change({ remove: [value], add: [] }, signal);
@@ -42,14 +42,14 @@ export function providerSuite(name: string, serve: (t: TestContext) => Promise<S
     const listed = async () =>
       (await provider.list(signal))
         .filter((one) => one.name !== ZONE && one.name !== `ns.${ZONE}`)
-        .map((one) => `${recordKey(one)} ${one.ttl}`)
+        .map((one) => `${toDnsRecordKey(one)} ${one.ttl}`)
         .sort();
     assert.deepEqual(await listed(), [`old.${ZONE} CNAME elsewhere.example.net 60`]);
     const first = record(`old.${ZONE} A 192.0.2.1`);
     const others = [
       record(`*.${ZONE} A 0.1.2.3`),
       record(`old.${ZONE} AAAA 2001:db8::1`),
-      txt(`_swarm-ts.old.${ZONE}`, `a "b" \\ ${'c'.repeat(600)}`),
+      buildTxtRecord(`_swarm-ts.old.${ZONE}`, `a "b" \\ ${'c'.repeat(600)}`),
     ];
     const remove = [record(`old.${ZONE} CNAME elsewhere.example.net`)];
     await provider.change({ remove, add: [first, ...others] }, signal);
@@ -57,7 +57,7 @@ export function providerSuite(name: string, serve: (t: TestContext) => Promise<S
     assert.deepEqual(await lookUp(`old.${ZONE}`, 'AAAA'), ['2001:db8::1']);
     const longer = { ...first, ttl: 120 };
     await provider.change({ remove: [first], add: [longer] }, signal);
-    assert.deepEqual(await listed(), [longer, ...others].map((one) => `${recordKey(one)} ${one.ttl}`).sort());
+    assert.deepEqual(await listed(), [longer, ...others].map((one) => `${toDnsRecordKey(one)} ${one.ttl}`).sort());
   });
 
   test(`${name}: tells a wrong credential from a server that is away, and repeats neither`, async (t) => {

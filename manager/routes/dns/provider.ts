@@ -1,6 +1,6 @@
 /** The interface of a DNS provider. provider.suite.ts has the tests that each provider must pass. */
 import type { Millis } from '../../../lib/clock.js';
-import { canonicalAddress } from '../../../lib/ip.js';
+import { canonicalizeAddress } from '../../../lib/ip.js';
 import type { DnsRecord } from '../../../proto/gen/swarm/v1/DnsRecord.js';
 import type { DnsZoneSpec } from '../../../proto/types.js';
 
@@ -22,35 +22,41 @@ export interface DnsProvider {
   change(change: RecordChange, signal: AbortSignal): Promise<void>;
 }
 
-export type Zone = Pick<DnsZoneSpec, 'name' | 'access'>;
-export type ConnectDns = (zone: Zone) => Promise<DnsProvider>;
+export type ProviderZone = Pick<DnsZoneSpec, 'name' | 'access'>;
+export type DnsConnector = (zone: ProviderZone) => Promise<DnsProvider>;
 
 /** Every role can see the message, so it contains nothing of the zone's server or credential. */
 export class DnsFailure extends Error {
   /** `denied`: the credential is not accepted. `refused`: this change is rejected, but others may be accepted. */
   readonly kind: 'denied' | 'refused' | 'unavailable';
   /** The provider has asked for no request within this time. */
-  readonly pause: Millis;
+  readonly retryAfter: Millis;
 
-  constructor(kind: DnsFailure['kind'], message: string, pause: Millis = 0) {
+  constructor(kind: DnsFailure['kind'], message: string, retryAfter: Millis = 0) {
     super(message);
     this.kind = kind;
-    this.pause = pause;
+    this.retryAfter = retryAfter;
   }
 }
 
 /** Every provider accepts a TTL of a minute. */
-export const txt = (name: string, value: string): DnsRecord => ({ name, type: 'TXT', value, ttl: 60, proxied: false });
+export const buildTxtRecord = (name: string, value: string): DnsRecord => ({
+  name,
+  type: 'TXT',
+  value,
+  ttl: 60,
+  proxied: false,
+});
 
-const normalName = (name: string): string => name.toLowerCase().replace(/\.$/, '');
+const normalizeName = (name: string): string => name.toLowerCase().replace(/\.$/, '');
 
 /** Returns the record as the swarm writes it, or none if its type does not matter. */
-export function normalRecord(record: DnsRecord): DnsRecord[] {
-  const [name, type] = [normalName(record.name), record.type.toUpperCase()];
-  if (type === 'A' || type === 'AAAA') return [{ ...record, name, type, value: canonicalAddress(record.value) }];
-  if (type === 'CNAME' || type === 'NS') return [{ ...record, name, type, value: normalName(record.value) }];
+export function normalizeRecord(record: DnsRecord): DnsRecord[] {
+  const [name, type] = [normalizeName(record.name), record.type.toUpperCase()];
+  if (type === 'A' || type === 'AAAA') return [{ ...record, name, type, value: canonicalizeAddress(record.value) }];
+  if (type === 'CNAME' || type === 'NS') return [{ ...record, name, type, value: normalizeName(record.value) }];
   return type === 'TXT' ? [{ ...record, name, type }] : [];
 }
 
 /** Splits the value of a TXT record into strings of the length that DNS allows. The swarm writes only ASCII. */
-export const stringsOf = (value: string): string[] => value.match(/.{1,255}/gs) ?? [''];
+export const splitTxtValue = (value: string): string[] => value.match(/.{1,255}/gs) ?? [''];

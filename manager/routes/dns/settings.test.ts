@@ -7,12 +7,14 @@ import type { DnsZoneSpecInput } from '../../../proto/gen/swarm/v1/DnsZoneSpec.j
 import { makeNode } from '../../../proto/objects.js';
 import { validateNodeSpec } from '../../rules/validate/node-spec.js';
 import { callAs } from '../../testing/roles.js';
-import { checkedSpec } from './settings.js';
+import { normalizeZoneSpec } from './settings.js';
 import { DnsWorld } from './testing/world.js';
 
 const SECRET = 'c2VjcmV0+/8=';
 const checked = (access: DnsAccessInput, more: DnsZoneSpecInput = {}) =>
-  checkedSpec(makeDnsZone({ spec: { name: 'example.com', access: { secret: SECRET, ...access }, ...more } }).spec);
+  normalizeZoneSpec(
+    makeDnsZone({ spec: { name: 'example.com', access: { secret: SECRET, ...access }, ...more } }).spec,
+  );
 const NAME_SERVER = { provider: 'rfc2136', server: 'ns', secret: `swarm:${SECRET}` } as const;
 
 test('settings: keys, tokens, servers and names are taken as people have them', () => {

@@ -2,11 +2,20 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { Millis } from '../../../lib/clock.js';
 import { DnsFailure } from './provider.js';
-import { CLASSES, nameBytes, Reader, recordBytes, sized, TYPES, uint, type Message } from './wire.js';
+import {
+  RECORD_CLASSES,
+  encodeName,
+  DnsWireReader,
+  encodeRecord,
+  withLengthPrefix,
+  RECORD_TYPES,
+  encodeUint,
+  type DnsWireMessage,
+} from './wire.js';
 
 /** By how many seconds the clocks may differ. */
 const FUDGE = 300;
-const ADDITIONALS_AT = 10;
+const ARCOUNT_OFFSET = 10;
 const BADTIME = 18;
 const CAUSES: Readonly<Record<number, string>> = {
   16: 'the name server has another secret for this key (BADSIG)',
@@ -15,7 +24,7 @@ const CAUSES: Readonly<Record<number, string>> = {
 };
 
 /** Signs one request, and verifies the messages of its response in their order. */
-export class Signatures {
+export class TsigSession {
   readonly #algorithm: string;
   readonly #name: string;
   readonly #secret: Buffer;
@@ -38,42 +47,57 @@ export class Signatures {
 
   /** `request` has no additional records. */
   sign(request: Buffer, now: Millis): Buffer {
-    const times = Buffer.concat([uint(6, Math.floor(now / 1000)), uint(2, FUDGE)]);
+    const times = Buffer.concat([encodeUint(6, Math.floor(now / 1000)), encodeUint(2, FUDGE)]);
     const noError = Buffer.alloc(4);
-    const mac = this.#mac([request, this.#variables(times, noError)]);
-    const data = Buffer.concat([nameBytes(this.#algorithm), times, sized(2, mac), request.subarray(0, 2), noError]);
-    const signed = Buffer.concat([request, recordBytes(this.#name, TYPES.TSIG, CLASSES.ANY, 0, data)]);
-    signed.writeUInt16BE(1, ADDITIONALS_AT);
-    this.#covered = [sized(2, mac)];
+    const mac = this.#computeMac([request, this.#encodeVariables(times, noError)]);
+    const data = Buffer.concat([
+      encodeName(this.#algorithm),
+      times,
+      withLengthPrefix(2, mac),
+      request.subarray(0, 2),
+      noError,
+    ]);
+    const signed = Buffer.concat([request, encodeRecord(this.#name, RECORD_TYPES.TSIG, RECORD_CLASSES.ANY, 0, data)]);
+    signed.writeUInt16BE(1, ARCOUNT_OFFSET);
+    this.#covered = [withLengthPrefix(2, mac)];
     return signed;
   }
 
   /** Throws DnsFailure. An old response cannot be replayed, since its MAC covers the signature of its request. */
-  check({ bytes, signature }: Message): void {
+  verify({ bytes, signature }: DnsWireMessage): void {
     if (!signature) return void this.#covered.push(bytes);
-    const reader = new Reader(bytes, signature.dataAt);
-    const [, times, mac, id] = [reader.name(), reader.take(8), reader.sized(2), reader.take(2)];
-    const rest = bytes.subarray(reader.at);
-    const error = reader.uint(2);
+    const reader = new DnsWireReader(bytes, signature.dataAt);
+    const [, times, mac, id] = [
+      reader.readName(),
+      reader.readBytes(8),
+      reader.readLengthPrefixed(2),
+      reader.readBytes(2),
+    ];
+    const trailer = bytes.subarray(reader.offset);
+    const error = reader.readUint(2);
     if (error !== 0)
       throw new DnsFailure(
         error === BADTIME ? 'unavailable' : 'denied',
         CAUSES[error] ?? `the name server has TSIG error ${error}`,
       );
     const unsigned = Buffer.concat([id, bytes.subarray(2, signature.at)]);
-    unsigned.writeUInt16BE(unsigned.readUInt16BE(ADDITIONALS_AT) - 1, ADDITIONALS_AT);
-    const expected = this.#mac([...this.#covered, unsigned, this.#isFirst ? this.#variables(times, rest) : times]);
+    unsigned.writeUInt16BE(unsigned.readUInt16BE(ARCOUNT_OFFSET) - 1, ARCOUNT_OFFSET);
+    const expected = this.#computeMac([
+      ...this.#covered,
+      unsigned,
+      this.#isFirst ? this.#encodeVariables(times, trailer) : times,
+    ]);
     if (mac.length !== expected.length || !timingSafeEqual(mac, expected))
       throw new DnsFailure('unavailable', 'the answer of the name server has a wrong signature');
-    this.#covered = [sized(2, mac)];
+    this.#covered = [withLengthPrefix(2, mac)];
     this.#isFirst = false;
   }
 
-  #variables(times: Buffer, rest: Buffer): Buffer {
-    const [name, algorithm] = [nameBytes(this.#name), nameBytes(this.#algorithm)];
-    return Buffer.concat([name, uint(2, CLASSES.ANY), uint(4, 0), algorithm, times, rest]);
+  #encodeVariables(times: Buffer, trailer: Buffer): Buffer {
+    const [name, algorithm] = [encodeName(this.#name), encodeName(this.#algorithm)];
+    return Buffer.concat([name, encodeUint(2, RECORD_CLASSES.ANY), encodeUint(4, 0), algorithm, times, trailer]);
   }
-  #mac(parts: readonly Buffer[]): Buffer {
+  #computeMac(parts: readonly Buffer[]): Buffer {
     return createHmac(this.#algorithm.replace('hmac-', ''), this.#secret).update(Buffer.concat(parts)).digest();
   }
 }

@@ -5,8 +5,8 @@
  */
 import { DnsFailure } from './provider.js';
 
-export const TYPES = { A: 1, NS: 2, CNAME: 5, SOA: 6, TXT: 16, AAAA: 28, TSIG: 250, AXFR: 252 } as const;
-export const CLASSES = { IN: 1, NONE: 254, ANY: 255 } as const;
+export const RECORD_TYPES = { A: 1, NS: 2, CNAME: 5, SOA: 6, TXT: 16, AAAA: 28, TSIG: 250, AXFR: 252 } as const;
+export const RECORD_CLASSES = { IN: 1, NONE: 254, ANY: 255 } as const;
 const NAME_BYTES = 255;
 const POINTER = 0xc0;
 
@@ -20,7 +20,7 @@ export interface WireRecord {
   dataAt: number;
 }
 
-export interface Message {
+export interface DnsWireMessage {
   bytes: Buffer;
   rcode: number;
   answers: WireRecord[];
@@ -28,76 +28,92 @@ export interface Message {
   signature: WireRecord | undefined;
 }
 
-export const malformed = (): DnsFailure => new DnsFailure('unavailable', 'the answer is not that of a name server');
+export const createMalformedFailure = (): DnsFailure =>
+  new DnsFailure('unavailable', 'the answer is not that of a name server');
 
 /** Encodes a number in `bytes` bytes, big-endian. */
-export function uint(bytes: number, value: number): Buffer {
+export function encodeUint(bytes: number, value: number): Buffer {
   const buffer = Buffer.alloc(bytes);
   buffer.writeUIntBE(value, 0, bytes);
   return buffer;
 }
 
 /** Prefixes the data with its length, in `bytes` bytes. */
-export const sized = (bytes: number, data: Buffer): Buffer => Buffer.concat([uint(bytes, data.length), data]);
+export const withLengthPrefix = (bytes: number, data: Buffer): Buffer =>
+  Buffer.concat([encodeUint(bytes, data.length), data]);
 
-export const nameBytes = (name: string): Buffer =>
-  Buffer.concat([...name.split('.'), ''].map((label) => sized(1, Buffer.from(label, 'latin1'))));
+export const encodeName = (name: string): Buffer =>
+  Buffer.concat([...name.split('.'), ''].map((label) => withLengthPrefix(1, Buffer.from(label, 'latin1'))));
 
-export const recordBytes = (name: string, type: number, kind: number, ttl: number, data: Buffer): Buffer =>
-  Buffer.concat([nameBytes(name), uint(2, type), uint(2, kind), uint(4, ttl), sized(2, data)]);
+export const encodeRecord = (name: string, type: number, recordClass: number, ttl: number, data: Buffer): Buffer =>
+  Buffer.concat([
+    encodeName(name),
+    encodeUint(2, type),
+    encodeUint(2, recordClass),
+    encodeUint(4, ttl),
+    withLengthPrefix(2, data),
+  ]);
 
 /** Reads from a position on. Throws DnsFailure at the end of the bytes. */
-export class Reader {
+export class DnsWireReader {
   readonly #bytes: Buffer;
-  at: number;
+  offset: number;
 
   constructor(bytes: Buffer, at = 0) {
     this.#bytes = bytes;
-    this.at = at;
+    this.offset = at;
   }
-  take(length: number): Buffer {
-    if (this.at + length > this.#bytes.length) throw malformed();
-    return this.#bytes.subarray(this.at, (this.at += length));
+  readBytes(length: number): Buffer {
+    if (this.offset + length > this.#bytes.length) throw createMalformedFailure();
+    return this.#bytes.subarray(this.offset, (this.offset += length));
   }
-  uint(bytes: number): number {
-    return this.take(bytes).readUIntBE(0, bytes);
+  readUint(bytes: number): number {
+    return this.readBytes(bytes).readUIntBE(0, bytes);
   }
-  sized(bytes: number): Buffer {
-    return this.take(this.uint(bytes));
+  readLengthPrefixed(bytes: number): Buffer {
+    return this.readBytes(this.readUint(bytes));
   }
-  name(): string {
+  readName(): string {
     const labels: string[] = [];
     let end: number | undefined;
     // The limit on steps ends a loop of compression pointers.
     for (let steps = 0; steps < NAME_BYTES; steps++) {
-      const length = this.uint(1);
+      const length = this.readUint(1);
       if (length === 0) {
-        this.at = end ?? this.at;
+        this.offset = end ?? this.offset;
         return labels.join('.');
       }
       if (length < POINTER) {
-        labels.push(this.take(length).toString('latin1'));
+        labels.push(this.readBytes(length).toString('latin1'));
         continue;
       }
-      const target = (length - POINTER) * 256 + this.uint(1);
-      end ??= this.at;
-      this.at = target;
+      const target = (length - POINTER) * 256 + this.readUint(1);
+      end ??= this.offset;
+      this.offset = target;
     }
-    throw malformed();
+    throw createMalformedFailure();
   }
 }
 
-export function readMessage(bytes: Buffer): Message {
-  const reader = new Reader(bytes, 2);
-  const [flags = 0, questions = 0, answers = 0, authorities = 0, more = 0] = [2, 2, 2, 2, 2].map((n) => reader.uint(n));
+export function readMessage(bytes: Buffer): DnsWireMessage {
+  const reader = new DnsWireReader(bytes, 2);
+  const [flags = 0, questions = 0, answers = 0, authorities = 0, additionals = 0] = [2, 2, 2, 2, 2].map((n) =>
+    reader.readUint(n),
+  );
   for (let count = 0; count < questions; count++) {
-    reader.name();
-    reader.take(4);
+    reader.readName();
+    reader.readBytes(4);
   }
-  const records = Array.from({ length: answers + authorities + more }, (): WireRecord => {
-    const [at, name, type, , ttl] = [reader.at, reader.name(), reader.uint(2), reader.uint(2), reader.uint(4)];
-    return { at, name, type, ttl, dataAt: reader.at + 2, data: reader.sized(2) };
+  const records = Array.from({ length: answers + authorities + additionals }, (): WireRecord => {
+    const [at, name, type, , ttl] = [
+      reader.offset,
+      reader.readName(),
+      reader.readUint(2),
+      reader.readUint(2),
+      reader.readUint(4),
+    ];
+    return { at, name, type, ttl, dataAt: reader.offset + 2, data: reader.readLengthPrefixed(2) };
   });
-  const signature = more > 0 && records.at(-1)?.type === TYPES.TSIG ? records.at(-1) : undefined;
+  const signature = additionals > 0 && records.at(-1)?.type === RECORD_TYPES.TSIG ? records.at(-1) : undefined;
   return { bytes, rcode: flags & 0xf, answers: records.slice(0, answers), signature };
 }

@@ -2,26 +2,26 @@
 import { runsProxy } from '../../../model/route/settings.js';
 import type { CountDisruptionsRequest } from '../../../proto/gen/swarm/v1/CountDisruptionsRequest.js';
 import type { CountDisruptionsResponse } from '../../../proto/gen/swarm/v1/CountDisruptionsResponse.js';
-import { pollNodes, type PollOptions } from '../../data/volumes/poll-nodes.js';
+import { pollNodes, type NodePollOptions } from '../../data/volumes/poll-nodes.js';
 
 export async function countDisruptions(
-  options: PollOptions,
+  options: NodePollOptions,
   { service_ids }: CountDisruptionsRequest,
   signal: AbortSignal,
 ): Promise<CountDisruptionsResponse> {
   const { nodes, services } = options.store.view;
   const serviceIds = [...new Set(service_ids)].filter((id) => services.get(id));
-  const among = new Set(
+  const proxyNodeIds = new Set(
     [...nodes.values()].filter((node) => runsProxy(node) && node.status.state !== 'down').map(({ id }) => id),
   );
-  const answers = await pollNodes(options, 'route-answers', { serviceIds }, { among, signal });
+  const answers = await pollNodes(options, 'route-answers', { serviceIds }, { among: proxyNodeIds, signal });
   const disruptions = answers.flatMap(({ node, counts }) =>
-    serviceIds.flatMap((service_id, at) => {
-      const counted = counts[at]?.disrupted;
+    serviceIds.flatMap((service_id, index) => {
+      const counted = counts[index]?.disrupted;
       if (!counted) return [];
       const { held, lost, waiting = 0 } = counted;
       return { node_id: node.id, service_id, held, lost: Math.max(0, lost), waiting: Math.max(0, waiting) };
     }),
   );
-  return { disruptions, proxies: among.size };
+  return { disruptions, proxies: proxyNodeIds.size };
 }

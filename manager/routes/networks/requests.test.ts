@@ -3,13 +3,13 @@ import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import type { IpamConfigInput } from '../../../proto/gen/swarm/v1/IpamConfig.js';
 import type { NetworkSpecInput } from '../../../proto/gen/swarm/v1/NetworkSpec.js';
 import type { PortConfigInput } from '../../../proto/gen/swarm/v1/PortConfig.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNetwork, makeNode, makeServiceSpec, makeTask } from '../../../proto/objects.js';
-import { previewOf } from '../../services/requests/preview.js';
+import { previewServiceChanges } from '../../services/requests/preview.js';
 import { ServiceApi } from '../../services/requests/services.js';
 import { allocateAll } from '../../testing/allocator.js';
 import { storeWith } from '../../testing/store.js';
@@ -271,7 +271,10 @@ test('service: ports that the cluster needs on its nodes are refused, for old an
     note_reapplied: false,
   } as const;
   await assert.rejects(services.update(request), managers);
-  assert.throws(() => atOnce(previewOf(store.view, { specs: [spec], remove_services: [], networks: [] }, 0)), managers);
+  assert.throws(
+    () => runToCompletion(previewServiceChanges(store.view, { specs: [spec], remove_services: [], networks: [] }, 0)),
+    managers,
+  );
 
   // A new manager may listen on a port that a service already has. This must not block other changes of the service.
   const { id, version: had } = await createService({ name: 'early', ...port(2379, 'tcp') });
@@ -283,7 +286,7 @@ test('service: ports that the cluster needs on its nodes are refused, for old an
     task_template: { container_spec: { image: 'y' } },
     ...port(2379, 'tcp'),
   });
-  atOnce(previewOf(store.view, { specs: [next], remove_services: [], networks: [] }, 0));
+  runToCompletion(previewServiceChanges(store.view, { specs: [next], remove_services: [], networks: [] }, 0));
   await services.update({
     ref: id,
     version: had.index,
@@ -308,7 +311,9 @@ test('service: deploying it again with the names of its networks changes nothing
     note_reapplied: false,
   } as const;
   assert.equal((await services.update(request)).version.index, version.index);
-  const preview = atOnce(previewOf(store.view, { specs: [spec], remove_services: [], networks: [] }, 0));
+  const preview = runToCompletion(
+    previewServiceChanges(store.view, { specs: [spec], remove_services: [], networks: [] }, 0),
+  );
   assert.deepEqual(preview.services[0]?.restarted_task_ids, []);
 });
 
@@ -316,7 +321,9 @@ test('preview: a network that would be refused is refused before anything is cre
   const { store, create } = await setUp();
   await create({ name: 'first', ...ipam({ subnet: '10.7.0.0/24' }) });
   const preview = (spec: NetworkSpecInput) =>
-    atOnce(previewOf(store.view, { specs: [], remove_services: [], networks: [makeNetwork({ spec }).spec] }, 0));
+    runToCompletion(
+      previewServiceChanges(store.view, { specs: [], remove_services: [], networks: [makeNetwork({ spec }).spec] }, 0),
+    );
   preview({ name: 'next', ...ipam({ subnet: '10.8.0.0/24' }) });
   const old = makeNetwork({
     id: 'old',
@@ -344,8 +351,12 @@ test('preview: missing networks that will be created, and ports that move betwee
     ...more,
   });
   const preview = (...specs: ServiceSpecInput[]) =>
-    atOnce(
-      previewOf(store.view, { specs: specs.map(makeServiceSpec), remove_services: [], networks: [] }, clock.now()),
+    runToCompletion(
+      previewServiceChanges(
+        store.view,
+        { specs: specs.map(makeServiceSpec), remove_services: [], networks: [] },
+        clock.now(),
+      ),
     );
   const both = preview(spec('web', inNetworks('later')), spec('other', publishing(8080)));
   assert.deepEqual(

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import type { CreateNetworkRequest } from '../../../proto/gen/swarm/v1/CreateNetworkRequest.js';
 import type { GetNetworkResponse } from '../../../proto/gen/swarm/v1/GetNetworkResponse.js';
@@ -10,18 +10,18 @@ import { makeNetwork, makeService } from '../../../proto/objects.js';
 import type { Network } from '../../../proto/types.js';
 import {
   checkNetworkUnused,
-  networksInUse,
-  servicesIn,
-  stillThere,
-  tasksLeftIn,
+  listUsedNetworkIds,
+  listNetworkServices,
+  createPendingRemovalError,
+  listRemainingTasks,
 } from '../../rules/networks/network-users.js';
 import { filterNetworks } from '../../rules/objects/filters.js';
-import { keeping } from '../../rules/objects/removed.js';
+import { buildTombstoneWrites } from '../../rules/objects/tombstones.js';
 import { resolveNetwork } from '../../rules/objects/resolve.js';
 import { checkNetworkFree, validateNetworkSpec } from '../../rules/validate/network-spec.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { asExtension, checkSubnetLeft } from './extensions.js';
-import { membersOf, usageOf } from './members.js';
+import { toExtension, checkSubnetLeft } from './extensions.js';
+import { listNetworkMembers, countAddressUsage } from './members.js';
 
 /** Handles the API requests for networks. The allocator fills in missing settings, and all addresses. */
 export class NetworkApi {
@@ -37,20 +37,20 @@ export class NetworkApi {
 
   list(request: ListRequest): Network[] {
     const { view } = this.#store;
-    return filterNetworks(view.networks.values(), request, () => networksInUse(view));
+    return filterNetworks(view.networks.values(), request, () => listUsedNetworkIds(view));
   }
 
   /** Includes everything that has an address in the network. */
   get(ref: string): GetNetworkResponse {
     const { view } = this.#store;
     const network = resolveNetwork(view, ref);
-    const members = membersOf(view, network);
+    const members = listNetworkMembers(view, network);
     return {
       network,
       members,
-      ...usageOf(network, members),
+      ...countAddressUsage(network, members),
       // Whole specifications of many services would not fit into one message.
-      services: servicesIn(view, network).map(({ id, spec: { name }, endpoint }) =>
+      services: listNetworkServices(view, network).map(({ id, spec: { name }, endpoint }) =>
         makeService({ id, spec: { name }, endpoint }),
       ),
     };
@@ -61,8 +61,8 @@ export class NetworkApi {
    * conflicts with a removed network; NODES_TOO_OLD and NO_SUBNET_LEFT for an extension.
    */
   async create(request: CreateNetworkRequest): Promise<Network> {
-    const wanted = makeNetwork({ id: newId(this.#random), spec: request.spec });
-    const object = wanted.spec.extension ? asExtension(this.#store.view, wanted) : wanted;
+    const requested = makeNetwork({ id: generateId(this.#random), spec: request.spec });
+    const object = requested.spec.extension ? toExtension(this.#store.view, requested) : requested;
     validateNetworkSpec(object.spec);
     if (object.spec.extension) checkSubnetLeft(this.#store.view, object);
     await this.#store.update((view) => {
@@ -72,8 +72,8 @@ export class NetworkApi {
         object,
         stored.filter((network) => !network.pending_delete),
       );
-      const inTheWay = stored.find((network) => network.pending_delete && !isFreeBeside(view, object, network));
-      if (inTheWay) throw stillThere(view, inTheWay, this.#clock.now());
+      const conflicting = stored.find((network) => network.pending_delete && !canCoexist(view, object, network));
+      if (conflicting) throw createPendingRemovalError(view, conflicting, this.#clock.now());
       return [{ action: 'create', kind: 'network', object }];
     });
     return resolveNetwork(this.#store.view, object.id);
@@ -88,11 +88,12 @@ export class NetworkApi {
     const { id } = resolveNetwork(this.#store.view, request.ref);
     await this.#store.update((view) => {
       const stored = resolveNetwork(view, id);
-      const left = tasksLeftIn(view, stored);
-      checkNetworkUnused(view, stored, request.when_unused || stored.spec.extension ? [] : left);
-      const kept = keeping(view, { network: stored });
-      if (left.length === 0) return [{ action: 'remove', kind: 'network', object: stored }, ...kept];
-      return [{ action: 'update', kind: 'network', object: { ...stored, pending_delete: true } }, ...kept];
+      const remainingTasks = listRemainingTasks(view, stored);
+      checkNetworkUnused(view, stored, request.when_unused || stored.spec.extension ? [] : remainingTasks);
+      const tombstoneWrites = buildTombstoneWrites(view, { network: stored });
+      if (remainingTasks.length === 0)
+        return [{ action: 'remove', kind: 'network', object: stored }, ...tombstoneWrites];
+      return [{ action: 'update', kind: 'network', object: { ...stored, pending_delete: true } }, ...tombstoneWrites];
     });
   }
 }
@@ -100,9 +101,9 @@ export class NetworkApi {
 /**
  * Whether the two networks have no conflict in anything that must be unique: name, subnet, VXLAN identifier, ingress.
  */
-function isFreeBeside(view: StoreView, wanted: Network, other: Network): boolean {
+function canCoexist(view: StoreView, requested: Network, other: Network): boolean {
   try {
-    checkNetworkFree(view, wanted, [other]);
+    checkNetworkFree(view, requested, [other]);
     return true;
   } catch (error) {
     if (error instanceof SwarmError) return false;

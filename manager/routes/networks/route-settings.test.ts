@@ -3,7 +3,7 @@ import test from 'node:test';
 import { inspect } from 'node:util';
 import { SimClock } from '../../../lib/clock.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
-import { ofCluster } from '../../monitoring/timeline/derive/cluster.js';
+import { deriveClusterEntries } from '../../monitoring/timeline/derive/cluster.js';
 import { callAs, twoStacks } from '../../testing/roles.js';
 import { siteFiles } from '../../testing/site-pem.js';
 import { localStore } from '../../testing/store.js';
@@ -24,7 +24,7 @@ test('route settings: the key of an external account is never shown, and outlast
   const { api, stored, set } = await start();
   const old = stored();
   const answer = await set({ acme: { eab_id: 'me', eab_key: KEY }, proxy: { image: 'haproxy:3' } });
-  const told = ofCluster(
+  const told = deriveClusterEntries(
     { action: 'update', kind: 'cluster', old, object: stored() },
     { events: [], view: localStore(new SimClock()).view },
   );

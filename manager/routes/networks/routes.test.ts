@@ -3,17 +3,17 @@ import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import type { RouteList } from '../../../model/cluster-api.js';
 import { knownFeatures } from '../../../model/features/features.js';
-import { readServiceSpec, withOwnFields } from '../../../model/json/service-spec.js';
+import { parseServiceSpec, withStoredExtensions } from '../../../model/json/service-spec.js';
 import { ROUTE_LABEL } from '../../../model/labels.js';
 import { formatRoute, parseRoutes } from '../../../model/route/syntax.js';
-import { inDeployOrder } from '../../../model/stack/deploy-order.js';
+import { sortForDeploy } from '../../../model/stack/deploy-order.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeCluster, makeNetwork, makeRoute } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { writeCheck } from '../../cluster/features/guards.js';
+import { createWriteCheck } from '../../cluster/features/guards.js';
 import { MemoryStore } from '../../store/memory-store.js';
 import { apiWith } from '../../testing/api.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
@@ -41,7 +41,7 @@ async function start() {
   /** As the command does. */
   const deploy = async (specs: ServiceSpec[], remove_services: string[] = []): Promise<void> => {
     const changed = specs.map((spec) => ({ spec, current: world.store.view.services.byName(spec.name) ?? null }));
-    const ordered = inDeployOrder(changed).map(({ spec }) => spec);
+    const ordered = sortForDeploy(changed).map(({ spec }) => spec);
     await preview(ordered, remove_services);
     await world.deploy(ordered, { remove_services });
     assert.equal(world.revisions.at(-1)?.state, 'succeeded');
@@ -58,7 +58,7 @@ test("routes: the label gives routes and takes them away, and updates by Docker'
   await create(routed('web', 'own.example:80'));
   const byDocker = (Labels: object) => {
     const json = { Name: 'web', Labels, TaskTemplate: { ContainerSpec: { Image: 'web:1' } } };
-    return update(withOwnFields(readServiceSpec(json), world.named('web').spec));
+    return update(withStoredExtensions(parseServiceSpec(json), world.named('web').spec));
   };
   await byDocker({ [ROUTE_LABEL]: 'B.example\n a.example:80/x, tls=none own.example:80' });
   assert.deepEqual(routesOf('web'), ['a.example:80/x,tls=none', 'b.example:80', 'own.example:80']);
@@ -72,7 +72,7 @@ test("routes: the label gives routes and takes them away, and updates by Docker'
 
 test('routes: a swarm with an older manager refuses the label', async () => {
   const clock = new SimClock();
-  const store = new MemoryStore({ clock, check: writeCheck(knownFeatures) });
+  const store = new MemoryStore({ clock, check: createWriteCheck(knownFeatures) });
   store.attach({ propose: (data) => Promise.resolve(store.apply(store.view.index + 1, data)) });
   await store.update(() => [{ action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level: 6 }) }]);
   const api = apiWith({ store, clock, random: new SeededRandom(1) });
@@ -225,12 +225,14 @@ test('routes: a secret without usable users is refused, and closes a route that 
   await create(routed('web', 'a.lan:80,users=team'));
   await assert.rejects(api.removeSecret(whole('removeSecret', { ref: id }), ADMIN), /in use/);
   const json = { Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'web:2' } } };
-  await update(withOwnFields(readServiceSpec(json), world.named('web').spec));
+  await update(withStoredExtensions(parseServiceSpec(json), world.named('web').spec));
   assert.deepEqual(routesOf('web'), ['a.lan:80,users=team']);
 
   const { view } = world.store;
   const secrets = { ...view.secrets, get: () => undefined };
-  const [report] = atOnce(listRoutes(Object.create(view, { secrets: { value: secrets } }) as typeof view, 0)).routes;
+  const [report] = runToCompletion(
+    listRoutes(Object.create(view, { secrets: { value: secrets } }) as typeof view, 0),
+  ).routes;
   assert.equal(report?.closed, 'the secret team cannot be used: it does not exist');
 });
 

@@ -1,65 +1,67 @@
 /** The state of all routes and proxies, for `swarm route ls` and the web UI. Pure. */
 import type { Millis } from '../../../lib/clock.js';
-import { naturalOrder } from '../../../lib/human.js';
-import { eachInSteps, type Steps } from '../../../lib/slices.js';
+import { compareNaturally } from '../../../lib/human.js';
+import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
 import type { RouteList, RouteState } from '../../../model/cluster-api.js';
-import { nameAdvice } from '../../../model/dns/advice.js';
+import { adviseOnDnsName } from '../../../model/dns/advice.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { nodeName } from '../../../model/node/name.js';
-import { certificateReport } from '../../../model/route/certificate-report.js';
-import { routeKey, routesAt, servedRoutes } from '../../../model/route/hosts.js';
-import { hostsInMaintenance, knowsRules, needsRules } from '../../../model/route/maintenance.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { buildCertificateReport } from '../../../model/route/certificate-report.js';
+import { getRouteKey, listHostRoutes, getServedRoutes } from '../../../model/route/hosts.js';
+import { getMaintenanceHosts, supportsRouteRules, needsRuleSupport } from '../../../model/route/maintenance.js';
 import { listReservations } from '../../../model/route/reservations.js';
-import { byHostAndPath } from '../../../model/route/service-routes.js';
-import { isExcluded, PROXY_LABEL, runsProxy } from '../../../model/route/settings.js';
-import { usersProblem } from '../../../model/route/users.js';
-import { taskCounts } from '../../../model/service/task-counts.js';
+import { compareByHostAndPath } from '../../../model/route/service-routes.js';
+import { isProxyDisabled, PROXY_LABEL, runsProxy } from '../../../model/route/settings.js';
+import { findUsersProblem } from '../../../model/route/users.js';
+import { countServiceTasks } from '../../../model/service/task-counts.js';
 import type { CertificateReport } from '../../../proto/gen/swarm/v1/CertificateReport.js';
 import type { ProxyReport } from '../../../proto/gen/swarm/v1/ProxyReport.js';
 import type { Node } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
-export function* listRoutes(view: StoreView, now: Millis): Steps<RouteList> {
+export function* listRoutes(view: StoreView, now: Millis): PausableWork<RouteList> {
   const routes: RouteState[] = [];
   const certificates = new Map<string, CertificateReport | null>();
-  const inMaintenance = hostsInMaintenance(view.cluster());
-  const tooOld = [...view.nodes.values()].filter((node) => runsProxy(node) && !knowsRules(node)).map(nodeName);
+  const inMaintenance = getMaintenanceHosts(view.cluster());
+  const tooOld = [...view.nodes.values()]
+    .filter((node) => runsProxy(node) && !supportsRouteRules(node))
+    .map(getNodeName);
   const names = [...view.dnsZones.values()].flatMap(({ status }) => status.names);
-  const advice = new Map(names.map((name) => [name.name, nameAdvice(name)]));
-  for (const service of [...view.services.values()].filter((one) => servedRoutes(one).length > 0)) {
+  const advice = new Map(names.map((name) => [name.name, adviseOnDnsName(name)]));
+  for (const service of [...view.services.values()].filter((item) => getServedRoutes(item).length > 0)) {
     const { id: service_id, spec } = service;
-    const { running_tasks: tasks_serving, desired_tasks: tasks_wanted } = taskCounts(view, service);
+    const { running_tasks: tasks_serving, desired_tasks: tasks_wanted } = countServiceTasks(view, service);
     const owner = { service_id, service_name: spec.name, stack: spec.labels[STACK_LABEL] ?? '' };
-    const closed_on = needsRules(servedRoutes(service), inMaintenance) ? tooOld.sort(naturalOrder) : [];
-    yield* eachInSteps(servedRoutes(service), (route) => {
+    const closed_on = needsRuleSupport(getServedRoutes(service), inMaintenance) ? tooOld.sort(compareNaturally) : [];
+    yield* forEachInSteps(getServedRoutes(service), (route) => {
       const { host } = route;
       if (!certificates.has(host))
-        certificates.set(host, certificateReport(routesAt(host, view.services)[0] ?? route, view, now));
-      const [certificate, closed] = [certificates.get(host) ?? null, usersProblem(route, view.secrets) ?? ''];
+        certificates.set(host, buildCertificateReport(listHostRoutes(host, view.services)[0] ?? route, view, now));
+      const [certificate, closed] = [certificates.get(host) ?? null, findUsersProblem(route, view.secrets) ?? ''];
       const dns_advice = advice.get(host) ?? '';
       routes.push({ route, ...owner, tasks_serving, tasks_wanted, certificate, closed, closed_on, dns_advice });
     });
   }
-  const proxies = routes.length > 0 ? [...view.nodes.values()].map(proxyReport) : [];
+  const proxies = routes.length > 0 ? [...view.nodes.values()].map(buildProxyReport) : [];
   return {
-    routes: routes.sort((a, b) => byHostAndPath(a.route, b.route)),
-    proxies: proxies.sort((a, b) => naturalOrder(a.node_name, b.node_name)),
+    routes: routes.sort((a, b) => compareByHostAndPath(a.route, b.route)),
+    proxies: proxies.sort((a, b) => compareNaturally(a.node_name, b.node_name)),
     internal_root: [...view.issuers.values()].find(({ directory }) => directory === '')?.root ?? '',
-    maintenance: view.cluster()?.maintenance.map((one) => ({ ...one, page: '' })) ?? [],
-    reserved: listReservations(view.stackRevisions).map(({ route, stack }) => ({ route: routeKey(route), stack })),
+    maintenance: view.cluster()?.maintenance.map((item) => ({ ...item, page: '' })) ?? [],
+    reserved: listReservations(view.stackRevisions).map(({ route, stack }) => ({ route: getRouteKey(route), stack })),
   };
 }
 
 const STARTING = { state: 'starting', problem: '', image: '', obstacle: null } as const;
 
-function proxyReport(node: Node): ProxyReport {
-  const absence = absenceOf(node);
+function buildProxyReport(node: Node): ProxyReport {
+  const absence = explainMissingProxy(node);
   const status = absence === '' ? (node.description?.proxy ?? STARTING) : null;
-  return { node_id: node.id, node_name: nodeName(node), addr: node.status.addr, status, absence };
+  return { node_id: node.id, node_name: getNodeName(node), addr: node.status.addr, status, absence };
 }
 
-function absenceOf(node: Node): string {
-  if (isExcluded(node)) return `it has the label ${PROXY_LABEL}=false`;
+function explainMissingProxy(node: Node): string {
+  if (isProxyDisabled(node)) return `it has the label ${PROXY_LABEL}=false`;
   if (node.status.state === 'down') return 'it is down';
   return runsProxy(node) ? '' : 'its version of swarm-ts is too old';
 }

@@ -4,19 +4,19 @@
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { formatDirectory, isHostFolder } from '../../../model/directories/directory.js';
-import type { NodeWrite } from '../../../model/directories/older-data.js';
-import { findingOn, isBare } from '../../../model/host-paths/entries.js';
-import { nodeName } from '../../../model/node/name.js';
+import type { NodeWriteRecord } from '../../../model/directories/older-data.js';
+import { getHostPathState, isMissingOrEmpty } from '../../../model/host-paths/entries.js';
+import { getNodeName } from '../../../model/node/name.js';
 import type { Node } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 /** Cached per node object, because every placement and every write of a specification reads the records. */
-const indexes = new WeakMap<Node, WriteIndex>();
+const indexCache = new WeakMap<Node, WriteIndex>();
 
 interface WriteIndex {
-  byDirectory: ReadonlyMap<string, NodeWrite[]>;
-  byService: ReadonlyMap<string, NodeWrite[]>;
-  byStack: ReadonlyMap<string, NodeWrite[]>;
+  byDirectory: ReadonlyMap<string, NodeWriteRecord[]>;
+  byService: ReadonlyMap<string, NodeWriteRecord[]>;
+  byStack: ReadonlyMap<string, NodeWriteRecord[]>;
   epochMax: number;
 }
 
@@ -25,13 +25,15 @@ interface WriteIndex {
  * configuration file that lacks `:ro`.
  */
 function getIndex(node: Node): WriteIndex {
-  const known = indexes.get(node);
-  if (known) return known;
-  const writes = (node.description?.write_records ?? []).map((record): NodeWrite => {
-    const found = isHostFolder(record) ? findingOn(node, record.path) : undefined;
-    const isExpendable = found !== undefined && (found.content === 'file' || (isBare(found) && !record.in_use));
+  const cached = indexCache.get(node);
+  if (cached) return cached;
+  const writes = (node.description?.write_records ?? []).map((record): NodeWriteRecord => {
+    const pathFinding = isHostFolder(record) ? getHostPathState(node, record.path) : undefined;
+    const isExpendable =
+      pathFinding !== undefined &&
+      (pathFinding.content === 'file' || (isMissingOrEmpty(pathFinding) && !record.in_use));
     const in_use = record.in_use && node.status.state === 'ready';
-    return { ...record, in_use, isExpendable, node: nodeName(node) };
+    return { ...record, in_use, isExpendable, node: getNodeName(node) };
   });
   const index = {
     byDirectory: groupBy(writes, formatDirectory),
@@ -39,18 +41,19 @@ function getIndex(node: Node): WriteIndex {
     byStack: groupBy(writes, ({ stack }) => stack),
     epochMax: Math.max(0, ...writes.map(({ epoch }) => epoch)),
   };
-  indexes.set(node, index);
+  indexCache.set(node, index);
   return index;
 }
 
 export function listNodeWrites(
   view: StoreView,
-  by: Exclude<keyof WriteIndex, 'epochMax'>,
+  indexName: Exclude<keyof WriteIndex, 'epochMax'>,
   keys: readonly string[],
-): NodeWrite[] {
-  const found: NodeWrite[] = [];
-  for (const node of view.nodes.values()) for (const key of keys) found.push(...(getIndex(node)[by].get(key) ?? []));
-  return found;
+): NodeWriteRecord[] {
+  const writes: NodeWriteRecord[] = [];
+  for (const node of view.nodes.values())
+    for (const key of keys) writes.push(...(getIndex(node)[indexName].get(key) ?? []));
+  return writes;
 }
 
 export const findHighestEpoch = (view: StoreView): number =>

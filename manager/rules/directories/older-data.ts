@@ -14,7 +14,7 @@ import {
   formatDirectory,
   isHostFolder,
   isSameDirectory,
-  type Directory,
+  type DataDirectory,
 } from '../../../model/directories/directory.js';
 import {
   adviseOnProjectVolume,
@@ -22,22 +22,22 @@ import {
   findOlderData,
   isConvertedOriginal,
   listTrackedMounts,
-  listWrites,
-  type NodeWrite,
-  type OlderData,
+  buildWriteRecords,
+  type NodeWriteRecord,
+  type OlderDataMount,
 } from '../../../model/directories/older-data.js';
 import { WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
-import { convertedBy, volumeMountsOf } from '../../../model/host-paths/conversion.js';
-import { entryOf } from '../../../model/host-paths/entries.js';
+import { listConvertedFolders, listConvertedMounts } from '../../../model/host-paths/conversion.js';
+import { findHostPathEntry } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { nodeName } from '../../../model/node/name.js';
-import { isUsedBy } from '../../../model/volume/copies.js';
-import { firstTaskOf } from '../../../model/volume/policy.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { isServiceBoundTo } from '../../../model/volume/copies.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { draftOf } from '../../store/draft.js';
+import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
-import { clusterLevel, nodeLevel } from '../objects/levels.js';
+import { getClusterLevel, getNodeLevel } from '../objects/levels.js';
 import { findHighestEpoch, listNodeWrites } from './node-writes.js';
 
 export interface ViewAtTime {
@@ -47,39 +47,49 @@ export interface ViewAtTime {
 
 /** Returns a view of the store without the named services. */
 export function withoutServices(view: StoreView, names: readonly string[]): StoreView {
-  const draft = draftOf(view);
+  const draft = createStoreDraft(view);
   for (const name of names) draft.services.remove(view.services.byName(name)?.id ?? '');
   return draft;
 }
 
 /** Returns the older data that the specification mounts, whether or not a user has accepted it before. */
-function findInSpec(view: StoreView, spec: ServiceSpec, unrecorded: readonly NodeWrite[] = []): OlderData[] {
+function findOlderDataInSpec(
+  view: StoreView,
+  spec: ServiceSpec,
+  unrecorded: readonly NodeWriteRecord[] = [],
+): OlderDataMount[] {
   if (!spec.task_template.container_spec.mounts.some(({ read_only }) => !read_only)) return [];
-  const hasEarlierData = (directory: Directory, newer: NodeWrite): boolean =>
+  const hasEarlierData = (directory: DataDirectory, newer: NodeWriteRecord): boolean =>
     isHostFolder(directory)
       ? newer.is_project_folder && wasFolderUsed(view, spec.name, directory)
-      : [...view.volumes.byName(directory.volume)].some((volume) => volume.has_data && isUsedBy(volume, spec.name));
-  const task = firstTaskOf(spec, view.services.byName(spec.name)?.id);
-  const here = listNodeWrites(view, 'byDirectory', listDirectories(spec).map(formatDirectory));
+      : [...view.volumes.byName(directory.volume)].some(
+          (volume) => volume.has_data && isServiceBoundTo(volume, spec.name),
+        );
+  const task = buildFirstSlotTask(spec, view.services.byName(spec.name)?.id);
+  const writesToDirectories = listNodeWrites(view, 'byDirectory', listWritableDirectories(spec).map(formatDirectory));
   const isRemoved = (name: string): boolean => name !== spec.name && !view.services.byName(name);
   const stack = spec.labels[STACK_LABEL];
-  const ofStack = stack !== undefined && here.length > 0 ? listNodeWrites(view, 'byStack', [stack]) : [];
-  const writers = [...here, ...ofStack.filter(({ service }) => isRemoved(service))].map(({ service }) => service);
+  const stackWrites =
+    stack !== undefined && writesToDirectories.length > 0 ? listNodeWrites(view, 'byStack', [stack]) : [];
+  const writers = [...writesToDirectories, ...stackWrites.filter(({ service }) => isRemoved(service))].map(
+    ({ service }) => service,
+  );
   const writes = listNodeWrites(view, 'byService', [...new Set([spec.name, ...writers])]);
   const recorded = findOlderData(task, [...writes, ...unrecorded], { hasEarlierData, isRemoved });
   const converted = findConvertedOriginals(view, spec);
   return [
     ...recorded,
-    ...converted.filter(({ directory }) => !recorded.some((one) => sameMessage(one.directory, directory))),
+    ...converted.filter(({ directory }) => !recorded.some((one) => isSameMessage(one.directory, directory))),
   ];
 }
 
-function wasFolderUsed(view: StoreView, name: string, folder: Directory): boolean {
+function wasFolderUsed(view: StoreView, name: string, folder: DataDirectory): boolean {
   const stored = view.services.byName(name);
   const versions = stored ? [stored, ...view.serviceRevisions.byService(stored.id)] : [];
   return (
-    versions.some(({ spec }) => listDirectories(spec).some((directory) => isSameDirectory(directory, folder))) ||
-    [...view.nodes.values()].some((node) => entryOf(node, folder.path)?.written)
+    versions.some(({ spec }) =>
+      listWritableDirectories(spec).some((directory) => isSameDirectory(directory, folder)),
+    ) || [...view.nodes.values()].some((node) => findHostPathEntry(node, folder.path)?.written)
   );
 }
 
@@ -87,11 +97,11 @@ function wasFolderUsed(view: StoreView, name: string, folder: Directory): boolea
  * Finds mounts of host folders that an earlier deploy has converted into volumes. The stack's history records a
  * conversion before any task has run, and also for nodes without write records.
  */
-function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[] {
+function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderDataMount[] {
   const { name: service, labels } = spec;
   const history = view.stackRevisions.byStack(labels[STACK_LABEL] ?? '');
   return history.flatMap((revision) =>
-    convertedBy(revision).flatMap((folder) => {
+    listConvertedFolders(revision).flatMap((folder) => {
       const { node_id, path, volume } = folder;
       // A later deploy may have stopped using the volume on purpose.
       const versions = history.flatMap(({ number, state, services }) =>
@@ -99,7 +109,7 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[]
       );
       const last = versions.findLast(({ name }) => name === service);
       const hasData = [...view.volumes.byName(volume)].some(({ has_data }) => has_data);
-      const [mount] = last && hasData ? volumeMountsOf(last, folder) : [];
+      const [mount] = last && hasData ? listConvertedMounts(last, folder) : [];
       if (!mount) return [];
       const times = { epoch: parseTime(revision.created_at), last_write: revision.created_at, in_use: false };
       const node = view.nodes.get(node_id);
@@ -107,11 +117,11 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[]
         service,
         stack: revision.stack,
         target: mount.target,
-        node: node ? nodeName(node) : '',
+        node: node ? getNodeName(node) : '',
         is_project_folder: true,
         ...times,
       };
-      return listTrackedMounts(firstTaskOf(spec))
+      return listTrackedMounts(buildFirstSlotTask(spec))
         .filter(({ directory }) => containsDirectory({ volume: '', path }, directory))
         .map(({ directory, target }) => ({
           service,
@@ -129,40 +139,45 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[]
  * Returns the older data that blocks the tasks of a stored service. This happens after the managers were restored from
  * a backup: the nodes have recorded a switch of directories that the store does not know about.
  */
-export const findUnacceptedData = (view: StoreView, service: Service): OlderData[] =>
-  findInSpec(view, service.spec).filter((found) => found.isData && isUnknownSwitch(view, service, found));
+export const findUnacceptedData = (view: StoreView, service: Service): OlderDataMount[] =>
+  findOlderDataInSpec(view, service.spec).filter((found) => found.isData && isUnknownSwitch(view, service, found));
 
 /** Describes why a task is blocked by older data, and the two ways to unblock it. */
-export function describeUnacceptedData(found: OlderData, { name, labels }: ServiceSpec): string {
+export function describeUnacceptedData(found: OlderDataMount, { name, labels }: ServiceSpec): string {
   const stack = labels[STACK_LABEL];
-  const newer =
+  const keepNewerAdvice =
     stack === undefined
       ? `mount the ${formatDirectory(found.newer)} in its place`
       : `deploy the current file of stack ${stack} again`;
-  const older = `use "swarm service update --accept-older-data ${shellQuote(name)}"`;
-  return `${describeOlderData(found)}. To go on with the newer data, ${newer}. To go on without it, ${older}`;
+  const acceptOlderAdvice = `use "swarm service update --accept-older-data ${shellQuote(name)}"`;
+  return `${describeOlderData(found)}. To go on with the newer data, ${keepNewerAdvice}. To go on without it, ${acceptOlderAdvice}`;
 }
 
 /** Whether the newer write has a higher epoch than the store knows, so that the store must have lost the switch. */
-const isUnknownSwitch = (view: StoreView, { data_epoch }: Service, { newer }: OlderData): boolean =>
+const isUnknownSwitch = (view: StoreView, { data_epoch }: Service, { newer }: OlderDataMount): boolean =>
   newer.epoch > Math.max(data_epoch, view.services.byName(newer.service)?.data_epoch ?? 0);
 
-const listDirectories = (spec: ServiceSpec): Directory[] =>
-  listTrackedMounts(firstTaskOf(spec)).flatMap(({ directory, isWritable }) => (isWritable ? directory : []));
+const listWritableDirectories = (spec: ServiceSpec): DataDirectory[] =>
+  listTrackedMounts(buildFirstSlotTask(spec)).flatMap(({ directory, isWritable }) => (isWritable ? directory : []));
 
-export const hasDirectories = (spec: ServiceSpec): boolean => listDirectories(spec).length > 0;
+export const hasDirectories = (spec: ServiceSpec): boolean => listWritableDirectories(spec).length > 0;
 
 export const hasSameDirectories = (a: ServiceSpec, b: ServiceSpec): boolean =>
-  sameMessage(listDirectories(a), listDirectories(b));
+  isSameMessage(listWritableDirectories(a), listWritableDirectories(b));
 
 /** Returns the older data to which `spec` would switch a service. `stored` is undefined for a new service. */
-export function findSwitchToOlderData(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderData[] {
+export function findSwitchToOlderData(
+  view: StoreView,
+  stored: Service | undefined,
+  spec: ServiceSpec,
+): OlderDataMount[] {
   if (stored && hasSameDirectories(stored.spec, spec)) return [];
-  const present = stored ? listDirectories(stored.spec) : [];
-  const isKept = ({ directory }: OlderData): boolean => present.some((one) => sameMessage(one, directory));
+  const currentDirectories = stored ? listWritableDirectories(stored.spec) : [];
+  const isStillMounted = ({ directory }: OlderDataMount): boolean =>
+    currentDirectories.some((one) => isSameMessage(one, directory));
   const unrecorded = stored ? inferWrites(view, stored, spec) : [];
-  return findInSpec(view, spec, unrecorded).filter(
-    (found) => !stored || !isKept(found) || isUnknownSwitch(view, stored, found),
+  return findOlderDataInSpec(view, spec, unrecorded).filter(
+    (found) => !stored || !isStillMounted(found) || isUnknownSwitch(view, stored, found),
   );
 }
 
@@ -170,20 +185,20 @@ export function findSwitchToOlderData(view: StoreView, stored: Service | undefin
  * Infers the writes to the directories that `next` no longer mounts, from tasks whose nodes are too old to keep write
  * records or have not sent them yet.
  */
-function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeWrite[] {
-  const kept = listDirectories(next);
+function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeWriteRecord[] {
+  const nextDirectories = listWritableDirectories(next);
   return [...view.tasks.byService(stored.id)].flatMap((task) => {
     const node = view.nodes.get(task.node_id);
     const in_use = task.status.state === 'running' && node?.status.state === 'ready';
-    if (!node || task.running_since === '' || (!in_use && nodeLevel(node) >= WRITE_RECORDS_LEVEL)) return [];
-    return listWrites(task, task.status.written_volumes)
-      .filter((write) => !kept.some((directory) => isSameDirectory(directory, write)))
+    if (!node || task.running_since === '' || (!in_use && getNodeLevel(node) >= WRITE_RECORDS_LEVEL)) return [];
+    return buildWriteRecords(task, task.status.written_volumes)
+      .filter((write) => !nextDirectories.some((directory) => isSameDirectory(directory, write)))
       .map((write) => ({
         ...write,
         in_use,
         epoch: task.data_epoch,
         last_write: task.updated_at,
-        node: nodeName(node),
+        node: getNodeName(node),
       }));
   });
 }
@@ -192,7 +207,7 @@ function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeW
  * Whether the switch needs a user's consent. A return to a converted folder always does, whatever the cluster's
  * defaults are.
  */
-export function needsConsent(view: StoreView, found: OlderData): boolean {
+export function needsConsent(view: StoreView, found: OlderDataMount): boolean {
   const cluster = view.cluster();
   return (
     isConvertedOriginal(found) || (found.isData && cluster !== undefined && hasDefault(cluster, 'older_data_refused'))
@@ -213,11 +228,11 @@ export const mayContinueWith = (view: StoreView, stored: Service, earlier: Servi
 /**
  * Returns the directories that the service has never written to, and that replace a directory that it has written to.
  */
-export function findReplacements(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderData[] {
+export function findReplacements(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderDataMount[] {
   const writes = listNodeWrites(view, 'byService', [spec.name]);
-  const present = stored ? listDirectories(stored.spec) : [];
-  return findOlderData(firstTaskOf(spec), writes, { hasEarlierData: () => true }).filter(
-    ({ directory, older }) => !older && !present.some((one) => isSameDirectory(one, directory)),
+  const currentDirectories = stored ? listWritableDirectories(stored.spec) : [];
+  return findOlderData(buildFirstSlotTask(spec), writes, { hasEarlierData: () => true }).filter(
+    ({ directory, older }) => !older && !currentDirectories.some((one) => isSameDirectory(one, directory)),
   );
 }
 
@@ -229,8 +244,8 @@ export function checkNoOlderData(
 ): void {
   const { now } = moment;
   const view = removed.length > 0 ? withoutServices(moment.view, removed) : moment.view;
-  const found = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
-  const changes = found
+  const switches = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
+  const changes = switches
     .filter((one) => needsConsent(view, one))
     .flatMap((one) => [describeOlderData(one, now), ...adviseOnProjectVolume(one)]);
   if (changes.length > 0) throw swarmError('OLDER_DATA', { changes: changes.join('. ') });
@@ -242,7 +257,7 @@ export function checkNoOlderData(
  * does not jump to the current time without it.
  */
 export function computeNextEpoch({ view, now }: ViewAtTime, stored: Service | undefined, hasConsent: boolean): number {
-  if (clusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;
+  if (getClusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;
   const mayMissRecords = Boolean(view.cluster()?.unsurveyed_nodes.length) && !hasConsent;
   const next = Math.max(
     mayMissRecords ? 0 : Math.floor(now),

@@ -3,8 +3,8 @@
  * on one directory, or a switch to older data. Deploy plans use this to refuse the change early. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
-import { mapInSteps, type Steps } from '../../../lib/slices.js';
-import { someOf } from '../../../lib/some-of.js';
+import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import { hasDefault } from '../../../model/defaults.js';
 import {
   areOverlapping,
@@ -14,21 +14,25 @@ import {
   listDirectoryMounts,
   type DirectoryMount,
 } from '../../../model/directories/directory.js';
-import { adviseOnProjectVolume, describeOlderData, type OlderData } from '../../../model/directories/older-data.js';
+import {
+  adviseOnProjectVolume,
+  describeOlderData,
+  type OlderDataMount,
+} from '../../../model/directories/older-data.js';
 import {
   adviseOnConflict,
   adviseOnSharing,
   describeConflict,
-  describeWorkload,
-  findOverlaps,
+  toWorkload,
+  findMountOverlaps,
   isConflict,
   type MountOverlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
-import { localVolumes } from '../../../model/service/local-volumes.js';
-import { occupies } from '../../../model/task/state.js';
-import { firstTaskOf } from '../../../model/volume/policy.js';
-import { nodesFor } from '../../../model/warnings/volume-facts.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { occupiesNode } from '../../../model/task/state.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import { listAllowedNodes } from '../../../model/warnings/volume-context.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { Node, Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -44,7 +48,7 @@ import {
 } from './older-data.js';
 import { isSharedStorage } from './storage.js';
 
-export interface ServiceChange {
+export interface ProposedServices {
   /** The specifications to create, or to update if a service has the same name. */
   specs: readonly ServiceSpec[];
   remove_services: readonly string[];
@@ -62,22 +66,22 @@ interface Candidate {
   isPlaced: boolean;
 }
 
-interface Finding {
+interface OverlapFinding {
   own: Candidate;
   other: Candidate;
   overlap: MountOverlap;
   /** Whether the two services had this overlap before the change. */
-  isPresent: boolean;
+  existsAlready: boolean;
 }
 
-export function* findDataProblems(moment: ViewAtTime, change: ServiceChange): Steps<DataProblem[]> {
-  const ofSharing = yield* findSharingProblems(moment.view, change);
+export function* findDataProblems(moment: ViewAtTime, change: ProposedServices): PausableWork<DataProblem[]> {
+  const sharingProblems = yield* findSharingProblems(moment.view, change);
   const after = { ...moment, view: withoutServices(moment.view, change.remove_services) };
-  const ofAge = yield* mapInSteps(change.specs, (spec) => findAgeProblems(after, spec));
-  return [...ofSharing, ...ofAge.flat()];
+  const olderDataProblems = yield* mapInSteps(change.specs, (spec) => findOlderDataProblems(after, spec));
+  return [...sharingProblems, ...olderDataProblems.flat()];
 }
 
-function findAgeProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProblem[] {
+function findOlderDataProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProblem[] {
   const stored = view.services.byName(spec.name);
   if (stored && hasSameDirectories(stored.spec, spec))
     return findUnacceptedData(view, stored).map((found) => ({
@@ -87,7 +91,7 @@ function findAgeProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProb
   const switches = findSwitchToOlderData(view, stored, spec);
   const replaced = findReplacements(view, stored, spec)
     .filter(({ target }) => !switches.some((found) => found.target === target))
-    .flatMap((found) => warnOfReplacement(view, stored, found));
+    .flatMap((found) => warnAboutReplacement(view, stored, found));
   const older = switches.map((found): DataProblem => {
     const text = [describeOlderData(found, now), ...adviseOnProjectVolume(found)].join('. ');
     return needsConsent(view, found) ? { kind: 'older_data', text } : { kind: 'warning', text };
@@ -99,24 +103,27 @@ function findAgeProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProb
  * Warns that a service gets a volume in place of the one with its data. An empty volume that replaces a currently
  * mounted one is reported by model/warnings/renamed-volumes.ts instead.
  */
-function warnOfReplacement(view: StoreView, stored: Service | undefined, found: OlderData): DataProblem[] {
+function warnAboutReplacement(view: StoreView, stored: Service | undefined, found: OlderDataMount): DataProblem[] {
   const { service, directory, target, newer } = found;
   if (isHostFolder(directory) || isHostFolder(newer)) return [];
   const hasData = [...view.volumes.byName(directory.volume)].some(({ has_data }) => has_data);
-  if (!hasData && stored && localVolumes(stored.spec.task_template).includes(newer.volume)) return [];
+  if (!hasData && stored && listLocalVolumes(stored.spec.task_template).includes(newer.volume)) return [];
   const state = hasData ? 'has data that it has not written' : 'starts empty, unless you have filled it';
   const text = `${service}: its new ${formatDirectory(directory)} at ${target} ${state}. Its last data stays in the ${formatDirectory(newer)} on ${newer.node}`;
   return [{ kind: 'warning', text }];
 }
 
-export function* findSharingProblems(view: StoreView, { specs, remove_services }: ServiceChange): Steps<DataProblem[]> {
-  const isListed = (spec: ServiceSpec): boolean =>
+export function* findSharingProblems(
+  view: StoreView,
+  { specs, remove_services }: ProposedServices,
+): PausableWork<DataProblem[]> {
+  const isRelevant = (spec: ServiceSpec): boolean =>
     spec.task_template.container_spec.mounts.length > 0 && hasReplicas(spec);
-  const proposed = yield* mapInSteps(specs.filter(isListed), (spec) => describeCandidate(view, spec));
+  const proposed = yield* mapInSteps(specs.filter(isRelevant), (spec) => createCandidate(view, spec));
   if (proposed.length === 0) return [];
   const replaced = new Set([...remove_services, ...specs.map(({ name }) => name)]);
-  const others = [...view.services.values()].filter(({ spec }) => isListed(spec) && !replaced.has(spec.name));
-  const links = new Set(
+  const others = [...view.services.values()].filter(({ spec }) => isRelevant(spec) && !replaced.has(spec.name));
+  const symlinkPaths = new Set(
     [...view.nodes.values()].flatMap(({ host_paths }) =>
       host_paths.flatMap(({ path, real_path }) => (real_path === '' ? [] : path)),
     ),
@@ -124,33 +131,34 @@ export function* findSharingProblems(view: StoreView, { specs, remove_services }
   const mayOverlap = (a: readonly DirectoryMount[], b: readonly DirectoryMount[]): boolean =>
     a.some(({ directory: x }) =>
       b.some(
-        ({ directory: y }) => areOverlapping(x, y) || [x, y].some((one) => isHostFolder(one) && links.has(one.path)),
+        ({ directory: y }) =>
+          areOverlapping(x, y) || [x, y].some((one) => isHostFolder(one) && symlinkPaths.has(one.path)),
       ),
     );
   const mounted = proposed.flatMap(({ workload }) => workload.mounts);
-  const near = yield* mapInSteps(others, ({ id, spec }) =>
-    mayOverlap(mounted, listDirectoryMounts(firstTaskOf(spec, id))) ? [describeCandidate(view, spec)] : [],
+  const overlapping = yield* mapInSteps(others, ({ id, spec }) =>
+    mayOverlap(mounted, listDirectoryMounts(buildFirstSlotTask(spec, id))) ? [createCandidate(view, spec)] : [],
   );
-  const staying = near.flat();
+  const unchanged = overlapping.flat();
   // Of two proposed services, the one that is already running owns the directory.
   proposed.sort((a, b) => Number(b.isPlaced) - Number(a.isPlaced) || Number(!a.before) - Number(!b.before));
-  const found = yield* mapInSteps(proposed.entries(), ([at, own]) =>
-    [...staying, ...proposed.slice(0, at)]
+  const found = yield* mapInSteps(proposed.entries(), ([index, own]) =>
+    [...unchanged, ...proposed.slice(0, index)]
       .filter((other) => mayOverlap(own.workload.mounts, other.workload.mounts))
       .flatMap((other) => compareCandidates(own, other)),
   );
   const findings = found.flat();
-  const rest = findings.filter((finding) => !isRefusable(view, finding));
+  const nonBlocking = findings.filter((finding) => !isBlocking(view, finding));
   // Report one conflict per mount, preferring the service that owns the directory over one that only waits for it.
   const byMount = groupBy(
     findings
-      .filter((finding) => isRefusable(view, finding))
+      .filter((finding) => isBlocking(view, finding))
       .sort((a, b) => Number(b.other.isPlaced) - Number(a.other.isPlaced)),
-    ({ own, overlap, isPresent }) => `${own.spec.name} ${overlap.own.target} ${isPresent}`,
+    ({ own, overlap, existsAlready: isPresent }) => `${own.spec.name} ${overlap.own.target} ${isPresent}`,
   );
   const conflicts = [...byMount.values()].flatMap((all) => all.slice(0, 1));
   return [
-    ...conflicts.map(({ own, other, overlap, isPresent }): DataProblem => {
+    ...conflicts.map(({ own, other, overlap, existsAlready: isPresent }): DataProblem => {
       const isSecond = !own.isPlaced || other.isPlaced;
       const sides = isSecond
         ? ([own.workload, other.workload, overlap] as const)
@@ -160,7 +168,7 @@ export function* findSharingProblems(view: StoreView, { specs, remove_services }
         text: `${describeConflict(...sides)}. ${adviseOnConflict(...sides)}`,
       };
     }),
-    ...[...warnOfOtherStacks(rest), ...warnOfUnknownPrograms(rest)].map((text): DataProblem => ({
+    ...[...warnAboutOtherStacks(nonBlocking), ...warnAboutUnknownPrograms(nonBlocking)].map((text): DataProblem => ({
       kind: 'warning',
       text,
     })),
@@ -170,29 +178,29 @@ export function* findSharingProblems(view: StoreView, { specs, remove_services }
 /** A stopped service counts, since it keeps its directories. */
 const hasReplicas = ({ mode }: ServiceSpec): boolean => mode.replicated?.replicas !== 0;
 
-function describeCandidate(view: StoreView, spec: ServiceSpec): Candidate {
+function createCandidate(view: StoreView, spec: ServiceSpec): Candidate {
   const stored = view.services.byName(spec.name);
-  const describe = (one: ServiceSpec): Workload => describeWorkload(firstTaskOf(one, stored?.id), one);
-  const allowed = nodesFor(spec, { nodes: [...view.nodes.values()] });
+  const describe = (one: ServiceSpec): Workload => toWorkload(buildFirstSlotTask(one, stored?.id), one);
+  const allowed = listAllowedNodes(spec, { nodes: [...view.nodes.values()] });
   const tasks = stored && hasSameDirectories(stored.spec, spec) ? [...view.tasks.byService(stored.id)] : [];
-  const present = allowed.filter(({ id }) => tasks.some((task) => task.node_id === id && occupies(task)));
+  const currentNodes = allowed.filter(({ id }) => tasks.some((task) => task.node_id === id && occupiesNode(task)));
   return {
     spec,
     workload: describe(spec),
     before: stored && hasReplicas(stored.spec) ? describe(stored.spec) : undefined,
-    nodes: present.length > 0 ? present : allowed,
-    isPlaced: present.length > 0,
+    nodes: currentNodes.length > 0 ? currentNodes : allowed,
+    isPlaced: currentNodes.length > 0,
   };
 }
 
-function compareCandidates(own: Candidate, other: Candidate): Finding[] {
-  const ofOther = new Set(other.nodes);
-  const common = own.nodes.filter((node) => ofOther.has(node));
+function compareCandidates(own: Candidate, other: Candidate): OverlapFinding[] {
+  const otherNodes = new Set(other.nodes);
+  const common = own.nodes.filter((node) => otherNodes.has(node));
   const hasFolders = own.workload.mounts.some(({ directory }) => isHostFolder(directory));
   const compare = (a: Workload, b: Workload): MountOverlap[] => {
     if (common.length > 0)
-      return (hasFolders ? common : common.slice(0, 1)).flatMap((node) => findOverlaps(a, b, node));
-    return findOverlaps(a, b).filter((overlap) => isSharedStorage(overlap, own.nodes, other.nodes));
+      return (hasFolders ? common : common.slice(0, 1)).flatMap((node) => findMountOverlaps(a, b, node));
+    return findMountOverlaps(a, b).filter((overlap) => isSharedStorage(overlap, own.nodes, other.nodes));
   };
   const overlaps = compare(own.workload, other.workload);
   const earlier = overlaps.length > 0 && own.before && other.before ? compare(own.before, other.before) : [];
@@ -201,23 +209,23 @@ function compareCandidates(own: Candidate, other: Candidate): Finding[] {
     own,
     other,
     overlap,
-    isPresent: earlier.some(
+    existsAlready: earlier.some(
       (one) => one.verdict === overlap.verdict && isSameDirectory(one.own.directory, overlap.own.directory),
     ),
   }));
 }
 
-const isOfOtherStack = ({ own, other }: Finding): boolean =>
+const isAcrossStacks = ({ own, other }: OverlapFinding): boolean =>
   own.workload.stack !== undefined && other.workload.stack !== undefined && own.workload.stack !== other.workload.stack;
 
 /**
  * Whether a plan refuses the overlap. Under the defaults of 0.18, plans also refuse a copy of a service in another
  * stack, although the scheduler would place it.
  */
-function isRefusable(view: StoreView, finding: Finding): boolean {
+function isBlocking(view: StoreView, finding: OverlapFinding): boolean {
   const { overlap } = finding;
   const cluster = view.cluster();
-  const isCopyOnVolume = overlap.verdict === 'copy' && isOfOtherStack(finding) && overlap.own.isLocalVolume;
+  const isCopyOnVolume = overlap.verdict === 'copy' && isAcrossStacks(finding) && overlap.own.isLocalVolume;
   return (
     isConflict(overlap, cluster) ||
     (isCopyOnVolume && cluster !== undefined && hasDefault(cluster, 'one_server_per_volume'))
@@ -228,27 +236,27 @@ function isRefusable(view: StoreView, finding: Finding): boolean {
  * Warns about directories that another stack writes to. This happens when a stack file with a fixed volume `name` or a
  * relative path is deployed twice. Sharing that is clearly intended is reported only when it is new.
  */
-function warnOfOtherStacks(findings: readonly Finding[]): string[] {
-  const named = findings.filter((finding) => {
+function warnAboutOtherStacks(findings: readonly OverlapFinding[]): string[] {
+  const reportable = findings.filter((finding) => {
     const { verdict, own, other } = finding.overlap;
-    if (!isOfOtherStack(finding) || !other.isWritable || (isHostFolder(own.directory) && !own.isWritable)) return false;
-    return !finding.isPresent || verdict !== 'shared' || (own.mayConflict && !isHostFolder(own.directory));
+    if (!isAcrossStacks(finding) || !other.isWritable || (isHostFolder(own.directory) && !own.isWritable)) return false;
+    return !finding.existsAlready || verdict !== 'shared' || (own.mayConflict && !isHostFolder(own.directory));
   });
-  return [...groupBy(named, ({ overlap }) => formatDirectory(overlap.own.named))].map(([directory, all]) => {
+  return [...groupBy(reportable, ({ overlap }) => formatDirectory(overlap.own.named))].map(([directory, all]) => {
     const writers = new Set(all.map(({ other: { workload } }) => `${workload.service} of stack ${workload.stack}`));
     const risk = all.some(({ overlap }) => overlap.verdict !== 'shared')
       ? ' Two servers on the same files can destroy them.'
       : '';
-    const way = all.some(({ overlap }) => isHostFolder(overlap.own.named))
+    const remedy = all.some(({ overlap }) => isHostFolder(overlap.own.named))
       ? 'deploy from another folder, or use a volume'
       : 'give the volume another "name", or none';
-    return `${directory} is written by ${someOf([...writers])}.${risk} For separate data, ${way}`;
+    return `${directory} is written by ${formatShortList([...writers])}.${risk} For separate data, ${remedy}`;
   });
 }
 
-function warnOfUnknownPrograms(findings: readonly Finding[]): string[] {
+function warnAboutUnknownPrograms(findings: readonly OverlapFinding[]): string[] {
   return findings
-    .filter((finding) => !isOfOtherStack(finding) && !finding.isPresent && finding.overlap.verdict !== 'shared')
+    .filter((finding) => !isAcrossStacks(finding) && !finding.existsAlready && finding.overlap.verdict !== 'shared')
     .map(
       ({ own, other, overlap }) =>
         `${own.spec.name} and ${other.spec.name} both write to the ${formatDirectory(overlap.own.named)}. ` +

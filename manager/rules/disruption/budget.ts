@@ -5,15 +5,15 @@
  */
 import {
   findUnavailableMember,
-  listMembers,
+  listQuorumMembers,
   servesAsMember,
   type UnavailableMember,
 } from '../../../model/disruption/availability.js';
-import { drainDeadline } from '../../../model/node/drain.js';
+import { getDrainDeadline } from '../../../model/node/drain.js';
 import type { Task } from '../../../proto/types.js';
 import type { StoreChange } from '../../store/types.js';
-import type { Moment } from '../tasks/plan.js';
-import { peerTasksOf } from '../tasks/pods.js';
+import type { StoreMoment } from '../tasks/plan.js';
+import { listPodPeerTasks } from '../tasks/pods.js';
 
 export interface StopDecision {
   /** The unavailable member that the stop must wait for, or undefined if the tasks may stop. */
@@ -27,23 +27,23 @@ export interface StopDecision {
 }
 
 /** Decides whether the tasks may stop together. `stopping` holds the ids of tasks that the same transaction stops. */
-export function decideStop(moment: Moment, tasks: readonly Task[], stopping?: ReadonlySet<string>): StopDecision {
+export function decideStop(moment: StoreMoment, tasks: readonly Task[], stopping?: ReadonlySet<string>): StopDecision {
   const { view, now } = moment;
-  const withPod = (task: Task): Task[] => [task, ...(task.owner_task ? [] : peerTasksOf(task, view))];
-  const serving = tasks.flatMap(withPod).filter((task) => servesAsMember(task, view) && !isForced(moment, task));
+  const withPodPeers = (task: Task): Task[] => [task, ...(task.owner_task ? [] : listPodPeerTasks(task, view))];
+  const serving = tasks.flatMap(withPodPeers).filter((task) => servesAsMember(task, view) && !isForced(moment, task));
   const awaited = findUnavailableMember(view, serving, now, stopping);
   if (awaited) return { awaited, locks: [] };
   const services = new Set(serving.flatMap(({ service_id }) => view.services.get(service_id) ?? []));
-  const locks = new Set([...services].flatMap((service) => listMembers(view, service, now)[0]?.task ?? []));
+  const locks = new Set([...services].flatMap((service) => listQuorumMembers(view, service, now)[0]?.task ?? []));
   return { awaited, locks: [...locks] };
 }
 
-export const writeLocks = ({ locks }: StopDecision): StoreChange[] =>
+export const buildLockWrites = ({ locks }: StopDecision): StoreChange[] =>
   locks.map((object) => ({ action: 'update', kind: 'task', object }));
 
 /** Whether a user has forced the task off its node, by a forced reboot or a drain whose deadline has passed. */
-function isForced({ view, now }: Moment, { node_id }: Task): boolean {
+function isForced({ view, now }: StoreMoment, { node_id }: Task): boolean {
   const node = view.nodes.get(node_id);
   if (!node) return false;
-  return node.reboot?.force === true || (node.spec.availability === 'drain' && drainDeadline(node) <= now);
+  return node.reboot?.force === true || (node.spec.availability === 'drain' && getDrainDeadline(node) <= now);
 }

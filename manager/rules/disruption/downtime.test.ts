@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE, type Millis } from '../../../lib/clock.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { describeDowntime } from '../../../model/disruption/words.js';
+import { describeDowntime } from '../../../model/disruption/format.js';
 import { parseRoutes } from '../../../model/route/syntax.js';
 import { previewDrain } from '../../services/scheduler/drain-preview.js';
-import { preview } from '../../services/scheduler/preview.js';
+import { simulateChanges } from '../../services/scheduler/preview.js';
 import { specOf, START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
-import { predictVolumeDowntimes, servingTasks } from './downtime.js';
+import { predictVolumeDowntimes, listServingTasks } from './downtime.js';
 
 const replicas = (count: number): SpecOverrides => ({ mode: { replicated: { replicas: count } } });
 const STATELESS: SpecOverrides = { mounts: [] };
@@ -27,14 +27,14 @@ async function deploy(overrides: SpecOverrides): Promise<VolumeCluster> {
 function forecastChange(cluster: VolumeCluster, byService: Record<string, SpecOverrides>, is_rollback = false): string {
   const specs = Object.entries(byService).map(([name, overrides]) => specOf(name, overrides));
   const input = { specs, remove_services: [], is_rollback };
-  return atOnce(preview(cluster.view, input, cluster.clock.now()))
+  return runToCompletion(simulateChanges(cluster.view, input, cluster.clock.now()))
     .downtimes.map(describeDowntime)
     .join('\n');
 }
 
 function forecastDrain(cluster: VolumeCluster, time?: Millis): string {
   const node = cluster.view.nodes.get(cluster.task('app').node_id)!;
-  return atOnce(previewDrain(cluster.view, node, cluster.clock.now(), time))
+  return runToCompletion(previewDrain(cluster.view, node, cluster.clock.now(), time))
     .downtimes.map(describeDowntime)
     .join('\n');
 }
@@ -43,7 +43,7 @@ function forecastDrain(cluster: VolumeCluster, time?: Millis): string {
 async function hasGap(cluster: VolumeCluster, act: () => Promise<void>): Promise<boolean> {
   let isDown = false;
   cluster.stops = () => {
-    isDown ||= servingTasks(cluster.view, cluster.view.services.byName('app')!).length === 0;
+    isDown ||= listServingTasks(cluster.view, cluster.view.services.byName('app')!).length === 0;
     return true;
   };
   await act();

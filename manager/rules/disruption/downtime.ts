@@ -1,33 +1,33 @@
 /** Gathers from the store what model/disruption needs to forecast the downtime of services. Pure. */
 import { groupBy } from '../../../lib/group-by.js';
 import { listGroupServices } from '../../../model/disruption/availability.js';
-import { forecastDowntime, type DowntimeAction, type DowntimeFacts } from '../../../model/disruption/downtime.js';
+import { forecastDowntime, type DowntimeAction, type DowntimeContext } from '../../../model/disruption/downtime.js';
 import type { ReplacingAction } from '../../../model/disruption/order.js';
-import { isUp } from '../../../model/service/canary.js';
+import { isTaskUp } from '../../../model/service/canary.js';
 import { isJob } from '../../../model/service/mode.js';
-import { isWanted } from '../../../model/task/state.js';
-import { isReceiver } from '../../../model/volume/archive.js';
-import { volumesUsedBy } from '../../../model/volume/binding.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
+import { isWalReceiver } from '../../../model/volume/archive.js';
+import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import { isStandby } from '../../../model/volume/standby.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { membersOf } from '../tasks/pods.js';
-import { isLost } from '../tasks/task.js';
-import { gatherOrderFacts } from '../volumes/task-order.js';
+import { listPodMembers } from '../tasks/pods.js';
+import { isOnLostNode } from '../tasks/task.js';
+import { gatherOrderInput } from '../volumes/task-order.js';
 
-export const isServing = (task: Task, view: StoreView): boolean =>
-  isWanted(task) && isUp(task) && !task.run && !isLost(task, view);
+export const isServingClients = (task: Task, view: StoreView): boolean =>
+  isDesiredToRun(task) && isTaskUp(task) && !task.run && !isOnLostNode(task, view);
 
-export const servingTasks = (view: StoreView, service: Service): Task[] =>
-  [...view.tasks.byService(service.id)].filter((task) => isServing(task, view));
+export const listServingTasks = (view: StoreView, service: Service): Task[] =>
+  [...view.tasks.byService(service.id)].filter((task) => isServingClients(task, view));
 
 /**
  * Whether the service has clients. Jobs have none, and the clients of a database do not use its standby or its WAL
  * receiver.
  */
 export const hasClients = ({ spec }: Service): boolean =>
-  !isJob(spec) && !isStandby(spec.labels) && !isReceiver(spec.labels);
+  !isJob(spec) && !isStandby(spec.labels) && !isWalReceiver(spec.labels);
 
 /**
  * Returns the downtime of the service, if any. `service` has the specification of the replacement tasks. `stopping`
@@ -39,20 +39,20 @@ export function predictDowntime(
   service: Service,
   action: DowntimeAction,
   stopping: readonly Task[],
-  { isForced = false, ...known }: Partial<DowntimeFacts> & { isForced?: boolean | undefined } = {},
+  { isForced = false, ...overrides }: Partial<DowntimeContext> & { isForced?: boolean | undefined } = {},
 ): ServiceDowntime[] {
   const ids = new Set(stopping.map(({ id }) => id));
-  const serving = servingTasks(view, service);
+  const serving = listServingTasks(view, service);
   const affected = serving.filter(({ id }) => ids.has(id));
-  const [first] = affected;
-  if (!first || !hasClients(service)) return [];
-  const facts: DowntimeFacts = {
-    ...gatherOrderFacts(first, service, view, isReplacing(action) ? action : 'move'),
+  const [firstAffected] = affected;
+  if (!firstAffected || !hasClients(service)) return [];
+  const facts: DowntimeContext = {
+    ...gatherOrderInput(firstAffected, service, view, isReplacing(action) ? action : 'move'),
     ...(!isReplacing(action) && { exclusion: undefined }),
     servingTasks: serving.length,
     affectedTasks: affected.length,
     ...countMembers(view, service, action, ids, isForced),
-    ...known,
+    ...overrides,
   };
   return [forecastDowntime(service.spec, action, facts) ?? []].flat();
 }
@@ -70,10 +70,10 @@ function countMembers(
   action: DowntimeAction,
   stopping: ReadonlySet<string>,
   isForced: boolean,
-): Pick<DowntimeFacts, 'members' | 'affectedMembers'> {
+): Pick<DowntimeContext, 'members' | 'affectedMembers'> {
   const services = listGroupServices(view, service);
   if (services.length === 0) return {};
-  const serving = services.flatMap((each) => servingTasks(view, each));
+  const serving = services.flatMap((each) => listServingTasks(view, each));
   const members = Math.max(serving.length, countReplicas(services));
   if (isReplacing(action)) return { members, affectedMembers: 1 };
   const down = isForced || action === 'drain' || action === 'backup' ? members - serving.length : 0;
@@ -91,37 +91,39 @@ export function predictVolumeDowntimes(
   isForced = false,
 ): ServiceDowntime[] {
   const findVolume = (task: Task): Volume | undefined =>
-    volumesUsedBy(task, view).find((used) => volumes.some(({ id }) => id === used.id));
+    listVolumesUsedByTask(task, view).find((used) => volumes.some(({ id }) => id === used.id));
   const tasks = [...new Set(volumes.flatMap(({ name }) => [...view.tasks.byVolume(name)]))].filter(findVolume);
   const downtimes = [...groupBy(tasks, ({ service_id }) => service_id)].flatMap(([id, [task]]) => {
     const service = view.services.get(id);
     const exclusion = { code: action, subject: (task && findVolume(task)?.name) ?? '' };
     return service ? predictDowntime(view, service, action, tasks, { exclusion, isForced }) : [];
   });
-  return completeDowntimes(view, downtimes);
+  return addPodMemberDowntimes(view, downtimes);
 }
 
 /** Returns the downtimes from the restore of a backup set over these services. */
 export function predictRestoreDowntimes(view: StoreView, services: readonly Service[]): ServiceDowntime[] {
-  const tasks = services.flatMap((service) => servingTasks(view, service));
+  const tasks = services.flatMap((service) => listServingTasks(view, service));
   const downtimes = services.flatMap((service) => predictDowntime(view, service, 'restore', tasks, { isForced: true }));
-  return completeDowntimes(view, downtimes);
+  return addPodMemberDowntimes(view, downtimes);
 }
 
 /**
  * Adds the downtimes of services that stop because they share the network namespace of a stopped service. Sorts the
  * result by name.
  */
-export function completeDowntimes(view: StoreView, downtimes: readonly ServiceDowntime[]): ServiceDowntime[] {
-  const ofMembers = downtimes.flatMap(({ service: owner, action, node, schedule }) =>
-    membersOf(owner, view)
+export function addPodMemberDowntimes(view: StoreView, downtimes: readonly ServiceDowntime[]): ServiceDowntime[] {
+  const memberDowntimes = downtimes.flatMap(({ service: owner, action, node, schedule }) =>
+    listPodMembers(owner, view)
       .filter(({ spec }) => !downtimes.some((other) => other.service === spec.name && other.action === action))
       .flatMap((member) => {
         const exclusion = { code: 'pod', subject: owner } as const;
         // The member's own parallelism does not count, so its tasks are assessed as one.
-        const known = { exclusion, servingTasks: 1, affectedTasks: 1, node, schedule };
-        return predictDowntime(view, member, action as DowntimeAction, servingTasks(view, member), known);
+        const overrides = { exclusion, servingTasks: 1, affectedTasks: 1, node, schedule };
+        return predictDowntime(view, member, action as DowntimeAction, listServingTasks(view, member), overrides);
       }),
   );
-  return [...downtimes, ...ofMembers].sort((a, b) => Number(a.service > b.service) - Number(a.service < b.service));
+  return [...downtimes, ...memberDowntimes].sort(
+    (a, b) => Number(a.service > b.service) - Number(a.service < b.service),
+  );
 }

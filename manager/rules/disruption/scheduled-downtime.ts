@@ -3,10 +3,10 @@ import { listGroupServices } from '../../../model/disruption/availability.js';
 import { findStoppingBackup, type StoppingBackup } from '../../../model/disruption/backups.js';
 import { forecastDowntime } from '../../../model/disruption/downtime.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { countReplicas, hasClients, servingTasks } from './downtime.js';
+import { countReplicas, hasClients, listServingTasks } from './downtime.js';
 
 /**
  * Returns a downtime only if the change introduces or alters it, so that not every deploy repeats the warning. `view`
@@ -16,8 +16,9 @@ export function predictScheduledDowntime(view: StoreView, service: Service, befo
   if (!hasClients(service)) return [];
   const downtime = predictForSpec(view, service);
   const earlier = before && predictForSpec(view, { ...service, spec: before });
-  const summarize = (one?: ServiceDowntime) => one && { kind: one.kind, subject: one.subject, schedule: one.schedule };
-  return downtime && !sameMessage(summarize(downtime), summarize(earlier)) ? [downtime] : [];
+  const summarize = (forecast?: ServiceDowntime) =>
+    forecast && { kind: forecast.kind, subject: forecast.subject, schedule: forecast.schedule };
+  return downtime && !isSameMessage(summarize(downtime), summarize(earlier)) ? [downtime] : [];
 }
 
 function predictForSpec(view: StoreView, service: Service): ServiceDowntime | undefined {
@@ -25,18 +26,18 @@ function predictForSpec(view: StoreView, service: Service): ServiceDowntime | un
     findStoppingBackup(spec, (source) => [...view.volumes.byName(source)].length > 0);
   const backup = findBackup(service);
   if (!backup) return undefined;
-  const tasks = service.spec.mode.replicated?.replicas ?? Math.max(1, servingTasks(view, service).length);
+  const tasks = service.spec.mode.replicated?.replicas ?? Math.max(1, listServingTasks(view, service).length);
   const affectedTasks = backup.stopsAll ? tasks : Math.min(1, tasks);
-  const store = listGroupServices(view, service);
-  const together = backup.isOfSet ? store.filter((each) => findBackup(each)?.isOfSet) : [];
+  const groupServices = listGroupServices(view, service);
+  const stoppedTogether = backup.isOfSet ? groupServices.filter((each) => findBackup(each)?.isOfSet) : [];
   return forecastDowntime(service.spec, 'backup', {
     cluster: view.cluster(),
     isUnwritten: () => false,
     exclusion: { code: 'backup', subject: backup.volume },
     servingTasks: tasks,
     affectedTasks,
-    affectedMembers: Math.max(affectedTasks, countReplicas(together)),
-    members: countReplicas(store),
+    affectedMembers: Math.max(affectedTasks, countReplicas(stoppedTogether)),
+    members: countReplicas(groupServices),
     schedule: backup.schedule,
   });
 }

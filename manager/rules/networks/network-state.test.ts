@@ -5,10 +5,10 @@ import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import type { NetworkSpecInput } from '../../../proto/gen/swarm/v1/NetworkSpec.js';
 import { makeNetwork } from '../../../proto/objects.js';
 import type { NetworkState } from '../../../proto/types.js';
-import { stateOf, type Taken } from './network-state.js';
+import { allocateNetworkState, type NetworkClaim } from './network-state.js';
 
 const START = { lastVni: 0, lastSubnet: '' };
-const has = (name: string, vni: number, ...subnets: string[]): Taken => ({
+const has = (name: string, vni: number, ...subnets: string[]): NetworkClaim => ({
   name,
   vni,
   subnets: subnets.map((subnet) => parseBlock(subnet)!),
@@ -16,11 +16,11 @@ const has = (name: string, vni: number, ...subnets: string[]): Taken => ({
 const small = { default_addr_pool: ['10.0.0.0/28', '10.1.0.0/29'], subnet_size: 29 };
 function given(
   spec: NetworkSpecInput,
-  over: Partial<Parameters<typeof stateOf>[2]> = {},
+  over: Partial<Parameters<typeof allocateNetworkState>[2]> = {},
   cursor = START,
   pools = small,
 ) {
-  return stateOf(
+  return allocateNetworkState(
     makeNetwork({ id: 'n', spec: { name: 'n', ...spec } }),
     pools,
     { taken: [], requested: [], hosts: [], routed: [], ...over },
@@ -35,7 +35,7 @@ test('without any request: the first identifier, the second subnet of the pools,
     ipam: [{ subnet: '10.0.0.8/29', ip_range: '', gateway: '10.0.0.9' }],
     err: '',
   });
-  const defaults = stateOf(
+  const defaults = allocateNetworkState(
     makeNetwork({ id: 'n' }),
     undefined,
     { taken: [], requested: [], hosts: [], routed: [] },
@@ -138,7 +138,7 @@ test('of two networks that request the same, one gets it, and the other gets an 
 });
 
 test('identifiers continue after the last one, and start again after the highest', () => {
-  const vni = (lastVni: number, ...taken: Taken[]) => given({}, { taken }, { lastVni, lastSubnet: '' }).vni;
+  const vni = (lastVni: number, ...taken: NetworkClaim[]) => given({}, { taken }, { lastVni, lastSubnet: '' }).vni;
   assert.equal(vni(5000), 5001);
   assert.equal(vni(2 ** 24 - 1), 4096);
   assert.equal(vni(2 ** 24 - 2, has('a', 2 ** 24 - 1), has('b', 4096)), 4097);

@@ -1,18 +1,26 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Pool } from './pool.js';
+import { SubnetAddressPool } from './pool.js';
 
 const free = (): boolean => false;
-const pool = (subnet: string, over: { ip_range?: string; gateway?: string } = {}, isAttachable = false): Pool =>
-  new Pool({ subnet, ip_range: '', gateway: subnet.replace(/0\/.*|\/.*/, '1'), ...over }, isAttachable);
+const pool = (
+  subnet: string,
+  over: { ip_range?: string; gateway?: string } = {},
+  isAttachable = false,
+): SubnetAddressPool =>
+  new SubnetAddressPool({ subnet, ip_range: '', gateway: subnet.replace(/0\/.*|\/.*/, '1'), ...over }, isAttachable);
 
 /** Takes one address after the other. */
-function take(from: Pool, most = 1000): string[] {
+function take(from: SubnetAddressPool, most = 1000): string[] {
   const found: string[] = [];
-  for (let [next] = from.free(); next !== undefined && found.length < most; [next] = from.free()) {
-    found.push(from.addressAt(next));
-    from.count(from.addressAt(next), 1);
-    from.continueAfter(from.addressAt(next));
+  for (
+    let [next] = from.listFreeOffsets();
+    next !== undefined && found.length < most;
+    [next] = from.listFreeOffsets()
+  ) {
+    found.push(from.formatAddress(next));
+    from.adjustUsage(from.formatAddress(next), 1);
+    from.continueAfter(from.formatAddress(next));
   }
   return found;
 }
@@ -30,7 +38,7 @@ test('all addresses except the first, the last and the gateway, each once', () =
 test('a freed address is assigned again after all others', () => {
   const some = pool('10.0.0.0/29');
   const [first = ''] = take(some, 2);
-  some.count(first, -1);
+  some.adjustUsage(first, -1);
   assert.deepEqual(
     take(some),
     ['4', '5', '6', '2'].map((host) => `10.0.0.${host}/29`),
@@ -52,20 +60,23 @@ test('a range of the subnet, with the gateway inside or outside of it', () => {
 });
 
 test('IPv6: more than enough addresses, even far into the subnet', () => {
-  const wide = new Pool({ subnet: 'fd00::/64', ip_range: '', gateway: 'fd00::1' }, true);
+  const wide = new SubnetAddressPool({ subnet: 'fd00::/64', ip_range: '', gateway: 'fd00::1' }, true);
   assert.deepEqual(take(wide, 2), ['fd00::2/64', 'fd00::3/64']);
   assert.equal(wide.rangeSize, 0);
-  const far = new Pool({ subnet: 'fd00::/64', ip_range: 'fd00::ffff:0:0:0/124', gateway: 'fd00::1' }, false);
+  const far = new SubnetAddressPool(
+    { subnet: 'fd00::/64', ip_range: 'fd00::ffff:0:0:0/124', gateway: 'fd00::1' },
+    false,
+  );
   assert.deepEqual(take(far, 2), ['fd00::ffff:0:0:0/64', 'fd00::ffff:0:0:1/64']);
   assert.equal(far.total, 16);
 });
 
 test('nodes’ ranges come from the top, at most half of the subnet, where nothing is assigned', () => {
-  const ranges = (from: Pool): string[] => {
+  const ranges = (from: SubnetAddressPool): string[] => {
     const found: string[] = [];
-    for (let next = from.nextRange(free); next !== undefined; next = from.nextRange(free)) {
-      found.push(from.rangeAt(next));
-      from.count(from.rangeAt(next), 1);
+    for (let next = from.findFreeRange(free); next !== undefined; next = from.findFreeRange(free)) {
+      found.push(from.formatRange(next));
+      from.adjustUsage(from.formatRange(next), 1);
     }
     return found;
   };
@@ -78,7 +89,7 @@ test('nodes’ ranges come from the top, at most half of the subnet, where nothi
   assert.deepEqual(ranges(pool('10.0.0.0/29', {}, true)), []);
   assert.deepEqual(ranges(pool('10.0.0.0/24')), []);
   const busy = pool('10.0.0.0/28', {}, true);
-  busy.count('10.0.0.9/28', 1);
+  busy.adjustUsage('10.0.0.9/28', 1);
   assert.deepEqual(ranges(busy), []);
 });
 
@@ -86,10 +97,10 @@ test('single addresses come from outside the ranges, as long as there are any', 
   const shared = pool('10.0.0.0/28', {}, true);
   assert.deepEqual(take(shared, 7).at(-1), '10.0.0.8/28');
   const ranged = pool('10.0.0.0/28', {}, true);
-  ranged.count('10.0.0.8/29', 1);
+  ranged.adjustUsage('10.0.0.8/29', 1);
   assert.deepEqual([ranged.used, ranged.total], [7, 13]);
   assert.equal(take(ranged).length, 6);
   assert.equal(ranged.used, 13);
-  ranged.count('10.0.0.8/29', -1);
+  ranged.adjustUsage('10.0.0.8/29', -1);
   assert.equal(ranged.used, 6);
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeCluster, makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import { storeWith } from '../../testing/store.js';
-import { findContainer, listContainers, whyVolumeClosed } from './containers.js';
+import { findContainer, listContainers, explainVolumeCopyDenial } from './containers.js';
 
 const digits = (first: string): string => first.padEnd(64, '0');
 const task = (id: string, container: string, more: TaskInput = {}): TaskInput => ({
@@ -70,7 +70,7 @@ test('containers: a service means its running containers', async () => {
     task('t3', 'c', { slot: 2 }),
     task('t5', 'd', { service_id: 'agent-id', service_name: 'agent', slot: 0 }),
   ]);
-  const tasks = (...refs: string[]) => atOnce(listContainers(view, refs)).map((container) => container.task);
+  const tasks = (...refs: string[]) => runToCompletion(listContainers(view, refs)).map((container) => container.task);
   assert.deepEqual(tasks('web'), ['web.1', 'web.2']);
   assert.deepEqual(tasks('web', 'web.2', 't5'), ['web.1', 'web.2', 'agent.h1']);
   assert.deepEqual(tasks(), ['web.1', 'web.2', 'agent.h1']);
@@ -81,7 +81,7 @@ test('containers: a service without a healthy task means those that are not heal
   const starting = (container: string) => ({ ...ended(container), state: 'starting' as const });
   const tasks = [task('t1', 'a', { status: ended('a') }), task('t2', 'b', { status: starting('b') })];
   const ids = async (...more: TaskInput[]) =>
-    atOnce(listContainers(await viewOf([...tasks, ...more]), ['web'])).map(({ taskId }) => taskId);
+    runToCompletion(listContainers(await viewOf([...tasks, ...more]), ['web'])).map(({ taskId }) => taskId);
   assert.deepEqual(await ids(), ['t2']);
   assert.deepEqual(await ids(task('t3', 'c', { slot: 2 })), ['t3']);
   assert.equal(findContainer(await viewOf(tasks), 'web')?.taskId, 't2');
@@ -94,12 +94,13 @@ test('containers: after the loss of a node, a task is found where its successor 
   const view = await viewOf([lost, moved, starting]);
   assert.equal(findContainer(view, 'web.1')?.taskId, 't2');
   assert.equal(findContainer(view, 't1')?.taskId, 't1', 'it may still be meant');
-  const found = (...refs: string[]) => atOnce(listContainers(view, refs)).map(({ taskId }) => taskId);
+  const found = (...refs: string[]) => runToCompletion(listContainers(view, refs)).map(({ taskId }) => taskId);
   assert.deepEqual([found('web'), found(), found('web.2')], [['t2'], ['t2'], []]);
 });
 
 test('containers: the swarm and a service can forbid access', async () => {
-  const closed = async (options: object) => findContainer(await viewOf([task('t1', 'a')], options), 't1')?.closed;
+  const closed = async (options: object) =>
+    findContainer(await viewOf([task('t1', 'a')], options), 't1')?.refusalReason;
   assert.equal(await closed({}), undefined);
   assert.equal(await closed({ labels: { 'swarm.exec': 'on' } }), undefined);
   assert.match((await closed({ labels: { 'swarm.exec': 'off' } })) ?? '', /the label swarm\.exec=off/);
@@ -126,7 +127,7 @@ test('containers: the swarm and a service can forbid access to volumes too', asy
         object: makeTask({ id: 't', service_id: 's', slot: 2, node_id: 'n', spec: { container_spec: { mounts } } }),
       },
     ]);
-    return whyVolumeClosed(store.view, name);
+    return explainVolumeCopyDenial(store.view, name);
   };
   const off = { 'swarm.exec': 'off' };
   assert.deepEqual([await closed({}), await closed(off, false, 'other')], [undefined, undefined]);

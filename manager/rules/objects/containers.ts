@@ -3,18 +3,18 @@
  * `cp`, and decides whether access to them is turned off.
  */
 import { hasCode, swarmError } from '../../../lib/errors.js';
-import { eachInSteps, type Steps } from '../../../lib/slices.js';
-import { nameSuggestion } from '../../../lib/suggestion.js';
+import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
+import { suggestName } from '../../../lib/suggestion.js';
 import type { TaskContainer } from '../../../model/cluster-api.js';
 import { EXEC_LABEL, isExecOff } from '../../../model/labels.js';
-import { localVolumes, volumesOn } from '../../../model/service/local-volumes.js';
-import { containerName, mayName, taskName } from '../../../model/task/name.js';
-import { runsForPeers } from '../../../model/task/readiness.js';
-import { sourceOf } from '../../../model/task/run.js';
-import { isWanted } from '../../../model/task/state.js';
+import { listLocalVolumes, listVolumeNamesOnNode } from '../../../model/service/local-volumes.js';
+import { formatContainerName, mayReferToTask, formatTaskName } from '../../../model/task/name.js';
+import { isRunningForPeers } from '../../../model/task/readiness.js';
+import { getSourceServiceId } from '../../../model/task/run.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { nodeName, resolveNode, resolveService } from './resolve.js';
+import { getNodeName, resolveNode, resolveService } from './resolve.js';
 
 /** A shorter id prefix could also match another container on the user's host. */
 const ID_DIGITS_MIN = 12;
@@ -26,14 +26,14 @@ const ID_DIGITS_MIN = 12;
 export function findContainer(view: StoreView, ref: string): TaskContainer | undefined {
   const service = view.services.byName(ref);
   const found = service
-    ? runningOf(view, service.id)
-    : [...view.tasks.values()].filter((task) => isMeant(view, task, ref));
+    ? listRunningTasks(view, service.id)
+    : [...view.tasks.values()].filter((task) => matchesRef(view, task, ref));
   if (service && found.length > 1) return undefined;
   // Tasks in a slot share their name. A node that is down may have last reported one of them as running.
   const running = found.filter(isRunning);
-  const staying = running.filter(isWanted);
-  const task = staying.findLast(({ canary }) => !canary) ?? staying.at(-1) ?? running.at(-1) ?? found.at(-1);
-  return task && containerOf(view, task);
+  const desired = running.filter(isDesiredToRun);
+  const task = desired.findLast(({ canary }) => !canary) ?? desired.at(-1) ?? running.at(-1) ?? found.at(-1);
+  return task && toTaskContainer(view, task);
 }
 
 /** Resolves a reference to a node, or returns undefined if that fails. */
@@ -49,35 +49,35 @@ export function findNode(view: StoreView, ref: string): Node | undefined {
  * Returns the containers of the given services, tasks and containers, or of all running tasks if `refs` is empty.
  * Throws NOT_FOUND.
  */
-export function* listContainers(view: StoreView, refs: readonly string[]): Steps<TaskContainer[]> {
+export function* listContainers(view: StoreView, refs: readonly string[]): PausableWork<TaskContainer[]> {
   const found = new Map<string, TaskContainer>();
   const add = (container: TaskContainer): unknown => found.set(container.taskId, container);
-  if (refs.length > 0) yield* eachInSteps(refs, (ref) => containersOf(view, ref).forEach(add));
+  if (refs.length > 0) yield* forEachInSteps(refs, (ref) => resolveContainers(view, ref).forEach(add));
   else
-    yield* eachInSteps(
+    yield* forEachInSteps(
       view.tasks.values(),
-      (task) => runsForPeers(task) && isWanted(task) && add(containerOf(view, task)),
+      (task) => isRunningForPeers(task) && isDesiredToRun(task) && add(toTaskContainer(view, task)),
     );
   return [...found.values()];
 }
 
-function containersOf(view: StoreView, ref: string): TaskContainer[] {
+function resolveContainers(view: StoreView, ref: string): TaskContainer[] {
   const container = findContainer(view, ref);
   if (container) return [container];
   try {
-    return runningOf(view, resolveService(view, ref).id).map((task) => containerOf(view, task));
+    return listRunningTasks(view, resolveService(view, ref).id).map((task) => toTaskContainer(view, task));
   } catch (error) {
     if (!hasCode(error, 'NOT_FOUND')) throw error;
     const tasks = [...view.tasks.values()];
-    if (tasks.some((task) => mayName(ref, task) && shownName(view, task) === ref)) return []; // the task has no container yet
-    const suggestion = nameSuggestion(ref, knownNames(view, tasks));
+    if (tasks.some((task) => mayReferToTask(ref, task) && formatTaskDisplayName(view, task) === ref)) return []; // the task has no container yet
+    const suggestion = suggestName(ref, listKnownNames(view, tasks));
     throw swarmError('NOT_FOUND', { kind: 'service, task or container', ref }, { suggestion });
   }
 }
 
-function* knownNames(view: StoreView, tasks: readonly Task[]): Iterable<string> {
+function* listKnownNames(view: StoreView, tasks: readonly Task[]): Iterable<string> {
   for (const { spec } of view.services.values()) yield spec.name;
-  for (const task of tasks) yield shownName(view, task);
+  for (const task of tasks) yield formatTaskDisplayName(view, task);
 }
 
 const isRunning = ({ status }: Task): boolean => status.state === 'running';
@@ -86,60 +86,71 @@ const isRunning = ({ status }: Task): boolean => status.state === 'running';
  * Returns the service's running tasks, leaving out those being stopped if there are others. If no task is running,
  * returns those that are not healthy yet, since users need to find out why.
  */
-function runningOf(view: StoreView, serviceId: string): Task[] {
-  const tasks = [...view.tasks.byService(serviceId)].filter((task) => idOf(task) !== '');
+function listRunningTasks(view: StoreView, serviceId: string): Task[] {
+  const tasks = [...view.tasks.byService(serviceId)].filter((task) => getContainerId(task) !== '');
   const running = tasks.filter(isRunning);
-  const staying = running.filter(isWanted);
+  const desired = running.filter(isDesiredToRun);
   const starting = tasks.filter(({ status }) => status.state === 'starting');
-  return [staying, running].find((found) => found.length > 0) ?? starting;
+  return [desired, running].find((found) => found.length > 0) ?? starting;
 }
 
-function isMeant(view: StoreView, task: Task, ref: string): boolean {
-  const id = idOf(task);
+function matchesRef(view: StoreView, task: Task, ref: string): boolean {
+  const id = getContainerId(task);
   if (id === '') return false;
-  if (ref === id || ref === task.id || (id.startsWith(ref) && isDigits(ref))) return true;
-  return mayName(ref, task) && [taskName(task), containerName(task), shownName(view, task)].includes(ref);
+  if (ref === id || ref === task.id || (id.startsWith(ref) && isIdPrefix(ref))) return true;
+  return (
+    mayReferToTask(ref, task) &&
+    [formatTaskName(task), formatContainerName(task), formatTaskDisplayName(view, task)].includes(ref)
+  );
 }
 
 /** Returns a name such as "web.2". For a global service, the node's name replaces the number. */
-function shownName(view: StoreView, task: Task): string {
+function formatTaskDisplayName(view: StoreView, task: Task): string {
   const node = task.slot > 0 || task.run ? undefined : view.nodes.get(task.node_id);
-  return node ? `${task.service_name}.${nodeName(node)}` : taskName(task);
+  return node ? `${task.service_name}.${getNodeName(node)}` : formatTaskName(task);
 }
 
-const idOf = ({ status }: Task): string => status.container_status?.container_id ?? '';
-const isDigits = (ref: string): boolean => ref.length >= ID_DIGITS_MIN && /^[0-9a-f]+$/.test(ref);
+const getContainerId = ({ status }: Task): string => status.container_status?.container_id ?? '';
+const isIdPrefix = (ref: string): boolean => ref.length >= ID_DIGITS_MIN && /^[0-9a-f]+$/.test(ref);
 
-function containerOf(view: StoreView, task: Task): TaskContainer {
+function toTaskContainer(view: StoreView, task: Task): TaskContainer {
   const node = view.nodes.get(task.node_id);
   return {
-    id: idOf(task),
-    task: shownName(view, task),
+    id: getContainerId(task),
+    task: formatTaskDisplayName(view, task),
     taskId: task.id,
     nodeId: task.node_id,
-    node: node ? nodeName(node) : task.node_id,
-    closed: whyClosed(view, task),
+    node: node ? getNodeName(node) : task.node_id,
+    refusalReason: explainExecDenial(view, task),
   };
 }
 
 /** Returns why access to the task's container is turned off, or undefined if it is allowed. */
-export function whyClosed(view: StoreView, task: Task): string | undefined {
-  const labels = view.services.get(sourceOf(task))?.spec.labels ?? task.service_labels;
+export function explainExecDenial(view: StoreView, task: Task): string | undefined {
+  const labels = view.services.get(getSourceServiceId(task))?.spec.labels ?? task.service_labels;
   return (
-    whyAllClosed(view) ?? (isExecOff(labels) ? `the label ${EXEC_LABEL}=off of its service forbids it` : undefined)
+    explainClusterExecDenial(view) ??
+    (isExecOff(labels) ? `the label ${EXEC_LABEL}=off of its service forbids it` : undefined)
   );
 }
-const whyAllClosed = (view: StoreView): string | undefined =>
+const explainClusterExecDenial = (view: StoreView): string | undefined =>
   view.cluster()?.spec.exec_off ? 'it is turned off for this swarm ("swarm update --exec=on" allows it)' : undefined;
 
 /**
  * Returns why a volume with this name may not be copied, or undefined if it may. A volume holds the data of containers,
  * so turning off `exec` also turns off copying.
  */
-export function whyVolumeClosed(view: StoreView, name: string): string | undefined {
+export function explainVolumeCopyDenial(view: StoreView, name: string): string | undefined {
   const isUsedBy = ({ id, spec }: Service): boolean =>
-    localVolumes(spec.task_template).includes(name) ||
-    [...view.tasks.byService(id)].some((task) => volumesOn(view.nodes.get(task.node_id), task).includes(name));
-  const closed = [...view.services.values()].find((service) => isExecOff(service.spec.labels) && isUsedBy(service));
-  return whyAllClosed(view) ?? (closed && `the label ${EXEC_LABEL}=off of service ${closed.spec.name} forbids it`);
+    listLocalVolumes(spec.task_template).includes(name) ||
+    [...view.tasks.byService(id)].some((task) =>
+      listVolumeNamesOnNode(view.nodes.get(task.node_id), task).includes(name),
+    );
+  const restrictedService = [...view.services.values()].find(
+    (service) => isExecOff(service.spec.labels) && isUsedBy(service),
+  );
+  return (
+    explainClusterExecDenial(view) ??
+    (restrictedService && `the label ${EXEC_LABEL}=off of service ${restrictedService.spec.name} forbids it`)
+  );
 }

@@ -4,51 +4,60 @@
  */
 import { swarmError } from '../../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import type { Features } from '../../../model/features/features.js';
+import type { FeatureDetector } from '../../../model/features/features.js';
 import type { Feature } from '../../../model/features/table.js';
 import type { Cluster, Node } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { nodeName } from './resolve.js';
-import { roleOf } from './role.js';
+import { getNodeName } from './resolve.js';
+import { getEffectiveRole } from './role.js';
 
-export const clusterLevel = (view: StoreView): number => view.cluster()?.feature_level ?? 0;
-export const nodeLevel = (node: Node): number => node.description?.feature_level ?? 0;
+export const getClusterLevel = (view: StoreView): number => view.cluster()?.feature_level ?? 0;
+export const getNodeLevel = (node: Node): number => node.description?.feature_level ?? 0;
 
 /** Includes nodes that are about to join the managers, and those that have not left yet. */
-const managersIn = (view: StoreView): Node[] => [...view.nodes.values()].filter((node) => roleOf(node) === 'manager');
+const listManagers = (view: StoreView): Node[] =>
+  [...view.nodes.values()].filter((node) => getEffectiveRole(node) === 'manager');
 
 /** The level that an unavailable manager last reported may be outdated: it could return with an older version. */
-const isAway = ({ status, manager_status }: Node): boolean =>
+const isUnavailable = ({ status, manager_status }: Node): boolean =>
   status.state !== 'ready' || manager_status?.reachability === 'unreachable';
 
 /**
  * Returns the level that the cluster should have: the lowest of its managers, but never less than its current level.
  */
-export function nextLevel(view: StoreView): number {
-  const managers = managersIn(view);
-  if (managers.length === 0 || managers.some(isAway)) return clusterLevel(view);
-  return Math.max(clusterLevel(view), Math.min(...managers.map(nodeLevel)));
+export function computeNextClusterLevel(view: StoreView): number {
+  const managers = listManagers(view);
+  if (managers.length === 0 || managers.some(isUnavailable)) return getClusterLevel(view);
+  return Math.max(getClusterLevel(view), Math.min(...managers.map(getNodeLevel)));
 }
 
 /**
  * Throws FEATURE_UNAVAILABLE if `message` uses a feature above the cluster's level. `type` is the message's name in
  * proto/.
  */
-export function checkAvailable(features: Features, view: StoreView, type: string, message: object): void {
-  const level = clusterLevel(view);
-  const missing = features.above(level, type, message);
+export function checkFeaturesAvailable(
+  features: FeatureDetector,
+  view: StoreView,
+  type: string,
+  message: object,
+): void {
+  const level = getClusterLevel(view);
+  const missing = features.findUsedAbove(level, type, message);
   const needed = missing[0]?.level;
   if (needed === undefined) return;
-  const remedy = remedyFor(managersIn(view), needed);
-  throw swarmError('FEATURE_UNAVAILABLE', { features: namesOf(missing), needed, level, remedy });
+  const remedy = describeRemedy(listManagers(view), needed);
+  throw swarmError('FEATURE_UNAVAILABLE', { features: formatFeatureNames(missing), needed, level, remedy });
 }
 
-function remedyFor(managers: readonly Node[], needed: number): string {
-  const list = (nodes: Node[]): string => nodes.map(nameOf).sort().join(', ');
-  const [old, away] = [list(managers.filter((node) => nodeLevel(node) < needed)), list(managers.filter(isAway))];
+function describeRemedy(managers: readonly Node[], needed: number): string {
+  const formatNames = (nodes: Node[]): string => nodes.map(getNodeDisplayName).sort().join(', ');
+  const [outdated, unavailable] = [
+    formatNames(managers.filter((node) => getNodeLevel(node) < needed)),
+    formatNames(managers.filter(isUnavailable)),
+  ];
   const steps = [
-    ...(old ? [`Upgrade swarm-ts on these managers: ${old}`] : []),
-    ...(away ? [`Bring back or remove these managers, which are down: ${away}`] : []),
+    ...(outdated ? [`Upgrade swarm-ts on these managers: ${outdated}`] : []),
+    ...(unavailable ? [`Bring back or remove these managers, which are down: ${unavailable}`] : []),
   ];
   return steps.join('. ') || 'The level is about to rise: try again';
 }
@@ -56,14 +65,14 @@ function remedyFor(managers: readonly Node[], needed: number): string {
 /**
  * Throws MANAGER_TOO_OLD if a node of this level may not become a manager. `node` is omitted if it is not stored yet.
  */
-export function checkMayManage(view: StoreView, level: number, node?: Node): void {
-  const needed = clusterLevel(view);
+export function checkMayBecomeManager(view: StoreView, level: number, node?: Node): void {
+  const needed = getClusterLevel(view);
   if (level >= needed) return;
-  throw swarmError('MANAGER_TOO_OLD', { node: node ? `node ${nameOf(node)}` : 'this host', level, needed });
+  throw swarmError('MANAGER_TOO_OLD', { node: node ? `node ${getNodeDisplayName(node)}` : 'this host', level, needed });
 }
 
 /** Throws STATE_TOO_NEW if this version would drop parts of the cluster's state, or fail to read them. */
-export function checkReadable(cluster: Pick<Cluster, 'feature_level'> | undefined): void {
+export function checkStateReadable(cluster: Pick<Cluster, 'feature_level'> | undefined): void {
   const needed = cluster?.feature_level ?? 0;
   if (needed > FEATURE_LEVEL) throw swarmError('STATE_TOO_NEW', { needed, level: FEATURE_LEVEL });
 }
@@ -81,11 +90,12 @@ export interface StoredSpec {
  * specification by the caller's copy, which lacks them. They are not merged back in, since a caller that cannot see
  * them cannot know what its change means for them.
  */
-export function checkCallerKnows(features: Features, level: number, { what, type, spec }: StoredSpec): void {
-  const unknown = features.above(level, type, spec).filter(({ mayBeDropped }) => !mayBeDropped);
+export function checkCallerLevel(features: FeatureDetector, level: number, { what, type, spec }: StoredSpec): void {
+  const unknown = features.findUsedAbove(level, type, spec).filter(({ mayBeDropped }) => !mayBeDropped);
   const needed = unknown[0]?.level;
-  if (needed !== undefined) throw swarmError('CALLER_TOO_OLD', { what, features: namesOf(unknown), level, needed });
+  if (needed !== undefined)
+    throw swarmError('CALLER_TOO_OLD', { what, features: formatFeatureNames(unknown), level, needed });
 }
 
-export const nameOf = (node: Node): string => nodeName(node) || node.id;
-const namesOf = (features: readonly Feature[]): string => features.map(({ name }) => name).join(', ');
+export const getNodeDisplayName = (node: Node): string => getNodeName(node) || node.id;
+const formatFeatureNames = (features: readonly Feature[]): string => features.map(({ name }) => name).join(', ');

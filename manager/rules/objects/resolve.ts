@@ -1,8 +1,8 @@
 /** Resolves a user's reference (an id, a name or an id prefix) to a stored object. */
 import { swarmError } from '../../../lib/errors.js';
 import { mapLazily } from '../../../lib/listing.js';
-import { idSuggestion, nameSuggestion } from '../../../lib/suggestion.js';
-import { containerName, mayName, taskName } from '../../../model/task/name.js';
+import { suggestIds, suggestName } from '../../../lib/suggestion.js';
+import { formatContainerName, mayReferToTask, formatTaskName } from '../../../model/task/name.js';
 import type {
   AlertChannel,
   BackupTarget,
@@ -15,10 +15,10 @@ import type {
   Service,
   Task,
 } from '../../../proto/types.js';
-import { isListed } from '../../store/references.js';
+import { isPayloadListed } from '../../store/references.js';
 import type { StoreView, Table } from '../../store/types.js';
 
-interface Candidate {
+interface Identified {
   id: string;
 }
 
@@ -26,13 +26,13 @@ interface Candidate {
  * Finds the object that `ref` refers to, as Docker does: by id, else by name, else by id prefix. Two equally good
  * matches are an error, never a guess.
  */
-function resolve<T extends Candidate>(
+function resolve<T extends Identified>(
   kind: string,
   ref: string,
   byId: T | undefined,
   all: Iterable<T>,
-  nameOf: (object: T) => string,
-  stateOf?: (object: T) => string,
+  getName: (object: T) => string,
+  getState?: (object: T) => string,
 ): T {
   if (ref === '')
     throw swarmError('MISSING_FIELD', {
@@ -44,22 +44,22 @@ function resolve<T extends Candidate>(
   const prefixed: T[] = [];
   const candidates = [...all];
   for (const object of candidates) {
-    if (nameOf(object) === ref) named.push(object);
+    if (getName(object) === ref) named.push(object);
     else if (object.id.startsWith(ref)) prefixed.push(object);
   }
   const matches = named.length > 0 ? named : prefixed;
   if (matches.length > 1) {
-    const known = matches.map((object) => ({ id: object.id, name: nameOf(object), state: stateOf?.(object) }));
-    throw swarmError('AMBIGUOUS', { kind, ref, count: matches.length }, { suggestion: idSuggestion(ref, known) });
+    const described = matches.map((object) => ({ id: object.id, name: getName(object), state: getState?.(object) }));
+    throw swarmError('AMBIGUOUS', { kind, ref, count: matches.length }, { suggestion: suggestIds(ref, described) });
   }
   const match = matches[0];
   if (match) return match;
-  throw swarmError('NOT_FOUND', { kind, ref }, { suggestion: nameSuggestion(ref, mapLazily(candidates, nameOf)) });
+  throw swarmError('NOT_FOUND', { kind, ref }, { suggestion: suggestName(ref, mapLazily(candidates, getName)) });
 }
 
 type NamedTable<T> = Table<T> & { byName(name: string): T | undefined };
 
-function resolveNamed<T extends Candidate & { spec: { name: string } }>(
+function resolveNamed<T extends Identified & { spec: { name: string } }>(
   kind: string,
   table: NamedTable<T>,
   ref: string,
@@ -68,8 +68,8 @@ function resolveNamed<T extends Candidate & { spec: { name: string } }>(
 }
 
 function resolvePayload<T extends Secret | Config>(kind: string, table: NamedTable<T>, ref: string): T {
-  const exact = [table.get(ref), table.byName(ref)].find((payload) => payload && isListed(payload));
-  const candidates = exact ? [] : [...table.values()].filter(isListed);
+  const exact = [table.get(ref), table.byName(ref)].find((payload) => payload && isPayloadListed(payload));
+  const candidates = exact ? [] : [...table.values()].filter(isPayloadListed);
   return resolve(kind, ref, exact, candidates, ({ spec }) => spec.name);
 }
 
@@ -92,12 +92,12 @@ export function resolveGrants(grants: readonly Grant[], ref: string, kind: strin
 
 /** Also finds a node by its hostname if it has another name, since clients of Docker know it by the hostname. */
 export function resolveNode(view: StoreView, ref: string): Node {
-  const known = view.nodes.get(ref);
-  if (known) return known;
-  const isUsed = (nameOf: (node: Node) => string): boolean =>
-    [...view.nodes.values()].some((one) => nameOf(one) === ref);
-  const nameOf = !isUsed(nodeName) && isUsed(hostname) ? hostname : nodeName;
-  return resolve('node', ref, undefined, view.nodes.values(), nameOf, shownState);
+  const byId = view.nodes.get(ref);
+  if (byId) return byId;
+  const matchesAnyNode = (getName: (node: Node) => string): boolean =>
+    [...view.nodes.values()].some((one) => getName(one) === ref);
+  const getName = !matchesAnyNode(getNodeName) && matchesAnyNode(getHostname) ? getHostname : getNodeName;
+  return resolve('node', ref, undefined, view.nodes.values(), getName, formatNodeState);
 }
 
 /**
@@ -106,33 +106,33 @@ export function resolveNode(view: StoreView, ref: string): Node {
  * id also refer to the task.
  */
 export function resolveTask(view: StoreView, ref: string): Task {
-  const known = view.tasks.get(ref) ?? [...view.tasks.values()].find((task) => isContainers(task, ref));
-  if (known) return known;
+  const exact = view.tasks.get(ref) ?? [...view.tasks.values()].find((task) => matchesContainer(task, ref));
+  if (exact) return exact;
   const named = [...view.tasks.values()].filter(
-    (task) => mayName(ref, task) && taskName(task) === ref && !task.prepared_ahead,
+    (task) => mayReferToTask(ref, task) && formatTaskName(task) === ref && !task.prepared_ahead,
   );
-  const wanted = named.filter(({ desired_state: desired }) => desired === 'ready' || desired === 'running');
-  const newest = (wanted.length > 0 ? wanted : named).reduce<Task | undefined>(
+  const desiredTasks = named.filter(({ desired_state: desired }) => desired === 'ready' || desired === 'running');
+  const newest = (desiredTasks.length > 0 ? desiredTasks : named).reduce<Task | undefined>(
     (a, b) => (a && a.created_at >= b.created_at ? a : b),
     undefined,
   );
-  return resolve('task', ref, newest, view.tasks.values(), taskName);
+  return resolve('task', ref, newest, view.tasks.values(), formatTaskName);
 }
 
-function isContainers(task: Task, ref: string): boolean {
-  if (mayName(ref, task) && containerName(task) === ref) return true;
+function matchesContainer(task: Task, ref: string): boolean {
+  if (mayReferToTask(ref, task) && formatContainerName(task) === ref) return true;
   return task.status.container_status?.container_id.startsWith(ref) === true && /^[0-9a-f]{12,64}$/.test(ref);
 }
 
 /** Returns the node's given name, else its hostname. */
-export function nodeName(node: Node): string {
-  return node.spec.name || hostname(node);
+export function getNodeName(node: Node): string {
+  return node.spec.name || getHostname(node);
 }
 
 /**
  * Formats the state as `swarm node ls` shows it. The state distinguishes a reinstalled host's new node from its dead
  * former node.
  */
-const shownState = ({ status: { state } }: Node): string => state.charAt(0).toUpperCase() + state.slice(1);
+const formatNodeState = ({ status: { state } }: Node): string => state.charAt(0).toUpperCase() + state.slice(1);
 
-const hostname = (node: Node): string => node.description?.hostname ?? '';
+const getHostname = (node: Node): string => node.description?.hostname ?? '';

@@ -4,8 +4,13 @@
  */
 import { must } from '../../../lib/assert.js';
 import { PLAIN_VARIABLE_LABEL } from '../../../model/labels.js';
-import { secretNameOf, splitVariableName, valueNameOf, type ValueName } from '../../../model/variables/names.js';
-import { makeSecret, sameMessage } from '../../../proto/objects.js';
+import {
+  formatVariableSecretName,
+  splitVariableName,
+  parseVariableSecretName,
+  type VariableVersionRef,
+} from '../../../model/variables/names.js';
+import { makeSecret, isSameMessage } from '../../../proto/objects.js';
 import type { Secret, ServiceSpec, SetManifest, StackRevision } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
@@ -14,7 +19,8 @@ const AUTHOR_LABEL = 'swarm-ts.variable.author';
 const IMPORT_LABEL = 'swarm-ts.variable.import';
 const DERIVED_LABEL = 'swarm-ts.variable.derived-from';
 
-export const nameOfValue = ({ spec }: Secret): ValueName => must(valueNameOf(spec.name), 'the value of a variable');
+export const parseValueName = ({ spec }: Secret): VariableVersionRef =>
+  must(parseVariableSecretName(spec.name), 'the value of a variable');
 const isPlain = ({ spec }: Secret): boolean => PLAIN_VARIABLE_LABEL in spec.labels;
 
 /** The variables of a stack at one point in time. */
@@ -25,16 +31,16 @@ export interface StackVariables {
   removedNames?: readonly string[];
 }
 
-const valuesWith = (view: StoreView, ids: readonly string[]): Map<string, Secret> =>
-  new Map(ids.flatMap((id) => view.secrets.get(id) ?? []).map((secret) => [nameOfValue(secret).name, secret]));
+const mapValuesByName = (view: StoreView, ids: readonly string[]): Map<string, Secret> =>
+  new Map(ids.flatMap((id) => view.secrets.get(id) ?? []).map((secret) => [parseValueName(secret).name, secret]));
 
-export function storedVariablesOf(view: StoreView, stack: string): StackVariables {
+export function readStackVariables(view: StoreView, stack: string): StackVariables {
   const { secret_ids = [], imported_files = [], removed_names = [] } = view.variableSets.get(stack) ?? {};
-  return { values: valuesWith(view, secret_ids), importedFiles: imported_files, removedNames: removed_names };
+  return { values: mapValuesByName(view, secret_ids), importedFiles: imported_files, removedNames: removed_names };
 }
 
 /** Returns the stack's current values, and the earlier ones that are still stored. */
-export const keptValuesOf = (view: StoreView, stack: string): Secret[] =>
+export const listStoredValues = (view: StoreView, stack: string): Secret[] =>
   [...view.secrets.values()].filter(({ spec }) => spec.name.startsWith(`${stack}/`));
 
 export interface VariableValue {
@@ -48,8 +54,8 @@ export interface VariableValue {
   derivedFrom: string[];
 }
 
-export const contentOfValue = (secret: Secret): VariableValue => ({
-  ...nameOfValue(secret),
+export const toVariableValue = (secret: Secret): VariableValue => ({
+  ...parseValueName(secret),
   data: secret.spec.data,
   isPlain: isPlain(secret),
   author: secret.spec.labels[AUTHOR_LABEL] ?? '',
@@ -58,13 +64,17 @@ export const contentOfValue = (secret: Secret): VariableValue => ({
 });
 
 export const hasValue = (secret: Secret, value: VariableValue): boolean =>
-  nameOfValue(secret).name === value.name && isPlain(secret) === value.isPlain && secret.spec.data.equals(value.data);
+  parseValueName(secret).name === value.name &&
+  isPlain(secret) === value.isPlain &&
+  secret.spec.data.equals(value.data);
 
 /** Creates the secret for the next version of a variable. `storedValues` are all stored values of its stack. */
-export function nextValue(id: string, value: VariableValue, kept: readonly Secret[]): Secret {
+export function createValueSecret(id: string, value: VariableValue, storedValues: readonly Secret[]): Secret {
   const prefix = `${value.stack}/${value.name}.v`;
-  const versions = kept.filter(({ spec }) => spec.name.startsWith(prefix)).map((secret) => nameOfValue(secret).version);
-  const name = secretNameOf({ ...value, version: Math.max(0, ...versions) + 1 });
+  const versions = storedValues
+    .filter(({ spec }) => spec.name.startsWith(prefix))
+    .map((secret) => parseValueName(secret).version);
+  const name = formatVariableSecretName({ ...value, version: Math.max(0, ...versions) + 1 });
   const labels = {
     [AUTHOR_LABEL]: value.author,
     ...(value.isPlain && { [PLAIN_VARIABLE_LABEL]: 'true' }),
@@ -78,14 +88,14 @@ export function nextValue(id: string, value: VariableValue, kept: readonly Secre
  * Returns the write that gives a stack these variables. An env file with no variables left no longer counts as
  * imported, so deploys read it again.
  */
-export function variablesWrite(
+export function buildVariablesWrite(
   view: StoreView,
   stack: string,
   { values, importedFiles, removedNames }: StackVariables,
 ): StoreChange[] {
   const kind = 'variable_set';
   const stored = view.variableSets.get(stack);
-  if (values.size === 0) return variablesRemoval(view, stack);
+  if (values.size === 0) return buildVariablesRemoval(view, stack);
   const files = new Set([...values.keys()].map((name) => splitVariableName(name).file));
   const object = {
     ...(stored ?? { id: stack, version: { index: 0 }, created_at: '', updated_at: '' }),
@@ -93,21 +103,21 @@ export function variablesWrite(
     imported_files: [...files].filter((file) => importedFiles.includes(file)).sort(),
     removed_names: [...(removedNames ?? stored?.removed_names ?? [])],
   };
-  return sameMessage(stored, object) ? [] : [{ action: stored ? 'update' : 'create', kind, object }];
+  return isSameMessage(stored, object) ? [] : [{ action: stored ? 'update' : 'create', kind, object }];
 }
 
 /** Removes the stack's variable set. The values are kept as long as a revision or a task refers to them. */
-export function variablesRemoval(view: StoreView, stack: string): StoreChange[] {
+export function buildVariablesRemoval(view: StoreView, stack: string): StoreChange[] {
   const object = view.variableSets.get(stack);
   return object ? [{ action: 'remove', kind: 'variable_set', object }] : [];
 }
 
-export const valueIdsOf = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string[] =>
+export const listValueIds = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string[] =>
   task_template.container_spec.variables.map(({ secret_id }) => secret_id);
 
 /** Returns the ids of the values that the revision uses, or that a rollback from it needs. */
 export const listNeededValueIds = ({ services, deployed_values }: StackRevision): string[] => [
-  ...services.flatMap(valueIdsOf),
+  ...services.flatMap(listValueIds),
   ...deployed_values.flatMap(({ secret_id, former_secret_id }) => [secret_id, former_secret_id]),
 ];
 
@@ -127,48 +137,52 @@ function wasRemovedByRollback(history: readonly StackRevision[], name: string): 
  * rollback. A value that is set but not yet deployed is kept: no revision has it, so it would be lost. A variable that
  * a user has removed returns only if a service refers to it.
  */
-export function variablesRollback(
+export function buildVariablesRollback(
   view: StoreView,
   { stack, number, cause, services, deployed_values, steps_done }: StackRevision,
 ): StoreChange[] {
   if (cause !== 'rolled_back' || steps_done > 0) return [];
-  const { values, importedFiles } = storedVariablesOf(view, stack);
+  const { values, importedFiles } = readStackVariables(view, stack);
   const deployed = new Set(view.stackRevisions.byStack(stack).flatMap(listNeededValueIds));
   const earlier = view.stackRevisions.byStack(stack).filter((revision) => revision.number < number);
   const next = new Map(values);
   for (const { name, secret_id } of deployed_values) {
-    const [present, secret] = [values.get(name), view.secrets.get(secret_id)];
-    if (present ? !deployed.has(present.id) : !wasRemovedByRollback(earlier, name)) continue;
+    const [current, secret] = [values.get(name), view.secrets.get(secret_id)];
+    if (current ? !deployed.has(current.id) : !wasRemovedByRollback(earlier, name)) continue;
     if (secret) next.set(name, secret);
     else if (secret_id === '') next.delete(name);
   }
-  const wanted = services.flatMap(valueIdsOf);
+  const referencedIds = services.flatMap(listValueIds);
   // A service that the stack file no longer has may still have an older value than the others.
-  const oldestFirst = wanted
+  const oldestFirst = referencedIds
     .flatMap((id) => view.secrets.get(id) ?? [])
     .sort((a, b) => a.version.index - b.version.index);
   const restored = [
-    ...valuesWith(
+    ...mapValuesByName(
       view,
       oldestFirst.map(({ id }) => id),
     ),
   ].filter(([name]) => {
-    const present = values.get(name);
+    const current = values.get(name);
     // No service refers to an empty value.
-    return !present?.spec.data.length || deployed.has(present.id);
+    return !current?.spec.data.length || deployed.has(current.id);
   });
-  return variablesWrite(view, stack, { values: new Map([...next, ...restored]), importedFiles });
+  return buildVariablesWrite(view, stack, { values: new Map([...next, ...restored]), importedFiles });
 }
 
 /**
  * Returns the write that restores the variables of a backup set, because its values match its data. Variables that the
  * set lacks are kept.
  */
-export function variablesRestore(view: StoreView, stack: string, ofSet: SetManifest['variables']): StoreChange[] {
-  if (!ofSet) return [];
-  const { values, importedFiles } = storedVariablesOf(view, stack);
-  return variablesWrite(view, stack, {
-    values: new Map([...values, ...valuesWith(view, ofSet.secret_ids)]),
-    importedFiles: [...importedFiles, ...ofSet.imported_files],
+export function buildVariablesRestore(
+  view: StoreView,
+  stack: string,
+  backupVariables: SetManifest['variables'],
+): StoreChange[] {
+  if (!backupVariables) return [];
+  const { values, importedFiles } = readStackVariables(view, stack);
+  return buildVariablesWrite(view, stack, {
+    values: new Map([...values, ...mapValuesByName(view, backupVariables.secret_ids)]),
+    importedFiles: [...importedFiles, ...backupVariables.imported_files],
   });
 }

@@ -18,20 +18,20 @@ interface Versioned {
  * as the status of an update, do not matter, because no user can overwrite them.
  */
 export function assertVersion(stored: Versioned, version: number, kind: Kind): void {
-  const { index: present } = stored.version;
-  const { spec_version: changed } = stored;
-  const since = changed === undefined ? present : (changed?.index ?? 1);
-  if (version < since || version > present) throw outOfDate(stored, version, kind);
+  const { index: current } = stored.version;
+  const { spec_version: specVersion } = stored;
+  const oldestAccepted = specVersion === undefined ? current : (specVersion?.index ?? 1);
+  if (version < oldestAccepted || version > current) throw createOutOfDateError(stored, version, kind);
 }
 
-const outOfDate = ({ id, version: { index } }: Versioned, version: number, kind: Kind): SwarmError =>
+const createOutOfDateError = ({ id, version: { index } }: Versioned, version: number, kind: Kind): SwarmError =>
   swarmError('OUT_OF_DATE', { kind, id, stored: index, expected: version });
 
 /**
  * A user's change of a service clears these versions. From then on, a change that is based on an older version is
  * refused.
  */
-export const noVersions = { versions_before_runs: [], versions_before_scaling: [] };
+export const CLEARED_VERSION_HISTORY = { versions_before_runs: [], versions_before_scaling: [] };
 
 /**
  * Like `assertVersion`, for a service. Two changes that managers make to its specification are not conflicts: a
@@ -45,7 +45,7 @@ export function assertServiceVersion(
 ): { current: (spec: ServiceSpec) => ServiceSpec } {
   const isOld = version < stored.spec_version.index;
   const scaled = stored.versions_before_scaling.findLast(({ spec_version }) => spec_version <= version);
-  if (isOld && scaled) return { current: (spec) => withScale(stored, version, scaled.replicas, spec) };
+  if (isOld && scaled) return { current: (spec) => withCurrentReplicas(stored, version, scaled.replicas, spec) };
   const [oldest, ...later] = stored.versions_before_runs;
   if (oldest === undefined || version < oldest || !isOld) {
     assertVersion(stored, version, 'service');
@@ -61,9 +61,10 @@ export function assertServiceVersion(
 }
 
 /** Applies the autoscaler's current replica count. `seenReplicas` is the count in the version that the user read. */
-function withScale(stored: Service, version: number, read: number, spec: ServiceSpec): ServiceSpec {
+function withCurrentReplicas(stored: Service, version: number, seenReplicas: number, spec: ServiceSpec): ServiceSpec {
   const { mode } = stored.spec;
-  const wanted = spec.mode.replicated?.replicas;
-  if (wanted !== read && wanted !== mode.replicated?.replicas) throw outOfDate(stored, version, 'service');
+  const requestedReplicas = spec.mode.replicated?.replicas;
+  if (requestedReplicas !== seenReplicas && requestedReplicas !== mode.replicated?.replicas)
+    throw createOutOfDateError(stored, version, 'service');
   return { ...spec, mode };
 }

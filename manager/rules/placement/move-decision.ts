@@ -3,20 +3,22 @@
  * standby. The move request, its preview and all advice to move use this file, so that they agree. Pure.
  */
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { checkAdmits } from '../../../model/volume/arbiter.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { ensureVolumeAllows } from '../../../model/volume/arbiter.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { planMove, type MovePlan } from './move-plan.js';
-import { whyNoTakeover } from './takeover.js';
+import { planMove, type VolumeMovePlan } from './move-plan.js';
+import { explainTakeoverObstacle } from './takeover.js';
 
-export type MoveDecision = { kind: 'switchover'; nodeId: string } | ({ kind: 'copy' } & MovePlan);
+export type MoveDecision = { kind: 'switchover'; nodeId: string } | ({ kind: 'copy' } & VolumeMovePlan);
 
-/** An empty `nodeId` means the best node. Throws the errors of `checkAdmits` and `planMove`. */
+/** An empty `nodeId` means the best node. Throws the errors of `ensureVolumeAllows` and `planMove`. */
 export function decideMove(view: StoreView, volume: Volume, nodeId: string): MoveDecision {
-  checkAdmits(view, volume, 'move');
-  const standby = findStandbyNode(view, volume, nodeId);
-  return standby ? { kind: 'switchover', nodeId: standby } : { kind: 'copy', ...planMove(view, volume, nodeId) };
+  ensureVolumeAllows(view, volume, 'move');
+  const standbyNodeId = findStandbyNode(view, volume, nodeId);
+  return standbyNodeId
+    ? { kind: 'switchover', nodeId: standbyNodeId }
+    : { kind: 'copy', ...planMove(view, volume, nodeId) };
 }
 
 /** Returns the message with which `swarm volume move` would be refused now, or undefined if the move would begin. */
@@ -32,9 +34,9 @@ export function findMoveRefusal(view: StoreView, volume: Volume, nodeId = ''): s
 
 /** Returns the node of the standby, if the move is a switchover. Throws MOVE_REFUSED. */
 export function findStandbyNode(view: StoreView, volume: Volume, nodeId: string): string | undefined {
-  const standby = isInSync(volume) ? volume.standby?.node_id : undefined;
+  const standby = isStandbyInSync(volume) ? volume.standby?.node_id : undefined;
   if (standby === undefined || ![standby, ''].includes(nodeId)) return undefined;
-  const why = whyNoTakeover(view, volume, standby);
-  if (why !== undefined) throw swarmError('MOVE_REFUSED', { name: volume.name, why });
+  const reason = explainTakeoverObstacle(view, volume, standby);
+  if (reason !== undefined) throw swarmError('MOVE_REFUSED', { name: volume.name, why: reason });
   return standby;
 }

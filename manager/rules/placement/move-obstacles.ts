@@ -4,14 +4,14 @@ import type { UnavailableMember } from '../../../model/disruption/availability.j
 import { describeMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
 import type { Volume } from '../../../proto/types.js';
 import { decideStop } from '../disruption/budget.js';
-import type { Moment } from '../tasks/plan.js';
-import { tasksOn } from '../volumes/find.js';
+import type { StoreMoment } from '../tasks/plan.js';
+import { listTasksOnTrueCopy } from '../volumes/find.js';
 import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.js';
 
-function findBrokenPeer(moment: Moment, volumes: readonly Volume[]): UnavailableMember | undefined {
+function findBrokenPeer(moment: StoreMoment, volumes: readonly Volume[]): UnavailableMember | undefined {
   const { awaited } = decideStop(
     moment,
-    volumes.flatMap((volume) => tasksOn(moment.view, volume)),
+    volumes.flatMap((volume) => listTasksOnTrueCopy(moment.view, volume)),
   );
   return awaited && isMemberBroken(awaited) ? awaited : undefined;
 }
@@ -20,7 +20,7 @@ function findBrokenPeer(moment: Moment, volumes: readonly Volume[]): Unavailable
  * Returns why a move of these volumes would wait until a user acts: a peer in their quorum group (such as an etcd
  * cluster) is broken.
  */
-export function findMoveObstacle(moment: Moment, volumes: readonly Volume[]): string | undefined {
+export function findMoveObstacle(moment: StoreMoment, volumes: readonly Volume[]): string | undefined {
   const peer = findBrokenPeer(moment, volumes);
   return peer && `a move of the volume ${volumes[0]?.name} would wait for ${describeMemberWait(peer)}`;
 }
@@ -29,7 +29,7 @@ export function findMoveObstacle(moment: Moment, volumes: readonly Volume[]): st
  * Like `decideMove`, but may add a warning to the error. A drain shows the error and then suggests a deadline, so the
  * error says when that would risk the quorum.
  */
-export function decideRequestedMove(moment: Moment, volume: Volume, nodeId: string): MoveDecision {
+export function decideRequestedMove(moment: StoreMoment, volume: Volume, nodeId: string): MoveDecision {
   try {
     return decideMove(moment.view, volume, nodeId);
   } catch (error) {
@@ -41,5 +41,5 @@ export function decideRequestedMove(moment: Moment, volume: Volume, nodeId: stri
 }
 
 /** Returns why `swarm volume move` cannot succeed now. */
-export const explainUnmovable = (moment: Moment, volume: Volume): string | undefined =>
+export const explainUnmovable = (moment: StoreMoment, volume: Volume): string | undefined =>
   findMoveRefusal(moment.view, volume) ?? findMoveObstacle(moment, [volume]);

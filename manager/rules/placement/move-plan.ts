@@ -3,28 +3,28 @@
  * there. Pure.
  */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
-import { someOf } from '../../../lib/some-of.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import { VOLUMES_LEVEL } from '../../../model/features/table.js';
-import { portsOf } from '../../../model/network/needs.js';
+import { getPublishedPorts } from '../../../model/network/needs.js';
 import { isJob } from '../../../model/service/mode.js';
-import { isTerminal, isWanted } from '../../../model/task/state.js';
-import { activityOf, futureNodeOf } from '../../../model/volume/activity.js';
-import { bindingsOf, sharesName } from '../../../model/volume/binding.js';
-import { standbyFallback } from '../../../model/volume/fallbacks.js';
-import { volumeNamesOf } from '../../../model/volume/names.js';
-import { placeOfData } from '../../../model/volume/sharing.js';
+import { isTerminal, isDesiredToRun } from '../../../model/task/state.js';
+import { getVolumeActivity, getFutureNodeId } from '../../../model/volume/activity.js';
+import { listVolumeBindings, sharesVolumeName } from '../../../model/volume/binding.js';
+import { findStandbyFallback } from '../../../model/volume/fallbacks.js';
+import { listStableVolumeNames } from '../../../model/volume/names.js';
+import { getDataNodeId } from '../../../model/volume/sharing.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
-import { whyVolumeClosed } from '../objects/containers.js';
-import { Demands } from './demands.js';
+import { explainVolumeCopyDenial } from '../objects/containers.js';
+import { TaskRequirements } from './task-requirements.js';
 import type { NodeInfo } from './node-info.js';
-import { nodeWithout } from './place.js';
-import { peersOf } from '../tasks/pods.js';
-import { boundServices, shownNode } from '../volumes/find.js';
-import { sharingOperation } from '../volumes/operation.js';
+import { buildNodeInfoWithout } from './node-fit.js';
+import { listPodPeers } from '../tasks/pods.js';
+import { listBoundServices, formatNodeName } from '../volumes/find.js';
+import { listOperationVolumes } from '../volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 
-export interface MovePlan {
+export interface VolumeMovePlan {
   nodeId: string;
   /** The volumes that are not on the destination node yet, beginning with the requested one. */
   volumes: Volume[];
@@ -42,49 +42,59 @@ interface MovingSlot {
  * Returns the plan for a move to the node, or to the best one if `nodeId` is "". Throws MOVE_NEEDLESS, MOVE_REFUSED,
  * VOLUME_CLOSED.
  */
-export function planMove(view: StoreView, volume: Volume, nodeId: string): MovePlan {
+export function planMove(view: StoreView, volume: Volume, nodeId: string): VolumeMovePlan {
   const { name } = volume;
   if (nodeId !== '' && nodeId === volume.node_id && volume.has_data)
-    throw swarmError('MOVE_NEEDLESS', { name, node: shownNode(view, nodeId) });
-  const { volumes, slots } = groupOf(view, volume);
-  for (const each of volumes) if (each === volume || each.node_id !== nodeId) checkSource(view, each);
-  const planFor = ({ id }: Node): MovePlan => ({
+    throw swarmError('MOVE_NEEDLESS', { name, node: formatNodeName(view, nodeId) });
+  const { volumes, slots } = collectMoveGroup(view, volume);
+  for (const member of volumes) if (member === volume || member.node_id !== nodeId) checkSource(view, member);
+  const buildPlan = ({ id }: Node): VolumeMovePlan => ({
     nodeId: id,
     volumes: volumes.filter(({ node_id }) => node_id !== id),
     slots,
   });
-  const moving = [...view.volumes.values()].filter((each) => activityOf(each, view) === 'move');
-  const verdicts = [...view.nodes.values()]
+  const moving = [...view.volumes.values()].filter((member) => getVolumeActivity(member, view) === 'move');
+  const evaluations = [...view.nodes.values()]
     .filter(({ id }) => (nodeId === '' ? id !== volume.node_id : id === nodeId))
-    .map((node) => ({ node, ...verdictOn(view, node, planFor(node), moving) }))
+    .map((node) => ({ node, ...evaluateNode(view, node, buildPlan(node), moving) }))
     .sort((a, b) => a.load - b.load || (a.node.id < b.node.id ? -1 : 1));
-  const best = verdicts.find(({ refusals }) => refusals.length === 0);
-  if (best) return planFor(best.node);
-  const reasons = verdicts.map(({ node, refusals }) => `${shownNode(view, node.id)} (${refusals.join('; ')})`);
-  if (nodeId === '') throw refused(name, reasons.length > 0 ? `no node can take it: ${someOf(reasons)}` : ALONE);
-  throw refused(name, `${shownNode(view, nodeId)} cannot take it: ${verdicts[0]?.refusals.join('; ') ?? REMOVED}`);
+  const best = evaluations.find(({ refusals }) => refusals.length === 0);
+  if (best) return buildPlan(best.node);
+  const reasons = evaluations.map(({ node, refusals }) => `${formatNodeName(view, node.id)} (${refusals.join('; ')})`);
+  if (nodeId === '')
+    throw createMoveError(
+      name,
+      reasons.length > 0 ? `no node can take it: ${formatShortList(reasons)}` : NO_OTHER_NODE,
+    );
+  throw createMoveError(
+    name,
+    `${formatNodeName(view, nodeId)} cannot take it: ${evaluations[0]?.refusals.join('; ') ?? NODE_REMOVED}`,
+  );
 }
 
-const ALONE = 'the swarm has no other node';
-const REMOVED = 'the node was removed';
-const refused = (name: string, why: string): SwarmError => swarmError('MOVE_REFUSED', { name, why });
+const NO_OTHER_NODE = 'the swarm has no other node';
+const NODE_REMOVED = 'the node was removed';
+const createMoveError = (name: string, why: string): SwarmError => swarmError('MOVE_REFUSED', { name, why });
 
 /**
  * Returns the volume, and transitively all volumes that a task needs together with one of them, with those tasks'
  * slots.
  */
-function groupOf(view: StoreView, first: Volume): Omit<MovePlan, 'nodeId'> {
+function collectMoveGroup(view: StoreView, first: Volume): Omit<VolumeMovePlan, 'nodeId'> {
   const volumes = new Map([[first.id, first]]);
   const slots = new Map<string, MovingSlot>();
   for (const volume of volumes.values()) {
-    const needed = formerSiblingsOf(view, volume);
-    for (const service of boundServices(view, volume)) {
-      const own = movingSlotsOf(view, service, volume);
-      for (const moving of [...own, ...own.flatMap(({ task }) => movingPodSlotsOf(view, service, task.slot))]) {
+    const needed = listFormerSiblings(view, volume);
+    for (const service of listBoundServices(view, volume)) {
+      const serviceSlots = listMovingSlots(view, service, volume);
+      for (const moving of [
+        ...serviceSlots,
+        ...serviceSlots.flatMap(({ task }) => listMovingPodSlots(view, service, task.slot)),
+      ]) {
         const { task } = moving;
         const { spec } = view.services.get(task.service_id) ?? service;
         slots.set(`${task.service_id} ${task.slot}`, moving);
-        needed.push(...bindingsOf(task, spec, view).flatMap((binding) => binding.volume ?? []));
+        needed.push(...listVolumeBindings(task, spec, view).flatMap((binding) => binding.volume ?? []));
       }
     }
     for (const each of needed) if (each.has_data && !volumes.has(each.id)) volumes.set(each.id, each);
@@ -96,7 +106,7 @@ function groupOf(view: StoreView, first: Volume): Omit<MovePlan, 'nodeId'> {
  * Returns the other volumes of a removed service. When it is deployed again, it only finds its data if all its volumes
  * are still on one node.
  */
-function formerSiblingsOf(view: StoreView, { services, node_id, in_use }: Volume): Volume[] {
+function listFormerSiblings(view: StoreView, { services, node_id, in_use }: Volume): Volume[] {
   if (in_use) return [];
   return [...view.volumes.values()].filter(
     (other) => !other.in_use && other.node_id === node_id && other.services.some((name) => services.includes(name)),
@@ -104,70 +114,76 @@ function formerSiblingsOf(view: StoreView, { services, node_id, in_use }: Volume
 }
 
 /** Returns the other tasks of the slot's pod (those that share its network namespace), which move with it. */
-function movingPodSlotsOf(view: StoreView, service: Service, slot: number): MovingSlot[] {
-  return peersOf(service, view).map((peer) => ({
-    task: nextTaskOf(peer, slot),
-    isActive: [...view.tasks.bySlot(peer.id, slot)].some(isWanted),
+function listMovingPodSlots(view: StoreView, service: Service, slot: number): MovingSlot[] {
+  return listPodPeers(service, view).map((peer) => ({
+    task: buildNextTask(peer, slot),
+    isActive: [...view.tasks.bySlot(peer.id, slot)].some(isDesiredToRun),
   }));
 }
 
-const nextTaskOf = ({ id, spec }: Service, slot: number): Task => ({
-  ...makeTask({ service_id: id, service_name: spec.name, service_labels: spec.labels, slot, ports: portsOf(spec) }),
+const buildNextTask = ({ id, spec }: Service, slot: number): Task => ({
+  ...makeTask({
+    service_id: id,
+    service_name: spec.name,
+    service_labels: spec.labels,
+    slot,
+    ports: getPublishedPorts(spec),
+  }),
   spec: spec.task_template,
   desired_state: 'running',
 });
 
-function movingSlotsOf(view: StoreView, service: Service, volume: Volume): MovingSlot[] {
+function listMovingSlots(view: StoreView, service: Service, volume: Volume): MovingSlot[] {
   const { id, spec } = service;
-  const own = [...view.tasks.byVolume(volume.name)].filter(({ service_id }) => service_id === id);
-  const slot = isJob(spec) ? 1 : (own.at(-1)?.slot ?? 1);
-  const task = nextTaskOf(service, slot);
-  if (!volumeNamesOf(task).includes(volume.name)) return [];
-  const active = own.filter((each) => isWanted(each) && !isTerminal(each.status.state));
+  const serviceTasks = [...view.tasks.byVolume(volume.name)].filter(({ service_id }) => service_id === id);
+  const slot = isJob(spec) ? 1 : (serviceTasks.at(-1)?.slot ?? 1);
+  const task = buildNextTask(service, slot);
+  if (!listStableVolumeNames(task).includes(volume.name)) return [];
+  const active = serviceTasks.filter((each) => isDesiredToRun(each) && !isTerminal(each.status.state));
   // A replica that has never found room beside the others must not keep them from moving.
-  const placed = active.filter((each) => placeOfData(each) !== '');
-  if (placed.length === 0 || !sharesName(spec, volume.name, task)) return [{ task, isActive: active.length > 0 }];
+  const placed = active.filter((each) => getDataNodeId(each) !== '');
+  if (placed.length === 0 || !sharesVolumeName(spec, volume.name, task)) return [{ task, isActive: active.length > 0 }];
   return placed.map((each) => ({ task: { ...task, slot: each.slot }, isActive: true }));
 }
 
 function checkSource(view: StoreView, volume: Volume): void {
   const { name } = volume;
-  const closed = whyVolumeClosed(view, name);
-  if (closed) throw swarmError('VOLUME_CLOSED', { name, why: closed });
-  const why = whyUnmovable(view, volume);
-  if (why) throw refused(name, why);
+  const denial = explainVolumeCopyDenial(view, name);
+  if (denial) throw swarmError('VOLUME_CLOSED', { name, why: denial });
+  const why = explainUnmovableSource(view, volume);
+  if (why) throw createMoveError(name, why);
 }
 
-function whyUnmovable(view: StoreView, volume: Volume): string {
+function explainUnmovableSource(view: StoreView, volume: Volume): string {
   const { has_driver, survey, has_data, services, in_use, node_id } = volume;
   if (has_driver) return 'it has a driver or options, so its data does not belong to one node';
   if (volume.missing !== 'present' || survey === 'after_recovery')
     return 'it is not certain where its data is. "swarm status" says why, and what to do';
-  if (!has_data) return survey === 'done' ? 'no task has used it yet, so it has no data' : SURVEY_DUE;
+  if (!has_data) return survey === 'done' ? 'no task has used it yet, so it has no data' : SURVEY_PENDING;
   if (in_use && services.length === 0)
     return 'its service has several tasks, each of which uses the copy of its own node. With x-shared, they use one copy, and move with it. "swarm volume cp" copies one';
   const node = view.nodes.get(node_id);
-  const name = shownNode(view, node_id);
+  const name = formatNodeName(view, node_id);
   if (node?.status.state !== 'ready')
-    return `its data is on ${name}, which is ${node ? 'down' : 'removed'}. ${standbyFallback(volume) ? '"swarm status" says how its standby can take over' : '"swarm volume restore" brings back a backup'}`;
+    return `its data is on ${name}, which is ${node ? 'down' : 'removed'}. ${findStandbyFallback(volume) ? '"swarm status" says how its standby can take over' : '"swarm volume restore" brings back a backup'}`;
   return isTooOld(node) ? `${name} runs an older version of swarm-ts: update it` : '';
 }
 
-const SURVEY_DUE = 'the managers are still checking which nodes have it. Try again in a few seconds';
+const SURVEY_PENDING = 'the managers are still checking which nodes have it. Try again in a few seconds';
 const isTooOld = ({ description }: Node): boolean => (description?.feature_level ?? 0) < VOLUMES_LEVEL;
 
 /**
  * Returns the reasons against moving to the node, and its `load`: the number of its tasks, including those that other
  * moves will bring.
  */
-function verdictOn(
+function evaluateNode(
   view: StoreView,
   node: Node,
-  { volumes, slots }: MovePlan,
+  { volumes, slots }: VolumeMovePlan,
   moving: readonly Volume[],
 ): { refusals: string[]; load: number } {
-  const info = nodeWithout(view, node, []);
-  for (const { task } of comingTo(view, node.id, moving, volumes)) reserve(info, task);
+  const info = buildNodeInfoWithout(view, node, []);
+  for (const { task } of listIncomingSlots(view, node.id, moving, volumes)) reserveRoom(info, task);
   const load = info.activeTasks;
   if (node.status.state !== 'ready') return { refusals: ['it is down'], load };
   if (node.spec.availability !== 'active') return { refusals: [`its availability is ${node.spec.availability}`], load };
@@ -178,24 +194,32 @@ function verdictOn(
       .map(({ id }) => `it has separate data in a volume ${name}, as ${id}`),
   );
   for (const { task, isActive } of slots) {
-    const demands = Demands.of(task, view);
-    const fits = isActive ? demands.fits(info) : demands.suits(info);
-    if (!fits) refusals.push(`the service ${task.service_name} cannot run there: ${demands.refusals(info).join(', ')}`);
-    else if (isActive) reserve(info, task);
+    const requirements = TaskRequirements.forTask(task, view);
+    const fits = isActive ? requirements.fits(info) : requirements.fitsEmptyNode(info);
+    if (!fits)
+      refusals.push(
+        `the service ${task.service_name} cannot run there: ${requirements.listRejections(info).join(', ')}`,
+      );
+    else if (isActive) reserveRoom(info, task);
   }
   return { refusals, load };
 }
 
 /** Returns the tasks that will follow other volumes to the node. */
-function comingTo(view: StoreView, nodeId: string, moving: readonly Volume[], own: readonly Volume[]): MovingSlot[] {
+function listIncomingSlots(
+  view: StoreView,
+  nodeId: string,
+  moving: readonly Volume[],
+  ownVolumes: readonly Volume[],
+): MovingSlot[] {
   return moving
-    .filter((volume) => futureNodeOf(volume) === nodeId && sharingOperation(view, volume)[0] === volume)
-    .filter(({ id }) => !own.some((volume) => volume.id === id))
-    .flatMap((volume) => groupOf(view, volume).slots)
+    .filter((volume) => getFutureNodeId(volume) === nodeId && listOperationVolumes(view, volume)[0] === volume)
+    .filter(({ id }) => !ownVolumes.some((volume) => volume.id === id))
+    .flatMap((volume) => collectMoveGroup(view, volume).slots)
     .filter(({ isActive }) => isActive);
 }
 
-function reserve(info: NodeInfo, task: Task): void {
-  const hasRoom = new Demands(task).hasRoom(info);
-  info.add({ ...task, assigned_generic_resources: hasRoom ? info.assign(task) : [] });
+function reserveRoom(info: NodeInfo, task: Task): void {
+  const hasRoom = new TaskRequirements(task).hasRoom(info);
+  info.add({ ...task, assigned_generic_resources: hasRoom ? info.chooseGenericResources(task) : [] });
 }

@@ -1,8 +1,8 @@
-import { isEveryAddress } from '../../../lib/ip.js';
-import { isWanted } from '../../../model/task/state.js';
+import { isWildcardAddress } from '../../../lib/ip.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { GenericResource, Node, PortConfig, Task } from '../../../proto/types.js';
-import { GenericLedger } from './generic-resources.js';
-import { Tally } from './tally.js';
+import { GenericResourceLedger } from './generic-resources.js';
+import { TaskCounter } from './task-counter.js';
 
 /**
  * A node, and the resources that its tasks use. The caller adds and removes the tasks one by one. Invariant:
@@ -11,17 +11,17 @@ import { Tally } from './tally.js';
  */
 export class NodeInfo {
   activeTasks = 0;
-  readonly generic = new GenericLedger();
+  readonly generic = new GenericResourceLedger();
   #node!: Node;
-  readonly #tally: Tally<NodeInfo>;
-  readonly #ports = new Map<string, number>();
-  readonly #withMounts = new Map<string, Task>();
+  readonly #taskCounter: TaskCounter<NodeInfo>;
+  readonly #portUseCounts = new Map<string, number>();
+  readonly #tasksWithMounts = new Map<string, Task>();
   #reservedCpus = 0;
   #reservedMemory = 0;
 
-  constructor(node: Node, tally = new Tally<NodeInfo>()) {
+  constructor(node: Node, taskCounter = new TaskCounter<NodeInfo>()) {
     this.node = node;
-    this.#tally = tally;
+    this.#taskCounter = taskCounter;
   }
   get id(): string {
     return this.#node.id;
@@ -31,7 +31,7 @@ export class NodeInfo {
   }
   set node(node: Node) {
     this.#node = node;
-    this.generic.offer(node.description?.resources.generic_resources ?? []);
+    this.generic.setOffered(node.description?.resources.generic_resources ?? []);
   }
   /** In nano-CPUs. */
   get freeCpus(): number {
@@ -42,51 +42,51 @@ export class NodeInfo {
     return (this.#node.description?.resources.memory_bytes ?? 0) - this.#reservedMemory;
   }
   add(task: Task): void {
-    this.#count(task, 1);
+    this.#adjustUsage(task, 1);
   }
   remove(task: Task): void {
-    this.#count(task, -1);
+    this.#adjustUsage(task, -1);
   }
   /** Replaces the old value of a task by the new one. Returns whether that made room for other tasks. */
   replace(old: Task, task: Task): boolean {
-    if (takesTheSame(old, task)) return false;
-    this.#count(old, -1);
-    this.#count(task, 1);
-    return isWanted(old) && !isWanted(task);
+    if (usesSameResources(old, task)) return false;
+    this.#adjustUsage(old, -1);
+    this.#adjustUsage(task, 1);
+    return isDesiredToRun(old) && !isDesiredToRun(task);
   }
   /** Returns the number of the service's active tasks. */
-  activeOf(serviceId: string): number {
-    return this.#tally.activeOf(serviceId)?.get(this) ?? 0;
+  countServiceTasks(serviceId: string): number {
+    return this.#taskCounter.getActiveCounts(serviceId)?.get(this) ?? 0;
   }
   isPortTaken(port: PortConfig): boolean {
-    const [anywhere, there] = portKeys(port);
-    if (isEveryAddress(port.host_ip)) return this.#ports.has(anywhere);
-    return this.#ports.has(there) || this.#ports.has(portKeys({ ...port, host_ip: '' })[1]);
+    const [portKey, addressKey] = buildPortKeys(port);
+    if (isWildcardAddress(port.host_ip)) return this.#portUseCounts.has(portKey);
+    return this.#portUseCounts.has(addressKey) || this.#portUseCounts.has(buildPortKeys({ ...port, host_ip: '' })[1]);
   }
   /** Returns the node's tasks that have mounts. Their statuses may be out of date. */
-  tasksWithMounts(): Iterable<Task> {
-    return this.#withMounts.values();
+  listTasksWithMounts(): Iterable<Task> {
+    return this.#tasksWithMounts.values();
   }
   /** Returns the generic resources that the task would get here. The node must have room for it. */
-  assign(task: Task): GenericResource[] {
+  chooseGenericResources(task: Task): GenericResource[] {
     const reservations = task.spec.resources?.reservations;
     return reservations ? this.generic.choose(reservations) : [];
   }
-  #count(task: Task, sign: 1 | -1): void {
+  #adjustUsage(task: Task, sign: 1 | -1): void {
     const reservations = task.spec.resources?.reservations;
     this.#reservedCpus += sign * (reservations?.nano_cpus ?? 0);
     this.#reservedMemory += sign * (reservations?.memory_bytes ?? 0);
-    this.generic.count(task.assigned_generic_resources, sign);
-    for (const key of hostPorts(task).flatMap(portKeys)) {
-      const holders = (this.#ports.get(key) ?? 0) + sign;
-      if (holders === 0) this.#ports.delete(key);
-      else this.#ports.set(key, holders);
+    this.generic.adjustUsage(task.assigned_generic_resources, sign);
+    for (const key of listHostPorts(task).flatMap(buildPortKeys)) {
+      const useCount = (this.#portUseCounts.get(key) ?? 0) + sign;
+      if (useCount === 0) this.#portUseCounts.delete(key);
+      else this.#portUseCounts.set(key, useCount);
     }
-    if (sign < 0) this.#withMounts.delete(task.id);
-    else if (task.spec.container_spec.mounts.length > 0) this.#withMounts.set(task.id, task);
-    if (!isWanted(task)) return;
+    if (sign < 0) this.#tasksWithMounts.delete(task.id);
+    else if (task.spec.container_spec.mounts.length > 0) this.#tasksWithMounts.set(task.id, task);
+    if (!isDesiredToRun(task)) return;
     this.activeTasks += sign;
-    this.#tally.count(task.service_id, this, sign);
+    this.#taskCounter.adjustCount(task.service_id, this, sign);
   }
 }
 
@@ -94,23 +94,23 @@ export class NodeInfo {
  * Whether both values of a task use the same resources. This fast check is true for nearly every change of a placed
  * task, since most changes only concern its state. It may return false when it cannot tell.
  */
-function takesTheSame(old: Task, task: Task): boolean {
+function usesSameResources(old: Task, task: Task): boolean {
   return (
     old.spec === task.spec &&
     old.service_id === task.service_id &&
-    isWanted(old) === isWanted(task) &&
+    isDesiredToRun(old) === isDesiredToRun(task) &&
     old.ports.length + task.ports.length === 0 &&
     old.assigned_generic_resources.length + task.assigned_generic_resources.length === 0
   );
 }
 
 /** Returns the task's fixed host-mode ports, which only one task on a node can have. */
-export function hostPorts(task: Task): PortConfig[] {
+export function listHostPorts(task: Task): PortConfig[] {
   return task.ports.filter((port) => port.publish_mode === 'host' && port.published_port !== 0);
 }
 
 /** Returns the keys of the port alone, and of the port at its address. */
-function portKeys({ published_port, protocol, host_ip }: PortConfig): [string, string] {
+function buildPortKeys({ published_port, protocol, host_ip }: PortConfig): [string, string] {
   const key = `${published_port}/${protocol}`;
-  return [key, `${key} at ${isEveryAddress(host_ip) ? '' : host_ip}`];
+  return [key, `${key} at ${isWildcardAddress(host_ip) ? '' : host_ip}`];
 }

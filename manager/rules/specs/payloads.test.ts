@@ -6,7 +6,7 @@ import { SeededRandom } from '../../../lib/random.js';
 import type { SecretSpecInput } from '../../../proto/gen/swarm/v1/SecretSpec.js';
 import { makeConfig, makeSecret, makeService, makeTask } from '../../../proto/objects.js';
 import type { ConfigSpec, SecretSpec, TaskState, UpdateStatus } from '../../../proto/types.js';
-import { configApi, secretApi } from '../../services/requests/payload-api.js';
+import { createConfigApi, createSecretApi } from '../../services/requests/payload-api.js';
 import type { StoreChange } from '../../store/types.js';
 import { localStore } from '../../testing/store.js';
 
@@ -21,7 +21,7 @@ const configOf = (over: Partial<ConfigSpec> = {}): ConfigSpec => ({
 function setUp() {
   const store = localStore(new SimClock());
   const options = { store, random: new SeededRandom(1) };
-  return { store, secrets: secretApi(options), configs: configApi(options) };
+  return { store, secrets: createSecretApi(options), configs: createConfigApi(options) };
 }
 
 test('secret: stored once, found by name, id and beginning of the id, and never returned with its data', async () => {

@@ -5,7 +5,7 @@ import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import type { UpdateServiceRequest } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
-import { resolveImage, type Registry } from '../../services/images/digests.js';
+import { resolveImage, type ImageRegistry } from '../../services/images/digests.js';
 import { ServiceApi } from '../../services/requests/services.js';
 import { storeWith } from '../../testing/store.js';
 
@@ -33,7 +33,7 @@ async function setUp(image: string, auth: string) {
   /** Resolves to the login that the registry receives. */
   const lookUp = async (image: string): Promise<string> => {
     let sent = '';
-    const registry: Registry = {
+    const registry: ImageRegistry = {
       distribution: (_, auth) => {
         sent = auth;
         return Promise.resolve({ digest: `sha256:${'a'.repeat(64)}`, platforms: [] });

@@ -2,59 +2,67 @@
  * Pure functions that compute how an update or a rollback changes a service: its specification, its rollback target
  * (`previous_spec`) and its update status.
  */
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { withRouteLabelOf } from '../../../model/route/service-routes.js';
-import { awaitsPromotion } from '../../../model/service/canary.js';
-import { isJob, modeOf } from '../../../model/service/mode.js';
-import { beyondLimits, possibleReplicas } from '../../../model/service/replica-limits.js';
+import { withSpecRouteLabel } from '../../../model/route/service-routes.js';
+import { isAwaitingPromotion } from '../../../model/service/canary.js';
+import { isJob, getServiceMode } from '../../../model/service/mode.js';
+import { findReplicaLimitProblem, computeAllowedReplicas } from '../../../model/service/replica-limits.js';
 import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
-import { differsInPolicies, withPoliciesOf } from '../../../model/volume/policy.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { differsOnlyInPolicies, withCurrentPolicies } from '../../../model/volume/policy.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, UpdateStatus } from '../../../proto/types.js';
-import type { Moment } from '../tasks/plan.js';
-import { statusWithLeftImage } from '../tasks/record.js';
-import { problem } from '../validate/problem.js';
-import { goodVersion, standingOf } from './good-version.js';
-import { withLastLogin } from './service-history.js';
+import type { StoreMoment } from '../tasks/plan.js';
+import { buildStatusAfterRollback } from '../tasks/track-record.js';
+import { specError } from '../validate/errors.js';
+import { chooseRollbackTarget, getVersionOutcome } from './good-version.js';
+import { withLatestCredentials } from './service-history.js';
 
-type Change = Pick<Service, 'spec' | 'previous_spec' | 'update_status'>;
+type SpecChange = Pick<Service, 'spec' | 'previous_spec' | 'update_status'>;
 
 /**
  * Computes a rollback that a user requested. The orchestrator handles it like a rollback after a failed update
  * (swarmkit, "manually requested rollback"). The two specifications are swapped, so that a second rollback undoes the
  * first. But a failed specification never becomes the rollback target.
  */
-export function rollbackOf(moment: Moment, stored: Service): Change & Pick<Service, 'auto_update_status'> {
+export function computeRollback(
+  moment: StoreMoment,
+  stored: Service,
+): SpecChange & Pick<Service, 'auto_update_status'> {
   const { previous_spec: previous } = stored;
   if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: stored.spec.name });
-  const spec = previous.schedule === '' ? previous : { ...previous, task_template: unforced(previous, stored.spec) };
-  return returnTo(moment, stored, spec);
+  const spec =
+    previous.schedule === '' ? previous : { ...previous, task_template: withCurrentForceUpdate(previous, stored.spec) };
+  return computeRollbackTo(moment, stored, spec);
 }
 
 /**
  * Computes the start of a rollback to `earlier`. Registry credentials are not rolled back. `isAutomatic` is true if no
  * user requested the rollback.
  */
-export function returnTo(
-  moment: Moment,
+export function computeRollbackTo(
+  moment: StoreMoment,
   stored: Service,
   earlier: ServiceSpec,
   isAutomatic = false,
-): Change & Pick<Service, 'auto_update_status'> {
-  const spec = withLastLogin(moment.view, stored, earlier);
+): SpecChange & Pick<Service, 'auto_update_status'> {
+  const spec = withLatestCredentials(moment.view, stored, earlier);
   // A second rollback must not put aborted canaries into all slots.
-  const previous_spec = standingOf(moment, stored) === 'failed' || awaitsPromotion(stored) ? null : stored.spec;
+  const previous_spec =
+    getVersionOutcome(moment, stored) === 'failed' || isAwaitingPromotion(stored) ? null : stored.spec;
   const message = isAutomatic ? 'automatic rollback of its stack' : 'manually requested rollback';
   // A job has no rolling updates. It runs again with its earlier specification, or at the next time of its schedule.
-  const update_status = isJob(spec) ? null : begun(moment, 'rollback_started', message);
-  return { spec, previous_spec, update_status, auto_update_status: statusWithLeftImage(stored, spec) };
+  const update_status = isJob(spec) ? null : createUpdateStatus(moment, 'rollback_started', message);
+  return { spec, previous_spec, update_status, auto_update_status: buildStatusAfterRollback(stored, spec) };
 }
 
-const unforced = ({ task_template: task }: ServiceSpec, before: ServiceSpec): ServiceSpec['task_template'] => ({
+const withCurrentForceUpdate = (
+  { task_template: task }: ServiceSpec,
+  current: ServiceSpec,
+): ServiceSpec['task_template'] => ({
   ...task,
-  force_update: before.task_template.force_update,
+  force_update: current.task_template.force_update,
 });
 
 /**
@@ -63,52 +71,55 @@ const unforced = ({ task_template: task }: ServiceSpec, before: ServiceSpec): Se
  * service"). A paused update is always resumed, so that its result is evaluated again and not lost. In the other cases,
  * clearing the status makes the orchestrator begin a new update.
  */
-export function changeOf(moment: Moment, stored: Service, asked: ServiceSpec): Change | undefined {
-  if (asked.name !== stored.spec.name) {
+export function computeUpdate(moment: StoreMoment, stored: Service, requested: ServiceSpec): SpecChange | undefined {
+  if (requested.name !== stored.spec.name) {
     const expected = `"${stored.spec.name}": renaming services is not supported`;
-    throw swarmError('INVALID_FIELD', { field: 'name', value: asked.name, expected });
+    throw swarmError('INVALID_FIELD', { field: 'name', value: requested.name, expected });
   }
-  const mode = modeOf(stored.spec);
-  if (modeOf(asked) !== mode) throw swarmError('MODE_CHANGE', { name: asked.name, mode: mode.replace('_', '-') });
-  const spec = withinLimits(stored.spec, asked);
+  const mode = getServiceMode(stored.spec);
+  if (getServiceMode(requested) !== mode)
+    throw swarmError('MODE_CHANGE', { name: requested.name, mode: mode.replace('_', '-') });
+  const spec = clampReplicas(stored.spec, requested);
   const isPaused = isUpdatePaused(stored);
-  const update_status = isPaused ? begun(moment, 'updating', 'update in progress') : null;
-  if (differsInPolicies(stored.spec, spec)) {
+  const update_status = isPaused ? createUpdateStatus(moment, 'updating', 'update in progress') : null;
+  if (differsOnlyInPolicies(stored.spec, spec)) {
     // A change of volume policies is not a new version: a rollback keeps its target, and does not turn off the backups.
-    const previous_spec = stored.previous_spec && withPoliciesOf(spec, stored.previous_spec);
+    const previous_spec = stored.previous_spec && withCurrentPolicies(spec, stored.previous_spec);
     return { spec, previous_spec, update_status: isUpdating(stored) ? stored.update_status : update_status };
   }
   // The first deploy after an upgrade records that the update order is unset. That must not replace the rollback
   // target.
-  if (differsInOrderChoice(stored.spec, spec))
+  if (differsOnlyInOrderUnset(stored.spec, spec))
     return {
       spec,
       previous_spec: stored.previous_spec,
       update_status: isUpdating(stored) ? stored.update_status : update_status,
     };
-  const aside = isUpdating(stored) ? changedAside(stored.spec, spec) : undefined;
-  if (aside) {
+  const unversioned = isUpdating(stored) ? findUnversionedChanges(stored.spec, spec) : undefined;
+  if (unversioned) {
     // The update in progress continues. Otherwise nothing would monitor the tasks that it created, or report a
     // rollback.
     const { previous_spec: previous } = stored;
-    const earlier = previous && aside.volumes ? withPoliciesOf(spec, previous) : previous;
+    const earlier = previous && unversioned.volumes ? withCurrentPolicies(spec, previous) : previous;
     const previous_spec = earlier && {
       ...earlier,
-      ...aside,
-      labels: withRouteLabelOf(earlier, aside.labels ?? earlier.labels),
+      ...unversioned,
+      labels: withSpecRouteLabel(earlier, unversioned.labels ?? earlier.labels),
       volumes: earlier.volumes,
     };
     return { spec, previous_spec, update_status: stored.update_status };
   }
-  if (!sameMessage(spec, stored.spec)) return { spec, previous_spec: goodVersion(moment, stored, spec), update_status };
+  if (!isSameMessage(spec, stored.spec))
+    return { spec, previous_spec: chooseRollbackTarget(moment, stored, spec), update_status };
   if (!isPaused && stored.update_status?.state !== 'rollback_completed') return undefined;
   return { spec, previous_spec: stored.previous_spec, update_status };
 }
 
-function differsInOrderChoice(before: ServiceSpec, after: ServiceSpec): boolean {
+function differsOnlyInOrderUnset(before: ServiceSpec, after: ServiceSpec): boolean {
   const { update_config: config } = before;
   return (
-    config !== null && sameMessage({ ...before, update_config: { ...config, order_unset: !config.order_unset } }, after)
+    config !== null &&
+    isSameMessage({ ...before, update_config: { ...config, order_unset: !config.order_unset } }, after)
   );
 }
 
@@ -116,10 +127,10 @@ function differsInOrderChoice(before: ServiceSpec, after: ServiceSpec): boolean 
  * Returns the `auto_update_status` after a user's change. A problem is cleared if the image or credentials have
  * changed.
  */
-export function autoUpdateStatusAfter({ spec, auto_update_status: status }: Service, next: ServiceSpec) {
-  const sourceOf = ({ task_template: { container_spec: container } }: ServiceSpec): string =>
+export function computeAutoUpdateStatus({ spec, auto_update_status: status }: Service, next: ServiceSpec) {
+  const getImageAndAuth = ({ task_template: { container_spec: container } }: ServiceSpec): string =>
     `${container.image} ${container.pull_options?.registry_auth ?? ''}`;
-  return status && sourceOf(spec) !== sourceOf(next) ? { ...status, problem: '' } : status;
+  return status && getImageAndAuth(spec) !== getImageAndAuth(next) ? { ...status, problem: '' } : status;
 }
 
 /**
@@ -127,20 +138,20 @@ export function autoUpdateStatusAfter({ spec, auto_update_status: status }: Serv
  * request that changes only this number is refused. A request with other changes, or from a stack file, gets the
  * nearest possible number, since tools repeat the number in their files. The Docker API then returns a warning.
  */
-function withinLimits(stored: ServiceSpec, asked: ServiceSpec): ServiceSpec {
-  const why = beyondLimits(asked);
-  if (why === undefined || sameMessage(asked.mode, stored.mode)) return asked;
+function clampReplicas(stored: ServiceSpec, requested: ServiceSpec): ServiceSpec {
+  const violation = findReplicaLimitProblem(requested);
+  if (violation === undefined || isSameMessage(requested.mode, stored.mode)) return requested;
   const isScaledByHand =
-    asked.labels[STACK_LABEL] === undefined && sameMessage({ ...asked, mode: stored.mode }, stored);
-  if (isScaledByHand) throw problem(why);
-  return { ...asked, mode: { ...asked.mode, replicated: { replicas: possibleReplicas(asked) } } };
+    requested.labels[STACK_LABEL] === undefined && isSameMessage({ ...requested, mode: stored.mode }, stored);
+  if (isScaledByHand) throw specError(violation);
+  return { ...requested, mode: { ...requested.mode, replicated: { replicas: computeAllowedReplicas(requested) } } };
 }
 
 /**
  * Changes of these fields create no new version, and a rollback does not revert them. A change of the update settings
  * applies to the update in progress: a user may want it to be faster, or to be rolled back if it fails.
  */
-const ASIDE = [
+const UNVERSIONED_FIELDS = [
   'mode',
   'labels',
   'update_config',
@@ -161,23 +172,29 @@ const ASIDE = [
  * Returns the new values of the unversioned fields that differ. Returns undefined if none differs, or if other fields
  * differ too.
  */
-function changedAside(before: ServiceSpec, after: ServiceSpec): Partial<ServiceSpec> | undefined {
-  const changed = ASIDE.filter((field) => !sameMessage({ [field]: before[field] }, { [field]: after[field] }));
-  const aside = Object.fromEntries(changed.map((field) => [field, after[field]]));
-  return changed.length > 0 && sameMessage({ ...before, ...aside }, after) ? aside : undefined;
+function findUnversionedChanges(before: ServiceSpec, after: ServiceSpec): Partial<ServiceSpec> | undefined {
+  const changed = UNVERSIONED_FIELDS.filter(
+    (field) => !isSameMessage({ [field]: before[field] }, { [field]: after[field] }),
+  );
+  const values = Object.fromEntries(changed.map((field) => [field, after[field]]));
+  return changed.length > 0 && isSameMessage({ ...before, ...values }, after) ? values : undefined;
 }
 
 /**
  * Returns the status of an update that is just beginning. `undated` tells the leader to replace the start time with the
  * time of its own clock.
  */
-export const begun = ({ now }: Moment, state: UpdateStatus['state'], message: string): UpdateStatus => ({
+export const createUpdateStatus = (
+  { now }: StoreMoment,
+  state: UpdateStatus['state'],
+  message: string,
+): UpdateStatus => ({
   state,
   message,
   reason_code: 'in_progress',
   awaited_services: [],
   canary: null,
-  started_at: rfc3339(now),
+  started_at: formatRfc3339(now),
   completed_at: '',
   undated: true,
 });

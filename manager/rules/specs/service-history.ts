@@ -4,13 +4,13 @@
  * restricted role `deploy`). Pure.
  */
 import { limits } from '../../../lib/limits.js';
-import { confinementAfter } from '../../../model/access/confined-by.js';
-import { unapprovedAfter } from '../../../model/access/unapproved-hosts.js';
+import { computeNextConfinement } from '../../../model/access/confinement-update.js';
+import { computeNextUnapprovedHosts } from '../../../model/access/unapproved-hosts.js';
 import { REVISIONS_LEVEL, UNAPPROVED_HOSTS_LEVEL } from '../../../model/features/table.js';
-import { lastGood } from '../../../model/revision/service-history.js';
-import { isSameVersion, withLoginOf } from '../../../model/revision/version.js';
-import { wantsNoTasks } from '../../../model/service/stopped.js';
-import { makeServiceRevision, sameMessage } from '../../../proto/objects.js';
+import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';
+import { isSameVersion, withCurrentRegistryLogin } from '../../../model/revision/version.js';
+import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
+import { makeServiceRevision, isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import { findReservedRoute } from '../../store/routes.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
@@ -21,14 +21,14 @@ import {
   hasDirectories,
   hasSameDirectories,
 } from '../directories/older-data.js';
-import { clusterLevel } from '../objects/levels.js';
-import type { Moment } from '../tasks/plan.js';
-import { lastOutcomeOf } from './outcome.js';
+import { getClusterLevel } from '../objects/levels.js';
+import type { StoreMoment } from '../tasks/plan.js';
+import { computeFinalOutcome } from './outcome.js';
 
 /**
  * Who changes a service's specification, and why. If `confinement` is unset, it is derived from the service's history.
  */
-export interface Origin extends Partial<
+export interface ChangeOrigin extends Partial<
   Pick<ServiceRevision, 'author' | 'stack_revision' | 'restores' | 'confinement'>
 > {
   cause: ServiceRevision['cause'];
@@ -38,42 +38,47 @@ export interface Origin extends Partial<
   acceptsOlderData?: boolean | undefined;
 }
 
-export const keepsRevisions = (view: StoreView): boolean => clusterLevel(view) >= REVISIONS_LEVEL;
+export const supportsRevisions = (view: StoreView): boolean => getClusterLevel(view) >= REVISIONS_LEVEL;
 
 /**
  * Returns the write of `desired`, and the write of its revision if the version is new. They must be committed in one
  * transaction. All code that may change a service's version must use this function. `stored` is undefined for a new
  * service. Throws OLDER_DATA and ROUTE_RESERVED.
  */
-export function withRevision(
-  moment: Moment,
+export function buildRevisionedWrites(
+  moment: StoreMoment,
   stored: Service | undefined,
-  wanted: Service,
-  origin: Origin,
+  desired: Service,
+  origin: ChangeOrigin,
 ): StoreChange[] {
-  const history = moment.view.serviceRevisions.byService(wanted.id);
-  const next = withDataEpoch(moment, stored, withAuthority(moment.view, stored, wanted, origin), origin);
+  const history = moment.view.serviceRevisions.byService(desired.id);
+  const next = withDataEpoch(moment, stored, withConfinement(moment.view, stored, desired, origin), origin);
   const reserved = findReservedRoute(next, stored, moment.view.stackRevisions);
   if (reserved) throw reserved;
-  const write = (object: Service): StoreChange => ({ action: stored ? 'update' : 'create', kind: 'service', object });
-  const isNew = !stored || !isSameVersion(stored.spec, next.spec);
+  const buildWrite = (object: Service): StoreChange => ({
+    action: stored ? 'update' : 'create',
+    kind: 'service',
+    object,
+  });
+  const isNewVersion = !stored || !isSameVersion(stored.spec, next.spec);
   // A service that needs no more tasks gets its outcome recorded now: its tasks would be gone before the background
   // recorder checks them.
-  if (!keepsRevisions(moment.view) || (!isNew && !wantsNoTasks(next))) return [write(next)];
+  if (!supportsRevisions(moment.view) || (!isNewVersion && !shouldHaveNoTasks(next))) return [buildWrite(next)];
   const { cause, author = '', stack_revision = 0, hasFailed = false } = origin;
-  const closed = stored && closing(stored, history, hasFailed ? 'failed' : lastOutcomeOf(moment, stored));
-  if (!isNew) return closed ? [write(next), closed] : [write(next)];
-  const before = closed?.action === 'create' ? [closed.object] : history;
-  const restored = before.findLast(({ spec }) => cause === 'rolled_back' && isSameVersion(spec, next.spec));
-  const revision = revisionOf(next, (before.at(-1)?.number ?? 0) + 1, {
+  const outcomeWrite =
+    stored && buildOutcomeWrite(stored, history, hasFailed ? 'failed' : computeFinalOutcome(moment, stored));
+  if (!isNewVersion) return outcomeWrite ? [buildWrite(next), outcomeWrite] : [buildWrite(next)];
+  const earlierRevisions = outcomeWrite?.action === 'create' ? [outcomeWrite.object] : history;
+  const restored = earlierRevisions.findLast(({ spec }) => cause === 'rolled_back' && isSameVersion(spec, next.spec));
+  const revision = createRevision(next, (earlierRevisions.at(-1)?.number ?? 0) + 1, {
     cause,
     author,
     stack_revision,
     restores: origin.restores ?? restored?.number ?? 0,
   });
   return [
-    write({ ...next, stack_revision }),
-    ...(closed ? [closed] : []),
+    buildWrite({ ...next, stack_revision }),
+    ...(outcomeWrite ? [outcomeWrite] : []),
     { action: 'create', kind: 'service_revision', object: revision },
   ];
 }
@@ -83,26 +88,31 @@ export function withRevision(
  * scheduler that the directories were checked against all writes so far.
  */
 function withDataEpoch(
-  moment: Moment,
+  moment: StoreMoment,
   stored: Service | undefined,
   next: Service,
-  { acceptsOlderData }: Origin,
+  { acceptsOlderData }: ChangeOrigin,
 ): Service {
   if (!acceptsOlderData) checkNoOlderData(moment, [next.spec]);
   const isChanged = stored ? !hasSameDirectories(stored.spec, next.spec) : hasDirectories(next.spec);
-  const isRenewed = isChanged || (acceptsOlderData && findUnacceptedData(moment.view, next).length > 0);
-  return isRenewed ? { ...next, data_epoch: computeNextEpoch(moment, stored, acceptsOlderData ?? false) } : next;
+  const needsNewEpoch = isChanged || (acceptsOlderData && findUnacceptedData(moment.view, next).length > 0);
+  return needsNewEpoch ? { ...next, data_epoch: computeNextEpoch(moment, stored, acceptsOlderData ?? false) } : next;
 }
 
 /** Returns `desired` with the record of which of its settings come from a user with the role `deploy`. */
-export function withAuthority(view: StoreView, stored: Service | undefined, wanted: Service, origin: Origin): Service {
+export function withConfinement(
+  view: StoreView,
+  stored: Service | undefined,
+  desired: Service,
+  origin: ChangeOrigin,
+): Service {
   const isRollback = origin.cause === 'rolled_back';
-  const restorable = isRollback ? view.serviceRevisions.byService(wanted.id) : [];
-  const { confinement = confinementAfter(stored, wanted.spec, restorable) } = origin;
-  const next = { ...wanted, confinement };
-  if (!stored || clusterLevel(view) < UNAPPROVED_HOSTS_LEVEL) return next;
+  const restorable = isRollback ? view.serviceRevisions.byService(desired.id) : [];
+  const { confinement = computeNextConfinement(stored, desired.spec, restorable) } = origin;
+  const next = { ...desired, confinement };
+  if (!stored || getClusterLevel(view) < UNAPPROVED_HOSTS_LEVEL) return next;
   const change = isRollback ? 'rollback' : origin.confinement === undefined ? 'update' : 'deploy';
-  return { ...next, unapproved_hosts: unapprovedAfter(stored, next, change) };
+  return { ...next, unapproved_hosts: computeNextUnapprovedHosts(stored, next, change) };
 }
 
 type RevisionChange = StoreChange & { kind: 'service_revision' };
@@ -111,32 +121,32 @@ type RevisionChange = StoreChange & { kind: 'service_revision' };
  * Returns the write that records the outcome and the confinement in the current revision, or undefined if neither has
  * changed. For a service without history, the write creates the first revision.
  */
-export function closing(
+export function buildOutcomeWrite(
   service: Service,
   history: readonly ServiceRevision[],
   outcome: ServiceRevision['outcome'],
 ): RevisionChange | undefined {
   const { spec_version, confinement } = service;
-  const present = history.at(-1);
-  if (!present) {
-    const object = revisionOf(service, 1, { cause: 'found', spec_version, outcome, confinement });
+  const current = history.at(-1);
+  if (!current) {
+    const object = createRevision(service, 1, { cause: 'found', spec_version, outcome, confinement });
     return { action: 'create', kind: 'service_revision', object };
   }
-  const isNews = present.outcome !== 'well' && present.outcome !== outcome && outcome !== 'untried';
-  if (!isNews && sameMessage(present.confinement, confinement)) return undefined;
-  const object = { ...present, confinement, ...(isNews && { outcome }) };
+  const isOutcomeChanged = current.outcome !== 'well' && current.outcome !== outcome && outcome !== 'untried';
+  if (!isOutcomeChanged && isSameMessage(current.confinement, confinement)) return undefined;
+  const object = { ...current, confinement, ...(isOutcomeChanged && { outcome }) };
   return { action: 'update', kind: 'service_revision', object };
 }
 
-const revisionOf = ({ id, spec }: Service, number: number, more: Partial<ServiceRevision>): ServiceRevision =>
-  makeServiceRevision({ id: `${id}.${number}`, service_id: id, number, spec, ...more });
+const createRevision = ({ id, spec }: Service, number: number, fields: Partial<ServiceRevision>): ServiceRevision =>
+  makeServiceRevision({ id: `${id}.${number}`, service_id: id, number, spec, ...fields });
 
 /** Returns `earlier` with the most recent credentials that the service has had for its registry. */
-export function withLastLogin(view: StoreView, { id, spec }: Service, earlier: ServiceSpec): ServiceSpec {
+export function withLatestCredentials(view: StoreView, { id, spec }: Service, earlier: ServiceSpec): ServiceSpec {
   const sources = [...view.serviceRevisions.byService(id), { spec }].map(({ spec }) => spec.task_template);
   return {
     ...earlier,
-    task_template: sources.reduce((task, source) => withLoginOf(source, task), earlier.task_template),
+    task_template: sources.reduce((task, source) => withCurrentRegistryLogin(source, task), earlier.task_template),
   };
 }
 
@@ -144,7 +154,7 @@ export function withLastLogin(view: StoreView, { id, spec }: Service, earlier: S
  * Returns the revisions that exceed the retention limit. The last good revision is kept, however many have failed
  * since.
  */
-export function surplusOf(history: readonly ServiceRevision[]): ServiceRevision[] {
-  const good = lastGood(history);
+export function listSurplusRevisions(history: readonly ServiceRevision[]): ServiceRevision[] {
+  const good = findLastGoodServiceRevision(history);
   return history.slice(0, -limits.revisions_kept).filter((revision) => revision !== good);
 }

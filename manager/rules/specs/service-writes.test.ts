@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeSecret } from '../../../proto/objects.js';
 import { HistoryWorld, image, imageOf, replicas } from '../../testing/history.js';
-import { restoration } from './service-writes.js';
+import { buildServiceRestoration } from './service-writes.js';
 
 const loginOf = ({ web }: HistoryWorld) => web.spec.task_template.container_spec.pull_options?.registry_auth;
 
@@ -87,7 +87,7 @@ test('a rollback to another registry gets the last login of that one, and no ans
   assert.equal(loginOf(w), 'second');
   await w.undo(3);
   assert.equal(loginOf(w), 'other');
-  assert.doesNotMatch(JSON.stringify(w.api.revisions('web')), /first|second|other/);
+  assert.doesNotMatch(JSON.stringify(w.api.listRevisions('web')), /first|second|other/);
 });
 
 test('a job runs again for a rollback to a revision, unless it has a schedule or the run is skipped', async (t) => {
@@ -101,7 +101,11 @@ test('a job runs again for a rollback to a revision, unless it has a schedule or
     return w.tasks(w.web.id).length;
   };
   const skipping = (w: HistoryWorld) =>
-    w.write(...restoration({ view: w.store.view, now: w.clock.now() }, w.web, w.history[0]!.spec, { skipsRun: true }));
+    w.write(
+      ...buildServiceRestoration({ view: w.store.view, now: w.clock.now() }, w.web, w.history[0]!.spec, {
+        skipsRun: true,
+      }),
+    );
   assert.equal(await tasksAfter('', (w) => w.undo(1)), 1);
   assert.equal(await tasksAfter('0 3 * * *', (w) => w.undo(1)), 0);
   assert.equal(await tasksAfter('', skipping), 0);
@@ -109,5 +113,5 @@ test('a job runs again for a rollback to a revision, unless it has a schedule or
 
 test('below feature level 3, a request for the history names the reason', async (t) => {
   const w = await HistoryWorld.with(t, {}, { revisions: false });
-  assert.throws(() => w.api.revisions('web'), { code: 'FEATURE_UNAVAILABLE' });
+  assert.throws(() => w.api.listRevisions('web'), { code: 'FEATURE_UNAVAILABLE' });
 });

@@ -2,28 +2,28 @@
  * Computes which scheduled runs of a job or an automatic update are due. A schedule is "settled" up to a stored time:
  * all runs up to that time have been handled. Pure.
  */
-import { HOUR, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
-import { nextTime } from '../../../model/service/schedule.js';
+import { HOUR, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { computeNextScheduledTime } from '../../../model/service/schedule.js';
 import type { ScheduleStatus } from '../../../proto/gen/swarm/v1/ScheduleStatus.js';
 
 /**
  * How late a run may start. A backup or an update may be a little late, but must not run in the middle of the next day.
  */
-const LATE_MAX: Millis = HOUR;
+const LATENESS_MAX: Millis = HOUR;
 /** The longest wait between two checks of a schedule, since the system clock may be changed during the wait. */
-export const LOOK_AGAIN: Millis = 600_000;
+export const SCHEDULE_RECHECK_INTERVAL: Millis = 600_000;
 
 /**
  * Returns the time up to which the schedule is settled. Returns undefined if no leader has processed this schedule yet,
  * or only a leader whose clock was more than an hour ahead.
  */
-export function settledUntil(
+export function findSettledTime(
   status: Pick<ScheduleStatus, 'schedule' | 'settled'> | null,
   schedule: string,
   now: Millis,
 ): Millis | undefined {
   const settled = status?.schedule === schedule ? parseTime(status.settled) : Infinity;
-  return settled <= now + LATE_MAX ? settled : undefined;
+  return settled <= now + LATENESS_MAX ? settled : undefined;
 }
 
 /**
@@ -32,31 +32,36 @@ export function settledUntil(
  * - `due`: the latest scheduled time that has passed.
  * If both are undefined, runs were due, but it is too late to start any of them.
  */
-export function nextDue(schedule: string, settled: Millis, now: Millis): { lookAgain?: Millis; due?: Millis } {
-  const next = nextTime(schedule, settled);
-  if (next > now) return { lookAgain: Math.min(next, now + LOOK_AGAIN) };
-  const due = lastTime(schedule, Math.max(settled, now - LATE_MAX - 1), now);
+export function computeNextDue(schedule: string, settled: Millis, now: Millis): { lookAgain?: Millis; due?: Millis } {
+  const next = computeNextScheduledTime(schedule, settled);
+  if (next > now) return { lookAgain: Math.min(next, now + SCHEDULE_RECHECK_INTERVAL) };
+  const due = findLastScheduledTime(schedule, Math.max(settled, now - LATENESS_MAX - 1), now);
   return due === undefined ? {} : { due };
 }
 
 /** Bounds of the retry delay. Whatever blocks an update may disappear within a minute, or take longer. */
-const RETRY_FIRST: Millis = 60_000;
-const RETRY_MOST: Millis = 600_000;
+const RETRY_DELAY_MIN: Millis = 60_000;
+const RETRY_DELAY_MAX: Millis = 600_000;
 
 /**
  * Returns when to retry an automatic update that was due at `settled` and could not begin. The delay grows with each
  * retry. Returns "" if the retry would be too late, or not before the next scheduled time.
  */
-export function retryAt(schedule: string, settled: Millis, now: Millis): string {
-  const at = now + Math.min(Math.max(now - settled, RETRY_FIRST), RETRY_MOST);
-  return isTooLate(settled, at) || at >= nextTime(schedule, settled) ? '' : rfc3339(at);
+export function computeUpdateRetryTime(schedule: string, settled: Millis, now: Millis): string {
+  const at = now + Math.min(Math.max(now - settled, RETRY_DELAY_MIN), RETRY_DELAY_MAX);
+  return isTooLate(settled, at) || at >= computeNextScheduledTime(schedule, settled) ? '' : formatRfc3339(at);
 }
 
-export const isTooLate = (due: Millis, now: Millis): boolean => now > due + LATE_MAX;
+export const isTooLate = (due: Millis, now: Millis): boolean => now > due + LATENESS_MAX;
 
 /** Returns the last scheduled time after `after` and up to `until`. */
-function lastTime(schedule: string, after: Millis, until: Millis): Millis | undefined {
+function findLastScheduledTime(schedule: string, after: Millis, until: Millis): Millis | undefined {
   let last: Millis | undefined;
-  for (let time = nextTime(schedule, after); time <= until; time = nextTime(schedule, time)) last = time;
+  for (
+    let time = computeNextScheduledTime(schedule, after);
+    time <= until;
+    time = computeNextScheduledTime(schedule, time)
+  )
+    last = time;
   return last;
 }

@@ -6,27 +6,30 @@
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { Task } from '../../../proto/types.js';
-import { endedByItself, hasEnded } from './task.js';
+import { exitedOnItsOwn, hasTerminated } from './task.js';
 
 /**
  * Whether the task's version has taken over its slot. A task that failed during its head start does not count, because
  * without quick checks it would never have been reported as running.
  */
-export const hasTakenOver = (task: Task): boolean =>
-  task.running_since !== '' && !(task.status.unconfirmed && endedByItself(task));
+export const hasTakenOverSlot = (task: Task): boolean =>
+  task.running_since !== '' && !(task.status.unconfirmed && exitedOnItsOwn(task));
 
 /** Returns the length of the task's head start, or 0 until the engine has confirmed the task's health. */
-export const headStartOf = ({ status }: Task): Millis => nanosToMillis(status.head_start);
+export const getHeadStart = ({ status }: Task): Millis => nanosToMillis(status.head_start);
 
 /**
  * Returns how long the task's head start delays an update. The result is the maximum while the task is unconfirmed, and
  * shrinks to the actual head start once the engine confirms its health.
  */
-export const holdOf = (task: Task): Millis =>
-  Math.min(task.status.unconfirmed && !hasEnded(task) ? Infinity : headStartOf(task), limits.head_start_hold_ms_max);
+export const computeHeadStartDelay = (task: Task): Millis =>
+  Math.min(
+    task.status.unconfirmed && !hasTerminated(task) ? Infinity : getHeadStart(task),
+    limits.head_start_hold_ms_max,
+  );
 
 /** Returns how long a terminated task ran with confirmed health, or -Infinity if it never did. */
-export function lifeOf(task: Task): Millis {
+export function computeConfirmedUptime(task: Task): Millis {
   if (task.running_since === '' || task.status.unconfirmed) return -Infinity;
-  return parseTime(task.updated_at) - parseTime(task.running_since) - headStartOf(task);
+  return parseTime(task.updated_at) - parseTime(task.running_since) - getHeadStart(task);
 }

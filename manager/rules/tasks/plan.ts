@@ -2,40 +2,40 @@
  * Defines the input of the leader's decisions, and `ReconcilePlan`, which collects the task and service changes of one
  * reconciliation of a service.
  */
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { NO_ERROR, taskReason, type TaskError } from '../../../model/reasons.js';
-import { isAtLeast, isWanted } from '../../../model/task/state.js';
-import type { Sides } from '../../../model/usage/requests.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { NO_ERROR, getTaskReason, type TaskError } from '../../../model/reasons.js';
+import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
+import type { TalliesByVersion } from '../../../model/usage/requests.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, Task, TaskSpec, TaskState, TaskStatus } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 /** A view of the store together with the current time: the input of every decision. */
-export interface Moment {
+export interface StoreMoment {
   view: StoreView;
   now: Millis;
 }
-export interface Context extends Moment {
+export interface ReconcileContext extends StoreMoment {
   /** Creates the id of a new object. */
   newId: () => string;
   /** Request statistics for judging canaries. Without them, canaries are judged by their health alone. */
-  answers?: CanaryAnswers | undefined;
+  answers?: CanaryRequestStats | undefined;
 }
 
 /**
  * Request statistics of the canary and the stable version. This is the only input that exists in the leader's memory
  * alone. A new leader receives the last three minutes again.
  */
-export interface CanaryAnswers {
+export interface CanaryRequestStats {
   /** Returns the requests to both versions since the service's update began, one entry per period, oldest first. */
-  ofTrial(service: Service): readonly Sides[];
+  getPeriodsSinceUpdate(service: Service): readonly TalliesByVersion[];
   /** Returns the time up to which the samples of all connected nodes have arrived. */
-  knownUntil(): Millis;
+  getCompleteUntil(): Millis;
 }
 
 /** The position that one running task fills: a replica number, or one node of a global service. */
-export interface Slot {
+export interface TaskSlot {
   place: { slot: number; canary?: boolean } | { node_id: string };
   /**
    * Its stored tasks, oldest first. The canaries of a slot count as a slot of their own (canary.ts). A task that
@@ -45,7 +45,7 @@ export interface Slot {
 }
 
 /** The reason why tasks of a service may not start yet: they wait for other services. */
-export interface Waits {
+export interface StartBlocker {
   /** The reason with counts, such as "waiting for service db to be healthy (0 of 1 tasks)". */
   message: string;
   /** The reason without counts, such as "service db to be healthy". */
@@ -81,50 +81,50 @@ const AWAITS_JOB: TaskError = {
 
 const STOP_GRACE_DEFAULT = 10e9; // Docker reference, --stop-grace-period
 /** Returns the stop grace period in nanoseconds. */
-export const stopGraceOf = ({ container_spec: { stop_grace_period } }: TaskSpec): number =>
+export const getStopGracePeriod = ({ container_spec: { stop_grace_period } }: TaskSpec): number =>
   stop_grace_period ?? STOP_GRACE_DEFAULT;
 
 /**
  * The result of reconciling one service: the changes to commit, and when to reconcile again if no event comes first.
  * The plan also carries the input of the reconciliation, and caches values that many tasks need.
  */
-export class Plan implements Context {
+export class ReconcilePlan implements ReconcileContext {
   readonly view: StoreView;
   readonly now: Millis;
   readonly newId: () => string;
-  readonly answers: CanaryAnswers | undefined;
+  readonly answers: CanaryRequestStats | undefined;
   readonly changes: StoreChange[] = [];
   /** When to reconcile again. If undefined, only the next change triggers a reconciliation. */
   wakeAt: Millis | undefined;
   /** If set, new tasks of the current version wait in the state `new`. */
-  waits: Waits | undefined;
+  waits: StartBlocker | undefined;
   /** Whether the service is starting again after a stop, and has not yet got past the wait for its dependencies. */
   isResuming = false;
   /** Names of other services whose task changes must trigger another reconciliation. */
-  readonly heeded: string[] = [];
+  readonly watchedServices: string[] = [];
   /** Whether every state change of the service's own tasks must trigger another reconciliation. */
-  isAttentive = false;
+  watchesOwnTasks = false;
   /** Whether a task of the service waits for its node to return, or for another node that may run it. */
   isStranded = false;
   /**
    * Number of old tasks that this plan stops before their successors start, although the service's order is
    * start-first.
    */
-  gaps = 0;
+  stopFirstCount = 0;
   /** Ids of the tasks that this plan stops. */
-  readonly stopping = new Set<string>();
+  readonly stoppingTaskIds = new Set<string>();
   /** Ids of the tasks whose stop waits for another member of their quorum group (such as an etcd cluster). */
-  readonly waiting = new Set<string>();
+  readonly deferredStopTaskIds = new Set<string>();
   /** Task template of the service, or undefined if the service was removed. */
   readonly #template: TaskSpec | undefined;
-  readonly #changed = new Set<string>();
+  readonly #changedTaskIds = new Set<string>();
   #hasOpenNode: boolean | undefined;
-  #trial: Millis | undefined;
-  #saferTasks: number | undefined;
+  #trialPeriod: Millis | undefined;
+  #saferTaskCount: number | undefined;
   #lastStarted: { task: Task | undefined } | undefined;
-  #outage: { waits: Waits | undefined } | undefined;
+  #outage: { waits: StartBlocker | undefined } | undefined;
 
-  constructor({ view, now, newId, answers }: Context, template?: TaskSpec) {
+  constructor({ view, now, newId, answers }: ReconcileContext, template?: TaskSpec) {
     this.view = view;
     this.now = now;
     this.newId = newId;
@@ -132,80 +132,86 @@ export class Plan implements Context {
     this.#template = template;
   }
   /** Whether the transaction is full. Later reconciliations make the remaining changes. */
-  get full(): boolean {
+  get isFull(): boolean {
     return this.changes.length >= limits.transaction_changes_max;
   }
-  wake(at: Millis): void {
+  scheduleWakeup(at: Millis): void {
     this.wakeAt = Math.min(at, this.wakeAt ?? at);
   }
   /** Whether any node accepts tasks of the service. Caches the result of `compute`, since many tasks need it. */
-  hasOpenNode(look: () => boolean): boolean {
-    return (this.#hasOpenNode ??= look());
+  hasOpenNode(compute: () => boolean): boolean {
+    return (this.#hasOpenNode ??= compute());
   }
   /** Returns how long a task of the current version must run before old tasks are stopped. Caches `compute`. */
-  trial(look: () => Millis): Millis {
-    return (this.#trial ??= look());
+  getTrialPeriod(compute: () => Millis): Millis {
+    return (this.#trialPeriod ??= compute());
   }
   /** Returns how many tasks serve in a version that is better proven than the current one. Caches `compute`. */
-  saferTasks(look: () => number): number {
-    return (this.#saferTasks ??= look());
+  countSaferTasks(compute: () => number): number {
+    return (this.#saferTaskCount ??= compute());
   }
   /** Returns the service's task that started running most recently. Caches `compute`. */
-  lastStarted(look: () => Task | undefined): Task | undefined {
-    return (this.#lastStarted ??= { task: look() }).task;
+  findLastStartedTask(compute: () => Task | undefined): Task | undefined {
+    return (this.#lastStarted ??= { task: compute() }).task;
   }
   /** Returns what restarts must wait for because a dependency is down. Caches `compute`. */
-  outage(look: () => Waits | undefined): Waits | undefined {
-    return (this.#outage ??= { waits: look() }).waits;
+  findDependencyOutage(compute: () => StartBlocker | undefined): StartBlocker | undefined {
+    return (this.#outage ??= { waits: compute() }).waits;
   }
 
   updateService(service: Service): void {
     this.changes.push({ action: 'update', kind: 'service', object: service });
   }
   /** Creates a task. With `blocker`, the task stays in the state `new` for that reason. */
-  create(task: Task, waits?: Waits): void {
-    const object = waits ? { ...task, status: waitingStatus(task, 'new', waits) } : task;
+  createTask(task: Task, blocker?: StartBlocker): void {
+    const object = blocker ? { ...task, status: buildWaitingStatus(task, 'new', blocker) } : task;
     this.changes.push({ action: 'create', kind: 'task', object });
   }
   /**
    * Passes a waiting task on to the scheduler (`pending`), or updates what it waits for (`new`): other services, or its
    * addresses.
    */
-  report(task: Task, state: 'new' | 'pending', waits?: Waits): void {
-    this.#update(task, { status: { ...waitingStatus(task, state, waits), timestamp: rfc3339(this.now) } });
+  setWaitingStatus(task: Task, state: 'new' | 'pending', blocker?: StartBlocker): void {
+    this.#update(task, { status: { ...buildWaitingStatus(task, state, blocker), timestamp: formatRfc3339(this.now) } });
   }
   /** Shuts down a failed task without counting the failure as a restart attempt. */
-  excuse(task: Task): void {
+  excuseFailure(task: Task): void {
     this.#update(task, { desired_state: 'shutdown', excused: true });
   }
   /** Sets the desired state. `cause` is the reason that `service ps` shows. */
-  desire(task: Task, state: TaskState, why?: TaskError): void {
+  setDesiredState(task: Task, state: TaskState, cause?: TaskError): void {
     // If the task was stranded on a down node or waited for a volume, that error no longer applies.
-    const reason = taskReason(task.status);
-    const hasStayed = reason === 'node_down' || reason === 'awaits_node';
-    const hasWaited = state !== 'running' && (reason === 'awaits_volume' || reason === 'volume_held');
-    const error = why ?? (hasStayed || hasWaited ? NO_ERROR : {});
+    const reason = getTaskReason(task.status);
+    const wasStranded = reason === 'node_down' || reason === 'awaits_node';
+    const wasWaitingForVolume = state !== 'running' && (reason === 'awaits_volume' || reason === 'volume_held');
+    const error = cause ?? (wasStranded || wasWaitingForVolume ? NO_ERROR : {});
     // If an update lengthens the stop grace period, the tasks that it stops get the longer one too.
-    const grace = this.#template ? stopGraceOf(this.#template) : 0;
-    const more = state !== 'running' && grace > stopGraceOf(task.spec) ? { stop_grace_period: grace } : {};
-    this.#update(task, { status: { ...task.status, ...error }, desired_state: state, awaited_member: null, ...more });
-    if (!isWanted({ desired_state: state })) this.stopping.add(task.id);
+    const grace = this.#template ? getStopGracePeriod(this.#template) : 0;
+    const graceChange =
+      state !== 'running' && grace > getStopGracePeriod(task.spec) ? { stop_grace_period: grace } : {};
+    this.#update(task, {
+      status: { ...task.status, ...error },
+      desired_state: state,
+      awaited_member: null,
+      ...graceChange,
+    });
+    if (!isDesiredToRun({ desired_state: state })) this.stoppingTaskIds.add(task.id);
   }
   /** Records which member of its quorum group the task's stop waits for. null clears the record. */
   awaitMember(task: Task, awaited_member: Task['awaited_member']): void {
-    if (awaited_member) this.waiting.add(task.id);
-    if (!sameMessage(awaited_member, task.awaited_member)) this.#update(task, { awaited_member });
+    if (awaited_member) this.deferredStopTaskIds.add(task.id);
+    if (!isSameMessage(awaited_member, task.awaited_member)) this.#update(task, { awaited_member });
   }
   /** Writes a task unchanged as an optimistic lock: the commit fails if another writer has changed the task first. */
-  lock(task: Task): void {
+  lockTask(task: Task): void {
     this.#update(task, {});
   }
   /** Lets a task that fits on no node take over the resources of `old`, once `old` has terminated. */
-  follow(task: Task, old: Task): void {
+  startAfterTask(task: Task, old: Task): void {
     this.#update(task, { follows: old.id });
   }
   /** Turns a canary into an ordinary task. */
-  adopt(task: Task): void {
+  promoteCanary(task: Task): void {
     this.#update(task, { canary: false });
   }
   /** Makes an ordinary task of one that was prepared ahead. `settings`: those that a new task would get now. */
@@ -213,7 +219,7 @@ export class Plan implements Context {
     this.#update(task, { ...settings, prepared_ahead: false });
   }
   /** Sets the ports on which an up-to-date task serves routes. */
-  route(task: Task, route_ports: number[]): void {
+  setRoutePorts(task: Task, route_ports: number[]): void {
     this.#update(task, { route_ports });
   }
   /** Counts a job's task toward a later run of the job. */
@@ -225,42 +231,42 @@ export class Plan implements Context {
     this.#update(task, { move_failure });
   }
   /** Cancels the request to move the task to another node. */
-  stay(task: Task): void {
+  cancelRelocation(task: Task): void {
     this.#update(task, { relocation: null });
   }
   /**
    * Marks a task that stays on a node that is down (`unheard`), with the reason. With `until`, the task waits for the
    * node only until that time.
    */
-  strand(task: Task, until?: Millis): void {
+  markStranded(task: Task, until?: Millis): void {
     this.isStranded = true;
-    if (until !== undefined) this.wake(until);
+    if (until !== undefined) this.scheduleWakeup(until);
     const awaiting = task.job_iteration ? AWAITS_JOB : AWAITS_VOLUME;
     const error = until === undefined ? STRANDED : awaiting;
-    const reason = taskReason(task.status);
+    const reason = getTaskReason(task.status);
     if (task.status.unheard && reason !== 'awaits_node' && reason !== 'awaits_volume') return;
     if (reason === error.reason_code || !isAtLeast(task.status.state, 'assigned')) return;
     this.#update(task, { status: { ...task.status, unheard: true, ...error } });
   }
   /** Marks a task that stays on a node that is down, because its data is there. */
-  strandWithVolume(task: Task, why: TaskError): void {
+  markStrandedWithVolume(task: Task, cause: TaskError): void {
     this.isStranded = true;
-    if (task.status.err !== why.err) this.#update(task, { status: { ...task.status, unheard: true, ...why } });
+    if (task.status.err !== cause.err) this.#update(task, { status: { ...task.status, unheard: true, ...cause } });
   }
 
   /** Changes each task at most once per plan. A second change is dropped, and left to the next reconciliation. */
   #update(task: Task, change: Partial<Task>): void {
-    if (this.#changed.has(task.id)) return;
-    this.#changed.add(task.id);
+    if (this.#changedTaskIds.has(task.id)) return;
+    this.#changedTaskIds.add(task.id);
     this.changes.push({ action: 'update', kind: 'task', object: { ...task, ...change } });
   }
 }
 
 /** Builds the status of a waiting task. The reason is repeated in `err`, which `docker service ps` shows. */
-export function waitingStatus(task: Task, state: 'new' | 'pending', waits?: Waits): TaskStatus {
+export function buildWaitingStatus(task: Task, state: 'new' | 'pending', blocker?: StartBlocker): TaskStatus {
   const status = { ...task.status, state, awaited_services: [] };
   if (state === 'pending') return { ...status, message: PENDING_MESSAGE, ...NO_ERROR };
-  if (!waits) return { ...status, ...AWAITS_ADDRESSES };
-  const { message, services } = waits;
+  if (!blocker) return { ...status, ...AWAITS_ADDRESSES };
+  const { message, services } = blocker;
   return { ...status, message, err: message, reason_code: 'awaits_dependencies', awaited_services: services };
 }

@@ -2,36 +2,37 @@
  * Determines which services and tasks form a pod, that is, share a network namespace (`network_mode: service:NAME`).
  * The named service is the "owner", and the services that join its namespace are "members". Pure.
  */
-import { isJob } from '../../../model/service/job-runs.js';
+import { isJobService } from '../../../model/service/job-runs.js';
 import { isReadyForPeers } from '../../../model/task/readiness.js';
-import { isAtLeast, isWanted } from '../../../model/task/state.js';
+import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { isAlive } from './task.js';
+import { mayHaveContainer } from './task.js';
 
 /**
  * Returns the services that join the network namespace of the named service. Jobs are left out, since they join a pod
  * only temporarily.
  */
-export const membersOf = (ownerName: string, view: StoreView): Service[] =>
-  [...view.services.byNetworkOwner(ownerName)].filter((member) => !isJob(member));
+export const listPodMembers = (ownerName: string, view: StoreView): Service[] =>
+  [...view.services.byNetworkOwner(ownerName)].filter((member) => !isJobService(member));
 
 export const isInPod = (service: Service, view: StoreView): boolean =>
-  !isJob(service) && (service.spec.task_template.network_owner !== '' || membersOf(service.spec.name, view).length > 0);
+  !isJobService(service) &&
+  (service.spec.task_template.network_owner !== '' || listPodMembers(service.spec.name, view).length > 0);
 
 /** Returns the other services of the service's pod, which run on the same nodes. */
-export function peersOf(service: Service, view: StoreView): Service[] {
+export function listPodPeers(service: Service, view: StoreView): Service[] {
   if (!isInPod(service, view)) return [];
   const name = service.spec.task_template.network_owner || service.spec.name;
-  return [view.services.byName(name) ?? [], membersOf(name, view)].flat().filter(({ id }) => id !== service.id);
+  return [view.services.byName(name) ?? [], listPodMembers(name, view)].flat().filter(({ id }) => id !== service.id);
 }
 
 /** Returns the other tasks in the task's network namespace that are desired to run. */
-export function peerTasksOf(task: Task, view: StoreView): Task[] {
-  const ownerOf = ({ id, owner_task }: Task): string => owner_task?.id ?? id;
+export function listPodPeerTasks(task: Task, view: StoreView): Task[] {
+  const getOwnerTaskId = ({ id, owner_task }: Task): string => owner_task?.id ?? id;
   if (!task.owner_task && [...view.services.byNetworkOwner(task.service_name)].length === 0) return [];
   return [...view.tasks.byNode(task.node_id)].filter(
-    (other) => other.id !== task.id && isWanted(other) && ownerOf(other) === ownerOf(task),
+    (other) => other.id !== task.id && isDesiredToRun(other) && getOwnerTaskId(other) === getOwnerTaskId(task),
   );
 }
 
@@ -40,30 +41,30 @@ export function peerTasksOf(task: Task, view: StoreView): Task[] {
  * member has a node, and otherwise the task in the same slot. A job or a one-off run falls back to any task of the
  * owner. `spec` is the specification of the member's service.
  */
-export function ownerTaskFor(task: Task, spec: ServiceSpec, view: StoreView): Task | undefined {
+export function findOwnerTask(task: Task, spec: ServiceSpec, view: StoreView): Task | undefined {
   const owner = view.services.byName(task.spec.network_owner);
   if (!owner) return undefined;
-  const needsHealth = awaitsHealth(spec, owner.spec.name);
-  const isOpen = (other: Task): boolean =>
-    offersNetwork(other, view) &&
+  const needsHealth = requiresHealthyOwner(spec, owner.spec.name);
+  const isJoinable = (other: Task): boolean =>
+    canShareNetwork(other, view) &&
     (!needsHealth || (isReadyForPeers(other) && !other.status.unconfirmed)) &&
     [other.node_id, ''].includes(task.node_id);
-  const own = task.slot === 0 ? undefined : [...view.tasks.bySlot(owner.id, task.slot)].find(isOpen);
-  const takesAny = task.slot === 0 || task.job_iteration !== null || task.run !== null;
-  return own ?? (takesAny ? [...view.tasks.byService(owner.id)].find(isOpen) : undefined);
+  const sameSlotTask = task.slot === 0 ? undefined : [...view.tasks.bySlot(owner.id, task.slot)].find(isJoinable);
+  const acceptsAnySlot = task.slot === 0 || task.job_iteration !== null || task.run !== null;
+  return sameSlotTask ?? (acceptsAnySlot ? [...view.tasks.byService(owner.id)].find(isJoinable) : undefined);
 }
 
 /**
  * Whether the member depends on the owner being healthy. This applies to each task of the owner separately, because an
  * owner such as a VPN client protects its namespace only once it is healthy.
  */
-export const awaitsHealth = ({ depends_on }: ServiceSpec, ownerName: string): boolean =>
+export const requiresHealthyOwner = ({ depends_on }: ServiceSpec, ownerName: string): boolean =>
   depends_on.some(({ service, condition }) => service === ownerName && condition === 'healthy');
 
-function offersNetwork(task: Task, view: StoreView): boolean {
+function canShareNetwork(task: Task, view: StoreView): boolean {
   const { state, withdrawn, unheard } = task.status;
-  const isUp = task.desired_state === 'running' && isAlive(task, view) && isAtLeast(state, 'starting');
+  const isUp = task.desired_state === 'running' && mayHaveContainer(task, view) && isAtLeast(state, 'starting');
   return isUp && !withdrawn && !unheard && !task.canary && task.spec.network_owner === '';
 }
 
-export const joined = (task: Task, { id, node_id }: Task): Task => ({ ...task, owner_task: { id, node_id } });
+export const withOwnerTask = (task: Task, { id, node_id }: Task): Task => ({ ...task, owner_task: { id, node_id } });

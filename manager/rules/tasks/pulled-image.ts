@@ -1,4 +1,4 @@
-import { pullRecordOf } from '../../../model/image/pulled.js';
+import { findPullRecord } from '../../../model/image/pulled.js';
 import type { PulledImage } from '../../../proto/gen/swarm/v1/PulledImage.js';
 import type { Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
@@ -7,10 +7,10 @@ import type { StoreView } from '../../store/kinds.js';
  * Returns the task's pull record: the stored proof that the registry has shown the image to the service's credentials.
  * Only a task with such a record may get its image from another node.
  */
-export const pullRecordFor = (
+export const findTaskPullRecord = (
   { services }: Pick<StoreView, 'services'>,
   { service_id, run, spec }: Pick<Task, 'service_id' | 'spec' | 'run'>,
-): PulledImage | undefined => pullRecordOf(services.get(run?.service_id ?? service_id), spec);
+): PulledImage | undefined => findPullRecord(services.get(run?.service_id ?? service_id), spec);
 
 /**
  * Pulls the task's image onto a node, or copies it from another node. Returns whether the node has the image

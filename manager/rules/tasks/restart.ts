@@ -4,11 +4,11 @@
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { isOwnEnd, isWanted } from '../../../model/task/state.js';
+import { isSelfTerminated, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { lifeOf } from './head-start.js';
-import { endedByItself } from './task.js';
-import { waitsUntil } from './wait.js';
+import { computeConfirmedUptime } from './head-start.js';
+import { exitedOnItsOwn } from './task.js';
+import { computeWaitEnd } from './wait.js';
 
 // Defaults of the Docker reference ("docker service create", --restart-delay and --restart-condition).
 const DELAY_DEFAULT_MS = 5_000;
@@ -17,23 +17,23 @@ const DELAY_DEFAULT_MS = 5_000;
 // Engine: the delay begins at 100 ms and doubles each time, until a container has run for 10 s ("docker run",
 // --restart).
 const CRASHES_TOLERATED = 3;
-const BACKOFF_LEAST_MS = 100;
+const BACKOFF_MIN_MS = 100;
 /** A task that was lost with its node or engine is replaced at once, whatever its restart policy is. */
-const LOST = { delay: 0, max_attempts: 0 };
+const LOST_TASK_POLICY = { delay: 0, max_attempts: 0 };
 /** A task that fails after running this long has not crashed, so the backoff is reset. */
-export const STEADY_MS = 10_000;
+export const STABLE_UPTIME_MS = 10_000;
 
 /**
  * Returns how long after `task` terminated its replacement may start: the policy's delay, or longer in a crash loop. A
  * policy with `max_attempts` gets no backoff, because with longer delays its window might never contain that many
  * attempts.
  */
-function restartDelay(task: Task, service: Service): Millis {
-  const policy = endedByItself(task) ? task.spec.restart_policy : LOST;
+function computeRestartDelay(task: Task, service: Service): Millis {
+  const policy = exitedOnItsOwn(task) ? task.spec.restart_policy : LOST_TASK_POLICY;
   const delay = policy?.delay === undefined ? DELAY_DEFAULT_MS : nanosToMillis(policy.delay);
-  const doublings = crashesUpTo(task, service) - CRASHES_TOLERATED;
+  const doublings = countConsecutiveCrashes(task, service) - CRASHES_TOLERATED;
   if (doublings <= 0 || (policy?.max_attempts ?? 0) > 0) return delay;
-  return Math.max(delay, Math.min(limits.restart_backoff_ms_max, Math.max(delay, BACKOFF_LEAST_MS) * 2 ** doublings));
+  return Math.max(delay, Math.min(limits.restart_backoff_ms_max, Math.max(delay, BACKOFF_MIN_MS) * 2 ** doublings));
 }
 
 /**
@@ -41,21 +41,22 @@ function restartDelay(task: Task, service: Service): Millis {
  * that its node prepares it during the delay. But after a task that could not be prepared, that would request a missing
  * image in a tight loop.
  */
-export const isFollowedLate = (task: Task): boolean => task.status.state === 'rejected' && task.start_after !== '';
+export const isReplacedAfterDelay = (task: Task): boolean =>
+  task.status.state === 'rejected' && task.start_after !== '';
 
 /**
  * Returns when the replacement of a terminated task may start. The delay applies only once, whether the replacement is
  * created before or after it.
  */
-export function restartAt(task: Task, service: Service, now: Millis): Millis {
-  const hasPassed = isFollowedLate(task) && !isWanted(task); // shut down only after the delay
-  return waitsUntil(parseTime(task.updated_at), hasPassed ? 0 : restartDelay(task, service), now);
+export function computeRestartTime(task: Task, service: Service, now: Millis): Millis {
+  const hasDelayPassed = isReplacedAfterDelay(task) && !isDesiredToRun(task); // shut down only after the delay
+  return computeWaitEnd(parseTime(task.updated_at), hasDelayPassed ? 0 : computeRestartDelay(task, service), now);
 }
 
 /** Returns how many tasks of the current spec have crashed in a row, up to and including `task`. */
-export function crashesUpTo(task: Task | undefined, service: Service): number {
-  const isPresent = task?.spec_version.index === service.spec_version.index;
-  return task && isPresent && hasCrashed(task) ? task.crashes + 1 : 0;
+export function countConsecutiveCrashes(task: Task | undefined, service: Service): number {
+  const isCurrentVersion = task?.spec_version.index === service.spec_version.index;
+  return task && isCurrentVersion && hasCrashed(task) ? task.crashes + 1 : 0;
 }
 
 /**
@@ -64,12 +65,12 @@ export function crashesUpTo(task: Task | undefined, service: Service): number {
  */
 export function hasCrashed(task: Task): boolean {
   const { state, unheard } = task.status;
-  if (!isOwnEnd(state) || (state === 'complete' && !unheard)) return false;
-  return lifeOf(task) < STEADY_MS;
+  if (!isSelfTerminated(state) || (state === 'complete' && !unheard)) return false;
+  return computeConfirmedUptime(task) < STABLE_UPTIME_MS;
 }
 
 /** Whether the restart condition calls for replacing the exited task, provided that attempts are left. */
-function isRestarted({ status, spec, job_iteration }: Task): boolean {
+function matchesRestartCondition({ status, spec, job_iteration }: Task): boolean {
   const condition = spec.restart_policy?.condition ?? 'any';
   if (status.final || condition === 'none') return false;
   // A job's task that completed successfully never runs again, whatever the condition is (as in swarmkit).
@@ -77,26 +78,26 @@ function isRestarted({ status, spec, job_iteration }: Task): boolean {
 }
 
 /** Whether the replacement of the exited task depends only on how many restart attempts are left. */
-export const limitsAttempts = (task: Task): boolean =>
-  isRestarted(task) && (task.spec.restart_policy?.max_attempts ?? 0) > 0;
+export const hasAttemptLimit = (task: Task): boolean =>
+  matchesRestartCondition(task) && (task.spec.restart_policy?.max_attempts ?? 0) > 0;
 
 /** Whether the task has used one of the restart attempts of its slot. */
-export const isAttempt = (task: Task): boolean => endedByItself(task) && !task.excused;
+export const countsAsRestartAttempt = (task: Task): boolean => exitedOnItsOwn(task) && !task.excused;
 
 /**
  * Whether the restart policy replaces a task that exited on its own. `slotTasks` holds all stored tasks of its slot.
  * Attempts with another version of the service's spec do not count.
  */
-export function shouldRestart(task: Task, slot: readonly Task[], now: Millis): boolean {
-  if (!isRestarted(task)) return false;
+export function shouldRestart(task: Task, slotTasks: readonly Task[], now: Millis): boolean {
+  if (!matchesRestartCondition(task)) return false;
   const policy = task.spec.restart_policy;
   if (!policy || policy.max_attempts === 0 || task.excused) return true;
   // If the task has been shut down already, evaluate the window as of then, so that the decision does not change.
-  const endedAt = isWanted(task) ? now : parseTime(task.updated_at);
+  const endedAt = isDesiredToRun(task) ? now : parseTime(task.updated_at);
   const windowStart = policy.window ? endedAt - nanosToMillis(policy.window) : -Infinity;
-  const earlier = slot.slice(0, slot.indexOf(task)).filter((other) => {
+  const earlierAttempts = slotTasks.slice(0, slotTasks.indexOf(task)).filter((other) => {
     const sameSpec = other.spec_version.index === task.spec_version.index;
-    return sameSpec && isAttempt(other) && parseTime(other.updated_at) > windowStart;
+    return sameSpec && countsAsRestartAttempt(other) && parseTime(other.updated_at) > windowStart;
   });
-  return earlier.length < policy.max_attempts;
+  return earlierAttempts.length < policy.max_attempts;
 }

@@ -4,14 +4,14 @@ import type { StoreView } from '../../store/types.js';
 import { resolveService, resolveTask } from '../objects/resolve.js';
 
 /** The service from which a one-off run (`swarm run`) is created. */
-export interface Origin {
+export interface RunOrigin {
   service: Service;
   /** The task whose data the user wants to work on. If unset, the run chooses one. */
   task?: Task;
 }
 
 /** Resolves `ref` to a service or, if no service matches, to a task and its service. Throws NOT_FOUND. */
-export function resolveOrigin(view: StoreView, ref: string): Origin {
+export function resolveRunOrigin(view: StoreView, ref: string): RunOrigin {
   try {
     return { service: resolveService(view, ref) };
   } catch (error) {

@@ -5,49 +5,49 @@
  * specification. Pure.
  */
 import { STACK_LABEL } from '../../../model/labels.js';
-import { portsOf } from '../../../model/network/needs.js';
-import { lastGood } from '../../../model/revision/service-history.js';
-import { isSameTask, withLoginOf } from '../../../model/revision/version.js';
-import { routePortsOf } from '../../../model/route/ports.js';
-import { keepsStable } from '../../../model/service/canary.js';
+import { getPublishedPorts } from '../../../model/network/needs.js';
+import { findLastGoodServiceRevision } from '../../../model/revision/service-history.js';
+import { isSameTaskTemplate, withCurrentRegistryLogin } from '../../../model/revision/version.js';
+import { listRoutePorts } from '../../../model/route/ports.js';
+import { keepsStableVersion } from '../../../model/service/canary.js';
 import { isMigrationService } from '../../../model/service/migration.js';
 import { isJob } from '../../../model/service/mode.js';
-import { isPutOff, isUpdatePaused } from '../../../model/service/update-state.js';
-import { isAfter, isWanted } from '../../../model/task/state.js';
+import { isUpdateDeferred, isUpdatePaused } from '../../../model/service/update-state.js';
+import { isAfter, isDesiredToRun } from '../../../model/task/state.js';
 import { makeRoute } from '../../../proto/objects.js';
 import type { EndpointSpec, Service, Task } from '../../../proto/types.js';
-import { referencedIds } from '../../store/references.js';
+import { listReferencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
 import { mayContinueWith } from '../directories/older-data.js';
-import { hasTakenOver } from './head-start.js';
-import { isDirty, isRefused, serves } from './task.js';
+import { hasTakenOverSlot } from './head-start.js';
+import { isTaskOutdated, isUnschedulable, isRunningAsDesired } from './task.js';
 
 /** The fields that identify the version from which a task was created. */
-type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'confinement'>;
+type TaskVersionSource = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'confinement'>;
 
 /**
  * Returns the service in the version that the slot with these tasks should run. Falls back to the current version if
  * the earlier one refers to a removed secret, config or network, or would start on older data.
  * `service` must be the stored object, not a result of this function.
  */
-export function versionFor(tasks: readonly Task[], service: Service, view: StoreView): Service {
+export function resolveSlotVersion(tasks: readonly Task[], service: Service, view: StoreView): Service {
   if (tasks.at(-1)?.canary) return service;
-  if ((isUpdatePaused(service) || isPutOff(service)) && migrates(service, view)) return service;
-  if (hasFailedToTakeOver(service, view) && !keepsStable(service)) {
+  if ((isUpdatePaused(service) || isUpdateDeferred(service)) && isMigration(service, view)) return service;
+  if (isPausedAfterFailure(service, view) && !keepsStableVersion(service)) {
     // A failed version is not tried again, neither beside the version that serves nor in new slots.
-    const last = lastToServe(tasks, view);
-    return last ? versionOf(last, service, view) : (stableVersion(service, view) ?? service);
+    const last = findLastServingTask(tasks, view);
+    return last ? resolveTaskVersion(last, service, view) : (findStableVersion(service, view) ?? service);
   }
-  if (!isPutOff(service) && !keepsStable(service)) return service;
-  const serving = tasks.findLast((task) => serves(task, view));
-  return serving ? versionOf(serving, service, view) : (stableVersion(service, view) ?? service);
+  if (!isUpdateDeferred(service) && !keepsStableVersion(service)) return service;
+  const serving = tasks.findLast((task) => isRunningAsDesired(task, view));
+  return serving ? resolveTaskVersion(serving, service, view) : (findStableVersion(service, view) ?? service);
 }
 
 /**
  * Whether the service is a schema migration. An earlier version of a migration must never be started automatically,
  * since the schema may be newer.
  */
-export function migrates({ spec }: Service, view: StoreView): boolean {
+export function isMigration({ spec }: Service, view: StoreView): boolean {
   const stack = Array.from(view.services.byStack(spec.labels[STACK_LABEL] ?? ''), (service) => service.spec);
   return isMigrationService(stack, spec);
 }
@@ -56,93 +56,98 @@ export function migrates({ spec }: Service, view: StoreView): boolean {
  * Returns the service in the version that `tasks` serve. This is the current version as soon as one running task has
  * it.
  */
-export function servingVersion(tasks: readonly Task[], service: Service, view: StoreView): Service {
+export function resolveServingVersion(tasks: readonly Task[], service: Service, view: StoreView): Service {
   if (isJob(service.spec)) return service;
   const ordinary = tasks.filter(({ canary }) => !canary);
-  const serving = ordinary.filter((task) => serves(task, view));
-  const guide = serving.find((task) => !isDirty(task, service, view)) ?? serving.at(-1);
-  return guide ? versionOf(guide, service, view) : versionFor(ordinary, service, view);
+  const serving = ordinary.filter((task) => isRunningAsDesired(task, view));
+  const representative = serving.find((task) => !isTaskOutdated(task, service, view)) ?? serving.at(-1);
+  return representative
+    ? resolveTaskVersion(representative, service, view)
+    : resolveSlotVersion(ordinary, service, view);
 }
 
 /**
  * Whether the update is paused. A paused rollback counts too if its target has never run stably, but another revision
  * has.
  */
-function hasFailedToTakeOver({ id, spec, update_status: status }: Service, view: StoreView): boolean {
+function isPausedAfterFailure({ id, spec, update_status: status }: Service, view: StoreView): boolean {
   if (status?.state !== 'rollback_paused') return status?.state === 'paused';
-  const good = view.serviceRevisions.byService(id).filter(({ outcome }) => outcome === 'well');
-  return good.length > 0 && !good.some((one) => isSameTask(one.spec.task_template, spec.task_template));
+  const goodRevisions = view.serviceRevisions.byService(id).filter(({ outcome }) => outcome === 'well');
+  return (
+    goodRevisions.length > 0 &&
+    !goodRevisions.some((one) => isSameTaskTemplate(one.spec.task_template, spec.task_template))
+  );
 }
 
-const versionOf = (task: Task, service: Service, view: StoreView): Service =>
-  (isDirty(task, service, view) ? asMadeFrom(task, service, view) : undefined) ?? service;
+const resolveTaskVersion = (task: Task, service: Service, view: StoreView): Service =>
+  (isTaskOutdated(task, service, view) ? buildEarlierVersion(task, service, view) : undefined) ?? service;
 
 /**
  * Returns the service in the last earlier version that ran stably. If the revision history has none, returns the
  * version of the task that served last.
  */
-export function stableVersion(service: Service, view: StoreView): Service | undefined {
-  const known = stable.get(service);
-  if (known?.index === view.index) return known.version;
-  const source = stableSource(service, view);
-  const version = source && asMadeFrom(source, service, view);
-  stable.set(service, { index: view.index, version });
+export function findStableVersion(service: Service, view: StoreView): Service | undefined {
+  const cached = stableVersionCache.get(service);
+  if (cached?.index === view.index) return cached.version;
+  const source = findStableSource(service, view);
+  const version = source && buildEarlierVersion(source, service, view);
+  stableVersionCache.set(service, { index: view.index, version });
   return version;
 }
 
 /** Cached because every slot of a reconciliation needs the stable version, and computing it scans all tasks. */
-const stable = new WeakMap<Service, { index: number; version: Service | undefined }>();
+const stableVersionCache = new WeakMap<Service, { index: number; version: Service | undefined }>();
 
-function stableSource(service: Service, view: StoreView): Source | undefined {
+function findStableSource(service: Service, view: StoreView): TaskVersionSource | undefined {
   const isEarlier = (task: Task): boolean =>
-    !task.canary && isAfter(task.status.state, 'new') && isDirty(task, service, view);
+    !task.canary && isAfter(task.status.state, 'new') && isTaskOutdated(task, service, view);
   const tasks = [...view.tasks.byService(service.id)].filter(isEarlier);
-  const good = lastGood(view.serviceRevisions.byService(service.id).slice(0, -1));
-  if (!good) return lastToServe(tasks, view);
+  const goodRevision = findLastGoodServiceRevision(view.serviceRevisions.byService(service.id).slice(0, -1));
+  if (!goodRevision) return findLastServingTask(tasks, view);
   // The revision's tasks may have been force-restarted since, which creates no revision. New tasks must match the
   // running ones, so prefer an existing task as the source.
-  const { task_template: spec } = good.spec;
+  const { task_template: spec } = goodRevision.spec;
   const samples = [...new Map(tasks.map((task) => [task.spec_version.index, task])).values()];
   const sample = samples
     .sort((a, b) => a.spec_version.index - b.spec_version.index)
-    .findLast((task) => isSameTask(task.spec, spec));
-  const ports = { ports: portsOf(good.spec), route_ports: routePortsOf(good.spec) };
-  return sample ?? { spec, spec_version: good.spec_version, confinement: good.confinement, ...ports };
+    .findLast((task) => isSameTaskTemplate(task.spec, spec));
+  const ports = { ports: getPublishedPorts(goodRevision.spec), route_ports: listRoutePorts(goodRevision.spec) };
+  return sample ?? { spec, spec_version: goodRevision.spec_version, confinement: goodRevision.confinement, ...ports };
 }
 
-function asMadeFrom(source: Source, service: Service, view: StoreView): Service | undefined {
+function buildEarlierVersion(source: TaskVersionSource, service: Service, view: StoreView): Service | undefined {
   const { spec, spec_version, ports, confinement } = source;
-  if (!hasReferences(spec, view) || !mayContinueWith(view, service, { ...service.spec, task_template: spec }))
+  if (!areReferencesStored(spec, view) || !mayContinueWith(view, service, { ...service.spec, task_template: spec }))
     return undefined;
-  const versions = earlier.get(service) ?? new Map<number, Service>();
-  earlier.set(service, versions);
-  const known = versions.get(spec_version.index);
-  if (known) return known;
+  const versions = earlierVersionCache.get(service) ?? new Map<number, Service>();
+  earlierVersionCache.set(service, versions);
+  const cached = versions.get(spec_version.index);
+  if (cached) return cached;
   const endpoint_spec: EndpointSpec = { mode: service.spec.endpoint_spec?.mode ?? 'vip', ports };
-  const task_template = withLoginOf(service.spec.task_template, spec);
+  const task_template = withCurrentRegistryLogin(service.spec.task_template, spec);
   // Tasks use only the port of a route, so the other fields need not be restored.
   const routes = source.route_ports.map((port) => makeRoute({ port }));
-  const made = {
+  const version = {
     ...service,
     spec: { ...service.spec, endpoint_spec, routes, task_template },
     spec_version,
     confinement,
   };
-  versions.set(spec_version.index, made);
-  return made;
+  versions.set(spec_version.index, version);
+  return version;
 }
 
 /**
  * Earlier versions of each stored service, keyed by spec version. Each is built only once, because comparisons of
  * specifications are cached by object identity.
  */
-const earlier = new WeakMap<Service, Map<number, Service>>();
+const earlierVersionCache = new WeakMap<Service, Map<number, Service>>();
 
 /** Whether all objects that the template refers to are still stored. */
-function hasReferences(task_template: Task['spec'], view: StoreView): boolean {
+function areReferencesStored(task_template: Task['spec'], view: StoreView): boolean {
   const tables = { secret: view.secrets, config: view.configs, network: view.networks };
   return (['secret', 'config', 'network'] as const).every((kind) =>
-    referencedIds({ task_template }, kind).every((id) => tables[kind].get(id) !== undefined),
+    listReferencedIds({ task_template }, kind).every((id) => tables[kind].get(id) !== undefined),
   );
 }
 
@@ -150,18 +155,18 @@ function hasReferences(task_template: Task['spec'], view: StoreView): boolean {
  * Returns the running task, or else the most recently updated task that has served. A successor with `ran_well` stands
  * in for its predecessor, which may already be deleted.
  */
-export function lastToServe(tasks: readonly Task[], view: StoreView): Task | undefined {
-  const running = tasks.findLast((task) => serves(task, view));
+export function findLastServingTask(tasks: readonly Task[], view: StoreView): Task | undefined {
+  const running = tasks.findLast((task) => isRunningAsDesired(task, view));
   if (running) return running;
   return tasks
-    .filter((task) => hasTakenOver(task) || task.ran_well)
+    .filter((task) => hasTakenOverSlot(task) || task.ran_well)
     .reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
 }
 
 /** Whether the task's replacement would have a new version that currently cannot start. */
 export function awaitsBlockedUpdate(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
-  if (!service || !isDirty(task, versionFor([task], service, view), view)) return false;
-  if (isPutOff(service)) return true;
-  return [...view.tasks.byService(service.id)].some((other) => isWanted(other) && isRefused(other));
+  if (!service || !isTaskOutdated(task, resolveSlotVersion([task], service, view), view)) return false;
+  if (isUpdateDeferred(service)) return true;
+  return [...view.tasks.byService(service.id)].some((other) => isDesiredToRun(other) && isUnschedulable(other));
 }

@@ -4,7 +4,7 @@ import { SimClock } from '../../../lib/clock.js';
 import type { PortConfigInput } from '../../../proto/gen/swarm/v1/PortConfig.js';
 import { makeService, makeTask } from '../../../proto/objects.js';
 import { MemoryStore } from '../../store/memory-store.js';
-import { isDirty } from './task.js';
+import { isTaskOutdated } from './task.js';
 
 const { view } = new MemoryStore({ clock: new SimClock() });
 const port = (published_port: number, publish_mode: 'ingress' | 'host'): PortConfigInput => ({
@@ -32,6 +32,6 @@ for (const [what, before, after, expected] of changes) {
       spec_version: { index: 2 },
       spec: { mode: { replicated: { replicas: 1 } }, endpoint_spec: { ports: after } },
     });
-    assert.equal(isDirty({ ...task, spec: service.spec.task_template }, service, view), expected);
+    assert.equal(isTaskOutdated({ ...task, spec: service.spec.task_template }, service, view), expected);
   });
 }

@@ -1,76 +1,76 @@
 /** Whether the task is in a terminal state. */
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { PORT_CHECKS_LEVEL } from '../../../model/features/table.js';
-import { needsAddresses, portsOf } from '../../../model/network/needs.js';
+import { needsAddresses, getPublishedPorts } from '../../../model/network/needs.js';
 import { hasRuntimeFault } from '../../../model/node/faults.js';
-import { taskReason } from '../../../model/reasons.js';
-import { routePortsOf } from '../../../model/route/ports.js';
+import { getTaskReason } from '../../../model/reasons.js';
+import { listRoutePorts } from '../../../model/route/ports.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
-import { localVolumes } from '../../../model/service/local-volumes.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
-import { isAtLeast, isOwnEnd, isTerminal, isWanted } from '../../../model/task/state.js';
+import { isAtLeast, isSelfTerminated, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import { isUpToDate } from '../../../model/task/up-to-date.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { clusterLevel } from '../objects/levels.js';
-import { AWAITS_ADDRESSES, PENDING_MESSAGE, type Context } from './plan.js';
-import { waitsUntil } from './wait.js';
+import { getClusterLevel } from '../objects/levels.js';
+import { AWAITS_ADDRESSES, PENDING_MESSAGE, type ReconcileContext } from './plan.js';
+import { computeWaitEnd } from './wait.js';
 
-export const hasEnded = (task: Task): boolean => isTerminal(task.status.state);
+export const hasTerminated = (task: Task): boolean => isTerminal(task.status.state);
 
 /**
  * Whether the task terminated without being told to stop. Restart policies and failure actions apply only to such
  * tasks. A task that was lost with its node or engine (`unheard`) does not count.
  */
-export function endedByItself({ status: { state, unheard } }: Task): boolean {
-  return !unheard && isOwnEnd(state);
+export function exitedOnItsOwn({ status: { state, unheard } }: Task): boolean {
+  return !unheard && isSelfTerminated(state);
 }
 
 /** Whether the task completed successfully, and its restart policy does not replace it. */
-export function isDone({ status, job_iteration, spec }: Task): boolean {
+export function isFinished({ status, job_iteration, spec }: Task): boolean {
   return status.state === 'complete' && (job_iteration !== null || (spec.restart_policy?.condition ?? 'any') !== 'any');
 }
 
 /** Whether the task was told to stop because a user has stopped its service. */
-export const endedWithService = (task: Task | undefined): boolean =>
-  task?.desired_state === 'shutdown' && taskReason(task.status) === 'service_stopped';
+export const wasStoppedWithService = (task: Task | undefined): boolean =>
+  task?.desired_state === 'shutdown' && getTaskReason(task.status) === 'service_stopped';
 
 /**
  * Whether the task currently cannot be placed: the scheduler found no node, or the allocator no address. Waiting for a
  * volume hold (a pause for a move, backup or restore) does not count, since a hold ends by itself.
  */
-export function isRefused({ status }: Task): boolean {
+export function isUnschedulable({ status }: Task): boolean {
   const { state, err } = status;
   if (err === '') return false;
-  const reason = taskReason(status);
+  const reason = getTaskReason(status);
   return state === 'pending' ? reason !== 'volume_held' : state === 'new' && reason === 'awaits_addresses';
 }
 
 /** Whether the task's node was removed or is down. */
-export function isLost(task: Task, view: StoreView): boolean {
+export function isOnLostNode(task: Task, view: StoreView): boolean {
   if (task.node_id === '') return false;
   const node = view.nodes.get(task.node_id);
   return node === undefined || node.status.state === 'down';
 }
 
 /** Whether the task may have a container on a node that responds. */
-export function isAlive(task: Task, view: StoreView): boolean {
-  const sent = task.node_id !== '' && isAtLeast(task.status.state, 'assigned');
-  return sent && !hasEnded(task) && !isLost(task, view);
+export function mayHaveContainer(task: Task, view: StoreView): boolean {
+  const isAssigned = task.node_id !== '' && isAtLeast(task.status.state, 'assigned');
+  return isAssigned && !hasTerminated(task) && !isOnLostNode(task, view);
 }
 
 /** Whether the task is desired to run and is running on a node that is up, as far as the managers know. */
-export function serves(task: Task, view: StoreView): boolean {
-  return isWanted(task) && task.status.state === 'running' && !isLost(task, view);
+export function isRunningAsDesired(task: Task, view: StoreView): boolean {
+  return isDesiredToRun(task) && task.status.state === 'running' && !isOnLostNode(task, view);
 }
 
 /**
  * Whether the task is a running replica. If such a task must leave its node, it is moved like in a rolling update
  * instead of being stopped at once (see relocate.ts).
  */
-export function movesInTurn(task: Task, service: Service): boolean {
+export function needsRollingMove(task: Task, service: Service): boolean {
   return Boolean(service.spec.mode.replicated) && task.status.state === 'running' && task.desired_state === 'running';
 }
 
@@ -83,8 +83,8 @@ export function isMisplaced(task: Task, service: Service, view: StoreView, isStr
   const node = view.nodes.get(task.node_id);
   if (node === undefined) return true;
   if (node.status.state === 'down') return !isStranded;
-  if (node.spec.availability === 'drain') return !movesInTurn(task, service) && task.move_failure === '';
-  return fitsNoMore(task, service, view);
+  if (node.spec.availability === 'drain') return !needsRollingMove(task, service) && task.move_failure === '';
+  return violatesPlacement(task, service, view);
 }
 
 /**
@@ -95,7 +95,7 @@ export function isMisplaced(task: Task, service: Service, view: StoreView, isStr
 export function isStranded(task: Task, service: Service, view: StoreView, hasOpenNode: () => boolean): boolean {
   const node = view.nodes.get(task.node_id);
   if (node?.status.state !== 'down' || node.spec.availability === 'drain') return false;
-  if (fitsNoMore(task, service, view)) return false;
+  if (violatesPlacement(task, service, view)) return false;
   return isGlobal(service) || !hasOpenNode();
 }
 
@@ -104,31 +104,36 @@ export function isStranded(task: Task, service: Service, view: StoreView, hasOpe
  * wait. A daemon, engine or host restarts quickly, whereas on another node the task would start with an empty volume,
  * or a job would do its work twice.
  */
-export function awaitsNodeUntil(task: Task, service: Service, view: StoreView, now: Millis): Millis | undefined {
+export function computeNodeWaitDeadline(
+  task: Task,
+  service: Service,
+  view: StoreView,
+  now: Millis,
+): Millis | undefined {
   const node = view.nodes.get(task.node_id);
   if (node?.spec.availability === 'drain') return undefined;
   const hasData = task.running_since !== '' || task.data_node_id === task.node_id;
-  if (!mayDoJob(task) && !(hasData && localVolumes(task.spec).length > 0)) return undefined;
-  if (fitsNoMore(task, service, view)) return undefined;
-  return node && returnsUntil(node, now);
+  if (!mayBeRunningJob(task) && !(hasData && listLocalVolumes(task.spec).length > 0)) return undefined;
+  if (violatesPlacement(task, service, view)) return undefined;
+  return node && computeNodeReturnDeadline(node, now);
 }
 
 /** Returns until when a down node is expected back, or undefined if it is not down or has been down for too long. */
-export function returnsUntil({ status, reboot }: Node, now: Millis): Millis | undefined {
+export function computeNodeReturnDeadline({ status, reboot }: Node, now: Millis): Millis | undefined {
   if (status.state !== 'down' || status.down_since === '') return undefined;
-  const usual = waitsUntil(parseTime(status.down_since), limits.node_patience_ms, now);
-  const until = reboot ? Math.max(usual, parseTime(reboot.until)) : usual;
+  const defaultDeadline = computeWaitEnd(parseTime(status.down_since), limits.node_patience_ms, now);
+  const until = reboot ? Math.max(defaultDeadline, parseTime(reboot.until)) : defaultDeadline;
   return until > now ? until : undefined;
 }
 
 /** Whether the task belongs to a replicated job and may be running, whatever its node has reported. */
-function mayDoJob({ job_iteration, slot, status, desired_state }: Task): boolean {
+function mayBeRunningJob({ job_iteration, slot, status, desired_state }: Task): boolean {
   return job_iteration !== null && slot !== 0 && desired_state === 'running' && isAtLeast(status.state, 'assigned');
 }
 
 /** Whether any node accepts tasks of the service, and has a working container runtime. */
 export function hasOpenNode(service: Service, view: StoreView): boolean {
-  for (const node of view.nodes.values()) if (takesTasks(node, service) && !hasRuntimeFault(node)) return true;
+  for (const node of view.nodes.values()) if (acceptsServiceTasks(node, service) && !hasRuntimeFault(node)) return true;
   return false;
 }
 
@@ -136,20 +141,20 @@ export function hasOpenNode(service: Service, view: StoreView): boolean {
  * Whether the node is ready and active, and meets the service's constraints and platforms. Free resources are not
  * considered.
  */
-export function takesTasks(node: Node, service: Service): boolean {
+export function acceptsServiceTasks(node: Node, service: Service): boolean {
   return node.status.state === 'ready' && node.spec.availability === 'active' && fitsPlacement(node, service);
 }
 
 /** Whether the task's node no longer meets the placement constraints. */
-export function fitsNoMore(task: Task, service: Service, view: StoreView): boolean {
+export function violatesPlacement(task: Task, service: Service, view: StoreView): boolean {
   const node = view.nodes.get(task.node_id);
   // If the service's constraints have changed, its rolling update moves the task instead. A paused node keeps its tasks
   // (as in swarmkit).
-  return node?.spec.availability === 'active' && !isDirty(task, service, view) && !fitsPlacement(node, service);
+  return node?.spec.availability === 'active' && !isTaskOutdated(task, service, view) && !fitsPlacement(node, service);
 }
 
 /** Whether the task must be replaced because its service has changed. */
-export const isDirty = (task: Task, service: Service, view: StoreView): boolean =>
+export const isTaskOutdated = (task: Task, service: Service, view: StoreView): boolean =>
   !isUpToDate(task, service, view.nodes);
 
 /**
@@ -157,11 +162,11 @@ export const isDirty = (task: Task, service: Service, view: StoreView): boolean 
  * allocator or a network namespace to join, and otherwise as `pending`. (In a plan that waits for other services, it
  * always begins as `new`: see dependencies.ts.)
  */
-export function newTask(
-  { view, newId, now }: Context,
+export function createTask(
+  { view, newId, now }: ReconcileContext,
   service: Service,
   place: { slot?: number; node_id?: string; canary?: boolean },
-  wanted: Partial<
+  fields: Partial<
     Pick<Task, 'crashes' | 'ran_well' | 'extra_start_time' | 'quick_checks' | 'data_node_id' | 'follows'>
   > & {
     desired_state: 'ready' | 'running';
@@ -171,7 +176,7 @@ export function newTask(
     prepared_ahead?: boolean;
   },
 ): Task {
-  const route_ports = routePortsOf(service.spec);
+  const route_ports = listRoutePorts(service.spec);
   const task = makeTask({
     id: newId(),
     service_id: service.id,
@@ -180,22 +185,22 @@ export function newTask(
     ...place,
     spec_version: service.spec_version,
     job_iteration: service.job_status?.job_iteration ?? null,
-    ports: portsOf(service.spec),
+    ports: getPublishedPorts(service.spec),
     route_ports,
-    checks_ports: route_ports.length > 0 && clusterLevel(view) >= PORT_CHECKS_LEVEL,
+    checks_ports: route_ports.length > 0 && getClusterLevel(view) >= PORT_CHECKS_LEVEL,
     confinement: service.confinement,
-    status: { state: 'pending', timestamp: rfc3339(now), message: PENDING_MESSAGE },
-    ...wanted,
+    status: { state: 'pending', timestamp: formatRfc3339(now), message: PENDING_MESSAGE },
+    ...fields,
   });
   // `spec` must be the service's own object, not a copy, so that the raft log and the managers' memory hold it only
   // once (see manager/store).
-  const made: Task = { ...task, spec: service.spec.task_template };
-  const isBlocked = needsAddresses(made) || made.spec.network_owner !== '';
-  return isBlocked ? { ...made, status: { ...made.status, state: 'new', ...AWAITS_ADDRESSES } } : made;
+  const created: Task = { ...task, spec: service.spec.task_template };
+  const isBlocked = needsAddresses(created) || created.spec.network_owner !== '';
+  return isBlocked ? { ...created, status: { ...created.status, state: 'new', ...AWAITS_ADDRESSES } } : created;
 }
 
 /** Returns all tasks in the same slot as the given task, oldest first. */
-export function tasksOfSlot(
+export function listSlotTasks(
   view: StoreView,
   { service_id, slot, node_id }: Pick<Task, 'service_id' | 'slot' | 'node_id'>,
 ): Task[] {

@@ -1,5 +1,5 @@
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
-import { monitorOf } from '../../../model/service/monitor.js';
+import { computeMonitorPeriods } from '../../../model/service/monitor.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
 import type { Service, ServiceSpec, UpdateConfig } from '../../../proto/types.js';
 
@@ -18,15 +18,15 @@ export interface UpdateRules {
 }
 
 /** Returns the service's update settings, or its rollback settings during a rollback. */
-export const rulesOf = (service: Service): UpdateRules =>
-  readRules(service.spec, isRollingBack(service) ? 'rollback_config' : 'update_config');
+export const getUpdateRules = (service: Service): UpdateRules =>
+  readUpdateRules(service.spec, isRollingBack(service) ? 'rollback_config' : 'update_config');
 
 /**
  * The defaults are Docker's (reference, "docker service create"): --update-parallelism 1, pause on failure, stop first.
  */
-export function readRules(spec: ServiceSpec, which: 'update_config' | 'rollback_config'): UpdateRules {
-  const config = spec[which];
-  const { waits, counts } = monitorOf(config, spec.task_template);
+export function readUpdateRules(spec: ServiceSpec, configKey: 'update_config' | 'rollback_config'): UpdateRules {
+  const config = spec[configKey];
+  const { finalWait: waits, failureWindow: counts } = computeMonitorPeriods(config, spec.task_template);
   return {
     parallelism: config ? config.parallelism || Infinity : 1,
     delay: nanosToMillis(config?.delay ?? 0),

@@ -6,13 +6,13 @@ import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Task } from '../../../proto/types.js';
 
 /** Returns when a wait of `ms` that began at `since` is over. */
-export function waitsUntil(since: Millis, ms: Millis, now: Millis): Millis {
+export function computeWaitEnd(since: Millis, ms: Millis, now: Millis): Millis {
   return since - now > ms ? now : since + ms;
 }
 
 /** Returns the earliest time at which the task may start, according to `start_after`. */
-export function startsAt({ created_at, start_after }: Task, now: Millis): Millis {
+export function computeStartTime({ created_at, start_after }: Task, now: Millis): Millis {
   if (start_after === '') return now;
   const created = parseTime(created_at);
-  return waitsUntil(created, Math.max(0, parseTime(start_after) - created), now);
+  return computeWaitEnd(created, Math.max(0, parseTime(start_after) - created), now);
 }

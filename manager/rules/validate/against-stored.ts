@@ -1,10 +1,10 @@
 import { FOREIGN_TEMPLATES } from '../../../model/features/table.js';
-import { checkLevel } from '../../../model/route/available.js';
+import { ensureFeatureLevel } from '../../../model/route/available.js';
 import { hasForeignTemplate } from '../../../model/template/template.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { routeConflict } from '../../store/routes.js';
+import { findRouteConflict } from '../../store/routes.js';
 import type { StoreView } from '../../store/types.js';
-import { clusterLevel } from '../objects/levels.js';
+import { getClusterLevel } from '../objects/levels.js';
 import { checkNetworksExist, withNetworkIds } from './attachments.js';
 import { checkDependencyCycle } from './dependencies.js';
 import { checkPod } from './pods.js';
@@ -12,7 +12,7 @@ import { checkPorts } from './ports.js';
 import { checkReferencesExist } from './references.js';
 import { withRouteSecretIds } from './routes.js';
 import { checkVariables } from './variables.js';
-import { checkTargets } from './volumes.js';
+import { checkBackupTargets } from './volumes.js';
 
 /**
  * Resolves the networks and route secrets that the specification refers to by name to the ids of the stored objects.
@@ -24,14 +24,14 @@ export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =
 export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' | 'spec'>): void {
   const { spec } = service;
   if (hasForeignTemplate(spec.task_template.container_spec))
-    checkLevel({ feature_level: clusterLevel(view) }, FOREIGN_TEMPLATES);
+    ensureFeatureLevel({ feature_level: getClusterLevel(view) }, FOREIGN_TEMPLATES);
   checkReferencesExist(view, service);
   checkVariables(view, spec);
   checkNetworksExist(view, spec);
-  checkTargets(view, spec);
+  checkBackupTargets(view, spec);
   checkPorts(view, service);
   checkPod(view, service);
-  const conflict = routeConflict(service, view.services.get(service.id), view.services);
+  const conflict = findRouteConflict(service, view.services.get(service.id), view.services);
   if (conflict) throw conflict;
   checkDependencyCycle(spec, (name) => view.services.byName(name)?.spec);
 }

@@ -1,6 +1,6 @@
 import { limits } from '../../../lib/limits.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { checkCount, invalid, isServiceName, knownWord, problem } from './problem.js';
+import { checkCount, fieldError, isServiceName, checkKnownEnum, specError } from './errors.js';
 
 /**
  * Checks `depends_on` without the store. A missing service is not an error: it may be created later, and tasks wait for
@@ -11,11 +11,11 @@ export function checkDependencies(spec: ServiceSpec): void {
   checkCount('services in depends_on', dependencies, limits.dependencies_max);
   const seen = new Set<string>();
   for (const { service, condition } of dependencies) {
-    if (!isServiceName(service)) throw invalid('depends_on', service, 'the name of a service');
-    if (service === spec.name) throw problem(`service ${service} depends on itself`);
-    if (seen.has(service)) throw problem(`service ${spec.name} depends on ${service} twice`);
+    if (!isServiceName(service)) throw fieldError('depends_on', service, 'the name of a service');
+    if (service === spec.name) throw specError(`service ${service} depends on itself`);
+    if (seen.has(service)) throw specError(`service ${spec.name} depends on ${service} twice`);
     seen.add(service);
-    knownWord('depends_on condition', condition);
+    checkKnownEnum('depends_on condition', condition);
   }
 }
 
@@ -23,14 +23,14 @@ export function checkDependencies(spec: ServiceSpec): void {
  * Throws if `spec` would depend on itself through other services, since none of them could ever start. `findSpec`
  * returns the current or future specification of a service.
  */
-export function checkDependencyCycle(spec: ServiceSpec, specOf: (name: string) => ServiceSpec | undefined): void {
+export function checkDependencyCycle(spec: ServiceSpec, findSpec: (name: string) => ServiceSpec | undefined): void {
   const visited = new Set<string>();
   const walk = (path: readonly string[], { depends_on }: ServiceSpec): void => {
     for (const { service: name } of depends_on) {
       if (name === spec.name) {
-        throw problem(`services have a dependency cycle: ${[...path, name].join(' -> ')}`);
+        throw specError(`services have a dependency cycle: ${[...path, name].join(' -> ')}`);
       }
-      const next = visited.has(name) ? undefined : specOf(name);
+      const next = visited.has(name) ? undefined : findSpec(name);
       visited.add(name);
       if (next) walk([...path, name], next);
     }

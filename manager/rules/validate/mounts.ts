@@ -1,6 +1,6 @@
-import { checkMountPaths } from '../../../model/service/names-and-paths.js';
+import { validateMountPaths } from '../../../model/service/names-and-paths.js';
 import type { Mount } from '../../../proto/types.js';
-import { knownWord, problem } from './problem.js';
+import { checkKnownEnum, specError } from './errors.js';
 
 const PROPAGATIONS = ['', 'private', 'rprivate', 'shared', 'rshared', 'slave', 'rslave'];
 const CONSISTENCIES = ['', 'default', 'consistent', 'cached', 'delegated'];
@@ -8,15 +8,15 @@ const MODE_MAX = 0o7777;
 
 /** Checks the container's mounts. The messages are those of the engine, which would otherwise refuse the container. */
 export function checkMounts(mounts: readonly Mount[]): void {
-  for (const mount of mounts) knownWord('mount type', mount.type);
-  checkMountPaths(mounts, { hasTemplates: true });
+  for (const mount of mounts) checkKnownEnum('mount type', mount.type);
+  validateMountPaths(mounts, { hasTemplates: true });
   for (const mount of mounts) {
-    const fault = faultOf(mount);
-    if (fault !== undefined) throw problem(`invalid mount config for type "${mount.type}": ${fault}`);
+    const fault = findMountProblem(mount);
+    if (fault !== undefined) throw specError(`invalid mount config for type "${mount.type}": ${fault}`);
   }
 }
 
-function faultOf(mount: Mount): string | undefined {
+function findMountProblem(mount: Mount): string | undefined {
   const { type, bind_options: bind, volume_options: volume, tmpfs_options: tmpfs } = mount;
   if (bind && type !== 'bind') return 'field BindOptions must not be specified';
   if (volume && type !== 'volume') return 'field VolumeOptions must not be specified';
@@ -27,8 +27,8 @@ function faultOf(mount: Mount): string | undefined {
     if (bind.read_only_non_recursive && bind.read_only_force_recursive) {
       return 'ReadOnlyNonRecursive and ReadOnlyForceRecursive must not be given together';
     }
-    const isAboutReadOnly = bind.read_only_non_recursive || bind.read_only_force_recursive;
-    if (isAboutReadOnly && !mount.read_only)
+    const hasReadOnlyOption = bind.read_only_non_recursive || bind.read_only_force_recursive;
+    if (hasReadOnlyOption && !mount.read_only)
       return 'the mount must be read-only for ReadOnlyNonRecursive and ReadOnlyForceRecursive';
   }
   if (volume && volume.subpath !== '') {

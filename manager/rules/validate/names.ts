@@ -10,7 +10,7 @@ interface Named {
  * the same log, and must reach the same result.
  */
 export function checkNameFree(kind: 'service' | 'network', others: Iterable<Named>, name: string): void {
-  const wanted = name.toLowerCase();
+  const lowerCaseName = name.toLowerCase();
   for (const { spec } of others)
-    if (spec.name.toLowerCase() === wanted) throw swarmError('NAME_CONFLICT', { kind, name: spec.name });
+    if (spec.name.toLowerCase() === lowerCaseName) throw swarmError('NAME_CONFLICT', { kind, name: spec.name });
 }

@@ -1,46 +1,54 @@
 /** Validates the specifications of networks. Where Docker rejects the same input, the message is Docker's. */
 import { swarmError } from '../../../lib/errors.js';
 import {
-  blockOf,
-  contains,
-  formatAddress,
-  isWithin,
-  overlaps,
-  parseAddress,
+  toIpBlock,
+  blockContains,
+  formatIpAddress,
+  isBlockWithin,
+  blocksOverlap,
+  parseIpAddress,
   parseBlock,
   parseCidr,
-  sizeOf,
+  countBlockAddresses,
 } from '../../../lib/ip.js';
-import type { Block } from '../../../lib/ip.js';
+import type { IpBlock } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
-import { wireguardPortOf } from '../../../model/network/encryption.js';
-import { isEncrypted, isUsable } from '../../../model/network/needs.js';
+import { getWireguardPort } from '../../../model/network/encryption.js';
+import { isNetworkEncrypted, isNetworkUsable } from '../../../model/network/needs.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import type { IpamConfig, Network, NetworkSpec } from '../../../proto/types.js';
-import { ingressOf } from '../../store/references.js';
+import { findIngress } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
-import { overlapOf, takenBy, twinsOf, VNI_LAST, VNI_LEAST, requestedBy } from '../networks/network-state.js';
-import { hostAddressesOf } from '../networks/node-addresses.js';
-import { dataPathPortOf } from '../networks/reserved-ports.js';
-import { nodeName } from '../objects/resolve.js';
+import {
+  findSubnetOverlap,
+  getAllocatedClaim,
+  computeLookalikeClaim,
+  VNI_MAX,
+  VNI_MIN,
+  getRequestedClaim,
+} from '../networks/network-state.js';
+import { listHostAddresses } from '../networks/node-addresses.js';
+import { getDataPathPort } from '../networks/reserved-ports.js';
+import { getNodeName } from '../objects/resolve.js';
 import { checkLabels } from './labels.js';
 import { checkNameFree } from './names.js';
-import { invalid, isServiceName, problem } from './problem.js';
+import { fieldError, isServiceName, specError } from './errors.js';
 
 const VXLAN_HEADERS = 50; // RFC 7348, section 5, over IPv4
-const MTU_LEAST = { ipv4: 68, ipv6: 1280 }; // RFC 791, section 3.1; RFC 8200, section 5
-const PACKET_MOST = 65_535;
+const MTU_MIN = { ipv4: 68, ipv6: 1280 }; // RFC 791, section 3.1; RFC 8200, section 5
+const PACKET_BYTES_MAX = 65_535;
 /**
  * Networks that engines have or create, and the engine's name for our ingress network. Another network with such a name
  * would conflict.
  */
-const ENGINES_OWN: readonly string[] = ['host', 'bridge', 'none', 'default', 'docker_gwbridge', '0-swarm-ingress'];
-const PREFIX = { 4: { least: 8, most: 29 }, 6: { least: 8, most: 125 } };
+const RESERVED_NAMES: readonly string[] = ['host', 'bridge', 'none', 'default', 'docker_gwbridge', '0-swarm-ingress'];
+const PREFIX_RANGE = { 4: { least: 8, most: 29 }, 6: { least: 8, most: 125 } };
 /** Special blocks that cannot be subnets, such as loopback and multicast (RFC 6890). */
-const SPECIAL = ['0.0.0.0/8', '127.0.0.0/8', '224.0.0.0/3', 'ff00::/8', 'fe80::/10', '::/8'].flatMap(
+const RESERVED_BLOCKS = ['0.0.0.0/8', '127.0.0.0/8', '224.0.0.0/3', 'ff00::/8', 'fe80::/10', '::/8'].flatMap(
   (text) => parseBlock(text) ?? [],
 );
-export const isReserved = (block: Block): boolean => SPECIAL.some((special) => overlaps(special, block));
+export const isReservedBlock = (block: IpBlock): boolean =>
+  RESERVED_BLOCKS.some((special) => blocksOverlap(special, block));
 
 /** Checks the specification alone. Throws INVALID_SPEC, LIMIT_REACHED. */
 export function validateNetworkSpec(spec: NetworkSpec): void {
@@ -48,33 +56,33 @@ export function validateNetworkSpec(spec: NetworkSpec): void {
   checkLabels(spec.labels);
   const { driver_config: driver, ipam } = spec;
   if (driver && driver.name !== '' && driver.name !== 'overlay')
-    throw problem(`network driver "${driver.name}" is not supported: use "overlay"`);
+    throw specError(`network driver "${driver.name}" is not supported: use "overlay"`);
   checkOptions(driver?.options ?? {}, spec.ipv6_enabled);
-  if (spec.ingress && spec.attachable) throw problem('ingress network cannot be attachable');
-  if (spec.ingress && spec.internal) throw problem('ingress network cannot be internal');
+  if (spec.ingress && spec.attachable) throw specError('ingress network cannot be attachable');
+  if (spec.ingress && spec.internal) throw specError('ingress network cannot be internal');
   const ipamDriver = ipam?.driver?.name ?? '';
   if (ipamDriver !== '' && ipamDriver !== 'default')
-    throw problem(`IPAM driver "${ipamDriver}" is not supported: use "default"`);
+    throw specError(`IPAM driver "${ipamDriver}" is not supported: use "default"`);
   const families = (ipam?.configs ?? []).map((config) => checkIpam(config, spec.ipv6_enabled).family);
   if (new Set(families).size < families.length)
-    throw problem('ipam configuration: a network has one subnet of IPv4, and one of IPv6, at most');
+    throw specError('ipam configuration: a network has one subnet of IPv4, and one of IPv6, at most');
 }
 
 function checkName(name: string): void {
-  if (name === '') throw problem('meta: name must be provided');
+  if (name === '') throw specError('meta: name must be provided');
   if (name.length > limits.name_length_max)
-    throw problem(`name must be ${limits.name_length_max} characters or fewer: ${name.slice(0, 99)}`);
+    throw specError(`name must be ${limits.name_length_max} characters or fewer: ${name.slice(0, 99)}`);
   // Docker Swarm rejects dots, but network names in Compose projects can have them.
-  if (!name.split('.').every(isServiceName)) throw problem(`name must be valid as a DNS name component: ${name}`);
-  if (ENGINES_OWN.includes(name)) throw problem(`${name} is a pre-defined network and cannot be created`);
-  if (name === '0' || name.startsWith('0-')) throw invalid('network name', name, BEFORE_INGRESS);
+  if (!name.split('.').every(isServiceName)) throw specError(`name must be valid as a DNS name component: ${name}`);
+  if (RESERVED_NAMES.includes(name)) throw specError(`${name} is a pre-defined network and cannot be created`);
+  if (name === '0' || name.startsWith('0-')) throw fieldError('network name', name, SORTS_BEFORE_INGRESS_MESSAGE);
 }
 
 /**
  * Engines give a container's default route to the network whose name comes first in byte order. Only these names come
  * before the engine's name of the ingress network (0-swarm-ingress).
  */
-const BEFORE_INGRESS =
+const SORTS_BEFORE_INGRESS_MESSAGE =
   'it must not be "0" or begin with "0-", or the network would take the default route of containers from the ingress network, and their ' +
   'published ports would not answer';
 
@@ -82,48 +90,49 @@ const BEFORE_INGRESS =
 function checkOptions(options: Readonly<Record<string, string>>, ipv6: boolean): void {
   checkLabels(options, 'option');
   const mtu = options[NETWORK_OPTIONS.mtu];
-  const [least, most] = [ipv6 ? MTU_LEAST.ipv6 : MTU_LEAST.ipv4, PACKET_MOST - VXLAN_HEADERS];
-  if (mtu !== undefined && !isNumberIn(mtu, least, most))
-    throw problem(`invalid ${NETWORK_OPTIONS.mtu} "${mtu}": a number from ${least} to ${most}`);
+  const [min, max] = [ipv6 ? MTU_MIN.ipv6 : MTU_MIN.ipv4, PACKET_BYTES_MAX - VXLAN_HEADERS];
+  if (mtu !== undefined && !isNumberBetween(mtu, min, max))
+    throw specError(`invalid ${NETWORK_OPTIONS.mtu} "${mtu}": a number from ${min} to ${max}`);
   const id = options[NETWORK_OPTIONS.vxlanId];
-  if (id !== undefined && !isNumberIn(id, VNI_LEAST, VNI_LAST))
-    throw problem(`invalid ${NETWORK_OPTIONS.vxlanId} "${id}": one number from ${VNI_LEAST} to ${VNI_LAST}`);
+  if (id !== undefined && !isNumberBetween(id, VNI_MIN, VNI_MAX))
+    throw specError(`invalid ${NETWORK_OPTIONS.vxlanId} "${id}": one number from ${VNI_MIN} to ${VNI_MAX}`);
 }
 
-const isNumberIn = (text: string, least: number, most: number): boolean =>
-  /^\d{1,9}$/.test(text) && Number(text) >= least && Number(text) <= most;
+const isNumberBetween = (text: string, min: number, max: number): boolean =>
+  /^\d{1,9}$/.test(text) && Number(text) >= min && Number(text) <= max;
 
-function checkIpam({ subnet, ip_range: range, gateway }: IpamConfig, ipv6: boolean): Block {
+function checkIpam({ subnet, ip_range: range, gateway }: IpamConfig, ipv6: boolean): IpBlock {
   const parsed = parseCidr(subnet);
-  if (!parsed) throw problem(`ipam configuration: invalid subnet ${subnet}`);
+  if (!parsed) throw specError(`ipam configuration: invalid subnet ${subnet}`);
   const block = parseBlock(subnet);
   if (!block) {
-    const first = formatAddress({ family: parsed.address.family, value: blockOf(parsed).base });
-    throw problem(`ipam configuration: invalid subnet ${subnet}: its first address is ${first}`);
+    const first = formatIpAddress({ family: parsed.address.family, value: toIpBlock(parsed).base });
+    throw specError(`ipam configuration: invalid subnet ${subnet}: its first address is ${first}`);
   }
-  const { least, most } = PREFIX[block.family];
+  const { least, most } = PREFIX_RANGE[block.family];
   if (block.prefix < least || block.prefix > most)
-    throw problem(`ipam configuration: invalid subnet ${subnet}: expected a prefix from /${least} to /${most}`);
-  if (isReserved(block)) throw problem(`ipam configuration: invalid subnet ${subnet}: its addresses are reserved`);
-  if (block.family === 6 && !ipv6) throw problem(`ipam configuration: subnet ${subnet} needs IPv6 to be enabled`);
+    throw specError(`ipam configuration: invalid subnet ${subnet}: expected a prefix from /${least} to /${most}`);
+  if (isReservedBlock(block))
+    throw specError(`ipam configuration: invalid subnet ${subnet}: its addresses are reserved`);
+  if (block.family === 6 && !ipv6) throw specError(`ipam configuration: subnet ${subnet} needs IPv6 to be enabled`);
   if (range !== '') {
-    const inner = parseCidr(range);
-    if (!inner) throw problem(`ipam configuration: invalid range ${range}`);
-    if (!isWithin(blockOf(inner), block))
-      throw problem(`ipam configuration: subnet ${subnet} does not contain range ${range}`);
+    const parsedRange = parseCidr(range);
+    if (!parsedRange) throw specError(`ipam configuration: invalid range ${range}`);
+    if (!isBlockWithin(toIpBlock(parsedRange), block))
+      throw specError(`ipam configuration: subnet ${subnet} does not contain range ${range}`);
   }
   if (gateway !== '') checkGateway(gateway, subnet, block);
   return block;
 }
 
-function checkGateway(gateway: string, subnet: string, block: Block): void {
-  const address = parseAddress(gateway);
-  if (!address) throw problem(`ipam configuration: invalid gateway ${gateway}`);
-  if (!contains(block, address))
-    throw problem(`ipam configuration: subnet ${subnet} does not contain gateway ${gateway}`);
-  const isLast = block.family === 4 && address.value === block.base + sizeOf(block) - 1n;
+function checkGateway(gateway: string, subnet: string, block: IpBlock): void {
+  const address = parseIpAddress(gateway);
+  if (!address) throw specError(`ipam configuration: invalid gateway ${gateway}`);
+  if (!blockContains(block, address))
+    throw specError(`ipam configuration: subnet ${subnet} does not contain gateway ${gateway}`);
+  const isLast = block.family === 4 && address.value === block.base + countBlockAddresses(block) - 1n;
   if (address.value === block.base || isLast)
-    throw problem(`ipam configuration: invalid gateway ${gateway}: no host can have this address of ${subnet}`);
+    throw specError(`ipam configuration: invalid gateway ${gateway}: no host can have this address of ${subnet}`);
 }
 
 /**
@@ -138,33 +147,35 @@ export function checkNetworkFree(
   checkNameFree('network', networks, spec.name);
   if (view.networks.size >= limits.networks_max)
     throw swarmError('LIMIT_REACHED', { what: 'the number of networks', limit: limits.networks_max });
-  const ingress = spec.ingress && !spec.extension ? ingressOf(networks) : undefined;
+  const ingress = spec.ingress && !spec.extension ? findIngress(networks) : undefined;
   if (ingress) throw swarmError('INGRESS_EXISTS', { id: ingress.id });
-  if (isEncrypted({ spec })) checkWireguardPort(view);
-  const requested = requestedBy({ spec });
+  if (isNetworkEncrypted({ spec })) checkWireguardPort(view);
+  const requested = getRequestedClaim({ spec });
   if (requested.vni === 0 && requested.subnets.length === 0) return;
   const others = networks
     .filter((network) => network.id !== id)
-    .map((network) => (isUsable(network) ? takenBy(network) : requestedBy(network)));
+    .map((network) => (isNetworkUsable(network) ? getAllocatedClaim(network) : getRequestedClaim(network)));
   const owner = others.find(({ vni }) => vni !== 0 && vni === requested.vni);
-  if (owner) throw problem(`VXLAN identifier ${requested.vni} is in use by network ${owner.name}`);
+  if (owner) throw specError(`VXLAN identifier ${requested.vni} is in use by network ${owner.name}`);
   for (const block of requested.subnets) {
-    const text = subnetText(spec, block);
-    const clash = overlapOf(block, others);
+    const text = findSubnetText(spec, block);
+    const clash = findSubnetOverlap(block, others);
     if (clash)
-      throw problem(
+      throw specError(
         `Pool overlaps with other one on this address space: subnet ${text} and network ${clash.name} (${clash.subnet})`,
       );
-    const twin = spec.extension ? overlapOf(block, networks.filter((one) => one.spec.ingress).map(twinsOf)) : undefined;
-    if (twin)
-      throw problem(
-        `subnet ${text} differs from that of network ${twin.name} only in its first number: choose another one`,
+    const lookalike = spec.extension
+      ? findSubnetOverlap(block, networks.filter((one) => one.spec.ingress).map(computeLookalikeClaim))
+      : undefined;
+    if (lookalike)
+      throw specError(
+        `subnet ${text} differs from that of network ${lookalike.name} only in its first number: choose another one`,
       );
     for (const node of view.nodes.values()) {
-      const host = hostAddressesOf(node).find((address) => isWithin(address, block));
+      const host = listHostAddresses(node).find((address) => isBlockWithin(address, block));
       if (!host) continue;
-      const addr = formatAddress({ family: host.family, value: host.base });
-      throw problem(`subnet ${text} contains the address of node ${nodeName(node) || node.id} (${addr})`);
+      const addr = formatIpAddress({ family: host.family, value: host.base });
+      throw specError(`subnet ${text} contains the address of node ${getNodeName(node) || node.id} (${addr})`);
     }
   }
 }
@@ -174,13 +185,13 @@ export function checkNetworkFree(
  * between nodes.
  */
 export function checkWireguardPort(view: StoreView): void {
-  const port = wireguardPortOf(dataPathPortOf(view));
+  const port = getWireguardPort(getDataPathPort(view));
   const [service] = view.services.byPort(`udp/${port}`);
   if (service)
-    throw problem(
+    throw specError(
       `encrypted networks need UDP port ${port} of the nodes, which service ${service.spec.name} publishes`,
     );
 }
 
-const subnetText = (spec: NetworkSpec, { family }: Block): string =>
+const findSubnetText = (spec: NetworkSpec, { family }: IpBlock): string =>
   spec.ipam?.configs.map(({ subnet }) => subnet).find((subnet) => parseBlock(subnet)?.family === family) ?? '';

@@ -5,28 +5,33 @@ import type { NodeSpec } from '../../../proto/types.js';
 import { ADDRESS_LABEL, parseAddresses } from '../../../model/dns/addresses.js';
 import { allowsReads, READER_LABEL, READER_VALUE } from '../../../model/node/readers.js';
 import { checkLabels } from './labels.js';
-import { invalid, problem } from './problem.js';
+import { fieldError, specError } from './errors.js';
 
-const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/; // RFC 3339
+const TIME_PATTERN = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/; // RFC 3339
 
 /** Throws for an invalid role, availability, label, name, time or deadline. */
 export function validateNodeSpec(spec: NodeSpec): void {
-  checkWord('Role', spec.role);
-  checkWord('Availability', spec.availability);
+  checkEnumValue('Role', spec.role);
+  checkEnumValue('Availability', spec.availability);
   checkLabels(spec.labels, 'node label');
   checkReaderLabel(spec.labels);
   const addresses = spec.labels[ADDRESS_LABEL] ?? '';
   if (!parseAddresses(addresses))
-    throw invalid('node label', `${ADDRESS_LABEL}=${addresses}`, 'IP addresses with commas between them, or none');
+    throw fieldError('node label', `${ADDRESS_LABEL}=${addresses}`, 'IP addresses with commas between them, or none');
   if (spec.name.length > limits.name_length_max)
-    throw problem(`name must be ${limits.name_length_max} characters or fewer`);
-  const { drain_deadline: deadline, down_after: time = 0 } = spec;
-  if (time < 0 || nanosToMillis(time) > limits.node_down_after_max_ms)
-    throw invalid('down-after', formatDuration(time), `0 to ${formatDuration(limits.node_down_after_max_ms * 1e6)}`);
+    throw specError(`name must be ${limits.name_length_max} characters or fewer`);
+  const { drain_deadline: deadline, down_after: downAfter = 0 } = spec;
+  if (downAfter < 0 || nanosToMillis(downAfter) > limits.node_down_after_max_ms)
+    throw fieldError(
+      'down-after',
+      formatDuration(downAfter),
+      `0 to ${formatDuration(limits.node_down_after_max_ms * 1e6)}`,
+    );
   if (deadline === '') return;
-  if (spec.availability !== 'drain') throw invalid('drain deadline', deadline, 'none without the availability drain');
-  if (!TIME.test(deadline) || Number.isNaN(parseTime(deadline))) {
-    throw invalid('drain deadline', deadline, 'a time such as 2026-01-31T12:00:00Z');
+  if (spec.availability !== 'drain')
+    throw fieldError('drain deadline', deadline, 'none without the availability drain');
+  if (!TIME_PATTERN.test(deadline) || Number.isNaN(parseTime(deadline))) {
+    throw fieldError('drain deadline', deadline, 'a time such as 2026-01-31T12:00:00Z');
   }
 }
 
@@ -34,7 +39,7 @@ export function validateNodeSpec(spec: NodeSpec): void {
 function checkReaderLabel(labels: NodeSpec['labels']): void {
   for (const [name, value] of Object.entries(labels)) {
     if (name.toLowerCase() !== READER_LABEL || allowsReads({ [name]: value })) continue;
-    throw invalid(
+    throw fieldError(
       'node label',
       `${name}=${value}`,
       `use ${READER_LABEL}=${READER_VALUE} to let a worker read the swarm`,
@@ -43,6 +48,6 @@ function checkReaderLabel(labels: NodeSpec['labels']): void {
 }
 
 /** An enum value that this version does not know is decoded as a number. */
-function checkWord(what: string, value: string | number): void {
-  if (typeof value !== 'string') throw problem(`invalid ${what}: "${value}"`);
+function checkEnumValue(field: string, value: string | number): void {
+  if (typeof value !== 'string') throw specError(`invalid ${field}: "${value}"`);
 }

@@ -1,10 +1,10 @@
 import { swarmError } from '../../../lib/errors.js';
-import { isMeshPort, portsOf, usesMesh } from '../../../model/network/needs.js';
+import { isMeshPort, getPublishedPorts, usesMesh } from '../../../model/network/needs.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { portConflict, portKey } from '../../store/ports.js';
-import { ingressOf } from '../../store/references.js';
+import { findPortConflict, getPortKey } from '../../store/ports.js';
+import { findIngress } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
-import { reservedPorts } from '../networks/reserved-ports.js';
+import { listReservedPorts } from '../networks/reserved-ports.js';
 
 /**
  * Checks the service's published ports against the store. Throws PORT_RESERVED for a port that the cluster uses itself,
@@ -15,22 +15,29 @@ import { reservedPorts } from '../networks/reserved-ports.js';
 export function checkPorts(
   view: StoreView,
   service: Pick<Service, 'id' | 'spec'>,
-  counts: (other: Service) => boolean = () => true,
+  keepsPorts: (other: Service) => boolean = () => true,
 ): void {
   const stored = view.services.get(service.id) ?? view.services.byName(service.spec.name);
-  const ingress = usesMesh(service.spec) ? ingressOf(view.networks.values()) : undefined;
+  const ingress = usesMesh(service.spec) ? findIngress(view.networks.values()) : undefined;
   const hadMesh = stored !== undefined && usesMesh(stored.spec);
   if (usesMesh(service.spec) && (!ingress || (ingress.pending_delete && !hadMesh)))
     throw swarmError('INGRESS_MISSING', {});
-  const had = new Set([stored?.spec, stored?.previous_spec].flatMap((spec) => (spec ? meshKeys(spec) : [])));
-  const added = portsOf(service.spec).filter((port) => isMeshPort(port) && !had.has(portKey(port)));
-  const reserved = new Map([...new Set(added.map((port) => port.host_ip))].map((at) => [at, reservedPorts(view, at)]));
+  const existingKeys = new Set(
+    [stored?.spec, stored?.previous_spec].flatMap((spec) => (spec ? listMeshPortKeys(spec) : [])),
+  );
+  const added = getPublishedPorts(service.spec).filter(
+    (port) => isMeshPort(port) && !existingKeys.has(getPortKey(port)),
+  );
+  const reserved = new Map(
+    [...new Set(added.map((port) => port.host_ip))].map((hostIp) => [hostIp, listReservedPorts(view, hostIp)]),
+  );
   for (const port of added) {
-    const use = reserved.get(port.host_ip)?.get(portKey(port));
-    if (use !== undefined) throw swarmError('PORT_RESERVED', { port: `${port.published_port}/${port.protocol}`, use });
+    const purpose = reserved.get(port.host_ip)?.get(getPortKey(port));
+    if (purpose !== undefined)
+      throw swarmError('PORT_RESERVED', { port: `${port.published_port}/${port.protocol}`, use: purpose });
   }
-  const conflict = portConflict(service, (key) => [...view.services.byPort(key)].filter(counts));
+  const conflict = findPortConflict(service, (key) => [...view.services.byPort(key)].filter(keepsPorts));
   if (conflict) throw conflict;
 }
 
-const meshKeys = (spec: ServiceSpec): string[] => portsOf(spec).filter(isMeshPort).map(portKey);
+const listMeshPortKeys = (spec: ServiceSpec): string[] => getPublishedPorts(spec).filter(isMeshPort).map(getPortKey);

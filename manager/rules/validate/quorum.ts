@@ -1,12 +1,12 @@
-import { GROUP_NAME_FORM, isGroupName } from '../../../model/disruption/members.js';
+import { GROUP_NAME_DESCRIPTION, isGroupName } from '../../../model/disruption/members.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { invalid, problem } from './problem.js';
+import { fieldError, specError } from './errors.js';
 
 /** Checks `x-quorum`, which groups the members of a clustered store so that they are stopped one at a time. */
 export function checkQuorum({ quorum, mode }: ServiceSpec): void {
   if (!quorum?.group) return;
-  if (!isGroupName(quorum.group)) throw invalid('quorum group', quorum.group, GROUP_NAME_FORM);
-  if (quorum.disabled) throw problem('a service cannot both name a quorum group and opt out of one');
+  if (!isGroupName(quorum.group)) throw fieldError('quorum group', quorum.group, GROUP_NAME_DESCRIPTION);
+  if (quorum.disabled) throw specError('a service cannot both name a quorum group and opt out of one');
   // A global service has no task on a drained node, so nothing would show that a member is missing.
-  if (!mode.replicated) throw problem('only a replicated service can be a member of a quorum group (x-quorum)');
+  if (!mode.replicated) throw specError('only a replicated service can be a member of a quorum group (x-quorum)');
 }

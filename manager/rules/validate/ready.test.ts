@@ -3,7 +3,7 @@ import test from 'node:test';
 import { knownFeatures } from '../../../model/features/features.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
-import { validateSelf } from './service-spec.js';
+import { validateSpecWithoutReferences } from './service-spec.js';
 
 const checked = (more: ServiceSpecInput) =>
   makeServiceSpec({
@@ -17,9 +17,12 @@ const PORTS: ServiceSpecInput = {
 };
 
 test('x-ready: managers need a port for a path, refuse the check for jobs, and know its feature level', () => {
-  validateSelf(checked(PORTS));
-  assert.throws(() => validateSelf(checked({})), /readiness check .*: give the port/);
-  assert.throws(() => validateSelf(checked({ ...PORTS, mode: { replicated_job: {} } })), /a job has no readiness/);
-  const names = knownFeatures.above(2, 'TaskSpec', checked(PORTS).task_template).map(({ name }) => name);
+  validateSpecWithoutReferences(checked(PORTS));
+  assert.throws(() => validateSpecWithoutReferences(checked({})), /readiness check .*: give the port/);
+  assert.throws(
+    () => validateSpecWithoutReferences(checked({ ...PORTS, mode: { replicated_job: {} } })),
+    /a job has no readiness/,
+  );
+  const names = knownFeatures.findUsedAbove(2, 'TaskSpec', checked(PORTS).task_template).map(({ name }) => name);
   assert.deepEqual(names, ['x-ready']);
 });

@@ -1,15 +1,15 @@
-import { portsOf } from '../../../model/network/needs.js';
-import { routePortsOf } from '../../../model/route/ports.js';
+import { getPublishedPorts } from '../../../model/network/needs.js';
+import { listRoutePorts } from '../../../model/route/ports.js';
 import { isJob } from '../../../model/service/mode.js';
-import { readyProblem, usualPorts } from '../../../model/service/ready-check.js';
+import { findReadyCheckProblem, listCandidatePorts } from '../../../model/service/ready-check.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { problem } from './problem.js';
+import { specError } from './errors.js';
 
-export function checkReady(spec: ServiceSpec): void {
+export function checkReadinessCheck(spec: ServiceSpec): void {
   const { ready, networks } = spec.task_template;
   if (!ready) return;
   const hasNetwork = networks.every(({ target }) => target !== 'none');
-  const ports = usualPorts(portsOf(spec), routePortsOf(spec));
-  const why = readyProblem(ready, { ports, isJob: isJob(spec), hasNetwork });
-  if (why !== undefined) throw problem(`readiness check (x-ready, --ready-…): ${why}`);
+  const ports = listCandidatePorts(getPublishedPorts(spec), listRoutePorts(spec));
+  const reason = findReadyCheckProblem(ready, { ports, isJob: isJob(spec), hasNetwork });
+  if (reason !== undefined) throw specError(`readiness check (x-ready, --ready-…): ${reason}`);
 }

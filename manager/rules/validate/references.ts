@@ -1,16 +1,16 @@
 import { posix } from 'node:path';
-import { plural } from '../../../lib/format.js';
-import { secretsOf } from '../../../model/route/secrets.js';
+import { pluralize } from '../../../lib/format.js';
+import { listSecretRefs } from '../../../model/route/secrets.js';
 import type { Config, ContainerSpec, FileTarget, Secret, Service } from '../../../proto/types.js';
-import { isRemoved, isUser, type PayloadKind } from '../../store/references.js';
+import { isPayloadRemoved, usesObject, type PayloadObjectKind } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
-import { problem } from './problem.js';
+import { specError } from './errors.js';
 
 /** The folder for relative targets (Docker reference, docker service create --secret and --config). */
-const FOLDERS = { secret: '/run/secrets', config: '/' } as const;
+const BASE_FOLDERS = { secret: '/run/secrets', config: '/' } as const;
 
-interface Reference {
-  kind: keyof typeof FOLDERS;
+interface PayloadReference {
+  kind: keyof typeof BASE_FOLDERS;
   id: string;
   name: string;
   file?: FileTarget | null;
@@ -22,34 +22,35 @@ interface Reference {
  * same target path.
  */
 export function checkReferences(container: ContainerSpec): void {
-  const references: Reference[] = [
+  const references: PayloadReference[] = [
     ...container.secrets.map((ref) => ({ ...ref, kind: 'secret' as const, id: ref.secret_id, name: ref.secret_name })),
     ...container.configs.map((ref) => ({ ...ref, kind: 'config' as const, id: ref.config_id, name: ref.config_name })),
   ];
-  const users = new Map<string, { kind: string; name: string }>();
-  for (const { target } of container.mounts) users.set(posix.resolve('/', target), { kind: 'mount', name: target });
+  const usersByPath = new Map<string, { kind: string; name: string }>();
+  for (const { target } of container.mounts)
+    usersByPath.set(posix.resolve('/', target), { kind: 'mount', name: target });
   for (const reference of references) {
-    checkWhole(reference);
+    checkComplete(reference);
     const { kind, name, file } = reference;
     if (!file) continue;
     checkFile(kind, name, file);
-    const path = posix.resolve(FOLDERS[kind], file.name);
-    const other = users.get(path);
+    const path = posix.resolve(BASE_FOLDERS[kind], file.name);
+    const other = usersByPath.get(path);
     if (other) {
       const both =
         other.kind === kind
           ? `${kind} references '${other.name}' and '${name}'`
           : `${other.kind} '${other.name}' and ${kind} '${name}'`;
-      throw problem(`${both} have a conflicting target: '${file.name}'`);
+      throw specError(`${both} have a conflicting target: '${file.name}'`);
     }
-    users.set(path, reference);
+    usersByPath.set(path, reference);
   }
 }
 
-function checkWhole({ kind, id, name, file, runtime }: Reference): void {
-  if (id === '' || name === '') throw problem(`malformed ${kind} reference`);
-  if (!file && !runtime) throw problem(`malformed ${kind} reference, no target provided`);
-  if (file?.name === '') throw problem(`malformed file ${kind} reference, invalid target file name provided`);
+function checkComplete({ kind, id, name, file, runtime }: PayloadReference): void {
+  if (id === '' || name === '') throw specError(`malformed ${kind} reference`);
+  if (!file && !runtime) throw specError(`malformed ${kind} reference, no target provided`);
+  if (file?.name === '') throw specError(`malformed file ${kind} reference, invalid target file name provided`);
 }
 
 /** Highest id of a user or group. The next one is -1 for the kernel, and makes chown(2) change nothing. */
@@ -58,16 +59,16 @@ const ID_MAX = 2 ** 32 - 2;
 /** Uid and gid must be numbers. A name would have to be resolved in a container that does not exist yet. */
 function checkFile(kind: string, name: string, file: FileTarget): void {
   if (file.name.split('/').includes('..'))
-    throw problem(`${kind} ${name}: target '${file.name}' must not have ".." in it`);
+    throw specError(`${kind} ${name}: target '${file.name}' must not have ".." in it`);
   for (const [what, value] of [
     ['uid', file.uid],
     ['gid', file.gid],
   ] as const) {
-    if (!/^\d*$/.test(value)) throw problem(`${kind} ${name}: ${what} '${value}' must be a number`);
-    if (Number(value) > ID_MAX) throw problem(`${kind} ${name}: ${what} '${value}' must be at most ${ID_MAX}`);
+    if (!/^\d*$/.test(value)) throw specError(`${kind} ${name}: ${what} '${value}' must be a number`);
+    if (Number(value) > ID_MAX) throw specError(`${kind} ${name}: ${what} '${value}' must be at most ${ID_MAX}`);
   }
   if (file.mode > 0o7777)
-    throw problem(`${kind} ${name}: mode 0${file.mode.toString(8)} must be permission bits, as in 0444`);
+    throw specError(`${kind} ${name}: mode 0${file.mode.toString(8)} must be permission bits, as in 0444`);
 }
 
 /**
@@ -77,17 +78,20 @@ function checkFile(kind: string, name: string, file: FileTarget): void {
 export function checkReferencesExist(view: StoreView, { id, spec }: Pick<Service, 'id' | 'spec'>): void {
   const { configs } = spec.task_template.container_spec;
   const stored = view.services.get(id);
-  const isLost = (kind: PayloadKind, payload: Secret | Config | undefined, name: string): boolean =>
-    payload?.spec.name !== name && !(payload && isRemoved(payload) && stored && isUser(stored, kind, payload.id));
-  const lost = secretsOf(spec).filter((ref) => isLost('secret', view.secrets.get(ref.secret_id), ref.secret_name));
-  refuseMissing('secret', [...new Set(lost.map((ref) => ref.secret_name))]);
-  const gone = configs.filter((ref) => isLost('config', view.configs.get(ref.config_id), ref.config_name));
-  refuseMissing(
+  const isMissing = (kind: PayloadObjectKind, payload: Secret | Config | undefined, name: string): boolean =>
+    payload?.spec.name !== name &&
+    !(payload && isPayloadRemoved(payload) && stored && usesObject(stored, kind, payload.id));
+  const missingSecrets = listSecretRefs(spec).filter((ref) =>
+    isMissing('secret', view.secrets.get(ref.secret_id), ref.secret_name),
+  );
+  throwIfMissing('secret', [...new Set(missingSecrets.map((ref) => ref.secret_name))]);
+  const missingConfigs = configs.filter((ref) => isMissing('config', view.configs.get(ref.config_id), ref.config_name));
+  throwIfMissing(
     'config',
-    gone.map((ref) => ref.config_name),
+    missingConfigs.map((ref) => ref.config_name),
   );
 }
 
-function refuseMissing(kind: 'secret' | 'config', names: readonly string[]): void {
-  if (names.length > 0) throw problem(`${plural(names.length, kind)} not found: ${names.join(', ')}`);
+function throwIfMissing(kind: 'secret' | 'config', names: readonly string[]): void {
+  if (names.length > 0) throw specError(`${pluralize(names.length, kind)} not found: ${names.join(', ')}`);
 }

@@ -8,10 +8,10 @@ import { parseBlock } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
 import type { AcmeSettings } from '../../../proto/gen/swarm/v1/AcmeSettings.js';
 import type { ProxySettings } from '../../../proto/gen/swarm/v1/ProxySettings.js';
-import { certificatesIn } from '../../../proto/rpc/roots.js';
+import { splitCertificates } from '../../../proto/rpc/roots.js';
 import type { ClusterSpec } from '../../../proto/types.js';
 import { checkImage } from './image.js';
-import { checkCount, invalid, problem } from './problem.js';
+import { checkCount, fieldError, specError } from './errors.js';
 
 type RouteSettings = Pick<ClusterSpec, 'proxy' | 'acme'>;
 
@@ -25,12 +25,12 @@ export function checkRouteSettings({ proxy, acme }: RouteSettings): void {
  * omitted key, since no client can read it. Settings without any value are not stored, so that older clients can change
  * the cluster again. Throws if an external account has only an id or only a key.
  */
-export function nextRouteSettings(asked: RouteSettings, stored: RouteSettings): RouteSettings {
-  const [proxy, wanted] = [asked.proxy ?? stored.proxy, asked.acme ?? stored.acme];
-  const keptKey = stored.acme && stored.acme.eab_id === wanted?.eab_id ? stored.acme.eab_key : '';
-  const acme = wanted && { ...wanted, eab_key: wanted.eab_key || keptKey };
+export function mergeRouteSettings(requested: RouteSettings, stored: RouteSettings): RouteSettings {
+  const [proxy, mergedAcme] = [requested.proxy ?? stored.proxy, requested.acme ?? stored.acme];
+  const storedKey = stored.acme && stored.acme.eab_id === mergedAcme?.eab_id ? stored.acme.eab_key : '';
+  const acme = mergedAcme && { ...mergedAcme, eab_key: mergedAcme.eab_key || storedKey };
   if (acme && (acme.eab_id === '') !== (acme.eab_key === ''))
-    throw problem('an external account has an id and a key: give --acme-eab-id together with --acme-eab-key');
+    throw specError('an external account has an id and a key: give --acme-eab-id together with --acme-eab-key');
   return {
     proxy: proxy && (proxy.image !== '' || proxy.trusted_networks.length > 0) ? proxy : null,
     acme: acme && Object.values(acme).some(Boolean) ? acme : null,
@@ -42,21 +42,22 @@ function checkProxy({ image, trusted_networks: networks }: ProxySettings): void 
   checkCount('trusted networks', networks, limits.trusted_networks_max);
   for (const network of networks)
     if (!/^[\da-f.:]+\/\d+$/.test(network) || !parseBlock(network))
-      throw invalid('proxy-trusted', network, 'a network such as 10.1.0.0/16');
+      throw fieldError('proxy-trusted', network, 'a network such as 10.1.0.0/16');
 }
 
-const WORD = /^[!-~]{0,255}$/;
+const PRINTABLE_TOKEN = /^[!-~]{0,255}$/;
 
 function checkAcme({ directory, ca_certificate, email, profile, eab_id, eab_key }: AcmeSettings): void {
   if (directory !== '' && !isPlainHttps(directory))
-    throw problem('invalid acme-directory: give a URL that begins with https://, without a user or a password');
-  if (ca_certificate !== '') checkRoots(ca_certificate);
-  if (email !== '' && !(WORD.test(email) && /^[^@,:?]+@[^@,?]+\.[^@,?]+$/.test(email)))
-    throw invalid('acme-email', email, 'one address, such as admin@example.com');
-  if (!WORD.test(profile)) throw invalid('acme-profile', profile, 'the name of a profile, such as tlsserver');
-  if (!WORD.test(eab_id)) throw invalid('acme-eab-id', eab_id, 'the id that the authority has given you');
+    throw specError('invalid acme-directory: give a URL that begins with https://, without a user or a password');
+  if (ca_certificate !== '') checkCaCertificates(ca_certificate);
+  if (email !== '' && !(PRINTABLE_TOKEN.test(email) && /^[^@,:?]+@[^@,?]+\.[^@,?]+$/.test(email)))
+    throw fieldError('acme-email', email, 'one address, such as admin@example.com');
+  if (!PRINTABLE_TOKEN.test(profile))
+    throw fieldError('acme-profile', profile, 'the name of a profile, such as tlsserver');
+  if (!PRINTABLE_TOKEN.test(eab_id)) throw fieldError('acme-eab-id', eab_id, 'the id that the authority has given you');
   if (!/^[\w+/-]{0,1024}={0,2}$/.test(eab_key))
-    throw problem('invalid acme-eab-key: give only the key in base64url, as the authority has given it to you');
+    throw specError('invalid acme-eab-key: give only the key in base64url, as the authority has given it to you');
 }
 
 function isPlainHttps(text: string): boolean {
@@ -65,14 +66,14 @@ function isPlainHttps(text: string): boolean {
   return protocol === 'https:' && username + password === '';
 }
 
-function checkRoots(pem: string): void {
+function checkCaCertificates(pem: string): void {
   if (pem.length > limits.root_bytes_max)
     throw swarmError('LIMIT_REACHED', { what: 'the size of acme-ca', limit: limits.root_bytes_max });
   // Users of the swarm can read this setting.
-  if (pem.includes('PRIVATE KEY')) throw problem('invalid acme-ca: it has a private key. Give only certificates');
-  const certificates = certificatesIn(pem);
+  if (pem.includes('PRIVATE KEY')) throw specError('invalid acme-ca: it has a private key. Give only certificates');
+  const certificates = splitCertificates(pem);
   if (certificates.length === 0 || !certificates.every(isCertificate))
-    throw problem('invalid acme-ca: give certificates as PEM, each beginning with "-----BEGIN CERTIFICATE-----"');
+    throw specError('invalid acme-ca: give certificates as PEM, each beginning with "-----BEGIN CERTIFICATE-----"');
 }
 
 function isCertificate(pem: string): boolean {

@@ -3,45 +3,45 @@ import { limits } from '../../../lib/limits.js';
 import { withoutDigest } from '../../../model/image/reference.js';
 import { parseConstraint } from '../../../model/service/constraint.js';
 import { isJob } from '../../../model/service/mode.js';
-import { nextTime } from '../../../model/service/schedule.js';
+import { computeNextScheduledTime } from '../../../model/service/schedule.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import type { Placement, RestartPolicy, ServiceSpec, UpdateConfig } from '../../../proto/types.js';
 import { checkCanary } from './canary.js';
 import { checkContainer } from './container.js';
-import { checkAttachments } from './attachments.js';
+import { checkNetworkAttachments } from './attachments.js';
 import { checkDependencies } from './dependencies.js';
 import { checkEndpoint } from './endpoint.js';
 import { checkLabels } from './labels.js';
 import { checkMode } from './mode.js';
 import { checkNetworkOwner } from './pods.js';
-import { checkCount, isServiceName, knownWord, problem } from './problem.js';
+import { checkCount, isServiceName, checkKnownEnum, specError } from './errors.js';
 import { checkQuorum } from './quorum.js';
-import { checkReady } from './ready.js';
+import { checkReadinessCheck } from './ready.js';
 import { checkReferences } from './references.js';
-import { checkRequirements } from './resources.js';
+import { checkResourceRequirements } from './resources.js';
 import { checkRoutes } from './routes.js';
 import { checkStandby } from './standby.js';
 import { checkVolumePolicies } from './volumes.js';
 
-const specCodec = codec<ServiceSpecInput, ServiceSpec>('ServiceSpec');
+const specCodec = getCodec<ServiceSpecInput, ServiceSpec>('ServiceSpec');
 
 /**
  * Throws for the first part of a service's specification that no node could run, or that must be a mistake. Where
  * swarmkit rejects the same input, the message is swarmkit's.
  */
 export function validateServiceSpec(spec: ServiceSpec): void {
-  validateSelf(spec);
+  validateSpecWithoutReferences(spec);
   checkReferences(spec.task_template.container_spec);
 }
 
 /** Like `validateServiceSpec`, but skips the references to secrets and configs, which may not be stored yet. */
-export function validateSelf(spec: ServiceSpec): void {
+export function validateSpecWithoutReferences(spec: ServiceSpec): void {
   checkName(spec.name);
   checkLabels(spec.labels);
   const task = spec.task_template;
   checkContainer(task.container_spec);
-  checkRequirements(task.resources);
+  checkResourceRequirements(task.resources);
   checkPlacement(task.placement);
   checkRestartPolicy(task.restart_policy);
   checkMode(spec);
@@ -52,13 +52,13 @@ export function validateSelf(spec: ServiceSpec): void {
   checkUpdateConfig('rollback', spec.rollback_config);
   checkEndpoint(spec);
   checkRoutes(spec);
-  checkAttachments(spec);
+  checkNetworkAttachments(spec);
   checkNetworkOwner(spec);
-  checkReady(spec);
+  checkReadinessCheck(spec);
   checkDependencies(spec);
   checkVolumePolicies(spec);
   checkStandby(spec);
-  knownWord('rebalance', spec.rebalance);
+  checkKnownEnum('rebalance', spec.rebalance);
   checkSize(spec);
 }
 
@@ -75,13 +75,13 @@ function checkSize(spec: ServiceSpec): void {
 }
 
 function checkName(name: string): void {
-  if (name === '') throw problem('meta: name must be provided');
+  if (name === '') throw specError('meta: name must be provided');
   if (name.length > limits.name_length_max) {
-    throw problem(
+    throw specError(
       `name must be ${limits.name_length_max} characters or fewer: ${name.slice(0, 2 * limits.name_length_max)}`,
     );
   }
-  if (!isServiceName(name)) throw problem(`name must be valid as a DNS name component: ${name}`);
+  if (!isServiceName(name)) throw specError(`name must be valid as a DNS name component: ${name}`);
 }
 
 function checkPlacement(placement: Placement | null): void {
@@ -94,31 +94,31 @@ function checkPlacement(placement: Placement | null): void {
 /** Throws if the schedule is invalid, or if newer images could never arrive or would cause harm. */
 function checkAutoUpdate(spec: ServiceSpec): void {
   if (spec.auto_update === '') return;
-  nextTime(spec.auto_update, 0);
+  computeNextScheduledTime(spec.auto_update, 0);
   const { image, never_pull } = spec.task_template.container_spec;
-  if (never_pull) throw problem('auto-update needs a registry: nodes never pull the image of this service');
+  if (never_pull) throw specError('auto-update needs a registry: nodes never pull the image of this service');
   if (withoutDigest(image) !== image && !/:[^/]+$/.test(withoutDigest(image))) {
     const why = `${image} is always the same. To keep it, use --auto-update ""`;
-    throw problem(`auto-update needs an image with a tag, such as nginx:1.27: ${why}`);
+    throw specError(`auto-update needs an image with a tag, such as nginx:1.27: ${why}`);
   }
   if (isJob(spec) && spec.schedule === '')
-    throw problem('auto-update would run this job again for each new image: give the job a schedule');
+    throw specError('auto-update would run this job again for each new image: give the job a schedule');
 }
 
 function checkRestartPolicy(policy: RestartPolicy | null): void {
   if (!policy) return;
-  knownWord('restart condition', policy.condition);
-  if ((policy.delay ?? 0) < 0) throw problem('TaskSpec: restart-delay cannot be negative');
-  if ((policy.window ?? 0) < 0) throw problem('TaskSpec: restart-window cannot be negative');
+  checkKnownEnum('restart condition', policy.condition);
+  if ((policy.delay ?? 0) < 0) throw specError('TaskSpec: restart-delay cannot be negative');
+  if ((policy.window ?? 0) < 0) throw specError('TaskSpec: restart-window cannot be negative');
 }
 
-function checkUpdateConfig(which: 'update' | 'rollback', config: UpdateConfig | null): void {
+function checkUpdateConfig(configName: 'update' | 'rollback', config: UpdateConfig | null): void {
   if (!config) return;
-  knownWord(`${which} order`, config.order);
-  knownWord(`${which} failure action`, config.failure_action);
-  if (config.delay < 0) throw problem(`TaskSpec: ${which}-delay cannot be negative`);
-  if (config.monitor < 0) throw problem(`TaskSpec: ${which}-monitor cannot be negative`);
+  checkKnownEnum(`${configName} order`, config.order);
+  checkKnownEnum(`${configName} failure action`, config.failure_action);
+  if (config.delay < 0) throw specError(`TaskSpec: ${configName}-delay cannot be negative`);
+  if (config.monitor < 0) throw specError(`TaskSpec: ${configName}-monitor cannot be negative`);
   if (!(config.max_failure_ratio >= 0 && config.max_failure_ratio <= 1)) {
-    throw problem(`TaskSpec: ${which}-maxfailureratio cannot be less than 0 or bigger than 1`);
+    throw specError(`TaskSpec: ${configName}-maxfailureratio cannot be less than 0 or bigger than 1`);
   }
 }

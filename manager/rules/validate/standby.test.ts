@@ -5,7 +5,7 @@ import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSp
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
-import { draftOf } from '../../store/draft.js';
+import { createStoreDraft } from '../../store/draft.js';
 import { AlertWorld } from '../../testing/alerts.js';
 import { checkClusterForStandby, checkStandby } from './standby.js';
 
@@ -55,7 +55,7 @@ test('x-standby is refused for a service that could not fail over', () => {
 });
 
 test('only adding x-standby needs three managers', async () => {
-  const view = draftOf((await AlertWorld.start()).store.view);
+  const view = createStoreDraft((await AlertWorld.start()).store.view);
   const setRole = (id: string, role: 'manager' | 'worker') => view.nodes.put(makeNode({ id, spec: { role } }));
   for (const id of ['n1', 'n2', 'n3']) setRole(id, 'manager');
   checkClusterForStandby(view, db());

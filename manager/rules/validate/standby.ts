@@ -1,52 +1,52 @@
 /** Validates services whose volume has `x-standby`, which keeps a synchronous replica of a database on another node. */
-import { unsharedFolders } from '../../../model/host-paths/binds.js';
+import { listUnsharedFolders } from '../../../model/host-paths/binds.js';
 import { SHARED_PATHS_LABEL } from '../../../model/labels.js';
-import { storedNetworks } from '../../../model/network/needs.js';
-import { isReproducible } from '../../../model/project/mounts.js';
-import { localVolumes } from '../../../model/service/local-volumes.js';
+import { listClusterNetworks } from '../../../model/network/needs.js';
+import { isReproducibleVolume } from '../../../model/project/mounts.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
-import { effectivePolicy } from '../../../model/stack/backup.js';
-import { whyUntracked } from '../../../model/volume/policy.js';
-import { whyNoStandby } from '../../../model/volume/standby-requirements.js';
-import { wantsStandby } from '../../../model/volume/standby.js';
+import { getEffectiveVolumePolicy } from '../../../model/stack/backup.js';
+import { findUntrackedReason } from '../../../model/volume/policy.js';
+import { findUnmetStandbyRequirement } from '../../../model/volume/standby-requirements.js';
+import { shouldHaveStandby } from '../../../model/volume/standby.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { roleOf } from '../objects/role.js';
-import { problem } from './problem.js';
+import { getEffectiveRole } from '../objects/role.js';
+import { specError } from './errors.js';
 
 /** With fewer managers, losing one host may also lose the quorum, so that no failover could be recorded. */
 const MANAGERS_MIN = 3;
 
-export const asksForStandby = ({ volumes }: ServiceSpec): boolean => volumes.some(({ standby }) => standby);
+export const requestsStandby = ({ volumes }: ServiceSpec): boolean => volumes.some(({ standby }) => standby);
 
 export function checkStandby(spec: ServiceSpec): void {
   const { mode, autoscale, task_template: task } = spec;
   const { command, args, mounts } = task.container_spec;
   for (const { source, shared_by_tasks, on_loss } of spec.volumes.filter(({ standby }) => standby)) {
-    const why =
-      whyNoStandby({
+    const reason =
+      findUnmetStandbyRequirement({
         isSingle: !mode.global && !isJob(spec) && !autoscale && (mode.replicated?.replicas ?? 1) <= 1,
         isInPod: task.network_owner !== '',
-        hasOverlay: storedNetworks(task).length > 0,
+        hasOverlay: listClusterNetworks(task).length > 0,
         entrypoint: command,
         args,
         labels: spec.labels,
         isReadOnly: mounts.every((mount) => mount.source !== source || mount.read_only),
         hasSubpath: mounts.some((mount) => mount.source === source && mount.volume_options?.subpath),
-        otherVolumes: localVolumes(task).filter(
-          (name) => name !== source && !isReproducible({ spec: task }, spec, name),
+        otherVolumes: listLocalVolumes(task).filter(
+          (name) => name !== source && !isReproducibleVolume({ spec: task }, spec, name),
         ),
-        whyUntracked: whyUntracked(spec, source),
+        untrackedReason: findUntrackedReason(spec, source),
         isShared: shared_by_tasks,
         mayStartEmpty: on_loss === 'empty',
-        backupMethod: effectivePolicy(spec, source)?.backup?.method,
-      }) ?? folderFault(spec);
-    if (why !== undefined) throw problem(`volume ${source} cannot have x-standby: ${why}`);
+        backupMethod: getEffectiveVolumePolicy(spec, source)?.backup?.method,
+      }) ?? findHostFolderProblem(spec);
+    if (reason !== undefined) throw specError(`volume ${source} cannot have x-standby: ${reason}`);
   }
 }
 
-function folderFault(spec: ServiceSpec): string | undefined {
-  const [folder] = unsharedFolders(spec);
+function findHostFolderProblem(spec: ServiceSpec): string | undefined {
+  const [folder] = listUnsharedFolders(spec);
   return (
     folder &&
     `the service may write to ${folder} on its host, so it would wait for that node. Mount the path read-only, ` +
@@ -60,9 +60,9 @@ function folderFault(spec: ServiceSpec): string | undefined {
  */
 export function checkExecForStandby(view: StoreView): void {
   const volume = [...view.volumes.values()].find(
-    (each) => wantsStandby(each) || (each.in_use && each.standby?.service),
+    (each) => shouldHaveStandby(each) || (each.in_use && each.standby?.service),
   );
-  if (volume) throw problem(`exec must stay on for the standby of volume ${volume.name}. Remove its x-standby first`);
+  if (volume) throw specError(`exec must stay on for the standby of volume ${volume.name}. Remove its x-standby first`);
 }
 
 /**
@@ -70,12 +70,12 @@ export function checkExecForStandby(view: StoreView): void {
  * and restores must also work in a swarm that has lost managers.
  */
 export function checkClusterForStandby(view: StoreView, spec: ServiceSpec, before?: ServiceSpec): void {
-  if (!asksForStandby(spec) || (before && asksForStandby(before))) return;
+  if (!requestsStandby(spec) || (before && requestsStandby(before))) return;
   if (view.cluster()?.spec.exec_off)
-    throw problem('x-standby runs commands in the database\'s container. Allow that with "swarm update --exec=on"');
-  const managers = [...view.nodes.values()].filter((node) => roleOf(node) === 'manager').length;
+    throw specError('x-standby runs commands in the database\'s container. Allow that with "swarm update --exec=on"');
+  const managers = [...view.nodes.values()].filter((node) => getEffectiveRole(node) === 'manager').length;
   if (managers < MANAGERS_MIN)
-    throw problem(
+    throw specError(
       `x-standby needs ${MANAGERS_MIN} managers to fail over after the loss of any host, but the swarm has ${managers}. ` +
         'Add more with "swarm node promote NODE"',
     );

@@ -1,80 +1,88 @@
 /** Validates a service's volume policies: what happens when a volume's node is lost, and how it is backed up. */
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { nameSuggestion } from '../../../lib/suggestion.js';
+import { suggestName } from '../../../lib/suggestion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isJob } from '../../../model/service/mode.js';
-import { nextTime } from '../../../model/service/schedule.js';
-import { inheritedPolicy, isCovered, ADD_STACK_BACKUP } from '../../../model/stack/backup.js';
-import type { OwnKey } from '../../../model/volume/methods/method.js';
-import { commandsOf, uselessKeys, methodOf, METHODS_TEXT, runsCommands } from '../../../model/volume/methods/table.js';
-import { namedVolumes, SHARED_NEVER_EMPTY, whyUntracked } from '../../../model/volume/policy.js';
+import { computeNextScheduledTime } from '../../../model/service/schedule.js';
+import { buildInheritedPolicy, isCoveredByStackBackup, ADD_STACK_BACKUP_ADVICE } from '../../../model/stack/backup.js';
+import type { MethodSpecificKey } from '../../../model/volume/methods/method.js';
+import {
+  listMethodCommands,
+  listUnusableKeys,
+  getBackupMethod,
+  METHODS_TEXT,
+  runsCommands,
+} from '../../../model/volume/methods/table.js';
+import { listNamedVolumeSources, SHARED_NEVER_EMPTY, findUntrackedReason } from '../../../model/volume/policy.js';
 import type { BackupPolicy, BackupTarget, ServiceSpec, StackBackupPolicy, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { atLeastZero, isServiceName, knownWord, problem } from './problem.js';
-import { checkForVolumes } from './target-password.js';
+import { checkNotNegative, isServiceName, checkKnownEnum, specError } from './errors.js';
+import { checkTargetUsableForVolumes } from './target-password.js';
 
 /** Throws for a policy that could not be carried out. A policy that merely has no effect gets a warning instead. */
 export function checkVolumePolicies(spec: ServiceSpec): void {
   const seen = new Set<string>();
   for (const policy of spec.volumes) {
-    knownWord('on-loss', policy.on_loss);
-    const fault = seen.has(policy.source) ? 'it has two policies' : faultOf(spec, policy);
-    if (fault !== undefined) throw problem(`volume ${policy.source}: ${fault}`);
+    checkKnownEnum('on-loss', policy.on_loss);
+    const fault = seen.has(policy.source) ? 'it has two policies' : findPolicyProblem(spec, policy);
+    if (fault !== undefined) throw specError(`volume ${policy.source}: ${fault}`);
     seen.add(policy.source);
   }
-  const fault = spec.stack_backup && stackFault(spec, spec.stack_backup);
-  if (fault) throw problem(`x-backup: ${fault}`);
+  const fault = spec.stack_backup && findStackBackupProblem(spec, spec.stack_backup);
+  if (fault) throw specError(`x-backup: ${fault}`);
 }
 
-function stackFault({ name, labels }: ServiceSpec, policy: StackBackupPolicy): string | undefined {
+function findStackBackupProblem({ name, labels }: ServiceSpec, policy: StackBackupPolicy): string | undefined {
   const { schedule, test_schedule, max_pause, timeout } = policy;
   if (!labels[STACK_LABEL]) return 'the service belongs to no stack';
-  atLeastZero('max_pause', max_pause);
-  atLeastZero('timeout', timeout);
-  return settingsFault({ ...inheritedPolicy(policy, name), schedule, test_schedule });
+  checkNotNegative('max_pause', max_pause);
+  checkNotNegative('timeout', timeout);
+  return findSettingsProblem({ ...buildInheritedPolicy(policy, name), schedule, test_schedule });
 }
 
-export function checkTargets(view: StoreView, { volumes, stack_backup: whole }: ServiceSpec): void {
+export function checkBackupTargets(view: StoreView, { volumes, stack_backup: stackBackup }: ServiceSpec): void {
   for (const { source, backup } of volumes)
-    if (backup) checkForVolumes(view, targetOf(view, `volume ${source}`, backup.target), `volume ${source}`);
-  if (!whole) return;
-  const target = targetOf(view, 'x-backup', whole.target);
-  checkForVolumes(view, target, 'x-backup');
+    if (backup)
+      checkTargetUsableForVolumes(view, resolveTarget(view, `volume ${source}`, backup.target), `volume ${source}`);
+  if (!stackBackup) return;
+  const target = resolveTarget(view, 'x-backup', stackBackup.target);
+  checkTargetUsableForVolumes(view, target, 'x-backup');
   if (target.recovery_keys.length === 0)
-    throw problem(
-      `x-backup: the target ${whole.target} needs a recovery key, which seals the secrets of a stack. ` +
+    throw specError(
+      `x-backup: the target ${stackBackup.target} needs a recovery key, which seals the secrets of a stack. ` +
         `Make one with "(umask 077; head -c 24 /dev/urandom | base64 > recovery.key)", keep it outside the cluster, ` +
-        `and use "swarm volume target update --recovery-key-file recovery.key ${whole.target}"`,
+        `and use "swarm volume target update --recovery-key-file recovery.key ${stackBackup.target}"`,
     );
 }
 
-function targetOf({ backupTargets: targets }: StoreView, user: string, name: string): BackupTarget {
+function resolveTarget({ backupTargets: targets }: StoreView, subject: string, name: string): BackupTarget {
   const target = targets.byName(name);
   if (target) return target;
   const names = [...targets.values()].map(({ spec }) => spec.name);
-  const remedy = nameSuggestion(name, names) || `. Create it with "swarm volume target create ${name} ADDRESS"`;
-  throw problem(`${user}: there is no backup target ${name}${remedy}`);
+  const remedy = suggestName(name, names) || `. Create it with "swarm volume target create ${name} ADDRESS"`;
+  throw specError(`${subject}: there is no backup target ${name}${remedy}`);
 }
 
-function faultOf(spec: ServiceSpec, policy: VolumePolicy): string | undefined {
+function findPolicyProblem(spec: ServiceSpec, policy: VolumePolicy): string | undefined {
   const { source, on_loss, backup } = policy;
-  if (!namedVolumes(spec.task_template).includes(source)) return 'it has a policy, but the service does not mount it';
+  if (!listNamedVolumeSources(spec.task_template).includes(source))
+    return 'it has a policy, but the service does not mount it';
   if (policy.shared_by_tasks && on_loss === 'empty') return SHARED_NEVER_EMPTY;
   if (!backup)
-    return on_loss === 'restore' && !isCovered(spec, source)
-      ? `"restore" needs backups: ${ADD_STACK_BACKUP}`
+    return on_loss === 'restore' && !isCoveredByStackBackup(spec, source)
+      ? `"restore" needs backups: ${ADD_STACK_BACKUP_ADVICE}`
       : undefined;
-  const why = whyUntracked(spec, source);
+  const why = findUntrackedReason(spec, source);
   if (why !== undefined) return `it cannot be backed up: ${why}`;
-  knownWord('method', backup.method);
-  atLeastZero('max_pause', backup.max_pause);
-  atLeastZero('timeout', backup.timeout);
-  atLeastZero('max_log_size', backup.max_log_size);
-  return settingsFault(backup) ?? keysFault(backup) ?? commandsFault(spec, backup);
+  checkKnownEnum('method', backup.method);
+  checkNotNegative('max_pause', backup.max_pause);
+  checkNotNegative('timeout', backup.timeout);
+  checkNotNegative('max_log_size', backup.max_log_size);
+  return findSettingsProblem(backup) ?? findMethodKeysProblem(backup) ?? findCommandsProblem(spec, backup);
 }
 
-function settingsFault({
+function findSettingsProblem({
   target,
   method,
   keep,
@@ -88,33 +96,33 @@ function settingsFault({
   if (Buffer.byteLength(test_query) > limits.restore_test_query_bytes_max)
     return `"test_query" has more than ${limits.restore_test_query_bytes_max} bytes`;
   try {
-    for (const times of [schedule, test_schedule]) if (times !== '') nextTime(times, 0);
+    for (const cron of [schedule, test_schedule]) if (cron !== '') computeNextScheduledTime(cron, 0);
     return undefined;
   } catch (error) {
-    return messageOf(error);
+    return getErrorMessage(error);
   }
 }
 
-function keysFault(backup: BackupPolicy): string | undefined {
-  const has = (key: OwnKey): boolean =>
+function findMethodKeysProblem(backup: BackupPolicy): string | undefined {
+  const isSet = (key: MethodSpecificKey): boolean =>
     [backup[key]].flat().some((value) => value !== 0 && value !== '' && value !== false);
-  const quoted = (keys: readonly string[]): string => keys.map((key) => `"${key}"`).join(' and ');
-  const needed = commandsOf(methodOf(backup)).map(([key]) => key);
-  if (!needed.every(has)) return `the method "${backup.method}" needs the commands ${quoted(needed)}`;
-  const foreign = uselessKeys(backup.method)
+  const quoteKeys = (keys: readonly string[]): string => keys.map((key) => `"${key}"`).join(' and ');
+  const needed = listMethodCommands(getBackupMethod(backup)).map(([key]) => key);
+  if (!needed.every(isSet)) return `the method "${backup.method}" needs the commands ${quoteKeys(needed)}`;
+  const unused = listUnusableKeys(backup.method)
     .map(({ key }) => key)
-    .filter(has);
-  return foreign.length > 0 ? `the method "${backup.method}" has no use for ${quoted(foreign)}` : undefined;
+    .filter(isSet);
+  return unused.length > 0 ? `the method "${backup.method}" has no use for ${quoteKeys(unused)}` : undefined;
 }
 
-function commandsFault(spec: ServiceSpec, backup: BackupPolicy): string | undefined {
+function findCommandsProblem(spec: ServiceSpec, backup: BackupPolicy): string | undefined {
   const { service, ready } = backup;
-  const method = methodOf(backup);
+  const method = getBackupMethod(backup);
   if (service !== '' && service !== spec.name)
     return isServiceName(service) ? undefined : `"${service}" is not the name of a service`;
   if (runsCommands(backup) && isJob(spec)) return 'the commands of its backups cannot run in a job: name a service';
-  const isUnchecked = spec.task_template.container_spec.healthcheck?.test[0] === 'NONE';
-  if (method.needsReady && !backup.load_offline && ready.length === 0 && isUnchecked)
+  const isHealthcheckOff = spec.task_template.container_spec.healthcheck?.test[0] === 'NONE';
+  if (method.needsReady && !backup.load_offline && ready.length === 0 && isHealthcheckOff)
     return 'the health check is off, so a restore needs the command "ready" to know when "load" can run';
-  return method.fault?.(spec, backup);
+  return method.findProblem?.(spec, backup);
 }

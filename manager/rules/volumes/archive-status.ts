@@ -5,24 +5,24 @@
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { admits } from '../../../model/volume/arbiter.js';
-import type { Base } from '../../../model/volume/calls/backup.js';
+import { volumeAllows } from '../../../model/volume/arbiter.js';
+import type { BaseBackup } from '../../../model/volume/calls/backup.js';
 import { makeArchiveStatus } from '../../../proto/blank.js';
 import type { ArchiveStatus, Volume } from '../../../proto/types.js';
-import type { Moment } from '../tasks/plan.js';
-import { waitsUntil } from '../tasks/wait.js';
+import type { StoreMoment } from '../tasks/plan.js';
+import { computeWaitEnd } from '../tasks/wait.js';
 
-const BLANK = makeArchiveStatus();
+const EMPTY_STATUS = makeArchiveStatus();
 
-export const statusOf = ({ backup_status: { archive } }: Volume): ArchiveStatus => archive ?? BLANK;
+export const getArchiveStatus = ({ backup_status: { archive } }: Volume): ArchiveStatus => archive ?? EMPTY_STATUS;
 
 export const withArchive = (volume: Volume, change: Partial<ArchiveStatus> | null): Volume => ({
   ...volume,
-  backup_status: { ...volume.backup_status, archive: change && { ...statusOf(volume), ...change } },
+  backup_status: { ...volume.backup_status, archive: change && { ...getArchiveStatus(volume), ...change } },
 });
 
 /** Returns the changed fields for when the backup target has all WAL that the receiver is known to have. */
-export const allStored = (status: ArchiveStatus): Partial<ArchiveStatus> => ({
+export const markAllStored = (status: ArchiveStatus): Partial<ArchiveStatus> => ({
   stored_until: status.received_until || status.stored_until,
   stored_position: status.received_position || status.stored_position,
 });
@@ -32,14 +32,14 @@ export const withDatabaseAccepted = (volume: Volume): Volume =>
   volume.backup_status.archive ? withArchive(volume, { replaced_at: '', replaced_system: '' }) : volume;
 
 /** Returns the volume after a user has put other data into it. Whatever database that is, it starts a new chain. */
-export const withChainEnded = (volume: Volume, because: string): Volume =>
+export const withChainEnded = (volume: Volume, reason: string): Volume =>
   volume.backup_status.archive
-    ? withArchive(volume, { identity: '', facts: {}, has_base: false, began_because: because })
+    ? withArchive(volume, { identity: '', facts: {}, has_base: false, began_because: reason })
     : volume;
 
 /** Returns the volume after a backup. If that is a base backup of the current chain, the chain becomes restorable. */
-export function withBase(volume: Volume, base: Base | undefined): Volume {
-  const { chain, restorable_from: from } = statusOf(volume);
+export function withBaseBackup(volume: Volume, base: BaseBackup | undefined): Volume {
+  const { chain, restorable_from: from } = getArchiveStatus(volume);
   if (base?.chain !== chain) return volume;
   return withArchive(volume, { has_base: true, gap_since: '', restorable_from: from || base.ended });
 }
@@ -54,7 +54,7 @@ export const withSameChain = (before: Volume, moved: Volume): Volume =>
  * Returns the changed fields for when the receiver leaves its node. The WAL position is cleared, since the next
  * receiver does not have that WAL.
  */
-export const receiverLeft = ({ node_id, left_nodes }: ArchiveStatus): Partial<ArchiveStatus> => ({
+export const markReceiverLeft = ({ node_id, left_nodes }: ArchiveStatus): Partial<ArchiveStatus> => ({
   node_id: '',
   received_until: '',
   received_position: '',
@@ -68,11 +68,11 @@ export const withoutLeftNode = ({ left_nodes }: ArchiveStatus, nodeId: string): 
 /**
  * Returns when to attempt the chain's first base backup next. Unlike a scheduled backup, it is retried indefinitely.
  */
-export function baseDueAt({ view, now }: Moment, volume: Volume): Millis {
-  const { has_base, began_at } = statusOf(volume);
-  if (has_base || !admits(view, volume, 'urgent backup')) return Infinity;
-  const tries = volume.history.filter(({ kind, requested_at }) => kind === 'backup' && requested_at >= began_at);
-  const last = tries.at(-1);
-  const pause = limits.backup_retry_ms.slice(0, tries.length).at(-1) ?? 0;
-  return last ? waitsUntil(parseTime(last.ended_at), pause, now) : now;
+export function computeBaseBackupDueTime({ view, now }: StoreMoment, volume: Volume): Millis {
+  const { has_base, began_at } = getArchiveStatus(volume);
+  if (has_base || !volumeAllows(view, volume, 'urgent backup')) return Infinity;
+  const attempts = volume.history.filter(({ kind, requested_at }) => kind === 'backup' && requested_at >= began_at);
+  const last = attempts.at(-1);
+  const backoff = limits.backup_retry_ms.slice(0, attempts.length).at(-1) ?? 0;
+  return last ? computeWaitEnd(parseTime(last.ended_at), backoff, now) : now;
 }

@@ -1,13 +1,13 @@
 /** Decides which stack a volume belongs to (its "creator"), and which services' settings count for it. Pure. */
-import { isForeignVolume, isNamedAfter } from '../../../model/access/volume-owners.js';
+import { isForeignVolume, hasStackPrefix } from '../../../model/access/volume-owners.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { lastingName } from '../../../model/volume/names.js';
+import { resolveStableVolumeName } from '../../../model/volume/names.js';
 import type { Mount, Volume } from '../../../proto/types.js';
-import type { VolumeUser } from './policy.js';
+import type { VolumeConsumer } from './policy.js';
 
-const listMounts = ({ sample }: VolumeUser, name: string): Mount[] =>
+const listMounts = ({ sample }: VolumeConsumer, name: string): Mount[] =>
   sample.spec.container_spec.mounts.filter(
-    ({ type, source }) => type === 'volume' && lastingName(source, sample) === name,
+    ({ type, source }) => type === 'volume' && resolveStableVolumeName(source, sample) === name,
   );
 
 /**
@@ -15,13 +15,13 @@ const listMounts = ({ sample }: VolumeUser, name: string): Mount[] =>
  * permanently if Compose or a user has created the volume. The volume must be named after the stack, or a user with the
  * role `deploy` could claim a volume that is only shared with their stack.
  */
-export function findCreator(users: readonly VolumeUser[], name: string): string {
+export function findCreatorStack(users: readonly VolumeConsumer[], name: string): string {
   const stacks = users.flatMap((user) => {
     const stack = user.service.spec.labels[STACK_LABEL];
     const isDefined = listMounts(user, name).some(
       ({ volume_options }) => volume_options?.labels[STACK_LABEL] === stack,
     );
-    return isDefined && isNamedAfter(name, stack) ? stack : [];
+    return isDefined && hasStackPrefix(name, stack) ? stack : [];
   });
   return stacks.sort((a, b) => b.length - a.length)[0] ?? '';
 }
@@ -30,7 +30,7 @@ export function findCreator(users: readonly VolumeUser[], name: string): string 
  * Whether the service may mount the volume. If nodes would reject its tasks, the service must not reach the data
  * through backups and restore tests either, nor delete backups.
  */
-export const mayMount = (user: VolumeUser, { name, creator }: Pick<Volume, 'name' | 'creator'>): boolean =>
+export const mayMount = (user: VolumeConsumer, { name, creator }: Pick<Volume, 'name' | 'creator'>): boolean =>
   !listMounts(user, name).some(({ source }) =>
     isForeignVolume({ name, source, creator }, user.service.confinement, user.service.spec.labels),
   );

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeTask } from '../../../proto/objects.js';
 import { World } from '../../testing/orchestrator.js';
-import { dataNodeOf } from './data-node.js';
+import { findSlotDataNode } from './data-node.js';
 
 const database = (image: string, source: string): ServiceSpecInput => ({
   mode: { replicated: { replicas: 1 } },
@@ -52,7 +52,7 @@ test('data: while the node with the data is briefly down, a task that failed the
     if (!(await w.work()) && wakeAt !== undefined) await w.clock.advance(wakeAt - w.clock.now());
   }
   const before = w.tasks('db').length;
-  await w.setNode(home, { status: { state: 'down', down_since: rfc3339(w.clock.now()) } });
+  await w.setNode(home, { status: { state: 'down', down_since: formatRfc3339(w.clock.now()) } });
   await w.clock.advance(limits.restart_backoff_ms_max - 1);
   await w.decide();
   assert.equal(w.tasks('db').length, before);
@@ -89,12 +89,12 @@ test('data: a version that ended at once on another node has left no data there'
       node_id,
       spec: service.spec.task_template,
       status: { state: 'failed' },
-      running_since: rfc3339(0),
-      updated_at: rfc3339(seconds * 1_000),
+      running_since: formatRfc3339(0),
+      updated_at: formatRfc3339(seconds * 1_000),
     });
-  assert.equal(dataNodeOf([ran('n1', 60), ran('n2', 1)], service, w.store.view), 'n1');
-  assert.equal(dataNodeOf([ran('n1', 60), ran('n2', 20)], service, w.store.view), 'n2');
-  assert.equal(dataNodeOf([ran('n1', 1), ran('n2', 1)], service, w.store.view), 'n2');
+  assert.equal(findSlotDataNode([ran('n1', 60), ran('n2', 1)], service, w.store.view), 'n1');
+  assert.equal(findSlotDataNode([ran('n1', 60), ran('n2', 20)], service, w.store.view), 'n2');
+  assert.equal(findSlotDataNode([ran('n1', 1), ran('n2', 1)], service, w.store.view), 'n2');
 });
 
 test('data: a slot without local volumes, with other ones, or with a task that still serves goes anywhere', async () => {

@@ -1,13 +1,13 @@
 /** Finds the node with a slot's data, for the slot's next task. Pure. */
 import type { Millis } from '../../../lib/clock.js';
-import { localVolumes } from '../../../model/service/local-volumes.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import type { Moment } from '../tasks/plan.js';
+import type { StoreMoment } from '../tasks/plan.js';
 import { hasCrashed } from '../tasks/restart.js';
-import { returnsUntil } from '../tasks/task.js';
-import { overrulesHistory } from './slot-volumes.js';
+import { computeNodeReturnDeadline } from '../tasks/task.js';
+import { isDecidedByRecords } from './slot-volumes.js';
 import { startsBesideOld } from './task-order.js';
 
 /**
@@ -15,32 +15,41 @@ import { startsBesideOld } from './task-order.js';
  * there is none, or if the next task briefly runs beside the old one, since two tasks must not write to one volume.
  * `tasks` are the slot's tasks, oldest first.
  */
-export function dataNodeOf(tasks: readonly Task[], service: Service, view: StoreView): string {
+export function findSlotDataNode(tasks: readonly Task[], service: Service, view: StoreView): string {
   if (startsBesideOld(tasks, service, view)) return '';
   // If a slot has been failing for a long time, only tasks that never ran may be left.
   return (
-    lastWithData(tasks, service)?.node_id ?? tasks.findLast((task) => hasVolumeOf(task, service))?.data_node_id ?? ''
+    findLastTaskWithData(tasks, service)?.node_id ??
+    tasks.findLast((task) => usesCurrentVolume(task, service))?.data_node_id ??
+    ''
   );
 }
 
 /** Returns the slot's task that last ran with one of the service's current local volumes. */
-export function lastWithData(tasks: readonly Task[], service: Service): Task | undefined {
-  const ran = tasks.filter((task) => task.running_since !== '' && hasVolumeOf(task, service));
+export function findLastTaskWithData(tasks: readonly Task[], service: Service): Task | undefined {
+  const ran = tasks.filter((task) => task.running_since !== '' && usesCurrentVolume(task, service));
   return ran.findLast((task) => !hasCrashed(task)) ?? ran.at(-1); // a task that crashed has left no data
 }
 
-function hasVolumeOf(task: Task, service: Service): boolean {
-  const volumes = localVolumes(service.spec.task_template);
-  return volumes.length > 0 && localVolumes(task.spec).some((volume) => volumes.includes(volume));
+function usesCurrentVolume(task: Task, service: Service): boolean {
+  const volumes = listLocalVolumes(service.spec.task_template);
+  return volumes.length > 0 && listLocalVolumes(task.spec).some((volume) => volumes.includes(volume));
 }
 
 /**
  * Returns until when the slot's next task must wait, or undefined if it need not. It waits if the node with its data is
  * down and will probably return, because on another node it would start with an empty volume.
  */
-export function dataAwaitedUntil(tasks: readonly Task[], service: Service, { view, now }: Moment): Millis | undefined {
-  const home = view.nodes.get(dataNodeOf(tasks, service, view));
+export function computeDataWaitDeadline(
+  tasks: readonly Task[],
+  service: Service,
+  { view, now }: StoreMoment,
+): Millis | undefined {
+  const dataNode = view.nodes.get(findSlotDataNode(tasks, service, view));
   const last = tasks.at(-1);
-  if (!home || !last || home.status.has_left || overrulesHistory(last, home.id, service, view)) return undefined;
-  return home.spec.availability === 'active' && fitsPlacement(home, service) ? returnsUntil(home, now) : undefined;
+  if (!dataNode || !last || dataNode.status.has_left || isDecidedByRecords(last, dataNode.id, service, view))
+    return undefined;
+  return dataNode.spec.availability === 'active' && fitsPlacement(dataNode, service)
+    ? computeNodeReturnDeadline(dataNode, now)
+    : undefined;
 }

@@ -3,31 +3,34 @@
  * copy of a local volume. One volume name can have several records if services keep separate data under it.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { someOf } from '../../../lib/some-of.js';
-import { nameSuggestion } from '../../../lib/suggestion.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { suggestName } from '../../../lib/suggestion.js';
 import { isAtLeast, isTerminal } from '../../../model/task/state.js';
-import { meantOf, namesIn, volumeRef } from '../../../model/volume/refs.js';
+import { selectIntendedVolumes, createNodeNameLookup, formatVolumeRef } from '../../../model/volume/refs.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { nodeName, resolveNode } from '../objects/resolve.js';
+import { getNodeName, resolveNode } from '../objects/resolve.js';
 
-/** Finds a volume by its name, its id, NODE:NAME, or :ID (see `exactRef`). Throws NOT_FOUND and VOLUME_AMBIGUOUS. */
+/**
+ * Finds a volume by its name, its id, NODE:NAME, or :ID (see `formatExactVolumeRef`). Throws NOT_FOUND and
+ * VOLUME_AMBIGUOUS.
+ */
 export function resolveVolume(view: StoreView, ref: string): Volume {
   // If a name has several records, one of them has that name as its id. Only the form :ID is sure to find that record.
   const exact = ref.startsWith(':') ? view.volumes.get(ref.slice(1)) : undefined;
   if (exact) return exact;
-  const at = ref.indexOf(':');
-  const name = ref.slice(at + 1);
-  const nodeId = at > 0 ? resolveNode(view, ref.slice(0, at)).id : undefined;
+  const colonIndex = ref.indexOf(':');
+  const name = ref.slice(colonIndex + 1);
+  const nodeId = colonIndex > 0 ? resolveNode(view, ref.slice(0, colonIndex)).id : undefined;
   const named = [...view.volumes.byName(name)].filter(({ node_id }) => nodeId === undefined || node_id === nodeId);
-  const found = meantOf(named);
+  const found = selectIntendedVolumes(named);
   if (found.length > 1) {
-    const refs = someOf(found.map((volume) => refOf(view, volume)));
+    const refs = formatShortList(found.map((volume) => formatStoredVolumeRef(view, volume)));
     throw swarmError('VOLUME_AMBIGUOUS', { name, count: found.length, refs });
   }
   const volume = found[0] ?? view.volumes.get(ref);
   if (volume) return volume;
-  const suggestion = nameSuggestion(
+  const suggestion = suggestName(
     name,
     [...view.volumes.values()].map((each) => each.name),
   );
@@ -35,32 +38,35 @@ export function resolveVolume(view: StoreView, ref: string): Volume {
 }
 
 /** Returns how a user names the volume in a command. */
-export const refOf = (view: StoreView, volume: Volume): string =>
-  volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view));
+export const formatStoredVolumeRef = (view: StoreView, volume: Volume): string =>
+  formatVolumeRef(volume, [...view.volumes.byName(volume.name)], createNodeNameLookup(view));
 
 /**
  * Returns the other record of the same name that holds the last backup of this data, as after a user has chosen a copy.
  */
-export function formerRecordOf(view: StoreView, { id, name, backup_status: { restored } }: Volume): Volume | undefined {
+export function findFormerRecord(
+  view: StoreView,
+  { id, name, backup_status: { restored } }: Volume,
+): Volume | undefined {
   const origin = restored ? view.volumes.get(restored.volume_id) : undefined;
   return origin?.name === name && origin.id !== id ? origin : undefined;
 }
 
 /** Returns an unused id for a new record: `preferred`, with a number appended if necessary. */
-export function freeId(preferred: string, isTaken: (id: string) => boolean): string {
+export function findFreeId(preferred: string, isTaken: (id: string) => boolean): string {
   let id = preferred;
   for (let number = 2; isTaken(id); number++) id = `${preferred}-${number}`;
   return id;
 }
 
 /** Returns the node's name, or its id if it was removed. */
-export function shownNode(view: StoreView, nodeId: string): string {
+export function formatNodeName(view: StoreView, nodeId: string): string {
   const node = view.nodes.get(nodeId);
-  return (node && nodeName(node)) || nodeId;
+  return (node && getNodeName(node)) || nodeId;
 }
 
 /** Returns the tasks that may have a container using the true copy, even if its node is down. */
-export function tasksOn(view: StoreView, { name, node_id }: Pick<Volume, 'name' | 'node_id'>): Task[] {
+export function listTasksOnTrueCopy(view: StoreView, { name, node_id }: Pick<Volume, 'name' | 'node_id'>): Task[] {
   return [...view.tasks.byVolume(name)].filter(
     (task) => task.node_id === node_id && isAtLeast(task.status.state, 'assigned') && !isTerminal(task.status.state),
   );
@@ -74,11 +80,11 @@ export const hasStarted = ({ running_since, status: { state } }: Task): boolean 
  * Whether the task may have written to the true copy, rather than to an earlier copy on the same node. The mark (a
  * random id stored beside the files) tells them apart.
  */
-export function hasUsed(task: Task, { name, node_id, mark }: Volume): boolean {
+export function hasUsedTrueCopy(task: Task, { name, node_id, mark }: Volume): boolean {
   if (task.node_id === '' || task.node_id !== node_id || !hasStarted(task)) return false;
   return mark === '' || task.volume_marks[name] === mark || !isTerminal(task.status.state);
 }
 
 /** Returns the stored services that are bound to the record: their tasks are placed on the node with the true copy. */
-export const boundServices = (view: StoreView, { services }: Volume): Service[] =>
+export const listBoundServices = (view: StoreView, { services }: Volume): Service[] =>
   services.flatMap((name) => view.services.byName(name) ?? []);

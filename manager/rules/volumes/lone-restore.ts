@@ -3,12 +3,12 @@
  * that its peers rely on. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { wantsNoTasks } from '../../../model/service/stopped.js';
+import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
 import {
   describeWholeRestore,
   findMembership,
   getStoreName,
-  isProtected,
+  isMemberRestoreRefused,
   type StoreMembership,
 } from '../../../model/volume/membership.js';
 import type { Volume } from '../../../proto/types.js';
@@ -16,7 +16,7 @@ import type { StoreView } from '../../store/types.js';
 
 export function findProtectedMembership(view: StoreView, volume: Volume): StoreMembership | undefined {
   const membership = findMembership(volume, view.services);
-  return membership && isProtected(membership, view.cluster()) ? membership : undefined;
+  return membership && isMemberRestoreRefused(membership, view.cluster()) ? membership : undefined;
 }
 
 /**
@@ -32,6 +32,6 @@ export function checkLoneRestore(view: StoreView, volume: Volume, { isAutomatic 
     const why = `it has the data of one member of ${store}, and old data would not agree with the other members. If they are independent, set "x-quorum: false"`;
     throw swarmError('RESTORE_IMPOSSIBLE', { name, why });
   }
-  if (policy.backup?.same_dump || !membership.services.every(wantsNoTasks))
+  if (policy.backup?.same_dump || !membership.services.every(shouldHaveNoTasks))
     throw swarmError('RESTORE_LONE_MEMBER', { name, store, whole: describeWholeRestore(volume, membership) });
 }

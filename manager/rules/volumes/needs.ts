@@ -5,22 +5,27 @@
  */
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
-import { effectivePolicy } from '../../../model/stack/backup.js';
-import { isWanted } from '../../../model/task/state.js';
+import { getEffectiveVolumePolicy } from '../../../model/stack/backup.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { isRelocating } from '../../../model/volume/activity.js';
-import { admits } from '../../../model/volume/arbiter.js';
-import { bindingsOf, onLossOf, sharesName, type Binding } from '../../../model/volume/binding.js';
-import { copyOn, isReplacedOn } from '../../../model/volume/copies.js';
-import { lastingName, writesTo, type Mounter } from '../../../model/volume/names.js';
-import { namedVolumes } from '../../../model/volume/policy.js';
+import { volumeAllows } from '../../../model/volume/arbiter.js';
+import {
+  listVolumeBindings,
+  resolveOnLossPolicy,
+  sharesVolumeName,
+  type VolumeBinding,
+} from '../../../model/volume/binding.js';
+import { findCopyOnNode, hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
+import { resolveStableVolumeName, writesToVolume, type MountingTask } from '../../../model/volume/names.js';
+import { listNamedVolumeSources } from '../../../model/volume/policy.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { isLost } from '../tasks/task.js';
-import { hasStarted, hasUsed, tasksOn } from './find.js';
+import { isOnLostNode } from '../tasks/task.js';
+import { hasStarted, hasUsedTrueCopy, listTasksOnTrueCopy } from './find.js';
 
 /** A volume whose true copy a task needs. */
-export interface Need extends Binding {
+export interface VolumeNeed extends VolumeBinding {
   /**
    * If true, the task waits for the true copy. Otherwise it may start on another node, and the copies diverge (split).
    */
@@ -28,51 +33,61 @@ export interface Need extends Binding {
   /** Whether the task may write to the volume at the same time as other tasks of its service. */
   isShared: boolean;
 }
-export interface KnownNeed extends Need {
+export interface LocatedVolumeNeed extends VolumeNeed {
   volume: Volume;
 }
 
-export function needsOf(task: Mounter, service: Service, view: StoreView): Need[] {
-  return bindingsOf(task, service.spec, view).map((binding) => ({
+export function listVolumeNeeds(task: MountingTask, service: Service, view: StoreView): VolumeNeed[] {
+  return listVolumeBindings(task, service.spec, view).map((binding) => ({
     ...binding,
-    isStrict: isStrict(binding, task, service, view),
-    isShared: sharesName(service.spec, binding.name, task),
+    isStrict: requiresTrueCopy(binding, task, service, view),
+    isShared: sharesVolumeName(service.spec, binding.name, task),
   }));
 }
 
 /** Whether the store knows where the volume is. */
-export const isKnown = (need: Need): need is KnownNeed => need.volume?.survey === 'done';
+export const isVolumeLocated = (need: VolumeNeed): need is LocatedVolumeNeed => need.volume?.survey === 'done';
 
-function isStrict({ name, volume }: Binding, task: Mounter, { spec }: Service, view: StoreView): boolean {
-  if (volume && (isRelocating(volume) || (isJob(spec) && isOfService(volume, view)))) return true;
+function requiresTrueCopy(
+  { name, volume }: VolumeBinding,
+  task: MountingTask,
+  { spec }: Service,
+  view: StoreView,
+): boolean {
+  if (volume && (isRelocating(volume) || (isJob(spec) && holdsServiceData(volume, view)))) return true;
   // A policy that the service has just chosen reaches the record only with the next commit, so consult both.
-  const [asked] = namedVolumes(spec.task_template)
-    .filter((source) => lastingName(source, task) === name)
-    .flatMap((source) => effectivePolicy(spec, source) ?? []);
-  const own =
-    asked && (!volume || asked.on_loss !== 'inherit' || asked.shared_by_tasks || asked.standby) ? [asked] : [];
-  const policies = [volume?.policy ?? asked ?? makeVolumePolicy({}), ...own];
-  return policies.some((policy) => onLossOf({ policy }, view.cluster()) !== 'empty');
+  const [requested] = listNamedVolumeSources(spec.task_template)
+    .filter((source) => resolveStableVolumeName(source, task) === name)
+    .flatMap((source) => getEffectiveVolumePolicy(spec, source) ?? []);
+  const explicitPolicies =
+    requested && (!volume || requested.on_loss !== 'inherit' || requested.shared_by_tasks || requested.standby)
+      ? [requested]
+      : [];
+  const policies = [volume?.policy ?? requested ?? makeVolumePolicy({}), ...explicitPolicies];
+  return policies.some((policy) => resolveOnLossPolicy({ policy }, view.cluster()) !== 'empty');
 }
 
 /** Whether the data belongs to a service (possibly a removed one), and not only to jobs. */
-export function isOfService(volume: Volume, view: StoreView): boolean {
+export function holdsServiceData(volume: Volume, view: StoreView): boolean {
   const isService = (name: string): boolean => {
     const spec = view.services.byName(name)?.spec;
     return !spec || !isJob(spec);
   };
-  return volume.services.some(isService) || tasksOn(view, volume).some((task) => task.job_iteration === null);
+  return (
+    volume.services.some(isService) || listTasksOnTrueCopy(view, volume).some((task) => task.job_iteration === null)
+  );
 }
 
 /**
  * Whether the record's node has data, or a task that may write some. Otherwise the next task chooses the node. A task
  * that a lost node has never accepted does not count: the node was most likely gone before it got the task.
  */
-export function hasHome(volume: Volume, view: StoreView): boolean {
+export function hasDataNode(volume: Volume, view: StoreView): boolean {
   if (volume.node_id === '') return false;
   if (volume.has_data) return true;
-  if (tasksOn(view, volume).some((task) => task.status.state !== 'assigned' || !isLost(task, view))) return true;
-  return [...view.tasks.byVolume(volume.name)].some((task) => hasUsed(task, volume));
+  if (listTasksOnTrueCopy(view, volume).some((task) => task.status.state !== 'assigned' || !isOnLostNode(task, view)))
+    return true;
+  return [...view.tasks.byVolume(volume.name)].some((task) => hasUsedTrueCopy(task, volume));
 }
 
 /**
@@ -80,31 +95,37 @@ export function hasHome(volume: Volume, view: StoreView): boolean {
  * task away from the current true copy, as after "volume cp" and a new constraint.
  */
 export function mayTakeCopy(volume: Volume, nodeId: string, service: Service, view: StoreView): boolean {
-  const home = view.nodes.get(volume.node_id);
-  if (!home || copyOn(volume, nodeId)?.state !== 'copied' || !admits(view, volume, 'change of records')) return false;
-  if (isJob(service.spec) && isOfService(volume, view)) return false;
-  if (tasksOn(view, volume).some(isWanted)) return false;
-  return home.spec.availability === 'drain' || !fitsPlacement(home, service);
+  const dataNode = view.nodes.get(volume.node_id);
+  if (
+    !dataNode ||
+    findCopyOnNode(volume, nodeId)?.state !== 'copied' ||
+    !volumeAllows(view, volume, 'change of records')
+  )
+    return false;
+  if (isJob(service.spec) && holdsServiceData(volume, view)) return false;
+  if (listTasksOnTrueCopy(view, volume).some(isDesiredToRun)) return false;
+  return dataNode.spec.availability === 'drain' || !fitsPlacement(dataNode, service);
 }
 
 /** Whether the task may keep running during a hold. A backup need not stop a one-off run that only reads. */
 export const staysDuringHold = (task: Task, volume: Volume): boolean =>
-  task.run !== null && !isRelocating(volume) && !writesTo(task, volume.name);
+  task.run !== null && !isRelocating(volume) && !writesToVolume(task, volume.name);
 
 /** Whether both tasks write to the volume, so that they must not run on one copy at the same time. */
-export const bothWrite = (a: Mounter, b: Mounter, name: string): boolean => writesTo(a, name) && writesTo(b, name);
+export const bothWrite = (a: MountingTask, b: MountingTask, name: string): boolean =>
+  writesToVolume(a, name) && writesToVolume(b, name);
 
 /** Returns the record with this name whose true copy is on the node, if it has a hold. */
-export const withHoldOn = (view: StoreView, name: string, nodeId: string): Volume | undefined =>
+export const findHeldVolume = (view: StoreView, name: string, nodeId: string): Volume | undefined =>
   [...view.volumes.byName(name)].find(({ hold, node_id }) => hold && nodeId !== '' && node_id === nodeId);
 
 /**
  * Whether the task runs on a copy that the record has replaced, or does not know. A forked copy, on which a task
  * started under `x-on-loss: empty`, may be used.
  */
-export function isOnWrongCopy(task: Task, { volume }: KnownNeed): boolean {
+export function isOnWrongCopy(task: Task, { volume }: LocatedVolumeNeed): boolean {
   if (task.node_id === '' || task.node_id === volume.node_id) return false;
-  if (copyOn(volume, task.node_id)) return isReplacedOn(volume, task.node_id);
+  if (findCopyOnNode(volume, task.node_id)) return hasReplacedCopyOnNode(volume, task.node_id);
   // A job may have started before it was bound to the record.
   return task.job_iteration === null || !hasStarted(task);
 }

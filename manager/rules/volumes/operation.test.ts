@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { SwarmError } from '../../../lib/errors.js';
-import { ACTIVITIES, activityOf, type Activity } from '../../../model/volume/activity.js';
+import { ACTIVITIES, getVolumeActivity, type DataActivity } from '../../../model/volume/activity.js';
 import { DATA_REQUESTS, type DataRequest } from '../../../model/volume/arbiter.js';
 import type { StackOperationInput } from '../../../proto/gen/swarm/v1/StackOperation.js';
 import type { VolumeOperationInput } from '../../../proto/gen/swarm/v1/VolumeOperation.js';
 import { makeVolume } from '../../../proto/objects.js';
 import { makeStackBackup } from '../../../proto/stack-backup-objects.js';
 import type { StoreView } from '../../store/kinds.js';
-import { clearedFor } from './operation.js';
+import { withPreemption } from './operation.js';
 
 const OF_STACK = { kind: 'restore', stack: 'shop' } as const;
-const RECORDS: Record<Activity, [VolumeOperationInput, StackOperationInput?]> = {
+const RECORDS: Record<DataActivity, [VolumeOperationInput, StackOperationInput?]> = {
   backup: [{ kind: 'backup' }],
   test: [{ kind: 'test' }],
   'scheduled test': [{ kind: 'test', automatic: true }],
@@ -29,21 +29,21 @@ const RECORDS: Record<Activity, [VolumeOperationInput, StackOperationInput?]> = 
 };
 
 /** Returns what the request does to a held volume with this activity. */
-function effectOf(request: DataRequest, activity: Activity): string {
+function effectOf(request: DataRequest, activity: DataActivity): string {
   const [operation, whole = null] = RECORDS[activity];
   const phase = activity === 'promotion' ? 'promoting' : 'in_sync';
   const volume = makeVolume({ name: 'db', operation, hold: {}, standby: { phase } });
   const view = { stackBackups: new Map([['shop', makeStackBackup({ operation: whole })]]) } as unknown as StoreView;
-  assert.equal(activityOf(volume, view), activity);
+  assert.equal(getVolumeActivity(volume, view), activity);
   try {
-    const after = clearedFor({ view, now: 0 }, volume, request);
+    const after = withPreemption({ view, now: 0 }, volume, request);
     return after === volume ? 'nothing' : after.hold ? 'held' : after.history[0]!.state;
   } catch (error) {
     return (error as SwarmError).code;
   }
 }
 const ALL = ACTIVITIES.map(([name]) => name);
-const IRREVERSIBLE: Activity[] = ['promotion', 'adoption', 'stack adoption'];
+const IRREVERSIBLE: DataActivity[] = ['promotion', 'adoption', 'stack adoption'];
 
 test('arbiter: in every pair, a refusal advises a cancel only if that works, and only a recovery ends what cannot be undone', () => {
   for (const request of DATA_REQUESTS)

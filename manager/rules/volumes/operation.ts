@@ -3,22 +3,27 @@
  * a "hold", which stops the volume's tasks for a limited time. Pure.
  */
 import { assert } from '../../../lib/assert.js';
-import { millisToNanos, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
-import { cut } from '../../../lib/cut.js';
+import { millisToNanos, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
-import { activityOf } from '../../../model/volume/activity.js';
-import { checkAdmits, preemptedBy, verdictOn, type DataRequest } from '../../../model/volume/arbiter.js';
+import { getVolumeActivity } from '../../../model/volume/activity.js';
+import {
+  ensureVolumeAllows,
+  buildPreemptedResult,
+  decideConflict,
+  type DataRequest,
+} from '../../../model/volume/arbiter.js';
 import { makeVolumeOperation } from '../../../proto/blank.js';
 import type { VolumeOperationInput } from '../../../proto/gen/swarm/v1/VolumeOperation.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import type { Moment } from '../tasks/plan.js';
+import type { StoreMoment } from '../tasks/plan.js';
 import { checkLoneRestore } from './lone-restore.js';
 
-export const updated = (object: Volume): StoreChange => ({ action: 'update', kind: 'volume', object });
+export const buildVolumeUpdate = (object: Volume): StoreChange => ({ action: 'update', kind: 'volume', object });
 
 /** Returns all stored records that share this volume's operation. Most operations have only one. */
-export function sharingOperation(view: StoreView, { id, operation }: Volume): Volume[] {
+export function listOperationVolumes(view: StoreView, { id, operation }: Volume): Volume[] {
   if (!operation) return [];
   return (operation.volumes.length > 0 ? operation.volumes : [id])
     .flatMap((each) => view.volumes.get(each) ?? [])
@@ -26,41 +31,46 @@ export function sharingOperation(view: StoreView, { id, operation }: Volume): Vo
 }
 
 /** Returns the mark (the id stored beside a copy's files) for the copy that the current attempt fills. */
-export const markOf = ({ id, attempts }: VolumeOperation): string => `${id}-${attempts}`;
+export const getAttemptMark = ({ id, attempts }: VolumeOperation): string => `${id}-${attempts}`;
 
 /**
  * Returns the volume ready for `request`: its current operation is ended if the request preempts it. Throws the errors
- * of `checkAdmits`.
+ * of `ensureVolumeAllows`.
  */
-export function clearedFor({ view, now }: Moment, volume: Volume, request: DataRequest): Volume {
-  checkAdmits(view, volume, request);
-  return verdictOn(request, activityOf(volume, view)) === 'preempt' ? ended(volume, preemptedBy(request), now) : volume;
+export function withPreemption({ view, now }: StoreMoment, volume: Volume, request: DataRequest): Volume {
+  ensureVolumeAllows(view, volume, request);
+  return decideConflict(request, getVolumeActivity(volume, view)) === 'preempt'
+    ? withOperationEnded(volume, buildPreemptedResult(request), now)
+    : volume;
 }
 
 /**
  * Returns the volume with a new operation, which the leader then begins. With `alone`, the volume is restored even if
- * it belongs to one member of a clustered store. Throws the errors of `checkAdmits` and `checkLoneRestore`.
+ * it belongs to one member of a clustered store. Throws the errors of `ensureVolumeAllows` and `checkLoneRestore`.
  */
 export function withOperation(
-  moment: Moment,
+  moment: StoreMoment,
   volume: Volume,
   request: DataRequest,
   { alone = false, ...input }: VolumeOperationInput & { id: string; alone?: boolean },
 ): Volume {
   if (input.kind === 'restore' && !input.stack && !alone)
     checkLoneRestore(moment.view, volume, { isAutomatic: input.automatic ?? false });
-  const free = clearedFor(moment, volume, request);
-  assert(!free.operation, 'a volume has one operation at a time');
+  const cleared = withPreemption(moment, volume, request);
+  assert(!cleared.operation, 'a volume has one operation at a time');
   const progress = { step: 'waiting for its turn' };
-  return { ...free, operation: makeVolumeOperation({ ...input, requested_at: rfc3339(moment.now), progress }) };
+  return {
+    ...cleared,
+    operation: makeVolumeOperation({ ...input, requested_at: formatRfc3339(moment.now), progress }),
+  };
 }
 
 /** Returns the write that lets a move in progress stop its tasks, even if their clustered store loses its quorum. */
-export const forceMove = ({ operation, ...volume }: Volume): StoreChange =>
-  updated({ ...volume, operation: operation && { ...operation, ignores_quorum: true } });
+export const buildForcedMove = ({ operation, ...volume }: Volume): StoreChange =>
+  buildVolumeUpdate({ ...volume, operation: operation && { ...operation, ignores_quorum: true } });
 
 /** Returns the volume without its hold, so that its tasks may run. The hold's duration is added to the operation. */
-export function released(volume: Volume, now: Millis): Volume {
+export function withHoldReleased(volume: Volume, now: Millis): Volume {
   const { hold, operation } = volume;
   // A new volume is held too, but no task waits for it.
   const isUnused = !volume.in_use && volume.services.length === 0;
@@ -70,18 +80,21 @@ export function released(volume: Volume, now: Millis): Volume {
 }
 
 /** Returns the volume with its operation moved into the history, and its hold released. */
-export function ended(
+export function withOperationEnded(
   volume: Volume,
-  end: Pick<VolumeOperation, 'state' | 'message'> & { warnings?: readonly string[] },
+  result: Pick<VolumeOperation, 'state' | 'message'> & { warnings?: readonly string[] },
   now: Millis,
 ): Volume {
-  const { operation, history, ...rest } = released(volume, now);
+  const { operation, history, ...rest } = withHoldReleased(volume, now);
   if (!operation) return volume;
   // The message may come from a node. If the store rejected it as too large, the hold would never end.
-  const message = cut(end.message, limits.status_text_bytes_max);
-  const warnings = (end.warnings ?? [])
+  const message = truncateToBytes(result.message, limits.status_text_bytes_max);
+  const warnings = (result.warnings ?? [])
     .slice(0, limits.volume_warnings_max)
-    .map((text) => cut(text, limits.status_text_bytes_max));
-  const all = [...history, { ...operation, state: end.state, message, warnings, ended_at: rfc3339(now) }];
-  return { ...rest, operation: null, history: all.slice(-limits.volume_history_max) };
+    .map((text) => truncateToBytes(text, limits.status_text_bytes_max));
+  const newHistory = [
+    ...history,
+    { ...operation, state: result.state, message, warnings, ended_at: formatRfc3339(now) },
+  ];
+  return { ...rest, operation: null, history: newHistory.slice(-limits.volume_history_max) };
 }

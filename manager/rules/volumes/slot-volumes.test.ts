@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { atOnce } from '../../../lib/slices.js';
-import { whyNoRestart } from '../../data/backups/nodes.js';
-import { planMoves } from '../../services/rebalance/plan.js';
+import { runToCompletion } from '../../../lib/slices.js';
+import { explainRestartObstacle } from '../../data/backups/nodes.js';
+import { planRebalanceMoves } from '../../services/rebalance/plan.js';
 import { JOB, START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
 const DAY = 24 * 3600_000;
@@ -106,11 +106,15 @@ test('volumes: under empty, start-first still starts first, and never on the cop
 test('volumes: an update that cannot run with the data stops no task', async () => {
   for (const order of [{}, START_FIRST]) {
     const c = await withDatabase(order);
-    assert.equal(whyNoRestart(c.view, c.volume()), undefined);
+    assert.equal(explainRestartObstacle(c.view, c.volume()), undefined);
     await c.deploy('db', { ...order, constraints: ['node.hostname==h2'] });
     await c.settle(DAY);
     assert.equal(c.shown('db'), 'running on h1, pending: awaits_volume');
-    assert.match(whyNoRestart(c.view, c.volume()) ?? '', /the update of db waits/, 'nor may a backup stop it');
+    assert.match(
+      explainRestartObstacle(c.view, c.volume()) ?? '',
+      /the update of db waits/,
+      'nor may a backup stop it',
+    );
     await c.begin('move');
     await c.hold();
     await c.end('h2');
@@ -131,7 +135,7 @@ test('volumes: after a restore, a stranded task is replaced at once, and never r
     const { state, reason_code } = c.view.tasks.get(id)!.status;
     assert.deepEqual([state, reason_code], ['shutdown', 'volume_replaced']);
     for (const id of ['h2', 'h3'])
-      await c.setSpec(id, { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
+      await c.setSpec(id, { availability: 'drain', drain_deadline: formatRfc3339(c.clock.now()) });
     assert.equal(c.shown('db'), 'pending: awaits_volume');
   }
 });
@@ -191,7 +195,7 @@ test('volumes: only the deadline of a drain stops a task, which returns with its
   const c = await withDatabase(START_FIRST);
   await c.setSpec('h1', { availability: 'drain' });
   assert.equal(c.shown('db'), 'running on h1, pending: awaits_volume');
-  await c.setSpec('h1', { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
+  await c.setSpec('h1', { availability: 'drain', drain_deadline: formatRfc3339(c.clock.now()) });
   assert.deepEqual([c.shown('db'), c.tasks('db')[0]?.status.state], ['pending: awaits_volume', 'shutdown']);
   await c.setSpec('h1', { availability: 'active' });
   assert.deepEqual([c.shown('db'), c.mostAtOnce], ['running on h1', 1]);
@@ -206,7 +210,7 @@ test('volumes: a drained task runs while its volume is moved, and after a failur
     assert.equal(c.shown('db'), 'running on h1');
     return c;
   };
-  const [moved, failed, late] = [await moving(), await moving(), await moving((now) => rfc3339(now + 90_000))];
+  const [moved, failed, late] = [await moving(), await moving(), await moving((now) => formatRfc3339(now + 90_000))];
   await moved.hold();
   await moved.end('h3');
   assert.equal(moved.shown('db'), 'running on h3');
@@ -235,7 +239,7 @@ test('volumes: a rebalance leaves tasks with their data', async () => {
   for (const id of ['h2', 'h3']) await c.setSpec(id, { availability: 'pause' });
   await c.deployAll({ db: { mounts: ['data-{{.Task.Slot}}'], ...replicas(3) }, web: { mounts: [], ...replicas(3) } });
   for (const id of ['h2', 'h3']) await c.setSpec(id, { availability: 'active' });
-  const moves = atOnce(planMoves(c.view, [...c.view.services.values()]));
+  const moves = runToCompletion(planRebalanceMoves(c.view, [...c.view.services.values()]));
   assert.deepEqual(
     moves.map(({ service_name }) => service_name),
     ['web', 'web'],

@@ -2,64 +2,64 @@
  * Applies the volume records to tasks that already have a node. The scheduler handles the other tasks. A record names
  * the node with the "true copy", the authoritative copy of a local volume. Pure.
  */
-import { describeWorkload, findOverlaps, isConflict } from '../../../model/directories/sharing.js';
+import { toWorkload, findMountOverlaps, isConflict } from '../../../model/directories/sharing.js';
 import type { DisruptionReason } from '../../../model/disruption/order.js';
 import type { TaskError } from '../../../model/reasons.js';
-import { localVolumes } from '../../../model/service/local-volumes.js';
-import { isWanted } from '../../../model/task/state.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { isBeingMoved } from '../../../model/volume/activity.js';
-import { onLossOf, volumesUsedBy } from '../../../model/volume/binding.js';
-import { isReplacedOn } from '../../../model/volume/copies.js';
-import { isNamedBySlot, volumeNamesOf, type Mounter } from '../../../model/volume/names.js';
+import { resolveOnLossPolicy, listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { hasReplacedCopyOnNode } from '../../../model/volume/copies.js';
+import { isNamedBySlot, listStableVolumeNames, type MountingTask } from '../../../model/volume/names.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { peerTasksOf } from '../tasks/pods.js';
-import { fitsNoMore, hasEnded, isAlive } from '../tasks/task.js';
-import { whyWithFolder } from './host-path-waits.js';
-import { bothWrite, hasHome, isKnown, isOnWrongCopy, needsOf } from './needs.js';
-import { awaitsVolume, leftCopy, stoppedForHold } from './waits.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { listPodPeerTasks } from '../tasks/pods.js';
+import { violatesPlacement, hasTerminated, mayHaveContainer } from '../tasks/task.js';
+import { explainStrandedByFolder } from './host-path-waits.js';
+import { bothWrite, hasDataNode, isVolumeLocated, isOnWrongCopy, listVolumeNeeds } from './needs.js';
+import { createNodeDownError, createReplacedCopyError, createHoldStopError } from './waits.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
 
 /**
  * Returns why a volume requires stopping the task at once: the task is on the wrong copy, or the volume has a hold (a
  * pause for a move, backup or restore). Returns undefined if the task may run.
  */
-export function whyOffVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
-  if (task.node_id === '' || hasEnded(task)) return undefined;
-  const wrong = needsOf(task, service, view)
-    .filter(isKnown)
+export function findVolumeStopReason(task: Task, service: Service, view: StoreView): TaskError | undefined {
+  if (task.node_id === '' || hasTerminated(task)) return undefined;
+  const wrongCopy = listVolumeNeeds(task, service, view)
+    .filter(isVolumeLocated)
     .find((need) => isOnWrongCopy(task, need));
-  if (wrong) return leftCopy(wrong.volume);
-  const isHoldable = task.job_iteration === null && isAlive(task, view);
-  const blocked = isHoldable ? volumesUsedBy(task, view).find(({ hold }) => hold) : undefined;
-  return blocked && stoppedForHold(blocked);
+  if (wrongCopy) return createReplacedCopyError(wrongCopy.volume);
+  const isHoldable = task.job_iteration === null && mayHaveContainer(task, view);
+  const heldVolume = isHoldable ? listVolumesUsedByTask(task, view).find(({ hold }) => hold) : undefined;
+  return heldVolume && createHoldStopError(heldVolume);
 }
 
 /**
  * Returns the error for a task that stays on its down node indefinitely, because its data is there. Returns undefined
  * if its volumes and host folders allow replacing it.
  */
-export function whyWithVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
+export function explainStrandedByVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
   const node = view.nodes.get(task.node_id);
   if (node?.status.state !== 'down' || node.spec.availability === 'drain') return undefined;
-  if (fitsNoMore(task, service, view)) return undefined;
-  const volume = needsOf(task, service, view).find(
-    ({ volume, isStrict }) => isStrict && volume?.node_id === node.id && hasHome(volume, view),
+  if (violatesPlacement(task, service, view)) return undefined;
+  const volume = listVolumeNeeds(task, service, view).find(
+    ({ volume, isStrict }) => isStrict && volume?.node_id === node.id && hasDataNode(volume, view),
   )?.volume;
-  return volume ? awaitsVolume(view, volume) : whyWithFolder(task, view);
+  return volume ? createNodeDownError(view, volume) : explainStrandedByFolder(task, view);
 }
 
 /** Whether one of the task's volumes has no record yet. That record will decide whether the task waits for its node. */
-export const awaitsRecord = (task: Task, service: Service, view: StoreView): boolean =>
-  needsOf(task, service, view).some(({ volume, isStrict }) => isStrict && !volume);
+export const awaitsVolumeRecord = (task: Task, service: Service, view: StoreView): boolean =>
+  listVolumeNeeds(task, service, view).some(({ volume, isStrict }) => isStrict && !volume);
 
 /**
  * Whether the volume records, rather than the history of the slot's tasks, decide how long the slot waits for this
  * node.
  */
-export function overrulesHistory(task: Task, nodeId: string, service: Service, view: StoreView): boolean {
-  return needsOf(nextOf(task, service), service, view).some(
-    ({ volume, isStrict }) => isStrict || (volume && isReplacedOn(volume, nodeId)),
+export function isDecidedByRecords(task: Task, nodeId: string, service: Service, view: StoreView): boolean {
+  return listVolumeNeeds(buildNextMounter(task, service), service, view).some(
+    ({ volume, isStrict }) => isStrict || (volume && hasReplacedCopyOnNode(volume, nodeId)),
   );
 }
 
@@ -67,16 +67,16 @@ export function overrulesHistory(task: Task, nodeId: string, service: Service, v
  * Returns the volume or folder that keeps the slot's next task from running beside `old`: both would write to the same
  * copy, or are servers on the same data directory. `x-shared` declares that concurrent writers are safe.
  */
-export function findSharedCopy(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
+export function findWriteConflict(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
   if (old.spec.container_spec.mounts.length === 0) return undefined;
-  const next = nextOf(old, service);
-  const need = needsOf(next, service, view).find(
+  const next = buildNextMounter(old, service);
+  const need = listVolumeNeeds(next, service, view).find(
     ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
   );
   if (need) return { code: 'volume', subject: need.name };
-  const directory = findOverlaps(
-    describeWorkload(next, service.spec),
-    describeWorkload(old, service.spec),
+  const directory = findMountOverlaps(
+    toWorkload(next, service.spec),
+    toWorkload(old, service.spec),
     view.nodes.get(old.node_id),
   ).find((overlap) => isConflict(overlap, view.cluster()))?.own.named;
   return directory && { code: directory.volume ? 'volume' : 'folder', subject: directory.volume || directory.path };
@@ -87,17 +87,19 @@ export function findSharedCopy(old: Task, service: Service, view: StoreView): Di
  * run. Where each slot has its own volume, the first slots have the oldest data.
  */
 export function rankByData(slot: number, tasks: readonly Task[], service: Service, view: StoreView): number {
-  const task = tasks.findLast(isWanted);
+  const task = tasks.findLast(isDesiredToRun);
   if (!task || task.spec.container_spec.mounts.length === 0) return Infinity;
   const { name } = service.spec;
-  const records = volumeNamesOf(task)
+  const records = listStableVolumeNames(task)
     .flatMap((each) => [...view.volumes.byName(each)])
     .filter((volume) => volume.services.includes(name) || volume.spread_services.includes(name));
   const hasData = ({ node_id, has_data }: Volume): boolean =>
     has_data && node_id === (task.node_id || task.data_node_id);
-  const isOwn = localVolumes(task.spec).some((source) => isNamedBySlot(source, task));
-  const isKept = (volume: Volume): boolean => onLossOf(volume, view.cluster()) !== 'empty';
-  return records.some((volume) => (isOwn ? volume.has_data && isKept(volume) : hasData(volume))) ? slot : Infinity;
+  const hasVolumePerSlot = listLocalVolumes(task.spec).some((source) => isNamedBySlot(source, task));
+  const waitsForData = (volume: Volume): boolean => resolveOnLossPolicy(volume, view.cluster()) !== 'empty';
+  return records.some((volume) => (hasVolumePerSlot ? volume.has_data && waitsForData(volume) : hasData(volume)))
+    ? slot
+    : Infinity;
 }
 
 /**
@@ -105,8 +107,8 @@ export function rankByData(slot: number, tasks: readonly Task[], service: Servic
  * moves with the volume.
  */
 export const movesWithVolume = (task: Task, view: StoreView): boolean =>
-  [task, ...peerTasksOf(task, view)]
-    .flatMap((each) => volumesUsedBy(each, view))
-    .some((volume) => isBeingMoved(volume) || isInSync(volume));
+  [task, ...listPodPeerTasks(task, view)]
+    .flatMap((each) => listVolumesUsedByTask(each, view))
+    .some((volume) => isBeingMoved(volume) || isStandbyInSync(volume));
 
-const nextOf = (task: Task, { spec }: Service): Mounter => ({ ...task, spec: spec.task_template });
+const buildNextMounter = (task: Task, { spec }: Service): MountingTask => ({ ...task, spec: spec.task_template });

@@ -3,46 +3,51 @@
  * model/disruption/order.ts needs for that. Pure.
  */
 import {
-  decideOrder,
+  decideTaskOrder,
   type DisruptionReason,
-  type OrderFacts,
+  type TaskOrderContext,
   type ReplacingAction,
 } from '../../../model/disruption/order.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
-import { runsUnready } from '../../../model/task/readiness.js';
-import { isWanted } from '../../../model/task/state.js';
+import { isRunningButNotReady } from '../../../model/task/readiness.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { isUnwrittenProjectVolume } from '../../../model/volume/binding.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isInPod } from '../tasks/pods.js';
-import { isAlive } from '../tasks/task.js';
-import { findSharedCopy } from './slot-volumes.js';
+import { mayHaveContainer } from '../tasks/task.js';
+import { findWriteConflict } from './slot-volumes.js';
 
 /** `service` has the specification of the replacement of `old`. */
-export function gatherOrderFacts(old: Task, service: Service, view: StoreView, action: ReplacingAction): OrderFacts {
-  const isUnready = action === 'move' && runsUnready(old);
+export function gatherOrderInput(
+  old: Task,
+  service: Service,
+  view: StoreView,
+  action: ReplacingAction,
+): TaskOrderContext {
+  const isUnready = action === 'move' && isRunningButNotReady(old);
   return {
     cluster: view.cluster(),
-    exclusion: findExclusion(old, service, view) ?? (isUnready ? { code: 'not_ready' } : undefined),
+    exclusion: findStopFirstReason(old, service, view) ?? (isUnready ? { code: 'not_ready' } : undefined),
     isUnwritten: (source) => isUnwrittenProjectVolume(old, service.spec, source, view),
   };
 }
 
 /** Returns why `old` must terminate before the next task of its slot starts, whatever order the service asks for. */
-export const findExclusion = (old: Task, service: Service, view: StoreView): DisruptionReason | undefined =>
-  isInPod(service, view) ? { code: 'pod' } : findSharedCopy(old, service, view);
+export const findStopFirstReason = (old: Task, service: Service, view: StoreView): DisruptionReason | undefined =>
+  isInPod(service, view) ? { code: 'pod' } : findWriteConflict(old, service, view);
 
 export const movesStartFirst = (old: Task, service: Service, view: StoreView): boolean =>
-  decideOrder(service.spec, 'move', gatherOrderFacts(old, service, view, 'move')).isStartFirst;
+  decideTaskOrder(service.spec, 'move', gatherOrderInput(old, service, view, 'move')).isStartFirst;
 
 /** Whether the replacement of `old` in an update or a rollback briefly runs beside it. */
 export function updatesStartFirst(old: Task, service: Service, view: StoreView): boolean {
   const action = isRollingBack(service) ? 'rollback' : 'update';
-  return decideOrder(service.spec, action, gatherOrderFacts(old, service, view, action)).isStartFirst;
+  return decideTaskOrder(service.spec, action, gatherOrderInput(old, service, view, action)).isStartFirst;
 }
 
 /** Whether the slot has live tasks, and their replacement would briefly run beside all of them. */
 export function startsBesideOld(tasks: readonly Task[], service: Service, view: StoreView): boolean {
-  const old = tasks.filter((task) => isWanted(task) && isAlive(task, view));
+  const old = tasks.filter((task) => isDesiredToRun(task) && mayHaveContainer(task, view));
   return old.length > 0 && old.every((task) => updatesStartFirst(task, service, view));
 }

@@ -5,12 +5,12 @@ import { SimClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { digestOf } from '../../../model/image/reference.js';
+import { getImageDigest } from '../../../model/image/reference.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { begun } from '../../rules/specs/service-changes.js';
+import { createUpdateStatus } from '../../rules/specs/service-changes.js';
 import { storeWith } from '../../testing/store.js';
 import { ServiceApi } from '../requests/services.js';
 import { AutoUpdater } from './auto-update.js';
@@ -33,7 +33,7 @@ async function setUp(...names: string[]) {
   const services = new ServiceApi({ store, random, clock });
   /** The version that the tags refer to. 0: the registry does not answer. */
   const registry = { version: 1, asked: 0, peeked: 0, isHub: false, refusal: '', onAsk: () => Promise.resolve() };
-  const digest = (): string => digestOf(pinned(registry.version));
+  const digest = (): string => getImageDigest(pinned(registry.version));
   const peekDigest = () => {
     registry.peeked++;
     return Promise.resolve(registry.isHub ? digest() : undefined);
@@ -359,7 +359,10 @@ test('auto-update: a login that is refused is shown with the remedy, until the u
 
 test('auto-update: a stopped service skips its runs, and its unfinished update holds up no other', async () => {
   const { clock, store, registry, service, image, put, updater } = await setUp('web', 'api');
-  await put('web', { stopped: true, update_status: begun({ view: store.view, now: clock.now() }, 'updating', '') });
+  await put('web', {
+    stopped: true,
+    update_status: createUpdateStatus({ view: store.view, now: clock.now() }, 'updating', ''),
+  });
   registry.version = 2;
   await clock.advance(HOUR / 2);
   assert.deepEqual([image('web'), image('api')], [pinned(1), pinned(2)]);

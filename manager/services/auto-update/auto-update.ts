@@ -7,56 +7,62 @@
  * - Never: begins an update while another automatic update is in progress, unless that takes very long; returns to an
  *   image that was rolled back; updates a stopped service.
  */
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
-import { cut } from '../../../lib/cut.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
-import { unlessAborted } from '../../../lib/within.js';
-import { loginSteps } from '../../../model/image/pull-failure.js';
-import { digestOf, withoutDigest } from '../../../model/image/reference.js';
-import { loginFor } from '../../../model/image/registry-login.js';
+import { raceWithAbort } from '../../../lib/timeout.js';
+import { formatLoginSteps } from '../../../model/image/pull-failure.js';
+import { getImageDigest, withoutDigest } from '../../../model/image/reference.js';
+import { selectRegistryLogin } from '../../../model/image/registry-login.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isUpdating } from '../../../model/service/update-state.js';
 import { makePlacement } from '../../../proto/blank.js';
 import type { AutoUpdateStatus } from '../../../proto/gen/swarm/v1/AutoUpdateStatus.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { noVersions } from '../../rules/objects/versions.js';
-import { begun, changeOf } from '../../rules/specs/service-changes.js';
-import { withRevision } from '../../rules/specs/service-history.js';
-import { isTooLate, LOOK_AGAIN, nextDue, retryAt, settledUntil } from '../../rules/tasks/due-times.js';
-import { waitsUntil } from '../../rules/tasks/wait.js';
+import { CLEARED_VERSION_HISTORY } from '../../rules/objects/versions.js';
+import { createUpdateStatus, computeUpdate } from '../../rules/specs/service-changes.js';
+import { buildRevisionedWrites } from '../../rules/specs/service-history.js';
+import {
+  isTooLate,
+  SCHEDULE_RECHECK_INTERVAL,
+  computeNextDue,
+  computeUpdateRetryTime,
+  findSettledTime,
+} from '../../rules/tasks/due-times.js';
+import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import type { EventOf } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
-import { TagChecks, type Tag, type TagCheck, type TagCheckOptions } from './tag-checks.js';
+import { TagChecker, type ImageTag, type TagCheckResult, type TagCheckOptions } from './tag-checker.js';
 
 /**
  * How long one automatic update may block the others, since an update that finds no node with enough resources may
  * never end. After this time, the next service can still begin within an hour of its scheduled time.
  */
-const HOLDS_UP_MAX: Millis = 2_700_000;
-const TOO_LATE =
+const BLOCKING_TIME_MAX: Millis = 2_700_000;
+const MISSED_CHECK_MESSAGE =
   'the check did not start within an hour: no manager was available, or other services were being updated';
-const rolledBack = (image: string, name: string): string =>
+const describeRolledBack = (image: string, name: string): string =>
   `the newest image was rolled back, and is not tried again. To try it, use "swarm service update --image ${image} ${name}"`;
-const tooManyRequests = (until: Millis, reason: string): string =>
-  `the registry has had too many requests, and is not asked before ${rfc3339(until)} (${reason})`;
+const describeRateLimit = (until: Millis, reason: string): string =>
+  `the registry has had too many requests, and is not asked before ${formatRfc3339(until)} (${reason})`;
 
-function loginRefused({ image, login }: Tag, name: string, reason: string): string {
+function describeLoginFailure({ image, login }: ImageTag, name: string, reason: string): string {
   const what = login === '' ? 'asks for a login' : 'refuses the stored login, which may have expired';
-  return `the registry ${what}. Use ${loginSteps(image, name)} (${reason})`;
+  return `the registry ${what}. Use ${formatLoginSteps(image, name)} (${reason})`;
 }
 
-type Newer = Extract<TagCheck, { kind: 'new' }>;
+type NewerImage = Extract<TagCheckResult, { kind: 'new' }>;
 
 export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
   readonly name = 'auto-updater';
-  readonly #checks = new TagChecks(this.options);
+  readonly #checks = new TagChecker(this.options);
 
   protected enqueueAll(): void {
     this.enqueueEach(this.options.store.view.services.values(), (service) => this.#enqueueService(service));
   }
   protected readonly watches: Watches = {
-    service: (event) => (endsUpdate(event) ? this.enqueueAll() : this.#enqueueService(event.object)),
+    service: (event) => (isEndOfUpdate(event) ? this.enqueueAll() : this.#enqueueService(event.object)),
   };
   #enqueueService({ id, spec }: Service): void {
     if (spec.auto_update !== '') this.enqueue(id);
@@ -68,63 +74,73 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     if (!service || service.spec.auto_update === '') return;
     const { auto_update: schedule } = service.spec;
     const now = clock.now();
-    const settled = settledUntil(service.auto_update_status, schedule, now);
-    if (settled === undefined) return this.#write(service, {}, now);
+    const settled = findSettledTime(service.auto_update_status, schedule, now);
+    if (settled === undefined) return this.#writeStatus(service, {}, now);
     const { problem = '', retry_at = '' } = service.auto_update_status ?? {};
-    const retry = retry_at === '' ? Infinity : parseTime(retry_at);
-    const scheduled = nextDue(schedule, settled, now);
-    const next = Math.min(scheduled.lookAgain ?? now, retry);
+    const retryTime = retry_at === '' ? Infinity : parseTime(retry_at);
+    const scheduled = computeNextDue(schedule, settled, now);
+    const next = Math.min(scheduled.lookAgain ?? now, retryTime);
     if (next > now) return this.enqueueAfter(id, next - now);
-    if (service.stopped) return this.#write(service, {}, now);
+    if (service.stopped) return this.#writeStatus(service, {}, now);
     const due = scheduled.lookAgain === undefined ? scheduled.due : settled;
-    if (due === undefined) return this.#write(service, { problem: TOO_LATE }, now);
+    if (due === undefined) return this.#writeStatus(service, { problem: MISSED_CHECK_MESSAGE }, now);
     // Other updates were in progress when the retry was due.
-    if (isTooLate(due, now)) return this.#write(service, { problem }, due);
+    if (isTooLate(due, now)) return this.#writeStatus(service, { problem }, due);
     // The end of the blocking update enqueues all services, so the check may run sooner.
-    if ([...store.view.services.values()].some((other) => holdsUp(other, now)))
-      return this.enqueueAfter(id, LOOK_AGAIN);
-    await this.#update(service, due, scheduled.lookAgain === undefined ? due : retry);
+    if ([...store.view.services.values()].some((other) => blocksOtherUpdates(other, now)))
+      return this.enqueueAfter(id, SCHEDULE_RECHECK_INTERVAL);
+    await this.#checkAndUpdate(service, due, scheduled.lookAgain === undefined ? due : retryTime);
   }
 
   /** A registry's response that was cached for another service is reused if it is from `freshSince` or later. */
-  async #update(service: Service, due: Millis, since: Millis): Promise<void> {
+  async #checkAndUpdate(service: Service, due: Millis, freshSince: Millis): Promise<void> {
     const { name, auto_update: schedule, task_template: task } = service.spec;
-    const tag = tagOf(service);
-    const present = digestOf(task.container_spec.image);
-    const known = [present, digestOf(service.auto_update_status?.image ?? '')];
+    const tag = getServiceTag(service);
+    const currentDigest = getImageDigest(task.container_spec.image);
+    const knownDigests = [currentDigest, getImageDigest(service.auto_update_status?.image ?? '')];
     // A registry may take a minute to respond. A stopping manager does not wait for that.
-    const found = await this.jobs.run((signal) => unlessAborted(this.#checks.check(tag, since, known, signal), signal));
-    switch (found.kind) {
+    const result = await this.jobs.run((signal) =>
+      raceWithAbort(this.#checks.check(tag, freshSince, knownDigests, signal), signal),
+    );
+    switch (result.kind) {
       case 'known':
-        return this.#write(service, found.digest === present ? {} : { problem: rolledBack(tag.image, name) }, due);
+        return this.#writeStatus(
+          service,
+          result.digest === currentDigest ? {} : { problem: describeRolledBack(tag.image, name) },
+          due,
+        );
       case 'new':
-        this.options.log.info({ service: name, image: found.image }, 'updating a service to a newer image');
-        return this.#write(service, { image: found.image }, due, found);
+        this.options.log.info({ service: name, image: result.image }, 'updating a service to a newer image');
+        return this.#writeStatus(service, { image: result.image }, due, result);
       case 'rate-limited':
-        return this.#fail(service, { problem: tooManyRequests(found.until, found.reason) }, due);
+        return this.#recordFailure(service, { problem: describeRateLimit(result.until, result.reason) }, due);
       case 'login-refused':
-        return this.#fail(service, { problem: loginRefused(tag, name, found.reason) }, due);
+        return this.#recordFailure(service, { problem: describeLoginFailure(tag, name, result.reason) }, due);
       case 'failed':
-        return this.#fail(service, { problem: found.reason, retry_at: retryAt(schedule, due, found.at) }, due);
+        return this.#recordFailure(
+          service,
+          { problem: result.reason, retry_at: computeUpdateRetryTime(schedule, due, result.at) },
+          due,
+        );
     }
   }
 
-  #fail(service: Service, status: { problem: string; retry_at?: string }, due: Millis): Promise<void> {
+  #recordFailure(service: Service, status: { problem: string; retry_at?: string }, due: Millis): Promise<void> {
     const { problem } = status;
     if (problem !== service.auto_update_status?.problem)
       this.options.log.warn({ service: service.spec.name, problem }, 'cannot check for a newer image');
-    return this.#write(service, status, due);
+    return this.#writeStatus(service, status, due);
   }
 
   /**
    * Marks the scheduled checks up to `settled` as done, and sets the newer image in the same write. Writes nothing if a
    * user has changed the service meanwhile.
    */
-  async #write(
+  async #writeStatus(
     { id, version }: Service,
     status: Partial<AutoUpdateStatus>,
     settled: Millis,
-    found?: Newer,
+    newerImage?: NewerImage,
   ): Promise<void> {
     const { store, clock } = this.options;
     await store.update((view) => {
@@ -132,26 +148,33 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
       if (stored?.version.index !== version.index) return []; // the user's change has enqueued the service again
       const { auto_update: schedule } = stored.spec;
       const { image = '' } = stored.auto_update_status ?? {};
-      const auto_update_status = { schedule, settled: rfc3339(settled), image, problem: '', retry_at: '', ...status };
-      auto_update_status.problem = cut(auto_update_status.problem, limits.status_text_bytes_max);
+      const auto_update_status = {
+        schedule,
+        settled: formatRfc3339(settled),
+        image,
+        problem: '',
+        retry_at: '',
+        ...status,
+      };
+      auto_update_status.problem = truncateToBytes(auto_update_status.problem, limits.status_text_bytes_max);
       const moment = { view, now: clock.now() };
-      const change = found && changeOf(moment, stored, withImage(stored.spec, found));
+      const change = newerImage && computeUpdate(moment, stored, withImage(stored.spec, newerImage));
       const update_status = isJob(stored.spec)
         ? null
-        : begun(moment, 'updating', 'update to a newer image in progress');
-      const updated = change && { ...change, update_status, ...noVersions };
+        : createUpdateStatus(moment, 'updating', 'update to a newer image in progress');
+      const updated = change && { ...change, update_status, ...CLEARED_VERSION_HISTORY };
       const object = { ...stored, ...updated, auto_update_status };
-      return withRevision(moment, stored, object, { cause: 'auto_updated' });
+      return buildRevisionedWrites(moment, stored, object, { cause: 'auto_updated' });
     });
   }
 }
 
-function tagOf({ spec }: Service): Tag {
+function getServiceTag({ spec }: Service): ImageTag {
   const { container_spec: container } = spec.task_template;
-  return { image: withoutDigest(container.image), login: loginFor(container.image, container) };
+  return { image: withoutDigest(container.image), login: selectRegistryLogin(container.image, container) };
 }
 
-function withImage(spec: ServiceSpec, { image, platforms }: Newer): ServiceSpec {
+function withImage(spec: ServiceSpec, { image, platforms }: NewerImage): ServiceSpec {
   const { container_spec, placement } = spec.task_template;
   const task_template = { ...spec.task_template, container_spec: { ...container_spec, image } };
   if (platforms.length > 0 || placement) task_template.placement = { ...(placement ?? makePlacement()), platforms };
@@ -162,12 +185,12 @@ const isAutoUpdating = (service: Service): boolean =>
   service.spec.auto_update !== '' && isUpdating(service) && !service.stopped;
 
 /** Whether other services must wait for the automatic update of this service. */
-function holdsUp(service: Service, now: Millis): boolean {
-  const since = parseTime(service.update_status?.started_at ?? '');
-  return isAutoUpdating(service) && waitsUntil(since, HOLDS_UP_MAX, now) > now;
+function blocksOtherUpdates(service: Service, now: Millis): boolean {
+  const startedAt = parseTime(service.update_status?.started_at ?? '');
+  return isAutoUpdating(service) && computeWaitEnd(startedAt, BLOCKING_TIME_MAX, now) > now;
 }
 
-function endsUpdate(event: EventOf<'service'>): boolean {
+function isEndOfUpdate(event: EventOf<'service'>): boolean {
   if (event.action === 'create') return false;
   if (event.action === 'remove') return isAutoUpdating(event.object);
   return isAutoUpdating(event.old) && !isAutoUpdating(event.object);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { rfc3339, SimClock } from '../../../lib/clock.js';
+import { formatRfc3339, SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import type { AutoscaleInput } from '../../../proto/gen/swarm/v1/Autoscale.js';
@@ -35,7 +35,7 @@ async function setUp(replicas: number, autoscale: AutoscaleInput, nano_cpus = 0)
         service_id: 's',
         status,
         desired_state: 'running',
-        running_since: rfc3339(clock.now()),
+        running_since: formatRfc3339(clock.now()),
         spec: { resources: { limits: { nano_cpus } } },
       } as const;
       const added = Array.from({ length: Math.max(0, count() - tasks.length) }, (_, i) =>

@@ -7,68 +7,68 @@
  * - Watches: services with `autoscale`, and the CPU usage of their tasks.
  * - Never: changes a service that is stopped or scaled to 0.
  */
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { possibleReplicas } from '../../../model/service/replica-limits.js';
-import { wantedReplicas } from '../../../model/service/stopped.js';
-import { runsReady } from '../../../model/task/readiness.js';
-import { isWanted } from '../../../model/task/state.js';
-import { SAMPLE_EVERY } from '../../../model/usage/use.js';
+import { computeAllowedReplicas } from '../../../model/service/replica-limits.js';
+import { getDesiredReplicas } from '../../../model/service/stopped.js';
+import { isRunningAndReady } from '../../../model/task/readiness.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
+import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { getsNoTraffic } from '../../rules/tasks/canary-traffic.js';
-import { isLost } from '../../rules/tasks/task.js';
-import { waitsUntil } from '../../rules/tasks/wait.js';
+import { isExcludedFromTraffic } from '../../rules/tasks/canary-traffic.js';
+import { isOnLostNode } from '../../rules/tasks/task.js';
+import { computeWaitEnd } from '../../rules/tasks/wait.js';
 import type { StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
-import type { Processors } from './cpu-use.js';
-import { Recent, replicasFor, type Load } from './decide.js';
+import type { CpuUsageByTask } from './cpu-usage.js';
+import { ReplicaStabilizer, computeReplicas, type ServiceCpuLoad } from './decide.js';
 
-const LOOK_EVERY: Millis = 15_000;
+const MEASURE_INTERVAL: Millis = 15_000;
 /** Engines that have not responded within this time are omitted, so that they do not delay the other results. */
-const ANSWER_WITHIN: Millis = 5_000;
+const MEASURE_TIMEOUT: Millis = 5_000;
 /**
  * New tasks are not measured for this long: many programs use a whole CPU in their first 30 s, and the latest sample
  * may cover the last two sampling periods.
  */
-const START: Millis = 30_000 + 2 * SAMPLE_EVERY;
+const WARM_UP_TIME: Millis = 30_000 + 2 * SAMPLE_INTERVAL;
 /** A task without a CPU limit is measured against one CPU. */
-const PROCESSOR = 1e9;
+const NANO_CPUS_PER_CPU = 1e9;
 
 /**
  * Missing measurements are reported only after this many in a row. Shorter gaps may come from the restart of a node or
  * an engine.
  */
-const SILENT_LOOKS_MOST = 8;
-const NOT_MEASURED = 'no node reports the CPU usage of the tasks, so their number is unchanged';
+const FAILED_MEASUREMENTS_MAX = 8;
+const NOT_MEASURED_MESSAGE = 'no node reports the CPU usage of the tasks, so their number is unchanged';
 
 /**
  * The queue key for measuring all services together, which contacts each node only once. The other keys are service
  * ids.
  */
-const LOOK = '';
+const MEASURE_KEY = '';
 
 export interface AutoscalerOptions extends LoopOptions {
   /** Returns the CPU usage of the tasks. Omits tasks that cannot be measured before `signal` is aborted. */
-  cpuUse: (tasks: readonly Task[], signal: AbortSignal) => Promise<Processors>;
+  cpuUse: (tasks: readonly Task[], signal: AbortSignal) => Promise<CpuUsageByTask>;
 }
 
 export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   readonly name = 'autoscaler';
-  readonly #recent = new Map<string, Recent>();
-  #lookedAt = -Infinity;
+  readonly #stabilizers = new Map<string, ReplicaStabilizer>();
+  #measuredAt = -Infinity;
   /** For each service, how many measurements in a row have covered none of its running tasks. */
-  readonly #silent = new Map<string, number>();
+  readonly #failedMeasurements = new Map<string, number>();
   /** Each service's load from the last measurement, until `reconcile` has used it. */
-  readonly #loads = new Map<string, Load>();
+  readonly #loads = new Map<string, ServiceCpuLoad>();
 
   override async stop(): Promise<void> {
     await super.stop();
-    this.#recent.clear();
-    this.#silent.clear();
+    this.#stabilizers.clear();
+    this.#failedMeasurements.clear();
     this.#loads.clear();
-    this.#lookedAt = -Infinity;
+    this.#measuredAt = -Infinity;
   }
 
   protected enqueueAll(): void {
@@ -76,70 +76,79 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   }
   protected readonly watches: Watches = { service: ({ object }) => this.#enqueueService(object) };
   #enqueueService({ id, spec }: Service): void {
-    if (!spec.autoscale && !this.#recent.has(id)) return;
+    if (!spec.autoscale && !this.#stabilizers.has(id)) return;
     this.enqueue(id);
-    this.enqueue(LOOK);
+    this.enqueue(MEASURE_KEY);
   }
 
   protected async reconcile(id: string): Promise<void> {
-    if (id === LOOK) return this.#look();
+    if (id === MEASURE_KEY) return this.#measure();
     const load = this.#loads.get(id);
     this.#loads.delete(id);
     const service = this.options.store.view.services.get(id);
     const autoscale = service?.spec.autoscale;
-    const replicas = service ? replicasOf(service) : 0;
+    const replicas = service ? getReplicas(service) : 0;
     if (!service || !autoscale || replicas === 0) {
-      this.#recent.delete(id);
-      this.#silent.delete(id);
+      this.#stabilizers.delete(id);
+      this.#failedMeasurements.delete(id);
       return;
     }
-    const allowed = possibleReplicas(service.spec);
+    const allowed = computeAllowedReplicas(service.spec);
     if (allowed !== replicas) return this.#scale(service, allowed, 0);
     if (!load) return;
     if (load.measured === 0) {
-      if ((this.#silent.get(id) ?? 0) >= SILENT_LOOKS_MOST) await this.#tell(service, NOT_MEASURED);
+      if ((this.#failedMeasurements.get(id) ?? 0) >= FAILED_MEASUREMENTS_MAX)
+        await this.#setProblem(service, NOT_MEASURED_MESSAGE);
       return;
     }
-    await this.#tell(service, '');
-    const recent = this.#recent.get(id) ?? new Recent();
-    this.#recent.set(id, recent);
-    const wanted = recent.settle(replicasFor(load, replicas, autoscale), replicas, this.options.clock.monotonic());
+    await this.#setProblem(service, '');
+    const stabilizer = this.#stabilizers.get(id) ?? new ReplicaStabilizer();
+    this.#stabilizers.set(id, stabilizer);
+    const desired = stabilizer.stabilize(
+      computeReplicas(load, replicas, autoscale),
+      replicas,
+      this.options.clock.monotonic(),
+    );
     // Report at least 1%, since a `cpu_percent` of 0 means that the replica limits caused the scaling.
-    if (wanted !== replicas) await this.#scale(service, wanted, Math.max(1, Math.round(load.used / load.measured)));
+    if (desired !== replicas) await this.#scale(service, desired, Math.max(1, Math.round(load.used / load.measured)));
   }
 
-  async #look(): Promise<void> {
+  async #measure(): Promise<void> {
     const { store, clock, cpuUse } = this.options;
     const now = clock.monotonic();
-    const rest = this.#lookedAt + LOOK_EVERY - now;
-    if (rest > 0) return this.enqueueAfter(LOOK, rest);
+    const delay = this.#measuredAt + MEASURE_INTERVAL - now;
+    if (delay > 0) return this.enqueueAfter(MEASURE_KEY, delay);
     const services = [...store.view.services.values()].filter(
-      (service) => service.spec.autoscale && replicasOf(service) > 0,
+      (service) => service.spec.autoscale && getReplicas(service) > 0,
     );
     if (services.length === 0) return; // the next autoscaled service enqueues this key
-    this.#lookedAt = now;
-    this.enqueueAfter(LOOK, LOOK_EVERY);
-    const measured = services.map(({ id }) =>
-      [...store.view.tasks.byService(id)].filter((task) => isMeasured(task, store.view, clock.now())),
+    this.#measuredAt = now;
+    this.enqueueAfter(MEASURE_KEY, MEASURE_INTERVAL);
+    const tasksByService = services.map(({ id }) =>
+      [...store.view.tasks.byService(id)].filter((task) => shouldMeasure(task, store.view, clock.now())),
     );
-    const processors = await this.jobs.inTime(ANSWER_WITHIN, (signal) => cpuUse(measured.flat(), signal));
+    const cpuByTask = await this.jobs.runWithTimeout(MEASURE_TIMEOUT, (signal) =>
+      cpuUse(tasksByService.flat(), signal),
+    );
     for (const [i, { id }] of services.entries()) {
-      const tasks = measured[i] ?? [];
-      const load = loadOf(tasks, processors);
-      if (load.measured > 0) this.#silent.delete(id);
-      else if (tasks.length > 0) this.#silent.set(id, (this.#silent.get(id) ?? 0) + 1);
+      const tasks = tasksByService[i] ?? [];
+      const load = computeLoad(tasks, cpuByTask);
+      if (load.measured > 0) this.#failedMeasurements.delete(id);
+      else if (tasks.length > 0) this.#failedMeasurements.set(id, (this.#failedMeasurements.get(id) ?? 0) + 1);
       this.#loads.set(id, load);
       this.enqueue(id);
     }
   }
 
-  async #tell({ id, autoscale_status: known }: Service, problem: string): Promise<void> {
-    if ((known?.problem ?? '') === problem) return;
+  async #setProblem({ id, autoscale_status: status }: Service, problem: string): Promise<void> {
+    if ((status?.problem ?? '') === problem) return;
     await this.options.store.update((view) => {
       const stored = view.services.get(id);
       if (!stored?.spec.autoscale) return [];
-      const last = stored.autoscale_status ?? { scaled_at: '', from: 0, to: 0, cpu_percent: 0 };
-      return [{ action: 'update', kind: 'service', object: { ...stored, autoscale_status: { ...last, problem } } }];
+      const lastStatus = stored.autoscale_status ?? { scaled_at: '', from: 0, to: 0, cpu_percent: 0 };
+      return [
+        { action: 'update', kind: 'service', object: { ...stored, autoscale_status: { ...lastStatus, problem } } },
+      ];
     });
   }
 
@@ -147,18 +156,18 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   async #scale(service: Service, to: number, cpu_percent: number): Promise<void> {
     const { store, clock, log } = this.options;
     const { id, spec } = service;
-    const from = replicasOf(service);
+    const from = getReplicas(service);
     log.info({ service: spec.name, from, to, cpu_percent }, 'scaling a service');
     await store.update((view) => {
       const stored = view.services.get(id);
-      if (!stored?.spec.autoscale || replicasOf(stored) !== from) return [];
+      if (!stored?.spec.autoscale || getReplicas(stored) !== from) return [];
       const { mode } = makeServiceSpec({ mode: { replicated: { replicas: to } } });
       const version = { spec_version: stored.spec_version.index, replicas: from };
       const object = {
         ...stored,
         spec: { ...stored.spec, mode },
         previous_spec: stored.previous_spec && { ...stored.previous_spec, mode },
-        autoscale_status: { scaled_at: rfc3339(clock.now()), from, to, cpu_percent, problem: '' },
+        autoscale_status: { scaled_at: formatRfc3339(clock.now()), from, to, cpu_percent, problem: '' },
         versions_before_scaling: [...stored.versions_before_scaling, version].slice(-limits.changes_while_editing_max),
       };
       return [{ action: 'update', kind: 'service', object }];
@@ -166,20 +175,20 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
   }
 }
 
-const replicasOf = (service: Service): number => wantedReplicas(service) ?? 0;
+const getReplicas = (service: Service): number => getDesiredReplicas(service) ?? 0;
 
-function isMeasured(task: Task, view: StoreView, now: Millis): boolean {
-  if (!isWanted(task) || !runsReady(task) || isLost(task, view)) return false;
-  if (getsNoTraffic(task, view)) return false; // such a task is idle, whatever the load is
-  return task.running_since !== '' && waitsUntil(parseTime(task.running_since), START, now) <= now;
+function shouldMeasure(task: Task, view: StoreView, now: Millis): boolean {
+  if (!isDesiredToRun(task) || !isRunningAndReady(task) || isOnLostNode(task, view)) return false;
+  if (isExcludedFromTraffic(task, view)) return false; // such a task is idle, whatever the load is
+  return task.running_since !== '' && computeWaitEnd(parseTime(task.running_since), WARM_UP_TIME, now) <= now;
 }
 
-function loadOf(tasks: readonly Task[], processors: Processors): Load {
+function computeLoad(tasks: readonly Task[], cpuByTask: CpuUsageByTask): ServiceCpuLoad {
   const load = { used: 0, measured: 0 };
   for (const { id, spec } of tasks) {
-    const busy = processors.get(id);
-    if (busy === undefined) continue;
-    load.used += (100 * busy * PROCESSOR) / (spec.resources?.limits?.nano_cpus || PROCESSOR);
+    const cpus = cpuByTask.get(id);
+    if (cpus === undefined) continue;
+    load.used += (100 * cpus * NANO_CPUS_PER_CPU) / (spec.resources?.limits?.nano_cpus || NANO_CPUS_PER_CPU);
     load.measured++;
   }
   return load;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { QUIET, Recent, replicasFor } from './decide.js';
+import { STABILIZATION_WINDOW, ReplicaStabilizer, computeReplicas } from './decide.js';
 
 const bounds = { min: 2, max: 10, cpu_percent: 50 };
 
@@ -19,21 +19,21 @@ test('autoscale: the number of replicas follows the load, within its bounds', ()
     [0, 1, 4, 3, 'and as busy here'],
     [0, 0, 4, 4, 'nothing is known'],
   ] as const)
-    assert.equal(replicasFor({ used, measured }, replicas, bounds), wanted, why);
+    assert.equal(computeReplicas({ used, measured }, replicas, bounds), wanted, why);
 });
 
 test('autoscale: tasks are added at once, and removed when fewer were enough for five minutes', () => {
-  const recent = new Recent();
-  assert.equal(recent.settle(6, 4, 0), 6);
-  assert.equal(recent.settle(3, 6, QUIET - 1), 6, 'it has not looked on for long');
-  assert.equal(recent.settle(2, 6, QUIET), 3, 'as many as were necessary in that time');
-  assert.equal(recent.settle(2, 3, 2 * QUIET), 2);
+  const recent = new ReplicaStabilizer();
+  assert.equal(recent.stabilize(6, 4, 0), 6);
+  assert.equal(recent.stabilize(3, 6, STABILIZATION_WINDOW - 1), 6, 'it has not looked on for long');
+  assert.equal(recent.stabilize(2, 6, STABILIZATION_WINDOW), 3, 'as many as were necessary in that time');
+  assert.equal(recent.stabilize(2, 3, 2 * STABILIZATION_WINDOW), 2);
 });
 
 test('autoscale: tasks that a user has added for an expected load stay for five minutes too', () => {
-  const recent = new Recent();
-  for (const at of [0, QUIET]) recent.settle(2, 2, at);
-  assert.equal(recent.settle(2, 8, QUIET + 1), 8);
-  assert.equal(recent.settle(2, 8, 2 * QUIET), 8);
-  assert.equal(recent.settle(2, 8, 2 * QUIET + 1), 2);
+  const recent = new ReplicaStabilizer();
+  for (const at of [0, STABILIZATION_WINDOW]) recent.stabilize(2, 2, at);
+  assert.equal(recent.stabilize(2, 8, STABILIZATION_WINDOW + 1), 8);
+  assert.equal(recent.stabilize(2, 8, 2 * STABILIZATION_WINDOW), 8);
+  assert.equal(recent.stabilize(2, 8, 2 * STABILIZATION_WINDOW + 1), 2);
 });

@@ -1,9 +1,9 @@
 /** Computes the number of replicas for a CPU load, by the rules of Kubernetes' HorizontalPodAutoscaler. Pure. */
 import type { Millis } from '../../../lib/clock.js';
-import { withinBounds } from '../../../model/service/replica-limits.js';
+import { clampReplicas } from '../../../model/service/replica-limits.js';
 import type { Autoscale } from '../../../proto/gen/swarm/v1/Autoscale.js';
 
-export interface Load {
+export interface ServiceCpuLoad {
   /** Sum of the measured tasks' usage, each in percent of its limit. */
   used: number;
   /** The number of measured tasks. The other tasks have just started, or their node does not respond. */
@@ -15,42 +15,47 @@ export interface Load {
  */
 const TOLERANCE = 0.1;
 /** Limits growth in one step, since one measurement may show a short peak. */
-const GROWTH = 2;
+const GROWTH_FACTOR_MAX = 2;
 /**
  * A service scales down only after fewer replicas have been enough for this long. Load often returns, and starting a
  * task takes longer than stopping one.
  */
-export const QUIET: Millis = 300_000;
+export const STABILIZATION_WINDOW: Millis = 300_000;
 
 /**
  * Unmeasured tasks count as idle when scaling up, and as busy when scaling down, so that a guess never causes a change.
  */
-export function replicasFor({ used, measured }: Load, replicas: number, autoscale: Autoscale): number {
+export function computeReplicas({ used, measured }: ServiceCpuLoad, replicas: number, autoscale: Autoscale): number {
   const { cpu_percent: target } = autoscale;
   const needed = used / target;
-  const unknown = Math.max(0, replicas - measured);
+  const unmeasured = Math.max(0, replicas - measured);
   if (needed > (1 + TOLERANCE) * replicas)
-    return withinBounds(Math.min(Math.ceil(needed), GROWTH * replicas), autoscale);
-  if (needed + unknown < (1 - TOLERANCE) * replicas) return withinBounds(Math.ceil(needed + unknown), autoscale);
+    return clampReplicas(Math.min(Math.ceil(needed), GROWTH_FACTOR_MAX * replicas), autoscale);
+  if (needed + unmeasured < (1 - TOLERANCE) * replicas) return clampReplicas(Math.ceil(needed + unmeasured), autoscale);
   return replicas;
 }
 
 /** Delays scaling down, by remembering how many replicas one service's load has recently needed. */
-export class Recent {
-  #looks: { at: Millis; replicas: number }[] = [];
+export class ReplicaStabilizer {
+  #recommendations: { at: Millis; replicas: number }[] = [];
   /** The number that `stabilize` last returned. */
-  #chosen: number | undefined;
+  #lastResult: number | undefined;
 
   /**
    * Records the number of replicas that the load needs now, and returns the number to use. Scaling up applies at once.
    * The number falls only after fewer replicas have been enough for STABILIZATION_WINDOW. A number that a user or an
    * earlier leader has chosen counts as needed.
    */
-  settle(wanted: number, present: number, now: Millis): number {
-    const replicas = present === this.#chosen ? wanted : Math.max(wanted, present);
-    this.#looks = [...this.#looks.filter(({ at }) => at > now - QUIET), { at: now, replicas }];
-    this.#chosen =
-      wanted >= present ? wanted : Math.min(present, Math.max(...this.#looks.map((look) => look.replicas)));
-    return this.#chosen;
+  stabilize(recommended: number, current: number, now: Millis): number {
+    const replicas = current === this.#lastResult ? recommended : Math.max(recommended, current);
+    this.#recommendations = [
+      ...this.#recommendations.filter(({ at }) => at > now - STABILIZATION_WINDOW),
+      { at: now, replicas },
+    ];
+    this.#lastResult =
+      recommended >= current
+        ? recommended
+        : Math.min(current, Math.max(...this.#recommendations.map((recommendation) => recommendation.replicas)));
+    return this.#lastResult;
   }
 }

@@ -3,12 +3,12 @@
  * running stack by one that cannot start.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { someOf } from '../../../lib/some-of.js';
-import { bindsOf, isUsersPath } from '../../../model/host-paths/binds.js';
-import { wantsNoTasks } from '../../../model/service/stopped.js';
-import { firstTaskOf } from '../../../model/volume/policy.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { listHostBinds, isUserPath } from '../../../model/host-paths/binds.js';
+import { shouldHaveNoTasks } from '../../../model/service/stopped.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
 import type { Service } from '../../../proto/types.js';
-import { isUp } from '../../data/backups/nodes.js';
+import { isNodeUp } from '../../data/backups/nodes.js';
 import { findHostPaths } from '../../data/host-paths/find.js';
 
 /**
@@ -21,14 +21,14 @@ export async function checkBindSources(
   signal: AbortSignal,
 ): Promise<void> {
   const binds = services
-    .filter((service) => !wantsNoTasks(service) && !service.run_skipped)
-    .flatMap(({ spec }) => bindsOf(firstTaskOf(spec)));
-  const paths = [...new Set(binds.flatMap(({ path, creates }) => (creates ? [] : path)))].filter(isUsersPath);
+    .filter((service) => !shouldHaveNoTasks(service) && !service.run_skipped)
+    .flatMap(({ spec }) => listHostBinds(buildFirstSlotTask(spec)));
+  const paths = [...new Set(binds.flatMap(({ path, creates }) => (creates ? [] : path)))].filter(isUserPath);
   if (paths.length === 0) return;
   const found = await findHostPaths(options, { paths }, signal);
-  const hasOneUp = (nodeIds: string[]): boolean => nodeIds.some((id) => isUp(options.store.view, id));
-  const missing = found.paths.filter(({ node_ids }) => !hasOneUp(node_ids)).map(({ path }) => path);
-  if (missing.length === 0 || hasOneUp(found.unanswered_node_ids)) return;
-  const why = `its services mount ${someOf(missing)} from their host, which neither the set nor a node has. Copy or create that first`;
+  const isAnyUp = (nodeIds: string[]): boolean => nodeIds.some((id) => isNodeUp(options.store.view, id));
+  const missing = found.paths.filter(({ node_ids }) => !isAnyUp(node_ids)).map(({ path }) => path);
+  if (missing.length === 0 || isAnyUp(found.unanswered_node_ids)) return;
+  const why = `its services mount ${formatShortList(missing)} from their host, which neither the set nor a node has. Copy or create that first`;
   throw swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
 }

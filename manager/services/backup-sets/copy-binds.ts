@@ -2,7 +2,7 @@
  * Decides which bind mounts an isolated copy of a stack (`stack restore --as` or `--test`) may keep. The copy must not
  * reach the original, and a read-only mount does not prevent a task from writing to a socket. Pure.
  */
-import { isUsersPath, isWithin } from '../../../model/host-paths/binds.js';
+import { isUserPath, isWithin } from '../../../model/host-paths/binds.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Mount, Service, ServiceSpec } from '../../../proto/types.js';
 
@@ -13,30 +13,30 @@ export type BindKind = (typeof BIND_KINDS)[number];
 /** Keyed by the source path of a mount. A path without an entry is `unknown`. */
 export type BindKinds = ReadonlyMap<string, BindKind>;
 
-export const bindMountsOf = ({ task_template }: ServiceSpec): Mount[] =>
+export const getBindMounts = ({ task_template }: ServiceSpec): Mount[] =>
   task_template.container_spec.mounts.filter(({ type }) => type === 'bind');
 
 /**
  * Returns why the copy of the service may not mount `source`, or undefined if it may. `services` are all services of
  * the original stack.
  */
-export function whyWithheld(
+export function findWithholdReason(
   source: string,
-  user: string,
+  serviceName: string,
   services: readonly Service[],
   kinds: BindKinds,
 ): string | undefined {
-  if (!isUsersPath(source))
+  if (!isUserPath(source))
     return /^\/(etc|usr)\/(?!.*\.sock(et)?$)/.test(source) ? undefined : 'it is a socket or belongs to the system';
   const kind = kinds.get(source) ?? 'unknown';
   if (kind === 'socket') return 'a socket or a named pipe there may lead to the original';
   if (kind === 'unknown') return 'not all nodes could search it for sockets';
   if (kind === 'file') return undefined;
   // A server that is stopped or restarting has no socket that the search could find, so writable mounts count too.
-  const writesThere = ({ source: path, read_only }: Mount): boolean =>
-    !read_only && isUsersPath(path) && kinds.get(path) !== 'file' && (isWithin(path, source) || isWithin(source, path));
+  const isWritableOverlap = ({ source: path, read_only }: Mount): boolean =>
+    !read_only && isUserPath(path) && kinds.get(path) !== 'file' && (isWithin(path, source) || isWithin(source, path));
   const server = services.find(
-    ({ spec }) => spec.name !== user && !isJob(spec) && bindMountsOf(spec).some(writesThere),
+    ({ spec }) => spec.name !== serviceName && !isJob(spec) && getBindMounts(spec).some(isWritableOverlap),
   );
   return server && `${server.spec.name} mounts it writable, and may create a socket there`;
 }

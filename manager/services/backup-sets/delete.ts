@@ -2,32 +2,37 @@
  * Deletes the backup sets of a removed stack, and the backups of its volumes. No progress is stored: after an
  * interruption, a repeated request finds what is left.
  */
-import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { setsRepositoryOf, stackOfRepository } from '../../../model/stack/backup.js';
-import { mountedVolumes } from '../../../model/stack/own-volumes.js';
-import { checkAdmits, checkStackAdmits } from '../../../model/volume/arbiter.js';
-import { archiveOf } from '../../../model/volume/archive.js';
-import type { Repository } from '../../../model/volume/calls/backup.js';
-import { MANAGERS } from '../../../model/volume/repository.js';
+import { formatSetsRepositoryId, parseSetsRepositoryId } from '../../../model/stack/backup.js';
+import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
+import { ensureVolumeAllows, ensureStackAllows } from '../../../model/volume/arbiter.js';
+import { toArchiveRepository } from '../../../model/volume/archive.js';
+import type { ResticRepository } from '../../../model/volume/calls/backup.js';
+import { MANAGERS_VOLUME_ID } from '../../../model/volume/repository.js';
 import type { DeleteStackBackupsRequest } from '../../../proto/gen/swarm/v1/DeleteStackBackupsRequest.js';
 import type { DeleteStackBackupsResponse } from '../../../proto/gen/swarm/v1/DeleteStackBackupsResponse.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { BackupTargetSpec, Volume } from '../../../proto/types.js';
-import { addressOf, clusterIdOf, isNew, type Caller } from '../../data/backups/repository.js';
-import { untilStored } from '../../loops/until.js';
-import { hasStack } from '../../rules/objects/removed.js';
+import {
+  getRepositoryAddress,
+  getClusterId,
+  isNewRepository,
+  type RepositoryCaller,
+} from '../../data/backups/repository.js';
+import { waitForStore } from '../../loops/wait-for-store.js';
+import { hasStack } from '../../rules/objects/tombstones.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
-import { shownNode } from '../../rules/volumes/find.js';
-import { updated } from '../../rules/volumes/operation.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
+import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { decideOwnership, parseVolumeName } from './ownership.js';
-import { findRecordsUsingSets, written } from './record.js';
+import { findRecordsUsingSets, writeStackRecord } from './record.js';
 
-interface Found {
-  repository: Repository;
+interface FoundRepository {
+  repository: ResticRepository;
   /** The repository's entry in the response. */
   shown: DeleteStackBackupsResponse['repositories'][number];
 }
@@ -36,9 +41,9 @@ interface Found {
  * Lists the stack's repositories, and deletes those that the request has `confirmed`. Throws BACKUPS_IN_USE,
  * STACK_BUSY, VOLUME_BUSY, and the errors of the targets.
  */
-export async function deleteBackups(
+export async function deleteStackBackups(
   store: Store,
-  caller: Caller,
+  caller: RepositoryCaller,
   request: DeleteStackBackupsRequest,
 ): Promise<DeleteStackBackupsResponse> {
   const { view } = store;
@@ -46,12 +51,12 @@ export async function deleteBackups(
   const { stack, target, confirmed } = request;
   if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
   checkUnused(view, stack, []);
-  const found: Found[] = [];
-  const kept: string[] = [];
+  const found: FoundRepository[] = [];
+  const keptNotes: string[] = [];
   for (const { spec } of target === '' ? [...view.backupTargets.values()] : [resolveBackupTarget(view, target)]) {
     const result = await searchTarget(view, caller, request, spec);
     found.push(...result.found);
-    kept.push(...result.kept);
+    keptNotes.push(...result.kept);
   }
   // Sets are deleted first, so that an interruption leaves no set whose volumes are missing.
   const chosen = found
@@ -60,7 +65,7 @@ export async function deleteBackups(
   const volumeIds = chosen.flatMap(({ shown }) => shown.volume || []);
   const isArchived = (): boolean => volumeIds.every((id) => findReceiverNode(view.volumes.get(id)) === undefined);
   checkUnused(view, stack, volumeIds);
-  await untilStored({ store, clock, signal }, isArchived, limits.stop_wait_ms);
+  await waitForStore({ store, clock, signal }, isArchived, limits.stop_wait_ms);
   checkArchived(view, stack, volumeIds);
   if (confirmed.length > 0)
     for (const { repository } of chosen) {
@@ -70,20 +75,22 @@ export async function deleteBackups(
       });
       await callNode(nodeId, 'backup-delete', { repository, stack }, { signal });
     }
-  return { repositories: chosen.map(({ shown }) => shown), kept };
+  return { repositories: chosen.map(({ shown }) => shown), kept: keptNotes };
 }
 
 async function searchTarget(
   view: StoreView,
-  { callNode, nodeId, signal }: Caller,
+  { callNode, nodeId, signal }: RepositoryCaller,
   { stack, cluster_id, volumes: named }: DeleteStackBackupsRequest,
   target: BackupTargetSpec,
-): Promise<{ found: Found[]; kept: string[] }> {
+): Promise<{ found: FoundRepository[]; kept: string[] }> {
   const { repositories } = await callNode(nodeId, 'target-list', { target }, { signal });
-  const own = repositories
-    .filter(({ clusterId, volumeId }) => clusterId === (cluster_id || clusterIdOf(view)) && volumeId !== MANAGERS)
+  const clusterRepositories = repositories
+    .filter(
+      ({ clusterId, volumeId }) => clusterId === (cluster_id || getClusterId(view)) && volumeId !== MANAGERS_VOLUME_ID,
+    )
     .map((name) => ({ ...name, target }));
-  const summaries = await mapConcurrently(own, limits.backup_lists_max, async (repository) => {
+  const summaries = await mapConcurrently(clusterRepositories, limits.backup_lists_max, async (repository) => {
     try {
       return { repository, ...(await callNode(nodeId, 'backup-summary', { repository }, { signal })) };
     } catch (error) {
@@ -93,41 +100,42 @@ async function searchTarget(
     }
   });
   const withSets = summaries.flatMap(({ repository, snapshots, error }) =>
-    snapshots > 0 || error ? (stackOfRepository(repository.volumeId) ?? []) : [],
+    snapshots > 0 || error ? (parseSetsRepositoryId(repository.volumeId) ?? []) : [],
   );
-  const found: Found[] = [];
-  const kept: string[] = [];
+  const found: FoundRepository[] = [];
+  const keptNotes: string[] = [];
   for (const { repository, snapshots, stacks, error } of summaries) {
     const { volumeId } = repository;
-    const address = addressOf(repository);
-    const isSets = volumeId === setsRepositoryOf(stack);
-    if (!isSets && stackOfRepository(volumeId) !== undefined) continue;
-    const ownership = isSets ? 'own' : decideOwnership(view, { stack, named, withSets }, volumeId, stacks);
+    const address = getRepositoryAddress(repository);
+    const isSetRepository = volumeId === formatSetsRepositoryId(stack);
+    if (!isSetRepository && parseSetsRepositoryId(volumeId) !== undefined) continue;
+    const ownership = isSetRepository ? 'own' : decideOwnership(view, { stack, named, withSets }, volumeId, stacks);
     if (ownership === 'own') {
       if (error) throw error;
-      const { parts } = isSets
+      const { parts } = isSetRepository
         ? { parts: [] }
-        : await callNode(nodeId, 'archive-list', { repository: archiveOf(repository) }, { signal });
-      const shown = { address, volume: isSets ? '' : volumeId, snapshots, wal_parts: parts.length };
+        : await callNode(nodeId, 'archive-list', { repository: toArchiveRepository(repository) }, { signal });
+      const shown = { address, volume: isSetRepository ? '' : volumeId, snapshots, wal_parts: parts.length };
       if (snapshots + stacks.length + parts.length > 0) found.push({ repository, shown });
-    } else if (error) kept.push(`${address} stays, since it cannot be read: ${messageOf(error)}`);
+    } else if (error) keptNotes.push(`${address} stays, since it cannot be read: ${getErrorMessage(error)}`);
     else if (ownership !== 'foreign' && snapshots > 0)
-      kept.push(`The backups of the volume ${volumeId} stay, since ${ownership.staysSince}`);
+      keptNotes.push(`The backups of the volume ${volumeId} stay, since ${ownership.staysSince}`);
   }
-  return { found, kept };
+  return { found, kept: keptNotes };
 }
 
-const refuse = (stack: string, why: string): Error => swarmError('BACKUPS_IN_USE', { stack, why });
+const createInUseError = (stack: string, why: string): Error => swarmError('BACKUPS_IN_USE', { stack, why });
 
 function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[]): void {
-  if (hasStack(view, stack)) throw refuse(stack, `it still exists. First run "swarm stack rm ${shellQuote(stack)}"`);
-  for (const record of findRecordsUsingSets(view, stack)) checkStackAdmits(record, 'removal of the true copy');
+  if (hasStack(view, stack))
+    throw createInUseError(stack, `it still exists. First run "swarm stack rm ${shellQuote(stack)}"`);
+  for (const record of findRecordsUsingSets(view, stack)) ensureStackAllows(record, 'removal of the true copy');
   const names = volumeIds.map(parseVolumeName);
   for (const { spec } of view.services.values())
-    for (const [name] of mountedVolumes(spec))
-      if (names.includes(name)) throw refuse(stack, `the service ${spec.name} uses its volume ${name}`);
+    for (const [name] of listMountedVolumes(spec))
+      if (names.includes(name)) throw createInUseError(stack, `the service ${spec.name} uses its volume ${name}`);
   for (const volume of volumeIds.flatMap((id) => view.volumes.get(id) ?? []))
-    checkAdmits(view, volume, 'removal of the true copy');
+    ensureVolumeAllows(view, volume, 'removal of the true copy');
 }
 
 /**
@@ -143,8 +151,11 @@ function checkArchived(view: StoreView, stack: string, volumeIds: readonly strin
   for (const id of volumeIds) {
     const nodeId = findReceiverNode(view.volumes.get(id));
     if (nodeId === undefined) continue;
-    const node = shownNode(view, nodeId);
-    throw refuse(stack, `${node} has yet to store the last WAL of ${id}. Try again, or remove that node if it is lost`);
+    const node = formatNodeName(view, nodeId);
+    throw createInUseError(
+      stack,
+      `${node} has yet to store the last WAL of ${id}. Try again, or remove that node if it is lost`,
+    );
   }
 }
 
@@ -152,9 +163,12 @@ function checkArchived(view: StoreView, stack: string, volumeIds: readonly strin
  * Clears the backup status that refers to the repository. If the stack is deployed again, it must not count as
  * protected, and its database needs a new base backup.
  */
-function resetStatus(view: StoreView, stack: string, repository: Repository): StoreChange[] {
+function resetStatus(view: StoreView, stack: string, repository: ResticRepository): StoreChange[] {
   const { backup_status: blank } = makeVolume({});
   const [record, volume] = [view.stackBackups.get(stack), view.volumes.get(repository.volumeId)];
-  if (record && !isNew(record.status, repository)) return [written(view, { ...record, status: blank })];
-  return volume && !isNew(volume.backup_status, repository) ? [updated({ ...volume, backup_status: blank })] : [];
+  if (record && !isNewRepository(record.status, repository))
+    return [writeStackRecord(view, { ...record, status: blank })];
+  return volume && !isNewRepository(volume.backup_status, repository)
+    ? [buildVolumeUpdate({ ...volume, backup_status: blank })]
+    : [];
 }

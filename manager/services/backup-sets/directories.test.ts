@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import { makeNode, makeService } from '../../../proto/objects.js';
 import { Hosts, mounting } from '../../testing/host-path-cluster.js';
 import { specOf, type SpecOverrides } from '../../testing/volume-cluster.js';
-import { checkDirectories } from './directories.js';
+import { checkRestoreDirectories } from './directories.js';
 
 const inStack = (stack: string) => ({ labels: { [STACK_LABEL]: stack } });
 
 function restore(hosts: Hosts, spec: SpecOverrides, request: Partial<RestoreStackRequest> = {}): Promise<string[]> {
   const plan = { stack: 'shop', services: [makeService({ spec: specOf('shop_db', spec) })], volumes: [] };
-  return checkDirectories(hosts.options, request as RestoreStackRequest, plan, new AbortController().signal);
+  return checkRestoreDirectories(hosts.options, request as RestoreStackRequest, plan, new AbortController().signal);
 }
 
 test('a set from before a conversion needs consent, also after the stack was removed', async () => {
   const hosts = await Hosts.start();
   const node = hosts.cluster.view.nodes.get('h1')!;
-  const write = { service: 'shop_db', stack: 'shop', target: '/0', last_write: rfc3339(0) };
+  const write = { service: 'shop_db', stack: 'shop', target: '/0', last_write: formatRfc3339(0) };
   const write_records = [
     { ...write, path: '/srv/db', epoch: 1 },
     { ...write, volume: 'data', path: '/', epoch: 2, is_project_folder: true },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
 import { sleep } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { stackOperationDoing } from '../../../model/stack/backup-words.js';
+import { describeStackOperationProgress } from '../../../model/stack/operation-text.js';
 import { prepareVirtualTime, SetWorld } from './testing/set-world.js';
 
 before(() => prepareVirtualTime());
@@ -32,7 +32,7 @@ test('a backup shows how far its image is read and stored', async () => {
   const seen = new Set<string>();
   store.watch(() => {
     const { operation } = world.record();
-    if (operation?.progress) seen.add(stackOperationDoing(operation));
+    if (operation?.progress) seen.add(describeStackOperationProgress(operation));
   });
   assert.match(await world.backUp(), /^succeeded/);
   assert.deepEqual(

@@ -3,21 +3,21 @@
  * volumes.
  */
 import type { Cancel } from '../../../lib/clock.js';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { VolumeProgress } from '../../../proto/types.js';
-import type { StackRun } from './stack-run.js';
+import type { StackOperationRun } from './stack-run.js';
 
-export class ImageProgress {
-  readonly #run: StackRun;
+export class SetImageProgress {
+  readonly #run: StackOperationRun;
   /** False for a scheduled backup, which nobody watches. */
-  #isShown: boolean;
+  #shouldStore: boolean;
   #progress: VolumeProgress | null = null;
-  #cancel: Cancel | undefined;
+  #cancelTimer: Cancel | undefined;
 
-  constructor(run: StackRun) {
+  constructor(run: StackOperationRun) {
     this.#run = run;
-    this.#isShown = !run.operation.automatic;
+    this.#shouldStore = !run.operation.automatic;
   }
 
   /**
@@ -28,16 +28,17 @@ export class ImageProgress {
     let bytes = 0;
     const addBytes = (count: number): void => {
       this.#progress = { step, bytes: (bytes += count), total_bytes, expected_pause: 0, phase: 'working' };
-      if (this.#isShown) this.#cancel ??= this.#run.options.clock.after(limits.volume_progress_ms, () => this.#store());
+      if (this.#shouldStore)
+        this.#cancelTimer ??= this.#run.options.clock.after(limits.volume_progress_ms, () => this.#store());
     };
     addBytes(0);
     return addBytes;
   }
 
   end(): void {
-    this.#isShown = false;
+    this.#shouldStore = false;
     this.#progress = null;
-    this.#cancel?.();
+    this.#cancelTimer?.();
   }
 
   /** The next write is scheduled only after this one, so that writes do not pile up behind a slow disk. */
@@ -45,7 +46,9 @@ export class ImageProgress {
     const { stack, options } = this.#run;
     void this.#run
       .advance(() => ({ operation: { progress: this.#progress } }))
-      .catch((error: unknown) => options.log.debug({ stack, reason: messageOf(error) }, 'progress was not stored'))
-      .finally(() => (this.#cancel = undefined));
+      .catch((error: unknown) =>
+        options.log.debug({ stack, reason: getErrorMessage(error) }, 'progress was not stored'),
+      )
+      .finally(() => (this.#cancelTimer = undefined));
   }
 }

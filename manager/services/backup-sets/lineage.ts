@@ -3,7 +3,7 @@
  * which its data was restored, and `fork_times` has the time of the restored set for each of them. Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
-import { toSecond } from '../../../model/volume/spans.js';
+import { truncateToSecond } from '../../../model/volume/spans.js';
 import type { BackupSet } from '../../../proto/types.js';
 
 type Lineage = Pick<BackupSet, 'ancestors' | 'fork_times'>;
@@ -12,12 +12,12 @@ type Lineage = Pick<BackupSet, 'ancestors' | 'fork_times'>;
  * Returns the lineage for the future sets of a stack that was restored from `set`. A copy under another name has no
  * ancestors.
  */
-export function lineageAfter(set: BackupSet, stack: string, ownCluster: string): Lineage {
+export function computeLineage(set: BackupSet, stack: string, ownClusterId: string): Lineage {
   if (stack !== set.stack) return { ancestors: [], fork_times: {} };
   const forks = Object.entries({ ...set.fork_times, [set.cluster_id]: set.time });
   return {
-    ancestors: [...new Set([...set.ancestors, set.cluster_id])].filter((id) => id !== ownCluster),
-    fork_times: Object.fromEntries(forks.filter(([id]) => id !== ownCluster)),
+    ancestors: [...new Set([...set.ancestors, set.cluster_id])].filter((id) => id !== ownClusterId),
+    fork_times: Object.fromEntries(forks.filter(([id]) => id !== ownClusterId)),
   };
 }
 
@@ -25,11 +25,11 @@ export function lineageAfter(set: BackupSet, stack: string, ownCluster: string):
  * Whether `set` is known to descend from `other`, or from a later set of that cluster. Both times come from that
  * cluster's clock.
  */
-export const continues = (set: BackupSet, other: BackupSet): boolean =>
+export const descendsFrom = (set: BackupSet, other: BackupSet): boolean =>
   parseTime(other.time) <= parseTime(set.fork_times[other.cluster_id] ?? '');
 
 /** `sets` must be sorted oldest first. */
-export const lastOfEachCluster = (sets: readonly BackupSet[]): BackupSet[] => [
+export const listLatestPerCluster = (sets: readonly BackupSet[]): BackupSet[] => [
   ...new Map(sets.map((set) => [set.cluster_id, set])).values(),
 ];
 
@@ -37,10 +37,10 @@ export const lastOfEachCluster = (sets: readonly BackupSet[]): BackupSet[] => [
  * Returns the latest set of each ancestor cluster that may have kept running after the restore, as production does
  * after a trial restore elsewhere.
  */
-export const forksOf = (set: BackupSet, sets: readonly BackupSet[]): BackupSet[] =>
-  lastOfEachCluster(sets).filter((last) => set.ancestors.includes(last.cluster_id) && !continues(set, last));
+export const findForks = (set: BackupSet, sets: readonly BackupSet[]): BackupSet[] =>
+  listLatestPerCluster(sets).filter((last) => set.ancestors.includes(last.cluster_id) && !descendsFrom(set, last));
 
-export function originText({ fork_times }: BackupSet, ancestor: string): string {
+export function describeSetOrigin({ fork_times }: BackupSet, ancestor: string): string {
   const time = fork_times[ancestor];
-  return `restored from ${ancestor}${time === undefined ? '' : ` as of ${toSecond(time)}`}`;
+  return `restored from ${ancestor}${time === undefined ? '' : ` as of ${truncateToSecond(time)}`}`;
 }

@@ -1,22 +1,22 @@
 /** Backups and restores of a clustered store, whose members have the volumes kv-1 to kv-3. */
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
-import { MINUTE, rfc3339 } from '../../../lib/clock.js';
+import { MINUTE, formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { servesAsMember } from '../../../model/disruption/availability.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { IDLE_COMMAND } from '../../../model/volume/calls/backup.js';
-import { stepsWithout } from '../../../model/health/remedies.js';
-import { waysWithout } from '../../../model/volume/doubts.js';
-import { policyWarnings } from '../../../model/warnings/volume-settings.js';
+import { listNodeLossSteps } from '../../../model/health/remedies.js';
+import { listRecoveryOptions } from '../../../model/volume/doubts.js';
+import { listVolumePolicyWarnings } from '../../../model/warnings/volume-settings.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import { makeTask } from '../../../proto/objects.js';
-import { withAnswerToLoss } from '../../data/backups/loss.js';
+import { withLossOperation } from '../../data/backups/loss.js';
 import { BackupApi } from '../../data/backups/requests.js';
 import { NEVER } from '../../data/backups/testing/backup-world.js';
 import { moveVolume, previewMove } from '../../data/volumes/move-requests.js';
 import { withOperation } from '../../rules/volumes/operation.js';
-import { awaitsVolume } from '../../rules/volumes/waits.js';
+import { createNodeDownError } from '../../rules/volumes/waits.js';
 import { specOf, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { setStopped } from '../requests/stop-start.js';
 import { prepareVirtualTime, SetWorld } from './testing/set-world.js';
@@ -68,7 +68,7 @@ async function loseMember({ cluster }: SetWorld, name: string): Promise<void> {
   await cluster.settle(MINUTE);
 }
 const answerLoss = ({ cluster }: SetWorld) =>
-  withAnswerToLoss({ view: cluster.view, now: cluster.clock.now(), newId: () => 'op' }, cluster.volume('kv-1'));
+  withLossOperation({ view: cluster.view, now: cluster.clock.now(), newId: () => 'op' }, cluster.volume('kv-1'));
 
 for (const [shape, make] of Object.entries({ replicas: makeReplicas, 'separate services': makeSeparateServices }))
   test(`${shape}: with same_dump, a set stops no member, and restores all from one dump`, async () => {
@@ -110,17 +110,17 @@ test('a lost member waits, and the advice is recovery from its peers, or a whole
   const { operation, backup_status } = answerLoss(world);
   assert.equal(operation, null);
   assert.match(backup_status.restore_failure, /one member of kv/);
-  const { err } = awaitsVolume(cluster.view, cluster.volume('kv-1'));
+  const { err } = createNodeDownError(cluster.view, cluster.volume('kv-1'));
   assert.match(err, /not restored automatically.*recover from its peers with "swarm volume use --empty kv-1"$/);
   assert.doesNotMatch(err, /swarm volume restore/);
   await loseMember(world, 'kv-2');
-  assert.deepEqual(waysWithout(cluster.volume('kv-1'), cluster.view), [
+  assert.deepEqual(listRecoveryOptions(cluster.volume('kv-1'), cluster.view), [
     'restore all members of kv together with "swarm stack restore shop"',
   ]);
 });
 
 const adviseOnLoss = ({ cluster: { view, clock } }: SetWorld, nodeId: string): string =>
-  stepsWithout([nodeId], { view, now: clock.now() }).join();
+  listNodeLossSteps([nodeId], { view, now: clock.now() }).join();
 
 test('where membership is a guess, the advice has the restore of one volume, in the form that is accepted', async () => {
   const waiting = makeReplicas(DUMP, { volumes: [{ source: SOURCE, backup: DUMP, on_loss: 'wait' }] });
@@ -150,9 +150,9 @@ test('without a majority, the advice needs no peers, and no backup set that does
     await loseMember(world, 'kv-1');
     await loseMember(world, 'kv-2');
     const volume = cluster.volume('kv-1');
-    const last_good_at = backup ? rfc3339(cluster.clock.now()) : '';
+    const last_good_at = backup ? formatRfc3339(cluster.clock.now()) : '';
     const backedUp = { ...volume, backup_status: { ...volume.backup_status, last_good_at } };
-    assert.match(waysWithout(backedUp, cluster.view).join(), advice);
+    assert.match(listRecoveryOptions(backedUp, cluster.view).join(), advice);
   }
 });
 
@@ -232,7 +232,7 @@ test('shards, and replicas in a swarm with older defaults, are restored one by o
 
 test('dumps of members get a warning, unless they are the same one or the members are independent', () => {
   const warn = (...args: Parameters<typeof makeReplicas>): string[] =>
-    policyWarnings(specOf('kv', makeReplicas(...args)['kv']));
+    listVolumePolicyWarnings(specOf('kv', makeReplicas(...args)['kv']));
   assert.match(warn(DUMP).join(), /^kv: each member is restored from its own dump/);
   assert.deepEqual([...warn({ ...DUMP, same_dump: true }), ...warn(DUMP, { quorum: { disabled: true } })], []);
 });

@@ -3,8 +3,8 @@
  * they are kept. Pure.
  */
 import { isRemoval } from '../../../model/revision/stack-history.js';
-import { mountedVolumes } from '../../../model/stack/own-volumes.js';
-import { hasStack } from '../../rules/objects/removed.js';
+import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
+import { hasStack } from '../../rules/objects/tombstones.js';
 import type { StoreView } from '../../store/types.js';
 
 export interface OwnershipEvidence {
@@ -28,33 +28,34 @@ export function decideOwnership(
   view: StoreView,
   evidence: OwnershipEvidence,
   id: string,
-  tagged: readonly string[],
+  taggedStacks: readonly string[],
 ): BackupOwnership {
   const { stack, named, withSets } = evidence;
   const name = parseVolumeName(id);
   const revisions = [...view.stackRevisions.values()];
   // The stacks whose files have defined the volume, as opposed to mounting it as an external volume.
-  const definers = revisions
-    .flatMap(({ services }) => services.flatMap(mountedVolumes))
-    .flatMap(([volume, definer]) => (volume === name && definer !== undefined ? definer : []));
-  const claimants = [...tagged, ...definers];
+  const definingStacks = revisions
+    .flatMap(({ services }) => services.flatMap(listMountedVolumes))
+    .flatMap(([volume, definingStack]) => (volume === name && definingStack !== undefined ? definingStack : []));
+  const claimants = [...taggedStacks, ...definingStacks];
   const isClaimed = claimants.includes(stack) || named.includes(name);
   if (!isClaimed && (claimants.length > 0 || !name.startsWith(`${stack}_`))) return 'foreign';
 
   const others = claimants.filter((other) => other !== stack);
-  const sharer = others.find((other) => tagged.includes(other) && withSets.includes(other));
-  if (sharer !== undefined) return { staysSince: `the sets of the stack ${sharer} include it` };
-  const mayReturn = (other: string): boolean => revisions.some((one) => one.stack === other && isRemoval(one));
-  const user = others.find((other) => hasStack(view, other) || mayReturn(other));
-  if (user !== undefined && !named.includes(name))
-    return { staysSince: `the stack ${user} has used it too${advise(name)}` };
+  const sharingStack = others.find((other) => taggedStacks.includes(other) && withSets.includes(other));
+  if (sharingStack !== undefined) return { staysSince: `the sets of the stack ${sharingStack} include it` };
+  const isRecoverable = (other: string): boolean => revisions.some((one) => one.stack === other && isRemoval(one));
+  const otherUser = others.find((other) => hasStack(view, other) || isRecoverable(other));
+  if (otherUser !== undefined && !named.includes(name))
+    return { staysSince: `the stack ${otherUser} has used it too${formatVolumeHint(name)}` };
   if (isClaimed) return 'own';
 
   // "shop_test_db" may belong to the stack "shop" or to "shop_test". Only a name with one underscore is unambiguous.
   const services = view.volumes.get(id)?.services ?? [];
-  const isOwnName = (one: string): boolean => one.startsWith(`${stack}_`) && one.split('_').length === 2;
+  const isOwnName = (candidate: string): boolean =>
+    candidate.startsWith(`${stack}_`) && candidate.split('_').length === 2;
   if (services.every((one) => one.startsWith(`${stack}_`)) && [name, ...services].some(isOwnName)) return 'own';
-  return { staysSince: `nothing shows that it was this stack's${advise(name)}` };
+  return { staysSince: `nothing shows that it was this stack's${formatVolumeHint(name)}` };
 }
 
-const advise = (name: string): string => `. To delete them too, add --volume ${name}`;
+const formatVolumeHint = (name: string): string => `. To delete them too, add --volume ${name}`;

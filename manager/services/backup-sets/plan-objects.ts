@@ -7,40 +7,46 @@ import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { withSuccessors } from '../../../model/revision/successors.js';
-import { BASE_LABEL, isVersionOf, VERSION_LABEL, versionName } from '../../../model/stack/payload-versions.js';
-import { isVariableValue } from '../../../model/variables/names.js';
+import { BASE_LABEL, isVersionName, VERSION_LABEL, formatVersionName } from '../../../model/stack/payload-versions.js';
+import { isVariableSecret } from '../../../model/variables/names.js';
 import type { ObjectName } from '../../../proto/gen/swarm/v1/ObjectName.js';
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
-import { makeConfig, makeNetwork, makeSecret, sameMessage } from '../../../proto/objects.js';
+import { makeConfig, makeNetwork, makeSecret, isSameMessage } from '../../../proto/objects.js';
 import type { Config, Network, Secret, ServiceSpec, SetManifest } from '../../../proto/types.js';
-import { stillThere } from '../../rules/networks/network-users.js';
-import { contentOfValue, hasValue, keptValuesOf, nextValue, storedVariablesOf } from '../../rules/objects/variables.js';
-import { checkPayload, payloadsOf, sameData } from '../../rules/specs/payloads.js';
-import type { Context } from '../../rules/tasks/plan.js';
+import { createPendingRemovalError } from '../../rules/networks/network-users.js';
+import {
+  toVariableValue,
+  hasValue,
+  listStoredValues,
+  createValueSecret,
+  readStackVariables,
+} from '../../rules/objects/variables.js';
+import { checkPayload, getPayloadTable, isSameData } from '../../rules/specs/payloads.js';
+import type { ReconcileContext } from '../../rules/tasks/plan.js';
 import { checkNetworkFree, validateNetworkSpec } from '../../rules/validate/network-spec.js';
-import { emptyTables } from '../../store/kinds.js';
-import type { PayloadKind } from '../../store/references.js';
+import { createEmptyTables } from '../../store/kinds.js';
+import type { PayloadObjectKind } from '../../store/references.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 export type RestoreStep = RestoreStackResponse['steps'][number];
-type Objects = Pick<SetManifest, 'networks' | 'secrets' | 'configs' | 'variables'>;
+type SetObjects = Pick<SetManifest, 'networks' | 'secrets' | 'configs' | 'variables'>;
 type Payload = Secret | Config;
 
-export class ObjectPlan {
+export class RestoreObjectPlan {
   readonly creations: StoreChange[] = [];
   readonly steps: RestoreStep[] = [];
   /** The store as it will be after `creations`. */
   readonly view: StoreView;
   /** The set's variables, with the ids that their values have in this cluster. */
   readonly variables: SetManifest['variables'];
-  readonly #context: Context;
+  readonly #context: ReconcileContext;
   readonly #stack: string;
-  readonly #tables = emptyTables();
+  readonly #tables = createEmptyTables();
   /** Maps the id of each object in the set to its counterpart in this cluster. */
   readonly successors = new Map<string, ObjectName>();
 
   /** Throws the validation errors of these objects, and STACK_RESTORE_IMPOSSIBLE. */
-  constructor(context: Context, stack: string, manifest: Objects) {
+  constructor(context: ReconcileContext, stack: string, manifest: SetObjects) {
     const { view } = context;
     const { networks, secrets, configs } = this.#tables;
     this.#context = context;
@@ -49,11 +55,11 @@ export class ObjectPlan {
     for (const secret of view.secrets.values()) secrets.put(secret);
     for (const config of view.configs.values()) configs.put(config);
     this.view = { ...view, networks, secrets, configs };
-    for (const network of manifest.networks) this.#note('network', network, this.#network(network));
-    this.variables = this.#variables(manifest);
-    for (const secret of manifest.secrets.filter((one) => !isVariableValue(one)))
-      this.#note('secret', secret, this.#payload('secret', secret));
-    for (const config of manifest.configs) this.#note('config', config, this.#payload('config', config));
+    for (const network of manifest.networks) this.#addStep('network', network, this.#planNetwork(network));
+    this.variables = this.#planVariables(manifest);
+    for (const secret of manifest.secrets.filter((candidate) => !isVariableSecret(candidate)))
+      this.#addStep('secret', secret, this.#planPayload('secret', secret));
+    for (const config of manifest.configs) this.#addStep('config', config, this.#planPayload('config', config));
   }
 
   /** Translates a service specification from the set to the ids and names of this cluster. */
@@ -61,9 +67,9 @@ export class ObjectPlan {
     return withSuccessors(spec, (id) => must(this.successors.get(id), 'an object that a service of the set names'));
   }
 
-  #note(kind: PayloadKind | 'network', wanted: Payload | Network, object: Payload | Network): void {
+  #addStep(kind: PayloadObjectKind | 'network', source: Payload | Network, object: Payload | Network): void {
     const { name } = object.spec;
-    const table = this.#tables.of(kind);
+    const table = this.#tables.getWritableTable(kind);
     const isNew = !table.get(object.id);
     if (isNew) {
       table.put(object);
@@ -71,40 +77,40 @@ export class ObjectPlan {
     }
     const isInternal = 'internal' in object.spec && object.spec.internal;
     const detail =
-      name !== wanted.spec.name ? `the former content of ${wanted.spec.name}` : isInternal ? 'internal' : '';
+      name !== source.spec.name ? `the former content of ${source.spec.name}` : isInternal ? 'internal' : '';
     this.steps.push({ kind, name, action: isNew ? 'create' : 'keep', detail });
-    this.successors.set(wanted.id, { kind, id: object.id, name });
+    this.successors.set(source.id, { kind, id: object.id, name });
   }
 
   /** A copy of a stack gets its own values, since a service may not refer to the values of another stack. */
-  #variables({ secrets, variables }: Objects): SetManifest['variables'] {
+  #planVariables({ secrets, variables }: SetObjects): SetManifest['variables'] {
     const stack = this.#stack;
-    const kept = keptValuesOf(this.view, stack);
-    const { values: present } = storedVariablesOf(this.view, stack);
-    for (const wanted of secrets.filter(isVariableValue)) {
-      const value = { ...contentOfValue(wanted), stack };
-      const now = present.get(value.name);
-      let object = [now, ...kept].find((secret) => secret && hasValue(secret, value));
+    const storedValues = listStoredValues(this.view, stack);
+    const { values: currentValues } = readStackVariables(this.view, stack);
+    for (const source of secrets.filter(isVariableSecret)) {
+      const value = { ...toVariableValue(source), stack };
+      const current = currentValues.get(value.name);
+      let object = [current, ...storedValues].find((secret) => secret && hasValue(secret, value));
       if (!object) {
-        object = nextValue(this.#context.newId(), value, kept);
-        kept.push(object);
+        object = createValueSecret(this.#context.newId(), value, storedValues);
+        storedValues.push(object);
         this.#tables.secrets.put(object);
         this.creations.push({ action: 'create', kind: 'secret', object });
       }
-      this.successors.set(wanted.id, { kind: 'secret', id: object.id, name: object.spec.name });
-      if (object !== now && variables?.secret_ids.includes(wanted.id))
-        this.steps.push({ kind: 'variable', name: value.name, action: now ? 'replace' : 'create', detail: '' });
+      this.successors.set(source.id, { kind: 'secret', id: object.id, name: object.spec.name });
+      if (object !== current && variables?.secret_ids.includes(source.id))
+        this.steps.push({ kind: 'variable', name: value.name, action: current ? 'replace' : 'create', detail: '' });
     }
     return (
       variables && { ...variables, secret_ids: variables.secret_ids.flatMap((id) => this.successors.get(id)?.id ?? []) }
     );
   }
 
-  #network({ spec }: Network): Network {
+  #planNetwork({ spec }: Network): Network {
     const { view } = this;
     const stack = this.#stack;
     const stored = view.networks.byName(spec.name);
-    if (stored?.pending_delete) throw stillThere(view, stored, this.#context.now);
+    if (stored?.pending_delete) throw createPendingRemovalError(view, stored, this.#context.now);
     if (
       stored &&
       COPY_LABEL in spec.labels &&
@@ -124,23 +130,24 @@ export class ObjectPlan {
    * Returns the secret or config to use. If its name now has other content, the set's content becomes a new version
    * that belongs to the stack.
    */
-  #payload(kind: PayloadKind, { spec }: Payload): Payload {
+  #planPayload(kind: PayloadObjectKind, { spec }: Payload): Payload {
     const stack = this.#stack;
-    const all: Payload[] = [...payloadsOf(this.view, kind).values()];
+    const allPayloads: Payload[] = [...getPayloadTable(this.view, kind).values()];
     const base =
       spec.labels[STACK_LABEL] === stack ? (spec.labels[BASE_LABEL] ?? spec.name) : `${stack}_ext-${spec.name}`;
-    const versions = all.filter(({ spec: { name } }) => name === spec.name || isVersionOf(name, base));
+    const versions = allPayloads.filter(({ spec: { name } }) => name === spec.name || isVersionName(name, base));
     const same = versions.find(
-      (one) => sameData(one.spec.data, spec.data) && sameMessage(one.spec.templating, spec.templating),
+      (candidate) =>
+        isSameData(candidate.spec.data, spec.data) && isSameMessage(candidate.spec.templating, spec.templating),
     );
     if (same) return same;
-    const isTaken = (name: string): boolean => versions.some((one) => one.spec.name === name);
-    let version = Math.max(0, ...versions.map((one) => Number(one.spec.labels[VERSION_LABEL]) || 0)) + 1;
-    while (isTaken(versionName(base, version))) version++;
+    const isTaken = (name: string): boolean => versions.some((candidate) => candidate.spec.name === name);
+    let version = Math.max(0, ...versions.map((candidate) => Number(candidate.spec.labels[VERSION_LABEL]) || 0)) + 1;
+    while (isTaken(formatVersionName(base, version))) version++;
     const labels = { ...spec.labels, [STACK_LABEL]: stack, [BASE_LABEL]: base, [VERSION_LABEL]: String(version) };
     const input = {
       id: this.#context.newId(),
-      spec: isTaken(spec.name) ? { ...spec, name: versionName(base, version), labels } : spec,
+      spec: isTaken(spec.name) ? { ...spec, name: formatVersionName(base, version), labels } : spec,
     };
     const object = kind === 'secret' ? makeSecret(input) : makeConfig(input);
     checkPayload(kind, object.spec);

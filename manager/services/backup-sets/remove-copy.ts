@@ -3,73 +3,77 @@
  * belong to the copy, and is idempotent.
  */
 import { sleep, SECOND } from '../../../lib/clock.js';
-import { hasCode, messageOf } from '../../../lib/errors.js';
+import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
-import { copiesOf } from '../../../model/volume/refs.js';
-import { variablesRemoval } from '../../rules/objects/variables.js';
-import { shownNode } from '../../rules/volumes/find.js';
+import { listKnownCopies } from '../../../model/volume/refs.js';
+import { buildVariablesRemoval } from '../../rules/objects/variables.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
 import type { Table } from '../../store/types.js';
 import { NetworkApi } from '../../routes/networks/requests.js';
-import { servicesOf } from '../deploys/stack.js';
-import { configApi, secretApi } from '../requests/payload-api.js';
-import { mountedNames } from './restore-plan.js';
-import { stopServices } from './restore.js';
-import type { StackRun } from './stack-run.js';
+import { listStackServices } from '../deploys/stack.js';
+import { createConfigApi, createSecretApi } from '../requests/payload-api.js';
+import { listMountedVolumeNames } from './restore-plan.js';
+import { stopStackServices } from './restore.js';
+import type { StackOperationRun } from './stack-run.js';
 
 type Labelled = { id: string; spec: { name: string; labels: Record<string, string> } };
 
-export async function removeCopy(run: StackRun): Promise<void> {
+export async function removeTestCopy(run: StackOperationRun): Promise<void> {
   const { view, stack, options } = run;
-  const own = <Stored extends Labelled>(table: Table<Stored>): Stored[] =>
+  const listCopyObjects = <Stored extends Labelled>(table: Table<Stored>): Stored[] =>
     [...table.values()].filter(
       ({ spec: { name, labels } }) => name !== '' && labels[STACK_LABEL] === stack && COPY_LABEL in labels,
     );
   // Stop the services first: a node that is still preparing a task would create its volumes again.
-  if (own(view.services).length === servicesOf(view, stack).length) await stopServices(run);
+  if (listCopyObjects(view.services).length === listStackServices(view, stack).length) await stopStackServices(run);
   const { services, volumes } = run.operation;
   const names = [
-    ...new Set([...services.flatMap(({ spec }) => mountedNames(spec)), ...volumes.map(({ name }) => name)]),
+    ...new Set([...services.flatMap(({ spec }) => listMountedVolumeNames(spec)), ...volumes.map(({ name }) => name)]),
   ];
-  const tasks = () =>
+  const listTaskLocations = () =>
     names.flatMap((name) => [...view.tasks.byVolume(name)].map(({ node_id: nodeId }) => ({ name, nodeId })));
-  const records = () => names.flatMap((name) => [...view.volumes.byName(name)]);
+  const listRecords = () => names.flatMap((name) => [...view.volumes.byName(name)]);
   // Include the locations of tasks, since a volume that has only the project's files has no record.
-  const places = [...tasks(), ...records().flatMap(copiesOf)].filter(({ nodeId }) => nodeId !== '');
+  const locations = [...listTaskLocations(), ...listRecords().flatMap(listKnownCopies)].filter(
+    ({ nodeId }) => nodeId !== '',
+  );
 
   const warnings: string[] = [];
-  const attempt = (what: string, removal: Promise<unknown>): Promise<unknown> =>
+  const tryRemove = (what: string, removal: Promise<unknown>): Promise<unknown> =>
     removal.catch((error: unknown) => {
       run.signal.throwIfAborted();
-      if (!hasCode(error, 'NOT_FOUND')) warnings.push(`cannot remove ${what}: ${messageOf(error)}`);
+      if (!hasCode(error, 'NOT_FOUND')) warnings.push(`cannot remove ${what}: ${getErrorMessage(error)}`);
     });
-  while (own(view.services).length > 0)
+  while (listCopyObjects(view.services).length > 0)
     await run.advance(() => ({
-      changes: own(view.services)
+      changes: listCopyObjects(view.services)
         .slice(-1)
         .map((object) => ({ action: 'remove', kind: 'service', object })),
     }));
-  await run.until(() => tasks().length === 0, limits.set_removal_ms);
-  if (run.operation.variables) await run.advance(() => ({ changes: variablesRemoval(view, stack) }));
+  await run.waitUntil(() => listTaskLocations().length === 0, limits.set_removal_ms);
+  if (run.operation.variables) await run.advance(() => ({ changes: buildVariablesRemoval(view, stack) }));
   const removals = [
-    [view.secrets, secretApi(options)],
-    [view.configs, configApi(options)],
+    [view.secrets, createSecretApi(options)],
+    [view.configs, createConfigApi(options)],
     [view.networks, new NetworkApi(options)],
   ] as const;
   for (const [table, api] of removals)
-    for (const { id, spec } of own<Labelled>(table))
-      await attempt(spec.name, api.remove({ ref: id, when_unused: true }));
-  for (const [ref, place] of new Map(places.map((each) => [`${shownNode(view, each.nodeId)}:${each.name}`, each])))
-    await attempt(ref, removeVolume(run, place));
+    for (const { id, spec } of listCopyObjects<Labelled>(table))
+      await tryRemove(spec.name, api.remove({ ref: id, when_unused: true }));
+  for (const [ref, location] of new Map(
+    locations.map((entry) => [`${formatNodeName(view, entry.nodeId)}:${entry.name}`, entry]),
+  ))
+    await tryRemove(ref, removeVolume(run, location));
   await run.advance(() => ({
     operation: { warnings: [...run.operation.warnings, ...warnings] },
-    changes: warnings.length > 0 ? [] : records().map((object) => ({ action: 'remove', kind: 'volume', object })),
+    changes: warnings.length > 0 ? [] : listRecords().map((object) => ({ action: 'remove', kind: 'volume', object })),
   }));
 }
 
 /** Retries while the volume is in use, since the node may still be removing a task's container. */
 async function removeVolume(
-  { options: { callNode, clock }, signal }: StackRun,
+  { options: { callNode, clock }, signal }: StackOperationRun,
   { name, nodeId }: { name: string; nodeId: string },
 ): Promise<void> {
   for (const deadline = clock.monotonic() + limits.set_removal_ms; ; await sleep(clock, SECOND, signal)) {

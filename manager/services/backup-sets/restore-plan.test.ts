@@ -5,12 +5,12 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { SetManifestInput } from '../../../proto/gen/swarm/v1/SetManifest.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import { makeBackupTarget, makeCluster, makeNode, makeSecret, makeService } from '../../../proto/objects.js';
 import type { SetManifest } from '../../../proto/types.js';
-import { emptyTables } from '../../store/kinds.js';
+import { createEmptyTables } from '../../store/kinds.js';
 import type { BindKind } from './copy-binds.js';
-import { planRestore, type RestoreOptions } from './restore-plan.js';
+import { planStackRestore, type StackRestoreOptions } from './restore-plan.js';
 
 const labels = { [STACK_LABEL]: 'shop' };
 const mounting = (...sources: string[]) => ({
@@ -41,7 +41,7 @@ const volume = (name: string, services: string[], node = 'lost') => ({
 });
 
 function clusterOf(...hosts: string[]) {
-  const view = emptyTables();
+  const view = createEmptyTables();
   view.clusters.put(makeCluster({ id: 'new', feature_level: FEATURE_LEVEL }));
   view.backupTargets.put(makeBackupTarget({ id: 'v', spec: { name: 'vault' } }));
   for (const id of hosts)
@@ -51,12 +51,12 @@ function clusterOf(...hosts: string[]) {
   let ids = 0;
   const plan = (
     content: SetManifestInput,
-    overrides: Partial<RestoreOptions> = {},
+    overrides: Partial<StackRestoreOptions> = {},
     binds: Record<string, BindKind> = {},
   ) =>
-    planRestore(
+    planStackRestore(
       { view, now: 0, newId: () => `id${++ids}` },
-      codec<object, SetManifest>('SetManifest').canonical({ set: { stack: 'shop' }, ...content }),
+      getCodec<object, SetManifest>('SetManifest').canonical({ set: { stack: 'shop' }, ...content }),
       {
         ...{ stack: 'shop', allow_egress: false, drop_constraints: false },
         ...overrides,
@@ -65,7 +65,7 @@ function clusterOf(...hosts: string[]) {
     );
   return { view, plan };
 }
-const places = ({ volumes }: ReturnType<typeof planRestore>) =>
+const places = ({ volumes }: ReturnType<typeof planStackRestore>) =>
   volumes.map(({ record, nodeId }) => `${nodeId}:${record.name}`).sort();
 
 test('volumes that tasks connect go to one node, and others spread', () => {

@@ -6,62 +6,62 @@
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { isNamedAfter } from '../../../model/access/volume-owners.js';
+import { hasStackPrefix } from '../../../model/access/volume-owners.js';
 import { WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
 import { OWNERS_LEVEL } from '../../../model/features/table.js';
-import { isUnderWay, lastRequested } from '../../../model/revision/stack-history.js';
-import { stopTimeOf } from '../../../model/route/drain.js';
-import { toSecond } from '../../../model/volume/spans.js';
+import { isRevisionInProgress, findLastRequestedRevision } from '../../../model/revision/stack-history.js';
+import { computeMaxStopTime } from '../../../model/route/drain.js';
+import { truncateToSecond } from '../../../model/volume/spans.js';
 import type { BackupSet, StackOperation, StackRevision, VolumeOperation } from '../../../proto/types.js';
-import { clusterIdOf } from '../../data/backups/repository.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import { variablesRestore } from '../../rules/objects/variables.js';
-import type { Moment } from '../../rules/tasks/plan.js';
-import { hasEnded, isLost } from '../../rules/tasks/task.js';
-import { updated, withOperation } from '../../rules/volumes/operation.js';
+import { getClusterId } from '../../data/backups/repository.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { buildVariablesRestore } from '../../rules/objects/variables.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
+import { hasTerminated, isOnLostNode } from '../../rules/tasks/task.js';
+import { buildVolumeUpdate, withOperation } from '../../rules/volumes/operation.js';
 import type { StoreChange } from '../../store/types.js';
-import { accept } from '../deploys/request.js';
-import { confinementsOf, write } from '../deploys/revision.js';
-import { servicesOf } from '../deploys/stack.js';
+import { acceptDeploy } from '../deploys/request.js';
+import { collectConfinements, writeRevision } from '../deploys/revision.js';
+import { listStackServices } from '../deploys/stack.js';
 import { setStopped } from '../requests/stop-start.js';
 import { loadImages, unpackArtifacts } from './artifacts.js';
-import { repositoryOf, setsIn } from './catalog.js';
-import { chooseSet } from './choice.js';
-import { foldersToReset, recordFirstWrites, unreachedCopies } from './folders.js';
-import { lineageAfter } from './lineage.js';
-import type { VolumePlacement } from './plan-volumes.js';
-import { volumesAtWork } from './record.js';
-import { planRestore, type RestorePlan } from './restore-plan.js';
+import { getSetRepository, listRepositorySets } from './catalog.js';
+import { chooseSet } from './choose-set.js';
+import { planFolderResets, recordFirstWrites, describeUnreachableCopies } from './folders.js';
+import { computeLineage } from './lineage.js';
+import type { RestoredVolumePlacement } from './plan-volumes.js';
+import { listBusyVolumes } from './record.js';
+import { planStackRestore, type StackRestorePlan } from './restore-plan.js';
 import { readSet } from './set-archive.js';
-import { searchBinds } from './socket-search.js';
-import type { StackRun } from './stack-run.js';
+import { classifyBindSources } from './socket-search.js';
+import type { StackOperationRun } from './stack-run.js';
 
 /** Returns the message for the user. */
-export async function restore(run: StackRun): Promise<string> {
-  if (run.isIn('preparing')) await prepare(run);
-  if (run.isIn('copying')) await awaitStaging(run);
-  if (run.isIn('replacing')) await replace(run);
-  await awaitServices(run);
+export async function restoreStack(run: StackOperationRun): Promise<string> {
+  if (run.isInPhase('preparing')) await prepare(run);
+  if (run.isInPhase('copying')) await waitForStaging(run);
+  if (run.isInPhase('replacing')) await replaceData(run);
+  await waitForServices(run);
   const { kind, set, message } = run.operation;
   return kind === 'test'
-    ? `the backup set ${set.id} of ${toSecond(set.time)} can be restored: all services of its copy became healthy`
+    ? `the backup set ${set.id} of ${truncateToSecond(set.time)} can be restored: all services of its copy became healthy`
     : message;
 }
 
-async function prepare(run: StackRun): Promise<void> {
+async function prepare(run: StackOperationRun): Promise<void> {
   const { view, stack, operation } = run;
-  const set = operation.set.id === '' ? await lastSet(run, operation.set) : operation.set;
+  const set = operation.set.id === '' ? await findLatestSet(run, operation.set) : operation.set;
   const planOptions = { ...operation, stack };
-  const manifest = await readSet(view, run.caller, set, async (manifest, rest) => {
+  const manifest = await readSet(view, run.caller, set, async (manifest, entries) => {
     await unpackArtifacts(
       run,
-      { ...manifest, services: planRestore(run.context, manifest, planOptions).services },
-      rest,
+      { ...manifest, services: planStackRestore(run.context, manifest, planOptions).services },
+      entries,
     );
     return manifest;
   });
-  const binds = await searchBinds(run.options, manifest, stack, run.signal);
-  const plan = (): RestorePlan => planRestore(run.context, manifest, planOptions, binds);
+  const binds = await classifyBindSources(run.options, manifest, stack, run.signal);
+  const plan = (): StackRestorePlan => planStackRestore(run.context, manifest, planOptions, binds);
   await recordFirstWrites(run, plan().services); // so that an error comes before any service stops
   const warnings = await loadImages(
     run,
@@ -81,19 +81,22 @@ async function prepare(run: StackRun): Promise<void> {
         variables,
         volumes: volumes.map(({ source, record }) => ({ ...source, id: record.id })),
       },
-      changes: [...creations, ...volumeRequests(run, volumes)],
+      changes: [...creations, ...startVolumeRestores(run, volumes)],
     };
   });
 }
 
-async function lastSet({ view, caller }: StackRun, place: BackupSet): Promise<BackupSet> {
-  return chooseSet(await setsIn(caller, repositoryOf(view, place)), { ...place, set: '', at: '' }, place.cluster_id)
-    .set;
+async function findLatestSet({ view, caller }: StackOperationRun, location: BackupSet): Promise<BackupSet> {
+  return chooseSet(
+    await listRepositorySets(caller, getSetRepository(view, location)),
+    { ...location, set: '', at: '' },
+    location.cluster_id,
+  ).set;
 }
 
-function volumeRequests(
-  { view, stack, operation: { id }, context }: StackRun,
-  placements: readonly VolumePlacement[],
+function startVolumeRestores(
+  { view, stack, operation: { id }, context }: StackOperationRun,
+  placements: readonly RestoredVolumePlacement[],
 ): StoreChange[] {
   const volumes = placements.map(({ record }) => record.id);
   return placements.map(({ source, record, nodeId }) => {
@@ -101,8 +104,8 @@ function volumeRequests(
       (name) => !record.spread_services.includes(name),
     );
     // The volume may be created before any service mounts it, and then needs the label of its creator.
-    const isOwn = clusterLevel(view) >= OWNERS_LEVEL && isNamedAfter(record.name, stack);
-    const creator = record.creator || (isOwn ? stack : '');
+    const belongsToStack = getClusterLevel(view) >= OWNERS_LEVEL && hasStackPrefix(record.name, stack);
+    const creator = record.creator || (belongsToStack ? stack : '');
     const input = {
       id,
       stack,
@@ -120,91 +123,98 @@ function volumeRequests(
   });
 }
 
-async function awaitStaging(run: StackRun): Promise<void> {
+async function waitForStaging(run: StackOperationRun): Promise<void> {
   const { view, operation } = run;
-  await run.until(() =>
-    volumesAtWork(view, operation).every((volume) => volume.operation?.progress?.phase === 'staged'),
+  await run.waitUntil(() =>
+    listBusyVolumes(view, operation).every((volume) => volume.operation?.progress?.phase === 'staged'),
   );
   await run.advance(() => {
     if (run.operation.cancelled) throw swarmError('CANCELLED', { why: 'a user has cancelled it' });
-    const staged = volumesAtWork(view, operation);
+    const staged = listBusyVolumes(view, operation);
     // Write the volumes too, so that this transaction conflicts with a concurrent request that preempts their restores.
     return staged.length < operation.volumes.length
       ? {}
-      : { operation: { phase: 'replacing' }, changes: staged.map(updated) };
+      : { operation: { phase: 'replacing' }, changes: staged.map(buildVolumeUpdate) };
   });
-  if (run.isIn('copying')) await run.volumeResults();
+  if (run.isInPhase('copying')) await run.waitForVolumeResults();
 }
 
 /**
  * Keeps the services stopped until the volumes' operations have ended, even if a user starts one meanwhile. Returns the
  * results of those operations.
  */
-async function keepStopped(run: StackRun): Promise<VolumeOperation[]> {
+async function keepStopped(run: StackOperationRun): Promise<VolumeOperation[]> {
   const { view, stack, operation } = run;
-  const isStarted = (): boolean => servicesOf(view, stack).some(({ stopped }) => !stopped);
+  const isStarted = (): boolean => listStackServices(view, stack).some(({ stopped }) => !stopped);
   do {
-    await stopServices(run);
-    await run.until(() => isStarted() || volumesAtWork(view, operation).length === 0);
+    await stopStackServices(run);
+    await run.waitUntil(() => isStarted() || listBusyVolumes(view, operation).length === 0);
   } while (isStarted());
-  return run.volumeResults();
+  return run.waitForVolumeResults();
 }
 
 /**
  * Resets the project folders that have been written to since the set was made. Runs after the services have stopped,
  * when no task can write to another folder.
  */
-async function requestResets(run: StackRun): Promise<void> {
+async function startFolderResets(run: StackOperationRun): Promise<void> {
   const { view, stack } = run;
   const { services, volumes, warnings } = run.operation;
-  const doubts = await recordFirstWrites(run, services);
+  const nodeWarnings = await recordFirstWrites(run, services);
   await run.advance(() => {
     const restored = volumes
       .flatMap(({ id }) => view.volumes.get(id) ?? [])
       .map((record) => ({ record, nodeId: record.node_id }));
-    const resets = foldersToReset(view, stack, services, restored);
+    const resets = planFolderResets(view, stack, services, restored);
     return {
       operation: {
         volumes: [...volumes, ...resets.map(({ source, record }) => ({ ...source, id: record.id }))],
-        warnings: [...new Set([...warnings, ...doubts, ...unreachedCopies(view, services)])],
+        warnings: [...new Set([...warnings, ...nodeWarnings, ...describeUnreachableCopies(view, services)])],
       },
-      changes: volumeRequests(run, resets),
+      changes: startVolumeRestores(run, resets),
     };
   });
 }
 
-async function replace(run: StackRun): Promise<void> {
+async function replaceData(run: StackOperationRun): Promise<void> {
   const { view, stack } = run;
   const { set } = run.operation;
   await keepStopped(run);
-  await requestResets(run);
-  const done = `restored from the backup set ${set.id}`;
-  const notes = new Set((await keepStopped(run)).map(({ message }) => message.replace(done, '')));
+  await startFolderResets(run);
+  const successMessage = `restored from the backup set ${set.id}`;
+  const notes = new Set((await keepStopped(run)).map(({ message }) => message.replace(successMessage, '')));
   await run.advance(() => ({
-    record: lineageAfter(set, stack, clusterIdOf(view)),
-    operation: { phase: 'starting', message: [done, ...notes].join('') },
+    record: computeLineage(set, stack, getClusterId(view)),
+    operation: { phase: 'starting', message: [successMessage, ...notes].join('') },
     changes: [
-      ...deployOf(run.context, stack, run.operation),
-      ...variablesRestore(view, stack, run.operation.variables),
+      ...createRestoreDeploy(run.context, stack, run.operation),
+      ...buildVariablesRestore(view, stack, run.operation.variables),
     ],
   }));
 }
 
 /** Waits until all tasks have stopped, since even a task without a volume could write to a restored database. */
-export async function stopServices(run: StackRun): Promise<void> {
+export async function stopStackServices(run: StackOperationRun): Promise<void> {
   const { view } = run;
-  const live = servicesOf(view, run.stack);
-  await setStopped(run.options, { refs: live.map(({ id }) => id), stopped: true });
-  const tasks = () => live.flatMap(({ id }) => [...view.tasks.byService(id)]);
-  const patience = limits.stop_wait_ms + stopTimeOf(tasks());
-  await run.until(() => tasks().every((task) => task.node_id === '' || hasEnded(task) || isLost(task, view)), patience);
+  const liveServices = listStackServices(view, run.stack);
+  await setStopped(run.options, { refs: liveServices.map(({ id }) => id), stopped: true });
+  const tasks = () => liveServices.flatMap(({ id }) => [...view.tasks.byService(id)]);
+  const timeout = limits.stop_wait_ms + computeMaxStopTime(tasks());
+  await run.waitUntil(
+    () => tasks().every((task) => task.node_id === '' || hasTerminated(task) || isOnLostNode(task, view)),
+    timeout,
+  );
 }
 
 /**
  * Returns a deploy that removes the services and creates them again. With an update instead, canaries or an automatic
  * rollback would run the replaced version on the restored data.
  */
-function deployOf(moment: Moment, stack: string, { id, set, services, author }: StackOperation): StoreChange[] {
+function createRestoreDeploy(
+  moment: StoreMoment,
+  stack: string,
+  { id, set, services, author }: StackOperation,
+): StoreChange[] {
   const request = {
     ...{
       stack,
@@ -217,10 +227,10 @@ function deployOf(moment: Moment, stack: string, { id, set, services, author }: 
       convert_folders: [],
       set_variables: [],
       // The user has consented with the restore request, and the data has been replaced since then.
-      accept_older_data: clusterLevel(moment.view) >= WRITE_RECORDS_LEVEL,
+      accept_older_data: getClusterLevel(moment.view) >= WRITE_RECORDS_LEVEL,
     },
-    follows: lastRequested(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
-    remove_services: servicesOf(moment.view, stack).map(({ spec }) => spec.name),
+    follows: findLastRequestedRevision(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
+    remove_services: listStackServices(moment.view, stack).map(({ spec }) => spec.name),
     services: services.map(({ spec }) => ({
       spec,
       version: 0,
@@ -231,24 +241,24 @@ function deployOf(moment: Moment, stack: string, { id, set, services, author }: 
     timeout: millisToNanos(limits.set_start_ms),
     name: `backup set ${set.id}${set.release && `: ${set.release}`}`,
   };
-  const { changes, asked } = accept(moment, request, { author });
-  const steps = asked.steps.map((step) => {
+  const { changes, requested } = acceptDeploy(moment, request, { author });
+  const steps = requested.steps.map((step) => {
     const { run_skipped = false, stopped = false } = services.find(({ spec }) => spec.name === step.service) ?? {};
     return { ...step, run_skipped, stopped, dependents: [] };
   });
   // Removals come first and stopped services last, since a new service is created stopped if all others in its stack
   // are.
   steps.sort((a, b) => Number(b.removes) - Number(a.removes) || Number(a.stopped) - Number(b.stopped));
-  const revision = { ...asked, steps, confinements: confinementsOf(services) };
-  return changes.map((change) => (change.object === asked ? write('create', revision) : change));
+  const revision = { ...requested, steps, confinements: collectConfinements(services) };
+  return changes.map((change) => (change.object === requested ? writeRevision('create', revision) : change));
 }
 
-async function awaitServices(run: StackRun): Promise<void> {
+async function waitForServices(run: StackOperationRun): Promise<void> {
   const { id, kind } = run.operation;
-  const own = (): StackRevision[] =>
+  const listOwnRevisions = (): StackRevision[] =>
     run.view.stackRevisions.byStack(run.stack).filter(({ request_id }) => request_id === id);
-  await run.until(() => !own().some(isUnderWay));
-  const { state, message = 'the stack was removed' } = own()[0] ?? {};
+  await run.waitUntil(() => !listOwnRevisions().some(isRevisionInProgress));
+  const { state, message = 'the stack was removed' } = listOwnRevisions()[0] ?? {};
   if (state === 'succeeded' || (state === 'untried' && kind === 'restore')) return;
   throw swarmError('STACK_OPERATION_FAILED', {
     why: `the services have not become healthy: ${message || 'all are stopped'}`,

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { createDecipheriv, scryptSync } from 'node:crypto';
 import test from 'node:test';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import { makeBackupTarget } from '../../../proto/objects.js';
 import type { SetManifest } from '../../../proto/types.js';
 import { openManifest, sealManifest } from './seal.js';
 
-const manifest = codec<object, SetManifest>('SetManifest').canonical({
+const manifest = getCodec<object, SetManifest>('SetManifest').canonical({
   set: { id: 'one', stack: 'shop', cluster_id: 'c', time: 'noon' },
   secrets: [{ spec: { data: Buffer.from('hunter2') } }],
 });

@@ -7,20 +7,20 @@ import { randomBytes, scrypt } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { openPieces, SEAL_KEY_BYTES, sealPieces } from '../../../lib/seal.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import type { BackupSet, BackupTarget, SetManifest } from '../../../proto/types.js';
 
 const SALT_BYTES = 16;
-const COST = { N: 2 ** 15, r: 8, p: 1, maxmem: 2 ** 26 };
-const manifests = codec<SetManifest, SetManifest>('SetManifest');
+const SCRYPT_COST = { N: 2 ** 15, r: 8, p: 1, maxmem: 2 ** 26 };
+const manifestCodec = getCodec<SetManifest, SetManifest>('SetManifest');
 
-const keyOf = (recoveryKey: string, salt: Uint8Array): Promise<Buffer> =>
+const deriveKey = (recoveryKey: string, salt: Uint8Array): Promise<Buffer> =>
   new Promise((resolve, reject) =>
-    scrypt(recoveryKey, salt, SEAL_KEY_BYTES, COST, (error, key) => (error ? reject(error) : resolve(key))),
+    scrypt(recoveryKey, salt, SEAL_KEY_BYTES, SCRYPT_COST, (error, key) => (error ? reject(error) : resolve(key))),
   );
 
 /** Binds the manifest to the set's identity, so that forged tags cannot pass one set off as another. */
-const contextOf = ({ cluster_id, stack, id, time }: BackupSet): string =>
+const formatAssociatedData = ({ cluster_id, stack, id, time }: BackupSet): string =>
   `backup set 1 ${cluster_id} ${stack} ${id} ${time}`;
 
 /** Returns the salt, followed by the format of lib/seal.ts. Throws LIMIT_REACHED. */
@@ -28,7 +28,9 @@ export async function sealManifest(manifest: SetManifest, recoveryKey: string): 
   const salt = randomBytes(SALT_BYTES);
   const sealed = Buffer.concat([
     salt,
-    ...(await sealPieces(await keyOf(recoveryKey, salt), contextOf(manifest.set), [manifests.encode(manifest)])),
+    ...(await sealPieces(await deriveKey(recoveryKey, salt), formatAssociatedData(manifest.set), [
+      manifestCodec.encode(manifest),
+    ])),
   ]);
   const limit = limits.set_manifest_bytes_max;
   if (sealed.length <= limit) return sealed;
@@ -42,9 +44,9 @@ export async function openManifest(
   { spec, recovery_keys }: BackupTarget,
 ): Promise<SetManifest> {
   for (const recoveryKey of recovery_keys) {
-    const key = await keyOf(recoveryKey, sealed.subarray(0, SALT_BYTES));
-    const plain = await openPieces(key, contextOf(set), sealed.subarray(SALT_BYTES));
-    if (plain) return manifests.decode(Buffer.concat(plain));
+    const key = await deriveKey(recoveryKey, sealed.subarray(0, SALT_BYTES));
+    const plain = await openPieces(key, formatAssociatedData(set), sealed.subarray(SALT_BYTES));
+    if (plain) return manifestCodec.decode(Buffer.concat(plain));
   }
   const why =
     recovery_keys.length === 0

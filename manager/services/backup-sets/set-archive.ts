@@ -5,15 +5,15 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { tarEntries, type TarEntry } from '../../../engine/archives/tar-entries.js';
+import { readTarEntries, type TarEntry } from '../../../engine/archives/tar-entries.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { BackupSet, SetManifest } from '../../../proto/types.js';
-import type { Caller } from '../../data/backups/repository.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
+import type { RepositoryCaller } from '../../data/backups/repository.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import type { StoreView } from '../../store/types.js';
-import { repositoryOf } from './catalog.js';
+import { getSetRepository } from './catalog.js';
 import { openManifest } from './seal.js';
 
 export const MANIFEST_FILE = 'manifest.sealed';
@@ -24,20 +24,22 @@ export const MANIFEST_FILE = 'manifest.sealed';
  */
 export async function readSet<Result>(
   view: StoreView,
-  caller: Caller,
+  caller: RepositoryCaller,
   set: BackupSet,
   use: (manifest: SetManifest, rest: AsyncIterable<TarEntry>) => Promise<Result> | Result,
 ): Promise<Result> {
-  const impossible = (why: string): Error => swarmError('STACK_RESTORE_IMPOSSIBLE', { stack: set.stack, why });
-  const entries = tarEntries(download(view, caller, set));
+  const createRestoreError = (why: string): Error => swarmError('STACK_RESTORE_IMPOSSIBLE', { stack: set.stack, why });
+  const entries = readTarEntries(download(view, caller, set));
   try {
     const first = await entries.next();
     if (first.done || first.value.name !== MANIFEST_FILE || first.value.size > limits.set_manifest_bytes_max)
-      throw impossible(`the backup set ${set.id} has no manifest`);
+      throw createRestoreError(`the backup set ${set.id} has no manifest`);
     const manifest = await openManifest(await buffer(first.value.content), set, resolveBackupTarget(view, set.target));
     // This version would silently drop options that it does not know.
-    if (manifest.feature_level > clusterLevel(view))
-      throw impossible(`a newer version of swarm-ts has made the backup set ${set.id}. Upgrade this cluster first`);
+    if (manifest.feature_level > getClusterLevel(view))
+      throw createRestoreError(
+        `a newer version of swarm-ts has made the backup set ${set.id}. Upgrade this cluster first`,
+      );
     return await use(withTargetNamed(manifest, set.target), entries);
   } finally {
     await entries.return(undefined);
@@ -46,19 +48,19 @@ export async function readSet<Result>(
 
 async function* download(
   view: StoreView,
-  { callNode, nodeId, signal: outer }: Caller,
+  { callNode, nodeId, signal: callerSignal }: RepositoryCaller,
   set: BackupSet,
 ): AsyncGenerator<Buffer> {
-  const enough = new AbortController();
-  const signal = AbortSignal.any([outer, enough.signal]);
+  const finished = new AbortController();
+  const signal = AbortSignal.any([callerSignal, finished.signal]);
   const stream = new PassThrough();
-  const download = async (piece: Buffer): Promise<void> => {
-    if (!stream.write(piece)) await once(stream, 'drain', { signal });
+  const download = async (chunk: Buffer): Promise<void> => {
+    if (!stream.write(chunk)) await once(stream, 'drain', { signal });
   };
   callNode(
     nodeId,
     'backup-read',
-    { repository: repositoryOf(view, set), snapshot: set.snapshot },
+    { repository: getSetRepository(view, set), snapshot: set.snapshot },
     { signal, download },
   ).then(
     () => stream.end(),
@@ -67,21 +69,21 @@ async function* download(
   try {
     yield* stream as AsyncIterable<Buffer>;
   } finally {
-    enough.abort();
+    finished.abort();
   }
 }
 
 /** Replaces the target's name throughout the manifest, since a new cluster may know the target by another name. */
 function withTargetNamed(manifest: SetManifest, target: string): SetManifest {
-  const renamed = <User extends { target: string } | null>(user: User): User =>
-    user?.target === manifest.set.target ? { ...user, target } : user;
+  const retarget = <Reference extends { target: string } | null>(reference: Reference): Reference =>
+    reference?.target === manifest.set.target ? { ...reference, target } : reference;
   return {
     ...manifest,
-    set: renamed(manifest.set),
-    volumes: manifest.volumes.map((volume) => ({ ...volume, backup: renamed(volume.backup) })),
+    set: retarget(manifest.set),
+    volumes: manifest.volumes.map((volume) => ({ ...volume, backup: retarget(volume.backup) })),
     services: manifest.services.map(({ spec, ...service }) => {
-      const volumes = spec.volumes.map((policy) => ({ ...policy, backup: renamed(policy.backup) }));
-      return { ...service, spec: { ...spec, volumes, stack_backup: renamed(spec.stack_backup) } };
+      const volumes = spec.volumes.map((policy) => ({ ...policy, backup: retarget(policy.backup) }));
+      return { ...service, spec: { ...spec, volumes, stack_backup: retarget(spec.stack_backup) } };
     }),
   };
 }

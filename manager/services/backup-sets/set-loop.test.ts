@@ -1,13 +1,13 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
-import { MINUTE, rfc3339 } from '../../../lib/clock.js';
+import { MINUTE, formatRfc3339 } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { stackBackupProblems } from '../../../model/stack/backup-health.js';
-import { doubtVolumes } from '../../cluster/recovery/volumes.js';
+import { listStackBackupProblems } from '../../../model/stack/backup-health.js';
+import { planVolumeRecheck } from '../../cluster/recovery/volumes.js';
 import { VolumeApi } from '../../data/volumes/requests.js';
-import { update } from '../../rules/specs/service-writes.js';
-import { clearedFor, updated } from '../../rules/volumes/operation.js';
+import { buildServiceUpdate } from '../../rules/specs/service-writes.js';
+import { withPreemption, buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import { setStopped } from '../requests/stop-start.js';
 import { specOf } from '../../testing/volume-cluster.js';
 import { RevisionRecorder } from '../revisions/recorder.js';
@@ -19,9 +19,11 @@ const both = (text: string) => [text, text];
 const setsIn = ({ nodes }: SetWorld) =>
   new Set(nodes.repositories.get('c/_stack.shop')?.flatMap(({ counts, set }) => (counts ? set!.id : []))).size;
 const problems = (world: SetWorld) =>
-  stackBackupProblems(world.record(), [...world.cluster.view.services.byStack('shop')], world.cluster.clock.now()).map(
-    ({ kind }) => kind,
-  );
+  listStackBackupProblems(
+    world.record(),
+    [...world.cluster.view.services.byStack('shop')],
+    world.cluster.clock.now(),
+  ).map(({ kind }) => kind);
 
 async function afterRelease(): Promise<SetWorld> {
   const world = await SetWorld.open();
@@ -233,7 +235,9 @@ test('a backup that is preempted on one volume frees the others at once', async 
   await world.until(() => world.serving().length === 0);
   const { cluster } = world;
   await cluster.change(
-    updated(clearedFor({ view: cluster.view, now: cluster.clock.now() }, cluster.volume('shop_b'), 'failover')),
+    buildVolumeUpdate(
+      withPreemption({ view: cluster.view, now: cluster.clock.now() }, cluster.volume('shop_b'), 'failover'),
+    ),
   );
   assert.match(await world.result(), /^failed: it has given way to a failover/);
   assert.deepEqual(world.serving(), both('app:2 later'));
@@ -245,8 +249,8 @@ test('a recovery of the managers does not repeat the restore that their backup h
   assert.equal(world.record().operation?.phase, 'preparing');
   await world.changeLeader();
   const { view, clock } = world.cluster;
-  const object = { ...view.cluster()!, recovered_at: rfc3339(clock.now()) };
-  await world.cluster.change({ action: 'update', kind: 'cluster', object }, ...doubtVolumes(view, clock.now()));
+  const object = { ...view.cluster()!, recovered_at: formatRfc3339(clock.now()) };
+  await world.cluster.change({ action: 'update', kind: 'cluster', object }, ...planVolumeRecheck(view, clock.now()));
   assert.match(await world.result(), /^cancelled: the swarm was recovered/);
   assert.deepEqual(world.serving(), both('app:2 later'));
 });
@@ -273,7 +277,7 @@ test('a set dumps again if a new version comes during its dump', async () => {
     mounts: ['shop_b'],
     image: 'app:2',
   });
-  await store.update(() => update({ view, now: clock.now() }, service, spec, {}));
+  await store.update(() => buildServiceUpdate({ view, now: clock.now() }, service, spec, {}));
   assert.match(await world.result(), /^succeeded/);
   assert.equal(dumps(world), 2);
 });

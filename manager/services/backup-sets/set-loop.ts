@@ -10,41 +10,45 @@ import type { Millis } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { newOperationId } from './record.js';
-import { followSchedules } from './schedule.js';
-import type { SetOptions } from './stack-run.js';
+import { generateOperationId } from './record.js';
+import { decideSchedules } from './schedule.js';
+import type { BackupSetOptions } from './stack-run.js';
 
 /** The agent on a new leader's node needs a moment to connect to the leader. */
-const SETTLE: Millis = 10_000;
-const AFTER_RUN: Millis = 500;
+const STARTUP_DELAY: Millis = 10_000;
+const REQUEUE_DELAY: Millis = 500;
 
 /** The loop's keys are stack names. */
-export class BackupSetLoop extends KeyedLoop<SetOptions> {
+export class BackupSetLoop extends KeyedLoop<BackupSetOptions> {
   readonly name = 'backup-sets';
   /**
    * For each stack, the id and `cancelled` flag of the operation for which its job was started. A change restarts the
    * job.
    */
-  readonly #purposes = new Map<string, string>();
+  readonly #jobOperations = new Map<string, string>();
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock, random } = this.options;
     const operation = store.view.stackBackups.get(stack)?.operation;
-    const purpose = `${operation?.id} ${operation?.cancelled}`;
-    if (this.#purposes.get(stack) !== purpose) await this.jobs.cancel(stack);
+    const operationKey = `${operation?.id} ${operation?.cancelled}`;
+    if (this.#jobOperations.get(stack) !== operationKey) await this.jobs.cancel(stack);
     if (this.jobs.has(stack)) return;
     if (operation) {
-      this.#purposes.set(stack, purpose);
+      this.#jobOperations.set(stack, operationKey);
       const work = async (signal: AbortSignal): Promise<void> =>
-        (await import('./carry-out.js')).carryOut(this.options, { stack, id: operation.id, signal });
+        (await import('./execute-operation.js')).executeStackOperation(this.options, {
+          stack,
+          id: operation.id,
+          signal,
+        });
       return this.jobs.start(stack, work, () => {
-        this.#purposes.delete(stack);
-        this.enqueueAfter(stack, AFTER_RUN);
+        this.#jobOperations.delete(stack);
+        this.enqueueAfter(stack, REQUEUE_DELAY);
       });
     }
     await store.update((view) => {
-      const { changes = [], wait } = followSchedules(
-        { view, now: clock.now(), newId: () => newOperationId(random) },
+      const { changes = [], wait } = decideSchedules(
+        { view, now: clock.now(), newId: () => generateOperationId(random) },
         stack,
       );
       if (wait !== undefined) this.enqueueAfter(stack, wait);
@@ -53,9 +57,9 @@ export class BackupSetLoop extends KeyedLoop<SetOptions> {
   }
   protected enqueueAll(): void {
     const { services, stackBackups } = this.options.store.view;
-    for (const { id } of stackBackups.values()) this.enqueueAfter(id, SETTLE);
+    for (const { id } of stackBackups.values()) this.enqueueAfter(id, STARTUP_DELAY);
     for (const { spec } of services.values())
-      if (spec.stack_backup) this.enqueueAfter(spec.labels[STACK_LABEL] ?? '', SETTLE);
+      if (spec.stack_backup) this.enqueueAfter(spec.labels[STACK_LABEL] ?? '', STARTUP_DELAY);
   }
   protected readonly watches: Watches = {
     stack_backup: ({ object }) => this.enqueue(object.id),

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { makeService } from '../../../proto/objects.js';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
 import { BackupWorld, NEVER } from '../../data/backups/testing/backup-world.js';
-import { searchBinds } from './socket-search.js';
+import { classifyBindSources } from './socket-search.js';
 
 test('a socket on one node counts, and so does a node that cannot search', async () => {
   const world = await BackupWorld.open();
@@ -19,7 +19,9 @@ test('a socket on one node counts, and so does a node that cannot search', async
   const options = { ...world.cluster.options, callNode: world.nodes.call };
   const search = async () => [
     ...(
-      await world.answer(searchBinds(options, { set: makeBackupSet({ stack: 'shop' }), services }, 'try', NEVER))
+      await world.answer(
+        classifyBindSources(options, { set: makeBackupSet({ stack: 'shop' }), services }, 'try', NEVER),
+      )
     ).values(),
   ];
   world.nodes.more = {

@@ -2,46 +2,46 @@
  * Asks the nodes whether the bind mounts in a backup set contain sockets, before an isolated copy of the stack mounts
  * them. A socket could give the copy access to the original.
  */
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
-import { inTime, unlessAborted } from '../../../lib/within.js';
-import { isUsersPath } from '../../../model/host-paths/binds.js';
-import type { PathFinding } from '../../../model/host-paths/calls.js';
+import { runWithTimeout, raceWithAbort } from '../../../lib/timeout.js';
+import { isUserPath } from '../../../model/host-paths/binds.js';
+import type { HostPathState } from '../../../model/host-paths/calls.js';
 import type { SetManifest } from '../../../proto/types.js';
-import { isUp } from '../../data/backups/nodes.js';
-import { askNodes, type AskOptions } from '../../data/host-paths/ask.js';
+import { isNodeUp } from '../../data/backups/nodes.js';
+import { queryHostPaths, type HostPathQueryOptions } from '../../data/host-paths/query-nodes.js';
 import type { Store } from '../../store/types.js';
-import { BIND_KINDS, bindMountsOf, type BindKind, type BindKinds } from './copy-binds.js';
+import { BIND_KINDS, getBindMounts, type BindKind, type BindKinds } from './copy-binds.js';
 
 /**
  * `stack` is the stack that the restore writes. Returns nothing unless that is a copy. A source with a template stays
  * `unknown`.
  */
-export async function searchBinds(
-  options: AskOptions & { store: Pick<Store, 'view'> },
+export async function classifyBindSources(
+  options: HostPathQueryOptions & { store: Pick<Store, 'view'> },
   { set, services }: Pick<SetManifest, 'set' | 'services'>,
   stack: string,
   signal: AbortSignal,
 ): Promise<BindKinds> {
   const { view } = options.store;
-  const sources = services.flatMap(({ spec }) => bindMountsOf(spec)).map(({ source }) => source);
+  const sources = services.flatMap(({ spec }) => getBindMounts(spec)).map(({ source }) => source);
   const paths = [...new Set(sources)].filter(
-    (path) => path.startsWith('/') && !path.includes('{{') && isUsersPath(path),
+    (path) => path.startsWith('/') && !path.includes('{{') && isUserPath(path),
   );
   if (stack === set.stack || paths.length === 0) return new Map();
-  const questions = [...view.nodes.values()].filter(({ id }) => isUp(view, id)).map((node) => ({ node, paths }));
-  const findings = [...(await askNodes(options, questions, signal))];
-  const ofNodes = await mapConcurrently(findings, limits.host_path_nodes_at_once_max, ([nodeId, found]) =>
-    kindsOn(options, nodeId, found, signal),
+  const queries = [...view.nodes.values()].filter(({ id }) => isNodeUp(view, id)).map((node) => ({ node, paths }));
+  const findings = [...(await queryHostPaths(options, queries, signal))];
+  const kindsByNode = await mapConcurrently(findings, limits.host_path_nodes_at_once_max, ([nodeId, found]) =>
+    classifyOnNode(options, nodeId, found, signal),
   );
-  const worstAt = (path: string): BindKind =>
-    BIND_KINDS.find((kind) => ofNodes.some((kinds) => kinds.get(path) === kind)) ?? 'unknown';
-  return new Map(paths.map((path) => [path, worstAt(path)]));
+  const findWorstKind = (path: string): BindKind =>
+    BIND_KINDS.find((kind) => kindsByNode.some((kinds) => kinds.get(path) === kind)) ?? 'unknown';
+  return new Map(paths.map((path) => [path, findWorstKind(path)]));
 }
 
 /** The kind of a path before any search for sockets. Only folders that contain files need that search. */
-const BEFORE_SEARCH: Record<PathFinding['content'], BindKind> = {
+const KIND_BY_CONTENT: Record<HostPathState['content'], BindKind> = {
   unknown: 'unknown',
   missing: 'missing',
   empty: 'folder',
@@ -50,26 +50,28 @@ const BEFORE_SEARCH: Record<PathFinding['content'], BindKind> = {
   special: 'socket',
 };
 
-async function kindsOn(
-  { callNode, clock, log }: AskOptions,
+async function classifyOnNode(
+  { callNode, clock, log }: HostPathQueryOptions,
   nodeId: string,
-  found: ReadonlyMap<string, PathFinding>,
-  callers: AbortSignal,
+  found: ReadonlyMap<string, HostPathState>,
+  callerSignal: AbortSignal,
 ): Promise<BindKinds> {
-  const kinds = new Map([...found].map(([path, { content }]) => [path, BEFORE_SEARCH[content]]));
+  const kinds = new Map([...found].map(([path, { content }]) => [path, KIND_BY_CONTENT[content]]));
   const folders = [...found].flatMap(([path, { content }]) => (content === 'files' ? path : []));
   if (folders.length === 0) return kinds;
-  const ms = limits.host_socket_search_ms + limits.host_path_answer_ms;
+  const timeoutMs = limits.host_socket_search_ms + limits.host_path_answer_ms;
   const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
   try {
-    const { withSockets, without } = await inTime(clock, { ms, late, signal: callers }, (signal) =>
-      unlessAborted(callNode(nodeId, 'host-sockets', { folders }, { signal }), signal),
+    const { withSockets, without: withoutSockets } = await runWithTimeout(
+      clock,
+      { ms: timeoutMs, createTimeoutError: late, signal: callerSignal },
+      (signal) => raceWithAbort(callNode(nodeId, 'host-sockets', { folders }, { signal }), signal),
     );
-    for (const path of without) kinds.set(path, 'folder');
+    for (const path of withoutSockets) kinds.set(path, 'folder');
     for (const path of withSockets) kinds.set(path, 'socket');
   } catch (error) {
-    callers.throwIfAborted();
-    log.warn({ node: nodeId, reason: messageOf(error) }, 'the node does not say which folders have sockets');
+    callerSignal.throwIfAborted();
+    log.warn({ node: nodeId, reason: getErrorMessage(error) }, 'the node does not say which folders have sockets');
   }
   return kinds;
 }

@@ -6,7 +6,7 @@
  * - Watches: grants, and the cluster object, on which their validity depends.
  * - Writes: removals of grants.
  */
-import { timeLeft } from '../../../model/access/grants.js';
+import { computeGrantTimeLeft } from '../../../model/access/grants.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
 
@@ -17,10 +17,12 @@ export class GrantRemover extends KeyedLoop {
     const { store, clock } = this.options;
     await store.update((view) => {
       const object = view.grants.get(id);
-      return object && timeLeft(view, object, clock.now()) === 0 ? [{ action: 'remove', kind: 'grant', object }] : [];
+      return object && computeGrantTimeLeft(view, object, clock.now()) === 0
+        ? [{ action: 'remove', kind: 'grant', object }]
+        : [];
     });
     const grant = store.view.grants.get(id);
-    if (grant) this.enqueueAfter(id, timeLeft(store.view, grant, clock.now()));
+    if (grant) this.enqueueAfter(id, computeGrantTimeLeft(store.view, grant, clock.now()));
   }
   protected enqueueAll(): void {
     for (const { id } of this.options.store.view.grants.values()) this.enqueue(id);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { rfc3339, SimClock } from '../../../lib/clock.js';
+import { formatRfc3339, SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import type { NetworkSpecInput } from '../../../proto/gen/swarm/v1/NetworkSpec.js';
@@ -81,7 +81,7 @@ test('network remover: a user who creates a removed network again sees which tas
   const going = { code: 'NETWORK_GOING', message: `${why}and disappears when its last tasks have ended (task: web.1)` };
   for (const spec of [{ name: 'back' }, { name: 'Back' }, sameSubnet]) await assert.rejects(create(spec), going);
   const node = must(store.view.nodes.get('n1'), 'n1');
-  const status = { ...node.status, state: 'down', down_since: rfc3339(clock.now()) } as const;
+  const status = { ...node.status, state: 'down', down_since: formatRfc3339(clock.now()) } as const;
   await store.update(() => [{ action: 'update', kind: 'node', object: { ...node, status } }]);
   await clock.advance(59_000);
   await assert.rejects(create({ name: 'back' }), { code: 'NETWORK_GOING' }, 'its host may have been restarted');

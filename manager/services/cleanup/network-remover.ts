@@ -10,7 +10,7 @@ import { hasCode } from '../../../lib/errors.js';
 import { holdsAddresses } from '../../../model/network/needs.js';
 import type { Network } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { checkNetworkUnused, tasksLeftIn } from '../../rules/networks/network-users.js';
+import { checkNetworkUnused, listRemainingTasks } from '../../rules/networks/network-users.js';
 import type { Watches } from '../../store/watches.js';
 
 export class NetworkRemover extends KeyedLoop {
@@ -21,7 +21,7 @@ export class NetworkRemover extends KeyedLoop {
       const object = view.networks.get(id);
       if (!object?.pending_delete) return [];
       try {
-        checkNetworkUnused(view, object, tasksLeftIn(view, object));
+        checkNetworkUnused(view, object, listRemainingTasks(view, object));
       } catch (error) {
         // The network is enqueued again when whatever uses it leaves.
         if (hasCode(error, 'IN_USE') || hasCode(error, 'INGRESS_IN_USE')) return [];
@@ -31,24 +31,25 @@ export class NetworkRemover extends KeyedLoop {
     });
   }
   protected enqueueAll(): void {
-    for (const network of this.options.store.view.networks.values()) this.#enqueuePending(network);
+    for (const network of this.options.store.view.networks.values()) this.#enqueueIfPending(network);
   }
   protected readonly watches: Watches = {
     // A service that was written concurrently with the removal may be attached to the network.
     service: ({ action }) => action !== 'create' && this.enqueueAll(),
-    network: ({ object }) => this.#enqueueLeft([{ network_id: object.id }]),
+    network: ({ object }) => this.#enqueueNetworks([{ network_id: object.id }]),
     node: (event) =>
-      event.action !== 'create' && this.#enqueueLeft((event.action === 'update' ? event.old : event.object).attached),
+      event.action !== 'create' &&
+      this.#enqueueNetworks((event.action === 'update' ? event.old : event.object).attached),
     task: (event) => {
       const earlier = event.action === 'update' ? event.old : event.object;
       const hasLeft = holdsAddresses(earlier) && (event.action === 'remove' || !holdsAddresses(event.object));
-      if (hasLeft) this.#enqueueLeft(earlier.networks);
+      if (hasLeft) this.#enqueueNetworks(earlier.networks);
     },
   };
-  #enqueueLeft(attachments: readonly { network_id: string }[]): void {
-    for (const { network_id: id } of attachments) this.#enqueuePending(this.options.store.view.networks.get(id));
+  #enqueueNetworks(attachments: readonly { network_id: string }[]): void {
+    for (const { network_id: id } of attachments) this.#enqueueIfPending(this.options.store.view.networks.get(id));
   }
-  #enqueuePending(network: Network | undefined): void {
+  #enqueueIfPending(network: Network | undefined): void {
     if (network?.pending_delete) this.enqueue(network.id);
   }
 }

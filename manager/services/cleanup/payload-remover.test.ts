@@ -9,7 +9,7 @@ import { makeConfig, makeService, makeServiceSpec, makeTask } from '../../../pro
 import type { Service, ServiceSpec, UpdateStatus } from '../../../proto/types.js';
 import { watchStore } from '../../control/watch.js';
 import { localStore } from '../../testing/store.js';
-import { configApi } from '../requests/payload-api.js';
+import { createConfigApi } from '../requests/payload-api.js';
 import { ServiceApi } from '../requests/services.js';
 import { PayloadRemover } from './payload-remover.js';
 
@@ -20,7 +20,7 @@ async function setUp() {
   const clock = new SimClock();
   const random = new SeededRandom(1);
   const store = localStore(clock);
-  const configs = configApi({ store, random });
+  const configs = createConfigApi({ store, random });
   const services = new ServiceApi({ store, random, clock });
   const onFatal = (error: unknown): void => {
     throw error;

@@ -8,17 +8,17 @@
  * - Writes: the deletion of removed payloads, or their names.
  * - Never: deletes a payload that a service or a task uses.
  */
-import { secretsOf, type SecretUser } from '../../../model/route/secrets.js';
+import { listSecretRefs, type SecretUser } from '../../../model/route/secrets.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isTerminal } from '../../../model/task/state.js';
 import type { Config, Secret, ServiceSpec } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { payloadsOf, usersOf } from '../../rules/specs/payloads.js';
-import { isRemoved, referencedIds, type PayloadKind } from '../../store/references.js';
+import { getPayloadTable, listPayloadUsers } from '../../rules/specs/payloads.js';
+import { isPayloadRemoved, listReferencedIds, type PayloadObjectKind } from '../../store/references.js';
 import type { StoreChange, StoreEvent, StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 
-const KINDS = ['secret', 'config'] as const satisfies readonly PayloadKind[];
+const KINDS = ['secret', 'config'] as const satisfies readonly PayloadObjectKind[];
 
 export class PayloadRemover extends KeyedLoop {
   readonly name = 'payload-remover';
@@ -26,64 +26,66 @@ export class PayloadRemover extends KeyedLoop {
   protected async reconcile(id: string): Promise<void> {
     await this.options.store.update((view) =>
       KINDS.flatMap((kind) => {
-        const object = removed(view, kind, id);
+        const object = findRemovedPayload(view, kind, id);
         if (!object) return [];
-        const users = usersOf(view, kind, id);
+        const users = listPayloadUsers(view, kind, id);
         if (users.length === 0)
-          return mayReturn(view, kind, id) ? [] : [{ action: 'remove', kind, object } as StoreChange];
-        const name = users.map(({ spec }) => nameIn(spec, kind, id)).find((one) => one !== undefined);
-        if (name === undefined || payloadsOf(view, kind).byName(name)) return [];
+          return mayRollBackTo(view, kind, id) ? [] : [{ action: 'remove', kind, object } as StoreChange];
+        const name = users.map(({ spec }) => findReferenceName(spec, kind, id)).find((one) => one !== undefined);
+        if (name === undefined || getPayloadTable(view, kind).byName(name)) return [];
         return [{ action: 'update', kind, object: { ...object, spec: { ...object.spec, name } } } as StoreChange];
       }),
     );
   }
   protected enqueueAll(): void {
     const { secrets, configs } = this.options.store.view;
-    for (const payload of [...secrets.values(), ...configs.values()]) if (isRemoved(payload)) this.enqueue(payload.id);
+    for (const payload of [...secrets.values(), ...configs.values()])
+      if (isPayloadRemoved(payload)) this.enqueue(payload.id);
   }
   protected readonly watches: Watches = {
     // The last service or task that used the payload may have gone at the same time as the removal.
-    secret: ({ object }) => isRemoved(object) && this.enqueue(object.id),
-    config: ({ object }) => isRemoved(object) && this.enqueue(object.id),
+    secret: ({ object }) => isPayloadRemoved(object) && this.enqueue(object.id),
+    config: ({ object }) => isPayloadRemoved(object) && this.enqueue(object.id),
     task: (event) =>
-      event.action !== 'create' && hasEnded(event) && this.#enqueueUsed({ task_template: event.object.spec }),
+      event.action !== 'create' && isTaskEnd(event) && this.#enqueueUsed({ task_template: event.object.spec }),
     service: (event) => {
       if (event.action === 'create') return;
       for (const { spec, previous_spec: previous } of event.action === 'update'
         ? [event.old, event.object]
         : [event.object])
-        for (const each of previous ? [spec, previous] : [spec]) this.#enqueueUsed(each);
+        for (const usedSpec of previous ? [spec, previous] : [spec]) this.#enqueueUsed(usedSpec);
     },
   };
   #enqueueUsed(spec: SecretUser): void {
     const { view } = this.options.store;
-    for (const kind of KINDS) for (const id of referencedIds(spec, kind)) if (removed(view, kind, id)) this.enqueue(id);
+    for (const kind of KINDS)
+      for (const id of listReferencedIds(spec, kind)) if (findRemovedPayload(view, kind, id)) this.enqueue(id);
   }
 }
 
-function removed(view: StoreView, kind: PayloadKind, id: string): Secret | Config | undefined {
-  const payload = payloadsOf(view, kind).get(id);
-  return payload && isRemoved(payload) ? payload : undefined;
+function findRemovedPayload(view: StoreView, kind: PayloadObjectKind, id: string): Secret | Config | undefined {
+  const payload = getPayloadTable(view, kind).get(id);
+  return payload && isPayloadRemoved(payload) ? payload : undefined;
 }
 
 /**
  * Whether a service may still roll back to a previous specification that uses the payload. Right after a change, the
  * service has no update status yet.
  */
-const mayReturn = (view: StoreView, kind: PayloadKind, id: string): boolean =>
+const mayRollBackTo = (view: StoreView, kind: PayloadObjectKind, id: string): boolean =>
   [...view.services.values()].some(
     ({ spec, previous_spec: previous, update_status: status }) =>
-      !status && !isJob(spec) && previous && referencedIds(previous, kind).includes(id),
+      !status && !isJob(spec) && previous && listReferencedIds(previous, kind).includes(id),
   );
 
 /** Returns the name by which the specification refers to the secret or config. */
-function nameIn(spec: ServiceSpec, kind: PayloadKind, id: string): string | undefined {
+function findReferenceName(spec: ServiceSpec, kind: PayloadObjectKind, id: string): string | undefined {
   const { configs } = spec.task_template.container_spec;
   return kind === 'secret'
-    ? secretsOf(spec).find((one) => one.secret_id === id)?.secret_name
-    : configs.find((one) => one.config_id === id)?.config_name;
+    ? listSecretRefs(spec).find((reference) => reference.secret_id === id)?.secret_name
+    : configs.find((reference) => reference.config_id === id)?.config_name;
 }
 
-const hasEnded = (event: Extract<StoreEvent, { kind: 'task' }>): boolean =>
+const isTaskEnd = (event: Extract<StoreEvent, { kind: 'task' }>): boolean =>
   event.action === 'remove' ||
   (event.action === 'update' && isTerminal(event.object.status.state) && !isTerminal(event.old.status.state));

@@ -8,33 +8,33 @@
  * - Never: removes a current value, or a value that a service, a task, a revision or a restore refers to.
  */
 import { isTerminal } from '../../../model/task/state.js';
-import { valueNameOf } from '../../../model/variables/names.js';
-import { stackActivityOf } from '../../../model/volume/activity.js';
+import { parseVariableSecretName } from '../../../model/variables/names.js';
+import { getStackActivity } from '../../../model/volume/activity.js';
 import type { Secret, TaskSpec } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { keptValuesOf, listNeededValueIds, valueIdsOf } from '../../rules/objects/variables.js';
+import { listStoredValues, listNeededValueIds, listValueIds } from '../../rules/objects/variables.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Watches } from '../../store/watches.js';
 
-export class ValueRemover extends KeyedLoop {
+export class VariableValueRemover extends KeyedLoop {
   readonly name = 'value-remover';
 
   protected async reconcile(stack: string): Promise<void> {
     await this.options.store.update((view) =>
-      fitTransaction(unusedValues(view, stack).map((object) => ({ action: 'remove', kind: 'secret', object }))),
+      fitTransaction(listUnusedValues(view, stack).map((object) => ({ action: 'remove', kind: 'secret', object }))),
     );
   }
 
   protected enqueueAll(): void {
-    for (const { spec } of this.options.store.view.secrets.values()) this.#enqueueOwner(spec.name);
+    for (const { spec } of this.options.store.view.secrets.values()) this.#enqueueOwningStack(spec.name);
   }
 
   protected readonly watches: Watches = {
     variable_set: ({ object }) => this.enqueue(object.id),
-    stack_backup: ({ action, object }) => (action === 'remove' || !stackActivityOf(object)) && this.enqueue(object.id),
+    stack_backup: ({ action, object }) => (action === 'remove' || !getStackActivity(object)) && this.enqueue(object.id),
     // The last transaction may not have had room for all unused values.
-    secret: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object.spec.name),
+    secret: ({ action, object }) => action === 'remove' && this.#enqueueOwningStack(object.spec.name),
     stack_revision: ({ action, object }) =>
       action === 'remove' && listNeededValueIds(object).length > 0 && this.enqueue(object.stack),
     service_revision: ({ action, object }) => action === 'remove' && this.#enqueueUsed(object.spec.task_template),
@@ -45,17 +45,17 @@ export class ValueRemover extends KeyedLoop {
   };
 
   #enqueueUsed({ container_spec }: TaskSpec): void {
-    this.#enqueueOwner(container_spec.variables[0]?.secret_name ?? '');
+    this.#enqueueOwningStack(container_spec.variables[0]?.secret_name ?? '');
   }
-  #enqueueOwner(secretName: string): void {
-    const value = valueNameOf(secretName);
+  #enqueueOwningStack(secretName: string): void {
+    const value = parseVariableSecretName(secretName);
     if (value) this.enqueue(value.stack);
   }
 }
 
-function unusedValues(view: StoreView, stack: string): Secret[] {
+function listUnusedValues(view: StoreView, stack: string): Secret[] {
   // A restore stores its values long before anything refers to them.
-  if (stackActivityOf(view.stackBackups.get(stack))) return [];
+  if (getStackActivity(view.stackBackups.get(stack))) return [];
   const services = [...view.services.byStack(stack)];
   const specs = [
     ...view.removedObjects.byStack(stack).flatMap(({ service }) => service?.spec ?? []),
@@ -69,7 +69,9 @@ function unusedValues(view: StoreView, stack: string): Secret[] {
   const used = new Set([
     ...(view.variableSets.get(stack)?.secret_ids ?? []),
     ...view.stackRevisions.byStack(stack).flatMap(listNeededValueIds),
-    ...specs.flatMap(valueIdsOf),
+    ...specs.flatMap(listValueIds),
   ]);
-  return keptValuesOf(view, stack).filter(({ id }) => !used.has(id) && [...view.services.byPayload(id)].length === 0);
+  return listStoredValues(view, stack).filter(
+    ({ id }) => !used.has(id) && [...view.services.byPayload(id)].length === 0,
+  );
 }

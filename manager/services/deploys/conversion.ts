@@ -4,70 +4,73 @@
  * copy, which `converter.ts` runs. Pure.
  */
 import { swarmError } from '../../../lib/errors.js';
-import { someOf } from '../../../lib/some-of.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import { assessStop } from '../../../model/convergence/stop.js';
-import { mountsOriginal, volumeMountsOf } from '../../../model/host-paths/conversion.js';
+import { mountsOriginal, listConvertedMounts } from '../../../model/host-paths/conversion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ConvertedFolder } from '../../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { FolderConversion } from '../../../proto/gen/swarm/v1/FolderConversion.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { checkedHostPath } from '../../data/host-paths/find.js';
+import { parseHostPath } from '../../data/host-paths/find.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
-import { write } from './revision.js';
-import { observedOf, servicesOf } from './stack.js';
+import { writeRevision } from './revision.js';
+import { buildObservedState, listStackServices } from './stack.js';
 
-const foldersOf = ({ conversion }: StackRevision): ConvertedFolder[] => conversion?.folders ?? [];
+const getConvertedFolders = ({ conversion }: StackRevision): ConvertedFolder[] => conversion?.folders ?? [];
 
-const usersOf = (view: StoreView, revision: StackRevision): Service[] =>
-  servicesOf(view, revision.stack).filter(({ spec }) => foldersOf(revision).some((one) => mountsOriginal(spec, one)));
+const listFolderUsers = (view: StoreView, revision: StackRevision): Service[] =>
+  listStackServices(view, revision.stack).filter(({ spec }) =>
+    getConvertedFolders(revision).some((folder) => mountsOriginal(spec, folder)),
+  );
 
-export const awaitsCopy = ({ state, conversion }: StackRevision): boolean =>
+export const isAwaitingFolderCopy = ({ state, conversion }: StackRevision): boolean =>
   state === 'applying' && conversion !== null && conversion.phase !== 'copied';
 
 /**
  * Throws FOLDER_NOT_CONVERTIBLE if existing data would be replaced, or a service would keep using an original folder.
  */
 export function checkConversion(view: StoreView, revision: StackRevision): void {
-  for (const folder of foldersOf(revision)) {
+  for (const folder of getConvertedFolders(revision)) {
     const { path, volume } = folder;
-    const refusal = (why: string): Error => swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });
-    checkedHostPath(path);
+    const createError = (why: string): Error => swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });
+    parseHostPath(path);
     if (revision.rollback_on_failure)
-      throw refusal('no rollback can undo that, so leave out --rollback-on-failure and --rollback-within');
-    const live = [...view.services.values()].map(({ spec }) => spec);
-    const mountsVolume = (spec: ServiceSpec): boolean => volumeMountsOf(spec, folder).length > 0;
-    if (!revision.services.some(mountsVolume)) throw refusal(`no service mounts ${volume}`);
-    if ([...view.volumes.byName(volume)].length > 0 || live.some(mountsVolume)) throw refusal(`${volume} is in use`);
-    const others = live.filter(({ labels }) => labels[STACK_LABEL] !== revision.stack);
-    const left = [...revision.services, ...others].filter((spec) => mountsOriginal(spec, folder));
-    if (left.length > 0)
-      throw refusal(
-        `${someOf(left.map(({ name }) => name))} would keep using the original. Remove such a service, or deploy it too, with a relative path`,
+      throw createError('no rollback can undo that, so leave out --rollback-on-failure and --rollback-within');
+    const liveSpecs = [...view.services.values()].map(({ spec }) => spec);
+    const mountsVolume = (spec: ServiceSpec): boolean => listConvertedMounts(spec, folder).length > 0;
+    if (!revision.services.some(mountsVolume)) throw createError(`no service mounts ${volume}`);
+    if ([...view.volumes.byName(volume)].length > 0 || liveSpecs.some(mountsVolume))
+      throw createError(`${volume} is in use`);
+    const others = liveSpecs.filter(({ labels }) => labels[STACK_LABEL] !== revision.stack);
+    const stillMounting = [...revision.services, ...others].filter((spec) => mountsOriginal(spec, folder));
+    if (stillMounting.length > 0)
+      throw createError(
+        `${formatShortList(stillMounting.map(({ name }) => name))} would keep using the original. Remove such a service, or deploy it too, with a relative path`,
       );
   }
 }
 
 /** Whether all services that mount the original folders have completely stopped. */
-export const isAtRest = (view: StoreView, revision: StackRevision): boolean =>
-  usersOf(view, revision).every(
-    (one) => one.stopped && assessStop(observedOf(view, [one.id]), one).phase === 'converged',
+export const areFolderUsersStopped = (view: StoreView, revision: StackRevision): boolean =>
+  listFolderUsers(view, revision).every(
+    (service) => service.stopped && assessStop(buildObservedState(view, [service.id]), service).phase === 'converged',
   );
 
 /** Whether a service that mounts an original folder is not stopped, although the conversion needs it paused. */
 export const isPauseBroken = (view: StoreView, revision: StackRevision): boolean =>
-  usersOf(view, revision).some(({ stopped }) => !stopped);
+  listFolderUsers(view, revision).some(({ stopped }) => !stopped);
 
-export const withConversion = (revision: StackRevision, change: Partial<FolderConversion>): StoreChange =>
-  write('update', { ...revision, conversion: revision.conversion && { ...revision.conversion, ...change } });
+export const updateConversion = (revision: StackRevision, change: Partial<FolderConversion>): StoreChange =>
+  writeRevision('update', { ...revision, conversion: revision.conversion && { ...revision.conversion, ...change } });
 
 /**
  * Stops the services that use the originals. The same transaction records their names, so that any leader can start
  * them again.
  */
-export function pausing(view: StoreView, revision: StackRevision): StoreChange[] {
-  const running = usersOf(view, revision).filter(({ stopped }) => !stopped);
+export function pauseFolderUsers(view: StoreView, revision: StackRevision): StoreChange[] {
+  const running = listFolderUsers(view, revision).filter(({ stopped }) => !stopped);
   // Also record the services that the deploy adds, since a new service is created stopped if all others in its stack
   // are.
   const added = running.length > 0 ? revision.steps.filter(({ service_id }) => service_id === '') : [];
@@ -76,21 +79,29 @@ export function pausing(view: StoreView, revision: StackRevision): StoreChange[]
     ...running.map(({ spec }) => spec.name),
     ...added.map(({ service }) => service),
   ];
-  return [withConversion(revision, { phase: 'pausing', paused }), ...running.map((one) => withStopped(one, true))];
+  return [
+    updateConversion(revision, { phase: 'pausing', paused }),
+    ...running.map((service) => setServiceStopped(service, true)),
+  ];
 }
 
 /**
  * Starts the paused services again, whatever the deploy's result. If a service has not been switched to its new volume,
  * the scheduler holds back its tasks.
  */
-export function resuming(view: StoreView, revision: StackRevision): StoreChange[] {
+export function resumeFolderUsers(view: StoreView, revision: StackRevision): StoreChange[] {
   const { state, stack, conversion } = revision;
   if (!conversion?.paused.length || (state === 'applying' && conversion.phase !== 'copying')) return [];
-  const due = servicesOf(view, stack).filter(({ stopped, spec }) => stopped && conversion.paused.includes(spec.name));
-  return [withConversion(revision, { paused: [] }), ...due.map((one) => withStopped(one, false))];
+  const pausedServices = listStackServices(view, stack).filter(
+    ({ stopped, spec }) => stopped && conversion.paused.includes(spec.name),
+  );
+  return [
+    updateConversion(revision, { paused: [] }),
+    ...pausedServices.map((service) => setServiceStopped(service, false)),
+  ];
 }
 
-const withStopped = (service: Service, stopped: boolean): StoreChange => ({
+const setServiceStopped = (service: Service, stopped: boolean): StoreChange => ({
   action: 'update',
   kind: 'service',
   object: { ...service, stopped },
@@ -100,11 +111,11 @@ const withStopped = (service: Service, stopped: boolean): StoreChange => ({
  * Returns the records of the new volumes, which the deploy's first step commits. They keep tasks and plans on the node
  * with the data.
  */
-export function conversionCommit(view: StoreView, revision: StackRevision): StoreChange[] {
+export function commitConversion(view: StoreView, revision: StackRevision): StoreChange[] {
   if (!revision.conversion || revision.steps_done > 0) return [];
   checkConversion(view, revision);
   if (isPauseBroken(view, revision)) throw swarmError('FOLDER_PAUSE_BROKEN', {});
-  return foldersOf(revision).map(({ volume: name, node_id }) => ({
+  return getConvertedFolders(revision).map(({ volume: name, node_id }) => ({
     action: 'create',
     kind: 'volume',
     object: makeVolume({ id: name, name, node_id, generation: 1, has_data: true, survey: 'due' }),

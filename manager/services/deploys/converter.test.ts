@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { sleep } from '../../../lib/clock.js';
-import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
@@ -77,7 +77,7 @@ test('no rollback, paused update or earlier plan returns to the original of a co
     const neverStale = () =>
       world.until(() => {
         assert.ok(!inUse().includes('/srv/db'));
-        return !world.revisions.some(isUnderWay);
+        return !world.revisions.some(isRevisionInProgress);
       });
     await neverStale();
     await assert.rejects(world.begin([db('/srv/db')]), { code: 'OLDER_DATA' });

@@ -3,82 +3,93 @@
  * being written) through `converging` (its tasks are starting) to an end state. Between deploys, this also prunes the
  * history, and watches the last release for faults. Pure.
  */
-import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
-import { cut } from '../../../lib/cut.js';
+import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
-import type { Moment } from '../../rules/tasks/plan.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
-import { awaitsCopy, resuming } from './conversion.js';
-import { firstAnswersOf, servicesToAsk, withAnswersBefore, type Evidence } from './faults.js';
+import { isAwaitingFolderCopy, resumeFolderUsers } from './conversion.js';
+import { judgeFirstResponses, listServicesToQuery, withErrorBaseline, type ReleaseEvidence } from './faults.js';
 import { withRevertedFolders } from './folders.js';
-import { surplusOf } from './kept.js';
-import { awaitedWatch, lateFailure } from './late-failure.js';
-import type { Finding } from './observer.js';
-import { missingRecord } from './removal.js';
-import { ended, write, type End } from './revision.js';
-import { rollbackOf } from './rollback.js';
-import { routeMoves } from './route-moves.js';
-import { nextSteps, type Occasion } from './steps.js';
-import { watch } from './watch.js';
+import { findSurplusRevisions } from './retention.js';
+import { findWatchToAwait, recordLateFailure } from './late-failure.js';
+import type { DeployObservation } from './observer.js';
+import { recordMissedRemoval } from './removal.js';
+import { endRevision, writeRevision, type DeployEnd } from './revision.js';
+import { createRollbackRevision } from './rollback.js';
+import { planRouteMoves } from './route-moves.js';
+import { planNextSteps, type StepContext } from './steps.js';
+import { watchRelease } from './release-watch.js';
 
 /**
  * Request metrics do not pass through the store, so no event triggers the next decision while a deploy waits for them.
  */
-const LOOK_EVERY: Millis = 1_000;
+const RECHECK_INTERVAL: Millis = 1_000;
 
-export interface Decision {
+export interface DeployDecision {
   changes: StoreChange[];
   /** Decide again at this time, even if no event occurs. */
   again?: Millis | undefined;
   /** The ids of the services for which the proxies' latest request counts may let the deploy end early. */
-  asks?: string[] | undefined;
+  servicesToQuery?: string[] | undefined;
   /** The revision whose folders must be copied now. */
-  converts?: StackRevision;
+  revisionToConvert?: StackRevision;
 }
 
 /** `observation` describes the stack's last revision, if that is in progress. */
-export function decide(occasion: Occasion & Evidence, stack: string, finding: Finding): Decision {
-  const history = occasion.view.stackRevisions.byStack(stack);
+export function decideDeploy(
+  context: StepContext & ReleaseEvidence,
+  stack: string,
+  observation: DeployObservation,
+): DeployDecision {
+  const history = context.view.stackRevisions.byStack(stack);
   const last = history.at(-1);
-  const resumed = history.map((revision) => resuming(occasion.view, revision)).find(({ length }) => length > 0);
+  const resumed = history.map((revision) => resumeFolderUsers(context.view, revision)).find(({ length }) => length > 0);
   if (resumed) return { changes: resumed };
-  const record = missingRecord(occasion, stack);
-  if (record.length > 0) return { changes: record };
-  const { surplus, again } = surplusOf(occasion, history);
-  if (surplus.length > 0) return { changes: surplus.map((revision) => write('remove', revision)) };
+  const removalRecord = recordMissedRemoval(context, stack);
+  if (removalRecord.length > 0) return { changes: removalRecord };
+  const { surplus, again } = findSurplusRevisions(context, history);
+  if (surplus.length > 0) return { changes: surplus.map((revision) => writeRevision('remove', revision)) };
   if (!last) return { changes: [] };
-  const moves = routeMoves(occasion.view, last);
-  if (moves.length > 0) return { changes: [...moves], again: occasion.now };
-  const late = lateFailure(occasion.view, history);
-  if (late) return { changes: [late] };
-  if (!isUnderWay(last)) {
-    const reverted = withRevertedFolders(occasion, last);
-    if (reverted) return { changes: [write('update', reverted)] };
-    const watched = watch(occasion, history);
+  const moves = planRouteMoves(context.view, last);
+  if (moves.length > 0) return { changes: [...moves], again: context.now };
+  const lateFailureWrite = recordLateFailure(context.view, history);
+  if (lateFailureWrite) return { changes: [lateFailureWrite] };
+  if (!isRevisionInProgress(last)) {
+    const reverted = withRevertedFolders(context, last);
+    if (reverted) return { changes: [writeRevision('update', reverted)] };
+    const watched = watchRelease(context, history);
     return { changes: watched.changes, again: watched.again ?? again };
   }
-  const noted = withAnswersBefore(occasion, last);
-  if (finding.end?.state === 'succeeded') return settling(occasion, last, noted ?? last, finding.end);
-  if (finding.end) return { changes: ending(occasion, last, finding.end) };
-  const awaited = awaitedWatch(occasion, history);
+  const withBaseline = withErrorBaseline(context, last);
+  if (observation.end?.state === 'succeeded')
+    return decideSettling(context, last, withBaseline ?? last, observation.end);
+  if (observation.end) return { changes: endDeploy(context, last, observation.end) };
+  const awaited = findWatchToAwait(context, history);
   const message = awaited ? `waiting until revision ${awaited.number} is no longer watched for late failures` : '';
   if (last.cause === 'deployed' && last.message !== message)
-    return { changes: [write('update', { ...last, message })] };
-  if (awaited) return { changes: [], again: occasion.now + LOOK_EVERY };
-  if (awaitsCopy(last)) return { changes: noted && noted !== last ? [write('update', noted)] : [], converts: last };
-  const revision = withDeadline(occasion, noted ?? last, finding.isOnHold ?? false);
+    return { changes: [writeRevision('update', { ...last, message })] };
+  if (awaited) return { changes: [], again: context.now + RECHECK_INTERVAL };
+  if (isAwaitingFolderCopy(last))
+    return {
+      changes: withBaseline && withBaseline !== last ? [writeRevision('update', withBaseline)] : [],
+      revisionToConvert: last,
+    };
+  const revision = withDeadline(context, withBaseline ?? last, observation.isOnHold ?? false);
   try {
     const steps =
-      last.state === 'applying' ? nextSteps(occasion, revision, finding.unsettled ?? new Set()) : { changes: [] };
+      last.state === 'applying'
+        ? planNextSteps(context, revision, observation.unsettled ?? new Set())
+        : { changes: [] };
     if (steps.changes.length > 0) return steps;
-    if (revision !== last) return { changes: [write('update', revision)] };
-    return noted ? steps : { changes: [], again: occasion.now + LOOK_EVERY };
+    if (revision !== last) return { changes: [writeRevision('update', revision)] };
+    return withBaseline ? steps : { changes: [], again: context.now + RECHECK_INTERVAL };
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    return { changes: ending(occasion, last, { state: 'failed', message: error.message }) };
+    return { changes: endDeploy(context, last, { state: 'failed', message: error.message }) };
   }
 }
 
@@ -86,35 +97,40 @@ export function decide(occasion: Occasion & Evidence, stack: string, finding: Fi
  * Decides while all tasks run. The deploy ends when the responses of its routes are conclusive, or when the wait for
  * them times out.
  */
-function settling(evidence: Evidence, stored: StackRevision, noted: StackRevision, end: End): Decision {
+function decideSettling(
+  evidence: ReleaseEvidence,
+  stored: StackRevision,
+  withBaseline: StackRevision,
+  result: DeployEnd,
+): DeployDecision {
   const { now } = evidence;
-  const revision = { ...noted, settled_at: noted.settled_at || rfc3339(now) };
-  const found = firstAnswersOf(evidence, revision);
-  if (found === 'open' && now < parseTime(revision.settled_at) + limits.deploy_answers_ms) {
-    const isNews = noted !== stored || stored.settled_at === '';
-    const changes = isNews ? [write('update', revision)] : [];
-    return { changes, again: now + LOOK_EVERY, asks: servicesToAsk(evidence, revision) };
+  const revision = { ...withBaseline, settled_at: withBaseline.settled_at || formatRfc3339(now) };
+  const verdict = judgeFirstResponses(evidence, revision);
+  if (verdict === 'open' && now < parseTime(revision.settled_at) + limits.deploy_answers_ms) {
+    const hasChanged = withBaseline !== stored || stored.settled_at === '';
+    const changes = hasChanged ? [writeRevision('update', revision)] : [];
+    return { changes, again: now + RECHECK_INTERVAL, servicesToQuery: listServicesToQuery(evidence, revision) };
   }
-  const fault = found === 'open' ? null : found;
+  const fault = verdict === 'open' ? null : verdict;
   if (fault?.kind === 'answers_worse' && revision.rollback_on_failure)
-    return { changes: ending(evidence, noted, { state: 'failed', message: fault.text, fault }) };
-  return { changes: ending(evidence, noted, { ...end, fault }) };
+    return { changes: endDeploy(evidence, withBaseline, { state: 'failed', message: fault.text, fault }) };
+  return { changes: endDeploy(evidence, withBaseline, { ...result, fault }) };
 }
 
 /**
  * The leader sets the deadline, since it compares it with its own clock. While canaries wait for a manual promotion
  * there is no deadline, and afterwards the timeout starts again.
  */
-function withDeadline({ now }: Moment, revision: StackRevision, isOnHold: boolean): StackRevision {
+function withDeadline({ now }: StoreMoment, revision: StackRevision, isOnHold: boolean): StackRevision {
   if (revision.timeout === 0 || isOnHold === (revision.deadline === '')) return revision;
-  return { ...revision, deadline: isOnHold ? '' : rfc3339(now + nanosToMillis(revision.timeout)) };
+  return { ...revision, deadline: isOnHold ? '' : formatRfc3339(now + nanosToMillis(revision.timeout)) };
 }
 
 /** A failure and its rollback are one transaction, so a change of leader cannot separate them. */
-function ending(moment: Moment, revision: StackRevision, end: End): StoreChange[] {
-  const message = cut(end.message, limits.status_text_bytes_max);
-  const over = ended(moment, revision, { ...end, message });
-  const change = write('update', withRevertedFolders(moment, over) ?? over);
-  const goesBack = end.state === 'failed' && revision.rollback_on_failure;
-  return goesBack ? [change, write('create', rollbackOf(moment, revision))] : [change];
+function endDeploy(moment: StoreMoment, revision: StackRevision, result: DeployEnd): StoreChange[] {
+  const message = truncateToBytes(result.message, limits.status_text_bytes_max);
+  const endedRevision = endRevision(moment, revision, { ...result, message });
+  const change = writeRevision('update', withRevertedFolders(moment, endedRevision) ?? endedRevision);
+  const shouldRollBack = result.state === 'failed' && revision.rollback_on_failure;
+  return shouldRollBack ? [change, writeRevision('create', createRollbackRevision(moment, revision))] : [change];
 }

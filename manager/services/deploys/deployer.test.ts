@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { limits } from '../../../lib/limits.js';
-import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { UpdateServiceRequest } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { makeSecret } from '../../../proto/objects.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
-import { promotion } from '../requests/promotion.js';
-import { loginOf } from './stack.js';
+import { planPromotion } from '../requests/promotion.js';
+import { getRegistryLogin } from './stack.js';
 
 const ATOMIC = { rollback_on_failure: true };
 const replicas = (count: number): ServiceSpecInput => ({ mode: { replicated: { replicas: count } } });
@@ -71,7 +71,7 @@ test('the stack ends wholly old or wholly new, at whichever moment the leader ch
       await world.begin([shop('db', 'db:2'), shop('web', `web:${tag}`)], { ...ATOMIC, remove_services: ['old'] });
       if (ticks > 0) await world.changeLeader();
       for (let i = 0; i < ticks; i++) await world.tick();
-      wasInTime = world.revisions.some(isUnderWay);
+      wasInTime = world.revisions.some(isRevisionInProgress);
       await world.changeLeader();
       await world.finish();
       assert.deepEqual([world.images, world.serving], [expected, expected], `${tag} after ${ticks}`);
@@ -214,7 +214,7 @@ test('a delay between tasks is no lack of progress', async () => {
   const slow = { ...replicas(2), update_config: { parallelism: 1, delay: 1200e9 } };
   await world.deploy([shop('web', 'web:1', slow)]);
   await world.begin([shop('web', 'web:2', slow)], ATOMIC);
-  await world.until(() => !world.revisions.some(isUnderWay), 10_000);
+  await world.until(() => !world.revisions.some(isRevisionInProgress), 10_000);
   assert.deepEqual(world.serving, ['web:2', 'web:2']);
 });
 
@@ -229,7 +229,7 @@ test('canaries that wait for a promotion stop the clock, and their abort takes t
     assert.equal(world.history[1], '2 deployed converging');
     const { id, version } = world.named('web');
     const moment = { view: world.store.view, now: world.clock.now() };
-    if (isPromoted) await world.write(promotion(moment, { ref: id, version: version.index }));
+    if (isPromoted) await world.write(planPromotion(moment, { ref: id, version: version.index }));
     else await world.rollBack(id);
     await world.finish();
     assert.deepEqual(world.serving, isPromoted ? ['db:2', 'web:2', 'web:2'] : ['db:1', 'web:1', 'web:1']);
@@ -294,10 +294,13 @@ test('a pruned service returns with its login, which no answer shows and no ende
     ...ATOMIC,
     remove_services: ['old'],
   });
-  const shown = [begun, world.stacks.revisions({ stack: 'shop', with_services: true })];
+  const shown = [begun, world.stacks.listRevisions({ stack: 'shop', with_services: true })];
   assert.doesNotMatch(JSON.stringify(shown), /LOGIN/);
   await world.finish();
-  assert.deepEqual([loginOf(world.named('old').spec), loginOf(world.named('web').spec)], ['OLD-LOGIN', 'NEW-LOGIN']);
+  assert.deepEqual(
+    [getRegistryLogin(world.named('old').spec), getRegistryLogin(world.named('web').spec)],
+    ['OLD-LOGIN', 'NEW-LOGIN'],
+  );
   assert.doesNotMatch(JSON.stringify(world.revisions), /LOGIN/);
 });
 

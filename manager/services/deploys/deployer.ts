@@ -11,36 +11,36 @@
  * - Never: rolls back a rollback; undoes what a user has changed meanwhile; changes a volume, secret, config or
  *   network.
  */
-import { messageOf } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { getErrorMessage } from '../../../lib/errors.js';
+import { generateId } from '../../../lib/id.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { isUnderWay } from '../../../model/revision/stack-history.js';
-import { isOnlyWatched } from '../../../model/service/update-state.js';
-import type { RouteAnswers } from '../../../model/usage/requests.js';
-import { SAMPLE_EVERY } from '../../../model/usage/use.js';
+import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
+import { isUpdateOnlyMonitoring } from '../../../model/service/update-state.js';
+import type { RouteResponseStats } from '../../../model/usage/requests.js';
+import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
 import { FolderConverter } from './converter.js';
-import { decide, type Decision } from './decide.js';
-import { hasOtherCause, lacksService, type Excuses } from './faults.js';
-import { Observer, type Finding } from './observer.js';
-import type { AskProxies, LatestAnswers } from './proxies.js';
-import { servicesOf } from './stack.js';
+import { decideDeploy, type DeployDecision } from './decide.js';
+import { hasExternalCause, isMissingService, type ExternalCauses } from './faults.js';
+import { DeployObserver, type DeployObservation } from './observer.js';
+import type { QueryProxies, LatestRequestCounts } from './proxies.js';
+import { listStackServices } from './stack.js';
 
 /** Events are debounced, since they come in bursts and each check goes through all tasks of the stack. */
-const LOOK_MS = 200;
+const DEBOUNCE_MS = 200;
 
 /** The end of a service's update is often the last event of a deploy, so it is not debounced. */
-const endsUpdate = (service: Service): boolean =>
-  service.update_status?.reason_code === 'completed' || isOnlyWatched(service);
+const hasFinishedUpdate = (service: Service): boolean =>
+  service.update_status?.reason_code === 'completed' || isUpdateOnlyMonitoring(service);
 
 export interface DeployerOptions extends LoopOptions {
   /** The request and error counts of the services' routes. Without them, a release is judged by its tasks alone. */
-  answers?: RouteAnswers | undefined;
+  answers?: RouteResponseStats | undefined;
   /** Queries the proxies for their latest counts. Without this, a deploy waits for the nodes' next samples. */
-  askProxies?: AskProxies | undefined;
+  askProxies?: QueryProxies | undefined;
   /** Without this, a deploy that converts folders does not begin. */
   callNode?: CallNode | undefined;
 }
@@ -48,41 +48,42 @@ export interface DeployerOptions extends LoopOptions {
 export class Deployer extends KeyedLoop<DeployerOptions> {
   readonly name = 'deployer';
   /** One observer for each stack whose last revision is in progress. */
-  readonly #observers = new Map<string, Observer>();
+  readonly #observers = new Map<string, DeployObserver>();
   /** The proxies are queried once for each deploy. An undefined value means that they have not responded. */
-  readonly #latest = new WeakMap<Observer, LatestAnswers | undefined>();
+  readonly #latestCounts = new WeakMap<DeployObserver, LatestRequestCounts | undefined>();
   /** Keyed by stack. Only in memory, like the request counts to which it applies. */
-  readonly #excuses = new Map<string, Excuses>();
+  readonly #externalCauses = new Map<string, ExternalCauses>();
   /**
    * The stacks whose services have `former_routes`. Their release may still become healthy after its deploy has failed.
    */
-  readonly #moving = new Set<string>();
+  readonly #stacksMovingRoutes = new Set<string>();
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock, random, answers } = this.options;
     const { index } = store.view;
-    if (servicesOf(store.view, stack).some(({ former_routes }) => former_routes)) this.#moving.add(stack);
-    else this.#moving.delete(stack);
-    const finding = this.#look(stack);
-    if (finding.againMs !== undefined) this.enqueueAfter(stack, finding.againMs);
+    if (listStackServices(store.view, stack).some(({ former_routes }) => former_routes))
+      this.#stacksMovingRoutes.add(stack);
+    else this.#stacksMovingRoutes.delete(stack);
+    const observation = this.#observe(stack);
+    if (observation.againMs !== undefined) this.enqueueAfter(stack, observation.againMs);
     const observer = this.#observers.get(stack);
-    const latest = observer && this.#latest.get(observer);
-    const known = { answers, latest, ...this.#noteExcuses(stack) };
-    let decision: Decision = { changes: [] };
+    const latest = observer && this.#latestCounts.get(observer);
+    const evidence = { answers, latest, ...this.#trackExternalCauses(stack) };
+    let decision: DeployDecision = { changes: [] };
     await store.update((view) => {
       // If the store has changed since, as after a rejected write, the observation is stale.
       decision =
         view.index === index
-          ? decide({ view, now: clock.now(), ...known, newId: () => newId(random) }, stack, finding)
+          ? decideDeploy({ view, now: clock.now(), ...evidence, newId: () => generateId(random) }, stack, observation)
           : { changes: [], again: clock.now() };
       return decision.changes;
     });
     if (decision.again !== undefined) this.enqueueAfter(stack, decision.again - clock.now());
-    if (decision.asks && observer) this.#ask(stack, observer, decision.asks);
-    if (decision.converts) this.#convert(decision.converts);
+    if (decision.servicesToQuery && observer) this.#queryProxies(stack, observer, decision.servicesToQuery);
+    if (decision.revisionToConvert) this.#startConversion(decision.revisionToConvert);
   }
 
-  #convert(revision: StackRevision): void {
+  #startConversion(revision: StackRevision): void {
     const { callNode } = this.options;
     const key = `folders of ${revision.stack}`;
     if (!callNode || this.jobs.has(key)) return;
@@ -94,43 +95,49 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     );
   }
 
-  #ask(stack: string, observer: Observer, serviceIds: string[]): void {
+  #queryProxies(stack: string, observer: DeployObserver, serviceIds: string[]): void {
     const { askProxies, log } = this.options;
-    if (!askProxies || this.#latest.has(observer) || this.jobs.has(stack)) return;
-    this.#latest.set(observer, undefined);
+    if (!askProxies || this.#latestCounts.has(observer) || this.jobs.has(stack)) return;
+    this.#latestCounts.set(observer, undefined);
     this.jobs.start(stack, async () => {
       try {
-        this.#latest.set(observer, await this.jobs.inTime(SAMPLE_EVERY, (signal) => askProxies(serviceIds, signal)));
+        this.#latestCounts.set(
+          observer,
+          await this.jobs.runWithTimeout(SAMPLE_INTERVAL, (signal) => askProxies(serviceIds, signal)),
+        );
         this.enqueue(stack);
       } catch (error) {
-        log.debug({ stack, reason: messageOf(error) }, 'a proxy does not answer, so the deploy waits for its samples');
+        log.debug(
+          { stack, reason: getErrorMessage(error) },
+          'a proxy does not answer, so the deploy waits for its samples',
+        );
       }
     });
   }
 
   /** Records and returns when the stack's errors last had a cause other than its release. */
-  #noteExcuses(stack: string): Excuses | undefined {
+  #trackExternalCauses(stack: string): ExternalCauses | undefined {
     const [view, now] = [this.options.store.view, this.options.clock.now()];
     const last = view.stackRevisions.byStack(stack).at(-1);
-    if (!last) return void this.#excuses.delete(stack);
-    const excuses = this.#excuses.get(stack) ?? {};
-    if (hasOtherCause(view, last)) excuses.excusedAt = now;
-    if (lacksService({ view, now }, last)) excuses.lackedAt = now;
-    this.#excuses.set(stack, excuses);
-    return excuses;
+    if (!last) return void this.#externalCauses.delete(stack);
+    const causes = this.#externalCauses.get(stack) ?? {};
+    if (hasExternalCause(view, last)) causes.externalCauseAt = now;
+    if (isMissingService({ view, now }, last)) causes.serviceMissingAt = now;
+    this.#externalCauses.set(stack, causes);
+    return causes;
   }
 
-  #look(stack: string): Finding {
+  #observe(stack: string): DeployObservation {
     const { store, clock } = this.options;
     const last = store.view.stackRevisions.byStack(stack).at(-1);
-    if (!last || !isUnderWay(last)) {
+    if (!last || !isRevisionInProgress(last)) {
       this.#observers.delete(stack);
       return {};
     }
-    const known = this.#observers.get(stack);
-    const observer = known?.follows(last) ? known : new Observer(clock, last);
+    const existing = this.#observers.get(stack);
+    const observer = existing?.isObserving(last) ? existing : new DeployObserver(clock, last);
     this.#observers.set(stack, observer);
-    return observer.look(store.view, last);
+    return observer.observe(store.view, last);
   }
 
   protected enqueueAll(): void {
@@ -142,12 +149,13 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   protected readonly watches: Watches = {
     stack_revision: ({ object }) => this.enqueue(object.stack),
     removed_object: ({ object }) => this.enqueue(object.stack),
-    node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, LOOK_MS)),
+    node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, DEBOUNCE_MS)),
     task: ({ action, object }) => {
       if (action === 'remove') this.#observers.get(object.service_labels[STACK_LABEL] ?? '')?.noteRemoved(object);
       this.#enqueueStack(object.service_labels, false);
     },
-    service: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove', endsUpdate(object)),
+    service: ({ action, object }) =>
+      this.#enqueueStack(object.spec.labels, action === 'remove', hasFinishedUpdate(object)),
     service_revision: ({ object }) => this.#enqueueStack(object.spec.labels, object.outcome !== 'untried'),
     network: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
     secret: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
@@ -155,7 +163,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   };
   #enqueueStack(labels: Record<string, string>, mayChangeHistory: boolean, isUrgent = false): void {
     const stack = labels[STACK_LABEL];
-    if (stack !== undefined && (mayChangeHistory || this.#observers.has(stack) || this.#moving.has(stack)))
-      this.enqueueAfter(stack, isUrgent ? 0 : LOOK_MS);
+    if (stack !== undefined && (mayChangeHistory || this.#observers.has(stack) || this.#stacksMovingRoutes.has(stack)))
+      this.enqueueAfter(stack, isUrgent ? 0 : DEBOUNCE_MS);
   }
 }

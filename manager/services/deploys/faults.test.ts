@@ -1,10 +1,10 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { FAULTS_LEVEL } from '../../../model/features/table.js';
-import { stateOf } from '../../../model/revision/stack-history.js';
+import { getRevisionDisplayState } from '../../../model/revision/stack-history.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 import { ROUTED } from '../../testing/requests.js';
 import { Visitors } from '../../testing/visitors.js';
@@ -17,7 +17,7 @@ const release = (tag: string, worker = '1') => [
   shop('web', `web:${tag}`, { ...ROUTED, mode: { replicated: { replicas: 2 } } }),
   shop('worker', `worker:${worker}`),
 ];
-const states = (world: DeployWorld): string[] => world.revisions.map(stateOf);
+const states = (world: DeployWorld): string[] => world.revisions.map(getRevisionDisplayState);
 
 /** Release 1 has served for five minutes. */
 async function visited(perSecond = 5) {
@@ -227,7 +227,7 @@ test('the leader leaves a first release, a late failure, a lost node and a chang
 
   const causes: Record<string, (world: DeployWorld) => Promise<unknown>> = {
     late: (world) => world.pass(limits.release_watch_ms),
-    lost: (world) => world.addNode('n2', { status: { state: 'down', down_since: rfc3339(world.clock.now()) } }),
+    lost: (world) => world.addNode('n2', { status: { state: 'down', down_since: formatRfc3339(world.clock.now()) } }),
     changed: (world) => world.setService(world.named('worker').id, shop('worker', 'worker:3')),
   };
   for (const [name, cause] of Object.entries(causes)) {
@@ -243,7 +243,7 @@ test('the leader leaves a first release, a late failure, a lost node and a chang
 test('errors while a node was lost do not count after its return either, but later ones do', async () => {
   const { world, visitors } = await visited();
   await world.deploy(release('2'), WATCHED);
-  await world.addNode('n2', { status: { state: 'down', down_since: rfc3339(world.clock.now() + 1) } });
+  await world.addNode('n2', { status: { state: 'down', down_since: formatRfc3339(world.clock.now() + 1) } });
   visitors.outage = 1;
   await world.pass(2 * MINUTE);
   await world.setNode('n2', { status: { state: 'ready' } });

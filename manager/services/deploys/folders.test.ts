@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import { wantedFolders, wantedVersions } from '../../rules/objects/folder-versions.js';
+import { listDesiredFolders, listDesiredFolderVersions } from '../../rules/objects/folder-versions.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 
 function app(image: string, version: number, more: ServiceSpecInput = {}) {
@@ -15,7 +15,7 @@ function app(image: string, version: number, more: ServiceSpecInput = {}) {
 async function deployed() {
   const world = await DeployWorld.start();
   await world.deploy([app('app:1', 1)]);
-  return { world, wanted: () => Number(wantedVersions(world.store.view, 'shop')[0]?.digest[0]) };
+  return { world, wanted: () => Number(listDesiredFolderVersions(world.store.view, 'shop')[0]?.digest[0]) };
 }
 
 for (const failure_action of ['pause', 'rollback'] as const) {
@@ -45,7 +45,7 @@ test('folders: a deploy that times out leaves the files of running tasks alone',
   const { world } = await deployed();
   await world.deploy([app('app:huge', 2, { update_config: { order: 'start_first' } })], { timeout: 20e9 });
   assert.deepEqual(
-    [world.history.at(-1), wantedFolders(world.store.view, 'shop')[0]?.is_due],
+    [world.history.at(-1), listDesiredFolders(world.store.view, 'shop')[0]?.is_due],
     ['2 deployed failed', false],
   );
 });

@@ -4,41 +4,43 @@
  * Pure.
  */
 import { parseTime } from '../../../lib/clock.js';
-import { cut } from '../../../lib/cut.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
 import { limits } from '../../../lib/limits.js';
-import { hasTasks, isUnderWay } from '../../../model/revision/stack-history.js';
+import { hasTaskTemplate, isRevisionInProgress } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
-import type { Moment } from '../../rules/tasks/plan.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { write } from './revision.js';
-import { serviceOf } from './stack.js';
+import { writeRevision } from './revision.js';
+import { findStackService } from './stack.js';
 
 /**
  * Returns the write that marks a succeeded revision as failed. Handles one revision per call, since few fit into a
  * transaction.
  */
-export function lateFailure(view: StoreView, history: readonly StackRevision[]): StoreChange | undefined {
+export function recordLateFailure(view: StoreView, history: readonly StackRevision[]): StoreChange | undefined {
   const last = history.at(-1);
   // The target of this deploy's automatic rollback was authorized for the requesting user's role, so it must not change
   // now.
-  if (last && isUnderWay(last) && last.rollback_on_failure && Object.keys(last.confinements).length > 0)
+  if (last && isRevisionInProgress(last) && last.rollback_on_failure && Object.keys(last.confinements).length > 0)
     return undefined;
   for (const revision of history) {
     if (revision.state !== 'succeeded') continue;
-    const [why] = revision.watched_services.flatMap((name) => failureOf(view, revision, name) ?? []);
-    if (why === undefined) continue;
-    const message = cut(why, limits.status_text_bytes_max);
-    return write('update', { ...revision, state: 'failed', fault: null, message });
+    const [reason] = revision.watched_services.flatMap((name) => describeUpdateFailure(view, revision, name) ?? []);
+    if (reason === undefined) continue;
+    const message = truncateToBytes(reason, limits.status_text_bytes_max);
+    return writeRevision('update', { ...revision, state: 'failed', fault: null, message });
   }
   return undefined;
 }
 
-function failureOf(view: StoreView, revision: StackRevision, name: string): string | undefined {
-  const service = serviceOf(view, revision.stack, name);
+function describeUpdateFailure(view: StoreView, revision: StackRevision, name: string): string | undefined {
+  const service = findStackService(view, revision.stack, name);
   if (!service) return undefined;
   // A version that has completed its update keeps the outcome `well` permanently.
-  const version = view.serviceRevisions.byService(service.id).findLast((one) => one.created_at <= revision.ended_at);
-  if (version?.outcome !== 'failed' || !hasTasks(revision, version.spec)) return undefined;
+  const version = view.serviceRevisions
+    .byService(service.id)
+    .findLast((candidate) => candidate.created_at <= revision.ended_at);
+  if (version?.outcome !== 'failed' || !hasTaskTemplate(revision, version.spec)) return undefined;
   const { state = 'none', message = '' } = service.update_status ?? {};
   if (state.startsWith('rollback_')) return `service ${name}: it was rolled back (${message})`;
   return `service ${name}: ${state === 'paused' ? message : 'its tasks have failed'}`;
@@ -48,16 +50,21 @@ function failureOf(view: StoreView, revision: StackRevision, name: string): stri
  * Returns the earlier revision whose monitoring must end before the latest deploy may begin. New tasks would end that
  * monitoring, and a bad release would remain the target for rollbacks. A rollback never waits.
  */
-export function awaitedWatch({ view, now }: Moment, history: readonly StackRevision[]): StackRevision | undefined {
+export function findWatchToAwait(
+  { view, now }: StoreMoment,
+  history: readonly StackRevision[],
+): StackRevision | undefined {
   const last = history.at(-1);
   if (last?.state !== 'applying' || last.cause !== 'deployed' || last.steps_done > 0) return undefined;
-  const before = history.findLast(({ state }) => state === 'succeeded');
-  if (!before || Math.abs(now - parseTime(before.ended_at)) >= limits.deploy_watch_wait_ms) return undefined;
-  const isCutShort = (name: string): boolean => {
-    const service = serviceOf(view, last.stack, name);
+  const previous = history.findLast(({ state }) => state === 'succeeded');
+  if (!previous || Math.abs(now - parseTime(previous.ended_at)) >= limits.deploy_watch_wait_ms) return undefined;
+  const wouldInterruptWatch = (name: string): boolean => {
+    const service = findStackService(view, last.stack, name);
     return (
-      service?.update_status?.state === 'updating' && hasTasks(before, service.spec) && !hasTasks(last, service.spec)
+      service?.update_status?.state === 'updating' &&
+      hasTaskTemplate(previous, service.spec) &&
+      !hasTaskTemplate(last, service.spec)
     );
   };
-  return before.watched_services.some(isCutShort) ? before : undefined;
+  return previous.watched_services.some(wouldInterruptWatch) ? previous : undefined;
 }

@@ -4,23 +4,25 @@
  */
 import { limits } from '../../../lib/limits.js';
 import { runsProxy } from '../../../model/route/settings.js';
-import { addTallies, NO_REQUESTS, type Tally } from '../../../model/usage/requests.js';
+import { addTallies, NO_REQUESTS, type RequestTally } from '../../../model/usage/requests.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreView } from '../../store/types.js';
 
 /** The counts of the last 10 to 20 seconds, summed over all nodes, by service id. */
-export type LatestAnswers = ReadonlyMap<string, Tally>;
+export type LatestRequestCounts = ReadonlyMap<string, RequestTally>;
 
 /** Rejects if a node does not respond. Returns undefined if there are too many nodes to query. */
-export type AskProxies = (serviceIds: string[], signal: AbortSignal) => Promise<LatestAnswers | undefined>;
+export type QueryProxies = (serviceIds: string[], signal: AbortSignal) => Promise<LatestRequestCounts | undefined>;
 
-export function askProxies(view: StoreView, callNode: CallNode): AskProxies {
+export function createProxyQuery(view: StoreView, callNode: CallNode): QueryProxies {
   return async (serviceIds, signal) => {
     const nodes = [...view.nodes.values()].filter((node) => runsProxy(node) && node.status.state !== 'down');
     if (nodes.length > limits.proxies_asked_max) return undefined;
-    const answers = await Promise.all(nodes.map(({ id }) => callNode(id, 'route-answers', { serviceIds }, { signal })));
-    const sumAt = (at: number): Tally =>
-      answers.map(({ counts }) => ({ ...NO_REQUESTS, ...counts[at] })).reduce(addTallies, NO_REQUESTS);
-    return new Map(serviceIds.map((id, at) => [id, sumAt(at)]));
+    const responses = await Promise.all(
+      nodes.map(({ id }) => callNode(id, 'route-answers', { serviceIds }, { signal })),
+    );
+    const sumAt = (index: number): RequestTally =>
+      responses.map(({ counts }) => ({ ...NO_REQUESTS, ...counts[index] })).reduce(addTallies, NO_REQUESTS);
+    return new Map(serviceIds.map((id, index) => [id, sumAt(index)]));
   };
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
-import { loginOf, withLogin } from './stack.js';
+import { getRegistryLogin, withLogin } from './stack.js';
 
 const ATOMIC = { rollback_on_failure: true };
 
@@ -62,7 +62,7 @@ test('a deploy that changes nothing stores no revision, but new logins, and join
   assert.equal((await world.begin([web, job]))?.number, 1);
   await world.finish();
   assert.equal(await world.begin([withLogin(web, 'new'), withLogin(job, 'new')]), null);
-  assert.deepEqual([loginOf(world.named('web').spec), loginOf(world.named('job').spec)], ['new', '']);
+  assert.deepEqual([getRegistryLogin(world.named('web').spec), getRegistryLogin(world.named('job').spec)], ['new', '']);
   assert.deepEqual(world.history, ['1 deployed succeeded']);
   await world.deploy([], {
     services: [{ spec: job, version: 0, keeps_replicas: false, forces: true, run_skipped: false }],

@@ -2,33 +2,33 @@
  * Creates and ends the revisions of a stack. A revision stores one deploy: the specifications of all services, and one
  * step for each service to remove, create or update. Pure.
  */
-import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { nanosToMillis, parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { portGivers, type Changed } from '../../../model/stack/port-order.js';
+import { computePortWaits, type ServiceSpecChange } from '../../../model/stack/port-order.js';
 import { makeStackRevision } from '../../../proto/objects.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
-import type { Moment } from '../../rules/tasks/plan.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
 import { withLogin } from './stack.js';
 
-export type Step = StackRevision['steps'][number];
+export type RevisionStep = StackRevision['steps'][number];
 
 /** The services that a deploy removes and changes, each list in the order of execution. */
-export interface Work {
+export interface DeployWork {
   removed: readonly Service[];
-  changed: readonly (Changed & Partial<Pick<Step, 'keeps_replicas' | 'forces' | 'run_skipped'>>)[];
+  changed: readonly (ServiceSpecChange & Partial<Pick<RevisionStep, 'keeps_replicas' | 'forces' | 'run_skipped'>>)[];
 }
 
-export const revisionOf = (stack: string, number: number, more: Partial<StackRevision>): StackRevision =>
-  makeStackRevision({ id: `${stack}.${number}`, stack, number, ...more });
+export const createStackRevision = (stack: string, number: number, fields: Partial<StackRevision>): StackRevision =>
+  makeStackRevision({ id: `${stack}.${number}`, stack, number, ...fields });
 
 /** Returns the fields of a revision that describe the work. `liveServices` are all current services of the stack. */
-export function contentOf(
-  { removed, changed }: Work,
-  live: readonly Service[],
+export function buildRevisionContent(
+  { removed, changed }: DeployWork,
+  liveServices: readonly Service[],
   cause: 'deployed' | 'rolled_back',
 ): Pick<StackRevision, 'cause' | 'state' | 'services' | 'steps' | 'confinements'> {
-  const blank = {
+  const stepDefaults = {
     removes: false,
     forces: false,
     keeps_replicas: false,
@@ -38,25 +38,25 @@ export function contentOf(
     run_skipped: false,
     stopped: false,
   };
-  const removals = removed.map(({ id, spec }, at): Step => {
+  const removals = removed.map(({ id, spec }, index): RevisionStep => {
     const isDependent = (other: Service): boolean => other.spec.depends_on.some(({ service }) => service === spec.name);
-    const dependents = removed.slice(0, at).filter(isDependent);
+    const dependents = removed.slice(0, index).filter(isDependent);
     const replicas = spec.mode.replicated?.replicas ?? 0;
     return {
-      ...blank,
+      ...stepDefaults,
       service: spec.name,
       service_id: id,
       removes: true,
       replicas,
-      dependents: dependents.map((one) => one.id),
+      dependents: dependents.map((dependent) => dependent.id),
     };
   });
   // `port_givers` are services that give up a port to this service, and keep it while their update may be rolled back.
   // A rollback is never rolled back, so it has none.
-  const givers = portGivers(cause === 'deployed' ? changed : []);
+  const givers = computePortWaits(cause === 'deployed' ? changed : []);
   const changes = changed.map(
-    ({ current, spec: { name }, keeps_replicas = false, forces = false, run_skipped = false }): Step => ({
-      ...blank,
+    ({ current, spec: { name }, keeps_replicas = false, forces = false, run_skipped = false }): RevisionStep => ({
+      ...stepDefaults,
       service: name,
       service_id: current?.id ?? '',
       keeps_replicas,
@@ -66,38 +66,38 @@ export function contentOf(
     }),
   );
   const steps = [...removals, ...changes];
-  const named = new Set(steps.map(({ service }) => service));
-  const untouched = live.filter(({ spec }) => !named.has(spec.name));
+  const namesWithStep = new Set(steps.map(({ service }) => service));
+  const untouched = liveServices.filter(({ spec }) => !namesWithStep.has(spec.name));
   const services = [...changed, ...untouched].map(({ spec }) => withLogin(spec, ''));
-  return { cause, state: 'applying', services, steps, confinements: confinementsOf(untouched) };
+  return { cause, state: 'applying', services, steps, confinements: collectConfinements(untouched) };
 }
 
 /** Returns, by service name, the restrictions under which a user with the role `deploy` has deployed each service. */
-export const confinementsOf = (services: readonly Service[]): StackRevision['confinements'] =>
+export const collectConfinements = (services: readonly Service[]): StackRevision['confinements'] =>
   Object.fromEntries(services.flatMap(({ spec, confinement }) => (confinement ? [[spec.name, confinement]] : [])));
 
 /** The result of a deploy. */
-export interface End extends Partial<Pick<StackRevision, 'fault' | 'watched_services'>> {
+export interface DeployEnd extends Partial<Pick<StackRevision, 'fault' | 'watched_services'>> {
   state: 'succeeded' | 'failed' | 'superseded' | 'untried';
   message: string;
 }
 
-export const ended = ({ now }: Moment, revision: StackRevision, end: End): StackRevision => ({
+export const endRevision = ({ now }: StoreMoment, revision: StackRevision, end: DeployEnd): StackRevision => ({
   ...revision,
   ...end,
-  ended_at: rfc3339(now),
+  ended_at: formatRfc3339(now),
   deadline: '',
   logins: {},
   former_logins: end.state === 'succeeded' && revision.rollback_within > 0 ? revision.former_logins : {},
 });
 
 /** Returns the time until which a failure still counts against a revision that has succeeded. */
-export function watchedUntil({ state, cause, ended_at, rollback_within }: StackRevision): Millis {
+export function getWatchEnd({ state, cause, ended_at, rollback_within }: StackRevision): Millis {
   if (state !== 'succeeded' || cause === 'found') return -Infinity;
   return parseTime(ended_at) + Math.max(limits.release_watch_ms, nanosToMillis(rollback_within));
 }
 
-export const write = (action: StoreChange['action'], object: StackRevision): StoreChange => ({
+export const writeRevision = (action: StoreChange['action'], object: StackRevision): StoreChange => ({
   action,
   kind: 'stack_revision',
   object,

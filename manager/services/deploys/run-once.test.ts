@@ -1,13 +1,13 @@
 /** Services whose task is done when it exits with 0, as with `restart: "no"`, in virtual time. */
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
-import type { Call } from '../../../model/cluster-api.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
+import type { ClusterCall } from '../../../model/cluster-api.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 
 const ONCE = { task_template: { restart_policy: { condition: 'on_failure' } } } satisfies ServiceSpecInput;
-const call: Call = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
+const call: ClusterCall = { caller: { kind: 'local' }, signal: new AbortController().signal, author: 'ana' };
 
 /** Tasks of the image "setup" exit with 0 as soon as they run. */
 class OnceWorld extends DeployWorld {
@@ -56,7 +56,7 @@ test('run once: the loss of its node repeats nothing, is no problem of the servi
   const setup = shop('setup', 'setup:1', ONCE);
   await w.deploy([setup]);
   await w.addNode('n2');
-  await w.setNode('n1', { status: { state: 'down', down_since: rfc3339(w.clock.now()) } });
+  await w.setNode('n1', { status: { state: 'down', down_since: formatRfc3339(w.clock.now()) } });
   await w.deploy([setup, shop('web', 'web:1')]);
   await w.pass(600_000);
   assert.deepEqual([w.revisions.at(-1)?.state, w.runs], ['succeeded', 1]);

@@ -1,20 +1,20 @@
 import type { Clock } from '../../../lib/clock.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { knownFeatures } from '../../../model/features/features.js';
-import { isUnderWay } from '../../../model/revision/stack-history.js';
-import { checkStackAdmits } from '../../../model/volume/arbiter.js';
+import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
+import { ensureStackAllows } from '../../../model/volume/arbiter.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { ListStackRevisionsRequest } from '../../../proto/gen/swarm/v1/ListStackRevisionsRequest.js';
-import { sameMessage } from '../../../proto/objects.js';
-import type { Holder } from '../../../proto/rpc/caller.js';
+import { isSameMessage } from '../../../proto/objects.js';
+import type { GrantHolder } from '../../../proto/rpc/caller.js';
 import type { StackRevision } from '../../../proto/types.js';
-import { checkAvailable } from '../../rules/objects/levels.js';
-import { shownStackRevision, stackRevisionSummary } from '../../rules/objects/redact.js';
+import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
+import { redactStackRevision, summarizeStackRevision } from '../../rules/objects/redact.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { accept } from './request.js';
-import type { Step } from './revision.js';
-import { changesOf, isChange } from './steps.js';
+import { acceptDeploy } from './request.js';
+import type { RevisionStep } from './revision.js';
+import { applyStep, isChangingStep } from './steps.js';
 import { planVariableUpdate } from './variables.js';
 
 /** Serves the users' requests for stacks. A deploy is only stored as a revision here; the leader's deployer runs it. */
@@ -29,30 +29,35 @@ export class StackApi {
     this.#clock = options.clock;
   }
 
-  revisions({ stack, with_services }: ListStackRevisionsRequest): StackRevision[] {
-    return historyOf(this.#store.view, stack).map(with_services ? shownStackRevision : stackRevisionSummary);
+  listRevisions({ stack, with_services }: ListStackRevisionsRequest): StackRevision[] {
+    return getStackHistory(this.#store.view, stack).map(with_services ? redactStackRevision : summarizeStackRevision);
   }
 
   /**
    * Returns the revision that implements the request, without its specifications, or null if there is nothing to do. A
    * repeated request is recognized by its id.
    */
-  async deploy(request: DeployStackRequest, author = '', holder?: Holder): Promise<StackRevision | null> {
-    const history = (): StackRevision[] => historyOf(this.#store.view, request.stack);
-    const own = (): StackRevision | undefined =>
-      history().find(({ request_id }) => request_id !== '' && request_id === request.id);
-    let needless: StackRevision | undefined;
+  async deploy(request: DeployStackRequest, author = '', holder?: GrantHolder): Promise<StackRevision | null> {
+    const getHistory = (): StackRevision[] => getStackHistory(this.#store.view, request.stack);
+    const findOwnRevision = (): StackRevision | undefined =>
+      getHistory().find(({ request_id }) => request_id !== '' && request_id === request.id);
+    let unstoredRevision: StackRevision | undefined;
     await this.#store.update((view) => {
-      if (own()) return [];
-      checkStackAdmits(view.stackBackups.get(request.stack), 'deploy');
+      if (findOwnRevision()) return [];
+      ensureStackAllows(view.stackBackups.get(request.stack), 'deploy');
       const update = planVariableUpdate(view, request, { random: this.#random, author });
-      const { changes, asked } = accept({ view, now: this.#clock.now() }, request, { author, holder }, update);
-      needless = changes.length === 0 ? asked : undefined;
+      const { changes, requested } = acceptDeploy(
+        { view, now: this.#clock.now() },
+        request,
+        { author, holder },
+        update,
+      );
+      unstoredRevision = changes.length === 0 ? requested : undefined;
       return changes;
     });
-    const revision = own() ?? history().find(isUnderWay);
-    if (needless) await this.#storeUnshown(needless);
-    return revision ? stackRevisionSummary(revision) : null;
+    const revision = findOwnRevision() ?? getHistory().find(isRevisionInProgress);
+    if (unstoredRevision) await this.#storeUnplannedChanges(unstoredRevision);
+    return revision ? summarizeStackRevision(revision) : null;
   }
 
   /**
@@ -60,23 +65,23 @@ export class StackApi {
    * `deploy`) and consent to older data. These appear in no plan, so only the managers can tell whether they have
    * changed.
    */
-  async #storeUnshown(asked: StackRevision): Promise<void> {
-    const isNew = ({ service }: Step): boolean => {
+  async #storeUnplannedChanges(requested: StackRevision): Promise<void> {
+    const isNew = ({ service }: RevisionStep): boolean => {
       const live = this.#store.view.services.byName(service);
-      if (asked.accept_older_data || service in asked.logins || live?.unapproved_hosts.length) return true;
-      return !sameMessage(live?.confinement, asked.confinements[service]);
+      if (requested.accept_older_data || service in requested.logins || live?.unapproved_hosts.length) return true;
+      return !isSameMessage(live?.confinement, requested.confinements[service]);
     };
-    for (const step of asked.steps.filter(isNew)) {
+    for (const step of requested.steps.filter(isNew)) {
       await this.#store.update((view) => {
-        const occasion = { view, now: this.#clock.now(), newId: () => newId(this.#random) };
-        return isChange(occasion, asked, step) ? [] : changesOf(occasion, asked, step);
+        const context = { view, now: this.#clock.now(), newId: () => generateId(this.#random) };
+        return isChangingStep(context, requested, step) ? [] : applyStep(context, requested, step);
       });
     }
   }
 }
 
 /** Throws FEATURE_UNAVAILABLE. */
-function historyOf(view: StoreView, stack: string): StackRevision[] {
-  checkAvailable(knownFeatures, view, 'Change', { stack_revision: {} });
+function getStackHistory(view: StoreView, stack: string): StackRevision[] {
+  checkFeaturesAvailable(knownFeatures, view, 'Change', { stack_revision: {} });
   return view.stackRevisions.byStack(stack);
 }

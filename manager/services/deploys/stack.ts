@@ -1,13 +1,13 @@
 /** Helpers that read a stack's services, their tasks and their registry logins from the store. */
-import type { Observed } from '../../../model/convergence/observed.js';
+import type { ObservedState } from '../../../model/convergence/observed.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { Service, ServiceSpec, Task, TaskState } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
-export const servicesOf = (view: StoreView, stack: string): Service[] => [...view.services.byStack(stack)];
+export const listStackServices = (view: StoreView, stack: string): Service[] => [...view.services.byStack(stack)];
 
 /** Returns the service of this name, if it belongs to the stack. */
-export function serviceOf(view: StoreView, stack: string, name: string): Service | undefined {
+export function findStackService(view: StoreView, stack: string, name: string): Service | undefined {
   const service = view.services.byName(name);
   return service?.spec.labels[STACK_LABEL] === stack ? service : undefined;
 }
@@ -16,41 +16,42 @@ export function serviceOf(view: StoreView, stack: string, name: string): Service
  * Returns the state that a command would have observed if it had watched these services from the time `since`. This is
  * the input for judging their convergence.
  */
-export function observedOf(
+export function buildObservedState(
   view: StoreView,
   serviceIds: readonly string[],
   since = '',
   removed: readonly Task[] = [],
-): Observed {
-  const byId = <T extends { id: string }>(all: Iterable<T>) => new Map([...all].map((one) => [one.id, one]));
-  const tasks = new Map(serviceIds.map((id) => [id, byId(view.tasks.byService(id))]));
+): ObservedState {
+  const indexById = <T extends { id: string }>(objects: Iterable<T>) =>
+    new Map([...objects].map((object) => [object.id, object]));
+  const tasks = new Map(serviceIds.map((id) => [id, indexById(view.tasks.byService(id))]));
   for (const task of removed) tasks.get(task.service_id)?.set(task.id, task);
-  const all = [...tasks.values()].flatMap((own) => [...own.values()]);
-  const hosts = all.flatMap(({ node_id }) => view.nodes.get(node_id) ?? []);
-  const old = all.filter(({ created_at }) => created_at < since);
+  const all = [...tasks.values()].flatMap((serviceTasks) => [...serviceTasks.values()]);
+  const taskNodes = all.flatMap(({ node_id }) => view.nodes.get(node_id) ?? []);
+  const olderTasks = all.filter(({ created_at }) => created_at < since);
   const services = serviceIds.flatMap((id) => view.services.get(id) ?? []);
   // Stopped dependencies are included, since a wait for them would never end.
-  const needed = services.flatMap(({ spec }) =>
+  const dependencies = services.flatMap(({ spec }) =>
     spec.depends_on.flatMap(({ service }) => view.services.byName(service) ?? []),
   );
   return {
-    services: byId([...services, ...needed.filter(({ stopped }) => stopped)]),
+    services: indexById([...services, ...dependencies.filter(({ stopped }) => stopped)]),
     tasks,
     // Only the nodes of these tasks matter. But an empty map would mean that nothing is known about nodes.
-    nodes: byId(hosts.length > 0 ? hosts : view.nodes.values()),
+    nodes: indexById(taskNodes.length > 0 ? taskNodes : view.nodes.values()),
     revisions: new Map(),
     synced: true,
-    first: new Map(old.map((task) => [task.id, stateAt(task, since)])),
+    initialTaskStates: new Map(olderTasks.map((task) => [task.id, estimateStateAt(task, since)])),
   };
 }
 
 /** Only an estimate: of a task's earlier states, the store keeps just the time when it began to run. */
-function stateAt({ status, updated_at, running_since }: Task, time: string): TaskState {
+function estimateStateAt({ status, updated_at, running_since }: Task, time: string): TaskState {
   if (updated_at < time) return status.state;
   return running_since !== '' && running_since < time ? 'running' : 'new';
 }
 
-export const loginOf = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string =>
+export const getRegistryLogin = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string =>
   task_template.container_spec.pull_options?.registry_auth ?? '';
 
 /** Sets the specification's registry login, or removes it if `login` is "". */

@@ -6,34 +6,34 @@ import { must } from '../../../lib/assert.js';
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { hasEnded } from '../../../model/convergence/observed.js';
+import { isServiceGone } from '../../../model/convergence/observed.js';
 import { isAutomaticRollback } from '../../../model/revision/automatic.js';
-import { hasProvedItself, removalAfter } from '../../../model/revision/stack-history.js';
+import { hasVersionSucceeded, findRemovalAfter } from '../../../model/revision/stack-history.js';
 import { isSameVersion } from '../../../model/revision/version.js';
-import { graceOf } from '../../../model/service/defaults.js';
-import { isSkippable } from '../../../model/service/migration.js';
-import { isJob, modeOf } from '../../../model/service/mode.js';
-import { meaningOf } from '../../../model/task/meaning.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { getMaxStopGracePeriod } from '../../../model/service/defaults.js';
+import { canSkipOnRollback } from '../../../model/service/migration.js';
+import { isJob, getServiceMode } from '../../../model/service/mode.js';
+import { normalizeTaskSpec } from '../../../model/task/normalize-spec.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Confinement, Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { variablesRollback } from '../../rules/objects/variables.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import { withCredentials } from '../../rules/specs/registry-auth.js';
-import { changeOf } from '../../rules/specs/service-changes.js';
-import { withAuthority } from '../../rules/specs/service-history.js';
-import { creation, restoration, update } from '../../rules/specs/service-writes.js';
-import type { Moment } from '../../rules/tasks/plan.js';
-import { ofService } from '../../rules/validate/problem.js';
-import { draftOf } from '../../store/draft.js';
+import { buildVariablesRollback } from '../../rules/objects/variables.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { withRegistryCredentials } from '../../rules/specs/registry-auth.js';
+import { computeUpdate } from '../../rules/specs/service-changes.js';
+import { withConfinement } from '../../rules/specs/service-history.js';
+import { buildServiceCreation, buildServiceRestoration, buildServiceUpdate } from '../../rules/specs/service-writes.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
+import { withServiceContext } from '../../rules/validate/errors.js';
+import { createStoreDraft } from '../../store/draft.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
-import { conversionCommit } from './conversion.js';
-import { write, type Step } from './revision.js';
-import { formerRoutesOf } from './route-moves.js';
-import { observedOf, serviceOf, withLogin } from './stack.js';
+import { commitConversion } from './conversion.js';
+import { writeRevision, type RevisionStep } from './revision.js';
+import { computeFormerRoutes } from './route-moves.js';
+import { buildObservedState, findStackService, withLogin } from './stack.js';
 
-export interface Occasion extends Moment {
+export interface StepContext extends StoreMoment {
   newId: () => string;
 }
 
@@ -42,42 +42,42 @@ export interface Occasion extends Moment {
  * if another deploy has superseded this one. `unsettled` names the services whose update may still be rolled back; a
  * step that takes a port from one of them waits. Throws if a service is invalid.
  */
-export function nextSteps(
-  occasion: Occasion,
+export function planNextSteps(
+  context: StepContext,
   revision: StackRevision,
   unsettled: ReadonlySet<string>,
 ): { changes: StoreChange[]; again?: Millis } {
-  const open = revision.steps.slice(revision.steps_done);
-  if (open[0]?.port_givers.some((name) => unsettled.has(name))) return { changes: [] };
-  const again = open[0] && dependentsAwaitedUntil(occasion, revision, open[0]);
+  const pendingSteps = revision.steps.slice(revision.steps_done);
+  if (pendingSteps[0]?.port_givers.some((name) => unsettled.has(name))) return { changes: [] };
+  const again = pendingSteps[0] && findDependentsDeadline(context, revision, pendingSteps[0]);
   if (again !== undefined) return { changes: [], again };
-  const draft = draftOf(occasion.view);
+  const draft = createStoreDraft(context.view);
   const groups: StoreChange[][] = [];
-  for (const step of open.slice(0, limits.transaction_changes_max)) {
+  for (const step of pendingSteps.slice(0, limits.transaction_changes_max)) {
     if (groups.length > 0 && step.port_givers.length + step.dependents.length > 0) break;
-    const changes = ofService(step.service, () => changesOf({ ...occasion, view: draft }, revision, step));
+    const changes = withServiceContext(step.service, () => applyStep({ ...context, view: draft }, revision, step));
     for (const { action, kind, object } of changes) {
       if (kind !== 'service') continue;
       if (action === 'remove') draft.services.remove(object.id);
       else draft.services.put(object);
     }
-    if (step === open.at(-1)) changes.push(...undoneRemoval(occasion.view, revision));
+    if (step === pendingSteps.at(-1)) changes.push(...markRemovalUndone(context.view, revision));
     groups.push(
       groups.length === 0
-        ? [...conversionCommit(occasion.view, revision), ...variablesRollback(occasion.view, revision), ...changes]
+        ? [...commitConversion(context.view, revision), ...buildVariablesRollback(context.view, revision), ...changes]
         : changes,
     );
   }
-  const taken = fitting(revision, groups);
+  const taken = takeFittingGroups(revision, groups);
   const steps_done = revision.steps_done + taken.length;
   const state = steps_done === revision.steps.length ? 'converging' : 'applying';
-  return { changes: [write('update', { ...revision, steps_done, state }), ...taken.flat()] };
+  return { changes: [writeRevision('update', { ...revision, steps_done, state }), ...taken.flat()] };
 }
 
 /** Returns the leading groups of changes that fit into one transaction together with the revision. */
-function fitting(revision: StackRevision, groups: readonly StoreChange[][]): StoreChange[][] {
-  let room = fitTransaction([write('update', revision), ...groups.flat()]).length - 1;
-  const taken = groups.filter(({ length }) => (room -= length) >= 0);
+function takeFittingGroups(revision: StackRevision, groups: readonly StoreChange[][]): StoreChange[][] {
+  let freeChanges = fitTransaction([writeRevision('update', revision), ...groups.flat()]).length - 1;
+  const taken = groups.filter(({ length }) => (freeChanges -= length) >= 0);
   if (taken.length > 0 || groups.length === 0) return taken;
   const name = revision.steps[revision.steps_done]?.service ?? '';
   throw swarmError('LIMIT_REACHED', {
@@ -90,44 +90,46 @@ function fitting(revision: StackRevision, groups: readonly StoreChange[][]): Sto
  * Returns until when a removal waits for the service's dependents to stop, or undefined if it need not wait. They may
  * need the service for a clean shutdown, as in `docker compose down`.
  */
-function dependentsAwaitedUntil(
-  { view, now }: Moment,
+function findDependentsDeadline(
+  { view, now }: StoreMoment,
   revision: StackRevision,
-  { dependents }: Step,
+  { dependents }: RevisionStep,
 ): Millis | undefined {
-  const seen = observedOf(view, dependents);
-  if (dependents.every((id) => hasEnded(seen, id))) return undefined;
+  const observed = buildObservedState(view, dependents);
+  if (dependents.every((id) => isServiceGone(observed, id))) return undefined;
   const specs = dependents.flatMap((id) => [...view.tasks.byService(id)].map(({ spec }) => spec));
-  const until = parseTime(revision.updated_at) + limits.stop_wait_ms + graceOf(specs);
-  return until > now ? until : undefined;
+  const deadline = parseTime(revision.updated_at) + limits.stop_wait_ms + getMaxStopGracePeriod(specs);
+  return deadline > now ? deadline : undefined;
 }
 
 /** Returns the writes of one step, based on the current state of its service. */
-export function changesOf(occasion: Occasion, revision: StackRevision, step: Step): StoreChange[] {
-  const live = serviceOf(occasion.view, revision.stack, step.service);
+export function applyStep(context: StepContext, revision: StackRevision, step: RevisionStep): StoreChange[] {
+  const live = findStackService(context.view, revision.stack, step.service);
   if (step.removes) return live ? [{ action: 'remove', kind: 'service', object: live }] : [];
   const confinement = revision.confinements[step.service] ?? null;
-  const changes = writesOf(occasion, revision, step, confinement);
-  const former_routes = formerRoutesOf(revision, live, specOf(revision, step));
+  const changes = planServiceWrites(context, revision, step, confinement);
+  const former_routes = computeFormerRoutes(revision, live, getStepSpec(revision, step));
   if (changes.length > 0 || !live)
-    return changes.map((one) => (one.kind === 'service' ? { ...one, object: { ...one.object, former_routes } } : one));
+    return changes.map((change) =>
+      change.kind === 'service' ? { ...change, object: { ...change.object, former_routes } } : change,
+    );
   // The user who deploys a service becomes responsible for it, even if its specification is unchanged.
   const cause = revision.cause === 'rolled_back' ? 'rolled_back' : 'updated';
-  const object = withAuthority(occasion.view, live, { ...live, former_routes }, { cause, confinement });
-  return sameMessage(live, object) ? [] : [{ action: 'update', kind: 'service', object }];
+  const object = withConfinement(context.view, live, { ...live, former_routes }, { cause, confinement });
+  return isSameMessage(live, object) ? [] : [{ action: 'update', kind: 'service', object }];
 }
 
-function writesOf(
-  occasion: Occasion,
+function planServiceWrites(
+  context: StepContext,
   revision: StackRevision,
-  step: Step,
+  step: RevisionStep,
   confinement: Confinement | null,
 ): StoreChange[] {
-  const { view } = occasion;
-  const live = serviceOf(view, revision.stack, step.service);
-  const spec = specOf(revision, step);
+  const { view } = context;
+  const live = findStackService(view, revision.stack, step.service);
+  const spec = getStepSpec(revision, step);
   const login = revision.logins[step.service] ?? '';
-  const by = {
+  const attribution = {
     author: revision.author,
     stack_revision: revision.number,
     confinement,
@@ -135,42 +137,47 @@ function writesOf(
   };
   const history = view.stackRevisions.byStack(revision.stack);
   const target = history.find(({ number }) => number === revision.restores);
-  const hasRun = step.run_skipped || (target !== undefined && hasProvedItself(spec, target, history));
-  const skipsRun = hasRun && isSkippable(revision.services, spec, clusterLevel(view));
-  const returning = { ...by, skipsRun, isAutomatic: isAutomaticRollback(revision) };
+  const hasRun = step.run_skipped || (target !== undefined && hasVersionSucceeded(spec, target, history));
+  const skipsRun = hasRun && canSkipOnRollback(revision.services, spec, getClusterLevel(view));
+  const restoreOptions = { ...attribution, skipsRun, isAutomatic: isAutomaticRollback(revision) };
   if (!live)
-    return creation(occasion, occasion.newId(), withLogin(spec, login), { ...returning, isStopped: step.stopped });
+    return buildServiceCreation(context, context.newId(), withLogin(spec, login), {
+      ...restoreOptions,
+      isStopped: step.stopped,
+    });
   if (revision.cause === 'rolled_back') {
-    return needsRestoring(live, spec) ? restoration(occasion, live, withLogin(spec, login), returning) : [];
+    return needsRestoring(live, spec)
+      ? buildServiceRestoration(context, live, withLogin(spec, login), restoreOptions)
+      : [];
   }
-  const wanted = wantedOf(live, spec, step);
-  if (step.run_skipped && wanted === live.spec) return [];
+  const desired = computeDesiredSpec(live, spec, step);
+  if (step.run_skipped && desired === live.spec) return [];
   // A new registry login restarts no task, but it would make an unchanged job run again.
-  const takesLogin = login !== '' && !(wanted === live.spec && isJob(spec));
-  return update(occasion, live, takesLogin ? withLogin(wanted, login) : wanted, {
-    ...by,
+  const takesLogin = login !== '' && !(desired === live.spec && isJob(spec));
+  return buildServiceUpdate(context, live, takesLogin ? withLogin(desired, login) : desired, {
+    ...attribution,
     skipsRun: step.run_skipped && live.run_skipped,
   });
 }
 
 /** Whether the step does more than store a registry login or a confinement. Throws MODE_CHANGE. */
-export function isChange(moment: Moment, revision: StackRevision, step: Step): boolean {
-  const live = serviceOf(moment.view, revision.stack, step.service);
+export function isChangingStep(moment: StoreMoment, revision: StackRevision, step: RevisionStep): boolean {
+  const live = findStackService(moment.view, revision.stack, step.service);
   if (step.removes || !live) return true;
-  const spec = specOf(revision, step);
+  const spec = getStepSpec(revision, step);
   if (revision.cause === 'rolled_back') return needsRestoring(live, spec);
-  return changeOf(moment, live, wantedOf(live, spec, step)) !== undefined;
+  return computeUpdate(moment, live, computeDesiredSpec(live, spec, step)) !== undefined;
 }
 
-export const specOf = ({ services }: StackRevision, { service }: Step): ServiceSpec =>
+export const getStepSpec = ({ services }: StackRevision, { service }: RevisionStep): ServiceSpec =>
   must(
     services.find(({ name }) => name === service),
     `the specification of ${service}`,
   );
 
 function needsRestoring(live: Service, spec: ServiceSpec): boolean {
-  const mode = modeOf(live.spec);
-  if (mode !== modeOf(spec)) throw swarmError('MODE_CHANGE', { name: spec.name, mode: mode.replace('_', '-') });
+  const mode = getServiceMode(live.spec);
+  if (mode !== getServiceMode(spec)) throw swarmError('MODE_CHANGE', { name: spec.name, mode: mode.replace('_', '-') });
   return !isSameVersion(live.spec, spec);
 }
 
@@ -179,22 +186,29 @@ function needsRestoring(live: Service, spec: ServiceSpec): boolean {
  * `force_update`, and autoscaling sets the number of replicas. Returns the object `live.spec` itself if that is
  * equivalent.
  */
-function wantedOf(live: Service, spec: ServiceSpec, { keeps_replicas, forces }: Step): ServiceSpec {
+function computeDesiredSpec(live: Service, spec: ServiceSpec, { keeps_replicas, forces }: RevisionStep): ServiceSpec {
   const { mode, task_template: task } = live.spec;
-  const wanted = {
+  const desired = {
     ...spec,
     mode: keeps_replicas ? mode : spec.mode,
     task_template: { ...spec.task_template, force_update: task.force_update + Number(forces) },
   };
-  const meaning = (one: ServiceSpec): ServiceSpec => ({ ...one, task_template: meaningOf(one.task_template) });
-  return sameMessage(meaning(wanted), meaning(live.spec)) ? live.spec : withCredentials(wanted, live, 'spec');
+  const normalize = (candidate: ServiceSpec): ServiceSpec => ({
+    ...candidate,
+    task_template: normalizeTaskSpec(candidate.task_template),
+  });
+  return isSameMessage(normalize(desired), normalize(live.spec))
+    ? live.spec
+    : withRegistryCredentials(desired, live, 'spec');
 }
 
 /**
  * Marks the stack's removal as undone, in the last step of a rollback. Until then, another attempt may need the
  * removal's record.
  */
-function undoneRemoval(view: StoreView, { stack, restores }: StackRevision): StoreChange[] {
-  const record = removalAfter(view.stackRevisions.byStack(stack), restores);
-  return record?.removal ? [write('update', { ...record, removal: { ...record.removal, is_undone: true } })] : [];
+function markRemovalUndone(view: StoreView, { stack, restores }: StackRevision): StoreChange[] {
+  const record = findRemovalAfter(view.stackRevisions.byStack(stack), restores);
+  return record?.removal
+    ? [writeRevision('update', { ...record, removal: { ...record.removal, is_undone: true } })]
+    : [];
 }

@@ -4,12 +4,16 @@
  * Pure.
  */
 import type { Random } from '../../../lib/random.js';
-import { checkStackName } from '../../../model/stack/name.js';
+import { validateStackName } from '../../../model/stack/name.js';
 import type { DeployedValue } from '../../../proto/gen/swarm/v1/DeployedValue.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { applySettings, parseSettings, storeVariables } from '../../rules/validate/variable-settings.js';
-import { storedVariablesOf, valueIdsOf, type StackVariables } from '../../rules/objects/variables.js';
+import {
+  applyVariableSettings,
+  parseVariableSettings,
+  buildVariableStoreWrites,
+} from '../../rules/validate/variable-settings.js';
+import { readStackVariables, listValueIds, type StackVariables } from '../../rules/objects/variables.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 type History = readonly StackRevision[];
@@ -29,9 +33,17 @@ export function planVariableUpdate(
   writer: { random: Random; author: string },
 ): VariableUpdate | undefined {
   if (set_variables.length === 0) return undefined;
-  const set = parseSettings(set_variables);
-  const next = applySettings(view, { stack: checkStackName(stack), set, remove: [], imported_file: '' }, writer);
-  return { names: set.map(({ name }) => name), values: next.values, changes: storeVariables(view, stack, next) };
+  const set = parseVariableSettings(set_variables);
+  const next = applyVariableSettings(
+    view,
+    { stack: validateStackName(stack), set, remove: [], imported_file: '' },
+    writer,
+  );
+  return {
+    names: set.map(({ name }) => name),
+    values: next.values,
+    changes: buildVariableStoreWrites(view, stack, next),
+  };
 }
 
 /** Points the specification's references at the new values, which had no ids yet when the plan was made. */
@@ -82,23 +94,23 @@ export function recordDeployedValues(
   update: VariableUpdate | undefined,
 ): DeployedValue[] {
   const history = view.stackRevisions.byStack(stack);
-  const known = new Map(findLastValues(history).map((value) => [value.name, value]));
-  if (known.size === 0 && !update) return [];
-  const { values: before } = storedVariablesOf(view, stack);
-  const { names = [], values = before } = update ?? {};
-  const referenced = new Set(services.flatMap(valueIdsOf));
-  return [...new Set([...known.keys(), ...names])].map((name) => {
-    const [last, present] = [known.get(name), values.get(name)];
+  const lastValues = new Map(findLastValues(history).map((value) => [value.name, value]));
+  if (lastValues.size === 0 && !update) return [];
+  const { values: storedValues } = readStackVariables(view, stack);
+  const { names = [], values = storedValues } = update ?? {};
+  const referenced = new Set(services.flatMap(listValueIds));
+  return [...new Set([...lastValues.keys(), ...names])].map((name) => {
+    const [last, current] = [lastValues.get(name), values.get(name)];
     // A staged value is stored but not deployed yet: without stack files, a new value cannot reach a key such as
     // `image`.
-    const isStaged = !sources && !names.includes(name) && present?.spec.data.length && !referenced.has(present.id);
+    const isStaged = !sources && !names.includes(name) && current?.spec.data.length && !referenced.has(current.id);
     const needsFormer =
       !last ||
-      history.some((revision) => isEmpty(revision) || !revision.deployed_values.some((one) => one.name === name));
+      history.some((revision) => isEmpty(revision) || !revision.deployed_values.some((entry) => entry.name === name));
     return {
       name,
-      secret_id: (isStaged ? last?.secret_id : present?.id) ?? '',
-      former_secret_id: needsFormer ? (last?.former_secret_id ?? before.get(name)?.id ?? '') : '',
+      secret_id: (isStaged ? last?.secret_id : current?.id) ?? '',
+      former_secret_id: needsFormer ? (last?.former_secret_id ?? storedValues.get(name)?.id ?? '') : '',
     };
   });
 }

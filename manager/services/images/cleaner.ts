@@ -6,44 +6,44 @@
  * - Writes: nothing.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { hasCode, messageOf } from '../../../lib/errors.js';
+import { hasCode, getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { CLEANING_LEVEL } from '../../../model/features/table.js';
-import { builtStackOf } from '../../../model/image/built.js';
-import { copyName } from '../../../model/image/pulled.js';
+import { BUILD_CLEANUP_LEVEL } from '../../../model/features/table.js';
+import { parseBuiltImageStack } from '../../../model/image/built.js';
+import { toImageCopyName } from '../../../model/image/pulled.js';
 import { withoutDigest } from '../../../model/image/reference.js';
 import { isTerminal } from '../../../model/task/state.js';
 import type { ServiceSpec, TaskSpec } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { nameOf, nodeLevel } from '../../rules/objects/levels.js';
+import { getNodeDisplayName, getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 
 /** Combines the commits of one deploy into one call per node. */
-const AFTER_CHANGE: Millis = 10_000;
+const DEBOUNCE: Millis = 10_000;
 /** The delay after an election, when the leader has more urgent work, and after a node has failed. */
-const LATER: Millis = 600_000;
+const LONG_DELAY: Millis = 600_000;
 
-const imageOf = ({ container_spec }: TaskSpec): string => withoutDigest(container_spec.image);
-const isBuilt = (spec: TaskSpec): boolean => builtStackOf(imageOf(spec)) !== undefined;
+const getImageName = ({ container_spec }: TaskSpec): string => withoutDigest(container_spec.image);
+const isBuilt = (spec: TaskSpec): boolean => parseBuiltImageStack(getImageName(spec)) !== undefined;
 
 /**
  * Returns the built images, and the local copies of pulled images, that a task uses or may use after a rollback. Any
  * node may need them later.
  */
-export function neededBuilds(view: StoreView): string[] {
+export function listNeededBuilds(view: StoreView): string[] {
   const services = [
     ...[...view.services.values()].flatMap(({ spec, previous_spec }) => [spec, previous_spec ?? spec]),
     ...[...view.stackRevisions.values()].flatMap(({ services }) => services),
     ...[...view.serviceRevisions.values()].map(({ spec }) => spec),
   ];
-  const images = new Set(services.map(({ task_template }) => imageOf(task_template)));
-  for (const { spec, status } of view.tasks.values()) if (!isTerminal(status.state)) images.add(imageOf(spec));
+  const images = new Set(services.map(({ task_template }) => getImageName(task_template)));
+  for (const { spec, status } of view.tasks.values()) if (!isTerminal(status.state)) images.add(getImageName(spec));
   for (const { pulled_images } of view.services.values())
-    for (const { name } of pulled_images) images.add(copyName(name));
-  for (const { pin } of view.cluster()?.system_images ?? []) images.add(copyName(pin));
-  return [...images].filter((image) => builtStackOf(image) !== undefined);
+    for (const { name } of pulled_images) images.add(toImageCopyName(name));
+  for (const { pin } of view.cluster()?.system_images ?? []) images.add(toImageCopyName(pin));
+  return [...images].filter((image) => parseBuiltImageStack(image) !== undefined);
 }
 
 export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }> {
@@ -54,37 +54,47 @@ export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }
 
   protected enqueueAll(): void {
     this.#needed = undefined;
-    this.#enqueueNodes(LATER);
+    this.#enqueueNodes(LONG_DELAY);
   }
   protected readonly watches: Watches = {
-    node: ({ action, object }) => action === 'create' && this.enqueueAfter(object.id, LATER),
-    service: (event) => this.#changed([event.object.spec, ...(event.action === 'update' ? [event.old.spec] : [])]),
-    stack_revision: ({ object }) => this.#changed(object.services),
-    service_revision: ({ object }) => this.#changed([object.spec]),
+    node: ({ action, object }) => action === 'create' && this.enqueueAfter(object.id, LONG_DELAY),
+    service: (event) =>
+      this.#handleSpecChange([event.object.spec, ...(event.action === 'update' ? [event.old.spec] : [])]),
+    stack_revision: ({ object }) => this.#handleSpecChange(object.services),
+    service_revision: ({ object }) => this.#handleSpecChange([object.spec]),
     task: ({ object }) => isBuilt(object.spec) && (this.#needed = undefined),
   };
-  #changed(specs: readonly ServiceSpec[]): void {
+  #handleSpecChange(specs: readonly ServiceSpec[]): void {
     this.#needed = undefined;
-    if (specs.some(({ task_template }) => isBuilt(task_template))) this.#enqueueNodes(AFTER_CHANGE);
+    if (specs.some(({ task_template }) => isBuilt(task_template))) this.#enqueueNodes(DEBOUNCE);
   }
-  #enqueueNodes(after: Millis): void {
-    this.enqueueEach(this.options.store.view.nodes.values(), ({ id }) => this.enqueueAfter(id, after));
+  #enqueueNodes(delay: Millis): void {
+    this.enqueueEach(this.options.store.view.nodes.values(), ({ id }) => this.enqueueAfter(id, delay));
   }
 
   protected async reconcile(id: string): Promise<void> {
     const { store, callNode, log } = this.options;
     const node = store.view.nodes.get(id);
     if (!node) return;
-    if (node.status.state !== 'ready' || nodeLevel(node) < CLEANING_LEVEL) return this.enqueueAfter(id, LATER);
-    const needed = (this.#needed ??= neededBuilds(store.view));
+    if (node.status.state !== 'ready' || getNodeLevel(node) < BUILD_CLEANUP_LEVEL)
+      return this.enqueueAfter(id, LONG_DELAY);
+    const needed = (this.#needed ??= listNeededBuilds(store.view));
     try {
-      const { again = Infinity } = await callNode(id, 'image-clean', { needed }, { signal: this.jobs.signal });
-      this.enqueueAfter(id, Math.min(Math.max(again, AFTER_CHANGE), limits.built_image_look_ms));
+      const { again: nextCleanIn = Infinity } = await callNode(
+        id,
+        'image-clean',
+        { needed },
+        { signal: this.jobs.signal },
+      );
+      this.enqueueAfter(id, Math.min(Math.max(nextCleanIn, DEBOUNCE), limits.built_image_look_ms));
     } catch (error) {
       if (this.jobs.signal.aborted) return;
       const level = hasCode(error, 'ENGINE_REFUSED') ? 'warn' : 'debug';
-      log[level]({ node: nameOf(node), reason: messageOf(error) }, 'the node has not removed its old builds');
-      this.enqueueAfter(id, LATER);
+      log[level](
+        { node: getNodeDisplayName(node), reason: getErrorMessage(error) },
+        'the node has not removed its old builds',
+      );
+      this.enqueueAfter(id, LONG_DELAY);
     }
   }
 }

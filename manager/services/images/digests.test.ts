@@ -5,10 +5,10 @@ import { swarmError } from '../../../lib/errors.js';
 import { silentLog } from '../../../lib/log.js';
 import { makeService } from '../../../proto/objects.js';
 import { localStore, storeWith } from '../../testing/store.js';
-import { resolveImage, type Registry } from './digests.js';
+import { resolveImage, type ImageRegistry } from './digests.js';
 
 const DIGEST = `sha256:${'a'.repeat(64)}`;
-const answering: Registry = {
+const answering: ImageRegistry = {
   distribution: () =>
     Promise.resolve({
       digest: DIGEST,
@@ -44,7 +44,7 @@ test('an image is pinned to the present digest of its tag, in short form', async
 });
 
 test("a registry without an answer causes a warning in Docker's wording, with the reason; other errors are thrown", async () => {
-  const silent: Registry = {
+  const silent: ImageRegistry = {
     distribution: (image) => Promise.reject(swarmError('IMAGE_NOT_FOUND', { image, detail: 'no route' })),
   };
   const { image, platforms, warning, reason } = await resolve('nginx', silent);
@@ -66,7 +66,7 @@ test('without given credentials, those of a service are used, but only for the s
   const object = makeService({ id: 's1', spec: { name: 'web', task_template: { container_spec } } });
   const { view } = await storeWith(new SimClock(), [{ action: 'create', kind: 'service', object }]);
   const asked: string[] = [];
-  const registry: Registry = {
+  const registry: ImageRegistry = {
     distribution: (_, auth) => {
       asked.push(auth);
       return Promise.resolve({ digest: DIGEST, platforms: [] });

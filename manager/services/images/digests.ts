@@ -1,7 +1,7 @@
-import { messageOf, SwarmError } from '../../../lib/errors.js';
+import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
 import { withDigest } from '../../../model/image/reference.js';
-import { loginFor } from '../../../model/image/registry-login.js';
+import { selectRegistryLogin } from '../../../model/image/registry-login.js';
 import type { ResolveImageRequest } from '../../../proto/gen/swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponse } from '../../../proto/gen/swarm/v1/ResolveImageResponse.js';
 import type { Platform } from '../../../proto/types.js';
@@ -13,44 +13,44 @@ import type { StoreView } from '../../store/types.js';
  * error, since nodes may have the image locally.
  */
 export async function resolveImage(
-  options: { registry: Registry; log: Log },
+  options: { registry: ImageRegistry; log: Log },
   view: StoreView,
   { image, registry_auth, services, dry_run }: ResolveImageRequest,
 ): Promise<ResolveImageResponse> {
   checkImage(image);
-  return askRegistry(options, image, registry_auth || storedAuth(view, image, services), { isDryRun: dry_run });
+  return queryRegistry(options, image, registry_auth || findStoredAuth(view, image, services), { isDryRun: dry_run });
 }
 
 /** Like `resolveImage`, but for an image that is already validated, and with exactly the given credentials. */
-export async function askRegistry(
-  { registry, log }: { registry: Registry; log: Log },
+export async function queryRegistry(
+  { registry, log }: { registry: ImageRegistry; log: Log },
   image: string,
   auth: string,
   purpose = { isDryRun: false },
 ): Promise<ResolveImageResponse> {
   try {
     const { digest, platforms } = await registry.distribution(image, auth, purpose);
-    return { image: withDigest(image, digest), platforms: platforms.map(askedFor), warning: '', reason: '' };
+    return { image: withDigest(image, digest), platforms: platforms.map(toPlacementPlatform), warning: '', reason: '' };
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    const reason = messageOf(error);
+    const reason = getErrorMessage(error);
     log.info({ image, reason }, 'the digest of an image is not known');
-    return { image, platforms: [], warning: `${warningOf(image)}(${reason})`, reason };
+    return { image, platforms: [], warning: `${formatDigestWarning(image)}(${reason})`, reason };
   }
 }
 
 /** Returns the stored credentials of the first service that has some for the image's registry. */
-function storedAuth(view: StoreView, image: string, services: readonly string[]): string {
+function findStoredAuth(view: StoreView, image: string, services: readonly string[]): string {
   for (const name of services) {
     const container = view.services.byName(name)?.spec.task_template.container_spec;
-    const auth = container ? loginFor(image, container) : '';
+    const auth = container ? selectRegistryLogin(image, container) : '';
     if (auth !== '') return auth;
   }
   return '';
 }
 
 /** Docker's wording (docker/cli, digestWarning), with its line breaks. */
-function warningOf(image: string): string {
+function formatDigestWarning(image: string): string {
   return `image ${image} could not be accessed on a registry to record
 its digest. Each node will access ${image} independently,
 possibly leading to different nodes running different
@@ -62,12 +62,12 @@ versions of the image.
  * Images report the architecture "arm", but nodes report "armv7l". So such an image may be tried on any node, as in
  * Docker (docker/swarmkit#2294).
  */
-function askedFor({ architecture, os }: Platform): Platform {
+function toPlacementPlatform({ architecture, os }: Platform): Platform {
   return { os, architecture: architecture.toLowerCase() === 'arm' ? '' : architecture };
 }
 
 /** Access to image registries, through the container engine of the manager's own host. */
-export interface Registry {
+export interface ImageRegistry {
   /**
    * Returns what the registry reports about the image, without pulling it. `registryAuth` is the engine's AuthConfig in
    * base64url, or "" for none. Rejects with a SwarmError if the registry refuses, does not know the image or does not

@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import test, { type TestContext } from 'node:test';
-import { buildsOf } from '../../../engine/images/answers.js';
+import { listPlatformImages } from '../../../engine/images/platforms.js';
 import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { atOnce } from '../../../lib/slices.js';
-import { NOTHING_MEASURED } from '../../../model/health/problem.js';
-import { survey } from '../../../model/health/rules.js';
-import { timesOf } from '../../../model/health/times.js';
+import { runToCompletion } from '../../../lib/slices.js';
+import { NO_SAMPLES } from '../../../model/health/problem.js';
+import { runHealthRules } from '../../../model/health/rules.js';
+import { computeAlertTimes } from '../../../model/health/times.js';
 import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { Node, Task } from '../../../proto/types.js';
 import { storeWith } from '../../testing/store.js';
 import { Orchestrator } from '../orchestrator/orchestrator.js';
 import { ServiceApi } from '../requests/services.js';
-import { preview } from '../scheduler/preview.js';
+import { simulateChanges } from '../scheduler/preview.js';
 import { Scheduler } from '../scheduler/scheduler.js';
-import type { Cached, Finding } from './decide.js';
+import type { CachedImageInfo, ImageFinding } from './decide.js';
 import { ImageDistributor } from './distributor.js';
 import type { ImageEngines } from './engines.js';
 
@@ -26,9 +26,9 @@ const IMAGE = 'web:7';
 const SECOND = 1_000;
 const COPYING = 5 * SECOND;
 
-const built = (Architecture = 'amd64', created = 0, isPacked = false): Finding => ({
+const built = (Architecture = 'amd64', created = 0, isPacked = false): ImageFinding => ({
   created,
-  builds: buildsOf({ Os: 'linux', Architecture }).map((build) => ({ ...build, isPacked })),
+  builds: listPlatformImages({ Os: 'linux', Architecture }).map((build) => ({ ...build, isPacked })),
 });
 
 /** The nodes with an ARM processor, and what they emulate. "old" has a version that does not say. */
@@ -39,7 +39,7 @@ const ARM: Record<string, { architectures: string[] } | null> = {
 };
 
 /** `images`: the nodes, with what their engines have. Names that begin with "m" are managers. */
-async function setUp(t: TestContext, images: Record<string, Finding>) {
+async function setUp(t: TestContext, images: Record<string, ImageFinding>) {
   const clock = new SimClock();
   const random = new SeededRandom(1);
   const store = await storeWith(clock, []);
@@ -51,9 +51,9 @@ async function setUp(t: TestContext, images: Record<string, Finding>) {
       clock.after(ms, resolve);
       once(signal, 'abort').then(() => reject(new Error('aborted')), reject);
     });
-  const cached: Cached = { builds: [], canVerify: false };
+  const cached: CachedImageInfo = { builds: [], canVerify: false };
   const engines: ImageEngines = {
-    cached: () => cached,
+    getCached: () => cached,
     async inspect(id, names, signal) {
       // The nodes answer one after another.
       await wait(images[id] === 'no answer' ? 1e9 : 1 + Object.keys(images).indexOf(id), signal);
@@ -67,7 +67,7 @@ async function setUp(t: TestContext, images: Record<string, Finding>) {
       images[to] = kind === 'cache' ? built() : must(images[from], from);
     },
   };
-  const join = async (id: string, finding: Finding = 'missing'): Promise<void> => {
+  const join = async (id: string, finding: ImageFinding = 'missing'): Promise<void> => {
     images[id] = finding;
     const isManager = id.startsWith('m');
     const platform = { os: 'linux', architecture: id in ARM ? 'aarch64' : 'x86_64' };
@@ -236,7 +236,8 @@ test('images: records return if an older manager drops them, and end with their 
 test('images: a plan expects that nodes can run an image that was not checked yet', async (t) => {
   const { store, spec } = await setUp(t, { m: built() });
   assert.equal(
-    atOnce(preview(store.view, { specs: [spec(2)], remove_services: [] }, 0)).services[0]?.unplaced_tasks,
+    runToCompletion(simulateChanges(store.view, { specs: [spec(2)], remove_services: [] }, 0)).services[0]
+      ?.unplaced_tasks,
     0,
   );
 });
@@ -272,7 +273,7 @@ test('images: a native build is copied rather than a later one that needs the em
 test('images: nodes that were all pruned get the image from the cache, before any task needs it', async (t) => {
   const { clock, create, images, copies, cached } = await setUp(t, { m: built(), w: built() });
   await create(0);
-  cached.builds = buildsOf({ Os: 'linux', Architecture: 'amd64' });
+  cached.builds = listPlatformImages({ Os: 'linux', Architecture: 'amd64' });
   Object.assign(images, { m: 'missing', w: 'missing' });
   await clock.advance(310 * SECOND);
   assert.deepEqual(copies, ['cache>m', 'cache>w']);
@@ -303,8 +304,10 @@ test('images: a task that finds its image pruned waits only if there is a source
 test('images: one without any source is a problem before a task needs it, until it is back', async (t) => {
   const { clock, store, create, images } = await setUp(t, { m: built() });
   const advice = (): string[] => {
-    const facts = { view: store.view, now: clock.now(), times: timesOf(undefined), measured: NOTHING_MEASURED };
-    return atOnce(survey(facts)).problems.flatMap(({ subject, advice }) => (subject.kind === 'service' ? advice : []));
+    const facts = { view: store.view, now: clock.now(), times: computeAlertTimes(undefined), measured: NO_SAMPLES };
+    return runToCompletion(runHealthRules(facts)).problems.flatMap(({ subject, advice }) =>
+      subject.kind === 'service' ? advice : [],
+    );
   };
   await create(0);
   images['m'] = 'missing';

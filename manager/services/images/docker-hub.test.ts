@@ -4,7 +4,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { silentLog } from '../../../lib/log.js';
-import { digestOnHub } from './docker-hub.js';
+import { fetchHubDigest } from './docker-hub.js';
 
 const DIGEST = `sha256:${'1'.repeat(64)}`;
 const answer: RequestListener = ({ url = '' }, response) =>
@@ -22,7 +22,7 @@ async function setUp(t: TestContext, listener = answer) {
   const registry = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const stop = new AbortController();
   const options = { log: silentLog, signal: stop.signal, hub: { tokens: `${registry}/token`, registry } };
-  return { requests, server, stop, ask: (image: string, login = '') => digestOnHub({ image, login }, options) };
+  return { requests, server, stop, ask: (image: string, login = '') => fetchHubDigest({ image, login }, options) };
 }
 
 test('docker hub: the digest comes from a HEAD request, with a token for the login', async (t) => {

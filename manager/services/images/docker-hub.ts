@@ -2,16 +2,22 @@
  * Asks Docker Hub for the digest of a tag without using up its pull limit. Docker Hub counts each GET of a manifest as
  * a pull, but not a HEAD request, and engines have no call that sends only the HEAD.
  */
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
-import { digestOf, withoutDigest, HUB, registryOf, withTag } from '../../../model/image/reference.js';
-import { loginField } from '../../../model/image/registry-login.js';
+import {
+  getImageDigest,
+  withoutDigest,
+  DOCKER_HUB_CONFIG_KEY,
+  parseImageRegistry,
+  withTag,
+} from '../../../model/image/reference.js';
+import { readLoginField } from '../../../model/image/registry-login.js';
 
 /** The URLs are fixed and redirects are not followed, so that no response can send credentials to another host. */
 const DOCKER_HUB = { tokens: 'https://auth.docker.io/token', registry: 'https://registry-1.docker.io' };
 
 /** The formats that engines accept. With fewer, Docker Hub would return the digest of a different manifest. */
-const MANIFESTS = [
+const MANIFEST_MEDIA_TYPES = [
   'application/vnd.oci.image.index.v1+json',
   'application/vnd.oci.image.manifest.v1+json',
   'application/vnd.docker.distribution.manifest.list.v2+json',
@@ -22,14 +28,14 @@ const MANIFESTS = [
  * Returns undefined for an image of another registry, or if the request fails. The engine may then still find the
  * digest, since it supports proxies, mirrors and more kinds of credentials.
  */
-export async function digestOnHub(
+export async function fetchHubDigest(
   { image, login }: { image: string; login: string },
   { log, signal, hub = DOCKER_HUB }: { log: Log; signal: AbortSignal; hub?: typeof DOCKER_HUB },
 ): Promise<string | undefined> {
-  if (registryOf(image) !== HUB) return undefined;
+  if (parseImageRegistry(image) !== DOCKER_HUB_CONFIG_KEY) return undefined;
   const [name = '', tag = ''] = withTag(withoutDigest(image).replace(/^(?:index\.)?docker\.io\//, '')).split(':');
   const repository = name.includes('/') ? name : `library/${name}`;
-  const ask = async (method: string, url: string, headers: Record<string, string>): Promise<Response> => {
+  const request = async (method: string, url: string, headers: Record<string, string>): Promise<Response> => {
     const response = await fetch(url, { method, headers, redirect: 'error', signal });
     if (response.ok) return response;
     await response.body?.cancel();
@@ -37,18 +43,22 @@ export async function digestOnHub(
   };
   try {
     const scope = new URLSearchParams({ service: 'registry.docker.io', scope: `repository:${repository}:pull` });
-    const granted = await ask('GET', `${hub.tokens}?${scope.toString()}`, basicAuth(login));
-    const { token = '' } = (await granted.json()) as { token?: string };
-    const headers = { Accept: MANIFESTS, Authorization: `Bearer ${token}` };
-    const manifest = await ask('HEAD', `${hub.registry}/v2/${repository}/manifests/${digestOf(image) || tag}`, headers);
+    const tokenResponse = await request('GET', `${hub.tokens}?${scope.toString()}`, toBasicAuthHeaders(login));
+    const { token = '' } = (await tokenResponse.json()) as { token?: string };
+    const headers = { Accept: MANIFEST_MEDIA_TYPES, Authorization: `Bearer ${token}` };
+    const manifest = await request(
+      'HEAD',
+      `${hub.registry}/v2/${repository}/manifests/${getImageDigest(image) || tag}`,
+      headers,
+    );
     return manifest.headers.get('Docker-Content-Digest') ?? undefined;
   } catch (error) {
-    log.info({ image, reason: messageOf(error) }, 'cannot ask Docker Hub directly; asking through the engine');
+    log.info({ image, reason: getErrorMessage(error) }, 'cannot ask Docker Hub directly; asking through the engine');
     return undefined;
   }
 }
 
-function basicAuth(login: string): Record<string, string> {
-  const [user, password] = [loginField(login, 'username'), loginField(login, 'password')];
+function toBasicAuthHeaders(login: string): Record<string, string> {
+  const [user, password] = [readLoginField(login, 'username'), readLoginField(login, 'password')];
   return password === '' ? {} : { Authorization: `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}` };
 }

@@ -10,18 +10,18 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
-import { contentDigest } from '../../../engine/images/content-digest.js';
+import { computeContentDigest } from '../../../engine/images/content-digest.js';
 import { imageArchive, tarOf } from '../../../engine/testing/archives.js';
 import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog as log } from '../../../lib/log.js';
-import { builtRepository, contentTag } from '../../../model/image/built.js';
-import { copyName } from '../../../model/image/pulled.js';
-import { Pacer } from '../../access/tunnels/pacer.js';
-import { pullEngines } from '../pulls/engines.js';
+import { formatBuiltRepository, toContentTag } from '../../../model/image/built.js';
+import { toImageCopyName } from '../../../model/image/pulled.js';
+import { TransferPacer } from '../../access/tunnels/pacer.js';
+import { createPullEngines } from '../pulls/engines.js';
 import { ImageCache } from './cache.js';
 import { ImageCatalog } from './catalog.js';
-import { imageEngines } from './engines.js';
+import { createImageEngines } from './engines.js';
 import { LayerStore } from './layer-store.js';
 import { LayerSupply } from './supply.js';
 
@@ -70,10 +70,10 @@ async function setUp(t: TestContext, { free = 1e11, loads = [] as string[] } = {
     const supply = new LayerSupply({
       dial: () => Promise.resolve(connect(port, '127.0.0.1')),
       callNode: () => Promise.resolve({ present: 1, image: 'older' }),
-      ...{ layers, catalog, nodeId: 'm', log, pacer: new Pacer(clock) },
+      ...{ layers, catalog, nodeId: 'm', log, pacer: new TransferPacer(clock) },
     });
-    const pulled = pullEngines(supply, () => undefined);
-    return { ...imageEngines(new ImageCache(supply), ({ images }) => noted.push(...images)), pulled };
+    const pulled = createPullEngines(supply, () => undefined);
+    return { ...createImageEngines(new ImageCache(supply), ({ images }) => noted.push(...images)), pulled };
   };
   const hadBase = (): boolean[] => uploads.map(({ length }) => length > BASE_BYTES);
   return { engines: start(), start, layersFolder, layers, inspected, answers, archive, uploads, hadBase, noted };
@@ -115,7 +115,7 @@ test('image engines: the cache supplies an image that no engine has, also after 
   await engines.copy(COPY, t.signal);
   for (const path of ['/images/web:latest/get', '/images/one/get']) delete answers[path];
   const restarted = start();
-  assert.deepEqual(restarted.cached('web').builds, [build]);
+  assert.deepEqual(restarted.getCached('web').builds, [build]);
   await restarted.copy({ ...COPY, kind: 'cache', from: '' }, t.signal);
   assert.equal(uploads.length, 2);
 });
@@ -126,7 +126,7 @@ test('image engines: of a pushed image, a worker supplies only the layers that t
   await assert.rejects(fromWorker(), { code: 'IMAGE_NOT_FOUND' });
   await engines.copy(COPY, t.signal);
   rmSync(layersFolder, { recursive: true });
-  assert.deepEqual(engines.cached('web'), { builds: [], canVerify: true });
+  assert.deepEqual(engines.getCached('web'), { builds: [], canVerify: true });
   answers['/images/web:latest/get'] = await imageArchive('web:latest', {}, [await tarOf([{ name: 'x', content: '' }])]);
   await assert.rejects(fromWorker(), { code: 'LAYER_MISSING' });
   answers['/images/web:latest/get'] = await imageArchive('planted:1', { Cmd: ['planted'] }, layers);
@@ -139,12 +139,12 @@ test('image engines: of a pushed image, a worker supplies only the layers that t
 
 test('image engines: a worker supplies a build only if its content matches its name', async (t) => {
   const { engines, answers, archive, layers, inspected, uploads } = await setUp(t);
-  const image = `${builtRepository('shop', 'web')}:${contentTag(await contentDigest(Readable.from([archive])))}`;
+  const image = `${formatBuiltRepository('shop', 'web')}:${toContentTag(await computeContentDigest(Readable.from([archive])))}`;
   const fromWorker = () => engines.copy({ ...COPY, image, kind: 'worker' }, t.signal);
   answers[`/images/${image}/json`] = inspected;
   answers[`/images/${image}/get`] = await imageArchive(image, { Cmd: ['planted'] }, layers);
   await assert.rejects(fromWorker(), { code: 'IMAGE_NOT_AS_NAMED' });
-  assert.deepEqual([uploads, engines.cached(image).builds], [[], []]);
+  assert.deepEqual([uploads, engines.getCached(image).builds], [[], []]);
   answers[`/images/${image}/get`] = archive;
   await fromWorker();
   assert.equal(uploads.length, 1);
@@ -161,10 +161,10 @@ test('image engines: under a digest, a worker supplies only what a manager has p
     inspected,
     uploads,
   } = await setUp(t);
-  answers[`/images/${copyName(PULLED)}/json`] = inspected;
+  answers[`/images/${toImageCopyName(PULLED)}/json`] = inspected;
   const from = await pulled.find('w', PULLED, t.signal);
   assert.ok(from);
-  const accepted = await pulled.configsOf({ ...from, isIdOfConfig: false }, t.signal);
+  const accepted = await pulled.listConfigDigests({ ...from, isIdOfConfig: false }, t.signal);
   const copyOf = (sent: Buffer): Promise<void> => {
     answers['/images/one/get'] = sent;
     return pulled.copy({ image: PULLED, from, build, accepted, to: 'w2' }, t.signal);
@@ -187,14 +187,14 @@ test('image engines: without room for layers, a pulled image travels whole, but 
     inspected,
     uploads,
   } = await setUp(t, { free: 0 });
-  answers[`/images/${copyName(PULLED)}/json`] = inspected;
+  answers[`/images/${toImageCopyName(PULLED)}/json`] = inspected;
   const from = await pulled.find('m', PULLED, t.signal);
   assert.ok(from);
   const copy = { image: PULLED, from, build, to: 'w' };
   await assert.rejects(pulled.copy({ ...copy, accepted: ['one'] }, t.signal), { code: 'LAYERS_NO_ROOM' });
   await pulled.copy({ ...copy, accepted: 'any' }, t.signal);
   assert.deepEqual(
-    uploads.map((upload) => upload.includes(copyName(PULLED))),
+    uploads.map((upload) => upload.includes(toImageCopyName(PULLED))),
     [true],
   );
 });
@@ -203,8 +203,8 @@ test('image engines: an incomplete image does not hide its copy', async (t) => {
   const { engines, answers, inspected } = await setUp(t);
   answers[`/images/${PULLED}/json`] = JSON.stringify({ Id: 'two', Manifests: [{ Available: false, ImageData: {} }] });
   assert.equal(await engines.pulled.find('w', PULLED, t.signal), undefined);
-  answers[`/images/${copyName(PULLED)}/json`] = inspected;
-  assert.equal((await engines.pulled.find('w', PULLED, t.signal))?.name, copyName(PULLED));
+  answers[`/images/${toImageCopyName(PULLED)}/json`] = inspected;
+  assert.equal((await engines.pulled.find('w', PULLED, t.signal))?.name, toImageCopyName(PULLED));
 });
 
 test('image engines: the copy of an image without a digest keeps its tag', async (t) => {

@@ -10,7 +10,7 @@ import { inPieces, tarOf } from '../../../engine/testing/archives.js';
 import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
-import { LayerStore, RANKS } from './layer-store.js';
+import { LayerStore, LAYER_RANKS } from './layer-store.js';
 
 const MB = 1e6;
 
@@ -102,9 +102,9 @@ test('layer store: needed layers do not expire, and those of services give way t
   const [running, earlier, unneeded] = [await layerOf(2 * MB), await layerOf(2 * MB), await layerOf(1000)];
   const kept = () => [running, earlier, unneeded].map(({ id }) => store.has('shop', id));
   for (const layer of [running, earlier, unneeded]) await add(layer);
-  store.keep([
-    { stack: 'shop', id: running.id, rank: RANKS.service },
-    { stack: 'shop', id: earlier.id, rank: RANKS.revision },
+  store.pin([
+    { stack: 'shop', id: running.id, rank: LAYER_RANKS.service },
+    { stack: 'shop', id: earlier.id, rank: LAYER_RANKS.revision },
   ]);
   await clock.advance(limits.layers_keep_ms + 2 * limits.layers_clean_ms);
   assert.deepEqual(kept(), [true, true, false]);

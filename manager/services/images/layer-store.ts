@@ -10,16 +10,16 @@ import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { mkdir, open, rename, rm, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
-import { gunzipped, layerDigests, type LayerDigests } from '../../../engine/images/layer-digests.js';
-import type { Blob } from '../../../engine/images/layered-archive.js';
+import { gunzipLayer, computeLayerDigests, type LayerDigests } from '../../../engine/images/layer-digests.js';
+import type { LayerBlob } from '../../../engine/images/layered-archive.js';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
-import { diskSpace, isDiskFull, type DiskSpace } from '../../../lib/disk.js';
-import { messageOf, swarmError } from '../../../lib/errors.js';
+import { readDiskSpace, isDiskFull, type DiskSpace } from '../../../lib/disk.js';
+import { getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import { noteSpent } from '../../../lib/spent-buffers.js';
+import { trackSpentBuffer } from '../../../lib/spent-buffers.js';
 
-export interface StoredLayer extends Blob, LayerDigests {
+export interface StoredLayer extends LayerBlob, LayerDigests {
   /** The file's name in the folder. It contains all digests, so that a single rename stores a layer. */
   file: string;
   usedAt: Millis;
@@ -34,7 +34,7 @@ export interface LayerStoreOptions {
 }
 
 /** The eviction priority of a layer, by what needs it. The layers of services are evicted last. */
-export const RANKS = { nothing: 0, revision: 1, service: 2 } as const;
+export const LAYER_RANKS = { nothing: 0, revision: 1, service: 2 } as const;
 
 export interface NeededLayer {
   stack: string;
@@ -42,12 +42,12 @@ export interface NeededLayer {
   rank: number;
 }
 
-const FILE = /^(?<key>[0-9a-f]{32}\.(?<id>[0-9a-f]{64}))\.(?<blob>[0-9a-f]{64})\.(?<files>[0-9a-f]{64})?$/;
-const hexOf = (digest: string): string => digest.slice('sha256:'.length);
-const keyOf = (stack: string, id: string): string =>
-  `${createHash('sha256').update(stack).digest('hex').slice(0, 32)}.${hexOf(id)}`;
+const FILE_NAME_PATTERN = /^(?<key>[0-9a-f]{32}\.(?<id>[0-9a-f]{64}))\.(?<blob>[0-9a-f]{64})\.(?<files>[0-9a-f]{64})?$/;
+const toHex = (digest: string): string => digest.slice('sha256:'.length);
+const toLayerKey = (stack: string, id: string): string =>
+  `${createHash('sha256').update(stack).digest('hex').slice(0, 32)}.${toHex(id)}`;
 /** An upload reserves space in steps of this size. */
-const STEP_BYTES = 1024 * 1024;
+const RESERVE_STEP_BYTES = 1024 * 1024;
 
 export class LayerStore {
   readonly #options: LayerStoreOptions;
@@ -55,7 +55,7 @@ export class LayerStore {
   /** The size of all layers, plus the space that unfinished uploads have reserved. */
   #bytes = 0;
   #ranks = new Map<string, number>();
-  #uploads = 0;
+  #draftCount = 0;
   #cancelCleaning: Cancel | undefined;
   #isStopped = false;
 
@@ -66,10 +66,10 @@ export class LayerStore {
   /** Indexes the stored layers, and removes the unfinished files of an earlier process. */
   start(): void {
     const { folder } = this.#options;
-    this.#orWarn(() => {
+    this.#runOrWarn(() => {
       for (const file of existsSync(folder) ? readdirSync(folder) : []) {
         const { size, mtimeMs } = statSync(join(folder, file));
-        if (!this.#index(file, size, mtimeMs)) rmSync(join(folder, file), { recursive: true });
+        if (!this.#addToIndex(file, size, mtimeMs)) rmSync(join(folder, file), { recursive: true });
       }
     });
   }
@@ -79,21 +79,21 @@ export class LayerStore {
   }
 
   /** Marks these layers as needed, so that they do not expire. Replaces the previous list. */
-  keep(needed: readonly NeededLayer[]): void {
+  pin(needed: readonly NeededLayer[]): void {
     const highestLast = needed.toSorted((a, b) => a.rank - b.rank);
-    this.#ranks = new Map(highestLast.map(({ stack, id, rank }) => [keyOf(stack, id), rank]));
+    this.#ranks = new Map(highestLast.map(({ stack, id, rank }) => [toLayerKey(stack, id), rank]));
   }
 
   /** Does not update the layer's time of last use. */
   has(stack: string, id: string): boolean {
-    const layer = this.#layers.get(keyOf(stack, id));
+    const layer = this.#layers.get(toLayerKey(stack, id));
     return layer !== undefined && existsSync(join(this.#options.folder, layer.file));
   }
 
   /** Updates the layer's time of last use. `stack` is "" for images that no deploy has built. */
   find(stack: string, id: string): StoredLayer | undefined {
     const { folder, clock } = this.#options;
-    const layer = this.#layers.get(keyOf(stack, id));
+    const layer = this.#layers.get(toLayerKey(stack, id));
     if (!layer) return undefined;
     layer.usedAt = clock.now();
     try {
@@ -111,37 +111,39 @@ export class LayerStore {
    */
   async add(stack: string, gzipped: AsyncIterable<Buffer>, isWanted: (id: string) => boolean): Promise<string> {
     const { folder, clock } = this.#options;
-    const draft = join(folder, `draft-${++this.#uploads}`);
+    const draft = join(folder, `draft-${++this.#draftCount}`);
     const blob = createHash('sha256');
-    let [size, room] = [0, 0];
-    const take = (bytes: number): void => {
+    let [size, reserved] = [0, 0];
+    const reserve = (bytes: number): void => {
       this.#makeRoom(bytes);
       this.#bytes += bytes;
-      room += bytes;
+      reserved += bytes;
     };
-    async function* written(to: FileHandle): AsyncGenerator<Buffer> {
-      for await (const piece of gzipped) {
-        size += piece.length;
-        if (size > room) take(size - room + STEP_BYTES);
-        blob.update(piece);
-        await to.writeFile(piece);
-        yield piece;
+    async function* writeThrough(target: FileHandle): AsyncGenerator<Buffer> {
+      for await (const chunk of gzipped) {
+        size += chunk.length;
+        if (size > reserved) reserve(size - reserved + RESERVE_STEP_BYTES);
+        blob.update(chunk);
+        await target.writeFile(chunk);
+        yield chunk;
       }
     }
     try {
       await mkdir(folder, { recursive: true, mode: 0o700 });
       const handle = await open(draft, 'w', 0o600);
-      const { bytes: id, files = '' } = await layerDigests(gunzipped(written(handle))).finally(() => handle.close());
+      const { bytes: id, files = '' } = await computeLayerDigests(gunzipLayer(writeThrough(handle))).finally(() =>
+        handle.close(),
+      );
       if (!isWanted(id) || this.find(stack, id)) return id;
       // No fsync is needed: a file that a power failure has corrupted is detected when it is read.
-      const file = `${keyOf(stack, id)}.${blob.digest('hex')}.${files}`;
+      const file = `${toLayerKey(stack, id)}.${blob.digest('hex')}.${files}`;
       await rename(draft, join(folder, file));
-      this.#index(file, size, clock.now());
+      this.#addToIndex(file, size, clock.now());
       return id;
     } catch (error) {
       throw isDiskFull(error) ? swarmError('LAYERS_NO_ROOM', {}, { cause: error }) : error;
     } finally {
-      this.#bytes -= room;
+      this.#bytes -= reserved;
       await rm(draft, { force: true });
     }
   }
@@ -151,39 +153,39 @@ export class LayerStore {
     const blob = createHash('sha256');
     try {
       const file = createReadStream(join(this.#options.folder, layer.file), { highWaterMark: 256 * 1024 });
-      let last: Buffer = Buffer.alloc(0);
-      for await (const piece of file as AsyncIterable<Buffer>) {
-        blob.update(piece);
-        yield last;
-        noteSpent(last);
-        last = piece;
+      let previousChunk: Buffer = Buffer.alloc(0);
+      for await (const chunk of file as AsyncIterable<Buffer>) {
+        blob.update(chunk);
+        yield previousChunk;
+        trackSpentBuffer(previousChunk);
+        previousChunk = chunk;
       }
-      if (blob.digest('hex') !== hexOf(layer.digest)) throw new Error('its file is damaged');
-      yield last;
+      if (blob.digest('hex') !== toHex(layer.digest)) throw new Error('its file is damaged');
+      yield previousChunk;
     } catch (error) {
-      this.#options.log.warn({ layer: layer.bytes, reason: messageOf(error) }, 'cannot read a stored layer');
+      this.#options.log.warn({ layer: layer.bytes, reason: getErrorMessage(error) }, 'cannot read a stored layer');
       this.#remove(layer);
       throw swarmError('LAYER_MISSING', { layer: layer.bytes }, { cause: error });
     }
   }
 
   /** Returns false for a file that is not a layer, or that duplicates an indexed layer. */
-  #index(file: string, size: number, usedAt: Millis): boolean {
-    const { key, id, blob, files } = FILE.exec(file)?.groups ?? {};
+  #addToIndex(file: string, size: number, usedAt: Millis): boolean {
+    const { key, id, blob, files } = FILE_NAME_PATTERN.exec(file)?.groups ?? {};
     if (key === undefined || this.#layers.has(key)) return false;
     const digests = { bytes: `sha256:${id}`, digest: `sha256:${blob}`, ...(files && { files }) };
     this.#layers.set(key, { ...digests, file, size, usedAt });
     this.#bytes += size;
-    this.#cleanLater();
+    this.#scheduleCleaning();
     return true;
   }
 
   #remove(layer: StoredLayer): void {
-    const key = FILE.exec(layer.file)?.groups?.['key'] ?? '';
+    const key = FILE_NAME_PATTERN.exec(layer.file)?.groups?.['key'] ?? '';
     if (this.#layers.get(key) !== layer) return;
     this.#layers.delete(key);
     this.#bytes -= layer.size;
-    this.#orWarn(() => rmSync(join(this.#options.folder, layer.file), { force: true }));
+    this.#runOrWarn(() => rmSync(join(this.#options.folder, layer.file), { force: true }));
   }
 
   /**
@@ -193,12 +195,12 @@ export class LayerStore {
   #makeRoom(bytes: number): void {
     const inUseFrom = this.#options.clock.now() - limits.layers_in_use_ms;
     if (this.#fits(bytes)) return;
-    this.#freeUp(bytes, ({ usedAt }, rank) => usedAt < inUseFrom && rank < RANKS.service);
+    this.#evict(bytes, ({ usedAt }, rank) => usedAt < inUseFrom && rank < LAYER_RANKS.service);
     if (!this.#fits(bytes)) throw swarmError('LAYERS_NO_ROOM', {});
   }
 
   #fits(bytes: number): boolean {
-    const { size, free } = this.#options.space?.() ?? diskSpace(this.#options.folder);
+    const { size, free } = this.#options.space?.() ?? readDiskSpace(this.#options.folder);
     return (
       this.#layers.size < limits.layers_max &&
       this.#bytes + bytes <= Math.min(limits.layers_disk_share * size, limits.layers_bytes_max) &&
@@ -207,10 +209,10 @@ export class LayerStore {
   }
 
   /** Evicts layers until `bytes` fit: the lowest rank first, and within a rank the least recently used. */
-  #freeUp(bytes: number, mayGo: (layer: StoredLayer, rank: number) => boolean): void {
+  #evict(bytes: number, canEvict: (layer: StoredLayer, rank: number) => boolean): void {
     const ranked = [...this.#layers]
-      .map(([key, layer]) => ({ layer, rank: this.#ranks.get(key) ?? RANKS.nothing }))
-      .filter(({ layer, rank }) => mayGo(layer, rank))
+      .map(([key, layer]) => ({ layer, rank: this.#ranks.get(key) ?? LAYER_RANKS.nothing }))
+      .filter(({ layer, rank }) => canEvict(layer, rank))
       .sort((a, b) => a.rank - b.rank || a.layer.usedAt - b.layer.usedAt);
     for (const { layer } of ranked) {
       if (this.#fits(bytes)) return;
@@ -219,7 +221,7 @@ export class LayerStore {
   }
 
   /** Periodically removes expired layers. Also frees space when other programs fill the disk. */
-  #cleanLater(): void {
+  #scheduleCleaning(): void {
     const { clock } = this.#options;
     if (this.#cancelCleaning || this.#isStopped || this.#layers.size === 0) return;
     this.#cancelCleaning = clock.after(limits.layers_clean_ms, () => {
@@ -227,17 +229,17 @@ export class LayerStore {
       const keepFrom = clock.now() - limits.layers_keep_ms;
       for (const [key, layer] of this.#layers)
         if (layer.usedAt < keepFrom && !this.#ranks.has(key)) this.#remove(layer);
-      this.#orWarn(() => this.#freeUp(0, () => true));
-      this.#cleanLater();
+      this.#runOrWarn(() => this.#evict(0, () => true));
+      this.#scheduleCleaning();
     });
   }
 
   /** The store is only a cache, so a disk error must not stop the manager. */
-  #orWarn(work: () => void): void {
+  #runOrWarn(work: () => void): void {
     try {
       work();
     } catch (error) {
-      this.#options.log.warn({ reason: messageOf(error) }, 'cannot clean the folder of layers');
+      this.#options.log.warn({ reason: getErrorMessage(error) }, 'cannot clean the folder of layers');
     }
   }
 }

@@ -1,21 +1,21 @@
 /** Looks up images in registries, using as few of Docker Hub's rate-limited pulls as possible. */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { canonicalName } from '../../../model/image/pulled.js';
-import { HUB, registryOf, withDigest } from '../../../model/image/reference.js';
+import { toCanonicalImageName } from '../../../model/image/pulled.js';
+import { DOCKER_HUB_CONFIG_KEY, parseImageRegistry, withDigest } from '../../../model/image/reference.js';
 import type { Platform } from '../../../proto/types.js';
 import type { Store } from '../../store/types.js';
-import type { Registry } from './digests.js';
+import type { ImageRegistry } from './digests.js';
 
 interface Options {
-  engine: Registry;
+  engine: ImageRegistry;
   /** Returns the digest, if Docker Hub shows it to this login. The request does not count as a pull. */
   peekDigest: (tag: { image: string; login: string }, signal: AbortSignal) => Promise<string | undefined>;
   store: Pick<Store, 'view'>;
   clock: Clock;
 }
 
-export class RegistryLookup implements Registry {
+export class RegistryLookup implements ImageRegistry {
   readonly #options: Options;
   /** A cache, keyed by the canonical name with its digest. The platforms of a digest never change. */
   readonly #platforms = new Map<string, Platform[]>();
@@ -23,37 +23,42 @@ export class RegistryLookup implements Registry {
    * After a timeout, Docker Hub is not contacted directly until this monotonic time. A firewall that drops the requests
    * would otherwise delay each deploy.
    */
-  #silentUntil: Millis = 0;
+  #skipPeekUntil: Millis = 0;
 
   constructor(options: Options) {
     this.#options = options;
   }
 
-  async distribution(image: string, login: string, { isDryRun = false } = {}): ReturnType<Registry['distribution']> {
+  async distribution(
+    image: string,
+    login: string,
+    { isDryRun = false } = {},
+  ): ReturnType<ImageRegistry['distribution']> {
     const { engine } = this.#options;
     const digest = await this.#peek(image, login);
     if (digest === undefined) return engine.distribution(image, login);
-    const known = this.#platformsOf(canonicalName(withDigest(image, digest)));
-    if (known || isDryRun) return { digest, platforms: known ?? [] };
-    const found = await engine.distribution(image, login);
+    const knownPlatforms = this.#findPlatforms(toCanonicalImageName(withDigest(image, digest)));
+    if (knownPlatforms || isDryRun) return { digest, platforms: knownPlatforms ?? [] };
+    const resolved = await engine.distribution(image, login);
     if (this.#platforms.size >= limits.image_contents_max) this.#platforms.clear();
-    this.#platforms.set(canonicalName(withDigest(image, found.digest)), found.platforms);
-    return found;
+    this.#platforms.set(toCanonicalImageName(withDigest(image, resolved.digest)), resolved.platforms);
+    return resolved;
   }
 
   async #peek(image: string, login: string): Promise<string | undefined> {
     const { engine, peekDigest, clock } = this.#options;
-    if (registryOf(image) !== HUB || clock.monotonic() < this.#silentUntil) return undefined;
+    if (parseImageRegistry(image) !== DOCKER_HUB_CONFIG_KEY || clock.monotonic() < this.#skipPeekUntil)
+      return undefined;
     if (!(await engine.reachesHubDirectly?.())) return undefined;
-    const silence = new AbortController();
+    const timeout = new AbortController();
     const cancel = clock.after(limits.hub_lookup_ms, () => {
-      this.#silentUntil = clock.monotonic() + limits.registry_pause_ms_first;
-      silence.abort();
+      this.#skipPeekUntil = clock.monotonic() + limits.registry_pause_ms_first;
+      timeout.abort();
     });
-    return peekDigest({ image, login }, silence.signal).finally(cancel);
+    return peekDigest({ image, login }, timeout.signal).finally(cancel);
   }
 
-  #platformsOf(image: string): Platform[] | undefined {
+  #findPlatforms(image: string): Platform[] | undefined {
     for (const { pulled_images } of this.#options.store.view.services.values())
       for (const { name, platforms } of pulled_images) if (name === image) return platforms;
     return this.#platforms.get(image);

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { buildsOf } from '../../../engine/images/answers.js';
+import { listPlatformImages } from '../../../engine/images/platforms.js';
 import { HOUR, MINUTE, SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { lostRevisionNotes } from '../../../model/health/images.js';
+import { buildLostImageNotes } from '../../../model/health/images.js';
 import { makeCluster, makeNode, makeStackRevision } from '../../../proto/objects.js';
 import { storeWith } from '../../testing/store.js';
 import type { ImageEngines } from './engines.js';
-import { RevisionCopier } from './revision-copier.js';
+import { RevisionImageCopier } from './revision-copier.js';
 
 const web = (tag: string): string => `swarm.internal/shop/web:${tag}`;
-const FOUND = { created: 0, builds: buildsOf({ Os: 'linux', Architecture: 'amd64' }) };
+const FOUND = { created: 0, builds: listPlatformImages({ Os: 'linux', Architecture: 'amd64' }) };
 
 /** Three revisions are kept. The manager m1 has the builds of the first two, and the worker w1 has all. */
 async function setUp(t: TestContext) {
@@ -23,7 +23,7 @@ async function setUp(t: TestContext) {
   const tags = new Map<string, string[]>();
   const state = { canVerify: false, failing: '', full: '' };
   const engines: ImageEngines = {
-    cached: () => ({ builds: [], canVerify: state.canVerify }),
+    getCached: () => ({ builds: [], canVerify: state.canVerify }),
     inspect: (id, names) => {
       return Promise.resolve(names.map((name) => (tags.get(id)?.map(web).includes(name) ? FOUND : 'missing')));
     },
@@ -56,7 +56,7 @@ async function setUp(t: TestContext) {
     return { use: null, engine_disk: disk, state_disk: disk };
   };
   const options = { store, clock, random: new SeededRandom(1), log: silentLog, onFatal: assert.ifError };
-  const copier = new RevisionCopier({ ...options, engines, measured: { ofNode } });
+  const copier = new RevisionImageCopier({ ...options, engines, measured: { getHostSample: ofNode } });
   copier.start();
   t.after(() => copier.stop());
   await clock.advance(HOUR);
@@ -91,8 +91,8 @@ test('revision copier: a pruned manager regains what a worker has, and the statu
   tags.set('m1', []).set('w1', ['2', '3']);
   await clock.advance(11 * MINUTE);
   assert.deepEqual(tagsOn('m1'), ['2', '3']);
-  assert.match(lostRevisionNotes(store).join(), /rollback to revision 1 of stack shop\./);
+  assert.match(buildLostImageNotes(store).join(), /rollback to revision 1 of stack shop\./);
   tags.set('w1', ['1']);
   await clock.advance(11 * MINUTE);
-  assert.deepEqual(lostRevisionNotes(store), []);
+  assert.deepEqual(buildLostImageNotes(store), []);
 });

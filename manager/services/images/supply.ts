@@ -2,28 +2,28 @@
  * Transfers image layers between this manager's layer store and the engines of nodes. Used by uploads and by the image
  * distributor.
  */
-import type { Query } from '../../../engine/client.js';
+import type { UrlQuery } from '../../../engine/client.js';
 import { pipeline } from 'node:stream';
 import { createGzip } from 'node:zlib';
 import { EngineFailure } from '../../../engine/client.js';
-import { isIncomplete } from '../../../engine/images/answers.js';
+import { isImageIncomplete } from '../../../engine/images/platforms.js';
 import { readImageArchive } from '../../../engine/images/archive.js';
-import { contentReader, layersIn, provenDigests } from '../../../engine/images/content-digest.js';
-import { kindOf, ZLIB_PIECE_BYTES } from '../../../engine/images/layer-digests.js';
-import { idsOf, layeredArchive, type LayeredImage } from '../../../engine/images/layered-archive.js';
+import { createContentReader, parseLayerIds, listProvenDigests } from '../../../engine/images/content-digest.js';
+import { detectFileFormat, ZLIB_CHUNK_BYTES } from '../../../engine/images/layer-digests.js';
+import { computeImageIds, createLayeredArchive, type LayeredImage } from '../../../engine/images/layered-archive.js';
 import { countBytes } from '../../../lib/count-bytes.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import { builtStackOf, checkBuiltName } from '../../../model/image/built.js';
+import { parseBuiltImageStack, checkBuiltName } from '../../../model/image/built.js';
 import type { ImageName } from '../../../model/image/layers.js';
-import { fullName } from '../../../model/image/reference.js';
-import type { ResultOf } from '../../../model/volume/calls/calls.js';
+import { toFullImageName } from '../../../model/image/reference.js';
+import type { NodeCallResult } from '../../../model/volume/calls/calls.js';
 import type { ImageCatalog } from './catalog.js';
 import type { LayerStore, StoredLayer } from './layer-store.js';
-import { NodeImages, type Reach } from './node-images.js';
+import { NodeImageClient, type NodeAccess } from './node-image-client.js';
 
-export interface SupplyOptions extends Reach {
+export interface SupplyOptions extends NodeAccess {
   layers: LayerStore;
   catalog: ImageCatalog;
   /** The id of this manager's node. */
@@ -32,16 +32,16 @@ export interface SupplyOptions extends Reach {
 }
 
 export type StoredImage = LayeredImage<StoredLayer>;
-type PresentLayers = ResultOf<'image-layers'>;
+type PresentLayers = NodeCallResult<'image-layers'>;
 
 interface ReadOptions {
-  query?: Query;
+  query?: UrlQuery;
   /** Called with the size of each chunk of the engine's archive. */
   onBytes?: ((count: number) => void) | undefined;
 }
 
 /** Returns the stack under which the layer store keeps the image's layers, or "" if no deploy has built the image. */
-export const stackOf = (image: string): string => builtStackOf(image) ?? '';
+export const getImageStack = (image: string): string => parseBuiltImageStack(image) ?? '';
 
 /** Level 6 takes twice as long, and saves only a tenth of the bytes. A node or a user is waiting for the result. */
 const GZIP_LEVEL = 2;
@@ -58,17 +58,17 @@ export class LayerSupply {
     this.options = options;
   }
 
-  on<T>(nodeId: string, signal: AbortSignal, use: (node: NodeImages) => Promise<T>): Promise<T> {
-    return NodeImages.on(this.options, nodeId, signal, use);
+  withNode<T>(nodeId: string, signal: AbortSignal, use: (node: NodeImageClient) => Promise<T>): Promise<T> {
+    return NodeImageClient.withConnection(this.options, nodeId, signal, use);
   }
 
   /** Returns the ids of the layers that the store lacks, without duplicates. */
-  lacking(stack: string, ids: readonly string[]): string[] {
+  listMissingLayers(stack: string, ids: readonly string[]): string[] {
     return [...new Set(ids)].filter((id) => !this.options.layers.find(stack, id));
   }
 
   /** Returns the configuration of an image that was recently loaded or read. */
-  configOf(imageId: string): string | undefined {
+  findConfig(imageId: string): string | undefined {
     return this.#configs.get(imageId);
   }
 
@@ -77,14 +77,14 @@ export class LayerSupply {
    * LAYERS_NO_ROOM.
    */
   async fetch(
-    source: NodeImages,
+    source: NodeImageClient,
     imageId: string,
     stack: string,
     wanted: readonly string[],
     onBytes?: ReadOptions['onBytes'],
   ): Promise<void> {
     const config = await this.read(source, imageId, stack, wanted, { onBytes });
-    if (config !== undefined) this.#remember(imageId, config);
+    if (config !== undefined) this.#cacheConfig(imageId, config);
   }
 
   /**
@@ -92,20 +92,20 @@ export class LayerSupply {
    * configuration, which is not verified.
    */
   async read(
-    source: NodeImages,
+    source: NodeImageClient,
     image: string,
     stack: string,
     wanted: readonly string[],
     { query = {}, onBytes }: ReadOptions = {},
   ): Promise<string | undefined> {
-    const readOther = contentReader();
+    const readOther = createContentReader();
     const archive = await source.save(image, query);
     const [saved] = await readImageArchive(onBytes ? countBytes(archive, onBytes) : archive, async (file) => {
-      const [kind, content] = await kindOf(file);
+      const [kind, content] = await detectFileFormat(file);
       if (kind === 'other') return readOther({ ...file, content });
       const [, hex] = /^blobs\/sha256\/(.*)/.exec(file.name) ?? [];
       if (kind === 'tar' && hex !== undefined && !wanted.includes(`sha256:${hex}`)) return {};
-      const gzip = () => createGzip({ level: GZIP_LEVEL, chunkSize: ZLIB_PIECE_BYTES });
+      const gzip = () => createGzip({ level: GZIP_LEVEL, chunkSize: ZLIB_CHUNK_BYTES });
       const gzipped = kind === 'gzip' ? content : pipeline(content, gzip(), () => undefined);
       await this.options.layers.add(stack, gzipped, (id) => wanted.includes(id));
       return {};
@@ -118,20 +118,20 @@ export class LayerSupply {
    * manager has computed itself. Throws ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
    */
   assemble(names: readonly ImageName[], config: string, { isTrusted }: { isTrusted: boolean }): StoredImage {
-    const layers = this.layersOf(stackOf(names[0]?.name ?? ''), config);
+    const layers = this.requireLayers(getImageStack(names[0]?.name ?? ''), config);
     let proven: string[] | undefined;
-    const digests = (): string[] => (proven ??= provenDigests({ names: [], config: { text: config }, layers }));
+    const digests = (): string[] => (proven ??= listProvenDigests({ names: [], config: { text: config }, layers }));
     for (const { name, variants = null } of names) checkBuiltName(name, { digests, variants, isTrusted });
-    const image = { names: names.map(({ name }) => fullName(name)), config, layers };
-    const imageIds = idsOf(image);
-    for (const id of imageIds) this.#remember(id, config);
+    const image = { names: names.map(({ name }) => toFullImageName(name)), config, layers };
+    const imageIds = computeImageIds(image);
+    for (const id of imageIds) this.#cacheConfig(id, config);
     for (const { name } of names) this.options.catalog.add({ name, config, ids: imageIds });
     return image;
   }
 
   /** Returns the lowest `count` layers of an image, by default all. Throws ARCHIVE_UNREADABLE, LAYER_MISSING. */
-  layersOf(stack: string, config: string, count?: number): StoredLayer[] {
-    const ids = layersIn(config);
+  requireLayers(stack: string, config: string, count?: number): StoredLayer[] {
+    const ids = parseLayerIds(config);
     if (!ids) throw swarmError('ARCHIVE_UNREADABLE', { why: 'the configuration of the image is invalid' });
     return ids.slice(0, count).map((id) => {
       const layer = this.options.layers.find(stack, id);
@@ -149,48 +149,54 @@ export class LayerSupply {
    * remove the partial image afterwards.
    */
   preload(nodeId: string, image: StoredImage, signal: AbortSignal): Promise<void> {
-    const isDue = ({ present, partial }: PresentLayers): boolean =>
+    const shouldLoad = ({ present, partial }: PresentLayers): boolean =>
       partial !== undefined && present < image.layers.length;
-    return this.#loadIf(isDue, nodeId, image, signal);
+    return this.#loadIf(shouldLoad, nodeId, image, signal);
   }
 
   #loadIf(
-    isDue: (found: PresentLayers) => boolean,
+    shouldLoad: (presentLayers: PresentLayers) => boolean,
     nodeId: string,
     image: StoredImage,
     signal: AbortSignal,
   ): Promise<void> {
     const { callNode, log } = this.options;
-    return this.on(nodeId, signal, async (node) => {
-      const found = await node.layers({ layers: image.layers.map(({ bytes }) => bytes) });
-      if (!isDue(found)) return;
-      await this.#send(nodeId, node, image, found.present);
-      if (!found.partial?.length) return;
-      await callNode(nodeId, 'image-remove-partial', { names: found.partial }, { signal }).catch((error: unknown) =>
-        log.info({ node: nodeId, reason: messageOf(error) }, 'a partial image stays until old builds are removed'),
+    return this.withNode(nodeId, signal, async (node) => {
+      const presentLayers = await node.findPresentLayers({ layers: image.layers.map(({ bytes }) => bytes) });
+      if (!shouldLoad(presentLayers)) return;
+      await this.#send(nodeId, node, image, presentLayers.present);
+      if (!presentLayers.partial?.length) return;
+      await callNode(nodeId, 'image-remove-partial', { names: presentLayers.partial }, { signal }).catch(
+        (error: unknown) =>
+          log.info(
+            { node: nodeId, reason: getErrorMessage(error) },
+            'a partial image stays until old builds are removed',
+          ),
       );
     });
   }
 
   /** Sends only the layers that the node lacks. If its engine rejects that, sends all layers. */
-  async #send(nodeId: string, node: NodeImages, image: StoredImage, present: number): Promise<void> {
+  async #send(nodeId: string, node: NodeImageClient, image: StoredImage, presentCount: number): Promise<void> {
     const { layers, log } = this.options;
     const [name = ''] = image.names;
-    const archiveOf = (sent: readonly StoredLayer[]) => layeredArchive(image, sent, (layer) => layers.read(layer));
-    const send = (sent: readonly StoredLayer[]) => node.load(name, archiveOf(sent), { isChecked: true });
+    const createArchive = (layersToSend: readonly StoredLayer[]) =>
+      createLayeredArchive(image, layersToSend, (layer) => layers.read(layer));
+    const send = (layersToSend: readonly StoredLayer[]) =>
+      node.load(name, createArchive(layersToSend), { isChecked: true });
     try {
-      if (!isIncomplete(await send(image.layers.slice(present)))) return;
+      if (!isImageIncomplete(await send(image.layers.slice(presentCount)))) return;
       // containerd identifies a layer by its compressed bytes. It has the lower layers in another compression, for
       // example from a registry, so send them too.
-      if (!isIncomplete(await send(image.layers.slice(0, present)))) return;
+      if (!isImageIncomplete(await send(image.layers.slice(0, presentCount)))) return;
     } catch (error) {
-      if (present === 0 || !isRefusal(error)) throw error;
-      log.info({ image: name, node: nodeId, reason: messageOf(error) }, 'an engine needs all layers of an image');
+      if (presentCount === 0 || !isRefusal(error)) throw error;
+      log.info({ image: name, node: nodeId, reason: getErrorMessage(error) }, 'an engine needs all layers of an image');
     }
     await send(image.layers);
   }
 
-  #remember(imageId: string, config: string): void {
+  #cacheConfig(imageId: string, config: string): void {
     if (config.length > limits.image_config_kept_bytes_max) return;
     this.#configs.delete(imageId);
     this.#configs.set(imageId, config);

@@ -5,23 +5,23 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { rfc3339 } from '../../../lib/clock.js';
-import { isGlobal, isJob } from '../../../model/service/job-runs.js';
-import { jobSize } from '../../../model/service/mode.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
+import { isGlobal, isJobService } from '../../../model/service/job-runs.js';
+import { getJobSize } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
-import { TASK_STATE_ORDER, isAtLeast, isWanted } from '../../../model/task/state.js';
+import { TASK_STATE_ORDER, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { Task, TaskState } from '../../../proto/types.js';
-import { hasOpenNode, isDirty, isLost, isRefused, isStranded } from '../../rules/tasks/task.js';
+import { hasOpenNode, isTaskOutdated, isOnLostNode, isUnschedulable, isStranded } from '../../rules/tasks/task.js';
 import { allocateAll } from '../../testing/allocator.js';
 import { World } from '../../testing/orchestrator.js';
 import { isLeaving } from './relocate.js';
-import { slotState } from './slot.js';
+import { getSlotState } from './slot.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const RUNS = 400;
 const oneOf = <const T extends string | number>(...values: T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
-const time = oneOf('', rfc3339(Date.UTC(2025, 11, 31)), rfc3339(Date.UTC(2026, 0, 1) + 7_000));
+const time = oneOf('', formatRfc3339(Date.UTC(2025, 11, 31)), formatRfc3339(Date.UTC(2026, 0, 1) + 7_000));
 
 const aNode = fc.record({
   state: oneOf('ready', 'ready', 'down', 'unknown', 'disconnected'),
@@ -121,7 +121,7 @@ async function build({ nodes, services, tasks, failures, seed }: Scene): Promise
       stopped,
       spec: { name: `s${i}`, ...spec, task_template },
       previous_spec: hasPrevious ? { name: `s${i}`, ...spec, task_template: old } : null,
-      update_status: update ? { state: update, started_at: rfc3339(w.clock.now()) } : null,
+      update_status: update ? { state: update, started_at: formatRfc3339(w.clock.now()) } : null,
     });
     await w.write({ action: 'create', kind: 'service', object });
   }
@@ -174,14 +174,14 @@ function checkInOrder(w: World, id: string): void {
   if (service.stopped) return assert.deepEqual(w.wanted(id), []);
   const places = placesOf(w, id);
   for (const [place, tasks] of places) {
-    const wanted = tasks.filter(isWanted);
+    const wanted = tasks.filter(isDesiredToRun);
     // If the new task has no place, the old one continues to serve.
     const isToGo = (task: Task): boolean =>
-      isDirty(task, service, w.store.view) || isLeaving(task, service, w.store.view);
+      isTaskOutdated(task, service, w.store.view) || isLeaving(task, service, w.store.view);
     const old = wanted.some((task) => task.status.state === 'running' && isToGo(task));
-    const isWaiting = wanted.some(isRefused);
+    const isWaiting = wanted.some(isUnschedulable);
     // While their nodes are down, no decision can choose which of them stays.
-    const isLeft = wanted.every((task) => isLost(task, w.store.view));
+    const isLeft = wanted.every((task) => isOnLostNode(task, w.store.view));
     assert.ok(
       isLeft || wanted.length <= (old && isWaiting ? 2 : 1),
       `${id} has ${wanted.length} wanted tasks at ${place}`,
@@ -195,16 +195,16 @@ function checkInOrder(w: World, id: string): void {
     );
     assert.ok(task.status.unheard || !isAtLeast(task.status.state, 'assigned'), `${task.id} does not say so`);
   }
-  const last = isJob(service) && !isGlobal(service) ? jobSize(service.spec).completions : Infinity;
+  const last = isJobService(service) && !isGlobal(service) ? getJobSize(service.spec).completions : Infinity;
   const inRange = [...places].filter(([place]) => isGlobal(service) || Number(place) <= last);
-  const states = inRange.map(([, tasks]) => slotState(tasks, service, w.clock.now()));
+  const states = inRange.map(([, tasks]) => getSlotState(tasks, service, w.clock.now()));
   const count = (wanted: 'occupied' | 'finished'): number => states.filter((state) => state === wanted).length;
   if (isGlobal(service)) return checkNodes(w, id);
-  if (!isJob(service)) {
+  if (!isJobService(service)) {
     assert.equal(count('occupied') + count('finished'), service.spec.mode.replicated?.replicas);
     return;
   }
-  const { concurrent, completions } = jobSize(service.spec);
+  const { concurrent, completions } = getJobSize(service.spec);
   const open = completions - count('finished');
   assert.equal(count('occupied'), Math.min(concurrent, open), 'no more at once than may be, and none too few');
 }
@@ -216,7 +216,7 @@ function checkNodes(w: World, id: string): void {
   for (const node of w.store.view.nodes.values()) {
     if (!fitsPlacement(node, service)) continue;
     if (node.status.state !== 'ready' || node.spec.availability !== 'active') continue;
-    const state = slotState(places.get(node.id) ?? [], service, w.clock.now());
+    const state = getSlotState(places.get(node.id) ?? [], service, w.clock.now());
     assert.notEqual(state, 'empty', `${id} has nothing on ${node.id}`);
   }
 }

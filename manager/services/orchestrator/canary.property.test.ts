@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { MINUTE, rfc3339 } from '../../../lib/clock.js';
+import { MINUTE, formatRfc3339 } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
-import { awaitsPromotion, canaryPhase } from '../../../model/service/canary.js';
+import { isAwaitingPromotion, getCanaryPhase } from '../../../model/service/canary.js';
 import type { Task } from '../../../proto/types.js';
 import { isServing } from '../../cluster/sessions/networks/records.js';
 import { canariesOf, canaryWorld, imageOf, pass, promote, stableOf } from '../../testing/canary.js';
 import type { World } from '../../testing/orchestrator.js';
 import { setImage } from '../../testing/update.js';
-import { reap, slotRef } from './reap.js';
+import { findTasksToReap, toSlotRef } from './reap.js';
 
 const node = fc.constantFrom('n1', 'n2');
 const nth = fc.nat(7);
@@ -48,7 +48,7 @@ async function take(w: World, s: Step): Promise<void> {
     case 'down':
       return w.setNode(s.node, { status: { state: s.on ? 'down' : 'ready' } });
     case 'move': {
-      const relocation = { reason: 'rebalance', requested_at: rfc3339(w.clock.now()), node_id: s.node };
+      const relocation = { reason: 'rebalance', requested_at: formatRfc3339(w.clock.now()), node_id: s.node };
       return task && w.write({ action: 'update', kind: 'task', object: { ...task, relocation } });
     }
     case 'fail':
@@ -56,9 +56,9 @@ async function take(w: World, s: Step): Promise<void> {
     case 'repeat':
       return w.setService('web', {});
     case 'abort':
-      return awaitsPromotion(w.service('web')) ? w.rollBack('web') : undefined;
+      return isAwaitingPromotion(w.service('web')) ? w.rollBack('web') : undefined;
     case 'reap': {
-      const old = new Set(w.tasks('web').flatMap((each) => reap(w.store.view, slotRef(each))));
+      const old = new Set(w.tasks('web').flatMap((each) => findTasksToReap(w.store.view, toSlotRef(each))));
       return w.write(...[...old].map((object) => ({ action: 'remove', kind: 'task', object }) as const));
     }
     case 'wait':
@@ -105,7 +105,7 @@ test('without a promotion, the stable version keeps every slot; after one, the p
       const { spec } = w.service('web');
       const wanted = spec.mode.replicated!.replicas;
       const upIn = (tasks: Task[]): string[] => tasks.map((task) => `${imageOf(task)} ${task.status.state}`);
-      const isHolding = canaryPhase(w.service('web')) === 'holding';
+      const isHolding = getCanaryPhase(w.service('web')) === 'holding';
       const newest = `${spec.task_template.container_spec.image} running`;
       assert.deepEqual(upIn(stableOf(w)), Array(wanted).fill('v1 running'));
       assert.deepEqual(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { MINUTE, rfc3339 } from '../../../lib/clock.js';
+import { MINUTE, formatRfc3339 } from '../../../lib/clock.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import type { CanaryInput } from '../../../proto/gen/swarm/v1/Canary.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -20,7 +20,7 @@ import {
 } from '../../testing/canary.js';
 import type { World } from '../../testing/orchestrator.js';
 import { failsOn, setImage, state } from '../../testing/update.js';
-import { reap, slotRef } from './reap.js';
+import { findTasksToReap, toSlotRef } from './reap.js';
 
 const HOUR = 60 * MINUTE;
 const TIMED = { tasks: 1, promote_after: 5 * MINUTE * 1e6 };
@@ -102,7 +102,7 @@ test('during a hold, each task returns in its own version: after a lost node, a 
       () => w.setNode(id, { spec: { availability: 'active' } }),
     ]),
     async () => {
-      const relocation = { reason: 'rebalance', requested_at: rfc3339(w.clock.now()), node_id: 'n3' };
+      const relocation = { reason: 'rebalance', requested_at: formatRfc3339(w.clock.now()), node_id: 'n3' };
       for (const task of w.wanted('web'))
         await w.write({ action: 'update', kind: 'task', object: { ...task, relocation } });
     },
@@ -216,7 +216,7 @@ test('a failure within the ratio restarts the canary and the time, and the reape
   await w.report(first!, 'failed');
   await pass(w, 4 * MINUTE);
   assert.equal(picture(w), 'v1 v1 v1 v2* v2*');
-  assert.deepEqual(reap(w.store.view, slotRef(first!)), []);
+  assert.deepEqual(findTasksToReap(w.store.view, toSlotRef(first!)), []);
   await w.report(second!, 'failed');
   await rest(w);
   assert.deepEqual([picture(w), state(w)], ['v1 v1 v1', 'paused']);

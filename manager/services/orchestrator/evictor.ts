@@ -10,22 +10,22 @@
  *   reservations.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Node, Task } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Watches } from '../../store/watches.js';
-import { withoutRoom } from './room.js';
+import { findTasksToEvict } from './eviction.js';
 
 /**
  * A changed node is checked again after this delay, since the scheduler may be about to commit a placement that is
  * based on the node's old resources.
  */
-const SECOND_LOOK_MS: Millis = 10_000;
+const RECHECK_DELAY_MS: Millis = 10_000;
 /** The key prefix for the second check. With the same key, the first check would cancel the timer. */
-const AGAIN = 'again ';
+const RECHECK_PREFIX = 'again ';
 
-const stopped = (task: Task): Task => ({
+const toEvicted = (task: Task): Task => ({
   ...task,
   desired_state: 'shutdown',
   status: { ...task.status, err: 'assigned node no longer has what is reserved', reason_code: 'evicted' },
@@ -35,20 +35,23 @@ export class Evictor extends KeyedLoop {
   readonly name = 'evictor';
 
   protected async reconcile(key: string): Promise<void> {
-    const nodeId = key.replace(AGAIN, '');
+    const nodeId = key.replace(RECHECK_PREFIX, '');
     const { store, log } = this.options;
-    let left = false;
-    let gone: string[] = [];
+    let hasMore = false;
+    let evictedIds: string[] = [];
     await store.update((view) => {
       const node = view.nodes.get(nodeId);
-      const tasks = node ? withoutRoom(node, view.tasks.byNode(nodeId)) : [];
-      const changes = fitTransaction(tasks.map((task) => ({ action: 'update', kind: 'task', object: stopped(task) })));
-      left = changes.length < tasks.length;
-      gone = tasks.slice(0, changes.length).map((task) => task.id);
+      const tasks = node ? findTasksToEvict(node, view.tasks.byNode(nodeId)) : [];
+      const changes = fitTransaction(
+        tasks.map((task) => ({ action: 'update', kind: 'task', object: toEvicted(task) })),
+      );
+      hasMore = changes.length < tasks.length;
+      evictedIds = tasks.slice(0, changes.length).map((task) => task.id);
       return changes;
     });
-    if (gone.length > 0) log.warn({ node: nodeId, tasks: gone }, 'stopped: their node has less than they reserve');
-    if (left) this.enqueue(nodeId);
+    if (evictedIds.length > 0)
+      log.warn({ node: nodeId, tasks: evictedIds }, 'stopped: their node has less than they reserve');
+    if (hasMore) this.enqueue(nodeId);
   }
   protected enqueueAll(): void {
     for (const node of this.options.store.view.nodes.values()) this.enqueue(node.id);
@@ -56,14 +59,15 @@ export class Evictor extends KeyedLoop {
   protected readonly watches: Watches = {
     node: (event) => {
       if (event.action === 'remove') return;
-      if (event.action === 'update' && sameMessage(factsOf(event.old), factsOf(event.object))) return;
+      if (event.action === 'update' && isSameMessage(getCapacityFields(event.old), getCapacityFields(event.object)))
+        return;
       this.enqueue(event.object.id);
-      this.enqueueAfter(AGAIN + event.object.id, SECOND_LOOK_MS);
+      this.enqueueAfter(RECHECK_PREFIX + event.object.id, RECHECK_DELAY_MS);
     },
   };
 }
 
-const factsOf = ({ spec, description }: Node) => ({
+const getCapacityFields = ({ spec, description }: Node) => ({
   availability: spec.availability,
   resources: description?.resources,
 });

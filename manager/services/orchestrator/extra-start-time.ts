@@ -8,33 +8,40 @@ import { millisToNanos, type Nanos } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { wasNeverHealthy } from '../../../model/task/never-healthy.js';
 import type { Service, Task } from '../../../proto/types.js';
-import type { Plan } from '../../rules/tasks/plan.js';
-import { isDirty } from '../../rules/tasks/task.js';
+import type { ReconcilePlan } from '../../rules/tasks/plan.js';
+import { isTaskOutdated } from '../../rules/tasks/task.js';
 
 /** A few long attempts interrupt a migration less often than many short ones. */
-const GROWTH = 4;
+const GROWTH_FACTOR = 4;
 /** The next start may be slower than the last one. */
-const MARGIN = 2;
+const SAFETY_FACTOR = 2;
 
 /** `slotTasks` are the earlier tasks of the new task's slot, oldest first. */
-export function extraStartTime(plan: Plan, slot: readonly Task[], service: Service): Nanos {
+export function computeExtraStartTime(plan: ReconcilePlan, slotTasks: readonly Task[], service: Service): Nanos {
   const { view } = plan;
-  const ofVersion = slot.filter((task) => !isDirty(task, service, view));
-  const tries = ofVersion.slice(ofVersion.findLastIndex(hasRun) + 1);
-  const started = [slot.findLast(hasRun), plan.lastStarted(() => lastStarted(view.tasks.byService(service.id)))];
+  const versionTasks = slotTasks.filter((task) => !isTaskOutdated(task, service, view));
+  const attempts = versionTasks.slice(versionTasks.findLastIndex(hasRun) + 1);
+  const started = [
+    slotTasks.findLast(hasRun),
+    plan.findLastStartedTask(() => findLastStarted(view.tasks.byService(service.id))),
+  ];
   return Math.max(
-    ...started.map((task) => (task?.status.start_overrun ? bounded(MARGIN * task.status.start_overrun) : 0)),
-    ...tries.map((task) => (wasNeverHealthy(task) ? bounded(GROWTH * task.extra_start_time) : task.extra_start_time)),
+    ...started.map((task) =>
+      task?.status.start_overrun ? clampExtraTime(SAFETY_FACTOR * task.status.start_overrun) : 0,
+    ),
+    ...attempts.map((task) =>
+      wasNeverHealthy(task) ? clampExtraTime(GROWTH_FACTOR * task.extra_start_time) : task.extra_start_time,
+    ),
   );
 }
 
 const hasRun = (task: Task): boolean => task.running_since !== '';
 
-function lastStarted(tasks: Iterable<Task>): Task | undefined {
+function findLastStarted(tasks: Iterable<Task>): Task | undefined {
   let last: Task | undefined;
   for (const task of tasks) if (task.running_since > (last?.running_since ?? '')) last = task;
   return last;
 }
 
-const bounded = (time: Nanos): Nanos =>
+const clampExtraTime = (time: Nanos): Nanos =>
   Math.min(Math.max(time, millisToNanos(limits.extra_start_ms_min)), millisToNanos(limits.extra_start_ms_max));

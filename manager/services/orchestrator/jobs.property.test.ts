@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { currentIteration } from '../../../model/service/job-runs.js';
+import { getCurrentIteration } from '../../../model/service/job-runs.js';
 import type { Task } from '../../../proto/types.js';
 import { World } from '../../testing/orchestrator.js';
 
@@ -90,7 +90,7 @@ test('a replicated job does each slot of a run once, within its limits, and stop
         w.stops = () => true;
         await w.setStopped(false, 'job');
         await w.settle();
-        const run = currentIteration(w.service('job'));
+        const run = getCurrentIteration(w.service('job'));
         const done = w.tasks('job').filter((task) => task.status.state === 'complete');
         const works = done.map((task) => `${task.job_iteration?.index}/${task.slot}`);
         assert.equal(new Set(works).size, works.length, 'nothing is done twice');

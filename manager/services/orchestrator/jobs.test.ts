@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { assertEvery } from '../../../lib/testing/every.js';
-import { currentIteration } from '../../../model/service/job-runs.js';
+import { getCurrentIteration } from '../../../model/service/job-runs.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { World } from '../../testing/orchestrator.js';
 
@@ -76,9 +76,9 @@ test('a change of the spec starts a new run when the tasks of the earlier run ha
   const w = await world(job(2, 4));
   await w.decide();
   while (w.tasks('job').some((task) => task.status.state !== 'running')) await w.work();
-  const first = currentIteration(w.service('job'));
+  const first = getCurrentIteration(w.service('job'));
   await w.setService('job', { task_template: { force_update: 1 } });
-  assert.notEqual(currentIteration(w.service('job')), first);
+  assert.notEqual(getCurrentIteration(w.service('job')), first);
   await w.decide();
   await w.decide();
   assert.deepEqual(summary(w), ['1 shutdown running', '2 shutdown running'], 'none of the new run yet');
@@ -124,7 +124,7 @@ test('a task waits for its node, where it may still run, and is repeated on anot
   await w.decide();
   while (w.tasks('job')[0]!.status.state !== 'running') await w.work();
   await w.addNode('n2');
-  await w.setNode('n1', { status: { state: 'down', down_since: rfc3339(w.clock.now()) } });
+  await w.setNode('n1', { status: { state: 'down', down_since: formatRfc3339(w.clock.now()) } });
   await w.decide();
   const { wakeAt } = await w.decide();
   assert.deepEqual(summary(w), ['1 running running']);
@@ -221,7 +221,7 @@ test('a new run waits a while for a node that may still be at work for the earli
   await w.decide();
   while (w.tasks('job')[0]!.status.state !== 'running') await w.work();
   await w.addNode('n2');
-  await w.setNode('n1', { status: { state: 'down', down_since: rfc3339(w.clock.now()) } });
+  await w.setNode('n1', { status: { state: 'down', down_since: formatRfc3339(w.clock.now()) } });
   await w.setService('job', { task_template: { force_update: 1 } });
   await w.decide();
   const { wakeAt } = await w.decide();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { World } from '../../testing/orchestrator.js';
@@ -17,7 +17,7 @@ async function world(spec: ServiceSpecInput, { hasLeft = true } = {}): Promise<W
     await w.work();
   }
   await w.addNode('n2');
-  await w.setNode('n1', { status: { state: 'down', down_since: rfc3339(w.clock.now()), has_left: hasLeft } });
+  await w.setNode('n1', { status: { state: 'down', down_since: formatRfc3339(w.clock.now()), has_left: hasLeft } });
   return w;
 }
 const shown = (w: World): string[] =>

@@ -8,7 +8,7 @@ import type { Service, ServiceDependency } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 /** Omits the migrations that the service's own `depends_on` names. */
-export function inheritedMigrations({ spec }: Service, view: StoreView): ServiceDependency[] {
+export function listInheritedMigrations({ spec }: Service, view: StoreView): ServiceDependency[] {
   const reached = new Set(spec.depends_on.map(({ service }) => service));
   const jobs: ServiceDependency[] = [];
   for (const name of reached) {

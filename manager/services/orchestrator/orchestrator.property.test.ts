@@ -4,10 +4,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { isWanted } from '../../../model/task/state.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
-import { isDirty } from '../../rules/tasks/task.js';
+import { isTaskOutdated } from '../../rules/tasks/task.js';
 import { World } from '../../testing/orchestrator.js';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -43,7 +43,7 @@ async function checkAtRest(w: World, serviceId: string): Promise<void> {
   for (const task of wanted) {
     const node = view.nodes.get(task.node_id);
     const open = node?.status.state === 'ready' && node.spec.availability === 'active';
-    if (open) assert.deepEqual([task.status.state, isDirty(task, service, view)], ['running', false]);
+    if (open) assert.deepEqual([task.status.state, isTaskOutdated(task, service, view)], ['running', false]);
   }
   assert.deepEqual(await w.decide(), { changed: false, wakeAt: undefined });
 }
@@ -191,7 +191,7 @@ test('with stop first, a slot never has two tasks wanted running, whatever happe
               (t) => t !== task && t.status.state === 'running',
             );
             assert.deepEqual(
-              old.filter(isWanted),
+              old.filter(isDesiredToRun),
               [],
               'a successor is started only when its predecessor has been told to stop',
             );
@@ -220,13 +220,13 @@ test('with start first, a slot has at most two wanted tasks, and one of them rep
       await w.addService('s', { mode: { replicated: { replicas: 2 } }, ...template('a'), update_config });
       w.afterDecision = () => {
         for (const slot of new Set(w.tasks('s').map((task) => task.slot))) {
-          const wanted = [...w.store.view.tasks.bySlot('s', slot)].filter(isWanted);
+          const wanted = [...w.store.view.tasks.bySlot('s', slot)].filter(isDesiredToRun);
           assert.ok(wanted.length <= 2, `${wanted.length} tasks of slot ${slot}`);
           const [old, next] = wanted;
           if (!old || !next) continue;
-          const isDue = isDirty(old, w.service('s'), w.store.view) || next.replaces === old.id;
+          const isDue = isTaskOutdated(old, w.service('s'), w.store.view) || next.replaces === old.id;
           // The spec has returned to the older one's. The other serves, so it stays for the trial like any old task.
-          const hasReturned = next.status.state === 'running' && isDirty(next, w.service('s'), w.store.view);
+          const hasReturned = next.status.state === 'running' && isTaskOutdated(next, w.service('s'), w.store.view);
           assert.ok(isDue || hasReturned, 'the older one is outdated, or has to move');
         }
       };

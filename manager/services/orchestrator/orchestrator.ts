@@ -18,30 +18,30 @@
  * `reconcile` makes all decisions. It is a pure function of the stored state, the time and the answers of canaries.
  * This loop enqueues the services that an event concerns, commits the decisions, and repeats them until no change is left.
  */
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
 import { isPortOverdue } from '../../../model/task/readiness.js';
-import { isAfter, isWanted } from '../../../model/task/state.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { isAfter, isDesiredToRun } from '../../../model/task/state.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Cluster, Node, Service, Task } from '../../../proto/types.js';
 import { commitFirstBatch } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import type { Context, Plan } from '../../rules/tasks/plan.js';
-import { hasEnded } from '../../rules/tasks/task.js';
+import type { ReconcileContext, ReconcilePlan } from '../../rules/tasks/plan.js';
+import { hasTerminated } from '../../rules/tasks/task.js';
 import type { EventOf } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
-import { reconcile } from './reconcile.js';
-import { Waiters } from './waiters.js';
-import { hostZoneWarnings } from './zone-check.js';
+import { reconcileServiceById } from './reconcile.js';
+import { ServiceWaitIndex } from './waiters.js';
+import { createZoneChecker } from './time-zone-check.js';
 
 /** The first change is decided at once. Those that follow within this time are decided together. */
 export const DEBOUNCE_MS = 10;
 /** A lost node concerns hundreds of services, and their decisions share the rounds of raft. */
 const CONCURRENT_SERVICES = 64;
 
-const CHECK_RESULTS = ['not_ready', 'withdrawn', 'unconfirmed', 'passed_quick_checks'] as const;
+const HEALTH_FIELDS = ['not_ready', 'withdrawn', 'unconfirmed', 'passed_quick_checks'] as const;
 
-export type OrchestratorOptions = LoopOptions & Pick<Context, 'answers'>;
+export type OrchestratorOptions = LoopOptions & Pick<ReconcileContext, 'answers'>;
 
 export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   readonly name = 'orchestrator';
@@ -52,28 +52,32 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
    */
   protected override readonly concurrency = CONCURRENT_SERVICES;
   /** The services whose last reconciliation waits for a state change of one of their own tasks. */
-  readonly #attentive = new Set<string>();
+  readonly #watchingOwnTasks = new Set<string>();
   /** The services with a stranded task: a task that stays on a node that is down, since it cannot run elsewhere. */
-  readonly #stranded = new Set<string>();
+  readonly #strandedServices = new Set<string>();
   /** The services whose last reconciliation waits for other services. */
-  #waiters = new Waiters();
+  #waiters = new ServiceWaitIndex();
   /** The services that run a task on each node. */
-  readonly #global = new Set<string>();
-  readonly #zoneWarning = hostZoneWarnings(this.options);
+  readonly #globalServices = new Set<string>();
+  readonly #zoneWarning = createZoneChecker(this.options);
 
   override async stop(): Promise<void> {
     await super.stop();
-    this.#waiters = new Waiters();
-    this.#attentive.clear();
-    this.#stranded.clear();
+    this.#waiters = new ServiceWaitIndex();
+    this.#watchingOwnTasks.clear();
+    this.#strandedServices.clear();
   }
 
   protected async reconcile(serviceId: string): Promise<void> {
     const { store, clock, random, answers } = this.options;
-    let plan: Plan | undefined;
+    let plan: ReconcilePlan | undefined;
     await commitFirstBatch(store, (view) => {
-      plan = reconcile({ view, now: clock.now(), newId: () => newId(random), answers }, serviceId, this.#zoneWarning);
-      this.#heed(serviceId, plan);
+      plan = reconcileServiceById(
+        { view, now: clock.now(), newId: () => generateId(random), answers },
+        serviceId,
+        this.#zoneWarning,
+      );
+      this.#registerWatches(serviceId, plan);
       return plan.changes;
     });
     if (!plan) return;
@@ -81,18 +85,18 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     if (plan.wakeAt !== undefined) this.enqueueAfter(serviceId, plan.wakeAt - clock.now());
   }
   /** Records what the plan waits for. This must happen before the next commit, which may come from another service. */
-  #heed(serviceId: string, plan: Plan): void {
-    this.#waiters.set(serviceId, plan.heeded);
-    if (plan.isAttentive) this.#attentive.add(serviceId);
-    else this.#attentive.delete(serviceId);
-    if (plan.isStranded) this.#stranded.add(serviceId);
-    else this.#stranded.delete(serviceId);
+  #registerWatches(serviceId: string, plan: ReconcilePlan): void {
+    this.#waiters.set(serviceId, plan.watchedServices);
+    if (plan.watchesOwnTasks) this.#watchingOwnTasks.add(serviceId);
+    else this.#watchingOwnTasks.delete(serviceId);
+    if (plan.isStranded) this.#strandedServices.add(serviceId);
+    else this.#strandedServices.delete(serviceId);
   }
 
   /** Enqueues every service, and removed services that still have tasks. No other function goes through all tasks. */
   protected enqueueAll(): void {
     const { services, tasks } = this.options.store.view;
-    this.#global.clear();
+    this.#globalServices.clear();
     this.enqueueEach(services.values(), ({ id }) => {
       const service = services.get(id); // a service that was removed meanwhile must not be added again
       if (service) this.#enqueueService(service);
@@ -107,64 +111,66 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       this.#enqueueService(object);
       const owner = this.options.store.view.services.byName(object.spec.task_template.network_owner);
       if (owner) this.enqueue(owner.id);
-      if (action === 'remove') this.#global.delete(object.id);
+      if (action === 'remove') this.#globalServices.delete(object.id);
     },
     task: (event) => {
       this.#enqueueWaiting(event.object.service_name);
-      if (this.#concerns(event)) this.enqueue(event.object.service_id);
+      if (this.#isRelevant(event)) this.enqueue(event.object.service_id);
     },
     node: (event) => {
-      const isNews = event.action !== 'update' || event.old.reboot?.until !== event.object.reboot?.until;
-      if (isNews || movesTasks(event.old, event.object)) this.#enqueueNode(event.object);
-      else if (changesMembers(event.old, event.object)) this.#enqueueTasksAndWaiters(event.object);
+      const needsFullCheck = event.action !== 'update' || event.old.reboot?.until !== event.object.reboot?.until;
+      if (needsFullCheck || affectsPlacement(event.old, event.object)) this.#enqueueNode(event.object);
+      else if (affectsQuorumMembers(event.old, event.object)) this.#enqueueTasksAndWaiters(event.object);
       // Another node may turn out to have the host paths that a stranded task needs.
-      else if (event.old.host_paths !== event.object.host_paths) for (const id of this.#stranded) this.enqueue(id);
+      else if (event.old.host_paths !== event.object.host_paths)
+        for (const id of this.#strandedServices) this.enqueue(id);
     },
-    volume: ({ object }) => this.#enqueueUsers(object.name),
+    volume: ({ object }) => this.#enqueueVolumeUsers(object.name),
     cluster: (event) => {
       if (event.action === 'update' && changesOnLoss(event.old, event.object))
-        for (const { name } of this.options.store.view.volumes.values()) this.#enqueueUsers(name);
+        for (const { name } of this.options.store.view.volumes.values()) this.#enqueueVolumeUsers(name);
     },
   };
   /** Whether the event may change a decision. Most status reports of a task do not. */
-  #concerns(event: EventOf<'task'>): boolean {
-    if (event.action !== 'update') return event.action === 'remove' && isWanted(event.object);
+  #isRelevant(event: EventOf<'task'>): boolean {
+    if (event.action !== 'update') return event.action === 'remove' && isDesiredToRun(event.object);
     const { old, object: task } = event;
     if (task.desired_state !== old.desired_state) return true;
-    if (CHECK_RESULTS.some((key) => task.status[key] !== old.status[key]) || isPortOverdue(task)) return true;
+    if (HEALTH_FIELDS.some((key) => task.status[key] !== old.status[key]) || isPortOverdue(task)) return true;
     if (task.canary && task.status.unheard !== old.status.unheard) return true;
     if (task.relocation?.requested_at !== old.relocation?.requested_at) return true;
     if (task.status.state === 'new' && task.networks.length !== old.networks.length) return true;
-    const isTold = task.status.err !== old.status.err && !isAfter(task.status.state, 'pending');
-    if (task.status.state === old.status.state && !isTold) return false;
-    if (hasEnded(task) || this.#attentive.has(task.service_id) || isNext(task, isTold)) return true;
-    return this.#hasProgressed(task) || this.#isOvertaken(old, task);
+    const hasNewError = task.status.err !== old.status.err && !isAfter(task.status.state, 'pending');
+    if (task.status.state === old.status.state && !hasNewError) return false;
+    if (hasTerminated(task) || this.#watchingOwnTasks.has(task.service_id) || isAboutToTakeOver(task, hasNewError))
+      return true;
+    return this.#hasStartedInUpdate(task) || this.#isAssignmentStale(old, task);
   }
   /**
    * Whether the task's node has changed since the scheduler chose it. The node may now be down, drained or removed, and
    * its change did not enqueue this service, because the task was not on it yet.
    */
-  #isOvertaken({ version }: Task, { status, node_id }: Task): boolean {
+  #isAssignmentStale({ version }: Task, { status, node_id }: Task): boolean {
     if (status.state !== 'assigned') return false;
     const node = this.options.store.view.nodes.get(node_id);
     return !node || node.version.index > version.index;
   }
   /** Whether the task has started running during a rolling update, which waits for that. */
-  #hasProgressed(task: Task): boolean {
+  #hasStartedInUpdate(task: Task): boolean {
     const state = this.options.store.view.services.get(task.service_id)?.update_status?.state ?? 'none';
     return task.status.state === 'running' && state !== 'none';
   }
   /** Enqueues the services that wait for the named service, or without a name, for any service. */
   #enqueueWaiting(name?: string): void {
-    for (const serviceId of this.#waiters.of(name)) this.enqueue(serviceId);
+    for (const serviceId of this.#waiters.findWaiting(name)) this.enqueue(serviceId);
   }
   #enqueueService(service: Service): void {
-    if (isGlobal(service)) this.#global.add(service.id);
+    if (isGlobal(service)) this.#globalServices.add(service.id);
     this.enqueue(service.id);
   }
-  #enqueueUsers(volume: string): void {
+  #enqueueVolumeUsers(volume: string): void {
     for (const task of this.options.store.view.tasks.byVolume(volume)) {
-      if (!isWanted(task)) continue;
+      if (!isDesiredToRun(task)) continue;
       this.enqueue(task.service_id);
       this.#enqueueWaiting(task.service_name);
     }
@@ -177,15 +183,15 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   }
   #enqueueNode(node: Node): void {
     this.#enqueueWaiting(); // an awaited service may have or need tasks on this node
-    for (const serviceId of this.#stranded) this.enqueue(serviceId); // the node may be able to run their tasks
+    for (const serviceId of this.#strandedServices) this.enqueue(serviceId); // the node may be able to run their tasks
     for (const task of this.options.store.view.tasks.byNode(node.id)) this.enqueue(task.service_id);
-    for (const serviceId of this.#global) this.enqueue(serviceId);
+    for (const serviceId of this.#globalServices) this.enqueue(serviceId);
   }
 }
 
 /** Whether the task may be about to replace another: it has got a node or a container, or cannot be scheduled. */
-function isNext({ desired_state, status: { state } }: Task, isTold: boolean): boolean {
-  return desired_state === 'ready' && (isTold || state === 'assigned' || state === 'ready');
+function isAboutToTakeOver({ desired_state, status: { state } }: Task, hasNewError: boolean): boolean {
+  return desired_state === 'ready' && (hasNewError || state === 'assigned' || state === 'ready');
 }
 
 const changesOnLoss = (old: Cluster, cluster: Cluster): boolean => old.spec.on_loss !== cluster.spec.on_loss;
@@ -193,16 +199,16 @@ const changesOnLoss = (old: Cluster, cluster: Cluster): boolean => old.spec.on_l
 /**
  * Whether the node's members of quorum groups (such as etcd) may have become available, or may now be stopped by force.
  */
-const changesMembers = (old: Node, node: Node): boolean =>
+const affectsQuorumMembers = (old: Node, node: Node): boolean =>
   old.status.reason_code !== node.status.reason_code ||
   old.reboot?.state !== node.reboot?.state ||
   old.reboot?.force !== node.reboot?.force;
 
-function movesTasks(old: Node, node: Node): boolean {
-  const same =
+function affectsPlacement(old: Node, node: Node): boolean {
+  const isSame =
     old.status.state === node.status.state &&
     old.status.addr === node.status.addr &&
-    sameMessage(old.spec, node.spec) &&
-    sameMessage(old.description, node.description);
-  return !same;
+    isSameMessage(old.spec, node.spec) &&
+    isSameMessage(old.description, node.description);
+  return !isSame;
 }

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { isWanted } from '../../../model/task/state.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { OnLoss, TaskSpec, TaskState } from '../../../proto/types.js';
-import { companionsOf, nodeForRestore } from '../../data/backups/nodes.js';
+import { listCompanionVolumes, chooseRestoreTargetNode } from '../../data/backups/nodes.js';
 import { planMove } from '../../rules/placement/move-plan.js';
 import { checkNetworkOwner, checkPod } from '../../rules/validate/pods.js';
 import { JOB, specOf, START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { previewDrain } from '../scheduler/drain-preview.js';
-import { preview } from '../scheduler/preview.js';
+import { simulateChanges } from '../scheduler/preview.js';
 
 const [MINUTE, DAY] = [60_000, 24 * 3600_000];
 const replicas = (count: number) => ({ mode: { replicated: { replicas: count } } });
@@ -37,7 +37,7 @@ function podsOf(c: VolumeCluster): string[] {
   const running = (name: string) =>
     c
       .tasks(name)
-      .filter((task) => isWanted(task) && task.status.state === 'running')
+      .filter((task) => isDesiredToRun(task) && task.status.state === 'running')
       .sort((a, b) => a.slot - b.slot);
   const owners = running('vpn');
   assert.deepEqual(
@@ -117,7 +117,7 @@ for (const onLoss of ['wait', 'empty'] as const) {
 test('pods: a drain moves both, as its preview says', async () => {
   const c = await start();
   await c.deployAll({ vpn: owner(), app: member({ constraints: ['node.hostname!=h2'] }) });
-  const { tasks } = atOnce(previewDrain(c.view, c.view.nodes.get('h1')!, c.clock.now()));
+  const { tasks } = runToCompletion(previewDrain(c.view, c.view.nodes.get('h1')!, c.clock.now()));
   assert.deepEqual(tasks.map(({ name, to_node }) => `${name} ${to_node}`).sort(), ['app.1 h3', 'vpn.1 h3']);
   await c.setSpec('h1', { availability: 'drain' });
   await c.settle(MINUTE);
@@ -163,8 +163,8 @@ test('pods: moves and restores keep the volumes of all services together, on a n
   assert.deepEqual([nodeId, volumes.map(({ name }) => name)], ['h3', ['data', 'state']]);
   assert.throws(() => planMove(c.view, c.volume('data'), 'h2'), /the service vpn cannot run there/);
   await c.setDown('h1');
-  assert.deepEqual(companionsOf(c.view, c.volume('state')), [c.volume('data')]);
-  assert.equal(nodeForRestore(c.view, c.volume('data')).id, 'h3');
+  assert.deepEqual(listCompanionVolumes(c.view, c.volume('state')), [c.volume('data')]);
+  assert.equal(chooseRestoreTargetNode(c.view, c.volume('data')).id, 'h3');
 });
 
 test('pods: replicas pair by slot, also after scaling down, and one without an owner says so', async () => {
@@ -196,7 +196,7 @@ test('pods: the preview finds a pod that fits no node', async () => {
   const c = await start();
   const reasons = (byService: Record<string, SpecOverrides>): string => {
     const specs = Object.entries(byService).map(([name, overrides]) => specOf(name, overrides));
-    const { services } = atOnce(preview(c.view, { specs, remove_services: [] }, c.clock.now()));
+    const { services } = runToCompletion(simulateChanges(c.view, { specs, remove_services: [] }, c.clock.now()));
     return services.map(({ unplaced_reason }) => unplaced_reason).join('');
   };
   assert.equal(reasons({ vpn: owner(), app: member(on('h2')) }), '');

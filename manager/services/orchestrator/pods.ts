@@ -5,70 +5,71 @@
  */
 import type { Millis } from '../../../lib/clock.js';
 import type { TaskError } from '../../../model/reasons.js';
-import { ownerEnded } from '../../../model/task/pod.js';
-import { isAtLeast, isWanted } from '../../../model/task/state.js';
+import { createOwnerEndedError } from '../../../model/task/pod.js';
+import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
-import { Demands } from '../../rules/placement/demands.js';
-import { nodeWithout } from '../../rules/placement/place.js';
-import { dataHomeOf, podDemand } from '../../rules/placement/pod-demand.js';
-import { VolumeTerms } from '../../rules/placement/volume-terms.js';
-import type { Plan, Waits } from '../../rules/tasks/plan.js';
-import { awaitsHealth, membersOf, ownerTaskFor } from '../../rules/tasks/pods.js';
-import { versionFor } from '../../rules/tasks/slot-version.js';
-import { hasEnded, isAlive, isLost } from '../../rules/tasks/task.js';
-import { dataNodeOf } from '../../rules/volumes/data-node.js';
-import { shownNode } from '../../rules/volumes/find.js';
-import { isKnown, needsOf } from '../../rules/volumes/needs.js';
+import { TaskRequirements } from '../../rules/placement/task-requirements.js';
+import { buildNodeInfoWithout } from '../../rules/placement/node-fit.js';
+import { findAvailableDataNode, findPodRequirement } from '../../rules/placement/pod-requirement.js';
+import { VolumePlacement } from '../../rules/placement/volume-placement.js';
+import type { ReconcilePlan, StartBlocker } from '../../rules/tasks/plan.js';
+import { requiresHealthyOwner, listPodMembers, findOwnerTask } from '../../rules/tasks/pods.js';
+import { resolveSlotVersion } from '../../rules/tasks/slot-version.js';
+import { hasTerminated, mayHaveContainer, isOnLostNode } from '../../rules/tasks/task.js';
+import { findSlotDataNode } from '../../rules/volumes/data-node.js';
+import { formatNodeName } from '../../rules/volumes/find.js';
+import { isVolumeLocated, listVolumeNeeds } from '../../rules/volumes/needs.js';
 import type { StoreView } from '../../store/types.js';
 
-const CHECK_MS: Millis = 10_000; // no event reports that other services have freed resources
+const RECHECK_MS: Millis = 10_000; // no event reports that other services have freed resources
 
 /** Returns the names of the other services in this service's pod, whose tasks affect its tasks. */
-export function podNamesOf(service: Service, view: StoreView): string[] {
-  const names = new Set(membersOf(service.spec.name, view).map(({ spec }) => spec.name));
+export function listPodServiceNames(service: Service, view: StoreView): string[] {
+  const names = new Set(listPodMembers(service.spec.name, view).map(({ spec }) => spec.name));
   names.add(service.spec.task_template.network_owner);
   for (const { spec } of view.tasks.byService(service.id)) names.add(spec.network_owner);
   names.delete('');
   return [...names];
 }
 
-type Admission = { owner: Task; waits?: never } | { owner?: never; waits: Waits };
+type PodAdmission = { owner: Task; waits?: never } | { owner?: never; waits: StartBlocker };
 
 /** Returns the owner's task that a member's new task joins, or else what the new task waits for. */
-export function admission(task: Task, service: Service, view: StoreView): Admission {
+export function admitToPod(task: Task, service: Service, view: StoreView): PodAdmission {
   const name = task.spec.network_owner;
-  const waitingFor = (summary: string): Admission => ({
+  const blockOn = (summary: string): PodAdmission => ({
     waits: { message: `waiting for ${summary}`, summary, services: [name] },
   });
-  const owner = ownerTaskFor(task, service.spec, view);
-  if (!owner) return waitingFor(`service ${name}, whose network it shares, ${lackOfOwner(task, service, view)}`);
-  const unknown = needsOf(task, service, view).find((need) => !isKnown(need));
-  if (unknown) return waitingFor(`the nodes to say who has volume ${unknown.name}`);
-  const home = dataHomeOf(task, view) ?? owner.node_id;
-  if (home === owner.node_id) return { owner };
-  const [there, here] = [home, owner.node_id].map((id) => shownNode(view, id));
-  return waitingFor(
-    `service ${name}, whose network it shares, to come to its data on ${there}. "swarm volume move" brings that to ${here}`,
+  const owner = findOwnerTask(task, service.spec, view);
+  if (!owner) return blockOn(`service ${name}, whose network it shares, ${describeMissingOwner(task, service, view)}`);
+  const unknown = listVolumeNeeds(task, service, view).find((need) => !isVolumeLocated(need));
+  if (unknown) return blockOn(`the nodes to say who has volume ${unknown.name}`);
+  const dataNodeId = findAvailableDataNode(task, view) ?? owner.node_id;
+  if (dataNodeId === owner.node_id) return { owner };
+  const [dataNode, ownerNode] = [dataNodeId, owner.node_id].map((id) => formatNodeName(view, id));
+  return blockOn(
+    `service ${name}, whose network it shares, to come to its data on ${dataNode}. "swarm volume move" brings that to ${ownerNode}`,
   );
 }
 
-function lackOfOwner({ spec, slot }: Task, service: Service, view: StoreView): string {
+function describeMissingOwner({ spec, slot }: Task, service: Service, view: StoreView): string {
   const owner = view.services.byName(spec.network_owner);
   if (!owner) return 'to be created';
   if (owner.stopped) return 'to be started (it is stopped)';
   if (owner.spec.task_template.network_owner !== '') return 'to have a network of its own';
   if (service.spec.mode.replicated && slot > (owner.spec.mode.replicated?.replicas ?? 0))
     return `to have a replica ${slot}`;
-  return `to be ${awaitsHealth(service.spec, owner.spec.name) ? 'healthy' : 'started'}${slot === 0 ? ' on its node' : ''}`;
+  return `to be ${requiresHealthyOwner(service.spec, owner.spec.name) ? 'healthy' : 'started'}${slot === 0 ? ' on its node' : ''}`;
 }
 
 /** Returns why the task must be replaced for the sake of its pod, or undefined if it need not be. */
-export function whyOffPod(plan: Plan, task: Task): TaskError | undefined {
-  if (hasEnded(task)) return undefined;
-  if (task.owner_task) return hasLostOwner(task, task.owner_task.id, plan.view) ? ownerEnded(task) : undefined;
-  const member = isAlive(task, plan.view) ? waitingMemberOf(task, plan.view) : undefined;
+export function findPodStopReason(plan: ReconcilePlan, task: Task): TaskError | undefined {
+  if (hasTerminated(task)) return undefined;
+  if (task.owner_task)
+    return hasLostOwner(task, task.owner_task.id, plan.view) ? createOwnerEndedError(task) : undefined;
+  const member = mayHaveContainer(task, plan.view) ? findUnplacedMember(task, plan.view) : undefined;
   if (!member) return undefined;
-  plan.wake(plan.now + CHECK_MS);
+  plan.scheduleWakeup(plan.now + RECHECK_MS);
   if (!mustFollowMembers(task, plan.view)) return undefined;
   const err = `service ${member.spec.name}, which shares its network, cannot run on its node`;
   return { err, reason_code: 'follows_member' };
@@ -77,16 +78,16 @@ export function whyOffPod(plan: Plan, task: Task): TaskError | undefined {
 /** While the owner's node is up, that node stops the member itself: after the last request, and before the owner. */
 function hasLostOwner(task: Task, ownerId: string, view: StoreView): boolean {
   const owner = view.tasks.get(ownerId);
-  if (!owner || hasEnded(owner)) return true;
-  return !isWanted(owner) && (isLost(owner, view) || !isAtLeast(task.status.state, 'assigned'));
+  if (!owner || hasTerminated(owner)) return true;
+  return !isDesiredToRun(owner) && (isOnLostNode(owner, view) || !isAtLeast(task.status.state, 'assigned'));
 }
 
-function waitingMemberOf({ service_id, service_name, slot }: Task, view: StoreView): Service | undefined {
-  const isUnplaced = (task: Task): boolean => isWanted(task) && !isAtLeast(task.status.state, 'assigned');
-  const members = slot === 0 ? [] : membersOf(service_name, view);
+function findUnplacedMember({ service_id, service_name, slot }: Task, view: StoreView): Service | undefined {
+  const isUnplaced = (task: Task): boolean => isDesiredToRun(task) && !isAtLeast(task.status.state, 'assigned');
+  const members = slot === 0 ? [] : listPodMembers(service_name, view);
   const member = members.find(({ id }) => [...view.tasks.bySlot(id, slot)].some(isUnplaced));
   // If the owner's task already has a successor, that was placed with the members' requirements in mind.
-  return member && [...view.tasks.bySlot(service_id, slot)].filter(isWanted).length === 1 ? member : undefined;
+  return member && [...view.tasks.bySlot(service_id, slot)].filter(isDesiredToRun).length === 1 ? member : undefined;
 }
 
 /** Whether the node of an owner's task does not suit the pod's members, while another node suits the whole pod. */
@@ -94,13 +95,15 @@ export function mustFollowMembers(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service) return false;
   const tasks = [...view.tasks.bySlot(service.id, task.slot)];
-  const version = versionFor(tasks, service, view);
-  const data_node_id = dataNodeOf(tasks, version, view);
+  const version = resolveSlotVersion(tasks, service, view);
+  const data_node_id = findSlotDataNode(tasks, version, view);
   const next = { ...task, spec: version.spec.task_template, node_id: '', replaces: '', follows: task.id, data_node_id };
-  const pod = podDemand(next, view);
-  const here = view.nodes.get(task.node_id);
-  if (!pod || !here || pod.isUnsettled || pod.fits(nodeWithout(view, here, [task.id]))) return false;
-  const [demands, terms] = [Demands.of(next, view, pod), new VolumeTerms(view, next)];
-  const suits = (node: Node): boolean => terms.allows(node.id) && demands.fits(nodeWithout(view, node, []));
-  return [...view.nodes.values()].some((node) => node !== here && suits(node));
+  const pod = findPodRequirement(next, view);
+  const currentNode = view.nodes.get(task.node_id);
+  if (!pod || !currentNode || pod.isUnsettled || pod.fits(buildNodeInfoWithout(view, currentNode, [task.id])))
+    return false;
+  const [requirements, volumePlacement] = [TaskRequirements.forTask(next, view, pod), new VolumePlacement(view, next)];
+  const suits = (node: Node): boolean =>
+    volumePlacement.allows(node.id) && requirements.fits(buildNodeInfoWithout(view, node, []));
+  return [...view.nodes.values()].some((node) => node !== currentNode && suits(node));
 }

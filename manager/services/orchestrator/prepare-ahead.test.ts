@@ -3,19 +3,19 @@ import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { limits } from '../../../lib/limits.js';
 import { PREPARE_AHEAD_LEVEL } from '../../../model/features/table.js';
-import { TRIAL_MS } from '../../../model/service/monitor.js';
-import { taskCounts } from '../../../model/service/task-counts.js';
+import { TRIAL_PERIOD_MS } from '../../../model/service/monitor.js';
+import { countServiceTasks } from '../../../model/service/task-counts.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskSpecInput } from '../../../proto/gen/swarm/v1/TaskSpec.js';
 import { makeCluster } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
-import { assess } from '../../../model/convergence/converge.js';
-import { awaitedBy } from '../../../model/convergence/awaited.js';
+import { evaluateConvergence } from '../../../model/convergence/converge.js';
+import { describeServiceWait } from '../../../model/convergence/awaited.js';
 import { resolveTask } from '../../rules/objects/resolve.js';
 import { World } from '../../testing/orchestrator.js';
 import { decideAll, images, runningOf, setImage, state } from '../../testing/update.js';
-import { observedOf } from '../deploys/stack.js';
-import { reap, slotRef } from './reap.js';
+import { buildObservedState } from '../deploys/stack.js';
+import { findTasksToReap, toSlotRef } from './reap.js';
 
 const START_FIRST = { update_config: { parallelism: 1, order: 'start_first' } } as const;
 
@@ -56,7 +56,7 @@ for (const [name, spec] of Object.entries({
     const w = await beginUpdate(spec);
     const next = getPrepared(w);
     assert.deepEqual([listPrepared(w).length, next.status.state, next.desired_state], [1, 'ready', 'ready']);
-    await w.clock.advance(TRIAL_MS + limits.prepared_batch_margin_ms - 1);
+    await w.clock.advance(TRIAL_PERIOD_MS + limits.prepared_batch_margin_ms - 1);
     await workUntilWait(w);
     assert.deepEqual([reread(w, next), runningOf(w, 'v1')], [next, 2]);
     await w.settle();
@@ -67,7 +67,7 @@ for (const [name, spec] of Object.entries({
 
 test('prepare ahead: the next batch starts as soon as the trial and the margin have passed', async () => {
   const w = await beginUpdate(START_FIRST);
-  await w.clock.advance(TRIAL_MS + limits.prepared_batch_margin_ms);
+  await w.clock.advance(TRIAL_PERIOD_MS + limits.prepared_batch_margin_ms);
   await workUntilWait(w);
   assert.equal(runningOf(w, 'v2'), 2);
 });
@@ -115,7 +115,7 @@ for (const [event, happen] of Object.entries<(w: World) => Promise<void>>({
     await happen(w);
     await w.settle();
     assert.deepEqual([reread(w, next).desired_state, reread(w, next).running_since], ['remove', '']);
-    assert.ok(reap(w.store.view, slotRef(next)).includes(reread(w, next)));
+    assert.ok(findTasksToReap(w.store.view, toSlotRef(next)).includes(reread(w, next)));
   });
 }
 
@@ -189,14 +189,14 @@ test('prepare ahead: a version that has not run is not prepared, unless a rollba
 
 test('prepare ahead: neither progress nor counts show the task', async () => {
   const w = await beginUpdate({ mode: { global: {} } });
-  const seen = observedOf(w.store.view, ['web']);
+  const seen = buildObservedState(w.store.view, ['web']);
   assert.equal(listPrepared(w).length, 1);
   assert.deepEqual(
-    assess(seen, 'web').slots.map((slot) => slot.state),
+    evaluateConvergence(seen, 'web').slots.map((slot) => slot.state),
     ['running', 'new', 'new'],
   );
-  assert.equal(awaitedBy(seen, w.service('web')), 'watching the new tasks before the update continues');
-  assert.equal(taskCounts(w.store.view, w.service('web')).desired_tasks, 3);
+  assert.equal(describeServiceWait(seen, w.service('web')), 'watching the new tasks before the update continues');
+  assert.equal(countServiceTasks(w.store.view, w.service('web')).desired_tasks, 3);
 });
 
 test('prepare ahead: the name of the slot still means the task that serves', async () => {

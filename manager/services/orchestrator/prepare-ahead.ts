@@ -2,7 +2,7 @@
  * Prepares the next batch of an update while the present one is checked, so that its images, networks and containers
  * exist when its turn comes. Pure.
  *
- * Such a task has the desired state `ready` and the mark `prepared_ahead`. It is no task of its `Slot`, so no other
+ * Such a task has the desired state `ready` and the mark `prepared_ahead`. It is no task of its `TaskSlot`, so no other
  * decision sees it: it cannot start, stop an old task or fail an update. The only way to lose the mark is its slot's
  * turn. A service has at most `parallelism` wanted tasks with the mark, and a slot gets one try.
  */
@@ -10,26 +10,33 @@ import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { PREPARE_AHEAD_LEVEL } from '../../../model/features/table.js';
-import { isMeshPort, portsOf } from '../../../model/network/needs.js';
+import { isMeshPort, getPublishedPorts } from '../../../model/network/needs.js';
 import { hasRuntimeFault } from '../../../model/node/faults.js';
-import { isOnTrial } from '../../../model/service/canary.js';
-import { isPutOff, isRollingBack, isUpdating } from '../../../model/service/update-state.js';
-import { runsReady } from '../../../model/task/readiness.js';
-import { isAfter, isAtLeast, isWanted } from '../../../model/task/state.js';
+import { isInCanaryTrial } from '../../../model/service/canary.js';
+import { isUpdateDeferred, isRollingBack, isUpdating } from '../../../model/service/update-state.js';
+import { isRunningAndReady } from '../../../model/task/readiness.js';
+import { isAfter, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import { fitsOn } from '../../rules/placement/place.js';
-import type { Plan, Slot } from '../../rules/tasks/plan.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { fitsOnNode } from '../../rules/placement/node-fit.js';
+import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { isInPod } from '../../rules/tasks/pods.js';
-import { isDirty, isRefused, newTask, serves, takesTasks, tasksOfSlot } from '../../rules/tasks/task.js';
-import { rulesOf } from '../../rules/tasks/update-rules.js';
+import {
+  isTaskOutdated,
+  isUnschedulable,
+  createTask,
+  isRunningAsDesired,
+  acceptsServiceTasks,
+  listSlotTasks,
+} from '../../rules/tasks/task.js';
+import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 import { startsBesideOld } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 
 /** Whether the service is in a rolling update in which a task that waits takes nothing from any other task. */
 function mayPrepareAhead(service: Service, view: StoreView): boolean {
-  const isRolling = isUpdating(service) && !isPutOff(service) && !isOnTrial(service) && !service.stopped;
-  if (!isRolling || clusterLevel(view) < PREPARE_AHEAD_LEVEL) return false;
+  const isRolling = isUpdating(service) && !isUpdateDeferred(service) && !isInCanaryTrial(service) && !service.stopped;
+  if (!isRolling || getClusterLevel(view) < PREPARE_AHEAD_LEVEL) return false;
   return !claimsResources(service.spec) && !isInPod(service, view) && !findQuorumGroup(service.spec, view.cluster());
 }
 
@@ -40,7 +47,7 @@ function claimsResources(spec: ServiceSpec): boolean {
   return (
     nano_cpus + memory_bytes + generic_resources.length > 0 ||
     (placement?.max_replicas ?? 0) > 0 ||
-    !portsOf(spec).every(isMeshPort) ||
+    !getPublishedPorts(spec).every(isMeshPort) ||
     container.mounts.some(({ type }) => type !== 'tmpfs') ||
     container.project_mounts.length > 0
   );
@@ -50,44 +57,44 @@ function claimsResources(spec: ServiceSpec): boolean {
  * Removes the prepared tasks that no turn will use, and stops those that have gone wrong. A stopped one stays stored
  * until its slot's turn, so that the slot is not prepared again. Returns whether it changed any.
  */
-export function dropPreparedTasks(plan: Plan, service: Service): boolean {
+export function dropPreparedTasks(plan: ReconcilePlan, service: Service): boolean {
   const { view } = plan;
   const prepared = listPreparedTasks(service, view);
   if (prepared.length === 0) return false;
   const isAllowed = mayPrepareAhead(service, view);
-  let free = rulesOf(service).parallelism;
+  let free = getUpdateRules(service).parallelism;
   for (const task of prepared) {
-    if (plan.full) break;
-    const slot = tasksOfSlot(view, task).filter(({ prepared_ahead }) => !prepared_ahead);
+    if (plan.isFull) break;
+    const slot = listSlotTasks(view, task).filter(({ prepared_ahead }) => !prepared_ahead);
     const isNeeded = isAllowed && isOfPresentUpdate(task, service) && findServingOldTask(slot, service, view);
-    if (!isNeeded || (isWanted(task) && free-- <= 0)) plan.desire(task, 'remove');
-    else if (isWanted(task) && !isUsable(task, service, view)) plan.desire(task, 'shutdown');
+    if (!isNeeded || (isDesiredToRun(task) && free-- <= 0)) plan.setDesiredState(task, 'remove');
+    else if (isDesiredToRun(task) && !isUsable(task, service, view)) plan.setDesiredState(task, 'shutdown');
   }
   return plan.changes.length > 0;
 }
 
 /** `waiting`: the slots that have not had their turn, in the order of the update. */
-export function prepareNextBatch(plan: Plan, service: Service, waiting: readonly Slot[]): void {
+export function prepareNextBatch(plan: ReconcilePlan, service: Service, waiting: readonly TaskSlot[]): void {
   const { view } = plan;
   if (!mayPrepareAhead(service, view)) return;
   const updated = [...view.tasks.byService(service.id)].filter(
-    (task) => isWanted(task) && !task.prepared_ahead && !isDirty(task, service, view),
+    (task) => isDesiredToRun(task) && !task.prepared_ahead && !isTaskOutdated(task, service, view),
   );
   // Many bad versions never run. That of a rollback has run before.
-  if (!isRollingBack(service) && !updated.some(runsReady)) return;
+  if (!isRollingBack(service) && !updated.some(isRunningAndReady)) return;
   // The present batch must not compete with the next one for addresses, registries or engines.
   if (!updated.every(({ status }) => isAtLeast(status.state, 'ready'))) {
-    plan.isAttentive = true;
+    plan.watchesOwnTasks = true;
     return;
   }
-  const { parallelism } = rulesOf(service);
-  let free = parallelism - listPreparedTasks(service, view).filter(isWanted).length;
+  const { parallelism } = getUpdateRules(service);
+  let free = parallelism - listPreparedTasks(service, view).filter(isDesiredToRun).length;
   for (const slot of waiting.slice(0, parallelism)) {
     const old = findServingOldTask(slot.tasks, service, view);
     if (!old || findPreparedTask(slot, service, view)) continue;
-    if (free-- <= 0 || plan.full) return;
+    if (free-- <= 0 || plan.isFull) return;
     const follows = startsBesideOld(slot.tasks, service, view) ? '' : old.id;
-    plan.create(newTask(plan, service, slot.place, { desired_state: 'ready', prepared_ahead: true, follows }));
+    plan.createTask(createTask(plan, service, slot.place, { desired_state: 'ready', prepared_ahead: true, follows }));
   }
 }
 
@@ -96,14 +103,14 @@ export function prepareNextBatch(plan: Plan, service: Service, waiting: readonly
  * break closer together. So preparing saves pulls and slow engines, but leaves the least distance between batches as it is.
  */
 export function getBatchMargin(service: Service, view: StoreView): Millis {
-  return !isRollingBack(service) && listPreparedTasks(service, view).some(isWanted)
+  return !isRollingBack(service) && listPreparedTasks(service, view).some(isDesiredToRun)
     ? limits.prepared_batch_margin_ms
     : 0;
 }
 
 /** After `dropPreparedTasks` has changed nothing, the result is fit for the slot's turn if it is wanted. */
-export function findPreparedTask({ place }: Slot, { id }: Service, view: StoreView): Task | undefined {
-  return tasksOfSlot(view, { service_id: id, slot: 0, node_id: '', ...place }).find(isPrepared);
+export function findPreparedTask({ place }: TaskSlot, { id }: Service, view: StoreView): Task | undefined {
+  return listSlotTasks(view, { service_id: id, slot: 0, node_id: '', ...place }).find(isPrepared);
 }
 
 const isPrepared = (task: Task): boolean => task.prepared_ahead && task.desired_state !== 'remove';
@@ -117,14 +124,19 @@ const isOfPresentUpdate = (task: Task, { spec_version, update_status }: Service)
 
 /** Returns the slot's only wanted task, if it serves and is outdated. Any other slot gets a new task without a wait. */
 function findServingOldTask(tasks: readonly Task[], service: Service, view: StoreView): Task | undefined {
-  const [task, another] = tasks.filter(isWanted);
-  return task && !another && serves(task, view) && isDirty(task, service, view) ? task : undefined;
+  const [task, another] = tasks.filter(isDesiredToRun);
+  return task && !another && isRunningAsDesired(task, view) && isTaskOutdated(task, service, view) ? task : undefined;
 }
 
 /** Whether the task is on its way to `ready` or there, and the scheduler could still choose its node. */
 function isUsable(task: Task, service: Service, view: StoreView): boolean {
-  if (isRefused(task) || isAfter(task.status.state, 'ready')) return false;
+  if (isUnschedulable(task) || isAfter(task.status.state, 'ready')) return false;
   if (task.node_id === '') return true;
   const node = view.nodes.get(task.node_id);
-  return node !== undefined && takesTasks(node, service) && !hasRuntimeFault(node) && fitsOn(view, task, node.id);
+  return (
+    node !== undefined &&
+    acceptsServiceTasks(node, service) &&
+    !hasRuntimeFault(node) &&
+    fitsOnNode(view, task, node.id)
+  );
 }

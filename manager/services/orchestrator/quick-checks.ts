@@ -7,36 +7,38 @@
 import { parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { QUICK_CHECKS_LEVEL } from '../../../model/features/table.js';
-import { isUp } from '../../../model/service/canary.js';
+import { isTaskUp } from '../../../model/service/canary.js';
 import { allowsQuickChecks } from '../../../model/service/first-check.js';
-import { isJob } from '../../../model/service/job-runs.js';
+import { isJobService } from '../../../model/service/job-runs.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import { headStartOf } from '../../rules/tasks/head-start.js';
-import type { Moment, Plan } from '../../rules/tasks/plan.js';
-import { isDirty, serves } from '../../rules/tasks/task.js';
-import { rulesOf } from '../../rules/tasks/update-rules.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { getHeadStart } from '../../rules/tasks/head-start.js';
+import type { StoreMoment, ReconcilePlan } from '../../rules/tasks/plan.js';
+import { isTaskOutdated, isRunningAsDesired } from '../../rules/tasks/task.js';
+import { getUpdateRules } from '../../rules/tasks/update-rules.js';
 
 /** `service` must be in the new task's version. `stopsFirst` is true if an old task stops before the new one starts. */
-export function quickChecksOf(plan: Plan, service: Service, stopsFirst: boolean): Task['quick_checks'] {
+export function chooseQuickChecks(plan: ReconcilePlan, service: Service, stopsFirst: boolean): Task['quick_checks'] {
   const { view } = plan;
   const { update_config, rollback_config, task_template } = service.spec;
-  if (clusterLevel(view) < QUICK_CHECKS_LEVEL || isJob(service)) return 'never';
+  if (getClusterLevel(view) < QUICK_CHECKS_LEVEL || isJobService(service)) return 'never';
   if (!allowsQuickChecks(task_template, isRollingBack(service) ? rollback_config : update_config)) return 'never';
   const isEarlier = service.spec_version.index !== view.services.get(service.id)?.spec_version.index;
   if (isEarlier || isRollingBack(service)) return 'from_start';
-  const stopping = stopsFirst ? rulesOf(service).parallelism : 0;
-  return plan.saferTasks(() => saferTasks(plan, service)) > stopping ? 'after_trial' : 'from_start';
+  const stopping = stopsFirst ? getUpdateRules(service).parallelism : 0;
+  return plan.countSaferTasks(() => countSaferTasks(plan, service)) > stopping ? 'after_trial' : 'from_start';
 }
 
 /**
  * Returns how many tasks of other versions are serving, or 0 once a task of the current version has run long enough.
  */
-function saferTasks({ view, now }: Moment, service: Service): number {
-  const serving = [...view.tasks.byService(service.id)].filter((task) => serves(task, view) && isUp(task));
-  const own = serving.filter((task) => !isDirty(task, service, view));
-  const isProof = (task: Task): boolean =>
-    !task.status.unconfirmed && now - parseTime(task.running_since) - headStartOf(task) >= limits.young_version_ms;
-  return own.some(isProof) ? 0 : serving.length - own.length;
+function countSaferTasks({ view, now }: StoreMoment, service: Service): number {
+  const serving = [...view.tasks.byService(service.id)].filter(
+    (task) => isRunningAsDesired(task, view) && isTaskUp(task),
+  );
+  const currentTasks = serving.filter((task) => !isTaskOutdated(task, service, view));
+  const provesVersion = (task: Task): boolean =>
+    !task.status.unconfirmed && now - parseTime(task.running_since) - getHeadStart(task) >= limits.young_version_ms;
+  return currentTasks.some(provesVersion) ? 0 : serving.length - currentTasks.length;
 }

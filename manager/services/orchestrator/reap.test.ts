@@ -4,7 +4,7 @@ import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.j
 import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeCluster, makeTask } from '../../../proto/objects.js';
 import { World } from '../../testing/orchestrator.js';
-import { reap, slotRef } from './reap.js';
+import { findTasksToReap, toSlotRef } from './reap.js';
 
 const over = (id: string): TaskInput => ({ id, status: { state: 'failed' }, desired_state: 'shutdown' });
 const works = (id: string): TaskInput => ({ id, status: { state: 'running' }, desired_state: 'running' });
@@ -22,7 +22,7 @@ async function reaped(tasks: TaskInput[], limit?: number, spec: ServiceSpecInput
   const place = (spec.mode?.global ?? spec.mode?.global_job) ? { slot: 0 } : { slot: 1 };
   const objects = tasks.map((task) => makeTask({ service_id: 's', node_id: 'n1', ...run, ...place, ...task }));
   for (const object of objects) await w.write({ action: 'create', kind: 'task', object });
-  return reap(w.store.view, slotRef(objects[0]!)).map((task) => task.id);
+  return findTasksToReap(w.store.view, toSlotRef(objects[0]!)).map((task) => task.id);
 }
 
 test('the oldest ended tasks above the limit are deleted; the default limit is 5', async () => {

@@ -1,35 +1,35 @@
 import { groupBy } from '../../../lib/group-by.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
-import { isWanted } from '../../../model/task/state.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service } from '../../../proto/types.js';
-import type { Plan, Slot } from '../../rules/tasks/plan.js';
-import { takesTasks } from '../../rules/tasks/task.js';
-import { closeSlot, dismiss, fillSlot, slotState, tendSlot } from './slot.js';
+import type { ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
+import { acceptsServiceTasks } from '../../rules/tasks/task.js';
+import { closeSlot, stopTask, fillSlot, getSlotState, reconcileSlot } from './slot.js';
 
 /**
  * Keeps one task on each node that meets the constraints and is not drained; for a job, only until the task has
  * completed. A node keeps its task but gets no new one while it is paused or down, or has not reported since the leader
  * changed. Returns the slots that may be updated.
  */
-export function reconcileGlobal(plan: Plan, service: Service): Slot[] {
+export function reconcileGlobal(plan: ReconcilePlan, service: Service): TaskSlot[] {
   const { view, now } = plan;
   const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.prepared_ahead);
   const tasksByNode = groupBy(tasks, (task) => task.node_id);
-  const open: Slot[] = [];
+  const updatableSlots: TaskSlot[] = [];
   for (const node of view.nodes.values()) {
-    if (plan.full) break;
+    if (plan.isFull) break;
     if (node.spec.availability === 'drain' || !fitsPlacement(node, service)) continue;
     const slot = { place: { node_id: node.id }, tasks: tasksByNode.get(node.id) ?? [] };
     tasksByNode.delete(node.id);
-    const isOpen = takesTasks(node, service);
-    if (isOpen) open.push(slot);
-    const state = slotState(slot.tasks, service, now);
-    if (state === 'occupied') tendSlot(plan, service, slot, isOpen);
+    const acceptsTasks = acceptsServiceTasks(node, service);
+    if (acceptsTasks) updatableSlots.push(slot);
+    const state = getSlotState(slot.tasks, service, now);
+    if (state === 'occupied') reconcileSlot(plan, service, slot, acceptsTasks);
     else if (state === 'finished') closeSlot(plan, slot);
-    else if (isOpen) fillSlot(plan, service, slot);
+    else if (acceptsTasks) fillSlot(plan, service, slot);
   }
-  if (plan.full) return open;
+  if (plan.isFull) return updatableSlots;
   const misplaced = [...tasksByNode.values()].flat();
-  for (const task of misplaced) if (isWanted(task) && !plan.full) dismiss(plan, task);
-  return open;
+  for (const task of misplaced) if (isDesiredToRun(task) && !plan.isFull) stopTask(plan, task);
+  return updatableSlots;
 }

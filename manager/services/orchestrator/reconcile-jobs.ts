@@ -8,64 +8,64 @@
  * completed.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { isGlobal, isOfCurrentRun } from '../../../model/service/job-runs.js';
-import { jobSize } from '../../../model/service/mode.js';
-import { isAtLeast, isWanted } from '../../../model/task/state.js';
+import { isGlobal, isInCurrentRun } from '../../../model/service/job-runs.js';
+import { getJobSize } from '../../../model/service/mode.js';
+import { isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import type { Moment, Plan } from '../../rules/tasks/plan.js';
-import { hasEnded, isAlive, isLost, returnsUntil } from '../../rules/tasks/task.js';
-import { slotsOf, removeAll, type NumberedSlot } from './reconcile-replicated.js';
-import { closeSlot, dismiss, fillSlot, givenUpAt, slotState, tendSlot } from './slot.js';
+import type { StoreMoment, ReconcilePlan } from '../../rules/tasks/plan.js';
+import { hasTerminated, mayHaveContainer, isOnLostNode, computeNodeReturnDeadline } from '../../rules/tasks/task.js';
+import { listNumberedSlots, markForRemoval, type NumberedSlot } from './reconcile-replicated.js';
+import { closeSlot, stopTask, fillSlot, computeStopDeadline, getSlotState, reconcileSlot } from './slot.js';
 
 /** Stops the remaining tasks of earlier runs. The current run begins after that. */
-export function endEarlierRuns(plan: Plan, job: Service): void {
+export function endEarlierRuns(plan: ReconcilePlan, job: Service): void {
   for (const task of plan.view.tasks.byService(job.id))
-    if (!plan.full && isWanted(task) && !isOfCurrentRun(task, job)) dismiss(plan, task);
+    if (!plan.isFull && isDesiredToRun(task) && !isInCurrentRun(task, job)) stopTask(plan, task);
 }
 
 /** A run can end while one of its nodes is down. If that node is then removed, it never reports the end of its task. */
-export function endTasksOfRemovedNodes(plan: Plan, job: Service): void {
+export function endTasksOfRemovedNodes(plan: ReconcilePlan, job: Service): void {
   const { tasks, nodes } = plan.view;
   for (const task of tasks.byService(job.id))
-    if (!plan.full && isWanted(task) && task.node_id !== '' && !nodes.get(task.node_id)) dismiss(plan, task);
+    if (!plan.isFull && isDesiredToRun(task) && task.node_id !== '' && !nodes.get(task.node_id)) stopTask(plan, task);
 }
 
-export function reconcileReplicatedJob(plan: Plan, job: Service): void {
-  const { concurrent, completions } = jobSize(job.spec);
-  const working: NumberedSlot[] = [];
-  const open = new Map<number, NumberedSlot>();
-  const over = new Set<number>();
-  for (const slot of slotsOf(plan, job)) {
+export function reconcileReplicatedJob(plan: ReconcilePlan, job: Service): void {
+  const { concurrent, completions } = getJobSize(job.spec);
+  const active: NumberedSlot[] = [];
+  const empty = new Map<number, NumberedSlot>();
+  const finished = new Set<number>();
+  for (const slot of listNumberedSlots(plan, job)) {
     const { slot: number } = slot.place;
-    const state = number > completions ? 'surplus' : slotState(slot.tasks, job, plan.now);
-    if (state === 'surplus') removeAll(plan, slot.tasks);
-    else if (state === 'occupied') working.push(slot);
-    else if (state === 'empty') open.set(number, slot);
+    const state = number > completions ? 'surplus' : getSlotState(slot.tasks, job, plan.now);
+    if (state === 'surplus') markForRemoval(plan, slot.tasks);
+    else if (state === 'occupied') active.push(slot);
+    else if (state === 'empty') empty.set(number, slot);
     else {
-      over.add(number);
+      finished.add(number);
       closeSlot(plan, slot);
     }
   }
-  const kept = keep(plan, working, concurrent);
-  const taken = new Set([...working.map(({ place }) => place.slot), ...over]);
-  let free = concurrent - working.length - stillStopping(plan, job);
-  for (let number = 1; free > 0 && number <= completions && !plan.full; number++) {
+  const kept = limitActiveSlots(plan, active, concurrent);
+  const taken = new Set([...active.map(({ place }) => place.slot), ...finished]);
+  let free = concurrent - active.length - countStoppingTasks(plan, job);
+  for (let number = 1; free > 0 && number <= completions && !plan.isFull; number++) {
     if (taken.has(number)) continue;
-    fillSlot(plan, job, open.get(number) ?? { place: { slot: number }, tasks: [] });
+    fillSlot(plan, job, empty.get(number) ?? { place: { slot: number }, tasks: [] });
     free--;
   }
-  for (const slot of kept) if (!plan.full) tendSlot(plan, job, slot, true);
+  for (const slot of kept) if (!plan.isFull) reconcileSlot(plan, job, slot, true);
 }
 
 /**
  * Returns the slots to keep, and closes the others if more are active than allowed. Prefers running slots, then low
  * numbers.
  */
-function keep(plan: Plan, working: readonly NumberedSlot[], concurrent: number): NumberedSlot[] {
-  if (working.length <= concurrent) return [...working];
-  const idle = (slot: NumberedSlot): number =>
-    slot.tasks.some((task) => isWanted(task) && task.status.state === 'running') ? 0 : 1;
-  const ranked = working.toSorted((a, b) => idle(a) - idle(b) || a.place.slot - b.place.slot);
+function limitActiveSlots(plan: ReconcilePlan, active: readonly NumberedSlot[], concurrent: number): NumberedSlot[] {
+  if (active.length <= concurrent) return [...active];
+  const rankIdle = (slot: NumberedSlot): number =>
+    slot.tasks.some((task) => isDesiredToRun(task) && task.status.state === 'running') ? 0 : 1;
+  const ranked = active.toSorted((a, b) => rankIdle(a) - rankIdle(b) || a.place.slot - b.place.slot);
   for (const slot of ranked.slice(concurrent)) closeSlot(plan, slot);
   return ranked.slice(0, concurrent);
 }
@@ -73,28 +73,28 @@ function keep(plan: Plan, working: readonly NumberedSlot[], concurrent: number):
 /**
  * Whether the current run is still in progress. With `withLost`, a global job's tasks on nodes that are down count too.
  */
-export function isUnderWay(moment: Moment, job: Service, { withLost = false } = {}): boolean {
+export function isRunInProgress(moment: StoreMoment, job: Service, { withLost = false } = {}): boolean {
   const { view, now } = moment;
   if (!job.job_status) return false;
   if (isGlobal(job)) {
-    const tasks = [...view.tasks.byService(job.id)].filter((task) => isOfCurrentRun(task, job) && isWanted(task));
-    return tasks.some((task) => !hasEnded(task) && (withLost || !isLost(task, view)));
+    const tasks = [...view.tasks.byService(job.id)].filter((task) => isInCurrentRun(task, job) && isDesiredToRun(task));
+    return tasks.some((task) => !hasTerminated(task) && (withLost || !isOnLostNode(task, view)));
   }
-  const { completions } = jobSize(job.spec);
-  const done = slotsOf(moment, job).filter((slot) => slot.place.slot <= completions);
-  return done.filter((slot) => slotState(slot.tasks, job, now) === 'finished').length < completions;
+  const { completions } = getJobSize(job.spec);
+  const requiredSlots = listNumberedSlots(moment, job).filter((slot) => slot.place.slot <= completions);
+  return requiredSlots.filter((slot) => getSlotState(slot.tasks, job, now) === 'finished').length < completions;
 }
 
 /**
  * Returns how many tasks of earlier runs have not stopped yet. They count against `max_concurrent`, but only for a
  * limited time.
  */
-function stillStopping(plan: Plan, job: Service): number {
+function countStoppingTasks(plan: ReconcilePlan, job: Service): number {
   const stopping = [...plan.view.tasks.byService(job.id)]
-    .filter((task) => !isOfCurrentRun(task, job))
-    .map((task) => atWorkUntil(task, plan))
+    .filter((task) => !isInCurrentRun(task, job))
+    .map((task) => mayRunUntil(task, plan))
     .filter((until) => until > plan.now);
-  for (const until of stopping) plan.wake(until);
+  for (const until of stopping) plan.scheduleWakeup(until);
   return stopping.length;
 }
 
@@ -102,9 +102,10 @@ function stillStopping(plan: Plan, job: Service): number {
  * Returns until when a task of an earlier run may still be running. A node that is down has not received the stop order
  * yet.
  */
-function atWorkUntil(task: Task, { view, now }: Moment): Millis {
-  if (isAlive(task, view)) return givenUpAt(task, now);
+function mayRunUntil(task: Task, { view, now }: StoreMoment): Millis {
+  if (mayHaveContainer(task, view)) return computeStopDeadline(task, now);
   const node = view.nodes.get(task.node_id);
-  const isGivenUp = hasEnded(task) || !isAtLeast(task.status.state, 'assigned') || node?.spec.availability === 'drain';
-  return (node && !isGivenUp && returnsUntil(node, now)) || now;
+  const isGivenUp =
+    hasTerminated(task) || !isAtLeast(task.status.state, 'assigned') || node?.spec.availability === 'drain';
+  return (node && !isGivenUp && computeNodeReturnDeadline(node, now)) || now;
 }

@@ -1,40 +1,40 @@
 import { groupBy } from '../../../lib/group-by.js';
-import { taskReason } from '../../../model/reasons.js';
-import { runsReady } from '../../../model/task/readiness.js';
-import { isWanted } from '../../../model/task/state.js';
+import { getTaskReason } from '../../../model/reasons.js';
+import { isRunningAndReady } from '../../../model/task/readiness.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import type { Moment, Plan, Slot } from '../../rules/tasks/plan.js';
+import type { StoreMoment, ReconcilePlan, TaskSlot } from '../../rules/tasks/plan.js';
 import { isInPod } from '../../rules/tasks/pods.js';
-import { endedByItself, endedWithService, isLost } from '../../rules/tasks/task.js';
-import { lastWithData } from '../../rules/volumes/data-node.js';
+import { exitedOnItsOwn, wasStoppedWithService, isOnLostNode } from '../../rules/tasks/task.js';
+import { findLastTaskWithData } from '../../rules/volumes/data-node.js';
 import { rankByData } from '../../rules/volumes/slot-volumes.js';
-import { fillSlot, slotState, tendSlot } from './slot.js';
+import { fillSlot, getSlotState, reconcileSlot } from './slot.js';
 
 /** Keeps as many slots (replica numbers) active as the service has replicas. Returns the slots that are kept. */
-export function reconcileReplicated(plan: Plan, service: Service, replicas: number): Slot[] {
-  const working: NumberedSlot[] = [];
+export function reconcileReplicated(plan: ReconcilePlan, service: Service, replicas: number): TaskSlot[] {
+  const active: NumberedSlot[] = [];
   const empty = new Map<number, NumberedSlot>();
   // The services of a pod (a shared network namespace) pair their tasks by slot, so they all keep the lowest numbers.
-  const highest = isInPod(service, plan.view) ? replicas : Infinity;
-  for (const slot of slotsOf(plan, service)) {
-    if (slot.place.slot > highest) vacate(plan, service, slot);
-    else if (slotState(slot.tasks, service, plan.now) === 'empty') empty.set(slot.place.slot, slot);
-    else working.push(slot);
+  const highestSlot = isInPod(service, plan.view) ? replicas : Infinity;
+  for (const slot of listNumberedSlots(plan, service)) {
+    if (slot.place.slot > highestSlot) removeSlot(plan, service, slot);
+    else if (getSlotState(slot.tasks, service, plan.now) === 'empty') empty.set(slot.place.slot, slot);
+    else active.push(slot);
   }
-  const kept = working.length > replicas ? scaleDown(plan, service, working, replicas) : working;
-  scaleUp(plan, service, replicas, working, empty);
-  for (const slot of empty.values()) vacate(plan, service, slot);
-  for (const slot of kept) if (!plan.full) tendSlot(plan, service, slot, true);
+  const kept = active.length > replicas ? scaleDown(plan, service, active, replicas) : active;
+  scaleUp(plan, service, replicas, active, empty);
+  for (const slot of empty.values()) removeSlot(plan, service, slot);
+  for (const slot of kept) if (!plan.isFull) reconcileSlot(plan, service, slot, true);
   return kept;
 }
 
 /** A slot with a number, of a replicated service or job. */
-export interface NumberedSlot extends Slot {
+export interface NumberedSlot extends TaskSlot {
   place: { slot: number };
 }
 
 /** Returns the slots that have tasks, by number. Canaries and tasks that are prepared ahead are left out. */
-export function slotsOf({ view }: Moment, service: Service): NumberedSlot[] {
+export function listNumberedSlots({ view }: StoreMoment, service: Service): NumberedSlot[] {
   const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.canary && !task.prepared_ahead);
   const groups = groupBy(tasks, (task) => task.slot);
   return [...groups].map(([slot, tasks]) => ({ place: { slot }, tasks })).sort((a, b) => a.place.slot - b.place.slot);
@@ -45,21 +45,21 @@ export function slotsOf({ view }: Moment, service: Service): NumberedSlot[] {
  * the lowest free numbers. A number that was used before keeps its history.
  */
 function scaleUp(
-  plan: Plan,
+  plan: ReconcilePlan,
   service: Service,
   replicas: number,
-  working: readonly NumberedSlot[],
+  active: readonly NumberedSlot[],
   empty: Map<number, NumberedSlot>,
 ): void {
-  const taken = new Set(working.map((slot) => slot.place.slot));
-  const hasRoom = (): boolean => taken.size < replicas && !plan.full;
+  const taken = new Set(active.map((slot) => slot.place.slot));
+  const needsMore = (): boolean => taken.size < replicas && !plan.isFull;
   const fill = (number: number): void => {
     fillSlot(plan, service, empty.get(number) ?? { place: { slot: number }, tasks: [] });
     empty.delete(number);
     taken.add(number);
   };
-  for (const [number, { tasks }] of empty) if (hasRoom() && endedWithService(tasks.at(-1))) fill(number);
-  for (let number = 1; hasRoom(); number++) if (!taken.has(number)) fill(number);
+  for (const [number, { tasks }] of empty) if (needsMore() && wasStoppedWithService(tasks.at(-1))) fill(number);
+  for (let number = 1; needsMore(); number++) if (!taken.has(number)) fill(number);
 }
 
 /**
@@ -67,17 +67,22 @@ function scaleUp(
  * spread over the nodes, then the lowest numbers: the first task of a stateful service is often its primary (as in
  * swarmkit).
  */
-function scaleDown(plan: Plan, service: Service, working: readonly NumberedSlot[], replicas: number): NumberedSlot[] {
-  const isRunning = ({ tasks }: Slot): boolean =>
-    tasks.some((task) => isWanted(task) && runsReady(task) && !isLost(task, plan.view));
-  const copies = new Map<string, number>();
-  const ranked = [...working.filter(isRunning), ...working.filter((slot) => !isRunning(slot))].map((slot) => {
-    const node = slot.tasks.find(isWanted)?.node_id ?? '';
-    const copy = node === '' ? Infinity : (copies.get(node) ?? 0) + 1;
-    copies.set(node, copy);
+function scaleDown(
+  plan: ReconcilePlan,
+  service: Service,
+  active: readonly NumberedSlot[],
+  replicas: number,
+): NumberedSlot[] {
+  const isRunning = ({ tasks }: TaskSlot): boolean =>
+    tasks.some((task) => isDesiredToRun(task) && isRunningAndReady(task) && !isOnLostNode(task, plan.view));
+  const countByNode = new Map<string, number>();
+  const ranked = [...active.filter(isRunning), ...active.filter((slot) => !isRunning(slot))].map((slot) => {
+    const node = slot.tasks.find(isDesiredToRun)?.node_id ?? '';
+    const positionOnNode = node === '' ? Infinity : (countByNode.get(node) ?? 0) + 1;
+    countByNode.set(node, positionOnNode);
     return {
       slot,
-      copy,
+      copy: positionOnNode,
       idle: isRunning(slot) ? 0 : 1,
       data: rankByData(slot.place.slot, slot.tasks, service, plan.view),
     };
@@ -86,16 +91,16 @@ function scaleDown(plan: Plan, service: Service, working: readonly NumberedSlot[
     (a, b) =>
       compare(a.data, b.data) || a.idle - b.idle || compare(a.copy, b.copy) || a.slot.place.slot - b.slot.place.slot,
   );
-  for (const { slot } of ranked.slice(replicas)) vacate(plan, service, slot);
+  for (const { slot } of ranked.slice(replicas)) removeSlot(plan, service, slot);
   const kept = ranked.slice(0, replicas).map(({ slot }) => slot);
   return kept.sort((a, b) => a.place.slot - b.place.slot);
 }
 
 const compare = (a: number, b: number): number => (a === b ? 0 : a < b ? -1 : 1); // Infinity - Infinity is NaN
 
-function vacate(plan: Plan, service: Service, { place, tasks }: NumberedSlot): void {
+function removeSlot(plan: ReconcilePlan, service: Service, { place, tasks }: NumberedSlot): void {
   const canaries = [...plan.view.tasks.bySlot(service.id, place.slot)].filter((task) => task.canary);
-  removeAll(plan, canaries);
+  markForRemoval(plan, canaries);
   clearSlot(plan, service, tasks);
 }
 
@@ -104,18 +109,18 @@ function vacate(plan: Plan, service: Service, { place, tasks }: NumberedSlot): v
  * again. Two kinds of task are never kept: one that exited on its own, which would mean that the slot has finished, and
  * one that was stopped first, which would mean that its successor is about to start.
  */
-export function clearSlot(plan: Plan, service: Service, tasks: readonly Task[]): void {
-  const last = lastWithData(tasks, service);
-  const tells = (task: Task): boolean => !endedByItself(task) && taskReason(task.status) !== 'stopped_first';
-  const kept = last && last.desired_state !== 'remove' && tells(last) ? last : undefined;
-  removeAll(
+export function clearSlot(plan: ReconcilePlan, service: Service, tasks: readonly Task[]): void {
+  const last = findLastTaskWithData(tasks, service);
+  const isSafeToKeep = (task: Task): boolean => !exitedOnItsOwn(task) && getTaskReason(task.status) !== 'stopped_first';
+  const kept = last && last.desired_state !== 'remove' && isSafeToKeep(last) ? last : undefined;
+  markForRemoval(
     plan,
     tasks.filter((task) => task !== kept),
   );
-  if (kept && isWanted(kept) && !plan.full) plan.desire(kept, 'shutdown');
+  if (kept && isDesiredToRun(kept) && !plan.isFull) plan.setDesiredState(kept, 'shutdown');
 }
 
 /** Sets the desired state of the tasks to `remove`. The task reaper deletes each one after its node has stopped it. */
-export function removeAll(plan: Plan, tasks: Iterable<Task>): void {
-  for (const task of tasks) if (task.desired_state !== 'remove' && !plan.full) plan.desire(task, 'remove');
+export function markForRemoval(plan: ReconcilePlan, tasks: Iterable<Task>): void {
+  for (const task of tasks) if (task.desired_state !== 'remove' && !plan.isFull) plan.setDesiredState(task, 'remove');
 }

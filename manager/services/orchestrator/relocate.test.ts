@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { parseTime, rfc3339 } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
-import { fitsOn } from '../../rules/placement/place.js';
+import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import { apiWith } from '../../testing/api.js';
 import { World } from '../../testing/orchestrator.js';
 import { localCall } from '../../testing/timeline.js';
@@ -130,7 +130,7 @@ for (const [trouble, cause] of Object.entries(TROUBLES))
         await drain(w);
         await live(w, 60, keeps(order === 'start_first' ? 2 : 1));
         await live(w, 60, keeps(2));
-        await drain(w, rfc3339(w.clock.now()));
+        await drain(w, formatRfc3339(w.clock.now()));
         await live(w, 60, keeps(0));
         assert.equal(on(w, 'n1').length, 0);
       });
@@ -154,7 +154,7 @@ test('with a deadline, such a task keeps running until then', async () => {
   const w = await world(2);
   w.fitsNode = (_, node) => node === 'n1';
   const deadline = w.clock.now() + 300_000;
-  await drain(w, rfc3339(deadline));
+  await drain(w, formatRfc3339(deadline));
   await step(w, 5);
   assert.equal(serving(w).length, 2);
   assert.equal((await w.decide()).wakeAt, deadline);
@@ -166,7 +166,7 @@ test('with a deadline, such a task keeps running until then', async () => {
 test('room that is freed before the deadline is used', async () => {
   const w = await world(1);
   w.fitsNode = (_, node) => node === 'n1';
-  await drain(w, rfc3339(w.clock.now() + 300_000));
+  await drain(w, formatRfc3339(w.clock.now() + 300_000));
   await step(w, 3);
   w.fitsNode = () => true;
   await live(w, 12);
@@ -176,7 +176,7 @@ test('room that is freed before the deadline is used', async () => {
 test('at the deadline, all tasks that have not moved yet stop', async () => {
   const w = await world(3);
   w.fails = (t) => t.replaces !== '';
-  await drain(w, rfc3339(w.clock.now() + 20_000));
+  await drain(w, formatRfc3339(w.clock.now() + 20_000));
   await step(w, 6);
   assert.equal(serving(w).length, 3, 'a successor that fails costs nothing');
   w.fails = () => false;
@@ -324,7 +324,7 @@ test('an update during a drain, and a drain during an update, both complete', as
 
 test('while an update waits for room, drained tasks stay until a deadline', async () => {
   const w = await world(3, { update_config: { parallelism: 1, order: 'start_first' } });
-  w.fitsNode = (task, node) => fitsOn(w.store.view, task, node);
+  w.fitsNode = (task, node) => fitsOnNode(w.store.view, task, node);
   const resources = { reservations: { memory_bytes: 1 } }; // the nodes have no memory
   await w.setService('web', { task_template: { resources } });
   await live(w, 20);
@@ -332,7 +332,7 @@ test('while an update waits for room, drained tasks stay until a deadline', asyn
   await drain(w);
   await live(w, 20);
   assert.equal(serving(w).length, 3);
-  await drain(w, rfc3339(w.clock.now()));
+  await drain(w, formatRfc3339(w.clock.now()));
   await step(w);
   assert.equal(on(w, 'n1').length, 0);
 });
@@ -351,7 +351,7 @@ test('a paused update does not block the drain of a node', async () => {
 
 const ask = async (w: World, to: string): Promise<void> => {
   for (const task of w.wanted('web')) {
-    const relocation = { reason: 'rebalance', requested_at: rfc3339(w.clock.now()), node_id: to };
+    const relocation = { reason: 'rebalance', requested_at: formatRfc3339(w.clock.now()), node_id: to };
     const now = w.store.view.tasks.get(task.id)!;
     await w.write({ action: 'update', kind: 'task', object: { ...now, relocation } });
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { assertEvery } from '../../../lib/testing/every.js';
@@ -120,7 +120,7 @@ test('a task with a local volume waits a while for its node, and then starts on 
   const w = await world(1, { task_template: { container_spec: { mounts: [...mounts] } } }, 1);
   await w.settle();
   await w.addNode('n2');
-  const down = { state: 'down', down_since: rfc3339(w.clock.now()) } as const;
+  const down = { state: 'down', down_since: formatRfc3339(w.clock.now()) } as const;
   await w.setNode('n1', { status: down });
   await w.decide();
   const waiting = 'its node is down: waiting up to a minute for it, since its volume would be empty elsewhere';
@@ -148,7 +148,7 @@ for (const what of ['a task with a local volume', 'a task of a global service'])
       await w.work();
     }
     if (!isGlobal) await w.addNode('n2');
-    await w.setNode('n1', { status: { state: 'down', down_since: rfc3339(w.clock.now()) } });
+    await w.setNode('n1', { status: { state: 'down', down_since: formatRfc3339(w.clock.now()) } });
     for (let i = 0; i < 3; i++) await w.decide();
     const now = w.tasks('web').map((task) => [task.node_id, task.desired_state, task.status.state]);
     assert.deepEqual(now, [
@@ -172,7 +172,7 @@ test('an update of a task with a local volume waits for its node, and stops no o
   await w.settle();
   await w.addNode('n2');
   await w.write({ action: 'update', kind: 'task', object: { ...w.tasks('web')[1]!, node_id: 'n2' } });
-  await w.setNode('n1', { status: { state: 'down', down_since: rfc3339(w.clock.now()) } });
+  await w.setNode('n1', { status: { state: 'down', down_since: formatRfc3339(w.clock.now()) } });
   await w.setService('web', template('v2'));
   for (let i = 0; i < 10; i++) {
     await w.decide();
@@ -192,7 +192,7 @@ test('an update that moves a task away from its volume does not wait for the nod
   const w = await world(1, { task_template: { container_spec: { mounts } } }, 1);
   await w.settle();
   await w.addNode('n2');
-  await w.setNode('n1', { status: { state: 'down', down_since: rfc3339(w.clock.now()) } });
+  await w.setNode('n1', { status: { state: 'down', down_since: formatRfc3339(w.clock.now()) } });
   await w.setService('web', {
     task_template: { container_spec: { mounts }, placement: { constraints: ['node.id==n2'] } },
   });
@@ -216,7 +216,7 @@ test('an update does not wait forever for the node with the volume of a task tha
   await w.report(w.tasks('web')[0]!, 'complete');
   await w.settle();
   await w.addNode('n2');
-  await w.setNode('n1', { status: { state: 'down', down_since: rfc3339(w.clock.now()) } });
+  await w.setNode('n1', { status: { state: 'down', down_since: formatRfc3339(w.clock.now()) } });
   await w.setService('web', template('v2'));
   await w.settle();
   assert.deepEqual(
@@ -243,7 +243,7 @@ async function bound(replicas = 1, spec: Parameters<World['addService']>[1] = {}
 function hear(w: World, state: TaskState, more: Partial<TaskStatus> = {}): Promise<void> {
   const [task] = w.tasks('web') as [Task];
   const status = { ...task.status, state, err: '', unheard: false, ...more };
-  return new StatusWriter(w.store, silentLog).task(task.node_id, task.id, status);
+  return new StatusWriter(w.store, silentLog).writeTaskStatus(task.node_id, task.id, status);
 }
 const described = (w: World): unknown[] =>
   w.tasks('web').map(({ node_id, desired_state, status }) => [node_id, desired_state, status.state, status.err]);
@@ -287,7 +287,7 @@ test('a task that ended with its engine is replaced at once, whatever its policy
   for (let i = 0; i < 8; i++) {
     const old = w.wanted('web')[0]!;
     const status = { ...old.status, state: 'failed', unheard: true } as const;
-    await new StatusWriter(w.store, silentLog).task(old.node_id, old.id, status);
+    await new StatusWriter(w.store, silentLog).writeTaskStatus(old.node_id, old.id, status);
     await w.decide();
     const next = w.wanted('web')[0]!;
     assert.notEqual(next.id, old.id);

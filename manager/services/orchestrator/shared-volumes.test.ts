@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { isWanted } from '../../../model/task/state.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
 const DAY = 24 * 3600_000;
@@ -9,7 +9,7 @@ const SHARED = { volumes: [{ source: 'data', shared_by_tasks: true }] };
 const replicas = (count: number) => ({ mode: { replicated: { replicas: count } } });
 const running = (...nodes: string[]): string => nodes.map((node) => `running on ${node}`).join(', ');
 const idsOf = (c: VolumeCluster, name: string, node: string): string[] =>
-  c.tasks(name).flatMap((task) => (isWanted(task) && task.node_id === node ? task.id : []));
+  c.tasks(name).flatMap((task) => (isDesiredToRun(task) && task.node_id === node ? task.id : []));
 
 /** In an upgraded swarm, other volumes do not wait for their data. */
 const start = (): Promise<VolumeCluster> => VolumeCluster.start('inherit', FEATURE_LEVEL);

@@ -4,54 +4,59 @@
  * `running` once the old task has stopped. With start-first, both run for a while.
  */
 import { must } from '../../../lib/assert.js';
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { TaskError } from '../../../model/reasons.js';
-import { stopTimeOf } from '../../../model/route/drain.js';
-import { isCompletion, isJob, isOfCurrentRun } from '../../../model/service/job-runs.js';
-import { runsReady } from '../../../model/task/readiness.js';
-import { compareStates, isAtLeast, isWanted } from '../../../model/task/state.js';
+import { computeMaxStopTime } from '../../../model/route/drain.js';
+import { isCompletedInCurrentRun, isJobService, isInCurrentRun } from '../../../model/service/job-runs.js';
+import { isRunningAndReady } from '../../../model/task/readiness.js';
+import { compareStates, isAtLeast, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { holdOf } from '../../rules/tasks/head-start.js';
-import { STOPPED_FIRST, type Plan, type Slot } from '../../rules/tasks/plan.js';
-import { peerTasksOf } from '../../rules/tasks/pods.js';
-import { pastOf, trialOf } from '../../rules/tasks/record.js';
-import { isFollowedLate, limitsAttempts, restartAt, shouldRestart } from '../../rules/tasks/restart.js';
-import { versionFor } from '../../rules/tasks/slot-version.js';
+import { computeHeadStartDelay } from '../../rules/tasks/head-start.js';
+import { STOPPED_FIRST, type ReconcilePlan, type TaskSlot } from '../../rules/tasks/plan.js';
+import { listPodPeerTasks } from '../../rules/tasks/pods.js';
+import { summarizeSlotHistory, computeTrialPeriod } from '../../rules/tasks/track-record.js';
+import { isReplacedAfterDelay, hasAttemptLimit, computeRestartTime, shouldRestart } from '../../rules/tasks/restart.js';
+import { resolveSlotVersion } from '../../rules/tasks/slot-version.js';
 import {
-  awaitsNodeUntil,
-  endedByItself,
-  hasEnded,
-  isAlive,
-  fitsNoMore,
+  computeNodeWaitDeadline,
+  exitedOnItsOwn,
+  hasTerminated,
+  mayHaveContainer,
+  violatesPlacement,
   hasOpenNode,
-  isDirty,
-  isDone,
-  isLost,
+  isTaskOutdated,
+  isFinished,
+  isOnLostNode,
   isMisplaced,
-  isRefused,
+  isUnschedulable,
   isStranded,
-  newTask,
-  serves,
+  createTask,
+  isRunningAsDesired,
 } from '../../rules/tasks/task.js';
-import { rulesOf } from '../../rules/tasks/update-rules.js';
-import { startsAt, waitsUntil } from '../../rules/tasks/wait.js';
-import { dataAwaitedUntil, dataNodeOf } from '../../rules/volumes/data-node.js';
-import { awaitsRecord, findSharedCopy, whyOffVolume, whyWithVolume } from '../../rules/volumes/slot-volumes.js';
+import { getUpdateRules } from '../../rules/tasks/update-rules.js';
+import { computeStartTime, computeWaitEnd } from '../../rules/tasks/wait.js';
+import { computeDataWaitDeadline, findSlotDataNode } from '../../rules/volumes/data-node.js';
+import {
+  awaitsVolumeRecord,
+  findWriteConflict,
+  findVolumeStopReason,
+  explainStrandedByVolume,
+} from '../../rules/volumes/slot-volumes.js';
 import { startsBesideOld, updatesStartFirst } from '../../rules/volumes/task-order.js';
-import { extraStartTime } from './extra-start-time.js';
-import { makeWay } from './make-way.js';
+import { computeExtraStartTime } from './extra-start-time.js';
+import { fallBackToStopFirst } from './stop-first-fallback.js';
 import { moveBack } from './move-back.js';
-import { isExcused, outageOf } from './outage.js';
-import { whyOffPod } from './pods.js';
-import { quickChecksOf } from './quick-checks.js';
+import { isFailureExcused, findDependencyOutage } from './outage.js';
+import { findPodStopReason } from './pods.js';
+import { chooseQuickChecks } from './quick-checks.js';
 import { continueMove } from './relocate.js';
 import { findTasksToReschedule, isStuckStarting, NODE_UNHEALTHY } from './unhealthy-nodes.js';
 import { stopVoluntarily } from './voluntary-stop.js';
 
 /** In swarmkit's wording. */
 const NODE_UNFIT: TaskError = { err: 'assigned node no longer meets constraints', reason_code: 'node_unfit' };
-const STOP_SLACK_MS = limits.stop_wait_ms; // as in swarmkit, a successor starts after a minute anyway
+const STOP_MARGIN_MS = limits.stop_wait_ms; // as in swarmkit, a successor starts after a minute anyway
 
 /**
  * Returns the state of a slot, given all its tasks:
@@ -59,40 +64,44 @@ const STOP_SLACK_MS = limits.stop_wait_ms; // as in swarmkit, a successor starts
  * - `finished`: it needs no task, because of the restart policy or because its part of a job is done.
  * - `empty`: it needs a task.
  */
-export function slotState(slot: readonly Task[], service: Service, now: Millis): 'occupied' | 'finished' | 'empty' {
-  const tasks = isJob(service) ? slot.filter((task) => isOfCurrentRun(task, service)) : slot;
-  if (isJob(service) && tasks.some((task) => isCompletion(task, service))) return 'finished';
-  if (tasks.some(isWanted)) return 'occupied';
+export function getSlotState(
+  slotTasks: readonly Task[],
+  service: Service,
+  now: Millis,
+): 'occupied' | 'finished' | 'empty' {
+  const tasks = isJobService(service) ? slotTasks.filter((task) => isInCurrentRun(task, service)) : slotTasks;
+  if (isJobService(service) && tasks.some((task) => isCompletedInCurrentRun(task, service))) return 'finished';
+  if (tasks.some(isDesiredToRun)) return 'occupied';
   const newest = tasks.findLast((task) => task.desired_state !== 'remove');
-  if (!newest || !endedByItself(newest)) return 'empty';
+  if (!newest || !exitedOnItsOwn(newest)) return 'empty';
   // A rollback restarts every slot, even if its task of the earlier spec had finished (as in swarmkit).
-  const isDoneSince = isDone(newest) && newest.spec_version.index === service.spec_version.index;
-  if (service.update_status?.state === 'rollback_started' && !isDoneSince) return 'empty';
+  const isDoneInThisVersion = isFinished(newest) && newest.spec_version.index === service.spec_version.index;
+  if (service.update_status?.state === 'rollback_started' && !isDoneInThisVersion) return 'empty';
   // Use all tasks of the slot: if a job's task was carried over into this run, its earlier attempts are in the previous
   // run.
-  return shouldRestart(newest, slot, now) ? 'empty' : 'finished';
+  return shouldRestart(newest, slotTasks, now) ? 'empty' : 'finished';
 }
 
 /** Stops the remaining tasks of a finished slot. */
-export function closeSlot(plan: Plan, slot: Slot): void {
-  for (const task of slot.tasks) if (isWanted(task)) dismiss(plan, task);
+export function closeSlot(plan: ReconcilePlan, slot: TaskSlot): void {
+  for (const task of slot.tasks) if (isDesiredToRun(task)) stopTask(plan, task);
 }
 
 /**
  * Sets the task's desired state to `shutdown`, or to `complete` if it has completed its part of a job. `cause` is shown
  * by `service ps`.
  */
-export function dismiss(plan: Plan, task: Task, why?: TaskError): void {
+export function stopTask(plan: ReconcilePlan, task: Task, cause?: TaskError): void {
   const isCompleted = task.job_iteration !== null && task.status.state === 'complete';
-  plan.desire(task, isCompleted ? 'complete' : 'shutdown', why);
+  plan.setDesiredState(task, isCompleted ? 'complete' : 'shutdown', cause);
 }
 
 /**
  * Creates a task. Its desired state is `ready` while an old task of the slot must stop first. Otherwise it is `running`.
  * A `prepared` task of that version takes the place of the new one.
  */
-export function fillSlot(plan: Plan, service: Service, slot: Slot, prepared?: Task): void {
-  fillWith(plan, versionFor(slot.tasks, service, plan.view), slot, { prepared });
+export function fillSlot(plan: ReconcilePlan, service: Service, slot: TaskSlot, prepared?: Task): void {
+  createSlotTask(plan, resolveSlotVersion(slot.tasks, service, plan.view), slot, { prepared });
 }
 
 interface FillOptions {
@@ -102,151 +111,171 @@ interface FillOptions {
 }
 
 /** `service` is in the version that the slot should run. */
-function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, { startAfter, prepared }: FillOptions): void {
+function createSlotTask(
+  plan: ReconcilePlan,
+  service: Service,
+  { place, tasks }: TaskSlot,
+  { startAfter, prepared }: FillOptions,
+): void {
   const { view } = plan;
-  const alive = tasks.filter((task) => isAlive(task, view) && !isStuckStarting(task, service, view));
+  const alive = tasks.filter((task) => mayHaveContainer(task, view) && !isStuckStarting(task, service, view));
   // The new task takes the place of the serving task, which keeps running until the new one is prepared. A later task
   // may already be stopping.
-  const old = alive.findLast((task) => serves(task, view)) ?? alive.at(-1);
+  const old = alive.findLast((task) => isRunningAsDesired(task, view)) ?? alive.at(-1);
   const isRestart = (tasks.length > 0 || plan.isResuming) && !old;
-  const isPresent = service.spec_version.index === view.services.get(service.id)?.spec_version.index;
-  const waits =
-    (isPresent ? plan.waits : undefined) ?? (isRestart ? plan.outage(() => outageOf(service, view)) : undefined);
+  const isCurrentVersion = service.spec_version.index === view.services.get(service.id)?.spec_version.index;
+  const blocker =
+    (isCurrentVersion ? plan.waits : undefined) ??
+    (isRestart ? plan.findDependencyOutage(() => findDependencyOutage(service, view)) : undefined);
   const follows = old && !startsBesideOld(tasks, service, view) ? old.id : '';
   const settings = {
     desired_state: startAfter !== undefined || old ? 'ready' : 'running',
-    start_after: startAfter === undefined ? '' : rfc3339(startAfter),
-    ...pastOf(plan, tasks, service),
-    quick_checks: tasks.at(-1)?.canary ? 'never' : quickChecksOf(plan, service, follows !== ''),
-    extra_start_time: extraStartTime(plan, tasks, service),
-    data_node_id: dataNodeOf(tasks, service, view),
+    start_after: startAfter === undefined ? '' : formatRfc3339(startAfter),
+    ...summarizeSlotHistory(plan, tasks, service),
+    quick_checks: tasks.at(-1)?.canary ? 'never' : chooseQuickChecks(plan, service, follows !== ''),
+    extra_start_time: computeExtraStartTime(plan, tasks, service),
+    data_node_id: findSlotDataNode(tasks, service, view),
     follows,
   } as const;
   if (prepared) plan.activate(prepared, settings);
-  else plan.create(newTask(plan, service, place, settings), waits);
+  else plan.createTask(createTask(plan, service, place, settings), blocker);
 }
 
 /**
  * Reconciles an occupied slot: replaces tasks that have terminated or are on a wrong node, reduces several tasks to
  * one, and starts a successor when it may start. `mayReplace` says whether the slot may get new tasks now.
  */
-export function tendSlot(plan: Plan, asked: Service, slot: Slot, mayReplace: boolean): void {
+export function reconcileSlot(plan: ReconcilePlan, storedService: Service, slot: TaskSlot, mayReplace: boolean): void {
   const { view } = plan;
-  const service = versionFor(slot.tasks, asked, view);
+  const service = resolveSlotVersion(slot.tasks, storedService, view);
   if (mayReplace && moveBack(plan, service, slot)) return;
-  const wanted = slot.tasks.filter(isWanted);
-  const stranded = strandedOf(plan, service, wanted);
-  const stuck = findTasksToReschedule(plan, service, wanted);
-  const gone = wanted.filter(
+  const desired = slot.tasks.filter(isDesiredToRun);
+  const stranded = findStrandedTasks(plan, service, desired);
+  const stuck = findTasksToReschedule(plan, service, desired);
+  const obsolete = desired.filter(
     (task) =>
-      hasEnded(task) ||
+      hasTerminated(task) ||
       stuck.includes(task) ||
-      whyOffVolume(task, service, view) ||
-      whyOffPod(plan, task) ||
+      findVolumeStopReason(task, service, view) ||
+      findPodStopReason(plan, task) ||
       isMisplaced(task, service, view, stranded.has(task)) ||
-      (task.status.state === 'new' && isDirty(task, service, view)),
+      (task.status.state === 'new' && isTaskOutdated(task, service, view)),
   );
-  if (gone.length > 0) return replace(plan, service, slot, gone, mayReplace);
-  for (const [task, stay] of stranded) {
-    if ('why' in stay) plan.strandWithVolume(task, stay.why);
-    else plan.strand(task, stay.until);
+  if (obsolete.length > 0) return replaceTasks(plan, service, slot, obsolete, mayReplace);
+  for (const [task, strandReason] of stranded) {
+    if ('why' in strandReason) plan.markStrandedWithVolume(task, strandReason.why);
+    else plan.markStranded(task, strandReason.until);
   }
   // Wait for the node to return: only then can it be decided which task is kept, and whether an old task still writes
   // to the volume.
-  if (stranded.size > 1 || [...stranded.values()].some((stay) => 'why' in stay)) return;
-  if (continueMove(plan, service, wanted)) return;
-  if (wanted.length > 1 && keepOne(plan, service, wanted)) return;
-  for (const task of wanted) if (task.desired_state === 'ready') startWhenFree(plan, service, slot, task);
+  if (stranded.size > 1 || [...stranded.values()].some((strandReason) => 'why' in strandReason)) return;
+  if (continueMove(plan, service, desired)) return;
+  if (desired.length > 1 && keepOneTask(plan, service, desired)) return;
+  for (const task of desired) if (task.desired_state === 'ready') startWhenUnblocked(plan, service, slot, task);
 }
 
 /**
  * Why a task is stranded, that is, stays on a node that is down: because its volume is there (`why`), or else until a
  * time (`until`, undefined for no limit).
  */
-type Stay = { why: TaskError } | { until: Millis | undefined };
+type StrandReason = { why: TaskError } | { until: Millis | undefined };
 
 /**
  * Returns the slot's desired tasks that stay on nodes that are down. If any desired task is not on a lost node, none is
  * stranded, because that task does or will do the slot's work.
  */
-function strandedOf(plan: Plan, service: Service, wanted: readonly Task[]): Map<Task, Stay> {
+function findStrandedTasks(plan: ReconcilePlan, service: Service, desired: readonly Task[]): Map<Task, StrandReason> {
   const { view } = plan;
-  const stranded = new Map<Task, Stay>();
-  if (!wanted.every((task) => isLost(task, view))) return stranded;
-  const hasPlace = (): boolean => plan.hasOpenNode(() => hasOpenNode(service, view));
-  for (const task of wanted) {
-    const stay = stayOf(plan, task, service, hasPlace) ?? stayOfPod(plan, task);
-    if (stay) stranded.set(task, stay);
+  const stranded = new Map<Task, StrandReason>();
+  if (!desired.every((task) => isOnLostNode(task, view))) return stranded;
+  const hasOtherNode = (): boolean => plan.hasOpenNode(() => hasOpenNode(service, view));
+  for (const task of desired) {
+    const strandReason = findStrandReason(plan, task, service, hasOtherNode) ?? findPodStrandReason(plan, task);
+    if (strandReason) stranded.set(task, strandReason);
   }
   return stranded;
 }
 
-function stayOf({ view, now }: Plan, task: Task, service: Service, hasPlace: () => boolean): Stay | undefined {
-  const why = whyWithVolume(task, service, view);
+function findStrandReason(
+  { view, now }: ReconcilePlan,
+  task: Task,
+  service: Service,
+  hasOtherNode: () => boolean,
+): StrandReason | undefined {
+  const why = explainStrandedByVolume(task, service, view);
   if (why) return { why };
-  const until = awaitsNodeUntil(task, service, view, now);
-  if (until !== undefined || isStranded(task, service, view, hasPlace)) return { until };
-  return awaitsRecord(task, service, view) ? { until: undefined } : undefined;
+  const until = computeNodeWaitDeadline(task, service, view, now);
+  if (until !== undefined || isStranded(task, service, view, hasOtherNode)) return { until };
+  return awaitsVolumeRecord(task, service, view) ? { until: undefined } : undefined;
 }
 
-function stayOfPod(plan: Plan, task: Task): Stay | undefined {
+function findPodStrandReason(plan: ReconcilePlan, task: Task): StrandReason | undefined {
   const { view } = plan;
-  return peerTasksOf(task, view).flatMap((peer) => {
+  return listPodPeerTasks(task, view).flatMap((peer) => {
     const service = view.services.get(peer.service_id);
-    return (service && stayOf(plan, peer, service, () => hasOpenNode(service, view))) ?? [];
+    return (service && findStrandReason(plan, peer, service, () => hasOpenNode(service, view))) ?? [];
   })[0];
 }
 
 /** Stops the `obsolete` tasks. Creates a successor if the slot needs one and the restart policy allows it. */
-function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[], mayReplace: boolean): void {
+function replaceTasks(
+  plan: ReconcilePlan,
+  service: Service,
+  slot: TaskSlot,
+  obsolete: readonly Task[],
+  mayReplace: boolean,
+): void {
   const { view, now } = plan;
-  const last = must(gone.at(-1), 'the last task of a slot');
-  const hasFailed = endedByItself(last);
-  const excused = hasFailed && limitsAttempts(last) && isExcused(last, service, view);
+  const last = must(obsolete.at(-1), 'the last task of a slot');
+  const hasFailed = exitedOnItsOwn(last);
+  const excused = hasFailed && hasAttemptLimit(last) && isFailureExcused(last, service, view);
   const restarts = hasFailed && mayReplace && (excused || shouldRestart(last, slot.tasks, now));
-  const restartsAt = hasEnded(last) ? restartAt(last, service, now) : now;
-  if (restarts && restartsAt > now && isFollowedLate(last) && !isDirty(last, service, view))
-    return plan.wake(restartsAt);
+  const restartsAt = hasTerminated(last) ? computeRestartTime(last, service, now) : now;
+  if (restarts && restartsAt > now && isReplacedAfterDelay(last) && !isTaskOutdated(last, service, view))
+    return plan.scheduleWakeup(restartsAt);
   const isSuccessor = (task: Task): boolean =>
-    isWanted(task) &&
-    !gone.includes(task) &&
-    (!isDirty(task, service, view) || gone.some(({ replaces }) => replaces === task.id));
+    isDesiredToRun(task) &&
+    !obsolete.includes(task) &&
+    (!isTaskOutdated(task, service, view) || obsolete.some(({ replaces }) => replaces === task.id));
   const needsSuccessor = mayReplace && (!hasFailed || restarts) && !slot.tasks.some(isSuccessor);
-  const awaited = needsSuccessor && gone.every(hasEnded) ? dataAwaitedUntil(slot.tasks, service, plan) : undefined;
-  if (awaited !== undefined) return plan.wake(awaited);
-  if (excused) plan.excuse(last);
-  for (const task of gone) {
-    const isUnfit = !hasEnded(task) && fitsNoMore(task, service, view);
+  const dataWaitEnd =
+    needsSuccessor && obsolete.every(hasTerminated) ? computeDataWaitDeadline(slot.tasks, service, plan) : undefined;
+  if (dataWaitEnd !== undefined) return plan.scheduleWakeup(dataWaitEnd);
+  if (excused) plan.excuseFailure(last);
+  for (const task of obsolete) {
+    const isUnfit = !hasTerminated(task) && violatesPlacement(task, service, view);
     const nodeError = isUnfit ? NODE_UNFIT : isStuckStarting(task, service, view) ? NODE_UNHEALTHY : undefined;
-    dismiss(plan, task, whyOffVolume(task, service, view) ?? whyOffPod(plan, task) ?? nodeError);
+    stopTask(plan, task, findVolumeStopReason(task, service, view) ?? findPodStopReason(plan, task) ?? nodeError);
   }
   // With start-first, the old task waits for its successor to run. A successor that has already completed its work has
   // taken over too.
-  if (hasFailed && isDone(last) && !last.canary && !isDirty(last, service, view)) {
-    const isOld = (task: Task): boolean => isWanted(task) && !gone.includes(task) && isDirty(task, service, view);
-    for (const task of slot.tasks.filter(isOld)) dismiss(plan, task);
+  if (hasFailed && isFinished(last) && !last.canary && !isTaskOutdated(last, service, view)) {
+    const isOld = (task: Task): boolean =>
+      isDesiredToRun(task) && !obsolete.includes(task) && isTaskOutdated(task, service, view);
+    for (const task of slot.tasks.filter(isOld)) stopTask(plan, task);
   }
   if (needsSuccessor)
-    fillWith(plan, service, slot, { startAfter: hasFailed || restartsAt > now ? restartsAt : undefined });
+    createSlotTask(plan, service, slot, { startAfter: hasFailed || restartsAt > now ? restartsAt : undefined });
 }
 
 /**
  * Of several desired tasks, keeps one: a task of the service's current spec, unless that must wait for other services.
  * The old task that serves stops when its successor can take over. Returns false if the caller may start the successor.
  */
-function keepOne(plan: Plan, service: Service, wanted: readonly Task[]): boolean {
+function keepOneTask(plan: ReconcilePlan, service: Service, desired: readonly Task[]): boolean {
   const { view } = plan;
   const mayStart = (task: Task): boolean => task.status.state !== 'new' || !plan.waits;
-  const present = wanted.filter((task) => mayStart(task) && !isDirty(task, service, view));
-  const successor = must(best(present.length > 0 ? present : wanted), 'a wanted task');
-  const others = wanted.filter((task) => task !== successor);
-  const old = present.length > 0 ? best(others.filter((task) => serves(task, view))) : undefined;
+  const upToDate = desired.filter((task) => mayStart(task) && !isTaskOutdated(task, service, view));
+  const successor = must(findMostAdvanced(upToDate.length > 0 ? upToDate : desired), 'a wanted task');
+  const others = desired.filter((task) => task !== successor);
+  const old =
+    upToDate.length > 0 ? findMostAdvanced(others.filter((task) => isRunningAsDesired(task, view))) : undefined;
   const idle = others.filter((task) => task !== old); // they do not serve, so nothing is lost
-  for (const task of idle) plan.desire(task, 'shutdown');
+  for (const task of idle) plan.setDesiredState(task, 'shutdown');
   if (!old) return idle.length > 0;
   if (successor.follows !== old.id && updatesStartFirst(old, service, view))
     return replaceStartFirst(plan, service, old, successor) || idle.length > 0;
-  replaceStopFirst(plan, old, successor, rulesOf(service).isStartFirst ? STOPPED_FIRST : undefined);
+  replaceStopFirst(plan, old, successor, getUpdateRules(service).isStartFirst ? STOPPED_FIRST : undefined);
   return true;
 }
 
@@ -254,26 +283,27 @@ function keepOne(plan: Plan, service: Service, wanted: readonly Task[]): boolean
  * Keeps the old task running until its successor has its node, image and container. If the successor cannot get them,
  * the service loses nothing.
  */
-function replaceStopFirst(plan: Plan, old: Task, successor: Task, why?: TaskError): void {
-  const at = startsAt(successor, plan.now);
-  if (at > plan.now) plan.wake(at);
-  else if (isAtLeast(successor.status.state, 'ready')) return void stopVoluntarily(plan, old, why);
+function replaceStopFirst(plan: ReconcilePlan, old: Task, successor: Task, cause?: TaskError): void {
+  const startTime = computeStartTime(successor, plan.now);
+  if (startTime > plan.now) plan.scheduleWakeup(startTime);
+  else if (isAtLeast(successor.status.state, 'ready')) return void stopVoluntarily(plan, old, cause);
   // The old task may hold the addresses that the successor waits for.
-  if (isRefused(successor) && successor.status.state === 'new' && old.networks.length > 0) stopVoluntarily(plan, old);
+  if (isUnschedulable(successor) && successor.status.state === 'new' && old.networks.length > 0)
+    stopVoluntarily(plan, old);
 }
 
 /**
  * Keeps the old task running until its successor runs too, and has passed the trial period. Returns false if the caller
  * may start the successor.
  */
-function replaceStartFirst(plan: Plan, service: Service, old: Task, successor: Task): boolean {
-  if (hasStoodTrial(plan, service, successor)) {
+function replaceStartFirst(plan: ReconcilePlan, service: Service, old: Task, successor: Task): boolean {
+  if (hasPassedTrial(plan, service, successor)) {
     stopVoluntarily(plan, old);
     return true;
   }
-  plan.isAttentive = true; // no update may be in progress, as after a change of ports
-  if (!isRefused(successor)) return !isAtLeast(successor.status.state, 'assigned');
-  makeWay(plan, service, old, successor);
+  plan.watchesOwnTasks = true; // no update may be in progress, as after a change of ports
+  if (!isUnschedulable(successor)) return !isAtLeast(successor.status.state, 'assigned');
+  fallBackToStopFirst(plan, service, old, successor);
   return true;
 }
 
@@ -281,17 +311,20 @@ function replaceStartFirst(plan: Plan, service: Service, old: Task, successor: T
  * Whether the task is running and ready, and its version has run long enough to show that it does not exit right after
  * its start. If only time is missing, schedules a reconciliation.
  */
-function hasStoodTrial(plan: Plan, service: Service, task: Task): boolean {
-  if (!runsReady(task) || task.status.withdrawn) return false;
+function hasPassedTrial(plan: ReconcilePlan, service: Service, task: Task): boolean {
+  if (!isRunningAndReady(task) || task.status.withdrawn) return false;
   const { running_since: since } = task;
-  const trial = plan.trial(() => trialOf(plan, service));
-  const until = since === '' || trial === 0 ? plan.now : waitsUntil(parseTime(since), trial + holdOf(task), plan.now);
-  if (until > plan.now) plan.wake(until);
+  const trial = plan.getTrialPeriod(() => computeTrialPeriod(plan, service));
+  const until =
+    since === '' || trial === 0
+      ? plan.now
+      : computeWaitEnd(parseTime(since), trial + computeHeadStartDelay(task), plan.now);
+  if (until > plan.now) plan.scheduleWakeup(until);
   return until <= plan.now;
 }
 
 /** Returns the task that is closest to running; in a tie, the oldest. */
-function best(tasks: readonly Task[]): Task | undefined {
+function findMostAdvanced(tasks: readonly Task[]): Task | undefined {
   const rank = (task: Task): number =>
     compareStates(task.status.state, 'new') + compareStates(task.desired_state, 'new');
   return tasks.reduce<Task | undefined>((a, b) => (a && rank(a) >= rank(b) ? a : b), undefined);
@@ -301,18 +334,22 @@ function best(tasks: readonly Task[]): Task | undefined {
  * Sets the desired state of a prepared task to `running` once its restart delay has passed and the slot's other tasks
  * have stopped. The wait for those is limited, unless one of them writes to the same copy of a volume.
  */
-function startWhenFree(plan: Plan, service: Service, slot: Slot, task: Task): void {
+function startWhenUnblocked(plan: ReconcilePlan, service: Service, slot: TaskSlot, task: Task): void {
   const { view, now } = plan;
   const stopping = slot.tasks.filter(
-    (other) => other !== task && !isWanted(other) && isAlive(other, view) && !isStuckStarting(other, service, view),
+    (other) =>
+      other !== task &&
+      !isDesiredToRun(other) &&
+      mayHaveContainer(other, view) &&
+      !isStuckStarting(other, service, view),
   );
-  if (stopping.some((other) => findSharedCopy(other, service, view))) return;
-  const at = Math.max(startsAt(task, now), ...stopping.map((other) => givenUpAt(other, now)));
-  if (at > now) plan.wake(at);
-  else plan.desire(task, 'running');
+  if (stopping.some((other) => findWriteConflict(other, service, view))) return;
+  const startTime = Math.max(computeStartTime(task, now), ...stopping.map((other) => computeStopDeadline(other, now)));
+  if (startTime > now) plan.scheduleWakeup(startTime);
+  else plan.setDesiredState(task, 'running');
 }
 
 /** Returns until when a stopping task may delay its successors. */
-export function givenUpAt(task: Task, now: Millis): Millis {
-  return waitsUntil(parseTime(task.updated_at), stopTimeOf([task]) + STOP_SLACK_MS, now);
+export function computeStopDeadline(task: Task, now: Millis): Millis {
+  return computeWaitEnd(parseTime(task.updated_at), computeMaxStopTime([task]) + STOP_MARGIN_MS, now);
 }

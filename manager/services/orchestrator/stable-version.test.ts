@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
-import { restoration } from '../../rules/specs/service-writes.js';
+import { buildServiceRestoration } from '../../rules/specs/service-writes.js';
 import { World } from '../../testing/orchestrator.js';
 
 const image = (name: string) => ({ task_template: { container_spec: { image: name } } });
@@ -177,7 +177,7 @@ test('a job that is restored without a run stops its failed run, and counts as c
   await w.setService('migrate', migration('m2'));
   await w.settle();
   await w.store.update((view) =>
-    restoration({ view, now: w.clock.now() }, w.service('migrate'), earlier, { skipsRun: true }),
+    buildServiceRestoration({ view, now: w.clock.now() }, w.service('migrate'), earlier, { skipsRun: true }),
   );
   await w.settle();
   const images = w.tasks('migrate').map(({ spec }) => spec.container_spec.image);
@@ -231,7 +231,7 @@ test('the rollback of a running dependency does not hold a service that was chan
 test('the last good version heals after a failed rollback to a version that never ran', async () => {
   const w = await shop(replicas(1));
   const broken = makeServiceSpec({ ...w.service('web').spec, ...image('bad') });
-  await w.store.update((view) => restoration({ view, now: w.clock.now() }, w.service('web'), broken, {}));
+  await w.store.update((view) => buildServiceRestoration({ view, now: w.clock.now() }, w.service('web'), broken, {}));
   await w.settle();
   assert.deepEqual([w.service('web').update_status?.state, running(w)], ['rollback_paused', ['v1 running']]);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
 import { assertEvery } from '../../../lib/testing/every.js';
-import { taskCounts } from '../../../model/service/task-counts.js';
+import { countServiceTasks } from '../../../model/service/task-counts.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { ServiceDependency } from '../../../proto/types.js';
 import { pass, rest } from '../../testing/canary.js';
@@ -43,7 +43,7 @@ for (const [kind, mode] of Object.entries({ replicated: replicas(3), global: { m
     await w.addNode('n4');
     await w.settle();
     assert.deepEqual([verdictOf(w, 'web').phase, running(w, 'web')], ['converged', []]);
-    const counts = taskCounts(w.store.view, w.service('web'));
+    const counts = countServiceTasks(w.store.view, w.service('web'));
     assert.deepEqual(counts, { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 });
 
     const verdict = await start(w, 'web');
@@ -130,7 +130,7 @@ test('stop: a job with a schedule has no runs, and makes up for neither a missed
     w.tasks('job').map(({ status }) => status.state),
     ['shutdown'],
   );
-  assert.match(verdict('job').outlook ?? '', /runs next at/);
+  assert.match(verdict('job').scheduleNote ?? '', /runs next at/);
   await pass(w, 10 * MINUTE);
   assert.equal(running(w, 'job').length, 1);
 });

@@ -4,33 +4,33 @@
  * empty slots. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
-import { isJob } from '../../../model/service/job-runs.js';
-import { isWanted } from '../../../model/task/state.js';
+import { isJobService } from '../../../model/service/job-runs.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { SERVICE_STOPPED, type Plan } from '../../rules/tasks/plan.js';
-import { hasEnded } from '../../rules/tasks/task.js';
+import { SERVICE_STOPPED, type ReconcilePlan } from '../../rules/tasks/plan.js';
+import { hasTerminated } from '../../rules/tasks/task.js';
 import { suspendCanaries } from './canary.js';
 import { waitsForDependents } from './dependencies.js';
 import { clearSlot } from './reconcile-replicated.js';
-import { suspendSchedule } from './schedule.js';
-import { dismiss, slotState } from './slot.js';
+import { suspendSchedule } from './job-schedule.js';
+import { stopTask, getSlotState } from './slot.js';
 
-export function reconcileStopped(plan: Plan, service: Service): void {
+export function reconcileStopped(plan: ReconcilePlan, service: Service): void {
   if (suspendSchedule(plan, service) || suspendCanaries(plan, service) || waitsForDependents(plan, service)) return;
   const tasks = [...plan.view.tasks.byService(service.id)];
-  for (const task of tasks.filter(isWanted))
-    if (!plan.full) dismiss(plan, task, hasEnded(task) ? undefined : SERVICE_STOPPED);
-  if (plan.changes.length === 0 && !isJob(service)) clearFailedSlots(plan, service, tasks);
+  for (const task of tasks.filter(isDesiredToRun))
+    if (!plan.isFull) stopTask(plan, task, hasTerminated(task) ? undefined : SERVICE_STOPPED);
+  if (plan.changes.length === 0 && !isJobService(service)) clearFailedSlots(plan, service, tasks);
 }
 
 /**
  * Clears the slots that the restart policy has given up on, so that they run again when the service is started. A slot
  * that has completed its work does not run again.
  */
-function clearFailedSlots(plan: Plan, service: Service, tasks: readonly Task[]): void {
+function clearFailedSlots(plan: ReconcilePlan, service: Service, tasks: readonly Task[]): void {
   const ordinary = tasks.filter(({ canary }) => !canary);
   for (const slot of groupBy(ordinary, (task) => task.slot || task.node_id).values()) {
     const hasFailed = slot.findLast((task) => task.desired_state !== 'remove')?.status.state !== 'complete';
-    if (hasFailed && slotState(slot, service, plan.now) === 'finished') clearSlot(plan, service, slot);
+    if (hasFailed && getSlotState(slot, service, plan.now) === 'finished') clearSlot(plan, service, slot);
   }
 }

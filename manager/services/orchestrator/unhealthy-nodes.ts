@@ -9,9 +9,9 @@ import { hasRuntimeFault } from '../../../model/node/faults.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { isAfter, isAtLeast } from '../../../model/task/state.js';
 import type { Mount, Service, Task } from '../../../proto/types.js';
-import { fitsOn } from '../../rules/placement/place.js';
-import { VolumeTerms } from '../../rules/placement/volume-terms.js';
-import type { Plan } from '../../rules/tasks/plan.js';
+import { fitsOnNode } from '../../rules/placement/node-fit.js';
+import { VolumePlacement } from '../../rules/placement/volume-placement.js';
+import type { ReconcilePlan } from '../../rules/tasks/plan.js';
 import { isInPod } from '../../rules/tasks/pods.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -30,17 +30,17 @@ export function isStuckStarting(task: Task, service: Service, view: StoreView): 
 }
 
 /** Returns the stuck tasks that fit on another node. The other stuck tasks stay where they are. */
-export function findTasksToReschedule(plan: Plan, service: Service, wanted: readonly Task[]): Task[] {
+export function findTasksToReschedule(plan: ReconcilePlan, service: Service, desired: readonly Task[]): Task[] {
   const { view, now } = plan;
-  const stuck = wanted.filter((task) => isStuckStarting(task, service, view));
+  const stuck = desired.filter((task) => isStuckStarting(task, service, view));
   const movable = stuck.filter((task) => fitsElsewhere(task, view));
-  if (movable.length < stuck.length) plan.wake(now + RETRY_PERIOD);
+  if (movable.length < stuck.length) plan.scheduleWakeup(now + RETRY_PERIOD);
   return movable;
 }
 
 function fitsElsewhere(task: Task, view: StoreView): boolean {
-  const terms = new VolumeTerms(view, task);
-  return [...view.nodes.values()].some(({ id }) => terms.allows(id) && fitsOn(view, task, id));
+  const volumePlacement = new VolumePlacement(view, task);
+  return [...view.nodes.values()].some(({ id }) => volumePlacement.allows(id) && fitsOnNode(view, task, id));
 }
 
 /** A tmpfs and an anonymous volume have no source, and belong to one container. */

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { silentLog } from '../../../lib/log.js';
-import { taskCounts } from '../../../model/service/task-counts.js';
-import { runsReady } from '../../../model/task/readiness.js';
+import { countServiceTasks } from '../../../model/service/task-counts.js';
+import { isRunningAndReady } from '../../../model/task/readiness.js';
 import type { TaskSpecInput } from '../../../proto/gen/swarm/v1/TaskSpec.js';
 import type { UpdateConfigInput } from '../../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { Task, TaskStatus } from '../../../proto/types.js';
@@ -67,7 +67,10 @@ async function cluster(t: TestContext, replicas: number, update: UpdateConfigInp
 
 test('not ready: the task neither serves nor counts, and is not replaced', async (t) => {
   const { w, live, newest, setReady } = await cluster(t, 2);
-  const seen = () => [isServing(newest(1), w.store.view), taskCounts(w.store.view, w.service('web')).running_tasks];
+  const seen = () => [
+    isServing(newest(1), w.store.view),
+    countServiceTasks(w.store.view, w.service('web')).running_tasks,
+  ];
   await setReady(1, false);
   await live(2 * START_PERIOD_S);
   assert.deepEqual(seen(), [false, 1]);
@@ -147,7 +150,7 @@ test('budget: two drains and an update at once take no more tasks than one of th
   const run = async (seconds: number): Promise<void> => {
     for (let step = 0; step < 4 * seconds; step++) {
       await live(0.25);
-      fewest = Math.min(fewest, w.wanted('web').filter(runsReady).length);
+      fewest = Math.min(fewest, w.wanted('web').filter(isRunningAndReady).length);
     }
   };
   await Promise.all(['n1', 'n2'].map(drain));

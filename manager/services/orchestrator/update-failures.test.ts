@@ -1,11 +1,11 @@
 /** Updates that fail: which tasks they may stop, what they report, and which version they return to. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { parseTime, rfc3339 } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeService } from '../../../proto/objects.js';
-import { fitsOn } from '../../rules/placement/place.js';
-import { statusToRetry } from '../../rules/tasks/record.js';
+import { fitsOnNode } from '../../rules/placement/node-fit.js';
+import { buildStatusAfterFailedPull } from '../../rules/tasks/track-record.js';
 import { World } from '../../testing/orchestrator.js';
 import { decideAll, failsOn, images, prepare, runningOf, setImage, state, world } from '../../testing/update.js';
 
@@ -129,7 +129,7 @@ test('after a rollback, the status of automatic updates names the failed image',
 test('an image that no node could pull is soon chosen again', async () => {
   const w = await world(2, { parallelism: 0, failure_action: 'rollback' });
   await w.clock.advance(20_000);
-  const settled = rfc3339(w.clock.now());
+  const settled = formatRfc3339(w.clock.now());
   const noted = { schedule: '@daily', settled, image: 'v2', problem: '', retry_at: '' };
   await w.write({ action: 'update', kind: 'service', object: { ...w.service('web'), auto_update_status: noted } });
   w.rejects = (task) => task.spec.container_spec.image === 'v2';
@@ -144,8 +144,14 @@ test('an image that no node could pull is soon chosen again', async () => {
 
 test('an image that no node could pull because of too many requests waits for the next scheduled time', () => {
   const now = parseTime('2026-12-22T04:00:00Z');
-  const service = makeService({ auto_update_status: { schedule: '0 4 * * *', settled: rfc3339(now), image: 'v2' } });
-  const { image, problem = '', retry_at } = statusToRetry(service, 'toomanyrequests: slow down', now) ?? {};
+  const service = makeService({
+    auto_update_status: { schedule: '0 4 * * *', settled: formatRfc3339(now), image: 'v2' },
+  });
+  const {
+    image,
+    problem = '',
+    retry_at,
+  } = buildStatusAfterFailedPull(service, 'toomanyrequests: slow down', now) ?? {};
   assert.deepEqual([image, retry_at], ['', '']);
   assert.match(problem, /too many requests/);
 });
@@ -416,7 +422,7 @@ test('a longer grace period also applies to the tasks that the update stops', as
 /** Creates a start-first service on three nodes. Each has room for one task, by the scheduler's rules. */
 async function full(more: ServiceSpecInput): Promise<World> {
   const w = new World();
-  w.fitsNode = (task, node) => fitsOn(w.store.view, task, node);
+  w.fitsNode = (task, node) => fitsOnNode(w.store.view, task, node);
   const description = { resources: { memory_bytes: 100 } };
   for (let i = 1; i <= 3; i++) await w.addNode(`n${i}`, { description });
   const update_config = { order: 'start_first', parallelism: 1 } as const;

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import type { UpdateConfigInput } from '../../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { Task } from '../../../proto/types.js';
@@ -63,7 +63,7 @@ async function take(w: World, s: Step): Promise<void> {
       return w.setNode(s.node, { spec: { availability: s.on ? 'drain' : 'active' } });
     case 'move': {
       const [task] = serving(w).slice(s.nth);
-      const relocation = { reason: 'rebalance', requested_at: rfc3339(w.clock.now()), node_id: s.to };
+      const relocation = { reason: 'rebalance', requested_at: formatRfc3339(w.clock.now()), node_id: s.to };
       return task && w.write({ action: 'update', kind: 'task', object: { ...task, relocation } });
     }
     case 'wait':

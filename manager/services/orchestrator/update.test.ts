@@ -5,7 +5,7 @@ import { silentLog } from '../../../lib/log.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import { makeTask } from '../../../proto/objects.js';
 import { StatusWriter } from '../../cluster/dispatcher/status-writer.js';
-import { fitsOn } from '../../rules/placement/place.js';
+import { fitsOnNode } from '../../rules/placement/node-fit.js';
 import { World } from '../../testing/orchestrator.js';
 import { decideAll, failsOn, images, prepare, runningOf, setImage, state, world } from '../../testing/update.js';
 
@@ -251,7 +251,7 @@ test('a task that was told to stop is no failure of the update, however it ends'
     await w.work();
   }
   const { status } = makeTask({ status: { state: 'failed', err: 'dockerexec: unhealthy container' } });
-  await new StatusWriter(w.store, silentLog).task(moved.node_id, moved.id, status);
+  await new StatusWriter(w.store, silentLog).writeTaskStatus(moved.node_id, moved.id, status);
   await w.settle();
   assert.equal(state(w), 'completed', w.service('web').update_status?.message);
 });
@@ -412,7 +412,7 @@ test('a good image repairs a service whose move has failed', async () => {
 
 test('a newer version takes the place of the task that serves, not of the version between, which never ran', async () => {
   const w = new World();
-  w.fitsNode = (task, node) => fitsOn(w.store.view, task, node);
+  w.fitsNode = (task, node) => fitsOnNode(w.store.view, task, node);
   await w.addNode('n1');
   const port = { target_port: 80, published_port: 8080, publish_mode: 'host' } as const;
   await w.addService('web', { endpoint_spec: { ports: [port] }, task_template: { container_spec: { image: 'v1' } } });

@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { MINUTE, rfc3339, type Millis } from '../../../lib/clock.js';
+import { MINUTE, formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { drainLines } from '../../../model/convergence/drain.js';
-import { obstacleTo } from '../../../model/convergence/drain-obstacles.js';
-import { Judge } from '../../../model/convergence/judge.js';
-import { runsReady } from '../../../model/task/readiness.js';
-import { isWanted } from '../../../model/task/state.js';
+import { formatDrainProgress } from '../../../model/convergence/drain.js';
+import { findDrainObstacle } from '../../../model/convergence/drain-obstacles.js';
+import { ConvergenceChecker } from '../../../model/convergence/checker.js';
+import { isRunningAndReady } from '../../../model/task/readiness.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
-import { rollbackOf } from '../../rules/specs/service-changes.js';
-import { isLost } from '../../rules/tasks/task.js';
+import { computeRollback } from '../../rules/specs/service-changes.js';
+import { isOnLostNode } from '../../rules/tasks/task.js';
 import { apiWith } from '../../testing/api.js';
 import { localCall } from '../../testing/timeline.js';
 import { VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
-import { observedOf } from '../deploys/stack.js';
-import { reconcile } from './reconcile.js';
+import { buildObservedState } from '../deploys/stack.js';
+import { reconcileServiceById } from './reconcile.js';
 
 const ALL_AT_ONCE = { update_config: { parallelism: 0 }, rollback_config: { parallelism: 0 } };
 const NAMES = ['db1', 'db2', 'db3'];
@@ -49,7 +49,9 @@ async function setUp(services: Record<string, SpecOverrides>, defaults = '0.21')
     for (let passed = 0; passed < ms; passed += 1_000) await cluster.settle(1_000);
   };
   const serving = (): Task[] =>
-    [...view.tasks.values()].filter((task) => isWanted(task) && runsReady(task) && !isLost(task, view));
+    [...view.tasks.values()].filter(
+      (task) => isDesiredToRun(task) && isRunningAndReady(task) && !isOnLostNode(task, view),
+    );
   await cluster.deployAll(services);
   assert.equal(serving().length, 3, 'a first deploy does not wait');
   await pass(limits.member_unchecked_ms);
@@ -89,7 +91,8 @@ async function setUp(services: Record<string, SpecOverrides>, defaults = '0.21')
     },
     judge: (...names: string[]) => {
       const serviceIds = names.map((name) => view.services.byName(name)!.id);
-      return new Judge(cluster.clock, { serviceIds }).judge(observedOf(view, serviceIds)).verdicts;
+      return new ConvergenceChecker(cluster.clock, { serviceIds }).evaluate(buildObservedState(view, serviceIds))
+        .verdicts;
     },
   };
 }
@@ -102,7 +105,7 @@ test('quorum: replicas with a volume each are updated and rolled back one at a t
   await pass();
   assert.equal(images(), '222');
   const stored = cluster.view.services.byName('db')!;
-  const object = { ...stored, ...rollbackOf({ view: cluster.view, now: cluster.clock.now() }, stored) };
+  const object = { ...stored, ...computeRollback({ view: cluster.view, now: cluster.clock.now() }, stored) };
   await cluster.change({ action: 'update', kind: 'service', object });
   await pass();
   assert.deepEqual([images(), seen.fewest], ['111', 2]);
@@ -136,8 +139,8 @@ test('quorum: of two stops that are decided from the same state, the store refus
   // The clock stands still, so the orchestrator does not act.
   await cluster.store.update(() => [{ action: 'update', kind: 'task', object }]);
   const context = { view: cluster.view, now: cluster.clock.now(), newId: () => 'unused' };
-  const [first, second] = ['db2', 'db1'].map((name) => reconcile(context, cluster.task(name).service_id));
-  assert.deepEqual([first?.stopping.size, second?.stopping.size], [1, 1]);
+  const [first, second] = ['db2', 'db1'].map((name) => reconcileServiceById(context, cluster.task(name).service_id));
+  assert.deepEqual([first?.stoppingTaskIds.size, second?.stoppingTaskIds.size], [1, 1]);
   await cluster.store.update(() => first!.changes);
   await assert.rejects(
     cluster.store.update(() => second!.changes),
@@ -212,7 +215,7 @@ test('quorum: a fix reaches all broken replicas, although none gets ready alone'
   const [healthy, ...broken] = serving();
   for (const task of broken) await setReady(task, false);
   await cluster.deploy('db', replicas('app:2'));
-  const isKept = ({ id }: Task): boolean => isWanted(cluster.view.tasks.get(id)!);
+  const isKept = ({ id }: Task): boolean => isDesiredToRun(cluster.view.tasks.get(id)!);
   assert.deepEqual([healthy!, ...broken].map(isKept), [true, false, false]);
 });
 
@@ -251,11 +254,11 @@ for (const order of ['stop_first', 'start_first'] as const)
     await pass();
     const [node, tasks] = [cluster.view.nodes.get(node_id)!, cluster.tasks('db1')];
     assert.match(
-      drainLines(node, tasks, String).join('\n'),
+      formatDrainProgress(node, tasks, String).join('\n'),
       /db1\.1: it waits for quorum member db3\.1, .*--deadline 0s/,
     );
-    assert.equal(obstacleTo(stored(), tasks, [])?.text, 'it waits for quorum member db3.1, which is not ready');
-    await cluster.setSpec(node_id, { availability: 'drain', drain_deadline: rfc3339(cluster.clock.now()) });
+    assert.equal(findDrainObstacle(stored(), tasks, [])?.text, 'it waits for quorum member db3.1, which is not ready');
+    await cluster.setSpec(node_id, { availability: 'drain', drain_deadline: formatRfc3339(cluster.clock.now()) });
     assert.deepEqual([stored().status.state, waits()], ['shutdown', []]);
   });
 
@@ -267,7 +270,7 @@ test('quorum: a rebalance waits for a member, and its end clears the wait', asyn
   const ask = (relocation: Task['relocation']): Promise<void> =>
     cluster.change({ action: 'update', kind: 'task', object: { ...cluster.view.tasks.get(id)!, relocation } });
   await setReady(cluster.task('db3'), false);
-  await ask({ node_id: '', reason: 'rebalance', requested_at: rfc3339(cluster.clock.now()) });
+  await ask({ node_id: '', reason: 'rebalance', requested_at: formatRfc3339(cluster.clock.now()) });
   await pass();
   assert.deepEqual(waits(), ['db3.1 not_ready']);
   await ask(null);

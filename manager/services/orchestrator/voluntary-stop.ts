@@ -3,58 +3,58 @@
  * budget. A member of a quorum group (a clustered store such as etcd) is not stopped while another member is
  * unavailable, and `Task.awaited_member` shows that wait to users. Pure.
  */
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import {
   listGroupServices,
-  listMembers,
+  listQuorumMembers,
   type QuorumMember,
   type UnavailableMember,
 } from '../../../model/disruption/availability.js';
 import { findMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
 import { QUORUM_LEVEL } from '../../../model/features/table.js';
 import type { TaskError } from '../../../model/reasons.js';
-import { ignoresQuorum } from '../../../model/service/update-state.js';
-import { isWanted } from '../../../model/task/state.js';
+import { updateIgnoresQuorum } from '../../../model/service/update-state.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { decideStop, type StopDecision } from '../../rules/disruption/budget.js';
-import { clusterLevel } from '../../rules/objects/levels.js';
-import type { Moment, Plan } from '../../rules/tasks/plan.js';
-import { peerTasksOf } from '../../rules/tasks/pods.js';
-import { isDirty } from '../../rules/tasks/task.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import type { StoreMoment, ReconcilePlan } from '../../rules/tasks/plan.js';
+import { listPodPeerTasks } from '../../rules/tasks/pods.js';
+import { isTaskOutdated } from '../../rules/tasks/task.js';
 
-/** Returns false if the task must keep running for now. `cause` is shown by `service ps`. */
-export function stopVoluntarily(plan: Plan, task: Task, why?: TaskError): boolean {
+/** Returns false if the task must keep running at present. `cause` is shown by `service ps`. */
+export function stopVoluntarily(plan: ReconcilePlan, task: Task, cause?: TaskError): boolean {
   const { awaited, locks } = decideTaskStop(plan, task);
   if (awaited) {
-    noteWait(plan, task, awaited);
+    recordWait(plan, task, awaited);
     return false;
   }
   // The locks are written first, since a transaction that is too long is truncated at its end.
-  for (const lock of locks) if (lock.id !== task.id) plan.lock(lock);
-  plan.desire(task, 'shutdown', why);
-  if (!task.owner_task) for (const { id } of peerTasksOf(task, plan.view)) plan.stopping.add(id);
+  for (const lock of locks) if (lock.id !== task.id) plan.lockTask(lock);
+  plan.setDesiredState(task, 'shutdown', cause);
+  if (!task.owner_task) for (const { id } of listPodPeerTasks(task, plan.view)) plan.stoppingTaskIds.add(id);
   return true;
 }
 
 /**
  * For a task whose turn in an update has not come yet: records the unavailable member that it would wait for, if any.
  */
-export function noteMemberWait(plan: Plan, task: Task): void {
+export function reportMemberWait(plan: ReconcilePlan, task: Task): void {
   const { awaited } = decideTaskStop(plan, task);
-  if (awaited) noteWait(plan, task, awaited);
+  if (awaited) recordWait(plan, task, awaited);
 }
 
-function decideTaskStop(plan: Plan, task: Task): StopDecision {
+function decideTaskStop(plan: ReconcilePlan, task: Task): StopDecision {
   const service = plan.view.services.get(task.service_id);
-  const isForced = service !== undefined && ignoresQuorum(service) && isDirty(task, service, plan.view);
-  return decideStop(plan, isForced ? [] : [task], plan.stopping);
+  const isForced = service !== undefined && updateIgnoresQuorum(service) && isTaskOutdated(task, service, plan.view);
+  return decideStop(plan, isForced ? [] : [task], plan.stoppingTaskIds);
 }
 
-function noteWait(plan: Plan, task: Task, { name, service, state, availableAt }: UnavailableMember): void {
-  plan.heeded.push(service.spec.name);
-  if (availableAt !== undefined) plan.wake(availableAt);
-  if (clusterLevel(plan.view) < QUORUM_LEVEL) return;
-  const since = task.awaited_member?.name === name ? task.awaited_member.since : rfc3339(plan.now);
+function recordWait(plan: ReconcilePlan, task: Task, { name, service, state, availableAt }: UnavailableMember): void {
+  plan.watchedServices.push(service.spec.name);
+  if (availableAt !== undefined) plan.scheduleWakeup(availableAt);
+  if (getClusterLevel(plan.view) < QUORUM_LEVEL) return;
+  const since = task.awaited_member?.name === name ? task.awaited_member.since : formatRfc3339(plan.now);
   plan.awaitMember(task, { name, service: service.spec.name, state, since });
 }
 
@@ -62,16 +62,17 @@ function noteWait(plan: Plan, task: Task, { name, service, state, availableAt }:
  * Clears `awaited_member` of tasks that no longer wait. Call it only for a plan without changes, since only such a plan
  * has examined all tasks.
  */
-export function clearEndedWaits(plan: Plan, service: Service): void {
+export function clearEndedWaits(plan: ReconcilePlan, service: Service): void {
   for (const task of plan.view.tasks.byService(service.id))
-    if (task.awaited_member && isWanted(task) && !plan.waiting.has(task.id) && !plan.full) plan.awaitMember(task, null);
+    if (task.awaited_member && isDesiredToRun(task) && !plan.deferredStopTaskIds.has(task.id) && !plan.isFull)
+      plan.awaitMember(task, null);
 }
 
 /**
  * Whether the update of a dependency waits for its quorum group, while the dependent itself is an unavailable member of
  * that group. They would wait for each other forever, so the dependent goes first.
  */
-export function awaitsDependent({ view, now }: Moment, dependency: Service, dependent: Service): boolean {
+export function isDependencyDeadlock({ view, now }: StoreMoment, dependency: Service, dependent: Service): boolean {
   if (!dependent.spec.quorum?.group) return false;
   const group = listGroupServices(view, dependent);
   // The dependency may be waiting through a chain of other services.
@@ -79,7 +80,7 @@ export function awaitsDependent({ view, now }: Moment, dependency: Service, depe
   if (!isWaiting || !group.some(({ id }) => id === dependency.id)) return false;
   const needsNewVersion = ({ name, state, task }: QuorumMember): boolean =>
     state !== 'available' && (isMemberBroken({ name, state }) || task?.status.state === 'new');
-  return listMembers(view, dependent, now).some(
+  return listQuorumMembers(view, dependent, now).some(
     (member) => member.service.id === dependent.id && needsNewVersion(member),
   );
 }

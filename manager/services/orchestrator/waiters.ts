@@ -2,7 +2,7 @@
  * An index of which services wait for which other services. Each task event causes a lookup, so a lookup costs only as
  * much as it finds.
  */
-export class Waiters {
+export class ServiceWaitIndex {
   /** The names of the awaited services, by the id of the waiting service. */
   readonly #awaited = new Map<string, readonly string[]>();
   /** The ids of the waiting services, by the name of the awaited service. */
@@ -18,7 +18,7 @@ export class Waiters {
     for (const name of names) this.#byName.set(name, (this.#byName.get(name) ?? new Set<string>()).add(serviceId));
   }
   /** Returns the ids of the services that wait for the named service, or without a name, for any service. */
-  of(name?: string): Iterable<string> {
+  findWaiting(name?: string): Iterable<string> {
     return name === undefined ? this.#awaited.keys() : (this.#byName.get(name) ?? []);
   }
 }

@@ -5,13 +5,13 @@
  * - Watches: proxies that are not serving with the desired image; that image's name and pinned digest.
  * - Writes: nothing. The node finds the copy when it next tries to start the proxy.
  */
-import { delayAfter } from '../../../lib/backoff.js';
+import { computeBackoffDelay } from '../../../lib/backoff.js';
 import { limits } from '../../../lib/limits.js';
 import { SYSTEM_IMAGES_LEVEL } from '../../../model/features/table.js';
-import { proxyImageOf } from '../../../model/route/settings.js';
+import { getProxyImage } from '../../../model/route/settings.js';
 import type { Node } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { nodeLevel } from '../../rules/objects/levels.js';
+import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { Watches } from '../../store/watches.js';
 import type { ImageSources } from './sources.js';
 
@@ -22,30 +22,33 @@ export class ProxyImageRelay extends KeyedLoop<LoopOptions & { sources: ImageSou
   readonly name = 'proxy-image-relay';
   protected override readonly concurrency = limits.image_copies_max;
   /** The number of attempts, by node id. */
-  readonly #tries = new Map<string, number>();
+  readonly #attempts = new Map<string, number>();
 
   protected enqueueAll(): void {
-    this.#tries.clear();
-    this.enqueueEach(this.options.store.view.nodes.values(), (node) => this.#mayLack(node) && this.enqueue(node.id));
+    this.#attempts.clear();
+    this.enqueueEach(
+      this.options.store.view.nodes.values(),
+      (node) => this.#mayLackImage(node) && this.enqueue(node.id),
+    );
   }
   protected readonly watches: Watches = {
     cluster: () => this.enqueueAll(),
-    node: ({ object }) => this.#mayLack(object) && !this.#tries.has(object.id) && this.enqueue(object.id),
+    node: ({ object }) => this.#mayLackImage(object) && !this.#attempts.has(object.id) && this.enqueue(object.id),
   };
 
-  #mayLack(node: Node): boolean {
+  #mayLackImage(node: Node): boolean {
     const proxy = node.description?.proxy;
-    if (!proxy?.problem || node.status.state !== 'ready' || nodeLevel(node) < SYSTEM_IMAGES_LEVEL) return false;
-    return proxy.state === 'failed' || proxy.image !== proxyImageOf(this.options.store.view.cluster());
+    if (!proxy?.problem || node.status.state !== 'ready' || getNodeLevel(node) < SYSTEM_IMAGES_LEVEL) return false;
+    return proxy.state === 'failed' || proxy.image !== getProxyImage(this.options.store.view.cluster());
   }
 
   protected async reconcile(nodeId: string): Promise<void> {
     const { store, sources } = this.options;
-    const [node, image] = [store.view.nodes.get(nodeId), proxyImageOf(store.view.cluster())];
-    if (!node || !this.#mayLack(node)) return void this.#tries.delete(nodeId);
-    const tries = (this.#tries.get(nodeId) ?? 0) + 1;
-    this.#tries.set(nodeId, tries);
+    const [node, image] = [store.view.nodes.get(nodeId), getProxyImage(store.view.cluster())];
+    if (!node || !this.#mayLackImage(node)) return void this.#attempts.delete(nodeId);
+    const attempts = (this.#attempts.get(nodeId) ?? 0) + 1;
+    this.#attempts.set(nodeId, attempts);
     await this.jobs.run((signal) => sources.supplySystemImage(image, nodeId, { mayPull: false, signal }));
-    this.enqueueAfter(nodeId, delayAfter(tries, limits.image_retry_ms_first, RETRY_MS_MAX));
+    this.enqueueAfter(nodeId, computeBackoffDelay(attempts, limits.image_retry_ms_first, RETRY_MS_MAX));
   }
 }

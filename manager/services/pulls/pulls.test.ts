@@ -1,28 +1,28 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { buildsOf } from '../../../engine/images/answers.js';
+import { listPlatformImages } from '../../../engine/images/platforms.js';
 import { HOUR, MINUTE, SimClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { copyName } from '../../../model/image/pulled.js';
+import { toImageCopyName } from '../../../model/image/pulled.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { makeCluster, makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import { neededBuilds } from '../images/cleaner.js';
+import { listNeededBuilds } from '../images/cleaner.js';
 import type { PullEngines } from './engines.js';
 import { PullRecorder } from './recorder.js';
 import { PullRelay } from './relay.js';
 import { ImageSources } from './sources.js';
-import { SpareImages } from './spares.js';
+import { SpareImageKeeper } from './spares.js';
 
 const DIGEST = `sha256:${'1'.repeat(64)}`;
 const IMAGE = `shop.example/web:1@${DIGEST}`;
 const LOGIN = Buffer.from('{"username":"ci","password":"token"}').toString('base64url');
-const builds = buildsOf({ Os: 'linux', Architecture: 'amd64' });
+const builds = listPlatformImages({ Os: 'linux', Architecture: 'amd64' });
 
 /** The manager m1 and the workers w1 to w3, of which w1 has the image. `full`: the nodes without room. */
 async function setUp(t: TestContext, full: string[] = []) {
@@ -66,7 +66,7 @@ async function setUp(t: TestContext, full: string[] = []) {
       );
     },
     hasName: (nodeId) => Promise.resolve(held.has(nodeId)),
-    configsOf: ({ imageId }) => Promise.resolve([imageId]),
+    listConfigDigests: ({ imageId }) => Promise.resolve([imageId]),
     copy: ({ from, accepted, to }) =>
       accepted === 'any' || accepted.includes(from.imageId)
         ? Promise.resolve(void held.set(to, from.imageId))
@@ -89,7 +89,7 @@ async function setUp(t: TestContext, full: string[] = []) {
     callNode,
   };
   const options = { ...base, registry, sources: new ImageSources(base) };
-  for (const loop of [new PullRecorder(options), new SpareImages(options), new PullRelay(options)]) {
+  for (const loop of [new PullRecorder(options), new SpareImageKeeper(options), new PullRelay(options)]) {
     loop.start();
     t.after(() => loop.stop());
   }
@@ -127,7 +127,7 @@ test('pulls: a manager pulls a private image too, and supplies it when the login
   registry.isOn = false;
   held.delete('w1');
   assert.equal(await failPull('shop_web', 'w3'), 'true');
-  assert.deepEqual(neededBuilds(store.view), [copyName(IMAGE)]);
+  assert.deepEqual(listNeededBuilds(store.view), [toImageCopyName(IMAGE)]);
 });
 
 test('pulls: a spare that was pruned returns without the registry', async (t) => {
@@ -186,7 +186,7 @@ test("pulls: a manager's failed pull is repeated before a CI job's login ends", 
 test('pulls: an image gets its spare although the manager cannot export it', async (t) => {
   const { engines, held, deploy, holders } = await setUp(t);
   held.set('m1', 'true').delete('w1');
-  engines.configsOf = () => Promise.reject(new Error('content digest not found'));
+  engines.listConfigDigests = () => Promise.reject(new Error('content digest not found'));
   await deploy('shop_web');
   assert.deepEqual(holders(), ['m1', 'w1']);
 });

@@ -8,8 +8,8 @@
 import type { Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
-import { taskReason } from '../../../model/reasons.js';
-import { isWanted } from '../../../model/task/state.js';
+import { getTaskReason } from '../../../model/reasons.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -18,30 +18,34 @@ import type { Watches } from '../../store/watches.js';
 import type { ImageSources } from './sources.js';
 
 /** A prune may remove the copy before the task has a container. */
-const CHECK_AGAIN: Millis = 30_000;
+const RECHECK_INTERVAL: Millis = 30_000;
 
-const isWaiting = (task: Task | undefined): task is Task =>
-  task !== undefined && task.expects_image && isWanted(task) && taskReason(task.status) === 'awaits_image';
+const isAwaitingImage = (task: Task | undefined): task is Task =>
+  task !== undefined && task.expects_image && isDesiredToRun(task) && getTaskReason(task.status) === 'awaits_image';
 
 export class PullRelay extends KeyedLoop<LoopOptions & { sources: ImageSources }> {
   readonly name = 'pull-relay';
   protected override readonly concurrency = limits.image_copies_max;
 
   protected enqueueAll(): void {
-    this.enqueueEach(this.options.store.view.tasks.values(), (task) => isWaiting(task) && this.enqueue(task.node_id));
+    this.enqueueEach(
+      this.options.store.view.tasks.values(),
+      (task) => isAwaitingImage(task) && this.enqueue(task.node_id),
+    );
   }
   protected readonly watches: Watches = {
-    task: ({ object }) => isWaiting(object) && this.enqueue(object.node_id),
+    task: ({ object }) => isAwaitingImage(object) && this.enqueue(object.node_id),
   };
 
   protected async reconcile(nodeId: string): Promise<void> {
     const { store, sources } = this.options;
-    const waiting = [...store.view.tasks.byNode(nodeId)].filter(isWaiting);
+    const waiting = [...store.view.tasks.byNode(nodeId)].filter(isAwaitingImage);
     const versions = groupBy(waiting, ({ service_id, spec }) => `${service_id} ${spec.container_spec.image}`);
     for (const tasks of versions.values()) {
-      const task = tasks.map(({ id }) => store.view.tasks.get(id)).find(isWaiting);
+      const task = tasks.map(({ id }) => store.view.tasks.get(id)).find(isAwaitingImage);
       if (!task) continue;
-      if (await this.jobs.run((signal) => sources.copy(task, nodeId, signal))) this.enqueueAfter(nodeId, CHECK_AGAIN);
+      if (await this.jobs.run((signal) => sources.copy(task, nodeId, signal)))
+        this.enqueueAfter(nodeId, RECHECK_INTERVAL);
       else await this.#endWaits(tasks);
     }
   }
@@ -50,7 +54,7 @@ export class PullRelay extends KeyedLoop<LoopOptions & { sources: ImageSources }
     return commitBatches(this.options.store, tasks, (view, batch) =>
       batch
         .map(({ id }) => view.tasks.get(id))
-        .filter(isWaiting)
+        .filter(isAwaitingImage)
         .map((task): StoreChange => ({ action: 'update', kind: 'task', object: { ...task, expects_image: false } })),
     );
   }

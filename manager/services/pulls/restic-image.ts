@@ -2,25 +2,32 @@
  * Makes sure that a node has the image of restic (the backup tool) before each call that runs it. Doing so only after a
  * failure would not work, since a call with an upload cannot be repeated.
  */
-import type { CallName, RequestOf } from '../../../model/volume/calls/calls.js';
+import type { NodeCallName, NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { ImageSources } from './sources.js';
 
-type AnyRequest = RequestOf<CallName>;
+type AnyRequest = NodeCallRequest<NodeCallName>;
 
 /**
  * Wraps `callNode`. If the node has the image only under its pinned digest or as a copy, the request is changed to use
  * that name.
  */
-export function supplyResticImage(sources: ImageSources, callNode: CallNode): CallNode {
+export function withResticImage(sources: ImageSources, callNode: CallNode): CallNode {
   return async (nodeId, name, request, options) => {
     const image = readImage(request);
     if (image === undefined) return callNode(nodeId, name, request, options);
-    const named = image || DEFAULT_RESTIC_IMAGE;
+    const requestedImage = image || DEFAULT_RESTIC_IMAGE;
     // If the image cannot be supplied, the node pulls the tag itself, and reports why that fails.
-    const held = (await sources.supplySystemImage(named, nodeId, { mayPull: true, signal: options.signal })) ?? named;
-    return callNode(nodeId, name, held === named ? request : { ...request, ...replaceImage(request, held) }, options);
+    const localName =
+      (await sources.supplySystemImage(requestedImage, nodeId, { mayPull: true, signal: options.signal })) ??
+      requestedImage;
+    return callNode(
+      nodeId,
+      name,
+      localName === requestedImage ? request : { ...request, ...replaceImage(request, localName) },
+      options,
+    );
   };
 }
 

@@ -3,25 +3,25 @@
  * pull record (the proof that the registry has shown the image to the service), and system images (the proxy and
  * restic), which the cluster pins to a digest.
  */
-import { buildFor, hostOf } from '../../../engine/images/answers.js';
+import { choosePlatformImage, getHostPlatform } from '../../../engine/images/platforms.js';
 import type { Millis } from '../../../lib/clock.js';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { inTime } from '../../../lib/within.js';
+import { runWithTimeout } from '../../../lib/timeout.js';
 import { PULLS_LEVEL, SYSTEM_IMAGES_LEVEL } from '../../../model/features/table.js';
-import { copyName, pullRecordOf } from '../../../model/image/pulled.js';
-import { digestOf } from '../../../model/image/reference.js';
+import { toImageCopyName, findPullRecord } from '../../../model/image/pulled.js';
+import { getImageDigest } from '../../../model/image/reference.js';
 import { findSystemImage } from '../../../model/image/system-images.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import type { SystemImage } from '../../../proto/gen/swarm/v1/SystemImage.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
-import { nodeLevel } from '../../rules/objects/levels.js';
+import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/kinds.js';
-import { isTrusted } from '../images/decide.js';
+import { isTrustedManager } from '../images/decide.js';
 import type { ImageOnNode, PullEngines } from './engines.js';
-import { loginOf } from './recorder.js';
+import { getTaskLogin } from './recorder.js';
 
 interface Options extends Pick<LoopOptions, 'store' | 'clock' | 'log'> {
   engines: PullEngines;
@@ -35,9 +35,9 @@ interface Options extends Pick<LoopOptions, 'store' | 'clock' | 'log'> {
 const FAILED_COPIES_MAX = 3;
 
 /** Identifies a version of a service, as a task does. */
-type Version = Pick<Task, 'service_id' | 'spec' | 'run'>;
+type ServiceVersion = Pick<Task, 'service_id' | 'spec' | 'run'>;
 
-interface WantedImage {
+interface RequestedImage {
   /** The image with its digest, unless it is a system image that is not pinned. */
   image: string;
   login: string;
@@ -51,29 +51,30 @@ interface WantedImage {
   tagAs?: string;
 }
 
-function describeVersion(view: StoreView, { service_id, run, spec }: Version): WantedImage | undefined {
+function toRequestedImage(view: StoreView, { service_id, run, spec }: ServiceVersion): RequestedImage | undefined {
   const service = view.services.get(run?.service_id ?? service_id);
-  const record = pullRecordOf(service, spec);
+  const record = findPullRecord(service, spec);
   return (
-    service && record && { image: spec.container_spec.image, login: loginOf(spec), configs: record.configs, service }
+    service &&
+    record && { image: spec.container_spec.image, login: getTaskLogin(spec), configs: record.configs, service }
   );
 }
 
-const describeSystemImage = ({ pin, configs }: SystemImage): WantedImage => ({
+const toRequestedSystemImage = ({ pin, configs }: SystemImage): RequestedImage => ({
   image: pin,
   login: '',
   configs,
-  tagAs: copyName(pin),
+  tagAs: toImageCopyName(pin),
 });
 
 /**
  * Returns the reachable nodes that most likely have the image: first the managers, then nodes with tasks of the
  * service, then nodes that meet its constraints.
  */
-export function likelyHolders(view: StoreView, service: Service | undefined): Node[] {
+export function listLikelyHolders(view: StoreView, service: Service | undefined): Node[] {
   const withTasks = new Set(Array.from(service ? view.tasks.byService(service.id) : [], ({ node_id }) => node_id));
   const rank = (node: Node): number =>
-    isTrusted(node) ? 0 : withTasks.has(node.id) ? 1 : service && fitsPlacement(node, service) ? 2 : 3;
+    isTrustedManager(node) ? 0 : withTasks.has(node.id) ? 1 : service && fitsPlacement(node, service) ? 2 : 3;
   return [...view.nodes.values()]
     .filter(({ status, description }) => status.state === 'ready' && description?.tunnels)
     .map((node) => ({ node, rank: rank(node) }))
@@ -91,22 +92,24 @@ export class ImageSources {
   }
 
   find(nodeId: string, image: string, signal: AbortSignal): Promise<ImageOnNode | undefined> {
-    return this.#attempt({ step: 'inspect', image, nodeId, ms: limits.image_inspect_ms, signal }, (limited) =>
-      this.#options.engines.find(nodeId, image, limited),
+    return this.#tryStep({ step: 'inspect', image, nodeId, ms: limits.image_inspect_ms, signal }, (timeoutSignal) =>
+      this.#options.engines.find(nodeId, image, timeoutSignal),
     );
   }
 
   /** Returns whether the node has the image afterwards. Does nothing for a service without a pull record. */
-  async pullOrCopy(version: Version, nodeId: string, signal: AbortSignal): Promise<boolean> {
-    const wanted = describeVersion(this.#options.store.view, version);
-    if (!wanted) return false;
-    return (await this.find(nodeId, wanted.image, signal)) !== undefined || this.#fetch(wanted, nodeId, signal);
+  async pullOrCopy(version: ServiceVersion, nodeId: string, signal: AbortSignal): Promise<boolean> {
+    const requested = toRequestedImage(this.#options.store.view, version);
+    if (!requested) return false;
+    return (
+      (await this.find(nodeId, requested.image, signal)) !== undefined || this.#pullThenCopy(requested, nodeId, signal)
+    );
   }
 
   /** Like `pullOrCopy`, but does not try to pull. */
-  async copy(version: Version, to: string, signal: AbortSignal): Promise<boolean> {
-    const wanted = describeVersion(this.#options.store.view, version);
-    return wanted !== undefined && this.#copy(wanted, to, signal);
+  async copy(version: ServiceVersion, to: string, signal: AbortSignal): Promise<boolean> {
+    const requested = toRequestedImage(this.#options.store.view, version);
+    return requested !== undefined && this.#copy(requested, to, signal);
   }
 
   /** Returns the image as the node has it afterwards, or undefined if it could not be supplied. */
@@ -115,9 +118,9 @@ export class ImageSources {
     nodeId: string,
     signal: AbortSignal,
   ): Promise<ImageOnNode | undefined> {
-    const wanted = describeSystemImage(pinned);
-    const find = () => this.find(nodeId, wanted.image, signal);
-    return (await find()) ?? ((await this.#fetch(wanted, nodeId, signal)) ? find() : undefined);
+    const requested = toRequestedSystemImage(pinned);
+    const find = () => this.find(nodeId, requested.image, signal);
+    return (await find()) ?? ((await this.#pullThenCopy(requested, nodeId, signal)) ? find() : undefined);
   }
 
   /**
@@ -131,11 +134,11 @@ export class ImageSources {
   ): Promise<string | undefined> {
     const { store, engines } = this.#options;
     const node = store.view.nodes.get(nodeId);
-    if (node?.status.state !== 'ready' || nodeLevel(node) < SYSTEM_IMAGES_LEVEL) return undefined;
+    if (node?.status.state !== 'ready' || getNodeLevel(node) < SYSTEM_IMAGES_LEVEL) return undefined;
     const step = { step: 'inspect', image, nodeId, ms: limits.image_inspect_ms, signal };
-    const state = await this.#attempt(step, async (limited) => {
-      const holding = await engines.find(nodeId, image, limited);
-      return holding ?? ((await engines.hasName(nodeId, image, limited)) ? 'incomplete' : 'missing');
+    const state = await this.#tryStep(step, async (timeoutSignal) => {
+      const imageOnNode = await engines.find(nodeId, image, timeoutSignal);
+      return imageOnNode ?? ((await engines.hasName(nodeId, image, timeoutSignal)) ? 'incomplete' : 'missing');
     });
     if (typeof state !== 'string') return state?.name;
 
@@ -144,38 +147,39 @@ export class ImageSources {
       return (await this.pullOrCopySystemImage(pinned, nodeId, signal))?.name;
     // A digest that is not pinned is not copied: no node would look for the copy, and the image cleaner would remove
     // it.
-    if (!pinned && digestOf(image) !== '') return undefined;
-    const wanted = pinned ? describeSystemImage(pinned) : { image, login: '', configs: [] };
-    if (!(await this.#copy(wanted, nodeId, signal))) return undefined;
-    return (await this.find(nodeId, wanted.image, signal))?.name;
+    if (!pinned && getImageDigest(image) !== '') return undefined;
+    const requested = pinned ? toRequestedSystemImage(pinned) : { image, login: '', configs: [] };
+    if (!(await this.#copy(requested, nodeId, signal))) return undefined;
+    return (await this.find(nodeId, requested.image, signal))?.name;
   }
 
-  async #fetch(wanted: WantedImage, nodeId: string, signal: AbortSignal): Promise<boolean> {
-    const { image, login, tagAs } = wanted;
+  async #pullThenCopy(requested: RequestedImage, nodeId: string, signal: AbortSignal): Promise<boolean> {
+    const { image, login, tagAs } = requested;
     const request = { image, login, neverPull: false, ...(tagAs && { tagAs }) };
-    await this.#attempt({ step: 'pull', image, nodeId, ms: limits.image_copy_ms, signal }, (limited) =>
-      this.#options.callNode(nodeId, 'image-prepare', request, { signal: limited }),
+    await this.#tryStep({ step: 'pull', image, nodeId, ms: limits.image_copy_ms, signal }, (timeoutSignal) =>
+      this.#options.callNode(nodeId, 'image-prepare', request, { signal: timeoutSignal }),
     );
-    return this.#copy(wanted, nodeId, signal);
+    return this.#copy(requested, nodeId, signal);
   }
 
-  async #copy({ image, configs, service }: WantedImage, to: string, signal: AbortSignal): Promise<boolean> {
+  async #copy({ image, configs, service }: RequestedImage, to: string, signal: AbortSignal): Promise<boolean> {
     const { store, engines } = this.#options;
     const { view } = store;
     const target = view.nodes.get(to);
     // An older node would not look for the copy.
-    if (!target || nodeLevel(target) < PULLS_LEVEL) return false;
+    if (!target || getNodeLevel(target) < PULLS_LEVEL) return false;
     if (await this.find(to, image, signal)) return true;
     let failures = 0;
-    for (const node of likelyHolders(view, service)) {
-      if (node.id === to || (!isTrusted(node) && configs.length === 0)) continue;
+    for (const node of listLikelyHolders(view, service)) {
+      if (node.id === to || (!isTrustedManager(node) && configs.length === 0)) continue;
       const from = await this.find(node.id, image, signal);
-      const choice = from && buildFor(from.builds, hostOf(target.description));
+      const choice = from && choosePlatformImage(from.builds, getHostPlatform(target.description));
       if (!from || !choice || choice.runs === 'perhaps') continue;
-      const accepted = isTrusted(node) ? 'any' : configs;
-      const isCopied = await this.#attempt(
+      const accepted = isTrustedManager(node) ? 'any' : configs;
+      const isCopied = await this.#tryStep(
         { step: 'copy', image, nodeId: node.id, ms: limits.image_copy_ms, signal },
-        (limited) => engines.copy({ image, from, build: choice.build, accepted, to }, limited).then(() => true),
+        (timeoutSignal) =>
+          engines.copy({ image, from, build: choice.build, accepted, to }, timeoutSignal).then(() => true),
       );
       if (isCopied) return true;
       if (++failures === FAILED_COPIES_MAX) break;
@@ -183,7 +187,7 @@ export class ImageSources {
     return false;
   }
 
-  async #attempt<Result>(
+  async #tryStep<Result>(
     {
       step,
       image,
@@ -195,10 +199,10 @@ export class ImageSources {
   ): Promise<Result | undefined> {
     const { clock, log } = this.#options;
     try {
-      return await inTime(clock, { ms, signal }, work);
+      return await runWithTimeout(clock, { ms, signal }, work);
     } catch (error) {
       signal.throwIfAborted();
-      log.info({ image, node: nodeId, reason: messageOf(error) }, `cannot ${step} an image`);
+      log.info({ image, node: nodeId, reason: getErrorMessage(error) }, `cannot ${step} an image`);
       return undefined;
     }
   }

@@ -7,48 +7,50 @@
  *   come or go.
  * - Writes: `PulledImage.configs`.
  */
-import { buildFor, hostOf } from '../../../engine/images/answers.js';
-import { delayAfter } from '../../../lib/backoff.js';
+import { choosePlatformImage, getHostPlatform } from '../../../engine/images/platforms.js';
+import { computeBackoffDelay } from '../../../lib/backoff.js';
 import type { Cancel, Millis } from '../../../lib/clock.js';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { PULLS_LEVEL } from '../../../model/features/table.js';
-import { isPulledByDigest, pullRecordOf } from '../../../model/image/pulled.js';
-import { hasSecret } from '../../../model/image/registry-login.js';
+import { isPulledByDigest, findPullRecord } from '../../../model/image/pulled.js';
+import { hasLoginSecret } from '../../../model/image/registry-login.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import type { Node, Service } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { nodeLevel } from '../../rules/objects/levels.js';
+import { getNodeLevel } from '../../rules/objects/levels.js';
 import type { Watches } from '../../store/watches.js';
-import { isTrusted } from '../images/decide.js';
+import { isTrustedManager } from '../images/decide.js';
 import type { ImageOnNode, PullEngines } from './engines.js';
-import { loginOf, recording } from './recorder.js';
-import { likelyHolders, type ImageSources } from './sources.js';
+import { getTaskLogin, storePullRecord } from './recorder.js';
+import { listLikelyHolders, type ImageSources } from './sources.js';
 
-const HOLDERS = 2;
+const HOLDERS_MIN = 2;
 /** Lets the tasks of a lost node be replaced first. */
-const AFTER_NODE_CHANGE: Millis = 10_000;
+const NODE_CHANGE_DELAY: Millis = 10_000;
 /** Nodes are polled, since no event reports a prune. */
-const CHECK_AGAIN: Millis = 600_000;
+const RECHECK_INTERVAL: Millis = 600_000;
 /**
  * The first retry comes while a CI job's credentials are still valid. Later retries are rare, since the credentials may
  * have expired.
  */
-const retryAfter = (failures: number): Millis =>
-  delayAfter(failures, limits.image_retry_ms_first, limits.registry_pause_ms_max, 10);
+const computeRetryDelay = (failures: number): Millis =>
+  computeBackoffDelay(failures, limits.image_retry_ms_first, limits.registry_pause_ms_max, 10);
 
 interface Options extends LoopOptions {
   sources: ImageSources;
-  engines: Pick<PullEngines, 'configsOf'>;
+  engines: Pick<PullEngines, 'listConfigDigests'>;
   callNode: CallNode;
 }
 
-const isPrivate = ({ spec }: Service): boolean => hasSecret(loginOf(spec.task_template));
-const recordOf = (service: Service | undefined) => service && pullRecordOf(service, service.spec.task_template);
-const pullOf = (service: Service): string => `${recordOf(service)?.name} ${loginOf(service.spec.task_template)}`;
+const isPrivate = ({ spec }: Service): boolean => hasLoginSecret(getTaskLogin(spec.task_template));
+const findCurrentRecord = (service: Service | undefined) =>
+  service && findPullRecord(service, service.spec.task_template);
+const getPullKey = (service: Service): string =>
+  `${findCurrentRecord(service)?.name} ${getTaskLogin(service.spec.task_template)}`;
 
-export class SpareImages extends KeyedLoop<Options> {
+export class SpareImageKeeper extends KeyedLoop<Options> {
   readonly name = 'spare-images';
   protected override readonly concurrency = limits.image_copies_max;
   /** For each service, the number of consecutive failures since its image or credentials last changed. */
@@ -67,9 +69,12 @@ export class SpareImages extends KeyedLoop<Options> {
 
   protected enqueueAll(): void {
     const { store, clock } = this.options;
-    this.#cancelSurvey ??= clock.after(AFTER_NODE_CHANGE, () => {
+    this.#cancelSurvey ??= clock.after(NODE_CHANGE_DELAY, () => {
       this.#cancelSurvey = undefined;
-      this.enqueueEach(store.view.services.values(), (service) => recordOf(service) && this.enqueue(service.id));
+      this.enqueueEach(
+        store.view.services.values(),
+        (service) => findCurrentRecord(service) && this.enqueue(service.id),
+      );
     });
   }
   protected readonly watches: Watches = {
@@ -78,7 +83,7 @@ export class SpareImages extends KeyedLoop<Options> {
     service: (event) => {
       const { id, pulled_images } = event.object;
       if (pulled_images.length === 0) return;
-      if (event.action === 'update' && pullOf(event.old) === pullOf(event.object)) return;
+      if (event.action === 'update' && getPullKey(event.old) === getPullKey(event.object)) return;
       this.#failures.delete(id);
       this.#settled.delete(id);
       this.enqueue(id);
@@ -89,7 +94,7 @@ export class SpareImages extends KeyedLoop<Options> {
       if (!status.container_status || !isPulledByDigest(spec) || this.#settled.has(service_id)) return;
       const { services, nodes } = this.options.store.view;
       const [service, node] = [services.get(service_id), nodes.get(node_id)];
-      if (service && node && (isPrivate(service) || isTrusted(node))) this.enqueue(service_id);
+      if (service && node && (isPrivate(service) || isTrustedManager(node))) this.enqueue(service_id);
     },
   };
 
@@ -97,63 +102,69 @@ export class SpareImages extends KeyedLoop<Options> {
     const { store, log } = this.options;
     const service = store.view.services.get(id);
     this.#settled.delete(id);
-    if (!service || !recordOf(service) || (!isPrivate(service) && this.#isVerifiable(service))) return;
-    const nodes = likelyHolders(store.view, service);
-    if (nodes.length < HOLDERS) return;
-    const hasWorked = await this.jobs
-      .inTime(limits.image_copy_ms, (signal) =>
-        isPrivate(service) ? this.#tend(service, nodes, signal) : this.#learnPublic(service, nodes, signal),
+    if (!service || !findCurrentRecord(service) || (!isPrivate(service) && this.#isVerifiable(service))) return;
+    const nodes = listLikelyHolders(store.view, service);
+    if (nodes.length < HOLDERS_MIN) return;
+    const hasSucceeded = await this.jobs
+      .runWithTimeout(limits.image_copy_ms, (signal) =>
+        isPrivate(service)
+          ? this.#ensureSpares(service, nodes, signal)
+          : this.#recordPublicConfigs(service, nodes, signal),
       )
       .catch((error: unknown) => {
         this.jobs.signal.throwIfAborted();
-        log.warn({ service: service.spec.name, reason: messageOf(error) }, 'cannot keep a spare copy of an image');
+        log.warn(
+          { service: service.spec.name, reason: getErrorMessage(error) },
+          'cannot keep a spare copy of an image',
+        );
         return false;
       });
-    const failures = hasWorked ? 0 : (this.#failures.get(id) ?? 0) + 1;
+    const failures = hasSucceeded ? 0 : (this.#failures.get(id) ?? 0) + 1;
     this.#failures.set(id, failures);
-    if (isPrivate(service)) this.enqueueAfter(id, hasWorked ? CHECK_AGAIN : retryAfter(failures));
+    if (isPrivate(service)) this.enqueueAfter(id, hasSucceeded ? RECHECK_INTERVAL : computeRetryDelay(failures));
   }
 
   /** Queries only managers that have run the image, and only if there are workers whose copies need verification. */
-  async #learnPublic(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
+  async #recordPublicConfigs(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
     const { store, sources } = this.options;
-    if (nodes.every(isTrusted)) return true;
+    if (nodes.every(isTrustedManager)) return true;
     const withTasks = new Set(Array.from(store.view.tasks.byService(service.id), ({ node_id }) => node_id));
-    for (const { id } of nodes.filter((node) => isTrusted(node) && withTasks.has(node.id))) {
-      const holding = await sources.find(id, service.spec.task_template.container_spec.image, signal);
-      if (!holding) continue;
+    for (const { id } of nodes.filter((node) => isTrustedManager(node) && withTasks.has(node.id))) {
+      const imageOnNode = await sources.find(id, service.spec.task_template.container_spec.image, signal);
+      if (!imageOnNode) continue;
       this.#settled.add(service.id);
-      return this.#learn(service, holding, signal);
+      return this.#recordConfigs(service, imageOnNode, signal);
     }
     return true;
   }
 
   /** Returns false if a node has failed to get or to export the image. */
-  async #tend(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
+  async #ensureSpares(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
     const { sources } = this.options;
     const spec = service.spec.task_template;
-    const holdings = new Map<Node, ImageOnNode>();
-    let isLearned = true;
-    const ask = async (node: Node): Promise<void> => {
-      const holding = await sources.find(node.id, spec.container_spec.image, signal);
-      if (holding) holdings.set(node, holding);
-      if (holding && isTrusted(node)) isLearned = await this.#learn(service, holding, signal);
+    const holders = new Map<Node, ImageOnNode>();
+    let areConfigsRecorded = true;
+    const inspect = async (node: Node): Promise<void> => {
+      const imageOnNode = await sources.find(node.id, spec.container_spec.image, signal);
+      if (imageOnNode) holders.set(node, imageOnNode);
+      if (imageOnNode && isTrustedManager(node))
+        areConfigsRecorded = await this.#recordConfigs(service, imageOnNode, signal);
     };
-    for (const node of nodes) if (holdings.size < HOLDERS) await ask(node);
+    for (const node of nodes) if (holders.size < HOLDERS_MIN) await inspect(node);
     // Only a node that has the image can tell its size.
-    const [model] = holdings.values();
-    if (!model) return true;
+    const [sample] = holders.values();
+    if (!sample) return true;
     this.#settled.add(service.id);
 
     let failures = 0;
     for (const node of nodes) {
-      const isNeeded = holdings.size < HOLDERS || (isTrusted(node) && !this.#isVerifiable(service));
-      if (!isNeeded || holdings.has(node) || !mayHold(node, service, model)) continue;
-      if (!(await this.#hasRoom(node, model, signal))) continue;
-      if (await sources.pullOrCopy({ service_id: service.id, spec, run: null }, node.id, signal)) await ask(node);
-      else if (++failures === HOLDERS) break; // the cause is probably not on the nodes
+      const isNeeded = holders.size < HOLDERS_MIN || (isTrustedManager(node) && !this.#isVerifiable(service));
+      if (!isNeeded || holders.has(node) || !mayHoldImage(node, service, sample)) continue;
+      if (!(await this.#hasRoom(node, sample, signal))) continue;
+      if (await sources.pullOrCopy({ service_id: service.id, spec, run: null }, node.id, signal)) await inspect(node);
+      else if (++failures === HOLDERS_MIN) break; // the cause is probably not on the nodes
     }
-    return failures === 0 && isLearned;
+    return failures === 0 && areConfigsRecorded;
   }
 
   async #hasRoom({ id }: Node, { bytes }: ImageOnNode, signal: AbortSignal): Promise<boolean> {
@@ -162,38 +173,41 @@ export class SpareImages extends KeyedLoop<Options> {
       return (await callNode(id, 'image-room', { bytes }, { signal })).fits;
     } catch (error) {
       signal.throwIfAborted();
-      log.debug({ node: id, reason: messageOf(error) }, 'the node does not say whether it has room for an image');
+      log.debug({ node: id, reason: getErrorMessage(error) }, 'the node does not say whether it has room for an image');
       return false;
     }
   }
 
   #isVerifiable({ id, spec }: Service): boolean {
-    return Boolean(pullRecordOf(this.options.store.view.services.get(id), spec.task_template)?.configs.length);
+    return Boolean(findPullRecord(this.options.store.view.services.get(id), spec.task_template)?.configs.length);
   }
 
   /**
    * Stores the digests of the image's configurations. Returns false if the manager cannot provide them. With
    * containerd, that takes an export of the whole image.
    */
-  async #learn(service: Service, ofManager: ImageOnNode, signal: AbortSignal): Promise<boolean> {
+  async #recordConfigs(service: Service, managerImage: ImageOnNode, signal: AbortSignal): Promise<boolean> {
     const { store, engines, log } = this.options;
     if (this.#isVerifiable(service)) return true;
-    const configs = await engines.configsOf(ofManager, signal).catch((error: unknown) => {
+    const configs = await engines.listConfigDigests(managerImage, signal).catch((error: unknown) => {
       signal.throwIfAborted();
-      log.warn({ service: service.spec.name, reason: messageOf(error) }, 'cannot read the configuration of an image');
+      log.warn(
+        { service: service.spec.name, reason: getErrorMessage(error) },
+        'cannot read the configuration of an image',
+      );
       return [];
     });
     if (configs.length === 0) return false;
     await store.update((view) => {
-      const record = pullRecordOf(view.services.get(service.id), service.spec.task_template);
-      return record ? recording(view, service.id, { ...record, configs }) : [];
+      const record = findPullRecord(view.services.get(service.id), service.spec.task_template);
+      return record ? storePullRecord(view, service.id, { ...record, configs }) : [];
     });
     return true;
   }
 }
 
 /** A worker that may not run the service gets neither its credentials nor its image. */
-const mayHold = (node: Node, service: Service, { builds }: ImageOnNode): boolean =>
-  nodeLevel(node) >= PULLS_LEVEL &&
-  buildFor(builds, hostOf(node.description))?.runs === 'natively' &&
-  (isTrusted(node) || (node.spec.availability === 'active' && fitsPlacement(node, service)));
+const mayHoldImage = (node: Node, service: Service, { builds }: ImageOnNode): boolean =>
+  getNodeLevel(node) >= PULLS_LEVEL &&
+  choosePlatformImage(builds, getHostPlatform(node.description))?.runs === 'natively' &&
+  (isTrustedManager(node) || (node.spec.availability === 'active' && fitsPlacement(node, service)));

@@ -1,30 +1,30 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { buildsOf } from '../../../engine/images/answers.js';
+import { listPlatformImages } from '../../../engine/images/platforms.js';
 import { HOUR, MINUTE, SimClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { grantedStackOf } from '../../../model/image/built.js';
-import { copyName } from '../../../model/image/pulled.js';
-import { digestOf } from '../../../model/image/reference.js';
-import { PROXY_IMAGE } from '../../../model/route/settings.js';
+import { findGrantedImageStack } from '../../../model/image/built.js';
+import { toImageCopyName } from '../../../model/image/pulled.js';
+import { getImageDigest } from '../../../model/image/reference.js';
+import { DEFAULT_PROXY_IMAGE } from '../../../model/route/settings.js';
 import { parseRoute } from '../../../model/route/syntax.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
 import { makeBackupTarget, makeCluster, makeNetwork, makeNode, makeService } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
-import { neededBuilds } from '../images/cleaner.js';
+import { listNeededBuilds } from '../images/cleaner.js';
 import type { PullEngines } from './engines.js';
 import { ProxyImageRelay } from './proxy-relay.js';
-import { supplyResticImage } from './restic-image.js';
+import { withResticImage } from './restic-image.js';
 import { ImageSources } from './sources.js';
 import { SystemImageKeeper } from './system-images.js';
 
 const DIGEST = `sha256:${'1'.repeat(64)}`;
-const [PROXY_PIN, RESTIC_PIN] = [`${PROXY_IMAGE}@${DIGEST}`, `${DEFAULT_RESTIC_IMAGE}@${DIGEST}`];
+const [PROXY_PIN, RESTIC_PIN] = [`${DEFAULT_PROXY_IMAGE}@${DIGEST}`, `${DEFAULT_RESTIC_IMAGE}@${DIGEST}`];
 const target = makeBackupTarget({ id: 't', spec: { name: 'vault' } });
 
 /** A swarm with the manager m1, a route and a backup target. */
@@ -48,10 +48,10 @@ async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVE
         ? Promise.resolve({ digest: registry.digest, platforms: [] })
         : Promise.reject(swarmError('IMAGE_NOT_FOUND', { image, detail: 'connection refused' })),
   };
-  const builds = buildsOf({ Os: 'linux', Architecture: 'amd64' });
+  const builds = listPlatformImages({ Os: 'linux', Architecture: 'amd64' });
   const engines: PullEngines = {
     find: (nodeId, image) => {
-      const name = [image, copyName(image)].find((each) => held.has(`${nodeId} ${each}`)) ?? '';
+      const name = [image, toImageCopyName(image)].find((each) => held.has(`${nodeId} ${each}`)) ?? '';
       const imageId = held.get(`${nodeId} ${name}`);
       return Promise.resolve(
         imageId && imageId !== 'incomplete'
@@ -60,10 +60,12 @@ async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVE
       );
     },
     hasName: (nodeId, image) => Promise.resolve(held.has(`${nodeId} ${image}`)),
-    configsOf: ({ imageId }) => Promise.resolve([imageId]),
+    listConfigDigests: ({ imageId }) => Promise.resolve([imageId]),
     copy: ({ image, from, accepted, to }) =>
       accepted === 'any' || accepted.includes(from.imageId)
-        ? Promise.resolve(void held.set(`${to} ${digestOf(image) ? copyName(image) : image}`, from.imageId))
+        ? Promise.resolve(
+            void held.set(`${to} ${getImageDigest(image) ? toImageCopyName(image) : image}`, from.imageId),
+          )
         : Promise.reject(new Error('other content')),
   };
   const callNode = (async (id: string, name: string, request: object) => {
@@ -80,7 +82,7 @@ async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVE
     t.after(() => loop.stop());
   }
   const join = (id: string, state: 'serving' | 'failed' = 'serving', level = feature_level) => {
-    const proxy = { state, problem: state === 'failed' ? 'no image' : '', image: PROXY_IMAGE };
+    const proxy = { state, problem: state === 'failed' ? 'no image' : '', image: DEFAULT_PROXY_IMAGE };
     const platform = { os: 'linux', architecture: 'x86_64' };
     const description = { hostname: id, platform, tunnels: true, feature_level: level, proxy };
     const role = id.startsWith('m') && { spec: { role: 'manager' as const }, manager_status: {} };
@@ -93,7 +95,7 @@ async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVE
   await write({ action: 'create', kind: 'backup_target', object: target });
   /** Returns the image with which the node runs restic. */
   const runRestic = async (id: string): Promise<string | undefined> => {
-    const call = supplyResticImage(options.sources, callNode);
+    const call = withResticImage(options.sources, callNode);
     const { signal } = new AbortController();
     const { warnings } = await call(id, 'target-check', { target: target.spec, create: false }, { signal });
     return warnings[0] === '' ? DEFAULT_RESTIC_IMAGE : warnings[0];
@@ -120,12 +122,12 @@ test('system images: without the registry, new nodes get copies, which no role b
   const { store, held, registry, join, runRestic } = await setUp(t);
   registry.isOn = false;
   await join('w1', 'failed');
-  assert.equal(held.get(`w1 ${copyName(PROXY_PIN)}`), 'true');
-  assert.equal(await runRestic('w1'), copyName(RESTIC_PIN));
+  assert.equal(held.get(`w1 ${toImageCopyName(PROXY_PIN)}`), 'true');
+  assert.equal(await runRestic('w1'), toImageCopyName(RESTIC_PIN));
   await join('m2');
-  assert.equal(held.get(`m2 ${copyName(RESTIC_PIN)}`), 'true');
-  assert.deepEqual(neededBuilds(store.view).sort(), [PROXY_PIN, RESTIC_PIN].map(copyName).sort());
-  assert.equal(grantedStackOf(['*', 'pulled.images'], copyName(PROXY_PIN)), undefined);
+  assert.equal(held.get(`m2 ${toImageCopyName(RESTIC_PIN)}`), 'true');
+  assert.deepEqual(listNeededBuilds(store.view).sort(), [PROXY_PIN, RESTIC_PIN].map(toImageCopyName).sort());
+  assert.equal(findGrantedImageStack(['*', 'pulled.images'], toImageCopyName(PROXY_PIN)), undefined);
 });
 
 test('system images: a worker supplies only the true image, and a node keeps an image that was pushed', async (t) => {
@@ -135,7 +137,7 @@ test('system images: a worker supplies only the true image, and a node keeps an 
   held.set(`w1 ${PROXY_PIN}`, 'false').set(`w2 ${PROXY_PIN}`, 'true').set(`w3 ${DEFAULT_RESTIC_IMAGE}`, 'pushed');
   for (const id of ['w1', 'w2']) await join(id);
   await join('w3', 'failed');
-  assert.equal(held.get(`w3 ${copyName(PROXY_PIN)}`), 'true');
+  assert.equal(held.get(`w3 ${toImageCopyName(PROXY_PIN)}`), 'true');
   assert.equal(await runRestic('w3'), DEFAULT_RESTIC_IMAGE);
 });
 
@@ -145,8 +147,8 @@ test('system images: a pulled pin survives a prune of the images without a tag',
   await runRestic('w1');
   for (const key of held.keys()) if (key.includes('@')) held.delete(key);
   registry.isOn = false;
-  assert.equal(await runRestic('w1'), copyName(RESTIC_PIN));
-  assert.ok(held.has(`m1 ${copyName(PROXY_PIN)}`));
+  assert.equal(await runRestic('w1'), toImageCopyName(RESTIC_PIN));
+  assert.ok(held.has(`m1 ${toImageCopyName(PROXY_PIN)}`));
 });
 
 test('system images: an older node pulls the tag, since it would leave a pin without one', async (t) => {
@@ -157,7 +159,7 @@ test('system images: an older node pulls the tag, since it would leave a pin wit
 
 test("system images: without a pin, new nodes get a manager's image, and never a worker's", async (t) => {
   const { clock, held, join, runRestic } = await setUp(t, { isOn: false });
-  const images = [PROXY_IMAGE, DEFAULT_RESTIC_IMAGE];
+  const images = [DEFAULT_PROXY_IMAGE, DEFAULT_RESTIC_IMAGE];
   const listHeld = () => images.map((image) => held.get(`w2 ${image}`));
   for (const image of images) held.set(`w1 ${image}`, 'false');
   await join('w1');
@@ -175,7 +177,7 @@ test('system images: no call waits for a registry if the node has the image in p
   await join('w1');
   const { mock } = t.mock.method(registry, 'distribution');
   held.set(`w1 ${DEFAULT_RESTIC_IMAGE}`, 'incomplete');
-  assert.equal(await runRestic('w1'), copyName(RESTIC_PIN));
+  assert.equal(await runRestic('w1'), toImageCopyName(RESTIC_PIN));
   engines.find = () => Promise.reject(new Error('the engine does not answer'));
   assert.equal(await runRestic('w1'), DEFAULT_RESTIC_IMAGE);
   assert.equal(mock.callCount(), 0);

@@ -2,31 +2,32 @@
  * Suggests a rebalance in `swarm status`. Tasks do not move back by themselves after a drain, so all replicas of a
  * service may end up on one node, whose loss would take the service down.
  */
-import { mapInSteps, type Steps } from '../../../lib/slices.js';
-import { someOf } from '../../../lib/some-of.js';
-import { localVolumes } from '../../../model/service/local-volumes.js';
-import { isWanted } from '../../../model/task/state.js';
+import { mapInSteps, type PausableWork } from '../../../lib/slices.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Service } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { planMoves } from './plan.js';
-import { byName } from './rebalance.js';
+import { planRebalanceMoves } from './plan.js';
+import { sortServicesByName } from './rebalance.js';
 
 const NAMED_MAX = 5;
 
 /** Returns a note about the services with all replicas on one node, if a rebalance would spread them. */
-export function* findSpreadHints(view: StoreView): Steps<string[]> {
+export function* findSpreadHints(view: StoreView): PausableWork<string[]> {
   const found = yield* mapInSteps(view.services.values(), (service) => (isOnOneNode(service, view) ? [service] : []));
-  const services = byName(found.flat());
+  const services = sortServicesByName(found.flat());
   if (services.length === 0 || [...view.nodes.values()].length < 2) return [];
-  const names = [...new Set((yield* planMoves(view, services)).map(({ service_name }) => service_name))];
+  const names = [...new Set((yield* planRebalanceMoves(view, services)).map(({ service_name }) => service_name))];
   if (names.length === 0) return [];
   const command = ['swarm service rebalance', ...(names.length > NAMED_MAX ? [] : names)].join(' ');
-  return [`all replicas of ${someOf(names, NAMED_MAX)} run on one node. To spread them, use "${command}"`];
+  return [`all replicas of ${formatShortList(names, NAMED_MAX)} run on one node. To spread them, use "${command}"`];
 }
 
 function isOnOneNode({ id, spec }: Service, view: StoreView): boolean {
-  if ((spec.mode.replicated?.replicas ?? 0) < 2 || localVolumes(spec.task_template).length > 0) return false;
+  if ((spec.mode.replicated?.replicas ?? 0) < 2 || listLocalVolumes(spec.task_template).length > 0) return false;
   const nodeIds = new Set<string>();
-  for (const task of view.tasks.byService(id)) if (isWanted(task) && nodeIds.add(task.node_id).size > 1) return false;
+  for (const task of view.tasks.byService(id))
+    if (isDesiredToRun(task) && nodeIds.add(task.node_id).size > 1) return false;
   return nodeIds.size === 1;
 }

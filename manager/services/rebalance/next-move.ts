@@ -7,7 +7,7 @@ import type { NodeInfo } from '../../rules/placement/node-info.js';
 import type { LabelReader } from '../scheduler/spread.js';
 
 /** What the search for a better spread needs to know about a service. */
-export interface Spread {
+export interface SpreadInput {
   readonly serviceId: string;
   /** One label reader for each of the service's spread preferences, in order. */
   readonly readers: readonly LabelReader[];
@@ -29,60 +29,72 @@ interface Branch {
  * branch to the emptiest. Each move reduces the sum of the squared counts on its level, and leaves the levels above
  * unchanged, so repeated calls terminate.
  */
-export function nextMove(
+export function findNextMove(
   nodes: readonly NodeInfo[],
-  spread: Spread,
+  spread: SpreadInput,
   readers = spread.readers,
 ): { from: NodeInfo; to: NodeInfo } | undefined {
-  const branches = branchesOf(nodes, spread, readers);
-  const deeper = readers.slice(1);
-  const givers = [...branches].sort(fullestFirst);
-  const takers = [...branches].sort(emptiestFirst);
+  const branches = splitIntoBranches(nodes, spread, readers);
+  const deeperReaders = readers.slice(1);
+  const sourceBranches = [...branches].sort(compareFullestFirst);
+  const targetBranches = [...branches].sort(compareEmptiestFirst);
   const targets = new Map<Branch, NodeInfo | undefined>();
-  for (const giver of givers) {
-    const from = giver.tasks < 2 ? undefined : findGiver(giver.nodes, spread, deeper);
+  for (const source of sourceBranches) {
+    const from = source.tasks < 2 ? undefined : findSourceNode(source.nodes, spread, deeperReaders);
     if (!from) continue;
-    for (const taker of takers) {
-      if (giver.tasks - taker.tasks < 2) break;
-      if (!targets.has(taker)) targets.set(taker, findTaker(taker.nodes, spread, deeper));
-      const to = targets.get(taker);
+    for (const target of targetBranches) {
+      if (source.tasks - target.tasks < 2) break;
+      if (!targets.has(target)) targets.set(target, findTargetNode(target.nodes, spread, deeperReaders));
+      const to = targets.get(target);
       if (to) return { from, to };
     }
   }
   if (readers.length === 0) return undefined;
-  for (const branch of givers) {
-    const move = nextMove(branch.nodes, spread, deeper);
+  for (const branch of sourceBranches) {
+    const move = findNextMove(branch.nodes, spread, deeperReaders);
     if (move) return move;
   }
   return undefined;
 }
 
 /** Below the last spread preference, each node is its own branch. */
-function branchesOf(nodes: readonly NodeInfo[], { serviceId }: Spread, readers: readonly LabelReader[]): Branch[] {
+function splitIntoBranches(
+  nodes: readonly NodeInfo[],
+  { serviceId }: SpreadInput,
+  readers: readonly LabelReader[],
+): Branch[] {
   const [reader] = readers;
   const byName = groupBy(nodes, (info) => (reader ? reader(info.node) : info.id));
-  return [...byName].map(([name, below]) => ({
+  return [...byName].map(([name, branchNodes]) => ({
     name,
-    nodes: below,
-    tasks: below.reduce((sum, info) => sum + info.activeOf(serviceId), 0),
+    nodes: branchNodes,
+    tasks: branchNodes.reduce((sum, info) => sum + info.countServiceTasks(serviceId), 0),
   }));
 }
 
-function findGiver(nodes: readonly NodeInfo[], spread: Spread, readers: readonly LabelReader[]): NodeInfo | undefined {
+function findSourceNode(
+  nodes: readonly NodeInfo[],
+  spread: SpreadInput,
+  readers: readonly LabelReader[],
+): NodeInfo | undefined {
   const [only, ...others] = nodes;
   if (only && others.length === 0) return spread.gives(only) ? only : undefined;
-  const branches = branchesOf(nodes, spread, readers).sort(fullestFirst);
-  return firstOf(branches, (below) => findGiver(below, spread, readers.slice(1)));
+  const branches = splitIntoBranches(nodes, spread, readers).sort(compareFullestFirst);
+  return findInBranches(branches, (branchNodes) => findSourceNode(branchNodes, spread, readers.slice(1)));
 }
 
-function findTaker(nodes: readonly NodeInfo[], spread: Spread, readers: readonly LabelReader[]): NodeInfo | undefined {
+function findTargetNode(
+  nodes: readonly NodeInfo[],
+  spread: SpreadInput,
+  readers: readonly LabelReader[],
+): NodeInfo | undefined {
   const [only, ...others] = nodes;
   if (only && others.length === 0) return spread.takes(only) ? only : undefined;
-  const branches = branchesOf(nodes, spread, readers).sort(emptiestFirst);
-  return firstOf(branches, (below) => findTaker(below, spread, readers.slice(1)));
+  const branches = splitIntoBranches(nodes, spread, readers).sort(compareEmptiestFirst);
+  return findInBranches(branches, (branchNodes) => findTargetNode(branchNodes, spread, readers.slice(1)));
 }
 
-function firstOf(branches: readonly Branch[], find: (nodes: readonly NodeInfo[]) => NodeInfo | undefined) {
+function findInBranches(branches: readonly Branch[], find: (nodes: readonly NodeInfo[]) => NodeInfo | undefined) {
   for (const branch of branches) {
     const found = find(branch.nodes);
     if (found) return found;
@@ -90,12 +102,13 @@ function firstOf(branches: readonly Branch[], find: (nodes: readonly NodeInfo[])
   return undefined;
 }
 
-const fullestFirst = (a: Branch, b: Branch): number => b.tasks - a.tasks || compare(a, b);
+const compareFullestFirst = (a: Branch, b: Branch): number => b.tasks - a.tasks || compareNames(a, b);
 /**
  * Among nodes with the same number of the service's tasks, the one with the fewest tasks in total comes first, as in
  * the scheduler.
  */
-const emptiestFirst = (a: Branch, b: Branch): number => a.tasks - b.tasks || loadOf(a) - loadOf(b) || compare(a, b);
-const loadOf = ({ nodes: [first, ...others] }: Branch): number =>
+const compareEmptiestFirst = (a: Branch, b: Branch): number =>
+  a.tasks - b.tasks || getNodeLoad(a) - getNodeLoad(b) || compareNames(a, b);
+const getNodeLoad = ({ nodes: [first, ...others] }: Branch): number =>
   first && others.length === 0 ? first.activeTasks : 0;
-const compare = (a: Branch, b: Branch): number => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0);
+const compareNames = (a: Branch, b: Branch): number => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0);

@@ -13,82 +13,88 @@
  */
 import type { Cancel } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { inSlices } from '../../../lib/slices.js';
-import { isWanted } from '../../../model/task/state.js';
+import { runInSlices } from '../../../lib/slices.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { EventOf, StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
-import { firstMoves } from './plan.js';
-import { askToMove, byName, isReplicated } from './rebalance.js';
+import { planFirstServiceMoves } from './plan.js';
+import { requestTaskMoves, sortServicesByName, isReplicated } from './rebalance.js';
 
-const NEXT = 'next service';
+const ONLY_KEY = 'next service';
 
 export class RebalanceOnJoin extends KeyedLoop {
   readonly name = 'rebalance-on-join';
   /**
    * The services that have not been checked since the last arrival, sorted by name. Each arrival replaces the array.
    */
-  #due: readonly string[] = [];
-  #settling: Cancel | undefined;
+  #dueServiceIds: readonly string[] = [];
+  #cancelDebounce: Cancel | undefined;
 
   override async stop(): Promise<void> {
     const stopped = super.stop(); // first, so that no later arrival sets the timer again
-    this.#settling?.();
-    this.#due = [];
+    this.#cancelDebounce?.();
+    this.#dueServiceIds = [];
     await stopped;
   }
 
   protected readonly watches: Watches = {
     node: (event) => isArrival(event) && this.enqueueAll(),
-    task: (event) => this.#due.length > 0 && endsMove(event) && this.enqueue(NEXT),
+    task: (event) => this.#dueServiceIds.length > 0 && isEndOfMove(event) && this.enqueue(ONLY_KEY),
   };
   /** Enqueues the services that have opted in, once no node has arrived for a while. */
   protected enqueueAll(): void {
-    this.#settling?.();
-    this.#settling = this.options.clock.after(limits.rebalance_settling_ms, () => {
-      this.#due = optedIn(this.options.store.view).map(({ id }) => id);
-      this.enqueue(NEXT);
+    this.#cancelDebounce?.();
+    this.#cancelDebounce = this.options.clock.after(limits.rebalance_settling_ms, () => {
+      this.#dueServiceIds = listOptedInServices(this.options.store.view).map(({ id }) => id);
+      this.enqueue(ONLY_KEY);
     });
   }
   /** Moves tasks of one service that needs it, unless moves are in progress. */
   protected async reconcile(): Promise<void> {
     const { store, clock, log } = this.options;
-    while (this.#due.length > 0 && !isAnyMoving(store.view)) {
-      const due = this.#due;
+    while (this.#dueServiceIds.length > 0 && !isAnyMoving(store.view)) {
+      const due = this.#dueServiceIds;
       const ids = new Set(due);
-      const services = optedIn(store.view).filter(({ id }) => ids.has(id));
-      const planned = await inSlices(firstMoves(store.view, services), clock);
-      const moves = await askToMove(this.options, planned);
+      const services = listOptedInServices(store.view).filter(({ id }) => ids.has(id));
+      const planned = await runInSlices(planFirstServiceMoves(store.view, services), clock);
+      const moves = await requestTaskMoves(this.options, planned);
       const [first] = planned;
       if (first) log.info({ service: first.service_name, tasks: moves.length }, 'moving tasks to new nodes');
       // If the array was replaced, a node has arrived meanwhile, and all services are due again.
-      if (due === this.#due) this.#due = first ? due.slice(due.indexOf(first.service_id) + 1) : [];
+      if (due === this.#dueServiceIds) this.#dueServiceIds = first ? due.slice(due.indexOf(first.service_id) + 1) : [];
     }
   }
 }
 
-const optedIn = (view: StoreView): Service[] =>
-  byName([...view.services.values()].filter((s) => s.spec.rebalance === 'rebalance_on_join' && isReplicated(s)));
+const listOptedInServices = (view: StoreView): Service[] =>
+  sortServicesByName(
+    [...view.services.values()].filter((s) => s.spec.rebalance === 'rebalance_on_join' && isReplicated(s)),
+  );
 
 function isAnyMoving(view: StoreView): boolean {
-  return optedIn(view).some(({ id }) => [...view.tasks.byService(id)].some(isMoving));
+  return listOptedInServices(view).some(({ id }) => [...view.tasks.byService(id)].some(isMoving));
 }
 
-const isMoving = (task: Task): boolean => task.relocation !== null && isWanted(task);
+const isMoving = (task: Task): boolean => task.relocation !== null && isDesiredToRun(task);
 
-const isOpen = ({ status, spec }: Node): boolean => status.state === 'ready' && spec.availability === 'active';
+const isSchedulable = ({ status, spec }: Node): boolean => status.state === 'ready' && spec.availability === 'active';
 
 function isArrival(event: EventOf<'node'>): boolean {
-  if (event.action === 'remove' || !isOpen(event.object)) return false;
-  return event.action === 'create' || !isOpen(event.old) || hasGainedImage(event.old, event.object);
+  if (event.action === 'remove' || !isSchedulable(event.object)) return false;
+  return event.action === 'create' || !isSchedulable(event.old) || hasGainedImage(event.old, event.object);
 }
 
 /** An image that is never pulled must first be copied to a new node. Only then can the node take tasks that use it. */
 const hasGainedImage = (old: Node, { images }: Node): boolean =>
-  old.images.some((was) => was.obstacle !== '' && images.some((is) => is.name === was.name && is.obstacle === ''));
+  old.images.some(
+    (oldImage) =>
+      oldImage.obstacle !== '' &&
+      images.some((newImage) => newImage.name === oldImage.name && newImage.obstacle === ''),
+  );
 
-function endsMove(event: EventOf<'task'>): boolean {
+function isEndOfMove(event: EventOf<'task'>): boolean {
   if (event.action === 'update') return isMoving(event.old) && !isMoving(event.object);
   return event.action === 'remove' && isMoving(event.object);
 }

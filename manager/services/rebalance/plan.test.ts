@@ -1,11 +1,11 @@
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import { makeNode, makeTask } from '../../../proto/objects.js';
 import { Scene } from '../../testing/rebalance.js';
-import { firstMoves } from './plan.js';
+import { planFirstServiceMoves } from './plan.js';
 
 const GIB = 2 ** 30;
 const paths = (moves: readonly TaskMove[]): string[] =>
@@ -139,10 +139,12 @@ test('one service at a time: the first that needs moves, found in one iteration 
   const values = tasks.values.bind(tasks);
   let looks = 0;
   tasks.values = () => (looks++, values());
-  assert.deepEqual(paths(atOnce(firstMoves(scene.view, [...scene.view.services.values()]))), ['a.2: n1 > n2']);
+  assert.deepEqual(paths(runToCompletion(planFirstServiceMoves(scene.view, [...scene.view.services.values()]))), [
+    'a.2: n1 > n2',
+  ]);
   assert.equal(looks, 1);
   const [even] = scene.view.services.values();
-  assert.deepEqual(atOnce(firstMoves(scene.view, even ? [even] : [])), []);
+  assert.deepEqual(runToCompletion(planFirstServiceMoves(scene.view, even ? [even] : [])), []);
 });
 
 test('from any spread, the result is even, needs as few moves as possible, and causes no more', () => {

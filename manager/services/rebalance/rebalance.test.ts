@@ -10,7 +10,7 @@ import type { Task } from '../../../proto/types.js';
 import { World } from '../../testing/orchestrator.js';
 import { Orchestrator } from '../orchestrator/orchestrator.js';
 import { RebalanceOnJoin } from './on-join.js';
-import { askToMove, rebalance } from './rebalance.js';
+import { requestTaskMoves, rebalance } from './rebalance.js';
 
 const request = { services: [], plan_only: false };
 const counts = (w: World, id = 'web'): Record<string, number> => {
@@ -187,6 +187,6 @@ test('a task that has begun to stop since the plan is not asked to move', async 
   const [first, second] = (await rebalance(w, { ...request, plan_only: true })).moves;
   const stopping = must(w.store.view.tasks.get(first?.task_id ?? ''), 'the first task');
   await w.write({ action: 'update', kind: 'task', object: { ...stopping, desired_state: 'shutdown' } });
-  assert.deepEqual(await askToMove(w, [first!, second!]), [second]);
+  assert.deepEqual(await requestTaskMoves(w, [first!, second!]), [second]);
   assert.equal(w.store.view.tasks.get(stopping.id)?.relocation, null);
 });

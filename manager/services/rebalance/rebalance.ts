@@ -1,18 +1,18 @@
-import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
-import { inSlices } from '../../../lib/slices.js';
-import { isWanted } from '../../../model/task/state.js';
+import { runInSlices } from '../../../lib/slices.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { RebalanceRequest } from '../../../proto/gen/swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponse } from '../../../proto/gen/swarm/v1/RebalanceResponse.js';
 import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import type { Service } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
-import { completeDowntimes, predictDowntime } from '../../rules/disruption/downtime.js';
+import { addPodMemberDowntimes, predictDowntime } from '../../rules/disruption/downtime.js';
 import { resolveService } from '../../rules/objects/resolve.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
-import { planMoves } from './plan.js';
+import { planRebalanceMoves } from './plan.js';
 
 interface Options {
   store: Store;
@@ -26,52 +26,52 @@ interface Options {
  */
 export async function rebalance(options: Options, request: RebalanceRequest): Promise<RebalanceResponse> {
   const { view } = options.store;
-  const moves = await inSlices(planMoves(view, chosen(view, request.services)), options.clock);
+  const moves = await runInSlices(planRebalanceMoves(view, selectServices(view, request.services)), options.clock);
   const downtimes = predictMoveDowntimes(view, moves);
-  return { moves: request.plan_only ? moves : await askToMove(options, moves), downtimes };
+  return { moves: request.plan_only ? moves : await requestTaskMoves(options, moves), downtimes };
 }
 
 function predictMoveDowntimes(view: StoreView, moves: readonly TaskMove[]): ServiceDowntime[] {
-  const downtimes = [...groupBy(moves, ({ service_id }) => service_id)].flatMap(([id, own]) => {
+  const downtimes = [...groupBy(moves, ({ service_id }) => service_id)].flatMap(([id, serviceMoves]) => {
     const service = view.services.get(id);
-    const tasks = own.flatMap(({ task_id }) => view.tasks.get(task_id) ?? []);
+    const tasks = serviceMoves.flatMap(({ task_id }) => view.tasks.get(task_id) ?? []);
     return service ? predictDowntime(view, service, 'move', tasks) : [];
   });
-  return completeDowntimes(view, downtimes);
+  return addPodMemberDowntimes(view, downtimes);
 }
 
 /** Returns the moves that were stored. Skips tasks that have begun to stop or to move since the plan was made. */
-export async function askToMove<Move extends Pick<TaskMove, 'task_id' | 'to_node_id'>>(
+export async function requestTaskMoves<Move extends Pick<TaskMove, 'task_id' | 'to_node_id'>>(
   { store, clock }: Options,
   moves: readonly Move[],
   reason = 'rebalance',
 ): Promise<Move[]> {
-  const overtaken = new Set<Move>();
+  const skipped = new Set<Move>();
   await commitBatches(store, moves, (view, batch) =>
     batch.flatMap((move): StoreChange[] => {
       const task = view.tasks.get(move.task_id);
-      if (!task || !isWanted(task) || task.relocation) {
-        overtaken.add(move);
+      if (!task || !isDesiredToRun(task) || task.relocation) {
+        skipped.add(move);
         return [];
       }
-      const relocation = { reason, requested_at: rfc3339(clock.now()), node_id: move.to_node_id };
+      const relocation = { reason, requested_at: formatRfc3339(clock.now()), node_id: move.to_node_id };
       return [{ action: 'update', kind: 'task', object: { ...task, relocation } }];
     }),
   );
-  return moves.filter((move) => !overtaken.has(move));
+  return moves.filter((move) => !skipped.has(move));
 }
 
-function chosen(view: StoreView, refs: readonly string[]): Service[] {
-  if (refs.length === 0) return byName([...view.services.values()].filter(isReplicated));
+function selectServices(view: StoreView, refs: readonly string[]): Service[] {
+  if (refs.length === 0) return sortServicesByName([...view.services.values()].filter(isReplicated));
   const services = new Set(refs.map((ref) => resolveService(view, ref)));
   for (const service of services) {
     if (!isReplicated(service)) throw swarmError('NOT_REPLICATED', { name: service.spec.name });
   }
-  return byName([...services]);
+  return sortServicesByName([...services]);
 }
 
 export const isReplicated = (service: Service): boolean => Boolean(service.spec.mode.replicated);
 
-export function byName(services: Service[]): Service[] {
+export function sortServicesByName(services: Service[]): Service[] {
   return services.sort((a, b) => (a.spec.name < b.spec.name ? -1 : 1));
 }

@@ -4,71 +4,73 @@
  * recovering). Each blocker is a text for the user. Pure.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
-import { counted } from '../../../lib/format.js';
+import { formatCount } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
-import { someOf } from '../../../lib/some-of.js';
-import { explainMemberWait, FORCE_REBOOT } from '../../../model/disruption/member-wait.js';
-import { dnsWait } from '../../../model/dns/withdrawal.js';
-import { servedRoutes } from '../../../model/route/hosts.js';
-import { wantedReplicas, wantsNoTasks } from '../../../model/service/stopped.js';
-import { isWanted } from '../../../model/task/state.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { explainMemberWait, FORCE_REBOOT_ADVICE } from '../../../model/disruption/member-wait.js';
+import { describeDnsWait } from '../../../model/dns/withdrawal.js';
+import { getServedRoutes } from '../../../model/route/hosts.js';
+import { getDesiredReplicas, shouldHaveNoTasks } from '../../../model/service/stopped.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { involvesNode } from '../../../model/volume/activity.js';
-import { admits } from '../../../model/volume/arbiter.js';
-import { copyOn } from '../../../model/volume/copies.js';
-import { operationOf } from '../../../model/volume/operation-words.js';
-import { awaitsSync, isInSync } from '../../../model/volume/standby.js';
+import { volumeAllows } from '../../../model/volume/arbiter.js';
+import { findCopyOnNode } from '../../../model/volume/copies.js';
+import { describeCurrentOperation } from '../../../model/volume/operation-text.js';
+import { isAwaitingStandbySync, isStandbyInSync } from '../../../model/volume/standby.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
 import { decideStop, type StopDecision } from '../../rules/disruption/budget.js';
-import { servingTasks } from '../../rules/disruption/downtime.js';
-import { isAlive, isLost } from '../../rules/tasks/task.js';
-import { waitsUntil } from '../../rules/tasks/wait.js';
-import { tasksOn } from '../../rules/volumes/find.js';
+import { listServingTasks } from '../../rules/disruption/downtime.js';
+import { mayHaveContainer, isOnLostNode } from '../../rules/tasks/task.js';
+import { computeWaitEnd } from '../../rules/tasks/wait.js';
+import { listTasksOnTrueCopy } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
-import { hasOtherPlace, onlyOn } from './services.js';
+import { canMoveElsewhere, listServicesOnlyOnNode } from './services.js';
 
-export type Progress = Pick<Reboot, 'state' | 'waits_for'>;
+export type RebootProgress = Pick<Reboot, 'state' | 'waits_for'>;
 
 /** The reboot is complete when the state is `booted` and `waits_for` is empty. */
-export function progressOf(view: StoreView, node: Node, reboot: Reboot, now: Millis): Progress {
+export function computeRebootProgress(view: StoreView, node: Node, reboot: Reboot, now: Millis): RebootProgress {
   if (node.description?.boot_id !== reboot.boot_id)
-    return { state: 'booted', waits_for: waitAfter(view, node, reboot) ?? '' };
+    return { state: 'booted', waits_for: findRecoveryBlocker(view, node, reboot) ?? '' };
   if (node.status.state !== 'ready') return reboot;
-  const wait =
-    waitForMembers(view, node, now) ??
-    waitBefore(view, node) ??
-    waitForReplacements(view, node, reboot, now) ??
-    dnsWait(view, node, now);
-  return { state: wait === undefined ? 'prepared' : 'preparing', waits_for: wait ?? '' };
+  const blocker =
+    findQuorumBlocker(view, node, now) ??
+    findWorkBlocker(view, node) ??
+    findReplacementBlocker(view, node, reboot, now) ??
+    describeDnsWait(view, node, now);
+  return { state: blocker === undefined ? 'prepared' : 'preparing', waits_for: blocker ?? '' };
 }
 
-const namesOf = (tasks: readonly Task[]): string =>
-  someOf([...new Set(tasks.map(({ service_name }) => service_name))].sort());
+const formatServiceNames = (tasks: readonly Task[]): string =>
+  formatShortList([...new Set(tasks.map(({ service_name }) => service_name))].sort());
 
 /** Decides whether the node's members of quorum groups (clustered stores such as etcd) may stop with the node. */
 export const decideNodeStop = (view: StoreView, node: Node, now: Millis): StopDecision =>
   decideStop({ view, now }, [...view.tasks.byNode(node.id)]);
 
-function waitForMembers(view: StoreView, node: Node, now: Millis): string | undefined {
+function findQuorumBlocker(view: StoreView, node: Node, now: Millis): string | undefined {
   const { awaited } = decideNodeStop(view, node, now);
-  return awaited && `it needs ${explainMemberWait(awaited, FORCE_REBOOT)}`;
+  return awaited && `it needs ${explainMemberWait(awaited, FORCE_REBOOT_ADVICE)}`;
 }
 
 /** Returns the tasks, jobs or volume operations for which the host must stay up. */
-function waitBefore(view: StoreView, node: Node): string | undefined {
-  const tasks = [...view.tasks.byNode(node.id)].filter((task) => isAlive(task, view));
-  const leaving = tasks.filter((task) => task.relocation !== null || !isWanted(task));
-  if (leaving.length > 0) return `tasks of ${namesOf(leaving)} move to other nodes`;
+function findWorkBlocker(view: StoreView, node: Node): string | undefined {
+  const tasks = [...view.tasks.byNode(node.id)].filter((task) => mayHaveContainer(task, view));
+  const leaving = tasks.filter((task) => task.relocation !== null || !isDesiredToRun(task));
+  if (leaving.length > 0) return `tasks of ${formatServiceNames(leaving)} move to other nodes`;
   // The reboot's preview has promised that these services keep serving.
-  const stuck = onlyOn(view, node).find((only) => only.tasks.some((task) => hasOtherPlace(view, task)));
+  const stuck = listServicesOnlyOnNode(view, node).find((exclusive) =>
+    exclusive.tasks.some((task) => canMoveElsewhere(view, task)),
+  );
   if (stuck) return `${stuck.service.spec.name} runs only there, and its task has not started on another node`;
-  const working = tasks.filter((task) => task.job_iteration !== null || task.run);
-  if (working.length > 0) return `jobs or commands of ${namesOf(working)} run there`;
+  const jobTasks = tasks.filter((task) => task.job_iteration !== null || task.run);
+  if (jobTasks.length > 0) return `jobs or commands of ${formatServiceNames(jobTasks)} run there`;
   for (const volume of view.volumes.values())
-    if (involvesNode(volume, node.id) && !admits(view, volume, 'reboot'))
-      return `${operationOf(volume)} of volume ${volume.name} runs`;
-  return databasesOn(view, node)
-    .map((volume) => waitForDatabase(volume, node))
+    if (involvesNode(volume, node.id) && !volumeAllows(view, volume, 'reboot'))
+      return `${describeCurrentOperation(volume)} of volume ${volume.name} runs`;
+  return listDatabasesOnNode(view, node)
+    .map((volume) => findDatabaseBlocker(volume, node))
     .find(Boolean);
 }
 
@@ -76,54 +78,63 @@ function waitBefore(view: StoreView, node: Node): string | undefined {
  * Returns the volumes of running databases that have their primary or standby on the node, or a copy that a switchover
  * may have left there.
  */
-const databasesOn = (view: StoreView, { id }: Node): Volume[] =>
+const listDatabasesOnNode = (view: StoreView, { id }: Node): Volume[] =>
   [...view.volumes.values()].filter(
     (volume) =>
       volume.standby !== null &&
-      ([volume.node_id, volume.standby.node_id].includes(id) || copyOn(volume, id)) &&
-      tasksOn(view, volume).some((task) => !isLost(task, view)),
+      ([volume.node_id, volume.standby.node_id].includes(id) || findCopyOnNode(volume, id)) &&
+      listTasksOnTrueCopy(view, volume).some((task) => !isOnLostNode(task, view)),
   );
 
-function waitForDatabase(volume: Volume, { id }: Node): string | undefined {
+function findDatabaseBlocker(volume: Volume, { id }: Node): string | undefined {
   const { node_id, standby } = volume;
   if (![node_id, standby?.node_id].includes(id)) return undefined;
-  if (isInSync(volume)) return aboutDatabase(volume, 'still needs the node for its commits');
+  if (isStandbyInSync(volume)) return describeDatabase(volume, 'still needs the node for its commits');
   // A standby with a complete clone catches up after the boot, but an unfinished clone would start over.
   const isCloning = standby?.last_clone?.id !== standby?.id && standby?.trouble === 'none';
-  return awaitsSync(volume) && (id === node_id || isCloning) ? aboutDatabase(volume, UNPROTECTED) : undefined;
+  return isAwaitingStandbySync(volume) && (id === node_id || isCloning)
+    ? describeDatabase(volume, NO_STANDBY_MESSAGE)
+    : undefined;
 }
 
-const UNPROTECTED = 'has no standby in sync yet';
-const aboutDatabase = ({ name, standby }: Volume, what: string): string =>
-  `the database in volume ${name} ${what}${standby && standby.trouble !== 'none' ? `: ${standby.waits_for}` : ''}`;
+const NO_STANDBY_MESSAGE = 'has no standby in sync yet';
+const describeDatabase = ({ name, standby }: Volume, condition: string): string =>
+  `the database in volume ${name} ${condition}${standby && standby.trouble !== 'none' ? `: ${standby.waits_for}` : ''}`;
 
 /**
  * Waits until moved services run stably elsewhere. While the host is still up, a service that fails on other nodes can
  * return to it.
  */
-function waitForReplacements(view: StoreView, node: Node, { services }: Reboot, now: Millis): string | undefined {
-  const works = ({ node_id, running_since }: Task): boolean =>
-    node_id === node.id || waitsUntil(parseTime(running_since), limits.move_trial_ms, now) <= now;
+function findReplacementBlocker(view: StoreView, node: Node, { services }: Reboot, now: Millis): string | undefined {
+  const isProven = ({ node_id, running_since }: Task): boolean =>
+    node_id === node.id || computeWaitEnd(parseTime(running_since), limits.move_trial_ms, now) <= now;
   const hasLeft = (id: string): boolean =>
     [...view.tasks.byNode(node.id)].some((task) => task.service_id === id && task.relocation !== null);
   const unproven = Object.keys(services)
     .flatMap((id) => view.services.get(id) ?? [])
-    .find((service) => !wantsNoTasks(service) && !servingTasks(view, service).some(works) && hasLeft(service.id));
+    .find(
+      (service) =>
+        !shouldHaveNoTasks(service) && !listServingTasks(view, service).some(isProven) && hasLeft(service.id),
+    );
   return unproven && `${unproven.spec.name} has yet to run well on another node`;
 }
 
 /** Returns what has not yet recovered to its state before the reboot. */
-function waitAfter(view: StoreView, node: Node, { services, had_proxy }: Reboot): string | undefined {
+function findRecoveryBlocker(view: StoreView, node: Node, { services, had_proxy }: Reboot): string | undefined {
   if (node.status.state !== 'ready') return `the node is ${node.status.state}`;
   if (node.manager_status?.reachability === 'unreachable') return 'the other managers do not reach its manager';
-  for (const [id, before] of Object.entries(services)) {
+  for (const [id, countBefore] of Object.entries(services)) {
     const service = view.services.get(id);
-    if (!service || wantsNoTasks(service)) continue;
-    const [up, wanted] = [servingTasks(view, service).length, Math.min(before, wantedReplicas(service) ?? before)];
-    if (up < wanted) return `${service.spec.name} has ${up} of ${counted(wanted, 'task')}`;
+    if (!service || shouldHaveNoTasks(service)) continue;
+    const [servingCount, desiredCount] = [
+      listServingTasks(view, service).length,
+      Math.min(countBefore, getDesiredReplicas(service) ?? countBefore),
+    ];
+    if (servingCount < desiredCount)
+      return `${service.spec.name} has ${servingCount} of ${formatCount(desiredCount, 'task')}`;
   }
-  const hasRoutes = (): boolean => [...view.services.values()].some((service) => servedRoutes(service).length > 0);
+  const hasRoutes = (): boolean => [...view.services.values()].some((service) => getServedRoutes(service).length > 0);
   if (had_proxy && node.description?.proxy?.state !== 'serving' && hasRoutes()) return 'its proxy does not serve yet';
-  const unprotected = databasesOn(view, node).find(awaitsSync);
-  return unprotected && aboutDatabase(unprotected, UNPROTECTED);
+  const unprotected = listDatabasesOnNode(view, node).find(isAwaitingStandbySync);
+  return unprotected && describeDatabase(unprotected, NO_STANDBY_MESSAGE);
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { millisToNanos, MINUTE } from '../../../lib/clock.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
-import { isWanted } from '../../../model/task/state.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import { makeDnsZone } from '../../../proto/dns-objects.js';
 import type { NodeDescriptionInput } from '../../../proto/gen/swarm/v1/NodeDescription.js';
 import type { PlanRebootRequest } from '../../../proto/gen/swarm/v1/PlanRebootRequest.js';
@@ -37,7 +37,7 @@ async function setUp(onLoss: OnLoss = 'wait') {
     await cluster.settle(1_000);
     return warnings;
   };
-  const wanted = () => [...cluster.view.tasks.values()].filter(isWanted);
+  const wanted = () => [...cluster.view.tasks.values()].filter(isDesiredToRun);
   return {
     cluster,
     ask,

@@ -8,36 +8,36 @@
  * - Never: reboots a host, changes a node's specification, or stops a task that can run nowhere else.
  */
 import { parseTime, type Millis } from '../../../lib/clock.js';
-import { inSlices } from '../../../lib/slices.js';
+import { runInSlices } from '../../../lib/slices.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { writeLocks } from '../../rules/disruption/budget.js';
+import { buildLockWrites } from '../../rules/disruption/budget.js';
 import type { Watches } from '../../store/watches.js';
-import { planMoves } from '../rebalance/plan.js';
-import { askToMove, byName, isReplicated } from '../rebalance/rebalance.js';
-import { decideNodeStop, progressOf, type Progress } from './decide.js';
-import { withReboot } from './requests.js';
-import { hasOtherPlace } from './services.js';
+import { planRebalanceMoves } from '../rebalance/plan.js';
+import { requestTaskMoves, sortServicesByName, isReplicated } from '../rebalance/rebalance.js';
+import { decideNodeStop, computeRebootProgress, type RebootProgress } from './decide.js';
+import { writeNodeReboot } from './requests.js';
+import { canMoveElsewhere } from './services.js';
 
-const LOOK_AGAIN: Millis = 500;
+const POLL_INTERVAL: Millis = 500;
 /**
  * The node must look recovered for this long, since right after a boot the tasks' statuses may still be from before it.
  */
-const STEADY: Millis = 3_000;
+const STABILIZATION_TIME: Millis = 3_000;
 /** How long to wait after a failed move before the task is asked to move again. */
-const ASK_AGAIN: Millis = 30_000;
+const MOVE_RETRY_DELAY: Millis = 30_000;
 
 /** The loop's keys are node ids. */
 export class RebootLoop extends KeyedLoop {
   readonly name = 'reboots';
   /** When each task was last asked to move, in monotonic time. */
-  readonly #asked = new Map<string, Millis>();
-  #wellSince: Millis | undefined;
+  readonly #moveRequestedAt = new Map<string, Millis>();
+  #recoveredSince: Millis | undefined;
 
   override async stop(): Promise<void> {
     await super.stop();
-    this.#forget();
+    this.#reset();
   }
 
   protected enqueueAll(): void {
@@ -48,31 +48,31 @@ export class RebootLoop extends KeyedLoop {
   protected async reconcile(id: string): Promise<void> {
     const { store, clock, log } = this.options;
     const node = store.view.nodes.get(id);
-    if (!node?.reboot) return this.#forget();
+    if (!node?.reboot) return this.#reset();
     const { reboot } = node;
-    this.enqueueAfter(id, LOOK_AGAIN);
+    this.enqueueAfter(id, POLL_INTERVAL);
     if (parseTime(reboot.until) <= clock.now()) {
       log.warn({ node: id, state: reboot.state, waits_for: reboot.waits_for }, 'a planned reboot is given up');
-      return this.#replace(node, null);
+      return this.#writeReboot(node, null);
     }
     if (node.description?.boot_id === reboot.boot_id && node.status.state === 'ready') await this.#moveTasks(id);
-    const { state, waits_for } = this.#steadied(progressOf(store.view, node, reboot, clock.now()));
+    const { state, waits_for } = this.#stabilize(computeRebootProgress(store.view, node, reboot, clock.now()));
     if (state === 'booted' && waits_for === '') {
-      await this.#spreadAgain(reboot);
-      await this.#replace(node, null);
+      await this.#rebalanceServices(reboot);
+      await this.#writeReboot(node, null);
     } else if (state !== reboot.state || waits_for !== reboot.waits_for)
-      await this.#replace(node, { ...reboot, state, waits_for });
+      await this.#writeReboot(node, { ...reboot, state, waits_for });
   }
 
   /** Writes nothing if the node has changed meanwhile. The next poll handles that. */
-  #replace(node: Node, reboot: Reboot | null): Promise<void> {
+  #writeReboot(node: Node, reboot: Reboot | null): Promise<void> {
     const { store, clock } = this.options;
     return store.update((view) => {
       if (view.nodes.get(node.id)?.version.index !== node.version.index) return [];
-      if (reboot?.state !== 'prepared') return [withReboot(node, reboot)];
+      if (reboot?.state !== 'prepared') return [writeNodeReboot(node, reboot)];
       // Check again with locks, since another loop may just have stopped a member of a quorum group on another node.
       const decision = decideNodeStop(view, node, clock.now());
-      return decision.awaited ? [] : [withReboot(node, reboot), ...writeLocks(decision)];
+      return decision.awaited ? [] : [writeNodeReboot(node, reboot), ...buildLockWrites(decision)];
     });
   }
 
@@ -80,23 +80,26 @@ export class RebootLoop extends KeyedLoop {
     const { store, clock } = this.options;
     const now = clock.monotonic();
     const tasks = [...store.view.tasks.byNode(nodeId)];
-    const isNew = (id: string): boolean => now - (this.#asked.get(id) ?? -Infinity) >= ASK_AGAIN;
-    const due = tasks.filter((task) => !task.relocation && isNew(task.id) && task.status.state === 'running');
+    const mayRequestMove = (id: string): boolean =>
+      now - (this.#moveRequestedAt.get(id) ?? -Infinity) >= MOVE_RETRY_DELAY;
+    const due = tasks.filter((task) => !task.relocation && mayRequestMove(task.id) && task.status.state === 'running');
     // A task that has returned after crashing elsewhere stays. Each further attempt would interrupt its service again.
-    const isFirstLook = this.#asked.size === 0;
+    const isFirstPass = this.#moveRequestedAt.size === 0;
     const moves = due
       .filter(
-        (task) => (isFirstLook || (task.move_failure === '' && task.crashes === 0)) && hasOtherPlace(store.view, task),
+        (task) =>
+          (isFirstPass || (task.move_failure === '' && task.crashes === 0)) && canMoveElsewhere(store.view, task),
       )
       .map(({ id }) => ({ task_id: id, to_node_id: '' }));
-    await askToMove(this.options, moves, 'reboot');
-    for (const task of tasks) if (task.relocation || due.includes(task)) this.#asked.set(task.id, now);
+    await requestTaskMoves(this.options, moves, 'reboot');
+    for (const task of tasks) if (task.relocation || due.includes(task)) this.#moveRequestedAt.set(task.id, now);
   }
 
-  #steadied(progress: Progress): Progress {
+  #stabilize(progress: RebootProgress): RebootProgress {
     const now = this.options.clock.monotonic();
-    this.#wellSince = progress.state === 'booted' && progress.waits_for === '' ? (this.#wellSince ?? now) : undefined;
-    const isFresh = this.#wellSince !== undefined && now - this.#wellSince < STEADY;
+    this.#recoveredSince =
+      progress.state === 'booted' && progress.waits_for === '' ? (this.#recoveredSince ?? now) : undefined;
+    const isFresh = this.#recoveredSince !== undefined && now - this.#recoveredSince < STABILIZATION_TIME;
     return isFresh ? { state: 'booted', waits_for: 'its tasks have just started' } : progress;
   }
 
@@ -104,14 +107,17 @@ export class RebootLoop extends KeyedLoop {
    * Without a rebalance, the last node in a round of reboots would stay empty. With two nodes, one would have all
    * tasks.
    */
-  async #spreadAgain(reboot: Reboot): Promise<void> {
+  async #rebalanceServices(reboot: Reboot): Promise<void> {
     const { store, clock } = this.options;
     const services = Object.keys(reboot.services).flatMap((id) => store.view.services.get(id) ?? []);
-    await askToMove(this.options, await inSlices(planMoves(store.view, byName(services.filter(isReplicated))), clock));
+    await requestTaskMoves(
+      this.options,
+      await runInSlices(planRebalanceMoves(store.view, sortServicesByName(services.filter(isReplicated))), clock),
+    );
   }
 
-  #forget(): void {
-    this.#asked.clear();
-    this.#wellSince = undefined;
+  #reset(): void {
+    this.#moveRequestedAt.clear();
+    this.#recoveredSince = undefined;
   }
 }

@@ -2,22 +2,22 @@
  * Serves Control.PlanReboot, which previews, begins or cancels the planned reboot of a node. The leader's loop then
  * prepares the node.
  */
-import { nanosToMillis, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
+import { nanosToMillis, formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatDuration } from '../../../lib/units.js';
-import { describeDowntime } from '../../../model/disruption/words.js';
-import { nodeName } from '../../../model/node/name.js';
-import { rebootingNode, rebootText } from '../../../model/node/reboot.js';
+import { describeDowntime } from '../../../model/disruption/format.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { findRebootingNode, describeReboot } from '../../../model/node/reboot.js';
 import type { PlanRebootRequest } from '../../../proto/gen/swarm/v1/PlanRebootRequest.js';
 import type { PlanRebootResponse } from '../../../proto/gen/swarm/v1/PlanRebootResponse.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node } from '../../../proto/types.js';
-import { servingTasks } from '../../rules/disruption/downtime.js';
+import { listServingTasks } from '../../rules/disruption/downtime.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
-import { describeStandbyEffects, predictRebootDowntimes, servedBy, strandedVisitors } from './services.js';
+import { describeStandbyEffects, predictRebootDowntimes, listServicesOnNode, listDnsWarnings } from './services.js';
 
 export interface RebootOptions {
   store: Store;
@@ -32,8 +32,11 @@ export async function servePlanReboot(
   if (action === 'preview') {
     const node = resolveNode(store.view, ref);
     const downtimes = predictRebootDowntimes(store.view, node, force);
-    const others = [...describeStandbyEffects(store.view, node), ...strandedVisitors(store.view, node)];
-    return { downtimes, warnings: [...downtimes.map((one) => `${describeDowntime(one)}.`), ...others] };
+    const otherWarnings = [...describeStandbyEffects(store.view, node), ...listDnsWarnings(store.view, node)];
+    return {
+      downtimes,
+      warnings: [...downtimes.map((downtime) => `${describeDowntime(downtime)}.`), ...otherWarnings],
+    };
   }
   if (action === 'begin' && (time <= 0 || nanosToMillis(time) > limits.reboot_ms_max)) {
     const expected = `at most ${limits.reboot_ms_max / 3_600_000}h`;
@@ -41,38 +44,42 @@ export async function servePlanReboot(
   }
   await store.update((view) => {
     const node = resolveNode(view, ref);
-    if (action === 'begin') return beginning(view, node, clock.now() + nanosToMillis(time), force);
-    return node.reboot ? [withReboot(node, null)] : [];
+    if (action === 'begin') return beginReboot(view, node, clock.now() + nanosToMillis(time), force);
+    return node.reboot ? [writeNodeReboot(node, null)] : [];
   });
   return { warnings: [], downtimes: [] };
 }
 
-export const withReboot = (node: Node, reboot: Reboot | null): StoreChange => ({
+export const writeNodeReboot = (node: Node, reboot: Reboot | null): StoreChange => ({
   action: 'update',
   kind: 'node',
   object: { ...node, reboot },
 });
 
-function beginning(view: StoreView, node: Node, end: Millis, force: boolean): StoreChange[] {
-  const until = rfc3339(end);
+function beginReboot(view: StoreView, node: Node, deadline: Millis, force: boolean): StoreChange[] {
+  const until = formatRfc3339(deadline);
   if (node.reboot) {
-    const { force: _, ...begun } = node.reboot;
-    return [withReboot(node, { ...begun, until, ...(force && { force }) })];
+    const { force: _, ...existing } = node.reboot;
+    return [writeNodeReboot(node, { ...existing, until, ...(force && { force }) })];
   }
-  const other = rebootingNode(view);
+  const other = findRebootingNode(view);
   if (other?.reboot) {
-    const how = rebootText(other.reboot, other.status.state === 'ready');
-    throw swarmError('REBOOT_UNDER_WAY', { node: nodeName(other), how, ref: shellQuote(nodeName(other)) });
+    const status = describeReboot(other.reboot, other.status.state === 'ready');
+    throw swarmError('REBOOT_UNDER_WAY', {
+      node: getNodeName(other),
+      how: status,
+      ref: shellQuote(getNodeName(other)),
+    });
   }
   const { boot_id, proxy } = node.description ?? {};
-  if (!boot_id) throw swarmError('NODE_TOO_OLD', { node: nodeName(node) });
+  if (!boot_id) throw swarmError('NODE_TOO_OLD', { node: getNodeName(node) });
   const reboot: Reboot = {
     state: 'preparing',
     waits_for: 'the leader has yet to begin',
     until,
     boot_id,
     services: Object.fromEntries(
-      servedBy(view, node).map((service) => [service.id, servingTasks(view, service).length]),
+      listServicesOnNode(view, node).map((service) => [service.id, listServingTasks(view, service).length]),
     ),
     had_proxy: proxy?.state === 'serving',
     ...(force && { force }),
@@ -81,7 +88,7 @@ function beginning(view: StoreView, node: Node, end: Millis, force: boolean): St
   // version check and is decided again.
   const cluster = view.cluster();
   return [
-    withReboot(node, reboot),
+    writeNodeReboot(node, reboot),
     ...(cluster ? [{ action: 'update', kind: 'cluster', object: cluster } as const] : []),
   ];
 }

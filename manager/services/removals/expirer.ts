@@ -9,36 +9,39 @@
  */
 import { HOUR, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { graceOf } from '../../../model/service/defaults.js';
+import { getMaxStopGracePeriod } from '../../../model/service/defaults.js';
 import type { RemovedObject, StackRevision } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { discarding, idsToKeep, unrecordedServices } from '../../rules/objects/removed.js';
+import { buildTombstoneRemoval, listIdsNeededForUndo, listUnrecordedRemovals } from '../../rules/objects/tombstones.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
-import { write } from '../deploys/revision.js';
+import { writeRevision } from '../deploys/revision.js';
 
 export class RemovalExpirer extends KeyedLoop {
   readonly name = 'removal-expirer';
   /** For each stack, when this leader first saw each version of an object, in monotonic time. */
-  readonly #seen = new Map<string, ReadonlyMap<string, Millis>>();
+  readonly #firstSeenAt = new Map<string, ReadonlyMap<string, Millis>>();
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock } = this.options;
-    const [before, seen] = [this.#seen.get(stack), new Map<string, Millis>()];
-    const hasLasted: HasLasted = ({ id, version }, ms) => {
+    const [previouslySeen, seen] = [this.#firstSeenAt.get(stack), new Map<string, Millis>()];
+    const isUnchangedFor: IsUnchangedFor = ({ id, version }, ms) => {
       const [key, now] = [`${id} ${version.index}`, clock.monotonic()];
-      const since = before?.get(key) ?? now;
+      const since = previouslySeen?.get(key) ?? now;
       seen.set(key, since);
       if (now < since + ms) this.enqueueAfter(stack, since + ms - now);
       return now >= since + ms;
     };
     await store.update((view) =>
-      fitTransaction([...expiredObjects(view, stack, hasLasted), ...countDown(view, stack, hasLasted)]),
+      fitTransaction([
+        ...deleteExpiredObjects(view, stack, isUnchangedFor),
+        ...countDownRemoval(view, stack, isUnchangedFor),
+      ]),
     );
-    if (seen.size > 0) this.#seen.set(stack, seen);
-    else this.#seen.delete(stack);
+    if (seen.size > 0) this.#firstSeenAt.set(stack, seen);
+    else this.#firstSeenAt.delete(stack);
   }
   protected enqueueAll(): void {
     const { stackRevisions, removedObjects } = this.options.store.view;
@@ -47,33 +50,33 @@ export class RemovalExpirer extends KeyedLoop {
   }
   protected readonly watches: Watches = {
     stack_revision: ({ object: { stack, removal } }) =>
-      (removal !== null || this.#seen.has(stack)) && this.enqueue(stack),
+      (removal !== null || this.#firstSeenAt.has(stack)) && this.enqueue(stack),
     removed_object: ({ object }) => this.enqueue(object.stack),
   };
 }
 
 /** Whether the object has been unchanged for `ms`. */
-type HasLasted = (object: RemovedObject | StackRevision, ms: Millis) => boolean;
+type IsUnchangedFor = (object: RemovedObject | StackRevision, ms: Millis) => boolean;
 
-function expiredObjects(view: StoreView, stack: string, hasLasted: HasLasted): StoreChange[] {
-  const kept = idsToKeep(view, stack);
-  const removed = unrecordedServices(view, stack).sort((a, b) => a.version.index - b.version.index);
+function deleteExpiredObjects(view: StoreView, stack: string, isUnchangedFor: IsUnchangedFor): StoreChange[] {
+  const keptIds = listIdsNeededForUndo(view, stack);
+  const removed = listUnrecordedRemovals(view, stack).sort((a, b) => a.version.index - b.version.index);
   const last = removed.at(-1);
-  const grace = graceOf(removed.map(({ service }) => service.spec.task_template));
-  if (last && !hasLasted(last, limits.removal_pause_ms + limits.stop_wait_ms + grace))
-    for (const { id } of removed) kept.add(id);
+  const grace = getMaxStopGracePeriod(removed.map(({ service }) => service.spec.task_template));
+  if (last && !isUnchangedFor(last, limits.removal_pause_ms + limits.stop_wait_ms + grace))
+    for (const { id } of removed) keptIds.add(id);
   return view.removedObjects
     .byStack(stack)
-    .filter(({ id }) => !kept.has(id))
-    .map(discarding);
+    .filter(({ id }) => !keptIds.has(id))
+    .map(buildTombstoneRemoval);
 }
 
-function countDown(view: StoreView, stack: string, hasLasted: HasLasted): StoreChange[] {
+function countDownRemoval(view: StoreView, stack: string, isUnchangedFor: IsUnchangedFor): StoreChange[] {
   const history = view.stackRevisions.byStack(stack);
-  const [due] = history.filter((revision) => revision.removal && hasLasted(revision, HOUR));
+  const [due] = history.filter((revision) => revision.removal && isUnchangedFor(revision, HOUR));
   if (!due?.removal) return [];
   const hours_left = due.removal.hours_left - 1;
-  if (hours_left > 0) return [write('update', { ...due, removal: { ...due.removal, hours_left } })];
+  if (hours_left > 0) return [writeRevision('update', { ...due, removal: { ...due.removal, hours_left } })];
   const expired = due.removal.is_undone ? [due] : history.filter(({ number }) => number <= due.number);
-  return expired.map((revision) => write('remove', revision));
+  return expired.map((revision) => writeRevision('remove', revision));
 }

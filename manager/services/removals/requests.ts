@@ -4,26 +4,26 @@
  */
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { listUndoableRemovals } from '../../../model/revision/stack-history.js';
-import { objectIdsOf, withSuccessors } from '../../../model/revision/successors.js';
-import { checkOwnNetwork } from '../../../model/stack/network-owner.js';
-import { mountedVolumes } from '../../../model/stack/own-volumes.js';
-import { checkStackAdmits } from '../../../model/volume/arbiter.js';
+import { collectReferencedIds, withSuccessors } from '../../../model/revision/successors.js';
+import { ensureStackOwnsNetwork } from '../../../model/stack/network-owner.js';
+import { listMountedVolumes } from '../../../model/stack/own-volumes.js';
+import { ensureStackAllows } from '../../../model/volume/arbiter.js';
 import type { ObjectName } from '../../../proto/gen/swarm/v1/ObjectName.js';
 import type { PurgeStackRequest } from '../../../proto/gen/swarm/v1/PurgeStackRequest.js';
 import type { RecoverObjectsRequest } from '../../../proto/gen/swarm/v1/RecoverObjectsRequest.js';
 import type { RecoverObjectsResponse } from '../../../proto/gen/swarm/v1/RecoverObjectsResponse.js';
-import { sameMessage } from '../../../proto/objects.js';
-import { discarding, hasStack, removedWithStack } from '../../rules/objects/removed.js';
-import { variablesRemoval } from '../../rules/objects/variables.js';
-import { invalid } from '../../rules/validate/problem.js';
+import { isSameMessage } from '../../../proto/objects.js';
+import { buildTombstoneRemoval, hasStack, listRemovedWithStack } from '../../rules/objects/tombstones.js';
+import { buildVariablesRemoval } from '../../rules/objects/variables.js';
+import { fieldError } from '../../rules/validate/errors.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Store, StoreChange } from '../../store/types.js';
-import { ObjectPlan } from '../backup-sets/plan-objects.js';
-import { write } from '../deploys/revision.js';
+import { RestoreObjectPlan } from '../backup-sets/plan-objects.js';
+import { writeRevision } from '../deploys/revision.js';
 
 interface Options {
   store: Store;
@@ -41,9 +41,9 @@ export async function recoverObjects(
   { stack, revision }: RecoverObjectsRequest,
 ): Promise<RecoverObjectsResponse> {
   const target = store.view.stackRevisions.byStack(stack).find(({ number }) => number === revision);
-  if (!target) throw invalid('revision', revision, 'a revision that is kept');
-  const ids = objectIdsOf(target.services);
-  const removed = removedWithStack(store.view, stack).filter(({ id }) => ids.has(id));
+  if (!target) throw fieldError('revision', revision, 'a revision that is kept');
+  const ids = collectReferencedIds(target.services);
+  const removed = listRemovedWithStack(store.view, stack).filter(({ id }) => ids.has(id));
   const objects = {
     networks: removed.flatMap(({ network }) => network ?? []),
     secrets: removed.flatMap(({ secret }) => secret ?? []),
@@ -52,23 +52,23 @@ export async function recoverObjects(
   };
   let successors = new Map<string, ObjectName>();
   await writeAll(store, (view) => {
-    checkStackAdmits(view.stackBackups.get(stack), 'deploy');
+    ensureStackAllows(view.stackBackups.get(stack), 'deploy');
     for (const {
       spec: { name },
     } of objects.networks) {
-      const present = view.networks.byName(name);
-      if (present && !present.pending_delete) checkOwnNetwork(present, stack);
+      const existing = view.networks.byName(name);
+      if (existing && !existing.pending_delete) ensureStackOwnsNetwork(existing, stack);
     }
-    const plan = new ObjectPlan({ view, now: clock.now(), newId: () => newId(random) }, stack, objects);
+    const plan = new RestoreObjectPlan({ view, now: clock.now(), newId: () => generateId(random) }, stack, objects);
     ({ successors } = plan);
-    const renewed = view.stackRevisions.byStack(stack).flatMap((stored) => {
+    const revisionWrites = view.stackRevisions.byStack(stack).flatMap((stored) => {
       const next = {
         ...stored,
         services: stored.services.map((spec) => withSuccessors(spec, (id) => successors.get(id))),
       };
-      return sameMessage(stored, next) ? [] : write('update', next);
+      return isSameMessage(stored, next) ? [] : writeRevision('update', next);
     });
-    return [...plan.creations, ...renewed];
+    return [...plan.creations, ...revisionWrites];
   });
   return { successors: Object.fromEntries(successors) };
 }
@@ -77,11 +77,11 @@ export async function recoverObjects(
  * Returns `PurgeStackResponse.held_volumes`: the volumes that a rollback of another removed stack would need, each with
  * that stack's name.
  */
-export function heldVolumes(view: StoreView, purged: string): Record<string, string> {
+export function listHeldVolumes(view: StoreView, purgedStack: string): Record<string, string> {
   return Object.fromEntries(
     listUndoableRemovals(view.stackRevisions)
-      .filter(({ stack }) => stack !== purged)
-      .flatMap(({ stack, services }) => services.flatMap(mountedVolumes).map(([name]) => [name, stack] as const)),
+      .filter(({ stack }) => stack !== purgedStack)
+      .flatMap(({ stack, services }) => services.flatMap(listMountedVolumes).map(([name]) => [name, stack] as const)),
   );
 }
 
@@ -94,22 +94,22 @@ export async function purgeStack(
   if (dry_run) return;
   await writeAll(store, (view) => {
     if (hasStack(view, stack)) throw swarmError('STACK_NOT_REMOVED', { stack });
-    checkStackAdmits(view.stackBackups.get(stack), 'deploy');
+    ensureStackAllows(view.stackBackups.get(stack), 'deploy');
     return [
-      ...view.removedObjects.byStack(stack).map(discarding),
-      ...view.stackRevisions.byStack(stack).map((revision) => write('remove', revision)),
-      ...(with_variables ? variablesRemoval(view, stack) : []),
+      ...view.removedObjects.byStack(stack).map(buildTombstoneRemoval),
+      ...view.stackRevisions.byStack(stack).map((revision) => writeRevision('remove', revision)),
+      ...(with_variables ? buildVariablesRemoval(view, stack) : []),
     ];
   });
 }
 
 /** Commits changes in as many transactions as necessary, until none remain. */
-async function writeAll(store: Store, rest: (view: StoreView) => StoreChange[]): Promise<void> {
-  for (let left = Infinity; left > 0;)
+async function writeAll(store: Store, listRemainingChanges: (view: StoreView) => StoreChange[]): Promise<void> {
+  for (let remaining = Infinity; remaining > 0;)
     await store.update((view) => {
-      const all = rest(view);
+      const all = listRemainingChanges(view);
       const changes = fitTransaction(all);
-      left = all.length - changes.length;
+      remaining = all.length - changes.length;
       return changes;
     });
 }

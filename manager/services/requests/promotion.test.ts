@@ -2,19 +2,19 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
-import { failLooping } from '../../../model/convergence/blocked.js';
-import { assess } from '../../../model/convergence/converge.js';
-import { emptyObserved, observe, type Verdict } from '../../../model/convergence/observed.js';
-import { readServiceSpec, withOwnFields } from '../../../model/json/service-spec.js';
-import { serviceJson } from '../../../model/json/service.js';
+import { failStuckServices } from '../../../model/convergence/blocked.js';
+import { evaluateConvergence } from '../../../model/convergence/converge.js';
+import { createObservedState, applyWatchEvent, type ConvergenceVerdict } from '../../../model/convergence/observed.js';
+import { parseServiceSpec, withStoredExtensions } from '../../../model/json/service-spec.js';
+import { toServiceJson } from '../../../model/json/service.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { canaryPhase } from '../../../model/service/canary.js';
-import { taskCounts } from '../../../model/service/task-counts.js';
+import { getCanaryPhase } from '../../../model/service/canary.js';
+import { countServiceTasks } from '../../../model/service/task-counts.js';
 import type { CanaryInput } from '../../../proto/gen/swarm/v1/Canary.js';
 import type { Promotion } from '../../../proto/gen/swarm/v1/Promotion.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, makeStackRevision } from '../../../proto/objects.js';
-import { readSpec } from '../../rules/specs/service-writes.js';
+import { toValidatedSpec } from '../../rules/specs/service-writes.js';
 import { BLUE_GREEN, canaryWorld, imageOf, pass, phaseOf, promote, rest } from '../../testing/canary.js';
 import type { World } from '../../testing/orchestrator.js';
 import { ROUTED } from '../../testing/requests.js';
@@ -36,14 +36,14 @@ const running = (image: string, more: ServiceSpecInput = {}): ServiceSpecInput =
 });
 const ask = (w: World, ...promotions: Promotion[]): Promise<void> => new ServiceApi(w).promote({ promotions });
 
-function verdicts(w: World, ...ids: string[]): Verdict[] {
-  const seen = { ...emptyObserved(), synced: true };
-  for (const service of w.store.view.services.values()) observe(seen, { action: 'update', service });
-  for (const task of w.store.view.tasks.values()) observe(seen, { action: 'update', task });
-  return failLooping(
+function verdicts(w: World, ...ids: string[]): ConvergenceVerdict[] {
+  const seen = { ...createObservedState(), synced: true };
+  for (const service of w.store.view.services.values()) applyWatchEvent(seen, { action: 'update', service });
+  for (const task of w.store.view.tasks.values()) applyWatchEvent(seen, { action: 'update', task });
+  return failStuckServices(
     seen,
     ids,
-    ids.map((id) => assess(seen, id)),
+    ids.map((id) => evaluateConvergence(seen, id)),
   );
 }
 const phases = (w: World, ...ids: string[]): string[] => verdicts(w, ...ids).map(({ phase }) => phase);
@@ -58,7 +58,7 @@ test('canaries are refused where a second task cannot run, and with a share that
     endpoint_spec: { ports: [{ target_port: 80, publish_mode }] },
   });
   const traefik = { 'traefik.enable': 'true' };
-  const check = (more: ServiceSpecInput) => () => readSpec({ name: 'web', ...running('a', more) });
+  const check = (more: ServiceSpecInput) => () => toValidatedSpec({ name: 'web', ...running('a', more) });
   const refused: [ServiceSpecInput, RegExp][] = [
     [{ mode: { replicated_job: {} } }, /a job cannot have canaries/],
     [{ mode: { global: {} } }, /a global service cannot have canaries/],
@@ -109,7 +109,7 @@ test('several services are promoted in one commit, or not at all', async () => {
   const { index } = w.store.view;
   await both();
   assert.deepEqual(
-    [w.store.view.index - index, phaseOf(w), canaryPhase(w.service('app'))],
+    [w.store.view.index - index, phaseOf(w), getCanaryPhase(w.service('app'))],
     [1, 'switched', 'promoted'],
   );
 });
@@ -118,7 +118,7 @@ test('the docker command finds no task up to date before the old ones stop, and 
   const w = await holding(BLUE_GREEN);
   const upToDate = (): string[] =>
     [...new TaskApi(w.store).list({ filters: { '_up-to-date': { values: ['true'] } } })].map(imageOf);
-  assert.deepEqual([upToDate(), taskCounts(w.store.view, w.service('web')).running_tasks], [[], 2]);
+  assert.deepEqual([upToDate(), countServiceTasks(w.store.view, w.service('web')).running_tasks], [[], 2]);
   await promote(w);
   await rest(w);
   assert.deepEqual(upToDate(), []);
@@ -128,11 +128,11 @@ test('the docker command finds no task up to date before the old ones stop, and 
 
 test('Docker clients see only a manual hold as paused, and their updates keep the setting', async () => {
   const w = await holding(BLUE_GREEN);
-  const shown = () => serviceJson(w.service('web'), { api: 41 }) as { Spec: object; UpdateStatus: { State: string } };
+  const shown = () => toServiceJson(w.service('web'), { api: 41 }) as { Spec: object; UpdateStatus: { State: string } };
   assert.equal(shown().UpdateStatus.State, 'paused');
   const { spec } = w.service('web');
   for (const sent of [shown().Spec, { ...shown().Spec, Canary: undefined }])
-    assert.deepEqual(makeServiceSpec(withOwnFields(readServiceSpec(sent), spec)).canary, spec.canary);
+    assert.deepEqual(makeServiceSpec(withStoredExtensions(parseServiceSpec(sent), spec)).canary, spec.canary);
   await w.setService('web', { canary: { ...BLUE_GREEN, promote_after: 60e9 } });
   assert.equal(shown().UpdateStatus.State, 'updating');
 });

@@ -1,32 +1,36 @@
 /** Validates a user's request to promote a service's canaries, and returns its write. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { isSameTask } from '../../../model/revision/version.js';
-import { awaitsPromotion, canaryPhase, isUp } from '../../../model/service/canary.js';
-import { isWanted } from '../../../model/task/state.js';
+import { isSameTaskTemplate } from '../../../model/revision/version.js';
+import { isAwaitingPromotion, getCanaryPhase, isTaskUp } from '../../../model/service/canary.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { Promotion } from '../../../proto/gen/swarm/v1/Promotion.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { resolveService } from '../../rules/objects/resolve.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
-import type { Moment } from '../../rules/tasks/plan.js';
-import { isLost } from '../../rules/tasks/task.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
+import { isOnLostNode } from '../../rules/tasks/task.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { promoted } from '../orchestrator/canary.js';
+import { toPromoted } from '../orchestrator/canary.js';
 
-export function promotion({ view, now }: Moment, asked: Promotion): StoreChange {
-  const service = resolveService(view, asked.ref);
+export function planPromotion({ view, now }: StoreMoment, request: Promotion): StoreChange {
+  const service = resolveService(view, request.ref);
   const { name } = service.spec;
-  if (!awaitsPromotion(service)) throw swarmError('NO_CANARIES', { what: `service ${name}` });
-  checkMeant(view, service, asked);
+  if (!isAwaitingPromotion(service)) throw swarmError('NO_CANARIES', { what: `service ${name}` });
+  checkRequestedVersion(view, service, request);
   if (!canTakeOver(view, service)) throw swarmError('CANARIES_NOT_UP', { name });
-  return { action: 'update', kind: 'service', object: promoted(service, now) };
+  return { action: 'update', kind: 'service', object: toPromoted(service, now) };
 }
 
 /** Throws unless the canaries run the version that the user means to promote. */
-function checkMeant(view: StoreView, service: Service, { version = 0, revision, stack_revision }: Promotion): void {
+function checkRequestedVersion(
+  view: StoreView,
+  service: Service,
+  { version = 0, revision, stack_revision }: Promotion,
+): void {
   const { id, spec } = service;
-  const check = (meant: string, kept: ServiceSpec | undefined): void => {
-    if (!kept || !isSameTask(kept.task_template, spec.task_template))
+  const check = (meant: string, revisionSpec: ServiceSpec | undefined): void => {
+    if (!revisionSpec || !isSameTaskTemplate(revisionSpec.task_template, spec.task_template))
       throw swarmError('OTHER_CANARIES', { name: spec.name, meant });
   };
   if (revision !== undefined) check(`revision ${revision}`, view.serviceRevisions.get(`${id}.${revision}`)?.spec);
@@ -41,9 +45,15 @@ function checkMeant(view: StoreView, service: Service, { version = 0, revision, 
 
 /** Whether the canaries are serving. A service without tasks has no traffic to lose, so it may always be promoted. */
 function canTakeOver(view: StoreView, service: Service): boolean {
-  const wanted = [...view.tasks.byService(service.id)].filter(isWanted);
-  if (wanted.length === 0) return true;
-  const canaries = wanted.filter((task) => task.canary);
-  const served = new Set(canaries.filter((task) => isUp(task) && !isLost(task, view)).map(({ slot }) => slot));
-  return canaryPhase(service) === 'holding' && served.size > 0 && canaries.every(({ slot }) => served.has(slot));
+  const desired = [...view.tasks.byService(service.id)].filter(isDesiredToRun);
+  if (desired.length === 0) return true;
+  const canaries = desired.filter((task) => task.canary);
+  const servingSlots = new Set(
+    canaries.filter((task) => isTaskUp(task) && !isOnLostNode(task, view)).map(({ slot }) => slot),
+  );
+  return (
+    getCanaryPhase(service) === 'holding' &&
+    servingSlots.size > 0 &&
+    canaries.every(({ slot }) => servingSlots.has(slot))
+  );
 }

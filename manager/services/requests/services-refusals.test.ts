@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceDependencyInput } from '../../../proto/gen/swarm/v1/ServiceDependency.js';
 import { makeConfig, makeNetwork, makeSecret, makeService, makeServiceSpec, makeTask } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { watchStore } from '../../control/watch.js';
 import { storeWith } from '../../testing/store.js';
-import { previewOf } from './preview.js';
+import { previewServiceChanges } from './preview.js';
 import { ServiceApi } from './services.js';
 import { TaskApi } from './tasks.js';
 
@@ -176,7 +176,9 @@ test('service: an update without credentials keeps the stored ones, or on reques
   const tasks = new TaskApi(store);
   const told = [tasks.get('t'), ...tasks.list({ filters: {} })];
   await store.update((view) => [{ action: 'remove', kind: 'task', object: view.tasks.get('t')! }]);
-  const plan = atOnce(previewOf(store.view, { specs: [spec()], remove_services: [], networks: [] }, clock.now()));
+  const plan = runToCompletion(
+    previewServiceChanges(store.view, { specs: [spec()], remove_services: [], networks: [] }, clock.now()),
+  );
   const answers = [created, again, services.get('web'), ...services.list({ filters: {} }), told, plan];
   const shown = JSON.stringify([...answers, ...seen]);
   assert.ok(seen.length > 4 && shown.includes('nginx:6'));
@@ -219,23 +221,30 @@ test('job: each changed specification starts a new run, but an unchanged one doe
 test('preview: it refuses like the change itself, but needs no ids of secrets that will be created', async () => {
   const { clock, store } = await setUp();
   const preview = (wanted: ServiceSpec) =>
-    atOnce(previewOf(store.view, { specs: [wanted], remove_services: [], networks: [] }, clock.now()));
+    runToCompletion(
+      previewServiceChanges(store.view, { specs: [wanted], remove_services: [], networks: [] }, clock.now()),
+    );
   const [one, other] = [spec({}, [{ service: 'b' }], 'a'), spec({}, [{ service: 'a' }], 'b')];
   assert.throws(
-    () => atOnce(previewOf(store.view, { specs: [one, other], remove_services: [], networks: [] }, clock.now())),
+    () =>
+      runToCompletion(
+        previewServiceChanges(store.view, { specs: [one, other], remove_services: [], networks: [] }, clock.now()),
+      ),
     {
       message: /dependency cycle: a -> b -> a/,
     },
   );
   assert.throws(() => preview(spec({ image: 'Nginx' })), { message: /^ContainerSpec: .*not a valid repository/ });
   const several = { specs: [spec(), spec({ image: 'Nginx' }, [], 'db')], remove_services: [], networks: [] };
-  assert.throws(() => atOnce(previewOf(store.view, several, clock.now())), {
+  assert.throws(() => runToCompletion(previewServiceChanges(store.view, several, clock.now())), {
     message: /^service db: .*not a valid repository/,
   });
   await new ServiceApi({ store, clock, random: new SeededRandom(1) }).create({ spec: spec() });
   const renamed = { specs: [spec({}, [], 'Web')], remove_services: [] as string[], networks: [] };
-  assert.throws(() => atOnce(previewOf(store.view, renamed, clock.now())), { message: /service web already exists/ });
-  atOnce(previewOf(store.view, { ...renamed, remove_services: ['web'] }, clock.now()));
+  assert.throws(() => runToCompletion(previewServiceChanges(store.view, renamed, clock.now())), {
+    message: /service web already exists/,
+  });
+  runToCompletion(previewServiceChanges(store.view, { ...renamed, remove_services: ['web'] }, clock.now()));
   assert.equal(
     preview(spec({ secrets: [{ secret_name: 'new', file: { name: 'x' } }] })).services?.[0]?.created_tasks,
     1,

@@ -1,13 +1,13 @@
 import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import { mapLazily } from '../../../lib/listing.js';
 import type { Random } from '../../../lib/random.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { taskCounts, type TaskCounts } from '../../../model/service/task-counts.js';
+import { countServiceTasks, type TaskCounts } from '../../../model/service/task-counts.js';
 import { isUpdating } from '../../../model/service/update-state.js';
-import { checkStackAdmits } from '../../../model/volume/arbiter.js';
+import { ensureStackAllows } from '../../../model/volume/arbiter.js';
 import type { CreateServiceRequestInput } from '../../../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
 import type { PromoteRequest } from '../../../proto/gen/swarm/v1/PromoteRequest.js';
@@ -16,18 +16,24 @@ import type { UpdateServiceRequest } from '../../../proto/gen/swarm/v1/UpdateSer
 import { makeService } from '../../../proto/objects.js';
 import type { Service, ServiceRevision } from '../../../proto/types.js';
 import { filterServices } from '../../rules/objects/filters.js';
-import { checkAvailable } from '../../rules/objects/levels.js';
-import { shownService, shownServiceRevision } from '../../rules/objects/redact.js';
+import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
+import { redactService, redactServiceRevision } from '../../rules/objects/redact.js';
 import { resolveService } from '../../rules/objects/resolve.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
-import { withCredentials } from '../../rules/specs/registry-auth.js';
-import { creation, readSpec, rollback, rollbackTo, update } from '../../rules/specs/service-writes.js';
-import type { Moment } from '../../rules/tasks/plan.js';
-import { checkSites } from '../../rules/validate/routes.js';
+import { withRegistryCredentials } from '../../rules/specs/registry-auth.js';
+import {
+  buildServiceCreation,
+  toValidatedSpec,
+  buildServiceRollback,
+  buildRevisionRollback,
+  buildServiceUpdate,
+} from '../../rules/specs/service-writes.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
+import { checkClusterRoutes } from '../../rules/validate/routes.js';
 import { checkClusterForStandby } from '../../rules/validate/standby.js';
 import type { Store, StoreChange } from '../../store/types.js';
-import { serviceRemoval } from '../deploys/removal.js';
-import { promotion } from './promotion.js';
+import { planServiceRemoval } from '../deploys/removal.js';
+import { planPromotion } from './promotion.js';
 
 /**
  * Serves the users' requests for services. It only writes specs, and the leader's loops do the rest. No response
@@ -45,18 +51,18 @@ export class ServiceApi {
   }
 
   get(ref: string): Service {
-    return shownService(resolveService(this.#store.view, ref));
+    return redactService(resolveService(this.#store.view, ref));
   }
 
   async create(request: CreateServiceRequestInput, author = ''): Promise<Service> {
-    const spec = readSpec(request.spec);
-    const id = newId(this.#random);
+    const spec = toValidatedSpec(request.spec);
+    const id = generateId(this.#random);
     await this.#store.update((view) => {
       const moment = { view, now: this.#clock.now() };
       checkClusterForStandby(view, spec);
       return withSitesChecked(
         moment,
-        creation(moment, id, spec, { author, acceptsOlderData: request.accept_older_data }),
+        buildServiceCreation(moment, id, spec, { author, acceptsOlderData: request.accept_older_data }),
       );
     });
     return this.get(id);
@@ -67,50 +73,55 @@ export class ServiceApi {
    * changes, so that a stack file can be deployed repeatedly. But a paused update is resumed.
    */
   async update(request: UpdateServiceRequest, author = ''): Promise<Service> {
-    const asked = request.rollback || request.ignore_quorum ? undefined : readSpec(request.spec);
+    const requested = request.rollback || request.ignore_quorum ? undefined : toValidatedSpec(request.spec);
     const { id } = this.get(request.ref);
     await this.#store.update((view) => {
       const stored = resolveService(view, id);
       const { current } = assertServiceVersion(stored, request.version);
-      if (request.ignore_quorum) return [forceUpdate(stored)];
+      if (request.ignore_quorum) return [ignoreQuorum(stored)];
       const moment = { view, now: this.#clock.now() };
       const { to_revision: number } = request;
-      const by = { author, acceptsOlderData: request.accept_older_data };
-      if (!asked) return number ? rollbackTo(moment, stored, number, by) : rollback(moment, stored, by);
-      const wanted = withCredentials(current(asked), stored, request.registry_auth_from);
-      checkClusterForStandby(view, wanted, stored.spec);
-      const changes = update(moment, stored, wanted, by);
-      return changes.length > 0 ? withSitesChecked(moment, changes) : reapplied(stored, request);
+      const attribution = { author, acceptsOlderData: request.accept_older_data };
+      if (!requested)
+        return number
+          ? buildRevisionRollback(moment, stored, number, attribution)
+          : buildServiceRollback(moment, stored, attribution);
+      const desired = withRegistryCredentials(current(requested), stored, request.registry_auth_from);
+      checkClusterForStandby(view, desired, stored.spec);
+      const changes = buildServiceUpdate(moment, stored, desired, attribution);
+      return changes.length > 0 ? withSitesChecked(moment, changes) : markReapplied(stored, request);
     });
     return this.get(id);
   }
 
   async promote({ promotions }: PromoteRequest): Promise<void> {
-    await this.#store.update((view) => promotions.map((asked) => promotion({ view, now: this.#clock.now() }, asked)));
+    await this.#store.update((view) =>
+      promotions.map((requested) => planPromotion({ view, now: this.#clock.now() }, requested)),
+    );
   }
 
   /** Returns the service's revisions, oldest first. Throws FEATURE_UNAVAILABLE. */
-  revisions(ref: string): ServiceRevision[] {
+  listRevisions(ref: string): ServiceRevision[] {
     const { view } = this.#store;
     const { id } = resolveService(view, ref);
-    checkAvailable(knownFeatures, view, 'Change', { service_revision: {} });
-    return view.serviceRevisions.byService(id).map(shownServiceRevision);
+    checkFeaturesAvailable(knownFeatures, view, 'Change', { service_revision: {} });
+    return view.serviceRevisions.byService(id).map(redactServiceRevision);
   }
 
   async remove(request: RemoveServiceRequest, author = ''): Promise<void> {
     const { id } = this.get(request.ref);
     await this.#store.update((view) => {
       const object = resolveService(view, id);
-      checkStackAdmits(view.stackBackups.get(object.spec.labels[STACK_LABEL] ?? ''), 'removal of a service');
-      return serviceRemoval({ view, now: this.#clock.now() }, object, author);
+      ensureStackAllows(view.stackBackups.get(object.spec.labels[STACK_LABEL] ?? ''), 'removal of a service');
+      return planServiceRemoval({ view, now: this.#clock.now() }, object, author);
     });
   }
 
   list(request: ListRequest): Iterable<{ service: Service } & TaskCounts> {
     const { view } = this.#store;
     return mapLazily(filterServices(view.services.values(), request), (service) => ({
-      service: shownService(service),
-      ...taskCounts(view, service),
+      service: redactService(service),
+      ...countServiceTasks(view, service),
     }));
   }
 }
@@ -119,7 +130,7 @@ export class ServiceApi {
  * Lets the update in progress stop members of a quorum group even while others are unavailable. This ends with that
  * update, and does not apply to drains, reboots and restores.
  */
-function forceUpdate(stored: Service): StoreChange {
+function ignoreQuorum(stored: Service): StoreChange {
   const { spec, update_status: status } = stored;
   if (!status || !isUpdating(stored))
     throw swarmError('USAGE', { why: `--ignore-quorum applies to an update in progress, and ${spec.name} has none` });
@@ -130,15 +141,19 @@ function forceUpdate(stored: Service): StoreChange {
   };
 }
 
-function withSitesChecked({ view, now }: Moment, changes: StoreChange[]): StoreChange[] {
-  checkSites(view, { specs: changes.flatMap(({ kind, object }) => (kind === 'service' ? [object.spec] : [])) }, now);
+function withSitesChecked({ view, now }: StoreMoment, changes: StoreChange[]): StoreChange[] {
+  checkClusterRoutes(
+    view,
+    { specs: changes.flatMap(({ kind, object }) => (kind === 'service' ? [object.spec] : [])) },
+    now,
+  );
   return changes;
 }
 
 /**
  * Records that an update changed nothing. This is written only once, so that the same file can be deployed repeatedly.
  */
-function reapplied(stored: Service, { note_reapplied }: UpdateServiceRequest): StoreChange[] {
+function markReapplied(stored: Service, { note_reapplied }: UpdateServiceRequest): StoreChange[] {
   if (!note_reapplied || stored.reapplied) return [];
   return [{ action: 'update', kind: 'service', object: makeService({ ...stored, reapplied: true }) }];
 }

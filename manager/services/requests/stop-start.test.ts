@@ -4,7 +4,7 @@ import { limits } from '../../../lib/limits.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { unary } from '../../../proto/rpc/client.js';
-import { checkAvailable } from '../../rules/objects/levels.js';
+import { checkFeaturesAvailable } from '../../rules/objects/levels.js';
 import { startCluster, until } from '../../testing/managers.js';
 import { World } from '../../testing/orchestrator.js';
 
@@ -29,7 +29,7 @@ test('stop: is refused while an older manager would drop it', async () => {
   const w = new World();
   await w.addService('web', {});
   const write = (stopped: boolean) => () =>
-    checkAvailable(knownFeatures, w.store.view, 'Change', { service: { ...w.service('web'), stopped } });
+    checkFeaturesAvailable(knownFeatures, w.store.view, 'Change', { service: { ...w.service('web'), stopped } });
   assert.doesNotThrow(write(false));
   assert.throws(write(true), /cannot use stopped services/);
 });

@@ -3,40 +3,46 @@ import type { Clock } from '../../../lib/clock.js';
 import type { SetStoppedRequest } from '../../../proto/gen/swarm/v1/SetStoppedRequest.js';
 import type { Service } from '../../../proto/types.js';
 import { resolveService } from '../../rules/objects/resolve.js';
-import { begun } from '../../rules/specs/service-changes.js';
-import type { Moment } from '../../rules/tasks/plan.js';
+import { createUpdateStatus } from '../../rules/specs/service-changes.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Store } from '../../store/types.js';
-import { inPhase, missedCanaries } from '../orchestrator/canary.js';
+import { withCanaryPhase, hasMissedCanaries } from '../orchestrator/canary.js';
 
 /** Uses as few transactions as possible. Throws NOT_FOUND before it changes anything. */
 export async function setStopped(
   { store, clock }: { store: Store; clock: Clock },
   { refs, stopped }: SetStoppedRequest,
 ): Promise<void> {
-  let rest = [...new Set(refs.map((ref) => resolveService(store.view, ref).id))];
-  while (rest.length > 0) {
+  let remainingIds = [...new Set(refs.map((ref) => resolveService(store.view, ref).id))];
+  while (remainingIds.length > 0) {
     let unwritten: string[] = [];
     await store.update((view) => {
-      const due = rest.flatMap((id) => view.services.get(id) ?? []).filter((service) => service.stopped !== stopped);
-      const next = due.map((service) =>
-        stopped ? { ...service, stopped } : started({ view, now: clock.now() }, service),
+      const changing = remainingIds
+        .flatMap((id) => view.services.get(id) ?? [])
+        .filter((service) => service.stopped !== stopped);
+      const next = changing.map((service) =>
+        stopped ? { ...service, stopped } : toStarted({ view, now: clock.now() }, service),
       );
       const changes = fitTransaction(next.map((object) => ({ action: 'update', kind: 'service', object })));
-      unwritten = due.slice(changes.length).map(({ id }) => id);
+      unwritten = changing.slice(changes.length).map(({ id }) => id);
       return changes;
     });
-    rest = unwritten;
+    remainingIds = unwritten;
   }
 }
 
 /**
  * If a service with canaries was changed while it was stopped, its start begins a canary update. Other changed services
- * are only monitored (`awaitsTrial`), without an update: a paused update would start the old version unasked, perhaps
- * on data that the new version has upgraded.
+ * are only monitored (`needsFirstRunMonitoring`), without an update: a paused update would start the old version
+ * unasked, perhaps on data that the new version has upgraded.
  */
-function started(moment: Moment, stored: Service): Service {
+function toStarted(moment: StoreMoment, stored: Service): Service {
   const service = { ...stored, stopped: false };
-  if (!missedCanaries(service, moment.view)) return service;
-  return inPhase({ ...service, update_status: begun(moment, 'updating', '') }, 'starting', moment.now);
+  if (!hasMissedCanaries(service, moment.view)) return service;
+  return withCanaryPhase(
+    { ...service, update_status: createUpdateStatus(moment, 'updating', '') },
+    'starting',
+    moment.now,
+  );
 }

@@ -69,15 +69,15 @@ test('tasks: an explanation of a service is about its task that most needs one',
     { action: 'create', kind: 'task', object: made('one', 1, 'running') },
   ]);
   const tasks = new TaskApi(store);
-  const asked = (): string => tasks.toExplain('web', 0).id;
+  const asked = (): string => tasks.findTaskToExplain('web', 0).id;
   const add = (task: Task) => store.update(() => [{ action: 'create', kind: 'task', object: task }]);
   assert.equal(asked(), 'one');
   await add(made('ended', 2, 'failed', { desired_state: 'shutdown' }));
   assert.equal(asked(), 'ended');
   await add(made('waiting', 3, 'pending'));
   assert.equal(asked(), 'waiting');
-  assert.equal(tasks.toExplain('web.1', 0).id, 'one');
-  const { id, service_id, status } = tasks.toExplain('all', 0);
+  assert.equal(tasks.findTaskToExplain('web.1', 0).id, 'one');
+  const { id, service_id, status } = tasks.findTaskToExplain('all', 0);
   assert.deepEqual([id, service_id, status.state], ['', 'g', 'pending'], 'no node has one');
   for (const [ref, message] of [
     ['none', 'task none not found'],
@@ -85,5 +85,5 @@ test('tasks: an explanation of a service is about its task that most needs one',
     ['idle', 'service idle has no tasks: it is scaled to 0'],
     ['nightly', 'service nightly has no tasks: it runs next at 2026-12-23T03:00:00.000Z'],
   ] as const)
-    assert.throws(() => tasks.toExplain(ref, 0), { message });
+    assert.throws(() => tasks.findTaskToExplain(ref, 0), { message });
 });

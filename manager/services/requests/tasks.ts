@@ -1,22 +1,22 @@
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { mapLazily } from '../../../lib/listing.js';
-import { outlookOf } from '../../../model/service/schedule.js';
-import { taskName } from '../../../model/task/name.js';
-import { isWanted } from '../../../model/task/state.js';
+import { describeNextRun } from '../../../model/service/schedule.js';
+import { formatTaskName } from '../../../model/task/name.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
 import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { filterTasks } from '../../rules/objects/filters.js';
-import { shownTask } from '../../rules/objects/redact.js';
+import { redactTask } from '../../rules/objects/redact.js';
 import { resolveNode, resolveService, resolveTask } from '../../rules/objects/resolve.js';
-import { endedByItself, isDirty, newTask } from '../../rules/tasks/task.js';
+import { exitedOnItsOwn, isTaskOutdated, createTask } from '../../rules/tasks/task.js';
 import type { Store, StoreView } from '../../store/types.js';
 
 /**
  * The filter for tasks that match their service's current specification. The docker command uses it to wait after each
  * change of a service.
  */
-const UP_TO_DATE = '_up-to-date';
+const UP_TO_DATE_FILTER = '_up-to-date';
 
 /** Serves the users' requests for tasks, which are read-only. */
 export class TaskApi {
@@ -27,60 +27,60 @@ export class TaskApi {
   }
 
   get(ref: string): Task {
-    return shownTask(this.stored(ref));
+    return redactTask(this.getUnredacted(ref));
   }
 
   /** Includes the fields that no response may show. */
-  stored(ref: string): Task {
+  getUnredacted(ref: string): Task {
     return resolveTask(this.#store.view, ref);
   }
 
   /** Returns the stored task with this name or id. For a service, returns the task that most needs an explanation. */
-  toExplain(ref: string, now: Millis): Task {
+  findTaskToExplain(ref: string, now: Millis): Task {
     const { view } = this.#store;
     const service = view.services.get(ref) ?? view.services.byName(ref);
-    if (!service) return this.stored(ref);
-    const present = [...presentTasks(view.tasks.byService(service.id))];
-    const first = present.sort((a, b) => urgency(b) - urgency(a) || a.slot - b.slot)[0];
+    if (!service) return this.getUnredacted(ref);
+    const newestTasks = [...listNewestTasks(view.tasks.byService(service.id))];
+    const first = newestTasks.sort((a, b) => rankUrgency(b) - rankUrgency(a) || a.slot - b.slot)[0];
     if (first) return first;
-    const why = whyWithoutTasks(service);
+    const why = explainMissingTasks(service);
     if (why !== undefined) throw swarmError('NO_TASKS', { name: service.spec.name, why });
     // The service has no tasks because no node meets its constraints. Explaining a hypothetical task shows why.
-    const task = newTask({ view, newId: () => '', now }, service, {}, { desired_state: 'running' });
+    const task = createTask({ view, newId: () => '', now }, service, {}, { desired_state: 'running' });
     return { ...task, status: { ...task.status, state: 'pending', message: '', reason_code: '' } };
   }
 
   /** The filters `service` and `node` accept an id, a name or an id prefix. Throws if the object does not exist. */
   list(request: ListRequest): Iterable<Task> {
     const { view } = this.#store;
-    const { [UP_TO_DATE]: upToDate, ...filters } = request.filters;
+    const { [UP_TO_DATE_FILTER]: upToDate, ...filters } = request.filters;
     if (filters.service)
       filters.service = { values: filters.service.values.map((ref) => resolveService(view, ref).id) };
     if (filters.node) filters.node = { values: filters.node.values.map((ref) => resolveNode(view, ref).id) };
-    const found = filterTasks(candidates(view, filters.service?.values, filters.node?.values), { filters });
-    const isAsked = (task: Task): boolean =>
+    const matching = filterTasks(listCandidateTasks(view, filters.service?.values, filters.node?.values), { filters });
+    const matchesUpToDate = (task: Task): boolean =>
       upToDate?.values.some((value) => ['true', '1'].includes(value) === isUpToDate(task, view)) ?? true;
     return mapLazily(
-      found.filter((task) => !task.run && isAsked(task)),
-      shownTask,
+      matching.filter((task) => !task.run && matchesUpToDate(task)),
+      redactTask,
     );
   }
 }
 
 /** Returns undefined if the only explanation is that no node meets the service's constraints. */
-function whyWithoutTasks({ spec, stopped, schedule_status: status }: Service): string | undefined {
+function explainMissingTasks({ spec, stopped, schedule_status: status }: Service): string | undefined {
   if (stopped) return 'it is stopped';
-  if (status && spec.schedule === status.schedule) return `it ${outlookOf(status)}`;
+  if (status && spec.schedule === status.schedule) return `it ${describeNextRun(status)}`;
   if (spec.mode.global || spec.mode.global_job) return undefined;
   return spec.mode.replicated?.replicas === 0 ? 'it is scaled to 0' : 'they are about to be made';
 }
 
 /** Returns the newest task of each slot, or of each node for a global service. */
-function presentTasks(tasks: Iterable<Task>): Iterable<Task> {
+function listNewestTasks(tasks: Iterable<Task>): Iterable<Task> {
   const newest = new Map<string, Task>();
   for (const task of tasks) {
     if (task.prepared_ahead) continue;
-    const name = taskName(task);
+    const name = formatTaskName(task);
     const other = newest.get(name);
     if (!other || other.created_at <= task.created_at) newest.set(name, task);
   }
@@ -91,10 +91,10 @@ function presentTasks(tasks: Iterable<Task>): Iterable<Task> {
  * Higher is more urgent: first tasks that should run but do not, then tasks that exited without a successor, then
  * running tasks.
  */
-function urgency(task: Task): number {
+function rankUrgency(task: Task): number {
   const { state } = task.status;
-  if (isWanted(task)) return state === 'running' ? 1 : 3;
-  return endedByItself(task) && (task.job_iteration === null || state !== 'complete') ? 2 : 0;
+  if (isDesiredToRun(task)) return state === 'running' ? 1 : 3;
+  return exitedOnItsOwn(task) && (task.job_iteration === null || state !== 'complete') ? 2 : 0;
 }
 
 /**
@@ -105,7 +105,11 @@ function isUpToDate(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   const isUnconfirmed = task.status.unconfirmed && task.status.state === 'running';
   return (
-    service !== undefined && !task.canary && !task.prepared_ahead && !isUnconfirmed && !isDirty(task, service, view)
+    service !== undefined &&
+    !task.canary &&
+    !task.prepared_ahead &&
+    !isUnconfirmed &&
+    !isTaskOutdated(task, service, view)
   );
 }
 
@@ -113,7 +117,11 @@ function isUpToDate(task: Task, view: StoreView): boolean {
  * Iterates over the smallest set of tasks that an index provides: those of the services, else those of the nodes, else
  * all.
  */
-function* candidates(view: StoreView, services: string[] | undefined, nodes: string[] | undefined): Iterable<Task> {
+function* listCandidateTasks(
+  view: StoreView,
+  services: string[] | undefined,
+  nodes: string[] | undefined,
+): Iterable<Task> {
   if (services) for (const id of new Set(services)) yield* view.tasks.byService(id);
   else if (nodes) for (const id of new Set(nodes)) yield* view.tasks.byNode(id);
   else yield* view.tasks.values();

@@ -5,10 +5,10 @@ import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
 import { makeNetwork } from '../../../proto/objects.js';
-import { valueIdsOf } from '../../rules/objects/variables.js';
+import { listValueIds } from '../../rules/objects/variables.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 import { localCall } from '../../testing/timeline.js';
-import { ValueRemover } from '../cleanup/value-remover.js';
+import { VariableValueRemover } from '../cleanup/value-remover.js';
 import { listVariables, setVariables } from './variables.js';
 
 const request = (stack: string, values: Record<string, string>, visibility: 'sealed' | 'plain' = 'sealed') => ({
@@ -60,7 +60,7 @@ test('variables: a large file is stored whole, and one past a limit not at all',
 test('variables: an earlier value is deleted once no revision has it', async (t) => {
   const world = await DeployWorld.start();
   const { store, clock, random } = world;
-  const remover = new ValueRemover({ store, clock, random, log: silentLog, onFatal: assert.ifError });
+  const remover = new VariableValueRemover({ store, clock, random, log: silentLog, onFatal: assert.ifError });
   remover.start();
   t.after(() => remover.stop());
   const kept = () => [...world.store.view.secrets.values()].map(({ spec }) => spec.data.toString());
@@ -97,7 +97,7 @@ test('variables: a deploy stores its values with its revision or not at all, als
   await api.deployStack(asked, ci);
   assert.deepEqual(commits[0]?.sort(), ['secret', 'stack_revision', 'variable_set']);
   assert.deepEqual(
-    world.revisions.flatMap(({ services }) => services.flatMap(valueIdsOf)),
+    world.revisions.flatMap(({ services }) => services.flatMap(listValueIds)),
     [...world.store.view.secrets.values()].map(({ id }) => id),
   );
 });

@@ -2,17 +2,21 @@
  * Serves the users' requests for stored variables: values that the cluster keeps for a stack. No response contains a
  * sealed value, which only tasks get.
  */
-import { naturalOrder } from '../../../lib/human.js';
+import { compareNaturally } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { checkStackName } from '../../../model/stack/name.js';
+import { validateStackName } from '../../../model/stack/name.js';
 import { parseEnvFilePath, parseVariableName } from '../../../model/variables/names.js';
-import { shapeOf } from '../../../model/variables/placeholders.js';
+import { getValueShape } from '../../../model/variables/placeholders.js';
 import type { SetStackVariablesRequest } from '../../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSetting.js';
-import { applySettings, parseSettings, storeVariables } from '../../rules/validate/variable-settings.js';
-import { contentOfValue, storedVariablesOf, type StackVariables } from '../../rules/objects/variables.js';
+import {
+  applyVariableSettings,
+  parseVariableSettings,
+  buildVariableStoreWrites,
+} from '../../rules/validate/variable-settings.js';
+import { toVariableValue, readStackVariables, type StackVariables } from '../../rules/objects/variables.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { Store } from '../../store/types.js';
 
@@ -22,16 +26,16 @@ interface Options {
 }
 
 export const listVariables = (view: StoreView, stack: string): VariableList =>
-  describeVariables(storedVariablesOf(view, stack));
+  describeVariables(readStackVariables(view, stack));
 
 function describeVariables({ values, importedFiles, removedNames = [] }: StackVariables): VariableList {
   const variables = [...values.values()].map((secret) => {
-    const { name, data, isPlain, author, importDigest, derivedFrom } = contentOfValue(secret);
+    const { name, data, isPlain, author, importDigest, derivedFrom } = toVariableValue(secret);
     return {
       name,
       secret_id: secret.id,
       secret_name: secret.spec.name,
-      shape: shapeOf(data.toString()),
+      shape: getValueShape(data.toString()),
       is_plain: isPlain,
       value: isPlain ? data.toString() : '',
       set_at: secret.created_at,
@@ -41,7 +45,7 @@ function describeVariables({ values, importedFiles, removedNames = [] }: StackVa
     };
   });
   return {
-    variables: variables.sort((a, b) => naturalOrder(a.name, b.name)),
+    variables: variables.sort((a, b) => compareNaturally(a.name, b.name)),
     imported_files: [...importedFiles],
     removed_names: [...removedNames],
   };
@@ -50,30 +54,36 @@ function describeVariables({ values, importedFiles, removedNames = [] }: StackVa
 /** Throws INVALID_FIELD and LIMIT_REACHED before the first write. */
 export async function setVariables(
   { store, random }: Options,
-  asked: SetStackVariablesRequest,
+  rawRequest: SetStackVariablesRequest,
   author = '',
 ): Promise<VariableList> {
-  const request = checked(asked);
+  const request = parseRequest(rawRequest);
   const { stack } = request;
-  const outcome = applySettings(store.view, request, { random, author });
-  if (request.dry_run) return describeVariables(outcome);
-  const batches = inBatches(request.set);
+  const result = applyVariableSettings(store.view, request, { random, author });
+  if (request.dry_run) return describeVariables(result);
+  const batches = splitIntoBatches(request.set);
   for (const set of batches) {
     await store.update((view) => {
-      const next = applySettings(view, { ...request, set }, { random, author });
+      const next = applyVariableSettings(view, { ...request, set }, { random, author });
       // The env file is marked as imported only with the last batch, so deploys keep reading it until all its variables
       // are stored.
-      const { importedFiles } = set === batches.at(-1) ? next : storedVariablesOf(view, stack);
-      return storeVariables(view, stack, { ...next, importedFiles });
+      const { importedFiles } = set === batches.at(-1) ? next : readStackVariables(view, stack);
+      return buildVariableStoreWrites(view, stack, { ...next, importedFiles });
     });
   }
   return listVariables(store.view, stack);
 }
 
-function checked({ stack, set, remove, imported_file, dry_run }: SetStackVariablesRequest): SetStackVariablesRequest {
+function parseRequest({
+  stack,
+  set,
+  remove,
+  imported_file,
+  dry_run,
+}: SetStackVariablesRequest): SetStackVariablesRequest {
   return {
-    stack: checkStackName(stack),
-    set: parseSettings(set),
+    stack: validateStackName(stack),
+    set: parseVariableSettings(set),
     remove: remove.map(parseVariableName),
     imported_file: imported_file && parseEnvFilePath(imported_file),
     dry_run,
@@ -81,13 +91,13 @@ function checked({ stack, set, remove, imported_file, dry_run }: SetStackVariabl
 }
 
 /** Each batch fits into one transaction. There is always at least one batch. */
-function inBatches(settings: readonly VariableSetting[]): VariableSetting[][] {
+function splitIntoBatches(settings: readonly VariableSetting[]): VariableSetting[][] {
   const largest = Math.max(
     1,
     ...settings.map(({ value, derived_from }) => Buffer.byteLength(value + derived_from.join())),
   );
   const size = Math.floor(Math.min(limits.transaction_changes_max, limits.raft_entry_bytes_max / largest) / 2);
-  return Array.from({ length: Math.max(1, Math.ceil(settings.length / size)) }, (_, at) =>
-    settings.slice(at * size, (at + 1) * size),
+  return Array.from({ length: Math.max(1, Math.ceil(settings.length / size)) }, (_, index) =>
+    settings.slice(index * size, (index + 1) * size),
   );
 }

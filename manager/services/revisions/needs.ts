@@ -1,11 +1,11 @@
 /** Collects the secrets, configs and images that retained revisions refer to, so that cleanups can spare them. Pure. */
 import { groupBy } from '../../../lib/group-by.js';
 import type { RevisionNeeds } from '../../../proto/gen/swarm/v1/RevisionNeeds.js';
-import { referencedIds } from '../../store/references.js';
+import { listReferencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
 
-export function revisionNeeds(view: StoreView): RevisionNeeds {
-  const kept = [
+export function collectRevisionNeeds(view: StoreView): RevisionNeeds {
+  const allRevisions = [
     ...[...view.stackRevisions.values()].map(({ stack, number, services }) => {
       return { kind: 'stack' as const, name: stack, number, specs: services };
     }),
@@ -13,21 +13,26 @@ export function revisionNeeds(view: StoreView): RevisionNeeds {
       return { kind: 'service' as const, name: spec.name, number, specs: [spec] };
     }),
   ].sort((a, b) => a.number - b.number);
-  const uses = kept.flatMap((revision) => {
-    const ids = revision.specs.flatMap((spec) => [...referencedIds(spec, 'secret'), ...referencedIds(spec, 'config')]);
+  const uses = allRevisions.flatMap((revision) => {
+    const ids = revision.specs.flatMap((spec) => [
+      ...listReferencedIds(spec, 'secret'),
+      ...listReferencedIds(spec, 'config'),
+    ]);
     return [...new Set(ids)].map((id) => ({ id, ...revision }));
   });
-  const payloads = [...groupBy(uses, ({ id }) => id)].map(([id, ofPayload]) => ({
+  const payloads = [...groupBy(uses, ({ id }) => id)].map(([id, payloadUses]) => ({
     id,
     revisions: (['stack', 'service'] as const).flatMap((kind) => {
-      const ofKind = ofPayload.filter((use) => use.kind === kind);
-      return [...groupBy(ofKind, ({ name }) => name)].map(([name, own]) => ({
+      const kindUses = payloadUses.filter((use) => use.kind === kind);
+      return [...groupBy(kindUses, ({ name }) => name)].map(([name, nameUses]) => ({
         kind,
         name,
-        numbers: own.map(({ number }) => number),
+        numbers: nameUses.map(({ number }) => number),
       }));
     }),
   }));
-  const images = kept.flatMap(({ specs }) => specs.map(({ task_template }) => task_template.container_spec.image));
+  const images = allRevisions.flatMap(({ specs }) =>
+    specs.map(({ task_template }) => task_template.container_spec.image),
+  );
   return { payloads, images: [...new Set(images)] };
 }

@@ -6,17 +6,17 @@
  * - Watches: services, their revisions, the states of tasks whose version is not `well` yet, the feature level.
  * - Writes: the first revision of a service that has none, outcomes, logins, removals.
  * - Never: changes a service, or creates the revision of a new version (the version's writer does, through
- *   `withRevision`).
+ *   `buildRevisionedWrites`).
  */
 import type { Millis } from '../../../lib/clock.js';
-import { withLoginOf } from '../../../model/revision/version.js';
-import { apparentState } from '../../../model/task/readiness.js';
-import { sameMessage } from '../../../proto/objects.js';
+import { withCurrentRegistryLogin } from '../../../model/revision/version.js';
+import { getApparentState } from '../../../model/task/readiness.js';
+import { isSameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
-import { outcomeOf } from '../../rules/specs/outcome.js';
-import { closing, keepsRevisions, surplusOf } from '../../rules/specs/service-history.js';
-import type { Moment } from '../../rules/tasks/plan.js';
+import { computeCurrentOutcome } from '../../rules/specs/outcome.js';
+import { buildOutcomeWrite, supportsRevisions, listSurplusRevisions } from '../../rules/specs/service-history.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 
@@ -30,7 +30,7 @@ export class RevisionRecorder extends KeyedLoop {
     const { store, clock } = this.options;
     let again: Millis | undefined;
     await store.update((view) => {
-      const decision = decide({ view, now: clock.now() }, serviceId);
+      const decision = decideHistoryChanges({ view, now: clock.now() }, serviceId);
       again = decision.again;
       return decision.changes;
     });
@@ -39,42 +39,45 @@ export class RevisionRecorder extends KeyedLoop {
 
   protected enqueueAll(): void {
     const { view } = this.options.store;
-    if (!keepsRevisions(view)) return;
+    if (!supportsRevisions(view)) return;
     this.enqueueEach(view.services.values(), ({ id }) => this.enqueue(id));
     this.enqueueEach(view.serviceRevisions.values(), ({ service_id }) => this.enqueue(service_id));
   }
   protected readonly watches: Watches = {
-    service: ({ object }) => keepsRevisions(this.options.store.view) && this.enqueue(object.id),
+    service: ({ object }) => supportsRevisions(this.options.store.view) && this.enqueue(object.id),
     cluster: (event) => {
       const hasNewLevel = event.action === 'update' && event.old.feature_level !== event.object.feature_level;
-      if (hasNewLevel && keepsRevisions(this.options.store.view)) this.enqueueAll();
+      if (hasNewLevel && supportsRevisions(this.options.store.view)) this.enqueueAll();
     },
     task: (event) => {
       const { view } = this.options.store;
-      if (event.action !== 'update' || !keepsRevisions(view)) return;
+      if (event.action !== 'update' || !supportsRevisions(view)) return;
       const { old, object: task } = event;
-      if (apparentState(old) === apparentState(task) && old.desired_state === task.desired_state) return;
+      if (getApparentState(old) === getApparentState(task) && old.desired_state === task.desired_state) return;
       if (view.serviceRevisions.byService(task.service_id).at(-1)?.outcome !== 'well') this.enqueue(task.service_id);
     },
   };
 }
 
-function decide(moment: Moment, serviceId: string): { changes: StoreChange[]; again?: Millis | undefined } {
+function decideHistoryChanges(
+  moment: StoreMoment,
+  serviceId: string,
+): { changes: StoreChange[]; again?: Millis | undefined } {
   const history = moment.view.serviceRevisions.byService(serviceId);
   const service = moment.view.services.get(serviceId);
-  if (!service) return { changes: history.map(removal) };
-  const changes = surplusOf(history).map(removal);
-  const present = history.at(-1);
-  const renewed = present && withNewLogin(present, service);
-  if (renewed)
+  if (!service) return { changes: history.map(toRemoval) };
+  const changes = listSurplusRevisions(history).map(toRemoval);
+  const current = history.at(-1);
+  const refreshed = current && withNewLogin(current, service);
+  if (refreshed)
     return {
-      changes: [...changes, { action: 'update', kind: 'service_revision', object: renewed }],
+      changes: [...changes, { action: 'update', kind: 'service_revision', object: refreshed }],
       again: moment.now,
     };
-  if (present?.outcome === 'well') return { changes };
-  const { outcome, again } = outcomeOf(moment, service);
-  const judged = closing(service, history, outcome);
-  return { changes: judged ? [...changes, judged] : changes, again };
+  if (current?.outcome === 'well') return { changes };
+  const { outcome, again } = computeCurrentOutcome(moment, service);
+  const outcomeWrite = buildOutcomeWrite(service, history, outcome);
+  return { changes: outcomeWrite ? [...changes, outcomeWrite] : changes, again };
 }
 
 /**
@@ -82,10 +85,10 @@ function decide(moment: Moment, serviceId: string): { changes: StoreChange[]; ag
  * keeps the last login for each registry, even after the service has moved to another one.
  */
 function withNewLogin(revision: ServiceRevision, { spec }: Service): ServiceRevision | undefined {
-  const { task_template: known } = revision.spec;
-  const task_template = withLoginOf(spec.task_template, known);
-  if (sameMessage(task_template.container_spec.pull_options, known.container_spec.pull_options)) return undefined;
+  const { task_template: recorded } = revision.spec;
+  const task_template = withCurrentRegistryLogin(spec.task_template, recorded);
+  if (isSameMessage(task_template.container_spec.pull_options, recorded.container_spec.pull_options)) return undefined;
   return { ...revision, spec: { ...revision.spec, task_template } };
 }
 
-const removal = (object: ServiceRevision): StoreChange => ({ action: 'remove', kind: 'service_revision', object });
+const toRemoval = (object: ServiceRevision): StoreChange => ({ action: 'remove', kind: 'service_revision', object });

@@ -11,7 +11,7 @@ import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { nextOfRun } from './decide.js';
+import { advanceRun } from './decide.js';
 
 /** The loop's keys are task ids. */
 export class RunReconciler extends KeyedLoop {
@@ -29,13 +29,13 @@ export class RunReconciler extends KeyedLoop {
     const stored = store.view.tasks.get(id);
     if (!stored?.run || stored.desired_state === 'remove') return void this.#leases.delete(id);
     const { renewed_at: renewedAt } = stored.run;
-    const known = this.#leases.get(id);
-    const until = known?.renewedAt === renewedAt ? known.until : clock.monotonic() + limits.run_lease_ms;
+    const lease = this.#leases.get(id);
+    const until = lease?.renewedAt === renewedAt ? lease.until : clock.monotonic() + limits.run_lease_ms;
     this.#leases.set(id, { renewedAt, until });
     await store.update((view) => {
       const task = view.tasks.get(id);
       const isAbandoned = task?.run?.renewed_at === renewedAt && clock.monotonic() >= until;
-      const object = task && nextOfRun(task, view, isAbandoned);
+      const object = task && advanceRun(task, view, isAbandoned);
       return object ? [{ action: 'update', kind: 'task', object }] : [];
     });
     this.enqueueAfter(id, Math.max(0, until - clock.monotonic()));
@@ -46,11 +46,11 @@ export class RunReconciler extends KeyedLoop {
   }
   protected readonly watches: Watches = {
     task: ({ object }) => object.run && this.enqueue(object.id),
-    service: ({ action }) => action === 'remove' && this.#enqueueKnown(),
-    node: () => this.#enqueueKnown(),
-    volume: () => this.#enqueueKnown(),
+    service: ({ action }) => action === 'remove' && this.#enqueueAllRuns(),
+    node: () => this.#enqueueAllRuns(),
+    volume: () => this.#enqueueAllRuns(),
   };
-  #enqueueKnown(): void {
+  #enqueueAllRuns(): void {
     for (const id of this.#leases.keys()) this.enqueue(id);
   }
 }

@@ -2,21 +2,21 @@
  * Serves `swarm run`, which runs a one-off task with the settings of a service. The leader's part is in reconciler.ts.
  */
 import { must } from '../../../lib/assert.js';
-import { parseTime, rfc3339, type Clock } from '../../../lib/clock.js';
+import { parseTime, formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import type { FollowRunRequest } from '../../../proto/gen/swarm/v1/FollowRunRequest.js';
 import type { PrepareRunRequest } from '../../../proto/gen/swarm/v1/PrepareRunRequest.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { whyClosed } from '../../rules/objects/containers.js';
-import { shownTask } from '../../rules/objects/redact.js';
-import { resolveOrigin } from '../../rules/tasks/run-origin.js';
-import { validateSelf } from '../../rules/validate/service-spec.js';
+import { explainExecDenial } from '../../rules/objects/containers.js';
+import { redactTask } from '../../rules/objects/redact.js';
+import { resolveRunOrigin } from '../../rules/tasks/run-origin.js';
+import { validateSpecWithoutReferences } from '../../rules/validate/service-spec.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { ended } from './decide.js';
-import { newRun, specOf, type NewRun } from './task.js';
+import { toEndedRun } from './decide.js';
+import { createRun, buildRunSpec, type NewRun } from './task.js';
 
 interface Options {
   store: Store;
@@ -30,18 +30,18 @@ interface Options {
  */
 export async function prepareRun({ store, clock, random }: Options, request: PrepareRunRequest): Promise<NewRun> {
   if (request.args.length === 0) throw swarmError('MISSING_FIELD', { field: 'args', expected: 'a command' });
-  const id = newId(random);
-  let made: NewRun | undefined;
+  const id = generateId(random);
+  let created: NewRun | undefined;
   await store.update((view) => {
-    const origin = resolveOrigin(view, request.ref);
-    validateSelf(specOf(origin.service.spec, request));
-    made = newRun({ view, now: clock.now(), newId: () => id }, origin, request);
-    checkOpen(view, made.task);
-    checkRoom(view, origin.service);
-    return [{ action: 'create', kind: 'task', object: made.task }];
+    const origin = resolveRunOrigin(view, request.ref);
+    validateSpecWithoutReferences(buildRunSpec(origin.service.spec, request));
+    created = createRun({ view, now: clock.now(), newId: () => id }, origin, request);
+    checkRunAllowed(view, created.task);
+    checkRunLimit(view, origin.service);
+    return [{ action: 'create', kind: 'task', object: created.task }];
   });
-  const run = must(made, 'the new run');
-  return { ...run, task: shownTask(run.task) };
+  const run = must(created, 'the new run');
+  return { ...run, task: redactTask(run.task) };
 }
 
 /**
@@ -54,29 +54,29 @@ export async function followRun(
   signal: AbortSignal,
 ): Promise<Task> {
   await store.update((view) => {
-    const task = storedRun(view, id);
-    const starts = start && task.desired_state === 'ready';
-    const isDue = Math.abs(clock.now() - parseTime(task.run.renewed_at)) >= limits.run_renewal_ms / 2;
-    if (!starts && (!isDue || task.desired_state === 'remove')) return [];
-    if (starts) checkOpen(view, task);
-    const run = { ...task.run, renewed_at: rfc3339(clock.now()) };
-    const desired_state = starts ? 'running' : task.desired_state;
+    const task = requireRun(view, id);
+    const shouldStart = start && task.desired_state === 'ready';
+    const isRenewalDue = Math.abs(clock.now() - parseTime(task.run.renewed_at)) >= limits.run_renewal_ms / 2;
+    if (!shouldStart && (!isRenewalDue || task.desired_state === 'remove')) return [];
+    if (shouldStart) checkRunAllowed(view, task);
+    const run = { ...task.run, renewed_at: formatRfc3339(clock.now()) };
+    const desired_state = shouldStart ? 'running' : task.desired_state;
     return [{ action: 'update', kind: 'task', object: { ...task, run, desired_state } }];
   });
   const hasChanged = (): boolean => store.view.tasks.get(id)?.version.index !== seen;
   if (!hasChanged() && !signal.aborted) {
-    const cancels: (() => void)[] = [];
+    const cleanups: (() => void)[] = [];
     await new Promise<void>((resolve) => {
       const wake = (): void => resolve();
       signal.addEventListener('abort', wake);
-      cancels.push(
+      cleanups.push(
         () => signal.removeEventListener('abort', wake),
         store.watch(() => hasChanged() && wake()),
         clock.after(limits.run_renewal_ms, wake),
       );
-    }).finally(() => cancels.forEach((cancel) => cancel()));
+    }).finally(() => cleanups.forEach((cancel) => cancel()));
   }
-  return shownTask(storedRun(store.view, id));
+  return redactTask(requireRun(store.view, id));
 }
 
 /** Does nothing if the run no longer exists. */
@@ -84,22 +84,22 @@ export function endRun({ store }: Options, id: string): Promise<void> {
   return store.update((view) => {
     const task = view.tasks.get(id);
     if (!task?.run || task.desired_state === 'remove') return [];
-    return [{ action: 'update', kind: 'task', object: ended(task, 'remove', 'its command was interrupted') }];
+    return [{ action: 'update', kind: 'task', object: toEndedRun(task, 'remove', 'its command was interrupted') }];
   });
 }
 
-function storedRun(view: StoreView, id: string): Task & { run: NonNullable<Task['run']> } {
+function requireRun(view: StoreView, id: string): Task & { run: NonNullable<Task['run']> } {
   const task = view.tasks.get(id);
   if (!task?.run) throw swarmError('NOT_FOUND', { kind: 'run', ref: id });
   return { ...task, run: task.run };
 }
 
-function checkOpen(view: StoreView, task: Task): void {
-  const why = whyClosed(view, task);
+function checkRunAllowed(view: StoreView, task: Task): void {
+  const why = explainExecDenial(view, task);
   if (why !== undefined) throw swarmError('RUN_CLOSED', { name: task.service_name, why });
 }
 
-function checkRoom(view: StoreView, { id, spec }: Service): void {
+function checkRunLimit(view: StoreView, { id, spec }: Service): void {
   let count = 0;
   for (const task of view.tasks.values()) if (task.run?.service_id === id && task.desired_state !== 'remove') count++;
   const limit = limits.runs_per_service_max;

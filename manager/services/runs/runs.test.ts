@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { limits } from '../../../lib/limits.js';
-import { collect } from '../../../lib/listing.js';
+import { collectItems } from '../../../lib/listing.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { EXEC_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import type { PrepareRunRequest } from '../../../proto/gen/swarm/v1/PrepareRunRequest.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
-import { writeCheck } from '../../cluster/features/guards.js';
+import { createWriteCheck } from '../../cluster/features/guards.js';
 import { apiWith } from '../../testing/api.js';
 import { callAs } from '../../testing/roles.js';
 import { VolumeCluster } from '../../testing/volume-cluster.js';
@@ -52,7 +52,7 @@ test('runs: a run is no task of its service, outlasts its update, and is not rep
   await cluster.deploy('web', { mounts: [], image: 'app:2' });
   assert.equal(stored(id).status.state, 'running');
   assert.equal(
-    (await collect((await api.listTasks({ filters: {} }, ADMIN)).tasks)).filter((task) => task.id === id).length,
+    (await collectItems((await api.listTasks({ filters: {} }, ADMIN)).tasks)).filter((task) => task.id === id).length,
     0,
   );
   await cluster.setDown(stored(id).node_id);
@@ -162,6 +162,6 @@ test('runs: the role deploy gets them only in its own, confined stacks', async (
 test('runs: the check of writes refuses them while a manager is older', async () => {
   const { cluster, create } = await setUp(7);
   const { task: object } = await create('web'); // this store has no check of its writes
-  const check = writeCheck(knownFeatures);
+  const check = createWriteCheck(knownFeatures);
   assert.throws(() => check(cluster.view, { action: 'create', kind: 'task', object }), /cannot use swarm run/);
 });

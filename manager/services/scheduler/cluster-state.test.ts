@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import { SeededRandom, type Random } from '../../../lib/random.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { Task, TaskState } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
@@ -47,12 +47,12 @@ function nodeChange(view: StoreView, random: Random): StoreChange {
 function seen(state: ClusterState): object {
   const nodes = [...state.nodes.values()].map((info) => ({
     node: info.node,
-    tasks: [...state.tasksOn(info)].sort(byId),
-    active: [info.activeTasks, info.activeOf('web'), info.activeOf('db')],
-    free: [info.freeCpus, info.freeMemory, info.generic.free('gpu')],
+    tasks: [...state.listTasksOnNode(info)].sort(byId),
+    active: [info.activeTasks, info.countServiceTasks('web'), info.countServiceTasks('db')],
+    free: [info.freeCpus, info.freeMemory, info.generic.countFree('gpu')],
     isPortTaken: info.isPortTaken({ ...PORT, protocol: 'tcp', target_port: 0, name: '', host_ip: '' }),
   }));
-  const groups = [...state.groups()].map((group) => ({ key: group.key, tasks: [...group.tasks()].sort(byId) }));
+  const groups = [...state.listGroups()].map((group) => ({ key: group.key, tasks: [...group.listTasks()].sort(byId) }));
   return {
     nodes: nodes.sort((a, b) => (a.node.id < b.node.id ? -1 : 1)),
     groups: groups.sort((a, b) => (a.key < b.key ? -1 : 1)),
@@ -70,11 +70,15 @@ test('scheduler: the state that events keep up to date equals one built from the
       object: makeService({ id, spec: { name: id } }),
     }));
     const store = await storeWith(clock, services);
-    const state = atOnce(ClusterState.of(store.view, clock));
+    const state = runToCompletion(ClusterState.load(store.view, clock));
     store.watch((commit) => commit.events.forEach((event) => state.apply(event, store.view)));
     for (let step = 0; step < 60; step++) {
       await store.update((view) => [random.int(6) === 0 ? nodeChange(view, random) : taskChange(view, random)]);
-      assert.deepEqual(seen(state), seen(atOnce(ClusterState.of(store.view, clock))), `seed ${seed}, step ${step}`);
+      assert.deepEqual(
+        seen(state),
+        seen(runToCompletion(ClusterState.load(store.view, clock))),
+        `seed ${seed}, step ${step}`,
+      );
     }
   }
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
 import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
@@ -43,7 +43,7 @@ async function explained(nodes: NodeInput[], tasks: TaskInput[]) {
   ]);
   const stored = must(store.view.tasks.get('t1'), 't1');
   const before = bytesOf(store);
-  const { task: answered, summary, nodes: verdicts } = atOnce(explainTask(store.view, stored, NOW));
+  const { task: answered, summary, nodes: verdicts } = runToCompletion(explainTask(store.view, stored, NOW));
   assert.equal(answered, stored);
   assert.deepEqual(bytesOf(store), before);
   return { summary, nodes: verdicts.map(({ hostname, refusals }) => [hostname, ...refusals].join(' | ')) };

@@ -1,17 +1,17 @@
-import { occupies } from '../../../model/task/state.js';
+import { occupiesNode } from '../../../model/task/state.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { SimClock } from '../../../lib/clock.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { GenericResource, Node, Task } from '../../../proto/types.js';
-import { asksOf, kindsOf } from '../../rules/placement/generic-resources.js';
+import { countReservedByKind, groupResourcesByKind } from '../../rules/placement/generic-resources.js';
 import type { MemoryStore } from '../../store/memory-store.js';
 import type { StoreChange } from '../../store/types.js';
 import { storeWith } from '../../testing/store.js';
 import { ClusterState } from './cluster-state.js';
-import { schedule } from './schedule.js';
+import { runSchedulingPass } from './schedule.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 /** Services, and how many of their tasks a node may have. 0: any number. */
@@ -104,7 +104,9 @@ async function stored(clock: SimClock, all: readonly Node[], waiting: readonly T
 
 /** Writes the decisions, and returns the stored tasks. */
 async function place(store: MemoryStore, clock: SimClock): Promise<Task[]> {
-  const decisions = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
+  const decisions = runToCompletion(
+    runSchedulingPass(runToCompletion(ClusterState.load(store.view, clock)), clock.now()),
+  );
   await store.update(() => decisions.map(({ to }) => ({ action: 'update', kind: 'task', object: to })));
   return [...store.view.tasks.values()];
 }
@@ -114,9 +116,9 @@ const sum = (values: number[]): number => values.reduce((a, b) => a + b, 0);
 function assertWithinBounds(node: Node, there: readonly Task[]): void {
   const reservations = there.flatMap(({ spec }) => spec.resources?.reservations ?? []);
   assert.ok(sum(reservations.map((r) => r.nano_cpus)) <= (node.description?.resources.nano_cpus ?? 0), 'cpus');
-  const offered = kindsOf(node.description?.resources.generic_resources ?? []);
+  const offered = groupResourcesByKind(node.description?.resources.generic_resources ?? []);
   for (const kind of ['gpu', 'ssd']) {
-    const asked = sum(reservations.map((r) => asksOf(r).get(kind) ?? 0));
+    const asked = sum(reservations.map((r) => countReservedByKind(r).get(kind) ?? 0));
     assert.ok(asked <= (offered.get(kind)?.total ?? 0), `${kind} on ${node.id}`);
   }
   const names = there.flatMap((t) => t.assigned_generic_resources.flatMap((r) => r.named_resource_spec?.value ?? []));
@@ -135,7 +137,7 @@ test('scheduler: no node gives more than it has, and each task gets what it rese
   await fc.assert(
     fc.asyncProperty(nodes, tasks, async (all, waiting) => {
       const clock = new SimClock();
-      const placed = (await place(await stored(clock, all, waiting), clock)).filter(occupies);
+      const placed = (await place(await stored(clock, all, waiting), clock)).filter(occupiesNode);
       for (const node of all) {
         assertWithinBounds(
           node,
@@ -143,7 +145,7 @@ test('scheduler: no node gives more than it has, and each task gets what it rese
         );
       }
       for (const { spec, assigned_generic_resources: got } of placed) {
-        const asked = asksOf(
+        const asked = countReservedByKind(
           spec.resources?.reservations ?? { nano_cpus: 0, memory_bytes: 0, pids: 0, generic_resources: [] },
         );
         const kinds = new Map<string, number>();
@@ -170,8 +172,8 @@ test('scheduler: each task can be followed by a similar one, and no node gives m
       const clock = new SimClock();
       const store = await stored(clock, all, first);
       const tried = await place(store, clock);
-      const old = tried.filter(occupies);
-      const unplaced = tried.filter((task) => !occupies(task));
+      const old = tried.filter(occupiesNode);
+      const unplaced = tried.filter((task) => !occupiesNode(task));
       await store.update(() => unplaced.map((object) => ({ action: 'remove', kind: 'task', object })));
       const successors = old.map((one) => {
         const { service_id, slot, ports, spec, spec_version } = one;
@@ -182,7 +184,7 @@ test('scheduler: each task can be followed by a similar one, and no node gives m
       // When a successor is placed, its predecessor stops, which makes room for those that had to wait.
       const left = new Set(old.map(({ id }) => id));
       for (let next = [...left]; next.length > 0;) {
-        const placed = new Set((await place(store, clock)).filter(occupies).map(({ follows }) => follows));
+        const placed = new Set((await place(store, clock)).filter(occupiesNode).map(({ follows }) => follows));
         next = [...left].filter((id) => placed.has(id));
         await store.update((view) =>
           next.map((id) => ({ action: 'remove', kind: 'task', object: view.tasks.get(id)! })),
@@ -192,7 +194,7 @@ test('scheduler: each task can be followed by a similar one, and no node gives m
       // The limit of web's tasks on a node is not room of their own: a task with a choice may take another one's place.
       const waiting = successors.filter(({ follows, service_id }) => left.has(follows) && service_id !== 'web');
       assert.deepEqual(waiting, []);
-      const there = [...store.view.tasks.values()].filter((task) => occupies(task) && !left.has(task.id));
+      const there = [...store.view.tasks.values()].filter((task) => occupiesNode(task) && !left.has(task.id));
       for (const node of all) {
         assertWithinBounds(
           node,
@@ -209,10 +211,17 @@ test('scheduler: the same cluster always gets the same placement, and then no fu
     fc.asyncProperty(nodes, tasks, async (all, waiting) => {
       const clock = new SimClock();
       const store = await stored(clock, all, waiting);
-      const first = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
-      assert.deepEqual(atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now())), first);
+      const first = runToCompletion(
+        runSchedulingPass(runToCompletion(ClusterState.load(store.view, clock)), clock.now()),
+      );
+      assert.deepEqual(
+        runToCompletion(runSchedulingPass(runToCompletion(ClusterState.load(store.view, clock)), clock.now())),
+        first,
+      );
       await place(store, clock);
-      const again = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
+      const again = runToCompletion(
+        runSchedulingPass(runToCompletion(ClusterState.load(store.view, clock)), clock.now()),
+      );
       assert.deepEqual(again, [], 'who waits has been told why, and the others are placed');
     }),
     { numRuns: 100 },

@@ -1,9 +1,9 @@
 import type { Task } from '../../../proto/types.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
-import type { Standing } from '../../rules/placement/tally.js';
+import type { SpreadStats } from '../../rules/placement/task-counter.js';
 import type { ClusterState } from './cluster-state.js';
 
-interface Old {
+interface Predecessor {
   node: NodeInfo;
   /** `task` is the stored task. `leaving` is the copy that is counted on the node until `restore`. */
   task: Task;
@@ -18,49 +18,49 @@ interface Old {
  * Spreading also ignores outgoing tasks, whose successors start beside them. For everything else these count normally,
  * since both tasks run for a while.
  */
-export class Predecessors {
-  readonly #byId = new Map<string, Old>();
+export class PredecessorTracker {
+  readonly #byId = new Map<string, Predecessor>();
   /** The nodes of the outgoing tasks, by service id and task id. */
   readonly #outgoing = new Map<string, Map<string, NodeInfo>>();
 
   constructor(state: ClusterState) {
-    for (const { follows } of state.successors()) {
-      const old = state.placed(follows);
+    for (const { follows } of state.listSuccessors()) {
+      const old = state.findPlaced(follows);
       if (!old || this.#byId.has(follows)) continue;
       const leaving: Task = { ...old.task, desired_state: 'shutdown' };
       old.node.replace(old.task, leaving);
       this.#byId.set(follows, { ...old, leaving });
     }
-    for (const { task, node } of [...state.outgoing(), ...state.superseded()]) {
+    for (const { task, node } of [...state.listOutgoing(), ...state.superseded()]) {
       if (this.#byId.has(task.id)) continue;
       const nodes = this.#outgoing.get(task.service_id) ?? new Map<string, NodeInfo>();
       this.#outgoing.set(task.service_id, nodes.set(task.id, node));
     }
   }
   /** Returns the spread statistics of the task's service as they will be when the outgoing tasks have stopped. */
-  afterwards({ service_id }: Task, standing: Standing<NodeInfo>): Standing<NodeInfo> {
+  withoutOutgoing({ service_id }: Task, stats: SpreadStats<NodeInfo>): SpreadStats<NodeInfo> {
     const nodes = this.#outgoing.get(service_id);
-    if (!nodes) return standing;
-    const counts = new Map(standing.counts);
+    if (!nodes) return stats;
+    const counts = new Map(stats.counts);
     for (const node of nodes.values()) {
-      const left = (counts.get(node) ?? 0) - 1;
-      if (left > 0) counts.set(node, left);
+      const remaining = (counts.get(node) ?? 0) - 1;
+      if (remaining > 0) counts.set(node, remaining);
       else counts.delete(node);
     }
-    return { ...standing, counts };
+    return { ...stats, counts };
   }
   /** Returns the node of the task that `successor` follows. */
-  nodeOf(successor: Task): NodeInfo | undefined {
+  findPredecessorNode(successor: Task): NodeInfo | undefined {
     return this.#byId.get(successor.follows)?.node;
   }
   /** Calls `evaluate` while the successor's predecessor is not counted on the node, and returns its result. */
-  without<T>(successor: Task, node: NodeInfo, look: () => T): T {
+  withoutPredecessor<T>(successor: Task, node: NodeInfo, evaluate: () => T): T {
     const old = this.#byId.get(successor.follows);
-    if (old?.node !== node) return look();
+    if (old?.node !== node) return evaluate();
     node.remove(old.leaving);
-    const found = look();
+    const result = evaluate();
     node.add(old.leaving);
-    return found;
+    return result;
   }
   restore(): void {
     for (const { node, task, leaving } of this.#byId.values()) node.replace(leaving, task);

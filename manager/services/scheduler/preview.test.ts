@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { SimClock } from '../../../lib/clock.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeServiceSpec, makeService, makeTask } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { MemoryStore } from '../../store/memory-store.js';
 import { bytesOf, storeWith } from '../../testing/store.js';
-import { preview } from './preview.js';
+import { simulateChanges } from './preview.js';
 
 const clock = new SimClock();
 
@@ -63,9 +63,9 @@ const nothing = {
 
 function previewed(store: MemoryStore, specs: ServiceSpec[], remove_services: string[] = []) {
   const before = bytesOf(store);
-  const first = atOnce(preview(store.view, { specs, remove_services }, clock.now()));
+  const first = runToCompletion(simulateChanges(store.view, { specs, remove_services }, clock.now()));
   assert.deepEqual(
-    atOnce(preview(store.view, { specs, remove_services }, clock.now())),
+    runToCompletion(simulateChanges(store.view, { specs, remove_services }, clock.now())),
     first,
     'the same question again',
   );
@@ -181,7 +181,7 @@ test('preview: replicas beyond the limit are counted, and have no place if other
   const beside = spec('full', { ...replicas(1_000_000), ...image('b', 2) });
   const specs = [spec('free', replicas(1_000_000)), spec('few', { ...replicas(5), ...image('b', 5) })];
   const counts = (wanted: ServiceSpec[]) =>
-    atOnce(preview(store.view, { specs: wanted, remove_services: [] }, 0)).services.map(
+    runToCompletion(simulateChanges(store.view, { specs: wanted, remove_services: [] }, 0)).services.map(
       ({ created_tasks, unplaced_tasks }) => [created_tasks, unplaced_tasks],
     );
   assert.deepEqual(counts([beside]), [[1_000_000, 999_998]]);

@@ -5,14 +5,14 @@ import { SimClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { Node, Task } from '../../../proto/types.js';
 import type { MemoryStore } from '../../store/memory-store.js';
 import type { StoreChange } from '../../store/types.js';
 import { localStore, storeWith } from '../../testing/store.js';
 import { ClusterState } from './cluster-state.js';
-import { schedule, type Decision } from './schedule.js';
+import { runSchedulingPass, type SchedulingDecision } from './schedule.js';
 import { Scheduler } from './scheduler.js';
 
 const create = (kind: 'node' | 'task', object: Node | Task): StoreChange =>
@@ -88,7 +88,9 @@ test('scheduler: the placement equals that of a check of every node for every ta
       service,
       ...tasks.map((one) => create('task', one)),
     ]);
-    const decisions = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
+    const decisions = runToCompletion(
+      runSchedulingPass(runToCompletion(ClusterState.load(store.view, clock)), clock.now()),
+    );
     const placed = new Map(decisions.flatMap((d) => (d.node ? [[d.from.id, d.node.id] as const] : [])));
     assert.deepEqual(placed, slowly(nodes, tasks), `seed ${seed}`);
     assert.equal(decisions.length, tasks.length, `every task is placed or told why (seed ${seed})`);
@@ -100,16 +102,18 @@ test('scheduler: tasks beyond the limit of one pass stay due, and the next passe
   const waiting = Array.from({ length: 9 }, (_, i) => create('task', task(i + 1, { cpus: 1, max: 0, spread: true })));
   const nodes = [node('n1', 'a', 2), node('n2', 'b', 3), node('n3', 'b', 2)].map((one) => create('node', one));
   const store = await storeWith(clock, [...nodes, service, ...waiting]);
-  const state = atOnce(ClusterState.of(store.view, clock));
+  const state = runToCompletion(ClusterState.load(store.view, clock));
   const passes = [];
-  while (state.hasWork) passes.push(atOnce(schedule(state, clock.now(), 2)));
+  while (state.hasWork) passes.push(runToCompletion(runSchedulingPass(state, clock.now(), 2)));
   assert.deepEqual(
     passes.map((decisions) => decisions.length),
     [2, 2, 2, 3],
     'the last one tells those that are left why',
   );
-  const inOnePass = atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now()));
-  const nodesOf = (decisions: Decision[]) => decisions.map((d) => [d.from.id, d.node?.id, d.to.status.err]);
+  const inOnePass = runToCompletion(
+    runSchedulingPass(runToCompletion(ClusterState.load(store.view, clock)), clock.now()),
+  );
+  const nodesOf = (decisions: SchedulingDecision[]) => decisions.map((d) => [d.from.id, d.node?.id, d.to.status.err]);
   assert.deepEqual(nodesOf(passes.flat()), nodesOf(inOnePass));
 });
 
@@ -117,10 +121,10 @@ test('scheduler: a second pass over the same state decides nothing', async () =>
   const clock = new SimClock();
   const waiting = [1, 2, 3].map((id) => create('task', task(id, { cpus: 2, max: 0, spread: false })));
   const store = await storeWith(clock, [create('node', node('n1', 'a', 2)), service, ...waiting]);
-  const state = atOnce(ClusterState.of(store.view, clock));
-  assert.equal(atOnce(schedule(state, clock.now())).length, 3);
+  const state = runToCompletion(ClusterState.load(store.view, clock));
+  assert.equal(runToCompletion(runSchedulingPass(state, clock.now())).length, 3);
   state.nodesChanged = true;
-  assert.deepEqual(atOnce(schedule(state, clock.now())), []);
+  assert.deepEqual(runToCompletion(runSchedulingPass(state, clock.now())), []);
 });
 
 function started(store: MemoryStore, clock: SimClock, startDelay = 0): Scheduler {
@@ -221,7 +225,8 @@ test('scheduler: a task goes to the node with its data, however full that is, un
     const spec = makeTask({ spec: { ...one.spec, container_spec: { mounts } } }).spec;
     const all = [...others, { ...one, spec, data_node_id }].map((each) => create('task', each));
     const store = await storeWith(new SimClock(), [create('node', home), create('node', empty), service, ...all]);
-    return atOnce(schedule(atOnce(ClusterState.of(store.view, new SimClock())), 0))[0]?.to.node_id;
+    return runToCompletion(runSchedulingPass(runToCompletion(ClusterState.load(store.view, new SimClock())), 0))[0]?.to
+      .node_id;
   };
   assert.equal(await placed(1, ''), 'n2');
   assert.equal(await placed(1, 'n1'), 'n1');
@@ -241,7 +246,9 @@ test('scheduler: a node that reaches no other gets tasks in overlay networks onl
       service,
       ...tasks.map((one) => create('task', makeTask({ ...one, spec: { ...one.spec, networks } }))),
     ]);
-    return atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now())).map((one) => one.node?.id);
+    return runToCompletion(runSchedulingPass(runToCompletion(ClusterState.load(store.view, clock)), clock.now())).map(
+      (one) => one.node?.id,
+    );
   };
   assert.deepEqual(await placesIn([{ target: 'overlay' }]), ['n2', 'n2', 'n2', 'n1']);
   assert.deepEqual(await placesIn([]), ['n1', 'n2', 'n1', 'n2']);

@@ -3,32 +3,39 @@
  * placement are handled as a group, which is "due" if it must be tried in this pass. Tasks with local volumes go to the
  * node with their data first.
  */
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { formatRfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { eachInSteps, type Steps } from '../../../lib/slices.js';
-import { bindsOf } from '../../../model/host-paths/binds.js';
+import { forEachInSteps, type PausableWork } from '../../../lib/slices.js';
+import { listHostBinds } from '../../../model/host-paths/binds.js';
 import { needsAddresses } from '../../../model/network/needs.js';
-import { isolatedNodes } from '../../../model/network/paths.js';
+import { findIsolatedNodes } from '../../../model/network/paths.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
-import { localVolumes } from '../../../model/service/local-volumes.js';
+import { listLocalVolumes } from '../../../model/service/local-volumes.js';
 import type { Node, Task, TaskStatus } from '../../../proto/types.js';
-import { Demands } from '../../rules/placement/demands.js';
-import { getDirectoryTerms } from '../../rules/placement/directory-terms.js';
+import { TaskRequirements } from '../../rules/placement/task-requirements.js';
+import { findDirectoryRequirement } from '../../rules/placement/directory-requirement.js';
 import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
-import { podDemand } from '../../rules/placement/pod-demand.js';
-import { VolumeTerms, type VolumeWrite } from '../../rules/placement/volume-terms.js';
-import { pullRecordFor } from '../../rules/tasks/pulled-image.js';
-import { hasUncheckedPaths, pathTermsOf } from '../../rules/volumes/host-path-terms.js';
-import { pathError } from '../../rules/volumes/host-path-waits.js';
-import { draftOf, type Draft } from '../../store/draft.js';
-import type { ClusterState, Group } from './cluster-state.js';
-import { KeptRoom } from './kept-room.js';
-import { Predecessors } from './predecessors.js';
-import { avoiding, candidates, labelReaders, treeOf, type Candidates, type Tree } from './spread.js';
+import { findPodRequirement } from '../../rules/placement/pod-requirement.js';
+import { VolumePlacement, type VolumeWrite } from '../../rules/placement/volume-placement.js';
+import { findTaskPullRecord } from '../../rules/tasks/pulled-image.js';
+import { hasUncheckedPaths, findHostPathPlacement } from '../../rules/volumes/host-path-placement.js';
+import { explainPathWait } from '../../rules/volumes/host-path-waits.js';
+import { createStoreDraft, type StoreDraft } from '../../store/draft.js';
+import type { ClusterState, PendingTaskGroup } from './cluster-state.js';
+import { HoldReservations } from './hold-reservations.js';
+import { PredecessorTracker } from './predecessors.js';
+import {
+  avoidNodes,
+  openCandidates,
+  createLabelReaders,
+  buildSpreadTree,
+  type NodeCandidates,
+  type SpreadTree,
+} from './spread.js';
 
 /** The scheduler's decision about one task. */
-export interface Decision {
+export interface SchedulingDecision {
   /** `from` is the task as it was when the decision was made, and `to` is the task to write. */
   from: Task;
   to: Task;
@@ -50,12 +57,16 @@ export interface Decision {
  * distinct set of requirements. After that, the cost for each task, and for each node on which its service has tasks,
  * is logarithmic in the number of nodes. Nothing else may change `state` until the generator has finished.
  */
-export function* schedule(state: ClusterState, now: Millis, most = Infinity): Steps<Decision[]> {
-  yield* noteDue(state);
-  const pass = new Pass(state, now, most);
-  for (const group of state.due) yield* pass.returnToData(group);
+export function* runSchedulingPass(
+  state: ClusterState,
+  now: Millis,
+  decisionsMax = Infinity,
+): PausableWork<SchedulingDecision[]> {
+  yield* markDueGroups(state);
+  const pass = new SchedulingPass(state, now, decisionsMax);
+  for (const group of state.due) yield* pass.placeOnDataNodes(group);
   // Preassigned tasks come before tasks with a choice of nodes.
-  for (const due of [state.dueBound, state.due]) {
+  for (const due of [state.duePreassigned, state.due]) {
     for (const group of due) {
       if (pass.isFull) break;
       due.delete(group);
@@ -70,185 +81,197 @@ export function* schedule(state: ClusterState, now: Millis, most = Infinity): St
 }
 
 /** Marks groups as due: all of them if a node has changed, and otherwise those that fit where resources were freed. */
-function* noteDue(state: ClusterState): Steps {
-  if (state.nodesChanged || state.freed.size > 0) {
-    yield* eachInSteps(state.groups(), (group) => {
+function* markDueGroups(state: ClusterState): PausableWork {
+  if (state.nodesChanged || state.freedNodes.size > 0) {
+    yield* forEachInSteps(state.listGroups(), (group) => {
       if (state.nodesChanged || mayFitFreed(state, group)) state.setDue(group);
     });
   }
-  state.freed.clear();
+  state.freedNodes.clear();
   state.nodesChanged = false;
 }
 
 /** Whether a node with freed resources would take a task of the group. */
-function mayFitFreed(state: ClusterState, group: Group): boolean {
-  if (group.nodeId !== '' ? !state.freed.has(group.nodeId) : state.freed.size === 0) return false;
-  const demands = Demands.of(group.sample, state.view);
-  for (const id of group.nodeId === '' ? state.freed : [group.nodeId]) {
+function mayFitFreed(state: ClusterState, group: PendingTaskGroup): boolean {
+  if (group.nodeId !== '' ? !state.freedNodes.has(group.nodeId) : state.freedNodes.size === 0) return false;
+  const requirements = TaskRequirements.forTask(group.sample, state.view);
+  for (const id of group.nodeId === '' ? state.freedNodes : [group.nodeId]) {
     const info = state.nodes.get(id);
-    if (info && demands.fits(info)) return true;
+    if (info && requirements.fits(info)) return true;
   }
   return false;
 }
 
-const ASSIGNED = 'scheduler assigned task to node';
-const CONFIRMED = 'scheduler confirmed task can run on preassigned node';
+const ASSIGNED_MESSAGE = 'scheduler assigned task to node';
+const CONFIRMED_MESSAGE = 'scheduler confirmed task can run on preassigned node';
 
-class Pass {
-  readonly decisions: Decision[] = [];
+class SchedulingPass {
+  readonly decisions: SchedulingDecision[] = [];
   readonly #state: ClusterState;
   readonly #now: Millis;
-  readonly #most: number;
+  readonly #decisionsMax: number;
   readonly #timestamp: string;
   /** One tree of ranked nodes for each combination of node requirements and spread preferences. */
-  readonly #trees = new Map<string, Tree>();
+  readonly #trees = new Map<string, SpreadTree>();
   /** The keys of requirements that no node could meet. They are not tried again, since a pass never frees resources. */
-  readonly #hopeless = new Set<string>();
-  readonly #waiting: { group: Group; demands: Demands; key: string }[] = [];
+  readonly #unsatisfiable = new Set<string>();
+  readonly #waiting: { group: PendingTaskGroup; demands: TaskRequirements; key: string }[] = [];
   /** Groups whose tasks keep waiting, possibly because of their volumes. */
-  readonly #restricted: { group: Group; demands: Demands }[] = [];
-  readonly #predecessors: Predecessors;
-  readonly #keptRoom: KeptRoom;
+  readonly #waitingOnVolumes: { group: PendingTaskGroup; demands: TaskRequirements }[] = [];
+  readonly #predecessors: PredecessorTracker;
+  readonly #holdReservations: HoldReservations;
   /** A draft of the store that includes this pass's assigned tasks with mounts, and their claims on volumes. */
-  readonly #draft: Draft;
+  readonly #draft: StoreDraft;
   #isolated: ReadonlySet<string> | undefined;
 
-  constructor(state: ClusterState, now: Millis, most: number) {
+  constructor(state: ClusterState, now: Millis, decisionsMax: number) {
     this.#state = state;
-    this.#predecessors = new Predecessors(state);
-    this.#keptRoom = new KeptRoom(state);
-    this.#draft = draftOf(state.view);
+    this.#predecessors = new PredecessorTracker(state);
+    this.#holdReservations = new HoldReservations(state);
+    this.#draft = createStoreDraft(state.view);
     this.#now = now;
-    this.#most = most;
-    this.#timestamp = rfc3339(now);
+    this.#decisionsMax = decisionsMax;
+    this.#timestamp = formatRfc3339(now);
   }
 
   get isFull(): boolean {
-    return this.decisions.length >= this.#most;
+    return this.decisions.length >= this.#decisionsMax;
   }
 
   /** Assigns tasks to the node with their data if they fit there. This comes before any ranking. */
-  *returnToData(group: Group): Steps {
+  *placeOnDataNodes(group: PendingTaskGroup): PausableWork {
     const { sample } = group;
-    if (this.#isUnchecked(sample)) return;
-    const preferred = pathTermsOf(sample, this.#draft)?.preferences() ?? [];
-    if (localVolumes(sample.spec).length + preferred.length === 0) return;
-    const demands = this.#demandsOf(sample);
-    yield* eachInSteps(group.tasks(), (task) => {
-      const terms = this.#termsOf(task);
-      if (this.isFull || this.#goHome(task, demands, terms) || this.#awaitsMembers(group)) return;
-      const isOpen = (info: NodeInfo): boolean =>
-        terms.allows(info.id) && terms.suitsAll(info.node) && this.#fits(task, demands, info);
-      preferred.some((ids) => this.#chooseOne(task, demands, (info) => ids.has(info.id) && isOpen(info)));
+    if (this.#isAwaitingPathChecks(sample)) return;
+    const preferred = findHostPathPlacement(sample, this.#draft)?.listPreferredNodeSets() ?? [];
+    if (listLocalVolumes(sample.spec).length + preferred.length === 0) return;
+    const requirements = this.#getRequirements(sample);
+    yield* forEachInSteps(group.listTasks(), (task) => {
+      const placement = this.#getVolumePlacement(task);
+      if (this.isFull || this.#assignToDataNode(task, requirements, placement) || this.#isAwaitingMembers(group))
+        return;
+      const isEligible = (info: NodeInfo): boolean =>
+        placement.allows(info.id) && placement.suitsAllServices(info.node) && this.#fits(task, requirements, info);
+      preferred.some((ids) => this.#chooseOne(task, requirements, (info) => ids.has(info.id) && isEligible(info)));
     });
   }
 
-  *place(group: Group): Steps {
+  *place(group: PendingTaskGroup): PausableWork {
     if (isImageUnchecked(group.sample, this.#state.nodes)) return; // due again when the check updates the nodes
-    if (this.#awaitsMembers(group) || this.#isUnchecked(group.sample)) return;
+    if (this.#isAwaitingMembers(group) || this.#isAwaitingPathChecks(group.sample)) return;
     // A task that shares one of these host paths may have been placed in this pass.
-    if (group.nodeId === '' && bindsOf(group.sample).length > 0) yield* this.returnToData(group);
+    if (group.nodeId === '' && listHostBinds(group.sample).length > 0) yield* this.placeOnDataNodes(group);
     if (group.isEmpty) return;
-    const demands = this.#demandsOf(group.sample);
-    if (group.volumes.length > 0 && this.#termsOf(group.sample).isBinding)
-      return yield* this.#placeByTerms(group, demands);
-    const key = `${demands.key}\n${group.nodeId}`;
-    if (!this.#hopeless.has(key)) {
-      const own = this.#state.nodes.get(group.nodeId);
-      if (group.nodeId === '') yield* this.#choose(group, demands);
-      else if (own) yield* this.#confirm(group, demands, own);
+    const requirements = this.#getRequirements(group.sample);
+    if (group.volumes.length > 0 && this.#getVolumePlacement(group.sample).constrainsPlacement)
+      return yield* this.#placeByVolumes(group, requirements);
+    const key = `${requirements.key}\n${group.nodeId}`;
+    if (!this.#unsatisfiable.has(key)) {
+      const ownNode = this.#state.nodes.get(group.nodeId);
+      if (group.nodeId === '') yield* this.#placeOnBestNodes(group, requirements);
+      else if (ownNode) yield* this.#confirmPreassigned(group, requirements, ownNode);
       if (group.isEmpty) return;
       if (this.isFull) return this.#state.setDue(group);
-      this.#hopeless.add(key);
+      this.#unsatisfiable.add(key);
     }
-    this.#waiting.push({ group, demands, key });
+    this.#waiting.push({ group, demands: requirements, key });
   }
 
   /** Assigns tasks that found no other node to the node of the task that they follow, if they fit there. */
-  *placeSuccessors(): Steps {
-    for (const task of [...this.#state.successors()]) {
-      const node = this.#predecessors.nodeOf(task);
-      const isFree = task.node_id === '' || task.node_id === node?.id;
-      const demands = this.#demandsOf(task);
+  *placeSuccessors(): PausableWork {
+    for (const task of [...this.#state.listSuccessors()]) {
+      const node = this.#predecessors.findPredecessorNode(task);
+      const mayUseNode = task.node_id === '' || task.node_id === node?.id;
+      const requirements = this.#getRequirements(task);
       if (
         node &&
-        isFree &&
-        !this.#isUnchecked(task) &&
-        this.#fits(task, demands, node) &&
-        this.#termsOf(task).allows(node.id)
+        mayUseNode &&
+        !this.#isAwaitingPathChecks(task) &&
+        this.#fits(task, requirements, node) &&
+        this.#getVolumePlacement(task).allows(node.id)
       )
-        this.#assign(task, node, ASSIGNED);
+        this.#assign(task, node, ASSIGNED_MESSAGE);
       yield;
     }
   }
 
   close(): void {
-    this.#keptRoom.restore();
+    this.#holdReservations.release();
     this.#predecessors.restore();
   }
 
   /** Writes into the status of the remaining tasks why they wait. This must run after all other tasks are placed. */
-  *explain(): Steps {
-    const refusals = new Map<string, string>();
-    for (const { group, demands, key } of this.#waiting) {
+  *explain(): PausableWork {
+    const rejections = new Map<string, string>();
+    for (const { group, demands: requirements, key } of this.#waiting) {
       if (group.isEmpty) continue;
-      const err = refusals.get(key) ?? this.#refusal(group, demands);
-      refusals.set(key, err);
-      const error = this.#directoryError(group.sample) ??
-        this.#pathError(group.sample) ?? { err, reason_code: 'no_node' };
-      yield* eachInSteps(group.tell(error.err), (task) => this.#tell(task, error));
+      const err = rejections.get(key) ?? this.#describeRejection(group, requirements);
+      rejections.set(key, err);
+      const error = this.#findDirectoryError(group.sample) ??
+        this.#findPathError(group.sample) ?? { err, reason_code: 'no_node' };
+      yield* forEachInSteps(group.takeTasksToExplain(error.err), (task) => this.#setWaitReason(task, error));
       yield;
     }
-    for (const { group, demands } of this.#restricted) {
-      group.forgetTold();
-      for (const task of group.tasks()) {
-        const terms = this.#termsOf(task);
-        const ofPaths = terms.delay ? undefined : this.#pathError(task);
-        const ofVolumes = terms.error((nodeId) => this.#refusalsOn(nodeId, task, demands));
-        const ofData = ofPaths?.reason_code === 'awaits_path' ? ofPaths : (ofVolumes ?? ofPaths);
-        const error = (terms.delay ? undefined : this.#directoryError(task)) ?? ofData;
-        this.#tell(task, error ?? { err: this.#refusal(group, demands), reason_code: 'no_node' });
+    for (const { group, demands: requirements } of this.#waitingOnVolumes) {
+      group.resetExplanation();
+      for (const task of group.listTasks()) {
+        const placement = this.#getVolumePlacement(task);
+        const pathsError = placement.delay ? undefined : this.#findPathError(task);
+        const volumesError = placement.explainUnschedulable((nodeId) =>
+          this.#listRejections(nodeId, task, requirements),
+        );
+        const dataError = pathsError?.reason_code === 'awaits_path' ? pathsError : (volumesError ?? pathsError);
+        const error = (placement.delay ? undefined : this.#findDirectoryError(task)) ?? dataError;
+        this.#setWaitReason(
+          task,
+          error ?? { err: this.#describeRejection(group, requirements), reason_code: 'no_node' },
+        );
         yield;
       }
     }
   }
 
-  #tell(task: Task, error: TaskError): void {
+  #setWaitReason(task: Task, error: TaskError): void {
     if (task.status.err === error.err) return;
     const status = { ...task.status, timestamp: this.#timestamp, ...error };
     this.decisions.push({ from: task, to: { ...task, status } });
   }
 
-  #demandsOf(task: Task): Demands {
-    return Demands.of(task, this.#draft, podDemand(task, this.#draft));
+  #getRequirements(task: Task): TaskRequirements {
+    return TaskRequirements.forTask(task, this.#draft, findPodRequirement(task, this.#draft));
   }
 
   /** Returns the task and, if it owns a pod (a shared network namespace), the tasks of the pod's members. */
   #withMembers(task: Task): Task[] {
-    return [task, ...(podDemand(task, this.#draft)?.memberTasks ?? [])];
+    return [task, ...(findPodRequirement(task, this.#draft)?.memberTasks ?? [])];
   }
 
   /**
    * Whether the task's host paths are still being checked on the nodes. The results update the nodes, which makes the
    * task due again.
    */
-  #isUnchecked(task: Task): boolean {
-    return this.#state.awaitsAnswers && this.#withMembers(task).some((one) => hasUncheckedPaths(one, this.#draft));
+  #isAwaitingPathChecks(task: Task): boolean {
+    return (
+      this.#state.waitsForPathChecks &&
+      this.#withMembers(task).some((podTask) => hasUncheckedPaths(podTask, this.#draft))
+    );
   }
 
   /**
    * Returns an error if the task waits because another server uses its data directory, or because it would get older
    * data.
    */
-  #directoryError(task: Task): TaskError | undefined {
-    const [error] = this.#withMembers(task).flatMap((one) => {
-      const directories = getDirectoryTerms(one, this.#draft);
+  #findDirectoryError(task: Task): TaskError | undefined {
+    const [error] = this.#withMembers(task).flatMap((podTask) => {
+      const directories = findDirectoryRequirement(podTask, this.#draft);
       if (!directories) return [];
-      const [demands, volumes] = [new Demands(one, this.#state.networks), this.#termsOf(one)];
-      const paths = pathTermsOf(one, this.#draft);
+      const [requirements, volumes] = [
+        new TaskRequirements(podTask, this.#state.networks),
+        this.#getVolumePlacement(podTask),
+      ];
+      const paths = findHostPathPlacement(podTask, this.#draft);
       const isCandidate = (info: NodeInfo): boolean =>
         [info.id, ''].includes(task.node_id) &&
-        demands.suits(info) &&
+        requirements.fitsEmptyNode(info) &&
         volumes.allows(info.id) &&
         paths?.allows(info.node) !== false;
       return directories.getError([...this.#state.nodes.values()].filter(isCandidate)) ?? [];
@@ -257,119 +280,128 @@ class Pass {
   }
 
   /** Returns an error if the task waits because of a bind mount. */
-  #pathError(task: Task): TaskError | undefined {
-    const mounting = this.#withMembers(task).filter((one) => bindsOf(one).length > 0);
+  #findPathError(task: Task): TaskError | undefined {
+    const mounting = this.#withMembers(task).filter((podTask) => listHostBinds(podTask).length > 0);
     if (mounting.length === 0) return undefined;
-    const [demands, terms] = [new Demands(task, this.#state.networks), this.#termsOf(task)];
-    const othersOn = ({ id }: Node): string[] => [...this.#refusalsOn(id, task, demands), ...terms.refusals(id)];
-    return mounting.flatMap((one) => pathError(one, this.#draft, othersOn) ?? [])[0];
+    const [requirements, placement] = [
+      new TaskRequirements(task, this.#state.networks),
+      this.#getVolumePlacement(task),
+    ];
+    const listOtherRejections = ({ id }: Node): string[] => [
+      ...this.#listRejections(id, task, requirements),
+      ...placement.listRejections(id),
+    ];
+    return mounting.flatMap((podTask) => explainPathWait(podTask, this.#draft, listOtherRejections) ?? [])[0];
   }
 
   /** Whether the group's tasks own pods whose members' requirements are not known yet. */
-  #awaitsMembers(group: Group): boolean {
-    const pod = podDemand(group.sample, this.#draft);
+  #isAwaitingMembers(group: PendingTaskGroup): boolean {
+    const pod = findPodRequirement(group.sample, this.#draft);
     if (!pod) return false;
-    this.#state.owners.add(group);
+    this.#state.podOwnerGroups.add(group);
     return pod.isUnsettled || pod.memberTasks.some((task) => isImageUnchecked(task, this.#state.nodes));
   }
 
-  #termsOf(task: Task): VolumeTerms {
-    return new VolumeTerms(this.#draft, task);
+  #getVolumePlacement(task: Task): VolumePlacement {
+    return new VolumePlacement(this.#draft, task);
   }
 
   /** Returns whether the task was assigned to a node with its data. */
-  #goHome(task: Task, demands: Demands, terms: VolumeTerms): boolean {
-    const homes = terms.homes().flatMap((id) => this.#state.nodes.get(id) ?? []);
-    const home = homes.find((info) => terms.allows(info.id) && this.#fits(task, demands, info));
-    if (home) this.#assign(task, home, ASSIGNED);
-    return home !== undefined;
+  #assignToDataNode(task: Task, requirements: TaskRequirements, placement: VolumePlacement): boolean {
+    const dataNodes = placement.listPreferredNodes().flatMap((id) => this.#state.nodes.get(id) ?? []);
+    const dataNode = dataNodes.find((info) => placement.allows(info.id) && this.#fits(task, requirements, info));
+    if (dataNode) this.#assign(task, dataNode, ASSIGNED_MESSAGE);
+    return dataNode !== undefined;
   }
 
   /** Places the tasks one by one, since each may claim a volume for its node. */
-  *#placeByTerms(group: Group, demands: Demands): Steps {
-    const own = this.#state.nodes.get(group.nodeId);
-    for (const task of group.tasks()) {
+  *#placeByVolumes(group: PendingTaskGroup, requirements: TaskRequirements): PausableWork {
+    const ownNode = this.#state.nodes.get(group.nodeId);
+    for (const task of group.listTasks()) {
       yield;
       if (this.isFull) return this.#state.setDue(group);
-      const terms = this.#termsOf(task);
-      if (terms.delay) continue;
+      const placement = this.#getVolumePlacement(task);
+      if (placement.delay) continue;
       if (group.nodeId !== '') {
-        if (own && terms.allows(own.id) && demands.fits(own)) this.#assign(task, own, CONFIRMED);
-      } else if (!this.#goHome(task, demands, terms) && !terms.isTied) {
-        const isAllowed = (info: NodeInfo): boolean => demands.hasRoom(info) && terms.allows(info.id);
-        if (!this.#chooseOne(task, demands, (info) => isAllowed(info) && terms.suitsAll(info.node)))
-          this.#chooseOne(task, demands, isAllowed);
+        if (ownNode && placement.allows(ownNode.id) && requirements.fits(ownNode))
+          this.#assign(task, ownNode, CONFIRMED_MESSAGE);
+      } else if (!this.#assignToDataNode(task, requirements, placement) && !placement.isPinned) {
+        const isAllowed = (info: NodeInfo): boolean => requirements.hasRoom(info) && placement.allows(info.id);
+        if (!this.#chooseOne(task, requirements, (info) => isAllowed(info) && placement.suitsAllServices(info.node)))
+          this.#chooseOne(task, requirements, isAllowed);
       }
     }
-    if (!group.isEmpty) this.#restricted.push({ group, demands });
+    if (!group.isEmpty) this.#waitingOnVolumes.push({ group, demands: requirements });
   }
 
-  #chooseOne(task: Task, demands: Demands, accepts: (info: NodeInfo) => boolean): boolean {
-    const choice = this.#candidates(task, demands);
-    const chosen = choice.next(accepts, (info) => this.#assign(task, info, ASSIGNED));
-    choice.close();
+  #chooseOne(task: Task, requirements: TaskRequirements, accepts: (info: NodeInfo) => boolean): boolean {
+    const ranking = this.#openCandidates(task, requirements);
+    const chosen = ranking.next(accepts, (info) => this.#assign(task, info, ASSIGNED_MESSAGE));
+    ranking.close();
     return chosen !== undefined;
   }
 
-  #refusalsOn(nodeId: string, task: Task, demands: Demands): string[] {
+  #listRejections(nodeId: string, task: Task, requirements: TaskRequirements): string[] {
     const info = this.#state.nodes.get(nodeId);
     if (!info || (task.node_id !== '' && task.node_id !== nodeId)) return ['it is not there for this task'];
-    return this.#predecessors.without(task, info, () => demands.refusals(info));
+    return this.#predecessors.withoutPredecessor(task, info, () => requirements.listRejections(info));
   }
 
-  *#choose(group: Group, demands: Demands): Steps {
-    const choice = this.#candidates(group.sample, demands);
-    const hasRoom = (info: NodeInfo): boolean => demands.hasRoom(info);
-    for (const task of group.tasks()) {
-      const place = (info: NodeInfo): void => this.#assign(task, info, ASSIGNED);
-      if (this.isFull || !choice.next(hasRoom, place)) break;
+  *#placeOnBestNodes(group: PendingTaskGroup, requirements: TaskRequirements): PausableWork {
+    const ranking = this.#openCandidates(group.sample, requirements);
+    const hasRoom = (info: NodeInfo): boolean => requirements.hasRoom(info);
+    for (const task of group.listTasks()) {
+      const place = (info: NodeInfo): void => this.#assign(task, info, ASSIGNED_MESSAGE);
+      if (this.isFull || !ranking.next(hasRoom, place)) break;
       yield;
     }
-    choice.close();
+    ranking.close();
   }
 
-  *#confirm(group: Group, demands: Demands, node: NodeInfo): Steps {
-    for (const task of group.tasks()) {
-      if (this.isFull || !demands.fits(node)) return;
-      this.#assign(task, node, CONFIRMED);
+  *#confirmPreassigned(group: PendingTaskGroup, requirements: TaskRequirements, node: NodeInfo): PausableWork {
+    for (const task of group.listTasks()) {
+      if (this.isFull || !requirements.fits(node)) return;
+      this.#assign(task, node, CONFIRMED_MESSAGE);
       yield;
     }
   }
 
   /** In an overlay network, a task is of little use on a node that cannot reach any other, so such nodes come last. */
-  #candidates(task: Task, demands: Demands): Omit<Candidates, 'tasks'> {
-    if (!needsAddresses(task)) return this.#ranked(task, demands);
-    this.#isolated ??= isolatedNodes(this.#state.view.nodes);
-    return avoiding(this.#isolated, () => this.#ranked(task, demands));
+  #openCandidates(task: Task, requirements: TaskRequirements): Omit<NodeCandidates, 'tasks'> {
+    if (!needsAddresses(task)) return this.#rankNodes(task, requirements);
+    this.#isolated ??= findIsolatedNodes(this.#state.view.nodes);
+    return avoidNodes(this.#isolated, () => this.#rankNodes(task, requirements));
   }
 
-  #ranked(task: Task, demands: Demands): Candidates {
+  #rankNodes(task: Task, requirements: TaskRequirements): NodeCandidates {
     const { placement } = task.spec;
-    const readers = labelReaders(placement);
+    const readers = createLabelReaders(placement);
     const preferences = placement?.preferences.map(({ spread }) => spread?.spread_descriptor) ?? [];
-    const key = [demands.nodeKey, ...preferences].join('\n');
+    const key = [requirements.nodeKey, ...preferences].join('\n');
     let tree = this.#trees.get(key);
     if (!tree) {
-      const suitable = [...this.#state.nodes.values()].filter((info) => demands.suits(info));
-      tree = treeOf(suitable, readers);
+      const suitable = [...this.#state.nodes.values()].filter((info) => requirements.fitsEmptyNode(info));
+      tree = buildSpreadTree(suitable, readers);
       this.#trees.set(key, tree);
     }
-    const standing = this.#predecessors.afterwards(task, this.#state.tally.standing(task, this.#now));
-    return candidates(tree, readers, standing);
+    const stats = this.#predecessors.withoutOutgoing(task, this.#state.taskCounter.getSpreadStats(task, this.#now));
+    return openCandidates(tree, readers, stats);
   }
 
-  #fits(task: Task, demands: Demands, node: NodeInfo): boolean {
-    return this.#predecessors.without(task, node, () => demands.fits(node));
+  #fits(task: Task, requirements: TaskRequirements, node: NodeInfo): boolean {
+    return this.#predecessors.withoutPredecessor(task, node, () => requirements.fits(node));
   }
 
   #assign(task: Task, info: NodeInfo, message: string): void {
     const status: TaskStatus = { ...task.status, timestamp: this.#timestamp, state: 'assigned', message, ...NO_ERROR };
-    const assigned_generic_resources = this.#predecessors.without(task, info, () => info.assign(task));
-    const terms = localVolumes(task.spec).length > 0 ? this.#termsOf(task) : undefined;
-    const writes = terms?.writes(info.id, this.#timestamp);
-    const expected = writes && terms?.expectedOn(info.id, writes);
-    const expects_image = hasImage(info.node, task) || pullRecordFor(this.#state.view, task) !== undefined;
-    const data_epoch = getDirectoryTerms(task, this.#draft)?.computeEpoch(info.node) ?? 0;
+    const assigned_generic_resources = this.#predecessors.withoutPredecessor(task, info, () =>
+      info.chooseGenericResources(task),
+    );
+    const placement = listLocalVolumes(task.spec).length > 0 ? this.#getVolumePlacement(task) : undefined;
+    const writes = placement?.buildWrites(info.id, this.#timestamp);
+    const expected = writes && placement?.getVolumeExpectations(info.id, writes);
+    const expects_image = hasImage(info.node, task) || findTaskPullRecord(this.#state.view, task) !== undefined;
+    const data_epoch = findDirectoryRequirement(task, this.#draft)?.computeEpoch(info.node) ?? 0;
     const to = {
       ...task,
       node_id: info.id,
@@ -381,10 +413,10 @@ class Pass {
     };
     this.#state.reserve(to);
     if (task.spec.container_spec.mounts.length > 0) this.#draft.tasks.put(to);
-    this.decisions.push({ from: task, to, node: info.node, ...(writes && { volumes: this.#claim(writes) }) });
+    this.decisions.push({ from: task, to, node: info.node, ...(writes && { volumes: this.#claimVolumes(writes) }) });
   }
 
-  #claim(writes: readonly VolumeWrite[]): VolumeWrite[] {
+  #claimVolumes(writes: readonly VolumeWrite[]): VolumeWrite[] {
     for (const { to } of writes) this.#draft.volumes.put(to);
     // Actual changes come first. If one transaction cannot hold all writes, the task's successor claims the rest.
     const claimsFirst = writes.toSorted((a, b) => Number(a.from === a.to) - Number(b.from === b.to));
@@ -395,14 +427,14 @@ class Pass {
    * Returns the reason in Docker's wording. A preassigned task, as in a global service, gets the reasons of its node
    * only. If that node lacks something that may never change, the message also says how to exclude the node.
    */
-  #refusal(group: Group, demands: Demands): string {
-    const own = this.#state.nodes.get(group.nodeId);
-    const isBound = group.nodeId !== '';
-    const reasons = demands.explain(isBound ? (own ? [own] : []) : this.#state.nodes.values());
+  #describeRejection(group: PendingTaskGroup, requirements: TaskRequirements): string {
+    const ownNode = this.#state.nodes.get(group.nodeId);
+    const isPreassigned = group.nodeId !== '';
+    const reasons = requirements.explain(isPreassigned ? (ownNode ? [ownNode] : []) : this.#state.nodes.values());
     if (reasons === '') return 'no suitable node';
-    if (!isBound) return `no suitable node (${reasons})`;
-    if (!own || demands.suits(own)) return reasons;
-    const host = own.node.description?.hostname ?? '';
+    if (!isPreassigned) return `no suitable node (${reasons})`;
+    if (!ownNode || requirements.fitsEmptyNode(ownNode)) return reasons;
+    const host = ownNode.node.description?.hostname ?? '';
     return `${reasons} (${host}; the constraint node.hostname!=${host} leaves it out)`;
   }
 }

@@ -18,14 +18,14 @@ import { pause, type Cancel, type Clock, type Millis } from '../../../lib/clock.
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import { eachInSteps, inSlices, type Steps } from '../../../lib/slices.js';
+import { forEachInSteps, runInSlices, type PausableWork } from '../../../lib/slices.js';
 import type { Volume } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
-import { updated } from '../../rules/volumes/operation.js';
+import { buildVolumeUpdate } from '../../rules/volumes/operation.js';
 import type { Commit, LeaderLoop, Store, StoreChange, StoreEvent, StoreView } from '../../store/types.js';
 import { ClusterState } from './cluster-state.js';
-import { schedule, type Decision } from './schedule.js';
+import { runSchedulingPass, type SchedulingDecision } from './schedule.js';
 
 export class Scheduler implements LeaderLoop {
   readonly name = 'scheduler';
@@ -56,7 +56,7 @@ export class Scheduler implements LeaderLoop {
 
   start(): void {
     this.#stopping = new AbortController();
-    this.#unwatch = this.#store.watch((commit) => this.#note(commit));
+    this.#unwatch = this.#store.watch((commit) => this.#handleCommit(commit));
     this.#wake(this.#startDelay?.());
   }
 
@@ -68,8 +68,8 @@ export class Scheduler implements LeaderLoop {
     this.#events = [];
   }
 
-  #note(commit: Commit): void {
-    if (commit.reset || commit.events.some(changesDemands)) this.#isOutdated = true;
+  #handleCommit(commit: Commit): void {
+    if (commit.reset || commit.events.some(changesAllRequirements)) this.#isOutdated = true;
     this.#events.push(...commit.events);
     this.#wake();
   }
@@ -80,12 +80,12 @@ export class Scheduler implements LeaderLoop {
 
   async #run(delay: Millis): Promise<void> {
     await Promise.resolve(); // return from the watch's callback first
-    if (delay > 0) await this.#pause(delay);
+    if (delay > 0) await this.#sleep(delay);
     while (!this.#stopping.signal.aborted && (this.#isBehind || this.#state?.hasWork)) {
-      const state = await inSlices(this.#catchUp(), this.#clock);
+      const state = await runInSlices(this.#catchUp(), this.#clock);
       if (!state.hasWork) continue;
-      const pass = schedule(state, this.#clock.now(), limits.placements_per_pass_max);
-      await this.#commit(state, await inSlices(pass, this.#clock));
+      const pass = runSchedulingPass(state, this.#clock.now(), limits.placements_per_pass_max);
+      await this.#commit(state, await runInSlices(pass, this.#clock));
     }
     this.#work = undefined;
   }
@@ -94,20 +94,20 @@ export class Scheduler implements LeaderLoop {
     return !this.#state || this.#isOutdated || this.#events.length > 0;
   }
 
-  *#catchUp(): Steps<ClusterState> {
+  *#catchUp(): PausableWork<ClusterState> {
     const { view } = this.#store;
     if (!this.#state || this.#isOutdated) {
       this.#isOutdated = false;
       this.#events = [];
-      this.#state = yield* ClusterState.of(view, this.#clock);
+      this.#state = yield* ClusterState.load(view, this.#clock);
     }
     const state = this.#state;
-    yield* eachInSteps(this.#events.splice(0), (event) => state.apply(event, view));
+    yield* forEachInSteps(this.#events.splice(0), (event) => state.apply(event, view));
     return this.#isBehind ? yield* this.#catchUp() : state;
   }
 
-  async #commit(state: ClusterState, decisions: readonly Decision[]): Promise<void> {
-    let obsolete: Iterable<Decision>;
+  async #commit(state: ClusterState, decisions: readonly SchedulingDecision[]): Promise<void> {
+    let obsolete: Iterable<SchedulingDecision>;
     try {
       obsolete = await this.#write(decisions);
       this.#backoff.reset();
@@ -115,15 +115,15 @@ export class Scheduler implements LeaderLoop {
       obsolete = decisions;
       if (!(error instanceof SwarmError)) throw error;
       this.#log.warn({ err: error, decisions: decisions.length }, 'placements not stored, deciding again');
-      await this.#pause(this.#backoff.next()); // back off, so as not to flood a failing store
+      await this.#sleep(this.#backoff.next()); // back off, so as not to flood a failing store
     }
-    for (const { from } of obsolete) state.restore(from.id, this.#store.view.tasks.get(from.id));
+    for (const { from } of obsolete) state.resetTask(from.id, this.#store.view.tasks.get(from.id));
   }
 
   /** Returns the decisions that were not written, because their input has changed. */
-  async #write(decisions: readonly Decision[]): Promise<Set<Decision>> {
-    const obsolete = new Set<Decision>();
-    const decide = (view: StoreView, batch: readonly Decision[]): StoreChange[] => {
+  async #write(decisions: readonly SchedulingDecision[]): Promise<Set<SchedulingDecision>> {
+    const obsolete = new Set<SchedulingDecision>();
+    const decide = (view: StoreView, batch: readonly SchedulingDecision[]): StoreChange[] => {
       const changes: StoreChange[] = [];
       const volumes = new Map<string, Volume>();
       for (const decision of batch) {
@@ -133,15 +133,15 @@ export class Scheduler implements LeaderLoop {
           obsolete.delete(decision);
         } else obsolete.add(decision);
       }
-      return [...changes, ...[...volumes.values()].map(updated)];
+      return [...changes, ...[...volumes.values()].map(buildVolumeUpdate)];
     };
-    const volumesMax = decisions.reduce((most, { volumes = [] }) => Math.max(most, volumes.length), 0);
+    const volumesMax = decisions.reduce((max, { volumes = [] }) => Math.max(max, volumes.length), 0);
     await commitBatches(this.#store, decisions, decide, 1 + volumesMax);
     return obsolete;
   }
 
   /** Returns early if the loop is stopped. */
-  #pause(ms: Millis): Promise<void> {
+  #sleep(ms: Millis): Promise<void> {
     return pause(this.#clock, ms, this.#stopping.signal);
   }
 }
@@ -150,13 +150,17 @@ export class Scheduler implements LeaderLoop {
  * Whether the input of a decision is unchanged. `written` has the volume records as the transaction's earlier decisions
  * leave them.
  */
-function isCurrent({ from, node, volumes = [] }: Decision, view: StoreView, written: Map<string, Volume>): boolean {
+function isCurrent(
+  { from, node, volumes = [] }: SchedulingDecision,
+  view: StoreView,
+  written: Map<string, Volume>,
+): boolean {
   if (view.tasks.get(from.id) !== from || (node && view.nodes.get(node.id) !== node)) return false;
   return volumes.every(({ from }) => from === (written.get(from.id) ?? view.volumes.get(from.id)));
 }
 
 /** Whether the event changes the placement requirements of all pending tasks. */
-const changesDemands = (event: StoreEvent): boolean =>
+const changesAllRequirements = (event: StoreEvent): boolean =>
   event.kind === 'cluster' &&
   event.action === 'update' &&
   (['network_encryption', 'defaults'] as const).some((key) => event.old.spec[key] !== event.object.spec[key]);

@@ -6,7 +6,7 @@ import { must } from '../../../lib/assert.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { Node, Placement } from '../../../proto/types.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
-import type { Standing as Known } from '../../rules/placement/tally.js';
+import type { SpreadStats as Known } from '../../rules/placement/task-counter.js';
 import { Heap } from './heap.js';
 
 export type LabelReader = (node: Node) => string;
@@ -15,12 +15,12 @@ export type LabelReader = (node: Node) => string;
  * Returns readers for the labels of the spread preferences, in order. Preferences of another form have no effect, as in
  * swarmkit.
  */
-export function labelReaders(placement: Placement | null): LabelReader[] {
+export function createLabelReaders(placement: Placement | null): LabelReader[] {
   return (placement?.preferences ?? []).flatMap(({ spread }) => {
     const descriptor = spread?.spread_descriptor ?? '';
-    const [, of = '', name = ''] = /^(node|engine)\.labels\.(.+)$/i.exec(descriptor) ?? [];
+    const [, labelSource = '', name = ''] = /^(node|engine)\.labels\.(.+)$/i.exec(descriptor) ?? [];
     if (name === '') return [];
-    if (of.toLowerCase() === 'node') return [(node: Node) => node.spec.labels[name] ?? ''];
+    if (labelSource.toLowerCase() === 'node') return [(node: Node) => node.spec.labels[name] ?? ''];
     return [(node: Node) => node.description?.engine.labels[name] ?? ''];
   });
 }
@@ -30,15 +30,20 @@ export function labelReaders(placement: Placement | null): LabelReader[] {
  * lowest first. In a scheduling pass, one tree serves all groups of tasks with the same node requirements and spread
  * preferences, one group after another.
  */
-export type Tree = { readonly branches: ReadonlyMap<string, Tree> } | { readonly ranked: Ranked };
+export type SpreadTree = { readonly branches: ReadonlyMap<string, SpreadTree> } | { readonly ranked: NodeRanking };
 
-export function treeOf(nodes: readonly NodeInfo[], [reader, ...deeper]: readonly LabelReader[]): Tree {
-  if (!reader) return { ranked: new Ranked(nodes) };
+export function buildSpreadTree(
+  nodes: readonly NodeInfo[],
+  [reader, ...deeperReaders]: readonly LabelReader[],
+): SpreadTree {
+  if (!reader) return { ranked: new NodeRanking(nodes) };
   const byValue = groupBy(nodes, (info) => reader(info.node));
-  return { branches: new Map([...byValue].map(([value, below]) => [value, treeOf(below, deeper)])) };
+  return {
+    branches: new Map([...byValue].map(([value, children]) => [value, buildSpreadTree(children, deeperReaders)])),
+  };
 }
 
-interface Spot {
+interface RankedNode {
   readonly info: NodeInfo;
   /**
    * The node's number of active tasks at the last check. It may have grown since, but never shrunk, since a pass only
@@ -47,13 +52,14 @@ interface Spot {
   load: number;
 }
 
-const isBefore = (a: Spot, b: Spot): boolean => a.load < b.load || (a.load === b.load && a.info.id < b.info.id);
+const isBefore = (a: RankedNode, b: RankedNode): boolean =>
+  a.load < b.load || (a.load === b.load && a.info.id < b.info.id);
 
 /** Nodes, ordered by their number of tasks, lowest first. The id breaks ties, so that the order is deterministic. */
-export class Ranked {
+export class NodeRanking {
   readonly size: number;
   readonly #members: Set<NodeInfo>;
-  readonly #heap: Heap<Spot>;
+  readonly #heap: Heap<RankedNode>;
 
   constructor(nodes: readonly NodeInfo[]) {
     this.size = nodes.length;
@@ -68,30 +74,30 @@ export class Ranked {
   }
   /** Removes and returns the first node. */
   take(): NodeInfo | undefined {
-    for (let spot = this.#heap.top; spot; spot = this.#heap.top) {
-      if (spot.load === spot.info.activeTasks) {
+    for (let entry = this.#heap.top; entry; entry = this.#heap.top) {
+      if (entry.load === entry.info.activeTasks) {
         this.#heap.pop();
-        return spot.info;
+        return entry.info;
       }
-      spot.load = spot.info.activeTasks;
-      this.#heap.topGrew();
+      entry.load = entry.info.activeTasks;
+      this.#heap.fixTop();
     }
     return undefined;
   }
   /** Puts nodes that `take` has removed back into the ranking. */
-  give(nodes: readonly NodeInfo[]): void {
+  putBack(nodes: readonly NodeInfo[]): void {
     for (const info of nodes) this.#heap.push({ info, load: info.activeTasks });
   }
 }
 
 /** For each node, how many tasks of the service it has (`counts`), and its penalty for recent failures. */
-type Standing = Known<NodeInfo>;
+type ServiceSpread = Known<NodeInfo>;
 
 /**
  * The possible nodes for one group of tasks that need the same placement. After `close`, the next group may use the
  * tree.
  */
-export interface Candidates {
+export interface NodeCandidates {
   /** The number of active tasks of the group's service on these nodes, including nodes that take no more tasks. */
   readonly tasks: number;
   /**
@@ -106,38 +112,42 @@ export interface Candidates {
  * `readers` must be those that the tree was built with. The cost grows with the tree's branches and the service's
  * nodes.
  */
-export function candidates(tree: Tree, readers: readonly LabelReader[], standing: Standing): Candidates {
-  if ('ranked' in tree) return new Leaf(tree.ranked, standing);
-  const [reader, ...deeper] = readers;
-  const split = splitBy(must(reader, 'the label of a level'), standing);
-  const branches = [...tree.branches].map(([value, below]) => ({
+export function openCandidates(
+  tree: SpreadTree,
+  readers: readonly LabelReader[],
+  stats: ServiceSpread,
+): NodeCandidates {
+  if ('ranked' in tree) return new LeafCandidates(tree.ranked, stats);
+  const [reader, ...deeperReaders] = readers;
+  const split = splitByLabel(must(reader, 'the label of a level'), stats);
+  const branches = [...tree.branches].map(([value, children]) => ({
     value,
-    candidates: candidates(below, deeper, split.get(value) ?? NOWHERE),
+    candidates: openCandidates(children, deeperReaders, split.get(value) ?? NO_TASKS),
   }));
-  return new Branches(branches);
+  return new BranchCandidates(branches);
 }
 
-const NOWHERE: Standing = { counts: new Map(), penalties: new Map() };
+const NO_TASKS: ServiceSpread = { counts: new Map(), penalties: new Map() };
 
-function splitBy(reader: LabelReader, { counts, penalties }: Standing): Map<string, Standing> {
+function splitByLabel(reader: LabelReader, { counts, penalties }: ServiceSpread): Map<string, ServiceSpread> {
   const split = new Map<string, { counts: Map<NodeInfo, number>; penalties: Map<NodeInfo, number> }>();
-  const partOf = (info: NodeInfo) => {
+  const getPart = (info: NodeInfo) => {
     const value = reader(info.node);
     const part = split.get(value) ?? { counts: new Map(), penalties: new Map() };
     split.set(value, part);
     return part;
   };
-  for (const [info, count] of counts) partOf(info).counts.set(info, count);
-  for (const [info, penalty] of penalties) partOf(info).penalties.set(info, penalty);
+  for (const [info, count] of counts) getPart(info).counts.set(info, count);
+  for (const [info, penalty] of penalties) getPart(info).penalties.set(info, penalty);
   return split;
 }
 
 interface Branch {
   readonly value: string;
-  readonly candidates: Candidates;
+  readonly candidates: NodeCandidates;
 }
 
-class Branches implements Candidates {
+class BranchCandidates implements NodeCandidates {
   tasks: number;
   readonly #branches: readonly Branch[];
   readonly #heap: Heap<Branch>;
@@ -155,7 +165,7 @@ class Branches implements Candidates {
       const chosen = branch.candidates.next(hasRoom, place);
       if (chosen) {
         this.tasks++;
-        this.#heap.topGrew();
+        this.#heap.fixTop();
         return chosen;
       }
       this.#heap.pop();
@@ -168,7 +178,7 @@ class Branches implements Candidates {
 }
 
 /** A node that has tasks of the group's service, or where such tasks failed. */
-interface Own {
+interface UsedNode {
   readonly info: NodeInfo;
   readonly penalty: number;
   count: number;
@@ -178,7 +188,7 @@ interface Own {
  * The order of preference: fewest failures, fewest tasks of the service, fewest tasks in total, and the id, so that the
  * order is deterministic.
  */
-function isBetter(a: Own, b: Own): boolean {
+function isBetter(a: UsedNode, b: UsedNode): boolean {
   if (a.penalty !== b.penalty) return a.penalty < b.penalty;
   if (a.count !== b.count) return a.count < b.count;
   if (a.info.activeTasks !== b.info.activeTasks) return a.info.activeTasks < b.info.activeTasks;
@@ -189,48 +199,48 @@ function isBetter(a: Own, b: Own): boolean {
  * Nodes without tasks or repeated failures of the group's service come first, in the order of their ranking. The other
  * nodes follow, from a heap.
  */
-class Leaf implements Candidates {
+class LeafCandidates implements NodeCandidates {
   tasks: number;
-  readonly #ranked: Ranked;
-  readonly #known: Standing;
-  readonly #own: Heap<Own>;
+  readonly #ranked: NodeRanking;
+  readonly #stats: ServiceSpread;
+  readonly #usedNodes: Heap<UsedNode>;
   readonly #taken: NodeInfo[] = [];
 
-  constructor(ranked: Ranked, known: Standing) {
-    const { counts, penalties } = known;
+  constructor(ranked: NodeRanking, stats: ServiceSpread) {
+    const { counts, penalties } = stats;
     this.#ranked = ranked;
-    this.#known = known;
+    this.#stats = stats;
     this.tasks = 0;
     for (const count of counts.values()) this.tasks += count;
-    const own = [...new Set([...counts.keys(), ...penalties.keys()])].filter((info) => ranked.has(info));
-    this.#own = new Heap(
-      own.map((info) => ({ info, penalty: penalties.get(info) ?? 0, count: counts.get(info) ?? 0 })),
+    const usedNodes = [...new Set([...counts.keys(), ...penalties.keys()])].filter((info) => ranked.has(info));
+    this.#usedNodes = new Heap(
+      usedNodes.map((info) => ({ info, penalty: penalties.get(info) ?? 0, count: counts.get(info) ?? 0 })),
       isBetter,
     );
   }
   next(hasRoom: (node: NodeInfo) => boolean, place: (node: NodeInfo) => void): NodeInfo | undefined {
     for (let info = this.#ranked.take(); info; info = this.#ranked.take()) {
       this.#taken.push(info);
-      if (this.#known.counts.has(info) || this.#known.penalties.has(info) || !hasRoom(info)) continue;
+      if (this.#stats.counts.has(info) || this.#stats.penalties.has(info) || !hasRoom(info)) continue;
       place(info);
       this.tasks++;
-      this.#own.push({ info, penalty: 0, count: 1 });
+      this.#usedNodes.push({ info, penalty: 0, count: 1 });
       return info;
     }
-    for (let best = this.#own.top; best; best = this.#own.top) {
+    for (let best = this.#usedNodes.top; best; best = this.#usedNodes.top) {
       if (hasRoom(best.info)) {
         place(best.info);
         this.tasks++;
         best.count++;
-        this.#own.topGrew();
+        this.#usedNodes.fixTop();
         return best.info;
       }
-      this.#own.pop();
+      this.#usedNodes.pop();
     }
     return undefined;
   }
   close(): void {
-    this.#ranked.give(this.#taken);
+    this.#ranked.putBack(this.#taken);
   }
 }
 
@@ -238,8 +248,8 @@ class Leaf implements Candidates {
  * Chooses a node in `avoided` only when no other node is left, whatever the spread. `openAll` returns fresh candidates
  * that include all nodes.
  */
-export function avoiding(avoided: ReadonlySet<string>, open: () => Candidates): Omit<Candidates, 'tasks'> {
-  let choice = open();
+export function avoidNodes(avoided: ReadonlySet<string>, openAll: () => NodeCandidates): Omit<NodeCandidates, 'tasks'> {
+  let choice = openAll();
   let isAvoiding = avoided.size > 0;
   return {
     next(hasRoom, place) {
@@ -248,7 +258,7 @@ export function avoiding(avoided: ReadonlySet<string>, open: () => Candidates): 
       if (chosen) return chosen;
       isAvoiding = false;
       choice.close();
-      choice = open();
+      choice = openAll();
       return choice.next(hasRoom, place);
     },
     close: () => choice.close(),

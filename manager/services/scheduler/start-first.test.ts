@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
 import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
 import type { StoreChange } from '../../store/types.js';
 import { localStore } from '../../testing/store.js';
 import { ClusterState } from './cluster-state.js';
-import { schedule } from './schedule.js';
+import { runSchedulingPass } from './schedule.js';
 
 /**
  * Slot 1 runs on n1 and slot 2 on n2. Returns the node of a task that starts beside the one of `slot`. With
@@ -43,8 +43,8 @@ async function nodeOfSuccessor(slot: number, max_replicas = 0, batchNode?: strin
       prepared_ahead: batchNode !== undefined,
     }),
   ]);
-  const state = atOnce(ClusterState.of(store.view, clock));
-  return atOnce(schedule(state, clock.now()))[0]?.node?.id;
+  const state = runToCompletion(ClusterState.load(store.view, clock));
+  return runToCompletion(runSchedulingPass(state, clock.now()))[0]?.node?.id;
 }
 
 test('a task that starts beside its predecessor stays away from the other replicas', async () => {

@@ -1,19 +1,19 @@
 /** Predicts the downtime of a service during an update, while its old tasks still occupy their resources. */
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { predictDowntime, servingTasks } from '../../rules/disruption/downtime.js';
-import { Demands } from '../../rules/placement/demands.js';
-import { fitsOn } from '../../rules/placement/place.js';
-import { findExclusion } from '../../rules/volumes/task-order.js';
+import { predictDowntime, listServingTasks } from '../../rules/disruption/downtime.js';
+import { TaskRequirements } from '../../rules/placement/task-requirements.js';
+import { fitsOnNode } from '../../rules/placement/node-fit.js';
+import { findStopFirstReason } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 import type { ClusterState } from './cluster-state.js';
-import type { Decision } from './schedule.js';
-import type { Succession } from './succession.js';
+import type { SchedulingDecision } from './schedule.js';
+import type { PredictedTaskChanges } from './task-changes.js';
 
-export interface ProposedChange {
+export interface PredictedServiceUpdate {
   service: Service;
   /** The tasks that the change stops and creates. */
-  succession: Succession;
+  succession: PredictedTaskChanges;
 }
 
 type UpdateAction = 'update' | 'rollback';
@@ -22,31 +22,31 @@ type UpdateAction = 'update' | 'rollback';
  * Returns how many old tasks must stop first although the order is start-first, because their successors do not fit
  * beside them, or write to the same volume.
  */
-export function countTasksInTheWay(
+export function countStopFirstTasks(
   state: ClusterState,
-  { service, succession }: ProposedChange,
+  { service, succession }: PredictedServiceUpdate,
   action: UpdateAction,
 ): number {
   if (succession.coming.length === 0 || service.spec[`${action}_config`]?.order !== 'start_first') return 0;
-  const writers = succession.restarted.filter((task) => findExclusion(task, service, state.view));
+  const writers = succession.restarted.filter((task) => findStopFirstReason(task, service, state.view));
   return writers.length > 0 ? writers.length : countWithoutRoom(state, succession);
 }
 
 /** Tasks without a successor stop at once, so only the other tasks can serve during the update. */
 export function predictUpdateDowntime(
   state: ClusterState,
-  { service, succession }: ProposedChange,
+  { service, succession }: PredictedServiceUpdate,
   action: UpdateAction,
 ): ServiceDowntime[] {
   const { restarted, stopped, leaving, coming } = succession;
   // Canaries start beside the old tasks, and serve while the others are replaced.
   if (coming.length === 0 || (action === 'update' && service.spec.canary)) return [];
   const stopping = new Set(stopped);
-  const serving = servingTasks(state.view, service).filter((task) => !stopping.has(task));
+  const serving = listServingTasks(state.view, service).filter((task) => !stopping.has(task));
   if (serving.length === 0) {
     // No serving task gets a successor, as when a global service moves to other nodes.
-    const known = { exclusion: { code: 'no_successor' }, servingTasks: 1, affectedTasks: 1 } as const;
-    return predictDowntime(state.view, service, action, stopped, known);
+    const overrides = { exclusion: { code: 'no_successor' }, servingTasks: 1, affectedTasks: 1 } as const;
+    return predictDowntime(state.view, service, action, stopped, overrides);
   }
   const replaced = leaving.filter((task) => !stopping.has(task));
   const lacksRoom = countWithoutRoom(state, succession) === restarted.length;
@@ -55,25 +55,25 @@ export function predictUpdateDowntime(
 
 /** Whether the new version fits no node, not even in the place of an old task. Such an update stops no task. */
 export function fitsNowhere(
-  { succession }: ProposedChange,
-  decisions: ReadonlyMap<string, Decision>,
+  { succession }: PredictedServiceUpdate,
+  decisions: ReadonlyMap<string, SchedulingDecision>,
   view: StoreView,
 ): boolean {
   const { restarted, stopped, coming } = succession;
   if (stopped.length > 0 || coming.some(({ id }) => decisions.get(id)?.node)) return false;
-  return !restarted.some((old, at) => coming[at] && fitsOn(view, coming[at], old.node_id, old));
+  return !restarted.some((old, index) => coming[index] && fitsOnNode(view, coming[index], old.node_id, old));
 }
 
 /** Returns for how many restarted tasks a successor does not fit beside them. */
-function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: Succession): number {
+function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: PredictedTaskChanges): number {
   if (!first || restarted.length === 0) return 0;
-  const demands = Demands.of(first, state.view);
-  const hasPlace = (nodeId: string): boolean => {
+  const requirements = TaskRequirements.forTask(first, state.view);
+  const fitsOnNode = (nodeId: string): boolean => {
     const node = state.nodes.get(nodeId);
-    return node !== undefined && demands.fits(node);
+    return node !== undefined && requirements.fits(node);
   };
-  if (first.node_id !== '') return restarted.filter((task) => !hasPlace(task.node_id)).length;
-  return [...state.nodes.keys()].some(hasPlace) ? 0 : restarted.length;
+  if (first.node_id !== '') return restarted.filter((task) => !fitsOnNode(task.node_id)).length;
+  return [...state.nodes.keys()].some(fitsOnNode) ? 0 : restarted.length;
 }
 
 /**
@@ -82,15 +82,17 @@ function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: S
  */
 export function reserveRoom(
   state: ClusterState,
-  { service, succession }: ProposedChange,
+  { service, succession }: PredictedServiceUpdate,
   action: UpdateAction,
 ): Task[] {
   const { restarted, coming } = succession;
   const first = service.spec[`${action}_config`]?.order === 'start_first' ? coming[0] : coming[restarted.length];
   if (!first?.spec.resources?.reservations) return [];
-  const demands = Demands.of(first, state.view);
-  const node = [...state.nodes.values()].find((each) => ['', each.id].includes(first.node_id) && demands.fits(each));
+  const requirements = TaskRequirements.forTask(first, state.view);
+  const node = [...state.nodes.values()].find(
+    (candidate) => ['', candidate.id].includes(first.node_id) && requirements.fits(candidate),
+  );
   if (!node) return [];
-  state.restore(first.id, { ...first, node_id: node.id, status: { ...first.status, state: 'assigned' } });
+  state.resetTask(first.id, { ...first, node_id: node.id, status: { ...first.status, state: 'assigned' } });
   return [first];
 }

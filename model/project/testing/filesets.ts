@@ -1,24 +1,30 @@
 /** Filesets from texts, for tests. */
 import { createHash } from 'node:crypto';
 import { packFileset } from '../fileset.js';
-import { digestOf, looksBinary, manifestText, parentOf, type Entry } from '../manifest.js';
+import {
+  computeManifestDigest,
+  looksBinary,
+  serializeManifest,
+  getParentPath,
+  type ManifestEntry,
+} from '../manifest.js';
 
 /** Contents by path. A content that begins with "-> " is a symbolic link, and a path that ends with "/" a folder. */
 export type Tree = Readonly<Record<string, string>>;
 
 export function filesetOf(tree: Tree) {
-  const manifest = new Map<string, Entry>([['', { kind: 'folder', mode: 0o755 }]]);
+  const manifest = new Map<string, ManifestEntry>([['', { kind: 'folder', mode: 0o755 }]]);
   for (const [path, text] of Object.entries(tree)) {
-    for (let folder = parentOf(path); folder !== ''; folder = parentOf(folder))
+    for (let folder = getParentPath(path); folder !== ''; folder = getParentPath(folder))
       manifest.set(folder, { kind: 'folder', mode: 0o755 });
     if (!path.endsWith('/')) manifest.set(path, entryOf(text));
   }
-  const text = manifestText(manifest);
+  const text = serializeManifest(manifest);
   const pack = () => packFileset(text, (path) => Promise.resolve(Buffer.from(tree[path] ?? '')));
-  return { digest: digestOf(text), text, pack };
+  return { digest: computeManifestDigest(text), text, pack };
 }
 
-function entryOf(text: string): Entry {
+function entryOf(text: string): ManifestEntry {
   if (text.startsWith('-> ')) return { kind: 'link', target: text.slice(3) };
   const content = Buffer.from(text);
   const hash = createHash('sha256').update(content).digest('hex');

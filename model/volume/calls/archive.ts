@@ -5,7 +5,7 @@
  * history.
  */
 import type { RepositoryName } from '../repository.js';
-import type { ContainerCommand, Pooled, Repository } from './backup.js';
+import type { ContainerExecRequest, PooledRequest, ResticRepository } from './backup.js';
 
 /** A snapshot with WAL segments of one chain. Segment names sort in the order in which the segments were written. */
 export interface ArchivePart {
@@ -31,7 +31,7 @@ export interface ArchiveCalls {
    * Runs a short command of the backup method in the database's task. `output` is the end of stdout, or of stderr after
    * a failure.
    */
-  'archive-command': { request: ContainerCommand & { input: string }; result: { code: number; output: string } };
+  'archive-command': { request: ContainerExecRequest & { input: string }; result: { code: number; output: string } };
   /** Returns the fingerprint of all WAL that a receiver has got from a database that has exited, or "". */
   'archive-fingerprint': {
     /** `image` is the restic image of the backup target. */
@@ -46,7 +46,7 @@ export interface ArchiveCalls {
    */
   'archive-ship': {
     request: {
-      repository: Repository;
+      repository: ResticRepository;
       create: boolean;
       /** The name of the spool volume in the engine. */
       spool: string;
@@ -66,7 +66,7 @@ export interface ArchiveCalls {
     result: { next: string; lacksArchived?: true };
   };
   /** Returns the parts, oldest first. A missing repository has no parts. */
-  'archive-list': { request: Pooled & { repository: Repository }; result: { parts: ArchivePart[] } };
+  'archive-list': { request: PooledRequest & { repository: ResticRepository }; result: { parts: ArchivePart[] } };
   /** Removes parts, and frees their space. */
-  'archive-forget': { request: Pooled & { repository: Repository; snapshots: string[] }; result: object };
+  'archive-forget': { request: PooledRequest & { repository: ResticRepository; snapshots: string[] }; result: object };
 }

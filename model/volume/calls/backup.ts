@@ -7,7 +7,7 @@
 import type { BackupRetention, BackupTargetSpec, Config, Secret, Task } from '../../../proto/types.js';
 
 /** One restic repository. repository.ts computes its address. */
-export interface Repository {
+export interface ResticRepository {
   /** Includes the credentials. */
   target: BackupTargetSpec;
   clusterId: string;
@@ -19,12 +19,12 @@ export interface Repository {
  * Calls that name the same pool may reuse each other's containers. The result then has `pooled: true`, and the caller
  * must finish with `backup-close-pool`. Nodes before 0.17.0 ignore the pool.
  */
-export interface Pooled {
+export interface PooledRequest {
   pool?: string | undefined;
 }
 
 /** A command in a running container of a task. */
-export interface ContainerCommand {
+export interface ContainerExecRequest {
   containerId: string;
   command: string[];
 }
@@ -33,7 +33,7 @@ export interface ContainerCommand {
  * A base backup of a database, onto which its WAL can be replayed. Each field except `ended` is stored as a snapshot
  * tag.
  */
-export interface Base {
+export interface BaseBackup {
   /** The id of the unbroken WAL history that the backup belongs to. */
   chain: string;
   /** The first WAL segment that the backup needs. */
@@ -57,9 +57,9 @@ export type BackupSource =
    */
   | { kind: 'files'; volume: string; atRest: boolean; mark?: string }
   /** The output of a command, which must print something and exit with 0. */
-  | ({ kind: 'dump' } & ContainerCommand)
+  | ({ kind: 'dump' } & ContainerExecRequest)
   /** Like `dump`, for a command that prints a base backup. `input` may be secret, and older nodes ignore it. */
-  | ({ kind: 'base'; base: Omit<Base, 'ended'>; input?: string } & ContainerCommand)
+  | ({ kind: 'base'; base: Omit<BaseBackup, 'ended'>; input?: string } & ContainerExecRequest)
   /** A backup of the managers' state, which is sent as the call's upload. */
   | { kind: 'upload' }
   /** The archive of a stack's backup set, which is sent as the call's upload. */
@@ -69,10 +69,10 @@ export type BackupSource =
  * The `set.NAME` tags of a snapshot that belongs to a backup set. The set's archive has more tags than the snapshots of
  * its volumes.
  */
-export type SetTags = { id: string; stack: string } & Record<string, string>;
+export type BackupSetTags = { id: string; stack: string } & Record<string, string>;
 
 /** The ids of all backup sets that a stack still has. */
-export interface KeptSets {
+export interface RetainedBackupSets {
   stack: string;
   ids: string[];
 }
@@ -92,12 +92,12 @@ export interface StoredBackup {
   /** The backup was empty or had shrunk, so it does not count as a good backup. */
   suspect?: true;
   /** Only set if `kind` is `base`. */
-  base?: Base;
-  set?: SetTags;
+  base?: BaseBackup;
+  set?: BackupSetTags;
 }
 
 /** How to turn a dump or a base backup into the files of a volume. */
-export interface Loader {
+export interface RestoreLoader {
   /** A task of the service. It is the template for the loader's container, which has no network and is not a task. */
   task: Task;
   /** The task's volume that the staging volume replaces in the container. Defaults to the volume being restored. */
@@ -111,14 +111,14 @@ export interface Loader {
 }
 
 /** The WAL to replay onto a base backup. */
-export interface Replay {
+export interface WalReplay {
   /** The snapshots of the WAL archive, in replay order. */
   parts: string[];
   /** Commits after this time (RFC 3339) are not replayed. If empty, all commits are replayed. */
   at: string;
 }
 
-export interface Replayed {
+export interface WalReplayResult {
   /** The time of the last replayed commit (RFC 3339). Empty if the WAL has no commit. */
   lastCommit: string;
   /**
@@ -127,12 +127,12 @@ export interface Replayed {
    */
   missing: string;
   /** Nodes below VERIFIED_LEVEL do not report this. */
-  end?: ReplayEnd;
+  end?: WalReplayEnd;
   /** What the user must know before clients use the data. */
   warning?: string;
 }
 
-export interface ReplayEnd {
+export interface WalReplayEnd {
   /** The WAL position after the last record that was replayed. */
   reached: string;
   /**
@@ -151,27 +151,27 @@ export interface BackupCalls {
   'target-check': { request: { target: BackupTargetSpec; create: boolean }; result: { warnings: string[] } };
   /** Returns the repositories of all clusters, from the target's index. */
   'target-list': {
-    request: Pooled & { target: BackupTargetSpec };
+    request: PooledRequest & { target: BackupTargetSpec };
     result: { repositories: { clusterId: string; volumeId: string }[] };
   };
   /** Stores an unconfirmed snapshot. With `create`, creates the repository if it is missing. */
   'backup-store': {
-    request: Pooled & {
-      repository: Repository;
+    request: PooledRequest & {
+      repository: ResticRepository;
       create: boolean;
       source: BackupSource;
       node: string;
       generation: number;
-      set?: SetTags;
+      set?: BackupSetTags;
       /**
        * Waits at a barrier, so that the tasks are not paused while restic's container is started and removed. The node
        * sends one byte when the container runs, and waits for the end of the upload, which has only heartbeats. It then
        * reads the volume, and sends another byte.
        */
       onCue?: boolean;
-      before?: ContainerCommand;
+      before?: ContainerExecRequest;
       /** Also runs if the call fails, or its connection ends. */
-      after?: ContainerCommand;
+      after?: ContainerExecRequest;
     };
     /** `backups` is the result of `backup-list`, if the node had to list them anyway. */
     result: { snapshot: string; bytes: number; addedBytes: number; warnings: string[]; backups?: StoredBackup[] };
@@ -184,12 +184,12 @@ export interface BackupCalls {
    * A backup that belongs to a set is retained, unless `keptSets` shows that the set is gone.
    */
   'backup-confirm': {
-    request: Pooled & {
-      repository: Repository;
+    request: PooledRequest & {
+      repository: ResticRepository;
       snapshot: string;
       keep: BackupRetention;
       suspect?: boolean;
-      keptSets?: KeptSets;
+      keptSets?: RetainedBackupSets;
     };
     result: { backup: StoredBackup; warnings: string[] };
   };
@@ -198,18 +198,21 @@ export interface BackupCalls {
    * mistake them for good ones.
    */
   'backup-list': {
-    request: Pooled & { repository: Repository; withSuspect?: boolean };
+    request: PooledRequest & { repository: ResticRepository; withSuspect?: boolean };
     result: { backups: StoredBackup[] };
   };
   /**
    * Counts all our snapshots, including unconfirmed ones. `stacks` are the stacks whose sets have a snapshot here, or
    * whose deletion has begun.
    */
-  'backup-summary': { request: Pooled & { repository: Repository }; result: { snapshots: number; stacks: string[] } };
+  'backup-summary': {
+    request: PooledRequest & { repository: ResticRepository };
+    result: { snapshots: number; stacks: string[] };
+  };
   /** Deletes all our snapshots and their data, in the repository and in its WAL archive. Either may be missing. */
-  'backup-delete': { request: Pooled & { repository: Repository; stack: string }; result: object };
+  'backup-delete': { request: PooledRequest & { repository: ResticRepository; stack: string }; result: object };
   /** Sends the archive of a backup set as its download. */
-  'backup-read': { request: Pooled & { repository: Repository; snapshot: string }; result: object };
+  'backup-read': { request: PooledRequest & { repository: ResticRepository; snapshot: string }; result: object };
   /** Removes the containers of a pool. */
   'backup-close-pool': { request: { pool: string }; result: object };
   /** Returns the node's time, in RFC 3339. */
@@ -217,20 +220,23 @@ export interface BackupCalls {
   /**
    * Frees unused space, and reads a part of the data, or all of it with `whole`. `damage` is "" if the check passes.
    */
-  'backup-check': { request: Pooled & { repository: Repository; whole?: boolean }; result: { damage: string } };
+  'backup-check': {
+    request: PooledRequest & { repository: ResticRepository; whole?: boolean };
+    result: { damage: string };
+  };
   /**
    * Fills a new staging volume (staging.ts) with a backup, verifies it, and syncs it to disk. After a failure, nothing
    * is left. All kinds but `files` need `loader`. Without `replay`, a base backup is restored to the moment at which it
    * finished.
    */
   'backup-restore': {
-    request: Pooled & {
-      repository: Repository;
+    request: PooledRequest & {
+      repository: ResticRepository;
       backup: StoredBackup;
       volume: string;
       staging: string;
-      loader?: Loader;
-      replay?: Replay;
+      loader?: RestoreLoader;
+      replay?: WalReplay;
       /**
        * Set for a restore test, whose staging volume is discarded. The restore then leaves free space on the disk, and
        * a database is started and queried. `query` may be "".
@@ -238,7 +244,7 @@ export interface BackupCalls {
       test?: { query: string };
     };
     /** `checked` is a sentence about what a test has found in the data. */
-    result: { bytes: number; replayed?: Replayed; checked?: string };
+    result: { bytes: number; replayed?: WalReplayResult; checked?: string };
   };
 }
 

@@ -5,9 +5,9 @@
  * work, so no work outlives the leader that requested it.
  */
 import type { HostPathCalls } from '../../host-paths/calls.js';
-import type { LogCalls } from '../../logs/calls.js';
+import type { NodeLogCalls } from '../../logs/calls.js';
 import type { ProjectCalls } from '../../project/calls.js';
-import type { RouteCalls } from '../../route/calls.js';
+import type { ProxyNodeCalls } from '../../route/calls.js';
 import type { AnonymousCalls } from './anonymous.js';
 import type { ArchiveCalls } from './archive.js';
 import type { BackupCalls } from './backup.js';
@@ -20,7 +20,7 @@ import type { SurveyCalls } from './survey.js';
 import type { TransferCalls } from './transfer.js';
 
 /** Maps the name of each call to its `request` and `result` types. */
-export type NodeCalls = DiskCalls &
+export type NodeCallSchema = DiskCalls &
   SurveyCalls &
   AnonymousCalls &
   ComposeCalls &
@@ -32,12 +32,12 @@ export type NodeCalls = DiskCalls &
   ArchiveCalls &
   HostPathCalls &
   HostFolderCalls &
-  LogCalls &
-  RouteCalls;
+  NodeLogCalls &
+  ProxyNodeCalls;
 
-export type CallName = keyof NodeCalls;
-export type RequestOf<Name extends CallName> = NodeCalls[Name]['request'];
-export type ResultOf<Name extends CallName> = NodeCalls[Name]['result'];
+export type NodeCallName = keyof NodeCallSchema;
+export type NodeCallRequest<Name extends NodeCallName> = NodeCallSchema[Name]['request'];
+export type NodeCallResult<Name extends NodeCallName> = NodeCallSchema[Name]['result'];
 
 export interface CallProgress {
   bytes: number;

@@ -2,7 +2,7 @@
  * Calls from a manager to a node that copy a file or folder of the host into a staging volume (a temporary volume that
  * no task sees) on the same node. The copy is made in incremental passes.
  */
-import type { Transfer } from './transfer.js';
+import type { TransferRef } from './transfer.js';
 
 export interface HostFolderCalls {
   /** `freeBytes` is the free space on the disk with the engine's volumes. */
@@ -11,7 +11,7 @@ export interface HostFolderCalls {
    * Copies what has changed since the previous pass. The first pass creates the staging volume. The `last` pass
    * verifies the copy, and throws FOLDER_IN_USE if the original is still in use. `file` is as in `ProjectMount`.
    */
-  'folder-copy': { request: Transfer & { path: string; file: string; last: boolean }; result: object };
+  'folder-copy': { request: TransferRef & { path: string; file: string; last: boolean }; result: object };
   /** Discards the state that is kept between passes. */
   'folder-close': { request: { volume: string }; result: object };
 }

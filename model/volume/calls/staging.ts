@@ -5,7 +5,7 @@
 import type { MovedSeed } from '../../project/calls.js';
 
 /** Returns the name of the staging volume for one attempt of an operation. */
-export const stagingName = (volume: string, { id, attempts }: { id: string; attempts: number }): string =>
+export const formatStagingVolumeName = (volume: string, { id, attempts }: { id: string; attempts: number }): string =>
   `${volume}.incoming-${id.slice(0, 8)}-${attempts}`;
 
 export interface StagingCalls {

@@ -1,8 +1,8 @@
 /** Calls from a manager to a node about the standby of a PostgreSQL database. */
-import type { ContainerCommand } from './backup.js';
+import type { ContainerExecRequest } from './backup.js';
 
 /** The exit code of a command whose precondition does not hold, and never will. */
-export const REFUSED = 76;
+export const REFUSED_EXIT_CODE = 76;
 
 export interface StandbyCalls {
   /**
@@ -17,7 +17,7 @@ export interface StandbyCalls {
       labels: Record<string, string>;
       clone: string;
       mark: string;
-      promotion: ContainerCommand;
+      promotion: ContainerExecRequest;
     };
     result: { setAside: string } | { refused: true };
   };

@@ -6,19 +6,19 @@
 import type { MovedSeed } from '../../project/calls.js';
 
 /** The user and group ids on a host to which root in its containers is mapped. */
-export interface Root {
+export interface ContainerRootIds {
   uid: number;
   gid: number;
 }
 
-export interface Transfer {
+export interface TransferRef {
   volume: string;
   /** The name of the staging volume. It also distinguishes this transfer from earlier transfers of the volume. */
   staging: string;
 }
 
 /** What the next pass would transfer. */
-export interface Changes {
+export interface TransferChanges {
   /** The size of the changed files, without the holes of sparse files. */
   bytes: number;
   files: number;
@@ -28,27 +28,27 @@ export interface Changes {
 
 export interface TransferCalls {
   /** On the new node: creates the staging volume. Throws if the data could not replace the volume later. */
-  'transfer-open': { request: Transfer; result: { root: Root; freeBytes: number } };
+  'transfer-open': { request: TransferRef; result: { root: ContainerRootIds; freeBytes: number } };
   /**
    * On the old node: finds what the next pass must transfer. For the `last` pass, no running container may mount the
    * volume. Throws VOLUME_MISSING unless the volume is the copy identified by `mark`.
    */
-  'transfer-scan': { request: Transfer & { last: boolean; mark?: string }; result: Changes };
+  'transfer-scan': { request: TransferRef & { last: boolean; mark?: string }; result: TransferChanges };
   /**
    * On the old node: sends what the scan has found as the call's download, with file owners mapped for the new node's
    * `root`. The download contains the paths to remove, each terminated by a zero byte, then another zero byte, then a
    * tar file. `digest` is a checksum of the names, kinds, sizes and times of all entries.
    */
   'transfer-send': {
-    request: Transfer & { root: Root };
+    request: TransferRef & { root: ContainerRootIds };
     result: { digest: string; labels: Record<string, string>; seed?: MovedSeed | undefined };
   };
   /**
    * On the new node: applies the output of `transfer-send`, which is this call's upload, and syncs the result to disk.
    */
-  'transfer-receive': { request: Transfer & { last: boolean }; result: { digest: string } };
+  'transfer-receive': { request: TransferRef & { last: boolean }; result: { digest: string } };
   /** On the old node: discards the state of the transfer. */
-  'transfer-close': { request: Transfer; result: object };
+  'transfer-close': { request: TransferRef; result: object };
   /**
    * Pulls an image, so that a task need not wait for it. Throws IMAGE_NOT_FOUND if a task could not start. `tagAs` is
    * an additional name for the image, since a pull by digest leaves no tag, and a plain prune then removes the image.

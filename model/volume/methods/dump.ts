@@ -2,23 +2,23 @@
 import { looksClustered } from '../../disruption/members.js';
 import type { BackupMethod } from './method.js';
 
-export const dump: BackupMethod = {
+export const dumpMethod: BackupMethod = {
   summary: 'stores the output of a command such as pg_dump',
   commands: { dump: 'prints the data', load: 'reads the dump in a restore' },
   options: ['same_dump', 'load_offline'],
-  lasting: ['load', 'load_offline'],
+  restoreKeys: ['load', 'load_offline'],
   runsInTask: true,
   needsReady: true,
 
-  fault({ stack_backup, volumes }, { same_dump }) {
+  findProblem({ stack_backup, volumes }, { same_dump }) {
     if (!same_dump) return undefined;
     if (!stack_backup)
       return '"same_dump" needs backup sets: write "x-backup: {to: TARGET}" at the top of the stack file';
-    const others = volumes.filter(({ backup }) => backup?.same_dump).length - 1;
-    return others > 0 ? 'only one volume of a service can have "same_dump"' : undefined;
+    const otherCount = volumes.filter(({ backup }) => backup?.same_dump).length - 1;
+    return otherCount > 0 ? 'only one volume of a service can have "same_dump"' : undefined;
   },
 
-  warnings(spec, source, { dump: [, option, line = ''], ready, same_dump, load_offline }) {
+  listWarnings(spec, source, { dump: [, option, line = ''], ready, same_dump, load_offline }) {
     const warnings: string[] = [];
     if (!load_offline && ready.length === 0 && !spec.task_template.container_spec.healthcheck?.test.length)
       warnings.push(

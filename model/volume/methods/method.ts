@@ -4,20 +4,20 @@
  */
 import type { BackupPolicy, ServiceSpec } from '../../../proto/types.js';
 
-export type MethodName = Exclude<BackupPolicy['method'], 'unset'>;
+export type BackupMethodName = Exclude<BackupPolicy['method'], 'unset'>;
 
 /** The keys of `x-backup` that only one method has. */
-export type OwnKey = 'dump' | 'load' | 'same_dump' | 'load_offline' | 'max_log_size' | 'test_query';
+export type MethodSpecificKey = 'dump' | 'load' | 'same_dump' | 'load_offline' | 'max_log_size' | 'test_query';
 
 export interface BackupMethod {
   /** A phrase that follows the method's name, in the sentence that explains all methods. */
   summary: string;
   /** The keys for the commands that users must provide, each with a description. */
-  commands?: Partial<Record<OwnKey, string>>;
+  commands?: Partial<Record<MethodSpecificKey, string>>;
   /** The method's other keys. */
-  options?: readonly OwnKey[];
+  options?: readonly MethodSpecificKey[];
   /** The keys that a restore needs. They may remain in the policy when a volume changes to another method. */
-  lasting?: readonly OwnKey[];
+  restoreKeys?: readonly MethodSpecificKey[];
   /** The defaults for keys that a stack file omits. */
   defaults?: { schedule: string; keep: Partial<NonNullable<BackupPolicy['keep']>> };
   /** The method runs commands in a task of the service. */
@@ -27,9 +27,9 @@ export interface BackupMethod {
   /** A restore must know when a container of the service is ready. */
   needsReady?: true;
   /** Returns why the method cannot work with the service in whose task it runs. */
-  fault?(spec: ServiceSpec, policy: BackupPolicy): string | undefined;
+  findProblem?(spec: ServiceSpec, policy: BackupPolicy): string | undefined;
   /** Returns warnings about the service in whose task the method runs. `source` is the source of the volume's mount. */
-  warnings?(spec: ServiceSpec, source: string, policy: BackupPolicy): string[];
+  listWarnings?(spec: ServiceSpec, source: string, policy: BackupPolicy): string[];
   /** Describes what the method changes in the service. Shown in the plan of the deploy that first uses the method. */
-  effects?(policy: BackupPolicy): string;
+  describeEffects?(policy: BackupPolicy): string;
 }

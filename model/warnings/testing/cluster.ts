@@ -9,9 +9,9 @@ import { makeCluster, makeNode, makeService, makeServiceSpec, makeTask, makeVolu
 import type { Node, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import type { ClusterAccess } from '../../cluster-access.js';
 import { VOLUMES_LEVEL } from '../../features/table.js';
-import { NO_EFFECT, type Forecast } from '../../service/forecast.js';
-import type { RuleAccess } from '../proposal.js';
-import { warningsAbout } from '../rules.js';
+import { EMPTY_FORECAST, type ChangeForecast } from '../../service/forecast.js';
+import type { WarningRuleAccess } from '../proposal.js';
+import { collectWarnings } from '../rules.js';
 
 const ready = (id: string): Node => makeNode({ id, description: { hostname: id }, status: { state: 'ready' } });
 export const [h1, h2] = [ready('h1'), ready('h2')];
@@ -47,7 +47,7 @@ export interface Setting {
   /** Names of volumes that engines have without a record. */
   existing?: string[];
   nodes?: Node[];
-  forecast?: Forecast;
+  forecast?: ChangeForecast;
   /** The cluster's feature level. Default: the first with volumes. */
   level?: number;
   /** Names of volumes that no other node can take. */
@@ -71,7 +71,7 @@ export function accessTo({
   level = VOLUMES_LEVEL,
   unmovable = [],
   obstacle = '',
-}: Setting): RuleAccess & ClusterAccess<'previewMove'> {
+}: Setting): WarningRuleAccess & ClusterAccess<'previewMove'> {
   const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
   const stored = before ? [before] : [];
   const counts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
@@ -98,7 +98,7 @@ export function accessTo({
 
 /** Returns the warnings about a change, one on each line. */
 export async function warnings(spec: ServiceSpec, setting: Setting = {}): Promise<string> {
-  const { before = null, forecast = NO_EFFECT } = setting;
-  const found = await warningsAbout({ services: [{ spec, before }], forecast }, accessTo(setting));
+  const { before = null, forecast = EMPTY_FORECAST } = setting;
+  const found = await collectWarnings({ services: [{ spec, before }], forecast }, accessTo(setting));
   return found.map(({ text }) => text).join('\n');
 }

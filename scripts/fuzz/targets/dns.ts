@@ -1,10 +1,17 @@
 /** DNS messages, and their frames over TCP. The oracle is dns-packet. */
 import assert from 'node:assert/strict';
 import { decode, encode, type Answer, type RecordType } from 'dns-packet';
-import { framed, Frames } from '../../../agent/network/dns/frames.js';
-import { cutShort, idOf, rcodes, readQuery, repliesTo, replyOf } from '../../../agent/network/dns/message.js';
-import type { Query, ResourceRecord } from '../../../agent/network/dns/message.js';
-import { addressAskedBy } from '../../../agent/network/dns/names.js';
+import { encodeFrame, DnsFrameDecoder } from '../../../agent/network/dns/frames.js';
+import {
+  buildTruncatedReply,
+  readMessageId,
+  rcodes,
+  parseQuery,
+  isReplyTo,
+  buildReply,
+} from '../../../agent/network/dns/message.js';
+import type { DnsQuery, ResourceRecord } from '../../../agent/network/dns/message.js';
+import { parseReverseName } from '../../../agent/network/dns/names.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { chunksOf, pick, some, type Target } from '../inputs.js';
@@ -26,11 +33,11 @@ const ADDITIONALS: readonly Answer[] = [
   { type: 'SRV', name: 'web', data: { target: 'web', port: 80 } },
 ];
 
-function checkReplies(query: Query, random: Random): void {
+function checkReplies(query: DnsQuery, random: Random): void {
   const { bytes, udpBytes } = query;
   const records = some(random, pick(random, [2, 2, 100]), () => pick(random, RECORDS));
   const overTcp = random.int(2) === 0;
-  const reply = replyOf(query, rcodes.NOERROR, records, { overTcp });
+  const reply = buildReply(query, rcodes.NOERROR, records, { overTcp });
   const { answers = [], questions, flag_tc: isCut } = decode(reply);
   assert.ok(overTcp || reply.length <= udpBytes);
   assert.deepEqual(questions, decode(bytes).questions);
@@ -38,35 +45,35 @@ function checkReplies(query: Query, random: Random): void {
     answers.map((one) => 'data' in one && one.data),
     records.slice(0, isCut ? answers.length : undefined).map(({ data }) => data),
   );
-  assert.ok(decode(cutShort(query, reply)).flag_tc);
-  assert.ok(repliesTo(query, idOf(bytes), reply));
-  assert.equal(readQuery(reply), undefined, 'a reply to a reply could start a loop');
+  assert.ok(decode(buildTruncatedReply(query, reply)).flag_tc);
+  assert.ok(isReplyTo(query, readMessageId(bytes), reply));
+  assert.equal(parseQuery(reply), undefined, 'a reply to a reply could start a loop');
 
-  const forged = replyOf(query, rcodes.NOERROR);
+  const forged = buildReply(query, rcodes.NOERROR);
   const at = random.int(forged.length);
   forged.writeUInt8(forged.readUInt8(at) ^ (1 << random.int(8)), at);
-  repliesTo(query, idOf(bytes), forged.subarray(0, at));
+  isReplyTo(query, readMessageId(bytes), forged.subarray(0, at));
   const isInQuestion = at >= 12 && at < forged.length - (query.edns ? 11 : 0);
-  if (!repliesTo(query, idOf(bytes), forged) || !isInQuestion) return;
+  if (!isReplyTo(query, readMessageId(bytes), forged) || !isInQuestion) return;
   const asked = (message: Buffer): string => JSON.stringify(decode(message).questions).toLowerCase();
   assert.equal(asked(forged), asked(reply), 'a reply to another question was accepted');
 }
 
 function checkMessage(bytes: Buffer, random: Random): void {
-  const read = readQuery(bytes);
+  const read = parseQuery(bytes);
   if (!read) return;
   if ('reply' in read) {
-    assert.equal(decode(read.reply).id, idOf(bytes));
+    assert.equal(decode(read.reply).id, readMessageId(bytes));
     assert.ok(read.reply.length <= bytes.length, 'a refusal does not amplify traffic');
     return;
   }
-  addressAskedBy(read.name);
+  parseReverseName(read.name);
   checkReplies(read, random);
 }
 
 /** Returns undefined if the stream is refused. */
 function messagesIn(chunks: readonly Buffer[]): Buffer[] | undefined {
-  const frames = new Frames(limits.name_query_bytes_max);
+  const frames = new DnsFrameDecoder(limits.name_query_bytes_max);
   const messages: Buffer[][] = [];
   for (const chunk of chunks) {
     const complete = frames.push(chunk);
@@ -94,6 +101,6 @@ export const dns: Target = {
     checkMessage(input, random);
     assert.deepEqual(messagesIn(chunksOf(input, random)), messagesIn([input]));
     const sent = [input.subarray(0, limits.name_query_bytes_max), input.subarray(0, random.int(20))];
-    assert.deepEqual(messagesIn(chunksOf(Buffer.concat(sent.map(framed)), random)), sent);
+    assert.deepEqual(messagesIn(chunksOf(Buffer.concat(sent.map(encodeFrame)), random)), sent);
   },
 };

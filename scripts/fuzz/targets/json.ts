@@ -1,20 +1,20 @@
 /** The JSON of requests, and its conversion to specifications. The oracle is `JSON.parse`. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { parseJson } from '../../../engine/http/body.js';
-import { exactText, parseExact } from '../../../engine/http/exact-json.js';
-import { refuseServicePorts } from '../../../api/host-ports.js';
-import { readNetworkSpec, readNewNetwork } from '../../../model/json/network-spec.js';
+import { parseJsonBody } from '../../../engine/http/body.js';
+import { stringifyExactJson, parseExactJson } from '../../../engine/http/exact-json.js';
+import { rejectServicePorts } from '../../../api/host-ports.js';
+import { decodeNetworkSpec, parseNewNetwork } from '../../../model/json/network-spec.js';
 import { readNewContainer } from '../../../api/json/new-container.js';
 import { withNewerFields } from '../../../api/json/older-clients.js';
 import { checkJsonLimits } from '../../../engine/http/json-limits.js';
-import { readServiceUpdate, withOwnFields } from '../../../model/json/service-spec.js';
-import { readSigningCa, readSwarmSpec } from '../../../model/json/swarm.js';
-import { mountApi } from '../../../api/socket-mounts.js';
+import { parseServiceUpdate, withStoredExtensions } from '../../../model/json/service-spec.js';
+import { parseSigningCa, parseSwarmSpec } from '../../../model/json/swarm.js';
+import { rewriteSocketMounts } from '../../../api/socket-mounts.js';
 import type { Random } from '../../../lib/random.js';
 import { fromApiJson } from '../../../proto/api-json-read.js';
 import { toApiJson } from '../../../proto/api-json.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import { makeCluster, makeServiceSpec } from '../../../proto/objects.js';
 import { anyMessage } from '../../../proto/testing/arbitrary.js';
 import { drawn, pick, type Target } from '../inputs.js';
@@ -90,15 +90,15 @@ function normal(text: string, parse: (text: string) => unknown): string | undefi
 }
 
 function checkExact(text: string): void {
-  const again = (): unknown => JSON.parse(exactText(parseExact(text)));
+  const again = (): unknown => JSON.parse(stringifyExactJson(parseExactJson(text)));
   const expected = normal(text, JSON.parse);
-  assert.equal(normal(text, parseExact) === undefined, expected === undefined, 'valid for only one parser');
+  assert.equal(normal(text, parseExactJson) === undefined, expected === undefined, 'valid for only one parser');
   assert.equal(normal(text, again), expected);
 }
 
 /** What was accepted must arrive at a manager as it was read. */
 function checkMessage(name: string, read: () => object): void {
-  const messages = codec<object, object>(name);
+  const messages = getCodec<object, object>(name);
   const message = unlessRefused(['REQUEST_UNFIT', 'BASE64_UNFIT'], read);
   if (!message) return;
   const shown = (one: object): string => JSON.stringify(one).replace(/\\ud[89a-f]\w\w/g, '\ufffd');
@@ -108,20 +108,20 @@ function checkMessage(name: string, read: () => object): void {
 function checkConversions(body: unknown, api: number): void {
   for (const name of MESSAGES) checkMessage(name, () => fromApiJson(name, body));
   checkMessage('ServiceSpec', () =>
-    makeServiceSpec(withOwnFields(withNewerFields(readServiceUpdate(body, STORED, api), STORED, api), STORED)),
+    makeServiceSpec(withStoredExtensions(withNewerFields(parseServiceUpdate(body, STORED, api), STORED, api), STORED)),
   );
-  checkMessage('NetworkSpec', () => readNetworkSpec(readNewNetwork(body)));
-  checkMessage('ClusterSpec', () => makeCluster({ spec: readSwarmSpec(body) }).spec);
-  unlessRefused(['REQUEST_UNFIT'], () => Object.values(readSigningCa(body)).map((pem) => Buffer.from(pem)));
+  checkMessage('NetworkSpec', () => decodeNetworkSpec(parseNewNetwork(body)));
+  checkMessage('ClusterSpec', () => makeCluster({ spec: parseSwarmSpec(body) }).spec);
+  unlessRefused(['REQUEST_UNFIT'], () => Object.values(parseSigningCa(body)).map((pem) => Buffer.from(pem)));
 }
 
 function checkContainer(input: Buffer): void {
   const body = unlessRefused(['BODY_UNREADABLE', 'REQUEST_UNFIT'], () => readNewContainer(input));
   if (!body?.HostConfig) return;
-  refuseServicePorts({ isPublished: () => false }, body.HostConfig.PortBindings ?? {});
+  rejectServicePorts({ isPublished: () => false }, body.HostConfig.PortBindings ?? {});
   const { HostConfig: host } = body;
-  unlessRefused(['INVALID_FIELD'], () => mountApi(host, '/run/swarm/docker.sock'));
-  JSON.parse(exactText(body));
+  unlessRefused(['INVALID_FIELD'], () => rewriteSocketMounts(host, '/run/swarm/docker.sock'));
+  JSON.parse(stringifyExactJson(body));
 }
 
 export const json: Target = {
@@ -133,7 +133,7 @@ export const json: Target = {
   },
   check(input, random) {
     const text = input.toString();
-    const body = unlessRefused(['BODY_UNREADABLE'], () => parseJson(input));
+    const body = unlessRefused(['BODY_UNREADABLE'], () => parseJsonBody(input));
     if (body !== undefined) checkConversions(body, pick(random, [24, 41, 52]));
     checkContainer(input);
     unlessRefused(['BODY_UNREADABLE'], () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { unframed } from '../../../engine/streams/frames.js';
+import { createDemultiplexer } from '../../../engine/streams/frames.js';
 import { LogParser, type EngineLogLine } from '../../../engine/streams/logs.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
@@ -73,7 +73,7 @@ async function checkOutput(input: Buffer, chunks: readonly Buffer[]): Promise<vo
         done();
       },
     });
-  await pipeline(Readable.from(chunks), unframed(into(got[0]), into(got[1])));
+  await pipeline(Readable.from(chunks), createDemultiplexer(into(got[0]), into(got[1])));
   for (const i of [0, 1] as const) assert.ok(Buffer.concat(got[i]).equals(Buffer.concat(expected[i])));
 }
 

@@ -1,12 +1,12 @@
 /** The URL of a request: its path, filters, times and flags. */
 import assert from 'node:assert/strict';
-import { fits, mayBeOfEngine, mayBeOfSwarm } from '../../../api/event-filters.js';
+import { matchesEventFilters, canMatchEngineEvents, canMatchSwarmEvents } from '../../../api/event-filters.js';
 import type { ApiEvent } from '../../../api/events.js';
-import { filters, flag, versionOf, filtersText } from '../../../engine/http/query.js';
-import { moment } from '../../../api/routes/events.js';
-import { targetOf } from '../../../engine/http/target.js';
-import { rfc3339 } from '../../../lib/clock.js';
-import { logSince } from '../../../engine/streams/logs.js';
+import { parseFilters, parseFlag, parseObjectVersion, formatFilters } from '../../../engine/http/query.js';
+import { parseTimeParameter } from '../../../api/routes/events.js';
+import { parseRequestTarget } from '../../../engine/http/target.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
+import { formatLogSince } from '../../../engine/streams/logs.js';
 import type { Random } from '../../../lib/random.js';
 import { pick, some, type Target } from '../inputs.js';
 import { unlessRefused } from '../refusals.js';
@@ -28,20 +28,20 @@ function anyFilters(random: Random): string {
 }
 
 function checkFilters(query: URLSearchParams): void {
-  const wanted = unlessRefused(['REQUEST_UNFIT'], () => filters(query));
+  const wanted = unlessRefused(['REQUEST_UNFIT'], () => parseFilters(query));
   if (!wanted) return;
   const sets = (of: typeof wanted) => new Map(Object.entries(of).map(([key, { values }]) => [key, new Set(values)]));
-  assert.deepEqual(sets(filters(new URLSearchParams({ filters: filtersText(wanted) }))), sets(wanted));
-  if (fits(wanted, EVENT as unknown as ApiEvent)) assert.ok(mayBeOfSwarm(wanted));
-  mayBeOfEngine(wanted);
+  assert.deepEqual(sets(parseFilters(new URLSearchParams({ filters: formatFilters(wanted) }))), sets(wanted));
+  if (matchesEventFilters(wanted, EVENT as unknown as ApiEvent)) assert.ok(canMatchSwarmEvents(wanted));
+  canMatchEngineEvents(wanted);
 }
 
 function checkTime(text: string): void {
-  const at = unlessRefused(['INVALID_FIELD'], () => moment(text));
+  const at = unlessRefused(['INVALID_FIELD'], () => parseTimeParameter(text));
   if (at === undefined) return;
-  assert.match(rfc3339(at), /^\d{4}-/);
-  assert.equal(moment(rfc3339(at)), Math.trunc(at));
-  assert.match(logSince(rfc3339(at)), /^-?\d+\.\d{9}$/);
+  assert.match(formatRfc3339(at), /^\d{4}-/);
+  assert.equal(parseTimeParameter(formatRfc3339(at)), Math.trunc(at));
+  assert.match(formatLogSince(formatRfc3339(at)), /^-?\d+\.\d{9}$/);
 }
 
 export const query: Target = {
@@ -56,7 +56,7 @@ export const query: Target = {
   },
   check(input) {
     const text = input.toString('latin1'); // as Node.js reads the first line of a request
-    const target = unlessRefused(['BODY_UNREADABLE', 'VERSION_REFUSED'], () => targetOf(text));
+    const target = unlessRefused(['BODY_UNREADABLE', 'VERSION_REFUSED'], () => parseRequestTarget(text));
     if (!target) return;
     const { path, url, query } = target;
     const [sent = ''] = url.split('?', 1);
@@ -64,7 +64,7 @@ export const query: Target = {
     assert.doesNotMatch(path, /^[^/]|\/\/|\/\.\.?(\/|$)/, 'the engine has nothing to clean');
     checkFilters(query);
     checkTime(query.get('since') ?? '');
-    flag(query, 'since');
-    assert.ok(Number.isSafeInteger(unlessRefused(['REQUEST_UNFIT'], () => versionOf(query)) ?? 0));
+    parseFlag(query, 'since');
+    assert.ok(Number.isSafeInteger(unlessRefused(['REQUEST_UNFIT'], () => parseObjectVersion(query)) ?? 0));
   },
 };

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import {
-  checkTemplate,
+  validateTemplate,
   expandPayload,
   expandTemplate,
-  firstTemplateAt,
+  findFirstTemplateIndex,
   type TemplateContext,
 } from '../../../model/template/template.js';
 import { BUILTINS } from '../../../model/template/functions.js';
@@ -75,12 +75,12 @@ export const template: Target = {
     const text = input.toString();
     const context = random.int(5) === 0 ? LARGE : SMALL;
     const attempt = <T>(run: () => T): T | undefined => unlessRefused(['INVALID_TEMPLATE'], run);
-    attempt(() => checkTemplate(text, 'payload'));
+    attempt(() => validateTemplate(text, 'payload'));
     const result = attempt(() => expandPayload(text, context, PAYLOAD, 'config'));
     assert.ok((result ?? '').length <= limits.template_output_max);
     if (!text.includes('{{')) assert.equal(result, text);
     const value = attempt(() => expandTemplate(text, context));
-    if (firstTemplateAt(text) < 0 && value !== undefined) assert.equal(value, text);
+    if (findFirstTemplateIndex(text) < 0 && value !== undefined) assert.equal(value, text);
     assert.equal(expandTemplate(`a {{- ${JSON.stringify(text)} -}} b`, context), `a${text}b`);
   },
 };

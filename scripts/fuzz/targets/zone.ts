@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { encode, type Answer } from 'dns-packet';
 import { DnsFailure } from '../../../manager/routes/dns/provider.js';
-import { recordOf } from '../../../manager/routes/dns/providers/rfc2136.js';
-import { Signatures } from '../../../manager/routes/dns/tsig.js';
+import { toDnsRecord } from '../../../manager/routes/dns/providers/rfc2136.js';
+import { TsigSession } from '../../../manager/routes/dns/tsig.js';
 import { readMessage } from '../../../manager/routes/dns/wire.js';
 import { pick, some, type Target } from '../inputs.js';
 
@@ -15,7 +15,7 @@ const ANSWERS: readonly Answer[] = [
   { name, type: 'TXT', data: ['a', 'b'] },
   { name, type: 'MX', data: { exchange: name } },
 ];
-const signatures = (): Signatures => new Signatures('hmac-sha256:swarm:c2VjcmV0');
+const signatures = (): TsigSession => new TsigSession('hmac-sha256:swarm:c2VjcmV0');
 
 export const zone: Target = {
   words: ['00', 'ff', 'ffff', '0001', 'c00c', 'c00e', '3f', '00fa00ff'].map((hex) => Buffer.from(hex, 'hex')),
@@ -29,8 +29,8 @@ export const zone: Target = {
     checker.sign(encode({}), 0);
     try {
       const message = readMessage(input);
-      for (const answer of message.answers) recordOf(answer, input);
-      checker.check(message);
+      for (const answer of message.answers) toDnsRecord(answer, input);
+      checker.verify(message);
     } catch (error) {
       if (!(error instanceof DnsFailure)) throw error;
     }

@@ -2,9 +2,9 @@
 import type { ClusterClient } from '../../../cli/cluster-client.js';
 import type { Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import type { Listing } from '../../../lib/listing.js';
+import type { LazyList } from '../../../lib/listing.js';
 import { whole } from '../../../manager/testing/roles.js';
-import { methodsFrom, type AnyMethod } from '../../../model/cluster-api.js';
+import { buildClusterMethods, type AnyMethod } from '../../../model/cluster-api.js';
 import type { Cluster } from '../cluster.js';
 import type { Surroundings } from '../surroundings.js';
 import { isUnclear } from '../users/ask.js';
@@ -15,7 +15,7 @@ const PATIENCE: Millis = 20_000;
 /** Calls `onUnclear` after a failure that leaves open what the managers do. */
 export function clientOf(cluster: Cluster, around: Surroundings, onUnclear: () => void): ClusterClient {
   const { clock, dice, onFatal } = around;
-  const methods = methodsFrom(({ method }) => async (request, call, sink) => {
+  const methods = buildClusterMethods(({ method }) => async (request, call, sink) => {
     const late = new AbortController();
     const unanswered = (): Error => swarmError('UNREACHABLE', { addr: 'the managers', detail: 'no answer' });
     const cancel = clock.after(PATIENCE, () => late.abort(unanswered()));
@@ -41,7 +41,7 @@ export function clientOf(cluster: Cluster, around: Surroundings, onUnclear: () =
   return methods as ClusterClient;
 }
 
-const isLazyList = (value: unknown): value is Listing<unknown> =>
+const isLazyList = (value: unknown): value is LazyList<unknown> =>
   value instanceof Object && !('length' in value) && (Symbol.iterator in value || Symbol.asyncIterator in value);
 
 async function withArrays(answer: unknown): Promise<object> {

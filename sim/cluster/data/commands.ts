@@ -1,5 +1,5 @@
 /** Draws any command that touches a volume, whether it makes sense now or not. */
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import type { Site } from './site.js';
 import { DB, STACK } from './stack.js';
 
@@ -7,7 +7,7 @@ export function anyCommand(site: Site): string {
   const { dice, clock } = site.around;
   const volume = dice.pick([DB, ...site.setup.volumes]);
   const { hostname: node } = dice.pick([site.primary, site.standby, site.anyHost()]);
-  const past = rfc3339(clock.now() - dice.pick([2_000, 10_000, 40_000]));
+  const past = formatRfc3339(clock.now() - dice.pick([2_000, 10_000, 40_000]));
   const ofSets = ['backup', 'backup', 'restore', 'restore --replace', 'restore --test', 'cancel'];
   return dice.pick([
     `volume move ${volume}`,

@@ -1,7 +1,7 @@
 /** Decides whether the user has agreed to what the cluster does to a disk, and tells the ledgers. */
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { standbyName } from '../../../model/volume/standby.js';
+import { formatStandbyName } from '../../../model/volume/standby.js';
 import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
 import type { Copy, Writes } from '../host/disk.js';
@@ -115,4 +115,4 @@ export class Consents implements DiskObserver {
 }
 
 /** Returns the name of the volume whose writes the copy has. */
-const originOf = ({ of }: Copy): string => (of.startsWith(standbyName('')) ? DB : of);
+const originOf = ({ of }: Copy): string => (of.startsWith(formatStandbyName('')) ? DB : of);

@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import type { Cancel } from '../../../lib/clock.js';
 // The product loads these at their first use.
 import '../../../cli/build/build-stack.js';
-import '../../../manager/services/backup-sets/carry-out.js';
+import '../../../manager/services/backup-sets/execute-operation.js';
 
 type Scrypt = (
   key: string,

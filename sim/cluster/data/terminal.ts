@@ -1,10 +1,10 @@
 /** Runs real `swarm` commands in virtual time, so that a seed replays with them. */
 import { Command } from 'commander';
-import { App, type Handler, type Io } from '../../../cli/app.js';
+import { App, type CommandHandler, type Io } from '../../../cli/app.js';
 import type { ClusterClient } from '../../../cli/cluster-client.js';
 import type { AddCommand } from '../../../cli/commands/shared.js';
 import { exitCodes } from '../../../cli/exit-codes.js';
-import { parseWords } from '../../../cli/flags/words.js';
+import { parseShellWords } from '../../../cli/flags/words.js';
 import { nouns } from '../../../cli/registry.js';
 import { withFiles } from '../../../cli/testing/stack-files.js';
 import { must } from '../../../lib/assert.js';
@@ -51,7 +51,7 @@ class SimulatedApp extends App {
   override get cluster(): ClusterClient {
     return this.#client;
   }
-  override action<Options>(handler: Handler<Options>): (...args: unknown[]) => Promise<void> {
+  override action<Options>(handler: CommandHandler<Options>): (...args: unknown[]) => Promise<void> {
     return this.direct(handler);
   }
 }
@@ -67,7 +67,7 @@ export class Terminal {
 
   /** `line`: without "swarm". Rejects if it is no valid command. */
   run(line: string, input: Input = {}): Promise<Result> {
-    const [noun = '', verb = '', ...args] = parseWords('the command', line);
+    const [noun = '', verb = '', ...args] = parseShellWords('the command', line);
     const work = async (app: App): Promise<void> => {
       const command = new Command(verb).exitOverride();
       must(COMMANDS.get(`${noun} ${verb}`), `the command ${line}`)(command, app);

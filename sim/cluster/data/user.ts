@@ -1,6 +1,6 @@
 /** Gives commands, and knows which loss each of them accepts. */
-import { noteCopy } from '../../../cli/commands/volume/copy-records.js';
-import type { NodeVolume } from '../../../cli/containers/volume.js';
+import { recordCopy } from '../../../cli/commands/volume/copy-records.js';
+import type { VolumeOnNode } from '../../../cli/containers/volume.js';
 import { renderStatus } from '../../../cli/render/status.js';
 import { parseTime } from '../../../lib/clock.js';
 import { rule } from '../../context.js';
@@ -80,9 +80,9 @@ export class User {
     for (const { id } of engine.usersOf(name)) engine.destroy(id);
     disk.volumes.set(name, { ...content, of: name, mark: '' });
     this.#site.ledgerOf(name).keepOnly(content.writes);
-    const target = { node: { nodeId: host.id, name: host.hostname }, name } as NodeVolume;
+    const target = { node: { nodeId: host.id, name: host.hostname }, name } as VolumeOnNode;
     await this.terminal.standIn(`volume cp --replace saved.tar ${host.hostname}:${name}`, async (app) => {
-      if (tells) app.io.err((await noteCopy(app, target, undefined)).join('\n'));
+      if (tells) app.io.err((await recordCopy(app, target, undefined)).join('\n'));
     });
   }
   #canCopy(host: Host, name: string): boolean {

@@ -1,7 +1,7 @@
 /** Types commands in the project's folder, and tells the ledger what their output has made the user accept. */
 import { renderStatus } from '../../../cli/render/status.js';
 import type { ErrorCode } from '../../../lib/errors.js';
-import { collect } from '../../../lib/listing.js';
+import { collectItems } from '../../../lib/listing.js';
 import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import type { Health } from '../../../proto/gen/swarm/v1/Health.js';
 import type { Service } from '../../../proto/types.js';
@@ -73,7 +73,7 @@ export class User {
   async listServices(): Promise<Service[]> {
     let services: Service[] = [];
     await this.terminal.standIn('service ls', async ({ cluster, io }) => {
-      services = (await collect((await cluster.listServices({})).services)).map(({ service }) => service);
+      services = (await collectItems((await cluster.listServices({})).services)).map(({ service }) => service);
       io.out(services.map(({ spec }) => spec.name).join(' '));
     });
     return services;

@@ -1,7 +1,7 @@
 /** The programs in the containers. They take time to start, and answer the nodes' checks. */
 import { SERVICE_NAME_LABEL } from '../../../engine/labels.js';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
-import { addressPart } from '../../../lib/ip.js';
+import { stripPrefixLength } from '../../../lib/ip.js';
 import type { Host } from '../host/host.js';
 import type { Container } from '../postgres/programs.js';
 import { getServiceName, type ServiceSetup } from './stack.js';
@@ -43,7 +43,7 @@ export class SimulatedPrograms {
     checks.answer = ({ containerId }) =>
       listServing().some(({ container }) => container.id === containerId)
         ? 'passed'
-        : { how: 'its command ended with 1', said: '' };
+        : { summary: 'its command ended with 1', output: '' };
     const exit = engine.exit.bind(engine);
     engine.exit = (...parameters) => {
       exit(...parameters);
@@ -62,7 +62,7 @@ export class SimulatedPrograms {
       const service = this.#services.find((each) => getServiceName(each) === container.labels[SERVICE_NAME_LABEL]);
       if (!service) continue;
       const slot = container.config.name.split('.', 2).join('.');
-      const addresses = host.engine.listAddresses(container.id).map(addressPart);
+      const addresses = host.engine.listAddresses(container.id).map(stripPrefixLength);
       this.#running.push({ service, host, container, slot, addresses, servesFrom: now + service.startTime });
     }
   }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import zlib from 'node:zlib';
 import { must } from '../../../lib/assert.js';
-import { FilesetStore, keyOf } from '../../../manager/data/filesets/fileset-store.js';
+import { FilesetStore, getFilesetKey } from '../../../manager/data/filesets/fileset-store.js';
 import { readFileset } from '../../../model/project/fileset.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
 import { PROJECT_FILE } from './stack.js';
@@ -36,15 +36,15 @@ export function createProjectFolder(): ProjectFolder {
 /** All managers share it. */
 function createMemoryStore(): Partial<FilesetStore> {
   const stored = new Map<string, Buffer>();
-  const read = (fileset: FilesetRef): Buffer => must(stored.get(keyOf(fileset)), 'a stored fileset');
+  const read = (fileset: FilesetRef): Buffer => must(stored.get(getFilesetKey(fileset)), 'a stored fileset');
   return {
-    has: (fileset) => stored.has(keyOf(fileset)),
+    has: (fileset) => stored.has(getFilesetKey(fileset)),
     append: (fileset, _upload, offset, { data }) => {
-      stored.set(keyOf(fileset), offset === 0 ? data : Buffer.concat([read(fileset), data]));
+      stored.set(getFilesetKey(fileset), offset === 0 ? data : Buffer.concat([read(fileset), data]));
       return Promise.resolve();
     },
-    packed: (fileset) => Promise.resolve({ size: read(fileset).length, content: Readable.from([read(fileset)]) }),
-    manifest: (fileset) => readFileset(Readable.from([read(fileset)]), fileset.digest, ({ manifest }) => manifest),
+    openPacked: (fileset) => Promise.resolve({ size: read(fileset).length, content: Readable.from([read(fileset)]) }),
+    readManifest: (fileset) => readFileset(Readable.from([read(fileset)]), fileset.digest, ({ manifest }) => manifest),
   };
 }
 

@@ -1,8 +1,8 @@
 /** `swarm node reboot` with its real plan and steps, and a power cycle in the place of SSH. */
 import type { App } from '../../../cli/app.js';
-import { carryOut, type Rebootable } from '../../../cli/hosts/reboot/carry-out.js';
-import { planReboots, renderPlan } from '../../../cli/hosts/reboot/plan.js';
-import { viewOf } from '../../../cli/hosts/view.js';
+import { runReboots, type RebootableHost } from '../../../cli/hosts/reboot/run-reboots.js';
+import { planReboots, renderRebootPlan } from '../../../cli/hosts/reboot/plan.js';
+import { fetchSwarmView } from '../../../cli/hosts/view.js';
 import { millisToNanos, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { BUILD } from '../../../lib/version.js';
@@ -17,16 +17,16 @@ const TIMEOUT: Millis = 45_000;
 export async function rebootHosts({ cluster, io }: App, site: DisruptionSite, hosts: readonly Host[]): Promise<void> {
   // The simulated client returns the store's own objects, which must not be changed.
   const listNodes = async () => structuredClone(await cluster.listNodes({}));
-  const view = () => viewOf({ listNodes, getCluster: (request) => cluster.getCluster(request) });
+  const view = () => fetchSwarmView({ listNodes, getCluster: (request) => cluster.getCluster(request) });
   const visits = new Map(hosts.map((host) => [host.id, { survey: { startsAtBoot: true }, status: getStatus(host) }]));
-  const plan = planReboots({ view: await view(), visits, own: undefined, hasAutolock: false });
+  const plan = planReboots({ view: await view(), inspections: visits, localNodeId: undefined, hasAutolock: false });
   if (plan.obstacles.length > 0) throw swarmError('REBOOT_REFUSED', { lines: plan.obstacles.join('\n') });
   const interruptions: string[] = [];
   for (const { node } of plan.steps)
     interruptions.push(...(await cluster.planReboot({ ref: node.id, action: 'preview' })).warnings);
-  io.out(renderPlan(plan, (id) => id, interruptions));
+  io.out(renderRebootPlan(plan, (id) => id, interruptions));
 
-  const connect = (host: Host): Rebootable => ({
+  const connect = (host: Host): RebootableHost => ({
     status: () => Promise.resolve(getStatus(host)),
     unlock: () => Promise.reject(new Error('no simulated manager is locked')),
     reboot: () => {
@@ -41,10 +41,10 @@ export async function rebootHosts({ cluster, io }: App, site: DisruptionSite, ho
     hosts: new Map(hosts.map((host) => [host.id, connect(host)])),
     begin: (ref: string, time: Millis) => cluster.planReboot({ ref, action: 'begin', time: millisToNanos(time) }),
     cancel: (ref: string) => cluster.planReboot({ ref, action: 'cancel' }),
-    say: (line: string) => io.err(`${line}\n`),
+    report: (line: string) => io.err(`${line}\n`),
     signal: new AbortController().signal,
   };
-  await carryOut({ ...reboots, view, clock: io.clock, unlockKey: '', timeout: TIMEOUT }, plan.steps);
+  await runReboots({ ...reboots, fetchView: view, clock: io.clock, unlockKey: '', timeout: TIMEOUT }, plan.steps);
 }
 
 function getStatus({ id, daemon, manager, recordedRole: role }: Host): LocalStatus | undefined {

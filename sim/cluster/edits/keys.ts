@@ -1,5 +1,5 @@
 /** Finds the keys of stack files in their schema, and changes one of them in a file. */
-import { choicesOf, type Form } from '../../../stackfiles/schema/form.js';
+import { listAlternatives, type ValueForm } from '../../../stackfiles/schema/form.js';
 import { stackFileForm } from '../../../stackfiles/schema/stack.js';
 import type { Dice } from '../../dice.js';
 import { invent, leastOf, nameIn } from './values.js';
@@ -8,7 +8,7 @@ export type StackFile = Readonly<Record<string, unknown>>;
 
 /** One level on the way to a key. `name` is set for the field of a record. */
 interface Step {
-  within: Form;
+  within: ValueForm;
   name?: string;
 }
 
@@ -16,7 +16,7 @@ export interface Key {
   /** Such as `services.*.ports.*.target`. */
   path: string;
   steps: readonly Step[];
-  form: Form;
+  form: ValueForm;
 }
 
 export interface Edit {
@@ -27,8 +27,8 @@ export interface Edit {
   file: StackFile;
 }
 
-function keysBelow(form: Form, steps: readonly Step[]): Key[] {
-  return choicesOf(form).flatMap((within): Key[] => {
+function keysBelow(form: ValueForm, steps: readonly Step[]): Key[] {
+  return listAlternatives(form).flatMap((within): Key[] => {
     if (within.kind === 'list') return keysBelow(within.item, [...steps, { within }]);
     if (within.kind === 'map') return keysBelow(within.value, [...steps, { within }]);
     if (within.kind !== 'record') return [];

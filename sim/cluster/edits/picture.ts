@@ -1,6 +1,6 @@
 /** What a stack consists of, in a form that is the same on all clusters. */
 import { must } from '../../../lib/assert.js';
-import { storedNetworks } from '../../../model/network/needs.js';
+import { listClusterNetworks } from '../../../model/network/needs.js';
 import type { Cluster } from '../cluster.js';
 import { SERVICE_LABEL } from '../host/meter.js';
 
@@ -42,7 +42,7 @@ export function pictureOf({ view, hosts }: Cluster): Picture {
       ...secrets.map(({ secret_id }) => view.secrets.get(secret_id)?.spec.data),
       ...configs.map(({ config_id }) => view.configs.get(config_id)?.spec.data),
     ]);
-    for (const { target } of storedNetworks(spec.task_template))
+    for (const { target } of listClusterNetworks(spec.task_template))
       add(`network.${nameOf(target)}`, must(view.networks.get(target), 'a network of a service').spec);
     const own = running.filter(({ labels }) => labels[SERVICE_LABEL] === id);
     add(`count.${spec.name}`, own.length);

@@ -1,5 +1,5 @@
 /** The stack file with which all edits begin. */
-import { convert } from '../../../stackfiles/convert/convert.js';
+import { convertProject } from '../../../stackfiles/convert/convert.js';
 import { loadStack } from '../../../stackfiles/load.js';
 import { StackFileError } from '../../../stackfiles/problems.js';
 import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
@@ -40,7 +40,7 @@ export function specsOf(file: StackFile): StackSpecs | undefined {
       readFile: (path) => `FILE=${path}`,
       fileExists: (path) => !path.endsWith('.env'),
     });
-    return convert(project, STACK);
+    return convertProject(project, STACK);
   } catch (error) {
     if (error instanceof StackFileError) return undefined;
     throw error;

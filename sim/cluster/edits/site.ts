@@ -3,15 +3,15 @@ import { TASK_LABEL } from '../../../engine/labels.js';
 import { must } from '../../../lib/assert.js';
 import { millisToNanos, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
-import type { Verdict } from '../../../model/convergence/observed.js';
-import { hindrances, overall } from '../../../model/convergence/words.js';
-import { awaitsPromotion } from '../../../model/service/canary.js';
+import type { ConvergenceVerdict } from '../../../model/convergence/observed.js';
+import { listProgressBlockers, formatProgressSummary } from '../../../model/convergence/format.js';
+import { isAwaitingPromotion } from '../../../model/service/canary.js';
 import { makeBackupTarget } from '../../../proto/objects.js';
-import type { Context } from '../../../stackfiles/deploy/context.js';
-import { deploy } from '../../../stackfiles/deploy/deploy.js';
-import { followRevision } from '../../../stackfiles/deploy/follow.js';
-import { makePlan, type Planned } from '../../../stackfiles/deploy/make-plan.js';
-import { makeRollbackPlan } from '../../../stackfiles/deploy/make-rollback.js';
+import type { DeployContext } from '../../../client/context.js';
+import { deploy } from '../../../client/stack/deploy.js';
+import { followRevision } from '../../../client/follow.js';
+import { planDeploy, type PlannedDeploy } from '../../../client/stack/make-plan.js';
+import { makeRollbackPlan } from '../../../client/stack/make-rollback.js';
 import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import { rule } from '../../context.js';
 import { Dice } from '../../dice.js';
@@ -79,7 +79,7 @@ export class Site {
 
   deploy(wanted: StackSpecs): Promise<Result> {
     const request = { stack: STACK, wanted, prune: true, resolveImage: 'never', credentials } as const;
-    return this.#command((context) => makePlan(context, request, ignore));
+    return this.#command((context) => planDeploy(context, request, ignore));
   }
   rollBack(to: number): Promise<Result> {
     return this.#command((context) => makeRollbackPlan(context, { stack: STACK, to, credentials }));
@@ -111,7 +111,7 @@ export class Site {
   }
 
   /** Also checks that the nodes have the stored routes when the command has ended. */
-  async #command(plan: (context: Context) => Promise<Planned>): Promise<Result> {
+  async #command(plan: (context: DeployContext) => Promise<PlannedDeploy>): Promise<Result> {
     const result = await this.#outlast(this.#carryOut(plan));
     await this.#pass(2 * TICK);
     for (const host of result.end === 'succeeded' ? this.cluster.hosts : []) {
@@ -120,7 +120,7 @@ export class Site {
     return result;
   }
 
-  async #carryOut(plan: (context: Context) => Promise<Planned>): Promise<Result> {
+  async #carryOut(plan: (context: DeployContext) => Promise<PlannedDeploy>): Promise<Result> {
     const { api } = must(this.cluster.managers[0], 'the manager');
     const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
     const context = { cluster: api, call, clock: this.#clock, random: this.#around.dice };
@@ -140,9 +140,10 @@ export class Site {
     }
   }
 
-  #checkSaysWhy(verdict: Verdict): void {
-    if (verdict.phase !== 'waiting' || hindrances(verdict).length > 0 || (verdict.pause ?? verdict.awaited)) return;
-    this.#fatal ??= new Error(`a deploy waits at "${overall(verdict)}", and does not say for what`);
+  #checkSaysWhy(verdict: ConvergenceVerdict): void {
+    if (verdict.phase !== 'waiting' || listProgressBlockers(verdict).length > 0 || (verdict.pause ?? verdict.awaited))
+      return;
+    this.#fatal ??= new Error(`a deploy waits at "${formatProgressSummary(verdict)}", and does not say for what`);
   }
 
   async #pass(ms: Millis): Promise<void> {
@@ -153,7 +154,7 @@ export class Site {
       for (const { id, config, labels } of engine.containers)
         if (config.Cmd?.[0] === ONCE || view.tasks.get(labels[TASK_LABEL] ?? '')?.job_iteration) engine.exit(id, 0);
     }
-    for (const { id, version } of [...view.services.values()].filter(awaitsPromotion)) {
+    for (const { id, version } of [...view.services.values()].filter(isAwaitingPromotion)) {
       const promotions = [{ ref: id, version: version.index }];
       ask(this.#around, 'promote', (call) => must(managers[0], 'the manager').api.promote({ promotions }, call));
     }

@@ -1,5 +1,5 @@
 /** Invents values for the forms of the schema. Many are refused by the readers, and the caller then tries again. */
-import { choicesOf, type Form, type ScalarForm } from '../../../stackfiles/schema/form.js';
+import { listAlternatives, type ValueForm, type ScalarForm } from '../../../stackfiles/schema/form.js';
 import type { Dice } from '../../dice.js';
 import { VAULT } from '../users/specs.js';
 
@@ -86,15 +86,15 @@ function scalarOf({ shown, numbers }: ScalarForm, path: string, dice: Dice): unk
 export const nameIn = (path: string, dice: Dice): string => String(dice.pick(samplesAt(path) ?? ['a', 'b']));
 
 /** Returns a mapping with only the keys that it must have. */
-export function leastOf(form: Form, path: string, dice: Dice): Record<string, unknown> {
+export function leastOf(form: ValueForm, path: string, dice: Dice): Record<string, unknown> {
   const required = Object.entries(form.kind === 'record' ? form.fields : {}).filter(([, field]) => field.isRequired);
   const invented = required.map(([name, field]) => [name, invent(field.form, `${path}.${name}`, dice)] as const);
   const sets = NEEDED.find(([end]) => end.test(path))?.[1];
   return { ...Object.fromEntries(invented), ...(sets && dice.pick(sets)) };
 }
 
-export function invent(either: Form, path: string, dice: Dice): unknown {
-  const form = dice.pick(choicesOf(either));
+export function invent(either: ValueForm, path: string, dice: Dice): unknown {
+  const form = dice.pick(listAlternatives(either));
   switch (form.kind) {
     case 'scalar':
       return scalarOf(form, path, dice);

@@ -1,8 +1,8 @@
 /** The calls that store and restore backups. Files take no time, but a database does. */
 import { must } from '../../../lib/assert.js';
-import { rfc3339, type Clock } from '../../../lib/clock.js';
-import { BASE_BACKUP } from '../../../manager/data/backups/postgres/scripts.js';
-import type { RequestOf } from '../../../model/volume/calls/calls.js';
+import { formatRfc3339, type Clock } from '../../../lib/clock.js';
+import { BASE_BACKUP_SCRIPT } from '../../../manager/data/backups/postgres/scripts.js';
+import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import type { Archive } from '../postgres/archive.js';
 import { recover } from '../postgres/recovery.js';
 import { programIn } from '../postgres/scripts.js';
@@ -30,7 +30,7 @@ export const backupCalls = ({ clock, vault, archive, servers }: Parts) =>
     'target-check': () => ({ warnings: [] }),
     'target-list': () => ({ repositories: vault.repositories() }),
     'backup-close-pool': () => ({}),
-    'backup-clock': () => ({ time: rfc3339(clock.now()) }),
+    'backup-clock': () => ({ time: formatRfc3339(clock.now()) }),
     'backup-store': async (request, host, context) => {
       const began = clock.now();
       const snapshot = vault.store(request, await read(servers, request, host, context), began);
@@ -65,7 +65,7 @@ export const backupCalls = ({ clock, vault, archive, servers }: Parts) =>
 
 async function read(
   servers: Servers,
-  { source, onCue }: RequestOf<'backup-store'>,
+  { source, onCue }: NodeCallRequest<'backup-store'>,
   host: Host,
   context: CallContext,
 ): Promise<Payload> {
@@ -77,7 +77,7 @@ async function read(
     if (onCue) await context.download?.(CUE);
     return { content };
   }
-  if (!source.command.includes(source.kind === 'dump' ? DUMP : BASE_BACKUP))
+  if (!source.command.includes(source.kind === 'dump' ? DUMP : BASE_BACKUP_SCRIPT))
     throw new Error(`the model of PostgreSQL does not know this backup: ${source.command.join(' ')}`);
   const first = contentOf(programIn(servers, host, source.containerId).copy);
   await context.work(...STORE_MS);

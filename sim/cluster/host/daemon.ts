@@ -2,14 +2,14 @@
 import { Agent } from '../../../agent/agent.js';
 import { sleep, type Cancel, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import type { Log } from '../../../lib/log.js';
 import { SeededRandom, type Random } from '../../../lib/random.js';
 import { Manager } from '../../../manager/manager.js';
 import type { ManagerStart } from '../../../manager/options.js';
 import type { StoreChange } from '../../../manager/store/types.js';
 import type { NetworkRecords } from '../../../model/network/facts.js';
-import { RoleReconciler, type RoleActs } from '../../../node/membership/role-reconciler.js';
+import { RoleReconciler, type RoleActions } from '../../../node/membership/role-reconciler.js';
 import { testCipher } from '../../../raft/testing/cipher.js';
 import type { Party } from '../net/connection.js';
 import { agentTransport, managerTransport } from '../net/transport.js';
@@ -55,7 +55,7 @@ export class Daemon {
     this.#party = { network, listeners, process, host: host.ip, identity: host.identity, log };
     this.#shared = { clock: process.clock, random: new SeededRandom(around.dice.int(2 ** 31)), log };
     this.inbox = new Inbox(around.clock, (assignments) => host.world.onAssignments(host, assignments));
-    this.#roles = new RoleReconciler({ ...this.#shared, acts: this.#roleActs() });
+    this.#roles = new RoleReconciler({ ...this.#shared, actions: this.#roleActs() });
     this.#agent = this.#newAgent();
   }
 
@@ -122,7 +122,7 @@ export class Daemon {
   #newAgent(): Agent {
     const host = this.#host;
     const process = this.#process;
-    const start = { name: newId(this.#shared.random), isCopy: false };
+    const start = { name: generateId(this.#shared.random), isCopy: false };
     const storage = { disk: host.disk, engine: createEngineClient(host.engine, process) };
     return new Agent({
       ...this.#shared,
@@ -158,7 +158,7 @@ export class Daemon {
         describe: () => ({ tlsInfo: {}, notice: '' }),
         onUpdate: ({ managers, role }) => {
           if (managers.length > 0) host.managers = managers;
-          this.#roles.told(role);
+          this.#roles.setDesiredRole(role);
         },
         onSessionEnded: () => undefined,
         onCopied: (reason) => this.#fail(reason),
@@ -166,17 +166,17 @@ export class Daemon {
     });
   }
 
-  #roleActs(): RoleActs {
+  #roleActs(): RoleActions {
     const host = this.#host;
     const { identity } = host;
     const { signal } = this.#stopping;
     const via = (): string[] => host.managers.filter((addr) => addr !== host.addr);
     return this.#process.reach({
-      facts: () => ({
-        certified: identity.current.role,
-        recorded: host.recordedRole,
+      getState: () => ({
+        certificateRole: identity.current.role,
+        storedRole: host.recordedRole,
         hasLog: host.raftFolder !== undefined,
-        running: this.manager !== undefined,
+        isManagerRunning: this.manager !== undefined,
       }),
       renew: async () => {
         await sleep(this.#process.clock, 20, signal);
@@ -184,7 +184,7 @@ export class Daemon {
         identity.swap({ ...identity.current, role });
         return role;
       },
-      record: (role) => Promise.resolve(void (host.recordedRole = role)),
+      storeRole: (role) => Promise.resolve(void (host.recordedRole = role)),
       open: () =>
         this.#openManager({ kind: 'resume', via }).catch((error: unknown) => {
           if (!(error instanceof SwarmError)) this.#fail(error);
@@ -208,7 +208,7 @@ export class Daemon {
       registry: { distribution: (image) => Promise.reject(swarmError('IMAGE_NOT_FOUND', { image, detail: '' })) },
       callNode: host.world.nodeCalls(host, this.#process),
       onFatal: (error) => this.#fail(error),
-      onRemoved: () => this.#roles.expelled(),
+      onRemoved: () => this.#roles.handleExpelled(),
       onRoots: () => undefined,
     });
     host.world.onManager(host, this.manager);

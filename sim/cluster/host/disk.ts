@@ -56,7 +56,7 @@ export class Disk {
     if (copy && copy.mark === (replaces ?? copy.mark)) copy.mark = mark;
     return copy && { mark: copy.mark };
   }
-  /** As `SeededVolumes.isWritten`: the first write that it finds marks the volume. */
+  /** As `SeededVolumeManager.isWritten`: the first write that it finds marks the volume. */
   isWritten(name: string): boolean {
     const copy = this.volumes.get(name);
     if (copy?.isPristine && copy.writes !== 0n) {

@@ -1,5 +1,5 @@
 /** An engine whose containers have volumes on the host's disk. */
-import type { ContainerConfig, Created } from '../../../agent/engine/engine.js';
+import type { ContainerConfig, CreatedContainer } from '../../../agent/engine/engine.js';
 import { FakeEngine } from '../../../agent/testing/fake-engine.js';
 import type { Cancel, Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
@@ -81,7 +81,7 @@ export class DiskEngine extends FakeEngine {
     this.#isUp = false;
     super.disconnect();
   }
-  override async createContainer(config: ContainerConfig): Promise<Created> {
+  override async createContainer(config: ContainerConfig): Promise<CreatedContainer> {
     this.#prepareBinds(config);
     const created = await super.createContainer(config);
     for (const { Source, VolumeOptions } of config.HostConfig?.Mounts ?? [])

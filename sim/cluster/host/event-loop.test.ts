@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { atEndOfTurn, sleep } from '../../../lib/clock.js';
+import { runAtEndOfTurn, sleep } from '../../../lib/clock.js';
 import { ClusterClock } from '../clock.js';
 import { EventLoop } from './event-loop.js';
 
@@ -16,7 +16,7 @@ test('sim: a suspended process handles nothing, and then catches up in the order
   loop.clock.after(300, () => {
     note('timer');
     cancelOverdue();
-    atEndOfTurn(() => note('end of turn'));
+    runAtEndOfTurn(() => note('end of turn'));
   });
   const cancelOverdue = loop.clock.after(400, () => note('cancelled timer'));
 

@@ -1,5 +1,5 @@
 /** The event loop of a simulated process. While the process is suspended, its timers and its input wait here. */
-import { atEndOfTurn, type Cancel, type Clock } from '../../../lib/clock.js';
+import { runAtEndOfTurn, type Cancel, type Clock } from '../../../lib/clock.js';
 
 export class EventLoop {
   /** Its timers fire in this loop. */
@@ -70,7 +70,7 @@ export class EventLoop {
     if (this.isSuspended) return;
     this.#isBehind = false;
     for (const backlog of [this.#timers, this.#inputs])
-      for (const callback of backlog.splice(0)) atEndOfTurn(() => this.#run(callback, backlog));
+      for (const callback of backlog.splice(0)) runAtEndOfTurn(() => this.#run(callback, backlog));
     // Without a timer right behind the turn, virtual time would jump before the turn has ended.
     this.#outerClock.after(0, () => undefined);
   }

@@ -1,7 +1,7 @@
 /** The calls that examine the folders of a host, and copy them into volumes. */
 import { swarmError } from '../../../lib/errors.js';
 import { isWithin } from '../../../model/host-paths/binds.js';
-import { UNKNOWN } from '../../../model/host-paths/calls.js';
+import { UNKNOWN_PATH_STATE } from '../../../model/host-paths/calls.js';
 import { contentOf } from './disk.js';
 import { listMounts } from './engine.js';
 import type { Folders } from './folders.js';
@@ -12,7 +12,7 @@ import { BYTES } from './vault.js';
 export const folderCalls = {
   'host-paths': ({ paths }, { disk: { folders } }) => ({
     found: paths.map((path) => {
-      if (!folders) return UNKNOWN;
+      if (!folders) return UNKNOWN_PATH_STATE;
       const content = folders.hasFiles(path) ? 'files' : folders.exists(path) ? 'empty' : 'missing';
       const real = folders.resolve(path);
       return { content, shared: false, real_path: real === path ? '' : real };

@@ -1,8 +1,8 @@
 /** What the simulated handlers of a node's calls share. */
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import type { CallOptions } from '../../../manager/access/tunnels/node-calls.js';
-import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
+import type { NodeCallOptions } from '../../../manager/access/tunnels/node-calls.js';
+import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
 import { isSameCopy } from '../../../model/volume/marks.js';
 import type { Copy } from './disk.js';
 import type { Host } from './host.js';
@@ -14,17 +14,17 @@ export interface DiskObserver {
   notePromoted?(host: Host, name: string): void;
 }
 
-export interface CallContext extends CallOptions {
+export interface CallContext extends NodeCallOptions {
   /** Takes one of these times. Throws if the call has broken meanwhile, since a node then stops its work. */
   work: (...times: Millis[]) => Promise<void>;
 }
 
 export type Handlers = {
-  [Name in CallName]: (
-    request: RequestOf<Name>,
+  [Name in NodeCallName]: (
+    request: NodeCallRequest<Name>,
     host: Host,
     context: CallContext,
-  ) => ResultOf<Name> | Promise<ResultOf<Name>>;
+  ) => NodeCallResult<Name> | Promise<NodeCallResult<Name>>;
 };
 
 export function sourceOn({ disk }: Host, name: string, mark?: string): Copy {

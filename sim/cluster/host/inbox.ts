@@ -1,5 +1,5 @@
 /** What one agent has been sent, read from the messages on their way into it. */
-import type { Link, SessionEvents, Transport } from '../../../agent/transport.js';
+import type { ManagerLink, SessionEvents, AgentTransport } from '../../../agent/transport.js';
 import type { Clock, Millis } from '../../../lib/clock.js';
 import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
 import type { RoutedService } from '../../../proto/gen/swarm/v1/RoutedService.js';
@@ -14,7 +14,7 @@ export class Inbox {
   readonly routes = new Map<string, RoutedService>();
   readonly targets = new Map<string, RouteTarget>();
   /** That of the last session. */
-  #link: Link | undefined;
+  #link: ManagerLink | undefined;
   readonly #clock: Clock;
   readonly #onAssignments: (assignments: Assignments) => void;
 
@@ -24,13 +24,13 @@ export class Inbox {
     this.#onAssignments = onAssignments;
   }
 
-  tap(transport: Transport): Transport {
+  tap(transport: AgentTransport): AgentTransport {
     return {
       ...transport,
       open: (addr) => {
         const link = transport.open(addr);
         return {
-          session: (events) => link.session(this.#overhear(addr, link, events)),
+          openSession: (events) => link.openSession(this.#overhear(addr, link, events)),
           isHostResponsive: () => link.isHostResponsive(),
           publishLogs: () => link.publishLogs(),
           close: () => {
@@ -42,7 +42,7 @@ export class Inbox {
     };
   }
 
-  #overhear(addr: string, link: Link, events: SessionEvents): SessionEvents {
+  #overhear(addr: string, link: ManagerLink, events: SessionEvents): SessionEvents {
     const parts: Assignments[] = [];
     return {
       ...events,

@@ -1,11 +1,11 @@
 import type { FakeEngine } from '../../../agent/testing/fake-engine.js';
-import type { Meter } from '../../../agent/usage/meter.js';
+import type { UsageMeter } from '../../../agent/usage/meter.js';
 import type { Clock } from '../../../lib/clock.js';
 
 export const SERVICE_LABEL = 'com.docker.swarm.service.id';
 
 /** Tasks of some services are always busy, those of others never. So each service reaches a stable scale. */
-export const steadyMeter = (engine: FakeEngine, clock: Clock): Meter => ({
+export const steadyMeter = (engine: FakeEngine, clock: Clock): UsageMeter => ({
   read: () => {
     const at = clock.monotonic();
     const containers = engine.containers.map(({ id, labels }) => {

@@ -5,7 +5,7 @@ import { sleep, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { CallNode } from '../../../manager/access/tunnels/node-calls.js';
-import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
+import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
 import type { Cluster } from '../cluster.js';
 import { Archive } from '../postgres/archive.js';
 import { promotionCalls } from '../postgres/promotion.js';
@@ -106,12 +106,12 @@ export class NodeCalls {
   }
 
   /** The product would take an error of the model for a call that has failed, and go on. */
-  async #handle<Name extends CallName>(
+  async #handle<Name extends NodeCallName>(
     name: Name,
-    request: RequestOf<Name>,
+    request: NodeCallRequest<Name>,
     host: Host,
     context: CallContext,
-  ): Promise<ResultOf<Name>> {
+  ): Promise<NodeCallResult<Name>> {
     try {
       return await this.#handlers[name](request, host, context);
     } catch (error) {
@@ -139,7 +139,7 @@ const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
   ({
     'volume-survey': ({ names, unread = [], marked = false }, { disk }) => ({
       now: clock.now(),
-      found: [...disk.volumes].flatMap(([name, copy]): ResultOf<'volume-survey'>['found'] => {
+      found: [...disk.volumes].flatMap(([name, copy]): NodeCallResult<'volume-survey'>['found'] => {
         const isAsked = names?.includes(name) ?? true;
         if (copy.mark === '' && (isAsked || marked)) disk.isWritten(name);
         if (!isAsked && !(marked && copy.mark !== '')) return [];

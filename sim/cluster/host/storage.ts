@@ -1,6 +1,6 @@
 /** What a host stores, in memory. Each write is durable at once. */
-import type { Database, Databases, Operation } from '../../../agent/database.js';
-import type { TaskFiles } from '../../../agent/dependencies/folder.js';
+import type { AgentDatabase, DatabaseFactory, DatabaseOperation } from '../../../agent/database.js';
+import type { TaskFileStore } from '../../../agent/dependencies/folder.js';
 import type { JournalStorage } from '../../../agent/directories/write-journal.js';
 import type { HistoryDb } from '../../../lib/history/sealed-db.js';
 import type { ManagerDisk } from '../../../manager/cluster/members/disk.js';
@@ -45,14 +45,14 @@ function history(): HistoryDb {
   };
 }
 
-export function agentDatabases(): Databases {
+export function agentDatabases(): DatabaseFactory {
   const disks = new Map<string, Records>();
   return (path) => {
     const records: Records = disks.get(path) ?? new Map<string, Uint8Array>();
     disks.set(path, records);
-    const write = (operation: Operation): unknown =>
+    const write = (operation: DatabaseOperation): unknown =>
       operation.type === 'put' ? records.set(operation.key, operation.value) : records.delete(operation.key);
-    const database: Database = {
+    const database: AgentDatabase = {
       open: done,
       close: done,
       get: (key) => Promise.resolve(records.get(key)),
@@ -74,7 +74,7 @@ export function createJournalStorage(): JournalStorage {
 }
 
 /** The tmpfs with the files of secrets. `tasks`: the ids of the tasks that have files there. */
-export const taskFiles = (tasks: Set<string>): TaskFiles => ({
+export const taskFiles = (tasks: Set<string>): TaskFileStore => ({
   sweep: (kept) => done([...tasks].map((id) => kept.has(id) || tasks.delete(id))),
   has: (id) => Promise.resolve(tasks.has(id)),
   write: (id, files) => {

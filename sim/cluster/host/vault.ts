@@ -1,8 +1,8 @@
 /** The backup target. It keeps every backup. */
 import { must } from '../../../lib/assert.js';
-import { rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
-import type { Repository, StoredBackup } from '../../../model/volume/calls/backup.js';
-import type { RequestOf } from '../../../model/volume/calls/calls.js';
+import { formatRfc3339, type Clock, type Millis } from '../../../lib/clock.js';
+import type { ResticRepository, StoredBackup } from '../../../model/volume/calls/backup.js';
+import type { NodeCallRequest } from '../../../model/volume/calls/calls.js';
 import type { Content } from './disk.js';
 import { CLUSTER_ID } from './machine.js';
 
@@ -34,13 +34,20 @@ export class Vault {
 
   /** Returns the id of a snapshot that does not count yet. */
   store(
-    { repository, source, node, generation, set }: RequestOf<'backup-store'>,
+    { repository, source, node, generation, set }: NodeCallRequest<'backup-store'>,
     payload: Payload,
     began: Millis,
   ): string {
     const snapshot = String(this.#snapshots.size).padStart(8, '0');
-    const backup: StoredBackup = { snapshot, time: rfc3339(began), kind: source.kind, bytes: BYTES, node, generation };
-    if (source.kind === 'base') backup.base = { ...source.base, ended: rfc3339(this.#clock.now()) };
+    const backup: StoredBackup = {
+      snapshot,
+      time: formatRfc3339(began),
+      kind: source.kind,
+      bytes: BYTES,
+      node,
+      generation,
+    };
+    if (source.kind === 'base') backup.base = { ...source.base, ended: formatRfc3339(this.#clock.now()) };
     if (set) backup.set = set;
     this.#snapshots.set(snapshot, { ...payload, volumeId: repository.volumeId, backup, counts: false });
     return snapshot;
@@ -54,10 +61,10 @@ export class Vault {
   get(id: string): Snapshot {
     return must(this.#snapshots.get(id), 'a snapshot');
   }
-  list({ volumeId }: Repository): StoredBackup[] {
+  list({ volumeId }: ResticRepository): StoredBackup[] {
     return [...this.#snapshots.values()].flatMap((one) => (one.counts && one.volumeId === volumeId ? one.backup : []));
   }
-  repositories(): Omit<Repository, 'target'>[] {
+  repositories(): Omit<ResticRepository, 'target'>[] {
     const ids = new Set([...this.#snapshots.values()].map(({ volumeId }) => volumeId));
     return [...ids].map((volumeId) => ({ clusterId: CLUSTER_ID, volumeId }));
   }

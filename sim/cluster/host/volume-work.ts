@@ -1,7 +1,7 @@
 /** What an agent does to the volumes of a task, on the simulated disk. */
 import type { TaskProjectMounts } from '../../../agent/project/project-mounts.js';
-import type { Tunnels } from '../../../agent/tunnels.js';
-import type { TaskMounts } from '../../../agent/volumes/driver-options.js';
+import type { AgentTunnels } from '../../../agent/tunnels.js';
+import type { TaskMountResolver } from '../../../agent/volumes/driver-options.js';
 import { swarmError } from '../../../lib/errors.js';
 import { mayBeReproducible } from '../../../model/project/mounts.js';
 import { isSameCopy } from '../../../model/volume/marks.js';
@@ -10,7 +10,7 @@ import type { Machine } from './machine.js';
 type Storage = Pick<Machine, 'disk' | 'engine'>;
 
 /** The real one finds a volume through the engine. */
-export const volumeWork = ({ disk, engine }: Storage): Tunnels['volumeWork'] => ({
+export const volumeWork = ({ disk, engine }: Storage): AgentTunnels['volumeWork'] => ({
   check: async (name, { mustExist = false, mark } = {}) => {
     if (!mustExist) return;
     await engine.ping();
@@ -20,19 +20,19 @@ export const volumeWork = ({ disk, engine }: Storage): Tunnels['volumeWork'] => 
     await engine.ping();
     return disk.mark(name, mark, replaces);
   },
-  removeLeft: () => Promise.resolve(),
+  removeLeftovers: () => Promise.resolve(),
 });
 
 /** A project's files are no writes, so the disk only notes that a volume has got them. */
 export const projectMounts = ({ disk, engine }: Storage): TaskProjectMounts => ({
-  wanted: { assign: () => Promise.resolve(), running: () => Promise.resolve() },
+  desiredFiles: { assign: () => Promise.resolve(), addRunningTask: () => Promise.resolve() },
   prepare: (_task, { mounts }) => Promise.resolve({ mounts, files: [] }),
   beforeStart: async (_task, { project_mounts }) => {
     await engine.ping();
     for (const copy of project_mounts.flatMap(({ volume }) => disk.volumes.get(volume) ?? []))
       copy.isPristine ??= copy.writes === 0n;
   },
-  written: async ({ spec }) => {
+  listWrittenVolumes: async ({ spec }) => {
     await engine.ping();
     const watched = spec.container_spec.project_mounts.filter(mayBeReproducible);
     return watched.map(({ volume }) => volume).filter((name) => disk.isWritten(name));
@@ -42,8 +42,8 @@ export const projectMounts = ({ disk, engine }: Storage): TaskProjectMounts => (
 });
 
 /** No simulated user changes the options of a volume. */
-export const driverOptions = ({ engine }: Storage): TaskMounts => ({
-  mountFor: (mount) => Promise.resolve(mount),
+export const driverOptions = ({ engine }: Storage): TaskMountResolver => ({
+  resolveMount: (mount) => Promise.resolve(mount),
   beforeStart: () => Promise.resolve(),
   inspect: (name) => Promise.resolve({ hasDriver: engine.driverVolumes.has(name), creator: '' }),
 });

@@ -1,13 +1,13 @@
 /** Runs real `swarm` commands against a manager of a simulated cluster. */
 import { join } from 'node:path';
 import type { sendUnaryData } from '@grpc/grpc-js';
-import { parseWords } from '../../../cli/flags/words.js';
+import { parseShellWords } from '../../../cli/flags/words.js';
 import { FakeSwarm, type Result } from '../../../cli/testing/fake-swarm.js';
 import { withFiles } from '../../../cli/testing/stack-files.js';
 import { nextTurn, SystemClock, type Millis } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { controlHandlers } from '../../../manager/control/grpc.js';
+import { createControlHandlers } from '../../../manager/control/grpc.js';
 import type { Manager } from '../../../manager/manager.js';
 import { Control, LocalNode } from '../../../proto/load.js';
 import { RpcServer } from '../../../proto/rpc/server.js';
@@ -40,7 +40,7 @@ export async function openTerminal({ api }: Manager, pass: (ms: Millis) => Promi
   const shell = await FakeSwarm.start();
   const socket = join(shell.dir, 'sim.sock');
   const server = new RpcServer({ clock: new SystemClock(), log: silentLog });
-  server.addService(Control.service, controlHandlers(counted));
+  server.addService(Control.service, createControlHandlers(counted));
   server.addService(LocalNode.service, {
     GetStatus: (_: unknown, answer: sendUnaryData<object>) =>
       answer(null, { state: 'active', role: 'manager', manager: { quorum: true } }),
@@ -49,7 +49,7 @@ export async function openTerminal({ api }: Manager, pass: (ms: Millis) => Promi
   const io = { env: { SWARM_HOST: `unix://${socket}`, SWARM_AUTHOR: 'root' }, random: new SeededRandom(1) };
 
   async function run(line: string, files: Record<string, string> = {}): Promise<Result> {
-    const running = shell.swarm(parseWords('the command', line).slice(1), { ...io, ...withFiles(files) });
+    const running = shell.swarm(parseShellWords('the command', line).slice(1), { ...io, ...withFiles(files) });
     const state = { isOver: false };
     const end = (): void => void (state.isOver = true);
     running.then(end, end);

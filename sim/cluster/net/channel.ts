@@ -1,7 +1,7 @@
 /** A client of any gRPC service, with as much of grpc-js's client and channel as the product uses. */
 import { connectivityState, Metadata, status, type ServiceError, type StatusObject } from '@grpc/grpc-js';
-import type { TimedCall } from '../../../proto/rpc/client.js';
-import { SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
+import type { TimedCallOptions } from '../../../proto/rpc/client.js';
+import { PEER_SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
 import type { DialOptions } from '../../../proto/rpc/transport.js';
 import { dial, type Accepted, type Party } from './connection.js';
 import type { Socket } from './socket.js';
@@ -11,7 +11,7 @@ import { ending, Stream, type Method, type ToClient, type ToServer } from './str
 const KEEPALIVES = {
   often: { period: 2_500, timeout: 7_000 },
   host: { period: 2_500, timeout: 7_000 },
-  seldom: { period: 11_000, timeout: SILENCE_MAX },
+  seldom: { period: 11_000, timeout: PEER_SILENCE_MAX },
   never: { period: 11_000, timeout: 120_000 },
 };
 
@@ -66,7 +66,7 @@ export class Channel {
     const metadata = parameters.find((each) => each instanceof Metadata)?.clone() ?? new Metadata();
     const callback = parameters.find((each) => typeof each === 'function') as Callback | undefined;
     const options = parameters.find((each) => typeof each === 'object' && !(each instanceof Metadata));
-    const { timeoutMs } = (options ?? {}) as TimedCall;
+    const { timeoutMs } = (options ?? {}) as TimedCallOptions;
     let server: ToServer | undefined;
     let response: object | undefined;
     const isOpen = (): boolean => this.#calls.has(finish);

@@ -1,6 +1,6 @@
 /** The handshake of a connection, in which both sides learn who the other is. */
 import type { Metadata } from '@grpc/grpc-js';
-import { atEndOfTurn, type Millis } from '../../../lib/clock.js';
+import { runAtEndOfTurn, type Millis } from '../../../lib/clock.js';
 import type { Log } from '../../../lib/log.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
@@ -81,7 +81,7 @@ export function probeHost({ network, listeners, process, host }: Party, addr: st
   const { clock, dice } = network.around;
   const target = parseAddr(addr).host;
   return new Promise((resolve) => {
-    const cancelTimeout = process.clock.after(PROBE_TIMEOUT, () => atEndOfTurn(() => resolve('silent')));
+    const cancelTimeout = process.clock.after(PROBE_TIMEOUT, () => runAtEndOfTurn(() => resolve('silent')));
     clock.after(dice.span(0.2, 10), () => {
       const isOpen = listeners.has(addr);
       if (network.isCut(host, target) || (!isOpen && network.dropsProbes(target))) return;

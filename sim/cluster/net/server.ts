@@ -8,9 +8,9 @@ import {
 } from '@grpc/grpc-js';
 import { swarmError } from '../../../lib/errors.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
-import { admit, type GateOptions } from '../../../proto/rpc/authorize.js';
+import { authorizeCall, type AuthorizationOptions } from '../../../proto/rpc/authorize.js';
 import type { Identity } from '../../../proto/rpc/identity.js';
-import type { Standings } from '../../../proto/rpc/server.js';
+import type { NodeAuthState } from '../../../proto/rpc/server.js';
 import { toStatus } from '../../../proto/rpc/to-status.js';
 import type { ClusterServer } from '../../../proto/rpc/transport.js';
 import type { Accepted, Listener, Party } from './connection.js';
@@ -28,14 +28,14 @@ export class Server implements ClusterServer, Listener {
   onTunnel: ClusterServer['onTunnel'] = () => undefined;
   readonly #party: Party;
   readonly #addr: string;
-  readonly #standings: Standings;
+  readonly #standings: NodeAuthState;
   /** By the method's path. */
   readonly #handlers = new Map<string, Handler>();
   /** By host:port of their clients. */
   readonly #sockets = new Map<string, Socket>();
   #accepted = 0;
 
-  constructor(party: Party, addr: string, standings: Standings) {
+  constructor(party: Party, addr: string, standings: NodeAuthState) {
     this.#party = party;
     this.#addr = addr;
     this.#standings = standings;
@@ -65,7 +65,7 @@ export class Server implements ClusterServer, Listener {
     const socket = new Socket({ network, owner, from: parseAddr(this.#addr).host, to: host, keepalive: KEEPALIVE });
     const { isRemoved, isReader } = this.#standings;
     const caller = { kind: 'node', nodeId, clusterId, role } as const;
-    const gate = { caller, isRemoved, isReader, connection: socket, peer, log, refusals: log };
+    const gate = { caller, isRemoved, isReader, connection: socket, peer, log, rejectionLog: log };
     const calls = new Set<() => void>();
     this.#sockets.set(peer, socket);
     socket.onClose = () => {
@@ -84,7 +84,7 @@ export class Server implements ClusterServer, Listener {
     metadata: Metadata;
     client: ToClient;
     socket: Socket;
-    gate: GateOptions;
+    gate: AuthorizationOptions;
     calls: Set<() => void>;
   }): ToServer {
     const { method, metadata, client, socket, gate, calls } = options;
@@ -118,7 +118,7 @@ export class Server implements ClusterServer, Listener {
     calls.add(cancel);
     call.on('error', answer);
     const handler = this.#handlers.get(method.path);
-    const refusal = admit(method.path, metadata, gate);
+    const refusal = authorizeCall(method.path, metadata, gate);
     if (refusal) answer(toStatus(refusal));
     else if (!handler) answer(ending(status.UNIMPLEMENTED, method.path));
     else if (method.requestStream) handler(call, answer);

@@ -1,11 +1,11 @@
 /** The transports of managers and agents, over the simulated network. */
 import type { Client } from '@grpc/grpc-js';
 import { GrpcLink } from '../../../agent/transport-grpc.js';
-import type { Transport } from '../../../agent/transport.js';
+import type { AgentTransport } from '../../../agent/transport.js';
 import { swarmError } from '../../../lib/errors.js';
 import { Dispatcher } from '../../../proto/load.js';
 import type { ClientConstructor } from '../../../proto/rpc/client.js';
-import type { DaemonStart } from '../../../proto/rpc/daemon-start.js';
+import type { DaemonIncarnation } from '../../../proto/rpc/incarnation.js';
 import type { ClusterTransport, DialOptions } from '../../../proto/rpc/transport.js';
 import { Channel } from './channel.js';
 import { handshake, probeHost, type Party } from './connection.js';
@@ -28,16 +28,16 @@ export const managerTransport = (party: Party, ownAddr: string): ClusterTranspor
     if (found?.nodeId !== nodeId) throw swarmError('UNREACHABLE', { addr, detail: `${nodeId} does not answer` });
   },
   probeHost: (addr) => probeHost(party, addr),
-  whoAnswers: async (addr) => {
+  fetchUnverifiedIdentity: async (addr) => {
     const found = await handshake(party, addr, HANDSHAKE_MS);
     return found && { ...found, notBefore: 0, notAfter: Infinity, serial: '' };
   },
-  server: (standings) => new Server(party, ownAddr, standings),
+  createServer: (standings) => new Server(party, ownAddr, standings),
 });
 
-export const agentTransport = (party: Party, start: DaemonStart): Transport => ({
+export const agentTransport = (party: Party, start: DaemonIncarnation): AgentTransport => ({
   open: (addr) => new GrpcLink(addr, (options) => connect(party, Dispatcher, addr, options), start),
-  knock: (addr, signal) =>
+  canConnect: (addr, signal) =>
     new Promise((resolve) => {
       signal.addEventListener('abort', () => resolve(false), { once: true });
       void probeHost(party, addr).then((result) => resolve(result === 'open'));

@@ -1,17 +1,17 @@
 /** The WAL archive in the target, and the calls that fill it, with the steps of agent/backups/ship.ts. */
-import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { formatRfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { lastFingerprint, reachOf } from '../../../model/volume/archive.js';
+import { getLastFingerprint, computePartExtent } from '../../../model/volume/archive.js';
 import type { ArchivePart } from '../../../model/volume/calls/archive.js';
-import type { Repository } from '../../../model/volume/calls/backup.js';
-import type { RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
-import { fingerprintText, parseFingerprint, type Fingerprint } from '../../../model/volume/wal.js';
+import type { ResticRepository } from '../../../model/volume/calls/backup.js';
+import type { NodeCallRequest, NodeCallResult } from '../../../model/volume/calls/calls.js';
+import { formatFingerprint, parseFingerprint, type WalFingerprint } from '../../../model/volume/wal.js';
 import type { Handlers } from '../host/handlers.js';
 import type { Host } from '../host/host.js';
 import type { ChainFolder } from './files.js';
 import { fingerprintOf, hasFingerprint, parseSegment, segmentName, type Segments } from './wal.js';
 
-type Shipment = RequestOf<'archive-ship'>;
+type Shipment = NodeCallRequest<'archive-ship'>;
 
 export class Archive {
   readonly counts = { parts: 0 };
@@ -29,7 +29,7 @@ export class Archive {
     'archive-fingerprint': ({ spool, chain }, { disk }) => {
       const folder = disk.volumes.get(spool)?.spool?.[chain];
       const head = folder && [...folder.segments.values()].at(-1);
-      return { fingerprint: head ? fingerprintText(fingerprintOf(head, folder.timeline)) : '' };
+      return { fingerprint: head ? formatFingerprint(fingerprintOf(head, folder.timeline)) : '' };
     },
     'archive-forget': ({ snapshots }) => {
       for (const snapshot of snapshots) this.#parts.delete(snapshot);
@@ -48,10 +48,10 @@ export class Archive {
     );
   }
 
-  #list({ volumeId }: Repository): ArchivePart[] {
+  #list({ volumeId }: ResticRepository): ArchivePart[] {
     return [...this.#parts.values()].flatMap((stored) => (stored.volumeId === volumeId ? stored.part : []));
   }
-  #ship(request: Shipment, { disk, engine }: Host): ResultOf<'archive-ship'> {
+  #ship(request: Shipment, { disk, engine }: Host): NodeCallResult<'archive-ship'> {
     const { spool: name, chain, until, position = '', segmentsMax = Infinity } = request;
     const copy = disk.volumes.get(name);
     if (!copy) return { next: '' };
@@ -73,17 +73,24 @@ export class Archive {
     const [first, last] = [names[0], names.at(-1)];
     if (first === undefined || last === undefined) return true;
     const stored = this.#list(repository).filter((part) => part.chain === chain);
-    const [end, claimed] = [lastFingerprint(stored), fingerprint].map(parseFingerprint);
+    const [end, claimed] = [getLastFingerprint(stored), fingerprint].map(parseFingerprint);
     if (end && end.segment >= first && !contains(folder, end)) return false;
     const reach = { first, ...received, fingerprint: claimed && contains(folder, claimed) ? fingerprint : '' };
     const snapshot = `part${++this.counts.parts}`;
-    const part = { snapshot, time: rfc3339(this.#clock.now()), chain, first, last, ...reachOf(reach, stored) };
+    const part = {
+      snapshot,
+      time: formatRfc3339(this.#clock.now()),
+      chain,
+      first,
+      last,
+      ...computePartExtent(reach, stored),
+    };
     this.#parts.set(snapshot, { volumeId: repository.volumeId, part, segments });
     return true;
   }
 }
 
-function contains({ segments, timeline }: ChainFolder, fingerprint: Fingerprint): boolean {
+function contains({ segments, timeline }: ChainFolder, fingerprint: WalFingerprint): boolean {
   const file = parseSegment(fingerprint.segment);
   const head = segments.get(file.segment);
   return head !== undefined && file.timeline === timeline && hasFingerprint(head, fingerprint);

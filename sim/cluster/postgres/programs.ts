@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
-import { RECEIVE } from '../../../manager/data/backups/postgres/scripts.js';
-import { FOLLOW } from '../../../manager/data/standby/postgres/scripts.js';
+import { RECEIVER_SCRIPT } from '../../../manager/data/backups/postgres/scripts.js';
+import { STANDBY_SCRIPT } from '../../../manager/data/standby/postgres/scripts.js';
 import type { Copy } from '../host/disk.js';
 import { volumesOf, type DiskEngine } from '../host/engine.js';
 import type { Host } from '../host/host.js';
@@ -55,8 +55,10 @@ export function programOf(host: Host, container: Container, startedAt: Millis): 
   const running = { host, container, volume, startedAt, copy: host.disk.mount(volume) };
   const [, , script, , name = '', source = '', , folder = '', from = ''] = container.config.Entrypoint ?? [];
   if (script === undefined) return { ...running, role: 'primary', waiting: [] };
-  if (script === FOLLOW) return { ...running, role: 'standby', id: name, service: source.replace(/^tasks\./, '') };
-  if (script === RECEIVE) return { ...running, role: 'receiver', name, source, chain: posix.basename(folder), from };
+  if (script === STANDBY_SCRIPT)
+    return { ...running, role: 'standby', id: name, service: source.replace(/^tasks\./, '') };
+  if (script === RECEIVER_SCRIPT)
+    return { ...running, role: 'receiver', name, source, chain: posix.basename(folder), from };
   throw new Error(`the model of PostgreSQL does not know this container's script: ${script}`);
 }
 

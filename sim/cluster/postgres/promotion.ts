@@ -1,6 +1,6 @@
 /** The call `standby-promote`, with the steps of agent/volumes/promotion.ts. It can break between them. */
-import { REFUSED } from '../../../model/volume/calls/standby.js';
-import { epochOf } from '../../../model/volume/marks.js';
+import { REFUSED_EXIT_CODE } from '../../../model/volume/calls/standby.js';
+import { parseMarkEpoch } from '../../../model/volume/marks.js';
 import type { Copy } from '../host/disk.js';
 import { checkAtRest, type DiskObserver, type Handlers } from '../host/handlers.js';
 import { runScript } from './scripts.js';
@@ -14,10 +14,10 @@ export function promotionCalls(servers: Servers, observer: DiskObserver): Pick<H
       const { disk } = host;
       const [source, present] = [disk.volumes.get(clone), disk.volumes.get(volume)?.mark];
       if (present === mark) return { setAside: (source && asides.get(source)) ?? '' };
-      if (!source || epochOf(present) >= epochOf(mark)) return { refused: true };
+      if (!source || parseMarkEpoch(present) >= parseMarkEpoch(mark)) return { refused: true };
       if (source.mark !== mark) {
         checkAtRest(host, volume);
-        if (runScript(servers, host, { ...promotion, input: '' }).code === REFUSED) return { refused: true };
+        if (runScript(servers, host, { ...promotion, input: '' }).code === REFUSED_EXIT_CODE) return { refused: true };
         await work(100, 100, 3_000);
         source.mark = mark;
       }

@@ -1,6 +1,6 @@
 /** Replays archived WAL onto a base backup. Like PostgreSQL, it takes any break for the end of the WAL. */
-import { parseTime, rfc3339 } from '../../../lib/clock.js';
-import type { Replayed } from '../../../model/volume/calls/backup.js';
+import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
+import type { WalReplayResult } from '../../../model/volume/calls/backup.js';
 import type { DataFolder } from './files.js';
 import {
   positionText,
@@ -12,8 +12,12 @@ import {
   type WalRecord,
 } from './wal.js';
 
-/** `at`: as in `Replay`. */
-export function recover(base: DataFolder, segments: Segments, at: string): { head: WalRecord; replayed: Replayed } {
+/** `at`: as in `WalReplay`. */
+export function recover(
+  base: DataFolder,
+  segments: Segments,
+  at: string,
+): { head: WalRecord; replayed: WalReplayResult } {
   const records: WalRecord[] = [];
   let segment = segmentOf(base.head.end);
   for (let file = segments.get(segment); file; file = segments.get(++segment)) {
@@ -26,7 +30,7 @@ export function recover(base: DataFolder, segments: Segments, at: string): { hea
   const lastCommit = wanted.findLast(({ isCommit, end }) => isCommit && end <= head.end);
   const lastStart = wanted.at(-1)?.previous?.end;
   const replayed = {
-    lastCommit: lastCommit ? rfc3339(lastCommit.time) : '',
+    lastCommit: lastCommit ? formatRfc3339(lastCommit.time) : '',
     missing: past < 0 && Math.max(...segments.keys()) > segment ? segmentName(base.timeline, segment) : '',
     end: {
       reached: positionText(head.end),

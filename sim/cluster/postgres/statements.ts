@@ -1,7 +1,7 @@
 /** What the product's SQL does to a simulated primary. Roles, passwords and pg_hba.conf are not simulated. */
 import * as archive from '../../../manager/data/backups/postgres/statements.js';
 import * as standby from '../../../manager/data/standby/postgres/statements.js';
-import { RECEIVER } from '../../../model/volume/methods/postgres.js';
+import { RECEIVER_ROLE } from '../../../model/volume/methods/postgres.js';
 import { STANDBY_ROLE } from '../../../model/volume/standby.js';
 import { PGDATA, type DataFolder } from './files.js';
 import { dataOf, type Primary } from './programs.js';
@@ -24,7 +24,7 @@ const SAMPLES = {
   id: 'sampleid',
   clone: 'sampleclone',
   token: 'sampletoken',
-  verifier: archive.verifierOf(REPLICATION.password),
+  verifier: archive.computeScramVerifier(REPLICATION.password),
   segment: 'samplesegment',
   end: '7654321',
   digest: 'sampledigest',
@@ -59,7 +59,7 @@ const admitStandby: Effect = (servers, primary, { id = '' }) => {
 const examineStandby: Effect = (servers, primary, { id = '', ...known }) => {
   const { setting, system, timeline, head, slots, oldest } = dataOf(primary);
   const session = servers.sessionsOf(primary, 'standby').find(({ name }) => name.startsWith(`${id}_`));
-  const found: standby.Examined = {
+  const found: standby.RawPrimaryExamination = {
     setting,
     weak_mode: '',
     folder: PGDATA,
@@ -92,10 +92,10 @@ const releaseStandby: Effect = (servers, primary, rule) => {
 
 const prepareArchive: Effect = (servers, primary, { high = '0', low = '0' }) => {
   const { slots, oldest, head } = dataOf(primary);
-  const [present = -1, last] = [slots[RECEIVER], segmentOf(head.end)];
+  const [present = -1, last] = [slots[RECEIVER_ROLE], segmentOf(head.end)];
   const wanted = (parseInt(high, 16) * 2 ** 32) / SEGMENT_BYTES + Number(low);
   const next = present < oldest ? last : Math.max(present, Math.min(wanted, last));
-  servers.change(primary, { slots: { ...slots, [RECEIVER]: next } });
+  servers.change(primary, { slots: { ...slots, [RECEIVER_ROLE]: next } });
 };
 
 /** Null: pg_wal has no such file. */
@@ -122,21 +122,21 @@ const examineArchive: Effect = (servers, primary, args) => {
     current: session ? session.flushed >= head.end : null,
     limit_mb: (SLOT_SEGMENTS_MAX * SEGMENT_BYTES) / 2 ** 20,
     segment_bytes: SEGMENT_BYTES,
-  } satisfies archive.Examined);
+  } satisfies archive.ArchiveExamination);
 };
 
 const EFFECTS: [sample: string, effect: Effect][] = [
-  [standby.READ_COMMIT_MODE + standby.examination(SAMPLES.id, undefined), examineStandby],
-  [standby.READ_COMMIT_MODE + standby.examination(SAMPLES.id, FINGERPRINT), examineStandby],
-  [standby.admission(SAMPLES.id, REPLICATION.password), admitStandby],
-  [standby.requirement(SAMPLES), requireStandby],
-  [standby.release(SAMPLES), releaseStandby],
-  [standby.REMOVAL, dropSlots(STANDBY_ROLE)],
-  [archive.preparation({ ...REPLICATION, keepFrom: '' }), prepareArchive],
-  [archive.preparation({ ...REPLICATION, keepFrom: KEEP_FROM }), prepareArchive],
-  [archive.examination(SAMPLES.id, undefined), examineArchive],
-  [archive.examination(SAMPLES.id, FINGERPRINT), examineArchive],
-  [archive.REMOVAL, dropSlots(RECEIVER)],
+  [standby.READ_COMMIT_MODE + standby.buildExaminationSql(SAMPLES.id, undefined), examineStandby],
+  [standby.READ_COMMIT_MODE + standby.buildExaminationSql(SAMPLES.id, FINGERPRINT), examineStandby],
+  [standby.buildAdmissionSql(SAMPLES.id, REPLICATION.password), admitStandby],
+  [standby.buildRequireSql(SAMPLES), requireStandby],
+  [standby.buildReleaseSql(SAMPLES), releaseStandby],
+  [standby.REMOVAL_SQL, dropSlots(STANDBY_ROLE)],
+  [archive.buildPreparationSql({ ...REPLICATION, keepFrom: '' }), prepareArchive],
+  [archive.buildPreparationSql({ ...REPLICATION, keepFrom: KEEP_FROM }), prepareArchive],
+  [archive.buildExaminationSql(SAMPLES.id, undefined), examineArchive],
+  [archive.buildExaminationSql(SAMPLES.id, FINGERPRINT), examineArchive],
+  [archive.REMOVAL_SQL, dropSlots(RECEIVER_ROLE)],
 ];
 const TEMPLATES = EFFECTS.map(([sample, effect]) => ({ template: templateOf(sample, SAMPLES), effect }));
 

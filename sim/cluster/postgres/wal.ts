@@ -1,7 +1,7 @@
 /** The WAL of a simulated PostgreSQL. Records never change, so the last record stands for its whole history. */
 import { createHash } from 'node:crypto';
 import type { Millis } from '../../../lib/clock.js';
-import type { Fingerprint } from '../../../model/volume/wal.js';
+import type { WalFingerprint } from '../../../model/volume/wal.js';
 
 export const SEGMENT_BYTES = 16 * 2 ** 20;
 const SEGMENTS_PER_HALF = 2 ** 32 / SEGMENT_BYTES;
@@ -48,10 +48,10 @@ export function digestAt(head: WalRecord, position: number): string {
   const bytes = recordsAfter(head, position - 1)[0]?.id ?? `${head.id} and zeros`;
   return createHash('sha256').update(`${bytes} ${position}`).digest('hex');
 }
-export const fingerprintOf = (head: WalRecord, timeline: number): Fingerprint => ({
+export const fingerprintOf = (head: WalRecord, timeline: number): WalFingerprint => ({
   segment: segmentName(timeline, segmentOf(head.end)),
   end: head.end - segmentOf(head.end) * SEGMENT_BYTES,
   digest: digestAt(head, head.end),
 });
-export const hasFingerprint = (head: WalRecord, { segment, end, digest }: Fingerprint): boolean =>
+export const hasFingerprint = (head: WalRecord, { segment, end, digest }: WalFingerprint): boolean =>
   digestAt(head, parseSegment(segment).segment * SEGMENT_BYTES + end) === digest;

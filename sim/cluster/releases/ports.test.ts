@@ -2,9 +2,9 @@
 /** A routed task that opens its port, from the deploy to the records of its node. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { targetRecords } from '../../../manager/cluster/sessions/networks/route-records.js';
-import { isWanted } from '../../../model/task/state.js';
-import { readinessWarnings } from '../../../model/warnings/readiness.js';
+import { buildTargetRecords } from '../../../manager/cluster/sessions/networks/route-records.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
+import { listReadinessWarnings } from '../../../model/warnings/readiness.js';
 import { Rollout, type Setup } from './rollout.js';
 
 const web = (update_config: object = {}, ports = [8080]): Setup => ({
@@ -18,10 +18,10 @@ async function site() {
   const rollout = await Rollout.found();
   const { cluster } = rollout;
   const host = cluster.hosts[0] ?? assert.fail('no host');
-  const tasks = () => [...cluster.view.tasks.values()].filter(isWanted);
+  const tasks = () => [...cluster.view.tasks.values()].filter(isDesiredToRun);
   const routed = (): string[] =>
-    tasks().flatMap((task) => targetRecords(task, cluster.view).map(() => task.spec.container_spec.image));
-  return { rollout, host, checks: host.checks, routed, warnings: () => readinessWarnings(tasks(), true).join() };
+    tasks().flatMap((task) => buildTargetRecords(task, cluster.view).map(() => task.spec.container_spec.image));
+  return { rollout, host, checks: host.checks, routed, warnings: () => listReadinessWarnings(tasks(), true).join() };
 }
 
 test('ports: the old task keeps the route until the new port accepts', async () => {

@@ -5,9 +5,9 @@
 import { TASK_LABEL } from '../../../engine/labels.js';
 import { must } from '../../../lib/assert.js';
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
-import { isUnderWay, stateOf } from '../../../model/revision/stack-history.js';
-import { deploy } from '../../../stackfiles/deploy/deploy.js';
-import { makePlan } from '../../../stackfiles/deploy/make-plan.js';
+import { isRevisionInProgress, getRevisionDisplayState } from '../../../model/revision/stack-history.js';
+import { deploy } from '../../../client/stack/deploy.js';
+import { planDeploy } from '../../../client/stack/make-plan.js';
 import { Dice } from '../../dice.js';
 import { ClusterClock } from '../clock.js';
 import { Cluster } from '../cluster.js';
@@ -75,7 +75,7 @@ export class Rollout {
   }
   /** The states of the stack's revisions. */
   get history(): string[] {
-    return this.cluster.view.stackRevisions.byStack(STACK).map(stateOf);
+    return this.cluster.view.stackRevisions.byStack(STACK).map(getRevisionDisplayState);
   }
   get update(): string {
     return this.cluster.view.services.byName(`${STACK}_web`)?.update_status?.state ?? 'none';
@@ -91,14 +91,14 @@ export class Rollout {
     const wanted = must(specsOf({ services: { web: { image, ...service } } }), 'a valid file');
     const credentials = (): Promise<string> => Promise.resolve('');
     let id = '';
-    makePlan(context, { stack: STACK, wanted, prune: true, resolveImage: 'never', credentials }, ignore)
+    planDeploy(context, { stack: STACK, wanted, prune: true, resolveImage: 'never', credentials }, ignore)
       .then((plan) => deploy(context, plan, { rollbackOnFailure }, ignore))
       .then(({ revision }) => (id = must(revision, 'a revision').id))
       .catch((cause: unknown) => (this.#fatal ??= new Error('the deploy is refused', { cause })));
     for (let waited = 0; waited < 400_000; waited += TICK) {
       await this.pass(TICK);
       const revision = this.cluster.view.stackRevisions.get(id);
-      if (revision && !isUnderWay(revision)) return revision.state;
+      if (revision && !isRevisionInProgress(revision)) return revision.state;
     }
     return 'waits';
   }
@@ -132,7 +132,7 @@ export class Rollout {
   #answerOf(container: Container) {
     const defect = this.#defectOf(container);
     if (defect === 'hangs') return defect;
-    return defect === undefined || defect === 'errors' ? 'passed' : { how: 'its command ended with 1', said: '' };
+    return defect === undefined || defect === 'errors' ? 'passed' : { summary: 'its command ended with 1', output: '' };
   }
   #equip({ engine, checks }: Host): void {
     const find = (id: string): Container =>

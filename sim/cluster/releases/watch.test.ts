@@ -35,7 +35,8 @@ for (const [name, update] of [
 
 test('watch: if a node can run no quick check, the deploy waits for the engine', async () => {
   const rollout = await running(GOES_BACK);
-  for (const { checks } of rollout.cluster.hosts) checks.answer = () => ({ how: 'its command cannot run', said: '' });
+  for (const { checks } of rollout.cluster.hosts)
+    checks.answer = () => ({ summary: 'its command cannot run', output: '' });
   assert.equal(await rollout.deploy('app:2', GOES_BACK), 'succeeded');
   assert.deepEqual([rollout.update, rollout.images, rollout.failedRequests], ['completed', ['app:2', 'app:2'], 0]);
 });

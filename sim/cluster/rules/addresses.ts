@@ -1,8 +1,8 @@
 /** No address, subnet, VXLAN identifier or published port is given twice. Checked at every commit. */
-import { overlaps, subnetOf } from '../../../lib/ip.js';
+import { blocksOverlap, parseSubnet } from '../../../lib/ip.js';
 import { must } from '../../../lib/assert.js';
 import type { Commit, StoreEvent, StoreView } from '../../../manager/store/types.js';
-import { isAtLeast, isTerminal, isWanted } from '../../../model/task/state.js';
+import { isAtLeast, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
 import { rule } from '../../context.js';
 
@@ -11,7 +11,7 @@ export const addressesOf = ({ networks }: Task): string[] => networks.flatMap(({
 
 /** A task that is unwanted before it was sent to a node has no use for its addresses. */
 const holdsAddresses = (task: Task): boolean =>
-  !isTerminal(task.status.state) && (isWanted(task) || isAtLeast(task.status.state, 'assigned'));
+  !isTerminal(task.status.state) && (isDesiredToRun(task) || isAtLeast(task.status.state, 'assigned'));
 
 export function checkAddresses({ events }: Commit, view: StoreView): void {
   if (!events.some(mayGive)) return;
@@ -24,7 +24,7 @@ export function checkAddresses({ events }: Commit, view: StoreView): void {
   const subnets = [...view.networks.values()].flatMap(({ spec: { name }, state }) => {
     if (state) claim(`VXLAN ${state.vni}`, name);
     for (const { gateway } of state?.ipam ?? []) claim(gateway, name);
-    return (state?.ipam ?? []).map(({ subnet }) => ({ name, block: must(subnetOf(subnet), 'a subnet') }));
+    return (state?.ipam ?? []).map(({ subnet }) => ({ name, block: must(parseSubnet(subnet), 'a subnet') }));
   });
   for (const { id, attachments } of view.nodes.values()) {
     for (const address of attachments.flatMap(({ addresses }) => addresses)) claim(plain(address), id);
@@ -37,7 +37,7 @@ export function checkAddresses({ events }: Commit, view: StoreView): void {
   for (const task of view.tasks.values())
     if (holdsAddresses(task)) for (const address of addressesOf(task)) claim(address, `task ${task.id}`);
   for (const one of subnets) {
-    const other = subnets.find((each) => each !== one && overlaps(each.block, one.block));
+    const other = subnets.find((each) => each !== one && blocksOverlap(each.block, one.block));
     rule(!other, 'no address twice', () => `the subnets of ${one.name} and ${String(other?.name)} overlap`);
   }
 }

@@ -5,8 +5,8 @@ import type { StoreView } from '../../../manager/store/types.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isTerminal } from '../../../model/task/state.js';
-import { copyOn } from '../../../model/volume/copies.js';
-import { doubtKinds } from '../../../model/volume/doubts.js';
+import { findCopyOnNode } from '../../../model/volume/copies.js';
+import { listDoubtKinds } from '../../../model/volume/doubts.js';
 import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
 import type { Host } from '../host/host.js';
@@ -110,10 +110,10 @@ function checkService(service: Service, view: StoreView, hosts: readonly Host[])
 
 function checkVolume(volume: Volume, view: StoreView): void {
   const { name, operation, hold, survey } = volume;
-  rule(doubtKinds(volume).length === 0, 'doubts end', () => JSON.stringify(volume));
+  rule(listDoubtKinds(volume).length === 0, 'doubts end', () => JSON.stringify(volume));
   rule(!operation && !hold && survey === 'done', 'operations end', () => JSON.stringify(volume));
   for (const task of view.tasks.byVolume(name)) {
-    const isStale = copyOn(volume, task.node_id)?.state === 'stale';
+    const isStale = findCopyOnNode(volume, task.node_id)?.state === 'stale';
     rule(!isStale || isTerminal(task.status.state), 'no stale copy', () => `${name}: ${told(task)}`);
   }
 }

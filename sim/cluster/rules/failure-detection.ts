@@ -4,7 +4,7 @@
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import type { Commit } from '../../../manager/store/types.js';
-import { nodeReason } from '../../../model/reasons.js';
+import { getNodeReason } from '../../../model/reasons.js';
 import type { Node, Task } from '../../../proto/types.js';
 import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
@@ -104,7 +104,7 @@ export class FailureDetectionRules {
     );
     const answers = !host.dropsProbes && Math.min(cut.falseFor, off.falseFor) >= WELL;
     // A node that says farewell is not evicted, and a drain is the user's decision.
-    if (answers && nodeReason(status) === 'no_heartbeat' && spec.availability !== 'drain') this.#checkEviction(host);
+    if (answers && getNodeReason(status) === 'no_heartbeat' && spec.availability !== 'drain') this.#checkEviction(host);
   }
   #checkEviction({ id }: Host): void {
     const { members, view } = this.#cluster;

@@ -7,11 +7,11 @@
  */
 import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { atOnce } from '../../../lib/slices.js';
+import { runToCompletion } from '../../../lib/slices.js';
 import type { Commit } from '../../../manager/store/types.js';
-import { NOTHING_MEASURED } from '../../../model/health/problem.js';
-import { healthOf } from '../../../model/health/report.js';
-import { timesOf } from '../../../model/health/times.js';
+import { NO_SAMPLES } from '../../../model/health/problem.js';
+import { buildHealthReport } from '../../../model/health/report.js';
+import { computeAlertTimes } from '../../../model/health/times.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { rule, Violation } from '../../context.js';
 import type { Cluster } from '../cluster.js';
@@ -218,9 +218,14 @@ export class Ledger implements DiskObserver {
   /** Whether `status` has a problem with the data of this volume. */
   #isReported(name: string): boolean {
     const { view } = this.#cluster;
-    const facts = { view, now: this.#around.clock.now(), times: timesOf(view.cluster()), measured: NOTHING_MEASURED };
+    const facts = {
+      view,
+      now: this.#around.clock.now(),
+      times: computeAlertTimes(view.cluster()),
+      measured: NO_SAMPLES,
+    };
     const services = this.#servicesOf(name).map((spec) => spec.name);
-    return atOnce(healthOf(facts))
+    return runToCompletion(buildHealthReport(facts))
       .troubles.flatMap(({ problems }) => problems)
       .some(({ rule: code, labels: { volume = '', service = '' } }) =>
         code === 'awaits_data'

@@ -1,6 +1,6 @@
 /** What a node must have in force, derived from the store without the managers' projection. */
 import type { StoreView } from '../../../manager/store/types.js';
-import { servedRoutes } from '../../../model/route/hosts.js';
+import { getServedRoutes } from '../../../model/route/hosts.js';
 import { isAtLeast, isTerminal } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
 import { rule } from '../../context.js';
@@ -23,7 +23,7 @@ export function checkNetworks(host: Host, view: StoreView): void {
   const own = live.filter(({ node_id }) => node_id === host.id).flatMap(({ networks }) => networks);
   const ranges = view.nodes.get(host.id)?.attachments.filter(({ network_id }) => network_id !== ingress) ?? [];
   const joined = new Set([...own, ...ranges].map(({ network_id }) => network_id));
-  if (ports.length > 0 || services.some((service) => servedRoutes(service).length > 0)) joined.add(ingress);
+  if (ports.length > 0 || services.some((service) => getServedRoutes(service).length > 0)) joined.add(ingress);
 
   const endpoints = live.flatMap((task) =>
     task.networks.flatMap(({ network_id, addresses: [address = ''] }) =>

@@ -6,8 +6,8 @@ import { TASK_LABEL } from '../../../engine/labels.js';
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { Commit, StoreView } from '../../../manager/store/types.js';
-import { nodeReason } from '../../../model/reasons.js';
-import { servedRoutes } from '../../../model/route/hosts.js';
+import { getNodeReason } from '../../../model/reasons.js';
+import { getServedRoutes } from '../../../model/route/hosts.js';
 import { isAtLeast, isTerminal } from '../../../model/task/state.js';
 import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
 import type { Node, Task } from '../../../proto/types.js';
@@ -130,7 +130,7 @@ export class NodeRules {
 
   #checkDown({ id, spec, status }: Node): void {
     this.counts.downs++;
-    if (nodeReason(status) !== 'no_heartbeat') return;
+    if (getNodeReason(status) !== 'no_heartbeat') return;
     const away = this.#now - (this.#attended.get(id) ?? -Infinity);
     const isEarly = away + UNNOTICED < nanosToMillis(spec.down_after ?? 0);
     rule(!isEarly, 'a node gets its down-after', () => `${id} is down after ${Math.round(away)} ms`);
@@ -149,7 +149,7 @@ export class NodeRules {
     for (const host of members) {
       // The leader does not wait for a node that is down or unreachable. Its manager may be cut off itself.
       const { status } = view.nodes.get(host.id) ?? {};
-      const isGivenUp = status && (status.state === 'down' || nodeReason(status) === 'unreachable');
+      const isGivenUp = status && (status.state === 'down' || getNodeReason(status) === 'unreachable');
       if (this.#connectedSince(host) > since || isGivenUp) continue;
       const networks = task.networks.filter(({ network_id }) => hasClients(host, network_id, view));
       const addresses = addressesOf({ ...task, networks });
@@ -171,7 +171,7 @@ const runs = ({ engine }: Host, taskId: string): boolean =>
 function hasClients(host: Host, networkId: string, view: StoreView): boolean {
   if (view.networks.get(networkId)?.spec.ingress)
     return [...view.services.values()].some(
-      (service) => servedRoutes(service).length > 0 || service.spec.endpoint_spec?.ports.length,
+      (service) => getServedRoutes(service).length > 0 || service.spec.endpoint_spec?.ports.length,
     );
   return [...view.tasks.byNode(host.id)].some(
     ({ networks, status }) => !isTerminal(status.state) && networks.some(({ network_id }) => network_id === networkId),

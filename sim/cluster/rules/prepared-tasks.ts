@@ -1,6 +1,6 @@
 /** The rules for tasks that an update prepares before their turn. */
 import type { Commit, StoreView } from '../../../manager/store/types.js';
-import { isOwnEnd, isWanted } from '../../../model/task/state.js';
+import { isSelfTerminated, isDesiredToRun } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
 import { rule } from '../../context.js';
 
@@ -12,7 +12,8 @@ export class PreparedTaskRules {
     for (const { kind, action, object: task } of events) {
       if (kind !== 'task' || action === 'remove' || !task.prepared_ahead) continue;
       const story = (): string => `${task.id} is wanted ${task.desired_state}, and is ${task.status.state}`;
-      const hasActed = task.desired_state === 'running' || task.running_since !== '' || isOwnEnd(task.status.state);
+      const hasActed =
+        task.desired_state === 'running' || task.running_since !== '' || isSelfTerminated(task.status.state);
       rule(!hasActed, 'a prepared task neither starts nor fails', story);
       if (action !== 'create') continue;
       this.counts.prepared++;
@@ -29,6 +30,8 @@ export class PreparedTaskRules {
 function checkCount({ service_id }: Task, view: StoreView): void {
   const { spec, update_status: status } = view.services.get(service_id) ?? {};
   const config = status?.state === 'rollback_started' ? spec?.rollback_config : spec?.update_config;
-  const count = [...view.tasks.byService(service_id)].filter((task) => task.prepared_ahead && isWanted(task)).length;
+  const count = [...view.tasks.byService(service_id)].filter(
+    (task) => task.prepared_ahead && isDesiredToRun(task),
+  ).length;
   rule(count <= (config?.parallelism ?? 1), 'one batch is prepared', () => `${service_id} has ${count} such tasks`);
 }

@@ -1,8 +1,8 @@
 /** The rules for releases of the shop. They judge by what tasks have done, and not by the outcomes in revisions. */
 import { must } from '../../../lib/assert.js';
 import type { Commit, StoreEvent, StoreView } from '../../../manager/store/types.js';
-import { isUnderWay } from '../../../model/revision/stack-history.js';
-import { isAfter, isWanted } from '../../../model/task/state.js';
+import { isRevisionInProgress } from '../../../model/revision/stack-history.js';
+import { isAfter, isDesiredToRun } from '../../../model/task/state.js';
 import type { Service, StackRevision, Task } from '../../../proto/types.js';
 import { rule } from '../../context.js';
 import { MIGRATE, releaseOf, STACK, WEB, WORKER } from '../users/shop.js';
@@ -74,7 +74,7 @@ export class ReleaseRules {
     const isNew = release > this.#newest && status?.state !== 'rollback_started';
     // If all tasks of a version have failed soon after their start, nothing is left to keep beside canaries.
     const isStable = (task: Task): boolean =>
-      isWanted(task) && !task.canary && (task.running_since !== '' || task.ran_well);
+      isDesiredToRun(task) && !task.canary && (task.running_since !== '' || task.ran_well);
     const serves = [...view.tasks.byService(id)].some(isStable);
     this.#newest = Math.max(this.#newest, release);
     this.#unpromoted =
@@ -103,7 +103,7 @@ export class ReleaseRules {
     const last = view.stackRevisions.byStack(STACK).at(-1);
     if (!last) return;
     const mustEnd = last.rollback_on_failure || last.timeout > 0 || last.cause === 'rolled_back';
-    rule(!mustEnd || !isUnderWay(last), 'deploys end', () => `revision ${last.number} is ${last.state}`);
+    rule(!mustEnd || !isRevisionInProgress(last), 'deploys end', () => `revision ${last.number} is ${last.state}`);
     if (this.#hasChangesByHand) return;
     const isGivenUp = last.rollback_on_failure && last.state !== 'succeeded';
     rule(!isGivenUp, 'wholly new or old', () => `revision ${last.number} is ${last.state}, and was not rolled back`);
@@ -138,7 +138,7 @@ function checkWhole({ number, services }: StackRevision, view: StoreView): void 
         'its part',
       ).task_template,
     );
-    const templates = [...view.tasks.byService(service.id)].filter(isWanted).map(({ spec }) => spec);
+    const templates = [...view.tasks.byService(service.id)].filter(isDesiredToRun).map(({ spec }) => spec);
     const isOfRelease = [service.spec.task_template, ...templates].every((one) => releaseOf(one) === release);
     rule(isOfRelease, 'wholly new or old', () => `revision ${number} has release ${release}; ${told(service, view)}`);
   }
@@ -146,7 +146,7 @@ function checkWhole({ number, services }: StackRevision, view: StoreView): void 
 
 function servesFully({ id, spec }: Service, view: StoreView): boolean {
   const serving = [...view.tasks.byService(id)].filter(
-    (task) => isWanted(task) && task.status.state === 'running' && isSound(task),
+    (task) => isDesiredToRun(task) && task.status.state === 'running' && isSound(task),
   );
   return new Set(serving.map(({ slot }) => slot)).size === spec.mode.replicated?.replicas;
 }

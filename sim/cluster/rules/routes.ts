@@ -1,8 +1,8 @@
 /** What proxies must have been sent, derived from the store without the managers' projection. */
 import type { Commit, StoreView } from '../../../manager/store/types.js';
-import { servedRoutes } from '../../../model/route/hosts.js';
+import { getServedRoutes } from '../../../model/route/hosts.js';
 import { leadsToTasks } from '../../../model/route/ports.js';
-import { hasRules } from '../../../model/route/rules.js';
+import { hasRouteRules } from '../../../model/route/rules.js';
 import { rule } from '../../context.js';
 import type { Host } from '../host/host.js';
 import { plain } from './addresses.js';
@@ -12,7 +12,7 @@ export function checkClaims({ events }: Commit, view: StoreView): void {
   const owners = new Map<string, string>();
   for (const service of view.services.values()) {
     const { spec } = service;
-    for (const { host, path } of servedRoutes(service)) {
+    for (const { host, path } of getServedRoutes(service)) {
       const other = owners.get(host + path);
       rule(!other, 'no route twice', () => `${host}${path} leads to ${String(other)} and to ${spec.name}`);
       owners.set(host + path, spec.name);
@@ -22,7 +22,7 @@ export function checkClaims({ events }: Commit, view: StoreView): void {
 
 /** Holds once no task starts or stops any more. */
 export function checkRoutes({ id: nodeId, daemon }: Host, view: StoreView): void {
-  const routed = [...view.services.values()].map((service) => ({ id: service.id, served: servedRoutes(service) }));
+  const routed = [...view.services.values()].map((service) => ({ id: service.id, served: getServedRoutes(service) }));
   const wanted = routed.flatMap(({ id, served }) => [
     ...served.map(({ host, path }) => `${host}${path} to ${id}`),
     ...[...(served.some(leadsToTasks) ? view.tasks.byService(id) : [])]
@@ -37,7 +37,11 @@ export function checkRoutes({ id: nodeId, daemon }: Host, view: StoreView): void
     ...[...(targets?.values() ?? [])].map(({ service_id, address }) => `${service_id} at ${address}`),
   ];
   for (const { key, routes: all } of routes?.values() ?? [])
-    rule(!all.some(hasRules) || !view.services.get(key), 'no rules for old proxies', () => `${key} has its own id`);
+    rule(
+      !all.some(hasRouteRules) || !view.services.get(key),
+      'no rules for old proxies',
+      () => `${key} has its own id`,
+    );
   const [a, b] = [has, wanted].map((lines) => lines.sort().join('; '));
   rule(a === b, 'routes as stored', () => `${nodeId} has [${String(a)}], not [${String(b)}]`);
 }

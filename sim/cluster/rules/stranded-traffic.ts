@@ -3,11 +3,11 @@
  * another task of the service.
  */
 import { TASK_LABEL } from '../../../engine/labels.js';
-import { canaryPhase } from '../../../model/service/canary.js';
-import { servedRoutes } from '../../../model/route/hosts.js';
+import { getCanaryPhase } from '../../../model/service/canary.js';
+import { getServedRoutes } from '../../../model/route/hosts.js';
 import { leadsToTasks } from '../../../model/route/ports.js';
 import { isPromoting, isRelocating } from '../../../model/volume/activity.js';
-import { volumesUsedBy } from '../../../model/volume/binding.js';
+import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
@@ -68,9 +68,9 @@ export class StrandedTrafficRule {
       if (!service || state !== 'running' || task.desired_state !== 'running' || task.status.withdrawn) return [];
       if (elsewhere.some((other) => other.state === 'running' && other.labels[SERVICE_LABEL] === service.id)) return [];
       // A release may take the traffic from a task that is still wanted.
-      if (task.canary || canaryPhase(service) !== undefined) return [];
+      if (task.canary || getCanaryPhase(service) !== undefined) return [];
       // Its writes would be lost once a standby or a backup has begun to take the place of its data.
-      if (volumesUsedBy(task, view).some((volume) => isPromoting(volume) || isRelocating(volume))) return [];
+      if (listVolumesUsedByTask(task, view).some((volume) => isPromoting(volume) || isRelocating(volume))) return [];
       return service.spec.mode.global || this.#isPinned(task) ? { task, service } : [];
     });
   }
@@ -99,6 +99,6 @@ function listExpected({ id, networks }: Task, service: Service, client: Host): s
   const shared = networks.filter(({ network_id }) => own.some((endpoint) => endpoint.network_id === network_id));
   return [
     ...shared.map(({ network_id }) => `the endpoint ${id}/${network_id}`),
-    ...(servedRoutes(service).some(leadsToTasks) ? [`the target ${id}`] : []),
+    ...(getServedRoutes(service).some(leadsToTasks) ? [`the target ${id}`] : []),
   ];
 }

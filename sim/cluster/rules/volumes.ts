@@ -1,9 +1,9 @@
 /** Tasks obey the records of volumes. Whether those are right about the data is for ledger.ts to say. */
 import { parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import type { Commit, StoreView } from '../../../manager/store/types.js';
-import { isAtLeast, isTerminal, isWanted } from '../../../model/task/state.js';
-import { copyOn } from '../../../model/volume/copies.js';
-import { volumeNamesOf } from '../../../model/volume/names.js';
+import { isAtLeast, isTerminal, isDesiredToRun } from '../../../model/task/state.js';
+import { findCopyOnNode } from '../../../model/volume/copies.js';
+import { listStableVolumeNames } from '../../../model/volume/names.js';
 import type { Task, Volume } from '../../../proto/types.js';
 import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
@@ -31,7 +31,7 @@ export class VolumeRules {
     for (const event of events) {
       if (event.kind === 'volume' && event.action !== 'remove') {
         const { object: volume } = event;
-        rule(!copyOn(volume, volume.node_id), 'one true copy', () => JSON.stringify(volume));
+        rule(!findCopyOnNode(volume, volume.node_id), 'one true copy', () => JSON.stringify(volume));
       } else if (event.kind === 'service' && event.action === 'update') {
         if (hasOwnCopies(event.old.spec)) this.#spreadUntil.set(event.object.id, this.#clock.now());
       } else if (event.kind === 'task' && event.action === 'update' && isPlaced(event.object) && !isPlaced(event.old)) {
@@ -60,7 +60,12 @@ export class VolumeRules {
 
   #checkStale(view: StoreView, volume: Volume): void {
     for (const task of view.tasks.byVolume(volume.name)) {
-      if (!isWanted(task) || isTerminal(task.status.state) || copyOn(volume, task.node_id)?.state !== 'stale') continue;
+      if (
+        !isDesiredToRun(task) ||
+        isTerminal(task.status.state) ||
+        findCopyOnNode(volume, task.node_id)?.state !== 'stale'
+      )
+        continue;
       if (!isBound(task, volume, view)) continue;
       const commits = (this.#overdue.get(task.id) ?? 0) + 1;
       this.#overdue.set(task.id, commits);
@@ -70,13 +75,13 @@ export class VolumeRules {
 }
 
 function checkAssignment(view: StoreView, task: Task, wasSpread: boolean): void {
-  for (const name of volumeNamesOf(task)) {
+  for (const name of listStableVolumeNames(task)) {
     if (isSpread(task, name, view) || (name === DATA && wasSpread)) continue;
     if (name === SEEDED_FOLDER && [...view.volumes.byName(name)].length === 0) continue; // no write is known yet
     const volume = [...view.volumes.byName(name)].find((each) => isBound(task, each, view));
     rule(volume?.survey === 'done' && !volume.hold, 'volumes are ready', () => `${told(task)} was placed too early`);
     const isAllowed =
-      volume.node_id === task.node_id || (name === LOOSE && copyOn(volume, task.node_id)?.state === 'split');
+      volume.node_id === task.node_id || (name === LOOSE && findCopyOnNode(volume, task.node_id)?.state === 'split');
     rule(isAllowed, 'no stale copy', () => `${told(task)} was placed, but ${name} is on ${volume.node_id}`);
   }
 }

@@ -5,8 +5,8 @@ import type { Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import type { Commit } from '../../../manager/store/types.js';
 import { callAs, whole } from '../../../manager/testing/roles.js';
-import type { Call } from '../../../model/cluster-api.js';
-import { lastRequested } from '../../../model/revision/stack-history.js';
+import type { ClusterCall } from '../../../model/cluster-api.js';
+import { findLastRequestedRevision } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { Dice } from '../../dice.js';
 import { ClusterClock } from '../clock.js';
@@ -61,8 +61,8 @@ export class Table {
   }
 
   /** Makes a call, and lets its effects happen. Returns the refusal, or "". */
-  async turn(call: Call, method: string, request: object): Promise<string> {
-    const send = Reflect.get(this.api, method) as (request: object, call: Call) => Promise<unknown>;
+  async turn(call: ClusterCall, method: string, request: object): Promise<string> {
+    const send = Reflect.get(this.api, method) as (request: object, call: ClusterCall) => Promise<unknown>;
     let refusal = '';
     send(whole(method, request), call).catch((error: unknown) => {
       if (error instanceof SwarmError) refusal = error.message;
@@ -72,18 +72,18 @@ export class Table {
     return refusal;
   }
   /** `more`: further fields of the request. */
-  update(call: Call, spec: Pick<ServiceSpec, 'name'>, more = {}): Promise<string> {
+  update(call: ClusterCall, spec: Pick<ServiceSpec, 'name'>, more = {}): Promise<string> {
     const version = this.cluster.view.services.byName(spec.name)?.version.index;
     return this.turn(call, 'updateService', { ref: spec.name, version, spec, ...more });
   }
   /** Removes the stack's other services, as `--prune` does. */
-  deploy(call: Call, specs: readonly ServiceSpec[], more = {}): Promise<string> {
+  deploy(call: ClusterCall, specs: readonly ServiceSpec[], more = {}): Promise<string> {
     const { services, stackRevisions } = this.cluster.view;
     const live = [...services.byStack('shop')].map(({ spec }) => spec.name);
     return this.turn(call, 'deployStack', {
       stack: 'shop',
       id: `request-${++this.#requests}`,
-      follows: lastRequested(stackRevisions.byStack('shop'))?.request_id,
+      follows: findLastRequestedRevision(stackRevisions.byStack('shop'))?.request_id,
       services: specs.map((spec) => ({ spec })),
       remove_services: live.filter((name) => !specs.some((spec) => spec.name === name)),
       ...more,

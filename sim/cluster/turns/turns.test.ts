@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SERVICE_NAME_LABEL } from '../../../engine/labels.js';
 import { callAs, serviceOf } from '../../../manager/testing/roles.js';
-import type { Call } from '../../../model/cluster-api.js';
+import type { ClusterCall } from '../../../model/cluster-api.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { Dice } from '../../dice.js';
@@ -29,7 +29,7 @@ const ROLLS_BACK = { update_config: { failure_action: 'rollback' } } as const;
 const replicas = (count: number) => ({ mode: { replicated: { replicas: count } } });
 
 /** The variable BY says whose program it is. */
-function service(name: string, by: Call, container: ContainerSpecInput = {}, more: ServiceSpecInput = {}) {
+function service(name: string, by: ClusterCall, container: ContainerSpecInput = {}, more: ServiceSpecInput = {}) {
   const container_spec = { env: [by === ADMIN ? 'BY=admin' : 'BY=ci'], ...container };
   return serviceOf('shop', name, { ...more, task_template: { container_spec } });
 }
@@ -126,7 +126,7 @@ test("turns: a holder's task does not get a default runtime that hands out GPUs"
 });
 
 /** Returns what was done, and the refusal. */
-async function anyTurn(table: Table, dice: Dice, by: Call): Promise<[what: string, refusal: string]> {
+async function anyTurn(table: Table, dice: Dice, by: ClusterCall): Promise<[what: string, refusal: string]> {
   const { view } = table.cluster;
   const anySpec = (name: string) => {
     const power = dice.chance(by === ADMIN ? 400 : 50) ? dice.pick(POWERS) : dice.pick([{}, FILES]);

@@ -5,14 +5,14 @@ import type {
   CreateNetworkRequestInput,
 } from '../../../proto/gen/swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequest, CreateSecretRequestInput } from '../../../proto/gen/swarm/v1/CreateSecretRequest.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import type { Node } from '../../../proto/types.js';
 import type { Cluster } from '../cluster.js';
 import type { Surroundings } from '../surroundings.js';
 import { ask } from './ask.js';
 
-const networks = codec<CreateNetworkRequestInput, CreateNetworkRequest>('CreateNetworkRequest');
-const secrets = codec<CreateSecretRequestInput, CreateSecretRequest>('CreateSecretRequest');
+const networks = getCodec<CreateNetworkRequestInput, CreateNetworkRequest>('CreateNetworkRequest');
+const secrets = getCodec<CreateSecretRequestInput, CreateSecretRequest>('CreateSecretRequest');
 
 const SETTINGS: readonly Partial<Node['spec']>[] = [
   { availability: 'active', down_after: 0 },

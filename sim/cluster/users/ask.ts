@@ -1,11 +1,11 @@
 import type { Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
-import type { Call } from '../../../model/cluster-api.js';
+import type { ClusterCall } from '../../../model/cluster-api.js';
 import type { Surroundings } from '../surroundings.js';
 
 /** `unknown`: the request may have taken effect. */
 export type Answer = 'done' | 'refused' | 'unknown';
-type Request = (call: Call) => Promise<unknown>;
+type Request = (call: ClusterCall) => Promise<unknown>;
 
 /** A manager that was killed never answers. */
 const PATIENCE: Millis = 20_000;

@@ -1,8 +1,8 @@
 /** Simulates the user who works on volumes. The ledger learns each command that gives up data. */
 import { hasCode } from '../../../lib/errors.js';
-import type { Call, ClusterApi } from '../../../model/cluster-api.js';
-import { doubtKinds } from '../../../model/volume/doubts.js';
-import { exactRef } from '../../../model/volume/names.js';
+import type { ClusterCall, ClusterApi } from '../../../model/cluster-api.js';
+import { listDoubtKinds } from '../../../model/volume/doubts.js';
+import { formatExactVolumeRef } from '../../../model/volume/names.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import type { Cluster } from '../cluster.js';
 import type { Host } from '../host/host.js';
@@ -47,12 +47,12 @@ export class DataOwner {
 
   /** Without `to`, the managers choose. */
   move(volume: Volume, to?: Host): Promise<Answer> {
-    const request = { ref: exactRef(volume), node: to?.id ?? '', max_pause: 0 };
+    const request = { ref: formatExactVolumeRef(volume), node: to?.id ?? '', max_pause: 0 };
     return this.#ask(`move ${volume.id} ${request.node}`, (api, call) => api.moveVolume(request, call));
   }
   backUp(volume: Volume): Promise<Answer> {
     return this.#ask(`back up ${volume.id}`, (api, call) =>
-      api.backupVolume({ ref: exactRef(volume), accept: false }, call),
+      api.backupVolume({ ref: formatExactVolumeRef(volume), accept: false }, call),
     );
   }
   restore(volume: Volume, { replace }: { replace: boolean }): Promise<Answer> {
@@ -60,7 +60,7 @@ export class DataOwner {
     const isUp = (this.#cluster.view.nodes.get(volume.node_id)?.status.state ?? 'down') !== 'down';
     // The command asks for consent only if the node is up.
     const request = {
-      ref: exactRef(volume),
+      ref: formatExactVolumeRef(volume),
       node: '',
       backup: null,
       before_revision: 0,
@@ -75,7 +75,7 @@ export class DataOwner {
   }
   /** Without `host`: `--empty`. */
   use(volume: Volume, host: Host | undefined): Promise<Answer> {
-    const request = { ref: exactRef(volume), node: host?.id ?? '' };
+    const request = { ref: formatExactVolumeRef(volume), node: host?.id ?? '' };
     const markOf = (): string | undefined => host?.disk.volumes.get(volume.name)?.mark;
     const mark = markOf();
     let hasNoEffect = false;
@@ -157,7 +157,7 @@ export class DataOwner {
     const home = members.find(({ id }) => id === node_id);
     const others = members.filter(({ id }) => copies.some((copy) => copy.node_id === id && copy.name === ''));
     const isLost = in_use && has_data && (missing !== 'present' || !view.nodes.get(node_id));
-    const isSplit = doubtKinds(volume).includes('split');
+    const isSplit = listDoubtKinds(volume).includes('split');
     const needsNode = in_use && !home && others.length === members.length;
     if (!isLost && !isSplit && !needsNode) return undefined;
     if (!isLost && home && dice.chance(700)) return this.use(volume, home);
@@ -172,7 +172,7 @@ export class DataOwner {
       : dice.pick(ways)();
   }
 
-  #ask(what: string, request: (api: ClusterApi, call: Call) => Promise<unknown>): Promise<Answer> {
+  #ask(what: string, request: (api: ClusterApi, call: ClusterCall) => Promise<unknown>): Promise<Answer> {
     const { managers } = this.#cluster;
     if (managers.length === 0) return Promise.resolve('refused');
     const { api } = this.#around.dice.pick(managers);

@@ -4,12 +4,12 @@
  */
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import type { Call, ClusterApi } from '../../../model/cluster-api.js';
+import type { ClusterCall, ClusterApi } from '../../../model/cluster-api.js';
 import type {
   UpdateServiceRequest,
   UpdateServiceRequestInput,
 } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import { makeBackupTarget } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import type { Cluster } from '../cluster.js';
@@ -21,7 +21,7 @@ import type { DataOwner } from './data-owner.js';
 import type { HostAdmin } from './host-admin.js';
 import { DATA, DATABASE, VAULT, type Specs } from './specs.js';
 
-const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
+const updates = getCodec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 /** By then, a node that is away counts as down. */
 const DOWN: Millis = 20_000;
 
@@ -221,7 +221,7 @@ export class Database {
     const request = updates.canonical({ ref: service.id, version: service.version.index, ...change });
     await this.#ask(what, (api, call) => api.updateService(request, call));
   }
-  async #ask(what: string, request: (api: ClusterApi, call: Call) => Promise<unknown>): Promise<void> {
+  async #ask(what: string, request: (api: ClusterApi, call: ClusterCall) => Promise<unknown>): Promise<void> {
     const { leader, managers } = this.#helps.cluster;
     const api = (leader?.manager ?? managers[0])?.api;
     if (api) await askAndWait(this.#around, what, (call) => request(api, call));

@@ -1,5 +1,5 @@
 /** Simulates the user at the hosts' consoles, who lets them leave and join again, and restores the managers. */
-import { gathered, type Pieces } from '../../../lib/pieces.js';
+import { collectPieces, type Pieces } from '../../../lib/pieces.js';
 import { MemoryStore } from '../../../manager/store/memory-store.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { Cluster } from '../cluster.js';
@@ -72,7 +72,7 @@ export class HostAdmin {
       const store = this.#leadersStore();
       if (!store) return;
       this.#around.trace('user: back up the managers');
-      this.#backup = { index: store.view.index, data: await gathered(store.snapshot()) };
+      this.#backup = { index: store.view.index, data: await collectPieces(store.snapshot()) };
     });
   }
   /** Restores the last backup, on a host that it knows. */

@@ -1,23 +1,27 @@
 /** Simulates the users who ship the shop: they deploy, promote and go back. Some releases have a flaw. */
 import type { Manager } from '../../../manager/manager.js';
-import { missingMigrations } from '../../../model/revision/missing-migrations.js';
-import { isUnderWay, lastRequested, rollbackTarget } from '../../../model/revision/stack-history.js';
-import { awaitsPromotion } from '../../../model/service/canary.js';
+import { listMissingMigrationWarnings } from '../../../model/revision/missing-migrations.js';
+import {
+  isRevisionInProgress,
+  findLastRequestedRevision,
+  findRollbackTarget,
+} from '../../../model/revision/stack-history.js';
+import { isAwaitingPromotion } from '../../../model/service/canary.js';
 import type { DeployStackRequest, DeployStackRequestInput } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type {
   UpdateServiceRequest,
   UpdateServiceRequestInput,
 } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import type { Service } from '../../../proto/types.js';
 import type { ReleaseRules } from '../rules/releases.js';
 import { MIGRATE, releaseOf, shopRelease, STACK, WEB, WORKER, type Flaw } from './shop.js';
 import type { Surroundings } from '../surroundings.js';
 import { ask } from './ask.js';
 
-const deploys = codec<DeployStackRequestInput, DeployStackRequest>('DeployStackRequest');
-const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
+const deploys = getCodec<DeployStackRequestInput, DeployStackRequest>('DeployStackRequest');
+const updates = getCodec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 const FLAWS: readonly Flaw[] = ['migration', 'migration', 'broken:1', 'missing:1', 'crashes:1'];
 
 export class ReleaseTeam {
@@ -40,10 +44,10 @@ export class ReleaseTeam {
     const { dice } = this.#around;
     const { view } = manager.probe.store;
     const [web, migrate] = [view.services.byName(WEB), view.services.byName(MIGRATE)];
-    if (web && awaitsPromotion(web) && dice.chance(500)) return this.#promote(manager, web);
+    if (web && isAwaitingPromotion(web) && dice.chance(500)) return this.#promote(manager, web);
     if (web && migrate && this.#isHandsOn && dice.chance(300)) return this.#changeByHand(manager, web, migrate);
     // Most users wait for the end of their deploy.
-    if (view.stackRevisions.byStack(STACK).some(isUnderWay) && dice.chance(800)) return;
+    if (view.stackRevisions.byStack(STACK).some(isRevisionInProgress) && dice.chance(800)) return;
     if (web && dice.chance(200)) return this.#rollBack(manager);
     if (web && dice.chance(100)) return this.#deploy(manager, this.#last, 'deploy the same again');
     this.#ship(manager, dice.chance(500) ? 'none' : dice.pick(FLAWS));
@@ -56,7 +60,7 @@ export class ReleaseTeam {
   /** Promotes the canaries that hold. */
   promote(manager: Manager): void {
     const web = manager.probe.store.view.services.byName(WEB);
-    if (web && awaitsPromotion(web)) this.#promote(manager, web);
+    if (web && isAwaitingPromotion(web)) this.#promote(manager, web);
   }
 
   #ship(manager: Manager, flaw: Flaw): void {
@@ -76,9 +80,9 @@ export class ReleaseTeam {
     const { dice } = this.#around;
     const history = manager.probe.store.view.stackRevisions.byStack(STACK);
     if (history.length === 0) return;
-    const target = dice.chance(700) ? rollbackTarget(history) : dice.pick(history);
+    const target = dice.chance(700) ? findRollbackTarget(history) : dice.pick(history);
     if (!target || target.services.length === 0) return;
-    if (missingMigrations(target, history).length > 0)
+    if (listMissingMigrationWarnings(target, history).length > 0)
       for (const { task_template } of target.services) this.#rules.noteWarning(releaseOf(task_template));
     this.#request(manager, target.services, { restores: target.number }, `roll back to revision ${target.number}`);
   }
@@ -87,7 +91,7 @@ export class ReleaseTeam {
     const request = deploys.canonical({
       stack: STACK,
       id: `request-${++this.#requests}`,
-      follows: lastRequested(view.stackRevisions.byStack(STACK))?.request_id ?? '',
+      follows: findLastRequestedRevision(view.stackRevisions.byStack(STACK))?.request_id ?? '',
       remove_services: specs.some(({ name }) => name === WORKER) ? [] : [WORKER],
       services: specs.map((spec) => ({ spec })),
       ...more,

@@ -6,13 +6,13 @@ import type {
   UpdateServiceRequest,
   UpdateServiceRequestInput,
 } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
-import { codec } from '../../../proto/messages.js';
+import { getCodec } from '../../../proto/messages.js';
 import type { Service } from '../../../proto/types.js';
 import type { Surroundings } from '../surroundings.js';
 import { ask } from './ask.js';
 import { DATABASE, hasHostPort, inShort, nodesIn, SELDOM, SITE, SOUND, type Specs } from './specs.js';
 
-export const updates = codec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
+export const updates = getCodec<UpdateServiceRequestInput, UpdateServiceRequest>('UpdateServiceRequest');
 
 export class Workload {
   readonly #around: Surroundings;

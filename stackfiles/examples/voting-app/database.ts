@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import pg from 'pg';
-import type { Counts, Vote } from './ballot.js';
+import type { VoteCounts, CastVote } from './ballot.js';
 
-const QUERY_MS = 3000;
+const QUERY_TIMEOUT_MS = 3000;
 const UNDEFINED_TABLE = '42P01'; // PostgreSQL, appendix A
 
 /** Opens connections to the database when they are needed. The password is in the file of the mounted secret. */
@@ -13,8 +13,8 @@ export function openDatabase(): pg.Pool {
     database: 'voting',
     password: () => readFileSync(process.env['DB_PASSWORD_FILE'] ?? '/run/secrets/db_password', 'utf8').trim(),
     max: 4,
-    connectionTimeoutMillis: QUERY_MS,
-    query_timeout: QUERY_MS,
+    connectionTimeoutMillis: QUERY_TIMEOUT_MS,
+    query_timeout: QUERY_TIMEOUT_MS,
     keepAlive: true,
   });
   pool.on('error', (error) => console.error(`database: ${error.message}`)); // an idle connection failed
@@ -30,7 +30,7 @@ export async function createTable(pool: pg.Pool): Promise<void> {
 /**
  * Stores votes of different voters. A vote is ignored if it is stored already, or if a later vote of the same voter is.
  */
-export async function write(pool: pg.Pool, votes: readonly Vote[]): Promise<void> {
+export async function storeVotes(pool: pg.Pool, votes: readonly CastVote[]): Promise<void> {
   const columns = [votes.map(({ voter }) => voter), votes.map(({ choice }) => choice), votes.map(({ at }) => at)];
   await pool.query(
     `INSERT INTO votes (voter, choice, at) SELECT * FROM unnest($1::text[], $2::text[], $3::bigint[])
@@ -40,8 +40,8 @@ export async function write(pool: pg.Pool, votes: readonly Vote[]): Promise<void
 }
 
 /** Returns the current counts. They are zero until the first worker has created the table. */
-export async function count(pool: pg.Pool): Promise<Counts> {
-  const counts: Counts = { a: 0, b: 0 };
+export async function countVotes(pool: pg.Pool): Promise<VoteCounts> {
+  const counts: VoteCounts = { a: 0, b: 0 };
   try {
     const { rows } = await pool.query<{ choice: string; count: number }>(
       'SELECT choice, count(*)::int AS count FROM votes GROUP BY choice',

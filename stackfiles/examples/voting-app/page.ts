@@ -1,11 +1,11 @@
-import type { Choice, Counts, Options } from './ballot.js';
-import { shares } from './ballot.js';
-import type { Served } from './serve.js';
+import type { VoteChoice, VoteCounts, ChoiceLabels } from './ballot.js';
+import { computeShares } from './ballot.js';
+import type { ResponderInfo } from './serve.js';
 
 /** Renders the voting page and the result page as HTML. All untrusted text is escaped. */
 
 const ESCAPES: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' };
-export const escape = (text: string): string => text.replace(/[&<>"']/g, (character) => ESCAPES[character] ?? '');
+export const escapeHtml = (text: string): string => text.replace(/[&<>"']/g, (character) => ESCAPES[character] ?? '');
 
 const STYLE = `
   :root { color-scheme: light dark; --a: #0f766e; --b: #b45309; --line: color-mix(in srgb, currentColor 25%, transparent); }
@@ -26,13 +26,13 @@ const STYLE = `
   footer { padding: 1rem 1.5rem; border-top: 1px solid var(--line); font-size: 0.875rem; text-align: center; }
   code { font-size: 0.95em; }`;
 
-function page(title: string, main: string, { container, version, client }: Served): string {
+function renderPage(title: string, main: string, { container, version, client }: ResponderInfo): string {
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escape(title)}</title>
+<title>${escapeHtml(title)}</title>
 <style>${STYLE}
 </style>
 </head>
@@ -40,29 +40,29 @@ function page(title: string, main: string, { container, version, client }: Serve
 <main>
 ${main}
 </main>
-<footer>Answered by <code>${escape(container)}</code>, version ${escape(version)}. You come from <code>${escape(client)}</code>.</footer>
+<footer>Answered by <code>${escapeHtml(container)}</code>, version ${escapeHtml(version)}. You come from <code>${escapeHtml(client)}</code>.</footer>
 </body>
 </html>
 `;
 }
 
 /** Returns the page for voting. `chosen`: this voter's current choice. */
-export function votePage(options: Options, chosen: Choice | undefined, served: Served): string {
-  const button = (choice: Choice): string =>
-    `<button class="${choice}" name="vote" value="${choice}" aria-pressed="${choice === chosen}">${escape(options[choice])}</button>`;
+export function renderVotePage(options: ChoiceLabels, chosen: VoteChoice | undefined, info: ResponderInfo): string {
+  const renderButton = (choice: VoteChoice): string =>
+    `<button class="${choice}" name="vote" value="${choice}" aria-pressed="${choice === chosen}">${escapeHtml(options[choice])}</button>`;
   const title = `${options.a} or ${options.b}?`;
-  const hint = chosen ? `Your vote: ${escape(options[chosen])}. You may change it.` : 'One vote each.';
-  const main = `<h1>${escape(title)}</h1>
+  const hint = chosen ? `Your vote: ${escapeHtml(options[chosen])}. You may change it.` : 'One vote each.';
+  const main = `<h1>${escapeHtml(title)}</h1>
 <form method="post" action="/">
-${button('a')}
-${button('b')}
+${renderButton('a')}
+${renderButton('b')}
 </form>
 <p role="status">${hint}</p>`;
-  return page(title, main, served);
+  return renderPage(title, main, info);
 }
 
 /** Browser script that shows the counts whenever the server sends them. */
-const LIVE = `
+const LIVE_UPDATE_SCRIPT = `
   new EventSource('/events').onmessage = ({ data }) => {
     const { counts, shares } = JSON.parse(data);
     for (const choice of ['a', 'b']) {
@@ -73,18 +73,18 @@ const LIVE = `
   };`;
 
 /** Returns the page with the current result. */
-export function resultPage(options: Options, counts: Counts, served: Served): string {
-  const share = shares(counts);
-  const row = (choice: Choice): string =>
-    `<dt>${escape(options[choice])} <span id="count-${choice}">${share[choice]} % (${counts[choice]})</span></dt>
+export function renderResultPage(options: ChoiceLabels, counts: VoteCounts, info: ResponderInfo): string {
+  const share = computeShares(counts);
+  const renderRow = (choice: VoteChoice): string =>
+    `<dt>${escapeHtml(options[choice])} <span id="count-${choice}">${share[choice]} % (${counts[choice]})</span></dt>
 <dd><div class="${choice}" id="bar-${choice}" style="width: ${share[choice]}%"></div></dd>`;
-  const main = `<h1>${escape(options.a)} or ${escape(options.b)}?</h1>
+  const main = `<h1>${escapeHtml(options.a)} or ${escapeHtml(options.b)}?</h1>
 <dl>
-${row('a')}
-${row('b')}
+${renderRow('a')}
+${renderRow('b')}
 </dl>
 <p><span id="total">${counts.a + counts.b}</span> votes so far.</p>
-<script>${LIVE}
+<script>${LIVE_UPDATE_SCRIPT}
 </script>`;
-  return page(`Result: ${options.a} or ${options.b}`, main, served);
+  return renderPage(`Result: ${options.a} or ${options.b}`, main, info);
 }

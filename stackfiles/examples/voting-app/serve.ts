@@ -6,13 +6,17 @@ import { hostname } from 'node:os';
 /**
  * Shown at the foot of a page and in the headers: which container answered, its version, and the client that it saw.
  */
-export interface Served {
+export interface ResponderInfo {
   container: string;
   version: string;
   client: string;
 }
 
-export type Handler = (request: IncomingMessage, response: ServerResponse, served: Served) => void | Promise<void>;
+export type VotingAppHandler = (
+  request: IncomingMessage,
+  response: ServerResponse,
+  info: ResponderInfo,
+) => void | Promise<void>;
 
 const PORT = 80;
 /** How long the server accepts requests after SIGTERM, so that clients that have just connected are served too. */
@@ -22,17 +26,17 @@ const DRAIN_MS = 500;
  * Serves until SIGTERM, then finishes the open requests. Calls `onShutdown` before that, to end responses that never
  * end by themselves.
  */
-export function serve(handler: Handler, ending: () => void = () => undefined): void {
+export function serve(handler: VotingAppHandler, onShutdown: () => void = () => undefined): void {
   const container = process.env['TASK'] || hostname();
   const version = process.env['VERSION'] ?? '1';
-  let draining = false;
-  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+  let isDraining = false;
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const client = (request.socket.remoteAddress ?? '').replace(/^::ffff:/, '');
     response.setHeader('x-server', container);
     response.setHeader('x-version', version);
     response.setHeader('x-client', client);
     response.setHeader('cache-control', 'no-store');
-    if (draining) response.setHeader('connection', 'close');
+    if (isDraining) response.setHeader('connection', 'close');
     try {
       if (request.url === '/health') send(response, 200, 'text/plain', 'fine\n');
       else await handler(request, response, { container, version, client });
@@ -42,13 +46,13 @@ export function serve(handler: Handler, ending: () => void = () => undefined): v
       else send(response, 503, 'text/plain', 'Something this service needs does not answer. Try again in a moment.\n');
     }
   };
-  const server = createServer((request, response) => void answer(request, response));
+  const server = createServer((request, response) => void respond(request, response));
   server.listen(PORT, () => console.log(`version ${version} serves port ${PORT}`));
   process.once('SIGTERM', () => {
-    draining = true;
+    isDraining = true;
     console.log('finishing what has begun');
     setTimeout(() => {
-      ending();
+      onShutdown();
       server.close(() => process.exit());
     }, DRAIN_MS);
   });

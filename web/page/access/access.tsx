@@ -1,33 +1,33 @@
 /** The Access view: lists who may use the web UI, and shows how to invite somebody. */
 import './access.css';
 import { Users } from 'lucide-preact';
-import type { Access, Holder } from '../../protocol/access.js';
-import { ActionButton } from '../actions/act.js';
-import { useAnswer } from '../link/calls.js';
+import type { AccessOverview, AccessEntry } from '../../protocol/access.js';
+import { ActionButton } from '../actions/action-button.js';
+import { useServerCall } from '../link/calls.js';
 import { Card, View } from '../ui/layout.js';
-import { Answered, Empty } from '../ui/states.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
 import { Notice, Tag } from '../ui/status.js';
-import { Table, type Column } from '../ui/table.js';
-import { Ago, Sentence } from '../ui/text.js';
+import { DataTable, type DataTableColumn } from '../ui/table.js';
+import { RelativeTime, Sentence } from '../ui/text.js';
 import { Invite } from './invite.js';
 
 export function AccessView() {
-  const answer = useAnswer('access', {});
+  const response = useServerCall('access', {});
   return (
-    <View title="Access" about="There are no passwords. A link signs in one browser, under a name and with a role.">
-      <Answered answer={answer} lines={6}>
+    <View title="Access" subtitle="There are no passwords. A link signs in one browser, under a name and with a role.">
+      <WithResponse response={response} lines={6}>
         {(access) => (
           <div class="access-parts">
-            <Holders {...access} />
+            <SignInList {...access} />
             <Invite {...access} />
           </div>
         )}
-      </Answered>
+      </WithResponse>
     </View>
   );
 }
 
-const Holders = ({ holders, teamFailure }: Access) => (
+const SignInList = ({ holders, teamFailure }: AccessOverview) => (
   <div class="column">
     {teamFailure !== null && (
       <Notice tone="warn">
@@ -36,42 +36,48 @@ const Holders = ({ holders, teamFailure }: Access) => (
     )}
     <Card title="Sign-ins" isFlush>
       {holders.length === 0 ? (
-        <Empty icon={Users} title="Nobody is signed in" />
+        <EmptyState icon={Users} title="Nobody is signed in" />
       ) : (
-        <Table label="Sign-ins" columns={COLUMNS} rows={holders} keyOf={({ id }) => id} />
+        <DataTable label="Sign-ins" columns={COLUMNS} rows={holders} getKey={({ id }) => id} />
       )}
     </Card>
   </div>
 );
 
-const KINDS = { local: 'sign-in of', team: 'sign-in of', invited: 'link for', certificate: 'certificate of' };
+const STATE_PHRASES = { local: 'sign-in of', team: 'sign-in of', invited: 'link for', certificate: 'certificate of' };
 
-const COLUMNS: readonly Column<Holder>[] = [
-  { header: 'Name', cell: (holder) => <Who {...holder} /> },
+const COLUMNS: readonly DataTableColumn<AccessEntry>[] = [
+  { header: 'Name', cell: (holder) => <HolderName {...holder} /> },
   { header: 'Role', class: 'access-role', cell: ({ role }) => <Tag>{role}</Tag> },
   {
     header: 'Signed in',
     class: 'wide-only',
-    cell: ({ state, since }) => (state === 'invited' ? <span class="soft">not yet</span> : <Ago time={since} />),
+    cell: ({ state, since }) =>
+      state === 'invited' ? <span class="soft">not yet</span> : <RelativeTime time={since} />,
   },
   {
     header: 'Expires',
-    cell: ({ until }) => (until === null ? <span class="soft">when swarm&nbsp;ui exits</span> : <Ago time={until} />),
+    cell: ({ until }) =>
+      until === null ? <span class="soft">when swarm&nbsp;ui exits</span> : <RelativeTime time={until} />,
   },
   {
     header: 'Actions',
     class: 'actions',
     cell: ({ id, name, state }) => (
-      <ActionButton look="quiet" label={`End the ${KINDS[state]} ${name}`} action={{ kind: 'end-sign-in', id }}>
+      <ActionButton
+        variant="quiet"
+        label={`End the ${STATE_PHRASES[state]} ${name}`}
+        action={{ kind: 'end-sign-in', id }}
+      >
         End
       </ActionButton>
     ),
   },
 ];
 
-function Who({ name, stacks, state, invitedBy, isOwn }: Holder) {
+function HolderName({ name, stacks, state, invitedBy, isOwn }: AccessEntry) {
   const origin = state === 'local' ? 'at this swarm ui' : invitedBy && `invited by ${invitedBy}`;
-  const remarks = [
+  const details = [
     isOwn && 'this browser',
     state === 'invited' && 'unused link',
     state === 'certificate' && 'certificate',
@@ -81,7 +87,7 @@ function Who({ name, stacks, state, invitedBy, isOwn }: Holder) {
   return (
     <div class="access-who">
       <bdi>{name}</bdi>
-      <span class="soft small">{remarks.join(' · ')}</span>
+      <span class="soft small">{details.join(' · ')}</span>
     </div>
   );
 }

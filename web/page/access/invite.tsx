@@ -5,11 +5,11 @@
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import type { Access } from '../../protocol/access.js';
+import type { AccessOverview } from '../../protocol/access.js';
 import type { Role } from '../../protocol/messages.js';
-import { Choice } from '../ui/button.js';
-import { Card, Field } from '../ui/layout.js';
-import { Command } from '../ui/text.js';
+import { SegmentedControl } from '../ui/button.js';
+import { Card, FormField } from '../ui/layout.js';
+import { CopyableCommand } from '../ui/text.js';
 
 const ROLES = [
   ['view', 'View'],
@@ -17,22 +17,22 @@ const ROLES = [
   ['admin', 'Admin'],
 ] as const;
 
-const MEANINGS: Record<Role, string> = {
+const ROLE_DESCRIPTIONS: Record<Role, string> = {
   view: 'Can read everything, including logs, except environment values, configs and tokens. Cannot open terminals.',
   deploy: 'Can also deploy, scale and roll back the stacks that you name, as long as their services stay within them.',
   admin: 'Can change everything and open terminals. This is equivalent to root on every node.',
 };
 
-export function Invite({ origins, isLocal }: Access) {
+export function Invite({ origins, isLocal }: AccessOverview) {
   const [name, setName] = useState('');
   const [role, setRole] = useState<Role>('view');
-  const isServed = origins.length > 0 || !isLocal;
+  const isServedByManagers = origins.length > 0 || !isLocal;
   return (
     <Card title="Invite somebody">
       <div class="column">
-        {!isServed && <NotServed />}
+        {!isServedByManagers && <NotServedNotice />}
         <div class="access-form">
-          <Field label="Name">
+          <FormField label="Name">
             <input
               type="text"
               placeholder="ana"
@@ -43,13 +43,13 @@ export function Invite({ origins, isLocal }: Access) {
               value={name}
               onInput={({ currentTarget }) => setName(currentTarget.value)}
             />
-          </Field>
-          <Choice label="Role" value={role} options={ROLES} onChange={setRole} />
+          </FormField>
+          <SegmentedControl label="Role" value={role} options={ROLES} onChange={setRole} />
         </div>
-        <p class="access-meaning soft small">{MEANINGS[role]}</p>
+        <p class="access-meaning soft small">{ROLE_DESCRIPTIONS[role]}</p>
         <div class="column tight">
           <p>Run this on a manager. It prints a link that works once, within 10 minutes.</p>
-          <Command
+          <CopyableCommand
             text={`swarm ui token ${shellQuote(name.trim() || 'NAME')} --role ${role}${role === 'deploy' ? ' --stack STACK' : ''}`}
           />
         </div>
@@ -64,14 +64,14 @@ export function Invite({ origins, isLocal }: Access) {
   );
 }
 
-const NotServed = () => (
+const NotServedNotice = () => (
   <p>
     No manager serves the web UI yet. First start swarmd on the managers with{' '}
     <code class="inline">--ui 0.0.0.0:2443</code>.
   </p>
 );
 
-const Origins = ({ origins }: Pick<Access, 'origins'>) => (
+const Origins = ({ origins }: Pick<AccessOverview, 'origins'>) => (
   <p class="access-origins soft small">
     The shared web UI is at{' '}
     {origins.map((origin, index) => (

@@ -4,7 +4,7 @@ import { signal } from '@preact/signals';
 import { X } from 'lucide-preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';
-import { path } from '../address.js';
+import { currentPath } from '../router.js';
 import { clock } from '../link/time.js';
 import { Button, LinkButton } from '../ui/button.js';
 import { ToneIcon } from '../ui/status.js';
@@ -20,7 +20,7 @@ interface Confirmation {
 
 export const confirmation = signal<Confirmation | undefined>(undefined);
 
-const SHOWN_FOR: Millis = 10_000;
+const AUTO_DISMISS_MS: Millis = 10_000;
 
 const dismiss = (): void => (confirmation.value = undefined);
 
@@ -37,16 +37,19 @@ export function Confirmations() {
 function ConfirmationView({ shown }: { shown: Confirmation }) {
   const { tone, text, href } = shown;
   const [isPinned, setPinned] = useState(false);
-  useEffect(() => (tone === 'good' && !isPinned ? clock.after(SHOWN_FOR, dismiss) : undefined), [shown, isPinned]);
-  const [pin, release] = [(): void => setPinned(true), (): void => setPinned(false)];
+  useEffect(
+    () => (tone === 'good' && !isPinned ? clock.after(AUTO_DISMISS_MS, dismiss) : undefined),
+    [shown, isPinned],
+  );
+  const [pin, unpin] = [(): void => setPinned(true), (): void => setPinned(false)];
   return (
-    <div class="action-confirmation" onPointerEnter={pin} onPointerLeave={release} onFocusIn={pin} onFocusOut={release}>
+    <div class="action-confirmation" onPointerEnter={pin} onPointerLeave={unpin} onFocusIn={pin} onFocusOut={unpin}>
       <ToneIcon tone={tone} />
       <p>
         <Sentence text={text} />
       </p>
-      {href !== path.value && <LinkButton href={href}>{tone === 'good' ? 'Watch' : 'Details'}</LinkButton>}
-      <Button look="quiet" icon={X} label="Dismiss" onClick={dismiss} />
+      {href !== currentPath.value && <LinkButton href={href}>{tone === 'good' ? 'Watch' : 'Details'}</LinkButton>}
+      <Button variant="quiet" icon={X} label="Dismiss" onClick={dismiss} />
     </div>
   );
 }

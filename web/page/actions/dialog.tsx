@@ -3,31 +3,34 @@
  */
 import './dialog.css';
 import { useId, useLayoutEffect, useMemo } from 'preact/hooks';
-import type { Action, Outcome } from '../../protocol/actions.js';
-import { follow } from '../link/calls.js';
+import type { WebUiAction, ActionResult } from '../../protocol/actions.js';
+import { followCall } from '../link/calls.js';
 import { outage } from '../link/cluster.js';
-import { open, status } from '../link/connection.js';
+import { openCall, connectionStatus } from '../link/connection.js';
 import { clock } from '../link/time.js';
 import { Button } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
-import { Field } from '../ui/layout.js';
+import { FormField } from '../ui/layout.js';
 import { Loading } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 import { confirmation } from './confirmation.js';
-import { ActionFlow, type Flow, type Server, type Setback } from './flow.js';
-import { formOf } from './forms.js';
+import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } from './flow.js';
+import { getActionForm } from './forms.js';
 import { PlanView } from './plan.js';
 
-const server: Server = {
-  plan: (action, handlers) => follow('action.plan', () => action, handlers),
-  run: (action, basis, handlers) => void open('action.run', { action, basis }, handlers),
+const server: ActionServer = {
+  plan: (action, handlers) => followCall('action.plan', () => action, handlers),
+  run: (action, basis, handlers) => void openCall('action.run', { action, basis }, handlers),
 };
 
-export function ActionDialog({ action: first, onClose }: { action: Action; onClose: () => void }) {
+export function ActionDialog({ action: initialAction, onClose }: { action: WebUiAction; onClose: () => void }) {
   const id = useId();
   const flow = useMemo(
-    () => new ActionFlow(first, server, clock, (ended, isClosed) => tell(ended, isClosed, onClose)),
+    () =>
+      new ActionFlow(initialAction, server, clock, (finalState, isClosed) =>
+        reportResult(finalState, isClosed, onClose),
+      ),
     [],
   );
   useLayoutEffect(() => {
@@ -35,18 +38,18 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
     return () => flow.close();
   }, []);
   const state = flow.state.value;
-  const { action, phase, outcome } = state;
-  const { title, button, Fields, refusal } = formOf(action);
-  if (outcome?.secret) return <Secret outcome={outcome} onClose={onClose} />;
-  const isConnected = status.value.is === 'open';
+  const { action, phase, result } = state;
+  const { getTitle, getButtonLabel, Fields, validate } = getActionForm(action);
+  if (result?.secret) return <SigningSecretDialog result={result} onClose={onClose} />;
+  const isConnected = connectionStatus.value.is === 'open';
   const footer = (
     <>
-      <Button look="quiet" onClick={onClose}>
+      <Button variant="quiet" onClick={onClose}>
         {phase === 'running' ? 'Close' : 'Cancel'}
       </Button>
       {/* Focused unless a field takes the focus. `disabled` would drop the focus, hence `aria-disabled`. */}
       <Button
-        look="primary"
+        variant="primary"
         type="submit"
         form={id}
         autofocus
@@ -54,12 +57,12 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
         aria-busy={phase === 'running'}
         onKeyDown={ignoreRepeatedEnter}
       >
-        {button(action)}
+        {getButtonLabel(action)}
       </Button>
     </>
   );
   return (
-    <Dialog title={title(action)} onClose={onClose} footer={footer}>
+    <Dialog title={getTitle(action)} onClose={onClose} footer={footer}>
       <form
         id={id}
         class="action-form"
@@ -71,7 +74,7 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
       >
         {Fields && (
           <fieldset class="action-fields" aria-busy={phase === 'running'}>
-            <Fields action={action} onChange={(next) => flow.edit(next, refusal?.(next))} />
+            <Fields action={action} onChange={(next) => flow.edit(next, validate?.(next))} />
           </fieldset>
         )}
         <Notices state={state} isConnected={isConnected} />
@@ -80,7 +83,7 @@ export function ActionDialog({ action: first, onClose }: { action: Action; onClo
             <PlanView plan={state.plan} />
           </div>
         ) : (
-          state.refusal === undefined && isConnected && <Loading lines={5} />
+          state.planError === undefined && isConnected && <Loading lines={5} />
         )}
         <span class="unseen" role="status">
           {phase === 'running' ? 'Working' : phase === 'ready' && 'The plan is ready'}
@@ -96,30 +99,30 @@ function ignoreRepeatedEnter(event: KeyboardEvent): void {
 }
 
 /** Shows the result of a run as a toast, unless the dialog is still open and shows the result itself. */
-function tell({ action, outcome, setback }: Flow, isClosed: boolean, close: () => void): void {
-  const { title, watch } = formOf(action);
-  const href = watch(action);
-  if (outcome && !isClosed && outcome.secret) return;
-  if (outcome) {
+function reportResult({ action, result, runFailure }: ActionFlowState, isClosed: boolean, close: () => void): void {
+  const { getTitle, getResultUrl } = getActionForm(action);
+  const href = getResultUrl(action);
+  if (result && !isClosed && result.secret) return;
+  if (result) {
     if (!isClosed) close();
-    const secret = outcome.secret ? `. Its signing secret is not shown again: ${outcome.secret} ` : '';
-    confirmation.value = { tone: secret ? 'warn' : 'good', text: outcome.text + secret, href };
-  } else if (setback && isClosed) {
-    const isUnknown = setback.is === 'unknown';
-    const text = `${title(action)}: ${isUnknown ? 'it is not known whether this was done' : setback.message}`;
+    const secret = result.secret ? `. Its signing secret is not shown again: ${result.secret} ` : '';
+    confirmation.value = { tone: secret ? 'warn' : 'good', text: result.text + secret, href };
+  } else if (runFailure && isClosed) {
+    const isUnknown = runFailure.is === 'unknown';
+    const text = `${getTitle(action)}: ${isUnknown ? 'it is not known whether this was done' : runFailure.message}`;
     confirmation.value = { tone: isUnknown ? 'warn' : 'bad', text, href };
   }
 }
 
-function Notices({ state: { setback, refusal }, isConnected }: { state: Flow; isConnected: boolean }) {
+function Notices({ state: { runFailure, planError }, isConnected }: { state: ActionFlowState; isConnected: boolean }) {
   return (
     <div class="action-notices" role="alert">
-      {setback && <SetbackView setback={setback} />}
+      {runFailure && <RunFailureNotice runFailure={runFailure} />}
       {!isConnected ? (
         <Notice tone="warn">The connection to the server is lost. You can continue when it is back.</Notice>
-      ) : refusal !== undefined && refusal !== setback?.message ? (
+      ) : planError !== undefined && planError !== runFailure?.message ? (
         <Notice tone="bad">
-          <Sentence text={refusal} />
+          <Sentence text={planError} />
         </Notice>
       ) : (
         outage.value && (
@@ -132,7 +135,7 @@ function Notices({ state: { setback, refusal }, isConnected }: { state: Flow; is
   );
 }
 
-function SetbackView({ setback: { is, message } }: { setback: Setback }) {
+function RunFailureNotice({ runFailure: { is, message } }: { runFailure: RunFailure }) {
   switch (is) {
     case 'changed':
       return (
@@ -156,12 +159,12 @@ function SetbackView({ setback: { is, message } }: { setback: Setback }) {
   }
 }
 
-const Secret = ({ outcome: { text, secret }, onClose }: { outcome: Outcome; onClose: () => void }) => (
+const SigningSecretDialog = ({ result: { text, secret }, onClose }: { result: ActionResult; onClose: () => void }) => (
   <Dialog
     title="The channel is added"
     onClose={onClose}
     footer={
-      <Button look="primary" onClick={onClose}>
+      <Button variant="primary" onClick={onClose}>
         Done
       </Button>
     }
@@ -169,8 +172,8 @@ const Secret = ({ outcome: { text, secret }, onClose }: { outcome: Outcome; onCl
     <Notice tone="good">
       <Sentence text={text} />
     </Notice>
-    <Field label="Signing secret" hint="The receiver can check the signatures with it. It is not shown again.">
+    <FormField label="Signing secret" hint="The receiver can check the signatures with it. It is not shown again.">
       <input class="code" readOnly autofocus value={secret} onFocus={({ currentTarget }) => currentTarget.select()} />
-    </Field>
+    </FormField>
   </Dialog>
 );

@@ -2,26 +2,26 @@
 import { Minus, Plus } from 'lucide-preact';
 import type { InputHTMLAttributes } from 'preact';
 import { useId, useMemo, useState } from 'preact/hooks';
-import { naturalOrder } from '../../../lib/human.js';
-import type { ActionOf } from '../../protocol/actions.js';
-import type { ChannelKind } from '../../protocol/alerts.js';
+import { compareNaturally } from '../../../lib/human.js';
+import type { ActionByKind } from '../../protocol/actions.js';
+import type { AlertReceiverKind } from '../../protocol/alerts.js';
 import { RECEIVERS } from '../alerts/receivers.js';
 import { nodes, services } from '../link/cluster.js';
-import { Button, Choice } from '../ui/button.js';
-import { Field } from '../ui/layout.js';
-import { standingOfNode } from '../ui/standing.js';
+import { Button, SegmentedControl } from '../ui/button.js';
+import { FormField } from '../ui/layout.js';
+import { getNodeStatus } from '../ui/object-status.js';
 
-export interface FieldsProps<Asked> {
-  action: Asked;
-  onChange: (action: Asked) => void;
+export interface FieldsProps<TAction> {
+  action: TAction;
+  onChange: (action: TAction) => void;
 }
 
-type TextProps = { value: string; onText: (text: string) => void } & Pick<
+type TextInputProps = { value: string; onText: (text: string) => void } & Pick<
   InputHTMLAttributes<HTMLInputElement>,
   'id' | 'class' | 'autofocus' | 'placeholder' | 'required' | 'inputMode' | 'onFocus' | 'onKeyDown'
 >;
 
-const Text = ({ onText, ...attributes }: TextProps) => (
+const TextInput = ({ onText, ...attributes }: TextInputProps) => (
   <input
     autocomplete="off"
     autocapitalize="off"
@@ -31,28 +31,28 @@ const Text = ({ onText, ...attributes }: TextProps) => (
   />
 );
 
-interface CheckProps {
+interface CheckboxProps {
   checked: boolean;
   autofocus?: boolean;
   onCheck: (checked: boolean) => void;
   children: string;
 }
 
-const Check = ({ onCheck, children, ...attributes }: CheckProps) => (
+const Checkbox = ({ onCheck, children, ...attributes }: CheckboxProps) => (
   <label class="action-check">
     <input type="checkbox" {...attributes} onChange={({ currentTarget }) => onCheck(currentTarget.checked)} />
     {children}
   </label>
 );
 
-export function ScaleFields({ action, onChange }: FieldsProps<ActionOf<'scale'>>) {
+export function ScaleFields({ action, onChange }: FieldsProps<ActionByKind<'scale'>>) {
   const id = useId();
   const [text, setText] = useState(String(action.replicas));
-  const type = (next: string): void => {
+  const handleText = (next: string): void => {
     setText(next);
     onChange({ ...action, replicas: /^\d{1,9}$/.test(next.trim()) ? Number(next) : NaN });
   };
-  const step = (by: number): void => type(String(Math.max(0, (action.replicas || 0) + by)));
+  const step = (delta: number): void => handleText(String(Math.max(0, (action.replicas || 0) + delta)));
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.key !== 'ArrowUp' && event.key !== 'ArrowDown') return;
     event.preventDefault();
@@ -63,13 +63,13 @@ export function ScaleFields({ action, onChange }: FieldsProps<ActionOf<'scale'>>
       <label for={id}>Replicas</label>
       <div class="row">
         <Button icon={Minus} label="One fewer" onClick={() => step(-1)} />
-        <Text
+        <TextInput
           id={id}
           class="action-count"
           inputMode="numeric"
           autofocus
           value={text}
-          onText={type}
+          onText={handleText}
           onKeyDown={onKeyDown}
           onFocus={({ currentTarget }) => currentTarget.select()}
         />
@@ -85,9 +85,9 @@ function selectTag(input: HTMLInputElement): void {
   input.setSelectionRange(tag ? tag.index + 1 : input.value.length, input.value.length);
 }
 
-export const ImageFields = ({ action, onChange }: FieldsProps<ActionOf<'set-image'>>) => (
-  <Field label="Image">
-    <Text
+export const ImageFields = ({ action, onChange }: FieldsProps<ActionByKind<'set-image'>>) => (
+  <FormField label="Image">
+    <TextInput
       class="code"
       autofocus
       placeholder="nginx:1.28"
@@ -95,45 +95,45 @@ export const ImageFields = ({ action, onChange }: FieldsProps<ActionOf<'set-imag
       onText={(image) => onChange({ ...action, image })}
       onFocus={({ currentTarget }) => selectTag(currentTarget)}
     />
-  </Field>
+  </FormField>
 );
 
-export const AvailabilityFields = ({ action, onChange }: FieldsProps<ActionOf<'set-availability'>>) =>
+export const AvailabilityFields = ({ action, onChange }: FieldsProps<ActionByKind<'set-availability'>>) =>
   action.availability === 'drain' ? (
-    <Check
+    <Checkbox
       autofocus
       checked={action.moveVolumes ?? false}
       onCheck={(moveVolumes) => onChange({ ...action, moveVolumes })}
     >
       Also move the local volumes of its tasks
-    </Check>
+    </Checkbox>
   ) : null;
 
-export function DestinationFields<A extends ActionOf<'move-volume' | 'restore-volume'>>({
+export function DestinationFields<A extends ActionByKind<'move-volume' | 'restore-volume'>>({
   action,
   onChange,
 }: FieldsProps<A>) {
-  const all = nodes.all().toSorted((a, b) => naturalOrder(a.name, b.name));
+  const allNodes = nodes.list().toSorted((a, b) => compareNaturally(a.name, b.name));
   return (
-    <Field label="To node">
+    <FormField label="To node">
       <select
         autofocus
         value={action.node}
         onChange={({ currentTarget }) => onChange({ ...action, node: currentTarget.value })}
       >
         <option value="">The eligible node with the fewest tasks</option>
-        {all.map((node) => {
+        {allNodes.map((node) => {
           const { id, name } = node;
-          const isOpen = node.isUp && node.availability === 'active';
-          const isAlone = all.every((other) => other === node || other.name !== name);
+          const isSchedulable = node.isUp && node.availability === 'active';
+          const hasUniqueName = allNodes.every((other) => other === node || other.name !== name);
           return (
-            <option key={id} value={isAlone && action.node !== id ? name : id}>
-              {isOpen ? name : `${name} (${standingOfNode(node).word.toLowerCase()})`}
+            <option key={id} value={hasUniqueName && action.node !== id ? name : id}>
+              {isSchedulable ? name : `${name} (${getNodeStatus(node).word.toLowerCase()})`}
             </option>
           );
         })}
       </select>
-    </Field>
+    </FormField>
   );
 }
 
@@ -146,9 +146,9 @@ const RESTORE_MODES = {
   test: { title: 'As a test', hint: 'A copy is restored, must become healthy, and is removed again.' },
 };
 
-export const RestoreFields = ({ action, onChange }: FieldsProps<ActionOf<'restore-stack'>>) => (
+export const RestoreFields = ({ action, onChange }: FieldsProps<ActionByKind<'restore-stack'>>) => (
   <>
-    <Field label="Restore" hint={RESTORE_MODES[action.mode].hint}>
+    <FormField label="Restore" hint={RESTORE_MODES[action.mode].hint}>
       <select
         autofocus
         value={action.mode}
@@ -160,43 +160,43 @@ export const RestoreFields = ({ action, onChange }: FieldsProps<ActionOf<'restor
           </option>
         ))}
       </select>
-    </Field>
+    </FormField>
     {action.mode === 'copy' && (
-      <Field label="Name of the copy">
-        <Text value={action.copyName} onText={(copyName) => onChange({ ...action, copyName })} />
-      </Field>
+      <FormField label="Name of the copy">
+        <TextInput value={action.copyName} onText={(copyName) => onChange({ ...action, copyName })} />
+      </FormField>
     )}
     {action.mode !== 'in-place' && (
-      <Check checked={action.allowEgress} onCheck={(allowEgress) => onChange({ ...action, allowEgress })}>
+      <Checkbox checked={action.allowEgress} onCheck={(allowEgress) => onChange({ ...action, allowEgress })}>
         Allow egress: the copy may open connections to the outside
-      </Check>
+      </Checkbox>
     )}
-    <Check checked={action.dropConstraints} onCheck={(dropConstraints) => onChange({ ...action, dropConstraints })}>
+    <Checkbox checked={action.dropConstraints} onCheck={(dropConstraints) => onChange({ ...action, dropConstraints })}>
       Drop the placement constraints that no node meets
-    </Check>
+    </Checkbox>
   </>
 );
 
-const SPANS = ['30m', '2h', '8h', '24h'].map((span) => [span, span] as const);
+const COMMON_DURATIONS = ['30m', '2h', '8h', '24h'].map((preset) => [preset, preset] as const);
 
-function targetsNow(): (readonly [label: string, scope: string, names: string[]])[] {
-  const sorted = (names: string[]): string[] => [...new Set(names)].filter(Boolean).sort(naturalOrder);
+function listSilenceTargets(): (readonly [label: string, scope: string, names: string[]])[] {
+  const sortUnique = (names: string[]): string[] => [...new Set(names)].filter(Boolean).sort(compareNaturally);
   return [
-    ['Stacks', 'stack', sorted(services.all().map(({ stack }) => stack))],
-    ['Services', 'service', sorted(services.all().map(({ name }) => name))],
-    ['Nodes', 'node', sorted(nodes.all().map(({ name }) => name))],
+    ['Stacks', 'stack', sortUnique(services.list().map(({ stack }) => stack))],
+    ['Services', 'service', sortUnique(services.list().map(({ name }) => name))],
+    ['Nodes', 'node', sortUnique(nodes.list().map(({ name }) => name))],
   ];
 }
 
-export function SilenceFields({ action, onChange }: FieldsProps<ActionOf<'silence'>>) {
+export function SilenceFields({ action, onChange }: FieldsProps<ActionByKind<'silence'>>) {
   const id = useId();
-  const groups = useMemo(targetsNow, []).filter(([, , names]) => names.length > 0);
+  const groups = useMemo(listSilenceTargets, []).filter(([, , names]) => names.length > 0);
   const { target, duration, comment } = action;
   const isListed =
     target === '' || groups.some(([, scope, names]) => names.some((name) => target === `${scope}/${name}`));
   return (
     <>
-      <Field label="About">
+      <FormField label="About">
         <select value={target} onChange={({ currentTarget }) => onChange({ ...action, target: currentTarget.value })}>
           <option value="">The whole cluster</option>
           {!isListed && <option>{target}</option>}
@@ -210,40 +210,40 @@ export function SilenceFields({ action, onChange }: FieldsProps<ActionOf<'silenc
             </optgroup>
           ))}
         </select>
-      </Field>
+      </FormField>
       <div class="field">
         <label for={id}>Duration</label>
         <div class="row">
-          <Text
+          <TextInput
             id={id}
             class="action-span"
             value={duration}
             onText={(text) => onChange({ ...action, duration: text })}
           />
-          <Choice
+          <SegmentedControl
             label="Common durations"
             value={duration.trim()}
-            options={SPANS}
-            onChange={(span) => onChange({ ...action, duration: span })}
+            options={COMMON_DURATIONS}
+            onChange={(preset) => onChange({ ...action, duration: preset })}
           />
         </div>
       </div>
-      <Field label="Comment">
-        <Text
+      <FormField label="Comment">
+        <TextInput
           autofocus
           placeholder="Reason, for your team"
           value={comment}
           onText={(text) => onChange({ ...action, comment: text })}
         />
-      </Field>
+      </FormField>
     </>
   );
 }
 
-export const ChannelFields = ({ action, onChange }: FieldsProps<ActionOf<'add-channel'>>) => (
+export const ChannelFields = ({ action, onChange }: FieldsProps<ActionByKind<'add-channel'>>) => (
   <>
-    <Field label="URL">
-      <Text
+    <FormField label="URL">
+      <TextInput
         class="code"
         autofocus
         required
@@ -251,13 +251,13 @@ export const ChannelFields = ({ action, onChange }: FieldsProps<ActionOf<'add-ch
         value={action.url}
         onText={(url) => onChange({ ...action, url })}
       />
-    </Field>
+    </FormField>
     <div class="action-pair">
-      <Field label="Kind">
+      <FormField label="Kind">
         <select
           value={action.receiver ?? ''}
           onChange={({ currentTarget }) =>
-            onChange({ ...action, receiver: (currentTarget.value || undefined) as ChannelKind | undefined })
+            onChange({ ...action, receiver: (currentTarget.value || undefined) as AlertReceiverKind | undefined })
           }
         >
           <option value="">Detect from the URL</option>
@@ -267,10 +267,10 @@ export const ChannelFields = ({ action, onChange }: FieldsProps<ActionOf<'add-ch
             </option>
           ))}
         </select>
-      </Field>
-      <Field label="Name">
-        <Text placeholder="Optional" value={action.name} onText={(name) => onChange({ ...action, name })} />
-      </Field>
+      </FormField>
+      <FormField label="Name">
+        <TextInput placeholder="Optional" value={action.name} onText={(name) => onChange({ ...action, name })} />
+      </FormField>
     </div>
   </>
 );
@@ -281,14 +281,19 @@ const VALUE_SOURCES = {
   generated: { title: 'Generated', hint: 'Generates a sealed password. An existing value is kept.' },
 };
 
-export function VariableFields({ action, onChange }: FieldsProps<ActionOf<'set-variable'>>) {
+export function VariableFields({ action, onChange }: FieldsProps<ActionByKind<'set-variable'>>) {
   const [isNew] = useState(action.name === '');
   return (
     <>
-      <Field label="Name">
-        <Text class="code" autofocus={isNew} value={action.name} onText={(name) => onChange({ ...action, name })} />
-      </Field>
-      <Field label="Kind" hint={VALUE_SOURCES[action.source].hint}>
+      <FormField label="Name">
+        <TextInput
+          class="code"
+          autofocus={isNew}
+          value={action.name}
+          onText={(name) => onChange({ ...action, name })}
+        />
+      </FormField>
+      <FormField label="Kind" hint={VALUE_SOURCES[action.source].hint}>
         <select
           value={action.source}
           onChange={({ currentTarget }) => onChange({ ...action, source: currentTarget.value as typeof action.source })}
@@ -299,9 +304,9 @@ export function VariableFields({ action, onChange }: FieldsProps<ActionOf<'set-v
             </option>
           ))}
         </select>
-      </Field>
+      </FormField>
       {action.source !== 'generated' && (
-        <Field label="Value">
+        <FormField label="Value">
           <textarea
             class="code"
             rows={2}
@@ -311,7 +316,7 @@ export function VariableFields({ action, onChange }: FieldsProps<ActionOf<'set-v
             value={action.value}
             onInput={({ currentTarget }) => onChange({ ...action, value: currentTarget.value })}
           />
-        </Field>
+        </FormField>
       )}
     </>
   );

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
-import type { Action, Plan } from '../../protocol/actions.js';
-import { ActionFlow, GLANCE, TYPING_PAUSE, type Server } from './flow.js';
+import type { WebUiAction, ActionPlan } from '../../protocol/actions.js';
+import { ActionFlow, MIN_READING_MS, PLAN_DEBOUNCE_MS, type ActionServer } from './flow.js';
 
-const scale = (replicas: number): Action => ({ kind: 'scale', service: 'web', replicas });
+const scale = (replicas: number): WebUiAction => ({ kind: 'scale', service: 'web', replicas });
 const failure = (code: string) => ({ code, message: code.toLowerCase(), isPassing: false });
 
-function started(action: Action) {
+function started(action: WebUiAction) {
   const clock = new SimClock();
-  const plans: { action: Action; handlers: Parameters<Server['plan']>[1]; isCancelled: boolean }[] = [];
-  const runs: { action: Action; basis: string; handlers: Parameters<Server['run']>[2] }[] = [];
+  const plans: { action: WebUiAction; handlers: Parameters<ActionServer['plan']>[1]; isCancelled: boolean }[] = [];
+  const runs: { action: WebUiAction; basis: string; handlers: Parameters<ActionServer['run']>[2] }[] = [];
   const ends: unknown[] = [];
-  const server: Server = {
+  const server: ActionServer = {
     plan: (asked, handlers) => {
       const call = { action: asked, handlers, isCancelled: false };
       plans.push(call);
@@ -20,17 +20,17 @@ function started(action: Action) {
     },
     run: (asked, basis, handlers) => void runs.push({ action: asked, basis, handlers }),
   };
-  const flow = new ActionFlow(action, server, clock, ({ outcome, setback }, isClosed) =>
+  const flow = new ActionFlow(action, server, clock, ({ result: outcome, runFailure: setback }, isClosed) =>
     ends.push([outcome?.text ?? setback?.is, isClosed]),
   );
   flow.start();
-  const answer = (basis: string, more: Partial<Plan> = {}): void =>
+  const answer = (basis: string, more: Partial<ActionPlan> = {}): void =>
     plans
       .at(-1)
       ?.handlers.onItem({ command: '', changes: [], notes: [], warnings: [], isNothing: false, basis, ...more });
-  const show = (basis: string, more: Partial<Plan> = {}): Promise<unknown> => {
+  const show = (basis: string, more: Partial<ActionPlan> = {}): Promise<unknown> => {
     answer(basis, more);
-    return clock.advance(GLANCE);
+    return clock.advance(MIN_READING_MS);
   };
   return { flow, clock, plans, runs, ends, answer, show };
 }
@@ -40,7 +40,7 @@ test('flow: it runs only the plan of the present fields, after the user could se
   await show('one');
   for (const replicas of [2, 25]) flow.edit(scale(replicas));
   flow.submit();
-  await clock.advance(TYPING_PAUSE);
+  await clock.advance(PLAN_DEBOUNCE_MS);
   assert.deepEqual(
     plans.map(({ action, isCancelled }) => [action, isCancelled]),
     [
@@ -51,7 +51,7 @@ test('flow: it runs only the plan of the present fields, after the user could se
   answer('many');
   flow.submit();
   assert.equal(runs.length, 0);
-  await clock.advance(GLANCE);
+  await clock.advance(MIN_READING_MS);
   flow.submit();
   flow.submit();
   assert.deepEqual(
@@ -65,14 +65,14 @@ test('flow: nothing runs with invalid fields, after a refusal, or if nothing wou
   await show('one', { isNothing: true });
   flow.submit();
   flow.edit(scale(2));
-  await clock.advance(TYPING_PAUSE);
+  await clock.advance(PLAN_DEBOUNCE_MS);
   plans.at(-1)?.handlers.onEnd(failure('USAGE'));
   flow.submit();
-  assert.equal(flow.state.value.refusal, 'usage');
+  assert.equal(flow.state.value.planError, 'usage');
   flow.edit(scale(NaN), 'no number');
-  await clock.advance(TYPING_PAUSE + GLANCE);
+  await clock.advance(PLAN_DEBOUNCE_MS + MIN_READING_MS);
   flow.submit();
-  assert.deepEqual([plans.length, runs.length, flow.state.value.refusal], [2, 0, 'no number']);
+  assert.deepEqual([plans.length, runs.length, flow.state.value.planError], [2, 0, 'no number']);
 });
 
 test('flow: after a failed run it says why, and waits with a new plan', async () => {
@@ -88,7 +88,7 @@ test('flow: after a failed run it says why, and waits with a new plan', async ()
     runs.at(-1)?.handlers.onEnd(failure(code));
     flow.submit();
     await show(code);
-    assert.equal(flow.state.value.setback?.is, is);
+    assert.equal(flow.state.value.runFailure?.is, is);
   }
   assert.deepEqual(
     runs.map(({ basis }) => basis),
@@ -101,7 +101,7 @@ test('flow: the URL of a channel is sent only with the run, whose end is told al
   const { flow, clock, plans, runs, ends, show } = started(add);
   await show('add');
   flow.edit({ ...add, url: 'https://hook/secret', name: 'ops' });
-  await clock.advance(TYPING_PAUSE);
+  await clock.advance(PLAN_DEBOUNCE_MS);
   await show('named');
   flow.submit();
   flow.close();

@@ -1,7 +1,7 @@
 /** The title, button label and input fields of the dialog for each kind of action. */
 import type { ComponentType } from 'preact';
-import type { Action, ActionOf } from '../../protocol/actions.js';
-import { to } from '../address.js';
+import type { WebUiAction, ActionByKind } from '../../protocol/actions.js';
+import { urls } from '../router.js';
 import { nodes } from '../link/cluster.js';
 import {
   AvailabilityFields,
@@ -15,59 +15,68 @@ import {
   type FieldsProps,
 } from './fields.js';
 
-interface Form<Asked> {
-  title: (action: Asked) => string;
+interface ActionForm<TAction> {
+  getTitle: (action: TAction) => string;
   /** The label says what will happen, so that it makes sense without the title. */
-  button: (action: Asked) => string;
+  getButtonLabel: (action: TAction) => string;
   /** Returns the URL of the view that shows the action's effect. */
-  watch: (action: Asked) => string;
-  Fields?: ComponentType<FieldsProps<Asked>>;
+  getResultUrl: (action: TAction) => string;
+  Fields?: ComponentType<FieldsProps<TAction>>;
   /** Returns an error message if the input is not a valid action. */
-  refusal?: (action: Asked) => string | undefined;
+  validate?: (action: TAction) => string | undefined;
 }
 
-const service = (action: { service: string }): string => to.service(action.service);
-const stack = (action: { stack: string }): string => to.stack(action.stack);
-const alerts = (): string => '/alerts';
+const getServiceUrl = (action: { service: string }): string => urls.service(action.service);
+const getStackUrl = (action: { stack: string }): string => urls.stack(action.stack);
+const getAlertsUrl = (): string => '/alerts';
 /** Restores link to the backup sets, since a stack has no view of its own until its services are restored. */
-const backupSets = (): string => to.backupSets();
+const getBackupSetsUrl = (): string => urls.backupSets();
 /** `ref` is the name or the id of a node. */
-const nodeName = (ref: string): string => nodes.get(ref)?.name ?? ref;
-const subject = (target: string): string => (target === '' ? 'the whole cluster' : target.replace('/', ' '));
-const back = ({ revision }: { revision?: number }): string =>
+const resolveNodeName = (ref: string): string => nodes.get(ref)?.name ?? ref;
+const formatSilenceTarget = (target: string): string =>
+  target === '' ? 'the whole cluster' : target.replace('/', ' ');
+const formatRollbackLabel = ({ revision }: { revision?: number }): string =>
   revision ? `Roll back to revision ${revision}` : 'Roll back';
 
-const availability = ({ node, availability: wanted }: ActionOf<'set-availability'>): string =>
-  `${{ active: 'Activate', pause: 'Pause', drain: 'Drain' }[wanted]} ${nodeName(node)}`;
+const formatAvailabilityLabel = ({ node, availability: desired }: ActionByKind<'set-availability'>): string =>
+  `${{ active: 'Activate', pause: 'Pause', drain: 'Drain' }[desired]} ${resolveNodeName(node)}`;
 
-const FORMS: { [Kind in Action['kind']]: Form<ActionOf<Kind>> } = {
+const FORMS: { [Kind in WebUiAction['kind']]: ActionForm<ActionByKind<Kind>> } = {
   scale: {
-    title: (action) => `Scale ${action.service}`,
-    button: ({ replicas }) => (Number.isNaN(replicas) ? 'Scale' : `Scale to ${replicas}`),
-    watch: service,
+    getTitle: (action) => `Scale ${action.service}`,
+    getButtonLabel: ({ replicas }) => (Number.isNaN(replicas) ? 'Scale' : `Scale to ${replicas}`),
+    getResultUrl: getServiceUrl,
     Fields: ScaleFields,
-    refusal: ({ replicas }) =>
+    validate: ({ replicas }) =>
       Number.isNaN(replicas) ? 'The number of replicas must be a whole number, 0 or more' : undefined,
   },
   'set-image': {
-    title: (action) => `Change the image of ${action.service}`,
-    button: () => 'Change the image',
-    watch: service,
+    getTitle: (action) => `Change the image of ${action.service}`,
+    getButtonLabel: () => 'Change the image',
+    getResultUrl: getServiceUrl,
     Fields: ImageFields,
   },
   restart: {
-    title: (action) => `Restart ${action.service}`,
-    button: (action) => `Restart ${action.service}`,
-    watch: service,
+    getTitle: (action) => `Restart ${action.service}`,
+    getButtonLabel: (action) => `Restart ${action.service}`,
+    getResultUrl: getServiceUrl,
   },
-  'roll-back': { title: (action) => `Roll back ${action.service}`, button: back, watch: service },
-  'roll-back-stack': { title: (action) => `Roll back stack ${action.stack}`, button: back, watch: stack },
+  'roll-back': {
+    getTitle: (action) => `Roll back ${action.service}`,
+    getButtonLabel: formatRollbackLabel,
+    getResultUrl: getServiceUrl,
+  },
+  'roll-back-stack': {
+    getTitle: (action) => `Roll back stack ${action.stack}`,
+    getButtonLabel: formatRollbackLabel,
+    getResultUrl: getStackUrl,
+  },
   'set-variable': {
-    title: (action) => `Set a variable of stack ${action.stack}`,
-    button: () => 'Set the variable',
-    watch: stack,
+    getTitle: (action) => `Set a variable of stack ${action.stack}`,
+    getButtonLabel: () => 'Set the variable',
+    getResultUrl: getStackUrl,
     Fields: VariableFields,
-    refusal: ({ name, value, source }) => {
+    validate: ({ name, value, source }) => {
       if (name.trim() === '') return 'The variable needs a name';
       return source === 'sealed' && value === ''
         ? 'The variable needs a value. Only a plain variable can be empty'
@@ -75,75 +84,84 @@ const FORMS: { [Kind in Action['kind']]: Form<ActionOf<Kind>> } = {
     },
   },
   'remove-variable': {
-    title: (action) => `Remove a variable of stack ${action.stack}`,
-    button: ({ name }) => `Remove ${name}`,
-    watch: stack,
+    getTitle: (action) => `Remove a variable of stack ${action.stack}`,
+    getButtonLabel: ({ name }) => `Remove ${name}`,
+    getResultUrl: getStackUrl,
   },
-  promote: { title: (action) => `Promote the canaries of ${action.service}`, button: () => 'Promote', watch: service },
+  promote: {
+    getTitle: (action) => `Promote the canaries of ${action.service}`,
+    getButtonLabel: () => 'Promote',
+    getResultUrl: getServiceUrl,
+  },
   'promote-stack': {
-    title: (action) => `Promote the canaries of stack ${action.stack}`,
-    button: () => 'Promote',
-    watch: stack,
+    getTitle: (action) => `Promote the canaries of stack ${action.stack}`,
+    getButtonLabel: () => 'Promote',
+    getResultUrl: getStackUrl,
   },
   'set-availability': {
-    title: availability,
-    button: availability,
-    watch: ({ node }) => to.node(node),
+    getTitle: formatAvailabilityLabel,
+    getButtonLabel: formatAvailabilityLabel,
+    getResultUrl: ({ node }) => urls.node(node),
     Fields: AvailabilityFields,
   },
   'move-volume': {
-    title: ({ volume }) => `Move volume ${volume}`,
-    button: ({ node }) => (node === '' ? 'Move the volume' : `Move to ${nodeName(node)}`),
-    watch: ({ volume }) => to.volume(volume),
+    getTitle: ({ volume }) => `Move volume ${volume}`,
+    getButtonLabel: ({ node }) => (node === '' ? 'Move the volume' : `Move to ${resolveNodeName(node)}`),
+    getResultUrl: ({ volume }) => urls.volume(volume),
     Fields: DestinationFields,
   },
   'restore-volume': {
-    title: ({ volume }) => `Restore volume ${volume}`,
-    button: ({ node }) => (node === '' ? 'Restore the backup' : `Restore on ${nodeName(node)}`),
-    watch: ({ volume }) => to.volume(volume),
+    getTitle: ({ volume }) => `Restore volume ${volume}`,
+    getButtonLabel: ({ node }) => (node === '' ? 'Restore the backup' : `Restore on ${resolveNodeName(node)}`),
+    getResultUrl: ({ volume }) => urls.volume(volume),
     Fields: DestinationFields,
   },
   'back-up-stack': {
-    title: (action) => `Back up stack ${action.stack}`,
-    button: ({ accept }) => (accept ? 'Accept and back up' : 'Back up'),
-    watch: stack,
+    getTitle: (action) => `Back up stack ${action.stack}`,
+    getButtonLabel: ({ accept }) => (accept ? 'Accept and back up' : 'Back up'),
+    getResultUrl: getStackUrl,
   },
   'restore-stack': {
-    title: (action) => `Restore stack ${action.stack}`,
-    button: ({ mode }) =>
+    getTitle: (action) => `Restore stack ${action.stack}`,
+    getButtonLabel: ({ mode }) =>
       ({ 'in-place': 'Restore in place', copy: 'Restore the copy', test: 'Test the restore' })[mode],
-    watch: backupSets,
+    getResultUrl: getBackupSetsUrl,
     Fields: RestoreFields,
-    refusal: ({ mode, copyName }) => (mode === 'copy' && copyName.trim() === '' ? 'The copy needs a name' : undefined),
+    validate: ({ mode, copyName }) => (mode === 'copy' && copyName.trim() === '' ? 'The copy needs a name' : undefined),
   },
   'cancel-stack-operation': {
-    title: (action) => `Stop the operation on stack ${action.stack}`,
-    button: () => 'Stop the operation',
-    watch: backupSets,
+    getTitle: (action) => `Stop the operation on stack ${action.stack}`,
+    getButtonLabel: () => 'Stop the operation',
+    getResultUrl: getBackupSetsUrl,
   },
   silence: {
-    title: () => 'Silence alerts',
-    button: ({ duration }) => (duration.trim() === '' ? 'Silence' : `Silence for ${duration.trim()}`),
-    watch: alerts,
+    getTitle: () => 'Silence alerts',
+    getButtonLabel: ({ duration }) => (duration.trim() === '' ? 'Silence' : `Silence for ${duration.trim()}`),
+    getResultUrl: getAlertsUrl,
     Fields: SilenceFields,
   },
   'end-silence': {
-    title: ({ target }) => `End the silence of ${subject(target)}`,
-    button: () => 'End the silence',
-    watch: alerts,
+    getTitle: ({ target }) => `End the silence of ${formatSilenceTarget(target)}`,
+    getButtonLabel: () => 'End the silence',
+    getResultUrl: getAlertsUrl,
   },
-  'end-sign-in': { title: () => 'End a sign-in', button: () => 'End it', watch: () => '/access' },
-  'add-channel': { title: () => 'Add a channel', button: () => 'Test and add', watch: alerts, Fields: ChannelFields },
+  'end-sign-in': { getTitle: () => 'End a sign-in', getButtonLabel: () => 'End it', getResultUrl: () => '/access' },
+  'add-channel': {
+    getTitle: () => 'Add a channel',
+    getButtonLabel: () => 'Test and add',
+    getResultUrl: getAlertsUrl,
+    Fields: ChannelFields,
+  },
   'test-channel': {
-    title: ({ channel }) => `Test channel ${channel}`,
-    button: () => 'Send a test message',
-    watch: alerts,
+    getTitle: ({ channel }) => `Test channel ${channel}`,
+    getButtonLabel: () => 'Send a test message',
+    getResultUrl: getAlertsUrl,
   },
   'remove-channel': {
-    title: ({ channel }) => `Remove channel ${channel}`,
-    button: ({ channel }) => `Remove ${channel}`,
-    watch: alerts,
+    getTitle: ({ channel }) => `Remove channel ${channel}`,
+    getButtonLabel: ({ channel }) => `Remove ${channel}`,
+    getResultUrl: getAlertsUrl,
   },
 };
 
-export const formOf = ({ kind }: Action): Form<Action> => FORMS[kind] as Form<Action>;
+export const getActionForm = ({ kind }: WebUiAction): ActionForm<WebUiAction> => FORMS[kind] as ActionForm<WebUiAction>;

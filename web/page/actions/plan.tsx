@@ -4,10 +4,10 @@
  */
 import './plan.css';
 import { ArrowRightLeft, Info, Play, RefreshCw, Square, TriangleAlert } from 'lucide-preact';
-import type { Change, Plan } from '../../protocol/actions.js';
+import type { PlannedChange, ActionPlan } from '../../protocol/actions.js';
 import { Notice, Tag } from '../ui/status.js';
-import { Command, Differences, Sentence } from '../ui/text.js';
-import { countText } from '../ui/words.js';
+import { CopyableCommand, Differences, Sentence } from '../ui/text.js';
+import { formatCount } from '../ui/format.js';
 
 const VERBS = {
   create: { tone: 'good', word: 'Create' },
@@ -20,7 +20,7 @@ const ICONS = { start: Play, replace: RefreshCw, move: ArrowRightLeft, stop: Squ
 /** The settings of a new object are collapsed if there are more than this many. */
 const SETTINGS_MAX = 4;
 
-export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command } }: { plan: Plan }) => (
+export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command } }: { plan: ActionPlan }) => (
   <div class="plan">
     {isNothing && (
       <p class="plan-nothing soft">
@@ -50,13 +50,13 @@ export const PlanView = ({ plan: { changes, notes, warnings, isNothing, command 
     {command !== '' && (
       <div class="plan-command">
         <span class="soft small">Equivalent command</span>
-        <Command text={command} />
+        <CopyableCommand text={command} />
       </div>
     )}
   </div>
 );
 
-function ChangeView({ change: { verb, kind, name, why, differences, effects } }: { change: Change }) {
+function ChangeView({ change: { verb, kind, name, why, differences, effects } }: { change: PlannedChange }) {
   const { tone, word } = VERBS[verb];
   return (
     <li>
@@ -69,7 +69,7 @@ function ChangeView({ change: { verb, kind, name, why, differences, effects } }:
       </div>
       {verb === 'create' && differences.length > SETTINGS_MAX ? (
         <details>
-          <summary class="soft small">{countText(differences.length, 'setting')}</summary>
+          <summary class="soft small">{formatCount(differences.length, 'setting')}</summary>
           <Differences differences={differences} />
         </details>
       ) : (

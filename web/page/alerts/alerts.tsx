@@ -1,37 +1,41 @@
 /** The Alerts view: open problems, alert channels, silences and alert rules. */
 import './alerts.css';
 import { BellOff } from 'lucide-preact';
-import { ActionButton } from '../actions/act.js';
-import { to } from '../address.js';
+import { ActionButton } from '../actions/action-button.js';
+import { urls } from '../router.js';
 import { health } from '../link/cluster.js';
-import { isOld } from '../shell/banner.js';
+import { isDataStale } from '../shell/banner.js';
 import { Card, View } from '../ui/layout.js';
-import { toneOfTrouble } from '../ui/standing.js';
+import { getProblemTone } from '../ui/object-status.js';
 import { Loading } from '../ui/states.js';
-import { Status } from '../ui/status.js';
-import { Ago } from '../ui/text.js';
-import { Troubles } from '../ui/troubles.js';
-import { countText } from '../ui/words.js';
+import { StatusBadge } from '../ui/status.js';
+import { RelativeTime } from '../ui/text.js';
+import { ProblemCards } from '../ui/problem-cards.js';
+import { formatCount } from '../ui/format.js';
 import { Channels } from './channels.js';
-import { Rules } from './rules.js';
+import { AlertRulesCard } from './rules.js';
 
 export function AlertsView() {
-  const troubles = health.value?.troubles;
-  const [worst] = troubles ?? [];
+  const problemGroups = health.value?.troubles;
+  const [worst] = problemGroups ?? [];
   const status = worst ? (
-    <Status tone={toneOfTrouble(worst)} word={countText(troubles?.length ?? 0, 'open problem')} />
+    <StatusBadge tone={getProblemTone(worst)} word={formatCount(problemGroups?.length ?? 0, 'open problem')} />
   ) : (
-    troubles && !isOld.value && <Status tone="good" word="No open problems" />
+    problemGroups && !isDataStale.value && <StatusBadge tone="good" word="No open problems" />
   );
   return (
-    <View title="Alerts" status={status} about="You get one alert when a problem starts, and one when it is resolved.">
-      <Troubles troubles={troubles ?? []} />
+    <View
+      title="Alerts"
+      status={status}
+      subtitle="You get one alert when a problem starts, and one when it is resolved."
+    >
+      <ProblemCards groups={problemGroups ?? []} />
       <div class="columns">
         <div class="column">
           <Channels />
           <Silences />
         </div>
-        <Rules />
+        <AlertRulesCard />
       </div>
     </View>
   );
@@ -39,13 +43,13 @@ export function AlertsView() {
 
 function Silences() {
   const silences = health.value?.silences.toSorted((a, b) => a.until.localeCompare(b.until));
-  const add = (
+  const addButton = (
     <ActionButton icon={BellOff} action={{ kind: 'silence', target: '', duration: '2h', comment: '' }}>
       Add a silence
     </ActionButton>
   );
   return (
-    <Card title="Silences" aside={add} isFlush>
+    <Card title="Silences" aside={addButton} isFlush>
       {!silences ? (
         <Loading lines={1} />
       ) : silences.length === 0 ? (
@@ -62,13 +66,13 @@ function Silences() {
                 ) : (
                   <span>
                     <span class="soft">{scope}</span>{' '}
-                    <a class="name" href={to[scope](name)}>
+                    <a class="name" href={urls[scope](name)}>
                       {name}
                     </a>
                   </span>
                 )}
                 <p class="soft small">
-                  Ends <Ago time={until} />
+                  Ends <RelativeTime time={until} />
                   {author && (
                     <>
                       {' '}

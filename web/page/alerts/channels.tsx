@@ -1,45 +1,45 @@
 /** The card that lists the alert channels, with the delivery status of each. */
 import { BellRing, Plus, Trash2 } from 'lucide-preact';
 import type { AlertChannelSummary } from '../../protocol/alerts.js';
-import { ActionButton } from '../actions/act.js';
-import { useAnswer } from '../link/calls.js';
+import { ActionButton } from '../actions/action-button.js';
+import { useServerCall } from '../link/calls.js';
 import { Card } from '../ui/layout.js';
-import { Answered, Empty } from '../ui/states.js';
-import { Status, Tag } from '../ui/status.js';
-import type { Standing } from '../ui/tone.js';
-import { Ago, Command, Sentence } from '../ui/text.js';
-import { countText } from '../ui/words.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
+import { StatusBadge, Tag } from '../ui/status.js';
+import type { DisplayStatus } from '../ui/tone.js';
+import { RelativeTime, CopyableCommand, Sentence } from '../ui/text.js';
+import { formatCount } from '../ui/format.js';
 import { RECEIVERS } from './receivers.js';
 
-const STANDINGS: Record<AlertChannelSummary['state'], Standing> = {
+const CHANNEL_STATUSES: Record<AlertChannelSummary['state'], DisplayStatus> = {
   ok: { tone: 'good', word: 'Works' },
   failing: { tone: 'bad', word: 'Failing' },
   stopped: { tone: 'bad', word: 'Stopped' },
 };
 
-const Add = ({ look }: { look?: 'primary' }) => (
-  <ActionButton look={look} icon={Plus} action={{ kind: 'add-channel', url: '', name: '' }}>
+const AddChannelButton = ({ variant }: { variant?: 'primary' }) => (
+  <ActionButton variant={variant} icon={Plus} action={{ kind: 'add-channel', url: '', name: '' }}>
     Add a channel
   </ActionButton>
 );
 
 export function Channels() {
-  const answer = useAnswer('alerts.channels', {});
+  const response = useServerCall('alerts.channels', {});
   return (
-    <Card title="Channels" aside={answer.data?.length ? <Add /> : undefined} isFlush>
-      <Answered answer={answer}>
+    <Card title="Channels" aside={response.data?.length ? <AddChannelButton /> : undefined} isFlush>
+      <WithResponse response={response}>
         {(channels) =>
           channels.length === 0 ? (
-            <Empty icon={BellRing} title="Nobody gets alerts">
+            <EmptyState icon={BellRing} title="Nobody gets alerts">
               <p>Add the URL of ntfy, Slack, Discord, Telegram, a mail server, Alertmanager or any webhook.</p>
-              <Add look="primary" />
-              <Command text="swarm alert add URL" />
-            </Empty>
+              <AddChannelButton variant="primary" />
+              <CopyableCommand text="swarm alert add URL" />
+            </EmptyState>
           ) : (
             <>
               <ul class="list">
                 {channels.map((channel) => (
-                  <Channel key={channel.name} channel={channel} />
+                  <ChannelItem key={channel.name} channel={channel} />
                 ))}
               </ul>
               {channels.every(({ kind }) => kind !== 'deadman') && (
@@ -51,12 +51,12 @@ export function Channels() {
             </>
           )
         }
-      </Answered>
+      </WithResponse>
     </Card>
   );
 }
 
-function Channel({ channel }: { channel: AlertChannelSummary }) {
+function ChannelItem({ channel }: { channel: AlertChannelSummary }) {
   const { name, kind, state, deliveredAt, failure, failingSince, waiting, lost } = channel;
   return (
     <li class="alerts-item">
@@ -64,22 +64,22 @@ function Channel({ channel }: { channel: AlertChannelSummary }) {
         <div class="row">
           <span class="name">{name}</span>
           <Tag>{RECEIVERS[kind].title}</Tag>
-          <Status {...STANDINGS[state]} />
+          <StatusBadge {...CHANNEL_STATUSES[state]} />
         </div>
         <p class="soft small">
           {kind === 'deadman' ? (
             'A ping every minute'
           ) : (
             <>
-              Last delivery <Ago time={deliveredAt} />
+              Last delivery <RelativeTime time={deliveredAt} />
             </>
           )}
-          {waiting > 0 && ` · ${countText(waiting, 'message')} waiting`}
-          {lost > 0 && ` · ${countText(lost, 'message')} lost`}
+          {waiting > 0 && ` · ${formatCount(waiting, 'message')} waiting`}
+          {lost > 0 && ` · ${formatCount(lost, 'message')} lost`}
         </p>
         {failure && (
           <p class="small">
-            First failed <Ago time={failingSince} />. <Sentence text={failure} />
+            First failed <RelativeTime time={failingSince} />. <Sentence text={failure} />
             {state === 'stopped' && ' It gets no messages until a test succeeds.'}
           </p>
         )}
@@ -88,7 +88,7 @@ function Channel({ channel }: { channel: AlertChannelSummary }) {
         Test
       </ActionButton>
       <ActionButton
-        look="quiet"
+        variant="quiet"
         icon={Trash2}
         label={`Remove ${name}`}
         action={{ kind: 'remove-channel', channel: name }}

@@ -1,7 +1,7 @@
-import type { ChannelKind } from '../../protocol/alerts.js';
+import type { AlertReceiverKind } from '../../protocol/alerts.js';
 
 /** The display name and an example URL for each kind of alert channel, the most common first. */
-export const RECEIVERS: Record<ChannelKind, { title: string; example: string }> = {
+export const RECEIVERS: Record<AlertReceiverKind, { title: string; example: string }> = {
   ntfy: { title: 'ntfy', example: 'https://ntfy.sh/TOPIC' },
   slack: { title: 'Slack', example: 'https://hooks.slack.com/services/…' },
   discord: { title: 'Discord', example: 'https://discord.com/api/webhooks/…' },

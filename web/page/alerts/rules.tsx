@@ -1,12 +1,12 @@
 /** The card that lists the built-in alert rules, and how long a problem must last before each rule sends an alert. */
 import { groupBy } from '../../../lib/group-by.js';
 import type { DescribedRule } from '../../../model/health/catalog.js';
-import { useAnswer } from '../link/calls.js';
+import { useServerCall } from '../link/calls.js';
 import { Card } from '../ui/layout.js';
-import { Answered } from '../ui/states.js';
+import { WithResponse } from '../ui/states.js';
 import { Tag } from '../ui/status.js';
 
-const GROUPS: Record<DescribedRule['group'], string> = {
+const GROUP_TITLES: Record<DescribedRule['group'], string> = {
   nodes: 'Nodes',
   services: 'Services and jobs',
   stacks: 'Stacks',
@@ -16,16 +16,16 @@ const GROUPS: Record<DescribedRule['group'], string> = {
   dns: 'DNS zones',
 };
 
-export const Rules = () => (
+export const AlertRulesCard = () => (
   <Card title="Rules" aside={<span class="soft">Built in, no setup needed</span>} isFlush>
-    <Answered answer={useAnswer('alerts.rules', {})} lines={16}>
+    <WithResponse response={useServerCall('alerts.rules', {})} lines={16}>
       {({ rules, calm }) => (
         <>
-          {[...groupBy(rules, ({ group }) => group)].map(([group, members]) => (
-            <table key={group} class="alerts-rules" aria-label={`Rules for ${GROUPS[group].toLowerCase()}`}>
+          {[...groupBy(rules, ({ group }) => group)].map(([group, groupRules]) => (
+            <table key={group} class="alerts-rules" aria-label={`Rules for ${GROUP_TITLES[group].toLowerCase()}`}>
               <thead>
                 <tr>
-                  <th scope="col">{GROUPS[group]}</th>
+                  <th scope="col">{GROUP_TITLES[group]}</th>
                   <th scope="col" class="wide-only">
                     <span class="unseen">Severity</span>
                   </th>
@@ -33,7 +33,7 @@ export const Rules = () => (
                 </tr>
               </thead>
               <tbody>
-                {members.map(({ code, text, severity, waits }) => (
+                {groupRules.map(({ code, text, severity, waits }) => (
                   <tr key={code}>
                     <td title={code}>{text}</td>
                     <td class="wide-only">{severity === 'critical' && <Tag>critical</Tag>}</td>
@@ -50,6 +50,6 @@ export const Rules = () => (
           </p>
         </>
       )}
-    </Answered>
+    </WithResponse>
   </Card>
 );

@@ -1,15 +1,15 @@
 /** Shows the backups, restores and restore tests of stacks that are in progress. */
-import type { SetOperation } from '../../protocol/backup-sets.js';
-import { ActionButton } from '../actions/act.js';
-import { UnderWay } from '../volumes/operations.js';
+import type { BackupSetOperation } from '../../protocol/backup-sets.js';
+import { ActionButton } from '../actions/action-button.js';
+import { OperationProgress } from '../volumes/operations.js';
 
-const subjectOf = ({ kind, stack, source }: SetOperation): string =>
+const formatOperationSubject = ({ kind, stack, source }: BackupSetOperation): string =>
   kind === 'test' ? `of ${source}` : stack === source ? stack : `${source} as ${stack}`;
 
-export const SetsUnderWay = ({ operations }: { operations: readonly SetOperation[] }) => (
+export const RunningSetOperations = ({ operations }: { operations: readonly BackupSetOperation[] }) => (
   <>
     {operations.map((operation) => (
-      <UnderWay key={operation.id} operation={operation} subject={subjectOf(operation)}>
+      <OperationProgress key={operation.id} operation={operation} subject={formatOperationSubject(operation)}>
         {operation.isCancellable && (
           <ActionButton
             label={`Cancel the ${operation.kind} of ${operation.stack}`}
@@ -18,7 +18,7 @@ export const SetsUnderWay = ({ operations }: { operations: readonly SetOperation
             Cancel
           </ActionButton>
         )}
-      </UnderWay>
+      </OperationProgress>
     ))}
   </>
 );

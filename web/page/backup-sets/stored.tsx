@@ -4,31 +4,31 @@
  */
 import { ArchiveRestore, List } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import type { ActionOf } from '../../protocol/actions.js';
-import type { StoredSet } from '../../protocol/backup-sets.js';
-import { ActionButton } from '../actions/act.js';
-import { param } from '../address.js';
-import { useAnswer } from '../link/calls.js';
+import type { ActionByKind } from '../../protocol/actions.js';
+import type { StoredBackupSet } from '../../protocol/backup-sets.js';
+import { ActionButton } from '../actions/action-button.js';
+import { getQueryParam } from '../router.js';
+import { useServerCall } from '../link/calls.js';
 import { Button } from '../ui/button.js';
 import { Card } from '../ui/layout.js';
-import { Answered, Empty } from '../ui/states.js';
-import { Notice, Status } from '../ui/status.js';
-import { matches, Table, type Column } from '../ui/table.js';
-import { Moment, Sentence } from '../ui/text.js';
-import { bytesText } from '../ui/words.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
+import { Notice, StatusBadge } from '../ui/status.js';
+import { matchesFilter, DataTable, type DataTableColumn } from '../ui/table.js';
+import { AbsoluteTime, Sentence } from '../ui/text.js';
+import { formatSize } from '../ui/format.js';
 
 /** An empty `stack` selects all stacks. A list that is already shown is reloaded when `version` changes. */
 export function StoredSets({ stack, version = '' }: { stack: string; version?: string }) {
-  const [reads, setReads] = useState(0);
-  const lister = (
-    <Button icon={List} onClick={() => setReads(reads + 1)}>
-      {reads === 0 ? 'List the sets' : 'Refresh'}
+  const [loadCount, setLoadCount] = useState(0);
+  const listButton = (
+    <Button icon={List} onClick={() => setLoadCount(loadCount + 1)}>
+      {loadCount === 0 ? 'List the sets' : 'Refresh'}
     </Button>
   );
   return (
-    <Card title="Stored sets" isFlush={reads > 0} aside={lister}>
-      {reads > 0 ? (
-        <Sets key={`${reads} ${version}`} stack={stack} />
+    <Card title="Stored sets" isFlush={loadCount > 0} aside={listButton}>
+      {loadCount > 0 ? (
+        <StoredSetTable key={`${loadCount} ${version}`} stack={stack} />
       ) : (
         <p class="soft">
           Lists the backup sets in the target, including those of other clusters. An admin can restore any of them.
@@ -38,7 +38,7 @@ export function StoredSets({ stack, version = '' }: { stack: string; version?: s
   );
 }
 
-const restoreOf = ({ stack, id, cluster, target }: StoredSet): ActionOf<'restore-stack'> => ({
+const createRestoreAction = ({ stack, id, cluster, target }: StoredBackupSet): ActionByKind<'restore-stack'> => ({
   kind: 'restore-stack',
   stack,
   set: { id, cluster, target },
@@ -48,58 +48,62 @@ const restoreOf = ({ stack, id, cluster, target }: StoredSet): ActionOf<'restore
   dropConstraints: false,
 });
 
-const timeOf = ({ time, suspect }: StoredSet) => (
+const renderSetTime = ({ time, suspect }: StoredBackupSet) => (
   <span class="row">
-    <Moment time={time} />
-    {suspect && <Status tone="warn" word="Suspect" />}
+    <AbsoluteTime time={time} />
+    {suspect && <StatusBadge tone="warn" word="Suspect" />}
   </span>
 );
 
-const TIME: Column<StoredSet> = { header: 'Created', cell: timeOf };
+const TIME_COLUMN: DataTableColumn<StoredBackupSet> = { header: 'Created', cell: renderSetTime };
 
 /** Stack and time share a column, since a phone has no room for both. */
-const STACK_AND_TIME: Column<StoredSet> = {
+const STACK_AND_TIME_COLUMN: DataTableColumn<StoredBackupSet> = {
   header: 'Stack and time',
   cell: (set) => (
     <span class="row">
       <span class="name">{set.stack}</span>
-      {timeOf(set)}
+      {renderSetTime(set)}
     </span>
   ),
 };
 
-const COLUMNS: Column<StoredSet>[] = [
+const COLUMNS: DataTableColumn<StoredBackupSet>[] = [
   { header: 'Set', class: 'wide-only', cell: ({ id }) => <code>{id}</code> },
   {
     header: 'Revision',
     class: 'soft wide-only',
     cell: ({ revision, release }) => revision > 0 && `${revision}${release && ` (${release})`}`,
   },
-  { header: 'Size', class: 'number', cell: ({ bytes }) => bytesText(bytes) },
+  { header: 'Size', class: 'number', cell: ({ bytes }) => formatSize(bytes) },
   {
     header: 'Actions',
     class: 'actions',
     cell: (set) => (
-      <ActionButton look="quiet" label={`Restore the set ${set.id} of ${set.stack}`} action={restoreOf(set)}>
+      <ActionButton
+        variant="quiet"
+        label={`Restore the set ${set.id} of ${set.stack}`}
+        action={createRestoreAction(set)}
+      >
         Restore
       </ActionButton>
     ),
   },
 ];
 
-const originOf = ({ isForeign, cluster }: StoredSet) =>
+const renderClusterNote = ({ isForeign, cluster }: StoredBackupSet) =>
   isForeign && (
     <span class="soft">
       From another cluster: <code>{cluster}</code>
     </span>
   );
 
-function Sets({ stack }: { stack: string }) {
-  const answer = useAnswer('sets.stored', { stack });
+function StoredSetTable({ stack }: { stack: string }) {
+  const response = useServerCall('sets.stored', { stack });
   return (
-    <Answered answer={answer}>
+    <WithResponse response={response}>
       {({ sets, errors }) => {
-        const rows = sets.filter((set) => matches(param('q'), set.stack));
+        const rows = sets.filter((set) => matchesFilter(getQueryParam('q'), set.stack));
         return (
           <>
             {errors.map((text) => (
@@ -108,17 +112,17 @@ function Sets({ stack }: { stack: string }) {
               </Notice>
             ))}
             {rows.length > 0 ? (
-              <Table
+              <DataTable
                 label="Stored sets"
-                columns={[stack === '' ? STACK_AND_TIME : TIME, ...COLUMNS]}
+                columns={[stack === '' ? STACK_AND_TIME_COLUMN : TIME_COLUMN, ...COLUMNS]}
                 rows={rows}
-                keyOf={({ cluster, id }) => `${cluster} ${id}`}
-                noteOf={originOf}
-                most={20}
+                getKey={({ cluster, id }) => `${cluster} ${id}`}
+                renderNote={renderClusterNote}
+                pageSize={20}
               />
             ) : (
               errors.length === 0 && (
-                <Empty
+                <EmptyState
                   icon={ArchiveRestore}
                   title={sets.length > 0 ? 'No set matches the filter' : 'No backup set was found'}
                 />
@@ -127,6 +131,6 @@ function Sets({ stack }: { stack: string }) {
           </>
         );
       }}
-    </Answered>
+    </WithResponse>
   );
 }

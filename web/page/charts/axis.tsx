@@ -8,89 +8,95 @@ import { ChevronLeft, ChevronRight, ZoomIn, ZoomOut } from 'lucide-preact';
 import type { ComponentChildren, HTMLAttributes, RefObject, TargetedPointerEvent } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';
-import { addressWith, go, param } from '../address.js';
+import { buildUrlWithParams, navigate, getQueryParam } from '../router.js';
 import { now } from '../link/time.js';
-import { minuteText, periodText, secondText } from '../story/times.js';
-import { Button, Choice } from '../ui/button.js';
+import { formatClockMinutes, formatPeriod, formatClockSeconds } from '../story/times.js';
+import { Button, SegmentedControl } from '../ui/button.js';
 import { Notice } from '../ui/status.js';
 import {
-  moved,
-  periodOf,
-  rangeOf,
-  scaled,
-  shareOf,
-  SPANS,
-  ticksOf,
-  timeAt,
-  type Period,
-  type Range,
+  shiftPeriod,
+  resolvePeriod,
+  toRangeParams,
+  zoomPeriod,
+  toFraction,
+  RANGE_PRESETS,
+  computeTicks,
+  toTime,
+  type AxisPeriod,
+  type RangeParams,
 } from './period.js';
 
-export interface Axis {
+export interface TimeAxis {
   /** The range as it is written in the URL. */
-  range: Range;
+  range: RangeParams;
   /** The range, resolved to absolute times. */
-  period: Period;
+  period: AxisPeriod;
   /** The time under the pointer. */
   cursor: Signal<Millis | undefined>;
   /** The interval that the user is selecting by dragging. */
-  selection: Signal<Period | undefined>;
+  selection: Signal<AxisPeriod | undefined>;
 }
 
 /** Returns undefined if the URL has no range, or an invalid one. */
-export function rangeInAddress(): Range | undefined {
-  const range = { since: param('since'), until: param('until') };
-  return periodOf(range, now.peek()) && range;
+export function getRangeFromUrl(): RangeParams | undefined {
+  const range = { since: getQueryParam('since'), until: getQueryParam('until') };
+  return resolvePeriod(range, now.peek()) && range;
 }
 
 /** If the range ends at the current time, the axis advances in steps of about one pixel. */
-export function useAxis(range: Range): Axis {
-  const [cursor, selection] = [useSignal<Millis>(), useSignal<Period>()];
-  const periodNow = (): Period => periodOf(range, now.peek()) ?? { from: now.peek() - 1000, to: now.peek() };
-  const { from, to } = periodNow();
+export function useTimeAxis(range: RangeParams): TimeAxis {
+  const [cursor, selection] = [useSignal<Millis>(), useSignal<AxisPeriod>()];
+  const computePeriod = (): AxisPeriod =>
+    resolvePeriod(range, now.peek()) ?? { from: now.peek() - 1000, to: now.peek() };
+  const { from, to } = computePeriod();
   const step = Math.max(1, Math.round((to - from) / 1e6)) * 1000;
   const tick = useMemo(() => computed(() => Math.floor(now.value / step)), [step]).value;
-  const period = useMemo(periodNow, [range.since, range.until, range.until === '' && tick]);
+  const period = useMemo(computePeriod, [range.since, range.until, range.until === '' && tick]);
   return useMemo(() => ({ range, period, cursor, selection }), [period]);
 }
 
 /** Each range gets an entry in the browser's history, so that the Back button undoes a zoom. */
-const show = (period: Period): void => go(addressWith(rangeOf(period, now.peek())));
+const navigateToPeriod = (period: AxisPeriod): void => navigate(buildUrlWithParams(toRangeParams(period, now.peek())));
 
-export function RangeChoice({ axis: { range, period } }: { axis: Axis }) {
+export function RangeControls({ axis: { range, period } }: { axis: TimeAxis }) {
   const isFollowing = range.until === '';
-  const zoom = (factor: number): void => show(scaled(period, factor, isFollowing ? 1 : 0.5));
+  const zoom = (factor: number): void => navigateToPeriod(zoomPeriod(period, factor, isFollowing ? 1 : 0.5));
   return (
     <div class="row axis-range">
       <span class="axis-steps" role="group" aria-label="Move in time">
-        <Button look="quiet" icon={ChevronLeft} label="Earlier" onClick={() => show(moved(period, -0.5))} />
-        <Button look="quiet" icon={ZoomOut} label="Zoom out" onClick={() => zoom(2)} />
-        <Button look="quiet" icon={ZoomIn} label="Zoom in" onClick={() => zoom(0.5)} />
         <Button
-          look="quiet"
+          variant="quiet"
+          icon={ChevronLeft}
+          label="Earlier"
+          onClick={() => navigateToPeriod(shiftPeriod(period, -0.5))}
+        />
+        <Button variant="quiet" icon={ZoomOut} label="Zoom out" onClick={() => zoom(2)} />
+        <Button variant="quiet" icon={ZoomIn} label="Zoom in" onClick={() => zoom(0.5)} />
+        <Button
+          variant="quiet"
           icon={ChevronRight}
           label="Later"
           aria-disabled={isFollowing}
-          onClick={() => isFollowing || show(moved(period, 0.5))}
+          onClick={() => isFollowing || navigateToPeriod(shiftPeriod(period, 0.5))}
         />
       </span>
-      <Choice
+      <SegmentedControl
         label="Time range"
         value={isFollowing ? range.since : ''}
-        options={SPANS.map(([since]) => [since, since] as const)}
-        onChange={(since) => go(addressWith({ since, until: '' }))}
+        options={RANGE_PRESETS.map(([since]) => [since, since] as const)}
+        onChange={(since) => navigate(buildUrlWithParams({ since, until: '' }))}
       />
     </div>
   );
 }
 
-export function rangeText({ range, period: { from, to } }: Axis): string {
-  const clockText = to - from < 600_000 ? secondText : minuteText;
-  return range.until === '' ? `${periodText(from, from, clockText)} to now` : periodText(from, to, clockText);
+export function formatAxisRange({ range, period: { from, to } }: TimeAxis): string {
+  const formatClock = to - from < 600_000 ? formatClockSeconds : formatClockMinutes;
+  return range.until === '' ? `${formatPeriod(from, from, formatClock)} to now` : formatPeriod(from, to, formatClock);
 }
 
-export const InvalidRange = () =>
-  (param('since') || param('until')) && !rangeInAddress() ? (
+export const InvalidRangeNotice = () =>
+  (getQueryParam('since') || getQueryParam('until')) && !getRangeFromUrl() ? (
     <Notice tone="warn">The time range in the URL is invalid or not in the past, so the default is shown.</Notice>
   ) : null;
 
@@ -105,27 +111,27 @@ export function useWidth(): [RefObject<HTMLDivElement | null>, number] {
   return [element, width];
 }
 
-export const percent = (share: number): string => `${100 * Math.min(1, Math.max(0, share))}%`;
+export const toCssPercent = (fraction: number): string => `${100 * Math.min(1, Math.max(0, fraction))}%`;
 
 /** Returns the CSS position of a time interval within a track that spans `period`. */
-export const placeOf = (period: Period, { from, to }: Period) => ({
-  left: percent(shareOf(period, from)),
-  right: percent(1 - shareOf(period, to)),
+export const computeTrackStyle = (period: AxisPeriod, { from, to }: AxisPeriod) => ({
+  left: toCssPercent(toFraction(period, from)),
+  right: toCssPercent(1 - toFraction(period, to)),
 });
 
 const TICK_PIXELS = 60;
 /** Tick labels this close to the right edge are hidden, since they would be cut off. */
 const EDGE_PIXELS = 18;
 
-export function Ticks({ axis: { period } }: { axis: Axis }) {
+export function AxisTicks({ axis: { period } }: { axis: TimeAxis }) {
   const [element, width] = useWidth();
-  const ticks = width === 0 ? [] : ticksOf(period, Math.max(2, width / TICK_PIXELS));
+  const ticks = width === 0 ? [] : computeTicks(period, Math.max(2, width / TICK_PIXELS));
   return (
     <div ref={element} class="axis-ticks" aria-hidden>
       {ticks.map(
         ({ at, text }) =>
-          (1 - shareOf(period, at)) * width > EDGE_PIXELS && (
-            <span key={at} style={{ left: percent(shareOf(period, at)) }}>
+          (1 - toFraction(period, at)) * width > EDGE_PIXELS && (
+            <span key={at} style={{ left: toCssPercent(toFraction(period, at)) }}>
               {text}
             </span>
           ),
@@ -134,11 +140,11 @@ export function Ticks({ axis: { period } }: { axis: Axis }) {
   );
 }
 
-interface TrackProps extends Omit<HTMLAttributes<HTMLDivElement>, 'children'> {
-  axis: Axis;
+interface AxisTrackProps extends Omit<HTMLAttributes<HTMLDivElement>, 'children'> {
+  axis: TimeAxis;
   /** Both callbacks get the time under the pointer (`at`), and the duration that one pixel represents (`pixel`). */
-  onPoint?: (place?: { at: Millis; pixel: Millis }) => void;
-  onPick?: (place: { at: Millis; pixel: Millis }) => void;
+  onPoint?: (position?: { at: Millis; pixel: Millis }) => void;
+  onPick?: (position: { at: Millis; pixel: Millis }) => void;
   children?: ComponentChildren;
 }
 
@@ -146,24 +152,24 @@ interface TrackProps extends Omit<HTMLAttributes<HTMLDivElement>, 'children'> {
 const DRAG_PIXELS = 8;
 
 /** An area that spans the time axis. Hovering over it moves the cursor, and dragging with mouse or finger zooms in. */
-export function Track({ axis, onPoint, onPick, children, ...attributes }: TrackProps) {
+export function AxisTrack({ axis, onPoint, onPick, children, ...attributes }: AxisTrackProps) {
   const { period, cursor, selection } = axis;
-  const start = useRef<Millis | undefined>(undefined);
-  const placeIn = ({ currentTarget, clientX }: TargetedPointerEvent<HTMLDivElement>) => {
+  const dragStart = useRef<Millis | undefined>(undefined);
+  const locatePointer = ({ currentTarget, clientX }: TargetedPointerEvent<HTMLDivElement>) => {
     const { left, width } = currentTarget.getBoundingClientRect();
-    const share = Math.min(1, Math.max(0, (clientX - left) / width));
-    return { at: timeAt(period, share), pixel: (period.to - period.from) / width };
+    const fraction = Math.min(1, Math.max(0, (clientX - left) / width));
+    return { at: toTime(period, fraction), pixel: (period.to - period.from) / width };
   };
-  const move = (event: TargetedPointerEvent<HTMLDivElement>): void => {
-    const { at, pixel } = placeIn(event);
-    const first = start.current ?? at;
-    const isDrag = Math.abs(at - first) > DRAG_PIXELS * pixel;
+  const handlePointerMove = (event: TargetedPointerEvent<HTMLDivElement>): void => {
+    const { at, pixel } = locatePointer(event);
+    const anchor = dragStart.current ?? at;
+    const isDrag = Math.abs(at - anchor) > DRAG_PIXELS * pixel;
     cursor.value = at;
-    selection.value = isDrag ? { from: Math.min(at, first), to: Math.max(at, first) } : undefined;
+    selection.value = isDrag ? { from: Math.min(at, anchor), to: Math.max(at, anchor) } : undefined;
     onPoint?.(isDrag ? undefined : { at, pixel });
   };
   const clear = (): void => {
-    start.current = cursor.value = selection.value = undefined;
+    dragStart.current = cursor.value = selection.value = undefined;
     onPoint?.();
   };
   return (
@@ -173,17 +179,17 @@ export function Track({ axis, onPoint, onPick, children, ...attributes }: TrackP
       onPointerDown={(event) => {
         if (event.button !== 0) return;
         event.currentTarget.setPointerCapture(event.pointerId);
-        start.current = placeIn(event).at;
-        move(event);
+        dragStart.current = locatePointer(event).at;
+        handlePointerMove(event);
       }}
-      onPointerMove={move}
+      onPointerMove={handlePointerMove}
       onPointerUp={(event) => {
-        if (start.current === undefined) return;
-        const chosen = selection.value;
-        start.current = undefined;
-        if (!chosen) return onPick?.(placeIn(event));
+        if (dragStart.current === undefined) return;
+        const selected = selection.value;
+        dragStart.current = undefined;
+        if (!selected) return onPick?.(locatePointer(event));
         clear();
-        show(chosen);
+        navigateToPeriod(selected);
       }}
       // A touch pointer leaves when the finger is lifted, but the values under it should stay visible.
       onPointerLeave={({ pointerType }) => pointerType !== 'touch' && clear()}
@@ -196,15 +202,15 @@ export function Track({ axis, onPoint, onPick, children, ...attributes }: TrackP
   );
 }
 
-function Cursor({ axis: { period, cursor, selection } }: { axis: Axis }) {
-  if (selection.value) return <i class="axis-selection" style={placeOf(period, selection.value)} />;
+function Cursor({ axis: { period, cursor, selection } }: { axis: TimeAxis }) {
+  if (selection.value) return <i class="axis-selection" style={computeTrackStyle(period, selection.value)} />;
   if (cursor.value === undefined) return null;
-  return <i class="axis-cursor" style={{ left: percent(shareOf(period, cursor.value)) }} />;
+  return <i class="axis-cursor" style={{ left: toCssPercent(toFraction(period, cursor.value)) }} />;
 }
 
 /** A tooltip at a position of the axis, from 0 to 1. It stays within the track. */
-export const Tip = ({ share, children }: { share: number; children: ComponentChildren }) => (
-  <div class="axis-tip" style={{ left: percent(share), translate: `-${percent(share)}` }}>
+export const AxisTooltip = ({ fraction, children }: { fraction: number; children: ComponentChildren }) => (
+  <div class="axis-tip" style={{ left: toCssPercent(fraction), translate: `-${toCssPercent(fraction)}` }}>
     {children}
   </div>
 );

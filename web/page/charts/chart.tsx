@@ -3,21 +3,21 @@ import './chart.css';
 import { useSignal } from '@preact/signals';
 import type { TargetedKeyboardEvent } from 'preact';
 import type { Millis } from '../../../lib/clock.js';
-import type { Chart, Charts, Values } from '../../protocol/timeline.js';
-import { minuteText, periodText } from '../story/times.js';
-import { percent, Track, useWidth, type Axis } from './axis.js';
+import type { UsageChart, UsageChartSet, ChartValues } from '../../protocol/timeline.js';
+import { formatClockMinutes, formatPeriod } from '../story/times.js';
+import { toCssPercent, AxisTrack, useWidth, type TimeAxis } from './axis.js';
 import { MarkTip } from './mark-tip.js';
-import { clustersOf, nearest, type Cluster, type Mark } from './marks.js';
-import { shareOf } from './period.js';
+import { clusterMarks, findClusterAtPointer, type MarkCluster, type TimelineMark } from './marks.js';
+import { toFraction } from './period.js';
 import { Plot } from './plot.js';
-import { amountText, summaryOf } from './scale.js';
+import { formatAmount, describeChart } from './scale.js';
 
 interface ChartProps {
-  axis: Axis;
+  axis: TimeAxis;
   /** All charts of the response. They share their start time and step. */
-  all: Charts;
-  chart: Chart;
-  marks: readonly Mark[];
+  chartSet: UsageChartSet;
+  chart: UsageChart;
+  marks: readonly TimelineMark[];
 }
 
 /** Ordered so that consecutive colours differ most. */
@@ -25,56 +25,62 @@ const COLOURS = [1, 4, 2, 5, 6, 3].map((number) => `series-${number}`);
 /**
  * The newest data point lags by at most this long. An older point is not shown as the value at the end of the range.
  */
-const LATE: Millis = 180_000;
+const DATA_DELAY_MAX_MS: Millis = 180_000;
 
 /** Gives a service the same colour in all charts, as long as there are enough colours. */
-function coloursOf({ charts }: Charts, { lines }: Chart): string[] {
-  const first = charts[0]?.lines.map(({ name }) => name) ?? [];
-  const kept = lines.map(({ name }) => first.indexOf(name));
-  const free = [...COLOURS.keys()].filter((colour) => !kept.includes(colour));
-  return kept.map((colour) => COLOURS[colour >= 0 ? colour : (free.shift() ?? 0)] ?? 'series-1');
+function assignColours({ charts }: UsageChartSet, { lines }: UsageChart): string[] {
+  const firstChartNames = charts[0]?.lines.map(({ name }) => name) ?? [];
+  const reusedIndexes = lines.map(({ name }) => firstChartNames.indexOf(name));
+  const freeIndexes = [...COLOURS.keys()].filter((colour) => !reusedIndexes.includes(colour));
+  return reusedIndexes.map((colour) => COLOURS[colour >= 0 ? colour : (freeIndexes.shift() ?? 0)] ?? 'series-1');
 }
 
-export function ChartView({ axis, all, chart, marks }: ChartProps) {
+export function ChartView({ axis, chartSet, chart, marks }: ChartProps) {
   const { period } = axis;
   const [element, width] = useWidth();
-  const colours = coloursOf(all, chart);
+  const colours = assignColours(chartSet, chart);
   // Each point is drawn in the middle of its step. The last step may not have ended yet.
   const times = (chart.lines[0]?.means ?? []).map((_, index) => {
-    const begin = all.start + index * all.step;
-    return Math.max(begin, Math.min(period.to, begin + all.step / 2));
+    const stepStart = chartSet.start + index * chartSet.step;
+    return Math.max(stepStart, Math.min(period.to, stepStart + chartSet.step / 2));
   });
   return (
     <figure class="chart">
-      <Legend axis={axis} all={all} chart={chart} colours={colours} />
+      <Legend axis={axis} chartSet={chartSet} chart={chart} colours={colours} />
       <div ref={element} class="chart-area">
         <Plot chart={chart} times={times} colours={colours} period={period} />
-        <Pointing axis={axis} all={all} chart={chart} clusters={clustersOf(marks, period, width)} />
+        <ChartOverlay axis={axis} chartSet={chartSet} chart={chart} clusters={clusterMarks(marks, period, width)} />
       </div>
     </figure>
   );
 }
 
-const indexAt = ({ start, step }: Charts, at: Millis): number => Math.floor((at - start) / step);
+const computePointIndex = ({ start, step }: UsageChartSet, at: Millis): number => Math.floor((at - start) / step);
 
 /** Returns the formatted time and values at the cursor, or at the end of the range if there is no cursor. */
-function readingOf({ cursor, period }: Axis, all: Charts, { unit, lines, limit }: Chart) {
+function readValuesAtCursor({ cursor, period }: TimeAxis, chartSet: UsageChartSet, { unit, lines, limit }: UsageChart) {
   const at = cursor.value;
-  const last = Math.max(...lines.map(({ means }) => means.findLastIndex((value) => value !== null)));
-  const index = at === undefined ? Math.max(last, indexAt(all, period.to - LATE) - 1) : indexAt(all, at);
-  const text = (values: Values = []): string =>
-    typeof values[index] === 'number' ? amountText(unit, values[index]) : '';
-  const begin = all.start + index * all.step;
+  const lastMeasured = Math.max(...lines.map(({ means }) => means.findLastIndex((value) => value !== null)));
+  const index =
+    at === undefined
+      ? Math.max(lastMeasured, computePointIndex(chartSet, period.to - DATA_DELAY_MAX_MS) - 1)
+      : computePointIndex(chartSet, at);
+  const formatPoint = (values: ChartValues = []): string =>
+    typeof values[index] === 'number' ? formatAmount(unit, values[index]) : '';
+  const stepStart = chartSet.start + index * chartSet.step;
   return {
-    time: at === undefined ? '' : periodText(begin, all.step > 60_000 ? begin + all.step : begin, minuteText),
-    means: lines.map(({ name, means }) => ({ name, text: text(means) })),
-    peak: text(lines[0]?.peaks),
-    limit: text(limit?.values),
+    time:
+      at === undefined
+        ? ''
+        : formatPeriod(stepStart, chartSet.step > 60_000 ? stepStart + chartSet.step : stepStart, formatClockMinutes),
+    means: lines.map(({ name, means }) => ({ name, text: formatPoint(means) })),
+    peak: formatPoint(lines[0]?.peaks),
+    limit: formatPoint(limit?.values),
   };
 }
 
-function Legend({ axis, all, chart, colours }: Omit<ChartProps, 'marks'> & { colours: string[] }) {
-  const { means, peak, limit } = readingOf(axis, all, chart);
+function Legend({ axis, chartSet, chart, colours }: Omit<ChartProps, 'marks'> & { colours: string[] }) {
+  const { means, peak, limit } = readValuesAtCursor(axis, chartSet, chart);
   return (
     <figcaption class="chart-values">
       <strong title={chart.unit === 'cpus' ? '100% is one CPU' : undefined}>{chart.title}</strong>
@@ -105,48 +111,53 @@ function Legend({ axis, all, chart, colours }: Omit<ChartProps, 'marks'> & { col
  * Handles pointer and keyboard input. For keyboards and screen readers, the overlay is a slider whose value is the
  * cursor.
  */
-function Pointing({ axis, all, chart, clusters }: Omit<ChartProps, 'marks'> & { clusters: Cluster[] }) {
+function ChartOverlay({ axis, chartSet, chart, clusters }: Omit<ChartProps, 'marks'> & { clusters: MarkCluster[] }) {
   const { period, cursor } = axis;
-  const pointed = useSignal<{ cluster: Cluster | undefined } | undefined>(undefined);
-  const { time, means } = readingOf(axis, all, chart);
+  const hovered = useSignal<{ cluster: MarkCluster | undefined } | undefined>(undefined);
+  const { time, means } = readValuesAtCursor(axis, chartSet, chart);
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLDivElement>): void => {
     const at = cursor.value ?? period.to;
-    const targets = { ArrowLeft: at - all.step, ArrowRight: at + all.step, Home: period.from, End: period.to };
+    const targets = {
+      ArrowLeft: at - chartSet.step,
+      ArrowRight: at + chartSet.step,
+      Home: period.from,
+      End: period.to,
+    };
     if (!Object.hasOwn(targets, event.key) || event.altKey) return;
     event.preventDefault();
     cursor.value = Math.min(period.to, Math.max(period.from, targets[event.key as keyof typeof targets]));
-    pointed.value = { cluster: undefined };
+    hovered.value = { cluster: undefined };
   };
-  const cluster = pointed.value?.cluster;
-  const share = shareOf(period, cursor.value ?? period.to);
+  const cluster = hovered.value?.cluster;
+  const fraction = toFraction(period, cursor.value ?? period.to);
   return (
-    <Track
+    <AxisTrack
       axis={axis}
       role="slider"
       tabIndex={0}
-      aria-label={summaryOf(chart)}
-      aria-valuenow={Math.round(100 * share)}
+      aria-label={describeChart(chart)}
+      aria-valuenow={Math.round(100 * fraction)}
       aria-valuetext={[time || 'latest', ...means.map(({ name, text }) => `${name} ${text || 'not measured'}`)].join(
         ', ',
       )}
       onKeyDown={onKeyDown}
-      onPoint={(place) => (pointed.value = place && { cluster: nearest(clusters, place) })}
+      onPoint={(position) => (hovered.value = position && { cluster: findClusterAtPointer(clusters, position) })}
     >
-      {clusters.map((each) => (
+      {clusters.map((markCluster) => (
         <i
-          key={each.marks[0].id}
+          key={markCluster.marks[0].id}
           class="chart-mark"
-          data-pointed={each.from === cluster?.from}
-          style={{ left: percent(shareOf(period, each.from)) }}
+          data-pointed={markCluster.from === cluster?.from}
+          style={{ left: toCssPercent(toFraction(period, markCluster.from)) }}
         />
       ))}
       {chart.lines.length === 0 && <span class="chart-nothing soft small">Not measured</span>}
       {cluster && <MarkTip axis={axis} cluster={cluster} />}
-      {pointed.value && !cluster && (
-        <span class="chart-time" style={{ left: percent(share), translate: `-${percent(share)}` }}>
+      {hovered.value && !cluster && (
+        <span class="chart-time" style={{ left: toCssPercent(fraction), translate: `-${toCssPercent(fraction)}` }}>
           {time}
         </span>
       )}
-    </Track>
+    </AxisTrack>
   );
 }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Happening } from '../../protocol/timeline.js';
-import { clustersOf, marksOf, nearest } from './marks.js';
+import type { TimelineEvent } from '../../protocol/timeline.js';
+import { clusterMarks, buildMarks, findClusterAtPointer } from './marks.js';
 
-const at = (id: string, time: number, more: Partial<Happening> = {}): Happening =>
-  ({ id, time, until: time, kind: 'changes', tone: 'plain', parts: [], ...more }) as Happening;
+const at = (id: string, time: number, more: Partial<TimelineEvent> = {}): TimelineEvent =>
+  ({ id, time, until: time, kind: 'changes', tone: 'plain', parts: [], ...more }) as TimelineEvent;
 
 test('marks: a beginning lasts until its end, and the failures of a deploy lead to its row', () => {
-  const marks = marksOf([
+  const marks = buildMarks([
     at('deploy', 50, { until: 70, parts: [at('step', 55), at('crash', 60, { kind: 'tasks' })] }),
     at('again', 40, { edge: { of: 'h1', is: 'begin' } }),
     at('back', 30, { edge: { of: 'h1', is: 'end' } }),
@@ -28,13 +28,13 @@ test('marks: a beginning lasts until its end, and the failures of a deploy lead 
 
 test('marks: their number depends on the width, and a failure is the first of its cluster', () => {
   const many = Array.from({ length: 1000 }, (_, time) => at(String(time), time, time === 3 ? { tone: 'bad' } : {}));
-  const clusters = clustersOf(marksOf(many), { from: 0, to: 1000 }, 120);
+  const clusters = clusterMarks(buildMarks(many), { from: 0, to: 1000 }, 120);
   assert.deepEqual([clusters.length, clusters[0]?.marks[0].id, clusters[0]?.marks[1]?.id], [10, '3', '99']);
 });
 
 test('marks: a short one can be pointed at within a long one', () => {
-  const marks = marksOf([at('short', 500), at('long', -100, { until: 800 })]);
-  const clusters = clustersOf(marks, { from: 0, to: 1000 }, 1000);
-  const idAt = (time: number) => nearest(clusters, { at: time, pixel: 1 })?.marks[0].id;
+  const marks = buildMarks([at('short', 500), at('long', -100, { until: 800 })]);
+  const clusters = clusterMarks(marks, { from: 0, to: 1000 }, 1000);
+  const idAt = (time: number) => findClusterAtPointer(clusters, { at: time, pixel: 1 })?.marks[0].id;
   assert.deepEqual([505, 600, 900].map(idAt), ['short', 'long', undefined]);
 });

@@ -1,9 +1,9 @@
 /** The time interval that an axis shows, and its conversion to and from URL parameters. Pure. */
-import { DAY, HOUR, MINUTE, rfc3339, type Millis } from '../../../lib/clock.js';
-import { momentOf } from '../../../lib/moment.js';
-import { dateText, minuteText, secondText } from '../story/times.js';
+import { DAY, HOUR, MINUTE, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import { parsePointInTime } from '../../../lib/moment.js';
+import { formatShortDate, formatClockMinutes, formatClockSeconds } from '../story/times.js';
 
-export interface Period {
+export interface AxisPeriod {
   from: Millis;
   to: Millis;
 }
@@ -11,25 +11,25 @@ export interface Period {
 /**
  * Each value is a time, or a duration before now such as "6h". If `until` is "", the range follows the current time.
  */
-export type Range = { since: string; until: string };
+export type RangeParams = { since: string; until: string };
 
-const SHORTEST: Millis = 10_000;
+const PERIOD_MIN_MS: Millis = 10_000;
 /** No history is kept longer than this. */
-const LONGEST: Millis = 90 * DAY;
+const PERIOD_MAX_MS: Millis = 90 * DAY;
 
-export const SPANS: readonly (readonly [since: string, span: Millis])[] = [
+export const RANGE_PRESETS: readonly (readonly [since: string, span: Millis])[] = [
   ['15m', 15 * MINUTE],
   ['1h', HOUR],
   ['6h', 6 * HOUR],
   ['24h', DAY],
   ['7d', 7 * DAY],
   ['30d', 30 * DAY],
-  ['90d', LONGEST],
+  ['90d', PERIOD_MAX_MS],
 ];
 
 /** Returns undefined if the range is invalid, empty, or not in the past. */
-export function periodOf({ since, until }: Range, now: Millis): Period | undefined {
-  const [from, to] = [momentOf(since, now), until === '' ? now : momentOf(until, now)];
+export function resolvePeriod({ since, until }: RangeParams, now: Millis): AxisPeriod | undefined {
+  const [from, to] = [parsePointInTime(since, now), until === '' ? now : parsePointInTime(until, now)];
   if (from === undefined || to === undefined || from < 0 || from >= Math.min(to, now)) return undefined;
   return { from, to: Math.min(to, now) };
 }
@@ -38,56 +38,63 @@ export function periodOf({ since, until }: Range, now: Millis): Period | undefin
  * A period that reaches the present becomes a range that follows the current time. A period that would reach into the
  * future is shifted back.
  */
-export function rangeOf({ from, to }: Period, now: Millis): Range {
-  const span = Math.min(LONGEST, Math.max(SHORTEST, to - from));
-  const end = Math.max(to, (from + to + span) / 2);
-  if (end < now - span / 100) return { since: secondOf(end - span), until: secondOf(end) };
-  const [since] = SPANS.find(([, length]) => length === span) ?? [
-    span < 10 * MINUTE ? `${Math.round(span / 1000)}s` : `${Math.round(span / MINUTE)}m`,
+export function toRangeParams({ from, to }: AxisPeriod, now: Millis): RangeParams {
+  const duration = Math.min(PERIOD_MAX_MS, Math.max(PERIOD_MIN_MS, to - from));
+  const end = Math.max(to, (from + to + duration) / 2);
+  if (end < now - duration / 100) return { since: formatToSecond(end - duration), until: formatToSecond(end) };
+  const [since] = RANGE_PRESETS.find(([, length]) => length === duration) ?? [
+    duration < 10 * MINUTE ? `${Math.round(duration / 1000)}s` : `${Math.round(duration / MINUTE)}m`,
   ];
   return { since, until: '' };
 }
 
-const secondOf = (at: Millis): string => rfc3339(Math.round(at / 1000) * 1000).replace('.000', '');
+const formatToSecond = (at: Millis): string => formatRfc3339(Math.round(at / 1000) * 1000).replace('.000', '');
 
 /** Shifts the period by a fraction of its length. */
-export const moved = ({ from, to }: Period, share: number): Period => ({
-  from: from + share * (to - from),
-  to: to + share * (to - from),
+export const shiftPeriod = ({ from, to }: AxisPeriod, fraction: number): AxisPeriod => ({
+  from: from + fraction * (to - from),
+  to: to + fraction * (to - from),
 });
 
 /** Scales the period by `factor`. The time at `fraction` of its length stays in place. */
-export function scaled(period: Period, factor: number, share: number): Period {
-  const fixed = timeAt(period, share);
-  return { from: fixed - factor * (fixed - period.from), to: fixed + factor * (period.to - fixed) };
+export function zoomPeriod(period: AxisPeriod, factor: number, fraction: number): AxisPeriod {
+  const pivot = toTime(period, fraction);
+  return { from: pivot - factor * (pivot - period.from), to: pivot + factor * (period.to - pivot) };
 }
 
 /** Returns the position of a time within the period: 0 at its start, 1 at its end. */
-export const shareOf = ({ from, to }: Period, at: Millis): number => (at - from) / (to - from);
-export const timeAt = ({ from, to }: Period, share: number): Millis => from + share * (to - from);
+export const toFraction = ({ from, to }: AxisPeriod, at: Millis): number => (at - from) / (to - from);
+export const toTime = ({ from, to }: AxisPeriod, fraction: number): Millis => from + fraction * (to - from);
 
-const STEPS: readonly Millis[] = [
+const TICK_STEPS: readonly Millis[] = [
   ...[2, 5, 10, 15, 30].map((seconds) => seconds * 1000),
   ...[1, 2, 5, 10, 15, 30].map((minutes) => minutes * MINUTE),
   ...[1, 2, 3, 6, 12].map((hours) => hours * HOUR),
   ...[1, 2, 4, 7, 14, 28].map((days) => days * DAY),
 ];
 
-export interface Tick {
+export interface AxisTick {
   at: Millis;
   text: string;
 }
 
 /** Returns at most `maxTicks` round times in the browser's time zone. Midnight is labelled with its date. */
-export function ticksOf({ from, to }: Period, most: number): Tick[] {
-  const least = (to - from) / most;
-  const step = STEPS.find((each) => each > least) ?? Math.ceil(least / DAY + 1) * DAY;
-  const behind = (at: Millis): Millis => new Date(at).getTimezoneOffset() * MINUTE;
-  const ticks: Tick[] = [];
-  for (let local = Math.ceil((from - behind(from)) / step) * step; local <= to - behind(to); local += step) {
-    const at = local + behind(local + behind(local));
+export function computeTicks({ from, to }: AxisPeriod, maxTicks: number): AxisTick[] {
+  const minStep = (to - from) / maxTicks;
+  const step = TICK_STEPS.find((candidate) => candidate > minStep) ?? Math.ceil(minStep / DAY + 1) * DAY;
+  const getZoneOffset = (at: Millis): Millis => new Date(at).getTimezoneOffset() * MINUTE;
+  const ticks: AxisTick[] = [];
+  for (
+    let local = Math.ceil((from - getZoneOffset(from)) / step) * step;
+    local <= to - getZoneOffset(to);
+    local += step
+  ) {
+    const at = local + getZoneOffset(local + getZoneOffset(local));
     if (at === ticks.at(-1)?.at) continue; // daylight saving time skips this hour
-    ticks.push({ at, text: (local % DAY === 0 ? dateText : step < MINUTE ? secondText : minuteText)(at) });
+    ticks.push({
+      at,
+      text: (local % DAY === 0 ? formatShortDate : step < MINUTE ? formatClockSeconds : formatClockMinutes)(at),
+    });
   }
   return ticks;
 }

@@ -1,42 +1,42 @@
 /** The card with the resource usage charts of a service, stack or node. Timeline events are marked on the charts. */
 import { useMemo } from 'preact/hooks';
-import { useStory } from '../story/use-story.js';
+import { useTimeline } from '../story/use-timeline.js';
 import { Card } from '../ui/layout.js';
-import { Failed } from '../ui/states.js';
-import { InvalidRange, RangeChoice, rangeInAddress, rangeText, Ticks, useAxis } from './axis.js';
+import { ErrorState } from '../ui/states.js';
+import { InvalidRangeNotice, RangeControls, getRangeFromUrl, formatAxisRange, AxisTicks, useTimeAxis } from './axis.js';
 import { ChartView } from './chart.js';
-import { marksOf, momentsOf } from './marks.js';
+import { buildMarks, listStartMarks } from './marks.js';
 import { useCharts } from './use-charts.js';
 
-const USUAL = { since: '1h', until: '' };
+const DEFAULT_RANGE = { since: '1h', until: '' };
 const MARKS_MAX = 200;
 
 export function UsageCard({ kind, name }: { kind: 'service' | 'stack' | 'node'; name: string }) {
-  const range = rangeInAddress() ?? USUAL;
-  const axis = useAxis(range);
-  const { all, isBusy, failure } = useCharts({ kind, name, ...range });
-  const marked = kind === 'node' ? 'nodes' : 'changes';
-  const { data: story } = useStory({ subject: name, kind: marked, ...range, most: MARKS_MAX });
-  const marks = useMemo(() => momentsOf(marksOf(story?.happenings ?? []), marked), [story]);
-  const isEmpty = !isBusy && all.charts.every(({ lines }) => lines.length === 0);
+  const range = getRangeFromUrl() ?? DEFAULT_RANGE;
+  const axis = useTimeAxis(range);
+  const { chartSet, isBusy, failure } = useCharts({ kind, name, ...range });
+  const markedKind = kind === 'node' ? 'nodes' : 'changes';
+  const { data: timeline } = useTimeline({ subject: name, kind: markedKind, ...range, most: MARKS_MAX });
+  const marks = useMemo(() => listStartMarks(buildMarks(timeline?.events ?? []), markedKind), [timeline]);
+  const isEmpty = !isBusy && chartSet.charts.every(({ lines }) => lines.length === 0);
   return (
-    <Card title="Usage" aside={<RangeChoice axis={axis} />}>
+    <Card title="Usage" aside={<RangeControls axis={axis} />}>
       <div class="column tight">
-        <InvalidRange />
+        <InvalidRangeNotice />
         {failure ? (
-          <Failed failure={failure} />
+          <ErrorState failure={failure} />
         ) : (
           <div class="charts side-by-side" aria-busy={isBusy}>
-            {all.charts.map((chart) => (
+            {chartSet.charts.map((chart) => (
               <div key={chart.title}>
-                <ChartView axis={axis} all={all} chart={chart} marks={marks} />
-                <Ticks axis={axis} />
+                <ChartView axis={axis} chartSet={chartSet} chart={chart} marks={marks} />
+                <AxisTicks axis={axis} />
               </div>
             ))}
           </div>
         )}
         <p class="soft small">
-          {rangeText(axis)}.{' '}
+          {formatAxisRange(axis)}.{' '}
           {isEmpty && range.until === ''
             ? 'Usage is measured every minute. The first point appears within two minutes.'
             : 'Drag across a chart to zoom.'}

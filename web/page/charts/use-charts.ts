@@ -1,10 +1,10 @@
 import { useMemo } from 'preact/hooks';
-import type { Failure } from '../../protocol/messages.js';
-import type { Charts, ChartsRequest } from '../../protocol/timeline.js';
-import { useAnswer } from '../link/calls.js';
+import type { WebUiCallFailure } from '../../protocol/messages.js';
+import type { UsageChartSet, ChartsRequest } from '../../protocol/timeline.js';
+import { useServerCall } from '../link/calls.js';
 
 /** Empty charts that are shown until the data arrives, so that the layout does not shift. */
-const FRAMES: Charts = {
+const PLACEHOLDER_CHARTS: UsageChartSet = {
   start: 0,
   step: 60_000,
   charts: [
@@ -15,12 +15,12 @@ const FRAMES: Charts = {
 
 /** Fetches the usage charts. While a new range loads, the charts of the previous range are still returned. */
 export function useCharts(request: ChartsRequest | null): {
-  all: Charts;
+  chartSet: UsageChartSet;
   isBusy: boolean;
-  failure: Failure | undefined;
+  failure: WebUiCallFailure | undefined;
 } {
-  const { data, failure } = useAnswer('timeline.charts', request);
-  const last = useMemo(() => ({ all: FRAMES }), [request?.kind, request?.name]);
-  if (data) last.all = data;
-  return { all: last.all, isBusy: !data && !failure, failure: data ? undefined : failure };
+  const { data, failure } = useServerCall('timeline.charts', request);
+  const cache = useMemo(() => ({ all: PLACEHOLDER_CHARTS }), [request?.kind, request?.name]);
+  if (data) cache.all = data;
+  return { chartSet: cache.all, isBusy: !data && !failure, failure: data ? undefined : failure };
 }

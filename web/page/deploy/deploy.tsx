@@ -4,23 +4,23 @@ import type { Signal } from '@preact/signals';
 import { ArrowRight, FileLock } from 'lucide-preact';
 import type { Ref } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Remark } from '../../protocol/deploy.js';
-import { param } from '../address.js';
+import type { UploadDiagnostic } from '../../protocol/deploy.js';
+import { getQueryParam } from '../router.js';
 import { services } from '../link/cluster.js';
 import { Button } from '../ui/button.js';
-import { Card, Field, View } from '../ui/layout.js';
+import { Card, FormField, View } from '../ui/layout.js';
 import { lazy } from '../ui/lazy.js';
-import { Empty } from '../ui/states.js';
+import { EmptyState } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
-import { bytesText, sentenceCase } from '../ui/words.js';
+import { formatSize, toSentenceCase } from '../ui/format.js';
 import * as draft from './draft.js';
 import { FileList } from './file-list.js';
 import { withText } from './files.js';
-import { dropped } from './folder.js';
-import { complete, take } from './intake.js';
-import { Remarks } from './remarks.js';
-import { RunDialog, type RunProps } from './run.js';
+import { readDroppedItems } from './folder.js';
+import { addMissingFiles, importFiles } from './import-files.js';
+import { DiagnosticList } from './diagnostics.js';
+import { DeployDialog, type DeployDialogProps } from './run.js';
 
 const Editor = lazy(async () => (await import('./editor.js')).Editor);
 
@@ -36,18 +36,18 @@ services:
 `;
 
 export function DeployView() {
-  const [run, setRun] = useState<Omit<RunProps, 'onClose'>>();
+  const [run, setRun] = useState<Omit<DeployDialogProps, 'onClose'>>();
   const variablesField = useRef<HTMLTextAreaElement>(null);
-  const isOver = useDrops(run === undefined);
-  const asked = param('stack');
-  useEffect(() => void (asked && (draft.name.value = asked)), [asked]);
-  useEffect(() => draft.keepChecked(complete), []);
+  const isDragOver = useFileDrop(run === undefined);
+  const stackParam = getQueryParam('stack');
+  useEffect(() => void (stackParam && (draft.name.value = stackParam)), [stackParam]);
+  useEffect(() => draft.checkOnChange(addMissingFiles), []);
 
   const showPlan = (): void => {
-    const stack = draft.verdict.value?.checked?.name;
+    const stack = draft.lastCheck.value?.checked?.name;
     if (!stack || !draft.isReady.value) return;
     const options = { prune: draft.prune.value, rollbackOnFailure: draft.rollbackOnFailure.value };
-    setRun({ stack, deployment: { upload: draft.upload(), ...options } });
+    setRun({ stack, deployment: { upload: draft.buildUpload(), ...options } });
   };
   const addVariable = (name: string): void => {
     draft.variables.value = `${draft.variables.value.replace(/([^\n])$/, '$1\n')}${name}=`;
@@ -56,38 +56,38 @@ export function DeployView() {
   return (
     <View
       title="Deploy"
-      about="Nothing changes until you have seen the plan."
+      subtitle="Nothing changes until you have seen the plan."
       actions={
         <>
           {!draft.isEmpty.value && (
-            <Button look="quiet" onClick={draft.clear}>
+            <Button variant="quiet" onClick={draft.clear}>
               Start over
             </Button>
           )}
-          <Button look="primary" icon={ArrowRight} disabled={!draft.isReady.value} onClick={showPlan}>
+          <Button variant="primary" icon={ArrowRight} disabled={!draft.isReady.value} onClick={showPlan}>
             Show the plan
           </Button>
         </>
       }
     >
-      {draft.refusal.value && (
+      {draft.importError.value && (
         <div role="alert">
           <Notice tone="warn">
-            <Sentence text={draft.refusal.value} />
+            <Sentence text={draft.importError.value} />
           </Notice>
         </div>
       )}
-      <div class="deploy" data-dropping={isOver || undefined}>
+      <div class="deploy" data-dropping={isDragOver || undefined}>
         <section class="card deploy-main" aria-label="Editor">
-          <Shown onSubmit={showPlan} />
-          <Remarks onVariable={addVariable} />
+          <EditorPane onSubmit={showPlan} />
+          <DiagnosticList onVariable={addVariable} />
         </section>
         <div class="column">
           <FileList />
-          <Settings variablesField={variablesField} />
+          <StackSettings variablesField={variablesField} />
         </div>
       </div>
-      {run && <RunDialog {...run} onClose={() => setRun(undefined)} />}
+      {run && <DeployDialog {...run} onClose={() => setRun(undefined)} />}
     </View>
   );
 }
@@ -96,10 +96,10 @@ export function DeployView() {
  * Accepts files that are dropped anywhere in the window, where the browser would otherwise navigate to them. Returns
  * whether files are being dragged over the window.
  */
-function useDrops(isOpen: boolean): boolean {
-  const [isOver, setOver] = useState(false);
+function useFileDrop(isEnabled: boolean): boolean {
+  const [isDragOver, setDragOver] = useState(false);
   useEffect(() => {
-    const listening = new AbortController();
+    const listeners = new AbortController();
     const on = (
       type: 'dragover' | 'dragleave' | 'drop',
       listener: (data: DataTransfer, event: DragEvent) => void,
@@ -111,25 +111,25 @@ function useDrops(isOpen: boolean): boolean {
           event.preventDefault();
           listener(event.dataTransfer, event);
         },
-        { signal: listening.signal },
+        { signal: listeners.signal },
       );
-    on('dragover', () => setOver(isOpen));
-    on('dragleave', (_, { relatedTarget }) => relatedTarget ?? setOver(false));
+    on('dragover', () => setDragOver(isEnabled));
+    on('dragleave', (_, { relatedTarget }) => relatedTarget ?? setDragOver(false));
     on('drop', (data) => {
-      setOver(false);
-      if (!isOpen) return;
-      dropped(data).then(
-        ({ files, folders }) => take(files, folders),
-        () => (draft.refusal.value = 'the browser cannot read this folder'),
+      setDragOver(false);
+      if (!isEnabled) return;
+      readDroppedItems(data).then(
+        ({ files, folders }) => importFiles(files, folders),
+        () => (draft.importError.value = 'the browser cannot read this folder'),
       );
     });
-    return () => listening.abort();
-  }, [isOpen]);
-  return isOver;
+    return () => listeners.abort();
+  }, [isEnabled]);
+  return isDragOver;
 }
 
-function Shown({ onSubmit }: { onSubmit: () => void }) {
-  const file = draft.shown.value;
+function EditorPane({ onSubmit }: { onSubmit: () => void }) {
+  const file = draft.openFile.value;
   const { path, bytes, content, isCompose } = file;
   return (
     <>
@@ -138,7 +138,7 @@ function Shown({ onSubmit }: { onSubmit: () => void }) {
           <bdi>{path}</bdi>
         </h2>
         {draft.isEmpty.value ? (
-          <Button look="quiet" onClick={() => draft.replace(file, withText(file, EXAMPLE))}>
+          <Button variant="quiet" onClick={() => draft.replaceFile(file, withText(file, EXAMPLE))}>
             Begin with an example
           </Button>
         ) : (
@@ -146,7 +146,7 @@ function Shown({ onSubmit }: { onSubmit: () => void }) {
             <input
               type="checkbox"
               checked={isCompose}
-              onChange={() => draft.replace(file, { ...file, isCompose: !isCompose })}
+              onChange={() => draft.replaceFile(file, { ...file, isCompose: !isCompose })}
             />
             Compose file
           </label>
@@ -158,31 +158,33 @@ function Shown({ onSubmit }: { onSubmit: () => void }) {
             key={path}
             path={path}
             text={content.text}
-            remarks={draft.isChecking.value ? undefined : (draft.verdict.value?.checked?.remarks ?? NONE)}
-            goal={draft.goal.value.place}
-            onText={(text) => draft.replace(file, withText(file, text))}
+            diagnostics={
+              draft.isChecking.value ? undefined : (draft.lastCheck.value?.checked?.remarks ?? NO_DIAGNOSTICS)
+            }
+            jumpTarget={draft.editorTarget.value.place}
+            onText={(text) => draft.replaceFile(file, withText(file, text))}
             onSubmit={onSubmit}
           />
         ) : (
-          <Empty icon={FileLock} title={sentenceCase(content.error)}>
-            <p>A secret or config gets its {bytesText(bytes.length)} as they are.</p>
-          </Empty>
+          <EmptyState icon={FileLock} title={toSentenceCase(content.error)}>
+            <p>A secret or config gets its {formatSize(bytes.length)} as they are.</p>
+          </EmptyState>
         )}
       </div>
     </>
   );
 }
 
-const NONE: readonly Remark[] = [];
+const NO_DIAGNOSTICS: readonly UploadDiagnostic[] = [];
 
-function Settings({ variablesField }: { variablesField: Ref<HTMLTextAreaElement> }) {
-  const { name = '', nameProblem = '' } = draft.verdict.value?.checked ?? {};
-  const exists = services.all().some(({ stack }) => stack === name);
-  const about = exists ? 'This stack exists, and will be updated.' : 'This will be a new stack.';
+function StackSettings({ variablesField }: { variablesField: Ref<HTMLTextAreaElement> }) {
+  const { name = '', nameProblem = '' } = draft.lastCheck.value?.checked ?? {};
+  const exists = services.list().some(({ stack }) => stack === name);
+  const nameHint = exists ? 'This stack exists, and will be updated.' : 'This will be a new stack.';
   return (
     <Card title="Stack">
       <div class="column">
-        <Field label="Name" hint={name ? about : sentenceCase(nameProblem) || 'Or write "name:" in the file.'}>
+        <FormField label="Name" hint={name ? nameHint : toSentenceCase(nameProblem) || 'Or write "name:" in the file.'}>
           <input
             value={draft.name.value}
             placeholder={name}
@@ -191,8 +193,8 @@ function Settings({ variablesField }: { variablesField: Ref<HTMLTextAreaElement>
             spellcheck={false}
             onInput={({ currentTarget }) => (draft.name.value = currentTarget.value)}
           />
-        </Field>
-        <Field label="Variables" hint="One NAME=value per line. These override .env.">
+        </FormField>
+        <FormField label="Variables" hint="One NAME=value per line. These override .env.">
           <textarea
             ref={variablesField}
             class="code"
@@ -204,19 +206,19 @@ function Settings({ variablesField }: { variablesField: Ref<HTMLTextAreaElement>
             spellcheck={false}
             onInput={({ currentTarget }) => (draft.variables.value = currentTarget.value)}
           />
-        </Field>
-        <Option value={draft.rollbackOnFailure} title="Roll back on failure">
+        </FormField>
+        <OptionCheckbox value={draft.rollbackOnFailure} title="Roll back on failure">
           Return to the last good revision.
-        </Option>
-        <Option value={draft.prune} title="Prune">
+        </OptionCheckbox>
+        <OptionCheckbox value={draft.prune} title="Prune">
           Remove the services, secrets and configs that are no longer in the files.
-        </Option>
+        </OptionCheckbox>
       </div>
     </Card>
   );
 }
 
-const Option = ({ value, title, children }: { value: Signal<boolean>; title: string; children: string }) => (
+const OptionCheckbox = ({ value, title, children }: { value: Signal<boolean>; title: string; children: string }) => (
   <label class="deploy-option small">
     <input
       type="checkbox"

@@ -7,7 +7,7 @@ import { Prec, type Text } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import type { Place, Remark } from '../../protocol/deploy.js';
+import type { UploadLocation, UploadDiagnostic } from '../../protocol/deploy.js';
 import { isYaml } from './files.js';
 
 export interface EditorProps {
@@ -18,9 +18,9 @@ export interface EditorProps {
    * Errors and warnings. Undefined while they belong to an older text: the existing underlines then move with the
    * edits.
    */
-  remarks: readonly Remark[] | undefined;
+  diagnostics: readonly UploadDiagnostic[] | undefined;
   /** Whenever this is a new object, the cursor moves to its location. */
-  goal: Place | undefined;
+  jumpTarget: UploadLocation | undefined;
   onText: (text: string) => void;
   onSubmit: () => void;
 }
@@ -32,15 +32,15 @@ const COLOURS = HighlightStyle.define([
   { tag: [tags.comment, tags.meta, tags.punctuation], color: 'var(--text-soft)' },
 ]);
 
-export function Editor({ path, text, remarks, goal, ...handlers }: EditorProps) {
+export function Editor({ path, text, diagnostics, jumpTarget, ...handlers }: EditorProps) {
   const element = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView>(null);
-  const latest = useRef(handlers);
-  latest.current = handlers;
+  const latestHandlers = useRef(handlers);
+  latestHandlers.current = handlers;
 
   useLayoutEffect(() => {
     const submit = (): boolean => {
-      latest.current.onSubmit();
+      latestHandlers.current.onSubmit();
       return true;
     };
     view.current = new EditorView({
@@ -58,8 +58,8 @@ export function Editor({ path, text, remarks, goal, ...handlers }: EditorProps) 
         // The Deploy view adds a dropped file to the draft. The editor would insert the file's text instead.
         EditorView.domEventHandlers({ drop: ({ dataTransfer }) => dataTransfer?.types.includes('Files') }),
         EditorView.updateListener.of(({ transactions, state }) => {
-          if (transactions.some((one) => one.docChanged && !one.isUserEvent(GIVEN)))
-            latest.current.onText(state.doc.toString());
+          if (transactions.some((transaction) => transaction.docChanged && !transaction.isUserEvent(EXTERNAL_CHANGE)))
+            latestHandlers.current.onText(state.doc.toString());
         }),
       ],
     });
@@ -69,37 +69,39 @@ export function Editor({ path, text, remarks, goal, ...handlers }: EditorProps) 
   useLayoutEffect(() => {
     const { doc } = view.current?.state ?? {};
     if (doc && doc.toString() !== text)
-      view.current?.dispatch({ changes: { from: 0, to: doc.length, insert: text }, userEvent: GIVEN });
+      view.current?.dispatch({ changes: { from: 0, to: doc.length, insert: text }, userEvent: EXTERNAL_CHANGE });
   }, [text]);
 
   useEffect(() => {
     const { state } = view.current ?? {};
-    if (!state || !remarks) return;
-    const own = remarks.flatMap(({ place, ...rest }) => (place?.path === path ? markOf(state.doc, place, rest) : []));
-    view.current?.dispatch(setDiagnostics(state, own));
-  }, [remarks]);
+    if (!state || !diagnostics) return;
+    const fileDiagnostics = diagnostics.flatMap(({ place, ...diagnostic }) =>
+      place?.path === path ? toEditorDiagnostic(state.doc, place, diagnostic) : [],
+    );
+    view.current?.dispatch(setDiagnostics(state, fileDiagnostics));
+  }, [diagnostics]);
 
   useEffect(() => {
-    if (!view.current || goal?.path !== path) return;
-    const anchor = offsetOf(view.current.state.doc, goal);
+    if (!view.current || jumpTarget?.path !== path) return;
+    const anchor = toOffset(view.current.state.doc, jumpTarget);
     view.current.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: 'center' }) });
     view.current.focus();
-  }, [goal]);
+  }, [jumpTarget]);
 
   return <div class="deploy-editor" ref={element} />;
 }
 
 /** Tags a change that does not come from the user, so that the file keeps its original bytes. */
-const GIVEN = 'given';
+const EXTERNAL_CHANGE = 'given';
 
-function offsetOf(doc: Text, { line, column }: Place): number {
+function toOffset(doc: Text, { line, column }: UploadLocation): number {
   const { from, to } = doc.line(Math.min(line, doc.lines));
   return Math.min(from + column - 1, to);
 }
 
 /** The server reports only a start position, so the word at that position is underlined. */
-function markOf(doc: Text, place: Place, { severity, text }: Remark): Diagnostic {
-  const from = offsetOf(doc, place);
+function toEditorDiagnostic(doc: Text, location: UploadLocation, { severity, text }: UploadDiagnostic): Diagnostic {
+  const from = toOffset(doc, location);
   const [word = ''] = /^\S*?(?=:?(?:\s|$))/.exec(doc.sliceString(from, doc.lineAt(from).to)) ?? [];
   return { from, to: from + word.length, severity, message: text };
 }

@@ -3,23 +3,23 @@ import { ArrowUp, File as FileIcon, FileCode, FileQuestionMark, FolderOpen, Plus
 import { Button } from '../ui/button.js';
 import { Card } from '../ui/layout.js';
 import { Tag } from '../ui/status.js';
-import { Chooser } from './chooser.js';
+import { FilePicker } from './file-picker.js';
 import * as draft from './draft.js';
-import { withEarlier, type DraftFile } from './files.js';
-import { chosenFolder } from './folder.js';
-import { take, takeAs } from './intake.js';
+import { withFileMovedUp, type DraftFile } from './files.js';
+import { createPickedFolder } from './folder.js';
+import { importFiles, importFileAs } from './import-files.js';
 
 export function FileList() {
-  const all = draft.files.value;
-  const compose = all.filter(({ isCompose }) => isCompose);
-  const missing = (draft.verdict.value?.checked?.wanted ?? []).filter(
-    ({ path, isRequired }) => isRequired && !all.some((file) => file.path === path),
+  const draftFiles = draft.files.value;
+  const compose = draftFiles.filter(({ isCompose }) => isCompose);
+  const missing = (draft.lastCheck.value?.checked?.wanted ?? []).filter(
+    ({ path, isRequired }) => isRequired && !draftFiles.some((file) => file.path === path),
   );
   return (
     <Card title="Files" isFlush>
       <ul class="deploy-files">
-        {[...compose, ...all.filter(({ isCompose }) => !isCompose)].map((file) => (
-          <Row key={file.path} file={file} turn={compose.length > 1 ? compose.indexOf(file) + 1 : 0} />
+        {[...compose, ...draftFiles.filter(({ isCompose }) => !isCompose)].map((file) => (
+          <FileRow key={file.path} file={file} mergeOrder={compose.length > 1 ? compose.indexOf(file) + 1 : 0} />
         ))}
         {missing.map(({ path }) => (
           <li key={path} class="deploy-missing">
@@ -28,20 +28,28 @@ export function FileList() {
               {path}
             </bdi>
             <Tag tone="warn">missing</Tag>
-            <Chooser of="file" label={`Choose ${path}`} onFiles={([file]) => file && void takeAs(path, file)}>
+            <FilePicker
+              mode="file"
+              label={`Choose ${path}`}
+              onFiles={([file]) => file && void importFileAs(path, file)}
+            >
               Choose
-            </Chooser>
+            </FilePicker>
           </li>
         ))}
       </ul>
       <div class="deploy-add column tight">
         <div class="row">
-          <Chooser of="files" icon={Plus} onFiles={(files) => void take(files)}>
+          <FilePicker mode="files" icon={Plus} onFiles={(files) => void importFiles(files)}>
             Add files
-          </Chooser>
-          <Chooser of="folder" icon={FolderOpen} onFiles={(files) => void take([], [chosenFolder(files)])}>
+          </FilePicker>
+          <FilePicker
+            mode="folder"
+            icon={FolderOpen}
+            onFiles={(files) => void importFiles([], [createPickedFolder(files)])}
+          >
             Open a folder
-          </Chooser>
+          </FilePicker>
         </div>
         <p class="soft small">
           Or drop them on this page. From a folder, only the files that the stack refers to are uploaded.
@@ -52,34 +60,34 @@ export function FileList() {
 }
 
 /** `mergeOrder`: the file's position among several Compose files, from 1. Otherwise 0. */
-function Row({ file, turn }: { file: DraftFile; turn: number }) {
+function FileRow({ file, mergeOrder }: { file: DraftFile; mergeOrder: number }) {
   const { path, isCompose } = file;
-  const isUnused = !draft.isChecking.value && draft.verdict.value?.checked?.used.includes(path) === false;
+  const isUnused = !draft.isChecking.value && draft.lastCheck.value?.checked?.used.includes(path) === false;
   const Icon = isCompose ? FileCode : FileIcon;
   return (
     <li>
       <button
         type="button"
         class="deploy-file"
-        aria-current={draft.shown.value === file}
+        aria-current={draft.openFile.value === file}
         title={path}
-        onClick={() => (draft.goal.value = { path })}
+        onClick={() => (draft.editorTarget.value = { path })}
       >
         <Icon />
         <bdi class="clip">{path}</bdi>
-        {turn > 0 && <Tag>{turn === 1 ? 'first' : 'overrides'}</Tag>}
+        {mergeOrder > 0 && <Tag>{mergeOrder === 1 ? 'first' : 'overrides'}</Tag>}
         {isUnused && <Tag>not used</Tag>}
       </button>
-      {turn > 1 && (
+      {mergeOrder > 1 && (
         <Button
-          look="quiet"
+          variant="quiet"
           icon={ArrowUp}
           label={`Read ${path} earlier`}
-          onClick={() => (draft.files.value = withEarlier(draft.files.value, file))}
+          onClick={() => (draft.files.value = withFileMovedUp(draft.files.value, file))}
         />
       )}
       {!draft.isEmpty.value && (
-        <Button look="quiet" icon={X} label={`Remove ${path}`} onClick={() => draft.remove(file)} />
+        <Button variant="quiet" icon={X} label={`Remove ${path}`} onClick={() => draft.removeFile(file)} />
       )}
     </li>
   );

@@ -1,25 +1,34 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Checked } from '../../protocol/deploy.js';
-import { base64Of, BLANK, fileOf, usualIn, withChosen, withEarlier, withWantedPaths, type DraftFile } from './files.js';
+import type { UploadCheckResult } from '../../protocol/deploy.js';
+import {
+  toBase64,
+  BLANK_FILE,
+  createDraftFile,
+  findDefaultComposeFiles,
+  withPickedFiles,
+  withFileMovedUp,
+  withExpectedPaths,
+  type DraftFile,
+} from './files.js';
 
 const COMPOSE = 'services: {}';
-const file = (path: string, text = 'x'): DraftFile => fileOf(path, Buffer.from(text));
+const file = (path: string, text = 'x'): DraftFile => createDraftFile(path, Buffer.from(text));
 const shown = (files: readonly DraftFile[]): string[] =>
   files.map(({ path, isCompose }) => (isCompose ? `-c ${path}` : path));
-const lacking = (...paths: string[]): Checked => ({
+const lacking = (...paths: string[]): UploadCheckResult => ({
   ...{ name: '', nameProblem: '', services: 0, remarks: [], more: 0, used: ['used'] },
   wanted: paths.map((path) => ({ path, isRequired: true })),
 });
 
 test('files: Compose files replace the blank one in reading order, and other YAML is no Compose file', () => {
-  const wide = fileOf('shop.yml', Buffer.from(`\uFEFF${COMPOSE}`, 'utf16le'));
-  const all = withChosen([BLANK], [file('shop.prod.yml', COMPOSE), file('rules.yml', 'groups: []'), wide]);
+  const wide = createDraftFile('shop.yml', Buffer.from(`\uFEFF${COMPOSE}`, 'utf16le'));
+  const all = withPickedFiles([BLANK_FILE], [file('shop.prod.yml', COMPOSE), file('rules.yml', 'groups: []'), wide]);
   assert.deepEqual(shown(all), ['-c shop.yml', 'rules.yml', '-c shop.prod.yml']);
   assert.equal(all[0]?.bytes, wide.bytes);
-  assert.deepEqual(shown(withEarlier(all, all[2]!)), ['-c shop.prod.yml', 'rules.yml', '-c shop.yml']);
-  assert.deepEqual(shown(withChosen([BLANK], [file('.env')])), ['-c compose.yml', '.env']);
-  assert.deepEqual(usualIn(['compose.override.yml', 'docker-compose.yml', 'compose.yaml']), [
+  assert.deepEqual(shown(withFileMovedUp(all, all[2]!)), ['-c shop.prod.yml', 'rules.yml', '-c shop.yml']);
+  assert.deepEqual(shown(withPickedFiles([BLANK_FILE], [file('.env')])), ['-c compose.yml', '.env']);
+  assert.deepEqual(findDefaultComposeFiles(['compose.override.yml', 'docker-compose.yml', 'compose.yaml']), [
     'compose.yaml',
     'compose.override.yml',
   ]);
@@ -28,13 +37,13 @@ test('files: Compose files replace the blank one in reading order, and other YAM
 test('files: a chosen file gets the path that the stack asks for, unless that would be a guess', () => {
   const checked = lacking('secrets/key', 'a/twice', 'b/twice', 'sub/used', 'sub/base.yml');
   const chosen = [file('key'), file('twice'), file('used'), file('base.yml', COMPOSE)];
-  const all = withWantedPaths(withChosen([], chosen, checked), checked);
+  const all = withExpectedPaths(withPickedFiles([], chosen, checked), checked);
   assert.deepEqual(shown(all), ['secrets/key', 'used', 'twice', 'sub/base.yml']);
-  const renewed = withChosen(all, [file('key', 'new')]);
+  const renewed = withPickedFiles(all, [file('key', 'new')]);
   assert.deepEqual([shown(renewed), renewed[0]?.content], [shown(all), { text: 'new' }]);
 });
 
 test('files: any bytes arrive as they are', () => {
   const bytes = Uint8Array.from({ length: 100_000 }, (_, index) => index * 7);
-  assert.equal(base64Of(bytes), Buffer.from(bytes).toString('base64'));
+  assert.equal(toBase64(bytes), Buffer.from(bytes).toString('base64'));
 });

@@ -1,9 +1,9 @@
 /** The files of a deploy draft, and the rules for merging in the files that a user adds. */
-import { ORDINARY, OVERRIDES } from '../../../lib/compose-names.js';
+import { COMPOSE_FILE_NAMES, COMPOSE_OVERRIDE_NAMES } from '../../../lib/compose-names.js';
 import { decodeText } from '../../../lib/decode-text.js';
-import { page as limits } from '../../../lib/limits/page.js';
-import type { Checked } from '../../protocol/deploy.js';
-import { bytesText } from '../ui/words.js';
+import { webUiLimits as limits } from '../../../lib/limits/web-ui.js';
+import type { UploadCheckResult } from '../../protocol/deploy.js';
+import { formatSize } from '../ui/format.js';
 
 export interface DraftFile {
   path: string;
@@ -17,7 +17,7 @@ export interface DraftFile {
   isCompose: boolean;
 }
 
-export const fileOf = (path: string, bytes: Uint8Array, isCompose = false): DraftFile => ({
+export const createDraftFile = (path: string, bytes: Uint8Array, isCompose = false): DraftFile => ({
   path,
   bytes,
   content: decodeText(bytes),
@@ -31,26 +31,29 @@ export const withText = (file: DraftFile, text: string): DraftFile => ({
 });
 
 /** The empty Compose file that a user pastes into. */
-export const BLANK = fileOf('compose.yml', new Uint8Array(), true);
+export const BLANK_FILE = createDraftFile('compose.yml', new Uint8Array(), true);
 
 export const isBlank = ({ content, isCompose }: DraftFile): boolean =>
   isCompose && 'text' in content && content.text.trim() === '';
 
 export const isYaml = (path: string): boolean => /\.ya?ml$/i.test(path);
 
-const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+const getBaseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
-const USUAL_NAMES: readonly string[] = [...ORDINARY, ...OVERRIDES];
+const DEFAULT_COMPOSE_NAMES: readonly string[] = [...COMPOSE_FILE_NAMES, ...COMPOSE_OVERRIDE_NAMES];
 
 /** A guess, which the user can override. Not every YAML file is a Compose file: prometheus.yml, for example, is not. */
-export const seemsCompose = ({ path, content }: DraftFile): boolean =>
-  USUAL_NAMES.includes(path) || (isYaml(path) && 'text' in content && /^(services|include):/m.test(content.text));
+export const looksLikeCompose = ({ path, content }: DraftFile): boolean =>
+  DEFAULT_COMPOSE_NAMES.includes(path) ||
+  (isYaml(path) && 'text' in content && /^(services|include):/m.test(content.text));
 
 /**
  * Given the file names in a folder, returns the Compose files that `swarm stack deploy` would read there without -c.
  */
-export function usualIn(names: readonly string[]): string[] {
-  const [main, override] = [ORDINARY, OVERRIDES].map((usual) => usual.find((name) => names.includes(name)));
+export function findDefaultComposeFiles(names: readonly string[]): string[] {
+  const [main, override] = [COMPOSE_FILE_NAMES, COMPOSE_OVERRIDE_NAMES].map((candidates) =>
+    candidates.find((name) => names.includes(name)),
+  );
   return main === undefined ? [] : [main, ...(override === undefined ? [] : [override])];
 }
 
@@ -58,9 +61,9 @@ export function usualIn(names: readonly string[]): string[] {
  * Sorts Compose files so that overrides come last: "shop.yml" before "shop.prod.yml". Browsers return files in no
  * useful order.
  */
-function inReadingOrder(files: readonly DraftFile[]): DraftFile[] {
+function sortInMergeOrder(files: readonly DraftFile[]): DraftFile[] {
   const rank = ({ path }: DraftFile): number =>
-    USUAL_NAMES.includes(path) ? USUAL_NAMES.indexOf(path) : USUAL_NAMES.length;
+    DEFAULT_COMPOSE_NAMES.includes(path) ? DEFAULT_COMPOSE_NAMES.indexOf(path) : DEFAULT_COMPOSE_NAMES.length;
   return files.toSorted((a, b) => rank(a) - rank(b) || a.path.length - b.path.length || a.path.localeCompare(b.path));
 }
 
@@ -68,52 +71,60 @@ function inReadingOrder(files: readonly DraftFile[]): DraftFile[] {
  * Adds picked files, for which the browser gives only the name and no folder. A picked file replaces the existing file
  * of the same name, whatever folder that file is in.
  */
-export function withChosen(files: readonly DraftFile[], chosen: readonly DraftFile[], checked?: Checked): DraftFile[] {
-  const isWanted = ({ path }: DraftFile): boolean =>
-    checked?.wanted.some((one) => one.isRequired && baseName(one.path) === path) ?? false;
-  const isCompose = (file: DraftFile): boolean => seemsCompose(file) && !isWanted(file);
-  const all = files.filter((file) => !(isBlank(file) && chosen.some(isCompose)));
-  for (const file of inReadingOrder(chosen)) {
-    const namesakes = isWanted(file) ? [] : all.filter(({ path }) => baseName(path) === file.path);
-    const old = all.find(({ path }) => path === file.path) ?? (namesakes.length === 1 ? namesakes[0] : undefined);
-    if (old) all[all.indexOf(old)] = { ...file, path: old.path, isCompose: old.isCompose };
-    else all.push({ ...file, isCompose: isCompose(file) });
+export function withPickedFiles(
+  files: readonly DraftFile[],
+  picked: readonly DraftFile[],
+  checkResult?: UploadCheckResult,
+): DraftFile[] {
+  const isMissingFile = ({ path }: DraftFile): boolean =>
+    checkResult?.wanted.some((missing) => missing.isRequired && getBaseName(missing.path) === path) ?? false;
+  const isCompose = (file: DraftFile): boolean => looksLikeCompose(file) && !isMissingFile(file);
+  const result = files.filter((file) => !(isBlank(file) && picked.some(isCompose)));
+  for (const file of sortInMergeOrder(picked)) {
+    const sameName = isMissingFile(file) ? [] : result.filter(({ path }) => getBaseName(path) === file.path);
+    const existing = result.find(({ path }) => path === file.path) ?? (sameName.length === 1 ? sameName[0] : undefined);
+    if (existing) result[result.indexOf(existing)] = { ...file, path: existing.path, isCompose: existing.isCompose };
+    else result.push({ ...file, isCompose: isCompose(file) });
   }
-  return all;
+  return result;
 }
 
 /**
  * Moves unused files to the paths that the Compose files expect. For example, "password.txt" becomes
  * "secrets/password.txt" if that is the only missing file of this name.
  */
-export function withWantedPaths(files: readonly DraftFile[], { used, wanted }: Checked): readonly DraftFile[] {
+export function withExpectedPaths(
+  files: readonly DraftFile[],
+  { used, wanted }: UploadCheckResult,
+): readonly DraftFile[] {
   const moved = files.map((file) => {
-    const [only, other] = wanted.filter(({ path, isRequired }) => isRequired && baseName(path) === file.path);
+    const [only, other] = wanted.filter(({ path, isRequired }) => isRequired && getBaseName(path) === file.path);
     return only && !other && !used.includes(file.path) ? { ...file, path: only.path } : file;
   });
   return moved.some((file, index) => file !== files[index]) ? moved : files;
 }
 
 /** Swaps a Compose file with the Compose file before it. */
-export function withEarlier(files: readonly DraftFile[], file: DraftFile): readonly DraftFile[] {
-  const before = files.slice(0, files.indexOf(file)).findLast(({ isCompose }) => isCompose);
-  return before ? files.map((one) => (one === before ? file : one === file ? before : one)) : files;
+export function withFileMovedUp(files: readonly DraftFile[], file: DraftFile): readonly DraftFile[] {
+  const previous = files.slice(0, files.indexOf(file)).findLast(({ isCompose }) => isCompose);
+  return previous ? files.map((other) => (other === previous ? file : other === file ? previous : other)) : files;
 }
 
 /** Returns why files of these sizes exceed the upload limits, or "" if they do not. */
-export function whyTooMuch(sizes: readonly number[]): string {
-  const { page_upload_bytes_max: bytes, page_upload_files_max: count } = limits;
+export function findUploadLimitError(sizes: readonly number[]): string {
+  const { page_upload_bytes_max: maxBytes, page_upload_files_max: maxFiles } = limits;
   const advice = 'For more, use "swarm stack deploy"';
-  if (sizes.length > count) return `the web UI accepts at most ${count} files. ${advice}`;
+  if (sizes.length > maxFiles) return `the web UI accepts at most ${maxFiles} files. ${advice}`;
   const sum = sizes.reduce((all, size) => all + size, 0);
-  return sum > bytes
-    ? `the web UI accepts at most ${bytesText(bytes)} in total, but these files have ${bytesText(sum)}. ${advice}`
+  return sum > maxBytes
+    ? `the web UI accepts at most ${formatSize(maxBytes)} in total, but these files have ${formatSize(sum)}. ${advice}`
     : '';
 }
 
-export function base64Of(bytes: Uint8Array): string {
-  const SLICE = 0x2000; // the number of arguments of a call is limited
+export function toBase64(bytes: Uint8Array): string {
+  const CHUNK_BYTES = 0x2000; // the number of arguments of a call is limited
   let binary = '';
-  for (let at = 0; at < bytes.length; at += SLICE) binary += String.fromCharCode(...bytes.subarray(at, at + SLICE));
+  for (let offset = 0; offset < bytes.length; offset += CHUNK_BYTES)
+    binary += String.fromCharCode(...bytes.subarray(offset, offset + CHUNK_BYTES));
   return btoa(binary);
 }

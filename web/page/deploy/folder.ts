@@ -3,7 +3,7 @@
  * may be a whole repository.
  */
 
-export interface Folder {
+export interface LocalFolder {
   name: string;
   /** The names of the files at the folder's top level. */
   top: string[];
@@ -11,7 +11,7 @@ export interface Folder {
 }
 
 /** Takes the files of a folder input, which lists every file below the folder. */
-export function chosenFolder(files: readonly File[]): Folder {
+export function createPickedFolder(files: readonly File[]): LocalFolder {
   const [name = ''] = files[0]?.webkitRelativePath.split('/') ?? [];
   const byPath = new Map(files.map((file) => [file.webkitRelativePath.slice(name.length + 1), file]));
   return {
@@ -21,30 +21,30 @@ export function chosenFolder(files: readonly File[]): Folder {
   };
 }
 
-async function droppedFolder(folder: FileSystemDirectoryEntry): Promise<Folder> {
+async function readDroppedFolder(folder: FileSystemDirectoryEntry): Promise<LocalFolder> {
   const reader = folder.createReader();
   const top: string[] = [];
   for (;;) {
-    const some = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
-    if (some.length === 0) break;
-    top.push(...some.filter(({ isFile }) => isFile).map(({ name }) => name));
+    const entries = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
+    if (entries.length === 0) break;
+    top.push(...entries.filter(({ isFile }) => isFile).map(({ name }) => name));
   }
   const find = (path: string): Promise<File | undefined> =>
     new Promise((resolve) => {
-      const lacks = (): void => resolve(undefined);
+      const resolveMissing = (): void => resolve(undefined);
       // The browser would resolve such a path against the top of the dropped items, as if that were the root directory.
-      if (/^(\/|\.\.\/)/.test(path)) return lacks();
-      folder.getFile(path, {}, (entry) => (entry as FileSystemFileEntry).file(resolve, lacks), lacks);
+      if (/^(\/|\.\.\/)/.test(path)) return resolveMissing();
+      folder.getFile(path, {}, (entry) => (entry as FileSystemFileEntry).file(resolve, resolveMissing), resolveMissing);
     });
   return { name: folder.name, top, find };
 }
 
 /** Must be called synchronously in the drop event's handler. Afterwards, the browser empties `items`. */
-export async function dropped({ items }: DataTransfer): Promise<{ files: File[]; folders: Folder[] }> {
-  const all = [...items].map((item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }));
-  const folders = all.flatMap(({ entry }) => (entry?.isDirectory ? [entry as FileSystemDirectoryEntry] : []));
+export async function readDroppedItems({ items }: DataTransfer): Promise<{ files: File[]; folders: LocalFolder[] }> {
+  const droppedItems = [...items].map((item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }));
+  const folders = droppedItems.flatMap(({ entry }) => (entry?.isDirectory ? [entry as FileSystemDirectoryEntry] : []));
   return {
-    files: all.flatMap(({ entry, file }) => (file && !entry?.isDirectory ? [file] : [])),
-    folders: await Promise.all(folders.map(droppedFolder)),
+    files: droppedItems.flatMap(({ entry, file }) => (file && !entry?.isDirectory ? [file] : [])),
+    folders: await Promise.all(folders.map(readDroppedFolder)),
   };
 }

@@ -5,14 +5,14 @@
 import { signal } from '@preact/signals';
 import { Rocket } from 'lucide-preact';
 import { useEffect, useMemo } from 'preact/hooks';
-import type { Line } from '../../../stackfiles/deploy/progress-lines.js';
-import type { Deployment, Stored } from '../../protocol/deploy.js';
+import type { DeployProgressLine } from '../../../client/stack/progress-lines.js';
+import type { UploadDeployRequest, SubmittedDeploy } from '../../protocol/deploy.js';
 import { confirmation } from '../actions/confirmation.js';
-import { ActionFlow, type Flow, type Server, type Setback } from '../actions/flow.js';
+import { ActionFlow, type ActionFlowState, type ActionServer, type RunFailure } from '../actions/flow.js';
 import { PlanView } from '../actions/plan.js';
-import { to } from '../address.js';
-import { follow } from '../link/calls.js';
-import { open } from '../link/connection.js';
+import { urls } from '../router.js';
+import { followCall } from '../link/calls.js';
+import { openCall } from '../link/connection.js';
 import { clock } from '../link/time.js';
 import { DeployProgress } from '../stacks/progress.js';
 import { Button, LinkButton } from '../ui/button.js';
@@ -21,83 +21,85 @@ import { Loading } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
 
-export interface RunProps {
+export interface DeployDialogProps {
   stack: string;
-  deployment: Deployment;
+  deployment: UploadDeployRequest;
   onClose: () => void;
 }
 
-const SETBACKS: Record<Setback['is'], string> = {
+const FAILURE_HINTS: Record<RunFailure['is'], string> = {
   changed: 'This is the new plan.',
   unknown: 'If the deploy has started, it continues. This plan shows the remaining changes.',
   refused: '',
 };
 
-function flowOf({ stack, deployment }: RunProps) {
-  const lines = signal<readonly Line[]>([]);
-  const server: Server<Deployment, Stored> = {
-    plan: (asked, handlers) => follow('deploy.plan', () => asked, handlers),
-    run(asked, basis, handlers) {
+function createDeployFlow({ stack, deployment }: DeployDialogProps) {
+  const lines = signal<readonly DeployProgressLine[]>([]);
+  const server: ActionServer<UploadDeployRequest, SubmittedDeploy> = {
+    plan: (request, handlers) => followCall('deploy.plan', () => request, handlers),
+    run(request, basis, handlers) {
       lines.value = [];
-      open(
+      openCall(
         'deploy.run',
-        { ...asked, basis },
+        { ...request, basis },
         {
-          onItem: (news) =>
-            'line' in news ? (lines.value = [...lines.value, news.line]) : handlers.onItem(news.stored),
+          onItem: (item) =>
+            'line' in item ? (lines.value = [...lines.value, item.line]) : handlers.onItem(item.stored),
           onEnd: (failure) => handlers.onEnd(failure),
         },
       );
     },
   };
-  const onEnd = ({ setback }: Flow<Deployment, Stored>, isClosed: boolean): void => {
+  const onEnd = ({ runFailure }: ActionFlowState<UploadDeployRequest, SubmittedDeploy>, isClosed: boolean): void => {
     if (!isClosed) return;
-    const text = setback ? `the deploy of stack ${stack}: ${setback.message}` : `stack ${stack} is being deployed`;
-    confirmation.value = { tone: setback ? 'warn' : 'good', text, href: to.stack(stack) };
+    const text = runFailure
+      ? `the deploy of stack ${stack}: ${runFailure.message}`
+      : `stack ${stack} is being deployed`;
+    confirmation.value = { tone: runFailure ? 'warn' : 'good', text, href: urls.stack(stack) };
   };
   return { flow: new ActionFlow(deployment, server, clock, onEnd), lines };
 }
 
-export function RunDialog(props: RunProps) {
+export function DeployDialog(props: DeployDialogProps) {
   const { stack, onClose } = props;
-  const { flow, lines } = useMemo(() => flowOf(props), []);
+  const { flow, lines } = useMemo(() => createDeployFlow(props), []);
   useEffect(() => {
     flow.start();
     return () => flow.close();
   }, []);
-  const { phase, plan, refusal, setback, outcome } = flow.state.value;
+  const { phase, plan, planError, runFailure, result } = flow.state.value;
   const hasBegun = phase === 'running' || phase === 'done';
   const footer = hasBegun ? (
     <>
       <span class="deploy-aside soft small">The deploy continues if you close this page.</span>
       <Button onClick={onClose}>Close</Button>
-      <LinkButton look="primary" href={to.stack(stack)}>
+      <LinkButton variant="primary" href={urls.stack(stack)}>
         Open the stack
       </LinkButton>
     </>
   ) : (
     <>
       <Button onClick={onClose}>Back</Button>
-      <Button look="primary" icon={Rocket} disabled={phase !== 'ready'} onClick={() => flow.submit()}>
+      <Button variant="primary" icon={Rocket} disabled={phase !== 'ready'} onClick={() => flow.submit()}>
         Deploy
       </Button>
     </>
   );
   return (
     <Dialog title={`Deploy ${stack}`} onClose={onClose} footer={footer}>
-      {setback && (
+      {runFailure && (
         <div role="alert">
-          <Notice tone={setback.is === 'refused' ? 'bad' : 'warn'}>
-            <Sentence text={setback.message} /> {SETBACKS[setback.is]}
+          <Notice tone={runFailure.is === 'refused' ? 'bad' : 'warn'}>
+            <Sentence text={runFailure.message} /> {FAILURE_HINTS[runFailure.is]}
           </Notice>
         </div>
       )}
       {hasBegun ? (
-        <Running lines={lines.value} stored={outcome} />
-      ) : refusal !== undefined ? (
+        <DeployRun lines={lines.value} stored={result} />
+      ) : planError !== undefined ? (
         <div role="alert">
           <Notice tone="bad">
-            <Sentence text={refusal} />
+            <Sentence text={planError} />
           </Notice>
         </div>
       ) : plan && phase !== 'planning' ? (
@@ -109,7 +111,7 @@ export function RunDialog(props: RunProps) {
   );
 }
 
-function Running({ lines, stored }: { lines: readonly Line[]; stored: Stored | undefined }) {
+function DeployRun({ lines, stored }: { lines: readonly DeployProgressLine[]; stored: SubmittedDeploy | undefined }) {
   const steps = lines.filter(({ kind }) => kind === 'step').map(({ text }) => text);
   return (
     <>

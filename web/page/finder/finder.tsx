@@ -5,16 +5,16 @@
 import './finder.css';
 import { Search } from 'lucide-preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { useAnswer } from '../link/calls.js';
+import { useServerCall } from '../link/calls.js';
 import { Modal } from '../ui/dialog.js';
-import { countText } from '../ui/words.js';
-import { entriesWith, type Entry } from './entries.js';
-import { isFinding } from './host.js';
-import { ranked } from './rank.js';
+import { formatCount } from '../ui/format.js';
+import { listFinderEntries, type FinderEntry } from './entries.js';
+import { isFinderOpen } from './host.js';
+import { rankEntries } from './rank.js';
 
 const SHOWN_MAX = 40;
 
-const close = (): void => void (isFinding.value = false);
+const close = (): void => void (isFinderOpen.value = false);
 
 export function FinderHost() {
   useEffect(() => {
@@ -22,25 +22,28 @@ export function FinderHost() {
       // The terminal and the editor use Ctrl-K themselves.
       if (event.key !== 'k' || !(event.ctrlKey || event.metaKey) || event.defaultPrevented) return;
       event.preventDefault();
-      isFinding.value = !isFinding.value;
+      isFinderOpen.value = !isFinderOpen.value;
     };
     addEventListener('keydown', onKey);
     return () => removeEventListener('keydown', onKey);
   }, []);
-  return isFinding.value ? <Finder /> : null;
+  return isFinderOpen.value ? <Finder /> : null;
 }
 
 function Finder() {
   const [query, setQuery] = useState('');
-  const [active, setActive] = useState(0);
-  const networks = useAnswer('networks', {}).data;
-  const volumes = useAnswer('volumes', {}).data;
+  const [activeIndex, setActiveIndex] = useState(0);
+  const networks = useServerCall('networks', {}).data;
+  const volumes = useServerCall('volumes', {}).data;
   // The entries are not updated when the cluster changes, so that none moves just before the user presses Enter.
-  const entries = useMemo(() => entriesWith(networks ?? [], volumes ?? []), [!networks, !volumes]);
-  const found = useMemo(() => ranked(entries, query).slice(0, SHOWN_MAX), [entries, query]);
-  useEffect(() => document.getElementById(`found-${active}`)?.scrollIntoView({ block: 'nearest' }), [active, query]);
+  const entries = useMemo(() => listFinderEntries(networks ?? [], volumes ?? []), [!networks, !volumes]);
+  const results = useMemo(() => rankEntries(entries, query).slice(0, SHOWN_MAX), [entries, query]);
+  useEffect(
+    () => document.getElementById(`found-${activeIndex}`)?.scrollIntoView({ block: 'nearest' }),
+    [activeIndex, query],
+  );
 
-  const choose = (entry: Entry | undefined): void => {
+  const choose = (entry: FinderEntry | undefined): void => {
     if (!entry) return;
     close();
     entry.choose();
@@ -49,8 +52,8 @@ function Finder() {
     const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
     if (event.isComposing || (step === 0 && event.key !== 'Enter')) return;
     event.preventDefault();
-    if (step === 0) choose(found[active]);
-    else setActive((active + step + found.length) % Math.max(1, found.length));
+    if (step === 0) choose(results[activeIndex]);
+    else setActiveIndex((activeIndex + step + results.length) % Math.max(1, results.length));
   };
   return (
     <Modal class="finder" aria-label="Find" onClose={close}>
@@ -61,28 +64,28 @@ function Finder() {
           aria-label="Find a service, a node or an action"
           placeholder="Find a service, a node or an action"
           aria-controls="found"
-          aria-expanded={found.length > 0}
+          aria-expanded={results.length > 0}
           aria-autocomplete="list"
-          aria-activedescendant={found[active] && `found-${active}`}
+          aria-activedescendant={results[activeIndex] && `found-${activeIndex}`}
           autocomplete="off"
           autocapitalize="off"
           spellcheck={false}
           value={query}
           onInput={({ currentTarget }) => {
             setQuery(currentTarget.value);
-            setActive(0);
+            setActiveIndex(0);
           }}
           onKeyDown={onKeyDown}
         />
       </label>
-      <ul id="found" role="listbox" aria-label="Found" hidden={found.length === 0}>
-        {found.map((entry, index) => (
+      <ul id="found" role="listbox" aria-label="Found" hidden={results.length === 0}>
+        {results.map((entry, index) => (
           <li
             key={index}
             id={`found-${index}`}
             role="option"
-            aria-selected={index === active}
-            onMouseMove={() => setActive(index)}
+            aria-selected={index === activeIndex}
+            onMouseMove={() => setActiveIndex(index)}
             onClick={() => choose(entry)}
           >
             <entry.icon />
@@ -91,8 +94,8 @@ function Finder() {
           </li>
         ))}
       </ul>
-      <p role="status" class={found.length > 0 ? 'unseen' : 'soft'}>
-        {found.length > 0 ? countText(found.length, 'result') : 'No results.'}
+      <p role="status" class={results.length > 0 ? 'unseen' : 'soft'}>
+        {results.length > 0 ? formatCount(results.length, 'result') : 'No results.'}
       </p>
     </Modal>
   );

@@ -1,4 +1,4 @@
 import { signal } from '@preact/signals';
 
 /** Whether the finder (the Ctrl-K command palette) is open. */
-export const isFinding = signal(false);
+export const isFinderOpen = signal(false);

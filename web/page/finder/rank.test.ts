@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ranked } from './rank.js';
+import { rankEntries } from './rank.js';
 
 const ENTRIES = ['cobweb', 'shop_webhooks', 'shop_web', 'Scale shop_web', 'Restart shop_web', 'a.*b'];
 const found = (query: string) =>
-  ranked(
+  rankEntries(
     ENTRIES.map((text) => ({ text })),
     query,
   ).map(({ text }) => text);

@@ -1,7 +1,7 @@
 /** Filters the finder's entries by the user's query, and sorts the best matches first. */
 
 /** A lower score is better. Returns undefined if one of the words does not occur in the text. */
-function scoreOf(words: readonly string[], text: string): number | undefined {
+function computeScore(words: readonly string[], text: string): number | undefined {
   let score = 0;
   for (const word of words) {
     const parts = text.split(/[\s_.-]+/);
@@ -14,11 +14,11 @@ function scoreOf(words: readonly string[], text: string): number | undefined {
 }
 
 /** Entries with equal scores keep their order. */
-export function ranked<Entry extends { text: string }>(entries: readonly Entry[], query: string): Entry[] {
+export function rankEntries<Entry extends { text: string }>(entries: readonly Entry[], query: string): Entry[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   return entries
     .flatMap((entry) => {
-      const score = scoreOf(words, entry.text.toLowerCase());
+      const score = computeScore(words, entry.text.toLowerCase());
       return score === undefined ? [] : { entry, score };
     })
     .sort((a, b) => a.score - b.score)

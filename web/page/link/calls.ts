@@ -2,37 +2,37 @@
 import { effect, untracked } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 import type { Cancel, Millis } from '../../../lib/clock.js';
-import type { CallName, ItemOf, RequestOf } from '../../protocol/calls.js';
-import type { Failure } from '../../protocol/messages.js';
-import { open, status, type Handlers } from './connection.js';
+import type { WebUiCallName, CallItem, CallRequest } from '../../protocol/calls.js';
+import type { WebUiCallFailure } from '../../protocol/messages.js';
+import { openCall, connectionStatus, type CallCallbacks } from './connection.js';
 import { clock } from './time.js';
 
-const RETRY: Millis = 2_000;
+const RETRY_DELAY_MS: Millis = 2_000;
 
-export interface Following<Item> extends Handlers<Item> {
+export interface FollowCallbacks<Item> extends CallCallbacks<Item> {
   /** Whether to retry after a failure. By default, only transient failures (`isPassing`) are retried. */
-  retries?: (failure: Failure) => boolean;
+  retries?: (failure: WebUiCallFailure) => boolean;
 }
 
 /**
  * Makes a call, and retries it after a lost connection or a transient failure. `getRequest` is called for each attempt,
  * so that a retry can resume where the last attempt ended.
  */
-export function follow<Name extends CallName>(
+export function followCall<Name extends WebUiCallName>(
   name: Name,
-  request: () => RequestOf<Name>,
-  handlers: Following<ItemOf<Name>>,
+  getRequest: () => CallRequest<Name>,
+  handlers: FollowCallbacks<CallItem<Name>>,
 ): Cancel {
-  let isOver = false;
+  let isFinished = false;
   return effect(() => {
-    if (status.value.is !== 'open' || isOver) return undefined;
+    if (connectionStatus.value.is !== 'open' || isFinished) return undefined;
     let cancel: Cancel;
     const call = (): void => {
-      const opened = open(name, untracked(request), {
+      const opened = openCall(name, untracked(getRequest), {
         onItem: (item) => handlers.onItem(item),
         onEnd: (failure) => {
-          isOver = !failure || !(handlers.retries?.(failure) ?? failure.isPassing);
-          if (!isOver) cancel = clock.after(RETRY, call);
+          isFinished = !failure || !(handlers.retries?.(failure) ?? failure.isPassing);
+          if (!isFinished) cancel = clock.after(RETRY_DELAY_MS, call);
           handlers.onEnd(failure);
         },
       });
@@ -49,7 +49,7 @@ export function follow<Name extends CallName>(
  */
 export interface CallState<Item> {
   data?: Item;
-  failure?: Failure;
+  failure?: WebUiCallFailure;
 }
 
 /**
@@ -57,19 +57,19 @@ export interface CallState<Item> {
  * NOT_FOUND is retried, since the object may still be created. With `keep`, the response to the previous request is
  * returned until the new request has one.
  */
-export function useAnswer<Name extends CallName>(
+export function useServerCall<Name extends WebUiCallName>(
   name: Name,
-  request: RequestOf<Name> | null,
+  request: CallRequest<Name> | null,
   { keep = false } = {},
-): CallState<ItemOf<Name>> {
+): CallState<CallItem<Name>> {
   const key = JSON.stringify([name, request]);
-  const [state, setState] = useState<{ key: string; answer: CallState<ItemOf<Name>> }>({ key, answer: {} });
+  const [state, setState] = useState<{ key: string; answer: CallState<CallItem<Name>> }>({ key, answer: {} });
   useEffect(() => {
     if (request === null) return undefined;
-    let last: CallState<ItemOf<Name>> = {};
-    return follow(name, () => request, {
-      onItem: (data) => setState({ key, answer: (last = { data }) }),
-      onEnd: (failure) => failure && setState({ key, answer: { ...(failure.isPassing && last), failure } }),
+    let lastState: CallState<CallItem<Name>> = {};
+    return followCall(name, () => request, {
+      onItem: (data) => setState({ key, answer: (lastState = { data }) }),
+      onEnd: (failure) => failure && setState({ key, answer: { ...(failure.isPassing && lastState), failure } }),
       retries: ({ isPassing, code }) => isPassing || code === 'NOT_FOUND',
     });
   }, [key]);

@@ -4,38 +4,38 @@
  */
 import { signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
-import type { CallName, InputOf, ItemOf, RequestOf } from '../../protocol/calls.js';
+import type { WebUiCallName, CallInput, CallItem, CallRequest } from '../../protocol/calls.js';
 import {
   HEARTBEAT_MS,
   SOCKET_PATH,
   SUBPROTOCOL,
   TOKEN_PREFIX,
-  type Failure,
-  type Hello,
+  type WebUiCallFailure,
+  type ServerHello,
   type ServerMessage,
   type TabMessage,
 } from '../../protocol/messages.js';
-import { allows } from '../../../lib/roles.js';
+import { roleIncludes } from '../../../lib/roles.js';
 import type { Role } from '../../protocol/messages.js';
-import { clock, serverTime, setServerTime } from './time.js';
-import { check, onOtherToken, redeem, signOut, storedToken, takeLinkToken } from './token.js';
+import { clock, getServerTime, setServerTime } from './time.js';
+import { checkToken, onTokenChange, redeemLinkToken, signOut, getStoredToken, takeLinkToken } from './token.js';
 
-export type Status =
+export type ConnectionStatus =
   | { is: 'connecting' | 'open' }
   /** `since`: when the last message from the server arrived, or null if none has. */
   | { is: 'lost'; since: Millis | null; why: string }
   /** `why` is "" if the user has never signed in, or has signed out. */
   | { is: 'signed-out'; why: string };
 
-export const status = signal<Status>({ is: 'connecting' });
+export const connectionStatus = signal<ConnectionStatus>({ is: 'connecting' });
 /** The signed-in user and the server, from the server's hello message. It is kept while the connection is lost. */
-export const session = signal<Hello | undefined>(undefined);
-export const hasRole = (needed: Role): boolean => allows(session.value?.role ?? 'view', needed);
+export const session = signal<ServerHello | undefined>(undefined);
+export const hasRole = (needed: Role): boolean => roleIncludes(session.value?.role ?? 'view', needed);
 
-export interface Handlers<Item> {
+export interface CallCallbacks<Item> {
   onItem(item: Item): void;
   /** Not called after `cancel`. */
-  onEnd(failure?: Failure): void;
+  onEnd(failure?: WebUiCallFailure): void;
 }
 
 export interface OpenCall<Input> {
@@ -43,43 +43,47 @@ export interface OpenCall<Input> {
   cancel(): void;
 }
 
-export const LOST: Failure = { code: 'UNREACHABLE', message: 'the connection to the server is lost', isPassing: true };
+export const CONNECTION_LOST: WebUiCallFailure = {
+  code: 'UNREACHABLE',
+  message: 'the connection to the server is lost',
+  isPassing: true,
+};
 /** If the server is silent for this long, the connection counts as lost, even if the socket reports no error. */
-const SILENCE_MAX: Millis = 4 * HEARTBEAT_MS;
-const PAUSES: readonly Millis[] = [100, 500, 1_000, 2_000];
+const SILENCE_TIMEOUT_MS: Millis = 4 * HEARTBEAT_MS;
+const RECONNECT_DELAYS: readonly Millis[] = [100, 500, 1_000, 2_000];
 
-const calls = new Map<number, Handlers<unknown>>();
+const calls = new Map<number, CallCallbacks<unknown>>();
 let socket: WebSocket | undefined;
 let lastId = 0;
-let failures = 0;
-let heardAt: Millis | null = null;
+let failureCount = 0;
+let lastMessageAt: Millis | null = null;
 /** The one-time token of the sign-in link that opened this tab, until it has been redeemed. */
 let linkToken: string | undefined;
 /** Cancels the silence timeout, or the delay before the next connection attempt. */
 let cancelTimer: Cancel | undefined;
 /** The number of the latest connection attempt. An attempt gives up after an `await` if a newer one has started. */
-let attempts = 0;
+let latestAttempt = 0;
 
-export function start(): void {
+export function startConnection(): void {
   const restart = (): void => {
     linkToken = takeLinkToken() ?? linkToken;
     void connect();
   };
   addEventListener('hashchange', () => location.hash.startsWith('#token=') && restart());
-  onOtherToken(restart);
+  onTokenChange(restart);
   restart();
 }
 
 /** Starts a call. Without a connection, the call fails with CONNECTION_LOST. */
-export function open<Name extends CallName>(
+export function openCall<Name extends WebUiCallName>(
   name: Name,
-  request: RequestOf<Name>,
-  handlers: Handlers<ItemOf<Name>>,
-): OpenCall<InputOf<Name>> {
+  request: CallRequest<Name>,
+  handlers: CallCallbacks<CallItem<Name>>,
+): OpenCall<CallInput<Name>> {
   const id = ++lastId;
   calls.set(id, handlers);
-  if (status.peek().is === 'open') send({ type: 'call', id, name, request });
-  else queueMicrotask(() => end(id, LOST));
+  if (connectionStatus.peek().is === 'open') send({ type: 'call', id, name, request });
+  else queueMicrotask(() => endCall(id, CONNECTION_LOST));
   return {
     send: (input) => calls.has(id) && send({ type: 'input', id, input }),
     cancel: () => calls.delete(id) && send({ type: 'cancel', id }),
@@ -87,55 +91,59 @@ export function open<Name extends CallName>(
 }
 
 /** Signs the user out. Returns an error message on failure. */
-export async function endSignIn(): Promise<string | undefined> {
-  const answer = await signOut(storedToken() ?? '');
-  if (answer.is === 'failed') return answer.why;
+export async function signOutAndReconnect(): Promise<string | undefined> {
+  const result = await signOut(getStoredToken() ?? '');
+  if (result.is === 'failed') return result.why;
   void connect();
   return undefined;
 }
 
 async function connect(): Promise<void> {
   const attempt = disconnect();
-  let refusal = '';
+  let linkError = '';
   if (linkToken !== undefined) {
-    const answer = await redeem(linkToken);
-    if (attempt !== attempts) return;
-    if (answer.is === 'failed') return retry(answer.why);
+    const result = await redeemLinkToken(linkToken);
+    if (attempt !== latestAttempt) return;
+    if (result.is === 'failed') return scheduleReconnect(result.why);
     linkToken = undefined;
-    if (answer.is === 'refused') refusal = answer.why;
+    if (result.is === 'refused') linkError = result.why;
   }
-  const token = storedToken();
-  if (token === null) return leave(refusal);
+  const token = getStoredToken();
+  if (token === null) return setSignedOut(linkError);
   socket = new WebSocket(location.origin.replace('http', 'ws') + SOCKET_PATH, [SUBPROTOCOL, TOKEN_PREFIX + token]);
-  const onBreak = (): void => void recover(token, refusal);
-  socket.onclose = onBreak;
+  const handleBreak = (): void => void diagnoseAndRetry(token, linkError);
+  socket.onclose = handleBreak;
   socket.onmessage = ({ data }: MessageEvent<string>) => {
-    refusal = '';
+    linkError = '';
     cancelTimer?.();
-    cancelTimer = clock.after(SILENCE_MAX, onBreak);
-    receive(JSON.parse(data) as ServerMessage);
-    heardAt = serverTime();
+    cancelTimer = clock.after(SILENCE_TIMEOUT_MS, handleBreak);
+    handleMessage(JSON.parse(data) as ServerMessage);
+    lastMessageAt = getServerTime();
   };
-  cancelTimer = clock.after(SILENCE_MAX, onBreak);
+  cancelTimer = clock.after(SILENCE_TIMEOUT_MS, handleBreak);
 }
 
 /** Browsers do not report why a WebSocket has failed, so an HTTP request checks whether the sign-in is still valid. */
-async function recover(token: string, refusal: string): Promise<void> {
+async function diagnoseAndRetry(token: string, linkError: string): Promise<void> {
   const attempt = disconnect();
-  const answer = await check(token);
-  if (attempt !== attempts) return;
-  if (answer.is === 'refused') leave(refusal || answer.why);
-  else retry(answer.is === 'failed' ? answer.why : 'the server responds, but the WebSocket connection fails');
+  const result = await checkToken(token);
+  if (attempt !== latestAttempt) return;
+  if (result.is === 'refused') setSignedOut(linkError || result.why);
+  else
+    scheduleReconnect(result.is === 'failed' ? result.why : 'the server responds, but the WebSocket connection fails');
 }
 
-function retry(why: string): void {
-  status.value = { is: 'lost', since: heardAt, why };
-  cancelTimer = clock.after(PAUSES[Math.min(failures++, PAUSES.length - 1)] ?? 0, () => void connect());
+function scheduleReconnect(reason: string): void {
+  connectionStatus.value = { is: 'lost', since: lastMessageAt, why: reason };
+  cancelTimer = clock.after(
+    RECONNECT_DELAYS[Math.min(failureCount++, RECONNECT_DELAYS.length - 1)] ?? 0,
+    () => void connect(),
+  );
 }
 
-function leave(why: string): void {
+function setSignedOut(reason: string): void {
   session.value = undefined;
-  status.value = { is: 'signed-out', why };
+  connectionStatus.value = { is: 'signed-out', why: reason };
 }
 
 /** Closes the socket and fails all open calls. Returns the number of the next connection attempt. */
@@ -144,30 +152,31 @@ function disconnect(): number {
   if (socket) socket.onclose = socket.onmessage = null;
   socket?.close();
   socket = undefined;
-  if (status.peek().is === 'open') status.value = { is: 'lost', since: heardAt, why: LOST.message };
-  for (const id of [...calls.keys()]) end(id, LOST);
-  return ++attempts;
+  if (connectionStatus.peek().is === 'open')
+    connectionStatus.value = { is: 'lost', since: lastMessageAt, why: CONNECTION_LOST.message };
+  for (const id of [...calls.keys()]) endCall(id, CONNECTION_LOST);
+  return ++latestAttempt;
 }
 
-function receive(message: ServerMessage): void {
+function handleMessage(message: ServerMessage): void {
   switch (message.type) {
     case 'hello':
       if (message.build !== (session.peek() ?? message).build) return location.reload();
-      failures = 0;
+      failureCount = 0;
       setServerTime(message.time);
       session.value = message;
-      status.value = { is: 'open' };
+      connectionStatus.value = { is: 'open' };
       return;
     case 'heartbeat':
       return setServerTime(message.time);
     case 'item':
       return calls.get(message.id)?.onItem(message.item);
     case 'end':
-      return end(message.id, message.failure);
+      return endCall(message.id, message.failure);
   }
 }
 
-function end(id: number, failure: Failure | undefined): void {
+function endCall(id: number, failure: WebUiCallFailure | undefined): void {
   const handlers = calls.get(id);
   calls.delete(id);
   handlers?.onEnd(failure);

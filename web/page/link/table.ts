@@ -4,28 +4,28 @@ import type { TableChange } from '../../protocol/picture.js';
 /**
  * A table of rows by id, with secondary indexes ("groups"). A component that reads rows re-renders when they change.
  */
-export class Table<Row extends { id: string }> {
+export class ReactiveTable<Row extends { id: string }> {
   readonly #rows = new Map<string, Row>();
-  readonly #groups = new Map<string, Group<Row>>();
-  readonly #keysOf: (row: Row) => string[];
+  readonly #groups = new Map<string, RowGroup<Row>>();
+  readonly #getGroupKeys: (row: Row) => string[];
   readonly #version = signal(0);
 
   /** `getGroupKeys` returns the keys of the groups that a row belongs to. */
-  constructor(keysOf: (row: Row) => string[] = () => []) {
-    this.#keysOf = keysOf;
+  constructor(getGroupKeys: (row: Row) => string[] = () => []) {
+    this.#getGroupKeys = getGroupKeys;
   }
 
-  all(): Row[] {
-    return [...this.#watched().values()];
+  list(): Row[] {
+    return [...this.#trackRows().values()];
   }
   get size(): number {
-    return this.#watched().size;
+    return this.#trackRows().size;
   }
   get(id: string): Row | undefined {
-    return this.#watched().get(id);
+    return this.#trackRows().get(id);
   }
   /** Unlike the other methods, this one subscribes the caller only to changes of this group. */
-  group(key: string): Row[] {
+  listGroup(key: string): Row[] {
     const group = this.#groups.get(key);
     void (group?.version ?? this.#version).value;
     return [...(group?.rows.values() ?? [])];
@@ -37,7 +37,7 @@ export class Table<Row extends { id: string }> {
     for (const row of put) {
       this.#remove(row.id);
       this.#rows.set(row.id, row);
-      for (const key of this.#keysOf(row)) {
+      for (const key of this.#getGroupKeys(row)) {
         const group = this.#groups.get(key) ?? { rows: new Map<string, Row>(), version: signal(0) };
         this.#groups.set(key, group);
         group.rows.set(row.id, row);
@@ -50,7 +50,7 @@ export class Table<Row extends { id: string }> {
   #remove(id: string): void {
     const row = this.#rows.get(id);
     this.#rows.delete(id);
-    for (const key of row ? this.#keysOf(row) : []) {
+    for (const key of row ? this.#getGroupKeys(row) : []) {
       const group = this.#groups.get(key);
       if (!group?.rows.delete(id)) continue;
       group.version.value++;
@@ -59,13 +59,13 @@ export class Table<Row extends { id: string }> {
   }
 
   /** Returns all rows, and subscribes the caller to every change. */
-  #watched(): ReadonlyMap<string, Row> {
+  #trackRows(): ReadonlyMap<string, Row> {
     void this.#version.value;
     return this.#rows;
   }
 }
 
-interface Group<Row> {
+interface RowGroup<Row> {
   rows: Map<string, Row>;
   version: Signal<number>;
 }

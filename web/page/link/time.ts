@@ -6,16 +6,16 @@ export const clock = new SystemClock();
 
 let offset: Millis = 0;
 
-export const serverTime = (): Millis => clock.now() + offset;
+export const getServerTime = (): Millis => clock.now() + offset;
 
 /** Updated every second, so a component that reads it re-renders every second. */
-export const now = signal(serverTime());
+export const now = signal(getServerTime());
 
 export function setServerTime(time: Millis): void {
   offset = time - clock.now();
 }
 
 export function startTicking(): void {
-  now.value = serverTime();
+  now.value = getServerTime();
   clock.after(1_000, startTicking);
 }

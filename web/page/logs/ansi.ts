@@ -1,47 +1,47 @@
 /** Converts the ANSI colour codes in a log line to CSS classes, and escapes all other control characters. */
 import { COLOUR_CODE, stripColours } from '../../../lib/ansi.js';
 
-export interface Span {
+export interface StyledSpan {
   text: string;
   /** CSS classes from logs.css. */
   style: string;
 }
 
 /** Matches control characters except the tab, line separators, and bidirectional text overrides. */
-const ACTIVE = /[^\P{Cc}\t]|[\u2028-\u202e\u2066-\u2069]/gu;
+const CONTROL_CHARACTERS = /[^\P{Cc}\t]|[\u2028-\u202e\u2066-\u2069]/gu;
 
 const HUES = ['', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', ''];
-const FLAGS = ['', 'bold', 'dim', 'italic', 'underline'];
+const TEXT_STYLES = ['', 'bold', 'dim', 'italic', 'underline'];
 
-export const visible = (text: string): string =>
-  text.replace(ACTIVE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+export const escapeControls = (text: string): string =>
+  text.replace(CONTROL_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-export function spansOf(raw: string): Span[] {
+export function parseAnsiSpans(raw: string): StyledSpan[] {
   const parts = raw.split(COLOUR_CODE);
-  const spans: Span[] = [];
+  const spans: StyledSpan[] = [];
   const style = new Map<string, string>();
   for (let index = 0; index < parts.length; index += 3) {
     const [text = '', codes = '', command] = parts.slice(index, index + 3);
     const classes = [...style.values()].filter(Boolean).map((name) => `logs-${name}`);
-    if (text !== '') spans.push({ text: visible(text), style: classes.join(' ') });
-    if (command === 'm') apply(codes.replace('::', ':').split(/[;:]/).map(Number), style);
+    if (text !== '') spans.push({ text: escapeControls(text), style: classes.join(' ') });
+    if (command === 'm') applyStyleCodes(codes.replace('::', ':').split(/[;:]/).map(Number), style);
   }
   return spans;
 }
 
 /** Returns the text without colours. It equals the concatenated texts of `parseAnsiSpans`. */
-export const plainOf = (raw: string): string => visible(stripColours(raw));
+export const toPlainText = (raw: string): string => escapeControls(stripColours(raw));
 
 /** Applies SGR codes to `style`. Background colours are ignored, since the text must stay readable in both themes. */
-function apply(codes: number[], style: Map<string, string>): void {
+function applyStyleCodes(codes: number[], style: Map<string, string>): void {
   for (let code = codes.shift(); code !== undefined; code = codes.shift()) {
-    const flag = FLAGS[code];
+    const flag = TEXT_STYLES[code];
     if (code === 0) style.clear();
     else if (flag) style.set(flag, flag);
-    else if (code === 22) for (const each of ['bold', 'dim']) style.delete(each);
-    else if (code === 23 || code === 24) style.delete(FLAGS[code - 20] ?? '');
+    else if (code === 22) for (const name of ['bold', 'dim']) style.delete(name);
+    else if (code === 23 || code === 24) style.delete(TEXT_STYLES[code - 20] ?? '');
     else if (code === 38 || code === 48) {
-      const hue = codes.shift() === 5 ? hueOfIndex(codes.shift() ?? 0) : hueOf(codes.splice(0, 3));
+      const hue = codes.shift() === 5 ? mapPaletteToHue(codes.shift() ?? 0) : mapRgbToHue(codes.splice(0, 3));
       if (code === 38) style.set('hue', hue);
     } else if (code === 90) style.set('hue', 'dim');
     else if ((code >= 30 && code <= 39) || (code > 90 && code <= 97)) style.set('hue', HUES[code % 10] ?? '');
@@ -49,12 +49,12 @@ function apply(codes: number[], style: Map<string, string>): void {
 }
 
 /** The 256-colour palette consists of 16 named colours, a 6 × 6 × 6 colour cube, and greys. */
-function hueOfIndex(index: number): string {
+function mapPaletteToHue(index: number): string {
   if (index < 16) return HUES[index % 8] ?? '';
-  return index < 232 ? hueOf([36, 6, 1].map((unit) => Math.floor((index - 16) / unit) % 6)) : 'dim';
+  return index < 232 ? mapRgbToHue([36, 6, 1].map((unit) => Math.floor((index - 16) / unit) % 6)) : 'dim';
 }
 
-function hueOf(rgb: readonly number[]): string {
+function mapRgbToHue(rgb: readonly number[]): string {
   const middle = (Math.max(...rgb) + Math.min(...rgb)) / 2;
   return HUES[rgb.reduce((bits, part, index) => bits + (part > middle ? 1 << index : 0), 0)] ?? '';
 }

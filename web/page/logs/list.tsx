@@ -13,14 +13,14 @@ import {
 } from '@tanstack/virtual-core';
 import type { ComponentChildren } from 'preact';
 import { useCallback, useLayoutEffect, useMemo, useReducer, useRef } from 'preact/hooks';
-import type { Position } from '../../protocol/logs.js';
-import { serverTime } from '../link/time.js';
-import { dateText } from '../story/times.js';
-import { isOn } from './choices.js';
-import type { Line } from './lines.js';
-import { Row } from './row.js';
-import type { Rows } from './rows.js';
-import type { Search } from './search.js';
+import type { LogEntryPosition } from '../../protocol/logs.js';
+import { getServerTime } from '../link/time.js';
+import { formatShortDate } from '../story/times.js';
+import { isToggleOn } from './url-options.js';
+import type { BufferedLine } from './lines.js';
+import { LogRow } from './row.js';
+import type { LogRows } from './rows.js';
+import type { Highlighter } from './highlighter.js';
 
 /** In pixels, matching logs.css: the height of a one-line row, and of the space for `before` and `after`. */
 const [ROW_HEIGHT, EDGE_HEIGHT] = [22, 52];
@@ -30,11 +30,11 @@ const OVERSCAN = 12;
 const MEASUREMENTS_MAX = 20_000;
 const NAME_WIDTH_MAX = 24;
 
-interface ListProps {
-  rows: Rows;
-  search: Search | undefined;
+interface LogListProps {
+  rows: LogRows;
+  search: Highlighter | undefined;
   /** The list opens at the first row at or after this position, and highlights that row. */
-  at: Position | null;
+  at: LogEntryPosition | null;
   isPaused: boolean;
   onPause: () => void;
   /** Called when the user has scrolled to the end. */
@@ -43,30 +43,34 @@ interface ListProps {
   after: ComponentChildren;
 }
 
-export function List({ rows, search, at, isPaused, onPause, onEnd, before, after }: ListProps) {
-  const { heads, rests } = rows;
+export function LogList({ rows, search, at, isPaused, onPause, onEnd, before, after }: LogListProps) {
+  const { firstLines, continuations } = rows;
   const scroller = useRef<HTMLDivElement>(null);
   const lastTop = useRef(0);
   const nameWidth = useRef(0);
-  const opened = useMemo(() => new WeakSet<Line>(), []);
+  const expandedLines = useMemo(() => new WeakSet<BufferedLine>(), []);
   const [, redraw] = useReducer<number, void>((count) => count + 1, 0);
   const paddingEnd = after ? 2 * EDGE_HEIGHT : 6;
-  const list = useVirtualizer({
-    count: heads.length,
+  const virtualizer = useVirtualizer({
+    count: firstLines.length,
     getScrollElement: () => scroller.current,
-    getItemKey: useCallback((index: number) => heads[index]?.id ?? -1, [heads]),
-    rangeExtractor: isPaused ? defaultRangeExtractor : lastRows,
+    getItemKey: useCallback((index: number) => firstLines[index]?.id ?? -1, [firstLines]),
+    rangeExtractor: isPaused ? defaultRangeExtractor : extractLastRows,
     paddingStart: EDGE_HEIGHT,
     paddingEnd,
     onChange: () => redraw(),
   });
-  const marked = useMemo(() => (at === null ? -1 : heads.findIndex((line) => line.at >= at)), [heads, at]);
+  const highlightedIndex = useMemo(
+    () => (at === null ? -1 : firstLines.findIndex((line) => line.at >= at)),
+    [firstLines, at],
+  );
   useLayoutEffect(() => {
-    if (at !== null) list.scrollToIndex(marked < 0 ? heads.length - 1 : marked, { align: 'center' });
+    if (at !== null)
+      virtualizer.scrollToIndex(highlightedIndex < 0 ? firstLines.length - 1 : highlightedIndex, { align: 'center' });
   }, []);
   useLayoutEffect(() => {
     if (isPaused || !scroller.current) return;
-    if (list.itemSizeCache.size > MEASUREMENTS_MAX) list.measure(); // the cache never evicts by itself
+    if (virtualizer.itemSizeCache.size > MEASUREMENTS_MAX) virtualizer.measure(); // the cache never evicts by itself
     scroller.current.scrollTop = scroller.current.scrollHeight;
     lastTop.current = scroller.current.scrollTop;
   });
@@ -77,17 +81,21 @@ export function List({ rows, search, at, isPaused, onPause, onEnd, before, after
     else if (isAtEnd && scrollTop > lastTop.current) onEnd();
     lastTop.current = scrollTop;
   };
-  const toggle = useCallback((line: Line) => {
-    if (!opened.delete(line)) opened.add(line);
+  const toggle = useCallback((line: BufferedLine) => {
+    if (!expandedLines.delete(line)) expandedLines.add(line);
     onPause();
     redraw();
   }, []);
 
-  const hasDates = heads[0] !== undefined && dateText(heads[0].time) !== dateText(serverTime());
-  const items = list.getVirtualItems();
+  const hasDates =
+    firstLines[0] !== undefined && formatShortDate(firstLines[0].time) !== formatShortDate(getServerTime());
+  const items = virtualizer.getVirtualItems();
   // The name column only grows, so that the text does not jump during scrolling.
   for (const { index } of items)
-    nameWidth.current = Math.min(NAME_WIDTH_MAX, Math.max(nameWidth.current, heads[index]?.origin?.name.length ?? 0));
+    nameWidth.current = Math.min(
+      NAME_WIDTH_MAX,
+      Math.max(nameWidth.current, firstLines[index]?.origin?.name.length ?? 0),
+    );
   return (
     <div
       ref={scroller}
@@ -96,31 +104,31 @@ export function List({ rows, search, at, isPaused, onPause, onEnd, before, after
       aria-label="Lines"
       aria-live="off"
       tabIndex={0}
-      data-wrap={isOn('wrap')}
-      data-times={isOn('times')}
+      data-wrap={isToggleOn('wrap')}
+      data-times={isToggleOn('times')}
       style={{ '--name-width': `${nameWidth.current}ch` }}
       onScroll={onScroll}
     >
-      <div class="logs-space" style={{ height: `${list.getTotalSize()}px` }}>
+      <div class="logs-space" style={{ height: `${virtualizer.getTotalSize()}px` }}>
         <div class="logs-edge">{before}</div>
         <div class="logs-rows" style={isPaused ? { top: `${items[0]?.start ?? 0}px` } : { bottom: `${paddingEnd}px` }}>
           {items.map(({ index, key }) => {
-            const line = heads[index];
+            const line = firstLines[index];
             if (!line) return null;
-            const rest = rests.get(line);
+            const rest = continuations.get(line);
             return (
               <div
                 key={key}
-                ref={list.measureElement}
+                ref={virtualizer.measureElement}
                 data-index={index}
-                class={index === marked ? 'logs-marked' : undefined}
+                class={index === highlightedIndex ? 'logs-marked' : undefined}
               >
-                <Row
+                <LogRow
                   line={line}
-                  rest={rest}
+                  continuation={rest}
                   search={search}
                   hasDate={hasDates}
-                  isOpen={opened.has(line)}
+                  isOpen={expandedLines.has(line)}
                   onToggle={toggle}
                 />
               </div>
@@ -137,13 +145,13 @@ export function List({ rows, search, at, isPaused, onPause, onEnd, before, after
  * Returns the indexes of the last screenful of rows. The virtualizer sees a new scroll position one frame late, and in
  * a busy log, that frame would be empty.
  */
-function lastRows({ count }: Range): number[] {
+function extractLastRows({ count }: Range): number[] {
   const length = Math.min(count, Math.ceil(innerHeight / ROW_HEIGHT) + OVERSCAN);
   return Array.from({ length }, (_, index) => count - length + index);
 }
 
 type Options = VirtualizerOptions<HTMLDivElement, HTMLDivElement>;
-const FIXED = {
+const FIXED_OPTIONS = {
   estimateSize: () => ROW_HEIGHT,
   overscan: OVERSCAN,
   anchorTo: 'end', // keeps the visible rows in place when others are added or removed
@@ -153,11 +161,13 @@ const FIXED = {
   observeElementOffset,
 } satisfies Partial<Options>;
 
-function useVirtualizer(own: Omit<Options, keyof typeof FIXED>): Virtualizer<HTMLDivElement, HTMLDivElement> {
-  const options = { ...FIXED, ...own };
-  const list = useMemo(() => new Virtualizer(options), []);
-  list.setOptions(options);
-  useLayoutEffect(() => list._didMount(), []);
-  useLayoutEffect(() => list._willUpdate());
-  return list;
+function useVirtualizer(
+  ownOptions: Omit<Options, keyof typeof FIXED_OPTIONS>,
+): Virtualizer<HTMLDivElement, HTMLDivElement> {
+  const options = { ...FIXED_OPTIONS, ...ownOptions };
+  const virtualizer = useMemo(() => new Virtualizer(options), []);
+  virtualizer.setOptions(options);
+  useLayoutEffect(() => virtualizer._didMount(), []);
+  useLayoutEffect(() => virtualizer._willUpdate());
+  return virtualizer;
 }

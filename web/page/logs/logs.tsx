@@ -3,95 +3,95 @@ import './logs.css';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';
 import type { LogSource, LogSubject } from '../../protocol/logs.js';
-import { param, setParams, to } from '../address.js';
-import { follow } from '../link/calls.js';
+import { getQueryParam, setQueryParams, urls } from '../router.js';
+import { followCall } from '../link/calls.js';
 import { nodes, tasks } from '../link/cluster.js';
-import { LOST } from '../link/connection.js';
-import { clock, serverTime } from '../link/time.js';
+import { CONNECTION_LOST } from '../link/connection.js';
+import { clock, getServerTime } from '../link/time.js';
 import { TerminalButton } from '../terminal/terminals.js';
 import { Button, LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
-import { Failed } from '../ui/states.js';
+import { ErrorState } from '../ui/states.js';
 import { Notice, Tag } from '../ui/status.js';
-import { Command, Sentence } from '../ui/text.js';
-import { isOn, written } from './choices.js';
-import { Chooser } from './chooser.js';
-import { Panel } from './panel.js';
-import { askedBy } from './query.js';
-import { Reader, type LogServer } from './reader.js';
-import { RequestsChoice, TaskChoice } from './toolbar.js';
+import { CopyableCommand, Sentence } from '../ui/text.js';
+import { isToggleOn, readLogInput } from './url-options.js';
+import { LogSourcePicker } from './source-picker.js';
+import { LogPanel } from './panel.js';
+import { parseLogInput } from './query.js';
+import { LogViewReader, type LogServer } from './reader.js';
+import { LogTypeControl, SourceSelect } from './toolbar.js';
 
 const server: LogServer = {
   page: (request, handlers) =>
-    follow('logPage', () => request, {
+    followCall('logPage', () => request, {
       ...handlers,
       retries: ({ isPassing, code }) => isPassing || code === 'NOT_FOUND',
     }),
-  follow: (request, handlers) => follow('logFollow', request, { ...handlers, retries: () => true }),
+  follow: (request, handlers) => followCall('logFollow', request, { ...handlers, retries: () => true }),
 };
 
 const NOTICES_MAX = 2;
 
 /** Each search makes all nodes read their logs, so it starts only when the user stops typing. */
-const TYPING_PAUSE: Millis = 400;
+const SEARCH_DEBOUNCE_MS: Millis = 400;
 
 export function LogsView() {
-  const kind = (['task', 'service', 'stack'] as const).find((each) => param(each) !== '');
-  if (!kind) return <Chooser />;
-  const source = { kind, name: param(kind) };
-  return <Log key={JSON.stringify(source)} source={source} />;
+  const kind = (['task', 'service', 'stack'] as const).find((candidate) => getQueryParam(candidate) !== '');
+  if (!kind) return <LogSourcePicker />;
+  const source = { kind, name: getQueryParam(kind) };
+  return <SourceLog key={JSON.stringify(source)} source={source} />;
 }
 
-function Log({ source }: { source: LogSource }) {
-  const [starts, setStarts] = useState(0);
-  const wanted = written();
-  const [text, setText] = useState(wanted.text);
-  useEffect(() => clock.after(TYPING_PAUSE, () => setText(wanted.text)), [wanted.text]);
+function SourceLog({ source }: { source: LogSource }) {
+  const [reloadCount, setReloadCount] = useState(0);
+  const input = readLogInput();
+  const [debouncedText, setDebouncedText] = useState(input.text);
+  useEffect(() => clock.after(SEARCH_DEBOUNCE_MS, () => setDebouncedText(input.text)), [input.text]);
   // An empty search text applies without the debounce, so a link from a match to its context sends only one request.
-  const chosen = { ...wanted, text: wanted.text && text };
-  const key = JSON.stringify([chosen, starts]);
+  const debouncedInput = { ...input, text: input.text && debouncedText };
+  const key = JSON.stringify([debouncedInput, reloadCount]);
   const { reader, at, problem } = useMemo(() => {
-    const asked = askedBy(source, chosen, serverTime());
-    return { ...asked, reader: new Reader(server, asked.query) };
+    const parsed = parseLogInput(source, debouncedInput, getServerTime());
+    return { ...parsed, reader: new LogViewReader(server, parsed.query) };
   }, [key]);
   useEffect(() => reader.start(at), [reader]);
   const lastSubject = useRef<LogSubject | undefined>(undefined);
   const subject = (lastSubject.current = reader.subject.value ?? lastSubject.current);
   const failure = reader.failure.value;
-  const readAgain = (): void => {
-    setText(wanted.text);
-    setStarts(starts + 1);
+  const reload = (): void => {
+    setDebouncedText(input.text);
+    setReloadCount(reloadCount + 1);
   };
-  const restart = (): void => {
-    setParams({ at: undefined });
-    readAgain();
+  const jumpToLatest = (): void => {
+    setQueryParams({ at: undefined });
+    reload();
   };
   return (
     <View
       title={subject?.title ?? source.name}
-      trail={trailOf(source, subject)}
+      breadcrumbs={buildBreadcrumbs(source, subject)}
       status={subject?.isRemoved && <Tag>Removed</Tag>}
       actions={subject && <Actions source={source} subject={subject} />}
     >
       {failure?.code === 'NOT_FOUND' && !subject ? (
         <Card>
-          <Failed failure={failure} />
+          <ErrorState failure={failure} />
         </Card>
       ) : (
         <>
           {problem && <Notice tone="warn">{problem}. The time range in the URL is ignored.</Notice>}
-          <Notices key={key} reader={reader} onRetry={readAgain} />
-          <Panel
+          <Notices key={key} reader={reader} onRetry={reload} />
+          <LogPanel
             reader={reader}
             readerKey={key}
             at={at}
-            isBehind={chosen.text !== wanted.text}
-            onSearch={readAgain}
-            onRestart={restart}
+            isSearchPending={debouncedInput.text !== input.text}
+            onSearch={reload}
+            onRestart={jumpToLatest}
           />
           {subject && (
             <div class="wide-only">
-              <Command text={subject.command} />
+              <CopyableCommand text={subject.command} />
             </div>
           )}
         </>
@@ -100,41 +100,44 @@ function Log({ source }: { source: LogSource }) {
   );
 }
 
-function trailOf({ kind }: LogSource, subject: LogSubject | undefined): [string, string][] {
+function buildBreadcrumbs({ kind }: LogSource, subject: LogSubject | undefined): [string, string][] {
   const { stack = '', service = '' } = subject ?? {};
-  const trail: [string, string][] = [['Logs', to.logs({})]];
-  if (stack && kind !== 'stack') trail.push([stack, to.logs({ stack })]);
-  if (service && kind === 'task') trail.push([service, to.logs({ service })]);
-  return trail;
+  const breadcrumbs: [string, string][] = [['Logs', urls.logs({})]];
+  if (stack && kind !== 'stack') breadcrumbs.push([stack, urls.logs({ stack })]);
+  if (service && kind === 'task') breadcrumbs.push([service, urls.logs({ service })]);
+  return breadcrumbs;
 }
 
 function Actions({ source, subject }: { source: LogSource; subject: LogSubject }) {
   const task = source.kind === 'task' ? tasks.get(source.name) : undefined;
   return (
     <>
-      {(subject.requests !== 'none' || isOn('requests')) && <RequestsChoice />}
-      <TaskChoice source={source} subject={subject} />
+      {(subject.requests !== 'none' || isToggleOn('requests')) && <LogTypeControl />}
+      <SourceSelect source={source} subject={subject} />
       {task && <TerminalButton task={task} />}
-      {subject.service && !subject.isRemoved && <LinkButton href={to.service(subject.service)}>Service</LinkButton>}
-      {source.kind === 'stack' && !subject.isRemoved && <LinkButton href={to.stack(source.name)}>Stack</LinkButton>}
-      <LinkButton href={to.timeline({ subject: subject.service || source.name })}>Timeline</LinkButton>
+      {subject.service && !subject.isRemoved && <LinkButton href={urls.service(subject.service)}>Service</LinkButton>}
+      {source.kind === 'stack' && !subject.isRemoved && <LinkButton href={urls.stack(source.name)}>Stack</LinkButton>}
+      <LinkButton href={urls.timeline({ subject: subject.service || source.name })}>Timeline</LinkButton>
     </>
   );
 }
 
 /** Shows why lines are missing. Reloads the log automatically when a node comes back up. */
-function Notices({ reader, onRetry }: { reader: Reader; onRetry: () => void }) {
+function Notices({ reader, onRetry }: { reader: LogViewReader; onRetry: () => void }) {
   const notices = reader.notices.value;
   const failure = reader.failure.value;
-  const nodesUp = notices.length > 0 ? nodes.all().filter(({ isUp }) => isUp).length : undefined;
-  const [lastUp, setLastUp] = useState(nodesUp);
+  const nodesUp = notices.length > 0 ? nodes.list().filter(({ isUp }) => isUp).length : undefined;
+  const [lastNodesUp, setLastNodesUp] = useState(nodesUp);
   useEffect(() => {
-    if (nodesUp !== undefined && lastUp !== undefined && nodesUp > lastUp && !reader.isPaused.peek()) onRetry();
-    setLastUp(nodesUp);
+    if (nodesUp !== undefined && lastNodesUp !== undefined && nodesUp > lastNodesUp && !reader.isPaused.peek())
+      onRetry();
+    setLastNodesUp(nodesUp);
   }, [nodesUp]);
   // A lost connection is left out here, since the global banner reports it.
   const texts = [
-    ...(failure && failure !== LOST && reader.subject.value ? [`the log cannot be read now: ${failure.message}`] : []),
+    ...(failure && failure !== CONNECTION_LOST && reader.subject.value
+      ? [`the log cannot be read now: ${failure.message}`]
+      : []),
     ...notices,
   ];
   if (texts.length === 0) return null;

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { askedBy, rangeForLink, rangeProblem, typedTime, type Written } from './query.js';
+import { parseLogInput, normalizeRange, findRangeError, toEditableTime, type LogInput } from './query.js';
 
 process.env['TZ'] = 'Europe/Berlin';
 
 const NOW = Date.UTC(2026, 0, 2, 12);
-const NOTHING: Written = { text: '', isPattern: false, ignoresCase: true, of: 'output', since: '', until: '', at: '' };
-const asked = (written: Partial<Written>) => askedBy({ kind: 'service', name: 'web' }, { ...NOTHING, ...written }, NOW);
+const NOTHING: LogInput = { text: '', isPattern: false, ignoresCase: true, of: 'output', since: '', until: '', at: '' };
+const asked = (written: Partial<LogInput>) =>
+  parseLogInput({ kind: 'service', name: 'web' }, { ...NOTHING, ...written }, NOW);
 
 test('log queries: a text stands for itself, unless it is a pattern', () => {
   assert.equal(asked({ text: 'a.b (c) \\d' }).query.pattern, 'a\\.b \\(c\\) \\\\d');
@@ -18,16 +19,16 @@ test('log queries: a wrong range is named and not used, and a moment counts only
   const { query, problem } = asked({ since: '2h', until: 'soon' });
   assert.deepEqual([query.since, query.until], ['', '']);
   assert.match(problem ?? '', /^"soon" is not a valid time/);
-  assert.match(rangeProblem({ since: '1h', until: '2h' }, NOW) ?? '', /must begin before it ends/);
-  assert.match(rangeProblem({ since: '99999999999999', until: '' }, NOW) ?? '', /is not a valid time/);
+  assert.match(findRangeError({ since: '1h', until: '2h' }, NOW) ?? '', /must begin before it ends/);
+  assert.match(findRangeError({ since: '99999999999999', until: '' }, NOW) ?? '', /is not a valid time/);
   assert.equal(asked({ at: '2026-01-02T12:30:00.5+01:00', since: '1h' }).at, '2026-01-02T11:30:00.500000000Z');
   assert.equal(asked({ at: '2026-01-02T10:30:00Z', since: '1h' }).at, null);
   assert.equal(asked({ at: 'soon' }).at, null);
 });
 
 test('log queries: a link means the same moments in any zone, and its times are edited as local ones', () => {
-  const range = rangeForLink({ since: '2026-01-01 22:00', until: '1h' }, NOW);
+  const range = normalizeRange({ since: '2026-01-01 22:00', until: '1h' }, NOW);
   assert.deepEqual(range, { since: '2026-01-01T21:00:00Z', until: '2026-01-02T11:00:00Z' });
-  assert.deepEqual(rangeForLink({ since: '90m', until: '' }, NOW), { since: '90m', until: '' });
-  assert.deepEqual([typedTime(range.since, NOW), typedTime('90m', NOW)], ['2026-01-01 22:00:00', '90m']);
+  assert.deepEqual(normalizeRange({ since: '90m', until: '' }, NOW), { since: '90m', until: '' });
+  assert.deepEqual([toEditableTime(range.since, NOW), toEditableTime('90m', NOW)], ['2026-01-01 22:00:00', '90m']);
 });

@@ -1,13 +1,13 @@
 /** The time range control of the log view: a preset, or two times in the formats that the `swarm` command accepts. */
 import { useState } from 'preact/hooks';
-import { addressWith, go, param } from '../address.js';
-import type { Range } from '../charts/period.js';
-import { serverTime } from '../link/time.js';
+import { buildUrlWithParams, navigate, getQueryParam } from '../router.js';
+import type { RangeParams } from '../charts/period.js';
+import { getServerTime } from '../link/time.js';
 import { Button } from '../ui/button.js';
-import { rangeForLink, rangeProblem, typedTime } from './query.js';
+import { normalizeRange, findRangeError, toEditableTime } from './query.js';
 
-const OTHER = 'other';
-const USUAL = [
+const CUSTOM = 'other';
+const PRESETS = [
   ['', 'Any time'],
   ['15m', 'Last 15 minutes'],
   ['1h', 'Last hour'],
@@ -17,50 +17,53 @@ const USUAL = [
 ] as const;
 
 /** Each range gets an entry in the browser's history, so that the Back button undoes the change. */
-export const showRange = (range: Range): void => go(addressWith({ ...range, at: undefined }));
+export const navigateToRange = (range: RangeParams): void => navigate(buildUrlWithParams({ ...range, at: undefined }));
 
-export function RangeChoice() {
-  const range = { since: param('since'), until: param('until') };
+export function LogRangeSelect() {
+  const range = { since: getQueryParam('since'), until: getQueryParam('until') };
   const key = JSON.stringify(range);
   const [editedKey, setEditedKey] = useState<string>();
-  const isOther = editedKey === key || range.until !== '' || !USUAL.some(([since]) => since === range.since);
+  const isCustom = editedKey === key || range.until !== '' || !PRESETS.some(([since]) => since === range.since);
   const choose = (since: string): void => {
-    setEditedKey(since === OTHER ? key : undefined);
-    if (since !== OTHER) showRange({ since, until: '' });
+    setEditedKey(since === CUSTOM ? key : undefined);
+    if (since !== CUSTOM) navigateToRange({ since, until: '' });
   };
   return (
     <>
       <select
         class="logs-narrow"
         aria-label="Time range"
-        value={isOther ? OTHER : range.since}
+        value={isCustom ? CUSTOM : range.since}
         onChange={({ currentTarget }) => choose(currentTarget.value)}
       >
-        {[...USUAL, [OTHER, 'Custom range'] as const].map(([value, text]) => (
+        {[...PRESETS, [CUSTOM, 'Custom range'] as const].map(([value, text]) => (
           <option key={value} value={value}>
             {text}
           </option>
         ))}
       </select>
-      {isOther && <Times range={range} />}
+      {isCustom && <CustomRangeForm range={range} />}
     </>
   );
 }
 
 /** The typed text is discarded when the range in the URL changes. */
-function Times({ range }: { range: Range }) {
+function CustomRangeForm({ range }: { range: RangeParams }) {
   const key = JSON.stringify(range);
-  const [draft, setDraft] = useState<{ key: string; typed: Range; problem?: string | undefined }>();
-  const shown = { since: typedTime(range.since, serverTime()), until: typedTime(range.until, serverTime()) };
-  const { typed, problem } = draft?.key === key ? draft : { typed: shown, problem: undefined };
+  const [draft, setDraft] = useState<{ key: string; typed: RangeParams; problem?: string | undefined }>();
+  const initial = {
+    since: toEditableTime(range.since, getServerTime()),
+    until: toEditableTime(range.until, getServerTime()),
+  };
+  const { typed, problem } = draft?.key === key ? draft : { typed: initial, problem: undefined };
   const submit = (event: Event): void => {
     event.preventDefault();
-    const [trimmed, now] = [{ since: typed.since.trim(), until: typed.until.trim() }, serverTime()];
-    const found = rangeProblem(trimmed, now);
-    setDraft(found === undefined ? undefined : { key, typed, problem: found });
-    if (found === undefined) showRange(rangeForLink(trimmed, now));
+    const [trimmed, now] = [{ since: typed.since.trim(), until: typed.until.trim() }, getServerTime()];
+    const error = findRangeError(trimmed, now);
+    setDraft(error === undefined ? undefined : { key, typed, problem: error });
+    if (error === undefined) navigateToRange(normalizeRange(trimmed, now));
   };
-  const field = (name: keyof Range, label: string, placeholder: string) => (
+  const renderField = (name: keyof RangeParams, label: string, placeholder: string) => (
     <label>
       <span class="soft">{label}</span>
       <input
@@ -75,8 +78,8 @@ function Times({ range }: { range: Range }) {
   );
   return (
     <form class="logs-range small" onSubmit={submit}>
-      {field('since', 'Since', 'yesterday 22:00')}
-      {field('until', 'Until', 'now')}
+      {renderField('since', 'Since', 'yesterday 22:00')}
+      {renderField('until', 'Until', 'now')}
       <Button type="submit">Apply</Button>
       {problem && (
         <span role="alert" class="logs-problem">

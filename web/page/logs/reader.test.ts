@@ -1,13 +1,20 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { LogFollowRequest, LogPage, LogPageRequest, LogPart, LogQuery, Position } from '../../protocol/logs.js';
+import type {
+  LogFollowRequest,
+  LogPage,
+  LogPageRequest,
+  LogChunk,
+  LogQuery,
+  LogEntryPosition,
+} from '../../protocol/logs.js';
 import { LINES_MAX } from './lines.js';
-import { Reader } from './reader.js';
+import { LogViewReader } from './reader.js';
 
-const at = (number: number): Position => `2026-01-01T00:00:00.${String(number).padStart(9, '0')}Z`;
+const at = (number: number): LogEntryPosition => `2026-01-01T00:00:00.${String(number).padStart(9, '0')}Z`;
 
 /** The lines from `first` up to `end`. */
-const part = (first: number, end: number): LogPart => ({
+const part = (first: number, end: number): LogChunk => ({
   entries: Array.from({ length: end - first }, (_, index) => ({
     is: 'stdout',
     at: at(first + index),
@@ -20,12 +27,12 @@ const part = (first: number, end: number): LogPart => ({
 const source = { kind: 'service', name: 'web' } as const;
 const QUERY: LogQuery = { source, of: 'output', pattern: '', ignoresCase: true, since: '', until: '' };
 
-function started(from: Position | null, query = QUERY) {
+function started(from: LogEntryPosition | null, query = QUERY) {
   const server: {
     page?: { request: LogPageRequest; send: (page: LogPage) => void };
-    follow?: { request: () => LogFollowRequest; send: (part: LogPart) => void } | undefined;
+    follow?: { request: () => LogFollowRequest; send: (part: LogChunk) => void } | undefined;
   } = {};
-  const reader = new Reader(
+  const reader = new LogViewReader(
     {
       page: (request, handlers) => {
         server.page = { request, send: (page) => handlers.onItem(page) };
@@ -40,7 +47,8 @@ function started(from: Position | null, query = QUERY) {
   );
   reader.start(from);
   const subject = { title: 'web', service: 'web', stack: '', isRemoved: false, requests: 'none', command: '' } as const;
-  const answer = (lines: LogPart, edge: Position | null): void => server.page?.send({ ...lines, edge, subject });
+  const answer = (lines: LogChunk, edge: LogEntryPosition | null): void =>
+    server.page?.send({ ...lines, edge, subject });
   const range = (): unknown => [reader.lines.all[0]?.text, reader.lines.all.at(-1)?.text, reader.lines.all.length];
   return { reader, server, answer, range, isFollowing: () => server.follow !== undefined };
 }

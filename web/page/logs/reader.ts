@@ -4,52 +4,52 @@
  */
 import { batch, computed, signal } from '@preact/signals';
 import type { Cancel, Millis } from '../../../lib/clock.js';
-import { naturalOrder } from '../../../lib/human.js';
+import { compareNaturally } from '../../../lib/human.js';
 import type {
-  Direction,
+  PageDirection,
   LogFollowRequest,
   LogPage,
   LogPageRequest,
-  LogPart,
+  LogChunk,
   LogQuery,
   LogSubject,
-  Position,
+  LogEntryPosition,
 } from '../../protocol/logs.js';
-import type { Failure } from '../../protocol/messages.js';
-import { lineOf, Lines, type Line } from './lines.js';
+import type { WebUiCallFailure } from '../../protocol/messages.js';
+import { toBufferedLine, LogBuffer, type BufferedLine } from './lines.js';
 
-interface Handlers<Item> {
+interface CallCallbacks<Item> {
   onItem(item: Item): void;
-  onEnd(failure?: Failure): void;
+  onEnd(failure?: WebUiCallFailure): void;
 }
 
 /** Both methods retry after a lost connection. */
 export interface LogServer {
-  page(request: LogPageRequest, handlers: Handlers<LogPage>): Cancel;
-  follow(request: () => LogFollowRequest, handlers: Handlers<LogPart>): Cancel;
+  page(request: LogPageRequest, handlers: CallCallbacks<LogPage>): Cancel;
+  follow(request: () => LogFollowRequest, handlers: CallCallbacks<LogChunk>): Cancel;
 }
 
-const SERIES = 6;
+const COLOUR_COUNT = 6;
 
-export class Reader {
+export class LogViewReader {
   readonly query: LogQuery;
-  readonly lines = new Lines();
+  readonly lines = new LogBuffer();
   /** Incremented on every change of `lines`. */
   readonly version = signal(0);
   /** Describes the task, service or stack whose log this is. Set when the first lines have arrived. */
   readonly subject = signal<LogSubject | undefined>(undefined);
   /** Messages that say why lines are missing. */
   readonly notices = computed(() => [...new Set([...this.#pageNotices.value, ...this.#liveNotices.value])]);
-  readonly failure = signal<Failure | undefined>(undefined);
-  readonly loading = signal<Direction | undefined>(undefined);
+  readonly failure = signal<WebUiCallFailure | undefined>(undefined);
+  readonly loading = signal<PageDirection | undefined>(undefined);
   /** Whether the user is reading older lines. While paused, new lines must not evict the loaded ones. */
   readonly isPaused = signal(false);
   /** The number of lines that have arrived while paused. */
-  readonly unseen = signal(0);
+  readonly unseenCount = signal(0);
   readonly #server: LogServer;
   readonly #pageNotices = signal<readonly string[]>([]);
   readonly #liveNotices = signal<readonly string[]>([]);
-  readonly #series = new Map<string, number>();
+  readonly #colourByTaskName = new Map<string, number>();
   #searchedAt: Millis = 0;
   #stopLoading: Cancel | undefined;
   #stopFollowing: Cancel | undefined;
@@ -60,13 +60,13 @@ export class Reader {
   }
 
   /** Reads the lines around `at`, or the latest lines. Returns a function that stops all reading. */
-  start(at: Position | null): Cancel {
+  start(at: LogEntryPosition | null): Cancel {
     this.lines.start = this.lines.end = at;
     this.isPaused.value = at !== null;
-    this.#load('earlier', ({ subject }) => {
-      const show = (): void => void (this.subject.value = subject);
-      if (at === null) show();
-      else this.#load('later', show);
+    this.#loadPage('earlier', ({ subject }) => {
+      const showSubject = (): void => void (this.subject.value = subject);
+      if (at === null) showSubject();
+      else this.#loadPage('later', showSubject);
     });
     return () => {
       this.#stopLoading?.();
@@ -74,10 +74,10 @@ export class Reader {
     };
   }
 
-  load(toward: Direction): void {
-    if (this.loading.value || this.#edge(toward) === null) return;
+  load(toward: PageDirection): void {
+    if (this.loading.value || this.#getEdge(toward) === null) return;
     this.pause();
-    this.#load(toward);
+    this.#loadPage(toward);
   }
 
   pause(): void {
@@ -87,28 +87,28 @@ export class Reader {
   resume(): void {
     if (this.lines.end !== null) return;
     this.isPaused.value = false;
-    this.unseen.value = 0;
+    this.unseenCount.value = 0;
   }
 
-  #edge(toward: Direction): Position | null {
+  #getEdge(toward: PageDirection): LogEntryPosition | null {
     return toward === 'earlier' ? this.lines.start : this.lines.end;
   }
 
-  #load(toward: Direction, then?: (page: LogPage) => void): void {
-    const from = this.#edge(toward);
+  #loadPage(toward: PageDirection, onLoaded?: (page: LogPage) => void): void {
+    const from = this.#getEdge(toward);
     this.loading.value = toward;
-    const take = (page: LogPage): void => {
+    const handlePage = (page: LogPage): void => {
       this.loading.value = undefined;
-      if (from !== this.#edge(toward)) return; // new lines have evicted the ones next to this page
+      if (from !== this.#getEdge(toward)) return; // new lines have evicted the ones next to this page
       this.lines[toward === 'earlier' ? 'start' : 'end'] = page.edge;
       this.#pageNotices.value = [...new Set([...this.#pageNotices.value, ...(page.notices ?? [])])];
-      this.#add(page, toward === 'earlier' ? 'end' : 'start');
-      then?.(page);
+      this.#addPart(page, toward === 'earlier' ? 'end' : 'start');
+      onLoaded?.(page);
     };
     this.#stopLoading = this.#server.page(
       { query: this.query, toward, from },
       {
-        onItem: (page) => batch(() => take(page)),
+        onItem: (page) => batch(() => handlePage(page)),
         onEnd: (failure) => {
           if (!failure) return;
           this.failure.value = failure;
@@ -119,44 +119,49 @@ export class Reader {
   }
 
   /** Follows new lines if the buffer reaches the present and the query has no end. Otherwise stops following. */
-  #adjustFollowing(): void {
+  #reconcileFollowing(): void {
     if (this.lines.end !== null || this.query.until !== '') {
       this.#stopFollowing?.();
       this.#stopFollowing = undefined;
       return;
     }
-    const take = (part: LogPart): void => {
+    const handlePart = (part: LogChunk): void => {
       const isPaused = this.isPaused.value;
       if (part.notices) this.#liveNotices.value = part.notices;
-      const count = this.#add(part, isPaused ? 'end' : 'start');
-      if (isPaused) this.unseen.value += count;
+      const count = this.#addPart(part, isPaused ? 'end' : 'start');
+      if (isPaused) this.unseenCount.value += count;
     };
     this.#stopFollowing ??= this.#server.follow(
-      () => ({ query: this.query, from: this.lines.start, known: this.lines.known(), searchedAt: this.#searchedAt }),
-      { onItem: (part) => batch(() => take(part)), onEnd: (failure) => (this.failure.value = failure) },
+      () => ({
+        query: this.query,
+        from: this.lines.start,
+        known: this.lines.listLastPositions(),
+        searchedAt: this.#searchedAt,
+      }),
+      { onItem: (part) => batch(() => handlePart(part)), onEnd: (failure) => (this.failure.value = failure) },
     );
   }
 
-  #add(part: LogPart, dropAt: 'start' | 'end'): number {
-    const count = this.lines.add(this.#linesOf(part), dropAt);
+  #addPart(part: LogChunk, dropAt: 'start' | 'end'): number {
+    const count = this.lines.add(this.#toLines(part), dropAt);
     this.failure.value = undefined;
     this.#searchedAt = part.searchedAt ?? this.#searchedAt;
     this.version.value++;
-    this.#adjustFollowing();
+    this.#reconcileFollowing();
     return count;
   }
 
   /** Colours are assigned by task name, so successive tasks of one slot get the same colour. */
-  #linesOf({ entries, tasks }: LogPart): Line[] {
+  #toLines({ entries, tasks }: LogChunk): BufferedLine[] {
     const origins = new Map(
       tasks
-        .toSorted((a, b) => naturalOrder(a.name, b.name))
+        .toSorted((a, b) => compareNaturally(a.name, b.name))
         .map((task) => {
-          const series = this.#series.get(task.name) ?? (this.#series.size % SERIES) + 1;
-          this.#series.set(task.name, series);
+          const series = this.#colourByTaskName.get(task.name) ?? (this.#colourByTaskName.size % COLOUR_COUNT) + 1;
+          this.#colourByTaskName.set(task.name, series);
           return [task.id, { ...task, series }];
         }),
     );
-    return entries.map((entry) => lineOf(entry, entry.is === 'event' ? undefined : origins.get(entry.task)));
+    return entries.map((entry) => toBufferedLine(entry, entry.is === 'event' ? undefined : origins.get(entry.task)));
   }
 }

@@ -1,39 +1,39 @@
 /** One row of the log view: a log line with its continuation lines, or a timeline event. */
 import { ChevronDown, ChevronRight, Flag, Scissors } from 'lucide-preact';
 import { useMemo } from 'preact/hooks';
-import { timeOf, type LogEvent, type Span } from '../../protocol/logs.js';
-import { addressWith } from '../address.js';
-import { dateText, periodText } from '../story/times.js';
+import { getPositionTime, type LogEvent, type LogViewTimeRange } from '../../protocol/logs.js';
+import { buildUrlWithParams } from '../router.js';
+import { formatShortDate, formatPeriod } from '../story/times.js';
 import { ToneIcon } from '../ui/status.js';
-import { bytesText, countText, sentenceCase } from '../ui/words.js';
-import { fieldsOf } from './fields.js';
-import type { Line } from './lines.js';
-import type { Search } from './search.js';
-import { Fields, SHORT_LENGTH, Summary, Text } from './text.js';
+import { formatSize, formatCount, toSentenceCase } from '../ui/format.js';
+import { parseJsonFields } from './fields.js';
+import type { BufferedLine } from './lines.js';
+import type { Highlighter } from './highlighter.js';
+import { JsonFields, COLLAPSED_LENGTH, JsonSummary, LogText } from './text.js';
 
 /**
  * How many lines a collapsed row shows: continuation lines of a stack trace, and last log lines attached to an event.
  */
-const [SHORT_REST, SHORT_LAST_LINES] = [2, 6];
+const [COLLAPSED_CONTINUATIONS, COLLAPSED_LAST_LINES] = [2, 6];
 
-const TIME = { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' } as const;
-const timeOfDay = new Intl.DateTimeFormat('en', { ...TIME, fractionalSecondDigits: 3 });
+const TIME_OPTIONS = { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' } as const;
+const timeOfDay = new Intl.DateTimeFormat('en', { ...TIME_OPTIONS, fractionalSecondDigits: 3 });
 
-interface RowProps {
-  line: Line;
-  rest: readonly Line[] | undefined;
-  search: Search | undefined;
+interface LogRowProps {
+  line: BufferedLine;
+  continuation: readonly BufferedLine[] | undefined;
+  search: Highlighter | undefined;
   hasDate: boolean;
   isOpen: boolean;
-  onToggle: (line: Line) => void;
+  onToggle: (line: BufferedLine) => void;
 }
 
-export function Row(props: RowProps) {
-  const { line, rest, search, hasDate, isOpen } = props;
+export function LogRow(props: LogRowProps) {
+  const { line, continuation, search, hasDate, isOpen } = props;
   const { entry, origin, level, at, time } = line;
   const content = useMemo(
-    () => (entry.is === 'event' ? <Event {...props} event={entry} /> : <Output {...props} />),
-    [line, rest?.length, search, isOpen],
+    () => (entry.is === 'event' ? <EventContent {...props} event={entry} /> : <OutputContent {...props} />),
+    [line, continuation?.length, search, isOpen],
   );
   return (
     <div
@@ -44,10 +44,16 @@ export function Row(props: RowProps) {
     >
       <a
         class="logs-time"
-        href={addressWith({ at: timeOf(at), q: undefined, only: undefined, since: undefined, until: undefined })}
-        title={`${dateText(time)}. Show all lines around this one`}
+        href={buildUrlWithParams({
+          at: getPositionTime(at),
+          q: undefined,
+          only: undefined,
+          since: undefined,
+          until: undefined,
+        })}
+        title={`${formatShortDate(time)}. Show all lines around this one`}
       >
-        {hasDate && `${dateText(time)} `}
+        {hasDate && `${formatShortDate(time)} `}
         {timeOfDay.format(time)}
       </a>
       {origin && (
@@ -57,7 +63,7 @@ export function Row(props: RowProps) {
           {...(entry.is === 'request'
             ? { title: `Received by the proxy on ${origin.node}` }
             : {
-                href: addressWith({ task: origin.id }),
+                href: buildUrlWithParams({ task: origin.id }),
                 tabIndex: -1,
                 title: `${origin.name} on ${origin.node}. Show only this task`,
               })}
@@ -70,14 +76,14 @@ export function Row(props: RowProps) {
   );
 }
 
-function Output({ line, rest = [], search, isOpen, onToggle }: RowProps) {
+function OutputContent({ line, continuation = [], search, isOpen, onToggle }: LogRowProps) {
   const { entry, level, text } = line;
-  const fields = fieldsOf(text);
-  const lines = fields ? rest : [line, ...rest];
-  const isFolded = !isOpen && rest.length > SHORT_REST + 1;
-  const shown = isFolded ? lines.slice(0, SHORT_REST + 1) : lines;
-  const more = lines.length - shown.length;
-  const isLong = shown.some((each) => each.text.length > SHORT_LENGTH);
+  const fields = parseJsonFields(text);
+  const lines = fields ? continuation : [line, ...continuation];
+  const isCollapsed = !isOpen && continuation.length > COLLAPSED_CONTINUATIONS + 1;
+  const shown = isCollapsed ? lines.slice(0, COLLAPSED_CONTINUATIONS + 1) : lines;
+  const hiddenCount = lines.length - shown.length;
+  const isLong = shown.some((shownEntry) => shownEntry.text.length > COLLAPSED_LENGTH);
   return (
     <>
       <span class="logs-level" title={entry.is === 'stderr' ? 'Written to stderr' : undefined}>
@@ -87,23 +93,23 @@ function Output({ line, rest = [], search, isOpen, onToggle }: RowProps) {
       <div class="logs-text">
         {fields && (
           <div>
-            <Opener isOpen={isOpen} label="Fields" onClick={() => onToggle(line)} />
-            <Summary fields={fields} hasLevel={level !== undefined} search={search} />
+            <ExpandButton isOpen={isOpen} label="Fields" onClick={() => onToggle(line)} />
+            <JsonSummary fields={fields} hasLevel={level !== undefined} search={search} />
           </div>
         )}
-        {fields && isOpen && <Fields fields={fields} search={search} />}
-        {shown.map(({ id, entry: each }) => (
+        {fields && isOpen && <JsonFields fields={fields} search={search} />}
+        {shown.map(({ id, entry: shownEntry }) => (
           <div key={id}>
-            <Text raw={each.text} search={search} most={isOpen ? Infinity : SHORT_LENGTH} />
-            {each.is !== 'event' && each.cutBytes !== undefined && (
-              <span class="logs-remark"> {bytesText(each.cutBytes)} more are truncated</span>
+            <LogText raw={shownEntry.text} search={search} maxLength={isOpen ? Infinity : COLLAPSED_LENGTH} />
+            {shownEntry.is !== 'event' && shownEntry.cutBytes !== undefined && (
+              <span class="logs-remark"> {formatSize(shownEntry.cutBytes)} more are truncated</span>
             )}
           </div>
         ))}
-        {(isOpen ? !fields : more > 0 || isLong) && (
-          <Opener
+        {(isOpen ? !fields : hiddenCount > 0 || isLong) && (
+          <ExpandButton
             isOpen={isOpen}
-            text={isOpen ? 'Less' : more > 0 ? countText(more, 'more line') : 'More of this line'}
+            text={isOpen ? 'Less' : hiddenCount > 0 ? formatCount(hiddenCount, 'more line') : 'More of this line'}
             onClick={() => onToggle(line)}
           />
         )}
@@ -113,31 +119,32 @@ function Output({ line, rest = [], search, isOpen, onToggle }: RowProps) {
 }
 
 /** A gap that a purge has left has no start time. */
-const spanText = ({ from, to }: Span): string => (from > 0 ? periodText(from, to) : `up to ${periodText(to, to)}`);
+const formatGapRange = ({ from, to }: LogViewTimeRange): string =>
+  from > 0 ? formatPeriod(from, to) : `up to ${formatPeriod(to, to)}`;
 
 const TONES = { bad: 'bad', good: 'good', plain: 'busy', gap: 'warn' } as const;
 
-function Event({ line, event, isOpen, onToggle }: RowProps & { event: LogEvent }) {
+function EventContent({ line, event, isOpen, onToggle }: LogRowProps & { event: LogEvent }) {
   const { tone, text, span, lastLines = [] } = event;
-  const shown = isOpen ? lastLines : lastLines.slice(-SHORT_LAST_LINES);
+  const shown = isOpen ? lastLines : lastLines.slice(-COLLAPSED_LAST_LINES);
   return (
     <div class="logs-event">
       {tone === 'gap' ? <Scissors /> : tone === 'plain' ? <Flag /> : <ToneIcon tone={tone} />}
       <div>
-        <Text raw={sentenceCase(text)} search={undefined} most={SHORT_LENGTH} />
-        {span && <span class="soft"> ({spanText(span)})</span>}
+        <LogText raw={toSentenceCase(text)} search={undefined} maxLength={COLLAPSED_LENGTH} />
+        {span && <span class="soft"> ({formatGapRange(span)})</span>}
         {lastLines.length > 0 && (
           <div class="logs-text">
-            {lastLines.length > SHORT_LAST_LINES && (
-              <Opener
+            {lastLines.length > COLLAPSED_LAST_LINES && (
+              <ExpandButton
                 isOpen={isOpen}
-                text={isOpen ? 'Less' : countText(lastLines.length - shown.length, 'earlier line')}
+                text={isOpen ? 'Less' : formatCount(lastLines.length - shown.length, 'earlier line')}
                 onClick={() => onToggle(line)}
               />
             )}
             {shown.map((raw, index) => (
               <div key={index}>
-                <Text raw={raw} search={undefined} />
+                <LogText raw={raw} search={undefined} />
               </div>
             ))}
           </div>
@@ -147,7 +154,7 @@ function Event({ line, event, isOpen, onToggle }: RowProps & { event: LogEvent }
   );
 }
 
-const Opener = (props: { isOpen: boolean; text?: string; label?: string; onClick: () => void }) => (
+const ExpandButton = (props: { isOpen: boolean; text?: string; label?: string; onClick: () => void }) => (
   <button
     type="button"
     class="logs-opener"

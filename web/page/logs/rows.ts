@@ -1,66 +1,73 @@
 /** Groups log lines into rows. A stack trace becomes one row, so a level filter shows or hides it as a whole. */
 import type { Millis } from '../../../lib/clock.js';
-import { timeOf } from '../../protocol/logs.js';
-import type { Line } from './lines.js';
+import { getPositionTime } from '../../protocol/logs.js';
+import type { BufferedLine } from './lines.js';
 
-export interface Sieve {
+export interface LogRowOptions {
   /** The lowest level that is shown. */
-  least?: 'warn' | 'error' | undefined;
+  minLevel?: 'warn' | 'error' | undefined;
   /**
    * Whether the lines are search results. The lines between them are missing, so no line is treated as a continuation.
    */
   areMatches?: boolean;
 }
 
-export interface Rows {
+export interface LogRows {
   /** The first line of each row. */
-  heads: Line[];
+  firstLines: BufferedLine[];
   /** The further lines of each multi-line row, by the row's first line. */
-  rests: Map<Line, Line[]>;
+  continuations: Map<BufferedLine, BufferedLine[]>;
 }
 
 /** A program prints a stack trace all at once, so a later line is not part of it. */
-const PAUSE_MAX: Millis = 250;
-const LINES_OF_ROW_MAX = 500;
+const CONTINUATION_GAP_MAX_MS: Millis = 250;
+const ROW_LINES_MAX = 500;
 /** In a Go stack trace, only every other line is indented. */
 const GO_TRACE = /^goroutine \d+ \[/;
 
-export function rowsOf(lines: readonly Line[], { least, areMatches = false }: Sieve): Rows {
-  const { heads, rests } = areMatches ? { heads: [...lines], rests: new Map<Line, Line[]>() } : grouped(lines);
-  const passes = ({ entry, level }: Line): boolean => entry.is === 'event' || level === 'error' || level === least;
-  return { heads: least ? heads.filter(passes) : heads, rests };
+export function buildLogRows(lines: readonly BufferedLine[], { minLevel, areMatches = false }: LogRowOptions): LogRows {
+  const { firstLines, continuations } = areMatches
+    ? { firstLines: [...lines], continuations: new Map<BufferedLine, BufferedLine[]>() }
+    : groupLines(lines);
+  const passes = ({ entry, level }: BufferedLine): boolean =>
+    entry.is === 'event' || level === 'error' || level === minLevel;
+  return { firstLines: minLevel ? firstLines.filter(passes) : firstLines, continuations };
 }
 
-function grouped(lines: readonly Line[]): Rows {
-  const heads: Line[] = [];
-  const rests = new Map<Line, Line[]>();
-  const open = { stdout: new Map<string, Line>(), stderr: new Map<string, Line>(), request: new Map<string, Line>() };
+function groupLines(lines: readonly BufferedLine[]): LogRows {
+  const firstLines: BufferedLine[] = [];
+  const continuations = new Map<BufferedLine, BufferedLine[]>();
+  const lastHeads = {
+    stdout: new Map<string, BufferedLine>(),
+    stderr: new Map<string, BufferedLine>(),
+    request: new Map<string, BufferedLine>(),
+  };
   for (const line of lines) {
     const { entry } = line;
-    const head = entry.is === 'event' ? undefined : open[entry.is].get(entry.task);
-    if (head && line.time - head.time <= PAUSE_MAX && continues(line, head)) {
-      const rest = rests.get(head) ?? [];
-      if (rest.length < LINES_OF_ROW_MAX) {
-        rest.push(line);
-        rests.set(head, rest);
+    const head = entry.is === 'event' ? undefined : lastHeads[entry.is].get(entry.task);
+    if (head && line.time - head.time <= CONTINUATION_GAP_MAX_MS && isContinuation(line, head)) {
+      const continuation = continuations.get(head) ?? [];
+      if (continuation.length < ROW_LINES_MAX) {
+        continuation.push(line);
+        continuations.set(head, continuation);
         continue;
       }
     }
-    heads.push(line);
-    if (entry.is !== 'event') open[entry.is].set(entry.task, line);
+    firstLines.push(line);
+    if (entry.is !== 'event') lastHeads[entry.is].set(entry.task, line);
   }
-  return { heads, rests };
+  return { firstLines, continuations };
 }
 
-const continues = (line: Line, head: Line): boolean =>
+const isContinuation = (line: BufferedLine, head: BufferedLine): boolean =>
   line.isIndented || (head.text.startsWith('goroutine ') && GO_TRACE.test(head.text) && line.text !== '');
 
 /** Returns the rows as a text file. */
-export function fileOf({ heads, rests }: Rows): string {
-  const textOf = ({ at, origin, text }: Line): string =>
-    `${timeOf(at)} ${origin ? `${origin.name}@${origin.node} |` : '---'} ${text}\n`;
-  return heads
-    .flatMap((head) => [head, ...(rests.get(head) ?? [])])
-    .map(textOf)
+export function formatLogFile({ firstLines, continuations }: LogRows): string {
+  const formatLine = ({ at, origin, text }: BufferedLine): string =>
+    `${getPositionTime(at)} ${origin ? `${origin.name}@${origin.node} |` : '---'} ${text}\n`;
+  return firstLines
+    .flatMap((head) => [head, ...(continuations.get(head) ?? [])])
+    .map(formatLine)
     .join('');
 }

@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { NodeSummary, TaskSummary } from '../../protocol/picture.js';
-import { arrange, grouped, groupingsOf, scaleOf, type Place } from './arrange.js';
+import { arrangeMap, groupCards, listGroupings, chooseScale, type NodeWithTasks } from './arrange.js';
 
 const node = (name: string, more: Partial<NodeSummary> = {}) =>
   ({ id: name, name, role: 'worker', labels: {}, ...more }) as NodeSummary;
 const task = (serviceId: string, nodeId: string) => ({ serviceId, nodeId }) as TaskSummary;
-const lines = (places: Place[]): string[] =>
+const lines = (places: NodeWithTasks[]): string[] =>
   places.map((place) => [place.node.id, ...place.tasks.map(({ serviceId }) => serviceId)].join(' '));
 
 test('arrange: nodes are in natural order, and tasks of no known node have no place', () => {
   const tasks = [task('web', 'h10'), task('new', ''), task('lost', 'removed')];
-  const { places, placeless } = arrange([node('h10'), node('h2')], tasks);
+  const { cards: places, unplacedTasks: placeless } = arrangeMap([node('h10'), node('h2')], tasks);
   assert.deepEqual(lines(places), ['h2', 'h10 web']);
   assert.deepEqual(placeless, tasks.slice(1));
 });
 
 test('arrange: a node that passes the sieve keeps all its tasks, and another only those that pass', () => {
   const tasks = ['a', 'b', ''].flatMap((id) => [task('web', id), task('db', id)]).concat(task('db', 'c'));
-  const { places, placeless } = arrange([node('a'), node('b'), node('c')], tasks, {
+  const { cards: places, unplacedTasks: placeless } = arrangeMap([node('a'), node('b'), node('c')], tasks, {
     node: ({ id }) => id === 'a',
     task: ({ serviceId }) => serviceId === 'web',
   });
@@ -32,10 +32,11 @@ test('grouped: by role, and by a label that every object seems to have', () => {
     node('b', { role: 'leader', labels: { constructor: 'x' } }),
     node('c', { role: 'manager' }),
   ];
-  const { places } = arrange(nodes, []);
-  const titles = (grouping: string) => grouped(places, grouping).map(([title, members]) => [title, ...lines(members)]);
+  const { cards: places } = arrangeMap(nodes, []);
+  const titles = (grouping: string) =>
+    groupCards(places, grouping).map(([title, members]) => [title, ...lines(members)]);
   assert.deepEqual(
-    groupingsOf(nodes).map(([grouping]) => titles(grouping)),
+    listGroupings(nodes).map(([grouping]) => titles(grouping)),
     [
       [
         ['Managers', 'b', 'c'],
@@ -52,10 +53,10 @@ test('grouped: by role, and by a label that every object seems to have', () => {
 
 test('scaleOf: a few more tasks during an update do not turn chips into cells', () => {
   const places = (nodes: number, tasks: number) =>
-    Array<Place>(nodes).fill({ node: node('a'), tasks: Array<TaskSummary>(tasks).fill(task('web', 'a')) });
-  assert.equal(scaleOf(places(12, 12)), 'chips');
-  assert.equal(scaleOf(places(12, 13)), 'cells');
-  assert.equal(scaleOf(places(12, 13), 'chips'), 'chips');
-  assert.equal(scaleOf(places(12, 19), 'chips'), 'cells');
-  assert.equal(scaleOf(places(13, 1), 'chips'), 'dense');
+    Array<NodeWithTasks>(nodes).fill({ node: node('a'), tasks: Array<TaskSummary>(tasks).fill(task('web', 'a')) });
+  assert.equal(chooseScale(places(12, 12)), 'chips');
+  assert.equal(chooseScale(places(12, 13)), 'cells');
+  assert.equal(chooseScale(places(12, 13), 'chips'), 'chips');
+  assert.equal(chooseScale(places(12, 19), 'chips'), 'cells');
+  assert.equal(chooseScale(places(13, 1), 'chips'), 'dense');
 });

@@ -5,24 +5,24 @@ import type { Millis } from '../../../lib/clock.js';
 import type { TaskSummary } from '../../protocol/picture.js';
 import { services } from '../link/cluster.js';
 import { clock } from '../link/time.js';
-import { Cell } from '../ui/cells.js';
-import { PHASES } from '../ui/standing.js';
-import { isDimmed, pointAt } from './light.js';
-import { colourOf, inOrder } from './roster.js';
-import { addressOfTask } from './task-details.js';
+import { TaskCell } from '../ui/cells.js';
+import { TASK_PHASE_STATUSES } from '../ui/object-status.js';
+import { isDimmed, setHoverTarget } from './highlight.js';
+import { getServiceColour, sortTasks } from './service-order.js';
+import { buildTaskUrl } from './task-details.js';
 
 /** Must match the duration of the transition in chips.css. */
-const LEAVING: Millis = 300;
+const LEAVE_ANIMATION_MS: Millis = 300;
 
-export function Chips({ tasks }: { tasks: readonly TaskSummary[] }) {
-  const leaving = useLeaving(tasks);
-  const first = useRef(new Set(tasks.map(({ id }) => id)));
-  const shown = inOrder([...tasks, ...leaving]);
+export function TaskChips({ tasks }: { tasks: readonly TaskSummary[] }) {
+  const leaving = useLeavingTasks(tasks);
+  const initialIds = useRef(new Set(tasks.map(({ id }) => id)));
+  const shown = sortTasks([...tasks, ...leaving]);
   return (
     // A chip that is removed while it is under the pointer gets no pointerleave event of its own.
-    <ul class="map-chips" onPointerLeave={() => pointAt()}>
+    <ul class="map-chips" onPointerLeave={() => setHoverTarget()}>
       {shown.map((task) => (
-        <li key={task.id} data-new={!first.current.has(task.id) || undefined} inert={leaving.includes(task)}>
+        <li key={task.id} data-new={!initialIds.current.has(task.id) || undefined} inert={leaving.includes(task)}>
           <Chip task={task} />
         </li>
       ))}
@@ -32,44 +32,44 @@ export function Chips({ tasks }: { tasks: readonly TaskSummary[] }) {
 }
 
 /** Returns the tasks that have just left the list, for the duration of their animation. */
-function useLeaving(tasks: readonly TaskSummary[]): TaskSummary[] {
+function useLeavingTasks(tasks: readonly TaskSummary[]): TaskSummary[] {
   const shown = useRef(tasks);
-  const [sweeps, setSweeps] = useState(0);
+  const [cleanupCount, setCleanupCount] = useState(0);
   const leaving = useMemo(
     () => shown.current.filter(({ id }) => !tasks.some((task) => task.id === id)),
-    [tasks, sweeps],
+    [tasks, cleanupCount],
   );
   shown.current = [...tasks, ...leaving];
-  const isAny = leaving.length > 0;
+  const hasLeaving = leaving.length > 0;
   useEffect(() => {
-    if (!isAny) return undefined;
-    return clock.after(LEAVING, () => {
+    if (!hasLeaving) return undefined;
+    return clock.after(LEAVE_ANIMATION_MS, () => {
       shown.current = [];
-      setSweeps(sweeps + 1);
+      setCleanupCount(cleanupCount + 1);
     });
-  }, [isAny, sweeps]);
+  }, [hasLeaving, cleanupCount]);
   return leaving;
 }
 
 function Chip({ task }: { task: TaskSummary }) {
   const { id, serviceId, slot, phase, version, why } = task;
   const service = services.get(serviceId);
-  const { tone, word } = PHASES[phase];
+  const { tone, word } = TASK_PHASE_STATUSES[phase];
   const image = service?.image.replace(/@.*/, '').replace(/.*\//, ''); // without digest and registry
   const note = phase === 'running' ? { current: image, old: 'earlier version', canary: 'canary' }[version] : word;
   return (
     <a
       class="map-chip"
-      href={addressOfTask(id)}
+      href={buildTaskUrl(id)}
       title={why || undefined}
-      style={{ '--service': colourOf(serviceId) }}
+      style={{ '--service': getServiceColour(serviceId) }}
       data-tone={tone}
       data-version={version}
       data-dimmed={isDimmed(serviceId) || undefined}
-      onPointerEnter={() => pointAt(service && { service: service.name })}
-      onPointerLeave={() => pointAt()}
+      onPointerEnter={() => setHoverTarget(service && { service: service.name })}
+      onPointerLeave={() => setHoverTarget()}
     >
-      <Cell phase={phase} version={version} />
+      <TaskCell phase={phase} version={version} />
       <span class="map-chip-name">
         <span class="name clip">{service?.name ?? 'removed service'}</span>
         {slot > 0 && <span class="soft">.{slot}</span>}

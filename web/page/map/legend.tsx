@@ -1,21 +1,21 @@
-import type { Phase } from '../../protocol/picture.js';
-import { Cell } from '../ui/cells.js';
-import { PHASES } from '../ui/standing.js';
+import type { TaskDisplayPhase } from '../../protocol/picture.js';
+import { TaskCell } from '../ui/cells.js';
+import { TASK_PHASE_STATUSES } from '../ui/object-status.js';
 import { Meter } from '../ui/status.js';
-import { VERSIONS } from './task-details.js';
+import { VERSION_LABELS } from './task-details.js';
 
-export const Legend = () => (
+export const MapLegend = () => (
   <ul class="map-legend" aria-label="Legend">
-    {(Object.keys(PHASES) as Phase[]).map((phase) => (
+    {(Object.keys(TASK_PHASE_STATUSES) as TaskDisplayPhase[]).map((phase) => (
       <li key={phase}>
-        <Cell phase={phase} />
-        {PHASES[phase].word}
+        <TaskCell phase={phase} />
+        {TASK_PHASE_STATUSES[phase].word}
       </li>
     ))}
     {(['old', 'canary'] as const).map((version) => (
       <li key={version}>
-        <Cell phase="running" version={version} />
-        {VERSIONS[version]}
+        <TaskCell phase="running" version={version} />
+        {VERSION_LABELS[version]}
       </li>
     ))}
     <li class="push">

@@ -2,85 +2,98 @@
 import './map.css';
 import { Rocket, SearchX } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { addressWith, param, setParams, to } from '../address.js';
+import { buildUrlWithParams, getQueryParam, setQueryParams, urls } from '../router.js';
 import { nodes, services, tasks } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
-import { useNodesUse } from '../nodes/use.js';
-import { textsOfNode } from '../nodes/words.js';
-import { Button, Choice, LinkButton } from '../ui/button.js';
+import { useNodeUsage } from '../nodes/use-node-usage.js';
+import { listNodeSearchTexts } from '../nodes/node-text.js';
+import { Button, SegmentedControl, LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
-import { PHASES } from '../ui/standing.js';
-import { Empty } from '../ui/states.js';
+import { TASK_PHASE_STATUSES } from '../ui/object-status.js';
+import { EmptyState } from '../ui/states.js';
 import { ToneIcon } from '../ui/status.js';
-import { Filter, matches } from '../ui/table.js';
-import { countText } from '../ui/words.js';
-import { arrange, grouped, groupingsOf, scaleOf, type Arrangement, type Scale, type Sieve } from './arrange.js';
+import { FilterInput, matchesFilter } from '../ui/table.js';
+import { formatCount } from '../ui/format.js';
+import {
+  arrangeMap,
+  groupCards,
+  listGroupings,
+  chooseScale,
+  type MapLayout,
+  type MapScale,
+  type MapFilter,
+} from './arrange.js';
 import { NodeCard } from './card.js';
-import { FieldTip } from './field.js';
-import { Legend } from './legend.js';
-import { pointAt } from './light.js';
-import { hasLightButtons, LightButtons, LightField } from './lights.js';
-import { inOrder, roster } from './roster.js';
-import { TaskDetails } from './task-details.js';
+import { CellTooltip } from './cell-grid.js';
+import { MapLegend } from './legend.js';
+import { setHoverTarget } from './highlight.js';
+import { hasHighlightButtons, HighlightButtons, HighlightSearch } from './highlight-controls.js';
+import { sortTasks, orderedServices } from './service-order.js';
+import { TaskDetailsHost } from './task-details.js';
 import { TaskTable } from './task-table.js';
-import { Tray, TRAY_ID } from './tray.js';
+import { UnplacedTasks, UNPLACED_TASKS_ID } from './unplaced-tasks.js';
 
 const CARDS_PER_FRAME = 18;
-const FORMS = [
+const DISPLAY_MODES = [
   ['', 'Cards'],
   ['table', 'Table'],
 ] as const;
 
 export function MapView() {
-  const isTable = param('as') === 'table';
-  useEffect(() => pointAt, []);
+  const isTable = getQueryParam('as') === 'table';
+  useEffect(() => setHoverTarget, []);
   return (
     <View
       title="Map"
-      about={<Counts />}
+      subtitle={<Counts />}
       actions={
         <>
-          <Filter label="Filter nodes and tasks" />
-          {!hasLightButtons() && <LightField />}
-          {!isTable && <Grouping />}
-          <Choice label="Show as" value={isTable ? 'table' : ''} options={FORMS} onChange={(as) => setParams({ as })} />
+          <FilterInput label="Filter nodes and tasks" />
+          {!hasHighlightButtons() && <HighlightSearch />}
+          {!isTable && <GroupingSelect />}
+          <SegmentedControl
+            label="Show as"
+            value={isTable ? 'table' : ''}
+            options={DISPLAY_MODES}
+            onChange={(as) => setQueryParams({ as })}
+          />
         </>
       }
     >
-      {roster.value.length > 0 && hasLightButtons() && <LightButtons />}
+      {orderedServices.value.length > 0 && hasHighlightButtons() && <HighlightButtons />}
       <Content isTable={isTable} />
-      <FieldTip />
-      <TaskDetails />
+      <CellTooltip />
+      <TaskDetailsHost />
     </View>
   );
 }
 
 function Counts() {
-  const down = nodes.all().filter(({ isUp }) => !isUp).length;
+  const downCount = nodes.list().filter(({ isUp }) => !isUp).length;
   return (
     <>
-      <a href="/nodes">{countText(nodes.size, 'node')}</a>
+      <a href="/nodes">{formatCount(nodes.size, 'node')}</a>
       {/* In a large cluster, the nodes that are down may be off screen. */}
-      {down > 0 && (
-        <a class="link" href={addressWith({ q: 'down' })}>
-          {down} down
+      {downCount > 0 && (
+        <a class="link" href={buildUrlWithParams({ q: 'down' })}>
+          {downCount} down
         </a>
       )}
-      <a href="/services">{countText(services.size, 'service')}</a>
-      <span>{countText(tasks.size, 'task')}</span>
+      <a href="/services">{formatCount(services.size, 'service')}</a>
+      <span>{formatCount(tasks.size, 'task')}</span>
     </>
   );
 }
 
-const Grouping = () => (
+const GroupingSelect = () => (
   <select
     class="map-control"
     aria-label="Group the nodes"
-    value={param('group')}
-    onChange={({ currentTarget }) => setParams({ group: currentTarget.value })}
+    value={getQueryParam('group')}
+    onChange={({ currentTarget }) => setQueryParams({ group: currentTarget.value })}
   >
     <option value="">No groups</option>
-    {groupingsOf(nodes.all()).map(([grouping, text]) => (
+    {listGroupings(nodes.list()).map(([grouping, text]) => (
       <option key={grouping} value={grouping}>
         By {text}
       </option>
@@ -88,37 +101,42 @@ const Grouping = () => (
   </select>
 );
 
-function sieveOf(query: string): Sieve {
-  const texts = new Map(nodes.all().map((node) => [node, textsOfNode(node).join('\n')]));
+function createMapFilter(query: string): MapFilter {
+  const texts = new Map(nodes.list().map((node) => [node, listNodeSearchTexts(node).join('\n')]));
   return {
-    node: (node) => matches(query, texts.get(node) ?? ''),
+    node: (node) => matchesFilter(query, texts.get(node) ?? ''),
     task: ({ serviceId, slot, phase }, node) =>
-      matches(query, `${services.get(serviceId)?.name}.${slot}`, PHASES[phase].word, node?.name ?? ''),
+      matchesFilter(
+        query,
+        `${services.get(serviceId)?.name}.${slot}`,
+        TASK_PHASE_STATUSES[phase].word,
+        node?.name ?? '',
+      ),
   };
 }
 
 function Content({ isTable }: { isTable: boolean }) {
-  const query = param('q').trim();
-  const { places, placeless } = arrange(nodes.all(), tasks.all(), query ? sieveOf(query) : undefined);
-  if (places.length + placeless.length === 0)
+  const query = getQueryParam('q').trim();
+  const { cards, unplacedTasks } = arrangeMap(nodes.list(), tasks.list(), query ? createMapFilter(query) : undefined);
+  if (cards.length + unplacedTasks.length === 0)
     return (
-      <Empty icon={SearchX} title="Nothing matches this filter">
+      <EmptyState icon={SearchX} title="Nothing matches this filter">
         <p>The filter searches the names, roles, states and labels of nodes, and the names and states of tasks.</p>
-        <Button onClick={() => setParams({ q: '' })}>Show everything</Button>
-      </Empty>
+        <Button onClick={() => setQueryParams({ q: '' })}>Show everything</Button>
+      </EmptyState>
     );
-  if (isTable) return <TaskTable tasks={[placeless, ...places.map((place) => place.tasks)].flatMap(inOrder)} />;
+  if (isTable) return <TaskTable tasks={[unplacedTasks, ...cards.map((card) => card.tasks)].flatMap(sortTasks)} />;
   return (
     <>
-      <Cards places={places} />
-      {placeless.length > 0 && <Tray tasks={placeless} />}
-      {roster.value.length === 0 && <FirstSteps />}
+      <Cards cards={cards} />
+      {unplacedTasks.length > 0 && <UnplacedTasks tasks={unplacedTasks} />}
+      {orderedServices.value.length === 0 && <FirstSteps />}
       <div class="map-foot">
-        <Legend />
-        {placeless.some(({ why }) => why !== '') && (
-          <button type="button" class="map-jump" onClick={() => document.getElementById(TRAY_ID)?.focus()}>
+        <MapLegend />
+        {unplacedTasks.some(({ why }) => why !== '') && (
+          <button type="button" class="map-jump" onClick={() => document.getElementById(UNPLACED_TASKS_ID)?.focus()}>
             <ToneIcon tone="warn" />
-            {placeless.length} without a node
+            {unplacedTasks.length} without a node
           </button>
         )}
       </div>
@@ -126,27 +144,27 @@ function Content({ isTable }: { isTable: boolean }) {
   );
 }
 
-function Cards({ places }: Pick<Arrangement, 'places'>) {
-  const uses = useNodesUse();
-  const last = useRef<Scale | undefined>(undefined);
-  const scale = (last.current = scaleOf(places, last.current));
-  const most = useGrowing(places.length);
-  const groups = grouped(places, param('group'));
-  const shown = new Set(groups.flatMap(([, members]) => members).slice(0, most));
+function Cards({ cards }: Pick<MapLayout, 'cards'>) {
+  const usageByNode = useNodeUsage();
+  const lastScale = useRef<MapScale | undefined>(undefined);
+  const scale = (lastScale.current = chooseScale(cards, lastScale.current));
+  const maxShown = useGrowingLimit(cards.length);
+  const groups = groupCards(cards, getQueryParam('group'));
+  const shown = new Set(groups.flatMap(([, members]) => members).slice(0, maxShown));
   return (
     <>
       {groups.map(([title, members]) => (
         <div key={title} class="map-group">
           {title && (
             <h2>
-              <span class="name">{title}</span> <span class="soft small">{countText(members.length, 'node')}</span>
+              <span class="name">{title}</span> <span class="soft small">{formatCount(members.length, 'node')}</span>
             </h2>
           )}
-          <ul class="map-cards" data-scale={scale} aria-busy={most < places.length} aria-label={title || 'Nodes'}>
+          <ul class="map-cards" data-scale={scale} aria-busy={maxShown < cards.length} aria-label={title || 'Nodes'}>
             {members
-              .filter((place) => shown.has(place))
+              .filter((card) => shown.has(card))
               .map(({ node, tasks }) => (
-                <NodeCard key={node.id} node={node} tasks={tasks} use={uses.get(node.id)} scale={scale} />
+                <NodeCard key={node.id} node={node} tasks={tasks} usage={usageByNode.get(node.id)} scale={scale} />
               ))}
           </ul>
         </div>
@@ -158,23 +176,23 @@ function Cards({ places }: Pick<Arrangement, 'places'>) {
 /**
  * Returns a limit that grows with each frame until it reaches `count`, so that no single frame has to create all cards.
  */
-function useGrowing(count: number): number {
-  const [most, setMost] = useState(CARDS_PER_FRAME);
+function useGrowingLimit(count: number): number {
+  const [maxShown, setMaxShown] = useState(CARDS_PER_FRAME);
   useEffect(() => {
-    if (most < count) setMost(most + CARDS_PER_FRAME);
-  }, [most, count]);
-  return most;
+    if (maxShown < count) setMaxShown(maxShown + CARDS_PER_FRAME);
+  }, [maxShown, count]);
+  return maxShown;
 }
 
 const FirstSteps = () => (
   <Card>
-    <Empty icon={Rocket} title="Nothing runs yet">
+    <EmptyState icon={Rocket} title="Nothing runs yet">
       <p>The tasks of each service appear here, on the node that runs them.</p>
       {hasRole('deploy') && (
-        <LinkButton look="primary" href={to.deploy()}>
+        <LinkButton variant="primary" href={urls.deploy()}>
           Deploy a stack
         </LinkButton>
       )}
-    </Empty>
+    </EmptyState>
   </Card>
 );

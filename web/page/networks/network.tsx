@@ -1,35 +1,35 @@
 /** The view of one network: its settings, its services, and which object holds each IP address. */
-import type { Holder, NetworkDetail } from '../../protocol/networks.js';
-import { param, to } from '../address.js';
-import { useAnswer } from '../link/calls.js';
-import { Card, Facts, View } from '../ui/layout.js';
-import { Answered, Empty } from '../ui/states.js';
+import type { NetworkAddressHolder, NetworkDetail } from '../../protocol/networks.js';
+import { getQueryParam, urls } from '../router.js';
+import { useServerCall } from '../link/calls.js';
+import { Card, DescriptionList, View } from '../ui/layout.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
 import { Notice } from '../ui/status.js';
-import { Filter, matches, Table, type Column } from '../ui/table.js';
-import { Ago, Sentence } from '../ui/text.js';
-import { TroublesOf } from '../ui/troubles.js';
-import { AddressList, AddressUse, Flags, FLAGS } from './parts.js';
+import { FilterInput, matchesFilter, DataTable, type DataTableColumn } from '../ui/table.js';
+import { RelativeTime, Sentence } from '../ui/text.js';
+import { ObjectProblemCards } from '../ui/problem-cards.js';
+import { AddressList, AddressUsage, NetworkBadges, FLAG_DESCRIPTIONS } from './parts.js';
 
 export function NetworkView({ name }: { name: string }) {
-  const answer = useAnswer('network', { name });
-  const { data } = answer;
+  const response = useServerCall('network', { name });
+  const { data } = response;
   return (
     <View
       title={data?.name ?? name}
-      trail={[['Networks', '/networks']]}
+      breadcrumbs={[['Networks', '/networks']]}
       status={
         data && (
           <span class="row">
-            <Flags network={data} />
+            <NetworkBadges network={data} />
           </span>
         )
       }
-      about={data?.flags.map((flag) => FLAGS[flag]).join(' ')}
+      subtitle={data?.flags.map((flag) => FLAG_DESCRIPTIONS[flag]).join(' ')}
     >
-      <Answered answer={answer} lines={6}>
+      <WithResponse response={response} lines={6}>
         {(network) => (
           <>
-            <TroublesOf kind="network" name={network.name} />
+            <ObjectProblemCards kind="network" name={network.name} />
             {network.error && (
               <Notice tone="bad">
                 <Sentence text={network.error} />
@@ -37,12 +37,12 @@ export function NetworkView({ name }: { name: string }) {
             )}
             <div class="columns">
               <Settings network={network} />
-              <Users users={network.users} />
+              <AttachedServices users={network.users} />
             </div>
-            <Holders holders={network.holders} />
+            <AddressTable holders={network.holders} />
           </>
         )}
-      </Answered>
+      </WithResponse>
     </View>
   );
 }
@@ -51,23 +51,23 @@ function Settings({ network }: { network: NetworkDetail }) {
   const { driver, subnets, gateways, used, total, stack, vni, createdAt, id } = network;
   return (
     <Card title="Settings">
-      <Facts
-        facts={[
+      <DescriptionList
+        items={[
           ['Driver', driver],
           ['Subnet', subnets.length > 0 && <AddressList addresses={subnets} />],
           ['Gateway', gateways.length > 0 && <AddressList addresses={gateways} />],
-          ['In use', total > 0 && <AddressUse used={used} total={total} />],
+          ['In use', total > 0 && <AddressUsage used={used} total={total} />],
           ['Free', total > 0 && `${(total - used).toLocaleString('en')} of the IPv4 addresses`],
           [
             'Stack',
             stack && (
-              <a class="link" href={to.stack(stack)}>
+              <a class="link" href={urls.stack(stack)}>
                 {stack}
               </a>
             ),
           ],
           ['VXLAN id', vni > 0 && vni],
-          ['Created', <Ago time={createdAt} />],
+          ['Created', <RelativeTime time={createdAt} />],
           ['Id', <code>{id}</code>],
         ]}
       />
@@ -75,11 +75,11 @@ function Settings({ network }: { network: NetworkDetail }) {
   );
 }
 
-const USER_COLUMNS: Column<NetworkDetail['users'][number]>[] = [
+const SERVICE_COLUMNS: DataTableColumn<NetworkDetail['users'][number]>[] = [
   {
     header: 'Service',
     cell: ({ service }) => (
-      <a class="name" href={to.service(service)}>
+      <a class="name" href={urls.service(service)}>
         {service}
       </a>
     ),
@@ -91,17 +91,23 @@ const USER_COLUMNS: Column<NetworkDetail['users'][number]>[] = [
   },
 ];
 
-const Users = ({ users }: Pick<NetworkDetail, 'users'>) => (
+const AttachedServices = ({ users }: Pick<NetworkDetail, 'users'>) => (
   <Card title="Services" isFlush>
     {users.length === 0 ? (
-      <Empty title="No service uses this network" />
+      <EmptyState title="No service uses this network" />
     ) : (
-      <Table label="Services" columns={USER_COLUMNS} rows={users} keyOf={({ service }) => service} most={10} />
+      <DataTable
+        label="Services"
+        columns={SERVICE_COLUMNS}
+        rows={users}
+        getKey={({ service }) => service}
+        pageSize={10}
+      />
     )}
   </Card>
 );
 
-const KINDS: Record<Holder['kind'], string> = {
+const HOLDER_KIND_LABELS: Record<NetworkAddressHolder['kind'], string> = {
   task: 'Task',
   service: 'Service',
   container: 'Container',
@@ -110,31 +116,33 @@ const KINDS: Record<Holder['kind'], string> = {
   range: 'For standalone containers',
 };
 
-function HolderName({ kind, id, name }: Holder) {
-  if (kind === 'task') return <a href={to.map({ task: id })}>{name}</a>;
-  if (kind === 'service') return <a href={to.service(name)}>{name}</a>;
-  return kind === 'container' ? <bdi>{name}</bdi> : <span class="soft narrow-only">{KINDS[kind]}</span>;
+function HolderName({ kind, id, name }: NetworkAddressHolder) {
+  if (kind === 'task') return <a href={urls.map({ task: id })}>{name}</a>;
+  if (kind === 'service') return <a href={urls.service(name)}>{name}</a>;
+  return kind === 'container' ? <bdi>{name}</bdi> : <span class="soft narrow-only">{HOLDER_KIND_LABELS[kind]}</span>;
 }
 
-const HOLDER_COLUMNS: Column<Holder>[] = [
+const HOLDER_COLUMNS: DataTableColumn<NetworkAddressHolder>[] = [
   { header: 'Address', cell: ({ addresses }) => <AddressList addresses={addresses} /> },
-  { header: 'Kind', class: 'soft wide-only', cell: ({ kind }) => KINDS[kind] },
+  { header: 'Kind', class: 'soft wide-only', cell: ({ kind }) => HOLDER_KIND_LABELS[kind] },
   { header: 'Name', cell: (holder) => <HolderName {...holder} /> },
-  { header: 'Node', cell: ({ node }) => node && <a href={to.node(node)}>{node}</a> },
+  { header: 'Node', cell: ({ node }) => node && <a href={urls.node(node)}>{node}</a> },
 ];
 
-function Holders({ holders }: Pick<NetworkDetail, 'holders'>) {
-  const rows = holders.filter(({ name, node, addresses }) => matches(param('q'), name, node, ...addresses));
+function AddressTable({ holders }: Pick<NetworkDetail, 'holders'>) {
+  const rows = holders.filter(({ name, node, addresses }) =>
+    matchesFilter(getQueryParam('q'), name, node, ...addresses),
+  );
   return (
-    <Card title="Addresses" isFlush aside={<Filter label="Filter addresses" />}>
+    <Card title="Addresses" isFlush aside={<FilterInput label="Filter addresses" />}>
       {rows.length === 0 ? (
-        <Empty title={holders.length === 0 ? 'No address is in use' : 'No address matches the filter'} />
+        <EmptyState title={holders.length === 0 ? 'No address is in use' : 'No address matches the filter'} />
       ) : (
-        <Table
+        <DataTable
           label="Addresses"
           columns={HOLDER_COLUMNS}
           rows={rows}
-          keyOf={({ id, addresses }) => `${id} ${addresses.join()}`}
+          getKey={({ id, addresses }) => `${id} ${addresses.join()}`}
         />
       )}
     </Card>

@@ -1,25 +1,25 @@
 /** The Networks view: lists all networks of the cluster. */
 import { Network } from 'lucide-preact';
-import type { Addresses, NetworkSummary } from '../../protocol/networks.js';
-import { param, to } from '../address.js';
-import { useAnswer } from '../link/calls.js';
+import type { AddressCounts, NetworkSummary } from '../../protocol/networks.js';
+import { getQueryParam, urls } from '../router.js';
+import { useServerCall } from '../link/calls.js';
 import { Card, View } from '../ui/layout.js';
-import { Answered, Empty } from '../ui/states.js';
-import { Filter, matches, Table, type Column } from '../ui/table.js';
-import { Command } from '../ui/text.js';
-import { AddressList, AddressUse, Flags } from './parts.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
+import { FilterInput, matchesFilter, DataTable, type DataTableColumn } from '../ui/table.js';
+import { CopyableCommand } from '../ui/text.js';
+import { AddressList, AddressUsage, NetworkBadges } from './parts.js';
 
-type Row = NetworkSummary & { addresses: Addresses | undefined };
+type Row = NetworkSummary & { addresses: AddressCounts | undefined };
 
-const COLUMNS: Column<Row>[] = [
+const COLUMNS: DataTableColumn<Row>[] = [
   {
     header: 'Network',
     cell: (network) => (
       <span class="row">
-        <a class="name" href={to.network(network.name)}>
+        <a class="name" href={urls.network(network.name)}>
           {network.name}
         </a>
-        <Flags network={network} />
+        <NetworkBadges network={network} />
       </span>
     ),
   },
@@ -29,34 +29,35 @@ const COLUMNS: Column<Row>[] = [
   {
     header: 'Addresses in use',
     class: 'networks-addresses wide-only',
-    cell: ({ addresses }) => addresses && <AddressUse {...addresses} />,
+    cell: ({ addresses }) => addresses && <AddressUsage {...addresses} />,
   },
 ];
 
 export function NetworksView() {
-  const answer = useAnswer('networks', {});
-  const counts = new Map(useAnswer('networks.addresses', {}).data?.map((count) => [count.id, count]));
+  const response = useServerCall('networks', {});
+  const addressCounts = new Map(useServerCall('networks.addresses', {}).data?.map((count) => [count.id, count]));
   return (
-    <View title="Networks" actions={<Filter label="Filter networks" />}>
+    <View title="Networks" actions={<FilterInput label="Filter networks" />}>
       <Card isFlush>
-        <Answered answer={answer}>
-          {(all) => {
-            const rows = all
-              .filter(({ name, subnets, flags }) => matches(param('q'), name, ...subnets, ...flags))
-              .map((network) => ({ ...network, addresses: counts.get(network.id) }));
-            if (rows.length > 0) return <Table label="Networks" columns={COLUMNS} rows={rows} keyOf={({ id }) => id} />;
-            return all.length > 0 ? (
-              <Empty title="No network matches the filter" />
+        <WithResponse response={response}>
+          {(networks) => {
+            const rows = networks
+              .filter(({ name, subnets, flags }) => matchesFilter(getQueryParam('q'), name, ...subnets, ...flags))
+              .map((network) => ({ ...network, addresses: addressCounts.get(network.id) }));
+            if (rows.length > 0)
+              return <DataTable label="Networks" columns={COLUMNS} rows={rows} getKey={({ id }) => id} />;
+            return networks.length > 0 ? (
+              <EmptyState title="No network matches the filter" />
             ) : (
-              <Empty icon={Network} title="No networks yet">
+              <EmptyState icon={Network} title="No networks yet">
                 <p>
                   Services in the same network reach each other by name, on any node. Each stack gets one automatically.
                 </p>
-                <Command text="swarm network create NAME" />
-              </Empty>
+                <CopyableCommand text="swarm network create NAME" />
+              </EmptyState>
             );
           }}
-        </Answered>
+        </WithResponse>
       </Card>
     </View>
   );

@@ -2,18 +2,18 @@
  * The cards of a node's view that show its properties, the requirements that its host does not meet, and its volumes.
  */
 import { Wrench } from 'lucide-preact';
-import type { NodeDetails, NodeVolume } from '../../protocol/nodes.js';
+import type { NodeDetails, NodeVolumeCopy } from '../../protocol/nodes.js';
 import type { NodeSummary } from '../../protocol/picture.js';
-import { to } from '../address.js';
-import { useAnswer, type CallState } from '../link/calls.js';
-import { Card, Facts } from '../ui/layout.js';
-import { Answered } from '../ui/states.js';
+import { urls } from '../router.js';
+import { useServerCall, type CallState } from '../link/calls.js';
+import { Card, DescriptionList } from '../ui/layout.js';
+import { WithResponse } from '../ui/states.js';
 import { Tag } from '../ui/status.js';
-import type { Standing } from '../ui/tone.js';
-import { Ago, Sentence } from '../ui/text.js';
-import { labelsOf } from './words.js';
+import type { DisplayStatus } from '../ui/tone.js';
+import { RelativeTime, Sentence } from '../ui/text.js';
+import { formatLabels } from './node-text.js';
 
-const tags = (texts: readonly string[]) =>
+const renderTags = (texts: readonly string[]) =>
   texts.length > 0 && (
     <span class="row node-tags">
       {texts.map((text) => (
@@ -22,32 +22,32 @@ const tags = (texts: readonly string[]) =>
     </span>
   );
 
-export const About = ({ node, details }: { node: NodeSummary; details: CallState<NodeDetails> }) => (
+export const NodeAboutCard = ({ node, details }: { node: NodeSummary; details: CallState<NodeDetails> }) => (
   <Card title="About">
-    <Answered answer={details} lines={7}>
-      {(known) => (
-        <Facts
-          facts={[
-            ['Labels', tags(labelsOf(node.labels)) || <span class="soft">none</span>],
-            ['Engine labels', tags(labelsOf(known.engineLabels))],
-            ['Tasks may use', tags(known.allowed)],
-            ['Hostname', known.hostname !== node.name && known.hostname],
-            ['Status message', known.message],
-            ['Went down', known.downSince && <Ago time={known.downSince} />],
-            ['Manager address', known.managerAddress],
+    <WithResponse response={details} lines={7}>
+      {(data) => (
+        <DescriptionList
+          items={[
+            ['Labels', renderTags(formatLabels(node.labels)) || <span class="soft">none</span>],
+            ['Engine labels', renderTags(formatLabels(data.engineLabels))],
+            ['Tasks may use', renderTags(data.allowed)],
+            ['Hostname', data.hostname !== node.name && data.hostname],
+            ['Status message', data.message],
+            ['Went down', data.downSince && <RelativeTime time={data.downSince} />],
+            ['Manager address', data.managerAddress],
             ['swarmd', node.version || <span class="soft">unknown (old version)</span>],
-            ['Engine', known.engineVersion],
-            ['Certificate expires', known.certificateEnd && <Ago time={known.certificateEnd} />],
-            ['Joined', <Ago time={known.joinedAt} />],
+            ['Engine', data.engineVersion],
+            ['Certificate expires', data.certificateEnd && <RelativeTime time={data.certificateEnd} />],
+            ['Joined', <RelativeTime time={data.joinedAt} />],
             ['Id', <code>{node.id}</code>],
           ]}
         />
       )}
-    </Answered>
+    </WithResponse>
   </Card>
 );
 
-export function Shortcomings({ texts }: { texts: readonly string[] }) {
+export function HostIssuesCard({ texts }: { texts: readonly string[] }) {
   if (texts.length === 0) return null;
   return (
     <Card title="Host issues">
@@ -71,30 +71,30 @@ export function Shortcomings({ texts }: { texts: readonly string[] }) {
 }
 
 /** The authoritative ("true") copy of a volume gets no tag. Only other copies do. */
-const COPIES: Record<NodeVolume['copy'], Standing | undefined> = {
+const COPY_STATUSES: Record<NodeVolumeCopy['copy'], DisplayStatus | undefined> = {
   true: undefined,
   stale: { tone: 'idle', word: 'Stale copy' },
   copied: { tone: 'idle', word: 'Copied here' },
   split: { tone: 'warn', word: 'Split copy' },
 };
 
-export const Volumes = ({ nodeId }: { nodeId: string }) => (
+export const NodeVolumesCard = ({ nodeId }: { nodeId: string }) => (
   <Card title="Volumes">
-    <Answered answer={useAnswer('node.volumes', { id: nodeId })} lines={1}>
+    <WithResponse response={useServerCall('node.volumes', { id: nodeId })} lines={1}>
       {(volumes) =>
         volumes.length === 0 ? (
           <p class="soft">No service keeps data here.</p>
         ) : (
           <ul class="column tight">
             {volumes.map(({ id, copy, services }) => {
-              const standing = COPIES[copy];
+              const status = COPY_STATUSES[copy];
               return (
                 <li key={id} class="node-pair">
-                  <a class="link name" href={to.volume(id)}>
+                  <a class="link name" href={urls.volume(id)}>
                     {id}
                   </a>
-                  {standing ? (
-                    <Tag tone={standing.tone}>{standing.word}</Tag>
+                  {status ? (
+                    <Tag tone={status.tone}>{status.word}</Tag>
                   ) : (
                     <span class="soft">{services.join(', ')}</span>
                   )}
@@ -104,6 +104,6 @@ export const Volumes = ({ nodeId }: { nodeId: string }) => (
           </ul>
         )
       }
-    </Answered>
+    </WithResponse>
   </Card>
 );

@@ -1,15 +1,15 @@
 /** The notice that a node is paused or drained, with the progress of the drain. */
-import type { Drain } from '../../protocol/nodes.js';
+import type { DrainProgress } from '../../protocol/nodes.js';
 import type { NodeSummary } from '../../protocol/picture.js';
-import { nameOfTask, tasks } from '../link/cluster.js';
-import { addressOfTask } from '../map/task-details.js';
+import { formatTaskName, tasks } from '../link/cluster.js';
+import { buildTaskUrl } from '../map/task-details.js';
 import { Notice } from '../ui/status.js';
-import { Ago } from '../ui/text.js';
-import { countText } from '../ui/words.js';
+import { RelativeTime } from '../ui/text.js';
+import { formatCount } from '../ui/format.js';
 
 const TASKS_MAX = 8;
 
-export function Availability({ node, drain }: { node: NodeSummary; drain: Drain | null | undefined }) {
+export function AvailabilityNotice({ node, drain }: { node: NodeSummary; drain: DrainProgress | null | undefined }) {
   if (node.availability === 'pause')
     return <Notice tone="idle">It is paused: its tasks stay, and it gets no new ones.</Notice>;
   if (!drain) return null;
@@ -23,11 +23,11 @@ export function Availability({ node, drain }: { node: NodeSummary; drain: Drain 
   return (
     <Notice tone="busy">
       <p role="status">
-        <strong>It is being drained: {countText(left.length, 'task')} left.</strong>
+        <strong>It is being drained: {formatCount(left.length, 'task')} left.</strong>
       </p>
       {deadline && (
         <p>
-          Deadline for tasks that cannot run elsewhere: <Ago time={deadline} />.
+          Deadline for tasks that cannot run elsewhere: <RelativeTime time={deadline} />.
         </p>
       )}
       <ul class="node-drain">
@@ -36,8 +36,8 @@ export function Availability({ node, drain }: { node: NodeSummary; drain: Drain 
           return (
             task && (
               <li key={taskId}>
-                <a class="name" href={addressOfTask(taskId)}>
-                  {nameOfTask(task)}
+                <a class="name" href={buildTaskUrl(taskId)}>
+                  {formatTaskName(task)}
                 </a>
                 <span>{reason || 'waits for its turn'}</span>
               </li>

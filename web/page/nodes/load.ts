@@ -1,16 +1,16 @@
 /**
  * For each resource of a node: its capacity, how much the node's tasks have reserved, and how much is actually used.
  */
-import type { NodeUse } from '../../protocol/nodes.js';
+import type { NodeUsageSummary } from '../../protocol/nodes.js';
 import type { NodeSummary } from '../../protocol/picture.js';
-import { tasksOnNode } from '../link/cluster.js';
-import { troubleWithPart } from '../ui/standing.js';
-import type { Tone } from '../ui/tone.js';
-import { bytesText, cpusText } from '../ui/words.js';
+import { listNodeTasks } from '../link/cluster.js';
+import { findProblemStatusByRule } from '../ui/object-status.js';
+import type { StatusTone } from '../ui/tone.js';
+import { formatSize, formatCpus } from '../ui/format.js';
 
-export interface Load {
+export interface ResourceLoad {
   name: string;
-  text: (amount: number) => string;
+  format: (amount: number) => string;
   /** 0 if unknown. */
   total: number;
   /** Undefined if not measured. */
@@ -18,37 +18,41 @@ export interface Load {
   /** Undefined for a resource that cannot be reserved. */
   reserved?: number;
   /** The severity colour of the problem that the health rules report for this resource, if any. */
-  trouble?: Tone | undefined;
+  problemTone?: StatusTone | undefined;
 }
 
 /** The health rules for disks and memory use the same threshold. */
-const HIGH = 0.9;
+const HIGH_USAGE_FRACTION = 0.9;
 
-export const toneOfLoad = ({ used = 0, total, trouble }: Load): Tone =>
-  total > 0 && used / total > HIGH ? (trouble ?? 'warn') : 'idle';
+export const getLoadTone = ({ used = 0, total, problemTone }: ResourceLoad): StatusTone =>
+  total > 0 && used / total > HIGH_USAGE_FRACTION ? (problemTone ?? 'warn') : 'idle';
 
-export function loadsOf(node: NodeSummary, last: NodeUse | undefined): Record<'cpu' | 'memory' | 'disk', Load> {
+export function computeNodeLoads(
+  node: NodeSummary,
+  lastUsage: NodeUsageSummary | undefined,
+): Record<'cpu' | 'memory' | 'disk', ResourceLoad> {
   // Usage is polled, so it may still be there for a node that has just gone down.
-  const { cpu, memory, disk } = (node.isUp && last) || {};
-  const tasks = tasksOnNode(node.id);
-  const reserved = (what: 'cpus' | 'memory'): number => tasks.reduce((sum, task) => sum + task[what], 0);
-  const trouble = (what: string) => troubleWithPart('node', node.name, (rule) => rule.startsWith(what))?.tone;
+  const { cpu, memory, disk } = (node.isUp && lastUsage) || {};
+  const tasks = listNodeTasks(node.id);
+  const sumReserved = (resource: 'cpus' | 'memory'): number => tasks.reduce((sum, task) => sum + task[resource], 0);
+  const findProblemTone = (rulePrefix: string) =>
+    findProblemStatusByRule('node', node.name, (rule) => rule.startsWith(rulePrefix))?.tone;
   return {
-    cpu: { name: 'CPU', text: cpusText, total: node.cpus, used: cpu?.used, reserved: reserved('cpus') },
+    cpu: { name: 'CPU', format: formatCpus, total: node.cpus, used: cpu?.used, reserved: sumReserved('cpus') },
     memory: {
       name: 'Memory',
-      text: bytesText,
+      format: formatSize,
       total: memory?.total ?? node.memory,
       used: memory?.used,
-      reserved: reserved('memory'),
-      trouble: trouble('memory'),
+      reserved: sumReserved('memory'),
+      problemTone: findProblemTone('memory'),
     },
     disk: {
       name: 'Fullest disk',
-      text: bytesText,
+      format: formatSize,
       total: disk?.total ?? 0,
       used: disk?.used,
-      trouble: trouble('disk'),
+      problemTone: findProblemTone('disk'),
     },
   };
 }

@@ -1,12 +1,12 @@
-import { shortId } from '../../../lib/human.js';
-import { to } from '../address.js';
-import { nodes, refOfNode } from '../link/cluster.js';
+import { shortenId } from '../../../lib/human.js';
+import { urls } from '../router.js';
+import { nodes, getNodeRef } from '../link/cluster.js';
 
 export function NodeLink({ id }: { id: string }) {
   const node = nodes.get(id);
-  if (!node) return <span class="soft">removed node {shortId(id)}</span>;
+  if (!node) return <span class="soft">removed node {shortenId(id)}</span>;
   return (
-    <a class="link name" href={to.node(refOfNode(node))}>
+    <a class="link name" href={urls.node(getNodeRef(node))}>
       {node.name}
     </a>
   );

@@ -1,17 +1,17 @@
 /** The table of a node's tasks, with the current CPU and memory usage of each. */
 import type { NodeSummary, TaskSummary } from '../../protocol/picture.js';
-import { param, setParams } from '../address.js';
-import { useAnswer } from '../link/calls.js';
-import { tasksOnNode } from '../link/cluster.js';
-import { inOrder } from '../map/roster.js';
+import { getQueryParam, setQueryParams } from '../router.js';
+import { useServerCall } from '../link/calls.js';
+import { listNodeTasks } from '../link/cluster.js';
+import { sortTasks } from '../map/service-order.js';
 import { TASK_COLUMNS } from '../map/task-table.js';
-import { Choice } from '../ui/button.js';
+import { SegmentedControl } from '../ui/button.js';
 import { Card } from '../ui/layout.js';
-import { Empty } from '../ui/states.js';
-import { Table, type Column } from '../ui/table.js';
-import { bytesText } from '../ui/words.js';
+import { EmptyState } from '../ui/states.js';
+import { DataTable, type DataTableColumn } from '../ui/table.js';
+import { formatSize } from '../ui/format.js';
 
-const ORDERS = [
+const SORT_OPTIONS = [
   ['', 'By name'],
   ['cpu', 'By CPU'],
   ['memory', 'By memory'],
@@ -19,50 +19,59 @@ const ORDERS = [
 const ROWS_MAX = 20;
 
 /** As in `swarm stats`, 100% is one CPU. */
-const percentText = (cpus: number): string => `${(100 * cpus).toFixed(1)}%`;
+const formatCpuPercent = (cpus: number): string => `${(100 * cpus).toFixed(1)}%`;
 
 export function NodeTasks({ node }: { node: NodeSummary }) {
-  const { data, failure } = useAnswer('node.tasks.use', node.isUp ? { id: node.id } : null);
+  const { data, failure } = useServerCall('node.tasks.use', node.isUp ? { id: node.id } : null);
   const isLoading = node.isUp && !data && !failure;
-  const uses = new Map(data?.map((use) => [use.id, use]));
-  const order = ORDERS.find(([value]) => value === param('sort'))?.[0] ?? '';
-  const weightOf = ({ id }: TaskSummary): number => (order === '' ? 0 : (uses.get(id)?.[order] ?? -1));
-  const rows = inOrder(tasksOnNode(node.id)).sort((a, b) => weightOf(b) - weightOf(a));
-  const figure = (
+  const usageByTask = new Map(data?.map((usage) => [usage.id, usage]));
+  const order = SORT_OPTIONS.find(([value]) => value === getQueryParam('sort'))?.[0] ?? '';
+  const getSortValue = ({ id }: TaskSummary): number => (order === '' ? 0 : (usageByTask.get(id)?.[order] ?? -1));
+  const rows = sortTasks(listNodeTasks(node.id)).sort((a, b) => getSortValue(b) - getSortValue(a));
+  const createUsageColumn = (
     header: string,
     measure: 'cpu' | 'memory',
-    text: (amount: number) => string,
-  ): Column<TaskSummary> => ({
+    format: (amount: number) => string,
+  ): DataTableColumn<TaskSummary> => ({
     header,
     class: measure === (order || 'memory') ? 'number node-figure' : 'number node-figure wide-only',
     cell: ({ id }) => {
-      const amount = uses.get(id)?.[measure];
+      const amount = usageByTask.get(id)?.[measure];
       if (isLoading) return <span aria-busy="true" />;
-      return amount === undefined ? <NotMeasured /> : text(amount);
+      return amount === undefined ? <NotMeasured /> : format(amount);
     },
   });
-  const columns = [...TASK_COLUMNS, figure('CPU', 'cpu', percentText), figure('Memory', 'memory', bytesText)];
+  const columns = [
+    ...TASK_COLUMNS,
+    createUsageColumn('CPU', 'cpu', formatCpuPercent),
+    createUsageColumn('Memory', 'memory', formatSize),
+  ];
   return (
     <Card
       title="Tasks"
       isFlush
       aside={
         rows.length > 1 && (
-          <Choice label="Order" value={order} options={ORDERS} onChange={(sort) => setParams({ sort })} />
+          <SegmentedControl
+            label="Order"
+            value={order}
+            options={SORT_OPTIONS}
+            onChange={(sort) => setQueryParams({ sort })}
+          />
         )
       }
     >
       {rows.length > 0 ? (
-        <Table label="Tasks" columns={columns} rows={rows} keyOf={({ id }) => id} most={ROWS_MAX} />
+        <DataTable label="Tasks" columns={columns} rows={rows} getKey={({ id }) => id} pageSize={ROWS_MAX} />
       ) : (
-        <Empty title="No tasks">
+        <EmptyState title="No tasks">
           {node.isUp && node.availability === 'active' && (
             <p>
               This node gets tasks when a service needs new ones. <code class="inline">swarm service rebalance</code>{' '}
               moves tasks here.
             </p>
           )}
-        </Empty>
+        </EmptyState>
       )}
     </Card>
   );

@@ -1,74 +1,74 @@
 import './nodes.css';
 import { ArrowRightFromLine, Pause, Play, SearchX } from 'lucide-preact';
 import type { NodeSummary } from '../../protocol/picture.js';
-import { ActionButton } from '../actions/act.js';
+import { ActionButton } from '../actions/action-button.js';
 import { UsageCard } from '../charts/usage.js';
-import { useAnswer } from '../link/calls.js';
-import { nodes, nodesNamed, refOfNode, troublesOfNode } from '../link/cluster.js';
-import { TaskDetails } from '../map/task-details.js';
-import { RecentCard } from '../story/recent.js';
+import { useServerCall } from '../link/calls.js';
+import { nodes, listNodesByName, getNodeRef, listNodeProblemGroups } from '../link/cluster.js';
+import { TaskDetailsHost } from '../map/task-details.js';
+import { RecentEventsCard } from '../story/recent.js';
 import { LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
-import { standingOfNode } from '../ui/standing.js';
-import { Empty } from '../ui/states.js';
-import { Notice, Status } from '../ui/status.js';
-import { Troubles } from '../ui/troubles.js';
-import { About, Shortcomings, Volumes } from './about.js';
-import { Availability } from './availability.js';
+import { getNodeStatus } from '../ui/object-status.js';
+import { EmptyState } from '../ui/states.js';
+import { Notice, StatusBadge } from '../ui/status.js';
+import { ProblemCards } from '../ui/problem-cards.js';
+import { NodeAboutCard, HostIssuesCard, NodeVolumesCard } from './about.js';
+import { AvailabilityNotice } from './availability.js';
 import { LargeGauge } from './gauge.js';
-import { loadsOf } from './load.js';
-import { useNodesUse } from './use.js';
+import { computeNodeLoads } from './load.js';
+import { useNodeUsage } from './use-node-usage.js';
 import { NodeTasks } from './node-tasks.js';
 import { NodeTable } from './nodes.js';
-import { ROLES } from './words.js';
+import { ROLE_LABELS } from './node-text.js';
 
-const TRAIL = [['Nodes', '/nodes']] as const;
+const BREADCRUMBS = [['Nodes', '/nodes']] as const;
 
 /** The view of one node. `name` may also be a node id. If several nodes have the name, they are listed instead. */
 export function NodeView({ name }: { name: string }) {
-  const namesakes = nodesNamed(name);
-  const node = nodes.get(name) ?? (namesakes.length === 1 ? namesakes[0] : undefined);
-  if (node) return <OneNode key={node.id} node={node} />;
+  const sameName = listNodesByName(name);
+  const node = nodes.get(name) ?? (sameName.length === 1 ? sameName[0] : undefined);
+  if (node) return <NodeContent key={node.id} node={node} />;
   return (
-    <View title={name} trail={TRAIL}>
-      {namesakes.length > 1 ? (
+    <View title={name} breadcrumbs={BREADCRUMBS}>
+      {sameName.length > 1 ? (
         <>
           <Notice tone="idle">
-            {namesakes.length} nodes have this name. A host that leaves and joins again becomes a new node.
+            {sameName.length} nodes have this name. A host that leaves and joins again becomes a new node.
           </Notice>
           <Card isFlush>
-            <NodeTable nodes={namesakes} />
+            <NodeTable nodes={sameName} />
           </Card>
         </>
       ) : (
-        <Empty icon={SearchX} title="There is no such node">
+        <EmptyState icon={SearchX} title="There is no such node">
           <p>It may have been removed.</p>
           <LinkButton href="/nodes">All nodes</LinkButton>
-        </Empty>
+        </EmptyState>
       )}
     </View>
   );
 }
 
-function OneNode({ node }: { node: NodeSummary }) {
-  const details = useAnswer('node.details', { id: node.id });
-  const { cpu, memory, disk } = loadsOf(node, useNodesUse().get(node.id));
+function NodeContent({ node }: { node: NodeSummary }) {
+  const details = useServerCall('node.details', { id: node.id });
+  const { cpu, memory, disk } = computeNodeLoads(node, useNodeUsage().get(node.id));
   return (
     <View
       title={node.name}
-      trail={TRAIL}
-      status={<Status {...standingOfNode(node)} />}
-      about={
+      breadcrumbs={BREADCRUMBS}
+      status={<StatusBadge {...getNodeStatus(node)} />}
+      subtitle={
         <>
-          <span>{ROLES[node.role]}</span>
+          <span>{ROLE_LABELS[node.role]}</span>
           <span>{node.address}</span>
           <span>{details.data?.platform}</span>
         </>
       }
       actions={<Actions node={node} />}
     >
-      <Troubles troubles={troublesOfNode(node)} />
-      <Availability node={node} drain={details.data?.drain} />
+      <ProblemCards groups={listNodeProblemGroups(node)} />
+      <AvailabilityNotice node={node} drain={details.data?.drain} />
       <div class="node-gauges">
         <LargeGauge load={cpu} />
         <LargeGauge load={memory} />
@@ -77,16 +77,16 @@ function OneNode({ node }: { node: NodeSummary }) {
       <div class="node-parts">
         <div class="column">
           <NodeTasks node={node} />
-          <RecentCard title="Recent events" subject={node.name} />
+          <RecentEventsCard title="Recent events" subject={node.name} />
         </div>
         <div class="column">
-          <About node={node} details={details} />
-          <Volumes nodeId={node.id} />
-          <Shortcomings texts={details.data?.shortcomings ?? []} />
+          <NodeAboutCard node={node} details={details} />
+          <NodeVolumesCard nodeId={node.id} />
+          <HostIssuesCard texts={details.data?.shortcomings ?? []} />
         </div>
       </div>
-      <UsageCard kind="node" name={refOfNode(node)} />
-      <TaskDetails />
+      <UsageCard kind="node" name={getNodeRef(node)} />
+      <TaskDetailsHost />
     </View>
   );
 }
@@ -100,7 +100,7 @@ const ACTIONS = [
 const Actions = ({ node }: { node: NodeSummary }) => (
   <>
     {ACTIONS.filter(({ availability }) => availability !== node.availability).map(({ availability, icon, word }) => (
-      <ActionButton key={word} icon={icon} action={{ kind: 'set-availability', node: refOfNode(node), availability }}>
+      <ActionButton key={word} icon={icon} action={{ kind: 'set-availability', node: getNodeRef(node), availability }}>
         {word}
       </ActionButton>
     ))}

@@ -1,41 +1,43 @@
 /** The Nodes view: lists all nodes with their state and load, and shows how to add one. */
 import './nodes.css';
 import { SearchX } from 'lucide-preact';
-import type { NodeUse } from '../../protocol/nodes.js';
+import type { NodeUsageSummary } from '../../protocol/nodes.js';
 import type { NodeSummary } from '../../protocol/picture.js';
-import { param, to } from '../address.js';
-import { nodes, refOfNode, tasksOnNode } from '../link/cluster.js';
-import { byNodeName } from '../map/arrange.js';
+import { getQueryParam, urls } from '../router.js';
+import { nodes, getNodeRef, listNodeTasks } from '../link/cluster.js';
+import { compareNodesByName } from '../map/arrange.js';
 import { Card, View } from '../ui/layout.js';
-import { standingOfNode } from '../ui/standing.js';
-import { Empty } from '../ui/states.js';
-import { Status } from '../ui/status.js';
-import { Filter, matches, Table, type Column } from '../ui/table.js';
-import { Command } from '../ui/text.js';
-import { bytesText, countText, cpusText } from '../ui/words.js';
+import { getNodeStatus } from '../ui/object-status.js';
+import { EmptyState } from '../ui/states.js';
+import { StatusBadge } from '../ui/status.js';
+import { FilterInput, matchesFilter, DataTable, type DataTableColumn } from '../ui/table.js';
+import { CopyableCommand } from '../ui/text.js';
+import { formatSize, formatCount, formatCpus } from '../ui/format.js';
 import { Gauge } from './gauge.js';
-import { loadsOf } from './load.js';
-import { useNodesUse } from './use.js';
-import { ROLES, textsOfNode } from './words.js';
+import { computeNodeLoads } from './load.js';
+import { useNodeUsage } from './use-node-usage.js';
+import { ROLE_LABELS, listNodeSearchTexts } from './node-text.js';
 
 export function NodesView() {
-  const all = nodes.all().sort(byNodeName);
-  const shown = all.filter((node) => matches(param('q'), ...textsOfNode(node), node.version));
-  const up = all.filter(({ isUp }) => isUp);
-  const sum = (what: 'cpus' | 'memory'): number => up.reduce((total, node) => total + node[what], 0);
+  const allNodes = nodes.list().sort(compareNodesByName);
+  const shown = allNodes.filter((node) =>
+    matchesFilter(getQueryParam('q'), ...listNodeSearchTexts(node), node.version),
+  );
+  const upNodes = allNodes.filter(({ isUp }) => isUp);
+  const sum = (resource: 'cpus' | 'memory'): number => upNodes.reduce((total, node) => total + node[resource], 0);
   return (
     <View
       title="Nodes"
-      about={`${up.length} of ${countText(all.length, 'node')} up, with ${cpusText(sum('cpus'))} and ${bytesText(sum('memory'))} of memory`}
-      actions={<Filter label="Filter nodes" />}
+      subtitle={`${upNodes.length} of ${formatCount(allNodes.length, 'node')} up, with ${formatCpus(sum('cpus'))} and ${formatSize(sum('memory'))} of memory`}
+      actions={<FilterInput label="Filter nodes" />}
     >
       <Card isFlush>
         {shown.length > 0 ? (
           <NodeTable nodes={shown} />
         ) : (
-          <Empty icon={SearchX} title="No node matches this filter">
+          <EmptyState icon={SearchX} title="No node matches this filter">
             The filter searches names, addresses, roles, states, labels and versions.
-          </Empty>
+          </EmptyState>
         )}
       </Card>
       <Card title="Add a node">
@@ -44,9 +46,9 @@ export function NodesView() {
             This installs swarm-ts over SSH on a host with Docker Engine, and joins it. For another manager, add{' '}
             <code class="inline">--role manager</code>.
           </p>
-          <Command text="swarm node add ssh://root@HOST" />
+          <CopyableCommand text="swarm node add ssh://root@HOST" />
           <p class="soft">Without SSH, install swarm-ts on the host yourself. This prints the command to run there.</p>
-          <Command text="swarm join-token worker" />
+          <CopyableCommand text="swarm join-token worker" />
         </div>
       </Card>
     </View>
@@ -54,51 +56,57 @@ export function NodesView() {
 }
 
 export function NodeTable({ nodes: rows }: { nodes: readonly NodeSummary[] }) {
-  const uses = useNodesUse();
-  const gauge = (header: string, measure: Measure, kind: string): Column<NodeSummary> => ({
+  const usageByNode = useNodeUsage();
+  const createGaugeColumn = (header: string, measure: Measure, className: string): DataTableColumn<NodeSummary> => ({
     header,
-    class: `node-load ${kind}`,
-    cell: (node) => <NodeGauge node={node} use={uses.get(node.id)} measure={measure} />,
+    class: `node-load ${className}`,
+    cell: (node) => <NodeGauge node={node} usage={usageByNode.get(node.id)} measure={measure} />,
   });
-  const columns: Column<NodeSummary>[] = [
-    { header: 'Node', cell: (node) => <Name node={node} /> },
-    { header: 'State', cell: (node) => <State node={node} /> },
+  const columns: DataTableColumn<NodeSummary>[] = [
+    { header: 'Node', cell: (node) => <NameCell node={node} /> },
+    { header: 'State', cell: (node) => <StateCell node={node} /> },
     {
       header: 'Role',
       class: 'wide-only node-word',
-      cell: ({ role }) => <span class={role === 'worker' ? 'soft' : undefined}>{ROLES[role]}</span>,
+      cell: ({ role }) => <span class={role === 'worker' ? 'soft' : undefined}>{ROLE_LABELS[role]}</span>,
     },
     { header: 'Tasks', class: 'number', cell: ({ id }) => <TaskCount id={id} /> },
-    gauge('CPU', 'cpu', 'wide-only'),
-    gauge('Memory', 'memory', 'wide-only'),
-    gauge('Disk', 'disk', ''),
+    createGaugeColumn('CPU', 'cpu', 'wide-only'),
+    createGaugeColumn('Memory', 'memory', 'wide-only'),
+    createGaugeColumn('Disk', 'disk', ''),
     {
       header: 'Version',
       class: 'wide-only node-roomy-only node-word soft',
       cell: ({ version }) => version || 'not known',
     },
   ];
-  return <Table label="Nodes" columns={columns} rows={rows} keyOf={({ id }) => id} />;
+  return <DataTable label="Nodes" columns={columns} rows={rows} getKey={({ id }) => id} />;
 }
 
 // Each cell below is a component that reads its own signals, so a task change re-renders one row and not the whole
 // table.
 
-const Name = ({ node }: { node: NodeSummary }) => (
+const NameCell = ({ node }: { node: NodeSummary }) => (
   <span class="node-name">
-    <a class="name" href={to.node(refOfNode(node))}>
+    <a class="name" href={urls.node(getNodeRef(node))}>
       {node.name}
     </a>
     <span class="soft small">{node.address}</span>
   </span>
 );
 
-const State = ({ node }: { node: NodeSummary }) => <Status {...standingOfNode(node)} />;
+const StateCell = ({ node }: { node: NodeSummary }) => <StatusBadge {...getNodeStatus(node)} />;
 
-const TaskCount = ({ id }: { id: string }) => <>{tasksOnNode(id).length}</>;
+const TaskCount = ({ id }: { id: string }) => <>{listNodeTasks(id).length}</>;
 
-type Measure = keyof ReturnType<typeof loadsOf>;
+type Measure = keyof ReturnType<typeof computeNodeLoads>;
 
-const NodeGauge = ({ node, use, measure }: { node: NodeSummary; use: NodeUse | undefined; measure: Measure }) => (
-  <Gauge load={loadsOf(node, use)[measure]} />
-);
+const NodeGauge = ({
+  node,
+  usage,
+  measure,
+}: {
+  node: NodeSummary;
+  usage: NodeUsageSummary | undefined;
+  measure: Measure;
+}) => <Gauge load={computeNodeLoads(node, usage)[measure]} />;

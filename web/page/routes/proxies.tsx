@@ -2,39 +2,41 @@
 import type { ProxySummary } from '../../protocol/routes.js';
 import { NodeLink } from '../nodes/node-link.js';
 import { Card } from '../ui/layout.js';
-import { byUrgency } from '../ui/standing.js';
-import { Status } from '../ui/status.js';
-import { Table, type Column } from '../ui/table.js';
+import { compareByUrgency } from '../ui/object-status.js';
+import { StatusBadge } from '../ui/status.js';
+import { DataTable, type DataTableColumn } from '../ui/table.js';
 import { Sentence } from '../ui/text.js';
-import { countText } from '../ui/words.js';
-import { standingOfProxy } from './standing.js';
+import { formatCount } from '../ui/format.js';
+import { getProxyStatus } from './route-status.js';
 
 const ROWS_MAX = 10;
 
-const COLUMNS: readonly Column<ProxySummary>[] = [
+const COLUMNS: readonly DataTableColumn<ProxySummary>[] = [
   { header: 'Node', cell: ({ nodeId }) => <NodeLink id={nodeId} /> },
-  { header: 'State', cell: (proxy) => <Status {...standingOfProxy(proxy)} /> },
+  { header: 'State', cell: (proxy) => <StatusBadge {...getProxyStatus(proxy)} /> },
   { header: 'Address', cell: ({ address }) => <code>{address}</code> },
   { header: 'Image', class: 'soft wide-only', cell: ({ image }) => <code>{image}</code> },
 ];
 
 export const ProxiesCard = ({ proxies }: { proxies: readonly ProxySummary[] }) => (
   <Card title="Proxies" isFlush>
-    <Table
+    <DataTable
       label="Proxies"
       columns={COLUMNS}
-      rows={proxies.toSorted((a, b) => byUrgency(standingOfProxy(a), standingOfProxy(b)))}
-      keyOf={({ nodeId }) => nodeId}
-      noteOf={({ why }) => why && <Sentence text={why} />}
-      most={ROWS_MAX}
+      rows={proxies.toSorted((a, b) => compareByUrgency(getProxyStatus(a), getProxyStatus(b)))}
+      getKey={({ nodeId }) => nodeId}
+      renderNote={({ why }) => why && <Sentence text={why} />}
+      pageSize={ROWS_MAX}
     />
   </Card>
 );
 
 /** Summarizes all proxies in one status, coloured by the proxy in the worst state. */
 export function ProxiesStatus({ proxies }: { proxies: readonly ProxySummary[] }) {
-  const [worst] = proxies.map(standingOfProxy).sort(byUrgency);
+  const [worst] = proxies.map(getProxyStatus).sort(compareByUrgency);
   if (!worst) return null;
   const serving = proxies.filter(({ state }) => state === 'serving' || state === 'outdated');
-  return <Status tone={worst.tone} word={`Served by ${serving.length} of ${countText(proxies.length, 'node')}`} />;
+  return (
+    <StatusBadge tone={worst.tone} word={`Served by ${serving.length} of ${formatCount(proxies.length, 'node')}`} />
+  );
 }

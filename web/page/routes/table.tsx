@@ -1,36 +1,36 @@
 /** The table of HTTP routes. A route's problem, if any, is shown below its row. */
 import './routes.css';
 import { ExternalLink } from 'lucide-preact';
-import { errorsText, latencyText } from '../../../lib/answer-words.js';
-import { someOf } from '../../../lib/some-of.js';
+import { formatErrorRate, formatLatency } from '../../../lib/response-stats.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import type { RouteSummary } from '../../protocol/routes.js';
-import { to } from '../address.js';
-import { serviceNamed, traffic, type Answers } from '../link/cluster.js';
-import { Status, Tag } from '../ui/status.js';
-import { Table, type Column } from '../ui/table.js';
-import { Address, Ago, Sentence } from '../ui/text.js';
-import { rounded } from '../ui/words.js';
-import { standingOfCertificate, standingOfRoute } from './standing.js';
+import { urls } from '../router.js';
+import { findServiceByName, traffic, type Answers } from '../link/cluster.js';
+import { StatusBadge, Tag } from '../ui/status.js';
+import { DataTable, type DataTableColumn } from '../ui/table.js';
+import { BreakableAddress, RelativeTime, Sentence } from '../ui/text.js';
+import { formatRounded } from '../ui/format.js';
+import { getCertificateStatus, getRouteStatus } from './route-status.js';
 
 const ROWS_MAX = 25;
 
-function Name({ route }: { route: RouteSummary }) {
+function NameCell({ route }: { route: RouteSummary }) {
   const { name, url, target, rules } = route;
   return (
     <>
       {url ? (
         <a class="name" href={url} target="_blank" rel="noreferrer">
-          <Address text={name} />
+          <BreakableAddress text={name} />
           <ExternalLink />
         </a>
       ) : (
         <span class="name">
-          <Address text={name} />
+          <BreakableAddress text={name} />
         </span>
       )}
       {'redirect' in target && (
         <div class="soft small">
-          redirects to <Address text={target.redirect} />
+          redirects to <BreakableAddress text={target.redirect} />
         </div>
       )}
       {rules.length > 0 && (
@@ -42,57 +42,58 @@ function Name({ route }: { route: RouteSummary }) {
           ))}
         </div>
       )}
-      <Figures route={route} />
+      <InlineStats route={route} />
     </>
   );
 }
 
 /** The proxies count requests by service, so all routes of a service show the same statistics. */
-const answersAt = ({ service, target }: RouteSummary): Answers | null | undefined =>
+const getRequestStats = ({ service, target }: RouteSummary): Answers | null | undefined =>
   'redirect' in target ? undefined : traffic.value.get(service);
 
-const rateText = ({ requests, seconds }: Answers): string => `${rounded(requests / seconds)}/s`;
+const formatRequestRate = ({ requests, seconds }: Answers): string => `${formatRounded(requests / seconds)}/s`;
 
-function Figure({ route, text }: { route: RouteSummary; text: (answers: Answers) => string }) {
-  const answers = answersAt(route);
-  return <>{answers && text(answers)}</>;
+function StatCell({ route, format }: { route: RouteSummary; format: (stats: Answers) => string }) {
+  const stats = getRequestStats(route);
+  return <>{stats && format(stats)}</>;
 }
 
 /** Shows the request statistics below the route's name, when the screen has no room for their columns. */
-function Figures({ route }: { route: RouteSummary }) {
-  const answers = answersAt(route);
-  if (!answers) return null;
+function InlineStats({ route }: { route: RouteSummary }) {
+  const stats = getRequestStats(route);
+  if (!stats) return null;
   return (
     <div class="routes-figures soft small">
-      {answers.requests === 0 ? (
+      {stats.requests === 0 ? (
         'no requests'
       ) : (
         <>
-          <span>{rateText(answers)}</span> <span>{errorsText(answers)} errors</span> <span>{latencyText(answers)}</span>
+          <span>{formatRequestRate(stats)}</span> <span>{formatErrorRate(stats)} errors</span>{' '}
+          <span>{formatLatency(stats)}</span>
         </>
       )}
     </div>
   );
 }
 
-const figure = (header: string, text: (answers: Answers) => string): Column<RouteSummary> => ({
+const createStatColumn = (header: string, format: (stats: Answers) => string): DataTableColumn<RouteSummary> => ({
   header,
   class: 'routes-figure number',
-  cell: (route) => <Figure route={route} text={text} />,
+  cell: (route) => <StatCell route={route} format={format} />,
 });
 
-const State = ({ route }: { route: RouteSummary }) => <Status {...standingOfRoute(route)} />;
+const StateCell = ({ route }: { route: RouteSummary }) => <StatusBadge {...getRouteStatus(route)} />;
 
-function Tasks({ route }: { route: RouteSummary }) {
+function TasksCell({ route }: { route: RouteSummary }) {
   const { service, target } = route;
   if ('redirect' in target) return null;
-  const share = serviceNamed(service)?.canaryPercent ?? null;
+  const canaryPercent = findServiceByName(service)?.canaryPercent ?? null;
   return (
     <span class="row routes-tasks">
       <span>
         {target.serving}/{target.wanted} <span class="soft">at port {target.port}</span>
       </span>
-      {share !== null && <Tag tone="busy">{share}% to canaries</Tag>}
+      {canaryPercent !== null && <Tag tone="busy">{canaryPercent}% to canaries</Tag>}
     </span>
   );
 }
@@ -103,21 +104,21 @@ const Issuer = ({ name }: { name: string }) => (
   </div>
 );
 
-const SERVICE: Column<RouteSummary> = {
+const SERVICE_COLUMN: DataTableColumn<RouteSummary> = {
   header: 'Service',
   class: 'routes-service wide-only',
-  cell: ({ service }) => <a href={to.service(service)}>{service}</a>,
+  cell: ({ service }) => <a href={urls.service(service)}>{service}</a>,
 };
 
-const COLUMNS: readonly Column<RouteSummary>[] = [
-  { header: 'Route', class: 'routes-name', cell: (route) => <Name route={route} /> },
-  SERVICE,
-  { header: 'State', cell: (route) => <State route={route} /> },
-  figure('Requests', rateText),
-  figure('Errors', errorsText),
-  figure('Latency', latencyText),
-  { header: 'Tasks', class: 'wide-only', cell: (route) => <Tasks route={route} /> },
-  { header: 'Certificate', cell: ({ certificate }) => <Status {...standingOfCertificate(certificate)} /> },
+const COLUMNS: readonly DataTableColumn<RouteSummary>[] = [
+  { header: 'Route', class: 'routes-name', cell: (route) => <NameCell route={route} /> },
+  SERVICE_COLUMN,
+  { header: 'State', cell: (route) => <StateCell route={route} /> },
+  createStatColumn('Requests', formatRequestRate),
+  createStatColumn('Errors', formatErrorRate),
+  createStatColumn('Latency', formatLatency),
+  { header: 'Tasks', class: 'wide-only', cell: (route) => <TasksCell route={route} /> },
+  { header: 'Certificate', cell: ({ certificate }) => <StatusBadge {...getCertificateStatus(certificate)} /> },
   {
     header: 'Issuer',
     class: 'routes-issuer soft',
@@ -126,47 +127,41 @@ const COLUMNS: readonly Column<RouteSummary>[] = [
   {
     header: 'Expires',
     class: 'routes-expiry soft wide-only',
-    cell: ({ certificate }) => certificate?.expiresAt && <Ago time={certificate.expiresAt} />,
+    cell: ({ certificate }) => certificate?.expiresAt && <RelativeTime time={certificate.expiresAt} />,
   },
 ];
 
-const lastError = ({ certificate }: RouteSummary) =>
+const renderCertificateError = ({ certificate }: RouteSummary) =>
   certificate?.problem && (
     <>
       <Sentence text={certificate.problem} />
       {certificate.nextAttemptAt && (
         <>
           {' '}
-          Next attempt <Ago time={certificate.nextAttemptAt} />.
+          Next attempt <RelativeTime time={certificate.nextAttemptAt} />.
         </>
       )}
     </>
   );
 
-function noteOf(route: RouteSummary) {
+function renderRouteNote(route: RouteSummary) {
   const { closed, closedOn } = route;
   const tooOld =
-    closedOn.length > 0 && `it answers 503 on ${someOf(closedOn)}, where swarm-ts is too old for route rules`;
-  const why = closed || tooOld;
-  return why ? <Sentence text={why} /> : lastError(route);
+    closedOn.length > 0 && `it answers 503 on ${formatShortList(closedOn)}, where swarm-ts is too old for route rules`;
+  const reason = closed || tooOld;
+  return reason ? <Sentence text={reason} /> : renderCertificateError(route);
 }
 
 /** Render it inside a `Card` with `isFlush`. */
-export const RouteTable = ({
-  routes,
-  isOfOneService = false,
-}: {
-  routes: RouteSummary[];
-  isOfOneService?: boolean;
-}) => (
+export const RouteTable = ({ routes, hidesService = false }: { routes: RouteSummary[]; hidesService?: boolean }) => (
   <div class="routes-table">
-    <Table
+    <DataTable
       label="Routes"
-      columns={isOfOneService ? COLUMNS.filter((column) => column !== SERVICE) : COLUMNS}
+      columns={hidesService ? COLUMNS.filter((column) => column !== SERVICE_COLUMN) : COLUMNS}
       rows={routes}
-      keyOf={({ service, name }) => `${service} ${name}`}
-      noteOf={noteOf}
-      most={ROWS_MAX}
+      getKey={({ service, name }) => `${service} ${name}`}
+      renderNote={renderRouteNote}
+      pageSize={ROWS_MAX}
     />
   </div>
 );

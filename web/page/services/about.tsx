@@ -3,95 +3,101 @@
  */
 import type { ComponentChildren } from 'preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
-import type { Autoscale, Port, Reference, Schedule, ServiceDetails } from '../../protocol/services.js';
-import { to } from '../address.js';
-import { Card, Facts } from '../ui/layout.js';
-import { Ago } from '../ui/text.js';
-import { countText } from '../ui/words.js';
+import type {
+  AutoscaleSummary,
+  PortSummary,
+  LinkableObject,
+  CronScheduleSummary,
+  ServiceDetails,
+} from '../../protocol/services.js';
+import { urls } from '../router.js';
+import { Card, DescriptionList } from '../ui/layout.js';
+import { RelativeTime } from '../ui/text.js';
+import { formatCount } from '../ui/format.js';
 
-export function About({ service, details }: { service: ServiceSummary; details: ServiceDetails }) {
+export function ServiceAboutCard({ service, details }: { service: ServiceSummary; details: ServiceDetails }) {
   const { schedule, autoUpdate, autoscale } = details;
   const modes = {
-    replicated: countText(details.replicas ?? 0, 'replica'),
+    replicated: formatCount(details.replicas ?? 0, 'replica'),
     global: 'One task on each node',
-    replicated_job: `A job of ${countText(service.wanted, 'task')}`,
+    replicated_job: `A job of ${formatCount(service.wanted, 'task')}`,
     global_job: 'A job on each node',
   };
   return (
     <Card title="About">
-      <Facts
-        facts={[
+      <DescriptionList
+        items={[
           ['Runs as', modes[service.mode]],
-          ['Autoscale', autoscale && <Scaling {...autoscale} />],
-          ['Schedule', schedule && <Times {...schedule} what="run" />],
-          ['Last run', details.lastRun && <Ago time={details.lastRun} />],
-          ['Auto-update', autoUpdate && <Times {...autoUpdate} what="check" />],
-          ['Ports', lines(details.ports, (port) => <Published {...port} />)],
-          ['Depends on', lines(details.dependsOn, (other) => <Named {...other} kind="service" />)],
-          ['Networks', lines(details.networks, (network) => <Named {...network} kind="network" />)],
+          ['Autoscale', autoscale && <AutoscaleDetails {...autoscale} />],
+          ['Schedule', schedule && <ScheduleDetails {...schedule} noun="run" />],
+          ['Last run', details.lastRun && <RelativeTime time={details.lastRun} />],
+          ['Auto-update', autoUpdate && <ScheduleDetails {...autoUpdate} noun="check" />],
+          ['Ports', renderList(details.ports, (port) => <PortMapping {...port} />)],
+          ['Depends on', renderList(details.dependsOn, (other) => <ObjectLink {...other} kind="service" />)],
+          ['Networks', renderList(details.networks, (network) => <ObjectLink {...network} kind="network" />)],
           [
             'Volumes',
-            lines(details.mounts, ({ target, ...source }) => (
+            renderList(details.mounts, ({ target, ...source }) => (
               <>
-                <Named {...source} kind="volume" /> <span class="soft">at</span> <code class="soft">{target}</code>
+                <ObjectLink {...source} kind="volume" /> <span class="soft">at</span> <code class="soft">{target}</code>
               </>
             )),
           ],
-          ['Secrets', lines(details.secrets, (name) => name)],
-          ['Configs', lines(details.configs, (name) => name)],
-          ['Created', <Ago time={details.createdAt} />],
+          ['Secrets', renderList(details.secrets, (name) => name)],
+          ['Configs', renderList(details.configs, (name) => name)],
+          ['Created', <RelativeTime time={details.createdAt} />],
         ]}
       />
     </Card>
   );
 }
 
-const lines = <Item,>(items: readonly Item[], line: (item: Item) => ComponentChildren) =>
+const renderList = <Item,>(items: readonly Item[], renderItem: (item: Item) => ComponentChildren) =>
   items.length > 0 && (
     <ul>
       {items.map((item, index) => (
-        <li key={index}>{line(item)}</li>
+        <li key={index}>{renderItem(item)}</li>
       ))}
     </ul>
   );
 
-const Named = ({ name, hasView, kind }: Reference & { kind: 'service' | 'network' | 'volume' }) =>
+const ObjectLink = ({ name, hasView, kind }: LinkableObject & { kind: 'service' | 'network' | 'volume' }) =>
   hasView ? (
-    <a class="link" href={to[kind](name)}>
+    <a class="link" href={urls[kind](name)}>
       {name}
     </a>
   ) : (
     <bdi>{name}</bdi>
   );
 
-const Published = ({ published, target, isOnHost }: Port) => (
+const PortMapping = ({ published, target, isOnHost }: PortSummary) => (
   <>
     {published || 'any'} <span class="soft">to</span> {target}
     {isOnHost && <span class="soft"> on each task’s node</span>}
   </>
 );
 
-const Times = ({ times, next, what }: Schedule & { what: string }) => (
+const ScheduleDetails = ({ times, next, noun }: CronScheduleSummary & { noun: string }) => (
   <>
     <code>{times}</code>
     <div class="soft">
       {next === null ? (
-        `No ${what} is planned`
+        `No ${noun} is planned`
       ) : (
         <>
-          Next {what} <Ago time={next} />
+          Next {noun} <RelativeTime time={next} />
         </>
       )}
     </div>
   </>
 );
 
-const Scaling = ({ min, max, cpuPercent, last }: Autoscale) => (
+const AutoscaleDetails = ({ min, max, cpuPercent, last }: AutoscaleSummary) => (
   <>
     {min} to {max}, for {cpuPercent}% CPU
     {last && (
       <div class="soft">
-        From {last.from} to {last.to}, <Ago time={last.at} />
+        From {last.from} to {last.to}, <RelativeTime time={last.at} />
       </div>
     )}
   </>

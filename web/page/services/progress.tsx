@@ -3,47 +3,50 @@
  * job.
  */
 import type { ServiceSummary } from '../../protocol/picture.js';
-import type { Progress } from '../../protocol/services.js';
+import type { ServiceRolloutProgress } from '../../protocol/services.js';
 import { Card } from '../ui/layout.js';
-import { troubleWith } from '../ui/standing.js';
-import { Meter, Status } from '../ui/status.js';
-import type { Standing } from '../ui/tone.js';
-import { Ago, Sentence } from '../ui/text.js';
-import { tookText } from './ruler.js';
+import { findProblemStatus } from '../ui/object-status.js';
+import { Meter, StatusBadge } from '../ui/status.js';
+import type { DisplayStatus } from '../ui/tone.js';
+import { RelativeTime, Sentence } from '../ui/text.js';
+import { formatElapsed } from './waterfall-scale.js';
 import { Waterfall } from './waterfall.js';
 
 const TITLES = { update: 'Update', rollback: 'Rollback', run: 'Last run' };
 
-function standingOf({ of, state }: Progress, trouble: Standing | undefined): Standing {
+function getProgressStatus(
+  { of, state }: ServiceRolloutProgress,
+  problemStatus: DisplayStatus | undefined,
+): DisplayStatus {
   if (state === 'under_way') return { tone: 'busy', word: 'Under way' };
   if (state === 'holding') return { tone: 'busy', word: 'Waits for promotion' };
-  if (state === 'failed') return { tone: trouble?.tone ?? 'warn', word: of === 'run' ? 'Failed' : 'Paused' };
+  if (state === 'failed') return { tone: problemStatus?.tone ?? 'warn', word: of === 'run' ? 'Failed' : 'Paused' };
   // Avoid green if the service has a problem, since its tasks may have crashed after the update.
-  return { tone: trouble ? 'idle' : 'good', word: 'Completed' };
+  return { tone: problemStatus ? 'idle' : 'good', word: 'Completed' };
 }
 
-export function ProgressCard({ service, progress }: { service: ServiceSummary; progress: Progress }) {
+export function ProgressCard({ service, progress }: { service: ServiceSummary; progress: ServiceRolloutProgress }) {
   const { of, state, done, wanted, count, sentences, since, until, bars } = progress;
-  const standing = standingOf(progress, troubleWith('service', service.name));
-  const isOver = state === 'completed';
+  const status = getProgressStatus(progress, findProblemStatus('service', service.name));
+  const isCompleted = state === 'completed';
   return (
     <Card
       title={TITLES[of]}
       aside={
         <>
           <span class="soft">
-            Began <Ago time={since} />
-            {isOver && until !== null && `, took ${tookText(until - since)}`}
+            Began <RelativeTime time={since} />
+            {isCompleted && until !== null && `, took ${formatElapsed(until - since)}`}
           </span>
-          <Status {...standing} />
+          <StatusBadge {...status} />
         </>
       }
     >
       <div class="column">
-        {(!isOver || sentences.length > 0) && (
+        {(!isCompleted || sentences.length > 0) && (
           <div class="column tight service-progress">
-            {!isOver && <strong>{count}</strong>}
-            {!isOver && <Meter label={count} share={done / wanted} tone={standing.tone} />}
+            {!isCompleted && <strong>{count}</strong>}
+            {!isCompleted && <Meter label={count} share={done / wanted} tone={status.tone} />}
             {sentences.map((text) => (
               <p key={text} class="soft">
                 <Sentence text={text} />
@@ -54,7 +57,7 @@ export function ProgressCard({ service, progress }: { service: ServiceSummary; p
         {bars.length > 0 ? (
           <Waterfall progress={progress} />
         ) : (
-          isOver && <p class="soft">No tasks were created, or they are no longer in the task history.</p>
+          isCompleted && <p class="soft">No tasks were created, or they are no longer in the task history.</p>
         )}
       </div>
     </Card>

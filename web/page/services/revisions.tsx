@@ -2,81 +2,94 @@
 import { Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { ServiceSummary } from '../../protocol/picture.js';
-import type { Revision } from '../../protocol/services.js';
-import { ActionButton } from '../actions/act.js';
-import { to } from '../address.js';
-import { useAnswer } from '../link/calls.js';
+import type { ServiceRevisionSummary } from '../../protocol/services.js';
+import { ActionButton } from '../actions/action-button.js';
+import { urls } from '../router.js';
+import { useServerCall } from '../link/calls.js';
 import { outage } from '../link/cluster.js';
 import { Button } from '../ui/button.js';
-import { troubleWith } from '../ui/standing.js';
-import { Answered, Empty } from '../ui/states.js';
-import { Status, Tag } from '../ui/status.js';
-import type { Standing } from '../ui/tone.js';
-import { Ago, Differences } from '../ui/text.js';
-import { countText } from '../ui/words.js';
+import { findProblemStatus } from '../ui/object-status.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
+import { StatusBadge, Tag } from '../ui/status.js';
+import type { DisplayStatus } from '../ui/tone.js';
+import { RelativeTime, Differences } from '../ui/text.js';
+import { formatCount } from '../ui/format.js';
 
 const REVISIONS_MAX = 4;
 const DIFFERENCES_MAX = 5;
 
-export function Revisions({ service }: { service: ServiceSummary }) {
-  const answer = useAnswer('service.revisions', { service: service.name });
-  const [isWhole, setWhole] = useState(false);
-  if (!answer.data && outage.value)
+export function ServiceRevisionList({ service }: { service: ServiceSummary }) {
+  const response = useServerCall('service.revisions', { service: service.name });
+  const [isExpanded, setExpanded] = useState(false);
+  if (!response.data && outage.value)
     return (
-      <Empty title="The revisions cannot be read now">
+      <EmptyState title="The revisions cannot be read now">
         <p>They appear when a majority of the managers answers again.</p>
-      </Empty>
+      </EmptyState>
     );
   return (
-    <Answered answer={answer}>
-      {(all) => (
+    <WithResponse response={response}>
+      {(revisions) => (
         <>
-          {all.length === 0 && <Empty title="No revision is recorded yet" />}
+          {revisions.length === 0 && <EmptyState title="No revision is recorded yet" />}
           <ol class="list">
-            {all.slice(0, isWhole ? undefined : REVISIONS_MAX).map((revision, index) => (
-              <Item key={revision.number} service={service} revision={revision} isPresent={index === 0} />
+            {revisions.slice(0, isExpanded ? undefined : REVISIONS_MAX).map((revision, index) => (
+              <RevisionItem key={revision.number} service={service} revision={revision} isCurrent={index === 0} />
             ))}
           </ol>
-          {!isWhole && all.length > REVISIONS_MAX && (
+          {!isExpanded && revisions.length > REVISIONS_MAX && (
             <div class="table-more">
-              <Button look="quiet" onClick={() => setWhole(true)}>
-                Show {countText(all.length - REVISIONS_MAX, 'older revision')}
+              <Button variant="quiet" onClick={() => setExpanded(true)}>
+                Show {formatCount(revisions.length - REVISIONS_MAX, 'older revision')}
               </Button>
             </div>
           )}
         </>
       )}
-    </Answered>
+    </WithResponse>
   );
 }
 
-const OUTCOMES: Record<Revision['outcome'], Standing> = {
+const OUTCOME_STATUSES: Record<ServiceRevisionSummary['outcome'], DisplayStatus> = {
   well: { tone: 'good', word: 'Stable' },
   failed: { tone: 'warn', word: 'Failed' },
   untried: { tone: 'idle', word: 'Not verified' },
 };
 
 /** `problemStatus`: the service's current problem, if this is its current revision. */
-function standingOf({ outcome, hasRelapsed }: Revision, trouble: Standing | undefined): Standing {
-  if (hasRelapsed) return { tone: trouble?.tone ?? 'warn', word: 'Stable, then crashed' };
-  if (outcome === 'well' && trouble)
-    return { tone: trouble.tone, word: `Stable, but now: ${trouble.word.toLowerCase()}` };
-  return outcome === 'failed' && trouble ? { ...OUTCOMES.failed, tone: trouble.tone } : OUTCOMES[outcome];
+function getRevisionStatus(
+  { outcome, hasRelapsed }: ServiceRevisionSummary,
+  problemStatus: DisplayStatus | undefined,
+): DisplayStatus {
+  if (hasRelapsed) return { tone: problemStatus?.tone ?? 'warn', word: 'Stable, then crashed' };
+  if (outcome === 'well' && problemStatus)
+    return { tone: problemStatus.tone, word: `Stable, but now: ${problemStatus.word.toLowerCase()}` };
+  return outcome === 'failed' && problemStatus
+    ? { ...OUTCOME_STATUSES.failed, tone: problemStatus.tone }
+    : OUTCOME_STATUSES[outcome];
 }
 
-function storyOf({ cause, author, restores }: Revision): string {
+function describeCause({ cause, author, restores }: ServiceRevisionSummary): string {
   const by = author && ` by ${author}`;
-  const stories = {
+  const descriptions = {
     found: 'Existed before the history began',
     created: `Created${by}`,
     updated: `Updated${by}`,
     auto_updated: 'Updated automatically',
     rolled_back: `Rolled back${restores > 0 ? ` to ${restores}` : ''}${by}`,
   };
-  return stories[cause];
+  return descriptions[cause];
 }
 
-function Item({ service, revision, isPresent }: { service: ServiceSummary; revision: Revision; isPresent: boolean }) {
+function RevisionItem({
+  service,
+  revision,
+  isCurrent,
+}: {
+  service: ServiceSummary;
+  revision: ServiceRevisionSummary;
+  isCurrent: boolean;
+}) {
   const { number, createdAt, deploy, isInForce } = revision;
   const { name, stack } = service;
   return (
@@ -85,14 +98,14 @@ function Item({ service, revision, isPresent }: { service: ServiceSummary; revis
         <div>
           <div class="row">
             <h3>Revision {number}</h3>
-            {isPresent && <Tag tone="busy">current</Tag>}
-            <Status {...standingOf(revision, isPresent ? troubleWith('service', name) : undefined)} />
+            {isCurrent && <Tag tone="busy">current</Tag>}
+            <StatusBadge {...getRevisionStatus(revision, isCurrent ? findProblemStatus('service', name) : undefined)} />
           </div>
           <p class="soft small">
-            <bdi>{storyOf(revision)}</bdi>, <Ago time={createdAt} />
+            <bdi>{describeCause(revision)}</bdi>, <RelativeTime time={createdAt} />
             {deploy > 0 && stack && (
               <>
-                , in <a href={to.stack(stack)}>deploy {deploy}</a>
+                , in <a href={urls.stack(stack)}>deploy {deploy}</a>
               </>
             )}
           </p>
@@ -112,17 +125,17 @@ function Item({ service, revision, isPresent }: { service: ServiceSummary; revis
   );
 }
 
-function Changes({ differences, image }: Revision) {
-  const [isWhole, setWhole] = useState(false);
-  const all = differences ?? [{ key: 'image', old: null, new: image }];
-  const shown = isWhole ? all : all.slice(0, DIFFERENCES_MAX);
+function Changes({ differences, image }: ServiceRevisionSummary) {
+  const [isExpanded, setExpanded] = useState(false);
+  const allDifferences = differences ?? [{ key: 'image', old: null, new: image }];
+  const shown = isExpanded ? allDifferences : allDifferences.slice(0, DIFFERENCES_MAX);
   return (
     <>
       <Differences differences={shown} />
-      {shown.length < all.length && (
+      {shown.length < allDifferences.length && (
         <div>
-          <Button look="quiet" onClick={() => setWhole(true)}>
-            Show {countText(all.length - shown.length, 'more change')}
+          <Button variant="quiet" onClick={() => setExpanded(true)}>
+            Show {formatCount(allDifferences.length - shown.length, 'more change')}
           </Button>
         </div>
       )}

@@ -2,43 +2,43 @@
 import './service.css';
 import { ChevronsUpDown, Package, Play, RotateCw, ScrollText, Undo2 } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
-import type { ServiceDetails, ServiceTasks } from '../../protocol/services.js';
-import { ActionButton } from '../actions/act.js';
-import { param, setParams, to } from '../address.js';
+import type { ServiceDetails, ServiceTaskDetails } from '../../protocol/services.js';
+import { ActionButton } from '../actions/action-button.js';
+import { getQueryParam, setQueryParams, urls } from '../router.js';
 import { UsageCard } from '../charts/usage.js';
-import { useAnswer } from '../link/calls.js';
-import { serviceNamed } from '../link/cluster.js';
-import { TaskDetails } from '../map/task-details.js';
-import { RoutesCard } from '../routes/of-service.js';
-import { RecentCard } from '../story/recent.js';
-import { Choice, LinkButton } from '../ui/button.js';
+import { useServerCall } from '../link/calls.js';
+import { findServiceByName } from '../link/cluster.js';
+import { TaskDetailsHost } from '../map/task-details.js';
+import { RoutesCard } from '../routes/routes-card.js';
+import { RecentEventsCard } from '../story/recent.js';
+import { SegmentedControl, LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
-import { isJob, standingOfService } from '../ui/standing.js';
-import { Failed, Loading } from '../ui/states.js';
-import { Notice, Status } from '../ui/status.js';
+import { isJob, getServiceStatus } from '../ui/object-status.js';
+import { ErrorState, Loading } from '../ui/states.js';
+import { Notice, StatusBadge } from '../ui/status.js';
 import { Sentence } from '../ui/text.js';
-import { TroublesOf } from '../ui/troubles.js';
-import { About } from './about.js';
+import { ObjectProblemCards } from '../ui/problem-cards.js';
+import { ServiceAboutCard } from './about.js';
 import { EndedTasks } from './ended.js';
 import { ProgressCard } from './progress.js';
-import { Revisions } from './revisions.js';
-import { Settings } from './settings.js';
-import { Slots } from './slots.js';
-import { Trials } from './trials.js';
+import { ServiceRevisionList } from './revisions.js';
+import { ServiceSettingList } from './settings.js';
+import { ServiceTasksCard } from './slots.js';
+import { CanaryCards } from './canary-cards.js';
 
-const ALL = ['Services', '/services'] as const;
+const SERVICES_BREADCRUMB = ['Services', '/services'] as const;
 
 export function ServiceView({ name }: { name: string }) {
-  const service = serviceNamed(name);
-  const details = useAnswer('service.details', { service: name });
-  const tasks = useAnswer('service.tasks', { service: name });
+  const service = findServiceByName(name);
+  const details = useServerCall('service.details', { service: name });
+  const tasks = useServerCall('service.tasks', { service: name });
   const failure = details.failure ?? tasks.failure;
   // Wait for both responses. They determine the height of the first cards, so anything shown earlier would be pushed
   // down.
   if (!service || !details.data || !tasks.data)
     return (
-      <View title={name} trail={[ALL]}>
-        <Card>{failure ? <Failed failure={failure} /> : <Loading lines={6} />}</Card>
+      <View title={name} breadcrumbs={[SERVICES_BREADCRUMB]}>
+        <Card>{failure ? <ErrorState failure={failure} /> : <Loading lines={6} />}</Card>
       </View>
     );
   const { stack, image } = service;
@@ -46,12 +46,12 @@ export function ServiceView({ name }: { name: string }) {
   return (
     <View
       title={name}
-      trail={stack ? [ALL, [stack, to.stack(stack)]] : [ALL]}
-      status={<Status {...standingOfService(service)} />}
-      about={<span class="code">{image}</span>}
+      breadcrumbs={stack ? [SERVICES_BREADCRUMB, [stack, urls.stack(stack)]] : [SERVICES_BREADCRUMB]}
+      status={<StatusBadge {...getServiceStatus(service)} />}
+      subtitle={<span class="code">{image}</span>}
       actions={<Actions service={service} details={details.data} />}
     >
-      <TroublesOf kind="service" name={name} />
+      <ObjectProblemCards kind="service" name={name} />
       {details.data.notes.map((note) => (
         <Notice key={note} tone="idle">
           <Sentence text={note} />
@@ -59,19 +59,19 @@ export function ServiceView({ name }: { name: string }) {
       ))}
       <div class="service-layout">
         <div class="column">
-          <Trials service={name} />
+          <CanaryCards service={name} />
           {progress && <ProgressCard service={service} progress={progress} />}
-          <Slots service={service} more={tasks.data} />
+          <ServiceTasksCard service={service} details={tasks.data} />
           {service.hosts.length > 0 && <RoutesCard service={name} />}
-          <Records service={service} details={details.data} tasks={tasks.data} />
+          <HistoryTabs service={service} details={details.data} tasks={tasks.data} />
         </div>
         <div class="column">
-          <About service={service} details={details.data} />
-          <RecentCard title="Recent events" subject={name} most={5} />
+          <ServiceAboutCard service={service} details={details.data} />
+          <RecentEventsCard title="Recent events" subject={name} maxEvents={5} />
         </div>
       </div>
       <UsageCard kind="service" name={name} />
-      <TaskDetails />
+      <TaskDetailsHost />
     </View>
   );
 }
@@ -81,7 +81,7 @@ function Actions({ service: summary, details }: { service: ServiceSummary; detai
   const { replicas } = details;
   return (
     <>
-      <LinkButton icon={ScrollText} href={to.logs({ service })}>
+      <LinkButton icon={ScrollText} href={urls.logs({ service })}>
         Logs
       </LinkButton>
       {replicas !== null && (
@@ -106,24 +106,29 @@ function Actions({ service: summary, details }: { service: ServiceSummary; detai
   );
 }
 
-const RECORDS = [
+const HISTORY_TABS = [
   ['', 'Revisions'],
   ['ended', 'Earlier tasks'],
   ['settings', 'Settings'],
 ] as const;
 
-function Records(props: { service: ServiceSummary; details: ServiceDetails; tasks: ServiceTasks }) {
+function HistoryTabs(props: { service: ServiceSummary; details: ServiceDetails; tasks: ServiceTaskDetails }) {
   const { service, details, tasks } = props;
-  const [show, title] = RECORDS.find(([value]) => value === param('show')) ?? RECORDS[0];
+  const [show, title] = HISTORY_TABS.find(([value]) => value === getQueryParam('show')) ?? HISTORY_TABS[0];
   return (
     <section class="card" aria-label={title}>
       <div class="service-records-head">
-        <Choice label="Show" value={show} options={RECORDS} onChange={(value) => setParams({ show: value })} />
+        <SegmentedControl
+          label="Show"
+          value={show}
+          options={HISTORY_TABS}
+          onChange={(value) => setQueryParams({ show: value })}
+        />
       </div>
       <div class="card-body flush">
-        {show === '' && <Revisions service={service} />}
+        {show === '' && <ServiceRevisionList service={service} />}
         {show === 'ended' && <EndedTasks service={service.name} tasks={tasks} />}
-        {show === 'settings' && <Settings settings={details.settings} />}
+        {show === 'settings' && <ServiceSettingList settings={details.settings} />}
       </div>
     </section>
   );

@@ -1,17 +1,17 @@
 /** Lists all settings of a service, under the keys that a stack file uses for them. */
 import { Eye, EyeOff } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import type { Setting } from '../../protocol/services.js';
+import type { ServiceSetting } from '../../protocol/services.js';
 import { Button } from '../ui/button.js';
 
-export const Settings = ({ settings }: { settings: readonly Setting[] }) => (
+export const ServiceSettingList = ({ settings }: { settings: readonly ServiceSetting[] }) => (
   <dl class="service-settings">
     {settings.map(({ key, value, masked }) => (
       <div key={key}>
         <dt>{key}</dt>
         <dd>
           {value !== null ? (
-            <Value name={key} value={value} masked={masked} />
+            <SettingValue name={key} value={value} masked={masked} />
           ) : (
             <span class="service-hidden soft" title="Only the role admin sees this value">
               <EyeOff /> hidden
@@ -23,14 +23,14 @@ export const Settings = ({ settings }: { settings: readonly Setting[] }) => (
   </dl>
 );
 
-function Value({ name, value, masked }: { name: string; value: string; masked: string | undefined }) {
+function SettingValue({ name, value, masked }: { name: string; value: string; masked: string | undefined }) {
   const [isShown, setShown] = useState(false);
   if (masked === undefined) return <>{value}</>;
   return (
     <>
       {isShown ? value : masked}{' '}
       <Button
-        look="quiet"
+        variant="quiet"
         icon={isShown ? EyeOff : Eye}
         label={`${isShown ? 'Hide' : 'Show'} ${name}`}
         onClick={() => setShown(!isShown)}

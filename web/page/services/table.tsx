@@ -1,89 +1,89 @@
 /** The table of services. */
 import './table.css';
 import type { ServiceSummary } from '../../protocol/picture.js';
-import { to } from '../address.js';
-import { tasksOfService } from '../link/cluster.js';
-import { Cells } from '../ui/cells.js';
-import { isJob, standingOfService } from '../ui/standing.js';
-import { Status, Tag } from '../ui/status.js';
-import { Table, type Column } from '../ui/table.js';
+import { urls } from '../router.js';
+import { listServiceTasks } from '../link/cluster.js';
+import { TaskCells } from '../ui/cells.js';
+import { isJob, getServiceStatus } from '../ui/object-status.js';
+import { StatusBadge, Tag } from '../ui/status.js';
+import { DataTable, type DataTableColumn } from '../ui/table.js';
 
-interface Of {
+interface CellProps {
   service: ServiceSummary;
 }
 
 const CELLS_MAX = 5;
 const PORTS_MAX = 2;
 
-const MODES: Record<ServiceSummary['mode'], string> = {
+const MODE_TAGS: Record<ServiceSummary['mode'], string> = {
   replicated: '',
   global: 'global',
   replicated_job: 'job',
   global_job: 'global job',
 };
 
-const Name = ({ service: { name, mode } }: Of) => (
+const NameCell = ({ service: { name, mode } }: CellProps) => (
   <span class="services-name">
-    <a class="name" href={to.service(name)}>
+    <a class="name" href={urls.service(name)}>
       {name}
     </a>
-    {MODES[mode] && <Tag>{MODES[mode]}</Tag>}
+    {MODE_TAGS[mode] && <Tag>{MODE_TAGS[mode]}</Tag>}
   </span>
 );
 
-const Standing = ({ service }: Of) => <Status {...standingOfService(service)} />;
+const StateCell = ({ service }: CellProps) => <StatusBadge {...getServiceStatus(service)} />;
 
-const Tasks = ({ service }: Of) => (
+const TasksCell = ({ service }: CellProps) => (
   <span class="services-tasks">
     <span>
       {service.up}/{service.wanted}
       {isJob(service) && <span class="soft wide-only"> done</span>}
     </span>
     <span class="wide-only">
-      <Cells tasks={tasksOfService(service.id)} most={CELLS_MAX} />
+      <TaskCells tasks={listServiceTasks(service.id)} maxCells={CELLS_MAX} />
     </span>
   </span>
 );
 
 /** Shows only the image's name and tag, since the registry would push them out of the column. */
-const Image = ({ service: { image } }: Of) => (
+const ImageCell = ({ service: { image } }: CellProps) => (
   <div class="code soft clip" title={image}>
     {image.slice(image.lastIndexOf('/') + 1)}
   </div>
 );
 
-function Addresses({ service: { hosts, ports } }: Of) {
-  const all = [...hosts, ...ports.map((port) => port.replace(/\/tcp$/, ''))];
-  const shown = all.slice(0, hosts.length > 0 ? 1 : PORTS_MAX);
+function AddressesCell({ service: { hosts, ports } }: CellProps) {
+  const addresses = [...hosts, ...ports.map((port) => port.replace(/\/tcp$/, ''))];
+  const shown = addresses.slice(0, hosts.length > 0 ? 1 : PORTS_MAX);
   return (
-    <div class="services-name code soft" title={all.join(', ')}>
+    <div class="services-name code soft" title={addresses.join(', ')}>
       <span class="clip">{shown.join(', ')}</span>
-      {all.length > shown.length && <span class="services-rest">{`+${all.length - shown.length}`}</span>}
+      {addresses.length > shown.length && <span class="services-rest">{`+${addresses.length - shown.length}`}</span>}
     </div>
   );
 }
 
-const Stack = ({ service: { stack } }: Of) => (
-  <div class="soft clip">{stack && <a href={to.stack(stack)}>{stack}</a>}</div>
+const StackCell = ({ service: { stack } }: CellProps) => (
+  <div class="soft clip">{stack && <a href={urls.stack(stack)}>{stack}</a>}</div>
 );
 
 /** Each cell is a component, so that a change of one service re-renders only that service's row. */
-const COLUMNS: readonly Column<ServiceSummary>[] = [
-  { header: 'Service', cell: (service) => <Name service={service} /> },
-  { header: 'State', class: 'services-state', cell: (service) => <Standing service={service} /> },
-  { header: 'Tasks', class: 'services-count', cell: (service) => <Tasks service={service} /> },
-  { header: 'Image', class: 'services-more services-image', cell: (service) => <Image service={service} /> },
+const COLUMNS: readonly DataTableColumn<ServiceSummary>[] = [
+  { header: 'Service', cell: (service) => <NameCell service={service} /> },
+  { header: 'State', class: 'services-state', cell: (service) => <StateCell service={service} /> },
+  { header: 'Tasks', class: 'services-count', cell: (service) => <TasksCell service={service} /> },
+  { header: 'Image', class: 'services-more services-image', cell: (service) => <ImageCell service={service} /> },
   {
     header: 'Routes and ports',
     class: 'services-more services-addresses',
-    cell: (service) => <Addresses service={service} />,
+    cell: (service) => <AddressesCell service={service} />,
   },
-  { header: 'Stack', class: 'services-more services-short', cell: (service) => <Stack service={service} /> },
+  { header: 'Stack', class: 'services-more services-short', cell: (service) => <StackCell service={service} /> },
 ];
 
 /** Keeps the order of `services`. Render it inside a `Card` with `isFlush`. */
 export const ServiceTable = ({ services }: { services: readonly ServiceSummary[] }) => (
   <div class="services-table">
-    <Table label="Services" columns={COLUMNS} rows={services} keyOf={({ id }) => id} />
+    <DataTable label="Services" columns={COLUMNS} rows={services} getKey={({ id }) => id} />
   </div>
 );

@@ -4,15 +4,15 @@
  */
 import './waterfall.css';
 import type { Millis } from '../../../lib/clock.js';
-import type { Bar, Progress, Stage } from '../../protocol/services.js';
-import { param, setParams } from '../address.js';
+import type { WaterfallBar, ServiceRolloutProgress, TaskStage } from '../../protocol/services.js';
+import { getQueryParam, setQueryParams } from '../router.js';
 import { now } from '../link/time.js';
-import { Choice } from '../ui/button.js';
-import { countText } from '../ui/words.js';
-import { ENDS } from './ended.js';
-import { arrivalOf, startOf, ticksOf, tookText } from './ruler.js';
+import { SegmentedControl } from '../ui/button.js';
+import { formatCount } from '../ui/format.js';
+import { TERMINAL_STATUSES } from './ended.js';
+import { getArrivalTime, getBarStart, computeDurationTicks, formatElapsed } from './waterfall-scale.js';
 
-const STAGES: Record<Stage, readonly [word: string, meaning: string]> = {
+const STAGES: Record<TaskStage, readonly [word: string, meaning: string]> = {
   waiting: ['Waiting', 'For a node, an address or another service'],
   placed: ['Placed', 'Assigned to a node, which has not started on it yet'],
   pulling: ['Pulling', 'Its node gets the image, and creates the container'],
@@ -22,14 +22,14 @@ const STAGES: Record<Stage, readonly [word: string, meaning: string]> = {
   running: ['Running', 'It runs, and has passed its checks'],
 };
 
-export function Waterfall({ progress }: { progress: Progress }) {
+export function Waterfall({ progress }: { progress: ServiceRolloutProgress }) {
   const { bars, moreBars, since, until, of } = progress;
   const isJob = of === 'run';
-  const isAligned = param('bars') === 'aligned';
-  const present = until ?? Math.max(now.value, ...bars.map(({ spans }) => spans.at(-1)?.from ?? 0));
-  const lengths = bars.map((bar) => (arrivalOf(bar, isJob) ?? present) - startOf(bar));
-  const ticks = ticksOf(isAligned ? Math.max(...lengths) : present - since);
-  const whole = ticks.at(-1) ?? 1;
+  const isAligned = getQueryParam('bars') === 'aligned';
+  const endTime = until ?? Math.max(now.value, ...bars.map(({ spans }) => spans.at(-1)?.from ?? 0));
+  const durations = bars.map((bar) => (getArrivalTime(bar, isJob) ?? endTime) - getBarStart(bar));
+  const ticks = computeDurationTicks(isAligned ? Math.max(...durations) : endTime - since);
+  const axisLength = ticks.at(-1) ?? 1;
   return (
     <div class="waterfall">
       <ol aria-label="Time of each task">
@@ -38,37 +38,37 @@ export function Waterfall({ progress }: { progress: Progress }) {
             <span class="clip" title={bar.label}>
               {bar.label}
             </span>
-            <Track
+            <BarTrack
               bar={bar}
-              origin={isAligned ? startOf(bar) : since}
-              whole={whole}
-              present={present}
+              origin={isAligned ? getBarStart(bar) : since}
+              axisLength={axisLength}
+              endTime={endTime}
               steps={ticks.length - 1}
             />
-            <Result bar={bar} length={lengths[index] ?? 0} isJob={isJob} />
+            <BarResult bar={bar} length={durations[index] ?? 0} isJob={isJob} />
           </li>
         ))}
       </ol>
       <div class="waterfall-ruler soft" aria-hidden="true">
         {ticks.map((tick) => (
-          <span key={tick}>{tick === 0 ? 0 : tookText(tick)}</span>
+          <span key={tick}>{tick === 0 ? 0 : formatElapsed(tick)}</span>
         ))}
       </div>
       <Legend progress={progress} />
       {bars.length > 1 && (
         <div class="waterfall-foot">
           <p class="soft">
-            The times are averages of {countText(bars.length + moreBars, 'task')}
+            The times are averages of {formatCount(bars.length + moreBars, 'task')}
             {moreBars > 0 && `, of which ${bars.length} are shown`}.
           </p>
-          <Choice
+          <SegmentedControl
             label="Arrange the bars"
             value={isAligned ? 'aligned' : ''}
             options={[
               ['', 'In order'],
               ['aligned', 'Side by side'],
             ]}
-            onChange={(value) => setParams({ bars: value })}
+            onChange={(value) => setQueryParams({ bars: value })}
           />
         </div>
       )}
@@ -76,13 +76,13 @@ export function Waterfall({ progress }: { progress: Progress }) {
   );
 }
 
-function Track(props: { bar: Bar; origin: Millis; whole: Millis; present: Millis; steps: number }) {
-  const { bar, origin, whole, present, steps } = props;
-  const share = (time: Millis): number => 100 * Math.min(1, Math.max(0, (time - origin) / whole));
+function BarTrack(props: { bar: WaterfallBar; origin: Millis; axisLength: Millis; endTime: Millis; steps: number }) {
+  const { bar, origin, axisLength, endTime, steps } = props;
+  const toPercent = (time: Millis): number => 100 * Math.min(1, Math.max(0, (time - origin) / axisLength));
   const parts = bar.spans.map(({ stage, from, to }) => ({
     stage,
-    text: `${STAGES[stage][0]} ${tookText((to ?? present) - from)}`,
-    style: { left: `${share(from)}%`, width: `${share(to ?? present) - share(from)}%` },
+    text: `${STAGES[stage][0]} ${formatElapsed((to ?? endTime) - from)}`,
+    style: { left: `${toPercent(from)}%`, width: `${toPercent(to ?? endTime) - toPercent(from)}%` },
   }));
   return (
     <span
@@ -98,31 +98,33 @@ function Track(props: { bar: Bar; origin: Millis; whole: Millis; present: Millis
   );
 }
 
-function Result({ bar, length, isJob }: { bar: Bar; length: Millis; isJob: boolean }) {
+function BarResult({ bar, length, isJob }: { bar: WaterfallBar; length: Millis; isJob: boolean }) {
   const stage = bar.spans.at(-1)?.stage ?? 'waiting';
   if (bar.end === null)
-    return <span class="soft">{stage === 'running' && !isJob ? `Up in ${tookText(length)}` : STAGES[stage][0]}</span>;
-  const { tone, word } = ENDS[bar.end];
+    return (
+      <span class="soft">{stage === 'running' && !isJob ? `Up in ${formatElapsed(length)}` : STAGES[stage][0]}</span>
+    );
+  const { tone, word } = TERMINAL_STATUSES[bar.end];
   return (
     <span class="waterfall-end" data-tone={tone}>
-      {bar.end === 'done' && isJob ? `Done in ${tookText(length)}` : word}
+      {bar.end === 'done' && isJob ? `Done in ${formatElapsed(length)}` : word}
     </span>
   );
 }
 
-function Legend({ progress: { bars, means, of } }: { progress: Progress }) {
-  const seen = new Set([...bars.flatMap(({ spans }) => spans), ...means].map(({ stage }) => stage));
-  const stages = (Object.keys(STAGES) as Stage[]).filter((stage) => seen.has(stage));
+function Legend({ progress: { bars, means, of } }: { progress: ServiceRolloutProgress }) {
+  const usedStages = new Set([...bars.flatMap(({ spans }) => spans), ...means].map(({ stage }) => stage));
+  const stages = (Object.keys(STAGES) as TaskStage[]).filter((stage) => usedStages.has(stage));
   return (
     <ul class="waterfall-legend" aria-label="Stages, with their average time">
       {stages.map((stage) => {
         const [word, meaning] = STAGES[stage];
-        const mean = stage === 'running' && of !== 'run' ? undefined : means.find((each) => each.stage === stage);
+        const mean = stage === 'running' && of !== 'run' ? undefined : means.find((entry) => entry.stage === stage);
         return (
           <li key={stage} title={meaning}>
             <i data-stage={stage} />
             <span class="soft">{word}</span>
-            {mean && tookText(mean.span)}
+            {mean && formatElapsed(mean.span)}
           </li>
         );
       })}

@@ -3,42 +3,42 @@ import './shell.css';
 import { Lock, MapPinOff } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
-import { ActionHost } from '../actions/act.js';
-import { path } from '../address.js';
+import { ActionHost } from '../actions/action-button.js';
+import { currentPath } from '../router.js';
 import { isLoaded, outage } from '../link/cluster.js';
 import { hasRole, session } from '../link/connection.js';
 import { TerminalHost } from '../terminal/terminals.js';
 import { Button, LinkButton } from '../ui/button.js';
 import { View } from '../ui/layout.js';
-import { Empty, Loading } from '../ui/states.js';
-import { Banner, isOld } from './banner.js';
+import { EmptyState, Loading } from '../ui/states.js';
+import { StaleDataBanner, isDataStale } from './banner.js';
 import { FinderHost } from '../finder/finder.js';
-import { Gate } from './gate.js';
+import { SignInScreen } from './sign-in-screen.js';
 import { Navigation } from './navigation.js';
-import { placeAt } from './places.js';
-import { VerdictLine } from './verdict.js';
+import { matchViewRoute } from './view-routes.js';
+import { ProblemBar } from './problem-bar.js';
 
 export function App() {
   const main = useRef<HTMLElement>(null);
-  const isFirst = useRef(true);
+  const isFirstRender = useRef(true);
   // After a navigation, move the focus to the new view, for keyboard and screen reader users.
   useEffect(() => {
-    if (!isFirst.current) main.current?.focus({ preventScroll: true });
-    isFirst.current = false;
-  }, [path.value]);
-  if (!session.value) return <Gate />;
+    if (!isFirstRender.current) main.current?.focus({ preventScroll: true });
+    isFirstRender.current = false;
+  }, [currentPath.value]);
+  if (!session.value) return <SignInScreen />;
   return (
     <>
       <button type="button" class="skip button" onClick={() => main.current?.focus()}>
         <span>Skip to the content</span>
       </button>
       <Navigation />
-      <main ref={main} tabIndex={-1} class={isOld.value ? 'old' : undefined}>
-        <Banner />
-        <VerdictLine />
-        <Guarded key={path.value}>
+      <main ref={main} tabIndex={-1} class={isDataStale.value ? 'old' : undefined}>
+        <StaleDataBanner />
+        <ProblemBar />
+        <ErrorBoundary key={currentPath.value}>
           <CurrentView />
-        </Guarded>
+        </ErrorBoundary>
       </main>
       <FinderHost />
       <ActionHost />
@@ -48,47 +48,47 @@ export function App() {
 }
 
 function CurrentView() {
-  const found = placeAt(path.value);
-  if (!found)
+  const match = matchViewRoute(currentPath.value);
+  if (!match)
     return (
       <View title="Not found">
-        <Empty icon={MapPinOff} title="There is no view at this address">
+        <EmptyState icon={MapPinOff} title="There is no view at this address">
           <LinkButton href="/">Go to the start page</LinkButton>
-        </Empty>
+        </EmptyState>
       </View>
     );
-  const { place, name } = found;
-  if (place.needs && !hasRole(place.needs))
+  const { route, name } = match;
+  if (route.requiredRole && !hasRole(route.requiredRole))
     return (
-      <View title={place.title}>
-        <Empty icon={Lock} title={`This needs the role ${place.needs}`}>
+      <View title={route.title}>
+        <EmptyState icon={Lock} title={`This needs the role ${route.requiredRole}`}>
           You are signed in with the role {session.value?.role}.
-        </Empty>
+        </EmptyState>
       </View>
     );
   if (!isLoaded.value)
     return (
-      <View title={name ?? place.title}>
+      <View title={name ?? route.title}>
         {outage.value ? (
-          <Empty title="There is nothing to show yet">Retrying automatically.</Empty>
+          <EmptyState title="There is nothing to show yet">Retrying automatically.</EmptyState>
         ) : (
           <Loading lines={6} />
         )}
       </View>
     );
-  return place.detail && name !== undefined ? <place.detail name={name} /> : <place.view />;
+  return route.detail && name !== undefined ? <route.detail name={name} /> : <route.view />;
 }
 
 /** Catches an error in a view, so that the navigation keeps working. */
-function Guarded({ children }: { children: ComponentChildren }) {
+function ErrorBoundary({ children }: { children: ComponentChildren }) {
   const [error, reset] = useErrorBoundary((thrown) => reportError(thrown)) as [Error | undefined, () => void];
   if (!error) return <>{children}</>;
   return (
     <View title="Something went wrong">
-      <Empty title="This view has crashed. The cluster is not affected">
+      <EmptyState title="This view has crashed. The cluster is not affected">
         <pre class="output">{error.message}</pre>
         <Button onClick={reset}>Try again</Button>
-      </Empty>
+      </EmptyState>
     </View>
   );
 }

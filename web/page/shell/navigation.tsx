@@ -2,27 +2,27 @@
 import { LogOut, Menu, Moon, Search, Sun } from 'lucide-preact';
 import { useRef, useState } from 'preact/hooks';
 import { groupBy } from '../../../lib/group-by.js';
-import { path } from '../address.js';
+import { currentPath } from '../router.js';
 import { health } from '../link/cluster.js';
-import { endSignIn, hasRole, session } from '../link/connection.js';
-import { isDark, switchTheme } from '../style/theme.js';
+import { signOutAndReconnect, hasRole, session } from '../link/connection.js';
+import { isDark, toggleTheme } from '../style/theme.js';
 import { Button } from '../ui/button.js';
-import { toneOfTrouble } from '../ui/standing.js';
+import { getProblemTone } from '../ui/object-status.js';
 import { Notice } from '../ui/status.js';
-import { countText } from '../ui/words.js';
-import { isFinding } from '../finder/host.js';
+import { formatCount } from '../ui/format.js';
+import { isFinderOpen } from '../finder/host.js';
 import { Logo } from './logo.js';
-import { placeAt, PLACES, type Place } from './places.js';
+import { matchViewRoute, VIEW_ROUTES, type ViewRoute } from './view-routes.js';
 
 export function Navigation() {
-  const side = useRef<HTMLElement>(null);
-  const places = PLACES.filter(({ needs = 'view' }) => hasRole(needs));
+  const sidebar = useRef<HTMLElement>(null);
+  const routes = VIEW_ROUTES.filter(({ requiredRole = 'view' }) => hasRole(requiredRole));
   const closeAfterChoice = ({ target }: MouseEvent): void => {
-    if (target instanceof Element && target.closest('a, .find')) side.current?.togglePopover(false);
+    if (target instanceof Element && target.closest('a, .find')) sidebar.current?.togglePopover(false);
   };
   return (
     <>
-      <nav ref={side} id="side" class="side" popover="auto" aria-label="Views" onClick={closeAfterChoice}>
+      <nav ref={sidebar} id="side" class="side" popover="auto" aria-label="Views" onClick={closeAfterChoice}>
         <a class="brand" href="/">
           <Logo />
           swarm-ts
@@ -31,7 +31,7 @@ export function Navigation() {
           type="button"
           class="find"
           aria-keyshortcuts="Control+K Meta+K"
-          onClick={() => (isFinding.value = true)}
+          onClick={() => (isFinderOpen.value = true)}
         >
           <Search />
           Find
@@ -39,19 +39,19 @@ export function Navigation() {
             {/Mac/.test(navigator.userAgent) ? '⌘ K' : 'Ctrl K'}
           </kbd>
         </button>
-        {[...groupBy(places, ({ group }) => group)].map(([group, members]) => (
+        {[...groupBy(routes, ({ group }) => group)].map(([group, members]) => (
           <ul key={group}>
-            {members.map((place) => (
-              <li key={place.path}>
-                <Entry place={place} />
+            {members.map((route) => (
+              <li key={route.path}>
+                <NavLink route={route} />
               </li>
             ))}
           </ul>
         ))}
-        <User />
+        <UserMenu />
       </nav>
       <nav class="bar narrow-only" aria-label="Main views">
-        {places.map((place) => place.isMain && <Entry key={place.path} place={place} />)}
+        {routes.map((route) => route.isMain && <NavLink key={route.path} route={route} />)}
         <button type="button" class="entry" popoverTarget="side">
           <Menu />
           More
@@ -61,27 +61,31 @@ export function Navigation() {
   );
 }
 
-function Entry({ place }: { place: Place }) {
-  const troubles = place.path === '/' ? (health.value?.troubles ?? []) : [];
+function NavLink({ route }: { route: ViewRoute }) {
+  const problemGroups = route.path === '/' ? (health.value?.troubles ?? []) : [];
   return (
-    <a class="entry" href={place.path} aria-current={placeAt(path.value)?.place === place ? 'page' : undefined}>
-      <place.icon />
-      {place.title}
-      {troubles[0] && (
+    <a
+      class="entry"
+      href={route.path}
+      aria-current={matchViewRoute(currentPath.value)?.route === route ? 'page' : undefined}
+    >
+      <route.icon />
+      {route.title}
+      {problemGroups[0] && (
         <span
           class="count"
-          data-tone={toneOfTrouble(troubles[0])}
+          data-tone={getProblemTone(problemGroups[0])}
           role="img"
-          aria-label={countText(troubles.length, 'problem')}
+          aria-label={formatCount(problemGroups.length, 'problem')}
         >
-          {troubles.length}
+          {problemGroups.length}
         </span>
       )}
     </a>
   );
 }
 
-function User() {
+function UserMenu() {
   const [failure, setFailure] = useState<string>();
   const { name, role, host, version } = session.value ?? {};
   return (
@@ -95,12 +99,17 @@ function User() {
           </div>
         </div>
         <Button
-          look="quiet"
+          variant="quiet"
           icon={isDark.value ? Sun : Moon}
           label={isDark.value ? 'Use light colours' : 'Use dark colours'}
-          onClick={switchTheme}
+          onClick={toggleTheme}
         />
-        <Button look="quiet" icon={LogOut} label="Sign out" onClick={() => void endSignIn().then(setFailure)} />
+        <Button
+          variant="quiet"
+          icon={LogOut}
+          label="Sign out"
+          onClick={() => void signOutAndReconnect().then(setFailure)}
+        />
       </div>
     </div>
   );

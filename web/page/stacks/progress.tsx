@@ -4,22 +4,22 @@
  */
 import './stacks.css';
 import { parseTime } from '../../../lib/clock.js';
-import type { Revision, ServiceProgress } from '../../protocol/stacks.js';
-import { to } from '../address.js';
-import { useAnswer } from '../link/calls.js';
+import type { StackRevisionSummary, ServiceProgress } from '../../protocol/stacks.js';
+import { urls } from '../router.js';
+import { useServerCall } from '../link/calls.js';
 import { now } from '../link/time.js';
-import { Trials } from '../services/trials.js';
-import { byUrgency } from '../ui/standing.js';
-import { Answered } from '../ui/states.js';
+import { CanaryCards } from '../services/canary-cards.js';
+import { compareByUrgency } from '../ui/object-status.js';
+import { WithResponse } from '../ui/states.js';
 import { Meter, Notice, ToneIcon } from '../ui/status.js';
-import type { Standing } from '../ui/tone.js';
+import type { DisplayStatus } from '../ui/tone.js';
 import { Sentence } from '../ui/text.js';
-import { spanText } from '../ui/words.js';
-import { keyIn, originText } from './standing.js';
+import { formatShortDuration } from '../ui/format.js';
+import { stripStackPrefix, describeRevisionOrigin } from './stack-status.js';
 
 const SERVICES_MAX = 20;
 
-const PHASES: Record<ServiceProgress['phase'], Standing> = {
+const PHASE_STATUSES: Record<ServiceProgress['phase'], DisplayStatus> = {
   queued: { tone: 'idle', word: 'Not started' },
   waiting: { tone: 'busy', word: 'Under way' },
   awaits_promotion: { tone: 'busy', word: 'Waits for a promotion' },
@@ -29,7 +29,7 @@ const PHASES: Record<ServiceProgress['phase'], Standing> = {
 
 export function DeployProgress({ stack, revision: number }: { stack: string; revision: number }) {
   return (
-    <Answered answer={useAnswer('stack.progress', { stack, revision: number })}>
+    <WithResponse response={useServerCall('stack.progress', { stack, revision: number })}>
       {({ revision, services, rollback, obstacle, warnings }) => (
         <div class="column">
           <div role="status">
@@ -40,19 +40,21 @@ export function DeployProgress({ stack, revision: number }: { stack: string; rev
               <Sentence text={text} />
             </Notice>
           ))}
-          {services.length > 0 && <Services stack={stack} services={services} />}
-          {revision.isUnderWay && <Trials stack={stack} />}
+          {services.length > 0 && <ServiceProgressList stack={stack} services={services} />}
+          {revision.isUnderWay && <CanaryCards stack={stack} />}
           {rollback > 0 && <DeployProgress stack={stack} revision={rollback} />}
         </div>
       )}
-    </Answered>
+    </WithResponse>
   );
 }
 
-function Headline({ revision }: { revision: Revision }) {
+function Headline({ revision }: { revision: StackRevisionSummary }) {
   const { number, state, message, createdAt, endedAt } = revision;
-  const span = spanText(Math.max(1_000, (endedAt === '' ? now.value : parseTime(endedAt)) - parseTime(createdAt)));
-  const [tone, what] = (
+  const elapsed = formatShortDuration(
+    Math.max(1_000, (endedAt === '' ? now.value : parseTime(endedAt)) - parseTime(createdAt)),
+  );
+  const [tone, stateText] = (
     {
       applying: ['busy', 'is under way'],
       converging: ['busy', 'is under way'],
@@ -67,11 +69,11 @@ function Headline({ revision }: { revision: Revision }) {
     <Notice tone={tone}>
       <div class="row">
         <strong>
-          Revision {number} {what}
+          Revision {number} {stateText}
         </strong>
-        <span>{originText(revision)}</span>
+        <span>{describeRevisionOrigin(revision)}</span>
         <span class="push soft" aria-hidden={revision.isUnderWay}>
-          {span}
+          {elapsed}
         </span>
       </div>
       {message && (
@@ -84,22 +86,24 @@ function Headline({ revision }: { revision: Revision }) {
 }
 
 /** For a large stack, shows only the services that most need attention, in the order of the deploy. */
-function Services({ stack, services }: { stack: string; services: readonly ServiceProgress[] }) {
+function ServiceProgressList({ stack, services }: { stack: string; services: readonly ServiceProgress[] }) {
   const urgent = new Set(
-    services.toSorted((a, b) => byUrgency(PHASES[a.phase], PHASES[b.phase])).slice(0, SERVICES_MAX),
+    services
+      .toSorted((a, b) => compareByUrgency(PHASE_STATUSES[a.phase], PHASE_STATUSES[b.phase]))
+      .slice(0, SERVICES_MAX),
   );
-  const done = services.filter(({ phase }) => phase === 'done').length;
+  const doneCount = services.filter(({ phase }) => phase === 'done').length;
   return (
     <ul class="stacks-progress" aria-label="Services">
       {services
-        .filter((one) => urgent.has(one))
+        .filter((service) => urgent.has(service))
         .map(({ name, phase, text, share, remarks }, index) => (
           <li key={index}>
-            <ToneIcon tone={PHASES[phase].tone} />
-            <a class="name clip" href={to.service(name)}>
-              {keyIn(stack, name)}
+            <ToneIcon tone={PHASE_STATUSES[phase].tone} />
+            <a class="name clip" href={urls.service(name)}>
+              {stripStackPrefix(stack, name)}
             </a>
-            <Meter label={PHASES[phase].word} share={share} tone={PHASES[phase].tone} />
+            <Meter label={PHASE_STATUSES[phase].word} share={share} tone={PHASE_STATUSES[phase].tone} />
             <span class="soft small">{text}</span>
             {remarks.map((remark) => (
               <p key={remark} class="small">
@@ -111,7 +115,7 @@ function Services({ stack, services }: { stack: string; services: readonly Servi
       {services.length > urgent.size && (
         <li class="soft small">
           <p>
-            {done} of {services.length} services are done.
+            {doneCount} of {services.length} services are done.
           </p>
         </li>
       )}

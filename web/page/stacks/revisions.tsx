@@ -1,73 +1,82 @@
 /** Lists the revisions of a stack. A revision expands to show its differences, and a button to roll back to it. */
 import { ChevronRight, History, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { someOf } from '../../../lib/some-of.js';
-import type { ItemOf } from '../../protocol/calls.js';
-import type { Revision, ServiceChange } from '../../protocol/stacks.js';
-import { ActionButton } from '../actions/act.js';
-import { param, setParams } from '../address.js';
-import { useAnswer, type CallState } from '../link/calls.js';
-import { Choice } from '../ui/button.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import type { CallItem } from '../../protocol/calls.js';
+import type { StackRevisionSummary, StackServiceChange } from '../../protocol/stacks.js';
+import { ActionButton } from '../actions/action-button.js';
+import { getQueryParam, setQueryParams } from '../router.js';
+import { useServerCall, type CallState } from '../link/calls.js';
+import { SegmentedControl } from '../ui/button.js';
 import { Card } from '../ui/layout.js';
-import { Answered, Empty } from '../ui/states.js';
-import { Status, Tag } from '../ui/status.js';
-import { Ago, Differences, Sentence } from '../ui/text.js';
-import { countText } from '../ui/words.js';
-import { keyIn, originText, standingOfRevision } from './standing.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
+import { StatusBadge, Tag } from '../ui/status.js';
+import { RelativeTime, Differences, Sentence } from '../ui/text.js';
+import { formatCount } from '../ui/format.js';
+import { stripStackPrefix, describeRevisionOrigin, getStackRevisionStatus } from './stack-status.js';
 
 const NAMED_MAX = 3;
 const VERBS = { update: 'changes', create: 'adds', remove: 'removes' } as const;
 
-export function Revisions({ stack, history }: { stack: string; history: CallState<ItemOf<'stack.revisions'>> }) {
+export function StackRevisionsCard({
+  stack,
+  history,
+}: {
+  stack: string;
+  history: CallState<CallItem<'stack.revisions'>>;
+}) {
   const last = history.data?.revisions[0]?.number;
-  const { data: changes } = useAnswer('stack.changes', last === undefined ? null : { stack, last }, { keep: true });
+  const { data: changes } = useServerCall('stack.changes', last === undefined ? null : { stack, last }, { keep: true });
   return (
     <Card title="Revisions" isFlush>
-      <Answered answer={history}>
+      <WithResponse response={history}>
         {({ revisions, unavailable }) =>
           revisions.length === 0 ? (
-            <Empty icon={History} title="No revisions yet">
+            <EmptyState icon={History} title="No revisions yet">
               <p>
                 <Sentence text={unavailable || 'the history begins with the next deploy that changes something'} />
               </p>
-            </Empty>
+            </EmptyState>
           ) : (
             <ul class="stacks-revisions">
               {revisions.map((revision) => (
-                <Item
+                <RevisionItem
                   key={revision.number}
                   stack={stack}
                   revision={revision}
                   changes={changes?.find(({ number }) => number === revision.number)?.changes}
-                  hasBefore={revision.number === 1 || revisions.some(({ number }) => number === revision.number - 1)}
+                  hasPrevious={revision.number === 1 || revisions.some(({ number }) => number === revision.number - 1)}
                   isLast={revision.number === last}
                 />
               ))}
             </ul>
           )
         }
-      </Answered>
+      </WithResponse>
     </Card>
   );
 }
 
-interface ItemProps {
+interface RevisionItemProps {
   stack: string;
-  revision: Revision;
+  revision: StackRevisionSummary;
   /** Whether the state before this revision is known, so that the two can be compared. */
-  hasBefore: boolean;
+  hasPrevious: boolean;
   isLast: boolean;
 }
 
-function Item({ changes, ...props }: ItemProps & { changes: readonly ServiceChange[] | undefined }) {
+function RevisionItem({
+  changes,
+  ...props
+}: RevisionItemProps & { changes: readonly StackServiceChange[] | undefined }) {
   const { stack, revision } = props;
-  const isOpen = param('revision') === String(revision.number);
+  const isOpen = getQueryParam('revision') === String(revision.number);
   return (
     <li>
       <button
         type="button"
         aria-expanded={isOpen}
-        onClick={() => setParams({ revision: isOpen ? '' : revision.number })}
+        onClick={() => setQueryParams({ revision: isOpen ? '' : revision.number })}
       >
         <ChevronRight />
         <span class="stacks-number">
@@ -75,13 +84,13 @@ function Item({ changes, ...props }: ItemProps & { changes: readonly ServiceChan
           {revision.number}
         </span>
         <span class="clip" title={revision.name}>
-          {revision.name || originText(revision)}
+          {revision.name || describeRevisionOrigin(revision)}
         </span>
-        <Status {...standingOfRevision(revision)} />
+        <StatusBadge {...getStackRevisionStatus(revision)} />
         <span class="stacks-summary soft small clip">
-          {revision.name && `${originText(revision)}, `}
-          <Ago time={revision.createdAt} />
-          {changes && ` · ${changesText(stack, changes)}`}
+          {revision.name && `${describeRevisionOrigin(revision)}, `}
+          <RelativeTime time={revision.createdAt} />
+          {changes && ` · ${describeChanges(stack, changes)}`}
         </span>
         {revision.state === 'faulty' && !isOpen && (
           <span class="stacks-summary small">
@@ -89,39 +98,44 @@ function Item({ changes, ...props }: ItemProps & { changes: readonly ServiceChan
           </span>
         )}
       </button>
-      {isOpen && <Opened {...props} />}
+      {isOpen && <RevisionDetails {...props} />}
     </li>
   );
 }
 
 /** Returns "changes web, api; adds cache". */
-function changesText(stack: string, changes: readonly ServiceChange[]): string {
+function describeChanges(stack: string, changes: readonly StackServiceChange[]): string {
   const parts = Object.entries(VERBS).flatMap(([verb, word]) => {
-    const names = changes.filter((one) => one.verb === verb).map(({ name }) => keyIn(stack, name));
-    return names.length === 0 ? [] : `${word} ${someOf(names, NAMED_MAX)}`;
+    const names = changes.filter((change) => change.verb === verb).map(({ name }) => stripStackPrefix(stack, name));
+    return names.length === 0 ? [] : `${word} ${formatShortList(names, NAMED_MAX)}`;
   });
   return parts.join('; ') || 'no differences';
 }
 
-function Opened({ stack, revision: { number, message }, hasBefore, isLast }: ItemProps) {
-  const [isSince, setSince] = useState(!hasBefore);
-  const diff = useAnswer(
+function RevisionDetails({ stack, revision: { number, message }, hasPrevious, isLast }: RevisionItemProps) {
+  const [comparesWithCurrent, setComparesWithCurrent] = useState(!hasPrevious);
+  const diff = useServerCall(
     'stack.diff',
-    isSince ? { stack, from: number, to: null } : { stack, from: number - 1, to: number },
+    comparesWithCurrent ? { stack, from: number, to: null } : { stack, from: number - 1, to: number },
   );
-  const sides = [...(hasBefore ? [[false, 'What it changed'] as const] : []), [true, 'Changed since'] as const];
+  const comparisons = [...(hasPrevious ? [[false, 'What it changed'] as const] : []), [true, 'Changed since'] as const];
   return (
     <div class="stacks-opened column">
       {message && <pre class="output">{message}</pre>}
       <div class="row">
-        <Choice label="Differences" value={isSince} options={sides} onChange={setSince} />
+        <SegmentedControl
+          label="Differences"
+          value={comparesWithCurrent}
+          options={comparisons}
+          onChange={setComparesWithCurrent}
+        />
         {!isLast && (
           <ActionButton icon={Undo2} action={{ kind: 'roll-back-stack', stack, revision: number }}>
             Return to this one
           </ActionButton>
         )}
       </div>
-      <Answered answer={diff} lines={2}>
+      <WithResponse response={diff} lines={2}>
         {(services) =>
           services.length === 0 ? (
             <p class="soft">No differences.</p>
@@ -129,23 +143,23 @@ function Opened({ stack, revision: { number, message }, hasBefore, isLast }: Ite
             services.map((service) => <ServiceDiff key={service.name} stack={stack} {...service} />)
           )
         }
-      </Answered>
+      </WithResponse>
     </div>
   );
 }
 
-function ServiceDiff({ stack, verb, name, differences }: ItemOf<'stack.diff'>[number] & { stack: string }) {
+function ServiceDiff({ stack, verb, name, differences }: CallItem<'stack.diff'>[number] & { stack: string }) {
   const [isOpen, setOpen] = useState(false);
   return (
     <div class="column tight">
       <div class="row">
-        <span class="name">{keyIn(stack, name)}</span>
+        <span class="name">{stripStackPrefix(stack, name)}</span>
         {verb !== 'update' && <Tag>{verb === 'create' ? 'added' : 'removed'}</Tag>}
       </div>
       {verb === 'update' && <Differences differences={differences} />}
       {verb === 'create' && (
         <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-          <summary class="soft small">{countText(differences.length, 'setting')}</summary>
+          <summary class="soft small">{formatCount(differences.length, 'setting')}</summary>
           {isOpen && <Differences differences={differences} />}
         </details>
       )}

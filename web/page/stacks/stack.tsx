@@ -2,82 +2,84 @@
 import './stacks.css';
 import { BadgeCheck, Layers, ScrollText, Undo2, Upload } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
-import { ActionButton } from '../actions/act.js';
-import { to } from '../address.js';
-import { StackBackups } from '../backup-sets/of-stack.js';
-import { SetsUnderWay } from '../backup-sets/operations.js';
+import { ActionButton } from '../actions/action-button.js';
+import { urls } from '../router.js';
+import { StackBackups } from '../backup-sets/stack-backups.js';
+import { RunningSetOperations } from '../backup-sets/operations.js';
 import { UsageCard } from '../charts/usage.js';
-import { useAnswer } from '../link/calls.js';
+import { useServerCall } from '../link/calls.js';
 import { isLoaded, services } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
-import { Trials } from '../services/trials.js';
-import { RecentCard } from '../story/recent.js';
+import { CanaryCards } from '../services/canary-cards.js';
+import { RecentEventsCard } from '../story/recent.js';
 import { LinkButton } from '../ui/button.js';
 import { Card, View } from '../ui/layout.js';
-import { Empty, Loading } from '../ui/states.js';
-import { Status } from '../ui/status.js';
-import { Ago } from '../ui/text.js';
-import { Troubles } from '../ui/troubles.js';
-import { countText } from '../ui/words.js';
+import { EmptyState, Loading } from '../ui/states.js';
+import { StatusBadge } from '../ui/status.js';
+import { RelativeTime } from '../ui/text.js';
+import { ProblemCards } from '../ui/problem-cards.js';
+import { formatCount } from '../ui/format.js';
 import { DeployProgress } from './progress.js';
-import { Revisions } from './revisions.js';
-import { standingOfStack, tasksText, troublesOfStack } from './standing.js';
-import { Tiers } from './tiers.js';
-import { Variables } from './variables.js';
+import { StackRevisionsCard } from './revisions.js';
+import { getStackStatus, formatTaskCount, listStackProblemGroups } from './stack-status.js';
+import { ServiceTiersCard } from './tiers.js';
+import { StackVariablesCard } from './variables.js';
 
-const TRAIL = [['Stacks', '/stacks']] as const;
+const BREADCRUMBS = [['Stacks', '/stacks']] as const;
 
 export function StackView({ name }: { name: string }) {
-  const history = useAnswer('stack.revisions', { stack: name });
-  const members = services.all().filter(({ stack }) => stack === name);
+  const history = useServerCall('stack.revisions', { stack: name });
+  const members = services.list().filter(({ stack }) => stack === name);
   const { revisions = [] } = history.data ?? {};
-  const [last] = revisions;
+  const [lastRevision] = revisions;
   // A stack without services may be in the middle of a restore, which removes all services before it recreates them.
   const hasBackups =
-    members.length > 0 ? members.some((one) => one.hasStackBackup) : isLoaded.value && last !== undefined;
-  const backups = useAnswer('sets.status', hasBackups ? { stack: name } : null);
-  if (members.length === 0 && !last) {
-    const isKnown = isLoaded.value && (history.data ?? history.failure) !== undefined;
+    members.length > 0
+      ? members.some((service) => service.hasStackBackup)
+      : isLoaded.value && lastRevision !== undefined;
+  const backups = useServerCall('sets.status', hasBackups ? { stack: name } : null);
+  if (members.length === 0 && !lastRevision) {
+    const isLoadingDone = isLoaded.value && (history.data ?? history.failure) !== undefined;
     return (
-      <View title={name} trail={TRAIL}>
-        <Card>{isKnown ? <Missing name={name} /> : <Loading />}</Card>
+      <View title={name} breadcrumbs={BREADCRUMBS}>
+        <Card>{isLoadingDone ? <StackNotFound name={name} /> : <Loading />}</Card>
       </View>
     );
   }
   return (
     <View
       title={name}
-      trail={TRAIL}
-      status={<Status {...standingOfStack(name, members, last)} />}
-      about={
+      breadcrumbs={BREADCRUMBS}
+      status={<StatusBadge {...getStackStatus(name, members, lastRevision)} />}
+      subtitle={
         <>
-          <span>{countText(members.length, 'service')}</span>
-          <span>{tasksText(members)}</span>
-          {last && (
+          <span>{formatCount(members.length, 'service')}</span>
+          <span>{formatTaskCount(members)}</span>
+          {lastRevision && (
             <span>
-              Revision {last.number}, <Ago time={last.createdAt} />
+              Revision {lastRevision.number}, <RelativeTime time={lastRevision.createdAt} />
             </span>
           )}
         </>
       }
-      actions={<Actions name={name} members={members} hasPast={revisions.length > 1} />}
+      actions={<Actions name={name} members={members} hasEarlierRevision={revisions.length > 1} />}
     >
-      <Troubles troubles={troublesOfStack(name, members)} />
-      <SetsUnderWay operations={backups.data?.underWay ?? []} />
-      {last?.isUnderWay ? (
+      <ProblemCards groups={listStackProblemGroups(name, members)} />
+      <RunningSetOperations operations={backups.data?.underWay ?? []} />
+      {lastRevision?.isUnderWay ? (
         <Card>
-          <DeployProgress stack={name} revision={last.number} />
+          <DeployProgress stack={name} revision={lastRevision.number} />
         </Card>
       ) : (
-        <Trials stack={name} />
+        <CanaryCards stack={name} />
       )}
-      <Tiers stack={name} />
+      <ServiceTiersCard stack={name} />
       <UsageCard kind="stack" name={name} />
-      <Variables stack={name} />
+      <StackVariablesCard stack={name} />
       {hasBackups && <StackBackups key={name} stack={name} status={backups} />}
       <div class="columns">
-        <Revisions stack={name} history={history} />
-        <RecentCard title="What happened" subject={name} most={8} />
+        <StackRevisionsCard stack={name} history={history} />
+        <RecentEventsCard title="What happened" subject={name} maxEvents={8} />
       </div>
     </View>
   );
@@ -86,36 +88,36 @@ export function StackView({ name }: { name: string }) {
 interface ActionsProps {
   name: string;
   members: readonly ServiceSummary[];
-  hasPast: boolean;
+  hasEarlierRevision: boolean;
 }
 
-const Actions = ({ name, members, hasPast }: ActionsProps) => (
+const Actions = ({ name, members, hasEarlierRevision }: ActionsProps) => (
   <>
-    <LinkButton icon={ScrollText} href={to.logs({ stack: name })}>
+    <LinkButton icon={ScrollText} href={urls.logs({ stack: name })}>
       Logs
     </LinkButton>
-    {hasPast && (
+    {hasEarlierRevision && (
       <ActionButton icon={Undo2} action={{ kind: 'roll-back-stack', stack: name }}>
         Roll back
       </ActionButton>
     )}
     {hasRole('deploy') && (
-      <LinkButton icon={Upload} href={to.deploy({ stack: name })}>
+      <LinkButton icon={Upload} href={urls.deploy({ stack: name })}>
         Deploy
       </LinkButton>
     )}
     {members.filter(({ activity }) => activity === 'canary').length > 1 && (
-      <ActionButton look="primary" icon={BadgeCheck} action={{ kind: 'promote-stack', stack: name }}>
+      <ActionButton variant="primary" icon={BadgeCheck} action={{ kind: 'promote-stack', stack: name }}>
         Promote all
       </ActionButton>
     )}
   </>
 );
 
-const Missing = ({ name }: { name: string }) => (
-  <Empty icon={Layers} title="There is no such stack">
+const StackNotFound = ({ name }: { name: string }) => (
+  <EmptyState icon={Layers} title="There is no such stack">
     <p>It was removed, or has not been deployed yet.</p>
-    {hasRole('deploy') && <LinkButton href={to.deploy({ stack: name })}>Deploy it</LinkButton>}
-    <LinkButton href={to.backupSets({ q: name })}>Find its backup sets</LinkButton>
-  </Empty>
+    {hasRole('deploy') && <LinkButton href={urls.deploy({ stack: name })}>Deploy it</LinkButton>}
+    <LinkButton href={urls.backupSets({ q: name })}>Find its backup sets</LinkButton>
+  </EmptyState>
 );

@@ -2,58 +2,58 @@
 import './stacks.css';
 import { Layers, Upload } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';
-import { naturalOrder } from '../../../lib/human.js';
+import { compareNaturally } from '../../../lib/human.js';
 import type { ServiceSummary } from '../../protocol/picture.js';
-import type { Revision } from '../../protocol/stacks.js';
-import { param, to } from '../address.js';
-import { useAnswer } from '../link/calls.js';
-import { isLoaded, services, tasksOfService } from '../link/cluster.js';
+import type { StackRevisionSummary } from '../../protocol/stacks.js';
+import { getQueryParam, urls } from '../router.js';
+import { useServerCall } from '../link/calls.js';
+import { isLoaded, services, listServiceTasks } from '../link/cluster.js';
 import { hasRole } from '../link/connection.js';
 import { LinkButton } from '../ui/button.js';
-import { Cells } from '../ui/cells.js';
+import { TaskCells } from '../ui/cells.js';
 import { Card, View } from '../ui/layout.js';
-import { Empty, Loading } from '../ui/states.js';
-import { Status } from '../ui/status.js';
-import { Filter, matches, Table, type Column } from '../ui/table.js';
-import { Ago, Command } from '../ui/text.js';
-import { originText, standingOfRevision, standingOfStack, tasksText } from './standing.js';
+import { EmptyState, Loading } from '../ui/states.js';
+import { StatusBadge } from '../ui/status.js';
+import { FilterInput, matchesFilter, DataTable, type DataTableColumn } from '../ui/table.js';
+import { RelativeTime, CopyableCommand } from '../ui/text.js';
+import { describeRevisionOrigin, getStackRevisionStatus, getStackStatus, formatTaskCount } from './stack-status.js';
 
-interface Row {
+interface StackRow {
   name: string;
   /** The stack's services. */
   members: ServiceSummary[];
   /** The stack's latest revision. */
-  last: Revision | undefined;
+  last: StackRevisionSummary | undefined;
 }
 
-const COLUMNS: Column<Row>[] = [
+const COLUMNS: DataTableColumn<StackRow>[] = [
   {
     header: 'Stack',
     cell: ({ name }) => (
-      <a class="name" href={to.stack(name)}>
+      <a class="name" href={urls.stack(name)}>
         {name}
       </a>
     ),
   },
-  { header: 'State', cell: ({ name, members, last }) => <Status {...standingOfStack(name, members, last)} /> },
+  { header: 'State', cell: ({ name, members, last }) => <StatusBadge {...getStackStatus(name, members, last)} /> },
   { header: 'Services', class: 'number wide-only', cell: ({ members }) => members.length },
-  { header: 'Tasks', class: 'stacks-tasks', cell: ({ members }) => <Tasks members={members} /> },
+  { header: 'Tasks', class: 'stacks-tasks', cell: ({ members }) => <TasksCell members={members} /> },
   { header: 'Last deploy', class: 'stacks-last wide-only', cell: ({ last }) => last && <LastDeploy last={last} /> },
 ];
 
 export function StacksView() {
-  const lasts = new Map(useAnswer('stacks.last', {}).data?.map((last) => [last.stack, last]));
-  const all = [...groupBy(services.all(), ({ stack }) => stack)]
-    .flatMap(([name, members]) => (name === '' ? [] : { name, members, last: lasts.get(name) }))
-    .sort((a, b) => naturalOrder(a.name, b.name));
-  const rows = all.filter(({ name }) => matches(param('q'), name));
+  const lastRevisions = new Map(useServerCall('stacks.last', {}).data?.map((last) => [last.stack, last]));
+  const stacks = [...groupBy(services.list(), ({ stack }) => stack)]
+    .flatMap(([name, members]) => (name === '' ? [] : { name, members, last: lastRevisions.get(name) }))
+    .sort((a, b) => compareNaturally(a.name, b.name));
+  const rows = stacks.filter(({ name }) => matchesFilter(getQueryParam('q'), name));
   return (
     <View
       title="Stacks"
       actions={
-        all.length > 0 && (
+        stacks.length > 0 && (
           <>
-            <Filter label="Filter stacks" />
+            <FilterInput label="Filter stacks" />
             <DeployButton />
           </>
         )
@@ -62,17 +62,17 @@ export function StacksView() {
       <Card isFlush>
         {!isLoaded.value ? (
           <Loading />
-        ) : all.length === 0 ? (
-          <Empty icon={Layers} title="No stacks yet">
+        ) : stacks.length === 0 ? (
+          <EmptyState icon={Layers} title="No stacks yet">
             <p>A stack is a group of services, with their networks, volumes and secrets, from a Compose file.</p>
             <DeployButton />
-            <Command text="swarm stack deploy -c compose.yml NAME" />
-            {hasRole('admin') && <LinkButton href={to.backupSets()}>Restore from a backup set</LinkButton>}
-          </Empty>
+            <CopyableCommand text="swarm stack deploy -c compose.yml NAME" />
+            {hasRole('admin') && <LinkButton href={urls.backupSets()}>Restore from a backup set</LinkButton>}
+          </EmptyState>
         ) : rows.length === 0 ? (
-          <Empty title="No stack matches the filter" />
+          <EmptyState title="No stack matches the filter" />
         ) : (
-          <Table label="Stacks" columns={COLUMNS} rows={rows} keyOf={({ name }) => name} most={50} />
+          <DataTable label="Stacks" columns={COLUMNS} rows={rows} getKey={({ name }) => name} pageSize={50} />
         )}
       </Card>
     </View>
@@ -81,25 +81,25 @@ export function StacksView() {
 
 const DeployButton = () =>
   hasRole('deploy') ? (
-    <LinkButton look="primary" icon={Upload} href={to.deploy()}>
+    <LinkButton variant="primary" icon={Upload} href={urls.deploy()}>
       Deploy a stack
     </LinkButton>
   ) : null;
 
-const Tasks = ({ members }: Pick<Row, 'members'>) => (
+const TasksCell = ({ members }: Pick<StackRow, 'members'>) => (
   <span class="row">
     <span class="wide-only">
-      <Cells tasks={members.flatMap(({ id }) => tasksOfService(id))} most={10} />
+      <TaskCells tasks={members.flatMap(({ id }) => listServiceTasks(id))} maxCells={10} />
     </span>
-    <span class="soft small">{tasksText(members)}</span>
+    <span class="soft small">{formatTaskCount(members)}</span>
   </span>
 );
 
-const LastDeploy = ({ last }: { last: Revision }) => (
+const LastDeploy = ({ last }: { last: StackRevisionSummary }) => (
   <span class="row small">
     <span class="soft">
-      {originText(last)}, <Ago time={last.createdAt} />
+      {describeRevisionOrigin(last)}, <RelativeTime time={last.createdAt} />
     </span>
-    {!last.isUnderWay && last.state !== 'succeeded' && <Status {...standingOfRevision(last)} />}
+    {!last.isUnderWay && last.state !== 'succeeded' && <StatusBadge {...getStackRevisionStatus(last)} />}
   </span>
 );

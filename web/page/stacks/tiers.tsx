@@ -5,72 +5,72 @@
 import { useSignal, type Signal } from '@preact/signals';
 import { CornerLeftUp, FileCog, Globe, HardDrive, KeyRound, Network, type LucideIcon } from 'lucide-preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { Member } from '../../protocol/stacks.js';
-import { to } from '../address.js';
-import { useAnswer } from '../link/calls.js';
-import { serviceNamed, tasksOfService } from '../link/cluster.js';
+import type { StackMemberSummary } from '../../protocol/stacks.js';
+import { urls } from '../router.js';
+import { useServerCall } from '../link/calls.js';
+import { findServiceByName, listServiceTasks } from '../link/cluster.js';
 import { Button } from '../ui/button.js';
-import { Cells } from '../ui/cells.js';
+import { TaskCells } from '../ui/cells.js';
 import { Card } from '../ui/layout.js';
-import { standingOfService } from '../ui/standing.js';
-import { Answered, Empty } from '../ui/states.js';
-import { Status } from '../ui/status.js';
-import { keyIn } from './standing.js';
+import { getServiceStatus } from '../ui/object-status.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
+import { StatusBadge } from '../ui/status.js';
+import { stripStackPrefix } from './stack-status.js';
 
 /** How many services of a tier are shown at first. More are shown on request. */
 const MEMBERS_MAX = 24;
 const ACROSS_MAX = 4;
-const UNTIL = { started: '', healthy: ' (healthy)', completed: ' (completed)' };
+const CONDITION_SUFFIXES = { started: '', healthy: ' (healthy)', completed: ' (completed)' };
 
-interface Shared {
+interface TierContext {
   stack: string;
   /** Network names by id. */
   networks: ReadonlyMap<string, string>;
-  pointed: Signal<Member | undefined>;
+  hovered: Signal<StackMemberSummary | undefined>;
 }
 
-export function Tiers({ stack }: { stack: string }) {
-  const answer = useAnswer('stack.tiers', { stack });
-  const { data: listed } = useAnswer('networks', {});
-  const networks = useMemo(() => new Map(listed?.map(({ id, name }) => [id, name])), [listed]);
-  const pointed = useSignal<Member | undefined>(undefined);
+export function ServiceTiersCard({ stack }: { stack: string }) {
+  const response = useServerCall('stack.tiers', { stack });
+  const { data: networkList } = useServerCall('networks', {});
+  const networks = useMemo(() => new Map(networkList?.map(({ id, name }) => [id, name])), [networkList]);
+  const hovered = useSignal<StackMemberSummary | undefined>(undefined);
   return (
     <Card title="Services">
-      <Answered answer={answer} lines={5}>
+      <WithResponse response={response} lines={5}>
         {(tiers) =>
           tiers.length === 0 ? (
-            <Empty title="This stack has no services at present" />
+            <EmptyState title="This stack has no services at present" />
           ) : (
-            <ol class="stacks-tiers" data-across={fitAcross(tiers) || undefined}>
+            <ol class="stacks-tiers" data-across={fitsSideBySide(tiers) || undefined}>
               {tiers.map((members, index) => (
                 <li key={index}>
                   {tiers.length > 1 && <h3>{index === 0 ? 'First' : 'Then'}</h3>}
-                  <Tier members={members} stack={stack} networks={networks} pointed={pointed} />
+                  <Tier members={members} stack={stack} networks={networks} hovered={hovered} />
                 </li>
               ))}
             </ol>
           )
         }
-      </Answered>
+      </WithResponse>
     </Card>
   );
 }
 
 /** In a wide window, a few small tiers are shown side by side. */
-const fitAcross = (tiers: readonly Member[][]): boolean =>
+const fitsSideBySide = (tiers: readonly StackMemberSummary[][]): boolean =>
   tiers.length > 1 && tiers.length <= ACROSS_MAX && tiers.every(({ length }) => length <= ACROSS_MAX);
 
-function Tier({ members, ...shared }: Shared & { members: readonly Member[] }) {
-  const [most, setMost] = useState(MEMBERS_MAX);
+function Tier({ members, ...shared }: TierContext & { members: readonly StackMemberSummary[] }) {
+  const [maxShown, setMaxShown] = useState(MEMBERS_MAX);
   return (
     <ul class="stacks-tier">
-      {members.slice(0, most).map((member) => (
-        <Tile key={member.name} member={member} {...shared} />
+      {members.slice(0, maxShown).map((member) => (
+        <ServiceTile key={member.name} member={member} {...shared} />
       ))}
-      {members.length > most && (
+      {members.length > maxShown && (
         <li class="stacks-more">
-          <Button look="quiet" onClick={() => setMost(most + MEMBERS_MAX)}>
-            Show more of the remaining {members.length - most}
+          <Button variant="quiet" onClick={() => setMaxShown(maxShown + MEMBERS_MAX)}>
+            Show more of the remaining {members.length - maxShown}
           </Button>
         </li>
       )}
@@ -78,84 +78,92 @@ function Tier({ members, ...shared }: Shared & { members: readonly Member[] }) {
   );
 }
 
-function Tile({ member, stack, networks, pointed }: Shared & { member: Member }) {
-  const service = serviceNamed(member.name);
+function ServiceTile({ member, stack, networks, hovered }: TierContext & { member: StackMemberSummary }) {
+  const service = findServiceByName(member.name);
   if (!service) return null;
-  const standing = standingOfService(service);
-  const key = (name: string): string => keyIn(stack, name);
-  const [point, leave] = [() => (pointed.value = member), () => (pointed.value = undefined)];
-  const networkOf = (id: string): Part[] => {
+  const status = getServiceStatus(service);
+  const shortenName = (name: string): string => stripStackPrefix(stack, name);
+  const [handleEnter, handleLeave] = [() => (hovered.value = member), () => (hovered.value = undefined)];
+  const toNetworkItems = (id: string): TileItem[] => {
     const name = networks.get(id);
-    return name === undefined ? [] : [{ text: key(name), href: to.network(name) }];
+    return name === undefined ? [] : [{ text: shortenName(name), href: urls.network(name) }];
   };
   return (
     <li
       class="stacks-tile"
-      data-tone={standing.tone}
-      data-needed={pointed.value?.waitsFor.some((one) => one.service === member.name) || undefined}
-      onPointerEnter={point}
-      onPointerLeave={leave}
-      onFocusIn={point}
-      onFocusOut={leave}
+      data-tone={status.tone}
+      data-needed={hovered.value?.waitsFor.some((dependency) => dependency.service === member.name) || undefined}
+      onPointerEnter={handleEnter}
+      onPointerLeave={handleLeave}
+      onFocusIn={handleEnter}
+      onFocusOut={handleLeave}
     >
       <div class="stacks-tile-head">
-        <a class="name clip" href={to.service(member.name)} title={member.name}>
-          {key(member.name)}
+        <a class="name clip" href={urls.service(member.name)} title={member.name}>
+          {shortenName(member.name)}
         </a>
-        <Status {...standing} />
+        <StatusBadge {...status} />
       </div>
       <div class="stacks-tile-head">
         <span class="code soft small clip" title={service.image}>
           {service.image}
         </span>
-        <Cells tasks={tasksOfService(service.id)} most={8} />
+        <TaskCells tasks={listServiceTasks(service.id)} maxCells={8} />
       </div>
       <dl class="stacks-parts">
-        <Parts
+        <TileItemList
           icon={CornerLeftUp}
           title="Waits for"
-          parts={member.waitsFor.map((one) => ({
-            text: key(one.service) + UNTIL[one.condition],
-            href: to.service(one.service),
+          items={member.waitsFor.map((dependency) => ({
+            text: shortenName(dependency.service) + CONDITION_SUFFIXES[dependency.condition],
+            href: urls.service(dependency.service),
           }))}
         />
-        <Parts icon={Globe} title="Ports" parts={service.ports.map((text) => ({ text }))} />
-        <Parts
+        <TileItemList icon={Globe} title="Ports" items={service.ports.map((text) => ({ text }))} />
+        <TileItemList
           icon={Network}
           title="Networks"
-          parts={[...member.networks.flatMap(networkOf), ...member.engineNetworks.map((text) => ({ text }))]}
+          items={[...member.networks.flatMap(toNetworkItems), ...member.engineNetworks.map((text) => ({ text }))]}
         />
-        <Parts
+        <TileItemList
           icon={HardDrive}
           title="Volumes"
-          parts={member.volumes.map(({ name, isTracked }) => ({
-            text: key(name),
-            ...(isTracked && { href: to.volume(name) }),
+          items={member.volumes.map(({ name, isTracked }) => ({
+            text: shortenName(name),
+            ...(isTracked && { href: urls.volume(name) }),
           }))}
         />
-        <Parts icon={KeyRound} title="Secrets" parts={member.secrets.map((name) => ({ text: key(name) }))} />
-        <Parts icon={FileCog} title="Configs" parts={member.configs.map((name) => ({ text: key(name) }))} />
+        <TileItemList
+          icon={KeyRound}
+          title="Secrets"
+          items={member.secrets.map((name) => ({ text: shortenName(name) }))}
+        />
+        <TileItemList
+          icon={FileCog}
+          title="Configs"
+          items={member.configs.map((name) => ({ text: shortenName(name) }))}
+        />
       </dl>
     </li>
   );
 }
 
-interface Part {
+interface TileItem {
   text: string;
   href?: string;
 }
 
-const PARTS_MAX = 6;
+const TILE_ITEMS_MAX = 6;
 
-const Parts = ({ icon: Icon, title, parts }: { icon: LucideIcon; title: string; parts: readonly Part[] }) =>
-  parts.length === 0 ? null : (
+const TileItemList = ({ icon: Icon, title, items }: { icon: LucideIcon; title: string; items: readonly TileItem[] }) =>
+  items.length === 0 ? null : (
     <div>
       <dt>
         <Icon />
         {title}
       </dt>
       <dd>
-        {parts.slice(0, PARTS_MAX).map(({ text, href }) =>
+        {items.slice(0, TILE_ITEMS_MAX).map(({ text, href }) =>
           href === undefined ? (
             <bdi key={text}>{text}</bdi>
           ) : (
@@ -164,7 +172,7 @@ const Parts = ({ icon: Icon, title, parts }: { icon: LucideIcon; title: string; 
             </a>
           ),
         )}
-        {parts.length > PARTS_MAX && <span class="soft">and {parts.length - PARTS_MAX} more</span>}
+        {items.length > TILE_ITEMS_MAX && <span class="soft">and {items.length - TILE_ITEMS_MAX} more</span>}
       </dd>
     </div>
   );

@@ -1,37 +1,37 @@
 /** The card with the variables that the cluster stores for a stack. The value of a sealed variable is never shown. */
 import { Plus } from 'lucide-preact';
-import type { VariableStanding } from '../../../model/variables/standing.js';
-import { ActionButton } from '../actions/act.js';
-import { useAnswer } from '../link/calls.js';
+import type { VariableUsage } from '../../../model/variables/usage.js';
+import { ActionButton } from '../actions/action-button.js';
+import { useServerCall } from '../link/calls.js';
 import { Card } from '../ui/layout.js';
-import { Answered } from '../ui/states.js';
+import { WithResponse } from '../ui/states.js';
 import { Tag } from '../ui/status.js';
-import { Table, type Column } from '../ui/table.js';
-import { Ago } from '../ui/text.js';
+import { DataTable, type DataTableColumn } from '../ui/table.js';
+import { RelativeTime } from '../ui/text.js';
 
-export function Variables({ stack }: { stack: string }) {
-  const answer = useAnswer('stack.variables', { stack });
-  const add = (
+export function StackVariablesCard({ stack }: { stack: string }) {
+  const response = useServerCall('stack.variables', { stack });
+  const addButton = (
     <ActionButton icon={Plus} action={{ kind: 'set-variable', stack, name: '', value: '', source: 'sealed' }}>
       Add a variable
     </ActionButton>
   );
   return (
-    <Card title="Variables" aside={add} isFlush={Boolean(answer.data?.length)}>
-      <Answered answer={answer} lines={1}>
+    <Card title="Variables" aside={addButton} isFlush={Boolean(response.data?.length)}>
+      <WithResponse response={response} lines={1}>
         {(variables) =>
           variables.length === 0 ? (
             <p class="soft">No variables are stored, so each deploy supplies its own.</p>
           ) : (
-            <Table label="Variables" columns={columnsOf(stack)} rows={variables} keyOf={({ name }) => name} />
+            <DataTable label="Variables" columns={buildColumns(stack)} rows={variables} getKey={({ name }) => name} />
           )
         }
-      </Answered>
+      </WithResponse>
     </Card>
   );
 }
 
-const columnsOf = (stack: string): readonly Column<VariableStanding>[] => [
+const buildColumns = (stack: string): readonly DataTableColumn<VariableUsage>[] => [
   { header: 'Name', cell: ({ name }) => <code>{name}</code> },
   { header: 'Value', cell: ({ value }) => (value === null ? <Tag>sealed</Tag> : <code>{value}</code>) },
   {
@@ -44,7 +44,7 @@ const columnsOf = (stack: string): readonly Column<VariableStanding>[] => [
     class: 'wide-only',
     cell: ({ set_at, author }) => (
       <>
-        <Ago time={set_at} />
+        <RelativeTime time={set_at} />
         {author && ` by ${author}`}
       </>
     ),
@@ -55,13 +55,13 @@ const columnsOf = (stack: string): readonly Column<VariableStanding>[] => [
     cell: ({ name, value }) => (
       <>
         <ActionButton
-          look="quiet"
+          variant="quiet"
           label={`Change ${name}`}
           action={{ kind: 'set-variable', stack, name, value: '', source: value === null ? 'sealed' : 'plain' }}
         >
           Change
         </ActionButton>
-        <ActionButton look="quiet" label={`Remove ${name}`} action={{ kind: 'remove-variable', stack, name }}>
+        <ActionButton variant="quiet" label={`Remove ${name}`} action={{ kind: 'remove-variable', stack, name }}>
           Remove
         </ActionButton>
       </>

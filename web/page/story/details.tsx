@@ -4,50 +4,54 @@
  */
 import { Boxes, HardDrive, Layers, ScrollText, SearchCode, Server } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
-import type { Happening, Relation } from '../../protocol/timeline.js';
-import { to } from '../address.js';
-import { useAnswer } from '../link/calls.js';
-import { nodes, serviceNamed, services } from '../link/cluster.js';
+import type { TimelineEvent, Relation } from '../../protocol/timeline.js';
+import { urls } from '../router.js';
+import { useServerCall } from '../link/calls.js';
+import { nodes, findServiceByName, services } from '../link/cluster.js';
 import { Button, LinkButton } from '../ui/button.js';
-import { Answered } from '../ui/states.js';
+import { WithResponse } from '../ui/states.js';
 import { Differences } from '../ui/text.js';
-import { spanText } from '../ui/words.js';
-import { periodText, secondText } from './times.js';
-import { Told } from './told.js';
+import { formatShortDuration } from '../ui/format.js';
+import { formatPeriod, formatClockSeconds } from './times.js';
+import { EventSummary } from './event-summary.js';
 
-export function Details({ happening }: { happening: Happening }) {
-  const { time, until, tone, parts, leftOut } = happening;
-  const [isAsking, setAsking] = useState(false);
+export function EventDetails({ event }: { event: TimelineEvent }) {
+  const { time, until, tone, parts, leftOut } = event;
+  const [showsEarlierChanges, setShowsEarlierChanges] = useState(false);
   // For a deploy, use its first failed sub-event, since the change that broke the deploy came after its start.
-  const failure = parts.find((part) => part.tone === 'bad') ?? (tone === 'bad' ? happening : undefined);
+  const failure = parts.find((part) => part.tone === 'bad') ?? (tone === 'bad' ? event : undefined);
   return (
     <div class="story-details">
-      <Evidence happening={happening} />
+      <DifferencesAndLogs event={event} />
       {parts.length > 0 && (
         <ul class="story-parts">
           {parts.map((part) => (
-            <Part key={part.id} happening={part} time={secondText(part.time)} />
+            <SubEvent key={part.id} event={part} time={formatClockSeconds(part.time)} />
           ))}
         </ul>
       )}
       {leftOut > 0 && <p class="soft small">and {leftOut} more</p>}
       <div class="row">
         {failure && (
-          <Button icon={SearchCode} aria-expanded={isAsking} onClick={() => setAsking(!isAsking)}>
+          <Button
+            icon={SearchCode}
+            aria-expanded={showsEarlierChanges}
+            onClick={() => setShowsEarlierChanges(!showsEarlierChanges)}
+          >
             What changed before?
           </Button>
         )}
-        <Links happening={happening} />
-        <span class="push soft small">{periodText(time, until)}</span>
+        <RelatedLinks event={event} />
+        <span class="push soft small">{formatPeriod(time, until)}</span>
       </div>
-      {isAsking && failure && <Before failure={failure} />}
+      {showsEarlierChanges && failure && <EarlierChanges failure={failure} />}
     </div>
   );
 }
 
-const Evidence = ({ happening: { differences, logLines } }: { happening: Happening }) => (
+const DifferencesAndLogs = ({ event: { differences, logLines } }: { event: TimelineEvent }) => (
   <>
     {differences.length > 0 && <Differences differences={differences} />}
     {logLines.length > 0 && (
@@ -58,36 +62,36 @@ const Evidence = ({ happening: { differences, logLines } }: { happening: Happeni
   </>
 );
 
-const Part = ({ happening, time, isBrief = false }: { happening: Happening; time: string; isBrief?: boolean }) => (
+const SubEvent = ({ event, time, isBrief = false }: { event: TimelineEvent; time: string; isBrief?: boolean }) => (
   <li>
     <div class="story-line">
-      <Told happening={happening} hasNote={isBrief} />
+      <EventSummary event={event} hasNote={isBrief} />
       <span class="story-time">{time}</span>
     </div>
-    {!isBrief && <Evidence happening={happening} />}
+    {!isBrief && <DifferencesAndLogs event={event} />}
   </li>
 );
 
 /** Links only to objects that still exist. Logs are always linked, since they outlive their service. */
-function Links({ happening: { service, stack, node, volume, time, until, parts } }: { happening: Happening }) {
-  const hasService = serviceNamed(service) !== undefined;
-  const hasStack = stack !== '' && services.all().some((each) => each.stack === stack);
+function RelatedLinks({ event: { service, stack, node, volume, time, until, parts } }: { event: TimelineEvent }) {
+  const hasService = findServiceByName(service) !== undefined;
+  const hasStack = stack !== '' && services.list().some((candidate) => candidate.stack === stack);
   const logs = service !== '' ? { service } : stack !== '' ? { stack } : undefined;
   const objects = [
-    hasService && ([Boxes, 'Service', service, to.service] as const),
-    hasStack && service === '' && ([Layers, 'Stack', stack, to.stack] as const),
-    volume !== '' && ([HardDrive, 'Volume', volume, to.volume] as const),
-    nodes.all().some(({ name }) => name === node) && ([Server, 'Node', node, to.node] as const),
+    hasService && ([Boxes, 'Service', service, urls.service] as const),
+    hasStack && service === '' && ([Layers, 'Stack', stack, urls.stack] as const),
+    volume !== '' && ([HardDrive, 'Volume', volume, urls.volume] as const),
+    nodes.list().some(({ name }) => name === node) && ([Server, 'Node', node, urls.node] as const),
   ].filter((object) => object !== false);
   return (
     <>
       {logs && (
-        <LinkButton icon={ScrollText} href={to.logs({ ...logs, at: rfc3339(parts.length > 0 ? time : until) })}>
+        <LinkButton icon={ScrollText} href={urls.logs({ ...logs, at: formatRfc3339(parts.length > 0 ? time : until) })}>
           Logs at that time
         </LinkButton>
       )}
-      {objects.map(([icon, kind, name, address]) => (
-        <LinkButton key={kind} look="quiet" icon={icon} label={`${kind} ${name}`} href={address(name)}>
+      {objects.map(([icon, kind, name, buildUrl]) => (
+        <LinkButton key={kind} variant="quiet" icon={icon} label={`${kind} ${name}`} href={buildUrl(name)}>
           {name}
         </LinkButton>
       ))}
@@ -104,11 +108,11 @@ const HEADINGS: Record<Relation, string> = {
   other: 'Elsewhere in the cluster',
 };
 
-function Before({ failure: { id, time, service, stack, node } }: { failure: Happening }) {
-  const answer = useAnswer('timeline.before', { id, time, service, stack, node });
+function EarlierChanges({ failure: { id, time, service, stack, node } }: { failure: TimelineEvent }) {
+  const response = useServerCall('timeline.before', { id, time, service, stack, node });
   return (
     <div class="story-before" role="group" aria-label="What changed before">
-      <Answered answer={answer}>
+      <WithResponse response={response}>
         {(suspects) =>
           suspects.length === 0 ? (
             <p class="soft">Nothing was changed in the 6 hours before.</p>
@@ -118,11 +122,11 @@ function Before({ failure: { id, time, service, stack, node } }: { failure: Happ
                 <strong class="story-relation">{HEADINGS[relation]}</strong>
                 <ul class="story-parts">
                   {changes.map(({ change }) => (
-                    <Part
+                    <SubEvent
                       key={change.id}
-                      happening={change}
+                      event={change}
                       isBrief={relation === 'stack' || relation === 'other'}
-                      time={`${spanText(Math.max(0, time - change.time))} before`}
+                      time={`${formatShortDuration(Math.max(0, time - change.time))} before`}
                     />
                   ))}
                 </ul>
@@ -130,7 +134,7 @@ function Before({ failure: { id, time, service, stack, node } }: { failure: Happ
             ))
           )
         }
-      </Answered>
+      </WithResponse>
     </div>
   );
 }

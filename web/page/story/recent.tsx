@@ -1,50 +1,50 @@
 import { History } from 'lucide-preact';
-import type { StoryRequest } from '../../protocol/timeline.js';
-import { to } from '../address.js';
+import type { TimelineEventsRequest } from '../../protocol/timeline.js';
+import { urls } from '../router.js';
 import { Card } from '../ui/layout.js';
-import { Answered, Empty } from '../ui/states.js';
-import { Ago } from '../ui/text.js';
-import { Row } from './row.js';
-import { useStory } from './use-story.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
+import { RelativeTime } from '../ui/text.js';
+import { EventRow } from './row.js';
+import { useTimeline } from './use-timeline.js';
 
-interface RecentProps {
+interface RecentEventsProps {
   title: string;
   subject?: string;
-  kind?: StoryRequest['kind'];
-  most?: number;
+  kind?: TimelineEventsRequest['kind'];
+  maxEvents?: number;
 }
 
 /**
  * A card with the latest timeline events, updated live. Without `subject`, it covers the whole cluster. It loads no
  * charts.
  */
-export function RecentCard({ title, subject = '', kind = '', most = 6 }: RecentProps) {
-  const story = useStory({ subject, kind, since: '', until: '', most });
+export function RecentEventsCard({ title, subject = '', kind = '', maxEvents = 6 }: RecentEventsProps) {
+  const timeline = useTimeline({ subject, kind, since: '', until: '', most: maxEvents });
   return (
     <Card
       title={title}
       isFlush
       aside={
-        <a class="link" href={to.timeline({ subject })}>
+        <a class="link" href={urls.timeline({ subject })}>
           Timeline
         </a>
       }
     >
-      <Answered answer={story.isStale ? {} : story} lines={most}>
-        {({ happenings }) =>
-          happenings.length === 0 ? (
-            <Empty icon={History} title="Nothing has happened">
+      <WithResponse response={timeline.isStale ? {} : timeline} lines={maxEvents}>
+        {({ events }) =>
+          events.length === 0 ? (
+            <EmptyState icon={History} title="Nothing has happened">
               Events appear here as they happen. Changes are kept for 90 days.
-            </Empty>
+            </EmptyState>
           ) : (
             <ul class="story">
-              {happenings.map((happening) => (
-                <Row key={happening.id} happening={happening} time={<Ago time={happening.time} />} />
+              {events.map((event) => (
+                <EventRow key={event.id} event={event} time={<RelativeTime time={event.time} />} />
               ))}
             </ul>
           )
         }
-      </Answered>
+      </WithResponse>
     </Card>
   );
 }

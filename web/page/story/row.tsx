@@ -2,27 +2,32 @@
 import { ChevronRight } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Happening } from '../../protocol/timeline.js';
+import type { TimelineEvent } from '../../protocol/timeline.js';
 import { lazy } from '../ui/lazy.js';
-import { Told } from './told.js';
+import { EventSummary } from './event-summary.js';
 
-const Details = lazy(async () => (await import('./details.js')).Details, { isSilent: true });
+const EventDetails = lazy(async () => (await import('./details.js')).EventDetails, { isSilent: true });
 
-interface RowProps {
-  happening: Happening;
+interface EventRowProps {
+  event: TimelineEvent;
   time: ComponentChildren;
   /**
    * Lets the parent list control whether the row is expanded, and whether it is highlighted (`isPointed`). The row
    * calls `point` when it gains or loses hover or focus.
    */
-  control?: { isOpen: boolean; setOpen: (isOpen: boolean) => void; isPointed: boolean; point: (is: boolean) => void };
+  control?: {
+    isOpen: boolean;
+    setOpen: (isOpen: boolean) => void;
+    isPointed: boolean;
+    point: (isHovered: boolean) => void;
+  };
 }
 
-export function Row({ happening, time, control }: RowProps) {
-  const own = useState(false);
-  const [isOpen, setOpen] = control ? [control.isOpen, control.setOpen] : own;
+export function EventRow({ event, time, control }: EventRowProps) {
+  const localState = useState(false);
+  const [isOpen, setOpen] = control ? [control.isOpen, control.setOpen] : localState;
   return (
-    <li class="story-row" data-id={happening.id} data-kind={happening.kind} data-pointed={control?.isPointed}>
+    <li class="story-row" data-id={event.id} data-kind={event.kind} data-pointed={control?.isPointed}>
       <button
         type="button"
         class="story-line"
@@ -33,11 +38,11 @@ export function Row({ happening, time, control }: RowProps) {
         onFocus={() => control?.point(true)}
         onBlur={() => control?.point(false)}
       >
-        <Told happening={happening} hasNote={!isOpen} />
+        <EventSummary event={event} hasNote={!isOpen} />
         <span class="story-time">{time}</span>
         <ChevronRight class="story-chevron" />
       </button>
-      {isOpen && <Details happening={happening} />}
+      {isOpen && <EventDetails event={event} />}
     </li>
   );
 }

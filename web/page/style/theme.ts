@@ -1,38 +1,38 @@
 /** The light or dark theme. It follows the system's setting, unless the user has chosen one. */
 import { computed, effect, signal } from '@preact/signals';
 
-const KEY = 'swarm-ts.theme';
-const system = matchMedia('(prefers-color-scheme: dark)');
-const isSystemDark = signal(system.matches);
-const chosen = signal(localStorage.getItem(KEY));
+const STORAGE_KEY = 'swarm-ts.theme';
+const darkModeQuery = matchMedia('(prefers-color-scheme: dark)');
+const isSystemDark = signal(darkModeQuery.matches);
+const chosenTheme = signal(localStorage.getItem(STORAGE_KEY));
 
-export const isDark = computed(() => (chosen.value === null ? isSystemDark.value : chosen.value === 'dark'));
+export const isDark = computed(() => (chosenTheme.value === null ? isSystemDark.value : chosenTheme.value === 'dark'));
 
 export function applyTheme(): void {
-  system.addEventListener('change', () => (isSystemDark.value = system.matches));
+  darkModeQuery.addEventListener('change', () => (isSystemDark.value = darkModeQuery.matches));
   effect(() => void (document.documentElement.dataset['theme'] = isDark.value ? 'dark' : 'light'));
 }
 
 /** A choice that equals the system's setting is not stored, so the web UI follows the system again. */
-export function switchTheme(): void {
-  chosen.value = isDark.value === isSystemDark.value ? (isDark.value ? 'light' : 'dark') : null;
-  if (chosen.value === null) localStorage.removeItem(KEY);
-  else localStorage.setItem(KEY, chosen.value);
+export function toggleTheme(): void {
+  chosenTheme.value = isDark.value === isSystemDark.value ? (isDark.value ? 'light' : 'dark') : null;
+  if (chosenTheme.value === null) localStorage.removeItem(STORAGE_KEY);
+  else localStorage.setItem(STORAGE_KEY, chosenTheme.value);
 }
 
-const colours = new Map<string, string>();
+const colourCache = new Map<string, string>();
 
 /**
  * Resolves a colour variable of tokens.css, such as "good-fill", for use on a canvas. A component or effect that calls
  * this runs again when the theme changes.
  */
-export function colourOf(token: string): string {
+export function resolveThemeColour(token: string): string {
   const scheme = isDark.value ? 'dark' : 'light';
-  let colour = colours.get(`${scheme} ${token}`);
+  let colour = colourCache.get(`${scheme} ${token}`);
   if (colour === undefined) {
     const probe = document.body.appendChild(document.createElement('span'));
     Object.assign(probe.style, { colorScheme: scheme, color: `var(--${token})` });
-    colours.set(`${scheme} ${token}`, (colour = getComputedStyle(probe).color));
+    colourCache.set(`${scheme} ${token}`, (colour = getComputedStyle(probe).color));
     probe.remove();
   }
   return colour;

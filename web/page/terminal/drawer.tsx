@@ -6,19 +6,19 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { Button } from '../ui/button.js';
 import { ToneIcon } from '../ui/status.js';
 import { LEAVE_KEY } from './emulator.js';
-import { isForScreenReader, Screen, toneOfShell } from './screen.js';
-import { closeShell, current, isMinimised, shells, show, type ShellTab } from './shells.js';
+import { isScreenReaderMode, TerminalScreen, getShellTone } from './screen.js';
+import { closeShell, currentTab, isMinimised, shellTabs, showTab, type ShellTab } from './shells.js';
 
 /** The drawer's height, in percent of the window's height. */
-const share = signal(40);
-const [SHARE_MIN, SHARE_MAX] = [20, 85];
-const SHARE_STEPS: Record<string, number> = { ArrowUp: 5, ArrowDown: -5 };
+const heightPercent = signal(40);
+const [HEIGHT_MIN, HEIGHT_MAX] = [20, 85];
+const HEIGHT_STEP_BY_KEY: Record<string, number> = { ArrowUp: 5, ArrowDown: -5 };
 
-const STATE_WORDS = { starting: 'starting', open: 'open', exited: 'ended', failed: 'failed' };
+const STATE_LABELS = { starting: 'starting', open: 'open', exited: 'ended', failed: 'failed' };
 
-export function Drawer() {
+export function TerminalDrawer() {
   const element = useRef<HTMLElement>(null);
-  const height = isMinimised.value ? 'var(--terminal-bar)' : `${share.value}dvh`;
+  const height = isMinimised.value ? 'var(--terminal-bar)' : `${heightPercent.value}dvh`;
   useLayoutEffect(() => {
     const { style } = document.documentElement;
     style.setProperty('--drawer', height);
@@ -33,13 +33,13 @@ export function Drawer() {
     addEventListener('beforeunload', warn);
     return () => removeEventListener('beforeunload', warn);
   }, []);
-  const leave = (): void => element.current?.querySelector<HTMLElement>('[aria-current="true"]')?.focus();
+  const focusCurrentTab = (): void => element.current?.querySelector<HTMLElement>('[aria-current="true"]')?.focus();
   return (
     <section ref={element} class="terminal-drawer" aria-label="Terminals">
-      {!isMinimised.value && <Grip />}
+      {!isMinimised.value && <ResizeHandle />}
       <div class="terminal-bar">
         <ul>
-          {shells.value.map((tab) => (
+          {shellTabs.value.map((tab) => (
             <Tab key={tab.id} tab={tab} />
           ))}
         </ul>
@@ -49,23 +49,28 @@ export function Drawer() {
               <kbd>{LEAVE_KEY}</kbd> leaves the terminal
             </span>
             <Button
-              look="quiet"
+              variant="quiet"
               icon={Speech}
               label="Screen reader mode"
-              aria-pressed={isForScreenReader.value}
-              onClick={() => (isForScreenReader.value = !isForScreenReader.value)}
+              aria-pressed={isScreenReaderMode.value}
+              onClick={() => (isScreenReaderMode.value = !isScreenReaderMode.value)}
             />
           </>
         )}
         <Button
-          look="quiet"
+          variant="quiet"
           icon={isMinimised.value ? ChevronUp : ChevronDown}
           label={isMinimised.value ? 'Show the terminals' : 'Minimise the terminals'}
           onClick={() => (isMinimised.value = !isMinimised.value)}
         />
       </div>
-      {shells.value.map((tab) => (
-        <Screen key={tab.id} tab={tab} isShown={tab === current.value && !isMinimised.value} onLeave={leave} />
+      {shellTabs.value.map((tab) => (
+        <TerminalScreen
+          key={tab.id}
+          tab={tab}
+          isShown={tab === currentTab.value && !isMinimised.value}
+          onLeave={focusCurrentTab}
+        />
       ))}
     </section>
   );
@@ -75,23 +80,24 @@ function Tab({ tab }: { tab: ShellTab }) {
   const state = tab.state.value;
   const close = (): void => {
     closeShell(tab);
-    if (shells.value.length === 0) document.querySelector('main')?.focus({ preventScroll: true });
+    if (shellTabs.value.length === 0) document.querySelector('main')?.focus({ preventScroll: true });
   };
   return (
     <li>
-      <button type="button" class="terminal-tab" aria-current={tab === current.value} onClick={() => show(tab)}>
-        <ToneIcon tone={toneOfShell(state)} />
+      <button type="button" class="terminal-tab" aria-current={tab === currentTab.value} onClick={() => showTab(tab)}>
+        <ToneIcon tone={getShellTone(state)} />
         <span class="name clip">{tab.name}</span>
         <span class="soft clip">{tab.node}</span>
-        <span class="unseen">{STATE_WORDS[state.is]}</span>
+        <span class="unseen">{STATE_LABELS[state.is]}</span>
       </button>
-      <Button look="quiet" icon={X} label={`Close the terminal of ${tab.name}`} onClick={close} />
+      <Button variant="quiet" icon={X} label={`Close the terminal of ${tab.name}`} onClick={close} />
     </li>
   );
 }
 
-function Grip() {
-  const grow = (by: number): void => void (share.value = Math.min(SHARE_MAX, Math.max(SHARE_MIN, share.value + by)));
+function ResizeHandle() {
+  const grow = (delta: number): void =>
+    void (heightPercent.value = Math.min(HEIGHT_MAX, Math.max(HEIGHT_MIN, heightPercent.value + delta)));
   return (
     <div
       class="terminal-grip"
@@ -99,16 +105,16 @@ function Grip() {
       tabIndex={0}
       aria-label="Height of the terminals"
       aria-orientation="horizontal"
-      aria-valuemin={SHARE_MIN}
-      aria-valuemax={SHARE_MAX}
-      aria-valuenow={Math.round(share.value)}
+      aria-valuemin={HEIGHT_MIN}
+      aria-valuemax={HEIGHT_MAX}
+      aria-valuenow={Math.round(heightPercent.value)}
       onPointerDown={({ currentTarget, pointerId }) => currentTarget.setPointerCapture(pointerId)}
       onPointerMove={({ currentTarget: grip, pointerId, clientY }) => {
         const { top, height } = grip.getBoundingClientRect();
         if (grip.hasPointerCapture(pointerId)) grow((100 * (top + height / 2 - clientY)) / innerHeight);
       }}
       onKeyDown={(event) => {
-        const step = SHARE_STEPS[event.key];
+        const step = HEIGHT_STEP_BY_KEY[event.key];
         if (step === undefined) return;
         event.preventDefault();
         grow(step);

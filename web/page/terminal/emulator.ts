@@ -2,10 +2,10 @@
 import '@xterm/xterm/css/xterm.css';
 import { Terminal, type ITheme } from '@xterm/xterm';
 import type { Cancel } from '../../../lib/clock.js';
-import type { Size } from '../../protocol/terminal.js';
-import { open } from '../link/connection.js';
-import { colourOf } from '../style/theme.js';
-import { bytesOf, Keys } from './keys.js';
+import type { ShellSize } from '../../protocol/terminal.js';
+import { openCall } from '../link/connection.js';
+import { resolveThemeColour } from '../style/theme.js';
+import { decodeBinaryString, TerminalInputSender } from './input-sender.js';
 import type { ShellTab } from './shells.js';
 
 /** The key that moves the focus out of the terminal. Tab and Escape cannot do that, since the shell needs them. */
@@ -13,18 +13,18 @@ export const LEAVE_KEY = 'Ctrl+F6';
 export const isLeaveKey = ({ key, ctrlKey }: KeyboardEvent): boolean => ctrlKey && key === 'F6';
 
 /** The OSC escape sequences with which a program would show a hyperlink (8) or access the clipboard (52). */
-const IGNORED_COMMANDS = [8, 52];
+const IGNORED_OSC_CODES = [8, 52];
 
-export function newTerminal(): Terminal {
+export function createTerminal(): Terminal {
   const terminal = new Terminal({
     fontFamily: getComputedStyle(document.body).getPropertyValue('--font-code'),
     fontSize: 13,
     lineHeight: 1.2,
     scrollback: 5_000,
     minimumContrastRatio: 4.5,
-    theme: themeNow(),
+    theme: buildTerminalTheme(),
   });
-  for (const command of IGNORED_COMMANDS) terminal.parser.registerOscHandler(command, () => true);
+  for (const command of IGNORED_OSC_CODES) terminal.parser.registerOscHandler(command, () => true);
   // Returning false leaves the key to the browser: the leave key, and Ctrl-C while text is selected.
   terminal.attachCustomKeyEventHandler(
     (event) => !isLeaveKey(event) && !(event.ctrlKey && event.key === 'c' && terminal.hasSelection()),
@@ -33,7 +33,7 @@ export function newTerminal(): Terminal {
 }
 
 /** An effect that calls this runs again when the web UI's theme changes. */
-export function themeNow(): ITheme {
+export function buildTerminalTheme(): ITheme {
   const tokens: Partial<Record<keyof ITheme, string>> = {
     background: 'surface',
     foreground: 'text',
@@ -53,32 +53,32 @@ export function themeNow(): ITheme {
     cyan: 'series-2',
     brightCyan: 'series-2',
   };
-  return Object.fromEntries(Object.entries(tokens).map(([name, token]) => [name, colourOf(token)]));
+  return Object.fromEntries(Object.entries(tokens).map(([name, token]) => [name, resolveThemeColour(token)]));
 }
 
 /**
  * Starts the shell of a terminal tab, and returns a function that ends it. For flow control, each side acknowledges the
  * bytes that it has processed with a `confirmation` message.
  */
-export function connect(terminal: Terminal, { taskId, state }: ShellTab): Cancel {
-  const size = (): Size => ({ rows: terminal.rows, columns: terminal.cols });
-  const keys = new Keys((data) => call.send({ is: 'keys', data }));
-  const call = open(
+export function connectToShell(terminal: Terminal, { taskId, state }: ShellTab): Cancel {
+  const getSize = (): ShellSize => ({ rows: terminal.rows, columns: terminal.cols });
+  const input = new TerminalInputSender((data) => call.send({ is: 'keys', data }));
+  const call = openCall(
     'terminal',
-    { task: taskId, size: size() },
+    { task: taskId, size: getSize() },
     {
       onItem(item) {
         switch (item.is) {
           case 'open':
             state.value = { is: 'open' };
-            call.send({ is: 'size', size: size() });
-            return keys.open();
+            call.send({ is: 'size', size: getSize() });
+            return input.open();
           case 'output': {
-            const bytes = bytesOf(atob(item.data));
+            const bytes = decodeBinaryString(atob(item.data));
             return terminal.write(bytes, () => call.send({ is: 'confirmation', bytes: bytes.length }));
           }
           case 'confirmation':
-            return keys.confirm(item.bytes);
+            return input.acknowledge(item.bytes);
           case 'exit':
             state.value = { is: 'exited', code: item.code };
         }
@@ -90,8 +90,8 @@ export function connect(terminal: Terminal, { taskId, state }: ShellTab): Cancel
       },
     },
   );
-  terminal.onData((text) => keys.add(new TextEncoder().encode(text)));
-  terminal.onBinary((binary) => keys.add(bytesOf(binary)));
-  terminal.onResize(() => call.send({ is: 'size', size: size() }));
+  terminal.onData((text) => input.add(new TextEncoder().encode(text)));
+  terminal.onBinary((binary) => input.add(decodeBinaryString(binary)));
+  terminal.onResize(() => call.send({ is: 'size', size: getSize() }));
   return () => call.cancel();
 }

@@ -4,69 +4,69 @@ import { History } from 'lucide-preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { DAY } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
-import type { Happening, Kind } from '../../protocol/timeline.js';
-import { addressWith } from '../address.js';
-import type { Axis } from '../charts/axis.js';
-import { rangeOf } from '../charts/period.js';
+import type { TimelineEvent, Kind } from '../../protocol/timeline.js';
+import { buildUrlWithParams } from '../router.js';
+import type { TimeAxis } from '../charts/axis.js';
+import { toRangeParams } from '../charts/period.js';
 import { now } from '../link/time.js';
-import { Row } from '../story/row.js';
-import { dayText, periodText, secondText } from '../story/times.js';
-import type { Story } from '../story/use-story.js';
+import { EventRow } from '../story/row.js';
+import { formatLongDate, formatPeriod, formatClockSeconds } from '../story/times.js';
+import type { TimelineData } from '../story/use-timeline.js';
 import { Button, LinkButton } from '../ui/button.js';
-import { Empty } from '../ui/states.js';
-import type { Attention } from './attention.js';
+import { EmptyState } from '../ui/states.js';
+import type { TimelineSelection } from './timeline-selection.js';
 
-const PAGE = 50;
+const PAGE_SIZE = 50;
 
-interface DaysProps {
-  story: Story;
-  axis: Axis;
+interface EventsByDayProps {
+  timeline: TimelineData;
+  axis: TimeAxis;
   subject: string;
   kind: Kind | '';
-  attention: Attention;
+  selection: TimelineSelection;
 }
 
-export function Days({ story: { happenings, cutAt }, axis, subject, kind, attention }: DaysProps) {
+export function EventsByDay({ timeline: { events, cutAt }, axis, subject, kind, selection }: EventsByDayProps) {
   const { period } = axis;
   const [pages, setPages] = useState(1);
   const element = useRef<HTMLDivElement>(null);
-  const wanted = attention.wanted.value;
+  const scrollTarget = selection.scrollTarget.value;
   useEffect(() => {
-    if (wanted === undefined) return;
-    const row = element.current?.querySelector(`[data-id="${CSS.escape(wanted)}"]`);
+    if (scrollTarget === undefined) return;
+    const row = element.current?.querySelector(`[data-id="${CSS.escape(scrollTarget)}"]`);
     row?.scrollIntoView({ block: 'center' });
     row?.querySelector('button')?.focus({ preventScroll: true });
-    attention.wanted.value = undefined;
-  }, [wanted]);
+    selection.scrollTarget.value = undefined;
+  }, [scrollTarget]);
 
-  const within = happenings.filter(({ until }) => until >= period.from);
-  if (within.length === 0) return <Nothing axis={axis} subject={subject} kind={kind} />;
+  const inRange = events.filter(({ until }) => until >= period.from);
+  if (inRange.length === 0) return <NoEvents axis={axis} subject={subject} kind={kind} />;
   // An expanded row stays visible when newer rows push it past the last page.
-  const shown = within.filter(({ id }, index) => index < pages * PAGE || attention.open.value.has(id));
-  const rest = within.length - shown.length;
+  const shown = inRange.filter(({ id }, index) => index < pages * PAGE_SIZE || selection.expanded.value.has(id));
+  const hiddenCount = inRange.length - shown.length;
   return (
     <div ref={element}>
       {[...groupBy(shown, ({ time }) => new Date(time).setHours(0, 0, 0, 0))].map(([day, members]) => (
         <section key={day} class="timeline-day">
-          <h2>{headingOf(day)}</h2>
+          <h2>{formatDayHeading(day)}</h2>
           <ul class="story">
-            {members.map((happening) => (
-              <Watched key={happening.id} happening={happening} attention={attention} />
+            {members.map((event) => (
+              <MemoizedRow key={event.id} event={event} selection={selection} />
             ))}
           </ul>
         </section>
       ))}
-      {rest > 0 && (
+      {hiddenCount > 0 && (
         <div class="timeline-more">
-          <Button look="quiet" onClick={() => setPages(pages + 1)}>
-            {rest > PAGE ? `Show ${PAGE} more of ${rest}` : `Show ${rest} more`}
+          <Button variant="quiet" onClick={() => setPages(pages + 1)}>
+            {hiddenCount > PAGE_SIZE ? `Show ${PAGE_SIZE} more of ${hiddenCount}` : `Show ${hiddenCount} more`}
           </Button>
         </div>
       )}
       {cutAt !== null && cutAt > period.from && (
         <div class="timeline-more row soft small">
-          This range has too many entries, so some before {periodText(cutAt, cutAt)} are left out.
-          <LinkButton href={addressWith(rangeOf({ from: period.from, to: cutAt }, Infinity))}>
+          This range has too many entries, so some before {formatPeriod(cutAt, cutAt)} are left out.
+          <LinkButton href={buildUrlWithParams(toRangeParams({ from: period.from, to: cutAt }, Infinity))}>
             Show that time
           </LinkButton>
         </div>
@@ -75,33 +75,37 @@ export function Days({ story: { happenings, cutAt }, axis, subject, kind, attent
   );
 }
 
-function headingOf(day: number): string {
-  const near = ['Today', 'Yesterday'][Math.round((new Date(now.peek()).setHours(0, 0, 0, 0) - day) / DAY)];
-  return near ? `${near} · ${dayText(day)}` : dayText(day);
+function formatDayHeading(day: number): string {
+  const relativeDay = ['Today', 'Yesterday'][Math.round((new Date(now.peek()).setHours(0, 0, 0, 0) - day) / DAY)];
+  return relativeDay ? `${relativeDay} · ${formatLongDate(day)}` : formatLongDate(day);
 }
 
 /** Re-renders only when this row's own event, expansion or hover state changes. */
-function Watched({ happening, attention }: { happening: Happening; attention: Attention }) {
-  const { id, time } = happening;
-  const isOpen = useComputed(() => attention.open.value.has(id)).value;
-  const isPointed = useComputed(() => attention.pointed.value.includes(id)).value;
-  const setOpen = (is: boolean): void => attention.setOpen(id, is);
-  const point = (is: boolean): void => void (attention.pointed.value = is ? [id] : []);
+function MemoizedRow({ event, selection }: { event: TimelineEvent; selection: TimelineSelection }) {
+  const { id, time } = event;
+  const isOpen = useComputed(() => selection.expanded.value.has(id)).value;
+  const isPointed = useComputed(() => selection.hovered.value.includes(id)).value;
+  const setOpen = (isOn: boolean): void => selection.setExpanded(id, isOn);
+  const point = (isOn: boolean): void => void (selection.hovered.value = isOn ? [id] : []);
   return useMemo(
-    () => <Row happening={happening} time={secondText(time)} control={{ isOpen, setOpen, isPointed, point }} />,
-    [happening, isOpen, isPointed],
+    () => <EventRow event={event} time={formatClockSeconds(time)} control={{ isOpen, setOpen, isPointed, point }} />,
+    [event, isOpen, isPointed],
   );
 }
 
-const Nothing = ({ axis: { range }, subject, kind }: Pick<DaysProps, 'axis' | 'subject' | 'kind'>) => (
-  <Empty
+const NoEvents = ({ axis: { range }, subject, kind }: Pick<EventsByDayProps, 'axis' | 'subject' | 'kind'>) => (
+  <EmptyState
     icon={History}
     title={`Nothing ${kind && 'of this kind '}has happened${subject && ` to ${subject}`} in this time`}
   >
     <p>Changes are kept for 90 days, and failures for 14.</p>
     <div class="row">
-      {range.since !== '90d' && <LinkButton href={addressWith({ since: '90d', until: '' })}>Show 90 days</LinkButton>}
-      {(subject || kind) && <LinkButton href={addressWith({ subject: '', kind: '' })}>Remove the filters</LinkButton>}
+      {range.since !== '90d' && (
+        <LinkButton href={buildUrlWithParams({ since: '90d', until: '' })}>Show 90 days</LinkButton>
+      )}
+      {(subject || kind) && (
+        <LinkButton href={buildUrlWithParams({ subject: '', kind: '' })}>Remove the filters</LinkButton>
+      )}
     </div>
-  </Empty>
+  </EmptyState>
 );

@@ -6,14 +6,14 @@ import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import type { Millis } from '../../../lib/clock.js';
 import type { Kind } from '../../protocol/timeline.js';
-import { placeOf, Ticks, Track, useWidth, type Axis } from '../charts/axis.js';
+import { computeTrackStyle, AxisTicks, AxisTrack, useWidth, type TimeAxis } from '../charts/axis.js';
 import { MarkTip } from '../charts/mark-tip.js';
-import { clustersOf, nearest, type Cluster, type Mark } from '../charts/marks.js';
-import type { Period } from '../charts/period.js';
-import { toneOf } from '../story/tone.js';
-import { byUrgency } from '../ui/standing.js';
-import type { Tone } from '../ui/tone.js';
-import type { Attention } from './attention.js';
+import { clusterMarks, findClusterAtPointer, type MarkCluster, type TimelineMark } from '../charts/marks.js';
+import type { AxisPeriod } from '../charts/period.js';
+import { getEventTone } from '../story/tone.js';
+import { compareByUrgency } from '../ui/object-status.js';
+import type { StatusTone } from '../ui/tone.js';
+import type { TimelineSelection } from './timeline-selection.js';
 
 export const LANES: readonly (readonly [Kind, string])[] = [
   ['changes', 'Changes'],
@@ -23,86 +23,86 @@ export const LANES: readonly (readonly [Kind, string])[] = [
 ];
 
 interface LanesProps {
-  axis: Axis;
-  marks: readonly Mark[];
+  axis: TimeAxis;
+  marks: readonly TimelineMark[];
   kind: Kind | '';
   /** Events before this time were left out, since there were too many. Null if none were. */
   cutAt: Millis | null;
-  attention: Attention;
+  selection: TimelineSelection;
 }
 
-export function Lanes({ axis, marks, kind, cutAt, attention }: LanesProps) {
+export function TimelineLanes({ axis, marks, kind, cutAt, selection }: LanesProps) {
   const [element, width] = useWidth();
   const { period } = axis;
-  const unknown: Period[] = [
+  const gaps: AxisPeriod[] = [
     ...marks.filter(({ happening, to }) => happening.kind === 'gap' && to >= period.from),
     ...(cutAt === null ? [] : [{ from: period.from, to: cutAt }]),
   ];
   return (
     <div class="card timeline-lanes" aria-hidden>
       <div ref={element}>
-        {LANES.map(([each, title]) => (
-          <div key={each} class="timeline-lane" data-kind={each} data-off={kind !== '' && kind !== each}>
+        {LANES.map(([laneKind, title]) => (
+          <div key={laneKind} class="timeline-lane" data-kind={laneKind} data-off={kind !== '' && kind !== laneKind}>
             <span>{title}</span>
-            <Lane axis={axis} kind={each} marks={marks} unknown={unknown} width={width} attention={attention} />
+            <Lane axis={axis} kind={laneKind} marks={marks} gaps={gaps} width={width} selection={selection} />
           </div>
         ))}
       </div>
-      <Ticks axis={axis} />
+      <AxisTicks axis={axis} />
     </div>
   );
 }
 
 /** A condition that has ended is never red, even if its node has a new problem. */
-function lookOf({ happening, to }: Mark): { tone: Tone } {
-  return { tone: happening.edge?.is === 'begin' && to < Infinity ? 'warn' : toneOf(happening) };
+function getMarkTone({ happening, to }: TimelineMark): { tone: StatusTone } {
+  return { tone: happening.edge?.is === 'begin' && to < Infinity ? 'warn' : getEventTone(happening) };
 }
 
-type LaneProps = Pick<LanesProps, 'axis' | 'marks' | 'attention'> & { kind: Kind; unknown: Period[]; width: number };
+type LaneProps = Pick<LanesProps, 'axis' | 'marks' | 'selection'> & { kind: Kind; gaps: AxisPeriod[]; width: number };
 
-function Lane({ axis, kind, marks, unknown, width, attention }: LaneProps) {
+function Lane({ axis, kind, marks, gaps, width, selection }: LaneProps) {
   const { period } = axis;
   const clusters = useMemo(
     () =>
-      clustersOf(
+      clusterMarks(
         marks.filter(({ happening }) => happening.kind === kind),
         period,
         width,
       ),
     [marks, period, width],
   );
-  const under = useSignal<Cluster | undefined>(undefined);
-  const point = (cluster: Cluster | undefined): void => {
-    if (cluster === under.value) return;
-    under.value = cluster;
-    attention.pointed.value = cluster?.marks.flatMap(({ rows }) => rows) ?? [];
+  const hoveredCluster = useSignal<MarkCluster | undefined>(undefined);
+  const setHoveredCluster = (cluster: MarkCluster | undefined): void => {
+    if (cluster === hoveredCluster.value) return;
+    hoveredCluster.value = cluster;
+    selection.hovered.value = cluster?.marks.flatMap(({ rows }) => rows) ?? [];
   };
-  const pointed = new Set(attention.pointed.value);
+  const hoveredRows = new Set(selection.hovered.value);
   return (
-    <Track
+    <AxisTrack
       axis={axis}
-      onPoint={(place) => point(place && nearest(clusters, place))}
-      onPick={(place) => {
-        const [row] = nearest(clusters, place)?.marks[0].rows ?? [];
+      onPoint={(position) => setHoveredCluster(position && findClusterAtPointer(clusters, position))}
+      onPick={(position) => {
+        const [row] = findClusterAtPointer(clusters, position)?.marks[0].rows ?? [];
         if (row === undefined) return;
-        under.value = undefined;
-        attention.reveal(row);
+        hoveredCluster.value = undefined;
+        selection.reveal(row);
       }}
     >
-      {unknown.map((stretch, index) => (
-        <i key={index} class="timeline-unknown" style={placeOf(period, stretch)} />
+      {gaps.map((gap, index) => (
+        <i key={index} class="timeline-unknown" style={computeTrackStyle(period, gap)} />
       ))}
       {clusters.map((cluster) => (
         <i
           key={cluster.marks[0].id}
           class="timeline-mark"
-          data-tone={cluster.marks.map(lookOf).sort(byUrgency)[0]?.tone}
+          data-tone={cluster.marks.map(getMarkTone).sort(compareByUrgency)[0]?.tone}
           data-many={cluster.marks.length > 1}
-          data-pointed={cluster.marks.some(({ rows }) => rows.some((id) => pointed.has(id)))}
-          style={placeOf(period, cluster)}
+          data-pointed={cluster.marks.some(({ rows }) => rows.some((id) => hoveredRows.has(id)))}
+          style={computeTrackStyle(period, cluster)}
         />
       ))}
-      {under.value && <MarkTip axis={axis} cluster={under.value} />}
-    </Track>
+      {hoveredCluster.value && <MarkTip axis={axis} cluster={hoveredCluster.value} />}
+    </AxisTrack>
   );
 }

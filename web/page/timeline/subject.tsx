@@ -1,13 +1,18 @@
 import { Search } from 'lucide-preact';
 import { useEffect, useId, useState } from 'preact/hooks';
-import { naturalOrder } from '../../../lib/human.js';
-import { setParams } from '../address.js';
+import { compareNaturally } from '../../../lib/human.js';
+import { setQueryParams } from '../router.js';
 import { nodes, services } from '../link/cluster.js';
 
-const namesInCluster = (): string[] =>
-  [...new Set([...services.all().flatMap(({ name, stack }) => [name, stack]), ...nodes.all().map(({ name }) => name)])]
+const listClusterNames = (): string[] =>
+  [
+    ...new Set([
+      ...services.list().flatMap(({ name, stack }) => [name, stack]),
+      ...nodes.list().map(({ name }) => name),
+    ]),
+  ]
     .filter((name) => name !== '')
-    .sort(naturalOrder);
+    .sort(compareNaturally);
 
 /**
  * The timeline's filter by service, stack or node. The name of an existing object applies immediately. Any other name,
@@ -30,12 +35,12 @@ export function SubjectField({ subject }: { subject: string }) {
         spellcheck={false}
         maxLength={512}
         value={draft}
-        onFocus={() => setNames(namesInCluster())}
+        onFocus={() => setNames(listClusterNames())}
         onInput={({ currentTarget: { value } }) => {
           setDraft(value);
-          if (value === '' || names.includes(value)) setParams({ subject: value });
+          if (value === '' || names.includes(value)) setQueryParams({ subject: value });
         }}
-        onChange={({ currentTarget: { value } }) => setParams({ subject: value.trim() })}
+        onChange={({ currentTarget: { value } }) => setQueryParams({ subject: value.trim() })}
       />
       <datalist id={id}>
         {names.map((name) => (

@@ -2,36 +2,48 @@ import './button.css';
 import type { LucideIcon } from 'lucide-preact';
 import type { ButtonHTMLAttributes, ComponentChildren } from 'preact';
 
-export interface Look {
+export interface ButtonAppearance {
   /** A view should have at most one `primary` button. */
-  look?: 'primary' | 'plain' | 'quiet' | undefined;
+  variant?: 'primary' | 'plain' | 'quiet' | undefined;
   icon?: LucideIcon | undefined;
   /** The accessible name and tooltip, needed if the button shows only an icon. */
   label?: string | undefined;
   children?: ComponentChildren;
 }
 
-type Attributes = Omit<ButtonHTMLAttributes<HTMLButtonElement>, keyof Look>;
+type Attributes = Omit<ButtonHTMLAttributes<HTMLButtonElement>, keyof ButtonAppearance>;
 
-export function Button({ look = 'plain', icon: Icon, label, children, ...rest }: Look & Attributes) {
+export function Button({
+  variant = 'plain',
+  icon: Icon,
+  label,
+  children,
+  ...attributes
+}: ButtonAppearance & Attributes) {
   return (
-    <button type="button" class={`button ${look}`} aria-label={label} title={label} {...rest}>
+    <button type="button" class={`button ${variant}`} aria-label={label} title={label} {...attributes}>
       {Icon && <Icon />}
       {children && <span>{children}</span>}
     </button>
   );
 }
 
-export function LinkButton({ look = 'plain', icon: Icon, label, children, href }: Look & { href: string }) {
+export function LinkButton({
+  variant = 'plain',
+  icon: Icon,
+  label,
+  children,
+  href,
+}: ButtonAppearance & { href: string }) {
   return (
-    <a class={`button ${look}`} aria-label={label} title={label} href={href}>
+    <a class={`button ${variant}`} aria-label={label} title={label} href={href}>
       {Icon && <Icon />}
       {children && <span>{children}</span>}
     </a>
   );
 }
 
-interface ChoiceProps<Value> {
+interface SegmentedControlProps<Value> {
   label: string;
   value: Value;
   options: readonly (readonly [value: Value, text: string])[];
@@ -39,11 +51,11 @@ interface ChoiceProps<Value> {
 }
 
 /** A row of buttons that selects one of a few values. */
-export function Choice<Value>({ label, value, options, onChange }: ChoiceProps<Value>) {
+export function SegmentedControl<Value>({ label, value, options, onChange }: SegmentedControlProps<Value>) {
   return (
     <div class="choice" role="group" aria-label={label}>
-      {options.map(([each, text]) => (
-        <button key={text} type="button" aria-pressed={each === value} onClick={() => onChange(each)}>
+      {options.map(([option, text]) => (
+        <button key={text} type="button" aria-pressed={option === value} onClick={() => onChange(option)}>
           {text}
         </button>
       ))}

@@ -49,7 +49,7 @@ export function Dialog({ title, onClose, footer, children }: DialogProps) {
     <Modal class="dialog" aria-labelledby={id} onClose={onClose}>
       <div class="dialog-head">
         <h2 id={id}>{title}</h2>
-        <Button look="quiet" icon={X} label="Close" onClick={onClose} />
+        <Button variant="quiet" icon={X} label="Close" onClick={onClose} />
       </div>
       <div class="dialog-body column" tabIndex={0} role="group" aria-labelledby={id}>
         {children}

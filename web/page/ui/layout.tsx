@@ -7,23 +7,23 @@ import { useEffect, useId } from 'preact/hooks';
 interface ViewProps {
   title: string;
   /** Links to the parent views, the outermost first. */
-  trail?: readonly (readonly [text: string, href: string])[];
+  breadcrumbs?: readonly (readonly [text: string, href: string])[];
   /** Shown beside the title. */
   status?: ComponentChildren;
-  about?: ComponentChildren;
+  subtitle?: ComponentChildren;
   actions?: ComponentChildren;
   children?: ComponentChildren;
 }
 
-export function View({ title, trail = [], status, about, actions, children }: ViewProps) {
+export function View({ title, breadcrumbs = [], status, subtitle, actions, children }: ViewProps) {
   useTitle(title);
   return (
     <div class="view column">
       <header class="view-head">
         <div>
-          {trail.length > 0 && (
+          {breadcrumbs.length > 0 && (
             <nav class="trail" aria-label="Trail">
-              {trail.map(([text, href]) => (
+              {breadcrumbs.map(([text, href]) => (
                 <Fragment key={href}>
                   <a href={href}>{text}</a>
                   <ChevronRight />
@@ -35,7 +35,7 @@ export function View({ title, trail = [], status, about, actions, children }: Vi
             <h1>{title}</h1>
             {status}
           </div>
-          {about && <div class="view-about soft">{about}</div>}
+          {subtitle && <div class="view-about soft">{subtitle}</div>}
         </div>
         {actions && <div class="row">{actions}</div>}
       </header>
@@ -73,9 +73,13 @@ export function Card({ title, aside, isFlush = false, children }: CardProps) {
 }
 
 /** A list of names and values. Items without a value are omitted. */
-export const Facts = ({ facts }: { facts: readonly (readonly [name: string, value: ComponentChildren])[] }) => (
+export const DescriptionList = ({
+  items,
+}: {
+  items: readonly (readonly [name: string, value: ComponentChildren])[];
+}) => (
   <dl class="facts">
-    {facts.map(
+    {items.map(
       ([name, value]) =>
         (value || value === 0) && (
           <div key={name}>
@@ -87,7 +91,7 @@ export const Facts = ({ facts }: { facts: readonly (readonly [name: string, valu
   </dl>
 );
 
-export const Field = ({ label, hint, children }: { label: string; hint?: string; children: ComponentChildren }) => (
+export const FormField = ({ label, hint, children }: { label: string; hint?: string; children: ComponentChildren }) => (
   <label class="field">
     <span>{label}</span>
     {children}

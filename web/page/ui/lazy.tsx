@@ -1,7 +1,7 @@
 import type { ComponentType } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Button } from './button.js';
-import { Empty, Loading } from './states.js';
+import { EmptyState, Loading } from './states.js';
 
 /**
  * Returns a component whose code is loaded when it is first rendered. With `isSilent`, no loading placeholder is shown.
@@ -12,24 +12,24 @@ export function lazy<Props extends object>(
 ): ComponentType<Props> {
   let Loaded: ComponentType<Props> | undefined;
   return function Lazy(props) {
-    const [outcome, setOutcome] = useState<'loaded' | 'failed'>();
+    const [loadState, setLoadState] = useState<'loaded' | 'failed'>();
     useEffect(() => {
-      if (Loaded) return setOutcome('loaded');
+      if (Loaded) return setLoadState('loaded');
       load().then(
         (component) => {
           Loaded = component;
-          setOutcome('loaded');
+          setLoadState('loaded');
         },
-        () => setOutcome('failed'),
+        () => setLoadState('failed'),
       );
     }, []);
     if (Loaded) return <Loaded {...props} />;
-    if (outcome !== 'failed') return isSilent ? null : <Loading />;
+    if (loadState !== 'failed') return isSilent ? null : <Loading />;
     // Browsers do not retry a failed module import, so only a reload helps.
     return (
-      <Empty title="This part of the page could not be loaded">
+      <EmptyState title="This part of the page could not be loaded">
         <Button onClick={() => location.reload()}>Load the page again</Button>
-      </Empty>
+      </EmptyState>
     );
   };
 }

@@ -2,12 +2,12 @@
 import './states.css';
 import { CircleAlert, SearchX, type LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import type { Failure } from '../../protocol/messages.js';
+import type { WebUiCallFailure } from '../../protocol/messages.js';
 import type { CallState } from '../link/calls.js';
 import { Sentence } from './text.js';
 
 /** The title and the children should say why there is nothing, and how to add something. */
-export const Empty = (props: { icon?: LucideIcon; title: string; children?: ComponentChildren }) => (
+export const EmptyState = (props: { icon?: LucideIcon; title: string; children?: ComponentChildren }) => (
   <div class="empty">
     {props.icon && <props.icon />}
     <strong>{props.title}</strong>
@@ -25,19 +25,19 @@ export const Loading = ({ lines = 3 }: { lines?: number }) => (
   </div>
 );
 
-export function Failed({ failure: { code, message, isPassing } }: { failure: Failure }) {
-  const isMissing = code === 'NOT_FOUND';
+export function ErrorState({ failure: { code, message, isPassing } }: { failure: WebUiCallFailure }) {
+  const isNotFound = code === 'NOT_FOUND';
   return (
-    <Empty icon={isMissing ? SearchX : CircleAlert} title={isMissing ? 'Not found' : 'This cannot be shown now'}>
+    <EmptyState icon={isNotFound ? SearchX : CircleAlert} title={isNotFound ? 'Not found' : 'This cannot be shown now'}>
       <p>
         <Sentence text={message} /> {isPassing && 'Retrying automatically.'}
       </p>
-    </Empty>
+    </EmptyState>
   );
 }
 
-interface AnsweredProps<Item> {
-  answer: CallState<Item>;
+interface WithResponseProps<Item> {
+  response: CallState<Item>;
   /** The height of the loading skeleton, in lines. */
   lines?: number;
   children: (data: Item) => ComponentChildren;
@@ -47,7 +47,7 @@ interface AnsweredProps<Item> {
  * Renders the response of a server call, or else its error or a loading skeleton. Stale data is still rendered, since
  * the global banner warns about it.
  */
-export function Answered<Item>({ answer: { data, failure }, lines = 3, children }: AnsweredProps<Item>) {
+export function WithResponse<Item>({ response: { data, failure }, lines = 3, children }: WithResponseProps<Item>) {
   if (data !== undefined) return <>{children(data)}</>;
-  return failure ? <Failed failure={failure} /> : <Loading lines={lines} />;
+  return failure ? <ErrorState failure={failure} /> : <Loading lines={lines} />;
 }

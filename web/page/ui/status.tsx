@@ -5,16 +5,16 @@
 import './status.css';
 import { CircleCheck, CircleDashed, CircleMinus, OctagonAlert, TriangleAlert } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import type { Standing, Tone } from './tone.js';
+import type { DisplayStatus, StatusTone } from './tone.js';
 
 const ICONS = { good: CircleCheck, busy: CircleDashed, warn: TriangleAlert, bad: OctagonAlert, idle: CircleMinus };
 
-export function ToneIcon({ tone }: { tone: Tone }) {
+export function ToneIcon({ tone }: { tone: StatusTone }) {
   const Icon = ICONS[tone];
   return <Icon class="tone-icon" data-tone={tone} />;
 }
 
-export const Status = ({ tone, word }: Standing) => (
+export const StatusBadge = ({ tone, word }: DisplayStatus) => (
   <span class="status" data-tone={tone}>
     <ToneIcon tone={tone} />
     {word}
@@ -22,14 +22,14 @@ export const Status = ({ tone, word }: Standing) => (
 );
 
 /** A short piece of information, such as a label or a role. */
-export const Tag = ({ tone = 'idle', children }: { tone?: Tone; children: ComponentChildren }) => (
+export const Tag = ({ tone = 'idle', children }: { tone?: StatusTone; children: ComponentChildren }) => (
   <span class="tag" data-tone={tone}>
     {children}
   </span>
 );
 
 /** A prominent message. */
-export const Notice = ({ tone, children }: { tone: Tone; children: ComponentChildren }) => (
+export const Notice = ({ tone, children }: { tone: StatusTone; children: ComponentChildren }) => (
   <div class="notice" data-tone={tone}>
     <ToneIcon tone={tone} />
     <div>{children}</div>
@@ -43,14 +43,14 @@ interface MeterProps {
   share: number;
   /** A second fraction that is shown as a mark, such as the reserved amount. */
   mark?: number | undefined;
-  tone?: Tone | undefined;
+  tone?: StatusTone | undefined;
 }
 
-const percent = (share: number): string => `${Math.min(100, Math.max(0, share * 100 || 0))}%`;
+const toCssPercent = (share: number): string => `${Math.min(100, Math.max(0, share * 100 || 0))}%`;
 
 export const Meter = ({ label, share, mark, tone = 'idle' }: MeterProps) => (
   <span class="meter" role="img" aria-label={label} title={label} data-tone={tone}>
-    <span style={{ width: percent(share) }} />
-    {mark ? <i style={{ left: percent(mark) }} /> : null}
+    <span style={{ width: toCssPercent(share) }} />
+    {mark ? <i style={{ left: toCssPercent(mark) }} /> : null}
   </span>
 );

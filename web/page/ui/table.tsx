@@ -2,10 +2,10 @@ import './table.css';
 import { Search } from 'lucide-preact';
 import { Fragment, type ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { param, setParams } from '../address.js';
+import { getQueryParam, setQueryParams } from '../router.js';
 import { Button } from './button.js';
 
-export interface Column<Row> {
+export interface DataTableColumn<Row> {
   header: string;
   cell: (row: Row) => ComponentChildren;
   /**
@@ -15,40 +15,40 @@ export interface Column<Row> {
   class?: string;
 }
 
-interface TableProps<Row> {
+interface DataTableProps<Row> {
   label: string;
-  columns: readonly Column<Row>[];
+  columns: readonly DataTableColumn<Row>[];
   rows: readonly Row[];
-  keyOf: (row: Row) => string | number;
+  getKey: (row: Row) => string | number;
   /** Renders a note below a row, across all columns. Most rows should have none. */
-  noteOf?: (row: Row) => ComponentChildren;
+  renderNote?: (row: Row) => ComponentChildren;
   /** Further rows are shown on request, so that a large cluster renders as fast as a small one. */
-  most?: number;
+  pageSize?: number;
 }
 
-export function Table<Row>({ label, columns, rows, keyOf, noteOf, most = 100 }: TableProps<Row>) {
+export function DataTable<Row>({ label, columns, rows, getKey, renderNote, pageSize = 100 }: DataTableProps<Row>) {
   const [pages, setPages] = useState(1);
-  const rest = rows.length - pages * most;
+  const hiddenCount = rows.length - pages * pageSize;
   return (
     <>
       <table class="table" aria-label={label}>
         <thead>
           <tr>
-            {columns.map(({ header, class: kind }) => (
-              <th key={header} scope="col" class={kind}>
-                {kind?.includes('actions') ? <span class="unseen">{header}</span> : header}
+            {columns.map(({ header, class: className }) => (
+              <th key={header} scope="col" class={className}>
+                {className?.includes('actions') ? <span class="unseen">{header}</span> : header}
               </th>
             ))}
           </tr>
         </thead>
         <tbody>
-          {rows.slice(0, pages * most).map((row) => {
-            const note = noteOf?.(row);
+          {rows.slice(0, pages * pageSize).map((row) => {
+            const note = renderNote?.(row);
             return (
-              <Fragment key={keyOf(row)}>
+              <Fragment key={getKey(row)}>
                 <tr>
-                  {columns.map(({ header, class: kind, cell }) => (
-                    <td key={header} class={kind}>
+                  {columns.map(({ header, class: className, cell }) => (
+                    <td key={header} class={className}>
                       {cell(row)}
                     </td>
                   ))}
@@ -63,10 +63,10 @@ export function Table<Row>({ label, columns, rows, keyOf, noteOf, most = 100 }: 
           })}
         </tbody>
       </table>
-      {rest > 0 && (
+      {hiddenCount > 0 && (
         <div class="table-more">
-          <Button look="quiet" onClick={() => setPages(pages + 1)}>
-            {rest > most ? `Show ${most} more of ${rest}` : `Show ${rest} more`}
+          <Button variant="quiet" onClick={() => setPages(pages + 1)}>
+            {hiddenCount > pageSize ? `Show ${pageSize} more of ${hiddenCount}` : `Show ${hiddenCount} more`}
           </Button>
         </div>
       )}
@@ -75,7 +75,7 @@ export function Table<Row>({ label, columns, rows, keyOf, noteOf, most = 100 }: 
 }
 
 /** A search field that is bound to the URL parameter `q`. */
-export const Filter = ({ label }: { label: string }) => (
+export const FilterInput = ({ label }: { label: string }) => (
   <label class="filter">
     <Search />
     <input
@@ -84,17 +84,17 @@ export const Filter = ({ label }: { label: string }) => (
       placeholder={label}
       autocomplete="off"
       spellcheck={false}
-      value={param('q')}
-      onInput={({ currentTarget }) => setParams({ q: currentTarget.value })}
+      value={getQueryParam('q')}
+      onInput={({ currentTarget }) => setQueryParams({ q: currentTarget.value })}
     />
   </label>
 );
 
 /** Whether each word of `query` occurs in one of the texts, ignoring case. */
-export function matches(query: string, ...texts: string[]): boolean {
-  const all = texts.join('\n').toLowerCase();
+export function matchesFilter(query: string, ...texts: string[]): boolean {
+  const haystack = texts.join('\n').toLowerCase();
   return query
     .toLowerCase()
     .split(/\s+/)
-    .every((word) => all.includes(word));
+    .every((word) => haystack.includes(word));
 }

@@ -6,19 +6,19 @@ import './text.css';
 import { ArrowRight, Check, Copy } from 'lucide-preact';
 import { Fragment } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
-import type { Difference } from '../../../model/words/differences.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../lib/clock.js';
+import type { SettingDifference } from '../../../model/words/differences.js';
 import { clock, now } from '../link/time.js';
 import { Button } from './button.js';
-import { agoText, sentenceCase } from './words.js';
+import { formatRelativeTime, toSentenceCase } from './format.js';
 
 /**
  * Renders a message from the cluster as a sentence, and formats the commands that it quotes as code. `stop` is appended
  * if the message has no final punctuation.
  */
 export function Sentence({ text, stop = '.' }: { text: string; stop?: string }) {
-  const whole = sentenceCase(text) + (/[.?!…:]$/.test(text) ? '' : stop);
-  const parts = whole.split(/"((?:swarm|swarmd|docker) [^"]+)"/);
+  const sentence = toSentenceCase(text) + (/[.?!…:]$/.test(text) ? '' : stop);
+  const parts = sentence.split(/"((?:swarm|swarmd|docker) [^"]+)"/);
   return (
     <>
       {parts.map((part, index) =>
@@ -26,7 +26,7 @@ export function Sentence({ text, stop = '.' }: { text: string; stop?: string }) 
           part
         ) : (
           <code key={index} class="inline">
-            <Flags text={part} />
+            <UnbreakableFlags text={part} />
           </code>
         ),
       )}
@@ -35,7 +35,7 @@ export function Sentence({ text, stop = '.' }: { text: string; stop?: string }) 
 }
 
 /** Keeps each command-line flag on one line. A browser would otherwise wrap after its dashes. */
-const Flags = ({ text }: { text: string }) => (
+const UnbreakableFlags = ({ text }: { text: string }) => (
   <>
     {text.split(/((?<= )--?[a-z][a-z-]{0,24})/).map((part, index) =>
       index % 2 === 0 ? (
@@ -50,7 +50,7 @@ const Flags = ({ text }: { text: string }) => (
 );
 
 /** Renders a host name or a URL so that it wraps at dots and slashes. */
-export const Address = ({ text }: { text: string }) => (
+export const BreakableAddress = ({ text }: { text: string }) => (
   <>
     {text.split(/(?<=[^./][./])(?=[^./])/).map((part, index) => (
       <Fragment key={index}>
@@ -61,23 +61,24 @@ export const Address = ({ text }: { text: string }) => (
   </>
 );
 
-export function Command({ text }: { text: string }) {
+export function CopyableCommand({ text }: { text: string }) {
   const code = useRef<HTMLElement>(null);
   const [isCopied, setCopied] = useState(false);
   const select = (): void => void (code.current && getSelection()?.selectAllChildren(code.current));
-  const done = (): void => {
+  const handleCopied = (): void => {
     setCopied(true);
     clock.after(1_500, () => setCopied(false));
   };
   // Browsers allow clipboard access only in a secure context. Otherwise, select the text for the user to copy.
-  const copy = (): void => (isSecureContext ? void navigator.clipboard.writeText(text).then(done, select) : select());
+  const copy = (): void =>
+    isSecureContext ? void navigator.clipboard.writeText(text).then(handleCopied, select) : select();
   return (
     <div class="command">
       <code ref={code}>
-        <Flags text={text} />
+        <UnbreakableFlags text={text} />
       </code>
       <Button
-        look="quiet"
+        variant="quiet"
         icon={isCopied ? Check : Copy}
         label={isCopied ? 'Copied' : 'Copy the command'}
         onClick={copy}
@@ -87,24 +88,24 @@ export function Command({ text }: { text: string }) {
 }
 
 /** Renders "3 min ago" or "in 2 h", with the full date and time as a tooltip. */
-export function Ago({ time }: { time: string | Millis }) {
+export function RelativeTime({ time }: { time: string | Millis }) {
   const at = typeof time === 'string' ? parseTime(time) : time;
   if (Number.isNaN(at)) return null;
   return (
-    <time class="ago" dateTime={rfc3339(at)} title={dateAndTime.format(at)}>
-      {agoText(now.value - at)}
+    <time class="ago" dateTime={formatRfc3339(at)} title={dateTimeFormat.format(at)}>
+      {formatRelativeTime(now.value - at)}
     </time>
   );
 }
 
-const dateAndTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long' });
+const dateTimeFormat = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long' });
 
 /** Renders a time to the second, in the browser's time zone. */
-export const Moment = ({ time }: { time: string }) => (
-  <time dateTime={time}>{dateAndTime.format(parseTime(time))}</time>
+export const AbsoluteTime = ({ time }: { time: string }) => (
+  <time dateTime={time}>{dateTimeFormat.format(parseTime(time))}</time>
 );
 
-export const Differences = ({ differences }: { differences: readonly Difference[] }) => (
+export const Differences = ({ differences }: { differences: readonly SettingDifference[] }) => (
   <dl class="differences">
     {differences.map(({ key, old, new: next }, index) => (
       <div key={index}>

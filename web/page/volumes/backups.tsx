@@ -4,18 +4,18 @@
  */
 import { Archive, List } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import type { Backup, Span, VolumeDetail } from '../../protocol/volumes.js';
-import { useAnswer } from '../link/calls.js';
+import type { VolumeBackupSummary, RestorableTimeRange, VolumeDetail } from '../../protocol/volumes.js';
+import { useServerCall } from '../link/calls.js';
 import { Button } from '../ui/button.js';
-import { Card, Facts } from '../ui/layout.js';
-import { Answered, Empty } from '../ui/states.js';
-import { Notice, Status } from '../ui/status.js';
-import { Table, type Column } from '../ui/table.js';
-import { Ago, Command, Moment, Sentence } from '../ui/text.js';
-import { bytesText } from '../ui/words.js';
-import { Tested } from './operations.js';
+import { Card, DescriptionList } from '../ui/layout.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
+import { Notice, StatusBadge } from '../ui/status.js';
+import { DataTable, type DataTableColumn } from '../ui/table.js';
+import { RelativeTime, CopyableCommand, AbsoluteTime, Sentence } from '../ui/text.js';
+import { formatSize } from '../ui/format.js';
+import { RestoreTestStatus } from './operations.js';
 
-const METHODS = {
+const METHOD_DESCRIPTIONS = {
   unset: '',
   stop: 'Files are copied, then the tasks stop briefly for a second pass.',
   dump: 'The output of a command is stored.',
@@ -23,91 +23,91 @@ const METHODS = {
   postgres: 'A PostgreSQL base backup, with WAL archiving.',
 };
 
-export function Backups({ volume }: { volume: VolumeDetail }) {
+export function VolumeBackups({ volume }: { volume: VolumeDetail }) {
   const { id, policy, lastBackupAt, lastBackupBytes, suspectBackup, checkedAt, tests, log } = volume;
   const [isListed, setListed] = useState(false);
-  if (!policy && lastBackupAt === '') return <Unprotected />;
-  const last = (
+  if (!policy && lastBackupAt === '') return <NoBackups />;
+  const lastGoodBackup = (
     <>
-      <Ago time={lastBackupAt} />, {bytesText(lastBackupBytes)}
+      <RelativeTime time={lastBackupAt} />, {formatSize(lastBackupBytes)}
     </>
   );
   const suspect = suspectBackup && (
     <>
-      <Ago time={suspectBackup.at} />, only {bytesText(suspectBackup.bytes)}
+      <RelativeTime time={suspectBackup.at} />, only {formatSize(suspectBackup.bytes)}
     </>
   );
-  const lister = policy && !isListed && (
+  const listButton = policy && !isListed && (
     <Button icon={List} onClick={() => setListed(true)}>
       List the backups
     </Button>
   );
   return (
     <div class="column">
-      <Card title="Backups" aside={lister}>
-        <Facts
-          facts={[
-            ['Last good', lastBackupAt ? last : 'None yet'],
+      <Card title="Backups" aside={listButton}>
+        <DescriptionList
+          items={[
+            ['Last good', lastBackupAt ? lastGoodBackup : 'None yet'],
             ['Suspect', suspect],
-            ['Restorable', log && (log.span ? <Moments {...log.span} /> : 'Not until the next base backup')],
-            ['Lag', log?.span && <Lag stored={log.span.until} received={log.receivedUntil} />],
-            ['Next', policy?.nextAt && <Ago time={policy.nextAt} />],
+            ['Restorable', log && (log.span ? <RestorableRange {...log.span} /> : 'Not until the next base backup')],
+            ['Lag', log?.span && <ArchiveLag stored={log.span.until} received={log.receivedUntil} />],
+            ['Next', policy?.nextAt && <RelativeTime time={policy.nextAt} />],
             ['Schedule', !policy ? 'Off' : policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
             ['Target', policy?.target],
-            ['Method', policy && METHODS[policy.method]],
+            ['Method', policy && METHOD_DESCRIPTIONS[policy.method]],
             ['Retention', policy?.keep],
-            ['Checked', checkedAt && <Ago time={checkedAt} />],
-            ['Restore tested', <Tested key="tested" {...volume} />],
+            ['Checked', checkedAt && <RelativeTime time={checkedAt} />],
+            ['Restore tested', <RestoreTestStatus key="tested" {...volume} />],
             ['Test schedule', tests && <code>{tests.schedule}</code>],
-            ['Next test', tests && (tests.nextAt ? <Ago time={tests.nextAt} /> : 'After the first backup')],
+            ['Next test', tests && (tests.nextAt ? <RelativeTime time={tests.nextAt} /> : 'After the first backup')],
           ]}
         />
       </Card>
-      {isListed && <Stored key={suspectBackup?.at ?? lastBackupAt} id={id} />}
+      {isListed && <StoredBackups key={suspectBackup?.at ?? lastBackupAt} id={id} />}
     </div>
   );
 }
 
-const Moments = ({ from, until }: Span) => (
+const RestorableRange = ({ from, until }: RestorableTimeRange) => (
   <span>
-    Any moment from <Moment time={from} /> to <Moment time={until} />
+    Any moment from <AbsoluteTime time={from} /> to <AbsoluteTime time={until} />
   </span>
 );
 
 /** Shows how much of PostgreSQL's write-ahead log is stored in the backup target, and how much the WAL receiver has. */
-const Lag = ({ stored, received }: { stored: string; received: string }) => (
+const ArchiveLag = ({ stored, received }: { stored: string; received: string }) => (
   <>
-    The target has everything up to <Ago time={stored} />
+    The target has everything up to <RelativeTime time={stored} />
     {received > stored && (
       <>
-        , and the receiver up to <Ago time={received} />
+        , and the receiver up to <RelativeTime time={received} />
       </>
     )}
   </>
 );
 
-const COLUMNS: Column<Backup>[] = [
+const COLUMNS: DataTableColumn<VolumeBackupSummary>[] = [
   {
     header: 'Snapshot',
     cell: ({ id, suspect }) => (
       <span class="row">
         <code>{id.slice(0, 8)}</code>
-        {suspect && <Status tone="warn" word="Suspect" />}
+        {suspect && <StatusBadge tone="warn" word="Suspect" />}
       </span>
     ),
   },
-  { header: 'Created', cell: ({ time }) => <Ago time={time} /> },
+  { header: 'Created', cell: ({ time }) => <RelativeTime time={time} /> },
   { header: 'Kind', class: 'soft wide-only', cell: ({ kind }) => kind },
   { header: 'Node', class: 'soft', cell: ({ node }) => node },
-  { header: 'Size', class: 'number', cell: ({ bytes }) => bytesText(bytes) },
+  { header: 'Size', class: 'number', cell: ({ bytes }) => formatSize(bytes) },
 ];
 
-function Stored({ id }: { id: string }) {
-  const answer = useAnswer('volume.backups', { id });
-  const isReading = !answer.data && !answer.failure;
+function StoredBackups({ id }: { id: string }) {
+  const response = useServerCall('volume.backups', { id });
+  const isLoading = !response.data && !response.failure;
   return (
-    <Card title="Stored backups" isFlush aside={isReading && <span class="soft">A node reads the repository</span>}>
-      <Answered answer={answer}>
+    <Card title="Stored backups" isFlush aside={isLoading && <span class="soft">A node reads the repository</span>}>
+      <WithResponse response={response}>
         {({ backups, spans, errors }) => (
           <>
             {errors.map((text) => (
@@ -117,32 +117,38 @@ function Stored({ id }: { id: string }) {
             ))}
             {spans.length > 0 && (
               <ul class="list">
-                {spans.map((span) => (
-                  <li key={span.from}>
-                    <Moments {...span} />
+                {spans.map((range) => (
+                  <li key={range.from}>
+                    <RestorableRange {...range} />
                   </li>
                 ))}
               </ul>
             )}
             {backups.length > 0 ? (
-              <Table label="Stored backups" columns={COLUMNS} rows={backups} keyOf={(one) => one.id} most={20} />
+              <DataTable
+                label="Stored backups"
+                columns={COLUMNS}
+                rows={backups}
+                getKey={(backup) => backup.id}
+                pageSize={20}
+              />
             ) : (
-              errors.length === 0 && <Empty title="The target has no backup of this volume" />
+              errors.length === 0 && <EmptyState title="The target has no backup of this volume" />
             )}
           </>
         )}
-      </Answered>
+      </WithResponse>
     </Card>
   );
 }
 
-const Unprotected = () => (
+const NoBackups = () => (
   <Card title="Backups">
-    <Empty icon={Archive} title="This volume has no backups">
+    <EmptyState icon={Archive} title="This volume has no backups">
       <p>
         Create a backup target. Then give the volume <code class="inline">x-backup</code> in its stack file.
       </p>
-      <Command text="swarm volume target create --help" />
-    </Empty>
+      <CopyableCommand text="swarm volume target create --help" />
+    </EmptyState>
   </Card>
 );

@@ -3,32 +3,36 @@
  * stacks.
  */
 import type { ComponentChildren } from 'preact';
-import type { Operation, VolumeDetail } from '../../protocol/volumes.js';
+import type { DataOperationSummary, VolumeDetail } from '../../protocol/volumes.js';
 import { Card } from '../ui/layout.js';
-import { Meter, Notice, Status, Tag } from '../ui/status.js';
-import { Table, type Column } from '../ui/table.js';
-import { Ago, Sentence } from '../ui/text.js';
-import type { Standing } from '../ui/tone.js';
-import { OPERATIONS } from './parts.js';
+import { Meter, Notice, StatusBadge, Tag } from '../ui/status.js';
+import { DataTable, type DataTableColumn } from '../ui/table.js';
+import { RelativeTime, Sentence } from '../ui/text.js';
+import type { DisplayStatus } from '../ui/tone.js';
+import { OPERATION_LABELS } from './parts.js';
 
-interface UnderWayProps {
-  operation: Operation;
+interface OperationProgressProps {
+  operation: DataOperationSummary;
   /** The text after the verb, such as "shop" in "Restoring shop". */
   subject?: string;
   /** Buttons for the operation, such as Cancel. */
   children?: ComponentChildren;
 }
 
-export const UnderWay = ({ operation: { kind, text, share, requestedAt }, subject, children }: UnderWayProps) => (
+export const OperationProgress = ({
+  operation: { kind, text, share, requestedAt },
+  subject,
+  children,
+}: OperationProgressProps) => (
   <Notice tone="busy">
     <div class="column tight">
       <div class="row">
         <strong>
-          {OPERATIONS[kind].doing} {subject}
+          {OPERATION_LABELS[kind].doing} {subject}
         </strong>
         <span>{text}</span>
         <span class="push soft small">
-          started <Ago time={requestedAt} />
+          started <RelativeTime time={requestedAt} />
         </span>
         {children}
       </div>
@@ -37,7 +41,7 @@ export const UnderWay = ({ operation: { kind, text, share, requestedAt }, subjec
   </Notice>
 );
 
-const RESULTS: Record<Operation['state'], Standing> = {
+const RESULT_STATUSES: Record<DataOperationSummary['state'], DisplayStatus> = {
   running: { tone: 'busy', word: 'Under way' },
   succeeded: { tone: 'good', word: 'Succeeded' },
   suspect: { tone: 'warn', word: 'Suspect' },
@@ -45,49 +49,55 @@ const RESULTS: Record<Operation['state'], Standing> = {
   cancelled: { tone: 'idle', word: 'Cancelled' },
 };
 
-const outcomeOf = ({ text }: Operation) =>
+const renderResultNote = ({ text }: DataOperationSummary) =>
   text && (
     <span class="soft">
       <Sentence text={text} />
     </span>
   );
 
-const HISTORY: Column<Operation>[] = [
+const HISTORY_COLUMNS: DataTableColumn<DataOperationSummary>[] = [
   {
     header: 'Operation',
     cell: ({ kind, automatic }) => (
       <div class="row">
-        <span class="name">{OPERATIONS[kind].noun}</span>
+        <span class="name">{OPERATION_LABELS[kind].noun}</span>
         {automatic && <Tag>automatic</Tag>}
       </div>
     ),
   },
-  { header: 'Result', cell: ({ state }) => <Status {...RESULTS[state]} /> },
-  { header: 'Started', class: 'number soft', cell: ({ requestedAt }) => <Ago time={requestedAt} /> },
+  { header: 'Result', cell: ({ state }) => <StatusBadge {...RESULT_STATUSES[state]} /> },
+  { header: 'Started', class: 'number soft', cell: ({ requestedAt }) => <RelativeTime time={requestedAt} /> },
 ];
 
-export const History = ({ operations, ...paging }: { operations: readonly Operation[]; most?: number }) =>
+export const OperationHistory = ({
+  operations,
+  ...paging
+}: {
+  operations: readonly DataOperationSummary[];
+  pageSize?: number;
+}) =>
   operations.length > 0 ? (
     <Card title="Last operations" isFlush>
-      <Table
+      <DataTable
         label="Last operations"
-        columns={HISTORY}
+        columns={HISTORY_COLUMNS}
         rows={operations}
-        keyOf={({ id }) => id}
-        noteOf={outcomeOf}
+        getKey={({ id }) => id}
+        renderNote={renderResultNote}
         {...paging}
       />
     </Card>
   ) : null;
 
-export function Tested({ testedAt, hasFailedTest }: Pick<VolumeDetail, 'testedAt' | 'hasFailedTest'>) {
-  if (!hasFailedTest) return testedAt ? <Ago time={testedAt} /> : <>Never</>;
+export function RestoreTestStatus({ testedAt, hasFailedTest }: Pick<VolumeDetail, 'testedAt' | 'hasFailedTest'>) {
+  if (!hasFailedTest) return testedAt ? <RelativeTime time={testedAt} /> : <>Never</>;
   return (
     <span class="row">
-      <Status tone="warn" word="Failed" />
+      <StatusBadge tone="warn" word="Failed" />
       {testedAt && (
         <span class="soft">
-          The last good test was <Ago time={testedAt} />
+          The last good test was <RelativeTime time={testedAt} />
         </span>
       )}
     </span>

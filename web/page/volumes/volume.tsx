@@ -4,101 +4,109 @@
  */
 import { ArchiveRestore, ArrowRightLeft } from 'lucide-preact';
 import type { VolumeDetail } from '../../protocol/volumes.js';
-import { ActionButton } from '../actions/act.js';
-import { to } from '../address.js';
-import { useAnswer } from '../link/calls.js';
-import { Card, Facts, View } from '../ui/layout.js';
-import { Answered } from '../ui/states.js';
-import { Status, Tag } from '../ui/status.js';
-import { Ago, Sentence } from '../ui/text.js';
-import { TroublesOf } from '../ui/troubles.js';
-import { Backups } from './backups.js';
-import { offerFor } from './offer.js';
-import { History, UnderWay } from './operations.js';
-import { NodeOf, ServiceLinks, standingOfVolume, TrueCopy } from './parts.js';
+import { ActionButton } from '../actions/action-button.js';
+import { urls } from '../router.js';
+import { useServerCall } from '../link/calls.js';
+import { Card, DescriptionList, View } from '../ui/layout.js';
+import { WithResponse } from '../ui/states.js';
+import { StatusBadge, Tag } from '../ui/status.js';
+import { RelativeTime, Sentence } from '../ui/text.js';
+import { ObjectProblemCards } from '../ui/problem-cards.js';
+import { VolumeBackups } from './backups.js';
+import { chooseVolumeAction } from './volume-action.js';
+import { OperationHistory, OperationProgress } from './operations.js';
+import { VolumeNodeLink, ServiceLinks, getVolumeStatus, TrueCopyLocation } from './parts.js';
 
 export function VolumeView({ name }: { name: string }) {
-  const answer = useAnswer('volume', { name });
-  const { data } = answer;
+  const response = useServerCall('volume', { name });
+  const { data } = response;
   return (
     <View
       title={data?.id ?? name}
-      trail={[['Volumes', '/volumes']]}
-      status={data && <Status {...standingOfVolume(data)} />}
-      actions={data && <Offer volume={data} />}
+      breadcrumbs={[['Volumes', '/volumes']]}
+      status={data && <StatusBadge {...getVolumeStatus(data)} />}
+      actions={data && <VolumeActionButton volume={data} />}
     >
-      <Answered answer={answer} lines={6}>
+      <WithResponse response={response} lines={6}>
         {(volume) => (
           <>
-            <TroublesOf kind="volume" name={volume.id} />
-            {volume.operation && <UnderWay operation={volume.operation} />}
+            <ObjectProblemCards kind="volume" name={volume.id} />
+            {volume.operation && <OperationProgress operation={volume.operation} />}
             <div class="columns">
               <div class="column">
-                <Data volume={volume} />
-                <Replication {...volume} />
-                {volume.copies.length > 0 && <Copies copies={volume.copies} />}
+                <DataCard volume={volume} />
+                <ReplicationCard {...volume} />
+                {volume.copies.length > 0 && <OtherCopiesCard copies={volume.copies} />}
               </div>
-              <Backups key={volume.id} volume={volume} />
+              <VolumeBackups key={volume.id} volume={volume} />
             </div>
-            <History operations={volume.history} />
+            <OperationHistory operations={volume.history} />
           </>
         )}
-      </Answered>
+      </WithResponse>
     </View>
   );
 }
 
-const OFFERS = {
+const ACTION_BUTTONS = {
   'move-volume': { icon: ArrowRightLeft, children: 'Move' },
   'restore-volume': { icon: ArchiveRestore, children: 'Restore' },
 };
 
-function Offer({ volume }: { volume: VolumeDetail }) {
-  const kind = offerFor(volume);
-  return kind ? <ActionButton {...OFFERS[kind]} action={{ kind, volume: volume.ref, node: '' }} /> : null;
+function VolumeActionButton({ volume }: { volume: VolumeDetail }) {
+  const kind = chooseVolumeAction(volume);
+  return kind ? <ActionButton {...ACTION_BUTTONS[kind]} action={{ kind, volume: volume.ref, node: '' }} /> : null;
 }
 
-const ON_LOSS: Record<VolumeDetail['onLoss'], string> = {
+const NODE_LOSS_DESCRIPTIONS: Record<VolumeDetail['onLoss'], string> = {
   wait: 'Its tasks wait for the node.',
   restore: 'Its tasks wait. If the node stays down, the last backup is restored on another one.',
   empty: 'Its tasks start on another node, without this data.',
 };
 
-function Data({ volume: { home, isMissing, hasDriver, services, tasks, onLoss, standby } }: { volume: VolumeDetail }) {
-  const place = home ? <TrueCopy home={home} isMissing={isMissing} /> : 'None yet. The next task chooses a node.';
+function DataCard({
+  volume: { home, isMissing, hasDriver, services, tasks, onLoss, standby },
+}: {
+  volume: VolumeDetail;
+}) {
+  const location = home ? (
+    <TrueCopyLocation home={home} isMissing={isMissing} />
+  ) : (
+    'None yet. The next task chooses a node.'
+  );
   const failover = standby ? 'A standby that is in sync takes over. Without one: ' : '';
   return (
     <Card title="Data">
-      <Facts
-        facts={[
-          ['True copy', hasDriver ? 'It has a driver or options, so every node may reach its data.' : place],
+      <DescriptionList
+        items={[
+          ['True copy', hasDriver ? 'It has a driver or options, so every node may reach its data.' : location],
           ['Services', services.length > 0 ? <ServiceLinks services={services} /> : 'No service uses it.'],
           [
             'Tasks',
             tasks.length > 0 && (
               <span class="row">
                 {tasks.map(({ id, name }) => (
-                  <a key={id} href={to.map({ task: id })}>
+                  <a key={id} href={urls.map({ task: id })}>
                     {name}
                   </a>
                 ))}
               </span>
             ),
           ],
-          ['If the node is lost', !hasDriver && failover + ON_LOSS[onLoss]],
+          ['If the node is lost', !hasDriver && failover + NODE_LOSS_DESCRIPTIONS[onLoss]],
         ]}
       />
     </Card>
   );
 }
 
-const Replication = ({ home, standby }: Pick<VolumeDetail, 'home' | 'standby'>) =>
+const ReplicationCard = ({ home, standby }: Pick<VolumeDetail, 'home' | 'standby'>) =>
   standby && (
     <Card title="Replication">
-      <Facts
-        facts={[
-          ['Primary', home ? <NodeOf place={home} /> : 'None yet'],
-          ['Standby', standby.place ? <NodeOf place={standby.place} /> : 'None'],
+      <DescriptionList
+        items={[
+          ['Primary', home ? <VolumeNodeLink location={home} /> : 'None yet'],
+          ['Standby', standby.place ? <VolumeNodeLink location={standby.place} /> : 'None'],
           ['State', <Sentence key="state" text={standby.state} />],
           ['Lag', standby.lag !== '' && standby.lag],
           ['Failovers', String(standby.failovers)],
@@ -114,17 +122,17 @@ const COPY_STATES = {
   copied: 'A user copied it there, and no task has run since',
 };
 
-const Copies = ({ copies }: Pick<VolumeDetail, 'copies'>) => (
+const OtherCopiesCard = ({ copies }: Pick<VolumeDetail, 'copies'>) => (
   <Card title="Other copies" isFlush>
     <ul class="list">
       {copies.map((copy) => (
         <li key={`${copy.node} ${copy.setAsideAs}`}>
           <div class="row">
-            <NodeOf place={copy} />
+            <VolumeNodeLink location={copy} />
             <Tag tone={copy.state === 'split' ? 'warn' : 'idle'}>{copy.state}</Tag>
             {copy.setAsideAs && <span class="soft small">set aside as {copy.setAsideAs}</span>}
             <span class="push soft small">
-              <Ago time={copy.since} />
+              <RelativeTime time={copy.since} />
             </span>
           </div>
           <p class="soft small">

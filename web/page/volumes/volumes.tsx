@@ -5,34 +5,34 @@
 import { HardDrive } from 'lucide-preact';
 import { groupBy } from '../../../lib/group-by.js';
 import type { VolumeSummary } from '../../protocol/volumes.js';
-import { param, to } from '../address.js';
-import { useAnswer } from '../link/calls.js';
+import { getQueryParam, urls } from '../router.js';
+import { useServerCall } from '../link/calls.js';
 import { Card, View } from '../ui/layout.js';
-import { Answered, Empty } from '../ui/states.js';
-import { Status } from '../ui/status.js';
-import { Filter, matches, Table, type Column } from '../ui/table.js';
-import { Ago, Command, Sentence } from '../ui/text.js';
-import { ServiceLinks, standingOfVolume, TrueCopy } from './parts.js';
+import { WithResponse, EmptyState } from '../ui/states.js';
+import { StatusBadge } from '../ui/status.js';
+import { FilterInput, matchesFilter, DataTable, type DataTableColumn } from '../ui/table.js';
+import { RelativeTime, CopyableCommand, Sentence } from '../ui/text.js';
+import { ServiceLinks, getVolumeStatus, TrueCopyLocation } from './parts.js';
 
-const COLUMNS: Column<VolumeSummary>[] = [
+const COLUMNS: DataTableColumn<VolumeSummary>[] = [
   {
     header: 'Volume',
     cell: ({ id, home, isMissing, hasDriver }) => (
       <>
-        <a class="name" href={to.volume(id)}>
+        <a class="name" href={urls.volume(id)}>
           {id}
         </a>
         {home && !hasDriver && !isMissing && <div class="narrow-only soft small">on {home.node}</div>}
       </>
     ),
   },
-  { header: 'State', cell: (volume) => <Status {...standingOfVolume(volume)} /> },
+  { header: 'State', cell: (volume) => <StatusBadge {...getVolumeStatus(volume)} /> },
   {
     header: 'True copy',
     class: 'wide-only',
     cell: ({ home, isMissing, hasDriver }) =>
       home && !hasDriver ? (
-        <TrueCopy home={home} isMissing={isMissing} />
+        <TrueCopyLocation home={home} isMissing={isMissing} />
       ) : (
         <span class="soft">{hasDriver ? 'by its driver' : 'none yet'}</span>
       ),
@@ -48,31 +48,34 @@ const COLUMNS: Column<VolumeSummary>[] = [
     header: 'Last backup',
     class: 'soft',
     cell: ({ lastBackupAt, hasBackups }) =>
-      lastBackupAt ? <Ago time={lastBackupAt} /> : hasBackups ? 'none yet' : 'off',
+      lastBackupAt ? <RelativeTime time={lastBackupAt} /> : hasBackups ? 'none yet' : 'off',
   },
 ];
 
 export function VolumesView() {
-  const answer = useAnswer('volumes', {});
+  const response = useServerCall('volumes', {});
   return (
-    <View title="Volumes" actions={answer.data?.length !== 0 && <Filter label="Filter volumes" />}>
+    <View title="Volumes" actions={response.data?.length !== 0 && <FilterInput label="Filter volumes" />}>
       <Card isFlush>
-        <Answered answer={answer}>
-          {(all) => {
-            const rows = all.filter(({ id, home, services }) => matches(param('q'), id, home?.node ?? '', ...services));
-            if (rows.length > 0) return <Table label="Volumes" columns={COLUMNS} rows={rows} keyOf={({ id }) => id} />;
-            return all.length > 0 ? (
-              <Empty title="No volume matches the filter" />
+        <WithResponse response={response}>
+          {(volumes) => {
+            const rows = volumes.filter(({ id, home, services }) =>
+              matchesFilter(getQueryParam('q'), id, home?.node ?? '', ...services),
+            );
+            if (rows.length > 0)
+              return <DataTable label="Volumes" columns={COLUMNS} rows={rows} getKey={({ id }) => id} />;
+            return volumes.length > 0 ? (
+              <EmptyState title="No volume matches the filter" />
             ) : (
-              <Empty icon={HardDrive} title="No service has a volume yet">
+              <EmptyState icon={HardDrive} title="No service has a volume yet">
                 <p>
                   Give a service a named volume. The cluster then knows where its data is, and keeps its task there.
                 </p>
-                <Command text="swarm service update --mount-add source=data,target=/data SERVICE" />
-              </Empty>
+                <CopyableCommand text="swarm service update --mount-add source=data,target=/data SERVICE" />
+              </EmptyState>
             );
           }}
-        </Answered>
+        </WithResponse>
       </Card>
       <p class="soft small">
         <Sentence

@@ -3,40 +3,40 @@
  * exits.
  */
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
-import { newId } from '../../../lib/id.js';
+import { generateId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { hashOf } from '../../../model/access/grants.js';
-import type { Holder } from '../../../proto/rpc/caller.js';
-import { linkRefused, newToken, signInRefused } from '../../../model/access/sign-ins.js';
-import type { SignIns } from '../../../model/access/sign-ins.js';
+import { hashCredential } from '../../../model/access/grants.js';
+import type { GrantHolder } from '../../../proto/rpc/caller.js';
+import { linkRefusedError, generateToken, signInRefusedError } from '../../../model/access/sign-ins.js';
+import type { SignInService } from '../../../model/access/sign-ins.js';
 
 /**
  * The user that a link is for. The role `deploy` is excluded: the server calls the manager with the rights of the user
  * who runs `swarm ui`, so the limits of that role could not be enforced.
  */
-export interface Invited {
+export interface Invitee {
   name: string;
-  role: Exclude<Holder['role'], 'deploy'>;
+  role: Exclude<GrantHolder['role'], 'deploy'>;
 }
 
-export interface LocalSignIn extends Holder {
+export interface LocalSignIn extends GrantHolder {
   since: Millis;
 }
 
-interface Entry {
+interface SignInEntry {
   signIn: LocalSignIn;
   hash: string;
   listeners: Set<() => void>;
 }
 
-export class LocalSignIns implements SignIns {
+export class LocalSignInRegistry implements SignInService {
   readonly #clock: Clock;
   readonly #random: Random;
   /** Unused links by the hash of their token, the oldest first. */
-  readonly #links = new Map<string, { holder: Invited; until: Millis }>();
+  readonly #links = new Map<string, { holder: Invitee; until: Millis }>();
   /** Sign-ins by id. */
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, SignInEntry>();
 
   constructor({ clock, random }: { clock: Clock; random: Random }) {
     this.#clock = clock;
@@ -44,11 +44,11 @@ export class LocalSignIns implements SignIns {
   }
 
   /** Returns the one-time token for a new sign-in link. */
-  invite(holder: Invited): string {
+  invite(holder: Invitee): string {
     const [oldest = ''] = this.#links.keys();
     if (this.#links.size >= limits.grants_max) this.#links.delete(oldest);
-    const token = newToken(this.#random);
-    this.#links.set(hashOf(token), { holder, until: this.#clock.now() + limits.page_link_ms });
+    const token = generateToken(this.#random);
+    this.#links.set(hashCredential(token), { holder, until: this.#clock.now() + limits.page_link_ms });
     return token;
   }
 
@@ -58,22 +58,22 @@ export class LocalSignIns implements SignIns {
 
   redeem(linkToken: string): Promise<string> {
     const since = this.#clock.now();
-    const link = this.#links.get(hashOf(linkToken));
-    this.#links.delete(hashOf(linkToken));
-    if (!link || link.until <= since) return Promise.reject(linkRefused());
-    const [id, token] = [newId(this.#random), newToken(this.#random)];
+    const link = this.#links.get(hashCredential(linkToken));
+    this.#links.delete(hashCredential(linkToken));
+    if (!link || link.until <= since) return Promise.reject(linkRefusedError());
+    const [id, token] = [generateId(this.#random), generateToken(this.#random)];
     this.#entries.set(id, {
       signIn: { id, ...link.holder, stacks: [], shared: [], since },
-      hash: hashOf(token),
+      hash: hashCredential(token),
       listeners: new Set(),
     });
     return Promise.resolve(token);
   }
 
-  find(token: string): Promise<Holder> {
-    const hash = hashOf(token);
+  find(token: string): Promise<GrantHolder> {
+    const hash = hashCredential(token);
     const found = [...this.#entries.values()].find((entry) => entry.hash === hash);
-    return found ? Promise.resolve(found.signIn) : Promise.reject(signInRefused());
+    return found ? Promise.resolve(found.signIn) : Promise.reject(signInRefusedError());
   }
 
   end(id: string): Promise<void> {

@@ -3,25 +3,32 @@ import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
-import { describeDowntime } from '../../../model/disruption/words.js';
-import { stackOperationDoing } from '../../../model/stack/backup-words.js';
-import { stackPolicyOf } from '../../../model/stack/backup.js';
+import { describeDowntime } from '../../../model/disruption/format.js';
+import { describeStackOperationProgress } from '../../../model/stack/operation-text.js';
+import { findStackBackupPolicy } from '../../../model/stack/backup.js';
 import type { StackOperation } from '../../../proto/types.js';
-import { name } from '../row.js';
-import { servicesOf } from '../stacks/services.js';
-import { change, needless, planOf, swarm, typed, type Kinds } from './kind.js';
-import { restorePlanOf, restoreRequestOf } from './restore-plan.js';
+import { nameSchema } from '../call-handler.js';
+import { listMirroredStackServices } from '../stacks/services.js';
+import {
+  createChange,
+  createNoOpAction,
+  createPlan,
+  formatSwarmCommand,
+  createTextSchema,
+  type ActionHandlers,
+} from './action-handler.js';
+import { buildRestorePlan, toRestoreRequest } from './restore-plan.js';
 
-export const backupSetKinds: Kinds<'back-up-stack' | 'restore-stack' | 'cancel-stack-operation'> = {
+export const backupSetActions: ActionHandlers<'back-up-stack' | 'restore-stack' | 'cancel-stack-operation'> = {
   'back-up-stack': {
-    shape: v.object({ kind: v.literal('back-up-stack'), stack: name, accept: v.boolean() }),
+    schema: v.object({ kind: v.literal('back-up-stack'), stack: nameSchema, accept: v.boolean() }),
     async prepare({ stack, accept }, { cluster, call, mirror }) {
-      await mirror.loaded(call.signal);
-      const policy = stackPolicyOf(servicesOf(stack, mirror.state));
+      await mirror.waitUntilLoaded(call.signal);
+      const policy = findStackBackupPolicy(listMirroredStackServices(stack, mirror.state));
       if (!policy)
         throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: 'it is not deployed with a top-level x-backup' });
       const downtimes = await awaitDowntimes(cluster.previewStackBackup({ stack, accept }, call));
-      const set = change('create', 'backup set of', stack, {
+      const set = createChange('create', 'backup set of', stack, {
         effects: [
           {
             kind: 'move',
@@ -34,7 +41,7 @@ export const backupSetKinds: Kinds<'back-up-stack' | 'restore-stack' | 'cancel-s
         ],
       });
       return {
-        plan: planOf(swarm('stack', 'backup', ...(accept ? ['--accept'] : []), stack), policy.target, {
+        plan: createPlan(formatSwarmCommand('stack', 'backup', ...(accept ? ['--accept'] : []), stack), policy.target, {
           changes: [set],
           warnings: [
             ...downtimes.map(describeDowntime),
@@ -49,24 +56,24 @@ export const backupSetKinds: Kinds<'back-up-stack' | 'restore-stack' | 'cancel-s
     },
   },
   'restore-stack': {
-    shape: v.object({
+    schema: v.object({
       kind: v.literal('restore-stack'),
-      stack: name,
-      set: v.object({ id: name, cluster: name, target: name }),
+      stack: nameSchema,
+      set: v.object({ id: nameSchema, cluster: nameSchema, target: nameSchema }),
       mode: v.picklist(['in-place', 'copy', 'test']),
-      copyName: typed(512),
+      copyName: createTextSchema(512),
       allowEgress: v.boolean(),
       dropConstraints: v.boolean(),
     }),
     async prepare(action, { cluster, call, mirror }) {
-      const request = restoreRequestOf(action);
+      const request = toRestoreRequest(action);
       const [preview] = await Promise.all([
         cluster.restoreStack({ ...request, dry_run: true }, call),
-        mirror.loaded(call.signal),
+        mirror.waitUntilLoaded(call.signal),
       ]);
       const set = must(preview.set, 'the set of a plan');
       return {
-        plan: restorePlanOf(request, { ...preview, set }, servicesOf(preview.stack, mirror.state)),
+        plan: buildRestorePlan(request, { ...preview, set }, listMirroredStackServices(preview.stack, mirror.state)),
         async run() {
           const { operation_id } = await cluster.restoreStack({ ...request, replace: preview.replaces }, call);
           // The restore would now replace something that appeared after the plan, and the user has not agreed to that.
@@ -81,16 +88,20 @@ export const backupSetKinds: Kinds<'back-up-stack' | 'restore-stack' | 'cancel-s
     },
   },
   'cancel-stack-operation': {
-    shape: v.object({ kind: v.literal('cancel-stack-operation'), stack: name, operation: name }),
+    schema: v.object({ kind: v.literal('cancel-stack-operation'), stack: nameSchema, operation: nameSchema }),
     async prepare({ stack, operation: id }, { cluster, call }) {
-      const command = swarm('stack', 'cancel', stack);
-      const operation = (await cluster.listStackBackups({}, call)).stacks.find((each) => each.id === stack)?.operation;
-      if (operation?.id !== id) return needless(command, 'this operation has already ended');
-      const aftermath = aftermathOf(operation);
+      const command = formatSwarmCommand('stack', 'cancel', stack);
+      const operation = (await cluster.listStackBackups({}, call)).stacks.find(
+        (candidate) => candidate.id === stack,
+      )?.operation;
+      if (operation?.id !== id) return createNoOpAction(command, 'this operation has already ended');
+      const cancelEffect = describeCancelEffect(operation);
       return {
-        plan: planOf(command, [id, aftermath], {
-          changes: [change('remove', `${operation.kind} of`, stack, { why: stackOperationDoing(operation) })],
-          notes: [aftermath],
+        plan: createPlan(command, [id, cancelEffect], {
+          changes: [
+            createChange('remove', `${operation.kind} of`, stack, { why: describeStackOperationProgress(operation) }),
+          ],
+          notes: [cancelEffect],
         }),
         async run() {
           await cluster.cancelStackOperation({ ref: stack }, call);
@@ -101,7 +112,7 @@ export const backupSetKinds: Kinds<'back-up-stack' | 'restore-stack' | 'cancel-s
   },
 };
 
-function aftermathOf({ kind, phase }: StackOperation): string {
+function describeCancelEffect({ kind, phase }: StackOperation): string {
   if (kind === 'backup') return 'Tasks that were stopped for it start again';
   if (kind === 'test') return 'Its copy is removed';
   return phase === 'preparing' || phase === 'copying'

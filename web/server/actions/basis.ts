@@ -4,16 +4,16 @@
  */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../../lib/errors.js';
-import type { Plan } from '../../protocol/actions.js';
+import type { ActionPlan } from '../../protocol/actions.js';
 
 /**
  * `inputs` must cover what the user agrees to. They must not include tasks, or a crashing service could never be
  * changed.
  */
-export const basisOf = (facts: unknown): string =>
-  createHash('sha256').update(JSON.stringify(facts)).digest('base64url');
+export const computeBasis = (inputs: unknown): string =>
+  createHash('sha256').update(JSON.stringify(inputs)).digest('base64url');
 
 /** Throws PAGE_PLAN_CHANGED. */
-export function checkBasis({ basis }: Pick<Plan, 'basis'>, seen: string): void {
-  if (basis !== seen) throw swarmError('PAGE_PLAN_CHANGED', {});
+export function checkBasis({ basis }: Pick<ActionPlan, 'basis'>, confirmedBasis: string): void {
+  if (basis !== confirmedBasis) throw swarmError('PAGE_PLAN_CHANGED', {});
 }

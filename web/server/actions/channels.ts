@@ -1,47 +1,63 @@
 /** The web UI's actions for `swarm alert add`, `test` and `rm`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
-import { counted } from '../../../lib/format.js';
+import { formatCount } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { makeAlertChannel } from '../../../proto/alert-objects.js';
-import type { AlertChannelSummary, ChannelKind } from '../../protocol/alerts.js';
+import type { AlertChannelSummary, AlertReceiverKind } from '../../protocol/alerts.js';
 import { listChannels } from '../alerts.js';
-import { name } from '../row.js';
-import { change, planOf, swarm, typed, type Kinds } from './kind.js';
+import { nameSchema } from '../call-handler.js';
+import {
+  createChange,
+  createPlan,
+  formatSwarmCommand,
+  createTextSchema,
+  type ActionHandlers,
+} from './action-handler.js';
 
 /** Has custom error messages, since the default ones would quote the URL, which is a secret. */
-const url = v.pipe(
+const urlSchema = v.pipe(
   v.string('it must be text'),
   v.maxLength(limits.channel_url_bytes_max, `it is longer than ${limits.channel_url_bytes_max} bytes`),
   v.trim(),
 );
 
 /** Not validated further here, since the manager rejects unknown kinds. */
-const receiver = v.optional(v.custom<ChannelKind>((kind) => typeof kind === 'string' && kind.length < 100));
+const receiverSchema = v.optional(v.custom<AlertReceiverKind>((kind) => typeof kind === 'string' && kind.length < 100));
 
-function named(channels: readonly AlertChannelSummary[], ref: string): AlertChannelSummary {
-  const channel = channels.find((each) => each.name === ref);
+function requireChannel(channels: readonly AlertChannelSummary[], ref: string): AlertChannelSummary {
+  const channel = channels.find((candidate) => candidate.name === ref);
   if (!channel) throw swarmError('NOT_FOUND', { kind: 'alert channel', ref });
   return channel;
 }
 
-export const channelKinds: Kinds<'add-channel' | 'test-channel' | 'remove-channel'> = {
+export const channelActions: ActionHandlers<'add-channel' | 'test-channel' | 'remove-channel'> = {
   'add-channel': {
-    shape: v.object({ kind: v.literal('add-channel'), url, name: typed(512), receiver }),
-    async prepare({ url: address, name: given, receiver: kind = '' }, context) {
-      if ((await listChannels(context)).some((each) => each.name === given))
-        throw swarmError('NAME_CONFLICT', { kind: 'alert channel', name: given });
-      const flags = [...(given === '' ? [] : ['--name', given]), ...(kind === '' ? [] : ['--kind', kind])];
+    schema: v.object({
+      kind: v.literal('add-channel'),
+      url: urlSchema,
+      name: createTextSchema(512),
+      receiver: receiverSchema,
+    }),
+    async prepare({ url: channelUrl, name: channelName, receiver: kind = '' }, context) {
+      if ((await listChannels(context)).some((candidate) => candidate.name === channelName))
+        throw swarmError('NAME_CONFLICT', { kind: 'alert channel', name: channelName });
+      const flags = [...(channelName === '' ? [] : ['--name', channelName]), ...(kind === '' ? [] : ['--kind', kind])];
       const effects = [
         { kind: 'start', text: 'sends a test message, and stores the channel only if that arrives' } as const,
       ];
       return {
-        plan: planOf(swarm('alert', 'add', ...flags), null, {
-          changes: [change('create', 'channel', given, { why: given === '' ? 'named after its kind' : '', effects })],
+        plan: createPlan(formatSwarmCommand('alert', 'add', ...flags), null, {
+          changes: [
+            createChange('create', 'channel', channelName, {
+              why: channelName === '' ? 'named after its kind' : '',
+              effects,
+            }),
+          ],
           notes: ['the URL is stored as a secret, and is never shown again. The command prompts for it'],
         }),
         async run() {
-          const request = { url: address, name: given, kind, signing_secret: '', ca_certificate: '' };
+          const request = { url: channelUrl, name: channelName, kind, signing_secret: '', ca_certificate: '' };
           const { channel, signing_secret: secret } = await context.cluster.addAlertChannel(request, context.call);
           const { spec } = makeAlertChannel(channel ?? {});
           const text =
@@ -55,13 +71,13 @@ export const channelKinds: Kinds<'add-channel' | 'test-channel' | 'remove-channe
   },
 
   'test-channel': {
-    shape: v.object({ kind: v.literal('test-channel'), channel: name }),
+    schema: v.object({ kind: v.literal('test-channel'), channel: nameSchema }),
     async prepare({ channel: ref }, context) {
-      const { state } = named(await listChannels(context), ref);
-      const again = state === 'stopped' ? ['if the test message arrives, the channel gets alerts again'] : [];
+      const { state } = requireChannel(await listChannels(context), ref);
+      const resumeNote = state === 'stopped' ? ['if the test message arrives, the channel gets alerts again'] : [];
       return {
-        plan: planOf(swarm('alert', 'test', ref), null, {
-          notes: [`a manager sends a test message to ${ref}. All who read this channel will see it`, ...again],
+        plan: createPlan(formatSwarmCommand('alert', 'test', ref), null, {
+          notes: [`a manager sends a test message to ${ref}. All who read this channel will see it`, ...resumeNote],
         }),
         async run() {
           await context.cluster.testAlertChannel({ ref }, context.call);
@@ -72,18 +88,19 @@ export const channelKinds: Kinds<'add-channel' | 'test-channel' | 'remove-channe
   },
 
   'remove-channel': {
-    shape: v.object({ kind: v.literal('remove-channel'), channel: name }),
+    schema: v.object({ kind: v.literal('remove-channel'), channel: nameSchema }),
     async prepare({ channel: ref }, context) {
       const channels = await listChannels(context);
-      const { kind, waiting } = named(channels, ref);
-      const isLast = kind !== 'deadman' && channels.every((each) => each.name === ref || each.kind === 'deadman');
+      const { kind, waiting } = requireChannel(channels, ref);
+      const isLast =
+        kind !== 'deadman' && channels.every((candidate) => candidate.name === ref || candidate.kind === 'deadman');
       return {
-        plan: planOf(swarm('alert', 'rm', ref), [kind, isLast], {
-          changes: [change('remove', 'channel', ref, { why: kind === ref ? '' : kind })],
+        plan: createPlan(formatSwarmCommand('alert', 'rm', ref), [kind, isLast], {
+          changes: [createChange('remove', 'channel', ref, { why: kind === ref ? '' : kind })],
           notes: ['its URL is deleted. To add the channel again, you need the URL again'],
           warnings: [
             ...(isLast ? ['no other channel gets messages, so nobody will get alerts'] : []),
-            ...(waiting > 0 ? [`this drops ${counted(waiting, 'undelivered message')}`] : []),
+            ...(waiting > 0 ? [`this drops ${formatCount(waiting, 'undelivered message')}`] : []),
           ],
         }),
         async run() {

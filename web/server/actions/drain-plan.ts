@@ -1,54 +1,65 @@
 /** Describes what a drain would do to a node's tasks, based on the scheduler's forecast. */
 import { hasCode } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
-import { naturalOrder } from '../../../lib/human.js';
-import { someOf } from '../../../lib/some-of.js';
-import { nodeName } from '../../../model/node/name.js';
-import { movableVolumes, previewDrainMoves } from '../../../model/volume/drain-moves.js';
+import { compareNaturally } from '../../../lib/human.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { fetchMovableVolumes, previewDrainMoves } from '../../../model/volume/drain-moves.js';
 import type { DrainedTask } from '../../../proto/gen/swarm/v1/DrainedTask.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { Node } from '../../../proto/types.js';
-import { tasksText, type Effect } from '../../../stackfiles/plan/effects.js';
-import type { Context } from '../context.js';
+import { formatTaskCount, type PlannedTaskEffect } from '../../../stackfiles/plan/effects.js';
+import type { WebUiCallContext } from '../context.js';
 import { TASKS_NAMED_MAX } from './stack-plan.js';
 
 /** Returns the volume moves that a drain with `--move-volumes` would start. */
-export async function movesAlong(context: Context, node: Node): Promise<MovePreview[]> {
-  const { moves, refusal } = await previewDrainMoves(context, node, await movableVolumes(context));
+export async function previewVolumeMoves(context: WebUiCallContext, node: Node): Promise<MovePreview[]> {
+  const { moves, refusal } = await previewDrainMoves(context, node, await fetchMovableVolumes(context));
   if (refusal) throw refusal;
   return moves.flatMap(({ answer }) => answer ?? []);
 }
 
 /** The outcomes that a task can have (`fate`), the worst first. */
-const ORDER: readonly DrainedTask['fate'][] = ['awaits_volume', 'no_place', 'follows_volume', 'moves', 'stops'];
+const FATE_ORDER: readonly DrainedTask['fate'][] = ['awaits_volume', 'no_place', 'follows_volume', 'moves', 'stops'];
 
-export async function drainEffects(context: Context, node: Node, moves: readonly MovePreview[]): Promise<Effect[]> {
+export async function listDrainEffects(
+  context: WebUiCallContext,
+  node: Node,
+  moves: readonly MovePreview[],
+): Promise<PlannedTaskEffect[]> {
   const preview = await context.cluster.previewDrain({ ref: node.id }, context.call).catch((error: unknown) => {
     if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
   });
   if (!preview) return [{ kind: 'note', text: 'swarmd on this host is too old to tell where the tasks would go' }];
-  const following = new Set(moves.flatMap(({ tasks }) => tasks));
+  const tasksWithMovedVolumes = new Set(moves.flatMap(({ tasks }) => tasks));
   const tasks = preview.tasks
-    .map((task): DrainedTask => (following.has(task.name) ? { ...task, fate: 'follows_volume', reason: '' } : task))
-    .sort((a, b) => ORDER.indexOf(a.fate) - ORDER.indexOf(b.fate) || naturalOrder(a.name, b.name));
+    .map((task): DrainedTask =>
+      tasksWithMovedVolumes.has(task.name) ? { ...task, fate: 'follows_volume', reason: '' } : task,
+    )
+    .sort((a, b) => FATE_ORDER.indexOf(a.fate) - FATE_ORDER.indexOf(b.fate) || compareNaturally(a.name, b.name));
   const groups = groupBy(tasks, ({ fate, reason }) => (fate === 'no_place' ? reason : fate));
-  const effects = [...groups.values()].flatMap((group) => (group[0] ? [effectOf(group[0], group, node)] : []));
-  const ofVolumes = moves.map(({ volumes }): Effect => ({
+  const effects = [...groups.values()].flatMap((group) => (group[0] ? [describeTaskGroup(group[0], group, node)] : []));
+  const volumeEffects = moves.map(({ volumes }): PlannedTaskEffect => ({
     kind: 'move',
-    text: `moves the data of ${someOf(volumes)}`,
+    text: `moves the data of ${formatShortList(volumes)}`,
   }));
-  const all = [...effects, ...ofVolumes];
-  return all.length > 0 ? all : [{ kind: 'note', text: 'no task runs on it' }];
+  const allEffects = [...effects, ...volumeEffects];
+  return allEffects.length > 0 ? allEffects : [{ kind: 'note', text: 'no task runs on it' }];
 }
 
-function effectOf({ fate, reason }: DrainedTask, tasks: readonly DrainedTask[], node: Node): Effect {
-  const count = tasksText(tasks.length);
-  const list = (word: (task: DrainedTask) => string): string => someOf(tasks.map(word), TASKS_NAMED_MAX);
+function describeTaskGroup(
+  { fate, reason }: DrainedTask,
+  tasks: readonly DrainedTask[],
+  node: Node,
+): PlannedTaskEffect {
+  const count = formatTaskCount(tasks.length);
+  const formatTasks = (format: (task: DrainedTask) => string): string =>
+    formatShortList(tasks.map(format), TASKS_NAMED_MAX);
   // The name of a global service's task ends with its node's id, which is removed here.
-  const names = list(({ name }) => name.replace(`.${node.id}`, ''));
+  const names = formatTasks(({ name }) => name.replace(`.${node.id}`, ''));
   switch (fate) {
     case 'moves':
-      return { kind: 'move', text: `moves ${count}: ${list(({ name, to_node }) => `${name} to ${to_node}`)}` };
+      return { kind: 'move', text: `moves ${count}: ${formatTasks(({ name, to_node }) => `${name} to ${to_node}`)}` };
     case 'follows_volume':
       return { kind: 'move', text: `moves ${count} together with the data, after a short stop: ${names}` };
     case 'stops':
@@ -59,6 +70,9 @@ function effectOf({ fate, reason }: DrainedTask, tasks: readonly DrainedTask[], 
         text: `keeps ${count} that no other node can take: ${names}${reason && `. Reason: ${reason}`}`,
       };
     case 'awaits_volume':
-      return { kind: 'stuck', text: `keeps ${count} that can run only with the data on ${nodeName(node)}: ${names}` };
+      return {
+        kind: 'stuck',
+        text: `keeps ${count} that can run only with the data on ${getNodeName(node)}: ${names}`,
+      };
   }
 }

@@ -1,18 +1,24 @@
 /** The web UI's action for `swarm node update --availability`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
-import { someOf } from '../../../lib/some-of.js';
+import { formatShortList } from '../../../lib/short-list.js';
 import { forecastDrain } from '../../../model/disruption/forecasts.js';
-import { describeDowntime } from '../../../model/disruption/words.js';
-import { nodeName } from '../../../model/node/name.js';
-import { withMoves } from '../../../model/volume/drain-moves.js';
-import { dataLeftBehind } from '../../../model/warnings/data-left.js';
+import { describeDowntime } from '../../../model/disruption/format.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { drainWithMoves } from '../../../model/volume/drain-moves.js';
+import { listDataLeftWarnings } from '../../../model/warnings/data-left.js';
 import type { NodeSpec } from '../../../proto/types.js';
-import { name } from '../row.js';
-import { drainEffects, movesAlong } from './drain-plan.js';
-import { change, needless, planOf, swarm, type Kinds } from './kind.js';
+import { nameSchema } from '../call-handler.js';
+import { listDrainEffects, previewVolumeMoves } from './drain-plan.js';
+import {
+  createChange,
+  createNoOpAction,
+  createPlan,
+  formatSwarmCommand,
+  type ActionHandlers,
+} from './action-handler.js';
 
-const WORDS: Record<NodeSpec['availability'], { state: string; done: string; note: string }> = {
+const AVAILABILITY_TEXTS: Record<NodeSpec['availability'], { state: string; done: string; note: string }> = {
   active: {
     state: 'active',
     done: 'takes tasks again',
@@ -22,11 +28,11 @@ const WORDS: Record<NodeSpec['availability'], { state: string; done: string; not
   drain: { state: 'drained', done: 'is being drained', note: 'the node gets no tasks until you make it active again' },
 };
 
-export const nodeKinds: Kinds<'set-availability'> = {
+export const nodeActions: ActionHandlers<'set-availability'> = {
   'set-availability': {
-    shape: v.object({
+    schema: v.object({
       kind: v.literal('set-availability'),
-      node: name,
+      node: nameSchema,
       availability: v.picklist(['active', 'pause', 'drain']),
       moveVolumes: v.exactOptional(v.boolean()),
     }),
@@ -35,40 +41,41 @@ export const nodeKinds: Kinds<'set-availability'> = {
       if (moveVolumes && availability !== 'drain')
         throw swarmError('USAGE', { why: 'volumes can be moved only with a drain' });
       const node = await cluster.getNode({ ref }, call);
-      const shown = nodeName(node);
-      const { state, done, note } = WORDS[availability];
+      const displayName = getNodeName(node);
+      const { state, done, note } = AVAILABILITY_TEXTS[availability];
       const flags = ['--availability', availability, ...(moveVolumes ? ['--move-volumes'] : [])];
-      const command = swarm('node', 'update', ...flags, ref);
-      const moves = moveVolumes ? await movesAlong(context, node) : [];
-      const isSame = node.spec.availability === availability;
-      if (isSame && moves.length === 0) return needless(command, `node ${shown} is ${state} already`);
+      const command = formatSwarmCommand('node', 'update', ...flags, ref);
+      const moves = moveVolumes ? await previewVolumeMoves(context, node) : [];
+      const isUnchanged = node.spec.availability === availability;
+      if (isUnchanged && moves.length === 0)
+        return createNoOpAction(command, `node ${displayName} is ${state} already`);
 
       const spec = { ...node.spec, availability, drain_deadline: '' };
-      const differences = isSame ? [] : [{ key: 'availability', old: node.spec.availability, new: availability }];
-      const effects = availability === 'drain' ? await drainEffects(context, node, moves) : [];
-      const ofDrain = availability === 'drain' ? await forecastDrain(context, node) : [];
+      const differences = isUnchanged ? [] : [{ key: 'availability', old: node.spec.availability, new: availability }];
+      const effects = availability === 'drain' ? await listDrainEffects(context, node, moves) : [];
+      const drainDowntimes = availability === 'drain' ? await forecastDrain(context, node) : [];
       // The drain's forecast does not know about the volume moves, which are not stored yet, so their downtimes take
       // precedence.
       const downtimes = new Map(
-        [...ofDrain, ...moves.flatMap((move) => move.downtimes)].map((one) => [one.service, one]),
+        [...drainDowntimes, ...moves.flatMap((move) => move.downtimes)].map((downtime) => [downtime.service, downtime]),
       );
       const moved = moves.map(({ volumes }) => volumes);
       const update = () => cluster.updateNode({ ref: node.id, version: node.version.index, spec, force: false }, call);
       return {
-        plan: planOf(command, [node.id, node.spec, moved], {
-          changes: [change('update', 'node', shown, { differences, effects })],
+        plan: createPlan(command, [node.id, node.spec, moved], {
+          changes: [createChange('update', 'node', displayName, { differences, effects })],
           notes: [note],
           warnings: [
             ...[...downtimes.values()].map(describeDowntime),
             ...moves.flatMap(({ warnings }) => warnings),
-            ...(await dataLeftBehind(context, node, spec, moved.flat())),
+            ...(await listDataLeftWarnings(context, node, spec, moved.flat())),
           ],
         }),
         async run() {
-          const plan = moveVolumes ? await withMoves(context, node, update) : void (await update());
-          const staying = (plan?.staying ?? []).map(({ volume }) => volume.name);
+          const plan = moveVolumes ? await drainWithMoves(context, node, update) : void (await update());
+          const staying = (plan?.unmovable ?? []).map(({ volume }) => volume.name);
           return {
-            text: `node ${shown} ${done}${staying.length > 0 ? `. These volumes stay: ${someOf(staying)}` : ''}`,
+            text: `node ${displayName} ${done}${staying.length > 0 ? `. These volumes stay: ${formatShortList(staying)}` : ''}`,
           };
         },
       };

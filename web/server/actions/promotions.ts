@@ -1,61 +1,67 @@
 /** The web UI's actions for `swarm service promote` and `swarm stack promote`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
-import { collect } from '../../../lib/listing.js';
+import { collectItems } from '../../../lib/listing.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { awaitsPromotion, canaryPhase } from '../../../model/service/canary.js';
+import { isAwaitingPromotion, getCanaryPhase } from '../../../model/service/canary.js';
 import type { Service } from '../../../proto/types.js';
-import type { Change } from '../../protocol/actions.js';
-import type { Context } from '../context.js';
-import { name } from '../row.js';
-import { change, planOf, swarm, type Kinds, type Prepared } from './kind.js';
-import { differencesOf, effectsOn, forecastSpecs } from './service-plan.js';
-import { getService } from './services.js';
+import type { PlannedChange } from '../../protocol/actions.js';
+import type { WebUiCallContext } from '../context.js';
+import { nameSchema } from '../call-handler.js';
+import {
+  createChange,
+  createPlan,
+  formatSwarmCommand,
+  type ActionHandlers,
+  type PreparedAction,
+} from './action-handler.js';
+import { computeSpecDifferences, listServiceEffects, forecastSpecs } from './service-plan.js';
+import { fetchService } from './services.js';
 
-export const promotionKinds: Kinds<'promote' | 'promote-stack'> = {
+export const promotionActions: ActionHandlers<'promote' | 'promote-stack'> = {
   promote: {
-    shape: v.object({ kind: v.literal('promote'), service: name }),
+    schema: v.object({ kind: v.literal('promote'), service: nameSchema }),
     async prepare({ service: ref }, context) {
-      const service = await getService(context, ref);
-      return promotion(context, 'service', service.spec.name, [service]);
+      const service = await fetchService(context, ref);
+      return preparePromotion(context, 'service', service.spec.name, [service]);
     },
   },
 
   'promote-stack': {
-    shape: v.object({ kind: v.literal('promote-stack'), stack: name }),
+    schema: v.object({ kind: v.literal('promote-stack'), stack: nameSchema }),
     async prepare({ stack }, context) {
       const filters = { label: { values: [`${STACK_LABEL}=${stack}`] } };
-      const listed = await collect((await context.cluster.listServices({ filters }, context.call)).services);
+      const listed = await collectItems((await context.cluster.listServices({ filters }, context.call)).services);
       const members = listed.map(({ service }) => service);
-      return promotion(context, 'stack', stack, members);
+      return preparePromotion(context, 'stack', stack, members);
     },
   },
 };
 
-async function promotion(
-  context: Context,
+async function preparePromotion(
+  context: WebUiCallContext,
   kind: 'service' | 'stack',
   subject: string,
   services: readonly Service[],
-): Promise<Prepared> {
-  const waiting = services.filter(awaitsPromotion);
+): Promise<PreparedAction> {
+  const waiting = services.filter(isAwaitingPromotion);
   if (waiting.length === 0) throw swarmError('NO_CANARIES', { what: `${kind} ${subject}` });
   const specs = waiting.map(({ spec }) => spec);
   const forecast = await forecastSpecs(context, specs);
-  const changeOf = async ({ spec, previous_spec: stable }: Service): Promise<Change> =>
-    change('update', 'service', spec.name, {
-      differences: stable ? await differencesOf(context, stable, spec) : [],
+  const planServiceChange = async ({ spec, previous_spec: stable }: Service): Promise<PlannedChange> =>
+    createChange('update', 'service', spec.name, {
+      differences: stable ? await computeSpecDifferences(context, stable, spec) : [],
       effects: [
         { kind: 'replace', text: 'the canaries replace the old tasks beside them' },
-        ...effectsOn(spec, forecast),
+        ...listServiceEffects(spec, forecast),
       ],
     });
   const promotions = waiting.map(({ id, version }) => ({ ref: id, version: version.index }));
   return {
-    plan: planOf(swarm(kind, 'promote', subject), specs, {
-      changes: await Promise.all(waiting.map(changeOf)),
+    plan: createPlan(formatSwarmCommand(kind, 'promote', subject), specs, {
+      changes: await Promise.all(waiting.map(planServiceChange)),
       warnings: waiting
-        .filter((service) => canaryPhase(service) === 'starting')
+        .filter((service) => getCanaryPhase(service) === 'starting')
         .map(({ spec }) => `the canaries of ${spec.name} are still starting. They can be promoted when they serve`),
     }),
     async run() {

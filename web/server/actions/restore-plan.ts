@@ -2,25 +2,25 @@
  * Converts the action that restores a backup set to the managers' request, and the result of their dry run to a plan.
  * Pure.
  */
-import { someOf } from '../../../lib/some-of.js';
-import { describeDowntime } from '../../../model/disruption/words.js';
-import { checkStackName } from '../../../model/stack/name.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { describeDowntime } from '../../../model/disruption/format.js';
+import { validateStackName } from '../../../model/stack/name.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
 import type { BackupSet, Service } from '../../../proto/types.js';
-import type { ActionOf, Change, Plan } from '../../protocol/actions.js';
-import { change, planOf, swarm, utcText } from './kind.js';
+import type { ActionByKind, PlannedChange, ActionPlan } from '../../protocol/actions.js';
+import { createChange, createPlan, formatSwarmCommand, formatUtcTime } from './action-handler.js';
 
 /** Throws INVALID_FIELD, also for a copy without a name, which the managers would treat as a restore in place. */
-export function restoreRequestOf(action: ActionOf<'restore-stack'>): RestoreStackRequest {
+export function toRestoreRequest(action: ActionByKind<'restore-stack'>): RestoreStackRequest {
   const { stack, set, mode } = action;
   return {
-    stack: checkStackName(stack),
+    stack: validateStackName(stack),
     set: set.id,
     cluster_id: set.cluster,
     target: set.target,
     at: '',
-    copy_name: mode === 'copy' ? checkStackName(action.copyName) : '',
+    copy_name: mode === 'copy' ? validateStackName(action.copyName) : '',
     test: mode === 'test',
     allow_egress: mode !== 'in-place' && action.allowEgress,
     drop_constraints: action.dropConstraints,
@@ -29,30 +29,30 @@ export function restoreRequestOf(action: ActionOf<'restore-stack'>): RestoreStac
   };
 }
 
-const VERBS: Partial<Record<string, Change['verb']>> = { create: 'create', load: 'create', remove: 'remove' };
+const VERBS: Partial<Record<string, PlannedChange['verb']>> = { create: 'create', load: 'create', remove: 'remove' };
 
 /** `live`: the existing services that the restore replaces. */
-export function restorePlanOf(
+export function buildRestorePlan(
   request: RestoreStackRequest,
   { set, stack, steps, warnings, downtimes, replaces }: RestoreStackResponse & { set: BackupSet },
   live: readonly Service[],
-): Plan {
-  const time = utcText(set.time);
-  const kept = steps.filter(({ action }) => action === 'keep').map(({ kind, name }) => `${kind} ${name}`);
+): ActionPlan {
+  const time = formatUtcTime(set.time);
+  const unchanged = steps.filter(({ action }) => action === 'keep').map(({ kind, name }) => `${kind} ${name}`);
   // The steps' details are left out of the plan's hash: they name nodes, and the choice of nodes varies with their
   // load.
-  const facts = [
+  const basisInputs = [
     steps.map(({ action, kind, name }) => [action, kind, name]),
     warnings,
     live.map(({ id, spec_version }) => [id, spec_version.index]),
   ];
-  return planOf(commandOf(request), facts, {
+  return createPlan(formatRestoreCommand(request), basisInputs, {
     changes: steps
       .filter(({ action }) => action !== 'keep')
-      .map(({ action, kind, name, detail }) => change(VERBS[action] ?? 'update', kind, name, { why: detail })),
+      .map(({ action, kind, name, detail }) => createChange(VERBS[action] ?? 'update', kind, name, { why: detail })),
     notes: [
       `The backup set ${set.id} is from ${time}${set.revision > 0 ? `, with revision ${set.revision}` : ''}`,
-      ...(kept.length > 0 ? [`Unchanged: ${someOf(kept)}`] : []),
+      ...(unchanged.length > 0 ? [`Unchanged: ${formatShortList(unchanged)}`] : []),
     ],
     warnings: [
       ...(replaces && !request.test
@@ -67,8 +67,8 @@ export function restorePlanOf(
   });
 }
 
-const commandOf = (request: RestoreStackRequest): string =>
-  swarm(
+const formatRestoreCommand = (request: RestoreStackRequest): string =>
+  formatSwarmCommand(
     ...['stack', 'restore', '--target', request.target, '--cluster', request.cluster_id, '--set', request.set],
     ...(request.copy_name === '' ? [] : ['--as', request.copy_name]),
     ...(request.test ? ['--test'] : []),

@@ -1,43 +1,46 @@
 /** Builds the plan for an action that changes one service: the differences, the effects on tasks, and warnings. */
-import { collect } from '../../../lib/listing.js';
-import { maskedDifferences } from '../../../model/access/passwords.js';
-import { describeDowntime } from '../../../model/disruption/words.js';
+import { collectItems } from '../../../lib/listing.js';
+import { maskDifferences } from '../../../model/access/passwords.js';
+import { describeDowntime } from '../../../model/disruption/format.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { withNetworkNames } from '../../../model/network/targets.js';
-import { forecastOf, NO_EFFECT, type Forecast } from '../../../model/service/forecast.js';
-import { warningsAbout } from '../../../model/warnings/rules.js';
-import { serviceDifferences, type Difference } from '../../../model/words/differences.js';
+import { fetchForecast, EMPTY_FORECAST, type ChangeForecast } from '../../../model/service/forecast.js';
+import { collectWarnings } from '../../../model/warnings/rules.js';
+import { diffServiceSpecs, type SettingDifference } from '../../../model/words/differences.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
-import { serviceOutlooks } from '../../../stackfiles/deploy/outlook.js';
-import { effectsOf, type Effect } from '../../../stackfiles/plan/effects.js';
-import type { Plan } from '../../protocol/actions.js';
-import type { Context } from '../context.js';
-import { change, planOf } from './kind.js';
+import { computeServiceImpacts } from '../../../client/stack/impact.js';
+import { listTaskEffects, type PlannedTaskEffect } from '../../../stackfiles/plan/effects.js';
+import type { ActionPlan } from '../../protocol/actions.js';
+import type { WebUiCallContext } from '../context.js';
+import { createChange, createPlan } from './action-handler.js';
 import { TASKS_NAMED_MAX } from './stack-plan.js';
 
 /** A forecast makes the scheduler place every task. A typo in the number of replicas must not keep a manager busy. */
 const FORECAST_TASKS_MAX = 10_000;
 
-export const forecastSpecs = (context: Context, specs: ServiceSpec[], is_rollback = false): Promise<Forecast> =>
-  forecastOf({ specs, remove_services: [], networks: [], is_rollback }, context);
+export const forecastSpecs = (
+  context: WebUiCallContext,
+  specs: ServiceSpec[],
+  is_rollback = false,
+): Promise<ChangeForecast> => fetchForecast({ specs, remove_services: [], networks: [], is_rollback }, context);
 
-export function effectsOn({ name }: ServiceSpec, forecast: Forecast): Effect[] {
-  const outlook = serviceOutlooks(forecast).get(name);
-  return outlook ? effectsOf(outlook, TASKS_NAMED_MAX) : [];
+export function listServiceEffects({ name }: ServiceSpec, forecast: ChangeForecast): PlannedTaskEffect[] {
+  const outlook = computeServiceImpacts(forecast).get(name);
+  return outlook ? listTaskEffects(outlook, TASKS_NAMED_MAX) : [];
 }
 
-export async function differencesOf(
-  { cluster, call }: Context,
+export async function computeSpecDifferences(
+  { cluster, call }: WebUiCallContext,
   old: ServiceSpec,
   next: ServiceSpec,
-): Promise<Difference[]> {
-  const networks = await collect((await cluster.listNetworks({ filters: {} }, call)).networks);
+): Promise<SettingDifference[]> {
+  const networks = await collectItems((await cluster.listNetworks({ filters: {} }, call)).networks);
   // Ignore `force_update`: a restart is not a setting, and is listed among the effects.
   const unforced = { ...next, task_template: { ...next.task_template, force_update: old.task_template.force_update } };
-  return maskedDifferences(serviceDifferences(withNetworkNames(old, networks), withNetworkNames(unforced, networks)));
+  return maskDifferences(diffServiceSpecs(withNetworkNames(old, networks), withNetworkNames(unforced, networks)));
 }
 
-export interface Update {
+export interface ServiceUpdateInput {
   command: string;
   service: Service;
   spec: ServiceSpec;
@@ -47,17 +50,19 @@ export interface Update {
   warnings?: readonly string[];
 }
 
-export async function servicePlanOf(context: Context, update: Update): Promise<Plan> {
+export async function buildServicePlan(context: WebUiCallContext, update: ServiceUpdateInput): Promise<ActionPlan> {
   const { command, service, spec, why = '', notes = [], warnings = [] } = update;
   const isTooLarge = (spec.mode.replicated?.replicas ?? 0) > FORECAST_TASKS_MAX;
   const [forecast, differences] = await Promise.all([
-    isTooLarge ? NO_EFFECT : forecastSpecs(context, [spec], update.isRollback),
-    differencesOf(context, service.spec, spec),
+    isTooLarge ? EMPTY_FORECAST : forecastSpecs(context, [spec], update.isRollback),
+    computeSpecDifferences(context, service.spec, spec),
   ]);
-  const found = await warningsAbout({ services: [{ spec, before: service.spec }], forecast }, context);
+  const specWarnings = await collectWarnings({ services: [{ spec, before: service.spec }], forecast }, context);
   const stack = spec.labels[STACK_LABEL];
-  return planOf(command, [service.id, service.spec, spec], {
-    changes: [change('update', 'service', spec.name, { why, differences, effects: effectsOn(spec, forecast) })],
+  return createPlan(command, [service.id, service.spec, spec], {
+    changes: [
+      createChange('update', 'service', spec.name, { why, differences, effects: listServiceEffects(spec, forecast) }),
+    ],
     notes: [
       ...notes,
       ...(service.stopped ? ['the service is stopped, and stays so'] : []),
@@ -67,7 +72,7 @@ export async function servicePlanOf(context: Context, update: Update): Promise<P
     ],
     warnings: [
       ...forecast.downtimes.map(describeDowntime),
-      ...found.map(({ text }) => text),
+      ...specWarnings.map(({ text }) => text),
       ...warnings,
       ...(isTooLarge ? ['there are too many tasks to check whether they fit'] : []),
     ],

@@ -1,75 +1,91 @@
 /** The web UI's actions for `swarm service scale` and `swarm service update`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
-import { counted } from '../../../lib/format.js';
-import { familiarImage } from '../../../lib/human.js';
+import { formatCount } from '../../../lib/format.js';
+import { formatFamiliarImage } from '../../../lib/human.js';
 import { withTag } from '../../../model/image/reference.js';
 import { isJob } from '../../../model/service/mode.js';
-import { scaled } from '../../../model/service/scaling.js';
+import { buildScaledSpec } from '../../../model/service/scaling.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
-import { makeServiceSpec, sameMessage } from '../../../proto/objects.js';
+import { makeServiceSpec, isSameMessage } from '../../../proto/objects.js';
 import type { Service } from '../../../proto/types.js';
-import { changeService } from '../../../stackfiles/deploy/change-service.js';
-import { pinImage } from '../../../stackfiles/deploy/pin-image.js';
-import type { Context } from '../context.js';
-import { name } from '../row.js';
-import { needless, swarm, typed, type Kinds, type Prepared } from './kind.js';
-import { servicePlanOf, type Update } from './service-plan.js';
+import { updateServiceWithRetry } from '../../../client/change-service.js';
+import { pinImage } from '../../../client/pin-image.js';
+import type { WebUiCallContext } from '../context.js';
+import { nameSchema } from '../call-handler.js';
+import {
+  createNoOpAction,
+  formatSwarmCommand,
+  createTextSchema,
+  type ActionHandlers,
+  type PreparedAction,
+} from './action-handler.js';
+import { buildServicePlan, type ServiceUpdateInput } from './service-plan.js';
 
-export const getService = ({ cluster, call }: Context, ref: string): Promise<Service> =>
+export const fetchService = ({ cluster, call }: WebUiCallContext, ref: string): Promise<Service> =>
   cluster.getService({ ref }, call);
 
-export const serviceKinds: Kinds<'scale' | 'set-image' | 'restart'> = {
+export const serviceActions: ActionHandlers<'scale' | 'set-image' | 'restart'> = {
   scale: {
-    shape: v.object({
+    schema: v.object({
       kind: v.literal('scale'),
-      service: name,
+      service: nameSchema,
       replicas: v.pipe(v.number(), v.safeInteger(), v.minValue(0)),
     }),
     async prepare({ service: ref, replicas }, context) {
-      const service = await getService(context, ref);
-      const spec = scaled(service.spec, replicas);
-      const command = swarm('service', 'scale', `${spec.name}=${replicas}`);
-      const tasks = counted(replicas, 'replica');
-      if (sameMessage(spec, service.spec)) return needless(command, `service ${spec.name} has ${tasks} already`);
+      const service = await fetchService(context, ref);
+      const spec = buildScaledSpec(service.spec, replicas);
+      const command = formatSwarmCommand('service', 'scale', `${spec.name}=${replicas}`);
+      const replicasText = formatCount(replicas, 'replica');
+      if (isSameMessage(spec, service.spec))
+        return createNoOpAction(command, `service ${spec.name} has ${replicasText} already`);
       const notes = spec.autoscale ? ['the service is autoscaled, so the number will follow its load again'] : [];
-      return update(context, { command, service, spec, notes }, `service ${spec.name} is being scaled to ${tasks}`);
+      return prepareUpdate(
+        context,
+        { command, service, spec, notes },
+        `service ${spec.name} is being scaled to ${replicasText}`,
+      );
     },
   },
 
   'set-image': {
-    shape: v.object({ kind: v.literal('set-image'), service: name, image: typed(1024) }),
+    schema: v.object({ kind: v.literal('set-image'), service: nameSchema, image: createTextSchema(1024) }),
     async prepare({ service: ref, image }, context) {
       if (image === '') throw swarmError('MISSING_FIELD', { field: 'image', expected: 'a name such as nginx:1.28' });
-      const service = await getService(context, ref);
+      const service = await fetchService(context, ref);
       const spec = makeServiceSpec(service.spec);
       spec.task_template.container_spec.image = withTag(image);
       const warnings = await pinImage(context, spec);
-      const command = swarm('service', 'update', '--image', image, spec.name);
-      if (sameMessage(spec, service.spec)) return needless(command, `service ${spec.name} has this image already`);
-      const done = `service ${spec.name} is being updated to ${familiarImage(spec.task_template.container_spec.image)}`;
-      return update(context, { command, service, spec, warnings }, done);
+      const command = formatSwarmCommand('service', 'update', '--image', image, spec.name);
+      if (isSameMessage(spec, service.spec))
+        return createNoOpAction(command, `service ${spec.name} has this image already`);
+      const successMessage = `service ${spec.name} is being updated to ${formatFamiliarImage(spec.task_template.container_spec.image)}`;
+      return prepareUpdate(context, { command, service, spec, warnings }, successMessage);
     },
   },
 
   restart: {
-    shape: v.object({ kind: v.literal('restart'), service: name }),
+    schema: v.object({ kind: v.literal('restart'), service: nameSchema }),
     async prepare({ service: ref }, context) {
-      const service = await getService(context, ref);
+      const service = await fetchService(context, ref);
       const spec = makeServiceSpec(service.spec);
       spec.task_template.force_update++;
-      const command = swarm('service', 'update', '--force', spec.name);
-      const done = isJob(spec) ? `job ${spec.name} runs again` : `service ${spec.name} is being restarted`;
-      return update(context, { command, service, spec }, done);
+      const command = formatSwarmCommand('service', 'update', '--force', spec.name);
+      const successMessage = isJob(spec) ? `job ${spec.name} runs again` : `service ${spec.name} is being restarted`;
+      return prepareUpdate(context, { command, service, spec }, successMessage);
     },
   },
 };
 
-async function update(context: Context, asked: Update, done: string): Promise<Prepared> {
-  const { service, spec, notes = [] } = asked;
-  const ofPause = isUpdatePaused(service) ? ['the paused update continues with this change'] : [];
+async function prepareUpdate(
+  context: WebUiCallContext,
+  input: ServiceUpdateInput,
+  successMessage: string,
+): Promise<PreparedAction> {
+  const { service, spec, notes = [] } = input;
+  const pauseNotes = isUpdatePaused(service) ? ['the paused update continues with this change'] : [];
   return {
-    plan: await servicePlanOf(context, { ...asked, notes: [...notes, ...ofPause] }),
-    run: () => changeService(context, service, spec).then(() => ({ text: done })),
+    plan: await buildServicePlan(context, { ...input, notes: [...notes, ...pauseNotes] }),
+    run: () => updateServiceWithRetry(context, service, spec).then(() => ({ text: successMessage })),
   };
 }

@@ -3,30 +3,36 @@
  * for which there is no command.
  */
 import * as v from 'valibot';
-import { localHolders, teamHolders } from '../access/holders.js';
-import { name } from '../row.js';
-import { change, needless, planOf, swarm, type Kinds } from './kind.js';
+import { listLocalSignIns, fetchClusterGrants } from '../access/holders.js';
+import { nameSchema } from '../call-handler.js';
+import {
+  createChange,
+  createNoOpAction,
+  createPlan,
+  formatSwarmCommand,
+  type ActionHandlers,
+} from './action-handler.js';
 
-const SIGN_IN = { kind: 'sign-in of', note: 'its open tabs and terminals close at once', noun: 'ui' };
-/** `noun` is the `swarm` subcommand that revokes this kind of access. */
-const WORDS = {
-  local: SIGN_IN,
-  team: SIGN_IN,
+const SIGN_IN_TEXTS = { kind: 'sign-in of', note: 'its open tabs and terminals close at once', noun: 'ui' };
+/** `noun` is the `formatSwarmCommand` subcommand that revokes this kind of access. */
+const TEXTS_BY_STATE = {
+  local: SIGN_IN_TEXTS,
+  team: SIGN_IN_TEXTS,
   invited: { kind: 'link for', note: 'the link will not work', noun: 'ui' },
   certificate: { kind: 'certificate of', note: 'its connections close at once', noun: 'access' },
 };
 
-export const signInKinds: Kinds<'end-sign-in'> = {
+export const signInActions: ActionHandlers<'end-sign-in'> = {
   'end-sign-in': {
-    shape: v.object({ kind: v.literal('end-sign-in'), id: name }),
+    schema: v.object({ kind: v.literal('end-sign-in'), id: nameSchema }),
     async prepare({ id }, context) {
-      const local = localHolders(context).find((holder) => holder.id === id);
-      const holder = local ?? (await teamHolders(context)).find((each) => each.id === id);
-      if (!holder) return needless('', 'this sign-in has ended already');
-      const { kind, note, noun } = WORDS[holder.state];
+      const local = listLocalSignIns(context).find((holder) => holder.id === id);
+      const holder = local ?? (await fetchClusterGrants(context)).find((candidate) => candidate.id === id);
+      if (!holder) return createNoOpAction('', 'this sign-in has ended already');
+      const { kind, note, noun } = TEXTS_BY_STATE[holder.state];
       return {
-        plan: planOf(local ? '' : swarm(noun, 'revoke', id), [id, holder.state], {
-          changes: [change('remove', kind, holder.name, { why: `with the role ${holder.role}` })],
+        plan: createPlan(local ? '' : formatSwarmCommand(noun, 'revoke', id), [id, holder.state], {
+          changes: [createChange('remove', kind, holder.name, { why: `with the role ${holder.role}` })],
           notes: [note],
           warnings: holder.isOwn ? ['this browser is signed out, and needs a new link'] : [],
         }),

@@ -4,44 +4,53 @@ import { limits } from '../../../lib/limits.js';
 import { parseVariableName } from '../../../model/variables/names.js';
 import type { VariableSetting } from '../../../proto/types.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
+import { commitVariables, previewVariables, type VariablesRequest } from '../../../client/stack/change-variables.js';
+import type { WebUiCallContext } from '../context.js';
+import { nameSchema } from '../call-handler.js';
 import {
-  commitVariables,
-  previewVariables,
-  type VariablesRequest,
-} from '../../../stackfiles/deploy/change-variables.js';
-import type { Context } from '../context.js';
-import { name } from '../row.js';
-import { change, needless, planOf, swarm, typed, type Kinds, type Prepared } from './kind.js';
-import { handToLeader, stackPlanOf } from './stack-plan.js';
+  createChange,
+  createNoOpAction,
+  createPlan,
+  formatSwarmCommand,
+  createTextSchema,
+  type ActionHandlers,
+  type PreparedAction,
+} from './action-handler.js';
+import { submitWithoutWaiting, buildStackPlan } from './stack-plan.js';
 
 const FLAGS = { sealed: '--sealed', plain: '--plain', generated: '--generate' };
 
-export const variableKinds: Kinds<'set-variable' | 'remove-variable'> = {
+export const variableActions: ActionHandlers<'set-variable' | 'remove-variable'> = {
   'set-variable': {
-    shape: v.object({
+    schema: v.object({
       kind: v.literal('set-variable'),
-      stack: name,
-      name: typed(512),
+      stack: nameSchema,
+      name: createTextSchema(512),
       value: v.pipe(v.string(), v.maxLength(limits.variable_bytes_max)),
       source: v.picklist(['sealed', 'plain', 'generated']),
     }),
-    prepare({ stack, name: written, value, source }, context) {
+    prepare({ stack, name: rawName, value, source }, context) {
       const generate = source === 'generated';
       const setting: VariableSetting = {
-        name: parseVariableName(written),
+        name: parseVariableName(rawName),
         value,
         generate,
         visibility: generate ? 'sealed' : source,
         derived_from: [],
       };
-      const command = swarm('stack', 'env', 'set', FLAGS[source], stack, setting.name);
-      return prepared(context, command, setting.name, { stack, set: [setting], remove: [], imported_file: '' });
+      const command = formatSwarmCommand('stack', 'env', 'set', FLAGS[source], stack, setting.name);
+      return prepareVariableChange(context, command, setting.name, {
+        stack,
+        set: [setting],
+        remove: [],
+        imported_file: '',
+      });
     },
   },
   'remove-variable': {
-    shape: v.object({ kind: v.literal('remove-variable'), stack: name, name }),
+    schema: v.object({ kind: v.literal('remove-variable'), stack: nameSchema, name: nameSchema }),
     prepare: ({ stack, name: variable }, context) =>
-      prepared(context, swarm('stack', 'env', 'rm', stack, variable), variable, {
+      prepareVariableChange(context, formatSwarmCommand('stack', 'env', 'rm', stack, variable), variable, {
         stack,
         set: [],
         remove: [variable],
@@ -50,30 +59,34 @@ export const variableKinds: Kinds<'set-variable' | 'remove-variable'> = {
   },
 };
 
-async function prepared(
-  context: Context,
+async function prepareVariableChange(
+  context: WebUiCallContext,
   command: string,
   variable: string,
   request: VariablesRequest,
-): Promise<Prepared> {
-  const idIn = ({ variables }: VariableList) => variables.find((one) => one.name === variable)?.secret_id;
+): Promise<PreparedAction> {
+  const findSecretId = ({ variables }: VariableList) => variables.find((entry) => entry.name === variable)?.secret_id;
   const { planned, unused, ...lists } = await previewVariables(context, request);
-  const [before, after] = [lists.before, lists.stored].map(idIn);
-  const { changes, notes, warnings } = await stackPlanOf(context, planned, command);
-  if (before === after && changes.length === 0) return needless(command, `variable ${variable} stays as it is`);
-  const own = change(before === undefined ? 'create' : after === undefined ? 'remove' : 'update', 'variable', variable);
+  const [before, after] = [lists.before, lists.stored].map(findSecretId);
+  const { changes, notes, warnings } = await buildStackPlan(context, planned, command);
+  if (before === after && changes.length === 0) return createNoOpAction(command, `variable ${variable} stays as it is`);
+  const variableChange = createChange(
+    before === undefined ? 'create' : after === undefined ? 'remove' : 'update',
+    'variable',
+    variable,
+  );
   // Each preview generates a different id for the new value, so the plan's hash uses the displayed differences instead.
-  const facts = [before, changes.map((one) => [one.name, one.differences])];
+  const basisInputs = [before, changes.map((entry) => [entry.name, entry.differences])];
   return {
-    plan: planOf(command, facts, {
-      changes: [own, ...changes],
-      notes: [...notes, ...unused.map((one) => `no service has ${one} yet. The next deploy can use it`)],
+    plan: createPlan(command, basisInputs, {
+      changes: [variableChange, ...changes],
+      notes: [...notes, ...unused.map((entry) => `no service has ${entry} yet. The next deploy can use it`)],
       warnings,
     }),
     async run() {
       const committed = await commitVariables(context, request);
       if (committed.planned.plan.operations.length > 0)
-        await handToLeader(context, committed.planned, { message: committed.message });
+        await submitWithoutWaiting(context, committed.planned, { message: committed.message });
       return { text: `variable ${variable} of stack ${request.stack} is ${after === undefined ? 'removed' : 'set'}` };
     },
   };

@@ -1,45 +1,64 @@
 /** The web UI's actions for `swarm volume move` and `restore`. */
 import * as v from 'valibot';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
-import { someOf } from '../../../lib/some-of.js';
-import { describeDowntime } from '../../../model/disruption/words.js';
-import { exactRef } from '../../../model/volume/names.js';
-import { restorableOf } from '../../../model/volume/restorable.js';
-import { isInSync } from '../../../model/volume/standby.js';
-import { tasksText, type Effect } from '../../../stackfiles/plan/effects.js';
-import { name } from '../row.js';
-import { change, needless, planOf, swarm, typed, utcText, type Kinds } from './kind.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
+import { formatShortList } from '../../../lib/short-list.js';
+import { describeDowntime } from '../../../model/disruption/format.js';
+import { formatExactVolumeRef } from '../../../model/volume/names.js';
+import { getRestorableSpan } from '../../../model/volume/restorable.js';
+import { isStandbyInSync } from '../../../model/volume/standby.js';
+import { formatTaskCount, type PlannedTaskEffect } from '../../../stackfiles/plan/effects.js';
+import { nameSchema } from '../call-handler.js';
+import {
+  createChange,
+  createNoOpAction,
+  createPlan,
+  formatSwarmCommand,
+  createTextSchema,
+  formatUtcTime,
+  type ActionHandlers,
+} from './action-handler.js';
 
-export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
+export const volumeActions: ActionHandlers<'move-volume' | 'restore-volume'> = {
   'move-volume': {
-    shape: v.object({ kind: v.literal('move-volume'), volume: name, node: typed(512) }),
-    async prepare({ volume: ref, node: asked }, { cluster, call, mirror }) {
+    schema: v.object({ kind: v.literal('move-volume'), volume: nameSchema, node: createTextSchema(512) }),
+    async prepare({ volume: ref, node: requestedNode }, { cluster, call, mirror }) {
       const volume = await cluster.getVolume({ ref }, call);
-      const request = { ref: exactRef(volume), node: asked, max_pause: 0 };
-      const command = swarm('volume', 'move', ref, ...(asked === '' ? [] : [asked]));
+      const request = { ref: formatExactVolumeRef(volume), node: requestedNode, max_pause: 0 };
+      const command = formatSwarmCommand('volume', 'move', ref, ...(requestedNode === '' ? [] : [requestedNode]));
       const preview = await cluster.previewMove(request, call).catch((error: unknown) => {
         if (!hasCode(error, 'MOVE_NEEDLESS')) throw error;
-        return messageOf(error);
+        return getErrorMessage(error);
       });
-      if (typeof preview === 'string') return needless(command, preview);
-      const { to_node: to, volumes, tasks, warnings } = preview;
-      await mirror.loaded(call.signal);
-      const differences = [{ key: 'node', old: mirror.state.nameOfNode(volume.node_id), new: to }];
-      const others = volumes.slice(1);
-      const stops = `stops ${tasksText(tasks.length)} for a last pass, then continues on ${to}: ${someOf(tasks)}`;
-      const isSwitchover = isInSync(volume) && mirror.state.nameOfNode(volume.standby?.node_id ?? '') === to;
-      const switching: Effect[] = [{ kind: 'replace', text: `stops the primary, and promotes its standby on ${to}` }];
-      const copying: Effect[] = [
+      if (typeof preview === 'string') return createNoOpAction(command, preview);
+      const { to_node: toNode, volumes, tasks, warnings } = preview;
+      await mirror.waitUntilLoaded(call.signal);
+      const differences = [{ key: 'node', old: mirror.state.getNodeName(volume.node_id), new: toNode }];
+      const otherVolumes = volumes.slice(1);
+      const stopText = `stops ${formatTaskCount(tasks.length)} for a last pass, then continues on ${toNode}: ${formatShortList(tasks)}`;
+      const isSwitchover =
+        isStandbyInSync(volume) && mirror.state.getNodeName(volume.standby?.node_id ?? '') === toNode;
+      const switchoverEffects: PlannedTaskEffect[] = [
+        { kind: 'replace', text: `stops the primary, and promotes its standby on ${toNode}` },
+      ];
+      const copyEffects: PlannedTaskEffect[] = [
         { kind: 'move', text: tasks.length > 0 ? 'copies the data while its tasks run' : 'copies the data' },
-        ...(others.length > 0
-          ? [{ kind: 'move', text: `also moves the other volumes that its tasks need: ${someOf(others)}` } as const]
+        ...(otherVolumes.length > 0
+          ? [
+              {
+                kind: 'move',
+                text: `also moves the other volumes that its tasks need: ${formatShortList(otherVolumes)}`,
+              } as const,
+            ]
           : []),
-        ...(tasks.length > 0 ? [{ kind: 'replace', text: stops } as const] : []),
+        ...(tasks.length > 0 ? [{ kind: 'replace', text: stopText } as const] : []),
       ];
       return {
-        plan: planOf(command, [volume.id, volume.node_id, to, volumes], {
+        plan: createPlan(command, [volume.id, volume.node_id, toNode, volumes], {
           changes: [
-            change('update', 'volume', volume.name, { differences, effects: isSwitchover ? switching : copying }),
+            createChange('update', 'volume', volume.name, {
+              differences,
+              effects: isSwitchover ? switchoverEffects : copyEffects,
+            }),
           ],
           notes: [
             'If the move fails, the tasks stay on their current node. The old copy stays until "swarm volume rm"',
@@ -48,13 +67,13 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
         }),
         async run() {
           await cluster.moveVolume(request, call);
-          return { text: `volume ${volume.name} is being moved to ${to}` };
+          return { text: `volume ${volume.name} is being moved to ${toNode}` };
         },
       };
     },
   },
   'restore-volume': {
-    shape: v.object({ kind: v.literal('restore-volume'), volume: name, node: typed(512) }),
+    schema: v.object({ kind: v.literal('restore-volume'), volume: nameSchema, node: createTextSchema(512) }),
     async prepare({ volume: ref, node }, { cluster, call }) {
       const volume = await cluster.getVolume({ ref }, call);
       const { backup_status: status } = volume;
@@ -62,21 +81,25 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
         throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: 'it has no backup' });
       const snapshot = status.suspect ? status.last_snapshot : '';
       const flags = [...(node ? ['--node', node] : []), ...(snapshot ? ['--snapshot', snapshot] : [])];
-      const time = utcText(restorableOf(status)?.until ?? status.last_good_at);
-      const effects: Effect[] = [
+      const time = formatUtcTime(getRestorableSpan(status)?.until ?? status.last_good_at);
+      const effects: PlannedTaskEffect[] = [
         { kind: 'move', text: `restores the data of ${time} on ${node || 'a node that fits'}` },
       ];
       return {
-        plan: planOf(swarm('volume', 'restore', ...flags, ref), [volume.id, volume.generation, status.last_snapshot], {
-          changes: [change('update', 'volume', volume.name, { effects })],
-          notes: ['No copy is deleted. If the old one returns, you choose which to keep'],
-          warnings: [`data written after ${time} is not restored`],
-        }),
+        plan: createPlan(
+          formatSwarmCommand('volume', 'restore', ...flags, ref),
+          [volume.id, volume.generation, status.last_snapshot],
+          {
+            changes: [createChange('update', 'volume', volume.name, { effects })],
+            notes: ['No copy is deleted. If the old one returns, you choose which to keep'],
+            warnings: [`data written after ${time} is not restored`],
+          },
+        ),
         async run() {
           const backup = { target: '', snapshot, cluster_id: '', volume_id: '', at: '', allow_partial: false };
           // Without `replace`, the managers refuse the restore if the lost data has reappeared.
           const request = {
-            ref: exactRef(volume),
+            ref: formatExactVolumeRef(volume),
             node,
             backup,
             test: false,

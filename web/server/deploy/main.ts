@@ -1,17 +1,17 @@
 /** The child process that reader.ts starts. It parses one uploaded stack, sends the result, and exits. */
 import { getPriority, setPriority } from 'node:os';
-import { messageOf } from '../../../lib/errors.js';
+import { getErrorMessage } from '../../../lib/errors.js';
 import { setOwnOomScore } from '../../../lib/oom-score.js';
-import { readUpload, type Reading, type UploadToRead } from './read-upload.js';
+import { readUpload, type UploadReadResult, type UploadToRead } from './read-upload.js';
 
 /** A string is an error message that says why the files could not be read at all. */
-export type ReaderAnswer = Reading | string;
+export type ReaderResponse = UploadReadResult | string;
 
-function answerTo(upload: UploadToRead): ReaderAnswer {
+function handleUpload(upload: UploadToRead): ReaderResponse {
   try {
     return readUpload(upload);
   } catch (error) {
-    return messageOf(error);
+    return getErrorMessage(error);
   }
 }
 
@@ -19,4 +19,4 @@ function answerTo(upload: UploadToRead): ReaderAnswer {
 // the OOM killer.
 setOwnOomScore(0);
 if (getPriority() < 0) setPriority(0);
-process.once('message', (upload: UploadToRead) => process.send?.(answerTo(upload)));
+process.once('message', (upload: UploadToRead) => process.send?.(handleUpload(upload)));

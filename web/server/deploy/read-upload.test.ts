@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { limits } from '../../../lib/limits.js';
 import { uploadOf } from '../testing/uploads.js';
-import { readUpload, type Reading } from './read-upload.js';
+import { readUpload, type UploadReadResult } from './read-upload.js';
 
 const web = (more = ''): string => `services:\n  web:\n    image: app:1\n${more}`;
-const containerOf = ({ ready }: Reading) => ready?.specs.services[0]?.task_template?.container_spec;
-const remarksOf = ({ checked }: Reading): string[] =>
+const containerOf = ({ ready }: UploadReadResult) => ready?.specs.services[0]?.task_template?.container_spec;
+const remarksOf = ({ checked }: UploadReadResult): string[] =>
   checked.remarks.map(({ severity, place: at, text }) => `${severity} ${at?.path}:${at?.line}:${at?.column} ${text}`);
 
 /** Each way in which a stack names a file, with a content that is right for it. */

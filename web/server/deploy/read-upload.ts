@@ -3,76 +3,78 @@
  * only in the child process of main.ts.
  */
 import { dirname } from 'node:path';
-import { cut } from '../../../lib/cut.js';
-import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
+import { hasCode, getErrorMessage, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { checkStackName } from '../../../model/stack/name.js';
+import { validateStackName } from '../../../model/stack/name.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
-import { convert } from '../../../stackfiles/convert/convert.js';
-import { examineStack, unsetWarning, type ExaminedStack } from '../../../stackfiles/load.js';
-import { formatProblem, type Position, type StackFile } from '../../../stackfiles/problems.js';
+import { convertProject } from '../../../stackfiles/convert/convert.js';
+import { examineStack, formatUnsetWarning, type ExaminedStack } from '../../../stackfiles/load.js';
+import { formatProblem, type SourcePosition, type StackFile } from '../../../stackfiles/problems.js';
 import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import { parseEnvFile } from '../../../stackfiles/variables/env-file.js';
 import { findLocalValues, type LocalValue } from '../../../stackfiles/variables/local-values.js';
-import type { Checked, Remark, Upload } from '../../protocol/deploy.js';
-import { located, UploadedFiles, withOwnPaths } from './uploaded-files.js';
+import type { UploadCheckResult, UploadDiagnostic, StackUpload } from '../../protocol/deploy.js';
+import { toVirtualPath, UploadedFiles, withUserPaths } from './uploaded-files.js';
 
-export type UploadToRead = Upload & { stored?: VariableList };
+export type UploadToRead = StackUpload & { stored?: VariableList };
 
-export interface Reading {
-  checked: Checked;
+export interface UploadReadResult {
+  checked: UploadCheckResult;
   /** Set if the stack can be deployed. */
   ready?: { specs: StackSpecs; env: Map<string, string>; localValues: LocalValue[] };
 }
 
-const REMARKS_MAX = 100;
-const REMARK_BYTES_MAX = 1_000;
-const NO_NAME = 'the stack has no name: type one, or write "name: NAME" in its file';
+const DIAGNOSTICS_MAX = 100;
+const DIAGNOSTIC_BYTES_MAX = 1_000;
+const MISSING_NAME_MESSAGE = 'the stack has no name: type one, or write "name: NAME" in its file';
 
-export function readUpload(upload: UploadToRead): Reading {
+export function readUpload(upload: UploadToRead): UploadReadResult {
   const files = new UploadedFiles(upload.files);
   const { variables: env, errors } = parseEnvFile(upload.variables, {});
-  const remarks = errors.map(({ line, message }) => error(`line ${line} of the variables: ${message}`));
+  const inputErrors = errors.map(({ line, message }) => createError(`line ${line} of the variables: ${message}`));
   const texts = upload.compose.flatMap((name): StackFile[] => {
     try {
-      return [{ name, text: files.text(name) }];
+      return [{ name, text: files.readText(name) }];
     } catch (failure) {
-      remarks.push(error(messageOf(failure)));
+      inputErrors.push(createError(getErrorMessage(failure)));
       return [];
     }
   });
-  const examined = texts.length === upload.compose.length ? examine(upload, texts, files, env) : undefined;
-  const given = upload.name || examined?.name;
-  const nameProblem = given === undefined ? NO_NAME : problemOfName(given);
-  const name = nameProblem === '' ? (given ?? '') : '';
-  const all = [...remarks, ...(examined ? remarksOf(examined, files) : [])];
-  const isRight = name !== '' && all.every(({ severity }) => severity !== 'error');
-  const specs = examined && isRight ? convert(examined.project, name) : undefined;
-  const why = specs && whyTooLarge(specs);
-  if (why) all.unshift(error(swarmError('PAGE_STACK_TOO_LARGE', { why }).message));
+  const examined = texts.length === upload.compose.length ? examineUpload(upload, texts, files, env) : undefined;
+  const givenName = upload.name || examined?.name;
+  const nameProblem = givenName === undefined ? MISSING_NAME_MESSAGE : findNameError(givenName);
+  const name = nameProblem === '' ? (givenName ?? '') : '';
+  const diagnostics = [...inputErrors, ...(examined ? collectDiagnostics(examined, files) : [])];
+  const isValid = name !== '' && diagnostics.every(({ severity }) => severity !== 'error');
+  const specs = examined && isValid ? convertProject(examined.project, name) : undefined;
+  const sizeError = specs && findSizeError(specs);
+  if (sizeError) diagnostics.unshift(createError(swarmError('PAGE_STACK_TOO_LARGE', { why: sizeError }).message));
   const { used, wanted } = files.report;
-  const checked: Checked = {
+  const checked: UploadCheckResult = {
     name,
-    nameProblem: cut(nameProblem, REMARK_BYTES_MAX),
+    nameProblem: truncateToBytes(nameProblem, DIAGNOSTIC_BYTES_MAX),
     services: Object.keys(examined?.project.services ?? {}).length,
-    remarks: all.slice(0, REMARKS_MAX).map((one) => ({ ...one, text: cut(withOwnPaths(one.text), REMARK_BYTES_MAX) })),
-    more: Math.max(0, all.length - REMARKS_MAX),
+    remarks: diagnostics
+      .slice(0, DIAGNOSTICS_MAX)
+      .map((entry) => ({ ...entry, text: truncateToBytes(withUserPaths(entry.text), DIAGNOSTIC_BYTES_MAX) })),
+    more: Math.max(0, diagnostics.length - DIAGNOSTICS_MAX),
     used,
     wanted: wanted.filter(({ path }) => path.length <= limits.page_path_max).slice(0, limits.page_upload_files_max),
   };
-  if (!examined || !specs || why) return { checked };
-  const localValues = findLocalValues({ ...accessFiles(files), env: Object.fromEntries(env) }, examined.project);
+  if (!examined || !specs || sizeError) return { checked };
+  const localValues = findLocalValues({ ...createFileAccess(files), env: Object.fromEntries(env) }, examined.project);
   return { checked, ready: { specs, env, localValues } };
 }
 
-const error = (text: string): Remark => ({ severity: 'error', text });
+const createError = (text: string): UploadDiagnostic => ({ severity: 'error', text });
 
-const accessFiles = (files: UploadedFiles) => ({
-  readFile: (path: string) => files.text(path),
+const createFileAccess = (files: UploadedFiles) => ({
+  readFile: (path: string) => files.readText(path),
   fileExists: (path: string) => files.has(path),
 });
 
-function examine(
+function examineUpload(
   { name, stored }: UploadToRead,
   texts: StackFile[],
   files: UploadedFiles,
@@ -80,59 +82,72 @@ function examine(
 ): ExaminedStack {
   return examineStack({
     files: texts,
-    workingDir: dirname(located(texts[0]?.name ?? '')),
+    workingDir: dirname(toVirtualPath(texts[0]?.name ?? '')),
     env: Object.fromEntries(env),
-    ...accessFiles(files),
-    readData: (path) => files.bytes(path),
-    ...(name !== '' && problemOfName(name) === '' && { name }),
+    ...createFileAccess(files),
+    readData: (path) => files.readBytes(path),
+    ...(name !== '' && findNameError(name) === '' && { name }),
     ...(stored && { stored }),
     toDeploy: true,
     isUploaded: true,
   });
 }
 
-function problemOfName(name: string): string {
+function findNameError(name: string): string {
   try {
-    checkStackName(name);
+    validateStackName(name);
     return '';
   } catch (failure) {
     if (!hasCode(failure, 'INVALID_FIELD')) throw failure;
-    return messageOf(failure);
+    return getErrorMessage(failure);
   }
 }
 
-function remarksOf({ problems, unset, warnings, warningPlaces }: ExaminedStack, files: UploadedFiles): Remark[] {
-  const placed = ({ file, line, column }: Position): Pick<Remark, 'place'> => {
-    const path = files.pathOf(file);
+function collectDiagnostics(
+  { problems, unset, warnings, warningPositions: warningPlaces }: ExaminedStack,
+  files: UploadedFiles,
+): UploadDiagnostic[] {
+  const locate = ({ file, line, column }: SourcePosition): Pick<UploadDiagnostic, 'place'> => {
+    const path = files.findUploadPath(file);
     return path === undefined ? {} : { place: { path, line, column } };
   };
-  const warning = (text: string): Remark => ({ severity: 'warning', text });
+  const createWarning = (text: string): UploadDiagnostic => ({ severity: 'warning', text });
   return [
     ...problems.map((problem) => {
-      const at = placed(problem);
-      return { ...error(at.place ? problem.message : formatProblem(problem)), ...at };
+      const location = locate(problem);
+      return { ...createError(location.place ? problem.message : formatProblem(problem)), ...location };
     }),
-    ...[...unset].map(([variable, at]) => ({ ...warning(unsetWarning(variable)), ...placed(at), variable })),
+    ...[...unset].map(([variable, location]) => ({
+      ...createWarning(formatUnsetWarning(variable)),
+      ...locate(location),
+      variable,
+    })),
     ...warnings.map((text) => {
-      const found = warningPlaces.get(text);
-      return found && placed(found).place ? { ...warning(found.message), ...placed(found) } : warning(text);
+      const position = warningPlaces.get(text);
+      return position && locate(position).place
+        ? { ...createWarning(position.message), ...locate(position) }
+        : createWarning(text);
     }),
   ];
 }
 
 /** Checks the expanded stack, since YAML aliases and variables can make a few lines expand enormously. */
-function whyTooLarge({ services, networks, secrets, configs }: StackSpecs): string | undefined {
-  const { page_stack_objects_max: most, page_stack_bytes_max: bytes, page_upload_bytes_max: dataBytes } = limits;
+function findSizeError({ services, networks, secrets, configs }: StackSpecs): string | undefined {
+  const {
+    page_stack_objects_max: maxObjects,
+    page_stack_bytes_max: maxSettingsBytes,
+    page_upload_bytes_max: maxDataBytes,
+  } = limits;
   const payloads = [...secrets, ...configs];
-  if (services.length + networks.length + payloads.length > most)
-    return `it has more than ${most} services, networks, secrets and configs`;
-  if (services.reduce((sum, { mode }) => sum + replicasOf(mode), 0) > limits.page_stack_replicas_max)
+  if (services.length + networks.length + payloads.length > maxObjects)
+    return `it has more than ${maxObjects} services, networks, secrets and configs`;
+  if (services.reduce((sum, { mode }) => sum + countReplicas(mode), 0) > limits.page_stack_replicas_max)
     return `it has more than ${limits.page_stack_replicas_max} replicas`;
-  if (payloads.reduce((sum, { data }) => sum + data.length, 0) > dataBytes)
-    return `its secrets and configs have more than ${dataBytes} bytes`;
-  const settings = JSON.stringify([services, networks, payloads.map((one) => ({ ...one, data: null }))]);
-  return settings.length > bytes ? `its settings have more than ${bytes} bytes` : undefined;
+  if (payloads.reduce((sum, { data }) => sum + data.length, 0) > maxDataBytes)
+    return `its secrets and configs have more than ${maxDataBytes} bytes`;
+  const settings = JSON.stringify([services, networks, payloads.map((entry) => ({ ...entry, data: null }))]);
+  return settings.length > maxSettingsBytes ? `its settings have more than ${maxSettingsBytes} bytes` : undefined;
 }
 
-const replicasOf = (mode: StackSpecs['services'][number]['mode']): number =>
+const countReplicas = (mode: StackSpecs['services'][number]['mode']): number =>
   Number(mode?.replicated?.replicas ?? mode?.replicated_job?.max_concurrent ?? 1);

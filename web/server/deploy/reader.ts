@@ -10,33 +10,37 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { Mutex } from '../../../lib/mutex.js';
 import { STATIC_FOLDER } from '../static-folder.js';
-import type { Reading, UploadToRead } from './read-upload.js';
-import type { ReaderAnswer } from './main.js';
+import type { UploadReadResult, UploadToRead } from './read-upload.js';
+import type { ReaderResponse } from './main.js';
 
 /** scripts/bundle.ts puts the program at the same relative path. */
 const PROGRAM = join(STATIC_FOLDER, '../server/deploy/main.js');
 
-interface Budget {
+interface ReaderLimits {
   ms: Millis;
   mib: number;
 }
-const BUDGET: Budget = { ms: limits.page_reading_ms, mib: limits.page_reading_mib };
+const DEFAULT_LIMITS: ReaderLimits = { ms: limits.page_reading_ms, mib: limits.page_reading_mib };
 
 /** Only one child process runs at a time, so that all tabs together use at most one CPU. */
 const mutex = new Mutex();
 
 /** Throws PAGE_STACK_TOO_LARGE and PAGE_FILES_UNREAD. Aborting `signal` kills the child process. */
-export const read = (upload: UploadToRead, clock: Clock, signal: AbortSignal, budget = BUDGET): Promise<Reading> =>
-  mutex.run(() => readApart(upload, clock, signal, budget));
-
-async function readApart(
+export const readUploadIsolated = (
   upload: UploadToRead,
   clock: Clock,
   signal: AbortSignal,
-  { ms, mib }: Budget,
-): Promise<Reading> {
+  readerLimits = DEFAULT_LIMITS,
+): Promise<UploadReadResult> => mutex.run(() => runReaderProcess(upload, clock, signal, readerLimits));
+
+async function runReaderProcess(
+  upload: UploadToRead,
+  clock: Clock,
+  signal: AbortSignal,
+  { ms, mib }: ReaderLimits,
+): Promise<UploadReadResult> {
   signal.throwIfAborted();
-  const reader = fork(PROGRAM, {
+  const child = fork(PROGRAM, {
     cwd: '/',
     env: {},
     execArgv: [`--max-old-space-size=${mib}`],
@@ -45,26 +49,26 @@ async function readApart(
     signal,
     killSignal: 'SIGKILL',
   });
-  const tooLarge = (need: string): Error =>
-    swarmError('PAGE_STACK_TOO_LARGE', { why: `reading its files takes ${need}` });
+  const createTooLargeError = (requirement: string): Error =>
+    swarmError('PAGE_STACK_TOO_LARGE', { why: `reading its files takes ${requirement}` });
   let cancelTimer: Cancel | undefined;
   try {
-    const answer = await new Promise<ReaderAnswer>((resolve, reject) => {
-      cancelTimer = clock.after(ms, () => reject(tooLarge(`more than ${ms / 1_000} seconds`)));
-      reader.on('message', resolve).on('error', reject);
+    const response = await new Promise<ReaderResponse>((resolve, reject) => {
+      cancelTimer = clock.after(ms, () => reject(createTooLargeError(`more than ${ms / 1_000} seconds`)));
+      child.on('message', resolve).on('error', reject);
       // Node.js aborts when its heap is full.
-      reader.on('close', (code, killedBy) =>
+      child.on('close', (code, killedBy) =>
         killedBy === 'SIGABRT'
-          ? reject(tooLarge(`more than ${mib} MiB of memory`))
+          ? reject(createTooLargeError(`more than ${mib} MiB of memory`))
           : resolve(`the process that parses them exited with ${killedBy ?? String(code)}`),
       );
       // Ignore send errors. If the child exits before it has the whole upload, the `close` handler reports that.
-      reader.send(upload, () => undefined);
+      child.send(upload, () => undefined);
     });
-    if (typeof answer === 'string') throw swarmError('PAGE_FILES_UNREAD', { why: answer });
-    return answer;
+    if (typeof response === 'string') throw swarmError('PAGE_FILES_UNREAD', { why: response });
+    return response;
   } finally {
     cancelTimer?.();
-    reader.kill('SIGKILL');
+    child.kill('SIGKILL');
   }
 }

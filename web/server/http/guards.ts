@@ -2,29 +2,29 @@
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIPv6 } from 'node:net';
 import { swarmError } from '../../../lib/errors.js';
-import type { Subnet } from '../../../model/access/page-flags.js';
+import type { Subnet } from '../../../model/access/web-ui-flags.js';
 
 /** How browsers reach the web UI: on loopback, directly over TLS, or through a reverse proxy. */
-export type Entrance = ({ kind: 'loopback' | 'tls' } | { kind: 'proxy'; proxies: BlockList }) & {
+export type WebUiExposure = ({ kind: 'loopback' | 'tls' } | { kind: 'proxy'; proxies: BlockList }) & {
   /** Returns the host names and addresses that requests may use, in lower case. */
   names: () => readonly string[];
 };
 
-export const LOOPBACK: Entrance = { kind: 'loopback', names: () => ['127.0.0.1', 'localhost', '::1'] };
+export const LOOPBACK: WebUiExposure = { kind: 'loopback', names: () => ['127.0.0.1', 'localhost', '::1'] };
 
-export function proxiedEntrance(subnets: readonly Subnet[], names: Entrance['names']): Entrance {
+export function createProxyExposure(subnets: readonly Subnet[], names: WebUiExposure['names']): WebUiExposure {
   const proxies = new BlockList();
-  for (const { address, prefix } of subnets) proxies.addSubnet(address, prefix, familyOf(address));
+  for (const { address, prefix } of subnets) proxies.addSubnet(address, prefix, getAddressFamily(address));
   return { kind: 'proxy', proxies, names };
 }
 
-const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIPv6(address) ? 'ipv6' : 'ipv4');
+const getAddressFamily = (address: string): 'ipv4' | 'ipv6' => (isIPv6(address) ? 'ipv6' : 'ipv4');
 
 /**
  * Inline styles are allowed, since the terminal and the editor write their own. Trusted types make the browser refuse
  * `innerHTML`.
  */
-const POLICY = [
+const CONTENT_SECURITY_POLICY = [
   "default-src 'none'",
   "script-src 'self'",
   "style-src 'self' 'unsafe-inline'",
@@ -38,8 +38,8 @@ const POLICY = [
 ].join('; ');
 
 /** Sent with every response. */
-export const GUARD_HEADERS = new Map([
-  ['content-security-policy', POLICY],
+export const SECURITY_HEADERS = new Map([
+  ['content-security-policy', CONTENT_SECURITY_POLICY],
   ['cross-origin-opener-policy', 'same-origin'],
   ['cross-origin-resource-policy', 'same-origin'],
   ['referrer-policy', 'same-origin'],
@@ -52,20 +52,20 @@ export const GUARD_HEADERS = new Map([
  * Also rejects cross-origin requests. For the origin, port and scheme must match too, since services publish ports on
  * this host.
  */
-export function checkRequest({ headers, socket }: IncomingMessage, entrance: Entrance): void {
+export function checkRequest({ headers, socket }: IncomingMessage, exposure: WebUiExposure): void {
   const address = socket.remoteAddress ?? '';
-  if (entrance.kind === 'proxy' && !entrance.proxies.check(address, familyOf(address)))
+  if (exposure.kind === 'proxy' && !exposure.proxies.check(address, getAddressFamily(address)))
     throw swarmError('PAGE_PROXY_REFUSED', { address });
 
-  const isLocal = entrance.kind === 'loopback';
+  const isLocal = exposure.kind === 'loopback';
   const host = headers.host?.toLowerCase() ?? '';
   const name = host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
-  if (!entrance.names().includes(name)) {
+  if (!exposure.names().includes(name)) {
     const remedy = isLocal ? 'Use the link that "swarm ui" has printed' : 'Add it to --ui-name of swarmd';
     throw swarmError('PAGE_HOST_REFUSED', { name, remedy });
   }
 
   const { origin } = headers;
-  const own = `${isLocal ? 'http' : 'https'}://${host}`;
-  if (origin !== undefined && origin !== own) throw swarmError('PAGE_ORIGIN_REFUSED', { origin, own });
+  const ownOrigin = `${isLocal ? 'http' : 'https'}://${host}`;
+  if (origin !== undefined && origin !== ownOrigin) throw swarmError('PAGE_ORIGIN_REFUSED', { origin, own: ownOrigin });
 }

@@ -2,15 +2,15 @@
  * Converts log lines and timeline entries from the managers to the entries of the log view. Each entry gets a position:
  * a timestamp with a tie-breaker, which sorts as text.
  */
-import { FIRST_STAMP, stampOf } from '../../../lib/log-stamp.js';
-import { maskedEntry } from '../../../model/access/passwords.js';
-import { sentenceOf, toneOf } from '../../../model/timeline/sentences.js';
+import { FIRST_STAMP, parseLogStamp } from '../../../lib/log-stamp.js';
+import { maskTimelineEntry } from '../../../model/access/passwords.js';
+import { describeEntry, getEntryTone } from '../../../model/timeline/sentences.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
-import { type LogEvent, type LogLine, type LogSource, type Position } from '../../protocol/logs.js';
-import type { Context } from '../context.js';
-import { entryFor } from '../../../model/access/open-keys.js';
+import { type LogEvent, type LogLine, type LogSource, type LogEntryPosition } from '../../protocol/logs.js';
+import type { WebUiCallContext } from '../context.js';
+import { hideEntryUnlessAdmin } from '../../../model/access/visible-keys.js';
 
 export const LINE_BYTES_MAX = 32 * 1024;
 
@@ -18,12 +18,12 @@ export const LINE_BYTES_MAX = 32 * 1024;
  * Assigns positions to the lines of one task, which must be passed in order. Podman gives several lines the same
  * timestamp, so a counter tells them apart.
  */
-export class TaskLines {
+export class LinePositioner {
   #time = FIRST_STAMP;
   #count = 0;
 
   next({ task_id: task, timestamp, stream, data }: StoredLine): LogLine {
-    const time = stampOf(timestamp) ?? this.#time;
+    const time = parseLogStamp(timestamp) ?? this.#time;
     this.#count = time === this.#time ? this.#count + 1 : 0;
     this.#time = time;
     return {
@@ -36,9 +36,18 @@ export class TaskLines {
   }
 }
 
-const TYPES = ['service', 'update', 'canary', 'deploy', 'job', 'task.failed', 'task.oom_killed', 'task.last_lines'];
+const EVENT_TYPES = [
+  'service',
+  'update',
+  'canary',
+  'deploy',
+  'job',
+  'task.failed',
+  'task.oom_killed',
+  'task.last_lines',
+];
 
-export interface EventQuery extends Partial<Pick<TimelineRequest, 'since' | 'until' | 'limit' | 'follow'>> {
+export interface LogEventQuery extends Partial<Pick<TimelineRequest, 'since' | 'until' | 'limit' | 'follow'>> {
   source: LogSource;
   /**
    * Whether the reader gets the task's own log lines, and so does not need the last lines that the timeline has saved.
@@ -50,20 +59,22 @@ export interface EventQuery extends Partial<Pick<TimelineRequest, 'since' | 'unt
  * Calls `onEntry` for each timeline entry that names the source. `event` is undefined if the entry should not be shown.
  */
 export function readEvents(
-  { cluster, call, user }: Pick<Context, 'cluster' | 'call' | 'user'>,
-  { source, hasLines, ...range }: EventQuery,
-  take: (at: Position, event?: LogEvent) => void,
+  { cluster, call, user }: Pick<WebUiCallContext, 'cluster' | 'call' | 'user'>,
+  { source, hasLines, ...range }: LogEventQuery,
+  onEntry: (at: LogEntryPosition, event?: LogEvent) => void,
 ): Promise<void> {
   const request = { since: '', until: '', limit: 0, follow: false, after: '', events: false, only_new: false };
-  return cluster.timeline({ ...request, ...range, subjects: [source.name], types: TYPES }, call, {
+  return cluster.timeline({ ...request, ...range, subjects: [source.name], types: EVENT_TYPES }, call, {
     write({ entries }) {
       for (const entry of entries) {
-        const at = `${stampOf(entry.time) ?? FIRST_STAMP} #${entry.key}`;
-        const isNeedless = entry.type === 'task.last_lines' && hasLines(entry.subject?.id ?? '');
+        const at = `${parseLogStamp(entry.time) ?? FIRST_STAMP} #${entry.key}`;
+        const isRedundant = entry.type === 'task.last_lines' && hasLines(entry.subject?.id ?? '');
         if (entry.type !== 'gap')
-          take(
+          onEntry(
             at,
-            isOf(source, entry) && !isNeedless ? eventOf(at, maskedEntry(entryFor(user.role, entry))) : undefined,
+            belongsToSource(source, entry) && !isRedundant
+              ? toLogEvent(at, maskTimelineEntry(hideEntryUnlessAdmin(user.role, entry)))
+              : undefined,
           );
       }
       return true;
@@ -73,13 +84,13 @@ export function readEvents(
 }
 
 /** The timeline matches subjects only by name, but a service, a stack and a node may have the same name. */
-const isOf = ({ kind, name }: LogSource, entry: TimelineEntry): boolean =>
+const belongsToSource = ({ kind, name }: LogSource, entry: TimelineEntry): boolean =>
   name === (kind === 'task' ? entry.subject?.id : entry[kind]);
 
-const eventOf = (at: Position, entry: TimelineEntry): LogEvent => ({
+const toLogEvent = (at: LogEntryPosition, entry: TimelineEntry): LogEvent => ({
   is: 'event',
   at,
-  text: sentenceOf(entry),
-  tone: toneOf(entry),
+  text: describeEntry(entry),
+  tone: getEntryTone(entry),
   ...(entry.log_lines.length > 0 && { lastLines: entry.log_lines }),
 });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import type { LogFollowRequest, LogPart } from '../../protocol/logs.js';
+import type { LogFollowRequest, LogChunk } from '../../protocol/logs.js';
 import { ALL_OF_WEB, LogCluster } from '../testing/log-cluster.js';
-import { BEHIND_MAX, followLog } from './follow.js';
-import { readPage } from './page.js';
+import { LAG_MAX_MS, followLog } from './follow.js';
+import { readLogPage } from './page.js';
 
 function follow(t: TestContext, cluster: LogCluster, known: LogFollowRequest['known'] = [], query = ALL_OF_WEB) {
-  const tab = { parts: [] as LogPart[], isBehind: false, drain: (): void => undefined };
+  const tab = { parts: [] as LogChunk[], isBehind: false, drain: (): void => undefined };
   const following = followLog({ query, from: null, known, searchedAt: cluster.clock.now() }, cluster.context, {
     write: (part) => tab.parts.push(part) > 0 && !tab.isBehind,
     onDrain: (listener) => (tab.drain = listener),
@@ -23,7 +23,7 @@ test('following a log: it continues after the last known line of each task, also
   const cluster = new LogCluster();
   cluster.print('a', 1, 'a1');
   cluster.print('b', 5, 'b1');
-  const { entries } = await readPage({ query: ALL_OF_WEB, toward: 'earlier', from: null }, cluster.context);
+  const { entries } = await readLogPage({ query: ALL_OF_WEB, toward: 'earlier', from: null }, cluster.context);
   cluster.print('a', 1, 'a2');
   cluster.print('b', 6, 'b2');
   cluster.print('new', 3, 'n1');
@@ -49,7 +49,7 @@ test('following a log: it does not read for a tab that is behind, then skips to 
   for (let ms = 0; ms < 9_000; ms++) cluster.print('a', ms, String(ms));
   const { tab, texts } = follow(t, cluster);
   tab.isBehind = true;
-  await cluster.clock.advance(BEHIND_MAX);
+  await cluster.clock.advance(LAG_MAX_MS);
   assert.equal(texts().length, 1_000);
   tab.isBehind = false;
   tab.drain();
@@ -81,10 +81,10 @@ test('following a search: it sends a flood page by page, then skips to the prese
   for (let count = 0; count < 5_000; count++) cluster.print('a', count, 'pay');
   const { tab, texts } = follow(t, cluster, [], { ...ALL_OF_WEB, pattern: 'pay' });
   tab.isBehind = true;
-  await cluster.clock.advance(BEHIND_MAX);
+  await cluster.clock.advance(LAG_MAX_MS);
   tab.isBehind = false;
   tab.drain();
-  cluster.print('a', BEHIND_MAX + 500, 'pay again');
+  cluster.print('a', LAG_MAX_MS + 500, 'pay again');
   await cluster.clock.advance(3_000);
   assert.equal(texts().length, 2_002);
   assert.match(texts().slice(-2).join(), /^some matches are left out here.*,pay again$/);

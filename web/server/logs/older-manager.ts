@@ -4,25 +4,25 @@
  */
 import { stripColours } from '../../../lib/ansi.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
-import { periodOf } from '../../../model/logs/filter.js';
-import { literalOf } from '../../../lib/literal-pattern.js';
-import { FIRST_STAMP, stampOf } from '../../../lib/log-stamp.js';
+import { parseLogTimeRange } from '../../../model/logs/filter.js';
+import { parseLiteralPattern } from '../../../lib/literal-pattern.js';
+import { FIRST_STAMP, parseLogStamp } from '../../../lib/log-stamp.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import type { LogQuery } from '../../protocol/logs.js';
-import type { Context } from '../context.js';
-import { refOf, tailOf } from './source.js';
+import type { WebUiCallContext } from '../context.js';
+import { toLogsTarget, computeTail } from './source.js';
 
 /** Returns the matches among the last lines that the engines have, oldest first. Throws PAGE_SEARCH_TOO_NEW. */
 export async function searchEngines(
   query: LogQuery,
-  { cluster, call, mirror }: Context,
+  { cluster, call, mirror }: WebUiCallContext,
 ): Promise<Pick<SearchLogsResponse, 'lines' | 'notes'>> {
   const { source, of, pattern, ignoresCase, since } = query;
-  if (of === 'requests' || literalOf(pattern) === undefined) throw swarmError('PAGE_SEARCH_TOO_NEW', {});
-  const [plain, period] = [new RegExp(pattern, ignoresCase ? 'i' : ''), periodOf(query)];
-  const tail = tailOf(source, mirror.state);
+  if (of === 'requests' || parseLiteralPattern(pattern) === undefined) throw swarmError('PAGE_SEARCH_TOO_NEW', {});
+  const [literal, period] = [new RegExp(pattern, ignoresCase ? 'i' : ''), parseLogTimeRange(query)];
+  const tail = computeTail(source, mirror.state);
   const lines: LogLine[] = [];
   const notes = [
     `the manager runs an older version of swarm-ts, so this has only the last ${tail.toLocaleString('en')} lines of each container that still exists`,
@@ -30,15 +30,15 @@ export async function searchEngines(
   const write = (response: Partial<ServiceLogsResponse>): boolean => {
     if (response.notice) notes.push(response.notice);
     for (const line of response.lines ?? []) {
-      const timestamp = stampOf(line.timestamp) ?? FIRST_STAMP;
-      if (timestamp >= period.since && timestamp < period.until && plain.test(stripColours(line.data.toString())))
+      const timestamp = parseLogStamp(line.timestamp) ?? FIRST_STAMP;
+      if (timestamp >= period.since && timestamp < period.until && literal.test(stripColours(line.data.toString())))
         lines.push({ ...line, timestamp });
     }
     return true;
   };
   await cluster
     .serviceLogs(
-      { ...refOf(source), options: { follow: false, tail, since, stdout: of !== 'stderr', stderr: true } },
+      { ...toLogsTarget(source), options: { follow: false, tail, since, stdout: of !== 'stderr', stderr: true } },
       call,
       { write: (message) => write(message as Partial<ServiceLogsResponse>), onDrain: (listener) => listener() },
     )

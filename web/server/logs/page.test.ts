@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import type { Direction, LogCounts, LogPage, LogQuery, Position } from '../../protocol/logs.js';
+import type { PageDirection, LogCounts, LogPage, LogQuery, LogEntryPosition } from '../../protocol/logs.js';
 import { ALL_OF_WEB, LogCluster, timeAt } from '../testing/log-cluster.js';
 import { countMatches } from './counts.js';
 import { LINE_BYTES_MAX } from './entries.js';
-import { readPage } from './page.js';
+import { readLogPage } from './page.js';
 
 const textsOf = ({ entries }: LogPage): string[] => entries.map(({ text }) => text);
 const latest = (cluster: LogCluster, query = ALL_OF_WEB): Promise<LogPage> =>
-  readPage({ query, toward: 'earlier', from: null }, cluster.context);
+  readLogPage({ query, toward: 'earlier', from: null }, cluster.context);
 
 async function pagesOf(
   cluster: LogCluster,
-  toward: Direction,
-  from: Position | null,
+  toward: PageDirection,
+  from: LogEntryPosition | null,
   query = ALL_OF_WEB,
 ): Promise<string[][]> {
-  const page = await readPage({ query, toward, from }, cluster.context);
+  const page = await readLogPage({ query, toward, from }, cluster.context);
   return [textsOf(page), ...(page.edge === null ? [] : await pagesOf(cluster, toward, page.edge, query))];
 }
 

@@ -9,45 +9,45 @@ import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
 import type { SearchLogsRequest } from '../../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
-import type { Direction, LogLine, LogQuery, Span } from '../../protocol/logs.js';
-import type { Context } from '../context.js';
-import { LINE_BYTES_MAX, TaskLines } from './entries.js';
+import type { PageDirection, LogLine, LogQuery, LogViewTimeRange } from '../../protocol/logs.js';
+import type { WebUiCallContext } from '../context.js';
+import { LINE_BYTES_MAX, LinePositioner } from './entries.js';
 import { searchEngines } from './older-manager.js';
 
 export const PAGE_LINES = 1_000;
 const PAGE_BYTES = 1024 * 1024;
 /** Requests more than a page, since a page can end only between two timestamps, and several lines may share one. */
-const LIMIT = PAGE_LINES + 200;
+const SEARCH_LIMIT = PAGE_LINES + 200;
 export const NOTICES_MAX = 20;
 
 /** Everything in a search response except its lines. */
-export interface Remarks {
+export interface SearchMetadata {
   origins: Map<string, LogOrigin>;
   gaps: LogGap[];
   notices: string[];
 }
 
 /** Passes each response to `onResponse`, until that returns false. */
-export async function search(
+export async function searchLogs(
   query: LogQuery,
-  how: Partial<Pick<SearchLogsRequest, 'newest_first' | 'limit' | 'spans'>>,
-  context: Context,
-  take: (response: Partial<SearchLogsResponse>) => boolean,
-): Promise<Remarks> {
+  options: Partial<Pick<SearchLogsRequest, 'newest_first' | 'limit' | 'spans'>>,
+  context: WebUiCallContext,
+  onResponse: (response: Partial<SearchLogsResponse>) => boolean,
+): Promise<SearchMetadata> {
   const { source, of, pattern, ignoresCase, since, until } = query;
   const { kind, name } = source;
   const { cluster, call } = context;
   const scope = { stack: { stack: name }, service: { service_names: [name] }, task: { task_ids: [name] } }[kind];
   const streams = { stdout: of !== 'stderr', stderr: true, requests: of === 'requests' };
-  const remarks: Remarks = { origins: new Map(), gaps: [], notices: [] };
-  const enough = new AbortController();
+  const metadata: SearchMetadata = { origins: new Map(), gaps: [], notices: [] };
+  const stop = new AbortController();
   const write = (response: Partial<SearchLogsResponse>): boolean => {
     const { origins = [], gaps = [], missing = [], notes = [] } = response;
-    for (const origin of origins) remarks.origins.set(origin.task_id, origin);
-    for (const gap of gaps) remarks.gaps.push(gap);
-    const notices = new Set([...remarks.notices, ...missing.map(({ message }) => message), ...notes]);
-    remarks.notices = [...notices].slice(0, NOTICES_MAX);
-    if (!enough.signal.aborted && !take(response)) enough.abort();
+    for (const origin of origins) metadata.origins.set(origin.task_id, origin);
+    for (const gap of gaps) metadata.gaps.push(gap);
+    const notices = new Set([...metadata.notices, ...missing.map(({ message }) => message), ...notes]);
+    metadata.notices = [...notices].slice(0, NOTICES_MAX);
+    if (!stop.signal.aborted && !onResponse(response)) stop.abort();
     return true;
   };
   await cluster
@@ -55,23 +55,23 @@ export async function search(
       {
         scope: { stack: '', service_names: [], task_ids: [], slot: 0, ...scope },
         filter: { pattern, ignore_case: ignoresCase, since, until, ...streams },
-        ...{ newest_first: false, limit: 0, spans: 0, task_limit: 0, ...how },
+        ...{ newest_first: false, limit: 0, spans: 0, task_limit: 0, ...options },
       },
-      { ...call, signal: AbortSignal.any([call.signal, enough.signal]) },
+      { ...call, signal: AbortSignal.any([call.signal, stop.signal]) },
       { write: (message) => write(message as Partial<SearchLogsResponse>), onDrain: (listener) => listener() },
     )
     .catch(async (error: unknown) => {
-      if (enough.signal.aborted) return;
+      if (stop.signal.aborted) return;
       if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
-      if (how.spans) throw swarmError('PAGE_SEARCH_TOO_NEW', {}, { cause: error });
+      if (options.spans) throw swarmError('PAGE_SEARCH_TOO_NEW', {}, { cause: error });
       const { lines, notes } = await searchEngines(query, context);
-      write({ lines: (how.newest_first ? lines.reverse() : lines).slice(0, how.limit || Infinity), notes });
+      write({ lines: (options.newest_first ? lines.reverse() : lines).slice(0, options.limit || Infinity), notes });
     });
   call.signal.throwIfAborted();
-  return remarks;
+  return metadata;
 }
 
-export interface Found extends Remarks {
+export interface LogSearchPage extends SearchMetadata {
   /** Sorted. For each timestamp, contains either all of its lines or none. */
   lines: LogLine[];
   /** The timestamp of the first match beyond this page. Undefined if there is none. */
@@ -82,27 +82,35 @@ export interface Found extends Remarks {
  * Returns about one page of matches: the last ones in the query's range if `toward` is `earlier`, and otherwise the
  * first ones.
  */
-export async function findLines(query: LogQuery, toward: Direction, context: Context, limit = LIMIT): Promise<Found> {
+export async function findLines(
+  query: LogQuery,
+  toward: PageDirection,
+  context: WebUiCallContext,
+  limit = SEARCH_LIMIT,
+): Promise<LogSearchPage> {
   const page = { stored: [] as StoredLine[], bytes: 0, next: undefined as string | undefined };
-  const take = (line: StoredLine): void => {
+  const addLine = (line: StoredLine): void => {
     const isFull = page.stored.length >= PAGE_LINES || page.bytes >= PAGE_BYTES;
     if (isFull && line.timestamp !== page.stored.at(-1)?.timestamp) page.next ??= line.timestamp;
     if (page.next !== undefined) return;
     page.stored.push(line);
     page.bytes += Math.min(line.data.length, LINE_BYTES_MAX);
   };
-  const remarks = await search(query, { newest_first: toward === 'earlier', limit }, context, ({ lines = [] }) => {
-    lines.forEach(take);
+  const metadata = await searchLogs(query, { newest_first: toward === 'earlier', limit }, context, ({ lines = [] }) => {
+    lines.forEach(addLine);
     return limit > 0 || page.next === undefined; // the metadata may come last
   });
   if (page.next === undefined && limit > 0 && page.stored.length === limit) return findLines(query, toward, context, 0);
-  const tasks = new Map<string, TaskLines>();
+  const positioners = new Map<string, LinePositioner>();
   const lines = (toward === 'earlier' ? page.stored.reverse() : page.stored).map((stored): LogLine => {
-    const task = tasks.get(stored.task_id) ?? new TaskLines();
-    tasks.set(stored.task_id, task);
-    return { ...task.next(stored), ...(query.of === 'requests' && { is: 'request' }) };
+    const positioner = positioners.get(stored.task_id) ?? new LinePositioner();
+    positioners.set(stored.task_id, positioner);
+    return { ...positioner.next(stored), ...(query.of === 'requests' && { is: 'request' }) };
   });
-  return { ...remarks, lines, next: page.next };
+  return { ...metadata, lines, next: page.next };
 }
 
-export const spanOf = ({ since, until }: LogGap): Span => ({ from: parseTime(since), to: parseTime(until) });
+export const toGapRange = ({ since, until }: LogGap): LogViewTimeRange => ({
+  from: parseTime(since),
+  to: parseTime(until),
+});

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeTask, makeVolume, makeNode } from '../../../proto/objects.js';
-import { State } from '../mirror.js';
-import { nodeDetails, volumesOn } from './details.js';
+import { MirrorState } from '../mirror.js';
+import { buildNodeDetails, listNodeVolumes } from './details.js';
 
 test('node.details: a drain lists the tasks that are left, with what keeps each', () => {
-  const state = new State();
+  const state = new MirrorState();
   const node = makeNode({ id: 'n1', spec: { availability: 'drain' } });
   state.nodes.set('n2', makeNode({ id: 'n2', spec: { name: 'h2' } }));
   const common = { service_id: 's', service_name: 'web', node_id: 'n1', desired_state: 'running' } as const;
@@ -16,11 +16,11 @@ test('node.details: a drain lists the tasks that are left, with what keeps each'
     makeTask({ ...common, id: 'next', slot: 1, node_id: 'n2', replaces: 'first', status: { state: 'preparing' } }),
   ];
   for (const task of tasks) state.tasks.set(task.id, task);
-  assert.deepEqual(nodeDetails(node, state).drain?.left, [
+  assert.deepEqual(buildNodeDetails(node, state).drain?.left, [
     { taskId: 'first', reason: 'its replacement on h2 is preparing' },
     { taskId: 'second', reason: '' },
   ]);
-  assert.equal(nodeDetails(state.nodeNamed('h2'), state).drain, null);
+  assert.equal(buildNodeDetails(state.requireNode('h2'), state).drain, null);
 });
 
 test('node.volumes: the true copies on the node, and those that were left behind there', () => {
@@ -30,7 +30,7 @@ test('node.volumes: the true copies on the node, and those that were left behind
     makeVolume({ id: 'elsewhere', node_id: 'n2' }),
   ];
   assert.deepEqual(
-    volumesOn('n1', volumes).map(({ id, copy }) => `${id} ${copy}`),
+    listNodeVolumes('n1', volumes).map(({ id, copy }) => `${id} ${copy}`),
     ['here true', 'moved stale'],
   );
 });

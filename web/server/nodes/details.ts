@@ -1,13 +1,13 @@
 /**
  * Builds the details that the web UI shows for one node: its properties, the progress of its drain, and its volumes.
  */
-import { naturalOrder } from '../../../lib/human.js';
-import { leftOn, remainders } from '../../../model/convergence/drain.js';
+import { compareNaturally } from '../../../lib/human.js';
+import { listRemainingTasks, listUndrainedServices } from '../../../model/convergence/drain.js';
 import type { Node, Volume } from '../../../proto/types.js';
-import type { Drain, NodeDetails, NodeVolume } from '../../protocol/nodes.js';
-import type { State } from '../mirror.js';
+import type { DrainProgress, NodeDetails, NodeVolumeCopy } from '../../protocol/nodes.js';
+import type { MirrorState } from '../mirror.js';
 
-export function nodeDetails(node: Node, state: State): NodeDetails {
+export function buildNodeDetails(node: Node, state: MirrorState): NodeDetails {
   const { description, status } = node;
   const { shortcomings = [], network_problem: network = '', encryption_problem: encryption = '' } = description ?? {};
   return {
@@ -26,26 +26,28 @@ export function nodeDetails(node: Node, state: State): NodeDetails {
       network && `tasks in overlay networks cannot start here: ${network}`,
       encryption && `tasks in encrypted networks cannot start here: ${encryption}`,
     ].filter((text) => text !== ''),
-    drain: node.spec.availability === 'drain' ? drainOf(node, state) : null,
+    drain: node.spec.availability === 'drain' ? computeDrainProgress(node, state) : null,
   };
 }
 
-function drainOf(node: Node, state: State): Drain {
-  const services = new Set(leftOn(node.id, [...state.tasks.byNode(node.id)]).map(({ service_id }) => service_id));
+function computeDrainProgress(node: Node, state: MirrorState): DrainProgress {
+  const services = new Set(
+    listRemainingTasks(node.id, [...state.tasks.byNode(node.id)]).map(({ service_id }) => service_id),
+  );
   const tasks = [...services].flatMap((id) => [...state.tasks.byService(id)]);
   return {
     deadline: node.spec.drain_deadline,
-    left: remainders(node, tasks, (id) => state.nameOfNode(id))
+    left: listUndrainedServices(node, tasks, (id) => state.getNodeName(id))
       .flatMap(({ left }) => left)
       .map(({ task, reason = '' }) => ({ taskId: task.id, reason })),
   };
 }
 
-export function volumesOn(nodeId: string, volumes: readonly Volume[]): NodeVolume[] {
+export function listNodeVolumes(nodeId: string, volumes: readonly Volume[]): NodeVolumeCopy[] {
   return volumes
-    .flatMap(({ id, node_id, copies, services }): NodeVolume[] => {
-      const copy = node_id === nodeId ? 'true' : copies.find((each) => each.node_id === nodeId)?.state;
+    .flatMap(({ id, node_id, copies, services }): NodeVolumeCopy[] => {
+      const copy = node_id === nodeId ? 'true' : copies.find((candidate) => candidate.node_id === nodeId)?.state;
       return copy ? [{ id, copy, services }] : [];
     })
-    .sort((a, b) => naturalOrder(a.id, b.id));
+    .sort((a, b) => compareNaturally(a.id, b.id));
 }

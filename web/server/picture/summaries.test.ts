@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeTask } from '../../../proto/objects.js';
-import { State } from '../mirror.js';
-import { isPresent, phaseOf } from './summaries.js';
+import { MirrorState } from '../mirror.js';
+import { isInSummary, getTaskPhase } from './summaries.js';
 
 test('summaries: a task that was given up before it had a node does not wait for ever', () => {
   const task = makeTask({ desired_state: 'shutdown', status: { state: 'pending' } });
-  assert.deepEqual([isPresent(task, new State()), phaseOf(task, new State())], [false, 'done']);
+  assert.deepEqual([isInSummary(task, new MirrorState()), getTaskPhase(task, new MirrorState())], [false, 'done']);
 });

@@ -1,28 +1,28 @@
 /** Reduces nodes, services and tasks to the summaries that every browser tab keeps. */
-import { cut } from '../../../lib/cut.js';
-import { familiarImage } from '../../../lib/human.js';
-import { servedRoutes } from '../../../model/route/hosts.js';
-import { hasPresentContainer } from '../../../model/task/up-to-date.js';
-import { waitsFor } from '../../../model/convergence/observed.js';
+import { truncateToBytes } from '../../../lib/truncate.js';
+import { formatFamiliarImage } from '../../../lib/human.js';
+import { getServedRoutes } from '../../../model/route/hosts.js';
+import { hasCurrentContainerSpec } from '../../../model/task/up-to-date.js';
+import { describeDependencyWait } from '../../../model/convergence/observed.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { nodeName } from '../../../model/node/name.js';
-import { awaitsPromotion, canaryPercent, isUp } from '../../../model/service/canary.js';
-import { isJob, jobSize, modeOf } from '../../../model/service/mode.js';
-import { taskCounts } from '../../../model/service/task-counts.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { isAwaitingPromotion, getCanaryTrafficPercent, isTaskUp } from '../../../model/service/canary.js';
+import { isJob, getJobSize, getServiceMode } from '../../../model/service/mode.js';
+import { countServiceTasks } from '../../../model/service/task-counts.js';
 import { isRollingBack, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
-import { isAtLeast, isTerminal, isWanted, occupies } from '../../../model/task/state.js';
+import { isAtLeast, isTerminal, isDesiredToRun, occupiesNode } from '../../../model/task/state.js';
 import type { Node, PortConfig, Service, Task } from '../../../proto/types.js';
-import type { NodeSummary, Phase, ServiceSummary, TaskSummary } from '../../protocol/picture.js';
-import type { State } from '../mirror.js';
+import type { NodeSummary, TaskDisplayPhase, ServiceSummary, TaskSummary } from '../../protocol/picture.js';
+import type { MirrorState } from '../mirror.js';
 
-const WHY_BYTES_MAX = 400;
+const REASON_BYTES_MAX = 400;
 
 /** The leader's id is passed in, since the store does not record it. */
-export function nodeSummary(node: Node, leaderId: string): NodeSummary {
+export function toNodeSummary(node: Node, leaderId: string): NodeSummary {
   const { id, spec, status, description, manager_status: manager } = node;
   return {
     id,
-    name: nodeName(node),
+    name: getNodeName(node),
     address: status.addr,
     role: manager ? (id === leaderId ? 'leader' : 'manager') : 'worker',
     isUp: status.state === 'ready',
@@ -34,33 +34,38 @@ export function nodeSummary(node: Node, leaderId: string): NodeSummary {
   };
 }
 
-export function serviceSummary(service: Service, state: State): ServiceSummary {
+export function toServiceSummary(service: Service, state: MirrorState): ServiceSummary {
   const { id, spec, endpoint } = service;
-  const mode = modeOf(spec);
-  const { running_tasks: running, desired_tasks: desired, completed_tasks: completed } = taskCounts(state, service);
-  const completions = mode === 'replicated_job' ? jobSize(spec).completions : desired + completed;
+  const mode = getServiceMode(spec);
+  const {
+    running_tasks: running,
+    desired_tasks: desired,
+    completed_tasks: completed,
+  } = countServiceTasks(state, service);
+  const completions = mode === 'replicated_job' ? getJobSize(spec).completions : desired + completed;
   return {
     id,
     name: spec.name,
     stack: spec.labels[STACK_LABEL] ?? '',
-    image: familiarImage(spec.task_template.container_spec.image),
+    image: formatFamiliarImage(spec.task_template.container_spec.image),
     mode,
     up: isJob(spec) ? completed : running,
     wanted: isJob(spec) ? completions : desired,
-    activity: activityOf(service),
-    ports: (endpoint?.ports ?? []).map(portText),
-    hosts: [...new Set(servedRoutes(service).map(({ host }) => host))],
-    canaryPercent: canaryPercent(service) ?? null,
+    activity: getServiceActivity(service),
+    ports: (endpoint?.ports ?? []).map(formatPortMapping),
+    hosts: [...new Set(getServedRoutes(service).map(({ host }) => host))],
+    canaryPercent: getCanaryTrafficPercent(service) ?? null,
     hasStackBackup: spec.stack_backup !== null,
   };
 }
 
-export const portText = (port: PortConfig): string => `${port.published_port}:${port.target_port}/${port.protocol}`;
+export const formatPortMapping = (port: PortConfig): string =>
+  `${port.published_port}:${port.target_port}/${port.protocol}`;
 
-function activityOf(service: Service): ServiceSummary['activity'] {
+function getServiceActivity(service: Service): ServiceSummary['activity'] {
   if (service.stopped) return 'stopped';
   if (isUpdatePaused(service)) return 'paused';
-  if (awaitsPromotion(service)) return 'canary';
+  if (isAwaitingPromotion(service)) return 'canary';
   if (!isUpdating(service)) return 'none';
   return isRollingBack(service) ? 'rolling_back' : 'updating';
 }
@@ -69,41 +74,45 @@ function activityOf(service: Service): ServiceSummary['activity'] {
  * Whether tabs get a summary of the task. A failed task is included until it is replaced, since it is still desired to
  * run.
  */
-export function isPresent(task: Task, state: State): boolean {
-  return isWanted(task) || !(isTerminal(task.status.state) || isOnLostNode(task, state) || isCalledOff(task));
+export function isInSummary(task: Task, state: MirrorState): boolean {
+  return (
+    isDesiredToRun(task) ||
+    !(isTerminal(task.status.state) || isOnLostNode(task, state) || isCancelledBeforeAssignment(task))
+  );
 }
 
 /** Such a task never gets a node, so no agent ever moves it to a terminal state. */
-export const isCalledOff = (task: Task): boolean => !isWanted(task) && !isAtLeast(task.status.state, 'assigned');
+export const isCancelledBeforeAssignment = (task: Task): boolean =>
+  !isDesiredToRun(task) && !isAtLeast(task.status.state, 'assigned');
 
-export function taskSummary(task: Task, state: State): TaskSummary {
+export function toTaskSummary(task: Task, state: MirrorState): TaskSummary {
   const { id, service_id, node_id, slot, spec, status } = task;
   const service = state.services.get(service_id);
-  const reserved = occupies(task) ? spec.resources?.reservations : undefined;
+  const reserved = occupiesNode(task) ? spec.resources?.reservations : undefined;
   return {
     id,
     serviceId: service_id,
     nodeId: node_id,
     slot,
-    phase: phaseOf(task, state),
-    version: task.canary ? 'canary' : service && hasPresentContainer(task, service) ? 'current' : 'old',
+    phase: getTaskPhase(task, state),
+    version: task.canary ? 'canary' : service && hasCurrentContainerSpec(task, service) ? 'current' : 'old',
     cpus: (reserved?.nano_cpus ?? 0) / 1e9,
     memory: reserved?.memory_bytes ?? 0,
-    why: cut(status.err || waitsFor(task), WHY_BYTES_MAX),
+    why: truncateToBytes(status.err || describeDependencyWait(task), REASON_BYTES_MAX),
   };
 }
 
-export function phaseOf(task: Task, state: State): Phase {
-  const { state: reached } = task.status;
-  if (isTerminal(reached)) return reached === 'failed' || reached === 'rejected' ? 'failed' : 'done';
-  if (!isAtLeast(reached, 'assigned')) return isCalledOff(task) ? 'done' : 'waiting';
+export function getTaskPhase(task: Task, state: MirrorState): TaskDisplayPhase {
+  const { state: taskState } = task.status;
+  if (isTerminal(taskState)) return taskState === 'failed' || taskState === 'rejected' ? 'failed' : 'done';
+  if (!isAtLeast(taskState, 'assigned')) return isCancelledBeforeAssignment(task) ? 'done' : 'waiting';
   if (isOnLostNode(task, state)) return 'lost';
-  if (!isWanted(task)) return 'stopping';
-  if (reached === 'running') return isUp(task) ? 'running' : 'unready';
+  if (!isDesiredToRun(task)) return 'stopping';
+  if (taskState === 'running') return isTaskUp(task) ? 'running' : 'unready';
   // In a crash loop, the replacement task spends most of its time in the restart delay, so it is shown as failed.
   if (task.desired_state === 'ready') return task.crashes > 0 ? 'failed' : 'waiting';
   return 'starting';
 }
 
-const isOnLostNode = ({ node_id }: Task, { nodes }: State): boolean =>
+const isOnLostNode = ({ node_id }: Task, { nodes }: MirrorState): boolean =>
   node_id !== '' && (nodes.get(node_id)?.status.state ?? 'down') === 'down';

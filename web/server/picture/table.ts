@@ -5,23 +5,23 @@ import type { TableChange } from '../../protocol/picture.js';
  * Holds the summaries of one kind of object as the browser tabs last got them, and tracks which of them may be outdated
  * (dirty).
  */
-export class Table<Row extends { id: string }> {
+export class SummaryTable<Row extends { id: string }> {
   readonly #rows = new Map<string, Row>();
-  readonly #marked = new Set<string>();
+  readonly #dirtyIds = new Set<string>();
 
-  mark(id: string): void {
-    this.#marked.add(id);
+  markDirty(id: string): void {
+    this.#dirtyIds.add(id);
   }
   /** Marks these objects, and all existing rows, as dirty. */
-  markAll(objects: Iterable<{ id: string }>): void {
-    for (const { id } of [...objects, ...this.#rows.values()]) this.mark(id);
+  markAllDirty(objects: Iterable<{ id: string }>): void {
+    for (const { id } of [...objects, ...this.#rows.values()]) this.markDirty(id);
   }
 
   /** Recomputes the dirty rows. Returns the changes, or undefined if there are none. */
-  refresh(rowOf: (id: string) => Row | undefined): TableChange<Row> | undefined {
+  refresh(computeRow: (id: string) => Row | undefined): TableChange<Row> | undefined {
     const change: TableChange<Row> = { put: [], remove: [] };
-    for (const id of this.#marked) {
-      const row = rowOf(id);
+    for (const id of this.#dirtyIds) {
+      const row = computeRow(id);
       if (isDeepStrictEqual(row, this.#rows.get(id))) continue;
       if (row) {
         this.#rows.set(id, row);
@@ -31,11 +31,11 @@ export class Table<Row extends { id: string }> {
         change.remove.push(id);
       }
     }
-    this.#marked.clear();
+    this.#dirtyIds.clear();
     return change.put.length + change.remove.length > 0 ? change : undefined;
   }
 
-  whole(): TableChange<Row> {
+  getSnapshot(): TableChange<Row> {
     return { put: [...this.#rows.values()], remove: [] };
   }
 }

@@ -4,14 +4,14 @@ import test, { type TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { HistoryWorld, image, replicas } from '../../../manager/testing/history.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import { State } from '../mirror.js';
-import { progressOf } from './progress.js';
-import { revisionsOf } from './revisions.js';
-import { serviceTasks } from './tasks.js';
+import { MirrorState } from '../mirror.js';
+import { computeProgress } from './progress.js';
+import { toRevisionSummaries } from './revisions.js';
+import { buildServiceTaskDetails } from './tasks.js';
 
 async function watched(t: TestContext, spec: ServiceSpecInput) {
   const w = await HistoryWorld.with(t, spec);
-  const state = new State();
+  const state = new MirrorState();
   const { nodes, services, tasks } = w.store.view;
   for (const node of nodes.values()) state.apply({ action: 'create', node });
   for (const service of services.values()) state.apply({ action: 'create', service });
@@ -21,9 +21,9 @@ async function watched(t: TestContext, spec: ServiceSpecInput) {
   });
   return {
     w,
-    progress: () => progressOf(w.web, state, w.clock.now()),
-    tasks: () => serviceTasks(w.web, state, w.clock.now()),
-    revisions: () => revisionsOf(w.history, state, 'view', w.clock.now()),
+    progress: () => computeProgress(w.web, state, w.clock.now()),
+    tasks: () => buildServiceTaskDetails(w.web, state, w.clock.now()),
+    revisions: () => toRevisionSummaries(w.history, state, 'view', w.clock.now()),
   };
 }
 

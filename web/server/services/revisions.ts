@@ -3,24 +3,29 @@
  * history`.
  */
 import type { Millis } from '../../../lib/clock.js';
-import { familiarImage } from '../../../lib/human.js';
-import { maskedDifferences } from '../../../model/access/passwords.js';
-import { relapsesOf } from '../../../model/health/relapses.js';
-import { revisionDifferences } from '../../../model/revision/changes.js';
+import { formatFamiliarImage } from '../../../lib/human.js';
+import { maskDifferences } from '../../../model/access/passwords.js';
+import { findRelapsedRevisions } from '../../../model/health/relapses.js';
+import { diffServiceRevision } from '../../../model/revision/changes.js';
 import { isSameVersion } from '../../../model/revision/version.js';
 import type { ServiceRevision } from '../../../proto/types.js';
 import type { Role } from '../../protocol/messages.js';
-import type { Revision } from '../../protocol/services.js';
-import { differencesFor } from '../../../model/access/open-keys.js';
-import type { State } from '../mirror.js';
+import type { ServiceRevisionSummary } from '../../protocol/services.js';
+import { hideDifferenceValues } from '../../../model/access/visible-keys.js';
+import type { MirrorState } from '../mirror.js';
 
-export function revisionsOf(history: readonly ServiceRevision[], state: State, role: Role, now: Millis): Revision[] {
-  const present = history.at(-1);
-  if (!present) return [];
+export function toRevisionSummaries(
+  history: readonly ServiceRevision[],
+  state: MirrorState,
+  role: Role,
+  now: Millis,
+): ServiceRevisionSummary[] {
+  const current = history.at(-1);
+  if (!current) return [];
   const networks = [...state.networks.values()];
-  const relapses = relapsesOf(history, state.tasks.byService(present.service_id), now);
+  const relapses = findRelapsedRevisions(history, state.tasks.byService(current.service_id), now);
   return history.toReversed().map((revision) => {
-    const differences = revisionDifferences(revision, history, networks);
+    const differences = diffServiceRevision(revision, history, networks);
     return {
       number: revision.number,
       createdAt: revision.created_at,
@@ -30,9 +35,9 @@ export function revisionsOf(history: readonly ServiceRevision[], state: State, r
       deploy: revision.stack_revision,
       outcome: revision.outcome,
       hasRelapsed: relapses.has(revision.number),
-      isInForce: isSameVersion(revision.spec, present.spec),
-      image: familiarImage(revision.spec.task_template.container_spec.image),
-      differences: differences ? maskedDifferences(differencesFor(role, differences)) : null,
+      isInForce: isSameVersion(revision.spec, current.spec),
+      image: formatFamiliarImage(revision.spec.task_template.container_spec.image),
+      differences: differences ? maskDifferences(hideDifferenceValues(role, differences)) : null,
     };
   });
 }

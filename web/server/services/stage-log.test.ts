@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339 } from '../../../lib/clock.js';
+import { formatRfc3339 } from '../../../lib/clock.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Task, TaskState } from '../../../proto/types.js';
 import { StageLog } from './stage-log.js';
@@ -9,16 +9,16 @@ import { StageLog } from './stage-log.js';
 const taskIn = (state: TaskState, at: number, more: { runsSince?: number; nodeTime?: number } = {}): Task =>
   makeTask({
     id: 't',
-    created_at: rfc3339(0),
-    updated_at: rfc3339(at),
-    running_since: more.runsSince === undefined ? '' : rfc3339(more.runsSince),
-    status: { state, timestamp: rfc3339(more.nodeTime ?? at) },
+    created_at: formatRfc3339(0),
+    updated_at: formatRfc3339(at),
+    running_since: more.runsSince === undefined ? '' : formatRfc3339(more.runsSince),
+    status: { state, timestamp: formatRfc3339(more.nodeTime ?? at) },
   });
 
 function spansAfter(first: Task, ...later: Task[]): string[] {
   const log = new StageLog();
   for (const task of [first, ...later]) log.set(task.id, task);
-  return log.spansOf(later.at(-1) ?? first).map(({ stage, from, to }) => `${stage} ${from}-${to ?? ''}`);
+  return log.listSpans(later.at(-1) ?? first).map(({ stage, from, to }) => `${stage} ${from}-${to ?? ''}`);
 }
 
 test('a watched task has a span for each stage, and later changes move none', () => {
@@ -50,5 +50,5 @@ test('a removed task is forgotten', () => {
   const log = new StageLog();
   log.set('t', taskIn('new', 0));
   log.delete('t');
-  assert.equal(log.spansOf(taskIn('rejected', 9))[0]?.stage, 'unknown');
+  assert.equal(log.listSpans(taskIn('rejected', 9))[0]?.stage, 'unknown');
 });

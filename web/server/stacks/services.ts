@@ -1,9 +1,11 @@
-import { naturalOrder } from '../../../lib/human.js';
+import { compareNaturally } from '../../../lib/human.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { Service } from '../../../proto/types.js';
-import type { State } from '../mirror.js';
+import type { MirrorState } from '../mirror.js';
 
-export const stackOf = ({ spec }: Service): string | undefined => spec.labels[STACK_LABEL];
+export const getStackName = ({ spec }: Service): string | undefined => spec.labels[STACK_LABEL];
 
-export const servicesOf = (stack: string, { services }: State): Service[] =>
-  [...services.values()].filter((one) => stackOf(one) === stack).sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+export const listMirroredStackServices = (stack: string, { services }: MirrorState): Service[] =>
+  [...services.values()]
+    .filter((service) => getStackName(service) === stack)
+    .sort((a, b) => compareNaturally(a.spec.name, b.spec.name));

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { PassThrough, Readable, Duplex } from 'node:stream';
 import test from 'node:test';
 import { EngineFailure } from '../../../engine/client.js';
-import type { Place } from '../../../engine/places.js';
-import type { Context } from '../context.js';
+import type { ContainerLocation } from '../../../engine/container-location.js';
+import type { WebUiCallContext } from '../context.js';
 import { openShell } from './shell.js';
 
-const PLACE: Place = { id: 'c', task: 'web.1', taskId: 't', nodeId: 'n', node: 'h1' };
+const PLACE: ContainerLocation = { id: 'c', task: 'web.1', taskId: 't', nodeId: 'n', node: 'h1' };
 
 /** Each program prints `output`, or the engine refuses it. */
-function opened(places: Place[], output: string | Error, task = 't') {
+function opened(places: ContainerLocation[], output: string | Error, task = 't') {
   const streams: Duplex[] = [];
   const docker = {
     get: () => Promise.resolve(places),
@@ -23,7 +23,7 @@ function opened(places: Place[], output: string | Error, task = 't') {
     },
   };
   const context = { docker, user: { name: 'ana' }, call: { signal: new AbortController().signal } };
-  return { streams, shell: openShell(context as unknown as Context, task, { rows: 24, columns: 80 }) };
+  return { streams, shell: openShell(context as unknown as WebUiCallContext, task, { rows: 24, columns: 80 }) };
 }
 
 test('terminal: only the id of a task whose container is open gets a shell', async () => {

@@ -1,17 +1,17 @@
 /** For tests: the logs and the timeline of one service, in virtual time. `tail` and `since` work as in Docker. */
 import { parseTime, SimClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { makeEntry } from '../../../manager/monitoring/timeline/entry.js';
+import { makeTimelineEntry } from '../../../manager/monitoring/timeline/entry.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
-import { periodOf } from '../../../model/logs/filter.js';
-import type { Note, TimelineEntry } from '../../../model/timeline/types.js';
+import { parseLogTimeRange } from '../../../model/logs/filter.js';
+import type { TimelineNote, TimelineEntry } from '../../../model/timeline/types.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import { makeService } from '../../../proto/objects.js';
 import type { Task } from '../../../proto/types.js';
 import type { LogQuery } from '../../protocol/logs.js';
-import type { Context } from '../context.js';
-import { Mirror } from '../mirror.js';
+import type { WebUiCallContext } from '../context.js';
+import { ClusterMirror } from '../mirror.js';
 
 /** Returns the time that is so many milliseconds after the beginning. */
 export const timeAt = (ms: number): string => new Date(Date.UTC(2026, 0, 1) + ms).toISOString().replace('Z', '000000Z');
@@ -35,7 +35,7 @@ function startOf(log: readonly LogLine[], tail: number): number {
 export class LogCluster {
   readonly clock = new SimClock(parseTime(timeAt(0)));
   readonly stop = new AbortController();
-  readonly mirror = Object.assign(new Mirror(), { loaded: () => Promise.resolve() });
+  readonly mirror = Object.assign(new ClusterMirror(), { waitUntilLoaded: () => Promise.resolve() });
   /** What the managers say instead of the lines of a task. "": nothing at all. */
   readonly troubles = new Map<string, string>();
   /** Whether the manager is too old to search. */
@@ -49,7 +49,7 @@ export class LogCluster {
     this.mirror.state.services.set('s', makeService({ id: 's', spec: { name: 'web' } }));
   }
 
-  get context(): Context {
+  get context(): WebUiCallContext {
     const cluster = { serviceLogs: this.#serviceLogs, searchLogs: this.#searchLogs, timeline: this.#timeline };
     const user = { name: 'ana', role: 'view' };
     return {
@@ -58,7 +58,7 @@ export class LogCluster {
       clock: this.clock,
       mirror: this.mirror,
       call: { signal: this.stop.signal },
-    } as unknown as Context;
+    } as unknown as WebUiCallContext;
   }
 
   /** Creates the task with its first line. */
@@ -74,8 +74,10 @@ export class LogCluster {
     for (const wake of this.#wakers) wake();
   }
 
-  note(ms: number, note: Note): void {
-    this.#entries.push(makeEntry({ service: 'web', ...note, key: String(this.#entries.length), time: timeAt(ms) }));
+  note(ms: number, note: TimelineNote): void {
+    this.#entries.push(
+      makeTimelineEntry({ service: 'web', ...note, key: String(this.#entries.length), time: timeAt(ms) }),
+    );
   }
 
   readonly #timeline: ClusterApi['timeline'] = ({ since = '', until = '', limit = 0 }, _, sink) => {
@@ -87,7 +89,7 @@ export class LogCluster {
   /** It has the lines of tasks that the state has forgotten, too. */
   readonly #searchLogs: ClusterApi['searchLogs'] = ({ filter, newest_first, limit = 0, spans = 0 }, _, sink) => {
     if (this.isOld) return Promise.reject(swarmError('UNIMPLEMENTED', { addr: 'h1', method: 'SearchLogs' }));
-    const { since, until } = periodOf({ since: filter?.since ?? '', until: filter?.until ?? '' });
+    const { since, until } = parseLogTimeRange({ since: filter?.since ?? '', until: filter?.until ?? '' });
     const pattern = new RegExp(filter?.pattern ?? '');
     const found = [...this.#logs]
       .flatMap(([task, log]) => (this.troubles.has(task) ? [] : log))

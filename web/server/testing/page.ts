@@ -2,30 +2,30 @@
 import type { TestContext } from 'node:test';
 import { connectControl } from '../../../cli/clients.js';
 import { endpointAt } from '../../../cli/testing/endpoint.js';
-import { clusterClient } from '../../../cli/cluster-client.js';
+import { createClusterClient } from '../../../cli/cluster-client.js';
 import { EngineClient } from '../../../engine/client.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
 import { Host } from '../../../node/testing/hosts.js';
 import type { Role } from '../../protocol/messages.js';
-import type { Backend } from '../backend.js';
-import { Tabs } from '../tabs.js';
+import type { WebUiBackend } from '../backend.js';
+import { TabRegistry } from '../tabs.js';
 import { socketPair, TestTab } from './tab.js';
 
 /** Reaches the host's manager as `swarm ui` does. */
-export function backendOn(t: TestContext, host: Host): Backend {
+export function backendOn(t: TestContext, host: Host): WebUiBackend {
   const surroundings = { clock: new SystemClock(), random: new SystemRandom() };
   const io = { ...surroundings, env: { SWARM_AUTHOR: 'ana' }, err: () => undefined };
   const control = connectControl(endpointAt(`unix://${host.socket}`), io);
   t.after(() => control.close());
   const docker = new EngineClient(`unix://${host.dockerSocket}`, { keepAlive: false });
-  return { ...surroundings, cluster: clusterClient(control), docker, log: silentLog };
+  return { ...surroundings, cluster: createClusterClient(control), docker, log: silentLog };
 }
 
 /** Returns a function that opens a tab of the user "ana". */
-export function tabsOn(t: TestContext, backend: Backend): (role?: Role) => Promise<TestTab> {
-  const tabs = new Tabs(backend, { host: 'h1', version: 'test', build: 'test' });
+export function tabsOn(t: TestContext, backend: WebUiBackend): (role?: Role) => Promise<TestTab> {
+  const tabs = new TabRegistry(backend, { host: 'h1', version: 'test', build: 'test' });
   t.after(() => tabs.close());
   return async (role = 'admin') => {
     const { client, server } = await socketPair();

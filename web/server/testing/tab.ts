@@ -2,8 +2,8 @@
 import { EventEmitter, once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { WebSocket, WebSocketServer } from 'ws';
-import type { CallName, InputOf, ItemOf, RequestOf } from '../../protocol/calls.js';
-import type { Failure, ServerMessage, TabMessage } from '../../protocol/messages.js';
+import type { WebUiCallName, CallInput, CallItem, CallRequest } from '../../protocol/calls.js';
+import type { WebUiCallFailure, ServerMessage, TabMessage } from '../../protocol/messages.js';
 
 /** Returns both ends of a WebSocket over loopback. */
 export async function socketPair(): Promise<{ client: WebSocket; server: WebSocket }> {
@@ -23,7 +23,7 @@ export class TestCall<Item, Input> {
   readonly #news = new EventEmitter();
   readonly #send: (message: TabMessage) => void;
   readonly #id: number;
-  #end: { failure?: Failure } | undefined;
+  #end: { failure?: WebUiCallFailure } | undefined;
   #read = 0;
 
   constructor(id: number, send: (message: TabMessage) => void) {
@@ -62,7 +62,8 @@ export class TestCall<Item, Input> {
   }
 }
 
-const errorOf = (failure: Omit<Failure, 'isPassing'>): Error => Object.assign(new Error(failure.message), failure);
+const errorOf = (failure: Omit<WebUiCallFailure, 'isPassing'>): Error =>
+  Object.assign(new Error(failure.message), failure);
 
 export class TestTab {
   readonly socket: WebSocket;
@@ -80,8 +81,8 @@ export class TestTab {
     });
   }
 
-  call<Name extends CallName>(name: Name, request: RequestOf<Name>): TestCall<ItemOf<Name>, InputOf<Name>> {
-    return this.callAny(name, request) as TestCall<ItemOf<Name>, InputOf<Name>>;
+  call<Name extends WebUiCallName>(name: Name, request: CallRequest<Name>): TestCall<CallItem<Name>, CallInput<Name>> {
+    return this.callAny(name, request) as TestCall<CallItem<Name>, CallInput<Name>>;
   }
   /** Also for calls that the page would not make. */
   callAny(name: string, request: unknown): TestCall<unknown, unknown> {
@@ -93,11 +94,11 @@ export class TestTab {
     return call;
   }
   /** Returns the first item that fits, and cancels the call. */
-  async ask<Name extends CallName>(
+  async ask<Name extends WebUiCallName>(
     name: Name,
-    request: RequestOf<Name>,
-    fits?: (item: ItemOf<Name>) => unknown,
-  ): Promise<ItemOf<Name>> {
+    request: CallRequest<Name>,
+    fits?: (item: CallItem<Name>) => unknown,
+  ): Promise<CallItem<Name>> {
     const call = this.call(name, request);
     const item = await call.next(fits);
     call.cancel();

@@ -2,19 +2,19 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { parseWords } from '../../../cli/flags/words.js';
+import { parseShellWords } from '../../../cli/flags/words.js';
 import { FakeSwarm } from '../../../cli/testing/fake-swarm.js';
 import { EngineClient } from '../../../engine/client.js';
 import { parseTime, SystemClock, type SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
-import { controlHandlers } from '../../../manager/control/grpc.js';
+import { createControlHandlers } from '../../../manager/control/grpc.js';
 import type { Store } from '../../../manager/store/types.js';
 import { apiWith } from '../../../manager/testing/api.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
 import { Control } from '../../../proto/load.js';
 import { RpcServer } from '../../../proto/rpc/server.js';
-import type { Action, Outcome, Plan } from '../../protocol/actions.js';
+import type { WebUiAction, ActionResult, ActionPlan } from '../../protocol/actions.js';
 import { tabsOn } from './page.js';
 
 interface World {
@@ -64,13 +64,13 @@ export async function twins<W extends World>(t: TestContext, make: () => Promise
   const shell = await FakeSwarm.start();
   const socket = join(shell.dir, 'twin.sock');
   const server = new RpcServer({ clock: new SystemClock(), log: silentLog });
-  server.addService(Control.service, controlHandlers(apiOf(twin)));
+  server.addService(Control.service, createControlHandlers(apiOf(twin)));
   await server.listenUnix(socket);
   t.after(() => server.close({ graceMs: 0 }).then(() => shell.stop()));
 
   const random = new SeededRandom(9);
   async function runOnTwin(command: string, secret: string): Promise<void> {
-    const [program, ...words] = parseWords('the command', command);
+    const [program, ...words] = parseShellWords('the command', command);
     assert.equal(program, 'swarm');
     const env = { SWARM_HOST: `unix://${socket}`, SWARM_AUTHOR: 'ana' };
     const detach = words[0] === 'alert' ? [] : ['--detach'];
@@ -91,7 +91,7 @@ export async function twins<W extends World>(t: TestContext, make: () => Promise
       for (const each of [world, twin]) await work(each);
     },
     /** Checks that a plan changes nothing, and that its run stores what its command does. `settle` follows both. */
-    act: async (action: Action, settle?: (each: W) => Promise<unknown>): Promise<Plan & Outcome> => {
+    act: async (action: WebUiAction, settle?: (each: W) => Promise<unknown>): Promise<ActionPlan & ActionResult> => {
       const { index } = world.store.view;
       const plan = await tab.ask('action.plan', action);
       assert.equal(world.store.view.index, index);
@@ -106,7 +106,7 @@ export async function twins<W extends World>(t: TestContext, make: () => Promise
 }
 
 /** Returns the differences and effects of all changes, each as one line. */
-export const linesOf = ({ changes }: Plan): string[] =>
+export const linesOf = ({ changes }: ActionPlan): string[] =>
   changes.flatMap(({ differences, effects }) => [
     ...differences.map(({ key, old, new: next }) => `${key}: ${old} > ${next}`),
     ...effects.map(({ text }) => text),

@@ -5,7 +5,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
-import { SIGN_IN_PATH, SOCKET_PATH, SUBPROTOCOL, TOKEN_PREFIX, type SignedIn } from '../../protocol/messages.js';
+import { SIGN_IN_PATH, SOCKET_PATH, SUBPROTOCOL, TOKEN_PREFIX, type SignInResponse } from '../../protocol/messages.js';
 import { TestTab } from './tab.js';
 
 type Headers = Record<string, string>;
@@ -40,7 +40,7 @@ export class Visitor {
     const token = link.trim().replace(/.*#token=/, '');
     const { status, body } = await this.ask('POST', SIGN_IN_PATH, { ...bearer(token), ...headers });
     assert.equal(status, 200, body);
-    return (JSON.parse(body) as SignedIn).token;
+    return (JSON.parse(body) as SignInResponse).token;
   }
 
   /** If the server refuses, the error's message ends with the status. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import type { UsageLine, UsageSeries } from '../../../model/usage/history.js';
-import type { Context } from '../context.js';
-import { chartsOf } from './charts.js';
+import type { WebUiCallContext } from '../context.js';
+import { fetchCharts } from './charts.js';
 
 const line = (measure: string, means: number[], limits: number[] = []): UsageLine => ({
   measure,
@@ -17,8 +17,8 @@ const service = (name: string, ...lines: UsageLine[]): UsageSeries => ({ kind: '
 
 async function charts(name: string, series: UsageSeries[]) {
   const getUsage = () => Promise.resolve({ start: '2026-01-01T00:00:00Z', step_seconds: 60, points: 2, series });
-  const context = { cluster: { getUsage }, clock: new SimClock() } as unknown as Context;
-  return (await chartsOf({ kind: '', name, since: '1h', until: '' }, context)).charts;
+  const context = { cluster: { getUsage }, clock: new SimClock() } as unknown as WebUiCallContext;
+  return (await fetchCharts({ kind: '', name, since: '1h', until: '' }, context)).charts;
 }
 
 test('charts: a hole stays a hole, and only processor and memory are there without a line', async () => {

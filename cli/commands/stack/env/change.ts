@@ -3,26 +3,22 @@
  * A stored variable is either sealed (only tasks get its value) or plain.
  */
 import type { Command } from 'commander';
-import { someOf } from '../../../../lib/some-of.js';
+import { formatShortList } from '../../../../lib/short-list.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import {
-  commitVariables,
-  previewVariables,
-  type VariablesRequest,
-} from '../../../../stackfiles/deploy/change-variables.js';
-import { checkPlan } from '../../../../stackfiles/deploy/deploy.js';
+import { commitVariables, previewVariables, type VariablesRequest } from '../../../../client/stack/change-variables.js';
+import { checkPlan } from '../../../../client/stack/deploy.js';
 import type { App } from '../../../app.js';
-import { contextOf } from '../../../cluster-client.js';
+import { createClusterContext } from '../../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../../exit-codes.js';
 import { addResultFormat } from '../../../flags/scripting.js';
-import { addDeployOptions, carryOut, type DeployFlags } from '../carry-out.js';
-import type { PlanFormat } from '../options.js';
+import { addDeployOptions, executePlan, type DeployFlags } from '../execute-plan.js';
+import type { PlanFormatFlags } from '../options.js';
 import { printPlan } from '../plan.js';
-import { tellTarget } from '../target.js';
+import { printDeployTarget } from '../target.js';
 
-const NAMES_MAX = 8;
+const LISTED_NAMES_MAX = 8;
 
-export type ChangeFlags = DeployFlags & PlanFormat & { stage?: boolean; dryRun?: boolean };
+export type VariableChangeFlags = DeployFlags & PlanFormatFlags & { stage?: boolean; dryRun?: boolean };
 
 export function addChangeOptions(command: Command, app: App): Command {
   command
@@ -32,13 +28,17 @@ export function addChangeOptions(command: Command, app: App): Command {
   return addResultFormat(addDeployOptions(command), app);
 }
 
-export async function changeVariables(app: App, request: VariablesRequest, flags: ChangeFlags): Promise<ExitCode> {
+export async function changeVariables(
+  app: App,
+  request: VariablesRequest,
+  flags: VariableChangeFlags,
+): Promise<ExitCode> {
   const { stack, set, remove } = request;
-  const context = contextOf(app);
-  const say = (line: string): void => void (flags.quiet || app.io.err(`${line}\n`));
+  const context = createClusterContext(app);
+  const printNote = (line: string): void => void (flags.quiet || app.io.err(`${line}\n`));
   const preview = await previewVariables(context, { ...request, isStaged: flags.stage });
   const isNew = !preview.planned.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
-  tellTarget(app, { stack, isNew }, flags);
+  printDeployTarget(app, { stack, isNew }, flags);
   const { before } = preview;
   if (!flags.dryRun) await checkPlan(context, preview.planned, flags);
   const { planned, stored, message, unused } = flags.dryRun
@@ -47,28 +47,31 @@ export async function changeVariables(app: App, request: VariablesRequest, flags
 
   const changed = stored.variables.filter(
     ({ name, secret_id }) =>
-      set.some((one) => one.name === name) && !before.variables.some((one) => one.secret_id === secret_id),
+      set.some((variable) => variable.name === name) &&
+      !before.variables.some((variable) => variable.secret_id === secret_id),
   );
-  const names = changed.map(({ name }) => name);
-  const kept = set.map(({ name }) => name).filter((name) => !names.includes(name));
-  const plain = changed.filter(({ is_plain }) => is_plain).map(({ name }) => name);
-  app.result.add({ set: names, unchanged: kept, removed: remove, revision: null });
+  const changedNames = changed.map(({ name }) => name);
+  const unchanged = set.map(({ name }) => name).filter((name) => !changedNames.includes(name));
+  const plainNames = changed.filter(({ is_plain }) => is_plain).map(({ name }) => name);
+  app.result.add({ set: changedNames, unchanged: unchanged, removed: remove, revision: null });
   const lists = {
-    [flags.dryRun ? 'To store' : 'Stored']: names,
-    Unchanged: kept,
+    [flags.dryRun ? 'To store' : 'Stored']: changedNames,
+    Unchanged: unchanged,
     [flags.dryRun ? 'To remove' : 'Removed']: remove,
   };
-  for (const [title, list] of Object.entries(lists)) if (list.length > 0) say(`${title}: ${someOf(list, NAMES_MAX)}`);
-  if (plain.length > 0)
-    say(
-      `Plain, and not sealed: ${someOf(plain, NAMES_MAX)}. Keys such as "image" get a plain value with the next deploy`,
+  for (const [title, list] of Object.entries(lists))
+    if (list.length > 0) printNote(`${title}: ${formatShortList(list, LISTED_NAMES_MAX)}`);
+  if (plainNames.length > 0)
+    printNote(
+      `Plain, and not sealed: ${formatShortList(plainNames, LISTED_NAMES_MAX)}. Keys such as "image" get a plain value with the next deploy`,
     );
-  const waiting = flags.stage ? names : unused.filter((name) => !plain.includes(name));
-  if (waiting.length > 0) say(`For the next deploy, if its files use them: ${someOf(waiting, NAMES_MAX)}`);
+  const pendingNames = flags.stage ? changedNames : unused.filter((name) => !plainNames.includes(name));
+  if (pendingNames.length > 0)
+    printNote(`For the next deploy, if its files use them: ${formatShortList(pendingNames, LISTED_NAMES_MAX)}`);
 
   const changesServices = planned.plan.operations.length > 0;
   if (flags.dryRun && (changesServices || flags.format === 'json')) await printPlan(app, planned, flags);
-  else if (changesServices) return carryOut(app, planned, { ...flags, message });
+  else if (changesServices) return executePlan(app, planned, { ...flags, message });
   else app.warn(planned.plan.warnings ?? []);
   return exitCodes.done;
 }

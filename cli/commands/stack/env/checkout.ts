@@ -4,31 +4,31 @@
  */
 import type { Command } from 'commander';
 import { SwarmError } from '../../../../lib/errors.js';
-import { maskedValue } from '../../../../model/access/passwords.js';
+import { maskValue } from '../../../../model/access/passwords.js';
 import { DEFAULT_ENV_FILE } from '../../../../model/variables/names.js';
 import { makeServiceSpec } from '../../../../proto/objects.js';
-import { convert } from '../../../../stackfiles/convert/convert.js';
-import type { VariablesRequest } from '../../../../stackfiles/deploy/change-variables.js';
-import { readStoredVariables } from '../../../../stackfiles/deploy/variables.js';
+import { convertProject } from '../../../../stackfiles/convert/convert.js';
+import type { VariablesRequest } from '../../../../client/stack/change-variables.js';
+import { fetchStoredVariables } from '../../../../client/stack/variables.js';
 import { reviewImport } from '../../../../stackfiles/import/review.js';
 import { examineStack, type LoadInput } from '../../../../stackfiles/load.js';
 import type { App } from '../../../app.js';
 import { type Io } from '../../../app.js';
-import { contextOf } from '../../../cluster-client.js';
-import { collect } from '../../../flags/define.js';
-import { inputOf, type FileOptions } from '../load.js';
+import { createClusterContext } from '../../../cluster-client.js';
+import { collectValues } from '../../../flags/define.js';
+import { createLoadInput, type StackFileFlags } from '../load.js';
 
 export const addCheckoutOption = (command: Command): Command =>
   command.option(
     '-c, --compose-file <path>',
     'Stack file that shows where the variables are used (default: as for a deploy, if there is one)',
-    collect,
+    collectValues,
   );
 
 /** Returns undefined if there are no stack files. */
-export async function readCheckout(io: Io, stack: string, options: FileOptions): Promise<LoadInput | undefined> {
+export async function readCheckout(io: Io, stack: string, options: StackFileFlags): Promise<LoadInput | undefined> {
   try {
-    return (await inputOf({ ...io, err: () => undefined }, options, { name: stack, toBuild: true })).input;
+    return (await createLoadInput({ ...io, err: () => undefined }, options, { name: stack, toBuild: true })).input;
   } catch (error) {
     if (options.composeFile || !(error instanceof SwarmError)) throw error;
     return undefined;
@@ -39,29 +39,29 @@ export async function readCheckout(io: Io, stack: string, options: FileOptions):
  * Returns the name by which the stack files refer to an env file: its own path if a service lists it in `env_file`,
  * else ".env".
  */
-export function envFileNameOf(path: string, input: LoadInput | undefined): string {
+export function resolveEnvFileName(path: string, input: LoadInput | undefined): string {
   const project = input && examineStack(input).project;
   const files = Object.values(project?.services ?? {}).flatMap(({ env_file = [] }) => env_file);
-  const isNamed = files.some((file) => (typeof file === 'string' ? file : file.path) === path);
-  return project && isNamed ? project.source.stored.fileAt(path) : DEFAULT_ENV_FILE;
+  const isServiceEnvFile = files.some((file) => (typeof file === 'string' ? file : file.path) === path);
+  return project && isServiceEnvFile ? project.source.stored.toProjectFile(path) : DEFAULT_ENV_FILE;
 }
 
 /**
  * For an import: makes a variable plain if sealing it would change the result of a deploy, and warns about the
  * remaining differences. `text` is the content of the env file.
  */
-export async function keepMeaning(
+export async function reviewImportedVariables(
   app: App,
   input: LoadInput | undefined,
-  asked: VariablesRequest,
+  request: VariablesRequest,
   text: string,
 ): Promise<VariablesRequest> {
-  const { stack, set, imported_file } = asked;
+  const { stack, set, imported_file } = request;
   if (!input) {
     app.warn([
       'there is no stack file here, so the import cannot tell which variables must be plain. Name one with -c',
     ]);
-    return asked;
+    return request;
   }
   const { plain, warnings } = await reviewImport(input, {
     stack,
@@ -69,43 +69,48 @@ export async function keepMeaning(
     file: imported_file,
     text,
     values: new Map(set.map(({ name, value }) => [name, value])),
-    before: await readStoredVariables(contextOf(app), stack),
+    before: await fetchStoredVariables(createClusterContext(app), stack),
     after: await app.cluster.setStackVariables({ stack, set, remove: [], imported_file, dry_run: true }),
   });
   app.warn(warnings);
-  return { ...asked, set: set.map((one) => (plain.includes(one.name) ? { ...one, visibility: 'plain' } : one)) };
+  return {
+    ...request,
+    set: set.map((setting) => (plain.includes(setting.name) ? { ...setting, visibility: 'plain' } : setting)),
+  };
 }
 
 /**
  * Makes a variable plain if the stack files use it in a key such as `image`, where a sealed value cannot work. Warns
  * instead if the value looks like a password, is generated, or was explicitly sealed.
  */
-export async function fittedTo(
+export async function unsealWhereRequired(
   app: App,
   input: LoadInput | undefined,
-  asked: VariablesRequest,
+  request: VariablesRequest,
 ): Promise<VariablesRequest> {
-  if (!input) return asked;
+  if (!input) return request;
   const examine = async ({ stack, set, remove, imported_file }: VariablesRequest) =>
     examineStack({
       ...input,
       stored: await app.cluster.setStackVariables({ stack, set, remove, imported_file, dry_run: true }),
     });
-  const sealed = await examine(asked);
-  const { misplaced } = sealed.project.source.stored;
-  const set = asked.set.map((setting) => {
+  const examined = await examine(request);
+  const { misplaced } = examined.project.source.stored;
+  const set = request.set.map((setting) => {
     const { name, value, generate, visibility } = setting;
     if (!misplaced.has(name)) return setting;
-    if (visibility === 'as_before' && !generate && maskedValue(name, value) === value)
+    if (visibility === 'as_before' && !generate && maskValue(name, value) === value)
       return { ...setting, visibility: 'plain' as const };
     app.warn([
       `${name} is sealed, but the stack file needs it where only a plain variable can be. If it is no password, use --plain`,
     ]);
     return setting;
   });
-  const { project, problems } = misplaced.size > 0 ? await examine({ ...asked, set }) : sealed;
-  if (problems.length > 0) return { ...asked, set };
-  const services = convert({ ...project, secrets: {}, configs: {} }, asked.stack).services.map(makeServiceSpec);
+  const { project, problems } = misplaced.size > 0 ? await examine({ ...request, set }) : examined;
+  if (problems.length > 0) return { ...request, set };
+  const services = convertProject({ ...project, secrets: {}, configs: {} }, request.stack).services.map(
+    makeServiceSpec,
+  );
   const values = new Map(set.flatMap(({ name, value, generate }) => (generate ? [] : [[name, value] as const])));
-  return { ...asked, set, checkout: { services, values } };
+  return { ...request, set, checkout: { services, values } };
 }

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { taskFiles } from '../../../../agent/dependencies/task-files.js';
-import { variableValuesOf, withVariableValues } from '../../../../agent/dependencies/variables.js';
+import { buildTaskFiles } from '../../../../agent/dependencies/task-files.js';
+import { resolveVariableValues, withVariableValues } from '../../../../agent/dependencies/variables.js';
 import { SimClock } from '../../../../lib/clock.js';
 import { must } from '../../../../lib/assert.js';
 import { SeededRandom } from '../../../../lib/random.js';
@@ -14,13 +14,13 @@ import { needsEntryPoint } from '../../../../manager/data/standby/postgres/entry
 import { listVariables } from '../../../../manager/services/requests/variables.js';
 import type { StoreView } from '../../../../manager/store/types.js';
 import { localCall } from '../../../../manager/testing/timeline.js';
-import { describeWorkload } from '../../../../model/directories/sharing.js';
+import { toWorkload } from '../../../../model/directories/sharing.js';
 import { expandContainerSpec, type TemplateContext } from '../../../../model/template/template.js';
-import { firstTaskOf } from '../../../../model/volume/policy.js';
+import { buildFirstSlotTask } from '../../../../model/volume/policy.js';
 import type { VariableList } from '../../../../proto/gen/swarm/v1/VariableList.js';
 import { makeConfig, makeSecret, makeServiceSpec } from '../../../../proto/objects.js';
-import { convert } from '../../../../stackfiles/convert/convert.js';
-import { withSwarmDefaults } from '../../../../stackfiles/deploy/defaults.js';
+import { convertProject } from '../../../../stackfiles/convert/convert.js';
+import { withSwarmDefaults } from '../../../../client/stack/defaults.js';
 import { StackFileError } from '../../../../stackfiles/problems.js';
 import { loadFiles, type Files } from '../../../../stackfiles/testing/files.js';
 import {
@@ -50,7 +50,10 @@ async function observeDeploy(view: StoreView, stack: string, files: Files, store
   }
   const cluster = { getCluster: () => Promise.resolve(must(view.cluster(), 'a cluster')) };
   const context = { cluster, call: localCall(), clock: new SimClock(), random: new SeededRandom(1) };
-  const { services, networks, secrets, configs } = await withSwarmDefaults(context, convert(loaded.project, stack));
+  const { services, networks, secrets, configs } = await withSwarmDefaults(
+    context,
+    convertProject(loaded.project, stack),
+  );
   const known = {
     secret: (id: string) =>
       view.secrets.get(id) ??
@@ -71,18 +74,21 @@ async function observeDeploy(view: StoreView, stack: string, files: Files, store
   const running = services.map(makeServiceSpec).map((spec) => {
     const written = spec.task_template.container_spec;
     const expanded = expandContainerSpec(written, TASK);
-    const { labels, ...container } = withVariableValues(expanded, variableValuesOf(expanded, known));
+    const { labels, ...container } = withVariableValues(expanded, resolveVariableValues(expanded, known));
     const granted = {
       secrets: written.secrets.map((one) => ({ ...one, secret_id: one.secret_name })),
       configs: written.configs.map((one) => ({ ...one, config_id: one.config_name })),
     };
-    const { server, mounts } = describeWorkload(firstTaskOf(spec), spec);
+    const { server, mounts } = toWorkload(buildFirstSlotTask(spec), spec);
     return {
       ...spec,
       environment_recipe: null,
       task_template: { ...spec.task_template, container_spec: { ...container, variables: [] } },
       containerLabels: Object.entries(labels).filter(([key]) => !key.startsWith('swarm-ts.sealed')),
-      files: taskFiles({ ...expanded, ...granted }, known, TASK).map((file) => ({ ...file, data: String(file.data) })),
+      files: buildTaskFiles({ ...expanded, ...granted }, known, TASK).map((file) => ({
+        ...file,
+        data: String(file.data),
+      })),
       guarded: [server?.kind.name, mounts.map(({ dataPath }) => dataPath)],
       standbyUsesEntryPoint: spec.volumes.some(({ standby }) => standby) && needsEntryPoint(written),
     };

@@ -1,26 +1,33 @@
 import { resolve } from 'node:path';
 import { swarmError } from '../../../../lib/errors.js';
-import { someOf } from '../../../../lib/some-of.js';
-import { checkStackName } from '../../../../model/stack/name.js';
-import { DEFAULT_ENV_FILE, parseEnvFilePath, variableName } from '../../../../model/variables/names.js';
+import { formatShortList } from '../../../../lib/short-list.js';
+import { validateStackName } from '../../../../model/stack/name.js';
+import { DEFAULT_ENV_FILE, parseEnvFilePath, formatVariableName } from '../../../../model/variables/names.js';
 import type { VariableSetting } from '../../../../proto/gen/swarm/v1/VariableSetting.js';
 import { findDerivations, parseDotenv } from '../../../../stackfiles/variables/dotenv.js';
 import { parseEnvFile } from '../../../../stackfiles/variables/env-file.js';
 import type { Io } from '../../../app.js';
-import { collect } from '../../../flags/define.js';
+import { collectValues } from '../../../flags/define.js';
 import type { AddCommand } from '../../shared.js';
-import type { FileOptions } from '../load.js';
-import { addChangeOptions, changeVariables, type ChangeFlags } from './change.js';
-import { addCheckoutOption, envFileNameOf, fittedTo, keepMeaning, readCheckout } from './checkout.js';
+import type { StackFileFlags } from '../load.js';
+import { addChangeOptions, changeVariables, type VariableChangeFlags } from './change.js';
+import {
+  addCheckoutOption,
+  resolveEnvFileName,
+  unsealWhereRequired,
+  reviewImportedVariables,
+  readCheckout,
+} from './checkout.js';
 
-type Options = ChangeFlags & FileOptions & { as?: string; plain?: string[]; raw?: boolean; replace?: boolean };
+type Options = VariableChangeFlags &
+  StackFileFlags & { as?: string; plain?: string[]; raw?: boolean; replace?: boolean };
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<stack>')
     .argument('[file]', 'an env file, or "-" for stdin (default: .env)')
     .option('--as <path>', 'The env_file that it stands for (default: its own path if a service names it, else .env)')
-    .option('--plain <name>', 'Do not seal this variable, so that any key of the stack file can use it', collect)
+    .option('--plain <name>', 'Do not seal this variable, so that any key of the stack file can use it', collectValues)
     .option('--replace', 'Also change sealed or running values that differ from the file')
     .option('--raw', 'Take values as they are written, with quotes, "$" and "#"');
   addChangeOptions(addCheckoutOption(command), app).addHelpText(
@@ -40,9 +47,9 @@ Examples:
     app.action<Options>(async ([operand = '', path = DEFAULT_ENV_FILE], options) => {
       const { io } = app;
       const { plain = [] } = options;
-      const stack = checkStackName(operand);
+      const stack = validateStackName(operand);
       const text = path === '-' ? await io.readStdin() : io.readFile(path);
-      const { variables, derivations } = variablesOfFile(path, text, io, options);
+      const { variables, derivations } = parseImportedFile(path, text, io, options);
       for (const key of plain)
         if (!variables.has(key)) throw swarmError('USAGE', { why: `${path} has no variable ${key}` });
       if (variables.has('COMPOSE_FILE'))
@@ -50,22 +57,22 @@ Examples:
       app.warn(
         [...derivations].map(
           ([key, { line, sources }]) =>
-            `${path}:${line}: ${key} is built from ${someOf(sources)} only now, and will not follow a change. To let it follow, write the expression in the stack file`,
+            `${path}:${line}: ${key} is built from ${formatShortList(sources)} only now, and will not follow a change. To let it follow, write the expression in the stack file`,
         ),
       );
       const checkout = await readCheckout(io, stack, options);
-      const imported_file = parseEnvFilePath(options.as ?? envFileNameOf(resolve(io.cwd, path), checkout));
+      const imported_file = parseEnvFilePath(options.as ?? resolveEnvFileName(resolve(io.cwd, path), checkout));
       const set = [...variables].map(([key, value]): VariableSetting => ({
-        name: variableName(imported_file, key),
+        name: formatVariableName(imported_file, key),
         value,
         generate: false,
         derived_from: derivations.get(key)?.sources ?? [],
         // COMPOSE_* variables configure the command, not a task, so they cannot be sealed.
         visibility: plain.includes(key) || key.startsWith('COMPOSE_') ? 'plain' : 'as_before',
       }));
-      const asked = { stack, set, remove: [], imported_file, mayReplace: options.replace };
-      const reviewed = await keepMeaning(app, checkout, asked, text);
-      return changeVariables(app, await fittedTo(app, checkout, reviewed), options);
+      const request = { stack, set, remove: [], imported_file, mayReplace: options.replace };
+      const reviewed = await reviewImportedVariables(app, checkout, request, text);
+      return changeVariables(app, await unsealWhereRequired(app, checkout, reviewed), options);
     }),
   );
 };
@@ -74,10 +81,10 @@ Examples:
  * Treats even warnings as errors, because nobody can read a sealed value back to check it. No message quotes a line,
  * which may contain a secret. Throws USAGE.
  */
-function variablesOfFile(path: string, written: string, { env }: Io, { raw }: Options) {
-  const text = written.replace(/\r\n?/g, '\n');
-  const ofShell = new Map(Object.entries(env).map(([name, value = '']) => [name, value]));
-  const { variables, errors, warnings } = raw ? parseEnvFile(text, {}) : parseDotenv(text, {}, ofShell);
+function parseImportedFile(path: string, content: string, { env }: Io, { raw }: Options) {
+  const text = content.replace(/\r\n?/g, '\n');
+  const shellVariables = new Map(Object.entries(env).map(([name, value = '']) => [name, value]));
+  const { variables, errors, warnings } = raw ? parseEnvFile(text, {}) : parseDotenv(text, {}, shellVariables);
   const problems = [
     ...errors.map(
       ({ line, name, message, cause }) =>
@@ -90,5 +97,5 @@ function variablesOfFile(path: string, written: string, { env }: Io, { raw }: Op
   ];
   if (problems.length > 0) throw swarmError('USAGE', { why: problems.slice(0, 10).join('\n') });
   if (variables.size === 0) throw swarmError('USAGE', { why: `${path} has no variables` });
-  return { variables, derivations: findDerivations(raw ? '' : text, ofShell) };
+  return { variables, derivations: findDerivations(raw ? '' : text, shellVariables) };
 }

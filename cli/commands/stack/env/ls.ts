@@ -1,16 +1,16 @@
 import { parseTime, type Millis } from '../../../../lib/clock.js';
-import { ellipsis, humanDuration } from '../../../../lib/human.js';
-import { shortName } from '../../../../model/labels.js';
-import { standingOfVariable, type VariableStanding } from '../../../../model/variables/standing.js';
-import { renderList, type Column } from '../../../render/list.js';
-import { exact } from '../../../render/visible.js';
-import { listFormat, type AddCommand } from '../../shared.js';
-import { stackServices } from '../load.js';
-import { PROJECT_STACK, stackOrProject } from '../project-name.js';
+import { truncateToWidth, formatHumanDuration } from '../../../../lib/human.js';
+import { stripStackPrefix } from '../../../../model/labels.js';
+import { computeVariableUsage, type VariableUsage } from '../../../../model/variables/usage.js';
+import { renderList, type ListColumn } from '../../../render/list.js';
+import { toRawOutput } from '../../../render/escape.js';
+import { getListFormat, type AddCommand } from '../../shared.js';
+import { fetchStackServices } from '../load.js';
+import { PROJECT_STACK_HELP, resolveStackName } from '../project-name.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
-    .argument('[stack]', PROJECT_STACK)
+    .argument('[stack]', PROJECT_STACK_HELP)
     .option(
       '--format <string>',
       "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.Name}}'",
@@ -21,26 +21,26 @@ export const addCommand: AddCommand = (command, app) => {
     );
   command.action(
     app.action<{ format?: string }>(async ([operand], options) => {
-      const stack = stackOrProject(app.io, operand);
+      const stack = resolveStackName(app.io, operand);
       const [{ variables }, services] = await Promise.all([
         app.cluster.listStackVariables({ stack }),
-        stackServices(app, stack),
+        fetchStackServices(app, stack),
       ]);
-      const rows = variables.map((variable) => standingOfVariable(variable, services));
-      app.io.out(exact(renderList(rows, columnsOf(stack, app.io.clock.now()), listFormat(options))));
+      const rows = variables.map((variable) => computeVariableUsage(variable, services));
+      app.io.out(toRawOutput(renderList(rows, createColumns(stack, app.io.clock.now()), getListFormat(options))));
     }),
   );
 };
 
-function columnsOf(stack: string, now: Millis): Column<VariableStanding>[] {
-  const short = (name: string): string => shortName(stack, name);
+function createColumns(stack: string, now: Millis): ListColumn<VariableUsage>[] {
+  const toShortName = (name: string): string => stripStackPrefix(stack, name);
   return [
     { key: 'Name', header: 'NAME', value: ({ name }) => name },
     {
       key: 'Value',
       header: 'VALUE',
       value: ({ value }) => value ?? '',
-      cell: ({ value }) => ellipsis(value ?? '(sealed)', 40),
+      cell: ({ value }) => truncateToWidth(value ?? '(sealed)', 40),
     },
     { key: 'Kind', header: 'KIND', value: ({ value }) => (value === null ? 'sealed' : 'plain'), extra: true },
     { key: 'Version', header: 'VERSION', value: ({ version }) => String(version) },
@@ -48,7 +48,7 @@ function columnsOf(stack: string, now: Millis): Column<VariableStanding>[] {
       key: 'SetAt',
       header: 'SET',
       value: ({ set_at }) => set_at,
-      cell: ({ set_at }) => `${humanDuration(now - parseTime(set_at))} ago`,
+      cell: ({ set_at }) => `${formatHumanDuration(now - parseTime(set_at))} ago`,
     },
     { key: 'Author', header: 'AUTHOR', value: ({ author }) => author },
     {
@@ -56,7 +56,7 @@ function columnsOf(stack: string, now: Millis): Column<VariableStanding>[] {
       header: 'USED BY',
       value: ({ users }) => users.join(),
       cell: ({ users, pending }) =>
-        [...users.map(short), ...pending.map((name) => `${short(name)} (pending)`)].join(', '),
+        [...users.map(toShortName), ...pending.map((name) => `${toShortName(name)} (pending)`)].join(', '),
     },
     { key: 'Pending', header: 'PENDING', value: ({ pending }) => pending.join(), extra: true },
   ];

@@ -1,7 +1,7 @@
-import { checkStackName } from '../../../../model/stack/name.js';
+import { validateStackName } from '../../../../model/stack/name.js';
 import { parseVariableName } from '../../../../model/variables/names.js';
 import type { AddCommand } from '../../shared.js';
-import { addChangeOptions, changeVariables, type ChangeFlags } from './change.js';
+import { addChangeOptions, changeVariables, type VariableChangeFlags } from './change.js';
 
 export const addCommand: AddCommand = (command, app) => {
   addChangeOptions(command.argument('<stack>').argument('<name...>'), app).addHelpText(
@@ -14,10 +14,10 @@ Example:
   swarm stack env rm shop LOG_LEVEL`,
   );
   command.action(
-    app.action<ChangeFlags>(([stack = '', ...names], flags) =>
+    app.action<VariableChangeFlags>(([stack = '', ...names], flags) =>
       changeVariables(
         app,
-        { stack: checkStackName(stack), set: [], remove: names.map(parseVariableName), imported_file: '' },
+        { stack: validateStackName(stack), set: [], remove: names.map(parseVariableName), imported_file: '' },
         flags,
       ),
     ),

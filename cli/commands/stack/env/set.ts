@@ -1,15 +1,15 @@
 import { Option } from 'commander';
 import { swarmError } from '../../../../lib/errors.js';
-import { checkStackName } from '../../../../model/stack/name.js';
+import { validateStackName } from '../../../../model/stack/name.js';
 import type { VariableSetting } from '../../../../proto/gen/swarm/v1/VariableSetting.js';
 import type { Io } from '../../../app.js';
 import type { AddCommand } from '../../shared.js';
-import type { FileOptions } from '../load.js';
+import type { StackFileFlags } from '../load.js';
 import { parseAssignment } from './assignment.js';
-import { addChangeOptions, changeVariables, type ChangeFlags } from './change.js';
-import { addCheckoutOption, fittedTo, readCheckout } from './checkout.js';
+import { addChangeOptions, changeVariables, type VariableChangeFlags } from './change.js';
+import { addCheckoutOption, unsealWhereRequired, readCheckout } from './checkout.js';
 
-type Options = ChangeFlags & FileOptions & { generate?: boolean; plain?: boolean; sealed?: boolean };
+type Options = VariableChangeFlags & StackFileFlags & { generate?: boolean; plain?: boolean; sealed?: boolean };
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -33,31 +33,40 @@ Examples:
   swarm stack env set --plain shop DOMAIN=shop.example.com`,
   );
   command.action(
-    app.action<Options>(async ([operand = '', ...words], options) => {
+    app.action<Options>(async ([operand = '', ...assignments], options) => {
       // Checked first, because the error for an invalid stack name would print the variable's value.
       if (operand.includes('=')) throw swarmError('USAGE', { why: 'name the stack before the variables' });
-      const stack = checkStackName(operand);
-      const request = { stack, set: await settingsOf(app.io, words, options), remove: [], imported_file: '' };
-      return changeVariables(app, await fittedTo(app, await readCheckout(app.io, stack, options), request), options);
+      const stack = validateStackName(operand);
+      const request = {
+        stack,
+        set: await readVariableSettings(app.io, assignments, options),
+        remove: [],
+        imported_file: '',
+      };
+      return changeVariables(
+        app,
+        await unsealWhereRequired(app, await readCheckout(app.io, stack, options), request),
+        options,
+      );
     }),
   );
 };
 
-async function settingsOf(
+async function readVariableSettings(
   io: Io,
-  words: readonly string[],
+  assignments: readonly string[],
   { generate = false, plain, sealed }: Options,
 ): Promise<VariableSetting[]> {
-  if (!generate && words.length > 1 && words.some((word) => !word.includes('=')))
+  if (!generate && assignments.length > 1 && assignments.some((assignment) => !assignment.includes('=')))
     throw swarmError('USAGE', {
       why: 'write each variable as NAME=VALUE, or give only one NAME to have its value read',
     });
   const visibility = plain ? 'plain' : sealed ? 'sealed' : 'as_before';
   return Promise.all(
-    words.map(async (word) => {
-      const { name, value: given } = parseAssignment(word);
-      const value = given ?? (generate ? '' : await readValue(io, name));
-      return { name, value, generate: generate && given === undefined, visibility, derived_from: [] };
+    assignments.map(async (assignment) => {
+      const { name, value: givenValue } = parseAssignment(assignment);
+      const value = givenValue ?? (generate ? '' : await readValue(io, name));
+      return { name, value, generate: generate && givenValue === undefined, visibility, derived_from: [] };
     }),
   );
 }

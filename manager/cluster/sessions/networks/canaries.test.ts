@@ -14,9 +14,9 @@ test('networks: a write of the service alone changes who serves, for all nodes a
   await w.setService('web', version('v1'));
   await pass(w, MINUTE);
   const projection = new NetworkProjection(w.store.view);
-  w.store.watch((commit) => projection.note(commit));
+  w.store.watch((commit) => projection.applyCommit(commit));
   const serving = (): string[] =>
-    [...projection.logOf('net')!.records()]
+    [...projection.findLog('net')!.records()]
       .flatMap((record) => (record.kind === 'endpoints' ? [record.value, record.own] : []))
       .filter((endpoint) => endpoint.serving)
       .map(({ task_id }) => imageOf(w.store.view.tasks.get(task_id)!));

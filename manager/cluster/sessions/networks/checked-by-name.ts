@@ -12,18 +12,20 @@ export function isCheckedByName(
   names: readonly string[],
   secrets?: StoreView['secrets'],
 ): boolean {
-  const valueOf = (name: string) =>
-    secrets?.get(container.variables.find((one) => one.name === name)?.secret_id ?? '')?.spec.data.toString();
+  const getVariableValue = (name: string) =>
+    secrets?.get(container.variables.find((variable) => variable.name === name)?.secret_id ?? '')?.spec.data.toString();
   const commands = [container.healthcheck?.test.slice(1) ?? [], ready?.command ?? []];
   // Skips the program's name, which is often that of its service: "consul members".
   const args = commands.map((command) => command.join(' ').replace(/^\s*\S+/, '')).join(' ');
   const variables = new Set(Array.from(args.matchAll(/\$\{?(\w+)/g), ([, name]) => name));
-  const values = container.env.filter((entry) => variables.has(entry.split('=', 1)[0]));
-  const words = [args, ...values].flatMap((text) => fillPlaceholders(text, valueOf).toLowerCase().match(HOST) ?? []);
-  const known = new Set(names.map((name) => name.toLowerCase()));
+  const envEntries = container.env.filter((entry) => variables.has(entry.split('=', 1)[0]));
+  const hostnames = [args, ...envEntries].flatMap(
+    (text) => fillPlaceholders(text, getVariableValue).toLowerCase().match(HOSTNAME_PATTERN) ?? [],
+  );
+  const serviceNames = new Set(names.map((name) => name.toLowerCase()));
   // The name of the network may follow: "api.backend".
-  return words.some((word) => known.has(word) || known.has(word.split('.', 1)[0] ?? ''));
+  return hostnames.some((hostname) => serviceNames.has(hostname) || serviceNames.has(hostname.split('.', 1)[0] ?? ''));
 }
 
 /** A word that may name a host. A part of a path does not, as in "http://localhost/api". */
-const HOST = /(?<![\w.-]|(?<!\/)\/)\w[\w.-]*/g;
+const HOSTNAME_PATTERN = /(?<![\w.-]|(?<!\/)\/)\w[\w.-]*/g;

@@ -6,60 +6,63 @@ import type { Cancel, Clock } from '../../../../lib/clock.js';
 import type { Log } from '../../../../lib/log.js';
 import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQuestion.js';
 import type { StoreView } from '../../../store/types.js';
-import type { IndexWaiters } from '../index-waiters.js';
-import type { Session } from '../session.js';
-import { patienceFor } from './withdrawals.js';
+import type { AppliedIndexNotifier } from '../index-waiters.js';
+import type { SessionOutbox } from '../session.js';
+import { computeWithdrawalTimeout } from './withdrawals.js';
 
-export interface ConfirmationsOptions {
+export interface NetworkConfirmerOptions {
   view: StoreView;
   clock: Clock;
   log: Log;
-  applied: IndexWaiters;
+  applied: AppliedIndexNotifier;
   /** Returns the sessions whose nodes may send connections into these networks. */
-  sessionsIn: (networkIds: readonly string[]) => Iterable<Session>;
-  answer: (questionId: number) => void;
+  listSessions: (networkIds: readonly string[]) => Iterable<SessionOutbox>;
+  sendAnswer: (questionId: number) => void;
 }
 
-export class Confirmations {
-  readonly #options: ConfirmationsOptions;
+export class NetworkConfirmer {
+  readonly #options: NetworkConfirmerOptions;
   /** One function for each open question, which cancels it. */
-  readonly #open = new Set<Cancel>();
+  readonly #openQuestions = new Set<Cancel>();
 
-  constructor(options: ConfirmationsOptions) {
+  constructor(options: NetworkConfirmerOptions) {
     this.#options = options;
   }
 
   /** Sends no answer after the question's timeout, since the stop that depends on it begins then anyway. */
-  asked({ id, index, network_ids, task_ids, drain }: InForceQuestion): void {
-    const { view, clock, log, applied, sessionsIn, answer } = this.#options;
-    const behind = new Set<Session>();
+  handleQuestion({ id, index, network_ids, task_ids, drain }: InForceQuestion): void {
+    const { view, clock, log, applied, listSessions, sendAnswer } = this.#options;
+    const pendingSessions = new Set<SessionOutbox>();
     const cancels: Cancel[] = [];
-    const end = (): void => {
-      this.#open.delete(end);
+    const cleanUp = (): void => {
+      this.#openQuestions.delete(cleanUp);
       for (const cancel of cancels) cancel();
     };
     const answerIfDone = (): void => {
-      if (behind.size > 0) return;
-      end();
-      answer(id);
+      if (pendingSessions.size > 0) return;
+      cleanUp();
+      sendAnswer(id);
     };
-    const giveUp = (): void => {
-      const nodes = [...behind].map(({ nodeId }) => nodeId);
+    const onTimeout = (): void => {
+      const nodes = [...pendingSessions].map(({ nodeId }) => nodeId);
       log.warn({ networks: network_ids, nodes }, 'some nodes have not confirmed a change of their networks');
-      end();
+      cleanUp();
     };
     const waitForNodes = (): void => {
-      for (const session of sessionsIn(network_ids)) if (!session.progress.isDoneWith(task_ids)) behind.add(session);
-      for (const session of behind)
-        cancels.push(session.progress.whenDoneWith(task_ids, () => void (behind.delete(session) && answerIfDone())));
+      for (const session of listSessions(network_ids))
+        if (!session.networkAcks.isSettled(task_ids)) pendingSessions.add(session);
+      for (const session of pendingSessions)
+        cancels.push(
+          session.networkAcks.onSettled(task_ids, () => void (pendingSessions.delete(session) && answerIfDone())),
+        );
       answerIfDone();
     };
-    this.#open.add(end);
-    cancels.push(clock.after(patienceFor({ task_ids, drain }, view), giveUp));
-    cancels.push(applied.when(index, waitForNodes));
+    this.#openQuestions.add(cleanUp);
+    cancels.push(clock.after(computeWithdrawalTimeout({ task_ids, drain }, view), onTimeout));
+    cancels.push(applied.onApplied(index, waitForNodes));
   }
   /** Cancels all open questions. A new leader asks with new ids. */
   clear(): void {
-    for (const end of this.#open) end();
+    for (const cleanUp of this.#openQuestions) cleanUp();
   }
 }

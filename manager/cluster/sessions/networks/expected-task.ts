@@ -2,20 +2,20 @@
  * Decides whether the proxy should hold the requests to a service that has no serving task, because one is expected
  * soon. Pure.
  */
-import { taskReason, type TaskReason } from '../../../../model/reasons.js';
-import { isPortOverdue, runsUnready } from '../../../../model/task/readiness.js';
-import { isWanted } from '../../../../model/task/state.js';
+import { getTaskReason, type TaskReason } from '../../../../model/reasons.js';
+import { isPortOverdue, isRunningButNotReady } from '../../../../model/task/readiness.js';
+import { isDesiredToRun } from '../../../../model/task/state.js';
 import type { Service, Task } from '../../../../proto/types.js';
-import { getsNoTraffic } from '../../../rules/tasks/canary-traffic.js';
+import { isExcludedFromTraffic } from '../../../rules/tasks/canary-traffic.js';
 import { hasCrashed } from '../../../rules/tasks/restart.js';
-import { hasEnded } from '../../../rules/tasks/task.js';
+import { hasTerminated } from '../../../rules/tasks/task.js';
 import type { StoreView } from '../../../store/kinds.js';
 
 /** This many early failures in a row are a crash loop. A single failure is common while a database starts. */
-const CRASH_LOOP = 2;
+const CRASH_LOOP_THRESHOLD = 2;
 
 /** A task with one of these reasons waits until a host returns, or a person acts. */
-const BLOCKED: readonly (TaskReason | undefined)[] = [
+const BLOCKING_REASONS: readonly (TaskReason | undefined)[] = [
   'no_node',
   'node_down',
   'awaits_node',
@@ -30,18 +30,24 @@ const BLOCKED: readonly (TaskReason | undefined)[] = [
  * the proxies already have the result when a task is withdrawn, and it stays true until the orchestrator has decided
  * about the replacement.
  */
-export function expectsTask(service: Service, view: StoreView): boolean {
+export function isTaskExpected(service: Service, view: StoreView): boolean {
   if (service.stopped) return false;
   for (const task of view.tasks.byService(service.id))
-    if (isWanted(task) && !task.run && !task.prepared_ahead && !getsNoTraffic(task, view) && !isStuck(task))
+    if (
+      isDesiredToRun(task) &&
+      !task.run &&
+      !task.prepared_ahead &&
+      !isExcludedFromTraffic(task, view) &&
+      !isStuck(task)
+    )
       return true;
   return false;
 }
 
 function isStuck(task: Task): boolean {
-  if (BLOCKED.includes(taskReason(task.status)) || isPortOverdue(task)) return true;
+  if (BLOCKING_REASONS.includes(getTaskReason(task.status)) || isPortOverdue(task)) return true;
   // Nothing replaces a task that has stopped being ready.
-  if (task.status.state === 'running') return runsUnready(task);
-  const crashes = hasEnded(task) ? (hasCrashed(task) ? task.crashes + 1 : 0) : task.crashes;
-  return crashes >= CRASH_LOOP;
+  if (task.status.state === 'running') return isRunningButNotReady(task);
+  const crashes = hasTerminated(task) ? (hasCrashed(task) ? task.crashes + 1 : 0) : task.crashes;
+  return crashes >= CRASH_LOOP_THRESHOLD;
 }

@@ -5,7 +5,7 @@
  */
 import type { Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
-import { isFoundByTasks } from '../../../../model/service/traefik.js';
+import { isTraefikRoutingToTasks } from '../../../../model/service/traefik.js';
 import type { Task } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/types.js';
 import { isServing } from './records.js';
@@ -14,9 +14,10 @@ import { isServing } from './records.js';
  * Returns how long a stopping task still receives requests. Zero if no other task could take them, or if its version is
  * being rolled back: waiting would then do harm.
  */
-export function lingerOf(task: Task, view: StoreView): Millis {
+export function computeLingerTime(task: Task, view: StoreView): Millis {
   const service = view.services.get(task.service_id);
-  if (!service || !isFoundByTasks(service.spec.labels) || service.update_status?.state === 'rollback_started') return 0;
+  if (!service || !isTraefikRoutingToTasks(service.spec.labels) || service.update_status?.state === 'rollback_started')
+    return 0;
   for (const other of view.tasks.byService(service.id)) if (isServing(other, view)) return limits.endpoint_linger_ms;
   return 0;
 }

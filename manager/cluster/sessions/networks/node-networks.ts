@@ -7,15 +7,15 @@ import type { NetworkRecords } from '../../../../model/network/facts.js';
 import type { NetworkChanges } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { NetworkPosition } from '../../../../proto/gen/swarm/v1/NetworkPosition.js';
 import type { NodeNetwork } from '../../../../proto/gen/swarm/v1/NodeNetwork.js';
-import { codec } from '../../../../proto/messages.js';
-import { sameMessage } from '../../../../proto/objects.js';
+import { getCodec } from '../../../../proto/messages.js';
+import { isSameMessage } from '../../../../proto/objects.js';
 import type { SessionPacker } from './packing.js';
 import type { NetworkProjection } from './projection.js';
-import { networkChanges, type Fields } from './record-log.js';
-import type { Group } from './records.js';
+import { networkChangesCodec, type EncodedChanges } from './record-log.js';
+import type { RecordGroup } from './records.js';
 
 /** What an agent must receive to be up to date. */
-export interface NetworkNews {
+export interface NetworkDelta {
   /** Encoded fields of NetworkChanges, in the order in which they may be applied. */
   fields: Uint8Array[];
   /** Items of `packed_records`, which follow `fields`. */
@@ -29,25 +29,25 @@ export interface NetworkNews {
   resumes: boolean;
 }
 
-export class NodeNetworks {
+export class NodeNetworkCursor {
   readonly #projection: NetworkProjection;
   readonly #nodeId: string;
   readonly #source: string;
   /** Called when the node begins or ceases to get the records of a group. */
-  onGroup: (group: Group, isIn: boolean) => void = () => undefined;
+  onGroupChange: (group: RecordGroup, isMember: boolean) => void = () => undefined;
   /** Set if the agent reads packed records. */
   packer: SessionPacker | undefined;
-  #groups: ReadonlySet<Group> = new Set();
+  #groups: ReadonlySet<RecordGroup> = new Set();
   /**
    * The networks that the agent has, by id. The value is undefined if the agent got the network in an earlier session.
    */
   readonly #networks = new Map<string, NodeNetwork | undefined>();
   #index = 0;
-  #offered: NetworkPosition | undefined;
+  #resumePosition: NetworkPosition | undefined;
   /** Whether the node's groups and networks may have changed, and must be computed again. */
   #isStale = true;
   /** Whether the agent has been sent its current scope. */
-  #knowsScope = false;
+  #isScopeSent = false;
 
   /** `source` names the raft group and the manager's version. A position is only valid for the same source. */
   constructor(projection: NetworkProjection, nodeId: string, source: string) {
@@ -56,42 +56,43 @@ export class NodeNetworks {
     this.#source = source;
   }
 
-  get groups(): ReadonlySet<Group> {
+  get groups(): ReadonlySet<RecordGroup> {
     return this.#groups;
   }
   has(networkId: string): boolean {
     return this.#networks.has(networkId);
   }
   /** Whether the agent has not read for so long that the changes since then are no longer kept. */
-  get isLeftBehind(): boolean {
-    for (const group of this.#groups) if (!this.#projection.logOf(group)?.reaches(this.#index)) return true;
+  get hasFallenBehind(): boolean {
+    for (const group of this.#groups) if (!this.#projection.findLog(group)?.hasChangesSince(this.#index)) return true;
     return false;
   }
 
   /** Makes the first call of `takeDelta` continue from this position if it can. */
-  offer(position: NetworkPosition): void {
-    this.#offered = position;
+  resumeFrom(position: NetworkPosition): void {
+    this.#resumePosition = position;
   }
   markStale(): void {
     this.#isStale = true;
   }
 
   /** Returns what the agent must receive, and counts it as sent. */
-  next(): NetworkNews {
+  takeDelta(): NetworkDelta {
     const projection = this.#projection;
-    const resumes = this.#resume();
-    const had = this.#groups;
-    const { first, last, replaces } = this.#isStale ? this.#regroup() : { first: [], last: [], replaces: false };
-    const fields: Fields = { removals: [], updates: first, packer: this.packer, replaces };
-    for (const group of had) if (!this.#groups.has(group)) projection.logOf(group)?.addRemovals(fields, this.#index);
+    const resumes = this.#tryResume();
+    const previousGroups = this.#groups;
+    const { first, last, replaces } = this.#isStale ? this.#refreshScope() : { first: [], last: [], replaces: false };
+    const fields: EncodedChanges = { removals: [], updates: first, packer: this.packer, replaces };
+    for (const group of previousGroups)
+      if (!this.#groups.has(group)) projection.findLog(group)?.addRemovals(fields, this.#index);
     for (const group of this.#groups)
-      projection.logOf(group)?.addChanges(fields, this.#nodeId, had.has(group) ? this.#index : undefined);
+      projection.findLog(group)?.addChanges(fields, this.#nodeId, previousGroups.has(group) ? this.#index : undefined);
     this.#index = projection.index;
     const all = fields.removals.concat(fields.updates, last);
     const packed = this.packer?.take() ?? [];
     const onlyAdds = !fields.replaces && fields.removals.length === 0;
-    const keepsScope = this.#knowsScope;
-    this.#knowsScope ||= all.length + packed.length > 0;
+    const keepsScope = this.#isScopeSent;
+    this.#isScopeSent ||= all.length + packed.length > 0;
     const scope = { groups: [...this.#groups], network_ids: [...this.#networks.keys()] };
     const position = { source: this.#source, index: this.#index, ...scope };
     return { fields: all, packed, onlyAdds, position, keepsScope, resumes };
@@ -101,58 +102,59 @@ export class NodeNetworks {
    * A node that names a group which it does not need starts from scratch, so it cannot learn the keys of other groups'
    * records.
    */
-  #resume(): boolean {
-    const offered = this.#offered;
-    this.#offered = undefined;
+  #tryResume(): boolean {
+    const resumePosition = this.#resumePosition;
+    this.#resumePosition = undefined;
     const projection = this.#projection;
-    if (offered?.source !== this.#source || offered.index > projection.index) return false;
-    const needed = projection.groupsOf(this.#nodeId);
-    const isKnown = (group: Group) => needed.has(group) && projection.logOf(group)?.reaches(offered.index);
-    if (!offered.groups.every(isKnown)) return false;
-    this.#index = offered.index;
-    this.#setGroups(new Set(offered.groups));
-    for (const id of offered.network_ids) this.#networks.set(id, undefined);
+    if (resumePosition?.source !== this.#source || resumePosition.index > projection.index) return false;
+    const needed = projection.computeNodeGroups(this.#nodeId);
+    const canResumeGroup = (group: RecordGroup) =>
+      needed.has(group) && projection.findLog(group)?.hasChangesSince(resumePosition.index);
+    if (!resumePosition.groups.every(canResumeGroup)) return false;
+    this.#index = resumePosition.index;
+    this.#setGroups(new Set(resumePosition.groups));
+    for (const id of resumePosition.network_ids) this.#networks.set(id, undefined);
     return true;
   }
   /**
    * Recomputes the scope. Returns the encoded network updates, which come before the records, and the network removals,
    * which come after them.
    */
-  #regroup(): { first: Uint8Array[]; last: Uint8Array[]; replaces: boolean } {
+  #refreshScope(): { first: Uint8Array[]; last: Uint8Array[]; replaces: boolean } {
     this.#isStale = false;
-    const networks = this.#projection.networksOf(this.#nodeId);
-    const updated = [...networks.values()].filter((network) => !sameMessage(network, this.#networks.get(network.id)));
+    const networks = this.#projection.computeNodeNetworks(this.#nodeId);
+    const updated = [...networks.values()].filter((network) => !isSameMessage(network, this.#networks.get(network.id)));
     const removed = [...this.#networks.keys()].filter((id) => !networks.has(id));
     const replaces = removed.length > 0 || updated.some(({ id }) => this.#networks.has(id));
     for (const network of updated) this.#networks.set(network.id, network);
     for (const id of removed) this.#networks.delete(id);
-    if (updated.length + removed.length > 0) this.#knowsScope = false;
-    this.#setGroups(this.#projection.groupsOf(this.#nodeId));
+    if (updated.length + removed.length > 0) this.#isScopeSent = false;
+    this.#setGroups(this.#projection.computeNodeGroups(this.#nodeId));
     return {
-      first: updated.map((network) => networkChanges.encode({ update_networks: [network] })),
-      last: removed.map((id) => networkChanges.encode({ remove_networks: [id] })),
+      first: updated.map((network) => networkChangesCodec.encode({ update_networks: [network] })),
+      last: removed.map((id) => networkChangesCodec.encode({ remove_networks: [id] })),
       replaces,
     };
   }
-  #setGroups(groups: ReadonlySet<Group>): void {
-    const had = this.#groups;
+  #setGroups(groups: ReadonlySet<RecordGroup>): void {
+    const previousGroups = this.#groups;
     this.#groups = groups;
-    const changed = [...had, ...groups].filter((group) => had.has(group) !== groups.has(group));
-    for (const group of changed) this.onGroup(group, groups.has(group));
-    if (changed.length > 0) this.#knowsScope = false;
+    const changed = [...previousGroups, ...groups].filter((group) => previousGroups.has(group) !== groups.has(group));
+    for (const group of changed) this.onGroupChange(group, groups.has(group));
+    if (changed.length > 0) this.#isScopeSent = false;
   }
 }
 
-const decoder = codec<object, NetworkChanges>('NetworkChanges');
+const decoder = getCodec<object, NetworkChanges>('NetworkChanges');
 
 /** Returns all network records that a node must have, as the node holds them after applying all messages. */
-export function recordsFor(projection: NetworkProjection, nodeId: string): NetworkRecords {
-  const all = decoder.decode(Buffer.concat(new NodeNetworks(projection, nodeId, '').next().fields));
+export function computeNodeRecords(projection: NetworkProjection, nodeId: string): NetworkRecords {
+  const all = decoder.decode(Buffer.concat(new NodeNetworkCursor(projection, nodeId, '').takeDelta().fields));
   return {
-    networks: new Map(all.update_networks.map((each) => [each.id, each])),
-    endpoints: new Map(all.update_endpoints.map((each) => [each.key, each])),
-    services: new Map(all.update_services.map((each) => [each.key, each])),
-    ports: new Map(all.update_ports.map((each) => [each.key, each])),
-    peers: new Map(all.update_peers.map((each) => [each.node_id, each])),
+    networks: new Map(all.update_networks.map((record) => [record.id, record])),
+    endpoints: new Map(all.update_endpoints.map((record) => [record.key, record])),
+    services: new Map(all.update_services.map((record) => [record.key, record])),
+    ports: new Map(all.update_ports.map((record) => [record.key, record])),
+    peers: new Map(all.update_peers.map((record) => [record.node_id, record])),
   };
 }

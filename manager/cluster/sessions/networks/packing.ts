@@ -3,7 +3,7 @@
  * group lie one after the other in memory, so a session is given a few long ranges of bytes that all sessions share.
  */
 import { limits } from '../../../../lib/limits.js';
-import { Packer, type PackedRecord, type Word } from '../../../../proto/packed-records.js';
+import { RecordPacker, type PackedRecord, type DictionaryWord } from '../../../../proto/packed-records.js';
 import type { ProjectedRecord } from './records.js';
 
 /** A page stays in memory while any of its records is in use, and each network has one. */
@@ -15,7 +15,7 @@ interface PageRange {
   end: number;
 }
 interface StoredItem extends PageRange {
-  words: readonly Word[];
+  words: readonly DictionaryWord[];
 }
 
 /** The packed records of one group. */
@@ -44,66 +44,66 @@ export interface PackableRecord {
   packed: StoredItem | undefined;
 }
 
-function packRecord(packer: Packer, { kind, value }: ProjectedRecord): PackedRecord | undefined {
-  if (kind === 'endpoints') return packer.endpoint(value);
-  return kind === 'peers' ? packer.peer(value) : undefined;
+function packRecord(packer: RecordPacker, { kind, value }: ProjectedRecord): PackedRecord | undefined {
+  if (kind === 'endpoints') return packer.packEndpoint(value);
+  return kind === 'peers' ? packer.packPeer(value) : undefined;
 }
 
 /** One numbering of words. */
-interface Edition {
+interface PackingDictionary {
   readonly number: number;
-  readonly packer: Packer;
+  readonly packer: RecordPacker;
 }
 
 /**
  * The dictionary that all sessions of a manager share. Words of removed services and nodes stay until it is full, and
  * is replaced by an empty one.
  */
-export class Packing {
+export class SharedPackingDictionary {
   readonly #wordsMax: number;
-  #edition: Edition = { number: 0, packer: new Packer() };
+  #dictionary: PackingDictionary = { number: 0, packer: new RecordPacker() };
 
   constructor(wordsMax: number = limits.packed_words_max) {
     this.#wordsMax = wordsMax;
   }
 
-  get edition(): Edition {
-    const { number, packer } = this.#edition;
-    if (packer.size >= this.#wordsMax) this.#edition = { number: number + 1, packer: new Packer() };
-    return this.#edition;
+  get dictionary(): PackingDictionary {
+    const { number, packer } = this.#dictionary;
+    if (packer.size >= this.#wordsMax) this.#dictionary = { number: number + 1, packer: new RecordPacker() };
+    return this.#dictionary;
   }
 }
 
 /** Packs the records of one session. */
 export class SessionPacker {
-  readonly #packing: Packing;
-  #edition: number | undefined;
+  readonly #packing: SharedPackingDictionary;
+  #dictionary: number | undefined;
   /** By the number of a word: 1 if the agent has it. */
-  #told = new Uint8Array();
+  #sentWords = new Uint8Array();
   readonly #items: Uint8Array[] = [];
   /** It follows `#items`, and grows while the next record lies right behind it. */
   #range: PageRange | undefined;
 
-  constructor(packing: Packing) {
+  constructor(packing: SharedPackingDictionary) {
     this.#packing = packing;
   }
 
   /** Adds the record, after the words that the agent lacks. Returns false if it cannot be packed. */
   add(version: PackableRecord, pages: PackedPages): boolean {
-    const { number: edition, packer } = this.#packing.edition;
-    if (edition !== this.#edition) {
+    const { number: dictionary, packer } = this.#packing.dictionary;
+    if (dictionary !== this.#dictionary) {
       this.#endRange(); // new words replace those that it uses
-      this.#told.fill(0);
-      this.#edition = edition;
+      this.#sentWords.fill(0);
+      this.#dictionary = dictionary;
     }
-    if (version.edition !== edition) {
+    if (version.edition !== dictionary) {
       const packed = packRecord(packer, version.record);
-      version.edition = edition;
+      version.edition = dictionary;
       version.packed = packed && pages.append(packed);
     }
     if (!version.packed) return false;
     const { words, page, start, end } = version.packed;
-    for (const word of words) if (this.#learns(word.number)) this.#items.push(word.definition);
+    for (const word of words) if (this.#markWordSent(word.number)) this.#items.push(word.definition);
     if (this.#range?.page === page && this.#range.end === start) this.#range.end = end;
     else {
       this.#endRange();
@@ -122,14 +122,14 @@ export class SessionPacker {
     this.#range = undefined;
   }
   /** Returns false if the word was sent before. */
-  #learns(number: number): boolean {
-    const told = this.#told;
-    if (told[number] === 1) return false;
-    if (number >= told.length) {
-      this.#told = new Uint8Array(2 * (number + 1));
-      this.#told.set(told);
+  #markWordSent(number: number): boolean {
+    const sentWords = this.#sentWords;
+    if (sentWords[number] === 1) return false;
+    if (number >= sentWords.length) {
+      this.#sentWords = new Uint8Array(2 * (number + 1));
+      this.#sentWords.set(sentWords);
     }
-    this.#told[number] = 1;
+    this.#sentWords[number] = 1;
     return true;
   }
 }

@@ -2,20 +2,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimClock } from '../../../../lib/clock.js';
 import { SeededRandom } from '../../../../lib/random.js';
-import { factsOf, type NetworkRecords } from '../../../../model/network/facts.js';
+import { computeNetworkFacts, type NetworkRecords } from '../../../../model/network/facts.js';
 import type { NetworkChanges } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { NetworkPosition } from '../../../../proto/gen/swarm/v1/NetworkPosition.js';
-import { codec } from '../../../../proto/messages.js';
+import { getCodec } from '../../../../proto/messages.js';
 import { makeNode, makeService } from '../../../../proto/objects.js';
 import type { Task, TaskState } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
 import { newNode, web } from '../../../testing/dispatcher.js';
 import { apply, emptyRecords, inNetwork, network } from '../../../testing/networks.js';
 import { storeWith } from '../../../testing/store.js';
-import { NodeNetworks, recordsFor } from './node-networks.js';
+import { NodeNetworkCursor, computeNodeRecords } from './node-networks.js';
 import { NetworkProjection } from './projection.js';
 
-const changesCodec = codec<object, NetworkChanges>('NetworkChanges');
+const changesCodec = getCodec<object, NetworkChanges>('NetworkChanges');
 const NODES = ['n1', 'n2', 'n3'];
 
 test('projection: increments lead to the state of the whole store, also from managers that start and forget', async () => {
@@ -27,12 +27,12 @@ test('projection: increments lead to the state of the whole store, also from man
     let projection = new NetworkProjection(store.view);
     const managers = [projection];
     const nodes = NODES.map((id) => ({
-      ...{ id, projection, sent: new NodeNetworks(projection, id, 's'), has: emptyRecords() },
+      ...{ id, projection, sent: new NodeNetworkCursor(projection, id, 's'), has: emptyRecords() },
       position: undefined as NetworkPosition | undefined,
     }));
     store.watch((commit) => {
       for (const manager of managers) {
-        const touched = manager.note(commit);
+        const touched = manager.applyCommit(commit);
         for (const { id, sent } of nodes.filter((node) => node.projection === manager))
           if (touched.nodes.has(id) || [...touched.networks].some((each) => sent.has(each))) sent.markStale();
       }
@@ -41,23 +41,23 @@ test('projection: increments lead to the state of the whole store, also from man
       await store.update((view) => [anyChange(view, random, step)]);
       const fresh = new NetworkProjection(store.view);
       if (random.int(15) === 0) managers.push((projection = fresh));
-      if (random.int(10) === 0) projection.forget(store.view.index - random.int(5));
+      if (random.int(10) === 0) projection.pruneRemovals(store.view.index - random.int(5));
       for (const node of nodes) {
         if (random.int(3) === 0) continue; // it gets the changes later
-        const moves = random.int(5) === 0 || node.sent.isLeftBehind;
+        const moves = random.int(5) === 0 || node.sent.hasFallenBehind;
         if (moves) {
           node.projection = managers[random.int(managers.length)] ?? projection;
-          node.sent = new NodeNetworks(node.projection, node.id, 's');
-          if (node.position) node.sent.offer(node.position);
+          node.sent = new NodeNetworkCursor(node.projection, node.id, 's');
+          if (node.position) node.sent.resumeFrom(node.position);
         }
-        const { fields, position, resumes } = node.sent.next();
+        const { fields, position, resumes } = node.sent.takeDelta();
         if (moves) counts[resumes ? 'resumed' : 'begunAgain']++;
         if (moves && !resumes) node.has = emptyRecords();
         if (moves || fields.length > 0) node.position = position;
         apply(node.has, changesCodec.decode(Buffer.concat(fields)));
-        const whole = recordsFor(fresh, node.id);
+        const whole = computeNodeRecords(fresh, node.id);
         assert.deepEqual(sorted(node.has), sorted(whole), `seed ${seed}, step ${step}, ${node.id}`);
-        counts.facts += factsOf(whole, node.id).length;
+        counts.facts += computeNetworkFacts(whole, node.id).length;
       }
     }
   }

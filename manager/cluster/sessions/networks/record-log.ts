@@ -5,15 +5,15 @@
  * nodes.
  */
 import type { NetworkChangesInput } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
-import { codec } from '../../../../proto/messages.js';
-import { sameMessage } from '../../../../proto/objects.js';
+import { getCodec } from '../../../../proto/messages.js';
+import { isSameMessage } from '../../../../proto/objects.js';
 import { PackedPages, type PackableRecord, type SessionPacker } from './packing.js';
-import { keyOf, PROXY, type ProjectedRecord } from './records.js';
+import { getRecordKey, PROXY, type ProjectedRecord } from './records.js';
 
-export const networkChanges = codec<NetworkChangesInput, object>('NetworkChanges');
+export const networkChangesCodec = getCodec<NetworkChangesInput, object>('NetworkChanges');
 
 /** Encoded fields of NetworkChanges. An agent must apply the removals first: an address or a port may have moved. */
-export interface Fields {
+export interface EncodedChanges {
   removals: Uint8Array[];
   updates: Uint8Array[];
   /** Takes the updates that can be packed. */
@@ -23,12 +23,12 @@ export interface Fields {
 }
 
 /** One version of a record, or its removal. */
-class Entry implements PackableRecord {
+class LogEntry implements PackableRecord {
   readonly record: ProjectedRecord;
   readonly index: number;
   readonly isRemoved: boolean;
   /** The node that the record is about, or "". */
-  readonly home: string;
+  readonly homeNodeId: string;
   /** Whether nodes other than `homeNodeId` need this version. `wasShared`: whether they may have an earlier version. */
   readonly isShared: boolean;
   readonly wasShared: boolean;
@@ -41,50 +41,53 @@ class Entry implements PackableRecord {
   #update: Uint8Array | undefined;
   #removal: Uint8Array | undefined;
 
-  constructor(record: ProjectedRecord, index: number, isRemoved: boolean, before: Entry | undefined) {
+  constructor(record: ProjectedRecord, index: number, isRemoved: boolean, previous: LogEntry | undefined) {
     this.record = record;
     this.index = index;
     this.isRemoved = isRemoved;
-    this.home = record.kind === 'endpoints' || record.kind === 'peers' ? record.value.node_id : '';
+    this.homeNodeId = record.kind === 'endpoints' || record.kind === 'peers' ? record.value.node_id : '';
     this.isShared = !isRemoved && !(record.kind === 'endpoints' && record.isLocal);
-    this.wasShared = before !== undefined && (before.isShared || before.wasShared || before.home !== this.home);
-    this.replaces = record.group === PROXY || before?.hasServed === true;
+    this.wasShared =
+      previous !== undefined && (previous.isShared || previous.wasShared || previous.homeNodeId !== this.homeNodeId);
+    this.replaces = record.group === PROXY || previous?.hasServed === true;
     this.hasServed = this.replaces || record.kind !== 'endpoints' || record.value.serving || record.own.serving;
   }
 
   /** Adds what the node needs of this entry. `hasEarlier`: the node may have an earlier version. */
-  addTo(fields: Fields, nodeId: string, hasEarlier: boolean, pages: PackedPages): void {
+  addTo(fields: EncodedChanges, nodeId: string, hasEarlier: boolean, pages: PackedPages): void {
     const { record } = this;
     const { removals, updates, packer } = fields;
     fields.replaces ||= hasEarlier && this.replaces;
-    if (this.home !== nodeId) {
+    if (this.homeNodeId !== nodeId) {
       if (!this.isShared) {
         if (hasEarlier && this.wasShared) removals.push(this.removal);
-      } else if (!packer?.add(this, pages)) updates.push((this.#update ??= updateOf(record, record.value)));
+      } else if (!packer?.add(this, pages)) updates.push((this.#update ??= encodeUpdate(record, record.value)));
     } else if (record.kind === 'endpoints') {
-      if (!this.isRemoved) updates.push(updateOf(record, record.own));
+      if (!this.isRemoved) updates.push(encodeUpdate(record, record.own));
       else if (hasEarlier) removals.push(this.removal);
     }
   }
   get removal(): Uint8Array {
-    return (this.#removal ??= networkChanges.encode({ [`remove_${this.record.kind}`]: [keyOf(this.record)] }));
+    return (this.#removal ??= networkChangesCodec.encode({
+      [`remove_${this.record.kind}`]: [getRecordKey(this.record)],
+    }));
   }
 }
 
-const updateOf = ({ kind }: ProjectedRecord, value: object): Uint8Array =>
-  networkChanges.encode({ [`update_${kind}`]: [value] });
+const encodeUpdate = ({ kind }: ProjectedRecord, value: object): Uint8Array =>
+  networkChangesCodec.encode({ [`update_${kind}`]: [value] });
 
 export class RecordLog {
   /** Sorted by index. Some are no longer the latest of their record. */
-  #entries: Entry[] = [];
-  readonly #latest = new Map<string, Entry>();
+  #entries: LogEntry[] = [];
+  readonly #latest = new Map<string, LogEntry>();
   readonly #pages = new PackedPages();
-  #horizon: number;
+  #knownSince: number;
   #changedAt: number;
 
   /** `since`: the store index up to which changes are unknown. */
   constructor(since: number) {
-    this.#horizon = since;
+    this.#knownSince = since;
     this.#changedAt = since;
   }
 
@@ -96,8 +99,8 @@ export class RecordLog {
     return this.#latest.size === 0;
   }
   /** Whether all changes after `index` are known. */
-  reaches(index: number): boolean {
-    return index >= this.#horizon;
+  hasChangesSince(index: number): boolean {
+    return index >= this.#knownSince;
   }
   get(id: string): ProjectedRecord | undefined {
     const entry = this.#latest.get(id);
@@ -109,19 +112,19 @@ export class RecordLog {
 
   /** Returns false if an equal record is there already. */
   put(id: string, record: ProjectedRecord, index: number): boolean {
-    if (sameMessage(this.get(id), record)) return false;
-    this.#append(id, new Entry(record, index, false, this.#latest.get(id)));
+    if (isSameMessage(this.get(id), record)) return false;
+    this.#append(id, new LogEntry(record, index, false, this.#latest.get(id)));
     return true;
   }
   remove(id: string, index: number): void {
-    const before = this.#latest.get(id);
-    if (before) this.#append(id, new Entry(before.record, index, true, before));
+    const previous = this.#latest.get(id);
+    if (previous) this.#append(id, new LogEntry(previous.record, index, true, previous));
   }
   /** Forgets the removals up to `index`. */
-  forget(index: number): void {
+  pruneRemovals(index: number): void {
     for (const [id, entry] of this.#latest) {
       if (!entry.isRemoved || entry.index > index) continue;
-      this.#horizon = Math.max(this.#horizon, entry.index);
+      this.#knownSince = Math.max(this.#knownSince, entry.index);
       this.#latest.delete(id);
       entry.isLatest = false;
     }
@@ -131,22 +134,22 @@ export class RecordLog {
   /**
    * Adds the changes for a node that has the records as they were at `index`. With `index` undefined, adds all records.
    */
-  addChanges(fields: Fields, nodeId: string, index: number | undefined): void {
+  addChanges(fields: EncodedChanges, nodeId: string, index: number | undefined): void {
     const first = index === undefined ? 0 : this.#entries.findLastIndex((entry) => entry.index <= index) + 1;
-    for (let at = first; at < this.#entries.length; at++) {
-      const entry = this.#entries[at];
+    for (let position = first; position < this.#entries.length; position++) {
+      const entry = this.#entries[position];
       if (entry?.isLatest) entry.addTo(fields, nodeId, index !== undefined, this.#pages);
     }
   }
   /** Adds the removals of everything that a node may have had at `index`. */
-  addRemovals({ removals }: Fields, index: number): void {
+  addRemovals({ removals }: EncodedChanges, index: number): void {
     for (const entry of this.#latest.values())
       if (!entry.isRemoved || entry.index > index) removals.push(entry.removal);
   }
 
-  #append(id: string, entry: Entry): void {
-    const before = this.#latest.get(id);
-    if (before) before.isLatest = false;
+  #append(id: string, entry: LogEntry): void {
+    const previous = this.#latest.get(id);
+    if (previous) previous.isLatest = false;
     this.#latest.set(id, entry);
     this.#entries.push(entry);
     this.#changedAt = entry.index;

@@ -4,15 +4,15 @@
  */
 import { limits } from '../../../../lib/limits.js';
 import { readStackLabel } from '../../../../model/labels.js';
-import { encryptionOf, encryptionStateOf, isBehindNat } from '../../../../model/network/encryption.js';
-import { bridgeMacOf, macOf } from '../../../../model/network/facts.js';
-import { isUsable } from '../../../../model/network/needs.js';
-import { isLoopback, isOfHost } from '../../../../model/network/reach.js';
-import { containerName } from '../../../../model/task/name.js';
-import { isReadyForPeers, runsForPeers } from '../../../../model/task/readiness.js';
+import { getClusterEncryptionMode, getEncryptionState, isBehindNat } from '../../../../model/network/encryption.js';
+import { computeBridgeMac, computeContainerMac } from '../../../../model/network/facts.js';
+import { isNetworkUsable } from '../../../../model/network/needs.js';
+import { isLoopback, isValidHostAddress } from '../../../../model/network/reach.js';
+import { formatContainerName } from '../../../../model/task/name.js';
+import { isReadyForPeers, isRunningForPeers } from '../../../../model/task/readiness.js';
 import { isTerminal } from '../../../../model/task/state.js';
 import { isPromoting, isRelocating } from '../../../../model/volume/activity.js';
-import { volumesUsedBy } from '../../../../model/volume/binding.js';
+import { listVolumesUsedByTask } from '../../../../model/volume/binding.js';
 import type { LostTarget } from '../../../../proto/gen/swarm/v1/LostTarget.js';
 import type { NetworkEndpoint } from '../../../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeer } from '../../../../proto/gen/swarm/v1/NetworkPeer.js';
@@ -24,15 +24,15 @@ import type { RouteTarget } from '../../../../proto/gen/swarm/v1/RouteTarget.js'
 import type { RoutedService } from '../../../../proto/gen/swarm/v1/RoutedService.js';
 import type { ServedCertificate } from '../../../../proto/gen/swarm/v1/ServedCertificate.js';
 import type { Network, Node, NodeDescription, Service, Task } from '../../../../proto/types.js';
-import { attachedOf } from '../../../rules/networks/attached.js';
-import { dataPathPortOf } from '../../../rules/networks/reserved-ports.js';
-import { getsNoTraffic } from '../../../rules/tasks/canary-traffic.js';
-import { isLost } from '../../../rules/tasks/task.js';
-import { whyOffVolume } from '../../../rules/volumes/slot-volumes.js';
+import { listValidAttachedContainers } from '../../../rules/networks/attached-containers.js';
+import { getDataPathPort } from '../../../rules/networks/reserved-ports.js';
+import { isExcludedFromTraffic } from '../../../rules/tasks/canary-traffic.js';
+import { isOnLostNode } from '../../../rules/tasks/task.js';
+import { findVolumeStopReason } from '../../../rules/volumes/slot-volumes.js';
 import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
-import { expandSlotHostname, lastingNames } from './lasting-names.js';
+import { expandSlotHostname, listStableNames } from './stable-names.js';
 import { awaitsReplacement, isReplaced } from './replaced.js';
 
 /**
@@ -40,12 +40,12 @@ import { awaitsReplacement, isReplaced } from './replaced.js';
  * PEERS: the records of nodes go to every node that is in any network. PROXY: the records of routes go to the nodes
  * that run a proxy.
  */
-export type Group = string;
-export const PEERS: Group = 'peers';
-export const PROXY: Group = 'proxy';
+export type RecordGroup = string;
+export const PEERS: RecordGroup = 'peers';
+export const PROXY: RecordGroup = 'proxy';
 
 /** `own`: the value for the endpoint's own node. `isLocal`: other nodes do not need the endpoint yet. */
-export type ProjectedRecord = { group: Group } & (
+export type ProjectedRecord = { group: RecordGroup } & (
   | { kind: 'endpoints'; value: NetworkEndpoint; own: NetworkEndpoint; isLocal: boolean }
   | { kind: 'services'; value: NetworkService }
   | { kind: 'ports'; value: PublishedPort }
@@ -56,39 +56,40 @@ export type ProjectedRecord = { group: Group } & (
   | { kind: 'lost'; value: LostTarget }
   | { kind: 'certificates'; value: ServedCertificate }
 );
-export type RecordKind = ProjectedRecord['kind'];
+export type ProjectedRecordKind = ProjectedRecord['kind'];
 
-export const keyOf = ({ kind, value }: ProjectedRecord): string => (kind === 'peers' ? value.node_id : value.key);
+export const getRecordKey = ({ kind, value }: ProjectedRecord): string =>
+  kind === 'peers' ? value.node_id : value.key;
 
 /** Returns the task's endpoints. They exist from the time its node must know the task until the task is terminal. */
-export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
+export function buildEndpointRecords(task: Task, view: StoreView): ProjectedRecord[] {
   if (!isAssigned(task) || isTerminal(task.status.state)) return [];
   const serving = isServing(task, view);
   const replaced = isReplaced(task, view);
-  const servesHere = isWilling(task) && !getsNoTraffic(task, view);
+  const servesLocally = isReadyAndDesired(task) && !isExcludedFromTraffic(task, view);
   const node = view.nodes.get(task.node_id);
   return task.networks.map(({ network_id, addresses }) => {
-    const plain = addresses.map(withoutPrefix);
+    const bareAddresses = addresses.map(stripPrefixLength);
     // The ingress network has no DNS names, since only published ports and routes lead into it. Every node gets its
     // records.
-    const isOfMesh = view.networks.get(network_id)?.spec.ingress === true;
+    const isIngress = view.networks.get(network_id)?.spec.ingress === true;
     const value: NetworkEndpoint = {
       key: `${task.id}/${network_id}`,
       network_id,
       task_id: task.id,
       service_id: task.service_id,
       node_id: task.node_id,
-      name: containerName(task),
-      addresses: plain,
-      mac: macOf(plain[0] ?? ''),
+      name: formatContainerName(task),
+      addresses: bareAddresses,
+      mac: computeContainerMac(bareAddresses[0] ?? ''),
       aliases: [],
       serving,
       replaced,
       stack: readStackLabel(task.service_labels),
-      lasting_names: isOfMesh || task.run ? [] : lastingNames(task, network_id, node),
+      lasting_names: isIngress || task.run ? [] : listStableNames(task, network_id, node),
     };
-    const own = serving === servesHere && !replaced ? value : { ...value, serving: servesHere, replaced: false };
-    const isLocal = isOfMesh && !runsForPeers(task);
+    const own = serving === servesLocally && !replaced ? value : { ...value, serving: servesLocally, replaced: false };
+    const isLocal = isIngress && !isRunningForPeers(task);
     return { group: network_id, kind: 'endpoints', value, own, isLocal };
   });
 }
@@ -97,8 +98,8 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
  * Whether the task can get new connections, by its last known status: it runs, is healthy, and ready, and its desired
  * state is `running`.
  */
-export const isWilling = (task: Task): boolean => isAble(task) && task.desired_state === 'running';
-const isAble = ({ status, run }: Task): boolean => !run && isReadyForPeers({ status }) && !status.withdrawn;
+export const isReadyAndDesired = (task: Task): boolean => canServe(task) && task.desired_state === 'running';
+const canServe = ({ status, run }: Task): boolean => !run && isReadyForPeers({ status }) && !status.withdrawn;
 
 /**
  * Whether all nodes send new connections to the task. As a rule, its node must be up, and must have reported the task
@@ -110,10 +111,10 @@ const isAble = ({ status, run }: Task): boolean => !run && isReadyForPeers({ sta
  */
 export function isServing(task: Task, view: StoreView): boolean {
   const node = view.nodes.get(task.node_id);
-  if (!node || !isAble(task) || getsNoTraffic(task, view)) return false;
+  if (!node || !canServe(task) || isExcludedFromTraffic(task, view)) return false;
   const { state, host_reachable } = node.status;
-  if (state !== 'down') return isWilling(task) && (host_reachable || !task.status.unheard);
-  const isNeeded = isWilling(task) || awaitsReplacement(task, view);
+  if (state !== 'down') return isReadyAndDesired(task) && (host_reachable || !task.status.unheard);
+  const isNeeded = isReadyAndDesired(task) || awaitsReplacement(task, view);
   return host_reachable && isNeeded && hasTrueCopies(task, view) && !isServedElsewhere(task, view);
 }
 
@@ -123,36 +124,39 @@ export function isServing(task: Task, view: StoreView): boolean {
  */
 function hasTrueCopies(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
-  if (!service || whyOffVolume(task, service, view)) return false;
-  return !volumesUsedBy(task, view).some((volume) => isRelocating(volume) || isPromoting(volume));
+  if (!service || findVolumeStopReason(task, service, view)) return false;
+  return !listVolumesUsedByTask(task, view).some((volume) => isRelocating(volume) || isPromoting(volume));
 }
 
 function isServedElsewhere({ service_id }: Task, view: StoreView): boolean {
-  for (const other of view.tasks.byService(service_id)) if (!isLost(other, view) && isServing(other, view)) return true;
+  for (const other of view.tasks.byService(service_id))
+    if (!isOnLostNode(other, view) && isServing(other, view)) return true;
   return false;
 }
 
 /** Returns the service's names and virtual addresses, and the ports that it publishes through the routing mesh. */
-export function serviceRecords(service: Service, view: StoreView): ProjectedRecord[] {
+export function buildServiceRecords(service: Service, view: StoreView): ProjectedRecord[] {
   const { spec, endpoint } = service;
-  const ingress = ingressOf(view);
-  const virtual = new Map(endpoint?.virtual_ips.map(({ network_id, addr }) => [network_id, withoutPrefix(addr)]));
+  const ingress = findIngressNetwork(view);
+  const virtualIps = new Map(
+    endpoint?.virtual_ips.map(({ network_id, addr }) => [network_id, stripPrefixLength(addr)]),
+  );
   const configs = new Map(spec.task_template.networks.map((config) => [config.target, config]));
-  const olderTasks = [...view.tasks.byService(service.id)].filter((task) => keepsAliases(task, service));
+  const olderTasks = [...view.tasks.byService(service.id)].filter((task) => hasOlderAliases(task, service));
   const records: ProjectedRecord[] = [];
   // Tasks of an earlier version may still be in a network that the service has left. The service then still has its
   // virtual address there.
-  for (const network_id of new Set([...configs.keys(), ...virtual.keys()])) {
+  for (const network_id of new Set([...configs.keys(), ...virtualIps.keys()])) {
     // There is no service discovery in the ingress network.
     if (view.networks.get(network_id)?.spec.ingress !== false) continue;
-    const aliases = namesIn(network_id, configs.get(network_id)?.aliases ?? [], olderTasks);
+    const aliases = listAliases(network_id, configs.get(network_id)?.aliases ?? [], olderTasks);
     const value: NetworkService = {
       key: `${service.id}/${network_id}`,
       network_id,
       service_id: service.id,
       name: spec.name,
       aliases,
-      virtual_ip: virtual.get(network_id) ?? '',
+      virtual_ip: virtualIps.get(network_id) ?? '',
       sticky: spec.sticky,
       checked_by_name: isCheckedByName(spec.task_template, [spec.name, ...aliases], view.secrets),
       stack: readStackLabel(spec.labels),
@@ -176,12 +180,12 @@ export function serviceRecords(service: Service, view: StoreView): ProjectedReco
  * Whether the task is active, and was created from another spec than its service has now, with network aliases. These
  * aliases last as long as the task.
  */
-export function keepsAliases(task: Task, { spec }: Service): boolean {
+export function hasOlderAliases(task: Task, { spec }: Service): boolean {
   if (task.spec === spec.task_template || !isAssigned(task) || isTerminal(task.status.state)) return false;
   return task.spec.networks.some(({ aliases }) => aliases.length > 0);
 }
 
-function namesIn(networkId: string, aliases: readonly string[], olderTasks: readonly Task[]): string[] {
+function listAliases(networkId: string, aliases: readonly string[], olderTasks: readonly Task[]): string[] {
   const networks = olderTasks.flatMap(({ spec }) => spec.networks).filter(({ target }) => target === networkId);
   const older = networks.flatMap((network) => network.aliases).sort();
   return [...new Set([...aliases, ...older])].slice(0, limits.network_aliases_max);
@@ -191,19 +195,19 @@ function namesIn(networkId: string, aliases: readonly string[], olderTasks: read
  * Returns the node's peer record, and the endpoints of its containers that were started by hand. `encrypts`: some
  * network is encrypted. Otherwise the key is left out, so that a new key is not sent to all nodes needlessly.
  */
-export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): ProjectedRecord[] {
-  const addr = dataPathOf(node);
-  if (!isOfHost(addr)) return [];
-  const [ingress_address = '', ingress_address6 = ''] = meshAddressesOf(node, view).map(withoutPrefix);
-  const ingress_mac = ingress_address === '' ? '' : bridgeMacOf(ingress_address);
+export function buildNodeRecords(node: Node, view: StoreView, encrypts: boolean): ProjectedRecord[] {
+  const addr = getDataPathAddr(node);
+  if (!isValidHostAddress(addr)) return [];
+  const [ingress_address = '', ingress_address6 = ''] = listIngressAddresses(node, view).map(stripPrefixLength);
+  const ingress_mac = ingress_address === '' ? '' : computeBridgeMac(ingress_address);
   const wireguard_key = encrypts ? (node.description?.wireguard_key ?? '') : '';
   const addresses = { addr, ingress_address, ingress_address6, ingress_mac };
-  const encryption = encryptionOf(view.cluster()) === 'off' ? 'unable' : encryptionStateOf(node);
-  const other_addrs = wireguard_key === '' ? [] : otherAddressesOf(node);
+  const encryption = getClusterEncryptionMode(view.cluster()) === 'off' ? 'unable' : getEncryptionState(node);
+  const other_addrs = wireguard_key === '' ? [] : listAlternateAddresses(node);
   const mtu = node.description?.data_path_mtu ?? 0;
   const peer: NetworkPeer = { node_id: node.id, ...addresses, wireguard_key, encryption, other_addrs, mtu };
   const records: ProjectedRecord[] = [{ group: PEERS, kind: 'peers', value: peer }];
-  for (const { network_id, container_id, name, addresses, mac, aliases } of attachedOf(node, view)) {
+  for (const { network_id, container_id, name, addresses, mac, aliases } of listValidAttachedContainers(node, view)) {
     const value: NetworkEndpoint = {
       // Unique, whatever the node calls its container.
       key: `${node.id}.${container_id}/${network_id}`,
@@ -226,19 +230,20 @@ export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): Pro
 }
 
 /** Returns where else peers may reach the node: the address that managers see, and those of its interfaces. */
-function otherAddressesOf(node: Node): string[] {
+function listAlternateAddresses(node: Node): string[] {
   const all = new Set([node.status.addr, ...(node.description?.encryption?.addresses ?? [])]);
-  all.delete(dataPathOf(node));
-  return [...all].filter((addr) => isOfHost(addr) && !isLoopback(addr)).slice(0, limits.tunnel_addresses_max);
+  all.delete(getDataPathAddr(node));
+  return [...all].filter((addr) => isValidHostAddress(addr) && !isLoopback(addr)).slice(0, limits.tunnel_addresses_max);
 }
 
 /** Returns undefined while the allocator has not given the network what it needs. */
-export function networkRecord(network: Network, nodeId: string, view: StoreView): NodeNetwork | undefined {
+export function buildNetworkRecord(network: Network, nodeId: string, view: StoreView): NodeNetwork | undefined {
   const { spec, state } = network;
-  if (!state || !isUsable(network)) return undefined;
+  if (!state || !isNetworkUsable(network)) return undefined;
   const node = view.nodes.get(nodeId);
   const attachment = node?.attachments.find(({ network_id }) => network_id === network.id);
-  const [own = '', own6 = ''] = node && spec.ingress ? meshAddressesOf(node, view) : (attachment?.addresses ?? []);
+  const [address = '', address6 = ''] =
+    node && spec.ingress ? listIngressAddresses(node, view) : (attachment?.addresses ?? []);
   return {
     id: network.id,
     name: spec.name,
@@ -250,10 +255,10 @@ export function networkRecord(network: Network, nodeId: string, view: StoreView)
     extension: spec.extension,
     options: spec.driver_config?.options ?? {},
     labels: spec.labels,
-    range: spec.ingress ? '' : own,
-    node_address: spec.ingress ? own : '',
-    node_address6: spec.ingress ? own6 : '',
-    data_path_port: dataPathPortOf(view),
+    range: spec.ingress ? '' : address,
+    node_address: spec.ingress ? address : '',
+    node_address6: spec.ingress ? address6 : '',
+    data_path_port: getDataPathPort(view),
     encryption: view.cluster()?.spec.network_encryption ?? 'unset',
     behind_nat: node !== undefined && isBehindNat(node),
   };
@@ -263,26 +268,26 @@ export function networkRecord(network: Network, nodeId: string, view: StoreView)
  * Returns the node's addresses in the ingress network, or in one of its extensions. They are valid in all of these
  * networks.
  */
-const meshAddressesOf = ({ attachments }: Node, view: StoreView): string[] =>
+const listIngressAddresses = ({ attachments }: Node, view: StoreView): string[] =>
   attachments.flatMap(({ network_id, addresses }) => (view.networks.get(network_id)?.spec.ingress ? addresses : []));
 
 /**
  * Returns the networks in which the node takes part without a task: attachable ones in which it has an address range,
  * and extensions of the ingress network.
  */
-export const rangesOf = (node: Node, view: StoreView): string[] =>
+export const listAttachedNetworkIds = (node: Node, view: StoreView): string[] =>
   node.attachments.flatMap(({ network_id }) => {
     const spec = view.networks.get(network_id)?.spec;
     return spec && (!spec.ingress || spec.extension) ? [network_id] : [];
   });
 
-export function ingressOf(view: StoreView): Network | undefined {
+export function findIngressNetwork(view: StoreView): Network | undefined {
   for (const network of view.networks.values()) if (network.spec.ingress && !network.spec.extension) return network;
   return undefined;
 }
 
 /** Returns the address at which other nodes reach the node's end of overlay networks. */
-export const dataPathOf = ({
+export const getDataPathAddr = ({
   description,
   status,
 }: {
@@ -291,4 +296,4 @@ export const dataPathOf = ({
 }) => description?.data_path_addr || status.addr;
 
 /** Returns an address such as "10.0.1.5/24" without its prefix length. */
-export const withoutPrefix = (address: string): string => address.replace(/\/\d+$/, '');
+export const stripPrefixLength = (address: string): string => address.replace(/\/\d+$/, '');

@@ -9,7 +9,7 @@ import type { Node, Task } from '../../../../proto/types.js';
 import { newNode, web } from '../../../testing/dispatcher.js';
 import { inNetwork, network } from '../../../testing/networks.js';
 import { storeWith } from '../../../testing/store.js';
-import { recordsFor } from './node-networks.js';
+import { computeNodeRecords } from './node-networks.js';
 import { NetworkProjection } from './projection.js';
 
 /** The task `old` runs on n1, and its peer on n2. */
@@ -20,7 +20,7 @@ async function setUp() {
     inNetwork('peer', 'n2', 'starting', ['10.0.7.3'], 'web', [], 2),
   ]);
   const projection = new NetworkProjection(store.view);
-  store.watch((commit) => void projection.note(commit));
+  store.watch((commit) => void projection.applyCommit(commit));
   const setTask = (id: string, change: (task: Task) => Partial<Task>) =>
     store.update(({ tasks }) => {
       const task = must(tasks.get(id), id);
@@ -34,8 +34,8 @@ async function setUp() {
       ];
     });
   for (const id of ['n1', 'n2', 'n3']) await setNode(id, 'ready');
-  const isReplaced = (seenBy = 'n2') => recordsFor(projection, seenBy).endpoints.get('old/7')?.replaced;
-  const isServing = () => recordsFor(projection, 'n2').endpoints.get('old/7')?.serving;
+  const isReplaced = (seenBy = 'n2') => computeNodeRecords(projection, seenBy).endpoints.get('old/7')?.replaced;
+  const isServing = () => computeNodeRecords(projection, 'n2').endpoints.get('old/7')?.serving;
   return { store, setTask, setNode, isReplaced, isServing };
 }
 

@@ -2,13 +2,14 @@
  * Decides which tasks lose their connections before they are terminal, because their node is down and they have been
  * replaced (`NetworkEndpoint.replaced`). Pure.
  */
-import { isWanted } from '../../../../model/task/state.js';
+import { isDesiredToRun } from '../../../../model/task/state.js';
 import type { Task } from '../../../../proto/types.js';
-import { hasEnded, isAlive, isLost, tasksOfSlot } from '../../../rules/tasks/task.js';
+import { hasTerminated, mayHaveContainer, isOnLostNode, listSlotTasks } from '../../../rules/tasks/task.js';
 import type { StoreView } from '../../../store/types.js';
 
 /** Whether the task must stop, but its node is down and cannot get the order. */
-const isAbandoned = (task: Task, view: StoreView): boolean => !isWanted(task) && !hasEnded(task) && isLost(task, view);
+const isAbandoned = (task: Task, view: StoreView): boolean =>
+  !isDesiredToRun(task) && !hasTerminated(task) && isOnLostNode(task, view);
 
 /**
  * Whether an abandoned task has been replaced: its successor in the slot has a node, or it gets no successor. Until
@@ -17,8 +18,8 @@ const isAbandoned = (task: Task, view: StoreView): boolean => !isWanted(task) &&
  */
 export function isReplaced(task: Task, view: StoreView): boolean {
   if (!isAbandoned(task, view)) return false;
-  const successors = tasksOfSlot(view, task).filter(isWanted);
-  return successors.length === 0 || successors.some((successor) => isAlive(successor, view));
+  const successors = listSlotTasks(view, task).filter(isDesiredToRun);
+  return successors.length === 0 || successors.some((successor) => mayHaveContainer(successor, view));
 }
 
 /** Whether the task is abandoned, and no other node can take its successor yet. */
@@ -26,7 +27,7 @@ export const awaitsReplacement = (task: Task, view: StoreView): boolean =>
   isAbandoned(task, view) && !isReplaced(task, view);
 
 /** Returns the tasks for which a change of this task, or of its node, may change `isReplaced`. */
-export function abandonedBeside(task: Task, view: StoreView): Task[] {
-  if (task.slot === 0 && !isLost(task, view)) return []; // avoids reading all tasks of the node
-  return tasksOfSlot(view, task).filter((other) => isAbandoned(other, view));
+export function listAbandonedInSlot(task: Task, view: StoreView): Task[] {
+  if (task.slot === 0 && !isOnLostNode(task, view)) return []; // avoids reading all tasks of the node
+  return listSlotTasks(view, task).filter((other) => isAbandoned(other, view));
 }

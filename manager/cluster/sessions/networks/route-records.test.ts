@@ -8,18 +8,18 @@ import { PROXY_LABEL } from '../../../../model/route/settings.js';
 import type { NetworkChanges } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { RouteInput } from '../../../../proto/gen/swarm/v1/Route.js';
 import type { SiteCertificateInput } from '../../../../proto/gen/swarm/v1/SiteCertificate.js';
-import { codec } from '../../../../proto/messages.js';
+import { getCodec } from '../../../../proto/messages.js';
 import { makeSecret } from '../../../../proto/objects.js';
 import type { SiteCertificate } from '../../../../proto/types.js';
 import { createRoot } from '../../../access/ca/issue.js';
 import { canaryWorld, imageOf, pass, promote, rest } from '../../../testing/canary.js';
 import type { World } from '../../../testing/orchestrator.js';
-import { NodeNetworks } from './node-networks.js';
+import { NodeNetworkCursor } from './node-networks.js';
 import { NetworkProjection } from './projection.js';
 
 const HOST = 'shop.example.com';
 const KINDS = ['proxies', 'routes', 'targets', 'certificates', 'lost'] as const;
-const changesCodec = codec<object, NetworkChanges>('NetworkChanges');
+const changesCodec = getCodec<object, NetworkChanges>('NetworkChanges');
 
 type Records = { [K in (typeof KINDS)[number]]: Map<string, NetworkChanges[`update_${K}`][number]> };
 const nothing = (): Records => ({
@@ -30,8 +30,8 @@ const nothing = (): Records => ({
   lost: new Map(),
 });
 
-function receive(has: Records, sent: NodeNetworks): Records {
-  const changes = changesCodec.decode(Buffer.concat(sent.next().fields));
+function receive(has: Records, sent: NodeNetworkCursor): Records {
+  const changes = changesCodec.decode(Buffer.concat(sent.takeDelta().fields));
   for (const kind of KINDS) {
     const records: Map<string, object> = has[kind];
     for (const key of changes[`remove_${kind}`]) records.delete(key);
@@ -43,11 +43,11 @@ function receive(has: Records, sent: NodeNetworks): Records {
 /** Returns what the node has after all increments, which must be what a new manager would send it. */
 function follow(w: World, nodeId: string): () => Records {
   const projection = new NetworkProjection(w.store.view);
-  const sent = new NodeNetworks(projection, nodeId, '');
+  const sent = new NodeNetworkCursor(projection, nodeId, '');
   const has = receive(nothing(), sent);
-  w.store.watch((commit) => void (projection.note(commit).nodes.has(nodeId) && sent.markStale()));
+  w.store.watch((commit) => void (projection.applyCommit(commit).nodes.has(nodeId) && sent.markStale()));
   return () => {
-    const whole = receive(nothing(), new NodeNetworks(new NetworkProjection(w.store.view), nodeId, ''));
+    const whole = receive(nothing(), new NodeNetworkCursor(new NetworkProjection(w.store.view), nodeId, ''));
     assert.deepEqual(receive(has, sent), whole);
     return has;
   };
@@ -76,7 +76,7 @@ async function world(traffic?: number) {
 
 async function issue(w: World): Promise<void> {
   const input = { id: 'c', version: {}, host: HOST, issued: { chain: 'chain\n', key: 'key\n' } };
-  const object = codec<SiteCertificateInput, SiteCertificate>('SiteCertificate').canonical(input);
+  const object = getCodec<SiteCertificateInput, SiteCertificate>('SiteCertificate').canonical(input);
   await w.write({ action: 'create', kind: 'certificate', object });
 }
 

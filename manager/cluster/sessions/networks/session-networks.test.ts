@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { must } from '../../../../lib/assert.js';
 import { limits } from '../../../../lib/limits.js';
 import { NETWORK_FACT_SENTENCES } from '../../../../model/network/fact-text.js';
-import { facts, factsOf } from '../../../../model/network/facts.js';
+import { formatFact, computeNetworkFacts } from '../../../../model/network/facts.js';
 import { toLegacyFactLine } from '../../../../model/network/legacy-fact-lines.js';
 import type { NetworkFact } from '../../../../proto/gen/swarm/v1/NetworkFact.js';
 import { makeCluster, makeNode, makeService, makeTask } from '../../../../proto/objects.js';
@@ -119,7 +119,7 @@ test('networks: a node that does not confirm, or leaves, does not delay a stop f
   await change(store, 'b', { desired_state: 'shutdown' });
   one.acknowledge();
   assert.ok(!one.agent.assignments.some((each) => each.endsWith('+b:shutdown')));
-  two.agent.session.closed();
+  two.agent.session.onClose();
   await clock.advance(limits.endpoint_settle_ms);
   assert.ok(
     one.agent.assignments.some((each) => each.endsWith('+b:shutdown')),
@@ -156,7 +156,7 @@ test('networks: a node that was away may still connect its clients to a task, so
     inNetwork('a', 'n1', 'running', ['10.0.7.2']),
     inNetwork('b', 'n2', 'running', ['10.0.7.3']),
   ]);
-  first.agent.session.closed();
+  first.agent.session.onClose();
   for (let passed = 0; passed < 16_000; passed += 500) {
     two.agent.session.receive({ heartbeat: {} });
     await clock.advance(500);
@@ -267,7 +267,7 @@ test('networks: a node whose version has no lasting names is correct without the
   const { dispatcher, store, clock, join } = await cluster(network('7', 7));
   const told = new Told(await join('n1'));
   await store.update(() => [inNetwork('a', 'n1', 'running', ['10.0.7.2'])]);
-  const present = factsOf(told.take().records, 'n1').map(toLegacyFactLine).sort();
+  const present = computeNetworkFacts(told.take().records, 'n1').map(toLegacyFactLine).sort();
   const earlier = present.filter((fact) => !fact.startsWith('name 1.tasks.web '));
   assert.equal(earlier.length, present.length - 1);
   const verified = async (facts: string[], notes: string[] = []) => {
@@ -299,7 +299,7 @@ test('networks: rewording a sentence changes the output of a check, but not its 
   const { dispatcher, store, clock, join } = await cluster(network('7', 7));
   const told = new Told(await join('n1'));
   await store.update(() => [inNetwork('a', 'n1', 'running', ['10.0.7.2'])]);
-  const applied = factsOf(told.take().records, 'n1');
+  const applied = computeNetworkFacts(told.take().records, 'n1');
   const lines = applied.map(toLegacyFactLine);
   const verify = async (coded_facts: NetworkFact[], legacyLines: string[] = []) => {
     const result = dispatcher.checks.verifyAll();
@@ -318,7 +318,7 @@ test('networks: rewording a sentence changes the output of a check, but not its 
   assert.deepEqual(await verify([], lines), [[], []], 'an older node');
   const others = applied.filter(({ code }) => code !== 'network');
   const missing = [`overlay ${applied.find(({ code }) => code === 'network')?.values[1] ?? ''}`];
-  assert.deepEqual(await verify([...others, facts.network('x', 1, 4789, [])]), [missing, ['overlay 1']]);
+  assert.deepEqual(await verify([...others, formatFact.network('x', 1, 4789, [])]), [missing, ['overlay 1']]);
   assert.deepEqual(await verify([], [...others.map(toLegacyFactLine), 'a line']), [missing, ['a line']]);
   await dispatcher.stop();
 });

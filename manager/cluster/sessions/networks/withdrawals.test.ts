@@ -60,7 +60,7 @@ test('a node’s withdrawal is confirmed when all nodes in its networks have it 
 test('a node’s withdrawal does not wait for a node whose session has ended', async () => {
   const { dispatcher, clock, one, two, isConfirmed } = await withdrawing();
   acknowledge(one);
-  two.session.closed();
+  two.session.onClose();
   await clock.advance(limits.endpoint_settle_ms);
   assert.ok(isConfirmed());
   await dispatcher.stop();

@@ -14,25 +14,25 @@ import type { Cancel, Clock, Millis, Nanos } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';
 import { limits } from '../../../../lib/limits.js';
 import type { Log } from '../../../../lib/log.js';
-import { drainIn } from '../../../../model/route/drain.js';
+import { decodeDrainTimeout } from '../../../../model/route/drain.js';
 import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQuestion.js';
 import type { StoreView } from '../../../store/types.js';
-import { computeMinPeriod, SEARCH_PERIODS } from '../timing.js';
+import { computeMinPeriod, MANAGER_LOSS_PERIODS } from '../timing.js';
 
 /**
  * The cap on a routed task's extra wait after the answer. The task still needs some, since it may have clients that do
  * not come through the proxy.
  */
-const ROUTED_SLOWNESS: Millis = 2_000;
+const ROUTED_SETTLE_MAX: Millis = 2_000;
 
-export interface WithdrawalsOptions {
+export interface WithdrawalTrackerOptions {
   clock: Clock;
   log: Log;
   /** Sends the question to the leader, if there is one. */
-  ask: (question: InForceQuestion) => void;
+  sendQuestion: (question: InForceQuestion) => void;
 }
 
-export interface Withdrawal {
+export interface EndpointWithdrawal {
   id: string;
   /** The networks whose nodes must confirm. */
   networkIds: string[];
@@ -42,14 +42,14 @@ export interface Withdrawal {
   drain: Nanos;
   /** The shortest time to wait. `timeout` is the longest. */
   linger: Millis;
-  patience: Millis;
+  timeout: Millis;
   /** Called when the stop may begin. */
-  onOut: () => void;
+  onWithdrawn: () => void;
 }
 
-interface Waiting extends Withdrawal {
+interface PendingWithdrawal extends EndpointWithdrawal {
   since: Millis;
-  question: number;
+  questionId: number;
   cancel: Cancel;
 }
 
@@ -58,80 +58,86 @@ interface Waiting extends Withdrawal {
  * a large cluster it takes longer to notice that. The waits for a task's end do not grow with the cluster, so this is
  * capped, and runs at the same time as the drain.
  */
-export const patienceFor = (question: Pick<InForceQuestion, 'task_ids' | 'drain'>, view: StoreView): Millis =>
+export const computeWithdrawalTimeout = (
+  question: Pick<InForceQuestion, 'task_ids' | 'drain'>,
+  view: StoreView,
+): Millis =>
   Math.max(
-    limits.endpoint_withdrawal_ms + (question.task_ids.length > 0 ? drainIn(question) : 0),
-    Math.min(SEARCH_PERIODS * computeMinPeriod(view), limits.endpoint_withdrawal_ms_max),
+    limits.endpoint_withdrawal_ms + (question.task_ids.length > 0 ? decodeDrainTimeout(question) : 0),
+    Math.min(MANAGER_LOSS_PERIODS * computeMinPeriod(view), limits.endpoint_withdrawal_ms_max),
   );
 
-export class Withdrawals {
-  readonly #options: WithdrawalsOptions;
-  readonly #waiting = new Map<string, Waiting>();
-  readonly #questions = new Map<number, { question: InForceQuestion; waiting: Set<Waiting> }>();
-  #asked = 0;
+export class WithdrawalTracker {
+  readonly #options: WithdrawalTrackerOptions;
+  readonly #pending = new Map<string, PendingWithdrawal>();
+  readonly #questions = new Map<number, { question: InForceQuestion; waiting: Set<PendingWithdrawal> }>();
+  #lastQuestionId = 0;
 
-  constructor(options: WithdrawalsOptions) {
+  constructor(options: WithdrawalTrackerOptions) {
     this.#options = options;
   }
 
   /** Starts to wait until all nodes have applied the changes up to store index `index`, or until the timeout. */
-  begin(withdrawals: readonly Withdrawal[], index: number): void {
-    for (const alike of groupBy(withdrawals, (one) => [...one.networkIds, ...one.routedIds].join()).values()) {
-      const { networkIds = [], routedIds = [], drain = 0 } = alike[0] ?? {};
-      const question = { id: ++this.#asked, index, network_ids: networkIds, task_ids: routedIds, drain };
+  begin(withdrawals: readonly EndpointWithdrawal[], index: number): void {
+    for (const sameQuestion of groupBy(withdrawals, (withdrawal) =>
+      [...withdrawal.networkIds, ...withdrawal.routedIds].join(),
+    ).values()) {
+      const { networkIds = [], routedIds = [], drain = 0 } = sameQuestion[0] ?? {};
+      const question = { id: ++this.#lastQuestionId, index, network_ids: networkIds, task_ids: routedIds, drain };
       this.#questions.set(question.id, {
         question,
-        waiting: new Set(alike.map((one) => this.#wait(one, question.id))),
+        waiting: new Set(sameQuestion.map((withdrawal) => this.#startWaiting(withdrawal, question.id))),
       });
-      this.#options.ask(question);
+      this.#options.sendQuestion(question);
     }
   }
   /** Repeats the open questions for a new leader. */
-  askAgain(): void {
-    for (const { question } of this.#questions.values()) this.#options.ask(question);
+  resendQuestions(): void {
+    for (const { question } of this.#questions.values()) this.#options.sendQuestion(question);
   }
   /**
    * Waits a little longer before the stop: nodes that confirm slowly are equally slow to finish opening a connection.
    * For a routed task that wait is capped, since its confirmation also includes the time for open requests.
    */
-  answered(questionId: number): void {
+  handleAnswer(questionId: number): void {
     const { clock } = this.#options;
     for (const waiting of this.#questions.get(questionId)?.waiting ?? []) {
-      const took = clock.monotonic() - waiting.since;
-      const slownessMax = waiting.routedIds.length > 0 ? ROUTED_SLOWNESS : limits.endpoint_withdrawal_ms_max - took;
-      const slowness = Math.min(took, slownessMax);
-      const settle = Math.max(limits.endpoint_settle_ms, slowness, waiting.linger - took);
+      const elapsed = clock.monotonic() - waiting.since;
+      const slownessMax =
+        waiting.routedIds.length > 0 ? ROUTED_SETTLE_MAX : limits.endpoint_withdrawal_ms_max - elapsed;
+      const confirmationDelay = Math.min(elapsed, slownessMax);
+      const settleTime = Math.max(limits.endpoint_settle_ms, confirmationDelay, waiting.linger - elapsed);
       waiting.cancel();
-      waiting.cancel = clock.after(settle, () => this.end(waiting.id));
+      waiting.cancel = clock.after(settleTime, () => this.complete(waiting.id));
     }
     this.#questions.delete(questionId);
   }
   /** Ends the wait, and lets the stop begin. */
-  end(id: string): void {
-    const waiting = this.#waiting.get(id);
-    this.drop(id);
-    waiting?.onOut();
+  complete(id: string): void {
+    const waiting = this.#pending.get(id);
+    this.cancel(id);
+    waiting?.onWithdrawn();
   }
   /** Ends the wait without a stop order. */
-  drop(id: string): void {
-    const waiting = this.#waiting.get(id);
+  cancel(id: string): void {
+    const waiting = this.#pending.get(id);
     if (!waiting) return;
     waiting.cancel();
-    this.#waiting.delete(id);
-    const others = this.#questions.get(waiting.question)?.waiting;
-    if (others?.delete(waiting) && others.size === 0) this.#questions.delete(waiting.question);
+    this.#pending.delete(id);
+    const others = this.#questions.get(waiting.questionId)?.waiting;
+    if (others?.delete(waiting) && others.size === 0) this.#questions.delete(waiting.questionId);
   }
 
-  #wait(withdrawal: Withdrawal, question: number): Waiting {
+  #startWaiting(withdrawal: EndpointWithdrawal, questionId: number): PendingWithdrawal {
     const { clock, log } = this.#options;
-    const { id, linger, patience } = withdrawal;
-    this.drop(id);
-    const cancel = clock.after(Math.max(patience, linger), () => {
+    const { id, linger, timeout } = withdrawal;
+    this.cancel(id);
+    const cancel = clock.after(Math.max(timeout, linger), () => {
       log.warn({ id }, 'a task or node stops although some nodes may still send connections to it');
-      this.end(id);
+      this.complete(id);
     });
-    const waiting = { ...withdrawal, since: clock.monotonic(), question, cancel };
-    this.#waiting.set(id, waiting);
+    const waiting = { ...withdrawal, since: clock.monotonic(), questionId, cancel };
+    this.#pending.set(id, waiting);
     return waiting;
   }
 }

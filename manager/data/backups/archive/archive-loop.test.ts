@@ -4,14 +4,14 @@ import test from 'node:test';
 import { MINUTE } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { assertEvery } from '../../../../lib/testing/every.js';
-import { volumeBackupProblems } from '../../../../model/volume/backup-health.js';
-import { fingerprintText } from '../../../../model/volume/wal.js';
+import { listVolumeBackupProblems } from '../../../../model/volume/backup-health.js';
+import { formatFingerprint } from '../../../../model/volume/wal.js';
 import type { BackupPolicyInput } from '../../../../proto/gen/swarm/v1/BackupPolicy.js';
 import { makeNetwork, makeService } from '../../../../proto/objects.js';
-import { statusOf } from '../../../rules/volumes/archive-status.js';
-import { NOT_YET } from '../postgres/scripts.js';
+import { getArchiveStatus } from '../../../rules/volumes/archive-status.js';
+import { EXIT_NOT_READY } from '../postgres/scripts.js';
 import { BackupWorld } from '../testing/backup-world.js';
-import { receiverName, sessionName } from './receiver.js';
+import { getReceiverName, getReceiverSessionName } from './receiver.js';
 
 const segment = (number: number): string => `00000001${number.toString(16).toUpperCase().padStart(16, '0')}`;
 const digest = (number: number, forkedAt: number): string => String(number).padStart(64, number < forkedAt ? 'a' : 'b');
@@ -40,7 +40,7 @@ class Shop {
     world.nodes.more = {
       'archive-command': ({ input }) => this.refusal ?? { code: 0, output: JSON.stringify(this.#examined(input)) },
       'archive-fingerprint': () => ({
-        fingerprint: fingerprintText({
+        fingerprint: formatFingerprint({
           segment: segment(this.received),
           end: 8,
           digest: digest(this.received, this.receivedFork),
@@ -81,14 +81,14 @@ class Shop {
   }
 
   get status() {
-    return statusOf(this.world.cluster.volume());
+    return getArchiveStatus(this.world.cluster.volume());
   }
   get receiver() {
     return this.world.cluster.view.services.byName('swarm-archive-data');
   }
   get problems(): string {
     const { cluster } = this.world;
-    return volumeBackupProblems(cluster.volume(), cluster.clock.now())
+    return listVolumeBackupProblems(cluster.volume(), cluster.clock.now())
       .map(({ text }) => text)
       .join('\n');
   }
@@ -118,7 +118,7 @@ class Shop {
     const asked = parseInt(name, 16);
     const hasAsked = asked >= this.oldest && asked <= this.written;
     const command = this.receiver?.spec.task_template.container_spec.command;
-    const isConnected = !this.isCutOff && command?.includes(sessionName(this.status));
+    const isConnected = !this.isCutOff && command?.includes(getReceiverSessionName(this.status));
     if (isConnected) [this.received, this.receivedFork] = [this.written, this.forkedAt];
     return {
       ...{
@@ -306,7 +306,7 @@ test('archive: a database may take a minute to start, but a wrong image is a pro
   assert.match(shop.problems, /it has no psql/);
   shop.refusal = undefined;
   await shop.world.pass(MINUTE);
-  shop.refusal = { code: NOT_YET, output: 'it is starting' };
+  shop.refusal = { code: EXIT_NOT_READY, output: 'it is starting' };
   await shop.world.pass(50_000);
   assert.equal(shop.problems, '');
   await shop.world.pass(MINUTE);
@@ -329,7 +329,7 @@ test('archive: after a change of the method, nothing of it is left, and nothing 
 });
 
 test('archive: each volume has a receiver with a name of its own that a service may have', () => {
-  const names = ['shop_db', 'shop.db', 'Shop_db', 'db@größe', 'x'.repeat(200), 'x'.repeat(201)].map(receiverName);
+  const names = ['shop_db', 'shop.db', 'Shop_db', 'db@größe', 'x'.repeat(200), 'x'.repeat(201)].map(getReceiverName);
   assert.equal(new Set(names.map((name) => name.toLowerCase())).size, names.length);
   for (const name of names) assert.match(name, /^[\w-]{1,62}[a-z\d]$/);
 });

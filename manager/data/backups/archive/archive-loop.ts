@@ -10,58 +10,59 @@
 import { hasCode, SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { ARCHIVE_LABEL } from '../../../../model/labels.js';
-import { isLeaving } from '../../../../model/node/reboot.js';
-import { volumesUsedBy } from '../../../../model/volume/binding.js';
-import { sameMessage } from '../../../../proto/objects.js';
+import { isAwayForReboot } from '../../../../model/node/reboot.js';
+import { listVolumesUsedByTask } from '../../../../model/volume/binding.js';
+import { isSameMessage } from '../../../../proto/objects.js';
 import type { Node, Secret, Service, Task, Volume } from '../../../../proto/types.js';
 import { KeyedLoop } from '../../../loops/keyed-loop.js';
 import type { Watches } from '../../../store/watches.js';
-import { wantsArchive } from './next-step.js';
-import { ownerOf, receiverRemoval } from './receiver.js';
-import { reconcileArchive, type ReconcileOptions } from './reconcile.js';
+import { needsArchive } from './next-step.js';
+import { findReceiverVolumeId, buildReceiverRemoval } from './receiver.js';
+import { reconcileArchive, type ArchiveReconcileOptions } from './reconcile.js';
 import type { ArchiveMemory } from './state.js';
 
-const isConcerned = (volume: Volume): boolean => volume.backup_status.archive !== null || wantsArchive(volume);
+const needsReconciliation = (volume: Volume): boolean => volume.backup_status.archive !== null || needsArchive(volume);
 
 /** The fields of each kind of object whose change triggers a reconciliation. Most of the loop's own writes do not. */
-const ofVolume = ({ in_use, policy, generation, backup_status }: Volume) => ({
+const pickVolumeFields = ({ in_use, policy, generation, backup_status }: Volume) => ({
   in_use,
   policy,
   generation,
   snapshot: backup_status.last_snapshot,
 });
-const ofTask = ({ desired_state, status }: Task) => ({ desired_state, state: status.state });
-const ofNode = (node: Node) => ({
+const pickTaskFields = ({ desired_state, status }: Task) => ({ desired_state, state: status.state });
+const pickNodeFields = (node: Node) => ({
   spec: node.spec,
   state: node.status.state,
-  leaves: isLeaving(node),
+  leaves: isAwayForReboot(node),
 });
 
-type Event<Kind> = { action: 'update'; object: Kind; old: Kind } | { action: 'create' | 'remove' };
-const changes = <Kind>(event: Event<Kind>, partOf: (object: Kind) => object): boolean =>
-  event.action !== 'update' || !sameMessage(partOf(event.object), partOf(event.old));
+type ChangeEvent<Kind> = { action: 'update'; object: Kind; old: Kind } | { action: 'create' | 'remove' };
+const hasRelevantChange = <Kind>(event: ChangeEvent<Kind>, pick: (object: Kind) => object): boolean =>
+  event.action !== 'update' || !isSameMessage(pick(event.object), pick(event.old));
 
 /** The loop's keys are volume ids. */
-export class ArchiveLoop extends KeyedLoop<ReconcileOptions> {
+export class ArchiveLoop extends KeyedLoop<ArchiveReconcileOptions> {
   readonly name = 'archive';
   protected override readonly concurrency = limits.archive_reconciliations_max;
-  readonly #memories = new Map<string, ArchiveMemory>();
+  readonly #memoryByVolume = new Map<string, ArchiveMemory>();
 
   override async stop(): Promise<void> {
     await super.stop();
-    this.#memories.clear();
+    this.#memoryByVolume.clear();
   }
 
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
     const volume = store.view.volumes.get(id);
-    if (!volume || !isConcerned(volume)) {
-      this.#memories.delete(id);
-      while (receiverRemoval(store.view, id).length > 0) await store.update((view) => receiverRemoval(view, id));
+    if (!volume || !needsReconciliation(volume)) {
+      this.#memoryByVolume.delete(id);
+      while (buildReceiverRemoval(store.view, id).length > 0)
+        await store.update((view) => buildReceiverRemoval(view, id));
       return;
     }
-    const memory = this.#memories.get(id) ?? {};
-    this.#memories.set(id, memory);
+    const memory = this.#memoryByVolume.get(id) ?? {};
+    this.#memoryByVolume.set(id, memory);
     try {
       const wait = await this.jobs.run((signal) => reconcileArchive(this.options, volume, memory, signal));
       if (wait !== 'on change') this.enqueueAfter(id, wait);
@@ -76,23 +77,26 @@ export class ArchiveLoop extends KeyedLoop<ReconcileOptions> {
     this.enqueueEach([...services.values(), ...secrets.values()], (object) => this.#enqueueOwner(object));
   }
   protected readonly watches: Watches = {
-    volume: (event) => isConcerned(event.object) && changes(event, ofVolume) && this.enqueue(event.object.id),
+    volume: (event) =>
+      needsReconciliation(event.object) && hasRelevantChange(event, pickVolumeFields) && this.enqueue(event.object.id),
     service: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object),
-    node: (event) => this.#memories.size > 0 && changes(event, ofNode) && this.#enqueueVolumes(),
+    node: (event) =>
+      this.#memoryByVolume.size > 0 && hasRelevantChange(event, pickNodeFields) && this.#enqueueVolumes(),
     task: (event) => {
-      if (this.#memories.size === 0 || !changes(event, ofTask)) return;
+      if (this.#memoryByVolume.size === 0 || !hasRelevantChange(event, pickTaskFields)) return;
       const { object: task } = event;
-      const used = volumesUsedBy(task, this.options.store.view).map(({ id }) => id);
+      const used = listVolumesUsedByTask(task, this.options.store.view).map(({ id }) => id);
       for (const id of [...used, task.service_labels[ARCHIVE_LABEL] ?? ''])
-        if (this.#memories.has(id)) this.enqueue(id);
+        if (this.#memoryByVolume.has(id)) this.enqueue(id);
     },
   };
 
   #enqueueVolumes(): void {
-    for (const volume of this.options.store.view.volumes.values()) if (isConcerned(volume)) this.enqueue(volume.id);
+    for (const volume of this.options.store.view.volumes.values())
+      if (needsReconciliation(volume)) this.enqueue(volume.id);
   }
   #enqueueOwner(object: Service | Secret): void {
-    const id = ownerOf(object);
+    const id = findReceiverVolumeId(object);
     if (id !== undefined) this.enqueue(id);
   }
 }

@@ -2,17 +2,17 @@
  * Decides whether a database continues its volume's "chain", and starts a new chain if not. A chain is one unbroken
  * history of write-ahead log (WAL) in the backup target. Pure.
  */
-import { rfc3339 } from '../../../../lib/clock.js';
-import { randomBase36 } from '../../../../lib/id.js';
-import { archiveOf } from '../../../../model/volume/archive.js';
-import type { Repository } from '../../../../model/volume/calls/backup.js';
+import { formatRfc3339 } from '../../../../lib/clock.js';
+import { generateBase36 } from '../../../../lib/id.js';
+import { toArchiveRepository } from '../../../../model/volume/archive.js';
+import type { ResticRepository } from '../../../../model/volume/calls/backup.js';
 import type { ArchiveStatus } from '../../../../proto/types.js';
-import type { Report } from '../driver.js';
-import { addressOf, isNew } from '../repository.js';
-import type { State } from './state.js';
+import type { DatabaseReport } from '../driver.js';
+import { getRepositoryAddress, isNewRepository } from '../repository.js';
+import type { ArchiveState } from './state.js';
 
 /** The reasons that users see. `ended` has none, because the code that ended the chain has already recorded why. */
-const BREAKS = {
+const BREAK_REASONS = {
   first: '',
   ended: undefined,
   data: 'the database runs on another copy of its data',
@@ -20,17 +20,21 @@ const BREAKS = {
   rewound: 'the database has gone back in time',
   gap: 'a part of its WAL is lost',
 };
-export type ChainBreak = keyof typeof BREAKS;
+export type ChainBreak = keyof typeof BREAK_REASONS;
 
 /**
  * Returns why the database cannot continue the chain, or undefined if it can. `baseRepository` holds its base backups.
  */
-export function breakOf({ volume, status, progress }: State, report: Report, own: Repository): ChainBreak | undefined {
+export function findChainBreak(
+  { volume, status, progress }: ArchiveState,
+  report: DatabaseReport,
+  baseRepository: ResticRepository,
+): ChainBreak | undefined {
   if (status.chain === '') return 'first';
   if (status.identity === '') return 'ended';
   if (status.generation !== volume.generation || status.identity !== report.identity) return 'data';
-  const isEmptied = status.has_base && isNew(volume.backup_status, own);
-  if (isEmptied || status.repository !== addressOf(archiveOf(own))) return 'target';
+  const isEmptied = status.has_base && isNewRepository(volume.backup_status, baseRepository);
+  if (isEmptied || status.repository !== getRepositoryAddress(toArchiveRepository(baseRepository))) return 'target';
   // The segment is compared too, because a chain from an older version has no fingerprint (WAL checksum) yet.
   if (report.history === 'other' || report.segment < status.next_segment) return 'rewound';
   // Under heavy load, a database may have removed the segment that would prove its history. That is only a gap if its
@@ -39,11 +43,15 @@ export function breakOf({ volume, status, progress }: State, report: Report, own
 }
 
 /** Returns the fields that a new chain begins with. */
-export function newChain({ status, now, random }: State, report: Report, cause: ChainBreak): Partial<ArchiveStatus> {
+export function startNewChain(
+  { status, now, random }: ArchiveState,
+  report: DatabaseReport,
+  cause: ChainBreak,
+): Partial<ArchiveStatus> {
   return {
-    chain: randomBase36(random, 12),
-    began_at: rfc3339(now),
-    began_because: BREAKS[cause] ?? status.began_because,
+    chain: generateBase36(random, 12),
+    began_at: formatRfc3339(now),
+    began_because: BREAK_REASONS[cause] ?? status.began_because,
     next_segment: report.segment,
     fingerprint: report.fingerprint,
     has_base: false,
@@ -60,9 +68,14 @@ export function newChain({ status, now, random }: State, report: Report, cause: 
  * Records that the volume contains a different database than before, or its former one again. An image creates an empty
  * database whenever it finds no data, and backups of that would look as good as any.
  */
-export function replacement({ volume, status, now }: State, { facts }: Report): Partial<ArchiveStatus> {
-  const [former, present] = [status.facts['system'], facts['system']];
-  if (present === status.replaced_system) return { replaced_at: '', replaced_system: '' };
+export function detectDatabaseReplacement(
+  { volume, status, now }: ArchiveState,
+  { facts }: DatabaseReport,
+): Partial<ArchiveStatus> {
+  const [former, current] = [status.facts['system'], facts['system']];
+  if (current === status.replaced_system) return { replaced_at: '', replaced_system: '' };
   const isFirstLoss = status.replaced_at === '' && volume.backup_status.last_good_at !== '';
-  return former && former !== present && isFirstLoss ? { replaced_at: rfc3339(now), replaced_system: former } : {};
+  return former && former !== current && isFirstLoss
+    ? { replaced_at: formatRfc3339(now), replaced_system: former }
+    : {};
 }

@@ -6,124 +6,132 @@
  * Each rule returns a step until its part of the state is as desired, so the reconciliation may safely stop after any
  * step. Pure: reconcile.ts executes the steps, and call-results.ts handles the results of calls.
  */
-import { rfc3339 } from '../../../../lib/clock.js';
+import { formatRfc3339 } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
-import { newId, newTokenSecret } from '../../../../lib/id.js';
+import { generateId, generateTokenSecret } from '../../../../lib/id.js';
 import { limits } from '../../../../lib/limits.js';
-import { VERIFIED_LEVEL } from '../../../../model/features/table.js';
+import { WAL_VERIFICATION_LEVEL } from '../../../../model/features/table.js';
 import { isTerminal } from '../../../../model/task/state.js';
-import { admits } from '../../../../model/volume/arbiter.js';
-import { archiveOf } from '../../../../model/volume/archive.js';
+import { volumeAllows } from '../../../../model/volume/arbiter.js';
+import { toArchiveRepository } from '../../../../model/volume/archive.js';
 import { parseFingerprint } from '../../../../model/volume/wal.js';
-import { sameMessage } from '../../../../proto/objects.js';
+import { isSameMessage } from '../../../../proto/objects.js';
 import type { ArchiveStatus, BackupPolicy, Secret, Task, Volume } from '../../../../proto/types.js';
-import { nodeLevel } from '../../../rules/objects/levels.js';
-import { creation } from '../../../rules/specs/service-writes.js';
-import { isLost } from '../../../rules/tasks/task.js';
-import { allStored, baseDueAt, receiverLeft, withoutLeftNode } from '../../../rules/volumes/archive-status.js';
-import { updated, withOperation } from '../../../rules/volumes/operation.js';
-import type { StoreView } from '../../../store/types.js';
-import { servingTask } from '../backup-plan.js';
-import type { Report } from '../driver.js';
-import { archiverOf, driverOf } from '../methods.js';
-import { isUp } from '../nodes.js';
-import { addressOf, ownRepository } from '../repository.js';
-import { waiting } from './answers.js';
-import { breakOf, newChain, replacement } from './chain.js';
-import { targetNamed } from './flush.js';
+import { getNodeLevel } from '../../../rules/objects/levels.js';
+import { buildServiceCreation } from '../../../rules/specs/service-writes.js';
+import { isOnLostNode } from '../../../rules/tasks/task.js';
 import {
-  isMadeFor,
-  nodeForReceiver,
-  passwordSecret,
-  receiverName,
-  receiverOf,
-  receiverRemoval,
-  receiversOn,
-  receiverSpec,
-  whyAbsent,
+  markAllStored,
+  computeBaseBackupDueTime,
+  markReceiverLeft,
+  withoutLeftNode,
+} from '../../../rules/volumes/archive-status.js';
+import { buildVolumeUpdate, withOperation } from '../../../rules/volumes/operation.js';
+import type { StoreView } from '../../../store/types.js';
+import { findServingTask } from '../backup-plan.js';
+import type { DatabaseReport } from '../driver.js';
+import { getArchiver, getMethodDriver } from '../methods.js';
+import { isNodeUp } from '../nodes.js';
+import { getRepositoryAddress, getOwnRepository } from '../repository.js';
+import { waitOrFail } from './call-results.js';
+import { findChainBreak, startNewChain, detectDatabaseReplacement } from './chain.js';
+import { getArchiveTarget } from './flush.js';
+import {
+  isReceiverUpToDate,
+  chooseReceiverNode,
+  createPasswordSecret,
+  getReceiverName,
+  findReceiver,
+  buildReceiverRemoval,
+  listReceiverTasks,
+  buildReceiverSpec,
+  explainReceiverAbsence,
 } from './receiver.js';
-import type { Call, State, Step } from './state.js';
+import type { ArchiveCall, ArchiveState, ArchiveStep } from './state.js';
 
-type Maybe = Step | undefined;
+type OptionalStep = ArchiveStep | undefined;
 
 /** The value of `ArchiveMemory.shipped` once the target has all WAL of a terminated task. */
 const ALL_SHIPPED = 'all';
 
 /** Whether the volume's WAL must be archived. */
-export const wantsArchive = ({ in_use, policy: { backup } }: Volume): boolean =>
-  in_use && backup !== null && driverOf(backup).archiver !== undefined;
+export const needsArchive = ({ in_use, policy: { backup } }: Volume): boolean =>
+  in_use && backup !== null && getMethodDriver(backup).archiver !== undefined;
 
-export const archivedTask = (view: StoreView, volume: Volume): Task | undefined =>
-  wantsArchive(volume) ? servingTask(view, volume, volume.policy.backup?.service ?? '') : undefined;
+export const findArchivedTask = (view: StoreView, volume: Volume): Task | undefined =>
+  needsArchive(volume) ? findServingTask(view, volume, volume.policy.backup?.service ?? '') : undefined;
 
 /** Throws ARCHIVE_FAILED, and the validation errors of creating a service. */
-export function nextStep(state: State): Step {
+export function decideArchiveStep(state: ArchiveState): ArchiveStep {
   const { view, volume, progress } = state;
   const { backup: policy } = volume.policy;
-  if (archivedTask(view, volume)?.id !== progress.task?.id) return { next: 0 };
-  return policy && progress.task ? follow(state, policy, progress.task) : idle(state);
+  if (findArchivedTask(view, volume)?.id !== progress.task?.id) return { next: 0 };
+  return policy && progress.task ? decideWhileServing(state, policy, progress.task) : decideWhileIdle(state);
 }
 
-function follow(state: State, policy: BackupPolicy, task: Task): Step {
+function decideWhileServing(state: ArchiveState, policy: BackupPolicy, task: Task): ArchiveStep {
   const { report } = state.progress;
-  const { secret } = receiverOf(state.view, state.volume.id);
+  const { secret } = findReceiver(state.view, state.volume.id);
   if (!secret) return createPassword(state);
   if (!report)
     return (
-      record(state, { method: policy.method, service: policy.service }) ??
-      (task.id === state.status.task_id ? undefined : seal(state)) ??
-      examine(state, policy, task, secret)
+      updateStatus(state, { method: policy.method, service: policy.service }) ??
+      (task.id === state.status.task_id ? undefined : fingerprintReceivedWal(state)) ??
+      examineDatabase(state, policy, task, secret)
     );
   return (
     joinChain(state, policy, task, report) ??
-    clearLeftNode(state) ??
+    cleanUpFormerNode(state) ??
     placeReceiver(state, task, report) ??
-    runReceiver(state, task, report, secret) ??
-    requestBase(state) ??
-    noteReceived(state, report) ??
-    ship(state, report) ??
+    ensureReceiver(state, task, report, secret) ??
+    requestBaseBackup(state) ??
+    recordReceivedPosition(state, report) ??
+    shipIfChanged(state, report) ??
     awaitReceiver(state, report) ??
-    record(state, { failure: state.progress.failure ?? '' }) ??
-    tidy(state) ??
-    endOnSchedule(state)
+    updateStatus(state, { failure: state.progress.failure ?? '' }) ??
+    pruneParts(state) ??
+    scheduleNextReconciliation(state)
   );
 }
 
 /** Decides the step when no database task is serving, or its WAL no longer needs archiving. */
-function idle(state: State): Step {
+function decideWhileIdle(state: ArchiveState): ArchiveStep {
   const { view, volume, status, progress } = state;
-  const isWanted = wantsArchive(volume);
+  const isNeeded = needsArchive(volume);
   const followed = view.tasks.get(status.task_id);
-  const hasEnded = !followed || isTerminal(followed.status.state);
+  const hasTaskTerminated = !followed || isTerminal(followed.status.state);
   // A database that is stopping sends the rest of its WAL first, so keep the receiver.
-  if (followed && !hasEnded && !isLost(followed, view) && !servingTask(view, volume, status.service)) return SLEEP;
-  const changes = hasEnded || !isWanted ? receiverRemoval(view, volume.id) : [];
+  if (followed && !hasTaskTerminated && !isOnLostNode(followed, view) && !findServingTask(view, volume, status.service))
+    return SLEEP;
+  const changes = hasTaskTerminated || !isNeeded ? buildReceiverRemoval(view, volume.id) : [];
   if (changes.length > 0) return { changes };
   if (!volume.backup_status.archive) return SLEEP;
-  const isOver = !isWanted && volume.in_use && status.left_nodes.length === 0;
+  const isOver = !isNeeded && volume.in_use && status.left_nodes.length === 0;
   return (
-    (hasEnded && status.task_id !== '' ? seal(state) : undefined) ??
-    (isWanted ? shipRest(state, hasEnded) : (record(state, receiverLeft(status)) ?? release(state))) ??
-    clearLeftNode(state) ?? {
+    (hasTaskTerminated && status.task_id !== '' ? fingerprintReceivedWal(state) : undefined) ??
+    (isNeeded
+      ? shipRemainder(state, hasTaskTerminated)
+      : (updateStatus(state, markReceiverLeft(status)) ?? releaseSlot(state))) ??
+    cleanUpFormerNode(state) ?? {
       ...SLEEP,
-      status: isOver ? null : { failure: progress.failure ?? '', ...(hasEnded && { task_id: '' }) },
+      status: isOver ? null : { failure: progress.failure ?? '', ...(hasTaskTerminated && { task_id: '' }) },
       ...(progress.failure && { next: limits.archive_interval_ms }),
     }
   );
 }
 
-const SLEEP: Step = { memory: { waitsSince: undefined }, next: 'on change' };
+const SLEEP: ArchiveStep = { memory: { waitsSince: undefined }, next: 'on change' };
 
-const record = ({ status }: State, change: Partial<ArchiveStatus>): Maybe =>
-  sameMessage({ ...status, ...change }, status) ? undefined : { status: change };
+const updateStatus = ({ status }: ArchiveState, change: Partial<ArchiveStatus>): OptionalStep =>
+  isSameMessage({ ...status, ...change }, status) ? undefined : { status: change };
 
-const once = ({ progress }: State, call: Call): Maybe =>
+const callOnce = ({ progress }: ArchiveState, call: ArchiveCall): OptionalStep =>
   progress.called.some(({ kind }) => kind === call.kind) ? undefined : { call };
 
-function createPassword({ view, volume: { id }, random }: State): Step {
-  if (view.secrets.byName(receiverName(id)))
-    throw swarmError('ARCHIVE_FAILED', { why: `its WAL receiver needs the name of the secret ${receiverName(id)}` });
-  const object = passwordSecret(newId(random), id, newTokenSecret(random));
+function createPassword({ view, volume: { id }, random }: ArchiveState): ArchiveStep {
+  if (view.secrets.byName(getReceiverName(id)))
+    throw swarmError('ARCHIVE_FAILED', { why: `its WAL receiver needs the name of the secret ${getReceiverName(id)}` });
+  const object = createPasswordSecret(generateId(random), id, generateTokenSecret(random));
   return { changes: [{ action: 'create', kind: 'secret', object }] };
 }
 
@@ -131,21 +139,26 @@ function createPassword({ view, volume: { id }, random }: State): Step {
  * Fingerprints the receiver's WAL after a task has terminated. The receiver may have more than the last reconciliation
  * saw, and the next task must prove that it has all of that.
  */
-function seal(state: State): Maybe {
+function fingerprintReceivedWal(state: ArchiveState): OptionalStep {
   const { view, volume, status, memory } = state;
   const node = view.nodes.get(status.node_id);
-  const canSeal = node && isUp(view, node.id) && nodeLevel(node) >= VERIFIED_LEVEL;
+  const canSeal = node && isNodeUp(view, node.id) && getNodeLevel(node) >= WAL_VERIFICATION_LEVEL;
   return canSeal && !memory.isSealed && status.generation === volume.generation
-    ? once(state, { kind: 'seal' })
+    ? callOnce(state, { kind: 'seal' })
     : undefined;
 }
 
-function examine({ view, volume, status }: State, policy: BackupPolicy, task: Task, secret: Secret): Step {
+function examineDatabase(
+  { view, volume, status }: ArchiveState,
+  policy: BackupPolicy,
+  task: Task,
+  secret: Secret,
+): ArchiveStep {
   // A base backup needs all WAL that is written while it runs, so the replication slot must not advance then.
-  const mayFree = task.id === status.task_id && admits(view, volume, 'advance of the slot');
+  const mayAdvanceSlot = task.id === status.task_id && volumeAllows(view, volume, 'advance of the slot');
   const [oldest = ''] = [status.next_segment, parseFingerprint(status.fingerprint)?.segment].sort();
   const password = Buffer.from(secret.spec.data).toString();
-  const settings = { password, logBytes: policy.max_log_size, keepFrom: mayFree ? oldest : '' };
+  const settings = { password, logBytes: policy.max_log_size, keepFrom: mayAdvanceSlot ? oldest : '' };
   return { call: { kind: 'examine', task, settings } };
 }
 
@@ -153,132 +166,148 @@ function examine({ view, volume, status }: State, policy: BackupPolicy, task: Ta
  * Records which chain the task continues or starts. From then on, its base backups are stored with this chain, and a
  * receiver may connect to it.
  */
-function joinChain(state: State, { target }: BackupPolicy, task: Task, report: Report): Maybe {
+function joinChain(state: ArchiveState, { target }: BackupPolicy, task: Task, report: DatabaseReport): OptionalStep {
   const { view, volume, status, progress, memory } = state;
   if (progress.isJoined) return undefined;
-  const own = ownRepository(view, targetNamed(view, target), volume.id);
-  const cause = breakOf(state, report, own);
-  const hasRest = cause && isUp(view, status.node_id) && memory.shipped !== ALL_SHIPPED;
+  const baseRepository = getOwnRepository(view, getArchiveTarget(view, target), volume.id);
+  const cause = findChainBreak(state, report, baseRepository);
+  const hasUnshippedWal = cause && isNodeUp(view, status.node_id) && memory.shipped !== ALL_SHIPPED;
   const { identity, facts, fingerprint } = report;
   return (
-    (hasRest ? once(state, { kind: 'close' }) : undefined) ?? {
+    (hasUnshippedWal ? callOnce(state, { kind: 'close' }) : undefined) ?? {
       status: {
         ...{ identity, facts, fingerprint, task_id: task.id },
-        ...{ generation: volume.generation, target, repository: addressOf(archiveOf(own)) },
-        ...replacement(state, report),
-        ...(cause && newChain(state, report, cause)),
+        ...{
+          generation: volume.generation,
+          target,
+          repository: getRepositoryAddress(toArchiveRepository(baseRepository)),
+        },
+        ...detectDatabaseReplacement(state, report),
+        ...(cause && startNewChain(state, report, cause)),
       },
-      progress: { isJoined: true, report: cause ? withoutReceiver(report) : report },
+      progress: { isJoined: true, report: cause ? withReceiverAbsent(report) : report },
       memory: { isSealed: false, ...(task.id !== status.task_id && { shipped: '' }) },
     }
   );
 }
 
 /** What the database has reported about its receiver does not apply to the next receiver. */
-const withoutReceiver = (report: Report): Report => ({ ...report, receiver: 'absent' });
+const withReceiverAbsent = (report: DatabaseReport): DatabaseReport => ({ ...report, receiver: 'absent' });
 
-function clearLeftNode({ view, volume, status, progress }: State): Maybe {
+function cleanUpFormerNode({ view, volume, status, progress }: ArchiveState): OptionalStep {
   for (const nodeId of status.left_nodes) {
     if (!view.nodes.get(nodeId) || !view.backupTargets.byName(status.target))
       return { status: withoutLeftNode(status, nodeId) };
-    const isFree = isUp(view, nodeId) && receiversOn(view, volume.id, nodeId).length === 0;
+    const isFree = isNodeUp(view, nodeId) && listReceiverTasks(view, volume.id, nodeId).length === 0;
     const wasTried = progress.called.some((call) => call.kind === 'clear' && call.nodeId === nodeId);
     if (isFree && !wasTried) return { call: { kind: 'clear', nodeId } };
   }
   return undefined;
 }
 
-function placeReceiver({ view, volume, status }: State, task: Task, report: Report): Maybe {
-  const { id: node_id } = nodeForReceiver(view, volume, task, targetNamed(view, status.target));
+function placeReceiver({ view, volume, status }: ArchiveState, task: Task, report: DatabaseReport): OptionalStep {
+  const { id: node_id } = chooseReceiverNode(view, volume, task, getArchiveTarget(view, status.target));
   if (node_id === status.node_id) return undefined;
-  return { status: { ...receiverLeft(status), node_id }, progress: { report: withoutReceiver(report) } };
+  return { status: { ...markReceiverLeft(status), node_id }, progress: { report: withReceiverAbsent(report) } };
 }
 
 /** A receiver is never updated. It is removed, and the next one starts when its spool volume is free. */
-function runReceiver(state: State, database: Task, report: Report, secret: Secret): Maybe {
+function ensureReceiver(state: ArchiveState, database: Task, report: DatabaseReport, secret: Secret): OptionalStep {
   const { view, volume, status, now, random } = state;
-  const facts = { volumeId: volume.id, status, database, report, secret };
-  const { service } = receiverOf(view, volume.id);
+  const input = { volumeId: volume.id, status, database, report, secret };
+  const { service } = findReceiver(view, volume.id);
   if (service)
-    return isMadeFor(service, facts)
+    return isReceiverUpToDate(service, input)
       ? undefined
       : { changes: [{ action: 'remove', kind: 'service', object: service }] };
-  if (!receiversOn(view, volume.id, status.node_id).every((task) => isTerminal(task.status.state))) return undefined;
-  const spec = receiverSpec(archiverOf(status), facts);
-  return { changes: creation({ view, now }, newId(random), spec, { author: '', confinement: database.confinement }) };
+  if (!listReceiverTasks(view, volume.id, status.node_id).every((task) => isTerminal(task.status.state)))
+    return undefined;
+  const spec = buildReceiverSpec(getArchiver(status), input);
+  return {
+    changes: buildServiceCreation({ view, now }, generateId(random), spec, {
+      author: '',
+      confinement: database.confinement,
+    }),
+  };
 }
 
-function requestBase(state: State): Maybe {
+function requestBaseBackup(state: ArchiveState): OptionalStep {
   const { volume, now, random } = state;
-  if (baseDueAt(state, volume) > now) return undefined;
+  if (computeBaseBackupDueTime(state, volume) > now) return undefined;
   return {
     changes: [
-      updated(withOperation(state, volume, 'urgent backup', { id: newId(random), kind: 'backup', automatic: true })),
+      buildVolumeUpdate(
+        withOperation(state, volume, 'urgent backup', { id: generateId(random), kind: 'backup', automatic: true }),
+      ),
     ],
   };
 }
 
-function noteReceived(state: State, { receiver, recordEnd }: Report): Maybe {
+function recordReceivedPosition(state: ArchiveState, { receiver, recordEnd }: DatabaseReport): OptionalStep {
   if (receiver !== 'current') return undefined;
   const { progress, status } = state;
-  return record(state, {
-    received_until: rfc3339(progress.began),
+  return updateStatus(state, {
+    received_until: formatRfc3339(progress.began),
     received_position: recordEnd || status.received_position,
   });
 }
 
 /** Ships the WAL to the target, unless nothing has changed. */
-function ship(state: State, { position, oldest, receiver, logBytes, segmentBytes }: Report): Maybe {
+function shipIfChanged(
+  state: ArchiveState,
+  { position, oldest, receiver, logBytes, segmentBytes }: DatabaseReport,
+): OptionalStep {
   const { status, memory } = state;
-  const catchUp = record(state, allStored(status));
+  const catchUp = updateStatus(state, markAllStored(status));
   const isStarting = receiver === 'absent' && status.next_segment >= oldest && status.failure === '';
   if (isStarting && !catchUp) return undefined;
   const content = receiver === 'current' ? `${status.chain} ${status.node_id} ${position}` : '';
   if (content !== '' && content === memory.shipped) return catchUp;
   // A receiver pauses when its spool reaches `logBytes`, so a part must stay well below that size.
   const segmentsMax = Math.ceil(Math.min(limits.archive_part_bytes, logBytes / 4) / segmentBytes);
-  return once(state, { kind: 'ship', content, segmentsMax });
+  return callOnce(state, { kind: 'ship', content, segmentsMax });
 }
 
-function shipRest(state: State, hasEnded: boolean): Maybe {
+function shipRemainder(state: ArchiveState, hasTaskTerminated: boolean): OptionalStep {
   const { view, status, memory } = state;
-  const content = hasEnded ? ALL_SHIPPED : status.task_id;
-  const isDue = status.task_id !== '' && isUp(view, status.node_id) && memory.shipped !== content;
-  return isDue ? once(state, { kind: 'ship', content }) : undefined;
+  const content = hasTaskTerminated ? ALL_SHIPPED : status.task_id;
+  const isDue = status.task_id !== '' && isNodeUp(view, status.node_id) && memory.shipped !== content;
+  return isDue ? callOnce(state, { kind: 'ship', content }) : undefined;
 }
 
-function awaitReceiver(state: State, report: Report): Maybe {
+function awaitReceiver(state: ArchiveState, report: DatabaseReport): OptionalStep {
   if (report.receiver === 'current') return undefined;
-  if (report.receiver === 'behind') return waiting(state, 'its WAL receiver does not keep up with the database');
-  if (state.status.next_segment >= report.oldest) return waiting(state, whyAbsent(state.view, state.volume.id));
+  if (report.receiver === 'behind') return waitOrFail(state, 'its WAL receiver does not keep up with the database');
+  if (state.status.next_segment >= report.oldest)
+    return waitOrFail(state, explainReceiverAbsence(state.view, state.volume.id));
   // The database has removed a segment that no receiver has received.
-  return { status: newChain(state, report, 'gap'), memory: { waitsSince: undefined }, next: 0 };
+  return { status: startNewChain(state, report, 'gap'), memory: { waitsSince: undefined }, next: 0 };
 }
 
 /** Removes the parts that no base backup needs. */
-function tidy(state: State): Maybe {
+function pruneParts(state: ArchiveState): OptionalStep {
   const { view, volume, status, progress, memory, monotonic } = state;
   const { at = -Infinity, snapshot } = memory.tidied ?? {};
   const { last_snapshot: last } = volume.backup_status;
   const isDue = snapshot !== last || monotonic - at >= limits.archive_tidy_ms;
-  if (!status.has_base || !(isDue || progress.needless) || isAnyRead(view)) return undefined;
-  if (progress.needless) return once(state, { kind: 'forget', snapshots: progress.needless });
-  const listing = once(state, { kind: 'list' });
+  if (!status.has_base || !(isDue || progress.needless) || isAnyArchiveBeingRead(view)) return undefined;
+  if (progress.needless) return callOnce(state, { kind: 'forget', snapshots: progress.needless });
+  const listing = callOnce(state, { kind: 'list' });
   return listing && { ...listing, memory: { tidied: { at: monotonic, snapshot: last } } };
 }
 
 /** Whether any restore is running. Restores take no lock, and may read the WAL of another volume. */
-const isAnyRead = (view: StoreView): boolean =>
-  [...view.volumes.values()].some((volume) => !admits(view, volume, 'removal of WAL'));
+const isAnyArchiveBeingRead = (view: StoreView): boolean =>
+  [...view.volumes.values()].some((volume) => !volumeAllows(view, volume, 'removal of WAL'));
 
-const endOnSchedule = ({ progress, now }: State): Step => ({
+const scheduleNextReconciliation = ({ progress, now }: ArchiveState): ArchiveStep => ({
   memory: { waitsSince: undefined },
   next: Math.max(limits.archive_look_ms, Math.min(progress.began - now, 0) + limits.archive_interval_ms),
 });
 
 /** Drops the replication slot. Otherwise the database would keep WAL that nobody reads. */
-function release({ view, volume, status: { service, chain } }: State): Maybe {
+function releaseSlot({ view, volume, status: { service, chain } }: ArchiveState): OptionalStep {
   if (!volume.in_use || chain === '' || !view.services.byName(service)) return undefined;
-  const task = servingTask(view, volume, service);
+  const task = findServingTask(view, volume, service);
   return task ? { call: { kind: 'release', task } } : SLEEP;
 }

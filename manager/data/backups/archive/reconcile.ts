@@ -3,73 +3,80 @@
  * call. The decisions are in next-step.ts and call-results.ts.
  */
 import type { Millis } from '../../../../lib/clock.js';
-import { messageOf, SwarmError, swarmError } from '../../../../lib/errors.js';
-import { archiveOf } from '../../../../model/volume/archive.js';
-import { sameMessage } from '../../../../proto/objects.js';
+import { getErrorMessage, SwarmError, swarmError } from '../../../../lib/errors.js';
+import { toArchiveRepository } from '../../../../model/volume/archive.js';
+import { isSameMessage } from '../../../../proto/objects.js';
 import type { Volume } from '../../../../proto/types.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
 import type { LoopOptions } from '../../../loops/keyed-loop.js';
-import { statusOf, withArchive } from '../../../rules/volumes/archive-status.js';
-import { updated } from '../../../rules/volumes/operation.js';
-import { archiverOf } from '../methods.js';
-import { withPool } from '../pool.js';
-import { clusterIdOf, ownRepository } from '../repository.js';
-import { afterAnswer, afterFailure, mayFail } from './answers.js';
-import { databaseIn, ship, targetNamed, type ArchiveCaller } from './flush.js';
-import { archivedTask, nextStep } from './next-step.js';
-import { spoolName } from './receiver.js';
-import type { Answer, Call, ArchiveMemory, State, Step, ArchiveProgress } from './state.js';
+import { getArchiveStatus, withArchive } from '../../../rules/volumes/archive-status.js';
+import { buildVolumeUpdate } from '../../../rules/volumes/operation.js';
+import { getArchiver } from '../methods.js';
+import { withResticPool } from '../pool.js';
+import { getClusterId, getOwnRepository } from '../repository.js';
+import { handleCallResult, handleCallFailure, isBestEffortCall } from './call-results.js';
+import { connectToDatabase, shipWal, getArchiveTarget, type ArchiveCaller } from './flush.js';
+import { findArchivedTask, decideArchiveStep } from './next-step.js';
+import { getSpoolVolumeName } from './receiver.js';
+import type {
+  ArchiveCallResult,
+  ArchiveCall,
+  ArchiveMemory,
+  ArchiveState,
+  ArchiveStep,
+  ArchiveProgress,
+} from './state.js';
 
-export type ReconcileOptions = LoopOptions & { callNode: CallNode };
+export type ArchiveReconcileOptions = LoopOptions & { callNode: CallNode };
 
 /**
  * Returns when the next reconciliation is due. Throws VOLUME_CHANGED if another copy of the volume becomes the
  * authoritative one meanwhile.
  */
-export const reconcileArchive: typeof takeSteps = (options, volume, memory, signal) =>
-  withPool(options, `archive ${volume.id}`, (pooled) => takeSteps(pooled, volume, memory, signal));
+export const reconcileArchive: typeof executeSteps = (options, volume, memory, signal) =>
+  withResticPool(options, `archive ${volume.id}`, (pooled) => executeSteps(pooled, volume, memory, signal));
 
-async function takeSteps(
-  { store, callNode, clock, random, log }: ReconcileOptions,
-  first: Volume,
+async function executeSteps(
+  { store, callNode, clock, random, log }: ArchiveReconcileOptions,
+  initial: Volume,
   memory: ArchiveMemory,
   signal: AbortSignal,
 ): Promise<Millis | 'on change'> {
-  const progress: ArchiveProgress = { began: clock.now(), task: archivedTask(store.view, first), called: [] };
-  let volume = first;
+  const progress: ArchiveProgress = { began: clock.now(), task: findArchivedTask(store.view, initial), called: [] };
+  let volume = initial;
 
-  const commit = async (decide: (state: State) => Step): Promise<Step> => {
-    let step: Step = {};
+  const commit = async (decide: (state: ArchiveState) => ArchiveStep): Promise<ArchiveStep> => {
+    let step: ArchiveStep = {};
     await store.update((view) => {
-      const stored = view.volumes.get(first.id);
-      if (stored?.generation !== first.generation) throw swarmError('VOLUME_CHANGED', { name: first.name });
+      const stored = view.volumes.get(initial.id);
+      if (stored?.generation !== initial.generation) throw swarmError('VOLUME_CHANGED', { name: initial.name });
       const time = { now: clock.now(), monotonic: clock.monotonic() };
-      step = decide({ view, volume: stored, status: statusOf(stored), progress, memory, random, ...time });
+      step = decide({ view, volume: stored, status: getArchiveStatus(stored), progress, memory, random, ...time });
       volume = step.status === undefined ? stored : withArchive(stored, step.status);
-      return [...(sameMessage(volume, stored) ? [] : [updated(volume)]), ...(step.changes ?? [])];
+      return [...(isSameMessage(volume, stored) ? [] : [buildVolumeUpdate(volume)]), ...(step.changes ?? [])];
     });
     Object.assign(progress, step.progress);
     Object.assign(memory, step.memory);
     return step;
   };
 
-  const recover = (error: unknown, call?: Call): Promise<Step> => {
+  const recover = (error: unknown, call?: ArchiveCall): Promise<ArchiveStep> => {
     if (!(error instanceof SwarmError) || error.code === 'VOLUME_CHANGED') throw error;
     signal.throwIfAborted();
-    const reason = messageOf(error);
-    if (call && mayFail(call))
-      log.warn({ volume: first.id, step: call.kind, reason }, 'a step of a WAL archive failed');
-    return commit((state) => afterFailure(state, reason, call));
+    const reason = getErrorMessage(error);
+    if (call && isBestEffortCall(call))
+      log.warn({ volume: initial.id, step: call.kind, reason }, 'a step of a WAL archive failed');
+    return commit((state) => handleCallFailure(state, reason, call));
   };
 
   for (;;) {
     signal.throwIfAborted();
-    let step = await commit(nextStep).catch(recover);
+    let step = await commit(decideArchiveStep).catch(recover);
     const { call } = step;
     if (call) {
       progress.called = [...progress.called, call];
-      step = await perform({ view: store.view, callNode, clock, signal }, volume, call).then(
-        (answer) => commit((state) => afterAnswer(state, answer)),
+      step = await performCall({ view: store.view, callNode, clock, signal }, volume, call).then(
+        (result) => commit((state) => handleCallResult(state, result)),
         (error: unknown) => recover(error, call),
       );
     }
@@ -77,39 +84,54 @@ async function takeSteps(
   }
 }
 
-async function perform(caller: ArchiveCaller, volume: Volume, call: Call): Promise<Answer> {
+async function performCall(caller: ArchiveCaller, volume: Volume, call: ArchiveCall): Promise<ArchiveCallResult> {
   const { view, callNode, signal } = caller;
-  const status = statusOf(volume);
+  const status = getArchiveStatus(volume);
   const { node_id: nodeId, chain } = status;
-  const own = () => ownRepository(view, targetNamed(view, status.target), volume.id);
+  const getBaseRepository = () => getOwnRepository(view, getArchiveTarget(view, status.target), volume.id);
   switch (call.kind) {
     case 'examine':
       return {
         ...call,
-        result: await archiverOf(status).examine(databaseIn(caller, volume, call.task), call.settings),
+        result: await getArchiver(status).examine(connectToDatabase(caller, volume, call.task), call.settings),
       };
     case 'release':
-      return { ...call, result: await archiverOf(status).release(databaseIn(caller, volume, call.task)) };
+      return { ...call, result: await getArchiver(status).release(connectToDatabase(caller, volume, call.task)) };
     case 'seal': {
-      const archive = archiveOf({ clusterId: clusterIdOf(view), volumeId: volume.id });
-      const request = { archive, image: own().target.image, spool: spoolName(volume.id, nodeId), chain };
+      const archive = toArchiveRepository({ clusterId: getClusterId(view), volumeId: volume.id });
+      const request = {
+        archive,
+        image: getBaseRepository().target.image,
+        spool: getSpoolVolumeName(volume.id, nodeId),
+        chain,
+      };
       return { ...call, result: await callNode(nodeId, 'archive-fingerprint', request, { signal }) };
     }
     case 'close':
-      return { ...call, result: await ship(caller, volume) };
+      return { ...call, result: await shipWal(caller, volume) };
     case 'ship': {
       const { segmentsMax } = call;
-      return { ...call, result: await ship(caller, volume, segmentsMax ? { segmentsMax } : {}) };
+      return { ...call, result: await shipWal(caller, volume, segmentsMax ? { segmentsMax } : {}) };
     }
     case 'clear':
-      return { ...call, result: await ship(caller, volume, { nodeId: call.nodeId, chain: '' }) };
+      return { ...call, result: await shipWal(caller, volume, { nodeId: call.nodeId, chain: '' }) };
     case 'list': {
-      const { parts } = await callNode(nodeId, 'archive-list', { repository: archiveOf(own()) }, { signal });
-      const { backups } = await callNode(nodeId, 'backup-list', { repository: own(), withSuspect: true }, { signal });
+      const { parts } = await callNode(
+        nodeId,
+        'archive-list',
+        { repository: toArchiveRepository(getBaseRepository()) },
+        { signal },
+      );
+      const { backups } = await callNode(
+        nodeId,
+        'backup-list',
+        { repository: getBaseRepository(), withSuspect: true },
+        { signal },
+      );
       return { ...call, result: { parts, backups } };
     }
     case 'forget': {
-      const request = { repository: archiveOf(own()), snapshots: call.snapshots };
+      const request = { repository: toArchiveRepository(getBaseRepository()), snapshots: call.snapshots };
       return { ...call, result: await callNode(nodeId, 'archive-forget', request, { signal }) };
     }
   }

@@ -9,10 +9,10 @@ import type { Millis } from '../../../../lib/clock.js';
 import type { Random } from '../../../../lib/random.js';
 import type { ArchivePart } from '../../../../model/volume/calls/archive.js';
 import type { StoredBackup } from '../../../../model/volume/calls/backup.js';
-import type { ResultOf } from '../../../../model/volume/calls/calls.js';
+import type { NodeCallResult } from '../../../../model/volume/calls/calls.js';
 import type { ArchiveStatus, Task, Volume } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
-import type { Report, ReplicationSettings } from '../driver.js';
+import type { DatabaseReport, ReplicationSettings } from '../driver.js';
 
 /** What a leader remembers between reconciliations. Losing it only repeats work. */
 export interface ArchiveMemory {
@@ -31,7 +31,7 @@ export interface ArchiveProgress {
   began: Millis;
   /** The task whose WAL is archived. Undefined if no task is serving, or the volume no longer needs an archive. */
   task: Task | undefined;
-  report?: Report;
+  report?: DatabaseReport;
   /** Whether the chain has been chosen for `report`. */
   isJoined?: boolean;
   /** Parts that no base backup needs. */
@@ -39,10 +39,10 @@ export interface ArchiveProgress {
   /** The error of a failed call that the rest of the reconciliation does not depend on. */
   failure?: string;
   /** The calls that have been made, successfully or not. No call is made twice. */
-  called: readonly Call[];
+  called: readonly ArchiveCall[];
 }
 
-export interface State {
+export interface ArchiveState {
   view: StoreView;
   volume: Volume;
   /** The volume's archive status, or an empty one. */
@@ -54,14 +54,14 @@ export interface State {
   random: Random;
 }
 
-interface Calls {
+interface ArchiveCallSchema {
   /** Fingerprints the WAL that the receiver got from a terminated task. */
-  seal: { call: object; result: ResultOf<'archive-fingerprint'> };
-  examine: { call: { task: Task; settings: ReplicationSettings }; result: Report | { awaits: string } };
+  seal: { call: object; result: NodeCallResult<'archive-fingerprint'> };
+  examine: { call: { task: Task; settings: ReplicationSettings }; result: DatabaseReport | { awaits: string } };
   /** Stores the end of a chain in its own target, before another chain begins. */
   close: { call: object; result: unknown };
   /** Ships the receiver's WAL to the target. `content` is the new value of `ArchiveMemory.shipped`. */
-  ship: { call: { content: string; segmentsMax?: number }; result: ResultOf<'archive-ship'> };
+  ship: { call: { content: string; segmentsMax?: number }; result: NodeCallResult<'archive-ship'> };
   /** Stores what an earlier receiver has left on a node, and removes its volume. */
   clear: { call: { nodeId: string }; result: unknown };
   list: { call: object; result: { parts: ArchivePart[]; backups: StoredBackup[] } };
@@ -70,19 +70,24 @@ interface Calls {
   release: { call: { task: Task }; result: unknown };
 }
 
-export type Call = { [Kind in keyof Calls]: { kind: Kind } & Calls[Kind]['call'] }[keyof Calls];
-export type Answer = {
-  [Kind in keyof Calls]: { kind: Kind; result: Calls[Kind]['result'] } & Calls[Kind]['call'];
-}[keyof Calls];
+export type ArchiveCall = {
+  [Kind in keyof ArchiveCallSchema]: { kind: Kind } & ArchiveCallSchema[Kind]['call'];
+}[keyof ArchiveCallSchema];
+export type ArchiveCallResult = {
+  [Kind in keyof ArchiveCallSchema]: {
+    kind: Kind;
+    result: ArchiveCallSchema[Kind]['result'];
+  } & ArchiveCallSchema[Kind]['call'];
+}[keyof ArchiveCallSchema];
 
 /** One step of a reconciliation. Its writes form one transaction, which is committed before `call` is made. */
-export interface Step {
+export interface ArchiveStep {
   /** Changes to the archive status. Null removes the status. */
   status?: Partial<ArchiveStatus> | null;
   changes?: StoreChange[];
   progress?: Partial<ArchiveProgress>;
   memory?: ArchiveMemory;
-  call?: Call;
+  call?: ArchiveCall;
   /** Ends the reconciliation. The next one is due after this time, or only after a change in the store. */
   next?: Millis | 'on change';
 }

@@ -3,13 +3,13 @@
  * busybox.
  */
 import { limits } from '../../../../lib/limits.js';
-import { OPEN_SUFFIX, SPOOL } from '../../../../model/volume/archive.js';
-import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
+import { OPEN_SEGMENT_SUFFIX, SPOOL_PATH } from '../../../../model/volume/archive.js';
+import { RECEIVER_ROLE } from '../../../../model/volume/methods/postgres.js';
 
 /** The exit code of a script whose database does not accept connections yet. */
-export const NOT_YET = 75;
+export const EXIT_NOT_READY = 75;
 
-export const shell = (script: string, ...args: (string | number)[]): string[] => [
+export const toShellCommand = (script: string, ...args: (string | number)[]): string[] => [
   'sh',
   '-c',
   script,
@@ -53,11 +53,11 @@ hba=$(sql --command "SELECT CASE
   WHEN current_setting('server_version_num')::int < 130000 THEN 'old'
   WHEN pg_is_in_recovery() THEN 'standby'
   WHEN current_setting('listen_addresses') = '' THEN 'closed'
-  ELSE current_setting('hba_file') END") || exit ${NOT_YET}
+  ELSE current_setting('hba_file') END") || exit ${EXIT_NOT_READY}
 case $hba in
   old) fail 'the method postgres needs PostgreSQL 13 or newer' ;;
-  standby) fail 'PostgreSQL is in recovery, or is a standby' ${NOT_YET} ;;
-  closed) fail 'PostgreSQL listens on no address' ${NOT_YET} ;;
+  standby) fail 'PostgreSQL is in recovery, or is a standby' ${EXIT_NOT_READY} ;;
+  closed) fail 'PostgreSQL listens on no address' ${EXIT_NOT_READY} ;;
 esac
 # A full disk must not leave half a file.
 rewrite() {
@@ -68,25 +68,25 @@ rewrite() {
 finish() { printf '%s\\n' "$statements" | sql "$@"; }
 `;
 
-const admit = (role: string): string => `host replication ${role} all scram-sha-256`;
-const reject = (role: string): string => `host all ${role} all reject`;
+const buildAllowRule = (role: string): string => `host replication ${role} all scram-sha-256`;
+const buildRejectRule = (role: string): string => `host all ${role} all reject`;
 
-export const QUERY = `${SESSION}finish`;
+export const QUERY_SCRIPT = `${SESSION}finish`;
 
 /** Returns a script that lets the role replicate (and nothing else) in pg_hba.conf, and then runs the statements. */
-export const admitting = (role: string): string => `${SESSION}
+export const buildAdmitRoleScript = (role: string): string => `${SESSION}
 edited=false
 if ! grep -Eq '^host[a-z]*[[:space:]]+replication[[:space:]]+${role}[[:space:]]' "$hba"; then
-  rules=$(cat "$hba") && rewrite '${admit(role)}' '${reject(role)}' "$rules" ||
-    fail "cannot change $hba. Begin it with the lines \\"${admit(role)}\\" and \\"${reject(role)}\\""
+  rules=$(cat "$hba") && rewrite '${buildAllowRule(role)}' '${buildRejectRule(role)}' "$rules" ||
+    fail "cannot change $hba. Begin it with the lines \\"${buildAllowRule(role)}\\" and \\"${buildRejectRule(role)}\\""
   edited=true
 fi
 set -- $(df -Pk "\${PGDATA:-/}" | tail -n 1)
 finish --set edited=$edited --set free_kb="\${4:-0}"`;
 
 /** Returns a script that removes the role's rules from pg_hba.conf, and then runs the statements. */
-export const dismissing = (role: string): string => `${SESSION}
-if rules=$(grep -vxF -e '${admit(role)}' -e '${reject(role)}' "$hba"); then rewrite "$rules"; fi
+export const buildRemoveRoleScript = (role: string): string => `${SESSION}
+if rules=$(grep -vxF -e '${buildAllowRule(role)}' -e '${buildRejectRule(role)}' "$hba"); then rewrite "$rules"; fi
 finish`;
 
 /**
@@ -94,10 +94,10 @@ finish`;
  * pg_hba.conf does not let the superuser replicate, the script uses the WAL receiver's role, whose password it reads
  * from stdin. An older node provides no stdin.
  */
-export const BASE_BACKUP = `password=$(cat)
+export const BASE_BACKUP_SCRIPT = `password=$(cat)
 ${CONNECT}
 [ -z "$password" ] || psql --no-psqlrc --no-password --dbname replication=true --command IDENTIFY_SYSTEM >/dev/null 2>&1 ||
-  PGHOST=127.0.0.1 PGUSER=${RECEIVER} PGPASSWORD=$password
+  PGHOST=127.0.0.1 PGUSER=${RECEIVER_ROLE} PGPASSWORD=$password
 exec pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --checkpoint fast --label swarm`;
 
 /**
@@ -105,13 +105,13 @@ exec pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --ch
  * It uses no replication slot itself: the leader advances the slot when the target has a segment, so losing a receiver
  * loses no WAL.
  */
-export const RECEIVE = `
+export const RECEIVER_SCRIPT = `
 name=$1 host=$2 port=$3 folder=$4 from=$5 segment_bytes=$6 limit_kb=$7
 export PGPASSWORD="$(cat "$8")" PGAPPNAME=$name PGCONNECT_TIMEOUT=5
 say() { [ "$1" = "$said" ] || echo "$1" >&2; said=$1; }
 nap() { sleep 1 & wait $!; }
 has_room() {
-  set -- $(du -sk ${SPOOL} 2>/dev/null) $(df -Pk ${SPOOL} | tail -n 1)
+  set -- $(du -sk ${SPOOL_PATH} 2>/dev/null) $(df -Pk ${SPOOL_PATH} | tail -n 1)
   [ "$1" -lt "$limit_kb" ] && [ "$6" -gt ${limits.archive_free_bytes_min / 1024} ]
 }
 trap 'kill $receiver 2>/dev/null; wait; exit 0' TERM INT
@@ -119,12 +119,12 @@ while :; do
   if has_room; then
     mkdir -p "$folder"
     # pg_receivewal continues with the last segment that it finds, and refuses one whose creation was cut off.
-    ls "$folder" | grep -q '^[0-9A-F]\\{24\\}' || : >"$folder/$from${OPEN_SUFFIX}"
-    for open in "$folder"/*${OPEN_SUFFIX}; do
+    ls "$folder" | grep -q '^[0-9A-F]\\{24\\}' || : >"$folder/$from${OPEN_SEGMENT_SUFFIX}"
+    for open in "$folder"/*${OPEN_SEGMENT_SUFFIX}; do
       [ ! -s "$open" ] || [ $(wc -c <"$open") -eq "$segment_bytes" ] || : >"$open"
     done
     say "receiving the log of $host"
-    pg_receivewal --no-password --no-loop --synchronous --directory "$folder" --username ${RECEIVER} \\
+    pg_receivewal --no-password --no-loop --synchronous --directory "$folder" --username ${RECEIVER_ROLE} \\
       --dbname "host=$host port=$port keepalives_idle=10 keepalives_interval=5 keepalives_count=3" &
     receiver=$!
     while kill -0 $receiver 2>/dev/null && [ -d "$folder" ] && has_room; do nap; done

@@ -4,39 +4,42 @@
  */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { limits } from '../../../../lib/limits.js';
-import { PRINT_LIBC } from '../../../../model/image/libc.js';
-import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
-import { FINGERPRINT_BYTES_MAX, rangeOf, type Fingerprint } from '../../../../model/volume/wal.js';
+import { PRINT_LIBC_COMMAND } from '../../../../model/image/libc.js';
+import { RECEIVER_ROLE } from '../../../../model/volume/methods/postgres.js';
+import { FINGERPRINT_BYTES_MAX, getFingerprintRange, type WalFingerprint } from '../../../../model/volume/wal.js';
 import type { ReplicationSettings } from '../driver.js';
 
 const MIB = 2 ** 20;
-export const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+export const quoteLiteral = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
-const SLOT = `pg_replication_slots WHERE slot_name = '${RECEIVER}'`;
+const SLOT = `pg_replication_slots WHERE slot_name = '${RECEIVER_ROLE}'`;
 const LIMIT = `pg_settings WHERE name = 'max_slot_wal_keep_size'`;
 const SEGMENT_BYTES = `pg_size_bytes(current_setting('wal_segment_size'))`;
 
 /** Returns the password as PostgreSQL stores it (RFC 5803). The result is deterministic, so that it can be compared. */
-export function verifierOf(password: string): string {
+export function computeScramVerifier(password: string): string {
   const rounds = 4096;
   const salt = createHash('sha256').update(`salt ${password}`).digest().subarray(0, 16);
   const salted = pbkdf2Sync(password, salt, rounds, 32, 'sha256');
-  const key = (name: string): Buffer => createHmac('sha256', salted).update(name).digest();
-  const stored = createHash('sha256').update(key('Client Key')).digest('base64');
-  return `SCRAM-SHA-256$${rounds}:${salt.toString('base64')}$${stored}:${key('Server Key').toString('base64')}`;
+  const deriveKey = (name: string): Buffer => createHmac('sha256', salted).update(name).digest();
+  const stored = createHash('sha256').update(deriveKey('Client Key')).digest('base64');
+  return `SCRAM-SHA-256$${rounds}:${salt.toString('base64')}$${stored}:${deriveKey('Server Key').toString('base64')}`;
 }
 
 /**
  * Returns SQL that creates a replication role. It also limits the WAL that any slot may retain, so it must run before
  * the role's slot is created.
  */
-export function replicationRole(name: string, { password, logBytes }: Omit<ReplicationSettings, 'keepFrom'>): string {
+export function buildReplicationRoleSql(
+  name: string,
+  { password, logBytes }: Omit<ReplicationSettings, 'keepFrom'>,
+): string {
   const role = `pg_authid WHERE rolname = '${name}'`;
-  const verifier = literal(verifierOf(password));
+  const verifier = quoteLiteral(computeScramVerifier(password));
   const byDisk = `greatest(${limits.archive_log_bytes_min / MIB}, least(${limits.archive_log_default_bytes / MIB}, :free_kb / 4096))`;
-  const wanted =
+  const desiredLimit =
     logBytes > 0 ? Math.ceil(logBytes / MIB) : `CASE setting WHEN '-1' THEN ${byDisk} ELSE setting::int END`;
-  return `SELECT CASE source WHEN 'command line' THEN setting::int ELSE ${wanted} END AS limit_mb, setting AS old_mb FROM ${LIMIT} \\gset
+  return `SELECT CASE source WHEN 'command line' THEN setting::int ELSE ${desiredLimit} END AS limit_mb, setting AS old_mb FROM ${LIMIT} \\gset
 SELECT :limit_mb < 0 AS unlimited, :limit_mb <> :old_mb AS differs \\gset
 \\if :unlimited
   DO $$ BEGIN RAISE 'the command of its service sets max_slot_wal_keep_size to -1, so the WAL could fill the disk'; END $$;
@@ -49,13 +52,13 @@ SELECT format('ALTER ROLE ${name} LOGIN REPLICATION PASSWORD %L', ${verifier}) F
   AND NOT (rolcanlogin AND rolreplication AND rolpassword IS NOT DISTINCT FROM ${verifier}) \\gexec`;
 }
 
-export function preparation({ keepFrom, ...settings }: ReplicationSettings): string {
+export function buildPreparationSql({ keepFrom, ...settings }: ReplicationSettings): string {
   return `
 \\o /dev/null
-${replicationRole(RECEIVER, settings)}
+${buildReplicationRoleSql(RECEIVER_ROLE, settings)}
 SELECT pg_drop_replication_slot(slot_name) FROM ${SLOT} AND (wal_status = 'lost' OR restart_lsn IS NULL);
-SELECT pg_create_physical_replication_slot('${RECEIVER}', true) WHERE NOT EXISTS (SELECT FROM ${SLOT});
-${/^[\dA-F]{24}$/.test(keepFrom) ? advance(keepFrom) : ''}
+SELECT pg_create_physical_replication_slot('${RECEIVER_ROLE}', true) WHERE NOT EXISTS (SELECT FROM ${SLOT});
+${/^[\dA-F]{24}$/.test(keepFrom) ? buildAdvanceSlotSql(keepFrom) : ''}
 \\o`;
 }
 
@@ -63,13 +66,13 @@ ${/^[\dA-F]{24}$/.test(keepFrom) ? advance(keepFrom) : ''}
  * Returns SQL that advances the slot to the start of a segment. A segment's name consists of its timeline, the upper
  * half of its position, and its number within that half.
  */
-function advance(segment: string): string {
+function buildAdvanceSlotSql(segment: string): string {
   const start = `('${segment.slice(8, 16)}/' || to_hex(${parseInt(segment.slice(16), 16)} * ${SEGMENT_BYTES}))::pg_lsn`;
   return `SELECT pg_replication_slot_advance(slot_name, ${start}) FROM ${SLOT} AND restart_lsn < ${start};`;
 }
 
 /** The JSON that the SQL of `buildExaminationSql` prints. */
-export interface Examined {
+export interface ArchiveExamination {
   version: number;
   system: string;
   folder: string;
@@ -105,20 +108,20 @@ export const READ_WAL_END = `SELECT pg_current_wal_flush_lsn() AS position \\gse
 SELECT pg_walfile_name(${LAST_BYTE}) AS segment, (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint % ${SEGMENT_BYTES} + 1 AS end \\gset`;
 
 /** Returns an SQL expression for the SHA-256 of a part of a WAL segment. The arguments are SQL expressions. */
-export const digestOf = (segment: string, start: string | number, length: string | number): string =>
+export const buildWalDigestSql = (segment: string, start: string | number, length: string | number): string =>
   `encode(sha256(pg_read_binary_file('pg_wal/' || ${segment}, ${start}, ${length}, true)), 'hex')`;
 
 /** Returns SQL that prints an `ArchiveExamination`. It first gives the receiver a few seconds to catch up. */
-export function examination(receiver: string, known: Fingerprint | undefined): string {
-  const session = `pg_stat_replication WHERE usename = '${RECEIVER}' AND application_name = ${literal(receiver)}`;
+export function buildExaminationSql(receiver: string, knownFingerprint: WalFingerprint | undefined): string {
+  const session = `pg_stat_replication WHERE usename = '${RECEIVER_ROLE}' AND application_name = ${quoteLiteral(receiver)}`;
   const isCurrent = `(SELECT bool_or(coalesce(flush_lsn >= :'position', false)) FROM ${session})`;
   const length = `least(:end, ${FINGERPRINT_BYTES_MAX})`;
-  const matches = known
-    ? `${digestOf(literal(known.segment), rangeOf(known).start, rangeOf(known).length)} = ${literal(known.digest)}`
+  const matches = knownFingerprint
+    ? `${buildWalDigestSql(quoteLiteral(knownFingerprint.segment), getFingerprintRange(knownFingerprint).start, getFingerprintRange(knownFingerprint).length)} = ${quoteLiteral(knownFingerprint.digest)}`
     : 'true';
   return `
 ${READ_WAL_END}
-\\set libc \`${PRINT_LIBC}\`
+\\set libc \`${PRINT_LIBC_COMMAND}\`
 \\if :{?limit_mb}
 \\else
   SELECT setting AS limit_mb FROM ${LIMIT} \\gset
@@ -135,7 +138,7 @@ SELECT json_build_object(
   'position', :'position',
   'segment', :'segment',
   'end', :end,
-  'digest', ${digestOf(":'segment'", `:end - ${length}`, length)},
+  'digest', ${buildWalDigestSql(":'segment'", `:end - ${length}`, length)},
   'matches', ${matches},
   'oldest', (SELECT min(substr(name, 9)) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'),
   'current', ${isCurrent},
@@ -144,7 +147,7 @@ SELECT json_build_object(
 }
 
 /** Drops the slot and the role. `max_slot_wal_keep_size` is left alone, since the user may have set it. */
-export const REMOVAL = `
+export const REMOVAL_SQL = `
 SELECT pg_drop_replication_slot(slot_name) FROM ${SLOT};
-DROP ROLE IF EXISTS ${RECEIVER};
+DROP ROLE IF EXISTS ${RECEIVER_ROLE};
 SELECT pg_reload_conf();`;

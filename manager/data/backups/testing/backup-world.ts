@@ -1,7 +1,7 @@
 import type { Millis } from '../../../../lib/clock.js';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
-import { isWanted } from '../../../../model/task/state.js';
-import { bindingsOf } from '../../../../model/volume/binding.js';
+import { isDesiredToRun } from '../../../../model/task/state.js';
+import { listVolumeBindings } from '../../../../model/volume/binding.js';
 import { makeBackupChoice } from '../../../../proto/blank.js';
 import type { BackupChoiceInput } from '../../../../proto/gen/swarm/v1/BackupChoice.js';
 import type { BackupPolicyInput } from '../../../../proto/gen/swarm/v1/BackupPolicy.js';
@@ -11,10 +11,10 @@ import { makeBackupTarget, makeNode, makeService } from '../../../../proto/objec
 import type { Task } from '../../../../proto/types.js';
 import type { LeaderLoop } from '../../../store/types.js';
 import { VolumeStore } from '../../../testing/volumes.js';
-import { volumeLoops } from '../../../volume-loops.js';
+import { createVolumeLoops } from '../../../volume-loops.js';
 import { VolumeTracker } from '../../volumes/tracker.js';
-import { isUp } from '../nodes.js';
-import { guardingPasswords } from '../password-guard.js';
+import { isNodeUp } from '../nodes.js';
+import { withPasswordGuard } from '../password-guard.js';
 import { BackupApi } from '../requests.js';
 import { BackupTargetApi } from '../target-requests.js';
 import { FakeNodes } from './fake-nodes.js';
@@ -35,12 +35,12 @@ export class BackupWorld {
   private constructor(cluster: VolumeStore) {
     this.cluster = cluster;
     this.nodes = new FakeNodes(cluster.clock);
-    const options = { ...cluster.options, callNode: guardingPasswords(cluster.store, this.nodes.call) };
+    const options = { ...cluster.options, callNode: withPasswordGuard(cluster.store, this.nodes.call) };
     this.backups = new BackupApi(options);
     this.targets = new BackupTargetApi(options);
     const own = { nodeId: 'h3', backup: () => Promise.resolve([Buffer.from('state')]) };
     const dial = (): Promise<never> => Promise.reject(new Error('no test dials'));
-    this.#loops = [new VolumeTracker(options), ...volumeLoops({ ...options, own, dial })];
+    this.#loops = [new VolumeTracker(options), ...createVolumeLoops({ ...options, own, dial })];
     cluster.store.watch(({ events }) => {
       for (const event of events)
         if (event.kind === 'volume' && event.action === 'update' && event.object.hold && !event.old.hold) this.holds++;
@@ -132,12 +132,12 @@ export class BackupWorld {
   /** Stands for the orchestrator, the scheduler and the agents: a task runs where its data is, unless that is held. */
   #followVolumes(): Promise<void> {
     return this.cluster.store.update((view) =>
-      [...view.tasks.values()].filter(isWanted).flatMap((task) => {
+      [...view.tasks.values()].filter(isDesiredToRun).flatMap((task) => {
         const spec = view.services.get(task.service_id)?.spec;
-        const volumes = spec ? bindingsOf(task, spec, view).flatMap(({ volume }) => volume ?? []) : [];
+        const volumes = spec ? listVolumeBindings(task, spec, view).flatMap(({ volume }) => volume ?? []) : [];
         const [home, ...others] = new Set(volumes.map(({ node_id }) => node_id));
         if (!home) return [];
-        const runs = others.length === 0 && isUp(view, home) && !volumes.some(({ hold }) => hold);
+        const runs = others.length === 0 && isNodeUp(view, home) && !volumes.some(({ hold }) => hold);
         if (task.node_id === (runs ? home : '')) return [];
         const status: Task['status'] = { ...task.status, state: runs ? 'running' : 'pending' };
         return [{ action: 'update', kind: 'task', object: { ...task, node_id: runs ? home : '', status } }];

@@ -1,11 +1,11 @@
-import { rfc3339, sleep, type Clock } from '../../../../lib/clock.js';
+import { formatRfc3339, sleep, type Clock } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
-import type { Repository, StoredBackup } from '../../../../model/volume/calls/backup.js';
-import type { CallName, RequestOf, ResultOf } from '../../../../model/volume/calls/calls.js';
+import type { ResticRepository, StoredBackup } from '../../../../model/volume/calls/backup.js';
+import type { NodeCallName, NodeCallRequest, NodeCallResult } from '../../../../model/volume/calls/calls.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
 
 type Snapshot = StoredBackup & { data: string; counts: boolean; archive?: Buffer };
-type Handlers = { [Name in CallName]?: (request: RequestOf<Name>, node: string) => ResultOf<Name> };
+type Handlers = { [Name in NodeCallName]?: (request: NodeCallRequest<Name>, node: string) => NodeCallResult<Name> };
 
 /** For tests: nodes whose volumes each hold one text, and a target in memory. Each call takes a second. */
 export class FakeNodes {
@@ -15,9 +15,9 @@ export class FakeNodes {
   readonly repositories = new Map<string, Snapshot[]>();
   /** Those that a user has deleted. The index still has them. */
   readonly deleted = new Set<string>();
-  readonly calls: { name: CallName; node: string; request: object }[] = [];
+  readonly calls: { name: NodeCallName; node: string; request: object }[] = [];
   /** Runs at the beginning of each call. It may throw, or return the time that the call takes. */
-  before: (name: CallName, request: object) => number | undefined = () => undefined;
+  before: (name: NodeCallName, request: object) => number | undefined = () => undefined;
   /** The nodes that do not know suspect backups. */
   readonly older = new Set<string>();
   /** The calls that a test answers itself. */
@@ -39,7 +39,7 @@ export class FakeNodes {
     for await (const piece of upload) pieces.push(piece);
     if (pieces.length > 0) this.#upload = Buffer.concat(pieces);
     if (name === 'backup-read') {
-      const { repository, snapshot } = request as RequestOf<'backup-read'>;
+      const { repository, snapshot } = request as NodeCallRequest<'backup-read'>;
       await download?.(this.#open(repository).find((each) => each.snapshot === snapshot)!.archive!);
     }
     if (name !== 'volume-survey' && name !== 'anonymous-volumes') {
@@ -49,8 +49,8 @@ export class FakeNodes {
     return (this.more[name] ?? this.#handlers[name]!)(request, node);
   };
 
-  requests<Name extends CallName>(name: Name): RequestOf<Name>[] {
-    return this.calls.filter((call) => call.name === name).map(({ request }) => request as RequestOf<Name>);
+  requests<Name extends NodeCallName>(name: Name): NodeCallRequest<Name>[] {
+    return this.calls.filter((call) => call.name === name).map(({ request }) => request as NodeCallRequest<Name>);
   }
   /** Returns the data of the backups that count. */
   good(repository = 'c/data'): string[] {
@@ -59,7 +59,7 @@ export class FakeNodes {
       .map(({ data }) => data);
   }
   /** Makes all calls of this name fail from now on. */
-  fail(failing: CallName, detail = 'the target is down'): void {
+  fail(failing: NodeCallName, detail = 'the target is down'): void {
     this.before = (name) => {
       if (name === failing) throw swarmError('UNREACHABLE', { addr: 'vault', detail });
     };
@@ -68,7 +68,7 @@ export class FakeNodes {
     this.before = () => undefined;
   }
 
-  #open({ clusterId, volumeId }: Repository, create = false): Snapshot[] {
+  #open({ clusterId, volumeId }: ResticRepository, create = false): Snapshot[] {
     const key = `${clusterId}/${volumeId}`;
     if (create && !this.repositories.has(key)) this.repositories.set(key, []);
     const snapshots = this.repositories.get(key);
@@ -98,7 +98,7 @@ export class FakeNodes {
             ? this.dump
             : source.kind;
       const snapshot = (++this.#snapshots).toString(16).padStart(8, 'a').padEnd(64, '0');
-      const facts = { time: rfc3339(this.#clock.now()), kind: source.kind, bytes: data.length, node, generation };
+      const facts = { time: formatRfc3339(this.#clock.now()), kind: source.kind, bytes: data.length, node, generation };
       const base = source.kind === 'base' && { base: { ...source.base, ended: facts.time } };
       this.#open(repository, create).push({
         snapshot,

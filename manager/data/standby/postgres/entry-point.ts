@@ -1,6 +1,6 @@
 /** Decides whether a PostgreSQL standby must start through the entry point of its image. Pure. */
 import { posix } from 'node:path';
-import { isWithin } from '../../../../model/volume/shadows.js';
+import { isWithinFolder } from '../../../../model/volume/shadows.js';
 import { listSettingsPaths } from '../../../../model/volume/standby-requirements.js';
 import type { ContainerSpec } from '../../../../proto/types.js';
 
@@ -14,5 +14,5 @@ export function needsEntryPoint({ args, mounts, project_mounts, configs }: Conta
     ...[...mounts.filter(({ type }) => type !== 'tmpfs'), ...project_mounts].map(({ target }) => target),
     ...configs.map(({ file }) => file?.name ?? ''),
   ].flatMap((target) => (target === '' ? [] : posix.resolve('/', target)));
-  return listSettingsPaths(args).some((path) => !supplied.some((target) => isWithin(path, target)));
+  return listSettingsPaths(args).some((path) => !supplied.some((target) => isWithinFolder(path, target)));
 }

@@ -4,10 +4,10 @@
  * `synchronous_standby_names`, which makes commits wait for one clone.
  */
 import { limits } from '../../../../lib/limits.js';
-import { REFUSED } from '../../../../model/volume/calls/standby.js';
-import { CLEAR_RECOVERY } from '../../../../model/volume/methods/postgres.js';
+import { REFUSED_EXIT_CODE } from '../../../../model/volume/calls/standby.js';
+import { CLEAR_RECOVERY_OPTIONS } from '../../../../model/volume/methods/postgres.js';
 import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
-import { INTERRUPTIBLE, QUERY } from '../../backups/postgres/scripts.js';
+import { INTERRUPTIBLE, QUERY_SCRIPT } from '../../backups/postgres/scripts.js';
 
 /**
  * The prefix of a file in PGDATA, followed by the standby's id. The file holds the clone's name. It is written last, so
@@ -20,7 +20,7 @@ const CLONE_FILE = 'swarm_clone.';
  * sleeps, since the data is about to be handed to the new primary's task. `hot_standby` is off so that it can also
  * replay the WAL of a primary with higher limits than its own.
  */
-export const FOLLOW = `
+export const STANDBY_SCRIPT = `
 set -e
 id=$1 host=$2 port=$3 timeout=$4 slot=${STANDBY_ROLE}_$1
 export PGPASSWORD="$(cat "$5")"
@@ -49,7 +49,7 @@ signal=INT
   -c primary_slot_name=$slot -c wal_receiver_timeout=$timeout -c wal_retrieve_retry_interval=200ms \\
   -c hot_standby=off -c listen_addresses= -c ssl=off -c archive_mode=off -c fsync=on -c restore_command= \\
   -c recovery_target_timeline=current -c recovery_min_apply_delay=0 \\
-  ${CLEAR_RECOVERY}
+  ${CLEAR_RECOVERY_OPTIONS}
 [ ! -e standby.signal ]
 signal=TERM
 run sleep 2147483647`;
@@ -58,8 +58,8 @@ run sleep 2147483647`;
  * Promotes the standby with the id $1, if its clone has the name $2: lets it replay all of its WAL, and shuts it down
  * as a primary.
  */
-export const PROMOTE = `${INTERRUPTIBLE}
-[ "$(cat "$PGDATA/${CLONE_FILE}$1" 2>/dev/null)" = "$2" ] || exit ${REFUSED}
+export const PROMOTE_SCRIPT = `${INTERRUPTIBLE}
+[ "$(cat "$PGDATA/${CLONE_FILE}$1" 2>/dev/null)" = "$2" ] || exit ${REFUSED_EXIT_CODE}
 cd "$PGDATA" || exit 1
 signal() { read -r server <postmaster.pid && kill -$1 "$server"; } 2>/dev/null
 while [ -e standby.signal ]; do
@@ -79,7 +79,7 @@ rm -f promote`;
  * - `has_standby` succeeds if the standby is connected.
  * - `rule` prints our value of `synchronous_standby_names`, if it is set.
  */
-const OFFLINE = `${INTERRUPTIBLE}
+const OFFLINE_PREAMBLE = `${INTERRUPTIBLE}
 settings=$PGDATA/postgresql.auto.conf
 titled() { grep -ls "^postgres: .*$1" /proc/[0-9]*/cmdline | cut -d / -f 3; }
 has_standby() { [ -n "$(titled 'walsender ${STANDBY_ROLE} ')" ]; }
@@ -87,7 +87,7 @@ rule() { sed -n "s/^synchronous_standby_names = '\\(.*${STANDBY_ROLE}_.*\\)'$/\\
 `;
 
 /** Prints the port and the rule of a primary that runs without its standby. Fails in any other case. */
-export const EXAMINE_OFFLINE = `${OFFLINE}
+export const EXAMINE_OFFLINE_SCRIPT = `${OFFLINE_PREAMBLE}
 grep -q '^ready' "$PGDATA/postmaster.pid" && ! has_standby &&
   { sed -n 4p "$PGDATA/postmaster.pid"; rule; } | tr '\\n' '|'`;
 
@@ -95,7 +95,7 @@ grep -q '^ready' "$PGDATA/postmaster.pid" && ! has_standby &&
  * Removes the rule with the token $1. It checks the token again just before the rename, since the sync may have taken
  * long.
  */
-export const RELEASE_OFFLINE = `${OFFLINE}
+export const RELEASE_OFFLINE_SCRIPT = `${OFFLINE_PREAMBLE}
 set -e
 draft=$settings.$$
 trap 'rm -f "$draft"' EXIT
@@ -105,7 +105,7 @@ sync "$draft"
 ! grep -q "${STANDBY_ROLE}_$1" "$settings" || mv "$draft" "$settings"
 kill -HUP "$(head -n 1 "$PGDATA/postmaster.pid")"`;
 
-const DISCONNECT = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+const DISCONNECT_CLIENTS_SQL = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
   WHERE backend_type = 'client backend' AND application_name <> 'swarm'`;
 
 /**
@@ -114,8 +114,8 @@ const DISCONNECT = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
  * the watchdog closes their connections. It does not stop the server, since no manager might be there to start it
  * again.
  */
-export const GUARDED_QUERY = `${QUERY} || exit
-${OFFLINE}
+export const QUERY_WITH_WATCHDOG_SCRIPT = `${QUERY_SCRIPT} || exit
+${OFFLINE_PREAMBLE}
 guard=/dev/shm/${STANDBY_ROLE}
 if mkdir $guard 2>/dev/null; then (
   # As the container's first process, the server would take a child that fails for a crash.
@@ -126,7 +126,7 @@ if mkdir $guard 2>/dev/null; then (
     [ ! -s $guard/fed ] || { : >$guard/fed; silence=0; }
     [ $silence -gt ${2 * limits.standby_interval_ms} ] || continue
     [ -n "$(rule)" ] || break
-    has_standby || sql --command "${DISCONNECT}" || kill -TERM $(titled ' waiting for ')
+    has_standby || sql --command "${DISCONNECT_CLIENTS_SQL}" || kill -TERM $(titled ' waiting for ')
   done
   rm -r $guard
   exit 0

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../../../../proto/objects.js';
-import { examine, standbyProgram } from './server.js';
-import { EXAMINED_FIELDS, type Examined } from './statements.js';
+import { examinePrimary, buildStandbyProgram } from './server.js';
+import { EXAMINED_FIELDS, type RawPrimaryExamination } from './statements.js';
 
-const HEALTHY: Examined = {
+const HEALTHY: RawPrimaryExamination = {
   ...{ setting: '', weak_mode: '', folder: '/data', mount: '/data', port: 5432, data_bytes: 0, logical_slots: [] },
   ...{ system: '7', position: '0/1000100', segment: '000000010000000000000001', end: 256, digest: 'a'.repeat(64) },
   ...{ matches: true, is_slot_lost: false, clone: 'id_1', flushed: '0/1000100', is_ahead: false },
 };
 
-function examined(changes: Partial<Record<keyof Examined, unknown>>, known = '') {
+function examined(changes: Partial<Record<keyof RawPrimaryExamination, unknown>>, known = '') {
   const output = JSON.stringify(EXAMINED_FIELDS.map((field) => ({ ...HEALTHY, ...changes })[field]));
-  return examine(() => Promise.resolve({ code: 0, output }), 'id', known);
+  return examinePrimary(() => Promise.resolve({ code: 0, output }), 'id', known);
 }
 
 test('a primary with another history, or behind its standby, has diverged and has no replica', async () => {
@@ -52,7 +52,7 @@ test("a standby runs the image's entry point only for settings that no mount sup
     };
     const primary = makeServiceSpec({ task_template: { container_spec } }).task_template.container_spec;
     return (
-      standbyProgram(primary, { id: 'id', host: 'db', port: 5432, passwordFile: '/password' }).command.length === 0
+      buildStandbyProgram(primary, { id: 'id', host: 'db', port: 5432, passwordFile: '/password' }).command.length === 0
     );
   };
   const written = ['postgres -c config_file=/etc/pg.conf', '--config-file=/etc/pg.conf', '-chba_file=/x', '-D /etc/pg'];

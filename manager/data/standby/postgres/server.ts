@@ -6,20 +6,31 @@
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
 import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
-import { isPosition, offsetOf } from '../../../../model/volume/wal.js';
+import { isWalPosition, parseWalOffset } from '../../../../model/volume/wal.js';
 import type { ContainerSpec } from '../../../../proto/types.js';
-import type { Database } from '../../backups/driver.js';
-import { admitting, dismissing, QUERY, shell } from '../../backups/postgres/scripts.js';
-import type { Answer, PrimaryReport, SyncRule } from '../pair.js';
+import type { ArchivedDatabase } from '../../backups/driver.js';
+import {
+  buildAdmitRoleScript,
+  buildRemoveRoleScript,
+  QUERY_SCRIPT,
+  toShellCommand,
+} from '../../backups/postgres/scripts.js';
+import type { StandbyCallResult, PrimaryReport, SyncRule } from '../pair.js';
 import { needsEntryPoint } from './entry-point.js';
-import { continues, historyText, parseHistory, type History } from './history.js';
-import { EXAMINE_OFFLINE, FOLLOW, GUARDED_QUERY, PROMOTE, RELEASE_OFFLINE } from './scripts.js';
+import { continuesHistory, formatHistory, parseHistory, type WalHistory } from './history.js';
+import {
+  EXAMINE_OFFLINE_SCRIPT,
+  STANDBY_SCRIPT,
+  QUERY_WITH_WATCHDOG_SCRIPT,
+  PROMOTE_SCRIPT,
+  RELEASE_OFFLINE_SCRIPT,
+} from './scripts.js';
 import * as sql from './statements.js';
 
 /** Runs a command in the primary's task. */
-export type Exec = Database['run'];
+export type PrimaryExec = ArchivedDatabase['run'];
 
-export interface Examination extends PrimaryReport {
+export interface PrimaryExamination extends PrimaryReport {
   port: number;
   /**
    * The primary's data folder, and the mount point that contains it. Undefined if the primary had no free connection.
@@ -42,65 +53,69 @@ export interface Examination extends PrimaryReport {
   logicalSlots: string[];
 }
 
-const failed = (why: string): SwarmError => swarmError('STANDBY_FAILED', { why });
+const createStandbyError = (reason: string): SwarmError => swarmError('STANDBY_FAILED', { why: reason });
 
-const query = (exec: Exec, script: string, statements: string): Promise<string> =>
-  exec(shell(script), statements).then(outputOf);
+const runSql = (exec: PrimaryExec, script: string, statements: string): Promise<string> =>
+  exec(toShellCommand(script), statements).then(requireOutput);
 
-function outputOf({ code, output }: Awaited<ReturnType<Exec>>): string {
-  if (code !== 0) throw failed(output || `psql has ended with exit code ${code}`);
+function requireOutput({ code, output }: Awaited<ReturnType<PrimaryExec>>): string {
+  if (code !== 0) throw createStandbyError(output || `psql has ended with exit code ${code}`);
   return output.trim();
 }
 
 /** Creates the standby's role, its replication slot and its lines in pg_hba.conf. */
-export async function admitStandby(exec: Exec, id: string, password: string): Promise<void> {
-  await query(exec, admitting(STANDBY_ROLE), sql.admission(id, password));
+export async function admitStandby(exec: PrimaryExec, id: string, password: string): Promise<void> {
+  await runSql(exec, buildAdmitRoleScript(STANDBY_ROLE), sql.buildAdmissionSql(id, password));
 }
 
 /** `knownHistory` is the `history` of an earlier examination of this primary. */
-export async function examine(exec: Exec, id: string, known = ''): Promise<Examination> {
-  const earlier = parseHistory(known);
-  const answer = await exec(shell(GUARDED_QUERY), sql.READ_COMMIT_MODE + sql.examination(id, earlier));
+export async function examinePrimary(exec: PrimaryExec, id: string, knownHistory = ''): Promise<PrimaryExamination> {
+  const previous = parseHistory(knownHistory);
+  const result = await exec(
+    toShellCommand(QUERY_WITH_WATCHDOG_SCRIPT),
+    sql.READ_COMMIT_MODE + sql.buildExaminationSql(id, previous),
+  );
   return (
-    (answer.code === 0 ? undefined : await examineOffline(exec)) ?? examinationOf(parsed(outputOf(answer)), earlier)
+    (result.code === 0 ? undefined : await examineOffline(exec)) ??
+    toExamination(parseExamination(requireOutput(result)), previous)
   );
 }
 
-async function examineOffline(exec: Exec): Promise<Examination | undefined> {
-  const [port, setting = ''] = (await exec(shell(EXAMINE_OFFLINE), '')).output.split('|');
+async function examineOffline(exec: PrimaryExec): Promise<PrimaryExamination | undefined> {
+  const [port, setting = ''] = (await exec(toShellCommand(EXAMINE_OFFLINE_SCRIPT), '')).output.split('|');
   const rule = sql.parseRule(setting);
   const unknown = { lagBytes: 0, hasGap: false, history: '', hasDiverged: false, dataBytes: 0, logicalSlots: [] };
   return rule && { rule, replica: undefined, port: Number(port), obstacle: '', ...unknown };
 }
 
-const isName = (text: string): boolean => /^\w{1,63}$/.test(text);
+const isValidName = (text: string): boolean => /^\w{1,63}$/.test(text);
 
-function examinationOf(found: sql.Examined, known: History | undefined): Examination {
-  const { clone, port, folder, mount } = found;
-  const present = { ...found, digest: found.digest ?? '' };
-  const hasDiverged = found.is_ahead || (known !== undefined && !continues(present, known, found.matches));
-  const flushed = offsetOf(found.flushed ?? found.position);
+function toExamination(raw: sql.RawPrimaryExamination, known: WalHistory | undefined): PrimaryExamination {
+  const { clone, port, folder, mount } = raw;
+  const current = { ...raw, digest: raw.digest ?? '' };
+  const hasDiverged = raw.is_ahead || (known !== undefined && !continuesHistory(current, known, raw.matches));
+  const flushed = parseWalOffset(raw.flushed ?? raw.position);
   // The standby's position was read last, so it may be the higher one.
-  const lagBytes = Math.max(0, Number(offsetOf(found.position) - flushed));
+  const lagBytes = Math.max(0, Number(parseWalOffset(raw.position) - flushed));
   const isCaughtUp = lagBytes <= limits.standby_join_lag_bytes;
-  const replica = clone && isName(clone) && !hasDiverged ? { clone, flushed, isCaughtUp } : undefined;
-  const rule = sql.parseRule(found.setting);
+  const replica = clone && isValidName(clone) && !hasDiverged ? { clone, flushed, isCaughtUp } : undefined;
+  const rule = sql.parseRule(raw.setting);
   return {
     rule,
     replica,
     port,
     data: { folder, mount },
     lagBytes,
-    hasGap: found.is_slot_lost,
-    obstacle: obstacleIn(found),
-    history: historyText(present),
+    hasGap: raw.is_slot_lost,
+    obstacle: explainSettingsObstacle(raw),
+    history: formatHistory(current),
     hasDiverged,
-    dataBytes: found.data_bytes,
-    logicalSlots: found.logical_slots.filter(isName),
+    dataBytes: raw.data_bytes,
+    logicalSlots: raw.logical_slots.filter(isValidName),
   };
 }
 
-function obstacleIn({ setting, weak_mode: mode }: sql.Examined): string {
+function explainSettingsObstacle({ setting, weak_mode: mode }: sql.RawPrimaryExamination): string {
   if (setting !== '' && !sql.parseRule(setting)) return 'PostgreSQL has its own synchronous_standby_names';
   return (
     mode && `the server, a database or a role has synchronous_commit=${mode}, so commits would not wait for a standby`
@@ -108,28 +123,28 @@ function obstacleIn({ setting, weak_mode: mode }: sql.Examined): string {
 }
 
 /** The image is the user's, so its psql may print anything. */
-function parsed(output: string): sql.Examined {
+function parseExamination(output: string): sql.RawPrimaryExamination {
   try {
     const values = JSON.parse(output) as unknown[];
-    const found = Object.fromEntries(
+    const raw = Object.fromEntries(
       sql.EXAMINED_FIELDS.map((field, i) => [field, values[i]]),
-    ) as unknown as sql.Examined;
+    ) as unknown as sql.RawPrimaryExamination;
     const texts = [
-      found.setting,
-      found.weak_mode,
-      found.folder,
-      found.mount,
-      found.position,
-      found.system,
-      found.segment,
-      found.digest ?? '',
-      ...found.logical_slots,
-      found.clone ?? '',
-      found.flushed ?? '',
+      raw.setting,
+      raw.weak_mode,
+      raw.folder,
+      raw.mount,
+      raw.position,
+      raw.system,
+      raw.segment,
+      raw.digest ?? '',
+      ...raw.logical_slots,
+      raw.clone ?? '',
+      raw.flushed ?? '',
     ];
-    const hasNumbers = [found.port, found.end, found.data_bytes].every(Number.isSafeInteger);
-    const hasOthers = Array.isArray(found.logical_slots) && typeof found.is_ahead === 'boolean';
-    if (hasNumbers && hasOthers && texts.every((text) => typeof text === 'string')) return found;
+    const hasNumbers = [raw.port, raw.end, raw.data_bytes].every(Number.isSafeInteger);
+    const hasOthers = Array.isArray(raw.logical_slots) && typeof raw.is_ahead === 'boolean';
+    if (hasNumbers && hasOthers && texts.every((text) => typeof text === 'string')) return raw;
     throw new Error('a value is missing');
   } catch (cause) {
     throw swarmError('STANDBY_FAILED', { why: `unexpected output from psql: ${output}` }, { cause });
@@ -137,34 +152,34 @@ function parsed(output: string): sql.Examined {
 }
 
 /** Makes commits wait for the rule's clone. Returns the WAL position from which on they do. */
-export async function requireStandby(exec: Exec, rule: SyncRule): Promise<Answer> {
-  const position = await query(exec, QUERY, sql.requirement(rule));
-  return isPosition(position) ? { barrier: offsetOf(position) } : 'refused';
+export async function requireStandby(exec: PrimaryExec, rule: SyncRule): Promise<StandbyCallResult> {
+  const position = await runSql(exec, QUERY_SCRIPT, sql.buildRequireSql(rule));
+  return isWalPosition(position) ? { barrier: parseWalOffset(position) } : 'refused';
 }
 
 /** Removes the rule, so that commits no longer wait for a standby. */
-export async function releaseStandby(exec: Exec, rule: SyncRule): Promise<Answer> {
-  const { code } = await exec(shell(QUERY), sql.release(rule));
-  if (code !== 0) outputOf(await exec(shell(RELEASE_OFFLINE, rule.token), ''));
+export async function releaseStandby(exec: PrimaryExec, rule: SyncRule): Promise<StandbyCallResult> {
+  const { code } = await exec(toShellCommand(QUERY_SCRIPT), sql.buildReleaseSql(rule));
+  if (code !== 0) requireOutput(await exec(toShellCommand(RELEASE_OFFLINE_SCRIPT, rule.token), ''));
   return 'done';
 }
 
 /** Removes the standby's role, its slot and its lines in pg_hba.conf. */
-export async function dismissStandby(exec: Exec): Promise<void> {
-  await query(exec, dismissing(STANDBY_ROLE), sql.REMOVAL);
+export async function dismissStandby(exec: PrimaryExec): Promise<void> {
+  await runSql(exec, buildRemoveRoleScript(STANDBY_ROLE), sql.REMOVAL_SQL);
 }
 
-export const promotionCommand = (id: string, clone: string): string[] => shell(PROMOTE, id, clone);
+export const buildPromotionCommand = (id: string, clone: string): string[] => toShellCommand(PROMOTE_SCRIPT, id, clone);
 
 /**
  * Returns the command, arguments and environment that the standby's container has instead of the primary's. The standby
  * creates no database, so it gets none of the `POSTGRES_` credentials.
  */
-export function standbyProgram(
+export function buildStandbyProgram(
   primary: ContainerSpec,
   { id, host, port, passwordFile }: { id: string; host: string; port: number; passwordFile: string },
 ): Pick<ContainerSpec, 'command' | 'args' | 'env'> {
-  const follow = shell(FOLLOW, id, host, port, limits.standby_silence_ms, passwordFile);
+  const follow = toShellCommand(STANDBY_SCRIPT, id, host, port, limits.standby_silence_ms, passwordFile);
   const args = primary.args.length > 0 ? primary.args : ['postgres'];
   const env = primary.env.filter((variable) => !variable.startsWith('POSTGRES_'));
   return needsEntryPoint(primary) ? { command: [], args: [...follow, ...args], env } : { command: follow, args, env };

@@ -5,19 +5,24 @@
  */
 import { limits } from '../../../../lib/limits.js';
 import { STANDBY_ROLE as ROLE } from '../../../../model/volume/standby.js';
-import { FINGERPRINT_BYTES_MAX, type Fingerprint } from '../../../../model/volume/wal.js';
-import { digestOf, literal, READ_WAL_END, replicationRole } from '../../backups/postgres/statements.js';
+import { FINGERPRINT_BYTES_MAX, type WalFingerprint } from '../../../../model/volume/wal.js';
+import {
+  buildWalDigestSql,
+  quoteLiteral,
+  READ_WAL_END,
+  buildReplicationRoleSql,
+} from '../../backups/postgres/statements.js';
 import type { SyncRule } from '../pair.js';
 
 const SETTING = 'synchronous_standby_names';
 const SLOTS = `pg_replication_slots WHERE starts_with(slot_name, '${ROLE}_')`;
 /** The value that the next start would use. The running server may not have read it yet. */
-const STORED = `coalesce((SELECT setting FROM pg_file_settings WHERE name = '${SETTING}' ORDER BY seqno DESC LIMIT 1), '')`;
+const STORED_SETTING = `coalesce((SELECT setting FROM pg_file_settings WHERE name = '${SETTING}' ORDER BY seqno DESC LIMIT 1), '')`;
 /** Makes comparing and changing the setting atomic. */
 const LOCK = `SELECT pg_advisory_lock(hashtext('${ROLE}'));`;
 
 /** No standby ever has the second name in the list. It only stores the token in the same write as the rule. */
-const settingOf = ({ clone, token }: SyncRule): string => literal(`"${clone}", ${ROLE}_${token}`);
+const formatRuleSetting = ({ clone, token }: SyncRule): string => quoteLiteral(`"${clone}", ${ROLE}_${token}`);
 
 export function parseRule(setting: string): SyncRule | undefined {
   const [, clone, token] = new RegExp(`^"(\\w+)", ${ROLE}_(\\w+)$`).exec(setting) ?? [];
@@ -25,18 +30,18 @@ export function parseRule(setting: string): SyncRule | undefined {
 }
 
 /** Returns SQL that creates the standby's role, and a replication slot that keeps the WAL for it. */
-export function admission(id: string, password: string): string {
-  const slot = literal(`${ROLE}_${id}`);
+export function buildAdmissionSql(id: string, password: string): string {
+  const slot = quoteLiteral(`${ROLE}_${id}`);
   return `
 \\o /dev/null
-${replicationRole(ROLE, { password, logBytes: 0 })}
+${buildReplicationRoleSql(ROLE, { password, logBytes: 0 })}
 SELECT pg_drop_replication_slot(slot_name) FROM ${SLOTS} AND slot_name <> ${slot} AND NOT active;
 SELECT pg_create_physical_replication_slot(${slot}, true) WHERE NOT EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${slot});
 \\o`;
 }
 
 /** The values that the SQL of `buildExaminationSql` prints. */
-export interface Examined {
+export interface RawPrimaryExamination {
   setting: string;
   weak_mode: string;
   folder: string;
@@ -63,7 +68,7 @@ export interface Examined {
 }
 
 /** The innermost mount point above the data folder. The task's specification would not show a VOLUME of the image. */
-const MOUNT = `(SELECT max(point COLLATE "C")
+const DATA_MOUNT_POINT = `(SELECT max(point COLLATE "C")
   FROM regexp_split_to_table(pg_read_file('/proc/self/mounts'), chr(10)) AS line, split_part(line, ' ', 2) AS point
   WHERE starts_with(current_setting('data_directory') || '/', rtrim(point, '/') || '/'))`;
 
@@ -71,9 +76,9 @@ const MOUNT = `(SELECT max(point COLLATE "C")
  * Returns an SQL expression for the checksum of the WAL before `end`. A segment switch fills the rest of a segment with
  * zeros, which prove nothing, so more bytes are hashed at what may be a segment's end (a whole MiB).
  */
-function digestBefore(segment: string, end: string | number): string {
+function buildDigestBeforeSql(segment: string, end: string | number): string {
   const length = `least(${end}, CASE ${end} % ${2 ** 20} WHEN 0 THEN ${FINGERPRINT_BYTES_MAX} ELSE ${limits.standby_fingerprint_bytes} END)`;
-  return digestOf(segment, `${end} - ${length}`, length);
+  return buildWalDigestSql(segment, `${end} - ${length}`, length);
 }
 
 /**
@@ -94,30 +99,35 @@ const LOGICAL_SLOTS = `ARRAY(SELECT slot_name FROM (
  * the WAL still acknowledges some, disconnects and connects again. So a new connection counts only if it outlasts a
  * wait.
  */
-function readSender(id: string): string {
-  const session = `pg_stat_replication WHERE usename = '${ROLE}' AND starts_with(application_name, ${literal(`${id}_`)}) AND flush_lsn IS NOT NULL`;
-  const isYoung = `now() < pg_postmaster_start_time() + '${limits.standby_silence_ms} ms' AND current_setting('${SETTING}') <> ''`;
+function buildReadSenderSql(id: string): string {
+  const session = `pg_stat_replication WHERE usename = '${ROLE}' AND starts_with(application_name, ${quoteLiteral(`${id}_`)}) AND flush_lsn IS NOT NULL`;
+  const hasJustStarted = `now() < pg_postmaster_start_time() + '${limits.standby_silence_ms} ms' AND current_setting('${SETTING}') <> ''`;
   return `\\o /dev/null
-SELECT pg_sleep(1) WHERE ${isYoung} AND NOT EXISTS (SELECT FROM ${session});
+SELECT pg_sleep(1) WHERE ${hasJustStarted} AND NOT EXISTS (SELECT FROM ${session});
 SELECT coalesce(pid, 0) AS sender, greatest(flush_lsn, replay_lsn, '0/0') AS reached
 FROM (SELECT) AS one LEFT JOIN (SELECT * FROM ${session} ORDER BY backend_start DESC LIMIT 1) AS latest ON true \\gset
 SELECT pg_sleep(1) FROM pg_stat_replication WHERE pid = :sender AND now() < backend_start + '2 s';
 \\o`;
 }
 
-const expressions = (id: string, known: Fingerprint | undefined): Record<keyof Examined, string> => ({
-  setting: `coalesce(nullif(${STORED}, ''), current_setting('${SETTING}'))`,
+const buildFieldExpressions = (
+  id: string,
+  knownFingerprint: WalFingerprint | undefined,
+): Record<keyof RawPrimaryExamination, string> => ({
+  setting: `coalesce(nullif(${STORED_SETTING}, ''), current_setting('${SETTING}'))`,
   weak_mode: ":'weak_mode'",
   folder: "current_setting('data_directory')",
-  mount: `coalesce(${MOUNT}, '/')`,
+  mount: `coalesce(${DATA_MOUNT_POINT}, '/')`,
   port: "current_setting('port')::int",
   position: ":'position'",
   system: '(SELECT system_identifier::text FROM pg_control_system())',
   segment: ":'segment'",
   end: ':end',
-  digest: digestBefore(":'segment'", ':end'),
-  matches: known ? `${digestBefore(literal(known.segment), known.end)} = ${literal(known.digest)}` : 'true',
-  is_slot_lost: `EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${literal(`${ROLE}_${id}`)} AND wal_status = 'lost')`,
+  digest: buildDigestBeforeSql(":'segment'", ':end'),
+  matches: knownFingerprint
+    ? `${buildDigestBeforeSql(quoteLiteral(knownFingerprint.segment), knownFingerprint.end)} = ${quoteLiteral(knownFingerprint.digest)}`
+    : 'true',
+  is_slot_lost: `EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${quoteLiteral(`${ROLE}_${id}`)} AND wal_status = 'lost')`,
   clone: 'application_name',
   flushed: 'flush_lsn',
   // The primary's position is read after the standby's. It is the insert position, since the replay of a segment switch
@@ -131,12 +141,12 @@ const expressions = (id: string, known: Fingerprint | undefined): Record<keyof E
  * The order in which the examination prints its values. With their names, the output would exceed
  * `backup_detail_bytes_max`.
  */
-export const EXAMINED_FIELDS = Object.keys(expressions('', undefined)) as (keyof Examined)[];
+export const EXAMINED_FIELDS = Object.keys(buildFieldExpressions('', undefined)) as (keyof RawPrimaryExamination)[];
 
-export const examination = (id: string, known: Fingerprint | undefined): string => `
-${readSender(id)}
+export const buildExaminationSql = (id: string, knownFingerprint: WalFingerprint | undefined): string => `
+${buildReadSenderSql(id)}
 ${READ_WAL_END}
-SELECT json_build_array(${Object.values(expressions(id, known)).join(',\n')})
+SELECT json_build_array(${Object.values(buildFieldExpressions(id, knownFingerprint)).join(',\n')})
 FROM (SELECT) AS one LEFT JOIN pg_stat_replication ON pid = :sender;`;
 
 /**
@@ -155,15 +165,15 @@ SELECT coalesce(min(mode), '') AS weak_mode FROM (
  * nothing if another rule is set. Commits begin to wait only when the checkpointer has read the setting. A new session
  * that has the setting shows that the checkpointer was signalled, and it reads the setting between two checkpoints.
  */
-export const requirement = (rule: SyncRule): string => `
+export const buildRequireSql = (rule: SyncRule): string => `
 \\o /dev/null
 ${LOCK}
-SELECT ${STORED} IN ('', ${settingOf(rule)}) AS is_free \\gset
+SELECT ${STORED_SETTING} IN ('', ${formatRuleSetting(rule)}) AS is_free \\gset
 \\if :is_free
-  ALTER SYSTEM SET ${SETTING} = ${settingOf(rule)};
+  ALTER SYSTEM SET ${SETTING} = ${formatRuleSetting(rule)};
   SELECT pg_reload_conf();
   \\connect
-  SELECT current_setting('${SETTING}') = ${settingOf(rule)} AS is_read \\gset
+  SELECT current_setting('${SETTING}') = ${formatRuleSetting(rule)} AS is_read \\gset
   \\if :is_read
   \\else
     DO $$ BEGIN RAISE 'PostgreSQL has not applied the new ${SETTING}'; END $$;
@@ -175,12 +185,12 @@ SELECT ${STORED} IN ('', ${settingOf(rule)}) AS is_free \\gset
   SELECT pg_current_wal_flush_lsn();
 \\endif`;
 
-export const release = (rule: SyncRule): string => `
+export const buildReleaseSql = (rule: SyncRule): string => `
 ${LOCK}
-SELECT 'ALTER SYSTEM RESET ${SETTING}' WHERE ${STORED} = ${settingOf(rule)} \\gexec
+SELECT 'ALTER SYSTEM RESET ${SETTING}' WHERE ${STORED_SETTING} = ${formatRuleSetting(rule)} \\gexec
 SELECT pg_reload_conf();`;
 
-export const REMOVAL = `
+export const REMOVAL_SQL = `
 SELECT pg_drop_replication_slot(slot_name) FROM ${SLOTS};
 DROP ROLE IF EXISTS ${ROLE};
 SELECT pg_reload_conf();`;

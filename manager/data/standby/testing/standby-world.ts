@@ -1,13 +1,13 @@
 /** For tests: the leader's loops with the service db, which has a standby, and dumps in the target "vault". */
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
-import { HOUR, millisToNanos, rfc3339, type Millis } from '../../../../lib/clock.js';
-import { atOnce } from '../../../../lib/slices.js';
+import { HOUR, millisToNanos, formatRfc3339, type Millis } from '../../../../lib/clock.js';
+import { runToCompletion } from '../../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
-import { NOTHING_MEASURED, type Measured } from '../../../../model/health/problem.js';
-import { survey } from '../../../../model/health/rules.js';
-import { timesOf } from '../../../../model/health/times.js';
-import { cloneVolume, isInSync } from '../../../../model/volume/standby.js';
+import { NO_SAMPLES, type HealthSamples } from '../../../../model/health/problem.js';
+import { runHealthRules } from '../../../../model/health/rules.js';
+import { computeAlertTimes } from '../../../../model/health/times.js';
+import { formatCloneVolumeName, isStandbyInSync } from '../../../../model/volume/standby.js';
 import type { BackupPolicyInput } from '../../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { HostSample } from '../../../../proto/gen/swarm/v1/HostSample.js';
 import type { VolumePolicyInput } from '../../../../proto/gen/swarm/v1/VolumePolicy.js';
@@ -17,17 +17,17 @@ import { RebootLoop } from '../../../services/reboots/reboot-loop.js';
 import { servePlanReboot } from '../../../services/reboots/requests.js';
 import type { StoreChange } from '../../../store/types.js';
 import { VolumeCluster } from '../../../testing/volume-cluster.js';
-import { backupProcedure } from '../../backups/backup.js';
+import { createBackupProcedure } from '../../backups/backup.js';
 import { LossRestorer } from '../../backups/loss-restorer.js';
 import { BackupApi } from '../../backups/requests.js';
-import { restoreProcedure } from '../../backups/restore.js';
+import { createRestoreProcedure } from '../../backups/restore.js';
 import { VAULT } from '../../backups/testing/backup-world.js';
 import { FakeNodes } from '../../backups/testing/fake-nodes.js';
 import { moveVolume } from '../../volumes/move-requests.js';
-import { VolumeOperations } from '../../volumes/operations.js';
+import { VolumeOperationLoop } from '../../volumes/operations.js';
 import { VolumeApi } from '../../volumes/requests.js';
-import { standbyTask } from '../placement.js';
-import { EXAMINED_FIELDS, type Examined } from '../postgres/statements.js';
+import { findStandbyTask } from '../placement.js';
+import { EXAMINED_FIELDS, type RawPrimaryExamination } from '../postgres/statements.js';
 import { StandbyLoop } from '../standby-loop.js';
 
 /** Its servers are nothing but their synchronous_standby_names. */
@@ -39,7 +39,7 @@ export class StandbyWorld {
   /** By the node. */
   readonly settings = new Map<string, string>();
   /** Replaces what the primary says about itself. */
-  answers: Partial<Examined> = {};
+  answers: Partial<RawPrimaryExamination> = {};
   /** By the node. Default: not measured. */
   readonly freeBytes = new Map<string, number>();
   /** What the standby has printed. */
@@ -70,15 +70,15 @@ export class StandbyWorld {
     const options = { ...cluster.options, callNode: this.nodes.call };
     this.volumes = new VolumeApi(options);
     this.backups = new BackupApi(options);
-    const procedures = { backup: backupProcedure(options.callNode), restore: restoreProcedure(options) };
-    const measured: Pick<Measured, 'ofNode'> = {
-      ofNode: (id) =>
+    const procedures = { backup: createBackupProcedure(options.callNode), restore: createRestoreProcedure(options) };
+    const measured: Pick<HealthSamples, 'getHostSample'> = {
+      getHostSample: (id) =>
         this.freeBytes.has(id)
           ? ({ engine_disk: { used: 0, total: this.freeBytes.get(id) } } as HostSample)
           : undefined,
     };
     const lines = { read: () => Readable.from([[{ data: Buffer.from(this.log) }]]) };
-    for (const Loop of [StandbyLoop, RebootLoop, LossRestorer, VolumeOperations])
+    for (const Loop of [StandbyLoop, RebootLoop, LossRestorer, VolumeOperationLoop])
       new Loop({ ...options, procedures, measured, lines }).start();
   }
 
@@ -94,7 +94,7 @@ export class StandbyWorld {
     await world.deploy(policy);
     await world.pass(10_000);
     const { node_id, standby } = cluster.volume();
-    assert.ok(standby && isInSync(cluster.volume()), standby?.waits_for);
+    assert.ok(standby && isStandbyInSync(cluster.volume()), standby?.waits_for);
     world.primary = node_id;
     world.standby = standby.node_id;
     world.spare = ['h1', 'h2', 'h3'].find((id) => id !== node_id && id !== standby.node_id)!;
@@ -131,7 +131,7 @@ export class StandbyWorld {
   /** In one commit, so that the standby stays recorded as in sync. */
   loseBoth(): Promise<void> {
     const { view, clock } = this.cluster;
-    const status = { state: 'down', down_since: rfc3339(clock.now()) } as const;
+    const status = { state: 'down', down_since: formatRfc3339(clock.now()) } as const;
     const lost = [this.primary, this.standby].map((id) => makeNode({ ...view.nodes.get(id), status }));
     return this.cluster.change(...lost.map((object): StoreChange => ({ action: 'update', kind: 'node', object })));
   }
@@ -150,15 +150,15 @@ export class StandbyWorld {
   /** Returns the problem that this rule of `swarm status` finds, or "". */
   problem(code: string): string {
     const { view, clock } = this.cluster;
-    const facts = { view, now: clock.now(), times: timesOf(view.cluster()), measured: NOTHING_MEASURED };
-    const found = atOnce(survey(facts)).problems.find(({ rule }) => rule.code === code);
+    const facts = { view, now: clock.now(), times: computeAlertTimes(view.cluster()), measured: NO_SAMPLES };
+    const found = runToCompletion(runHealthRules(facts)).problems.find(({ rule }) => rule.code === code);
     return found ? [found.text, found.detail, found.advice].join('\n') : '';
   }
 
   /** The name of the present standby's volume. */
   get clone(): string {
     const { id, node_id } = this.cluster.volume().standby!;
-    return cloneVolume(id, node_id);
+    return formatCloneVolumeName(id, node_id);
   }
   /** The volumes that nodes were told to delete. */
   get removed(): string[] {
@@ -173,7 +173,7 @@ export class StandbyWorld {
     if (setting ?? input.includes('RESET synchronous_standby_names')) this.settings.set(node, setting ?? '');
     if (!input.includes('json_build_array')) return '0/1';
     const volume = this.cluster.volume();
-    const clone = standbyTask(this.cluster.view, volume) ? `${volume.standby?.id}_1` : null;
+    const clone = findStandbyTask(this.cluster.view, volume) ? `${volume.standby?.id}_1` : null;
     const server = { weak_mode: '', folder: '/0', mount: '/0', port: 5432, position: '0/1', is_slot_lost: false };
     const wal = {
       system: '1',

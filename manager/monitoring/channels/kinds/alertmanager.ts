@@ -1,7 +1,7 @@
-import { parseTime, rfc3339, type Millis } from '../../../../lib/clock.js';
-import { WAS_DOWN } from '../../../../model/health/outage.js';
-import { HTTP, request } from '../http.js';
-import type { ChannelKind, Message } from '../types.js';
+import { parseTime, formatRfc3339, type Millis } from '../../../../lib/clock.js';
+import { OUTAGE_RULE_CODE } from '../../../../model/health/outage.js';
+import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
+import type { ChannelDriver, ChannelMessage } from '../types.js';
 
 const PATH = '/api/v2/alerts';
 
@@ -9,13 +9,17 @@ const PATH = '/api/v2/alerts';
  * Alertmanager resolves an alert by itself after this time. A firing alert lasts long, so that a short outage of the
  * managers causes no false all-clear. A test outlasts the usual wait before a group's first message.
  */
-const LASTS: Readonly<Record<Message['kind'], Millis>> = { firing: 3_600_000, test: 120_000, resolved: 0 };
+const ALERT_LIFETIMES: Readonly<Record<ChannelMessage['kind'], Millis>> = {
+  firing: 3_600_000,
+  test: 120_000,
+  resolved: 0,
+};
 
-export const alertmanager: ChannelKind = {
-  protocols: HTTP,
+export const alertmanager: ChannelDriver = {
+  protocols: HTTP_PROTOCOLS,
   recognizes: ({ pathname }) => pathname.endsWith(PATH),
-  gap: 0,
-  regularly: 'repeat',
+  minInterval: 0,
+  periodic: 'repeat',
   send(attempt) {
     const { kind, swarm, rule, severity, labels, since, title, text } = attempt.message;
     const url = new URL(attempt.url);
@@ -24,10 +28,10 @@ export const alertmanager: ChannelKind = {
       labels: { ...labels, alertname: rule, severity, swarm },
       annotations: { summary: title, description: text },
       // `since` may be by the clock of another manager, and an alert that ends before it starts is refused.
-      startsAt: rfc3339(Math.min(parseTime(since) || attempt.now, attempt.now)),
+      startsAt: formatRfc3339(Math.min(parseTime(since) || attempt.now, attempt.now)),
       // Alertmanager notifies nobody of an alert that has ended before it arrives.
-      endsAt: rfc3339(attempt.now + LASTS[rule === WAS_DOWN ? 'test' : kind]),
+      endsAt: formatRfc3339(attempt.now + ALERT_LIFETIMES[rule === OUTAGE_RULE_CODE ? 'test' : kind]),
     };
-    return request(attempt, { url, body: JSON.stringify([alert]) });
+    return sendHttpRequest(attempt, { url, body: JSON.stringify([alert]) });
   },
 };

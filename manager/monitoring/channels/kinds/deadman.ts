@@ -1,14 +1,14 @@
-import { HTTP, request } from '../http.js';
-import type { ChannelKind } from '../types.js';
+import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
+import type { ChannelDriver } from '../types.js';
 
 /**
  * A dead man's switch: a service that raises the alarm when the pings stop, such as Healthchecks or a push monitor of
  * Uptime Kuma.
  */
-export const deadman: ChannelKind = {
-  protocols: HTTP,
+export const deadman: ChannelDriver = {
+  protocols: HTTP_PROTOCOLS,
   recognizes: ({ hostname, pathname }) => hostname === 'hc-ping.com' || pathname.startsWith('/api/push/'),
-  gap: 0,
-  regularly: 'ping',
-  send: (attempt) => request(attempt, { unknown: 'OK (not found)' }),
+  minInterval: 0,
+  periodic: 'ping',
+  send: (attempt) => sendHttpRequest(attempt, { unknownUrlText: 'OK (not found)' }),
 };

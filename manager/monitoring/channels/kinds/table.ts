@@ -1,4 +1,4 @@
-import type { ChannelKind, ChannelSpec } from '../types.js';
+import type { ChannelDriver, AlertChannelSpec } from '../types.js';
 import { alertmanager } from './alertmanager.js';
 import { deadman } from './deadman.js';
 import { discord } from './discord.js';
@@ -8,7 +8,7 @@ import { slack } from './slack.js';
 import { telegram } from './telegram.js';
 import { webhook } from './webhook.js';
 
-export const KINDS: Readonly<Record<ChannelSpec['kind'], ChannelKind>> = {
+export const CHANNEL_KINDS: Readonly<Record<AlertChannelSpec['kind'], ChannelDriver>> = {
   ntfy,
   slack,
   discord,

@@ -1,17 +1,17 @@
-import { cut } from '../../../../lib/cut.js';
-import { HTTP, request } from '../http.js';
-import type { ChannelKind } from '../types.js';
+import { truncateToBytes } from '../../../../lib/truncate.js';
+import { HTTP_PROTOCOLS, sendHttpRequest } from '../http.js';
+import type { ChannelDriver } from '../types.js';
 
 const BOT = /^(.*\/bot[^/]+)(?:\/sendMessage)?\/?$/i;
 /** Telegram treats "@name" as a mention in plain text too. An invisible word joiner prevents that. */
 const MENTION = /(?<![\p{L}\p{N}_])@/gu;
 
-export const telegram: ChannelKind = {
-  protocols: HTTP,
+export const telegram: ChannelDriver = {
+  protocols: HTTP_PROTOCOLS,
   recognizes: ({ hostname }) => hostname === 'api.telegram.org',
-  problem: ({ pathname, searchParams }) =>
+  findUrlProblem: ({ pathname, searchParams }) =>
     BOT.test(pathname) && searchParams.get('chat_id') ? undefined : 'it must end with /botTOKEN/sendMessage?chat_id=ID',
-  gap: 3_000, // 20 a minute in a group
+  minInterval: 3_000, // 20 a minute in a group
   send(attempt) {
     const { searchParams: query, pathname } = attempt.url;
     const url = new URL(attempt.url);
@@ -21,9 +21,9 @@ export const telegram: ChannelKind = {
     const body = JSON.stringify({
       chat_id: query.get('chat_id'),
       ...(thread && { message_thread_id: Number(thread) }),
-      text: cut(attempt.message.text.replace(MENTION, '@\u2060'), 4_096),
+      text: truncateToBytes(attempt.message.text.replace(MENTION, '@\u2060'), 4_096),
       link_preview_options: { is_disabled: true },
     });
-    return request(attempt, { url, body });
+    return sendHttpRequest(attempt, { url, body });
   },
 };

@@ -8,9 +8,9 @@ import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { createServer as createTlsServer } from 'node:tls';
 import type { Clock, Millis } from '../../../../lib/clock.js';
-import type { ChannelSpec } from '../types.js';
+import type { AlertChannelSpec } from '../types.js';
 
-type HttpKind = Exclude<ChannelSpec['kind'], 'email'>;
+type HttpKind = Exclude<AlertChannelSpec['kind'], 'email'>;
 type Tls = { cert: string; key: string };
 
 export interface Taken {

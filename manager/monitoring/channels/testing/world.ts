@@ -7,16 +7,16 @@ import type { NoticeInput } from '../../../../proto/gen/swarm/v1/Notice.js';
 import type { AlertChannel } from '../../../../proto/types.js';
 import type { StoreChange } from '../../../store/types.js';
 import { localStore } from '../../../testing/store.js';
-import { Deliverer } from '../deliverer.js';
-import type { ChannelSpec, Message, Outcome, Send } from '../types.js';
+import { AlertDeliveryLoop } from '../deliverer.js';
+import type { AlertChannelSpec, ChannelMessage, DeliveryResult, ChannelSender } from '../types.js';
 
 /** A store with channels in virtual time, whose receivers are functions. */
 export class ChannelWorld {
   readonly clock = new SimClock();
   readonly store = localStore(this.clock);
-  readonly attempts: { channel: string; second: number; message: Message }[] = [];
+  readonly attempts: { channel: string; second: number; message: ChannelMessage }[] = [];
   /** By the name of a channel. The others take every message. */
-  readonly receivers = new Map<string, Send>();
+  readonly receivers = new Map<string, ChannelSender>();
   confirmLead = (): Promise<void> => Promise.resolve();
   readonly #start = this.clock.now();
 
@@ -28,14 +28,14 @@ export class ChannelWorld {
     onFatal: (error: unknown): never => {
       throw error;
     },
-    send: (channel: ChannelSpec, message: Message, signal: AbortSignal): Promise<Outcome> => {
+    send: (channel: AlertChannelSpec, message: ChannelMessage, signal: AbortSignal): Promise<DeliveryResult> => {
       this.attempts.push({ channel: channel.name, second: (this.clock.now() - this.#start) / 1000, message });
       return this.receivers.get(channel.name)?.(channel, message, signal) ?? Promise.resolve({ result: 'sent' });
     },
   };
 
-  lead(): Deliverer {
-    const deliverer = new Deliverer({ ...this.options, confirmLead: () => this.confirmLead() });
+  lead(): AlertDeliveryLoop {
+    const deliverer = new AlertDeliveryLoop({ ...this.options, confirmLead: () => this.confirmLead() });
     deliverer.start();
     return deliverer;
   }
@@ -43,7 +43,7 @@ export class ChannelWorld {
     return this.store.update(() => [change]);
   }
   /** Its id is its name. */
-  add(name: string, kind: ChannelSpec['kind'] = 'webhook', url = ''): Promise<void> {
+  add(name: string, kind: AlertChannelSpec['kind'] = 'webhook', url = ''): Promise<void> {
     const object = makeAlertChannel({ id: name, spec: { name, kind, url } });
     return this.write({ action: 'create', kind: 'alert_channel', object });
   }
@@ -53,7 +53,7 @@ export class ChannelWorld {
     const object = makeNotice({ id, incident_id: id, title: id, text: id, channel_ids, ...more });
     return this.write({ action: 'create', kind: 'notice', object });
   }
-  answer(name: string, outcome: Outcome): void {
+  answer(name: string, outcome: DeliveryResult): void {
     this.receivers.set(name, () => Promise.resolve(outcome));
   }
   pass(ms: Millis): Promise<void> {

@@ -2,19 +2,19 @@
 import { parseTime } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import { periodOf, purgedUntil } from '../../../../model/logs/filter.js';
-import { taskName } from '../../../../model/task/name.js';
+import { parseLogTimeRange, findPurgeCutoff } from '../../../../model/logs/filter.js';
+import { formatTaskName } from '../../../../model/task/name.js';
 import type { LogLine } from '../../../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../../../proto/gen/swarm/v1/LogOrigin.js';
 import type { Task } from '../../../../proto/types.js';
-import { pastLines, type LineSource } from '../task-lines.js';
-import type { Found, Search } from './request.js';
-import type { Sieve } from './sieve.js';
+import { readExistingLines, type LogReadDependencies } from '../task-lines.js';
+import type { PartialSearchResponse, ValidatedLogSearch } from './request.js';
+import type { LogLineFilter } from './line-filter.js';
 
 /** The memory that a line takes besides its text. */
-const LINE_BYTES = 200;
+const LINE_OVERHEAD_BYTES = 200;
 
-export const originOf = (task: Task): LogOrigin => ({
+export const toLogOrigin = (task: Task): LogOrigin => ({
   task_id: task.id,
   node_id: task.node_id,
   service_id: task.service_id,
@@ -24,48 +24,52 @@ export const originOf = (task: Task): LogOrigin => ({
 });
 
 /** Throws the errors of `TaskLogReader.read` and `LogLineFilter`. */
-export async function* engineLines(
-  source: LineSource & { sieve: Sieve },
+export async function* searchEngineLogs(
+  source: LogReadDependencies & { sieve: LogLineFilter },
   task: Task,
-  search: Search,
+  search: ValidatedLogSearch,
   signal: AbortSignal,
-): AsyncGenerator<Found> {
-  const parts = matches(source, task, search, signal);
+): AsyncGenerator<PartialSearchResponse> {
+  const batches = readMatchingLines(source, task, search, signal);
   if (search.spans > 0) {
-    yield { counts: await counted(parts, search) };
+    yield { counts: await countPerSpan(batches, search) };
     return;
   }
-  yield { origins: [originOf(task)] };
-  if (search.newest_first) yield* reversed(parts, task, mostOf(search));
-  else for await (const lines of parts) yield { lines };
+  yield { origins: [toLogOrigin(task)] };
+  if (search.newest_first) yield* readNewestFirst(batches, task, getLineLimit(search));
+  else for await (const lines of batches) yield { lines };
 }
 
-const mostOf = ({ limit, task_limit }: Search): number => Math.min(limit || Infinity, task_limit || Infinity);
+const getLineLimit = ({ limit, task_limit }: ValidatedLogSearch): number =>
+  Math.min(limit || Infinity, task_limit || Infinity);
 
-async function* matches(
-  source: LineSource & { sieve: Sieve },
+async function* readMatchingLines(
+  source: LogReadDependencies & { sieve: LogLineFilter },
   task: Task,
-  search: Search,
+  search: ValidatedLogSearch,
   signal: AbortSignal,
 ): AsyncGenerator<LogLine[]> {
   const { pattern, stdout, stderr, until: end } = search.filter;
-  const { since: begin, until } = periodOf(search.filter);
-  const purged = purgedUntil(source.store.view.cluster()?.log_purges ?? [], task.service_name);
-  const since = purged > begin ? purged : begin;
+  const { since: begin, until } = parseLogTimeRange(search.filter);
+  const purgedBefore = findPurgeCutoff(source.store.view.cluster()?.log_purges ?? [], task.service_name);
+  const since = purgedBefore > begin ? purgedBefore : begin;
   // The engine applies `tail` before our filters, so it can only be used without them.
-  const isTail = search.newest_first && search.spans === 0 && pattern === '' && end === '' && stdout && stderr;
-  const tail = isTail && mostOf(search) < Infinity ? mostOf(search) : -1;
-  for await (const part of pastLines(source, task, { follow: false, tail, since, stdout, stderr }, signal)) {
-    const lines = await source.sieve(part.filter(({ timestamp }) => timestamp >= since && timestamp < until));
+  const canUseTail = search.newest_first && search.spans === 0 && pattern === '' && end === '' && stdout && stderr;
+  const tail = canUseTail && getLineLimit(search) < Infinity ? getLineLimit(search) : -1;
+  for await (const batch of readExistingLines(source, task, { follow: false, tail, since, stdout, stderr }, signal)) {
+    const lines = await source.sieve(batch.filter(({ timestamp }) => timestamp >= since && timestamp < until));
     yield lines.map((line) => ({ ...line, task_id: task.id, node_id: task.node_id }));
-    if (part.some(({ timestamp }) => timestamp >= until)) return;
+    if (batch.some(({ timestamp }) => timestamp >= until)) return;
   }
 }
 
-async function counted(parts: AsyncIterable<LogLine[]>, { filter, spans }: Search): Promise<number[]> {
+async function countPerSpan(
+  batches: AsyncIterable<LogLine[]>,
+  { filter, spans }: ValidatedLogSearch,
+): Promise<number[]> {
   const [since, until] = [parseTime(filter.since), parseTime(filter.until)];
   const counts = new Array<number>(spans).fill(0);
-  for await (const lines of parts) {
+  for await (const lines of batches) {
     for (const { timestamp } of lines) {
       const span = Math.min(spans - 1, Math.floor(((parseTime(timestamp) - since) * spans) / (until - since)) || 0);
       counts[span] = (counts[span] ?? 0) + 1;
@@ -75,24 +79,28 @@ async function counted(parts: AsyncIterable<LogLine[]>, { filter, spans }: Searc
 }
 
 /** An engine only reads forward. So this buffers the last lines, and reports if they did not all fit. */
-async function* reversed(parts: AsyncIterable<LogLine[]>, task: Task, most: number): AsyncGenerator<Found> {
-  const bytesOf = ({ data }: LogLine): number => data.length + LINE_BYTES;
+async function* readNewestFirst(
+  batches: AsyncIterable<LogLine[]>,
+  task: Task,
+  lineLimit: number,
+): AsyncGenerator<PartialSearchResponse> {
+  const getLineBytes = ({ data }: LogLine): number => data.length + LINE_OVERHEAD_BYTES;
   const last: LogLine[] = [];
-  let [bytes, isCut] = [0, false];
-  for await (const lines of parts) {
+  let [bytes, isTruncated] = [0, false];
+  for await (const lines of batches) {
     for (const line of lines) {
       last.push({ ...line, data: Buffer.from(line.data) }); // a copy, so that the whole read buffer is not retained
-      bytes += bytesOf(line);
+      bytes += getLineBytes(line);
     }
     let dropped = 0;
     for (const line of last) {
-      if (last.length - dropped <= most && bytes <= limits.log_reversed_bytes_max) break;
-      bytes -= bytesOf(line);
+      if (last.length - dropped <= lineLimit && bytes <= limits.log_reversed_bytes_max) break;
+      bytes -= getLineBytes(line);
       dropped++;
     }
     last.splice(0, dropped);
-    if (dropped > 0) isCut = last.length < most;
+    if (dropped > 0) isTruncated = last.length < lineLimit;
   }
-  const message = `${taskName(task)}: only its last ${last.length} lines were read, since its node runs an older version`;
-  yield { lines: last.reverse(), missing: isCut ? [{ node_id: task.node_id, message }] : [] };
+  const message = `${formatTaskName(task)}: only its last ${last.length} lines were read, since its node runs an older version`;
+  yield { lines: last.reverse(), missing: isTruncated ? [{ node_id: task.node_id, message }] : [] };
 }

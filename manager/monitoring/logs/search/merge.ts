@@ -2,25 +2,26 @@
  * Merges sorted streams of lines. It holds one batch of each stream, and reads the next only when that batch is
  * consumed.
  */
-import type { Stamp } from '../../../../lib/log-stamp.js';
+import type { LogStamp } from '../../../../lib/log-stamp.js';
 
 interface Timed {
-  timestamp: Stamp;
+  timestamp: LogStamp;
 }
 
 /** Yields batches that are sorted, also across batches. Lines with equal times keep the order of their stream. */
-export async function* merged<Line extends Timed>(
+export async function* mergeByTime<Line extends Timed>(
   streams: readonly AsyncIterable<Line[]>[],
   isNewestFirst: boolean,
 ): AsyncGenerator<Line[]> {
-  const later = isNewestFirst ? -1 : 1;
-  const order = ({ timestamp: a }: Timed, { timestamp: b }: Timed): number => (a === b ? 0 : a > b ? later : -later);
+  const direction = isNewestFirst ? -1 : 1;
+  const compare = ({ timestamp: a }: Timed, { timestamp: b }: Timed): number =>
+    a === b ? 0 : a > b ? direction : -direction;
   let heads = streams.map((stream) => ({ parts: stream[Symbol.asyncIterator](), lines: new Array<Line>() }));
   const fill = async (head: (typeof heads)[number]): Promise<void> => {
     while (head.lines.length === 0) {
       const next = await head.parts.next();
       if (next.done) return;
-      head.lines = next.value.sort(order); // an engine's stdout and stderr can overtake each other
+      head.lines = next.value.sort(compare); // an engine's stdout and stderr can overtake each other
     }
   };
   try {
@@ -30,12 +31,12 @@ export async function* merged<Line extends Timed>(
       if (heads.length === 0) return;
       // No stream can yield a line earlier than the end of its current batch, so all lines up to the earliest such end
       // are ready.
-      const safe = heads.flatMap(({ lines }) => lines.slice(-1)).reduce((a, b) => (order(a, b) <= 0 ? a : b));
-      const due = heads.flatMap(({ lines }) => {
-        const end = lines.findIndex((line) => order(line, safe) > 0);
+      const watermark = heads.flatMap(({ lines }) => lines.slice(-1)).reduce((a, b) => (compare(a, b) <= 0 ? a : b));
+      const ready = heads.flatMap(({ lines }) => {
+        const end = lines.findIndex((line) => compare(line, watermark) > 0);
         return lines.splice(0, end < 0 ? lines.length : end);
       });
-      yield due.sort(order);
+      yield ready.sort(compare);
     }
   } finally {
     // Not awaited: after an error, other streams may still wait for their nodes.

@@ -1,9 +1,12 @@
 /** Timeline entries for grants: sign-in links, sign-ins and client certificates. Their hashes are not recorded. */
-import type { EventOf, Told } from './told.js';
+import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 
 const TYPES = { create: 'grant.created', update: 'grant.used', remove: 'grant.removed' } as const;
 
-export function ofGrant({ action, object: { id, name, role, credential, stacks } }: EventOf<'grant'>): Told[] {
+export function deriveGrantEntries({
+  action,
+  object: { id, name, role, credential, stacks },
+}: StoreEventOfKind<'grant'>): TimelineEntryDraft[] {
   return [
     {
       type: TYPES[action],

@@ -2,10 +2,10 @@
  * Timeline entries for incidents, silences and alert channels. Only a channel's name is recorded, since its URL is a
  * secret.
  */
-import { sameMessage } from '../../../../proto/objects.js';
-import type { EventOf, Told } from './told.js';
+import { isSameMessage } from '../../../../proto/objects.js';
+import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 
-export function ofIncident(event: EventOf<'incident'>): Told[] {
+export function deriveIncidentEntries(event: StoreEventOfKind<'incident'>): TimelineEntryDraft[] {
   const { action, object } = event;
   if (event.action === 'update' && event.old.severity === object.severity) return [];
   const { id, rule, severity, title, text, since, until, labels } = object;
@@ -23,7 +23,7 @@ export function ofIncident(event: EventOf<'incident'>): Told[] {
   ];
 }
 
-export function ofSilence({ action, object }: EventOf<'silence'>): Told[] {
+export function deriveSilenceEntries({ action, object }: StoreEventOfKind<'silence'>): TimelineEntryDraft[] {
   const { id, scope, name, until, comment } = object;
   const common = { subject: { kind: 'silence', id, name }, ...(scope !== 'cluster' && { [scope]: name }) };
   return [
@@ -33,9 +33,9 @@ export function ofSilence({ action, object }: EventOf<'silence'>): Told[] {
   ];
 }
 
-export function ofChannel(event: EventOf<'alert_channel'>): Told[] {
+export function deriveChannelEntries(event: StoreEventOfKind<'alert_channel'>): TimelineEntryDraft[] {
   const { action, object } = event;
-  if (action === 'update' && sameMessage(event.old.spec, object.spec)) return [];
+  if (action === 'update' && isSameMessage(event.old.spec, object.spec)) return [];
   return [
     { type: `alert_channel.${action}d`, subject: { kind: 'alert_channel', id: object.id, name: object.spec.name } },
   ];

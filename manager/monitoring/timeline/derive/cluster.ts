@@ -1,8 +1,8 @@
 /** Timeline entries for the cluster object. For its tokens and keys, only the fact of a change is recorded. */
 import { STACK_LABEL } from '../../../../model/labels.js';
-import { nodeName } from '../../../../model/node/name.js';
-import { hostsInMaintenance } from '../../../../model/route/maintenance.js';
-import { differences } from '../../../../model/words/differences.js';
+import { getNodeName } from '../../../../model/node/name.js';
+import { getMaintenanceHosts } from '../../../../model/route/maintenance.js';
+import { diffSettings } from '../../../../model/words/differences.js';
 import {
   always,
   at,
@@ -11,15 +11,15 @@ import {
   list,
   mapping,
   message,
-  plain,
+  formatAny,
   size,
   withDefault,
-} from '../../../../model/words/rows.js';
+} from '../../../../model/words/formatters.js';
 import type { Cluster, ClusterSpec } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/types.js';
-import type { Context, EventOf, Told } from './told.js';
+import type { DerivationContext, StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 
-const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
+const settingsDiffRules = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
   labels: at('labels', mapping()),
   task_history_retention_limit: at('task_history_limit', always),
   heartbeat_period: at('dispatcher_heartbeat', duration),
@@ -42,57 +42,62 @@ const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
   proxy: message({ image: at('proxy_image'), trusted_networks: at('proxy_trusted') }),
   acme: message({
     directory: at('acme_directory'),
-    ca_certificate: at('acme_ca', (pem) => plain(Buffer.from(pem))),
+    ca_certificate: at('acme_ca', (pem) => formatAny(Buffer.from(pem))),
     email: at('acme_email'),
     profile: at('acme_profile'),
     eab_id: at('acme_eab_id'),
     eab_key: hidden,
   }),
 });
-const settingsOf = ({ spec, feature_level }: Cluster) => ({ ...spec, feature_level });
+const getSettings = ({ spec, feature_level }: Cluster) => ({ ...spec, feature_level });
 
 /** Each function returns "" if the cluster has no such secret. */
-const ROTATED: Readonly<Record<string, (cluster: Cluster) => string>> = {
+const ROTATABLE_SECRETS: Readonly<Record<string, (cluster: Cluster) => string>> = {
   worker_token: ({ root_ca }) => root_ca.worker_join_token,
   manager_token: ({ root_ca }) => root_ca.manager_join_token,
   unlock_key: ({ unlock_key }) => unlock_key.toString('hex'),
   root: ({ root_ca }) => root_ca.digest,
 };
 
-export function ofCluster(event: EventOf<'cluster'>, { view }: Context): Told[] {
-  const { object: now } = event;
-  const subject = { kind: 'cluster', id: now.id, name: now.spec.name };
+export function deriveClusterEntries(
+  event: StoreEventOfKind<'cluster'>,
+  { view }: DerivationContext,
+): TimelineEntryDraft[] {
+  const { object: current } = event;
+  const subject = { kind: 'cluster', id: current.id, name: current.spec.name };
   if (event.action !== 'update') return event.action === 'create' ? [{ subject, type: 'cluster.created' }] : [];
   const { old } = event;
-  const told: Told[] = [];
-  if (old.recovered_at !== now.recovered_at) told.push({ subject, type: 'cluster.recovered' });
-  if (now.last_outage && now.last_outage.to !== old.last_outage?.to) {
-    const { from, to } = now.last_outage;
-    told.push({ subject, type: 'cluster.outage', facts: { from, to }, affected: allNames(view) });
+  const entries: TimelineEntryDraft[] = [];
+  if (old.recovered_at !== current.recovered_at) entries.push({ subject, type: 'cluster.recovered' });
+  if (current.last_outage && current.last_outage.to !== old.last_outage?.to) {
+    const { from, to } = current.last_outage;
+    entries.push({ subject, type: 'cluster.outage', facts: { from, to }, affected: listAllNames(view) });
   }
   const purges = new Map(old.log_purges.map(({ service_name, until }) => [service_name, until]));
-  for (const { service_name, until } of now.log_purges)
-    if (purges.get(service_name) !== until) told.push(purged(view, service_name));
-  const [had, has] = [hostsInMaintenance(old), hostsInMaintenance(now)];
-  for (const host of has) if (!had.has(host)) told.push({ subject, type: 'maintenance.started', facts: { host } });
-  for (const host of had) if (!has.has(host)) told.push({ subject, type: 'maintenance.ended', facts: { host } });
-  const changed = differences(settings, settingsOf(old), settingsOf(now));
-  if (changed.length > 0) told.push({ subject, type: 'cluster.updated', differences: changed });
-  for (const [what, valueOf] of Object.entries(ROTATED)) {
-    const [before, after] = [valueOf(old), valueOf(now)];
+  for (const { service_name, until } of current.log_purges)
+    if (purges.get(service_name) !== until) entries.push(toPurgeEntry(view, service_name));
+  const [hostsBefore, hostsAfter] = [getMaintenanceHosts(old), getMaintenanceHosts(current)];
+  for (const host of hostsAfter)
+    if (!hostsBefore.has(host)) entries.push({ subject, type: 'maintenance.started', facts: { host } });
+  for (const host of hostsBefore)
+    if (!hostsAfter.has(host)) entries.push({ subject, type: 'maintenance.ended', facts: { host } });
+  const changed = diffSettings(settingsDiffRules, getSettings(old), getSettings(current));
+  if (changed.length > 0) entries.push({ subject, type: 'cluster.updated', differences: changed });
+  for (const [what, getValue] of Object.entries(ROTATABLE_SECRETS)) {
+    const [before, after] = [getValue(old), getValue(current)];
     if (before !== '' && after !== '' && before !== after)
-      told.push({ subject, type: 'cluster.rotated', facts: { what } });
+      entries.push({ subject, type: 'cluster.rotated', facts: { what } });
   }
-  return told;
+  return entries;
 }
 
-function purged({ services }: StoreView, name: string): Told {
+function toPurgeEntry({ services }: StoreView, name: string): TimelineEntryDraft {
   const service = services.byName(name);
   const subject = { kind: 'service', id: service?.id ?? '', name };
   return { subject, type: 'logs.purged', service: name, stack: service?.spec.labels[STACK_LABEL] ?? '' };
 }
 
-function allNames({ services, nodes }: StoreView): string[] {
+function listAllNames({ services, nodes }: StoreView): string[] {
   const names = [...services.values()].flatMap(({ spec }) => [spec.name, spec.labels[STACK_LABEL] ?? []]);
-  return [...new Set([...names.flat(), ...[...nodes.values()].map((node) => nodeName(node))])].sort();
+  return [...new Set([...names.flat(), ...[...nodes.values()].map((node) => getNodeName(node))])].sort();
 }

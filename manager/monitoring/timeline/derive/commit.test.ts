@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rfc3339, SimClock } from '../../../../lib/clock.js';
+import { formatRfc3339, SimClock } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { assertEvery } from '../../../../lib/testing/every.js';
 import { MONITORING_LEVEL } from '../../../../model/features/table.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import { sentenceOf, toneOf } from '../../../../model/timeline/sentences.js';
+import { describeEntry, getEntryTone } from '../../../../model/timeline/sentences.js';
 import type { TimelineEntry } from '../../../../model/timeline/types.js';
 import { makeAlertChannel, makeIncident } from '../../../../proto/alert-objects.js';
 import {
@@ -19,15 +19,15 @@ import {
   makeVolume,
 } from '../../../../proto/objects.js';
 import { makeStackBackup } from '../../../../proto/stack-backup-objects.js';
-import { tableOf } from '../../../store/kinds.js';
+import { getTable } from '../../../store/kinds.js';
 import { writeNotes } from '../../../store/origin.js';
 import type { Kind, ObjectOf, Store, StoreChange } from '../../../store/types.js';
 import { DeployWorld, shop } from '../../../testing/deploys.js';
 import { localStore } from '../../../testing/store.js';
 import { localCall } from '../../../testing/timeline.js';
-import { positionAfter } from '../keys.js';
-import { matches, queryOf } from '../query.js';
-import { entriesOf } from './commit.js';
+import { getPositionAfterCommit } from '../keys.js';
+import { matchesQuery, parseTimelineQuery } from '../query.js';
+import { deriveCommitEntries } from './commit.js';
 
 const HIDDEN = 'hunter2';
 
@@ -43,7 +43,13 @@ function record(store: Store) {
   const all: TimelineEntry[] = [];
   let seen = 0;
   store.watch((commit) => {
-    all.push(...entriesOf(commit, { view: store.view, position: positionAfter(commit.index, undefined), now: 0 }));
+    all.push(
+      ...deriveCommitEntries(commit, {
+        view: store.view,
+        position: getPositionAfterCommit(commit.index, undefined),
+        now: 0,
+      }),
+    );
   });
   const told = (): string[] => {
     const fresh = all.slice(seen);
@@ -64,11 +70,11 @@ async function setUp(feature_level = MONITORING_LEVEL) {
   };
   /** Creates the object, or replaces the stored one. */
   const put = <K extends Kind>(kind: K, object: ObjectOf[K]): Promise<string[]> => {
-    const stored = tableOf(store.view, kind).get(object.id);
+    const stored = getTable(store.view, kind).get(object.id);
     return write(stored ? 'update' : 'create', kind, { ...object, version: stored?.version ?? object.version });
   };
   const remove = (kind: Kind, id: string): Promise<string[]> =>
-    write('remove', kind, { ...tableOf(store.view, kind).get(id) });
+    write('remove', kind, { ...getTable(store.view, kind).get(id) });
   return { clock, store, all, put, remove };
 }
 
@@ -108,7 +114,7 @@ test('entries: a deploy names its author and its number in all that it does, up 
   ]);
   const rollback = all.filter(({ deploy, type }) => deploy === 4 && /^deploy|rollback_started/.test(type));
   assert.deepEqual(
-    rollback.map((entry) => `${toneOf(entry)}: ${sentenceOf(entry)}`),
+    rollback.map((entry) => `${getEntryTone(entry)}: ${describeEntry(entry)}`),
     [
       'plain: the managers rolled back stack shop automatically to revision 2 (now revision 4)',
       'plain: the rollback of web began: automatic rollback of its stack',
@@ -116,7 +122,7 @@ test('entries: a deploy names its author and its number in all that it does, up 
     ],
   );
   assert.deepEqual(
-    all.filter((entry) => matches(queryOf({ problems: true }), entry)).map(({ type }) => type),
+    all.filter((entry) => matchesQuery(parseTimelineQuery({ problems: true }), entry)).map(({ type }) => type),
     ['task.failed', 'update.paused', 'deploy.failed', 'deploy.started', 'deploy.succeeded'],
   );
   assert.deepEqual([...new Set(all.filter(({ type }) => type !== 'touched').map(({ stack }) => stack))], ['shop']);
@@ -134,7 +140,7 @@ test('entries: calls at the same time each name their own author, and a removal 
   const api = world.api();
   await Promise.all(['a', 'b'].map((ref) => api.removeService({ ref }, { ...localCall(), author: `user-${ref}` })));
   assert.deepEqual(told(), ['service.removed a by user-a', 'service.removed b by user-b']);
-  assert.equal(all[0]?.time, rfc3339(world.clock.now()));
+  assert.equal(all[0]?.time, formatRfc3339(world.clock.now()));
 });
 
 test('entries: of a service, with the events that Docker has', async () => {
@@ -223,7 +229,7 @@ test('entries: the loss and the return of a node are found under the services th
   await put('task', task('web', { state: 'failed', unheard: true }));
   await put('node', node('ready'));
   const about = (name: string): string[] =>
-    all.filter((entry) => matches(queryOf({ subjects: [name] }), entry)).map(({ type }) => type);
+    all.filter((entry) => matchesQuery(parseTimelineQuery({ subjects: [name] }), entry)).map(({ type }) => type);
   const both = ['node.down', 'task.killed', 'node.back'];
   assert.deepEqual(['web', 'shop', 'ended', 'elsewhere'].map(about), [both, both, [], []]);
 });
@@ -352,7 +358,7 @@ test('timeline: a stack tells of its operations in place of its volumes, and a t
     makeStackBackup({ id: part.stack, history: [{ ...operation, state: 'failed', message: 'full' }] }),
   );
   assert.deepEqual(
-    all.map((entry) => sentenceOf(entry)),
+    all.map((entry) => describeEntry(entry)),
     ['ana started the test restore of stack shop', 'the test restore of stack shop failed: full'],
   );
 });

@@ -1,43 +1,50 @@
 /** Turns a commit of the store into timeline entries. Pure, so every manager derives the same entries. */
-import { rfc3339, type Millis } from '../../../../lib/clock.js';
-import { cut } from '../../../../lib/cut.js';
+import { formatRfc3339, type Millis } from '../../../../lib/clock.js';
+import { truncateToBytes } from '../../../../lib/truncate.js';
 import { limits } from '../../../../lib/limits.js';
 import type { TimelineEntry } from '../../../../model/timeline/types.js';
 import type { TimelineEntryInput } from '../../../../proto/gen/swarm/v1/TimelineEntry.js';
 import type { Commit, StoreEvent, StoreView } from '../../../store/types.js';
-import { makeEntry } from '../entry.js';
-import { keyAt, type Position } from '../keys.js';
-import { ofGrant } from './access.js';
-import { ofChannel, ofIncident, ofSilence } from './alerts.js';
-import { ofCertificate, ofIssuer } from './certificates.js';
-import { ofCluster } from './cluster.js';
-import { ofDnsZone } from './dns.js';
-import { dockerEventOf } from './docker-events.js';
-import { ofNode } from './nodes.js';
-import { ofNetwork, ofPayload, ofVariables } from './resources.js';
-import { ofRun } from './runs.js';
-import { ofDeploy, ofService, ofTask } from './services.js';
-import { ofStackBackup } from './stack-backups.js';
-import type { Context, Told } from './told.js';
-import { ofBackupTarget, ofVolume } from './volumes.js';
+import { makeTimelineEntry } from '../entry.js';
+import { buildEntryKey, type TimelinePosition } from '../keys.js';
+import { deriveGrantEntries } from './access.js';
+import { deriveChannelEntries, deriveIncidentEntries, deriveSilenceEntries } from './alerts.js';
+import { deriveCertificateEntries, deriveIssuerEntries } from './certificates.js';
+import { deriveClusterEntries } from './cluster.js';
+import { deriveDnsZoneEntries } from './dns.js';
+import { toDockerEvent } from './docker-events.js';
+import { deriveNodeEntries } from './nodes.js';
+import { deriveNetworkEntries, derivePayloadEntries, deriveVariableEntries } from './resources.js';
+import { deriveRunEntries } from './runs.js';
+import { deriveDeployEntries, deriveServiceEntries, deriveTaskEntries } from './services.js';
+import { deriveStackBackupEntries } from './stack-backups.js';
+import type { DerivationContext, TimelineEntryDraft } from './entry-draft.js';
+import { deriveBackupTargetEntries, deriveVolumeEntries } from './volumes.js';
 
-interface Moment {
+interface CommitPosition {
   /** The store right after the commit. */
   view: StoreView;
-  position: Position;
+  position: TimelinePosition;
   /** Only used for removals below MONITORING_LEVEL, whose transactions record no time. */
   now: Millis;
 }
 
-export function entriesOf({ events, origin, notes = [] }: Commit, { view, position, now }: Moment): TimelineEntry[] {
+export function deriveCommitEntries(
+  { events, origin, notes = [] }: Commit,
+  { view, position, now }: CommitPosition,
+): TimelineEntry[] {
   const context = { events, view };
-  const inputs = [...events.flatMap((event) => withDockerEvent(event, toldBy(event, context)).map(inputOf)), ...notes];
+  const inputs = [
+    ...events.flatMap((event) => withDockerEvent(event, deriveEventEntries(event, context)).map(toEntryInput)),
+    ...notes,
+  ];
   if (inputs.length === 0) return [];
-  const time = origin?.time ?? events.find(({ action }) => action !== 'remove')?.object.updated_at ?? rfc3339(now);
-  return inputs.map((input, place) =>
-    makeEntry({
+  const time =
+    origin?.time ?? events.find(({ action }) => action !== 'remove')?.object.updated_at ?? formatRfc3339(now);
+  return inputs.map((input, indexInCommit) =>
+    makeTimelineEntry({
       ...input,
-      key: keyAt(position, place),
+      key: buildEntryKey(position, indexInCommit),
       time: input.time || time,
       author: input.author || (origin?.author ?? ''),
       loop: origin?.loop ?? '',
@@ -45,45 +52,45 @@ export function entriesOf({ events, origin, notes = [] }: Commit, { view, positi
   );
 }
 
-function toldBy(event: StoreEvent, context: Context): Told[] {
+function deriveEventEntries(event: StoreEvent, context: DerivationContext): TimelineEntryDraft[] {
   switch (event.kind) {
     case 'task':
-      return event.object.run ? ofRun(event, context) : ofTask(event, context);
+      return event.object.run ? deriveRunEntries(event, context) : deriveTaskEntries(event, context);
     case 'service':
-      return ofService(event, context);
+      return deriveServiceEntries(event, context);
     case 'stack_revision':
-      return ofDeploy(event);
+      return deriveDeployEntries(event);
     case 'node':
-      return ofNode(event, context);
+      return deriveNodeEntries(event, context);
     case 'secret':
     case 'config':
-      return ofPayload(event);
+      return derivePayloadEntries(event);
     case 'network':
-      return ofNetwork(event);
+      return deriveNetworkEntries(event);
     case 'volume':
-      return ofVolume(event, context);
+      return deriveVolumeEntries(event, context);
     case 'backup_target':
-      return ofBackupTarget(event);
+      return deriveBackupTargetEntries(event);
     case 'cluster':
-      return ofCluster(event, context);
+      return deriveClusterEntries(event, context);
     case 'incident':
-      return ofIncident(event);
+      return deriveIncidentEntries(event);
     case 'silence':
-      return ofSilence(event);
+      return deriveSilenceEntries(event);
     case 'alert_channel':
-      return ofChannel(event);
+      return deriveChannelEntries(event);
     case 'grant':
-      return ofGrant(event);
+      return deriveGrantEntries(event);
     case 'certificate':
-      return ofCertificate(event, context);
+      return deriveCertificateEntries(event, context);
     case 'issuer':
-      return ofIssuer(event);
+      return deriveIssuerEntries(event);
     case 'dns_zone':
-      return ofDnsZone(event);
+      return deriveDnsZoneEntries(event);
     case 'stack_backup':
-      return ofStackBackup(event);
+      return deriveStackBackupEntries(event);
     case 'variable_set':
-      return ofVariables(event, context.view);
+      return deriveVariableEntries(event, context.view);
     case 'service_revision':
     case 'removed_object':
     case 'notice':
@@ -95,26 +102,26 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
  * The first entry of a write carries its Docker API event. A write without any entry gets one of the hidden type
  * `touched` for that.
  */
-function withDockerEvent(write: StoreEvent, told: Told[]): Told[] {
-  const event = dockerEventOf(write);
-  if (!event) return told;
+function withDockerEvent(write: StoreEvent, drafts: TimelineEntryDraft[]): TimelineEntryDraft[] {
+  const event = toDockerEvent(write);
+  if (!event) return drafts;
   const subject = { kind: event.type, id: event.id, name: event.attributes['name'] ?? '' };
-  const [first = { type: 'touched', subject }, ...others] = told;
+  const [first = { type: 'touched', subject }, ...others] = drafts;
   return [{ ...first, event }, ...others];
 }
 
-const short = (text: string): string => cut(text, limits.timeline_text_bytes_max);
+const truncate = (text: string): string => truncateToBytes(text, limits.timeline_text_bytes_max);
 
-function inputOf({ facts = {}, differences = [], ...rest }: Told): TimelineEntryInput {
+function toEntryInput({ facts = {}, differences = [], ...rest }: TimelineEntryDraft): TimelineEntryInput {
   const more_differences = Math.max(0, differences.length - limits.timeline_differences_max);
-  const said = Object.entries({ ...facts, more_differences }).filter(([, value]) => value);
+  const nonEmptyFacts = Object.entries({ ...facts, more_differences }).filter(([, value]) => value);
   return {
     ...rest,
-    facts: Object.fromEntries(said.map(([key, value]) => [key, short(String(value))])),
+    facts: Object.fromEntries(nonEmptyFacts.map(([key, value]) => [key, truncate(String(value))])),
     differences: differences.slice(0, limits.timeline_differences_max).map(({ key, old, new: next }) => ({
-      key: short(key),
-      ...(old !== null && { old: short(old) }),
-      ...(next !== null && { new: short(next) }),
+      key: truncate(key),
+      ...(old !== null && { old: truncate(old) }),
+      ...(next !== null && { new: truncate(next) }),
     })),
   };
 }

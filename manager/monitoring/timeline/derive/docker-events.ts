@@ -1,24 +1,32 @@
 /** Converts a store write into an event of the Docker API. */
 import {
-  dockerEvent,
-  faceOf,
-  faceOfNode,
-  faceOfService,
+  buildDockerEvent,
+  toEventView,
+  toNodeEventView,
+  toServiceEventView,
   type DockerEvent,
 } from '../../../../model/timeline/docker-events.js';
-import { sameMessage } from '../../../../proto/objects.js';
+import { isSameMessage } from '../../../../proto/objects.js';
 import type { StoreEvent } from '../../../store/types.js';
-import { asUsersSee } from './resources.js';
+import { toUserVisibleEvent } from './resources.js';
 
-export function dockerEventOf(write: StoreEvent): DockerEvent | undefined {
+export function toDockerEvent(write: StoreEvent): DockerEvent | undefined {
   const { kind, action, object } = write;
   // A write of `pulled_images` changes nothing that clients can see.
-  if (kind === 'service' && action === 'update' && !sameMessage(write.old.pulled_images, object.pulled_images))
+  if (kind === 'service' && action === 'update' && !isSameMessage(write.old.pulled_images, object.pulled_images))
     return undefined;
   if (kind === 'service')
-    return dockerEvent(action, faceOfService(object), action === 'update' ? faceOfService(write.old) : undefined);
+    return buildDockerEvent(
+      action,
+      toServiceEventView(object),
+      action === 'update' ? toServiceEventView(write.old) : undefined,
+    );
   if (kind === 'node')
-    return dockerEvent(action, faceOfNode(object), action === 'update' ? faceOfNode(write.old) : undefined);
-  const seen = kind === 'network' ? write : (kind === 'secret' || kind === 'config') && asUsersSee(write);
-  return seen ? dockerEvent(seen.action, faceOf(kind, seen.object)) : undefined;
+    return buildDockerEvent(
+      action,
+      toNodeEventView(object),
+      action === 'update' ? toNodeEventView(write.old) : undefined,
+    );
+  const visible = kind === 'network' ? write : (kind === 'secret' || kind === 'config') && toUserVisibleEvent(write);
+  return visible ? buildDockerEvent(visible.action, toEventView(kind, visible.object)) : undefined;
 }

@@ -1,65 +1,90 @@
 /** Timeline entries for services, their updates and their tasks, and the deploys of stacks. */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { withNetworkNames } from '../../../../model/network/targets.js';
-import { taskReason, updateReason } from '../../../../model/reasons.js';
+import { getTaskReason, getUpdateReason } from '../../../../model/reasons.js';
 import { isAutomaticRollback } from '../../../../model/revision/automatic.js';
-import { isUnderWay } from '../../../../model/revision/stack-history.js';
+import { isRevisionInProgress } from '../../../../model/revision/stack-history.js';
 import { isSameVersion } from '../../../../model/revision/version.js';
-import { canaryPhase } from '../../../../model/service/canary.js';
+import { getCanaryPhase } from '../../../../model/service/canary.js';
 import { isJob } from '../../../../model/service/mode.js';
-import { serviceDifferences } from '../../../../model/words/differences.js';
+import { diffServiceSpecs } from '../../../../model/words/differences.js';
 import type { Service, ServiceRevision, ServiceSpec, StackRevision } from '../../../../proto/types.js';
-import { aboutTask, type Context, type EventOf, type Told } from './told.js';
+import {
+  getTaskSubjectFields,
+  type DerivationContext,
+  type StoreEventOfKind,
+  type TimelineEntryDraft,
+} from './entry-draft.js';
 
-export function ofService(event: EventOf<'service'>, context: Context): Told[] {
+export function deriveServiceEntries(
+  event: StoreEventOfKind<'service'>,
+  context: DerivationContext,
+): TimelineEntryDraft[] {
   const { id, spec } = event.object;
   const stack = spec.labels[STACK_LABEL] ?? '';
-  const deploy = stepsTakenIn(context, stack);
+  const deploy = findAdvancedDeploy(context, stack);
   const common = {
     subject: { kind: 'service', id, name: spec.name },
     service: spec.name,
     stack,
     ...(deploy && { deploy: deploy.number, author: deploy.author }),
   };
-  return storyOf(event, context).map((told) => ({ ...common, ...told }));
+  return describeServiceChange(event, context).map((draft) => ({ ...common, ...draft }));
 }
 
-function storyOf(event: EventOf<'service'>, context: Context): Told[] {
-  const { action, object: now } = event;
+function describeServiceChange(event: StoreEventOfKind<'service'>, context: DerivationContext): TimelineEntryDraft[] {
+  const { action, object: current } = event;
   if (action === 'remove') return [{ type: 'service.removed' }];
   if (action === 'create') {
-    const facts = { image: now.spec.task_template.container_spec.image };
-    return [{ type: 'service.created', ...newVersion(null, now, context), facts }, ...jobRun(undefined, now)];
+    const facts = { image: current.spec.task_template.container_spec.image };
+    return [
+      { type: 'service.created', ...describeNewVersion(null, current, context), facts },
+      ...describeJobStart(undefined, current),
+    ];
   }
   const { old } = event;
-  const stop: Told[] =
-    old.stopped === now.stopped ? [] : [{ type: now.stopped ? 'service.stopped' : 'service.started' }];
-  const deploy = deployBehind(old, context);
-  const progress = [...updateStep(old, now), ...canaryStep(old, now)].map((told) => ({ ...told, ...deploy }));
-  return [...specChange(old, now, context), ...stop, ...progress, ...jobRun(old, now)];
+  const stop: TimelineEntryDraft[] =
+    old.stopped === current.stopped ? [] : [{ type: current.stopped ? 'service.stopped' : 'service.started' }];
+  const deploy = findOwningDeploy(old, context);
+  const progress = [...describeUpdateProgress(old, current), ...describeCanaryProgress(old, current)].map((draft) => ({
+    ...draft,
+    ...deploy,
+  }));
+  return [...describeSpecChange(old, current, context), ...stop, ...progress, ...describeJobStart(old, current)];
 }
 
-function specChange(old: Service, now: Service, context: Context): Told[] {
-  if (old.spec_version.index === now.spec_version.index) return [];
-  if (!isSameVersion(old.spec, now.spec)) return [{ type: 'service.updated', ...newVersion(old.spec, now, context) }];
-  const isForced = old.spec.task_template.force_update !== now.spec.task_template.force_update;
+function describeSpecChange(old: Service, current: Service, context: DerivationContext): TimelineEntryDraft[] {
+  if (old.spec_version.index === current.spec_version.index) return [];
+  if (!isSameVersion(old.spec, current.spec))
+    return [{ type: 'service.updated', ...describeNewVersion(old.spec, current, context) }];
+  const isForced = old.spec.task_template.force_update !== current.spec.task_template.force_update;
   // A forced update of a job gets the entry `job.started` instead.
-  return [...scaling(old, now), ...(isForced && !isJob(now.spec) ? [{ type: 'service.restarted' } as const] : [])];
+  return [
+    ...describeScaling(old, current),
+    ...(isForced && !isJob(current.spec) ? [{ type: 'service.restarted' } as const] : []),
+  ];
 }
 
-function newVersion(old: ServiceSpec | null, now: Service, { events, view }: Context): Partial<Told> {
+function describeNewVersion(
+  old: ServiceSpec | null,
+  current: Service,
+  { events, view }: DerivationContext,
+): Partial<TimelineEntryDraft> {
   const networks = [...view.networks.values()];
-  const differences = serviceDifferences(old && withNetworkNames(old, networks), withNetworkNames(now.spec, networks));
+  const differences = diffServiceSpecs(
+    old && withNetworkNames(old, networks),
+    withNetworkNames(current.spec, networks),
+  );
   const revision = events
     .flatMap(({ kind, action, object }): ServiceRevision[] =>
       kind === 'service_revision' && action === 'create' ? [object] : [],
     )
-    .findLast(({ service_id }) => service_id === now.id);
+    .findLast(({ service_id }) => service_id === current.id);
   if (!revision) return { differences };
   return { differences, revision: revision.number, facts: { cause: revision.cause, restores: revision.restores } };
 }
 
-function scaling(old: Service, { spec, autoscale_status: status }: Service): Told[] {
+function describeScaling(old: Service, { spec, autoscale_status: status }: Service): TimelineEntryDraft[] {
   const [from, to] = [old.spec.mode.replicated?.replicas, spec.mode.replicated?.replicas];
   if (from === to) return [];
   const facts = { from: String(from), to: String(to) };
@@ -69,24 +94,32 @@ function scaling(old: Service, { spec, autoscale_status: status }: Service): Tol
 }
 
 /** The start of an update needs no entry, since the change of the service has one. */
-function updateStep({ update_status: old }: Service, { update_status: now }: Service): Told[] {
-  if (!now || now.state === old?.state || now.state === 'none' || now.state === 'updating') return [];
-  const isEnd = now.state === 'completed' || now.state === 'rollback_completed';
-  return [{ type: `update.${now.state}`, facts: isEnd ? {} : { message: now.message, reason: updateReason(now) } }];
+function describeUpdateProgress(
+  { update_status: old }: Service,
+  { update_status: current }: Service,
+): TimelineEntryDraft[] {
+  if (!current || current.state === old?.state || current.state === 'none' || current.state === 'updating') return [];
+  const isEnd = current.state === 'completed' || current.state === 'rollback_completed';
+  return [
+    {
+      type: `update.${current.state}`,
+      facts: isEnd ? {} : { message: current.message, reason: getUpdateReason(current) },
+    },
+  ];
 }
 
-function canaryStep(old: Service, now: Service): Told[] {
-  const phase = canaryPhase(now);
-  return phase && phase !== 'starting' && phase !== canaryPhase(old) ? [{ type: `canary.${phase}` }] : [];
+function describeCanaryProgress(old: Service, current: Service): TimelineEntryDraft[] {
+  const phase = getCanaryPhase(current);
+  return phase && phase !== 'starting' && phase !== getCanaryPhase(old) ? [{ type: `canary.${phase}` }] : [];
 }
 
-function jobRun(old: Service | undefined, { job_status: run, run_skipped }: Service): Told[] {
+function describeJobStart(old: Service | undefined, { job_status: run, run_skipped }: Service): TimelineEntryDraft[] {
   const isNew = run && run.job_iteration?.index !== old?.job_status?.job_iteration?.index;
   return isNew && !run_skipped ? [{ type: 'job.started' }] : [];
 }
 
 /** Returns the deploy that writes the stack's services in this commit. */
-function stepsTakenIn({ events }: Context, stack: string): StackRevision | undefined {
+function findAdvancedDeploy({ events }: DerivationContext, stack: string): StackRevision | undefined {
   for (const event of events) {
     if (event.kind !== 'stack_revision' || event.action !== 'update' || event.object.stack !== stack) continue;
     if (event.object.steps_done > event.old.steps_done) return event.object;
@@ -95,18 +128,21 @@ function stepsTakenIn({ events }: Context, stack: string): StackRevision | undef
 }
 
 /** An update belongs to the deploy that made its version, as long as that deploy lasts. */
-function deployBehind({ spec, stack_revision: number }: Service, { view }: Context): Pick<Told, 'deploy'> {
+function findOwningDeploy(
+  { spec, stack_revision: number }: Service,
+  { view }: DerivationContext,
+): Pick<TimelineEntryDraft, 'deploy'> {
   const last = view.stackRevisions.byStack(spec.labels[STACK_LABEL] ?? '').at(-1);
-  return last?.number === number && isUnderWay(last) ? { deploy: number } : {};
+  return last?.number === number && isRevisionInProgress(last) ? { deploy: number } : {};
 }
 
-export function ofDeploy(event: EventOf<'stack_revision'>): Told[] {
+export function deriveDeployEntries(event: StoreEventOfKind<'stack_revision'>): TimelineEntryDraft[] {
   const { stack, number, author, cause, restores, state, steps, message, name, fault } = event.object;
   if (event.action === 'remove' || cause === 'found') return [];
   const common = { subject: { kind: 'stack', id: stack, name: stack }, stack, deploy: number, author };
   const services = steps.map(({ service }) => service).join(' ');
   const kind = { cause, automatic: isAutomaticRollback(event.object) };
-  const start: Told[] =
+  const start: TimelineEntryDraft[] =
     event.action === 'create'
       ? [{ ...common, type: 'deploy.started', facts: { ...kind, restores, services, name } }]
       : [];
@@ -120,27 +156,27 @@ export function ofDeploy(event: EventOf<'stack_revision'>): Told[] {
 }
 
 /** Most writes of a cluster are task writes and pass through here. Nearly all return at the first or second check. */
-export function ofTask(event: EventOf<'task'>, context: Context): Told[] {
-  return [...ofOomKills(event, context), ...ofTaskEnd(event, context)];
+export function deriveTaskEntries(event: StoreEventOfKind<'task'>, context: DerivationContext): TimelineEntryDraft[] {
+  return [...describeOomKills(event, context), ...describeTaskExit(event, context)];
 }
 
 /** The kill that ends a task is the reason of its failure, and has no entry of its own. */
-function ofOomKills(event: EventOf<'task'>, { view }: Context): Told[] {
+function describeOomKills(event: StoreEventOfKind<'task'>, { view }: DerivationContext): TimelineEntryDraft[] {
   const { status } = event.object;
   if (event.action !== 'update' || status.oom_kills === 0) return [];
-  const kills = status.oom_kills - event.old.status.oom_kills - Number(taskReason(status) === 'out_of_memory');
-  return kills > 0 ? [{ ...aboutTask(view, event.object), type: 'task.oom_killed', facts: { kills } }] : [];
+  const kills = status.oom_kills - event.old.status.oom_kills - Number(getTaskReason(status) === 'out_of_memory');
+  return kills > 0 ? [{ ...getTaskSubjectFields(view, event.object), type: 'task.oom_killed', facts: { kills } }] : [];
 }
 
-function ofTaskEnd(event: EventOf<'task'>, { view }: Context): Told[] {
+function describeTaskExit(event: StoreEventOfKind<'task'>, { view }: DerivationContext): TimelineEntryDraft[] {
   const { object: task } = event;
   const { state, err, container_status: container, unheard } = task.status;
   if (state !== 'failed' && state !== 'rejected' && state !== 'complete') return [];
   if (event.action !== 'update' || event.old.status.state === state) return [];
-  if (unheard) return state === 'rejected' ? [] : [{ ...aboutTask(view, task), type: 'task.killed' }];
+  if (unheard) return state === 'rejected' ? [] : [{ ...getTaskSubjectFields(view, task), type: 'task.killed' }];
   if (state === 'complete' && !task.job_iteration) return [];
-  const common = aboutTask(view, task);
+  const common = getTaskSubjectFields(view, task);
   if (state === 'complete') return [{ ...common, type: 'job.completed' }];
-  const facts = { state, exit_code: container?.exit_code, error: err, reason: taskReason(task.status) };
+  const facts = { state, exit_code: container?.exit_code, error: err, reason: getTaskReason(task.status) };
   return [{ ...common, type: 'task.failed', facts }];
 }

@@ -1,12 +1,12 @@
 /** Timeline entries for backups, restores and restore tests of whole stacks. */
 import type { EntryType } from '../../../../model/timeline/types.js';
 import type { StackOperation } from '../../../../proto/types.js';
-import type { EventOf, Told } from './told.js';
+import type { StoreEventOfKind, TimelineEntryDraft } from './entry-draft.js';
 
-export function ofStackBackup(event: EventOf<'stack_backup'>): Told[] {
+export function deriveStackBackupEntries(event: StoreEventOfKind<'stack_backup'>): TimelineEntryDraft[] {
   if (event.action === 'remove') return [];
   const { id, operation, history } = event.object;
-  const tell = (type: EntryType, { kind, automatic, author, message, set }: StackOperation): Told => {
+  const toEntry = (type: EntryType, { kind, automatic, author, message, set }: StackOperation): TimelineEntryDraft => {
     // A restore test is stored under the name of its temporary copy of the stack.
     const stack = kind === 'test' ? set.stack : id;
     const subject = { kind: 'stack_backup', id: stack, name: stack };
@@ -14,9 +14,9 @@ export function ofStackBackup(event: EventOf<'stack_backup'>): Told[] {
     return { type, subject, stack, facts, ...(type === 'stack_backup.started' && { author }) };
   };
   const old = event.action === 'update' ? event.old : undefined;
-  const ended = history.filter((one) => !old?.history.some((known) => known.id === one.id));
+  const ended = history.filter((past) => !old?.history.some((known) => known.id === past.id));
   return [
-    ...ended.flatMap((one) => (one.state === 'running' ? [] : tell(`stack_backup.${one.state}`, one))),
-    ...(operation && operation.id !== old?.operation?.id ? [tell('stack_backup.started', operation)] : []),
+    ...ended.flatMap((past) => (past.state === 'running' ? [] : toEntry(`stack_backup.${past.state}`, past))),
+    ...(operation && operation.id !== old?.operation?.id ? [toEntry('stack_backup.started', operation)] : []),
   ];
 }

@@ -1,77 +1,99 @@
 /** Timeline entries for operations on volumes, and for backup targets. */
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { isPromoting } from '../../../../model/volume/activity.js';
-import { operationName } from '../../../../model/volume/operation-words.js';
-import { isInSync, wantsStandby } from '../../../../model/volume/standby.js';
-import { differences } from '../../../../model/words/differences.js';
-import { hidden, message } from '../../../../model/words/rows.js';
-import { sameMessage } from '../../../../proto/objects.js';
+import { getOperationName } from '../../../../model/volume/operation-text.js';
+import { isStandbyInSync, shouldHaveStandby } from '../../../../model/volume/standby.js';
+import { diffSettings } from '../../../../model/words/differences.js';
+import { hidden, message } from '../../../../model/words/formatters.js';
+import { isSameMessage } from '../../../../proto/objects.js';
 import type { BackupTarget, BackupTargetSpec, Volume, VolumeOperation } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/types.js';
-import { nodeNamed, type Context, type EventOf, type Told } from './told.js';
+import {
+  getNodeNameOrId,
+  type DerivationContext,
+  type StoreEventOfKind,
+  type TimelineEntryDraft,
+} from './entry-draft.js';
 
-export function ofVolume(event: EventOf<'volume'>, { view }: Context): Told[] {
-  const { action, object: now } = event;
+export function deriveVolumeEntries(
+  event: StoreEventOfKind<'volume'>,
+  { view }: DerivationContext,
+): TimelineEntryDraft[] {
+  const { action, object: current } = event;
   if (action === 'remove') return [];
-  const [service = ''] = now.services;
+  const [service = ''] = current.services;
   const common = {
-    subject: { kind: 'volume', id: now.id, name: now.name },
+    subject: { kind: 'volume', id: current.id, name: current.name },
     service,
     stack: view.services.byName(service)?.spec.labels[STACK_LABEL] ?? '',
-    node: nodeNamed(view, now.node_id),
+    node: getNodeNameOrId(view, current.node_id),
   };
-  return storyOf(action === 'update' ? event.old : undefined, now, view).map((told) => ({ ...common, ...told }));
+  return describeVolumeChange(action === 'update' ? event.old : undefined, current, view).map((draft) => ({
+    ...common,
+    ...draft,
+  }));
 }
 
-function storyOf(old: Volume | undefined, now: Volume, view: StoreView): Told[] {
-  const factsOf = (operation: VolumeOperation): NonNullable<Told['facts']> => ({
-    operation: operationName(operation),
+function describeVolumeChange(old: Volume | undefined, current: Volume, view: StoreView): TimelineEntryDraft[] {
+  const toFacts = (operation: VolumeOperation): NonNullable<TimelineEntryDraft['facts']> => ({
+    operation: getOperationName(operation),
     automatic: operation.automatic,
-    to: nodeNamed(view, operation.node_id),
+    to: getNodeNameOrId(view, operation.node_id),
     message: operation.message,
   });
-  const told: Told[] = [];
-  if (old?.has_data && old.node_id !== '' && now.node_id !== '' && old.node_id !== now.node_id)
-    told.push({
+  const entries: TimelineEntryDraft[] = [];
+  if (old?.has_data && old.node_id !== '' && current.node_id !== '' && old.node_id !== current.node_id)
+    entries.push({
       type: 'volume.relocated',
-      facts: { from: nodeNamed(view, old.node_id), to: nodeNamed(view, now.node_id) },
+      facts: { from: getNodeNameOrId(view, old.node_id), to: getNodeNameOrId(view, current.node_id) },
     });
-  const ended = now.history.find(({ id }) => id === old?.operation?.id);
+  const ended = current.history.find(({ id }) => id === old?.operation?.id);
   // An operation that is part of a stack's backup or restore has the stack's entry instead.
   if (ended?.stack === '' && ended.state !== 'running')
-    told.push({ type: `volume.${ended.state}`, facts: factsOf(ended) });
-  if (now.operation?.stack === '' && now.operation.id !== old?.operation?.id)
-    told.push({ type: 'volume.started', facts: factsOf(now.operation) });
-  return old ? [...told, ...standbyStory(old, now, view)] : told;
+    entries.push({ type: `volume.${ended.state}`, facts: toFacts(ended) });
+  if (current.operation?.stack === '' && current.operation.id !== old?.operation?.id)
+    entries.push({ type: 'volume.started', facts: toFacts(current.operation) });
+  return old ? [...entries, ...describeStandbyChange(old, current, view)] : entries;
 }
 
-function standbyStory(old: Volume, now: Volume, view: StoreView): Told[] {
-  const factsOf = ({ standby }: Volume) => ({ standby: nodeNamed(view, standby?.node_id ?? '') });
-  if (isInSync(old) === isInSync(now)) return [];
-  if (isInSync(now)) return [{ type: 'volume.standby_in_sync', facts: factsOf(now) }];
-  return wantsStandby(now) && !isPromoting(now) ? [{ type: 'volume.standby_lost', facts: factsOf(old) }] : [];
+function describeStandbyChange(old: Volume, current: Volume, view: StoreView): TimelineEntryDraft[] {
+  const toFacts = ({ standby }: Volume) => ({ standby: getNodeNameOrId(view, standby?.node_id ?? '') });
+  if (isStandbyInSync(old) === isStandbyInSync(current)) return [];
+  if (isStandbyInSync(current)) return [{ type: 'volume.standby_in_sync', facts: toFacts(current) }];
+  return shouldHaveStandby(current) && !isPromoting(current)
+    ? [{ type: 'volume.standby_lost', facts: toFacts(old) }]
+    : [];
 }
 
-const target = message<BackupTargetSpec>({
+const targetDiffRules = message<BackupTargetSpec>({
   name: hidden,
   credentials: hidden,
   known_hosts: hidden,
   ca_certificate: hidden,
 });
 
-export function ofBackupTarget(event: EventOf<'backup_target'>): Told[] {
-  const { action, object: now } = event;
-  const subject = { kind: 'backup_target', id: now.id, name: now.spec.name };
+export function deriveBackupTargetEntries(event: StoreEventOfKind<'backup_target'>): TimelineEntryDraft[] {
+  const { action, object: current } = event;
+  const subject = { kind: 'backup_target', id: current.id, name: current.spec.name };
   if (action === 'remove') return [{ subject, type: 'backup_target.removed' }];
   if (action === 'create')
-    return [{ subject, type: 'backup_target.created', differences: differences(target, null, now.spec) }];
-  if (sameMessage(event.old.spec, now.spec))
-    return managersBackup(event.old, now).map((told) => ({ subject, ...told }));
-  return [{ subject, type: 'backup_target.updated', differences: differences(target, event.old.spec, now.spec) }];
+    return [{ subject, type: 'backup_target.created', differences: diffSettings(targetDiffRules, null, current.spec) }];
+  if (isSameMessage(event.old.spec, current.spec))
+    return describeManagersBackup(event.old, current).map((draft) => ({ subject, ...draft }));
+  return [
+    {
+      subject,
+      type: 'backup_target.updated',
+      differences: diffSettings(targetDiffRules, event.old.spec, current.spec),
+    },
+  ];
 }
 
-export function managersBackup({ managers_status: old }: BackupTarget, { managers_status: now }: BackupTarget): Told[] {
-  if (now.last_good_at !== old.last_good_at) return [{ type: 'managers_backup.succeeded' }];
-  const hasFailed = now.failure !== '' && (now.failure !== old.failure || now.last_turn !== old.last_turn);
-  return hasFailed ? [{ type: 'managers_backup.failed', facts: { message: now.failure } }] : [];
+export function describeManagersBackup(
+  { managers_status: old }: BackupTarget,
+  { managers_status: current }: BackupTarget,
+): TimelineEntryDraft[] {
+  if (current.last_good_at !== old.last_good_at) return [{ type: 'managers_backup.succeeded' }];
+  const hasFailed = current.failure !== '' && (current.failure !== old.failure || current.last_turn !== old.last_turn);
+  return hasFailed ? [{ type: 'managers_backup.failed', facts: { message: current.failure } }] : [];
 }

@@ -4,9 +4,9 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { must } from '../../../../lib/assert.js';
-import { MINUTE, rfc3339, type Millis } from '../../../../lib/clock.js';
+import { MINUTE, formatRfc3339, type Millis } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
-import { sizeOf } from '../../../../lib/history/sealed-db.js';
+import { measureFolderSize } from '../../../../lib/history/sealed-db.js';
 import { limits } from '../../../../lib/limits.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import type { Usage } from '../../../../model/usage/history.js';
@@ -17,10 +17,10 @@ import type { StoreChange } from '../../../store/types.js';
 import { startCluster, until, type TestHost } from '../../../testing/managers.js';
 import { localCall } from '../../../testing/timeline.js';
 import { UsageWorld } from '../../../testing/usage.js';
-import type { Minute, NodeMinute } from '../minute.js';
-import { Block, keyOf } from './block.js';
+import type { MinuteUsage, NodeMinute } from '../minute.js';
+import { UsagePointBlock, buildSeriesKey } from './block.js';
 import type { UsageHistory } from './history.js';
-import { pack, pointOfMinute, unpack } from './point.js';
+import { encodeValue, buildMinutePoint, decodeValue } from './point.js';
 
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
@@ -53,7 +53,7 @@ const HOST: NodeMinute = {
 };
 
 /** Each service's peak is twice its mean. */
-function minuteOf(at: Millis, means: Record<string, Use>, nodes: readonly string[] = []): Minute {
+function minuteOf(at: Millis, means: Record<string, Use>, nodes: readonly string[] = []): MinuteUsage {
   const twice = (use: Use): Use => Object.fromEntries(Object.entries(use).map(([key, n = 0]) => [key, 2 * n]));
   return {
     at,
@@ -89,9 +89,10 @@ const lineOf = ({ series }: Usage, measure: string, index = 0) =>
 const namesOf = ({ series }: Usage): string[] => series.map(({ kind, name }) => `${kind} ${name}`);
 
 test('usage history: 16 bits keep holes, zeros and usual limits, and all else to 1 part in 2,000', () => {
-  for (const value of [NaN, 0, 0.25, 100 * MIB, 1536 * MIB]) assert.equal(unpack(pack(value)), value);
-  for (let value = 1e-4; value < 1e14; value *= 1.37) assert.ok(Math.abs(unpack(pack(value)) / value - 1) < 1 / 2000);
-  assert.deepEqual([unpack(pack(1e-30)), unpack(pack(1e30)) > 1e14], [0, true]);
+  for (const value of [NaN, 0, 0.25, 100 * MIB, 1536 * MIB]) assert.equal(decodeValue(encodeValue(value)), value);
+  for (let value = 1e-4; value < 1e14; value *= 1.37)
+    assert.ok(Math.abs(decodeValue(encodeValue(value)) / value - 1) < 1 / 2000);
+  assert.deepEqual([decodeValue(encodeValue(1e-30)), decodeValue(encodeValue(1e30)) > 1e14], [0, true]);
 });
 
 test('usage history: a missing minute is a hole, a repeated one counts once, also after a restart', async (t) => {
@@ -137,10 +138,10 @@ test('usage history: finds services, stacks and nodes, with their limits at that
 
   await assert.rejects(ask('shop_wep'), { code: 'NOT_FOUND', message: /service, stack or node shop_wep/ });
   await assert.rejects(ask('alpha', { kind: 'service' }), { code: 'NOT_FOUND' });
-  for (const wrong of [{ since: 'soon' }, { until: rfc3339(start) }, { measures: ['heat'] }, { kind: 'task' }])
+  for (const wrong of [{ since: 'soon' }, { until: formatRfc3339(start) }, { measures: ['heat'] }, { kind: 'task' }])
     await assert.rejects(ask('', wrong), { code: 'INVALID_FIELD' });
   const worker = { ...localCall(), caller: { kind: 'node', nodeId: 'n1', clusterId: 'c', role: 'manager' } } as const;
-  await assert.rejects(a.getUsage({ since: rfc3339(start) }, worker), { code: 'ROLE_REFUSED' });
+  await assert.rejects(a.getUsage({ since: formatRfc3339(start) }, worker), { code: 'ROLE_REFUSED' });
 });
 
 test('usage history: a service keeps it when it is removed, and created again under its name', async (t) => {
@@ -220,31 +221,31 @@ test('usage history: on a nearly full disk the oldest goes, and is not fetched a
   const { world, start } = await setUp(t);
   const [a, b] = [world.start('a'), world.start('b')];
   const add = async (history: UsageHistory, hour: number): Promise<void> => {
-    const block = new Block({ start: start + hour * HOUR, step: MINUTE, covered: Buffer.of(1) });
-    const points = pointOfMinute({ cpu: 1 }, { cpu: 1 }, {});
-    for (let i = 0; i < 400; i++) block.chunks.set(keyOf('service', `s-${i}`), { stack: '', points });
+    const block = new UsagePointBlock({ start: start + hour * HOUR, step: MINUTE, covered: Buffer.of(1) });
+    const points = buildMinutePoint({ cpu: 1 }, { cpu: 1 }, {});
+    for (let i = 0; i < 400; i++) block.chunks.set(buildSeriesKey('service', `s-${i}`), { stack: '', points });
     await history.addMinute(block.toMessage());
   };
   for (let hour = 0; hour < 10; hour++) for (const history of [a, b]) await add(history, hour);
   await Promise.all([a.catchUp(), b.catchUp()]);
-  const before = await sizeOf(join(world.dir, 'a'));
+  const before = await measureFolderSize(join(world.dir, 'a'));
   world.freeBytes = 0;
   await add(a, 10);
   await a.catchUp();
   const hours = (await a.listBlocks()).filter(({ step }) => step === MINUTE).map((place) => place.start - start);
   assert.deepEqual(hours, [6 * HOUR, 7 * HOUR, 8 * HOUR, 9 * HOUR, 10 * HOUR]);
-  assert.ok((await sizeOf(join(world.dir, 'a'))) < before - limits.history_kept_bytes / 2);
+  assert.ok((await measureFolderSize(join(world.dir, 'a'))) < before - limits.history_kept_bytes / 2);
 });
 
 test('usage history: real managers pass it on, and one answers without a majority', async (t) => {
   const [a, b, c] = (await startCluster(t, ['a', 'b', 'c'])) as [TestHost, TestHost, TestHost];
   const start = Math.floor(Date.now() / MINUTE) * MINUTE - 5 * MINUTE;
-  const request = { since: rfc3339(start), until: rfc3339(start + 3 * MINUTE), ref: 'a' };
+  const request = { since: formatRfc3339(start), until: formatRfc3339(start + 3 * MINUTE), ref: 'a' };
   const means = async ({ control }: TestHost) => (await unary(control, 'GetUsage', request)).series[0]?.lines[0]?.means;
   await a.manager.usage.record(minuteOf(start, {}, ['a']));
   for (const host of [b, c]) {
     await host.start();
-    await host.manager.voting();
+    await host.manager.waitUntilVoter();
   }
   await a.manager.usage.record(minuteOf(start + 2 * MINUTE, {}, ['a']));
   await until('c has fetched the first minute', async () => (await means(c))?.[0] === 1);

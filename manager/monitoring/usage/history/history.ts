@@ -6,38 +6,38 @@
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../../lib/errors.js';
-import { CatchUp, type CatchUpOptions } from '../../../../lib/history/catch-up.js';
-import type { OpenDb } from '../../../../lib/history/sealed-db.js';
+import { HistoryCatchUp, type CatchUpOptions } from '../../../../lib/history/catch-up.js';
+import type { OpenHistoryDb } from '../../../../lib/history/sealed-db.js';
 import type { ClusterApi } from '../../../../model/cluster-api.js';
 import type { UsageBlock } from '../../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../../proto/gen/swarm/v1/UsagePlace.js';
-import { whyRefused } from '../../../rules/objects/callers.js';
+import { findCallerRejection } from '../../../rules/objects/callers.js';
 import type { StoreView } from '../../../store/types.js';
-import type { Minute } from '../minute.js';
-import { answer } from './answer.js';
-import { Archive, ONE_MINUTE } from './archive.js';
-import { Block, roundDown, TIERS } from './block.js';
-import { blockFetcher, type UsageCalls } from './copies.js';
-import { blockOf } from './minute-block.js';
-import { queryOf } from './query.js';
+import type { MinuteUsage } from '../minute.js';
+import { runUsageQuery } from './answer.js';
+import { UsageArchive, ONE_MINUTE } from './archive.js';
+import { UsagePointBlock, roundDown, TIERS } from './block.js';
+import { createBlockFetcher, type UsagePeerCalls } from './copies.js';
+import { buildMinuteBlock } from './minute-block.js';
+import { parseUsageQuery } from './query.js';
 
-export interface UsageHistoryOptions extends CatchUpOptions<UsageCalls> {
-  openDb: OpenDb;
+export interface UsageHistoryOptions extends CatchUpOptions<UsagePeerCalls> {
+  openDb: OpenHistoryDb;
   view: StoreView;
 }
 
-export class UsageHistory implements UsageCalls {
+export class UsageHistory implements UsagePeerCalls {
   readonly #options: UsageHistoryOptions;
-  readonly #archive: Archive;
-  readonly #catchUp: CatchUp<UsageCalls>;
+  readonly #archive: UsageArchive;
+  readonly #catchUp: HistoryCatchUp<UsagePeerCalls>;
   /** The latest minute that has arrived since the start. */
-  #latest: Millis = -Infinity;
+  #latestMinute: Millis = -Infinity;
 
   /** Must be created before the manager's keys can change. */
   constructor(options: UsageHistoryOptions) {
     this.#options = options;
-    this.#archive = new Archive(options.openDb, () => void this.catchUp());
-    this.#catchUp = new CatchUp(options, blockFetcher(this.#archive));
+    this.#archive = new UsageArchive(options.openDb, () => void this.catchUp());
+    this.#catchUp = new HistoryCatchUp(options, createBlockFetcher(this.#archive));
   }
 
   /** Fetches what the other managers have, now and from time to time. Never rejects. */
@@ -46,10 +46,10 @@ export class UsageHistory implements UsageCalls {
   }
 
   /** Stores a minute that this manager has summed up as the leader, and sends it to the others. Never rejects. */
-  async record(minute: Minute): Promise<void> {
+  async record(minute: MinuteUsage): Promise<void> {
     const { view, log } = this.#options;
     try {
-      const block = blockOf(minute, view);
+      const block = buildMinuteBlock(minute, view);
       const message = block.toMessage();
       const sent = this.#catchUp.withPeers((peer, signal) => peer.addMinute(message, signal));
       await Promise.all([sent, this.#add(block)]);
@@ -61,16 +61,16 @@ export class UsageHistory implements UsageCalls {
   /** Implements `getUsage` of the control API. */
   readonly getUsage: ClusterApi['getUsage'] = async (request, { caller, signal }) => {
     const { view, clock } = this.#options;
-    const refusal = whyRefused(view, caller, 'managers');
+    const refusal = findCallerRejection(view, caller, 'managers');
     if (refusal) throw refusal;
-    return answer(this.#archive, view, queryOf(request, clock.now()), signal);
+    return runUsageQuery(this.#archive, view, parseUsageQuery(request, clock.now()), signal);
   };
 
   async addMinute(minute: UsageBlock): Promise<void> {
-    await this.#add(Block.from(minute, ONE_MINUTE));
+    await this.#add(UsagePointBlock.fromMessage(minute, ONE_MINUTE));
   }
   async listBlocks(): Promise<UsagePlace[]> {
-    return (await Promise.all(TIERS.map((tier) => this.#archive.places(tier)))).flat();
+    return (await Promise.all(TIERS.map((tier) => this.#archive.listRanges(tier)))).flat();
   }
   async getBlock({ start, step }: UsagePlace): Promise<UsageBlock> {
     const tier = TIERS.find((each) => each.step === step);
@@ -84,9 +84,9 @@ export class UsageHistory implements UsageCalls {
     await this.#archive.close();
   }
 
-  async #add(minute: Block): Promise<void> {
+  async #add(minute: UsagePointBlock): Promise<void> {
     await this.#archive.addMinute(minute);
-    if (minute.start > this.#latest + MINUTE) void this.catchUp();
-    this.#latest = Math.max(this.#latest, minute.start);
+    if (minute.start > this.#latestMinute + MINUTE) void this.catchUp();
+    this.#latestMinute = Math.max(this.#latestMinute, minute.start);
   }
 }

@@ -5,47 +5,48 @@
 import { MINUTE } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import { nodeName } from '../../../../model/node/name.js';
+import { getNodeName } from '../../../../model/node/name.js';
 import type { Service } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/types.js';
-import type { Minute } from '../minute.js';
-import { Block, keyOf } from './block.js';
-import { pointOfMinute, type Values } from './point.js';
-import { pointOfRequests } from './request-point.js';
+import type { MinuteUsage } from '../minute.js';
+import { UsagePointBlock, buildSeriesKey } from './block.js';
+import { buildMinutePoint, type MeasureValues } from './point.js';
+import { buildRequestPoint } from './request-point.js';
 
-export function blockOf({ at, nodes, services, requests }: Minute, view: StoreView): Block {
-  const block = new Block({ start: at, step: MINUTE, covered: Buffer.of(1) });
+export function buildMinuteBlock({ at, nodes, services, requests }: MinuteUsage, view: StoreView): UsagePointBlock {
+  const block = new UsagePointBlock({ start: at, step: MINUTE, covered: Buffer.of(1) });
   const measured = [...nodes].flatMap(([id, minute]) => {
     const node = view.nodes.get(id);
     return node ? [{ node, ...minute }] : [];
   });
-  for (const [name, namesakes] of groupBy(measured, ({ node }) => nodeName(node))) {
+  for (const [name, namesakes] of groupBy(measured, ({ node }) => getNodeName(node))) {
     for (const { node, mean, peak, last } of namesakes) {
       const disks = [last.engine_disk, last.state_disk].flatMap((disk) => (disk?.total ? [disk] : []));
       const [disk] = disks.sort((a, b) => b.used / b.total - a.used / a.total);
       const cpu = (node.description?.resources?.nano_cpus ?? 0) / 1e9 || undefined;
       const limit = { cpu, memory: last.memory_total, disk: disk?.total };
-      const points = pointOfMinute({ ...mean, disk: disk?.used }, { ...peak, disk: disk?.used }, limit);
-      block.chunks.set(keyOf('node', namesakes.length > 1 ? node.id : name), { stack: '', points });
+      const points = buildMinutePoint({ ...mean, disk: disk?.used }, { ...peak, disk: disk?.used }, limit);
+      block.chunks.set(buildSeriesKey('node', namesakes.length > 1 ? node.id : name), { stack: '', points });
     }
   }
   for (const [id, { mean, peak }] of services) {
     const service = view.services.get(id);
     if (!service) continue;
     const { name, labels } = service.spec;
-    const points = pointOfMinute(mean, peak, limitsOf(service, view));
-    block.chunks.set(keyOf('service', name), { stack: labels[STACK_LABEL] ?? '', points });
+    const points = buildMinutePoint(mean, peak, sumServiceLimits(service, view));
+    block.chunks.set(buildSeriesKey('service', name), { stack: labels[STACK_LABEL] ?? '', points });
   }
   for (const [id, minute] of requests) {
     const service = view.services.get(id);
     // Without a stack: older managers would add the series to that of the stack.
-    if (service) block.chunks.set(keyOf('requests', service.spec.name), { stack: '', points: pointOfRequests(minute) });
+    if (service)
+      block.chunks.set(buildSeriesKey('requests', service.spec.name), { stack: '', points: buildRequestPoint(minute) });
   }
   return block;
 }
 
 /** Sums the limits of the tasks that run. If none runs, as between two crashes, returns the limit of one task. */
-function limitsOf(service: Service, view: StoreView): Values {
+function sumServiceLimits(service: Service, view: StoreView): MeasureValues {
   const running = [...view.tasks.byService(service.id)].filter(({ status }) => status.state === 'running');
   const specs = running.length > 0 ? running.map(({ spec }) => spec) : [service.spec.task_template];
   const sum = (field: 'nano_cpus' | 'memory_bytes'): number =>

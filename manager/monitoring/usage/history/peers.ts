@@ -1,19 +1,19 @@
 /** Client and server of the calls with which managers copy the resource history. */
-import type { Peer } from '../../../../lib/history/catch-up.js';
+import type { HistoryPeer } from '../../../../lib/history/catch-up.js';
 import type { UsageCopiesHandlers } from '../../../../proto/gen/swarm/v1/UsageCopies.js';
 import { UsageCopies } from '../../../../proto/load.js';
 import { unary } from '../../../../proto/rpc/client.js';
 import { unary as handler } from '../../../../proto/rpc/handlers.js';
-import type { Dialer } from '../../../../proto/rpc/transport.js';
-import { peerAddrs } from '../../../cluster/members/addresses.js';
+import type { ManagerDialer } from '../../../../proto/rpc/transport.js';
+import { listPeerAddrs } from '../../../cluster/members/addresses.js';
 import type { StoreView } from '../../../store/types.js';
-import type { UsageCalls } from './copies.js';
+import type { UsagePeerCalls } from './copies.js';
 
 /** A block has megabytes, and the link to another manager may be slow. */
 const BLOCK_TIMEOUT_MS = 60_000;
 
-export function usagePeers(view: StoreView, dialer: Dialer): Peer<UsageCalls>[] {
-  return peerAddrs(view, dialer.identity.current.nodeId).map((addr) => {
+export function connectUsagePeers(view: StoreView, dialer: ManagerDialer): HistoryPeer<UsagePeerCalls>[] {
+  return listPeerAddrs(view, dialer.identity.current.nodeId).map((addr) => {
     const client = dialer.connect(UsageCopies, addr);
     return {
       addr,
@@ -25,8 +25,8 @@ export function usagePeers(view: StoreView, dialer: Dialer): Peer<UsageCalls>[] 
   });
 }
 
-export const usageHandlers = (copy: UsageCalls): UsageCopiesHandlers => ({
-  AddMinute: handler((minute, { signal }) => copy.addMinute(minute, signal).then(() => ({}))),
-  ListBlocks: handler(async (_, { signal }) => ({ places: await copy.listBlocks(signal) })),
-  GetBlock: handler((place, { signal }) => copy.getBlock(place, signal)),
+export const createUsageCopyHandlers = (history: UsagePeerCalls): UsageCopiesHandlers => ({
+  AddMinute: handler((minute, { signal }) => history.addMinute(minute, signal).then(() => ({}))),
+  ListBlocks: handler(async (_, { signal }) => ({ places: await history.listBlocks(signal) })),
+  GetBlock: handler((place, { signal }) => history.getBlock(place, signal)),
 });

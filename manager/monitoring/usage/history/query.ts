@@ -6,58 +6,61 @@ import { DAY, MINUTE, parseTime, type Millis } from '../../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../../lib/errors.js';
 import { groupBy } from '../../../../lib/group-by.js';
 import { limits } from '../../../../lib/limits.js';
-import { nameSuggestion } from '../../../../lib/suggestion.js';
+import { suggestName } from '../../../../lib/suggestion.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import { nodeName } from '../../../../model/node/name.js';
-import { KEPT_MEASURES, SERIES_KINDS, type KeptMeasure, type SeriesKind } from '../../../../model/usage/history.js';
+import { getNodeName } from '../../../../model/node/name.js';
+import { STORED_MEASURES, SERIES_KINDS, type StoredMeasure, type SeriesKind } from '../../../../model/usage/history.js';
 import type { GetUsageRequest } from '../../../../proto/gen/swarm/v1/GetUsageRequest.js';
 import { resolveNode, resolveService } from '../../../rules/objects/resolve.js';
 import type { StoreView } from '../../../store/types.js';
-import { keyOf, roundDown, subjectOf } from './block.js';
+import { buildSeriesKey, roundDown, parseSeriesKey } from './block.js';
 
-export interface Query {
+export interface UsageQuery {
   ref: string;
   kinds: readonly SeriesKind[];
   since: Millis;
   until: Millis;
   points: number;
-  measures: readonly KeptMeasure[];
+  measures: readonly StoredMeasure[];
 }
 
 const POINTS_DEFAULT = 300;
 
 /** Throws INVALID_FIELD. */
-export function queryOf(request: Partial<GetUsageRequest>, now: Millis): Query {
+export function parseUsageQuery(request: Partial<GetUsageRequest>, now: Millis): UsageQuery {
   const { ref = '', kind = '', points = 0, measures = [] } = request;
-  const since = timeOf('since', request.since ?? '');
-  const until = request.until ? Math.min(timeOf('until', request.until), now) : now;
+  const since = parseTimeField('since', request.since ?? '');
+  const until = request.until ? Math.min(parseTimeField('until', request.until), now) : now;
   if (since >= until) {
     const expected = request.until ? 'a time in the past, and before "until"' : 'a time in the past';
     throw swarmError('INVALID_FIELD', { field: 'since', value: request.since ?? '', expected });
   }
   return {
     ref,
-    kinds: kind === '' ? SERIES_KINDS : [wordOf('kind', kind, SERIES_KINDS)],
+    kinds: kind === '' ? SERIES_KINDS : [parseEnumField('kind', kind, SERIES_KINDS)],
     since,
     until,
     points: Math.min(points || POINTS_DEFAULT, limits.usage_line_points_max),
-    measures: measures.length === 0 ? KEPT_MEASURES : measures.map((each) => wordOf('measure', each, KEPT_MEASURES)),
+    measures:
+      measures.length === 0
+        ? STORED_MEASURES
+        : measures.map((each) => parseEnumField('measure', each, STORED_MEASURES)),
   };
 }
 
-function timeOf(field: string, value: string): Millis {
+function parseTimeField(field: string, value: string): Millis {
   const at = parseTime(value);
   if (at >= 0) return at;
   throw swarmError('INVALID_FIELD', { field, value, expected: 'a time after 1970, such as 2026-01-31T22:00:00Z' });
 }
 
-function wordOf<Word extends string>(field: string, value: string, words: readonly Word[]): Word {
+function parseEnumField<Word extends string>(field: string, value: string, words: readonly Word[]): Word {
   const word = words.find((each) => each === value);
   if (word) return word;
   throw swarmError('INVALID_FIELD', { field, value, expected: `one of ${words.join(', ')}` });
 }
 
-export interface Steps {
+export interface TimeGrid {
   start: Millis;
   step: Millis;
   count: number;
@@ -67,8 +70,11 @@ export interface Steps {
 const ROUND_MINUTES = [1, 2, 3, 4, 5, 6, 10, 12, 15, 20, 30, 60, 90, 120, 180, 240, 360, 480, 720];
 
 /** Returns the shortest round steps, in multiples of `unit`, of which at most `points` cover the time. */
-export function stepsOf({ since, until, points }: Pick<Query, 'since' | 'until' | 'points'>, unit: Millis): Steps {
-  const withStep = (step: Millis): Steps => {
+export function chooseTimeGrid(
+  { since, until, points }: Pick<UsageQuery, 'since' | 'until' | 'points'>,
+  unit: Millis,
+): TimeGrid {
+  const withStep = (step: Millis): TimeGrid => {
     const start = roundDown(since, step);
     return { start, step, count: Math.ceil((until - start) / step) };
   };
@@ -80,7 +86,7 @@ export function stepsOf({ since, until, points }: Pick<Query, 'since' | 'until' 
 }
 
 /** A series of the response: the sum of the stored series with these keys. */
-export interface Selected {
+export interface SelectedSeries {
   kind: string;
   name: string;
   stack: string;
@@ -88,44 +94,55 @@ export interface Selected {
 }
 
 /** Returns the keys of the stored request series that belong to a selected series. */
-export const requestKeysOf = ({ kind, keys }: Selected, stored: ReadonlyMap<string, string>): string[] =>
-  kind === 'node' ? [] : keys.map((key) => keyOf('requests', subjectOf(key).name)).filter((key) => stored.has(key));
+export const listRequestKeys = ({ kind, keys }: SelectedSeries, stored: ReadonlyMap<string, string>): string[] =>
+  kind === 'node'
+    ? []
+    : keys.map((key) => buildSeriesKey('requests', parseSeriesKey(key).name)).filter((key) => stored.has(key));
 
 /** `stored`: the keys that the history has for the time, each with its stack. Throws NOT_FOUND, AMBIGUOUS. */
-export function select({ ref, kinds }: Query, stored: ReadonlyMap<string, string>, view: StoreView): Selected[] {
+export function selectSeries(
+  { ref, kinds }: UsageQuery,
+  stored: ReadonlyMap<string, string>,
+  view: StoreView,
+): SelectedSeries[] {
   const known = new Map<string, string>();
-  for (const node of view.nodes.values()) known.set(keyOf('node', nodeName(node)), '');
-  for (const { spec } of view.services.values()) known.set(keyOf('service', spec.name), spec.labels[STACK_LABEL] ?? '');
+  for (const node of view.nodes.values()) known.set(buildSeriesKey('node', getNodeName(node)), '');
+  for (const { spec } of view.services.values())
+    known.set(buildSeriesKey('service', spec.name), spec.labels[STACK_LABEL] ?? '');
   for (const [key, stack] of stored) {
-    const { kind, name } = subjectOf(key);
+    const { kind, name } = parseSeriesKey(key);
     if (kind !== 'requests') known.set(key, stack);
     // A service that never had a task still gets requests.
-    else if (!known.has(keyOf('service', name))) known.set(keyOf('service', name), '');
+    else if (!known.has(buildSeriesKey('service', name))) known.set(buildSeriesKey('service', name), '');
   }
 
-  const singles = [...known].map(([key, stack]): Selected => ({ ...subjectOf(key), stack, keys: [key] }));
-  const members = groupBy(singles, ({ stack }) => stack);
+  const singleSeries = [...known].map(([key, stack]): SelectedSeries => ({
+    ...parseSeriesKey(key),
+    stack,
+    keys: [key],
+  }));
+  const members = groupBy(singleSeries, ({ stack }) => stack);
   members.delete('');
-  const stacks = [...members].map(([name, services]): Selected => ({
+  const stacks = [...members].map(([name, services]): SelectedSeries => ({
     kind: 'stack',
     name,
     stack: '',
     keys: services.flatMap(({ keys }) => keys),
   }));
-  const all = kinds.flatMap((kind) => [...singles, ...stacks].filter((series) => series.kind === kind));
+  const all = kinds.flatMap((kind) => [...singleSeries, ...stacks].filter((series) => series.kind === kind));
   if (ref === '') return all.filter(({ kind }) => kind !== 'stack' || kinds.length === 1);
 
-  const nameOf = ({ kind, name }: Selected): string => {
+  const getDisplayName = ({ kind, name }: SelectedSeries): string => {
     const node = kind === 'node' && view.nodes.get(name);
-    return node ? nodeName(node) : name;
+    return node ? getNodeName(node) : name;
   };
-  const named = all.filter((series) => nameOf(series) === ref);
+  const named = all.filter((series) => getDisplayName(series) === ref);
   if (named.length > 0)
     return named.flatMap((series) => [series, ...((series.kind === 'stack' && members.get(ref)) || [])]);
-  const key = keysById(view, ref, kinds).find((each) => known.has(each));
-  const found = singles.filter(({ keys }) => keys[0] === key);
+  const key = listKeysForId(view, ref, kinds).find((each) => known.has(each));
+  const found = singleSeries.filter(({ keys }) => keys[0] === key);
   if (found.length > 0) return found;
-  const suggestion = nameSuggestion(
+  const suggestion = suggestName(
     ref,
     all.map(({ name }) => name),
   );
@@ -137,14 +154,14 @@ export function select({ ref, kinds }: Query, stored: ReadonlyMap<string, string
 }
 
 /** Returns the keys that the service or node with this id may have. Nodes that share a name have their ids as names. */
-function keysById(view: StoreView, ref: string, kinds: readonly SeriesKind[]): string[] {
-  const service = kinds.includes('service') && ifFound(() => resolveService(view, ref));
-  if (service) return [keyOf('service', service.spec.name)];
-  const node = kinds.includes('node') && ifFound(() => resolveNode(view, ref));
-  return node ? [keyOf('node', node.id), keyOf('node', nodeName(node))] : [];
+function listKeysForId(view: StoreView, ref: string, kinds: readonly SeriesKind[]): string[] {
+  const service = kinds.includes('service') && tryResolve(() => resolveService(view, ref));
+  if (service) return [buildSeriesKey('service', service.spec.name)];
+  const node = kinds.includes('node') && tryResolve(() => resolveNode(view, ref));
+  return node ? [buildSeriesKey('node', node.id), buildSeriesKey('node', getNodeName(node))] : [];
 }
 
-function ifFound<Found>(resolve: () => Found): Found | undefined {
+function tryResolve<Found>(resolve: () => Found): Found | undefined {
   try {
     return resolve();
   } catch (error) {

@@ -6,16 +6,21 @@
  * The mean of a latency must be weighted by requests, but points are merged by minutes. So a point holds two rates,
  * whose quotient is the latency.
  */
-import { latencyOf } from '../../../../model/usage/requests.js';
+import { computeMeanLatency } from '../../../../model/usage/requests.js';
 import type { RequestMinute } from '../minute.js';
-import { MEANS, MINUTES, pack, PEAKS, WIDTH } from './point.js';
+import { MEANS_OFFSET, MINUTES_COLUMN, encodeValue, PEAKS_OFFSET, POINT_WIDTH } from './point.js';
 
 /**
  * The columns of the rates per second: requests, errors, requests whose latency is known (`timed`), and the sum of
  * these latencies (`waited`).
  */
-export const REQUEST_MEANS = { requests: MEANS, errors: MEANS + 1, timed: MEANS + 2, waited: MEANS + 3 } as const;
-export const REQUEST_PEAKS = { requests: PEAKS, errors: PEAKS + 1, latency: PEAKS + 2 } as const;
+export const REQUEST_MEANS = {
+  requests: MEANS_OFFSET,
+  errors: MEANS_OFFSET + 1,
+  timed: MEANS_OFFSET + 2,
+  waited: MEANS_OFFSET + 3,
+} as const;
+export const REQUEST_PEAKS = { requests: PEAKS_OFFSET, errors: PEAKS_OFFSET + 1, latency: PEAKS_OFFSET + 2 } as const;
 
 /**
  * Latencies are stored in microseconds. In seconds, a few fast requests would be below the smallest value that a point
@@ -23,16 +28,18 @@ export const REQUEST_PEAKS = { requests: PEAKS, errors: PEAKS + 1, latency: PEAK
  */
 export const TIME_UNIT = 1e-6;
 
-export function pointOfRequests({ mean, periods }: RequestMinute): Uint16Array {
-  const point = new Uint16Array(WIDTH);
-  const peak = (values: number[]): number => pack(values.length > 0 ? Math.max(...values) : NaN);
-  point[MINUTES] = 1;
-  point[REQUEST_MEANS.requests] = pack(mean.requests);
-  point[REQUEST_MEANS.errors] = pack(mean.errors);
-  point[REQUEST_MEANS.timed] = pack(mean.timed);
-  point[REQUEST_MEANS.waited] = pack(mean.waited / TIME_UNIT);
-  point[REQUEST_PEAKS.requests] = peak(periods.map(({ requests }) => requests));
-  point[REQUEST_PEAKS.errors] = peak(periods.map(({ errors }) => errors));
-  point[REQUEST_PEAKS.latency] = peak(periods.flatMap((one) => latencyOf(one) ?? []).map((time) => time / TIME_UNIT));
+export function buildRequestPoint({ mean, periods }: RequestMinute): Uint16Array {
+  const point = new Uint16Array(POINT_WIDTH);
+  const encodePeak = (values: number[]): number => encodeValue(values.length > 0 ? Math.max(...values) : NaN);
+  point[MINUTES_COLUMN] = 1;
+  point[REQUEST_MEANS.requests] = encodeValue(mean.requests);
+  point[REQUEST_MEANS.errors] = encodeValue(mean.errors);
+  point[REQUEST_MEANS.timed] = encodeValue(mean.timed);
+  point[REQUEST_MEANS.waited] = encodeValue(mean.waited / TIME_UNIT);
+  point[REQUEST_PEAKS.requests] = encodePeak(periods.map(({ requests }) => requests));
+  point[REQUEST_PEAKS.errors] = encodePeak(periods.map(({ errors }) => errors));
+  point[REQUEST_PEAKS.latency] = encodePeak(
+    periods.flatMap((period) => computeMeanLatency(period) ?? []).map((time) => time / TIME_UNIT),
+  );
   return point;
 }

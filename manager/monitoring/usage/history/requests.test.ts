@@ -10,8 +10,8 @@ import { NO_REQUESTS } from '../../../../model/usage/requests.js';
 import { makeService } from '../../../../proto/objects.js';
 import type { StoreChange } from '../../../store/types.js';
 import { UsageWorld } from '../../../testing/usage.js';
-import { MinuteSums, type Minute } from '../minute.js';
-import { blockOf } from './minute-block.js';
+import { MinuteAggregator, type MinuteUsage } from '../minute.js';
+import { buildMinuteBlock } from './minute-block.js';
 
 /** The folder that version 0.7.0 has left after the minutes 58 to 61, and what that version answered from it. */
 const RELEASED = new URL('../../../../../manager/monitoring/usage/testdata/history-0.7.0.json', import.meta.url);
@@ -26,8 +26,8 @@ const service = (id: string): StoreChange => ({
 function minuteOf(
   at: Millis,
   answered: Record<string, [requests: number, errors: number, latency?: number][]>,
-): Minute {
-  const sums = new MinuteSums();
+): MinuteUsage {
+  const sums = new MinuteAggregator();
   for (const [id, periods] of Object.entries(answered)) {
     const tallies = periods.map(([requests, errors, latency]) =>
       latency === undefined
@@ -39,7 +39,7 @@ function minuteOf(
       tallies.map((stable) => ({ stable, canary: NO_REQUESTS })),
     );
   }
-  return sums.result(at);
+  return sums.build(at);
 }
 
 async function setUp(t: TestContext) {
@@ -107,7 +107,7 @@ test('request history: it is a series of the usual size and without a stack, whi
       ['db', use],
     ]),
   };
-  const { keys, stacks, points } = blockOf(minute, world.store.view).toMessage();
+  const { keys, stacks, points } = buildMinuteBlock(minute, world.store.view).toMessage();
   assert.equal(keys, 'service/shop_web\nservice/shop_db\nrequests/shop_web');
   assert.deepEqual([stacks, points.length], ['shop\nshop\n', 3 * 36]);
 });

@@ -6,84 +6,87 @@
  * one service decrypts one page of the block, and no name is in a database key, which is not encrypted.
  */
 import { MINUTE, type Millis } from '../../../../lib/clock.js';
-import type { HistoryDb, Write } from '../../../../lib/history/sealed-db.js';
-import { Segments } from '../../../../lib/history/segments.js';
+import type { HistoryDb, HistoryWrite } from '../../../../lib/history/sealed-db.js';
+import { SegmentSeries } from '../../../../lib/history/segments.js';
 import type { StoredUsageBlock } from '../../../../proto/gen/swarm/v1/StoredUsageBlock.js';
 import type { UsageBlock } from '../../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../../proto/gen/swarm/v1/UsagePlace.js';
-import { codec } from '../../../../proto/messages.js';
-import { Block, codesOf, namesIn, type Names, type Tier } from './block.js';
-import { WIDTH } from './point.js';
+import { getCodec } from '../../../../proto/messages.js';
+import { UsagePointBlock, toUint16Array, parseSeriesNames, type SeriesNames, type UsageTier } from './block.js';
+import { POINT_WIDTH } from './point.js';
 
-const CHUNKS_A_PAGE = 32;
+const CHUNKS_PER_PAGE = 32;
 
-export const blockCodec = codec<Partial<UsageBlock>, UsageBlock>('UsageBlock');
-const summaryCodec = codec<StoredUsageBlock, StoredUsageBlock>('StoredUsageBlock');
+export const blockCodec = getCodec<Partial<UsageBlock>, UsageBlock>('UsageBlock');
+const summaryCodec = getCodec<StoredUsageBlock, StoredUsageBlock>('StoredUsageBlock');
 
 /** A time as a part of a key, which sorts as text. */
-export const timeKey = (at: Millis): string => String(at / MINUTE).padStart(10, '0');
+export const toTimeKey = (at: Millis): string => String(at / MINUTE).padStart(10, '0');
 
-const startOf = ({ place }: StoredUsageBlock): Millis => place?.start ?? 0;
-const contentPrefix = ({ step }: Tier): string => `block/${step / MINUTE}/`;
-const contentKey = (tier: Tier, start: Millis, part: 'names' | number): string =>
-  `${contentPrefix(tier)}${timeKey(start)}/${part}`;
+const getStart = ({ place }: StoredUsageBlock): Millis => place?.start ?? 0;
+const getContentPrefix = ({ step }: UsageTier): string => `block/${step / MINUTE}/`;
+const getContentKey = (tier: UsageTier, start: Millis, part: 'names' | number): string =>
+  `${getContentPrefix(tier)}${toTimeKey(start)}/${part}`;
 
 export class TierStore {
-  readonly tier: Tier;
+  readonly tier: UsageTier;
   readonly #db: HistoryDb;
-  readonly #blocks: Segments<StoredUsageBlock>;
+  readonly #blocks: SegmentSeries<StoredUsageBlock>;
   /** Blocks before this time were deleted for lack of space. */
-  #floor: Millis = 0;
+  #retainedFrom: Millis = 0;
 
-  private constructor(db: HistoryDb, tier: Tier, blocks: Segments<StoredUsageBlock>) {
+  private constructor(db: HistoryDb, tier: UsageTier, blocks: SegmentSeries<StoredUsageBlock>) {
     this.#db = db;
     this.tier = tier;
     this.#blocks = blocks;
   }
 
-  static async load(db: HistoryDb, tier: Tier): Promise<TierStore> {
-    const blocks = await Segments.load<StoredUsageBlock>(db, {
+  static async load(db: HistoryDb, tier: UsageTier): Promise<TierStore> {
+    const blocks = await SegmentSeries.load<StoredUsageBlock>(db, {
       headPrefix: `summary/${tier.step / MINUTE}/`,
-      contentPrefix: contentPrefix(tier),
+      contentPrefix: getContentPrefix(tier),
       codec: summaryCodec,
-      idOf: (summary) => timeKey(startOf(summary)),
-      bytesOf: ({ bytes }) => bytes,
-      contentKeysOf: (summary) =>
-        ['names' as const, ...Array(summary.pages).keys()].map((part) => contentKey(tier, startOf(summary), part)),
+      getId: (summary) => toTimeKey(getStart(summary)),
+      getBytes: ({ bytes }) => bytes,
+      listContentKeys: (summary) =>
+        ['names' as const, ...Array(summary.pages).keys()].map((part) => getContentKey(tier, getStart(summary), part)),
     });
     return new TierStore(db, tier, blocks);
   }
 
   /** The time ranges of the blocks, oldest first. */
-  get places(): UsagePlace[] {
+  get ranges(): UsagePlace[] {
     return this.#blocks.heads.flatMap(({ place }) => place ?? []);
   }
   get bytes(): number {
     return this.#blocks.bytes;
   }
-  placeAt(start: Millis): UsagePlace | undefined {
+  findRange(start: Millis): UsagePlace | undefined {
     return this.#blocks.heads.find(({ place }) => place?.start === start)?.place ?? undefined;
   }
   /** Whether a block with this start would be kept. */
-  hasRoomFor(start: Millis): boolean {
-    return start >= this.#floor && this.places.filter((place) => place.start > start).length < this.tier.blocks;
+  wouldRetain(start: Millis): boolean {
+    return (
+      start >= this.#retainedFrom && this.ranges.filter((place) => place.start > start).length < this.tier.blocksMax
+    );
   }
 
-  async names(start: Millis): Promise<Names> {
-    const value = this.placeAt(start) && (await this.#db.get(contentKey(this.tier, start, 'names')));
-    return value ? namesIn(blockCodec.decode(value)) : { keys: [], stacks: [] };
+  async readNames(start: Millis): Promise<SeriesNames> {
+    const value = this.findRange(start) && (await this.#db.get(getContentKey(this.tier, start, 'names')));
+    return value ? parseSeriesNames(blockCodec.decode(value)) : { keys: [], stacks: [] };
   }
 
   /** Returns an empty block if none is stored. */
-  async read(start: Millis, isWanted: (key: string) => boolean = () => true): Promise<Block> {
-    const block = new Block(this.placeAt(start) ?? Block.around(start, this.tier));
-    const { keys, stacks } = await this.names(start);
-    const size = block.steps * WIDTH;
-    for (let first = 0; first < keys.length; first += CHUNKS_A_PAGE) {
-      const inPage = keys.slice(first, first + CHUNKS_A_PAGE);
-      const page = inPage.some(isWanted) && (await this.#db.get(contentKey(this.tier, start, first / CHUNKS_A_PAGE)));
+  async read(start: Millis, isWanted: (key: string) => boolean = () => true): Promise<UsagePointBlock> {
+    const block = new UsagePointBlock(this.findRange(start) ?? UsagePointBlock.createEmpty(start, this.tier));
+    const { keys, stacks } = await this.readNames(start);
+    const size = block.steps * POINT_WIDTH;
+    for (let first = 0; first < keys.length; first += CHUNKS_PER_PAGE) {
+      const inPage = keys.slice(first, first + CHUNKS_PER_PAGE);
+      const page =
+        inPage.some(isWanted) && (await this.#db.get(getContentKey(this.tier, start, first / CHUNKS_PER_PAGE)));
       if (!page) continue;
-      const all = codesOf(page);
+      const all = toUint16Array(page);
       inPage.forEach((key, i) => {
         const points = all.subarray(i * size, (i + 1) * size);
         if (isWanted(key)) block.chunks.set(key, { stack: stacks[first + i] ?? '', points });
@@ -93,16 +96,16 @@ export class TierStore {
   }
 
   /** Merges a block of this tier's step into the stored block that contains it, and returns the result. */
-  async merge(part: Block): Promise<Block> {
-    const block = await (await this.read(Block.around(part.start, this.tier).start)).merge(part);
+  async merge(part: UsagePointBlock): Promise<UsagePointBlock> {
+    const block = await (await this.read(UsagePointBlock.createEmpty(part.start, this.tier).start)).merge(part);
     const { place, keys, stacks, points } = block.toMessage();
     const names = blockCodec.encode({ keys, stacks });
-    const pageBytes = CHUNKS_A_PAGE * block.steps * WIDTH * 2;
+    const pageBytes = CHUNKS_PER_PAGE * block.steps * POINT_WIDTH * 2;
     const summary = { place, pages: Math.ceil(points.length / pageBytes), bytes: names.length + points.length };
     await this.#blocks.put(summary, [
-      [contentKey(this.tier, block.start, 'names'), names],
-      ...Array.from({ length: summary.pages }, (_, page): Write => {
-        return [contentKey(this.tier, block.start, page), points.subarray(page * pageBytes, (page + 1) * pageBytes)];
+      [getContentKey(this.tier, block.start, 'names'), names],
+      ...Array.from({ length: summary.pages }, (_, page): HistoryWrite => {
+        return [getContentKey(this.tier, block.start, page), points.subarray(page * pageBytes, (page + 1) * pageBytes)];
       }),
     ]);
     return block;
@@ -111,9 +114,9 @@ export class TierStore {
   /** Deletes the oldest blocks that are beyond the tier's number, or beyond `bytes`. The newest one stays. */
   async trim(bytes: number): Promise<void> {
     const { heads } = this.#blocks;
-    const tooLarge = Math.min(this.#blocks.surplus(bytes), heads.length - 1);
-    const last = heads[tooLarge - 1];
-    if (last) this.#floor = startOf(last) + this.tier.span;
-    await this.#blocks.deleteOldest(Math.max(tooLarge, heads.length - this.tier.blocks));
+    const surplusCount = Math.min(this.#blocks.countExcessSegments(bytes), heads.length - 1);
+    const last = heads[surplusCount - 1];
+    if (last) this.#retainedFrom = getStart(last) + this.tier.span;
+    await this.#blocks.deleteOldest(Math.max(surplusCount, heads.length - this.tier.blocksMax));
   }
 }

@@ -10,12 +10,12 @@ import { limits } from '../../../../lib/limits.js';
 import { freePort } from '../../../../lib/testing/free-port.js';
 import { makeAcmeSettings } from '../../../../proto/blank.js';
 import { AuthorityFailure } from '../authority.js';
-import { newKey } from '../issuers.js';
+import { generateKeyPem } from '../issuers.js';
 import { ownCertificate } from '../testing/own-certificate.js';
 import { AcmeClient } from './client.js';
 
 const { leaf: cert, key, root } = await ownCertificate(['127.0.0.1'], new SystemClock().now(), DAY);
-const account = { key: await newKey(), account_url: 'https://127.0.0.1/account' };
+const account = { key: await generateKeyPem(), account_url: 'https://127.0.0.1/account' };
 const ORDER = { host: 'shop.example.com', profile: '', replaces: 'a.b' };
 
 type Scripted = [status: number, body: object | string, headers?: OutgoingHttpHeaders] | 'silence';
@@ -47,7 +47,7 @@ async function stage(t: TestContext, script: Scripted[]) {
   const settings = makeAcmeSettings({ directory: `${base}/dir`, ca_certificate: root });
   const client = new AcmeClient(settings, clock, new AbortController().signal);
   const failure = () =>
-    client.place(account, ORDER).then(
+    client.placeOrder(account, ORDER).then(
       () => assert.fail('it has succeeded'),
       (error: unknown) => {
         assert.ok(error instanceof AuthorityFailure, String(error));
@@ -64,7 +64,7 @@ test('ACME: a refused nonce is replaced by that of the refusal, and "replaces" n
     [400, problem('badNonce')],
     [201, {}, { location }],
   ]);
-  assert.equal(await client.place(account, ORDER), location);
+  assert.equal(await client.placeOrder(account, ORDER), location);
   assert.deepEqual(
     posts.map(({ nonce }) => nonce),
     ['n1', 'n2', 'n3'],

@@ -1,9 +1,9 @@
 import type { Clock } from '../../../../lib/clock.js';
-import type { Connect } from '../authority.js';
+import type { AcmeConnector } from '../authority.js';
 
 /** Loads the ACME client when the first route needs it. */
-export const connectByAcme =
-  (clock: Clock): Connect =>
+export const createAcmeConnector =
+  (clock: Clock): AcmeConnector =>
   async (settings, signal) => {
     const { AcmeClient } = await import('./client.js');
     return new AcmeClient(settings, clock, signal);

@@ -10,28 +10,32 @@ interface Jws {
 const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
 /** The members are in the order that a thumbprint needs. */
-export function publicJwk(keyPem: string): object {
+export function toPublicJwk(keyPem: string): object {
   const { crv, kty, x, y } = createPublicKey(keyPem).export({ format: 'jwk' });
   return { crv, kty, x, y };
 }
 
 /** RFC 7638 */
-export const thumbprintOf = (keyPem: string): string =>
+export const computeThumbprint = (keyPem: string): string =>
   createHash('sha256')
-    .update(JSON.stringify(publicJwk(keyPem)))
+    .update(JSON.stringify(toPublicJwk(keyPem)))
     .digest('base64url');
 
-function jws(header: object, content: object | undefined, signatureOf: (data: Buffer) => Buffer): Jws {
+function createJws(header: object, content: object | undefined, signData: (data: Buffer) => Buffer): Jws {
   const [head, payload] = [encode(header), content ? encode(content) : ''];
-  return { protected: head, payload, signature: signatureOf(Buffer.from(`${head}.${payload}`)).toString('base64url') };
+  return { protected: head, payload, signature: signData(Buffer.from(`${head}.${payload}`)).toString('base64url') };
 }
 
 /** A request without content is a POST-as-GET, which only reads. */
-export const signedByAccount = (key: string, header: object, content: object | undefined): Jws =>
-  jws({ alg: 'ES256', ...header }, content, (data) => sign('sha256', data, { key, dsaEncoding: 'ieee-p1363' }));
+export const signWithAccountKey = (key: string, header: object, content: object | undefined): Jws =>
+  createJws({ alg: 'ES256', ...header }, content, (data) => sign('sha256', data, { key, dsaEncoding: 'ieee-p1363' }));
 
 /** Proves that the owner of an account with the authority's operator has authorized this key. */
-export const externalBinding = (keyPem: string, url: string, { id, key }: { id: string; key: string }): Jws =>
-  jws({ alg: 'HS256', kid: id, url }, publicJwk(keyPem), (data) =>
+export const createExternalAccountBinding = (
+  keyPem: string,
+  url: string,
+  { id, key }: { id: string; key: string },
+): Jws =>
+  createJws({ alg: 'HS256', kid: id, url }, toPublicJwk(keyPem), (data) =>
     createHmac('sha256', Buffer.from(key, 'base64url')).update(data).digest(),
   );

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../lib/clock.js';
-import type { NameServers } from './name-servers.js';
+import type { AuthoritativeResolver } from './name-servers.js';
 
 /** Loads the DNS client when a zone first needs it. */
-export const connectNameServers = (clock: Clock) => async (): Promise<NameServers> =>
-  new (await import('./name-servers.js')).PublicNameServers(clock);
+export const createNameServerConnector = (clock: Clock) => async (): Promise<AuthoritativeResolver> =>
+  new (await import('./name-servers.js')).PublicDnsResolver(clock);

@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import dns, { type Answer, type Packet } from 'dns-packet';
 import { SimClock } from '../../../../lib/clock.js';
 import { freePort } from '../../../../lib/testing/free-port.js';
-import { PublicNameServers } from './name-servers.js';
+import { PublicDnsResolver } from './name-servers.js';
 
 const NAME = '_acme-challenge.example.com';
 const [INNER, TOP, FIRST, SECOND] = ['127.0.0.1', '127.0.0.2', '127.0.0.3', '127.0.0.4'];
@@ -47,7 +47,7 @@ async function ask(t: TestContext, replies: Record<string, Packet | Buffer>) {
     t.after(() => server.close());
   }
   const resolver = `${INNER}:${inner.address().port}`;
-  return new PublicNameServers(new SimClock(), { port, resolver }).ask(NAME, NEVER);
+  return new PublicDnsResolver(new SimClock(), { port, resolver }).queryAll(NAME, NEVER);
 }
 
 test('name servers: the delegation leads to all public ones, whatever the inner zone says', async (t) => {

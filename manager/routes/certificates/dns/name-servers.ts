@@ -12,23 +12,23 @@ import { isInZone } from '../../../../model/dns/names.js';
 import { isLinkLocal } from '../../../monitoring/channels/addresses.js';
 
 /** What one name server of a zone has at a name. */
-export interface Told {
+export interface NameServerAnswer {
   server: string;
   /** The target of its CNAME record. */
   alias: string | undefined;
   texts: string[];
 }
 
-export interface NameServers {
+export interface AuthoritativeResolver {
   /** Returns an answer for each server of the name's zone that responds. */
-  ask(name: string, signal: AbortSignal): Promise<Told[]>;
+  queryAll(name: string, signal: AbortSignal): Promise<NameServerAnswer[]>;
   /** Asks the host's resolver for the name's CNAME. It is the fallback if no authoritative server responds. */
   guessAlias(name: string): Promise<string | undefined>;
 }
 
 const SERVERS_MAX = 8;
 /** This many servers are queried first. One response is enough to follow a delegation. */
-const FIRST = 2;
+const FIRST_BATCH_SIZE = 2;
 
 interface Server {
   name: string;
@@ -40,7 +40,7 @@ interface Reply {
   packet: Packet;
 }
 
-export class PublicNameServers implements NameServers {
+export class PublicDnsResolver implements AuthoritativeResolver {
   readonly #clock: Clock;
   readonly #port: number;
   readonly #resolver = new Resolver({ timeout: limits.name_check_ms / 3, tries: 2 });
@@ -51,43 +51,44 @@ export class PublicNameServers implements NameServers {
     if (resolver) this.#resolver.setServers([resolver]);
   }
 
-  async ask(name: string, signal: AbortSignal): Promise<Told[]> {
-    let { zone, servers } = await this.#top(name);
+  async queryAll(name: string, signal: AbortSignal): Promise<NameServerAnswer[]> {
+    let { zone, servers } = await this.#findTopZone(name);
     for (;;) {
-      const askAll = async (some: readonly Server[]): Promise<Reply[]> =>
-        (await Promise.all(some.map((server) => this.#askOne(server, name, signal)))).flat();
-      const delegationIn = (replies: readonly Reply[]) => replies.flatMap((one) => delegationOf(one, name, zone))[0];
-      const replies = await askAll(servers.slice(0, FIRST));
-      if (!delegationIn(replies)) replies.push(...(await askAll(servers.slice(FIRST, SERVERS_MAX))));
+      const queryServers = async (batch: readonly Server[]): Promise<Reply[]> =>
+        (await Promise.all(batch.map((server) => this.#queryServer(server, name, signal)))).flat();
+      const findDelegation = (replies: readonly Reply[]) =>
+        replies.flatMap((reply) => parseDelegation(reply, name, zone))[0];
+      const replies = await queryServers(servers.slice(0, FIRST_BATCH_SIZE));
+      if (!findDelegation(replies)) replies.push(...(await queryServers(servers.slice(FIRST_BATCH_SIZE, SERVERS_MAX))));
       signal.throwIfAborted();
-      const next = delegationIn(replies);
-      if (!next) return replies.filter(isAuthoritative).map((reply) => toldIn(reply, name));
+      const next = findDelegation(replies);
+      if (!next) return replies.filter(isAuthoritative).map((reply) => toAnswer(reply, name));
       ({ zone, servers } = next);
     }
   }
 
   async guessAlias(name: string): Promise<string | undefined> {
-    return (await orNone(this.#resolver.resolveCname(name))).map(plain)[0];
+    return (await orEmptyList(this.#resolver.resolveCname(name))).map(normalizeName)[0];
   }
 
   /** Returns the highest zone of the name that the resolver knows. */
-  async #top(name: string): Promise<{ zone: string; servers: Server[] }> {
+  async #findTopZone(name: string): Promise<{ zone: string; servers: Server[] }> {
     const labels = name.split('.');
     for (let count = 1; count <= labels.length; count++) {
       const zone = labels.slice(-count).join('.');
-      const names = await orNone(this.#resolver.resolveNs(zone));
-      if (names.length > 0) return { zone, servers: names.map((each) => ({ name: plain(each) })) };
+      const names = await orEmptyList(this.#resolver.resolveNs(zone));
+      if (names.length > 0) return { zone, servers: names.map((each) => ({ name: normalizeName(each) })) };
     }
     return { zone: '', servers: [] };
   }
 
-  async #askOne(server: Server, name: string, signal: AbortSignal): Promise<Reply[]> {
+  async #queryServer(server: Server, name: string, signal: AbortSignal): Promise<Reply[]> {
     const address =
       server.address ??
-      (await orNone(this.#resolver.resolve4(server.name)))[0] ??
-      (await orNone(this.#resolver.resolve6(server.name)))[0];
+      (await orEmptyList(this.#resolver.resolve4(server.name)))[0] ??
+      (await orEmptyList(this.#resolver.resolve6(server.name)))[0];
     if (address === undefined || isLinkLocal({ address, family: isIP(address) })) return [];
-    return orNone(this.#query(address, name, signal).then((packet) => [{ server: server.name, packet }]));
+    return orEmptyList(this.#query(address, name, signal).then((packet) => [{ server: server.name, packet }]));
   }
 
   /** Uses TCP, so that no response is truncated. */
@@ -110,31 +111,34 @@ export class PublicNameServers implements NameServers {
 }
 
 /** Treats a failure as no response, so that the other servers still count. */
-async function orNone<T>(found: Promise<T[]>): Promise<T[]> {
+async function orEmptyList<T>(found: Promise<T[]>): Promise<T[]> {
   const [result] = await Promise.allSettled([found]);
   return result.status === 'fulfilled' ? result.value : [];
 }
 
-const plain = (name: string): string => name.toLowerCase().replace(/\.$/, '');
+const normalizeName = (name: string): string => name.toLowerCase().replace(/\.$/, '');
 const isAuthoritative = ({ packet }: Reply): boolean => ((packet.flags ?? 0) & dns.AUTHORITATIVE_ANSWER) !== 0;
-const at = (name: string, records: readonly Answer[] = []): Answer[] =>
-  records.filter((one) => plain(one.name) === name);
+const filterByName = (name: string, records: readonly Answer[] = []): Answer[] =>
+  records.filter((record) => normalizeName(record.name) === name);
 
 /** Only a delegation to a zone further down counts, so following delegations terminates. */
-function delegationOf(reply: Reply, name: string, from: string): { zone: string; servers: Server[] }[] {
+function parseDelegation(reply: Reply, name: string, from: string): { zone: string; servers: Server[] }[] {
   const { authorities = [], additionals } = reply.packet;
-  const zone = plain(authorities.find(({ type }) => type === 'NS')?.name ?? '');
+  const zone = normalizeName(authorities.find(({ type }) => type === 'NS')?.name ?? '');
   if (isAuthoritative(reply) || zone.length <= from.length || !isInZone(name, zone)) return [];
-  const names = at(zone, authorities).flatMap((one) => (one.type === 'NS' ? plain(one.data) : []));
-  const glueOf = (server: string) => at(server, additionals).flatMap((one) => (one.type === 'A' ? one.data : []))[0];
-  return [{ zone, servers: names.map((each) => ({ name: each, address: glueOf(each) })) }];
+  const names = filterByName(zone, authorities).flatMap((record) =>
+    record.type === 'NS' ? normalizeName(record.data) : [],
+  );
+  const findGlueAddress = (server: string) =>
+    filterByName(server, additionals).flatMap((record) => (record.type === 'A' ? record.data : []))[0];
+  return [{ zone, servers: names.map((each) => ({ name: each, address: findGlueAddress(each) })) }];
 }
 
-function toldIn({ server, packet }: Reply, name: string): Told {
-  const own = at(name, packet.answers);
+function toAnswer({ server, packet }: Reply, name: string): NameServerAnswer {
+  const records = filterByName(name, packet.answers);
   return {
     server,
-    alias: own.flatMap((one) => (one.type === 'CNAME' ? plain(one.data) : []))[0],
-    texts: own.flatMap((one) => (one.type === 'TXT' ? [one.data].flat().join('') : [])),
+    alias: records.flatMap((record) => (record.type === 'CNAME' ? normalizeName(record.data) : []))[0],
+    texts: records.flatMap((record) => (record.type === 'TXT' ? [record.data].flat().join('') : [])),
   };
 }

@@ -3,12 +3,18 @@ import { must } from '../../../../lib/assert.js';
 import { DAY, HOUR, type Clock, type Millis } from '../../../../lib/clock.js';
 import { SeededRandom } from '../../../../lib/random.js';
 import { Pkcs10CertificateRequest } from '../../../../proto/x509.js';
-import { createRoot, issueForApi } from '../../../access/ca/issue.js';
-import { AuthorityFailure, type Advice, type Authority, type ChallengeType, type OrderState } from '../authority.js';
+import { createRoot, issueApiTlsCertificate } from '../../../access/ca/issue.js';
+import {
+  AuthorityFailure,
+  type RenewalAdvice,
+  type AcmeAuthority,
+  type ChallengeType,
+  type AcmeOrderState,
+} from '../authority.js';
 
 const ROOT = await createRoot('fake', 0, new SeededRandom(1));
 
-export type Call = keyof Authority;
+export type Call = keyof AcmeAuthority;
 
 interface Order {
   host: string;
@@ -30,7 +36,7 @@ export class FakeAuthority {
   readonly failedValidations: Millis[] = [];
   lifetime = 90 * DAY;
   validationTakes: Millis = 0;
-  advice: Advice | undefined;
+  advice: RenewalAdvice | undefined;
   /** What it answers to a request that takes time. */
   pollAt: Millis | undefined;
   /** Runs before and after each call, and may throw. */
@@ -57,7 +63,7 @@ export class FakeAuthority {
     };
   }
 
-  at(directory: string): Authority {
+  at(directory: string): AcmeAuthority {
     const answer = async <T>(call: Call, work: () => T | Promise<T>): Promise<T> => {
       this.calls.push({ call, at: this.#clock.now(), directory });
       this.intercept(call, 'before');
@@ -67,12 +73,13 @@ export class FakeAuthority {
     };
     return {
       register: () => answer('register', () => `${directory}/account`),
-      place: (_, order) => answer('place', () => String(this.orders.push({ ...order, state: 'challenged' }) - 1)),
-      read: (_, url, type) => answer('read', () => this.#read(url, type)),
+      placeOrder: (_, order) =>
+        answer('placeOrder', () => String(this.orders.push({ ...order, state: 'challenged' }) - 1)),
+      readOrder: (_, url, type) => answer('readOrder', () => this.#read(url, type)),
       validate: (_, url) => answer('validate', () => this.#validate(this.#order(url), url)),
       finalize: (_, url, csr) => answer('finalize', () => this.#finalize(this.#order(url), csr)),
       download: (_, url) => answer('download', () => must(this.#order(url).chain, 'a certificate')),
-      advise: () => answer('advise', () => this.advice),
+      fetchRenewalAdvice: () => answer('fetchRenewalAdvice', () => this.advice),
     };
   }
 
@@ -83,7 +90,7 @@ export class FakeAuthority {
   }
 
   /** The token of an order is its URL. */
-  #read(url: string, type: ChallengeType): OrderState {
+  #read(url: string, type: ChallengeType): AcmeOrderState {
     this.#order(url).type = type;
     const { state, validatedAt = 0 } = this.#order(url);
     if (state === 'challenged' || this.#clock.now() < validatedAt) return { is: 'challenged', url, token: url };
@@ -103,7 +110,13 @@ export class FakeAuthority {
     const csr = Buffer.from(new Pkcs10CertificateRequest(new Uint8Array(der)).toString('pem'));
     // The certificate begins an hour ago.
     const validity = { now: this.#clock.now(), lifetime: this.lifetime - HOUR };
-    order.chain = await issueForApi(ROOT, csr, { name: 'site', hosts: [order.host] }, validity, this.#random);
+    order.chain = await issueApiTlsCertificate(
+      ROOT,
+      csr,
+      { name: 'site', hosts: [order.host] },
+      validity,
+      this.#random,
+    );
     order.state = 'valid';
   }
 }

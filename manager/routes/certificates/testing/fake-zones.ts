@@ -1,8 +1,8 @@
 import { FakeProvider } from '../../dns/testing/fake-provider.js';
-import type { NameServers, Told } from '../dns/name-servers.js';
+import type { AuthoritativeResolver, NameServerAnswer } from '../dns/name-servers.js';
 
 /** All zones, at one provider with the name servers ns1 and ns2. The authority asks ns2. */
-export class FakeZones implements NameServers {
+export class FakeZones implements AuthoritativeResolver {
   readonly provider = new FakeProvider();
   /** The CNAME records. */
   readonly aliases = new Map<string, string>();
@@ -11,7 +11,7 @@ export class FakeZones implements NameServers {
   answersLeader = true;
   questions = 0;
 
-  ask(name: string): Promise<Told[]> {
+  queryAll(name: string): Promise<NameServerAnswer[]> {
     this.questions++;
     const told = { alias: this.aliases.get(name), texts: this.provider.at(name) };
     const both = [

@@ -2,8 +2,8 @@
 import { must } from '../../../../lib/assert.js';
 import type { Clock } from '../../../../lib/clock.js';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
-import { certificateReport } from '../../../../model/route/certificate-report.js';
-import { routesAt } from '../../../../model/route/hosts.js';
+import { buildCertificateReport } from '../../../../model/route/certificate-report.js';
+import { listHostRoutes } from '../../../../model/route/hosts.js';
 import { makeDnsZone } from '../../../../proto/dns-objects.js';
 import type { AcmeSettingsInput } from '../../../../proto/gen/swarm/v1/AcmeSettings.js';
 import type { CertificateReport } from '../../../../proto/gen/swarm/v1/CertificateReport.js';
@@ -79,7 +79,7 @@ export class Sites {
 
   report(host: string): CertificateReport {
     const { view } = this.store;
-    const route = must(routesAt(host, view.services)[0], `a route for ${host}`);
-    return must(certificateReport(route, view, this.#clock.now()), 'a report');
+    const route = must(listHostRoutes(host, view.services)[0], `a route for ${host}`);
+    return must(buildCertificateReport(route, view, this.#clock.now()), 'a report');
   }
 }

@@ -3,16 +3,16 @@ import { nextTurn, SimClock, type Millis } from '../../../../lib/clock.js';
 import { createLog } from '../../../../lib/log.js';
 import { SeededRandom } from '../../../../lib/random.js';
 import { CertificateLoop } from '../certificate-loop.js';
-import { proofValue } from '../dns/proofs.js';
-import type { Answer, Probe } from '../probe.js';
+import { computeChallengeValue } from '../dns/dns-challenges.js';
+import type { ChallengeProbeResult, ChallengeProbe } from '../probe.js';
 import { FakeAuthority } from './fake-authority.js';
 import { FakeZones } from './fake-zones.js';
 import { Sites } from './sites.js';
 
 export const DIRECTORY = 'https://ca.test/directory';
 export const NODES = ['192.0.2.1', '192.0.2.2', '192.0.2.3'] as const;
-export const SILENT: Answer = { is: 'silent', how: 'does not answer the leader on port 80' };
-export const WRONG: Answer = { is: 'wrong', how: 'answers wrongly' };
+export const SILENT: ChallengeProbeResult = { is: 'silent', how: 'does not answer the leader on port 80' };
+export const WRONG: ChallengeProbeResult = { is: 'wrong', how: 'answers wrongly' };
 
 /** Cryptography runs in real time, so virtual time must wait for it. */
 class WatchedLoop extends CertificateLoop {
@@ -30,7 +30,7 @@ export class World extends Sites {
   /** A name that is not listed leads to all nodes. */
   readonly dns = new Map<string, readonly string[]>();
   /** What the leader gets from an address. Default: the right answer from nodes, and none from others. */
-  readonly answers = new Map<string, Answer>();
+  readonly answers = new Map<string, ChallengeProbeResult>();
   /** The addresses at which the authority gets the right answer. It tries the first of a name. */
   readonly reachable = new Set<string>(NODES);
   readonly authority: FakeAuthority;
@@ -49,7 +49,7 @@ export class World extends Sites {
       const [issuer] = this.store.view.issuers.values();
       return this.zones
         .resolve(`_acme-challenge.${host.replace('*.', '')}`)
-        .includes(proofValue(token, issuer?.thumbprint ?? ''));
+        .includes(computeChallengeValue(token, issuer?.thumbprint ?? ''));
     });
   }
 
@@ -97,13 +97,13 @@ export class World extends Sites {
   }
 
   #newLoop(): WatchedLoop {
-    const probe: Probe = {
+    const probe: ChallengeProbe = {
       resolve: (host) => {
         this.lookups++;
         return Promise.resolve([...this.#addressesOf(host)]);
       },
-      ask: (address) => {
-        const usual: Answer = NODES.some((own) => own === address) ? { is: 'right' } : SILENT;
+      requestChallenge: (address) => {
+        const usual: ChallengeProbeResult = NODES.some((own) => own === address) ? { is: 'right' } : SILENT;
         return Promise.resolve(this.answers.get(address) ?? usual);
       },
     };

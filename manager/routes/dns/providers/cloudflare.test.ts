@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { nameAdvice } from '../../../../model/dns/advice.js';
-import { txt } from '../provider.js';
+import { adviseOnDnsName } from '../../../../model/dns/advice.js';
+import { buildTxtRecord } from '../provider.js';
 import { providerAt, providerSuite, signal, ZONE } from '../provider.suite.js';
 import { CloudflareStandIn } from '../testing/cloudflare.js';
 import { record } from '../testing/fake-provider.js';
@@ -23,7 +23,7 @@ test('cloudflare: reads all pages, also smaller ones than it asked for, and TXT 
   const provider = await providerAt(access);
   const records = await provider.list(signal);
   assert.equal(records.length, 251);
-  assert.deepEqual(records.at(-1), txt(ZONE, 'v=spf1 -all'));
+  assert.deepEqual(records.at(-1), buildTxtRecord(ZONE, 'v=spf1 -all'));
   await provider.change({ remove: records.slice(-60), add: [] }, signal);
   assert.equal(api.entries.length, 191);
 });
@@ -94,7 +94,7 @@ test('cloudflare: a proxied name that the free certificate does not cover gets a
   for (const proxied of [true, false]) {
     const world = await DnsWorld.start(t, { access, proxied });
     await world.route('web', `${ZONE} www.${ZONE} pr-7.preview.${ZONE}`);
-    const advice = world.zone.status.names.map(nameAdvice).filter(Boolean).join('\n');
+    const advice = world.zone.status.names.map(adviseOnDnsName).filter(Boolean).join('\n');
     assert.match(advice, proxied ? /^pr-7.preview.* covers only one level of subdomains.*$/ : /^$/);
   }
 });

@@ -10,7 +10,7 @@ import { must, until } from '../../../../e2e/lab/run.js';
 import { freePort } from '../../../../lib/testing/free-port.js';
 import { makeDnsZone } from '../../../../proto/dns-objects.js';
 import { providerSuite, ZONE } from '../provider.suite.js';
-import { checkedSpec } from '../settings.js';
+import { normalizeZoneSpec } from '../settings.js';
 
 providerSuite('rfc2136 with BIND', async (t) => {
   const root = await unpacked(['bind9', 'bind9-libs']);
@@ -43,7 +43,7 @@ providerSuite('rfc2136 with BIND', async (t) => {
     return type === 'A' ? resolver.resolve4(name) : resolver.resolve6(name);
   };
   await until('BIND answers', () => lookUp(`ns.${ZONE}`, 'A').then(Boolean, () => false), { everyMs: 100 });
-  const { access } = checkedSpec(
+  const { access } = normalizeZoneSpec(
     makeDnsZone({ spec: { name: ZONE, access: { provider: 'rfc2136', server, secret } } }).spec,
   );
   return { access, wrongSecret: `hmac-sha256:swarm:${'A'.repeat(43)}=`, lookUp };

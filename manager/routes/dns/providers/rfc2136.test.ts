@@ -7,7 +7,7 @@ import { startLocalKnot } from '../../../../e2e/routes/knot.js';
 import { SimClock } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import { makeDnsZone } from '../../../../proto/dns-objects.js';
-import { txt } from '../provider.js';
+import { buildTxtRecord } from '../provider.js';
 import { providerAt, providerSuite, signal, ZONE } from '../provider.suite.js';
 import { connect as connectTo } from './rfc2136.js';
 
@@ -57,13 +57,16 @@ test('rfc2136: believes no answer that is changed, unsigned, cut off or played a
   await assert.rejects((await through((answer) => answer.subarray(0, 40))).list(signal), /closed the connection/);
   let first: Buffer | undefined;
   const replayed = await through((answer) => (first ??= answer));
-  await replayed.change({ remove: [], add: [txt(`a.${ZONE}`, '1')] }, signal);
-  await assert.rejects(replayed.change({ remove: [], add: [txt(`a.${ZONE}`, '2')] }, signal), /wrong signature/);
+  await replayed.change({ remove: [], add: [buildTxtRecord(`a.${ZONE}`, '1')] }, signal);
+  await assert.rejects(
+    replayed.change({ remove: [], add: [buildTxtRecord(`a.${ZONE}`, '2')] }, signal),
+    /wrong signature/,
+  );
 });
 
 test('rfc2136: names a wrong clock, a name outside the zone, and a server that hangs', async (t) => {
   const { access } = await knotWith(t, []);
-  const outside = (await providerAt(access)).change({ remove: [], add: [txt('example.org', 'x')] }, signal);
+  const outside = (await providerAt(access)).change({ remove: [], add: [buildTxtRecord('example.org', 'x')] }, signal);
   await assert.rejects(outside, { kind: 'refused', message: /NOTZONE/ });
   const clock = new SimClock();
   const at = (server: string) =>

@@ -4,43 +4,76 @@
  */
 import { connect as dial } from 'node:net';
 import type { Clock } from '../../../../lib/clock.js';
-import { formatAddress, parseAddress } from '../../../../lib/ip.js';
+import { formatIpAddress, parseIpAddress } from '../../../../lib/ip.js';
 import { limits } from '../../../../lib/limits.js';
-import { hostOf } from '../../../monitoring/channels/addresses.js';
-import { DnsFailure, normalRecord, stringsOf, type DnsProvider, type DnsRecord, type Zone } from '../provider.js';
-import { attempt, tooLarge } from '../request.js';
-import { Signatures } from '../tsig.js';
-import { CLASSES, malformed, nameBytes, Reader, readMessage, recordBytes, sized, TYPES, uint } from '../wire.js';
-import type { Message, WireRecord } from '../wire.js';
+import { getUrlHost } from '../../../monitoring/channels/addresses.js';
+import {
+  DnsFailure,
+  normalizeRecord,
+  splitTxtValue,
+  type DnsProvider,
+  type DnsRecord,
+  type ProviderZone,
+} from '../provider.js';
+import { runGuardedRequest, createZoneTooLargeFailure } from '../request.js';
+import { TsigSession } from '../tsig.js';
+import {
+  RECORD_CLASSES,
+  createMalformedFailure,
+  encodeName,
+  DnsWireReader,
+  readMessage,
+  encodeRecord,
+  withLengthPrefix,
+  RECORD_TYPES,
+  encodeUint,
+} from '../wire.js';
+import type { DnsWireMessage, WireRecord } from '../wire.js';
 
 const [QUERY, UPDATE] = [0, 5 << 11];
 const SERVFAIL = 2;
 const RCODES = 'NOERROR FORMERR SERVFAIL NXDOMAIN NOTIMP REFUSED YXDOMAIN YXRRSET NXRRSET NOTAUTH NOTZONE'.split(' ');
 
-export function connect(zone: Zone, clock: Clock): DnsProvider {
+export function connect(zone: ProviderZone, clock: Clock): DnsProvider {
   /** Each request has its own connection, so all may have the same id. */
-  const requestOf = (flags: number, type: number, updates: readonly Buffer[] = []): Buffer => {
-    const header = [1, flags, 1, 0, updates.length, 0].map((value) => uint(2, value));
-    return Buffer.concat([...header, nameBytes(zone.name), uint(2, type), uint(2, CLASSES.IN), ...updates]);
+  const buildRequest = (flags: number, type: number, updates: readonly Buffer[] = []): Buffer => {
+    const header = [1, flags, 1, 0, updates.length, 0].map((value) => encodeUint(2, value));
+    return Buffer.concat([
+      ...header,
+      encodeName(zone.name),
+      encodeUint(2, type),
+      encodeUint(2, RECORD_CLASSES.IN),
+      ...updates,
+    ]);
   };
   return {
     async list(signal) {
       const records: DnsRecord[] = [];
-      let [count, ends] = [0, 0];
-      await converse(zone, clock, requestOf(QUERY, TYPES.AXFR), signal, ({ bytes, rcode, answers }) => {
-        if (rcode !== 0) throw refusal(rcode, 'denied', 'does not have the zone, or does not let this key transfer it');
-        if ((count += answers.length) > limits.dns_zone_records_max) throw tooLarge();
-        records.push(...answers.flatMap((answer) => recordOf(answer, bytes)));
-        // A transfer begins and ends with the zone's SOA record.
-        return (ends += answers.filter(({ type }) => type === TYPES.SOA).length) >= 2;
-      });
+      let [count, soaCount] = [0, 0];
+      await exchangeMessages(
+        zone,
+        clock,
+        buildRequest(QUERY, RECORD_TYPES.AXFR),
+        signal,
+        ({ bytes, rcode, answers }) => {
+          if (rcode !== 0)
+            throw toRcodeFailure(rcode, 'denied', 'does not have the zone, or does not let this key transfer it');
+          if ((count += answers.length) > limits.dns_zone_records_max) throw createZoneTooLargeFailure();
+          records.push(...answers.flatMap((answer) => toDnsRecord(answer, bytes)));
+          // A transfer begins and ends with the zone's SOA record.
+          return (soaCount += answers.filter(({ type }) => type === RECORD_TYPES.SOA).length) >= 2;
+        },
+      );
       return records;
     },
     async change({ remove, add }, signal) {
-      const updates = [...remove.map((one) => updateOf(one, 'NONE', 0)), ...add.map((one) => updateOf(one, 'IN'))];
+      const updates = [
+        ...remove.map((record) => encodeUpdate(record, 'NONE', 0)),
+        ...add.map((record) => encodeUpdate(record, 'IN')),
+      ];
       try {
-        await converse(zone, clock, requestOf(UPDATE, TYPES.SOA, updates), signal, ({ rcode }) => {
-          if (rcode !== 0) throw refusal(rcode, 'refused', 'does not let this key make the update');
+        await exchangeMessages(zone, clock, buildRequest(UPDATE, RECORD_TYPES.SOA, updates), signal, ({ rcode }) => {
+          if (rcode !== 0) throw toRcodeFailure(rcode, 'refused', 'does not let this key make the update');
           return true;
         });
       } catch (error) {
@@ -51,7 +84,7 @@ export function connect(zone: Zone, clock: Clock): DnsProvider {
   };
 }
 
-const refusal = (rcode: number, kind: DnsFailure['kind'], what: string): DnsFailure =>
+const toRcodeFailure = (rcode: number, kind: DnsFailure['kind'], what: string): DnsFailure =>
   rcode === SERVFAIL
     ? new DnsFailure('unavailable', 'the name server has failed (SERVFAIL). Its log says why')
     : new DnsFailure(kind, `the name server ${what} (${RCODES[rcode] ?? rcode})`);
@@ -60,57 +93,70 @@ const refusal = (rcode: number, kind: DnsFailure['kind'], what: string): DnsFail
  * Sends a request, and passes each message of the response to `isLast`. The messages are not authenticated until the
  * promise resolves.
  */
-function converse(zone: Zone, clock: Clock, request: Buffer, stop: AbortSignal, isLast: (one: Message) => boolean) {
+function exchangeMessages(
+  zone: ProviderZone,
+  clock: Clock,
+  request: Buffer,
+  stop: AbortSignal,
+  isLast: (message: DnsWireMessage) => boolean,
+) {
   const url = new URL(`dns://${zone.access.server}`);
-  return attempt(clock, url, stop, async (connection) => {
-    const signatures = new Signatures(zone.access.secret);
-    const socket = dial({ host: hostOf(url), port: Number(url.port), ...connection });
-    socket.write(sized(2, signatures.sign(request, clock.now())));
-    for await (const bytes of framesOf(socket)) {
+  return runGuardedRequest(clock, url, stop, async (connection) => {
+    const tsig = new TsigSession(zone.access.secret);
+    const socket = dial({ host: getUrlHost(url), port: Number(url.port), ...connection });
+    socket.write(withLengthPrefix(2, tsig.sign(request, clock.now())));
+    for await (const bytes of readFrames(socket)) {
       const message = readMessage(bytes);
-      signatures.check(message);
+      tsig.verify(message);
       if (!isLast(message)) continue;
-      if (signatures.isComplete) return;
+      if (tsig.isComplete) return;
       throw new DnsFailure('unavailable', 'the answer of the name server has no signature');
     }
     throw new DnsFailure('unavailable', 'the name server has closed the connection before the end of its answer');
   });
 }
 
-async function* framesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let [rest, size] = [Buffer.alloc(0), 0];
+async function* readFrames(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let [buffered, size] = [Buffer.alloc(0), 0];
   for await (const chunk of chunks) {
-    if ((size += chunk.length) > limits.dns_answer_bytes_max) throw tooLarge();
-    rest = Buffer.concat([rest, chunk]);
-    while (rest.length >= 2 && rest.length >= 2 + rest.readUInt16BE()) {
-      const end = 2 + rest.readUInt16BE();
-      yield rest.subarray(2, end);
-      rest = rest.subarray(end);
+    if ((size += chunk.length) > limits.dns_answer_bytes_max) throw createZoneTooLargeFailure();
+    buffered = Buffer.concat([buffered, chunk]);
+    while (buffered.length >= 2 && buffered.length >= 2 + buffered.readUInt16BE()) {
+      const end = 2 + buffered.readUInt16BE();
+      yield buffered.subarray(2, end);
+      buffered = buffered.subarray(end);
     }
   }
 }
 
 /** Returns none if its type does not matter. */
-export function recordOf({ name, type, ttl, data, dataAt }: WireRecord, message: Buffer): DnsRecord[] {
-  const as = (kind: string, value: string) => normalRecord({ name, type: kind, value, ttl, proxied: false });
-  if (type === TYPES.CNAME || type === TYPES.NS)
-    return as(type === TYPES.NS ? 'NS' : 'CNAME', new Reader(message, dataAt).name());
-  if (type === TYPES.A || type === TYPES.AAAA) {
-    const family = type === TYPES.A ? 4 : 6;
-    if (data.length !== (family === 4 ? 4 : 16)) throw malformed();
-    return as(family === 4 ? 'A' : 'AAAA', formatAddress({ family, value: BigInt(`0x${data.toString('hex')}`) }));
+export function toDnsRecord({ name, type, ttl, data, dataAt }: WireRecord, message: Buffer): DnsRecord[] {
+  const toRecord = (kind: string, value: string) => normalizeRecord({ name, type: kind, value, ttl, proxied: false });
+  if (type === RECORD_TYPES.CNAME || type === RECORD_TYPES.NS)
+    return toRecord(type === RECORD_TYPES.NS ? 'NS' : 'CNAME', new DnsWireReader(message, dataAt).readName());
+  if (type === RECORD_TYPES.A || type === RECORD_TYPES.AAAA) {
+    const family = type === RECORD_TYPES.A ? 4 : 6;
+    if (data.length !== (family === 4 ? 4 : 16)) throw createMalformedFailure();
+    return toRecord(
+      family === 4 ? 'A' : 'AAAA',
+      formatIpAddress({ family, value: BigInt(`0x${data.toString('hex')}`) }),
+    );
   }
-  if (type !== TYPES.TXT) return [];
+  if (type !== RECORD_TYPES.TXT) return [];
   const strings: Buffer[] = [];
-  for (const reader = new Reader(data); reader.at < data.length;) strings.push(reader.sized(1));
-  return as('TXT', Buffer.concat(strings).toString());
+  for (const reader = new DnsWireReader(data); reader.offset < data.length;) strings.push(reader.readLengthPrefixed(1));
+  return toRecord('TXT', Buffer.concat(strings).toString());
 }
 
-function updateOf(record: DnsRecord, kind: 'IN' | 'NONE', ttl = record.ttl): Buffer {
+function encodeUpdate(record: DnsRecord, kind: 'IN' | 'NONE', ttl = record.ttl): Buffer {
   const { name, type, value } = record;
-  const as = (code: number, data: Buffer): Buffer => recordBytes(name, code, CLASSES[kind], ttl, data);
-  if (type === 'TXT') return as(TYPES.TXT, Buffer.concat(stringsOf(value).map((text) => sized(1, Buffer.from(text)))));
-  if (type === 'CNAME' || type === 'NS') return as(TYPES[type], nameBytes(value));
-  const digits = (parseAddress(value)?.value ?? 0n).toString(16).padStart(type === 'A' ? 8 : 32, '0');
-  return as(type === 'A' ? TYPES.A : TYPES.AAAA, Buffer.from(digits, 'hex'));
+  const encode = (code: number, data: Buffer): Buffer => encodeRecord(name, code, RECORD_CLASSES[kind], ttl, data);
+  if (type === 'TXT')
+    return encode(
+      RECORD_TYPES.TXT,
+      Buffer.concat(splitTxtValue(value).map((text) => withLengthPrefix(1, Buffer.from(text)))),
+    );
+  if (type === 'CNAME' || type === 'NS') return encode(RECORD_TYPES[type], encodeName(value));
+  const digits = (parseIpAddress(value)?.value ?? 0n).toString(16).padStart(type === 'A' ? 8 : 32, '0');
+  return encode(type === 'A' ? RECORD_TYPES.A : RECORD_TYPES.AAAA, Buffer.from(digits, 'hex'));
 }

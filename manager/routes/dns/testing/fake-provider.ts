@@ -1,4 +1,4 @@
-import { recordKey } from '../../../../model/dns/records.js';
+import { toDnsRecordKey } from '../../../../model/dns/records.js';
 import { DnsFailure, type DnsProvider, type DnsRecord, type RecordChange } from '../provider.js';
 
 /** Reads "shop.example.com A 192.0.2.1". */
@@ -27,8 +27,8 @@ export class FakeProvider implements DnsProvider {
     if (this.failure) return Promise.reject(this.failure);
     if ([...remove, ...add].some(({ name }) => this.locked.has(name)))
       return Promise.reject(new DnsFailure('refused', 'the name is locked'));
-    const gone = new Set([...remove, ...add].map(recordKey));
-    this.records = [...this.records.filter((one) => !gone.has(recordKey(one))), ...add];
+    const gone = new Set([...remove, ...add].map(toDnsRecordKey));
+    this.records = [...this.records.filter((one) => !gone.has(toDnsRecordKey(one))), ...add];
     this.changes.push({ remove, add });
     return Promise.resolve();
   }

@@ -3,11 +3,11 @@ import { must } from '../../../../lib/assert.js';
 import { SimClock, type Millis } from '../../../../lib/clock.js';
 import { silentLog } from '../../../../lib/log.js';
 import { SeededRandom } from '../../../../lib/random.js';
-import { atOnce } from '../../../../lib/slices.js';
+import { runToCompletion } from '../../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
-import { NOTHING_MEASURED } from '../../../../model/health/problem.js';
-import { survey } from '../../../../model/health/rules.js';
-import { timesOf } from '../../../../model/health/times.js';
+import { NO_SAMPLES } from '../../../../model/health/problem.js';
+import { runHealthRules } from '../../../../model/health/rules.js';
+import { computeAlertTimes } from '../../../../model/health/times.js';
 import { parseRoutes } from '../../../../model/route/syntax.js';
 import { makeDnsZone } from '../../../../proto/dns-objects.js';
 import type { DnsZoneSpecInput } from '../../../../proto/gen/swarm/v1/DnsZoneSpec.js';
@@ -17,9 +17,9 @@ import type { DnsZone } from '../../../../proto/types.js';
 import type { StoreChange } from '../../../store/types.js';
 import { callAs } from '../../../testing/roles.js';
 import { localStore } from '../../../testing/store.js';
-import { desiredStatesOf } from '../desired-states.js';
+import { computeDesiredNameStates } from '../desired-states.js';
 import type { DnsProvider } from '../provider.js';
-import { RecordLoop } from '../record-loop.js';
+import { DnsRecordLoop } from '../record-loop.js';
 import { DnsZoneApi } from '../requests.js';
 import { runRound } from '../round.js';
 import { FakeProvider } from './fake-provider.js';
@@ -34,7 +34,7 @@ export class DnsWorld {
   readonly #options = { store: this.store, clock: this.clock, random: new SeededRandom(1) };
   readonly #connect = () => Promise.resolve(this.provider);
   readonly api = new DnsZoneApi(this.#options, this.#connect);
-  #loop: RecordLoop | undefined;
+  #loop: DnsRecordLoop | undefined;
 
   static async start(t: TestContext, spec: DnsZoneSpecInput = {}): Promise<DnsWorld> {
     const world = new DnsWorld();
@@ -67,7 +67,7 @@ export class DnsWorld {
       throw error;
     };
     const confirmLead = () => Promise.resolve();
-    this.#loop = new RecordLoop({ ...this.#options, log: silentLog, onFatal, connect: this.#connect, confirmLead });
+    this.#loop = new DnsRecordLoop({ ...this.#options, log: silentLog, onFatal, connect: this.#connect, confirmLead });
     this.#loop.start();
   }
   /** The default is enough for a round. */
@@ -113,15 +113,15 @@ export class DnsWorld {
   /** Returns the rules that find something wrong with a zone. */
   problems(): string[] {
     const { view } = this.store;
-    const facts = { view, now: this.clock.now(), times: timesOf(view.cluster()), measured: NOTHING_MEASURED };
-    return atOnce(survey(facts)).problems.flatMap(({ rule, subject }) =>
+    const facts = { view, now: this.clock.now(), times: computeAlertTimes(view.cluster()), measured: NO_SAMPLES };
+    return runToCompletion(runHealthRules(facts)).problems.flatMap(({ rule, subject }) =>
       subject.kind === 'dns_zone' ? rule.code : [],
     );
   }
   /** Makes the leader's round at another provider, which takes real time. */
   async roundAt(provider: DnsProvider, change: Partial<DnsZone> = {}): Promise<void> {
     const zone = { ...this.zone, ...change };
-    const given = { zone, owner: 'c', desiredStates: desiredStatesOf(this.store.view, zone) };
+    const given = { zone, owner: 'c', desiredStates: computeDesiredNameStates(this.store.view, zone) };
     await runRound(provider, given, { clock: this.clock, signal: new AbortController().signal });
   }
 }

@@ -1,14 +1,14 @@
-import { isLeaving } from '../../../../model/node/reboot.js';
+import { isAwayForReboot } from '../../../../model/node/reboot.js';
 import { isSuspect } from '../../../../model/node/suspicion.js';
 import type { Availability } from '../../../../proto/types.js';
 import type { NodeInfo } from '../node-info.js';
-import { nodes, type Demand, type Filter } from './filter.js';
+import { formatNodeCount, type PlacementRequirement, type PlacementFilter } from './filter.js';
 
-const demandOf = (...accepted: Availability[]): Demand => ({
+const createAvailabilityRequirement = (...accepted: Availability[]): PlacementRequirement => ({
   key: accepted.join(),
-  isOfNode: true,
+  dependsOnNodeOnly: true,
   fits: ({ node }) => node.status.state === 'ready' && accepted.includes(node.spec.availability) && !isSuspect(node),
-  refusals: ({ node }: NodeInfo) => {
+  listRejections: ({ node }: NodeInfo) => {
     const reasons: string[] = [];
     const { state, message } = node.status;
     if (state !== 'ready') reasons.push(`the node is ${state}${message === '' ? '' : `: ${message}`}`);
@@ -16,25 +16,25 @@ const demandOf = (...accepted: Availability[]): Demand => ({
     if (!accepted.includes(node.spec.availability)) reasons.push(`its availability is ${node.spec.availability}`);
     return reasons;
   },
-  explain: (count) => `${nodes(count)} not available for new tasks`,
+  explain: (count) => `${formatNodeCount(count)} not available for new tasks`,
 });
-const ACTIVE = demandOf('active');
-const ACTIVE_OR_DRAINED = demandOf('active', 'drain');
+const ACTIVE = createAvailabilityRequirement('active');
+const ACTIVE_OR_DRAINED = createAvailabilityRequirement('active', 'drain');
 
 /** Requires a node that responds and accepts new tasks. A drained node may take back a task whose move has failed. */
-export const available: Filter = ({ move_failure, running_since }) =>
+export const requireAvailableNode: PlacementFilter = ({ move_failure, running_since }) =>
   move_failure !== '' && running_since === '' ? ACTIVE_OR_DRAINED : ACTIVE;
 
-const stays: Demand = {
+const NOT_REBOOTING: PlacementRequirement = {
   key: '',
-  isOfNode: true,
-  fits: ({ node }) => !isLeaving(node),
-  refusals: () => ['the node is about to reboot'],
-  explain: (count) => `${nodes(count)} about to reboot`,
+  dependsOnNodeOnly: true,
+  fits: ({ node }) => !isAwayForReboot(node),
+  listRejections: () => ['the node is about to reboot'],
+  explain: (count) => `${formatNodeCount(count)} about to reboot`,
 };
 
 /**
  * A task does not move to a node that is about to reboot. Tasks that are not moving may still need that node, for
  * example for their data.
  */
-export const staying: Filter = ({ replaces }) => (replaces === '' ? undefined : stays);
+export const requireNoPendingReboot: PlacementFilter = ({ replaces }) => (replaces === '' ? undefined : NOT_REBOOTING);

@@ -1,42 +1,49 @@
 import { SwarmError } from '../../../../lib/errors.js';
 import {
-  constraintText,
-  factOf,
-  isMet,
-  matches,
+  formatConstraint,
+  getNodeAttribute,
+  meetsConstraint,
+  matchesConstraints,
   parseConstraint,
-  type Constraint,
+  type PlacementConstraint,
 } from '../../../../model/service/constraint.js';
-import { nodes, type Filter } from './filter.js';
+import { formatNodeCount, type PlacementFilter } from './filter.js';
 
-const explain = (count: number): string => `scheduling constraints not satisfied on ${nodes(count)}`;
+const explain = (count: number): string => `scheduling constraints not satisfied on ${formatNodeCount(count)}`;
 
 /** Requires a node that meets every placement constraint. */
-export const constraints: Filter = (task) => {
-  const texts = task.spec.placement?.constraints ?? [];
-  if (texts.length === 0) return undefined;
-  const parsed = parseAll(texts);
+export const requireConstraints: PlacementFilter = (task) => {
+  const expressions = task.spec.placement?.constraints ?? [];
+  if (expressions.length === 0) return undefined;
+  const parsed = parseConstraints(expressions);
   // The API rejects invalid constraints. If a stored constraint is invalid anyway, no node meets it.
   if (parsed instanceof SwarmError) {
-    return { key: texts.join('\n'), isOfNode: true, fits: () => false, refusals: () => [parsed.message], explain };
+    return {
+      key: expressions.join('\n'),
+      dependsOnNodeOnly: true,
+      fits: () => false,
+      listRejections: () => [parsed.message],
+      explain,
+    };
   }
   return {
-    key: texts.join('\n'),
-    isOfNode: true,
-    fits: ({ node }) => matches(parsed, node),
-    refusals: ({ node }) =>
+    key: expressions.join('\n'),
+    dependsOnNodeOnly: true,
+    fits: ({ node }) => matchesConstraints(parsed, node),
+    listRejections: ({ node }) =>
       parsed
-        .filter((constraint) => !isMet(constraint, node))
+        .filter((constraint) => !meetsConstraint(constraint, node))
         .map(
-          (constraint) => `constraint ${constraintText(constraint)}: is ${factOf(constraint.key, node) || 'not set'}`,
+          (constraint) =>
+            `constraint ${formatConstraint(constraint)}: is ${getNodeAttribute(constraint.key, node) || 'not set'}`,
         ),
     explain,
   };
 };
 
-function parseAll(texts: readonly string[]): Constraint[] | SwarmError {
+function parseConstraints(expressions: readonly string[]): PlacementConstraint[] | SwarmError {
   try {
-    return texts.map(parseConstraint);
+    return expressions.map(parseConstraint);
   } catch (error) {
     if (error instanceof SwarmError) return error;
     throw error;

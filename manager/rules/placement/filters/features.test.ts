@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../../lib/assert.js';
-import { Features, knownFeatures } from '../../../../model/features/features.js';
+import { FeatureDetector, knownFeatures } from '../../../../model/features/features.js';
 import { makeNode, makeTask } from '../../../../proto/objects.js';
 import { NodeInfo } from '../node-info.js';
-import { featureLevel } from './features.js';
+import { createFeatureLevelFilter } from './features.js';
 
-const filter = featureLevel(
-  new Features([
+const filter = createFeatureLevelFilter(
+  new FeatureDetector([
     { name: 'read_only', level: 1, indicators: ['ContainerSpec.read_only'] },
     { name: 'sctp', level: 2, indicators: ['PortConfig.protocol=sctp'] },
   ]),
@@ -23,7 +23,7 @@ test('features filter: a task goes only to nodes that know all its features', ()
     [0, 1, 2, 3].map((level) => demand.fits(nodeAt(level))),
     [false, false, true, true],
   );
-  assert.deepEqual(demand.refusals(nodeAt(1)), [
+  assert.deepEqual(demand.listRejections(nodeAt(1)), [
     'its swarmd is too old for sctp: it has feature level 1, and needs level 2',
   ]);
   assert.equal(demand.explain(2), 'swarmd too old for sctp on 2 nodes');
@@ -50,5 +50,5 @@ test('features filter: older nodes get no task with the template of another prog
 
 test('features filter: a confined task still goes to an older node, which may have its data', () => {
   const task = makeTask({ confinement: { holder: 'ci', stacks: ['shop'] } });
-  assert.equal(featureLevel(knownFeatures)(task, networks), undefined);
+  assert.equal(createFeatureLevelFilter(knownFeatures)(task, networks), undefined);
 });

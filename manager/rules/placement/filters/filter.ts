@@ -1,27 +1,27 @@
-import { counted } from '../../../../lib/format.js';
+import { formatCount } from '../../../../lib/format.js';
 import type { Task } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/types.js';
 import type { NodeInfo } from '../node-info.js';
 
 /** A condition that a node must meet to run one kind of task. Placement filters create these requirements. */
-export interface Demand {
+export interface PlacementRequirement {
   /** Requirements of the same filter with the same key are equal. */
   readonly key: string;
   /** Whether the result depends on the node alone, not on its tasks. */
-  readonly isOfNode: boolean;
+  readonly dependsOnNodeOnly: boolean;
   /** Whether the node meets the requirement. This runs for many nodes, so it must be fast. */
   fits(node: NodeInfo): boolean;
   /** Returns all reasons why the node does not fit, with numbers where they apply. */
-  refusals(node: NodeInfo): string[];
+  listRejections(node: NodeInfo): string[];
   /** Returns why `count` nodes do not fit, in Docker's wording if there is one. */
   explain(count: number): string;
 }
 
 /** Returns the filter's requirement for the task, or undefined if the filter does not apply to it. */
-export type Filter = (task: Task, networks: Networks) => Demand | undefined;
+export type PlacementFilter = (task: Task, networks: NetworkLookup) => PlacementRequirement | undefined;
 
 /** The stored networks. */
-export type Networks = Pick<StoreView['networks'], 'get' | 'values'>;
+export type NetworkLookup = Pick<StoreView['networks'], 'get' | 'values'>;
 
 /** Returns for example "1 node" or "2 nodes". */
-export const nodes = (count: number): string => counted(count, 'node');
+export const formatNodeCount = (count: number): string => formatCount(count, 'node');

@@ -5,7 +5,7 @@ import type { NodeDescriptionInput } from '../../../../proto/gen/swarm/v1/NodeDe
 import type { TaskInput } from '../../../../proto/gen/swarm/v1/Task.js';
 import type { TaskSpecInput } from '../../../../proto/gen/swarm/v1/TaskSpec.js';
 import { makeNetwork, makeNode, makeTask } from '../../../../proto/objects.js';
-import { Demands } from '../demands.js';
+import { TaskRequirements } from '../task-requirements.js';
 import { NodeInfo } from '../node-info.js';
 
 const MIB = 2 ** 20;
@@ -316,9 +316,9 @@ for (const { what, task, node, there = [], refusals, counted = '' } of rows) {
     for (const [at, other] of there.entries()) {
       info.add(makeTask({ id: `other${at}`, desired_state: 'running', status: { state: 'running' }, ...other }));
     }
-    const demands = new Demands(makeTask({ id: 't1', desired_state: 'running', ...task }), networks);
+    const demands = new TaskRequirements(makeTask({ id: 't1', desired_state: 'running', ...task }), networks);
     assert.equal(demands.fits(info), refusals.length === 0);
-    assert.deepEqual(demands.refusals(info), refusals);
+    assert.deepEqual(demands.listRejections(info), refusals);
     assert.equal(demands.explain([info]), counted);
   });
 }

@@ -2,106 +2,110 @@
 import { formatBlock, parseBlock } from '../../../../lib/ip.js';
 import { hasDefault } from '../../../../model/defaults.js';
 import { EXTENSIONS_LEVEL } from '../../../../model/features/table.js';
-import { canEncrypt, encryptionOf, encryptionStateOf } from '../../../../model/network/encryption.js';
-import { obstacleOn, routeInWords } from '../../../../model/network/host-subnets.js';
-import { isEncrypted, isInMesh, needsAddresses, storedNetworks } from '../../../../model/network/needs.js';
+import { canEncrypt, getClusterEncryptionMode, getEncryptionState } from '../../../../model/network/encryption.js';
+import { findConflictingSubnet, describeHostRoute } from '../../../../model/network/host-subnets.js';
+import { isNetworkEncrypted, isInMesh, needsAddresses, listClusterNetworks } from '../../../../model/network/needs.js';
 import { findBridgeFilterFault } from '../../../../model/node/faults.js';
 import type { Cluster, Task } from '../../../../proto/types.js';
-import { ingressOf } from '../../../store/references.js';
-import { nodeLevel } from '../../objects/levels.js';
-import { nodes, type Demand, type Filter } from './filter.js';
+import { findIngress } from '../../../store/references.js';
+import { getNodeLevel } from '../../objects/levels.js';
+import { formatNodeCount, type PlacementRequirement, type PlacementFilter } from './filter.js';
 
-const networked: Demand = {
+const OVERLAY_SUPPORT: PlacementRequirement = {
   key: 'networked',
-  isOfNode: true,
+  dependsOnNodeOnly: true,
   fits: ({ node }) => !node.description?.network_problem,
-  refusals: ({ node }) => [`no task in an overlay network can start on it: ${node.description?.network_problem ?? ''}`],
-  explain: (count) => `cannot use overlay networks on ${nodes(count)}`,
+  listRejections: ({ node }) => [
+    `no task in an overlay network can start on it: ${node.description?.network_problem ?? ''}`,
+  ],
+  explain: (count) => `cannot use overlay networks on ${formatNodeCount(count)}`,
 };
 
-const filtersBridges: Demand = {
+const BRIDGE_FILTER: PlacementRequirement = {
   key: 'br_netfilter',
-  isOfNode: true,
+  dependsOnNodeOnly: true,
   fits: ({ node }) => !findBridgeFilterFault(node),
-  refusals: ({ node }) => [
+  listRejections: ({ node }) => [
     `its kernel lacks the module br_netfilter, which virtual addresses need. ${findBridgeFilterFault(node)?.advice ?? ''}`,
   ],
-  explain: (count) => `kernel module br_netfilter missing on ${nodes(count)}`,
+  explain: (count) => `kernel module br_netfilter missing on ${formatNodeCount(count)}`,
 };
 
-const encrypts: Demand = {
+const NETWORK_ENCRYPTION: PlacementRequirement = {
   key: 'encrypts',
-  isOfNode: true,
+  dependsOnNodeOnly: true,
   fits: ({ node }) => canEncrypt(node.description),
-  refusals: () => [
+  listRejections: () => [
     'it cannot encrypt overlay networks, which a network of the task requires ("swarm check" on it says why)',
   ],
-  explain: (count) => `cannot encrypt overlay networks on ${nodes(count)}`,
+  explain: (count) => `cannot encrypt overlay networks on ${formatNodeCount(count)}`,
 };
 
-const encryptsAll: Demand = {
-  ...encrypts,
+const CLUSTER_ENCRYPTION: PlacementRequirement = {
+  ...NETWORK_ENCRYPTION,
   key: 'encrypts all',
-  fits: ({ node }) => encryptionStateOf(node) !== 'unable',
-  refusals: () => ['it cannot encrypt overlay networks, which the swarm requires ("swarm status" says why)'],
+  fits: ({ node }) => getEncryptionState(node) !== 'unable',
+  listRejections: () => ['it cannot encrypt overlay networks, which the swarm requires ("swarm status" says why)'],
 };
 
-const knowsExtensions: Demand = {
+const EXTENSION_SUPPORT: PlacementRequirement = {
   key: 'extension',
-  isOfNode: true,
-  fits: ({ node }) => nodeLevel(node) >= EXTENSIONS_LEVEL,
-  refusals: () => ['its swarmd is too old for an extension of the ingress network, in which the task has its address'],
-  explain: (count) => `swarmd too old for a larger ingress network on ${nodes(count)}`,
+  dependsOnNodeOnly: true,
+  fits: ({ node }) => getNodeLevel(node) >= EXTENSIONS_LEVEL,
+  listRejections: () => [
+    'its swarmd is too old for an extension of the ingress network, in which the task has its address',
+  ],
+  explain: (count) => `swarmd too old for a larger ingress network on ${formatNodeCount(count)}`,
 };
 
 /**
  * If the task is in an overlay network, requires a node that can run such networks. A user may have uninstalled a
  * program that they need.
  */
-export const networking: Filter = (task) => (needsAddresses(task) ? networked : undefined);
+export const requireOverlaySupport: PlacementFilter = (task) => (needsAddresses(task) ? OVERLAY_SUPPORT : undefined);
 
 /**
  * If the task is in an overlay network, requires the kernel module that virtual IPs need. Older swarms are exempt,
  * since they may have tasks that use no virtual IP.
  */
-export const requireBridgeFilter = (task: Task, cluster: Cluster | undefined): Demand | undefined =>
-  cluster && hasDefault(cluster, 'networks_need_bridge_filter') && needsAddresses(task) ? filtersBridges : undefined;
+export const requireBridgeFilter = (task: Task, cluster: Cluster | undefined): PlacementRequirement | undefined =>
+  cluster && hasDefault(cluster, 'networks_need_bridge_filter') && needsAddresses(task) ? BRIDGE_FILTER : undefined;
 
 /**
  * If a network of the task must be encrypted, requires a node that can encrypt overlay traffic. Such traffic is never
  * sent unencrypted.
  */
-export const encryption: Filter = (task, networks) => {
-  const used = storedNetworks(task.spec).flatMap(({ target }) => networks.get(target) ?? []);
-  const mesh = isInMesh(task) ? ingressOf(networks.values()) : undefined;
-  return [...used, ...(mesh ? [mesh] : [])].some(isEncrypted) ? encrypts : undefined;
+export const requireNetworkEncryption: PlacementFilter = (task, networks) => {
+  const used = listClusterNetworks(task.spec).flatMap(({ target }) => networks.get(target) ?? []);
+  const ingress = isInMesh(task) ? findIngress(networks.values()) : undefined;
+  return [...used, ...(ingress ? [ingress] : [])].some(isNetworkEncrypted) ? NETWORK_ENCRYPTION : undefined;
 };
 
 /** If the swarm requires encryption of all networks, requires a node that can encrypt overlay traffic. */
-export const requiredEncryption = (task: Task, cluster: Cluster | undefined): Demand | undefined =>
-  encryptionOf(cluster) === 'required' && needsAddresses(task) ? encryptsAll : undefined;
+export const requireClusterEncryption = (task: Task, cluster: Cluster | undefined): PlacementRequirement | undefined =>
+  getClusterEncryptionMode(cluster) === 'required' && needsAddresses(task) ? CLUSTER_ENCRYPTION : undefined;
 
 /**
  * If the task's address is in an extension of the ingress network (a network that adds addresses to it), requires a
  * node whose version supports extensions.
  */
-export const extensions: Filter = (task, networks) =>
-  task.networks.some(({ network_id }) => networks.get(network_id)?.spec.extension) ? knowsExtensions : undefined;
+export const requireExtensionSupport: PlacementFilter = (task, networks) =>
+  task.networks.some(({ network_id }) => networks.get(network_id)?.spec.extension) ? EXTENSION_SUPPORT : undefined;
 
 /** Requires a node whose host has no route that conflicts with a subnet of the task's networks. */
-export const freeSubnets: Filter = (task, networks) => {
+export const requireFreeSubnets: PlacementFilter = (task, networks) => {
   const subnets = task.networks.flatMap(({ network_id }) => networks.get(network_id)?.state?.ipam[0]?.subnet ?? []);
   if (subnets.length === 0) return undefined;
   const blocks = subnets.flatMap((subnet) => parseBlock(subnet) ?? []);
   return {
     key: subnets.join(),
-    isOfNode: true,
-    fits: ({ node }) => blocks.every((block) => !obstacleOn(node, block)),
-    refusals: ({ node }) =>
+    dependsOnNodeOnly: true,
+    fits: ({ node }) => blocks.every((block) => !findConflictingSubnet(node, block)),
+    listRejections: ({ node }) =>
       blocks.flatMap((block) => {
-        const route = obstacleOn(node, block);
-        return route ? `the task's subnet ${formatBlock(block)} overlaps with ${routeInWords(route)}` : [];
+        const route = findConflictingSubnet(node, block);
+        return route ? `the task's subnet ${formatBlock(block)} overlaps with ${describeHostRoute(route)}` : [];
       }),
-    explain: (count) => `a network's subnet overlaps with a route on ${nodes(count)}`,
+    explain: (count) => `a network's subnet overlaps with a route on ${formatNodeCount(count)}`,
   };
 };

@@ -1,18 +1,18 @@
-import { optInsOf } from '../../../../model/service/opt-ins.js';
-import { nodes, type Filter } from './filter.js';
+import { listRequiredOptIns } from '../../../../model/service/opt-ins.js';
+import { formatNodeCount, type PlacementFilter } from './filter.js';
 
 /** Requires a node whose administrator allows the task's privileged options (opt-ins, see `swarmd --allow`). */
-export const optIns: Filter = (task) => {
-  const wanted = optInsOf(task.spec.container_spec);
-  if (wanted.length === 0) return undefined;
+export const requireOptIns: PlacementFilter = (task) => {
+  const required = listRequiredOptIns(task.spec.container_spec);
+  if (required.length === 0) return undefined;
   return {
-    key: wanted.join(' '),
-    isOfNode: true,
-    fits: ({ node }) => wanted.every((optIn) => node.description?.allowed.includes(optIn)),
-    refusals: ({ node }) =>
-      wanted
+    key: required.join(' '),
+    dependsOnNodeOnly: true,
+    fits: ({ node }) => required.every((optIn) => node.description?.allowed.includes(optIn)),
+    listRejections: ({ node }) =>
+      required
         .filter((optIn) => !node.description?.allowed.includes(optIn))
         .map((optIn) => `${optIn} is not allowed there (swarmd --allow ${optIn})`),
-    explain: (count) => `${wanted.join(', ')} not allowed on ${nodes(count)}`,
+    explain: (count) => `${required.join(', ')} not allowed on ${formatNodeCount(count)}`,
   };
 };

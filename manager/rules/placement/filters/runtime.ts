@@ -1,13 +1,13 @@
 import { hasRuntimeFault } from '../../../../model/node/faults.js';
-import { nodes, type Demand, type Filter } from './filter.js';
+import { formatNodeCount, type PlacementRequirement, type PlacementFilter } from './filter.js';
 
-const startsContainers: Demand = {
+const WORKING_RUNTIME: PlacementRequirement = {
   key: '',
-  isOfNode: true,
+  dependsOnNodeOnly: true,
   fits: ({ node }) => !hasRuntimeFault(node),
-  refusals: () => ['it cannot start containers ("swarm status" says why)'],
-  explain: (count) => `cannot start containers on ${nodes(count)}`,
+  listRejections: () => ['it cannot start containers ("swarm status" says why)'],
+  explain: (count) => `cannot start containers on ${formatNodeCount(count)}`,
 };
 
 /** Requires a node whose container runtime works. */
-export const runtime: Filter = () => startsContainers;
+export const requireWorkingRuntime: PlacementFilter = () => WORKING_RUNTIME;

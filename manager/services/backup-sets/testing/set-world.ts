@@ -1,21 +1,21 @@
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
-import { newId } from '../../../../lib/id.js';
+import { generateId } from '../../../../lib/id.js';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
-import { lastRequested } from '../../../../model/revision/stack-history.js';
+import { findLastRequestedRevision } from '../../../../model/revision/stack-history.js';
 import type { DeployStackRequest } from '../../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { RestoreStackRequest } from '../../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { StackBackupPolicyInput } from '../../../../proto/gen/swarm/v1/StackBackupPolicy.js';
-import { codec } from '../../../../proto/messages.js';
+import { getCodec } from '../../../../proto/messages.js';
 import { makeBackupTarget, makeNode } from '../../../../proto/objects.js';
 import type { ServiceSpec } from '../../../../proto/types.js';
-import { backupProcedure } from '../../../data/backups/backup.js';
-import { setBackupProcedure } from '../../../data/backups/set-backup.js';
-import { setRestoreProcedure } from '../../../data/backups/set-restore.js';
+import { createBackupProcedure } from '../../../data/backups/backup.js';
+import { createSetBackupProcedure } from '../../../data/backups/set-backup.js';
+import { createSetRestoreProcedure } from '../../../data/backups/set-restore.js';
 import { NEVER, VAULT } from '../../../data/backups/testing/backup-world.js';
 import { FakeNodes } from '../../../data/backups/testing/fake-nodes.js';
-import { VolumeOperations } from '../../../data/volumes/operations.js';
+import { VolumeOperationLoop } from '../../../data/volumes/operations.js';
 import { Allocator } from '../../../routes/allocator/allocator.js';
 import type { LeaderLoop } from '../../../store/types.js';
 import { VolumeCluster, type SpecOverrides } from '../../../testing/volume-cluster.js';
@@ -23,7 +23,7 @@ import { Deployer } from '../../deploys/deployer.js';
 import { StackApi } from '../../deploys/stack-requests.js';
 import { BackupSetApi } from '../requests.js';
 import { BackupSetLoop } from '../set-loop.js';
-import type { SetOptions } from '../stack-run.js';
+import type { BackupSetOptions } from '../stack-run.js';
 
 export const RECOVERY_KEY = 'a recovery key for tests';
 const VOLUMES = ['a', 'b'];
@@ -31,7 +31,7 @@ const VOLUMES = ['a', 'b'];
 const NO_ARTIFACTS = {
   cache: { supply: { options: {} } },
   filesets: { replicate: () => Promise.resolve() },
-} as unknown as Pick<SetOptions, 'cache' | 'filesets'>;
+} as unknown as Pick<BackupSetOptions, 'cache' | 'filesets'>;
 
 /** Virtual time would run away while another thread hashes, or while modules load. `isCheap`: keys differ from real ones. */
 export async function prepareVirtualTime({ isCheap = true } = {}): Promise<void> {
@@ -40,7 +40,7 @@ export async function prepareVirtualTime({ isCheap = true } = {}): Promise<void>
       done(null, crypto.scryptSync(key, salt, bytes, isCheap ? { N: 2 } : cost)),
   });
   syncBuiltinESMExports();
-  await import('../carry-out.js');
+  await import('../execute-operation.js');
 }
 
 /** For tests: the stack "shop", whose services a and b each have a volume of their name, in virtual time. */
@@ -49,7 +49,7 @@ export class SetWorld {
   readonly nodes: FakeNodes;
   readonly api: BackupSetApi;
   /** A test with images adds what it needs. */
-  readonly cache = { ...NO_ARTIFACTS.cache } as SetOptions['cache'];
+  readonly cache = { ...NO_ARTIFACTS.cache } as BackupSetOptions['cache'];
   readonly #loops: LeaderLoop[];
 
   private constructor(cluster: VolumeCluster) {
@@ -57,13 +57,13 @@ export class SetWorld {
     this.nodes = new FakeNodes(cluster.clock);
     const options = { ...cluster.options, ...NO_ARTIFACTS, cache: this.cache, callNode: this.nodes.call, nodeId: 'h1' };
     const procedures = {
-      backup: backupProcedure(options.callNode),
-      'set backup': setBackupProcedure(options.callNode),
-      'set restore': setRestoreProcedure(options),
+      backup: createBackupProcedure(options.callNode),
+      'set backup': createSetBackupProcedure(options.callNode),
+      'set restore': createSetRestoreProcedure(options),
     };
     this.api = new BackupSetApi(options);
     this.#loops = [
-      new VolumeOperations({ ...options, procedures }),
+      new VolumeOperationLoop({ ...options, procedures }),
       new BackupSetLoop(options),
       new Deployer(options),
       new Allocator(options),
@@ -101,10 +101,10 @@ export class SetWorld {
 
   /** Deploys the services of a stack as a revision, and lets the deploy end or get stuck. */
   async release(specs: readonly ServiceSpec[], stack = 'shop'): Promise<void> {
-    const request = codec<object, DeployStackRequest>('DeployStackRequest').canonical({
+    const request = getCodec<object, DeployStackRequest>('DeployStackRequest').canonical({
       stack,
-      id: newId(this.cluster.options.random),
-      follows: lastRequested(this.cluster.view.stackRevisions.byStack(stack))?.request_id ?? '',
+      id: generateId(this.cluster.options.random),
+      follows: findLastRequestedRevision(this.cluster.view.stackRevisions.byStack(stack))?.request_id ?? '',
       services: specs.map((spec) => ({
         spec: { ...spec, labels: { [STACK_LABEL]: stack } },
       })),
@@ -165,7 +165,7 @@ export class SetWorld {
     return this.beginBackup(accept).then(() => this.result());
   }
   beginRestore(overrides: Partial<RestoreStackRequest> = {}) {
-    const request = codec<object, RestoreStackRequest>('RestoreStackRequest').canonical({
+    const request = getCodec<object, RestoreStackRequest>('RestoreStackRequest').canonical({
       stack: 'shop',
       replace: true,
       ...overrides,

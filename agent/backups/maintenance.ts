@@ -1,0 +1,105 @@
+/**
+ * Maintains a restic repository: confirms a snapshot so that it counts as a backup, applies the retention policy, and
+ * checks for damage.
+ */
+import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { NodeCallRequest, NodeCallResult } from '../../model/volume/calls/calls.js';
+import type { Restic } from './restic.js';
+import {
+  toStoredBackups,
+  findExpiredChainStarts,
+  CONFIRMED_HOST,
+  isPinned,
+  toKeepOptions,
+  SUSPECT_HOST,
+  UNCONFIRMED_HOST,
+  type ResticSnapshot,
+} from './snapshots.js';
+import { withLockRecovery } from './unlock.js';
+
+const EXCLUSIVE = { exclusive: true };
+/** The maximum number of snapshots that one backup removes. Their ids must fit into a command line. */
+const FORGET_BATCH_MAX = 1000;
+
+export async function confirmBackup(
+  restic: Restic,
+  { snapshot, keep, suspect, keptSets }: NodeCallRequest<'backup-confirm'>,
+): Promise<NodeCallResult<'backup-confirm'>> {
+  const host = suspect ? SUSPECT_HOST : CONFIRMED_HOST;
+  const rewrite = () => restic.run(['rewrite', '--new-host', host, '--', snapshot]);
+  const { detail } = await withLockRecovery(restic, { exclusive: false }, rewrite);
+  // The backup is already confirmed, so a failure to apply the retention policy is only a warning.
+  const { snapshots, expired, unplanned } = await restic.planRetention(toKeepOptions(keep)).then(
+    (plan) => ({ ...plan, unplanned: '' }),
+    async (error: unknown) => ({
+      snapshots: await restic.listSnapshots(),
+      expired: [],
+      unplanned: getErrorMessage(error),
+    }),
+  );
+  const [backup] = toStoredBackups(
+    snapshots.filter(({ original }) => original === snapshot),
+    { withSuspect: true },
+  );
+  if (!backup) {
+    const reason = detail || `it has no snapshot ${snapshot}`;
+    throw swarmError('RESTIC_FAILED', { command: 'rewrite', address: restic.address, detail: reason });
+  }
+  const failure =
+    unplanned ||
+    (await removeExpiredSnapshots(restic, snapshots, {
+      expired: expired.filter((candidate) => candidate.hostname === host && !isPinned(candidate, keptSets)),
+      newest: backup.snapshot,
+    }).catch(getErrorMessage));
+  return { backup, warnings: failure === '' ? [] : [`old backups were not removed: ${failure}`] };
+}
+
+interface RetentionPlan {
+  expired: ResticSnapshot[];
+  newest: string;
+}
+
+/** Also removes unconfirmed snapshots. Returns restic's error output, or "". */
+async function removeExpiredSnapshots(
+  restic: Restic,
+  snapshots: ResticSnapshot[],
+  { expired, newest }: RetentionPlan,
+): Promise<string> {
+  const spared = findExpiredChainStarts(toStoredBackups(snapshots), new Set(expired.map(({ id }) => id)));
+  const old = expired.filter(({ id }) => !spared.includes(id));
+  const unconfirmed = snapshots.filter(({ hostname }) => hostname === UNCONFIRMED_HOST);
+  // If another node's clock is ahead, the newest backup looks old to restic.
+  const ids = [...unconfirmed, ...old].map(({ id }) => id).filter((id) => id !== newest);
+  if (ids.length === 0) return '';
+  return (
+    await withLockRecovery(restic, EXCLUSIVE, () => restic.run(['forget', '--json', ...ids.slice(0, FORGET_BATCH_MAX)]))
+  ).detail;
+}
+
+/**
+ * Checks the repository, and prunes it only if it is intact: in a damaged repository, data that seems unused may be
+ * needed for a repair.
+ */
+export async function checkRepository(restic: Restic, whole: boolean): Promise<NodeCallResult<'backup-check'>> {
+  const args = ['check', '--json', whole ? '--read-data' : `--read-data-subset=${await computeBytesToCheck(restic)}B`];
+  // Other failures, such as a lost connection, say nothing about the data.
+  const isAcceptable = (failure: Error): boolean => hasCode(failure, 'RESTIC_FAILED');
+  const { summary, detail, failure } = await withLockRecovery(restic, EXCLUSIVE, () =>
+    restic.run(args, { isAcceptable }),
+  );
+  if (summary.num_errors) return { damage: detail || `restic has found ${summary.num_errors} errors` };
+  if (failure) throw failure;
+  await withLockRecovery(restic, EXCLUSIVE, () => restic.run(['prune']));
+  return { damage: '' };
+}
+
+async function computeBytesToCheck(restic: Restic): Promise<number> {
+  const snapshots =
+    restic.cachedSnapshots ??
+    (await restic.listSnapshots().catch((error: unknown) => {
+      if (!hasCode(error, 'RESTIC_FAILED')) throw error;
+      return []; // `restic check` will report the damage
+    }));
+  return Math.max(limits.restic_check_bytes_min, Math.ceil((toStoredBackups(snapshots).at(-1)?.bytes ?? 0) / 10));
+}

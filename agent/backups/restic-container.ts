@@ -1,0 +1,129 @@
+/**
+ * The container in which restic runs, with access to one backup target.
+ *
+ * Never: puts credentials anywhere but into a tmpfs of the container; runs a script on a user's files (see sandbox.ts).
+ */
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import type { MountSettings } from 'dockerode';
+import { pack } from 'tar-stream';
+import { hasCode, swarmError } from '../../lib/errors.js';
+import { generateId } from '../../lib/id.js';
+import { limits } from '../../lib/limits.js';
+import type { BackupTargetSpec } from '../../proto/types.js';
+import {
+  buildTargetAccess,
+  createContainerLayout,
+  type TargetAccess,
+  type ResticContainerLayout,
+} from './target-access.js';
+import type { BackupDeps } from './deps.js';
+import { isSupportedResticVersion } from './output.js';
+import type { ResticSnapshot } from './snapshots.js';
+import { ToolContainer, type ToolContainerSettings } from './tool-container.js';
+
+/** The volume with restic's cache. The cache saves downloads, is encrypted, and can be removed at any time. */
+export const CACHE_VOLUME = 'swarm-restic-cache';
+
+export interface ResticContainerOptions {
+  target: BackupTargetSpec;
+  signal: AbortSignal;
+  mounts?: MountSettings[];
+  /** The host name that restic writes into its locks. Default: the container's name. */
+  hostname?: string;
+  /** Runs before the container starts. */
+  onCreated?: () => Promise<void>;
+}
+
+export class ResticContainer extends ToolContainer {
+  readonly target: BackupTargetSpec;
+  readonly layout: ResticContainerLayout;
+  readonly access: TargetAccess;
+  /**
+   * The latest snapshot listing of each repository, by the repository's address. The containers of a pool share this
+   * map.
+   */
+  snapshotCache = new Map<string, ResticSnapshot[]>();
+
+  private constructor(deps: BackupDeps, { target, signal }: ResticContainerOptions) {
+    super(deps, target.image, signal);
+    this.target = target;
+    this.layout = createContainerLayout(generateId(deps.random));
+    this.access = buildTargetAccess(target, this.layout);
+  }
+
+  /** Throws RESTIC_IMAGE, RESTIC_UNUSABLE, TARGET_FOLDER_MISSING. */
+  static async open(deps: BackupDeps, options: ResticContainerOptions): Promise<ResticContainer> {
+    const container = new ResticContainer(deps, options);
+    try {
+      await container.#open(options);
+      return container;
+    } catch (error) {
+      await container.remove();
+      throw error;
+    }
+  }
+
+  /** Runs `use` with a new container, and removes it. */
+  static async use<Result>(
+    deps: BackupDeps,
+    options: ResticContainerOptions,
+    use: (container: ResticContainer) => Promise<Result>,
+  ): Promise<Result> {
+    const container = await ResticContainer.open(deps, options);
+    try {
+      return await use(container);
+    } finally {
+      await container.remove();
+    }
+  }
+
+  async #open(options: ResticContainerOptions): Promise<void> {
+    const remapsUsers = (await this.deps.engine.info()).containerRoot.uid !== 0;
+    await this.create(this.#buildSettings(options, remapsUsers)).catch((cause: unknown) => {
+      if (!hasCode(cause, 'BIND_SOURCE_MISSING')) throw cause;
+      throw swarmError('TARGET_FOLDER_MISSING', { address: this.access.address.text }, { cause });
+    });
+    await options.onCreated?.();
+    await this.start();
+    const archive = await packTarArchive(this.access.files);
+    const version = await this.runShell(
+      `tar -x -C ${this.layout.secrets} && pidof sh >/dev/null && restic version`,
+      () => Readable.from([archive]),
+    );
+    if (!isSupportedResticVersion(version)) throw this.createUnusableError(`it has ${version}`);
+  }
+
+  #buildSettings(
+    { mounts = [], hostname = this.name }: ResticContainerOptions,
+    remapsUsers: boolean,
+  ): ToolContainerSettings {
+    const { access, layout } = this;
+    // In the host's network, restic can reach everything that the node can. An engine that remaps users does not allow
+    // host networking.
+    const network = remapsUsers ? 'bridge' : 'host';
+    return {
+      Hostname: hostname,
+      Env: [
+        `RESTIC_CACHE_DIR=${layout.cache}`,
+        'RESTIC_PROGRESS_FPS=1',
+        `GOMEMLIMIT=${0.75 * limits.restic_memory_bytes}`,
+        'TZ=UTC',
+        ...access.env,
+      ],
+      HostConfig: {
+        NetworkMode: access.needsNetwork ? network : 'none',
+        Mounts: [{ Type: 'volume', Source: CACHE_VOLUME, Target: layout.cache }, ...access.mounts, ...mounts],
+        Tmpfs: { [layout.secrets]: 'mode=700' },
+        CapDrop: ['NET_RAW'],
+      },
+    };
+  }
+}
+
+function packTarArchive(files: Record<string, string>): Promise<Buffer> {
+  const archive = pack();
+  for (const [name, content] of Object.entries(files)) archive.entry({ name, mode: 0o600 }, content);
+  archive.finalize();
+  return buffer(archive);
+}

@@ -1,0 +1,217 @@
+/**
+ * The reconcile loop for HAProxy's worker processes. It discovers the workers, applies the managers' records to them,
+ * reloads HAProxy, drains removed tasks, and collects statistics. All of that holds one mutex, since HAProxy's master
+ * process does not respond while it reloads.
+ */
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
+import { DAY, type Clock, type Millis } from '../../lib/clock.js';
+import { hasCode, getErrorMessage } from '../../lib/errors.js';
+import type { Log } from '../../lib/log.js';
+import { Mutex } from '../../lib/mutex.js';
+import { SingleFlight } from '../../lib/single-flight.js';
+import type { RequestTotals } from '../../model/route/calls.js';
+import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
+import { generateKeys, privateKeyToPem, SIGNATURE_ALGORITHM, X509CertificateGenerator } from '../../proto/x509.js';
+import type { CommandRunner } from '../network/commands.js';
+import { resetConnections, type TaskConnection } from './reset-connections.js';
+import { ProxyConfigApplier } from './config-applier.js';
+import type { HaproxyControl } from './container-manager.js';
+import type { ProxyFolder } from './folder.js';
+import { WORKER_SOCKET } from './paths.js';
+import type { ProxyEvents } from './proxy.js';
+import type { ProxyRecords } from './records.js';
+import { RequestCounter, type WorkerCounts } from './request-counts.js';
+import { RequestLogListener } from './request-log.js';
+import { whileConnected } from './socket.js';
+import { WorkerRegistry } from './worker-registry.js';
+
+/** These intervals determine how soon the agent notices the end of a task's last request, and an exit of the proxy. */
+const DRAIN_POLL_INTERVAL: Millis = 100;
+const POLL_INTERVAL: Millis = 1_000;
+
+export interface WorkerControllerOptions {
+  records: ProxyRecords;
+  folder: ProxyFolder;
+  onRequests: ProxyEvents['onRequests'];
+  /** Called when anything that the getters return may have changed. */
+  onReconciled: () => void;
+  signal: AbortSignal;
+  commands: CommandRunner;
+  clock: Clock;
+  log: Log;
+}
+
+export class WorkerController implements HaproxyControl {
+  readonly #options: WorkerControllerOptions;
+  readonly #mutex = new Mutex();
+  readonly #workers: WorkerRegistry;
+  readonly #configApplier: ProxyConfigApplier;
+  readonly #counter: RequestCounter;
+  readonly #requestLog: RequestLogListener;
+  readonly #loop: BackgroundWorker;
+  /** Coalesces the reads, so that they do not pile up behind a hung worker. */
+  readonly #statsCollection = new SingleFlight(() => this.#mutex.run(() => this.#collectStats()));
+  #hasDiscardedOldCounts = false;
+  #isLoading = false;
+  #failure = '';
+
+  constructor(options: WorkerControllerOptions) {
+    const { records, folder, clock, signal } = options;
+    this.#options = options;
+    this.#workers = new WorkerRegistry(folder, options);
+    this.#configApplier = new ProxyConfigApplier(records, folder, this.#workers, clock);
+    this.#counter = new RequestCounter(records, clock.monotonic());
+    this.#requestLog = new RequestLogListener(options);
+    this.#loop = new BackgroundWorker({ clock, signal, run: () => this.#mutex.run(() => this.#reconcile()) }).start(
+      'idle',
+    );
+  }
+
+  get isServing(): boolean {
+    return this.#workers.serving !== undefined;
+  }
+  /** Whether a worker is being started. Its master may not respond meanwhile. */
+  get isLoading(): boolean {
+    return this.#isLoading;
+  }
+  /** Whether no worker runs, and the loop is blocked until the engine has started a container. */
+  get isWaitingForEngine(): boolean {
+    return this.#isLoading && this.#workers.all.length === 0;
+  }
+  get problems(): string[] {
+    return [this.#failure, ...this.#configApplier.problems, this.#requestLog.problem];
+  }
+
+  /** Resolves when all workers have the changes that need no reload. A reload may follow. */
+  sync(): Promise<void> {
+    this.#counter.updateCanaries();
+    return this.#loop.wakeAndWait();
+  }
+  async waitUntilIdle(): Promise<void> {
+    await this.#loop.settled();
+    await this.#mutex.run(() => Promise.resolve());
+  }
+
+  /** Returns the ids of the removed tasks that a worker still uses. */
+  listDrainingTasks(): string[] {
+    const { proxy, targets } = this.#options.records;
+    const inUse = proxy ? this.#workers.all.flatMap((worker) => [...worker.listTasksInUse()]) : [];
+    return [...new Set(inUse.filter((taskId) => !targets.has(taskId)))].sort();
+  }
+
+  collectStats(): Promise<void> {
+    return this.#statsCollection.request();
+  }
+  getRecentTotals(serviceId: string): RequestTotals {
+    return this.#counter.getRecentTotals(serviceId);
+  }
+  takeSamples(): RequestSample[] {
+    return this.#counter.takeSamples(this.#options.clock.monotonic());
+  }
+
+  prepareFolder(): Promise<void> {
+    return this.#mutex.run(() => this.#options.folder.prepare(() => createFallbackPem(this.#options.clock.now())));
+  }
+  async writeFilesAndStart(start: Parameters<HaproxyControl['writeFilesAndStart']>[0]): Promise<void> {
+    await this.#mutex.run(async () => {
+      await this.#refreshWorkers();
+      this.#isLoading = true;
+      try {
+        await this.#configApplier.writeFilesAndStart(() => start((number) => this.#isContainerServing(number)));
+      } finally {
+        this.#isLoading = false;
+      }
+      await this.#collectStats(); // the previous container exits soon
+    });
+    await this.#loop.wakeAndWait();
+  }
+  isContainerServing(number: number): Promise<boolean> {
+    return this.#mutex.run(() => this.#isContainerServing(number));
+  }
+
+  async #isContainerServing(number: number): Promise<boolean> {
+    await this.#refreshWorkers();
+    return this.#workers.isContainerServing(number);
+  }
+
+  async #refreshWorkers(): Promise<void> {
+    await this.#workers.refresh();
+    // The first counts are discarded, since they cover an unknown period.
+    if (!this.#hasDiscardedOldCounts) await this.#workers.forEach(async (worker) => void (await worker.takeCounts()));
+    this.#hasDiscardedOldCounts = true;
+  }
+
+  async #collectStats(): Promise<void> {
+    const counts: WorkerCounts[] = [];
+    await this.#workers.forEach(async (worker) => void counts.push(await worker.takeCounts()));
+    this.#counter.add(counts);
+  }
+
+  async #reconcile(): Promise<NextRun> {
+    const { records, clock, onReconciled } = this.#options;
+    let delay: Millis | undefined = POLL_INTERVAL;
+    try {
+      await this.#requestLog.reconcile();
+      await this.#refreshWorkers();
+      // If no proxy is desired, the workers keep their configuration until they exit.
+      if (!records.proxy) delay = undefined;
+      else if (await this.#configApplier.apply()) delay = 0;
+      this.#failure = '';
+    } catch (error) {
+      // A proxy that has just exited is not reported as a failure.
+      this.#failure = hasCode(error, 'PROXY_GONE') ? '' : getErrorMessage(error);
+    }
+    await this.#workers.forEach((worker) =>
+      worker.drain(records, (connections) => this.#resetConnections(connections)),
+    );
+    onReconciled();
+    if (delay === undefined) return 'idle';
+    const untilReload = (this.#configApplier.reloadAt ?? Infinity) - clock.monotonic();
+    if (untilReload > 0)
+      return Math.min(delay, untilReload, this.listDrainingTasks().length > 0 ? DRAIN_POLL_INTERVAL : delay);
+    // Queued separately, so that callers who wait for this pass do not wait for the reload.
+    void this.#mutex.run(() => this.#reload());
+    return 0;
+  }
+
+  async #resetConnections(connections: readonly TaskConnection[]): Promise<void> {
+    const { records, commands, log } = this.#options;
+
+    await resetConnections(commands, records.source, connections).catch((error: unknown) =>
+      log.warn({ err: getErrorMessage(error) }, 'cannot reset connections to tasks'),
+    );
+  }
+
+  async #reload(): Promise<void> {
+    const { folder, signal, log } = this.#options;
+    if (signal.aborted) return;
+    this.#isLoading = true;
+    try {
+      await whileConnected(folder.getPath(WORKER_SOCKET), async () => {
+        await this.#configApplier.reload(signal);
+        await this.#refreshWorkers();
+        await this.#collectStats(); // the old worker exits with its last connection
+      });
+    } catch (error) {
+      log.warn({ err: getErrorMessage(error) }, 'cannot reload the proxy');
+    } finally {
+      this.#isLoading = false;
+    }
+  }
+}
+
+/**
+ * Returns a self-signed certificate that names no site, and its key. It lets health checks and requests for unknown
+ * hosts get a response.
+ */
+async function createFallbackPem(now: Millis): Promise<string> {
+  const keys = await generateKeys();
+  const certificate = await X509CertificateGenerator.createSelfSigned({
+    name: [{ CN: ['no-certificate.invalid'] }],
+    notBefore: new Date(now - DAY),
+    notAfter: new Date(now + 3_650 * DAY),
+    signingAlgorithm: SIGNATURE_ALGORITHM,
+    keys,
+  });
+  return `${certificate.toString('pem')}\n${await privateKeyToPem(keys.privateKey)}`;
+}

@@ -1,0 +1,387 @@
+/**
+ * Applies the managers' network records on this node: it writes the kernel's entries (nftables elements, neighbours,
+ * forwarding entries), updates the DNS names, and ends connections that must move. Runs must not overlap. Each run
+ * applies all records that have become dirty since the last run, and the work of a failed run stays pending.
+ *
+ * After the devices have been reconciled (device-manager.ts), `syncFirewallAndDns` also updates the host's firewall and the
+ * DNS listeners.
+ */
+import type { Clock } from '../../lib/clock.js';
+import { getErrorMessage, type SwarmError } from '../../lib/errors.js';
+import type { Log } from '../../lib/log.js';
+import type { KnownNodeFault } from '../../model/node/faults.js';
+import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
+import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
+import type { EngineNetworkDetails } from '../engine/engine.js';
+import { canonicalizeSubnet, blocksOverlap, parseSubnet } from '../../lib/ip.js';
+import { createDegradedFault, createRetryingFault, type FaultTracker } from '../faults.js';
+import { ClaimMap } from './claims.js';
+import { collectError, canRun, type CommandRunner } from './commands.js';
+import { GoneConnectionCleaner, StaleFlowCleaner } from './conntrack.js';
+import type { DeviceManager, DevicesState } from './device-manager.js';
+import { findDivertedRoutes } from './diverted-routes.js';
+import { DnsFallback } from './dns/fallback.js';
+import { listGateways } from '../../host/network/dns-rules.js';
+import type { NameServer } from './dns/server.js';
+import { GoneAddressTracker, type EntryOwner } from './gone-addresses.js';
+import { enableHairpins } from './hairpins.js';
+import { HostFirewall } from './host-firewall.js';
+import { flushContainerNeighbours, listAddressesWithRandomMac } from './container-neighbours.js';
+import type { KernelWriter } from './kernel-writer.js';
+import { getBridgeName, isOwnDevice, getVxlanName } from '../../host/network/device-names.js';
+import { NETWORK_LABEL } from '../../engine/labels.js';
+import { entryKey, computeRecordEntries, type KernelEntries } from './kernel-entries.js';
+import type { HostDevice } from './readback.js';
+import {
+  toAddressKey,
+  computeRecordsBefore,
+  getRecordKind,
+  createDirtyRecords,
+  type DirtyRecords,
+  type NetworkRecordIndex,
+} from './records.js';
+import { computeMssClampEntries, findUnderlay } from './mtu.js';
+import { ConnectionResetter } from './resets/connection-resetter.js';
+import type { SendSyn } from './resets/syn.js';
+import type { TunnelController } from './tunnels/tunnel-controller.js';
+
+export interface NetworkApplierOptions {
+  nodeId: string;
+  /** Returns the kernel entries for the ports that this node reserves for itself. */
+  ownPorts: () => KernelEntries;
+  clock: Clock;
+  log: Log;
+  commands: CommandRunner;
+  records: NetworkRecordIndex;
+  devices: Pick<DeviceManager, 'listDevices'>;
+  kernel: KernelWriter;
+  faults: FaultTracker;
+  tunnels: Pick<TunnelController, 'reconcile' | 'markDue' | 'setLocalStatus' | 'stop'>;
+  selfAddr: () => string;
+  nameServer: Pick<NameServer, 'update' | 'listen'>;
+  /** Called after a run has repaired something that another program had changed. */
+  onRepaired: (() => void) | undefined;
+  sendSyn?: SendSyn | undefined;
+}
+
+/** What a run must do in addition to applying the changed records. */
+export interface NetworkApplyRequest {
+  /** The state after the devices were reconciled. Undefined if unchanged. */
+  devices: DevicesState | undefined;
+  /** Whether to read the kernel and restore what somebody else has changed. */
+  isFullCheck: boolean;
+}
+
+const DEVICES_FAULT = createRetryingFault('network_failed', 'a network is missing there');
+const ENTRIES_FAULT = createRetryingFault('network_failed', 'its addresses and published ports are outdated');
+const DNS_FAULT = createRetryingFault('network_failed', 'containers there cannot look up names');
+
+export class NetworkApplier {
+  readonly #options: NetworkApplierOptions;
+  /** The desired kernel entries. */
+  readonly #desired = new ClaimMap<EntryOwner>();
+  readonly #goneAddresses: GoneAddressTracker;
+  readonly #staleFlows: StaleFlowCleaner;
+  readonly #conntrackCleaner: GoneConnectionCleaner;
+  readonly #resetter: ConnectionResetter | undefined;
+  readonly #firewall: HostFirewall;
+  readonly #dnsFallback: DnsFallback;
+  #dirty: DirtyRecords = createDirtyRecords();
+  /** Keys of entries that the last run could not write. */
+  #unwritten: ReadonlySet<string> = new Set();
+  /** The changes that the current run applies. */
+  #inProgress: DirtyRecords | undefined;
+  #devices: HostDevice[] = [];
+  #engineNetworks: EngineNetworkDetails[] | undefined;
+  /** Devices that this node has created or repaired since it has last compared the kernel's entries. */
+  readonly #rebuilt = new Set<string>();
+  #failures = new Map<string, SwarmError>();
+  #problems: string[] = [];
+  /**
+   * Why the kernel has not accepted our nftables table yet. Undefined once it has accepted the table since this process
+   * started.
+   */
+  #tableError: string | undefined = '';
+
+  constructor(options: NetworkApplierOptions) {
+    this.#options = options;
+    const { clock, records, commands, sendSyn, log } = options;
+    this.#goneAddresses = new GoneAddressTracker(clock, records);
+    this.#dnsFallback = new DnsFallback(options);
+    this.#staleFlows = new StaleFlowCleaner(commands, records);
+    this.#firewall = new HostFirewall(options);
+    const isEnded = (address: string): boolean => this.#goneAddresses.has(address);
+    this.#conntrackCleaner = new GoneConnectionCleaner({ commands, log, isEnded });
+    this.#resetter = sendSyn && new ConnectionResetter({ commands, sendSyn, isEnded, clock, log });
+  }
+
+  get dirty(): DirtyRecords {
+    return this.#dirty;
+  }
+  /** The addresses of this node's standalone containers (`docker run`). The next run takes them into account. */
+  set standaloneAddresses(addresses: ReadonlySet<string>) {
+    this.#goneAddresses.standaloneAddresses = addresses;
+  }
+  /** The host's network devices, as of the last check. */
+  get devices(): readonly HostDevice[] {
+    return this.#devices;
+  }
+  /** Undefined until the engine has listed its networks. */
+  get engineNetworks(): readonly EngineNetworkDetails[] | undefined {
+    return this.#engineNetworks;
+  }
+  /** Returns why a network cannot be used on this node. Undefined if no failure is known. */
+  getFailure(networkId: string): SwarmError | undefined {
+    return this.#failures.get(networkId);
+  }
+  /** Problems with the devices, the firewall and the name servers at the last check, as messages. */
+  get problems(): readonly string[] {
+    return this.#problems;
+  }
+  /**
+   * Why no network works on this host: its tools or its kernel have never accepted our nftables table. "" if there is
+   * no such problem.
+   */
+  get tableError(): string {
+    return this.#tableError ?? '';
+  }
+  /**
+   * Call it when a new trial (host/network/trial.ts) has tested the host. If the node has networks, the error stays
+   * until a run succeeds.
+   */
+  clearTableError(): void {
+    if (this.tableError !== '' && this.#options.records.networks.size === 0) this.#tableError = '';
+  }
+  /** Whether the kernel has our table and the devices of a network. */
+  get isWorking(): boolean {
+    return this.#options.kernel.hasTable && this.#listUpNetworks().length > 0;
+  }
+  /** Whether the last attempt to create the table or a network has failed. */
+  get hasFailed(): boolean {
+    return this.tableError !== '' || this.#failures.size > 0;
+  }
+  isNetworkUp(vni: number): boolean {
+    return this.#devices.some(
+      ({ name, master, isUp }) => name === getVxlanName(vni) && master === getBridgeName(vni) && isUp,
+    );
+  }
+
+  /**
+   * Call it after each change of the records. DNS names change at once, but include a new address only when packets can
+   * reach that address.
+   */
+  handleRecordsChanged(): void {
+    const { nameServer, records, nodeId } = this.#options;
+    nameServer.update(records, nodeId, {
+      isArriving: (networkId, address) => {
+        const key = toAddressKey(networkId, address);
+        return this.#dirty.newAddresses.has(key) || this.#inProgress?.newAddresses.has(key) === true;
+      },
+      before: () => computeRecordsBefore(records, [this.#inProgress ?? createDirtyRecords(), this.#dirty]),
+    });
+  }
+  /**
+   * Applies all pending changes. Returns the errors; what has failed stays pending. `mayRemove` is whether a manager
+   * has sent a full set of records since this process started.
+   */
+  async run({ devices, isFullCheck }: NetworkApplyRequest, { mayRemove }: { mayRemove: boolean }): Promise<string[]> {
+    const { records, nodeId, tunnels } = this.#options;
+    const errors: string[] = [];
+    if (devices ?? isFullCheck) tunnels.markDue();
+    await collectError(errors, () => tunnels.reconcile());
+    const dirty = this.#dirty;
+    this.#dirty = createDirtyRecords();
+    this.#inProgress = dirty;
+    if (devices?.devices) this.#devices = devices.devices;
+    // Before the devices are first listed, no extension of the ingress network counts as absent: the devices of an
+    // earlier process may exist and be in use.
+    const absent =
+      this.#devices.length === 0
+        ? []
+        : records.mesh.filter(({ extension, vni }) => extension && !this.isNetworkUp(vni));
+    records.setAbsentExtensions(
+      absent.map(({ id }) => id),
+      dirty,
+    );
+    const touched = new Set(this.#unwritten);
+    for (const recordId of dirty.recordIds)
+      this.#desired.claim(recordId, computeRecordEntries(recordId, records, nodeId), touched);
+    const goneEndpoints = this.#goneAddresses.update(dirty, this.#desired, touched);
+    this.#staleFlows.recordChanges(dirty);
+    this.#desired.claim('host', this.#options.ownPorts(), touched);
+    if (devices) this.#updateDevices(devices, touched);
+    // The kernel accepts no overlapping subnets in a set, and a new network may overlap with one of the engine's own
+    // networks.
+    const hasChanged =
+      devices?.networks ?? [...dirty.recordIds].some((recordId) => getRecordKind(recordId) === 'network');
+    if (this.#engineNetworks && hasChanged)
+      this.#desired.claim('engine', computeEngineSubnetEntries(this.#engineNetworks, records), touched);
+    const { kernel } = this.#options;
+    if (records.networks.size > 0) {
+      await collectError(errors, () => this.#writeEntries(touched, { devices, isFullCheck }));
+      this.#unwritten = errors.length === 0 ? new Set() : touched;
+      if (this.#tableError !== undefined) this.#tableError = kernel.hasTable ? undefined : errors[0];
+      const changed = [...dirty.endpoints.keys()].map((key) => records.endpoints.get(key));
+      await collectError(errors, () =>
+        flushContainerNeighbours(this.#options.commands, listAddressesWithRandomMac(changed)),
+      );
+    }
+    if (records.networks.size === 0 && mayRemove && (devices || kernel.isKnown))
+      await collectError(errors, () => kernel.remove());
+    this.#inProgress = undefined;
+    // While the kernel still has old entries, a deleted UDP flow may return.
+    const areEntriesCurrent = errors.length === 0;
+    await collectError(errors, () => this.#staleFlows.deleteStale(this.#devices, { areEntriesCurrent }));
+    void this.#endConnections(goneEndpoints);
+    this.#options.faults.reportError(ENTRIES_FAULT, records.networks.size > 0 ? errors.join('; ') : '');
+    this.#options.faults.reportError(
+      createDegradedFault('timeouts', this.#options.commands.packaging),
+      kernel.timeoutsError,
+    );
+    return errors;
+  }
+  /** Updates the firewall and the name servers. Call it after the run that got `devices`. */
+  async syncFirewallAndDns({ left, failures, ownEnd }: DevicesState): Promise<void> {
+    const { tunnels, faults } = this.#options;
+    const unusable = [...failures.values()].map(getErrorMessage);
+    const problems = [...left, ...unusable, ...(await this.#firewall.reconcile(this.#devices))];
+    if (ownEnd) tunnels.setLocalStatus(ownEnd);
+    const listenError = await this.#listenAtGateways();
+    await collectError(problems, async () => faults.report('routes', await this.findDivertedRoutes()));
+    this.#problems = listenError === '' ? problems : [...problems, listenError];
+    // Networks that are `left` only wait for their containers to exit, so they are not a fault.
+    faults.reportError(DEVICES_FAULT, unusable.join('; '));
+    faults.reportError(DNS_FAULT, listenError);
+  }
+  findDivertedRoutes(): Promise<KnownNodeFault[]> {
+    return findDivertedRoutes(this.#options.commands, this.#listUpNetworks());
+  }
+
+  enableHairpins(): Promise<void> {
+    return enableHairpins(this.#options, this.#devices);
+  }
+
+  /** Stops the background work that runs have started. */
+  async stop(): Promise<void> {
+    this.#options.tunnels.stop();
+    await Promise.all([this.#conntrackCleaner.stop(), this.#resetter?.stop()]);
+  }
+
+  /**
+   * Only tasks of other nodes need TCP resets. This kernel closes the connections of its own containers, and the
+   * address of a standalone container may have a new owner before any record says so.
+   */
+  async #endConnections(goneEndpoints: ReadonlyMap<string, NetworkEndpoint>): Promise<void> {
+    const remote = [...goneEndpoints].filter(
+      ([, { task_id, node_id }]) => task_id !== '' && node_id !== this.#options.nodeId,
+    );
+    if (this.#resetter && remote.length > 0) await this.#resetter.reset(remote.map(([address]) => address));
+    this.#conntrackCleaner.enqueue(goneEndpoints.keys());
+  }
+  #updateDevices({ networks, failures, replaced }: DevicesState, touched: Set<string>): void {
+    const { kernel } = this.#options;
+    this.#failures = failures;
+    const existing = new Set(this.#devices.map(({ name }) => name));
+    const lost = new Set(
+      [...this.#desired.keys()].map(parseEntryDevice).filter((name) => name !== '' && !existing.has(name)),
+    );
+    kernel.forgetDevices(new Set([...replaced, ...lost]));
+    for (const name of replaced) this.#rebuilt.add(name);
+    for (const key of this.#desired.keys()) if (replaced.has(parseEntryDevice(key))) touched.add(key);
+    if (networks) this.#engineNetworks = networks;
+    this.#claimMssClamps(touched);
+  }
+  #claimMssClamps(touched: Set<string>): void {
+    const { records, selfAddr } = this.#options;
+    this.#desired.claim(
+      'clamps',
+      computeMssClampEntries(records.networks.values(), findUnderlay(this.#devices, selfAddr())),
+      touched,
+    );
+  }
+
+  async #writeEntries(touched: ReadonlySet<string>, request: NetworkApplyRequest): Promise<void> {
+    const { kernel, log } = this.#options;
+    if (request.isFullCheck || !kernel.isKnown) {
+      await this.#repair(request);
+      await this.enableHairpins();
+      return;
+    }
+    try {
+      await kernel.change(touched, (key) => this.#desired.get(key), this.#devices);
+    } catch (error) {
+      log.warn({ err: getErrorMessage(error) }, 'changing the networks failed: reading their present state');
+      await this.#repair(request);
+    }
+  }
+  async #repair(request: NetworkApplyRequest): Promise<void> {
+    const { kernel, log, devices } = this.#options;
+    this.#devices = await devices.listDevices(); // addresses may have changed since the last check
+    this.#claimMssClamps(new Set());
+    if (!this.#engineNetworks) {
+      // Until the engine lists its networks, keep their entries from an earlier process. The engine may be slow, and
+      // the table may have to be created again before it answers.
+      const { entries } = await kernel.read(this.#devices);
+      const prefixes = [entryKey.element('inside'), entryKey.element('inside6')];
+      const inside = [...entries].filter(([key]) => prefixes.some((prefix) => key.startsWith(prefix)));
+      this.#desired.claim('engine', new Map(inside), new Set());
+    }
+    if (!kernel.isKnown) this.#staleFlows.markAllSuspect();
+    const unexpected = await kernel.repair(this.#desired.toMap(), this.#devices);
+    if (unexpected.length > 0) this.#staleFlows.markAllSuspect();
+    // This node changes its own devices, and with them their entries, concurrently with these runs. Such a change is
+    // ruled out only during a run for which the device reconciler waits.
+    const isUntouched = (device: string): boolean => request.devices !== undefined && !this.#rebuilt.has(device);
+    const foreign = unexpected.filter((key) => parseEntryDevice(key) === '' || isUntouched(parseEntryDevice(key)));
+    this.#rebuilt.clear();
+    if (foreign.length === 0) return;
+    log.warn(
+      { count: foreign.length, some: foreign.slice(0, 10) },
+      'repaired network settings that somebody had changed',
+    );
+    this.#options.onRepaired?.();
+  }
+  #listUpNetworks(): NodeNetwork[] {
+    return [...this.#options.records.networks.values()].filter(({ vni }) => this.isNetworkUp(vni));
+  }
+  async #listenAtGateways(): Promise<string> {
+    const { nameServer } = this.#options;
+    const gateways = listGateways(this.#listUpNetworks());
+    const listenError = await nameServer.listen(gateways);
+    await this.#dnsFallback.reconcile(gateways);
+    return listenError;
+  }
+}
+
+const parseEntryDevice = (key: string): string => {
+  const [, device = ''] = key.split(' ', 2);
+  return isOwnDevice(device) ? device : '';
+};
+
+/**
+ * Returns entries for the engine's other networks. Packets from those networks into the ingress network get this node's
+ * address, like those from our networks.
+ */
+function computeEngineSubnetEntries(
+  networks: readonly EngineNetworkDetails[],
+  records: NetworkRecordIndex,
+): KernelEntries {
+  const overlaySubnets = [...records.networks.values()].flatMap(({ ipam }) =>
+    ipam.flatMap(({ subnet }) => parseSubnet(subnet) ?? []),
+  );
+  const entries: KernelEntries = new Map();
+  for (const { labels, subnets } of networks) {
+    if (NETWORK_LABEL in labels) continue;
+    for (const { subnet } of subnets) {
+      const parsed = parseSubnet(subnet);
+      if (!parsed || overlaySubnets.some((overlay) => blocksOverlap(overlay, parsed))) continue;
+      entries.set(entryKey.element(parsed.family === 4 ? 'inside' : 'inside6', canonicalizeSubnet(subnet)), '');
+    }
+  }
+  return entries;
+}
+
+export async function warnIfConntrackMissing(commands: CommandRunner, log: Log): Promise<void> {
+  if ((await canRun(commands, ['conntrack', '--version'])) !== true)
+    log.warn('cannot run conntrack: UDP flows and idle connections to stopped tasks stay open until they time out');
+}

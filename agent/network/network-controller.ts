@@ -1,0 +1,515 @@
+/**
+ * The overlay networks of one node. This class takes the managers' records (networks, endpoints, services, published
+ * ports and peer nodes), and connects the components that apply them.
+ *
+ * Owns: the engine's networks with our label and their devices, the nftables table `inet swarm`, our rules in the
+ * host's firewall, the DNS listeners on the gateways, and the copy of the records on disk.
+ * Watches: the records (`update`), the engine's network events, and the kernel's notifications.
+ * Reports: what is applied, standalone containers (`docker run --network`), and containers that leave a network.
+ * Never: removes an unknown network or device before a manager has sent a full set of records since this process
+ * started, or touches the rules, routes and devices of other programs.
+ */
+import { Backoff } from '../../lib/backoff.js';
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import { getErrorMessage, swarmError } from '../../lib/errors.js';
+import type { Log } from '../../lib/log.js';
+import type { Random } from '../../lib/random.js';
+import { usesTunnel } from '../../model/network/encryption.js';
+import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
+import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
+import { createEmptyNetworkChanges } from '../../proto/network-changes.js';
+import { formatFact, normalizeNetworkFacts } from '../../model/network/facts.js';
+import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
+import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
+import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
+import type { AttachedContainer, Task } from '../../proto/types.js';
+import type { DatabaseFactory } from '../database.js';
+import type { TaskNetworking } from '../engine/config/networking.js';
+import type { Engine, EngineNetworkDetails, NetworkEvent } from '../engine/engine.js';
+import { SingleFlight } from '../../lib/single-flight.js';
+import { FaultTracker } from '../faults.js';
+import { NetworkCapabilityChecker } from './capability-checker.js';
+import { NetworkApplier, warnIfConntrackMissing } from './applier.js';
+import { StandaloneContainerTracker } from './standalone-containers.js';
+import type { CommandRunner } from './commands.js';
+import { DedupedWarning } from './deduped-warning.js';
+import { DeviceReconciler } from './device-reconciler.js';
+import { DeviceManager } from './device-manager.js';
+import { listGateways } from '../../host/network/dns-rules.js';
+import type { NameServer } from './dns/server.js';
+import { watchEngineNetworks } from './engine-events.js';
+import { formatAppliedFacts, findMacMismatches } from './facts.js';
+import { HostSubnetWatcher } from './host-subnets.js';
+import { KernelWriter } from './kernel-writer.js';
+import { findPortListeners } from './listeners.js';
+import { NETWORK_LABEL } from '../../engine/labels.js';
+import { KernelMonitor } from './kernel-monitor.js';
+import { computeOwnPortEntries } from './own-ports.js';
+import { PathController, type PathProbeOptions } from './paths/path-controller.js';
+import { NetworkRecordFilter } from './record-filter.js';
+import {
+  RecordReconciler,
+  joinErrors,
+  type ReconcileConditions,
+  type NetworkApplyResult,
+} from './record-reconciler.js';
+import { NetworkRecordStore } from './record-store.js';
+import { markInherited, NetworkRecordIndex } from './records.js';
+import { RepairScheduler } from './repair-scheduler.js';
+import type { SendSyn } from './resets/syn.js';
+import { RetryTimer } from './retry.js';
+import { SWARM_TABLE } from '../../host/network/table.js';
+import { listTaskAttachments, buildTaskNetworking } from './task-networking.js';
+import { WireguardDevice } from './wireguard.js';
+import { TunnelController } from './tunnels/tunnel-controller.js';
+import type { EncryptionStatus } from '../../proto/gen/swarm/v1/EncryptionStatus.js';
+
+export interface NetworksOptions extends PathProbeOptions {
+  nodeId: string;
+  engine: Engine;
+  commands: CommandRunner;
+  /** Undefined for simulated hosts, which have no connections to reset. */
+  sendSyn?: SendSyn | undefined;
+  /** The records are stored in `<stateDir>/networks`. */
+  stateDir: string;
+  databases?: DatabaseFactory | undefined;
+  /** Returns the IP address of this node's end of the overlay (VTEP). */
+  selfAddr: () => string;
+  /**
+   * Returns the TCP port that this node uses itself, if any. On this node, no service gets that port: see the set
+   * `own_ports` in table.ts.
+   */
+  ownPort?: () => number | undefined;
+  /** Further ports of the daemon. No service gets their connections either. */
+  listeners?: readonly OwnListener[];
+  /** Called with all standalone containers in attachable networks, whenever they have changed. */
+  onAttached: (containers: AttachedContainer[]) => void;
+  /**
+   * Called when a container has left a network, because it has exited or somebody has disconnected it. Called with
+   * undefined if events were missed, so that any container may have left.
+   */
+  onLeft: (containerId: string | undefined) => void;
+  /** Called when `wireguardKey` or `problems` have changed, or when programs of the host were installed or removed. */
+  onAbility?: () => void;
+  /** Called when `encryption` has changed. */
+  onEncryption?: () => void;
+  onHostSubnets?: () => void;
+  onFaults?: () => void;
+  /**
+   * Called after a repair, or after a loss of rules that needs no repair. Somebody may have changed more on this host.
+   */
+  onRepaired?: (() => void) | undefined;
+  clock: Clock;
+  random: Random;
+  log: Log;
+  nameServer: Pick<NameServer, 'update' | 'listen' | 'close'>;
+}
+
+/** How long after an event the engine's list of containers reflects it: the engine writes to its disk first. */
+const ENGINE_LIST_DELAY: Millis = 250;
+const RETRY_BACKOFF: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
+
+export class NodeNetworkController {
+  readonly paths: PathController;
+  readonly hostSubnets: HostSubnetWatcher;
+  readonly #options: NetworksOptions;
+  readonly #records = new NetworkRecordIndex();
+  readonly #faults: FaultTracker;
+  readonly #filter: NetworkRecordFilter;
+  readonly #store: NetworkRecordStore;
+  readonly #devices: DeviceManager;
+  readonly #kernel: KernelWriter;
+  readonly #wireguard: WireguardDevice;
+  readonly #tunnels: TunnelController;
+  readonly #applier: NetworkApplier;
+  readonly #capabilities: NetworkCapabilityChecker;
+  readonly #standalone: StandaloneContainerTracker;
+  readonly #recordReconciler: RecordReconciler;
+  readonly #deviceReconciler: DeviceReconciler;
+  readonly #hairpinUpdates = new SingleFlight(() => this.#applier.enableHairpins());
+  readonly #retry: RetryTimer;
+  readonly #kernelMonitor: KernelMonitor;
+  readonly #repairScheduler: RepairScheduler;
+  readonly #stop = new AbortController();
+  /** Whether a manager has sent a full set of records since this process started. */
+  #hasFullSet = false;
+  /** Loops that end when `#stop` is aborted. */
+  #watching: Promise<void>[] = [];
+  #hasSubscribedBefore = false;
+  #cancelRescan: Cancel = () => undefined;
+
+  constructor(options: NetworksOptions) {
+    const { nodeId, engine, commands, selfAddr, clock, random, log } = options;
+    this.#options = options;
+    const faults = new FaultTracker({ clock, onChange: () => options.onFaults?.(), recheck: () => void this.check() });
+    this.#faults = faults;
+    this.#filter = new NetworkRecordFilter(log);
+    this.#store = new NetworkRecordStore({ ...options, records: this.#records });
+    this.#wireguard = new WireguardDevice(commands);
+    this.#devices = new DeviceManager({ nodeId, engine, commands, log, selfAddr, faults, wireguard: this.#wireguard });
+    this.#kernel = new KernelWriter({ commands, log });
+    this.#tunnels = new TunnelController({
+      ...{ records: this.#records, wireguard: this.#wireguard, clock, log },
+      onDue: () => void this.#recordReconciler.request(),
+      onStages: (stages) => {
+        this.#records.putStages(stages, this.#applier.dirty);
+        this.#store.write([...stages.keys()].map((id) => `pair/${id}` as const));
+      },
+      onStatus: () => options.onEncryption?.(),
+    });
+    this.#applier = new NetworkApplier({
+      nodeId,
+      ownPorts: () => computeOwnPortEntries(options.ownPort?.(), options.listeners ?? []),
+      clock,
+      log,
+      commands,
+      records: this.#records,
+      devices: this.#devices,
+      kernel: this.#kernel,
+      faults,
+      tunnels: this.#tunnels,
+      selfAddr,
+      nameServer: options.nameServer,
+      onRepaired: options.onRepaired,
+      sendSyn: options.sendSyn,
+    });
+    this.#capabilities = new NetworkCapabilityChecker({
+      ...{ commands, clock, log },
+      wireguard: this.#wireguard,
+      applier: this.#applier,
+      onChange: () => {
+        options.onAbility?.();
+        const isEncrypting = [...this.#records.networks.values()].some(usesTunnel);
+        if (isEncrypting && this.#wireguard.problem === '') void this.check();
+      },
+    });
+    const handleResult = (err: string): void => {
+      this.#retry.recordResult(err);
+      this.paths.handleChange();
+      this.#capabilities.reportChanges();
+    };
+    const backoff = new Backoff({ ...RETRY_BACKOFF, random });
+    const warning = new DedupedWarning(log, 'cannot apply some networks yet: retrying');
+    this.#retry = new RetryTimer({ clock, backoff, warning, retry: () => void this.check() });
+    const conditions: ReconcileConditions = {
+      mayRemove: () => this.#hasFullSet,
+      isIdle: () => !this.#hasFullSet && this.#records.networks.size === 0,
+      signal: this.#stop.signal,
+    };
+    this.#recordReconciler = new RecordReconciler({
+      ...conditions,
+      applier: this.#applier,
+      clock,
+      onFullCheck: (duration) => this.#repairScheduler.recordCheckDuration(duration),
+      onResult: handleResult,
+    });
+    this.#deviceReconciler = new DeviceReconciler({
+      ...conditions,
+      devices: this.#devices,
+      records: this.#records,
+      recordReconciler: this.#recordReconciler,
+      applier: this.#applier,
+      onResult: (err) => {
+        void this.#scanStandalone();
+        handleResult(err);
+      },
+    });
+    this.paths = new PathController({ ...options, records: this.#records, applier: this.#applier, networks: this });
+    this.hostSubnets = new HostSubnetWatcher({ commands, clock, log, onChange: options.onHostSubnets });
+    const onRoute = (): void => this.hostSubnets.handleRouteChange();
+    this.#kernelMonitor = new KernelMonitor({
+      commands,
+      clock,
+      random,
+      log,
+      onRoute,
+      onRulesLost: () => this.#repairScheduler.handleRuleLoss(),
+    });
+    this.#repairScheduler = new RepairScheduler({
+      clock,
+      random,
+      kernelMonitor: this.#kernelMonitor,
+      hasNetworks: () => this.#records.networks.size > 0,
+      checkAll: () => this.check(),
+      checkKernelFirst: () => this.#deviceReconciler.checkKernelFirst(),
+      checkHost: () => options.onRepaired?.(),
+    });
+    this.#standalone = new StandaloneContainerTracker({
+      engine,
+      records: this.#records,
+      log,
+      rootDir: async () => (await this.#devices.getEngineInfo()).rootDir,
+      onAttached: (containers) => this.#onAttached(containers),
+    });
+  }
+
+  /** Reads the records from disk, and begins to apply them. Throws STATE_DAMAGED. */
+  async open(): Promise<void> {
+    const { commands, log, random } = this.#options;
+    // Continues after any failure: managers send all records again, and missing programs may be installed later. The
+    // node sends its description next. Without its WireGuard key in the description, the other nodes would close its
+    // tunnel and cut off its tasks.
+    const results = await Promise.allSettled([
+      warnIfConntrackMissing(commands, log),
+      this.#readStore(),
+      this.#capabilities.check(),
+    ]);
+    // Applying stored networks tests the host as well as a trial does, and a trial would delay the session after a
+    // crash.
+    const trial = this.#records.networks.size === 0 ? this.#capabilities.runTrial() : undefined;
+    await Promise.all([trial, this.hostSubnets.refresh()]);
+    this.#watching = [
+      this.hostSubnets.watch(this.#stop.signal),
+      this.#watchEngine(new Backoff({ ...RETRY_BACKOFF, random })),
+      this.#capabilities.watch(this.#stop.signal),
+      this.#kernelMonitor.watch(this.#stop.signal),
+    ];
+    if (this.#records.networks.size > 0) void this.check();
+    this.#repairScheduler.start();
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+  }
+  async #readStore(): Promise<void> {
+    const stored = await this.#store.open();
+    this.#records.putStages(this.#store.stages, this.#applier.dirty);
+    this.#records.apply(this.#filter.filter(stored, 'full'), 'full', this.#applier.dirty);
+    markInherited(this.#applier.dirty);
+    this.#store.write(this.#filter.invalidRecordIds); // deletes the invalid records from disk
+    this.#applier.handleRecordsChanged();
+    this.#deviceReconciler.markChanged(this.#records.networks.keys());
+    // Listens at once, because DNS lookups are waiting, and the first check needs the engine. Where a bridge is
+    // missing, that check retries, and reports the error.
+    await this.#options.nameServer.listen(listGateways(this.#records.networks.values()));
+  }
+
+  /** The public WireGuard key of this node. "" if the node cannot encrypt, or that is not known yet. */
+  get wireguardKey(): string {
+    return this.#wireguard.publicKey;
+  }
+  get encryption(): EncryptionStatus {
+    return this.#tunnels.status;
+  }
+  /** Why tasks in overlay networks, and why tasks in encrypted networks, cannot start on this node. "" if they can. */
+  get problems(): { networks: string; encryption: string } {
+    return { networks: this.#capabilities.problem || this.#tunnels.problem, encryption: this.#wireguard.problem };
+  }
+  get faults(): readonly NodeFault[] {
+    return [...this.#capabilities.faults, ...this.#faults.confirmed];
+  }
+
+  update(changes: NetworkChanges, kind: 'full' | 'increment'): void {
+    const { dirty } = this.#applier;
+    const previous = new Map(this.#records.networks);
+    this.#records.apply(this.#filter.filter(changes, kind), kind, dirty);
+    this.#applier.handleRecordsChanged();
+    this.#store.write(dirty.recordIds);
+    if (kind === 'full' || changes.update_peers.length + changes.remove_peers.length > 0) this.#tunnels.markDue();
+    void this.#recordReconciler.request();
+    const { networks } = this.#records;
+    const changed = [...new Set([...previous.keys(), ...networks.keys()])].filter(
+      (id) => previous.get(id) !== networks.get(id),
+    );
+    // A new session may begin with a full set again. Only the first one triggers a check of all networks, which costs
+    // CPU time that the first writes after an election need.
+    const isFirstFullSet = kind === 'full' && !this.#hasFullSet;
+    if (kind === 'full') this.#hasFullSet = true;
+    this.#deviceReconciler.markChanged(isFirstFullSet ? networks.keys() : changed);
+    if (isFirstFullSet || changed.length > 0) void this.#deviceReconciler.reconcile();
+  }
+
+  /**
+   * Resolves when all endpoints that `update` has received so far are applied: clients reach the serving endpoints, and
+   * no others. Also resolves if that has failed and will be retried. Networks that are new on this node, and so have no
+   * task here yet, may follow later.
+   */
+  waitUntilApplied(): Promise<NetworkApplyResult> {
+    return this.#recordReconciler.request();
+  }
+  /** Like `waitUntilApplied`, but also waits for the networks themselves. */
+  async waitUntilSettled(): Promise<NetworkApplyResult> {
+    await this.#deviceReconciler.waitUntilIdle();
+    const { err } = await this.waitUntilApplied();
+    return { err: joinErrors([err, ...this.#applier.problems]) };
+  }
+
+  /**
+   * Resolves when the networks of a task exist here, and the kernel has its entries. Call it before its container
+   * starts. Throws NETWORK_MISSING and NETWORK_NOT_READY, which may be temporary, and NETWORK_UNUSABLE with the reason.
+   */
+  attach(task: Task): Promise<TaskNetworking> {
+    return this.#attach(task, () => this.waitUntilApplied());
+  }
+  /** Like `attach`, for the creation of the container, during which the entries may still be written. */
+  prepare(task: Task): Promise<TaskNetworking> {
+    return this.#attach(task, () => Promise.resolve({ err: '' }));
+  }
+  async #attach(task: Task, awaitEntries: () => Promise<NetworkApplyResult>): Promise<TaskNetworking> {
+    const ids = listTaskAttachments(task).map(({ network_id }) => network_id);
+    if (ids.length > 0) {
+      const isReady = ids.every((id) => this.#isReady(id));
+      const { err } = await (isReady ? awaitEntries() : this.#deviceReconciler.reconcile());
+      if (err !== '' || this.#applier.problems.length > 0) await this.#capabilities.check();
+    }
+    const networks = ids.map((id) => {
+      const network = this.#records.networks.get(id);
+      if (!network) throw swarmError('NETWORK_MISSING', { id });
+      const failure = this.#applier.getFailure(id);
+      if (failure) throw failure;
+      const { problem } = this.#capabilities;
+      if (problem !== '') throw swarmError('NETWORK_UNUSABLE', { name: network.name, detail: problem });
+      const detail = 'the engine has not created it';
+      if (!this.#applier.isNetworkUp(network.vni))
+        throw swarmError('NETWORK_NOT_READY', { name: network.name, detail });
+      return network;
+    });
+    return buildTaskNetworking(task, networks);
+  }
+  /** Call it when the task's container has started. */
+  async handleTaskStarted(task: Task): Promise<void> {
+    if (listTaskAttachments(task).length > 0) await this.#hairpinUpdates.request();
+  }
+
+  /**
+   * Disconnects a container from its task's networks, if the container still runs although the task is terminal. Its
+   * addresses may belong to other tasks by now.
+   */
+  async disconnectContainer(task: Task, containerId: string): Promise<void> {
+    const { engine } = this.#options;
+    const ids = new Set(listTaskAttachments(task).map(({ network_id }) => network_id));
+    if (ids.size === 0) return;
+    const networks = (await engine.listNetworks()).filter(({ labels }) => ids.has(labels[NETWORK_LABEL] ?? ''));
+    await Promise.all(networks.map(({ id }) => engine.disconnectNetwork(id, containerId)));
+  }
+
+  /**
+   * Returns what is in force, as read from the kernel and the engine: sorted facts of model/network/facts.ts. Then
+   * begins a repair, so that the answer still shows what was wrong.
+   */
+  async readAppliedFacts(): Promise<NetworkFact[]> {
+    const { engine, nodeId } = this.#options;
+    await this.waitUntilSettled();
+    const devices = await this.#devices.listDevices();
+    const reading = Promise.all([engine.listNetworks(), this.#kernel.read(devices), this.#wireguard.read()]);
+    const [networks, { entries, isAltered }, tunnel] = await reading.finally(() => void this.check());
+    const macMismatches = await findMacMismatches(engine, networks, this.#records, nodeId);
+    const applied = formatAppliedFacts({ networks, devices, entries, tunnel }, this.#records);
+    const altered = isAltered ? [formatFact.altered(SWARM_TABLE)] : [];
+    const diverted = (await this.#applier.findDivertedRoutes()).map(({ text, advice }) =>
+      formatFact.diverted(text, advice),
+    );
+    return normalizeNetworkFacts([...applied, ...altered, ...diverted, ...macMismatches, ...this.#filter.facts]);
+  }
+  /** Whether a service receives this node's connections to the port. An `address` of "" stands for all addresses. */
+  isPublished({ protocol, port, address }: { protocol: string; port: number; address: string }): boolean {
+    return [...this.#records.ports.values()].some(
+      (published) =>
+        published.protocol === protocol &&
+        published.published_port === port &&
+        (published.host_ip === address || published.host_ip === '' || address === ''),
+    );
+  }
+  /** Finds programs of the host that listen on the ports ("tcp/8080"). */
+  findListeners(ports: readonly string[]): Promise<PortListener[]> {
+    return findPortListeners(this.#options.commands, ports);
+  }
+  /** Checks everything, and restores what somebody else has changed. Resolves with the remaining problems. */
+  check(): Promise<NetworkApplyResult> {
+    return this.#deviceReconciler.checkAll();
+  }
+  /** The standalone containers, as of the last scan. */
+  get attached(): readonly AttachedContainer[] {
+    return this.#standalone.containers;
+  }
+
+  /** Stops all work. The kernel keeps forwarding packets. */
+  async close(): Promise<void> {
+    this.#stop.abort();
+    this.#repairScheduler.stop();
+    this.paths.stop();
+    this.#retry.stop();
+    this.#faults.stop();
+    this.#cancelRescan();
+    await Promise.all(this.#watching);
+    await this.#recordReconciler.stop();
+    await this.#deviceReconciler.stop();
+    await this.#applier.stop();
+    await this.#options.nameServer.close();
+    await this.#store.close();
+  }
+  /**
+   * Removes everything when the node leaves its cluster. Call it after `close`, when the containers are removed. In the
+   * result, `err` has all failures, and `left` the networks and devices that remain.
+   */
+  async removeAll(): Promise<{ err: string; left: string }> {
+    await this.#deviceReconciler.waitUntilIdle();
+    this.#records.apply(createEmptyNetworkChanges(), 'full', this.#applier.dirty);
+    const devices = await this.#devices.removeAll();
+    const errors = await this.#applier.run({ devices, isFullCheck: true }, { mayRemove: true });
+    await this.#applier.syncFirewallAndDns(devices);
+    await this.#options.nameServer.close();
+    await this.#store.remove();
+    return { err: joinErrors([...errors, ...this.#applier.problems]), left: joinErrors(devices.left) };
+  }
+
+  #isReady(id: string): boolean {
+    if (!this.#deviceReconciler.isReconciled(id)) return false;
+    const network = this.#records.networks.get(id);
+    return network !== undefined && !this.#applier.getFailure(id) && this.#applier.isNetworkUp(network.vni);
+  }
+
+  /**
+   * Other nodes learn about a container only when this node accepts its connections. Its address may have belonged to a
+   * container that has just exited.
+   */
+  async #onAttached(containers: AttachedContainer[]): Promise<void> {
+    this.#applier.standaloneAddresses = new Set(containers.flatMap(({ addresses }) => addresses));
+    await this.waitUntilApplied();
+    this.#options.onAttached(containers);
+  }
+  #scanStandalone(): Promise<void> {
+    return this.#standalone.scan(() => this.#applier.engineNetworks);
+  }
+
+  #watchEngine(backoff: Backoff): Promise<void> {
+    const { engine, clock, log } = this.#options;
+    const onSubscribed = (): void => {
+      this.#devices.invalidateEngineInfo();
+      if (this.#hasSubscribedBefore) this.#options.onLeft(undefined);
+      this.#hasSubscribedBefore = true;
+      // The engine may have restarted, and put its own rules before ours.
+      if (this.#records.networks.size > 0) void this.check();
+    };
+    const onEvent = (event: NetworkEvent): void => this.#onEvent(event);
+    return watchEngineNetworks({ engine, clock, backoff, log, onSubscribed, onEvent }, this.#stop.signal);
+  }
+  #onEvent({ kind, networkId, containerId }: NetworkEvent): void {
+    if (kind === 'disconnect' && containerId !== '') this.#options.onLeft(containerId);
+    if (kind === 'create' || kind === 'destroy') {
+      if (this.#records.networks.size > 0) void this.#deviceReconciler.reconcile();
+      return;
+    }
+    const { engineNetworks = [] } = this.#applier;
+    const { labels = {} } = engineNetworks.find(({ id }) => id === networkId) ?? {};
+    const network = this.#records.networks.get(labels[NETWORK_LABEL] ?? '');
+    if (containerId !== '' && network && network.range !== '')
+      void this.#standalone.handleNetworkEvent(network, containerId, kind);
+    const mayBeStandalone = [...this.#records.networks.values()].some(({ id, range }) => {
+      // The next regular check finds containers in networks that are not attachable. An extra check for each task there
+      // is not worth the cost.
+      const isAffected = (engineNetwork: EngineNetworkDetails): boolean =>
+        networkId === '' || (engineNetwork.id === networkId && range !== '');
+      return engineNetworks.some((engineNetwork) => hasNetworkId(engineNetwork, id) && isAffected(engineNetwork));
+    });
+    if (!mayBeStandalone) return;
+    void this.#scanStandalone();
+    this.#cancelRescan();
+    this.#cancelRescan = this.#options.clock.after(ENGINE_LIST_DELAY, () => void this.#scanStandalone());
+    void this.#hairpinUpdates
+      .request()
+      .catch((error: unknown) =>
+        this.#options.log.warn({ err: getErrorMessage(error) }, 'cannot configure a port of a bridge'),
+      );
+  }
+}
+
+const hasNetworkId = ({ labels }: EngineNetworkDetails, networkId: string): boolean =>
+  labels[NETWORK_LABEL] === networkId;

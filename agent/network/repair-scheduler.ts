@@ -1,0 +1,98 @@
+/**
+ * Decides when a node checks for changes that other programs have made to its networks, and repairs them: at once when
+ * rules of ours were deleted, soon after any other notification of the kernel, and otherwise rarely, for what the
+ * kernel does not report.
+ */
+import { Backoff } from '../../lib/backoff.js';
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import type { Random } from '../../lib/random.js';
+import type { KernelMonitor } from './kernel-monitor.js';
+
+export interface RepairSchedulerOptions {
+  clock: Clock;
+  random: Random;
+  kernelMonitor: Pick<KernelMonitor, 'consumeChange'>;
+  hasNetworks: () => boolean;
+  /** Checks everything. Begins by asking the engine, which may take a minute. */
+  checkAll: () => Promise<unknown>;
+  /** Checks the kernel's table and entries at once. The rest follows when the engine has answered. */
+  checkKernelFirst: () => Promise<unknown>;
+  /**
+   * Called instead of a check on a node without networks, where no repair would reveal that the engine's rules were
+   * flushed.
+   */
+  checkHost: () => void;
+}
+
+/** Regular checks take at most a twentieth of the time, even with ten thousand services. */
+const PERIOD_TO_DURATION_RATIO = 20;
+/** The fastest of this many checks shows what a check costs. The slower ones have waited for a busy host. */
+const DURATION_SAMPLES = 3;
+/**
+ * The delay from a loss of rules to its check, since a firewall reloads in several steps. The delay grows while losses
+ * keep coming, so that a program which deletes rules all the time does not keep this node busy.
+ */
+const RULE_LOSS_BACKOFF: { first: Millis; most: Millis } = { first: 100, most: 5_000 };
+
+export class RepairScheduler {
+  readonly #options: RepairSchedulerOptions;
+  readonly #ruleLossBackoff: Backoff;
+  #durations: Millis[] = Array.from({ length: DURATION_SAMPLES }, () => 0);
+  #isChecking = false;
+  /** The time since the last regular check. */
+  #sinceLastCheck: Millis = 0;
+  /** Whether a loss of rules was reported in the current period. */
+  #hadRuleLoss = false;
+  #cancelRegular: Cancel | undefined;
+  #cancelRuleLossCheck: Cancel | undefined;
+  #isStopped = false;
+
+  constructor(options: RepairSchedulerOptions) {
+    this.#options = options;
+    this.#ruleLossBackoff = new Backoff({ ...RULE_LOSS_BACKOFF, random: options.random });
+  }
+
+  start(): void {
+    const { network_check_period_ms: minPeriod, network_check_period_max_ms: maxPeriod } = limits;
+    const period = Math.min(maxPeriod, Math.max(minPeriod, PERIOD_TO_DURATION_RATIO * Math.min(...this.#durations)));
+    this.#cancelRegular = this.#options.clock.after(period, () => {
+      if (this.#hadRuleLoss && !this.#options.hasNetworks()) this.#options.checkHost();
+      if (!this.#hadRuleLoss) this.#ruleLossBackoff.reset();
+      this.#hadRuleLoss = false;
+      this.#sinceLastCheck += period;
+      const isDue = this.#options.kernelMonitor.consumeChange() || this.#sinceLastCheck + period > maxPeriod;
+      if (isDue && this.#options.hasNetworks()) void this.#checkRegularly();
+      this.start();
+    });
+  }
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelRegular?.();
+    this.#cancelRuleLossCheck?.();
+  }
+
+  /** Call it with the duration of each check of the kernel. */
+  recordCheckDuration(duration: Millis): void {
+    this.#durations = [...this.#durations.slice(1), duration];
+  }
+  /** Call it when rules of ours may be gone. */
+  handleRuleLoss(): void {
+    const { clock, hasNetworks, checkKernelFirst } = this.#options;
+    this.#hadRuleLoss = true;
+    if (this.#isStopped || !hasNetworks()) return;
+    this.#cancelRuleLossCheck ??= clock.after(this.#ruleLossBackoff.next(), () => {
+      this.#cancelRuleLossCheck = undefined;
+      void checkKernelFirst();
+    });
+  }
+
+  async #checkRegularly(): Promise<void> {
+    const { checkAll, checkKernelFirst } = this.#options;
+    this.#sinceLastCheck = 0;
+    if (this.#isChecking) return void checkKernelFirst();
+    this.#isChecking = true;
+    await checkAll();
+    this.#isChecking = false;
+  }
+}

@@ -1,0 +1,41 @@
+/**
+ * Derives the state of this node's end of the WireGuard tunnels from its devices: `idle` if encryption is off, `unable`
+ * with a problem, or `ready` with the addresses at which peers can try to reach the node. Pure.
+ */
+import { stripPrefixLength } from '../../../lib/ip.js';
+import { limits } from '../../../lib/limits.js';
+import { hasBothTransports, toEncryptionMode } from '../../../model/network/encryption.js';
+import { isContainerInterface, isValidHostAddress } from '../../../model/network/reach.js';
+import type { EncryptionStatus } from '../../../proto/gen/swarm/v1/EncryptionStatus.js';
+import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
+import { getTunnelVxlanName, getVxlanName } from '../../../host/network/device-names.js';
+import type { LocalNetworkInfo } from '../plan-devices.js';
+import type { HostDevice } from '../readback.js';
+
+export type LocalTunnelStatus = Omit<EncryptionStatus, 'plain_peers' | 'detours'>;
+
+export const IDLE_TUNNEL_STATUS: LocalTunnelStatus = { state: 'idle', problem: '', addresses: [] };
+
+export function computeLocalTunnelStatus(
+  desired: readonly NodeNetwork[],
+  devices: readonly HostDevice[],
+  { tunnel, local }: LocalNetworkInfo,
+): LocalTunnelStatus {
+  if (desired.every(({ encryption }) => toEncryptionMode(encryption) === 'off')) return IDLE_TUNNEL_STATUS;
+  if ('problem' in tunnel) return { ...IDLE_TUNNEL_STATUS, state: 'unable', problem: tunnel.problem };
+  const upDevices = new Set(devices.filter(({ isUp }) => isUp).map(({ name }) => name));
+  const unconnected = desired
+    .filter(hasBothTransports)
+    .find(({ vni }) => upDevices.has(getVxlanName(vni)) && !upDevices.has(getTunnelVxlanName(vni)));
+  if (unconnected)
+    return {
+      ...IDLE_TUNNEL_STATUS,
+      state: 'unable',
+      problem: `cannot connect the network ${unconnected.name} to the tunnel`,
+    };
+  const addresses = devices
+    .filter(({ name, isUp }) => isUp && !isContainerInterface(name))
+    .flatMap((device) => device.addresses.map(stripPrefixLength))
+    .filter((address) => isValidHostAddress(address) && address.includes(':') === local.includes(':'));
+  return { state: 'ready', problem: '', addresses: addresses.slice(0, limits.tunnel_addresses_max) };
+}

@@ -1,0 +1,189 @@
+/**
+ * Manages this node's WireGuard tunnels to its peers. It reads the device, applies the plan for the device's peers
+ * (peers.ts), and advances the stage of each pair of nodes, from plain VXLAN to the tunnel (pair.ts). A "detour" is a
+ * peer that responds at another address than it announces.
+ *
+ * WireGuard does not announce handshakes, so the device is polled, and frequently only while a handshake is expected.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import { usesTunnel } from '../../../model/network/encryption.js';
+import type { EncryptionStatus } from '../../../proto/gen/swarm/v1/EncryptionStatus.js';
+import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
+import type { TunnelDetour } from '../../../proto/gen/swarm/v1/TunnelDetour.js';
+import { isSameMessage } from '../../../proto/objects.js';
+import type { NetworkRecordIndex } from '../records.js';
+import type { TunnelState, WireguardDevice } from '../wireguard.js';
+import { findDetourAddress, ATTEMPT_MS, type EndpointSearch } from './endpoint.js';
+import { IDLE_TUNNEL_STATUS, type LocalTunnelStatus } from './local-status.js';
+import { hasHadTunnel, computeNextStage, type PairStage } from './pair.js';
+import { planPeers } from './peers.js';
+
+const POLL = { expecting: 1_000, searching: ATTEMPT_MS, resting: 20_000 } satisfies Record<string, Millis>;
+
+export interface TunnelControllerOptions {
+  records: NetworkRecordIndex;
+  wireguard: Pick<WireguardDevice, 'read' | 'setPeers' | 'problem' | 'publicKey'>;
+  clock: Clock;
+  log: Log;
+  /** Must lead to a call of `reconcile`. */
+  onDue: () => void;
+  /** Must put the changed stages, by node id, into `records`. */
+  onStages: (stages: ReadonlyMap<string, PairStage>) => void;
+  /** Called when `status` has changed. */
+  onStatus: () => void;
+}
+
+export class TunnelController {
+  readonly #options: TunnelControllerOptions;
+  #localStatus = IDLE_TUNNEL_STATUS;
+  #plainPeers: string[] = [];
+  #detours: TunnelDetour[] = [];
+  /** The state of the search for each peer's endpoint, by the peer's public key. */
+  #searches: ReadonlyMap<string, EndpointSearch> = new Map();
+  /** By the peer's node id: the pair's stage and both nodes' encryption states, and since when they are unchanged. */
+  readonly #pairStates = new Map<string, { situation: string; since: Millis }>();
+  #isDue = true;
+  #cancelPoll: Cancel = () => undefined;
+
+  constructor(options: TunnelControllerOptions) {
+    this.#options = options;
+  }
+
+  get status(): EncryptionStatus {
+    const { problem } = this.#options.wireguard;
+    return {
+      ...this.#localStatus,
+      ...(problem !== '' && { state: 'unable', problem }),
+      plain_peers: this.#plainPeers,
+      detours: this.#detours,
+    };
+  }
+
+  /** Why peers cannot reach this node's tasks, although the swarm does not require encryption; "" if they can. */
+  get problem(): string {
+    const { records, wireguard } = this.#options;
+    const isCutOff =
+      wireguard.publicKey === '' && [...records.peers.keys()].some((id) => hasHadTunnel(records.getPairStage(id)));
+    return isCutOff ? `its peers accept only encrypted traffic from it: ${wireguard.problem}` : '';
+  }
+
+  /** Call it when the devices and the host's firewall are set up. */
+  setLocalStatus(localStatus: LocalTunnelStatus): void {
+    if (isSameMessage(localStatus, this.#localStatus)) return;
+    this.#localStatus = localStatus;
+    this.#options.onStatus();
+    this.#requestReconcile();
+  }
+  /** Call it when peers, networks or devices may have changed. */
+  markDue(): void {
+    this.#isDue = true;
+  }
+
+  /** Does nothing unless a reconcile is due. Throws COMMAND_FAILED, in which case it stays due. */
+  async reconcile(): Promise<void> {
+    if (!this.#isDue) return;
+    this.#isDue = false;
+    this.#cancelPoll();
+    try {
+      await this.#reconcilePeers();
+    } catch (error) {
+      this.#isDue = true;
+      throw error;
+    } finally {
+      this.#advancePairs();
+      this.#reportPlainPeers();
+      this.#schedulePoll();
+    }
+  }
+  stop(): void {
+    this.#cancelPoll();
+  }
+
+  async #reconcilePeers(): Promise<void> {
+    const { records, wireguard, clock } = this.#options;
+    const network = [...records.networks.values()].find(usesTunnel);
+    const device = network && (await wireguard.read());
+    if (!device) {
+      this.#searches = new Map();
+      return this.#reportDetours(new Map());
+    }
+    const input = { device, searches: this.#searches, isBehindNat: network.behind_nat, now: clock.monotonic() };
+    const { changes, searches } = planPeers(records.peers.values(), input);
+    await wireguard.setPeers(changes);
+    this.#searches = searches;
+    this.#reportDetours(device.peers);
+  }
+  #reportDetours(devicePeers: TunnelState['peers']): void {
+    const { records, onStatus } = this.#options;
+    const detours = [...records.peers.values()].flatMap(({ node_id, wireguard_key: key }) => {
+      const [search, peer] = [this.#searches.get(key), devicePeers.get(key)];
+      const addr = search && peer && findDetourAddress(search, peer);
+      return addr === undefined ? [] : { node_id, addr };
+    });
+    const reported = detours.slice(0, limits.tunnel_detours_reported_max);
+    if (isDeepStrictEqual(reported, this.#detours)) return;
+    this.#detours = reported;
+    onStatus();
+  }
+
+  #advancePairs(): void {
+    const { records, log, onStages } = this.#options;
+    const { encryption: mode, peers } = records;
+    for (const id of this.#pairStates.keys()) if (mode === 'off' || !peers.has(id)) this.#pairStates.delete(id);
+    if (mode === 'off') return;
+    const changed = new Map<string, PairStage>();
+    for (const [id, peer] of peers) {
+      const states = [this.status.state, peer.encryption] as const;
+      const stage = records.getPairStage(id);
+      const next = computeNextStage(stage, {
+        mode,
+        states,
+        isConnected: this.#isConnected(peer),
+        age: this.#getStateAge(peer),
+      });
+      if (next !== stage) changed.set(id, next);
+      if (next !== stage && next === 'plain') log.warn({ node: id }, 'no tunnel to a node: using plain VXLAN');
+    }
+    if (changed.size > 0) onStages(changed);
+  }
+  #reportPlainPeers(): void {
+    const { records, onStatus } = this.#options;
+    const plain = [...records.peers.keys()].filter((id) => records.getPairStage(id) === 'plain');
+    const reported = plain.sort().slice(0, limits.plain_peers_reported_max);
+    if (reported.join() === this.#plainPeers.join()) return;
+    this.#plainPeers = reported;
+    onStatus();
+  }
+
+  #schedulePoll(): void {
+    const { records, clock } = this.#options;
+    const delay = Math.min(...[...records.peers.values()].map((peer) => this.#computePollDelay(peer)));
+    if (delay < Infinity) this.#cancelPoll = clock.after(delay, () => this.#requestReconcile());
+  }
+  #computePollDelay(peer: NetworkPeer): Millis {
+    if (this.#options.records.getPairStage(peer.node_id) === 'switching')
+      return Math.max(0, limits.tunnel_switch_ms - this.#getStateAge(peer));
+    if (!this.#searches.has(peer.wireguard_key)) return Infinity;
+    if (peer.encryption !== 'ready' || this.#isConnected(peer)) return POLL.resting;
+    return this.#getStateAge(peer) <= limits.tunnel_handshake_ms ? POLL.expecting : POLL.searching;
+  }
+  #requestReconcile(): void {
+    this.#isDue = true;
+    this.#options.onDue();
+  }
+
+  #isConnected({ wireguard_key }: NetworkPeer): boolean {
+    return this.#searches.get(wireguard_key)?.isConnected ?? false;
+  }
+  #getStateAge({ node_id: id, encryption }: NetworkPeer): Millis {
+    const { records, clock } = this.#options;
+    const situation = [records.getPairStage(id), this.status.state, encryption].join();
+    const known = this.#pairStates.get(id);
+    if (known?.situation === situation) return clock.monotonic() - known.since;
+    this.#pairStates.set(id, { situation, since: clock.monotonic() });
+    return 0;
+  }
+}

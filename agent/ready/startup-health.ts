@@ -1,0 +1,123 @@
+/**
+ * Tracks a starting container until its health check passes for the first time. Until then, the agent may override the
+ * health that the engine reports: the task may have extra start time, and an old engine applies no start interval, so
+ * the agent runs the check itself.
+ *
+ * Owns: the container's effective health. Never: reports a status or stops anything. The task's runner does that, as
+ * task/step.ts decides.
+ */
+import { millisToNanos, nanosToMillis, pause, type Millis, type Nanos } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import { runWithTimeout } from '../../lib/timeout.js';
+import { makeReadyCheck } from '../../proto/blank.js';
+import type { Task, TaskStatus } from '../../proto/types.js';
+import { DEFAULT_START_INTERVAL, type ContainerDetails, type ContainerHealthCheck } from '../engine/engine.js';
+import type { ReadinessCheckerDeps } from './checker.js';
+import { waitUntilListening } from './listening.js';
+
+type StartupPhase =
+  | { is: 'starting' }
+  /** The engine has reported the container unhealthy, but the task has extra start time left. `since` is monotonic. */
+  | { is: 'overrunning'; since: Millis }
+  | { is: 'overdue' }
+  | { is: 'passed'; overrun: Nanos };
+
+export class StartupHealthTracker {
+  readonly #deps: ReadinessCheckerDeps;
+  readonly #onChange: () => void;
+  readonly #stopController = new AbortController();
+  #phase: StartupPhase;
+  #probing: Promise<void> | undefined;
+  #cancelTimer = (): void => undefined;
+
+  /** `status` is the task's last status. After a restart of the daemon, a starting task gets its full time again. */
+  constructor(deps: ReadinessCheckerDeps, status: TaskStatus, onChange: () => void) {
+    this.#deps = deps;
+    this.#onChange = onChange;
+    const hasPassed = (status.state === 'running' && !status.unconfirmed) || status.start_overrun > 0;
+    this.#phase = hasPassed ? { is: 'passed', overrun: status.start_overrun } : { is: 'starting' };
+  }
+
+  get hasPassed(): boolean {
+    return this.#phase.is === 'passed';
+  }
+  /** How much of its extra start time the task needed. */
+  get overrun(): Nanos {
+    return this.#phase.is === 'passed' ? this.#phase.overrun : 0;
+  }
+  /** Returns the container with its effective health in place of the engine's. */
+  withEffectiveHealth(container: ContainerDetails): ContainerDetails {
+    const { is } = this.#phase;
+    if (is === 'passed' && container.health === 'starting') return { ...container, health: 'healthy' };
+    if (is === 'overrunning' && container.health === 'unhealthy') return { ...container, health: 'starting' };
+    return container;
+  }
+
+  /** Must be called with each inspection of the running container. */
+  observe(task: Task, container: ContainerDetails): void {
+    const { health, check } = container;
+    if (this.#stopController.signal.aborted) return;
+    if (health === 'healthy') this.#markPassed();
+    if (this.#phase.is !== 'starting') return;
+    if (health === 'unhealthy') return this.#startOverrun(nanosToMillis(task.extra_start_time));
+    if (check?.startInterval === 0 && check.startPeriod > 0) this.#probing ??= this.#probe(task, container, check);
+  }
+  /** Stops all timers and checks permanently. Resolves when no check is running. */
+  async stop(): Promise<void> {
+    this.#stopController.abort();
+    this.#cancelTimer();
+    await this.#probing;
+  }
+
+  #markPassed(): void {
+    const phase = this.#phase;
+    if (phase.is === 'passed') return;
+    const overrun = phase.is === 'overrunning' ? Math.ceil(this.#deps.clock.monotonic() - phase.since) : 0;
+    this.#phase = { is: 'passed', overrun: millisToNanos(overrun) };
+    this.#cancelTimer();
+  }
+  #startOverrun(extraTime: Millis): void {
+    const { clock } = this.#deps;
+    this.#phase = extraTime > 0 ? { is: 'overrunning', since: clock.monotonic() } : { is: 'overdue' };
+    if (extraTime <= 0) return;
+    this.#cancelTimer = clock.after(extraTime, () => {
+      this.#phase = { is: 'overdue' };
+      this.#onChange();
+    });
+  }
+  /** Runs the health check during the start period, as newer engines do. Failures are ignored. */
+  async #probe(
+    task: Task,
+    { id, pid }: ContainerDetails,
+    { command, timeout, startPeriod }: ContainerHealthCheck,
+  ): Promise<void> {
+    const { probes, clock } = this.#deps;
+    const { signal } = this.#stopController;
+    const { interval = 0, start_interval: configuredInterval = 0 } = task.spec.container_spec.healthcheck ?? {};
+    const probeInterval = configuredInterval || DEFAULT_START_INTERVAL;
+    if (interval > 0 && interval <= probeInterval) return;
+    const deadline = clock.monotonic() + nanosToMillis(startPeriod);
+    const probe = probes.createProbe({ check: makeReadyCheck({ command, timeout }), containerId: id, addresses: [] });
+    const probeTimeout = {
+      ms: nanosToMillis(timeout),
+      createTimeoutError: () => new Error('the check is late'),
+      signal,
+    };
+    const isStarting = (): boolean => this.#phase.is === 'starting' && !signal.aborted;
+    // Unless the user has set a start interval, wait until the program listens, since an early check can do harm.
+    const listenTimeout = { ms: limits.listener_wait_ms, signal };
+    const listening =
+      configuredInterval > 0
+        ? Promise.resolve()
+        : runWithTimeout(clock, listenTimeout, (timeoutSignal) =>
+            waitUntilListening(this.#deps, task, pid, timeoutSignal),
+          );
+    do {
+      await Promise.all([listening, pause(clock, nanosToMillis(probeInterval), signal)]);
+      if (isStarting() && (await runWithTimeout(clock, probeTimeout, probe)) === 'passed' && isStarting()) {
+        this.#markPassed();
+        this.#onChange();
+      }
+    } while (isStarting() && clock.monotonic() < deadline);
+  }
+}

@@ -1,0 +1,206 @@
+/**
+ * Retains the anonymous volumes that tasks have written to, for some days after their containers are removed.
+ *
+ * Owns: the volumes that have a retention record (see `getRecordPath`). Never: removes any other volume or a volume
+ * that a container uses, or keeps a container from being removed.
+ */
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import type { DiskSpace } from '../../lib/disk.js';
+import { hasCode, getErrorMessage } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { Mutex } from '../../lib/mutex.js';
+import { isNearlyFull } from '../../model/usage/disks.js';
+import {
+  isAnonymousName,
+  isLabeledAsCache,
+  getRetentionDeadline,
+  selectRetainedVolumes,
+  type RetainedVolume,
+} from '../../model/volume/anonymous.js';
+import type { VolumeEngine } from './engine.js';
+import { inspectTaskVolumes } from './task-volumes.js';
+import { ignoreVanished } from './tree.js';
+import { measureWrites } from './written.js';
+
+/** Half of the time for which a disk must be nearly full before an alert is raised. */
+const SWEEP_INTERVAL: Millis = 300_000;
+
+export interface VolumeRetainerOptions {
+  engine: Pick<VolumeEngine, 'listLocalVolumes' | 'removeUnused'> & { client: Pick<VolumeEngine['client'], 'find'> };
+  disk: (folder: string) => DiskSpace;
+  clock: Clock;
+  log: Log;
+}
+
+export interface RetainedVolumeInfo extends RetainedVolume {
+  name: string;
+  folder: string;
+}
+
+/** Removes a container, and unless `keepVolumes` is set also its anonymous volumes. */
+type RemoveContainer = (options: { keepVolumes: boolean }) => Promise<void>;
+
+export class VolumeRetainer {
+  readonly #options: VolumeRetainerOptions;
+  readonly #sweeping = new Mutex();
+  #cancelSweep: Cancel = () => undefined;
+  #isClosed = false;
+  /** The volumes whose unreadable record the log has mentioned. */
+  readonly #warned = new Set<string>();
+
+  constructor(options: VolumeRetainerOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Runs `remove` for a task's exited container, and tells it whether to keep the volumes. Throws the errors of
+   * `remove`, and ENGINE_UNREACHABLE.
+   */
+  async withRetention(
+    containerId: string,
+    serviceLabels: Record<string, string>,
+    remove: RemoveContainer,
+  ): Promise<void> {
+    const keepVolumes = await this.#record(containerId, serviceLabels).catch((error: unknown) => {
+      if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
+      this.#options.log.warn(
+        { container: containerId, err: getErrorMessage(error) },
+        'cannot keep its anonymous volumes',
+      );
+      return false;
+    });
+    await remove({ keepVolumes });
+    if (keepVolumes) void this.sweep();
+  }
+
+  async list(): Promise<RetainedVolumeInfo[]> {
+    const volumes: RetainedVolumeInfo[] = [];
+    for (const { Name: name, Mountpoint: folder } of await this.#options.engine.listLocalVolumes()) {
+      const record = isAnonymousName(name) ? await readRecord(folder) : undefined;
+      if (record === 'unreadable') this.#warnUnreadable(name);
+      else if (record) volumes.push({ ...record, name, folder });
+    }
+    return volumes;
+  }
+
+  /**
+   * Removes the volumes that are no longer retained, and repeats periodically while any retained volume exists. Never
+   * rejects.
+   */
+  sweep(): Promise<void> {
+    const { clock, log } = this.#options;
+    return this.#sweeping.run(async () => {
+      const isDone = await this.#removeExpired().catch((error: unknown) => {
+        if (!this.#isClosed)
+          log.warn({ err: getErrorMessage(error) }, 'cannot remove the anonymous volumes of ended tasks');
+        return false;
+      });
+      this.#cancelSweep();
+      if (!isDone && !this.#isClosed) this.#cancelSweep = clock.after(SWEEP_INTERVAL, () => void this.sweep());
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelSweep();
+  }
+
+  #warnUnreadable(volume: string): void {
+    if (this.#warned.has(volume)) return;
+    this.#warned.add(volume);
+    this.#options.log.warn({ volume }, 'cannot read the record of an anonymous volume, so it is never removed');
+  }
+
+  /**
+   * Writes the retention records, and returns whether any of the volumes must outlast the container. An engine removes
+   * either all of them or none.
+   */
+  async #record(containerId: string, serviceLabels: Record<string, string>): Promise<boolean> {
+    const { engine, clock } = this.#options;
+    const task = await inspectTaskVolumes(engine.client, containerId);
+    if (!task) return false;
+    const { service, slot, startedAt, endedAt = clock.now() } = task;
+    for (const { folder } of task.adopted) await removeRecord(folder);
+    if (getRetentionDeadline({ endedAt }) <= clock.now()) return false;
+    const records: RetainedVolumeInfo[] = [];
+    let hasUnreadable = false;
+    for (const volume of task.anonymous) {
+      const isCache = isLabeledAsCache([serviceLabels, task.labels], volume.target);
+      const deadline = clock.monotonic() + limits.volume_scan_ms;
+      const written = isCache
+        ? undefined
+        : await measureWrites(volume.folder, task, () => clock.monotonic() > deadline);
+      const { isWritten: shouldRetain = false, bytes: writtenBytes = 0 } = written ?? {};
+      const newRecord = {
+        service,
+        slot,
+        target: volume.target,
+        startedAt,
+        endedAt,
+        writtenBytes,
+        isWanted: shouldRetain,
+      };
+      // If containers share a volume, an earlier container may already have decided to retain it.
+      const earlier = await readRecord(volume.folder);
+      if (earlier === 'unreadable') hasUnreadable = true;
+      else records.push({ ...volume, ...(earlier?.isWanted ? earlier : newRecord) });
+    }
+    if (!hasUnreadable && !records.some(({ isWanted: shouldRetain }) => shouldRetain)) return false;
+    for (const { name: _, folder, ...record } of records) await writeRecord(folder, record);
+    return true;
+  }
+
+  /**
+   * Also removes unexpired volumes while the disk is nearly full. Returns whether there were no retained volumes at
+   * all.
+   */
+  async #removeExpired(): Promise<boolean> {
+    const { engine, disk, clock, log } = this.#options;
+    const volumes = await this.list();
+    const retained = selectRetainedVolumes(volumes, clock.now());
+    for (const { name } of volumes.filter((volume) => !retained.includes(volume))) await engine.removeUnused(name);
+    for (const { name, folder, slot, target } of retained.toReversed()) {
+      const { size, free } = disk(folder);
+      if (!isNearlyFull({ used: size - free, total: size })) break;
+      log.warn(
+        { slot, target, volume: name },
+        'the disk is nearly full: removing the anonymous volume of an ended task',
+      );
+      await engine.removeUnused(name);
+    }
+    return volumes.length === 0;
+  }
+}
+
+/**
+ * The retention record is a file beside a volume's data folder, which says whose anonymous volume it was. No container
+ * sees the file, no copy of the volume gets it, and the engine deletes it with the volume. A volume without a valid
+ * record is never removed.
+ */
+const getRecordPath = (folder: string): string => join(dirname(folder), 'swarm-kept');
+
+async function readRecord(folder: string): Promise<RetainedVolume | 'unreadable' | undefined> {
+  try {
+    const text = await readFile(getRecordPath(folder), 'utf8').catch(ignoreVanished);
+    // A record without a final newline is from an interrupted write.
+    if (!text?.endsWith('\n')) return undefined;
+    const record = JSON.parse(text) as Partial<RetainedVolume> | null;
+    return isKeptRecord(record) ? record : 'unreadable';
+  } catch {
+    return 'unreadable';
+  }
+}
+
+/** Checks the fields that decide whether the volume is removed. */
+const isKeptRecord = (record: Partial<RetainedVolume> | null): record is RetainedVolume =>
+  typeof record?.isWanted === 'boolean' &&
+  [record.startedAt, record.endedAt].every((time) => Number.isFinite(time)) &&
+  [record.slot, record.target].every((text) => typeof text === 'string');
+
+const writeRecord = (folder: string, record: RetainedVolume): Promise<void> =>
+  writeFile(getRecordPath(folder), `${JSON.stringify(record)}\n`, { flush: true });
+
+const removeRecord = (folder: string): Promise<void> => rm(getRecordPath(folder), { force: true });

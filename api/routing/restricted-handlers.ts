@@ -1,0 +1,43 @@
+/** Handlers for the engine requests that are not forwarded unchanged if the user's role is below `admin`. */
+import type { EngineClient, EngineReply } from '../../engine/client.js';
+import { parseFilters, formatFilters } from '../../engine/http/query.js';
+import { hideValues } from '../../model/access/hiding.js';
+import { splitFilters } from '../../model/access/label-filter.js';
+import type { ApiRequest } from './destination.js';
+
+interface HandlerContext {
+  engine: EngineClient;
+}
+
+/** Keyed by path only, since the table of roles allows just one method for each of these paths. */
+export const RESTRICTED_HANDLERS: ReadonlyMap<
+  string,
+  (request: ApiRequest, context: HandlerContext) => Promise<EngineReply>
+> = new Map([['/volumes', listVolumes]]);
+
+type StringMap = Record<string, string> | null;
+
+/**
+ * Hides the values of labels and options. The options of a volume on a file server may contain the server's password.
+ */
+async function listVolumes(
+  { target: { query, apiVersion }, call }: ApiRequest,
+  { engine }: HandlerContext,
+): Promise<EngineReply> {
+  const { safe: open, matchesLabels: fits } = splitFilters(parseFilters(query));
+  const url = `/volumes?filters=${encodeURIComponent(formatFilters(open))}`;
+  const reply = await engine.fetch('GET', url, { apiVersion, signal: call.signal });
+  if (reply.status !== 200) return reply;
+  const { Volumes: volumes } = JSON.parse(reply.bytes.toString()) as {
+    Volumes?: { Labels: StringMap; Options: StringMap }[] | null;
+  };
+  const Volumes = (volumes ?? [])
+    .map(({ Labels, Options, ...volume }) => ({
+      ...volume,
+      Labels: Labels && hideValues(Labels),
+      Options: Options && hideValues(Options),
+      Status: undefined,
+    }))
+    .filter(({ Labels }) => fits(Labels ?? {}));
+  return { ...reply, bytes: Buffer.from(JSON.stringify({ Volumes, Warnings: null })) };
+}

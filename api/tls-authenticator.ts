@@ -1,0 +1,89 @@
+/**
+ * Authenticates the Docker API's TLS clients by their certificates, and closes a client's connections when its access
+ * ends. A "holder" is the user who holds a grant: a name, a role and an expiry.
+ */
+import type { X509Certificate } from 'node:crypto';
+import type { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+import { HOUR, parseTime, formatRfc3339, type Clock, type Millis } from '../lib/clock.js';
+import { swarmError } from '../lib/errors.js';
+import type { Log } from '../lib/log.js';
+import type { ClusterApi } from '../model/cluster-api.js';
+import { sanitizeAuthor } from '../proto/rpc/author.js';
+import type { GrantHolder } from '../proto/rpc/caller.js';
+import { getPeerChain } from '../proto/rpc/peer-chain.js';
+
+const WARNING_INTERVAL: Millis = HOUR;
+
+interface Options {
+  /** Throws while this host is not a manager. */
+  cluster: () => ClusterApi;
+  clock: Clock;
+  log: Log;
+}
+
+export class TlsAuthenticator {
+  readonly #options: Options;
+  readonly #holders = new WeakMap<Duplex, Promise<GrantHolder>>();
+  /** The connections whose grants are watched in the current manager's store. */
+  readonly #watchedSockets = new Set<Duplex>();
+  #warnedAt: Millis = -Infinity;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /**
+   * The result is cached for the life of the connection. Rejects with ACCESS_ENDED, or with the reason why this manager
+   * cannot check the certificate.
+   */
+  authenticate(socket: TLSSocket): Promise<GrantHolder> {
+    const holder = this.#holders.get(socket) ?? this.#identify(socket);
+    this.#holders.set(socket, holder);
+    return holder;
+  }
+
+  /** Must be called when this host's manager has stopped, since revocations no longer arrive. */
+  disconnectAll(): void {
+    for (const socket of this.#watchedSockets) socket.destroy();
+  }
+
+  async #identify(socket: TLSSocket): Promise<GrantHolder> {
+    const [certificate] = getPeerChain(socket);
+    if (!certificate) throw swarmError('CERTIFICATE_MISSING', { method: 'this API' });
+    const name = readCommonName(certificate);
+    // Only certificates from versions without roles were signed by the root CA itself. They count as `admin`.
+    if (socket.authorized) return { id: '', name, role: 'admin', stacks: [], shared: [] };
+    const expiresAt = parseTime(certificate.validTo);
+    if (expiresAt <= this.#options.clock.now()) throw this.#reportExpired(name, expiresAt);
+    const { holders } = this.#options.cluster();
+    const holder = await holders.findByCertificate(certificate.raw);
+    if (!holder) throw swarmError('ACCESS_ENDED', { name, why: 'was revoked, or is of another swarm' });
+    if (socket.destroyed) return holder;
+    const unsubscribe = holders.onEnd(holder.id, () => socket.destroy());
+    this.#watchedSockets.add(socket);
+    socket.once('close', () => {
+      unsubscribe();
+      this.#watchedSockets.delete(socket);
+    });
+    return holder;
+  }
+
+  /**
+   * Returns the error for an expired certificate. The warning is rate-limited, since the client may be a forgotten
+   * pipeline that retries every second.
+   */
+  #reportExpired(name: string, expiresAt: Millis): Error {
+    const { clock, log } = this.#options;
+    const error = swarmError('ACCESS_ENDED', { name, why: `expired at ${formatRfc3339(expiresAt)}` });
+    if (clock.monotonic() - this.#warnedAt < WARNING_INTERVAL) return error;
+    this.#warnedAt = clock.monotonic();
+    log.warn({ reason: error.message }, 'a client of the API was refused');
+    return error;
+  }
+}
+
+function readCommonName(certificate: X509Certificate): string {
+  const [, name = ''] = /^CN=(.*)$/m.exec(certificate.subject) ?? [];
+  return sanitizeAuthor(name).slice(0, 64);
+}

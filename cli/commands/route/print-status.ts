@@ -1,0 +1,22 @@
+import { SwarmError } from '../../../lib/errors.js';
+import type { ServiceSpec } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { listDeployRouteNotes } from '../../render/route.js';
+
+/**
+ * After a change: prints the addresses at which the routes of these services are served, and what the routes still
+ * lack.
+ */
+export async function printRouteStatus(app: App, specs: readonly ServiceSpec[]): Promise<void> {
+  const names = new Set(specs.filter(({ routes }) => routes.length > 0).map(({ name }) => name));
+  if (names.size === 0) return;
+  try {
+    const response = await app.cluster.listRoutes({});
+    const routes = response.routes.filter(({ service_name }) => names.has(service_name));
+    for (const note of listDeployRouteNotes({ ...response, routes }, app.io.clock.now())) app.io.err(`${note}\n`);
+  } catch (error) {
+    // Only warn, because the change itself has succeeded.
+    if (!(error instanceof SwarmError)) throw error;
+    app.io.err(`Warning: cannot tell the state of the routes: ${error.message}\n`);
+  }
+}

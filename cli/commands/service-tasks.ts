@@ -1,0 +1,17 @@
+import { hasCode } from '../../lib/errors.js';
+import type { Task } from '../../proto/types.js';
+import type { App } from '../app.js';
+import { listTasks } from './shared.js';
+
+/** Returns the tasks of the services. Skips a service that has been removed in the meantime. */
+export async function listTasksOfServices(app: App, serviceIds: Iterable<string>): Promise<Task[]> {
+  const tasks: Task[] = [];
+  for (const id of new Set(serviceIds)) {
+    try {
+      tasks.push(...(await listTasks(app, { filters: { service: { values: [id] } } })));
+    } catch (error) {
+      if (!hasCode(error, 'NOT_FOUND')) throw error;
+    }
+  }
+  return tasks;
+}

@@ -1,0 +1,89 @@
+/** Executes the plan of a stack deploy or rollback, and shows its progress. */
+import type { Command } from 'commander';
+import { swarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { deploy } from '../../../client/stack/deploy.js';
+import type { DeployOptions } from '../../../client/stack/submit-revision.js';
+import type { PlannedDeploy } from '../../../client/stack/make-plan.js';
+import type { App } from '../../app.js';
+import { createClusterContext } from '../../cluster-client.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { createProgressPrinter } from '../../progress/deploy.js';
+import { addTimeoutOption, addWaitOptions, waitForConvergence, type WaitFlags } from '../await-services.js';
+import { runAndReportDisruptions } from '../disruptions.js';
+import { runWithConsent } from '../older-data.js';
+import { waitForRevision, warnAboutFault } from './await-revision.js';
+import { printFailedTaskLogs } from './last-lines.js';
+
+export type DeployFlags = WaitFlags & DeployOptions & { verbose?: boolean };
+
+/** Adds the options that a deploy and a rollback share. */
+export const addDeployOptions = (command: Command): Command =>
+  addTimeoutOption(addWaitOptions(command), 'Count it as failed if it is not done after this time, such as 5m');
+
+/** Has the managers validate the plan, applies it, and waits for the result unless `--detach` is given. */
+export function executePlan(app: App, planned: PlannedDeploy, flags: DeployFlags): Promise<ExitCode> {
+  const { stack, restores, operations } = planned.plan;
+  app.result.add({
+    stack,
+    restores,
+    revision: null,
+    operations: operations.map(({ action, kind, name }) => ({ action, kind, name })),
+  });
+  const isBrief = !flags.verbose && app.io.isOnTerminal;
+  const focus = new Set(
+    operations.flatMap(({ kind, action, name }) => (kind === 'service' && action !== 'unchanged' ? name : [])),
+  );
+  const updatedServices = operations.flatMap((operation) =>
+    operation.kind === 'service' && operation.action === 'update' ? operation.current : [],
+  );
+  return runAndReportDisruptions(app, updatedServices, flags, () =>
+    deployAndWait(app, planned, isBrief ? { ...flags, focus } : flags),
+  );
+}
+
+async function deployAndWait(app: App, planned: PlannedDeploy, flags: DeployFlags): Promise<ExitCode> {
+  const { io } = app;
+  const { stack, restores } = planned.plan;
+  const startedAt = io.clock.now();
+  const report = createProgressPrinter(app, { isBrief: flags.focus !== undefined });
+  const deployed = await runWithConsent(app, flags, (consent) =>
+    deploy(createClusterContext(app), planned, { ...flags, ...consent }, report),
+  );
+  const { revision, interrupted, specs } = deployed;
+  const hasWork = revision !== null || planned.plan.operations.some(({ action }) => action !== 'unchanged');
+  app.result.add({ revision: revision?.number ?? null, ...(flags.detach && hasWork && { status: 'running' }) });
+  if (interrupted) {
+    io.err(
+      revision
+        ? `The managers continue with revision ${revision.number}. Use \`swarm stack history ${shellQuote(stack)}\` to check progress.\n`
+        : `Stack ${stack} is not completely deployed: run the command again.\n`,
+    );
+    return exitCodes.interrupted;
+  }
+  if (!deployed.revision) {
+    const hint = `swarm stack ps ${shellQuote(stack)}`;
+    const code = await waitForConvergence(
+      app,
+      {
+        services: deployed.services,
+        hint,
+        rollback: restores !== undefined,
+        deployed: specs,
+        endsEarly: !flags.rollbackOnFailure,
+      },
+      flags,
+    );
+    if (code === exitCodes.failed) {
+      app.result.addError(swarmError('DEPLOY_FAILED', { what: `the deploy of stack ${stack}`, why: `see "${hint}"` }));
+      await printFailedTaskLogs(app, specs, { since: startedAt });
+    } else if (code === exitCodes.done && flags.focus?.size === 0 && !flags.quiet)
+      io.err(`No service of stack ${stack} has changed\n`);
+    const lastRevision = planned.history.revisions.at(-1);
+    if (lastRevision?.fault) await warnAboutFault(app, lastRevision);
+    return code;
+  }
+  if (!flags.detach || !deployed.isStored) return waitForRevision(app, deployed.revision, specs, flags);
+  if (!flags.quiet) io.err(`The managers continue with revision ${deployed.revision.number} of stack ${stack}.\n`);
+  return exitCodes.done;
+}

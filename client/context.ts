@@ -1,0 +1,79 @@
+/** What a deploy needs from its caller, and what it reports back. */
+import type { Cancel, Clock } from '../lib/clock.js';
+import type { Random } from '../lib/random.js';
+import type { ClusterAccess } from '../model/cluster-access.js';
+import type { WarningRuleMethod } from '../model/warnings/proposal.js';
+import type { ServiceDowntime } from '../proto/gen/swarm/v1/ServiceDowntime.js';
+import type { FolderConversion } from '../proto/gen/swarm/v1/FolderConversion.js';
+import type { ObjectKind, PlanStep } from '../stackfiles/plan/operations.js';
+
+/** The methods of `ClusterApi` that a deploy calls. */
+export type DeployMethod =
+  | WarningRuleMethod
+  | `list${'Secrets' | 'Configs' | 'StackRevisions' | 'BackupSets'}`
+  | `get${'Service' | 'Config' | 'RevisionNeeds'}`
+  | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
+  | `${'list' | 'set'}StackVariables`
+  | 'countDisruptions'
+  | 'createNetwork'
+  | 'deployStack'
+  | 'recoverObjects'
+  | 'commitFilesets'
+  | 'uploadFileset'
+  | 'previewFileset'
+  | 'matchSecret'
+  | 'resolveImage'
+  | 'watch';
+
+/**
+ * `cluster` is a manager in this process, or a client of a remote manager. Aborting `call.signal` interrupts every
+ * wait.
+ */
+export interface DeployContext<Method extends DeployMethod = DeployMethod> extends ClusterAccess<Method> {
+  clock: Clock;
+  random: Random;
+  /**
+   * Registers a second source of interrupts, only while tasks are being watched. The CLI catches Ctrl-C during that
+   * time, and otherwise lets it end the process.
+   */
+  onInterrupt?: (listener: () => void) => Cancel;
+}
+
+/** An image for which its registry gave no digest. */
+export interface UnresolvedImage {
+  image: string;
+  reason: string;
+  /** Whether the request contained the caller's credentials. */
+  withAuth: boolean;
+  /** Whether all services with this image are already pinned to a digest of it, which they keep. */
+  isKept?: boolean;
+}
+
+/** A progress event of a deploy. It is plain data, and contains neither credentials nor the data of secrets. */
+export type DeployProgress =
+  | { type: 'images-unresolved'; images: UnresolvedImage[] }
+  /** The managers have accepted the plan, and nothing is changed yet. */
+  | { type: 'checked'; warnings: readonly string[]; downtimes: readonly ServiceDowntime[] }
+  /** Services of the stack that are no longer in its files, and keep running. */
+  | { type: 'orphans'; services: readonly string[] }
+  /** The deploy is not stored as a revision that the leader executes, so it stops if the command does. */
+  | { type: 'no-revision'; why: string }
+  /** The upload of a file or folder of the project begins. */
+  | { type: 'sending-files'; path: string }
+  /** The conversion of host folders to volumes has entered a new phase. */
+  | { type: 'converting'; conversion: FolderConversion }
+  /** An operation of the plan begins. */
+  | { type: 'step'; step: PlanStep }
+  /**
+   * The next service takes over a port from these services. It waits for their updates, since their rollback would need
+   * the port.
+   */
+  | { type: 'waiting-for-port'; services: string[] }
+  /** A new network waits for its name, which a removed network holds until its last tasks have stopped. */
+  | { type: 'waiting-for-network'; why: string }
+  /**
+   * An unused secret or config could not be removed. `isUnknown`: no response came, so the removal may have succeeded.
+   */
+  | { type: 'not-removed'; kind: ObjectKind; name: string; why: string; isUnknown: boolean };
+
+export type DeployReporter = (progress: DeployProgress) => void;

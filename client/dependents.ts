@@ -1,0 +1,21 @@
+import { limits } from '../lib/limits.js';
+import { getMaxStopGracePeriod } from '../model/service/defaults.js';
+import type { Service } from '../proto/types.js';
+import type { DeployContext } from './context.js';
+import { waitForTasksToStop } from './wait.js';
+
+/**
+ * Before `next` is removed, waits until the `removed` services that depend on it have no running tasks, or until a
+ * timeout. They may need `next` for a clean shutdown, as in `docker compose down`. Returns whether the wait was
+ * interrupted.
+ */
+export async function waitForDependents(
+  context: DeployContext<'watch'>,
+  removed: readonly Service[],
+  next: Service,
+): Promise<{ interrupted: boolean }> {
+  const dependents = removed.filter(({ spec }) => spec.depends_on.some(({ service }) => service === next.spec.name));
+  if (dependents.length === 0) return { interrupted: false };
+  const timeoutMs = limits.stop_wait_ms + getMaxStopGracePeriod(dependents.map(({ spec }) => spec.task_template));
+  return waitForTasksToStop(context, { serviceIds: dependents.map(({ id }) => id), timeoutMs });
+}

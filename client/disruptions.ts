@@ -1,0 +1,74 @@
+/**
+ * Counts the HTTP requests that a change has disrupted. The proxies hold requests while a service restarts, and count
+ * how many were held and how many were lost.
+ */
+import { sleep, type Millis } from '../lib/clock.js';
+import { limits } from '../lib/limits.js';
+import { getServedRoutes } from '../model/route/hosts.js';
+import { leadsToTasks } from '../model/route/ports.js';
+import type { Disruption } from '../proto/gen/swarm/v1/Disruption.js';
+import type { Service } from '../proto/types.js';
+import type { DeployContext } from './context.js';
+
+/** A proxy releases the last held request after `route_release_ms`. Its response then needs some more time. */
+const RESPONSE_TIMEOUT: Millis = limits.route_release_ms + 5_000;
+const POLL_INTERVAL: Millis = 500;
+
+export interface DisruptedRequests {
+  service: string;
+  held: number;
+  lost: number;
+  /** Whether some held requests have no response yet, and so are in neither count. */
+  hasWaiting: boolean;
+  /** The number of proxies that are too old to count requests, or have not responded. */
+  uncounted: number;
+}
+
+/**
+ * Starts counting the held and lost requests of these services, without delaying the change. The returned function
+ * waits for the responses to held requests, and returns the services with disruptions since the start. The list is
+ * empty if the managers cannot provide counts.
+ */
+export function watchDisruptions(
+  { cluster, call, clock }: DeployContext<'countDisruptions'>,
+  services: readonly Service[],
+): () => Promise<DisruptedRequests[]> {
+  const routed = services.filter((service) => getServedRoutes(service).some(leadsToTasks));
+  if (routed.length === 0) return () => Promise.resolve([]);
+  const fetchCounts = () =>
+    cluster
+      .countDisruptions({ service_ids: routed.map(({ id }) => id) }, call)
+      .catch(() => ({ disruptions: [], proxies: 0 }));
+  const initialCounts = fetchCounts();
+  return async () => {
+    const baseline = new Map((await initialCounts).disruptions.map((counter) => [getCounterKey(counter), counter]));
+    if (baseline.size === 0) return [];
+    const deadline = clock.monotonic() + RESPONSE_TIMEOUT;
+    let latest = await fetchCounts();
+    while (latest.disruptions.some(isWaiting) && clock.monotonic() < deadline) {
+      await sleep(clock, POLL_INTERVAL);
+      const next = await fetchCounts();
+      if (next.disruptions.length === 0) break;
+      latest = next;
+    }
+    const { disruptions, proxies } = latest;
+    return routed
+      .map(({ id, spec }) => {
+        const counters = disruptions.filter(
+          (counter) => counter.service_id === id && baseline.has(getCounterKey(counter)),
+        );
+        // A swarmd that has restarted counts from 0 again.
+        const sumIncrease = (kind: 'held' | 'lost'): number =>
+          counters.reduce(
+            (sum, counter) => sum + Math.max(0, counter[kind] - (baseline.get(getCounterKey(counter))?.[kind] ?? 0)),
+            0,
+          );
+        const [hasWaiting, uncounted] = [counters.some(isWaiting), proxies - counters.length];
+        return { service: spec.name, held: sumIncrease('held'), lost: sumIncrease('lost'), hasWaiting, uncounted };
+      })
+      .filter(({ held, lost, hasWaiting }) => held + lost > 0 || hasWaiting);
+  };
+}
+
+const isWaiting = ({ waiting }: Disruption): boolean => waiting > 0;
+const getCounterKey = ({ node_id, service_id }: Disruption): string => `${node_id} ${service_id}`;

@@ -1,0 +1,90 @@
+/** Watches a stack revision (one stored deploy) while the leader applies it. Changes nothing. */
+import { nanosToMillis, type Millis } from '../lib/clock.js';
+import { limits } from '../lib/limits.js';
+import { ConvergenceChecker } from '../model/convergence/checker.js';
+import type { ObservedState, ConvergenceVerdict } from '../model/convergence/observed.js';
+import { listChangedServices, isRevisionInProgress, hasProgressDeadline } from '../model/revision/stack-history.js';
+import type { ServiceSpec, StackRevision } from '../proto/types.js';
+import type { DeployContext } from './context.js';
+import type { TransientErrorKind } from './transient-errors.js';
+import { WaitWarningCollector } from './wait-warnings.js';
+import type { ServiceWaitResult } from './wait.js';
+import { watchUntil } from './watch.js';
+
+/** The progress of a revision. */
+export interface DeployState {
+  /** Undefined: the stack was removed, and its history with it. */
+  revision: StackRevision | undefined;
+  /** The revision that rolls this revision back, if it has failed. */
+  rollback: StackRevision | undefined;
+  /**
+   * The names of the services that the revision has changed so far, and their convergence verdicts in the same order.
+   */
+  names: string[];
+  verdicts: ConvergenceVerdict[];
+}
+
+/** `state`: the revision's current state. `reconnecting`: the watch is disconnected, and the wait continues. */
+export type FollowProgress =
+  | ({ type: 'standing' } & DeployState)
+  | { type: 'reconnecting'; obstacle: TransientErrorKind };
+
+interface FollowOptions {
+  revision: StackRevision;
+  /**
+   * When to stop waiting:
+   * - `stored`: when all services have their specifications.
+   * - `ended`: when the revision has ended, or its canaries wait for a promotion.
+   * - `over`: only when the revision has ended.
+   */
+  until: 'stored' | 'ended' | 'over';
+  /** The specifications that the deploy wants. A rollback that leads to one of them counts as a success. */
+  deployed?: readonly ServiceSpec[];
+}
+
+/** Waits for the revision. The leader decides whether it succeeds; the verdicts only show why. */
+export async function followRevision(
+  context: DeployContext<'watch'>,
+  { revision: started, until, deployed = [] }: FollowOptions,
+  report: (progress: FollowProgress) => void,
+): Promise<ServiceWaitResult & DeployState> {
+  const { stack, number, created_at, timeout } = started;
+  let state: DeployState = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
+  const warningCollector = new WaitWarningCollector();
+  let cached: { key: string; judge: ConvergenceChecker } | undefined;
+  const evaluate = (observed: ObservedState): Millis | undefined => {
+    warningCollector.observe(observed);
+    // Revision numbers restart at 1 if a stack is removed and deployed again, so the creation time is compared too.
+    const stored = observed.revisions.get(number);
+    const revision = stored?.created_at === created_at ? stored : undefined;
+    const next = observed.revisions.get(number + 1);
+    const idByName = new Map([...observed.services.values()].map(({ id, spec }) => [spec.name, id]));
+    const names = revision ? listChangedServices(revision) : [];
+    const serviceIds = names.map((name) => idByName.get(name) ?? '');
+    const key = serviceIds.join();
+    const rollback = revision?.cause === 'rolled_back';
+    if (cached?.key !== key)
+      cached = {
+        key,
+        judge: new ConvergenceChecker(context.clock, {
+          serviceIds,
+          rollback,
+          deployed,
+          endsEarly: !started.rollback_on_failure,
+        }),
+      };
+    const { verdicts, holdMs } = cached.judge.evaluate(observed);
+    const isRolledBack = revision?.state === 'failed' && revision.rollback_on_failure;
+    state = { revision, rollback: isRolledBack ? next : undefined, names, verdicts };
+    report({ type: 'standing', ...state });
+    if (isRolledBack && !next) return undefined; // the rollback is in the same commit
+    if (!revision || !isRevisionInProgress(revision) || (until === 'stored' && revision.state !== 'applying')) return 0;
+    const phases = new Set(verdicts.map(({ phase }) => phase));
+    return until !== 'over' && phases.has('awaits_promotion') && !phases.has('failed') ? holdMs : undefined;
+  };
+  const onDisconnect = (obstacle: TransientErrorKind): void => report({ type: 'reconnecting', obstacle });
+  // Without a leader, nobody enforces the revision's time limit.
+  const outageMs = hasProgressDeadline(started) ? limits.deploy_progress_ms : nanosToMillis(timeout) || Infinity;
+  const result = await watchUntil(context, { serviceIds: [], stack, evaluate, onDisconnect, outageMs });
+  return { ...state, interrupted: result === 'interrupted', warnings: warningCollector.listWarnings() };
+}

@@ -1,0 +1,28 @@
+import type { ClusterAccess } from '../model/cluster-access.js';
+import { makePlacement } from '../proto/blank.js';
+import type { ServiceSpec } from '../proto/types.js';
+import { listImageWarnings } from './image-warnings.js';
+
+/**
+ * Pins a service's image to its digest, and adds the image's platforms. Modifies `spec`. Returns a warning if the
+ * registry gives no digest. Without `auth`, the managers use the service's stored credentials.
+ */
+export async function pinImage(
+  { cluster, call }: ClusterAccess<'resolveImage'>,
+  spec: ServiceSpec,
+  auth = '',
+): Promise<string[]> {
+  const { container_spec: container } = spec.task_template;
+  if (container.never_pull) return [];
+  const { image } = container;
+  const resolved = await cluster.resolveImage(
+    { image, registry_auth: auth, services: [spec.name], dry_run: false },
+    call,
+  );
+  container.image = resolved.image || image;
+  if (resolved.platforms.length > 0 || spec.task_template.placement) {
+    (spec.task_template.placement ??= makePlacement()).platforms = resolved.platforms;
+  }
+  const unresolved = { image, reason: resolved.reason, withAuth: auth !== '' };
+  return resolved.warning === '' ? [] : listImageWarnings([unresolved], '--pull never');
+}

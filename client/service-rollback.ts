@@ -1,0 +1,80 @@
+/** Rolls one service back to an earlier specification. */
+import { hasCode, swarmError } from '../lib/errors.js';
+import type { ClusterAccess } from '../model/cluster-access.js';
+import { listKeptPolicyWarnings } from '../model/revision/kept-policies.js';
+import { isSameVersion, buildRollbackSpec } from '../model/revision/version.js';
+import { differsOnlyInPolicies } from '../model/volume/policy.js';
+import type { Service, ServiceRevision, ServiceSpec } from '../proto/types.js';
+import { encodeConsent, type DataConsent } from './consent.js';
+
+export interface ServiceRollback {
+  service: Service;
+  /** The number of the target revision. Undefined: the rollback undoes the last change. */
+  number: number | undefined;
+  /** The specification that the service would get. */
+  target: ServiceSpec;
+  /** Whether the service already has the version of that revision. */
+  isNeedless: boolean;
+  /** Warnings about the volume and backup policies, which a rollback does not restore. */
+  warnings: string[];
+}
+
+/**
+ * Returns an empty list if the cluster keeps no revisions. With a `number`, that is an error instead, since an older
+ * swarmd would ignore the number and undo the last change.
+ */
+export async function fetchRollbackHistory(
+  { cluster, call }: ClusterAccess<'listServiceRevisions'>,
+  { id }: Service,
+  number: number | undefined,
+): Promise<ServiceRevision[]> {
+  try {
+    return (await cluster.listServiceRevisions({ ref: id }, call)).revisions;
+  } catch (error) {
+    if (number === undefined && (hasCode(error, 'FEATURE_UNAVAILABLE') || hasCode(error, 'UNIMPLEMENTED'))) return [];
+    throw error;
+  }
+}
+
+/** Throws NO_PREVIOUS_SPEC and SERVICE_REVISION_UNKNOWN. */
+export function planServiceRollback(
+  service: Service,
+  history: readonly ServiceRevision[],
+  number: number | undefined,
+): ServiceRollback {
+  const { spec, previous_spec: previous } = service;
+  if (number === undefined) {
+    if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: spec.name });
+    // A change of only the policies creates a revision, but is also written into `previous_spec`. So the rollback would
+    // not undo it.
+    const [before, last] = history.slice(-2).map((revision) => revision.spec);
+    const warnings =
+      before && last && differsOnlyInPolicies(before, last) ? listKeptPolicyWarnings([before], [previous]) : [];
+    return { service, number, target: previous, isNeedless: false, warnings };
+  }
+  const revision = history.find((candidate) => candidate.number === number);
+  if (!revision) throw swarmError('SERVICE_REVISION_UNKNOWN', { name: spec.name, number });
+  const target = buildRollbackSpec(revision.spec, spec);
+  const warnings = listKeptPolicyWarnings([revision.spec], [spec]);
+  return { service, number, target, isNeedless: isSameVersion(target, spec), warnings };
+}
+
+export function rollBackService(
+  { cluster, call }: ClusterAccess<'updateService'>,
+  { service, number, target }: ServiceRollback,
+  consent: DataConsent = {},
+): Promise<Service> {
+  // The managers ignore `spec` in a rollback. If their response is lost, `spec` tells the client which result to check
+  // for.
+  const request = {
+    ref: service.id,
+    version: service.version.index,
+    spec: target,
+    rollback: true,
+    ...encodeConsent(consent),
+  };
+  return cluster.updateService(
+    { ...request, ...(number && { to_revision: number }), registry_auth_from: 'spec', note_reapplied: false },
+    call,
+  );
+}

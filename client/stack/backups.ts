@@ -1,0 +1,100 @@
+/**
+ * The planning steps for a stack with a top-level `x-backup` that need to query the cluster. The backup method
+ * `postgres` runs commands in the database's task and archives its WAL. The fallback method `stop` pauses the tasks.
+ */
+import { SwarmError, swarmError } from '../../lib/errors.js';
+import { formatSpan } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import { resolvesWithin } from '../../lib/timeout.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { isCoveredByStackBackup } from '../../model/stack/backup.js';
+import {
+  formatSealedVariableAdvice,
+  describeSealedVariables,
+  findHidingVariables,
+} from '../../model/variables/deciding-values.js';
+import { hasExplicitPolicy, listArchivedVolumes, listNamedVolumeSources } from '../../model/volume/policy.js';
+import { truncateToSecond } from '../../model/volume/spans.js';
+import { makeVolumePolicy } from '../../proto/blank.js';
+import { makeServiceSpec } from '../../proto/objects.js';
+import type { Service } from '../../proto/types.js';
+import type { StackSpecs } from '../../stackfiles/stack-specs.js';
+import type { DeployContext } from '../context.js';
+
+/**
+ * If the cluster forbids exec, drops the inferred method `postgres`, so that databases use `stop`. Methods that the
+ * files ask for stay.
+ */
+export async function withFeasibleBackups(
+  { cluster, call }: DeployContext<'getCluster'>,
+  wanted: StackSpecs,
+): Promise<StackSpecs> {
+  const { inferredBackups: inferred = [] } = wanted;
+  if (inferred.length === 0 || !(await cluster.getCluster({}, call)).spec.exec_off) return wanted;
+  const services = wanted.services.map((spec) => ({
+    ...spec,
+    volumes: (spec.volumes ?? [])
+      .map((policy) => makeVolumePolicy(inferred.includes(policy.source ?? '') ? { ...policy, backup: null } : policy))
+      .filter(hasExplicitPolicy),
+  }));
+  return { ...wanted, services };
+}
+
+/**
+ * A sealed (secret) variable can keep the planner from recognizing a database, which then gets the method `stop`.
+ * Throws VARIABLE_SEALED if that would end the database's WAL archiving, or rule out its standby.
+ */
+export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, existing: readonly Service[]): void {
+  const archived = existing.flatMap(({ spec }) => listArchivedVolumes(spec));
+  for (const input of wanted.services.filter(({ stack_backup }) => stack_backup)) {
+    const spec = makeServiceSpec(input);
+    const sealed = findHidingVariables(spec.task_template.container_spec);
+    const volume = listNamedVolumeSources(spec.task_template).find((source) => {
+      const policy = spec.volumes.find((candidate) => candidate.source === source);
+      return isCoveredByStackBackup(spec, source) && !policy?.backup && (policy?.standby || archived.includes(source));
+    });
+    if (sealed.length > 0 && volume !== undefined)
+      throw swarmError('VARIABLE_SEALED', {
+        reason: describeSealedVariables(sealed),
+        service: spec.name,
+        volume,
+        remedy: formatSealedVariableAdvice(stack, sealed),
+      });
+  }
+}
+
+/**
+ * Warns on a stack's first deploy if its target has backups from another cluster. After the loss of a cluster, a deploy
+ * is the obvious step, but the stack would start with empty data.
+ */
+export async function warnAboutOtherClusterBackups(
+  { cluster, call, clock }: DeployContext<'getCluster' | 'listBackupSets'>,
+  { stack, wanted }: { stack: string; wanted: StackSpecs },
+  existing: readonly Service[],
+): Promise<string[]> {
+  const target = wanted.services[0]?.stack_backup?.target;
+  if (!target || existing.some(({ spec }) => spec.labels[STACK_LABEL] === stack)) return [];
+  const describeUnknown = (reason: string): string =>
+    `cannot tell whether the target ${target} has earlier backups of ${stack}: ${reason}`;
+  const controller = new AbortController();
+  const timeoutMs = limits.set_first_deploy_wait_ms;
+  const shortCall = { ...call, timeoutMs, signal: AbortSignal.any([call.signal, controller.signal]) };
+  try {
+    const responses = Promise.all([cluster.listBackupSets({ stack, target }, shortCall), cluster.getCluster({}, call)]);
+    if (!(await resolvesWithin(clock, timeoutMs, Promise.allSettled([responses]))))
+      return [describeUnknown(`it has not answered within ${formatSpan(timeoutMs)}`)];
+    const [{ sets, warnings }, { id }] = await responses;
+    const latestForeignSet = sets.findLast(({ cluster_id }) => cluster_id !== id);
+    if (!latestForeignSet) return warnings.map(describeUnknown);
+    return [
+      `the target ${target} has backups of ${stack} from another cluster (${latestForeignSet.cluster_id}), the last from ${truncateToSecond(latestForeignSet.time)}. ` +
+        `A deploy starts without their data. To bring it back, use "swarm stack restore ${shellQuote(stack)}"`,
+    ];
+  } catch (error) {
+    if (error instanceof SwarmError) return [describeUnknown(error.message)];
+    throw error;
+  } finally {
+    controller.abort();
+  }
+}

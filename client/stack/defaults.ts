@@ -1,0 +1,32 @@
+/**
+ * Writes the cluster's defaults into the services of a stack, so that plans, histories and Docker's clients show them.
+ */
+import { hasDefault } from '../../model/defaults.js';
+import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { LocalFileset } from '../../stackfiles/project-files/reader.js';
+import type { StackSpecs } from '../../stackfiles/stack-specs.js';
+import { withDefaultOrders } from '../../stackfiles/convert/default-orders.js';
+import type { DeployContext } from '../context.js';
+
+export async function withSwarmDefaults(
+  { cluster: api, call }: DeployContext<'getCluster'>,
+  wanted: StackSpecs,
+  filesets: readonly LocalFileset[] = [],
+): Promise<StackSpecs> {
+  const cluster = await api.getCluster({}, call);
+  const withOrders = { ...wanted, services: await withDefaultOrders(wanted, cluster, filesets) };
+  return hasDefault(cluster, 'migration_tries_once')
+    ? { ...withOrders, services: withoutMigrationRetries(withOrders) }
+    : withOrders;
+}
+
+/**
+ * Turns off the restarts of failed migrations, as in Compose. A second attempt could find a schema that the first has
+ * half changed.
+ */
+const withoutMigrationRetries = ({ services, retriedMigrations = [] }: StackSpecs): ServiceSpecInput[] =>
+  services.map((spec) =>
+    retriedMigrations.includes(spec.name ?? '')
+      ? { ...spec, task_template: { ...spec.task_template, restart_policy: { condition: 'none' } } }
+      : spec,
+  );

@@ -1,0 +1,162 @@
+/**
+ * Executes a plan, until all its services are stored. The caller then waits for their tasks.
+ * Normally the services are submitted as one revision, which the leader applies even if the client exits. If the
+ * cluster keeps no revisions, or the stack is too large for one, the client applies the changes itself.
+ */
+import { hasCode, getErrorMessage, swarmError } from '../../lib/errors.js';
+import { ensureRollbackWithinSupported } from '../../model/revision/rollback-within.js';
+import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
+import type { FolderConversion } from '../../proto/gen/swarm/v1/FolderConversion.js';
+import type { ServiceSpec, StackRevision } from '../../proto/types.js';
+import { toPlanStep, type ServiceOperation } from '../../stackfiles/plan/operations.js';
+import type { DeployContext, DeployReporter } from '../context.js';
+import { sendFilesets } from './filesets.js';
+import { followRevision, type FollowProgress } from '../follow.js';
+import { submitRevision, type DeployOptions } from './submit-revision.js';
+import type { PlannedDeploy } from './make-plan.js';
+import { prepareObjects, removeUnusedPayloads } from './objects.js';
+import { predictPlanImpact } from './impact.js';
+import { applyStepByStep } from './step-by-step.js';
+
+export type DeployResult = {
+  /** The specifications of the plan, as they were sent. */
+  specs: ServiceSpec[];
+  /** A wait was interrupted. Without a revision, the rest of the plan has not been executed. */
+  interrupted: boolean;
+} & (
+  | {
+      /** The leader decides whether the deploy succeeds: see `followRevision`. */
+      revision: StackRevision;
+      /**
+       * Whether all services have their new specifications. False if the revision has ended before that, or waits for
+       * the promotion of canaries.
+       */
+      isStored: boolean;
+    }
+  | {
+      revision: null;
+      /** The caller passes these services to `waitForServices`. */
+      services: { id: string; name: string }[];
+    }
+);
+
+/** The managers validate the whole plan first, so that an invalid plan is refused before the first change. */
+export async function deploy(
+  context: DeployContext,
+  planned: PlannedDeploy,
+  options: DeployOptions,
+  report: DeployReporter,
+): Promise<DeployResult> {
+  const { plan, history } = planned;
+  report({ type: 'checked', ...(await checkPlan(context, planned, options)) });
+  if (plan.orphans) report({ type: 'orphans', services: plan.orphans });
+  await sendFilesets(context, plan, planned.filesets ?? [], report);
+  const operations = await prepareObjects(context, planned, report);
+  const result =
+    (history.unavailable === undefined
+      ? await deployThroughLeader(context, planned, operations, options, report)
+      : undefined) ?? (await deployFromClient(context, operations, options, report));
+  const isStored = result.revision ? result.isStored : !result.interrupted;
+  if (isStored) await removeUnusedPayloads(context, plan, report);
+  return result;
+}
+
+/** Validates the plan without changing anything. Throws the error with which a deploy would be refused. */
+export async function checkPlan(
+  context: DeployContext,
+  planned: PlannedDeploy,
+  options: DeployOptions,
+): Promise<{ warnings: readonly string[]; downtimes: readonly ServiceDowntime[] }> {
+  const { unavailable } = planned.history;
+  if (unavailable !== undefined) checkNeedsNoRevision(planned, options, unavailable);
+  if (options.rollbackWithin) ensureRollbackWithinSupported(await context.cluster.getCluster({}, context.call));
+  const { warnings, downtimes = [], olderData = [] } = await predictPlanImpact(context, planned, { withNotes: false });
+  if (olderData.length > 0 && !options.acceptOlderData)
+    throw swarmError('OLDER_DATA', { changes: olderData.join('. ') });
+  return { warnings, downtimes };
+}
+
+function checkNeedsNoRevision(
+  { plan }: PlannedDeploy,
+  { rollbackOnFailure, rollbackWithin }: DeployOptions,
+  why: string,
+): void {
+  if (rollbackWithin) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-within', why });
+  if (rollbackOnFailure) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-on-failure', why });
+  if (plan.setVariables) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--set-env', why });
+  if (plan.converted) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--convert-folders', why });
+  // Without a revision, the client could not keep an old migration from running again.
+  if (plan.restores !== undefined) throw swarmError('DEPLOY_NEEDS_REVISION', { what: 'stack rollback', why });
+}
+
+const listSpecs = (operations: readonly ServiceOperation[]): ServiceSpec[] =>
+  operations.flatMap(({ spec }) => spec ?? []);
+
+async function deployFromClient(
+  context: DeployContext,
+  operations: readonly ServiceOperation[],
+  options: DeployOptions,
+  report: DeployReporter,
+): Promise<DeployResult> {
+  const services = await applyStepByStep(context, operations, report, options);
+  return { specs: listSpecs(operations), interrupted: !services, revision: null, services: services ?? [] };
+}
+
+/** Returns undefined if the stack is too large for a revision. */
+async function deployThroughLeader(
+  context: DeployContext,
+  planned: PlannedDeploy,
+  operations: readonly ServiceOperation[],
+  options: DeployOptions,
+  report: DeployReporter,
+): Promise<DeployResult | undefined> {
+  const submitted = await submitRevision(context, planned, operations, options).catch((error: unknown) => {
+    if (!hasCode(error, 'STACK_TOO_LARGE')) throw error;
+    checkNeedsNoRevision(planned, options, getErrorMessage(error));
+    report({ type: 'no-revision', why: getErrorMessage(error) });
+  });
+  if (!submitted) return undefined;
+  const { revision, isOwn } = submitted;
+  const specs = listSpecs(operations);
+  if (revision && isOwn) {
+    const followOptions = { revision, until: 'stored', deployed: specs } as const;
+    const { revision: latest, interrupted } = await followRevision(
+      context,
+      followOptions,
+      createStepReporter(operations, report),
+    );
+    const isStored = !interrupted && latest !== undefined && latest.steps_done === latest.steps.length;
+    return { specs, interrupted, revision, isStored };
+  }
+  for (const operation of operations) report({ type: 'step', step: toPlanStep(operation) });
+  if (revision) return { specs, interrupted: false, revision, isStored: true };
+  const services = operations.flatMap(({ name, spec, current }) => (spec && current ? [{ id: current.id, name }] : []));
+  return { specs, interrupted: false, revision, services };
+}
+
+/**
+ * Returns a listener that reports each operation once the leader has applied it, and what the next operation waits for.
+ */
+function createStepReporter(
+  operations: readonly ServiceOperation[],
+  report: DeployReporter,
+): (progress: FollowProgress) => void {
+  let reportedSteps = 0;
+  let reportedWaitStep = -1;
+  let reportedPhase: FolderConversion['phase'] | undefined;
+  return (progress) => {
+    if (progress.type !== 'standing' || !progress.revision) return;
+    const { steps, steps_done: stepsDone, state, conversion } = progress.revision;
+    if (conversion && conversion.phase !== reportedPhase) report({ type: 'converting', conversion });
+    reportedPhase = conversion?.phase;
+    for (const { service, removes } of steps.slice(reportedSteps, stepsDone)) {
+      const operation = operations.find(({ name, action }) => name === service && removes === (action === 'remove'));
+      if (operation) report({ type: 'step', step: toPlanStep(operation) });
+    }
+    reportedSteps = Math.max(reportedSteps, stepsDone);
+    const portHolders = steps[stepsDone]?.port_givers ?? [];
+    if (state !== 'applying' || portHolders.length === 0 || reportedWaitStep === stepsDone) return;
+    reportedWaitStep = stepsDone;
+    report({ type: 'waiting-for-port', services: portHolders });
+  };
+}

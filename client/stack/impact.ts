@@ -1,0 +1,91 @@
+import { swarmError } from '../../lib/errors.js';
+import { getNodeName } from '../../model/node/name.js';
+import { ensureRoutesSupported } from '../../model/route/available.js';
+import { fetchForecast, type ChangeForecast } from '../../model/service/forecast.js';
+import { listLocalVolumes } from '../../model/service/local-volumes.js';
+import { formatTaskName } from '../../model/task/name.js';
+import type { WarningRuleAccess } from '../../model/warnings/proposal.js';
+import { collectWarnings } from '../../model/warnings/rules.js';
+import { fetchVolumeContext } from '../../model/warnings/volume-context.js';
+import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
+import type { Task } from '../../proto/types.js';
+import { describeBackupCoverage } from '../../stackfiles/plan/backups.js';
+import type { ServiceImpact } from '../../stackfiles/plan/effects.js';
+import type { PlanImpact } from '../../stackfiles/plan/format.js';
+import { listPlanWarnings } from '../../stackfiles/plan/warnings.js';
+import type { PlannedDeploy } from './make-plan.js';
+import { describeSlowChecks } from './slow-checks.js';
+
+/**
+ * Returns what the plan would do to tasks, by the managers' current state, and warnings. Changes nothing. Throws the
+ * error with which the managers would refuse the plan. `withNotes`: a deploy shows none, so it need not wait for them.
+ */
+export async function predictPlanImpact(
+  access: WarningRuleAccess,
+  { plan, services: existing }: PlannedDeploy,
+  { withNotes = true } = {},
+): Promise<PlanImpact> {
+  const serviceOperations = plan.operations.filter((operation) => operation.kind === 'service');
+  const specs = serviceOperations.flatMap((operation) =>
+    operation.action === 'create' || operation.action === 'update' ? [operation.spec] : [],
+  );
+  const removed = serviceOperations.filter(({ action }) => action === 'remove').map(({ name }) => name);
+  const networks = plan.operations.flatMap((operation) =>
+    operation.kind === 'network' && operation.action === 'create' ? [operation.spec] : [],
+  );
+  const is_rollback = plan.restores !== undefined;
+  const request = { specs, remove_services: removed, networks, skips_jobs: is_rollback, is_rollback };
+  const forecast = await fetchForecast(request, access);
+  const routes = specs.flatMap((spec) => spec.routes);
+  if (routes.length > 0) ensureRoutesSupported(await access.cluster.getCluster({}, access.call), routes);
+  const services = serviceOperations.flatMap(({ spec, current }) =>
+    spec ? [{ spec, before: current?.spec ?? null }] : [],
+  );
+  const conflict = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
+  if (conflict) throw swarmError('VOLUME_HAS_SERVER', { conflict: conflict.text });
+  const olderData = forecast.dataProblems.flatMap(({ kind, text }) => (kind === 'older_data' ? text : []));
+  const filled = (plan.converted ?? []).map(({ volume }) => volume);
+  const warnings = await collectWarnings({ services, removed, filled, networks, forecast }, access);
+  const hasVolumes = services.some(({ spec }) => listLocalVolumes(spec.task_template).length > 0);
+  const volumeContext = hasVolumes ? await fetchVolumeContext(access) : undefined;
+  const backups = describeBackupCoverage(plan, existing, volumeContext?.volumes ?? []);
+  // The version of a rollback gets quick checks.
+  const slowChecks = withNotes && !is_rollback ? await describeSlowChecks(access, specs, forecast) : [];
+  return {
+    services: computeServiceImpacts(forecast),
+    warnings: [
+      ...olderData.map((text) => `${text}. That takes --accept-older-data`),
+      ...listPlanWarnings(plan, existing),
+      ...warnings.map(({ text }) => text),
+      ...backups.warnings,
+    ],
+    downtimes: forecast.downtimes,
+    olderData,
+    notes: [...backups.notes, ...slowChecks],
+  };
+}
+
+/** Returns the predicted impact on each service, by service name. */
+export function computeServiceImpacts(forecast: ChangeForecast): Map<string, ServiceImpact> {
+  const taskLabels = new Map(forecast.restarted.map((task) => [task.id, describeTask(task, forecast)]));
+  return new Map(forecast.previews.map((preview) => [preview.name, toServiceImpact(preview, taskLabels)]));
+}
+
+function toServiceImpact(preview: ServicePreview, taskLabels: ReadonlyMap<string, string>): ServiceImpact {
+  return {
+    created: preview.created_tasks,
+    restarts: preview.restarted_task_ids.map((id) => taskLabels.get(id) ?? id).sort(),
+    stopped: preview.stopped_tasks,
+    stoppedFirst: preview.stopped_first_tasks,
+    unplaced: preview.unplaced_tasks,
+    unplacedReason: preview.unplaced_reason,
+  };
+}
+
+/**
+ * Returns a task's name and node, such as "shop_web.1 on host-1". A task that is not scheduled yet has only its name.
+ */
+function describeTask(task: Task, { nodes }: ChangeForecast): string {
+  const node = nodes.get(task.node_id);
+  return formatTaskName(task) + (task.node_id && ` on ${node ? getNodeName(node) : task.node_id}`);
+}

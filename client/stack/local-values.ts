@@ -1,0 +1,105 @@
+/**
+ * Compares the variables in the deploying machine's shell and env files with those that the cluster stores for the
+ * stack. The stored values take precedence, so a difference is reported. The value of a sealed (secret) variable cannot
+ * be read, and is compared through the managers.
+ */
+import { getErrorMessage } from '../../lib/errors.js';
+import { groupBy } from '../../lib/group-by.js';
+import { limits } from '../../lib/limits.js';
+import { collectItems } from '../../lib/listing.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { hasDefault } from '../../model/defaults.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { mayBeImportedValue } from '../../model/variables/imported.js';
+import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
+import type { LocalValue } from '../../stackfiles/variables/local-values.js';
+import type { DeployContext } from '../context.js';
+import { createConflictError, type ShellValue } from './shell-conflict.js';
+import { previewSettings, fetchStoredVariables } from './variables.js';
+
+type StoredByName = ReadonlyMap<string, StoredVariable>;
+
+/**
+ * Returns warnings. Throws VARIABLE_CONFLICT if the shell contradicts a stored value, unless the cluster still has the
+ * defaults of an earlier release.
+ */
+export async function checkLocalValues(
+  context: DeployContext,
+  stack: string,
+  localValues: readonly LocalValue[],
+  settings: readonly { name: string }[],
+): Promise<string[]> {
+  if (localValues.length === 0) return [];
+  const { variables, removed_names } = await fetchStoredVariables(context, stack);
+  const stored = new Map(variables.map((variable) => [variable.name, variable]));
+  const unverified = localValues.filter((local) => {
+    const wasRemoved = local.origin === 'file' && local.isImported && removed_names.includes(local.name);
+    return !wasRemoved && !isKnownToMatch(local, stored.get(local.name));
+  });
+  const matching = await matchSealedValues(context, stack, unverified, stored);
+  const differing = unverified.filter(({ name }) => !matching.has(name));
+  const overridden = differing.filter(({ origin }) => origin === 'file' || origin === 'login');
+  const warnings = [...groupBy(overridden, describeOrigin)].map(([origin, locals]) => {
+    const names = formatShortList(locals.map(({ name }) => name).sort());
+    const isImported = locals.some((local) => local.origin === 'file' && local.isImported);
+    const explanation = isImported ? 'Deploys ignore it since the import' : 'The stored values win';
+    return `${origin} differs from the stored variables in ${names}. ${explanation}. "swarm stack env set" changes them`;
+  });
+  const setNames = settings.map(({ name }) => name);
+  const conflicts: ShellValue[] = [];
+  for (const local of differing) {
+    // The variable itself is not stored, so it is unknown whether the import saw the same value.
+    if (local.origin === 'shell' && !stored.has(local.name) && !setNames.includes(local.name))
+      warnings.push(
+        `${local.name} of the shell does not change ${formatShortList(local.dependents)}, which the import has built from it. "--set-env NAME=VALUE" changes a stored value`,
+      );
+    else if (local.origin === 'shell' || local.origin === 'derived') conflicts.push(local);
+  }
+  if (conflicts.length === 0) return warnings;
+  const { services } = await context.cluster.listServices({ filters: {} }, context.call);
+  const specs = (await collectItems(services))
+    .map(({ service }) => service.spec)
+    .filter(({ labels }) => labels[STACK_LABEL] === stack);
+  const conflict = createConflictError({ stack, conflicts, stored, setNames, specs });
+  if (hasDefault(await context.cluster.getCluster({}, context.call), 'shell_conflicts_refused')) throw conflict;
+  return [`this deploy ignores the shell: ${getErrorMessage(conflict)}`, ...warnings];
+}
+
+const describeOrigin = (local: LocalValue): string => (local.origin === 'file' ? local.file : 'the shell');
+
+function isKnownToMatch(local: LocalValue, variable: StoredVariable | undefined): boolean {
+  if (!variable) return false;
+  const isReadable = variable.is_plain || variable.shape === 'empty';
+  const isImported = local.origin === 'file' && local.isImported;
+  return local.readings.some(
+    (value) => (isReadable && value === variable.value) || (isImported && mayBeImportedValue(variable, value)),
+  );
+}
+
+/**
+ * Returns the names of the sealed variables whose local value equals the stored value. A dry run of `env set` keeps a
+ * variable's version if its value is unchanged. So this reveals nothing that a caller who may set the variable could
+ * not find out anyway.
+ */
+async function matchSealedValues(
+  context: DeployContext,
+  stack: string,
+  locals: readonly LocalValue[],
+  stored: StoredByName,
+): Promise<Set<string>> {
+  const matching = new Set<string>();
+  const sealed = locals.filter(({ name }) => stored.get(name)?.is_plain === false);
+  for (let index = 0; sealed.some(({ readings }) => index < readings.length); index++) {
+    const set = sealed.flatMap(({ name, readings: { [index]: value } }) =>
+      value === undefined || matching.has(name) || Buffer.byteLength(value) > limits.variable_bytes_max
+        ? []
+        : { name, value, generate: false, visibility: 'as_before' as const, derived_from: [] },
+    );
+    if (set.length === 0) continue;
+    const { variables } = await previewSettings(context, stack, set);
+    const requestedNames = new Set(set.map(({ name }) => name));
+    for (const { name, secret_id } of variables)
+      if (requestedNames.has(name) && secret_id === stored.get(name)?.secret_id) matching.add(name);
+  }
+  return matching;
+}

@@ -1,0 +1,268 @@
+/** Reads the cluster's current state, and computes the plan that deploys a stack. Changes nothing. */
+import { groupBy } from '../../lib/group-by.js';
+import { collectItems } from '../../lib/listing.js';
+import { evaluateConvergence } from '../../model/convergence/converge.js';
+import { createObservedState } from '../../model/convergence/observed.js';
+import { matchesImageReference } from '../../model/image/reference.js';
+import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
+import { isMigrationService } from '../../model/service/migration.js';
+import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.js';
+import type { Config, Service, Task } from '../../proto/types.js';
+import { STACK_IMAGE_LABEL, STACK_LABEL } from '../../stackfiles/convert/convert.js';
+import { listSecretsToMatch } from '../../stackfiles/plan/objects.js';
+import type { DeployPlan } from '../../stackfiles/plan/operations.js';
+import { computePlan } from '../../stackfiles/plan/plan.js';
+import { getPreDeployTarget } from '../../stackfiles/plan/pre-deploy.js';
+import type { ResolvedImages } from '../../stackfiles/plan/services.js';
+import type { LocalFileset } from '../../stackfiles/project-files/reader.js';
+import type { ProjectFiles } from '../../stackfiles/project-files/resolve.js';
+import type { StackSpecs } from '../../stackfiles/stack-specs.js';
+import type { LocalValue } from '../../stackfiles/variables/local-values.js';
+import { checkDatabasesRecognized, warnAboutOtherClusterBackups, withFeasibleBackups } from './backups.js';
+import type { DeployContext, DeployReporter } from '../context.js';
+import { withSwarmDefaults } from './defaults.js';
+import { withFileChanges } from './filesets.js';
+import { fetchStackHistory, fetchRevisionNeeds, type StackHistory } from '../history.js';
+import { checkLocalValues } from './local-values.js';
+import { checkNoValuesLost, withLatestVariables } from './variables.js';
+
+/**
+ * Returns the credentials for an image's registry, encoded as in a service's `pull_options`, or "" if there are none.
+ */
+export type RegistryAuthLookup = (image: string) => Promise<string>;
+
+export interface DeployRequest {
+  stack: string;
+  wanted: StackSpecs;
+  /** Also remove the stack's services, secrets and configs that `wanted` does not have. */
+  prune: boolean;
+  /** For which services the registry is asked for a digest. */
+  resolveImage: 'always' | 'changed' | 'never';
+  /** The plan is only shown. A new image on Docker Hub is then assumed to have the platforms of the current image. */
+  isDryRun?: boolean;
+  credentials: RegistryAuthLookup;
+  /** The project files that the services of `wanted` mount. */
+  files?: Omit<ProjectFiles, 'convert'>;
+  /** Variables to store together with the revision (`--set-env`). `wanted` already reflects their values. */
+  settings?: VariableSetting[];
+  /** The values that this machine's shell and env files have for stored variables. */
+  localValues?: readonly LocalValue[] | undefined;
+  /** What the deploy was made from. It is stored in the revision. */
+  sources?: DeploySources;
+  /** The caller's own warnings, which the plan shows first. */
+  warnings?: readonly string[];
+}
+
+/** A plan, with everything else that is needed to execute it. */
+export interface PlannedDeploy {
+  plan: DeployPlan;
+  /** All services of the cluster, in their current state. */
+  services: Service[];
+  /** The stack's revisions, read before the services. */
+  history: StackHistory;
+  /** Plans are printed, so credentials are not part of them. They are added when a service is sent. */
+  credentials: RegistryAuthLookup;
+  /** The project files and folders that this machine can upload. */
+  filesets?: readonly LocalFileset[];
+  /** Undefined: the plan was not made from files. */
+  sources?: DeploySources | undefined;
+  /** The variables to store, with their values. Plans are printed, so `plan` has only their names. */
+  settings?: VariableSetting[];
+}
+
+export async function planDeploy(
+  context: DeployContext,
+  request: DeployRequest,
+  report: DeployReporter,
+): Promise<PlannedDeploy> {
+  const { stack, prune, credentials, settings = [] } = request;
+  const localValueWarnings = await checkLocalValues(context, stack, request.localValues ?? [], settings);
+  const feasible = await withFeasibleBackups(context, request.wanted);
+  const withDefaults = await withSwarmDefaults(context, feasible, request.files?.filesets);
+  const history = await fetchStackHistory(context, stack);
+  const { wanted, warnings: variableWarnings } = await withLatestVariables(context, stack, withDefaults, settings);
+  const { services, networks, secrets, configs: listedConfigs } = await fetchClusterObjects(context);
+  checkDatabasesRecognized(stack, wanted, services);
+  const configs = await withConfigData(context, listedConfigs, request);
+  const hasPayloads = secrets.length + configs.length > 0;
+  const [sameSecrets, tasks, ofRevisions, images, failedJobs, backupWarnings] = await Promise.all([
+    matchSecrets(context, listSecretsToMatch(wanted, stack, secrets)),
+    hasPayloads ? fetchLiveTasks(context, stack, services) : [],
+    hasPayloads && history.unavailable === undefined ? fetchRevisionPayloadIds(context) : undefined,
+    resolveImages(context, request, services, report),
+    findFailedMigrations(context, stack, services),
+    warnAboutOtherClusterBackups(context, request, services),
+  ]);
+  const input = {
+    stack,
+    wanted,
+    services,
+    networks,
+    secrets,
+    configs,
+    sameSecrets,
+    tasks,
+    ofRevisions,
+    images,
+    failedJobs,
+    prune,
+  };
+  const { converted = [] } = request.files ?? {};
+  const basePlan = computePlan(input);
+  const lostValueWarnings = await checkNoValuesLost(context, basePlan, wanted, history);
+  const warnings = [
+    ...(request.warnings ?? []),
+    ...localValueWarnings,
+    ...backupWarnings,
+    ...variableWarnings,
+    ...lostValueWarnings,
+  ];
+  const annotatedPlan = {
+    ...basePlan,
+    ...(warnings.length > 0 && { warnings }),
+    ...(settings.length > 0 && { setVariables: settings.map(({ name }) => name) }),
+    ...(converted.length > 0 && { converted }),
+  };
+  return {
+    plan: await withFileChanges(context, annotatedPlan, request.files),
+    services,
+    history,
+    credentials,
+    filesets: request.files?.filesets ?? [],
+    sources: request.sources,
+    settings,
+  };
+}
+
+/** Lists all services, networks, secrets and configs of the cluster. Configs come without their data. */
+export async function fetchClusterObjects({ cluster, call }: DeployContext) {
+  const unfiltered = { filters: {} };
+  const [listed, networks, secrets, configs] = await Promise.all([
+    cluster.listServices(unfiltered, call).then(({ services }) => collectItems(services)),
+    cluster.listNetworks(unfiltered, call).then(({ networks }) => collectItems(networks)),
+    cluster.listSecrets(unfiltered, call).then(({ secrets }) => collectItems(secrets)),
+    cluster.listConfigs(unfiltered, call).then(({ configs }) => collectItems(configs)),
+  ]);
+  return { services: listed.map(({ service }) => service), networks, secrets, configs };
+}
+
+/** Adds the data of the configs that the plan compares. Lists do not contain it. */
+function withConfigData(
+  { cluster, call }: DeployContext,
+  listed: Config[],
+  { stack, wanted }: DeployRequest,
+): Promise<Config[]> {
+  const names = new Set(wanted.configs.map(({ name }) => name));
+  return Promise.all(
+    listed.map(async (config) => {
+      const isCompared = names.has(config.spec.name) || config.spec.labels[STACK_LABEL] === stack;
+      return isCompared ? cluster.getConfig({ ref: config.id }, call) : config;
+    }),
+  );
+}
+
+const fetchRevisionPayloadIds = async (context: DeployContext): Promise<string[]> =>
+  (await fetchRevisionNeeds(context)).payloads.map(({ id }) => id);
+
+async function matchSecrets(
+  { cluster, call }: DeployContext,
+  pairs: readonly { id: string; data: Buffer }[],
+): Promise<ReadonlySet<string>> {
+  const results = await Promise.all(
+    pairs.map(async ({ id, data }) => ((await cluster.matchSecret({ ref: id, data }, call)).same ? [id] : [])),
+  );
+  return new Set(results.flat());
+}
+
+/**
+ * Returns the running and ready tasks of the stack's services, whose secrets and configs must stay. Other tasks use the
+ * stack's secrets and configs only if their specifications are much older.
+ */
+async function fetchLiveTasks(
+  { cluster, call }: DeployContext,
+  stack: string,
+  services: readonly Service[],
+): Promise<Task[]> {
+  const ids = services.filter(({ spec }) => spec.labels[STACK_LABEL] === stack).map(({ id }) => id);
+  if (ids.length === 0) return [];
+  const filters = { service: { values: ids }, 'desired-state': { values: ['running', 'ready'] } };
+  return collectItems((await cluster.listTasks({ filters }, call)).tasks);
+}
+
+async function findFailedMigrations(
+  { cluster, call }: DeployContext,
+  stack: string,
+  services: readonly Service[],
+): Promise<Set<string>> {
+  const stackServices = services.filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
+  const specs = stackServices.map(({ spec }) => spec);
+  const jobs = stackServices.filter(
+    ({ spec }) => getPreDeployTarget(spec) !== undefined || isMigrationService(specs, spec),
+  );
+  if (jobs.length === 0) return new Set();
+  const observed = {
+    ...createObservedState(),
+    synced: true,
+    services: new Map(jobs.map((job) => [job.id, { ...job, stopped: false }])),
+  };
+  const { tasks } = await cluster.listTasks({ filters: { service: { values: jobs.map(({ id }) => id) } } }, call);
+  for (const [id, jobTasks] of groupBy(await collectItems(tasks), ({ service_id }) => service_id))
+    observed.tasks.set(id, new Map(jobTasks.map((task) => [task.id, task])));
+  return new Set(
+    jobs.filter(({ id }) => evaluateConvergence(observed, id).phase === 'failed').map(({ spec }) => spec.name),
+  );
+}
+
+/**
+ * Resolves each image to a digest, with one query per image. If a registry cannot resolve an image, reports that and
+ * leaves the image as it is.
+ */
+async function resolveImages(
+  { cluster, call }: DeployContext,
+  { wanted, resolveImage: policy, credentials, isDryRun = false }: DeployRequest,
+  services: readonly Service[],
+  report: DeployReporter,
+): Promise<ResolvedImages> {
+  if (policy === 'never') return new Map();
+  const current = new Map(services.map(({ spec }) => [spec.name, spec]));
+  const hasSameImage = ({ name = '', labels }: ServiceSpecInput): boolean =>
+    current.get(name)?.labels[STACK_IMAGE_LABEL] === labels?.[STACK_IMAGE_LABEL];
+  const isPulled = ({ task_template }: ServiceSpecInput): boolean => !task_template?.container_spec?.never_pull;
+  const toResolve = wanted.services.filter(
+    (service) => isPulled(service) && (policy === 'always' || !hasSameImage(service)),
+  );
+  const getImage = ({ task_template }: ServiceSpecInput): string => task_template?.container_spec?.image ?? '';
+  const results = await Promise.all(
+    [...new Set(toResolve.map(getImage))].map(async (asked) => {
+      const specs = toResolve.filter((spec) => getImage(spec) === asked);
+      const registry_auth = await credentials(asked);
+      const request = { image: asked, registry_auth, services: specs.map(({ name = '' }) => name), dry_run: isDryRun };
+      const response = await cluster.resolveImage(request, call);
+      const hasDigest = ({ name = '' }: ServiceSpecInput): boolean => {
+        const { image = '' } = current.get(name)?.task_template.container_spec ?? {};
+        return image.includes('@') && matchesImageReference(image, asked);
+      };
+      const isKept = specs.every((spec) => hasSameImage(spec) && hasDigest(spec));
+      const reusesPlatforms = isDryRun && response.warning === '' && response.platforms.length === 0;
+      const currentPlacement = reusesPlatforms ? current.get(specs[0]?.name ?? '')?.task_template.placement : undefined;
+      return {
+        asked,
+        withAuth: registry_auth !== '',
+        isKept,
+        ...response,
+        platforms: (currentPlacement ?? response).platforms,
+      };
+    }),
+  );
+  const images = results
+    .filter(({ warning }) => warning !== '')
+    .map(({ asked, reason, withAuth, isKept }) => ({ image: asked, reason, withAuth, isKept }));
+  if (images.length > 0) report({ type: 'images-unresolved', images });
+  return new Map(
+    results.map(({ asked, image, platforms }) => {
+      const isResolved = image !== asked || platforms.length > 0;
+      return [asked, isResolved ? { image, platforms } : undefined];
+    }),
+  );
+}

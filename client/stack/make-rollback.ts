@@ -1,0 +1,55 @@
+/** Reads the cluster's current state, and computes the plan that rolls a stack back to a revision. Changes nothing. */
+import { swarmError } from '../../lib/errors.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { getFolderVersions } from '../../model/project/folder-versions.js';
+import {
+  hasRevisionFailed,
+  isRemoval,
+  findRemovalAfter,
+  findRollbackTarget,
+} from '../../model/revision/stack-history.js';
+import { planRollback } from '../../stackfiles/plan/rollback.js';
+import type { DeployContext } from '../context.js';
+import { withFileChanges } from './filesets.js';
+import { requireRevisions, fetchStackHistory, getRevisionByNumber } from '../history.js';
+import { fetchClusterObjects, type RegistryAuthLookup, type PlannedDeploy } from './make-plan.js';
+
+export interface RollbackRequest {
+  stack: string;
+  /**
+   * The number of the target revision. Default: the last good revision other than the current one or, for a removed
+   * stack, the revision that served until the removal.
+   */
+  to?: number | undefined;
+  credentials: RegistryAuthLookup;
+}
+
+export async function makeRollbackPlan(
+  context: DeployContext,
+  { stack, to, credentials }: RollbackRequest,
+): Promise<PlannedDeploy> {
+  const history = await fetchStackHistory(context, stack);
+  const revisions = requireRevisions(history, stack);
+  const objects = await fetchClusterObjects(context);
+  const stackExists = objects.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
+  const numberBeforeRemoval = revisions.findLast(stackExists ? isRemoval : ({ removal }) => removal)?.removal?.target;
+  const latest = revisions.at(-1);
+  const isRestoreUnfinished =
+    latest && latest.steps_done < latest.steps.length && findRemovalAfter(revisions, latest.restores);
+  const number = to ?? (!stackExists ? numberBeforeRemoval : isRestoreUnfinished ? latest.restores : undefined);
+  const target = number === undefined ? findRollbackTarget(revisions) : getRevisionByNumber(revisions, stack, number);
+  if (!target && numberBeforeRemoval) throw swarmError('STACK_REPLACED', { stack, number: numberBeforeRemoval });
+  if (!target) throw swarmError('NO_EARLIER_REVISION', { stack });
+  if (number === undefined && hasRevisionFailed(target))
+    throw swarmError('EARLIER_REVISION_FAILED', { stack, number: target.number });
+  // A revision without services is the state before the stack's first deploy.
+  if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
+  const { feature_level: level } = await context.cluster.getCluster({}, context.call);
+  const plan = await withFileChanges(
+    context,
+    planRollback({ ...objects, ...history, target, level }),
+    {},
+    getFolderVersions(target),
+  );
+  return { plan, services: objects.services, history: { revisions }, credentials };
+}

@@ -1,0 +1,49 @@
+/** Formats the progress events of a deploy as lines of text. */
+import { describeDowntime } from '../../model/disruption/format.js';
+import { describeOrphans, formatStepProgress } from '../../stackfiles/plan/format.js';
+import type { DeployProgress } from '../context.js';
+import { listImageWarnings } from '../image-warnings.js';
+
+export interface DeployProgressLine {
+  /** `step`: an operation of the plan. */
+  kind: 'step' | 'warning' | 'note';
+  text: string;
+}
+
+const toWarning = (text: string): DeployProgressLine => ({ kind: 'warning', text });
+const toNote = (text: string): DeployProgressLine[] => [{ kind: 'note', text }];
+
+export function formatDeployProgress(progress: DeployProgress): DeployProgressLine[] {
+  switch (progress.type) {
+    case 'images-unresolved':
+      return listImageWarnings(progress.images, '"pull_policy: never"').map(toWarning);
+    case 'checked':
+      return [...progress.downtimes.map(describeDowntime).flatMap(toNote), ...progress.warnings.map(toWarning)];
+    case 'orphans':
+      return toNote(`Note: ${describeOrphans(progress.services)}`);
+    case 'no-revision':
+      return [toWarning(`this deploy has no revision, and stops if the command does: ${progress.why}`)];
+    case 'step': {
+      const text = formatStepProgress(progress.step);
+      const files = (progress.step.files ?? []).flatMap((line) => toNote(`  ${line}`));
+      return text === undefined ? [] : [{ kind: 'step', text }, ...files];
+    }
+    case 'sending-files':
+      return toNote(`Sending ${progress.path}`);
+    case 'converting': {
+      const { phase, paused } = progress.conversion;
+      if (phase === 'copying') return toNote('Copying the folders into volumes');
+      return phase === 'pausing' && paused.length > 0
+        ? toNote(`Pausing ${paused.join(', ')} to copy the last changes`)
+        : [];
+    }
+    case 'waiting-for-port':
+      return toNote(
+        `Waiting until the update of ${progress.services.join(', ')} has ended: a rollback would need its port or route`,
+      );
+    case 'waiting-for-network':
+      return toNote(`Waiting: ${progress.why}`);
+    case 'not-removed':
+      return toNote(`${progress.kind} ${progress.name}${progress.isUnknown ? '' : ' stays'}: ${progress.why}`);
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * Builds the error for a deploy whose shell environment contradicts the variables that the cluster stores for the
+ * stack. Each suggested command works exactly as it is printed. Pure.
+ */
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { maskValue } from '../../model/access/passwords.js';
+import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import type { LocalValue } from '../../stackfiles/variables/local-values.js';
+
+/** A variable that the shell sets, or that an imported env file computes from variables of the shell (`derived`). */
+export type ShellValue = Extract<LocalValue, { origin: 'shell' | 'derived' }>;
+
+interface ShellConflict {
+  stack: string;
+  conflicts: readonly ShellValue[];
+  stored: ReadonlyMap<string, StoredVariable>;
+  /** The names of the variables that the deploy sets with `--set-env`. */
+  setNames: readonly string[];
+  /** The stack's running services. */
+  specs: readonly ServiceSpec[];
+}
+
+export function createConflictError(conflict: ShellConflict): SwarmError {
+  const { stack, conflicts } = conflict;
+  const values = conflicts.map((local) => `\n  ${describeValue(local, conflict)}${describeDerivation(local)}`).join('');
+  return swarmError('VARIABLE_CONFLICT', { stack, remedy: listRemedies(conflict).join('. '), values });
+}
+
+function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConflict): string[] {
+  const listUnique = (names: string[]): string[] => [...new Set(names)].filter((name) => !setNames.includes(name));
+  const direct = listUnique(conflicts.flatMap(({ name, origin }) => (origin === 'shell' ? name : [])));
+  const derived = listUnique(
+    conflicts.flatMap((local) => (local.origin === 'shell' ? local.dependents : local.name)),
+  ).filter((name) => !direct.includes(name));
+  const exported = listUnique(conflicts.flatMap((local) => (local.origin === 'shell' ? local.name : local.sources)));
+  const flags = [...direct, ...derived.map((name) => `${name}=VALUE`)]
+    .map((argument) => `--set-env ${argument}`)
+    .join(' ');
+  const keepAdvice = exported.length > 0 ? [`To keep the stored values, run "unset ${exported.join(' ')}"`] : [];
+  const sealed = [...direct, ...derived].filter((name) => stored.get(name)?.is_plain === false);
+  if (sealed.length > 0)
+    return [
+      ...keepAdvice,
+      `Data may depend on the stored ${formatShortList(sealed)}, as a database does on its password`,
+      `Only to replace the stored values, add "${flags}"`,
+    ];
+  // A service has no reference to a variable whose value is empty, but may still need that variable.
+  const isNeeded = (name: string): boolean =>
+    stored.get(name)?.shape === 'empty' ||
+    specs.some(({ task_template }) =>
+      task_template.container_spec.variables.some((reference) => reference.name === name),
+    );
+  const removeAdvice = `To take them from the shell at each deploy, run "swarm stack env rm ${stack} ${direct.join(' ')}"`;
+  const isRemovable = derived.length === 0 && !direct.some(isNeeded);
+  return [`To deploy and store the new values, add "${flags}"`, ...keepAdvice, ...(isRemovable ? [removeAdvice] : [])];
+}
+
+function describeDerivation(local: ShellValue): string {
+  if (local.origin === 'derived') return ` (${local.file} builds it from ${formatShortList(local.sources)})`;
+  return local.dependents.length > 0 ? ` (the import has built ${formatShortList(local.dependents)} from it)` : '';
+}
+
+function describeValue({ name, readings: [value = ''] }: ShellValue, { stored, setNames }: ShellConflict): string {
+  const variable = stored.get(name);
+  if (setNames.includes(name)) return `${name}: --set-env changes it`;
+  if (!variable?.is_plain) return `${name}: another value in the shell than the sealed one`;
+  const [shellValue, storedValue] = [value, variable.value].map((text) => JSON.stringify(maskValue(name, text)));
+  return `${name}: ${shellValue} in the shell, but ${storedValue} in the cluster`;
+}

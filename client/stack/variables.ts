@@ -1,0 +1,77 @@
+/** The planning steps of a deploy that concern stored variables: the values that the cluster keeps for a stack. */
+import { hasCode, swarmError } from '../../lib/errors.js';
+import { hasDefault } from '../../model/defaults.js';
+import { findDeploySources } from '../../model/revision/sources.js';
+import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
+import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.js';
+import { makeServiceSpec } from '../../proto/objects.js';
+import { toVariableReference } from '../../stackfiles/convert/variables.js';
+import { findLostValues } from '../../stackfiles/plan/lost-values.js';
+import type { DeployPlan } from '../../stackfiles/plan/operations.js';
+import { listWordSplitWarnings } from '../../stackfiles/plan/variables.js';
+import type { StackSpecs } from '../../stackfiles/stack-specs.js';
+import { NO_VARIABLES } from '../../stackfiles/variables/stored.js';
+import type { DeployContext } from '../context.js';
+import type { StackHistory } from '../history.js';
+
+/** Returns an empty list if the manager is of an earlier release, which stores no variables. */
+export async function fetchStoredVariables(
+  { cluster, call }: DeployContext<'listStackVariables'>,
+  stack: string,
+): Promise<VariableList> {
+  try {
+    return await cluster.listStackVariables({ stack }, call);
+  } catch (error) {
+    if (hasCode(error, 'UNIMPLEMENTED')) return NO_VARIABLES;
+    throw error;
+  }
+}
+
+/** Returns the variables as they would be after a deploy with these settings. Changes nothing. */
+export const previewSettings = (context: DeployContext, stack: string, set: VariableSetting[]): Promise<VariableList> =>
+  set.length > 0
+    ? context.cluster.setStackVariables({ stack, set, remove: [], imported_file: '', dry_run: true }, context.call)
+    : fetchStoredVariables(context, stack);
+
+/**
+ * Points the services to the latest versions of their variables. A colleague may have set a variable since the files
+ * were read, such as during a build. Throws NOT_FOUND if a variable is gone.
+ */
+export async function withLatestVariables(
+  context: DeployContext,
+  stack: string,
+  wanted: StackSpecs,
+  settings: VariableSetting[],
+): Promise<{ wanted: StackSpecs; warnings: string[] }> {
+  if (!wanted.services.some(({ task_template }) => task_template?.container_spec?.variables?.length))
+    return { wanted, warnings: [] };
+  const { variables: stored } = await previewSettings(context, stack, settings);
+  const services = wanted.services.map(({ task_template: task, ...spec }) => {
+    const variables = (task?.container_spec?.variables ?? []).map(({ name = '', in_files = false }) => {
+      const variable = stored.find((candidate) => candidate.name === name);
+      if (!variable) throw swarmError('NOT_FOUND', { kind: 'variable', ref: name });
+      return toVariableReference(variable, in_files);
+    });
+    return { ...spec, task_template: { ...task, container_spec: { ...task?.container_spec, variables } } };
+  });
+  return { wanted: { ...wanted, services }, warnings: listWordSplitWarnings(services.map(makeServiceSpec), stored) };
+}
+
+/**
+ * Throws VARIABLE_UNSET if the plan would lose a running value because a variable or an env file is missing. In a
+ * cluster with the defaults of an earlier release, returns warnings instead.
+ */
+export async function checkNoValuesLost(
+  { cluster, call }: DeployContext,
+  plan: DeployPlan,
+  wanted: StackSpecs,
+  { revisions }: StackHistory,
+): Promise<string[]> {
+  const losses = findLostValues(plan, wanted, findDeploySources(revisions)?.absent ?? []);
+  if (
+    losses.some(({ isDoubtful }) => !isDoubtful) &&
+    hasDefault(await cluster.getCluster({}, call), 'unset_variables_refused')
+  )
+    throw swarmError('VARIABLE_UNSET', { stack: plan.stack, losses: losses.map(({ text }) => `\n  ${text}`).join('') });
+  return losses.map(({ text }) => `this deploy loses the running value of ${text}`);
+}

@@ -1,0 +1,38 @@
+/** Collects the warnings that managers and engines have recorded about the services that a command waits for. */
+import { createObservedState, type ObservedState } from '../model/convergence/observed.js';
+import { getNodeName } from '../model/node/name.js';
+import { isTerminal } from '../model/task/state.js';
+import { listEngineWarnings } from '../model/warnings/engine.js';
+import { listStopSignalWarnings } from '../model/warnings/stop-signal.js';
+import type { Task } from '../proto/types.js';
+
+export class WaitWarningCollector {
+  #latest = createObservedState();
+  /** The ids of the tasks that were already in a terminal state when the wait began. */
+  #alreadyTerminalIds: ReadonlySet<string> | undefined;
+
+  observe(observed: ObservedState): void {
+    this.#latest = observed;
+    this.#alreadyTerminalIds ??= new Set(
+      listAllTasks(observed).flatMap(({ id, status }) => (isTerminal(status.state) ? id : [])),
+    );
+  }
+
+  listWarnings(): string[] {
+    const { services, nodes } = this.#latest;
+    const tasks = listAllTasks(this.#latest);
+    const zoneWarnings = new Set([...services.values()].flatMap(({ zone_warning }) => zone_warning || []));
+    const fromEngines = listEngineWarnings(tasks, (id) => {
+      const node = nodes.get(id);
+      return node ? getNodeName(node) : id;
+    });
+    return [
+      ...zoneWarnings,
+      ...fromEngines,
+      ...listStopSignalWarnings(tasks.filter(({ id }) => !this.#alreadyTerminalIds?.has(id))),
+    ];
+  }
+}
+
+const listAllTasks = ({ tasks }: ObservedState): Task[] =>
+  [...tasks.values()].flatMap((serviceTasks) => [...serviceTasks.values()]);

@@ -1,0 +1,55 @@
+/**
+ * Attaches a confinement to the services and tasks that a user with the role `deploy` writes. A confinement records the
+ * rights of that user (the grant's holder), so that nodes can check the tasks against them (agent/task/confine.ts).
+ */
+import { coversStack } from '../../../lib/stack-patterns.js';
+import { listInheritedVolumes } from '../../../model/access/volume-owners.js';
+import { CONFINEMENT_LEVEL, OWNERS_LEVEL } from '../../../model/features/table.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { getRouteKey } from '../../../model/route/hosts.js';
+import { listForeignReservations } from '../../../model/route/reservations.js';
+import { getSourceServiceId } from '../../../model/task/run.js';
+import type { GrantHolder } from '../../../proto/rpc/caller.js';
+import type { Confinement, Route, Service } from '../../../proto/types.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+
+const VOLUME_PREFIX = 'volume:';
+
+/**
+ * Returns a copy of the holder's rights, so that tasks still start after the holder's certificate has expired or is
+ * revoked. `stored` is the service before the holder's change.
+ */
+export function createConfinement(
+  view: StoreView,
+  holder: GrantHolder | undefined,
+  stored: Service | undefined,
+): Confinement | null {
+  if (holder?.role !== 'deploy' || getClusterLevel(view) < CONFINEMENT_LEVEL) return null;
+  const volumes = holder.shared.flatMap((entry) =>
+    entry.startsWith(VOLUME_PREFIX) ? entry.slice(VOLUME_PREFIX.length) : [],
+  );
+  const base = { holder: holder.name, volumes, stacks: [], inherited_volumes: [], routes: [] };
+  if (getClusterLevel(view) < OWNERS_LEVEL) return base;
+  const routes = listForeignReservations(view.stackRevisions, (stack) => coversStack(holder.stacks, stack))
+    .filter(({ route }) => holder.shared.includes(`host:${route.host}`) || isServedByHolder(view, holder, route))
+    .map(({ route }) => getRouteKey(route));
+  return { ...base, stacks: [...holder.stacks], inherited_volumes: listInheritedVolumes(stored), routes };
+}
+
+/** Whether one of the holder's stacks has this host and path. */
+export const isServedByHolder = (view: StoreView, { stacks }: GrantHolder, route: Route): boolean =>
+  [...view.services.byRouteHost(route.host)].some(
+    ({ spec: { labels, routes } }) =>
+      coversStack(stacks, labels[STACK_LABEL] ?? '') &&
+      routes.some((served) => getRouteKey(served) === getRouteKey(route)),
+  );
+
+export function withConfinement(view: StoreView, change: StoreChange, holder: GrantHolder): StoreChange {
+  const confine = (serviceId: string): Confinement | null =>
+    createConfinement(view, holder, view.services.get(serviceId));
+  if (change.kind === 'task' && change.action === 'create')
+    return { ...change, object: { ...change.object, confinement: confine(getSourceServiceId(change.object)) } };
+  if (change.kind !== 'service' || change.action === 'remove') return change;
+  return { ...change, object: { ...change.object, confinement: confine(change.object.id) } };
+}

@@ -1,0 +1,182 @@
+/**
+ * Redacts API responses for the roles below `admin`: hides sensitive values of objects outside the caller's own stacks.
+ * The compiler requires a row for each call that these roles may make.
+ */
+import { mapLazyList } from '../../../lib/listing.js';
+import { createHistoryHider } from '../../../model/access/hidden-history.js';
+import { hideTargetAddresses } from '../../../model/access/hidden-targets.js';
+import {
+  hideNetworkValues,
+  hidePayloadValues,
+  hideServiceValues,
+  hideTaskValues,
+  hideVolumeValues,
+} from '../../../model/access/hiding.js';
+import { HIDDEN, hideEntryValues } from '../../../model/access/visible-keys.js';
+import type { MethodsWithMinRole } from '../../../model/access/table.js';
+import type { MethodResponse } from '../../../model/cluster-api.js';
+import { parseVariableSecretName } from '../../../model/variables/names.js';
+import type { Config, Network, Secret, Service, StackRevision, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import type { StackAuthorizer } from './stack-authorizer.js';
+
+type ObjectRedactor<Value> = (value: Value, authorizer: StackAuthorizer) => Value;
+type ResponseRedactor<Value> = (value: Value, authorizer: StackAuthorizer, view: StoreView) => Value;
+
+const unchanged = <Value>(value: Value): Value => value;
+
+const redactService: ObjectRedactor<Service> = (item, authorizer) =>
+  authorizer.owns(item.spec) ? item : hideServiceValues(item);
+const redactNetwork: ObjectRedactor<Network> = (item, authorizer) =>
+  authorizer.owns(item.spec) ? item : hideNetworkValues(item);
+const redactPayload = <Payload extends Secret | Config>(item: Payload, authorizer: StackAuthorizer): Payload =>
+  authorizer.owns(item.spec) ? item : hidePayloadValues(item);
+const redactTask: ObjectRedactor<Task> = (item, authorizer) =>
+  authorizer.owns({ name: item.service_name, labels: item.service_labels }) ? item : hideTaskValues(item);
+
+const redactBackupAddresses = <Value>(value: Value, _own: StackAuthorizer, view: StoreView): Value =>
+  hideTargetAddresses(value, view.backupTargets.values());
+
+const createHistoryRedactor = (view: StoreView) => createHistoryHider((name) => view.services.byName(name)?.spec);
+const redactStackRevision = (
+  item: StackRevision,
+  authorizer: StackAuthorizer,
+  hide: ReturnType<typeof createHistoryRedactor>,
+): StackRevision => (authorizer.has(item.stack) ? item : { ...item, services: item.services.map(hide) });
+
+export const RESPONSE_REDACTORS: {
+  readonly [Name in MethodsWithMinRole<'view' | 'deploy'>]: ResponseRedactor<MethodResponse<Name>>;
+} = {
+  getCluster: (cluster) => ({
+    ...cluster,
+    root_ca: { ...cluster.root_ca, worker_join_token: '', manager_join_token: '' },
+    spec: { ...cluster.spec, external_cas: [], acme: null }, // their URLs may contain passwords
+  }),
+  listNodes: unchanged,
+  getNode: unchanged,
+
+  createService: redactService,
+  listServices: ({ services }, authorizer) => ({
+    services: mapLazyList(services, (listed) => ({ ...listed, service: redactService(listed.service, authorizer) })),
+  }),
+  getService: redactService,
+  updateService: redactService,
+  removeService: unchanged,
+  promote: unchanged,
+  setStopped: unchanged,
+  getRevisionNeeds: unchanged,
+  listServiceRevisions: ({ revisions }, authorizer, view) => {
+    const hide = createHistoryRedactor(view);
+    return {
+      revisions: revisions.map((item) => (authorizer.owns(item.spec) ? item : { ...item, spec: hide(item.spec) })),
+    };
+  },
+
+  prepareRun: unchanged,
+  followRun: redactTask,
+  endRun: unchanged,
+
+  listStackVariables: (list, authorizer) => ({
+    ...list,
+    variables: list.variables.map((item) =>
+      authorizer.has(parseVariableSecretName(item.secret_name)?.stack)
+        ? item
+        : { ...item, value: item.value && HIDDEN, import_digest: '' },
+    ),
+  }),
+  setStackVariables: unchanged,
+
+  listStackRevisions: ({ revisions, recoverable }, authorizer, view) => {
+    const hide = createHistoryRedactor(view);
+    return { revisions: revisions.map((item) => redactStackRevision(item, authorizer, hide)), recoverable };
+  },
+  deployStack: unchanged,
+  recoverObjects: unchanged,
+  commitFilesets: unchanged,
+  uploadFileset: unchanged,
+  previewFileset: unchanged,
+  findProjectVolumes: unchanged,
+
+  listTasks: ({ tasks }, authorizer) => ({ tasks: mapLazyList(tasks, (item) => redactTask(item, authorizer)) }),
+  getTask: redactTask,
+  explainTask: (response, authorizer) => ({
+    ...response,
+    task: response.task && redactTask(response.task as Task, authorizer),
+  }),
+  preview: unchanged,
+  resolveImage: unchanged,
+
+  createSecret: redactPayload,
+  listSecrets: ({ secrets }, authorizer) => ({
+    secrets: mapLazyList(secrets, (item) => redactPayload(item, authorizer)),
+  }),
+  getSecret: redactPayload,
+  updateSecret: redactPayload,
+  removeSecret: unchanged,
+  matchSecret: unchanged,
+
+  createConfig: redactPayload,
+  listConfigs: ({ configs }, authorizer) => ({
+    configs: mapLazyList(configs, (item) => redactPayload(item, authorizer)),
+  }),
+  getConfig: redactPayload,
+  updateConfig: redactPayload,
+  removeConfig: unchanged,
+
+  createNetwork: redactNetwork,
+  listNetworks: ({ networks }, authorizer) => ({
+    networks: mapLazyList(networks, (item) => redactNetwork(item, authorizer)),
+  }),
+  getNetwork: (response, authorizer) => ({
+    ...response,
+    network: response.network && redactNetwork(response.network as Network, authorizer),
+  }),
+  removeNetwork: unchanged,
+  findListeners: unchanged,
+  countDisruptions: unchanged,
+
+  listRoutes: unchanged, // all roles see all services, and no value of a route could be a password
+  setMaintenance: unchanged,
+  getDnsZone: unchanged,
+  listDnsZones: unchanged,
+
+  listAlertChannels: unchanged,
+  getAlertChannel: unchanged,
+  getHealth: redactBackupAddresses,
+  listSilences: unchanged,
+
+  listBackups: redactBackupAddresses,
+  listBackupSets: redactBackupAddresses,
+  listStackBackups: redactBackupAddresses,
+  listVolumes: ({ volumes }, authorizer, view) =>
+    redactBackupAddresses({ volumes: volumes.map(hideVolumeValues) }, authorizer, view),
+  getVolume: (volume, authorizer, view) => redactBackupAddresses(hideVolumeValues(volume), authorizer, view),
+  measureVolumes: unchanged,
+  listAnonymousVolumes: unchanged,
+  findImageVolumes: unchanged,
+
+  watch: (event, authorizer, view) => ({
+    ...event,
+    ...(event.service && { service: redactService(event.service as Service, authorizer) }),
+    ...(event.task && { task: redactTask(event.task as Task, authorizer) }),
+    ...(event.secret && { secret: redactPayload(event.secret as Secret, authorizer) }),
+    ...(event.config && { config: redactPayload(event.config as Config, authorizer) }),
+    ...(event.network && { network: redactNetwork(event.network as Network, authorizer) }),
+    ...(event.stack_revision && {
+      stack_revision: redactStackRevision(
+        event.stack_revision as StackRevision,
+        authorizer,
+        createHistoryRedactor(view),
+      ),
+    }),
+  }),
+  serviceLogs: unchanged,
+  searchLogs: unchanged,
+  timeline: (message, authorizer, view) => ({
+    ...message,
+    entries: redactBackupAddresses(message.entries, authorizer, view).map((entry) =>
+      authorizer.has(entry.stack) ? entry : hideEntryValues(entry),
+    ),
+  }),
+  getUsage: unchanged,
+};

@@ -1,0 +1,195 @@
+/**
+ * Restricts a user with the role `deploy` (a grant's holder) to the stacks that the grant names. The check is on what a
+ * call writes, within its transaction, so it does not depend on the form of the request, and nothing can change between
+ * the check and the write.
+ */
+import type { MethodsWithMinRole } from '../../../model/access/table.js';
+import type { ClusterApi } from '../../../model/cluster-api.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { findRollbackTarget } from '../../../model/revision/stack-history.js';
+import { listMaintenanceChanges } from '../../../model/route/maintenance.js';
+import { withAllRoutes } from '../../../model/route/service-routes.js';
+import { isVariableSecret } from '../../../model/variables/names.js';
+import { MANAGERS_VOLUME_ID } from '../../../model/volume/repository.js';
+import { makeNetwork, makeServiceSpec, isSameMessage } from '../../../proto/objects.js';
+import type { GrantHolder } from '../../../proto/rpc/caller.js';
+import type { Cluster, StackRevision } from '../../../proto/types.js';
+import { resolveConfig, resolveSecret, resolveService } from '../../rules/objects/resolve.js';
+import { parseValueName } from '../../rules/objects/variables.js';
+import { toValidatedSpec } from '../../rules/specs/service-writes.js';
+import { resolveRunOrigin } from '../../rules/tasks/run-origin.js';
+import { withStoredIds } from '../../rules/validate/against-stored.js';
+import { withServiceContext } from '../../rules/validate/errors.js';
+import type { Store, StoreChange, StoreView } from '../../store/types.js';
+import { withConfinement } from './confinement.js';
+import { StackAuthorizer, type LabeledName } from './stack-authorizer.js';
+
+/**
+ * Wraps the store so that it rejects changes outside the holder's stacks, and attaches the holder's confinement to
+ * services and tasks.
+ */
+export function createRestrictedStore(holder: GrantHolder, store: Store): Store {
+  return {
+    view: store.view,
+    watch: (listener) => store.watch(listener),
+    update: (decide, options) =>
+      store.update((view) => {
+        const changes = decide(view);
+        const authorizer = new StackAuthorizer(view, holder);
+        // A revision that records a stack's removal starts no tasks. A rollback to it, which would, is checked like any
+        // other write.
+        const isRemoval = changes.some(
+          (change) => change.kind === 'stack_revision' && change.action === 'create' && change.object.removal,
+        );
+        for (const change of changes)
+          if (isRemoval && change.kind === 'stack_revision') authorizer.checkStack(change.object.stack);
+          else checkChange(authorizer, view, change);
+        return changes.map((change) => withConfinement(view, change, holder));
+      }, options),
+  };
+}
+
+function checkChange(authorizer: StackAuthorizer, view: StoreView, change: StoreChange): void {
+  const { action, kind, object } = change;
+  if (kind === 'service_revision') return; // only written together with its service
+  if (kind === 'variable_set') return checkStackWritable(authorizer, object.id);
+  if (kind === 'secret' && isVariableSecret(object))
+    return checkStackWritable(authorizer, parseValueName(object).stack);
+  if (kind === 'stack_revision') return checkRevision(authorizer, view, object, action);
+  if (kind === 'removed_object' && action === 'create') return authorizer.checkStack(object.stack);
+  if (kind === 'task' && object.run) return authorizer.checkTask(object);
+  if (kind === 'cluster' && changesOnlyMaintenance(view.cluster(), object))
+    return listMaintenanceChanges(view.cluster(), object).forEach((host) => authorizer.checkHostOwnership(host));
+  if (kind !== 'service' && kind !== 'secret' && kind !== 'config' && kind !== 'network')
+    return authorizer.throwAdminRequired(`a change of a ${kind}`);
+  const before: LabeledName | undefined = view[`${kind}s`].get(object.id)?.spec;
+  if (before) authorizer.checkOwnership(kind, before);
+  // A secret or config loses its name while it waits for its removal.
+  const isBeingRemoved = action === 'remove' || object.spec.name === '';
+  if (!isBeingRemoved) {
+    if (kind === 'service') {
+      authorizer.checkService(object.spec);
+      authorizer.checkRollbackTarget(object);
+    } else if (kind !== 'network') authorizer.checkSecretOrConfig(kind, object.spec, before);
+    else if (!before) authorizer.checkNetwork(object.spec);
+  }
+  authorizer.checkStackUnprivileged(before ?? object.spec);
+}
+
+const changesOnlyMaintenance = (before: Cluster | undefined, after: Cluster): boolean =>
+  isSameMessage(before, { ...after, maintenance: before?.maintenance });
+
+function checkStackWritable(authorizer: StackAuthorizer, stack: string): void {
+  authorizer.checkStack(stack);
+  authorizer.checkStackUnprivileged({ name: '', labels: { [STACK_LABEL]: stack } });
+}
+
+function checkRevision(
+  authorizer: StackAuthorizer,
+  view: StoreView,
+  revision: StackRevision,
+  action: StoreChange['action'],
+): void {
+  const { stack, services, rollback_on_failure } = revision;
+  checkStackWritable(authorizer, stack);
+  if (action !== 'create') return;
+  const fallback = rollback_on_failure
+    ? findRollbackTarget([...view.stackRevisions.byStack(stack), revision])
+    : undefined;
+  for (const spec of [...services, ...(fallback?.services ?? [])]) authorizer.checkService(spec);
+}
+
+type RequestCheck<Name extends keyof ClusterApi> = ClusterApi[Name] extends (
+  request: infer Request,
+  call: never,
+) => unknown
+  ? (request: Request, authorizer: StackAuthorizer, view: StoreView) => void
+  : never;
+
+/** For calls that only write: the restricted store checks their writes, so the request needs no check. */
+const checkedOnWrite = (): void => undefined;
+
+function checkRunOwnership({ id }: { id: string }, authorizer: StackAuthorizer, view: StoreView): void {
+  const task = view.tasks.get(id);
+  if (task) authorizer.checkOwnership('service', { name: task.service_name, labels: task.service_labels });
+}
+
+const toStoredSpec = (view: StoreView, input: Parameters<typeof toValidatedSpec>[0]) =>
+  withStoredIds(view, toValidatedSpec(input));
+
+/**
+ * The checks that run before a call. Even a call that writes nothing may leak information, such as whether a secret has
+ * the data that the caller has guessed. So may an error: that of a rejected route says what is wrong with its
+ * certificate.
+ */
+export const REQUEST_CHECKS: {
+  readonly [Name in MethodsWithMinRole<'deploy'> | 'listBackups' | 'listBackupSets']: RequestCheck<Name>;
+} = {
+  createService: ({ spec }, authorizer, view) => authorizer.checkService(toStoredSpec(view, spec)),
+  updateService: ({ ref, spec, rollback }, authorizer, view) => {
+    authorizer.checkOwnership('service', resolveService(view, ref).spec);
+    if (!rollback) authorizer.checkService(toStoredSpec(view, spec));
+  },
+  removeService: checkedOnWrite,
+  promote: checkedOnWrite,
+  setStopped: ({ refs }, authorizer, view) =>
+    refs.forEach((ref) => authorizer.checkOwnership('service', resolveService(view, ref).spec)),
+  prepareRun: ({ ref }, authorizer, view) =>
+    authorizer.checkOwnership('service', resolveRunOrigin(view, ref).service.spec),
+  followRun: checkRunOwnership,
+  endRun: checkRunOwnership,
+  deployStack: ({ stack, services, convert_folders }, authorizer, view) => {
+    authorizer.checkStack(stack);
+    if (convert_folders.length > 0) authorizer.throwAdminRequired('--convert-folders');
+    for (const { spec } of services)
+      authorizer.checkService(withServiceContext(spec?.name ?? '', () => toStoredSpec(view, spec)));
+  },
+  setStackVariables: ({ stack }, authorizer) => checkStackWritable(authorizer, stack),
+  recoverObjects: ({ stack }, authorizer) => authorizer.checkStack(stack),
+  commitFilesets: ({ stack }, authorizer) => authorizer.checkStack(stack),
+  uploadFileset: ({ fileset }, authorizer) => authorizer.checkStack(fileset?.stack ?? ''),
+  previewFileset: ({ fileset, volume }, authorizer) => {
+    authorizer.checkStack(fileset?.stack ?? '');
+    if (volume !== '') authorizer.checkVolume(volume);
+  },
+  findProjectVolumes: ({ stack, names }, authorizer) => {
+    authorizer.checkStack(stack);
+    for (const name of names) authorizer.checkVolume(name);
+  },
+
+  // A deploy begins with a preview, so a forbidden deploy is rejected before its first step.
+  preview: ({ specs, networks, remove_services }, authorizer, view) => {
+    const services = specs.map(makeServiceSpec).map((spec) => withServiceContext(spec.name, () => withAllRoutes(spec)));
+    for (const spec of services) authorizer.checkService(spec);
+    for (const spec of networks) authorizer.checkNetwork(makeNetwork({ spec }).spec);
+    for (const name of remove_services) authorizer.checkOwnership('service', resolveService(view, name).spec);
+    for (const spec of services) authorizer.checkStackUnprivileged(spec);
+  },
+  // The call uses the registry credentials of these services.
+  resolveImage: ({ services }, authorizer, view) =>
+    services
+      .flatMap((name) => view.services.byName(name) ?? [])
+      .forEach(({ spec }) => authorizer.checkOwnership('service', spec)),
+
+  createSecret: checkedOnWrite,
+  updateSecret: ({ ref }, authorizer, view) => authorizer.checkOwnership('secret', resolveSecret(view, ref).spec),
+  removeSecret: checkedOnWrite,
+  matchSecret: ({ ref }, authorizer, view) => authorizer.checkOwnership('secret', resolveSecret(view, ref).spec),
+
+  createConfig: checkedOnWrite,
+  updateConfig: ({ ref }, authorizer, view) => authorizer.checkOwnership('config', resolveConfig(view, ref).spec),
+  removeConfig: checkedOnWrite,
+
+  createNetwork: checkedOnWrite,
+  removeNetwork: checkedOnWrite,
+  setMaintenance: checkedOnWrite,
+  findImageVolumes: () => undefined, // names no node, and a task of the image would reveal the same
+  findListeners: () => undefined, // only names the programs that a published port would displace
+  listBackups: ({ ref }, authorizer) => {
+    if (ref === MANAGERS_VOLUME_ID || ref === '')
+      authorizer.throwAdminRequired('a list of other backups than those of one volume');
+  },
+  listBackupSets: ({ stack }, authorizer) => {
+    if (stack === '') authorizer.throwAdminRequired('a list of other backup sets than those of one stack');
+  },
+};

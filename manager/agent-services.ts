@@ -1,0 +1,121 @@
+/** The parts of a manager that agents talk to: their sessions, their task logs, and tunnels to their nodes. */
+import { BUILD } from '../lib/version.js';
+import type { TaskContainerAccess } from '../model/cluster-api.js';
+import { Dispatcher as DispatcherService, Relay, Tunnels as TunnelsService } from '../proto/load.js';
+import { parseAddr } from '../proto/rpc/address.js';
+import { TICK_MS } from '../raft/ticker.js';
+import { NodeClockTracker } from './access/ca/node-clocks.js';
+import { TunnelBroker } from './access/tunnels/tunnels.js';
+import { createAgentLinks } from './agent-links.js';
+import type { Dispatcher } from './cluster/dispatcher/dispatcher.js';
+import { dialLeader, createRelayHandlers } from './cluster/dispatcher/relay-service.js';
+import { findManagerAddr, listManagerAddrs } from './cluster/members/addresses.js';
+import { createSessionRpcHandler } from './cluster/sessions/service.js';
+import type { NetworkDiagnostics } from './control/leader-forwarding.js';
+import type { ManagerFoundation } from './foundation.js';
+import type { LoopOptions } from './loops/keyed-loop.js';
+import { PublishedLineReader } from './monitoring/logs/published-lines.js';
+import { createPublishLogsHandler } from './monitoring/logs/service.js';
+import { EngineLogReader, type TaskLogReader } from './monitoring/logs/task-lines.js';
+import { AuditEventBroadcaster } from './monitoring/timeline/audit-events.js';
+import { RecentUsage } from './monitoring/usage/recent-usage.js';
+import type { ManagerOptions } from './options.js';
+import type { Store } from './store/types.js';
+
+export interface AgentServices {
+  dispatcher: Dispatcher;
+  /** The resource usage that nodes have reported in the last minutes. */
+  recentUse: RecentUsage;
+  /** Network diagnostics that the leader runs on all nodes. */
+  questions: NetworkDiagnostics;
+  /** Opens a tunnel to a node. */
+  dial: TaskContainerAccess['dial'];
+  /** Reads the logs of tasks. */
+  lines: TaskLogReader;
+  /** Audit events for access to containers, such as `swarm exec`. */
+  visits: AuditEventBroadcaster;
+  /** Must be called before this manager can become the leader. */
+  start: () => void;
+  close: () => void;
+}
+
+/** Creates the components, and adds their gRPC services to the server. */
+export function serveAgents(
+  options: ManagerOptions,
+  foundation: ManagerFoundation,
+  asLeader: LoopOptions,
+): AgentServices {
+  const { transport: dialer, advertiseAddr, clock, random, log } = options;
+  const { raft, store, server, usage, leaderAddr, barrier } = foundation;
+  const { identity } = dialer;
+  const recentUse = new RecentUsage({
+    view: store.view,
+    clock,
+    clocks: new NodeClockTracker(identity.current.nodeId, clock),
+  });
+  recentUse.onMinute((minute) => void usage.record(minute));
+  const links = createAgentLinks({
+    ...asLeader,
+    self: { nodeId: identity.current.nodeId, addr: advertiseAddr },
+    source: `${raft.group} ${BUILD}`,
+    getManagerAddrs: () => listManagerAddrs(store.view, raft.status().leader),
+    leaderAddr,
+    dialLeader: (addr) => dialLeader(dialer, addr),
+    delay: () => raft.delay,
+    getRaftSilence: (id) => (raft.status().peers?.get(id)?.silentTicks ?? 0) * TICK_MS,
+    probeHost: (addr) => dialer.probeHost(addr),
+    barrier: () => raft.readBarrier(),
+    onSample: (nodeId, sample) => recentUse.addSample(nodeId, sample),
+  });
+  const { sessions, dispatcher } = links;
+  const tunnels = new TunnelBroker({ store, dialer, clock, random, barrier, advertiseAddr, leaderAddr, agents: links });
+  const auditEvents = new AuditEventBroadcaster({ store, dialer, advertiseAddr, log });
+  const dial: TaskContainerAccess['dial'] = (nodeId, signal) => tunnels.dial(nodeId, signal);
+  const publishedLogs = new PublishedLineReader({ store, random, agents: links });
+  // For a manager, use the host that it advertises. The source address of its agent's connections varies: loopback to
+  // the manager on the same host, and perhaps another interface to other managers.
+  const findManagerHost = (nodeId: string): string | undefined => {
+    const addr = nodeId === identity.current.nodeId ? advertiseAddr : findManagerAddr(store.view, nodeId);
+    return addr === undefined ? undefined : parseAddr(addr).host;
+  };
+  server.addService(DispatcherService.service, {
+    Session: createSessionRpcHandler(sessions, findManagerHost),
+    PublishLogs: createPublishLogsHandler(publishedLogs),
+  });
+  server.addService(Relay.service, createRelayHandlers(dispatcher));
+  server.addService(TunnelsService.service, { ...tunnels.handlers, ...auditEvents.handlers });
+  server.onTunnel = (nodeId, id, stream) => tunnels.accept(nodeId, id, stream);
+  return {
+    dispatcher,
+    recentUse,
+    questions: {
+      verifyNetworks: async () => dispatcher.checks.verifyAll(),
+      testPaths: async (request) => dispatcher.checks.paths.test(request),
+      findListeners: async (request) => dispatcher.checks.findListeners(request),
+    },
+    dial,
+    lines: createTaskLogReader(store, new EngineLogReader(store, dial), publishedLogs),
+    visits: auditEvents,
+    start: () => {
+      sessions.start();
+      raft.onLeader(() => sessions.handleLeaderChange());
+    },
+    close: () => {
+      sessions.stop();
+      tunnels.close();
+      auditEvents.close();
+    },
+  };
+}
+
+/**
+ * Reads each task's logs in the way that its node's version supports: through a tunnel, or published by an older agent.
+ */
+const createTaskLogReader = (
+  store: Store,
+  tunnelReader: TaskLogReader,
+  legacyReader: TaskLogReader,
+): TaskLogReader => ({
+  read: (task, ...rest) =>
+    (store.view.nodes.get(task.node_id)?.description?.tunnels ? tunnelReader : legacyReader).read(task, ...rest),
+});

@@ -1,0 +1,39 @@
+/**
+ * Remembers the nodes whose removal from the cluster this manager has seen. A node that is missing from the store may
+ * just be new, and unknown to a manager that lags. A node that was in the store before is gone for good, since ids are
+ * never reused.
+ *
+ * Owns: that list, in memory.
+ * Watches: removals of node objects, including those that arrive in a snapshot from the leader.
+ * Never: knows a removal that was compacted out of the log before this manager started. Only the leader can infer
+ * those, from its up-to-date store.
+ */
+import { limits } from '../../../lib/limits.js';
+import type { Store } from '../../store/types.js';
+
+export class RemovedNodeTracker {
+  /** Oldest first. */
+  readonly #removedIds = new Set<string>();
+
+  constructor(store: Pick<Store, 'view' | 'watch'>) {
+    let knownIds = new Set<string>();
+    store.watch(({ events, reset }) => {
+      for (const { action, kind, object } of events) {
+        if (kind !== 'node') continue;
+        if (action === 'remove') this.#recordRemoval(object.id);
+        knownIds.add(object.id);
+      }
+      if (!reset) return;
+      for (const id of knownIds) if (!store.view.nodes.get(id)) this.#recordRemoval(id);
+      knownIds = new Set([...store.view.nodes.values()].map(({ id }) => id));
+    });
+  }
+  has(nodeId: string): boolean {
+    return this.#removedIds.has(nodeId);
+  }
+  #recordRemoval(id: string): void {
+    this.#removedIds.add(id);
+    const [oldest] = this.#removedIds;
+    if (this.#removedIds.size > limits.departed_nodes_max && oldest !== undefined) this.#removedIds.delete(oldest);
+  }
+}

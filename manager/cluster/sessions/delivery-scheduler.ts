@@ -1,0 +1,81 @@
+/**
+ * Schedules the delivery of changes to sessions, in rounds. A few sessions get their changes at once. Many are served
+ * in time slices, followed by a delay in proportion to their number, so that the next message to each session batches
+ * all commits of that time.
+ */
+import { runAtEndOfTurn, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
+
+/** How long a slice may block the event loop. */
+const SLICE_DURATION: Millis = 10;
+/** A round of up to this many sessions needs no delay: its messages cost less than a commit. */
+const SMALL_ROUND_MAX = 16;
+/** Longer than a message and its confirmation take, so that rounds leave time for other work. */
+const DELAY_PER_SESSION: Millis = 1;
+const DELAY_MAX: Millis = 2_500;
+/** After so many commits in one round and its rest, the limits of rests grow. One rolling update makes far fewer. */
+const BUSY = { commits: 50, factor: 2 };
+
+export class DeliveryScheduler<Session> {
+  readonly #clock: Clock;
+  readonly #deliver: (session: Session) => void;
+  /** The sessions that the current round has yet to serve, and those for the next round. */
+  #currentRound = new Set<Session>();
+  #nextRound = new Set<Session>();
+  /** Set during a round and the delay after it. */
+  #cancelRound: Cancel | undefined;
+  readonly #backoffFactorMax: number;
+  #backoffFactor = 1;
+  /** Calls of `startRound` since the last round began, and the factor by which the limits have grown. */
+  #commits = 0;
+  #limitFactor = 1;
+
+  /** While changes keep coming, each delay is twice as long as the last, up to `backoffFactorMax` times the first. */
+  constructor(clock: Clock, deliver: (session: Session) => void, backoffFactorMax = 1) {
+    this.#clock = clock;
+    this.#backoffFactorMax = backoffFactorMax;
+    this.#deliver = deliver;
+  }
+
+  /** Queues a session that has pending changes. Call `startRound` afterwards. */
+  enqueue(session: Session): void {
+    if (!this.#currentRound.has(session)) this.#nextRound.add(session);
+  }
+  /** Begins a round, unless one is under way or has just ended. */
+  startRound(): void {
+    this.#commits++;
+    if (this.#cancelRound || this.#nextRound.size === 0) return;
+    this.#commits = 0;
+    [this.#currentRound, this.#nextRound] = [this.#nextRound, this.#currentRound];
+    const round = { size: this.#currentRound.size, isOver: false };
+    this.#cancelRound = () => (round.isOver = true);
+    this.#runSlice(round);
+  }
+  clear(): void {
+    this.#cancelRound?.();
+    this.#cancelRound = undefined;
+    this.#currentRound.clear();
+    this.#nextRound.clear();
+  }
+
+  #runSlice(round: { size: number; isOver: boolean }): void {
+    if (round.isOver) return;
+    const deadline = this.#clock.monotonic() + SLICE_DURATION;
+    for (const session of this.#currentRound) {
+      if (this.#clock.monotonic() >= deadline) return runAtEndOfTurn(() => this.#runSlice(round));
+      this.#currentRound.delete(session);
+      this.#deliver(session);
+    }
+    const startNextRound = (): void => {
+      this.#cancelRound = undefined;
+      this.#limitFactor = this.#backoffFactorMax > 1 && this.#commits >= BUSY.commits ? BUSY.factor : 1;
+      this.#backoffFactor =
+        this.#nextRound.size > SMALL_ROUND_MAX
+          ? Math.min(2 * this.#backoffFactor, this.#limitFactor * this.#backoffFactorMax)
+          : 1;
+      this.startRound();
+    };
+    if (round.size <= SMALL_ROUND_MAX) return startNextRound();
+    const rest = Math.min(this.#backoffFactor * round.size * DELAY_PER_SESSION, this.#limitFactor * DELAY_MAX);
+    this.#cancelRound = this.#clock.after(rest, startNextRound);
+  }
+}

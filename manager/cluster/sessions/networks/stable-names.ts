@@ -1,0 +1,54 @@
+/**
+ * Stable DNS names (`lasting_names` in an endpoint): names that a task has in its networks, and that its replacement
+ * inherits. Members of a clustered database find each other by them. They resolve to the task from its start, healthy
+ * or not, since many such programs become healthy only together. Pure.
+ */
+import { SwarmError } from '../../../../lib/errors.js';
+import { limits } from '../../../../lib/limits.js';
+import { SLOT_PLACEHOLDER } from '../../../../model/network/short-names.js';
+import { isValidAlias } from '../../../../model/service/names-and-paths.js';
+import { expandForNode } from '../../../../model/template/context.js';
+import { expandTemplate } from '../../../../model/template/template.js';
+import type { Node, Service, Task } from '../../../../proto/types.js';
+
+/**
+ * Returns the task's hostname, and "1.tasks.db" for each name that its service has in the network. For a global
+ * service, that is "h1.tasks.agent". It is not "db-1", because hosts outside the cluster have such names.
+ */
+export function listStableNames(task: Task, networkId: string, node: Node | undefined): string[] {
+  const aliases = task.spec.networks.find(({ target }) => target === networkId)?.aliases ?? [];
+  const slotOrHostname = task.slot === 0 ? (node?.description?.hostname ?? '') : task.slot;
+  const slotNames = [task.service_name, ...aliases].map((name) => `${slotOrHostname}.tasks.${name}`);
+  const names = new Set([...listTaskHostname(task, node), ...slotNames].filter(isValidAlias));
+  return [...names].slice(0, limits.network_aliases_max);
+}
+
+/**
+ * Returns the hostname if a template makes it specific to the task. Other hostnames do not belong to the task:
+ * "mail.example.com" must lead to the public address, and "{{.Node.Hostname}}" to the node.
+ */
+function listTaskHostname(task: Task, node: Node | undefined): string[] {
+  const { hostname } = task.spec.container_spec;
+  const expanded = /\{\{.*\.Task\./.test(hostname) ? expandForNode(node, task, hostname) : undefined;
+  return expanded === undefined ? [] : [expanded];
+}
+
+/**
+ * Returns the hostname of the service's tasks with a placeholder for the slot, such as "es0#". Returns "" if the
+ * hostname does not depend on the slot, or is not a valid name.
+ */
+export function expandSlotHostname({ id, spec }: Service): string {
+  try {
+    const hostname = expandTemplate(spec.task_template.container_spec.hostname, {
+      Service: { ID: id, Name: spec.name, Labels: spec.labels },
+      Node: { ID: '', Hostname: '', Platform: { Architecture: '', OS: '' } },
+      Task: { ID: '', Name: '', Slot: SLOT_PLACEHOLDER },
+    });
+    return hostname.includes(SLOT_PLACEHOLDER) && isValidAlias(hostname.replaceAll(SLOT_PLACEHOLDER, '1'))
+      ? hostname
+      : '';
+  } catch (error) {
+    if (error instanceof SwarmError) return '';
+    throw error;
+  }
+}

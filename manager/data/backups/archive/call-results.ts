@@ -1,0 +1,113 @@
+/**
+ * Decides the step that follows the result or the failure of a node call while a database's WAL archive is reconciled.
+ * A "receiver" streams the WAL to another node, which ships it to the backup target in "parts". A "chain" is one
+ * unbroken history of WAL. state.ts describes the calls. Pure.
+ */
+import { parseTime } from '../../../../lib/clock.js';
+import { truncateToBytes } from '../../../../lib/truncate.js';
+import { limits } from '../../../../lib/limits.js';
+import { markAllStored, withoutLeftNode } from '../../../rules/volumes/archive-status.js';
+import { findServingTask } from '../backup-plan.js';
+import { startNewChain } from './chain.js';
+import { getReceiverName } from './receiver.js';
+import { listObsoleteParts } from './retention.js';
+import type { ArchiveCallResult, ArchiveCall, ArchiveState, ArchiveStep } from './state.js';
+
+export function handleCallResult(state: ArchiveState, outcome: ArchiveCallResult): ArchiveStep {
+  const { status } = state;
+  switch (outcome.kind) {
+    case 'seal': {
+      const { fingerprint } = outcome.result;
+      return { ...(fingerprint > status.fingerprint && { status: { fingerprint } }), memory: { isSealed: true } };
+    }
+    case 'examine':
+      return 'awaits' in outcome.result
+        ? waitOrFail(state, outcome.result.awaits)
+        : { progress: { report: outcome.result } };
+    case 'ship':
+      return handleShipResult(state, outcome);
+    case 'clear':
+      return { status: withoutLeftNode(status, outcome.nodeId) };
+    case 'list':
+      return handleListResult(state, outcome);
+    case 'release':
+      return { status: { chain: '', identity: '', fingerprint: '', task_id: '', gap_since: '', replaced_at: '' } };
+    case 'close':
+    case 'forget':
+      return {};
+  }
+}
+
+/**
+ * Whether a failure of the call can be ignored. The next shipment also stores the end of an old chain, and obsolete
+ * parts only take up space until the next cleanup.
+ */
+export const isBestEffortCall = ({ kind }: ArchiveCall): boolean =>
+  kind === 'close' || kind === 'list' || kind === 'forget';
+
+/** `call` is undefined if a decision or a write has failed, rather than a call. */
+export function handleCallFailure(
+  { view, volume, progress: { task } }: ArchiveState,
+  reason: string,
+  call?: ArchiveCall,
+): ArchiveStep {
+  if (call && isBestEffortCall(call)) return {};
+  if (call?.kind === 'clear') return { progress: { failure: truncateReason(reason) } };
+  // Without the fingerprint (a checksum of the WAL), nothing proves that the next task continues the chain.
+  if (call?.kind === 'seal')
+    return task ? { status: { identity: '', began_because: truncateReason(reason) }, memory: { isSealed: true } } : {};
+  // Commands fail when their task stops. That is not an error, so just reconcile again.
+  if (task && findServingTask(view, volume, task.service_name)?.id !== task.id) return { next: 0 };
+  return createFailureStep(reason);
+}
+
+/** Polls again soon, or fails after a timeout. A database and its receiver may take some time to start. */
+export function waitOrFail({ memory, monotonic }: ArchiveState, reason: string): ArchiveStep {
+  const { waitsSince = monotonic } = memory;
+  const isWithinTimeout = monotonic - waitsSince < limits.archive_patience_ms;
+  return isWithinTimeout ? { memory: { waitsSince }, next: limits.archive_look_ms } : createFailureStep(reason);
+}
+
+const truncateReason = (reason: string): string => truncateToBytes(reason, limits.status_text_bytes_max);
+const createFailureStep = (reason: string): ArchiveStep => ({
+  status: { failure: truncateReason(reason) },
+  next: limits.archive_interval_ms,
+});
+
+function handleShipResult(
+  state: ArchiveState,
+  { content, result }: Extract<ArchiveCallResult, { kind: 'ship' }>,
+): ArchiveStep {
+  const { report } = state.progress;
+  if (report?.receiver === 'current') {
+    // The receiver has all of the database's WAL, so the WAL in the target belongs to a history that the database has
+    // left.
+    if (result.lacksArchived) return { status: startNewChain(state, report, 'rewound'), next: 0 };
+    if (result.next < report.segment)
+      return createFailureStep(
+        `the WAL receiver's volume lacks segments that the database has sent. For a new receiver, use "swarm service rm ${getReceiverName(state.volume.id)}"`,
+      );
+  }
+  const status = { next_segment: result.next, ...markAllStored(state.status) };
+  return { ...(result.next !== '' && { status }), memory: { shipped: content } };
+}
+
+function handleListResult(
+  { volume, status, now }: ArchiveState,
+  { result }: Extract<ArchiveCallResult, { kind: 'list' }>,
+): ArchiveStep {
+  const { chain } = status;
+  const bases = result.backups.flatMap(({ base }) => base ?? []);
+  const obsolete = listObsoleteParts(result.parts, bases, chain).map(({ snapshot }) => snapshot);
+  // A restore uses the last base backup. After the managers were restored from a backup, that base backup may belong to
+  // a chain that they no longer know.
+  const last = result.backups.findLast(({ time, suspect }) => !suspect && parseTime(time) <= now);
+  const { last_good_at: lastGoodAt, last_snapshot: snapshot, suspect } = volume.backup_status;
+  const isOvertaken =
+    last && last.base?.chain !== chain && last.snapshot !== snapshot && last.time > lastGoodAt && !suspect;
+  if (isOvertaken) return { status: { has_base: false, began_because: 'the target has a later backup of other data' } };
+  return {
+    status: { restorable_from: bases.find((base) => base.chain === chain)?.ended ?? '' },
+    ...(obsolete.length > 0 && { progress: { needless: obsolete } }),
+  };
+}

@@ -1,0 +1,79 @@
+/**
+ * Derives the input of step.ts, which decides about a database's primary and standby, from the store and the
+ * examination of the primary. Pure.
+ */
+import { posix } from 'node:path';
+import { isAwayForReboot } from '../../../model/node/reboot.js';
+import { isForcingFailover, isPromoting } from '../../../model/volume/activity.js';
+import { volumeAllows } from '../../../model/volume/arbiter.js';
+import { listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
+import { parseMarkEpoch } from '../../../model/volume/marks.js';
+import { describeBlockingVolume } from '../../../model/volume/standby-requirements.js';
+import { isStandbyInSync, shouldHaveStandby } from '../../../model/volume/standby.js';
+import type { Node, Volume } from '../../../proto/types.js';
+import { listTasksOnTrueCopy } from '../../rules/volumes/find.js';
+import type { StoreView } from '../../store/types.js';
+import type { StandbyPairInput } from './pair.js';
+import { assessStandby, chooseStandbyNode, findPrimaryTask, type StandbyObservation } from './placement.js';
+import type { PrimaryExamination } from './postgres/server.js';
+import { getStandbyStatus, type StandbyContext } from './record.js';
+import { findDataMount } from './service.js';
+
+/** Whether the node's tasks must leave, because of a drain or a reboot. */
+const isBeingEvacuated = (node: Node | undefined): boolean =>
+  node?.status.state === 'ready' && (node.spec.availability === 'drain' || isAwayForReboot(node));
+
+/**
+ * Whether the standby should take over because the primary's node is being evacuated. This also applies if the primary
+ * has already stopped, as at the deadline of a drain.
+ */
+export const needsSwitchover = (view: StoreView, volume: Volume, { standby }: StandbyPairInput): boolean =>
+  isStandbyInSync(volume) &&
+  standby === 'up' &&
+  volumeAllows(view, volume, 'drain') &&
+  isBeingEvacuated(view.nodes.get(volume.node_id));
+
+/** Returns why the database cannot have a standby, or "". */
+export function explainStandbyObstacle(
+  view: StoreView,
+  volume: Volume,
+  examination: PrimaryExamination | undefined,
+): string {
+  const task = findPrimaryTask(view, volume);
+  if (!examination || !task) return '';
+  // The task has another local volume: it has written to files of its project, so they count as data now.
+  const other = listVolumesUsedByTask(task, view).find(({ id, has_driver }) => id !== volume.id && !has_driver);
+  if (other) return describeBlockingVolume(other.name);
+  const { data, obstacle } = examination;
+  if (!data || data.mount === posix.resolve('/', findDataMount(task, volume)?.target ?? '')) return obstacle;
+  return `the database has its data in ${data.folder}, which is not in this volume`;
+}
+
+export function gatherPairInput(
+  volume: Volume,
+  observation: StandbyObservation,
+  context: StandbyContext,
+): StandbyPairInput {
+  const { found: examination } = observation;
+  const clone = isForcingFailover(volume) ? getStandbyStatus(volume).last_clone : null;
+  const { view, unusedId } = context;
+  const isStandbyDesired = shouldHaveStandby(volume) && explainStandbyObstacle(view, volume, examination) === '';
+  // After the managers were restored, a survey has asked all nodes, and has made the copy with the highest epoch
+  // authoritative.
+  const latest = volume.missing === 'present' ? [{ node: volume.node_id, epoch: parseMarkEpoch(volume.mark) }] : [];
+  return {
+    desired: isStandbyDesired ? (isPromoting(volume) ? 'switchover' : 'standby') : 'no standby',
+    primary: examination ?? classifyPrimaryAbsence(view, volume),
+    standby: assessStandby(volume, observation, context),
+    forced: clone ? { id: clone.id, node: clone.node_id, clone: clone.name } : undefined,
+    freeNode: getStandbyStatus(volume).id === '' ? chooseStandbyNode(view, volume, observation)?.id : undefined,
+    copies: volume.survey === 'done' ? latest : undefined,
+    unusedId,
+  };
+}
+
+function classifyPrimaryAbsence(view: StoreView, volume: Volume): StandbyPairInput['primary'] {
+  if (isTrueCopyLost(volume, view)) return volumeAllows(view, volume, 'failover') ? 'lost' : 'silent';
+  return listTasksOnTrueCopy(view, volume).length === 0 ? 'stopped' : 'silent';
+}

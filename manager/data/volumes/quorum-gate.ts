@@ -1,0 +1,64 @@
+/**
+ * Keeps a move or a scheduled backup from stopping a member of a quorum group (a clustered store such as etcd) while
+ * another member is unavailable.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { formatWait } from '../../../lib/format.js';
+import { limits } from '../../../lib/limits.js';
+import { describeMemberWait, explainMemberWait, FORCE_MOVE_ADVICE } from '../../../model/disruption/member-wait.js';
+import { moveIgnoresQuorum } from '../../../model/volume/activity.js';
+import { decideStop, buildLockWrites, type StopDecision } from '../../rules/disruption/budget.js';
+import { listTasksOnTrueCopy } from '../../rules/volumes/find.js';
+import type { StoreChange } from '../../store/types.js';
+import type { HoldGate, VolumeOperationRun } from './run.js';
+
+/** The gate polls, since no commit signals that a member has been running for long enough. */
+const POLL_INTERVAL: Millis = 1_000;
+
+export class QuorumGate implements HoldGate {
+  readonly #run: VolumeOperationRun;
+
+  constructor(run: VolumeOperationRun) {
+    this.#run = run;
+  }
+
+  /**
+   * Waits until the tasks may stop, and returns whether it had to wait. Throws after a timeout, since the operation
+   * blocks other operations on its volumes.
+   */
+  async wait(): Promise<boolean> {
+    const run = this.#run;
+    const deadline = run.clock.monotonic() + limits.member_wait_ms;
+    const isMove = run.operation.kind === 'move';
+    let reportedStep = '';
+    for (let { awaited } = this.#decide(); awaited; { awaited } = this.#decide()) {
+      if (run.clock.monotonic() >= deadline) {
+        const why = `it has waited ${formatWait(limits.member_wait_ms)} for ${describeMemberWait(awaited)}`;
+        const { name } = run.volume;
+        throw isMove
+          ? swarmError('MOVE_REFUSED', { name, why: `${why}. ${FORCE_MOVE_ADVICE}` })
+          : swarmError('BACKUP_IMPOSSIBLE', { name, why: `${why}. The stop for the backup would risk the quorum` });
+      }
+      const step = `waiting for ${isMove ? explainMemberWait(awaited, FORCE_MOVE_ADVICE) : describeMemberWait(awaited)}`;
+      if (step !== reportedStep) run.report({ step });
+      reportedStep = step;
+      await run.waitUntil(() => false, POLL_INTERVAL);
+    }
+    return reportedStep !== '';
+  }
+
+  admit(): StoreChange[] | undefined {
+    const decision = this.#decide();
+    return decision.awaited ? undefined : buildLockWrites(decision);
+  }
+
+  #decide(): StopDecision {
+    const { view, clock, volume, volumes } = this.#run;
+    const isForced = moveIgnoresQuorum(view.volumes.get(volume.id) ?? volume);
+    return decideStop(
+      { view, now: clock.now() },
+      isForced ? [] : volumes.flatMap((each) => listTasksOnTrueCopy(view, each)),
+    );
+  }
+}

@@ -1,0 +1,166 @@
+/**
+ * Applies what one node reports about its volumes (its answer to a "survey") to a volume's record. The record names the
+ * "true copy" (the authoritative one), and lists stale (replaced) and split (diverged) copies. A "mark" is a random id
+ * beside the files that identifies the true copy. Pure.
+ */
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { OWNERS_LEVEL } from '../../../model/features/table.js';
+import { fitsPlacement } from '../../../model/service/placement.js';
+import { isTerminal } from '../../../model/task/state.js';
+import { resolveOnLossPolicy } from '../../../model/volume/binding.js';
+import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
+import {
+  findCopyOnNode,
+  withEmptiedData,
+  hasBoundServices,
+  isPerNodeVolume,
+  markSplit,
+  withCopy,
+  withoutTrueCopy,
+} from '../../../model/volume/copies.js';
+import { parseMarkEpoch, isSameCopy } from '../../../model/volume/marks.js';
+import { isSameMessage } from '../../../proto/objects.js';
+import type { Volume, VolumeCopy } from '../../../proto/types.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import { listBoundServices, listTasksOnTrueCopy } from '../../rules/volumes/find.js';
+import type { StoreView } from '../../store/types.js';
+
+export interface VolumeSurveyAnswer {
+  nodeId: string;
+  /**
+   * By volume name. Includes every volume from `listNamesOnNode` that the node has. Times are by the manager's clock.
+   */
+  found: ReadonlyMap<string, VolumeFinding>;
+}
+
+/** Returns the engine's volume names that the node must be asked about. */
+export const listNamesOnNode = ({ name, copies }: Volume, nodeId: string): string[] => [
+  name,
+  ...copies.flatMap((copy) => (copy.node_id === nodeId && copy.name) || []),
+];
+
+/**
+ * Whether the record says the same about the node as when the node was asked. Otherwise its answer may be out of date.
+ */
+export function isUnchangedSinceQuery(volume: Volume, queried: Volume | undefined, nodeId: string): boolean {
+  const pickNodeFields = ({ generation, node_id, mark, has_data, missing, copies }: Volume): unknown[] => [
+    generation,
+    ...(node_id === nodeId ? [mark, has_data, missing] : []),
+    ...copies.filter((copy) => copy.node_id === nodeId),
+  ];
+  return queried !== undefined && isSameMessage(pickNodeFields(volume), pickNodeFields(queried));
+}
+
+/**
+ * Returns the record, updated with what the node has. This never makes another copy the true copy. `now` is an RFC 3339
+ * time.
+ */
+export function applySurveyAnswer(
+  view: StoreView,
+  stored: Volume,
+  { nodeId, found }: VolumeSurveyAnswer,
+  now: string,
+): Volume {
+  const copies = stored.copies.flatMap((copy) =>
+    copy.node_id === nodeId ? (updateCopy(stored, copy, found.get(copy.name || stored.name), now) ?? []) : copy,
+  );
+  const finding = found.get(stored.name);
+  const isDecisive = [nodeId, ''].includes(stored.node_id) && getClusterLevel(view) >= OWNERS_LEVEL;
+  const volume = { ...stored, copies, creator: (isDecisive && finding?.stack) || stored.creator };
+  if (nodeId === volume.node_id) return applyTrueCopyFinding(view, volume, finding, now);
+  if (!finding || !isUnknownCopy(view, volume, nodeId, finding)) return volume;
+  return withCopy(volume, { node_id: nodeId, mark: finding.mark ?? '', since: now, ...markSplit('found') });
+}
+
+/** Whether the files of the copy have changed since the time up to which its writes are accounted for. */
+export function isWrittenLate(copy: VolumeCopy, { modified }: VolumeFinding): boolean {
+  const until: Millis = copy.settled_at ? parseTime(copy.settled_at) : parseTime(copy.since) + limits.volume_stop_ms;
+  return modified > until;
+}
+
+/** Returns the updated copy, or undefined if the node no longer has it. */
+function updateCopy(
+  { survey }: Volume,
+  copy: VolumeCopy,
+  finding: VolumeFinding | undefined,
+  now: string,
+): VolumeCopy | undefined {
+  // Accessing a volume that is gone creates an empty one, so that counts as gone too.
+  if (!finding || (finding.empty && (finding.mark === '' || copy.state === 'split'))) return undefined;
+  // A store that was restored from a backup may not know that this copy has been the true copy since.
+  const isMarkedAgain = Boolean(finding.mark) && finding.mark !== copy.mark;
+  const isWatched = survey === 'after_recovery' ? copy.cause !== 'found' : copy.state === 'stale';
+  const updatedCopy = { ...copy, mark: finding.mark ?? copy.mark };
+  if (!isWatched && !(survey === 'after_recovery' && isMarkedAgain)) return finding.mark === '' ? updatedCopy : copy;
+  if (!isMarkedAgain && !isWrittenLate(copy, finding)) return updatedCopy;
+  return { ...updatedCopy, ...markSplit('written'), since: now, settled_at: now };
+}
+
+function applyTrueCopyFinding(
+  view: StoreView,
+  volume: Volume,
+  finding: VolumeFinding | undefined,
+  now: string,
+): Volume {
+  const { has_data, missing } = volume;
+  // The node gets a new epoch before the record does.
+  const mark = finding?.mark && parseMarkEpoch(finding.mark) > parseMarkEpoch(volume.mark) ? finding.mark : volume.mark;
+  if (finding?.shared && missing === 'present' && mark === '') return { ...volume, has_driver: true };
+  // Without marks, nothing proves that a volume that has reappeared is the one that was missing.
+  const isProven = mark !== '' && finding?.mark === mark;
+  if (finding && !finding.shared && (isProven || (missing === 'present' && isSameCopy(finding, mark)))) {
+    // The node may have started a task that the managers have never heard of.
+    const hasData = has_data || ((isProven || isPerNodeVolume(volume)) && !finding.empty);
+    return { ...volume, has_driver: false, missing: 'present', has_data: hasData, mark: mark || (finding.mark ?? '') };
+  }
+  const isGone = !finding || finding.empty;
+  if (mustWaitIfMissing(view, volume)) return { ...volume, missing: isGone ? 'gone' : 'replaced' };
+  // A task may be about to create and mark the volume. But after the managers were restored, the tasks in the store may
+  // be long gone.
+  if (volume.survey !== 'after_recovery' && listTasksOnTrueCopy(view, volume).length > 0) return volume;
+  if (!isGone) return { ...volume, has_driver: finding.shared, missing: 'present', mark: finding.mark ?? '' };
+  if (isPerNodeVolume(volume)) return withEmptiedData(volume);
+  return volume.backup_status.last_good_at !== '' ? { ...volume, missing: 'present' } : withoutTrueCopy(volume, now);
+}
+
+/**
+ * Whether tasks must wait if the true copy is missing. A user who removes an unused volume wants to start afresh,
+ * unless the volume has backups.
+ */
+function mustWaitIfMissing(view: StoreView, volume: Volume): boolean {
+  const { has_data, in_use, survey, missing, backup_status } = volume;
+  if (!has_data || !hasBoundServices(volume) || resolveOnLossPolicy(volume, view.cluster()) === 'empty') return false;
+  return (in_use && survey !== 'due') || missing !== 'present' || backup_status.last_good_at !== '';
+}
+
+/** Whether the node has data that may belong to the record, and that no record knows. */
+function isUnknownCopy(view: StoreView, volume: Volume, nodeId: string, finding: VolumeFinding): boolean {
+  if (
+    finding.empty ||
+    finding.shared ||
+    volume.has_driver ||
+    !hasBoundServices(volume) ||
+    !isUnclaimed(view, volume, nodeId)
+  )
+    return false;
+  const hasRunThere = [...view.tasks.byVolume(volume.name)].some((task) => task.node_id === nodeId);
+  return (
+    Boolean(finding.mark) || hasRunThere || volume.survey === 'after_recovery' || suitsAnyService(view, volume, nodeId)
+  );
+}
+
+/** Whether no record claims the node's volume of this name, and no task is about to create a record for it. */
+export function isUnclaimed(view: StoreView, volume: Volume, nodeId: string): boolean {
+  const others = [...view.volumes.byName(volume.name)].filter(({ id }) => id !== volume.id);
+  if ([volume, ...others].some((each) => each.node_id === nodeId || findCopyOnNode(each, nodeId))) return false;
+  return ![...view.tasks.byVolume(volume.name)].some(
+    (task) => task.node_id === nodeId && !isTerminal(task.status.state) && !volume.services.includes(task.service_name),
+  );
+}
+
+/** Whether a service of the volume may run on the node. */
+export function suitsAnyService(view: StoreView, volume: Volume, nodeId: string): boolean {
+  const node = view.nodes.get(nodeId);
+  return node !== undefined && listBoundServices(view, volume).some((service) => fitsPlacement(node, service));
+}

@@ -1,0 +1,80 @@
+/**
+ * Tracks for how long this leader has seen each problem, and for how long a problem has been gone. Durations use the
+ * monotonic clock. A new leader starts over, which can delay an alert but never adds one.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import type { HealthProblem } from '../../../model/health/problem.js';
+
+type ProblemRef = Pick<HealthProblem, 'key' | 'rule'>;
+
+/** The time that a service gets to recover from an external cause, before its last change is blamed. */
+const RECOVERY_GRACE: Millis = 2 * 60_000;
+
+const getProblemId = ({ key, rule }: ProblemRef): string => `${key}/${rule.code}`;
+
+export class ProblemTracker {
+  #firstSeen = new Map<string, { at: Millis; since: Millis }>();
+  #lastSeen = new Map<string, Millis>();
+  readonly #explainedAt = new Map<string, Millis>();
+  #unsettled: ReadonlySet<string> = new Set();
+  #now: Millis = 0;
+  #countsFrom: Millis = 0;
+
+  reset(): void {
+    this.record(0, [], [], new Set());
+    this.#explainedAt.clear();
+  }
+  /** No duration is counted from before `time`, so durations are negative until then. */
+  countFrom(time: Millis): void {
+    this.#countsFrom = time;
+  }
+
+  /**
+   * Records the problems of one check. `incidentKeys`: the keys of the problems in open incidents. `unsettled`: the
+   * keys of problems that are not found now, but whose service has not recovered yet.
+   */
+  record(
+    now: Millis,
+    problems: readonly HealthProblem[],
+    incidentKeys: readonly string[],
+    unsettled: ReadonlySet<string>,
+  ): void {
+    this.#now = now;
+    this.#unsettled = unsettled;
+    this.#firstSeen = new Map(
+      problems.map((problem) => {
+        const name = getProblemId(problem);
+        return [name, { at: this.#firstSeen.get(name)?.at ?? now, since: problem.since }];
+      }),
+    );
+    this.#lastSeen = new Map([
+      ...incidentKeys.map((key) => [key, unsettled.has(key) ? now : (this.#lastSeen.get(key) ?? now)] as const),
+      ...problems.map(({ key }) => [key, now] as const),
+    ]);
+  }
+  /** Records the changes of services whose problems have an external cause. Must be called after `record`. */
+  recordExplained(changes: readonly string[]): void {
+    for (const change of changes) this.#explainedAt.set(change, this.#now);
+    for (const [change, at] of this.#explainedAt) if (this.#now - at > RECOVERY_GRACE) this.#explainedAt.delete(change);
+  }
+  /** Returns for how long the problem has been seen without a break. */
+  getActiveDuration(problem: HealthProblem): Millis {
+    return this.#getDurationSince(this.#firstSeen.get(getProblemId(problem))?.at);
+  }
+  getAbsentDuration(key: string): Millis {
+    return this.#getDurationSince(this.#lastSeen.get(key));
+  }
+  isUnsettled(key: string): boolean {
+    return this.#unsettled.has(key);
+  }
+  /**
+   * Returns when the problem began, according to its first sighting. The store does not record when, for example, a
+   * disk became full.
+   */
+  readonly findSince = (problem: ProblemRef): Millis | undefined => this.#firstSeen.get(getProblemId(problem))?.since;
+  readonly wasExplained = (change: string): boolean => this.#explainedAt.has(change);
+
+  #getDurationSince(time = this.#now): Millis {
+    return this.#now - Math.max(time, this.#countsFrom);
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * The objects for which the allocator lacks a resource, indexed by what they wait for. So a resource that becomes free
+ * wakes only the objects that can use it.
+ */
+import type { Network } from '../../../proto/types.js';
+
+/** The id of a network for its addresses, that of a service for its endpoint, or one of the constants. */
+export type AwaitedResource = string;
+/** Addresses in the ingress network, or in an extension. A missing ingress network is reported under this name. */
+export const MESH_ADDRESSES: AwaitedResource = 'ingress';
+export const FREE_PORT: AwaitedResource = 'a port';
+export const FREE_SUBNET: AwaitedResource = 'a subnet or an identifier';
+/** For an object whose write was refused: another service may be in conflict with it. */
+export const ANY_CHANGE: AwaitedResource = 'a change of a service or network';
+
+export const getAddressResource = ({ id, spec }: Network): AwaitedResource => (spec.ingress ? MESH_ADDRESSES : id);
+
+export interface AllocationShortage {
+  resource: AwaitedResource;
+  message: string;
+}
+
+/** The waiting objects of one kind. */
+export class WaitList {
+  readonly #idsByResource = new Map<AwaitedResource, Set<string>>();
+  readonly #resourcesById = new Map<string, readonly AwaitedResource[]>();
+
+  /** Replaces what the object waits for. */
+  set(id: string, awaited: readonly AwaitedResource[]): void {
+    for (const resource of this.#resourcesById.get(id) ?? []) {
+      const ids = this.#idsByResource.get(resource);
+      ids?.delete(id);
+      if (ids?.size === 0) this.#idsByResource.delete(resource);
+    }
+    if (awaited.length > 0) this.#resourcesById.set(id, awaited);
+    else this.#resourcesById.delete(id);
+    for (const resource of awaited)
+      this.#idsByResource.set(resource, (this.#idsByResource.get(resource) ?? new Set<string>()).add(id));
+  }
+  /** Removes and returns the ids that have waited longest for this resource. */
+  wake(resource: AwaitedResource, limit: number): string[] {
+    const woken = takeFirst(this.#idsByResource.get(resource) ?? [], limit);
+    for (const id of woken) this.set(id, []);
+    return woken;
+  }
+}
+
+export function takeFirst(ids: Iterable<string>, limit: number): string[] {
+  const first: string[] = [];
+  for (const id of ids) {
+    if (first.length >= limit) break;
+    first.push(id);
+  }
+  return first;
+}

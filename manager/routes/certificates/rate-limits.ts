@@ -1,0 +1,118 @@
+/**
+ * Backoff after failures, and rate limits that keep the leader within those of Let's Encrypt. A `Setback` is the stored
+ * last failure, with its count and retry time. An `Expense` is a stored use of a limit: a validation or an issued
+ * certificate.
+ */
+import { computeBackoffDelay } from '../../../lib/backoff.js';
+import { DAY, HOUR, MINUTE, parseTime, formatRfc3339, SECOND, type Millis } from '../../../lib/clock.js';
+import { getLifetime, parseValidity } from '../../../model/route/certificate-times.js';
+import type { Expense } from '../../../proto/gen/swarm/v1/Expense.js';
+import type { Setback } from '../../../proto/gen/swarm/v1/Setback.js';
+import type { Issuer, SiteCertificate } from '../../../proto/types.js';
+
+interface RateLimit {
+  count: number;
+  within: Millis;
+}
+/** The authority allows 5 failures an hour, and counts each a little later than we do. */
+export const VALIDATION_LIMIT: RateLimit = { count: 4, within: 65 * MINUTE };
+const ISSUANCE_LIMIT: RateLimit = { count: 5, within: 7 * DAY };
+/** A token bucket, as at the authority: all orders may be used at once, and they come back one by one. */
+const ORDER_LIMIT: RateLimit = { count: 300, within: 3 * HOUR };
+const ORDER_COST = ORDER_LIMIT.within / ORDER_LIMIT.count;
+
+export interface IssuanceHold {
+  until: Millis;
+  why: string;
+}
+
+const parseTimeOrZero = (text: string | undefined): Millis => (text ? parseTime(text) : 0);
+const listExpenseTimes = ({ id }: Pick<Issuer, 'id'>, expenses: readonly Expense[]): Millis[] =>
+  expenses.filter(({ issuer_id }) => issuer_id === id).map(({ at }) => parseTime(at));
+
+function computeFreeTime(times: readonly Millis[], { count, within }: RateLimit): Millis {
+  const oldest = times.at(-count);
+  return oldest === undefined ? 0 : oldest + within;
+}
+
+export const getLastValidationTime = (record: SiteCertificate, issuer: Issuer): Millis =>
+  listExpenseTimes(issuer, record.validations).at(-1) ?? 0;
+
+/** Returns the limit that holds back a new order longest. Its time may have passed. */
+export function findLongestHold(record: SiteCertificate, issuer: Issuer): IssuanceHold {
+  const { issued, validations } = record;
+  const issuances = listExpenseTimes(issuer, record.issuances);
+  const isRenewal = issued?.issuer_id === issuer.id;
+  // Private authorities may give certificates for a day. The weekly limit must not let these expire.
+  const regularRenewalAt = isRenewal ? (issuances.at(-1) ?? 0) + getLifetime(parseValidity(issued)) / 3 : Infinity;
+  const holds: [IssuanceHold, ...IssuanceHold[]] = [
+    {
+      until: computeFreeTime(listExpenseTimes(issuer, validations), VALIDATION_LIMIT),
+      why: `it waits, since ${VALIDATION_LIMIT.count} validations have failed within an hour`,
+    },
+    {
+      until: Math.min(computeFreeTime(issuances, ISSUANCE_LIMIT), regularRenewalAt),
+      why: `it waits, since it got ${ISSUANCE_LIMIT.count} certificates within a week`,
+    },
+    {
+      until: isRenewal ? 0 : parseTimeOrZero(issuer.orders_paid_at) + ORDER_COST - ORDER_LIMIT.within,
+      why: `it waits for its turn, since the authority allows ${ORDER_LIMIT.count} new orders in 3 hours`,
+    },
+  ];
+  return holds.reduce((longest, hold) => (hold.until > longest.until ? hold : longest));
+}
+
+export const withOrderCounted = (issuer: Issuer, now: Millis): Issuer => ({
+  ...issuer,
+  orders_paid_at: formatRfc3339(Math.max(now, parseTimeOrZero(issuer.orders_paid_at)) + ORDER_COST),
+});
+
+/** Adds an expense. Keeps as many for each issuer as any limit counts. */
+export function withExpense(expenses: readonly Expense[], issuerId: string, now: Millis): Expense[] {
+  const recent = expenses.filter(({ at }) => parseTime(at) > now - ISSUANCE_LIMIT.within);
+  const ofIssuer = [
+    ...recent.filter(({ issuer_id }) => issuer_id === issuerId),
+    { issuer_id: issuerId, at: formatRfc3339(now) },
+  ];
+  return [...recent.filter(({ issuer_id }) => issuer_id !== issuerId), ...ofIssuer.slice(-ISSUANCE_LIMIT.count)];
+}
+
+/** Returns the delay between two checks of something that has not changed for the time `waited`. */
+export const computePollDelay = (waited: Millis): Millis => Math.min(Math.max(waited / 10, SECOND), MINUTE);
+
+/** Like `computeIssuerBackoff`, takes the number of consecutive failures. */
+export const computeHostBackoff = (count: number): Millis => computeBackoffDelay(count, MINUTE, 4 * HOUR, 4);
+export const computeIssuerBackoff = (count: number): Millis => computeBackoffDelay(count, 10 * SECOND, 10 * MINUTE);
+
+export interface IssuanceFailure {
+  problem: string;
+  /** The digest of the settings that were used. */
+  settings: string;
+  /** The time that the authority has asked to wait until. */
+  retryAt?: Millis | undefined;
+  /** The digest of the self-check before the validation that has failed. */
+  sight?: string;
+  byDns?: boolean;
+}
+
+export function recordSetback(
+  last: Setback | null,
+  { problem, settings, retryAt = 0, sight = '', byDns = false }: IssuanceFailure,
+  computeBackoff: (count: number) => Millis,
+  now: Millis,
+): Setback {
+  const count = last?.settings === settings ? last.count + 1 : 1;
+  const retry_at = formatRfc3339(Math.max(now + computeBackoff(count), retryAt));
+  return { problem, count, at: formatRfc3339(now), retry_at, settings, sight, by_dns: byDns };
+}
+
+/** Returns when the backoff ends. A change of the settings ends it at once. */
+export const getRetryTime = (setback: Setback | null, settings: string): Millis =>
+  setback?.settings === settings ? parseTime(setback.retry_at) : 0;
+
+/**
+ * An authority may accept requests about the account, and still fail at each order. That counts as one outage, so its
+ * backoff continues.
+ */
+export const findOngoingOutage = ({ setback, past_setback: past }: Issuer, now: Millis): Setback | null =>
+  setback ?? (past && now < parseTime(past.retry_at) + 10 * MINUTE ? past : null);

@@ -1,0 +1,97 @@
+/**
+ * Runs the self-checks, with which the leader predicts whether an ACME validation of a host would succeed. Keeps the
+ * last result for each host, and schedules the next check.
+ */
+import { HOUR, MINUTE, type Clock, type Millis } from '../../../lib/clock.js';
+import { isWildcard } from '../../../model/route/hosts.js';
+import type { SiteCertificate } from '../../../proto/types.js';
+import type { Store } from '../../store/types.js';
+import type { DnsChallengeSolver } from './dns/dns-challenges.js';
+import type { TimedSelfCheck, HostObservations } from './next-step.js';
+import { computePollDelay } from './rate-limits.js';
+import type { ChallengeProbe } from './probe.js';
+import { runSelfCheck, matchNodeAddresses, type SelfCheckRequest, type SelfCheck } from './self-check.js';
+
+const WAIT_FOR_ALL_PROXIES: Millis = 2 * MINUTE;
+/** However many names wait, they cause about 20 checks a second at most. */
+const CHECK_SPACING: Millis = 50;
+
+export class SelfChecker {
+  readonly #probe: ChallengeProbe;
+  readonly #dnsChallenges: DnsChallengeSolver;
+  readonly #store: Store;
+  readonly #clock: Clock;
+  readonly #lastChecks = new Map<string, TimedSelfCheck>();
+  readonly #resolveAt = new Map<string, Millis>();
+  /** The latest time for which a check was scheduled. */
+  #lastScheduledAt: Millis = 0;
+
+  constructor(
+    { probe, store, clock }: { probe: ChallengeProbe; store: Store; clock: Clock },
+    dnsChallenges: DnsChallengeSolver,
+  ) {
+    this.#dnsChallenges = dnsChallenges;
+    this.#probe = probe;
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  getObservations(host: string): HostObservations {
+    return { lastCheck: this.#lastChecks.get(host), resolveAt: this.#resolveAt.get(host) ?? 0 };
+  }
+
+  forget(host: string): void {
+    this.#lastChecks.delete(host);
+    this.#resolveAt.delete(host);
+  }
+
+  /** For a host whose certificate is due. */
+  async check(record: SiteCertificate, thumbprint: string, signal: AbortSignal): Promise<void> {
+    const { host } = record;
+    const last = this.#lastChecks.get(host);
+    const since = last?.thumbprint === thumbprint ? last.since : this.#clock.now();
+    const awaitsAll = this.#clock.now() < since + WAIT_FOR_ALL_PROXIES;
+    const nodes = [...this.#store.view.nodes.values()];
+    const check = await this.#chooseChallenge(record, { host, thumbprint, nodes, awaitsAll }, signal);
+    const now = this.#clock.now();
+    this.#lastScheduledAt = Math.max(this.#lastScheduledAt, now) + CHECK_SPACING;
+    this.#resolveAt.delete(host);
+    this.#lastChecks.set(host, {
+      check,
+      thumbprint,
+      since,
+      staleAt: Math.max(now + computePollDelay(now - since), this.#lastScheduledAt),
+    });
+  }
+
+  /**
+   * DNS-01 is preferred, since the leader cannot see whether the authority reaches the proxies. After a failure, DNS-01
+   * and HTTP-01 alternate, so that a revoked DNS credential lets no certificate expire that HTTP-01 could renew.
+   */
+  async #chooseChallenge(record: SiteCertificate, request: SelfCheckRequest, signal: AbortSignal): Promise<SelfCheck> {
+    const location = await this.#dnsChallenges.findLocation(record, signal);
+    const checkHttp = (): Promise<SelfCheck> => runSelfCheck(this.#probe, request, signal);
+    if ('obstacle' in location)
+      return isWildcard(record.host) ? { verdict: 'blocked', ...location, digest: '', nodeAddresses: [] } : checkHttp();
+    const { name: proofName, digest } = location;
+    const byDns: SelfCheck = {
+      verdict: 'clear',
+      obstacle: '',
+      digest,
+      nodeAddresses: record.node_addresses,
+      proofName,
+    };
+    if (isWildcard(record.host) || record.setback?.sight !== digest) return byDns;
+    const httpCheck = await checkHttp();
+    return httpCheck.verdict === 'clear' || httpCheck.verdict === 'unproven' ? httpCheck : byDns;
+  }
+
+  /** For a host whose certificate is valid. Returns its record with the nodes to which DNS leads now. */
+  async resolve(record: SiteCertificate, signal: AbortSignal): Promise<SiteCertificate> {
+    const addresses = await this.#probe.resolve(record.host, signal);
+    this.#lastChecks.delete(record.host);
+    this.#resolveAt.set(record.host, this.#clock.now() + HOUR);
+    if (!Array.isArray(addresses)) return record;
+    return { ...record, node_addresses: matchNodeAddresses(addresses, [...this.#store.view.nodes.values()]) };
+  }
+}

@@ -1,0 +1,184 @@
+/** The scheduler, the orchestrator and the plans together. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { formatRfc3339 } from '../../../lib/clock.js';
+import { runToCompletion } from '../../../lib/slices.js';
+import { MULTI_WRITER_LABEL, STACK_LABEL } from '../../../model/labels.js';
+import type { WriteRecordInput } from '../../../proto/gen/swarm/v1/WriteRecord.js';
+import { makeNode, makeTask } from '../../../proto/objects.js';
+import { Hosts } from '../../testing/host-path-cluster.js';
+import { specOf, START_FIRST, type SpecOverrides, type VolumeCluster } from '../../testing/volume-cluster.js';
+import { findDataProblems } from '../directories/problems.js';
+import { buildServiceUpdate } from '../specs/service-writes.js';
+
+const DATA = '/var/lib/postgresql/data';
+
+function server(
+  source: string,
+  { image = 'postgres:15', constraints = [], ...more }: SpecOverrides = {},
+): SpecOverrides {
+  const target = image.startsWith('postgres') ? DATA : '/data';
+  const mounts = [{ type: source.startsWith('/') ? ('bind' as const) : ('volume' as const), source, target }];
+  return { ...more, task_template: { container_spec: { image, mounts }, placement: { constraints } } };
+}
+const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
+const inStack = (stack: string) => ({ labels: { [STACK_LABEL]: stack } });
+
+function report(c: VolumeCluster, nodeId: string, ...records: WriteRecordInput[]): Promise<void> {
+  const node = c.view.nodes.get(nodeId)!;
+  const write_records = records.map((one) => ({
+    target: DATA,
+    path: '/',
+    last_write: formatRfc3339(c.clock.now()),
+    ...one,
+  }));
+  const object = makeNode({ ...node, description: { ...node.description, write_records } });
+  return c.change({ action: 'update', kind: 'node', object });
+}
+function crash(c: VolumeCluster, name: string): Promise<void> {
+  const task = c.task(name);
+  return c.change({ action: 'update', kind: 'task', object: makeTask({ ...task, status: { state: 'failed' } }) });
+}
+function setDefaults(c: VolumeCluster, defaults: string): Promise<void> {
+  const cluster = c.view.cluster()!;
+  return c.change({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
+}
+function plan(c: VolumeCluster, name: string, spec: SpecOverrides, remove_services: string[] = []): string {
+  const problems = findDataProblems(
+    { view: c.view, now: c.clock.now() },
+    { specs: [specOf(name, spec)], remove_services },
+  );
+  return runToCompletion(problems)
+    .map(({ kind, text }) => `${kind}: ${text}`)
+    .join('\n');
+}
+
+test('directories: a second server waits, also while the first restarts or is stopped, and starts after its removal', async () => {
+  const { cluster: c } = await Hosts.start();
+  await c.deploy('db', server('data'));
+  await report(c, 'h1', { service: 'db', volume: 'data', in_use: true });
+  await c.deploy('postgres', server('data', { image: 'postgres:16' }));
+  const shown = () => [c.shown('db'), c.shown('postgres')];
+  assert.deepEqual(shown(), ['running on h1', 'pending: directory_in_use']);
+  assert.match(c.task('postgres').status.err, /^volume data is in use by db, .*"swarm service rm postgres"/);
+  await crash(c, 'db');
+  await c.settle(60_000);
+  assert.deepEqual(shown(), ['running on h1', 'pending: directory_in_use']);
+  await c.change({ action: 'update', kind: 'service', object: { ...c.view.services.byName('db')!, stopped: true } });
+  assert.deepEqual(shown(), ['', 'pending: directory_in_use']);
+  await c.remove('db');
+  assert.equal(c.shown('postgres'), 'running on h1');
+});
+
+test('directories: a successor under another name waits without an error until the old server has stopped', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('files', ['h2:/srv/db']);
+  hosts.put('files', ['h2:/srv/link'], { real_path: '/srv/db' });
+  await c.deploy('db', server('/srv/db'));
+  c.stops = () => false;
+  await c.remove('db');
+  await c.deploy('postgres', server('/srv/link'));
+  assert.deepEqual([c.shown('postgres'), c.task('postgres').status.err], ['pending', '']);
+  c.stops = () => true;
+  await c.settle();
+  assert.equal(c.shown('postgres'), 'running on h2');
+});
+
+test('directories: a server waits until the node of another one has said where its folder leads', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('files', ['h2:/srv/db']);
+  hosts.put('files', ['h2:/srv/link'], { real_path: '/srv/db' });
+  await c.deploy('db', server('/srv/db'));
+  hosts.silent.add('h2');
+  await c.deploy('staging', server('/srv/link'));
+  await c.settle(5000);
+  assert.equal(c.shown('staging'), 'pending: awaits_path');
+  hosts.silent.clear();
+  await c.settle(30_000);
+  assert.equal(c.shown('staging'), 'pending: directory_in_use');
+});
+
+test('directories: replicas of a server get a node each, and an update stops the old task first', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('empty', ['h1:/srv/db', 'h2:/srv/db']);
+  const replicas = (count: number, image = 'postgres:15.1') =>
+    server('/srv/db', { image, ...START_FIRST, mode: { replicated: { replicas: count } } });
+  await c.deploy('db', replicas(3));
+  assert.equal(c.shown('db'), 'running on h1, running on h2, pending: directory_in_use');
+  await c.deploy('db', replicas(2));
+  await c.deploy('db', replicas(2, 'postgres:15.2'));
+  for (let round = 0; round < 3; round++) await c.settle(30_000);
+  assert.deepEqual(
+    [c.shown('db').split(', ').sort(), c.task('db').spec.container_spec.image, c.mostAtOnce],
+    [['running on h1', 'running on h2'], 'postgres:15.2', 1],
+  );
+});
+
+test('directories: a network file system is one directory for all nodes, and a local folder is not', async () => {
+  for (const shared of [true, false]) {
+    const hosts = await Hosts.start();
+    const c = hosts.cluster;
+    hosts.put('files', ['h1:/mnt/db', 'h2:/mnt/db'], { shared });
+    await c.deploy('a', server('/mnt/db', on('h1')));
+    await c.deploy('b', server('/mnt/db', on('h2')));
+    assert.equal(c.shown('b'), shared ? 'pending: directory_in_use' : 'running on h2');
+    assert.equal(plan(c, 'c', server('/mnt/db', on('h2')), ['b']).split(':')[0], shared ? 'second_server' : '');
+  }
+});
+
+test('directories: a copy of an unknown program conflicts under the new defaults, which stop no task', async () => {
+  const { cluster: c } = await Hosts.start();
+  const app = (more: SpecOverrides = {}) => server('files', { image: 'app:1', ...more });
+  await c.deploy('a', app());
+  await c.deploy('b', app());
+  await setDefaults(c, '0.19');
+  await c.deploy('c', app());
+  assert.deepEqual(
+    ['a', 'b', 'c'].map((name) => c.shown(name)),
+    ['running on h1', 'running on h1', 'pending: directory_in_use'],
+  );
+  await c.deploy('c', app({ labels: { [MULTI_WRITER_LABEL]: '/data' } }));
+  assert.equal(c.shown('c'), 'running on h1');
+});
+
+test('directories: a plan refuses a new conflict, and warns of one that exists and of another stack', async () => {
+  const { cluster: c } = await Hosts.start();
+  const [shop, staging] = [inStack('shop'), inStack('staging')];
+  await c.deployAll({ shop_db: server('data', shop), shop_app: server('files', { image: 'app:1', ...shop }) });
+  assert.match(plan(c, 'shop_postgres', server('data', shop)), /^second_server: .* deploy with --prune/);
+  assert.equal(plan(c, 'shop_postgres', server('data', shop), ['shop_db']), '');
+  assert.match(
+    plan(c, 'staging_db', server('data', staging)),
+    /^second_server: volume data is in use by shop_db of stack shop/,
+  );
+  assert.match(
+    plan(c, 'staging_x', server('data', { image: 'restic', ...staging })),
+    /^warning: volume data is written by shop_db/,
+  );
+  const copy = server('files', { image: 'app:2', ...staging });
+  assert.match(plan(c, 'staging_app', copy), /^warning: .* Two servers on the same files can destroy them/);
+  await setDefaults(c, '0.18');
+  assert.match(plan(c, 'staging_app', copy), /^second_server: .*swarm\.multi-writer=\/data/);
+  await c.deploy('staging_db', server('data', staging));
+  assert.match(plan(c, 'shop_db', server('data', shop)), /^warning: .* staging_db would be a second PostgreSQL server/);
+});
+
+test('directories: after a switch that the store has lost, the task waits until a user accepts the older data', async () => {
+  const { cluster: c } = await Hosts.start();
+  await c.deploy('db', server('old'));
+  await report(c, 'h1', { service: 'db', volume: 'old', epoch: 0 });
+  await report(c, 'h2', { service: 'db', volume: 'new', epoch: c.clock.now() + 86_400_000 });
+  await crash(c, 'db');
+  await c.settle(60_000);
+  assert.equal(c.shown('db'), 'pending: older_data');
+  assert.match(plan(c, 'db', server('old')), /^warning: db would get older data .* --accept-older-data db"$/);
+  const stored = c.view.services.byName('db')!;
+  const accept = (acceptsOlderData: boolean) =>
+    buildServiceUpdate({ view: c.view, now: c.clock.now() }, stored, stored.spec, { acceptsOlderData });
+  assert.deepEqual(accept(false), []);
+  await c.change(...accept(true));
+  assert.equal(c.shown('db'), 'running on h1');
+});

@@ -1,0 +1,270 @@
+/**
+ * The placement requirement that protects data directories (volumes and host folders). It keeps a task from becoming a
+ * second server on a directory, and from starting on older data than its service last wrote. Pure.
+ */
+import { isHostFolder, isSameDirectory, type DataDirectory } from '../../../model/directories/directory.js';
+import { compareByTime, findLatestWrite } from '../../../model/directories/older-data.js';
+import {
+  adviseOnConflict,
+  describeConflict,
+  toWorkload,
+  findMountOverlaps,
+  hasServerData,
+  isConflict,
+  type MountOverlap,
+  type Workload,
+} from '../../../model/directories/sharing.js';
+import { listHostBinds } from '../../../model/host-paths/binds.js';
+import { getHostPathState } from '../../../model/host-paths/entries.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
+import { fitsPlacement } from '../../../model/service/placement.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
+import { buildFirstSlotTask } from '../../../model/volume/policy.js';
+import type { Node, Service, Task, WriteRecord } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { describeUnacceptedData, findUnacceptedData, hasSameDirectories } from '../directories/older-data.js';
+import { isOnNetworkStorage, isSharedStorage } from '../directories/storage.js';
+import { mayHaveContainer } from '../tasks/task.js';
+import { listTasksOnTrueCopy } from '../volumes/find.js';
+import { formatNodeCount, type PlacementRequirement } from './filters/filter.js';
+import type { NodeInfo } from './node-info.js';
+
+/** Another workload that holds a directory that the task needs. */
+interface DirectoryHolder {
+  workload: Workload;
+  overlap: MountOverlap;
+  /** Whether the holder's task is being stopped, so that the wait ends by itself. */
+  isLeaving: boolean;
+}
+
+/**
+ * Returns undefined if the task writes to no directory, or is a one-off run, which is meant to work beside its service.
+ */
+export function findDirectoryRequirement(task: Task, view: StoreView): DirectoryRequirement | undefined {
+  if (task.run || !task.spec.container_spec.mounts.some(({ read_only }) => !read_only)) return undefined;
+  const workload = getWorkload(task, view);
+  return workload.mounts.some(({ isWritable }) => isWritable)
+    ? new DirectoryRequirement(task, workload, view)
+    : undefined;
+}
+
+export const runsKnownServer = (task: Task, view: StoreView): boolean =>
+  task.spec.container_spec.mounts.length > 0 && hasServerData(getWorkload(task, view));
+
+/** Cached because each placement compares its task with all other tasks on the node. */
+const workloadCache = new WeakMap<Task, { service: Service | undefined; workload: Workload }>();
+
+function getWorkload(task: Task, view: StoreView): Workload {
+  const service = view.services.get(task.service_id);
+  const cached = workloadCache.get(task);
+  if (cached && cached.service === service) return cached.workload;
+  const workload = toWorkload(task, service?.spec);
+  workloadCache.set(task, { service, workload });
+  return workload;
+}
+
+export class DirectoryRequirement implements PlacementRequirement {
+  readonly key: string;
+  readonly dependsOnNodeOnly = false;
+  readonly #task: Task;
+  readonly #workload: Workload;
+  readonly #view: StoreView;
+  readonly #mayConflict: boolean;
+  #olderData: string | undefined;
+  #volumeHolders: DirectoryHolder[] | undefined;
+  #remoteTasks: Task[] | undefined;
+
+  constructor(task: Task, workload: Workload, view: StoreView) {
+    this.key = `${task.service_id}@${task.spec_version.index} ${task.slot}`;
+    this.#task = task;
+    this.#workload = workload;
+    this.#view = view;
+    this.#mayConflict = workload.mounts.some(
+      ({ mayConflict, isSoleTask, dataPath }) => mayConflict && (isSoleTask || dataPath !== undefined),
+    );
+  }
+
+  fits(info: NodeInfo): boolean {
+    return this.#describeOlderData() === '' && !this.#findHolder(info) && !this.#describeUnresolved(info);
+  }
+  listRejections(info: NodeInfo): string[] {
+    const holder = this.#findHolder(info);
+    const conflict = holder && describeConflict(this.#workload, holder.workload, holder.overlap);
+    return [this.#describeOlderData(), conflict ?? this.#describeUnresolved(info)].filter((text) => text !== '');
+  }
+  explain(count: number): string {
+    return `${this.#describeOlderData() === '' ? 'data directory in use' : 'older data'} on ${formatNodeCount(count)}`;
+  }
+
+  /**
+   * Returns the error for a task that fits on no node, or undefined if its directories are not the cause. `candidates`
+   * are the nodes that would otherwise accept the task.
+   */
+  getError(candidates: readonly NodeInfo[]): TaskError | undefined {
+    if (this.#describeOlderData() !== '') return { err: this.#describeOlderData(), reason_code: 'older_data' };
+    const holders = candidates.flatMap((info) => this.#findHolder(info) ?? []);
+    const [holder] = holders;
+    const err = candidates.map((info) => this.#describeUnresolved(info)).find((text) => text !== '');
+    if (!holder) return err === undefined ? undefined : { err, reason_code: 'awaits_path' };
+    if (holders.some(({ isLeaving }) => isLeaving)) return NO_ERROR;
+    const sides = [this.#workload, holder.workload, holder.overlap] as const;
+    return {
+      err: `${describeConflict(...sides)}. ${adviseOnConflict(...sides, true)}`,
+      reason_code: 'directory_in_use',
+    };
+  }
+
+  /**
+   * Returns the task's `data_epoch`. It covers the node's write records that were checked here, so the node only
+   * rejects the task for records that the managers have not seen.
+   */
+  computeEpoch(node: Node): number {
+    const { service_id, service_name } = this.#task;
+    const serviceRecords = (node.description?.write_records ?? []).filter(({ service }) => service === service_name);
+    return Math.max(this.#view.services.get(service_id)?.data_epoch ?? 0, ...serviceRecords.map(({ epoch }) => epoch));
+  }
+
+  /**
+   * Describes the older data that blocks the task, or returns "". A task with the directories of an earlier version is
+   * not blocked: `resolveSlotVersion` chose that version on purpose.
+   */
+  #describeOlderData(): string {
+    if (this.#olderData !== undefined) return this.#olderData;
+    const service = this.#view.services.get(this.#task.service_id);
+    const hasCurrentDirectories =
+      service && hasSameDirectories(service.spec, { ...service.spec, task_template: this.#task.spec });
+    const [found] = hasCurrentDirectories ? findUnacceptedData(this.#view, service) : [];
+    return (this.#olderData = service && found ? describeUnacceptedData(found, service.spec) : '');
+  }
+
+  /**
+   * Describes a host folder that the node has not reported on yet, or returns "". The folder may be a symlink to
+   * another server's folder. A node that has reported on that other folder can report on this one too, so the task
+   * waits.
+   */
+  #describeUnresolved(info: NodeInfo): string {
+    const isUnknown = ({ path }: DataDirectory): boolean => getHostPathState(info.node, path).content === 'unknown';
+    const sources = listHostBinds(this.#task).map(({ path }) => path);
+    const folder = listDataFolders(this.#workload).find((one) => sources.includes(one.path) && isUnknown(one));
+    if (!folder) return '';
+    const other = [...info.listTasksWithMounts()]
+      .map((task) => getWorkload(task, this.#view))
+      .find((one) => one.service !== this.#workload.service && listDataFolders(one).some((each) => !isUnknown(each)));
+    return other
+      ? `node ${getNodeName(info.node)} has not said yet whether ${folder.path} leads to the data of ${other.service}`
+      : '';
+  }
+
+  #findHolder(info: NodeInfo): DirectoryHolder | undefined {
+    if (!this.#mayConflict) return undefined;
+    const holders = [
+      ...[...info.listTasksWithMounts()].flatMap((task) => this.#compareTask(task, info.node)),
+      ...this.#findLastWriters(info.node),
+      ...this.#findOnTrueCopies(),
+      ...this.#findOnOtherNodes(info.node),
+    ];
+    return holders.find(({ isLeaving }) => !isLeaving) ?? holders[0];
+  }
+
+  #compareTask(other: Task, node: Node | undefined): DirectoryHolder[] {
+    const { service_id, slot, node_id } = this.#task;
+    // The orchestrator orders the tasks of a slot, and those of a global service on one node.
+    if (other.service_id === service_id && (slot === 0 ? other.node_id === node_id : other.slot === slot)) return [];
+    const isLeaving =
+      !isDesiredToRun(this.#view.tasks.get(other.id) ?? other) || !this.#view.services.get(other.service_id);
+    return this.#compare(getWorkload(other, this.#view), node, isLeaving);
+  }
+  #compare(workload: Workload, node: Node | undefined, isLeaving: boolean): DirectoryHolder[] {
+    return findMountOverlaps(this.#workload, workload, node)
+      .filter((overlap) => isConflict(overlap, this.#view.cluster()))
+      .map((overlap) => ({ workload, overlap, isLeaving }));
+  }
+
+  /**
+   * Finds services that wrote to the directory last. A service keeps its directories between two of its tasks, and
+   * while it is stopped.
+   */
+  #findLastWriters(node: Node): DirectoryHolder[] {
+    const records = node.description?.write_records ?? [];
+    const findLastWrite = (name: string, { named }: MountOverlap['own']): WriteRecord | undefined =>
+      findLatestWrite(
+        records.filter((record) => record.service === name && isSameDirectory(record, named)),
+        compareByTime,
+      );
+    return [...new Set(records.map(({ service }) => service))].flatMap((name) => {
+      const service = name === this.#task.service_name ? undefined : this.#view.services.byName(name);
+      if (!service) return [];
+      return this.#compare(getServiceWorkload(service), node, false).filter(({ overlap }) => {
+        const [otherWrite, ownWrite] = [
+          findLastWrite(name, overlap.other),
+          findLastWrite(this.#task.service_name, overlap.own),
+        ];
+        return (
+          otherWrite !== undefined &&
+          (!ownWrite || compareByTime(otherWrite, ownWrite) > 0) &&
+          this.#mayReturn(service, node)
+        );
+      });
+    });
+  }
+
+  #mayReturn(service: Service, node: Node): boolean {
+    const { replicas } = service.spec.mode.replicated ?? {};
+    if (replicas === 0 || !fitsPlacement(node, service)) return false;
+    const isElsewhere = (task: Task): boolean =>
+      task.node_id !== node.id && isDesiredToRun(task) && mayHaveContainer(task, this.#view);
+    return replicas !== 1 || ![...this.#view.tasks.byService(service.id)].some(isElsewhere);
+  }
+
+  /**
+   * Finds holders on the node with the true (authoritative) copy of each volume. The task waits for that copy, rather
+   * than starting with an empty volume on another node.
+   */
+  #findOnTrueCopies(): DirectoryHolder[] {
+    const view = this.#view;
+    return (this.#volumeHolders ??= this.#workload.mounts
+      .flatMap(({ directory }) => (isHostFolder(directory) ? [] : [...view.volumes.byName(directory.volume)]))
+      .filter(({ services, has_driver }) => !has_driver && services.includes(this.#task.service_name))
+      .flatMap((volume) => {
+        const node = view.nodes.get(volume.node_id);
+        const others = listTasksOnTrueCopy(view, volume).filter(
+          (task) => mayHaveContainer(task, view) && task.service_id !== this.#task.service_id,
+        );
+        return [
+          ...others.flatMap((task) => this.#compareTask(task, node)),
+          ...(node ? this.#findLastWriters(node) : []),
+        ];
+      }));
+  }
+
+  #findOnOtherNodes(node: Node): DirectoryHolder[] {
+    if (!this.#workload.mounts.some((mount) => isOnNetworkStorage(mount, [node]))) return [];
+    const view = this.#view;
+    this.#remoteTasks ??= [...view.tasks.values()].filter(
+      (task) =>
+        task.spec.container_spec.mounts.length > 0 &&
+        mayHaveContainer(task, view) &&
+        this.#compareTask(task, undefined).length > 0,
+    );
+    return this.#remoteTasks.flatMap((task) => {
+      const otherNodes = task.node_id === node.id ? [] : [view.nodes.get(task.node_id) ?? []].flat();
+      const holders = otherNodes.length > 0 ? this.#compareTask(task, undefined) : [];
+      return holders.filter(({ overlap }) => isSharedStorage(overlap, [node], otherNodes));
+    });
+  }
+}
+
+const listDataFolders = ({ mounts }: Workload): DataDirectory[] =>
+  mounts.flatMap(({ mayConflict, dataPath, directory }) =>
+    mayConflict && dataPath !== undefined && isHostFolder(directory) ? directory : [],
+  );
+
+const serviceWorkloadCache = new WeakMap<Service, Workload>();
+
+function getServiceWorkload(service: Service): Workload {
+  const workload =
+    serviceWorkloadCache.get(service) ?? toWorkload(buildFirstSlotTask(service.spec, service.id), service.spec);
+  serviceWorkloadCache.set(service, workload);
+  return workload;
+}

@@ -1,0 +1,130 @@
+import { knownFeatures } from '../../../model/features/features.js';
+import type { Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { findHostPathPlacement } from '../volumes/host-path-placement.js';
+import { findDirectoryRequirement } from './directory-requirement.js';
+import { requireAvailableNode, requireNoPendingReboot } from './filters/available.js';
+import { requireConstraints } from './filters/constraints.js';
+import { createFeatureLevelFilter } from './filters/features.js';
+import type { PlacementRequirement, PlacementFilter, NetworkLookup } from './filters/filter.js';
+import { requireHostPaths } from './filters/host-paths.js';
+import { requireLocalImage } from './filters/images.js';
+import {
+  requireNetworkEncryption,
+  requireExtensionSupport,
+  requireFreeSubnets,
+  requireOverlaySupport,
+  requireBridgeFilter,
+  requireClusterEncryption,
+} from './filters/networks.js';
+import { requireReplicaLimit, requireFreeHostPorts } from './filters/occupancy.js';
+import { requireOptIns } from './filters/opt-ins.js';
+import { requireOwnerNode } from './filters/owner-node.js';
+import { requirePlatform } from './filters/platforms.js';
+import { requirePlugins } from './filters/plugins.js';
+import { requireResources } from './filters/resources.js';
+import { requireWorkingRuntime } from './filters/runtime.js';
+import type { NodeInfo } from './node-info.js';
+
+/**
+ * The placement filters in order of evaluation. The order is swarmkit's, except for the filters that swarmkit does not
+ * have. A rejected node is counted for the first filter that rejects it.
+ */
+const FILTERS: readonly PlacementFilter[] = [
+  requireAvailableNode,
+  requireWorkingRuntime,
+  requireOwnerNode,
+  requireNoPendingReboot,
+  requireResources,
+  requirePlugins,
+  requireOptIns,
+  createFeatureLevelFilter(knownFeatures),
+  requireOverlaySupport,
+  requireNetworkEncryption,
+  requireExtensionSupport,
+  requireFreeSubnets,
+  requireConstraints,
+  requirePlatform,
+  requireLocalImage,
+  requireFreeHostPorts,
+  requireReplicaLimit,
+];
+
+const NO_NETWORKS: NetworkLookup = { get: () => undefined, values: () => [] };
+
+/** All requirements that a task has on its node. One instance serves all tasks of the same kind. */
+export class TaskRequirements {
+  /** Tasks with the same key have the same requirements. */
+  readonly key: string;
+  /** Like `key`, but only for the requirements that do not depend on the node's tasks. */
+  readonly nodeKey: string;
+  readonly #requirements: readonly PlacementRequirement[];
+  readonly #nodeRequirements: readonly PlacementRequirement[];
+  readonly #capacityRequirements: readonly PlacementRequirement[];
+
+  /**
+   * Returns all requirements of the task, including those of its mounts and of the cluster's settings. `podRequirement`
+   * adds those of the services that share its network namespace.
+   */
+  static forTask(task: Task, view: StoreView, podRequirement?: PlacementRequirement): TaskRequirements {
+    const paths = findHostPathPlacement(task, view);
+    return new TaskRequirements(task, view.networks, [
+      paths && requireHostPaths(paths),
+      findDirectoryRequirement(task, view),
+      podRequirement,
+      requireClusterEncryption(task, view.cluster()),
+      requireBridgeFilter(task, view.cluster()),
+    ]);
+  }
+  /**
+   * `networks` are the stored networks, and may be omitted for tasks without networks. `extra` holds requirements that
+   * depend on more than the task itself.
+   */
+  constructor(
+    task: Task,
+    networks: NetworkLookup = NO_NETWORKS,
+    extra: readonly (PlacementRequirement | undefined)[] = [],
+  ) {
+    const results = [...FILTERS.map((filter) => filter(task, networks)), ...extra];
+    const keys = results.map((requirement) => (requirement ? `+${requirement.key}` : ''));
+    this.key = keys.join('\t');
+    this.nodeKey = keys.filter((_, index) => results[index]?.dependsOnNodeOnly).join('\t');
+    this.#requirements = results.filter((requirement) => requirement !== undefined);
+    this.#nodeRequirements = this.#requirements.filter((requirement) => requirement.dependsOnNodeOnly);
+    this.#capacityRequirements = this.#requirements.filter((requirement) => !requirement.dependsOnNodeOnly);
+  }
+  /** Whether the task could run on the node at this time. */
+  fits(node: NodeInfo): boolean {
+    return this.fitsEmptyNode(node) && this.hasRoom(node);
+  }
+  /** Whether the task could run on the node if no other tasks were there. */
+  fitsEmptyNode(node: NodeInfo): boolean {
+    return this.#nodeRequirements.every((requirement) => requirement.fits(node));
+  }
+  /** Whether the tasks on the node leave enough room for the task. */
+  hasRoom(node: NodeInfo): boolean {
+    return this.#capacityRequirements.every((requirement) => requirement.fits(node));
+  }
+  /** Returns all reasons, from all filters, why the task cannot run on the node. */
+  listRejections(node: NodeInfo): string[] {
+    return this.#requirements.flatMap((requirement) =>
+      requirement.fits(node) ? [] : requirement.listRejections(node),
+    );
+  }
+  /**
+   * Returns for example "insufficient resources on 2 nodes; ...", with the most frequent reason first. Returns "" if
+   * every node fits.
+   */
+  explain(nodes: Iterable<NodeInfo>): string {
+    const rejections = this.#requirements.map((requirement) => ({ demand: requirement, count: 0 }));
+    for (const node of nodes) {
+      const firstUnmet = rejections.find(({ demand: requirement }) => !requirement.fits(node));
+      if (firstUnmet) firstUnmet.count++;
+    }
+    return rejections
+      .filter(({ count }) => count > 0)
+      .sort((a, b) => b.count - a.count)
+      .map(({ demand: requirement, count }) => requirement.explain(count))
+      .join('; ');
+  }
+}

@@ -1,0 +1,332 @@
+/**
+ * Decides how the records of a task's local volumes restrict its placement, and how its placement changes those
+ * records. A record names the node with the "true copy" (the authoritative one). Other copies are stale (replaced),
+ * split (diverged) or copied (by `volume cp`). A "hold" temporarily keeps all tasks off a volume, and a "mark" is a
+ * random id that identifies the true copy on its node. Pure.
+ */
+import { MARKS_LEVEL } from '../../../model/features/table.js';
+import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
+import { fitsPlacement } from '../../../model/service/placement.js';
+import { isDesiredToRun } from '../../../model/task/state.js';
+import { isRelocating } from '../../../model/volume/activity.js';
+import { tracksVolumes, listVolumesUsedByTask } from '../../../model/volume/binding.js';
+import {
+  findCopyOnNode,
+  isForkedCopy,
+  markSplit,
+  markStale,
+  withCopy,
+  withTrueCopy,
+} from '../../../model/volume/copies.js';
+import { listStableVolumeNames } from '../../../model/volume/names.js';
+import type { Node, Service, Task, Volume } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { getNodeLevel } from '../objects/levels.js';
+import { mayHaveContainer, acceptsServiceTasks } from '../tasks/task.js';
+import { listBoundServices, listTasksOnTrueCopy } from '../volumes/find.js';
+import { findHostPathPlacement } from '../volumes/host-path-placement.js';
+import {
+  bothWrite,
+  hasDataNode,
+  findHeldVolume,
+  isVolumeLocated,
+  mayTakeCopy,
+  listVolumeNeeds,
+  type LocatedVolumeNeed,
+  type VolumeNeed,
+} from '../volumes/needs.js';
+import {
+  findUncertainLocationError,
+  createOtherCopyError,
+  createHoldWaitError,
+  createVolumesApartError,
+  createRunWaitError,
+  createNodeDownError,
+  createNodeUnsuitableError,
+  describeVolumeLocation,
+  type MoveRefusalCheck,
+} from '../volumes/waits.js';
+import { findMoveRefusal } from './move-decision.js';
+
+/**
+ * A volume record before and after an assignment. If both are the same, the write only checks that the record has not
+ * changed.
+ */
+export interface VolumeWrite {
+  from: Volume;
+  to: Volume;
+}
+
+/** The reason why a task must not be placed on any node at present. */
+export interface PlacementDelay {
+  /** The explanation that `task why` shows. */
+  text: string;
+  /**
+   * The error for the task's status. It is empty for a short wait, since an error there marks the task as
+   * unschedulable.
+   */
+  error: TaskError;
+}
+
+/** A volume to which the task is bound. With `isStrict`, the task must not run without the volume's data. */
+interface VolumeBinding extends LocatedVolumeNeed {
+  /** The node with the data, or undefined if there is no data yet. */
+  home: string | undefined;
+}
+
+export class VolumePlacement {
+  readonly delay: PlacementDelay | undefined;
+  readonly #view: StoreView;
+  readonly #task: Task;
+  readonly #service: Service | undefined;
+  readonly #names: readonly string[];
+  readonly #bindings: readonly VolumeBinding[];
+
+  constructor(view: StoreView, task: Task) {
+    this.#view = view;
+    this.#task = task;
+    this.#service = view.services.get(task.service_id);
+    this.#names = listStableVolumeNames(task);
+    const needs = this.#service ? listVolumeNeeds(task, this.#service, view) : [];
+    this.#bindings = needs
+      .filter(isVolumeLocated)
+      .map((need) => ({ ...need, home: hasDataNode(need.volume, view) ? need.volume.node_id : undefined }))
+      .map((binding) => (binding.isStrict || !this.#lacksPaths(binding) ? binding : { ...binding, isStrict: true }));
+    this.delay = this.#findDelay(needs);
+  }
+
+  /** The record whose hold keeps the task from its data. */
+  get heldVolume(): Volume | undefined {
+    const { node_id: assignedNodeId, data_node_id: lastDataNodeId } = this.#task;
+    const unbound = this.#names.filter((name) => !this.#bindings.some((binding) => binding.name === name));
+    const onOwnCopy = unbound.flatMap(
+      (name) => findHeldVolume(this.#view, name, assignedNodeId || lastDataNodeId) ?? [],
+    );
+    return this.volumes.find(({ hold }) => hold) ?? onOwnCopy[0];
+  }
+  /** Whether the volume records affect the choice of the task's node at all. */
+  get constrainsPlacement(): boolean {
+    const hasHold = (name: string): boolean => [...this.#view.volumes.byName(name)].some(({ hold }) => hold);
+    return this.delay !== undefined || this.#bindings.length > 0 || this.#names.some(hasHold);
+  }
+  get volumes(): Volume[] {
+    return this.#bindings.map(({ volume }) => volume);
+  }
+
+  /** Returns the nodes that take precedence over the scheduler's ranking, best first. They must still pass `allows`. */
+  listPreferredNodes(): string[] {
+    const { data_node_id: lastDataNodeId } = this.#task;
+    if (this.#bindings.length === 0) return [lastDataNodeId];
+    // The last task of the slot has worked on a split copy. Its successor continues there until a user decides.
+    const isOnSplit = this.#bindings.some(({ volume }) => isForkedCopy(findCopyOnNode(volume, lastDataNodeId)));
+    const dataNodeIds = this.#bindings.flatMap((binding) =>
+      binding.home && !this.#startsBesideWriter(binding) ? binding.home : [],
+    );
+    const copied = this.volumes.flatMap(({ copies }) => copies.filter(({ state }) => state === 'copied'));
+    return [...(isOnSplit ? [lastDataNodeId] : []), ...dataNodeIds, ...copied.map(({ node_id }) => node_id)];
+  }
+
+  allows(nodeId: string): boolean {
+    return !this.delay && this.listRejections(nodeId).length === 0;
+  }
+  /** Returns why the task's volumes keep it from the node. */
+  listRejections(nodeId: string): string[] {
+    const blocked = this.#names.flatMap((name) => findHeldVolume(this.#view, name, nodeId) ?? []);
+    return [
+      ...blocked.map((volume) => createHoldWaitError(volume).err),
+      ...this.#bindings.flatMap((binding) => this.#findRejection(binding, nodeId) ?? []),
+    ];
+  }
+  /** Whether all services of the task's volumes could follow it to the node. */
+  suitsAllServices(node: Node): boolean {
+    return this.volumes.every((volume) =>
+      listBoundServices(this.#view, volume).every((one) => fitsPlacement(node, one)),
+    );
+  }
+  /** Whether only the nodes of `listPreferredNodes` are allowed. */
+  get isPinned(): boolean {
+    return this.#bindings.some(({ isStrict, home }) => isStrict && home);
+  }
+
+  /**
+   * Returns the error for a task that fits on no node, or undefined if its volumes are not the cause.
+   * `listOtherRejections` returns the reasons against a node that have nothing to do with volumes.
+   */
+  explainUnschedulable(listOtherRejections: (nodeId: string) => string[]): TaskError | undefined {
+    if (this.delay) return this.delay.error;
+    const view = this.#view;
+    const [pinned, ...others] = this.#bindings
+      .filter(({ isStrict, home }) => isStrict && home)
+      .map(({ volume }) => volume);
+    const elsewhere = others.find(({ node_id }) => node_id !== pinned?.node_id);
+    const lost = [pinned, elsewhere].find(
+      (volume) => volume && view.nodes.get(volume.node_id)?.status.state !== 'ready',
+    );
+    if (lost) return createNodeDownError(view, lost);
+    const checkMove: MoveRefusalCheck = (volume, nodeId) => findMoveRefusal(view, volume, nodeId);
+    if (pinned && elsewhere) return createVolumesApartError(view, pinned, elsewhere, checkMove);
+    if (pinned && listOtherRejections(pinned.node_id).length > 0)
+      return createNodeUnsuitableError(view, pinned, listOtherRejections(pinned.node_id), checkMove);
+    const isCandidate = (nodeId: string): boolean =>
+      (!pinned || nodeId === pinned.node_id) && listOtherRejections(nodeId).length === 0;
+    for (const volume of this.volumes) {
+      const copy = volume.copies.find(({ node_id, name }) => name === '' && isCandidate(node_id));
+      if (copy) return createOtherCopyError(view, volume, copy.node_id);
+    }
+    const node = [...view.nodes.values()].find(({ id }) => isCandidate(id));
+    if (!node) return undefined;
+    const blocked = this.#names.flatMap((name) => findHeldVolume(view, name, node.id) ?? [])[0];
+    return blocked
+      ? createHoldWaitError(blocked)
+      : { err: this.listRejections(node.id).join('; '), reason_code: 'awaits_volume' };
+  }
+
+  /**
+   * Returns which volumes must already exist on the node, and the marks that the node must find in the volumes or write
+   * there. `writes` are the writes of the assignment.
+   */
+  getVolumeExpectations(
+    nodeId: string,
+    writes: readonly VolumeWrite[],
+  ): Pick<Task, 'expected_volumes' | 'volume_marks'> {
+    const { run, expected_volumes, volume_marks } = this.#task;
+    if (run) return { expected_volumes, volume_marks };
+    const onNode = this.#bindings.flatMap((binding) => {
+      const volume = writes.find(({ from }) => from === binding.volume)?.to;
+      return volume?.node_id === nodeId ? [{ ...binding, volume }] : [];
+    });
+    const expected = onNode.filter(({ isStrict, home, volume }) => isStrict && home && volume.has_data);
+    return {
+      expected_volumes: expected.map(({ name }) => name),
+      volume_marks: Object.fromEntries(onNode.flatMap(({ name, volume: { mark } }) => (mark ? [[name, mark]] : []))),
+    };
+  }
+  /** Returns the writes that must be committed together with the assignment to the node. `now` is an RFC 3339 time. */
+  buildWrites(nodeId: string, now: string): VolumeWrite[] {
+    const claims = this.#bindings.map((binding) => ({
+      from: binding.volume,
+      to: this.#claimVolume(binding, nodeId, now),
+    }));
+    const used = listVolumesUsedByTask({ ...this.#task, node_id: nodeId }, this.#view);
+    const others = used.filter((volume) => !this.volumes.includes(volume));
+    return [...claims, ...others.map((volume) => ({ from: volume, to: volume }))];
+  }
+
+  /**
+   * Whether the node with the data only lacks a bind mount's source. Under `x-on-loss: empty`, a task leaves its data
+   * if that node cannot run it, but a path that exists on another node is not a sufficient reason.
+   */
+  #lacksPaths({ home = '' }: VolumeBinding): boolean {
+    const node = this.#view.nodes.get(home);
+    if (!node || !this.#service || !acceptsServiceTasks(node, this.#service)) return false;
+    return findHostPathPlacement(this.#task, this.#view)?.allows(node) === false;
+  }
+  #findDelay(needs: readonly VolumeNeed[]): PlacementDelay | undefined {
+    // Without the service, it is unknown which records bind the task. The orchestrator is about to remove the task
+    // anyway.
+    if (!this.#service && !this.#task.run && this.#names.length > 0 && tracksVolumes(this.#view.cluster()))
+      return createSilentDelay('its service was removed');
+    const uncertain = needs.flatMap(
+      ({ volume, isStrict }) => (volume && findUncertainLocationError(this.#view, volume, isStrict)) ?? [],
+    );
+    if (uncertain[0]) return { text: uncertain[0].err, error: uncertain[0] };
+    const unknown = needs.find((need) => !isVolumeLocated(need));
+    if (unknown) return createSilentDelay(`the leader asks the nodes who has volume ${unknown.name}`);
+    const isBeingFilled = ({ volume, home }: VolumeBinding): boolean =>
+      isRelocating(volume) && (!home || volume.missing !== 'present');
+    const blocked = this.heldVolume ?? this.#bindings.find(isBeingFilled)?.volume;
+    if (blocked) return { text: `it is ${createHoldWaitError(blocked).err}`, error: createHoldWaitError(blocked) };
+    const lockedByRun = this.#bindings.find(({ volume, name }) =>
+      listTasksOnTrueCopy(this.#view, volume).some(
+        (other) => other.run?.exclusive && mayHaveContainer(other, this.#view) && bothWrite(other, this.#task, name),
+      ),
+    );
+    if (lockedByRun)
+      return {
+        text: `it is ${createRunWaitError(lockedByRun.volume).err}`,
+        error: createRunWaitError(lockedByRun.volume),
+      };
+    const stillWritten = this.#bindings.find((binding) =>
+      listTasksOnTrueCopy(this.#view, binding.volume).some((old) => this.#mustWaitForWriter(old, binding)),
+    );
+    return (
+      stillWritten &&
+      createSilentDelay(`an earlier task still writes to volume ${stillWritten.name}, and is being stopped`)
+    );
+  }
+  /**
+   * Whether the task would start while its predecessor `old` still writes, as after "service rm" and "service create".
+   * A task that is only being prepared need not wait for its own slot: the orchestrator starts it after the others.
+   */
+  #mustWaitForWriter(old: Task, { name, isShared }: VolumeBinding): boolean {
+    const task = this.#task;
+    if (isShared || isDesiredToRun(old) || !mayHaveContainer(old, this.#view) || !bothWrite(old, task, name))
+      return false;
+    if (old.service_id !== task.service_id) return !this.#view.services.get(old.service_id);
+    return task.desired_state === 'running' || old.slot !== task.slot;
+  }
+  /**
+   * Whether the task would start beside the task that it replaces. Only `x-on-loss: empty` allows that, on another
+   * copy.
+   */
+  #startsBesideWriter({ volume, name, isStrict }: VolumeBinding): boolean {
+    const task = this.#task;
+    if (isStrict || task.follows !== '') return false;
+    return listTasksOnTrueCopy(this.#view, volume).some(
+      (old) =>
+        old.service_id === task.service_id &&
+        old.slot === task.slot &&
+        isDesiredToRun(old) &&
+        bothWrite(old, task, name),
+    );
+  }
+
+  #findRejection({ volume, name, home, isStrict }: VolumeBinding, nodeId: string): string | undefined {
+    if (nodeId === home) return undefined;
+    const state = findCopyOnNode(volume, nodeId)?.state;
+    if (state === 'stale') return `its copy of volume ${name} is stale`;
+    if (isStrict && home)
+      return this.#mayTakeCopy(volume, nodeId) ? undefined : describeVolumeLocation(this.#view, volume);
+    const mayUseSplit = !isStrict && (home !== undefined || nodeId === this.#task.data_node_id);
+    if (state === 'split' && !mayUseSplit) return `its copy of volume ${name} is split from the true one`;
+    const isTaken = (other: Volume): boolean =>
+      other.id !== volume.id && other.node_id === nodeId && other.has_data && other.services.length > 0;
+    const other = isStrict ? [...this.#view.volumes.byName(name)].find(isTaken) : undefined;
+    return other && `its volume ${name} has the data of ${other.services.join(', ')}`;
+  }
+  #mayTakeCopy(volume: Volume, nodeId: string): boolean {
+    return this.#service !== undefined && mayTakeCopy(volume, nodeId, this.#service, this.#view);
+  }
+
+  /** Returns the record as it must be once the task is assigned to the node. */
+  #claimVolume({ volume, home }: VolumeBinding, nodeId: string, now: string): Volume {
+    if (nodeId === volume.node_id) return volume;
+    if (this.#mayTakeCopy(volume, nodeId)) return withTrueCopy(volume, { nodeId, oldCopy: markStale(now), now });
+    const staysOnTrueCopy = (other: Task): boolean =>
+      other.service_id !== this.#task.service_id &&
+      other.job_iteration === null &&
+      !other.run &&
+      isDesiredToRun(other) &&
+      mayHaveContainer(other, this.#view);
+    // Another service that works on the true copy must find it there again after a restart, so the true copy does not
+    // move.
+    if (listTasksOnTrueCopy(this.#view, volume).some(staysOnTrueCopy)) {
+      if (isForkedCopy(findCopyOnNode(volume, nodeId))) return volume;
+      return withCopy(volume, {
+        ...findCopyOnNode(volume, nodeId),
+        node_id: nodeId,
+        since: now,
+        ...markSplit('forked'),
+      });
+    }
+    const node = this.#view.nodes.get(nodeId);
+    // The mark only has to be random, so the task's id will do.
+    const mark = node && getNodeLevel(node) >= MARKS_LEVEL ? this.#task.id : '';
+    return withTrueCopy(
+      { ...volume, has_data: home !== undefined },
+      { nodeId, mark, oldCopy: markSplit('forked'), now },
+    );
+  }
+}
+
+const createSilentDelay = (text: string): PlacementDelay => ({ text, error: NO_ERROR });

@@ -1,0 +1,250 @@
+/**
+ * Decides how a task's bind mounts restrict its placement: each source path must exist on the node, and a task follows
+ * the data that was written to a path. manager/data/host-paths/README.md has the full rules. Pure.
+ */
+import { formatShortList } from '../../../lib/short-list.js';
+import { HOST_PATHS_LEVEL } from '../../../model/features/table.js';
+import { listHostBinds, mustFollowData, type HostBind } from '../../../model/host-paths/binds.js';
+import {
+  findHostPathEntry,
+  getHostPathState,
+  hasContent,
+  isMissingOrEmpty,
+  isPathEntryOutdated,
+  mayReachSameData,
+  tracksHostPaths,
+} from '../../../model/host-paths/entries.js';
+import { getNodeName } from '../../../model/node/name.js';
+import { isJob } from '../../../model/service/mode.js';
+import { fitsPlacement } from '../../../model/service/placement.js';
+import { listVolumeBindings } from '../../../model/volume/binding.js';
+import type { MountingTask } from '../../../model/volume/names.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { getNodeLevel } from '../objects/levels.js';
+import { listPathDataNodes, findCurrentNode, listPathSharers, type PathSharer } from './host-path-homes.js';
+
+export interface PathRequirement extends HostBind {
+  /**
+   * What the task needs at the path. `homes` are the nodes with the path's data.
+   * - `any`: the path only has to exist.
+   * - `home`: the task needs the data on one of `homes`.
+   * - `copy`: a copy of that data is enough, since the task only reads, or its constraints exclude `homes`.
+   */
+  needs: 'any' | 'home' | 'copy';
+  homes: readonly Node[];
+}
+
+export interface PathRejection {
+  term: PathRequirement;
+  cause: 'missing' | 'elsewhere' | 'unmounted';
+}
+
+/** Returns undefined if the task has no bind mounts, or the cluster does not track host paths. */
+export function findHostPathPlacement(task: Task, view: StoreView): HostPathPlacement | undefined {
+  const binds = listHostBinds(task);
+  if (binds.length === 0 || !tracksHostPaths(view.cluster())) return undefined;
+  return new HostPathPlacement(view, task, view.services.get(task.run?.service_id ?? task.service_id), binds);
+}
+
+/**
+ * Whether some node is about to be asked about the task's paths. Marking the task as unschedulable during that short
+ * time would make an update or a drain act on outdated information.
+ */
+export function hasUncheckedPaths(task: Task, view: StoreView): boolean {
+  const binds = listHostBinds(task);
+  if (binds.length === 0 || !tracksHostPaths(view.cluster())) return false;
+  const version = getTriggeringVersion(task, view);
+  return listCandidateNodes(task, view).some(
+    (node) => canReportPaths(node) && binds.some(({ path }) => isPathEntryOutdated(node, path, version)),
+  );
+}
+
+/**
+ * Returns the store version of the last change that led to the task: an update of its service, or the drain of a node.
+ */
+export function getTriggeringVersion({ spec_version, replaces }: Task, view: StoreView): number {
+  const vacatedNode = view.nodes.get(view.tasks.get(replaces)?.node_id ?? '');
+  return Math.max(spec_version.index, vacatedNode?.spec_version?.index ?? 0);
+}
+
+/** Returns the nodes whose paths matter to the task, or to its successor. */
+export const listCandidateNodes = ({ slot, node_id }: Task, view: StoreView): Node[] =>
+  slot === 0 && node_id !== '' ? [view.nodes.get(node_id) ?? []].flat() : [...view.nodes.values()];
+
+export class HostPathPlacement {
+  readonly requirements: readonly PathRequirement[];
+  readonly #view: StoreView;
+  readonly #service: Service | undefined;
+  /** The binds whose data the task follows. */
+  readonly #followed: readonly HostBind[];
+
+  constructor(view: StoreView, task: MountingTask, service: Service | undefined, binds: readonly HostBind[]) {
+    this.#view = view;
+    this.#service = service;
+    this.#followed = binds.filter((bind) => service && mustFollowData(service.spec, bind, task));
+    this.requirements = binds.map((bind) => ({
+      ...bind,
+      ...(service && this.#followed.includes(bind) ? this.#findDataRequirement(bind, service) : NO_DATA_NEEDED),
+    }));
+  }
+
+  /** Instances with the same key reject the same nodes, with the same messages. */
+  get key(): string {
+    const parts = this.requirements.map(({ path, creates, needs, homes }) => [
+      path,
+      creates,
+      needs,
+      homes.map(({ id }) => id),
+    ]);
+    return JSON.stringify([this.#followed.length > 0 ? this.#service?.id : '', parts]);
+  }
+
+  listRejections(node: Node): PathRejection[] {
+    return this.requirements.flatMap((term) => {
+      const cause = this.#findRejectionCause(term, node);
+      return cause ? [{ term, cause }] : [];
+    });
+  }
+  allows(node: Node): boolean {
+    return this.requirements.every((term) => !this.#findRejectionCause(term, node));
+  }
+
+  /**
+   * Returns sets of nodes that take precedence over the scheduler's ranking, best first. A node must still pass
+   * `allows`.
+   */
+  listPreferredNodeSets(): ReadonlySet<string>[] {
+    const service = this.#service;
+    if (!service || this.#followed.length === 0) return [];
+    const view = this.#view;
+    const allowed = [...view.nodes.values()].filter((node) => this.allows(node));
+    const isLocal = (node: Node, path: string): boolean => !getHostPathState(node, path).shared;
+    const dataNodes = this.requirements.flatMap(({ path, homes: dataNodes }) =>
+      dataNodes.filter((node) => isLocal(node, path)),
+    );
+    const local = this.#followed.filter(({ path }) => allowed.some((node) => isLocal(node, path)));
+    const sharers = local.flatMap(({ path, writes }) =>
+      listPathSharers(view, service, path).flatMap((sharer) => (writes || sharer.writes ? { ...sharer, path } : [])),
+    );
+    const sharerNodes = sharers.flatMap(({ service, path }) => findCurrentNode(view, service, path) ?? []);
+    const suitableForSharers = sharers.reduce(
+      (nodes, sharer) => nodes.filter(createSharerPredicate(sharer, view)),
+      allowed,
+    );
+    const withContent = allowed.filter((node) =>
+      local.every(({ path }) => !isMissingOrEmpty(getHostPathState(node, path))),
+    );
+    // Each preference narrows what the earlier ones have left, unless it would leave nothing.
+    const sets: Node[][] = [];
+    for (const preferred of [dataNodes, sharerNodes, suitableForSharers, withContent]) {
+      const before = sets[0] ?? allowed;
+      const narrowed = before.filter((node) => preferred.includes(node));
+      if (narrowed.length > 0 && (narrowed.length < before.length || (sets.length === 0 && preferred === dataNodes)))
+        sets.unshift(narrowed);
+    }
+    return sets.map((nodes) => new Set(nodes.map(({ id }) => id)));
+  }
+
+  #findDataRequirement({ path, writes }: HostBind, service: Service): Pick<PathRequirement, 'needs' | 'homes'> {
+    const view = this.#view;
+    const filterFitting = (nodes: readonly Node[]): Node[] => nodes.filter((node) => fitsPlacement(node, service));
+    const listWriterNodes = (includes: (other: Service) => boolean): Node[] => {
+      const writers = listPathSharers(view, service, path).filter((other) => other.writes && includes(other.service));
+      return filterFitting([...new Set(writers.flatMap((other) => listPathDataNodes(view, other.service, path)))]);
+    };
+    const toRequirement = (needs: PathRequirement['needs'], homes: Node[]) =>
+      homes.length > 0 ? { needs, homes } : undefined;
+    if (!writes)
+      return (
+        toRequirement(
+          'copy',
+          listWriterNodes(() => true),
+        ) ?? NO_DATA_NEEDED
+      );
+
+    // A job works on the data of a service, even after that data has moved.
+    const jobRequirement = isJob(service.spec)
+      ? toRequirement(
+          'home',
+          listWriterNodes(({ spec }) => !isJob(spec)),
+        )
+      : undefined;
+    const ownDataNodes = listPathDataNodes(view, service, path);
+    const mayHaveData = (node: Node): boolean =>
+      node.status.state !== 'ready' || !isMissingOrEmpty(getHostPathState(node, path));
+    const listNodesWithData = (): Node[] =>
+      filterFitting([...view.nodes.values()].filter((node) => holdsData(node, path)));
+    const isCurrent = (node: Node): boolean => (findHostPathEntry(node, path)?.services.length ?? 0) > 0;
+    return (
+      jobRequirement ??
+      toRequirement('home', filterFitting(ownDataNodes)) ??
+      toRequirement('copy', ownDataNodes.filter(mayHaveData)) ??
+      toRequirement(
+        'home',
+        listWriterNodes(() => true),
+      ) ??
+      toRequirement('home', listNodesWithData().filter(isCurrent)) ??
+      toRequirement('home', listNodesWithData()) ??
+      NO_DATA_NEEDED
+    );
+  }
+
+  #findRejectionCause(
+    { path, creates, writes, needs, homes }: PathRequirement,
+    node: Node,
+  ): PathRejection['cause'] | undefined {
+    const found = getHostPathState(node, path);
+    const isMissing = found.content === 'missing' && !creates;
+    if (needs === 'any') return isMissing ? 'missing' : undefined;
+    if (homes.some(({ id }) => id === node.id)) {
+      if (isMissingOrEmpty(found) && !found.shared && this.#isMountedOnOtherNode(path)) return 'unmounted';
+      return isMissing ? 'missing' : undefined;
+    }
+    // A writer's constraint identifies the copy that a user has made. A reader has no such hint, so it avoids any
+    // folder that a task has written to, which may be a leftover.
+    const isLeftover = !writes && (findHostPathEntry(node, path)?.written ?? false);
+    const isCopy = needs === 'copy' && !isMissingOrEmpty(found) && !isLeftover;
+    if (!isCopy && !homes.some((home) => mayReachSameData(getHostPathState(home, path), found))) return 'elsewhere';
+    return isMissing ? 'missing' : undefined;
+  }
+
+  /** After a reboot, a node may have only the empty mount point of a network file system. */
+  #isMountedOnOtherNode(path: string): boolean {
+    return [...this.#view.nodes.values()].some((node) => {
+      const found = getHostPathState(node, path);
+      return found.shared && hasContent(found) && this.#service && fitsPlacement(node, this.#service);
+    });
+  }
+}
+
+const NO_DATA_NEEDED = { needs: 'any', homes: [] } as const;
+
+/** Whether the node has data at the path. Its last report may be older than what a task wrote there. */
+function holdsData(node: Node, path: string): boolean {
+  const entry = findHostPathEntry(node, path);
+  return (
+    entry !== undefined && (hasContent(entry) || (entry.written && (!canReportPaths(node) || !isMissingOrEmpty(entry))))
+  );
+}
+
+/** Returns a predicate for whether another service's constraints, volumes and paths would let it run on a node. */
+function createSharerPredicate({ service, task }: PathSharer, view: StoreView): (node: Node) => boolean {
+  const placement = new HostPathPlacement(view, task, service, listHostBinds(task));
+  const volumes = listVolumeBindings(task, service.spec, view).flatMap(({ volume }) =>
+    volume?.has_data ? volume : [],
+  );
+  return (node) =>
+    fitsPlacement(node, service) && placement.allows(node) && volumes.every(({ node_id }) => node_id === node.id);
+}
+
+/** Describes why one node is rejected, for `task why` and similar output. */
+export function describePathRejection({ term: { path, needs, homes }, cause }: PathRejection): string {
+  if (cause === 'missing') return `it has no ${path}`;
+  if (cause === 'unmounted') return `it lacks the network file system that other nodes have at ${path}`;
+  const where = `the data in ${path} is on ${formatShortList(homes.map(getNodeName).sort())}`;
+  return needs === 'copy' ? `${where}, and this node has no copy` : where;
+}
+
+export const canReportPaths = (node: Node): boolean =>
+  node.status.state === 'ready' && getNodeLevel(node) >= HOST_PATHS_LEVEL;

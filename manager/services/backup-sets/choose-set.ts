@@ -1,0 +1,106 @@
+/**
+ * Chooses the backup set that a restore request refers to. A target can have sets of one stack from several clusters,
+ * for example after a move to a new cluster, or after a drill (a trial restore in another cluster). A set is suspect if
+ * its data had shrunk or was replaced. Pure.
+ */
+import { parseTime } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { formatDockerBytes } from '../../../lib/human.js';
+import { truncateToSecond } from '../../../model/volume/spans.js';
+import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
+import type { BackupSet } from '../../../proto/types.js';
+import { descendsFrom, findForks, listLatestPerCluster, describeSetOrigin } from './lineage.js';
+
+type SetQuery = Pick<RestoreStackRequest, 'stack' | 'target' | 'cluster_id' | 'set' | 'at'>;
+
+/** `sets` are the stack's sets, oldest first. Throws BACKUP_NONE, SET_AMBIGUOUS, AMBIGUOUS. */
+export function chooseSet(
+  sets: readonly BackupSet[],
+  query: SetQuery,
+  ownClusterId: string,
+): { set: BackupSet; warnings: string[] } {
+  const { stack, at } = query;
+  const matching = sets
+    .filter(
+      ({ id, cluster_id }) =>
+        id.startsWith(query.set.toLowerCase()) && cluster_id.startsWith(query.cluster_id.toLowerCase()),
+    )
+    // Lists show times in whole seconds, and a time that was copied from a list must match its set.
+    .filter(({ time }) => at === '' || parseTime(truncateToSecond(time)) <= parseTime(at));
+  if (query.set !== '' && matching.length > 1)
+    throw swarmError('AMBIGUOUS', { kind: 'backup set', ref: query.set, count: matching.length });
+  const usable = query.set === '' ? matching.filter(({ suspect }) => !suspect) : matching;
+  const isExplicit = query.set + query.cluster_id !== '';
+  const [set, ...others] = isExplicit ? listLatestPerCluster(usable) : listCandidateSets(usable, sets, ownClusterId);
+  if (!set) throw createNoSetError(query, sets.length > 0);
+  if (others.length > 0) {
+    const choices = [set, ...others].map((candidate) => describeChoice(candidate, ownClusterId)).join(' or ');
+    throw swarmError('SET_AMBIGUOUS', { stack, choices });
+  }
+  const last = matching.findLast(({ cluster_id }) => cluster_id === set.cluster_id) ?? set;
+  const suspectNote = `the backup set ${last.id} from ${truncateToSecond(last.time)} is suspect, since data had shrunk or was replaced`;
+  const suspectWarnings = last.suspect
+    ? [last === set ? suspectNote : `${suspectNote}. To take it instead, use --set ${last.id}`]
+    : [];
+  return { set, warnings: [...suspectWarnings, ...listOriginWarnings(set, sets, ownClusterId)] };
+}
+
+/**
+ * Returns the latest set of each cluster that the user may mean. The newest set is not a safe default: it may come from
+ * a drill, or from a stack that somebody has just deployed empty. A cluster supersedes another only if it was restored
+ * from that cluster's very last set. `allSets` includes suspect sets and sets after the requested time, since they also
+ * prove a fork.
+ */
+function listCandidateSets(
+  usable: readonly BackupSet[],
+  allSets: readonly BackupSet[],
+  ownClusterId: string,
+): BackupSet[] {
+  const latest = listLatestPerCluster(usable);
+  const supersededClusters = listLatestPerCluster(allSets)
+    .filter((last) => last.cluster_id !== ownClusterId && latest.some((other) => descendsFrom(other, last)))
+    .map(({ cluster_id }) => cluster_id);
+  const heads = latest.filter(({ cluster_id }) => !supersededClusters.includes(cluster_id));
+  const forks = heads
+    .flatMap((set) => findForks(set, allSets))
+    .filter(({ cluster_id }) => !supersededClusters.includes(cluster_id));
+  return listLatestPerCluster([...forks, ...heads]);
+}
+
+function describeChoice(set: BackupSet, ownClusterId: string): string {
+  const details = [
+    ...(set.cluster_id === ownClusterId ? ['this one'] : []),
+    `${formatDockerBytes(set.bytes)} from ${truncateToSecond(set.time)}`,
+    ...set.ancestors.slice(-1).map((parent) => describeSetOrigin(set, parent)),
+  ];
+  return `--cluster ${set.cluster_id} (${details.join(', ')})`;
+}
+
+/**
+ * Warns if the set may come from a drill. A user may pick such a set from a list. And if production made no set after
+ * the drill, the drill looks like a move to a new cluster.
+ */
+function listOriginWarnings(set: BackupSet, sets: readonly BackupSet[], ownClusterId: string): string[] {
+  const describeOrigin = (ancestor: string): string =>
+    `this set comes from a stack that was ${describeSetOrigin(set, ancestor)}`;
+  const forks = findForks(set, sets).map(
+    ({ cluster_id, id, time }) =>
+      `${describeOrigin(cluster_id)}, and may lack the data of that cluster's set ${id} from ${truncateToSecond(time)}`,
+  );
+  if (forks.length > 0 || set.cluster_id === ownClusterId) return forks;
+  return set.ancestors
+    .slice(-1)
+    .filter((parent) => sets.some(({ cluster_id }) => cluster_id === parent))
+    .map((parent) => `${describeOrigin(parent)}. If that was only a drill, use --cluster ${parent}`);
+}
+
+function createNoSetError({ stack, target, cluster_id, set, at }: SetQuery, hasOthers: boolean): Error {
+  const what = [
+    set === '' ? `${hasOthers ? 'good ' : ''}backup set` : `backup set ${set}`,
+    `of the stack ${stack}`,
+    cluster_id && `from the cluster ${cluster_id}`,
+    at && `from before ${truncateToSecond(at)}`,
+  ];
+  const suggestion = '. "swarm stack backups" shows what it has';
+  return swarmError('BACKUP_NONE', { target, what: what.filter(Boolean).join(' ') }, { suggestion });
+}

@@ -1,0 +1,72 @@
+/** Runs a stack's operation (a backup, a restore or a restore test) from its stored phase to its end. */
+import { getErrorMessage, SwarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { buildPreemptedResult } from '../../../model/volume/arbiter.js';
+import { withResticPool } from '../../data/backups/pool.js';
+import { backUpStack } from './backup.js';
+import { cancelVolumeOperations, endStackOperation, type StackOperationResult } from './record.js';
+import { removeTestCopy } from './remove-copy.js';
+import { restoreStack } from './restore.js';
+import { StackOperationRun, type BackupSetOptions, type StackOperationJob } from './stack-run.js';
+
+/** If a write fails, the operation stays in its phase, and the loop or the next leader calls this function again. */
+export async function executeStackOperation(options: BackupSetOptions, assignment: StackOperationJob): Promise<void> {
+  const { store, log } = options;
+  const run = new StackOperationRun(options, assignment);
+  try {
+    const { kind } = run.operation;
+    const { state, message } = run.isInPhase('removing')
+      ? run.operation
+      : await withResticPool(options, assignment.id, (pooledOptions) =>
+          runProcedure(new StackOperationRun(pooledOptions, assignment)),
+        );
+    if (kind === 'test') {
+      await run.advance(() => ({
+        operation: { phase: 'removing', state, message },
+        changes: cancelVolumeOperations(run.context, run.operation, message),
+      }));
+      await removeTestCopy(run);
+    }
+    await store.update(() =>
+      endStackOperation(run.context, { ...run.record, operation: run.operation }, { state, message }),
+    );
+    log[state === 'failed' ? 'warn' : 'info'](
+      { stack: run.stack, kind, state, result: message },
+      'an operation on a stack has ended',
+    );
+  } catch (error) {
+    if (run.signal.aborted) return;
+    if (!(error instanceof SwarmError)) throw error;
+    log.debug({ stack: run.stack, reason: error.message }, 'an operation on a stack was interrupted');
+  }
+}
+
+const AFTER_RECOVERY_HINT =
+  'The restore may have got further than the managers know: check the data, and start the stack or restore again';
+
+/** Runs the backup or restore, and returns its result. Throws only if it was interrupted and can be resumed. */
+async function runProcedure(run: StackOperationRun): Promise<StackOperationResult> {
+  const { kind, cancelled, requested_at } = run.operation;
+  if (cancelled && (run.view.cluster()?.recovered_at ?? '') >= requested_at) {
+    const { state, message } = buildPreemptedResult('recovery of the managers');
+    return { state, message: kind === 'restore' ? `${message}. ${AFTER_RECOVERY_HINT}` : message };
+  }
+  if (cancelled) return { state: 'cancelled', message: `a user has cancelled it${describeAftermath(run)}` };
+  try {
+    return { state: 'succeeded', message: await (kind === 'backup' ? backUpStack(run) : restoreStack(run)) };
+  } catch (error) {
+    if (run.signal.aborted || (error instanceof SwarmError && error.code.startsWith('RAFT_'))) throw error;
+    if (!(error instanceof SwarmError))
+      run.options.log.error({ err: error, stack: run.stack }, 'an operation on a stack has failed');
+    return { state: 'failed', message: getErrorMessage(error) + describeAftermath(run) };
+  }
+}
+
+/** Describes the state in which a failed or cancelled restore leaves the stack. */
+function describeAftermath({ stack, operation: { kind, phase, message } }: StackOperationRun): string {
+  if (kind !== 'restore') return '';
+  if (phase === 'starting') return `. See "swarm stack ps ${shellQuote(stack)}". The data was ${message}`;
+  if (phase === 'replacing')
+    return '. Some volumes may have been replaced, so no service runs: restore again. "swarm volume ls" shows the old data';
+  return '. No service or volume was changed';
+}

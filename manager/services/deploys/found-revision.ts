@@ -1,0 +1,80 @@
+/**
+ * A stack's services may have been changed outside of a deploy, so that no revision describes them. Before the next
+ * deploy, such a state is stored as a revision with the cause `found`, so that a rollback can return to it. Pure.
+ */
+import { parseTime, formatRfc3339 } from '../../../lib/clock.js';
+import { evaluateConvergence } from '../../../model/convergence/converge.js';
+import { hasSucceeded } from '../../../model/convergence/checker.js';
+import {
+  hasVersion,
+  isSameStack,
+  isRevisionInProgress,
+  findLastGoodStackRevision,
+} from '../../../model/revision/stack-history.js';
+import { isSameTaskTemplate } from '../../../model/revision/version.js';
+import { isJob } from '../../../model/service/mode.js';
+import type { Service, ServiceSpec, StackRevision, Task } from '../../../proto/types.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
+import { collectConfinements } from './revision.js';
+import { buildObservedState, withLogin } from './stack.js';
+
+/**
+ * A service is stable only if no task has failed for this long: a version that crashes some time after each start looks
+ * healthy most of the time.
+ */
+export const FAILURE_FREE_MS = 300_000;
+
+/**
+ * Returns the content of a `found` revision for the live services, or undefined if the history already covers their
+ * state.
+ */
+export function captureFoundState(
+  moment: StoreMoment,
+  history: readonly StackRevision[],
+  liveServices: readonly Service[],
+  isStable = (service: Service): boolean => isServiceStable(moment, service),
+): Partial<StackRevision> | undefined {
+  const services = liveServices.map(({ spec }) => withLogin(spec, ''));
+  const [last, good] = [history.at(-1), findLastGoodStackRevision(history)];
+  if ((!last && liveServices.length === 0) || (good && isSameStack(good.services, services))) return undefined;
+  const unproven = liveServices
+    .filter((service) => !hasVersion(good?.services ?? [], service.spec) && !isStable(service))
+    .map(({ spec }) => spec.name);
+  const [firstUnproven] = unproven;
+  if (last && isSameStack(last.services, services)) {
+    // The last revision already has this state. It needs another only if its deploy was abandoned, and the services
+    // have become stable after all.
+    if (isRevisionInProgress(last) || firstUnproven || last.fault) return undefined;
+  } else if (good && isExplainedByRevisions(history.slice(history.indexOf(good)), services)) return undefined;
+  return {
+    cause: 'found',
+    services,
+    confinements: collectConfinements(liveServices),
+    state: firstUnproven ? 'failed' : 'succeeded',
+    message: firstUnproven ? `service ${firstUnproven} did not run well` : '',
+    unproven,
+    ended_at: formatRfc3339(moment.now),
+  };
+}
+
+/** Whether the state is a mix of these revisions, as left behind by deploys that did not succeed. */
+function isExplainedByRevisions(revisions: readonly StackRevision[], specs: readonly ServiceSpec[]): boolean {
+  const hasName = (candidates: readonly ServiceSpec[], name: string): boolean =>
+    candidates.some((spec) => spec.name === name);
+  const missing = revisions[0]?.services.filter(({ name }) => !hasName(specs, name)) ?? [];
+  return (
+    specs.every((spec) => revisions.some(({ services }) => hasVersion(services, spec))) &&
+    missing.every(({ name }) => revisions.some(({ services }) => !hasName(services, name)))
+  );
+}
+
+export function isServiceStable({ view, now }: StoreMoment, { id, spec, stopped }: Service): boolean {
+  if (spec.schedule !== '') return true;
+  if (stopped) return view.serviceRevisions.byService(id).at(-1)?.outcome === 'well';
+  const hasJustFailed = (task: Task): boolean =>
+    task.status.state === 'failed' &&
+    parseTime(task.updated_at) + FAILURE_FREE_MS > now &&
+    isSameTaskTemplate(task.spec, spec.task_template);
+  if (!isJob(spec) && [...view.tasks.byService(id)].some(hasJustFailed)) return false;
+  return hasSucceeded(evaluateConvergence(buildObservedState(view, [id]), id, true));
+}

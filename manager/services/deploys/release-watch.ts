@@ -1,0 +1,65 @@
+/**
+ * Watches a release for faults (crashes or HTTP errors) in the minutes after its deploy, and rolls it back if
+ * `--rollback-within` asks for that. A release with a fault is watched until it recovers. Pure.
+ */
+import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
+import { FAULTS_LEVEL } from '../../../model/features/table.js';
+import { findLastGoodStackRevision, findRollbackTarget } from '../../../model/revision/stack-history.js';
+import { SAMPLE_INTERVAL } from '../../../model/usage/use.js';
+import type { StackRevision } from '../../../proto/types.js';
+import { getClusterLevel } from '../../rules/objects/levels.js';
+import type { StoreChange } from '../../store/types.js';
+import { hasRecovered, findLaterFault, type ReleaseEvidence, type ReleaseFault } from './faults.js';
+import { findUserInterference } from './observer.js';
+import { getWatchEnd, writeRevision } from './revision.js';
+import { createRollbackRevision } from './rollback.js';
+
+type History = readonly StackRevision[];
+
+/** `history` must have no revision in progress. If `again` is set, decide again at that time. */
+export function watchRelease(evidence: ReleaseEvidence, history: History): { changes: StoreChange[]; again?: Millis } {
+  const { view, now } = evidence;
+  const last = history.at(-1);
+  if (!last || getClusterLevel(view) < FAULTS_LEVEL) return { changes: [] };
+  // If a user has changed the services since, their failures say nothing about the release.
+  const isLive = last.state === 'succeeded' && findUserInterference(view, last) === undefined;
+  if (!isLive || !(last.fault || now < getWatchEnd(last))) return { changes: clearFormerLogins(history) };
+  if (last.fault) {
+    const isRecovered = hasRecovered(evidence, last, last.fault);
+    const changes = isRecovered ? [writeRevision('update', { ...last, fault: null })] : clearFormerLogins(history);
+    return { changes, again: now + SAMPLE_INTERVAL };
+  }
+  const fault = findLaterFault(evidence, last);
+  if (!fault) return { changes: clearFormerLogins(history.slice(0, -1)), again: now + SAMPLE_INTERVAL };
+  const faultWrite = writeRevision('update', { ...last, fault, former_logins: {} });
+  return {
+    changes: shouldRollBack(history, last, fault)
+      ? [faultWrite, writeRevision('create', createRollbackRevision(evidence, last))]
+      : [faultWrite],
+  };
+}
+
+/**
+ * Only a rollback to the last good release was authorized for the requesting user's role. A stack's first release is
+ * never rolled back here.
+ */
+function shouldRollBack(
+  history: History,
+  { ended_at, rollback_within }: StackRevision,
+  { kind, at }: ReleaseFault,
+): boolean {
+  const isWithinRollbackWindow = parseTime(at) < parseTime(ended_at) + nanosToMillis(rollback_within);
+  const target = findRollbackTarget(history);
+  return (
+    isWithinRollbackWindow &&
+    kind !== 'still_fails' &&
+    target !== undefined &&
+    target === findLastGoodStackRevision(history.slice(0, -1))
+  );
+}
+
+/** Deletes the registry logins that were saved for a rollback which can no longer happen. */
+const clearFormerLogins = (revisions: History): StoreChange[] =>
+  revisions
+    .filter(({ former_logins }) => Object.keys(former_logins).length > 0)
+    .map((revision) => writeRevision('update', { ...revision, former_logins: {} }));

@@ -1,0 +1,77 @@
+/** Decides which revisions of a stack are kept, and which are deleted. Pure. */
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { listConvertedFolders } from '../../../model/host-paths/conversion.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { isRemoval, isRevisionInProgress, findLastGoodStackRevision } from '../../../model/revision/stack-history.js';
+import type { StackRevision } from '../../../proto/types.js';
+import { listUnrecordedRemovals } from '../../rules/objects/tombstones.js';
+import type { StoreMoment } from '../../rules/tasks/plan.js';
+import type { StoreView } from '../../store/types.js';
+import { getWatchEnd } from './revision.js';
+import { listStackServices } from './stack.js';
+
+type History = readonly StackRevision[];
+
+/**
+ * The history of a stack that has left nothing behind is kept this long, so that the command can read the result of its
+ * deploy.
+ */
+const RESULT_RETENTION_MS = 60_000;
+
+/**
+ * Returns the revisions of a stack that was removed without a removal record, which happens below feature level 17 and
+ * for the copy of a restore test.
+ */
+export const listOrphanedRevisions = (view: StoreView, history: History): History =>
+  isRemovedWithoutRecord(view, history) ? history.slice(history.findLastIndex(isRemoval) + 1) : [];
+
+function isRemovedWithoutRecord(view: StoreView, history: History): boolean {
+  const last = history.at(-1);
+  if (!last || last.state === 'applying' || listStackServices(view, last.stack).length > 0) return false;
+  if (listUnrecordedRemovals(view, last.stack).length > 0) return false;
+  const pendingSteps = last.steps.slice(last.steps_done);
+  const neverCreated = new Set(
+    pendingSteps.filter(({ service_id }) => service_id === '').map(({ service }) => service),
+  );
+  return last.services.some(({ name }) => !neverCreated.has(name));
+}
+
+/** Returns the revisions to delete. If `again` is set, there may be more at that time, even if no event occurs. */
+export function findSurplusRevisions(
+  { view, now }: StoreMoment,
+  history: History,
+): { surplus: History; again?: Millis } {
+  const last = history.at(-1);
+  if (!last) return { surplus: [] };
+  const orphaned = listOrphanedRevisions(view, history);
+  if (orphaned.length > 0) return { surplus: orphaned };
+  // Keep the first and the last removal: a script that deploys and removes in a loop must neither push out the original
+  // stack, nor fill the store.
+  const removals = [history.find(isRemoval), history.findLast(isRemoval)].filter((removal) => removal !== undefined);
+  // A revision that is still watched for faults may yet fail, so the good revision before it is kept.
+  const good = findLastGoodStackRevision(now < getWatchEnd(last) ? history.slice(0, -1) : history);
+  // A later conversion of folders forbids a rollback to the good revision, so the revision with that conversion is kept
+  // too.
+  const blocksRollback = (revision: StackRevision): boolean =>
+    good !== undefined && revision.number > good.number && listConvertedFolders(revision).length > 0;
+  const isNeeded = (revision: StackRevision): boolean =>
+    removals.some((removal) => removal === revision || removal.removal?.target === revision.number) ||
+    revision === good ||
+    blocksRollback(revision) ||
+    (isRevisionInProgress(last) && revision.number === last.restores);
+  const surplus = history.slice(0, -limits.revisions_kept).filter((revision) => !isNeeded(revision));
+  if (isRevisionInProgress(last) || removals.length > 0 || hasObjects(view, last.stack)) return { surplus };
+  const expiresAt = parseTime(last.ended_at) + RESULT_RETENTION_MS;
+  return expiresAt > now ? { surplus, again: expiresAt } : { surplus: history };
+}
+
+/**
+ * A first deploy that was rolled back leaves networks, secrets and configs behind. The stack's history is kept as long
+ * as they exist.
+ */
+function hasObjects({ services, networks, secrets, configs }: StoreView, stack: string): boolean {
+  return [services, networks, secrets, configs].some((table) =>
+    [...table.values()].some(({ spec }) => spec.labels[STACK_LABEL] === stack),
+  );
+}

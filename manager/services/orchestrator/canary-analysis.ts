@@ -1,0 +1,49 @@
+/**
+ * Canary analysis: compares the HTTP responses ("answers") of a routed service's canaries with those of its stable
+ * tasks, to allow a promotion or abort the update. Pure, apart from reading the nodes' samples.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { listRoutePorts } from '../../../model/route/ports.js';
+import { evaluateCanaries, type CanaryVerdict } from '../../../model/service/canary-verdict.js';
+import { isAwaitingPromotion } from '../../../model/service/canary.js';
+import type { Service, Task } from '../../../proto/types.js';
+import type { ReconcilePlan } from '../../rules/tasks/plan.js';
+import { getUpdateRules } from '../../rules/tasks/update-rules.js';
+import { stopTask } from './slot.js';
+import { pauseOrRollBack } from './update.js';
+
+/** Samples do not pass through the store, so no event triggers the next decision. */
+const RECHECK_INTERVAL: Millis = 2_000;
+
+/** `knownUntil` is the time up to which samples have arrived. */
+export type CanaryAnalysis = CanaryVerdict & { knownUntil: Millis };
+
+/** Returns undefined if the analysis does not apply to this service. */
+export function analyzeCanaries(plan: ReconcilePlan, service: Service): CanaryAnalysis | undefined {
+  const { answers } = plan;
+  const { spec } = service;
+  const getsRequests = isAwaitingPromotion(service) && spec.canary?.traffic !== 0 && listRoutePorts(spec).length > 0;
+  if (!answers || !getsRequests || getUpdateRules(service).failureAction === 'continue') return undefined;
+  plan.scheduleWakeup(plan.now + RECHECK_INTERVAL);
+  return { ...evaluateCanaries(answers.getPeriodsSinceUpdate(service)), knownUntil: answers.getCompleteUntil() };
+}
+
+/** Whether the samples cover the time up to the end of the canaries' hold, and raise no doubt. */
+export const allowsPromotion = (analysis: CanaryAnalysis | undefined, holdEnd: Millis): boolean =>
+  !analysis || (analysis.kind !== 'doubtful' && analysis.knownUntil >= holdEnd);
+
+/**
+ * Pauses or rolls back the update, and stops the canaries. Their status keeps the figures, for `service ps` and the
+ * alert.
+ */
+export function abortFailedCanaries(
+  plan: ReconcilePlan,
+  service: Service,
+  canaries: readonly Task[],
+  figures: string,
+): void {
+  const reason = `canaries answered worse than the stable tasks: ${figures}`;
+  pauseOrRollBack(plan, service, { because: `because its ${reason}`, reason_code: 'answered_worse' });
+  for (const task of canaries)
+    if (!plan.isFull) stopTask(plan, task, { err: `the ${reason}`, reason_code: 'answered_worse' });
+}

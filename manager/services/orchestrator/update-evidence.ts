@@ -1,0 +1,43 @@
+/**
+ * Finds the tasks that an unfinished update needs in order to decide how it continues. The task reaper keeps them,
+ * however small the history limit is, or the update would miss its failures. Pure.
+ */
+import { isJobService } from '../../../model/service/job-runs.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { toPreviousVersion } from '../../rules/tasks/track-record.js';
+import { findLastServingTask } from '../../rules/tasks/slot-version.js';
+import { exitedOnItsOwn, isTaskOutdated } from '../../rules/tasks/task.js';
+import type { StoreView } from '../../store/types.js';
+import { belongsToUpdate, findSettleTime } from './update.js';
+
+/** Whether the service's update is in progress, or is paused and can be resumed. */
+export function isUpdateUnfinished({ update_status: status }: Service): boolean {
+  const state = status?.state ?? 'none';
+  return state !== 'none' && state !== 'completed' && state !== 'rollback_completed';
+}
+
+/** `tasks` are the tasks of one slot, oldest first. Returns only a few of them, however often the slot has failed. */
+export function findUpdateEvidence(tasks: readonly Task[], service: Service, view: StoreView): Set<Task> {
+  const newest = tasks.at(-1);
+  const isUpdateDue = newest !== undefined && !isJobService(service) && isTaskOutdated(newest, service, view);
+  if (!isUpdateUnfinished(service) && !isUpdateDue) return new Set();
+  const since = service.update_status?.started_at ?? '';
+  const firstNewIndex = tasks.findIndex((task) => belongsToUpdate(task, service, since, view));
+  const firstSettled = tasks.find(
+    (task) => belongsToUpdate(task, service, since, view) && findSettleTime(task) !== undefined,
+  );
+  const previousVersion = toPreviousVersion(service);
+  // This task shows whether the previous version worked. The next update may begin before the current one has a result.
+  const lastOfPrevious =
+    previousVersion &&
+    tasks.findLast((task) => task.running_since !== '' && !isTaskOutdated(task, previousVersion, view));
+  const evidence = [
+    lastOfPrevious,
+    tasks[firstNewIndex - 1],
+    tasks[firstNewIndex],
+    firstSettled,
+    findLastServingTask(tasks, view),
+    tasks.findLast(exitedOnItsOwn),
+  ];
+  return new Set(evidence.filter((task) => task !== undefined));
+}

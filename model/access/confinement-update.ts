@@ -1,0 +1,48 @@
+/**
+ * Decides whether a service stays confined when an administrator or the leader changes it. A service is confined if a
+ * user with the limited role `deploy` has deployed it: nodes then enforce that role's rules on its tasks. After someone
+ * else's change, the service still has that user's program and mounts, so only what the change adds is exempt from the
+ * rules.
+ */
+import type { Confinement, Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
+import { isSameVersion } from '../revision/version.js';
+import { getRouteKey } from '../route/hosts.js';
+import { listServiceViolations } from './confinement.js';
+import { listVolumeSources } from './volume-owners.js';
+
+/**
+ * Returns the confinement after the change. Null: the service is not confined. `rollbackRevisions`: the service's
+ * history if the change is a rollback, and otherwise empty.
+ */
+export function computeNextConfinement(
+  stored: Service | undefined,
+  next: ServiceSpec,
+  rollbackRevisions: readonly ServiceRevision[],
+): Confinement | null {
+  if (!stored) return null;
+  const { spec, confinement } = stored;
+  const restored = rollbackRevisions.findLast((revision) => isSameVersion(revision.spec, next))?.confinement;
+  if (restored) return allowAddedRoutes(confinement ?? restored, spec, next);
+  if (!confinement || listAdded(listServiceViolations(spec), listServiceViolations(next)).length > 0) return null;
+  const addedSources = listAdded(listVolumeSources(spec), listVolumeSources(next));
+  const extend = (sources: readonly string[]): string[] => [...new Set([...sources, ...addedSources])];
+  const inherited_volumes = confinement.stacks.length > 0 ? extend(confinement.inherited_volumes) : [];
+  return allowAddedRoutes({ ...confinement, volumes: extend(confinement.volumes), inherited_volumes }, spec, next);
+}
+
+/**
+ * Allows the routes that the change adds, even if a removed stack has reserved them. Such reservations do not apply to
+ * an administrator, or to the leader when it rolls back a failed update.
+ */
+export function allowAddedRoutes(
+  confinement: Confinement,
+  before: ServiceSpec | undefined,
+  next: ServiceSpec,
+): Confinement {
+  if (confinement.stacks.length === 0) return confinement;
+  const addedRoutes = listAdded(before?.routes.map(getRouteKey) ?? [], next.routes.map(getRouteKey));
+  return { ...confinement, routes: [...new Set([...confinement.routes, ...addedRoutes])] };
+}
+
+const listAdded = (before: readonly string[], after: readonly string[]): string[] =>
+  after.filter((item) => !before.includes(item));

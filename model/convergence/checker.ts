@@ -1,0 +1,160 @@
+/**
+ * Tracks the convergence of services during one wait, and decides when the wait is over. CLI commands use it, and so
+ * does the leader when it carries out a deploy.
+ */
+import type { Clock, Millis, Nanos } from '../../lib/clock.js';
+import { formatDuration } from '../../lib/units.js';
+import type { Service, ServiceSpec } from '../../proto/types.js';
+import { adviseForcedUpdate, explainMemberWait, findMemberWait } from '../disruption/member-wait.js';
+import { hasVersion } from '../revision/stack-history.js';
+import { describeServiceWait } from './awaited.js';
+import { failStuckServices } from './blocked.js';
+import { evaluateConvergence, listSlotErrors } from './converge.js';
+import { assessSchedule } from './job.js';
+import type { ObservedState, ConvergenceVerdict } from './observed.js';
+import { PathWaitTracker } from './path-waits.js';
+import { describeMonitorDelay } from './update-delay.js';
+import { CrashTracker } from './crash-tracker.js';
+import { assessStart } from './start.js';
+import { StabilityTimer } from './stability-timer.js';
+import { listProgressBlockers } from './format.js';
+
+export interface ConvergenceOptions {
+  serviceIds: readonly string[];
+  /** A rollback was requested, so its completion is a success. */
+  rollback?: boolean;
+  /**
+   * For a deploy: the deployed specifications. A rollback that leads to one of them is a success too. A deploy starts
+   * no scheduled job, so the runs of scheduled jobs do not count.
+   */
+  deployed?: readonly ServiceSpec[];
+  /**
+   * Do not wait longer for tasks that have passed their quick checks (the health checks that a node runs ahead of the
+   * normal interval). The leader keeps monitoring these tasks.
+   */
+  endsEarly?: boolean;
+  /** When stopped services are started: these services as they were before the start. */
+  started?: readonly Service[];
+}
+
+export interface ConvergenceReport {
+  /** In the order of `serviceIds`. */
+  verdicts: ConvergenceVerdict[];
+  /**
+   * Set once nothing is left to wait for: how long the state must stay stable, because a task may exit right after its
+   * start.
+   */
+  holdMs: Millis | undefined;
+  /** Evaluate again after this time, because a verdict may then change without any event. */
+  againMs?: Millis;
+}
+
+export const hasSucceeded = ({ phase }: ConvergenceVerdict): boolean => phase === 'converged' || phase === 'ended';
+
+export class ConvergenceChecker {
+  readonly #options: ConvergenceOptions;
+  readonly #stability: StabilityTimer;
+  readonly #crashes: CrashTracker;
+  readonly #pathWaits: PathWaitTracker;
+  /**
+   * The verdicts of services that have failed too often, by id. They are final, even if the next attempt runs for a
+   * while.
+   */
+  readonly #failedVerdicts = new Map<string, ConvergenceVerdict>();
+
+  constructor(clock: Clock, options: ConvergenceOptions) {
+    this.#options = options;
+    this.#stability = new StabilityTimer(clock, options.serviceIds, options.endsEarly);
+    this.#crashes = new CrashTracker(clock);
+    this.#pathWaits = new PathWaitTracker(clock);
+  }
+
+  /** Must be called with every observed state. */
+  evaluate(observed: ObservedState): ConvergenceReport {
+    const { serviceIds } = this.#options;
+    this.#stability.observe(observed);
+    const assessments = serviceIds.map((id) => this.#assess(observed, id));
+    const verdicts = failStuckServices(
+      observed,
+      serviceIds,
+      assessments.map(({ verdict }) => verdict),
+    ).map((verdict, i) => withWaitReason(verdict, observed, serviceIds[i] ?? ''));
+    verdicts.forEach((verdict, i) => {
+      if (verdict.phase === 'failed' && assessments[i]?.hasRelapsed)
+        this.#failedVerdicts.set(serviceIds[i] ?? '', verdict);
+    });
+    const recheckDelays = assessments.flatMap(({ againMs }) => againMs ?? []);
+    if (verdicts.some(({ phase }) => phase === 'waiting'))
+      return { verdicts, holdMs: undefined, ...(recheckDelays.length > 0 && { againMs: Math.min(...recheckDelays) }) };
+    // A job (which has `active`) stays complete, so it needs no time to prove stable.
+    const hasLongRunningTasks = verdicts.some(({ phase, active }) => phase === 'converged' && active === undefined);
+    const monitorTimes = verdicts.some(({ phase }) => phase === 'failed')
+      ? []
+      : assessments.map(({ watchMs = 0 }) => watchMs);
+    return { verdicts, holdMs: Math.max(this.#stability.getRemainingMs(hasLongRunningTasks), ...monitorTimes) };
+  }
+
+  /**
+   * `watchMs`: how much longer the tasks must be monitored. `hasRelapsed`: they repeatedly run for a while and then
+   * fail.
+   */
+  #assess(
+    observed: ObservedState,
+    id: string,
+  ): { verdict: ConvergenceVerdict; watchMs?: Millis; againMs?: Millis; hasRelapsed?: boolean } {
+    const failedVerdict = this.#failedVerdicts.get(id);
+    if (failedVerdict) return { verdict: failedVerdict };
+    const { rollback = false, deployed, started, endsEarly } = this.#options;
+    const service = observed.services.get(id);
+    const before = started?.find((service) => service.id === id);
+    if (service?.stopped) return { verdict: evaluateConvergence(observed, id) };
+    if (service?.spec.schedule && (deployed ?? before)) return { verdict: assessSchedule(service) };
+    const isRolledBackToDeployed =
+      service?.update_status?.state === 'rollback_completed' && hasVersion(deployed ?? [], service.spec);
+    const verdict = before
+      ? assessStart(observed, before)
+      : evaluateConvergence(observed, id, rollback || isRolledBackToDeployed, endsEarly);
+    if (!service) return { verdict };
+    const tasks = [...(observed.tasks.get(id)?.values() ?? [])];
+    this.#crashes.observe(observed, tasks);
+    const pathWait = this.#pathWaits.findLongestWait(tasks);
+    if (pathWait && verdict.phase === 'waiting')
+      return pathWait.leftMs > 0
+        ? { verdict, againMs: pathWait.leftMs }
+        : { verdict: { ...verdict, pathWaitError: pathWait.err } };
+    const loop =
+      verdict.phase === 'waiting' ? (verdict.loop ?? this.#crashes.findCrashLoop(service, tasks)) : undefined;
+    if (loop !== undefined) return { verdict: { ...verdict, loop }, hasRelapsed: verdict.loop === undefined };
+    const monitoring = verdict.phase === 'converged' ? this.#crashes.findMonitorPeriod(service, tasks) : undefined;
+    if (!monitoring) return { verdict };
+    const pause = describeMonitorDelay(Math.ceil(monitoring.totalMs / 1000) * 1e9);
+    return { verdict: pause === undefined ? verdict : { ...verdict, pause }, watchMs: monitoring.leftMs };
+  }
+}
+
+/**
+ * Adds what the service waits for: a member of its quorum group, or anything else if no error or pause explains the
+ * wait.
+ */
+function withWaitReason(verdict: ConvergenceVerdict, observed: ObservedState, id: string): ConvergenceVerdict {
+  const service = observed.services.get(id);
+  const member = service && verdict.phase === 'waiting' && findMemberWait(observed.tasks.get(id)?.values() ?? []);
+  if (member) return { ...verdict, awaited: `waiting for ${explainMemberWait(member, adviseForcedUpdate(service))}` };
+  const hasNoExplanation =
+    verdict.phase === 'waiting' && verdict.pause === undefined && listProgressBlockers(verdict).length === 0;
+  return service && hasNoExplanation ? { ...verdict, awaited: describeServiceWait(observed, service) } : verdict;
+}
+
+export const formatTimeoutMessage = (timeout: Nanos): string =>
+  `it is not done after ${formatDuration(timeout)} (--timeout)`;
+
+/** Returns the verdicts after a timeout: a service that is still waiting, or is still being monitored, has failed. */
+export function failOnTimeout(verdicts: readonly ConvergenceVerdict[], reason: string): ConvergenceVerdict[] {
+  return verdicts.map((verdict) => {
+    if (verdict.phase !== 'waiting' && !(verdict.phase === 'converged' && verdict.pause)) return verdict;
+    const { running, wanted, active, pause, awaited } = verdict;
+    const count = `${running} out of ${wanted} tasks ${active ? 'are complete' : 'run'}`;
+    const state = listSlotErrors(verdict)[0] ?? pause ?? (awaited ? `${count}; ${awaited}` : count);
+    return { ...verdict, phase: 'failed', message: `${reason}: ${state}` };
+  });
+}

@@ -1,0 +1,23 @@
+/** Formats the progress of a service for users. */
+import { listSlotErrors } from './converge.js';
+import type { ConvergenceVerdict } from './observed.js';
+
+/** Returns a summary such as "2 out of 3 tasks". */
+export function formatProgressSummary(
+  { running, wanted, rollingBack, active, scheduleNote: outlook, isSkipped, ofCanaries, stopped }: ConvergenceVerdict,
+  noun = 'tasks',
+): string {
+  if (stopped) return running === 0 ? 'stopped' : `stopping, ${running} left`;
+  if (isSkipped) return 'does not run again';
+  if (outlook !== undefined) return 'waits for its schedule';
+  if (ofCanaries) return `${running} out of ${wanted} canaries`;
+  if (active) return `${running} out of ${wanted} complete`;
+  return `${rollingBack ? 'rolling back update: ' : ''}${running} out of ${wanted} ${noun}`;
+}
+
+/** Returns what keeps the tasks from running. */
+export function listProgressBlockers(verdict: ConvergenceVerdict): string[] {
+  if (verdict.noNode && verdict.phase === 'waiting')
+    return ['waiting for new tasks, one for each node that meets its constraints'];
+  return listSlotErrors(verdict);
+}

@@ -1,0 +1,73 @@
+/**
+ * Decides how long services must stay in their desired state before a command reports success. A busy machine reports a
+ * container's exit late, so a container that exits immediately seems to run for a while. The time counts from the last
+ * change of a task, so it has already elapsed after an update that monitored its tasks.
+ */
+import type { Clock } from '../../lib/clock.js';
+import type { ObservedState } from './observed.js';
+
+/** The minimum time. It also applies to a terminal state, because events may still be in flight. */
+export const MIN_STABLE_MS = 500;
+/**
+ * The time grows with the slowest start, up to this limit: starts are also slow for other reasons, such as health
+ * checks.
+ */
+const MAX_STABLE_MS = 2_000;
+/** The time after a failure, since a task that has just failed may fail again. */
+const STABLE_AFTER_FAILURE_MS = 5_000;
+
+export class StabilityTimer {
+  readonly #clock: Clock;
+  readonly #serviceIds: readonly string[];
+  readonly #endsEarly: boolean;
+  /** When each task that is still starting was first seen starting, by id. */
+  readonly #startingSince = new Map<string, number>();
+  #slowestStartMs = 0;
+  /** The ids of tasks that had failed before the wait began. They say nothing about the requested change. */
+  #failedBefore: ReadonlySet<string> | undefined;
+  #hasFailed = false;
+  /** The last seen version of each service and state of each task, by id. */
+  readonly #lastSeen = new Map<string, number | string>();
+  #changedAt = -Infinity;
+
+  constructor(clock: Clock, serviceIds: readonly string[], endsEarly = false) {
+    this.#endsEarly = endsEarly;
+    this.#clock = clock;
+    this.#serviceIds = serviceIds;
+  }
+
+  /** Must be called with every observed state. */
+  observe(observed: ObservedState): void {
+    if (!observed.synced) return;
+    const tasks = this.#serviceIds.flatMap((id) => [...(observed.tasks.get(id)?.values() ?? [])]);
+    const failed = tasks.filter(({ status }) => status.state === 'failed' || status.state === 'rejected');
+    const failedBefore = (this.#failedBefore ??= new Set(failed.map(({ id }) => id)));
+    this.#hasFailed ||= failed.some(({ id }) => !failedBefore.has(id));
+    const now = this.#clock.monotonic();
+    const recordValue = (id: string, value: number | string): void => {
+      if (this.#lastSeen.get(id) !== value) this.#changedAt = now;
+      this.#lastSeen.set(id, value);
+    };
+    for (const id of this.#serviceIds) recordValue(id, observed.services.get(id)?.spec_version.index ?? 0);
+    for (const { id, status, desired_state } of tasks) {
+      const state = status.state === 'running' && status.unconfirmed && !this.#endsEarly ? 'starting' : status.state;
+      if (state !== 'shutdown') recordValue(id, state);
+      const since = this.#startingSince.get(id);
+      // An agent reports `starting` late or never, if the start is quick.
+      const mayBeStarting = desired_state === 'running' && (state === 'assigned' || state === 'ready');
+      if (state === 'starting' || mayBeStarting) this.#startingSince.set(id, since ?? now);
+      else if (since !== undefined) {
+        if (state === 'running') this.#slowestStartMs = Math.max(this.#slowestStartMs, now - since);
+        this.#startingSince.delete(id);
+      }
+    }
+  }
+
+  /** Returns how much longer the state must stay stable. `hasLongRunningTasks`: some tasks should keep running. */
+  getRemainingMs(hasLongRunningTasks: boolean): number {
+    const requiredMs = this.#hasFailed
+      ? STABLE_AFTER_FAILURE_MS
+      : Math.min(Math.max(this.#slowestStartMs, MIN_STABLE_MS), MAX_STABLE_MS);
+    return Math.max(0, this.#changedAt + (hasLongRunningTasks ? requiredMs : MIN_STABLE_MS) - this.#clock.monotonic());
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * Keys that tie a problem to a deploy or an update, so that the failures of two deploys, or of two updates, count as
+ * two problems with two causes. A rollback gets the key of the change that it undoes.
+ */
+import { toSubjectKey, type HealthContext, type HealthProblem, type HealthSubject } from './problem.js';
+
+/** Returns a key such as "stack/shop/7", for the last change of a stack or service. */
+export function getChangeKey(subject: Pick<HealthSubject, 'kind' | 'id'>, { view }: HealthContext): string {
+  return `${toSubjectKey(subject)}/${findLastChangeNumber(subject, view)}`;
+}
+
+export const isChangeKey = (key: string): boolean => /^(stack|service)\/.*\/\d+$/.test(key);
+
+/** Whether the problem reports the outcome of a deploy or an update. */
+export const isRolloutOutcome = ({ rule }: Pick<HealthProblem, 'rule'>): boolean =>
+  rule.topic === 'deploy' || rule.topic === 'update';
+
+export function buildProblemKey(subject: HealthSubject, rule: HealthProblem['rule'], { view }: HealthContext): string {
+  const key = toSubjectKey(subject, rule.topic);
+  return isRolloutOutcome({ rule }) ? `${key}/${findLastChangeNumber(subject, view)}` : key;
+}
+
+/**
+ * Returns the number of the last revision that is a change. The cause `found` marks a state that existed before its
+ * history began.
+ */
+function findLastChangeNumber({ kind, id }: Pick<HealthSubject, 'kind' | 'id'>, view: HealthContext['view']): number {
+  const history: readonly { cause: string; number: number }[] =
+    kind === 'stack' ? view.stackRevisions.byStack(id) : view.serviceRevisions.byService(id);
+  return history.findLast(({ cause }) => cause !== 'rolled_back' && cause !== 'found')?.number ?? 0;
+}

@@ -1,0 +1,94 @@
+/**
+ * Decides what a group of related problems is attributed to, and so what users are advised. Evidence comes before
+ * suspicion: the last change is mentioned, and its rollback offered, only if no lost node or other external cause
+ * explains the problems, and the service's data has not changed since.
+ */
+import { formatSpan } from '../../lib/format.js';
+import { groupBy } from '../../lib/group-by.js';
+import { formatShortList } from '../../lib/short-list.js';
+import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
+import type { TracedProblem } from './causes.js';
+import { describePrecedingChange } from './preceding-change.js';
+import { describeDataChange, describeFormerData, findDataChange } from './data-change.js';
+import type { ExternalCause } from './external-cause.js';
+import { adviseOnNodeLoss } from './nodes.js';
+import { getChangeKey, isChangeKey } from './change-keys.js';
+import type { HealthContext } from './problem.js';
+import { describeExternalCause, listCauseRemedies, listNodeLossSteps } from './remedies.js';
+import { appendRollbackIfSuspect, findRollbackSuggestion } from './rollback-advice.js';
+
+export interface ProblemDiagnosis {
+  title: string;
+  /** Describes the change that preceded the problem. */
+  before?: string | undefined;
+  advice: string;
+  /** The rollback to offer, if any. */
+  wayBack: WayBack | null;
+}
+
+/** `problems`: all problems of the group, with `lead` (the most informative one) first. */
+export function diagnoseProblems(
+  lead: TracedProblem,
+  problems: readonly TracedProblem[],
+  context: HealthContext,
+): ProblemDiagnosis {
+  if (lead.rule.topic === 'lost') return diagnoseNodeLoss(lead, problems, context);
+  if (lead.external) return diagnoseExternalCause(lead, lead.external, problems, context);
+  const { title, advice, subject, since, mayBeCausedByChange } = lead;
+  if (lead.isUnrelatedToChange) return { title, advice, wayBack: null };
+  const change = findDataChange(lead, context);
+  if (change)
+    return {
+      title,
+      before: `${formatSpan(since - change.at)} before, ${describeDataChange(change)}`,
+      advice: [advice, ...(mayBeCausedByChange ? describeFormerData(change, context) : [])].join('. '),
+      wayBack: null,
+    };
+  // A service in a crash loop stays in backoff for a while after the external cause has ended.
+  if (context.wasExplained?.(getChangeKey(subject, context))) return { title, advice, wayBack: null };
+  const service = mayBeCausedByChange ? context.view.services.get(subject.id) : undefined;
+  const before = describePrecedingChange(lead, context);
+  const isSuspect = before !== undefined || problems.some(({ rule }) => rule.code === 'deploy_faulty');
+  return {
+    title,
+    before,
+    advice: service ? appendRollbackIfSuspect(advice, service, since, context) : advice,
+    wayBack: isSuspect ? findRollbackSuggestion(lead, context) : null,
+  };
+}
+
+function diagnoseNodeLoss(
+  lead: TracedProblem,
+  problems: readonly TracedProblem[],
+  context: HealthContext,
+): ProblemDiagnosis {
+  const losses = problems.filter(({ rule }) => rule.topic === 'lost');
+  if (lead.rule.code === 'nodes_silent') return { title: lead.title, advice: lead.advice, wayBack: null };
+  const names = [...groupBy(losses, ({ key }) => key).values()].flatMap(([first]) => first?.subject.name ?? []);
+  const ids = losses.filter(({ rule }) => rule.code === 'node_down').map(({ subject }) => subject.id);
+  const nodes = ids.flatMap((id) => context.view.nodes.get(id) ?? []);
+  return {
+    title: names.length > 1 ? `${names.length} nodes are lost: ${formatShortList(names.sort())}` : lead.title,
+    advice:
+      lead.rule.code === 'node_down' ? adviseOnNodeLoss(nodes, listNodeLossSteps(ids, context), context) : lead.advice,
+    wayBack: null,
+  };
+}
+
+function diagnoseExternalCause(
+  lead: TracedProblem,
+  cause: ExternalCause,
+  problems: readonly TracedProblem[],
+  context: HealthContext,
+): ProblemDiagnosis {
+  const sentences = problems.flatMap(({ external, subject, causeChain }) => {
+    const service = context.view.services.get(subject.id);
+    return external && service && causeChain.length === 0 ? listCauseRemedies(external, service, context) : [];
+  });
+  const advice = [...new Set(sentences)].join('. ') || lead.advice;
+  return { title: `${describeExternalCause(cause, context)}, and ${lead.title}`, advice, wayBack: null };
+}
+
+/** Whether a service's problem has a known, lasting cause outside the service. */
+export const hasLastingExternalCause = ({ subject, rule, cause, external }: TracedProblem): boolean =>
+  subject.kind === 'service' && rule.topic !== 'https' && !isChangeKey(cause) && external?.kind !== 'killed';

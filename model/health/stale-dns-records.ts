@@ -1,0 +1,45 @@
+/** Formats the DNS record for an address, such as "A 10.0.0.1". */
+import { groupBy } from '../../lib/group-by.js';
+import { formatShortList } from '../../lib/short-list.js';
+import { parseIpAddress } from '../../lib/ip.js';
+import type { Node, Route } from '../../proto/types.js';
+import { listPublicAddresses } from '../dns/addresses.js';
+import { isManagedName } from '../dns/names.js';
+import { getServedRoutes } from '../route/hosts.js';
+import { runsProxy } from '../route/settings.js';
+import type { HealthView } from './problem.js';
+
+const formatRecord = (address: string): string => `${address.includes(':') ? 'AAAA' : 'A'} ${address}`;
+
+/**
+ * Returns advice on the DNS records that still send visitors to a node that is down, and that the user must remove by
+ * hand. Each sentence ends with a space.
+ */
+export function adviseOnStaleDnsRecords(node: Node, view: HealthView): string {
+  if (!runsProxy(node)) return '';
+  const routes = [...view.services.values()].flatMap(getServedRoutes);
+  const [addressesByHost, unresolvedHosts] = [new Map<string, string[]>(), new Set<string>()];
+  for (const { host, tls } of routes) {
+    if (parseIpAddress(host) || isManagedName(host, view.dnsZones.values())) continue;
+    const resolved = findResolvedAddresses({ host, tls }, view);
+    const nodeAddresses = resolved?.flatMap(({ address, node_id }) => (node_id === node.id ? address : []));
+    if (!nodeAddresses) unresolvedHosts.add(host);
+    else if (nodeAddresses.length > 0) addressesByHost.set(host, nodeAddresses);
+  }
+  const sentences = [...groupBy(addressesByHost, ([, addresses]) => addresses.map(formatRecord).join(' and '))].map(
+    ([records, hosts]) =>
+      `DNS still sends visitors there: remove the record ${records} of ${formatShortList(hosts.map(([host]) => host).sort())}. `,
+  );
+  const records = listPublicAddresses(node).map(formatRecord).join(' or ');
+  if (unresolvedHosts.size > 0 && records !== '')
+    sentences.push(`If DNS has the record ${records} for ${formatShortList([...unresolvedHosts].sort())}, remove it. `);
+  return sentences.join('');
+}
+
+/**
+ * Returns the node addresses to which the host resolves, if known. The leader resolves only the names for which it
+ * orders certificates.
+ */
+function findResolvedAddresses({ host, tls }: Pick<Route, 'host' | 'tls'>, { certificates }: HealthView) {
+  return tls === 'acme' && !host.startsWith('*.') ? certificates.byHost(host)?.node_addresses : undefined;
+}

@@ -1,0 +1,18 @@
+import type { Trouble } from '../../proto/gen/swarm/v1/Trouble.js';
+
+/**
+ * Builds an entry for `swarm status` (the wire type `Trouble`) about a problem that no health rule finds, because the
+ * problem itself keeps alerts from being created or sent.
+ */
+export const buildStandaloneProblem = (rule: string, title: string, advice: string, detail = ''): Trouble => ({
+  title,
+  severity: 'critical',
+  since: '',
+  until: '',
+  problems: [{ rule, labels: {}, text: title, detail }],
+  before: '',
+  advice,
+  incident_id: '',
+  is_muted: false,
+  way_back: null,
+});

@@ -1,0 +1,145 @@
+/**
+ * Decides whether a release has made a service worse, by comparing the HTTP error rate of its routes with the minutes
+ * before the release (the baseline). A period has the request counts between two samples, and each list of periods is
+ * sorted oldest first. docs/internals/releases.md gives the reasons.
+ */
+import type { Millis } from '../../lib/clock.js';
+import { computeErrorProbability } from '../usage/error-significance.js';
+import {
+  addTallies,
+  combineVersions,
+  computeErrorRate,
+  NO_REQUESTS,
+  type RequestPeriod,
+  type RequestTally,
+  type TimedPeriod,
+} from '../usage/requests.js';
+
+/** Fewer requests prove nothing. */
+const MIN_REQUESTS = 10;
+/** The minimum if there is no baseline to compare the requests with. */
+const MIN_REQUESTS_WITHOUT_BASELINE = 20;
+/** A rise of the error rate by this much is significant. */
+const CLEAR_ERROR_RATE_RISE = 0.05;
+/** The rise that causes a doubt if the release has served only a small part of the requests. */
+const SLIGHT_ERROR_RATE_RISE = 0.01;
+/** This many errors beyond twice the baseline's number also cause a doubt. */
+const EXTRA_ERRORS_MIN = 3;
+const MAJORITY_ERROR_RATE = 0.5;
+/** The highest accepted probability that one evaluation calls an equally good version worse. */
+const FALSE_POSITIVE_RISK = 1e-5;
+/** Errors must occur in each of this many parts of a time window. A single burst of errors has another cause. */
+const WINDOW_PARTS = 3;
+
+export type ReleaseResponseVerdict =
+  /** `doubtful`: the latest responses are bad, but more are needed to decide. */
+  | { kind: 'no_worse' | 'doubtful' }
+  /** `figures`: the evidence, as text for users. */
+  | { kind: 'answers_worse' | 'still_fails'; figures: string };
+
+export interface ReleaseComparison {
+  /** The baseline, from `computeBaseline`. Undefined if the service had no routes. */
+  before: RequestTally | undefined;
+  /**
+   * From this time on, only the new release serves requests. Earlier errors, such as those of the restart itself, do
+   * not count.
+   */
+  since: Millis;
+  /** For how many periods with requests the errors must persist. */
+  minPeriods: number;
+}
+
+/**
+ * Returns the baseline: the window with the worst error rate that ends at `until`. The worst is used so that a fix is
+ * not blamed for a failure that began just before it. Errors that had already stopped are excluded, since they would
+ * excuse a release that breaks a recovered site.
+ */
+export function computeBaseline(periods: readonly TimedPeriod[], from: Millis, until: Millis): RequestTally {
+  const inRange = listNonEmptyTallies(periods.filter((period) => period.from >= from && period.until <= until));
+  const sinceLastErrors = inRange.slice(
+    inRange.findLastIndex((tally) => computeErrorRate(tally) >= CLEAR_ERROR_RATE_RISE) + 1,
+  );
+  const windows = listSuffixes(sumTallies(sinceLastErrors).requests >= MIN_REQUESTS ? sinceLastErrors : inRange).map(
+    sumTallies,
+  );
+  const significant = windows.filter(({ requests }) => requests >= MIN_REQUESTS);
+  return significant.toSorted((a, b) => computeErrorRate(b) - computeErrorRate(a))[0] ?? windows[0] ?? NO_REQUESTS;
+}
+
+export function evaluateReleaseResponses(
+  periods: readonly TimedPeriod[],
+  { before, since, minPeriods }: ReleaseComparison,
+): ReleaseResponseVerdict {
+  const releaseTallies = listNonEmptyTallies(periods.filter(({ from }) => from >= since));
+  const latest = releaseTallies.at(-1);
+  if (!latest) {
+    const mixed = sumTallies(listNonEmptyTallies(periods.filter(({ until }) => until >= since)));
+    return { kind: shouldWaitForMoreResponses(mixed, before) ? 'doubtful' : 'no_worse' };
+  }
+  const windows = listSuffixes(releaseTallies).filter(({ length }) => length >= minPeriods);
+  const worse = before && windows.find((window) => isWorse(window, before));
+  if (worse) {
+    const earlier = before.requests > 0 ? `, against ${before.errors} of ${before.requests} before` : '';
+    return { kind: 'answers_worse', figures: formatErrorCounts(worse) + earlier };
+  }
+  const failing = windows.find(isMostlyFailing);
+  if (failing) return { kind: 'still_fails', figures: formatErrorCounts(failing) };
+  return { kind: computeErrorRate(latest) >= computeAlarmRate(before) ? 'doubtful' : 'no_worse' };
+}
+
+/**
+ * Whether to wait for more responses, given requests that the new release has served only in part (`mixed`). Its part
+ * may be tiny, as after a rush of visitors or a slow start. So the number of errors counts too, not only the rate.
+ */
+export function shouldWaitForMoreResponses(mixed: RequestTally, before: RequestTally | undefined): boolean {
+  const baselineRate = getBaselineRate(before);
+  return (
+    computeErrorRate(mixed) >= Math.min(baselineRate + SLIGHT_ERROR_RATE_RISE, CLEAR_ERROR_RATE_RISE) ||
+    mixed.errors >= 2 * baselineRate * mixed.requests + EXTRA_ERRORS_MIN
+  );
+}
+
+/** Whether there were enough requests in these periods, and no more errors than usual. */
+export function areResponsesHealthy(periods: readonly RequestPeriod[], before: RequestTally | undefined): boolean {
+  const all = sumTallies(listNonEmptyTallies(periods));
+  return all.requests >= MIN_REQUESTS && computeErrorRate(all) < computeAlarmRate(before);
+}
+
+function isWorse(window: readonly RequestTally[], before: RequestTally): boolean {
+  // If a working site now mostly fails, no statistical test is needed. A site without requests is assumed to have
+  // worked.
+  if (getBaselineRate(before) < CLEAR_ERROR_RATE_RISE && isMostlyFailing(window)) return true;
+  const after = sumTallies(window);
+  if (Math.min(before.requests, after.requests) < MIN_REQUESTS) return false;
+  if (!failsThroughout(window, computeErrorRate(before) + CLEAR_ERROR_RATE_RISE)) return false;
+  return (
+    computeErrorRate(before) < MAJORITY_ERROR_RATE &&
+    computeErrorProbability([{ stable: before, canary: after }]) <= FALSE_POSITIVE_RISK
+  );
+}
+
+const isMostlyFailing = (window: readonly RequestTally[]): boolean =>
+  sumTallies(window).requests >= MIN_REQUESTS_WITHOUT_BASELINE && failsThroughout(window, MAJORITY_ERROR_RATE);
+
+function failsThroughout(window: readonly RequestTally[], errorRate: number): boolean {
+  const count = Math.min(WINDOW_PARTS, window.length);
+  const getPartStart = (part: number): number => Math.ceil((part * window.length) / count);
+  const parts = Array.from({ length: count }, (_, part) => window.slice(getPartStart(part), getPartStart(part + 1)));
+  return parts.every((part) => computeErrorRate(sumTallies(part)) >= errorRate);
+}
+
+/** Returns the error rate from which a release may be at fault. */
+const computeAlarmRate = (before: RequestTally | undefined): number =>
+  Math.min(MAJORITY_ERROR_RATE, getBaselineRate(before) + CLEAR_ERROR_RATE_RISE);
+const getBaselineRate = (before: RequestTally | undefined): number => (before?.requests ? computeErrorRate(before) : 0);
+
+function formatErrorCounts(window: readonly RequestTally[]): string {
+  const { requests, errors } = sumTallies(window);
+  return `${Math.round(errors)} of ${Math.round(requests)} requests failed`;
+}
+
+const listNonEmptyTallies = (periods: readonly RequestPeriod[]): RequestTally[] =>
+  periods.map(combineVersions).filter(({ requests }) => requests > 0);
+const sumTallies = (tallies: readonly RequestTally[]): RequestTally => tallies.reduce(addTallies, NO_REQUESTS);
+/** Returns all non-empty suffixes of the list, the longest first. */
+const listSuffixes = <T>(all: readonly T[]): T[][] => all.map((_, from) => all.slice(from));

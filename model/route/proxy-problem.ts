@@ -1,0 +1,35 @@
+/** Derives what is wrong with a node's reverse proxy from the status that the node reports. */
+import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
+import type { Node } from '../../proto/types.js';
+
+export interface ProxyProblem {
+  /**
+   * `outdated`: the proxy serves, but has not applied all changes. `blocked`: it serves, but visitors cannot connect to
+   * it.
+   */
+  kind: 'failed' | 'outdated' | 'blocked';
+  /** A phrase that continues "its proxy". */
+  what: string;
+  /** The reason, which may quote the proxy or the engine. */
+  why: string;
+}
+
+export const BLOCKED_SUMMARY = 'is closed to visitors';
+
+/** A node that is down has no problem, since its report is outdated. */
+export const findProxyProblem = ({ description, status }: Node): ProxyProblem | undefined =>
+  description?.proxy && status.state !== 'down' ? toProxyProblem(description.proxy) : undefined;
+
+export function toProxyProblem(proxy: ProxyStatus): ProxyProblem | undefined {
+  const { obstacle } = proxy;
+  if (proxy.state !== 'failed' && proxy.problem === '')
+    return obstacle?.may_be_intended === false
+      ? { kind: 'blocked', what: BLOCKED_SUMMARY, why: `${obstacle.cause}. ${obstacle.advice}` }
+      : undefined;
+  return proxy.state === 'serving'
+    ? { kind: 'outdated', what: 'serves an outdated configuration', why: proxy.problem }
+    : { kind: 'failed', what: 'has failed', why: proxy.problem };
+}
+
+/** Returns "its proxy has failed: port 80 is in use". */
+export const describeProxyProblem = ({ what, why }: ProxyProblem): string => `its proxy ${what}${why && `: ${why}`}`;

@@ -1,0 +1,35 @@
+/** Texts for users about the backup, restore or restore test of a stack. Pure. */
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { StackOperation } from '../../proto/types.js';
+import { formatProgressBytes, formatPauseDuration } from '../volume/operation-text.js';
+
+const PHASE_DESCRIPTIONS: Record<StackOperation['phase'], string> = {
+  preparing: 'fetching project files and images',
+  copying: 'copying the volumes',
+  storing: 'storing services, secrets, project files and images',
+  replacing: 'putting the data in place',
+  starting: 'waiting for the services to become healthy',
+  removing: 'removing the copy',
+};
+
+/** Describes what a running operation is doing. */
+export function describeStackOperationProgress(
+  { kind, phase, progress }: StackOperation,
+  formatAmount = formatProgressBytes,
+): string {
+  if (kind === 'backup' && phase === 'preparing') return 'waiting until its services and volumes are ready';
+  if ((phase !== 'copying' && phase !== 'storing') || !progress) return PHASE_DESCRIPTIONS[phase];
+  return formatAmount(progress) === '' ? progress.step : `${progress.step} (${formatAmount(progress)})`;
+}
+
+export function describeStackOperationOutcome(stack: string, { kind, state, message, paused }: StackOperation): string {
+  const result = message + (paused > 0 ? `. Its writers were stopped for ${formatPauseDuration(paused)}` : '');
+  if (state === 'succeeded') return `${stack}: ${result}`;
+  return `the ${kind} of ${stack} has ${state === 'failed' ? 'failed' : 'not finished'}: ${result}`;
+}
+
+/** Returns advice for a suspect backup set: a backup of a whole stack that is empty, or much smaller than the last. */
+export const formatSuspectSetAdvice = (stack: string): string =>
+  `If that is right, accept it with "swarm stack backup --accept ${shellQuote(stack)}". ` +
+  `Otherwise "swarm stack restore ${shellQuote(stack)}" brings back the last good set. ` +
+  'To leave out a queue or a cache, give its volume "x-backup: false"';

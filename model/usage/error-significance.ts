@@ -1,0 +1,42 @@
+/**
+ * A significance test: whether the canaries (or a new release) have so many more HTTP errors than the stable tasks that
+ * chance does not explain it.
+ */
+import { combineVersions, computeErrorRate, sumByVersion, type TalliesByVersion } from './requests.js';
+
+/**
+ * With many requests, even a tiny difference is significant. So the error rate and the odds must also differ by this
+ * much.
+ */
+const MIN_DIFFERENCE = { errorRate: 0.01, oddsRatio: 2 };
+
+/** Returns how many more errors the canaries have than their share of the period's requests would explain. */
+export const computeExcessErrors = (period: TalliesByVersion): number =>
+  period.canary.errors - period.canary.requests * computeErrorRate(combineVersions(period));
+
+/**
+ * Returns an upper bound for the probability that an equally good version looks this bad, or 1 if the difference is
+ * small. With equal versions, chance alone decides which side gets a period's errors, even if the error rate changes
+ * between periods.
+ */
+export function computeErrorProbability(periods: readonly TalliesByVersion[]): number {
+  const { stable, canary } = sumByVersion(periods);
+  const [stableRate, canaryRate] = [computeErrorRate(stable), computeErrorRate(canary)];
+  const isLarge =
+    canaryRate >= stableRate + MIN_DIFFERENCE.errorRate &&
+    canaryRate * (1 - stableRate) >= MIN_DIFFERENCE.oddsRatio * stableRate * (1 - canaryRate);
+  const excess = periods.reduce((sum, period) => sum + computeExcessErrors(period), 0);
+  if (!isLarge || excess <= 0) return 1;
+  // The same excess shows in the successful responses of the stable tasks. The smaller side gives the tighter bound.
+  return Math.min(
+    computeChernoffBound(excess, canary.errors, canary.requests),
+    computeChernoffBound(excess, stable.requests - stable.errors, stable.requests),
+  );
+}
+
+/** Chernoff's bound for the probability of `hits` or more in `draws`, when `excess` fewer are expected. */
+function computeChernoffBound(excess: number, hits: number, draws: number): number {
+  const term = (observed: number, expected: number): number =>
+    observed > 0 ? observed * Math.log(observed / expected) : 0;
+  return Math.exp(-term(hits, hits - excess) - term(draws - hits, draws - hits + excess));
+}

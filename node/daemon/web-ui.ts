@@ -1,0 +1,40 @@
+import type { Manager } from '../../manager/manager.js';
+import type { FaultTracker } from '../../agent/faults.js';
+import { listClientFacingNames } from '../address/interfaces.js';
+import { createListenerFault } from '../host-faults.js';
+import type { HostMembership } from '../membership/membership.js';
+import type { SharedWebUi } from '../page/shared-web-ui.js';
+import type { LifecyclePart } from '../parts.js';
+import type { SwarmdOptions } from './options.js';
+
+/** Serves the web UI on the network if `swarmd --ui` is set. Otherwise its code is not even loaded. */
+export function createWebUiPart(
+  options: SwarmdOptions,
+  membership: HostMembership,
+  faults: FaultTracker,
+): LifecyclePart {
+  const { page: settings, interfaces } = options;
+  if (!settings) return {};
+  let manager: Manager | undefined;
+  let page: SharedWebUi | undefined;
+  membership.watch({
+    onManager: (current) => {
+      manager = current;
+      page?.setManager(manager);
+    },
+  });
+  return {
+    start: async () => {
+      const { SharedWebUi } = await import('../page/shared-web-ui.js');
+      page = await SharedWebUi.create({
+        ...options,
+        settings,
+        names: () => listClientFacingNames(settings.names, membership.member?.state.advertiseAddr, interfaces()),
+        onOutcome: (err) => faults.reportError(createListenerFault('--ui'), err),
+        createNoManagerError: () => membership.createNoManagerError(),
+      });
+      page.setManager(manager);
+    },
+    stop: () => page?.close(),
+  };
+}

@@ -1,0 +1,81 @@
+/**
+ * Chooses the update order of a stack's services whose files set none. That depends on whether other services call the
+ * service, also through a host name in a config or in an uploaded project file.
+ */
+import { buffer } from 'node:stream/consumers';
+import { limits } from '../../lib/limits.js';
+import { callsService, mentionsServiceHost } from '../../model/disruption/callers.js';
+import { computeDefaultOrders, shouldDefaultToStartFirst } from '../../model/disruption/default-order.js';
+import { readFileset } from '../../model/project/fileset.js';
+import { parseManifest } from '../../model/project/manifest.js';
+import { fillPlaceholders, listPayloadVariables } from '../../model/variables/placeholders.js';
+import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import { makeServiceSpec } from '../../proto/objects.js';
+import type { Cluster, ServiceSpec } from '../../proto/types.js';
+import type { LocalFileset } from '../project-files/reader.js';
+import type { StackObject, StackSpecs } from '../stack-specs.js';
+import { fillServiceTexts } from './variables.js';
+
+interface StackContents {
+  services: readonly ServiceSpec[];
+  configs: readonly StackObject[];
+  filesets: readonly LocalFileset[];
+}
+
+/** Chooses between `start-first` and `stop-first` for the services whose files set no update order. */
+export async function withDefaultOrders(
+  wanted: StackSpecs,
+  cluster: Cluster,
+  filesets: readonly LocalFileset[],
+): Promise<ServiceSpecInput[]> {
+  const findValue = (name: string): string | undefined => wanted.plainValues?.get(name);
+  const services = wanted.services.map((spec) => fillServiceTexts(makeServiceSpec(spec), findValue));
+  const configs = wanted.configs.map((config) =>
+    listPayloadVariables(config).length > 0
+      ? { ...config, data: Buffer.from(fillPlaceholders(config.data.toString(), findValue)) }
+      : config,
+  );
+  const networkOwners = new Set(services.map(({ task_template }) => task_template.network_owner));
+  const stack = { services, configs, filesets };
+  const completed: ServiceSpecInput[] = [];
+  for (const [index, spec] of services.entries()) {
+    // The search for callers reads files, so it only runs if its result matters.
+    const dependsOnCallers =
+      shouldDefaultToStartFirst(spec, { cluster, isCalled: true }) && !shouldDefaultToStartFirst(spec, { cluster });
+    const orderContext = { cluster, isCalled: dependsOnCallers && (await isCalledInStack(spec, stack)) };
+    const orders = networkOwners.has(spec.name)
+      ? {}
+      : computeDefaultOrders(spec, wanted.chosenOrders?.[spec.name] ?? [], orderContext);
+    completed.push({ ...wanted.services[index], ...orders });
+  }
+  return completed;
+}
+
+async function isCalledInStack(service: ServiceSpec, stack: StackContents): Promise<boolean> {
+  for (const caller of stack.services.filter(({ name }) => name !== service.name)) {
+    if (callsService(caller, service)) return true;
+    const { configs, project_mounts } = caller.task_template.container_spec;
+    const mounted = stack.configs.filter(({ name }) => configs.some(({ config_name }) => config_name === name));
+    if (mounted.some(({ data }) => mentionsServiceHost(data.toString(), service))) return true;
+    for (const fileset of stack.filesets.filter(({ digest }) =>
+      project_mounts.some((mount) => mount.digest === digest),
+    ))
+      if (mentionsServiceHost(await readSettingsText(fileset), service)) return true;
+  }
+  return false;
+}
+
+/**
+ * Returns the text of a small fileset (one uploaded file or folder). A larger fileset holds code or data rather than
+ * settings, and is skipped.
+ */
+async function readSettingsText(fileset: LocalFileset): Promise<string> {
+  const entries = [...parseManifest(fileset.manifest).values()];
+  const size = entries.reduce((sum, entry) => sum + (entry.kind === 'file' ? entry.size : 0), 0);
+  if (size > limits.project_settings_bytes_max) return '';
+  return readFileset(fileset.pack(), fileset.parts?.packed ?? fileset.digest, async ({ files }) => {
+    const texts: string[] = [];
+    for await (const { content } of files) texts.push((await buffer(content)).toString());
+    return texts.join('\n');
+  });
+}

@@ -1,0 +1,92 @@
+/**
+ * Finds the values of running services that a plan would lose because a variable or an env file is missing on this
+ * machine. Each use of such a missing source is called a gap. Pure.
+ */
+import { isPasswordName, maskValue } from '../../model/access/passwords.js';
+import { formatSettingKey } from '../../model/words/formatters.js';
+import { isVersionName } from '../../model/stack/payload-versions.js';
+import { listPlaceholderNames } from '../../model/variables/placeholders.js';
+import type { SettingDifference } from '../../model/words/differences.js';
+import type { StackSpecs } from '../stack-specs.js';
+import type { VariableGap } from '../variables/uses.js';
+import type { DeployPlan } from './operations.js';
+
+export interface LostValue {
+  text: string;
+  /** The loss may be intended, so it only causes a warning, and never stops a deploy. */
+  isDoubtful: boolean;
+}
+
+const isBlank = (text: string | null): boolean => text === null || text === '""';
+const hasPassword = ({ key, old }: SettingDifference): boolean => old !== null && maskValue(key, old) !== old;
+const hasStoredValue = ({ old, new: next }: SettingDifference): boolean =>
+  listPlaceholderNames(old ?? '').length > listPlaceholderNames(next ?? '').length;
+
+const CAUSES: Record<VariableGap['kind'], (source: string) => string> = {
+  unset: (name) => `${name} is not set`,
+  default: (name) => `${name} is not set`,
+  file: (path) => `the stored variables of ${path} lack it`,
+  'optional file': (path) => `the env file ${path} is missing`,
+};
+
+/** `absent`: the variables and env files that were already missing when the running release was deployed. */
+export function findLostValues(
+  { stack, operations }: DeployPlan,
+  { gaps = [], configs }: StackSpecs,
+  absent: readonly string[],
+): LostValue[] {
+  const updates = operations.filter((item) => item.kind === 'service').filter(({ action }) => action === 'update');
+  const losses = gaps.flatMap((gap): LostValue[] => {
+    const [section, key, ...setting] = gap.keys;
+    const createLoss = (what: string, isDoubtful = false): LostValue => ({
+      text: `${what}, since ${CAUSES[gap.kind](gap.source)}`,
+      isDoubtful,
+    });
+    const isNewGap = !absent.includes(gap.source);
+    if (section === 'configs') {
+      const baseName = configs.find((config) => config.key === key)?.name ?? '';
+      const isChanged = updates.some(({ differences }) =>
+        differences.some((item) => item.key.startsWith('configs') && isVersionName(item.old ?? '', baseName)),
+      );
+      return isChanged && isNewGap && (gap.kind === 'unset' || isPasswordName(gap.source))
+        ? [createLoss(`config ${baseName}`)]
+        : [];
+    }
+    const service = section === 'services' ? updates.find(({ name }) => name === `${stack}_${key}`) : undefined;
+    const { templates = {}, inherited = [] } = service?.current?.spec.environment_recipe ?? {};
+    const explicitKeys = new Set(
+      [...Object.keys(templates), ...inherited].map((name) => formatSettingKey(['environment', name])),
+    );
+    return (service?.differences ?? [])
+      .filter((item) => isWithin(item.key, formatSettingKey(setting)) && !isBlank(item.old))
+      .filter((item) =>
+        gap.kind === 'unset' || gap.kind === 'default'
+          ? (setting[0] === 'environment' && isBlank(item.new)) || (isNewGap && isValueLost(item, gap))
+          : isNewGap && item.new === null && !hasStoredValue(item) && !explicitKeys.has(item.key),
+      )
+      .map((item) => createLoss(`${item.key} of ${stack}_${key}`, gap.kind === 'optional file' && !hasPassword(item)));
+  });
+  return [...new Map(losses.map((loss) => [loss.text, loss])).values()];
+}
+
+/**
+ * Whether `key` is the setting `outer` or a part of it. The digest of project files (".files") does not count, since it
+ * does not come from the stack file.
+ */
+const isWithin = (key: string, outer: string): boolean =>
+  key === outer || (key.startsWith(outer) && /^[.[]/.test(key.slice(outer.length)) && !key.endsWith('].files'));
+
+/**
+ * Whether the missing variable loses the old value. A default such as "changeme" in place of a password counts as a
+ * loss.
+ */
+function isValueLost(difference: SettingDifference, { kind, source, keys }: VariableGap): boolean {
+  const hadPassword = isPasswordName(source) || (keys[2] === 'environment' && hasPassword(difference));
+  return kind === 'unset' || (hadPassword && !keepsUrlCredentials(difference));
+}
+
+/** Whether a URL keeps its credentials, as when only its port has changed. */
+const keepsUrlCredentials = ({ old, new: next }: SettingDifference): boolean => {
+  const [credentials] = /:\/\/\S+@/.exec(old ?? '') ?? [];
+  return credentials !== undefined && next?.includes(credentials) === true;
+};

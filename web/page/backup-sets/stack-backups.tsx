@@ -1,0 +1,76 @@
+/**
+ * The section about backup sets (backups of a whole stack) in a stack's view. Backup problems are not shown here, since
+ * they are listed with the stack's other problems. A set is "suspect" if its data has shrunk so much that it does not
+ * count as a good backup until a user accepts it.
+ */
+import { Archive } from 'lucide-preact';
+import type { ProtectedStack, BackupSetsStatus } from '../../protocol/backup-sets.js';
+import { ActionButton } from '../actions/action-button.js';
+import type { CallState } from '../link/calls.js';
+import { Card, DescriptionList } from '../ui/layout.js';
+import { WithResponse } from '../ui/states.js';
+import { RelativeTime } from '../ui/text.js';
+import { formatSize } from '../ui/format.js';
+import { OperationHistory, RestoreTestStatus } from '../volumes/operations.js';
+import { StoredSets } from './stored.js';
+
+export function StackBackups({ stack, status }: { stack: string; status: CallState<BackupSetsStatus> }) {
+  const { stacks: [protectedStack] = [], underWay = [], history = [] } = status.data ?? {};
+  const actions = protectedStack && !underWay.some((operation) => operation.stack === stack) && (
+    <BackupActions {...protectedStack} />
+  );
+  const lastStored = history.find(
+    ({ kind, state }) => kind === 'backup' && (state === 'succeeded' || state === 'suspect'),
+  );
+  return (
+    <>
+      <div class="columns">
+        <Card title="Backups" aside={actions}>
+          <WithResponse response={status} lines={5}>
+            {() =>
+              protectedStack ? (
+                <BackupPolicyDetails {...protectedStack} />
+              ) : (
+                <p class="soft">No service of this stack is backed up now.</p>
+              )
+            }
+          </WithResponse>
+        </Card>
+        <OperationHistory operations={history} pageSize={3} />
+      </div>
+      <StoredSets stack={stack} version={lastStored?.id ?? ''} />
+    </>
+  );
+}
+
+const BackupActions = ({ name: stack, suspectAt }: ProtectedStack) => (
+  <>
+    {suspectAt && <ActionButton action={{ kind: 'back-up-stack', stack, accept: true }}>Accept</ActionButton>}
+    <ActionButton icon={Archive} action={{ kind: 'back-up-stack', stack, accept: false }}>
+      Back up now
+    </ActionButton>
+  </>
+);
+
+function BackupPolicyDetails({ policy, lastGood, suspectAt, testedAt, hasFailedTest }: ProtectedStack) {
+  const lastGoodSet = lastGood && (
+    <>
+      <RelativeTime time={lastGood.time} />, {formatSize(lastGood.bytes)}, <code>{lastGood.id}</code>
+    </>
+  );
+  return (
+    <DescriptionList
+      items={[
+        ['Last good set', lastGoodSet ?? 'None yet'],
+        ['Suspect set', suspectAt && <RelativeTime time={suspectAt} />],
+        ['Next', policy.nextAt && <RelativeTime time={policy.nextAt} />],
+        ['Schedule', policy.schedule ? <code>{policy.schedule}</code> : 'On request'],
+        ['Target', policy.target],
+        ['Retention', policy.keep],
+        ['Excluded', policy.excluded.join(', ')],
+        ['Restore tested', <RestoreTestStatus key="tested" testedAt={testedAt} hasFailedTest={hasFailedTest} />],
+        ['Test schedule', policy.testSchedule && <code>{policy.testSchedule}</code>],
+      ]}
+    />
+  );
+}

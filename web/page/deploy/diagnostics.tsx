@@ -1,0 +1,65 @@
+/** Lists the errors and warnings that the server has found in the files of the deploy draft. */
+import type { UploadCheckResult, UploadDiagnostic } from '../../protocol/deploy.js';
+import { Button } from '../ui/button.js';
+import { StatusBadge, ToneIcon } from '../ui/status.js';
+import type { DisplayStatus } from '../ui/tone.js';
+import { Sentence } from '../ui/text.js';
+import { formatCount } from '../ui/format.js';
+import * as draft from './draft.js';
+
+export function DiagnosticList({ onVariable }: { onVariable: (name: string) => void }) {
+  const { checked, failure = draft.inputError.value } = draft.lastCheck.value ?? {};
+  const diagnostics: UploadDiagnostic[] =
+    failure === '' ? (checked?.remarks ?? []) : [{ severity: 'error', text: failure }];
+  return (
+    <div class="deploy-remarks" aria-busy={draft.isChecking.value}>
+      <div class="deploy-verdict" role="status">
+        <StatusBadge {...getCheckStatus(diagnostics, checked)} />
+      </div>
+      {diagnostics.length > 0 && (
+        <ul aria-label="Problems and warnings" tabIndex={0}>
+          {diagnostics.map(({ severity, text, place, variable }, index) => (
+            <li key={index}>
+              <ToneIcon tone={severity === 'error' ? 'bad' : 'warn'} />
+              <p>
+                <span class="unseen">{severity}: </span>
+                {place && (
+                  <button
+                    type="button"
+                    class="deploy-place code"
+                    onClick={() => (draft.editorTarget.value = { path: place.path, place: { ...place } })}
+                  >
+                    <bdi>{place.path}</bdi>:{place.line}:{place.column}
+                  </button>
+                )}
+                <Sentence text={text} stop="" />
+              </p>
+              {variable !== undefined && (
+                <Button label={`Set ${variable}`} onClick={() => onVariable(variable)}>
+                  Set
+                </Button>
+              )}
+            </li>
+          ))}
+          {checked && checked.more > 0 && <li class="soft">and {checked.more.toLocaleString('en')} more</li>}
+        </ul>
+      )}
+    </div>
+  );
+}
+
+function getCheckStatus(
+  diagnostics: readonly UploadDiagnostic[],
+  checkResult: UploadCheckResult | undefined,
+): DisplayStatus {
+  if (draft.isEmpty.value) return { tone: 'idle', word: 'Problems are marked as you type' };
+  if (draft.isChecking.value) return { tone: 'busy', word: 'Checking' };
+  const errorCount = diagnostics.filter(({ severity }) => severity === 'error').length;
+  if (errorCount > 0)
+    return { tone: 'bad', word: formatCount(errorCount, 'problem') + (checkResult?.more ? ' or more' : '') };
+  const serviceCount = formatCount(checkResult?.services ?? 0, 'service');
+  if (!checkResult?.name) return { tone: 'warn', word: `${serviceCount}. The stack needs a name` };
+  if (diagnostics.length > 0)
+    return { tone: 'warn', word: `${serviceCount}, ${formatCount(diagnostics.length, 'warning')}` };
+  return { tone: 'good', word: `${serviceCount}, no problems` };
+}

@@ -1,0 +1,34 @@
+import { SwarmError } from '../../../lib/errors.js';
+import { compareNaturally } from '../../../lib/human.js';
+import { listWebUiOrigins } from '../../../model/access/web-ui-address.js';
+import type { AccessOverview, AccessCalls, AccessEntry } from '../../protocol/access.js';
+import type { WebUiCallContext } from '../context.js';
+import { defineLiveQuery, emptySchema, type CallHandlerMap } from '../call-handler.js';
+import { listLocalSignIns, fetchClusterGrants } from './holders.js';
+
+/** Sign-ins are polled at least every second, since they cause no change in the cached cluster state (the mirror). */
+const REFRESH_INTERVAL = { minMs: 500, maxMs: 1_000 };
+
+export const accessHandlers: CallHandlerMap<AccessCalls> = {
+  access: defineLiveQuery('admin', emptySchema, (_, context) => fetchAccessOverview(context), REFRESH_INTERVAL),
+};
+
+async function fetchAccessOverview(context: WebUiCallContext): Promise<AccessOverview> {
+  const holders = listLocalSignIns(context);
+  let teamFailure: string | null = null;
+  try {
+    holders.push(...(await fetchClusterGrants(context)));
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    // A daemon that is too old to know the call has no stored sign-ins, so this is no failure.
+    if (error.code !== 'UNIMPLEMENTED') teamFailure = error.message;
+  }
+  return {
+    holders: holders.sort(compareByName),
+    teamFailure,
+    origins: listWebUiOrigins(context.mirror.state.nodes.values()),
+    isLocal: context.localSignIns !== undefined,
+  };
+}
+
+const compareByName = (a: AccessEntry, b: AccessEntry): number => compareNaturally(a.name, b.name) || a.since - b.since;

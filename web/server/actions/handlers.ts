@@ -1,0 +1,72 @@
+import * as v from 'valibot';
+import { swarmError } from '../../../lib/errors.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { canRunAction } from '../../protocol/roles.js';
+import type { WebUiAction, ActionCalls, ActionResult } from '../../protocol/actions.js';
+import { withoutCancellation, type WebUiCallContext } from '../context.js';
+import { defineQuery, type CallHandlerMap, type InputSchema } from '../call-handler.js';
+import { backupSetActions } from './backup-sets.js';
+import { checkBasis } from './basis.js';
+import { channelActions } from './channels.js';
+import type { ActionHandler, ActionHandlers, PreparedAction } from './action-handler.js';
+import { nodeActions } from './nodes.js';
+import { promotionActions } from './promotions.js';
+import { rollbackActions } from './rollbacks.js';
+import { serviceActions } from './services.js';
+import { signInActions } from './sign-ins.js';
+import { silenceActions } from './silences.js';
+import { variableActions } from './variables.js';
+import { volumeActions } from './volumes.js';
+
+/**
+ * Handles the calls that plan and run the web UI's actions. The compiler requires a handler for each kind of action.
+ */
+const ACTION_HANDLERS: ActionHandlers<WebUiAction['kind']> = {
+  ...serviceActions,
+  ...rollbackActions,
+  ...variableActions,
+  ...promotionActions,
+  ...nodeActions,
+  ...volumeActions,
+  ...backupSetActions,
+  ...silenceActions,
+  ...channelActions,
+  ...signInActions,
+};
+
+const getActionHandler = (kind: WebUiAction['kind']): ActionHandler<WebUiAction> => ACTION_HANDLERS[kind];
+const kindSchema = v.object({ kind: v.picklist(Object.keys(ACTION_HANDLERS) as WebUiAction['kind'][]) });
+const actionSchema: InputSchema<WebUiAction> = v.lazy((input) =>
+  v.is(kindSchema, input) ? getActionHandler(input.kind).schema : v.never(),
+);
+
+/**
+ * Checks the role even for a plan, since plans read the server's cached cluster state (the mirror), in which no values
+ * are hidden.
+ */
+async function prepareAction(action: WebUiAction, context: WebUiCallContext): Promise<PreparedAction> {
+  const { user, mirror, call } = context;
+  if (user.role !== 'admin') await mirror.waitUntilLoaded(call.signal);
+  const getServiceStack = (service: string): string =>
+    mirror.state.requireService(service).spec.labels[STACK_LABEL] ?? '';
+  if (!canRunAction(user, action, getServiceStack))
+    throw swarmError('PAGE_ROLE_REFUSED', { needed: 'admin', role: user.role });
+  return getActionHandler(action.kind).prepare(action, context);
+}
+
+async function runAction(action: WebUiAction, basis: string, context: WebUiCallContext): Promise<ActionResult> {
+  const prepared = await prepareAction(action, withoutCancellation(context));
+  checkBasis(prepared.plan, basis);
+  return prepared.run();
+}
+
+export const actionCallHandlers: CallHandlerMap<ActionCalls> = {
+  'action.plan': defineQuery(
+    'deploy',
+    actionSchema,
+    async (request, context) => (await prepareAction(request, context)).plan,
+  ),
+  'action.run': defineQuery('deploy', v.object({ action: actionSchema, basis: v.string() }), (request, context) =>
+    runAction(request.action, request.basis, context),
+  ),
+};

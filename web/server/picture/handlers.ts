@@ -1,0 +1,31 @@
+/** Handles the call `picture`, which streams the cluster summary to a browser tab: first a snapshot, then updates. */
+import { once } from 'node:events';
+import type { PictureCalls, ClusterSummaryUpdate } from '../../protocol/picture.js';
+import { emptySchema, type CallHandlerMap } from '../call-handler.js';
+
+export const pictureHandlers: CallHandlerMap<PictureCalls> = {
+  picture: {
+    role: 'view',
+    request: emptySchema,
+    // No updates are queued for a slow tab. If the tab has missed one, it gets a new snapshot once it has caught up.
+    async serve(_, { picture, call }, channel) {
+      let state: 'current' | 'behind' | 'missed' = 'current';
+      const send = (update: ClusterSummaryUpdate): void => {
+        if (state !== 'current') state = 'missed';
+        else if (!channel.write(update)) {
+          state = 'behind';
+          channel.onDrain(catchUp);
+        }
+      };
+      const catchUp = (): void => {
+        const hasMissed = state === 'missed';
+        state = 'current';
+        if (hasMissed) send(picture.getSnapshot());
+      };
+      const unsubscribe = picture.onChange(send);
+      send(picture.getSnapshot());
+      await once(call.signal, 'abort');
+      unsubscribe();
+    },
+  },
+};

@@ -1,0 +1,127 @@
+/**
+ * Handles the web UI's stack calls. They return what `swarm stack ls`, `history` and `diff` show, and the dependencies
+ * between a stack's services.
+ */
+import * as v from 'valibot';
+import { nextTurn } from '../../../lib/clock.js';
+import { maskDifferences } from '../../../model/access/passwords.js';
+import { isEngineNetwork, listClusterNetworks } from '../../../model/network/needs.js';
+import { groupIntoTiers } from '../../../model/stack/dependency-order.js';
+import { computeVariableUsage } from '../../../model/variables/usage.js';
+import { listNamedVolumeSources, findUntrackedReason } from '../../../model/volume/policy.js';
+import type { Service } from '../../../proto/types.js';
+import { fetchRequiredRevisions, fetchStackHistory, getRevisionByNumber } from '../../../client/history.js';
+import { fetchStoredVariables } from '../../../client/stack/variables.js';
+import { diffWithPreviousRevision, compareStacks, type ServiceDiff } from '../../../stackfiles/plan/compare.js';
+import { canRunAction } from '../../protocol/roles.js';
+import type { StackMemberSummary, StackServiceChange, StackCalls } from '../../protocol/stacks.js';
+import { hideDifferenceValues, HIDDEN } from '../../../model/access/visible-keys.js';
+import { listNetworks } from '../networks.js';
+import { defineLiveQuery, nameSchema, emptySchema, defineQuery, type CallHandlerMap } from '../call-handler.js';
+import { toStackRevisionSummary, streamDeployProgress } from './progress.js';
+import { listMirroredStackServices, getStackName } from './services.js';
+
+const revisionSchema = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const WITHOUT_SERVICES = { withServices: false };
+
+export const stackHandlers: CallHandlerMap<StackCalls> = {
+  'stacks.last': defineLiveQuery(
+    'view',
+    emptySchema,
+    async (_, context) => {
+      const stacks = new Set([...context.mirror.state.services.values()].flatMap((entry) => getStackName(entry) ?? []));
+      const histories = await Promise.all(
+        [...stacks].map((stack) => fetchStackHistory(context, stack, WITHOUT_SERVICES)),
+      );
+      return histories.flatMap(({ revisions }) =>
+        revisions.slice(-1).map((last) => ({ stack: last.stack, ...toStackRevisionSummary(last) })),
+      );
+    },
+    { minMs: 2_000, maxMs: 5_000 },
+  ),
+  'stack.tiers': defineLiveQuery('view', v.object({ stack: nameSchema }), ({ stack }, { mirror }) =>
+    groupIntoTiers(listMirroredStackServices(stack, mirror.state)).map((tier) => tier.map(toStackMember)),
+  ),
+  'stack.variables': defineLiveQuery(
+    'view',
+    v.object({ stack: nameSchema }),
+    async ({ stack }, context) => {
+      const { variables } = await fetchStoredVariables(context, stack);
+      const services = listMirroredStackServices(stack, context.mirror.state);
+      const canSeeValues = canRunAction(context.user, { kind: 'remove-variable', stack, name: '' }, () => stack);
+      return variables.map((entry) =>
+        computeVariableUsage(canSeeValues ? entry : { ...entry, value: HIDDEN }, services),
+      );
+    },
+    { minMs: 500, maxMs: 2_000 },
+  ),
+  'stack.revisions': defineLiveQuery(
+    'view',
+    v.object({ stack: nameSchema }),
+    async ({ stack }, context) => {
+      const { revisions, unavailable = '' } = await fetchStackHistory(context, stack, WITHOUT_SERVICES);
+      return { revisions: revisions.map(toStackRevisionSummary).reverse(), unavailable };
+    },
+    { minMs: 300, maxMs: 1_000 },
+  ),
+  'stack.changes': defineQuery(
+    'view',
+    v.object({ stack: nameSchema, last: revisionSchema }),
+    async ({ stack, last }, context) => {
+      const { revisions } = await fetchStackHistory(context, stack);
+      const result = [];
+      for (const revision of revisions.filter((entry) => entry.number <= last)) {
+        const changes = diffWithPreviousRevision(revision, revisions)?.flatMap(toServiceChanges);
+        if (changes) result.push({ number: revision.number, changes });
+        await nextTurn(); // comparing two large stacks takes a while
+      }
+      return result;
+    },
+  ),
+  'stack.diff': defineQuery(
+    'view',
+    v.object({ stack: nameSchema, from: revisionSchema, to: v.nullable(revisionSchema) }),
+    async ({ stack, from, to }, context) => {
+      const { mirror, user, call } = context;
+      const [revisions, networks] = await Promise.all([
+        fetchRequiredRevisions(context, stack),
+        listNetworks(context),
+        mirror.waitUntilLoaded(call.signal),
+      ]);
+      const getRevisionSpecs = (revisionNumber: number) =>
+        revisionNumber === 0 ? [] : getRevisionByNumber(revisions, stack, revisionNumber).services;
+      const next =
+        to === null ? listMirroredStackServices(stack, mirror.state).map(({ spec }) => spec) : getRevisionSpecs(to);
+      return compareStacks(getRevisionSpecs(from), next, networks).flatMap((diff) =>
+        toServiceChanges(diff).map((change) => ({
+          ...change,
+          differences: maskDifferences(hideDifferenceValues(user.role, diff.differences)),
+        })),
+      );
+    },
+  ),
+  'stack.progress': {
+    role: 'view',
+    request: v.object({ stack: nameSchema, revision: revisionSchema }),
+    serve: streamDeployProgress,
+  },
+};
+
+const toServiceChanges = ({ action: verb, name: service }: ServiceDiff): StackServiceChange[] =>
+  verb === 'unchanged' ? [] : [{ verb, name: service }];
+
+function toStackMember({ spec }: Service): StackMemberSummary {
+  const { networks, container_spec: container } = spec.task_template;
+  return {
+    name: spec.name,
+    waitsFor: spec.depends_on.map(({ service, condition }) => ({ service, condition })),
+    networks: listClusterNetworks({ networks }).map(({ target }) => target),
+    engineNetworks: networks.map(({ target }) => target).filter(isEngineNetwork),
+    volumes: listNamedVolumeSources(spec.task_template).map((source) => ({
+      name: source,
+      isTracked: !source.includes('{{') && findUntrackedReason(spec, source) === undefined,
+    })),
+    secrets: [...new Set(container.secrets.map(({ secret_name }) => secret_name))],
+    configs: [...new Set(container.configs.map(({ config_name }) => config_name))],
+  };
+}

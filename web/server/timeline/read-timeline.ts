@@ -1,0 +1,61 @@
+/** Reads timeline entries from the manager, for the web UI's timeline calls. */
+import { formatRfc3339, type Clock } from '../../../lib/clock.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { MOMENT_FORMS, parsePointInTime } from '../../../lib/moment.js';
+import { maskTimelineEntry } from '../../../model/access/passwords.js';
+import type { TimelineEntry } from '../../../model/timeline/types.js';
+import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
+import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
+import type { WebUiCallContext } from '../context.js';
+import { hideEntryUnlessAdmin } from '../../../model/access/visible-keys.js';
+import { collapseTerminalEntries } from '../terminal/scripts.js';
+
+export type TimelineReadQuery = Partial<TimelineRequest>;
+
+/** Converts a time, or a duration before now, to RFC 3339. Returns "" for "". Throws INVALID_FIELD. */
+export function parseTimeField(field: string, value: string, clock: Clock): string {
+  if (value === '') return '';
+  const at = parsePointInTime(value, clock.now());
+  if (at === undefined) throw swarmError('INVALID_FIELD', { field, value, expected: MOMENT_FORMS });
+  return formatRfc3339(at);
+}
+
+/**
+ * Passes the entries to `onEntries`, with the values hidden that the user may not see. Resolves at the end of the
+ * stream, or when the call is cancelled.
+ */
+export async function streamTimeline(
+  { cluster, call, user }: WebUiCallContext,
+  query: TimelineReadQuery,
+  onEntries: (entries: TimelineEntry[], position: string) => void,
+): Promise<void> {
+  const write = ({ entries, position }: TimelineResponse): boolean => {
+    onEntries(
+      collapseTerminalEntries(entries).map((entry) => maskTimelineEntry(hideEntryUnlessAdmin(user.role, entry))),
+      position,
+    );
+    return true;
+  };
+  await cluster.timeline(query, call, { write, onDrain: (listener) => listener() }).catch((cause: unknown) => {
+    throw hasCode(cause, 'UNIMPLEMENTED') ? swarmError('NO_TIMELINE', {}, { cause }) : cause;
+  });
+}
+
+export interface TimelineHistory {
+  entries: TimelineEntry[];
+  /** The position at which a stream can resume. */
+  position: string;
+}
+
+export async function readTimelineHistory(
+  context: WebUiCallContext,
+  query: TimelineReadQuery & { limit: number },
+): Promise<TimelineHistory> {
+  const history: TimelineHistory = { entries: [], position: '' };
+  await streamTimeline(context, query, (entries, position) => {
+    history.entries.push(...entries);
+    history.position = position;
+  });
+  context.call.signal.throwIfAborted();
+  return history;
+}
